@@ -17,11 +17,11 @@ type AutomationSpec struct {
 	Steps       []Step `json:"steps"`
 }
 
-// RefersTo returns the part that refers to a record, such as "step greet"; "" if none does.
+// RefersTo returns the part that refers to a record, such as "step greet of"; "" if none does.
 func (a *AutomationSpec) RefersTo(id string) (part string) {
 	for _, step := range a.Steps {
 		if step.Function.ID == id {
-			return "step " + step.Name
+			return "step " + step.Name + " of"
 		}
 	}
 	return ""

@@ -12,9 +12,11 @@ import (
 // ContentType of a commit: the JSON batch format of CloudEvents 1.0.
 const ContentType = "application/cloudevents-batch+json"
 
-// CommitBytesMax bounds one commit. It is half of what NATS carries, which leaves room for
-// headers and for other tools.
+// CommitBytesMax bounds the events of commands in one commit. It is half of what NATS carries.
 const CommitBytesMax = 500_000
+
+// CommitWithRulesBytesMax bounds a commit together with what rules make of its events. NATS carries 1 MiB, with headers.
+const CommitWithRulesBytesMax = 1_000_000
 
 // EventBytesMax bounds one encoded event, so that any event fits a commit.
 const EventBytesMax = CommitBytesMax - 1000

@@ -12,6 +12,8 @@ const (
 	EntityItem       Entity = "item"
 	EntityTrigger    Entity = "trigger"
 	EntityAutomation Entity = "automation"
+	EntityRule       Entity = "rule"
+	EntityMessage    Entity = "message"
 	EntityRun        Entity = "run"
 	EntityNode       Entity = "node"
 	EntityPartitions Entity = "partitions"
@@ -31,6 +33,7 @@ func Kinds() []Kind {
 		{EntityFunction, PrefixFunction, true},
 		{EntityUser, "", true},
 		{EntityAutomation, PrefixAutomation, true},
+		{EntityRule, PrefixRule, true},
 		{EntityTrigger, PrefixTrigger, false},
 		{EntityItem, PrefixItem, false},
 		{EntityRun, PrefixRun, false},
@@ -43,6 +46,8 @@ const (
 	PrefixItem       = "sci_"
 	PrefixTrigger    = "sts_"
 	PrefixAutomation = "aut_"
+	PrefixRule       = "rul_"
+	PrefixMessage    = "msg_"
 	PrefixRun        = "run_"
 )
 
@@ -59,7 +64,7 @@ const DefinitionPartition = 0
 // its run share a partition. The id of a trigger's run is drawn to fall into the trigger's.
 func PartitionOf(entity Entity, id string) int {
 	switch entity {
-	case EntityItem, EntityTrigger, EntityRun:
+	case EntityItem, EntityTrigger, EntityRun, EntityMessage:
 		return HashPartition(Suffix(id))
 	case EntityNode, EntityPartitions:
 		return NoPartition
@@ -145,6 +150,13 @@ var eventTypes = []struct {
 	{"belfry.run.canceled", empty[Canceled]},
 	{"belfry.node.marked", empty[NodeMarked]},
 	{"belfry.node.elected", empty[NodeElected]},
+	{"belfry.rule.created", empty[RuleCreated]},
+	{"belfry.rule.updated", empty[Updated]},
+	{"belfry.rule.paused", empty[RulePaused]},
+	{"belfry.rule.resumed", empty[RuleResumed]},
+	{"belfry.rule.deleted", empty[Deleted]},
+	{"belfry.rule.read", empty[RuleRead]},
+	{"belfry.message.sent", empty[MessageSent]},
 }
 
 func empty[P any, T interface {

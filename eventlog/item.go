@@ -2,7 +2,7 @@ package eventlog
 
 import "github.com/go-json-experiment/json/jsontext"
 
-// ItemSpec holds the fields of an item. Callers set all but ScheduledBy.
+// ItemSpec holds the fields of an item. Callers set all up to Key.
 type ItemSpec struct {
 	Description string         `json:"description"`
 	RunDateTime Time           `json:"run_date_time"`
@@ -12,7 +12,13 @@ type ItemSpec struct {
 	Priority    int            `json:"priority"`
 	Retry       *Retry         `json:"retry"` // nil: the function's
 	Automation  Ref            `json:"automation,omitzero"`
-	ScheduledBy string         `json:"scheduled_by,omitzero"` // the run whose code created the item
+	Key         string         `json:"key,omitzero"` // the caller's own name for it: no other open item or run has it
+
+	ScheduledBy string `json:"scheduled_by,omitzero"` // the run whose code created the item
+	Rule        RuleID `json:"rule,omitzero"`         // that made the item
+	Count       int    `json:"count,omitzero"`        // for how many messages of the rule it stands
+	// LedBy are the rules that led to the item, also through other items and runs. None of them matches its events.
+	LedBy []string `json:"led_by,omitzero"`
 }
 
 // Target is the id of the function or automation that the item runs.

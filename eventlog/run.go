@@ -16,9 +16,12 @@ type RunCreated struct {
 	Retry        *Retry         `json:"retry,omitzero"`    // absent: the function's
 	RetryOf      string         `json:"retry_of,omitzero"` // the run that this one repeats
 	// FirstScheduledFor is when RetryOf was due. If that repeats a run, too, it is when the first one was.
-	FirstScheduledFor Time   `json:"first_scheduled_for,omitzero"`
-	TimeZone          string `json:"time_zone,omitzero"` // of the trigger of RetryOf
-	Try               bool   `json:"try,omitzero"`       // somebody tried the function while writing it
+	FirstScheduledFor Time     `json:"first_scheduled_for,omitzero"`
+	TimeZone          string   `json:"time_zone,omitzero"` // of the trigger of RetryOf
+	Try               bool     `json:"try,omitzero"`       // somebody tried the function while writing it
+	Key               string   `json:"key,omitzero"`       // as of an item
+	Count             int      `json:"count,omitzero"`     // that of RetryOf
+	LedBy             []string `json:"led_by,omitzero"`    // likewise
 }
 
 // Items and runs share the events below.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/url"
 	"regexp"
 	"strconv"
 	"strings"
@@ -39,6 +40,9 @@ func (c Config) validateAddresses() error {
 		if err != nil {
 			return fmt.Errorf("%s %s: %w", a.flag, a.addr, err)
 		}
+	}
+	if u, err := url.Parse(c.URL); c.URL != "" && (err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.RawQuery+u.Fragment != "") {
+		return fmt.Errorf("--url %s: give the address of the web page, such as https://belfry.example.com", c.URL)
 	}
 	return c.validateAdvertise()
 }

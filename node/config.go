@@ -25,6 +25,9 @@ type Config struct {
 	// of a cluster is reached there at the ports of its addresses, and needs it if one of them is a wildcard such as
 	// 0.0.0.0. Defaults to the host of each address.
 	Advertise string
+	// URL is the address of the web page as people type it, also behind a proxy. Links in messages to people begin with it.
+	// Defaults to that of HTTPAddr.
+	URL string
 	// Cluster makes the node a member of a cluster. Defaults to a single node.
 	Cluster *ClusterConfig
 	// Prefix is the first token of all subjects and, in capitals, the beginning of the streams' names.

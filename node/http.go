@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"strings"
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/broker"
@@ -33,6 +34,17 @@ func (n *Node) openPorts() (err error) {
 		err = broker.CheckPort(n.cfg.Cluster.Addr, broker.FlagRoutes)
 	}
 	return err
+}
+
+// site is the address of the web page, for links; "" if the node has none.
+func (n *Node) site() string {
+	switch {
+	case n.cfg.URL != "" || n.web == nil:
+		return strings.TrimRight(n.cfg.URL, "/")
+	case isWildcard(n.cfg.HTTPAddr):
+		return "http://" + n.cfg.advertisedHTTP()
+	}
+	return "http://" + n.web.Addr()
 }
 
 // serveAPI starts to answer callers on the HTTP port.

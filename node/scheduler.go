@@ -28,7 +28,7 @@ func (n *Node) startScheduler(ctx context.Context, stream membership.Stream) (er
 	cfg := scheduler.Config{
 		Node: n.cfg.name(), Process: n.process, Version: n.cfg.Version,
 		Prefix: wire.Prefix(n.cfg.Prefix), Log: n.events.log, Alone: n.cfg.Cluster == nil, Stream: stream.ID, LowWater: stream.LowWater, Bus: broker.Messenger{Conn: n.conn},
-		Feed: publisher.Offer, Stored: n.metrics.Stored, SnapshotFile: n.dir.Join(datadir.SnapshotFile), Housekeeping: n.cfg.Idle, HeartbeatEvery: n.cfg.Idle, Logger: n.cfg.Logger,
+		Feed: publisher.Offer, Stored: n.metrics.Stored, SnapshotFile: n.dir.Join(datadir.SnapshotFile), Housekeeping: n.cfg.Idle, HeartbeatEvery: n.cfg.Idle, Site: n.site(), Logger: n.cfg.Logger,
 	}
 	if n.cfg.Cluster == nil { // a cluster stores the last sequence in Raft: see checks.raiseLowWater
 		acked, err := n.dir.OpenAckedSeq(n.cfg.Logger)

@@ -37,6 +37,11 @@ func (s *State) fault(e *eventlog.Event, at At) string {
 		return s.jobFault(e)
 	case eventlog.EntityTrigger:
 		return triggerFault(s.partitions[e.Partition].triggers[e.Subject], e)
+	case eventlog.EntityMessage:
+		if s.Message(e.Subject) != 0 {
+			return "L2: it is sent again"
+		}
+		return ""
 	default:
 		return lifeFault(s.Find(e.Entity, e.Subject) != nil, e)
 	}
@@ -84,18 +89,24 @@ func (s *State) chainFault(e *eventlog.Event, at At) string {
 
 // jobFault checks an event of an item or a run.
 func (s *State) jobFault(e *eventlog.Event) string {
-	i, payload := s.Job(e.Subject), e.Data
+	i, payload, key := s.Job(e.Subject), e.Data, ""
 	switch d := payload.(type) {
 	case *eventlog.ItemCreated:
 		if run := s.Run(d.ScheduledBy); d.ScheduledBy != "" && (run == nil || run.Live == nil || run.Live.Run == nil || !run.Live.Run.Open) {
 			return "L2: the run that scheduled it is not under way"
 		}
+		key = d.Key
 	case *eventlog.RunCreated:
+		key = d.Key
 	default:
 		return nextEventFault(i, e, payload)
 	}
 	if i != nil {
 		return "R1: it is created again"
+	}
+	// After a load, other partitions may be at other sequences: then their jobs prove nothing.
+	if open := s.OpenKey(key); open != nil && s.Seq() == s.Highest() {
+		return "K1: " + open.ID + " is open, and has its key"
 	}
 	return ""
 }

@@ -64,6 +64,8 @@ type Job struct {
 	Took   uint32 `cbor:"22,keyasint,omitempty"`
 	Name   string `cbor:"17,keyasint"`
 	Runner string `cbor:"18,keyasint"` // id of the user that it runs as
+	Key    string `cbor:"23,keyasint,omitempty"`
+	Rule   string `cbor:"24,keyasint,omitempty"` // id of the rule that made it
 	// Trigger and Fired are of a trigger's run: the trigger's id, and the
 	// sequence of the commit with its TriggerFired, which may be pending.
 	Trigger string `cbor:"12,keyasint,omitempty"`
@@ -273,6 +275,7 @@ func (job *Job) apply(e *eventlog.Event, seq uint64) {
 func (job *Job) created(e *eventlog.Event, d *eventlog.ItemCreated) {
 	job.ID, job.Created, job.Status, job.Scheduled = e.Subject, e.Time, Queued, d.ScheduledBy != ""
 	job.Live.Name, job.Live.ItemSpec, job.Live.CreatedBy = d.Name, d.ItemSpec, e.Actor
+	job.Key, job.Rule = d.Key, string(d.Rule)
 	job.specChanged(e)
 }
 
@@ -310,6 +313,7 @@ func (job *Job) called(e *eventlog.Event, d *eventlog.RunCreated) {
 	l := job.Live
 	l.Name, l.Data, l.CreatedBy, l.RunningUser = d.Name, d.Data, e.Actor, eventlog.UserID(d.RunningUser)
 	l.Due, l.Retry, l.TimeZone, l.FirstDue = d.ScheduledFor, d.Retry, d.TimeZone, d.FirstScheduledFor
+	job.Key, l.Key, l.Count, l.LedBy = d.Key, d.Key, d.Count, d.LedBy
 	job.RetryOf, job.Try, job.Runner = d.RetryOf, d.Try, l.Runner()
 	if d.RetryOf != "" {
 		job.Batch = BatchOf(e.Cause, e.Actor)

@@ -8,7 +8,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 )
 
-// Record is a *Trigger, or a definition: a *Function, a *User or a *Definition.
+// Record is a *Trigger, or a definition: a *Function, a *User, a *Rule or a *Definition.
 type Record interface {
 	Header() *eventlog.Meta
 	// apply changes the record's own fields by an event other than a deletion.
@@ -102,6 +102,8 @@ func newRecord(entity eventlog.Entity) Record {
 		return new(User)
 	case eventlog.EntityAutomation:
 		return new(Automation)
+	case eventlog.EntityRule:
+		return new(Rule)
 	case eventlog.EntityTrigger:
 		return new(Trigger)
 	default:
@@ -109,8 +111,8 @@ func newRecord(entity eventlog.Entity) Record {
 	}
 }
 
-// fold changes a record by an event other than a deletion. The outcome of an occurrence, and what somebody says
-// of failures, do not count as a modification.
+// fold changes a record by an event other than a deletion. The outcome of an occurrence, what a rule reads,
+// and what somebody says of failures do not count as a modification.
 func fold(r Record, e *eventlog.Event, seq uint64) {
 	m := r.Header()
 	if m.CreatedDate == 0 {
@@ -123,7 +125,7 @@ func fold(r Record, e *eventlog.Event, seq uint64) {
 		}
 	}
 	switch e.Data.(type) {
-	case *eventlog.TriggerFired, *eventlog.TriggerSkipped:
+	case *eventlog.TriggerFired, *eventlog.TriggerSkipped, *eventlog.RuleRead:
 	default:
 		m.ModifiedDate, m.ModifiedBy = e.Time, e.Actor
 	}

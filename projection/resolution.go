@@ -69,6 +69,8 @@ func SetRevision(r Record) uint64 {
 	switch r := r.(type) {
 	case runnable:
 		return r.resolutions().SetRevision
+	case *Rule:
+		return r.SetRevision
 	case *Trigger:
 		return r.SetRevision
 	default:

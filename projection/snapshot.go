@@ -18,6 +18,7 @@ type snapshot struct {
 	Items       []*Job                                `cbor:"4,keyasint,omitempty"`
 	Requests    []request                             `cbor:"5,keyasint,omitempty"`
 	Triggers    []*Trigger                            `cbor:"7,keyasint,omitempty"`
+	Messages    messages                              `cbor:"8,keyasint,omitempty"`
 }
 
 // encoding is canonical CBOR (RFC 8949, 4.2.1).
@@ -41,7 +42,7 @@ func decoding() cbor.DecMode {
 
 // Encode writes a partition without its Seq. Call it only while no sequence in it is pending.
 func (p *Partition) Encode() ([]byte, error) {
-	to := snapshot{Deleted: p.deleted, Items: byID(p.jobs), Requests: p.requests.queue, Triggers: byID(p.triggers)}
+	to := snapshot{Deleted: p.deleted, Items: byID(p.jobs), Requests: p.requests.queue, Triggers: byID(p.triggers), Messages: p.messages}
 	for entity, d := range p.definitions {
 		for _, r := range byID(d.byID) {
 			encoded, err := encoding().Marshal(r)
@@ -74,7 +75,7 @@ func (s *State) Load(partition int, seq uint64, encoded []byte) error {
 		return fmt.Errorf("partition %d: %w", partition, err)
 	}
 	p := s.newPartition(partition)
-	p.Seq = seq
+	p.Seq, p.messages = seq, from.Messages
 	for entity, records := range from.Definitions {
 		for _, encoded := range records {
 			r := newRecord(entity)
@@ -117,7 +118,11 @@ func (s *State) LoadCluster(encoded []byte) error {
 
 // Reindex builds the indexes of loaded partitions.
 func (s *State) Reindex() {
+	s.listRules()
 	for _, p := range s.partitions {
+		for _, c := range p.messages.Cancels {
+			s.noteEarlyCancel(c)
+		}
 		for _, t := range p.triggers {
 			s.triggers.items = append(s.triggers.items, t)
 			s.schedules.keep(t, t.NextRun != 0)

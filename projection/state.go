@@ -9,15 +9,18 @@ type State struct {
 	partitions [eventlog.Partitions]*Partition
 	cluster    Cluster
 
-	due        dueIndex[*Job]
-	schedules  dueIndex[*Trigger]
-	newest     ordered[*Job]     // items by creation
-	runs       ordered[*Job]     // runs, by Job.RunSince
-	triggers   ordered[*Trigger] // by creation
-	refs       map[string]users  // id of a function or automation → who its open items and runs run as
-	counts     [statuses]int     // items by status
-	dueChanges dueChanges
-	requested  map[uint64]uint64 // hash of a request id → partitions that know it, as bits
+	due          dueIndex[*Job]
+	schedules    dueIndex[*Trigger]
+	newest       ordered[*Job]     // items by creation
+	runs         ordered[*Job]     // runs, by Job.RunSince
+	triggers     ordered[*Trigger] // by creation
+	refs         map[string]users  // id of a function or automation → who its open items and runs run as
+	counts       [statuses]int     // items by status
+	dueChanges   dueChanges
+	keys         keyIndex
+	rules        ruleIndex
+	earlyCancels map[ruleKey]eventlog.Time // of all partitions: until when they hold
+	requested    map[uint64]uint64         // hash of a request id → partitions that know it, as bits
 
 	// LastCommit is the id of the commit at Highest. Fold sets it; a caller of Advance
 	// or Load sets it itself.
@@ -40,6 +43,7 @@ type Partition struct {
 	// items are the scheduled items, and the runs of triggers and calls, by id.
 	jobs     map[string]*Job
 	requests requestMemory
+	messages messages
 }
 
 // entityID names a record. The id alone does not: a user may have one that looks like a function's.
@@ -64,6 +68,7 @@ type At struct {
 // NewState is the state before the first event.
 func NewState() *State {
 	s := &State{refs: map[string]users{}, requested: map[uint64]uint64{}}
+	s.keys, s.rules.items, s.earlyCancels = newKeyIndex(), map[string]map[*Job]struct{}{}, map[ruleKey]eventlog.Time{}
 	s.newest.key = func(job *Job) eventlog.Time { return job.Created }
 	s.runs.key = (*Job).RunSince
 	s.triggers.key = func(t *Trigger) eventlog.Time { return t.CreatedDate }
@@ -163,10 +168,16 @@ func (s *State) Evolve(e *eventlog.Event, at At) {
 	case eventlog.EntityTrigger:
 		p.noteDeletion(e, at.Seq)
 		s.evolveTrigger(p, e, at.Seq)
+	case eventlog.EntityMessage:
+		s.evolveMessage(&p.messages, e, at.Seq)
 	default:
+		held := s.Rule(e.Subject).holds()
 		p.noteDeletion(e, at.Seq)
 		if d := p.definitions[e.Entity]; d != nil {
 			d.evolve(e, at.Seq)
+		}
+		if e.Entity == eventlog.EntityRule {
+			s.evolveRule(e, held)
 		}
 	}
 }
@@ -210,6 +221,9 @@ func (s *State) evolveJob(p *Partition, e *eventlog.Event, seq uint64) {
 	if !listed && job.RunSince() != 0 {
 		s.runs.insert(job)
 	}
+	if t := p.triggers[job.Trigger]; t != nil {
+		t.countFailure(job.Status)
+	}
 	s.index(p, job)
 }
 
@@ -218,6 +232,8 @@ func (s *State) index(p *Partition, job *Job) {
 	s.count(job, 1)
 	t := p.triggers[job.Trigger]
 	s.share(job, t)
+	s.keys.keep(job)
+	s.rules.keep(job)
 	if job.RetryOf != "" {
 		if of := s.Run(job.RetryOf); of != nil {
 			of.Repeated = true
@@ -238,7 +254,7 @@ func (s *State) index(p *Partition, job *Job) {
 	s.due.keep(job, job.Status == Queued)
 }
 
-// share lets a job use the strings of its trigger, its function and its user. Jobs stay in memory when they have
+// share lets a job use the strings of its trigger or rule, its function and its user. Jobs stay in memory when they have
 // ended, and copies of these strings would take as much as the rest.
 func (s *State) share(job *Job, t *Trigger) {
 	if t != nil {
@@ -248,6 +264,11 @@ func (s *State) share(job *Job, t *Trigger) {
 	if f := s.FunctionByRef(job.Target, true); f != nil {
 		job.Target = f.ID
 		job.Name = shared(job.Name, f.Name)
+	}
+	if job.Rule != "" {
+		if r := s.Rule(job.Rule); r != nil {
+			job.Rule, job.Name = r.ID, shared(job.Name, r.Name)
+		}
 	}
 	if u := s.UserByRef(job.Runner, true); u != nil {
 		job.Runner = u.ID
@@ -323,8 +344,15 @@ func (s *State) Settle(events []eventlog.Event, pending, seq uint64) {
 		case eventlog.EntityItem, eventlog.EntityRun:
 			p.jobs[e.Subject].settle(pending, seq)
 			s.dueChanges.settle(p.jobs[e.Subject], pending, seq)
+		case eventlog.EntityMessage:
+			if p.messages.Named[e.Subject] == pending {
+				p.messages.Named[e.Subject] = seq
+			}
 		default:
 			p.definitions[e.Entity].settle(e.Subject, pending, seq)
+			if e.Entity == eventlog.EntityRule {
+				s.listRules()
+			}
 		}
 	}
 }

@@ -23,6 +23,8 @@ type Trigger struct {
 	SetRevision uint64 `json:"set_revision"`
 	// Born is the revision of its creation: 1, or more if it was deleted before.
 	Born uint64 `json:"born"`
+	// FailuresInARow counts the runs that have failed since one has completed.
+	FailuresInARow int `json:"failures_in_a_row"`
 
 	open  map[string]struct{} // ids of its runs that have not ended
 	place int                 // in the index of schedules, plus one; 0 when not in it
@@ -77,6 +79,17 @@ func (t *Trigger) apply(e *eventlog.Event) {
 		t.DecidedUpTo = max(t.DecidedUpTo, e.Time)
 	}
 	t.SetRevision = e.Revision
+}
+
+// countFailure notes the status of one of its runs after an event.
+func (t *Trigger) countFailure(status Status) {
+	switch status {
+	case Failed:
+		t.FailuresInARow++
+	case Completed:
+		t.FailuresInARow = 0
+	default:
+	}
 }
 
 func (t *Trigger) decided(upTo, next eventlog.Time) {

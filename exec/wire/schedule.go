@@ -25,6 +25,8 @@ type Item struct {
 	At    string         `json:"at,omitzero"`
 	After string         `json:"after,omitzero"`
 	Data  jsontext.Value `json:"data,omitzero"` // an object
+	Key   string         `json:"key,omitzero"`
+	Again string         `json:"again,omitzero"`
 }
 
 // Schedule asks the leader to store an item that the run's code schedules. The executor repeats

@@ -53,5 +53,6 @@ type ResolvedFailure struct {
 
 // Resolve names a failure by one of its runs. run.resolve covers the runs that failed until that one, run.reopen all.
 type Resolve struct {
-	ID string `json:"id,omitzero"`
+	ID  string `json:"id,omitzero"`
+	Key string `json:"key,omitzero"` // in place of ID
 }

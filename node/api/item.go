@@ -14,6 +14,7 @@ type Item struct {
 	Status Status `json:"status"`
 	eventlog.ItemSpec
 	RunningUser eventlog.Ref `json:"running_user"`
+	Rule        eventlog.Ref `json:"rule,omitzero"` // that made it
 
 	Run      string          `json:"run,omitzero"`
 	Started  eventlog.Time   `json:"started_date,omitzero"`
@@ -28,12 +29,16 @@ type Item struct {
 // ItemInput creates or updates an item. RunDateTime is RFC 3339; without an
 // offset it is in TimeZone.
 type ItemInput struct {
-	ID          string         `json:"id,omitzero"`
-	IfRevision  *uint64        `json:"if_revision,omitzero"`
-	Name        *string        `json:"name,omitzero"`
-	Description *string        `json:"description,omitzero"`
-	RunDateTime *string        `json:"run_date_time,omitzero"`
-	TimeZone    *string        `json:"time_zone,omitzero"` // default: UTC
+	ID          string  `json:"id,omitzero"`
+	IfRevision  *uint64 `json:"if_revision,omitzero"`
+	Name        *string `json:"name,omitzero"`
+	Description *string `json:"description,omitzero"`
+	RunDateTime *string `json:"run_date_time,omitzero"`
+	TimeZone    *string `json:"time_zone,omitzero"` // default: UTC
+	After       *string `json:"after,omitzero"`     // a duration from now, in place of RunDateTime
+	// Key names the item in an update, in place of ID. Again is for a create.
+	Key         *string        `json:"key,omitzero"`
+	Again       *string        `json:"again,omitzero"`
 	Status      *Status        `json:"status,omitzero"`
 	Function    *RefInput      `json:"function,omitzero"`
 	Automation  *RefInput      `json:"automation,omitzero"`
@@ -65,7 +70,7 @@ type ItemResults struct {
 	// They lack Data, Result and Error. If that is not enough, they have only ID, Revision, Seq and
 	// Status. item.get returns the whole record.
 	Partial bool `json:"partial,omitzero"`
-	// Existing are the places, from 0, of items that existed before with the same id and content.
+	// Existing are the places, from 0, of items that existed before with the same id or key.
 	Existing []int `json:"existing,omitzero"`
 }
 
@@ -79,6 +84,8 @@ type ItemFilter struct {
 	// RunningUser selects items that run as this user.
 	RunningUser *RefInput `json:"running_user,omitzero"`
 	Name        string    `json:"name,omitzero"` // a part of the name, in upper or lower case
+	Key         string    `json:"key,omitzero"`  // a key, or its beginning and a *
+	Rule        *RefInput `json:"rule,omitzero"` // selects the items that this rule has made
 	DueAfter    string    `json:"due_after,omitzero"`
 	DueBefore   string    `json:"due_before,omitzero"`
 }
@@ -146,7 +153,14 @@ func itemKind() Kind {
 		runningUserField(),
 		Field{Name: "priority", Means: "of the items that are due, those with the highest number run first", Help: "higher `NUMBER`s first among those that are due", Default: "0"},
 		retryField(),
+		Field{
+			Name: "key", Means: "your own name for it, at most 500 characters: no other open item or run has it. It never changes",
+			Help: "your own `KEY` for it, such as lead/42/follow-up: no other open item or run has it",
+		},
 		Field{Name: "scheduled_by", Means: "the run whose code created it"},
+		Field{Name: "rule", Means: "the rule that made it"},
+		Field{Name: "count", Means: "for how many messages of the rule it stands"},
+		Field{Name: "led_by", Means: "the ids of the rules that led to it: they do not match its events"},
 		Field{Name: "run", Means: "the id of its run, when it has begun"},
 	)
 	return Kind{

@@ -38,7 +38,7 @@ type Column struct {
 
 // Kinds describes all kinds of records, and runs.
 func Kinds() []Kind {
-	return []Kind{functionKind(), triggerKind(), itemKind(), automationKind(), userKind(), runKind()}
+	return []Kind{functionKind(), triggerKind(), itemKind(), ruleKind(), automationKind(), userKind(), runKind()}
 }
 
 // KindOf describes the records of an entity.
@@ -56,6 +56,7 @@ func Verbs() map[string][]string {
 	verbs := map[string][]string{
 		"cluster": {"status", "remove", "transfer"},
 		"audit":   {"events", "at", "verify"},
+		"message": {"send", "send_many"},
 	}
 	for _, kind := range Kinds() {
 		verbs[string(kind.Entity)] = kind.Verbs

@@ -94,6 +94,26 @@ const (
 	FailureErrorMax = 200
 )
 
+// Keys, messages and rules.
+const (
+	// KeyLengthMax bounds keys, in characters. MessageIDLengthMax bounds a sender's id of a message.
+	KeyLengthMax       = 500
+	MessageIDLengthMax = 500
+	// SubjectLengthMax bounds the subject of a message, in characters.
+	SubjectLengthMax = 255
+	// MessageBytesMax bounds the data of a message, so that it fits one commit with two items that have the same data.
+	MessageBytesMax = 128 << 10
+	// RulesMax bounds the rules: the leader compares each message with all of them.
+	RulesMax = 1000
+	// RuleSubjectsMax bounds the subjects of a rule, and the entries of its cancel_on.
+	RuleSubjectsMax = 20
+	// ExpressionLengthMax bounds a condition or a key of a rule, in characters.
+	ExpressionLengthMax = 2000
+	// RuleCancelsMax is how many items one commit cancels. So it bounds the open items with one key, and the queued items
+	// of a rule that is deleted.
+	RuleCancelsMax = 500
+)
+
 // Automations.
 const (
 	// StepsMax bounds the steps of an automation. Longer ones can be split into several.

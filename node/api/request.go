@@ -4,6 +4,7 @@ package api
 type Get struct {
 	ID     string `json:"id,omitzero"`
 	Name   string `json:"name,omitzero"`
+	Key    string `json:"key,omitzero"` // of an item or a run: the open one, or else the newest
 	Strong bool   `json:"strong,omitzero"`
 }
 
@@ -22,6 +23,7 @@ type Delete struct {
 // Cancel stops an item before its run, or a run.
 type Cancel struct {
 	ID     string `json:"id,omitzero"`
+	Key    string `json:"key,omitzero"` // in place of ID
 	Reason string `json:"reason,omitzero"`
 }
 

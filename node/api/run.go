@@ -29,6 +29,8 @@ type Run struct {
 	RunningUser     eventlog.Ref       `json:"running_user"`
 	RetryOf         string             `json:"retry_of,omitzero"` // the run that this one repeats
 	Try             bool               `json:"try,omitzero"`      // somebody tried the function while writing it
+	Key             string             `json:"key,omitzero"`
+	Rule            eventlog.Ref       `json:"rule,omitzero"` // that made its item
 	Executor        string             `json:"executor,omitzero"`
 	Started         eventlog.Time      `json:"started_date,omitzero"`
 	Finished        eventlog.Time      `json:"finished_date,omitzero"`
@@ -54,12 +56,18 @@ type Call struct {
 	Try bool `json:"try,omitzero"`
 	// Once is for run.retry: it refuses to repeat a run that another run repeats already. The error names that one.
 	Once bool `json:"once,omitzero"`
+	// Key is that of the new run, and Again says what happens while an item or a run with it is open. In run.retry, Key names
+	// the run to repeat, in place of ID.
+	Key   string `json:"key,omitzero"`
+	Again string `json:"again,omitzero"`
 }
 
 // RunList filters runs.
 type RunList struct {
 	List
 	Name     string    `json:"name,omitzero"` // as of ItemFilter
+	Key      string    `json:"key,omitzero"`  // likewise
+	Rule     *RefInput `json:"rule,omitzero"` // likewise
 	Status   Status    `json:"status,omitzero"`
 	Trigger  string    `json:"trigger,omitzero"`
 	Item     string    `json:"item,omitzero"`
@@ -136,6 +144,7 @@ func runKind() Kind {
 			{Name: "function", Means: "or `automation`"}, {Name: "automation", Means: "or `function`"}, {Name: "function_version", Means: "known when an attempt has ended"},
 			{Name: "data", Means: "its input; `run.list` has it only if asked"}, {Name: "running_user", Means: "the user as whom it runs"},
 			{Name: "retry_of", Means: "the run that this one repeats"}, {Name: "try", Means: "somebody tried the function while writing it"},
+			{Name: "key", Means: "that of its item, or of the call"}, {Name: "rule", Means: "the rule that made its item"},
 			{Name: "executor", Means: "of the last attempt"}, {Name: "lateness_ms", Means: "how late the first attempt began"}, {Name: "retry_at", Means: "when the next attempt begins"},
 			{Name: "logs", Means: "objects with `time`, `stream` and `text`: the first 4 KiB of output"}, {Name: "logs_truncated", Means: "`run.logs` has more"},
 			{Name: "sandbox", Means: "level in which the last attempt ran"}, {Name: "stopped", Means: "`asked` or `killed`: how a canceled or timed-out run ended"},

@@ -80,6 +80,7 @@ const FirstOutput = "1.0.0"
 type RunLogsInput struct {
 	ID      string `json:"id,omitzero"`
 	Name    string `json:"name,omitzero"` // as of Get
+	Key     string `json:"key,omitzero"`  // likewise
 	Strong  bool   `json:"strong,omitzero"`
 	Attempt *int   `json:"attempt,omitzero"`
 	After   string `json:"after,omitzero"`

@@ -37,7 +37,7 @@ type TriggerList struct {
 	TimeZone string    `json:"time_zone,omitzero"` // such as Europe/Berlin, or UTC
 }
 
-// Pause names the trigger to pause or to resume.
+// Pause names the trigger or the rule to pause or to resume.
 type Pause struct {
 	ID         string  `json:"id,omitzero"`
 	IfRevision *uint64 `json:"if_revision,omitzero"`

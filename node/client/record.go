@@ -29,6 +29,11 @@ func (c *Client) Items() Records[api.ItemInput, api.ItemList, api.Item] {
 	return Records[api.ItemInput, api.ItemList, api.Item]{c, "item"}
 }
 
+// Rules turn messages, and events of Belfry, into items. Deleting one cancels its items that wait.
+func (c *Client) Rules() Records[api.RuleInput, api.NamedList, api.Rule] {
+	return Records[api.RuleInput, api.NamedList, api.Rule]{c, "rule"}
+}
+
 // Automations are sequences of steps.
 func (c *Client) Automations() Records[api.AutomationInput, api.NamedList, api.Automation] {
 	return Records[api.AutomationInput, api.NamedList, api.Automation]{c, "automation"}

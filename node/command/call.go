@@ -19,6 +19,8 @@ type Call struct {
 	New eventlog.RunCreated // with the references that the caller wrote
 	// Once says that nothing happens if another run repeats New.RetryOf already.
 	Once bool
+	// Again says what happens while a job with New.Key is open.
+	Again eventlog.Again
 }
 
 // Target implements Command.
@@ -38,22 +40,25 @@ func NewCall(by By, in api.Call, of eventlog.Entity, run string) (Call, error) {
 	} else {
 		c.New.Function.Name = in.ID
 	}
-	c.New.Try = in.Try
+	c.New.Try, c.New.Key, c.Again = in.Try, in.Key, eventlog.Again(in.Again)
 	var err error
 	c.New.Data, err = parseData(in.Data)
-	return c, err
+	return c, firstError(err, checkKey(in.Key), checkAgain(c.Again, in.Key))
 }
 
 // NewRetry makes the command of a request to repeat a run, whose whole record is of. The
 // request's data replaces that of the run.
 func NewRetry(by By, in api.Call, of *projection.Job, run string) (Call, error) {
 	c := Call{By: by, Run: run, Once: in.Once}
+	if in.Again != "" {
+		return c, api.Errorf(api.Invalid, "again", "run.retry does not take again: leave it out")
+	}
 	if !of.Status.Final() {
 		return c, api.Errorf(api.IllegalTransition, "", "the run is %s: wait until it has ended, or cancel it, then retry it", of.Status)
 	}
 	c.New = eventlog.RunCreated{
 		Name: of.Live.Name, Data: of.Live.Data, RunningUser: of.Live.Runner(), Retry: of.Live.Retry, RetryOf: of.RunID(), Try: of.Try || in.Try,
-		TimeZone: of.Live.TimeZone, FirstScheduledFor: cmp.Or(of.Live.FirstDue, of.RunDateTime),
+		TimeZone: of.Live.TimeZone, FirstScheduledFor: cmp.Or(of.Live.FirstDue, of.RunDateTime), Count: of.Live.Count, LedBy: of.Live.LedBy,
 	}
 	c.New.Function, c.New.Automation = refsOf(of.Target)
 	data, err := parseData(in.Data)
@@ -95,5 +100,13 @@ func (c Call) decide(state *projection.State) ([]eventlog.Event, error) {
 	}
 	created.Run, created.ScheduledFor = c.Run, c.Now
 	created.Name = cmp.Or(created.Name, created.Function.Name+created.Automation.Name)
-	return []eventlog.Event{c.event(eventlog.EntityRun, c.Run, 1, &created)}, nil
+	events, _, err := c.freeKey(state, keyed{id: c.Run, key: created.Key, again: c.Again, differs: func(open *projection.Job) []string {
+		asked := draftOfItem(open)
+		asked.Function, asked.Automation, asked.Data, asked.RunningUser = created.Function, created.Automation, created.Data, eventlog.UserID(created.RunningUser)
+		return differences(draftOfItem(open), "", asked, "")
+	}})
+	if err != nil {
+		return nil, err
+	}
+	return append(events, c.event(eventlog.EntityRun, c.Run, 1, &created)), nil
 }

@@ -113,6 +113,12 @@ func (c Create) decide(state *projection.State) ([]eventlog.Event, error) {
 	}
 	created := c.event(c.Entity, c.ID, former.Revision+1, record.created())
 	created.Former = former.Seq
+	switch record := record.(type) {
+	case *itemDraft:
+		return c.item(state, created, record)
+	case *ruleDraft:
+		return c.rule(state, created, &record.RuleSpec)
+	}
 	return []eventlog.Event{created}, nil
 }
 
@@ -139,6 +145,9 @@ func (c Create) Repeats(life []eventlog.Event, state *projection.State) (same bo
 	if err := asked.resolve(runner{caller: user}, state, nil); err != nil {
 		field, _, _ := strings.Cut(api.FieldOf(err), ".")
 		return false, []string{field} // it refers to a record that does not exist
+	}
+	if item, ok := asked.(*itemDraft); ok {
+		asked = item.askedAt(life[0].Time)
 	}
 	asked.common().ID = ""
 	asked.normalize(c.User)

@@ -22,12 +22,15 @@ func (c Delete) asks(state *projection.State) access.Request {
 	if c.Entity == eventlog.EntityTrigger {
 		return c.wantsTrigger(state, "delete", c.ID)
 	}
-	return c.wants(c.Entity, "delete")
+	return c.wants(c.Entity, "delete", ruleRunners(state, c.ID)...)
 }
 
 func (c Delete) decide(state *projection.State) ([]eventlog.Event, error) {
 	if c.Entity == eventlog.EntityTrigger {
 		return c.trigger(state)
+	}
+	if c.Entity == eventlog.EntityRule {
+		return c.rule(state)
 	}
 	r, err := findDefinition(state, c.Entity, c.ID, c.IfRevision)
 	if err != nil {

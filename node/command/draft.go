@@ -56,6 +56,8 @@ func newDraft(entity eventlog.Entity) draft {
 		return new(automationDraft)
 	case eventlog.EntityTrigger:
 		return newTriggerDraft()
+	case eventlog.EntityRule:
+		return newRuleDraft()
 	case eventlog.EntityUser:
 		return new(userDraft)
 	default:

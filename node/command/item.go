@@ -1,6 +1,7 @@
 package command
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/go-json-experiment/json"
@@ -17,6 +18,18 @@ type itemDraft struct {
 	header
 	Status api.Status `json:"status"`
 	eventlog.ItemSpec
+	// Requests have these, records do not. check turns After into RunDateTime.
+	After *eventlog.Duration `json:"after"`
+	Again eventlog.Again     `json:"again"`
+}
+
+// askedAt returns the item as the same request would have made it at another time.
+func (i *itemDraft) askedAt(now eventlog.Time) *itemDraft {
+	c := *i
+	if i.After != nil {
+		c.RunDateTime = later(now, *i.After)
+	}
+	return &c
 }
 
 // draftOfItem is a stored item, ready to be changed. Its Live must be set.
@@ -34,21 +47,61 @@ func (i *itemDraft) load(projection.Record) {}
 func (i *itemDraft) normalize(creator string) {
 	normalizeJob(&i.Function, &i.Automation, &i.Data, &i.RunningUser, creator)
 	i.Status = "" // a new item is Queued, whether the caller says so or not
+	i.ID, i.After, i.Again = "", nil, ""
+	i.Key, i.ScheduledBy, i.LedBy = projection.FamilyOf(i.Key), "", nil
 }
 
 func (i *itemDraft) created() eventlog.Payload {
 	return &eventlog.ItemCreated{Name: i.Name, ItemSpec: i.ItemSpec}
 }
 
-func (i *itemDraft) check(_ By, old draft) []error {
+func (i *itemDraft) check(by By, old draft) []error {
 	was := before[itemDraft](old)
 	return []error{
-		readOnly("scheduled_by", i.ScheduledBy, was.ScheduledBy),
+		readOnly("scheduled_by", i.ScheduledBy, was.ScheduledBy), readOnly("rule", i.Rule, was.Rule), readOnly("count", i.Count, was.Count),
+		readOnly("led_by", slices.Equal(i.LedBy, was.LedBy), true),
+		i.checkAfter(by.Now, old), i.checkKey(old),
 		must(i.Status == "" || i.Status == api.Queued, api.Invalid, "status", "a new item is Queued, not %s: leave status out", show(string(i.Status))),
-		must(i.RunDateTime != 0, api.Invalid, "run_date_time", "run_date_time is missing: write it like 2026-11-24T12:00:00Z"),
+		must(i.RunDateTime != 0, api.Invalid, "run_date_time", "run_date_time is missing: write it like 2026-11-24T12:00:00Z, or give after, such as 1d"),
 		checkRange("priority", i.Priority, -api.PriorityMax, api.PriorityMax),
 		checkTarget(&i.Function, &i.Automation, was.Function, was.Automation),
 	}
+}
+
+func (i *itemDraft) checkAfter(now eventlog.Time, old draft) error {
+	if i.After == nil {
+		return nil
+	}
+	if i.RunDateTime != before[itemDraft](old).RunDateTime {
+		return api.Errorf(api.Invalid, "after", "run_date_time and after are both given: keep one")
+	}
+	after := *i.After
+	if i.RunDateTime = later(now, after); old != nil {
+		i.After = nil // it is no change
+	}
+	return checkRange("after", after, 0, afterMax)
+}
+
+func (i *itemDraft) checkKey(old draft) error {
+	if old == nil {
+		return firstError(checkKey(i.Key), checkAgain(i.Again, i.Key))
+	}
+	return firstError(
+		must(i.Key == before[itemDraft](old).Key, api.Invalid, "key", "the key of an item never changes: cancel it, and create a new one"),
+		must(i.Again == "", api.Invalid, "again", "only a create takes again: leave it out"),
+	)
+}
+
+// item creates an item, whose first event is given.
+func (c Create) item(state *projection.State, created eventlog.Event, item *itemDraft) ([]eventlog.Event, error) {
+	events, key, err := c.freeKey(state, keyed{id: c.ID, key: item.Key, again: item.Again, scheduledBy: item.ScheduledBy, differs: func(open *projection.Job) []string {
+		return differences(draftOfItem(open), open.Live.CreatedBy, item.askedAt(open.Created), c.User)
+	}})
+	if err != nil {
+		return nil, err
+	}
+	created.Data.(*eventlog.ItemCreated).Key = key
+	return append(events, created), nil
 }
 
 func (i *itemDraft) resolve(who runner, state *projection.State, old draft) error {
@@ -147,11 +200,7 @@ func (c CancelJob) decide(state *projection.State) ([]eventlog.Event, error) {
 	case projection.Canceled:
 		return nil, nil
 	case projection.Queued:
-		canceled := &eventlog.Canceled{Reason: c.Reason}
-		if job.Kind != projection.KindItem {
-			canceled.RunAttempt = attemptOf(job)
-		}
-		return []eventlog.Event{c.jobEvent(job, canceled)}, nil
+		return []eventlog.Event{c.cancelEvent(job, c.Reason)}, nil
 	case projection.Processing:
 		return nil, api.Errorf(api.IllegalTransition, "", "the item is Processing: run.cancel stops its run, %s", job.RunID())
 	case projection.Completed, projection.Failed:

@@ -36,6 +36,7 @@ type RunningAttempt struct {
 // ItemRequest is the item, as the code gave it.
 type ItemRequest struct {
 	Name, At, After string // one of At and After
+	Key, Again      string
 	Function, Data  []byte // JSON
 }
 
@@ -49,18 +50,13 @@ func NewScheduleItem(now eventlog.Time, by RunningAttempt, in ItemRequest) (Sche
 	case in.At != "" && in.After != "":
 		return c, api.Errorf(api.InvalidTime, "after", "at and after are both given: keep one")
 	}
-	at := in.At
+	fields := map[string]any{"name": in.Name, "key": in.Key, "again": in.Again, "data": jsontext.Value(in.Data), "function": jsontext.Value(in.Function)}
 	if in.After != "" {
-		after, err := eventlog.ParseDuration(in.After)
-		if err != nil {
-			return c, api.Errorf(api.Invalid, "after", "%s is not a duration: write it like 90s, 1h30m or 3d", show(in.After))
-		}
-		if err := checkRange("after", after, 0, afterMax); err != nil {
-			return c, err
-		}
-		at = now.Std().Add(time.Duration(after)).Format(eventlog.TimeLayout)
+		fields["after"] = in.After
+	} else {
+		fields["run_date_time"] = in.At
 	}
-	request, err := json.Marshal(map[string]any{"name": in.Name, "run_date_time": at, "data": jsontext.Value(in.Data), "function": jsontext.Value(in.Function)}, json.Deterministic(true))
+	request, err := json.Marshal(fields, json.Deterministic(true))
 	if err != nil {
 		return c, api.Errorf(api.Invalid, "function", `function must be an id, a name, or {"id": "…"}`)
 	}
@@ -91,7 +87,7 @@ func (c ScheduleItem) decide(state *projection.State) ([]eventlog.Event, error) 
 	}
 	c.item.User = job.Live.Runner()
 	item := c.item.record.copy().(*itemDraft)
-	item.ScheduledBy, c.item.record = c.Run, item
+	item.ScheduledBy, item.LedBy, c.item.record = c.Run, job.Live.LedBy, item
 	return Decide(state, c.item)
 }
 

@@ -94,7 +94,7 @@ func refsOf(target string) (function, automation eventlog.Ref) {
 	return eventlog.Ref{ID: target}, automation
 }
 
-// inUse prevents the deletion of a record to which open jobs, active triggers or automations refer.
+// inUse prevents the deletion of a record to which open jobs, active triggers, rules or automations refer.
 func inUse(state *projection.State, what, id string) error {
 	open := 0
 	for _, n := range state.OpenJobs(id) {
@@ -107,7 +107,7 @@ func inUse(state *projection.State, what, id string) error {
 		return api.Errorf(api.InUse, "", "the active trigger %s (%s) refers to %s: pause or delete it, then delete this", show(t.Name), t.ID, what)
 	}
 	if by, part := state.Referrer(id); by != nil {
-		return api.Errorf(api.InUse, "", "%s of %s refers to %s: update that, then delete this", part, show(by.Header().Name), what)
+		return api.Errorf(api.InUse, "", "%s %s refers to %s: update that, then delete this", part, show(by.Header().Name), what)
 	}
 	return nil
 }
@@ -144,5 +144,10 @@ func runners(state *projection.State, target string) []string {
 		}
 		return true
 	})
+	for _, r := range state.Rules() {
+		if r.Target() == target {
+			users[r.Runner()] = true
+		}
+	}
 	return slices.Sorted(maps.Keys(users))
 }

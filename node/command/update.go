@@ -96,6 +96,8 @@ func (c Update) asks(state *projection.State) access.Request {
 	switch c.Entity {
 	case eventlog.EntityTrigger:
 		return c.wantsTrigger(state, "update", c.ID)
+	case eventlog.EntityRule:
+		return c.wants(c.Entity, "update", ruleRunners(state, c.ID)...)
 	case eventlog.EntityItem:
 		if job := state.Job(c.ID); job != nil && job.Live != nil {
 			return c.wants(c.Entity, "update", job.Live.Runner())
@@ -112,6 +114,8 @@ func (c Update) decide(state *projection.State) ([]eventlog.Event, error) {
 		return c.trigger(state)
 	case eventlog.EntityItem:
 		return c.item(state)
+	case eventlog.EntityRule:
+		return c.rule(state)
 	default:
 		return c.definition(state)
 	}

@@ -155,7 +155,7 @@ func checkUserField(name string, value jsontext.Value) error {
 	return nil
 }
 
-// userInUse prevents the deletion of the last superuser, and of a user as whom open jobs or active
+// userInUse prevents the deletion of the last superuser, and of a user as whom open jobs, rules or active
 // triggers run.
 func userInUse(state *projection.State, u *projection.User) error {
 	if u.Superuser() && state.Superusers() == 1 {
@@ -166,6 +166,11 @@ func userInUse(state *projection.State, u *projection.User) error {
 	}
 	if t := activeTrigger(state, func(t *projection.Trigger) bool { return t.Runner() == u.ID }); t != nil {
 		return api.Errorf(api.InUse, "", "the active trigger %s (%s) runs as %s: pause or delete it, then delete the user", show(t.Name), t.ID, u.ID)
+	}
+	for _, r := range state.Rules() {
+		if r.Runner() == u.ID {
+			return api.Errorf(api.InUse, "", "the rule %s runs as %s: give it another running_user or delete it, then delete the user", show(r.Name), u.ID)
+		}
 	}
 	return nil
 }

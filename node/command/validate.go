@@ -78,10 +78,10 @@ func checkDescription(request jsontext.Value) error {
 		"description has more than %d characters: shorten it", api.DescriptionLengthMax)
 }
 
-// checkActive refuses an update of a trigger that sets active to null. The default is true, so a client that
+// checkActive refuses an update of a trigger or a rule that sets active to null. The default is true, so a client that
 // writes unset fields as null would resume a paused trigger.
 func checkActive(entity eventlog.Entity, request jsontext.Value) error {
-	if entity != eventlog.EntityTrigger || !bytes.Contains(request, []byte("null")) {
+	if entity != eventlog.EntityTrigger && entity != eventlog.EntityRule || !bytes.Contains(request, []byte("null")) {
 		return nil
 	}
 	var in struct {

@@ -34,6 +34,8 @@ func Of(r projection.Record, last projection.Status, names *projection.State) Re
 			a.Steps[n].Function, a.Steps[n].Data = present(names, a.Steps[n].Function), orEmpty(a.Steps[n].Data)
 		}
 		return a
+	case *projection.Rule:
+		return rule(r, names)
 	case *projection.Trigger:
 		return trigger(r, last, names)
 	default: // its fields are those of the API
@@ -52,6 +54,25 @@ func trigger(t *projection.Trigger, last projection.Status, names *projection.St
 		r.LastRun = &api.LastRun{ID: t.LastRun, Status: api.Status(last.String()), ScheduledFor: t.LastFor}
 	}
 	return r
+}
+
+func rule(of *projection.Rule, state *projection.State) *api.Rule {
+	did := state.Tally(of.ID)
+	r := &api.Rule{
+		Meta: of.Meta, RuleSpec: of.RuleSpec, RunningUser: userRef(state, of.Runner()), PauseReason: of.PauseReason,
+		Matched: did.Matched, Created: did.Created, Canceled: did.Canceled, Failed: did.Failed, Open: state.CountItemsOf(of.ID),
+		LastMatchedDate: did.LastMatched, LastError: did.LastError, LastErrorDate: did.LastFailed,
+	}
+	r.Function, r.Automation = Target(state, of.Target())
+	return r
+}
+
+// RuleOf is the rule that made a job. It is empty for other jobs, and has no name if the rule was deleted.
+func RuleOf(job *projection.Job, names *projection.State) eventlog.Ref {
+	if r := names.Rule(job.Rule); r != nil {
+		return eventlog.Ref{ID: r.ID, Name: r.Name}
+	}
+	return eventlog.Ref{ID: job.Rule}
 }
 
 func user(u *projection.User) *api.User {
@@ -111,7 +132,7 @@ func Item(job *projection.Job, names *projection.State) *api.Item {
 	l := job.Live
 	r := &api.Item{Meta: meta(job), Status: api.Status(job.Status.String()), ItemSpec: l.ItemSpec, RunningUser: userRef(names, l.Runner())}
 	r.Function, r.Automation = Target(names, job.Target)
-	r.Data, r.Finished = orEmpty(l.Data), finished(job)
+	r.Data, r.Finished, r.Rule = orEmpty(l.Data), finished(job), RuleOf(job, names)
 	if l.Run != nil {
 		r.Run, r.Started = eventlog.RunOfItem(job.ID), started(l.Run)
 		r.Result, r.Error = l.Run.Result, l.Run.Error
@@ -184,7 +205,7 @@ func Run(job *projection.Job, names *projection.State) *api.Run {
 		Meta: meta(job), Source: SourceOf(job), Manual: l.Manual,
 		ScheduledFor: job.RunDateTime, Status: api.Status(job.Status.String()), Attempt: run.Attempt,
 		FunctionVersion: run.Ended.FunctionVersion, Data: orEmpty(l.Data),
-		RunningUser: userRef(names, l.Runner()), RetryOf: job.RetryOf, Try: job.Try, Executor: run.Executor,
+		RunningUser: userRef(names, l.Runner()), RetryOf: job.RetryOf, Try: job.Try, Key: job.Key, Rule: RuleOf(job, names), Executor: run.Executor,
 		Started: started(run), Finished: finished(job), LatenessMS: run.Lateness, RetryAt: run.RetryAt,
 		Result: run.Result, Error: run.Error,
 		Logs: append([]eventlog.LogLine{}, run.Ended.Logs...), LogsTruncated: run.Ended.LogsTruncated,

@@ -72,6 +72,8 @@ type Config struct {
 	Clock func() time.Time
 	// Zones finds the time zones of triggers. Defaults to the database of the machine.
 	Zones command.Zones
+	// Site is the address of the web page, such as http://127.0.0.1:8420. Rules see links to it.
+	Site string
 	// Logger defaults to slog.Default.
 	Logger *slog.Logger
 }

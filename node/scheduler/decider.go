@@ -15,9 +15,10 @@ import (
 // decider decides commands, applies their events to the state, and gathers the events
 // into commits. The state is ahead of the log by the open commits.
 type decider struct {
-	cfg   *Config
-	stats *Stats
-	ids   *idSource
+	cfg      *Config
+	stats    *Stats
+	ids      *idSource
+	rulebook *command.Rulebook
 
 	// mu guards all fields below, and what they have. The loop writes, readers share.
 	mu         sync.RWMutex
@@ -39,7 +40,7 @@ type decider struct {
 
 func newDecider(cfg *Config, stats *Stats, ids *idSource) *decider {
 	return &decider{
-		cfg: cfg, stats: stats, ids: ids,
+		cfg: cfg, stats: stats, ids: ids, rulebook: &command.Rulebook{Site: cfg.Site},
 		state: projection.NewState(), ready: readyPools{}, watchers: runWatchers{},
 		clock: clockWatch{cfg: cfg, stats: stats}, leadership: newLeadership(cfg),
 	}
@@ -62,19 +63,25 @@ func (d *decider) held() bool { return d.clockWrong || d.diskFull != "" }
 
 // decide runs a command and adds its events to the open commit.
 func (d *decider) decide(c command.Command) (events int, err error) {
-	list, err := d.runCommand(c)
+	result := d.result(c)
+	return result.Events, result.Err
+}
+
+// result is decide for a caller.
+func (d *decider) result(c command.Command) Result {
+	events, err := d.runCommand(c)
 	if err != nil {
 		d.stats.Refusals.Add(1)
-		return 0, err
+		return Result{Err: err}
 	}
-	if err := d.apply(list); err != nil {
-		return 0, err
+	if err := d.apply(events); err != nil || len(events) == 0 {
+		return Result{Err: err}
 	}
-	return len(list), nil
+	return Result{Events: len(events), First: &events[0]}
 }
 
 // gather adds the events of one command to the open commit, all or none, and applies
-// them to the state.
+// them to the state. Then the rules act on them.
 func (d *decider) gather(events []eventlog.Event) error {
 	if len(events) == 0 {
 		return nil
@@ -83,16 +90,9 @@ func (d *decider) gather(events []eventlog.Event) error {
 	if c == nil {
 		c = d.commits.begin(d.ids.ULID(d.cfg.Clock()))
 	}
-	size, encoded := 0, make([]eventlog.Encoded, len(events))
-	for n := range events {
-		e := &events[n]
-		e.Source = "/belfry/" + d.cfg.Node
-		e.ID = eventID(c.id, len(c.events)+n)
-		var err error
-		if encoded[n], err = eventlog.Encode(e); err != nil {
-			return api.Errorf(api.Internal, "", "%v", err)
-		}
-		size += encoded[n].Size()
+	encoded, size, err := d.encode(c, events)
+	if err != nil {
+		return api.Errorf(api.Internal, "", "%v", err)
 	}
 	if size > eventlog.EventBytesMax {
 		return api.Errorf(api.TooLarge, "", "the record has %d bytes as an event, more than %d: make it smaller", size, eventlog.EventBytesMax)
@@ -104,6 +104,31 @@ func (d *decider) gather(events []eventlog.Event) error {
 	if len(c.events) == 0 {
 		d.commits.add(c)
 	}
+	reactions := command.Reactions(d.state, d.rulebook, events, nil)
+	d.add(c, events, encoded)
+	if len(reactions) > 0 {
+		d.react(&events[0], reactions)
+	}
+	return nil
+}
+
+// encode gives events the ids that they have at the end of a commit, and writes them.
+func (d *decider) encode(c *commit, events []eventlog.Event) (encoded []eventlog.Encoded, size int, err error) {
+	encoded = make([]eventlog.Encoded, len(events))
+	for n := range events {
+		e := &events[n]
+		e.Source = "/belfry/" + d.cfg.Node
+		e.ID = eventID(c.id, len(c.events)+n)
+		if encoded[n], err = eventlog.Encode(e); err != nil {
+			return nil, 0, err
+		}
+		size += encoded[n].Size()
+	}
+	return encoded, size, nil
+}
+
+// add puts events at the end of a commit, and applies them to the state.
+func (d *decider) add(c *commit, events []eventlog.Event, encoded []eventlog.Encoded) {
 	for n := range events {
 		e := &events[n]
 		c.add(e, encoded[n], d.commits.linkTo(d.state.SeqOf(e)))
@@ -113,7 +138,6 @@ func (d *decider) gather(events []eventlog.Event) error {
 	}
 	d.stats.Events.Add(uint64(len(events)))
 	d.applied(events)
-	return nil
 }
 
 // fold folds a stored message into a state, and notes what the auditor finds.
@@ -190,6 +214,7 @@ func (d *decider) lost(c *commit) {
 
 // takeDue fires the triggers that are due, and moves jobs that are due to their pools.
 func (d *decider) takeDue() {
+	d.readTriggers()
 	at := d.now()
 	for d.commits.openBytes() < openBytesMax {
 		t := d.state.TakeOccurrence(at)

@@ -92,7 +92,7 @@ func (p *pool) first(state *projection.State, at eventlog.Time) *readyJob {
 	for len(p.ready) > 0 {
 		r := &p.ready[0]
 		switch {
-		case !r.unchanged() || poolOf(state, r.job) != p.name:
+		case !r.unchanged() || poolOf(state, r.job) != p.name || state.Held(r.job):
 			heap.Pop(&p.ready)
 		case r.due > at: // the clock went back
 			state.PutBack(p.take().job)

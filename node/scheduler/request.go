@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
@@ -46,6 +47,7 @@ type Result struct {
 	Err error // why it was refused
 	// Events follow from the command. A command that changes nothing has none.
 	Events int
+	First  *eventlog.Event // of them, without its Prev; read-only
 }
 
 // Commits are the sequences of Repeated. Call it when Do has returned.
@@ -114,11 +116,11 @@ func (q *requests) decide(r Request) (answer Answer, failed error) {
 			noRoom++
 			continue
 		}
-		events, err := d.decide(c)
+		result := d.result(c)
 		if d.stale { // by a defect: nothing of this request will be stored
-			return answer, err
+			return answer, result.Err
 		}
-		answer.Results[n] = Result{Err: err, Events: events}
+		answer.Results[n] = result
 	}
 	if r.View != nil {
 		if failed = d.show(r.View); failed != nil && answer.Stores() {
@@ -155,7 +157,7 @@ func (q *requests) checkDisk(c command.Command) error {
 		return nil
 	}
 	switch c.(type) {
-	case command.CancelJob, command.PauseTrigger, command.Delete:
+	case command.CancelJob, command.PauseTrigger, command.PauseRule, command.Delete:
 		return nil // they need little, and less is stored afterwards
 	}
 	if events, err := q.decider.runCommand(c); err != nil || len(events) == 0 {

@@ -2,6 +2,7 @@ package scheduler
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -59,7 +60,7 @@ func (q *questions) answer(ctx context.Context, executor string, ask wire.Schedu
 	c, failed := command.NewScheduleItem(q.decider.now(), command.RunningAttempt{
 		Run: ask.Run, Attempt: ask.Attempt, Executor: executor, Incarnation: ask.Incarnation,
 	}, command.ItemRequest{
-		Name: ask.Item.Name, At: ask.Item.At, After: ask.Item.After, Function: ask.Item.Function, Data: ask.Item.Data,
+		Name: ask.Item.Name, At: ask.Item.At, After: ask.Item.After, Key: ask.Item.Key, Again: ask.Item.Again, Function: ask.Item.Function, Data: ask.Item.Data,
 	})
 	request := Request{View: func(state *projection.State) {
 		reply.Epoch = state.Cluster().Leader.Seq
@@ -67,7 +68,11 @@ func (q *questions) answer(ctx context.Context, executor string, ask wire.Schedu
 		if run == nil || failed != nil {
 			return
 		}
-		if job := state.Job(command.ScheduledID(ask.Run, run.FirstClaimed, ask.Item.Name)); job != nil {
+		job := state.Job(command.ScheduledID(ask.Run, run.FirstClaimed, ask.Item.Name))
+		if job == nil && !full {
+			job = state.ByKey(ask.Item.Key, projection.Queued) // it stands for the new item, or the command has failed
+		}
+		if job != nil {
 			reply.Answer.ID, reply.Answer.RunDateTime = job.ID, job.RunDateTime.Std().Format(eventlog.TimeLayout)
 		}
 	}}
@@ -79,7 +84,9 @@ func (q *questions) answer(ctx context.Context, executor string, ask wire.Schedu
 		return false
 	}
 	for _, o := range answer.Results {
-		failed = o.Err
+		if _, exists := errors.AsType[*command.ExistingError](o.Err); !exists {
+			failed = o.Err
+		}
 		if o.Events > 0 {
 			q.loop.post(func() {
 				if a := q.attempts.open[ask.Run]; a != nil {

@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"time"
 
@@ -61,6 +62,12 @@ func (ch *changer) change(ctx context.Context, r *request, c command.Command) (a
 // content, or was created with it: the caller may have lost the first answer. If that is an item which was canceled since,
 // the answer has both the record and an error, because nothing will run.
 func (ch *changer) outcome(ctx context.Context, log eventlog.Log, c command.Command, v view, err error, open scheduler.OpenCommits) (any, error) {
+	if existing, ok := errors.AsType[*command.ExistingError](err); ok {
+		v.id = existing.ID
+		if open, err = ch.scheduler.Read(ctx, v.see); err != nil {
+			return nil, err
+		}
+	}
 	create, creates := c.(command.Create)
 	if err != nil && (!creates || api.AsError(err).Entity == "" || !v.found) {
 		return nil, err
@@ -124,6 +131,9 @@ func (ch *changer) startRun(ctx context.Context, r *request, c command.Command, 
 	answer, past, err := ch.do(ctx, r, nil, c)
 	if err == nil && len(past) == 0 {
 		err = answer.Results[0].Err
+	}
+	if existing, ok := errors.AsType[*command.ExistingError](err); ok {
+		return ch.reader.run(ctx, r, existing.ID)
 	}
 	if err != nil {
 		return nil, err

@@ -12,7 +12,7 @@ import (
 
 // itemFilter makes the filter of a list. due_after is inclusive, due_before exclusive.
 func itemFilter(ctx context.Context, rd *reader, r *request, in api.ItemFilter) (func(*projection.Job) bool, error) {
-	fits, err := rd.jobFilter(ctx, r, in.Name, in.Status, in.Function, in.RunningUser)
+	fits, err := rd.jobFilter(ctx, r, in)
 	if err != nil {
 		return nil, err
 	}
@@ -44,20 +44,25 @@ func idFilter(ids []string, prefix string) (func(id string) bool, error) {
 	return func(id string) bool { return ids == nil || chosen[eventlog.Suffix(id)] }, nil
 }
 
-// jobFilter makes the filters that lists of items and of runs share.
-func (rd *reader) jobFilter(ctx context.Context, r *request, name string, in api.Status, ofFunction, ofUser *api.RefInput) (func(*projection.Job) bool, error) {
-	status, anyStatus, err := statusFilter(in)
+// jobFilter makes the filters that lists of items and of runs share: name, key, status, function, user and rule.
+func (rd *reader) jobFilter(ctx context.Context, r *request, in api.ItemFilter) (func(*projection.Job) bool, error) {
+	status, anyStatus, err := statusFilter(in.Status)
 	if err != nil {
 		return nil, err
 	}
-	function, err := rd.refFilter(ctx, r, eventlog.EntityFunction, "function", ofFunction)
+	function, err := rd.refFilter(ctx, r, eventlog.EntityFunction, "function", in.Function)
 	if err != nil {
 		return nil, err
 	}
-	user, err := rd.refFilter(ctx, r, eventlog.EntityUser, "running_user", ofUser)
-	named := nameFilter(name)
+	rule, err := rd.refFilter(ctx, r, eventlog.EntityRule, "rule", in.Rule)
+	if err != nil {
+		return nil, err
+	}
+	user, err := rd.refFilter(ctx, r, eventlog.EntityUser, "running_user", in.RunningUser)
+	named, keyed := nameFilter(in.Name), keyFilter(in.Key)
 	return func(job *projection.Job) bool {
-		return (anyStatus || job.Status == status) && (function == "" || job.Target == function) && (user == "" || job.Runner == user) && named(job.Name)
+		return keyed(job.Key) && (anyStatus || job.Status == status) && (function == "" || job.Target == function) &&
+			(rule == "" || job.Rule == rule) && (user == "" || job.Runner == user) && named(job.Name)
 	}, err
 }
 
@@ -79,7 +84,7 @@ func statusFilter(in api.Status) (status projection.Status, all bool, err error)
 	return 0, true, nil
 }
 
-// refFilter returns the id of the function or the user in a filter, or "" for an empty filter. It finds
+// refFilter returns the id of the function, the rule or the user in a filter, or "" for an empty filter. It finds
 // a deleted one by id only.
 func (rd *reader) refFilter(ctx context.Context, r *request, entity eventlog.Entity, field string, ref *api.RefInput) (string, error) {
 	if ref == nil {

@@ -76,7 +76,7 @@ func searchJobs(ctx context.Context, rd *reader, r *request, over scanOf[project
 // themselves.
 func takesID(verb string) bool {
 	switch _, action := split(verb); action {
-	case "get", "update", "delete", "pause", "resume", "preview", "cancel", "retry", "versions", "logs":
+	case "get", "update", "delete", "pause", "resume", "preview", "cancel", "retry", "versions", "logs", "test":
 		return true
 	default:
 		return verb == "trigger.run"
@@ -101,11 +101,16 @@ func (ch *changer) byName(entity eventlog.Entity, do verb) verb {
 		if err != nil {
 			return nil, err
 		}
-		named := *r
-		in["id"], _ = json.Marshal(id)
-		named.body, _ = json.Marshal(in, json.Deterministic(true)) // it was JSON before
-		return do(ctx, &named)
+		return do(ctx, r.withID(in, id))
 	}
+}
+
+// withID returns a copy of the request whose body has these fields and an id.
+func (r *request) withID(fields map[string]jsontext.Value, id string) *request {
+	named := *r
+	fields["id"], _ = json.Marshal(id)
+	named.body, _ = json.Marshal(fields, json.Deterministic(true)) // it was JSON before
+	return &named
 }
 
 // idOfRepeated returns the id of the record that a repeated request was about, or "" for a new request. The

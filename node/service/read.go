@@ -77,6 +77,8 @@ func (rd *reader) find(ctx context.Context, r *request, entity eventlog.Entity, 
 // oneOf returns the id or the name of a get. It fails unless exactly one is given.
 func oneOf(in api.Get) (string, error) {
 	switch {
+	case in.Key != "": // byKey has replaced that of an item or a run
+		return "", api.Errorf(api.Invalid, "key", "only items and runs are found by a key: give an id or a name")
 	case in.ID == "" && in.Name == "":
 		return "", api.Errorf(api.Invalid, "id", "id is missing: give an id or a name")
 	case in.ID != "" && in.Name != "":

@@ -91,7 +91,7 @@ func (h *runs) list(ctx context.Context, r *request, in api.RunList) (any, error
 // filter makes the filter of a list. since and until bound the time of the run's creation; until
 // is exclusive. upTo is that of unresolved.
 func (h *runs) filter(ctx context.Context, r *request, in api.RunList, upTo uint64) (func(*projection.Job) bool, error) {
-	fits, err := h.reader.jobFilter(ctx, r, in.Name, in.Status, in.Function, in.RunningUser)
+	fits, err := h.reader.jobFilter(ctx, r, api.ItemFilter{Name: in.Name, Key: in.Key, Status: in.Status, Function: in.Function, RunningUser: in.RunningUser, Rule: in.Rule})
 	if err != nil {
 		return nil, err
 	}

@@ -30,6 +30,9 @@ func newVerbs(cfg Config, cluster *cluster, waits *waitSlots, life *lifecycle.Li
 			if takesID(name) {
 				do = changer.byName(entity, do)
 			}
+			if takesKey(name) {
+				do = changer.byKey(entity, do)
+			}
 			table[name] = do
 		}
 	}
@@ -42,6 +45,7 @@ func newVerbs(cfg Config, cluster *cluster, waits *waitSlots, life *lifecycle.Li
 	special := map[eventlog.Entity]map[string]verb{ // what differs from other definitions
 		eventlog.EntityFunction:   (&functions{records: of[eventlog.EntityFunction], checker: checker, scheduler: sched, log: log, reader: reader, changer: changer}).verbs(),
 		eventlog.EntityAutomation: {"run": decoded(reader, of[eventlog.EntityAutomation].run)},
+		eventlog.EntityRule:       (&rules{scheduler: sched, log: log, reader: reader, changer: changer}).verbs(),
 	}
 	for _, kind := range eventlog.Kinds() {
 		if kind.Definition {
@@ -52,6 +56,7 @@ func newVerbs(cfg Config, cluster *cluster, waits *waitSlots, life *lifecycle.Li
 	}
 	add(eventlog.EntityTrigger, (&triggers{records: of[eventlog.EntityTrigger], reader: reader, changer: changer, zones: sched.Zone}).verbs())
 	add(eventlog.EntityItem, (&items{records: of[eventlog.EntityItem], scheduler: sched, log: log, reader: reader, changer: changer}).verbs())
+	add(eventlog.EntityMessage, (&messages{scheduler: sched, log: log, reader: reader, changer: changer}).verbs())
 
 	failures := &failures{scheduler: sched, log: log, reader: reader, changer: changer}
 	outputs := &outputs{reader: reader, scheduler: sched, output: cfg.Output, waits: waits, logger: cfg.Logger}

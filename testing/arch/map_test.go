@@ -26,7 +26,7 @@ func packages() []entry {
 		{path: "node/access", imports: "projection eventlog node/api", pure: true, sentence: "decides what callers may do"},
 		{
 			// node/api: it has the error codes. node/record: it has the names of statuses.
-			path: "node/command", imports: "projection eventlog node/access node/api node/record node/command/cron", pure: true,
+			path: "node/command", imports: "projection eventlog node/access node/api node/record node/command/cron node/command/expression", pure: true,
 			sentence: "turns commands into events",
 		},
 		{
@@ -34,6 +34,8 @@ func packages() []entry {
 			path: "node/command/cron", imports: "eventlog", pure: true,
 			sentence: "reads cron expressions and computes their occurrences",
 		},
+		// A package of its own, so that only one place knows the library of expressions.
+		{path: "node/command/expression", pure: true, sentence: "evaluates the conditions and templates of rules"},
 		{
 			// A package of its own, since service and scheduler both need it and may not import each other.
 			path: "node/record", imports: "projection eventlog node/api", pure: true,

@@ -66,6 +66,21 @@ class Run:
         return self._spec.get("time_zone", "UTC") if self._spec else None
 
     @property
+    def key(self) -> "str | None":
+        """The key of the item or the run, or None."""
+        return self._spec.get("key")
+
+    @property
+    def rule(self) -> "str | None":
+        """The name of the rule that has made the item, or None."""
+        return self._spec.get("rule")
+
+    @property
+    def count(self) -> "int | None":
+        """For how many messages of its rule the run stands. It is 1 for other runs."""
+        return self._spec.get("count", 1) if self._spec else None
+
+    @property
     def deadline(self):
         """When the run times out: an aware datetime in UTC, or None."""
         return _time(self._spec.get("deadline"))

@@ -3,6 +3,7 @@
 from math import ceil
 
 AFTER_MAX = 100 * 365 * 24 * 3600  # seconds; the node has the same limit
+NAME_MAX = 200  # characters; likewise
 
 
 class ScheduleRefused(Exception):
@@ -52,7 +53,7 @@ class Scheduler:
         self._run = None  # id and attempt of the run that _names belongs to
         self._names = {}  # names of its items: True if the code gave the name, False if it is the function's
 
-    def schedule(self, function, *, at=None, after=None, data=None, name=None):
+    def schedule(self, function, *, at=None, after=None, data=None, name=None, key=None, again=None):
         """Schedules one run of a function, with the user of this run. Returns when the item is stored.
 
             schedule("send the second mail", after="3d", data={"to": "ada"})
@@ -62,9 +63,12 @@ class Scheduler:
         after: a timedelta, seconds, or a duration such as "90s", "1h30m" or "3d".
         Give either at or after. If the time has passed, the run is due at once.
         data: a dict of JSON, the keyword arguments of the run.
-        name: the name of the item. Defaults to the name of the function. Within a run, a name stands for
-        one item. If the run schedules it again, for example in its next attempt, the stored item stays
-        as it is.
+        name: the name of the item. Defaults to the key, or else the name of the function. Within a run, a name
+        stands for one item. If the run schedules it again, for example in its next attempt, the stored
+        item stays as it is.
+        key: your own name for the item, such as "lead/42/follow-up". No other open item has it.
+        again: what happens while one has it: "refuse" (the default) unless it has the same content, "keep"
+        that one, or "replace" it.
 
         Raises ScheduleRefused if the item cannot be stored.
         """
@@ -78,6 +82,11 @@ class Scheduler:
             raise TypeError("function must be a name, an id or {\"id\": …}, not %r" % (function,))
         if (at is None) == (after is None):
             raise TypeError("give one of at and after")
+        for field, value in (("key", key), ("again", again)):
+            if value is not None and not isinstance(value, str):
+                raise TypeError("%s must be a string, not %s" % (field, type(value).__name__))
+        if name is None and key:
+            name = key if len(key) <= NAME_MAX else _shortened(key)
         given = name is not None
         if not given:
             name = shown
@@ -88,7 +97,7 @@ class Scheduler:
             raise ValueError("this run has scheduled %r before: give each item a name of its own" % name)
         if isinstance(function, dict):
             function = {"id": shown}
-        item = {"name": name, "function": function}
+        item = {"name": name, "function": function, "key": key or "", "again": again or ""}
         if at is not None:
             item["at"] = _time(at)
         else:
@@ -110,6 +119,13 @@ class Scheduler:
         if self._run != (run.id, run.attempt):
             self._run, self._names = (run.id, run.attempt), {}
         return self._names
+
+
+def _shortened(key: str) -> str:
+    """A name for a long key, which other keys do not get."""
+    from hashlib import sha256
+
+    return key[:NAME_MAX - 17] + "~" + sha256(key.encode("utf-8", "replace")).hexdigest()[:16]
 
 
 def _time(at):

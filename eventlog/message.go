@@ -1,0 +1,87 @@
+package eventlog
+
+import (
+	"strings"
+
+	"github.com/go-json-experiment/json/jsontext"
+)
+
+// MessageSent is a message on which rules have acted. It is the only event of its message. The events of the items follow it
+// in the same commit.
+type MessageSent struct {
+	Subject string `json:"subject"`
+	// ID is the sender's own id of the message.
+	ID string `json:"id,omitzero"`
+	// Data is absent for an event of Belfry: that stands earlier in the same commit, and Event is its id.
+	Data    jsontext.Value `json:"data,omitzero"`
+	Event   string         `json:"event,omitzero"`
+	Effects []Effect       `json:"effects"`
+}
+
+func (*MessageSent) verb() string { return "sent" }
+
+// Effect is one thing that a rule did with a message.
+type Effect struct {
+	Rule  string `json:"rule"`
+	Did   Did    `json:"did"`
+	Key   string `json:"key,omitzero"`
+	Item  string `json:"item,omitzero"`
+	Due   Time   `json:"run_date_time,omitzero"` // of the item
+	Error string `json:"error,omitzero"`
+	// Times is set if the failure stands for several events, whose items had no room in the commit.
+	Times int `json:"times,omitzero"`
+}
+
+// Did is a kind of effect.
+type Did string
+
+// The kinds of effects.
+const (
+	DidCreate   Did = "created"
+	DidKeep     Did = "kept"       // the message counts in an item that waits
+	DidReplace  Did = "replaced"   // an item was canceled for a new one
+	DidCancel   Did = "canceled"   // by cancel_on
+	DidRemember Did = "remembered" // cancel_on found no item: it holds for a minute
+	DidWithhold Did = "withheld"   // no item was made, as its cancel came first
+	DidFail     Did = "failed"
+)
+
+// OwnPrefix begins the subjects of Belfry's own events. Rules use it under every prefix of NATS subjects, as the types of
+// events do.
+const OwnPrefix = "belfry."
+
+// FeedSubject is the subject under which rules see an event.
+func FeedSubject(entity Entity, id, verb string) string {
+	return OwnPrefix + "feed." + string(entity) + "." + id + "." + verb
+}
+
+// HasFeed says whether rules see the events of an entity.
+func HasFeed(entity Entity) bool {
+	switch entity {
+	case EntityRule, EntityMessage, EntityNode, EntityPartitions:
+		return false
+	default:
+		return true
+	}
+}
+
+// MatchSubject matches as NATS does: * stands for one word, and > for all that follow. Only a pattern that begins with
+// OwnPrefix matches events of Belfry, so that ">" means all messages of callers.
+func MatchSubject(pattern, subject string) bool {
+	if strings.HasPrefix(pattern, OwnPrefix) != strings.HasPrefix(subject, OwnPrefix) {
+		return false
+	}
+	for {
+		want, patternRest, patternGoesOn := strings.Cut(pattern, ".")
+		word, subjectRest, subjectGoesOn := strings.Cut(subject, ".")
+		switch {
+		case want == ">":
+			return true
+		case want != "*" && want != word, patternGoesOn != subjectGoesOn:
+			return false
+		case !patternGoesOn:
+			return true
+		}
+		pattern, subject = patternRest, subjectRest
+	}
+}

@@ -1,0 +1,106 @@
+package eventlog
+
+import (
+	"slices"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+)
+
+// Again says what happens when something is created under a key that an open item or run has.
+type Again string
+
+// The values of again. Requests take the first three, rules the last three.
+const (
+	AgainRefuse  Again = "refuse"
+	AgainKeep    Again = "keep"
+	AgainReplace Again = "replace"
+	AgainAdd     Again = "add"
+)
+
+// RuleID is an item's reference to a rule.
+type RuleID string
+
+// RuleSpec holds the fields of a rule, which callers set.
+type RuleSpec struct {
+	Description string   `json:"description"`
+	Subject     Subjects `json:"subject"`
+	When        string   `json:"when,omitzero"` // an expression; "" is true
+	Key         string   `json:"key,omitzero"`  // a text with {{ expressions }}
+	After       Duration `json:"after,omitzero"`
+	Function    Ref      `json:"function,omitzero"` // either this or Automation is set
+	Automation  Ref      `json:"automation,omitzero"`
+	// Data is an object whose texts may have {{ expressions }}. It is nil if items get the message itself.
+	Data        *jsontext.Value `json:"data,omitzero"`
+	RunningUser UserID          `json:"running_user"` // "": the rule's creator
+	CancelOn    []CancelOn      `json:"cancel_on"`
+	Again       Again           `json:"again"`
+	AtMostEvery Duration        `json:"at_most_every,omitzero"`
+	Active      Flag            `json:"active"`
+}
+
+// Target is the id of the function or automation that the rule's items run.
+func (r *RuleSpec) Target() string { return r.Function.ID + r.Automation.ID }
+
+// CancelOn describes messages that cancel the items of a key.
+type CancelOn struct {
+	Subject Subjects `json:"subject"`
+	When    string   `json:"when,omitzero"`
+	Key     string   `json:"key,omitzero"` // "": the rule's
+}
+
+// Subjects are patterns of subjects, with the wildcards of NATS. In JSON, a single one is a string.
+type Subjects []string
+
+// MarshalJSONTo writes a string or a list.
+func (s Subjects) MarshalJSONTo(e *jsontext.Encoder) error {
+	if len(s) == 1 {
+		return e.WriteToken(jsontext.String(s[0]))
+	}
+	return json.MarshalEncode(e, []string(s))
+}
+
+// UnmarshalJSONFrom reads a string or a list.
+func (s *Subjects) UnmarshalJSONFrom(d *jsontext.Decoder) error {
+	if d.PeekKind() == jsontext.KindString {
+		*s = make(Subjects, 1)
+		return json.UnmarshalDecode(d, &(*s)[0])
+	}
+	return json.UnmarshalDecode(d, (*[]string)(s))
+}
+
+// MarshalJSON writes the same as MarshalJSONTo, for encoding/json.
+func (s Subjects) MarshalJSON() ([]byte, error) { return json.Marshal(s) }
+
+// UnmarshalJSON reads the same as UnmarshalJSONFrom, for encoding/json.
+func (s *Subjects) UnmarshalJSON(b []byte) error { return json.Unmarshal(b, s) }
+
+// Match says whether one of the patterns matches a subject.
+func (s Subjects) Match(subject string) bool {
+	return slices.ContainsFunc(s, func(pattern string) bool { return MatchSubject(pattern, subject) })
+}
+
+// RuleCreated holds the whole rule.
+type RuleCreated = Created[RuleSpec]
+
+// RulePaused stops a rule: it makes no items, and those that it has made do not start.
+type RulePaused struct {
+	Reason string `json:"reason,omitzero"`
+}
+
+// RuleResumed ends the pause.
+type RuleResumed struct {
+	Reason string `json:"reason,omitzero"`
+}
+
+// RuleRead says that a new, changed or resumed rule reads triggers as if they had just been created. What it makes of them
+// follows in the same commit.
+type RuleRead struct {
+	Triggers []string `json:"triggers"` // ids, the newest first
+	// Before is when the last of them was created, if older ones are left for another RuleRead. Else it is 0.
+	Before Time `json:"before,omitzero"`
+}
+
+func (*RulePaused) verb() string  { return "paused" }
+func (*RuleResumed) verb() string { return "resumed" }
+func (*RuleRead) verb() string    { return "read" }

@@ -1,0 +1,42 @@
+package api
+
+import (
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
+
+// Message says that something has happened. Rules make items of it.
+type Message struct {
+	Subject string         `json:"subject"`
+	Data    jsontext.Value `json:"data,omitzero"` // an object
+	// ID is the sender's own id of the message. A message with the subject and the id of a stored one is a repetition, at any
+	// age: it is answered like the first one, and does nothing.
+	ID string `json:"id,omitzero"`
+}
+
+// Sent is the answer to a message: what the rules have done.
+type Sent struct {
+	// ID names the message in the log. It is "" if no rule has matched: then nothing is stored.
+	ID       string            `json:"id,omitzero"`
+	Repeated bool              `json:"repeated,omitzero"`
+	Created  []eventlog.Effect `json:"created"`
+	Canceled []eventlog.Effect `json:"canceled"` // by cancel_on, or for a new item
+	// Other has what made and canceled no item: see eventlog.Did.
+	Other []eventlog.Effect `json:"other,omitzero"`
+	// Error is set in the results of send_many, for a message that was refused.
+	Error *Error `json:"error,omitzero"`
+}
+
+// Messages is the request of send_many: up to ManyMax Message objects. Each is read on its own, so an invalid one does not
+// stop the others.
+type Messages struct {
+	Messages []jsontext.Value `json:"messages"`
+}
+
+// SentMany is the answer of send_many, in the order of the request.
+type SentMany struct {
+	Results []Sent `json:"results"`
+	// Partial says that the results have only ID, Repeated and Error, as whole ones would be too long for one answer.
+	Partial bool `json:"partial,omitzero"`
+}

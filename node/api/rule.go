@@ -1,0 +1,142 @@
+package api
+
+import (
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
+
+// Rule turns messages, and events of Belfry, into items.
+type Rule struct {
+	Meta
+	eventlog.RuleSpec
+	RunningUser eventlog.Ref `json:"running_user"`
+	PauseReason string       `json:"pause_reason,omitzero"`
+
+	// The counts are those of now, also in audit.at.
+	Matched         int           `json:"matched"`
+	Created         int           `json:"created"`
+	Canceled        int           `json:"canceled"`
+	Failed          int           `json:"failed"`
+	Open            int           `json:"open"`
+	LastMatchedDate eventlog.Time `json:"last_matched_date,omitzero"`
+	LastError       string        `json:"last_error,omitzero"`
+	LastErrorDate   eventlog.Time `json:"last_error_date,omitzero"`
+}
+
+// RuleInput creates or updates a rule. CancelOn is given as a whole.
+type RuleInput struct {
+	ID          string              `json:"id,omitzero"`
+	IfRevision  *uint64             `json:"if_revision,omitzero"`
+	Name        *string             `json:"name,omitzero"`
+	Description *string             `json:"description,omitzero"`
+	Subject     eventlog.Subjects   `json:"subject,omitzero"`
+	When        *string             `json:"when,omitzero"`
+	Key         *string             `json:"key,omitzero"`
+	After       *string             `json:"after,omitzero"`
+	Function    *RefInput           `json:"function,omitzero"`
+	Automation  *RefInput           `json:"automation,omitzero"`
+	Data        jsontext.Value      `json:"data,omitzero"`
+	RunningUser *RefInput           `json:"running_user,omitzero"`
+	CancelOn    []eventlog.CancelOn `json:"cancel_on,omitzero"`
+	Again       *string             `json:"again,omitzero"`
+	AtMostEvery *string             `json:"at_most_every,omitzero"`
+	Active      *bool               `json:"active,omitzero"`
+}
+
+// RuleTest tries a rule without storing anything. It names a stored rule by ID, or has the fields of one. It brings a
+// message in Event, or names a past event by Place or Run.
+type RuleTest struct {
+	// With ID, Subject is that of the message, and no other field may be set.
+	RuleInput
+	Event jsontext.Value `json:"event,omitzero"`
+	// EventSubject is the subject of the message. Defaults to the rule's first subject.
+	EventSubject string `json:"event_subject,omitzero"`
+	Place        string `json:"place,omitzero"` // of an event, as audit.events gives it
+	Run          string `json:"run,omitzero"`   // the id of a run or an item: its last event
+}
+
+// RuleTested is the answer: what the rule would do now, if it were active.
+type RuleTested struct {
+	// Item is the item that it would make, or in which it would count the message. Else Why says why there is none.
+	Item *TestedItem `json:"item,omitzero"`
+	Why  string      `json:"why,omitzero"`
+	// Failed says that Why is an error, which the rule would count as a failure.
+	Failed  bool              `json:"failed,omitzero"`
+	Effects []eventlog.Effect `json:"effects"`
+	// Subject and Event are what the rule's expressions saw.
+	Subject string         `json:"subject"`
+	Event   jsontext.Value `json:"event"`
+}
+
+// TestedItem is an item that is not stored.
+type TestedItem struct {
+	Name string `json:"name"`
+	eventlog.ItemSpec
+}
+
+func ruleKind() Kind {
+	return Kind{
+		Entity: eventlog.EntityRule, About: "when this happens, run that: turn messages and events into items",
+		Record: Rule{}, Input: RuleInput{}, Verbs: recordVerbs("pause", "resume", "test"),
+		Create: `{"name":"x","subject":"x","function":"x"}`, CreateHelp: "run a function when something happens",
+		Columns: []Column{
+			{"ID", []string{"id"}}, {"NAME", []string{"name"}}, {"SUBJECT", []string{"subject"}}, {"AFTER", []string{"after"}}, {"RUNS", []string{"function", "automation"}},
+			{"ACTIVE", []string{"active"}}, {"MATCHED", []string{"matched"}}, {"OPEN", []string{"open"}}, {"FAILED", []string{"failed"}}, {"ERROR", []string{"last_error"}},
+		},
+		Fields: ruleFields(),
+		Examples: []string{
+			`belfry rule create --name "follow up" --subject crm.lead.created --key 'lead/{{ event.id }}' --after 1d --function hello --cancel-on crm.lead.closed`,
+			`belfry rule create --name failures --subject 'belfry.feed.run.*.failed' --key failures --again keep --at-most-every 1h --function slack`,
+			`belfry rule get "follow up"`,
+			"belfry rule list",
+			"belfry rule count --name follow",
+			`belfry rule update "follow up" --when 'event.country == "DE"'`,
+			`belfry rule delete "follow up"`,
+			`belfry rule pause "follow up" --reason "the text is wrong"`,
+			`belfry rule resume "follow up"`,
+			`belfry rule test "follow up" --event '{"id": 42}'`,
+		},
+	}
+}
+
+func ruleFields() []Field {
+	job := jobFields()
+	return []Field{
+		{Name: "name", Means: "unique; its items have it, too", Help: "its `NAME`, which no other rule has"},
+		descriptionField(),
+		{
+			Name: "subject", Means: "the subject of the messages, or a list of up to 20; `*` stands for a word and `>` for the rest",
+			Help: "the `SUBJECT` of messages, such as crm.lead.created or 'belfry.feed.run.*.failed'; repeat it for several",
+		},
+		{Name: "when", Means: "a condition over `event` and `subject`; without it, each message matches", Help: "only if this `CONDITION` is true, such as 'event.amount > 100'"},
+		{Name: "key", Means: "the key of its items, with `{{ expressions }}`", Help: "the `KEY` of its items, such as 'lead/{{ event.id }}'"},
+		{Name: "after", Means: "how long after the message the item is due", Help: "run this `DURATION` after the message (default: at once)"},
+		job[0], job[1],
+		{
+			Name: "data", Means: "an object whose texts may have `{{ expressions }}`; without it, the function gets the message",
+			Help: "the function's arguments, a `JSON` object with {{ expressions }}; @FILE reads a file (default: the message)",
+		},
+		runningUserField(),
+		{
+			Name: "cancel_on", Means: "up to 20 objects with `subject`, `when` and `key`: messages that cancel the items of the key",
+			Help:    "a `SUBJECT` whose messages cancel the items of the key, or JSON with \"subject\", \"when\" and \"key\"; repeat it for several",
+			Example: `[{"subject": "crm.lead.closed"}]`,
+		},
+		{
+			Name: "again", Means: "`replace`, `keep` or `add`: what a message does while an item with its key waits",
+			Help: "`WHAT` to do while an item with the key waits: replace, keep or add (default: replace)",
+		},
+		{Name: "at_most_every", Means: "the least time between the starts of two items with the same key", Help: "start items with the same key at least this `DURATION` apart"},
+		{Name: "active", Means: "`false` while it is paused", Help: "activate the rule; --active=false pauses it"},
+		{Name: "pause_reason"},
+		{Name: "matched", Means: "how many messages asked for an item"},
+		{Name: "created", Means: "how many items it has made"},
+		{Name: "canceled", Means: "how many items `cancel_on` has canceled"},
+		{Name: "failed", Means: "how many messages it could not act on"},
+		{Name: "open", Means: "how many of its items have not ended"},
+		{Name: "last_matched_date"},
+		{Name: "last_error", Means: "why it failed last"},
+		{Name: "last_error_date"},
+	}
+}

@@ -1,0 +1,131 @@
+package command
+
+import (
+	"cmp"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/record"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// described is an event of Belfry as rules see it. All events have all fields, with null or "" for what does not apply, so
+// that one rule serves items, runs and triggers.
+type described struct {
+	Type           eventlog.Type   `json:"type"`
+	ID             string          `json:"id"` // of the record
+	Name           string          `json:"name"`
+	Time           eventlog.Time   `json:"time"`
+	Actor          string          `json:"actor"`
+	Trigger        *eventlog.Ref   `json:"trigger"`
+	Function       *eventlog.Ref   `json:"function"`
+	Automation     *eventlog.Ref   `json:"automation"`
+	Source         *api.Source     `json:"source"`
+	Key            string          `json:"key"`
+	Run            string          `json:"run"`
+	Attempt        int             `json:"attempt"`
+	ScheduledFor   *eventlog.Time  `json:"scheduled_for"`
+	Try            bool            `json:"try"`
+	Status         string          `json:"status"`
+	Result         *jsontext.Value `json:"result"`
+	Error          *eventlog.Error `json:"error"`
+	Reason         string          `json:"reason"`
+	FailuresInARow int             `json:"failures_in_a_row"`
+	Link           string          `json:"link"`
+}
+
+// describe returns what rules see of an event that the state has.
+func (b *Rulebook) describe(state *projection.State, e *eventlog.Event) jsontext.Value {
+	d := described{Type: e.Type(), ID: e.Subject, Time: e.Time, Actor: e.Actor}
+	switch e.Entity {
+	case eventlog.EntityItem, eventlog.EntityRun:
+		d.job(state, state.Job(e.Subject))
+	case eventlog.EntityTrigger:
+		d.Source, d.Link = &api.Source{Kind: "trigger", ID: e.Subject}, "/schedules/"+e.Subject
+		if t := d.trigger(state, e.Subject, ""); t != nil {
+			d.Name = t.Name
+			d.target(state, t.Target())
+		}
+	default:
+		if r := state.Find(e.Entity, e.Subject); r != nil {
+			d.Name = r.Header().Name
+		}
+		if e.Entity == eventlog.EntityFunction {
+			d.Function, d.Link = &eventlog.Ref{ID: e.Subject, Name: d.Name}, "/functions/"+e.Subject
+		}
+	}
+	d.payload(e.Data)
+	d.Link = b.Site + d.Link
+	data, _ := json.Marshal(d, jsontext.AllowInvalidUTF8(true)) // the event has the same values, and was written
+	return data
+}
+
+func (d *described) job(state *projection.State, job *projection.Job) {
+	d.Name, d.Key, d.Try, d.Source, d.ScheduledFor = job.Name, job.Key, job.Try, new(record.SourceOf(job)), new(job.RunDateTime)
+	d.Status, d.Link = projection.Queued.String(), "/items/"+job.ID
+	if job.RunSince() != 0 {
+		d.Run, d.Link = job.RunID(), "/runs/"+job.RunID()
+	}
+	d.target(state, job.Target)
+	if job.Trigger != "" {
+		d.trigger(state, job.Trigger, job.Name)
+	}
+}
+
+// trigger returns nil if the trigger was deleted. Then it has the given name.
+func (d *described) trigger(state *projection.State, id, name string) *projection.Trigger {
+	t := state.Trigger(id)
+	if d.Trigger = (&eventlog.Ref{ID: id, Name: name}); t != nil {
+		d.Trigger.Name, d.FailuresInARow = t.Name, t.FailuresInARow
+	}
+	return t
+}
+
+func (d *described) target(state *projection.State, id string) {
+	if function, automation := record.Target(state, id); function.ID != "" {
+		d.Function = &function
+	} else {
+		d.Automation = &automation
+	}
+}
+
+// payload adds what the event itself says. That includes the status: rule.test describes past events, too.
+func (d *described) payload(data eventlog.Payload) {
+	attempt := func(of eventlog.RunAttempt, status projection.Status) {
+		d.Attempt, d.Status = of.Attempt, status.String()
+	}
+	switch p := data.(type) {
+	case *eventlog.Claimed:
+		attempt(p.RunAttempt, projection.Processing)
+	case *eventlog.Interrupted:
+		attempt(p.RunAttempt, projection.Queued)
+		d.Reason = string(p.Reason)
+	case *eventlog.RetryScheduled:
+		attempt(p.RunAttempt, projection.Queued)
+		d.Error = &p.Error
+	case *eventlog.Completed:
+		attempt(p.RunAttempt, projection.Completed)
+		d.Result, d.FailuresInARow = &p.Result, 0
+	case *eventlog.Failed:
+		attempt(p.RunAttempt, projection.Failed)
+		d.Error, d.FailuresInARow = &p.Error, max(d.FailuresInARow, 1)
+	case *eventlog.Canceled:
+		attempt(p.RunAttempt, projection.Canceled)
+		d.Reason = p.Reason
+	case *eventlog.TriggerFired:
+		d.Run, d.ScheduledFor, d.Status = p.Run, &p.ScheduledFor, projection.Queued.String()
+	case *eventlog.TriggerSkipped:
+		d.Reason, d.ScheduledFor, d.Status = string(p.Reason), &p.To, "Skipped"
+	case *eventlog.TriggerPaused:
+		d.Reason = p.Reason
+	case *eventlog.TriggerResumed:
+		d.Reason = p.Reason
+	case *eventlog.Deleted:
+		if d.Name = p.Name; d.Trigger != nil || d.Function != nil {
+			cmp.Or(d.Trigger, d.Function).Name = p.Name
+		}
+	}
+}

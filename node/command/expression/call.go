@@ -1,0 +1,133 @@
+package expression
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+)
+
+const (
+	// budget is what one evaluation may spend: about 50 ms, and 16 MB of text. Each value costs 1.
+	budget = 1_000_000
+	// bytesPerUnit is how many bytes of text cost 1 more.
+	bytesPerUnit = 16
+)
+
+var errBudget = errors.New("it takes too much work for this message: let the function do that")
+
+// spend takes a value and the budget. It returns the value.
+func spend(args ...any) (any, error) {
+	left := args[1].(*int)
+	if pay(args[0], left); *left < 0 {
+		return nil, errBudget
+	}
+	return args[0], nil
+}
+
+// pay stops counting when nothing is left, as lists may hold the same list many times.
+func pay(value any, left *int) {
+	if *left--; *left < 0 {
+		return
+	}
+	switch v := value.(type) {
+	case string:
+		*left -= len(v) / bytesPerUnit
+	case []int:
+		*left -= len(v)
+	case []string:
+		for _, element := range v {
+			pay(element, left)
+		}
+	case []any:
+		for _, element := range v {
+			pay(element, left)
+		}
+	case map[string]any:
+		for name, element := range v {
+			*left -= len(name) / bytesPerUnit
+			pay(element, left)
+		}
+	}
+}
+
+// field takes an object or a list, a name or an index, the path for errors, and whether it may be missing.
+func field(args ...any) (any, error) {
+	var value any
+	there := false
+	switch of := args[0].(type) {
+	case map[string]any:
+		name, _ := args[1].(string)
+		value, there = of[name]
+	case []any:
+		value, there = element(of, args[1])
+	case []string:
+		value, there = element(of, args[1])
+	}
+	if !there && !args[3].(bool) {
+		return nil, &MissingError{args[2].(string)}
+	}
+	return value, nil
+}
+
+// element counts a negative index from the end.
+func element[T any](list []T, index any) (value any, there bool) {
+	n, whole := index.(int)
+	if n < 0 {
+		n += len(list)
+	}
+	if !whole || n < 0 || n >= len(list) {
+		return nil, false
+	}
+	return list[n], true
+}
+
+// replace and join take the place of the library's functions. Their result may be the square of their arguments, so they
+// look at its size before they make it.
+
+func replace(args ...any) (any, error) {
+	t, err := texts("replace", args)
+	switch {
+	case err != nil:
+		return nil, err
+	case len(t) != 3:
+		return nil, errors.New("replace takes a text, what to find, and what to put in its place")
+	case strings.Count(t[0], t[1])*len(t[2]) > budget*bytesPerUnit:
+		return nil, errBudget
+	}
+	return strings.ReplaceAll(t[0], t[1], t[2]), nil
+}
+
+func join(args ...any) (any, error) {
+	if len(args) != 1 && len(args) != 2 {
+		return nil, errors.New("join takes a list, and what to put between its texts")
+	}
+	between, err := texts("join", args[1:])
+	if err != nil {
+		return nil, err
+	}
+	parts, ok := args[0].([]string)
+	if list, mixed := args[0].([]any); mixed {
+		parts, err = texts("join", list)
+	} else if !ok {
+		err = errors.New("join takes a list")
+	}
+	glue := strings.Join(between, "")
+	if err == nil && len(parts)*len(glue) > budget*bytesPerUnit {
+		err = errBudget
+	}
+	if err != nil {
+		return nil, err
+	}
+	return strings.Join(parts, glue), nil
+}
+
+func texts(function string, values []any) ([]string, error) {
+	all := make([]string, len(values))
+	for n, value := range values {
+		var ok bool
+		if all[n], ok = value.(string); !ok {
+			return nil, fmt.Errorf("%s takes texts: convert other values with string()", function)
+		}
+	}
+	return all, nil
+}

@@ -1,0 +1,59 @@
+package expression
+
+import (
+	"errors"
+	"strings"
+
+	"github.com/expr-lang/expr/ast"
+	"github.com/expr-lang/expr/parser"
+)
+
+// Condition is a compiled condition. Its parts between "and" and "or" are evaluated on their own, so that a missing field makes
+// only its part false.
+type Condition struct {
+	part        program // if it has no left and right
+	left, right *Condition
+	or          bool
+}
+
+// NewCondition compiles a condition.
+func NewCondition(text string) (*Condition, error) {
+	if strings.HasPrefix(strings.TrimSpace(text), open) {
+		return nil, errors.New("a condition has no {{ }} around it: take them out")
+	}
+	tree, err := parser.Parse(text)
+	if err != nil {
+		return nil, oneLine(err)
+	}
+	return conditionOf(tree.Node)
+}
+
+func conditionOf(node ast.Node) (c *Condition, err error) {
+	c = new(Condition)
+	b, _ := node.(*ast.BinaryNode)
+	if c.or = b != nil && (b.Operator == "||" || b.Operator == "or"); b == nil || !c.or && b.Operator != "&&" && b.Operator != "and" {
+		c.part, err = compile(node.String())
+		return c, err
+	}
+	if c.left, err = conditionOf(b.Left); err == nil {
+		c.right, err = conditionOf(b.Right)
+	}
+	return c, err
+}
+
+// Holds evaluates the condition. If that is false because a field is missing, the error is a *MissingError.
+func (c *Condition) Holds(s *Scope) (bool, error) {
+	if c.left == nil {
+		value, err := c.part.run(s)
+		holds, ok := value.(bool)
+		if err == nil && !ok && value != nil {
+			err = errors.New("it is neither true nor false: compare the value, such as event.count > 0")
+		}
+		return holds, err
+	}
+	holds, err := c.left.Holds(s)
+	if _, missing := errors.AsType[*MissingError](err); holds == c.or || err != nil && !missing {
+		return holds, err
+	}
+	return c.right.Holds(s)
+}

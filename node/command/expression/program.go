@@ -1,0 +1,184 @@
+package expression
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/expr-lang/expr"
+	"github.com/expr-lang/expr/ast"
+	"github.com/expr-lang/expr/file"
+	"github.com/expr-lang/expr/vm"
+)
+
+// Scope is what expressions see. Make it with NewScope. It is for one goroutine.
+type Scope struct {
+	Event   any    `expr:"event"`
+	Subject string `expr:"subject"`
+	Budget  *int   `expr:"$budget"`
+}
+
+// MissingError says that the message lacks a field that an expression needs.
+type MissingError struct{ Path string }
+
+func (e *MissingError) Error() string { return "the message has no " + e.Path }
+
+// The calls that rewriter adds. People cannot write these names.
+const (
+	nameBudget = "$budget"
+	callSpend  = "$spend"
+	callField  = "$field"
+)
+
+func leftOut() []string {
+	return []string{"now", "date", "duration", "timezone", "keys", "values", "toPairs", "repeat", "uniq"}
+}
+
+// program is a compiled expression.
+type program struct{ code *vm.Program }
+
+func compile(text string) (program, error) {
+	var r rewriter
+	options := []expr.Option{
+		expr.Env(Scope{}), expr.Optimize(false), expr.Patch(&r),
+		expr.Function(callSpend, spend), expr.Function(callField, field), expr.Function("replace", replace), expr.Function("join", join),
+	}
+	for _, name := range leftOut() {
+		options = append(options, expr.DisableBuiltin(name))
+	}
+	code, err := expr.Compile(text, options...)
+	if r.refused != nil {
+		return program{}, r.refused
+	}
+	return program{code}, oneLine(err)
+}
+
+func (p program) run(s *Scope) (any, error) {
+	*s.Budget = budget
+	value, err := expr.Run(p.code, s)
+	if missing, ok := errors.AsType[*MissingError](err); ok {
+		return nil, missing
+	}
+	return value, oneLine(err)
+}
+
+// oneLine removes the picture of the source that the library adds to its errors.
+func oneLine(err error) error {
+	at, ok := errors.AsType[*file.Error](err)
+	switch {
+	case !ok:
+		return err
+	case strings.HasPrefix(at.Message, "unknown name "):
+		return fmt.Errorf("%s: fields begin with event., and texts stand in quotes", at.Message)
+	}
+	return errors.New(at.Message)
+}
+
+// rewriter makes an expression pay for its values, and makes missing fields errors. The library calls it for the children of a
+// node before the node.
+type rewriter struct{ refused error }
+
+// Visit implements ast.Visitor.
+func (r *rewriter) Visit(node *ast.Node) {
+	switch n := (*node).(type) {
+	case *ast.IdentifierNode:
+		if strings.HasPrefix(n.Value, "$") {
+			r.refused = fmt.Errorf("unknown name %s", n.Value)
+		}
+		*node = paid(n)
+	case *ast.PointerNode, *ast.BuiltinNode:
+		*node = paid(n)
+	case *ast.PredicateNode:
+		n.Node = paid(n.Node)
+	case *ast.CallNode:
+		n.Callee = unpaid(n.Callee)
+		if name := source(n.Callee); name != "replace" && name != "join" {
+			r.refused = fmt.Errorf("there is no function %s: write it like lower(event.name), and see the manual of rules for those that exist", name)
+		}
+		*node = paid(n)
+	case *ast.MemberNode:
+		of := unpaid(n.Node) // a path pays for its end alone
+		path := &ast.StringNode{Value: source(of) + step(n.Property)}
+		*node = paid(call(callField, of, n.Property, path, &ast.BoolNode{}))
+	case *ast.ChainNode:
+		*node = n.Node
+		allowMissing(n.Node)
+	case *ast.BinaryNode:
+		r.binary(n)
+	}
+}
+
+func (r *rewriter) binary(n *ast.BinaryNode) {
+	_, leftNil := n.Left.(*ast.NilNode)
+	_, rightNil := n.Right.(*ast.NilNode)
+	_, literal := n.Right.(*ast.StringNode)
+	switch {
+	case n.Operator == "??" || leftNil || rightNil:
+		allowMissing(n.Left)
+		if leftNil {
+			allowMissing(n.Right)
+		}
+	case n.Operator == "matches" && !literal:
+		r.refused = errors.New("the pattern after matches must stand in quotes")
+	}
+}
+
+func call(name string, args ...ast.Node) *ast.CallNode {
+	return &ast.CallNode{Callee: &ast.IdentifierNode{Value: name}, Arguments: args}
+}
+
+// added returns the arguments of a call that rewriter has added; nil for other nodes.
+func added(n ast.Node, name string) []ast.Node {
+	if c, ok := n.(*ast.CallNode); ok {
+		if callee, ok := c.Callee.(*ast.IdentifierNode); ok && callee.Value == name {
+			return c.Arguments
+		}
+	}
+	return nil
+}
+
+func paid(n ast.Node) ast.Node { return call(callSpend, n, &ast.IdentifierNode{Value: nameBudget}) }
+
+// unpaid removes the payment from a variable or a path. The result of a function stays paid, as it took work to make it.
+func unpaid(n ast.Node) ast.Node {
+	if args := added(n, callSpend); args != nil && source(args[0]) != unnamed {
+		return args[0]
+	}
+	return n
+}
+
+// unnamed stands in errors for a value that is no variable or path.
+const unnamed = "(…)"
+
+// source writes a variable or a path, for errors.
+func source(n ast.Node) string {
+	if args := added(n, callField); args != nil {
+		return args[2].(*ast.StringNode).Value
+	}
+	switch n.(type) {
+	case *ast.IdentifierNode, *ast.PointerNode:
+		return n.String()
+	}
+	return unnamed
+}
+
+func step(property ast.Node) string {
+	switch p := property.(type) {
+	case *ast.StringNode:
+		return "." + p.Value
+	case *ast.IntegerNode:
+		return "[" + p.String() + "]"
+	}
+	return "[…]"
+}
+
+// allowMissing lets each step of a path give nil.
+func allowMissing(n ast.Node) {
+	n = unpaid(n)
+	if b, ok := n.(*ast.BinaryNode); ok && b.Operator == "??" { // a ?? b ?? c
+		allowMissing(b.Right)
+	}
+	for args := added(n, callField); args != nil; args = added(args[0], callField) {
+		args[3].(*ast.BoolNode).Value = true
+	}
+}

@@ -1,0 +1,274 @@
+package command
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command/expression"
+	"github.com/belfryhq/belfry/node/record"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// Rulebook is what decisions about messages need besides the state. It is safe for concurrent use.
+type Rulebook struct {
+	// Site is the address of the web page without a slash at its end, for the links in events.
+	Site     string
+	compiled expression.Cache
+}
+
+// message is what rules see: a message of a caller, or an event of Belfry.
+type message struct {
+	id, subject string
+	data        jsontext.Value
+	own         bool     // an event of Belfry
+	ledBy       []string // the rules that led to it
+}
+
+// hearing is the decision about one message: what all rules do with it.
+type hearing struct {
+	message
+	state *projection.State
+	book  *Rulebook
+	by    By // Belfry itself
+
+	scope    *expression.Scope // nil until an expression needs it
+	effects  []eventlog.Effect
+	events   []eventlog.Event // of items; the state does not have them yet
+	canceled []*projection.Job
+	// why says why the last rule made no item, if it had no effect. Only rule.test shows it.
+	why string
+}
+
+// hear decides what rules do with a message. All cancels come first, so that one rule can free a key for another.
+func (h *hearing) hear(rules []*projection.Rule) {
+	var matched []*projection.Rule
+	for _, r := range rules {
+		switch {
+		case slices.Contains(h.ledBy, r.ID):
+			h.why = "the rule has led to this event itself"
+		case h.cancels(r):
+			h.why = "it matches cancel_on"
+		case !bool(r.Active) || !r.Subject.Match(h.subject):
+			h.why = "the subject does not match"
+		case h.holds(r, "when", r.When):
+			matched = append(matched, r)
+		}
+	}
+	for _, r := range matched {
+		if err := h.makeItem(r); err != nil {
+			h.fail(r, err)
+		}
+	}
+}
+
+// decided returns the event of the message and those of its items; none if no rule has acted.
+func (h *hearing) decided(by By, sent *eventlog.MessageSent) []eventlog.Event {
+	if len(h.effects) == 0 {
+		return nil
+	}
+	sent.Subject, sent.Effects = h.subject, h.effects
+	return append([]eventlog.Event{by.event(eventlog.EntityMessage, h.id, 1, sent)}, h.events...)
+}
+
+func (h *hearing) sees() *expression.Scope {
+	if h.scope == nil {
+		h.scope = expression.NewScope(h.subject, h.data)
+	}
+	return h.scope
+}
+
+// ruleErrorMax bounds the error of a rule, in bytes.
+const ruleErrorMax = 300
+
+func (h *hearing) fail(r *projection.Rule, err error) {
+	text := err.Error()
+	if refusal, ok := errors.AsType[*api.Error](err); ok {
+		text = refusal.Message
+	}
+	h.effects = append(h.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidFail, Error: cut(text, ruleErrorMax)})
+}
+
+// holds evaluates a condition. One that lacks a field is false. With another error it is false, too, and the rule fails.
+func (h *hearing) holds(r *projection.Rule, field, text string) (holds bool) {
+	if text == "" {
+		return true
+	}
+	condition, err := h.book.compiled.Condition(text)
+	if err == nil {
+		holds, err = condition.Holds(h.sees())
+	}
+	if missing, ok := errors.AsType[*expression.MissingError](err); ok {
+		h.why = field + " is false: " + missing.Error()
+	} else if err != nil {
+		h.fail(r, fmt.Errorf("%s: %w", field, err))
+	} else {
+		h.why = field + " is false"
+	}
+	return holds
+}
+
+func (h *hearing) key(text string) (key string, err error) {
+	template, err := h.book.compiled.Template(text)
+	if err == nil {
+		key, err = template.Key(h.sees())
+	}
+	if err != nil {
+		return "", fmt.Errorf("key: %w", err)
+	}
+	return key, checkKey(key)
+}
+
+// cancels carries out the rule's cancel_on, and says whether the message matches it.
+func (h *hearing) cancels(r *projection.Rule) (matches bool) {
+	for _, c := range r.CancelOn {
+		if !c.Subject.Match(h.subject) || !h.holds(r, "when of cancel_on", c.When) {
+			continue
+		}
+		matches = true
+		key, err := h.key(cmp.Or(c.Key, r.Key))
+		switch {
+		case err != nil:
+			h.fail(r, err)
+		case len(h.state.OpenFamily(key)) > 0:
+			h.cancel(r, key, eventlog.DidCancel, "rule "+show(r.Name)+": "+h.subject)
+		case !h.own: // events of Belfry are never out of order
+			h.effects = append(h.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidRemember, Key: key})
+		}
+	}
+	return matches
+}
+
+// open lists the open jobs of a key, without those that this message has canceled.
+func (h *hearing) open(key string) []*projection.Job {
+	return slices.DeleteFunc(slices.Clone(h.state.OpenFamily(key)), func(job *projection.Job) bool { return slices.Contains(h.canceled, job) })
+}
+
+// cancel cancels the queued jobs of a key. Those that are Processing go on.
+func (h *hearing) cancel(r *projection.Rule, key string, did eventlog.Did, reason string) {
+	for _, job := range h.open(key) {
+		if job.Status == projection.Queued {
+			h.canceled, h.events = append(h.canceled, job), append(h.events, h.by.cancelEvent(job, reason))
+			h.effects = append(h.effects, eventlog.Effect{Rule: r.ID, Did: did, Key: job.Key, Item: job.ID, Due: job.RunDateTime})
+		}
+	}
+}
+
+// makeItem acts on a message that matches a rule. If it fails, it has changed nothing.
+func (h *hearing) makeItem(r *projection.Rule) error {
+	key, err := h.keyOf(r)
+	if err != nil {
+		return err
+	}
+	if !h.own && h.state.CanceledEarly(r.ID, key, h.by.Now) {
+		h.effects = append(h.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidWithhold, Key: key})
+		return nil
+	}
+	open := h.open(key)
+	waits := func(job *projection.Job) bool { return job.Kind == projection.KindItem && job.FirstClaimed == 0 }
+	if n := slices.IndexFunc(open, waits); n >= 0 && r.Again == eventlog.AgainKeep {
+		h.countIn(r, open[n])
+		return nil
+	}
+	item, id := &eventlog.ItemCreated{Name: r.Name}, derivedID(eventlog.PrefixItem, h.by.Now, h.id, r.ID)
+	if item.Data, err = h.dataOf(r); err != nil {
+		return err
+	}
+	if len(open) >= api.RuleCancelsMax {
+		return fmt.Errorf(`%d items with the key %s are open: let them end, or set again to "keep"`, len(open), show(key))
+	}
+	item.Function, item.Automation = record.Target(h.state, r.Target())
+	item.RunningUser, item.Rule, item.Count, item.LedBy = eventlog.UserID(r.Runner()), eventlog.RuleID(r.ID), 1, union(h.ledBy, r.ID)
+	if r.Again == eventlog.AgainReplace {
+		for _, job := range open {
+			if waits(job) && r.AtMostEvery > 0 { // a limit drops nothing
+				item.Count, item.LedBy = item.Count+max(job.Live.Count, 1), union(item.LedBy, job.Live.LedBy...)
+			}
+		}
+		h.cancel(r, key, eventlog.DidReplace, "replaced by "+id)
+		open = h.open(key)
+	}
+	item.Key, item.RunDateTime = numbered(key, open), h.due(r, key, open)
+	h.events = append(h.events, h.by.event(eventlog.EntityItem, id, 1, item))
+	h.effects = append(h.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidCreate, Key: item.Key, Item: id, Due: item.RunDateTime})
+	return nil
+}
+
+// keyOf returns the key for the message. A rule that needs one and has none uses its id.
+func (h *hearing) keyOf(r *projection.Rule) (key string, err error) {
+	switch {
+	case r.Key != "":
+		key, err = h.key(r.Key)
+	case r.AtMostEvery > 0 || r.Again == eventlog.AgainKeep:
+		return r.ID, nil
+	}
+	for _, earlier := range h.effects {
+		if key != "" && projection.FamilyOf(earlier.Key) == key && (earlier.Did == eventlog.DidCreate || earlier.Did == eventlog.DidKeep) {
+			return "", fmt.Errorf("the rule %s has the key %s for this message, too: give each rule keys of its own", show(h.state.Rule(earlier.Rule).Name), show(key))
+		}
+	}
+	return key, err
+}
+
+func (h *hearing) dataOf(r *projection.Rule) (jsontext.Value, error) {
+	if r.Data == nil {
+		return parseData(h.data)
+	}
+	template, err := h.book.compiled.Data(string(*r.Data))
+	var data jsontext.Value
+	if err == nil {
+		data, err = template.Fill(h.sees())
+	}
+	if err != nil {
+		return nil, fmt.Errorf("data: %w", err)
+	}
+	return parseData(data)
+}
+
+// countIn counts the message in an item that waits.
+func (h *hearing) countIn(r *projection.Rule, job *projection.Job) {
+	type counted struct {
+		Count int      `json:"count"`
+		LedBy []string `json:"led_by"`
+	}
+	was := counted{job.Live.Count, job.Live.LedBy}
+	changed, _ := eventlog.Changes(&was, &counted{max(was.Count, 1) + 1, union(was.LedBy, union(h.ledBy, r.ID)...)}) // ids can be written
+	h.events = append(h.events, h.by.jobEvent(job, changed))
+	h.effects = append(h.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidKeep, Key: job.Key, Item: job.ID, Due: job.RunDateTime})
+}
+
+// due is when a new item is due. open are the other jobs of its key.
+func (h *hearing) due(r *projection.Rule, key string, open []*projection.Job) eventlog.Time {
+	due := later(h.by.Now, r.After)
+	if r.AtMostEvery == 0 {
+		return due
+	}
+	last := h.state.FamilyBegan(key)
+	for _, job := range open {
+		last = max(last, job.RunDateTime)
+	}
+	if last == 0 {
+		return due
+	}
+	return max(due, later(last, r.AtMostEvery))
+}
+
+func later(at eventlog.Time, by eventlog.Duration) eventlog.Time {
+	return eventlog.TimeOf(at.Std().Add(time.Duration(by) + time.Millisecond - 1))
+}
+
+// union adds rules to a list, which stays as it is.
+func union(list []string, rules ...string) []string {
+	for _, rule := range rules {
+		if !slices.Contains(list, rule) {
+			list = append(slices.Clip(list), rule)
+		}
+	}
+	return list
+}

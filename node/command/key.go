@@ -1,0 +1,120 @@
+package command
+
+import (
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// ExistingError says that a command stores nothing, as what it asks for exists. The caller gets that as a success.
+type ExistingError struct {
+	ID  string
+	Seq uint64 // of a message's commit; may be pending
+}
+
+func (e *ExistingError) Error() string { return e.ID + " exists" }
+
+// checkKey refuses a key that could not be selected, or that looks like a numbered one of a rule. "" is no key.
+func checkKey(key string) error {
+	if key == "" {
+		return nil
+	}
+	return firstError(
+		checkText("key", key, 1, api.KeyLengthMax),
+		must(utf8.ValidString(key), api.Invalid, "key", "key is not UTF-8"),
+		must(!strings.HasSuffix(key, "*"), api.Invalid, "key", "%s ends with *, which selects keys by their beginning: take it out", show(key)),
+		must(projection.FamilyOf(key) == key, api.Invalid, "key", "%s ends with ~ and a number, as Belfry writes further items of a key: use another character", show(key)),
+	)
+}
+
+// checkAgain checks the field again of a request with a key.
+func checkAgain(again eventlog.Again, key string) error {
+	switch again {
+	case "":
+		return nil
+	case eventlog.AgainRefuse, eventlog.AgainKeep, eventlog.AgainReplace:
+		return must(key != "", api.Invalid, "again", "again needs a key: give one, or leave again out")
+	default:
+		return api.Errorf(api.Invalid, "again", `%s is not a valid value: use "refuse", "keep" or "replace"`, show(string(again)))
+	}
+}
+
+// keyed is a new item or run that may have a key.
+type keyed struct {
+	id, key     string
+	again       eventlog.Again
+	scheduledBy string // the run whose code asks for it
+	// differs names the fields in which the open job differs. It is only called for a job of the same entity.
+	differs func(open *projection.Job) []string
+}
+
+// freeKey returns the events that free the key of a new job, and the key that it gets. The error is an *ExistingError if an
+// open job stands for the new one.
+func (by By) freeKey(state *projection.State, next keyed) (events []eventlog.Event, key string, err error) {
+	var stay []*projection.Job
+	for _, open := range state.OpenFamily(next.key) {
+		switch {
+		case open.RunID() == next.scheduledBy: // a run may pass its key on to its successor
+			stay = append(stay, open)
+		case next.again != eventlog.AgainReplace:
+			return nil, "", next.taken(open)
+		case open.Status != projection.Queued:
+			return nil, "", api.Errorf(api.IllegalTransition, "key", "%s has the key %s and is Processing: wait for its end, or stop it with run.cancel", open.RunID(), show(next.key))
+		default:
+			events = append(events, by.cancelEvent(open, "replaced by "+next.id))
+		}
+	}
+	return events, numbered(next.key, stay), nil
+}
+
+// taken is the error if an open job has the key, and stays.
+func (k keyed) taken(open *projection.Job) error {
+	if (open.Kind == projection.KindItem) != strings.HasPrefix(k.id, eventlog.PrefixItem) {
+		return api.Errorf(api.AlreadyExists, "key", `%s has the key %s: items and runs share keys, so choose another one, or set again to "replace"`, open.ID, show(k.key))
+	}
+	if differs := k.differs(open); k.again != eventlog.AgainKeep && len(differs) > 0 {
+		return api.Errorf(api.AlreadyExists, "key", `%s has the key %s and another %s: set again to "replace" or "keep", or choose another key`, open.ID, show(k.key), strings.Join(differs, ", "))
+	}
+	return &ExistingError{ID: open.ID}
+}
+
+// numbered returns the key, or if that is taken the first free one with a number.
+func numbered(key string, open []*projection.Job) string {
+	if len(open) == 0 {
+		return key
+	}
+	taken := make(map[string]bool, len(open))
+	for _, job := range open {
+		taken[job.Key] = true
+	}
+	free := key
+	for n := 2; taken[free]; n++ {
+		free = key + projection.KeyNumberMark + strconv.Itoa(n)
+	}
+	return free
+}
+
+// cancelEvent ends a queued job.
+func (by By) cancelEvent(job *projection.Job, reason string) eventlog.Event {
+	canceled := &eventlog.Canceled{Reason: reason}
+	if job.Kind != projection.KindItem {
+		canceled.RunAttempt = attemptOf(job)
+	}
+	return by.jobEvent(job, canceled)
+}
+
+// differences names the fields in which two items differ. It changes neither.
+func differences(was *itemDraft, wasBy string, asked *itemDraft, askedBy string) []string {
+	a, b := was.copy(), asked.copy()
+	a.normalize(wasBy)
+	b.normalize(askedBy)
+	changed, err := changes(a, b)
+	if err != nil {
+		return []string{"content"}
+	}
+	return changedFields(changed)
+}

@@ -1,0 +1,90 @@
+package command
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"strings"
+
+	"github.com/go-json-experiment/json/jsontext"
+	"github.com/oklog/ulid/v2"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/access"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// SendMessage lets the rules act on a message of a caller. It stores nothing if none does.
+type SendMessage struct {
+	By
+	ID      string
+	Message api.Message
+	Book    *Rulebook
+}
+
+// NewSendMessage reads a request. It uses id unless the sender has given the message one.
+func NewSendMessage(by By, book *Rulebook, request jsontext.Value, id string) (SendMessage, error) {
+	in, err := Decode[api.Message](request)
+	if err == nil {
+		err = firstError(checkSubject(in.Subject), checkText("id", in.ID, 0, api.MessageIDLengthMax))
+	}
+	if err == nil {
+		in.Data, err = parseMessage("data", in.Data)
+	}
+	if in.ID != "" {
+		id = derivedID(eventlog.PrefixMessage, 0, in.Subject, in.ID)
+	}
+	return SendMessage{By: by, ID: id, Message: in, Book: book}, err
+}
+
+// parseMessage checks the data of a message, and normalizes it.
+func parseMessage(field string, data jsontext.Value) (jsontext.Value, error) {
+	if len(data) == 0 || data.Kind() == jsontext.KindNull {
+		return jsontext.Value("{}"), nil
+	}
+	data, _ = eventlog.NormalizeJSON(data) // it was decoded before
+	return data, firstError(
+		must(data.Kind() == jsontext.KindBeginObject, api.Invalid, field, `%s must be a JSON object, such as {"id": 42}`, field),
+		must(len(data) <= api.MessageBytesMax, api.TooLarge, field, "%s has %d bytes, more than %d: store it elsewhere and pass a reference", field, len(data), api.MessageBytesMax),
+		must(depth(data) <= api.DepthMax, api.Invalid, field, "%s is nested more than %d deep: flatten it", field, api.DepthMax),
+	)
+}
+
+// Target implements Command.
+func (c SendMessage) Target() (eventlog.Entity, string) { return eventlog.EntityMessage, c.ID }
+
+func (c SendMessage) asks(*projection.State) access.Request {
+	return c.wants(eventlog.EntityMessage, "send")
+}
+
+func (c SendMessage) decide(state *projection.State) ([]eventlog.Event, error) {
+	if seq := state.Message(c.ID); seq != 0 {
+		return nil, &ExistingError{ID: c.ID, Seq: seq}
+	}
+	h := hearing{message: message{id: c.ID, subject: c.Message.Subject, data: c.Message.Data}, state: state, book: c.Book, by: BySystem(c.Now)}
+	h.hear(state.Rules())
+	return h.decided(c.By, &eventlog.MessageSent{ID: c.Message.ID, Data: c.Message.Data}), nil
+}
+
+// CheckRepeats returns an error unless a stored message with the same id has the same data.
+func (c SendMessage) CheckRepeats(stored *eventlog.MessageSent) error {
+	return must(sameJSON(stored.Data, c.Message.Data), api.AlreadyExists, "id",
+		"a message with the subject %s and the id %s was sent with other data: give each message an id of its own", show(c.Message.Subject), show(c.Message.ID))
+}
+
+// sameJSON compares two valid objects, whatever the order of their fields.
+func sameJSON(a, b jsontext.Value) bool {
+	a, b = a.Clone(), b.Clone()
+	_, _ = a.Format(jsontext.ReorderRawObjects(true)), b.Format(jsontext.ReorderRawObjects(true))
+	return bytes.Equal(a, b)
+}
+
+// derivedID makes an id that follows from some texts. It sorts by a time; with 0, it is the same at any time.
+func derivedID(prefix string, at eventlog.Time, from ...string) string {
+	sum := sha256.Sum256([]byte(strings.Join(from, "\x00")))
+	id := ulid.ULID(sum[:len(ulid.ULID{})])
+	if at > 0 {
+		_ = id.SetTime(uint64(at)) // the year is at most 9999
+	}
+	return prefix + id.String()
+}

@@ -1,0 +1,126 @@
+package command
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// React lets the rules act on an event of Belfry. The leader decides it right after the event, into the same commit. So no
+// crash can come between the two, and no rule has to remember how far it has read.
+type React struct {
+	Book  *Rulebook
+	Event *eventlog.Event
+	// LedBy are the rules that led to the event.
+	LedBy []string
+	// trigger is set if Event is a RuleRead: the trigger that its rule reads.
+	trigger string
+}
+
+// Reactions returns a command for each event that a rule may match. Call it before the events are folded, as the state
+// forgets what led to a job when that ends. ledBy are the rules that led to the decision.
+func Reactions(state *projection.State, book *Rulebook, events []eventlog.Event, ledBy []string) (all []React) {
+	var effects []eventlog.Effect
+	for n := range events {
+		e := &events[n]
+		switch d := e.Data.(type) {
+		case *eventlog.RuleRead:
+			for _, trigger := range d.Triggers {
+				all = append(all, React{Book: book, Event: e, trigger: trigger})
+			}
+		case *eventlog.MessageSent:
+			effects = d.Effects
+		}
+		if !awaited(state, e) {
+			continue
+		}
+		r := React{Book: book, Event: e, LedBy: union(ledBy, ledByOf(state, e)...)}
+		for _, effect := range effects {
+			if effect.Item == e.Subject {
+				r.LedBy = union(r.LedBy, effect.Rule)
+			}
+		}
+		all = append(all, r)
+	}
+	return all
+}
+
+// awaited says whether a rule has the subject of an event.
+func awaited(state *projection.State, e *eventlog.Event) bool {
+	if len(state.RulesOfEvents()) == 0 || !eventlog.HasFeed(e.Entity) {
+		return false
+	}
+	subject := subjectOf(e)
+	return slices.ContainsFunc(state.RulesOfEvents(), func(r *projection.Rule) bool {
+		return r.Subject.Match(subject) || slices.ContainsFunc(r.CancelOn, func(c eventlog.CancelOn) bool { return c.Subject.Match(subject) })
+	})
+}
+
+func subjectOf(e *eventlog.Event) string {
+	return eventlog.FeedSubject(e.Entity, e.Subject, e.Type().Verb())
+}
+
+func ledByOf(state *projection.State, e *eventlog.Event) []string {
+	switch d := e.Data.(type) {
+	case *eventlog.ItemCreated:
+		return d.LedBy
+	case *eventlog.RunCreated:
+		return d.LedBy
+	}
+	if job := state.Job(e.Subject); job != nil && job.Live != nil && e.Entity != eventlog.EntityUser {
+		return job.Live.LedBy
+	}
+	return nil
+}
+
+// Target implements Command.
+func (c React) Target() (eventlog.Entity, string) { return eventlog.EntityMessage, "" }
+
+// RequestID implements Command.
+func (c React) RequestID() string { return "" }
+
+func (c React) decide(state *projection.State) ([]eventlog.Event, error) {
+	e, rules := c.Event, state.RulesOfEvents()
+	id := derivedID(eventlog.PrefixMessage, e.Time, string(e.Entity), e.Subject, strconv.FormatUint(e.Revision, 10), c.trigger)
+	if c.trigger != "" {
+		created := BySystem(e.Time).event(eventlog.EntityTrigger, c.trigger, 1, new(eventlog.TriggerCreated))
+		e, rules = &created, []*projection.Rule{state.Rule(e.Subject)}
+	}
+	h := hearing{
+		message: message{id: id, subject: subjectOf(e), data: c.Book.describe(state, e), own: true, ledBy: c.LedBy},
+		state:   state, book: c.Book, by: BySystem(e.Time),
+	}
+	h.hear(rules)
+	return h.decided(h.by, &eventlog.MessageSent{Event: c.Event.ID}), nil
+}
+
+// NoRoom counts the events on which each rule could not act, as their commit was full.
+type NoRoom map[string]int
+
+// NoRoomBytesMax bounds the event of a NoRoom: one effect for each of api.RulesMax rules.
+const NoRoomBytesMax = 200_000
+
+// Add counts a decision of React that is not stored.
+func (n NoRoom) Add(decided []eventlog.Event) {
+	rules := map[string]bool{}
+	for _, effect := range decided[0].Data.(*eventlog.MessageSent).Effects {
+		rules[effect.Rule] = true
+	}
+	for rule := range rules {
+		n[rule]++
+	}
+}
+
+// Event tells of the failures. first is the first event of the command that has filled the commit.
+func (n NoRoom) Event(first *eventlog.Event) eventlog.Event {
+	sent := &eventlog.MessageSent{Subject: subjectOf(first), Event: first.ID}
+	for _, rule := range slices.Sorted(maps.Keys(n)) {
+		sent.Effects = append(sent.Effects, eventlog.Effect{
+			Rule: rule, Did: eventlog.DidFail, Times: n[rule], Error: "one change led to too many or too large items: give the rule less data, or a key",
+		})
+	}
+	return BySystem(first.Time).event(eventlog.EntityMessage, derivedID(eventlog.PrefixMessage, first.Time, first.ID), 1, sent)
+}

@@ -1,0 +1,165 @@
+package command
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command/expression"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// ruleDraft is a rule that is about to be stored.
+type ruleDraft struct {
+	header
+	eventlog.RuleSpec
+}
+
+func newRuleDraft() *ruleDraft {
+	return &ruleDraft{RuleSpec: eventlog.RuleSpec{Again: eventlog.AgainReplace, Active: true}}
+}
+
+func (r *ruleDraft) copy() draft { c := *r; return &c }
+
+func (r *ruleDraft) load(stored projection.Record) { r.RuleSpec = stored.(*projection.Rule).RuleSpec }
+
+func (r *ruleDraft) normalize(creator string) {
+	var data jsontext.Value
+	if r.Data != nil {
+		data, r.Data = *r.Data, &data
+	}
+	normalizeJob(&r.Function, &r.Automation, &data, &r.RunningUser, creator)
+}
+
+func (r *ruleDraft) created() eventlog.Payload {
+	return &eventlog.RuleCreated{Name: r.Name, Spec: r.RuleSpec}
+}
+
+func (r *ruleDraft) check(_ By, old draft) []error {
+	was := before[ruleDraft](old)
+	errs := []error{
+		checkPatterns("subject", r.Subject), checkCondition("when", r.When), checkKeyTemplate("key", r.Key),
+		checkRange("after", r.After, 0, afterMax), checkRange("at_most_every", r.AtMostEvery, 0, afterMax),
+		checkTarget(&r.Function, &r.Automation, was.Function, was.Automation),
+		must(r.Again == eventlog.AgainReplace || r.Again == eventlog.AgainKeep || r.Again == eventlog.AgainAdd, api.Invalid, "again",
+			`%s is not a valid value: use "replace", "keep" or "add"`, show(string(r.Again))),
+		must(len(r.CancelOn) <= api.RuleSubjectsMax, api.Invalid, "cancel_on", "cancel_on has %d entries: give at most %d", len(r.CancelOn), api.RuleSubjectsMax),
+	}
+	if r.Data != nil {
+		_, err := expression.NewData(string(*r.Data))
+		errs = append(errs, must(err == nil, api.Invalid, "data", "data: %v", err))
+	}
+	for n, c := range r.CancelOn {
+		field := fmt.Sprintf("cancel_on.%d.", n)
+		errs = append(errs, checkPatterns(field+"subject", c.Subject), checkCondition(field+"when", c.When), checkKeyTemplate(field+"key", c.Key))
+	}
+	return errs
+}
+
+func checkExpressionLength(field, text string) error {
+	return must(utf8.RuneCountInString(text) <= api.ExpressionLengthMax, api.Invalid, field, "%s has more than %d characters: shorten it", field, api.ExpressionLengthMax)
+}
+
+func checkCondition(field, text string) error {
+	if err := checkExpressionLength(field, text); err != nil || text == "" {
+		return err
+	}
+	_, err := expression.NewCondition(text)
+	return must(err == nil, api.Invalid, field, "%s is not a condition such as event.amount > 100: %v", field, err)
+}
+
+func checkKeyTemplate(field, text string) error {
+	if err := checkExpressionLength(field, text); err != nil {
+		return err
+	}
+	if err := checkKey(text); err != nil && !strings.Contains(text, "{{") {
+		return api.InField(err, field)
+	}
+	_, err := expression.NewTemplate(text)
+	return must(err == nil, api.Invalid, field, "%s: %v", field, err)
+}
+
+func (r *ruleDraft) resolve(who runner, state *projection.State, old draft) error {
+	was := before[ruleDraft](old)
+	if len(r.CancelOn) > 0 && r.Key == "" { // not in check: an update may change either field
+		return api.Errorf(api.Invalid, "key", "cancel_on finds items by their key, which is missing: give one, such as lead/{{ event.id }}")
+	}
+	if err := resolveTarget(state, &r.Function, &r.Automation, was.Function, was.Automation); err != nil {
+		return err
+	}
+	return who.resolve(state, &r.RunningUser, was.RunningUser)
+}
+
+// rule creates a rule, whose first event is given.
+func (c Create) rule(state *projection.State, created eventlog.Event, spec *eventlog.RuleSpec) ([]eventlog.Event, error) {
+	if len(state.Rules()) >= api.RulesMax {
+		return nil, api.Errorf(api.TooLarge, "", "there are %d rules: delete some, or let one rule serve many records by its key", api.RulesMax)
+	}
+	s := ruleSeries{by: c.By, id: c.ID, revision: created.Revision, events: []eventlog.Event{created}}
+	s.read(state, spec, projection.Cursor{})
+	return s.events, nil
+}
+
+// rule updates a rule. If it matches other messages now, it reads the triggers again.
+func (c Update) rule(state *projection.State) ([]eventlog.Event, error) {
+	r, s, err := c.findRule(state, c.ID, c.IfRevision)
+	if err != nil {
+		return nil, err
+	}
+	old := draftOf(c.Entity, r).(*ruleDraft)
+	revised, _, err := c.revise(old, runner{c.caller(state), r.Runner()}, state)
+	if err != nil {
+		return nil, err
+	}
+	next := revised.(*ruleDraft)
+	if next.Name != r.Name {
+		if err := freeName(state, c.Entity, next.Name); err != nil {
+			return nil, err
+		}
+	}
+	old.Active = next.Active                              // a pause and a resume are events of their own
+	if changed, _ := changes(old, next); changed != nil { // revise has written the same
+		s.add(changed)
+	}
+	switch {
+	case bool(r.Active && !next.Active):
+		s.add(&eventlog.RulePaused{})
+	case bool(!r.Active && next.Active):
+		s.add(&eventlog.RuleResumed{})
+	}
+	if !bool(r.Active) || next.When != r.When || next.Key != r.Key || !slices.Equal(next.Subject, r.Subject) {
+		s.read(state, &next.RuleSpec, projection.Cursor{})
+	}
+	return s.events, nil
+}
+
+// rule deletes a rule, and cancels its queued items.
+func (c Delete) rule(state *projection.State) ([]eventlog.Event, error) {
+	r, s, err := c.findRule(state, c.ID, c.IfRevision)
+	if err != nil {
+		return nil, err
+	}
+	if open := state.CountItemsOf(r.ID); open > api.RuleCancelsMax {
+		return nil, api.Errorf(api.InUse, "", "%d items of the rule %s are open: pause it, cancel them with item.cancel_many and the filter rule, then delete it", open, show(r.Name))
+	}
+	s.add(&eventlog.Deleted{Name: r.Name})
+	for _, job := range state.ItemsOf(r.ID) {
+		if job.Status == projection.Queued {
+			s.events = append(s.events, c.cancelEvent(job, "the rule was deleted"))
+		}
+	}
+	return s.events, nil
+}
+
+// ruleRunners names the user as whom a rule's items run, for access.Check. It is empty for other records.
+func ruleRunners(state *projection.State, id string) []string {
+	if r := state.Rule(id); r != nil {
+		return []string{r.Runner()}
+	}
+	return nil
+}

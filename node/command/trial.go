@@ -1,0 +1,107 @@
+package command
+
+import (
+	"cmp"
+	"reflect"
+	"strings"
+
+	"github.com/go-json-experiment/json"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// Trial says what a rule would do with a message or a past event, in the present state.
+type Trial struct {
+	by    By
+	in    api.RuleTest
+	draft *ruleDraft // nil for a stored rule
+	// Past is the event that the request names, and LedBy are the rules that led to it. The caller reads them from the log.
+	Past  *eventlog.Event
+	LedBy []string
+}
+
+// NewTrial reads a request of rule.test.
+func NewTrial(by By, in api.RuleTest) (t Trial, err error) {
+	t = Trial{by: by, in: in}
+	if in.Place != "" && in.Run != "" || in.Place+in.Run != "" && (in.Event != nil || in.EventSubject != "") {
+		return t, api.Errorf(api.Invalid, "event", "give one of event, place and run")
+	}
+	if t.in.Event, err = parseMessage("event", in.Event); err != nil {
+		return t, err
+	}
+	fields := in.RuleInput
+	if in.ID != "" {
+		fields.ID, fields.Subject = "", nil
+		return t, must(reflect.ValueOf(fields).IsZero() && len(in.Subject) <= 1, api.Invalid, "id", "id names a stored rule: leave its other fields out, or give all of them without id")
+	}
+	fields.Name = cmp.Or(fields.Name, new("test"))
+	request, _ := json.Marshal(fields) // it was read from JSON
+	c, err := NewCreate(by, eventlog.EntityRule, request, "")
+	t.draft = c.record.(*ruleDraft)
+	return t, err
+}
+
+// Answer changes nothing. Its rulebook is its own, so that trials do not fill that of the leader.
+func (t Trial) Answer(state *projection.State, site string) (api.RuleTested, error) {
+	rule, err := t.rule(state)
+	if err != nil {
+		return api.RuleTested{}, err
+	}
+	h := hearing{state: state, book: &Rulebook{Site: site}, by: BySystem(t.by.Now)}
+	if h.message, err = t.message(state, h.book, rule); err != nil {
+		return api.RuleTested{}, err
+	}
+	h.hear([]*projection.Rule{rule})
+	answer := api.RuleTested{Why: h.why, Subject: h.subject, Event: h.data, Effects: h.effects}
+	for n := range h.effects {
+		switch effect := &h.effects[n]; effect.Did {
+		case eventlog.DidCreate:
+			created := h.events[len(h.events)-1].Data.(*eventlog.ItemCreated)
+			answer.Item, answer.Why, effect.Item = &api.TestedItem{Name: created.Name, ItemSpec: created.ItemSpec}, "", ""
+		case eventlog.DidKeep:
+			answer.Why = "it would count in " + effect.Item + ", which waits"
+		case eventlog.DidWithhold:
+			answer.Why = "a cancel for the key " + show(effect.Key) + " came less than a minute ago"
+		case eventlog.DidFail:
+			answer.Why, answer.Failed = effect.Error, true
+		case eventlog.DidReplace, eventlog.DidCancel, eventlog.DidRemember:
+		}
+	}
+	return answer, nil
+}
+
+// rule returns the rule as if it were active.
+func (t Trial) rule(state *projection.State) (*projection.Rule, error) {
+	var r projection.Rule
+	if t.draft == nil {
+		stored := state.Rule(t.in.ID)
+		if stored == nil {
+			return nil, notFound(eventlog.EntityRule, t.in.ID)
+		}
+		r = *stored
+	} else {
+		d := t.draft.copy().(*ruleDraft)
+		if err := d.resolve(runner{caller: t.by.caller(state)}, state, nil); err != nil {
+			return nil, err
+		}
+		r.ID, r.Name, r.CreatedBy, r.RuleSpec = eventlog.PrefixRule+"test", d.Name, t.by.User, d.RuleSpec
+	}
+	r.Active = true
+	return &r, nil
+}
+
+func (t Trial) message(state *projection.State, book *Rulebook, rule *projection.Rule) (message, error) {
+	if t.Past == nil {
+		subject := cmp.Or(t.in.EventSubject, append(t.in.Subject, rule.Subject...)[0])
+		return message{subject: subject, data: t.in.Event, own: strings.HasPrefix(subject, eventlog.OwnPrefix)}, checkWords("subject", subject)
+	}
+	if sent, ok := t.Past.Data.(*eventlog.MessageSent); ok && sent.Event == "" {
+		return message{subject: sent.Subject, data: sent.Data}, nil
+	}
+	if !eventlog.HasFeed(t.Past.Entity) {
+		return message{}, api.Errorf(api.Invalid, "place", "rules do not see %s: name a caller's message, or an event of an item, a run or a trigger", t.Past.Type())
+	}
+	return message{subject: subjectOf(t.Past), data: book.describe(state, t.Past), own: true, ledBy: t.LedBy}, nil
+}

@@ -1,0 +1,47 @@
+package scheduler
+
+import (
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/command"
+)
+
+// react lets the rules act on events that were just gathered, and on the events that follow from that. All of it goes into
+// the same commit, or else a crash between two commits would lose a reaction. A rule fails if that commit has no room.
+//
+// It ends, as each reaction adds its rule to those that have led to the next one, and those do not match again.
+func (d *decider) react(first *eventlog.Event, reactions []command.React) {
+	c, noRoom := d.commits.filling, command.NoRoom{}
+	for ; len(reactions) > 0; reactions = reactions[1:] {
+		events, _ := d.runCommand(reactions[0]) // it fails only by a defect, which is logged
+		if len(events) == 0 {
+			continue
+		}
+		encoded, size, err := d.encode(c, events)
+		if err != nil || c.size+size > eventlog.CommitWithRulesBytesMax-command.NoRoomBytesMax {
+			noRoom.Add(events)
+			continue
+		}
+		reactions = append(reactions, command.Reactions(d.state, d.rulebook, events, reactions[0].LedBy)...)
+		d.add(c, events, encoded)
+	}
+	if len(noRoom) > 0 {
+		events := []eventlog.Event{noRoom.Event(first)}
+		encoded, _, _ := d.encode(c, events) // it has only ids and a constant text
+		d.add(c, events, encoded)
+	}
+}
+
+// readTriggers lets each rule that has triggers left to read go on.
+func (d *decider) readTriggers() {
+	for _, r := range d.state.RulesReading() {
+		if d.overloaded() {
+			return
+		}
+		if _, err := d.decide(command.ReadTriggers{By: command.BySystem(d.now()), ID: r.ID}); err != nil {
+			d.cfg.Logger.Error("a rule could not read the triggers: please report this", "rule", r.ID, "error", err)
+		}
+	}
+}
+
+// Rulebook is for the commands of messages.
+func (s *Scheduler) Rulebook() *command.Rulebook { return s.decider.rulebook }

@@ -1,0 +1,144 @@
+package service
+
+import (
+	"context"
+	"errors"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/scheduler"
+)
+
+// messages carries out the verbs of messages.
+type messages struct {
+	scheduler *scheduler.Scheduler
+	log       eventlog.Log
+	reader    *reader
+	changer   *changer
+}
+
+func (h *messages) verbs() map[string]verb {
+	return map[string]verb{"send": h.send, "send_many": decoded(h.reader, h.sendMany)}
+}
+
+func (h *messages) send(ctx context.Context, r *request) (any, error) {
+	results, err := h.decide(ctx, r, []jsontext.Value{r.body})
+	if err != nil {
+		return nil, err
+	}
+	if refused := results[0].Error; refused != nil {
+		return nil, refused
+	}
+	return results[0], nil
+}
+
+func (h *messages) sendMany(ctx context.Context, r *request, in api.Messages) (any, error) {
+	if len(in.Messages) == 0 {
+		return nil, api.Errorf(api.Invalid, "messages", "messages is missing: give a list of 1 to %d messages", api.ManyMax)
+	}
+	if len(in.Messages) > api.ManyMax {
+		return nil, api.Errorf(api.TooLarge, "messages", "%d messages are more than %d: send them in parts", len(in.Messages), api.ManyMax)
+	}
+	results, err := h.decide(ctx, r, in.Messages)
+	if err != nil {
+		return nil, err
+	}
+	if whole, err := encode(api.SentMany{Results: results}); err != nil || len(whole) <= replyBytesMax {
+		return jsontext.Value(whole), err
+	}
+	for n, whole := range results { // the messages are stored, so the answer must not fail for its size
+		if results[n] = (api.Sent{ID: whole.ID, Repeated: whole.Repeated}); whole.Error != nil {
+			results[n].Error = whole.Error.Short(errorLengthMax)
+		}
+	}
+	return api.SentMany{Results: results, Partial: true}, nil
+}
+
+// decide decides messages in their order. A repeated request goes on with those that the log does not have.
+func (h *messages) decide(ctx context.Context, r *request, requests []jsontext.Value) ([]api.Sent, error) {
+	results, settled := make([]api.Sent, len(requests)), make([]bool, len(requests))
+	var known []uint64 // the commits that hold what the request did before
+	for {
+		var commands []command.Command
+		for place, request := range requests {
+			if settled[place] {
+				continue
+			}
+			by := h.changer.by(r)
+			by.CauseIndex = place
+			c, err := command.NewSendMessage(by, h.scheduler.Rulebook(), request, h.scheduler.NewID(eventlog.PrefixMessage))
+			if results[place].Error = api.AsError(err); err == nil {
+				commands = append(commands, c)
+			}
+		}
+		if len(commands) == 0 {
+			return results, nil
+		}
+		answer, err := h.changer.decide(ctx, r, scheduler.Request{Commands: commands, Once: r.once(), Known: known})
+		if err != nil {
+			return nil, err
+		}
+		if len(answer.Repeated) == 0 {
+			return results, r.callerError(h.settle(ctx, commands, answer, results))
+		}
+		past, err := h.changer.readPast(ctx, r, answer)
+		if err != nil {
+			return nil, r.callerError(err)
+		}
+		for _, p := range past {
+			place := p.event.CauseIndex
+			if p.event.Entity != eventlog.EntityMessage || place < 0 || place >= len(results) {
+				return nil, idReused(p)
+			}
+			results[place], settled[place] = sentOf(&p.event), true
+		}
+		known = answer.Commits()
+	}
+}
+
+// settle puts the outcomes of commands at their places.
+func (h *messages) settle(ctx context.Context, commands []command.Command, answer scheduler.Answer, results []api.Sent) error {
+	log := eventlog.NewCached(h.log)
+	for n, outcome := range answer.Results {
+		c := commands[n].(command.SendMessage)
+		result := &results[c.CauseIndex]
+		existing, repeated := errors.AsType[*command.ExistingError](outcome.Err)
+		switch {
+		case repeated:
+			first, err := eventlog.EventsOf(ctx, log, answer.Open.Seq(existing.Seq), existing.ID)
+			if err != nil || len(first) == 0 {
+				return logReadError(err)
+			}
+			if result.Error = api.AsError(c.CheckRepeats(first[0].Data.(*eventlog.MessageSent))); result.Error == nil {
+				*result = sentOf(&first[0])
+				result.Repeated = true
+			}
+		case api.Is(outcome.Err, api.TooLarge):
+			result.Error = api.Errorf(api.TooLarge, "data", "the message and its items have more than %d bytes together: send less data, or let the rules choose theirs", eventlog.EventBytesMax)
+		case outcome.Err != nil:
+			result.Error = api.AsError(outcome.Err)
+		case outcome.First != nil:
+			*result = sentOf(outcome.First)
+		}
+	}
+	return nil
+}
+
+// sentOf is the answer to a stored message.
+func sentOf(e *eventlog.Event) api.Sent {
+	sent := api.Sent{ID: e.Subject}
+	for _, effect := range e.Data.(*eventlog.MessageSent).Effects {
+		switch effect.Did {
+		case eventlog.DidCreate:
+			sent.Created = append(sent.Created, effect)
+		case eventlog.DidCancel, eventlog.DidReplace:
+			sent.Canceled = append(sent.Canceled, effect)
+		default:
+			sent.Other = append(sent.Other, effect)
+		}
+	}
+	return sent
+}
