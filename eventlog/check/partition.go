@@ -9,7 +9,7 @@ import (
 // partitions is the number of partitions.
 const partitions = 64
 
-// Partition returns the partition of a trigger, an item or a run: an FNV-1a hash of the id
+// Partition returns the partition of a trigger, an item, a run or a message: an FNV-1a hash of the id
 // without its prefix, with both halves combined, modulo the number of partitions.
 func Partition(id string) int {
 	_, suffix, found := strings.Cut(id, "_")
@@ -29,10 +29,10 @@ func partitionOf(e *Event) int {
 	switch e.Entity {
 	case "node", "partitions":
 		return -1
-	case "item", "trigger", "run":
+	case "item", "trigger", "run", "message":
 		return Partition(e.Subject)
 	}
-	return 0 // that of functions, users and automations
+	return 0 // that of functions, users, automations and rules
 }
 
 // AllDecidedFor judges N1 after faults. If a partition had work due by until, an

@@ -59,7 +59,7 @@ func (r *requests) judge(e *Event) {
 		index = strconv.Itoa(*e.CauseIndex)
 	}
 	part := r.hash(e.Type)
-	if e.verb != "created" { // one request creates one record
+	if e.verb != "created" && e.verb != "sent" { // one request creates one record, or sends one message
 		part = r.hash(e.Type, e.Subject)
 	}
 	if e.Type == "belfry.item.canceled" || e.onlyMoves() { // one request changes many, in several commits
