@@ -1,6 +1,8 @@
 package api
 
 import (
+	"github.com/go-json-experiment/json/jsontext"
+
 	"github.com/belfryhq/belfry/eventlog"
 )
 
@@ -59,10 +61,30 @@ type VersionsInput struct {
 	Strong bool   `json:"strong,omitzero"`
 }
 
+// FunctionTemplate is a ready function. All its fields except Test are those of function.create.
+type FunctionTemplate struct {
+	Name        string         `json:"name"`
+	Description string         `json:"description"`
+	Code        string         `json:"code"`
+	Env         []string       `json:"env"` // the executor needs all of them
+	Retry       RetryInput     `json:"retry"`
+	Test        jsontext.Value `json:"test"` // the data of a run that sends a test message
+}
+
+// TemplatesInput is the request of function.templates.
+type TemplatesInput struct {
+	Strong bool `json:"strong,omitzero"`
+}
+
+// FunctionTemplates is the answer of function.templates.
+type FunctionTemplates struct {
+	Templates []FunctionTemplate `json:"templates"`
+}
+
 func functionKind() Kind {
 	return Kind{
 		Entity: eventlog.EntityFunction, About: "Python code with a name, which triggers and items run",
-		Record: Function{}, Input: FunctionInput{}, Verbs: recordVerbs("versions", "run"),
+		Record: Function{}, Input: FunctionInput{}, Verbs: recordVerbs("versions", "run", "templates"),
 		Create: `{"name":"x","code":"x"}`, CreateHelp: "store Python code that defines execute(current_user, **kwargs)",
 		Columns: []Column{
 			{"ID", []string{"id"}}, {"NAME", []string{"name"}}, {"VERSION", []string{"version"}}, {"POOL", []string{"pool"}},

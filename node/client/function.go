@@ -23,6 +23,11 @@ func (c *Client) FunctionVersions(ctx context.Context, idOrName string) (api.Fun
 	}
 }
 
+// FunctionTemplates returns the ready functions, which send messages to people.
+func (c *Client) FunctionTemplates(ctx context.Context) (api.FunctionTemplates, error) {
+	return call[api.FunctionTemplates](ctx, c, "function", "templates", struct{}{})
+}
+
 // RunFunction runs a function now. With in.Wait it answers when the run has ended, or when the wait
 // is over.
 func (c *Client) RunFunction(ctx context.Context, in api.Call) (api.Run, error) {

@@ -10,6 +10,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/node/template"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -26,7 +27,13 @@ type functions struct {
 func (h *functions) verbs() map[string]verb {
 	return map[string]verb{
 		"create": h.create, "update": h.update, "versions": decoded(h.reader, h.versions), "run": decoded(h.reader, h.records.run),
+		"templates": decoded(h.reader, h.templates),
 	}
+}
+
+func (h *functions) templates(ctx context.Context, r *request, _ api.TemplatesInput) (any, error) {
+	_, err := h.reader.read(ctx, r, func(*projection.State) {}) // checks the caller
+	return api.FunctionTemplates{Templates: template.All()}, err
 }
 
 func (h *functions) create(ctx context.Context, r *request) (any, error) {

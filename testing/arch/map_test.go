@@ -43,6 +43,8 @@ func packages() []entry {
 		},
 		// A package of its own, since node/command is pure and loading reads files.
 		{path: "node/zone", sentence: "loads time zones"},
+		// A package of its own, since it embeds Python files.
+		{path: "node/template", imports: "node/api", sentence: "the ready functions that send messages to people"},
 		{path: "node/retry", sentence: "repeats an action until it succeeds"},
 		{path: "node/membership", imports: "node/membership/boltfile node/retry exec/lifecycle exec/logging", sentence: "the members of the cluster: Raft, joining and leaving"},
 		// A package of its own, since it knows files and not Raft.
@@ -71,7 +73,7 @@ func packages() []entry {
 			sentence: "checks the event log in a process of its own",
 		},
 		{
-			path: "node/service", imports: "node/access node/api node/command node/judge node/record node/scheduler node/retry projection eventlog exec/lifecycle exec/wire",
+			path: "node/service", imports: "node/access node/api node/command node/judge node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/wire",
 			sentence: "answers requests",
 		},
 		{

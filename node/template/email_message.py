@@ -1,0 +1,99 @@
+"""Sends an e-mail from MAIL_FROM to MAIL_TO, which may have several addresses with commas between them.
+
+The secret SMTP_URL is smtp://user:password@host:587 (STARTTLS) or smtps://user:password@host:465.
+"""
+
+import json
+import os
+import smtplib
+import ssl
+from contextlib import closing
+from datetime import datetime
+from email.message import EmailMessage
+from email.utils import formatdate
+from typing import Any
+from urllib.parse import unquote, urlsplit
+
+import valstorm
+from valstorm.models import User
+
+
+def execute(current_user: User, belfry_test: bool = False, **data: Any) -> str:
+    text = compose(data)
+    mail = EmailMessage()
+    mail["From"], mail["To"] = os.environ["MAIL_FROM"], os.environ["MAIL_TO"]
+    # The e-mail library decodes =?…?= in a header, which could hide a line break.
+    mail["Subject"] = " ".join(text.strip().split("\n")[0].replace("=?", "= ?").split())[:200]
+    mail["Date"], mail["Message-ID"] = formatdate(), f"<{valstorm.run.id}@belfry.invalid>"
+    mail.set_content(text, cte="quoted-printable")
+    try:
+        send(mail)
+    except valstorm.Retry as error:
+        raise (valstorm.Fail(error) if belfry_test else error) from None  # a person waits for the test
+    return "sent"
+
+
+def compose(data: dict[str, Any]) -> str:
+    """The text of the message. Its first line is the title."""
+    run = valstorm.run
+    if str(data.get("type")).startswith("belfry.") and "time" in data:
+        lines = describe(data)
+    else:
+        lines = [str(data.get("text") or run.rule or "A message from Belfry")]
+        lines += [f"{name}: {value if isinstance(value, str) else json.dumps(value, ensure_ascii=False)}"[:500]
+                  for name, value in data.items() if name != "text"]
+    if (run.count or 1) > 1:
+        lines[0] += f" (and {(run.count or 1) - 1} more)"
+    return "\n".join(line for line in lines if line)
+
+
+def describe(event: dict[str, Any]) -> list[str]:
+    """The lines about an event of Belfry."""
+    run = valstorm.run
+    name, verb = event.get("name") or event.get("id"), event["type"].split(".")[-1].replace("_", " ")
+    time = datetime.fromisoformat(event["time"].replace("Z", "+00:00"))
+    minutes, seconds = divmod(int((run.first_scheduled_for - time).total_seconds()), 60)
+    title, when = f"{name} {verb}", f"{time:%Y-%m-%d %H:%M:%S} UTC"
+    # An item with a key that was due later is an alarm: no newer event has replaced it.
+    if verb in ("completed", "created") and run.key and run.count == 1 and (minutes > 0 or seconds > 0):
+        span = f"{minutes // 60}h {minutes % 60}m" if minutes else f"{seconds}s"
+        title = f"{name} has not succeeded for {span.removesuffix(' 0m').removeprefix('0h ')}"
+        when = f"Last success: {when}" if verb == "completed" else f"Watched since: {when}"
+    if event.get("status") == "Failed" and event.get("failures_in_a_row", 0) > 1:
+        title += f", {event['failures_in_a_row']} times in a row"
+    error = event.get("error")
+    why = f"{error['type']}: {error['message']}"[:1000] if error else event.get("reason", "")
+    return [f"{run.rule}: {title}" if run.rule else title, why, when, event.get("link", "")]
+
+
+def send(mail: EmailMessage) -> None:
+    """Errors leave SMTP_URL out, as it has the password."""
+    try:
+        url = urlsplit(os.environ["SMTP_URL"])
+        host, port = url.hostname, url.port
+    except ValueError:
+        host = None
+    if not host or url.scheme not in ("smtp", "smtps") or "@" in url.path + url.query + url.fragment:
+        raise valstorm.Fail("SMTP_URL is not smtp://user:password@host:587: write / ? # in a password as %2F %3F %23")
+    tls = ssl.create_default_context()  # verifies the certificate
+    try:
+        with closing(smtplib.SMTP_SSL(host, port or 465, timeout=20, context=tls) if url.scheme == "smtps"
+                     else smtplib.SMTP(host, port or 587, timeout=20)) as server:
+            if url.scheme == "smtp" and host not in ("localhost", "127.0.0.1", "::1"):
+                server.starttls(context=tls)
+            if url.username:
+                server.login(unquote(url.username), unquote(url.password or ""))
+            refused = server.send_message(mail)
+    except smtplib.SMTPRecipientsRefused as error:
+        refused = error.recipients
+        if all(code < 500 for code, _ in refused.values()):
+            raise valstorm.Retry(f"the mail server asks to try later: {refused}") from None
+    except smtplib.SMTPNotSupportedError as error:
+        raise valstorm.Fail(f"{error} Check SMTP_URL.") from None
+    except smtplib.SMTPResponseException as error:
+        problem = valstorm.Fail if error.smtp_code >= 500 else valstorm.Retry
+        raise problem(f"the mail server answered {error.smtp_code} {error.smtp_error!r}") from None
+    except OSError as error:
+        raise valstorm.Retry(f"cannot reach the server of SMTP_URL: {error}") from None
+    if refused:
+        raise valstorm.Fail(f"the mail server refused {refused}: check MAIL_TO")
