@@ -95,6 +95,9 @@ func draw(t *rapid.T, v reflect.Value, name string) {
 		if rapid.Bool().Draw(t, name+" is set") {
 			v.Set(reflect.New(v.Type().Elem()))
 			draw(t, v.Elem(), name)
+			if raw, ok := v.Interface().(*jsontext.Value); ok && raw.Kind() == jsontext.KindNull {
+				v.SetZero() // JSON reads null back as a nil pointer
+			}
 		}
 	case reflect.Struct:
 		for i := range v.NumField() {

@@ -80,6 +80,7 @@ func samples() []eventlog.Event {
 		payloadOf{eventlog.EntityRun, &eventlog.RunCreated{Run: "run_04", Name: "in Berlin", Function: function, RetryOf: "run_01jxs7e8000000000000000009", TimeZone: "Europe/Berlin"}})
 	payloads = append(payloads, payloadOf{eventlog.EntityRun, &eventlog.RunCreated{Run: "run_05", Name: "yesterday", Function: function, RetryOf: "run_04", FirstScheduledFor: noon}})
 	payloads = append(payloads, payloadOf{eventlog.EntityFunction, &eventlog.FunctionCreated{Name: "dump", FunctionSpec: eventlog.FunctionSpec{Code: "c", Version: 1, FileSizeLimit: limit}}})
+	payloads = append(payloads, ruleSamples(function)...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)
@@ -150,6 +151,35 @@ func sandboxSamples(head eventlog.RunAttempt, end eventlog.Ended, failure eventl
 	}
 }
 
+// ruleSamples are about keys, rules and messages.
+func ruleSamples(function eventlog.Ref) []payloadOf {
+	const rule, item, hour = "rul_01jxs7e8000000000000000011", "sci_01jxs7e8000000000000000002", eventlog.Duration(3600e9)
+	return []payloadOf{
+		{eventlog.EntityRule, &eventlog.RuleCreated{Name: "follow up", Spec: eventlog.RuleSpec{
+			Description: "asks again", Subject: eventlog.Subjects{"crm.lead.created"}, When: "event.amount > 100", Key: "lead/{{ event.id }}",
+			After: hour, Function: function, Automation: eventlog.Ref{ID: "aut_01jxs7e8000000000000000007", Name: "welcome"},
+			Data: new(jsontext.Value(`{"to":"{{ event.email }}"}`)), RunningUser: "ada", Again: eventlog.AgainKeep, AtMostEvery: hour, Active: true,
+			CancelOn: []eventlog.CancelOn{{Subject: eventlog.Subjects{"crm.lead.closed", "crm.*.lost"}, When: "event.final", Key: "lead/{{ event.lead }}"}},
+		}}},
+		{eventlog.EntityRule, &eventlog.Updated{Changes: jsontext.Value(`{"subject":["crm.lead.created","shop.>"],"data":null,"cancel_on":[]}`)}},
+		{eventlog.EntityRule, &eventlog.RulePaused{Reason: "holidays"}},
+		{eventlog.EntityRule, &eventlog.RuleResumed{Reason: "back"}},
+		{eventlog.EntityRule, &eventlog.Deleted{Name: "follow up"}},
+		{eventlog.EntityRule, &eventlog.RuleRead{Triggers: []string{"sts_01jxs7e8000000000000000010"}, Before: noon}},
+		{eventlog.EntityMessage, &eventlog.MessageSent{Subject: "crm.lead.created", ID: "delivery-7", Data: jsontext.Value(`{"id":42}`), Effects: []eventlog.Effect{
+			{Rule: rule, Did: eventlog.DidCreate, Key: "lead/42", Item: item, Due: later},
+		}}},
+		{eventlog.EntityMessage, &eventlog.MessageSent{Subject: "belfry.feed.item." + item + ".failed", Event: "01JXS7E8000000000000000000-13", Effects: []eventlog.Effect{
+			{Rule: rule, Did: eventlog.DidFail, Error: "key: the message has no event.lead", Times: 2},
+		}}},
+		{eventlog.EntityItem, &eventlog.ItemCreated{Name: "follow up", ItemSpec: eventlog.ItemSpec{
+			RunDateTime: later, Function: function, Key: "lead/42", Rule: rule, Count: 1, LedBy: []string{rule},
+		}}},
+		{eventlog.EntityItem, &eventlog.Updated{Changes: jsontext.Value(`{"count":2,"led_by":["` + rule + `"]}`)}},
+		{eventlog.EntityRun, &eventlog.RunCreated{Run: "run_06", Name: "follow up", Function: function, Key: "lead/42", Count: 2, LedBy: []string{rule}}},
+	}
+}
+
 // sample returns the i-th sample, with all fields outside of data.
 func sample(i int, p payloadOf) eventlog.Event {
 	e := eventlog.Event{
@@ -160,7 +190,8 @@ func sample(i int, p payloadOf) eventlog.Event {
 		eventlog.EntityFunction: "fun_01jxs7e8000000000000000001", eventlog.EntityUser: "ada", eventlog.EntityItem: "sci_01jxs7e8000000000000000002",
 		eventlog.EntityNode: "n1", eventlog.EntityPartitions: "partitions",
 		eventlog.EntityAutomation: "aut_01jxs7e8000000000000000007", eventlog.EntityTrigger: "sts_01jxs7e8000000000000000010",
-		eventlog.EntityRun: "run_01jxs7e8000000000000000008",
+		eventlog.EntityRun: "run_01jxs7e8000000000000000008", eventlog.EntityRule: "rul_01jxs7e8000000000000000011",
+		eventlog.EntityMessage: "msg_01jxs7e8000000000000000012",
 	}[e.Entity]
 	e.Partition = eventlog.PartitionOf(e.Entity, e.Subject)
 	return e
