@@ -18,7 +18,7 @@ import (
 func cancelItems() verb {
 	return verb{
 		name: "cancel-many", usage: "cancel all queued items that match a filter",
-		example: `belfry item cancel-many --function hello --due-before 2026-12-24T00:00:00Z --dry-run
+		example: `belfry item cancel-many --function hello --due-before +1d --dry-run
 belfry item cancel-many --name "christmas mail" --reason "wrong list"`,
 		flags: append(itemFilterFlags()[1:],
 			textFlag("status", "only `STATUS` Queued is possible; without other filters, it cancels every queued item"),
@@ -42,7 +42,7 @@ func moveItems() verb {
 	return verb{
 		name: "update-many", usage: "move all queued items that match a filter to another time",
 		example: `belfry item update-many --function hello --by 1h --dry-run
-belfry item update-many --name "christmas mail" --at 2026-12-23T18:00:00Z`,
+belfry item update-many --name "christmas mail" --at 2099-12-23T18:00:00Z`,
 		flags: append(itemFilterFlags()[1:],
 			textFlag("status", "only `STATUS` Queued is possible; without other filters, it moves every queued item"),
 			textFlag("at", "the new `TIME` of all of them"),
@@ -78,7 +78,7 @@ func retryRuns() verb {
 	return verb{
 		name: "retry-many", usage: "repeat the failed runs that match a filter and need attention, each with its own input, as new runs",
 		example: `belfry run retry-many --since 12h --dry-run
-belfry run retry-many --function mail --since 2026-11-23T20:00:00Z
+belfry run retry-many --function mail --since 2d
 belfry run retry-many --ids run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE,run_01KAQ3V9M2Z8Y4T6R1W5X7C0DF`,
 		flags: append(runFilterFlags()[1:],
 			textFlag("status", "all runs with this `STATUS`: Failed, Canceled or Completed; by default, failed ones that need attention"),

@@ -21,7 +21,7 @@ import (
 func run(t *testing.T, args ...string) (status int, out, errs string) {
 	t.Helper()
 	var o, e bytes.Buffer
-	status = Main(t.Context(), append([]string{"belfry"}, args...), strings.NewReader(""), &o, &e)
+	status = mainOnTestDay(t, args, strings.NewReader(""), &o, &e)
 	return status, o.String(), e.String()
 }
 
@@ -187,6 +187,15 @@ func TestDefaultsFromTheEnvironment(t *testing.T) {
 	}
 }
 
+// mainOnTestDay is Main with a fixed clock. The command line refuses overdue items, so the real clock would make the
+// times in testdata expire.
+func mainOnTestDay(t *testing.T, args []string, in io.Reader, out, errs io.Writer) int {
+	t.Helper()
+	testDay := time.Date(2026, 11, 24, 12, 0, 0, 0, time.UTC)
+	term := &terminal{in: in, out: out, errs: errs, now: func() time.Time { return testDay }, isTerminal: isTerminal}
+	return term.report(term.run(t.Context(), append([]string{"belfry"}, args...)))
+}
+
 // fullDisk is an output whose disk is full.
 type fullDisk struct{}
 
@@ -202,7 +211,7 @@ func TestFullDisk(t *testing.T) {
 		"item create --name greet --in 0s --function hello --wait", "run logs run_01KAQ3V9M2Z8Y4T6R1W5X7F011 -f",
 	} {
 		var errs bytes.Buffer
-		status := Main(t.Context(), append([]string{"belfry"}, strings.Fields(line)...), nil, fullDisk{}, &errs)
+		status := mainOnTestDay(t, strings.Fields(line), nil, fullDisk{}, &errs)
 		if status != exitFailed || !strings.Contains(errs.String(), "no space left") {
 			t.Errorf("%s: got status %d, standard error %q, want the error of the disk", line, status, errs.String())
 		}

@@ -53,7 +53,7 @@ func itemEntity() entity[api.Item] {
 	return entityOf(eventlog.EntityItem, cells[api.Item]{
 		"ERROR": func(i api.Item) string { return why(i.Error, i.CanceledBy, i.CancelReason) },
 	}, flags{"run_date_time": {
-		textField("at", "when to run: a `TIME` such as 2026-12-24T18:00:00Z, in UTC unless it has an offset").as("run_date_time").by(readAt),
+		textField("at", "when to run: a `TIME` such as 2099-12-24T18:00:00Z, in UTC unless it has an offset").as("run_date_time").by(readAt),
 		{Flag: zoneOfTimes("--at"), value: needsAt},
 		textField("in", "when to run, from now: a `DURATION` such as 90s, 1h30m or 3d").as("run_date_time").by(func(s *session, flag string) (any, error) { return s.line.fromNow(flag) }),
 		{Flag: overdueFlag(), value: func(*session, string) (any, error) { return nil, nil }}, // readAt looks at it

@@ -30,7 +30,7 @@ func createItems() verb {
 		name: "create-many", usage: "schedule the runs in a file", argument: "[FILE]",
 		example: `belfry item create-many leads.csv
 belfry item create-many items.json
-echo '[{"name": "greet", "run_date_time": "2026-12-24T18:00:00Z", "function": "hello"}]' | belfry item create-many -`,
+echo '[{"name": "greet", "run_date_time": "2099-12-24T18:00:00Z", "function": "hello"}]' | belfry item create-many -`,
 		notes: `FILE is CSV, a JSON array or JSON lines; - is standard input. The first line of CSV names the fields:
 name, run_date_time and function, and if needed description, time_zone, automation, running_user,
 priority, retry and id.

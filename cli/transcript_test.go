@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 )
 
 // TestTranscripts runs the commands in testdata/*.txt, and compares their requests and output with the file:
@@ -67,10 +66,7 @@ func transcribe(t *testing.T, b *fakeBelfry, args []string) string {
 		in.Write(text)
 		args = args[:n-2]
 	}
-	term := &terminal{in: &in, out: &out, errs: &errs, now: func() time.Time {
-		return time.Date(2026, 11, 24, 12, 0, 0, 0, time.UTC)
-	}, isTerminal: func(any) bool { return false }}
-	status := term.report(term.run(t.Context(), append([]string{"belfry"}, args...)))
+	status := mainOnTestDay(t, args, &in, &out, &errs)
 	var text strings.Builder
 	for _, request := range b.takeRequests() {
 		fmt.Fprintln(&text, ">", request)

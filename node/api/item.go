@@ -139,7 +139,7 @@ func itemKind() Kind {
 		{Name: "name", Means: "at most 200 characters; need not be unique", Help: "its `NAME`"},
 		descriptionField(),
 		{Name: "status", Means: "see [statuses](#statuses). In an update, `Canceled` cancels the item"},
-		{Name: "run_date_time", Means: "when to run; at once if it has passed", Flag: "at", Help: "when to run: a `TIME` such as 2026-12-24T18:00:00Z, in UTC unless it has an offset"},
+		{Name: "run_date_time", Means: "when to run; at once if it has passed", Flag: "at", Help: "when to run: a `TIME` such as 2099-12-24T18:00:00Z, in UTC unless it has an offset"},
 	}
 	fields = append(fields, jobFields()...)
 	fields = append(fields,
@@ -161,13 +161,13 @@ func itemKind() Kind {
 		Fields: append(fields, endFields()...),
 		Examples: []string{
 			`belfry item create --name greet --in 3d --function hello --data '{"to": "Ann"}'`,
-			"belfry item create --name greet --at 2026-12-24T18:00:00Z --function hello",
-			`belfry item create --name greet --at "2027-03-01 09:00" --time-zone Europe/Berlin --function hello`,
+			"belfry item create --name greet --at 2099-12-24T18:00:00Z --function hello",
+			`belfry item create --name greet --at "2099-03-01 09:00" --time-zone Europe/Berlin --function hello`,
 			"belfry item create --name now --in 0s --function hello --wait --follow",
 			"belfry item get greet",
-			"belfry item list --status Queued --due-before 2026-12-24T00:00:00Z",
+			"belfry item list --status Queued --due-before 2099-12-24T00:00:00Z",
 			"belfry item count --status Queued --due-before +1d",
-			"belfry item update greet --at 2026-12-24T18:00:00Z",
+			"belfry item update greet --at 2099-12-24T18:00:00Z",
 			`belfry item cancel greet --reason "sent by hand"`,
 		},
 	}

@@ -58,7 +58,7 @@ class Scheduler:
             schedule("send the second mail", after="3d", data={"to": "ada"})
 
         function: its name, its id, or {"id": …}.
-        at: a datetime, or a time such as "2026-12-24T12:00:00Z". Without an offset, it is in UTC.
+        at: a datetime, or a time such as "2099-12-24T12:00:00Z". Without an offset, it is in UTC.
         after: a timedelta, seconds, or a duration such as "90s", "1h30m" or "3d".
         Give either at or after. If the time has passed, the run is due at once.
         data: a dict of JSON, the keyword arguments of the run.
