@@ -3,11 +3,12 @@ package expression
 import (
 	"errors"
 	"fmt"
+	"reflect"
 	"strings"
 )
 
 const (
-	// budget is what one evaluation may spend: about 50 ms, and 16 MB of text. Each value costs 1.
+	// budget is what a condition, a key or the data may spend on one message: about 50 ms, and 16 MB of text. Each value costs 1.
 	budget = 1_000_000
 	// bytesPerUnit is how many bytes of text cost 1 more.
 	bytesPerUnit = 16
@@ -15,10 +16,14 @@ const (
 
 var errBudget = errors.New("it takes too much work for this message: let the function do that")
 
-// spend takes a value and the budget. It returns the value.
+// spend takes a value, the budget, and optionally how many times to pay. It returns the value.
 func spend(args ...any) (any, error) {
 	left := args[1].(*int)
-	if pay(args[0], left); *left < 0 {
+	before := *left
+	if pay(args[0], left); len(args) > 2 {
+		*left = before - (before-*left)*args[2].(int)
+	}
+	if *left < 0 {
 		return nil, errBudget
 	}
 	return args[0], nil
@@ -47,6 +52,22 @@ func pay(value any, left *int) {
 			*left -= len(name) / bytesPerUnit
 			pay(element, left)
 		}
+	case nil, bool, int, float64:
+	default:
+		payOther(reflect.ValueOf(value), left)
+	}
+}
+
+// payOther pays for the lists and maps that functions such as groupBy and fromPairs make.
+func payOther(v reflect.Value, left *int) {
+	if kind := v.Kind(); kind != reflect.Slice && kind != reflect.Map {
+		return
+	}
+	for name, element := range v.Seq2() {
+		if pay(name.Interface(), left); *left < 0 {
+			return
+		}
+		pay(element.Interface(), left)
 	}
 }
 
@@ -58,6 +79,12 @@ func field(args ...any) (any, error) {
 	case map[string]any:
 		name, _ := args[1].(string)
 		value, there = of[name]
+	case map[any]any: // of fromPairs
+		value, there = of[args[1]]
+	case map[any][]any: // of groupBy
+		value, there = of[args[1]]
+	case []int:
+		value, there = element(of, args[1])
 	case []any:
 		value, there = element(of, args[1])
 	case []string:

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/expr-lang/expr/ast"
-	"github.com/expr-lang/expr/parser"
 )
 
 // Condition is a compiled condition. Its parts between "and" and "or" are evaluated on their own, so that a missing field makes
@@ -21,18 +20,18 @@ func NewCondition(text string) (*Condition, error) {
 	if strings.HasPrefix(strings.TrimSpace(text), open) {
 		return nil, errors.New("a condition has no {{ }} around it: take them out")
 	}
-	tree, err := parser.Parse(text)
+	node, err := parse(text)
 	if err != nil {
-		return nil, oneLine(err)
+		return nil, err
 	}
-	return conditionOf(tree.Node)
+	return conditionOf(node)
 }
 
 func conditionOf(node ast.Node) (c *Condition, err error) {
 	c = new(Condition)
 	b, _ := node.(*ast.BinaryNode)
 	if c.or = b != nil && (b.Operator == "||" || b.Operator == "or"); b == nil || !c.or && b.Operator != "&&" && b.Operator != "and" {
-		c.part, err = compile(node.String())
+		c.part, err = compileNode(node)
 		return c, err
 	}
 	if c.left, err = conditionOf(b.Left); err == nil {
@@ -43,6 +42,11 @@ func conditionOf(node ast.Node) (c *Condition, err error) {
 
 // Holds evaluates the condition. If that is false because a field is missing, the error is a *MissingError.
 func (c *Condition) Holds(s *Scope) (bool, error) {
+	*s.Budget = budget
+	return c.holds(s)
+}
+
+func (c *Condition) holds(s *Scope) (bool, error) {
 	if c.left == nil {
 		value, err := c.part.run(s)
 		holds, ok := value.(bool)
@@ -51,9 +55,9 @@ func (c *Condition) Holds(s *Scope) (bool, error) {
 		}
 		return holds, err
 	}
-	holds, err := c.left.Holds(s)
+	holds, err := c.left.holds(s)
 	if _, missing := errors.AsType[*MissingError](err); holds == c.or || err != nil && !missing {
 		return holds, err
 	}
-	return c.right.Holds(s)
+	return c.right.holds(s)
 }

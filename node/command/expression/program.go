@@ -3,11 +3,16 @@ package expression
 import (
 	"errors"
 	"fmt"
+	"regexp/syntax"
 	"strings"
 
 	"github.com/expr-lang/expr"
 	"github.com/expr-lang/expr/ast"
+	"github.com/expr-lang/expr/checker"
+	"github.com/expr-lang/expr/compiler"
+	"github.com/expr-lang/expr/conf"
 	"github.com/expr-lang/expr/file"
+	"github.com/expr-lang/expr/parser"
 	"github.com/expr-lang/expr/vm"
 )
 
@@ -38,23 +43,44 @@ func leftOut() []string {
 type program struct{ code *vm.Program }
 
 func compile(text string) (program, error) {
-	var r rewriter
-	options := []expr.Option{
-		expr.Env(Scope{}), expr.Optimize(false), expr.Patch(&r),
+	node, err := parse(text)
+	if err != nil {
+		return program{}, err
+	}
+	return compileNode(node)
+}
+
+func newConfig() *conf.Config {
+	config := conf.CreateNew()
+	for _, option := range []expr.Option{
+		expr.Env(Scope{}), expr.Optimize(false),
 		expr.Function(callSpend, spend), expr.Function(callField, field), expr.Function("replace", replace), expr.Function("join", join),
+	} {
+		option(config)
 	}
 	for _, name := range leftOut() {
-		options = append(options, expr.DisableBuiltin(name))
+		config.Disabled[name] = true
+		delete(config.Builtins, name)
 	}
-	code, err := expr.Compile(text, options...)
-	if r.refused != nil {
+	return config
+}
+
+// compileNode changes the node, which comes from parse.
+func compileNode(node ast.Node) (program, error) {
+	var r rewriter
+	if ast.Walk(&node, &r); r.refused != nil {
 		return program{}, r.refused
 	}
+	tree, config := &parser.Tree{Node: node}, newConfig()
+	if _, err := checker.Check(tree, config); err != nil {
+		return program{}, oneLine(err)
+	}
+	code, err := compiler.Compile(tree, config)
 	return program{code}, oneLine(err)
 }
 
+// run spends what is left of the scope's budget.
 func (p program) run(s *Scope) (any, error) {
-	*s.Budget = budget
 	value, err := expr.Run(p.code, s)
 	if missing, ok := errors.AsType[*MissingError](err); ok {
 		return nil, missing
@@ -66,15 +92,20 @@ func (p program) run(s *Scope) (any, error) {
 func oneLine(err error) error {
 	at, ok := errors.AsType[*file.Error](err)
 	switch {
-	case !ok:
-		return err
+	case err == nil:
+		return nil
+	case !ok: // a defect of the compiler comes with its stack
+		first, _, _ := strings.Cut(err.Error(), "\n")
+		return errors.New(first)
 	case strings.HasPrefix(at.Message, "unknown name "):
 		return fmt.Errorf("%s: fields begin with event., and texts stand in quotes", at.Message)
 	}
-	return errors.New(at.Message)
+	return errors.New(withoutBreaks(at.Message)) // it may quote a value
 }
 
-// rewriter makes an expression pay for its values, and makes missing fields errors. The library calls it for the children of a
+func withoutBreaks(text string) string { return strings.NewReplacer("\n", "", "\r", "").Replace(text) }
+
+// rewriter makes an expression pay for its values, and makes missing fields errors. ast.Walk calls it for the children of a
 // node before the node.
 type rewriter struct{ refused error }
 
@@ -111,7 +142,7 @@ func (r *rewriter) Visit(node *ast.Node) {
 func (r *rewriter) binary(n *ast.BinaryNode) {
 	_, leftNil := n.Left.(*ast.NilNode)
 	_, rightNil := n.Right.(*ast.NilNode)
-	_, literal := n.Right.(*ast.StringNode)
+	pattern, literal := n.Right.(*ast.StringNode)
 	switch {
 	case n.Operator == "??" || leftNil || rightNil:
 		allowMissing(n.Left)
@@ -120,7 +151,19 @@ func (r *rewriter) binary(n *ast.BinaryNode) {
 		}
 	case n.Operator == "matches" && !literal:
 		r.refused = errors.New("the pattern after matches must stand in quotes")
+	case n.Operator == "matches": // each step of a pattern may look at each byte
+		n.Left = call(callSpend, n.Left, &ast.IdentifierNode{Value: nameBudget}, &ast.IntegerNode{Value: stepsOf(pattern.Value)})
 	}
+}
+
+// stepsOf is the size of a regular expression. It is 1 for an invalid one, which the compiler refuses.
+func stepsOf(pattern string) int {
+	parsed, err := syntax.Parse(pattern, syntax.Perl)
+	if err != nil {
+		return 1
+	}
+	compiled, _ := syntax.Compile(parsed.Simplify()) // it never fails
+	return len(compiled.Inst)
 }
 
 func call(name string, args ...ast.Node) *ast.CallNode {

@@ -55,7 +55,7 @@ func firstExpression(text string) (p program, length int, first error) {
 			return p, length, nil
 		}
 		if first == nil {
-			first = fmt.Errorf("{{%s}}: %w", text[:length], err)
+			first = fmt.Errorf("{{%s}}: %w", withoutBreaks(text[:length]), err)
 		}
 	}
 	if first == nil {
@@ -65,7 +65,10 @@ func firstExpression(text string) (p program, length int, first error) {
 }
 
 // Key fills the template in. It refuses empty values: else all messages without the value would share a key.
-func (t *Template) Key(s *Scope) (string, error) { return t.text(s, true) }
+func (t *Template) Key(s *Scope) (string, error) {
+	*s.Budget = budget
+	return t.text(s, true)
+}
 
 func (t *Template) text(s *Scope, needed bool) (string, error) {
 	var b strings.Builder
@@ -83,7 +86,7 @@ func (t *Template) text(s *Scope, needed bool) (string, error) {
 			text = string(encoded)
 		}
 		if text == "" && needed {
-			return "", fmt.Errorf("%s is empty", t.sources[n])
+			return "", fmt.Errorf("%s is empty", withoutBreaks(t.sources[n]))
 		}
 		if b.WriteString(t.texts[n] + text); b.Len() > resultBytesMax {
 			return "", errBudget
@@ -146,6 +149,7 @@ func NewData(data string) (*Data, error) {
 
 // Fill fills the templates in. Values become JSON values or parts of texts, never a part of the JSON around them.
 func (d *Data) Fill(s *Scope) (filled jsontext.Value, _ error) {
+	*s.Budget = budget
 	for n, t := range d.templates {
 		value, err := t.value(s)
 		if err != nil {
