@@ -22,6 +22,7 @@ func reads() map[string]string {
 		"function.get": `"name":"hello"`, "function.list": ``, "function.count": ``, "function.versions": `"name":"hello"`,
 		"user.get": `"id":"admin"`, "user.list": ``, "user.count": ``,
 		"automation.get": `"name":"welcome"`, "automation.list": ``, "automation.count": ``,
+		"rule.get": `"name":"follow up"`, "rule.list": ``, "rule.count": ``,
 		"trigger.get": `"name":"daily"`, "trigger.list": `"function":"hello"`, "trigger.count": `"function":"hello"`, "trigger.preview": `"id":"sts_1234567890123456"`,
 		"item.get": `"name":"one"`, "item.list": `"function":"hello"`, "item.count": `"function":"hello"`,
 		"run.get": `"name":"hello"`, "run.list": `"function":"hello"`, "run.count": `"function":"hello"`, "run.timeline": ``, "run.recent": `"triggers":["sts_1234567890123456"]`, "run.stats": ``, "run.failures": ``, "run.logs": `"name":"hello"`,
@@ -38,6 +39,7 @@ func newReadCluster(t *testing.T, ofB memlog.Faults) *testCluster {
 	c.createFunction()
 	c.must("a", "automation.create", "", `{"name":"welcome","steps":[{"name":"first","function":"hello"}]}`)
 	c.must("a", "trigger.create", "", `{"id":"sts_1234567890123456","name":"daily","cron_schedule":"@daily","function":"hello"}`)
+	c.must("a", "rule.create", "", `{"name":"follow up","subject":"lead.created","function":"hello"}`)
 	c.must("a", "item.create", "", `{"name":"one",`+inAnHour+`}`)
 	c.must("a", "function.run", "", `{"id":"hello"}`)
 	return c
@@ -74,7 +76,8 @@ func TestAStandbyReadsWhatWasAcknowledged(t *testing.T) {
 // read to the leader, which appends one marker to the log, so that the answer is current (property P3 in
 // testing/README.md). A normal read appends nothing.
 func TestEveryReadCanBeStrong(t *testing.T) {
-	changes := map[string]bool{"create": true, "create_many": true, "update": true, "delete": true, "cancel": true, "cancel_many": true, "update_many": true, "pause": true, "resume": true, "run": true, "retry": true, "retry_many": true, "resolve": true, "reopen": true, "remove": true, "transfer": true}
+	changes := map[string]bool{"create": true, "create_many": true, "update": true, "delete": true, "cancel": true, "cancel_many": true, "update_many": true, "pause": true, "resume": true, "run": true, "retry": true, "retry_many": true, "resolve": true, "reopen": true, "remove": true, "transfer": true, "send": true, "send_many": true}
+	changes["test"] = true // rule.test stands for a change, and takes the fields of one
 	for entity, verbs := range api.Verbs() {
 		for _, verb := range verbs {
 			if _, listed := reads()[entity+"."+verb]; !listed && !changes[verb] {
