@@ -2,13 +2,29 @@ package eventlog
 
 import "github.com/go-json-experiment/json/jsontext"
 
-// Step is one step of an automation: a run of a function.
+// Step is one step of an automation. It has one of Function, Automation and Wait.
 type Step struct {
 	Name            string         `json:"name"`
-	Function        Ref            `json:"function"`
-	Data            jsontext.Value `json:"data"`
+	Function        Ref            `json:"function,omitzero"`
+	Data            jsontext.Value `json:"data"` // its texts may have {{ expressions }}
 	When            string         `json:"when,omitzero"`
 	ContinueOnError bool           `json:"continue_on_error"`
+	Automation      Ref            `json:"automation,omitzero"`
+	Each            string         `json:"each,omitzero"`    // an expression that gives a list: one run for each element
+	Retry           *Retry         `json:"retry,omitzero"`   // absent: that of the automation's run, or else the function's
+	Timeout         Duration       `json:"timeout,omitzero"` // absent: the function's
+	Wait            *StepWait      `json:"wait,omitzero"`
+}
+
+// Target is the id of the function or automation that the step runs; "" for a wait.
+func (s *Step) Target() string { return s.Function.ID + s.Automation.ID }
+
+// StepWait says what a step waits for. It has one of For, Until and Signal.
+type StepWait struct {
+	For     Duration `json:"for,omitzero"`
+	Until   string   `json:"until,omitzero"` // a time; it may have {{ expressions }}
+	Signal  []string `json:"signal,omitzero"`
+	Timeout Duration `json:"timeout,omitzero"` // of Signal; absent: none
 }
 
 // AutomationSpec holds the fields of an automation, which callers set.
@@ -20,7 +36,7 @@ type AutomationSpec struct {
 // RefersTo returns the part that refers to a record, such as "step greet of"; "" if none does.
 func (a *AutomationSpec) RefersTo(id string) (part string) {
 	for _, step := range a.Steps {
-		if step.Function.ID == id {
+		if step.Target() == id {
 			return "step " + step.Name + " of"
 		}
 	}

@@ -157,6 +157,12 @@ var eventTypes = []struct {
 	{"belfry.rule.deleted", empty[Deleted]},
 	{"belfry.rule.read", empty[RuleRead]},
 	{"belfry.message.sent", empty[MessageSent]},
+	{"belfry.item.step_ended", empty[StepEnded]},
+	{"belfry.item.suspended", empty[Suspended]},
+	{"belfry.item.signaled", empty[Signaled]},
+	{"belfry.run.step_ended", empty[StepEnded]},
+	{"belfry.run.suspended", empty[Suspended]},
+	{"belfry.run.signaled", empty[Signaled]},
 }
 
 func empty[P any, T interface {

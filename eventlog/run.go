@@ -22,6 +22,11 @@ type RunCreated struct {
 	Key               string   `json:"key,omitzero"`       // as of an item
 	Count             int      `json:"count,omitzero"`     // that of RetryOf
 	LedBy             []string `json:"led_by,omitzero"`    // likewise
+	// Steps and Partial are what it keeps of RetryOf: see Journal.
+	Steps    []RunStep `json:"steps,omitzero"`
+	Partial  *RunStep  `json:"partial,omitzero"`
+	CalledBy *CalledBy `json:"called_by,omitzero"`
+	Timeout  Duration  `json:"timeout,omitzero"` // absent: the function's
 }
 
 // Items and runs share the events below.

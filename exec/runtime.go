@@ -21,7 +21,7 @@ type Runtime interface {
 	Run(ctx context.Context, spec *wire.RunSpec, do Callbacks) wire.Outcome
 }
 
-// Callbacks tell the executor what the code of an attempt prints and schedules. The Runtime must
+// Callbacks tell the executor what the code of an attempt prints, schedules and does. The Runtime must
 // not call them after Run has returned.
 type Callbacks struct {
 	// Log takes a line of output as soon as it is printed. One call at a time.
@@ -33,4 +33,6 @@ type Callbacks struct {
 	// Schedule asks for an item to be stored, and waits for the answer. The only error is the
 	// cause for which ctx ended. Safe for concurrent use.
 	Schedule func(ctx context.Context, item wire.Item) (wire.ScheduleAnswer, error)
+	// Step is Schedule for a step that the code has done. One call at a time.
+	Step func(ctx context.Context, step wire.Step) (wire.ScheduleAnswer, error)
 }

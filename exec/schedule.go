@@ -7,11 +7,12 @@ import (
 	"time"
 
 	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/exec/wire"
 )
 
-// questions asks the leader to store the items that running code schedules. It is safe for concurrent use.
+// questions asks the leader to store the items that running code schedules, and its steps. It is safe for concurrent use.
 type questions struct {
 	conn        *connection
 	incarnation string
@@ -44,13 +45,24 @@ func (q *questions) ask(ctx context.Context, r *wire.Run, names map[string]bool,
 	if answer == nil {
 		return refuse("too_large", "a run may schedule %d items: schedule one that schedules the rest", wire.ScheduleMax), nil
 	}
-	defer q.end(number)
-	body, err := json.Marshal(wire.Schedule{
-		Stream: r.Stream, Incarnation: q.incarnation, Partition: r.Partition,
-		Run: r.Run, Attempt: r.Attempt, Number: number, Item: item,
-	})
+	return q.send(ctx, r, wire.Schedule{Number: number, Item: item}, answer)
+}
+
+// stepsOf returns what the code of an attempt calls to store a step.
+func (q *questions) stepsOf(r *wire.Run) func(context.Context, wire.Step) (wire.ScheduleAnswer, error) {
+	return func(ctx context.Context, step wire.Step) (wire.ScheduleAnswer, error) {
+		number, answer := q.begin(map[string]bool{}, step.Name) // the leader bounds the steps
+		return q.send(ctx, r, wire.Schedule{Number: number, Step: &step}, answer)
+	}
+}
+
+// send repeats a question that has begun, and ends it.
+func (q *questions) send(ctx context.Context, r *wire.Run, ask wire.Schedule, answer <-chan wire.ScheduleAnswer) (wire.ScheduleAnswer, error) {
+	defer q.end(ask.Number)
+	ask.Stream, ask.Incarnation, ask.Partition, ask.Run, ask.Attempt = r.Stream, q.incarnation, r.Partition, r.Run, r.Attempt
+	body, err := json.Marshal(ask, jsontext.AllowInvalidUTF8(true))
 	if err != nil {
-		return refuse("invalid", "the item cannot be written as JSON: %v", err), nil
+		return refuse("invalid", "it cannot be written as JSON: %v", err), nil
 	}
 	retry := time.NewTicker(q.repeatEvery)
 	defer retry.Stop()

@@ -128,6 +128,10 @@ func nextEventFault(job *Job, e *eventlog.Event, payload eventlog.Payload) strin
 		return endFault(job, d.RunAttempt)
 	case *eventlog.RetryScheduled:
 		return endFault(job, d.RunAttempt)
+	case *eventlog.Suspended:
+		return endFault(job, d.RunAttempt)
+	case *eventlog.StepEnded:
+		return stepFault(job, d)
 	case *eventlog.Completed:
 		return endFault(job, d.RunAttempt)
 	case *eventlog.Failed:
@@ -136,6 +140,17 @@ func nextEventFault(job *Job, e *eventlog.Event, payload eventlog.Payload) strin
 		if job.Status == Processing {
 			return endFault(job, d.RunAttempt)
 		}
+	}
+	return ""
+}
+
+// stepFault checks that steps are 1, 2, 3 …, and that only the last attempt stores one.
+func stepFault(job *Job, d *eventlog.StepEnded) string {
+	switch r := job.Live.Run; {
+	case d.Number != job.Progress().Steps+1:
+		return fmt.Sprintf("S1: step %d follows %d", d.Number, job.Progress().Steps)
+	case r == nil || d.Attempt != r.Attempt:
+		return fmt.Sprintf("R2: attempt %d, which is not the last one, stores a step", d.Attempt)
 	}
 	return ""
 }

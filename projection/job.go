@@ -66,6 +66,7 @@ type Job struct {
 	Runner string `cbor:"18,keyasint"` // id of the user that it runs as
 	Key    string `cbor:"23,keyasint,omitempty"`
 	Rule   string `cbor:"24,keyasint,omitempty"` // id of the rule that made it
+	Caller string `cbor:"25,keyasint,omitempty"` // id of the run whose step has started it
 	// Trigger and Fired are of a trigger's run: the trigger's id, and the
 	// sequence of the commit with its TriggerFired, which may be pending.
 	Trigger string `cbor:"12,keyasint,omitempty"`
@@ -104,6 +105,10 @@ type LiveJob struct {
 	Manual bool `json:"manual,omitempty"`
 	// FiredBy is the trigger's revision that made the run.
 	FiredBy uint64 `json:"fired_by,omitempty"`
+	// Lasting is nil for a job without steps and signals.
+	Lasting  *Lasting           `json:"-" cbor:"lasting,omitempty"`
+	CalledBy *eventlog.CalledBy `json:"-" cbor:"called_by,omitempty"`
+	Timeout  eventlog.Duration  `json:"-" cbor:"timeout,omitempty"` // 0: the function's
 	// CancelReason is why it was canceled. Only JobFromLog knows it, because a State drops
 	// what is live of a job that has ended.
 	CancelReason string `json:"-"`
@@ -187,6 +192,9 @@ func (l *LiveJob) RetryOr(of eventlog.Retry) eventlog.Retry {
 	return of
 }
 
+// TimeoutOr is the job's timeout, or else that of its function.
+func (l *LiveJob) TimeoutOr(of eventlog.Duration) eventlog.Duration { return cmp.Or(l.Timeout, of) }
+
 // Size is about how many bytes callers stored with the job, and its code returned. Live must be set.
 func (job *Job) Size() int {
 	size := len(job.Live.Data)
@@ -204,6 +212,11 @@ func (job *Job) Copy() Job {
 		if live.Run != nil {
 			run := *live.Run
 			live.Run = &run
+		}
+		if live.Lasting != nil {
+			if live.Lasting = new(*live.Lasting); live.Lasting.Calls != nil {
+				live.Lasting.Calls = new(*live.Lasting.Calls) // for its counts: later events change its results
+			}
 		}
 		c.Live = &live
 	}
@@ -257,6 +270,12 @@ func (job *Job) apply(e *eventlog.Event, seq uint64) {
 		r := job.run()
 		r.RetryAt = d.RetryAt
 		r.Failures++
+	case *eventlog.Suspended:
+		job.suspended(e, d)
+	case *eventlog.StepEnded:
+		job.stepEnded(e, d)
+	case *eventlog.Signaled:
+		job.signaled(e, d)
 	case *eventlog.Completed:
 		job.Status = Completed
 		job.ended(d.Ended, nil)
@@ -315,6 +334,10 @@ func (job *Job) called(e *eventlog.Event, d *eventlog.RunCreated) {
 	l.Due, l.Retry, l.TimeZone, l.FirstDue = d.ScheduledFor, d.Retry, d.TimeZone, d.FirstScheduledFor
 	job.Key, l.Key, l.Count, l.LedBy = d.Key, d.Key, d.Count, d.LedBy
 	job.RetryOf, job.Try, job.Runner = d.RetryOf, d.Try, l.Runner()
+	if l.CalledBy, l.Timeout = d.CalledBy, d.Timeout; d.CalledBy != nil {
+		job.Caller = d.CalledBy.Run
+	}
+	job.keepSteps(d)
 	if d.RetryOf != "" {
 		job.Batch = BatchOf(e.Cause, e.Actor)
 	}

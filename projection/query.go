@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
 )
@@ -61,6 +62,14 @@ func (s *State) Run(id string) *Job {
 	return nil
 }
 
+// JobOf finds a job by the id of its item or its run, also if that has not begun; nil if there is none.
+func (s *State) JobOf(id string) *Job {
+	if job := s.Job(id); job != nil || !strings.HasPrefix(id, eventlog.PrefixRun) {
+		return job
+	}
+	return s.Job(eventlog.ItemOfRun(id))
+}
+
 // Trigger finds a trigger by its id; nil if there is none. It is read-only; Copy it to keep it.
 func (s *State) Trigger(id string) *Trigger {
 	return s.partitions[eventlog.PartitionOf(eventlog.EntityTrigger, id)].triggers[id]
@@ -95,8 +104,17 @@ func (s *State) FunctionByRef(ref string, idOnly bool) *Function {
 }
 
 // Next returns the function that a job runs next, or ran last if it has ended. It is nil if the function was deleted, and
-// for automations, which do not run yet. Only this function knows how a job leads to its code.
+// for automations, which the leader carries out itself. Only this function knows how a job leads to its code. A job with
+// steps keeps the version of the code that Job.Pinned names.
 func (s *State) Next(job *Job) *Function { return s.FunctionByRef(job.Target, true) }
+
+// Target returns the function or the automation of a job; nil if it was deleted.
+func (s *State) Target(job *Job) Record {
+	if f := s.Next(job); f != nil {
+		return f
+	}
+	return s.Record(eventlog.EntityAutomation, job.Target, true)
+}
 
 // AutomationByRef is FunctionByRef for an automation.
 func (s *State) AutomationByRef(ref string, idOnly bool) *Automation {

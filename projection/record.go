@@ -21,6 +21,8 @@ type Function struct {
 	eventlog.Meta
 	eventlog.FunctionSpec
 	Resolutions
+	// UsesSteps says that its code needs an executor that knows steps.
+	UsesSteps bool `json:"-" cbor:"uses_steps,omitempty"`
 }
 
 // Definition is a record with a unique name that has only the fields of S, and no logic of its own.
@@ -59,6 +61,7 @@ func (f *Function) apply(e *eventlog.Event) {
 	case *eventlog.Updated:
 		_ = d.Apply(f) // a field that cannot be read stays as it was: a fold never refuses
 	}
+	f.UsesSteps = usesSteps(f.Code)
 }
 
 // refersTo returns the part of the record that refers to another one; "" if none does.

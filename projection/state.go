@@ -18,6 +18,7 @@ type State struct {
 	counts       [statuses]int     // items by status
 	dueChanges   dueChanges
 	keys         keyIndex
+	calls        callIndex
 	rules        ruleIndex
 	earlyCancels map[ruleKey]eventlog.Time // of all partitions: until when they hold
 	requested    map[uint64]uint64         // hash of a request id → partitions that know it, as bits
@@ -69,6 +70,7 @@ type At struct {
 func NewState() *State {
 	s := &State{refs: map[string]users{}, requested: map[uint64]uint64{}}
 	s.keys, s.rules.items, s.earlyCancels = newKeyIndex(), map[string]map[*Job]struct{}{}, map[ruleKey]eventlog.Time{}
+	s.calls = callIndex{open: map[string]map[*Job]struct{}{}, orphans: map[*Job]struct{}{}}
 	s.newest.key = func(job *Job) eventlog.Time { return job.Created }
 	s.runs.key = (*Job).RunSince
 	s.triggers.key = func(t *Trigger) eventlog.Time { return t.CreatedDate }
@@ -224,6 +226,7 @@ func (s *State) evolveJob(p *Partition, e *eventlog.Event, seq uint64) {
 	if t := p.triggers[job.Trigger]; t != nil {
 		t.countFailure(job.Status)
 	}
+	s.tellCaller(job, e)
 	s.index(p, job)
 }
 
@@ -234,6 +237,7 @@ func (s *State) index(p *Partition, job *Job) {
 	s.share(job, t)
 	s.keys.keep(job)
 	s.rules.keep(job)
+	s.keepCalls(job)
 	if job.RetryOf != "" {
 		if of := s.Run(job.RetryOf); of != nil {
 			of.Repeated = true

@@ -34,7 +34,7 @@ func (r *Runtime) Check(ctx context.Context, name, code string) (wire.Checked, e
 	defer unwatch()
 	defer context.AfterFunc(limited, w.proc.kill)()
 	_ = w.send(request{Check: &wire.Check{Name: name, Code: code}}) // if the worker is gone, await returns a better error
-	answer, err := w.await(limited, nil)
+	answer, err := w.await(limited, new(steps))
 	switch {
 	case err == nil && answer.Checked != nil:
 		answer.Checked.Python = r.python

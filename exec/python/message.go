@@ -14,9 +14,9 @@ import (
 
 // request is a message to a worker: one line of JSON, with one of these fields.
 type request struct {
-	Run       *runRequest          `json:"run,omitzero"`
-	Check     *wire.Check          `json:"check,omitzero"`
-	Scheduled *wire.ScheduleAnswer `json:"scheduled,omitzero"` // answers response.Schedule
+	Run       *runRequest `json:"run,omitzero"`
+	Check     *wire.Check `json:"check,omitzero"`
+	Scheduled *stepAnswer `json:"scheduled,omitzero"` // answers response.Schedule or response.Step
 }
 
 // runRequest starts a run. Only the first one for a worker contains the code.
@@ -33,6 +33,9 @@ type response struct {
 	Log      string        `json:"log"`    // text that was printed on Stream
 	Stream   string        `json:"stream"`
 	Schedule *wire.Item    `json:"schedule"` // an item that the code wants to schedule; the worker waits for the answer
+	Begin    *wire.Step    `json:"begin"`    // a step that is in progress from now on
+	Step     *wire.Step    `json:"step"`     // one that is done; the worker waits for the answer
+	Live     bool          `json:"live"`     // the code has passed its stored steps, so its output is new from here on
 	Checked  *wire.Checked `json:"checked"`
 	Done     *wire.Outcome `json:"done"`
 	Warm     bool          `json:"warm"`     // with Done: the worker can serve another run
@@ -42,7 +45,8 @@ type response struct {
 
 var (
 	// errGone says that a worker has closed its pipe.
-	errGone = errors.New("the worker's pipe ended")
+	errGone    = errors.New("the worker's pipe ended")
+	errForeign = errors.New("a message that is not one of a worker")
 	// lenient accepts all text and keys that a run may produce.
 	lenient = json.JoinOptions(jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true))
 )
@@ -73,7 +77,7 @@ func (w *worker) receive() (r response, err error) {
 		return response{Stream: stream, Log: string(line[1:])}, nil
 	}
 	if err := json.Unmarshal(line, &r, lenient); err != nil {
-		return r, errors.New("a message that is not one of a worker")
+		return r, errForeign
 	}
 	return r, nil
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/go-json-experiment/json"
+
 	"github.com/belfryhq/belfry/exec/wire"
 )
 
@@ -95,6 +97,12 @@ func bounded(answer *wire.Outcome) wire.Outcome {
 				Message:   cut(answer.Error.Message, wire.MessageBytesMax),
 				Traceback: cut(answer.Error.Traceback, wire.TracebackBytesMax),
 			},
+		}
+	case answer.Wait != nil:
+		o = wire.Outcome{Kind: wire.Waiting, Wait: answer.Wait}
+		if encoded, err := json.Marshal(answer.Wait); err != nil || len(encoded) > wire.WaitBytesMax {
+			o = failed(errorTooLarge, "the calls of the step cannot be stored: give them less data, which is JSON")
+			o.Final = true
 		}
 	case len(answer.Result) > wire.ResultBytesMax:
 		o = failed(errorTooLarge, fmt.Sprintf("the result is %d bytes of JSON; %d are allowed: return less", len(answer.Result), wire.ResultBytesMax))

@@ -59,6 +59,15 @@ func (o *output) lastError() string {
 	return cmp.Or(o.captured["stderr"].last, o.captured["log"].last, o.raw[1].last)
 }
 
+// flush sends unfinished lines.
+func (o *output) flush() {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for _, s := range o.splitters() {
+		s.flush(o.do.Log)
+	}
+}
+
 // end sends unfinished lines, and drops all further text.
 func (o *output) end() {
 	o.mu.Lock()

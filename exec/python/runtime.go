@@ -100,11 +100,8 @@ func (r *Runtime) Run(ctx context.Context, spec *wire.RunSpec, do exec.Callbacks
 		return lost(errClosed)
 	}
 	defer r.calls.open.Done()
-	if spec.TimeoutMS > 0 {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeoutCause(ctx, milliseconds(spec.TimeoutMS), errTimeout)
-		defer cancel()
-	}
+	ctx, limit, end := withTimeLimit(ctx, milliseconds(spec.TimeoutMS))
+	defer end()
 	r.pool.count(1)
 	defer r.pool.count(-1)
 	key, missing := r.keyOf(spec)
@@ -130,7 +127,7 @@ func (r *Runtime) Run(ctx context.Context, spec *wire.RunSpec, do exec.Callbacks
 				return lost(err)
 			}
 		}
-		o, reusable, err := w.run(ctx, spec, do)
+		o, reusable, err := w.run(ctx, spec, &steps{do: do, limit: limit, stored: len(spec.Steps), muted: len(spec.Steps) > 0})
 		if reusable && !spec.Fresh && w.runs < r.cfg.RunsMax && !w.grown() {
 			r.pool.put(w)
 		} else {

@@ -10,7 +10,6 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/belfryhq/belfry/exec"
 	"github.com/belfryhq/belfry/exec/wire"
 )
 
@@ -64,7 +63,7 @@ func (w *worker) grown() bool {
 
 // run executes an attempt. reusable says whether the worker can serve another one. After errStale and
 // errOutdated, the attempt has not begun, and another worker can execute it.
-func (w *worker) run(ctx context.Context, spec *wire.RunSpec, do exec.Callbacks) (_ wire.Outcome, reusable bool, _ error) {
+func (w *worker) run(ctx context.Context, spec *wire.RunSpec, steps *steps) (_ wire.Outcome, reusable bool, _ error) {
 	if spec.CPULimitMS > 0 {
 		var unwatch func()
 		ctx, unwatch = w.watchProcessor(ctx, milliseconds(spec.CPULimitMS))
@@ -72,27 +71,27 @@ func (w *worker) run(ctx context.Context, spec *wire.RunSpec, do exec.Callbacks)
 	}
 	answered := make(chan struct{})
 	stopWatching := context.AfterFunc(ctx, func() { w.interrupt(context.Cause(ctx), answered) })
-	w.proc.pipes.out.begin(do, w.mask)
+	w.proc.pipes.out.begin(steps.callbacks(), w.mask)
 	w.runs++
 	run := runRequest{RunSpec: *spec}
 	if w.runs > 1 {
 		run.Code = ""
 	}
-	run.Deadline, _ = ctx.Deadline()
+	run.Deadline = steps.limit.deadline
 	sent := time.Now()
 	if err := w.send(request{Run: &run}); err != nil && ctx.Err() == nil && w.runs > 1 {
 		stopWatching()
 		w.proc.pipes.out.end()
 		return wire.Outcome{}, false, errStale
 	}
-	answer, err := w.await(ctx, do.Schedule)
+	answer, err := w.await(ctx, steps)
 	if err == nil && answer.Done == nil {
 		err = errors.New("an answer to another question")
 	}
 	close(answered)
 	drained := w.proc.pipes.drain()
 	if err == nil {
-		w.warn("the result", string(answer.Done.Result))
+		w.warnOfDone(answer.Done)
 	}
 	w.proc.pipes.out.end()
 	finished := time.Now()
@@ -104,11 +103,14 @@ func (w *worker) run(ctx context.Context, spec *wire.RunSpec, do exec.Callbacks)
 	switch {
 	case interrupted:
 		o = stopped(ctx, spec, answer, err)
+		o.Steps = steps.failed(nil)
 	case err != nil:
 		o = w.crashed(err)
+		o.Steps = steps.failed(nil)
 	default:
 		w.explain(answer)
 		o = bounded(answer.Done)
+		o.Steps = steps.failed(answer.Done)
 	}
 	o.Started, o.Finished = w.started(sent), finished
 	if o.Started.IsZero() && o.Kind == wire.Completed { // the code ended itself while it was loaded
@@ -179,9 +181,22 @@ func (w *worker) warn(what, value string) {
 	}
 }
 
+// warnOfDone warns of secrets in what the end of an attempt stores.
+func (w *worker) warnOfDone(done *wire.Outcome) {
+	w.warn("the result", string(done.Result))
+	if done.Wait != nil {
+		var data []byte
+		for _, call := range done.Wait.Calls {
+			data = append(data, call.Data...)
+		}
+		w.warn("the data of the call "+strconv.Quote(done.Wait.Name), string(data))
+	}
+}
+
 // await reads messages until the worker answers the request. Meanwhile it collects the output of the
-// run, and schedules items for its code.
-func (w *worker) await(ctx context.Context, schedule func(context.Context, wire.Item) (wire.ScheduleAnswer, error)) (response, error) {
+// run, and schedules items and stores steps for its code.
+func (w *worker) await(ctx context.Context, steps *steps) (response, error) {
+	schedule := steps.do.Schedule
 	for {
 		r, err := w.receive()
 		switch {
@@ -203,14 +218,24 @@ func (w *worker) await(ctx context.Context, schedule func(context.Context, wire.
 			// After an error, the worker gets no answer. That is fine: ctx has ended, so the run is
 			// being stopped and its worker is not used again.
 			if answer, err := schedule(ctx, *r.Schedule); err == nil {
-				if err := w.send(request{Scheduled: &answer}); err != nil {
+				if err := w.send(request{Scheduled: &stepAnswer{ScheduleAnswer: answer}}); err != nil {
 					return r, err
 				}
 			}
+		case r.Begin != nil:
+			steps.begin(*r.Begin)
+		case r.Step != nil:
+			if err := w.storeStep(ctx, steps, r.Step); err != nil {
+				return r, err
+			}
+		case r.Live:
+			w.proc.pipes.drain()
+			w.proc.pipes.out.flush()
+			steps.unmute()
 		case r.Done != nil, r.Checked != nil:
 			return r, nil
 		default:
-			return r, errors.New("a message that is not one of a worker")
+			return r, errForeign
 		}
 	}
 }

@@ -10,6 +10,8 @@ type Heartbeat struct {
 	Slots       int    `json:"slots"`
 	Busy        int    `json:"busy"`
 	Python      string `json:"python"` // version, for people
+	// Steps says that the executor knows steps. Those of earlier releases get no function that uses them.
+	Steps bool `json:"steps,omitzero"`
 	// Windows tells the leader, by name, how many attempts it may have open here. Executors of earlier releases may name
 	// several nodes.
 	Windows map[string]int `json:"windows"`

@@ -30,6 +30,7 @@ const (
 	Failed    OutcomeKind = "failed"    // the code raised, or broke a limit; Error is set
 	TimedOut  OutcomeKind = "timed_out" // Error is set
 	Canceled  OutcomeKind = "canceled"  // stopped by Cancel
+	Waiting   OutcomeKind = "waiting"   // the code waits in a step; Wait is set
 	// HandedBack means that the attempt never started, as it waited too long for a slot.
 	HandedBack OutcomeKind = "handed_back"
 	// CodeMissing means that the executor lacks this version of the code. The attempt stays open.
@@ -63,6 +64,9 @@ type Outcome struct {
 	Finished time.Time      `json:"finished"`
 	Result   jsontext.Value `json:"result,omitzero"`
 	Error    *Error         `json:"error,omitzero"`
+	Wait     *Wait          `json:"wait,omitzero"`
+	// Steps are those that were in progress when the attempt failed or timed out. For each it was a try.
+	Steps []Step `json:"steps,omitzero"`
 	// Sandbox is the level in which the attempt ran; "" if it never began.
 	Sandbox string `json:"sandbox,omitzero"`
 	// Stopped is set if Belfry stopped the attempt: StoppedAsked or StoppedKilled.

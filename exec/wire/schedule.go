@@ -29,7 +29,7 @@ type Item struct {
 	Again string         `json:"again,omitzero"`
 }
 
-// Schedule asks the leader to store an item that the run's code schedules. The executor repeats
+// Schedule asks the leader to store an item that the run's code schedules, or a step that it has done. The executor repeats
 // it until the leader answers or the attempt ends.
 type Schedule struct {
 	Stream      string `json:"stream"`
@@ -38,7 +38,8 @@ type Schedule struct {
 	Run         string `json:"run"`
 	Attempt     int    `json:"attempt"`
 	Number      uint64 `json:"number"` // of this question, counted in each incarnation
-	Item        Item   `json:"item"`
+	Item        Item   `json:"item,omitzero"`
+	Step        *Step  `json:"step,omitzero"` // in place of Item
 }
 
 // Scheduled answers a Schedule. The item is stored, or Error says why it is not.
@@ -56,8 +57,10 @@ type ScheduleAnswer struct {
 	ID string `json:"id,omitzero"`
 	// RunDateTime is when the stored item is due, in the format of the API. It may differ from
 	// what the code asked for, if the run has scheduled an item with this name before.
-	RunDateTime string         `json:"run_date_time,omitzero"`
-	Error       *ScheduleError `json:"error,omitzero"`
+	RunDateTime string `json:"run_date_time,omitzero"`
+	// Step is the stored step, without its result. It has an error if that was too large.
+	Step  *Step          `json:"step,omitzero"`
+	Error *ScheduleError `json:"error,omitzero"`
 }
 
 // ScheduleError says what is wrong with an item. The codes and messages are those of the API.

@@ -89,8 +89,11 @@ func (r *Report) Check() error {
 	if !validID(o.Incarnation) {
 		return fmt.Errorf("its incarnation is not 1 to %d visible characters", IDMax)
 	}
+	if o.Kind == Waiting && o.Wait == nil {
+		return errors.New("it does not say what the attempt waits for")
+	}
 	switch o.Kind {
-	case Completed, Failed, TimedOut, Canceled, HandedBack, CodeMissing, Lost:
+	case Waiting, Completed, Failed, TimedOut, Canceled, HandedBack, CodeMissing, Lost:
 		return checkAttempt(o.Run, o.Attempt)
 	}
 	return errors.New("it does not say how the attempt ended")

@@ -28,11 +28,24 @@ type StepInput struct {
 	Data            jsontext.Value `json:"data,omitzero"`
 	When            *string        `json:"when,omitzero"`
 	ContinueOnError *bool          `json:"continue_on_error,omitzero"`
+	Automation      *RefInput      `json:"automation,omitzero"`
+	Each            *string        `json:"each,omitzero"`
+	Retry           *RetryInput    `json:"retry,omitzero"`
+	Timeout         *string        `json:"timeout,omitzero"`
+	Wait            *WaitInput     `json:"wait,omitzero"`
+}
+
+// WaitInput is what a step waits for: one of For, Until and Signal. Timeout is that of Signal.
+type WaitInput struct {
+	For     string   `json:"for,omitzero"`
+	Until   string   `json:"until,omitzero"`
+	Signal  []string `json:"signal,omitzero"`
+	Timeout string   `json:"timeout,omitzero"`
 }
 
 func automationKind() Kind {
 	return Kind{
-		Entity: eventlog.EntityAutomation, About: "sequences of steps, kept as records: they do not run yet",
+		Entity: eventlog.EntityAutomation, About: "lists of steps that run functions and wait, without Python",
 		Record: Automation{}, Input: AutomationInput{}, Verbs: recordVerbs("run"),
 		Create: `{"name":"x","steps":[{"name":"x","function":"x"}]}`, CreateHelp: "store steps under a name",
 		Columns: []Column{{"ID", []string{"id"}}, {"NAME", []string{"name"}}, {"STEPS", []string{"steps"}}, {"MODIFIED", []string{"modified_date"}}},
@@ -40,8 +53,8 @@ func automationKind() Kind {
 			{Name: "name", Means: "unique", Help: "its `NAME`, which no other automation has"},
 			descriptionField(),
 			{
-				Name: "steps", Means: "1 to 100 objects with `name`, `function`, `data`, `when` and `continue_on_error`",
-				Help:    "a `JSON` list of {\"name\", \"function\", \"data\", \"when\", \"continue_on_error\"}; @FILE reads a file",
+				Name: "steps", Means: "1 to 100 objects with `name`; one of `function`, `automation` and `wait`; and `data`, `each`, `retry`, `timeout`, `when`, `continue_on_error`",
+				Help:    "a `JSON` list of steps, such as {\"name\", \"function\", \"data\", \"when\"} or {\"name\", \"wait\": {\"for\": \"3d\"}}; @FILE reads a file",
 				Example: `[{"name": "greet", "function": "hello"}]`,
 			},
 		},

@@ -17,6 +17,7 @@ type Item struct {
 	Rule        eventlog.Ref `json:"rule,omitzero"` // that made it
 
 	Run      string          `json:"run,omitzero"`
+	Waiting  *Wait           `json:"waiting,omitzero"`
 	Started  eventlog.Time   `json:"started_date,omitzero"`
 	Finished eventlog.Time   `json:"finished_date,omitzero"`
 	Result   jsontext.Value  `json:"result,omitzero"`
@@ -162,6 +163,7 @@ func itemKind() Kind {
 		Field{Name: "count", Means: "for how many messages of the rule it stands"},
 		Field{Name: "led_by", Means: "the ids of the rules that led to it: they do not match its events"},
 		Field{Name: "run", Means: "the id of its run, when it has begun"},
+		Field{Name: "waiting", Means: "as of its run"},
 	)
 	return Kind{
 		Entity: eventlog.EntityItem, About: "one run of a function at one time",

@@ -89,7 +89,7 @@ func descriptionField() Field {
 func jobFields() []Field {
 	return []Field{
 		{Name: "function", Means: "the function that it runs; or give `automation`", Help: "the function to run, by `NAME_OR_ID`"},
-		{Name: "automation", Means: "in place of `function`; automations do not run yet", Help: "the automation to run, by `NAME_OR_ID`"},
+		{Name: "automation", Means: "in place of `function`", Help: "the automation to run, by `NAME_OR_ID`"},
 		{Name: "data", Means: "an object: the arguments of the function, at most 256 KiB", Help: "its arguments, a `JSON` object; @FILE reads a file"},
 	}
 }

@@ -114,6 +114,24 @@ const (
 	RuleCancelsMax = 500
 )
 
+// Steps, signals and calls.
+const (
+	// RunStepsMax and StepBytesMax bound the steps of a run and their results: they travel with each attempt in one message.
+	RunStepsMax  = 1000
+	StepBytesMax = 256 << 10
+	// SignalBytesMax bounds the data of a signal, which becomes the result of a step.
+	SignalBytesMax = 64 << 10
+	// KeptSignalsMax bounds the signals that a run has not taken yet: they are in memory.
+	KeptSignalsMax = 1000
+	// WaitSignalsMax bounds the signals that one step waits for. The page shows a button for each.
+	WaitSignalsMax = 20
+	// CallsMax and CallsBytesMax bound the calls of one step and their data, which is one event.
+	CallsMax      = 1000
+	CallsBytesMax = 384 << 10
+	// CallDepthMax ends a function that calls itself without end.
+	CallDepthMax = 20
+)
+
 // Automations.
 const (
 	// StepsMax bounds the steps of an automation. Longer ones can be split into several.

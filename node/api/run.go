@@ -31,6 +31,10 @@ type Run struct {
 	Try             bool               `json:"try,omitzero"`      // somebody tried the function while writing it
 	Key             string             `json:"key,omitzero"`
 	Rule            eventlog.Ref       `json:"rule,omitzero"` // that made its item
+	CalledBy        *eventlog.CalledBy `json:"called_by,omitzero"`
+	Waiting         *Wait              `json:"waiting,omitzero"`
+	Signals         []string           `json:"signals,omitzero"` // the names of those that it has not taken
+	Steps           []RunStep          `json:"steps,omitzero"`   // not in lists
 	Executor        string             `json:"executor,omitzero"`
 	Started         eventlog.Time      `json:"started_date,omitzero"`
 	Finished        eventlog.Time      `json:"finished_date,omitzero"`
@@ -60,6 +64,8 @@ type Call struct {
 	// the run to repeat, in place of ID.
 	Key   string `json:"key,omitzero"`
 	Again string `json:"again,omitzero"`
+	// KeepSteps is for run.retry: the new run has the steps that the old one has finished, and the newest code.
+	KeepSteps bool `json:"keep_steps,omitzero"`
 }
 
 // RunList filters runs.
@@ -81,7 +87,9 @@ type RunList struct {
 	Unresolved bool `json:"unresolved,omitzero"`
 	// Failure is the id of a failed run. It selects the unresolved runs that failed with the same function and the same
 	// error. Without Since, it looks back for FailuresDefault.
-	Failure string `json:"failure,omitzero"`
+	Failure  string `json:"failure,omitzero"`
+	CalledBy string `json:"called_by,omitzero"` // selects the runs that steps of the one with this id have started
+	Waiting  bool   `json:"waiting,omitzero"`   // selects the runs that wait in a step
 	// Untriggered selects the runs of items and calls.
 	Untriggered bool   `json:"untriggered,omitzero"`
 	InStats     bool   `json:"in_stats,omitzero"` // selects the runs that run.stats counts
@@ -132,7 +140,7 @@ type RetriedMany struct {
 func runKind() Kind {
 	return Kind{
 		Entity: eventlog.EntityRun, About: "executions, with their attempts", Record: Run{},
-		Verbs: []string{"get", "list", "count", "timeline", "recent", "stats", "failures", "resolve", "reopen", "logs", "cancel", "retry", "retry_many"},
+		Verbs: []string{"get", "list", "count", "timeline", "recent", "stats", "failures", "resolve", "reopen", "logs", "cancel", "signal", "skip", "retry", "retry_many"},
 		Columns: []Column{
 			{"ID", []string{"id"}}, {"STATUS", []string{"status"}}, {"ATTEMPT", []string{"attempt"}}, {"NAME", []string{"name"}}, {"FUNCTION", []string{"function", "automation"}},
 			{"SCHEDULED", []string{"scheduled_for"}}, {"LATE", []string{"lateness_ms"}}, {"FINISHED", []string{"finished_date"}}, {"ERROR", []string{"error"}},
@@ -145,6 +153,10 @@ func runKind() Kind {
 			{Name: "data", Means: "its input; `run.list` has it only if asked"}, {Name: "running_user", Means: "the user as whom it runs"},
 			{Name: "retry_of", Means: "the run that this one repeats"}, {Name: "try", Means: "somebody tried the function while writing it"},
 			{Name: "key", Means: "that of its item, or of the call"}, {Name: "rule", Means: "the rule that made its item"},
+			{Name: "called_by", Means: "`run`, `step` and `index` of the call that started it"},
+			{Name: "waiting", Means: "`step`, `kind`, `since`, `until`, `signals`, `calls` and `calls_left` of the step in which it waits"},
+			{Name: "signals", Means: "the names of the signals that it has got and not taken"},
+			{Name: "steps", Means: "its steps, each with `name`, `kind`, `status`, `attempt`, dates, `result`, `error` and `logs`; not in lists"},
 			{Name: "executor", Means: "of the last attempt"}, {Name: "lateness_ms", Means: "how late the first attempt began"}, {Name: "retry_at", Means: "when the next attempt begins"},
 			{Name: "logs", Means: "objects with `time`, `stream` and `text`: the first 4 KiB of output"}, {Name: "logs_truncated", Means: "`run.logs` has more"},
 			{Name: "sandbox", Means: "level in which the last attempt ran"}, {Name: "stopped", Means: "`asked` or `killed`: how a canceled or timed-out run ended"},

@@ -115,3 +115,13 @@ func (c *Client) RetryRuns(ctx context.Context, in api.RetryMany) (api.RetriedMa
 func (c *Client) WaitRun(ctx context.Context, id string) (api.Run, error) {
 	return wait(ctx, c, "run", id, func(r api.Run) bool { return r.Status.Final() })
 }
+
+// SignalRun gives a signal to a run, or to an item that has not begun. The run keeps it until its code takes it.
+func (c *Client) SignalRun(ctx context.Context, in api.Signal) (api.Run, error) {
+	return call[api.Run](ctx, c, "run", "signal", in)
+}
+
+// SkipWait ends the sleep of a run, or its wait for a signal, as if the time were over.
+func (c *Client) SkipWait(ctx context.Context, in api.Skip) (api.Run, error) {
+	return call[api.Run](ctx, c, "run", "skip", in)
+}

@@ -35,6 +35,9 @@ func NewCall(by By, in api.Call, of eventlog.Entity, run string) (Call, error) {
 	if in.Once {
 		return c, api.Errorf(api.Invalid, "once", "only run.retry takes once: leave it out")
 	}
+	if in.KeepSteps {
+		return c, api.Errorf(api.Invalid, "keep_steps", "only run.retry takes keep_steps: leave it out")
+	}
 	if of == eventlog.EntityAutomation {
 		c.New.Automation.Name = in.ID
 	} else {
@@ -58,7 +61,7 @@ func NewRetry(by By, in api.Call, of *projection.Job, run string) (Call, error) 
 	}
 	c.New = eventlog.RunCreated{
 		Name: of.Live.Name, Data: of.Live.Data, RunningUser: of.Live.Runner(), Retry: of.Live.Retry, RetryOf: of.RunID(), Try: of.Try || in.Try,
-		TimeZone: of.Live.TimeZone, FirstScheduledFor: cmp.Or(of.Live.FirstDue, of.RunDateTime), Count: of.Live.Count, LedBy: of.Live.LedBy,
+		TimeZone: of.Live.TimeZone, FirstScheduledFor: cmp.Or(of.Live.FirstDue, of.RunDateTime), Timeout: of.Live.Timeout, Count: of.Live.Count, LedBy: of.Live.LedBy,
 	}
 	c.New.Function, c.New.Automation = refsOf(of.Target)
 	data, err := parseData(in.Data)

@@ -106,6 +106,13 @@ func (d *described) payload(data eventlog.Payload) {
 	case *eventlog.RetryScheduled:
 		attempt(p.RunAttempt, projection.Queued)
 		d.Error = &p.Error
+	case *eventlog.Suspended:
+		attempt(p.RunAttempt, projection.Queued)
+		d.Reason = p.Wait.Step
+	case *eventlog.StepEnded:
+		d.Attempt, d.Reason, d.Error = p.Attempt, p.Name, p.Error
+	case *eventlog.Signaled:
+		d.Reason = p.Name
 	case *eventlog.Completed:
 		attempt(p.RunAttempt, projection.Completed)
 		d.Result, d.FailuresInARow = &p.Result, 0

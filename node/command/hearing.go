@@ -88,11 +88,7 @@ func (h *hearing) sees() *expression.Scope {
 const ruleErrorMax = 300
 
 func (h *hearing) fail(r *projection.Rule, err error) {
-	text := err.Error()
-	if refusal, ok := errors.AsType[*api.Error](err); ok {
-		text = refusal.Message
-	}
-	h.effects = append(h.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidFail, Error: cut(text, ruleErrorMax)})
+	h.effects = append(h.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidFail, Error: cut(messageOf(err), ruleErrorMax)})
 }
 
 // holds evaluates a condition. One that lacks a field is false. With another error it is false, too, and the rule fails.

@@ -64,7 +64,7 @@ func (c FireTrigger) decide(state *projection.State) ([]eventlog.Event, error) {
 	}
 	s := series{by: c.By, t: t, revision: t.Revision}
 	reason := ""
-	if missing := missingOfTrigger(t, state); missing != nil {
+	if missing := missingReference(t.Target(), t.Runner(), state); missing != nil {
 		reason = missing.Message + ": update the trigger to refer to another, then resume it"
 	} else if _, err := c.Zones.Find("", t.TimeZone); err != nil {
 		reason = "the zone database of this node has no " + t.TimeZone + ": renew its package tzdata, or give the trigger another time_zone, then resume it"

@@ -21,7 +21,6 @@ const LossesMax = 3
 const (
 	ErrorFunctionDeleted   = "FunctionDeleted"
 	ErrorAutomationDeleted = "AutomationDeleted"
-	ErrorNoAutomations     = "AutomationsNotSupported"
 	ErrorUserDeleted       = "UserDeleted"
 	ErrorExecutorLost      = "ExecutorLost"
 	ErrorResultTooLarge    = "ResultTooLarge"
@@ -61,6 +60,7 @@ const (
 	EndedCanceled          // a user canceled it
 	EndedHandedBack        // it never started, and does not count as a failure
 	EndedLost              // its executor is gone: on_executor_loss applies
+	EndedWaiting           // in a step that waits
 )
 
 // Reported is what an executor reports of an attempt that ended.
@@ -79,6 +79,11 @@ type Reported struct {
 	// RetryAfterMS is how long the code wants to wait for the next attempt; 0 leaves that to the
 	// function's retry.
 	RetryAfterMS int64
+	Wait         WaitRequest // of EndedWaiting
+	// Trying are the steps that were in progress when the attempt failed.
+	Trying []eventlog.RunStep
+	// Done are steps of an automation that have ended in this attempt, without a wait.
+	Done []eventlog.RunStep
 }
 
 // Target implements Command.
@@ -89,7 +94,7 @@ func (c FinishAttempt) Target() (eventlog.Entity, string) { return eventlog.Enti
 
 func (c ClaimJob) decide(state *projection.State) ([]eventlog.Event, error) {
 	job := state.Job(c.ID)
-	if job == nil || job.Status != projection.Queued || job.Live.Due > c.Now {
+	if job == nil || job.Status != projection.Queued || job.Live.Due > c.Now || job.HasCallsToStart() {
 		return nil, nil
 	}
 	attempt := 1
@@ -98,18 +103,15 @@ func (c ClaimJob) decide(state *projection.State) ([]eventlog.Event, error) {
 	}
 	head := attemptOf(job)
 	head.Attempt, head.Executor = attempt, c.Executor
-	claim := c.jobEvent(job, &eventlog.Claimed{RunAttempt: head, Incarnation: c.Incarnation, Pool: c.Pool})
-	missing := missingReference(job.Target, job.Live.Runner(), state)
-	if missing == nil {
-		return []eventlog.Event{claim}, nil
+	s := c.stepsOf(job, 0)
+	s.wake()
+	s.add(&eventlog.Claimed{RunAttempt: head, Incarnation: c.Incarnation, Pool: c.Pool})
+	if missing := missingReference(job.Target, job.Live.Runner(), state); missing != nil {
+		// There is nothing to run. The attempt opens and fails in one commit, so that the job's events
+		// still follow the rules of the log.
+		s.add(&eventlog.Failed{RunAttempt: head, Ended: eventlog.Ended{Finished: c.Now}, Error: *missing})
 	}
-	// There is nothing to run. The attempt opens and fails in one commit, so that the job's events
-	// still follow the rules of the log.
-	failed := c.jobEvent(job, &eventlog.Failed{
-		RunAttempt: head, Ended: eventlog.Ended{Finished: c.Now}, Error: *missing,
-	})
-	failed.Revision++
-	return []eventlog.Event{claim, failed}, nil
+	return s.events, nil
 }
 
 // jobEvent is the next event of a job.
@@ -127,9 +129,7 @@ func missingReference(target, runner string, state *projection.State) *eventlog.
 		if state.AutomationByRef(target, true) == nil {
 			return &eventlog.Error{Type: ErrorAutomationDeleted, Message: "the automation " + target + " was deleted"}
 		}
-		return &eventlog.Error{Type: ErrorNoAutomations, Message: "this version keeps automations and does not run them: let a function run instead"}
-	}
-	if state.FunctionByRef(target, true) == nil {
+	} else if state.FunctionByRef(target, true) == nil {
 		return &eventlog.Error{Type: ErrorFunctionDeleted, Message: "the function " + target + " was deleted"}
 	}
 	if state.UserByRef(runner, true) == nil {
@@ -152,8 +152,27 @@ func (c FinishAttempt) decide(state *projection.State) ([]eventlog.Event, error)
 	if job == nil || !openOn(job, c.Attempt, c.Executor, c.Incarnation) {
 		return nil, nil
 	}
-	noRetry := job.Trigger != "" && !state.Trigger(job.Trigger).Fired(job)
-	return []eventlog.Event{c.jobEvent(job, c.ending(job, state, noRetry))}, nil
+	s := c.stepsOf(job, c.FunctionVersion)
+	c.FunctionVersion = s.version
+	for _, step := range c.Done {
+		s.end(step)
+	}
+	if c.Ending == EndedWaiting {
+		if full := s.full(1); full != nil {
+			s.add(c.failure(job, state, true, *full))
+		} else {
+			s.suspend(state, c.ended(job), c.Wait)
+		}
+		return s.events, nil
+	}
+	noRetry := job.Trigger != "" && !state.Trigger(job.Trigger).Fired(job) && !job.Lasts() // a run with steps goes on
+	end := c.ending(job, state, noRetry)
+	if failed, ok := end.(*eventlog.Failed); ok && c.Ending == EndedFailed && len(c.Trying) > 0 && s.full(len(c.Trying)) == nil {
+		s.failForGood(failed, c.Trying)
+	} else {
+		s.add(end)
+	}
+	return s.events, nil
 }
 
 // openOn says that an attempt is open, on this incarnation of this executor.

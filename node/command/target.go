@@ -132,20 +132,22 @@ func activeTrigger(state *projection.State, fits func(*projection.Trigger) bool)
 	return found
 }
 
-// runners lists the users as whom a function or an automation is due to run.
+// runners lists the users as whom a function or an automation is due to run, also as a step of an automation.
 func runners(state *projection.State, target string) []string {
-	users := map[string]bool{}
-	for runner := range state.OpenJobs(target) {
-		users[runner] = true
+	users, targets := map[string]bool{}, leadingTo(state, target)
+	for _, target := range targets {
+		for runner := range state.OpenJobs(target) {
+			users[runner] = true
+		}
 	}
 	state.Triggers(func(t *projection.Trigger) bool {
-		if t.Target() == target {
+		if slices.Contains(targets, t.Target()) {
 			users[t.Runner()] = true
 		}
 		return true
 	})
 	for _, r := range state.Rules() {
-		if r.Target() == target {
+		if slices.Contains(targets, r.Target()) {
 			users[r.Runner()] = true
 		}
 	}

@@ -215,23 +215,11 @@ func (c PauseTrigger) decide(state *projection.State) ([]eventlog.Event, error) 
 
 // resolvable checks that the trigger's references exist.
 func resolvable(t *projection.Trigger, state *projection.State) error {
-	missing := missingOfTrigger(t, state)
+	missing := missingReference(t.Target(), t.Runner(), state)
 	if missing == nil {
 		return nil
 	}
 	return api.Errorf(api.NotFound, "", "%s: update the trigger to refer to another, then resume it", missing.Message)
-}
-
-// missingOfTrigger is missingReference for a trigger, which may refer to an automation.
-func missingOfTrigger(t *projection.Trigger, state *projection.State) *eventlog.Error {
-	missing := missingReference(t.Target(), t.Runner(), state)
-	if missing != nil && missing.Type == ErrorNoAutomations {
-		if state.UserByRef(t.Runner(), true) != nil {
-			return nil
-		}
-		return &eventlog.Error{Type: ErrorUserDeleted, Message: "the user " + t.Runner() + " was deleted"}
-	}
-	return missing
 }
 
 func (c Delete) trigger(state *projection.State) ([]eventlog.Event, error) {
@@ -242,6 +230,6 @@ func (c Delete) trigger(state *projection.State) ([]eventlog.Event, error) {
 	s := series{by: c.By, t: t, revision: t.Revision}
 	s.skipDue(eventlog.SkipDeleted)
 	s.add(&eventlog.Deleted{Name: t.Name})
-	s.cancel(state, "the trigger was deleted", func(*projection.Job) bool { return true })
+	s.cancel(state, "the trigger was deleted", func(job *projection.Job) bool { return !job.Lasts() })
 	return s.events, nil
 }

@@ -31,7 +31,8 @@ func Of(r projection.Record, last projection.Status, names *projection.State) Re
 		a := &api.Automation{Meta: r.Meta, AutomationSpec: r.Spec}
 		a.Steps = slices.Clone(a.Steps)
 		for n := range a.Steps {
-			a.Steps[n].Function, a.Steps[n].Data = present(names, a.Steps[n].Function), orEmpty(a.Steps[n].Data)
+			step := &a.Steps[n]
+			step.Function, step.Automation, step.Data = present(names, step.Function), present(names, step.Automation), orEmpty(step.Data)
 		}
 		return a
 	case *projection.Rule:
@@ -134,8 +135,8 @@ func Item(job *projection.Job, names *projection.State) *api.Item {
 	r.Function, r.Automation = Target(names, job.Target)
 	r.Data, r.Finished, r.Rule = orEmpty(l.Data), finished(job), RuleOf(job, names)
 	if l.Run != nil {
-		r.Run, r.Started = eventlog.RunOfItem(job.ID), started(l.Run)
-		r.Result, r.Error = l.Run.Result, l.Run.Error
+		r.Run, r.Started = eventlog.RunOfItem(job.ID), started(job, l.Run)
+		r.Result, r.Error, r.Waiting = l.Run.Result, l.Run.Error, waiting(job)
 	}
 	r.CanceledBy, r.CancelReason = canceled(job)
 	return r
@@ -164,8 +165,11 @@ func orEmpty(d jsontext.Value) jsontext.Value {
 }
 
 // started is when the last attempt began. For an open attempt it is the time of the claim, as an
-// executor has a free slot then.
-func started(r *projection.Execution) eventlog.Time {
+// executor has a free slot then. A run with steps goes on in each attempt, so it began with the first.
+func started(job *projection.Job, r *projection.Execution) eventlog.Time {
+	if job.Lasts() {
+		return job.FirstClaimed
+	}
 	if r.Open {
 		return r.Claimed
 	}
@@ -177,7 +181,7 @@ func finished(job *projection.Job) eventlog.Time {
 	switch {
 	case !job.Status.Final():
 		return 0
-	case job.Live.Run == nil || job.Live.Run.Ended.Finished == 0:
+	case job.Live.Run == nil || job.Live.Run.Ended.Finished == 0 || job.Progress().Wait != nil:
 		return job.Live.Modified
 	}
 	return job.Live.Run.Ended.Finished
@@ -204,11 +208,12 @@ func Run(job *projection.Job, names *projection.State) *api.Run {
 	r := &api.Run{
 		Meta: meta(job), Source: SourceOf(job), Manual: l.Manual,
 		ScheduledFor: job.RunDateTime, Status: api.Status(job.Status.String()), Attempt: run.Attempt,
-		FunctionVersion: run.Ended.FunctionVersion, Data: orEmpty(l.Data),
+		FunctionVersion: cmp.Or(job.Pinned(), run.Ended.FunctionVersion), Data: orEmpty(l.Data),
 		RunningUser: userRef(names, l.Runner()), RetryOf: job.RetryOf, Try: job.Try, Key: job.Key, Rule: RuleOf(job, names), Executor: run.Executor,
-		Started: started(run), Finished: finished(job), LatenessMS: run.Lateness, RetryAt: run.RetryAt,
+		Started: started(job, run), Finished: finished(job), LatenessMS: run.Lateness, RetryAt: run.RetryAt,
 		Result: run.Result, Error: run.Error,
 		Logs: append([]eventlog.LogLine{}, run.Ended.Logs...), LogsTruncated: run.Ended.LogsTruncated,
+		CalledBy: l.CalledBy, Waiting: waiting(job), Signals: keptSignals(job),
 		Sandbox: run.Ended.Sandbox, Stopped: run.Ended.Stopped,
 	}
 	r.ID, r.CreatedDate = job.RunID(), job.RunSince()

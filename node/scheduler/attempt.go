@@ -11,7 +11,6 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -27,13 +26,19 @@ type attempt struct {
 	function *projection.Function
 	user     *projection.User
 
+	// automation is set if the leader carries the attempt out itself: see attempts.load.
+	automation *projection.Automation
+	journal    *eventlog.Journal // nil until it is read, and for a run without steps
+	loading    bool
+	steps      int // how many its run had when since was set
+
 	claimed *projection.Function // see claimedFunction
 	reading bool                 // claimedFunction is reading the log
 
 	sent       time.Time // when it was last sent, or known to have arrived; zero: never
 	sends      int
 	items      int           // how many items its code has scheduled
-	since      time.Time     // when this process became responsible for it
+	since      time.Time     // when this process became responsible for it, or it stored its last step
 	openBefore time.Duration // how long it had been open by then
 	ended      bool          // its end is decided
 	endStored  bool
@@ -46,7 +51,7 @@ func newAttempt(job *projection.Job) *attempt {
 		job: job.ID, run: job.RunID(), n: r.Attempt,
 		partition: eventlog.PartitionOf(eventlog.EntityItem, job.ID),
 		executor:  executorID{r.Executor, r.Incarnation},
-		since:     time.Now(), over: make(chan struct{}),
+		since:     time.Now(), steps: job.Progress().Steps, over: make(chan struct{}),
 	}
 }
 
@@ -75,6 +80,7 @@ type attempts struct {
 	loop      *loop
 	decider   *decider
 	executors *executors
+	journals  *journals
 	open      map[string]*attempt       // by run
 	cancels   map[string]*cancelRequest // by run
 }
@@ -84,6 +90,7 @@ func (t *attempts) begin(job *projection.Job) {
 	a := newAttempt(job)
 	a.function = t.decider.state.Next(job)
 	a.user = t.decider.state.UserByRef(job.Live.Runner(), true)
+	a.takeAutomation(t.decider.state, job)
 	t.open[a.run] = a
 	c := t.decider.commits.last()
 	c.claimed = append(c.claimed, a)
@@ -94,7 +101,11 @@ func (t *attempts) begin(job *projection.Job) {
 func (t *attempts) stored(c *commit) {
 	for _, a := range c.claimed {
 		a.claimSeq = c.seq
-		if e := t.executors.of(a); e != nil && !a.ended && t.open[a.run] == a { // else it ended meanwhile
+		switch e := t.executors.of(a); {
+		case a.ended || t.open[a.run] != a: // it ended meanwhile
+		case a.automation != nil:
+			t.load(a)
+		case e != nil:
 			e.claims = append(e.claims, a)
 			t.send(e, a, false)
 		}
@@ -135,8 +146,11 @@ func (t *attempts) takeOver() {
 	t.decider.state.OpenClaims(func(job *projection.Job) {
 		a := newAttempt(job)
 		a.claimSeq = job.Live.Run.ClaimSeq
-		a.openBefore = max(0, t.decider.now().Std().Sub(job.Live.Run.Claimed.Std()))
+		a.openBefore = max(0, t.decider.now().Std().Sub(max(job.Live.Run.Claimed, job.Progress().Last).Std()))
 		t.open[a.run] = a
+		if a.takeAutomation(t.decider.state, job); a.automation != nil {
+			t.load(a)
+		}
 	})
 }
 
@@ -151,6 +165,9 @@ func (t *attempts) send(e *executor, a *attempt, again bool) {
 	case !a.resolve(t.decider.state):
 		t.end(a, command.EndedHandedBack, command.Reported{})
 		return
+	case a.journal == nil && t.decider.state.Job(a.job).Live.Lasting != nil:
+		t.load(a)
+		return
 	case again && a.sends >= sendsMax:
 		t.cfg.Logger.Warn("an executor does not take a run: restart it", "executor", e.id.name, "run", a.run, "attempt", a.n)
 		t.end(a, command.EndedHandedBack, command.Reported{})
@@ -164,32 +181,17 @@ func (t *attempts) send(e *executor, a *attempt, again bool) {
 
 // publish sends the message of a run, with the code if the executor may lack it.
 func (t *attempts) publish(e *executor, a *attempt, withCode bool) {
-	job := t.decider.state.Job(a.job)
 	a.sent = time.Now()
 	a.sends++
-	user, err := record.UserJSON(a.user)
+	f := a.function
+	spec, err := SpecOf(t.decider.state, t.decider.state.Job(a.job), f, a.user, a.journal)
 	if err != nil {
 		t.cfg.Logger.Error("a run cannot start, as its user's record cannot be written: please report this", "user", a.user.ID, "error", err)
 		return
 	}
-	f := a.function
 	run := wire.Run{
 		Stream: t.cfg.Stream, Incarnation: a.executor.incarnation, Partition: a.partition, Epoch: t.executors.epoch(),
-		ClaimSeq: a.claimSeq, OldestOpen: e.oldestOpen(a),
-		RunSpec: wire.RunSpec{
-			Run: a.run, Attempt: a.n, Source: wire.Source(record.SourceOf(job)),
-			ScheduledFor: job.RunDateTime.Std(), FirstScheduledFor: job.Live.FirstDue.Std(), TimeZone: job.Live.TimeZone,
-			Key: job.Key, Rule: record.RuleOf(job, t.decider.state).Name, Count: job.Live.Count,
-			Function: f.ID, FunctionName: f.Name, Version: f.Version,
-			User: user, UserID: a.user.ID, Data: job.Live.Data,
-			TimeoutMS: time.Duration(f.Timeout).Milliseconds(), MaxAttempts: lastAttempt(job, f), MemoryLimit: int64(f.MemoryLimit),
-			Fresh: f.Isolation == eventlog.IsolationFresh, Sandbox: string(f.Sandbox),
-			CPULimitMS:   time.Duration(f.CPULimit).Milliseconds(),
-			ProcessLimit: f.ProcessLimit, FileLimit: f.FileLimit, FileSizeLimit: int64(f.FileSizeLimit), OutputLimit: int64(f.OutputLimit), Env: f.Env,
-		},
-	}
-	if run.Data == nil {
-		run.Data = []byte("{}")
+		ClaimSeq: a.claimSeq, OldestOpen: e.oldestOpen(a), RunSpec: spec,
 	}
 	if e.lacksCode(f) || withCode {
 		run.Code = f.Code
@@ -197,7 +199,7 @@ func (t *attempts) publish(e *executor, a *attempt, withCode bool) {
 	body, err := json.Marshal(run)
 	if len(body) > wire.RunBytesMax {
 		t.end(a, command.EndedFailed, command.Reported{FunctionVersion: f.Version, Error: eventlog.Error{Type: "RunTooLarge", Message: fmt.Sprintf(
-			"the code, the data and the user together have %d bytes, and %d can be sent: make them smaller", len(body), wire.RunBytesMax)}})
+			"the code, the data, the steps and the user together have %d bytes, and %d can be sent: make them smaller", len(body), wire.RunBytesMax)}})
 		return
 	}
 	if err == nil {
@@ -211,13 +213,6 @@ func (t *attempts) publish(e *executor, a *attempt, withCode bool) {
 	if t.cancels[a.run] != nil {
 		t.executors.cancel(a)
 	}
-}
-
-// lastAttempt is the number of the attempt after which a failure ends the run. An
-// attempt that was lost does not count, so it moves the last one.
-func lastAttempt(job *projection.Job, f *projection.Function) int {
-	r := job.Live.Run
-	return r.Attempt + max(0, job.Live.RetryOr(f.Retry).MaxAttempts-r.Failures-1)
 }
 
 // end decides the events for the end of an open attempt.

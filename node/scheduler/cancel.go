@@ -85,12 +85,17 @@ func (t *attempts) cancel(request cancelRequest, run string) (over <-chan struct
 	if t.decider.state.UserByRef(request.by.User, true) == nil {
 		return nil, Result{Err: api.Errorf(api.UnknownUser, "", "there is no user %q", request.by.User)}
 	}
-	if before := t.cancels[run]; before != nil {
+	t.stop(a, request)
+	return a.over, Result{}
+}
+
+// stop has the executor stop an open attempt.
+func (t *attempts) stop(a *attempt, request cancelRequest) {
+	if before := t.cancels[a.run]; before != nil {
 		request.since = before.since
 	}
-	t.cancels[run] = &request
+	t.cancels[a.run] = &request
 	if !a.sent.IsZero() {
 		t.executors.cancel(a)
 	}
-	return a.over, Result{}
 }

@@ -224,7 +224,17 @@ func (d *decider) takeDue() {
 		d.fire(t, at)
 	}
 	for job := d.state.TakeDue(at); job != nil; job = d.state.TakeDue(at) {
-		d.ready.add(d.state, job)
+		switch {
+		case !job.HasCallsToStart():
+			d.ready.add(d.state, job)
+		case d.overloaded():
+			d.state.PutBack(job)
+			return
+		default: // its events make it due again, for the next ones
+			if _, err := d.decide(command.StartCalls{By: command.BySystem(at), ID: job.ID}); err != nil {
+				d.cfg.Logger.Error("the calls of a run could not start: please report this", "run", job.RunID(), "error", err)
+			}
+		}
 	}
 }
 

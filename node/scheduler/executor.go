@@ -24,6 +24,7 @@ type executor struct {
 	open         int       // how many of them are open
 	seen         time.Time // the last heartbeat
 	reconnects   int       // how often the executor has reconnected: messages from before may be lost
+	steps        bool      // it knows steps
 	draining     bool      // it stops: another incarnation may follow at once
 
 	// known: the executor has answered Ask. So it refuses messages of former leaders, and this node
@@ -102,12 +103,12 @@ func (x *executors) of(a *attempt) *executor {
 	return nil
 }
 
-// noExecutor is the executor in the claim of a job that cannot run.
+// noExecutor is the executor in the claim of a job of noPool.
 const noExecutor = "none"
 
 // roomiest is the executor of a pool with the most free slots, nil if there is none. Avoided says
-// that there are free slots, but only on executors that must not get this job yet.
-func (x *executors) roomiest(pool, job string, now time.Time) (best *executor, avoided bool) {
+// that there are free slots, but only on executors that must not get this job yet, or that lack the steps which it needs.
+func (x *executors) roomiest(pool, job string, steps bool, now time.Time) (best *executor, avoided bool) {
 	avoid, most := x.avoided[job], 0
 	if pool == noPool {
 		none := executorID{name: noExecutor}
@@ -118,6 +119,8 @@ func (x *executors) roomiest(pool, job string, now time.Time) (best *executor, a
 		switch {
 		case e.pool != pool, room <= 0, now.Before(e.backoffUntil):
 		case avoid.covers(e.id, now):
+			avoided = true
+		case steps && !e.steps:
 			avoided = true
 		case room > most:
 			best, most = e, room

@@ -32,13 +32,17 @@ func (t *attempts) closeOverdue(now time.Time) {
 			continue
 		}
 		f := t.claimedFunction(a)
-		if f == nil || open <= max(0, time.Duration(f.Timeout)-a.openBefore)+grace {
+		if f == nil {
+			continue
+		}
+		timeout := t.decider.state.Job(a.job).Live.TimeoutOr(f.Timeout)
+		if open <= max(0, time.Duration(timeout)-a.openBefore)+grace {
 			continue
 		}
 		t.closeHung(a, command.EndedFailed, command.Reported{
 			FunctionVersion: f.Version,
 			Error: eventlog.Error{Type: command.ErrorTimeout, Message: fmt.Sprintf(
-				"no result within %s, and executor %s did not stop the run: restart that executor", f.Timeout, a.executor.name)},
+				"no result within %s, and executor %s did not stop the run: restart that executor", timeout, a.executor.name)},
 		})
 	}
 }
@@ -46,7 +50,7 @@ func (t *attempts) closeOverdue(now time.Time) {
 // endLost ends the attempts of executors that are gone.
 func (t *attempts) endLost() {
 	for _, a := range t.open {
-		if t.executors.byName[a.executor.name] == nil {
+		if t.executors.byName[a.executor.name] == nil && a.automation == nil {
 			t.end(a, command.EndedLost, command.Reported{})
 		}
 	}

@@ -59,7 +59,7 @@ func (q *readyQueue) Pop() any {
 // take removes the first job.
 func (p *pool) take() readyJob { return heap.Pop(&p.ready).(readyJob) }
 
-// noPool is the pool of jobs whose function is gone. No real pool has this name.
+// noPool is the pool of jobs that need no executor: they run an automation, or their function is gone. No real pool has this name.
 const noPool = ""
 
 // poolOf is the pool of the function that a job names now.
@@ -84,7 +84,7 @@ func (r readyPools) add(state *projection.State, job *projection.Job) {
 // unchanged says whether a job still waits as it did when it was added. An event
 // that changed it has added it again.
 func (r readyJob) unchanged() bool {
-	return r.job.Status == projection.Queued && r.job.Live.Due == r.due && r.job.Live.Priority == r.priority
+	return r.job.Status == projection.Queued && r.job.Live.Due == r.due && r.job.Live.Priority == r.priority && !r.job.HasCallsToStart()
 }
 
 // first is the next job of a pool to claim, nil if there is none.

@@ -39,16 +39,16 @@ func (t *attempts) report(executor string, o wire.Outcome) {
 		if f == nil {
 			return // the executor sends the report again
 		}
-		what := reportedOf(o)
+		how, what := Reported(o)
 		what.FunctionVersion = f.Version
-		t.end(a, endingOf(o.Kind), what)
+		t.end(a, how, what)
 		switch o.Kind {
 		case wire.HandedBack, wire.Lost:
 			t.executors.backOff(a)
 			if o.Kind == wire.Lost {
 				t.executors.avoid(a.job, from)
 			}
-		case wire.Completed, wire.Failed, wire.TimedOut:
+		case wire.Completed, wire.Failed, wire.TimedOut, wire.Waiting:
 			if e := t.executors.of(a); e != nil {
 				e.failures = 0
 			}
@@ -69,6 +69,8 @@ func endingOf(k wire.OutcomeKind) command.Ending {
 		return command.EndedCompleted
 	case wire.Failed, wire.TimedOut, wire.CodeMissing:
 		return command.EndedFailed
+	case wire.Waiting:
+		return command.EndedWaiting
 	case wire.Canceled:
 		return command.EndedCanceled
 	case wire.HandedBack:
@@ -79,10 +81,11 @@ func endingOf(k wire.OutcomeKind) command.Ending {
 	return command.EndedFailed
 }
 
-func reportedOf(o wire.Outcome) command.Reported {
+// Reported is the outcome of an attempt as command.FinishAttempt takes it.
+func Reported(o wire.Outcome) (command.Ending, command.Reported) {
 	r := command.Reported{
 		Started: o.Started, Finished: o.Finished,
-		Result: o.Result, LogsTruncated: o.LogsTruncated,
+		Result: o.Result, Logs: linesOf(o.Logs), LogsTruncated: o.LogsTruncated,
 		Sandbox: eventlog.Sandbox(o.Sandbox), Stopped: eventlog.Stop(o.Stopped), Final: o.Final, RetryAfterMS: o.RetryAfterMS,
 	}
 	if r.Result == nil {
@@ -93,10 +96,13 @@ func reportedOf(o wire.Outcome) command.Reported {
 	} else if o.Kind != wire.Completed {
 		r.Error = eventlog.Error{Type: "Unknown", Message: "the executor gave no reason"}
 	}
-	for _, l := range o.Logs {
-		r.Logs = append(r.Logs, eventlog.LogLine{Time: eventlog.TimeOf(l.Time), Stream: l.Stream, Text: l.Text})
+	if o.Wait != nil {
+		r.Wait = waitOf(o.Wait)
 	}
-	return r
+	for _, step := range o.Steps {
+		r.Trying = append(r.Trying, StepOf(step))
+	}
+	return endingOf(o.Kind), r
 }
 
 // acknowledge tells executors which reports they may forget.

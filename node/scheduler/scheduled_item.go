@@ -20,7 +20,7 @@ const (
 	questionTimeout = 5 * time.Second
 )
 
-// questions answers runs whose code wants to schedule an item.
+// questions answers runs whose code wants to schedule an item, or to store a step.
 type questions struct {
 	cfg       *Config
 	loop      *loop
@@ -31,23 +31,30 @@ type questions struct {
 	answering chan struct{}                                  // a semaphore: it has those that are being answered
 }
 
-// ask creates the item that the code of a run wants. The answer waits for the log, so it is
+// ask creates the item that the code of a run wants, or stores its step. The answer waits for the log, so it is
 // made outside of the loop.
 func (q *questions) ask(executor string, ask wire.Schedule) {
 	if ask.Stream != q.cfg.Stream || ask.Partition != eventlog.PartitionOf(eventlog.EntityRun, ask.Run) || !q.decider.decides() {
 		return
+	}
+	a, version := q.attempts.open[ask.Run], 0
+	if ask.Step != nil && a != nil {
+		f := q.attempts.claimedFunction(a)
+		if f == nil {
+			return // the executor asks again
+		}
+		version = f.Version
 	}
 	select {
 	case q.answering <- struct{}{}:
 	default:
 		return
 	}
-	a := q.attempts.open[ask.Run]
 	full := a != nil && a.items >= wire.ScheduleMax // executors check this limit first
 	q.loop.background(questionTimeout, func(ctx context.Context) {
 		defer func() { <-q.answering }()
 		reply := wire.Scheduled{Stream: ask.Stream, Incarnation: ask.Incarnation, Partition: ask.Partition, Number: ask.Number}
-		if q.answer(ctx, executor, ask, full, &reply) {
+		if ask.Step != nil && q.storeStep(ctx, executor, ask, version, &reply) || ask.Step == nil && q.answer(ctx, executor, ask, full, &reply) {
 			q.executors.send(executor, wire.VerbScheduled, reply)
 		}
 	})

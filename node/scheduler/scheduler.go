@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/projection"
 )
 
 // Scheduler follows the event log, and decides while its node leads the cluster.
@@ -39,7 +40,8 @@ func New(config Config) *Scheduler {
 	s.executors = &executors{cfg: cfg, decider: s.decider, byName: map[string]*executor{}, avoided: map[string]avoidance{}}
 	s.attempts = &attempts{
 		cfg: cfg, stats: stats, loop: loop, decider: s.decider, executors: s.executors,
-		open: map[string]*attempt{}, cancels: map[string]*cancelRequest{},
+		journals: &journals{cfg: cfg, loop: loop, readers: make(chan struct{}, journalReadersMax), pinned: map[codeKey]projection.Record{}},
+		open:     map[string]*attempt{}, cancels: map[string]*cancelRequest{},
 	}
 	s.dispatcher = &dispatcher{cfg: cfg, stats: stats, loop: loop, decider: s.decider, executors: s.executors, attempts: s.attempts}
 	s.snapshots = &snapshots{cfg: cfg, stats: stats, decider: s.decider, last: time.Now()}

@@ -65,6 +65,7 @@ func (t *turns) take(work func(), timer *time.Timer) {
 		t.follower.reload()
 	}
 	if d.decides() && !d.commits.draining && !d.stale && !d.held() {
+		t.dispatcher.attempts.cancelOrphans()
 		d.takeDue()
 		t.dispatcher.claim()
 	}

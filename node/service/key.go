@@ -17,7 +17,7 @@ import (
 func takesKey(verb string) bool {
 	entity, action := split(verb)
 	return entity == string(eventlog.EntityItem) && takesID(verb) ||
-		entity == string(eventlog.EntityRun) && (takesID(verb) || action == "resolve" || action == "reopen")
+		entity == string(eventlog.EntityRun) && (takesID(verb) || action == "signal" || action == "skip" || action == "resolve" || action == "reopen")
 }
 
 // byKey lets callers give a key where a verb takes an id. Like byName, it changes a copy of the request.
@@ -31,7 +31,7 @@ func (ch *changer) byKey(entity eventlog.Entity, do verb) verb {
 		switch update := r.verb == "item.update"; {
 		case update && in["id"] != nil:
 			return do(ctx, r) // the record as it was read: the update refuses another key
-		case in["id"] != nil || in["name"] != nil && !update:
+		case in["id"] != nil || in["name"] != nil && !update && r.verb != "run.signal":
 			return nil, api.Errorf(api.Invalid, "key", "key stands in place of id and name: keep one")
 		}
 		id, err := ch.idOfRepeated(ctx, r, entity) // another item may have the key by now

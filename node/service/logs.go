@@ -259,7 +259,11 @@ func (f *logReader) read(ctx context.Context) (api.RunLogs, error) {
 		return api.RunLogs{}, api.Errorf(api.NotFound, field, "run %s has no attempt %d: it has %d", f.in.ID, f.begun, run.attempts)
 	}
 	attempt := f.begun
-	if attempt == 0 {
+	switch {
+	case attempt != 0:
+	case run.lasts:
+		attempt = 1
+	default:
 		attempt = run.attempts
 	}
 	answer := api.RunLogs{Lines: []eventlog.LogLine{}, Attempt: attempt, Status: run.status, Next: formatPlace(attempt, f.from)}
@@ -268,17 +272,16 @@ func (f *logReader) read(ctx context.Context) (api.RunLogs, error) {
 		answer.Next = formatPlace(max(attempt, 1), OutputPlace{})
 		return answer, nil
 	}
-	ended, err := run.endOf(ctx, attempt)
-	if err != nil {
-		return api.RunLogs{}, err
-	}
 	p := &logPage{answer: &answer, at: f.from, waits: f.waits}
-	executor, err := run.executor(ctx, attempt)
+	ended, err := f.fill(ctx, p, run, attempt)
+	for err == nil && f.over && run.lasts && f.one == 0 && attempt < run.attempts { // its attempts have one output
+		attempt, p.at = attempt+1, OutputPlace{}
+		answer.Attempt = attempt
+		ended, err = f.fill(ctx, p, run, attempt)
+	}
 	if err != nil {
 		return api.RunLogs{}, err
 	}
-	whole := p.fill(ctx, f.outputs, Printed{f.in.ID, attempt, executor}, ended)
-	f.over, f.late, f.changed = ended != nil && whole, p.late, p.changed
 	if f.over {
 		answer.Error = ended.failure
 	}
@@ -291,4 +294,19 @@ func (f *logReader) read(ctx context.Context) (api.RunLogs, error) {
 		answer.Next = formatPlace(attempt+1, OutputPlace{})
 	}
 	return answer, nil
+}
+
+// fill adds the lines of an attempt to a page, and returns how the attempt has ended; nil if it is open.
+func (f *logReader) fill(ctx context.Context, p *logPage, run *runView, attempt int) (*attemptEnd, error) {
+	ended, err := run.endOf(ctx, attempt)
+	if err != nil {
+		return nil, err
+	}
+	executor, err := run.executor(ctx, attempt)
+	if err != nil {
+		return nil, err
+	}
+	whole := p.fill(ctx, f.outputs, Printed{f.in.ID, attempt, executor}, ended)
+	f.over, f.late, f.changed = ended != nil && whole, p.late, p.changed
+	return ended, nil
 }

@@ -196,6 +196,8 @@ func (rd *reader) showRun(ctx context.Context, v view, open scheduler.OpenCommit
 		}
 	}
 	var run *api.Run
-	_, err := rd.scheduler.Read(ctx, func(st *projection.State) { run = record.Run(&job, st) })
-	return run, err
+	if _, err := rd.scheduler.Read(ctx, func(st *projection.State) { run = record.Run(&job, st) }); err != nil {
+		return nil, err
+	}
+	return run, rd.addSteps(ctx, run, &job, open)
 }

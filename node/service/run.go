@@ -25,7 +25,8 @@ type runs struct {
 func (h *runs) verbs() map[string]verb {
 	return map[string]verb{
 		"get": decoded(h.reader, h.get), "list": decoded(h.reader, h.list), "count": decoded(h.reader, h.count),
-		"cancel": decoded(h.reader, h.cancel), "retry": decoded(h.reader, h.retry), "retry_many": decoded(h.reader, h.retryMany),
+		"cancel": decoded(h.reader, h.cancel), "signal": decoded(h.reader, h.signal), "skip": decoded(h.reader, h.skip),
+		"retry": decoded(h.reader, h.retry), "retry_many": decoded(h.reader, h.retryMany),
 	}
 }
 
@@ -127,7 +128,7 @@ func (h *runs) filter(ctx context.Context, r *request, in api.RunList, upTo uint
 		}
 	}
 	return func(job *projection.Job) bool {
-		return fits(job) && (!in.Unresolved || unresolved[job.ID]) &&
+		return fits(job) && (in.CalledBy == "" || job.Caller == in.CalledBy) && (!in.Waiting || job.Waiting() != nil) && (!in.Unresolved || unresolved[job.ID]) &&
 			(item == "" || job.ID == item) && (trigger == "" || job.Trigger == trigger) && (!in.Untriggered || job.Trigger == "") && (!in.InStats || countsInStats(job)) && (in.RetryOf == "" || job.RetryOf == in.RetryOf) && (batch == 0 || job.Batch == batch) &&
 			job.RunSince() >= from && (to == 0 || job.RunSince() < to)
 	}, nil

@@ -16,6 +16,7 @@ type runView struct {
 	job      projection.Job
 	status   api.Status
 	final    bool
+	lasts    bool             // it has steps, so each attempt goes on where the last one ended
 	attempts int              // that have begun
 	open     bool             // the last of them has not ended
 	life     []eventlog.Event // nil until it is read
@@ -44,6 +45,7 @@ func (rd *reader) viewRun(ctx context.Context, r *request, in api.RunLogsInput) 
 	}
 	v.status, v.final = api.Status(v.job.Status.String()), v.job.Status.Final()
 	if !v.final {
+		v.lasts = v.job.Lasts()
 		if run := v.job.Live.Run; run != nil {
 			v.attempts, v.open = run.Attempt, run.Open
 		}
@@ -53,7 +55,7 @@ func (rd *reader) viewRun(ctx context.Context, r *request, in api.RunLogsInput) 
 		return nil, err
 	}
 	if whole := projection.JobFromLog(v.life, make([]uint64, len(v.life))); whole.Live.Run != nil {
-		v.attempts = whole.Live.Run.Attempt
+		v.attempts, v.lasts = whole.Live.Run.Attempt, whole.Lasts()
 	}
 	return v, nil
 }
@@ -104,6 +106,8 @@ func (v *runView) endOf(ctx context.Context, attempt int) (*attemptEnd, error) {
 		switch d := v.life[n].Data.(type) {
 		case *eventlog.RetryScheduled:
 			head, ended, failure = d.RunAttempt, d.Ended, &d.Error
+		case *eventlog.Suspended:
+			head, ended = d.RunAttempt, d.Ended
 		case *eventlog.Completed:
 			head, ended = d.RunAttempt, d.Ended
 		case *eventlog.Failed:

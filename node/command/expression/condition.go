@@ -15,27 +15,30 @@ type Condition struct {
 	or          bool
 }
 
-// NewCondition compiles a condition.
-func NewCondition(text string) (*Condition, error) {
+// NewCondition compiles the condition of a rule.
+func NewCondition(text string) (*Condition, error) { return ofRules().Condition(text) }
+
+// Condition compiles a condition.
+func (l Language) Condition(text string) (*Condition, error) {
 	if strings.HasPrefix(strings.TrimSpace(text), open) {
 		return nil, errors.New("a condition has no {{ }} around it: take them out")
 	}
-	node, err := parse(text)
+	node, err := l.parse(text)
 	if err != nil {
 		return nil, err
 	}
-	return conditionOf(node)
+	return l.conditionOf(node)
 }
 
-func conditionOf(node ast.Node) (c *Condition, err error) {
+func (l Language) conditionOf(node ast.Node) (c *Condition, err error) {
 	c = new(Condition)
 	b, _ := node.(*ast.BinaryNode)
 	if c.or = b != nil && (b.Operator == "||" || b.Operator == "or"); b == nil || !c.or && b.Operator != "&&" && b.Operator != "and" {
-		c.part, err = compileNode(node)
+		c.part, err = l.compileNode(node)
 		return c, err
 	}
-	if c.left, err = conditionOf(b.Left); err == nil {
-		c.right, err = conditionOf(b.Right)
+	if c.left, err = l.conditionOf(b.Left); err == nil {
+		c.right, err = l.conditionOf(b.Right)
 	}
 	return c, err
 }

@@ -1,6 +1,6 @@
-// Package expression evaluates the conditions and templates of rules. It is pure.
+// Package expression evaluates the conditions and templates of rules and automations. It is pure.
 //
-// The language is expr-lang/expr, over the variables event and subject. It runs in the leader's loop, so this package changes
+// The language is expr-lang/expr, over the variables of a Language. It runs in the leader's loop, so this package changes
 // two things:
 //
 //   - An evaluation has a budget. Each value that it takes or makes costs its size, so loops and growing texts end with an

@@ -20,13 +20,25 @@ import (
 type Scope struct {
 	Event   any    `expr:"event"`
 	Subject string `expr:"subject"`
-	Budget  *int   `expr:"$budget"`
+	// Steps of automations have these.
+	Data  any            `expr:"data"`
+	Steps map[string]any `expr:"steps"`
+	User  any            `expr:"user"`
+	Run   any            `expr:"run"`
+	Item  any            `expr:"item"`
+
+	Budget *int `expr:"$budget"`
 }
 
 // MissingError says that the message lacks a field that an expression needs.
 type MissingError struct{ Path string }
 
-func (e *MissingError) Error() string { return "the message has no " + e.Path }
+func (e *MissingError) Error() string {
+	if strings.HasPrefix(e.Path, "event") {
+		return "the message has no " + e.Path
+	}
+	return "there is no " + e.Path
+}
 
 // The calls that rewriter adds. People cannot write these names.
 const (
@@ -42,12 +54,12 @@ func leftOut() []string {
 // program is a compiled expression.
 type program struct{ code *vm.Program }
 
-func compile(text string) (program, error) {
-	node, err := parse(text)
+func (l Language) compile(text string) (program, error) {
+	node, err := l.parse(text)
 	if err != nil {
 		return program{}, err
 	}
-	return compileNode(node)
+	return l.compileNode(node)
 }
 
 func newConfig() *conf.Config {
@@ -66,17 +78,17 @@ func newConfig() *conf.Config {
 }
 
 // compileNode changes the node, which comes from parse.
-func compileNode(node ast.Node) (program, error) {
-	var r rewriter
+func (l Language) compileNode(node ast.Node) (program, error) {
+	r := rewriter{language: l}
 	if ast.Walk(&node, &r); r.refused != nil {
-		return program{}, r.refused
+		return program{}, l.explain(r.refused)
 	}
 	tree, config := &parser.Tree{Node: node}, newConfig()
 	if _, err := checker.Check(tree, config); err != nil {
-		return program{}, oneLine(err)
+		return program{}, l.explain(err)
 	}
 	code, err := compiler.Compile(tree, config)
-	return program{code}, oneLine(err)
+	return program{code}, l.explain(err)
 }
 
 // run spends what is left of the scope's budget.
@@ -97,8 +109,6 @@ func oneLine(err error) error {
 	case !ok: // a defect of the compiler comes with its stack
 		first, _, _ := strings.Cut(err.Error(), "\n")
 		return errors.New(first)
-	case strings.HasPrefix(at.Message, "unknown name "):
-		return fmt.Errorf("%s: fields begin with event., and texts stand in quotes", at.Message)
 	}
 	return errors.New(withoutBreaks(at.Message)) // it may quote a value
 }
@@ -107,15 +117,23 @@ func withoutBreaks(text string) string { return strings.NewReplacer("\n", "", "\
 
 // rewriter makes an expression pay for its values, and makes missing fields errors. ast.Walk calls it for the children of a
 // node before the node.
-type rewriter struct{ refused error }
+type rewriter struct {
+	language Language
+	refused  error
+}
+
+// refuse notes the first mistake.
+func (r *rewriter) refuse(at ast.Node, err error) {
+	if r.refused == nil && err != nil {
+		r.refused = &file.Error{Location: at.Location(), Message: err.Error()}
+	}
+}
 
 // Visit implements ast.Visitor.
 func (r *rewriter) Visit(node *ast.Node) {
 	switch n := (*node).(type) {
 	case *ast.IdentifierNode:
-		if strings.HasPrefix(n.Value, "$") {
-			r.refused = fmt.Errorf("unknown name %s", n.Value)
-		}
+		r.refuse(n, r.language.checkVariable(n.Value))
 		*node = paid(n)
 	case *ast.PointerNode, *ast.BuiltinNode:
 		*node = paid(n)
@@ -131,6 +149,9 @@ func (r *rewriter) Visit(node *ast.Node) {
 		of := unpaid(n.Node) // a path pays for its end alone
 		path := &ast.StringNode{Value: source(of) + step(n.Property)}
 		*node = paid(call(callField, of, n.Property, path, &ast.BoolNode{}))
+		if names := namesOf(unpaid(*node)); names != nil && r.language.CheckPath != nil {
+			r.refuse(n, r.language.CheckPath(names))
+		}
 	case *ast.ChainNode:
 		*node = n.Node
 		allowMissing(n.Node)
@@ -203,6 +224,21 @@ func source(n ast.Node) string {
 		return n.String()
 	}
 	return unnamed
+}
+
+// namesOf returns the variable and the fields of a path; nil if it has other parts.
+func namesOf(n ast.Node) []string {
+	if variable, ok := n.(*ast.IdentifierNode); ok {
+		return []string{variable.Value}
+	}
+	if args := added(n, callField); args != nil {
+		if name, ok := args[1].(*ast.StringNode); ok {
+			if before := namesOf(args[0]); before != nil {
+				return append(before, name.Value)
+			}
+		}
+	}
+	return nil
 }
 
 func step(property ast.Node) string {

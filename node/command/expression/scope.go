@@ -9,7 +9,12 @@ import (
 
 // NewScope reads a message. Its data must be valid JSON.
 func NewScope(subject string, data jsontext.Value) *Scope {
-	return &Scope{Event: read(jsontext.NewDecoder(bytes.NewBuffer(data), jsontext.AllowInvalidUTF8(true))), Subject: subject, Budget: new(int)}
+	return &Scope{Event: Value(data), Subject: subject, Budget: new(int)}
+}
+
+// Value reads valid JSON for a variable of a Scope. It is nil for no data.
+func Value(data jsontext.Value) any {
+	return read(jsontext.NewDecoder(bytes.NewBuffer(data), jsontext.AllowInvalidUTF8(true)))
 }
 
 // read reads one value. Unlike json.Unmarshal it keeps whole numbers exact, as ids are often larger than a float64 can hold.

@@ -26,15 +26,18 @@ type Template struct {
 	sources []string
 }
 
-// NewTemplate compiles a text.
-func NewTemplate(text string) (*Template, error) {
+// NewTemplate compiles a text of a rule.
+func NewTemplate(text string) (*Template, error) { return ofRules().Template(text) }
+
+// Template compiles a text.
+func (l Language) Template(text string) (*Template, error) {
 	t := new(Template)
 	for {
 		before, rest, found := strings.Cut(text, open)
 		if t.texts = append(t.texts, before); !found {
 			return t, nil
 		}
-		p, length, err := firstExpression(rest)
+		p, length, err := l.firstExpression(rest)
 		if err != nil {
 			return nil, err
 		}
@@ -43,14 +46,14 @@ func NewTemplate(text string) (*Template, error) {
 }
 
 // firstExpression compiles a text up to the "}}" that ends it. Objects and texts within it may have that, too.
-func firstExpression(text string) (p program, length int, first error) {
+func (l Language) firstExpression(text string) (p program, length int, first error) {
 	for from, tries := 0, 0; tries < closingsMax; from, tries = length+1, tries+1 {
 		at := strings.Index(text[from:], closed)
 		if at < 0 {
 			break
 		}
 		length = from + at
-		p, err := compile(text[:length])
+		p, err := l.compile(text[:length])
 		if err == nil {
 			return p, length, nil
 		}
@@ -117,8 +120,11 @@ type Data struct {
 	templates []*Template
 }
 
-// NewData compiles valid JSON.
-func NewData(data string) (*Data, error) {
+// NewData compiles the data of a rule.
+func NewData(data string) (*Data, error) { return ofRules().Data(data) }
+
+// Data compiles valid JSON.
+func (l Language) Data(data string) (*Data, error) {
 	d, decoder, from := new(Data), jsontext.NewDecoder(strings.NewReader(data)), 0
 	for int(decoder.InputOffset()) < len(data) {
 		within, count := decoder.StackIndex(decoder.StackDepth())
@@ -136,7 +142,7 @@ func NewData(data string) (*Data, error) {
 			continue
 		}
 		text, _ := jsontext.AppendUnquote(nil, raw) // it was just read
-		t, err := NewTemplate(string(text))
+		t, err := l.Template(string(text))
 		if err != nil {
 			return nil, err
 		}

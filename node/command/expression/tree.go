@@ -13,10 +13,10 @@ const nodesMax = 5000
 
 // parse returns a tree without shared nodes. The library uses b twice in a < b < c, and a in a ?: b. Then rewriter would
 // visit its own calls, and each level of nesting would double the time to compile.
-func parse(text string) (ast.Node, error) {
+func (l Language) parse(text string) (ast.Node, error) {
 	tree, err := parser.ParseWithConfig(text, newConfig())
 	if err != nil {
-		return nil, oneLine(err)
+		return nil, l.explain(err)
 	}
 	left := nodesMax
 	node := copyOf(tree.Node, &left)

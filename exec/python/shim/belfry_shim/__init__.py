@@ -10,6 +10,8 @@ user             the name of a worker's user
 serve            a worker: one run or check after the other
 channel          the messages between the runtime and a worker
 function         the code of a function: loaded once, called for each run
+steps            the steps of a run: replayed, stored, and waits that end the attempt
+enclosed         would the code notice an exception?
 outcome          a result as JSON, an exception as type, message, traceback
 hints            what to do about errors that come from limits and sandboxes
 capture          print and logging as messages

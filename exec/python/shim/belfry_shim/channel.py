@@ -8,6 +8,9 @@
                        {"stream": "stdout", "stderr" or "log", "log": text}
                        1, 2 or 3, and the text of a whole line: the same for stdout, stderr and log, but cheaper
                        {"schedule": {"name", "function", "at" or "after", "data"}}, answered by "scheduled"
+                       {"begin": {"name", "thread"}}      a step is in progress
+                       {"step": {"name", "result"}}       it is done; answered by "scheduled", with "step" and "deadline"
+                       {"live": true}                     the stored steps are passed, so output counts again
                        {"checked": {"error": null or {"message", "line", "column"}}}
                        {"done": an Outcome of exec/wire, "warm": whether it can serve another run,
                         "stderr": the last line of a failed program, if the code has captured it}
@@ -22,7 +25,7 @@ import threading
 MADV_WIPEONFORK = 18  # of Linux; the module mmap has no name for it
 LINE_MARKS = {"stdout": b"1", "stderr": b"2", "log": b"3"}
 
-_decode = json.JSONDecoder().decode  # kept here, as the code may replace functions of json
+decode = json.JSONDecoder().decode  # kept here, as the code may replace functions of json
 
 
 def _encoder():
@@ -72,7 +75,7 @@ class Channel:
     def receive(self):
         """Returns the next message, or None if the runtime has closed the channel."""
         line = self._requests.readline()
-        return _decode(line.decode()) if line.endswith(b"\n") else None
+        return decode(line.decode()) if line.endswith(b"\n") else None
 
     def send(self, raw=None, **message):
         """Sends a message. raw adds a field to the last value in it: a pair of a name and JSON, in bytes."""

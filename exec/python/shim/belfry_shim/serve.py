@@ -9,6 +9,7 @@ from time import time_ns
 
 import valstorm
 from valstorm._retry import Fail, Retry
+from valstorm._steps import StepFailed
 from valstorm._stop import Canceled, TimedOut
 from valstorm.models import User
 
@@ -20,6 +21,7 @@ from belfry_shim.function import Function, finish
 from belfry_shim.imported import Imported, now
 from belfry_shim.restore import Process, threads
 from belfry_shim.service_signals import ServiceSignals
+from belfry_shim.steps import Steps, flush
 
 # The runtime asks a run to end with one of these signals. The code then gets the exception.
 STOPS = {signal.SIGUSR1: TimedOut, signal.SIGUSR2: Canceled}
@@ -43,6 +45,8 @@ class Worker:
         self.asking = threading.Lock()  # held while a thread waits for an answer about an item
         self.unanswered = False  # a question was sent, and its answer was not read yet
         self.signals = ServiceSignals()
+        self.spec = {}  # of the run
+        self.steps = Steps(self)
 
     def told(self, number, _):
         """Signal handler: ends the code of the run with an exception. If the code has not begun, it will not. No other
@@ -71,7 +75,7 @@ class Worker:
             return
         began = now()
         warm, result, done, captured = True, None, {}, ""
-        self.returned = False
+        self.returned, self.spec = False, spec
         self.capture.begin()
         self.running = True
         self.signals.received = False
@@ -86,10 +90,10 @@ class Worker:
             if exits_well(error) and not self.returned:
                 result = b"null"
             else:
-                done["error"] = outcome.describe(error, self.function.filename, self.hints)
-                captured = outcome.captured(error)
-                done["retry_after_ms"] = error._after_ms if isinstance(error, Retry) else 0
-                done["final"] = self.returned or isinstance(error, Fail)
+                done, captured = self.failure(error, self.returned or isinstance(error, StepFailed)), outcome.captured(error)
+        ending = self.steps.end(returned=result is not None)
+        if ending is not None:
+            done, result = ending, None
         if threads():
             self.warn_of_threads()
         if not self.answered() or children_left():
@@ -98,6 +102,33 @@ class Worker:
         warm = self.capture.end(last=not warm) and warm
         done["signaled"] = self.signals.received
         self.channel.send(warm=warm, stderr=captured, done=done, raw=None if result is None else (b"result", result))
+
+    def failure(self, error, final):
+        """Returns the outcome of an attempt that ends with an exception."""
+        return {
+            "error": outcome.describe(error, self.function.filename, self.hints),
+            "retry_after_ms": error._after_ms if isinstance(error, Retry) else 0,
+            "final": final or isinstance(error, Fail),
+        }
+
+    def last_words(self, done):
+        """Reports the end of the attempt from within its code. The process must end afterwards."""
+        self.asking.acquire()  # the runtime reads no message while it answers another one
+        self.capture.end(last=True)
+        self.channel.send(warm=False, done={**done, "signaled": self.signals.received})
+
+    def check_steps(self):
+        """Raises unless the caller may use steps now."""
+        if not self.channel.open:
+            raise RuntimeError("only the run's own process has steps, not one that it has forked")
+        if self.execute is None or not self.running:
+            raise RuntimeError("steps and waits belong inside execute: code outside of it runs once for each process")
+        if self.stop is not None:
+            raise self.stop(self.stop.__doc__)
+
+    def unmute(self):
+        flush()
+        self.channel.send(live=True)
 
     def call(self, spec):
         """Calls execute, and returns its result as JSON."""
@@ -147,13 +178,17 @@ class Worker:
             raise RuntimeError("only the run's own process can schedule, not one that it has forked")
         outcome.encode(item, outcome.ITEM)
         data = None if data is None else (b"data", outcome.encode(data, outcome.DATA))
+        return self.question(schedule=item, raw=data)
+
+    def question(self, **message):
+        """Sends a question to the leader, and returns the answer."""
         with self.asking:
             if not self.running:
                 raise RuntimeError("only a run that is under way can schedule")
             if self.unanswered:
                 raise RuntimeError("an earlier question was broken off: the run cannot schedule any more")
             self.unanswered = True
-            self.channel.send(schedule=item, raw=data)
+            self.channel.send(**message)
             answer = self.channel.receive()
             if answer is None:
                 os._exit(0)
@@ -186,4 +221,5 @@ def main(requests, responses, why, hints):
     for number in STOPS:
         signal.signal(number, worker.told)
     valstorm._scheduler._ask = worker.ask
+    valstorm._steps._steps = worker.steps
     worker.serve()

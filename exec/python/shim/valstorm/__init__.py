@@ -4,11 +4,13 @@
     from valstorm import run          # the current run: run.id, run.attempt, …
     from valstorm import schedule     # schedules a run of a function
     from valstorm import Retry, Fail  # raise Retry to try again later, Fail to give up
+    from valstorm import step, sleep, wait_for, call, call_each, now  # work that lasts
 """
 
 from valstorm._retry import Fail, Retry  # noqa: F401
 from valstorm._run import Run as _Run
 from valstorm._schedule import Scheduled, Scheduler as _Scheduler, ScheduleRefused  # noqa: F401
+from valstorm._steps import CallsFailed, Signal, StepFailed, call, call_each, now, sleep, step, wait_for  # noqa: F401
 from valstorm._stop import Canceled, Stopped, TimedOut  # noqa: F401
 
 run = _Run()

@@ -1,0 +1,138 @@
+package eventlog
+
+import "github.com/go-json-experiment/json/jsontext"
+
+// A run may have steps. Each one that has ended is an event. When the run goes on, its code begins anew and gets what its
+// steps gave before.
+
+// StepKind says which call of the code made a step.
+type StepKind string
+
+// The kinds. All but the first wait, which ends the attempt.
+const (
+	StepWork     StepKind = "step"
+	StepSleep    StepKind = "sleep"
+	StepWaitFor  StepKind = "wait_for"
+	StepCall     StepKind = "call"
+	StepCallEach StepKind = "call_each"
+)
+
+// RunStep is a step of a run that has ended, with a result or for good with an error.
+type RunStep struct {
+	Name     string         `json:"name"` // unique within the run
+	Kind     StepKind       `json:"kind"`
+	Thread   bool           `json:"thread,omitzero"` // not of the main thread, so its place in the order means nothing
+	Tries    int            `json:"tries,omitzero"`  // of StepWork
+	Started  Time           `json:"started_date,omitzero"`
+	Finished Time           `json:"finished_date,omitzero"`
+	Result   jsontext.Value `json:"result,omitzero"`
+	Error    *Error         `json:"error,omitzero"`
+	// Failures are the calls of a StepCallEach that have failed. Result has null at their places.
+	Failures []CallFailure `json:"failures,omitzero"`
+	Signal   string        `json:"signal,omitzero"` // the name of the one that a StepWaitFor has taken
+	// Skipped says that somebody has cut the wait short, or that the condition of an automation's step was false.
+	Skipped bool      `json:"skipped,omitzero"`
+	Logs    []LogLine `json:"logs,omitzero"` // the beginning of its output
+}
+
+// Size is about how many bytes the step takes in the message that lets its run go on.
+func (s *RunStep) Size() int {
+	size := len(s.Name) + len(s.Result)
+	if s.Error != nil {
+		size += len(s.Error.Type) + len(s.Error.Message)
+	}
+	for _, f := range s.Failures {
+		size += f.Size()
+	}
+	return size
+}
+
+// CallFailure is a call that has failed or was canceled.
+type CallFailure struct {
+	Index   int    `json:"index"`
+	Type    string `json:"type"`
+	Message string `json:"message"`
+}
+
+// Size is about how many bytes it has in JSON.
+func (f CallFailure) Size() int {
+	return len(`{"index":999,"type":"","message":""},`) + len(f.Type) + len(f.Message)
+}
+
+// StepEnded stores a step. An attempt stores those of StepWork; others end while the run is Queued, and make it due.
+type StepEnded struct {
+	RunAttempt
+	Number int `json:"number"` // of the step in its run, from 1
+	// Version is that of the function's code, or the revision of the automation. The run goes on with it from here on.
+	Version int `json:"version"`
+	RunStep
+}
+
+// Wait is a step that has begun, and for whose end a run waits.
+type Wait struct {
+	Step    string   `json:"step"` // its name
+	Kind    StepKind `json:"kind"`
+	Until   Time     `json:"until,omitzero"` // absent: without an end
+	Signals []string `json:"signals,omitzero"`
+}
+
+// Suspended ends an attempt in a wait. The run is Queued, and has no process.
+type Suspended struct {
+	RunAttempt
+	Ended
+	Wait  Wait   `json:"waiting"`
+	Calls *Calls `json:"calls,omitzero"` // of StepCall and StepCallEach
+}
+
+// Calls are the runs that a step starts. Each is created by a RunCreated that follows, in their order.
+type Calls struct {
+	Function   Ref      `json:"function,omitzero"` // either this or Automation is set
+	Automation Ref      `json:"automation,omitzero"`
+	Retry      *Retry   `json:"retry,omitzero"`
+	Timeout    Duration `json:"timeout,omitzero"`
+	List       []Call   `json:"list"`
+}
+
+// Call is one of Calls. It has Data, or the Result that it gave in the run that this one repeats: then it does not run.
+type Call struct {
+	Data   jsontext.Value `json:"data,omitzero"`
+	Result jsontext.Value `json:"result,omitzero"`
+}
+
+// CalledBy names the step of a run that has started another one. Both runs are in one partition.
+type CalledBy struct {
+	Run   string `json:"run"`
+	Step  string `json:"step"`
+	Index int    `json:"index"` // in Calls.List
+	Depth int    `json:"depth"` // 1 if Run has no caller itself
+}
+
+// Signaled gives a signal to an open item or run. It is kept until a StepWaitFor takes it.
+type Signaled struct {
+	Name string         `json:"name"`
+	Data jsontext.Value `json:"data,omitzero"`
+}
+
+func (*StepEnded) verb() string { return "step_ended" }
+func (*Suspended) verb() string { return "suspended" }
+func (*Signaled) verb() string  { return "signaled" }
+
+// Journal has the steps of a run.
+type Journal struct {
+	Steps []RunStep
+	// Partial is a failed StepCallEach of the run that this one repeats. Its calls that succeeded do not run again.
+	Partial *RunStep
+}
+
+// JournalOf finds the steps among the events of an item or a run.
+func JournalOf(life []Event) (j Journal) {
+	for n := range life {
+		switch d := life[n].Data.(type) {
+		case *RunCreated:
+			j.Steps, j.Partial = append(j.Steps, d.Steps...), d.Partial
+		case *StepEnded:
+			j.Steps, j.Partial = append(j.Steps, d.RunStep), nil
+		}
+	}
+	return j
+}

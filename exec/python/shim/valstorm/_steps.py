@@ -1,0 +1,178 @@
+"""Steps and waits: code that goes on where it was, after a crash or a month.
+
+The run calls execute again each time it goes on. The calls of this module then return what they returned before, and
+the first one without a result does its work.
+"""
+
+from __future__ import annotations
+
+import re
+from math import ceil
+
+from valstorm._retry import _PART, _seconds
+from valstorm._run import _time
+
+TYPE_CHECKING = False  # typing takes longer to import than all of valstorm
+if TYPE_CHECKING:
+    from datetime import datetime, timedelta
+    from typing import Any, Callable, Iterable
+
+    from belfry_shim.steps import Steps
+
+CALLS_MAX = 1000  # the node has the same limits
+NAME_MAX = 200
+WAIT_MAX = 100 * 365 * 24 * 3600  # seconds
+
+_steps: Steps | None = None  # the worker sets it
+
+
+class StepFailed(Exception):
+    """A step or a call has failed for good. `step` is its name. `type` and `message` are those of its last error,
+    such as "ConnectionError" or "Timeout"."""
+
+    def __init__(self, step: str, type: str, message: str) -> None:
+        super().__init__(step, type, message)
+        self.step = step
+        self.type = type
+        self.message = message
+
+    def __str__(self) -> str:
+        return 'step "%s" failed: %s: %s' % (self.step, self.type, self.message)
+
+
+class CallsFailed(StepFailed):
+    """Some runs of call_each have failed, and all have ended. `results` and `errors` have an entry for each call: its
+    result and None, or None and a StepFailed."""
+
+    def __init__(
+        self, results: list[Any], errors: list[StepFailed | None], step: str = "", message: str = ""
+    ) -> None:
+        super().__init__(step, "CallsFailed", message)
+        self.results = results
+        self.errors = errors
+
+    def __str__(self) -> str:
+        return 'step "%s" failed: %s' % (self.step, self.message)
+
+
+class Signal:
+    """A signal that a run has taken: its `name`, its `data`, the id of the `user` who sent it, and the `time` of that.
+    It is always true, also without data."""
+
+    __slots__ = ("name", "data", "user", "time")
+
+    def __init__(self, name: str, data: Any, user: str, time: datetime) -> None:
+        self.name = name
+        self.data = data
+        self.user = user
+        self.time = time
+
+    def __repr__(self) -> str:
+        return "Signal(name=%r, data=%r, user=%r)" % (self.name, self.data, self.user)
+
+
+def step(name: str, function: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Any:
+    """Calls function(*args, **kwargs) once in the life of the run. Returns its result as JSON gives it back.
+
+        order = valstorm.step("pay", charge, card, amount=100)
+
+    If it raises, times out or crashes, it is tried again as the function's `retry` says. After the last try this
+    raises StepFailed, never the function's own exception.
+    """
+    if not callable(function):
+        raise TypeError('step takes a function and then its arguments: write step("mail", send, to), not send(to)')
+    return _result(_running().work(_name(name), lambda: function(*args, **kwargs)))
+
+
+def sleep(time: str | float | timedelta | datetime) -> None:
+    """Waits without a process: for a duration such as "3d", seconds or a timedelta, or until a datetime. One without
+    an offset is in UTC."""
+    _result(_running().wait("sleep", {"kind": "sleep", **_end(time)}))
+
+
+def wait_for(*signals: str, timeout: str | float | timedelta | datetime | None = None) -> Signal | None:
+    """Waits without a process for one of the signals, and returns it. Returns None after the timeout, which is written
+    as for sleep. A signal that came earlier is kept until a wait_for takes it."""
+    if not signals:
+        raise TypeError('wait_for takes the names of signals, such as wait_for("approved", timeout="2d")')
+    name = "wait for " + " or ".join(_name(signal, "a signal") for signal in signals)
+    end = {} if timeout is None else _end(timeout)
+    signal = _result(_running().wait(name[:NAME_MAX], {"kind": "wait_for", "signals": signals, **end}))
+    return signal and Signal(signal["name"], signal["data"], signal["user"], _time(signal["time"]))
+
+
+def call(function: str, data: dict[str, Any] | None = None, *, name: str | None = None) -> Any:
+    """Runs a stored function or automation, by name or id, and waits without a process. Returns its result, or raises
+    StepFailed. name is that of the step, and defaults to the function's."""
+    return _calls("call", function, [data], name)
+
+
+def call_each(function: str, list_of_data: Iterable[dict[str, Any]], *, name: str | None = None) -> list[Any]:
+    """Like call, but runs the function side by side for each of up to 1,000 data. Returns the results in order. If
+    some fail, it raises CallsFailed after all have ended."""
+    each: list[dict[str, Any] | None] = list(list_of_data)
+    if len(each) > CALLS_MAX:
+        raise ValueError("these are %d calls, and one step may have %d: split the list" % (len(each), CALLS_MAX))
+    results: list[Any] = _calls("call_each", function, each, name)
+    return results
+
+
+def now() -> datetime:
+    """When the last step or wait ended, or before the first one when the run was due: an aware datetime in UTC. Unlike
+    datetime.now(), it is the same each time the run goes on."""
+    time: datetime = _time(_running().now())
+    return time
+
+
+def _calls(kind: str, function: str, each: list[dict[str, Any] | None], name: str | None) -> Any:
+    function = _name(function, "the function")
+    for data in each:
+        if data is not None and not isinstance(data, dict):
+            raise TypeError("the data of a call must be a dict of arguments, not %s" % type(data).__name__)
+    wait = {"kind": kind, "function": function, "calls": [{"data": data} for data in each]}
+    return _result(_running().wait(function if name is None else _name(name), wait))
+
+
+def _running() -> Steps:
+    if _steps is None:
+        raise RuntimeError("only the code of a run has steps: try it with belfry function rehearse")
+    return _steps
+
+
+def _result(stored: dict[str, Any]) -> Any:
+    """Returns the result of a stored step, or raises its failure."""
+    name, error = stored["name"], stored.get("error")
+    if "failures" in stored:
+        errors: list[StepFailed | None] = [None] * len(stored["result"])
+        for failure in stored["failures"]:
+            index = failure["index"]
+            errors[index] = StepFailed("%s[%d]" % (name, index), failure["type"], failure["message"])
+        raise CallsFailed(stored["result"], errors, name, stored["error"]["message"])
+    if error:
+        raise StepFailed(name, error["type"], error["message"])
+    return stored.get("result")
+
+
+def _name(name: object, of: str = "a step") -> str:
+    if not isinstance(name, str):
+        raise TypeError("the name of %s must be a string, not %s" % (of, type(name).__name__))
+    if not 0 < len(name) <= NAME_MAX or re.search(r"[\x00-\x1f\x7f-\x9f\ud800-\udfff]", name):
+        raise ValueError("the name of %s has 1 to %d characters in one line, not %.100r" % (of, NAME_MAX, name))
+    return name
+
+
+def _end(time: Any) -> dict[str, str]:
+    """When a wait ends. A time that has passed, or a negative duration, means at once."""
+    if hasattr(time, "isoformat") and hasattr(time, "date"):
+        return {"at": time.isoformat()}
+    if isinstance(time, str):
+        if not re.fullmatch("(%s)+" % _PART, time.strip(), re.ASCII):
+            raise ValueError('%.100r is not a duration such as "90s" or "3d": for a time, give a datetime' % time)
+        time = _seconds(time)
+    elif hasattr(time, "total_seconds"):
+        time = time.total_seconds()
+    if isinstance(time, bool) or not isinstance(time, (int, float)):
+        raise TypeError('give a duration such as "3d", seconds, a timedelta or a datetime, not %r' % (time,))
+    if not time <= WAIT_MAX:  # also true for NaN
+        raise ValueError("a wait may take 100 years, not %r seconds" % time)
+    return {"after": "%dms" % ceil(max(time, 0) * 1000)}

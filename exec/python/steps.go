@@ -1,0 +1,167 @@
+package python
+
+import (
+	"context"
+	"slices"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/belfryhq/belfry/exec"
+	"github.com/belfryhq/belfry/exec/wire"
+)
+
+// timeLimit ends a run after its timeout. Each stored step starts it anew. The zero value is no limit.
+type timeLimit struct {
+	length   time.Duration
+	timer    *time.Timer
+	deadline time.Time
+}
+
+// withTimeLimit returns a context that the limit ends, with errTimeout.
+func withTimeLimit(ctx context.Context, length time.Duration) (_ context.Context, _ *timeLimit, end func()) {
+	if length <= 0 {
+		return ctx, new(timeLimit), func() {}
+	}
+	ctx, cancel := context.WithCancelCause(ctx)
+	l := &timeLimit{length, time.AfterFunc(length, func() { cancel(errTimeout) }), time.Now().Add(length)}
+	return ctx, l, func() { l.timer.Stop(); cancel(nil) }
+}
+
+// after runs f, whose time does not count, and starts the limit anew.
+func (l *timeLimit) after(f func()) {
+	if l.timer == nil {
+		f()
+		return
+	}
+	l.timer.Stop()
+	f()
+	l.timer.Reset(l.length)
+	l.deadline = time.Now().Add(l.length)
+}
+
+// workingMax bounds the steps in progress that the runtime notes: code may forge messages.
+const workingMax = 1000
+
+// steps follows the steps of one attempt: which are in progress, and what they print.
+type steps struct {
+	do     exec.Callbacks
+	limit  *timeLimit
+	stored int // how many the run has
+
+	mu      sync.Mutex // output comes from other goroutines
+	muted   bool       // the code repeats what earlier attempts have printed
+	working []*workingStep
+}
+
+type workingStep struct {
+	wire.Step
+	logBytes int
+}
+
+// callbacks are those for the output of the attempt.
+func (s *steps) callbacks() exec.Callbacks {
+	do := s.do
+	if do.Log != nil {
+		do.Log = s.log
+	}
+	if do.Unfinished != nil && s.muted {
+		do.Unfinished = func(lines func() []wire.LogLine) {
+			if !s.isMuted() {
+				s.do.Unfinished(lines)
+			}
+		}
+	}
+	return do
+}
+
+func (s *steps) isMuted() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.muted
+}
+
+func (s *steps) unmute() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.muted = false
+}
+
+func (s *steps) log(line wire.LogLine) {
+	const lineBytes = 64 // in an event, besides its text
+	s.mu.Lock()
+	muted := s.muted
+	for _, step := range s.working {
+		if room := wire.StepLogBytesMax - step.logBytes; room > 0 {
+			short := line
+			if len(line.Text) > room {
+				short.Text = cut(line.Text, room) + "…"
+			}
+			step.Logs, step.logBytes = append(step.Logs, short), step.logBytes+len(line.Text)+lineBytes
+		}
+	}
+	s.mu.Unlock()
+	if !muted {
+		s.do.Log(line)
+	}
+}
+
+// begin notes a step in progress.
+func (s *steps) begin(step wire.Step) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.working) < workingMax {
+		s.working = append(s.working, &workingStep{Step: wire.Step{Name: cut(step.Name, wire.MessageBytesMax), Thread: step.Thread, Started: time.Now()}})
+	}
+}
+
+// take returns the steps in progress that are chosen, and forgets them.
+func (s *steps) take(chosen func(name string) bool) (taken []wire.Step) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.working = slices.DeleteFunc(s.working, func(step *workingStep) bool {
+		if !chosen(step.Name) {
+			return false
+		}
+		taken = append(taken, step.Step)
+		return true
+	})
+	return taken
+}
+
+// failedMax bounds the steps in an outcome, so that it fits a message.
+const failedMax = 64
+
+// failed returns the steps for which a failed attempt was a try: the one that the worker names, or without an answer all
+// that were in progress.
+func (s *steps) failed(answer *wire.Outcome) []wire.Step {
+	failed := s.take(func(name string) bool { return answer == nil || len(answer.Steps) > 0 && answer.Steps[0].Name == name })
+	return failed[:min(len(failed), failedMax)]
+}
+
+// stepAnswer tells a worker that its step is stored.
+type stepAnswer struct {
+	wire.ScheduleAnswer
+	Deadline time.Time `json:"deadline,omitzero"` // the new one of the run
+}
+
+// storeStep has the leader store a step that the code has done, and answers the worker. An outage of the leader does not count
+// for the run's timeout.
+func (w *worker) storeStep(ctx context.Context, s *steps, done *wire.Step) error {
+	w.warn("the result of the step "+strconv.Quote(done.Name), string(done.Result))
+	w.proc.pipes.drain()
+	begun := s.take(func(name string) bool { return name == done.Name })
+	if len(begun) != 1 || s.do.Step == nil || len(done.Result) > wire.ResultBytesMax {
+		return errForeign
+	}
+	step := begun[0]
+	step.Number, step.Result = s.stored+1, done.Result
+	var answer wire.ScheduleAnswer
+	var err error
+	s.limit.after(func() { answer, err = s.do.Step(ctx, step) })
+	if err != nil { // ctx has ended, so the run is being stopped
+		return nil // the worker needs no answer then
+	}
+	s.stored++
+	return w.send(request{Scheduled: &stepAnswer{answer, s.limit.deadline}})
+}

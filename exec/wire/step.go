@@ -1,0 +1,54 @@
+package wire
+
+import (
+	"time"
+
+	"github.com/go-json-experiment/json/jsontext"
+)
+
+// StepLogBytesMax is how much of a step's output is stored with the step. The output of the attempt has all of it.
+const StepLogBytesMax = 1 << 10
+
+// WaitBytesMax bounds a Wait in JSON, so that its report fits a message.
+const WaitBytesMax = 512 << 10
+
+// Step is a step of a run: one that an attempt stores, one that has failed in it, or one that had ended before it.
+type Step struct {
+	// Number is the place that a step to store takes in its run, from 1. So the leader knows a repeated question.
+	Number   int            `json:"number,omitzero"`
+	Name     string         `json:"name"`
+	Kind     string         `json:"kind"`            // step, sleep, wait_for, call or call_each
+	Thread   bool           `json:"thread,omitzero"` // not of the main thread
+	Started  time.Time      `json:"started,omitzero"`
+	Finished time.Time      `json:"finished,omitzero"`
+	Result   jsontext.Value `json:"result,omitzero"`
+	Error    *Error         `json:"error,omitzero"`
+	Failures []CallFailure  `json:"failures,omitzero"` // of call_each
+	Logs     []LogLine      `json:"logs,omitzero"`
+}
+
+// CallFailure is one call of call_each that has failed.
+type CallFailure struct {
+	Index   int    `json:"index"`
+	Type    string `json:"type"`
+	Message string `json:"message"`
+}
+
+// Wait is the step in which an attempt has ended. Its fields are as the code gave them: the leader checks them.
+type Wait struct {
+	Name string `json:"name"`
+	Kind string `json:"kind"`
+	// At is a time, and After a duration from when the leader stores the wait. Without both, the wait has no end.
+	At      string   `json:"at,omitzero"`
+	After   string   `json:"after,omitzero"`
+	Signals []string `json:"signals,omitzero"`
+	// Function is the id or the name of the function or automation to call, once for each of Calls.
+	Function string `json:"function,omitzero"`
+	Calls    []Call `json:"calls,omitzero"`
+}
+
+// Call has the data of a call, or the result that it has in RunSpec.Partial.
+type Call struct {
+	Data   jsontext.Value `json:"data,omitzero"`
+	Result jsontext.Value `json:"result,omitzero"`
+}

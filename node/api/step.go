@@ -1,0 +1,46 @@
+package api
+
+import (
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
+
+// The statuses that only steps have.
+const (
+	Waiting Status = "Waiting"
+	Skipped Status = "Skipped"
+)
+
+// RunStep is a step of a run: one that has ended, or at last the one for which it waits.
+type RunStep struct {
+	Status Status `json:"status"` // Completed, Failed, Skipped or Waiting; Canceled for a wait whose run was
+	// Attempt is the attempt of the run that did the step, or ended in it. It is 0 for a step that run.retry has kept.
+	Attempt int `json:"attempt"`
+	eventlog.RunStep
+}
+
+// Wait says what a Queued run waits for.
+type Wait struct {
+	eventlog.Wait
+	Since eventlog.Time `json:"since"`
+	// Calls is how many runs the step has, and CallsLeft how many of them have not ended.
+	Calls     int `json:"calls,omitzero"`
+	CallsLeft int `json:"calls_left,omitzero"`
+}
+
+// Signal gives a signal to a run, or to an item that has not begun.
+type Signal struct {
+	ID   string         `json:"id,omitzero"`
+	Key  string         `json:"key,omitzero"` // in place of ID
+	Name string         `json:"name"`         // of the signal
+	Data jsontext.Value `json:"data,omitzero"`
+}
+
+// Skip ends the sleep of a run, or its wait for a signal, as if the time were over.
+type Skip struct {
+	ID  string `json:"id,omitzero"`
+	Key string `json:"key,omitzero"` // in place of ID
+	// Step, if given, must be the step in which the run waits. So two people do not skip two waits.
+	Step string `json:"step,omitzero"`
+}

@@ -1,0 +1,191 @@
+package command
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command/expression"
+	"github.com/belfryhq/belfry/node/record"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// AutomationRun is an attempt of an automation's run.
+type AutomationRun struct {
+	Automation *projection.Automation
+	Job        projection.Job // a copy
+	User       *projection.User
+	Journal    eventlog.Journal
+}
+
+// ErrorReplayDiffers is the type of the error of a run whose code comes to another step than it has stored.
+const ErrorReplayDiffers = "ReplayDiffers"
+
+// Execute is the one function that carries out all automations. Like Python with steps, it begins anew in each attempt, passes
+// the steps that are stored, and ends the attempt in the next wait or call. It needs no executor, as it does no work itself.
+func (r AutomationRun) Execute() (Ending, Reported) {
+	what, steps := Reported{FunctionVersion: int(r.Automation.Revision), Result: jsontext.Value("null"), Final: true}, r.Automation.Spec.Steps
+	scope := r.scope()
+	for n := range max(len(steps), len(r.Journal.Steps)) {
+		var ended eventlog.RunStep
+		if n < len(r.Journal.Steps) {
+			if ended = r.Journal.Steps[n]; n >= len(steps) || ended.Name != steps[n].Name {
+				what.Error = eventlog.Error{Type: ErrorReplayDiffers, Message: fmt.Sprintf(
+					"step %d of the run was %s, and the automation has another one there now: run it again without keep_steps", n+1, show(ended.Name))}
+				return EndedFailed, what
+			}
+		} else {
+			what.Wait = WaitRequest{Name: steps[n].Name}
+			runs, err := r.begin(&steps[n], steps[:n], scope, &what.Wait)
+			if runs && err == nil {
+				return EndedWaiting, what
+			}
+			ended = eventlog.RunStep{Name: steps[n].Name, Kind: what.Wait.Kind, Skipped: err == nil}
+			if err != nil {
+				ended.Error = &eventlog.Error{Type: ErrorInvalidStep, Message: messageOf(err)}
+			}
+			what.Done = append(what.Done, ended)
+		}
+		if ended.Error != nil && !steps[n].ContinueOnError {
+			what.Error = stepFailure(&ended)
+			return EndedFailed, what
+		}
+		if !ended.Skipped {
+			what.Result = orNull(ended.Result)
+		}
+		scope.Steps[ended.Name] = valueOf(map[string]any{"result": orNull(ended.Result), "status": record.StatusOf(&ended), "error": ended.Error})
+	}
+	return EndedCompleted, what
+}
+
+func orNull(value jsontext.Value) jsontext.Value {
+	if value == nil {
+		return jsontext.Value("null")
+	}
+	return value
+}
+
+func valueOf(value any) any {
+	encoded, _ := json.Marshal(value) // it was read from JSON
+	return expression.Value(encoded)
+}
+
+// runFields are those of the variable run.
+func runFields() []string { return []string{"id", "name", "key", "source", "scheduled_for", "count"} }
+
+func (r AutomationRun) scope() *expression.Scope {
+	job := &r.Job
+	user, _ := record.UserJSON(r.User) // if it cannot be written, expressions find no user
+	scope := expression.NewScope("", nil)
+	scope.Data, scope.User, scope.Steps = expression.Value(jsontext.Value(cmp.Or(string(job.Live.Data), "{}"))), expression.Value(user), map[string]any{}
+	scope.Run = valueOf(map[string]any{
+		"id": job.RunID(), "name": job.Name, "key": job.Key, "source": record.SourceOf(job), "scheduled_for": job.RunDateTime, "count": max(job.Live.Count, 1),
+	})
+	return scope
+}
+
+// begin fills in the wait of a step. It returns false if the step's condition is false.
+func (r AutomationRun) begin(step *eventlog.Step, before []eventlog.Step, scope *expression.Scope, wait *WaitRequest) (runs bool, err error) {
+	language := stepLanguage(before, step.Each != "")
+	switch {
+	case step.Each != "":
+		wait.Kind = eventlog.StepCallEach
+	case step.Wait == nil:
+		wait.Kind = eventlog.StepCall
+	case step.Wait.Signal != nil:
+		wait.Kind = eventlog.StepWaitFor
+	default:
+		wait.Kind = eventlog.StepSleep
+	}
+	if step.When != "" {
+		condition, err := language.Condition(step.When)
+		if err == nil {
+			runs, err = condition.Holds(scope)
+		}
+		if err != nil && !expression.IsMissing(err) {
+			return false, fmt.Errorf("when: %w", err)
+		}
+		if !runs {
+			return false, nil
+		}
+	}
+	if step.Wait != nil {
+		return true, waitOf(step.Wait, language, scope, wait)
+	}
+	wait.Calls = eventlog.Calls{Function: eventlog.Ref{Name: step.Target()}, Retry: cmp.Or(step.Retry, r.Job.Live.Retry), Timeout: step.Timeout}
+	if wait.Calls.List, err = callsOf(step, language, scope); err != nil {
+		return false, err
+	}
+	r.keepResults(step.Name, wait.Calls.List)
+	return true, nil
+}
+
+func waitOf(w *eventlog.StepWait, language expression.Language, scope *expression.Scope, wait *WaitRequest) error {
+	wait.Signals = w.Signal
+	if after := max(w.For, w.Timeout); after > 0 {
+		wait.After = after.String()
+	}
+	if w.Until == "" {
+		return nil
+	}
+	until, err := language.Template(w.Until)
+	if err == nil {
+		wait.At, err = until.Key(scope)
+	}
+	if err != nil {
+		return fmt.Errorf("until: %w", err)
+	}
+	return nil
+}
+
+// callsOf makes the data of each run of a step. Without data, a run of each gets its element as item.
+func callsOf(step *eventlog.Step, language expression.Language, scope *expression.Scope) ([]eventlog.Call, error) {
+	items, text := []any{nil}, cmp.Or(string(step.Data), "{}")
+	if step.Each != "" {
+		list, err := language.List(step.Each)
+		if err == nil {
+			items, err = list.Elements(scope)
+		}
+		if err == nil && len(items) > api.CallsMax {
+			err = fmt.Errorf("the list has %d elements, and a step may have %d", len(items), api.CallsMax)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("each: %w", err)
+		}
+		if text == "{}" {
+			text = `{"item":"{{ item }}"}`
+		}
+	}
+	data, err := language.Data(text)
+	calls := make([]eventlog.Call, len(items))
+	for n, size := 0, 0; n < len(items) && err == nil; n++ {
+		scope.Item = items[n]
+		if calls[n].Data, err = data.Fill(scope); err == nil {
+			size += len(calls[n].Data)
+			err = must(size <= api.CallsBytesMax, api.TooLarge, "", "it has more than %d bytes in all runs of the step: pass ids", api.CallsBytesMax)
+		}
+	}
+	if err != nil {
+		return nil, fmt.Errorf("data: %s", messageOf(err))
+	}
+	return calls, nil
+}
+
+// keepResults gives calls the results that they had in the run that this one repeats.
+func (r AutomationRun) keepResults(step string, calls []eventlog.Call) {
+	var results []jsontext.Value
+	partial := r.Journal.Partial
+	if partial == nil || partial.Name != step || json.Unmarshal(partial.Result, &results) != nil || len(results) != len(calls) {
+		return
+	}
+	for n := range calls {
+		if !slices.ContainsFunc(partial.Failures, func(f eventlog.CallFailure) bool { return f.Index == n }) {
+			calls[n].Result = orNull(results[n])
+		}
+	}
+}

@@ -1,0 +1,146 @@
+package command
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/go-json-experiment/json"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/record"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// resolveCalls checks the calls of a step, and finds their function or automation.
+func resolveCalls(state *projection.State, caller *projection.Job, in WaitRequest) (*eventlog.Calls, error) {
+	calls, name := in.Calls, in.Calls.Function.Name
+	target := state.Record(eventlog.EntityFunction, name, false)
+	if target == nil {
+		target = state.Record(eventlog.EntityAutomation, name, false)
+	}
+	switch {
+	case target == nil:
+		return nil, fmt.Errorf("there is no function or automation %s", show(name))
+	case len(calls.List) > api.CallsMax || in.Kind == eventlog.StepCall && len(calls.List) != 1:
+		return nil, fmt.Errorf("these are %d calls, and a step may have %d: split the list", len(calls.List), api.CallsMax)
+	case depthOf(caller) >= api.CallDepthMax:
+		return nil, fmt.Errorf("calls are nested %d deep: look for a function that calls itself", api.CallDepthMax)
+	}
+	calls.Function, calls.Automation = record.Target(state, target.Header().ID)
+	calls.List = append([]eventlog.Call{}, calls.List...)
+	size := 0
+	for n := range calls.List {
+		call, err := &calls.List[n], error(nil)
+		if call.Result != nil {
+			call.Data = nil
+			call.Result, err = eventlog.NormalizeJSON(call.Result)
+		} else {
+			call.Data, err = parseData(call.Data)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("call %d: %s", n, messageOf(err))
+		}
+		size += len(call.Data) + len(call.Result)
+	}
+	if size > api.CallsBytesMax {
+		return nil, fmt.Errorf("the data of the calls has %d bytes, and %d are allowed: pass ids, and let the function read the rest", size, api.CallsBytesMax)
+	}
+	return &calls, nil
+}
+
+func depthOf(job *projection.Job) int {
+	if job.Live.CalledBy == nil {
+		return 0
+	}
+	return job.Live.CalledBy.Depth
+}
+
+// StartCalls creates some of the runs for which a run waits. A thousand do not fit one commit, so the run is due for this
+// command until all are there.
+type StartCalls struct {
+	By
+	ID string
+}
+
+// startsMax and startBytesMax bound what one StartCalls creates. The last run may go beyond the bytes.
+const (
+	startsMax     = 100
+	startBytesMax = 64 << 10
+)
+
+// Target implements Command.
+func (c StartCalls) Target() (eventlog.Entity, string) { return eventlog.EntityItem, c.ID }
+
+func (c StartCalls) decide(state *projection.State) (events []eventlog.Event, _ error) {
+	caller := state.Job(c.ID)
+	if caller == nil || !caller.HasCallsToStart() {
+		return nil, nil
+	}
+	have := caller.Progress()
+	asked, size := &have.Calls.Asked, 0
+	for n := have.Calls.Next; n < len(asked.List) && len(events) < startsMax && size < startBytesMax; n++ {
+		if asked.List[n].Result != nil {
+			continue
+		}
+		id := calledID(state, caller.RunID(), have, n)
+		events = append(events, c.event(eventlog.EntityRun, id, 1, &eventlog.RunCreated{
+			Run: id, ScheduledFor: c.Now, Name: asked.Function.Name + asked.Automation.Name, Function: asked.Function, Automation: asked.Automation,
+			Data: asked.List[n].Data, RunningUser: caller.Runner, Retry: asked.Retry, Timeout: asked.Timeout, Try: caller.Try,
+			TimeZone: caller.Live.TimeZone, LedBy: caller.Live.LedBy,
+			CalledBy: &eventlog.CalledBy{Run: caller.RunID(), Step: have.Wait.Step, Index: n, Depth: depthOf(caller) + 1},
+		}))
+		size += len(asked.List[n].Data) + len(have.Wait.Step) + len(caller.Live.LedBy)*len(id)
+	}
+	return events, nil
+}
+
+// calledID follows from the caller, its step and the call's index. It falls into the caller's partition.
+func calledID(state *projection.State, caller string, have projection.Lasting, index int) string {
+	home, place := eventlog.PartitionOf(eventlog.EntityRun, caller), strconv.Itoa(have.Steps+1)+"."+strconv.Itoa(index)
+	for try := 0; ; try++ { // about 64 times
+		id := derivedID(eventlog.PrefixRun, have.Since, caller, place, strconv.Itoa(try))
+		if eventlog.PartitionOf(eventlog.EntityRun, id) == home && state.JobOf(id) == nil {
+			return id
+		}
+	}
+}
+
+// calledStep gives a step the outcome of its calls, which have all ended.
+func calledStep(step eventlog.RunStep, calls *projection.Calls) eventlog.RunStep {
+	switch step.Result = nil; {
+	case calls.Bytes > projection.CallBytesMax:
+		step.Error = resultsTooLarge(calls.Bytes)
+	case step.Kind == eventlog.StepCall && len(calls.Failures) > 0:
+		step.Error = &eventlog.Error{Type: calls.Failures[0].Type, Message: calls.Failures[0].Message}
+	case step.Kind == eventlog.StepCall:
+		step.Result = calls.Results[0]
+	default:
+		step.Result, _ = json.Marshal(calls.Results) // they were read from JSON
+		if len(calls.Failures) > 0 {
+			step.Failures = slices.SortedFunc(slices.Values(calls.Failures), func(a, b eventlog.CallFailure) int { return cmp.Compare(a.Index, b.Index) })
+			first := step.Failures[0]
+			step.Error = &eventlog.Error{Type: ErrorCallsFailed, Message: fmt.Sprintf(
+				"%d of %d calls failed, first that at index %d: %s: %s", len(step.Failures), len(calls.Results), first.Index, first.Type, first.Message)}
+		}
+	}
+	return step
+}
+
+// CancelCall ends a queued run whose caller has ended.
+type CancelCall struct {
+	By
+	ID, Reason string
+}
+
+// Target implements Command.
+func (c CancelCall) Target() (eventlog.Entity, string) { return eventlog.EntityItem, c.ID }
+
+func (c CancelCall) decide(state *projection.State) ([]eventlog.Event, error) {
+	if job := state.Job(c.ID); job != nil && job.Status == projection.Queued {
+		return []eventlog.Event{c.cancelEvent(job, c.Reason)}, nil
+	}
+	return nil, nil
+}

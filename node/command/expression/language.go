@@ -1,0 +1,80 @@
+package expression
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/expr-lang/expr/file"
+)
+
+// Language says which variables of a Scope expressions may use.
+type Language struct {
+	Variables []string
+	// CheckPath may refuse the beginning of a path, such as steps, greet. It is called for each length from 2 on, and may be nil.
+	CheckPath func(path []string) error
+}
+
+// ofRules is the language of the functions New….
+func ofRules() Language { return Language{Variables: []string{"event", "subject"}} }
+
+// checkVariable refuses a variable that a Scope has for another language.
+func (l Language) checkVariable(name string) error {
+	all := []string{"event", "subject", "data", "steps", "user", "run", "item"}
+	if strings.HasPrefix(name, "$") || slices.Contains(all, name) && !slices.Contains(l.Variables, name) {
+		return errors.New("unknown name " + name)
+	}
+	return nil
+}
+
+// explain returns an error of compiling in one line, with advice.
+func (l Language) explain(err error) error {
+	at, located := errors.AsType[*file.Error](err)
+	if err = oneLine(err); !located {
+		return err
+	}
+	ofSteps := !slices.Contains(l.Variables, "event")
+	switch unknown := strings.HasPrefix(at.Message, "unknown name "); {
+	case unknown && ofSteps:
+		err = fmt.Errorf("%w: begin with one of %s, and put texts in quotes", err, strings.Join(l.Variables, ", "))
+	case unknown:
+		err = fmt.Errorf("%w: fields begin with event., and texts stand in quotes", err)
+	}
+	if ofSteps {
+		err = fmt.Errorf("%w (position %d)", err, at.From+1)
+	}
+	return err
+}
+
+// List is a compiled expression that gives a list.
+type List struct{ program program }
+
+// List compiles an expression. It may stand between {{ and }}.
+func (l Language) List(text string) (*List, error) {
+	if inner, ok := strings.CutPrefix(strings.TrimSpace(text), open); ok {
+		text = strings.TrimSuffix(inner, closed)
+	}
+	p, err := l.compile(text)
+	return &List{p}, err
+}
+
+// Elements evaluates the expression.
+func (l *List) Elements(s *Scope) ([]any, error) {
+	*s.Budget = budget
+	value, err := l.program.run(s)
+	if err != nil {
+		return nil, err
+	}
+	encoded, err := marshal(value) // lists of the library have several types
+	if list, ok := Value(encoded).([]any); ok || err != nil {
+		return list, err
+	}
+	return nil, errors.New("it does not give a list")
+}
+
+// IsMissing says whether an error is a *MissingError.
+func IsMissing(err error) bool {
+	_, missing := errors.AsType[*MissingError](err)
+	return missing
+}

@@ -1,0 +1,154 @@
+package command
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// Types of errors that Belfry itself gives to steps, and to runs because of their steps.
+const (
+	ErrorTooManySteps = "TooManySteps"
+	ErrorInvalidStep  = "InvalidStep"
+	ErrorCallsFailed  = "CallsFailed"
+)
+
+// Bounds of a step's event, in bytes.
+const (
+	stepNameMax    = 1 << 10
+	stepMessageMax = 1 << 10
+	// stepBytesSpare is the room beyond api.StepBytesMax for names and errors, so that a run can handle a result that was too large.
+	stepBytesSpare = 64 << 10
+)
+
+// steps gathers the events that one command causes for a job. It counts along, as the state does not have them yet.
+type steps struct {
+	by      By
+	job     *projection.Job
+	version int // of the code
+	have    projection.Lasting
+	events  []eventlog.Event
+}
+
+// stepsOf begins with a job whose attempt has this version of the code.
+func (by By) stepsOf(job *projection.Job, version int) *steps {
+	return &steps{by: by, job: job, version: cmp.Or(job.Pinned(), version), have: job.Progress()}
+}
+
+func (s *steps) add(p eventlog.Payload) {
+	e := s.by.jobEvent(s.job, p)
+	e.Revision += uint64(len(s.events))
+	s.events = append(s.events, e)
+}
+
+// full returns the error of a run that has no room for more steps; nil if it has.
+func (s *steps) full(more int) *eventlog.Error {
+	if s.have.Steps+more <= api.RunStepsMax && s.have.Bytes < api.StepBytesMax+stepBytesSpare {
+		return nil
+	}
+	return &eventlog.Error{Type: ErrorTooManySteps, Message: fmt.Sprintf(
+		"a run may have %d steps with %d bytes of results: let it schedule a successor that goes on", api.RunStepsMax, api.StepBytesMax)}
+}
+
+// end stores a step. It fails the step if its result does not fit.
+func (s *steps) end(step eventlog.RunStep) {
+	step.Name, step.Finished = cut(step.Name, stepNameMax), s.by.Now
+	if step.Started > step.Finished {
+		step.Started = step.Finished
+	}
+	if step.Logs, _ = boundedLogs(step.Logs, false); len(step.Logs) == 0 {
+		step.Logs = nil
+	}
+	if step.Result != nil {
+		var err error
+		if step.Result, err = eventlog.NormalizeJSON(step.Result); err != nil || depth(step.Result) > api.ResultDepthMax {
+			step.Result, step.Error = nil, &eventlog.Error{Type: ErrorResultTooLarge, Message: "the result is nested too deeply, or has a name twice"}
+		}
+	}
+	if size := step.Size() - len(step.Name); len(step.Result) > len("null") && s.have.Bytes+size > api.StepBytesMax {
+		step.Result, step.Failures, step.Error = nil, nil, resultsTooLarge(s.have.Bytes+size)
+	}
+	if step.Error != nil {
+		short := bounded(*step.Error)
+		short.Message = cut(short.Message, stepMessageMax)
+		step.Error = &short
+	}
+	s.have.Steps, s.have.Bytes = s.have.Steps+1, s.have.Bytes+step.Size()
+	s.add(&eventlog.StepEnded{RunAttempt: attemptOf(s.job), Number: s.have.Steps, Version: s.version, RunStep: step})
+}
+
+func resultsTooLarge(size int) *eventlog.Error {
+	return &eventlog.Error{Type: ErrorResultTooLarge, Message: fmt.Sprintf(
+		"the results of the run's steps would have %d bytes, and %d are allowed: store them elsewhere and return references", size, api.StepBytesMax)}
+}
+
+// tryingMax bounds the steps that fail with one attempt, so that they fit a commit. Further ones get more tries.
+const tryingMax = 8
+
+// failForGood fails steps whose tries are used up, in place of their run. That goes on at once, so that its code can handle it.
+func (s *steps) failForGood(failed *eventlog.Failed, trying []eventlog.RunStep) {
+	s.add(&eventlog.RetryScheduled{RunAttempt: failed.RunAttempt, Ended: failed.Ended, Error: failed.Error, RetryAt: s.by.Now})
+	for _, step := range trying[:min(len(trying), tryingMax)] {
+		s.end(eventlog.RunStep{
+			Name: step.Name, Kind: eventlog.StepWork, Thread: step.Thread, Tries: s.job.Live.Run.Failures + 1, Started: step.Started, Error: &failed.Error, Logs: step.Logs,
+		})
+	}
+}
+
+// StoreStep stores a step that an attempt has done. Only the attempt that holds the claim may. A repetition stores nothing.
+type StoreStep struct {
+	By
+	RunningAttempt
+	Version int // of the attempt's code
+	Number  int
+	Step    eventlog.RunStep
+}
+
+// Target implements Command.
+func (c StoreStep) Target() (eventlog.Entity, string) { return eventlog.EntityRun, c.Run }
+
+func (c StoreStep) decide(state *projection.State) ([]eventlog.Event, error) {
+	job := state.Run(c.Run)
+	if job == nil || !openOn(job, c.Attempt, c.Executor, c.Incarnation) {
+		return nil, api.Errorf(api.IllegalTransition, "", "attempt %d of %s is not running on this executor", c.Attempt, show(c.Run))
+	}
+	s := c.stepsOf(job, c.Version)
+	switch full := s.full(1); {
+	case c.Number <= s.have.Steps:
+		return nil, nil
+	case c.Number > s.have.Steps+1:
+		return nil, api.Errorf(api.IllegalTransition, "", "step %d cannot follow step %d", c.Number, s.have.Steps)
+	case full != nil:
+		return nil, api.Errorf(api.TooLarge, "", "%s", full.Message)
+	}
+	c.Step.Kind, c.Step.Tries = eventlog.StepWork, job.Live.Run.Failures+1
+	s.end(c.Step)
+	return s.events, nil
+}
+
+// KeptSteps returns what a run keeps of the one that it repeats: all steps but those that failed at its end. A failure before
+// other steps was handled by the code, which may have undone something. So that one stays.
+func KeptSteps(of eventlog.Journal) (kept eventlog.Journal) {
+	atEnd := true
+	for n := len(of.Steps) - 1; n >= 0; n-- {
+		step := of.Steps[n]
+		switch step.Logs = nil; {
+		case step.Error == nil || !atEnd:
+			atEnd = atEnd && step.Thread // threads end in any order
+			kept.Steps = append(kept.Steps, step)
+		case step.Failures != nil:
+			kept.Partial, atEnd = &step, false
+		default:
+			atEnd = step.Thread
+		}
+	}
+	slices.Reverse(kept.Steps)
+	if kept.Partial == nil && len(kept.Steps) == len(of.Steps) {
+		kept.Partial = of.Partial
+	}
+	return kept
+}

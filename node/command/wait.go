@@ -1,0 +1,215 @@
+package command
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/access"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// WaitRequest is the step in which an attempt has ended, as its code gave it.
+type WaitRequest struct {
+	Name      string
+	Kind      eventlog.StepKind
+	At, After string // a time or a duration; without both, the wait has no end
+	Signals   []string
+	// Calls names its function or automation in Function.Name, by id or name.
+	Calls eventlog.Calls
+}
+
+// suspend ends an attempt in a wait. The step ends at once if its signal is there already, or if the request is wrong: then
+// the code gets the error when it goes on.
+func (s *steps) suspend(state *projection.State, ended eventlog.Ended, in WaitRequest) {
+	suspended := &eventlog.Suspended{RunAttempt: attemptOf(s.job), Ended: ended, Wait: eventlog.Wait{Step: cut(in.Name, stepNameMax), Kind: in.Kind}}
+	var err error
+	switch in.Kind {
+	case eventlog.StepSleep, eventlog.StepWaitFor:
+		err = in.fill(&suspended.Wait, s.by.Now)
+	case eventlog.StepCall, eventlog.StepCallEach:
+		suspended.Calls, err = resolveCalls(state, s.job, in)
+	default:
+		suspended.Wait.Kind, err = eventlog.StepSleep, errors.New("the executor names no kind of wait")
+	}
+	s.add(suspended)
+	s.have.Wait, s.have.Since = &suspended.Wait, s.by.Now
+	if err != nil {
+		step := s.waited()
+		step.Result, step.Error = nil, &eventlog.Error{Type: ErrorInvalidStep, Message: messageOf(err)}
+		s.end(step)
+	} else if n := slices.IndexFunc(s.have.Signals, s.awaits); n >= 0 {
+		s.take(s.have.Signals[n])
+	}
+}
+
+// messageOf is the text of an error without the code of the API.
+func messageOf(err error) string {
+	if refusal, ok := errors.AsType[*api.Error](err); ok {
+		return refusal.Message
+	}
+	return err.Error()
+}
+
+// fill sets when a wait ends, and its signals. It sets nothing if they are wrong.
+func (in WaitRequest) fill(w *eventlog.Wait, now eventlog.Time) (err error) {
+	var until eventlog.Time
+	switch {
+	case in.At != "":
+		until, err = ParseTime("until", in.At)
+	case in.After != "" || in.Kind == eventlog.StepSleep:
+		after, wrong := eventlog.ParseDuration(in.After)
+		until, err = later(now, after), must(wrong == nil && after >= 0 && after <= afterMax, api.Invalid, "", "%s is not a duration: write it like 90s, 1h30m or 3d", show(in.After))
+	}
+	if err == nil && in.Kind == eventlog.StepWaitFor {
+		err = checkSignalNames("signal", in.Signals)
+	}
+	if err == nil {
+		w.Until = until
+		if in.Kind == eventlog.StepWaitFor {
+			w.Signals = in.Signals
+		}
+	}
+	return err
+}
+
+func checkSignalNames(field string, names []string) error {
+	err := must(len(names) > 0 && len(names) <= api.WaitSignalsMax, api.Invalid, field, "these are %d signals: name 1 to %d", len(names), api.WaitSignalsMax)
+	for _, name := range names {
+		err = cmp.Or(err, checkText(field, name, 1, api.NameLengthMax))
+	}
+	return err
+}
+
+// waited is the step for which the job waits, as it ends if nothing comes.
+func (s *steps) waited() eventlog.RunStep {
+	return eventlog.RunStep{Name: s.have.Wait.Step, Kind: s.have.Wait.Kind, Started: s.have.Since, Result: jsontext.Value("null")}
+}
+
+func (s *steps) awaits(signal projection.Signal) bool {
+	return s.have.Wait != nil && slices.Contains(s.have.Wait.Signals, signal.Name)
+}
+
+// take ends the wait with a signal.
+func (s *steps) take(signal projection.Signal) {
+	step := s.waited()
+	step.Signal = signal.Name
+	step.Result, _ = json.Marshal(signal) // it was read from JSON
+	s.end(step)
+}
+
+// wake ends the wait of a job that is due: its time is over, or its calls have ended. Until the claim, a signal may still come.
+func (s *steps) wake() {
+	switch {
+	case s.have.Calls != nil:
+		s.end(calledStep(s.waited(), s.have.Calls))
+	case s.have.Wait != nil:
+		s.end(s.waited())
+	}
+}
+
+// SignalRun gives a signal to an open run, or to an item that has not begun.
+type SignalRun struct {
+	By
+	Request api.Signal
+}
+
+// NewSignalRun makes the command of a request.
+func NewSignalRun(by By, in api.Signal) (c SignalRun, err error) {
+	if in.Data.Kind() == jsontext.KindNull {
+		in.Data = nil
+	} else if in.Data != nil {
+		in.Data, _ = eventlog.NormalizeJSON(in.Data) // it was decoded before
+	}
+	return SignalRun{by, in}, firstError(
+		must(in.Name != "", api.Invalid, "name", "name is missing: give that of the signal, as the code has it in wait_for"), checkName(in.Name),
+		must(len(in.Data) <= api.SignalBytesMax, api.TooLarge, "data", "data has %d bytes, more than %d: store it elsewhere and pass a reference", len(in.Data), api.SignalBytesMax),
+		must(depth(in.Data) <= api.DepthMax, api.Invalid, "data", "data is nested more than %d deep: flatten it", api.DepthMax),
+	)
+}
+
+// Target implements Command.
+func (c SignalRun) Target() (eventlog.Entity, string) { return eventlog.EntityRun, c.Request.ID }
+
+func (c SignalRun) asks(*projection.State) access.Request {
+	return c.wants(eventlog.EntityRun, "signal")
+}
+
+func (c SignalRun) decide(state *projection.State) ([]eventlog.Event, error) {
+	job, err := openJob(state, c.Request.ID)
+	if err != nil {
+		return nil, err
+	}
+	s, signal := c.stepsOf(job, 0), projection.Signal{Name: c.Request.Name, Data: c.Request.Data, User: c.User, Time: c.Now}
+	size := len(signal.Data)
+	for _, kept := range s.have.Signals {
+		size += len(kept.Data)
+	}
+	if !s.awaits(signal) && (len(s.have.Signals) >= api.KeptSignalsMax || size > api.StepBytesMax) {
+		return nil, api.Errorf(api.TooLarge, "", "the run keeps %d signals that it has not taken, and has no room for more: look whether it waits for these names", len(s.have.Signals))
+	}
+	s.add(&eventlog.Signaled{Name: signal.Name, Data: signal.Data})
+	if s.awaits(signal) {
+		s.take(signal)
+	}
+	return s.events, nil
+}
+
+// openJob finds an open job by the id of its run or its item.
+func openJob(state *projection.State, id string) (*projection.Job, error) {
+	switch job := state.JobOf(id); {
+	case job == nil:
+		return nil, notFound(eventlog.EntityRun, id)
+	case job.Status.Final():
+		return nil, api.Errorf(api.IllegalTransition, "", "the run is %s, and that is final", job.Status)
+	default:
+		return job, nil
+	}
+}
+
+// SkipWait ends a sleep or a wait for a signal now, as if its time were over.
+type SkipWait struct {
+	By
+	Request api.Skip
+}
+
+// Target implements Command.
+func (c SkipWait) Target() (eventlog.Entity, string) { return eventlog.EntityRun, c.Request.ID }
+
+func (c SkipWait) asks(state *projection.State) access.Request {
+	if job := state.JobOf(c.Request.ID); job != nil {
+		return c.wants(eventlog.EntityRun, "skip", job.Runner)
+	}
+	return c.wants(eventlog.EntityRun, "skip")
+}
+
+func (c SkipWait) decide(state *projection.State) ([]eventlog.Event, error) {
+	job, err := openJob(state, c.Request.ID)
+	if err != nil {
+		return nil, err
+	}
+	s := c.stepsOf(job, 0)
+	switch w := s.have.Wait; {
+	case w == nil:
+		return nil, api.Errorf(api.IllegalTransition, "", "the run is %s, and in no wait: see run.get", job.Status)
+	case c.Request.Step != "" && c.Request.Step != w.Step:
+		return nil, api.Errorf(api.Conflict, "step", "the run waits in the step %s, not in %s: look at it again", show(w.Step), show(c.Request.Step))
+	case s.have.Calls != nil:
+		return nil, api.Errorf(api.IllegalTransition, "", "the run waits for %d other runs: see run.list with called_by, and cancel or skip there", s.have.Calls.Open)
+	}
+	step := s.waited()
+	step.Skipped = true
+	s.end(step)
+	return s.events, nil
+}
+
+// stepFailure is the error of a run that does not handle the failure of a step.
+func stepFailure(step *eventlog.RunStep) eventlog.Error {
+	return eventlog.Error{Type: "StepFailed", Message: fmt.Sprintf("step %s failed: %s: %s", show(step.Name), step.Error.Type, step.Error.Message)}
+}

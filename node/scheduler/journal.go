@@ -1,0 +1,198 @@
+package scheduler
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/retry"
+	"github.com/belfryhq/belfry/projection"
+)
+
+const (
+	// journalReadersMax bounds the attempts whose steps are read from the log at a time.
+	journalReadersMax = 16
+	// journalReadMax bounds one try, with its wait for the others. journalPause is the pause before the next one.
+	journalReadMax = time.Minute
+	journalPause   = 200 * time.Millisecond
+	// pinnedMax bounds the old versions that are kept. If there are more, they are read again.
+	pinnedMax = 100
+)
+
+// journals reads from the log what a run with steps needs to go on: the steps, and the version with which it began. So a run
+// that waits takes no memory for them.
+type journals struct {
+	cfg     *Config
+	loop    *loop
+	readers chan struct{}                 // a semaphore
+	pinned  map[codeKey]projection.Record // only the loop uses it
+}
+
+// loaded is what journals has read for an attempt.
+type loaded struct {
+	journal eventlog.Journal
+	record  projection.Record // the function or the automation, in the run's version
+	// For an automation, how the attempt ends.
+	ending command.Ending
+	what   command.Reported
+}
+
+// load reads for an attempt whose claim is stored. It calls done in the loop, with nil after a failure.
+func (j *journals) load(state *projection.State, a *attempt, done func(*loaded)) {
+	job := state.Job(a.job).Copy()
+	key, claim, user := codeKey{job.Target, job.Pinned()}, a.claimSeq, a.user
+	l := &loaded{record: a.record()}
+	var last uint64 // the last commit of the record, if its old version has to be read
+	if key.version != 0 && key.version != versionOf(l.record) {
+		if l.record = j.pinned[key]; l.record == nil {
+			last = state.Target(&job).Header().Seq
+		}
+	}
+	j.loop.background(journalReadMax, func(ctx context.Context) {
+		err := j.read(ctx, l, &job, claim, last)
+		if automation, ok := l.record.(*projection.Automation); ok && err == nil {
+			l.ending, l.what = command.AutomationRun{Automation: automation, Job: job, User: user, Journal: l.journal}.Execute()
+		}
+		if err != nil {
+			if !errors.Is(err, errPending) && ctx.Err() == nil {
+				j.cfg.Logger.Warn("the steps of a run cannot be read from the event log: trying again", "run", job.RunID(), "error", err)
+			}
+			retry.Sleep(ctx, journalPause)
+			l = nil
+		}
+		j.loop.post(func() {
+			if l != nil && last != 0 {
+				if len(j.pinned) >= pinnedMax {
+					clear(j.pinned)
+				}
+				j.pinned[key] = l.record
+			}
+			done(l)
+		})
+	})
+}
+
+var errPending = errors.New("a change of the function is being stored")
+
+func (j *journals) read(ctx context.Context, l *loaded, job *projection.Job, claim, last uint64) (err error) {
+	if _, pending := projection.IsPending(last); pending {
+		return errPending
+	}
+	select {
+	case j.readers <- struct{}{}:
+		defer func() { <-j.readers }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	if job.Live.Lasting != nil {
+		if l.journal, err = eventlog.ReadJournal(ctx, j.cfg.Log, job.ID, claim); err != nil {
+			return err
+		}
+	}
+	if last == 0 {
+		return nil
+	}
+	events, seqs, err := eventlog.History(ctx, j.cfg.Log, job.Target, last)
+	if err != nil {
+		return err
+	}
+	l.record, err = PinnedVersion(job, events, seqs)
+	return err
+}
+
+// PinnedVersion finds the version with which a run goes on among the events of its function or automation.
+func PinnedVersion(job *projection.Job, events []eventlog.Event, seqs []uint64) (projection.Record, error) {
+	n := slices.IndexFunc(events, func(e eventlog.Event) bool {
+		var spec eventlog.FunctionSpec
+		switch d := e.Data.(type) {
+		case *eventlog.FunctionCreated:
+			spec = d.FunctionSpec
+		case *eventlog.Updated:
+			_ = d.Apply(&spec) // without a version, it is not the one
+		}
+		return spec.Version == job.Pinned() || e.Entity == eventlog.EntityAutomation && e.Revision == uint64(job.Pinned())
+	})
+	if n < 0 {
+		return nil, errors.New("the log lacks the version with which the run began")
+	}
+	return projection.RecordFromLog(events[:n+1], seqs[:n+1]), nil
+}
+
+// versionOf is the version of a function's code, or the revision of an automation.
+func versionOf(r projection.Record) int {
+	if f, ok := r.(*projection.Function); ok {
+		return f.Version
+	}
+	return int(r.Header().Revision)
+}
+
+// record is the function or the automation of the attempt, as it was at the claim.
+func (a *attempt) record() projection.Record {
+	if a.automation != nil {
+		return a.automation
+	}
+	return a.function
+}
+
+// takeAutomation prepares an attempt that the leader carries out itself. It does nothing for that of a function.
+func (a *attempt) takeAutomation(state *projection.State, job *projection.Job) {
+	if a.automation = state.AutomationByRef(job.Target, true); a.automation != nil {
+		a.function = &projection.Function{FunctionSpec: eventlog.FunctionSpec{Timeout: api.TimeoutMax}}
+		a.user = state.UserByRef(job.Runner, true)
+	}
+}
+
+// load reads the steps of an attempt, and then sends it or carries out its automation.
+func (t *attempts) load(a *attempt) {
+	if a.loading {
+		return
+	}
+	a.loading = true
+	t.journals.load(t.decider.state, a, func(l *loaded) {
+		a.loading = false
+		switch e := t.executors.of(a); {
+		case t.open[a.run] != a:
+		case l == nil || !t.decider.decides(): // during a handover, as this node may go on
+			t.loop.background(journalReadMax, func(ctx context.Context) {
+				retry.Sleep(ctx, journalPause)
+				t.loop.post(func() {
+					if t.open[a.run] == a {
+						t.load(a)
+					}
+				})
+			})
+		case a.automation != nil:
+			l.what.Started = t.decider.state.Job(a.job).Live.Run.Claimed.Std()
+			t.end(a, l.ending, l.what)
+		default:
+			pinned, old := *a.function, l.record.(*projection.Function) // the settings are those of today
+			pinned.Version, pinned.Code = old.Version, old.Code
+			if a.function, a.journal = &pinned, &l.journal; e != nil {
+				t.send(e, a, false)
+			}
+		}
+	})
+}
+
+// cancelOrphans cancels the runs whose caller has ended, and then their own calls.
+func (t *attempts) cancelOrphans() {
+	for more := true; more; {
+		more = false
+		for _, job := range t.decider.state.Orphans() {
+			request := cancelRequest{by: command.BySystem(t.decider.now()), reason: "the run that called it has ended", since: time.Now()}
+			switch a := t.open[job.ID]; {
+			case t.decider.overloaded():
+				return
+			case a == nil:
+				events, _ := t.decider.decide(command.CancelCall{By: request.by, ID: job.ID, Reason: request.reason}) // a defect is logged
+				more = more || events > 0
+			case t.cancels[a.run] == nil:
+				t.stop(a, request)
+			}
+		}
+	}
+}

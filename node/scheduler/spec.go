@@ -1,0 +1,38 @@
+package scheduler
+
+import (
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/record"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// SpecOf describes the open attempt of a job to an executor, without the code. journal is nil for a run without steps.
+func SpecOf(state *projection.State, job *projection.Job, f *projection.Function, u *projection.User, journal *eventlog.Journal) (wire.RunSpec, error) {
+	user, err := record.UserJSON(u)
+	spec := wire.RunSpec{
+		Run: job.RunID(), Attempt: job.Live.Run.Attempt, Source: wire.Source(record.SourceOf(job)),
+		ScheduledFor: job.RunDateTime.Std(), FirstScheduledFor: job.Live.FirstDue.Std(), TimeZone: job.Live.TimeZone,
+		Key: job.Key, Rule: record.RuleOf(job, state).Name, Count: job.Live.Count,
+		Function: f.ID, FunctionName: f.Name, Version: f.Version,
+		User: user, UserID: u.ID, Data: job.Live.Data,
+		TimeoutMS: time.Duration(job.Live.TimeoutOr(f.Timeout)).Milliseconds(), MaxAttempts: lastAttempt(job, f), MemoryLimit: int64(f.MemoryLimit),
+		Fresh: f.Isolation == eventlog.IsolationFresh, Sandbox: string(f.Sandbox),
+		CPULimitMS:   time.Duration(f.CPULimit).Milliseconds(),
+		ProcessLimit: f.ProcessLimit, FileLimit: f.FileLimit, FileSizeLimit: int64(f.FileSizeLimit), OutputLimit: int64(f.OutputLimit), Env: f.Env,
+	}
+	if spec.Data == nil {
+		spec.Data = []byte("{}")
+	}
+	addSteps(&spec, journal)
+	return spec, err
+}
+
+// lastAttempt is the number of the attempt after which a failure ends the run. An
+// attempt that was lost does not count, so it moves the last one.
+func lastAttempt(job *projection.Job, f *projection.Function) int {
+	r := job.Live.Run
+	return r.Attempt + max(0, job.Live.RetryOr(f.Retry).MaxAttempts-r.Failures-1)
+}

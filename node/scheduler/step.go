@@ -1,0 +1,89 @@
+package scheduler
+
+import (
+	"context"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// storeStep stores a step of an attempt with this version of the code. It returns false if there is no final answer, as answer
+// does.
+func (q *questions) storeStep(ctx context.Context, executor string, ask wire.Schedule, version int, reply *wire.Scheduled) bool {
+	c := command.StoreStep{
+		By: command.BySystem(q.decider.now()), Version: version, Number: ask.Step.Number, Step: StepOf(*ask.Step),
+		RunningAttempt: command.RunningAttempt{Run: ask.Run, Attempt: ask.Attempt, Executor: executor, Incarnation: ask.Incarnation},
+	}
+	var have projection.Lasting
+	answer, err := q.do(ctx, Request{Commands: []command.Command{c}, View: func(state *projection.State) {
+		reply.Epoch = state.Cluster().Leader.Seq
+		if job := state.Run(ask.Run); job != nil {
+			have = job.Progress()
+		}
+		if a := q.attempts.open[ask.Run]; a != nil && a.n == ask.Attempt && a.steps < have.Steps { // a view runs in the loop
+			a.since, a.openBefore, a.steps = time.Now(), 0, have.Steps
+		}
+	}})
+	if err != nil {
+		return false
+	}
+	if refused := api.AsError(answer.Results[0].Err); refused != nil {
+		reply.Answer.Error = &wire.ScheduleError{Code: string(refused.Code), Message: refused.Message}
+		return refused.Outcome() == api.Rejected
+	}
+	reply.Answer.Step = StoredStep(ask.Step.Name, have)
+	return true
+}
+
+// StoredStep is the answer about the last step of a run.
+func StoredStep(name string, have projection.Lasting) *wire.Step {
+	return &wire.Step{Name: name, Kind: string(eventlog.StepWork), Finished: have.Last.Std(), Error: (*wire.Error)(have.LastError)}
+}
+
+// StepOf is a step of an executor as the log has it.
+func StepOf(s wire.Step) eventlog.RunStep {
+	return eventlog.RunStep{Name: s.Name, Thread: s.Thread, Started: eventlog.TimeOf(s.Started), Result: s.Result, Logs: linesOf(s.Logs)}
+}
+
+func linesOf(lines []wire.LogLine) (all []eventlog.LogLine) {
+	for _, l := range lines {
+		all = append(all, eventlog.LogLine{Time: eventlog.TimeOf(l.Time), Stream: l.Stream, Text: l.Text})
+	}
+	return all
+}
+
+func waitOf(w *wire.Wait) command.WaitRequest {
+	wait := command.WaitRequest{Name: w.Name, Kind: eventlog.StepKind(w.Kind), At: w.At, After: w.After, Signals: w.Signals}
+	wait.Calls.Function.Name = w.Function
+	for _, call := range w.Calls {
+		wait.Calls.List = append(wait.Calls.List, eventlog.Call(call))
+	}
+	return wait
+}
+
+// addSteps gives a run what its code needs of its steps.
+func addSteps(spec *wire.RunSpec, journal *eventlog.Journal) {
+	if journal == nil {
+		return
+	}
+	short := func(s *eventlog.RunStep) wire.Step {
+		step := wire.Step{Name: s.Name, Kind: string(s.Kind), Thread: s.Thread, Finished: s.Finished.Std(), Result: s.Result}
+		if s.Error != nil {
+			step.Error = &wire.Error{Type: s.Error.Type, Message: s.Error.Message}
+		}
+		for _, f := range s.Failures {
+			step.Failures = append(step.Failures, wire.CallFailure(f))
+		}
+		return step
+	}
+	for n := range journal.Steps {
+		spec.Steps = append(spec.Steps, short(&journal.Steps[n]))
+	}
+	if journal.Partial != nil {
+		spec.Partial = new(short(journal.Partial))
+	}
+}

@@ -1,0 +1,59 @@
+package service
+
+import (
+	"context"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/record"
+	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/projection"
+)
+
+func (h *runs) signal(ctx context.Context, r *request, in api.Signal) (any, error) {
+	c, err := command.NewSignalRun(h.changer.by(r), in)
+	if err != nil {
+		return nil, err
+	}
+	return h.steer(ctx, r, c, in.ID)
+}
+
+func (h *runs) skip(ctx context.Context, r *request, in api.Skip) (any, error) {
+	return h.steer(ctx, r, command.SkipWait{By: h.changer.by(r), Request: in}, in.ID)
+}
+
+// steer decides a command for an open run, and answers with the run. That of an item may not have begun.
+func (h *runs) steer(ctx context.Context, r *request, c command.Command, id string) (any, error) {
+	answer, past, err := h.changer.do(ctx, r, nil, c)
+	if err == nil && len(past) == 0 {
+		err = answer.Results[0].Err
+	}
+	if err != nil {
+		return nil, err
+	}
+	var v view
+	open, err := h.reader.read(ctx, r, func(st *projection.State) { v.job = st.JobOf(id).Copy() })
+	if err != nil {
+		return nil, err
+	}
+	return h.reader.showRun(ctx, v, open)
+}
+
+// addSteps reads the steps of a run from the log.
+func (rd *reader) addSteps(ctx context.Context, run *api.Run, job *projection.Job, open scheduler.OpenCommits) error {
+	if job.Live.Lasting == nil {
+		return nil
+	}
+	life, _, err := historyOfJob(ctx, rd.log, job, open)
+	run.Steps = record.Steps(life)
+	return err
+}
+
+// keepSteps gives a run that repeats another one the steps that this has finished.
+func (rd *reader) keepSteps(ctx context.Context, c *command.Call, of *projection.Job, open scheduler.OpenCommits) error {
+	life, _, err := historyOfJob(ctx, rd.log, of, open)
+	kept := command.KeptSteps(eventlog.JournalOf(life))
+	c.New.Steps, c.New.Partial = kept.Steps, kept.Partial
+	return err
+}

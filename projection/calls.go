@@ -1,0 +1,150 @@
+package projection
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
+
+// Calls are the runs that a waiting run has asked for. They are in its partition, so their events can change it: it gathers
+// their results, and becomes due with the last one.
+type Calls struct {
+	// Asked loses its List when all calls are started.
+	Asked    eventlog.Calls         `cbor:"1,keyasint"`
+	Next     int                    `cbor:"2,keyasint,omitempty"` // the index of the first one that is left to start
+	Open     int                    `cbor:"3,keyasint,omitempty"` // how many are started, and have not ended
+	Results  []jsontext.Value       `cbor:"4,keyasint"`           // one for each call; nil until it has completed
+	Failures []eventlog.CallFailure `cbor:"5,keyasint,omitempty"` // in the order of their ends
+	// Bytes counts results and failures, also those beyond CallBytesMax, which are not kept.
+	Bytes int `cbor:"6,keyasint,omitempty"`
+}
+
+const (
+	// CallBytesMax bounds the memory of Calls. A run may not have more results.
+	CallBytesMax = 256 << 10
+	// callErrorMax bounds the type and the message of a failed call, in bytes, so that a thousand fit.
+	callErrorMax = 150
+)
+
+func newCalls(asked *eventlog.Calls) *Calls {
+	c := &Calls{Asked: *asked, Results: make([]jsontext.Value, len(asked.List))}
+	for n, call := range asked.List {
+		c.Results[n], c.Bytes = call.Result, c.Bytes+len(call.Result)
+	}
+	c.advance(0)
+	return c
+}
+
+// advance finds the next call that is left to start.
+func (c *Calls) advance(from int) {
+	for c.Next = from; c.Next < len(c.Asked.List) && c.Asked.List[c.Next].Result != nil; {
+		c.Next++
+	}
+	if c.Next >= len(c.Asked.List) {
+		c.Asked.List = nil
+	}
+}
+
+// ended takes the end of a call.
+func (c *Calls) ended(index int, e *eventlog.Event) {
+	c.Open--
+	failure := eventlog.CallFailure{Index: index}
+	switch d := e.Data.(type) {
+	case *eventlog.Completed:
+		if c.Bytes += len(d.Result); c.Bytes <= CallBytesMax {
+			c.Results[index] = d.Result
+		}
+		return
+	case *eventlog.Failed:
+		failure.Type, failure.Message = d.Error.Type, d.Error.Message
+	case *eventlog.Canceled:
+		failure.Type, failure.Message = "Canceled", cmp.Or(d.Reason, "the run was canceled")
+	}
+	if len(c.Results) > 1 {
+		failure.Type, failure.Message = shorten(failure.Type), shorten(failure.Message)
+	}
+	if c.Bytes += failure.Size(); c.Bytes <= CallBytesMax {
+		c.Failures = append(c.Failures, failure)
+	}
+}
+
+func shorten(text string) string {
+	if len(text) <= callErrorMax {
+		return text
+	}
+	return strings.ToValidUTF8(text[:callErrorMax], "") + "…"
+}
+
+// HasCallsToStart says that a job is due for its calls to be created, and not for an attempt.
+func (job *Job) HasCallsToStart() bool {
+	calls := job.Progress().Calls
+	return calls != nil && calls.Asked.List != nil
+}
+
+// tellCaller changes the run that waits for a job, after an event of the job. Call it while the job has its Live.
+func (s *State) tellCaller(job *Job, e *eventlog.Event) {
+	by := job.Live.CalledBy
+	if by == nil || !e.Creates() && !job.Status.Final() {
+		return
+	}
+	caller := s.Run(by.Run)
+	if caller == nil || caller.Progress().Calls == nil || by.Index < 0 || by.Index >= len(caller.Live.Lasting.Calls.Results) {
+		return // it was canceled
+	}
+	calls := caller.Live.Lasting.Calls
+	if e.Creates() {
+		calls.Open++
+		calls.advance(by.Index + 1)
+	} else {
+		calls.ended(by.Index, e)
+	}
+	if caller.Live.Due = never; calls.Open == 0 || calls.Asked.List != nil {
+		caller.Live.Due = e.Time
+	}
+	s.due.put(caller)
+}
+
+// callIndex finds the open runs that others have called. Snapshots do not hold it.
+type callIndex struct {
+	open    map[string]map[*Job]struct{} // by the run that has called them
+	orphans map[*Job]struct{}            // those whose caller has ended
+}
+
+// keepCalls notes a job after an event.
+func (s *State) keepCalls(job *Job) {
+	x := &s.calls
+	if job.Status.Final() && len(x.open) > 0 {
+		for call := range x.open[job.RunID()] {
+			x.orphans[call] = struct{}{}
+		}
+	}
+	switch {
+	case job.Caller == "":
+	case job.Status.Final():
+		delete(x.orphans, job)
+		if delete(x.open[job.Caller], job); len(x.open[job.Caller]) == 0 {
+			delete(x.open, job.Caller)
+		}
+	default:
+		if x.open[job.Caller] == nil {
+			x.open[job.Caller] = map[*Job]struct{}{}
+		}
+		x.open[job.Caller][job] = struct{}{}
+		if caller := s.Run(job.Caller); caller == nil || caller.Status.Final() {
+			x.orphans[job] = struct{}{}
+		}
+	}
+}
+
+// Orphans lists the open runs whose caller has ended, by id. The leader cancels them.
+func (s *State) Orphans() []*Job {
+	if len(s.calls.orphans) == 0 {
+		return nil
+	}
+	return slices.SortedFunc(maps.Keys(s.calls.orphans), func(a, b *Job) int { return cmp.Compare(a.ID, b.ID) })
+}

@@ -1,0 +1,117 @@
+package projection
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
+
+// never is when a run is due that waits without an end: the last moment that events can name.
+const never eventlog.Time = 253_402_300_799_999
+
+// Lasting is what an open job keeps of its steps and signals. The results of steps are only in the log.
+type Lasting struct {
+	// Version is that of the code, or the automation's revision, with which the run goes on; 0 before it has stored a step.
+	Version int           `cbor:"1,keyasint,omitempty"`
+	Steps   int           `cbor:"2,keyasint,omitempty"` // how many have ended
+	Bytes   int           `cbor:"3,keyasint,omitempty"` // their sizes
+	Last    eventlog.Time `cbor:"4,keyasint,omitempty"` // when the last one ended
+	// LastError is set if the last one has failed as it was stored. Its executor may ask again.
+	LastError *eventlog.Error `cbor:"9,keyasint,omitempty"`
+	// Wait is set from the end of an attempt in a wait, at Since, until the end of that step.
+	Wait  *eventlog.Wait `cbor:"5,keyasint,omitempty"`
+	Since eventlog.Time  `cbor:"6,keyasint,omitempty"`
+	Calls *Calls         `cbor:"7,keyasint,omitempty"` // of Wait
+	// Signals wait for a step that takes them, the oldest first. An event replaces the list.
+	Signals []Signal `cbor:"8,keyasint,omitempty"`
+}
+
+// Signal is a signal as code gets it.
+type Signal struct {
+	Name string         `json:"name"`
+	Data jsontext.Value `json:"data"`
+	User string         `json:"user"`
+	Time eventlog.Time  `json:"time"`
+}
+
+// Lasts says that a run has begun to store steps.
+func (job *Job) Lasts() bool { return job.Pinned() != 0 }
+
+// Pinned is Lasting.Version; 0 for a job without steps.
+func (job *Job) Pinned() int {
+	if job.Live == nil || job.Live.Lasting == nil {
+		return 0
+	}
+	return job.Live.Lasting.Version
+}
+
+// Waiting is the step for which an open job waits; nil if there is none.
+func (job *Job) Waiting() *eventlog.Wait {
+	if job.Live == nil || job.Live.Lasting == nil || job.Status.Final() {
+		return nil
+	}
+	return job.Live.Lasting.Wait
+}
+
+// Progress is a copy of the job's Lasting. It is empty for a job without steps and signals.
+func (job *Job) Progress() Lasting {
+	if job.Live == nil || job.Live.Lasting == nil {
+		return Lasting{}
+	}
+	return *job.Live.Lasting
+}
+
+func (job *Job) lasting() *Lasting {
+	if job.Live.Lasting == nil {
+		job.Live.Lasting = new(Lasting)
+	}
+	return job.Live.Lasting
+}
+
+func (job *Job) suspended(e *eventlog.Event, d *eventlog.Suspended) {
+	ended := d.Ended
+	ended.Logs = nil // it may wait for months, and the log has them
+	job.ended(ended, nil)
+	l := job.lasting()
+	l.Version, l.Wait, l.Since = d.FunctionVersion, new(d.Wait), e.Time
+	job.Status, job.Live.Due = Queued, cmp.Or(d.Wait.Until, never)
+	if d.Calls != nil {
+		l.Calls = newCalls(d.Calls)
+		job.Live.Due = e.Time // to start them
+	}
+}
+
+// stepEnded also starts the counts of failures and losses anew.
+func (job *Job) stepEnded(e *eventlog.Event, d *eventlog.StepEnded) {
+	l, r := job.lasting(), job.run()
+	l.Version, l.Steps, l.Bytes, l.Last = d.Version, d.Number, l.Bytes+d.Size(), d.Finished
+	l.Wait, l.Since, l.Calls, l.LastError = nil, 0, nil, nil
+	if n := slices.IndexFunc(l.Signals, func(s Signal) bool { return s.Name == d.Signal }); n >= 0 {
+		l.Signals = slices.Concat(l.Signals[:n], l.Signals[n+1:])
+	}
+	r.Failures, r.Losses, r.Error, r.RetryAt = 0, 0, nil, 0
+	if job.Status == Queued {
+		job.Live.Due = e.Time
+	} else {
+		l.LastError = d.Error
+	}
+}
+
+func (job *Job) signaled(e *eventlog.Event, d *eventlog.Signaled) {
+	l := job.lasting()
+	l.Signals = append(slices.Clip(l.Signals), Signal{Name: d.Name, Data: d.Data, User: e.Actor, Time: e.Time})
+}
+
+// keepSteps gives a new run the steps of the one that it repeats.
+func (job *Job) keepSteps(d *eventlog.RunCreated) {
+	if len(d.Steps) == 0 && d.Partial == nil {
+		return
+	}
+	l := job.lasting()
+	for n := range d.Steps {
+		l.Steps, l.Bytes = l.Steps+1, l.Bytes+d.Steps[n].Size()
+	}
+}

@@ -1,0 +1,35 @@
+package projection
+
+import (
+	"regexp"
+	"strings"
+)
+
+// stepCalls are the names of valstorm that executors of earlier releases lack.
+const stepCalls = `(step|sleep|wait_for|call|call_each|now|StepFailed|CallsFailed|Signal)\b`
+
+var (
+	importsStepCall = regexp.MustCompile(`from\s+valstorm\s+import\s*(\([^)]*|[^\n#;]*)\b` + stepCalls)
+	importsAll      = regexp.MustCompile(`from\s+valstorm\s+import\s*\*`)
+	bareStepCall    = regexp.MustCompile(`(^|[^.\w])(step|wait_for|call_each|call|sleep)\(`)
+	valstormAlias   = regexp.MustCompile(`\bvalstorm\s+as\s+(\w+)`)
+	dottedStepCall  = regexp.MustCompile(`(\w+)\.` + stepCalls)
+)
+
+// usesSteps says whether code seems to use steps. It reads the text, since the executor that has checked the code may know no
+// steps. If it errs, a run waits for a newer executor, or fails on an older one before its first step.
+func usesSteps(code string) bool {
+	if !strings.Contains(code, "valstorm") {
+		return false
+	}
+	names := map[string]bool{"valstorm": true}
+	for _, alias := range valstormAlias.FindAllStringSubmatch(code, -1) {
+		names[alias[1]] = true
+	}
+	for _, use := range dottedStepCall.FindAllStringSubmatch(code, -1) {
+		if names[use[1]] {
+			return true
+		}
+	}
+	return importsStepCall.MatchString(code) || importsAll.MatchString(code) && bareStepCall.MatchString(code)
+}
