@@ -57,10 +57,15 @@ func (k *keyIndex) keep(job *Job) {
 		k.open[family] = slices.Delete(open, at, at+1)
 	}
 	for _, key := range []string{family, job.Key} {
-		if last := k.ended[key]; last == nil || cmp.Or(cmp.Compare(job.Created, last.Created), cmp.Compare(job.ID, last.ID)) > 0 {
+		if last := k.ended[key]; last == nil || newer(job, last) {
 			k.ended[key] = job
 		}
 	}
+}
+
+// newer compares two jobs that have ended. Within a millisecond their ids say little, but a replaced job ends first.
+func newer(a, b *Job) bool {
+	return cmp.Or(cmp.Compare(a.Created, b.Created), cmp.Compare(a.Seq, b.Seq), cmp.Compare(a.ID, b.ID)) > 0
 }
 
 // OpenKey finds the open item or run with a key; nil if the key is free.
