@@ -20,6 +20,8 @@ type SendMessage struct {
 	ID      string
 	Message api.Message
 	Book    *Rulebook
+	// Overtaken says that a later message of the same request is stored. So this one was decided before, and stored nothing.
+	Overtaken bool
 }
 
 // NewSendMessage reads a request. It uses id unless the sender has given the message one.
@@ -63,6 +65,9 @@ func (c SendMessage) decide(state *projection.State) ([]eventlog.Event, error) {
 	}
 	h := hearing{message: message{id: c.ID, subject: c.Message.Subject, data: c.Message.Data}, state: state, book: c.Book, by: BySystem(c.Now)}
 	h.hear(state.Rules())
+	if c.Overtaken && len(h.effects) > 0 { // a cancel would now hit the item of a later message
+		return nil, api.Errorf(api.Conflict, "", "this message was not stored the first time, and a later one was: if it still applies, send it in a new request")
+	}
 	return h.decided(c.By, &eventlog.MessageSent{ID: c.Message.ID, Data: c.Message.Data}), nil
 }
 

@@ -61,6 +61,7 @@ func (h *messages) sendMany(ctx context.Context, r *request, in api.Messages) (a
 func (h *messages) decide(ctx context.Context, r *request, requests []jsontext.Value) ([]api.Sent, error) {
 	results, settled := make([]api.Sent, len(requests)), make([]bool, len(requests))
 	var known []uint64 // the commits that hold what the request did before
+	lastStored := 0    // the place of the last message in them
 	for {
 		var commands []command.Command
 		for place, request := range requests {
@@ -70,6 +71,7 @@ func (h *messages) decide(ctx context.Context, r *request, requests []jsontext.V
 			by := h.changer.by(r)
 			by.CauseIndex = place
 			c, err := command.NewSendMessage(by, h.scheduler.Rulebook(), request, h.scheduler.NewID(eventlog.PrefixMessage))
+			c.Overtaken = place < lastStored
 			if results[place].Error = api.AsError(err); err == nil {
 				commands = append(commands, c)
 			}
@@ -93,7 +95,7 @@ func (h *messages) decide(ctx context.Context, r *request, requests []jsontext.V
 			if p.event.Entity != eventlog.EntityMessage || place < 0 || place >= len(results) {
 				return nil, idReused(p)
 			}
-			results[place], settled[place] = sentOf(&p.event), true
+			results[place], settled[place], lastStored = sentOf(&p.event), true, max(lastStored, place)
 		}
 		known = answer.Commits()
 	}

@@ -104,7 +104,7 @@ var exampleRequests = []struct{ name, verb, id, body string }{
 	{"", "rule.test", "", `{"id":"$ru","event":{"id":1}}`},
 	{"", "rule.update", "", `{"id":"$ru","after":"2d"}`},
 	{"", "rule.pause", "", `{"id":"$ru"}`},
-	{"", "rule.resume", "", `{"name":"follow up"}`},
+	{"", "rule.resume", "", `{"id":"follow up"}`},
 	{"", "rule.get", "", `{"id":"$ru"}`},
 	{"", "rule.list", "", `{}`},
 	{"", "rule.count", "", `{}`},
