@@ -1,6 +1,7 @@
 package command
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -56,9 +57,11 @@ type keyed struct {
 // open job stands for the new one.
 func (by By) freeKey(state *projection.State, next keyed) (events []eventlog.Event, key string, err error) {
 	var stay []*projection.Job
-	for _, open := range state.OpenFamily(next.key) {
+	family := state.OpenFamily(next.key)
+	passesOn := slices.ContainsFunc(family, func(job *projection.Job) bool { return job.RunID() == next.scheduledBy })
+	for _, open := range family {
 		switch {
-		case open.RunID() == next.scheduledBy: // a run may pass its key on to its successor
+		case passesOn && open.Status == projection.Processing: // the run that schedules its successor; its predecessor may still run, too
 			stay = append(stay, open)
 		case next.again != eventlog.AgainReplace:
 			return nil, "", next.taken(open)

@@ -179,7 +179,7 @@ func (t *attempts) publish(e *executor, a *attempt, withCode bool) {
 		RunSpec: wire.RunSpec{
 			Run: a.run, Attempt: a.n, Source: wire.Source(record.SourceOf(job)),
 			ScheduledFor: job.RunDateTime.Std(), FirstScheduledFor: job.Live.FirstDue.Std(), TimeZone: job.Live.TimeZone,
-			Key: job.Key, Rule: record.RuleOf(job, t.decider.state).Name, Count: job.Live.Count,
+			Key: projection.FamilyOf(job.Key), Rule: record.RuleOf(job, t.decider.state).Name, Count: job.Live.Count,
 			Function: f.ID, FunctionName: f.Name, Version: f.Version,
 			User: user, UserID: a.user.ID, Data: job.Live.Data,
 			TimeoutMS: time.Duration(f.Timeout).Milliseconds(), MaxAttempts: lastAttempt(job, f), MemoryLimit: int64(f.MemoryLimit),

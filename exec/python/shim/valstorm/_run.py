@@ -67,7 +67,7 @@ class Run:
 
     @property
     def key(self) -> "str | None":
-        """The key of the item or the run, or None."""
+        """The key of the item or the run, without a number such as ~2, or None."""
         return self._spec.get("key")
 
     @property

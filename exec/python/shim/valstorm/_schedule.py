@@ -85,10 +85,11 @@ class Scheduler:
         for field, value in (("key", key), ("again", again)):
             if value is not None and not isinstance(value, str):
                 raise TypeError("%s must be a string, not %s" % (field, type(value).__name__))
-        if name is None and key:
-            name = key if len(key) <= NAME_MAX else _shortened(key)
         given = name is not None
-        if not given:
+        if not given and key:
+            name = key if len(key) <= NAME_MAX else _shortened(key)
+            given = again != "replace"  # under the same name, it would replace nothing
+        elif not given:
             name = shown
         elif not isinstance(name, str):
             raise TypeError("name must be a string, not %s" % type(name).__name__)
