@@ -44,7 +44,7 @@ func TestARunPassesItsKeyOnToItsSuccessor(t *testing.T) {
 		for _, want := range []string{"k", "k~2", "k~3"} {
 			answer := client.schedule(r, "local", item).Answer
 			if answer.Error != nil {
-				t.Fatalf("the item %s is refused: %+v", want, answer.Error)
+				h.t.Fatalf("the item %s is refused: %+v", want, answer.Error)
 			}
 			job := h.job(answer.ID)
 			if job.Key != want {
@@ -54,7 +54,7 @@ func TestARunPassesItsKeyOnToItsSuccessor(t *testing.T) {
 			item.Key = r.Key // valstorm.run.key
 		}
 		replace := h.newItem("other", "hello", time.Hour, func(i *api.ItemInput) { i.Key, i.Again = new("k"), new("replace") })
-		if err := decide(t, h.Scheduler, replace); !api.Is(err, api.IllegalTransition) {
+		if err := decide(h.t, h.Scheduler, replace); !api.Is(err, api.IllegalTransition) {
 			t.Errorf("a replace of what is Processing gets %v, want illegal_transition", err)
 		}
 	})
