@@ -109,6 +109,7 @@ var exampleRequests = []struct{ name, verb, id, body string }{
 	{"", "rule.list", "", `{}`},
 	{"", "rule.count", "", `{}`},
 	{"", "rule.delete", "", `{"id":"$ru"}`},
+	{"", "function.templates", "", `{}`},
 	{"", "function.delete", "", `{"id":"$f"}`},
 	{"", "trigger.delete", "", `{"id":"$t"}`},
 	{"", "automation.delete", "d1", `{"id":"$au"}`},

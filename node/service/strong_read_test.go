@@ -19,7 +19,7 @@ import (
 // reads has the fields of a request for each verb that reads.
 func reads() map[string]string {
 	return map[string]string{
-		"function.get": `"name":"hello"`, "function.list": ``, "function.count": ``, "function.versions": `"name":"hello"`,
+		"function.get": `"name":"hello"`, "function.list": ``, "function.count": ``, "function.versions": `"name":"hello"`, "function.templates": ``,
 		"user.get": `"id":"admin"`, "user.list": ``, "user.count": ``,
 		"automation.get": `"name":"welcome"`, "automation.list": ``, "automation.count": ``,
 		"rule.get": `"name":"follow up"`, "rule.list": ``, "rule.count": ``,
