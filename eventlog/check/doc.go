@@ -56,7 +56,8 @@
 //	C6  A run has the target, data, user, retry, name and time zone of the trigger's current revision.
 //	    A claim has the item's current time. The code is the newest before the claim.
 //	C7  Nothing follows the deletion of an entity: no event, no claim of its runs, and no
-//	    completed run of a function that was deleted before the claim.
+//	    completed run of a function that was deleted before the claim. No item waits after the
+//	    deletion of its rule.
 //	    AllResolved: no active trigger refers to a deleted record.
 //	    History: no claim after an acknowledged cancel or deletion that the log does not have.
 //	C8  The numbers of skipped and repeated occurrences are right, "latest" starts one run,
@@ -76,6 +77,22 @@
 //	R6  Lines: each line has a claim and begins after it, each attempt has one line, and each
 //	    completed run has one. Journal: the same by counts alone.
 //	R8  AllEnded: each item and run has exactly one end.
+//
+// Of keys, messages and rules, judged by Commit:
+//
+//	K1  No two open items or runs have the same key, and a key never changes.
+//	M1  The events after a message are those that its effects name, with their key, time and
+//	    count. No other event is the work of a rule.
+//	M2  The current revision of the rule allows each effect: by its subjects, its status, again
+//	    and a cancel that came early. A new item has the rule's name, target, user and delay.
+//	M3  An active rule without a condition acts on each stored message and each event that it
+//	    matches, in the same commit, or counts a failure. It reads the triggers that it matches.
+//	    No rule acts twice on an event, or on a subject with the same id of the sender.
+//	M4  No rule acts on what it has led to, also through other rules, scheduled items and
+//	    repeated runs. led_by names exactly these rules.
+//	M5  With "keep" and "replace", the items of a key start at_most_every apart, unless a
+//	    caller has moved the later one.
+//	M6  No item has its first claim while its rule is paused.
 //
 // Of nodes:
 //
@@ -100,6 +117,10 @@
 //	functions  the newest version of each function
 //	jobs       items and runs, with their claims
 //	schedules  triggers, with their occurrences by the calendar
+//	keys       the open items and runs with a key
+//	rules      the current revision of each rule
+//	messages   what rules can act on in the current commit
+//	effects    the events that have to follow the current message
 //
 // History and Lines then compare the parts with what clients and functions saw. Findings has the
 // violations of all.
@@ -114,6 +135,9 @@
 // still found. Tests have one database, and do without OtherZones.
 //
 // # What it cannot find
+//
+// The judge evaluates no expression: it does not know whether a condition holds, or which key and
+// data an item should get. A message that no rule acts on is not stored, so only its sender can miss it.
 //
 // Events have no limits of slots. A log whose beginning was removed breaks L3. Times of
 // nodes are compared with times of functions (R6, C3) within Skew, or, if that is 0, until a

@@ -81,7 +81,24 @@ type Facts struct {
 	Due    time.Time `json:"due"`
 	Manual bool      `json:"manual"`
 	Missed *Span     `json:"missed"`
-	Span             // of skipped occurrences; of moved partitions, where From and To are nodes
+	Span             // of skipped occurrences; of moved partitions, where From and To are nodes. Count is also that of an item
+
+	Key   *string  `json:"key"` // of a rule, a text with expressions
+	Rule  string   `json:"rule"`
+	LedBy []string `json:"led_by"`
+
+	Subject     Subjects   `json:"subject"` // of a rule or a message
+	When        *string    `json:"when"`
+	After       *string    `json:"after"`
+	Again       *string    `json:"again"`
+	AtMostEvery *string    `json:"at_most_every"`
+	CancelOn    []CancelOn `json:"cancel_on"`
+	Triggers    []string   `json:"triggers"` // that a rule reads
+	Before      time.Time  `json:"before"`   // set if it has more to read
+
+	ID      string   `json:"id"`    // that the sender gave to a message
+	Event   string   `json:"event"` // the id of the event that a message stands for
+	Effects []Effect `json:"effects"`
 
 	Partitions []int           `json:"partitions"`
 	Stream     string          `json:"stream"`
@@ -94,6 +111,12 @@ type Facts struct {
 // Reference names another entity.
 type Reference struct {
 	ID string `json:"id"`
+}
+
+// CancelOn describes messages that cancel the items of a rule.
+type CancelOn struct {
+	Subject Subjects `json:"subject"`
+	When    string   `json:"when"`
 }
 
 // Span is a range of occurrences.

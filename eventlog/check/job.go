@@ -35,6 +35,7 @@ type Job struct {
 	interrupted int       // attempts in a row that ended without a result
 	retry       time.Time // the earliest time of the next attempt
 	first       time.Time // when the first run was due that this one repeats; zero if it repeats none
+	origin      *origin   // nil without a key, and if no rule led to it
 }
 
 // Claim is an attempt.

@@ -37,6 +37,8 @@ type Op struct {
 	// strong read.
 	Read, Strong bool
 	Status       string
+	// Keyed means that a create or a run had a key. So it may answer with a record that exists.
+	Keyed bool
 }
 
 func (o *Op) String() string {

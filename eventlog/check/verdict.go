@@ -36,6 +36,10 @@ type Verdict struct {
 	functions *functions
 	jobs      *jobs
 	schedules *schedules
+	keys      *keys
+	rules     *rules
+	messages  *messages
+	effects   *effects
 	faults    *faults
 
 	decided [partitions]time.Time // the last event of each partition
@@ -53,10 +57,18 @@ func New() *Verdict {
 	functions := &functions{findings: findings, byID: map[string]*function{}}
 	jobs := &jobs{findings: findings, functions: functions, items: map[string]*Item{}, runs: map[string]*Run{}}
 	schedules := &schedules{findings: findings, calendar: newCalendar(findings, settings, stream), jobs: jobs, triggers: map[string]*Trigger{}}
+	keys := &keys{findings: findings, open: map[string][]*Job{}}
+	rules := &rules{findings: findings, triggers: schedules.triggers, byID: map[string]*rule{}}
+	effects := &effects{findings: findings, jobs: jobs, keys: keys, rules: rules}
+	messages := &messages{
+		findings: findings, rules: rules, effects: effects, seed: maphash.MakeSeed(),
+		named: map[uint64]struct{}{}, feed: map[feedKey]*heard{}, noRoom: map[*rule]int{},
+	}
 	return &Verdict{
 		Settings: settings, Findings: findings, Items: jobs.items, Triggers: schedules.triggers, Runs: jobs.runs,
 		stream: stream, writers: newWriters(findings), requests: newRequests(findings), chains: newChains(findings),
 		functions: functions, jobs: jobs, schedules: schedules, faults: &faults{settings: settings},
+		keys: keys, rules: rules, messages: messages, effects: effects,
 	}
 }
 
@@ -102,6 +114,9 @@ func (v *Verdict) Commit(c Commit) {
 		v.event(e)
 	}
 	v.schedules.judgeCommit(c.Seq)
+	v.effects.judgeMessage()
+	v.messages.judgeCommit(c.Seq)
+	v.rules.judgeCommit(c.Seq)
 }
 
 func (v *Verdict) event(e *Event) {
@@ -111,18 +126,23 @@ func (v *Verdict) event(e *Event) {
 	v.Openings, v.Markers = v.writers.openings, v.writers.markers
 	v.requests.judge(e)
 	entity := v.chains.judge(e)
+	effect := v.effects.take(e)
+	var ledBy []string
 	switch e.Entity {
-	case "item":
-		v.jobs.item(e)
+	case "item", "run":
+		ledBy = v.job(e, effect)
 	case "trigger":
 		if rewound := v.schedules.event(e); rewound {
 			v.Last = e.Time // the times in between have not come yet
 		}
-	case "run":
-		v.jobs.run(e)
 	case "function":
 		v.functions.event(e)
+	case "rule":
+		v.rules.event(e)
+	case "message":
+		v.messages.event(e)
 	}
+	v.messages.offer(e, ledBy)
 	entity.steps = append(entity.steps, step{seq: e.Seq, status: v.statusOf(e), cause: e.Cause})
 	if e.Time.After(v.Last) {
 		v.Last = e.Time
@@ -130,6 +150,25 @@ func (v *Verdict) event(e *Event) {
 	if e.Partition >= 0 && e.Partition < partitions && e.Time.After(v.decided[e.Partition]) {
 		v.decided[e.Partition] = e.Time
 	}
+}
+
+// job judges an event of an item or a run, which may carry out an effect. It returns the rules that led to the event.
+func (v *Verdict) job(e *Event, effect *promise) (ledBy []string) {
+	var was before
+	if l := v.jobs.get(e.Subject); l != nil {
+		was = before{queued: l.Status == queued, waits: l.waits()}
+	}
+	if e.Entity == "item" {
+		v.jobs.item(e)
+	} else {
+		v.jobs.run(e)
+	}
+	l := v.jobs.get(e.Subject)
+	if l == nil {
+		return nil // jobs has reported it
+	}
+	v.keys.judge(l, e)
+	return v.effects.judge(l, was, e, effect)
 }
 
 // statusOf returns the status of an item, a run or a trigger after an event; "" for other entities.

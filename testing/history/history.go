@@ -58,7 +58,7 @@ func OutcomeOf(err error) check.Outcome {
 
 // MarkReads marks an acknowledged change as a read if it caused no event, such as a pause of a paused trigger. The
 // judge still finds a lost event, since the answer then names a record that the log lacks. Creates, runs and some
-// updates always store an event, so they are never marked.
+// updates always store an event, so they are never marked, unless they have a key.
 func MarkReads(ops []check.Op, commits []check.Commit) []check.Op {
 	caused := map[string]bool{}
 	for _, c := range commits {
@@ -75,6 +75,7 @@ func MarkReads(ops []check.Op, commits []check.Commit) []check.Op {
 	for n := range ops {
 		o := &ops[n]
 		alwaysStores := strings.HasSuffix(o.Verb, ".create") || strings.HasSuffix(o.Verb, ".run") || o.Verb == "item.update" || o.Verb == "function.update"
+		alwaysStores = alwaysStores && !o.Keyed
 		cause := o.Cause
 		if cause == "" {
 			cause = o.Request

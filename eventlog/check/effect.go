@@ -1,0 +1,182 @@
+package check
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// promise is an effect whose event has to follow its message.
+type promise struct {
+	Effect
+	of   *heard
+	rule *rule
+}
+
+// effects compares the effects of messages with the events of items and runs, and follows which rules led to each.
+type effects struct {
+	findings *Findings
+	jobs     *jobs
+	keys     *keys
+	rules    *rules
+
+	// Of the current message:
+	promised []promise // in the order of their events
+	replaced []*Job    // items that waited, and that the next new item replaces
+	created  []*Job
+	canceled []promise // the effects of cancel_on that are carried out
+}
+
+// verbOf returns the verb of an effect's event; "" if it has none.
+func verbOf(did string) string {
+	switch did {
+	case didCreate:
+		return "created"
+	case didKeep:
+		return "updated"
+	case didReplace, didCancel:
+		return "canceled"
+	}
+	return ""
+}
+
+// expect notes an effect of the current message.
+func (f *effects) expect(h *heard, r *rule, x Effect) {
+	if verbOf(x.Did) != "" {
+		f.promised = append(f.promised, promise{x, h, r})
+	}
+	if x.Did == didRemember || x.Did == didCancel {
+		f.canceled = append(f.canceled, promise{x, h, r})
+	}
+}
+
+// take returns the effect that an event carries out; nil if there is none. Any other event ends the current message.
+func (f *effects) take(e *Event) *promise {
+	if len(f.promised) == 0 || f.promised[0].Item != e.Subject || verbOf(f.promised[0].Did) != e.verb {
+		f.judgeMessage()
+		return nil
+	}
+	p := &f.promised[0]
+	f.promised = f.promised[1:]
+	return p
+}
+
+// judgeMessage judges the end of a message: each effect had its event (M1), and cancel_on has left no item queued (M2).
+func (f *effects) judgeMessage() {
+	for _, p := range f.promised {
+		f.findings.fail("M1", p.of.at, "%s at %d says that rule %s has %s %s, and that event does not follow", p.of.what, p.of.at.seq, p.Rule, p.Did, p.Item)
+	}
+	for _, p := range f.canceled {
+		for _, l := range f.keys.open[familyOf(p.Key)] {
+			if l.Status == queued && !slices.Contains(f.created, l) {
+				f.findings.fail("M2", p.of.at, "%s at %d cancels the key %q, and %s %s stays queued", p.of.what, p.of.at.seq, p.Key, l.Kind, l.ID)
+			}
+		}
+	}
+	f.promised, f.replaced, f.created, f.canceled = nil, nil, nil, nil
+}
+
+// before is what the judge knew of a job before an event.
+type before struct {
+	queued, waits bool
+}
+
+// judge judges an event that jobs and keys have applied. p is its effect, or nil. It returns the rules that led to the event.
+func (f *effects) judge(l *Job, was before, e *Event, p *promise) (ledBy []string) {
+	d := &e.Data
+	switch {
+	case p != nil:
+		ledBy = joined(p.of.ledBy, p.rule.self)
+		f.judgePromised(l, was, e, p, ledBy)
+	case d.Rule != "" || e.verb == "updated" && d.Count != 0 || f.isCancelOfRule(l, was, e):
+		f.findings.fail("M1", e.place(), "%s of %s at %d is the work of a rule, and no message before it has that effect", e.Type, l.ID, e.Seq)
+		return d.LedBy
+	case e.verb == "created":
+		if inherited := f.jobs.get(cmp.Or(d.ScheduledBy, d.RetryOf)).from().ledBy; inherited != nil {
+			l.ensureOrigin().ledBy = inherited
+		}
+	case e.verb == "updated" && !d.RunDateTime.IsZero() && l.origin != nil:
+		l.origin.spacing = 0
+	}
+	now := l.from()
+	if (e.verb == "created" || d.LedBy != nil) && !sameIDs(d.LedBy, now.ledBy) {
+		f.findings.fail("M4", e.place(), "%s of %s at %d says that the rules %v led to it; by the log they are %v", e.Type, l.ID, e.Seq, d.LedBy, now.ledBy)
+	}
+	if now.rule != nil && was.waits && !l.waits() {
+		if now.rule.waiting--; e.verb == "claimed" {
+			f.rules.judgeStart(l, e)
+		}
+	}
+	return joined(ledBy, now.ledBy)
+}
+
+// isCancelOfRule says that Belfry itself cancels a queued item, which only rules do.
+func (f *effects) isCancelOfRule(l *Job, was before, e *Event) bool {
+	return len(f.rules.byID) > 0 && e.verb == "canceled" && l.Kind == "item" && was.queued && e.Actor == system
+}
+
+// judgePromised judges that an event is what its effect says (M1), and applies it.
+func (f *effects) judgePromised(l *Job, was before, e *Event, p *promise, ledBy []string) {
+	if p.Key != l.Key() || l.Kind == "item" && !p.Due.Equal(l.Due) {
+		f.findings.fail("M1", e.place(), "%s at %d says that %s has the key %q and is due at %s; it has %q and %s",
+			p.of.what, e.Seq, l.ID, p.Key, timeText(p.Due), l.Key(), timeText(l.Due))
+	}
+	if !was.queued && p.Did != didCreate || !was.waits && p.Did == didKeep {
+		f.findings.fail("M2", e.place(), "rule %s has %s %s %s at %d, which had started", p.Rule, p.Did, l.Kind, l.ID, e.Seq)
+	}
+	o := l.ensureOrigin()
+	switch p.Did {
+	case didCancel:
+		return
+	case didReplace:
+		if was.waits && p.rule.atMostEvery > 0 { // a limit drops nothing
+			f.replaced = append(f.replaced, l)
+		}
+		return
+	case didKeep:
+		known := len(o.ledBy)
+		o.count, o.ledBy = max(o.count, 1)+1, joined(o.ledBy, ledBy)
+		if e.Data.LedBy == nil && len(o.ledBy) > known {
+			f.findings.fail("M4", e.place(), "%s of %s at %d does not add the rules %v, which led to it", e.Type, l.ID, e.Seq, ledBy)
+		}
+	case didCreate:
+		o.rule, o.count, o.ledBy = p.rule, 1, ledBy
+		for _, old := range f.replaced {
+			o.count, o.ledBy = o.count+max(old.origin.count, 1), joined(o.ledBy, old.origin.ledBy)
+		}
+		if p.rule.again == againKeep || p.rule.again == againReplace {
+			o.spacing = p.rule.atMostEvery
+		}
+		p.rule.waiting++
+		f.replaced, f.created = nil, append(f.created, l)
+		f.judgeItem(l, e, p)
+	}
+	if e.Data.Count != o.count {
+		f.findings.fail("M1", e.place(), "%s of %s at %d has the count %d, and stands for %d messages", e.Type, l.ID, e.Seq, e.Data.Count, o.count)
+	}
+}
+
+// judgeItem judges M2 of a new item: it is what the current revision of its rule asks for.
+func (f *effects) judgeItem(l *Job, e *Event, p *promise) {
+	r := p.rule
+	same := func(field, has, want string) {
+		if has != want {
+			f.findings.fail("M2", e.place(), "item %s at %d has the %s %q, the current revision of rule %s says %q", l.ID, e.Seq, field, has, r.id, want)
+		}
+	}
+	same("rule", e.Data.Rule, r.id)
+	same("name", *cmp.Or(e.Data.Name, new("")), r.name)
+	same("target", l.target, r.target)
+	same("user", l.runner, cmp.Or(r.user, r.creator))
+	if r.keyed && l.Key() == "" {
+		f.findings.fail("M2", e.place(), "item %s at %d has no key, and rule %s gives one", l.ID, e.Seq, r.id)
+	}
+	if late := l.Due.Sub(p.of.time.Add(r.after)); late < 0 || late >= time.Millisecond && r.atMostEvery == 0 { // times are rounded up
+		f.findings.fail("M2", e.place(), "item %s at %d is due at %s, and rule %s says %s after %s", l.ID, e.Seq, timeText(l.Due), r.id, r.after, timeText(p.of.time))
+	}
+	for _, other := range f.keys.open[familyOf(l.Key())] {
+		if other != l && (r.again == againKeep && other.waits() || r.again == againReplace && other.Status == queued) {
+			f.findings.fail("M2", e.place(), "item %s is created at %d beside %s, which is queued with the same key; rule %s says %q", l.ID, e.Seq, other.ID, r.id, r.again)
+		}
+	}
+}

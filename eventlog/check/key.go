@@ -1,0 +1,46 @@
+package check
+
+import (
+	"slices"
+	"strings"
+)
+
+// keys holds the open items and runs that have a key.
+type keys struct {
+	findings *Findings
+	open     map[string][]*Job // by family
+}
+
+// familyOf returns a key without its number: backup for backup~2.
+func familyOf(key string) string {
+	at := strings.LastIndexByte(key, '~')
+	if at < 0 || at == len(key)-1 || strings.Trim(key[at+1:], "0123456789") != "" {
+		return key
+	}
+	return key[:at]
+}
+
+// judge judges K1 of an event that jobs has applied: no two open items or runs have the same key, and a key never changes.
+func (k *keys) judge(l *Job, e *Event) {
+	key := e.Data.Key
+	switch {
+	case e.verb == "created" && key != nil && *key != "":
+		family := familyOf(*key)
+		for _, other := range k.open[family] {
+			if other.Key() == *key {
+				k.findings.fail("K1", e.place(), "%s %s is created at %d with the key %q, which the open %s %s has", l.Kind, l.ID, e.Seq, *key, other.Kind, other.ID)
+			}
+		}
+		l.ensureOrigin().key = *key
+		k.open[family] = append(k.open[family], l)
+	case key != nil && *key != l.Key():
+		k.findings.fail("K1", e.place(), "%s at %d changes the key of %s %s from %q to %q", e.Type, e.Seq, l.Kind, l.ID, l.Key(), *key)
+	}
+	if l.Key() == "" || !l.ended() {
+		return
+	}
+	family := familyOf(l.Key())
+	if k.open[family] = slices.DeleteFunc(k.open[family], func(other *Job) bool { return other == l }); len(k.open[family]) == 0 {
+		delete(k.open, family)
+	}
+}

@@ -1,0 +1,222 @@
+package check
+
+import (
+	"cmp"
+	"hash/maphash"
+	"slices"
+	"time"
+)
+
+// Effect is one thing that a rule did with a message.
+type Effect struct {
+	Rule  string    `json:"rule"`
+	Did   string    `json:"did"`
+	Key   string    `json:"key"`
+	Item  string    `json:"item"`
+	Due   time.Time `json:"run_date_time"`
+	Times int       `json:"times"` // of a failure that stands for several events
+}
+
+// The kinds of effects.
+const (
+	didCreate   = "created"
+	didKeep     = "kept"
+	didReplace  = "replaced"
+	didCancel   = "canceled"
+	didRemember = "remembered"
+	didWithhold = "withheld"
+	didFail     = "failed"
+)
+
+// earlyCancelHolds is how long a cancel that found no item waits for its message.
+const earlyCancelHolds = time.Minute
+
+// heard is what rules can act on: a message of a caller, or an event of Belfry.
+type heard struct {
+	what     string // for reports
+	at       place
+	time     time.Time
+	subject  []string
+	ledBy    []string
+	only     *rule   // that reads a trigger; nil if all rules hear it
+	must     []*rule // those that have to act on it, and have not yet
+	answered bool    // a message.sent stands for it
+}
+
+// feedKey identifies an event for rules. A rule.read stands for several, with a subject each.
+type feedKey struct{ event, subject string }
+
+// messages judges what rules make of messages and events. The judge evaluates no expression, so it cannot
+// know whether a condition holds, or which key and data an item should get.
+type messages struct {
+	findings *Findings
+	rules    *rules
+	effects  *effects
+	seed     maphash.Seed
+	named    map[uint64]struct{} // hashes of the subjects and ids that senders gave
+	latest   time.Time           // of all messages
+
+	// Of the current commit:
+	feed   map[feedKey]*heard
+	open   []*heard      // those on which a rule has to act
+	noRoom map[*rule]int // on how many events each rule has failed without naming them
+}
+
+// offer notes an event that rules can act on later in the commit. ledBy are the rules that led to it.
+func (m *messages) offer(e *Event, ledBy []string) {
+	add := func(subject string, only *rule) {
+		h := &heard{what: "event " + e.ID + " (" + subject + ")", at: e.place(), time: e.Time, subject: words(subject), ledBy: ledBy, only: only}
+		m.feed[feedKey{e.ID, subject}] = h
+		m.expect(h)
+	}
+	switch e.Entity {
+	case "message", "node", "partitions":
+	case "rule":
+		for _, id := range e.Data.Triggers {
+			add(feedSubject("trigger", id, "created"), m.rules.byID[e.Subject])
+		}
+	default:
+		if len(m.rules.living) > 0 {
+			add(feedSubject(e.Entity, e.Subject, e.verb), nil)
+		}
+	}
+}
+
+// expect notes which rules have to act.
+func (m *messages) expect(h *heard) {
+	for _, r := range m.rules.living {
+		if cmp.Or(h.only, r) == r && r.mustMatch(h.subject) && !slices.Contains(h.ledBy, r.id) {
+			h.must = append(h.must, r)
+		}
+	}
+	if len(h.must) > 0 {
+		m.open = append(m.open, h)
+	}
+}
+
+// event judges a message.sent.
+func (m *messages) event(e *Event) {
+	d := &e.Data
+	if e.verb != "sent" || len(d.Subject) != 1 || len(d.Effects) == 0 {
+		m.findings.fail("M1", e.place(), "%s of %s at %d is not a message with a subject and effects", e.Type, e.Subject, e.Seq)
+		return
+	}
+	if e.Revision > 1 {
+		m.findings.fail("L2", e.place(), "message %s is sent again at %d", e.Subject, e.Seq)
+	}
+	m.latest = later(m.latest, e.Time)
+	if d.Effects[0].Times > 0 {
+		for _, x := range d.Effects {
+			m.noRoom[m.rules.byID[x.Rule]] += x.Times
+		}
+		return
+	}
+	h := m.heardIn(e)
+	if h == nil {
+		return
+	}
+	var asked []*rule // for an item
+	for _, x := range d.Effects {
+		r := m.rules.byID[x.Rule]
+		if r == nil || r.status == deleted {
+			m.findings.fail("M2", e.place(), "rule %s acts on %s at %d, and does not exist", x.Rule, h.what, e.Seq)
+			continue
+		}
+		if x.Did == didCreate || x.Did == didKeep || x.Did == didWithhold {
+			if slices.Contains(asked, r) {
+				m.findings.fail("M3", e.place(), "rule %s acts twice on %s at %d", r.id, h.what, e.Seq)
+			}
+			asked = append(asked, r)
+		}
+		if x.Did != didReplace { // the new item has to follow
+			h.must = slices.DeleteFunc(h.must, func(other *rule) bool { return other == r })
+		}
+		m.judgeEffect(e, h, r, &x)
+		m.effects.expect(h, r, x)
+	}
+}
+
+// heardIn returns what a message.sent stands for; nil if the commit lacks its event. Rules act on each only once (M3).
+func (m *messages) heardIn(e *Event) *heard {
+	d, subject := &e.Data, e.Data.Subject[0]
+	if d.Event != "" {
+		h := m.feed[feedKey{d.Event, subject}]
+		if h == nil {
+			m.findings.fail("M3", e.place(), "message %s at %d stands for event %s (%s), which is not earlier in its commit", e.Subject, e.Seq, d.Event, subject)
+			return nil
+		}
+		if h.answered {
+			m.findings.fail("M3", e.place(), "rules act on %s again at %d", h.what, e.Seq)
+		}
+		h.answered = true
+		return h
+	}
+	h := &heard{what: "message " + e.Subject + " (" + subject + ")", at: e.place(), time: e.Time, subject: words(subject)}
+	if isOwn(h.subject) {
+		m.findings.fail("M3", e.place(), "%s at %d has a subject of Belfry, and names no event", h.what, e.Seq)
+	}
+	if d.ID != "" {
+		id := maphash.String(m.seed, subject+" "+d.ID)
+		if _, twice := m.named[id]; twice {
+			m.findings.fail("M3", e.place(), "%s at %d has the id %q of an earlier one", h.what, e.Seq, d.ID)
+		}
+		m.named[id] = struct{}{}
+	}
+	m.expect(h)
+	return h
+}
+
+// judgeEffect judges that the current revision of a rule allows an effect (M2), and that the rule has not led to what
+// it acts on (M4).
+func (m *messages) judgeEffect(e *Event, h *heard, r *rule, x *Effect) {
+	if slices.Contains(h.ledBy, r.id) {
+		m.findings.fail("M4", e.place(), "rule %s acts on %s at %d, and has led to it", r.id, h.what, e.Seq)
+	}
+	matches, cancels, own := r.mayMatch(h.subject), r.mayCancel.match(h.subject), isOwn(h.subject)
+	until, remembered := r.early[familyOf(x.Key)]
+	// Nodes may forget an early cancel at the first message after its minute, also if the clock goes back afterwards.
+	withholds := remembered && !own && !m.latest.After(until)
+	allowed := false
+	switch x.Did {
+	case didCreate:
+		allowed = matches && !withholds
+	case didKeep:
+		allowed = matches && !withholds && r.again == againKeep
+	case didReplace:
+		allowed = matches && r.again == againReplace
+	case didWithhold:
+		allowed = matches && remembered && !own && !e.Time.After(until)
+	case didCancel:
+		allowed = cancels
+	case didRemember:
+		allowed = cancels && !own
+		r.remember(x.Key, e.Time)
+	case didFail:
+		allowed = cancels || matches
+	}
+	if !allowed || cmp.Or(h.only, r) != r {
+		m.findings.fail("M2", e.place(), "%s at %d has the effect %q of rule %s, which is %s; its current revision does not allow that", h.what, e.Seq, x.Did, r.id, r.status)
+	}
+}
+
+// remember notes a cancel that found no item.
+func (r *rule) remember(key string, at time.Time) {
+	if r.early == nil {
+		r.early = map[string]time.Time{}
+	}
+	r.early[key] = later(r.early[key], at.Add(earlyCancelHolds))
+}
+
+// judgeCommit judges M3: each rule has acted on all that it must match, or has counted a failure for it.
+func (m *messages) judgeCommit(seq uint64) {
+	for _, h := range m.open {
+		for _, r := range h.must {
+			if m.noRoom[r]--; m.noRoom[r] < 0 {
+				m.findings.fail("M3", h.at, "rule %s has missed %s at %d", r.id, h.what, seq)
+			}
+		}
+	}
+	m.open = nil
+	clear(m.feed)
+	clear(m.noRoom)
+}

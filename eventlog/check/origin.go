@@ -1,0 +1,69 @@
+package check
+
+import (
+	"slices"
+	"time"
+)
+
+// origin is what keys and rules add to an item or a run. Other jobs have none, which saves memory.
+type origin struct {
+	key   string
+	rule  *rule // that has made the item
+	count int   // for how many messages it stands
+	// ledBy are the ids of the rules that led to it, by the judge's own account. Jobs share the list, so it is read-only.
+	ledBy []string
+	// spacing is how long after the last start with its key it may start. It is 0 after a caller has moved the item.
+	spacing time.Duration
+}
+
+func (l *Job) ensureOrigin() *origin {
+	if l.origin == nil {
+		l.origin = new(origin)
+	}
+	return l.origin
+}
+
+// from returns the origin of a job, or an empty one. The job may be nil.
+func (l *Job) from() origin {
+	if l == nil || l.origin == nil {
+		return origin{}
+	}
+	return *l.origin
+}
+
+// Key returns the key of an item or a run; "" if it has none.
+func (l *Job) Key() string { return l.from().key }
+
+// Rule returns the id of the rule that has made an item; "" if none has.
+func (l *Job) Rule() string {
+	if r := l.from().rule; r != nil {
+		return r.id
+	}
+	return ""
+}
+
+// waits says that a job is an item that has never started.
+func (l *Job) waits() bool { return l.Kind == "item" && l.Status == queued && len(l.Claims) == 0 }
+
+// held says that an item must wait for its rule, which is paused or reads the triggers.
+func (l *Job) held() bool {
+	r := l.from().rule
+	return r != nil && l.waits() && (r.status == paused || r.reading)
+}
+
+// joined returns the ids in either of two lists. It changes neither.
+func joined(a, b []string) []string {
+	if len(a) == 0 {
+		return b
+	}
+	for _, id := range b {
+		if !slices.Contains(a, id) {
+			a = append(slices.Clip(a), id)
+		}
+	}
+	return a
+}
+
+func sameIDs(a, b []string) bool {
+	return len(joined(a, b)) == len(a) && len(joined(b, a)) == len(b)
+}
