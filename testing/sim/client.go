@@ -24,6 +24,7 @@ type client struct {
 	triggers  []string
 	functions []string
 	runs      []string
+	rules     []string
 }
 
 func newClient(w *World, name string) *client {
@@ -39,6 +40,7 @@ type command struct {
 	entity string
 	id     string // "" in a create
 	in     any    // the request
+	keyed  bool   // it may answer with the open record of its key
 }
 
 // ask sends a command, and retries at random nodes as clients do. It returns the id of the record, and whether the
@@ -72,7 +74,7 @@ func (c *client) ask(x command) (string, bool) {
 
 // once sends a command to one node, which forwards it to the leader.
 func (c *client) once(p *process, x command, request string) check.Op {
-	op := check.Op{Client: c.name, Node: p.node.name, Verb: x.verb, Entity: x.entity, Request: request, Invoked: time.Now(), ID: x.id}
+	op := check.Op{Client: c.name, Node: p.node.name, Verb: x.verb, Entity: x.entity, Request: request, Invoked: time.Now(), ID: x.id, Keyed: x.keyed}
 	body, err := json.Marshal(x.in)
 	if err != nil {
 		c.w.fail("%s: %v", x.verb, err)
@@ -98,11 +100,15 @@ func (c *client) note(op *check.Op, answer []byte) {
 		ID            string `json:"id"`
 		Revision, Seq uint64
 		Status        string
+		Repeated      any // true for a message; a number in other answers
 	}
 	if err := json.Unmarshal(answer, &got, json.MatchCaseInsensitiveNames(true)); err != nil {
 		c.w.fail("%s answered %s: %v", op.Verb, answer, err)
 	}
 	op.ID, op.Revision, op.Seq, op.Status = got.ID, got.Revision, got.Seq, got.Status
+	if op.Entity == "message" && got.ID != "" { // a stored message has one event
+		op.Revision, op.Read = 1, got.Repeated == true
+	}
 }
 
 // read reads a record from a random node. One read in four is strong: either the node forwards it to the leader, or the

@@ -20,8 +20,12 @@ func (c *client) work(n int, within time.Duration) {
 func (c *client) act() {
 	rng := c.random
 	switch dice := rng.number(100); {
-	case dice < 40:
+	case dice < 24:
 		c.createItem()
+	case dice < 36:
+		c.sendMessage()
+	case dice < 40:
+		c.changeRule()
 	case dice < 45:
 		c.createTrigger()
 	case dice < 50:
@@ -67,7 +71,10 @@ func (c *client) createItem() {
 	in := api.ItemInput{Name: text("item"), RunDateTime: &at, Function: c.function(), Retry: c.retry()}
 	priority := rng.number(3)
 	in.Priority = &priority
-	id, ok := c.ask(command{verb: "item.create", entity: "item", in: in})
+	if key, again := c.key(); key != "" {
+		in.Key, in.Again = &key, &again
+	}
+	id, ok := c.ask(command{verb: "item.create", entity: "item", in: in, keyed: in.Key != nil})
 	if ok {
 		c.items = append(c.items, id)
 	}
@@ -97,7 +104,8 @@ func (c *client) createTrigger() {
 
 func (c *client) call() {
 	in := api.Call{ID: pick(c.random, c.w.functions)}
-	id, ok := c.ask(command{verb: "function.run", entity: "run", in: in})
+	in.Key, in.Again = c.key()
+	id, ok := c.ask(command{verb: "function.run", entity: "run", in: in, keyed: in.Key != ""})
 	if ok {
 		c.runs = append(c.runs, id)
 	}

@@ -11,7 +11,7 @@
 //	           │  │     └────────── service.Service       ╲
 //	           │  └── hosts ─────── exec.Executor          ▶ network, with faults
 //	           │        └ runtime: writes the journal
-//	           ├── clients:   send requests and record the answers
+//	           ├── clients:   send requests and messages, and record the answers
 //	           ├── raftModel: replaces Raft, and has the leader decide
 //	           ├── nemesis:   crashes, pauses, splits, elections, two leaders, wrong clocks
 //	           └── judge:     log + answers + journal + faults ──▶ check

@@ -41,18 +41,42 @@ func (w *World) messages() (all []eventlog.Message) {
 	return all
 }
 
-// hashes returns the hashes of the state of each node, and of a state that is folded from the whole log. Call it when
-// no commit is under way.
-func (w *World) hashes() (all []check.Hash) {
-	fresh := projection.NewState()
-	var seq uint64
-	for _, m := range w.messages() {
-		if _, _, err := fresh.Fold(m); err != nil {
+// fold folds messages into a state.
+func (w *World) fold(s *projection.State, messages []eventlog.Message) {
+	for _, m := range messages {
+		if _, _, err := s.Fold(m); err != nil {
 			w.fail("%v", err)
 		}
-		seq = m.Seq
 	}
-	all = append(all, hashesOf(check.FullFold, seq, fresh)...)
+}
+
+// reloaded returns the state that a node gets from a snapshot of another one.
+func (w *World) reloaded(from *projection.State) *projection.State {
+	s := projection.NewState()
+	cluster, err := from.EncodeCluster()
+	err = errors.Join(err, s.LoadCluster(cluster))
+	for p := range eventlog.Partitions {
+		encoded, failed := from.Partition(p).Encode()
+		err = errors.Join(err, failed, s.Load(p, from.Seq(), encoded))
+	}
+	if err != nil {
+		w.fail("%v", err)
+	}
+	s.Reindex()
+	return s
+}
+
+// hashes returns the hashes of the state of each node, of a state that is folded from the whole log, and of one from a
+// snapshot and the log after it. Call it when no commit is under way.
+func (w *World) hashes() (all []check.Hash) {
+	fresh, messages := projection.NewState(), w.messages()
+	cut := len(messages) - w.randomOf("snapshot").number(len(messages)/2+1)
+	w.fold(fresh, messages[:cut])
+	loaded := w.reloaded(fresh)
+	w.fold(fresh, messages[cut:])
+	w.fold(loaded, messages[cut:])
+	seq := fresh.Seq()
+	all = append(hashesOf(check.FullFold, seq, fresh), hashesOf(check.SnapshotAndTail, seq, loaded)...)
 	for _, n := range w.nodes {
 		p := n.process()
 		if p == nil {

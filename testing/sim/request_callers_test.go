@@ -40,12 +40,13 @@ func (a *sentRequest) String() string {
 // writes reports whether the verb may store an event.
 func (a *sentRequest) writes() bool {
 	_, action, _ := strings.Cut(a.verb, ".")
-	return !slices.Contains([]string{"get", "list", "count", "timeline", "recent", "stats", "failures", "versions", "preview", "logs", "status", "events", "at", "verify", "remove", "transfer"}, action)
+	return !slices.Contains([]string{"get", "list", "count", "timeline", "recent", "stats", "failures", "versions", "preview", "test", "templates", "logs", "status", "events", "at", "verify", "remove", "transfer"}, action)
 }
 
 // creates reports whether a successful request always stores an event.
 func (a *sentRequest) creates() bool {
-	return a.in["id"] == nil && strings.HasSuffix(a.verb, ".create") || makesRun(a.verb)
+	mayExist := a.in["key"] != nil && a.in["again"] != "replace" && a.verb != "run.retry" && a.verb != "rule.create"
+	return !mayExist && (a.in["id"] == nil && strings.HasSuffix(a.verb, ".create") || makesRun(a.verb))
 }
 
 // origin is the user and the cause of an event.
@@ -186,7 +187,7 @@ func (c *callers) judge(batch []*sentRequest, events map[origin]int) {
 			c.errorf(a, "the request succeeded, although its id belongs to another request:\n    %s", first)
 		case !a.writes() && stored > 0 && first == nil:
 			c.errorf(a, "the request only reads, but stored %d events", stored)
-		case first != nil && a.writes() && (first.id != a.id || stored > 0 && a.verb != "item.create_many"):
+		case first != nil && a.writes() && (first.id != a.id || stored > 0 && a.verb != "item.create_many" && a.verb != "message.send_many"):
 			c.errorf(a, "the repetition was carried out again and stored %d events; the first request was\n    %s", stored, first)
 		case first == nil && stored == 0 && a.creates():
 			c.errorf(a, "the request succeeded, but stored no event")
@@ -232,10 +233,11 @@ func (c *callers) disturb() {
 	}
 }
 
-// createRecords creates the users and a function for the requests.
+// createRecords creates the users, a function and a rule for the requests.
 func (c *callers) createRecords() {
 	for _, a := range []*sentRequest{
 		{verb: "function.create", text: []byte(`{"name":"hello","code":"pass"}`)},
+		{verb: "rule.create", text: []byte(`{"name":"leads","subject":"lead.created","key":"lead/{{ event.id }}","after":"1m","function":"hello"}`)},
 		{verb: "user.create", text: []byte(`{"id":"ann","is_superuser":true}`)},
 		{verb: "user.create", text: []byte(`{"id":"bob","is_superuser":true}`)},
 	} {

@@ -48,7 +48,7 @@ func (d *drawer) remember(entity, id string) {
 // id returns the id of a record. Now and then the record is of another kind or does not exist.
 func (d *drawer) id(entity string) string {
 	if d.random.oneIn(20) {
-		entity = pick(d.random, []string{"item", "run", "trigger", "function", "user", "automation"})
+		entity = pick(d.random, []string{"item", "run", "trigger", "function", "user", "automation", "rule"})
 	}
 	if len(d.known[entity]) == 0 || d.random.oneIn(30) {
 		return pick(d.random, []string{"", "sci_0000000000000001", "run_0000000000000001", "nobody", "hello", "sts_x", "\x00", "é€𝄞"})
@@ -74,6 +74,76 @@ func (d *drawer) item() body {
 	if d.random.oneIn(6) {
 		in["id"] = fmt.Sprintf("%s%016d", eventlog.PrefixItem, d.random.number(6))
 	}
+	if d.random.oneIn(5) {
+		delete(in, "run_date_time")
+		in["after"] = pick(d.random, []string{"0s", "1m", "1d"})
+	}
+	return d.keyed(in)
+}
+
+// keyed gives a key to one new item or run in two.
+func (d *drawer) keyed(in body) body {
+	if d.random.oneIn(2) {
+		in["key"], in["again"] = drawKey(d.random), pick(d.random, []string{"refuse", "keep", "replace"})
+	}
+	return in
+}
+
+func (d *drawer) message() body {
+	lead := d.random.number(4)
+	in := body{"subject": pick(d.random, []string{"lead.created", "lead.created", "lead.closed", "other"}), "data": body{"id": lead}}
+	if d.random.oneIn(3) {
+		in["id"] = fmt.Sprint("delivery-", lead)
+	}
+	return in
+}
+
+// rule returns a rule. One on events has a key and a limit: else rules that match each other make very many items.
+func (d *drawer) rule() body {
+	in := body{
+		"name": d.name("rule"), "function": "hello", "subject": "lead.*", "key": "lead/{{ event.id }}", "active": !d.random.oneIn(6),
+		"after": pick(d.random, []string{"0s", "5s", "1h"}), "again": pick(d.random, []string{"replace", "keep", "add"}),
+		"when": pick(d.random, []string{"", "", "event.id != 1"}), "cancel_on": []any{body{"subject": "lead.closed"}},
+	}
+	if d.random.oneIn(2) {
+		in["subject"] = pick(d.random, []string{"belfry.feed.*.*.failed", "belfry.feed.*.*.created", "belfry.feed.item.*.canceled", "belfry.feed.function.>"})
+		in["key"], in["again"], in["at_most_every"] = d.name("alarm"), pick(d.random, []string{"replace", "keep"}), "1m"
+	}
+	return in
+}
+
+// ofRules returns a request of a verb that only messages or rules have; nil for other verbs.
+func (d *drawer) ofRules(verb string) body {
+	switch verb {
+	case "message.send":
+		return d.message()
+	case "message.send_many":
+		return body{"messages": []any{d.message(), d.message(), pick(d.random, []body{d.message(), {"data": 1}})}}
+	case "rule.create":
+		return d.create("rule", d.rule())
+	case "rule.update":
+		in := d.rule()
+		in["id"] = d.id("rule")
+		return in
+	case "rule.test":
+		return pick(d.random, []body{{"id": d.id("rule"), "event": body{"id": 1}}, {"id": d.id("rule"), "run": d.id("run")}, d.rule()})
+	}
+	return nil
+}
+
+// byKey lets one request in three name its item or run by a key, and one list or bulk change in three select by key.
+func (d *drawer) byKey(verb string, in body) body {
+	entity, action, _ := strings.Cut(verb, ".")
+	switch {
+	case action == "run" && entity != "trigger":
+		return d.keyed(in)
+	case entity != "item" && entity != "run", !d.random.oneIn(3):
+	case slices.Contains([]string{"list", "count", "cancel_many", "update_many", "retry_many"}, action):
+		in["key"] = pick(d.random, []string{drawKey(d.random), "lead/*"})
+	case in["id"] != nil && action != "create":
+		delete(in, "id")
+		in["key"] = drawKey(d.random)
+	}
 	return in
 }
 
@@ -98,7 +168,8 @@ func (d *drawer) create(entity string, in body) body {
 func (d *drawer) draw() (verb string, in body) {
 	verb = pick(d.random, d.verbs)
 	entity, action, _ := strings.Cut(verb, ".")
-	switch {
+	switch in = d.ofRules(verb); {
+	case in != nil:
 	case verb == "function.create":
 		in = d.create(entity, body{"name": d.name("function"), "code": "pass"})
 	case verb == "user.create":
@@ -156,12 +227,12 @@ func (d *drawer) draw() (verb string, in body) {
 		if verb == "run.retry" && d.random.oneIn(3) {
 			in["data"] = d.data()
 		}
-	case entity == "cluster", verb == "audit.verify":
+	case entity == "cluster", verb == "audit.verify", verb == "function.templates":
 		in = body{}
 	default:
 		in = body{"id": d.id(entity)}
 	}
-	return verb, in
+	return verb, d.byKey(verb, in)
 }
 
 // mutate changes one value in a request, at any depth.

@@ -76,6 +76,7 @@ func judgeSeed(t *testing.T, seed uint64, all *tally) {
 // tally is the sum of several worlds.
 type tally struct {
 	worlds, operations, events, runs int
+	ofRules, keyed                   int           // items that rules have made; items with a key
 	keepers                          int           // worlds with the product's keepers
 	elections, transfers             int           // leaders that have decided, and orderly changes of the leader
 	lived                            time.Duration // simulated time
@@ -91,6 +92,14 @@ func (a *tally) add(w *World, v *check.Verdict) {
 	for _, f := range w.faults.all() {
 		a.faults[f.Kind]++
 	}
+	for _, i := range v.Items {
+		if i.Rule() != "" {
+			a.ofRules++
+		}
+		if i.Key() != "" {
+			a.keyed++
+		}
+	}
 	a.elections += v.Openings
 	a.transfers += w.raft.transfers
 	if w.plan.keepers {
@@ -99,8 +108,8 @@ func (a *tally) add(w *World, v *check.Verdict) {
 }
 
 func (a *tally) String() string {
-	s := fmt.Sprintf("%d worlds, %.0f simulated hours, %d operations, %d events, %d lines in journals, %d worlds with keepers, %d elections, %d orderly transfers; faults:\n",
-		a.worlds, a.lived.Hours(), a.operations, a.events, a.runs, a.keepers, a.elections, a.transfers)
+	s := fmt.Sprintf("%d worlds, %.0f simulated hours, %d operations, %d events, %d lines in journals, %d items of rules, %d with keys, %d worlds with keepers, %d elections, %d orderly transfers; faults:\n",
+		a.worlds, a.lived.Hours(), a.operations, a.events, a.runs, a.ofRules, a.keyed, a.keepers, a.elections, a.transfers)
 	for _, kind := range slices.Sorted(maps.Keys(a.faults)) {
 		s += fmt.Sprintf("  %7d  %s\n", a.faults[kind], kind)
 	}

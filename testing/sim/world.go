@@ -171,6 +171,9 @@ func (w *World) live() {
 		first.createFunction(fmt.Sprintf("function-%d", n))
 	}
 	w.functions = first.functions
+	for n, c := range w.clients {
+		c.createRule(n == 0)
+	}
 	w.faultRate.now.Store(fewFaults)
 
 	var load sync.WaitGroup
@@ -205,6 +208,7 @@ func (w *World) recover() {
 	w.faults.end(healed)
 	time.Sleep((lateMax + 10) * w.plan.scale)
 	w.judgeProgress(healed)
+	w.resumeRules()
 	w.deleteTriggers()
 	for range 200 { // some runs wait for several retries
 		if w.open() == 0 {
