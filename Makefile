@@ -7,7 +7,7 @@ GOLANGCI_LINT_VERSION := v2.15.0
 GOLANGCI_LINT := bin/golangci-lint-$(GOLANGCI_LINT_VERSION)
 
 .DEFAULT_GOAL := help
-.PHONY: help build run cluster test check modules compat race release sim-short chaos-short lint ui ui-built bench kill9 triggers sim requests chaos faults grow upgrade pythons
+.PHONY: help build run cluster test check modules compat race release sim-short chaos-short lint ui ui-built bench kill9 messages triggers sim requests chaos faults grow upgrade pythons
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / {printf "  make %-8s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -102,6 +102,10 @@ bench: ## run the benchmarks of testing/bench
 
 kill9: ## kill a node (kill -9) during 5,000 items and 10,000 races of cancel and claim
 	KILL9_ITEMS=5000 KILL9_SECONDS=20 RACES=10000 $(GO) test -count=1 -run 'TestKill9|TestCancelRaces' -v -timeout 20m ./testing/cluster
+
+KILL9_MESSAGES ?= 100000
+messages: ## kill one node, and the leader of three, during KILL9_MESSAGES (100000) messages
+	KILL9_MESSAGES=$(KILL9_MESSAGES) $(GO) test -count=1 -run TestMessagesKill9 -parallel 1 -v -timeout 20m ./testing/cluster
 
 triggers: ## kill a node that fires 50 triggers a second; pause them; fire 10,000 at once
 	TRIGGERS=50 TRIGGER_SECONDS=120 TRIGGER_KILLS=3 PAUSE_SECONDS=120 CHANGE_SECONDS=60 MINUTE_TRIGGERS=10000 $(GO) test -count=1 -run 'TestTriggersKill9|TestPauseRaces|TestScheduleChanges|TestManyTriggersAtOneMoment' -v -timeout 30m ./testing/cluster
