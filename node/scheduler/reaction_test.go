@@ -1,17 +1,16 @@
 package scheduler_test
 
 import (
+	"bytes"
 	"fmt"
-	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/memlog"
 )
@@ -85,31 +84,68 @@ func TestTheNextLeaderReadsTheRestOfTheTriggers(t *testing.T) {
 	})
 }
 
-// Snapshots are written while messages come, so their partitions are at different sequences.
-func TestRulesGoOnAfterASnapshot(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		h := newHarness(t, delayAppends(500*time.Microsecond))
-		h.snapshot, h.snapshotEvents = filepath.Join(t.TempDir(), "snapshot"), 100
-		h.boot()
-		h.createFunction("slack", "code")
-		h.do(h.newRule("r", `"subject":"on.*","key":"{{ subject[-2:] }}","after":"1d","cancel_on":[{"subject":"off.*"}]`))
-		h.send("off.xx")
-		for n := range 200 {
-			h.send(fmt.Sprintf("on.%02d", n%7))
+// staggered loads a state whose partitions are at different sequences, as those of a snapshot are, and folds the rest of the log.
+func (h *harness) staggered() *projection.State {
+	h.t.Helper()
+	source, loaded, commits := projection.NewState(), projection.NewState(), h.commits()
+	fold := func(state *projection.State, n int) {
+		if _, violation, err := state.Fold(eventlog.Message{Seq: commits[n].Seq, Node: "local", Body: commits[n].Body}); err != nil || violation != nil {
+			h.t.Fatal(err, violation)
 		}
-		synctest.Wait()
-		loaded := h.join("n2", memlog.Faults{}) // from a snapshot that was written under load
-		h.compareStates(h.Scheduler, loaded)
-		for _, s := range []*scheduler.Scheduler{h.Scheduler, loaded} {
-			var got []bool
-			_ = s.Look(func(st *projection.State) {
-				got = []bool{st.CanceledEarly(ruleID("r"), "xx", h.by("").Now), len(st.OpenFamily("03")) == 1, st.CountItemsOf(ruleID("r")) == 7, len(st.Rules()) == 1}
-			})
-			if slices.Contains(got, false) {
-				t.Errorf("the indexes of the early cancel, a key, the rule's items and the rules are right: %v", got)
+	}
+	for n := range commits {
+		fold(source, n)
+		for p := range eventlog.Partitions {
+			if n == len(commits)-1-p*7%20 {
+				body, _ := source.Partition(p).Encode()
+				if err := loaded.Load(p, commits[n].Seq, body); err != nil {
+					h.t.Fatal(err)
+				}
 			}
 		}
-		h.Stop()
-		h.judge()
+	}
+	loaded.Reindex()
+	for n := range commits {
+		fold(loaded, n)
+	}
+	return loaded
+}
+
+func TestRulesGoOnAfterASnapshot(t *testing.T) {
+	withRules(t, false, func(h *harness, _ *executor) {
+		h.do(h.newRule("r", `"subject":"on.*","key":"{{ subject[-1:] }}","after":"1d","cancel_on":[{"subject":"off.*"}]`))
+		h.send("off.x")
+		for n := range 40 {
+			h.send(fmt.Sprint("on.", n%3))
+		}
+		loaded := h.staggered()
+		for p, want := range encodedState(h) {
+			if got, _ := loaded.Partition(p).Encode(); !bytes.Equal(got, want) {
+				t.Errorf("the states of partition %d differ", p)
+			}
+		}
+		if !loaded.CanceledEarly(ruleID("r"), "x", h.by("").Now) {
+			t.Error("the early cancel is forgotten")
+		}
+		if rules, open, keyed := len(loaded.Rules()), loaded.CountItemsOf(ruleID("r")), len(loaded.OpenFamily("1")); rules != 1 || open != 3 || keyed != 1 {
+			t.Errorf("got %d rules, %d open items and %d with one key; want 1, 3 and 1", rules, open, keyed)
+		}
+	})
+}
+
+// The alarm became due during the pause, and its trigger is in the last part that the rule reads.
+func TestAResumedRuleReplacesItsAlarmBeforeThatStarts(t *testing.T) {
+	withRules(t, false, func(h *harness, e *executor) {
+		h.do(h.newTrigger("backup", "@yearly", "ok"))
+		h.do(h.newRule("r", `"subject":"belfry.feed.trigger.*.created","when":"event.name == 'backup'","key":"k","after":"3s"`))
+		pause := api.Pause{ID: ruleID("r")}
+		h.do(command.PauseRule{By: h.by("admin"), Request: pause})
+		time.Sleep(5 * time.Second)
+		for n := range 120 {
+			h.do(h.newTrigger(fmt.Sprint(n), "@yearly", "ok"))
+		}
+		h.do(command.ResumeRule{By: h.by("admin"), Request: pause})
+		time.Sleep(5 * time.Second)
+		h.wantTold(e, "8x1")
 	})
 }

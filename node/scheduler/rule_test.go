@@ -17,7 +17,7 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
-// ruleID is the id of the rule that createRule has given a name.
+// ruleID is the id of the rule that newRule has given a name.
 func ruleID(name string) string { return eventlog.PrefixRule + name }
 
 // newRule returns a command that creates a rule, whose name and id suffix are name. It runs the function slack.
