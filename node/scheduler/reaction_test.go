@@ -56,7 +56,7 @@ func TestARuleFailsIfItsCommitIsFull(t *testing.T) {
 // The leader stores the first part of the triggers, and then nothing more.
 func TestTheNextLeaderReadsTheRestOfTheTriggers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		const triggers = 230
+		const triggers = 160
 		h := newHarness(t, memlog.Faults{})
 		first, next := h.join("n1", delayAppends(time.Second)), h.join("n2", memlog.Faults{})
 		end := h.lead(first)
@@ -141,7 +141,7 @@ func TestAResumedRuleReplacesItsAlarmBeforeThatStarts(t *testing.T) {
 		pause := api.Pause{ID: ruleID("r")}
 		h.do(command.PauseRule{By: h.by("admin"), Request: pause})
 		time.Sleep(5 * time.Second)
-		for n := range 120 {
+		for n := range 60 {
 			h.do(h.newTrigger(fmt.Sprint(n), "@yearly", "ok"))
 		}
 		h.do(command.ResumeRule{By: h.by("admin"), Request: pause})

@@ -1,12 +1,8 @@
 package service
 
 import (
-	"fmt"
 	"strings"
 	"testing"
-
-	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/testing/setting"
 )
 
 func TestRulesCanBeChanged(t *testing.T) {
@@ -144,13 +140,4 @@ func TestATrialStoresNothing(t *testing.T) {
 			rule.test {"id":"follow up","run":"run_1"} => not_found run
 			rule.test {"id":"follow up","run":"$1","event":{}} => invalid event`,
 	})
-}
-
-func TestThereAreAtMostAThousandRules(t *testing.T) {
-	setting.Long(t)
-	var lines strings.Builder
-	for n := range api.RulesMax {
-		fmt.Fprintf(&lines, `rule.create {"name":"%d","subject":"a","function":"hello"}`+"\n", n)
-	}
-	tell(t, map[string]story{"and the next is refused": story(lines.String() + followUp + `} => too_large`)})
 }

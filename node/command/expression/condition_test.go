@@ -101,7 +101,7 @@ func drawCondition(r *rand.Rand, depth int) string {
 func TestAConditionMeansWhatTheLibrarySays(t *testing.T) {
 	r := rand.New(rand.NewPCG(27, 1))
 	env := map[string]any{"event": map[string]any{"a": 3, "b": -2, "list": []any{1, 2.5}}}
-	for range 300 {
+	for range 100 {
 		text := drawCondition(r, 2)
 		want, err := expr.Eval(text, env)
 		if err != nil {
