@@ -44,7 +44,7 @@ func typeScript() string {
 	}
 	for _, answer := range []any{
 		api.FunctionVersions{}, api.Previewed{}, api.RunLogs{}, api.TimelineView{}, api.StatsView{}, api.FailuresView{}, api.RetriedMany{},
-		api.CanceledMany{}, api.UpdatedMany{}, api.ClusterStatus{}, api.AuditVerdict{},
+		api.CanceledMany{}, api.UpdatedMany{}, api.ClusterStatus{}, api.AuditVerdict{}, api.RuleTested{}, api.FunctionTemplate{},
 	} {
 		w.name(reflect.TypeOf(answer))
 	}
@@ -74,6 +74,8 @@ func (w typeWriter) name(t reflect.Type) string {
 		return "string"
 	case reflect.TypeFor[jsontext.Value]():
 		return "unknown"
+	case reflect.TypeFor[eventlog.Subjects]():
+		return "string | string[]"
 	case reflect.TypeFor[api.Status]():
 		return "Status"
 	}

@@ -36,6 +36,12 @@ export interface Automation extends Meta {
   steps: Step[]
 }
 
+export interface CancelOn {
+  subject: string | string[]
+  when?: string
+  key?: string
+}
+
 export interface CanceledMany {
   matched: number
   canceled: number
@@ -55,6 +61,16 @@ export interface ClusterStatus {
   stream: StreamStatus
   items: Record<string, number>
   limits: Limits
+}
+
+export interface Effect {
+  rule: string
+  did: string
+  key?: string
+  item?: string
+  run_date_time?: string
+  error?: string
+  times?: number
 }
 
 export interface Error {
@@ -131,6 +147,15 @@ export interface Function extends Meta {
   note?: string
 }
 
+export interface FunctionTemplate {
+  name: string
+  description: string
+  code: string
+  env: string[]
+  retry: RetryInput
+  test: unknown
+}
+
 export interface FunctionVersion {
   version: number
   code: string
@@ -160,10 +185,18 @@ export interface Item extends Meta {
   retry: Retry | null
   /** in place of `function`; automations do not run yet */
   automation?: Ref
+  /** your own name for it, at most 500 characters: no other open item or run has it. It never changes */
+  key?: string
   /** the run whose code created it */
   scheduled_by?: string
+  /** for how many messages of the rule it stands */
+  count?: number
+  /** the ids of the rules that led to it: they do not match its events */
+  led_by?: string[]
   /** the user as whom it runs; default: the caller. Only superusers may choose another user */
   running_user: Ref
+  /** the rule that made it */
+  rule?: Ref
   /** the id of its run, when it has begun */
   run?: string
   started_date?: string
@@ -269,6 +302,66 @@ export interface Retry {
   max_backoff: string
 }
 
+export interface RetryInput {
+  max_attempts?: number
+  backoff?: string
+  multiplier?: number
+  max_backoff?: string
+}
+
+export interface Rule extends Meta {
+  /** for people, at most 10,000 characters */
+  description: string
+  /** the subject of the messages, or a list of up to 20; `*` stands for a word and `>` for the rest */
+  subject: string | string[]
+  /** a condition over `event` and `subject`; without it, each message matches */
+  when?: string
+  /** the key of its items, with `{{ expressions }}` */
+  key?: string
+  /** how long after the message the item is due */
+  after?: string
+  /** the function that it runs; or give `automation` */
+  function?: Ref
+  /** in place of `function`; automations do not run yet */
+  automation?: Ref
+  /** an object whose texts may have `{{ expressions }}`; without it, the function gets the message */
+  data?: Record<string, unknown>
+  /** up to 20 objects with `subject`, `when` and `key`: messages that cancel the items of the key */
+  cancel_on: CancelOn[]
+  /** `replace`, `keep` or `add`: what a message does while an item with its key waits */
+  again: string
+  /** the least time between the starts of two items with the same key */
+  at_most_every?: string
+  /** `false` while it is paused */
+  active: boolean
+  /** the user as whom it runs; default: the caller. Only superusers may choose another user */
+  running_user: Ref
+  pause_reason?: string
+  /** how many messages asked for an item */
+  matched: number
+  /** how many items it has made */
+  created: number
+  /** how many items `cancel_on` has canceled */
+  canceled: number
+  /** how many messages it could not act on */
+  failed: number
+  /** how many of its items have not ended */
+  open: number
+  last_matched_date?: string
+  /** why it failed last */
+  last_error?: string
+  last_error_date?: string
+}
+
+export interface RuleTested {
+  item?: TestedItem
+  why?: string
+  failed?: boolean
+  effects: Effect[]
+  subject: string
+  event: unknown
+}
+
 export interface Run extends Meta {
   /** `kind` and `id` of the item, trigger, function or automation that started it */
   source: Source
@@ -294,6 +387,10 @@ export interface Run extends Meta {
   retry_of?: string
   /** somebody tried the function while writing it */
   try?: boolean
+  /** that of its item, or of the call */
+  key?: string
+  /** the rule that made its item */
+  rule?: Ref
   /** of the last attempt */
   executor?: string
   started_date?: string
@@ -373,6 +470,23 @@ export interface StreamStatus {
   replicas: number
   leader: string
   meta_leader?: string
+}
+
+export interface TestedItem {
+  name: string
+  description: string
+  run_date_time: string
+  function?: Ref
+  data: Record<string, unknown>
+  running_user: string
+  priority: number
+  retry: Retry | null
+  automation?: Ref
+  key?: string
+  scheduled_by?: string
+  rule?: string
+  count?: number
+  led_by?: string[]
 }
 
 export interface TimelineRow {
