@@ -181,7 +181,7 @@ func newFilter(r *http.Request) (filter, *api.Error) {
 		return f, err
 	}
 	if f.entity != "" && !eventlog.Entity(f.entity).Known() {
-		return f, api.Errorf(api.Invalid, "entity", "there are no events of %q: use item, run, trigger, function, automation or user", f.entity)
+		return f, api.Errorf(api.Invalid, "entity", "there are no events of %q: use item, run, trigger, rule, message, function, automation or user", f.entity)
 	}
 	if err := api.CheckID("id", f.id); err != nil {
 		return f, err
