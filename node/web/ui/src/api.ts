@@ -2,7 +2,7 @@
 
 import type { Trigger as Answer } from "./records"
 
-export type { Error as Failure, Function as Func, Item, LogLine as Line, Meta, Ref, Retry, Run, Status } from "./records"
+export type { Error as Failure, Function as Func, Item, LogLine as Line, Meta, Ref, Retry, Rule, Run, Status } from "./records"
 export type Trigger = Answer & { time_zone: string } // the API always names the zone
 export type Data = Record<string, unknown>
 export interface Page<R> {
@@ -97,7 +97,7 @@ export async function each<R extends { name: string }>(records: R[], act: (recor
 /** What this page knows of the log. Pages that ask the same after the same change share one answer. */
 export const known = { seq: 0, wroteAt: -Infinity }
 
-const reads = /\.(get|list|count|timeline|recent|stats|failures|versions|status|events|at|preview)$/
+const reads = /\.(get|list|count|timeline|recent|stats|failures|versions|status|events|at|preview|templates)$/
 const ownChange = 1000 // ms in which an answer may not be older than what was changed here
 
 async function send<T>(name: string, input: object, id: string, signal?: AbortSignal): Promise<T> {

@@ -5,8 +5,11 @@ import { moment } from "./time"
 type Values = Record<string, unknown>
 
 /** What Belfry itself sets: it follows from other fields, or says who changed them. */
-const derived = ["id", "created_date", "created_by", "modified_date", "modified_by", "revision", "seq", "version", "words", "next_run", "last_run", "anchor", "decided_up_to"]
-const names: Record<string, string> = { cron_schedule: "schedule", run_date_time: "due", running_user: "runs as", on_executor_loss: "if its executor is lost", env: "variables" }
+const derived = [
+  "id", "created_date", "created_by", "modified_date", "modified_by", "revision", "seq", "version", "words", "next_run", "last_run", "anchor", "decided_up_to",
+  "matched", "created", "canceled", "failed", "open", "last_matched_date", "last_error", "last_error_date", "led_by",
+]
+const names: Record<string, string> = { cron_schedule: "schedule", run_date_time: "due", running_user: "runs as", on_executor_loss: "if its executor is lost", env: "variables", when: "condition" }
 const longest = 80 // characters of a value
 
 const isObject = (value: unknown): value is Values => typeof value === "object" && value !== null && !Array.isArray(value)

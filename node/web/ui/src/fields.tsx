@@ -1,4 +1,4 @@
-// Fields that the forms of schedules and of scheduled items share.
+// Fields that the forms of schedules, scheduled items and rules share.
 import type { ComponentChildren } from "preact"
 import { useEffect, useRef } from "preact/hooks"
 import { ask, askAll, failure, Question, type ApiError, type Data, type Meta, type Page, type Ref, type Retry } from "./api"
@@ -20,10 +20,10 @@ export function NameField({ of, copy, error }: { of?: Meta; copy?: boolean; erro
 }
 
 /** All records of a kind; undefined while they load. */
-const useRecords = (entity: "function" | "user") => useAnswer<Page<Meta>>(entity + ".list", {}, [entity], askAll).value?.records
+const useRecords = (entity: "function" | "user" | "rule") => useAnswer<Page<Meta>>(entity + ".list", {}, [entity], askAll).value?.records
 
 /** All records of a kind by their ids, sorted by name. */
-export const useNames = (entity: "function" | "user", also?: Ref) => namesOf(useRecords(entity), also)
+export const useNames = (entity: "function" | "user" | "rule", also?: Ref) => namesOf(useRecords(entity), also)
 
 function namesOf(records: Meta[] = [], also?: Ref): Record<string, string> {
   const names: [string, string][] = records.map(record => [record.id, record.name])
@@ -117,7 +117,7 @@ export function changed(before: object, after: object): object {
  * Updates the record that a form was opened with. If others have changed it since, it says what, and asks
  * whether to go on.
  */
-export function useUpdate<R extends Meta>(entity: "trigger" | "item" | "function", record?: R): (input: object) => Promise<R> {
+export function useUpdate<R extends Meta>(entity: "trigger" | "item" | "function" | "rule", record?: R): (input: object) => Promise<R> {
   const seen = useRef(record)
   return async input => {
     for (;;) {

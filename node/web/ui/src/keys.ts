@@ -19,7 +19,7 @@ export const keys: [string, string][] = [
   ["e  m", "change, move"],
   ["x", "select the row"],
   ["Ctrl S", "save"],
-  ["Ctrl Enter", "try the function"],
+  ["Ctrl Enter", "try the function or the rule"],
   ["?", "show the keys"],
 ]
 

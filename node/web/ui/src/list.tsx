@@ -174,11 +174,12 @@ export function pastFilter(): Record<string, string> {
   return { since: new Date(Math.floor(now.peek() / minute - parseInt(range) * 60) * minute).toISOString() }
 }
 
-/** A filter by function, or by the user that something runs as. A single user is no choice. */
-export function RefChoice({ of }: { of: "function" | "user" }) {
-  const names = useNames(of)
-  if (of === "user" && Object.keys(names).length < 2) return null
-  return <Choice name={of === "user" ? "running_user" : of} label={of === "user" ? "User" : "Function"} options={{ "": `Any ${of}`, ...names }} />
+/** A filter by function, by rule, or by the user that something runs as. A single user is no choice. */
+export function RefChoice({ of }: { of: "function" | "user" | "rule" }) {
+  const rule = of === "rule" && place.value.query.get(of) // it may have been deleted
+  const names = useNames(of, rule ? { id: rule } : undefined)
+  if (Object.keys(names).length < { function: 0, rule: 1, user: 2 }[of]) return null
+  return <Choice name={of === "user" ? "running_user" : of} label={{ function: "Function", rule: "Rule", user: "User" }[of]} options={{ "": `Any ${of}`, ...names }} />
 }
 
 export const statusOptions = { "": "Any status", Queued: "Queued", Processing: "Running", Completed: "Completed", Failed: "Failed", Canceled: "Canceled" }

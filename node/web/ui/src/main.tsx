@@ -16,6 +16,8 @@ import { FunctionPage } from "./pages/function"
 import { Functions } from "./pages/functions"
 import { ItemPage } from "./pages/item"
 import { Items } from "./pages/items"
+import { RulePage } from "./pages/rule"
+import { Rules } from "./pages/rules"
 import { RunPage } from "./pages/run"
 import { Runs } from "./pages/runs"
 import { SchedulePage } from "./pages/schedule"
@@ -29,6 +31,7 @@ const pages: Record<string, Entry> = {
   "": { title: "Timeline", list: Timeline },
   schedules: { title: "Schedules", list: Schedules, record: SchedulePage, count: "trigger" },
   items: { title: "Scheduled items", list: Items, record: ItemPage, count: "item" },
+  rules: { title: "Rules", list: Rules, record: RulePage },
   runs: { title: "Runs", list: Runs, record: RunPage },
   functions: { title: "Functions", list: Functions, record: FunctionPage },
   audit: { title: "Audit", list: Audit },

@@ -51,7 +51,7 @@ export function When({ at, away = true, seconds }: { at?: string; away?: boolean
 
 /** The address of a record by its id. */
 export function addressOf(id: string): string {
-  const folders: Record<string, string> = { fun: "functions", sts: "schedules", sci: "items", run: "runs" }
+  const folders: Record<string, string> = { fun: "functions", sts: "schedules", sci: "items", run: "runs", rul: "rules" }
   const folder = folders[id.split("_")[0]!]
   return folder ? `/${folder}/${id}` : ""
 }
@@ -156,7 +156,7 @@ export const reasonField = (error?: ApiError) =>
 
 export type Fields = Record<string, string>
 
-const fieldsOf = (form: HTMLFormElement): Fields => Object.fromEntries([...new FormData(form)].map(([name, value]) => [name, String(value)]))
+export const fieldsOf = (form: HTMLFormElement): Fields => Object.fromEntries([...new FormData(form)].map(([name, value]) => [name, String(value)]))
 
 /** Names the fields of an error as the form does: “Not after” instead of ends_at. */
 function withLabels(error: ApiError, form: HTMLFormElement | null): ApiError {

@@ -9,7 +9,7 @@ import { type Event, type Events, itself, Said } from "./history"
 import { Verify } from "./verify"
 
 const kinds = {
-  "": "Any kind", function: "Functions", trigger: "Schedules", item: "Scheduled items", run: "Runs", user: "Users", automation: "Automations",
+  "": "Any kind", function: "Functions", trigger: "Schedules", item: "Scheduled items", run: "Runs", rule: "Rules", message: "Messages", user: "Users", automation: "Automations",
   node: "Nodes", partitions: "Partitions",
 }
 /** Stands for all actors. It is no id of a user. */
@@ -61,7 +61,7 @@ export function Audit() {
       {events.length
         ? <table>
           <thead><tr><th>When</th>{!id && <th>Record</th>}<th>What happened</th><th>By</th><th><span class="unseen">Details</span></th></tr></thead>
-          <tbody>{events.map(event => <Row key={event.id} event={event} name={id ? undefined : names[event.subject] ?? event.subject} />)}</tbody>
+          <tbody>{events.map(event => <Row key={event.id} event={event} name={id ? undefined : event.entity === "message" ? event.data.subject : names[event.subject] ?? event.subject} />)}</tbody>
         </table>
         : <Empty answer={answer} what="events">{next ? "Nothing fits in the latest part of the log." : "No event fits."}</Empty>}
     </div>
@@ -115,7 +115,7 @@ function Row({ event, name }: { event: Event; name?: string }) {
 
 /** The event as it is stored, and the record right after it. */
 function Details({ event }: { event: Event }) {
-  const isRecord = event.entity !== "node" && event.entity !== "partitions"
+  const isRecord = !["node", "partitions", "message"].includes(event.entity)
   const then = useAnswer<object>("audit.at", isRecord ? { id: event.subject, seq: event.seq } : undefined)
   return <div class="two first">
     <div><h2>The event</h2><pre>{json(event)}</pre></div>
@@ -130,6 +130,7 @@ function RecordSearch() {
   const input = words ? { name: words, limit: 5 } : undefined
   const found = [
     ["schedule", useAnswer<Page<Meta>>("trigger.list", input)], ["function", useAnswer<Page<Meta>>("function.list", input)],
+    ["rule", useAnswer<Page<Meta>>("rule.list", input)],
     ["item", useAnswer<Page<Meta>>("item.list", input && { ...input, order: "due" })], ["user", useAnswer<Page<Meta>>("user.list", input)],
   ] as const
   const records = found.flatMap(([kind, answer]) => (answer.value?.records ?? []).map(record => ({ kind, ...record })))

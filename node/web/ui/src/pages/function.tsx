@@ -9,8 +9,9 @@ import { place, setQuery } from "../route"
 import { CodeNote, keepNote } from "./code-note"
 import { Settings } from "./settings"
 import { Stats } from "./stats"
+import { SendTest, useTemplates } from "./templates"
 import { Try } from "./try"
-import { UsedBy, Uses } from "./uses"
+import { UsedBy, useRules, Uses } from "./uses"
 import { Versions } from "./versions"
 
 export function FunctionPage({ id }: { id: string }) {
@@ -34,6 +35,7 @@ function Edit({ f, saved }: { f: Func; saved: (f: Func) => void }) {
   const [error, setError] = useState<ApiError>()
   const [problem, setProblem] = useState<Problem>()
   const [compared, setCompared] = useState(false)
+  const templates = useTemplates(), rules = useRules()
   const text = useRef("")
   text.current = draft?.code ?? f.code
   const conflict = draft && draft.version !== f.version
@@ -74,7 +76,7 @@ function Edit({ f, saved }: { f: Func; saved: (f: Func) => void }) {
 
   return <>
     <div class="head">
-      <h1>{f.name}</h1><span class="soft">version {f.version} · used by <Uses id={f.id} live /></span><span class="grow" />
+      <h1>{f.name}</h1><span class="soft">version {f.version} · used by <Uses id={f.id} rules={rules} live /></span><span class="grow" />
       <Action act={() => setQuery({ version: String(f.version) })}>Versions</Action>
       <Action main shortcut="Ctrl s" act={() => save()}>Save the code <kbd>Ctrl S</kbd></Action>
     </div>
@@ -95,7 +97,10 @@ function Edit({ f, saved }: { f: Func; saved: (f: Func) => void }) {
           : <p><small>The next run uses what you save. Esc, then Tab leaves the editor.</small></p>}
         <Settings f={f} saved={saved} />
       </div>
-      <div><Try f={f} unsaved={!!draft} save={save} failed={next => { if (!draft) setProblem(next) }} /><Stats filter={{ function: f.id }} /><UsedBy f={f} /></div>
+      <div>
+        <SendTest f={f} templates={templates} save={draft && save} />
+        <Try f={f} unsaved={!!draft} save={save} failed={next => { if (!draft) setProblem(next) }} /><Stats filter={{ function: f.id }} /><UsedBy f={f} rules={rules} />
+      </div>
     </div>
   </>
 }

@@ -3,17 +3,18 @@ import { ask, failure, type ApiError, type Func } from "../api"
 import { Code, problemOf } from "../code"
 import { useKept } from "../kept"
 import { filtersOf, NewRows, Pages, Search, useList } from "../list"
-import { Action, Empty, ErrorNote, say, useHeading, When } from "../parts"
+import { Action, askFirst, Empty, ErrorNote, say, useHeading, When } from "../parts"
 import { go, goBack, place, replace } from "../route"
 import { keepNote } from "./code-note"
-import { Uses } from "./uses"
+import { Needs, settingsOf, type Template, titleOf, useTemplates } from "./templates"
+import { useRules, Uses } from "./uses"
 
 export function Functions() {
   return place.value.query.has("new") ? <NewFunction /> : <FunctionList />
 }
 
 function FunctionList() {
-  const list = useList<Func>("function.list", filtersOf("name"), ["function"])
+  const list = useList<Func>("function.list", filtersOf("name"), ["function"]), rules = useRules()
   return <>
     <div class="head">
       <h1>Functions</h1><span class="grow" />
@@ -28,7 +29,7 @@ function FunctionList() {
           <tbody>{list.value.map(f => <tr key={f.id}>
             <td><a href={"/functions/" + f.id} data-row>{f.name}</a>{f.description && <div><small>{f.description}</small></div>}</td>
             <td class="num" data-label="version">{f.version}</td>
-            <td data-label="used by"><Uses id={f.id} /></td>
+            <td data-label="used by"><Uses id={f.id} rules={rules} /></td>
             <td><When at={f.modified_date} /> <small>by {f.modified_by}</small></td>
           </tr>)}</tbody>
         </table>
@@ -51,16 +52,22 @@ def execute(current_user: User, **kwargs):
 `
 
 function NewFunction() {
-  const [kept, keep] = useKept<{ name: string; code: string }>("new function")
+  const [kept, keep] = useKept<{ name: string; code: string; template?: Template }>("new function")
   const [error, setError] = useState<ApiError>()
   const field = useRef<HTMLInputElement>(null)
   useHeading("New function")
   useLayoutEffect(() => field.current!.focus(), [])
   useEffect(() => { if (error?.field === "name") field.current!.focus() }, [error])
-  const { name, code } = kept ?? { name: "", code: example }
+  const templates = useTemplates()
+  const { name, code, template } = kept ?? { name: "", code: example }
+  const begin = (next?: Template) => {
+    const act = () => { keep({ name: name && name !== template?.name ? name : next?.name ?? "", code: next?.code ?? example, template: next }); setError(undefined) }
+    if (code === (template?.code ?? example)) act()
+    else askFirst({ title: "Replace your code?", says: "What you have typed here is not saved.", yes: "Replace it", no: "Keep it", act })
+  }
   const create = async () => {
     try {
-      const made = await ask<Func>("function.create", { name, code })
+      const made = await ask<Func>("function.create", { name, code, ...(template && settingsOf(template)) })
       keep(undefined)
       keepNote(made)
       say(`${made.name} is saved`)
@@ -76,9 +83,14 @@ function NewFunction() {
       <Action act={() => goBack("/functions")}>Cancel</Action>
       <Action main shortcut="Ctrl s" act={create}>Create <kbd>Ctrl S</kbd></Action>
     </div>
-    <div class="field"><label>Name<input ref={field} value={name} onInput={event => { keep({ name: event.currentTarget.value, code }); setError(undefined) }} /></label></div>
+    <div class="field buttons" role="group" aria-label="Start from">
+      <small>Start from</small>
+      {[undefined, ...templates].map(t => <button key={t?.name} type="button" aria-pressed={t?.name === template?.name} onClick={() => begin(t)}>{t ? titleOf(t) : "An example"}</button>)}
+    </div>
+    <div class="field"><label>Name<input ref={field} value={name} onInput={event => { keep({ name: event.currentTarget.value, code, template }); setError(undefined) }} /></label></div>
+    {template && <p>{template.description}. <Needs template={template} /> Create it, and you can send a test.</p>}
     <ErrorNote error={error} />
-    <Code text={code} label="Code" problem={problemOf(error)} changed={next => { if (next !== code) keep({ name, code: next }); setError(undefined) }} />
+    <Code text={code} label="Code" problem={problemOf(error)} changed={next => { if (next !== code) keep({ name, code: next, template }); setError(undefined) }} />
     <p><small>Python. Belfry calls <code>execute</code> with the user and the data. Esc, then Tab leaves the editor.</small></p>
   </>
 }

@@ -3,8 +3,9 @@ import { useEffect, useState } from "preact/hooks"
 import { ask } from "../api"
 import { differences } from "../differences"
 import { now, useAnswer } from "../live"
-import { Empty } from "../parts"
+import { count, Empty } from "../parts"
 import { moment, span, utc } from "../time"
+import type { Effect } from "../records"
 
 export interface Event {
   id: string
@@ -15,6 +16,7 @@ export interface Event {
   entity: string
   revision: number
   seq: number
+  place: string
   data: Record<string, any> // eslint-disable-line @typescript-eslint/no-explicit-any -- each type of event has its own
 }
 
@@ -40,7 +42,19 @@ export function Said({ event }: { event: Event }) {
     Promise.all([at(event.seq - 1), at(event.seq)]).then(([before, after]) => setChanges(differences(before, after)), () => {}) // the names of the fields stay
     return () => abort.abort()
   }, [event.id])
+  if (event.entity === "message") return <>{(event.data.effects as Effect[]).map((effect, n) => <>{n > 0 && "; "}<Did effect={effect} /></>)}</>
   return <>{changes.length ? "changed " + changes.join("; ") : sentence(event)}</>
+}
+
+/** What a rule did with a message. */
+function Did({ effect: e }: { effect: Effect }) {
+  const item = <a class="text" href={"/items/" + e.item}>an item</a>
+  const did = {
+    created: <>made {item}{e.run_date_time && `, due ${moment(e.run_date_time, now.peek())}`}</>, kept: <>counted it in {item} that waits</>,
+    replaced: <>replaced {item}</>, canceled: <>canceled {item}</>, remembered: "found no item to cancel", withheld: "made no item, as its cancel came first",
+    failed: `failed${e.times ? ` ${e.times} times` : ""}: ${e.error}`,
+  }[e.did]
+  return <><a class="text" href={"/rules/" + e.rule}>a rule</a> {did ?? e.did}{e.key && e.key !== e.rule && <> <small class="mono">{e.key}</small></>}</>
 }
 
 /** "paused: new provider". */
@@ -52,7 +66,8 @@ function sentence(event: Event): string {
   switch (verb) {
     case "created":
       if (event.entity === "run") return d.retry_of ? "an earlier run was repeated" : "started by hand"
-      return (event.revision > 1 ? "brought back" : "created") + (d.run_date_time ? `, due ${moment(d.run_date_time, now.peek())}` : d.cron_schedule ? `: ${d.cron_schedule}` : "")
+      if (event.entity === "rule") return `created, for ${[d.subject].flat().join(" and ")}`
+      return (event.revision > 1 ? "brought back" : d.rule ? "created by a rule" : "created") + (d.run_date_time ? `, due ${moment(d.run_date_time, now.peek())}` : d.cron_schedule ? `: ${d.cron_schedule}` : "")
     case "updated":
       if (d.resolved && event.entity !== "user") return d.resolved.until_seq ? `is done with “${d.resolved.error}”` : `says that “${d.resolved.error}” needs attention again`
       return "changed " + Object.keys(d).filter(name => !["version", "next_run", "anchor"].includes(name)).join(", ").replaceAll("_", " ")
@@ -63,6 +78,7 @@ function sentence(event: Event): string {
     case "skipped": return `${d.count > 1 ? d.count + " runs" : "a run"} skipped: ${skips[d.reason] ?? d.reason}`
     case "completed": return "completed" + (d.started_date && d.finished_date ? ` in ${span(+new Date(d.finished_date) - +new Date(d.started_date))}` : "")
     case "failed": return `failed${error}`
+    case "read": return `looked at ${count(d.triggers?.length ?? 0, "existing schedule")}`
     case "opened": return `started, version ${d.version}`
     case "marked": return "confirmed that it can store, for a strong read"
     case "moved": return d.from ? `${d.partitions.length} moved from ${d.from} to ${d.to}` : `given to ${d.to}, as the event log began`

@@ -2,11 +2,12 @@ import { useState } from "preact/hooks"
 import { ask, type Item } from "../api"
 import { checkDue, useUpdate } from "../fields"
 import { useAnswer } from "../live"
-import { Action, askFirst, Dialog, Empty, type Fields, Form, json, reasonField, RefLink, say, StatusMark, useHeading, When } from "../parts"
+import { Action, askFirst, count, Dialog, Empty, type Fields, Form, json, reasonField, RefLink, say, StatusMark, useHeading, When } from "../parts"
 import { place, setQuery } from "../route"
 import { fromInput } from "../time"
 import { History } from "./history"
 import { ItemForm, TimeField } from "./item-form"
+import { Held, KeyLink } from "./origin"
 import { RunAgain } from "./run"
 import { Took } from "./runs"
 import { retryWords } from "./schedule"
@@ -32,6 +33,7 @@ export function ItemPage({ id }: { id: string }) {
       {item.run && item.finished_date && <Action shortcut="r" act={() => setOpen("again")}>Run again…</Action>}
       <Action act={() => setQuery({ copy: "1" })}>Copy…</Action>
     </div>
+    {item.rule && item.status === "Queued" && <Held by={item.rule} />}
     {item.description && <p>{item.description}</p>}
     {item.error && <div class="sheet failed"><pre class="pad"><b class="bad">{item.error.type}: {item.error.message}</b>{item.error.traceback && "\n" + item.error.traceback}</pre></div>}
     <div class="two">
@@ -86,6 +88,9 @@ function Settings({ item }: { item: Item }) {
   const rows: [string, unknown][] = [
     ["Due", <When at={item.run_date_time} seconds />],
     [item.automation?.id ? "Automation" : "Function", <RefLink to={item.function ?? item.automation} />],
+    ["Key", item.key && <KeyLink to="items" name={item.key} />],
+    ["Made by the rule", item.rule && <RefLink to={item.rule} />],
+    ["Stands for", item.count && count(item.count, "message")],
     ["Runs as", <RefLink to={item.running_user} />],
     ["Run", item.run && <><a class="text" href={"/runs/" + item.run}>Output and attempts</a>{item.started_date && <> <small>took <Took run={item} /></small></>}</>],
     ["Canceled", item.status === "Canceled" && <>by {item.canceled_by}{item.cancel_reason && `: “${item.cancel_reason}”`}</>],

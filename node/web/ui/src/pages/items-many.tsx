@@ -12,10 +12,10 @@ interface Done { matched: number; canceled?: number; updated?: number }
 
 /** What the filters are, in words. */
 function Filters({ filters }: { filters: Record<string, string> }) {
-  const functions = useNames("function"), users = useNames("user")
-  const { name, function: id = "", running_user: user = "", due_after: from, due_before: to } = filters
+  const functions = useNames("function"), users = useNames("user"), rules = useNames("rule")
+  const { name, key, rule = "", function: id = "", running_user: user = "", due_after: from, due_before: to } = filters
   const words = [
-    name && `name contains “${name}”`, id && `function ${functions[id] ?? id}`, user && `runs as ${users[user] ?? user}`,
+    name && `name contains “${name}”`, key && `key “${key}”`, rule && `rule ${rules[rule] ?? rule}`, id && `function ${functions[id] ?? id}`, user && `runs as ${users[user] ?? user}`,
     from && `due from ${moment(from, now.peek())}`, to && `due before ${moment(to, now.peek())}`,
   ].filter(Boolean)
   return words.length ? <b>{words.join(", ")}</b> : <>these are all there are. Set filters first to choose some</>

@@ -7,6 +7,7 @@ import { go, place } from "../route"
 import { midnight } from "../time"
 import { ItemForm } from "./item-form"
 import { CancelMany, MoveMany } from "./items-many"
+import { Origin } from "./origin"
 
 export function Items() {
   return place.value.query.has("new") ? <ItemForm /> : <ItemList />
@@ -17,7 +18,7 @@ const dueOptions = { "": "Any time", today: "Today", tomorrow: "Tomorrow", "1": 
 
 /** The filters of the address, as item.list, item.count and item.cancel_many take them. */
 function useFilters(): Record<string, string> {
-  const { due, ...filters } = filtersOf("status", "function", "running_user", "name", "due")
+  const { due, ...filters } = filtersOf("status", "function", "running_user", "name", "key", "rule", "due")
   if (!due) return filters
   if (due === "between") return { ...filters, ...filtersOf("due_after", "due_before") }
   if (due === "today") return { ...filters, due_after: midnight(now.value), due_before: midnight(now.value, 1) }
@@ -45,8 +46,10 @@ function ItemList() {
     </div>
     <div class="head">
       <Search label="Name" />
+      <Search label="Key, or lead/42/*" name="key" />
       <Choice name="status" label="Status" options={statusOptions} />
       <RefChoice of="function" />
+      <RefChoice of="rule" />
       <RefChoice of="user" />
       <Choice name="due" label="Due" options={dueOptions} />
       {query.get("due") === "between" && <><Bound name="due_after" label="from" /><Bound name="due_before" label="to" end /></>}
@@ -58,7 +61,7 @@ function ItemList() {
           <tbody>{rows.list.map(item => <tr key={item.id} aria-selected={selection.has(item)}>
             <td>{item.status === "Queued" && <SelectBox of={selection} row={item} />}</td>
             <td><StatusMark status={item.status} /></td>
-            <td><a href={"/items/" + item.id} data-row>{item.name}</a></td>
+            <td><a href={"/items/" + item.id} data-row>{item.name}</a><Origin of={item} /></td>
             <td class="less"><RefLink to={item.function ?? item.automation} /></td>
             <td><When at={item.run_date_time} /></td>
             <td class="mono less says"><Says item={item} /></td>
@@ -79,7 +82,7 @@ function Count({ filters }: { filters: Record<string, string> }) {
   return <span class="soft">{all !== undefined && count(all, "item")}{all !== undefined && queued !== undefined && queued !== all && `, ${queued.toLocaleString("en")} queued`}</span>
 }
 
-function Says({ item }: { item: Item }) {
+export function Says({ item }: { item: Item }) {
   if (item.error) return <span class="bad">{item.error.type}: {item.error.message}</span>
   return <span class="soft">{item.cancel_reason ?? (item.result == null ? "" : JSON.stringify(item.result).slice(0, 80))}</span>
 }

@@ -1,11 +1,12 @@
 import { useState } from "preact/hooks"
-import { type ApiError, ask, failure, type Page, Question, type Run } from "../api"
+import { type ApiError, ask, failure, type Item, type Page, Question, type Run } from "../api"
 import { copy } from "../copy"
 import { now, useAnswer } from "../live"
-import { Action, askFirst, Dialog, Empty, Field, type Fields, Form, json, readData, reasonField, RefLink, say, StatusMark, useHeading, When } from "../parts"
+import { Action, askFirst, count, Dialog, Empty, Field, type Fields, Form, json, readData, reasonField, RefLink, say, StatusMark, useHeading, When } from "../parts"
 import { go } from "../route"
 import { age, dayAndTime, relative, span } from "../time"
 import { History } from "./history"
+import { KeyLink } from "./origin"
 import { Output } from "./output"
 import { Took } from "./runs"
 
@@ -54,6 +55,7 @@ const headingOf = (run: Run) => `${run.finished_date ? run.status === "Completed
 /** Where the run came from, when it ran, and as whom. */
 function Story({ run }: { run: Run }) {
   const late = run.lateness_ms
+  const messages = useAnswer<Item>("item.get", run.rule && run.source.kind === "item" ? { id: run.source.id } : undefined).value?.count ?? 1
   return <p class="soft">
     <RefLink to={run.function ?? run.automation} />{run.function_version ? `, version ${run.function_version}` : ""}.{" "}
     {run.source.kind === "trigger" && <>{run.manual ? "Started by hand from" : "Due by"} <a class="text" href={"/schedules/" + run.source.id}>its schedule</a>, </>}
@@ -61,6 +63,8 @@ function Story({ run }: { run: Run }) {
     {run.source.kind === "call" && <>{run.try ? "Tried" : "Started by hand"} </>}
     <When at={run.scheduled_for} seconds />.{" "}
     {run.started_date && <>It {run.status === "Processing" ? "has run for" : "ran"} <Took run={run} />, started {late === undefined ? "" : `${span(Math.max(0, late))} after it was due, `}as <RefLink to={run.running_user} />{run.executor && <> on <span class="mono">{run.executor}</span></>}, attempt {run.attempt}. </>}
+    {run.rule && <>The rule <RefLink to={run.rule} /> made it{messages > 1 && ` for ${count(messages, "message")}`}. </>}
+    {run.key && <>Its key is <KeyLink to="runs" name={run.key} />. </>}
     {run.retry_at && run.status === "Queued" && <>The next attempt begins <When at={run.retry_at} seconds />. </>}
     {run.cancel_reason && <>Canceled by {run.canceled_by}: {run.cancel_reason}. </>}
     {run.retry_of && <>It repeats <a class="text" href={"/runs/" + run.retry_of}>an earlier run</a>.</>}

@@ -5,11 +5,12 @@ import type { ApiError, Meta, Run } from "../api"
 import { now, useAnswer } from "../live"
 import { place, setQuery } from "../route"
 import { age, span } from "../time"
+import { Origin } from "./origin"
 import { askRunAgain } from "./runs-again"
 
 export function Runs() {
   const filters: { name?: string; status?: string; [filter: string]: unknown } = {
-    ...filtersOf("name", "status", "function", "running_user", "trigger", "item", "failure", "batch"), ...pastFilter(), ...flag("untriggered"), ...flag("in_stats"),
+    ...filtersOf("name", "key", "rule", "status", "function", "running_user", "trigger", "item", "failure", "batch"), ...pastFilter(), ...flag("untriggered"), ...flag("in_stats"),
   }
   const list = useList<Run>("run.list", filters, ["run", "item", "trigger"])
   const status = filters.status ?? "Failed" // of the runs that can be run again here
@@ -23,14 +24,16 @@ export function Runs() {
     </div>
     <div class="head">
       <Search label="Name" />
+      <Search label="Key, or lead/42/*" name="key" />
       <Choice name="status" label="Status" options={statusOptions} />
       <RefChoice of="function" />
+      <RefChoice of="rule" />
       <RefChoice of="user" />
       <PastChoice />
       <Source of="trigger" /><Source of="item" /><Only name="untriggered">Scheduled items, runs by hand</Only><Only name="in_stats">Without canceled runs, repetitions and tries</Only><Only name="failure">Failed alike</Only><Only name="batch">Run again together</Only>
     </div>
     <NewRows list={list} noun="run" />
-    <RunTable list={list} selection={selection} none={filters.name && "No run fits."} />
+    <RunTable list={list} selection={selection} none={filters.name || filters.key ? "No run fits." : undefined} />
     <Pages list={list} />
   </>
 }
@@ -67,7 +70,7 @@ export function RunTable({ list, of, none, selection }: { list: { value?: Run[];
         <tbody>{list.value.map(run => <tr key={run.id} aria-selected={selection?.has(run)}>
           {selection && <td>{selection.rows.includes(run) && <SelectBox of={selection} row={run} />}</td>}
           <td><StatusMark status={run.status} /></td>
-          {!of && <><td><a href={"/runs/" + run.id} data-row>{run.name}</a>{run.try && <small> tried</small>}</td><td class="less"><RefLink to={run.function ?? run.automation} /></td></>}
+          {!of && <><td><a href={"/runs/" + run.id} data-row>{run.name}</a>{run.try && <small> tried</small>}<Origin of={run} /></td><td class="less"><RefLink to={run.function ?? run.automation} /></td></>}
           <td>{of ? <a href={"/runs/" + run.id} data-row><When at={run.scheduled_for} /></a> : <When at={run.scheduled_for} />}{of && run.manual && <small> by hand</small>}</td>
           <td class="num" data-label={run.status === "Processing" ? "for" : "took"}><Took run={run} /></td>
           <td class="mono less says"><Says run={run} /></td>

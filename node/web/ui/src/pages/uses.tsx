@@ -1,6 +1,6 @@
-// What uses a function: schedules and queued items.
+// What uses a function: schedules, rules and queued items.
 import { useState } from "preact/hooks"
-import { ApiError, ask, askAll, each, type Func, type Page, type Trigger } from "../api"
+import { ApiError, ask, askAll, each, type Func, type Page, type Rule, type Trigger } from "../api"
 import { Options } from "../fields"
 import { useAnswer } from "../live"
 import { Action, count, Dialog, Empty, Field, type Fields, Form, say, When } from "../parts"
@@ -14,22 +14,28 @@ function useCounts(id: string, watched: string[]) {
   }
 }
 
+/** All rules; undefined while they load. A page asks once for all of its functions. */
+export const useRules = () => useAnswer<Page<Rule>>("rule.list", {}, ["rule"], askAll).value?.records
+
 /** "2 schedules and 1,204 queued items". */
-export function Uses({ id, live }: { id: string; live?: boolean }) {
+export function Uses({ id, rules, live }: { id: string; rules?: Rule[]; live?: boolean }) {
   const { schedules, items } = useCounts(id, live ? ["item"] : [])
-  if (schedules === undefined || items === undefined) return <span class="soft">…</span>
-  if (!schedules && !items) return <span class="soft">nothing</span>
-  return <span>
-    {schedules > 0 && <a href={"/schedules?function=" + id}>{count(schedules, "schedule")}</a>}{schedules > 0 && items > 0 && " and "}
-    {items > 0 && <a href={`/items?function=${id}&status=Queued`}>{count(items, "queued item")}</a>}
-  </span>
+  if (schedules === undefined || items === undefined || !rules) return <span class="soft">…</span>
+  const own = rules.filter(rule => rule.function?.id === id)
+  const uses = [
+    schedules > 0 && <a href={"/schedules?function=" + id}>{count(schedules, "schedule")}</a>,
+    own.length > 0 && <a href={"/rules?function=" + id}>{count(own.length, "rule")}</a>,
+    items > 0 && <a href={`/items?function=${id}&status=Queued`}>{count(items, "queued item")}</a>,
+  ].filter(Boolean)
+  if (!uses.length) return <span class="soft">nothing</span>
+  return <span>{uses.map((use, n) => <>{n > 0 && (n < uses.length - 1 ? ", " : " and ")}{use}</>)}</span>
 }
 
-export function UsedBy({ f }: { f: Func }) {
+export function UsedBy({ f, rules = [] }: { f: Func; rules?: Rule[] }) {
   const triggers = useAnswer<Page<Trigger>>("trigger.list", { function: f.id, limit: 100 }, ["trigger"])
   const { schedules = 0, items: counted } = useCounts(f.id, ["item"]), items = counted ?? 0
   const [open, setOpen] = useState<"" | "pause" | "resume">("")
-  const records = triggers.value?.records ?? []
+  const records = triggers.value?.records ?? [], own = rules.filter(rule => rule.function?.id === f.id)
   return <div class="sheet pad later">
     <h2>What uses it</h2>
     {records.map(t => <div class="line" key={t.id}>
@@ -38,6 +44,7 @@ export function UsedBy({ f }: { f: Func }) {
       <small>{t.words ?? t.cron_schedule}</small>
     </div>)}
     {schedules > records.length && <p><a class="text" href={"/schedules?function=" + f.id}>All {count(schedules, "schedule")}</a></p>}
+    {own.map(rule => <div class="line" key={rule.id}><a href={"/rules/" + rule.id} data-row>{rule.name}</a><small>{rule.active ? "rule" : "paused rule"}</small></div>)}
     <div class="line"><a href={`/items?function=${f.id}&status=Queued`} data-row>{items ? count(items, "queued item") : counted === 0 ? "No queued items" : "Queued items"}</a></div>
     <div class="line"><a href={"/runs?function=" + f.id} data-row>Its runs</a></div>
     <div class="line"><a href={"/audit?id=" + f.id} data-row>Its history</a></div>
@@ -46,7 +53,7 @@ export function UsedBy({ f }: { f: Func }) {
       {records.some(t => !t.active) && <Action act={() => setOpen("resume")}>Resume what is paused…</Action>}
       <a class="text" href={"/schedules?new=1&function=" + f.id}>Schedule it</a>
     </p>
-    {open === "pause" && <PauseAll f={f} items={items} close={() => setOpen("")} />}
+    {open === "pause" && <PauseAll f={f} rules={own.some(rule => rule.active)} items={items} close={() => setOpen("")} />}
     {open === "resume" && <ResumeAll f={f} close={() => setOpen("")} />}
   </div>
 }
@@ -54,7 +61,7 @@ export function UsedBy({ f }: { f: Func }) {
 const holds: Record<string, string> = { "": "Let them run when they are due", "1d": "Move each one a day later", "7d": "Move each one a week later", cancel: "Cancel them for good" }
 
 /** Pauses the schedules of a function, and moves or cancels its queued items if wanted. */
-function PauseAll({ f, items, close }: { f: Func; items: number; close: () => void }) {
+function PauseAll({ f, rules, items, close }: { f: Func; rules: boolean; items: number; close: () => void }) {
   const active = useAnswer<{ count: number }>("trigger.count", { function: f.id, active: true }, ["trigger"]).value?.count
   const send = async ({ reason, items: hold }: Fields) => {
     const { records } = await askAll<Trigger>("trigger.list", { function: f.id, active: true })
@@ -66,7 +73,7 @@ function PauseAll({ f, items, close }: { f: Func; items: number; close: () => vo
     close()
   }
   return <Dialog title={`Pause all that use ${f.name}`} close={close}>
-    <p>{active ? `${count(active, "active schedule")}. ` : active === 0 && "No schedule of it is active. "}What runs at this moment goes on.</p>
+    <p>{active ? `${count(active, "active schedule")}. ` : active === 0 && "No schedule of it is active. "}What runs at this moment goes on.{rules && " Its rules go on, too: pause each on its own page."}</p>
     <Form send={send} submit="Pause all" close={close}>{error => <>
       {items > 0 && <Field label={`Its ${count(items, "queued item")}`} name="items"><select name="items"><Options of={holds} /></select></Field>}
       <Field label="Reason" name="reason" error={error} hint="Others see it beside each schedule. You can leave it empty."><input name="reason" autofocus autocomplete="off" /></Field>

@@ -1,0 +1,23 @@
+// The key of an item or a run, and the rule that it comes from.
+import type { Ref, Rule } from "../api"
+import { useAnswer } from "../live"
+import { count, RefLink } from "../parts"
+
+/** Under a name in a list. */
+export function Origin({ of: { key, rule, count: n = 1 } }: { of: { key?: string; rule?: Ref; count?: number } }) {
+  if (!key && !rule) return null
+  const own = key?.split("~")[0] === rule?.id // a rule without a key uses its id, which tells people nothing
+  const parts = [key && !own && <code>{key}</code>, rule && <>rule <RefLink to={rule} /></>, n > 1 && count(n, "message")].filter(Boolean)
+  return <div class="soft">{parts.map((part, at) => <>{at > 0 && " · "}{part}</>)}</div>
+}
+
+/** A key that leads to all items or runs that have had it. */
+export function KeyLink({ to, name }: { to: "items" | "runs"; name: string }) {
+  return <a class="text mono" href={`/${to}?key=${encodeURIComponent(name)}`}>{name}</a>
+}
+
+/** Says why a queued item does not start, if its rule is paused. */
+export function Held({ by }: { by: Ref }) {
+  const rule = useAnswer<Rule>("rule.get", { id: by.id }, [by.id]).value
+  return rule && !rule.active ? <p class="sheet pad note">It does not start while the rule <RefLink to={by} /> is paused.</p> : null
+}

@@ -1,0 +1,45 @@
+// From a rule to the fields of its form, and back.
+import { ApiError, parseJSON, type Rule } from "../api"
+import { readTarget } from "../fields"
+import { alarmEnds, cancelsOf, canEndAlarm, fieldsFor, type Happening, happeningOf, listOf } from "../happenings"
+import { type Fields, json, readData } from "../parts"
+
+export const subjectsIn = (text = "") => text.trim().split(/,?\s+/).filter(Boolean)
+
+/** What the form shows of a rule. cancel_on is JSON if it says more than subjects. */
+export function fieldsOfRule(rule: Rule): Fields {
+  const { kind, name, condition } = happeningOf(rule), cancels = cancelsOf(rule)
+  return {
+    name: rule.name, description: rule.description, happens: kind, [kind === "completes" ? "completed" : "schedule"]: name,
+    subject: kind === "message" ? listOf(rule.subject).join(" ") : "", when: condition, function: rule.function?.id ?? "", after: rule.after ?? "",
+    cancel_on: cancels.some(entry => entry.when || entry.key) ? json(cancels) : cancels.flatMap(entry => entry.subject).join(" "),
+    key: rule.key ?? "", again: rule.again, at_most_every: rule.at_most_every ?? "", data: rule.data ? json(rule.data) : "",
+  }
+}
+
+export function happeningIn(fields: Fields): Happening {
+  const kind = fields.happens as Happening["kind"]
+  return { kind, name: fields[kind === "completes" ? "completed" : "schedule"] ?? "", condition: fields.when?.trim() ?? "" }
+}
+
+function readCancels(text = ""): unknown[] {
+  if (!/^\s*[[{]/.test(text)) return subjectsIn(text).map(subject => ({ subject }))
+  try {
+    return [parseJSON(text)].flat()
+  } catch (error) {
+    throw new ApiError("invalid", `this is not JSON (${(error as Error).message}): write subjects, or [{"subject": "…", "when": "…"}]`, "cancel_on")
+  }
+}
+
+/** What the form says, as the API takes it. null gives a field its default. alarmKey is for a "late" without a key. */
+export function readRule(fields: Fields, alarmKey: string, like?: Rule) {
+  const happening = happeningIn(fields), late = happening.kind === "late", key = fields.key || (late ? alarmKey : "")
+  const after = fields.after!.trim()
+  if (late && !after) throw new ApiError("invalid", "Say how long, such as 26h.", "after")
+  return {
+    name: fields.name, description: fields.description, ...fieldsFor(happening, subjectsIn(fields.subject)), key, after: after || null, ...readTarget(fields, like),
+    data: fields.data!.trim() ? readData(fields.data!) : null, running_user: fields.running_user ? { id: fields.running_user } : null,
+    cancel_on: [...readCancels(fields.cancel_on), ...canEndAlarm(happening.kind, key) ? [alarmEnds] : []],
+    again: late ? "replace" : fields.again, at_most_every: !late && fields.at_most_every!.trim() || null,
+  }
+}

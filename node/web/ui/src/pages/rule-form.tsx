@@ -1,0 +1,137 @@
+// The form for a new rule, or for one to change: when this happens, run that.
+import type { TargetedEvent } from "preact"
+import { useEffect, useRef, useState } from "preact/hooks"
+import { ask, askAll, type ApiError, type Func, type Meta, type Page, Question, type Rule } from "../api"
+import { changed, draftOf, More, Options, useUpdate, UserField } from "../fields"
+import { happenings, newAlarmKey } from "../happenings"
+import { useAnswer } from "../live"
+import { count, Field, type Fields, fieldsOf, Form, say, useHeading } from "../parts"
+import { goBack, replace, setQuery } from "../route"
+import { fieldsOfRule, happeningIn, readRule, subjectsIn } from "./rule-fields"
+import { TryRule } from "./rule-try"
+import { agains } from "./rule-words"
+import { askCopy, SendTest, type Template, templateOf, titleOf, useTemplates } from "./templates"
+
+/** Forms that are filled in, by the word in their address. The first needs no key: such a rule uses its own id. */
+export const starters: Record<string, { title: string; fields: Fields }> = {
+  failures: { title: "Tell us when any schedule fails, at most once an hour", fields: { name: "A schedule fails", happens: "fails", again: "keep", at_most_every: "1h" } },
+  late: { title: "Tell us when a schedule has not succeeded for 26 hours", fields: { name: "A schedule is late", happens: "late", after: "26h" } },
+}
+
+/** Asks before a rule gets the key of another one. */
+async function checkKey(key: string, id?: string): Promise<void> {
+  const other = key && (await askAll<Rule>("rule.list", {})).records.find(rule => rule.key === key && rule.id !== id)
+  if (other) throw new Question(`The rule “${other.name}” has this key, too. Each would replace, count in or cancel the items of the other. Choose another key.`, "Share the key", "key")
+}
+
+export function RuleForm({ rule: latest, starter = "" }: { rule?: Rule; starter?: string }) {
+  const [rule] = useState(latest) // as it was when the form opened
+  const example = Object.hasOwn(starters, starter) ? starters[starter] : undefined
+  const [typed, setTyped] = useState<Fields>(() => rule ? fieldsOfRule(rule) : { happens: "message", ...example?.fields })
+  const [alarmKey] = useState(newAlarmKey)
+  const element = useRef<HTMLDivElement>(null)
+  const update = useUpdate("rule", rule), templates = useTemplates()
+  const functions = useAnswer<Page<Func>>("function.list", {}, ["function"], askAll).value?.records
+  const runs = typed.function ?? (example && functions?.find(f => templateOf(f, templates))?.id) ?? "", chosen = functions?.find(f => f.id === runs)
+  const happening = happeningIn(typed), late = happening.kind === "late"
+  const title = rule ? `Change ${rule.name}` : example?.title ?? "New rule"
+  useHeading(title)
+
+  const read = (fields: Fields) => readRule(fields, alarmKey, rule)
+  const close = () => rule ? setQuery({ edit: "" }) : goBack("/rules")
+  const send = async (fields: Fields, before: Fields, sure: boolean) => {
+    const input = read(fields)
+    if (!sure && input.key !== rule?.key) await checkKey(input.key, rule?.id)
+    if (rule) {
+      await update(changed(read(before), input))
+      say("Saved")
+      return close()
+    }
+    const made = await ask<Rule>("rule.create", input)
+    say(`${made.name} is active`)
+    replace("/rules/" + made.id)
+  }
+  const set = (name: string, value: string) => setTyped(last => ({ ...last, [name]: value }))
+  /** The properties of a field. It keeps its text while another choice hides it. */
+  const bind = (name: string) => ({
+    name, value: typed[name] ?? "", autocomplete: "off",
+    onInput: (event: TargetedEvent<HTMLInputElement | HTMLSelectElement | HTMLTextAreaElement>) => set(name, event.currentTarget.value),
+  })
+  const code = (name: string) => ({ ...bind(name), class: "mono", spellcheck: false })
+  const lines = (name: string) => ({ ...code(name), rows: Math.min(10, (typed[name] ?? "").split("\n").length) })
+
+  return <>
+    <div class="head"><h1>{title}</h1></div>
+    {!!latest?.open && <p class="soft">A change leaves <a href={`/items?rule=${latest.id}&status=Queued`}>its {count(latest.open, "open item")}</a> alone. Cancel those that no longer apply.</p>}
+    <div class="two wide">
+      <div class="sheet pad" ref={element}><Form send={send} submit={rule ? "Save" : "Create"} close={close} draft={rule ? draftOf(rule) : "new rule " + starter}>{error => <>
+        <Field label="Name" name="name" error={error}><input {...bind("name")} autofocus /></Field>
+        <Field label="When" name="happens"><select {...bind("happens")}><Options of={happenings} chosen={typed.happens} /></select></Field>
+        {happening.kind === "message"
+          ? <Field label="With the subject" name="subject" error={error} hint="* stands for one word, and > for the rest. Put spaces between several subjects."><input {...code("subject")} placeholder="crm.lead.created" /></Field>
+          : <WhichField key={happening.kind === "completes"} of={happening.kind === "completes" ? "function" : "trigger"} chosen={happening.name} choose={set} />}
+        {late && <Field label="For how long" name="after" error={error} hint="Such as 26h for a daily schedule. The alarm comes once, and the next success sets it anew."><input {...bind("after")} placeholder="26h" /></Field>}
+        <Field label="Only if" name="when" error={error} hint={<>You can leave it empty. A condition such as <code>{happening.kind === "fails" ? "event.failures_in_a_row >= 3" : happening.kind === "message" ? "event.amount > 100" : "event.name != 'test'"}</code>.</>}>
+          <textarea {...lines("when")} />
+        </Field>
+        <RunField rule={rule} functions={functions} templates={templates} chosen={runs} choose={id => set("function", id)} error={error} />
+        {!late && <div class="pair">
+          <Field label="After" name="after" error={error} hint="Such as 30m, 2h or 1d."><input {...bind("after")} placeholder="at once" /></Field>
+          <Field label="At most once every" name="at_most_every" error={error} hint="For each key. Later messages wait."><input {...bind("at_most_every")} placeholder="no limit" /></Field>
+        </div>}
+        <Field label="Unless this comes first" name="cancel_on" error={error} hint={<>Subjects such as <code>crm.lead.closed</code>, or <code>cancel_on</code> as JSON. Such a message cancels the items of its key.</>}><textarea {...lines("cancel_on")} /></Field>
+        <Field label="Key" name="key" error={error} hint={late ? "Leave it empty, and each schedule gets an alarm of its own." : <>What an item is about, such as <code class="whole">{"lead/{{ event.id }}"}</code>. Give each rule keys of its own.</>}><input {...code("key")} /></Field>
+        {!late && <Field label="If an item with that key waits" name="again" error={error}><select {...bind("again")} value={typed.again ?? "replace"}><Options of={agains} chosen={typed.again ?? "replace"} /></select></Field>}
+        <More error={error} names={["data", "description", "running_user"]}>
+          <Field label="Data" name="data" error={error} hint="JSON, whose texts may have {{ expressions }}. Without it, the function gets the fields of the message."><textarea {...code("data")} rows={4} placeholder={'{"rows": "{{ event.result.rows }}"}'} /></Field>
+          <Field label="Description" name="description" error={error}><input {...bind("description")} /></Field>
+          <UserField of={rule} error={error} />
+        </More>
+      </>}</Form></div>
+      <div>
+        {chosen && <SendTest key={chosen.id} f={chosen} templates={templates} />}
+        <TryRule key={happening.kind} happening={happening} subjects={subjectsIn(typed.subject)} rule={() => {
+          const input = read(fieldsOf(element.current!.querySelector("form")!))
+          return { ...input, name: input.name || undefined }
+        }} />
+      </div>
+    </div>
+  </>
+}
+
+/** Which schedule or function a rule watches. */
+function WhichField({ of, chosen, choose }: { of: "trigger" | "function"; chosen: string; choose: (field: string, name: string) => void }) {
+  const records = useAnswer<Page<Meta>>(of + ".list", {}, [], askAll).value?.records
+  const [noun, field] = of === "trigger" ? ["schedule", "schedule"] : ["function", "completed"]
+  const known = new Set(records?.map(record => record.name)), names = [...new Set([...known, chosen])].filter(Boolean).sort((a, b) => a.localeCompare(b))
+  const hint = chosen && (records && !known.has(chosen) ? `No ${noun} has this name now.` : `The rule knows it by its name. If you rename the ${noun}, choose it here again.`)
+  return <Field label={`Which ${noun}`} name={field} hint={hint}>
+    <select name={field} onInput={event => choose(field, event.currentTarget.value)}>
+      <option value="">any {noun}</option>
+      {names.map(name => <option key={name} value={name} selected={name === chosen}>{name}</option>)}
+    </select>
+  </Field>
+}
+
+interface RunFieldProps { rule?: Rule; functions?: Func[]; templates: Template[]; chosen: string; choose: (id: string) => void; error?: ApiError }
+
+/** Which function runs. It can make one from a template. */
+function RunField({ rule, functions, templates, chosen, choose, error }: RunFieldProps) {
+  const [made, setMade] = useState<Func>()
+  const select = useRef<HTMLSelectElement>(null)
+  useEffect(() => { if (made) select.current!.dispatchEvent(new Event("input", { bubbles: true })) }, [made]) // so that the draft has it
+  const all = [rule?.function, made, ...functions ?? []].flatMap(f => f ? [[f.id, f.name ?? f.id] as const] : []).sort((a, b) => a[1].localeCompare(b[1]))
+  const none = rule?.automation ? `the automation ${rule.automation.name ?? rule.automation.id}` : !functions ? "Loading…" : all.length ? "Choose a function" : "There is no function yet"
+  return <>
+    <Field label="Run" name="function" error={error}>
+      <select ref={select} name="function" onInput={event => choose(event.currentTarget.value)}>
+        {!rule?.function && <option value="">{none}</option>}<Options of={Object.fromEntries(all)} chosen={chosen} />
+      </select>
+    </Field>
+    <div class="field buttons">
+      <small>Or a new function:</small>
+      {templates.map(template => <button key={template.name} type="button" onClick={() => askCopy(template, f => { setMade(f); choose(f.id) })}>{titleOf(template)}…</button>)}
+      <a class="text" href="/functions?new=1">Write one</a>
+    </div>
+  </>
+}

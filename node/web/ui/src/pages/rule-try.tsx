@@ -1,0 +1,69 @@
+// "Try it": what a rule would make of a typed message, or of something that has happened. Nothing is stored.
+import { useState } from "preact/hooks"
+import { ask, type Page, type Run } from "../api"
+import { exampleOf, type Happening } from "../happenings"
+import { now, useAnswer } from "../live"
+import { Action, count, json, readData, RefLink, When } from "../parts"
+import { moment } from "../time"
+import type { Events } from "./history"
+import type { RuleTested } from "../records"
+
+const pastMax = 20
+
+interface Past { says: string; input: { run: string } | { place: string } }
+
+/** The latest runs or skips that a choice may match, by their ids. A rule for the messages of callers has none. */
+function usePast({ kind }: Happening, subjects: string[]): Record<string, Past> {
+  const ofRuns = kind === "message" ? subjects.some(subject => subject.startsWith("belfry.")) : kind !== "skipped"
+  const status = kind === "message" ? undefined : kind === "fails" ? "Failed" : "Completed"
+  const runs = useAnswer<Page<Run>>("run.list", ofRuns ? { status, limit: pastMax } : undefined).value?.records ?? []
+  const skips = useAnswer<Events>("audit.events", kind === "skipped" ? { entity: "trigger", verbs: ["skipped"], newest: true, names: true, limit: pastMax } : undefined).value
+  return Object.fromEntries([
+    ...runs.map(run => [run.id, { says: `${run.name}, ${run.status.toLowerCase()}, ${moment(run.scheduled_for, now.peek())}`, input: { run: run.id } }]),
+    ...skips?.events.map(e => [e.id, { says: `${skips.names[e.subject] ?? e.subject}, skipped, ${moment(e.time, now.peek())}`, input: { place: e.place } }]) ?? [],
+  ])
+}
+
+interface TryProps {
+  /** Returns the id of a stored rule, or the fields of one, as rule.test takes them. */
+  rule: () => object
+  happening: Happening
+  subjects: string[]
+}
+
+export function TryRule({ rule, happening, subjects }: TryProps) {
+  const past = usePast(happening, subjects), example = exampleOf(happening, subjects)
+  const [chosen, setChosen] = useState("")
+  const [typed, setTyped] = useState<{ subject?: string; event?: string }>({})
+  const [tested, setTested] = useState<RuleTested>()
+  const { subject = example.subject, event = json(example.event) } = typed, on = past[chosen]
+  const test = async () => {
+    setTested(undefined)
+    setTested(await ask<RuleTested>("rule.test", { ...rule(), ...on?.input ?? { event_subject: subject.trim(), event: readData(event) } }))
+  }
+  return <div class="sheet pad">
+    <h2>Try it</h2>
+    {Object.keys(past).length > 0 && <div class="field"><label>Try it on<select value={on ? chosen : ""} onInput={e => setChosen(e.currentTarget.value)}>
+      <option value="">a message that I type</option>
+      {Object.entries(past).map(([id, { says }]) => <option key={id} value={id}>{says}</option>)}
+    </select></label></div>}
+    {!on && <>
+      <div class="field"><label>Subject of the message<input class="mono" spellcheck={false} value={subject} onInput={e => setTyped({ ...typed, subject: e.currentTarget.value })} /></label></div>
+      <div class="field"><label>Data of the message<textarea class="mono" rows={Math.min(10, event.split("\n").length + 1)} spellcheck={false} value={event} onInput={e => setTyped({ ...typed, event: e.currentTarget.value })} /></label></div>
+    </>}
+    <div class="buttons"><Action shortcut="Ctrl Enter" act={test}>Try the rule</Action><small>Nothing is stored, and nothing runs.</small></div>
+    <div role="status">{tested && <Tested answer={tested} />}</div>
+  </div>
+}
+
+function Tested({ answer: { item, why, failed, effects, subject, event } }: { answer: RuleTested }) {
+  const canceled = effects.filter(effect => effect.did === "canceled" || effect.did === "replaced").length
+  return <>
+    {item
+      ? <p><span class="ok" aria-hidden="true">✓</span> It would run <RefLink to={item.function ?? item.automation} /> <When at={item.run_date_time} />{item.key && <>, with the key <code>{item.key}</code></>}.</p>
+      : <p class={failed ? "error" : ""}>{failed ? "The rule would fail" : "It would make no item"}: {why}.</p>}
+    {canceled > 0 && <p>It would cancel {count(canceled, "queued item")}.</p>}
+    {item && <details><summary>What the function would get</summary><pre>{json(item.data ?? {})}</pre></details>}
+    <details class="later"><summary>What the rule saw</summary><pre>{subject + "\n" + json(event)}</pre></details>
+  </>
+}

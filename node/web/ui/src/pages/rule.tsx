@@ -1,0 +1,81 @@
+import type { Item, Page, Rule } from "../api"
+import { happeningOf, listOf } from "../happenings"
+import { useAnswer } from "../live"
+import { Action, Empty, ErrorNote, json, RefLink, StatusMark, useHeading, When } from "../parts"
+import { place, setQuery } from "../route"
+import { History } from "./history"
+import { Says } from "./items"
+import { askDelete, askPause, askResume } from "./rule-actions"
+import { RuleForm } from "./rule-form"
+import { TryRule } from "./rule-try"
+import { agains, RuleWords } from "./rule-words"
+import { counted } from "./rules"
+
+const itemsShown = 20
+
+export function RulePage({ id }: { id: string }) {
+  const answer = useAnswer<Rule>("rule.get", { id }, counted)
+  const r = answer.value, form = place.value.query.has("edit")
+  useHeading(form ? undefined : r?.name)
+  if (!r) return <Empty answer={answer} what="such rule" />
+  if (form) return <RuleForm rule={r} />
+  return <>
+    {answer.error?.code === "not_found" && <ErrorNote error={answer.error} />}
+    <div class="head">
+      <h1>{r.name}</h1><span class="grow" />
+      {r.active ? <Action shortcut="p" act={() => askPause(r)}>Pause…</Action> : <Action main shortcut="p" act={() => askResume(r)}>Resume…</Action>}
+      <Action shortcut="e" act={() => setQuery({ edit: "1" })}>Change</Action>
+      <Action danger act={() => askDelete(r)}>Delete…</Action>
+    </div>
+    <p><RuleWords rule={r} /></p>
+    {r.description && <p class="soft">{r.description}</p>}
+    {!r.active && <p class="sheet pad note">Paused{r.pause_reason && `: “${r.pause_reason}”`}. It makes no items, and its queued items wait until it is resumed.</p>}
+    {r.last_error && <div class="sheet pad failed"><h2>Last error, <When at={r.last_error_date} /></h2><pre class="bad">{r.last_error}</pre></div>}
+    <div class="two">
+      <div>
+        <div class="sheet pad"><h2>So far</h2><Counts rule={r} /></div>
+        <div class="sheet pad later"><h2>Settings</h2><Settings rule={r} /></div>
+      </div>
+      <TryRule rule={() => ({ id })} happening={happeningOf(r)} subjects={listOf(r.subject)} />
+    </div>
+    <div class="head later"><h2>What it made lately</h2><a class="text" href={"/items?rule=" + id}>All items</a><a class="text" href={"/runs?rule=" + id}>All runs</a></div>
+    <Made id={id} />
+    <div class="sheet pad later"><h2>Who changed it</h2><History id={id} verbs={["created", "updated", "paused", "resumed", "deleted"]} /></div>
+  </>
+}
+
+function Counts({ rule: r }: { rule: Rule }) {
+  const rows: [string, number][] = [["Messages that matched", r.matched], ["Items made", r.created], ["Items still open", r.open], ["Items canceled by a message", r.canceled], ["Messages that it failed on", r.failed]]
+  return <dl>{rows.map(([name, n]) => <><dt>{name}</dt><dd>{n.toLocaleString("en")}</dd></>)}<dt>Last match</dt><dd><When at={r.last_matched_date} /></dd></dl>
+}
+
+function Settings({ rule: r }: { rule: Rule }) {
+  const rows: [string, unknown][] = [
+    ["Subject", <pre>{listOf(r.subject).join("\n")}</pre>],
+    ["Condition", r.when && <pre>{r.when}</pre>],
+    ["Key", r.key && <pre>{r.key}</pre>],
+    ["If an item waits", (r.key || r.at_most_every || r.again === "keep") && agains[r.again]],
+    ["Canceled by", r.cancel_on.length > 0 && r.cancel_on.map(c => <pre>{[listOf(c.subject).join(" or "), c.when && `if ${c.when}`, c.key && `for the key ${c.key}`].filter(Boolean).join(" ")}</pre>)],
+    ["Data", r.data ? <pre>{json(r.data)}</pre> : "the fields of the message"],
+    ["Runs as", <RefLink to={r.running_user} />],
+  ]
+  return <dl>{rows.map(([name, value]) => value ? <><dt>{name}</dt><dd>{value as string}</dd></> : null)}</dl>
+}
+
+function Made({ id }: { id: string }) {
+  const answer = useAnswer<Page<Item>>("item.list", { rule: id, limit: itemsShown }, ["item"])
+  return <div class="sheet">
+    {answer.value?.records.length
+      ? <table>
+        <thead><tr><th>Status</th><th>Due</th><th>Key</th><th class="num">Messages</th><th class="less says">Result or error</th></tr></thead>
+        <tbody>{answer.value.records.map(item => <tr key={item.id}>
+          <td><StatusMark status={item.status} /></td>
+          <td><a href={"/items/" + item.id} data-row><When at={item.run_date_time} /></a></td>
+          <td class="mono">{item.key}</td>
+          <td class="num" data-label="messages">{(item.count ?? 1).toLocaleString("en")}</td>
+          <td class="mono less says"><Says item={item} /></td>
+        </tr>)}</tbody>
+      </table>
+      : <Empty answer={answer} what="items yet" />}
+  </div>
+}

@@ -1,0 +1,79 @@
+// Ready functions that tell people something: Slack, e-mail and a webhook.
+import { useState } from "preact/hooks"
+import { ask, type Func, type Run } from "../api"
+import { useAnswer } from "../live"
+import { Action, askFirst, Field, type Fields, say, StatusMark, When } from "../parts"
+import type { FunctionTemplate as Template } from "../records"
+
+export type { Template }
+
+export const useTemplates = () => useAnswer<{ templates: Template[] }>("function.templates", {}).value?.templates ?? []
+
+export const titleOf = ({ name }: Template) => ({ slack: "Slack", email: "E-mail", webhook: "Webhook" })[name] ?? name
+
+/** The template that a function was made from. Its first variable tells, as people change the name and the code. */
+export const templateOf = (f: Func, templates: Template[]) => templates.find(template => f.env.includes(template.env[0]!))
+
+/** What a function takes from its template, besides a name and the code. */
+export const settingsOf = ({ description, env, retry }: Template) => ({ description, env, retry })
+
+/** Which secrets a template needs. */
+export function Needs({ template }: { template: Template }) {
+  return <>It reads {template.env.map((name, n) => <>{n > 0 && ", "}<code>{name}</code></>)} from the secrets of the executor.</>
+}
+
+/** Copies a template as it is, without leaving the page. */
+export function askCopy(template: Template, made: (f: Func) => void): void {
+  const create = async ({ name }: Fields) => {
+    const f = await ask<Func>("function.create", { name, code: template.code, ...settingsOf(template) })
+    say(`${f.name} is saved`)
+    made(f)
+  }
+  askFirst({
+    title: `New function: ${titleOf(template)}`, yes: "Create the function", act: create,
+    says: <><p>{template.description}.</p><p><Needs template={template} /> You can change its code later.</p></>,
+    fields: error => <Field label="Name of the function" name="name" error={error}><input name="name" autofocus autocomplete="off" defaultValue={template.name} /></Field>,
+  })
+}
+
+interface SendTestProps {
+  f: Func
+  templates: Template[]
+  /** Saves the code first. It returns whether that went well. */
+  save?: () => Promise<boolean>
+}
+
+/** Sends a test message with a function that was made from a template. It shows nothing for other functions. */
+export function SendTest({ f, templates, save }: SendTestProps) {
+  const [sent, setSent] = useState("")
+  const template = templateOf(f, templates)
+  if (!template) return null
+  const send = async () => {
+    if (save && !await save()) return
+    if (sent) await ask("run.cancel", { id: sent, reason: "another test was sent" }).catch(() => {}) // it may wait for its next attempt, or have ended
+    setSent("")
+    setSent((await ask<Run>("function.run", { id: f.id, data: template.test, try: true })).id)
+  }
+  return <div class="sheet pad before">
+    <h2>Does {f.name} reach you?</h2>
+    <div class="buttons"><Action act={send}>{save ? "Save and send a test" : "Send a test"}</Action><small>This sends a real message.</small></div>
+    <div role="status">{sent && <Outcome key={sent} id={sent} env={f.env} />}</div>
+  </div>
+}
+
+function Outcome({ id, env }: { id: string; env: string[] }) {
+  const run = useAnswer<Run>("run.get", { id }, [id, "run"]).value
+  if (!run) return null
+  return <>
+    <p class="buttons">
+      {run.status === "Queued" && run.error ? <span><b class="bad">Not sent.</b> The next attempt begins <When at={run.retry_at} seconds away={false} />.</span> : <StatusMark status={run.status} />}
+      {run.status === "Completed" && <span>The test is sent.</span>}<a class="text" href={"/runs/" + id}>Open the run</a>
+    </p>
+    {run.error && <pre class="bad">{run.error.type}: {run.error.message}</pre>}
+    {run.error?.type === "VariableMissing" && <>
+      <p><b>The executor lacks a secret.</b> On its machine, put this into a file that only you can read, such as <code>secrets.env</code>:</p>
+      <pre>{env.map(name => name + "=…").join("\n")}</pre>
+      <p>Restart <code>belfry up</code>, <code>belfry node</code> or <code>belfry exec</code> with <code class="whole">--secrets-file secrets.env</code>. Then send the test again.</p>
+    </>}
+  </>
+}
