@@ -49,6 +49,9 @@ func TestEveryPageIsAccessible(t *testing.T) {
 	must(c.Functions().Create(patient(t), api.FunctionInput{Name: new(longName), Code: new(coloursCode)}))(t)
 	colours := must(c.RunFunction(patient(t), api.Call{ID: longName, Wait: longest}))(t)
 	must(c.RunFunction(patient(t), api.Call{ID: "greets", Data: []byte(`{"name": "while others wait", "takes": 3600}`)}))(t)
+	rule := createRule(t, c, `{"name": "Follow up", "subject": "crm.lead.created", "key": "lead/{{ event.id }}", "after": "1d", "function": "greets", "cancel_on": [{"subject": "crm.lead.closed"}]}`)
+	send(t, c, "crm.lead.created", `{"id": 42}`)
+	send(t, c, "crm.lead.created", `{}`)
 	checker, err := os.ReadFile(axe)
 	if err != nil {
 		cluster.LeftOut("page: "+t.Name(), err)
@@ -59,11 +62,12 @@ func TestEveryPageIsAccessible(t *testing.T) {
 		"/": "hello while others wait", "/schedules": "Every second", "/schedules/" + trigger.ID: "Last runs", "/schedules?new=1": "Next 5 runs", "/schedules?deleted=1": "Yesterday's",
 		"/items": "Fails", "/items/" + item.ID: "this name is taken", "/items?new=1": "What runs", "/runs": "Completed", "/runs/" + item.Run: "hello bad", "/runs/" + colours.ID: "more lines",
 		"/functions": "greets", "/functions/" + item.Function.ID: "Try it", "/functions?new=1": "Create", "/audit?entity=item": "Fails", "/cluster": "local",
+		"/rules": "Last error", "/rules/" + rule.ID: "lead/42", "/rules?new=failures": "Slack…",
 	} {
 		for _, scheme := range []string{"light", "dark", "phone"} {
 			width := int64(1280)
 			if scheme == "phone" {
-				width = 400
+				width = 390
 			}
 			u.run(emulation.SetDeviceMetricsOverride(width, 900, 1, false),
 				emulation.SetEmulatedMedia().WithFeatures([]*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: strings.Replace(scheme, "phone", "light", 1)}}),
