@@ -22,11 +22,8 @@ import (
 // serversIn names the variable with the folder in which the traced program runs its servers.
 const serversIn = "BELFRY_SERVERS_IN"
 
-// These files tell the other program something.
-const (
-	judge      = "judge"      // all servers have messages: read their files from here on
-	truncation = "truncation" // a server has cut off entries
-)
+// judge is the file that tells the test to read the servers' files from here on: all of them have messages.
+const judge = "judge"
 
 // replicated is how many messages all servers have before their files are read.
 const replicated = 5
@@ -66,14 +63,11 @@ func TestAReplicaIsGoodAtEachMoment(t *testing.T) {
 		agreed[name] = found
 		seen["any"]++
 		for moment, happens := range map[string]bool{
-			"snapshot": strings.Contains(changed, "/snapshots/"), "purge": strings.Contains(changed, "__new_msgs__"), truncation: found.Entry < last.Entry,
+			"snapshot": strings.Contains(changed, "/snapshots/"), "purge": strings.Contains(changed, "__new_msgs__"), "truncation": found.Entry < last.Entry,
 		} {
 			if happens {
 				seen[moment]++
 			}
-		}
-		if seen[truncation] == 1 {
-			touch(t, dir, truncation)
 		}
 	})
 	t.Logf("the files were read before these changes: %v", seen)
@@ -117,40 +111,17 @@ func runServers(t *testing.T, dir string) {
 		return err == nil
 	})
 	s.publish("n1")
-	touch(t, dir, judge)
+	if err := os.WriteFile(filepath.Join(dir, judge), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
 	for _, server := range s.all { // a snapshot purges the log of the group
 		if err := server.JetStreamSnapshotStream("$G", "EVENTS"); err != nil {
 			t.Fatal(err)
 		}
 	}
 
-	// A server that is far behind gets a snapshot instead, and cuts off nothing.
-	for range 5 {
-		s.replaceLast()
-		if _, err := os.Stat(filepath.Join(dir, truncation)); err == nil {
-			return
-		}
-	}
-}
-
-// replaceLast lets the leader store a message alone. While it is down the others store another one in its place, so it
-// cuts off its own.
-func (s *servers) replaceLast() {
-	s.t.Helper()
-	leader := s.leader()
-	var others []string
-	for name, server := range s.all {
-		if name != leader {
-			others = append(others, name)
-			natstest.Stop(server)
-		}
-	}
-	nc := natstest.Connect(s.t, s.all[leader])
-	before := s.entry(leader)
-	if err := nc.Publish("events.n1", []byte("never agreed")); err != nil {
-		s.t.Fatal(err)
-	}
-	wait.Until(s.t, "the leader has stored a message", func() bool { return s.entry(leader) > before })
+	// While the leader is down, the others store other messages in place of its last one. It cuts that off to get theirs.
+	leader, others := s.storeAlone()
 	natstest.Stop(s.all[leader])
 	s.start(others...)
 	s.publish(others[0])
@@ -158,11 +129,28 @@ func (s *servers) replaceLast() {
 	s.publish(leader)
 }
 
-func touch(t *testing.T, dir, name string) {
-	t.Helper()
-	if err := os.WriteFile(filepath.Join(dir, name), nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
+// storeAlone stops the followers, and lets the leader store an entry that they never get. It begins again if the leader
+// steps down first, which it does after some seconds without a majority.
+func (s *servers) storeAlone() (leader string, others []string) {
+	s.t.Helper()
+	wait.Until(s.t, "a leader has stored an entry alone", func() bool {
+		s.start(others...)
+		leader = s.leader()
+		others = slices.DeleteFunc(slices.Collect(maps.Keys(s.all)), func(name string) bool { return name == leader })
+		nc := natstest.Connect(s.t, s.all[leader])
+		for _, name := range others {
+			natstest.Stop(s.all[name])
+		}
+		before := s.entry(leader)
+		if err := nc.Publish("events.n1", []byte("never agreed")); err != nil {
+			s.t.Fatal(err)
+		}
+		wait.Until(s.t, "the leader has stored the message or stepped down", func() bool {
+			return s.entry(leader) > before || !s.all[leader].JetStreamIsStreamLeader("$G", "EVENTS")
+		})
+		return s.entry(leader) > before
+	})
+	return leader, others
 }
 
 func (s *servers) start(names ...string) {
@@ -186,15 +174,29 @@ func (s *servers) start(names ...string) {
 func (s *servers) publish(on string) {
 	s.t.Helper()
 	js := natstest.JetStream(s.t, natstest.Connect(s.t, s.all[on]))
+	var last uint64
 	for range replicated {
 		wait.Until(s.t, "a message is stored", func() bool {
-			_, err := js.Publish(s.t.Context(), "events.n1", []byte("event"))
+			ack, err := js.Publish(s.t.Context(), "events.n1", []byte("event"))
+			if err == nil {
+				last = ack.Sequence
+			}
 			return err == nil
 		})
 	}
+	// JetStreamIsStreamCurrent would be too early: a restarted server calls itself current until it hears a leader.
 	for name, server := range s.all {
-		wait.Until(s.t, name+" has all messages", func() bool { return !server.Running() || server.JetStreamIsStreamCurrent("$G", "EVENTS") })
+		wait.Until(s.t, name+" has all messages", func() bool { return !server.Running() || lastSeq(server) >= last })
 	}
+}
+
+// lastSeq returns the last sequence in a server's own replica; 0 if it has none yet.
+func lastSeq(s *server.Server) uint64 {
+	info, err := s.JszAccount(&server.JSzOptions{Account: "$G", Streams: true})
+	if err != nil || len(info.Streams) == 0 {
+		return 0
+	}
+	return info.Streams[0].State.LastSeq
 }
 
 // leader returns the server that leads the stream.
@@ -211,15 +213,17 @@ func (s *servers) leader() (name string) {
 	return name
 }
 
-// entry returns the last entry of the stream's group on a server.
-func (s *servers) entry(name string) uint64 {
+// entry returns the last entry of the stream's group on a server. The server runs, so a read may meet a change of its
+// files and is then repeated.
+func (s *servers) entry(name string) (entry uint64) {
 	s.t.Helper()
 	stream := eventsOf(s.dir, name)
-	found, err := ReadReplica(s.t.Context(), stream, groupOf(s.t, stream))
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	return found.Entry
+	wait.Until(s.t, "the replica of "+name+" can be read", func() bool {
+		found, err := ReadReplica(s.t.Context(), stream, groupOf(s.t, stream))
+		entry = found.Entry
+		return err == nil
+	})
+	return entry
 }
 
 // eventsOf returns the folder of a server's replica.
