@@ -3,6 +3,7 @@ package bench
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -29,10 +30,36 @@ func startWithFunction(b *testing.B) *cluster.Process {
 	return p
 }
 
+// farAhead is the time of items that stay queued.
+const farAhead = "2100-01-01T00:00:00Z"
+
+// item returns the JSON of an item with about 200 bytes of data.
+func item(id int, due string) string {
+	return fmt.Sprintf(`{"name":"follow-up %d","run_date_time":"%s","function":"f","data":{"target_email":"someone@example.com","lead":%d,"note":"%0100d"}}`, id, due, id, id)
+}
+
 // create creates an item with a NATS request.
 func create(nc *nats.Conn, id int) error {
-	body := fmt.Appendf(nil, `{"name":"follow-up %d","run_date_time":"2100-01-01T00:00:00Z","function":"f","data":{"target_email":"someone@example.com","lead":%d,"note":"%0100d"}}`, id, id, id)
-	m, err := nc.Request("belfry.api.admin.item.create", body, 10*time.Second)
+	return request(nc, "item.create", item(id, farAhead))
+}
+
+// createInBulk creates items with as few requests as possible. The count is a multiple of api.ManyMax.
+func createInBulk(b *testing.B, nc *nats.Conn, count int, due string) {
+	b.Helper()
+	items := make([]string, api.ManyMax)
+	for n := 0; n < count; n += len(items) {
+		for i := range items {
+			items[i] = item(n+i, due)
+		}
+		if err := request(nc, "item.create_many", `{"items":[`+strings.Join(items, ",")+`]}`); err != nil {
+			b.Fatal(err)
+		}
+	}
+}
+
+// request sends a request as the user admin. It returns a refusal as an error.
+func request(nc *nats.Conn, verb, body string) error {
+	m, err := nc.Request("belfry.api.admin."+verb, []byte(body), 20*time.Second)
 	if err != nil {
 		return err
 	}
@@ -108,29 +135,35 @@ func BenchmarkCreateOneClient(b *testing.B) {
 
 // BenchmarkCreate64Clients measures how many items 64 clients create per second, each with one request at a time.
 func BenchmarkCreate64Clients(b *testing.B) {
-	const clients, each = 64, 1500
 	p := startWithFunction(b)
 	for b.Loop() {
-		var load sync.WaitGroup
-		took := make([][]time.Duration, clients)
-		start := time.Now()
-		for c := range clients {
-			nc := p.Conn()
-			load.Go(func() {
-				for i := range each {
-					asked := time.Now()
-					if err := create(nc, c*each+i); err != nil {
-						b.Error(err)
-						return
-					}
-					took[c] = append(took[c], time.Since(asked))
-				}
-			})
-		}
-		load.Wait()
-		b.ReportMetric(float64(clients*each)/time.Since(start).Seconds(), "creates/s")
-		report(b, "create", slices.Concat(took...))
+		createAtOnce(b, 1500, func(int) *nats.Conn { return p.Conn() })
 		report(b, "floor", floor(b, 1000))
 	}
 	b.ReportMetric(0, "ns/op")
+}
+
+// createAtOnce lets each of 64 clients create items, with one request at a time. It reports the rate and the latency.
+func createAtOnce(b *testing.B, each int, connect func(client int) *nats.Conn) {
+	b.Helper()
+	const clients = 64
+	var load sync.WaitGroup
+	took := make([][]time.Duration, clients)
+	start := time.Now()
+	for c := range clients {
+		nc := connect(c)
+		load.Go(func() {
+			for i := range each {
+				asked := time.Now()
+				if err := create(nc, c*each+i); err != nil {
+					b.Error(err)
+					return
+				}
+				took[c] = append(took[c], time.Since(asked))
+			}
+		})
+	}
+	load.Wait()
+	b.ReportMetric(float64(clients*each)/time.Since(start).Seconds(), "creates/s")
+	report(b, "create", slices.Concat(took...))
 }

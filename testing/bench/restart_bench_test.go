@@ -8,9 +8,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/cluster"
 )
 
@@ -21,20 +19,7 @@ func BenchmarkRestart(b *testing.B) {
 	for b.Loop() {
 		p := startWithFunction(b)
 		nc := p.Conn()
-		for n := 0; n < items; n += api.ManyMax {
-			var body strings.Builder
-			body.WriteString(`{"items":[`)
-			for i := range api.ManyMax {
-				if i > 0 {
-					body.WriteByte(',')
-				}
-				fmt.Fprintf(&body, `{"name":"follow-up %d","run_date_time":"2100-01-01T00:00:00Z","function":"f","data":{"target_email":"someone@example.com","lead":%d,"note":"%0100d"}}`, n+i, n+i, n)
-			}
-			body.WriteString(`]}`)
-			if _, err := nc.Request("belfry.api.admin.item.create_many", []byte(body.String()), 20*time.Second); err != nil {
-				b.Fatal(err)
-			}
-		}
+		createInBulk(b, nc, items, farAhead)
 		// Create items while snapshots are written.
 		for i := range 5000 {
 			if err := create(nc, i); err != nil {
