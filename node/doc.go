@@ -3,7 +3,7 @@
 // Node.start lists the steps of a start in their order. The packages below do the work. Stop stops the parts
 // in reverse order.
 //
-//	data directory ─▶ ports, disk, Python ─▶ Raft ─▶ NATS ─▶ event stream ─▶ scheduler ─▶ executor ─▶ API ─▶ partitions
+//	data directory ─▶ ports, disk, Python ─▶ Raft ─▶ NATS ─▶ event stream ─▶ scheduler ─▶ executor ─▶ API ─▶ join
 //
 // # Concurrency
 //
