@@ -58,7 +58,10 @@ TIMED := ./testing/chaos ./exec/python ./exec/process ./eventlog/jetstream ./nod
 # Tests that use synctest run on one processor (-cpu 1): the race detector of Go 1.26 crashes when two
 # threads run timers of one bubble at the same moment. It finds races on one processor, too.
 RACE_TIMES ?= 1
-RACE := $(GO) test -race -count=$(RACE_TIMES) -timeout 45m
+# A program with the race detector sleeps for a second before it exits, and tests wait for each command and each stop.
+race: export GORACE ?= atexit_sleep_ms=50
+# make lint runs go vet.
+RACE := $(GO) test -race -vet=off -count=$(RACE_TIMES) -timeout 45m
 race: ## run all tests with the race detector, RACE_TIMES (1) times
 	$(RACE) -cpu 1 $$($(GO) list ./... | grep -vxF "$$($(GO) list $(TIMED) ./testing/cluster)")
 	$(RACE) -parallel 5 ./testing/cluster
