@@ -27,7 +27,7 @@ type ClusterStatus struct {
 	Limits        Limits         `json:"limits"`
 }
 
-// NodeStatus is one member. Partitions is how many it owns.
+// NodeStatus is one member. Partitions is 64 for the leader, and 0 for the others.
 type NodeStatus struct {
 	Name string `json:"name"`
 	// Role is leader, follower, joining (it was not ready yet and has no vote) or
@@ -63,7 +63,7 @@ type Removal struct {
 	Name string      `json:"name"`
 	Role string      `json:"role"` // RoleLeaving
 	Step RemovalStep `json:"step"`
-	// Partitions is how many the node still owns.
+	// Partitions is 64 while the node still leads, and else 0.
 	Partitions int `json:"partitions"`
 	// WaitsFor is what must happen before the next step; "" in the first moment.
 	WaitsFor string `json:"waits_for,omitzero"`
@@ -74,7 +74,7 @@ type RemovalStep string
 
 // The steps, in their order.
 const (
-	StepPartitions RemovalStep = "partitions" // they move to other nodes
+	StepPartitions RemovalStep = "partitions" // another node becomes the leader
 	StepStreams    RemovalStep = "streams"    // another node takes its copy of the streams
 	StepMembers    RemovalStep = "members"    // the other members remove it from the cluster
 )

@@ -57,7 +57,7 @@ type Violation struct {
 }
 
 // Around lists events near a violation, one in a line: those of its entity, of its partition,
-// and of the owners of partitions.
+// and of leaders.
 type Around struct {
 	Before []string `json:"before,omitzero"`
 	At     []string `json:"at,omitzero"`
