@@ -81,6 +81,7 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, payloadOf{eventlog.EntityRun, &eventlog.RunCreated{Run: "run_05", Name: "yesterday", Function: function, RetryOf: "run_04", FirstScheduledFor: noon}})
 	payloads = append(payloads, payloadOf{eventlog.EntityFunction, &eventlog.FunctionCreated{Name: "dump", FunctionSpec: eventlog.FunctionSpec{Code: "c", Version: 1, FileSizeLimit: limit}}})
 	payloads = append(payloads, ruleSamples(function)...)
+	payloads = append(payloads, stepSamples(function, head, end, failure, &retry)...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -121,9 +121,9 @@ func TestDecideTriggers(t *testing.T) {
 		"an automation with an active trigger cannot be deleted": {given(automationID, &eventlog.AutomationCreated{Name: "a"}, triggerID, hourly(func(c *eventlog.TriggerCreated) {
 			c.Function, c.Automation = eventlog.Ref{}, eventlog.Ref{ID: automationID}
 		})), command.Delete{Entity: eventlog.EntityAutomation, By: by("admin"), ID: automationID}, "in_use"},
-		"the run of an automation fails": {given(automationID, &eventlog.AutomationCreated{Name: "a"}, triggerID, hourly(func(c *eventlog.TriggerCreated) {
+		"the run of an automation is claimed": {given(automationID, &eventlog.AutomationCreated{Name: "a"}, triggerID, hourly(func(c *eventlog.TriggerCreated) {
 			c.Function, c.Automation = eventlog.Ref{}, eventlog.Ref{ID: automationID}
-		}), &eventlog.TriggerFired{Run: runID, ScheduledFor: hour, Automation: eventlog.Ref{ID: automationID}, RunningUser: "admin"}), command.ClaimJob{By: command.BySystem(hour), ID: runID}, "run.claimed run.failed"},
+		}), &eventlog.TriggerFired{Run: runID, ScheduledFor: hour, Automation: eventlog.Ref{ID: automationID}, RunningUser: "admin"}), command.ClaimJob{By: command.BySystem(hour), ID: runID}, "run.claimed"},
 		"a failed attempt is not retried after the trigger was deleted": {given(functionID, function(), triggerID, hourly(), &eventlog.TriggerFired{
 			Run: runID, ScheduledFor: hour, Function: eventlog.Ref{ID: functionID}, RunningUser: "admin", Retry: &eventlog.Retry{MaxAttempts: 9, Multiplier: 1},
 		}, runID, &eventlog.Claimed{RunAttempt: eventlog.RunAttempt{Run: runID, Attempt: 1, Executor: "local"}, Incarnation: "i1"}, triggerID, &eventlog.Deleted{}),

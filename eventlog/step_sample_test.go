@@ -1,0 +1,39 @@
+package eventlog_test
+
+import (
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
+
+// stepSamples are about steps, waits, signals and calls.
+func stepSamples(function eventlog.Ref, head eventlog.RunAttempt, end eventlog.Ended, failure eventlog.Error, retry *eventlog.Retry) (all []payloadOf) {
+	const hour = eventlog.Duration(3600e9)
+	automation, data := eventlog.Ref{ID: "aut_01jxs7e8000000000000000007", Name: "welcome"}, jsontext.Value(`{"invoice":4711}`)
+	end.Sandbox, end.Stopped = eventlog.SandboxRestricted, eventlog.StopAsked
+	step := eventlog.RunStep{
+		Name: "bill", Kind: eventlog.StepCallEach, Thread: true, Tries: 2, Started: noon, Finished: later, Result: jsontext.Value(`[1,null]`), Error: &failure,
+		Failures: []eventlog.CallFailure{{Index: 1, Type: "ValueError", Message: "no such invoice"}}, Signal: "replied", Skipped: true, Logs: end.Logs,
+	}
+	for _, entity := range []eventlog.Entity{eventlog.EntityItem, eventlog.EntityRun} {
+		all = append(all,
+			payloadOf{entity, &eventlog.StepEnded{RunAttempt: head, Number: 2, Version: 3, RunStep: step}},
+			payloadOf{entity, &eventlog.Suspended{
+				RunAttempt: head, Ended: end, Wait: eventlog.Wait{Step: "wait for replied", Kind: eventlog.StepWaitFor, Until: later, Signals: []string{"replied"}},
+				Calls: &eventlog.Calls{Function: function, Automation: automation, Retry: retry, Timeout: hour, List: []eventlog.Call{{Data: data}, {Result: jsontext.Value(`1`)}}},
+			}},
+			payloadOf{entity, &eventlog.Signaled{Name: "replied", Data: data}})
+	}
+	return append(all,
+		payloadOf{eventlog.EntityRun, &eventlog.RunCreated{
+			Run: "run_07", Name: "bill", Function: function, RetryOf: "run_06", Partial: &step, Timeout: hour,
+			Steps:    []eventlog.RunStep{{Name: "sleep", Kind: eventlog.StepSleep, Result: jsontext.Value(`null`)}},
+			CalledBy: &eventlog.CalledBy{Run: "run_05", Step: "bill", Index: 1, Depth: 1},
+		}},
+		payloadOf{eventlog.EntityAutomation, &eventlog.AutomationCreated{Name: "drip", Spec: eventlog.AutomationSpec{Steps: []eventlog.Step{
+			{Name: "greet", Automation: automation, Data: jsontext.Value(`{"to":"{{ item }}"}`), Each: "data.people", Retry: retry, Timeout: hour},
+			{Name: "pause", Data: jsontext.Value(`{}`), Wait: &eventlog.StepWait{For: hour}},
+			{Name: "due", Data: jsontext.Value(`{}`), Wait: &eventlog.StepWait{Until: "{{ data.due }}"}},
+			{Name: "reply", Data: jsontext.Value(`{}`), Wait: &eventlog.StepWait{Signal: []string{"yes", "no"}, Timeout: hour}},
+		}}}})
+}
