@@ -27,10 +27,10 @@ def execute(current_user: User, belfry_test: bool = False, **data: Any) -> str:
 def compose(data: dict[str, Any]) -> str:
     """The text of the message. Its first line is the title."""
     run = valstorm.run
-    if str(data.get("type")).startswith("belfry.") and "time" in data:
+    if str(data.get("type")).startswith("belfry.") and data.keys() >= {"time", "link", "failures_in_a_row"}:
         lines = describe(data)
     else:
-        lines = [str(data.get("text") or run.rule or "A message from Belfry")]
+        lines = [str(data.get("text") or "").strip() or run.rule or "A message from Belfry"]
         lines += [f"{name}: {value if isinstance(value, str) else json.dumps(value, ensure_ascii=False)}"[:500]
                   for name, value in data.items() if name != "text"]
     if (run.count or 1) > 1:
