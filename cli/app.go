@@ -35,6 +35,8 @@ belfry item create --name greet --in 10s --function hello --data '{"to": "Ann"}'
 		functionVerbs(),
 		triggerVerbs(),
 		itemVerbs(),
+		ruleVerbs(),
+		messageVerbs(),
 		automationVerbs(),
 		runVerbs(),
 		userVerbs(),
@@ -55,7 +57,7 @@ func globalFlags() []cli.Flag {
 		&cli.StringFlag{Name: "prefix", Usage: "first word of all subjects: the `NAME` of one Belfry, if several share a NATS", Value: string(api.DefaultPrefix), EnvVars: []string{"BELFRY_PREFIX"}},
 		&cli.StringFlag{Name: "user", Usage: "who asks: the `ID` of a user", Value: api.Admin, EnvVars: []string{"BELFRY_USER"}},
 		&cli.StringFlag{Name: "output", Aliases: []string{"o"}, Usage: "`FORMAT` of answers: table, or json for programs", Value: outputTable},
-		&cli.StringFlag{Name: "request-id", Usage: "`ID` of a change: if you repeat it with this id within ten minutes, it is done only once (use --at, because --in counts anew)"},
+		&cli.StringFlag{Name: "request-id", Usage: "`ID` of a change: if you repeat it with this id within ten minutes, it is done only once"},
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 	"github.com/urfave/cli/v2"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -19,7 +20,7 @@ func auditVerbs() verb {
 
 func auditFlags() []cli.Flag {
 	return []cli.Flag{
-		textFlag("entity", "of this `KIND` of record: function, item, user, …"),
+		textFlag("entity", "of this `KIND` of record: function, item, rule, message, …"),
 		textFlag("id", "of the record `ID`; with --entity also its name"),
 		textFlag("since", "since `TIME`, or a duration ago such as 2h"),
 		textFlag("after", "go on after this `PLACE`: that of an event (see -o json), or the one that the last page named"),
@@ -159,8 +160,14 @@ func printEvent(s *session, raw jsontext.Value) error {
 	if err != nil {
 		return err
 	}
+	data := string(e.Data)
+	if e.Type.Entity() == eventlog.EntityMessage {
+		if sent, err := decode[eventlog.MessageSent](e.Data); err == nil {
+			data = messageInShort(sent)
+		}
+	}
 	// Fixed widths, because tail prints line by line.
 	return s.term.print(fmt.Sprintf("%s  %8d  %-22s  %-30s  %-12s  %s\n",
 		e.Time, e.Seq, printable(strings.TrimPrefix(string(e.Type), "belfry.")), truncate(e.Subject, cellWidthMax),
-		truncate(e.Actor, cellWidthMax), truncate(string(e.Data), dataWidthMax)))
+		truncate(e.Actor, cellWidthMax), truncate(data, dataWidthMax)))
 }

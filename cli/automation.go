@@ -1,13 +1,11 @@
 package cli
 
 import (
-	"github.com/urfave/cli/v2"
-
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
 
 func automationVerbs() verb {
 	n := entityOf[api.Automation](eventlog.EntityAutomation, nil, nil)
-	return records(n, runNow(n.name, n.argument, "run it now (its run fails: automations do not run yet)", n.example("run"), []cli.Flag{callData()}, callRequest))
+	return records(n, runNow(n.name, n.argument, "run it now (its run fails: automations do not run yet)", n.example("run"), callFlags(), callRequest))
 }

@@ -19,7 +19,8 @@ func cancelItems() verb {
 	return verb{
 		name: "cancel-many", usage: "cancel all queued items that match a filter",
 		example: `belfry item cancel-many --function hello --due-before +1d --dry-run
-belfry item cancel-many --name "christmas mail" --reason "wrong list"`,
+belfry item cancel-many --name "christmas mail" --reason "wrong list"
+belfry item cancel-many --key 'lead/42/*'`,
 		flags: append(itemFilterFlags()[1:],
 			textFlag("status", "only `STATUS` Queued is possible; without other filters, it cancels every queued item"),
 			textFlag("reason", "`TEXT` for the history"),
@@ -149,6 +150,9 @@ func noteLeftOut(term *terminal, a bulkAnswer) {
 
 // changeMany asks a person first, then changes the items or runs.
 func changeMany(ctx context.Context, s *session, filtered bool, b bulk) error {
+	if err := s.line.refuseEmpty(); err != nil {
+		return err
+	}
 	if !filtered {
 		return usagef("%s needs a filter, such as %s: to %s every %s", b.name, b.filters, b.verb, b.all)
 	}

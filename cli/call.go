@@ -47,6 +47,11 @@ func (n entity[R]) started(of string, v verb, build func(context.Context, *sessi
 		if err != nil {
 			return err
 		}
+		if s.line.flags.Bool("test") {
+			if err := stopFailedTest(ctx, s, record.ID, timeout); err != nil {
+				return err
+			}
+		}
 		return await(ctx, s, n.name, record.ID, timeout)
 	}
 	return v
@@ -65,13 +70,28 @@ func callData() cli.Flag {
 }
 
 // callRequest is the request to run the function or automation of the argument.
-func callRequest(_ context.Context, s *session) (any, error) {
+func callRequest(ctx context.Context, s *session) (any, error) {
 	data, err := s.line.data("data")
-	return api.Call{ID: s.line.arg(), Data: data, Try: s.line.flags.Bool("try")}, err
+	if err == nil {
+		err = s.line.refuseEmpty()
+	}
+	call := api.Call{ID: s.line.arg(), Data: data, Try: s.line.flags.Bool("try"), Key: s.line.key(), Again: s.line.flags.String("again")}
+	if err == nil && s.line.flags.Bool("test") {
+		return testCall(ctx, s, call)
+	}
+	return call, err
+}
+
+// callFlags are the flags of callRequest.
+func callFlags() []cli.Flag {
+	return []cli.Flag{callData(), textFlag("key", "your own `KEY` for the run: no other open item or run has it"), textFlag("again", againHelp)}
 }
 
 func runFunction(takes, example string) verb {
-	return runNow("function", takes, "run it now", example, []cli.Flag{callData(), boolFlag("try", "it is only a try: its failure needs no attention")}, callRequest)
+	return runNow("function", takes, "run it now", example, append(callFlags(),
+		boolFlag("try", "it is only a try: its failure needs no attention"),
+		boolFlag("test", "send a test message with a function from a template, and wait for the end"),
+	), callRequest)
 }
 
 // target is the name of the function, or the automation, that a record runs.

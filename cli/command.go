@@ -73,9 +73,9 @@ func (v verb) check(c *cli.Context) error {
 		return usagef("%s takes no argument, but got %q: %s", v.name, c.Args().First(), see)
 	case strings.HasPrefix(v.argument, "[") && n == 0:
 	case v.argument != "" && n != 1:
-		return usagef("%s takes one argument, %s, but got %d: %s", v.name, v.argument, n, see)
+		return usagef("%s takes one argument, %s, but got %d: %s", v.name, strings.Trim(v.argument, "[]"), n, see)
 	case v.argument != "" && c.Args().First() == "":
-		return usagef("%s got an empty %s: %s", v.name, v.argument, see)
+		return usagef("%s got an empty %s: %s", v.name, strings.Trim(v.argument, "[]"), see)
 	}
 	for _, flag := range v.required {
 		if !c.IsSet(flag) {

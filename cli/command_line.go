@@ -83,15 +83,6 @@ func (l *commandLine) value(flag string, limit eventlog.Size, example string) (v
 	return v, checkSize("--"+flag, len(v), limit)
 }
 
-// fromNow returns the time that is a flag's duration from now.
-func (l *commandLine) fromNow(flag string) (string, error) {
-	d, err := l.duration(flag)
-	if err != nil {
-		return "", err
-	}
-	return eventlog.TimeOf(l.now().Add(d)).String(), nil
-}
-
 func (l *commandLine) duration(flag string) (time.Duration, error) {
 	d, err := eventlog.ParseDuration(l.flags.String(flag))
 	if err != nil {

@@ -17,6 +17,8 @@ type entity[R any] struct {
 	kind     api.Kind
 	fields   []fieldFlag // that create and update set
 	columns  []column[R]
+	// keyOf returns the key of an item or a run. It is nil for other records.
+	keyOf func(R) string
 	// afterChange prints more about a record that a verb changed. Optional.
 	afterChange func(context.Context, *session, R)
 	// hint says where to find the part of a record that get does not show; "" if get shows
@@ -29,7 +31,11 @@ func (n entity[R]) get() verb {
 	return verb{
 		name: "get", usage: "show one " + n.name, argument: n.argument, example: n.example("get"),
 		do: func(ctx context.Context, s *session) error {
-			return askAndPrint(ctx, s, n.name, "get", api.GetOf(n.name, s.line.arg()), func(raw jsontext.Value) error {
+			in := api.GetOf(n.name, s.line.arg())
+			if s.line.arg() == "" {
+				in = api.Get{Key: s.line.key()}
+			}
+			return askAndPrint(ctx, s, n.name, "get", in, func(raw jsontext.Value) error {
 				if err := s.term.printRecord(raw); err != nil || n.hint == nil {
 					return err
 				}
@@ -79,17 +85,17 @@ func noteChanged(term *terminal, entity string, raw jsontext.Value) {
 
 // row prints a record as a table with one row.
 func (n entity[R]) row(s *session, raw jsontext.Value) error {
-	return printAnswer(s, raw, func(record R) error { return s.term.print(table(n.columns, []R{record}, true)) })
+	return printAnswer(s, raw, func(record R) error { return s.term.print(table(n.columnsFor([]R{record}), []R{record}, true)) })
 }
 
-// create is the command that stores a new record. check is optional.
-func (n entity[R]) create(check func(record map[string]any) error) verb {
+// create is the command that stores a new record. check is optional, and may add fields.
+func (n entity[R]) create(check func(ctx context.Context, s *session, record map[string]any) error) verb {
 	return n.recordVerb(verb{
 		name: "create", usage: n.kind.CreateHelp, example: n.example("create"), required: n.required(), flags: append(flagsOf(n.fields), n.idFlag()),
-	}, func(_ context.Context, s *session) (any, error) {
+	}, func(ctx context.Context, s *session) (any, error) {
 		record, err := readFields(s, n.fields)
 		if err == nil && check != nil {
-			err = check(record)
+			err = check(ctx, s, record)
 		}
 		if err == nil && s.line.flags.IsSet("id") {
 			record["id"] = s.line.flags.String("id")
@@ -121,7 +127,12 @@ func (n entity[R]) update() verb {
 		if revision := s.line.ifRevision(); revision != nil {
 			record["if_revision"] = *revision
 		}
-		record["id"], err = s.conn.id(ctx, n.name, s.line.arg())
+		id, key, err := s.named(ctx, n.name)
+		if key != "" {
+			record["key"] = key
+		} else {
+			record["id"] = id
+		}
 		return record, err
 	})
 }
@@ -148,8 +159,8 @@ func (n entity[R]) cancel(usage string) verb {
 	v := verb{name: "cancel", usage: usage, argument: n.argument, example: n.example("cancel"),
 		flags: []cli.Flag{textFlag("reason", "`TEXT` for the history")}}
 	return n.recordVerb(v, func(ctx context.Context, s *session) (any, error) {
-		id, err := s.conn.id(ctx, n.name, s.line.arg())
-		return api.Cancel{ID: id, Reason: s.line.flags.String("reason")}, err
+		id, key, err := s.named(ctx, n.name)
+		return api.Cancel{ID: id, Key: key, Reason: s.line.flags.String("reason")}, err
 	})
 }
 

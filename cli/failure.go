@@ -63,11 +63,11 @@ func resolveFailure(name, usage, takes string, said func(api.ResolvedFailure) st
 	return verb{
 		name: name, usage: usage, argument: takes, example: "belfry run " + name + " run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE",
 		do: func(ctx context.Context, s *session) error {
-			id, err := s.conn.id(ctx, "run", s.line.arg())
+			id, key, err := s.named(ctx, "run")
 			if err != nil {
 				return err
 			}
-			return askAndPrint(ctx, s, "run", name, api.Resolve{ID: id}, func(f api.ResolvedFailure) error {
+			return askAndPrint(ctx, s, "run", name, api.Resolve{ID: id, Key: key}, func(f api.ResolvedFailure) error {
 				return s.term.print(said(f), "\n")
 			})
 		},

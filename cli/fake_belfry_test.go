@@ -93,6 +93,9 @@ func (b *fakeBelfry) reply(verb string, request []byte) string {
 		After  string `json:"after"`
 	}
 	_ = json.Unmarshal(request, &key) // item.create_many has none of these fields
+	if strings.HasSuffix(verb, ".create") || strings.HasSuffix(verb, ".update") {
+		key.After = "" // a duration
+	}
 	for _, name := range []string{verb + "." + key.ID + key.Name + key.Cursor + key.After, verb} {
 		file := filepath.Join("testdata", "replies", name+".json")
 		text, err := os.ReadFile(file)

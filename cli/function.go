@@ -19,12 +19,17 @@ func functionVerbs() verb {
 			value: func(s *session, flag string) (any, error) { return envNames(s.line.flags.StringSlice(flag)), nil },
 		}},
 	})
-	n.afterChange = noteModules
-	return records(n, functionVersions(n.argument, n.example("versions")), runFunction(n.argument, n.example("run")))
+	n.afterChange = func(_ context.Context, s *session, f api.Function) {
+		noteModules(s, f)
+		noteTemplate(s, f)
+	}
+	g := records(n, functionVersions(n.argument, n.example("versions")), runFunction(n.argument, n.example("run")), functionTemplates(n.example("templates")))
+	g.verbs[0] = createFunction(n)
+	return g
 }
 
 // noteModules says which modules of new code are missing.
-func noteModules(_ context.Context, s *session, f api.Function) {
+func noteModules(s *session, f api.Function) {
 	if f.Note != "" {
 		s.term.note("%s", f.Note)
 	}

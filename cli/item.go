@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/urfave/cli/v2"
@@ -17,11 +18,11 @@ func itemVerbs() verb {
 	return group("item", n.kind.About,
 		createItem(n),
 		createItems(),
-		n.get(),
+		orKey(n.get()),
 		n.list(append(itemFilterFlags(), textFlag("order", "`due` for those that run next first, instead of the newest")), listItems),
 		n.count(itemFilterFlags(), listItems),
-		n.update(),
-		n.cancel("cancel one item before its run starts"),
+		orKey(n.update()),
+		orKey(n.cancel("cancel one item before its run starts")),
 		cancelItems(),
 		moveItems(),
 	)
@@ -33,6 +34,8 @@ func itemFilterFlags() []cli.Flag {
 		textFlag("function", "of the function `NAME_OR_ID`"),
 		textFlag("running-user", "that run as the user `NAME_OR_ID`"),
 		textFlag("name", "whose name contains `TEXT`; items that ended long ago may need the whole name"),
+		keyFilterFlag(),
+		textFlag("rule", "that the rule `NAME_OR_ID` has made"),
 		textFlag("due-after", "due at `TIME` or later; 12h is 12 hours ago, +12h in 12 hours"),
 		textFlag("due-before", "due before `TIME`; 12h is 12 hours ago, +12h in 12 hours"),
 	}
@@ -41,23 +44,31 @@ func itemFilterFlags() []cli.Flag {
 func itemFilter(line *commandLine) api.ItemFilter {
 	return api.ItemFilter{
 		Status: line.status(), Function: line.ref("function"), RunningUser: line.ref("running-user"), Name: line.flags.String("name"),
-		DueAfter: line.time("due-after"), DueBefore: line.time("due-before"),
+		Key: line.key(), Rule: line.ref("rule"), DueAfter: line.time("due-after"), DueBefore: line.time("due-before"),
 	}
 }
 
 func listItems(_ context.Context, s *session, page api.List) (any, error) {
-	return api.ItemList{List: page, ItemFilter: itemFilter(s.line), Order: s.line.flags.String("order")}, nil
+	return api.ItemList{List: page, ItemFilter: itemFilter(s.line), Order: s.line.flags.String("order")}, s.line.refuseEmpty()
 }
 
 func itemEntity() entity[api.Item] {
-	return entityOf(eventlog.EntityItem, cells[api.Item]{
+	n := entityOf(eventlog.EntityItem, cells[api.Item]{
 		"ERROR": func(i api.Item) string { return why(i.Error, i.CanceledBy, i.CancelReason) },
-	}, flags{"run_date_time": {
+	}, flags{"key": nil /* only a create sets it */, "run_date_time": {
 		textField("at", "when to run: a `TIME` such as 2099-12-24T18:00:00Z, in UTC unless it has an offset").as("run_date_time").by(readAt),
 		{Flag: zoneOfTimes("--at"), value: needsAt},
-		textField("in", "when to run, from now: a `DURATION` such as 90s, 1h30m or 3d").as("run_date_time").by(func(s *session, flag string) (any, error) { return s.line.fromNow(flag) }),
+		textField("in", "when to run, from now: a `DURATION` such as 90s, 1h30m or 3d").as("after").by(readIn),
 		{Flag: overdueFlag(), value: func(*session, string) (any, error) { return nil, nil }}, // readAt looks at it
 	}})
+	n.keyOf = func(i api.Item) string { return i.Key }
+	return n
+}
+
+// readIn leaves the time to Belfry, so that a repeated command is the same request.
+func readIn(s *session, flag string) (any, error) {
+	d, err := s.line.duration(flag)
+	return eventlog.Duration(d).String(), err
 }
 
 // why returns the error of an item or a run, or who canceled it.
@@ -116,14 +127,16 @@ func (l *commandLine) checkDue(at string) error {
 }
 
 func createItem(n entity[api.Item]) verb {
+	n.fields = append(slices.Clip(n.fields),
+		textField("key", "your own `KEY` for it, such as lead/42/follow-up: no other open item or run has it").by(readKey), textField("again", againHelp))
 	return n.started("item", verb{
 		name: "create", usage: n.kind.CreateHelp, example: n.example("create"), flags: append(flagsOf(n.fields), n.idFlag()), required: []string{"name"},
-	}, func(_ context.Context, s *session) (any, error) {
+	}, func(ctx context.Context, s *session) (any, error) {
 		item, err := readFields(s, n.fields)
 		if err == nil {
-			err = needsTarget("item")(item)
+			err = needsTarget("item")(ctx, s, item)
 		}
-		if err == nil && item["run_date_time"] == nil {
+		if err == nil && item["run_date_time"] == nil && item["after"] == nil {
 			err = usagef("create needs --at or --in: see belfry item create --help")
 		}
 		if err == nil && s.line.flags.IsSet("id") {

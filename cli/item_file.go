@@ -81,7 +81,7 @@ func (f *itemFile) unit() string {
 // readItems reads the items of a file: JSON, or CSV. inLines is true if people know the items by their lines.
 func readItems(text []byte) (rows []fileItem, inLines bool, err error) {
 	if isJSON(text) {
-		return readJSONItems(text)
+		return readJSONRows(text, "items")
 	}
 	rows, err = readCSVItems(text)
 	return rows, true, err
@@ -97,9 +97,9 @@ func isJSON(text []byte) bool {
 	return len(rest) > 0 && (rest[0] == '[' || rest[0] == '{')
 }
 
-// readJSONItems reads an array of items, or items one after the other, as in JSON lines. It also reads the request
-// {"items": […]} of the API.
-func readJSONItems(text []byte) (rows []fileItem, inLines bool, err error) {
+// readJSONRows reads an array of items or messages, or one after the other, as in JSON lines. It also reads the request of
+// the API, whose only field is list: {"items": […]}.
+func readJSONRows(text []byte, list string) (rows []fileItem, inLines bool, err error) {
 	d := jsontext.NewDecoder(bytes.NewBuffer(text), lenient())
 	line, counted := 1, 0
 	for {
@@ -124,11 +124,9 @@ func readJSONItems(text []byte) (rows []fileItem, inLines bool, err error) {
 	if !errors.Is(err, io.EOF) {
 		return nil, false, fmt.Errorf("this is not JSON (%s)", jsonFault(text, err))
 	}
-	var request struct {
-		Items jsontext.Value `json:"items"`
-	}
-	if len(rows) == 1 && inLines && json.Unmarshal(rows[0].item, &request, json.RejectUnknownMembers(true)) == nil && request.Items.Kind() == jsontext.KindBeginArray {
-		return readJSONItems(request.Items)
+	var request map[string]jsontext.Value
+	if len(rows) == 1 && inLines && json.Unmarshal(rows[0].item, &request) == nil && len(request) == 1 && request[list].Kind() == jsontext.KindBeginArray {
+		return readJSONRows(request[list], list)
 	}
 	return rows, inLines, nil
 }

@@ -48,7 +48,7 @@ func (s *itemResults) add(part []fileItem, answer manyAnswer) error {
 			}
 		case r.Error != nil:
 			s.refused++
-			if r.Error.Code == api.AlreadyExists && part[n].derivedID {
+			if r.Error.Code == api.AlreadyExists && r.Error.Field != "key" && part[n].derivedID {
 				r.Error.Message = "it was stored before, for another function or user of this name: to store it once more, add --request-id with a text of your choice"
 			}
 		default:

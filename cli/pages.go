@@ -14,8 +14,9 @@ type pages[R any] struct {
 	term       *terminal
 	json, all  bool // -o json, --all
 	of         entity[R]
-	printed    int // pages
-	shown      int // records
+	columns    []column[R] // the first page chooses them
+	printed    int         // pages
+	shown      int         // records
 	incomplete string
 }
 
@@ -45,8 +46,11 @@ func (p *pages[R]) add(raw jsontext.Value) (next string, err error) {
 			return "", err
 		}
 	}
+	if p.shown == 0 {
+		p.columns = p.of.columnsFor(records)
+	}
 	if len(records) > 0 {
-		err = p.term.print(table(p.of.columns, records, p.shown == 0))
+		err = p.term.print(table(p.columns, records, p.shown == 0))
 	}
 	p.shown += len(records)
 	switch {

@@ -116,7 +116,9 @@ func (f field) show() (text string, block bool) {
 
 // isUserData reports whether callers or functions chose the value. It is shown as JSON, so
 // that people can copy it.
-func (f field) isUserData() bool { return f.name == "data" || f.name == "result" }
+func (f field) isUserData() bool {
+	return f.name == "data" || f.name == "result" || f.name == "cancel_on"
+}
 
 // text returns the value of a string, and "" for other kinds.
 func (f field) text() string {

@@ -24,13 +24,13 @@ func runVerbs() verb {
 		recentRuns(),
 		runStats(),
 		runFailures(),
-		resolveRun(n.argument),
-		reopenRun(n.argument),
-		n.get(),
-		runLogs(n.argument),
-		retryRun(n.argument),
+		orKey(resolveRun(n.argument)),
+		orKey(reopenRun(n.argument)),
+		orKey(n.get()),
+		orKey(runLogs(n.argument)),
+		orKey(retryRun(n.argument)),
 		retryRuns(),
-		n.cancel("stop one run"),
+		orKey(n.cancel("stop one run")),
 	)
 }
 
@@ -42,6 +42,8 @@ func runFilterFlags() []cli.Flag {
 		textFlag("function", "of the function `NAME_OR_ID`"),
 		textFlag("running-user", "that ran as the user `NAME_OR_ID`"),
 		textFlag("name", "whose name contains `TEXT`; runs that ended long ago may need the whole name"),
+		keyFilterFlag(),
+		textFlag("rule", "whose item the rule `NAME_OR_ID` has made"),
 		textFlag("since", "created since `TIME`, or a duration ago such as 12h"),
 		textFlag("until", "created before `TIME`, or a duration ago such as 12h"),
 		boolFlag("untriggered", "of items and calls, not of triggers"),
@@ -62,8 +64,12 @@ func runFilter(ctx context.Context, s *session, page api.List) (api.RunList, err
 		List: page, Name: s.line.flags.String("name"), Status: s.line.status(), Function: s.line.ref("function"), RunningUser: s.line.ref("running-user"),
 		Since: s.line.time("since"), Until: s.line.time("until"), Untriggered: s.line.flags.Bool("untriggered"), InStats: s.line.flags.Bool("in-stats"), RetryOf: s.line.flags.String("retry-of"), Batch: s.line.flags.String("batch"),
 		Unresolved: s.line.flags.Bool("unresolved"), Failure: s.line.flags.String("failure"), Data: s.line.flags.Bool("data"),
+		Key: s.line.key(), Rule: s.line.ref("rule"),
 	}
-	var err error
+	err := s.line.refuseEmpty()
+	if err != nil {
+		return in, err
+	}
 	if s.line.flags.IsSet("trigger") {
 		if in.Trigger, err = s.conn.id(ctx, "trigger", s.line.flags.String("trigger")); err != nil {
 			return in, err
@@ -85,7 +91,7 @@ func runEntity() entity[api.Run] {
 		},
 		"ERROR": func(r api.Run) string { return why(r.Error, r.CanceledBy, r.CancelReason) },
 	}, nil)
-	n.hint = moreOutput
+	n.hint, n.keyOf = moreOutput, func(r api.Run) string { return r.Key }
 	return n
 }
 
@@ -111,9 +117,9 @@ func retryRun(takes string) verb {
 		if err != nil {
 			return nil, err
 		}
-		id, err := s.conn.id(ctx, "run", s.line.arg())
+		id, key, err := s.named(ctx, "run")
 		asks := s.term.isTerminal(s.term.in) && s.term.isTerminal(s.term.errs) && !s.line.flags.Bool("yes")
-		return api.Call{ID: id, Data: data, Once: s.line.flags.Bool("once") || asks}, err
+		return api.Call{ID: id, Key: key, Data: data, Once: s.line.flags.Bool("once") || asks}, err
 	})
 }
 
@@ -137,13 +143,13 @@ func askStart(ctx context.Context, s *session, entity, verb string, req any) (js
 func runLogs(takes string) verb {
 	return verb{
 		name: "logs", usage: "show what the code of one run printed and logged; -f shows it live", argument: takes,
-		example: "belfry run logs run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE\nbelfry run logs run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE --follow",
+		example: "belfry run logs run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE\nbelfry run logs run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE --follow\nbelfry run logs --key lead/42/follow-up",
 		flags: []cli.Flag{
 			follow("go on until the run has ended; -o json writes one line of output to a line"),
 			intFlag("attempt", "of attempt `N`", "the last"),
 		},
 		do: func(ctx context.Context, s *session) error {
-			id, err := s.conn.id(ctx, "run", s.line.arg())
+			id, err := s.runID(ctx)
 			if err != nil {
 				return err
 			}

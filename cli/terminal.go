@@ -21,7 +21,7 @@ import (
 type terminal struct {
 	in        io.Reader
 	out, errs io.Writer
-	now       func() time.Time // the clock of this machine, for flags such as --in
+	now       func() time.Time // the clock of this machine, for flags such as --since
 	// isTerminal says whether a person is at a stream.
 	isTerminal func(stream any) bool
 }

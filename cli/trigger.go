@@ -80,8 +80,8 @@ func triggerEntity() entity[api.Trigger] {
 }
 
 // needsTarget returns an error for a record without a function or an automation.
-func needsTarget(entity string) func(map[string]any) error {
-	return func(record map[string]any) error {
+func needsTarget(entity string) func(context.Context, *session, map[string]any) error {
+	return func(_ context.Context, _ *session, record map[string]any) error {
 		if record["function"] == nil && record["automation"] == nil {
 			return usagef("create needs --function or --automation: see belfry %s create --help", entity)
 		}

@@ -24,7 +24,7 @@ func waitTimeout(line *commandLine) (time.Duration, error) {
 	case line.flags.IsSet("wait-timeout"):
 		d, err := line.duration("wait-timeout")
 		return max(d, time.Millisecond), err
-	case line.flags.Bool("wait"), line.flags.Bool("follow"):
+	case line.flags.Bool("wait"), line.flags.Bool("follow"), line.flags.Bool("test"):
 		return forever, nil
 	}
 	return 0, nil

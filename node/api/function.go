@@ -112,6 +112,7 @@ func functionKind() Kind {
 		},
 		Examples: []string{
 			"belfry function create --name hello --file hello.py",
+			"belfry function create --template slack",
 			"belfry function get hello",
 			"belfry function list",
 			"belfry function count --name hel",
@@ -119,6 +120,10 @@ func functionKind() Kind {
 			"belfry function delete hello",
 			"belfry function versions hello",
 			`belfry function run hello --data '{"to": "Ann"}' --wait`,
+			"belfry function run import --key import/2099-01 --again keep",
+			"belfry function run slack --test",
+			"belfry function templates",
+			"belfry function templates slack",
 		},
 	}
 }

@@ -146,7 +146,7 @@ func itemKind() Kind {
 		{Name: "name", Means: "at most 200 characters; need not be unique", Help: "its `NAME`"},
 		descriptionField(),
 		{Name: "status", Means: "see [statuses](#statuses). In an update, `Canceled` cancels the item"},
-		{Name: "run_date_time", Means: "when to run; at once if it has passed", Flag: "at", Help: "when to run: a `TIME` such as 2099-12-24T18:00:00Z, in UTC unless it has an offset"},
+		{Name: "run_date_time", Means: "when to run; at once if it has passed. Or give `after`", Flag: "at", Help: "when to run: a `TIME` such as 2099-12-24T18:00:00Z, in UTC unless it has an offset"},
 	}
 	fields = append(fields, jobFields()...)
 	fields = append(fields,
@@ -178,11 +178,15 @@ func itemKind() Kind {
 			"belfry item create --name greet --at 2099-12-24T18:00:00Z --function hello",
 			`belfry item create --name greet --at "2099-03-01 09:00" --time-zone Europe/Berlin --function hello`,
 			"belfry item create --name now --in 0s --function hello --wait --follow",
+			"belfry item create --name greet --key lead/42/greet --again replace --in 1d --function hello",
 			"belfry item get greet",
+			"belfry item get --key lead/42/greet",
+			"belfry item list --key 'lead/42/*'",
 			"belfry item list --status Queued --due-before 2099-12-24T00:00:00Z",
 			"belfry item count --status Queued --due-before +1d",
 			"belfry item update greet --at 2099-12-24T18:00:00Z",
 			`belfry item cancel greet --reason "sent by hand"`,
+			"belfry item cancel --key lead/42/greet",
 		},
 	}
 }

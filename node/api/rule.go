@@ -88,6 +88,7 @@ func ruleKind() Kind {
 		Examples: []string{
 			`belfry rule create --name "follow up" --subject crm.lead.created --key 'lead/{{ event.id }}' --after 1d --function hello --cancel-on crm.lead.closed`,
 			`belfry rule create --name failures --subject 'belfry.feed.run.*.failed' --key failures --again keep --at-most-every 1h --function slack`,
+			`belfry rule create --name "A then B" --subject 'belfry.feed.*.*.completed' --when 'event.function.name == "A"' --function B`,
 			`belfry rule get "follow up"`,
 			"belfry rule list",
 			"belfry rule count --name follow",
@@ -96,6 +97,7 @@ func ruleKind() Kind {
 			`belfry rule pause "follow up" --reason "the text is wrong"`,
 			`belfry rule resume "follow up"`,
 			`belfry rule test "follow up" --event '{"id": 42}'`,
+			"belfry rule test failures --run run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE",
 		},
 	}
 }
@@ -120,7 +122,7 @@ func ruleFields() []Field {
 		runningUserField(),
 		{
 			Name: "cancel_on", Means: "up to 20 objects with `subject`, `when` and `key`: messages that cancel the items of the key",
-			Help:    "a `SUBJECT` whose messages cancel the items of the key, or JSON with \"subject\", \"when\" and \"key\"; repeat it for several",
+			Help:    "a `SUBJECT` whose messages cancel the items of the key, or JSON with \"subject\", \"when\" and \"key\"; repeat it for several; '' for none",
 			Example: `[{"subject": "crm.lead.closed"}]`,
 		},
 		{
