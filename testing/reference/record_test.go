@@ -119,6 +119,8 @@ func typeOf(t reflect.Type) string {
 		return "reference"
 	case reflect.TypeFor[jsontext.Value]():
 		return "JSON"
+	case reflect.TypeFor[eventlog.Subjects]():
+		return "string or list"
 	}
 	switch t.Kind() {
 	case reflect.String:

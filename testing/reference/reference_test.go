@@ -74,10 +74,10 @@ func codes() string {
 		api.UnknownUser:       "the caller does not exist",
 		api.Forbidden:         "only a superuser may do this",
 		api.NotFound:          "there is no such record; also for a record that the request refers to",
-		api.AlreadyExists:     "the id or the unique name is taken",
+		api.AlreadyExists:     "the id, the key or the unique name is taken",
 		api.Ambiguous:         "several records have this name: give an id",
 		api.Conflict:          "it was changed after `if_revision`, another run of the trigger has not ended, or you used the request id for another request",
-		api.InUse:             "an active trigger, an open item or run, or an automation refers to it",
+		api.InUse:             "an active trigger, an open item or run, a rule or an automation refers to it",
 		api.IllegalTransition: "its status does not allow it",
 		api.TooLarge:          "data, code or request beyond a limit of `cluster.status`",
 		api.Internal:          "a defect in Belfry; nothing was stored, and the node's log has the details",
@@ -105,9 +105,10 @@ func requests() string {
 		request any
 	}{
 		{"`get`", api.Get{}}, {"`item.get` `run.get`, besides", api.GetEnded{}}, {"`function.versions`", api.VersionsInput{}}, {"`run.logs`", api.RunLogsInput{}}, {"`delete`", api.Delete{}},
-		{"`item.create_many`", api.ItemsInput{}}, {"`item.cancel` `run.cancel`", api.Cancel{}}, {"`trigger.pause` `resume`", api.Pause{}},
+		{"`item.create_many`", api.ItemsInput{}}, {"`item.cancel` `run.cancel`", api.Cancel{}}, {"`pause` `resume` of triggers and rules", api.Pause{}},
+		{"`message.send`", api.Message{}}, {"`message.send_many`", api.Messages{}}, {"`rule.test`, besides the fields of a rule", api.RuleTest{}}, {"`function.templates`", api.TemplatesInput{}},
 		{"`function.run` `automation.run` `run.retry`", api.Call{}}, {"`trigger.run`", api.TriggerRun{}}, {"`trigger.preview`", api.Preview{}},
-		{"`list` `count`", api.List{}}, {"`function.list` `automation.list` `user.list`, besides", api.NamedList{}}, {"`trigger.list`, besides", api.TriggerList{}}, {"`item.list`, besides", api.ItemList{}}, {"`item.list`, besides, `item.cancel_many` and `update_many`", api.ItemFilter{}}, {"`item.cancel_many`, besides", api.CancelMany{}}, {"`item.update_many`, besides", api.UpdateMany{}}, {"its `set`", api.ItemMove{}},
+		{"`list` `count`", api.List{}}, {"`function.list` `rule.list` `automation.list` `user.list`, besides", api.NamedList{}}, {"`trigger.list`, besides", api.TriggerList{}}, {"`item.list`, besides", api.ItemList{}}, {"`item.list`, besides, `item.cancel_many` and `update_many`", api.ItemFilter{}}, {"`item.cancel_many`, besides", api.CancelMany{}}, {"`item.update_many`, besides", api.UpdateMany{}}, {"its `set`", api.ItemMove{}},
 		{"`run.list`, besides, and `run.retry_many` without `data`", api.RunList{}}, {"`run.retry_many`, besides", api.RetryMany{}}, {"`run.timeline`", api.Timeline{}}, {"`run.recent`", api.Recent{}}, {"`run.stats`", api.Stats{}}, {"`run.failures`", api.Failures{}}, {"`run.resolve` `run.reopen`", api.Resolve{}}, {"`audit.events`", api.AuditEvents{}}, {"`audit.at`", api.AuditAt{}},
 		{"`audit.verify`", api.AuditVerify{}},
 	} {
