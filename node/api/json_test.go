@@ -28,6 +28,8 @@ func samples() []any {
 		api.UpdateMany{}, api.UpdatedMany{}, api.List{}, api.NamedList{}, api.Page[api.Item]{}, api.Pause{}, api.Preview{}, api.Previewed{}, api.RefInput{}, api.RetryInput{},
 		api.Run{}, api.RunList{}, api.RunLogs{}, api.LeftOut{}, api.RunLogsInput{}, api.LastRun{}, api.Recent{}, api.RecentRuns{}, api.Source{},
 		api.Failures{}, api.FailuresView{}, api.Failure{}, api.ResolvedFailure{}, api.Resolve{}, api.RetryMany{}, api.RetriedMany{},
+		api.FunctionTemplate{}, api.FunctionTemplates{}, api.TemplatesInput{}, api.Message{}, api.Messages{}, api.Sent{}, api.SentMany{},
+		api.Rule{}, api.RuleInput{}, api.RuleTest{}, api.RuleTested{}, api.TestedItem{},
 		api.Stats{}, api.StatsView{}, api.StatsStep{}, api.StatsSum{},
 		api.Timeline{}, api.TimelineView{}, api.TimelineRow{}, api.TimelineRuns{}, api.TimelineRunning{}, api.TimelineStarts{},
 		api.Trigger{}, api.TriggerInput{}, api.TriggerList{}, api.TriggerRun{}, api.User{}, api.UserInput{},

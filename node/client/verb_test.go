@@ -42,7 +42,8 @@ func verbs() map[string]struct {
 		"function.delete":   {func(x ctx, c c) error { return errorOf(c.Functions().Delete(x, api.Delete{ID: "fun_1"})) }, `{"id":"fun_1"}`, true},
 		"function.versions": {func(x ctx, c c) error { return errorOf(c.FunctionVersions(x, "fun_1")) }, `{"id":"fun_1"}`, false},
 
-		"function.run": {func(x ctx, c c) error { return errorOf(c.RunFunction(x, api.Call{ID: "hello", Wait: "30s"})) }, `{"id":"hello","wait":"30s"}`, true},
+		"function.templates": {func(x ctx, c c) error { return errorOf(c.FunctionTemplates(x)) }, `{}`, false},
+		"function.run":       {func(x ctx, c c) error { return errorOf(c.RunFunction(x, api.Call{ID: "hello", Wait: "30s"})) }, `{"id":"hello","wait":"30s"}`, true},
 
 		"trigger.create": {func(x ctx, c c) error {
 			return errorOf(c.Triggers().Create(x, api.TriggerInput{Name: &name, CronSchedule: &name, Function: ref}))
@@ -56,6 +57,21 @@ func verbs() map[string]struct {
 		"trigger.resume":  {func(x ctx, c c) error { return errorOf(c.ResumeTrigger(x, api.Pause{ID: "sts_1"})) }, `{"id":"sts_1"}`, true},
 		"trigger.run":     {func(x ctx, c c) error { return errorOf(c.RunTrigger(x, api.TriggerRun{ID: "sts_1"})) }, `{"id":"sts_1"}`, true},
 		"trigger.preview": {func(x ctx, c c) error { return errorOf(c.PreviewTrigger(x, api.Preview{CronSchedule: "@daily"})) }, `{"cron_schedule":"@daily"}`, false},
+
+		"rule.create": {func(x ctx, c c) error {
+			return errorOf(c.Rules().Create(x, api.RuleInput{Name: &name, Subject: []string{"a.b"}}))
+		}, `{"name":"hello","subject":"a.b"}`, true},
+		"rule.get":    {func(x ctx, c c) error { return errorOf(c.Rules().Get(x, "hello")) }, `{"name":"hello"}`, false},
+		"rule.count":  {func(x ctx, c c) error { return errorOf(c.Rules().Count(x, api.NamedList{Name: "hel"})) }, `{"name":"hel"}`, false},
+		"rule.list":   {func(x ctx, c c) error { return errorOf(c.Rules().List(x, api.NamedList{})) }, `{}`, false},
+		"rule.update": {func(x ctx, c c) error { return errorOf(c.Rules().Update(x, api.RuleInput{ID: "rul_1"})) }, `{"id":"rul_1"}`, true},
+		"rule.delete": {func(x ctx, c c) error { return errorOf(c.Rules().Delete(x, api.Delete{ID: "rul_1"})) }, `{"id":"rul_1"}`, true},
+		"rule.pause":  {func(x ctx, c c) error { return errorOf(c.PauseRule(x, api.Pause{ID: "rul_1"})) }, `{"id":"rul_1"}`, true},
+		"rule.resume": {func(x ctx, c c) error { return errorOf(c.ResumeRule(x, api.Pause{ID: "rul_1"})) }, `{"id":"rul_1"}`, true},
+		"rule.test":   {func(x ctx, c c) error { return errorOf(c.TestRule(x, api.RuleTest{Run: "run_1"})) }, `{"run":"run_1"}`, false},
+
+		"message.send":      {func(x ctx, c c) error { return errorOf(c.SendMessage(x, api.Message{Subject: "a.b"})) }, `{"subject":"a.b"}`, true},
+		"message.send_many": {func(x ctx, c c) error { return errorOf(c.SendMessages(x, api.Messages{})) }, `{"messages":[]}`, true},
 
 		"automation.create": {func(x ctx, c c) error {
 			return errorOf(c.Automations().Create(x, api.AutomationInput{Name: &name, Steps: []api.StepInput{{Name: &name, Function: ref}}}))

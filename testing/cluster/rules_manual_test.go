@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/belfryhq/belfry/testing/cluster"
@@ -26,6 +27,7 @@ type manualReader struct {
 	p   *cluster.Process
 	dir string
 
+	status   atomic.Int64 // with which the HTTP server refuses; 0 if it takes messages
 	mu       sync.Mutex
 	received []string // the bodies of requests and e-mails
 }
@@ -33,12 +35,15 @@ type manualReader struct {
 func newManualReader(t *testing.T) *manualReader {
 	t.Helper()
 	r := &manualReader{t: t, dir: t.TempDir()}
-	web := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, request *http.Request) {
+	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
 		body, _ := io.ReadAll(request.Body)
 		r.receive(request.URL.Path + " " + string(body))
+		if status := r.status.Load(); status != 0 {
+			http.Error(w, "cannot POST "+request.URL.String(), int(status))
+		}
 	}))
 	t.Cleanup(web.Close)
-	r.save("secrets.env", fmt.Sprintf("SLACK_WEBHOOK_URL=%s/slack\nWEBHOOK_URL=%[1]s/hook\nSMTP_URL=smtp://%s\nMAIL_FROM=belfry@example.com\nMAIL_TO=team@example.com\n", web.URL, r.serveMail()))
+	r.save("secrets.env", fmt.Sprintf("SLACK_WEBHOOK_URL=%s/slack\nWEBHOOK_URL=%[1]s/hook?token=s3cret-token\nSMTP_URL=smtp://%s\nMAIL_FROM=belfry@example.com\nMAIL_TO=team@example.com\n", web.URL, r.serveMail()))
 	r.p = cluster.New(t, "--secrets-file", filepath.Join(r.dir, "secrets.env"))
 	r.p.Start()
 	return r
@@ -181,4 +186,21 @@ func TestTheManualOfMessagesToPeople(t *testing.T) {
 	r.hears(`^/slack \{"text": "Smith &amp; Sons has paid 1200 EUR"`)
 	r.types(`! belfry function run "slack sales" --test 2>&1`, "the test has failed: VariableMissing.*SLACK_SALES_URL")
 	r.hearsOfTheBackup()
+}
+
+// What people type stays text, and errors say what is wrong without the address.
+func TestReadyFunctionsWithOddInputAndRefusals(t *testing.T) {
+	t.Parallel()
+	r := newManualReader(t)
+	r.types("for name in slack email webhook; do belfry function create --template $name; done", "")
+	r.types(`belfry function run slack --wait --data '{"type": "belfry.x", "time": 5, "who": "<!channel>"}'`, "sent")
+	r.hears(`"A message from Belfry\\ntype: belfry.x\\ntime: 5\\nwho: &lt;!channel&gt;"`)
+	r.types(`belfry function run email --wait --data '{"text": "Hi\rBcc: eve@example.com", "to": "eve@example.com"}'`, "sent")
+	r.hears(`\nTo: team@example.com\nSubject: Hi Bcc: eve@example.com\nDate: `)
+
+	r.status.Store(http.StatusNotFound)
+	r.types("! belfry function run webhook --wait 2>&1", `Fail: the server of WEBHOOK_URL answered 404 Not Found: cannot POST /hook\?token=\*\*\*: check`)
+	r.status.Store(http.StatusServiceUnavailable)
+	r.types("! belfry function run webhook --test 2>&1", "the test has failed: Fail: .* answered 503")
+	r.types("belfry function run webhook --key later >/dev/null && belfry run logs --key later --attempt 1 --follow 2>&1 && belfry run get --key later", `(?s)Retry: .* answered 503.*retry_at`)
 }
