@@ -93,3 +93,23 @@ func (s *State) OpenFamily(key string) []*Job { return s.keys.open[key] }
 
 // FamilyBegan is when the latest item of a rule began that had a key or one of its numbered ones; 0 if none has.
 func (s *State) FamilyBegan(key string) eventlog.Time { return s.keys.began[key] }
+
+// ScanItemsWithKey is ScanItems over the items whose key begins with a prefix. It compares the keys first, in a loop of
+// their own: a scan mostly waits for memory, and in a short loop the processor fetches several items at once.
+func (s *State) ScanItemsWithKey(prefix string, c Cursor, steps, limit int, match func(*Job) bool) (found []Job, next Cursor, done bool) {
+	older := s.newest.items
+	if c != (Cursor{}) {
+		older = older[:s.newest.search(c)]
+	}
+	start, keyed := max(0, len(older)-steps), ordered[*Job]{key: s.newest.key}
+	for _, job := range older[start:] {
+		if strings.HasPrefix(job.Key, prefix) {
+			keyed.items = append(keyed.items, job)
+		}
+	}
+	refs, next, done := keyed.scan(Cursor{}, steps, limit, match)
+	if done && start > 0 {
+		next, done = Cursor{older[start].Created, older[start].ID}, false
+	}
+	return copies(refs, (*Job).Copy), next, done
+}

@@ -12,6 +12,7 @@ import (
 // the pages are read, the items keep the places that they had when the list began.
 type dueOrder struct {
 	reader *reader
+	over   scanOf[projection.Job]
 	match  func(*projection.Job) bool
 	began  uint64 // where the log ended then
 	unsure bool   // an item may have had another place
@@ -20,8 +21,8 @@ type dueOrder struct {
 // incompleteOrder is the answer's Incomplete for a dueOrder that is unsure.
 const incompleteOrder = "items have moved since this list began, and Belfry does not remember from where: some may be missing or come twice; list again without the cursor"
 
-func (rd *reader) listByDue(ctx context.Context, r *request, p *page, of lister, match func(*projection.Job) bool) (any, error) {
-	d := dueOrder{reader: rd, match: match, unsure: p.last.ID != "" && p.last.began == 0}
+func (rd *reader) listByDue(ctx context.Context, r *request, p *page, of lister, over scanOf[projection.Job], match func(*projection.Job) bool) (any, error) {
+	d := dueOrder{reader: rd, over: over, match: match, unsure: p.last.ID != "" && p.last.began == 0}
 	if p.last.began == 0 {
 		if _, err := rd.read(ctx, r, func(st *projection.State) { p.last.began = st.Seq() }); err != nil {
 			return nil, err
@@ -40,7 +41,7 @@ func (d *dueOrder) next(after projection.Cursor, limit int) (places []projection
 	var state *projection.State // of the present look
 	items := func(st *projection.State, from projection.Cursor, steps, limit int, see func(*projection.Job) bool) ([]projection.Job, projection.Cursor, bool) {
 		state = st
-		return st.ScanItems(from, steps, limit, see)
+		return d.over(st, from, steps, limit, see)
 	}
 	keepFirst := func() {
 		slices.SortFunc(places, comparePlaces)

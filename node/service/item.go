@@ -42,7 +42,7 @@ func (h *items) count(ctx context.Context, r *request, in api.ItemList) (any, er
 	if err != nil {
 		return nil, err
 	}
-	return count(ctx, h.reader, r, (*projection.State).ScanItems, match)
+	return count(ctx, h.reader, r, scanItems(in.Key), match)
 }
 
 func (h *items) list(ctx context.Context, r *request, in api.ItemList) (any, error) {
@@ -57,12 +57,12 @@ func (h *items) list(ctx context.Context, r *request, in api.ItemList) (any, err
 	of := lister{show: h.reader.jobRecords(r, match, func(job *projection.Job, st *projection.State) record.Record { return record.Item(job, st) }).show}
 	switch in.Order {
 	case "":
-		of.next = newestFirst(h.reader, (*projection.State).ScanItems, match, func(job *projection.Job) projection.Cursor {
+		of.next = newestFirst(h.reader, scanItems(in.Key), match, func(job *projection.Job) projection.Cursor {
 			return projection.Cursor{Time: job.Created, ID: job.ID}
 		})
 		return h.reader.list(ctx, r, p, of)
 	case api.OrderDue:
-		return h.reader.listByDue(ctx, r, p, of, match)
+		return h.reader.listByDue(ctx, r, p, of, scanItems(in.Key), match)
 	}
 	return nil, api.Errorf(api.Invalid, "order", "%q is not an order: use %q, or leave it out for the newest first", in.Order, api.OrderDue)
 }

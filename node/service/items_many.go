@@ -87,7 +87,7 @@ func (c *itemChange) selected(ctx context.Context, until uint64) ([]selected, er
 	fits := func(job *projection.Job) bool { return match(job) && c.applies(job, caller) }
 	var all []selected
 	var changed []string
-	if err := visit(ctx, c.items.reader, c.r, (*projection.State).ScanItems, func(job *projection.Job) bool {
+	if err := visit(ctx, c.items.reader, c.r, scanItems(filter.Key), func(job *projection.Job) bool {
 		switch {
 		case !fits(job):
 		case job.Seq <= until || c.dryRun:

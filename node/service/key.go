@@ -83,3 +83,14 @@ func keyFilter(pattern string) func(key string) bool {
 		return pattern == "" || strings.HasPrefix(key, pattern) && (key == pattern || projection.FamilyOf(key) == pattern)
 	}
 }
+
+// scanItems returns a scan over the items that keyFilter may select, or a few more.
+func scanItems(pattern string) scanOf[projection.Job] {
+	prefix := strings.TrimSuffix(pattern, "*")
+	if prefix == "" {
+		return (*projection.State).ScanItems
+	}
+	return func(st *projection.State, from projection.Cursor, steps, limit int, match func(*projection.Job) bool) ([]projection.Job, projection.Cursor, bool) {
+		return st.ScanItemsWithKey(prefix, from, steps, limit, match)
+	}
+}
