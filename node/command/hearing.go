@@ -206,7 +206,7 @@ func (h *hearing) keyOf(r *projection.Rule) (key string, err error) {
 	case r.Key != "":
 		key, err = h.key(r.Key)
 	case r.AtMostEvery > 0 || r.Again == eventlog.AgainKeep:
-		return r.ID, nil
+		key = r.ID
 	}
 	for _, earlier := range h.effects {
 		if key != "" && projection.FamilyOf(earlier.Key) == key && (earlier.Did == eventlog.DidCreate || earlier.Did == eventlog.DidKeep) {
