@@ -92,7 +92,7 @@ func (f *effects) judge(l *Job, was before, e *Event, p *promise) (ledBy []strin
 		f.findings.fail("M1", e.place(), "%s of %s at %d is the work of a rule, and no message before it has that effect", e.Type, l.ID, e.Seq)
 		return d.LedBy
 	case e.verb == "created":
-		if inherited := f.jobs.get(cmp.Or(d.ScheduledBy, d.RetryOf)).from().ledBy; inherited != nil {
+		if inherited := f.jobs.get(d.parent()).from().ledBy; inherited != nil {
 			l.ensureOrigin().ledBy = inherited
 		}
 	case e.verb == "updated" && !d.RunDateTime.IsZero() && l.origin != nil:
@@ -165,7 +165,7 @@ func (f *effects) judgeItem(l *Job, e *Event, p *promise) {
 		}
 	}
 	same("rule", e.Data.Rule, r.id)
-	same("name", *cmp.Or(e.Data.Name, new("")), r.name)
+	same("name", e.Data.name(), r.name)
 	same("target", l.target, r.target)
 	same("user", l.runner, cmp.Or(r.user, r.creator))
 	if r.keyed && l.Key() == "" {

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"encoding/json"
 	"strings"
 	"time"
@@ -100,6 +101,17 @@ type Facts struct {
 	Event   string   `json:"event"` // the id of the event that a message stands for
 	Effects []Effect `json:"effects"`
 
+	Number   int             `json:"number"` // of a step
+	Kind     string          `json:"kind"`
+	Signal   string          `json:"signal"`
+	Skipped  bool            `json:"skipped"`
+	Result   json.RawMessage `json:"result"`
+	Error    *struct{}       `json:"error"`
+	Waiting  *Wait           `json:"waiting"`
+	Calls    *Calls          `json:"calls"`
+	CalledBy *CalledBy       `json:"called_by"`
+	Steps    json.RawMessage `json:"steps"` // that a repeated run keeps; of an automation, its list
+
 	Partitions []int           `json:"partitions"`
 	Stream     string          `json:"stream"`
 	Process    string          `json:"process"`
@@ -140,6 +152,21 @@ func (d *Facts) target() string {
 		target += d.Automation.ID
 	}
 	return target
+}
+
+func (d *Facts) name() string {
+	if d.Name == nil {
+		return ""
+	}
+	return *d.Name
+}
+
+// parent returns the id of the run that has scheduled or called a new item or run, or that it repeats; "" if there is none.
+func (d *Facts) parent() string {
+	if d.CalledBy != nil {
+		return d.CalledBy.Run
+	}
+	return cmp.Or(d.ScheduledBy, d.RetryOf)
 }
 
 // resolvedUntil is the sequence of the last commit whose failures are resolved; 0 if there are none.

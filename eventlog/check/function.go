@@ -1,12 +1,13 @@
 package check
 
-// function is a function's newest version.
+// function is the newest version of a function, or the revision of an automation.
 type function struct {
-	version int
-	gone    uint64 // the sequence of its deletion, or 0
+	version    int
+	gone       uint64 // the sequence of its deletion, or 0
+	automation bool
 }
 
-// functions holds the newest version of each function.
+// functions holds the newest version of each function and automation.
 type functions struct {
 	findings *Findings
 	byID     map[string]*function
@@ -41,8 +42,17 @@ func (f *functions) event(e *Event) {
 	known.version = next
 }
 
+// automation notes an event of an automation. Each one makes a new version.
+func (f *functions) automation(e *Event) {
+	known := &function{version: int(e.Revision), automation: true}
+	if e.verb == "deleted" {
+		known.gone = e.Seq
+	}
+	f.byID[e.Subject] = known
+}
+
 // judgeVersion judges an attempt that ended. It ran the newest version at the time of its
-// claim (C6), of a function that was not deleted (C7).
+// claim unless it has steps (C6), of a function that was not deleted (C7).
 func (f *functions) judgeVersion(l *Job, c *Claim, e *Event) {
 	ran := e.Data.FunctionVersion
 	if ran == 0 || f.byID[c.target] == nil {
@@ -51,7 +61,7 @@ func (f *functions) judgeVersion(l *Job, c *Claim, e *Event) {
 	switch {
 	case c.gone != 0 && e.verb == "completed":
 		f.findings.fail("C7", e.place(), "%s %s, claimed at %d, completes at %d with function %s, which was deleted at %d", l.Kind, l.ID, c.Seq, e.Seq, c.target, c.gone)
-	case ran != c.version:
+	case ran != c.version && !l.lasts():
 		f.findings.fail("C6", e.place(), "%s %s ran version %d of %s, the newest at its claim at %d was %d", l.Kind, l.ID, ran, c.target, c.Seq, c.version)
 	}
 }

@@ -58,10 +58,7 @@ func (j *jobs) judgeScheduled(i *Item, e *Event) {
 		return
 	}
 	i.scheduledBy = by
-	run, name := j.get(by), ""
-	if e.Data.Name != nil {
-		name = *e.Data.Name
-	}
+	run, name := j.get(by), e.Data.name()
 	switch {
 	case run == nil || !run.open || run.run != by:
 		j.findings.fail("L2", e.place(), "item %s at %d is scheduled by run %s, which is not under way", e.Subject, e.Seq, by)

@@ -36,6 +36,7 @@ type Job struct {
 	retry       time.Time // the earliest time of the next attempt
 	first       time.Time // when the first run was due that this one repeats; zero if it repeats none
 	origin      *origin   // nil without a key, and if no rule led to it
+	progress    *progress // nil without steps, signals and a caller
 }
 
 // Claim is an attempt.
@@ -45,16 +46,17 @@ type Claim struct {
 	At                         time.Time
 	Seq                        uint64
 
-	node    string
-	due     time.Time
-	target  string
-	version int       // the version of the function at the claim
-	gone    uint64    // the sequence of the function's deletion, if it was deleted at the claim
-	written int       // the number of lines in the functions' journal
-	ended   bool      // the journal says that the function has ended
-	end     time.Time // when the function ended, by the journal
-	closed  time.Time // when the attempt ended, by the log
-	closer  string    // the node of that event
+	automation bool // the leader carries it out, so it writes no line
+	node       string
+	due        time.Time
+	target     string
+	version    int       // the version of the function at the claim
+	gone       uint64    // the sequence of the function's deletion, if it was deleted at the claim
+	written    int       // the number of lines in the functions' journal
+	ended      bool      // the journal says that the function has ended
+	end        time.Time // when the function ended, by the journal
+	closed     time.Time // when the attempt ended, by the log
+	closer     string    // the node of that event
 }
 
 func (l *Job) ended() bool {
@@ -83,6 +85,7 @@ func (l *Job) lastSeq() uint64 {
 type jobs struct {
 	findings  *Findings
 	functions *functions
+	steps     *steps
 	items     map[string]*Item
 	runs      map[string]*Run // of triggers and calls
 }
@@ -113,11 +116,24 @@ func (j *jobs) judgeAttempt(l *Job, e *Event) {
 	switch e.verb {
 	case "claimed":
 		j.judgeClaim(l, e)
+		j.steps.judgeClaim(l, e)
 		l.Status = processing
+	case "step_ended":
+		j.steps.ended(l, e)
+	case "signaled":
+		j.steps.signaled(l, e)
+	case "suspended":
+		j.judgeEnd(l, e)
+		j.judgeBackoff(l, e)
+		j.steps.suspended(l, e)
+		l.Status, l.retry = queued, time.Time{}
 	case "interrupted", "retry_scheduled":
 		j.judgeEnd(l, e)
 		j.judgeBackoff(l, e)
 		l.Status, l.retry = queued, e.Data.RetryAt
+		if e.verb == "retry_scheduled" {
+			j.steps.retried = l
+		}
 	case "completed", "failed":
 		j.judgeEnd(l, e)
 		l.Status = completed
@@ -126,6 +142,7 @@ func (j *jobs) judgeAttempt(l *Job, e *Event) {
 		}
 		l.Ends, l.ends = l.Ends+1, e.Seq
 	case "canceled":
+		j.steps.judgeCancel(l, e)
 		if l.Status == processing {
 			j.judgeEnd(l, e)
 		}
@@ -167,7 +184,7 @@ func (j *jobs) newClaim(l *Job, e *Event) Claim {
 		Attempt: e.Data.Attempt, At: e.Time, Seq: e.Seq, node: e.node, target: l.target, due: l.Due,
 	}
 	if f := j.functions.byID[c.target]; f != nil {
-		c.version, c.gone = f.version, f.gone
+		c.version, c.gone, c.automation = f.version, f.gone, f.automation
 	}
 	return c
 }
@@ -215,6 +232,9 @@ func (j *jobs) judgeEnd(l *Job, e *Event) {
 	case d.Incarnation != "" && d.Incarnation != c.Incarnation:
 		j.findings.fail("R2", e.place(), "%s of %s %s at %d is of incarnation %s of %s, open is an attempt of incarnation %s",
 			e.Type, l.Kind, l.ID, e.Seq, d.Incarnation, c.Executor, c.Incarnation)
+	case l.lasts() && d.FunctionVersion != 0 && e.verb != "suspended":
+		j.steps.judgePinned(l, e, d.FunctionVersion)
+		fallthrough
 	default:
 		j.functions.judgeVersion(l, c, e)
 	}

@@ -14,7 +14,14 @@ type Line struct {
 	Executor, Incarnation string // as the executor names itself; "" if it did not
 	Start, End            time.Time
 	Ended                 bool
-	Scheduled             []string // items that the function scheduled, and that Belfry acknowledged
+	Scheduled             []string   // items that the function scheduled, and that Belfry acknowledged
+	Steps                 []StepLine // whose functions it began
+}
+
+// StepLine is a step whose function an attempt began.
+type StepLine struct {
+	Name   string
+	Stored bool // Belfry acknowledged its end
 }
 
 // journal compares the functions' journal with the log.
@@ -27,27 +34,30 @@ type journal struct {
 	backup   *restored // nil without a restore
 	last     time.Time // the time of the last event
 	lines    []Line    // by their start
+	began    map[stepOfAttempt]int
 }
 
 // Lines judges the functions' journal. Each line has a claim and begins after it, each attempt
 // has one line, and each completed run has one (R6). The executor and its incarnation are
 // those of the claim (R2). No run begins early (C3), and none that had ended before a backup
-// begins again (B1). If Lateness is set, no run of a trigger begins late (C3).
+// begins again (B1). If Lateness is set, no run of a trigger begins late (C3). No step runs
+// again after its end was stored (S7).
 func (v *Verdict) Lines(lines []Line) {
 	lines = slices.Clone(lines)
 	slices.SortStableFunc(lines, func(a, b Line) int { return a.Start.Compare(b.Start) })
 	j := &journal{
 		findings: v.Findings, settings: v.Settings, stream: v.stream, jobs: v.jobs,
-		faults: v.faults, backup: v.backup, last: v.Last, lines: lines,
+		faults: v.faults, backup: v.backup, last: v.Last, lines: lines, began: map[stepOfAttempt]int{},
 	}
 	for n := range lines {
 		j.judgeLine(&lines[n])
 	}
 	for _, l := range v.jobs.all {
+		j.judgeWork(l)
 		if l.Status != completed {
 			continue
 		}
-		if n := len(l.Claims) - 1; n >= 0 && l.Claims[n].Seq <= l.ends {
+		if n := len(l.Claims) - 1; n >= 0 && l.Claims[n].Seq <= l.ends && !l.ranAutomation() {
 			j.judgeCompletion(l, &l.Claims[n])
 		}
 	}
@@ -72,6 +82,7 @@ func (j *journal) judgeLine(x *Line) {
 		return
 	}
 	at := l.place(c.Seq)
+	j.judgeSteps(l, c, x)
 	for _, id := range x.Scheduled {
 		if i := j.jobs.items[id]; i == nil || i.scheduledBy != c.Run {
 			j.findings.fail("L1", at, "attempt %d of %s %s was told that its item %s is stored, and the log does not have it", x.Attempt, l.Kind, l.ID, id)
@@ -115,6 +126,9 @@ func (j *journal) judgeCompletion(l *Job, c *Claim) {
 	}
 }
 
+// ranAutomation says that the last attempt was of an automation, which writes no line.
+func (l *Job) ranAutomation() bool { return len(l.Claims) > 0 && l.Claims[len(l.Claims)-1].automation }
+
 // claimOf returns the claim of a line; nil if there is none.
 func (l *Job) claimOf(x *Line) *Claim {
 	for n := range l.Claims {
@@ -133,7 +147,7 @@ func (v *Verdict) Journal(wrote map[string]int) {
 		if n > len(l.Claims) {
 			v.fail("R6", l.place(l.lastSeq()), "%s %s ran %d times and was claimed %d times", l.Kind, id, n, len(l.Claims))
 		}
-		if l.Status == completed && n == 0 {
+		if l.Status == completed && n == 0 && !l.ranAutomation() {
 			v.fail("R6", l.place(l.ends), "%s %s completed and never ran", l.Kind, id)
 		}
 	}

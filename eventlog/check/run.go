@@ -28,11 +28,19 @@ func (j *jobs) run(e *Event) {
 			partition: e.Partition, born: e.Seq, target: e.Data.target(), run: e.Subject, runner: runner(e),
 		}, ScheduledFor: at}
 		j.judgeRetry(&r.Job, e)
+		j.steps.keep(&r.Job, j.get(e.Data.RetryOf), e)
+		if by := e.Data.CalledBy; by != nil {
+			j.steps.called(&r.Job, j.get(by.Run), e)
+		}
 		j.runs[e.Subject] = r
 		return
 	}
 	if !known {
 		j.findings.fail("R1", e.place(), "%s at %d is of run %s, which was never created", e.Type, e.Seq, e.Subject)
+		return
+	}
+	if e.verb == "signaled" { // it names no attempt
+		j.judgeAttempt(&r.Job, e)
 		return
 	}
 	if e.Data.Run != r.ID {
@@ -85,13 +93,14 @@ func (j *jobs) judgeRetry(l *Job, e *Event) {
 // judgeStart judges a claim by the state of the trigger (C5, C7), and by its other runs (C9).
 func (j *jobs) judgeStart(r *Run, e *Event) {
 	switch t := r.life; {
+	case r.lasts(): // it goes on, whatever happens to its trigger
 	case t.Status == deleted || t.replaced:
 		j.findings.fail("C7", e.place(), "run %s is claimed at %d, after trigger %s was deleted", r.ID, e.Seq, t.ID)
 	case t.Status == paused && !r.Manual && e.Data.Attempt == 1:
 		j.findings.fail("C5", e.place(), "run %s is claimed at %d, while trigger %s is paused", r.ID, e.Seq, t.ID)
 	case r.overlap == overlapQueue && !r.Manual:
 		for _, o := range t.openRuns() {
-			if o != r && o.overlap == overlapQueue && !o.Manual && o.Status == processing {
+			if o != r && o.overlap == overlapQueue && !o.Manual && (o.Status == processing || o.lasts()) {
 				j.findings.fail("C9", e.place(), "run %s of trigger %s is claimed at %d, while %s is at work", r.ID, t.ID, e.Seq, o.ID)
 			}
 		}
@@ -102,7 +111,7 @@ func (j *jobs) judgeStart(r *Run, e *Event) {
 func (s *schedules) judgeWaiting(t *Trigger, seq uint64) {
 	for _, r := range t.openRuns() {
 		switch {
-		case r.Status != queued:
+		case r.Status != queued || r.lasts():
 		case t.Status == deleted:
 			s.findings.fail("C7", t.place(seq), "run %s still waits after trigger %s was deleted at %d", r.ID, t.ID, seq)
 		case !r.Manual && len(r.Claims) == 0:

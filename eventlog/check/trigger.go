@@ -107,8 +107,11 @@ func (t *Trigger) expectNextRun(e *Event) {
 
 // AllResolved judges C7: no active trigger refers to a deleted record. Call it when no commit
 // is under way. Two nodes may delete a function and change its trigger at the same moment, and
-// then the trigger is paused a little later.
+// then the trigger is paused a little later. Likewise, no call is queued whose caller has ended (S6).
 func (v *Verdict) AllResolved() {
+	for _, l := range v.jobs.all {
+		v.jobs.steps.judgeOrphan(l)
+	}
 	for _, id := range slices.Sorted(maps.Keys(v.Triggers)) {
 		t := v.Triggers[id]
 		if t.Status != active {

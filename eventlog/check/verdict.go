@@ -55,7 +55,7 @@ func New() *Verdict {
 	findings := &Findings{}
 	stream := &stream{findings: findings, seed: maphash.MakeSeed()}
 	functions := &functions{findings: findings, byID: map[string]*function{}}
-	jobs := &jobs{findings: findings, functions: functions, items: map[string]*Item{}, runs: map[string]*Run{}}
+	jobs := &jobs{findings: findings, functions: functions, steps: &steps{findings: findings}, items: map[string]*Item{}, runs: map[string]*Run{}}
 	schedules := &schedules{findings: findings, calendar: newCalendar(findings, settings, stream), jobs: jobs, triggers: map[string]*Trigger{}}
 	keys := &keys{findings: findings, open: map[string][]*Job{}}
 	rules := &rules{findings: findings, triggers: schedules.triggers, byID: map[string]*rule{}}
@@ -114,6 +114,7 @@ func (v *Verdict) Commit(c Commit) {
 		v.event(e)
 	}
 	v.schedules.judgeCommit(c.Seq)
+	v.jobs.steps.judgeCommit(c.Seq)
 	v.effects.judgeMessage()
 	v.messages.judgeCommit(c.Seq)
 	v.rules.judgeCommit(c.Seq)
@@ -137,6 +138,8 @@ func (v *Verdict) event(e *Event) {
 		}
 	case "function":
 		v.functions.event(e)
+	case "automation":
+		v.functions.automation(e)
 	case "rule":
 		v.rules.event(e)
 	case "message":

@@ -25,7 +25,7 @@ func (j *journal) judgeStartTimes() {
 		}
 		to := r.Due.Add(j.settings.Lateness)
 		to = to.Add(j.faults.delay(r.Due, to, j.last))
-		wins[r.Trigger] = append(wins[r.Trigger], window{r.Due.Add(-j.settings.Skew), to, r.Status == completed, r})
+		wins[r.Trigger] = append(wins[r.Trigger], window{r.Due.Add(-j.settings.Skew), to, r.Status == completed && !r.ranAutomation(), r})
 	}
 	starts, seen := map[string][]time.Time{}, map[string]bool{}
 	for n := range j.lines { // by their start: the first one of each run

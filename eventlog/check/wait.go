@@ -1,0 +1,130 @@
+package check
+
+import (
+	"bytes"
+	"encoding/json"
+	"slices"
+	"time"
+)
+
+// Wait is the step in which an attempt has ended.
+type Wait struct {
+	Step    string    `json:"step"`
+	Kind    string    `json:"kind"`
+	Until   time.Time `json:"until"` // zero: without an end
+	Signals []string  `json:"signals"`
+}
+
+// wait is an open wait.
+type wait struct {
+	Wait
+	seq   uint64
+	calls *calls // nil unless it waits for other runs
+}
+
+// signal is a signal, as the result of the step that takes it has it.
+type signal struct {
+	Name string          `json:"name"`
+	Data json.RawMessage `json:"data"`
+	User string          `json:"user"`
+	Time time.Time       `json:"time"`
+}
+
+func (x *signal) equal(y *signal) bool {
+	return x.Name == y.Name && x.User == y.User && x.Time.Equal(y.Time) && bytes.Equal(normalized(x.Data), normalized(y.Data))
+}
+
+// suspended opens a wait, after jobs has judged the end of the attempt.
+func (s *steps) suspended(l *Job, e *Event) {
+	d := &e.Data
+	if d.Waiting == nil || d.Waiting.Kind == kindStep {
+		s.findings.fail("S3", e.place(), "%s %s is suspended at %d, and does not say for what it waits", l.Kind, l.ID, e.Seq)
+		return
+	}
+	if n := len(l.Claims); n > 0 {
+		s.pin(l, &l.Claims[n-1], e, d.FunctionVersion)
+	}
+	l.ensureProgress().wait = &wait{Wait: *d.Waiting, seq: e.Seq, calls: newCalls(d.Calls)}
+	s.touched = append(s.touched, l)
+}
+
+func (s *steps) signaled(l *Job, e *Event) {
+	p := l.ensureProgress()
+	p.signals = append(p.signals, signal{Name: e.Data.name(), Data: e.Data.Data, User: e.Actor, Time: e.Time})
+	s.touched = append(s.touched, l)
+}
+
+// awaited returns the place of the oldest kept signal that ends the open wait; -1 if there is none.
+func (p *progress) awaited() int {
+	if p.wait == nil {
+		return -1
+	}
+	return slices.IndexFunc(p.signals, func(x signal) bool { return slices.Contains(p.wait.Signals, x.Name) })
+}
+
+// endWait judges S3: the open wait ends by its time, a signal, a caller's skip or its calls.
+func (s *steps) endWait(l *Job, e *Event) {
+	d, p := &e.Data, l.progress
+	w, awaited := p.wait, p.awaited()
+	p.wait = nil
+	switch {
+	case d.name() != w.Step || d.Kind != w.Kind:
+		s.findings.fail("S3", e.place(), "the %s %q of %s %s ends at %d, open is the %s %q", d.Kind, d.name(), l.Kind, l.ID, e.Seq, w.Kind, w.Step)
+	case d.Signal != "" || awaited >= 0:
+		s.take(l, e, awaited)
+	case w.calls != nil:
+		s.judgeCalled(l, w.calls, e)
+	case d.Error != nil && w.seq == e.Seq: // the code asked for something wrong
+	case d.Skipped && e.Actor != system:
+	case w.Until.IsZero() || e.Time.Before(w.Until):
+		s.findings.fail("S3", e.place(), "the %s %q of %s %s ends at %d at %s, before its time", w.Kind, w.Step, l.Kind, l.ID, e.Seq, timeText(e.Time))
+	}
+}
+
+// take judges S4: a wait takes the oldest kept signal of its names, which is at the place n.
+func (s *steps) take(l *Job, e *Event, n int) {
+	d, p := &e.Data, l.progress
+	if n < 0 {
+		s.findings.fail("S4", e.place(), "step %q of %s %s takes the signal %q at %d, and none of its signals is kept", d.name(), l.Kind, l.ID, d.Signal, e.Seq)
+		return
+	}
+	oldest, got := p.signals[n], signal{}
+	_ = json.Unmarshal(d.Result, &got) // a step without a result differs
+
+	if d.Signal != oldest.Name || d.Error == nil && !got.equal(&oldest) { // a signal that is too large fails its step
+		s.findings.fail("S4", e.place(), "step %q of %s %s ends at %d, and not with the oldest kept signal, %q of %s",
+			d.name(), l.Kind, l.ID, e.Seq, oldest.Name, timeText(oldest.Time))
+	}
+	p.signals = slices.Delete(p.signals, n, n+1)
+}
+
+// judgeClaim judges S3: no claim comes while a wait is open.
+func (s *steps) judgeClaim(l *Job, e *Event) {
+	if w := l.made().wait; w != nil {
+		s.findings.fail("S3", e.place(), "%s %s is claimed at %d, while its %s %q of %d is open", l.Kind, l.ID, e.Seq, w.Kind, w.Step, w.seq)
+		l.progress.wait = nil
+	}
+}
+
+// judgeCommit judges S4: no run goes on waiting for a signal that it has.
+func (s *steps) judgeCommit(seq uint64) {
+	for _, l := range s.touched {
+		if n := l.progress.awaited(); n >= 0 && !l.ended() {
+			s.findings.fail("S4", l.place(seq), "%s %s still waits at %d, and has the signal %q", l.Kind, l.ID, seq, l.progress.signals[n].Name)
+		}
+	}
+	s.touched, s.retried = s.touched[:0], nil
+}
+
+// sleeps says that a job is in a wait for which nothing has to be decided up to a moment.
+func (l *Job) sleeps(until time.Time) bool {
+	switch w := l.made().wait; {
+	case w == nil:
+		return false
+	case w.calls != nil:
+		missing, open, _ := w.calls.count()
+		return missing == 0 && open > 0
+	default:
+		return w.Until.IsZero() || w.Until.After(until)
+	}
+}
