@@ -9,11 +9,10 @@ import (
 const stepCalls = `(step|sleep|wait_for|call|call_each|now|StepFailed|CallsFailed|Signal)\b`
 
 var (
-	importsStepCall = regexp.MustCompile(`from\s+valstorm\s+import\s*(\([^)]*|[^\n#;]*)\b` + stepCalls)
-	importsAll      = regexp.MustCompile(`from\s+valstorm\s+import\s*\*`)
-	bareStepCall    = regexp.MustCompile(`(^|[^.\w])(step|wait_for|call_each|call|sleep)\(`)
+	comment         = regexp.MustCompile(`(?m)(^\s*#.*|#[^"'\n]*)$`) // after code, one with a quote may be within a string
+	importsStepCall = regexp.MustCompile(`from\s+valstorm\s+import\s*(\([^)]*|(\\\r?\n|[^\n#;])*)\b` + stepCalls)
 	valstormAlias   = regexp.MustCompile(`\bvalstorm\s+as\s+(\w+)`)
-	dottedStepCall  = regexp.MustCompile(`(\w+)\.` + stepCalls)
+	dottedStepCall  = regexp.MustCompile(`([\w./]+)\.` + stepCalls)
 )
 
 // usesSteps says whether code seems to use steps. It reads the text, since the executor that has checked the code may know no
@@ -22,6 +21,7 @@ func usesSteps(code string) bool {
 	if !strings.Contains(code, "valstorm") {
 		return false
 	}
+	code = comment.ReplaceAllString(code, "")
 	names := map[string]bool{"valstorm": true}
 	for _, alias := range valstormAlias.FindAllStringSubmatch(code, -1) {
 		names[alias[1]] = true
@@ -31,5 +31,5 @@ func usesSteps(code string) bool {
 			return true
 		}
 	}
-	return importsStepCall.MatchString(code) || importsAll.MatchString(code) && bareStepCall.MatchString(code)
+	return importsStepCall.MatchString(code)
 }

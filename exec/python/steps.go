@@ -2,6 +2,7 @@ package python
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strconv"
 	"sync"
@@ -130,13 +131,28 @@ func (s *steps) take(chosen func(name string) bool) (taken []wire.Step) {
 }
 
 // failedMax bounds the steps in an outcome, so that it fits a message.
-const failedMax = 64
+const failedMax = 32
 
-// failed returns the steps for which a failed attempt was a try: the one that the worker names, or without an answer all
-// that were in progress.
-func (s *steps) failed(answer *wire.Outcome) []wire.Step {
-	failed := s.take(func(name string) bool { return answer == nil || len(answer.Steps) > 0 && answer.Steps[0].Name == name })
+// failed returns the steps that were in progress when an attempt timed out or crashed. For each it was a try.
+func (s *steps) failed() []wire.Step {
+	failed := s.take(func(string) bool { return true })
 	return failed[:min(len(failed), failedMax)]
+}
+
+// raised returns the steps that a worker names as failed. The first has the error of the attempt. Those of other threads have
+// their own.
+func (s *steps) raised(named []wire.Step, secrets mask) (failed []wire.Step) {
+	for n, step := range named[:min(len(named), failedMax)] {
+		taken := s.take(func(name string) bool { return name == step.Name })
+		if len(taken) == 0 {
+			continue
+		}
+		if e := step.Error; n > 0 && e != nil {
+			taken[0].Error = &wire.Error{Type: cut(e.Type, errorTypeBytesMax), Message: cut(secrets.errorText(e.Message), errorLineBytesMax)}
+		}
+		failed = append(failed, taken[0])
+	}
+	return failed
 }
 
 // stepAnswer tells a worker that its step is stored.
@@ -148,6 +164,9 @@ type stepAnswer struct {
 // storeStep has the leader store a step that the code has done, and answers the worker. An outage of the leader does not count
 // for the run's timeout.
 func (w *worker) storeStep(ctx context.Context, s *steps, done *wire.Step) error {
+	if errors.Is(context.Cause(ctx), errTimeout) { // the step has ignored TimedOut: it stays in progress, so that it counts as a try
+		return nil
+	}
 	w.warn("the result of the step "+strconv.Quote(done.Name), string(done.Result))
 	w.proc.pipes.drain()
 	begun := s.take(func(name string) bool { return name == done.Name })

@@ -103,14 +103,14 @@ func (w *worker) run(ctx context.Context, spec *wire.RunSpec, steps *steps) (_ w
 	switch {
 	case interrupted:
 		o = stopped(ctx, spec, answer, err)
-		o.Steps = steps.failed(nil)
+		o.Steps = steps.failed()
 	case err != nil:
 		o = w.crashed(err)
-		o.Steps = steps.failed(nil)
+		o.Steps = steps.failed()
 	default:
 		w.explain(answer)
 		o = bounded(answer.Done)
-		o.Steps = steps.failed(answer.Done)
+		o.Steps = steps.raised(answer.Done.Steps, w.mask)
 	}
 	o.Started, o.Finished = w.started(sent), finished
 	if o.Started.IsZero() && o.Kind == wire.Completed { // the code ended itself while it was loaded

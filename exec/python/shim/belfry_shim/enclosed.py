@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+import gc
 import sys
 from opcode import opmap
-from types import CodeType, FrameType
+from types import CodeType, FrameType, GeneratorType
 
 from belfry_shim.outcome import _OURS
 
@@ -18,11 +19,20 @@ def enclosed() -> bool:
     while frame is not None:
         code = frame.f_code
         if code.co_name == "call" and code.co_filename.endswith("belfry_shim/serve.py"):
-            return False  # it has called execute
+            return _generator_handles()  # it has called execute
         if not code.co_filename.startswith(_OURS) and _handles(code, frame.f_lasti):
             return True
         frame = frame.f_back
     return True  # another thread
+
+
+def _generator_handles() -> bool:
+    """Whether a generator has yielded within a try or a with. It is on no stack, and Python closes it when the loop
+    over it is left."""
+    for found in gc.get_objects():
+        if type(found) is GeneratorType and found.gi_frame and _handles(found.gi_code, found.gi_frame.f_lasti):
+            return True
+    return False
 
 
 def _handles(code: CodeType, offset: int) -> bool:

@@ -152,7 +152,7 @@ class Steps:
         try:
             value = do()
             if hasattr(value, "__await__"):
-                value = finish(value)
+                value = _awaited(value)
             done = True
             result: bytes = outcome.encode(value)
             return result
@@ -160,8 +160,12 @@ class Steps:
             raise
         except BaseException as error:
             failure = self.worker.failure(error, final=done)
+        with self.lock:
+            first = attempt.ending = attempt.ending or {**failure, "steps": []}
+            if "steps" in first and (failure["final"] or not first["final"]):  # else it keeps its tries
+                first["steps"].append({**step, "error": {**failure["error"], "traceback": ""}})
         self._idle(attempt)
-        self._leave(attempt, {**failure, "steps": [step]})
+        self._leave(attempt, first)
 
     def _idle(self, attempt: Attempt) -> None:
         with self.lock:
@@ -192,6 +196,21 @@ def flush() -> None:
             stream.flush()
         except Exception:  # the code has closed or replaced it
             pass
+
+
+def _awaited(value: Any) -> Any:
+    """Awaits what the function of a step has returned. Within an async execute, this thread's event loop stands still
+    until the step returns, so another thread does that."""
+    import asyncio
+
+    if asyncio._get_running_loop() is None:
+        return finish(value)
+    from concurrent.futures import ThreadPoolExecutor
+
+    pool = ThreadPoolExecutor(1)  # no "with": after a timeout it would wait for the step
+    result = pool.submit(finish, value).result()
+    pool.shutdown()
+    return result
 
 
 def _in_main_thread() -> bool:

@@ -16,3 +16,8 @@ from valstorm._stop import Canceled, Stopped, TimedOut  # noqa: F401
 run = _Run()
 _scheduler = _Scheduler()
 schedule = _scheduler.schedule
+
+# Without the calls of steps: "import *" in older code must not replace its time.sleep or subprocess.call.
+__all__ = [  # noqa: F822
+    "Canceled", "Fail", "Retry", "ScheduleRefused", "Scheduled", "Stopped", "TimedOut", "models", "run", "schedule",
+]

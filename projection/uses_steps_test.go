@@ -1,0 +1,25 @@
+package projection
+
+import "testing"
+
+func TestStepsAreFoundInTheTextOfAFunction(t *testing.T) {
+	for code, want := range map[string]bool{
+		"import valstorm\nvalstorm.step('a', f)":                 true,
+		"import valstorm as v\nx = [v.wait_for('yes')]":          true,
+		"from valstorm import run, sleep as pause":               true,
+		"from valstorm import (\n    run,\n    call_each,\n)":    true,
+		"from valstorm import run, \\\n    call":                 true,
+		"import valstorm\nprint('#', valstorm.now())":            true,
+		"import time, valstorm\ntime.sleep(valstorm.run.count)":  false,
+		"from valstorm import schedule\nfrom time import sleep":  false,
+		"from valstorm import *\nfrom time import *\nsleep(1)":   false,
+		"from valstorm import (\n    run,  # call it later\n)":   false,
+		"import valstorm\n# don't use valstorm.sleep here yet":   false,
+		"from valstorm.models import User\nself.valstorm.call()": false,
+		"from valstorm import schedule; step = 1":                false,
+	} {
+		if got := usesSteps(code); got != want {
+			t.Errorf("%q uses steps: %t, want %t", code, got, want)
+		}
+	}
+}
