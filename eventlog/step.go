@@ -37,9 +37,9 @@ type RunStep struct {
 
 // Size is about how many bytes the step takes in the message that lets its run go on.
 func (s *RunStep) Size() int {
-	size := len(s.Name) + len(s.Result)
+	size := textSize(s.Name) + len(s.Result)
 	if s.Error != nil {
-		size += len(s.Error.Type) + len(s.Error.Message)
+		size += textSize(s.Error.Type) + textSize(s.Error.Message)
 	}
 	for _, f := range s.Failures {
 		size += f.Size()
@@ -56,7 +56,21 @@ type CallFailure struct {
 
 // Size is about how many bytes it has in JSON.
 func (f CallFailure) Size() int {
-	return len(`{"index":999,"type":"","message":""},`) + len(f.Type) + len(f.Message)
+	return len(`{"index":999,"type":"","message":""},`) + textSize(f.Type) + textSize(f.Message)
+}
+
+// textSize is at least how many bytes a text has in JSON, where a control character may take six.
+func textSize(text string) int {
+	size := len(text)
+	for n := range len(text) {
+		switch c := text[n]; {
+		case c < ' ':
+			size += 5
+		case c == '"', c == '\\':
+			size++
+		}
+	}
+	return size
 }
 
 // StepEnded stores a step. An attempt stores those of StepWork; others end while the run is Queued, and make it due.

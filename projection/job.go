@@ -361,7 +361,7 @@ func (job *Job) ended(ended eventlog.Ended, failure *eventlog.Error) {
 		job.Took = uint32(max(ended.Finished-ended.Started, 1))
 	}
 	if r.Lateness == nil && (ended.Started != 0 || ended.LatenessMS != 0) {
-		r.Lateness = &ended.LatenessMS
+		r.Lateness = new(ended.LatenessMS) // a pointer into ended would keep its output in memory
 	}
 }
 

@@ -56,6 +56,9 @@ func (job *Job) Waiting() *eventlog.Wait {
 	return job.Live.Lasting.Wait
 }
 
+// WaitsWithoutEnd says that a job has no due time: only a signal or the end of its calls makes it due.
+func (job *Job) WaitsWithoutEnd() bool { return job.Waiting() != nil && job.Live.Due == never }
+
 // Progress is a copy of the job's Lasting. It is empty for a job without steps and signals.
 func (job *Job) Progress() Lasting {
 	if job.Live == nil || job.Live.Lasting == nil {

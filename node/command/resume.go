@@ -62,7 +62,7 @@ func Stalled(t *projection.Trigger, now eventlog.Time, zones Zones) bool {
 // RetryStalled says that a run waits too long for its next attempt, as the clock was ahead when the last
 // one ended.
 func RetryStalled(job *projection.Job, now eventlog.Time) bool {
-	return job.Status == projection.Queued && job.Live.Run != nil && waitsAhead(job, now)
+	return job.Status == projection.Queued && job.Live.Run != nil && !job.WaitsWithoutEnd() && waitsAhead(job, now)
 }
 
 // waitsAhead says that the clock was ahead at a job's last event, and that it waits for such a time.

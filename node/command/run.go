@@ -196,6 +196,9 @@ func (c FinishAttempt) ending(job *projection.Job, state *projection.State, noRe
 		if depth(c.Result) > api.ResultDepthMax {
 			return c.failure(job, state, true, eventlog.Error{Type: ErrorResultTooLarge, Message: fmt.Sprintf("the result is nested more than %d deep: flatten it", api.ResultDepthMax)})
 		}
+		if job.Caller != "" { // the caller keeps the result in the state, which must be the same on all nodes
+			c.Result, _ = eventlog.NormalizeJSON(c.Result) // it was decoded before
+		}
 		return &eventlog.Completed{RunAttempt: head, Ended: ended, Result: c.Result}
 	case EndedFailed:
 		return c.failure(job, state, noRetry || c.Final, c.Error)

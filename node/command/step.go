@@ -66,7 +66,7 @@ func (s *steps) end(step eventlog.RunStep) {
 	if step.Result != nil {
 		var err error
 		if step.Result, err = eventlog.NormalizeJSON(step.Result); err != nil || depth(step.Result) > api.ResultDepthMax {
-			step.Result, step.Error = nil, &eventlog.Error{Type: ErrorResultTooLarge, Message: "the result is nested too deeply, or has a name twice"}
+			step.Result, step.Failures, step.Error = nil, nil, &eventlog.Error{Type: ErrorResultTooLarge, Message: "the result is nested too deeply, or has a name twice"}
 		}
 	}
 	if size := step.Size() - len(step.Name); len(step.Result) > len("null") && s.have.Bytes+size > api.StepBytesMax {
@@ -94,7 +94,8 @@ func (s *steps) failForGood(failed *eventlog.Failed, trying []eventlog.RunStep) 
 	s.add(&eventlog.RetryScheduled{RunAttempt: failed.RunAttempt, Ended: failed.Ended, Error: failed.Error, RetryAt: s.by.Now})
 	for _, step := range trying[:min(len(trying), tryingMax)] {
 		s.end(eventlog.RunStep{
-			Name: step.Name, Kind: eventlog.StepWork, Thread: step.Thread, Tries: s.job.Live.Run.Failures + 1, Started: step.Started, Error: &failed.Error, Logs: step.Logs,
+			Name: step.Name, Kind: eventlog.StepWork, Thread: step.Thread, Tries: s.job.Live.Run.Failures + 1, Started: step.Started,
+			Error: cmp.Or(step.Error, &failed.Error), Logs: step.Logs,
 		})
 	}
 }
@@ -125,7 +126,7 @@ func (c StoreStep) decide(state *projection.State) ([]eventlog.Event, error) {
 	case full != nil:
 		return nil, api.Errorf(api.TooLarge, "", "%s", full.Message)
 	}
-	c.Step.Kind, c.Step.Tries = eventlog.StepWork, job.Live.Run.Failures+1
+	c.Step.Kind, c.Step.Tries, c.Step.Error = eventlog.StepWork, job.Live.Run.Failures+1, nil
 	s.end(c.Step)
 	return s.events, nil
 }
@@ -136,7 +137,10 @@ func KeptSteps(of eventlog.Journal) (kept eventlog.Journal) {
 	atEnd := true
 	for n := len(of.Steps) - 1; n >= 0; n-- {
 		step := of.Steps[n]
-		switch step.Logs = nil; {
+		if step.Logs = nil; step.Error != nil { // all steps must fit one event; the old run has their output and tracebacks
+			step.Error = &eventlog.Error{Type: step.Error.Type, Message: step.Error.Message}
+		}
+		switch {
 		case step.Error == nil || !atEnd:
 			atEnd = atEnd && step.Thread // threads end in any order
 			kept.Steps = append(kept.Steps, step)

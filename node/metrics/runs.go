@@ -27,6 +27,7 @@ const (
 	canceled   = "canceled"
 	lost       = "lost"
 	handedBack = "handed_back"
+	waiting    = "waiting"
 )
 
 // runs counts the events of runs.
@@ -62,7 +63,7 @@ func newRuns() *runs {
 	}
 	r.all = []prometheus.Collector{r.ended, r.claims, r.attempts, r.skipped, r.appended, r.lateness, r.duration}
 	// Begin all series at 0. rate() would miss the first run if the series began with it, at 1.
-	for _, how := range []string{completed, failed, timedOut, canceled, lost, handedBack} {
+	for _, how := range []string{completed, failed, timedOut, canceled, lost, handedBack, waiting} {
 		r.attempts.WithLabelValues(how)
 	}
 	for _, why := range eventlog.Skips() {
@@ -120,6 +121,8 @@ func (m *Metrics) Stored(state *projection.State, events []eventlog.Event, took 
 			r.attempt(how, eventlog.Ended{})
 		case *eventlog.RetryScheduled:
 			r.attempt(failure(d.Error, d.Stopped), d.Ended)
+		case *eventlog.Suspended:
+			r.attempt(waiting, d.Ended)
 		case *eventlog.Completed:
 			r.attempt(completed, d.Ended)
 			r.run(state, id, completed, d.Ended)

@@ -79,6 +79,7 @@ func TestRunsAndAttemptsAreCounted(t *testing.T) {
 		&eventlog.Interrupted{Reason: eventlog.InterruptionHandedBack},
 		&eventlog.Interrupted{Reason: eventlog.InterruptionLost},
 		&eventlog.RetryScheduled{Ended: late, Error: eventlog.Error{Type: "Timeout"}},
+		&eventlog.Suspended{Ended: late},
 		&eventlog.Failed{Ended: late, Error: eventlog.Error{Type: "Timeout", Traceback: "of the code's own error"}})
 	l.run("fun_f", &eventlog.Failed{Error: eventlog.Error{Type: "ExecutorLost"}})
 	for _, want := range []struct {
@@ -88,13 +89,14 @@ func TestRunsAndAttemptsAreCounted(t *testing.T) {
 	}{
 		{"belfry_runs_total", []string{"f", "failed"}, 2},
 		{"belfry_runs_total", []string{"f", "timed_out"}, 0},
-		{"belfry_claims_total", nil, 5},
+		{"belfry_claims_total", nil, 6},
+		{"belfry_attempts_ended_total", []string{"waiting"}, 1},
 		{"belfry_attempts_ended_total", []string{"handed_back"}, 1},
 		{"belfry_attempts_ended_total", []string{"lost"}, 2},
 		{"belfry_attempts_ended_total", []string{"timed_out"}, 1},
 		{"belfry_attempts_ended_total", []string{"failed"}, 1},
 		{"belfry_run_lateness_seconds", nil, 1},
-		{"belfry_attempt_duration_seconds", nil, 2},
+		{"belfry_attempt_duration_seconds", nil, 3},
 	} {
 		if got := l.value(t, want.name, want.labels...); got != want.value {
 			t.Errorf("%s %v is %v, want %v", want.name, want.labels, got, want.value)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -154,6 +155,9 @@ func (t *attempts) takeOver() {
 	})
 }
 
+// errorRunTooLarge is the type of the error of a run that does not fit a message or a commit.
+const errorRunTooLarge = "RunTooLarge"
+
 // sendsMax is how often an attempt is sent to an executor that does not take it.
 const sendsMax = 10
 
@@ -164,9 +168,6 @@ func (t *attempts) send(e *executor, a *attempt, again bool) {
 	switch {
 	case !a.resolve(t.decider.state):
 		t.end(a, command.EndedHandedBack, command.Reported{})
-		return
-	case a.journal == nil && t.decider.state.Job(a.job).Live.Lasting != nil:
-		t.load(a)
 		return
 	case again && a.sends >= sendsMax:
 		t.cfg.Logger.Warn("an executor does not take a run: restart it", "executor", e.id.name, "run", a.run, "attempt", a.n)
@@ -181,10 +182,15 @@ func (t *attempts) send(e *executor, a *attempt, again bool) {
 
 // publish sends the message of a run, with the code if the executor may lack it.
 func (t *attempts) publish(e *executor, a *attempt, withCode bool) {
+	job := t.decider.state.Job(a.job)
+	if a.journal == nil && job.Live.Lasting != nil { // without its steps, the run would do them again
+		t.load(a)
+		return
+	}
 	a.sent = time.Now()
 	a.sends++
 	f := a.function
-	spec, err := SpecOf(t.decider.state, t.decider.state.Job(a.job), f, a.user, a.journal)
+	spec, err := SpecOf(t.decider.state, job, f, a.user, a.journal)
 	if err != nil {
 		t.cfg.Logger.Error("a run cannot start, as its user's record cannot be written: please report this", "user", a.user.ID, "error", err)
 		return
@@ -198,7 +204,7 @@ func (t *attempts) publish(e *executor, a *attempt, withCode bool) {
 	}
 	body, err := json.Marshal(run)
 	if len(body) > wire.RunBytesMax {
-		t.end(a, command.EndedFailed, command.Reported{FunctionVersion: f.Version, Error: eventlog.Error{Type: "RunTooLarge", Message: fmt.Sprintf(
+		t.end(a, command.EndedFailed, command.Reported{FunctionVersion: f.Version, Error: eventlog.Error{Type: errorRunTooLarge, Message: fmt.Sprintf(
 			"the code, the data, the steps and the user together have %d bytes, and %d can be sent: make them smaller", len(body), wire.RunBytesMax)}})
 		return
 	}
@@ -218,7 +224,7 @@ func (t *attempts) publish(e *executor, a *attempt, withCode bool) {
 // end decides the events for the end of an open attempt.
 func (t *attempts) end(a *attempt, how command.Ending, what command.Reported) {
 	by, reason := command.BySystem(t.decider.now()), ""
-	if c := t.cancels[a.run]; c != nil && (how == command.EndedCanceled || how == command.EndedLost) {
+	if c := t.cancels[a.run]; c != nil && (how == command.EndedCanceled || how == command.EndedLost || how == command.EndedWaiting) {
 		by, reason, how = c.by, c.reason, command.EndedCanceled
 		by.Now = t.decider.now()
 	}
@@ -226,6 +232,11 @@ func (t *attempts) end(a *attempt, how command.Ending, what command.Reported) {
 		By: by, ID: a.job, Attempt: a.n, Executor: a.executor.name, Incarnation: a.executor.incarnation,
 		Ending: how, Reported: what, CancelReason: reason,
 	})
+	if api.Is(err, api.TooLarge) && what.Error.Type != errorRunTooLarge { // else the attempt would stay open
+		t.end(a, command.EndedFailed, command.Reported{FunctionVersion: what.FunctionVersion, Final: true, Error: eventlog.Error{Type: errorRunTooLarge,
+			Message: "the steps, calls and errors with which the attempt has ended are too large to be stored together: make them smaller"}})
+		return
+	}
 	if err != nil {
 		t.cfg.Logger.Error("the end of a run could not be recorded: please report this", "run", a.run, "attempt", a.n, "error", err)
 		return

@@ -62,10 +62,16 @@ func withScheduler(t *testing.T, test func(*testing.T, *harness)) {
 // boot starts a new process of the single node "local" on the log.
 func (h *harness) boot() *scheduler.Scheduler {
 	h.t.Helper()
+	return h.bootOn(h.log)
+}
+
+// bootOn is boot with another access to the log.
+func (h *harness) bootOn(log eventlog.Log) *scheduler.Scheduler {
+	h.t.Helper()
 	h.processes++
 	s := scheduler.New(scheduler.Config{
 		Node: "local", Process: string(rune('A' + h.processes)), Version: "test",
-		Log: h.log, Alone: true, Stream: streamID, Bus: h.bus, SnapshotFile: h.snapshot, SnapshotEvents: h.snapshotEvents,
+		Log: log, Alone: true, Stream: streamID, Bus: h.bus, SnapshotFile: h.snapshot, SnapshotEvents: h.snapshotEvents,
 		Clock:  h.clock,
 		Logger: h.logger,
 	})

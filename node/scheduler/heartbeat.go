@@ -131,10 +131,10 @@ func (d *dispatcher) reconcile(e *executor, attempts []wire.AttemptStatus) {
 			continue // being claimed just now
 		}
 		e.claims = append(e.claims, a)
-		if has[a.key()] {
-			a.sent = time.Now()
-		} else {
+		if !has[a.key()] {
 			d.attempts.send(e, a, true)
+		} else if a.sent = time.Now(); d.attempts.cancels[a.run] != nil { // it was canceled before this node knew that it had arrived
+			d.executors.cancel(a)
 		}
 	}
 	d.attempts.findHung(e, unfinished(attempts))

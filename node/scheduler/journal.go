@@ -28,6 +28,7 @@ const (
 type journals struct {
 	cfg     *Config
 	loop    *loop
+	decider *decider
 	readers chan struct{}                 // a semaphore
 	pinned  map[codeKey]projection.Record // only the loop uses it
 }
@@ -42,7 +43,8 @@ type loaded struct {
 }
 
 // load reads for an attempt whose claim is stored. It calls done in the loop, with nil after a failure.
-func (j *journals) load(state *projection.State, a *attempt, done func(*loaded)) {
+func (j *journals) load(a *attempt, done func(*loaded)) {
+	state := j.decider.state
 	job := state.Job(a.job).Copy()
 	key, claim, user := codeKey{job.Target, job.Pinned()}, a.claimSeq, a.user
 	l := &loaded{record: a.record()}
@@ -55,7 +57,7 @@ func (j *journals) load(state *projection.State, a *attempt, done func(*loaded))
 	j.loop.background(journalReadMax, func(ctx context.Context) {
 		err := j.read(ctx, l, &job, claim, last)
 		if automation, ok := l.record.(*projection.Automation); ok && err == nil {
-			l.ending, l.what = command.AutomationRun{Automation: automation, Job: job, User: user, Journal: l.journal}.Execute()
+			l.ending, l.what = j.execute(command.AutomationRun{Automation: automation, Job: job, User: user, Journal: l.journal})
 		}
 		if err != nil {
 			if !errors.Is(err, errPending) && ctx.Err() == nil {
@@ -74,6 +76,14 @@ func (j *journals) load(state *projection.State, a *attempt, done func(*loaded))
 			done(l)
 		})
 	})
+}
+
+// execute carries out an attempt of an automation. That is pure, so a panic makes only this run fail.
+func (j *journals) execute(run command.AutomationRun) (ending command.Ending, what command.Reported) {
+	defer j.decider.onPanic(func(err error) {
+		ending, what = command.EndedFailed, command.Reported{Final: true, Error: eventlog.Error{Type: "Internal", Message: api.AsError(err).Message}}
+	})
+	return run.Execute()
 }
 
 var errPending = errors.New("a change of the function is being stored")
@@ -152,7 +162,7 @@ func (t *attempts) load(a *attempt) {
 		return
 	}
 	a.loading = true
-	t.journals.load(t.decider.state, a, func(l *loaded) {
+	t.journals.load(a, func(l *loaded) {
 		a.loading = false
 		switch e := t.executors.of(a); {
 		case t.open[a.run] != a:

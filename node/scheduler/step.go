@@ -46,7 +46,7 @@ func StoredStep(name string, have projection.Lasting) *wire.Step {
 
 // StepOf is a step of an executor as the log has it.
 func StepOf(s wire.Step) eventlog.RunStep {
-	return eventlog.RunStep{Name: s.Name, Thread: s.Thread, Started: eventlog.TimeOf(s.Started), Result: s.Result, Logs: linesOf(s.Logs)}
+	return eventlog.RunStep{Name: s.Name, Thread: s.Thread, Started: eventlog.TimeOf(s.Started), Result: s.Result, Error: (*eventlog.Error)(s.Error), Logs: linesOf(s.Logs)}
 }
 
 func linesOf(lines []wire.LogLine) (all []eventlog.LogLine) {

@@ -158,12 +158,19 @@ func (t *timeline) due(row *timelineRow, at eventlog.Time, count int) {
 	}
 }
 
+// queued adds the next start of a job to a row, if its time is known.
+func (t *timeline) queued(row *timelineRow, job *projection.Job) {
+	if !job.WaitsWithoutEnd() {
+		t.due(row, job.Live.Due, 1)
+	}
+}
+
 func (t *timeline) seeItem(job *projection.Job) bool {
 	if job.Status == projection.Queued && t.shows("", job.Target) {
 		if job.RunDateTime < t.Until {
 			t.DueItems++
 		}
-		t.due(t.row(job.Target), job.Live.Due, 1)
+		t.queued(t.row(job.Target), job)
 	}
 	return true
 }
@@ -183,7 +190,7 @@ func (t *timeline) seeRun(job *projection.Job) bool {
 	switch job.Status {
 	case projection.Queued:
 		if job.Kind != projection.KindItem {
-			t.due(row, job.Live.Due, 1)
+			t.queued(row, job)
 		}
 	case projection.Processing:
 		t.Running++
