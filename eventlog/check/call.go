@@ -39,6 +39,9 @@ func newCalls(asked *Calls) *calls {
 	return &calls{asked, make([]*Job, len(asked.List))}
 }
 
+// Called says that a step has created a run.
+func (l *Job) Called() bool { return l.made().caller != nil }
+
 // count returns how many calls are not created yet, are open, and have failed or were canceled.
 func (c *calls) count() (missing, open, unsuccessful int) {
 	for n, run := range c.runs {

@@ -22,7 +22,7 @@
 //
 //	L1  History: an acknowledged change is at the revision and sequence of its answer.
 //	    A create or deletion without a record is found by its cause.
-//	    Lines: an item that a run was told is stored exists.
+//	    Lines: an item or a step that a run was told is stored exists.
 //	L2  No event id is there twice. The events of one request within ten minutes are in one
 //	    commit, each once. A request for many records concerns each one once. In a partition, no other request of the same caller has its id.
 //	    An item that a run schedules: the run is under way, both run as the same user,
@@ -54,10 +54,11 @@
 //	C5  A paused trigger has no claim of a first attempt, and no waiting run.
 //	    History: the same after an acknowledged pause that the log does not have.
 //	C6  A run has the target, data, user, retry, name and time zone of the trigger's current revision.
-//	    A claim has the item's current time. The code is the newest before the claim.
+//	    A claim has the item's current time. The code is the newest before the claim, up to the
+//	    first step or wait.
 //	C7  Nothing follows the deletion of an entity: no event, no claim of its runs, and no
 //	    completed run of a function that was deleted before the claim. No item waits after the
-//	    deletion of its rule.
+//	    deletion of its rule. A run with steps or a wait goes on without its trigger or rule.
 //	    AllResolved: no active trigger refers to a deleted record.
 //	    History: no claim after an acknowledged cancel or deletion that the log does not have.
 //	C8  The numbers of skipped and repeated occurrences are right, "latest" starts one run,
@@ -75,7 +76,7 @@
 //	R4  Nothing follows the end.
 //	R5  No run is interrupted more than a hundred times within a minute.
 //	R6  Lines: each line has a claim and begins after it, each attempt has one line, and each
-//	    completed run has one. Journal: the same by counts alone.
+//	    completed run of a function has one. Journal: the same by counts alone.
 //	R8  AllEnded: each item and run has exactly one end.
 //
 // Of keys, messages and rules, judged by Commit:
@@ -93,6 +94,23 @@
 //	M5  With "keep" and "replace", the items of a key start at_most_every apart, unless a
 //	    caller has moved the later one.
 //	M6  No item has its first claim while its rule is paused.
+//
+// Of steps, judged by Commit unless another function is named:
+//
+//	S1  Steps are 1, 2, 3 …, and their names are unique. A run keeps only steps of the run
+//	    that it repeats.
+//	S2  Only the attempt that holds the claim stores a step of the kind "step". One that has
+//	    failed for good follows the end of its attempt, in the same commit.
+//	S3  A wait ends once, and not before its time, unless by a signal or a caller's skip. No
+//	    claim comes while it is open.
+//	S4  A wait takes the oldest kept signal of its names, in the commit in which both are
+//	    there. Each signal is taken once.
+//	S5  The version of the code stays from the first step or wait on.
+//	S6  The calls of a step are created once each, with its target, data and user. The step
+//	    ends after all of them, and fails if one has. Belfry cancels a call only after its
+//	    caller has ended. AllResolved: no such call is still queued.
+//	S7  Lines: no step runs again after its end was stored, or twice in an attempt. A step
+//	    with a result ran in the attempt that has stored it.
 //
 // Of nodes:
 //
@@ -114,8 +132,9 @@
 //	writers    the leader, and the processes of each node
 //	requests   what each request did
 //	chains     the events of each entity
-//	functions  the newest version of each function
+//	functions  the newest version of each function and automation
 //	jobs       items and runs, with their claims
+//	steps      the steps, waits, signals and calls of jobs
 //	schedules  triggers, with their occurrences by the calendar
 //	keys       the open items and runs with a key
 //	rules      the current revision of each rule
@@ -138,6 +157,7 @@
 //
 // The judge evaluates no expression: it does not know whether a condition holds, or which key and
 // data an item should get. A message that no rule acts on is not stored, so only its sender can miss it.
+// It compares neither the results of calls with that of their step, nor the steps of a run with its automation's list.
 //
 // Events have no limits of slots. A log whose beginning was removed breaks L3. Times of
 // nodes are compared with times of functions (R6, C3) within Skew, or, if that is 0, until a

@@ -142,7 +142,7 @@ func (j *journal) judgeSteps(l *Job, c *Claim, x *Line) {
 		case j.began[here] > 1:
 			j.findings.fail("S7", l.place(c.Seq), "step %q of %s %s ran twice in attempt %d", ran.Name, l.Kind, l.ID, x.Attempt)
 		case ran.Stored && (!has || stored.attempt != x.Attempt):
-			j.findings.fail("L1", l.place(c.Seq), "attempt %d of %s %s was told that its step %q is stored, and the log does not have it", x.Attempt, l.Kind, l.ID, ran.Name)
+			j.findings.fail("L1", l.place(max(c.Seq, stored.seq)), "attempt %d of %s %s was told that its step %q is stored, and the log does not have it", x.Attempt, l.Kind, l.ID, ran.Name)
 		}
 	}
 }
