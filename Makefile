@@ -7,7 +7,7 @@ GOLANGCI_LINT_VERSION := v2.15.0
 GOLANGCI_LINT := bin/golangci-lint-$(GOLANGCI_LINT_VERSION)
 
 .DEFAULT_GOAL := help
-.PHONY: help build run cluster test check modules compat race release sim-short chaos-short lint ui ui-built bench kill9 messages triggers sim requests chaos faults grow upgrade pythons
+.PHONY: help build run cluster test check modules compat race release sim-short chaos-short lint ui ui-built bench kill9 messages steps campaign triggers sim requests chaos faults grow upgrade pythons
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / {printf "  make %-8s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -109,6 +109,14 @@ kill9: ## kill a node (kill -9) during 5,000 items and 10,000 races of cancel an
 KILL9_MESSAGES ?= 100000
 messages: ## kill one node, and the leader of three, during KILL9_MESSAGES (100000) messages
 	KILL9_MESSAGES=$(KILL9_MESSAGES) $(GO) test -count=1 -run TestMessagesKill9 -parallel 1 -v -timeout 20m ./testing/cluster
+
+KILL9_RUNS ?= 1000
+steps: ## kill one node, and the leader of three, during KILL9_RUNS (1000) runs of five steps
+	KILL9_RUNS=$(KILL9_RUNS) $(GO) test -count=1 -run TestStepsKill9 -parallel 1 -v -timeout 20m ./testing/cluster
+
+CAMPAIGN_CUSTOMERS ?= 5000
+campaign: ## the campaign of exec/steps.md for CAMPAIGN_CUSTOMERS (5000), as Python and as an automation
+	CAMPAIGN_CUSTOMERS=$(CAMPAIGN_CUSTOMERS) $(GO) test -count=1 -run TestACampaignForManyCustomers -v -timeout 20m ./testing/cluster
 
 triggers: ## kill a node that fires 50 triggers a second; pause them; fire 10,000 at once
 	TRIGGERS=50 TRIGGER_SECONDS=120 TRIGGER_KILLS=3 PAUSE_SECONDS=120 CHANGE_SECONDS=60 MINUTE_TRIGGERS=10000 $(GO) test -count=1 -run 'TestTriggersKill9|TestPauseRaces|TestScheduleChanges|TestManyTriggersAtOneMoment' -v -timeout 30m ./testing/cluster

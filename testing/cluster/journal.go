@@ -31,7 +31,8 @@ def execute(current_user, journal, seconds=0, fail=0, **kwargs):
     return {"attempt": valstorm.run.attempt}
 `
 
-// JournalLines reads what runs of JournalCode wrote to a file.
+// JournalLines reads what runs of JournalCode wrote to a file. Other code may also note "step NAME" when the function of a step
+// begins, and "stored NAME" when Belfry has acknowledged its end.
 func JournalLines(t testing.TB, file string) (lines []check.Line) {
 	t.Helper()
 	raw, err := os.ReadFile(file)
@@ -50,10 +51,17 @@ func JournalLines(t testing.TB, file string) (lines []check.Line) {
 		if err := json.Unmarshal([]byte(text), &[]any{&what, &run, &n, &at}); err != nil {
 			t.Fatalf("the journal has the line %q: %v", text, err)
 		}
+		what, step, _ := strings.Cut(what, " ")
 		switch k, known := begun[attempt{run, n}]; {
 		case what == "begin":
 			begun[attempt{run, n}] = len(lines)
 			lines = append(lines, check.Line{ID: run, Attempt: n, Start: time.Unix(0, at)})
+		case known && what == "step":
+			lines[k].Steps = append(lines[k].Steps, check.StepLine{Name: step})
+		case known && what == "stored":
+			for s := range lines[k].Steps {
+				lines[k].Steps[s].Stored = lines[k].Steps[s].Stored || lines[k].Steps[s].Name == step
+			}
 		case known:
 			lines[k].Ended, lines[k].End = true, time.Unix(0, at)
 		default:

@@ -52,12 +52,11 @@ func TestRetryManySurvivesAKill(t *testing.T) {
 	cluster.Judge(t, p.Conn()) // no run is repeated twice
 }
 
-// failedRuns makes failed runs without Python: this version runs no automations.
+// failedRuns makes failed runs without Python: the automation waits until a time that its data lacks.
 func failedRuns(t *testing.T, c *client.Client, n int) {
 	t.Helper()
-	create(t, c, "f", "def execute(current_user, **kwargs): pass")
 	name := "sequence"
-	must[api.Automation](t)(c.Automations().Create(t.Context(), api.AutomationInput{Name: &name, Steps: []api.StepInput{{Name: &name, Function: &api.RefInput{IDOrName: "f"}}}}))
+	must[api.Automation](t)(c.Automations().Create(t.Context(), api.AutomationInput{Name: &name, Steps: []api.StepInput{{Name: &name, Wait: &api.WaitInput{Until: "{{ data.due }}"}}}}))
 	for from := 0; from < n; from += api.ManyMax {
 		var in api.ItemsInput
 		for n := range min(api.ManyMax, n-from) {

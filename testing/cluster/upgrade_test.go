@@ -226,12 +226,29 @@ func (u *upgrade) check() {
 		if run.Status != api.Completed || run.Executor != "old" {
 			u.t.Errorf("a run on the executor of the former release is %s on %q, want Completed on old", run.Status, run.Executor)
 		}
+		u.checkSteps(client)
 	}
 	for _, p := range u.m.Nodes {
 		u.checkLog(p)
 	}
 	mustRun(u.t, u.m.Nodes[0], "audit", "verify")
 	stopAll(u.t, u.m)
+}
+
+// checkSteps wants that a function with steps passes over the executor of the former release, and waits for a newer one.
+func (u *upgrade) checkSteps(client *client.Client) {
+	u.t.Helper()
+	code := "import valstorm\n\ndef execute(current_user, **kwargs):\n    return valstorm.step('one', int, '1')\n"
+	mustRun(u.t, u.m.Nodes[0], "function", "create", "--name", "lasting", "--pool", "old", "--file", tempFile(u.t, "lasting.py", code))
+	run := must[api.Run](u.t)(client.RunFunction(u.t.Context(), api.Call{ID: "lasting"}))
+	later := must[api.Run](u.t)(client.RunFunction(u.t.Context(), api.Call{ID: "kept", Wait: "1m"}))
+	if run = must[api.Run](u.t)(client.GetRun(u.t.Context(), run.ID)); later.Status != api.Completed || run.Status != api.Queued || run.Executor != "" {
+		u.t.Errorf("a run with steps is %s on %q, and a later one without is %s; want Queued on no executor, and Completed", run.Status, run.Executor, later.Status)
+	}
+	start(u.m.Executor("new", "--pool", "old"))
+	if run = must[api.Run](u.t)(client.WaitRun(wait.Context(u.t), run.ID)); run.Status != api.Completed || run.Executor != "new" {
+		u.t.Errorf("a run with steps is %s on %q, want Completed on new", run.Status, run.Executor)
+	}
 }
 
 // checkLog wants that a node has not taken the events of the other release for a damaged log.
