@@ -20,7 +20,9 @@ func (c *client) work(n int, within time.Duration) {
 func (c *client) act() {
 	rng := c.random
 	switch dice := rng.number(100); {
-	case dice < 24:
+	case dice < 12:
+		c.steer()
+	case dice < 26:
 		c.createItem()
 	case dice < 36:
 		c.sendMessage()
@@ -185,12 +187,15 @@ func (c *client) readOne() {
 	}
 }
 
-// cancelRun cancels a run at a random node.
+// cancelRun cancels a run that the client has started.
 func (c *client) cancelRun() {
-	if len(c.runs) == 0 {
-		return
+	if len(c.runs) > 0 {
+		c.cancel(pick(c.random, c.runs))
 	}
-	run := pick(c.random, c.runs)
+}
+
+// cancel cancels a run at a random node.
+func (c *client) cancel(run string) {
 	p := pick(c.random, c.w.nodes).process()
 	if p == nil {
 		return

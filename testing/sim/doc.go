@@ -10,7 +10,7 @@
 //	seed ──▶ World ── nodes ─────── scheduler.Scheduler ──▶ memlog, with faults
 //	           │  │     └────────── service.Service       ╲
 //	           │  └── hosts ─────── exec.Executor          ▶ network, with faults
-//	           │        └ runtime: writes the journal
+//	           │        └ runtime: writes the journal; replay models code with steps
 //	           ├── clients:   send requests and messages, and record the answers
 //	           ├── raftModel: replaces Raft, and has the leader decide
 //	           ├── nemesis:   crashes, pauses, splits, elections, two leaders, wrong clocks

@@ -3,6 +3,7 @@ package sim
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -186,6 +187,13 @@ func (r *runtime) run(ctx context.Context, spec *wire.RunSpec, do exec.Callbacks
 	if w.faultRate.now.Load() != noFaults && rng.oneIn(5) {
 		w.journal.Scheduled(line, r.next(ctx, spec, do, rng))
 	}
+	if spec.FunctionName == lastingFunction {
+		if ended := (replay{w, spec, do, line}).run(ctx); ended != nil {
+			w.journal.EndInSteps(line)
+			ended.Started, ended.Finished = began, time.Now()
+			return *ended
+		}
+	}
 	select {
 	case <-ctx.Done():
 		return wire.Outcome{Kind: wire.Canceled, Started: began, Finished: time.Now()}
@@ -224,8 +232,9 @@ func (r *runtime) next(ctx context.Context, spec *wire.RunSpec, do exec.Callback
 
 // Journal records when which run began and ended. Functions write it, so it does not depend on Belfry.
 type Journal struct {
-	mu    sync.Mutex
-	lines []*check.Line
+	mu      sync.Mutex
+	lines   []*check.Line
+	lasting string // the run that has last ended an attempt in its steps
 }
 
 // Begin records that a run has begun.
@@ -259,6 +268,7 @@ func (j *Journal) All() []check.Line {
 	lines := make([]check.Line, len(j.lines))
 	for n, l := range j.lines {
 		lines[n] = *l
+		lines[n].Steps = slices.Clone(l.Steps)
 	}
 	return lines
 }

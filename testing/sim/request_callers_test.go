@@ -65,13 +65,16 @@ type callers struct {
 	errors  []string
 	// compared counts the answers of run.stats that compareStats has checked.
 	compared int
+	// lastAttempts has the end of each run with steps, by the first attemptsRead commits.
+	lastAttempts map[string]*eventlog.Ended
+	attemptsRead int
 }
 
 func newCallers(w *World) *callers {
 	rng := w.randomOf("callers")
 	return &callers{
 		w: w, random: rng, draw: newDrawer(rng), stored: map[origin]*sentRequest{}, unknown: map[origin]bool{},
-		codes: map[api.Code]int{},
+		codes: map[api.Code]int{}, lastAttempts: map[string]*eventlog.Ended{},
 	}
 }
 
@@ -233,10 +236,12 @@ func (c *callers) disturb() {
 	}
 }
 
-// createRecords creates the users, a function and a rule for the requests.
+// createRecords creates the users, two functions, an automation and a rule for the requests.
 func (c *callers) createRecords() {
 	for _, a := range []*sentRequest{
 		{verb: "function.create", text: []byte(`{"name":"hello","code":"pass"}`)},
+		{verb: "function.create", text: []byte(`{"name":"lasting","code":"pass"}`)},
+		{verb: "automation.create", text: []byte(`{"name":"flow","steps":[{"name":"answer","wait":{"signal":["yes"],"timeout":"1h"}}]}`)},
 		{verb: "rule.create", text: []byte(`{"name":"leads","subject":"lead.created","key":"lead/{{ event.id }}","after":"1m","function":"hello"}`)},
 		{verb: "user.create", text: []byte(`{"id":"ann","is_superuser":true}`)},
 		{verb: "user.create", text: []byte(`{"id":"bob","is_superuser":true}`)},
@@ -290,6 +295,7 @@ func (c *callers) verdict() string {
 	c.w.failures = append(c.w.failures, c.w.auditErrors()...)
 	v := check.Log(c.w.commits())
 	v.Lines(c.w.journal.All())
+	v.AllResolved()
 	v.Owned(living...)
 	v.Hashes(hashes)
 	return v.Report("")

@@ -65,9 +65,50 @@ func (d *drawer) data() body {
 	return body{"n": d.random.number(3), "text": pick(d.random, []string{"", "x", "é€𝄞", strings.Repeat("long ", 200)})}
 }
 
+// function returns the name of a function. One in three has steps.
+func (d *drawer) function() string {
+	return pick(d.random, []string{calledFunction, calledFunction, lastingFunction})
+}
+
+// steps returns those of an automation. Some cannot begin, since the data lacks what they need.
+func (d *drawer) steps() (steps []any) {
+	for n := range 1 + d.random.number(3) {
+		step := pick(d.random, []body{
+			{"function": d.function()}, {"function": calledFunction, "each": "[1, 2]"}, {"automation": flowAutomation}, {"function": calledFunction, "when": "data.n == 1"},
+			{"wait": body{"for": "5s"}}, {"wait": body{"until": "{{ data.due }}"}}, {"wait": body{"signal": []any{"yes", "no"}}},
+		})
+		step["name"], step["continue_on_error"] = stepName(n+1), d.random.oneIn(2)
+		steps = append(steps, step)
+	}
+	return steps
+}
+
+// lastRun returns the id of one of the newest runs, which may still be open.
+func (d *drawer) lastRun() string {
+	if runs := d.known["run"]; len(runs) > 0 && !d.random.oneIn(4) {
+		return pick(d.random, runs[max(0, len(runs)-3):])
+	}
+	return d.id(pick(d.random, []string{"run", "item"}))
+}
+
+// ofSteps returns a request of a verb that concerns steps; nil for other verbs.
+func (d *drawer) ofSteps(verb string) body {
+	switch verb {
+	case "automation.create":
+		return d.create("automation", body{"name": d.name("automation"), "steps": d.steps()})
+	case "automation.update":
+		return body{"id": d.id("automation"), "name": d.name("automation"), "steps": d.steps()}
+	case "run.signal":
+		return body{"id": d.lastRun(), "name": drawSignal(d.random), "data": d.data()}
+	case "run.skip":
+		return body{"id": d.lastRun(), "step": pick(d.random, []string{"", "", stepName(1)})}
+	}
+	return nil
+}
+
 func (d *drawer) item() body {
 	at := time.Now().Add(pick(d.random, []time.Duration{-time.Hour, 0, time.Second, time.Minute, time.Hour}))
-	in := body{"name": d.name("item"), "run_date_time": at.UTC().Format(time.RFC3339Nano), "function": "hello", "data": d.data()}
+	in := body{"name": d.name("item"), "run_date_time": at.UTC().Format(time.RFC3339Nano), "function": d.function(), "data": d.data()}
 	if d.random.oneIn(4) {
 		in["priority"] = d.random.number(9) - 4
 	}
@@ -149,7 +190,7 @@ func (d *drawer) byKey(verb string, in body) body {
 
 func (d *drawer) trigger() body {
 	return body{
-		"name": d.name("trigger"), "function": "hello", "data": d.data(), "active": !d.random.oneIn(4),
+		"name": d.name("trigger"), "function": d.function(), "data": d.data(), "active": !d.random.oneIn(4),
 		"cron_schedule": pick(d.random, []string{"* * * * *", "*/20 * * * * *", "@every 7s", "@every 2930d", "0 0 29 2 *", "0 0 L * *", "@yearly"}),
 		"overlap":       pick(d.random, []string{"skip", "allow", "queue"}), "catch_up": pick(d.random, []string{"latest", "all", "none"}),
 		"time_zone": pick(d.random, []string{"UTC", "", "Europe/Berlin", "Antarctica/Troll", "Pacific/Chatham"}),
@@ -168,14 +209,15 @@ func (d *drawer) create(entity string, in body) body {
 func (d *drawer) draw() (verb string, in body) {
 	verb = pick(d.random, d.verbs)
 	entity, action, _ := strings.Cut(verb, ".")
-	switch in = d.ofRules(verb); {
+	if in = d.ofRules(verb); in == nil {
+		in = d.ofSteps(verb)
+	}
+	switch {
 	case in != nil:
 	case verb == "function.create":
 		in = d.create(entity, body{"name": d.name("function"), "code": "pass"})
 	case verb == "user.create":
 		in = body{"id": d.name("user"), "name": d.name("name"), "team": d.name("team")}
-	case verb == "automation.create":
-		in = d.create(entity, body{"name": d.name("automation"), "steps": []any{body{"name": "one", "function": "hello"}}})
 	case verb == "trigger.create":
 		in = d.create(entity, d.trigger())
 	case verb == "item.create":
@@ -226,6 +268,12 @@ func (d *drawer) draw() (verb string, in body) {
 		}
 		if verb == "run.retry" && d.random.oneIn(3) {
 			in["data"] = d.data()
+		}
+		if verb == "run.retry" && d.random.oneIn(2) {
+			in["keep_steps"] = true
+		}
+		if verb != "run.retry" && entity != "trigger" && d.random.oneIn(2) {
+			in["id"] = map[string]string{"function": lastingFunction, "automation": flowAutomation}[entity]
 		}
 	case entity == "cluster", verb == "audit.verify", verb == "function.templates":
 		in = body{}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/go-json-experiment/json"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -48,12 +49,36 @@ func (c *callers) compareStats(n *node) {
 	}
 }
 
+// readLastAttempts reads on in the log. run.list has the whole life of a run with steps, and run.stats only its last attempt.
+func (c *callers) readLastAttempts() {
+	for _, m := range c.w.messages()[c.attemptsRead:] {
+		c.attemptsRead++
+		events, _ := eventlog.Decode(m.Body) // countEvents reports an error
+		ended := func(run string, end eventlog.Ended) {
+			if c.lastAttempts[run] != nil {
+				c.lastAttempts[run] = &end
+			}
+		}
+		for _, e := range events {
+			switch d := e.Data.(type) {
+			case *eventlog.StepEnded:
+				c.lastAttempts[d.Run] = new(eventlog.Ended)
+			case *eventlog.Completed:
+				ended(d.Run, d.Ended)
+			case *eventlog.Failed:
+				ended(d.Run, d.Ended)
+			}
+		}
+	}
+}
+
 // listedSum sums up all runs that have ended by themselves, without tries and repetitions.
 func (c *callers) listedSum(n *node) (sum api.StatsSum) {
 	var took []int64
 	for in := (body{"limit": api.PageMax}); ; {
 		var page api.Page[api.Run]
 		c.read(n, "run.list", in, &page)
+		c.readLastAttempts()
 		for _, run := range page.Records {
 			switch {
 			case run.Try, run.RetryOf != "":
@@ -65,8 +90,12 @@ func (c *callers) listedSum(n *node) (sum api.StatsSum) {
 			default:
 				continue
 			}
-			if run.Started != 0 {
-				took = append(took, max(1, int64(run.Finished-run.Started)))
+			ended := eventlog.Ended{Started: run.Started, Finished: run.Finished}
+			if last := c.lastAttempts[run.ID]; last != nil {
+				ended = *last
+			}
+			if ended.Started != 0 {
+				took = append(took, max(1, int64(ended.Finished-ended.Started)))
 			}
 		}
 		if page.Next == "" {

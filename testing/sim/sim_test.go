@@ -77,6 +77,7 @@ func judgeSeed(t *testing.T, seed uint64, all *tally) {
 type tally struct {
 	worlds, operations, events, runs int
 	ofRules, keyed                   int           // items that rules have made; items with a key
+	steps, calls                     int           // steps that have ended; runs that steps have called
 	keepers                          int           // worlds with the product's keepers
 	elections, transfers             int           // leaders that have decided, and orderly changes of the leader
 	lived                            time.Duration // simulated time
@@ -92,7 +93,13 @@ func (a *tally) add(w *World, v *check.Verdict) {
 	for _, f := range w.faults.all() {
 		a.faults[f.Kind]++
 	}
+	for _, r := range v.Runs {
+		if a.steps += r.Steps(); r.Called() {
+			a.calls++
+		}
+	}
 	for _, i := range v.Items {
+		a.steps += i.Steps()
 		if i.Rule() != "" {
 			a.ofRules++
 		}
@@ -108,8 +115,8 @@ func (a *tally) add(w *World, v *check.Verdict) {
 }
 
 func (a *tally) String() string {
-	s := fmt.Sprintf("%d worlds, %.0f simulated hours, %d operations, %d events, %d lines in journals, %d items of rules, %d with keys, %d worlds with keepers, %d elections, %d orderly transfers; faults:\n",
-		a.worlds, a.lived.Hours(), a.operations, a.events, a.runs, a.ofRules, a.keyed, a.keepers, a.elections, a.transfers)
+	s := fmt.Sprintf("%d worlds, %.0f simulated hours, %d operations, %d events, %d lines in journals, %d items of rules, %d with keys, %d steps, %d calls, %d worlds with keepers, %d elections, %d orderly transfers; faults:\n",
+		a.worlds, a.lived.Hours(), a.operations, a.events, a.runs, a.ofRules, a.keyed, a.steps, a.calls, a.keepers, a.elections, a.transfers)
 	for _, kind := range slices.Sorted(maps.Keys(a.faults)) {
 		s += fmt.Sprintf("  %7d  %s\n", a.faults[kind], kind)
 	}

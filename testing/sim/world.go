@@ -36,6 +36,7 @@ type World struct {
 	clients []*client
 
 	functions []string
+	flow      string // the id of the automation
 	history   history.History
 	journal   Journal
 	faults    timeline
@@ -167,10 +168,10 @@ func (w *World) start() {
 func (w *World) live() {
 	w.start()
 	first := w.clients[0]
-	for n := range 3 {
-		first.createFunction(fmt.Sprintf("function-%d", n))
+	for _, name := range []string{calledFunction, "other", lastingFunction} {
+		first.createFunction(name)
 	}
-	w.functions = first.functions
+	w.functions, w.flow = first.functions, first.createFlow()
 	for n, c := range w.clients {
 		c.createRule(n == 0)
 	}
@@ -258,26 +259,11 @@ func (w *World) deleteTriggers() {
 
 // open returns the number of items and runs that have not ended, or 1 if no node runs.
 func (w *World) open() (n int) {
-	refused := w.read(func(s *projection.State) {
-		n = s.CountItems(projection.Queued) + s.CountItems(projection.Processing)
-		for _, id := range w.runsInJournal() {
-			if i := s.Run(id); i != nil && !i.Status.Final() {
-				n++
-			}
-		}
-	})
+	refused := w.read(func(s *projection.State) { n = s.OpenJobsOf(api.Admin) })
 	if refused != nil {
 		return 1
 	}
 	return n
-}
-
-// runsInJournal returns the ids of the runs that have begun.
-func (w *World) runsInJournal() (ids []string) {
-	for _, l := range w.journal.All() {
-		ids = append(ids, l.Run)
-	}
-	return ids
 }
 
 // stop stops all processes.
