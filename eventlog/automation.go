@@ -19,6 +19,14 @@ type Step struct {
 // Target is the id of the function or automation that the step runs; "" for a wait.
 func (s *Step) Target() string { return s.Function.ID + s.Automation.ID }
 
+// Arguments is Data, or {} for a step without data. The log has null for such a step.
+func (s *Step) Arguments() jsontext.Value {
+	if s.Data == nil || s.Data.Kind() == jsontext.KindNull {
+		return jsontext.Value("{}")
+	}
+	return s.Data
+}
+
 // StepWait says what a step waits for. It has one of For, Until and Signal.
 type StepWait struct {
 	For     Duration `json:"for,omitzero"`

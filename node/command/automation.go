@@ -76,7 +76,7 @@ func checkStepFields(step *eventlog.Step) error {
 	}
 	w := step.Wait
 	err := firstError(
-		must(len(step.Data) <= len("{}") && step.Each == "" && step.Retry == nil && step.Timeout == 0, api.Invalid, "wait",
+		must(len(step.Arguments()) <= len("{}") && step.Each == "" && step.Retry == nil && step.Timeout == 0, api.Invalid, "wait",
 			"a wait has no data, each, retry or timeout beside it: the timeout of a signal stands within wait"),
 		must(count(w.For != 0, w.Until != "", w.Signal != nil) == 1 && (w.Timeout == 0 || w.Signal != nil), api.Invalid, "wait",
 			`write wait like {"for": "3d"}, {"until": TIME} or {"signal": ["replied"], "timeout": "3d"}`),
@@ -111,7 +111,7 @@ func checkStepExpressions(step *eventlog.Step, before []eventlog.Step) error {
 	return firstError(
 		wrong("when", step.When, func() error { _, err := plain.Condition(step.When); return err }),
 		wrong("each", step.Each, func() error { _, err := plain.List(step.Each); return err }),
-		wrong("data", string(step.Data), func() error { _, err := withItem.Data(string(step.Data)); return err }),
+		wrong("data", string(step.Arguments()), func() error { _, err := withItem.Data(string(step.Arguments())); return err }),
 		wrong("wait.until", until, func() error { _, err := plain.Template(until); return err }),
 	)
 }

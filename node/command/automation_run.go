@@ -145,7 +145,7 @@ func waitOf(w *eventlog.StepWait, language expression.Language, scope *expressio
 
 // callsOf makes the data of each run of a step. Without data, a run of each gets its element as item.
 func callsOf(step *eventlog.Step, language expression.Language, scope *expression.Scope) ([]eventlog.Call, error) {
-	items, text := []any{nil}, cmp.Or(string(step.Data), "{}")
+	items, text := []any{nil}, string(step.Arguments())
 	if step.Each != "" {
 		list, err := language.List(step.Each)
 		if err == nil {

@@ -32,7 +32,7 @@ func Of(r projection.Record, last projection.Status, names *projection.State) Re
 		a.Steps = slices.Clone(a.Steps)
 		for n := range a.Steps {
 			step := &a.Steps[n]
-			step.Function, step.Automation, step.Data = present(names, step.Function), present(names, step.Automation), orEmpty(step.Data)
+			step.Function, step.Automation, step.Data = present(names, step.Function), present(names, step.Automation), step.Arguments()
 		}
 		return a
 	case *projection.Rule:
