@@ -39,7 +39,8 @@ type TimelineRow struct {
 	Function   eventlog.Ref      `json:"function,omitzero"`
 	Automation eventlog.Ref      `json:"automation,omitzero"`
 	Past       []TimelineRuns    `json:"past"`
-	Running    []TimelineRunning `json:"running"` // at most TimelineRunningMax, the newest first
+	Running    []TimelineRunning `json:"running"`          // at most TimelineRunningMax, the newest first
+	Waiting    int               `json:"waiting,omitzero"` // how many runs wait in a step; they are not among Future
 	Future     []TimelineStarts  `json:"future"`
 	Next       eventlog.Time     `json:"next,omitzero"` // the next start, which may be after Until
 }

@@ -96,6 +96,13 @@ func (rd *reader) refFilter(ctx context.Context, r *request, entity eventlog.Ent
 			id = found.Header().ID
 		}
 		gone = st.Deletion(entity, ref.IDOrName).Seq != 0
+		if entity != eventlog.EntityFunction || id != "" || gone {
+			return
+		}
+		if found := st.Record(eventlog.EntityAutomation, ref.IDOrName, ref.IsID); found != nil { // it runs in place of a function
+			id = found.Header().ID
+		}
+		gone = st.Deletion(eventlog.EntityAutomation, ref.IDOrName).Seq != 0
 	}); err != nil {
 		return "", err
 	}

@@ -159,7 +159,7 @@ func (t *timeline) due(row *timelineRow, at eventlog.Time, count int) {
 }
 
 func (t *timeline) seeItem(job *projection.Job) bool {
-	if job.Status == projection.Queued && t.shows("", job.Target) {
+	if job.Status == projection.Queued && job.Waiting() == nil && t.shows("", job.Target) {
 		if job.RunDateTime < t.Until {
 			t.DueItems++
 		}
@@ -182,7 +182,9 @@ func (t *timeline) seeRun(job *projection.Job) bool {
 	row := t.row(cmp.Or(job.Trigger, job.Target))
 	switch job.Status {
 	case projection.Queued:
-		if job.Kind != projection.KindItem {
+		if job.Waiting() != nil { // it has started, and its wait may have no end
+			row.Waiting++
+		} else if job.Kind != projection.KindItem {
 			t.due(row, job.Live.Due, 1)
 		}
 	case projection.Processing:
@@ -222,12 +224,12 @@ func (t *timeline) addEnded(row *timelineRow, job *projection.Job, at eventlog.T
 	}
 }
 
-// rank orders rows: those with a run that goes on or has failed, then those that start again.
+// rank orders rows: those with a run that goes on or has failed, then those that start again or wait.
 func (r *timelineRow) rank() int {
 	switch {
 	case r.urgent:
 		return 0
-	case r.Next != 0:
+	case r.Next != 0, r.Waiting > 0:
 		return 1
 	}
 	return 2
