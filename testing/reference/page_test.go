@@ -119,6 +119,9 @@ func (w typeWriter) declare(t reflect.Type) string {
 		if optional == "" && f.Type.Kind() == reflect.Pointer {
 			kind += " | null"
 		}
+		if t == reflect.TypeFor[api.RunStep]() && nameOf(f) == "status" {
+			kind += fmt.Sprintf(" | %q | %q", api.Waiting, api.Skipped)
+		}
 		if nameOf(f) == "data" {
 			kind = "Record<string, unknown>"
 		}

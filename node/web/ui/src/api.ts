@@ -2,7 +2,7 @@
 
 import type { Trigger as Answer } from "./records"
 
-export type { Error as Failure, Function as Func, Item, LogLine as Line, Meta, Ref, Retry, Rule, Run, Status } from "./records"
+export type { Automation, Error as Failure, Function as Func, Item, LogLine as Line, Meta, Ref, Retry, Rule, Run, Status } from "./records"
 export type Trigger = Answer & { time_zone: string } // the API always names the zone
 export type Data = Record<string, unknown>
 export interface Page<R> {

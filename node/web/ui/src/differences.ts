@@ -23,6 +23,17 @@ function inWords(value: unknown): string {
   return text.length > longest ? text.slice(0, longest) + "…" : text
 }
 
+/** The steps of an automation are compared by their names. */
+function stepDifferences(before: Values[], after: Values[]): string[] {
+  const among = (steps: Values[], step: Values) => steps.find(other => other.name === step.name)
+  const order = (steps: Values[], others: Values[]) => steps.filter(step => among(others, step)).map(step => step.name).join(", ")
+  return [
+    ...before.filter(step => !among(after, step)).map(step => `step “${step.name}”: removed`),
+    ...after.flatMap(step => among(before, step) ? differences(among(before, step)!, step, `step “${step.name}” `) : [`step “${step.name}”: added`]),
+    ...order(before, after) === order(after, before) ? [] : [`order of the steps: ${inWords(order(before, after))} → ${inWords(order(after, before))}`],
+  ]
+}
+
 /** Each field that differs, as "schedule: 0 12 * * 5 → 0 13 * * 5". */
 export function differences(before: object, after: object, within = ""): string[] {
   const old = before as Values, next = after as Values
@@ -30,6 +41,7 @@ export function differences(before: object, after: object, within = ""): string[
     const was = old[key], is = next[key]
     if (!within && derived.includes(key) || JSON.stringify(was) === JSON.stringify(is)) return []
     if (!within && key === "code") return [`code: version ${old.version} → version ${next.version}`]
+    if (!within && key === "steps" && Array.isArray(was) && Array.isArray(is)) return stepDifferences(was, is)
     const name = within + (within ? key : names[key] ?? key.replaceAll("_", " "))
     if (isObject(was) && isObject(is) && !was.id && !is.id) return differences(was, is, name + " ")
     return [`${name}: ${inWords(was)} → ${inWords(is)}`]

@@ -1,6 +1,6 @@
 // Fields that the forms of schedules, scheduled items and rules share.
 import type { ComponentChildren } from "preact"
-import { useEffect, useRef } from "preact/hooks"
+import { useLayoutEffect, useRef } from "preact/hooks"
 import { ask, askAll, failure, Question, type ApiError, type Data, type Meta, type Page, type Ref, type Retry } from "./api"
 import { differences } from "./differences"
 import { now, useAnswer } from "./live"
@@ -19,11 +19,13 @@ export function NameField({ of, copy, error }: { of?: Meta; copy?: boolean; erro
   return <Field label="Name" name="name" error={error}><input name="name" autofocus autocomplete="off" defaultValue={of ? of.name + (copy ? " (copy)" : "") : ""} /></Field>
 }
 
-/** All records of a kind; undefined while they load. */
-const useRecords = (entity: "function" | "user" | "rule") => useAnswer<Page<Meta>>(entity + ".list", {}, [entity], askAll).value?.records
+type Named = "function" | "automation" | "user" | "rule"
+
+/** All records of a kind; undefined while they load, and without a kind. */
+const useRecords = (entity?: Named) => useAnswer<Page<Meta>>(entity + ".list", entity && {}, entity ? [entity] : [], askAll).value?.records
 
 /** All records of a kind by their ids, sorted by name. */
-export const useNames = (entity: "function" | "user" | "rule", also?: Ref) => namesOf(useRecords(entity), also)
+export const useNames = (entity?: Named, also?: Ref) => namesOf(useRecords(entity), also)
 
 function namesOf(records: Meta[] = [], also?: Ref): Record<string, string> {
   const names: [string, string][] = records.map(record => [record.id, record.name])
@@ -33,20 +35,34 @@ function namesOf(records: Meta[] = [], also?: Ref): Record<string, string> {
 
 interface Runnable { function?: Ref; automation?: Ref; running_user?: Ref; data?: Data; retry?: Retry | null }
 
-/** Which function runs. The address can name one: ?function=fun_… */
+/** What can run. Each list is undefined while it loads. */
+export interface Targets { functions?: Meta[]; automations?: Meta[] }
+
+export const useTargets = (): Targets => ({ functions: useRecords("function"), automations: useRecords("automation") })
+
+const isAutomation = (id = "") => id.startsWith("aut_")
+
+/** The options of a select for what runs. stored is there even while the others load. */
+export function TargetOptions({ targets: { functions, automations }, chosen, stored }: { targets: Targets; chosen: string; stored?: Ref }) {
+  const own = isAutomation(stored?.id), others = namesOf(automations, own ? stored : undefined)
+  return <>
+    {!stored && <option value="">{!functions ? "Loading…" : functions.length ? "Choose a function" : "There is no function yet"}</option>}
+    <Options of={namesOf(functions, own ? undefined : stored)} chosen={chosen} />
+    {Object.keys(others).length > 0 && <optgroup label="Automations"><Options of={others} chosen={chosen} /></optgroup>}
+  </>
+}
+
+/** Which function or automation runs. The address can name one: ?function=fun_… */
 export function FunctionField({ of, error }: { of?: Runnable; error?: ApiError }) {
-  const asked = place.value.query.get("function") ?? ""
-  const functions = useRecords("function"), names = namesOf(functions, of?.function)
-  const none = of?.automation ? `the automation ${of.automation.name ?? of.automation.id}` : !functions ? "Loading…" : functions.length ? "Choose a function" : "There is no function yet"
+  const asked = place.value.query.get("function") ?? "", stored = of?.function ?? of?.automation
   return <Field label="What runs" name="function" error={error} hint={!of && <>Or <a class="text" href="/functions?new=1">write a new function</a>.</>}>
-    <select name="function">{(!of?.function) && <option value="">{none}</option>}<Options of={names} chosen={of?.function?.id ?? asked} /></select>
+    <select name="function"><TargetOptions targets={useTargets()} chosen={stored?.id ?? asked} stored={stored} /></select>
   </Field>
 }
 
-/** What the form runs. A copy runs the same automation, unless somebody has chosen a function. */
-export function readTarget(fields: Fields, like?: Runnable): object {
-  if (fields.function || !like?.automation) return { function: fields.function ? { id: fields.function } : null }
-  return { automation: { id: like.automation.id } }
+/** What the form runs. */
+export function readTarget({ function: id }: Fields): object {
+  return isAutomation(id) ? { automation: { id } } : { function: id ? { id } : null }
 }
 
 /** Whose clocks a schedule follows. */
@@ -96,9 +112,9 @@ export function readRetry(fields: Fields): object | null {
 }
 
 /** The rarer fields, folded away until one of them has an error, or gets back what was typed before. */
-export function More({ error, names, children }: { error?: ApiError; names: string[]; children: ComponentChildren }) {
+export function More({ error, names, open, children }: { error?: ApiError; names: string[]; open?: boolean; children: ComponentChildren }) {
   const element = useRef<HTMLDetailsElement>(null)
-  useEffect(() => { if (error && names.includes(error.field.split(/[.[]/)[0]!)) element.current!.open = true }, [error])
+  useLayoutEffect(() => { if (open || error && names.includes(error.field.split(/[.[]/)[0]!)) element.current!.open = true }, [error])
   return <details ref={element} onInput={event => { event.currentTarget.open = true }}><summary>More</summary>{children}</details>
 }
 
@@ -117,7 +133,7 @@ export function changed(before: object, after: object): object {
  * Updates the record that a form was opened with. If others have changed it since, it says what, and asks
  * whether to go on.
  */
-export function useUpdate<R extends Meta>(entity: "trigger" | "item" | "function" | "rule", record?: R): (input: object) => Promise<R> {
+export function useUpdate<R extends Meta>(entity: "trigger" | "item" | "function" | "rule" | "automation", record?: R): (input: object) => Promise<R> {
   const seen = useRef(record)
   return async input => {
     for (;;) {

@@ -6,9 +6,9 @@ import { addressOf, Dialog } from "./parts"
 import { go } from "./route"
 
 const places: [string, string][] = [
-  ["New schedule", "/schedules?new=1"], ["New function", "/functions?new=1"], ["New scheduled item", "/items?new=1"], ["New rule", "/rules?new=1"],
+  ["New schedule", "/schedules?new=1"], ["New function", "/functions?new=1"], ["New scheduled item", "/items?new=1"], ["New rule", "/rules?new=1"], ["New automation", "/automations?new=1"],
   ["Timeline", "/"], ["Schedules", "/schedules"], ["Scheduled items", "/items"], ["Rules", "/rules"], ["Runs", "/runs"], ["Failed runs", "/runs?status=Failed"],
-  ["Functions", "/functions"], ["Audit", "/audit"], ["Cluster", "/cluster"],
+  ["Waiting runs", "/runs?status=Waiting"], ["Functions", "/functions"], ["Automations", "/automations"], ["Audit", "/audit"], ["Cluster", "/cluster"],
 ]
 const each = 6 // results of one kind
 
@@ -20,6 +20,7 @@ export function Find({ close }: { close: () => void }) {
   const found = [
     ["Schedule", useAnswer<Page<Meta>>("trigger.list", input)],
     ["Function", useAnswer<Page<Meta>>("function.list", input)],
+    ["Automation", useAnswer<Page<Meta>>("automation.list", input)],
     ["Rule", useAnswer<Page<Meta>>("rule.list", input)],
     ["Item", useAnswer<Page<Meta>>("item.list", input && { ...input, order: "due" })],
   ] as const

@@ -178,11 +178,13 @@ export function pastFilter(): Record<string, string> {
 export function RefChoice({ of }: { of: "function" | "user" | "rule" }) {
   const rule = of === "rule" && place.value.query.get(of) // it may have been deleted
   const names = useNames(of, rule ? { id: rule } : undefined)
+  Object.assign(names, useNames(of === "function" ? "automation" : undefined)) // the filter takes these, too
   if (Object.keys(names).length < { function: 0, rule: 1, user: 2 }[of]) return null
   return <Choice name={of === "user" ? "running_user" : of} label={{ function: "Function", rule: "Rule", user: "User" }[of]} options={{ "": `Any ${of}`, ...names }} />
 }
 
 export const statusOptions = { "": "Any status", Queued: "Queued", Processing: "Running", Completed: "Completed", Failed: "Failed", Canceled: "Canceled" }
+export const runStatusOptions: Record<string, string> = { ...statusOptions, Waiting: "Waiting" }
 
 /**
  * A search field that is kept in the address, a moment after the last key, and before a button is pressed:

@@ -1,16 +1,17 @@
 // The page: the navigation, and one of the pages beside it.
 import { render, type ComponentType } from "preact"
 import { useEffect } from "preact/hooks"
-import type { Status } from "./api"
 import { Find } from "./find"
 import { keys, overlay } from "./keys"
 import { connect, lostSince, now, useAnswer } from "./live"
-import { statusOptions } from "./list"
+import { runStatusOptions } from "./list"
 import { AskedFirst, Dialog, heading, said } from "./parts"
 import { comeBack, place } from "./route"
 import { age, timeOfDay } from "./time"
 import { zone } from "./zones"
 import { Audit } from "./pages/audit"
+import { AutomationPage } from "./pages/automation"
+import { Automations } from "./pages/automations"
 import { Cluster, useCluster } from "./pages/cluster"
 import { FunctionPage } from "./pages/function"
 import { Functions } from "./pages/functions"
@@ -34,6 +35,7 @@ const pages: Record<string, Entry> = {
   rules: { title: "Rules", list: Rules, record: RulePage },
   runs: { title: "Runs", list: Runs, record: RunPage },
   functions: { title: "Functions", list: Functions, record: FunctionPage },
+  automations: { title: "Automations", list: Automations, record: AutomationPage },
   audit: { title: "Audit", list: Audit },
   cluster: { title: "Cluster", list: Cluster },
 }
@@ -73,7 +75,7 @@ function App() {
   const page = pages[first]
   const Record = id ? page?.record : undefined
   const { name, status = "" } = Object.fromEntries(place.value.query)
-  const title = [heading.value || [status && statusOptions[status as Status], name].filter(Boolean).join(" "), page?.title, "Belfry"].filter(Boolean).join(" · ")
+  const title = [heading.value || [status && runStatusOptions[status], name].filter(Boolean).join(" "), page?.title, "Belfry"].filter(Boolean).join(" · ")
   useEffect(() => { document.title = title }, [title])
   useEffect(() => {
     document.querySelector("nav [aria-current]")?.scrollIntoView({ block: "nearest", inline: "center" }) // it may be out of sight on a narrow screen

@@ -29,15 +29,23 @@ export function useHeading(text?: string): void {
   }, [text])
 }
 
-const statuses: Record<Status, [icon: string, word: string, colour: string]> = {
+/** Also what only a step can be. */
+type Shown = Status | "Waiting" | "Skipped"
+
+/** A run that waits in a step is Queued in the API. People would take that for late. */
+export const statusOf = (of: { status: Status; waiting?: object }): Shown => of.waiting ? "Waiting" : of.status
+
+const statuses: Record<Shown, [icon: string, word: string, colour: string]> = {
   Queued: ["○", "Queued", "soft"],
   Processing: ["●", "Running", "busy"],
   Completed: ["✓", "Completed", "ok"],
   Failed: ["✕", "Failed", "bad"],
   Canceled: ["⊘", "Canceled", "soft"],
+  Waiting: ["◔", "Waiting", "busy"],
+  Skipped: ["↷", "Skipped", "soft"],
 }
 
-export function StatusMark({ status }: { status: Status }) {
+export function StatusMark({ status }: { status: Shown }) {
   const [icon, word, colour] = statuses[status]
   return <span class={"st " + colour}><i aria-hidden="true" class={status === "Processing" ? "live" : ""}>{icon}</i>{word}</span>
 }
@@ -51,7 +59,7 @@ export function When({ at, away = true, seconds }: { at?: string; away?: boolean
 
 /** The address of a record by its id. */
 export function addressOf(id: string): string {
-  const folders: Record<string, string> = { fun: "functions", sts: "schedules", sci: "items", run: "runs", rul: "rules" }
+  const folders: Record<string, string> = { fun: "functions", sts: "schedules", sci: "items", run: "runs", rul: "rules", aut: "automations" }
   const folder = folders[id.split("_")[0]!]
   return folder ? `/${folder}/${id}` : ""
 }

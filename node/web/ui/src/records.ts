@@ -32,8 +32,21 @@ export interface AuditVerdict {
 export interface Automation extends Meta {
   /** for people, at most 10,000 characters */
   description: string
-  /** 1 to 100 objects with `name`, `function`, `data`, `when` and `continue_on_error` */
+  /** 1 to 100 objects with `name`; one of `function`, `automation` and `wait`; and `data`, `each`, `retry`, `timeout`, `when`, `continue_on_error` */
   steps: Step[]
+}
+
+export interface CallFailure {
+  index: number
+  type: string
+  message: string
+}
+
+export interface CalledBy {
+  run: string
+  step: string
+  index: number
+  depth: number
 }
 
 export interface CancelOn {
@@ -173,7 +186,7 @@ export interface Item extends Meta {
   status: Status
   /** for people, at most 10,000 characters */
   description: string
-  /** when to run; at once if it has passed */
+  /** when to run; at once if it has passed. Or give `after` */
   run_date_time: string
   /** the function that it runs; or give `automation` */
   function?: Ref
@@ -183,7 +196,7 @@ export interface Item extends Meta {
   priority: number
   /** see [retry](#retry); default: the function's */
   retry: Retry | null
-  /** in place of `function`; automations do not run yet */
+  /** in place of `function` */
   automation?: Ref
   /** your own name for it, at most 500 characters: no other open item or run has it. It never changes */
   key?: string
@@ -199,6 +212,8 @@ export interface Item extends Meta {
   rule?: Ref
   /** the id of its run, when it has begun */
   run?: string
+  /** as of its run */
+  waiting?: Wait
   started_date?: string
   finished_date?: string
   /** any JSON: what the function returned */
@@ -322,7 +337,7 @@ export interface Rule extends Meta {
   after?: string
   /** the function that it runs; or give `automation` */
   function?: Ref
-  /** in place of `function`; automations do not run yet */
+  /** in place of `function` */
   automation?: Ref
   /** an object whose texts may have `{{ expressions }}`; without it, the function gets the message */
   data?: Record<string, unknown>
@@ -391,6 +406,14 @@ export interface Run extends Meta {
   key?: string
   /** the rule that made its item */
   rule?: Ref
+  /** `run`, `step` and `index` of the call that started it */
+  called_by?: CalledBy
+  /** `step`, `kind`, `since`, `until`, `signals`, `calls` and `calls_left` of the step in which it waits */
+  waiting?: Wait
+  /** the names of the signals that it has got and not taken */
+  signals?: string[]
+  /** its steps, each with `name`, `kind`, `status`, `attempt`, dates, `result`, `error` and `logs`; not in lists */
+  steps?: RunStep[]
   /** of the last attempt */
   executor?: string
   started_date?: string
@@ -430,6 +453,23 @@ export interface RunLogs {
   ended: boolean
 }
 
+export interface RunStep {
+  status: Status | "Waiting" | "Skipped"
+  attempt: number
+  name: string
+  kind: string
+  thread?: boolean
+  tries?: number
+  started_date?: string
+  finished_date?: string
+  result?: unknown
+  error?: Error
+  failures?: CallFailure[]
+  signal?: string
+  skipped?: boolean
+  logs?: LogLine[]
+}
+
 export interface Source {
   kind: string
   id: string
@@ -457,10 +497,22 @@ export interface StatsView {
 
 export interface Step {
   name: string
-  function: Ref
+  function?: Ref
   data: Record<string, unknown>
   when?: string
   continue_on_error: boolean
+  automation?: Ref
+  each?: string
+  retry?: Retry
+  timeout?: string
+  wait?: StepWait
+}
+
+export interface StepWait {
+  for?: string
+  until?: string
+  signal?: string[]
+  timeout?: string
 }
 
 export interface StreamStatus {
@@ -495,6 +547,7 @@ export interface TimelineRow {
   automation?: Ref
   past: TimelineRuns[]
   running: TimelineRunning[]
+  waiting?: number
   future: TimelineStarts[]
   next?: string
 }
@@ -543,7 +596,7 @@ export interface Trigger extends Meta {
   time_zone?: string
   /** the function that it runs; or give `automation` */
   function?: Ref
-  /** in place of `function`; automations do not run yet */
+  /** in place of `function` */
   automation?: Ref
   /** an object: the arguments of the function, at most 256 KiB */
   data: Record<string, unknown>
@@ -602,4 +655,14 @@ export interface Violation {
   seq: number
   subject?: string
   text: string
+}
+
+export interface Wait {
+  step: string
+  kind: string
+  until?: string
+  signals?: string[]
+  since: string
+  calls?: number
+  calls_left?: number
 }

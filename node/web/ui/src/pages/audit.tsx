@@ -130,7 +130,7 @@ function RecordSearch() {
   const input = words ? { name: words, limit: 5 } : undefined
   const found = [
     ["schedule", useAnswer<Page<Meta>>("trigger.list", input)], ["function", useAnswer<Page<Meta>>("function.list", input)],
-    ["rule", useAnswer<Page<Meta>>("rule.list", input)],
+    ["rule", useAnswer<Page<Meta>>("rule.list", input)], ["automation", useAnswer<Page<Meta>>("automation.list", input)],
     ["item", useAnswer<Page<Meta>>("item.list", input && { ...input, order: "due" })], ["user", useAnswer<Page<Meta>>("user.list", input)],
   ] as const
   const records = found.flatMap(([kind, answer]) => (answer.value?.records ?? []).map(record => ({ kind, ...record })))

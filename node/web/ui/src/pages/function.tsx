@@ -11,7 +11,7 @@ import { Settings } from "./settings"
 import { Stats } from "./stats"
 import { SendTest, useTemplates } from "./templates"
 import { Try } from "./try"
-import { UsedBy, useRules, Uses } from "./uses"
+import { UsedBy, useReferrers, Uses } from "./uses"
 import { Versions } from "./versions"
 
 export function FunctionPage({ id }: { id: string }) {
@@ -35,7 +35,7 @@ function Edit({ f, saved }: { f: Func; saved: (f: Func) => void }) {
   const [error, setError] = useState<ApiError>()
   const [problem, setProblem] = useState<Problem>()
   const [compared, setCompared] = useState(false)
-  const templates = useTemplates(), rules = useRules()
+  const templates = useTemplates(), referrers = useReferrers()
   const text = useRef("")
   text.current = draft?.code ?? f.code
   const conflict = draft && draft.version !== f.version
@@ -76,7 +76,7 @@ function Edit({ f, saved }: { f: Func; saved: (f: Func) => void }) {
 
   return <>
     <div class="head">
-      <h1>{f.name}</h1><span class="soft">version {f.version} · used by <Uses id={f.id} rules={rules} live /></span><span class="grow" />
+      <h1>{f.name}</h1><span class="soft">version {f.version} · used by <Uses id={f.id} referrers={referrers} live /></span><span class="grow" />
       <Action act={() => setQuery({ version: String(f.version) })}>Versions</Action>
       <Action main shortcut="Ctrl s" act={() => save()}>Save the code <kbd>Ctrl S</kbd></Action>
     </div>
@@ -99,7 +99,7 @@ function Edit({ f, saved }: { f: Func; saved: (f: Func) => void }) {
       </div>
       <div>
         <SendTest f={f} templates={templates} save={draft && save} />
-        <Try f={f} unsaved={!!draft} save={save} failed={next => { if (!draft) setProblem(next) }} /><Stats filter={{ function: f.id }} /><UsedBy f={f} rules={rules} />
+        <Try f={f} unsaved={!!draft} save={save} failed={next => { if (!draft) setProblem(next) }} /><Stats filter={{ function: f.id }} /><UsedBy f={f} referrers={referrers} />
       </div>
     </div>
   </>

@@ -7,14 +7,14 @@ import { Action, askFirst, Empty, ErrorNote, say, useHeading, When } from "../pa
 import { go, goBack, place, replace } from "../route"
 import { keepNote } from "./code-note"
 import { Needs, settingsOf, type Template, titleOf, useTemplates } from "./templates"
-import { useRules, Uses } from "./uses"
+import { useReferrers, Uses } from "./uses"
 
 export function Functions() {
   return place.value.query.has("new") ? <NewFunction /> : <FunctionList />
 }
 
 function FunctionList() {
-  const list = useList<Func>("function.list", filtersOf("name"), ["function"]), rules = useRules()
+  const list = useList<Func>("function.list", filtersOf("name"), ["function"]), referrers = useReferrers()
   return <>
     <div class="head">
       <h1>Functions</h1><span class="grow" />
@@ -29,7 +29,7 @@ function FunctionList() {
           <tbody>{list.value.map(f => <tr key={f.id}>
             <td><a href={"/functions/" + f.id} data-row>{f.name}</a>{f.description && <div><small>{f.description}</small></div>}</td>
             <td class="num" data-label="version">{f.version}</td>
-            <td data-label="used by"><Uses id={f.id} rules={rules} /></td>
+            <td data-label="used by"><Uses id={f.id} referrers={referrers} /></td>
             <td><When at={f.modified_date} /> <small>by {f.modified_by}</small></td>
           </tr>)}</tbody>
         </table>

@@ -5,7 +5,8 @@ import { differences } from "../differences"
 import { now, useAnswer } from "../live"
 import { count, Empty } from "../parts"
 import { moment, span, utc } from "../time"
-import type { Effect } from "../records"
+import { waitWords } from "./waiting"
+import type { Effect, RunStep } from "../records"
 
 export interface Event {
   id: string
@@ -65,15 +66,18 @@ function sentence(event: Event): string {
   const reason = d.reason ? `: ${d.reason}` : ""
   switch (verb) {
     case "created":
-      if (event.entity === "run") return d.retry_of ? "an earlier run was repeated" : "started by hand"
+      if (event.entity === "run") return d.called_by ? `called by the step “${d.called_by.step}” of another run` : d.retry_of ? "an earlier run was repeated" + (d.steps ? `, with ${count(d.steps.length, "finished step")}` : "") : "started by hand"
       if (event.entity === "rule") return `created, for ${[d.subject].flat().join(" and ")}`
       return (event.revision > 1 ? "brought back" : d.rule ? "created by a rule" : "created") + (d.run_date_time ? `, due ${moment(d.run_date_time, now.peek())}` : d.cron_schedule ? `: ${d.cron_schedule}` : "")
     case "updated":
       if (d.resolved && event.entity !== "user") return d.resolved.until_seq ? `is done with “${d.resolved.error}”` : `says that “${d.resolved.error}” needs attention again`
       return "changed " + Object.keys(d).filter(name => !["version", "next_run", "anchor"].includes(name)).join(", ").replaceAll("_", " ")
-    case "claimed": return `attempt ${d.attempt} started on ${d.executor}`
+    case "claimed": return `attempt ${d.attempt} started${d.executor ? " on " + d.executor : ""}`
     case "retry_scheduled": return `attempt ${d.attempt} failed, the next begins ${moment(d.retry_at, now.peek(), true)}${error}`
     case "interrupted": return d.reason === "handed_back" ? `attempt ${d.attempt} did not begin on ${d.executor}, and is given to another executor` : `attempt ${d.attempt} was lost with its executor ${d.executor}`
+    case "step_ended": return stepEnded(d as RunStep) + error
+    case "suspended": return "began to wait " + waitWords(d.waiting)
+    case "signaled": return `got the signal “${d.name}”`
     case "fired": return d.manual ? "run by hand" : d.missed?.count > 1 ? `run once for ${d.missed.count} times that were missed` : "due, a run began"
     case "skipped": return `${d.count > 1 ? d.count + " runs" : "a run"} skipped: ${skips[d.reason] ?? d.reason}`
     case "completed": return "completed" + (d.started_date && d.finished_date ? ` in ${span(+new Date(d.finished_date) - +new Date(d.started_date))}` : "")
@@ -85,6 +89,15 @@ function sentence(event: Event): string {
     default: return verb.replaceAll("_", " ") + reason // deleted, paused, resumed, canceled
   }
 }
+
+function stepEnded({ name, kind, error, skipped, signal }: RunStep): string {
+  if (error || skipped) return `the step “${name}” ${error ? "failed" : "was skipped"}`
+  if (kind === "wait_for") return signal ? `the wait ended with the signal “${signal}”` : "the wait ended without a signal"
+  return kind === "sleep" ? "the wait ended" : `the step “${name}” completed`
+}
+
+/** What happens to a run with steps, without its claims: each wait is followed by one, which would read as a retry. */
+export const verbsOfSteps = ["created", "updated", "step_ended", "suspended", "signaled", "retry_scheduled", "interrupted", "completed", "failed", "canceled"]
 
 const eventsMax = 50
 

@@ -12,10 +12,10 @@ const rare = ["again", "description", "priority", "retry", "running_user"]
 const hour = 3_600_000
 
 /** What the form says, as the API takes it. null gives a field its default. */
-function read(fields: Fields, like?: Item): object {
+function read(fields: Fields): object {
   return {
     name: fields.name, description: fields.description, run_date_time: fromInput(fields.run_date_time, fields.time_zone), data: readData(fields.data!),
-    ...readTarget(fields, like), running_user: fields.running_user ? { id: fields.running_user } : null,
+    ...readTarget(fields), running_user: fields.running_user ? { id: fields.running_user } : null,
     priority: fields.priority ? Number(fields.priority) : null, retry: readRetry(fields), ...(fields.key && { key: fields.key, again: fields.again }),
   }
 }
@@ -33,11 +33,11 @@ export function ItemForm({ item: latest, like }: { item?: Item; like?: Item }) {
     const due = fromInput(fields.run_date_time, fields.time_zone)
     if (due !== fromInput(before.run_date_time, before.time_zone)) checkDue(due, sure)
     if (item) {
-      await update(changed(read(before, of), read(fields, of)))
+      await update(changed(read(before), read(fields)))
       say("Saved")
       return close()
     }
-    const made = await ask<Item>("item.create", read(fields, of))
+    const made = await ask<Item>("item.create", read(fields))
     say(`${made.name} is scheduled`)
     replace("/items/" + made.id)
   }

@@ -1,30 +1,34 @@
 import { useState } from "preact/hooks"
-import { ask, type Item } from "../api"
+import { ask, type Item, type Run } from "../api"
 import { checkDue, useUpdate } from "../fields"
 import { useAnswer } from "../live"
-import { Action, askFirst, count, Dialog, Empty, type Fields, Form, json, reasonField, RefLink, say, StatusMark, useHeading, When } from "../parts"
+import { Action, askFirst, count, Dialog, Empty, type Fields, Form, json, reasonField, RefLink, say, StatusMark, statusOf, useHeading, When } from "../parts"
 import { place, setQuery } from "../route"
 import { fromInput } from "../time"
-import { History } from "./history"
+import { History, verbsOfSteps } from "./history"
 import { ItemForm, TimeField } from "./item-form"
 import { Held, KeyLink } from "./origin"
-import { RunAgain } from "./run"
+import { cancelWords, RunAgain } from "./run"
 import { Took } from "./runs"
 import { retryWords } from "./schedule"
+import { Steps } from "./steps"
+import { Waiting } from "./waiting"
 
 export function ItemPage({ id }: { id: string }) {
   const answer = useAnswer<Item>("item.get", { id }, [id])
   const [open, setOpen] = useState<"" | "again" | "move">("")
   const item = answer.value
-  const changes = item?.status === "Queued" && place.value.query.has("edit"), copies = place.value.query.has("copy")
+  const run = useAnswer<Run>("run.get", item?.run ? { id: item.run } : undefined, [id, "run"]).value
+  const pending = item?.status === "Queued" && !item.waiting && !run?.steps
+  const changes = pending && place.value.query.has("edit"), copies = place.value.query.has("copy")
   useHeading(changes || copies ? undefined : item?.name)
   if (!item) return <Empty answer={answer} what="such item" />
   if (changes || copies) return <ItemForm item={changes ? item : undefined} like={item} />
   const close = () => setOpen("")
   return <>
     <div class="head">
-      <StatusMark status={item.status} /><h1>{item.name}</h1><span class="grow" />
-      {item.status === "Queued" && <>
+      <StatusMark status={statusOf(item)} /><h1>{item.name}</h1><span class="grow" />
+      {pending && <>
         <Action shortcut="r" act={() => askRun(item)}>Run now…</Action>
         <Action shortcut="m" act={() => setOpen("move")}>Move…</Action>
         <Action shortcut="e" act={() => setQuery({ edit: "1" })}>Change</Action>
@@ -33,15 +37,17 @@ export function ItemPage({ id }: { id: string }) {
       {item.run && item.finished_date && <Action shortcut="r" act={() => setOpen("again")}>Run again…</Action>}
       <Action act={() => setQuery({ copy: "1" })}>Copy…</Action>
     </div>
-    {item.rule && item.status === "Queued" && <Held by={item.rule} />}
+    {item.rule && pending && <Held by={item.rule} />}
     {item.description && <p>{item.description}</p>}
+    {run && <Waiting run={run} />}
     {item.error && <div class="sheet failed"><pre class="pad"><b class="bad">{item.error.type}: {item.error.message}</b>{item.error.traceback && "\n" + item.error.traceback}</pre></div>}
+    {run && <Steps run={run} />}
     <div class="two">
       <div class="sheet pad"><h2>Settings</h2><Settings item={item} /></div>
       <div class="sheet pad">
         <h2>Data</h2><pre>{json(item.data ?? {})}</pre>
         {item.result != null && <><h2 class="later">Result</h2><pre>{json(item.result)}</pre></>}
-        <h2 class="later">What happened</h2><History id={id} />
+        <h2 class="later">What happened</h2><History id={id} verbs={run?.steps && verbsOfSteps} />
       </div>
     </div>
     {open === "move" && <Move item={item} close={close} />}
@@ -73,14 +79,14 @@ function askRun(item: Item): void {
 }
 
 function askCancel(item: Item): void {
-  const started = item.status === "Processing" // then its run is what can be canceled
+  const started = item.status === "Processing" || item.waiting // then its run is what can be canceled
   const cancel = async ({ reason }: Fields) => {
     await (started ? ask("run.cancel", { id: item.run, reason }) : ask("item.cancel", { id: item.id, reason }))
     say("It is canceled")
   }
   askFirst({
     title: `Cancel ${item.name}?`, yes: "Cancel the item", no: "Keep it", act: cancel, fields: reasonField,
-    says: started ? "It runs at this moment, and is stopped." : "It will not run. You can create it again as a copy.",
+    says: item.waiting ? cancelWords(item) : started ? "It runs at this moment, and is stopped." : "It will not run. You can create it again as a copy.",
   })
 }
 
@@ -92,7 +98,7 @@ function Settings({ item }: { item: Item }) {
     ["Made by the rule", item.rule && <RefLink to={item.rule} />],
     ["Stands for", item.count && count(item.count, "message")],
     ["Runs as", <RefLink to={item.running_user} />],
-    ["Run", item.run && <><a class="text" href={"/runs/" + item.run}>Output and attempts</a>{item.started_date && <> <small>took <Took run={item} /></small></>}</>],
+    ["Run", item.run && <><a class="text" href={"/runs/" + item.run}>{item.automation || item.waiting ? "Open the run" : "Output and attempts"}</a>{item.started_date && <> <small>{item.waiting ? "for" : "took"} <Took run={item} /></small></>}</>],
     ["Canceled", item.status === "Canceled" && <>by {item.canceled_by}{item.cancel_reason && `: “${item.cancel_reason}”`}</>],
     ["Priority", item.priority || undefined],
     ["If it fails", item.retry && retryWords(item.retry)],

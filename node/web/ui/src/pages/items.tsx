@@ -2,12 +2,13 @@ import { useState } from "preact/hooks"
 import type { Item, Page } from "../api"
 import { Bound, Choice, filtersOf, Pages, RefChoice, Search, SelectBox, Selected, statusOptions, useOrder, useSelection } from "../list"
 import { now, useAnswer, useLast } from "../live"
-import { Action, count, Empty, RefLink, StatusMark, When } from "../parts"
+import { Action, count, Empty, RefLink, StatusMark, statusOf, When } from "../parts"
 import { go, place } from "../route"
 import { midnight } from "../time"
 import { ItemForm } from "./item-form"
 import { CancelMany, MoveMany } from "./items-many"
 import { Origin } from "./origin"
+import { WaitingFor } from "./waiting"
 
 export function Items() {
   return place.value.query.has("new") ? <ItemForm /> : <ItemList />
@@ -60,7 +61,7 @@ function ItemList() {
           <thead><tr><th><SelectBox of={selection} /></th><th>Status</th><th>Name</th><th class="less">Function</th><th>Due</th><th class="less says">Result or error</th></tr></thead>
           <tbody>{rows.list.map(item => <tr key={item.id} aria-selected={selection.has(item)}>
             <td>{item.status === "Queued" && <SelectBox of={selection} row={item} />}</td>
-            <td><StatusMark status={item.status} /></td>
+            <td><StatusMark status={statusOf(item)} /></td>
             <td><a href={"/items/" + item.id} data-row>{item.name}</a><Origin of={item} /></td>
             <td class="less"><RefLink to={item.function ?? item.automation} /></td>
             <td><When at={item.run_date_time} /></td>
@@ -83,6 +84,7 @@ function Count({ filters }: { filters: Record<string, string> }) {
 }
 
 export function Says({ item }: { item: Item }) {
+  if (item.waiting) return <WaitingFor wait={item.waiting} />
   if (item.error) return <span class="bad">{item.error.type}: {item.error.message}</span>
   return <span class="soft">{item.cancel_reason ?? (item.result == null ? "" : JSON.stringify(item.result).slice(0, 80))}</span>
 }

@@ -1,13 +1,14 @@
-// The key of an item or a run, and the rule that it comes from.
+// The key of an item or a run, and the rule or the run that it comes from.
 import type { Ref, Rule } from "../api"
 import { useAnswer } from "../live"
 import { count, RefLink } from "../parts"
+import type { CalledBy } from "../records"
 
 /** Under a name in a list. */
-export function Origin({ of: { key, rule, count: n = 1 } }: { of: { key?: string; rule?: Ref; count?: number } }) {
-  if (!key && !rule) return null
+export function Origin({ of: { key, rule, count: n = 1, called_by: caller } }: { of: { key?: string; rule?: Ref; count?: number; called_by?: CalledBy } }) {
+  if (!key && !rule && !caller) return null
   const own = key?.split("~")[0] === rule?.id // a rule without a key uses its id, which tells people nothing
-  const parts = [key && !own && <code>{key}</code>, rule && <>rule <RefLink to={rule} /></>, n > 1 && count(n, "message")].filter(Boolean)
+  const parts = [key && !own && <code>{key}</code>, rule && <>rule <RefLink to={rule} /></>, n > 1 && count(n, "message"), caller && <a href={"/runs/" + caller.run}>step “{caller.step}”</a>].filter(Boolean)
   return <div class="soft">{parts.map((part, at) => <>{at > 0 && " · "}{part}</>)}</div>
 }
 

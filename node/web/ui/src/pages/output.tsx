@@ -21,8 +21,8 @@ interface Printed {
 const waitForOutput = "20s"
 const nothing: Printed = { attempt: 0, lines: [], live: [] }
 
-/** What an attempt has printed, as it comes; 0 is the latest one, also when the next one begins. */
-function usePrinted(id: string, attempt: number): Printed {
+/** What an attempt has printed, as it comes; 0 is the latest one, also when the next one begins. With whole, all attempts have one output. */
+function usePrinted(id: string, attempt: number, whole: boolean): Printed {
   const [printed, setPrinted] = useState(nothing)
   useEffect(() => {
     const abort = new AbortController()
@@ -31,7 +31,7 @@ function usePrinted(id: string, attempt: number): Printed {
       for (let after = ""; !abort.signal.aborted;) {
         try {
           const logs = await ask<RunLogs>("run.logs", { id, after, wait: waitForOutput, ...(attempt && { attempt }) }, abort.signal)
-          setPrinted(last => join(last.attempt === logs.attempt ? last : nothing, logs))
+          setPrinted(last => join(whole || last.attempt === logs.attempt ? last : nothing, logs))
           if (logs.ended) return
           after = logs.next
         } catch (error) {
@@ -43,7 +43,7 @@ function usePrinted(id: string, attempt: number): Printed {
     }
     follow()
     return () => abort.abort()
-  }, [id, attempt])
+  }, [id, attempt, whole])
   return printed
 }
 
@@ -56,10 +56,11 @@ function join(last: Printed, { attempt, lines, live = [], left_out, missing, err
   }
 }
 
-/** The output of a run: of its latest attempt, or of one that somebody chooses. */
+/** The output of a run: of its latest attempt, or of one that somebody chooses. A run with steps goes on in each attempt, so it has one. */
 export function Output({ run }: { run: Run }) {
-  const [chosen, setChosen] = useState(0)
-  const printed = usePrinted(run.id, chosen)
+  const [wanted, setChosen] = useState(0)
+  const whole = !!run.steps?.length, chosen = whole ? 0 : wanted
+  const printed = usePrinted(run.id, chosen, whole)
   const { attempt, lines, live, missing, failure, error } = printed
   const open = run.status === "Queued" || run.status === "Processing"
   const copyLines = async () => {
@@ -69,7 +70,7 @@ export function Output({ run }: { run: Run }) {
   return <>
     <div class="pad bare output">
       <h2>Output</h2>
-      {run.attempt > 1 && <select class="short" aria-label="Attempt" value={chosen} onChange={event => setChosen(Number(event.currentTarget.value))}>
+      {run.attempt > 1 && !whole && <select class="short" aria-label="Attempt" value={chosen} onChange={event => setChosen(Number(event.currentTarget.value))}>
         <option value={0}>Latest attempt</option>
         {Array.from({ length: run.attempt }, (_, n) => <option key={n} value={n + 1}>Attempt {n + 1} of {run.attempt}</option>)}
       </select>}
@@ -78,10 +79,10 @@ export function Output({ run }: { run: Run }) {
     </div>
     {missing && <p class="soft pad bare">Lost or no longer kept: {missing}.</p>}
     {error && <div class="pad bare"><ErrorNote error={error} /></div>}
-    {failure && attempt < run.attempt && <pre class="pad bare"><b class="bad">{failure.type}: {failure.message}</b>{failure.traceback && "\n" + failure.traceback}</pre>}
+    {failure && !whole && attempt < run.attempt && <pre class="pad bare"><b class="bad">{failure.type}: {failure.message}</b>{failure.traceback && "\n" + failure.traceback}</pre>}
     {lines.length + live.length
-      ? <Log key={printed.attempt} lines={lines} live={live} leftOut={printed.leftOut} missing={missing} follow={open && (!chosen || chosen === run.attempt)} />
-      : <p class="soft pad">{chosen && chosen < run.attempt ? "It printed nothing." : run.status === "Processing" ? "Nothing yet." : run.status === "Queued" && !run.attempt ? "It has not started." : "It printed nothing."}</p>}
+      ? <Log key={whole || attempt} lines={lines} live={live} leftOut={printed.leftOut} missing={missing} follow={open && (!chosen || chosen === run.attempt)} />
+      : <p class="soft pad">{chosen && chosen < run.attempt ? "It printed nothing." : run.status === "Processing" || whole && open ? "Nothing yet." : run.status === "Queued" && !run.attempt ? "It has not started." : "It printed nothing."}</p>}
   </>
 }
 
@@ -99,7 +100,7 @@ function save(run: Run, { attempt, lines, live }: Printed): void {
   const text = [...lines, ...live].map(line => `${line.time}  ${line.stream.padEnd(6)}  ${plain(line.text)}\n`)
   const link = document.createElement("a")
   link.href = URL.createObjectURL(new Blob(text, { type: "text/plain" }))
-  link.download = `${run.name.replace(/[^\p{L}\p{N}]+/gu, "-").slice(0, 60)}-${run.id}-attempt-${attempt}.txt`
+  link.download = `${run.name.replace(/[^\p{L}\p{N}]+/gu, "-").slice(0, 60)}-${run.id}${run.steps?.length ? "" : "-attempt-" + attempt}.txt`
   link.click()
   setTimeout(() => URL.revokeObjectURL(link.href), 60_000)
 }

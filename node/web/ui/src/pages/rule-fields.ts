@@ -11,7 +11,7 @@ export function fieldsOfRule(rule: Rule): Fields {
   const { kind, name, condition } = happeningOf(rule), cancels = cancelsOf(rule)
   return {
     name: rule.name, description: rule.description, happens: kind, [kind === "completes" ? "completed" : "schedule"]: name,
-    subject: kind === "message" ? listOf(rule.subject).join(" ") : "", when: condition, function: rule.function?.id ?? "", after: rule.after ?? "",
+    subject: kind === "message" ? listOf(rule.subject).join(" ") : "", when: condition, function: (rule.function ?? rule.automation)?.id ?? "", after: rule.after ?? "",
     cancel_on: cancels.some(entry => entry.when || entry.key) ? json(cancels) : cancels.flatMap(entry => entry.subject).join(" "),
     key: rule.key ?? "", again: rule.again, at_most_every: rule.at_most_every ?? "", data: rule.data ? json(rule.data) : "",
   }
@@ -32,12 +32,12 @@ function readCancels(text = ""): unknown[] {
 }
 
 /** What the form says, as the API takes it. null gives a field its default. alarmKey is for a "late" without a key. */
-export function readRule(fields: Fields, alarmKey: string, like?: Rule) {
+export function readRule(fields: Fields, alarmKey: string) {
   const happening = happeningIn(fields), late = happening.kind === "late", key = fields.key || (late ? alarmKey : "")
   const after = fields.after!.trim()
   if (late && !after) throw new ApiError("invalid", "Say how long, such as 26h.", "after")
   return {
-    name: fields.name, description: fields.description, ...fieldsFor(happening, subjectsIn(fields.subject)), key, after: after || null, ...readTarget(fields, like),
+    name: fields.name, description: fields.description, ...fieldsFor(happening, subjectsIn(fields.subject)), key, after: after || null, ...readTarget(fields),
     data: fields.data!.trim() ? readData(fields.data!) : null, running_user: fields.running_user ? { id: fields.running_user } : null,
     cancel_on: [...readCancels(fields.cancel_on), ...canEndAlarm(happening.kind, key) ? [alarmEnds] : []],
     again: late ? "replace" : fields.again, at_most_every: !late && fields.at_most_every!.trim() || null,

@@ -2,7 +2,7 @@
 import type { TargetedEvent } from "preact"
 import { useEffect, useRef, useState } from "preact/hooks"
 import { ask, askAll, type ApiError, type Func, type Meta, type Page, Question, type Rule } from "../api"
-import { changed, draftOf, More, Options, useUpdate, UserField } from "../fields"
+import { changed, draftOf, More, Options, TargetOptions, useTargets, useUpdate, UserField } from "../fields"
 import { happenings, newAlarmKey } from "../happenings"
 import { useAnswer } from "../live"
 import { count, Field, type Fields, fieldsOf, Form, say, useHeading } from "../parts"
@@ -37,7 +37,7 @@ export function RuleForm({ rule: latest, starter = "" }: { rule?: Rule; starter?
   const title = rule ? `Change ${rule.name}` : example?.title ?? "New rule"
   useHeading(title)
 
-  const read = (fields: Fields) => readRule(fields, alarmKey, rule)
+  const read = (fields: Fields) => readRule(fields, alarmKey)
   const close = () => rule ? setQuery({ edit: "" }) : goBack("/rules")
   const send = async (fields: Fields, before: Fields, sure: boolean) => {
     const input = read(fields)
@@ -115,17 +115,16 @@ function WhichField({ of, chosen, choose }: { of: "trigger" | "function"; chosen
 
 interface RunFieldProps { rule?: Rule; functions?: Func[]; templates: Template[]; chosen: string; choose: (id: string) => void; error?: ApiError }
 
-/** Which function runs. It can make one from a template. */
+/** Which function or automation runs. It can make a function from a template. */
 function RunField({ rule, functions, templates, chosen, choose, error }: RunFieldProps) {
   const [made, setMade] = useState<Func>()
   const select = useRef<HTMLSelectElement>(null)
   useEffect(() => { if (made) select.current!.dispatchEvent(new Event("input", { bubbles: true })) }, [made]) // so that the draft has it
-  const all = [rule?.function, made, ...functions ?? []].flatMap(f => f ? [[f.id, f.name ?? f.id] as const] : []).sort((a, b) => a[1].localeCompare(b[1]))
-  const none = rule?.automation ? `the automation ${rule.automation.name ?? rule.automation.id}` : !functions ? "Loading…" : all.length ? "Choose a function" : "There is no function yet"
+  const { automations } = useTargets()
   return <>
     <Field label="Run" name="function" error={error}>
       <select ref={select} name="function" onInput={event => choose(event.currentTarget.value)}>
-        {!rule?.function && <option value="">{none}</option>}<Options of={Object.fromEntries(all)} chosen={chosen} />
+        <TargetOptions targets={{ functions: made ? [made, ...functions ?? []] : functions, automations }} chosen={chosen} stored={rule?.function ?? rule?.automation} />
       </select>
     </Field>
     <div class="field buttons">

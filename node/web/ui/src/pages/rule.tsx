@@ -1,7 +1,7 @@
 import type { Item, Page, Rule } from "../api"
 import { happeningOf, listOf } from "../happenings"
 import { useAnswer } from "../live"
-import { Action, Empty, ErrorNote, json, RefLink, StatusMark, useHeading, When } from "../parts"
+import { Action, Empty, ErrorNote, json, RefLink, StatusMark, statusOf, useHeading, When } from "../parts"
 import { place, setQuery } from "../route"
 import { History } from "./history"
 import { Says } from "./items"
@@ -69,7 +69,7 @@ function Made({ id }: { id: string }) {
       ? <table>
         <thead><tr><th>Status</th><th>Due</th><th>Key</th><th class="num">Messages</th><th class="less says">Result or error</th></tr></thead>
         <tbody>{answer.value.records.map(item => <tr key={item.id}>
-          <td><StatusMark status={item.status} /></td>
+          <td><StatusMark status={statusOf(item)} /></td>
           <td><a href={"/items/" + item.id} data-row><When at={item.run_date_time} /></a></td>
           <td class="mono">{item.key}</td>
           <td class="num" data-label="messages">{(item.count ?? 1).toLocaleString("en")}</td>

@@ -20,7 +20,7 @@ function RuleList() {
   const words = (place.value.query.get("name") ?? "").toLowerCase().split(/\s+/)
   const matches = (r: Rule) => words.every(word => [r.name, r.subject, r.when, (r.function ?? r.automation)?.name, !r.active && "paused"].join(" ").toLowerCase().includes(word))
   const runs = place.value.query.get("function")
-  const all = answer.value?.records ?? [], rules = all.filter(r => matches(r) && (!runs || r.function?.id === runs)).sort((a, b) => a.name.localeCompare(b.name))
+  const all = answer.value?.records ?? [], rules = all.filter(r => matches(r) && (!runs || (r.function ?? r.automation)?.id === runs)).sort((a, b) => a.name.localeCompare(b.name))
   return <>
     <div class="head">
       <h1>Rules</h1><span class="soft" role="status">{answer.value && count(rules.length, "rule")}</span><span class="grow" />

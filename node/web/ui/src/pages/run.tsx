@@ -2,13 +2,15 @@ import { useState } from "preact/hooks"
 import { type ApiError, ask, failure, type Item, type Page, Question, type Run } from "../api"
 import { copy } from "../copy"
 import { now, useAnswer } from "../live"
-import { Action, askFirst, count, Dialog, Empty, Field, type Fields, Form, json, readData, reasonField, RefLink, say, StatusMark, useHeading, When } from "../parts"
+import { Action, askFirst, count, Dialog, Empty, Field, type Fields, Form, json, readData, reasonField, RefLink, say, StatusMark, statusOf, useHeading, When } from "../parts"
 import { go } from "../route"
 import { age, dayAndTime, relative, span } from "../time"
-import { History } from "./history"
+import { History, verbsOfSteps } from "./history"
 import { KeyLink } from "./origin"
 import { Output } from "./output"
 import { Took } from "./runs"
+import { Steps } from "./steps"
+import { Waiting } from "./waiting"
 
 export function RunPage({ id }: { id: string }) {
   const answer = useAnswer<Run>("run.get", { id }, [id, "run", "item"])
@@ -19,34 +21,36 @@ export function RunPage({ id }: { id: string }) {
   const open = run.status === "Queued" || run.status === "Processing"
   return <>
     <div class="head">
-      <StatusMark status={run.status} /><h1>{run.name}</h1><span class="grow" />
+      <StatusMark status={statusOf(run)} /><h1>{run.name}</h1><span class="grow" />
       {open && <Action shortcut="c" act={() => askCancel(run)}>Cancel…</Action>}
       {!open && <Action shortcut="r" act={() => setAgain(true)}>Run again…</Action>}
       <Action act={async () => { await copy(location.href); say("The link is copied") }}>Copy link</Action>
     </div>
     <Story run={run} />
+    <Waiting run={run} />
     {!open && <Repetitions run={run} />}
     {run.error && <div class="sheet failed"><pre class="pad"><b class="bad">{run.error.type}: {run.error.message}</b>{run.error.traceback && "\n" + run.error.traceback}</pre></div>}
-    <div class="two">
-      <div>
-        <div class="sheet"><Output key={id} run={run} /></div>
-      </div>
+    <Steps run={run} />
+    <div class={run.automation ? "later" : "two"}>
+      {!run.automation && <div class="sheet"><Output key={id} run={run} /></div>}
       <div class="sheet pad">
         <h2>Data</h2><pre>{json(run.data ?? {})}</pre>
         {run.result != null && <><h2 class="later">Result</h2><pre>{json(run.result)}</pre></>}
-        <h2 class="later">What happened</h2><History id={run.source.kind === "item" ? run.source.id : run.id} />
+        <h2 class="later">What happened</h2><History id={run.source.kind === "item" ? run.source.id : run.id} verbs={run.steps && verbsOfSteps} />
       </div>
     </div>
     {again && <RunAgain id={id} name={run.name} close={() => setAgain(false)} />}
   </>
 }
 
+export const cancelWords = (run: { waiting?: object }) => run.waiting ? "It ends at once, and so do the runs that it has called. No more of its steps run." : "It is stopped, and not tried again."
+
 function askCancel(run: Run): void {
   const cancel = async ({ reason }: Fields) => {
     await ask("run.cancel", { id: run.id, reason })
     say("It is canceled")
   }
-  askFirst({ title: `Cancel ${run.name}?`, yes: "Cancel the run", no: "Let it run", act: cancel, fields: reasonField, says: "It is stopped, and not tried again." })
+  askFirst({ title: `Cancel ${run.name}?`, yes: "Cancel the run", no: "Let it run", act: cancel, fields: reasonField, says: cancelWords(run) })
 }
 
 /** What tells a run from others in a narrow tab: how it ended, and when it was due. */
@@ -60,9 +64,10 @@ function Story({ run }: { run: Run }) {
     <RefLink to={run.function ?? run.automation} />{run.function_version ? `, version ${run.function_version}` : ""}.{" "}
     {run.source.kind === "trigger" && <>{run.manual ? "Started by hand from" : "Due by"} <a class="text" href={"/schedules/" + run.source.id}>its schedule</a>, </>}
     {run.source.kind === "item" && <>From <a class="text" href={"/items/" + run.source.id}>a scheduled item</a>, due </>}
-    {run.source.kind === "call" && <>{run.try ? "Tried" : "Started by hand"} </>}
+    {run.called_by && <>Called by the step “{run.called_by.step}” of <Caller id={run.called_by.run} />, </>}
+    {run.source.kind === "call" && !run.called_by && <>{run.try ? "Tried" : "Started by hand"} </>}
     <When at={run.scheduled_for} seconds />.{" "}
-    {run.started_date && <>It {run.status === "Processing" ? "has run for" : "ran"} <Took run={run} />, started {late === undefined ? "" : `${span(Math.max(0, late))} after it was due, `}as <RefLink to={run.running_user} />{run.executor && <> on <span class="mono">{run.executor}</span></>}, attempt {run.attempt}. </>}
+    {run.started_date && <>It {run.status === "Processing" ? "has run for" : run.waiting ? "has lasted" : "ran"} <Took run={run} />, started {late === undefined ? "" : `${span(Math.max(0, late))} after it was due, `}as <RefLink to={run.running_user} />{!run.steps && <>{run.executor && <> on <span class="mono">{run.executor}</span></>}, attempt {run.attempt}</>}. </>}
     {run.rule && <>The rule <RefLink to={run.rule} /> made it{messages > 1 && ` for ${count(messages, "message")}`}. </>}
     {run.key && <>Its key is <KeyLink to="runs" name={run.key} />. </>}
     {run.retry_at && run.status === "Queued" && <>The next attempt begins <When at={run.retry_at} seconds />. </>}
@@ -71,10 +76,14 @@ function Story({ run }: { run: Run }) {
   </p>
 }
 
+function Caller({ id }: { id: string }) {
+  return <a class="text" href={"/runs/" + id}>{useAnswer<Run>("run.get", { id }).value?.name ?? "another run"}</a>
+}
+
 /** Links to the runs that repeat this one. */
 function Repetitions({ run }: { run: Run }) {
   const runs = useAnswer<Page<Run>>("run.list", { retry_of: run.id, since: run.created_date, limit: 5 }).value?.records
-  return runs?.length ? <p class="sheet pad note">It was run again: {runs.map((next, n) => <>{n > 0 && ", "}<a href={"/runs/" + next.id}><StatusMark status={next.status} /></a> <When at={next.scheduled_for} /></>)}.</p> : null
+  return runs?.length ? <p class="sheet pad note">It was run again: {runs.map((next, n) => <>{n > 0 && ", "}<a href={"/runs/" + next.id}><StatusMark status={statusOf(next)} /></a> <When at={next.scheduled_for} /></>)}.</p> : null
 }
 
 /** Asks before a run is repeated that somebody has repeated already. */
@@ -89,14 +98,18 @@ export function RunAgain({ id, name, close }: { id: string; name: string; close:
   const answer = useAnswer<Run>("run.get", { id })
   const send = async (fields: Fields, _: Fields, sure: boolean) => {
     const data = readData(fields.data!)
-    const next = await ask<Run>("run.retry", { id, data, once: !sure }).catch(async error => { throw failure(error).field === "once" ? await askOnceMore(id, failure(error)) : error })
+    const next = await ask<Run>("run.retry", { id, data, once: !sure, ...(fields.keep_steps && { keep_steps: true }) }).catch(async error => { throw failure(error).field === "once" ? await askOnceMore(id, failure(error)) : error })
     say("It runs again")
     close()
     go("/runs/" + next.id)
   }
   return <Dialog title={`Run ${name} again`} close={close}>
-    {answer.value ? <Form send={send} submit="Run" close={close}>{error =>
-      <Field label="Data" name="data" error={error} hint="The newest code runs, as the same user."><textarea name="data" class="mono" rows={8}>{json(answer.value!.data ?? {})}</textarea></Field>}</Form>
+    {answer.value ? <Form send={send} submit="Run" close={close}>{error => <>
+      <Field label="Data" name="data" error={error} hint="The newest code runs, as the same user."><textarea name="data" class="mono" rows={8}>{json(answer.value!.data ?? {})}</textarea></Field>
+      {answer.value!.status === "Failed" && answer.value!.steps && <Field label="Its steps" name="keep_steps" error={error}>
+        <select name="keep_steps"><option value="on">Keep the finished steps, and go on where it failed</option><option value="">Do all steps again</option></select>
+      </Field>}
+    </>}</Form>
       : <Empty answer={answer} what="" />}
   </Dialog>
 }

@@ -1,11 +1,12 @@
-// What runs now, with the last line that it has printed.
+// What runs now, with the last line that it has printed, and what waits in a step.
 import { useEffect, useState } from "preact/hooks"
 import { ask, type Page, type Run } from "../api"
 import { now, useAnswer } from "../live"
-import { Empty } from "../parts"
+import { count, Empty } from "../parts"
 import { RunningFor } from "./run"
+import { WaitingFor } from "./waiting"
 
-const shownMax = 8
+const shownMax = 8, waitingMax = 4
 
 const shortRun = 1000 // ms; shorter ones would only flicker
 
@@ -20,6 +21,17 @@ export function RunningNow() {
     </div>)}
     {more && <p><a class="text" href="/runs?status=Processing">All current runs</a></p>}
     {!long.length && !more && <Empty answer={runs} what="">Nothing has run for more than a second.</Empty>}
+    <WaitingNow />
+  </div>
+}
+
+function WaitingNow() {
+  const page = useAnswer<Page<Run>>("run.list", { waiting: true, limit: waitingMax }, ["run", "item"]).value
+  const all = useAnswer<{ count: number }>("run.count", page?.next ? { waiting: true } : undefined, ["run", "item"]).value
+  if (!page?.records.length) return null
+  return <div class="later"><h2>Waiting</h2>
+    {page.records.map(run => <div class="line" key={run.id}><a href={"/runs/" + run.id} data-row>{run.name}</a><small class="mono">{run.key}</small>{run.waiting && <WaitingFor wait={run.waiting} />}</div>)}
+    {page.next && <p><a class="text" href="/runs?status=Waiting">All {all ? count(all.count, "waiting run") : "waiting runs"}</a></p>}
   </div>
 }
 

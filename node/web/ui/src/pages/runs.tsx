@@ -1,16 +1,18 @@
 import type { ComponentChildren } from "preact"
-import { Action, count, StatusMark, When, RefLink, Empty } from "../parts"
-import { Choice, filtersOf, NewRows, Pages, PastChoice, pastFilter, RefChoice, Search, SelectBox, Selected, type Selection, statusOptions, useList, useSelection } from "../list"
+import { Action, count, StatusMark, statusOf, When, RefLink, Empty } from "../parts"
+import { Choice, filtersOf, NewRows, Pages, PastChoice, pastFilter, RefChoice, runStatusOptions, Search, SelectBox, Selected, type Selection, useList, useSelection } from "../list"
 import type { ApiError, Meta, Run } from "../api"
 import { now, useAnswer } from "../live"
 import { place, setQuery } from "../route"
 import { age, span } from "../time"
 import { Origin } from "./origin"
 import { askRunAgain } from "./runs-again"
+import { WaitingFor } from "./waiting"
 
 export function Runs() {
   const filters: { name?: string; status?: string; [filter: string]: unknown } = {
-    ...filtersOf("name", "key", "rule", "status", "function", "running_user", "trigger", "item", "failure", "batch"), ...pastFilter(), ...flag("untriggered"), ...flag("in_stats"),
+    ...filtersOf("name", "key", "rule", "status", "function", "running_user", "trigger", "item", "failure", "batch", "called_by"), ...pastFilter(), ...flag("untriggered"), ...flag("in_stats"),
+    ...(place.value.query.get("status") === "Waiting" && { status: "Queued", waiting: true }),
   }
   const list = useList<Run>("run.list", filters, ["run", "item", "trigger"])
   const status = filters.status ?? "Failed" // of the runs that can be run again here
@@ -25,12 +27,12 @@ export function Runs() {
     <div class="head">
       <Search label="Name" />
       <Search label="Key, or lead/42/*" name="key" />
-      <Choice name="status" label="Status" options={statusOptions} />
+      <Choice name="status" label="Status" options={runStatusOptions} />
       <RefChoice of="function" />
       <RefChoice of="rule" />
       <RefChoice of="user" />
       <PastChoice />
-      <Source of="trigger" /><Source of="item" /><Only name="untriggered">Scheduled items, runs by hand</Only><Only name="in_stats">Without canceled runs, repetitions and tries</Only><Only name="failure">Failed alike</Only><Only name="batch">Run again together</Only>
+      <Source of="trigger" /><Source of="item" /><Source of="run" name="called_by" /><Only name="untriggered">Scheduled items, runs by hand</Only><Only name="in_stats">Without canceled runs, repetitions and tries</Only><Only name="failure">Failed alike</Only><Only name="batch">Run again together</Only>
     </div>
     <NewRows list={list} noun="run" />
     <RunTable list={list} selection={selection} none={filters.name || filters.key ? "No run fits." : undefined} />
@@ -54,11 +56,11 @@ function Only({ name, children }: { name: string; children: ComponentChildren })
   return place.value.query.get(name) ? <button type="button" onClick={() => setQuery({ [name]: "", cursor: "" })}>{children} <span aria-hidden="true">✕</span></button> : null
 }
 
-/** The schedule or item that the address limits the runs to. A click takes that away. */
-function Source({ of }: { of: "trigger" | "item" }) {
-  const id = place.value.query.get(of)
+/** The schedule, item or caller that the address limits the runs to. A click takes that away. */
+function Source({ of, name = of }: { of: "trigger" | "item" | "run"; name?: string }) {
+  const id = place.value.query.get(name)
   const record = useAnswer<Meta>(of + ".get", id ? { id } : undefined).value
-  return <Only name={of}>Only runs of <span class="reason">{record?.name ?? id}</span></Only>
+  return <Only name={name}>Only runs {of === "run" ? "called by" : "of"} <span class="reason">{record?.name ?? id}</span></Only>
 }
 
 /** Runs as rows. Other pages show the runs of one schedule or function with it: of leaves out what all have in common. */
@@ -69,10 +71,10 @@ export function RunTable({ list, of, none, selection }: { list: { value?: Run[];
         <thead><tr>{selection && <th><SelectBox of={selection} /></th>}<th>Status</th>{!of && <><th>Name</th><th>Function</th></>}<th>Due</th><th class="num">Took</th><th class="less says">Result or error</th></tr></thead>
         <tbody>{list.value.map(run => <tr key={run.id} aria-selected={selection?.has(run)}>
           {selection && <td>{selection.rows.includes(run) && <SelectBox of={selection} row={run} />}</td>}
-          <td><StatusMark status={run.status} /></td>
+          <td><StatusMark status={statusOf(run)} /></td>
           {!of && <><td><a href={"/runs/" + run.id} data-row>{run.name}</a>{run.try && <small> tried</small>}<Origin of={run} /></td><td class="less"><RefLink to={run.function ?? run.automation} /></td></>}
           <td>{of ? <a href={"/runs/" + run.id} data-row><When at={run.scheduled_for} /></a> : <When at={run.scheduled_for} />}{of && run.manual && <small> by hand</small>}</td>
-          <td class="num" data-label={run.status === "Processing" ? "for" : "took"}><Took run={run} /></td>
+          <td class="num" data-label={run.status === "Processing" || run.waiting ? "for" : "took"}><Took run={run} /></td>
           <td class="mono less says"><Says run={run} /></td>
         </tr>)}</tbody>
       </table>
@@ -80,9 +82,9 @@ export function RunTable({ list, of, none, selection }: { list: { value?: Run[];
   </div>
 }
 
-export function Took({ run }: { run: { status: string; started_date?: string; finished_date?: string } }) {
+export function Took({ run }: { run: { status: string; started_date?: string; finished_date?: string; waiting?: object } }) {
   if (!run.started_date) return <span class="soft">–</span>
-  const running = run.status === "Processing"
+  const running = run.status === "Processing" || !!run.waiting
   const end = running ? now.value : +new Date(run.finished_date ?? run.started_date)
   return <span class={running ? "busy" : ""}>{(running ? age : span)(end - +new Date(run.started_date))}</span>
 }
@@ -90,6 +92,7 @@ export function Took({ run }: { run: { status: string; started_date?: string; fi
 /** The error of a run, or its result, in one line. */
 function Says({ run }: { run: Run }) {
   const cut = (text: string) => text.length > 80 ? text.slice(0, 80) + "…" : text
+  if (run.waiting) return <WaitingFor wait={run.waiting} />
   if (run.error) return <span class="bad">{cut(`${run.error.type}: ${run.error.message}`)}</span>
   if (run.cancel_reason) return <span class="soft">{cut(run.cancel_reason)}</span>
   return <span class="soft">{run.result == null ? "" : cut(JSON.stringify(run.result))}</span>

@@ -27,10 +27,10 @@ function takeZone(field: HTMLInputElement): void {
 }
 
 /** What the form says, as the API takes it. null gives a field its default. */
-function read(fields: Fields, like?: Trigger): object {
+function read(fields: Fields): object {
   return {
     name: fields.name, description: fields.description, cron_schedule: fields.cron_schedule, time_zone: namesZone(fields.cron_schedule!) ? undefined : fields.time_zone, data: readData(fields.data!),
-    ...readTarget(fields, like), running_user: fields.running_user ? { id: fields.running_user } : null,
+    ...readTarget(fields), running_user: fields.running_user ? { id: fields.running_user } : null,
     overlap: fields.overlap, catch_up: fields.catch_up, catch_up_window: fields.catch_up_window || null, jitter: fields.jitter || null,
     starts_at: fromInput(fields.starts_at, fields.time_zone), ends_at: fromInput(fields.ends_at, fields.time_zone), retry: readRetry(fields),
   }
@@ -49,11 +49,11 @@ export function ScheduleForm({ trigger, like }: { trigger?: Trigger; like?: Trig
   const close = () => from ? setQuery({ edit: "", copy: "" }) : goBack("/schedules")
   const send = async (fields: Fields, before: Fields) => {
     if (t) {
-      await update(changed(read(before, from), read(fields, from)))
+      await update(changed(read(before), read(fields)))
       say("Saved")
       return close()
     }
-    const made = await ask<Trigger>("trigger.create", read(fields, from))
+    const made = await ask<Trigger>("trigger.create", read(fields))
     say(`${made.name} is scheduled`)
     replace("/schedules/" + made.id)
   }

@@ -1,5 +1,5 @@
 import { useRef } from "preact/hooks"
-import { askAll, type Page, type Status, type Trigger } from "../api"
+import { askAll, type Page, type Run, type Status, type Trigger } from "../api"
 import { runsOn } from "../cron-fields"
 import { filtersOf, Search, SelectBox, type Selection, useOrder, useSelection } from "../list"
 import { now, useAnswer } from "../live"
@@ -11,6 +11,7 @@ import { askPause, askResume, askRun, resumable, Switch } from "./schedule-actio
 import { ScheduleForm } from "./schedule-form"
 import { askZone } from "./schedule-zone"
 import { DeletedSchedules } from "./schedules-deleted"
+import { WaitingFor } from "./waiting"
 
 const rowsAtOnce = 100 // as many as run.recent takes
 
@@ -105,7 +106,7 @@ function Rows({ triggers, selection, failing }: { triggers: Trigger[]; selection
     <td class="less"><RefLink to={t.function ?? t.automation} /></td>
     <td class={elsewhere(t) || !t.active ? "" : "less"}><Words trigger={t} /></td>
     <td class="less"><Strip runs={known.current[t.id] ?? []} /></td>
-    <td><Next trigger={t} last={known.current[t.id]?.[0]} /></td>
+    <td><Next trigger={t} last={known.current[t.id]?.[0]} /><LastWaits last={known.current[t.id]?.[0]} /></td>
     <td><Switch trigger={t} shortcut={keys ? "p" : undefined} /></td>
     <td class="less"><Action label={`Run ${t.name} now`} shortcut={keys ? "r" : undefined} act={() => askRun([t])}>Run…</Action></td>
   </tr>)}</tbody>
@@ -120,6 +121,13 @@ function Next({ trigger: t, last }: { trigger: Trigger; last?: Last }) {
   if (last?.status === "Processing" && now.value - +new Date(last.scheduled_for) > 1000) return <a class="busy" href={"/runs/" + last.id}>running <small>{age(now.value - +new Date(last.scheduled_for))}</small></a>
   if (!t.active) return <span class="soft">paused{t.pause_reason && <>: <small class="reason" title={t.pause_reason}>{t.pause_reason}</small></>}</span>
   return t.next_run ? <When at={t.next_run} /> : <span class="soft">never again</span>
+}
+
+/** Says what the last run waits for. Most queued runs start at once, so it asks only about older ones. */
+function LastWaits({ last }: { last?: Last }) {
+  const id = last?.status === "Queued" && now.value - +new Date(last.scheduled_for) > 1000 ? last.id : undefined
+  const wait = useAnswer<Run>("run.get", id ? { id } : undefined, id ? [id] : []).value?.waiting
+  return wait ? <div><a href={"/runs/" + id}><WaitingFor wait={wait} /></a></div> : null
 }
 
 const colours: Record<Status, string> = { Queued: "soft", Processing: "busy", Completed: "", Failed: "bad", Canceled: "soft" }

@@ -62,9 +62,9 @@ export function Chart({ timeline: t }: { timeline: TimelineView }) {
     </div>
     {t.rows.map(row => {
       const of = row.trigger ?? row.function ?? row.automation!
-      const runs = row.trigger ? "/runs?trigger=" + of.id : "/runs?untriggered=true" + (row.function ? "&function=" + of.id : "")
+      const runs = row.trigger ? "/runs?trigger=" + of.id : "/runs?untriggered=true&function=" + of.id
       return <div class="row" key={of.id}>
-        <a href={row.trigger ? "/schedules/" + of.id : "/items" + (row.function ? "?function=" + of.id : "")} data-row>{of.name || "deleted"}{!row.trigger && <small> scheduled items, runs by hand</small>}</a>
+        <a href={row.trigger ? "/schedules/" + of.id : "/items?function=" + of.id} data-row>{of.name || "deleted"}{row.waiting && <small class="busy whole"> {row.waiting.toLocaleString("en")} waiting{!row.trigger && ","}</small>}{!row.trigger && <small> scheduled items, runs by hand</small>}</a>
         <svg role="group" aria-label={described(row)}>
           {joined(row.past, pastSlot).map(p => <Tick key={p.from} x={Math.min(inSlot(p.from), present - markWidth)} kind={p.failed ? "bad" : p.canceled === p.count ? "mute" : "ok"}
             title={`${moment(p.from, now.peek())}: ${count(p.count, "run")}${p.failed ? `, ${p.failed} failed` : ""}`}
@@ -95,5 +95,5 @@ function Tick({ x, kind, title, to, many }: { x: number; kind: string; title: st
 function described(row: TimelineRow): string {
   const sum = (list: { count: number }[]) => list.reduce((n, entry) => n + entry.count, 0)
   const failed = row.past.reduce((n, entry) => n + (entry.failed ?? 0), 0)
-  return `${count(sum(row.past), "past run")}, ${failed} failed, ${row.running.length} running, ${sum(row.future)} due`
+  return `${count(sum(row.past), "past run")}, ${failed} failed, ${row.running.length} running, ${row.waiting ?? 0} waiting, ${sum(row.future)} due`
 }

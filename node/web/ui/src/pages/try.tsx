@@ -5,9 +5,10 @@ import { problemOf } from "../code"
 import type { Problem } from "../editor"
 import { useKept } from "../kept"
 import { useAnswer } from "../live"
-import { Action, json, readData, StatusMark } from "../parts"
+import { Action, json, readData, StatusMark, statusOf } from "../parts"
 import { Output } from "./output"
 import { Took } from "./runs"
+import { WaitingFor } from "./waiting"
 
 interface TryProps {
   f: Func
@@ -47,9 +48,10 @@ function Tried({ id, failed }: { id: string; failed: (problem?: Problem) => void
   const open = run.status === "Queued" || run.status === "Processing"
   return <>
     <div class="pad bare buttons">
-      <StatusMark status={run.status} />{run.started_date && <Took run={run} />}<a class="text" href={"/runs/" + id}>Open the run</a>
+      <StatusMark status={statusOf(run)} />{run.started_date && <Took run={run} />}<a class="text" href={"/runs/" + id}>Open the run</a>
       {open && <Action act={() => ask("run.cancel", { id, reason: "tried" })}>Cancel</Action>}
     </div>
+    {run.waiting && <div class="pad bare"><WaitingFor wait={run.waiting} /></div>}
     {run.error && <pre class="pad bare"><b class="bad">{run.error.type}: {run.error.message}</b>{run.error.traceback && "\n" + run.error.traceback}</pre>}
     {run.status === "Completed" && <div class="pad bare"><h2>Result</h2><pre>{json(run.result ?? null)}</pre></div>}
     <Output run={run} />

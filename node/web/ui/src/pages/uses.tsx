@@ -1,9 +1,9 @@
-// What uses a function: schedules, rules and queued items.
+// What uses a function or an automation: schedules, rules, automations and queued items.
 import { useState } from "preact/hooks"
-import { ApiError, ask, askAll, each, type Func, type Page, type Rule, type Trigger } from "../api"
+import { ApiError, ask, askAll, type Automation, each, type Meta, type Page, type Rule, type Trigger } from "../api"
 import { Options } from "../fields"
 import { useAnswer } from "../live"
-import { Action, count, Dialog, Empty, Field, type Fields, Form, say, When } from "../parts"
+import { Action, addressOf, count, Dialog, Empty, Field, type Fields, Form, say, When } from "../parts"
 import { untilDone } from "./items-many"
 import { resume } from "./schedule-actions"
 
@@ -14,28 +14,41 @@ function useCounts(id: string, watched: string[]) {
   }
 }
 
-/** All rules; undefined while they load. A page asks once for all of its functions. */
-export const useRules = () => useAnswer<Page<Rule>>("rule.list", {}, ["rule"], askAll).value?.records
+interface Referrers { rules: Rule[]; automations: Automation[] }
+
+/** All rules and automations; undefined while they load. A page asks once for all of its functions. */
+export function useReferrers(): Referrers | undefined {
+  const rules = useAnswer<Page<Rule>>("rule.list", {}, ["rule"], askAll).value?.records
+  const automations = useAnswer<Page<Automation>>("automation.list", {}, ["automation"], askAll).value?.records
+  return rules && automations && { rules, automations }
+}
+
+/** Those that run a function or an automation. */
+function running(id: string, all?: Referrers): Referrers {
+  const runs = (of: Rule | Automation["steps"][number]) => (of.function ?? of.automation)?.id === id
+  return { rules: all?.rules.filter(runs) ?? [], automations: all?.automations.filter(a => a.steps.some(runs)) ?? [] }
+}
 
 /** "2 schedules and 1,204 queued items". */
-export function Uses({ id, rules, live }: { id: string; rules?: Rule[]; live?: boolean }) {
+export function Uses({ id, referrers, live }: { id: string; referrers?: Referrers; live?: boolean }) {
   const { schedules, items } = useCounts(id, live ? ["item"] : [])
-  if (schedules === undefined || items === undefined || !rules) return <span class="soft">…</span>
-  const own = rules.filter(rule => rule.function?.id === id)
+  if (schedules === undefined || items === undefined || !referrers) return <span class="soft">…</span>
+  const { rules: own, automations } = running(id, referrers)
   const uses = [
     schedules > 0 && <a href={"/schedules?function=" + id}>{count(schedules, "schedule")}</a>,
     own.length > 0 && <a href={"/rules?function=" + id}>{count(own.length, "rule")}</a>,
+    automations.length > 0 && <a href={automations.length > 1 ? addressOf(id) : addressOf(automations[0]!.id)}>{count(automations.length, "automation")}</a>,
     items > 0 && <a href={`/items?function=${id}&status=Queued`}>{count(items, "queued item")}</a>,
   ].filter(Boolean)
   if (!uses.length) return <span class="soft">nothing</span>
   return <span>{uses.map((use, n) => <>{n > 0 && (n < uses.length - 1 ? ", " : " and ")}{use}</>)}</span>
 }
 
-export function UsedBy({ f, rules = [] }: { f: Func; rules?: Rule[] }) {
+export function UsedBy({ f, referrers }: { f: Meta; referrers?: Referrers }) {
   const triggers = useAnswer<Page<Trigger>>("trigger.list", { function: f.id, limit: 100 }, ["trigger"])
   const { schedules = 0, items: counted } = useCounts(f.id, ["item"]), items = counted ?? 0
   const [open, setOpen] = useState<"" | "pause" | "resume">("")
-  const records = triggers.value?.records ?? [], own = rules.filter(rule => rule.function?.id === f.id)
+  const records = triggers.value?.records ?? [], { rules: own, automations } = running(f.id, referrers)
   return <div class="sheet pad later">
     <h2>What uses it</h2>
     {records.map(t => <div class="line" key={t.id}>
@@ -45,6 +58,7 @@ export function UsedBy({ f, rules = [] }: { f: Func; rules?: Rule[] }) {
     </div>)}
     {schedules > records.length && <p><a class="text" href={"/schedules?function=" + f.id}>All {count(schedules, "schedule")}</a></p>}
     {own.map(rule => <div class="line" key={rule.id}><a href={"/rules/" + rule.id} data-row>{rule.name}</a><small>{rule.active ? "rule" : "paused rule"}</small></div>)}
+    {automations.map(a => <div class="line" key={a.id}><a href={"/automations/" + a.id} data-row>{a.name}</a><small>automation</small></div>)}
     <div class="line"><a href={`/items?function=${f.id}&status=Queued`} data-row>{items ? count(items, "queued item") : counted === 0 ? "No queued items" : "Queued items"}</a></div>
     <div class="line"><a href={"/runs?function=" + f.id} data-row>Its runs</a></div>
     <div class="line"><a href={"/audit?id=" + f.id} data-row>Its history</a></div>
@@ -61,7 +75,7 @@ export function UsedBy({ f, rules = [] }: { f: Func; rules?: Rule[] }) {
 const holds: Record<string, string> = { "": "Let them run when they are due", "1d": "Move each one a day later", "7d": "Move each one a week later", cancel: "Cancel them for good" }
 
 /** Pauses the schedules of a function, and moves or cancels its queued items if wanted. */
-function PauseAll({ f, rules, items, close }: { f: Func; rules: boolean; items: number; close: () => void }) {
+function PauseAll({ f, rules, items, close }: { f: Meta; rules: boolean; items: number; close: () => void }) {
   const active = useAnswer<{ count: number }>("trigger.count", { function: f.id, active: true }, ["trigger"]).value?.count
   const send = async ({ reason, items: hold }: Fields) => {
     const { records } = await askAll<Trigger>("trigger.list", { function: f.id, active: true })
@@ -82,7 +96,7 @@ function PauseAll({ f, rules, items, close }: { f: Func; rules: boolean; items: 
 }
 
 /** Resumes paused schedules of a function. At first, those are chosen that were paused last, for one reason. */
-function ResumeAll({ f, close }: { f: Func; close: () => void }) {
+function ResumeAll({ f, close }: { f: Meta; close: () => void }) {
   const answer = useAnswer<Page<Trigger>>("trigger.list", { function: f.id, active: false }, [], askAll)
   const paused = (answer.value?.records ?? []).toSorted((a, b) => b.modified_date.localeCompare(a.modified_date))
   const why = (t?: Trigger) => t && `by ${t.modified_by}${t.pause_reason ? `: “${t.pause_reason}”` : ""}`

@@ -1,0 +1,73 @@
+// From the steps of an automation to the fields of its form, and back.
+import { ApiError } from "../api"
+import { readRetry, readTarget } from "../fields"
+import { type Fields, json, readData } from "../parts"
+import type { Step } from "../records"
+
+/** What a step does. The waits are named as the fields of its wait. */
+export const doings = { run: "Run a function", for: "Wait for some time", until: "Wait until a time", signal: "Wait for a signal" }
+
+/** A step in the form. */
+export interface StepDraft {
+  /** It stays the same when the step moves. */
+  id: number
+  /** What was typed, also for what the step no longer does. */
+  fields: Fields
+  /** The step as it is stored, for what the form does not show. */
+  stored?: Step
+}
+
+export const newStep = (id: number, does = "run"): StepDraft => ({ id, fields: { does } })
+
+/** The name of a step's field in the form. */
+export const nameIn = (step: StepDraft, field: string) => `step-${step.id}-${field}`
+
+export function draftOfStep(stored: Step, id: number): StepDraft {
+  const { wait, retry, data } = stored
+  const fields = {
+    name: stored.name, does: !wait ? "run" : wait.signal ? "signal" : wait.until ? "until" : "for", function: (stored.function ?? stored.automation)?.id,
+    data: Object.keys(data ?? {}).length ? json(data) : "", each: stored.each, when: stored.when, timeout: stored.timeout, continue_on_error: stored.continue_on_error && "on",
+    retry: retry?.max_attempts, backoff: retry?.backoff, multiplier: retry?.multiplier, max_backoff: retry?.max_backoff,
+    for: wait?.for, until: wait?.until, signal: wait?.signal?.join(", "), patience: wait?.timeout,
+  }
+  return { id, stored, fields: Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, String(value || "")])) }
+}
+
+function readWait(step: StepDraft): object {
+  const { fields, stored } = step, does = fields.does!, text = fields[does]?.trim()
+  if (!text) throw new ApiError("invalid", does === "signal" ? "Name a signal, such as replied." : does === "for" ? "Say how long, such as 3d." : "Say until when.", nameIn(step, does))
+  const wait = { ...stored?.wait, for: undefined, until: undefined, signal: undefined, timeout: undefined }
+  if (does !== "signal") return { ...wait, [does]: text }
+  const signal = text === stored?.wait?.signal?.join(", ") ? stored.wait.signal : text.split(",").map(name => name.trim()).filter(Boolean) // a stored name may have a comma
+  return { ...wait, signal, timeout: fields.patience?.trim() || undefined }
+}
+
+/** A step as the API takes it. JSON leaves out what is undefined. */
+export function readStep(step: StepDraft): object {
+  const { fields } = step, text = (name: string) => fields[name]?.trim() || undefined
+  const common = {
+    ...step.stored, function: undefined, automation: undefined, data: undefined, each: undefined, retry: undefined, timeout: undefined, wait: undefined,
+    name: fields.name ?? "", when: text("when"), continue_on_error: !!fields.continue_on_error,
+  }
+  if (fields.does !== "run") return { ...common, wait: readWait(step) }
+  const wrong = ["retry", "multiplier"].find(name => !Number.isFinite(Number(fields[name] ?? "")))
+  if (wrong) throw new ApiError("invalid", "Write a number, such as 3.", nameIn(step, wrong))
+  return {
+    ...common, ...(fields.function && readTarget(fields)), data: readData(fields.data ?? "", nameIn(step, "data")),
+    each: text("each"), retry: readRetry(fields) ?? undefined, timeout: text("timeout"),
+  }
+}
+
+/** The fields of the form by those of the API, where they differ. */
+const formFields: Record<string, string> = {
+  automation: "function", "wait.timeout": "patience", "retry.backoff": "backoff", "retry.multiplier": "multiplier", "retry.max_backoff": "max_backoff",
+}
+
+/** Moves an error of the API, such as one of steps.2.wait.for, to the field of its step. */
+export function atStep(error: ApiError, steps: StepDraft[]): ApiError {
+  const [list, place, field = "", within] = error.field.split(/[.[\]]+/), step = list === "steps" ? steps[Number(place)] : undefined
+  if (!step) return error
+  const does = step.fields.does!, shown = does === "run" ? ["function", "data", "each", "retry", "timeout", "when"] : ["when"]
+  const name = formFields[`${field}.${within}`] ?? formFields[field] ?? (field === "wait" ? does : shown.includes(field) ? field : "name")
+  return new ApiError(error.code, error.message, nameIn(step, name))
+}

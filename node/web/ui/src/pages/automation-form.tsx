@@ -1,0 +1,141 @@
+// The form for a new automation, or for one to change: a list of steps.
+import type { ComponentChildren, TargetedEvent } from "preact"
+import { useLayoutEffect, useRef, useState } from "preact/hooks"
+import { type ApiError, ask, type Automation, failure, Question } from "../api"
+import { changed, draftOf, More, Options, TargetOptions, type Targets, useTargets, useUpdate } from "../fields"
+import { useKept } from "../kept"
+import { Field, Form, say, useHeading } from "../parts"
+import { goBack, replace, setQuery } from "../route"
+import { atStep, doings, draftOfStep, nameIn, newStep, readStep, type StepDraft } from "./automation-fields"
+
+interface Draft { name: string; description: string; steps: StepDraft[] }
+
+const read = ({ name, description, steps }: Draft) => ({ name, description, steps: steps.map(readStep) })
+
+export function AutomationForm({ automation: latest }: { automation?: Automation }) {
+  const [automation] = useState(latest) // as it was when the form opened
+  const [stored] = useState<Draft>(() => ({ name: automation?.name ?? "", description: automation?.description ?? "", steps: automation?.steps.map(draftOfStep) ?? [newStep(0)] }))
+  const [kept, keep] = useKept<Draft>(automation ? draftOf(automation) : "new automation")
+  const [restored, setRestored] = useState(!!kept)
+  const draft = kept ?? stored, { steps } = draft
+  const update = useUpdate("automation", automation), targets = useTargets()
+  const title = automation ? `Change ${automation.name}` : "New automation"
+  useHeading(title)
+
+  const focus = useRef("") // selects what gets the focus once the list has changed
+  useLayoutEffect(() => {
+    if (focus.current) document.querySelector<HTMLElement>(focus.current)?.focus()
+    focus.current = ""
+  })
+  const setSteps = (next: StepDraft[]) => keep({ ...draft, steps: next })
+  const add = (does: string) => {
+    const step = newStep(Math.max(-1, ...steps.map(other => other.id)) + 1, does)
+    focus.current = `[name=${nameIn(step, "name")}]`
+    setSteps([...steps, step])
+  }
+  const move = (n: number, by: number) => {
+    const step = steps[n]!, inner = steps[n + 2 * by] // at an end of the list, the same button is disabled
+    focus.current = `[name=${nameIn(step, by < 0 === !!inner ? "up" : "down")}]`
+    setSteps(steps.toSpliced(n, 1).toSpliced(n + by, 0, step))
+    say(`It is step ${n + by + 1} now`)
+  }
+  const remove = (n: number) => {
+    focus.current = "[name=add]"
+    setSteps(steps.toSpliced(n, 1))
+  }
+  const close = () => {
+    keep(undefined)
+    if (automation) setQuery({ edit: "" })
+    else goBack("/automations")
+  }
+  const send = async () => {
+    try {
+      const saved = await (automation ? update(changed(read(stored), read(draft))) : ask<Automation>("automation.create", read(draft)))
+      keep(undefined)
+      say(`${saved.name} is saved`)
+      replace("/automations/" + saved.id)
+    } catch (error) {
+      throw error instanceof Question ? error : atStep(failure(error), steps)
+    }
+  }
+
+  return <>
+    <div class="head"><h1>{title}</h1></div>
+    {automation && <p class="soft">Runs that have started keep their steps.</p>}
+    <div class="two wide">
+      <div class="sheet pad"><Form send={send} submit={automation ? "Save" : "Create"} close={close}>{error => <>
+        {restored && <div class="field buttons"><span>Not saved yet: this is what you typed before.</span><button type="button" onClick={() => { keep(undefined); setRestored(false) }}>Start anew</button></div>}
+        <Field label="Name" name="name" error={error}><input name="name" autofocus autocomplete="off" value={draft.name} onInput={event => keep({ ...draft, name: event.currentTarget.value })} /></Field>
+        <Field label="Description" name="description" error={error}><input name="description" autocomplete="off" value={draft.description} onInput={event => keep({ ...draft, description: event.currentTarget.value })} /></Field>
+        {steps.map((step, n) => <StepFields key={step.id} step={step} number={n + 1} targets={targets} error={error} change={next => setSteps(steps.with(n, next))}>
+          <button type="button" name={nameIn(step, "up")} aria-label={`Move step ${n + 1} up`} disabled={!n} onClick={() => move(n, -1)}>↑</button>
+          <button type="button" name={nameIn(step, "down")} aria-label={`Move step ${n + 1} down`} disabled={n === steps.length - 1} onClick={() => move(n, 1)}>↓</button>
+          <button type="button" aria-label={`Remove step ${n + 1}`} onClick={() => remove(n)}>Remove</button>
+        </StepFields>)}
+        <div class="field buttons"><button type="button" name="add" onClick={() => add("run")}>Add a step</button><button type="button" onClick={() => add("for")}>Add a wait</button></div>
+      </>}</Form></div>
+      <Variables />
+    </div>
+  </>
+}
+
+interface StepProps { step: StepDraft; number: number; targets: Targets; error?: ApiError; change: (step: StepDraft) => void; /** Its buttons. */ children: ComponentChildren }
+
+const rare = ["each", "when", "retry", "backoff", "multiplier", "max_backoff", "timeout"]
+
+function StepFields({ step, number, targets, error, change, children }: StepProps) {
+  const { fields, stored } = step, { does } = fields
+  const set = (name: string, value: string) => change({ ...step, fields: { ...fields, [name]: value } })
+  const bind = (name: string) => ({
+    name: nameIn(step, name), onInput: (event: TargetedEvent<HTMLInputElement | HTMLSelectElement | HTMLTextAreaElement>) => set(name, event.currentTarget.value),
+  })
+  const input = (name: string, label: string, placeholder: string, hint?: ComponentChildren, mono?: boolean) => <Field key={name} label={label} name={nameIn(step, name)} error={error} hint={hint}>
+    <input {...bind(name)} class={mono ? "mono" : ""} autocomplete="off" spellcheck={false} placeholder={placeholder} value={fields[name] ?? ""} />
+  </Field>
+  const [unfolded] = useState(() => [...rare, "continue_on_error"].some(name => fields[name]))
+  return <fieldset class="step-fields" aria-label={`Step ${number}`}>
+    <div class="head"><h2>Step {number}</h2><span class="grow" /><span class="buttons">{children}</span></div>
+    <div class="pair">
+      {input("name", "Name of the step", "")}
+      <Field label="What it does" name={nameIn(step, "does")}><select {...bind("does")}><Options of={doings} chosen={does} /></select></Field>
+    </div>
+    {does === "run" && <>
+      <Field label="What runs" name={nameIn(step, "function")} error={error}>
+        <select {...bind("function")}><TargetOptions targets={targets} chosen={fields.function ?? ""} stored={stored?.function ?? stored?.automation} /></select>
+      </Field>
+      <Field label="Data" name={nameIn(step, "data")} error={error} hint="JSON, whose texts may have {{ expressions }}.">
+        <textarea {...bind("data")} class="mono" spellcheck={false} rows={Math.min(10, (fields.data ?? "").split("\n").length + 1)} placeholder={'{"email": "{{ data.email }}"}'} value={fields.data ?? ""} />
+      </Field>
+    </>}
+    {does === "for" && input("for", "How long", "3d", "Such as 30m, 2h or 3d.")}
+    {does === "until" && input("until", "Until", "{{ data.due }}", "A time such as 2030-01-31T09:00:00Z, or an {{ expression }} that gives one.", true)}
+    {does === "signal" && <div class="pair">
+      {input("signal", "Signals", "approved, declined", "The first one that comes ends the wait.")}
+      {input("patience", "For at most", "no limit", "Such as 3d. Then the result is nil.")}
+    </div>}
+    <More error={error} names={rare.map(name => nameIn(step, name))} open={unfolded}>
+      {input("when", "Only if", "always", <>A condition such as <code>steps.reply.result == nil</code>.</>, true)}
+      {does === "run" && <>
+        {input("each", "For each of", "once", <>A list such as <code>data.customers</code>. Each run knows its element as <code>item</code>.</>, true)}
+        <div class="pair">
+          {input("retry", "Attempts, if it fails", "as the function says")}
+          {input("timeout", "Timeout", "as the function says")}
+          {(fields.retry || fields.backoff || fields.multiplier || fields.max_backoff) && [
+            input("backoff", "Wait before the second", "10s"), input("multiplier", "Multiply the wait by", "2"), input("max_backoff", "Wait at most", "10m"),
+          ]}
+        </div>
+      </>}
+      <label><input type="checkbox" checked={!!fields.continue_on_error} onChange={event => set("continue_on_error", event.currentTarget.checked ? "on" : "")} /> Go on if this step fails</label>
+    </More>
+  </fieldset>
+}
+
+const variables = [
+  ["data.email", "a field of the run's data"], ["steps.reply.result", "the result of an earlier step; of a wait, its signal or nil"],
+  ["steps.reply.result.name", "the name of that signal"], ["steps.hello.status", "Completed, Failed or Skipped"], ["steps.hello.error", "why it failed"],
+  ["steps['first mail']", "a step with spaces in its name"], ["item", "the element, in a step with “For each of”"], ["user.name", "the user as whom it runs"], ["run.key", "also id, name and scheduled_for"],
+]
+
+function Variables() {
+  return <div class="sheet pad"><h2>What expressions know</h2><dl>{variables.map(([name, means]) => <><dt><code>{name}</code></dt><dd>{means}</dd></>)}</dl></div>
+}

@@ -1,0 +1,75 @@
+import { ask, type Automation, type Page, type Run } from "../api"
+import { DataField } from "../fields"
+import { useAnswer } from "../live"
+import { Action, askFirst, Empty, ErrorNote, Field, type Fields, readData, RefLink, say, useHeading } from "../parts"
+import { go, goBack, place, setQuery } from "../route"
+import { AutomationForm } from "./automation-form"
+import { History } from "./history"
+import { RunTable } from "./runs"
+import { retryWords } from "./schedule"
+import { UsedBy, useReferrers } from "./uses"
+import { quoted } from "./waiting"
+import type { Step } from "../records"
+
+const runsShown = 20
+
+export function AutomationPage({ id }: { id: string }) {
+  const answer = useAnswer<Automation>("automation.get", { id }, [id, "function", "automation"]) // its steps name others
+  const a = answer.value, form = place.value.query.has("edit")
+  const runs = useAnswer<Page<Run>>("run.list", form ? undefined : { function: id, limit: runsShown }, ["run", "item"]), referrers = useReferrers()
+  useHeading(form ? undefined : a?.name)
+  if (!a) return <Empty answer={answer} what="such automation" />
+  if (form) return <AutomationForm automation={a} />
+  return <>
+    {answer.error?.code === "not_found" && <ErrorNote error={answer.error} />}
+    <div class="head">
+      <h1>{a.name}</h1><span class="grow" />
+      <Action main shortcut="r" act={() => askRun(a)}>Run…</Action>
+      <Action shortcut="e" act={() => setQuery({ edit: "1" })}>Change</Action>
+      <Action danger act={() => askDelete(a)}>Delete…</Action>
+    </div>
+    {a.description && <p>{a.description}</p>}
+    <div class="two wide plan">
+      <div class="sheet pad"><h2>Steps</h2><ol>{a.steps.map(step => <li key={step.name}><b>{step.name}</b>: <StepWords step={step} /></li>)}</ol></div>
+      <UsedBy f={a} referrers={referrers} />
+    </div>
+    <div class="head later"><h2>Last runs</h2><a class="text" href={"/runs?function=" + id}>All runs</a></div>
+    <RunTable list={{ value: runs.value?.records, error: runs.error }} />
+    <div class="sheet pad later"><h2>Who changed it</h2><History id={id} /></div>
+  </>
+}
+
+function StepWords({ step: { wait, ...step } }: { step: Step }) {
+  const notes = [step.retry && `If it fails, ${retryWords(step.retry)}.`, step.timeout && `Its timeout is ${step.timeout}.`, step.continue_on_error && "The run goes on if it fails."]
+  return <>
+    {step.when && <>if <code>{step.when}</code>, </>}
+    {!wait ? <>run <RefLink to={step.function ?? step.automation} />{step.each && <> for each of <code>{step.each}</code></>}</>
+      : wait.signal ? `wait for ${quoted(wait.signal)}${wait.timeout ? `, at most ${wait.timeout}` : ""}`
+        : wait.until ? <>wait until <code>{wait.until}</code></> : `wait ${wait.for}`}
+    {Object.keys(step.data ?? {}).length > 0 && <pre class="soft">{JSON.stringify(step.data)}</pre>}
+    <div><small>{notes.filter(Boolean).join(" ")}</small></div>
+  </>
+}
+
+function askRun(a: Automation): void {
+  const run = async ({ data, key }: Fields) => {
+    const started = await ask<Run>("automation.run", { id: a.id, data: readData(data!), ...(key && { key }) })
+    go("/runs/" + started.id)
+  }
+  askFirst({
+    title: `Run ${a.name}?`, yes: "Run", act: run,
+    fields: error => <>
+      <DataField error={error} />
+      <Field label="Key" name="key" error={error} hint="Your own name for the run, by which others signal it. You can leave it empty."><input name="key" class="mono" autocomplete="off" spellcheck={false} /></Field>
+    </>,
+  })
+}
+
+function askDelete(a: Automation): void {
+  const remove = async () => {
+    await ask("automation.delete", { id: a.id })
+    say(`${a.name} is deleted`)
+    goBack("/automations")
+  }
+  askFirst({ title: `Delete ${a.name}?`, yes: "Delete", no: "Keep it", danger: true, act: remove, says: "Its runs stay in the lists. This works only if nothing uses it and none of its runs is open." })
+}
