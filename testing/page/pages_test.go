@@ -52,6 +52,8 @@ func TestEveryPageIsAccessible(t *testing.T) {
 	rule := createRule(t, c, `{"name": "Follow up", "subject": "crm.lead.created", "key": "lead/{{ event.id }}", "after": "1d", "function": "greets", "cancel_on": [{"subject": "crm.lead.closed"}]}`)
 	send(t, c, "crm.lead.created", `{"id": 42}`)
 	send(t, c, "crm.lead.created", `{}`)
+	drip := createAutomation(t, c, `{"name": "Drip", "steps": [{"name": "hello", "function": "greets", "each": "data.missing", "continue_on_error": true}, {"name": "reply", "wait": {"signal": ["replied"]}}]}`)
+	waits := must(c.RunAutomation(patient(t), api.Call{ID: drip.ID}))(t)
 	checker, err := os.ReadFile(axe)
 	if err != nil {
 		cluster.LeftOut("page: "+t.Name(), err)
@@ -63,6 +65,7 @@ func TestEveryPageIsAccessible(t *testing.T) {
 		"/items": "Fails", "/items/" + item.ID: "this name is taken", "/items?new=1": "What runs", "/runs": "Completed", "/runs/" + item.Run: "hello bad", "/runs/" + colours.ID: "more lines",
 		"/functions": "greets", "/functions/" + item.Function.ID: "Try it", "/functions?new=1": "Create", "/audit?entity=item": "Fails", "/cluster": "local",
 		"/rules": "Last error", "/rules/" + rule.ID: "lead/42", "/rules?new=failures": "Slack…",
+		"/runs/" + waits.ID: "Skip the wait…", "/automations/" + drip.ID + "?edit=1": "For each of",
 	} {
 		for _, scheme := range []string{"light", "dark", "phone"} {
 			width := int64(1280)

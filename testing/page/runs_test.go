@@ -12,11 +12,11 @@ import (
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
-// createFailures makes n runs that have failed. They need no Python: this version runs no automations.
+// createFailures makes n runs that have failed. They need no Python: their automation fails before it calls its function.
 func createFailures(t *testing.T, c *client.Client, n int) {
 	t.Helper()
 	createGreets(t, c)
-	must(c.Automations().Create(patient(t), api.AutomationInput{Name: new("campaign"), Steps: []api.StepInput{{Name: new("one"), Function: &api.RefInput{IDOrName: "greets"}}}}))(t)
+	createAutomation(t, c, `{"name": "campaign", "steps": [{"name": "one", "function": "greets", "each": "data.customers"}]}`)
 	var items api.ItemsInput
 	for n := range n {
 		items.Items = append(items.Items, jsontext.Value(fmt.Sprintf(`{"name":"Mail %d","run_date_time":"2020-01-01T00:00:00Z","automation":"campaign"}`, n+1)))
@@ -41,10 +41,10 @@ func TestRunFailedRunsAgain(t *testing.T) {
 	u := visit(t, p, "/items")
 	phone := emulation.SetDeviceMetricsOverride(390, 844, 1, true)
 	u.run(phone)
-	u.sees("AutomationsNotSupported: this version keeps automations")
+	u.sees("StepFailed: ")
 	u.screenshot("items")
 	u.click("Runs")
-	u.sees("AutomationsNotSupported: this version keeps automations")
+	u.sees("StepFailed: ")
 	u.click("Select Mail 1") // or 10 to 19, or 100 to 120: the page lacks 20 of the runs
 	u.sees("1 selected")
 	u.screenshot("selected")
