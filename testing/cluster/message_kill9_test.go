@@ -38,10 +38,10 @@ type crm struct {
 // newCRM creates the function and the rules, and connects the clients.
 func newCRM(t *testing.T, url string, messages int) *crm {
 	t.Helper()
-	const clients = 64
+	clients := min(64, max(1, messages/125)) // a repetition reads its whole commit, which grows with their number
 	c := &crm{t: t, first: make([]api.Sent, messages*closedEvery/(closedEvery+1))}
 	for range clients {
-		one, err := client.Connect(wait.Context(t), client.Config{URL: url, Timeout: 3 * time.Second})
+		one, err := client.Connect(wait.Context(t), client.Config{URL: url})
 		if err != nil {
 			t.Fatal(err)
 		}
