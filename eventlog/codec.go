@@ -1,8 +1,10 @@
 package eventlog
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/go-json-experiment/json"
@@ -169,6 +171,17 @@ func DecodeOf(commit []byte, subject string) ([]Event, error) {
 		return nil, err
 	}
 	return decodeAll(events[subject])
+}
+
+// DecodeCaused reads those events of a commit that have a cause.
+func DecodeCaused(commit []byte, cause string) ([]Event, error) {
+	raw, err := Split(commit)
+	if err != nil {
+		return nil, err
+	}
+	quoted := appendString(nil, cause) // most events lack it, and need no decoding
+	events, err := decodeAll(slices.DeleteFunc(raw, func(r jsontext.Value) bool { return !bytes.Contains(r, quoted) }))
+	return slices.DeleteFunc(events, func(e Event) bool { return e.Cause != cause }), err
 }
 
 // Split splits a commit into its events without decoding them.

@@ -27,12 +27,12 @@ func (ch *changer) readPast(ctx context.Context, r *request, answer scheduler.An
 		if err != nil {
 			return nil, logReadError(err)
 		}
-		events, err := eventlog.Decode(m.Body)
+		events, err := eventlog.DecodeCaused(m.Body, r.id)
 		if err != nil {
 			return nil, logReadError(err)
 		}
 		for _, e := range events {
-			if e.Cause == r.id && e.Actor == r.user && e.Time >= oldest {
+			if e.Actor == r.user && e.Time >= oldest {
 				all = append(all, pastEvent{e, seq})
 			}
 		}
