@@ -54,12 +54,19 @@ func (c *codeChecker) check(ctx context.Context, name, pool, code string) (note 
 		return "", api.Errorf(api.Unavailable, "code", "executor %s gave no verdict on the code: try again", executor)
 	case checked.Unavailable != "":
 		return "", api.Errorf(api.Unavailable, "code", "executor %s could not check the code: %s; try again", executor, checked.Unavailable)
-	case checked.Error == nil && len(checked.Missing) > 0:
-		return fmt.Sprintf("the Python of pool %s does not find %s: install what is missing for %s, or runs may fail", pool, strings.Join(checked.Missing, ", "), checked.Python), nil
 	case checked.Error == nil:
-		return "", nil
+		return noteOn(checked, pool), nil
 	case checked.Error.Line == 0:
 		return "", api.Errorf(api.InvalidCode, "code", "%s", checked.Error.Message)
 	}
 	return "", api.Errorf(api.InvalidCode, "code", "%s (line %d, column %d)", checked.Error.Message, checked.Error.Line, checked.Error.Column)
+}
+
+// noteOn says what may keep valid code from working, with a line for each matter.
+func noteOn(checked wire.Checked, pool string) string {
+	var lines []string
+	if len(checked.Missing) > 0 {
+		lines = append(lines, fmt.Sprintf("the Python of pool %s does not find %s: install what is missing for %s, or runs may fail", pool, strings.Join(checked.Missing, ", "), checked.Python))
+	}
+	return strings.Join(append(lines, checked.Warnings...), "\n")
 }

@@ -22,6 +22,7 @@ from belfry_shim.imported import Imported, now
 from belfry_shim.restore import Process, threads
 from belfry_shim.service_signals import ServiceSignals
 from belfry_shim.steps import Steps, flush
+from belfry_shim.unrepeatable import unrepeatable
 
 # The runtime asks a run to end with one of these signals. The code then gets the exception.
 STOPS = {signal.SIGUSR1: TimedOut, signal.SIGUSR2: Canceled}
@@ -64,8 +65,8 @@ class Worker:
             if "run" in request:
                 self.run(request["run"])
             elif "check" in request:
-                flaw = check(**request["check"])
-                self.channel.send(checked={"error": flaw, "missing": [] if flaw else missing(request["check"]["code"])})
+                flaw, code = check(**request["check"]), request["check"]["code"]
+                self.channel.send(checked={"error": flaw} if flaw else {"missing": missing(code), "warnings": unrepeatable(code)})
             else:
                 os._exit(1)  # an answer that no thread waits for
 

@@ -1,0 +1,127 @@
+"""Finds clocks and random numbers outside of steps, without executing the code. In doubt it says nothing."""
+
+from __future__ import annotations
+
+import ast
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Iterable, Iterator
+
+WARNINGS_MAX = 5  # they become one note
+LONG_SLEEP = 60  # seconds
+
+STEPS = {"valstorm." + name for name in ("step", "sleep", "wait_for", "call", "call_each")}
+CLOCKS = {
+    "time.time", "time.time_ns", "datetime.date.today",
+    "datetime.datetime.now", "datetime.datetime.utcnow", "datetime.datetime.today",
+}
+CLOCKS_WITHOUT_ARGUMENTS = {"time.gmtime", "time.localtime", "time.ctime"}
+RANDOM = {"uuid.uuid1", "uuid.uuid4", "uuid.uuid7", "os.urandom"}
+NOT_RANDOM = {"random.Random", "secrets.compare_digest"}
+OUTPUT = {"print", "debug", "info", "warning", "error", "exception", "critical"}  # a time in a log line does no harm
+FUNCTIONS = (ast.FunctionDef, ast.AsyncFunctionDef)
+
+
+def unrepeatable(code: str) -> list[str]:
+    """Returns warnings about valid code, in the order of its lines. Code without steps gets none."""
+    if "valstorm" not in code:
+        return []
+    tree = ast.parse(code.removeprefix("\ufeff"))
+    imported = _imported(tree)
+    names = {node: _name(node.func, imported) for node in ast.walk(tree) if isinstance(node, ast.Call)}
+    if STEPS.isdisjoint(names.values()):
+        return []
+    seeded = "random.seed" in names.values()
+    found = set()
+    for call in _outside_of_steps(tree, names):
+        name, advice = names[call], ""
+        if name in CLOCKS or name in CLOCKS_WITHOUT_ARGUMENTS and not call.args:
+            advice = "use valstorm.now()"
+        elif name in RANDOM or name.startswith("secrets.") or name.startswith("random.") and not seeded:
+            advice = "" if name in NOT_RANDOM else "put it into valstorm.step"
+        if advice:
+            short = ".".join(name.split(".")[-2:])
+            found.add((call.lineno, "%s() gives another value each time the run goes on: %s" % (short, advice)))
+    for call, name in names.items():
+        if name == "time.sleep" and call.args and _number(call.args[0]) >= LONG_SLEEP:
+            found.add((call.lineno, "time.sleep() keeps a process, and counts for the timeout: "
+                                    "use valstorm.sleep() outside of steps"))
+    warnings = ["line %d: %s" % warning for warning in sorted(found)]
+    if len(warnings) > WARNINGS_MAX:
+        warnings[WARNINGS_MAX:] = ["and %d more" % (len(warnings) - WARNINGS_MAX)]
+    return warnings
+
+
+def _imported(tree: ast.Module) -> dict[str, str]:
+    """The full names of what the code imports, by the names that it gives them."""
+    names = {}
+    for node in ast.walk(tree):
+        if isinstance(node, ast.Import):
+            for alias in node.names:
+                package = alias.name.partition(".")[0]
+                names[alias.asname or package] = alias.name if alias.asname else package
+        elif isinstance(node, ast.ImportFrom):
+            for alias in node.names:
+                names[alias.asname or alias.name] = "%s.%s" % (node.module, alias.name)
+                if (node.module, alias.name) == ("valstorm", "*"):
+                    names.update({step.partition(".")[2]: step for step in STEPS})
+    return names
+
+
+def _name(node: ast.expr, imported: dict[str, str]) -> str:
+    """The full name of something imported, such as datetime.datetime.now; "" for all else."""
+    path = ""
+    while isinstance(node, ast.Attribute):
+        node, path = node.value, "." + node.attr + path
+    return imported[node.id] + path if isinstance(node, ast.Name) and node.id in imported else ""
+
+
+def _outside_of_steps(tree: ast.Module, names: dict[ast.Call, str]) -> Iterator[ast.Call]:
+    """Yields the calls of the module, of execute, of functions that have steps, and of all that these call by name.
+    A function that is only passed on, as to valstorm.step, is not among them."""
+    defined: dict[str, list[list[ast.stmt]]] = {}
+    waiting = [tree.body]
+    for node in ast.walk(tree):
+        if isinstance(node, FUNCTIONS):
+            defined.setdefault(node.name, []).append(node.body)
+            if node.name == "execute" or any(names[call] in STEPS for call in _calls(node.body)):
+                waiting.append(node.body)
+    while waiting:
+        for call in _calls(waiting.pop()):
+            yield call
+            bodies = defined.pop(call.func.id, []) if isinstance(call.func, ast.Name) else []
+            if len(bodies) == 1:
+                waiting += bodies
+
+
+def _calls(body: Iterable[ast.AST]) -> Iterator[ast.Call]:
+    """Yields the calls that statements make themselves, except in lines of output."""
+    waiting = list(body)
+    while waiting:
+        node = waiting.pop()
+        if isinstance(node, (*FUNCTIONS, ast.Lambda)) or isinstance(node, ast.If) and _is_main(node.test):
+            continue
+        if isinstance(node, ast.Call):
+            if getattr(node.func, "id", getattr(node.func, "attr", "")) in OUTPUT:
+                continue
+            yield node
+        waiting.extend(ast.iter_child_nodes(node))
+
+
+def _is_main(test: ast.expr) -> bool:
+    return isinstance(test, ast.Compare) and isinstance(test.left, ast.Name) and test.left.id == "__name__"
+
+
+def _number(node: ast.expr) -> float:
+    """The value of a number, or of a product such as 24 * 3600; 0 for all else."""
+    value, waiting = 1.0, [node]
+    while waiting:
+        node = waiting.pop()
+        if isinstance(node, ast.BinOp) and isinstance(node.op, ast.Mult):
+            waiting += [node.left, node.right]
+        elif isinstance(node, ast.Constant) and isinstance(node.value, (int, float)):
+            value *= min(node.value, 1e9)
+        else:
+            return 0
+    return value

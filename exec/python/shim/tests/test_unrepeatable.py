@@ -1,0 +1,54 @@
+import unittest
+
+from belfry_shim.unrepeatable import unrepeatable
+
+HEAD = """import random, secrets, time, uuid, valstorm; from datetime import datetime as dt; import datetime
+def helper(): return random.random()
+def execute(current_user, **data):
+    valstorm.sleep(1)
+    """
+
+
+class Unrepeatable(unittest.TestCase):
+    def test_what_differs_outside_of_steps_is_named_with_its_line(self) -> None:
+        for code, want in {
+            "x = dt.now()": "line 5: datetime.now() gives another value each time the run goes on: use valstorm.now()",
+            "x = datetime.date.today()": "line 5: date.today()",
+            "if time.time() > 1: pass": "line 5: time.time()",
+            "x = secrets.token_hex()": "line 5: secrets.token_hex()",
+            "valstorm.step('a', str, uuid.uuid4())": "line 5: uuid.uuid4()",
+            "valstorm.step('a', str, helper())": "line 2: random.random()",
+            "pass\nSTART = time.time()": "line 6: time.time()",
+            "pass\nclass A:\n def go(self): valstorm.sleep(random.random())": "line 7: random.random()",
+            "time.sleep(24 * 3600)": "line 5: time.sleep() keeps a process",
+        }.items():
+            with self.subTest(code):
+                (warning,) = unrepeatable(HEAD + code)
+                self.assertTrue(warning.startswith(want), warning)
+
+    def test_sound_code_gets_no_warning(self) -> None:
+        for code in (
+            "valstorm.step('a', helper)",
+            "valstorm.step('a', uuid.uuid4)",
+            "valstorm.step('a', lambda: helper() + time.time())",
+            "def inner(): return helper()\n    valstorm.step('a', inner)",
+            "print(dt.now())",
+            "x = random.Random(42).random()",
+            "random.seed(valstorm.run.id); x = random.random()",
+            "x = time.gmtime(0), data.time(), valstorm.now().time()",
+            "time.sleep(2); time.sleep(data['pause'])",
+            "pass\nif __name__ == '__main__': helper()",
+        ):
+            with self.subTest(code):
+                self.assertEqual(unrepeatable(HEAD + code), [])
+
+    def test_code_without_steps_may_read_clocks(self) -> None:
+        self.assertEqual(unrepeatable(HEAD.replace("valstorm.sleep(1)", "") + "x = dt.now()"), [])
+
+    def test_steps_are_known_by_any_import(self) -> None:
+        for head, call in (("from valstorm import *", "sleep"), ("from valstorm import sleep as z", "z"),
+                           ("import valstorm as v", "v.sleep")):
+            self.assertTrue(unrepeatable("%s\nimport time\ndef execute(u, **k): %s(time.time())" % (head, call)), head)
+
+    def test_many_warnings_are_counted(self) -> None:
+        self.assertEqual(unrepeatable(HEAD + "pass" + "\n    dt.now()" * 8)[5:], ["and 3 more"])
