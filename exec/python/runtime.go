@@ -127,7 +127,7 @@ func (r *Runtime) Run(ctx context.Context, spec *wire.RunSpec, do exec.Callbacks
 				return lost(err)
 			}
 		}
-		o, reusable, err := w.run(ctx, spec, &steps{do: do, limit: limit, stored: len(spec.Steps), muted: len(spec.Steps) > 0})
+		o, reusable, err := w.run(ctx, spec, &steps{do: do, limit: limit, stored: len(spec.Steps), muted: len(spec.Steps) > 0, rehearsal: spec.Rehearsal != ""})
 		if reusable && !spec.Fresh && w.runs < r.cfg.RunsMax && !w.grown() {
 			r.pool.put(w)
 		} else {

@@ -48,6 +48,8 @@ type steps struct {
 	do     exec.Callbacks
 	limit  *timeLimit
 	stored int // how many the run has
+	// rehearsal says that steps report their inputs.
+	rehearsal bool
 
 	mu      sync.Mutex // output comes from other goroutines
 	muted   bool       // the code repeats what earlier attempts have printed
@@ -108,10 +110,14 @@ func (s *steps) log(line wire.LogLine) {
 
 // begin notes a step in progress.
 func (s *steps) begin(step wire.Step) {
+	step = wire.Step{Name: cut(step.Name, wire.MessageBytesMax), Thread: step.Thread, Started: time.Now(), Inputs: step.Inputs}
+	if !s.rehearsal {
+		step.Inputs = nil // forged
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.working) < workingMax {
-		s.working = append(s.working, &workingStep{Step: wire.Step{Name: cut(step.Name, wire.MessageBytesMax), Thread: step.Thread, Started: time.Now()}})
+		s.working = append(s.working, &workingStep{Step: step})
 	}
 }
 

@@ -223,6 +223,9 @@ func (w *worker) await(ctx context.Context, steps *steps) (response, error) {
 				}
 			}
 		case r.Begin != nil:
+			for name, text := range r.Begin.Inputs {
+				r.Begin.Inputs[name] = w.mask.errorText(text)
+			}
 			steps.begin(*r.Begin)
 		case r.Step != nil:
 			if err := w.storeStep(ctx, steps, r.Step); err != nil {

@@ -49,6 +49,8 @@ type RunSpec struct {
 	// Steps are those that have ended, in their order. Partial is a failed call_each of the run that this one repeats.
 	Steps   []Step `json:"steps,omitzero"`
 	Partial *Step  `json:"partial,omitzero"`
+	// Rehearsal is set by belfry function rehearse, never by a leader.
+	Rehearsal Rehearsal `json:"rehearsal,omitzero"`
 	// Code is left out if the receiver has this version of the function already.
 	Code string `json:"code,omitzero"`
 }

@@ -25,7 +25,19 @@ type Step struct {
 	Error    *Error         `json:"error,omitzero"`
 	Failures []CallFailure  `json:"failures,omitzero"` // of call_each
 	Logs     []LogLine      `json:"logs,omitzero"`
+	// Inputs describe what the step is given, by names such as "argument 1", "variable total" or "global CACHE". Only a
+	// Rehearsal has them.
+	Inputs map[string]string `json:"inputs,omitzero"`
 }
+
+// Rehearsal has the steps of an attempt report their Inputs.
+type Rehearsal string
+
+// The plays of a rehearsal.
+const (
+	RehearsalReal Rehearsal = "real"
+	RehearsalDry  Rehearsal = "dry" // steps do not call their functions
+)
 
 // CallFailure is one call of call_each that has failed.
 type CallFailure struct {

@@ -81,6 +81,8 @@ func packages() []entry {
 			path: "node/api", imports: "eventlog", pure: true,
 			sentence: "the messages of callers: requests, replies and errors",
 		},
+		// node/scheduler: only its pure functions, which translate between executors and commands.
+		{path: "node/rehearsal", imports: "exec exec/wire node/api node/command node/scheduler projection eventlog", sentence: "plays a function in fake time, without a node"},
 		{path: "node/replica", imports: "eventlog eventlog/blocks node/broker node/datadir node/membership node/retry", sentence: "whether a member may use its copy of the event stream"},
 		{path: "node/health", imports: "node/api node/broker node/disk node/leader node/membership node/replica node/retry node/scheduler", sentence: "the health of a node and its cluster, and what to do about problems"},
 		{path: "node/admin", imports: "eventlog eventlog/jetstream exec/logging node/api node/broker node/leader node/membership node/replica node/retry node/scheduler", sentence: "removes nodes from the cluster, and transfers leadership"},
@@ -103,6 +105,7 @@ func packages() []entry {
 		{path: "exec", imports: "exec/lifecycle exec/wire", sentence: "an executor: receives runs, executes them and reports the results"},
 		// exec/wire: it has the types of results, errors and output.
 		{path: "exec/python", imports: "exec exec/wire exec/ansi exec/machine", sentence: "runs functions in Python"},
+		{path: "exec/workflows", imports: everything, sentence: "examples of functions with steps, and their tests"},
 
 		// A package of its own, since cli needs it, too.
 		{path: "exec/ansi", pure: true, sentence: "what a terminal shows of a line of output"},
@@ -122,7 +125,7 @@ func packages() []entry {
 		},
 
 		// node is for belfry up, exec/process for belfry exec, node/judge for the process that judges. eventlog: it reads and prints times and durations.
-		{path: "cli", imports: "node node/grow node/judge node/zone node/api node/client node/command exec exec/wire exec/python exec/process exec/ansi eventlog exec/logging", sentence: "the belfry command"},
+		{path: "cli", imports: "node node/grow node/judge node/zone node/api node/client node/command node/rehearsal exec exec/wire exec/python exec/process exec/ansi eventlog exec/logging", sentence: "the belfry command"},
 		{path: "cli/belfry", imports: "cli", sentence: "main"},
 
 		{path: "testing/arch", sentence: "tests of the architecture"},

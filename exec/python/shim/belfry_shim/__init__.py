@@ -12,6 +12,7 @@ channel          the messages between the runtime and a worker
 function         the code of a function: loaded once, called for each run
 steps            the steps of a run: replayed, stored, and waits that end the attempt
 enclosed         would the code notice an exception?
+inputs           what a step is given, for a rehearsal
 outcome          a result as JSON, an exception as type, message, traceback
 hints            what to do about errors that come from limits and sandboxes
 capture          print and logging as messages
@@ -21,6 +22,7 @@ imported         notices when imported files change
 service_signals  SIGTERM and others, which must not end a run
 limits           the memory limit of a run
 check            does code compile and define execute(current_user, **kwargs)?
+unrepeatable     clocks and random numbers outside of steps
 
 These modules use only the standard library. The code that a worker runs may change anything in the
 process, such as sys.stdout, the clock or the working directory, so they do not rely on such things.

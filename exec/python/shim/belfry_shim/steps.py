@@ -11,6 +11,7 @@ from valstorm._stop import Canceled
 from belfry_shim import channel, outcome
 from belfry_shim.enclosed import enclosed
 from belfry_shim.function import finish
+from belfry_shim.inputs import inputs
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -58,18 +59,19 @@ class Steps:
     def now(self) -> str:
         return self._begin().now
 
-    def work(self, name: str, do: Callable[[], Any]) -> Message:
+    def work(self, name: str, function: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Message:
         """Returns the step as it is stored. If it is not stored yet, it does it first."""
         attempt, thread = self._begin(), not _in_main_thread()
         name, stored = self._find(attempt, name, "step")
         if stored:
             return stored
-        step = {"name": name, "thread": thread}
+        step: Message = {"name": name, "thread": thread}
+        rehearsal = self.worker.spec.get("rehearsal")
         with self.lock:
             attempt.working.add(threading.get_ident())
         try:
-            self.worker.channel.send(begin=step)
-            result = self._try(attempt, step, do)
+            self.worker.channel.send(begin={**step, "inputs": inputs(function, args, kwargs)} if rehearsal else step)
+            result = b"null" if rehearsal == "dry" else self._try(attempt, step, lambda: function(*args, **kwargs))
             flush()
             answer = self.worker.question(step=step, raw=(b"result", result))
         finally:

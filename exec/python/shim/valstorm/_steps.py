@@ -81,7 +81,7 @@ def step(name: str, function: Callable[..., Any], /, *args: Any, **kwargs: Any) 
     """
     if not callable(function):
         raise TypeError('step takes a function and then its arguments: write step("mail", send, to), not send(to)')
-    return _result(_running().work(_name(name), lambda: function(*args, **kwargs)))
+    return _result(_running().work(_name(name), function, *args, **kwargs))
 
 
 def sleep(time: str | float | timedelta | datetime) -> None:
