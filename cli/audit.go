@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -160,7 +161,7 @@ func printEvent(s *session, raw jsontext.Value) error {
 	if err != nil {
 		return err
 	}
-	data := string(e.Data)
+	data := cmp.Or(stepEventInShort(e), string(e.Data))
 	if e.Type.Entity() == eventlog.EntityMessage {
 		if sent, err := decode[eventlog.MessageSent](e.Data); err == nil {
 			data = messageInShort(sent)

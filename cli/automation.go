@@ -1,11 +1,58 @@
 package cli
 
 import (
+	"fmt"
+	"strings"
+
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
 
 func automationVerbs() verb {
 	n := entityOf[api.Automation](eventlog.EntityAutomation, nil, nil)
-	return records(n, runNow(n.name, n.argument, "run it now (its run fails: automations do not run yet)", n.example("run"), callFlags(), callRequest))
+	n.inWords = func(a api.Automation) map[string]string { return map[string]string{"steps": automationText(a.Steps)} }
+	return records(n, runNow(n.name, n.argument, "run it now", n.example("run"), callFlags(), callRequest))
+}
+
+// automationText has a line for each step, and below it one for each of its settings.
+func automationText(steps []eventlog.Step) string {
+	var text strings.Builder
+	for n, step := range steps {
+		fmt.Fprintf(&text, "%d. %s: %s\n", n+1, printable(step.Name), printable(stepDoes(step)))
+		setting := func(name, value string) {
+			if value != "" && value != "{}" && value != "null" {
+				fmt.Fprintf(&text, "     %-8s %s\n", name, printable(value))
+			}
+		}
+		setting("when", step.When)
+		setting("each", step.Each)
+		setting("data", string(step.Data))
+		if r := step.Retry; r != nil {
+			setting("retry", fmt.Sprintf("%d attempts, backoff %v", r.MaxAttempts, r.Backoff))
+		}
+		if step.Timeout != 0 {
+			setting("timeout", exactSpan(step.Timeout))
+		}
+		if step.ContinueOnError {
+			setting("on error", "continue")
+		}
+	}
+	return text.String()
+}
+
+func stepDoes(step eventlog.Step) string {
+	switch w := step.Wait; {
+	case w == nil && step.Automation.ID != "":
+		return "run the automation " + nameOrID(step.Automation)
+	case w == nil:
+		return "run the function " + nameOrID(step.Function)
+	case len(w.Signal) > 0 && w.Timeout != 0:
+		return "wait for the signal " + strings.Join(w.Signal, " or ") + ", at most " + exactSpan(w.Timeout)
+	case len(w.Signal) > 0:
+		return "wait for the signal " + strings.Join(w.Signal, " or ")
+	case w.Until != "":
+		return "wait until " + w.Until
+	default:
+		return "wait for " + exactSpan(w.For)
+	}
 }

@@ -19,6 +19,8 @@ type verb struct {
 	required []string                              // flags that must be given
 	do       func(context.Context, *session) error // nil if one of the verbs must follow
 	verbs    []verb
+	// severalArguments leaves it to do to check them.
+	severalArguments bool
 }
 
 // group is the command of an entity.
@@ -69,6 +71,7 @@ func (v verb) command(t *terminal) *cli.Command {
 func (v verb) check(c *cli.Context) error {
 	see := "see " + c.Command.HelpName + " --help"
 	switch n := c.NArg(); {
+	case v.severalArguments:
 	case v.argument == "" && n > 0:
 		return usagef("%s takes no argument, but got %q: %s", v.name, c.Args().First(), see)
 	case strings.HasPrefix(v.argument, "[") && n == 0:

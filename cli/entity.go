@@ -19,6 +19,10 @@ type entity[R any] struct {
 	columns  []column[R]
 	// keyOf returns the key of an item or a run. It is nil for other records.
 	keyOf func(R) string
+	// waitOf returns what an item or a run waits for, if it does. It is nil for other records.
+	waitOf func(R) *api.Wait
+	// inWords returns texts that get shows in place of the JSON of some fields. Optional.
+	inWords func(R) map[string]string
 	// afterChange prints more about a record that a verb changed. Optional.
 	afterChange func(context.Context, *session, R)
 	// hint says where to find the part of a record that get does not show; "" if get shows
@@ -36,14 +40,18 @@ func (n entity[R]) get() verb {
 				in = api.Get{Key: s.line.key()}
 			}
 			return askAndPrint(ctx, s, n.name, "get", in, func(raw jsontext.Value) error {
-				if err := s.term.printRecord(raw); err != nil || n.hint == nil {
+				record, unreadable := decode[R](raw) // a later version may have other types: then it shows their JSON
+				var inWords map[string]string
+				if n.inWords != nil && unreadable == nil {
+					inWords = n.inWords(record)
+				}
+				if err := s.term.printRecordWith(raw, inWords); err != nil || n.hint == nil {
 					return err
 				}
-				record, err := decode[R](raw)
 				if more := n.hint(record); more != "" {
 					s.term.note("%s", more)
 				}
-				return err
+				return unreadable
 			})
 		},
 	}

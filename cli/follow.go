@@ -28,6 +28,7 @@ func followRun(ctx context.Context, s *session, in api.RunLogsInput, print func(
 		return last, err
 	}
 	seen, told := 0, 0 // the last attempt, and the last whose end was told
+	waits := waitNotes{term: s.term}
 	live := liveLine{term: s.term, hidden: s.line.json() || !s.term.isTerminal(s.term.out)}
 	defer live.erase()
 	err = c.FollowRun(ctx, in, func(logs api.RunLogs) error {
@@ -41,7 +42,7 @@ func followRun(ctx context.Context, s *session, in api.RunLogsInput, print func(
 				}{logs.Attempt, line})
 			}
 		}
-		if logs.Attempt > seen && seen > told {
+		if logs.Attempt > seen && seen > told && !logs.HasSteps {
 			s.term.note("attempt %d has ended: attempt %d follows", seen, logs.Attempt)
 			told = seen
 		}
@@ -51,9 +52,19 @@ func followRun(ctx context.Context, s *session, in api.RunLogsInput, print func(
 				return err
 			}
 		}
-		if logs.Status == api.Queued && seen > told {
+		switch {
+		case seen <= told:
+		case logs.HasSteps: // each wait ends an attempt, so only failures are news
+			if logs.Error != nil && !logs.Ended {
+				s.term.note("attempt %d failed, and the run goes on: %s: %s", seen, logs.Error.Type, logs.Error.Message)
+				told = seen
+			}
+		case logs.Status == api.Queued:
 			s.term.note("attempt %d has ended: the run waits for the next one", seen)
 			told = seen
+		}
+		if !logs.More {
+			waits.see(in.ID, logs.Waiting)
 		}
 		noteMissing(s.term, logs)
 		live.show(logs.Live)

@@ -20,18 +20,18 @@ func functionVerbs() verb {
 		}},
 	})
 	n.afterChange = func(_ context.Context, s *session, f api.Function) {
-		noteModules(s, f)
+		noteWarnings(s, f)
 		noteTemplate(s, f)
 	}
-	g := records(n, functionVersions(n.argument, n.example("versions")), runFunction(n.argument, n.example("run")), functionTemplates(n.example("templates")))
+	g := records(n, functionVersions(n.argument, n.example("versions")), runFunction(n.argument, n.example("run")), rehearseVerb(), functionTemplates(n.example("templates")))
 	g.verbs[0] = createFunction(n)
 	return g
 }
 
-// noteModules says which modules of new code are missing.
-func noteModules(s *session, f api.Function) {
-	if f.Note != "" {
-		s.term.note("%s", f.Note)
+// noteWarnings says what may keep new code from working.
+func noteWarnings(s *session, f api.Function) {
+	for warning := range strings.Lines(f.Note) {
+		s.term.note("%s", warning)
 	}
 }
 

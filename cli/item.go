@@ -62,6 +62,14 @@ func itemEntity() entity[api.Item] {
 		{Flag: overdueFlag(), value: func(*session, string) (any, error) { return nil, nil }}, // readAt looks at it
 	}})
 	n.keyOf = func(i api.Item) string { return i.Key }
+	n.waitOf = func(i api.Item) *api.Wait { return i.Waiting }
+	n.inWords = func(i api.Item) map[string]string { return waitField(i.Waiting) }
+	n.hint = func(i api.Item) string {
+		if i.Waiting == nil {
+			return ""
+		}
+		return "to see its steps: belfry run get " + i.Run
+	}
 	return n
 }
 

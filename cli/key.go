@@ -14,7 +14,7 @@ import (
 func orKey(v verb) verb {
 	do, argument := v.do, v.argument
 	v.argument = "[" + argument + "]"
-	v.flags = append(v.flags, textFlag("key", "in place of "+argument+": the open one with this `KEY`, or else the newest"))
+	v.flags = append(v.flags, keyFlag(argument))
 	v.do = func(ctx context.Context, s *session) error {
 		if (s.line.arg() == "") == (s.line.key() == "") {
 			return usagef("%s takes either %s or --key: see %s --help", v.name, argument, s.line.flags.Command.HelpName)
@@ -22,6 +22,10 @@ func orKey(v verb) verb {
 		return do(ctx, s)
 	}
 	return v
+}
+
+func keyFlag(argument string) cli.Flag {
+	return textFlag("key", "in place of "+argument+": the open one with this `KEY`, or else the newest")
 }
 
 func (l *commandLine) key() string { return l.flags.String("key") }
@@ -64,10 +68,10 @@ func keyFilterFlag() cli.Flag {
 	return textFlag("key", "with this `KEY`; 'lead/42/*' selects all keys that begin so")
 }
 
-// refuseEmpty refuses an empty --key or --rule, as from a variable that is not set. Belfry would take it as no filter,
+// refuseEmpty refuses an empty --key, --rule or --called-by, as from a variable that is not set. Belfry would take it as no filter,
 // and change all that the other filters select.
 func (l *commandLine) refuseEmpty() error {
-	for _, flag := range []string{"key", "rule"} {
+	for _, flag := range []string{"key", "rule", "called-by"} {
 		if l.flags.IsSet(flag) && l.flags.String(flag) == "" {
 			return usagef("--%s is empty: give one, or leave the flag out", flag)
 		}
@@ -75,11 +79,18 @@ func (l *commandLine) refuseEmpty() error {
 	return nil
 }
 
-// columnsFor returns the columns of a table of records. It has KEY if one of them has a key.
+// columnsFor returns the columns of a table of records. It has KEY if one of them has a key, and says what they wait for
+// if one of them waits.
 func (n entity[R]) columnsFor(records []R) []column[R] {
-	if n.keyOf == nil || !slices.ContainsFunc(records, func(r R) bool { return n.keyOf(r) != "" }) {
-		return n.columns
+	columns := slices.Clone(n.columns)
+	after := func(head string, more ...column[R]) {
+		columns = slices.Insert(columns, 1+slices.IndexFunc(columns, func(c column[R]) bool { return c.head == head }), more...)
 	}
-	name := slices.IndexFunc(n.columns, func(c column[R]) bool { return c.head == "NAME" })
-	return slices.Insert(slices.Clone(n.columns), name+1, column[R]{"KEY", n.keyOf})
+	if n.keyOf != nil && slices.ContainsFunc(records, func(r R) bool { return n.keyOf(r) != "" }) {
+		after("NAME", column[R]{"KEY", n.keyOf})
+	}
+	if n.waitOf != nil && slices.ContainsFunc(records, func(r R) bool { return n.waitOf(r) != nil }) {
+		after("STATUS", waitColumns(n.waitOf)...)
+	}
+	return columns
 }

@@ -18,10 +18,18 @@ const valueWidth = 100
 
 // printRecord prints one record: a line for each field in the order of the JSON, then the
 // values with several lines, such as code. It also shows fields of later versions.
-func (t *terminal) printRecord(raw jsontext.Value) error {
+func (t *terminal) printRecord(raw jsontext.Value) error { return t.printRecordWith(raw, nil) }
+
+// printRecordWith is printRecord with texts in place of the values of some fields.
+func (t *terminal) printRecordWith(raw jsontext.Value, inWords map[string]string) error {
 	fields, err := fieldsOf(raw)
 	if err != nil {
 		return err
+	}
+	for n, f := range fields {
+		if text, ok := inWords[f.name]; ok {
+			fields[n].value, _ = jsontext.AppendQuote(nil, text) // invalid UTF-8 is replaced
+		}
 	}
 	fields = unfold(fields)
 	width := 0

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -12,11 +13,14 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/ansi"
+	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 )
 
 func runVerbs() verb {
 	n := runEntity()
+	signaled := n
+	signaled.afterChange = noteKept
 	return group("run", n.kind.About,
 		n.list(append(runFilterFlags(), boolFlag("data", "with the input of each run, for -o json")), listRuns),
 		n.count(runFilterFlags(), listRuns),
@@ -28,6 +32,8 @@ func runVerbs() verb {
 		orKey(reopenRun(n.argument)),
 		orKey(n.get()),
 		orKey(runLogs(n.argument)),
+		signalRun(signaled),
+		orKey(skipWait(n)),
 		orKey(retryRun(n.argument)),
 		retryRuns(),
 		orKey(n.cancel("stop one run")),
@@ -46,6 +52,8 @@ func runFilterFlags() []cli.Flag {
 		textFlag("rule", "whose item the rule `NAME_OR_ID` has made"),
 		textFlag("since", "created since `TIME`, or a duration ago such as 12h"),
 		textFlag("until", "created before `TIME`, or a duration ago such as 12h"),
+		boolFlag("waiting", "that wait in a step: for a time, a signal or calls"),
+		textFlag("called-by", "that steps of the run `NAME_OR_ID` have started"),
 		boolFlag("untriggered", "of items and calls, not of triggers"),
 		boolFlag("in-stats", "that run stats counts: no canceled runs, repetitions and tries"),
 		textFlag("retry-of", "that repeat the run `ID`"),
@@ -64,7 +72,7 @@ func runFilter(ctx context.Context, s *session, page api.List) (api.RunList, err
 		List: page, Name: s.line.flags.String("name"), Status: s.line.status(), Function: s.line.ref("function"), RunningUser: s.line.ref("running-user"),
 		Since: s.line.time("since"), Until: s.line.time("until"), Untriggered: s.line.flags.Bool("untriggered"), InStats: s.line.flags.Bool("in-stats"), RetryOf: s.line.flags.String("retry-of"), Batch: s.line.flags.String("batch"),
 		Unresolved: s.line.flags.Bool("unresolved"), Failure: s.line.flags.String("failure"), Data: s.line.flags.Bool("data"),
-		Key: s.line.key(), Rule: s.line.ref("rule"),
+		Key: s.line.key(), Rule: s.line.ref("rule"), Waiting: s.line.flags.Bool("waiting"),
 	}
 	err := s.line.refuseEmpty()
 	if err != nil {
@@ -72,6 +80,11 @@ func runFilter(ctx context.Context, s *session, page api.List) (api.RunList, err
 	}
 	if s.line.flags.IsSet("trigger") {
 		if in.Trigger, err = s.conn.id(ctx, "trigger", s.line.flags.String("trigger")); err != nil {
+			return in, err
+		}
+	}
+	if s.line.flags.IsSet("called-by") {
+		if in.CalledBy, err = s.runOrItem(ctx, s.line.flags.String("called-by")); err != nil {
 			return in, err
 		}
 	}
@@ -92,23 +105,34 @@ func runEntity() entity[api.Run] {
 		"ERROR": func(r api.Run) string { return why(r.Error, r.CanceledBy, r.CancelReason) },
 	}, nil)
 	n.hint, n.keyOf = moreOutput, func(r api.Run) string { return r.Key }
+	n.inWords, n.waitOf = runFields, func(r api.Run) *api.Wait { return r.Waiting }
 	return n
 }
 
 // moreOutput says where to read all output if the record has only its beginning.
 func moreOutput(r api.Run) string {
-	if !r.LogsTruncated {
+	if !r.LogsTruncated && !slices.ContainsFunc(r.Steps, hasMoreOutput) {
 		return ""
 	}
 	return "there is more output: see belfry run logs " + r.ID
 }
 
+// hasMoreOutput says that a step keeps only the beginning of its output. Each line counts with about 64 bytes more.
+func hasMoreOutput(step api.RunStep) bool {
+	size := 0
+	for _, line := range step.Logs {
+		size += len(line.Text) + 64
+	}
+	return size >= wire.StepLogBytesMax
+}
+
 func retryRun(takes string) verb {
 	return runEntity().started("run", verb{
 		name: "retry", usage: "repeat a run that has ended, with the same input, as a new run", argument: takes,
-		example: "belfry run retry run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE --wait\nbelfry run retry run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE --data '{\"to\": \"Ann\"}'",
+		example: "belfry run retry run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE --wait\nbelfry run retry run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE --data '{\"to\": \"Ann\"}'\nbelfry run retry --key order/7 --keep-steps",
 		flags: []cli.Flag{
 			textFlag("data", "replace all of its input with this `JSON` object; @FILE reads a file"),
+			boolFlag("keep-steps", "keep the steps that it has finished, and go on from there in the newest code"),
 			boolFlag("once", "refuse it if another run repeats the run already; a terminal asks then"),
 			boolFlag("yes", "do not ask for confirmation", "y"),
 		},
@@ -119,7 +143,7 @@ func retryRun(takes string) verb {
 		}
 		id, key, err := s.named(ctx, "run")
 		asks := s.term.isTerminal(s.term.in) && s.term.isTerminal(s.term.errs) && !s.line.flags.Bool("yes")
-		return api.Call{ID: id, Key: key, Data: data, Once: s.line.flags.Bool("once") || asks}, err
+		return api.Call{ID: id, Key: key, Data: data, Once: s.line.flags.Bool("once") || asks, KeepSteps: s.line.flags.Bool("keep-steps")}, err
 	})
 }
 
@@ -191,7 +215,10 @@ func printLogs(ctx context.Context, s *session, in api.RunLogsInput, print func(
 		}
 	}
 	noteMissing(s.term, logs)
-	if logs.Attempt > 1 && in.Attempt == nil {
+	if logs.Waiting != nil {
+		s.term.note("the run waits %s", waitInWords(logs.Waiting))
+	}
+	if logs.Attempt > 1 && in.Attempt == nil && !logs.HasSteps {
 		s.term.note("this is the output of attempt %d: --attempt 1 shows that of the first", logs.Attempt)
 	}
 	return logs, nil

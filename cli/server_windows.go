@@ -12,6 +12,15 @@ func serverVerbs() []verb { return []verb{serverVerb("up"), serverVerb("node"), 
 
 func initVerb() verb { return serverVerb("init") }
 
+func rehearseVerb() verb {
+	v := serverVerb("rehearse")
+	v.argument = "[FILE]"
+	v.do = func(context.Context, *session) error {
+		return usagef("functions do not run on Windows: rehearse them on Linux or macOS, such as in WSL")
+	}
+	return v
+}
+
 func serverVerb(name string) verb {
 	return verb{
 		name: name, usage: "not on Windows: Belfry runs on Linux and macOS", example: "belfry --nats nats://127.0.0.1:4222 cluster status",

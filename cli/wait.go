@@ -53,7 +53,8 @@ func await(ctx context.Context, s *session, entity, id string, timeout time.Dura
 	}
 	var raw jsontext.Value
 	if err == nil {
-		raw, err = c.Wait(waiting, entity, id)
+		waits := waitNotes{term: s.term}
+		raw, err = c.Watch(waiting, entity, id, func(w *api.Wait) { waits.see(run, w) })
 	}
 	switch {
 	case errors.Is(err, errWaitTimeout):

@@ -66,6 +66,7 @@ func automationKind() Kind {
 			"belfry automation update welcome --steps @steps.json",
 			"belfry automation delete welcome",
 			"belfry automation run welcome --wait",
+			`belfry automation run drip --key drip/bob --data '{"email": "bob@example.com"}'`,
 		},
 	}
 }

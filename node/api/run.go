@@ -163,6 +163,12 @@ func runKind() Kind {
 		}, endFields()...),
 		Examples: []string{
 			"belfry run list --trigger 'Weekly Report'",
+			"belfry run list --waiting",
+			"belfry run list --called-by run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE",
+			"belfry run signal --key campaign/ann replied",
+			`belfry run signal run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE approved --data '{"note": "fine"}'`,
+			"belfry run skip run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE",
+			"belfry run skip --key campaign/ann --step 'wait for replied'",
 			"belfry run count --status Failed --since 12h",
 			"belfry run get run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE",
 			`belfry run cancel run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE --reason "wrong list"`,

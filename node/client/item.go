@@ -40,22 +40,35 @@ func (c *Client) WaitItem(ctx context.Context, id string) (api.Item, error) {
 
 // Wait is WaitItem or WaitRun, by the name of the entity. It returns the record as Belfry sent it.
 func (c *Client) Wait(ctx context.Context, entity, id string) (jsontext.Value, error) {
+	return c.Watch(ctx, entity, id, func(*api.Wait) {})
+}
+
+// Watch is Wait, and calls waits whenever it sees the run in a wait: after a second, and then every ten seconds.
+func (c *Client) Watch(ctx context.Context, entity, id string, waits func(*api.Wait)) (jsontext.Value, error) {
 	return wait(ctx, c, entity, id, func(record jsontext.Value) bool {
 		var seen struct {
-			Status api.Status `json:"status"`
+			Status  api.Status `json:"status"`
+			Waiting *api.Wait  `json:"waiting"`
 		}
-		return json.Unmarshal(record, &seen, lenient()) == nil && seen.Status.Final()
+		err := json.Unmarshal(record, &seen, lenient())
+		if err == nil && seen.Waiting != nil {
+			waits(seen.Waiting)
+		}
+		return err == nil && seen.Status.Final()
 	})
 }
 
-// pollWait is how long one request waits for the end of a run.
-const pollWait = "10s"
+// pollWait is how long one request waits for the end of a run. The first one is short, so that Watch soon sees a wait.
+const (
+	pollWait      = "10s"
+	firstPollWait = "1s"
+)
 
 // wait polls a record until it has ended.
 func wait[R any](ctx context.Context, c *Client, entity, id string, ended func(R) bool) (R, error) {
 	var seen R
-	for {
-		record, err := call[R](ctx, c, entity, "get", api.GetEnded{Get: api.GetOf(entity, id), Wait: pollWait})
+	for length := firstPollWait; ; length = pollWait {
+		record, err := call[R](ctx, c, entity, "get", api.GetEnded{Get: api.GetOf(entity, id), Wait: length})
 		switch {
 		case err == nil:
 			if seen = record; ended(seen) {

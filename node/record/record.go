@@ -136,7 +136,7 @@ func Item(job *projection.Job, names *projection.State) *api.Item {
 	r.Data, r.Finished, r.Rule = orEmpty(l.Data), finished(job), RuleOf(job, names)
 	if l.Run != nil {
 		r.Run, r.Started = eventlog.RunOfItem(job.ID), started(job, l.Run)
-		r.Result, r.Error, r.Waiting = l.Run.Result, l.Run.Error, waiting(job)
+		r.Result, r.Error, r.Waiting = l.Run.Result, l.Run.Error, Waiting(job)
 	}
 	r.CanceledBy, r.CancelReason = canceled(job)
 	return r
@@ -213,7 +213,7 @@ func Run(job *projection.Job, names *projection.State) *api.Run {
 		Started: started(job, run), Finished: finished(job), LatenessMS: run.Lateness, RetryAt: run.RetryAt,
 		Result: run.Result, Error: run.Error,
 		Logs: append([]eventlog.LogLine{}, run.Ended.Logs...), LogsTruncated: run.Ended.LogsTruncated,
-		CalledBy: l.CalledBy, Waiting: waiting(job), Signals: keptSignals(job),
+		CalledBy: l.CalledBy, Waiting: Waiting(job), Signals: keptSignals(job),
 		Sandbox: run.Ended.Sandbox, Stopped: run.Ended.Stopped,
 	}
 	r.ID, r.CreatedDate = job.RunID(), job.RunSince()

@@ -6,8 +6,8 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
-// waiting is nil for a job that does not wait.
-func waiting(job *projection.Job) *api.Wait {
+// Waiting says what a job waits for. It is nil for a job that does not wait.
+func Waiting(job *projection.Job) *api.Wait {
 	if job.Waiting() == nil {
 		return nil
 	}

@@ -69,7 +69,7 @@ func newFirstPlay(runtime exec.Runtime, script Script, report *Report) (*firstPl
 	id := fmt.Sprintf("%s%026d", eventlog.PrefixRun, time.Now().UnixNano())
 	for _, s := range script.Signals {
 		at := by
-		at.Now = eventlog.TimeOf(script.Start.Add(s.After))
+		at.Now = eventlog.TimeOf(script.Start.Add(time.Duration(s.After)))
 		signal, err := command.NewSignalRun(at, api.Signal{ID: id, Name: s.Name, Data: s.Data})
 		if err != nil {
 			return nil, fmt.Errorf("signal %s: %w", s.Name, err)

@@ -49,7 +49,7 @@ type Function struct {
 // Signal comes some time after the start.
 type Signal struct {
 	Name  string
-	After time.Duration
+	After eventlog.Duration
 	Data  jsontext.Value
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/node/scheduler"
 )
 
@@ -267,6 +268,7 @@ func (f *logReader) read(ctx context.Context) (api.RunLogs, error) {
 		attempt = run.attempts
 	}
 	answer := api.RunLogs{Lines: []eventlog.LogLine{}, Attempt: attempt, Status: run.status, Next: formatPlace(attempt, f.from)}
+	answer.HasSteps, answer.Waiting = run.lasts, record.Waiting(&run.job)
 	if attempt == 0 || attempt > run.attempts { // it has not begun
 		answer.Attempt, answer.Ended = run.attempts, run.final
 		answer.Next = formatPlace(max(attempt, 1), OutputPlace{})

@@ -1,0 +1,192 @@
+//go:build !windows
+
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/python"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/rehearsal"
+)
+
+func rehearseVerb() verb {
+	return verb{
+		name: "rehearse", usage: "play a function with steps in fake time, without a node; its steps really run", argument: "FILE",
+		example: `belfry function rehearse campaign.py --data '{"email": "ann@example.com"}' --signal replied@1d
+belfry function rehearse approval.py --data @request.json --signal 'approved@2h={"note": "fine"}'
+belfry function rehearse pipeline.py --function extract=extract.py --result 'load={"rows": 3}'`,
+		notes: `It plays the function twice. The first play runs each step, and jumps over waits. The second play stops the
+code after each step, and lets it go on in a new process. It runs only the code outside of steps.
+The status is 1 if the plays differ, if the run fails, or if it would wait for ever.`,
+		flags: append([]cli.Flag{
+			callData(),
+			&cli.StringSliceFlag{Name: "signal", Usage: "send a signal that long after the start: `NAME@DURATION`, or NAME@DURATION=JSON; repeat it for more"},
+			&cli.StringSliceFlag{Name: "function", Usage: "a function that the code calls: `NAME=FILE`; repeat it for more"},
+			&cli.StringSliceFlag{Name: "result", Usage: "what each call of a function or an automation gives, in place of running it: `NAME=JSON`; repeat it for more"},
+			textFlag("key", "the `KEY` of the run"),
+			textFlag("at", "the `TIME` at which the fake time starts (default: now)"),
+			textFlag("retry", "as of function create, for all functions: a `NUMBER` of attempts, or JSON"),
+			textFlag("timeout", "as of function create, for all functions: a `DURATION` of real time (default: 5m)"),
+			intFlag("max-waits", "give up on a run after `N` waits", fmt.Sprint(rehearsal.DefaultWaitsMax)),
+			&cli.StringSliceFlag{Name: "env", Usage: "`NAME` of a variable that the code gets; repeat it for more", DefaultText: "all in the files"},
+			envFile(), secretsFile(), pythonProgram(), sandboxLevel(),
+		}, sandboxPathFlags()...),
+		do: rehearse,
+	}
+}
+
+func rehearse(ctx context.Context, s *session) error {
+	script, err := readScript(s)
+	if err != nil {
+		return err
+	}
+	cfg, err := rehearsalPython(s)
+	if err != nil {
+		return err
+	}
+	env := envNames(s.line.flags.StringSlice("env"))
+	if !s.line.flags.IsSet("env") {
+		env = slices.AppendSeq(slices.Collect(maps.Keys(cfg.Env)), maps.Keys(cfg.Secrets))
+	}
+	script.Settings.Env = &env
+	var runtimes [2]*python.Runtime
+	for n := range runtimes {
+		if runtimes[n], err = python.New(cfg); err != nil {
+			return err
+		}
+		defer func() { _ = runtimes[n].Close() }() // at worst, a temporary directory stays
+		cfg.Logger = slog.New(slog.DiscardHandler) // the first one has said it
+	}
+	report, err := rehearsal.Play(ctx, rehearsal.Runtimes{First: runtimes[0], Second: runtimes[1]}, script)
+	if errors.Is(err, context.Canceled) {
+		err = errors.New("interrupted")
+	}
+	if err != nil && len(report.Timeline) == 0 {
+		return err
+	}
+	if err = cmp.Or(printReport(s, report), err, problemOf(report)); err == nil {
+		notePassed(s.term, report)
+	}
+	return err
+}
+
+// rehearsalPython reads the flags that belfry exec has, too.
+func rehearsalPython(s *session) (cfg python.Config, err error) {
+	flags := s.line.flags
+	cfg = python.Config{Python: flags.String("python"), Sandbox: python.Level(flags.String("sandbox"))}
+	cfg.Logger = slog.New(slog.NewTextHandler(s.term.errs, &slog.HandlerOptions{Level: slog.LevelWarn}))
+	if cfg.Env, cfg.Secrets, err = functionEnv(flags, cfg.Logger); err != nil {
+		return cfg, err
+	}
+	cfg.Read, cfg.Write, err = sandboxPaths(flags, flags.String("env-file"), flags.String("secrets-file"))
+	return cfg, err
+}
+
+func readScript(s *session) (script rehearsal.Script, err error) {
+	flags, path := s.line.flags, s.line.arg()
+	script = rehearsal.Script{Key: s.line.key(), User: flags.String("user"), WaitsMax: flags.Int("max-waits")}
+	script.Settings.Timeout = given(s.line, "timeout", flags.String)
+	if flags.IsSet("max-waits") && script.WaitsMax < 1 {
+		return script, usagef("--max-waits %d is too small: give 1 or more", script.WaitsMax)
+	}
+	if flags.IsSet("at") {
+		at, err := command.ParseTime("at", flags.String("at"))
+		if err != nil {
+			return script, usagef("--at: %s", api.AsError(err).Message)
+		}
+		script.Start = at.Std()
+	}
+	if flags.IsSet("retry") {
+		retry, err := readRetry(s, "retry")
+		if err != nil {
+			return script, err
+		}
+		script.Settings.Retry = new(retry.(api.RetryInput))
+	}
+	if script.Data, err = s.line.data("data"); err != nil {
+		return script, err
+	}
+	if script.Signals, err = readSignals(s.line); err != nil {
+		return script, err
+	}
+	if script.Called, err = readCalled(s.line); err != nil {
+		return script, err
+	}
+	script.Function, err = readFunction(s.line, strings.TrimSuffix(filepath.Base(path), ".py"), path)
+	if slices.ContainsFunc(script.Called, func(f rehearsal.Function) bool { return f.Name == script.Function.Name }) {
+		script.Function.Name += ".py" // calls of its name go to the other one
+	}
+	return script, err
+}
+
+func readFunction(line *commandLine, name, path string) (rehearsal.Function, error) {
+	code, err := line.read(path, valueFileMax, fmt.Sprintf("Belfry takes at most %v", api.CodeBytesMax))
+	if err != nil {
+		return rehearsal.Function{}, usagef("%v", err)
+	}
+	return rehearsal.Function{Name: name, Code: string(code)}, nil
+}
+
+func readCalled(line *commandLine) (called []rehearsal.Function, _ error) {
+	for _, text := range line.flags.StringSlice("function") {
+		name, path, _ := strings.Cut(text, "=")
+		if name == "" || path == "" {
+			return nil, usagef("--function %s is not NAME=FILE: write it like mail=mail.py", text)
+		}
+		f, err := readFunction(line, name, path)
+		if err != nil {
+			return nil, err
+		}
+		called = append(called, f)
+	}
+	for _, text := range line.flags.StringSlice("result") {
+		name, value, _ := strings.Cut(text, "=")
+		if name == "" || value == "" {
+			return nil, usagef(`--result %s is not NAME=JSON: write it like 'mail={"sent": true}'`, text)
+		}
+		result, err := parseJSON("--result "+name, []byte(value), `write it like 'mail={"sent": true}', in single quotes`)
+		if err != nil {
+			return nil, err
+		}
+		called = append(called, rehearsal.Function{Name: name, Result: result})
+	}
+	return called, nil
+}
+
+// signalFlag matches NAME@DURATION=JSON. The name and the JSON may have @ and =, too.
+var signalFlag = regexp.MustCompile(`(?s)^(.+?)@([0-9.][0-9.a-zµ]*)(?:=(.*))?$`)
+
+func readSignals(line *commandLine) (signals []rehearsal.Signal, _ error) {
+	for _, text := range line.flags.StringSlice("signal") {
+		part := signalFlag.FindStringSubmatch(text)
+		if part == nil {
+			return nil, usagef(`--signal %s is not NAME@DURATION: write it like replied@1d, or 'approved@2h={"note": "fine"}'`, text)
+		}
+		after, err := eventlog.ParseDuration(part[2])
+		if err != nil {
+			return nil, usagef("--signal %s: %v", part[1], err)
+		}
+		signal := rehearsal.Signal{Name: part[1], After: after}
+		if part[3] != "" {
+			if signal.Data, err = parseJSON("--signal "+part[1], []byte(part[3]), `write it like 'approved@2h={"note": "fine"}', in single quotes`); err != nil {
+				return nil, err
+			}
+		}
+		signals = append(signals, signal)
+	}
+	return signals, nil
+}

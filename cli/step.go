@@ -1,0 +1,245 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/ansi"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+func signalRun(n entity[api.Run]) verb {
+	return n.recordVerb(verb{
+		name: "signal", usage: "send a signal to a run, or to an item that has not begun", argument: "[" + n.argument + "] SIGNAL", severalArguments: true,
+		example: n.example("signal"), notes: "The run keeps the signal until its code asks for it with valstorm.wait_for.",
+		flags: []cli.Flag{textFlag("data", "`JSON` that the code gets with the signal; @FILE reads a file"), keyFlag(n.argument)},
+	}, func(ctx context.Context, s *session) (any, error) {
+		args, in := s.line.flags.Args().Slice(), api.Signal{Key: s.line.key()}
+		if slices.Contains(args, "") || in.Key == "" && len(args) != 2 || in.Key != "" && len(args) != 1 {
+			return nil, usagef("signal takes %s or --key, and the name of the signal: see belfry run signal --help", n.argument)
+		}
+		var err error
+		in.Name = args[len(args)-1]
+		if in.Data, err = s.line.value("data", api.SignalBytesMax, `{"note": "fine"}`); err != nil || in.Key != "" {
+			return in, err
+		}
+		in.ID, err = s.runOrItem(ctx, args[0])
+		return in, err
+	})
+}
+
+// runOrItem returns the id of a run, also of one whose item has not begun.
+func (s *session) runOrItem(ctx context.Context, idOrName string) (string, error) {
+	if strings.HasPrefix(idOrName, eventlog.PrefixItem) {
+		return eventlog.RunOfItem(idOrName), nil
+	}
+	id, err := s.conn.id(ctx, "run", idOrName)
+	if api.Is(err, api.NotFound) {
+		if item, itemErr := s.conn.id(ctx, "item", idOrName); itemErr == nil {
+			return eventlog.RunOfItem(item), nil
+		}
+	}
+	return id, err
+}
+
+// noteKept says that a run has not taken a signal, as after a typing error in its name.
+func noteKept(_ context.Context, s *session, r api.Run) {
+	if name := s.line.flags.Args().Get(s.line.flags.NArg() - 1); slices.Contains(r.Signals, name) {
+		s.term.note("the run does not wait for %s now: it keeps the signal until a wait_for takes it", name)
+	}
+}
+
+func skipWait(n entity[api.Run]) verb {
+	return n.recordVerb(verb{
+		name: "skip", usage: "end the sleep of a run, or its wait for a signal, as if the time were over", argument: n.argument, example: n.example("skip"),
+		flags: []cli.Flag{textFlag("step", "only if it waits in the step with this `NAME`")},
+	}, func(ctx context.Context, s *session) (any, error) {
+		id, key, err := s.named(ctx, "run")
+		return api.Skip{ID: id, Key: key, Step: s.line.flags.String("step")}, err
+	})
+}
+
+// waitsFor is what ends a wait, in a few words; "" for nil.
+func waitsFor(w *api.Wait) string {
+	switch {
+	case w == nil:
+		return ""
+	case len(w.Signals) > 0:
+		return "signal " + strings.Join(w.Signals, " or ")
+	case w.Kind == eventlog.StepCallEach:
+		return fmt.Sprintf("%d of %d calls of %s", w.CallsLeft, w.Calls, w.Step)
+	case w.Kind == eventlog.StepCall:
+		return "call " + w.Step
+	}
+	return "time"
+}
+
+// waitInWords completes "the run waits".
+func waitInWords(w *api.Wait) string {
+	switch {
+	case w.Kind == eventlog.StepSleep:
+		return "until " + formatTime(w.Until)
+	case w.Until != 0:
+		return "for " + waitsFor(w) + ", until " + formatTime(w.Until)
+	case len(w.Signals) > 0:
+		return "for " + waitsFor(w) + ", without a timeout"
+	}
+	return "for " + waitsFor(w)
+}
+
+// waitColumns are added to a table in which something waits.
+func waitColumns[R any](waitOf func(R) *api.Wait) []column[R] {
+	return []column[R]{
+		{"WAITS FOR", func(r R) string { return waitsFor(waitOf(r)) }},
+		{"UNTIL", func(r R) string { return formatTime(cmp.Or(waitOf(r), new(api.Wait)).Until) }},
+	}
+}
+
+// waitNotes tells a person who waits for a run what the run waits for, once for each step.
+type waitNotes struct {
+	term *terminal
+	told string // the last step
+}
+
+func (n *waitNotes) see(run string, w *api.Wait) {
+	if w == nil || w.Step == n.told {
+		return
+	}
+	n.told = w.Step
+	if len(w.Signals) > 0 {
+		n.term.note("the run waits %s: belfry run signal %s %s", waitInWords(w), run, shellWord(w.Signals[0]))
+	} else {
+		n.term.note("the run waits %s", waitInWords(w))
+	}
+}
+
+func shellWord(word string) string {
+	if strings.ContainsAny(word, " '\"\\$`&|;<>()*?[]{}#~!") {
+		return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+	}
+	return word
+}
+
+// runFields are the fields that run get shows in words.
+func runFields(r api.Run) map[string]string {
+	shown := waitField(r.Waiting)
+	shown["steps"] = stepsText(r)
+	if by := r.CalledBy; by != nil {
+		shown["called_by"] = fmt.Sprintf("%s, step %s, index %d", by.Run, by.Step, by.Index)
+	}
+	return shown
+}
+
+func waitField(w *api.Wait) map[string]string {
+	if w == nil {
+		return map[string]string{}
+	}
+	return map[string]string{"waiting": waitInWords(w) + " (since " + formatTime(w.Since) + ")"}
+}
+
+// stepsText is a table of the steps of a run, with the output of each below it.
+func stepsText(r api.Run) string {
+	rows, below := [][]string{{"STEP", "STATUS", "STARTED", "TOOK", "RESULT"}}, [][]string{nil}
+	for _, step := range r.Steps {
+		took, result := "", resultText(step.Kind, step.Signal, step.Result, step.Error)
+		if step.Started != 0 && step.Finished != 0 {
+			took = formatSpan(time.Duration(step.Finished-step.Started) * time.Millisecond)
+		}
+		switch {
+		case step.Status == api.Waiting && r.Waiting != nil:
+			result = waitInWords(r.Waiting)
+		case step.Status == api.Skipped || step.Status == api.Canceled:
+			result = ""
+		case step.Tries > 1:
+			result = fmt.Sprintf("after %d tries: %s", step.Tries, result)
+		}
+		if step.Attempt == 0 {
+			step.Status += " (kept)"
+		}
+		rows = append(rows, []string{truncate(step.Name, cellWidthMax), string(step.Status), cmp.Or(formatTime(step.Started), "-"), cmp.Or(took, "-"), truncate(result, lastWidthMax)})
+		var lines []string
+		for _, line := range step.Logs {
+			lines = append(lines, line.Text)
+		}
+		below = append(below, withTraceback(lines, step.Error))
+	}
+	return alignAbove(rows, below)
+}
+
+// resultText says how a step has ended. signal is the one that it has taken.
+func resultText(kind eventlog.StepKind, signal string, result []byte, failed *eventlog.Error) string {
+	switch {
+	case failed != nil:
+		return why(failed, "", "")
+	case kind == eventlog.StepSleep:
+		return ""
+	case kind != eventlog.StepWaitFor:
+		return string(result)
+	case signal == "":
+		return "timed out"
+	}
+	taken, _ := decode[struct {
+		api.Signal
+		User string `json:"user"`
+	}](result) // if it has another form, its name is enough
+	if taken.Data.Kind() == 'n' {
+		taken.Data = nil
+	}
+	return strings.TrimSpace(fmt.Sprintf("%s from %s %s", signal, taken.User, string(taken.Data)))
+}
+
+func withTraceback(lines []string, failed *eventlog.Error) []string {
+	if failed == nil || failed.Traceback == "" {
+		return lines
+	}
+	return append(lines, strings.Split(strings.TrimRight(failed.Traceback, "\n"), "\n")...)
+}
+
+// alignAbove aligns rows, and puts lines of output below each.
+func alignAbove(rows, below [][]string) string {
+	var text strings.Builder
+	for n, row := range slices.Collect(strings.Lines(align(rows))) {
+		text.WriteString(row)
+		for _, line := range below[n] {
+			text.WriteString(strings.TrimRight("  | "+ansi.Plain(line), " ") + "\n")
+		}
+	}
+	return text.String()
+}
+
+// exactSpan is a duration with its days, such as 3d12h.
+func exactSpan(d eventlog.Duration) string {
+	const day = eventlog.Duration(24 * time.Hour)
+	switch {
+	case d < day:
+		return d.String()
+	case d%day == 0:
+		return fmt.Sprintf("%dd", d/day)
+	}
+	return fmt.Sprintf("%dd%v", d/day, d%day)
+}
+
+// stepEventInShort is the data of an event about a step in a line of the audit; "" for other events.
+func stepEventInShort(e api.Event) string {
+	switch _, verb, _ := strings.Cut(strings.TrimPrefix(string(e.Type), "belfry."), "."); verb {
+	case "step_ended":
+		if d, err := decode[eventlog.StepEnded](e.Data); err == nil && d.Skipped {
+			return d.Name + ": skipped"
+		} else if err == nil {
+			return d.Name + ": " + cmp.Or(resultText(d.Kind, d.Signal, d.Result, d.Error), "over")
+		}
+	case "suspended":
+		if d, err := decode[eventlog.Suspended](e.Data); err == nil {
+			calls := len(cmp.Or(d.Calls, new(eventlog.Calls)).List)
+			return "waits " + waitInWords(&api.Wait{Wait: d.Wait, Calls: calls, CallsLeft: calls})
+		}
+	}
+	return ""
+}

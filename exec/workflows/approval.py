@@ -1,0 +1,24 @@
+"""Pays an expense if somebody approves it within two days."""
+
+from typing import Any
+
+import valstorm
+from valstorm.models import User
+
+
+def ask(employee: str, amount: int) -> None:
+    print(f"please approve {amount} EUR for {employee}")  # a real message has valstorm.run.id, for the signal
+
+
+def pay(employee: str, amount: int) -> None:
+    print(f"paid {amount} EUR to {employee}")
+
+
+def execute(current_user: User, employee: str, amount: int, **rest: Any) -> dict[str, Any]:
+    valstorm.step("ask", ask, employee, amount)
+    answer = valstorm.wait_for("approved", "declined", timeout="2d")
+    if answer is None:
+        return {"outcome": "expired"}
+    if answer.name == "approved":
+        valstorm.step("pay", pay, employee, amount)
+    return {"outcome": answer.name, "by": answer.user, "data": answer.data}
