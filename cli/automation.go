@@ -31,7 +31,7 @@ func automationText(steps []eventlog.Step) string {
 			setting("retry", fmt.Sprintf("%d attempts, backoff %v", r.MaxAttempts, r.Backoff))
 		}
 		if step.Timeout != 0 {
-			setting("timeout", exactSpan(step.Timeout))
+			setting("timeout", step.Timeout.InDays())
 		}
 		if step.ContinueOnError {
 			setting("on error", "continue")
@@ -47,12 +47,12 @@ func stepDoes(step eventlog.Step) string {
 	case w == nil:
 		return "run the function " + nameOrID(step.Function)
 	case len(w.Signal) > 0 && w.Timeout != 0:
-		return "wait for the signal " + strings.Join(w.Signal, " or ") + ", at most " + exactSpan(w.Timeout)
+		return "wait for the signal " + strings.Join(w.Signal, " or ") + ", at most " + w.Timeout.InDays()
 	case len(w.Signal) > 0:
 		return "wait for the signal " + strings.Join(w.Signal, " or ")
 	case w.Until != "":
 		return "wait until " + w.Until
 	default:
-		return "wait for " + exactSpan(w.For)
+		return "wait for " + w.For.InDays()
 	}
 }

@@ -28,19 +28,19 @@ func printReport(s *session, report rehearsal.Report) error {
 		if e.Call == "" {
 			step = e.Step
 		}
-		rows = append(rows, []string{exactSpan(e.After), truncate(step, cellWidthMax), truncate(happened(e), lastWidthMax)})
+		rows = append(rows, []string{e.After.InDays(), truncate(step, cellWidthMax), truncate(happened(e), lastWidthMax)})
 		below = append(below, withTraceback(e.Output, e.Error))
 	}
 	return s.term.print(alignAbove(rows, below))
 }
 
 func happened(e rehearsal.Entry) string {
-	data, until := strings.TrimSuffix(" "+string(e.Result), " "), exactSpan(*cmp.Or(e.Until, new(eventlog.Duration)))
+	data, until := strings.TrimSuffix(" "+string(e.Result), " "), cmp.Or(e.Until, new(eventlog.Duration)).InDays()
 	switch e.What {
 	case rehearsal.Signaled:
 		return "signal " + e.Name + data
 	case rehearsal.Scheduled:
-		return fmt.Sprintf("would schedule %q for %s%s", e.Name, until, data)
+		return fmt.Sprintf("would schedule %q at %s%s", e.Name, until, data)
 	case rehearsal.Retries:
 		return "fails, next try at " + until + ": " + why(e.Error, "", "")
 	case rehearsal.Waits:

@@ -214,18 +214,6 @@ func alignAbove(rows, below [][]string) string {
 	return text.String()
 }
 
-// exactSpan is a duration with its days, such as 3d12h.
-func exactSpan(d eventlog.Duration) string {
-	const day = eventlog.Duration(24 * time.Hour)
-	switch {
-	case d < day:
-		return d.String()
-	case d%day == 0:
-		return fmt.Sprintf("%dd", d/day)
-	}
-	return fmt.Sprintf("%dd%v", d/day, d%day)
-}
-
 // stepEventInShort is the data of an event about a step in a line of the audit; "" for other events.
 func stepEventInShort(e api.Event) string {
 	switch _, verb, _ := strings.Cut(strings.TrimPrefix(string(e.Type), "belfry."), "."); verb {

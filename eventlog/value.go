@@ -107,6 +107,18 @@ func (d Duration) String() string {
 	return s
 }
 
+// InDays writes d for people: 3d12h, not 84h.
+func (d Duration) InDays() string {
+	const day = Duration(24 * time.Hour)
+	switch {
+	case d < day:
+		return d.String()
+	case d%day == 0:
+		return fmt.Sprintf("%dd", d/day)
+	}
+	return fmt.Sprintf("%dd%v", d/day, d%day)
+}
+
 // MarshalText writes d as String does.
 func (d Duration) MarshalText() ([]byte, error) { return []byte(d.String()), nil }
 

@@ -13,7 +13,10 @@ def execute(current_user, card="", **data):
     valstorm.call("hello", {"to": "Ann"})
     valstorm.call_each("bill", [{}, {}])
     if card:
-        valstorm.step("charge", charge, card)
+        try:
+            valstorm.step("charge", charge, card)
+        except valstorm.StepFailed:
+            raise valstorm.Fail("not paid") from None
     valstorm.sleep("1h")
     valstorm.schedule("survey", after="1w", data={"to": "Ann"})
     return "done"

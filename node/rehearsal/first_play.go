@@ -156,7 +156,7 @@ func (p *firstPlay) warnOfSignals() {
 		}
 	}
 	for _, s := range p.signals {
-		p.report.warn("the run had ended before the signal %s at %v", s.Request.Name, p.report.since(s.Now))
+		p.report.warn("the run had ended before the signal %s at %v", s.Request.Name, p.report.since(s.Now).InDays())
 	}
 }
 
@@ -211,7 +211,7 @@ func (p *firstPlay) note(r *run, e *eventlog.Event) {
 		if d.Calls != nil {
 			entry.Calls = len(d.Calls.List)
 		} else if r.waits++; r.waits > p.script.WaitsMax {
-			p.report.find(Endless, "%s has not ended after %d waits and %v", r.name(), p.script.WaitsMax, p.report.since(p.now))
+			p.report.find(Endless, "%s has not ended after %d waits and %v", r.name(), p.script.WaitsMax, p.report.since(p.now).InDays())
 		}
 		p.tell(r, entry)
 	case *eventlog.Completed:

@@ -1,0 +1,80 @@
+package cluster_test
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+)
+
+func readManual(t *testing.T, path string) string {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+// The commands of exec/steps.md work as printed.
+func TestTheManualOfSteps(t *testing.T) {
+	t.Parallel()
+	const path = "../../exec/steps.md"
+	r, manual := newManualReader(t), readManual(t, path)
+	for _, m := range regexp.MustCompile("(?s)Save \\w+ as `([^`]+)`:\n\n```\\w+\n(.*?)```").FindAllStringSubmatch(manual, -1) {
+		r.save(m[1], m[2])
+	}
+	// One wait is real. It passes while the reader types.
+	r.save("nap.py", "import valstorm\ndef execute(current_user, **data):\n    print('before')\n    valstorm.sleep('5s')\n    print('after')\n")
+	began := time.Now()
+	r.types("belfry function create --name nap --file nap.py && belfry function run nap --key nap", "")
+
+	r.follows(path, 10)
+	r.types("belfry run logs --key campaign/ann --follow >/dev/null && belfry run get --key campaign/ann", `(?s)status +Completed.*\| hello to ann@example.com\n +wait for replied +Completed .* replied from admin\n$`)
+	r.types("belfry run logs --key drip/bob --follow && belfry run get --key drip/bob", `(?s)status +Completed.*reminder +Skipped`)
+
+	// The commands of "See and steer", with the id of a run that waits for RUN.
+	id := `$(belfry run get --key campaign/eve | awk '$1 == "id" {print $2}')`
+	r.types(`! belfry function run campaign --key campaign/eve --data '{"email": "eve"}' --wait-timeout 1ms`, "")
+	r.types("until belfry run list --waiting | grep campaign/eve; do sleep 0.05; done", "Queued +signal replied +20")
+	steer := map[string]string{}
+	for _, m := range regexp.MustCompile("(?m)^\\| [^|]+ \\| `(belfry run (\\w+) [^`]*RUN[^`]*)`").FindAllStringSubmatch(manual, -1) {
+		steer[m[2]] = strings.Replace(m[1], "RUN", id, 1)
+	}
+	r.types(steer["get"], "waiting +for signal replied, until 20")
+	r.types(steer["list"]+" 2>&1", "no runs")
+	r.types(steer["signal"]+" 2>&1", "does not wait for approved now")
+	r.types(steer["cancel"], "Canceled")
+	r.types(steer["retry"]+" -o json", `"retry_of":"run_`)
+	r.types("until belfry run list --waiting --function campaign | grep replied; do sleep 0.05; done", "")
+	retried := `$(belfry run list --waiting --function campaign | awk 'NR == 2 {print $1}')`
+	r.types("run="+retried+"; "+strings.Replace(steer["skip"], id, "$run", 1)+" && belfry run logs $run --follow && belfry run get $run",
+		`(?s)reminder to eve.*hello +Completed \(kept\).*wait for replied +Skipped`)
+	r.types("belfry run list --called-by drip", "Completed +1 +mail")
+
+	r.save("clock.py", "import time, valstorm\ndef execute(current_user, **data):\n    valstorm.sleep(time.time() % 9)\n")
+	r.types("belfry function create --name clock --file clock.py 2>&1", `belfry: line 3: time.time\(\) gives another value`)
+
+	r.types("belfry run logs --key nap --follow", `^\S+ +stdout +before\n\S+ +stdout +after\n$`)
+	r.types("belfry run get --key nap", `sleep +Completed +\S+ +([5-9]|\d\d)[.\d]*s`)
+	if waited := time.Since(began); waited < 5*time.Second {
+		t.Errorf("a sleep of 5s ended after %v", waited)
+	}
+}
+
+// Each row of exec/workflows/README.md passes, except those that need a server.
+func TestTheRehearsalsOfTheWorkflows(t *testing.T) {
+	t.Parallel()
+	r := newManualReader(t)
+	rows := regexp.MustCompile("(?m)^\\| \\[.*\\]\\((\\w+\\.py)\\).*`(--[^`]+)` \\|$").FindAllStringSubmatch(readManual(t, "../../exec/workflows/README.md"), -1)
+	if len(rows) != 10 {
+		t.Fatalf("found %d workflows, want 10", len(rows))
+	}
+	for _, row := range rows {
+		if !strings.Contains(row[2], "http://") {
+			r.save(row[1], readManual(t, "../../exec/workflows/"+row[1]))
+			r.types("belfry function rehearse "+row[1]+" "+row[2], "the run returns")
+		}
+	}
+}
