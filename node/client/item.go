@@ -35,7 +35,7 @@ func (c *Client) MoveItems(ctx context.Context, in api.UpdateMany) (api.UpdatedM
 // WaitItem waits until an item has ended, and returns it. It survives outages. If ctx ends first, it
 // returns the item as last seen, and an error.
 func (c *Client) WaitItem(ctx context.Context, id string) (api.Item, error) {
-	return wait(ctx, c, "item", id, func(i api.Item) bool { return i.Status.Final() })
+	return wait(ctx, c, "item", id, pollWait, func(i api.Item) bool { return i.Status.Final() })
 }
 
 // Wait is WaitItem or WaitRun, by the name of the entity. It returns the record as Belfry sent it.
@@ -45,7 +45,7 @@ func (c *Client) Wait(ctx context.Context, entity, id string) (jsontext.Value, e
 
 // Watch is Wait, and calls waits whenever it sees the run in a wait: after a second, and then every ten seconds.
 func (c *Client) Watch(ctx context.Context, entity, id string, waits func(*api.Wait)) (jsontext.Value, error) {
-	return wait(ctx, c, entity, id, func(record jsontext.Value) bool {
+	return wait(ctx, c, entity, id, firstPollWait, func(record jsontext.Value) bool {
 		var seen struct {
 			Status  api.Status `json:"status"`
 			Waiting *api.Wait  `json:"waiting"`
@@ -58,16 +58,16 @@ func (c *Client) Watch(ctx context.Context, entity, id string, waits func(*api.W
 	})
 }
 
-// pollWait is how long one request waits for the end of a run. The first one is short, so that Watch soon sees a wait.
+// pollWait is how long one request waits for the end of a run. The first one of Watch is short, so that it soon sees a wait.
 const (
 	pollWait      = "10s"
 	firstPollWait = "1s"
 )
 
-// wait polls a record until it has ended.
-func wait[R any](ctx context.Context, c *Client, entity, id string, ended func(R) bool) (R, error) {
+// wait polls a record until it has ended. first is how long the first request waits.
+func wait[R any](ctx context.Context, c *Client, entity, id, first string, ended func(R) bool) (R, error) {
 	var seen R
-	for length := firstPollWait; ; length = pollWait {
+	for length := first; ; length = pollWait {
 		record, err := call[R](ctx, c, entity, "get", api.GetEnded{Get: api.GetOf(entity, id), Wait: length})
 		switch {
 		case err == nil:

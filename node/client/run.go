@@ -113,7 +113,7 @@ func (c *Client) RetryRuns(ctx context.Context, in api.RetryMany) (api.RetriedMa
 
 // WaitRun is WaitItem for any run.
 func (c *Client) WaitRun(ctx context.Context, id string) (api.Run, error) {
-	return wait(ctx, c, "run", id, func(r api.Run) bool { return r.Status.Final() })
+	return wait(ctx, c, "run", id, pollWait, func(r api.Run) bool { return r.Status.Final() })
 }
 
 // SignalRun gives a signal to a run, or to an item that has not begun. The run keeps it until its code takes it.

@@ -123,6 +123,8 @@ func verbs() map[string]struct {
 		"run.list":     {func(x ctx, c c) error { return errorOf(c.ListRuns(x, api.RunList{Item: "sci_1"})) }, `{"item":"sci_1"}`, false},
 		"run.logs":     {func(x ctx, c c) error { return errorOf(c.RunLogs(x, "run_1")) }, `{"id":"run_1"}`, false},
 		"run.cancel":   {func(x ctx, c c) error { return errorOf(c.CancelRun(x, api.Cancel{ID: "run_1"})) }, `{"id":"run_1"}`, true},
+		"run.signal":   {func(x ctx, c c) error { return errorOf(c.SignalRun(x, api.Signal{Key: "k", Name: "go"})) }, `{"key":"k","name":"go"}`, true},
+		"run.skip":     {func(x ctx, c c) error { return errorOf(c.SkipWait(x, api.Skip{ID: "run_1"})) }, `{"id":"run_1"}`, true},
 		"run.retry":    {func(x ctx, c c) error { return errorOf(c.RetryRun(x, api.Call{ID: "run_1", Wait: "30s"})) }, `{"id":"run_1","wait":"30s"}`, true},
 		"run.retry_many": {func(x ctx, c c) error {
 			return errorOf(c.RetryRuns(x, api.RetryMany{RunList: api.RunList{Since: "12h"}, DryRun: true}))

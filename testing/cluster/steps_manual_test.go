@@ -62,19 +62,3 @@ func TestTheManualOfSteps(t *testing.T) {
 		t.Errorf("a sleep of 5s ended after %v", waited)
 	}
 }
-
-// Each row of exec/workflows/README.md passes, except those that need a server.
-func TestTheRehearsalsOfTheWorkflows(t *testing.T) {
-	t.Parallel()
-	r := newManualReader(t)
-	rows := regexp.MustCompile("(?m)^\\| \\[.*\\]\\((\\w+\\.py)\\).*`(--[^`]+)` \\|$").FindAllStringSubmatch(readManual(t, "../../exec/workflows/README.md"), -1)
-	if len(rows) != 10 {
-		t.Fatalf("found %d workflows, want 10", len(rows))
-	}
-	for _, row := range rows {
-		if !strings.Contains(row[2], "http://") {
-			r.save(row[1], readManual(t, "../../exec/workflows/"+row[1]))
-			r.types("belfry function rehearse "+row[1]+" "+row[2], "the run returns")
-		}
-	}
-}

@@ -73,7 +73,8 @@ def _name(node: ast.expr, imported: dict[str, str]) -> str:
     """The full name of something imported, such as datetime.datetime.now; "" for all else."""
     path = ""
     while isinstance(node, ast.Attribute):
-        node, path = node.value, "." + node.attr + path
+        path = "." + node.attr + path
+        node = node.value
     return imported[node.id] + path if isinstance(node, ast.Name) and node.id in imported else ""
 
 
