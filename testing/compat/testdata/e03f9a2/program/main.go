@@ -133,7 +133,7 @@ func automations(ctx context.Context, c *client.Client) {
 	must(of(c.GetAutomation(ctx, "all")).ID == a.ID)
 	must(len(of(c.ListAutomations(ctx, api.List{})).Records) == 1)
 	must(of(c.UpdateAutomation(ctx, api.AutomationInput{ID: a.ID, Description: new("one")})).Description == "one")
-	if _, err := c.RunAutomation(ctx, api.Call{ID: a.ID}); err != nil {
+	if _, err := c.RunAutomation(ctx, api.Call{ID: a.ID, Wait: "30s"}); err != nil {
 		refused(err, api.Invalid)
 	}
 	must(of(c.DeleteAutomation(ctx, api.Delete{ID: a.ID})).Deleted)
