@@ -11,6 +11,7 @@ from valstorm._stop import Canceled
 from belfry_shim import channel, outcome
 from belfry_shim.enclosed import enclosed
 from belfry_shim.function import finish
+from belfry_shim.inputs import inputs
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -58,18 +59,19 @@ class Steps:
     def now(self) -> str:
         return self._begin().now
 
-    def work(self, name: str, do: Callable[[], Any]) -> Message:
+    def work(self, name: str, function: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Message:
         """Returns the step as it is stored. If it is not stored yet, it does it first."""
         attempt, thread = self._begin(), not _in_main_thread()
         name, stored = self._find(attempt, name, "step")
         if stored:
             return stored
-        step = {"name": name, "thread": thread}
+        step: Message = {"name": name, "thread": thread}
+        rehearsal = self.worker.spec.get("rehearsal")
         with self.lock:
             attempt.working.add(threading.get_ident())
         try:
-            self.worker.channel.send(begin=step)
-            result = self._try(attempt, step, do)
+            self.worker.channel.send(begin={**step, "inputs": inputs(function, args, kwargs)} if rehearsal else step)
+            result = b"null" if rehearsal == "dry" else self._try(attempt, step, lambda: function(*args, **kwargs))
             flush()
             answer = self.worker.question(step=step, raw=(b"result", result))
         finally:
@@ -152,7 +154,7 @@ class Steps:
         try:
             value = do()
             if hasattr(value, "__await__"):
-                value = finish(value)
+                value = _awaited(value)
             done = True
             result: bytes = outcome.encode(value)
             return result
@@ -160,8 +162,12 @@ class Steps:
             raise
         except BaseException as error:
             failure = self.worker.failure(error, final=done)
+        with self.lock:
+            first = attempt.ending = attempt.ending or {**failure, "steps": []}
+            if "steps" in first and (failure["final"] or not first["final"]):  # else it keeps its tries
+                first["steps"].append({**step, "error": {**failure["error"], "traceback": ""}})
         self._idle(attempt)
-        self._leave(attempt, {**failure, "steps": [step]})
+        self._leave(attempt, first)
 
     def _idle(self, attempt: Attempt) -> None:
         with self.lock:
@@ -192,6 +198,21 @@ def flush() -> None:
             stream.flush()
         except Exception:  # the code has closed or replaced it
             pass
+
+
+def _awaited(value: Any) -> Any:
+    """Awaits what the function of a step has returned. Within an async execute, this thread's event loop stands still
+    until the step returns, so another thread does that."""
+    import asyncio
+
+    if asyncio._get_running_loop() is None:
+        return finish(value)
+    from concurrent.futures import ThreadPoolExecutor
+
+    pool = ThreadPoolExecutor(1)  # no "with": after a timeout it would wait for the step
+    result = pool.submit(finish, value).result()
+    pool.shutdown()
+    return result
 
 
 def _in_main_thread() -> bool:
