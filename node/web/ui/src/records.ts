@@ -156,7 +156,7 @@ export interface Function extends Meta {
   output_limit: string
   /** names of the executor's environment variables that the code gets */
   env: string[]
-  /** modules that the code imports and the Python of the pool lacks; only in the answer to new code */
+  /** warnings, one to a line: modules that the Python of the pool lacks, and clocks and random numbers outside of steps; only in the answer to new code */
   note?: string
 }
 
@@ -449,6 +449,8 @@ export interface RunLogs {
   attempt: number
   error?: Error
   status: Status
+  has_steps?: boolean
+  waiting?: Wait
   next: string
   ended: boolean
 }
