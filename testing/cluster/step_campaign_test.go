@@ -43,7 +43,7 @@ func TestACampaignForManyCustomers(t *testing.T) {
 	})
 	t.Run("as an automation", func(t *testing.T) {
 		p, mails := start(cluster.New(t)), filepath.Join(t.TempDir(), "mails")
-		create(t, p.Client(api.Admin), "mail", "def execute(current_user, email, text):\n    "+send(mails)+"\n")
+		create(t, p.Client(api.Admin), "mail", "def execute(current_user, email, text, **kwargs):\n    "+send(mails)+"\n")
 		mustRun(t, p, "automation", "create", "--name", "drip", "--steps", "@"+tempFile(t, "campaign.json", campaignOfTheManual(t, "json")))
 		runCampaign(t, p, api.ItemInput{Automation: &api.RefInput{IDOrName: "drip"}}, customers, mails)
 	})
