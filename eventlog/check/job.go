@@ -183,6 +183,9 @@ func (j *jobs) newClaim(l *Job, e *Event) Claim {
 		Run: e.Data.Run, Executor: e.Data.Executor, Incarnation: e.Data.Incarnation,
 		Attempt: e.Data.Attempt, At: e.Time, Seq: e.Seq, node: e.node, target: l.target, due: l.Due,
 	}
+	if l.lasts() {
+		c.due = time.Time{} // its waits say when it goes on, also if the clock was set back before its first time
+	}
 	if f := j.functions.byID[c.target]; f != nil {
 		c.version, c.gone, c.automation = f.version, f.gone, f.automation
 	}
@@ -204,7 +207,7 @@ func (j *jobs) judgeClaim(l *Job, e *Event) {
 	switch at := e.Data.ScheduledFor; {
 	case l.Kind == "item" && !at.IsZero() && !at.Equal(l.Due):
 		j.findings.fail("C6", e.place(), "%s %s is claimed at %d as due at %s, by its current revision it is due at %s", l.Kind, l.ID, e.Seq, timeText(at), timeText(l.Due))
-	case c.At.Before(l.Due):
+	case c.At.Before(c.due):
 		j.findings.fail("C3", e.place(), "%s %s, due at %s, is claimed at %s", l.Kind, l.ID, timeText(l.Due), timeText(c.At))
 	case c.At.Before(l.retry):
 		j.findings.fail("C3", e.place(), "%s %s, to be tried again at %s, is claimed at %s", l.Kind, l.ID, timeText(l.retry), timeText(c.At))

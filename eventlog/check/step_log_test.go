@@ -161,6 +161,7 @@ func TestNoViolationInAValidLogWithSteps(t *testing.T) {
 		"a signal that is too large fails its step": func(g *stepLog) {
 			g.named["late"].data["result"], g.named["late"].data["error"] = nil, fields{}
 		},
+		"a run goes on after the clock was set back": func(g *stepLog) { g.named["claim after two"].at = stepsBegin - 1 },
 		"the step in progress runs in two attempts": func(g *stepLog) {
 			g.line(lastingRun, 2).Steps, g.line(lastingRun, 3).Steps = []StepLine{{Name: "unfinished"}}, []StepLine{{Name: "unfinished"}}
 		},
