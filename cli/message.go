@@ -46,7 +46,7 @@ belfry message send shop.order.paid --data @order.json --id delivery-4711`,
 			in := api.Message{Subject: s.line.arg(), Data: data, ID: s.line.flags.String("id")}
 			return askAndPrint(ctx, s, "message", "send", in, func(sent api.Sent) error {
 				if sent.ID == "" {
-					s.term.note("no rule has acted, so nothing is stored: belfry rule test says why a rule does not match")
+					s.term.note("no rule has acted, so nothing is stored: belfry rule test says whether a rule is paused or does not match")
 					return nil
 				}
 				if sent.Repeated {

@@ -36,7 +36,7 @@ func ruleEntity() entity[api.Rule] {
 			value: func(s *session, flag string) (any, error) { return read(s.line.flags.StringSlice(flag)) },
 		}}
 	}
-	n := entityOf(eventlog.EntityRule, cells[api.Rule]{"SUBJECT": func(r api.Rule) string { return strings.Join(r.Subject, ",") }}, flags{
+	n := entityOf(eventlog.EntityRule, cells[api.Rule]{"SUBJECT": func(r api.Rule) string { return strings.Join(r.Subject, " ") }}, flags{
 		"subject":   repeated("subject", func(texts []string) (any, error) { return eventlog.Subjects(texts), nil }),
 		"cancel_on": repeated("cancel-on", readCancelOn),
 	})
@@ -200,6 +200,9 @@ func printTested(term *terminal, t api.RuleTested) error {
 		if e.Did == eventlog.DidCancel || e.Did == eventlog.DidReplace {
 			text += "it would cancel " + e.Item + " (key " + printable(e.Key) + ")\n"
 		}
+	}
+	if t.Paused {
+		term.note("the rule is paused, so it makes no items now: belfry rule resume ends that")
 	}
 	raw, err := json.Marshal(shown, lenient())
 	if err == nil {

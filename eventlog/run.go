@@ -22,6 +22,9 @@ type RunCreated struct {
 	Key               string   `json:"key,omitzero"`       // as of an item
 	Count             int      `json:"count,omitzero"`     // that of RetryOf
 	LedBy             []string `json:"led_by,omitzero"`    // likewise
+	// Rule and FirstKey are those of RetryOf. Only its code sees them, so that it does the same again.
+	Rule     RuleID `json:"rule,omitzero"`
+	FirstKey string `json:"first_key,omitzero"`
 	// Steps and Partial are what it keeps of RetryOf: see Journal.
 	Steps    []RunStep `json:"steps,omitzero"`
 	Partial  *RunStep  `json:"partial,omitzero"`

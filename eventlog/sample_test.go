@@ -82,6 +82,7 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, payloadOf{eventlog.EntityFunction, &eventlog.FunctionCreated{Name: "dump", FunctionSpec: eventlog.FunctionSpec{Code: "c", Version: 1, FileSizeLimit: limit}}})
 	payloads = append(payloads, ruleSamples(function)...)
 	payloads = append(payloads, stepSamples(function, head, end, failure, &retry)...)
+	payloads = append(payloads, payloadOf{eventlog.EntityRun, &eventlog.RunCreated{Run: "run_08", Name: "late", Function: function, RetryOf: "run_07", Rule: "rul_01", FirstKey: "backup"}})
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -332,7 +332,7 @@ func (job *Job) called(e *eventlog.Event, d *eventlog.RunCreated) {
 	l := job.Live
 	l.Name, l.Data, l.CreatedBy, l.RunningUser = d.Name, d.Data, e.Actor, eventlog.UserID(d.RunningUser)
 	l.Due, l.Retry, l.TimeZone, l.FirstDue = d.ScheduledFor, d.Retry, d.TimeZone, d.FirstScheduledFor
-	job.Key, l.Key, l.Count, l.LedBy = d.Key, d.Key, d.Count, d.LedBy
+	job.Key, l.Key, l.Rule, l.Count, l.LedBy = d.Key, cmp.Or(d.Key, d.FirstKey), d.Rule, d.Count, d.LedBy
 	job.RetryOf, job.Try, job.Runner = d.RetryOf, d.Try, l.Runner()
 	if l.CalledBy, l.Timeout = d.CalledBy, d.Timeout; d.CalledBy != nil {
 		job.Caller = d.CalledBy.Run

@@ -63,6 +63,7 @@ type RuleTested struct {
 	Why  string      `json:"why,omitzero"`
 	// Failed says that Why is an error, which the rule would count as a failure.
 	Failed  bool              `json:"failed,omitzero"`
+	Paused  bool              `json:"paused,omitzero"` // so it does none of this now
 	Effects []eventlog.Effect `json:"effects"`
 	// Subject and Event are what the rule's expressions saw.
 	Subject string         `json:"subject"`

@@ -61,7 +61,7 @@ func NewRetry(by By, in api.Call, of *projection.Job, run string) (Call, error) 
 	}
 	c.New = eventlog.RunCreated{
 		Name: of.Live.Name, Data: of.Live.Data, RunningUser: of.Live.Runner(), Retry: of.Live.Retry, RetryOf: of.RunID(), Try: of.Try || in.Try,
-		TimeZone: of.Live.TimeZone, FirstScheduledFor: cmp.Or(of.Live.FirstDue, of.RunDateTime), Timeout: of.Live.Timeout, Count: of.Live.Count, LedBy: of.Live.LedBy,
+		TimeZone: of.Live.TimeZone, FirstScheduledFor: cmp.Or(of.Live.FirstDue, of.RunDateTime), Timeout: of.Live.Timeout, Rule: of.Live.Rule, FirstKey: of.Live.Key, Count: of.Live.Count, LedBy: of.Live.LedBy,
 	}
 	c.New.Function, c.New.Automation = refsOf(of.Target)
 	data, err := parseData(in.Data)

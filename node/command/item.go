@@ -137,8 +137,9 @@ func NewUpdateItem(by By, request jsontext.Value) (Command, error) {
 		return CancelJob{By: by, ID: c.ID, IfRevision: c.IfRevision}, nil
 	case api.Queued, api.Processing, api.Completed, api.Failed:
 		return nil, api.Errorf(api.IllegalTransition, "status", "only Belfry sets status to %s: a caller may set it to Canceled", status)
+	default:
+		return nil, api.Errorf(api.Invalid, "status", "%s is not a status: a caller may set it to Canceled", show(string(status)))
 	}
-	return nil, api.Errorf(api.Invalid, "status", "%s is not a status: a caller may set it to Canceled", show(string(status)))
 }
 
 // item updates an item that was not yet claimed.

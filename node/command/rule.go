@@ -42,8 +42,9 @@ func (r *ruleDraft) created() eventlog.Payload {
 
 func (r *ruleDraft) check(_ By, old draft) []error {
 	was := before[ruleDraft](old)
+	language := languageFor(r.Subject)
 	errs := []error{
-		checkPatterns("subject", r.Subject), checkCondition("when", r.When), checkKeyTemplate("key", r.Key),
+		checkPatterns("subject", r.Subject), checkCondition("when", r.When, language), checkKeyTemplate("key", r.Key, language),
 		checkRange("after", r.After, 0, afterMax), checkRange("at_most_every", r.AtMostEvery, 0, afterMax),
 		checkTarget(&r.Function, &r.Automation, was.Function, was.Automation),
 		must(r.Again == eventlog.AgainReplace || r.Again == eventlog.AgainKeep || r.Again == eventlog.AgainAdd, api.Invalid, "again",
@@ -51,12 +52,13 @@ func (r *ruleDraft) check(_ By, old draft) []error {
 		must(len(r.CancelOn) <= api.RuleSubjectsMax, api.Invalid, "cancel_on", "cancel_on has %d entries: give at most %d", len(r.CancelOn), api.RuleSubjectsMax),
 	}
 	if r.Data != nil {
-		_, err := expression.NewData(string(*r.Data))
+		_, err := language.Data(string(*r.Data))
 		errs = append(errs, must(err == nil, api.Invalid, "data", "data: %v", err))
 	}
 	for n, c := range r.CancelOn {
 		field := fmt.Sprintf("cancel_on.%d.", n)
-		errs = append(errs, checkPatterns(field+"subject", c.Subject), checkCondition(field+"when", c.When), checkKeyTemplate(field+"key", c.Key))
+		language := languageFor(c.Subject)
+		errs = append(errs, checkPatterns(field+"subject", c.Subject), checkCondition(field+"when", c.When, language), checkKeyTemplate(field+"key", c.Key, language))
 	}
 	return errs
 }
@@ -65,22 +67,22 @@ func checkExpressionLength(field, text string) error {
 	return must(utf8.RuneCountInString(text) <= api.ExpressionLengthMax, api.Invalid, field, "%s has more than %d characters: shorten it", field, api.ExpressionLengthMax)
 }
 
-func checkCondition(field, text string) error {
+func checkCondition(field, text string, language expression.Language) error {
 	if err := checkExpressionLength(field, text); err != nil || text == "" {
 		return err
 	}
-	_, err := expression.NewCondition(text)
+	_, err := language.Condition(text)
 	return must(err == nil, api.Invalid, field, "%s is not a condition such as event.amount > 100: %v", field, err)
 }
 
-func checkKeyTemplate(field, text string) error {
-	if err := checkExpressionLength(field, text); err != nil {
+func checkKeyTemplate(field, text string, language expression.Language) error {
+	if err := firstError(checkExpressionLength(field, text), checkBraces(field, text)); err != nil {
 		return err
 	}
 	if err := checkKey(text); err != nil && !strings.Contains(text, "{{") {
 		return api.InField(err, field)
 	}
-	_, err := expression.NewTemplate(text)
+	_, err := language.Template(text)
 	return must(err == nil, api.Invalid, field, "%s: %v", field, err)
 }
 
@@ -88,6 +90,9 @@ func (r *ruleDraft) resolve(who runner, state *projection.State, old draft) erro
 	was := before[ruleDraft](old)
 	if len(r.CancelOn) > 0 && r.Key == "" { // not in check: an update may change either field
 		return api.Errorf(api.Invalid, "key", "cancel_on finds items by their key, which is missing: give one, such as lead/{{ event.id }}")
+	}
+	if err := checkCanMatch(&r.RuleSpec); err != nil {
+		return err
 	}
 	if err := resolveTarget(state, &r.Function, &r.Automation, was.Function, was.Automation); err != nil {
 		return err

@@ -42,6 +42,9 @@ func checkPatterns(field string, patterns eventlog.Subjects) error {
 		if err := checkWords(field, pattern); err != nil {
 			return err
 		}
+		if strings.Contains(pattern, ",") {
+			return api.Errorf(api.Invalid, field, "%s has a comma: give several subjects as a list, or repeat the flag", show(pattern))
+		}
 		words := strings.Split(pattern, ".")
 		for n, word := range words {
 			if strings.ContainsAny(word, "*>") && word != "*" && (word != ">" || n < len(words)-1) {

@@ -55,6 +55,7 @@ func (t Trial) Answer(state *projection.State, site string) (api.RuleTested, err
 	}
 	h.hear([]*projection.Rule{rule})
 	answer := api.RuleTested{Why: h.why, Subject: h.subject, Event: h.data, Effects: h.effects}
+	answer.Paused = t.draft == nil && !bool(state.Rule(rule.ID).Active)
 	for n := range h.effects {
 		switch effect := &h.effects[n]; effect.Did {
 		case eventlog.DidCreate:

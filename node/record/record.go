@@ -68,8 +68,8 @@ func rule(of *projection.Rule, state *projection.State) *api.Rule {
 	return r
 }
 
-// RuleOf is the rule that made a job. It is empty for other jobs, and has no name if the rule was deleted.
-func RuleOf(job *projection.Job, names *projection.State) eventlog.Ref {
+// ruleOf is the rule that made a job. It is empty for other jobs, and has no name if the rule was deleted.
+func ruleOf(job *projection.Job, names *projection.State) eventlog.Ref {
 	if r := names.Rule(job.Rule); r != nil {
 		return eventlog.Ref{ID: r.ID, Name: r.Name}
 	}
@@ -133,7 +133,7 @@ func Item(job *projection.Job, names *projection.State) *api.Item {
 	l := job.Live
 	r := &api.Item{Meta: meta(job), Status: api.Status(job.Status.String()), ItemSpec: l.ItemSpec, RunningUser: userRef(names, l.Runner())}
 	r.Function, r.Automation = Target(names, job.Target)
-	r.Data, r.Finished, r.Rule = orEmpty(l.Data), finished(job), RuleOf(job, names)
+	r.Data, r.Finished, r.Rule = orEmpty(l.Data), finished(job), ruleOf(job, names)
 	if l.Run != nil {
 		r.Run, r.Started = eventlog.RunOfItem(job.ID), started(job, l.Run)
 		r.Result, r.Error, r.Waiting = l.Run.Result, l.Run.Error, Waiting(job)
@@ -209,7 +209,7 @@ func Run(job *projection.Job, names *projection.State) *api.Run {
 		Meta: meta(job), Source: SourceOf(job), Manual: l.Manual,
 		ScheduledFor: job.RunDateTime, Status: api.Status(job.Status.String()), Attempt: run.Attempt,
 		FunctionVersion: cmp.Or(job.Pinned(), run.Ended.FunctionVersion), Data: orEmpty(l.Data),
-		RunningUser: userRef(names, l.Runner()), RetryOf: job.RetryOf, Try: job.Try, Key: job.Key, Rule: RuleOf(job, names), Executor: run.Executor,
+		RunningUser: userRef(names, l.Runner()), RetryOf: job.RetryOf, Try: job.Try, Key: job.Key, Rule: ruleOf(job, names), Executor: run.Executor,
 		Started: started(job, run), Finished: finished(job), LatenessMS: run.Lateness, RetryAt: run.RetryAt,
 		Result: run.Result, Error: run.Error,
 		Logs: append([]eventlog.LogLine{}, run.Ended.Logs...), LogsTruncated: run.Ended.LogsTruncated,

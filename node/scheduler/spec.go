@@ -15,13 +15,16 @@ func SpecOf(state *projection.State, job *projection.Job, f *projection.Function
 	spec := wire.RunSpec{
 		Run: job.RunID(), Attempt: job.Live.Run.Attempt, Source: wire.Source(record.SourceOf(job)),
 		ScheduledFor: job.RunDateTime.Std(), FirstScheduledFor: job.Live.FirstDue.Std(), TimeZone: job.Live.TimeZone,
-		Key: projection.FamilyOf(job.Key), Rule: record.RuleOf(job, state).Name, Count: job.Live.Count,
+		Key: projection.FamilyOf(job.Live.Key), Count: job.Live.Count,
 		Function: f.ID, FunctionName: f.Name, Version: f.Version,
 		User: user, UserID: u.ID, Data: job.Live.Data,
 		TimeoutMS: time.Duration(job.Live.TimeoutOr(f.Timeout)).Milliseconds(), MaxAttempts: lastAttempt(job, f), MemoryLimit: int64(f.MemoryLimit),
 		Fresh: f.Isolation == eventlog.IsolationFresh, Sandbox: string(f.Sandbox),
 		CPULimitMS:   time.Duration(f.CPULimit).Milliseconds(),
 		ProcessLimit: f.ProcessLimit, FileLimit: f.FileLimit, FileSizeLimit: int64(f.FileSizeLimit), OutputLimit: int64(f.OutputLimit), Env: f.Env,
+	}
+	if r := state.Rule(string(job.Live.Rule)); r != nil {
+		spec.Rule = r.Name
 	}
 	if spec.Data == nil {
 		spec.Data = []byte("{}")

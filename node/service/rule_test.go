@@ -109,6 +109,11 @@ func TestABadRuleIsRefused(t *testing.T) {
 		` + rule + `[` + strings.Repeat(`"a",`, 20) + `"a"]} => invalid subject
 		` + rule + `"a","when":"amount > 1"} => invalid when
 		` + rule + `"a","key":"{{ event.id"} => invalid key
+		` + rule + `"a,b"} => invalid subject
+		` + rule + `"a","key":"lead/{event.id}"} => invalid key
+		` + rule + `"a.b","key":"k","cancel_on":[{"subject":"a.*"}]} => invalid cancel_on
+		` + rule + `"belfry.feed.run.*.failed","when":"event.triger.name == 'a'"} => invalid when
+		` + rule + `"belfry.feed.run.*.failed","data":{"a":"{{ event.error.text }}"}} => invalid data
 		` + rule + `"a","key":"a*"} => invalid key
 		` + rule + `"a","data":[1]} => invalid data
 		` + rule + `"a","data":{"a":"{{ now() }}"}} => invalid data

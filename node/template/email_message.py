@@ -43,7 +43,7 @@ def compose(data: dict[str, Any]) -> str:
         lines += [f"{name}: {value if isinstance(value, str) else json.dumps(value, ensure_ascii=False)}"[:500]
                   for name, value in data.items() if name != "text"]
     if (run.count or 1) > 1:
-        lines[0] += f" (and {(run.count or 1) - 1} more)"
+        lines[0] += f" (and {(run.count or 1) - 1} more for this rule)"
     return "\n".join(line for line in lines if line)
 
 

@@ -147,10 +147,12 @@ func (r *manualReader) hearsOfTheBackup() {
 	r.types(fails, "")
 	r.hears(`^/slack .*"failures: backup failed\\nOSError: &lt;disk&gt; is full\\n.* UTC\\nhttp://.*/runs/run_`)
 	r.types(fails+"; "+fails+"; belfry item update --key failures --in 0s", "")
-	r.hears(`"failures: backup failed, 2 times in a row \(and 1 more\)\\n`)
+	r.hears(`"failures: backup failed, 2 times in a row \(and 1 more for this rule\)\\n`)
 
 	r.types(`belfry rule update "backup late" --after 1s && belfry trigger run backup --wait`, "")
 	r.hears(`"backup late: backup has not succeeded for 1s\\nLast success: `)
+	r.types("belfry run get --key backup --wait && belfry run retry --key backup --wait", "")
+	r.hears(`"backup late: backup has not succeeded for 1s\\nLast success: `) // a repetition says the same
 }
 
 // The commands and the rules of node/rules.md work as printed.
