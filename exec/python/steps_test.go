@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"os"
 	"strings"
 	"testing"
 	"time"
@@ -25,9 +24,9 @@ type lasting struct {
 	storing func(context.Context) // if set, it is called before a step is stored
 }
 
-// openForSteps returns a runtime. BELFRY_TEST_PYTHON names another Python than python3: they differ in how they note a try.
+// openForSteps returns a runtime. Versions of Python differ in how they note a try, so run "make pythons", too.
 func openForSteps(t *testing.T) *python.Runtime {
-	return open(t, python.Config{Python: os.Getenv("BELFRY_TEST_PYTHON"), Secrets: map[string]string{"TOKEN": "hunter2-xyzzy"}})
+	return open(t, python.Config{Secrets: map[string]string{"TOKEN": "hunter2-xyzzy"}})
 }
 
 // newLasting makes a run of some code, or of the body of execute.
