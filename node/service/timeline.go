@@ -158,19 +158,12 @@ func (t *timeline) due(row *timelineRow, at eventlog.Time, count int) {
 	}
 }
 
-// queued adds the next start of a job to a row, if its time is known.
-func (t *timeline) queued(row *timelineRow, job *projection.Job) {
-	if !job.WaitsWithoutEnd() {
-		t.due(row, job.Live.Due, 1)
-	}
-}
-
 func (t *timeline) seeItem(job *projection.Job) bool {
-	if job.Status == projection.Queued && t.shows("", job.Target) {
+	if job.Status == projection.Queued && job.Waiting() == nil && t.shows("", job.Target) {
 		if job.RunDateTime < t.Until {
 			t.DueItems++
 		}
-		t.queued(t.row(job.Target), job)
+		t.due(t.row(job.Target), job.Live.Due, 1)
 	}
 	return true
 }
@@ -189,8 +182,10 @@ func (t *timeline) seeRun(job *projection.Job) bool {
 	row := t.row(cmp.Or(job.Trigger, job.Target))
 	switch job.Status {
 	case projection.Queued:
-		if job.Kind != projection.KindItem {
-			t.queued(row, job)
+		if job.Waiting() != nil { // it has started, and its wait may have no end
+			row.Waiting++
+		} else if job.Kind != projection.KindItem {
+			t.due(row, job.Live.Due, 1)
 		}
 	case projection.Processing:
 		t.Running++
@@ -229,12 +224,12 @@ func (t *timeline) addEnded(row *timelineRow, job *projection.Job, at eventlog.T
 	}
 }
 
-// rank orders rows: those with a run that goes on or has failed, then those that start again.
+// rank orders rows: those with a run that goes on or has failed, then those that start again or wait.
 func (r *timelineRow) rank() int {
 	switch {
 	case r.urgent:
 		return 0
-	case r.Next != 0:
+	case r.Next != 0, r.Waiting > 0:
 		return 1
 	}
 	return 2
