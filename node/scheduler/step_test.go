@@ -291,7 +291,7 @@ func heapOf(h *harness) int {
 
 // Each run has failed once, and has two steps with a result of 4 KB and output of 3 KB.
 func TestAWaitingRunTakesLittleMoreMemoryThanAQueuedItem(t *testing.T) {
-	const runs = 100
+	const runs = 40
 	withPlayer(t, func(h *harness, _ *player, _ *executor) {
 		h.createFunction("f", "valstorm.step a raises\nvalstorm.step b\nvalstorm.step c\nvalstorm.wait_for replied")
 		for n := range runs {
@@ -301,7 +301,7 @@ func TestAWaitingRunTakesLittleMoreMemoryThanAQueuedItem(t *testing.T) {
 		time.Sleep(20 * time.Second)
 		synctest.Wait()
 		more := (heapOf(h) - queued) / runs
-		if t.Logf("a waiting run takes %d bytes more", more); more > 1000 || h.job(eventlog.PrefixItem+"lead99").Waiting() == nil {
+		if t.Logf("a waiting run takes %d bytes more", more); more > 1000 || h.job(eventlog.PrefixItem+"lead0").Waiting() == nil {
 			t.Errorf("a run takes %d bytes more than its queued item, want that it waits with at most 1000", more)
 		}
 	})

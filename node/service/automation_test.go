@@ -52,7 +52,8 @@ func TestARunWaitsForSignals(t *testing.T) {
 			run.signal {"id":"$r","name":"yes","data":"`+strings.Repeat("x", api.SignalBytesMax)+`"} => too_large data`+
 			strings.Repeat("\n"+`run.signal {"id":"$r","name":"other","data":"`+strings.Repeat("x", 60_000)+`"}`, 4)+`
 			run.signal {"id":"$r","name":"other","data":"`+strings.Repeat("x", 60_000)+`"} => too_large
-			run.signal {"id":"$r","name":"yes","data":"`+strings.Repeat("x", 60_000)+`"} => {"id":"$r"}`),
+			run.signal {"id":"$r","name":"yes","data":"`+strings.Repeat("x", 60_000)+`"} => {"id":"$r"}
+			wait 1s`),
 		"it goes on when its rule is paused and deleted": ask + `rule.create {"name":"r","subject":"lead","key":"k","automation":"ask"} => {"id":"$rule"}
 			message.send {"subject":"lead"}
 			wait 1s
