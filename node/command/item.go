@@ -137,6 +137,7 @@ func NewUpdateItem(by By, request jsontext.Value) (Command, error) {
 		return CancelJob{By: by, ID: c.ID, IfRevision: c.IfRevision}, nil
 	case api.Queued, api.Processing, api.Completed, api.Failed:
 		return nil, api.Errorf(api.IllegalTransition, "status", "only Belfry sets status to %s: a caller may set it to Canceled", status)
+	case api.Waiting, api.Skipped: // only steps have them
 	}
 	return nil, api.Errorf(api.Invalid, "status", "%s is not a status: a caller may set it to Canceled", show(string(status)))
 }
