@@ -128,6 +128,11 @@ func TestAnAutomationRunsItsSteps(t *testing.T) {
 			run.signal {"id":"$c","name":"go"}
 			wait 1s
 			run.get {"id":"$again"} => {"status":"Completed","result":[null,{"name":"go"}],"steps":[{"name":"a","attempt":0},{"status":"Completed"}]}`,
+	})
+}
+
+func TestNoUserSlipsCodeIntoTheAutomationOfAnother(t *testing.T) {
+	tell(t, map[string]story{
 		"a name does not stand in for an id": ask + `bob:function.create {"name":"$ask","code":"pass"}
 			automation.create {"name":"a","steps":[{"name":"a","automation":"ask"}]}
 			automation.run {"id":"a"} => {"id":"$r"}
