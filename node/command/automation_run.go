@@ -107,7 +107,7 @@ func (r AutomationRun) begin(step *eventlog.Step, before []eventlog.Step, scope 
 		if err == nil {
 			runs, err = condition.Holds(scope)
 		}
-		if err != nil && !expression.IsMissing(err) {
+		if err != nil {
 			return false, fmt.Errorf("when: %w", err)
 		}
 		if !runs {

@@ -86,7 +86,7 @@ func TestAnAutomationRunsItsSteps(t *testing.T) {
 	tell(t, map[string]story{
 		"data and conditions know the run and earlier steps": run(`{"name":"first wait","wait":{"signal":["go"]}},
 			{"name":"no","when":"steps['first wait'].result == nil","function":"hello"},
-			{"name":"missing","when":"data.absent.field == 1","function":"hello"},
+			{"name":"missing","when":"data.absent?.field == 1","function":"hello"},
 			{"name":"yes","when":"steps.no.status == 'Skipped'","function":"hello","data":{"n":"{{ steps['first wait'].result.data }}","text":"{{ user.id }} {{ run.key }} {{ data.to }}"}}`,
 			`{"to":"ann"}`).oneLine() + `run.signal {"key":"k","name":"go","data":7}
 			wait 1s
@@ -109,6 +109,8 @@ func TestAnAutomationRunsItsSteps(t *testing.T) {
 		"an expression that cannot be evaluated fails its step": run(`{"name":"a","function":"hello","each":"data.n","continue_on_error":true},
 			{"name":"b","when":"steps.a.error.type == 'InvalidStep'","function":"hello","data":{"x":"{{ data.absent }}"}},{"name":"c","wait":{"for":"1s"}}`, `{"n":1}`).oneLine() +
 			`run.get {"id":"$r"} => {"status":"Failed","attempt":1,"steps":[{"error":{"message":"each: …"}},{"error":{"message":"data: …"}}]}`,
+		"so does a condition with a missing field": run(`{"name":"a","function":"hello","when":"data.absent == 1"}`, `{}`) +
+			`run.get {"id":"$r"} => {"status":"Failed","steps":[{"error":{"message":"when: there is no data.absent"}}]}`,
 		"each over an empty list": run(`{"name":"a","function":"hello","each":"[]"}`, `{}`) + `run.get {"id":"$r"} => {"status":"Completed","result":[]}`,
 		"a run keeps the steps with which it started": run(`{"name":"a","wait":{"for":"10s"}},{"name":"b","wait":{"for":"10s"}}`, `{}`) +
 			`automation.update {"id":"$a","steps":[{"name":"other","wait":{"for":"1h"}}]}

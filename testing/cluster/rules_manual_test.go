@@ -151,6 +151,9 @@ func (r *manualReader) hearsOfTheBackup() {
 
 	r.types(`belfry rule update "backup late" --after 1s && belfry trigger run backup --wait`, "")
 	r.hears(`"backup late: backup has not succeeded for 1s\\nLast success: `)
+	r.mu.Lock()
+	r.received = nil
+	r.mu.Unlock()
 	r.types("belfry run get --key backup --wait && belfry run retry --key backup --wait", "")
 	r.hears(`"backup late: backup has not succeeded for 1s\\nLast success: `) // a repetition says the same
 }

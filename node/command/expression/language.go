@@ -72,9 +72,3 @@ func (l *List) Elements(s *Scope) ([]any, error) {
 	}
 	return nil, errors.New("it does not give a list")
 }
-
-// IsMissing says whether an error is a *MissingError.
-func IsMissing(err error) bool {
-	_, missing := errors.AsType[*MissingError](err)
-	return missing
-}

@@ -372,6 +372,7 @@ export interface RuleTested {
   item?: TestedItem
   why?: string
   failed?: boolean
+  paused?: boolean
   effects: Effect[]
   subject: string
   event: unknown
