@@ -13,6 +13,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
@@ -197,7 +198,7 @@ func (u *upgrade) single() {
 	p.Start()
 	mustRun(u.t, p, "function", "create", "--name", "f", "--file", tempFile(u.t, "f.py", "def execute(current_user, **kwargs):\n    return 1\n"))
 	mustRun(u.t, p, "trigger", "create", "--name", "each second", "--cron", "* * * * * *", "--function", "f")
-	mustRun(u.t, p, "item", "create", "--name", "a", "--in", "1s", "--function", "f")
+	mustRun(u.t, p, "item", "create", "--name", "a", "--at", time.Now().Add(time.Second).UTC().Format(time.RFC3339Nano), "--function", "f") // former nodes refuse --in
 	if err := p.Stop(); err != nil {
 		u.t.Fatal(err)
 	}
