@@ -88,10 +88,13 @@ func (f *effects) judge(l *Job, was before, e *Event, p *promise) (ledBy []strin
 	case p != nil:
 		ledBy = joined(p.of.ledBy, p.rule.self)
 		f.judgePromised(l, was, e, p, ledBy)
-	case d.Rule != "" || e.verb == "updated" && d.Count != 0 || f.isCancelOfRule(l, was, e):
+	case d.Rule != "" && d.Rule != f.jobs.get(d.RetryOf).from().firstRule() || e.verb == "updated" && d.Count != 0 || f.isCancelOfRule(l, was, e):
 		f.findings.fail("M1", e.place(), "%s of %s at %d is the work of a rule, and no message before it has that effect", e.Type, l.ID, e.Seq)
 		return d.LedBy
 	case e.verb == "created":
+		if d.Rule != "" {
+			l.ensureOrigin().repeatsRule = d.Rule
+		}
 		if inherited := f.jobs.get(d.parent()).from().ledBy; inherited != nil {
 			l.ensureOrigin().ledBy = inherited
 		}

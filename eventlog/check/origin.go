@@ -10,6 +10,8 @@ type origin struct {
 	key   string
 	rule  *rule // that has made the item
 	count int   // for how many messages it stands
+	// repeatsRule is the id of the rule that has made the first item of a repeated run.
+	repeatsRule string
 	// ledBy are the ids of the rules that led to it, by the judge's own account. Jobs share the list, so it is read-only.
 	ledBy []string
 	// spacing is how long after the last start with its key it may start. It is 0 after a caller has moved the item.
@@ -29,6 +31,14 @@ func (l *Job) from() origin {
 		return origin{}
 	}
 	return *l.origin
+}
+
+// firstRule returns the id of the rule that a repetition of the job may name; "" if there is none.
+func (o origin) firstRule() string {
+	if o.rule != nil {
+		return o.rule.id
+	}
+	return o.repeatsRule
 }
 
 // Key returns the key of an item or a run; "" if it has none.

@@ -137,7 +137,7 @@ func (g *ruleLog) addAlarms() {
 	g.named["scheduled failed"] = g.named[next+" failed"]
 	g.named["scheduled failed"].envelope["id"] = "scheduled failed"
 	g.put("repeated", "run.created", "run_again", attemptOf("run_again", 20, 0).with(fields{
-		"function": functionRef, "running_user": "admin", "retry_of": "run_e", "led_by": []string{rule},
+		"function": functionRef, "running_user": "admin", "retry_of": "run_e", "rule": rule, "led_by": []string{rule},
 	}))
 	g.put("repeated claimed", "run.claimed", "run_again", claimOf("run_again", 20, 1))
 	g.put("repeated failed", "run.failed", "run_again", attemptOf("run_again", 20, 1))
