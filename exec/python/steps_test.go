@@ -216,7 +216,7 @@ func TestAWaitSaysWhatItIsFor(t *testing.T) {
 		`call("f", {"a": 1}, name="first")`:      `call first  [] f {"a":1}`,
 		`call_each("f", iter([{"a": 1}, None]))`: `call_each f  [] f {"a":1} f null`,
 		`sleep("tomorrow")`:                      "ValueError", `sleep(float("nan"))`: "ValueError", `wait_for()`: "TypeError", `call("f", [1])`: "TypeError",
-		`call("f", {"a": {1}})`: "TypeError", `step("a", 1)`: "TypeError", `step("a\nb", int)`: "ValueError",
+		`call("f", {"a": {1}})`: "TypeError", `step("a", 1)`: "TypeError", `step("a\nb", int)`: "ValueError", `wait_for("yes", "3d")`: "TypeError",
 	} {
 		o, _ := run(t, r, jobFor("from datetime import datetime, timedelta\nimport valstorm\nvalstorm."+call))
 		got := fmt.Sprint(o.Kind)
@@ -246,6 +246,12 @@ func TestSignalsAndCallsReachTheCode(t *testing.T) {
 	}
 	l.store(*l.Partial)
 	l.want(`completed [[7,null],[null,"KeyError"]]`)
+}
+
+func TestResultsOfCallsAreNotHandedToAnotherList(t *testing.T) {
+	l := newLasting(t, openForSteps(t), "valstorm.call_each('f', [{'n': 0}, {'n': 1}])")
+	l.store(wire.Step{Name: "f", Kind: "call_each", Result: jsontext.Value(`[7,8,9]`)})
+	l.want("failed ReplayDiffers")
 }
 
 func TestRetryAndFailWorkWithinAStep(t *testing.T) {

@@ -63,6 +63,9 @@ func NewRetry(by By, in api.Call, of *projection.Job, run string) (Call, error) 
 		Name: of.Live.Name, Data: of.Live.Data, RunningUser: of.Live.Runner(), Retry: of.Live.Retry, RetryOf: of.RunID(), Try: of.Try || in.Try,
 		TimeZone: of.Live.TimeZone, FirstScheduledFor: cmp.Or(of.Live.FirstDue, of.RunDateTime), Timeout: of.Live.Timeout, Rule: of.Live.Rule, FirstKey: of.Live.Key, Count: of.Live.Count, LedBy: of.Live.LedBy,
 	}
+	if of.Live.Lasting != nil { // signals come by key
+		c.New.Key = projection.FamilyOf(of.Live.Key)
+	}
 	c.New.Function, c.New.Automation = refsOf(of.Target)
 	data, err := parseData(in.Data)
 	if data != nil {
@@ -103,6 +106,9 @@ func (c Call) decide(state *projection.State) ([]eventlog.Event, error) {
 	}
 	created.Run, created.ScheduledFor = c.Run, c.Now
 	created.Name = cmp.Or(created.Name, created.Function.Name+created.Automation.Name)
+	if created.RetryOf != "" && len(state.OpenFamily(created.Key)) > 0 {
+		created.Key = ""
+	}
 	events, _, err := c.freeKey(state, keyed{id: c.Run, key: created.Key, again: c.Again, differs: func(open *projection.Job) []string {
 		asked := draftOfItem(open)
 		asked.Function, asked.Automation, asked.Data, asked.RunningUser = created.Function, created.Automation, created.Data, eventlog.UserID(created.RunningUser)

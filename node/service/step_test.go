@@ -221,6 +221,18 @@ func TestKeepStepsDropsOnlyTheFailureAtTheEnd(t *testing.T) {
 	})
 }
 
+func TestARepeatedRunWithStepsTakesSignalsByItsKey(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.id = r.must("a", "function.run", "", `{"id":"hello","key":"ann"}`)
+		r.claim()
+		r.sleep()
+		r.tell(`run.cancel {"id":"$r"} => {"status":"Canceled"}`)
+		r.tell(`run.retry {"id":"$r","keep_steps":true} => {"key":"ann"}`)
+		r.tell(`run.retry {"id":"$r"} => {"key":null}`) // it is taken
+		r.tell(`run.signal {"key":"ann","name":"yes"} => {"status":"Queued"}`)
+	})
+}
+
 func TestASignalAfterTheTimeoutCountsUntilTheRunGoesOn(t *testing.T) {
 	withRunByHand(t, func(r *byHand) {
 		r.claim()

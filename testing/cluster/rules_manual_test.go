@@ -154,7 +154,7 @@ func (r *manualReader) hearsOfTheBackup() {
 	r.mu.Lock()
 	r.received = nil
 	r.mu.Unlock()
-	r.types("belfry run get --key backup --wait && belfry run retry --key backup --wait", "")
+	r.types("belfry run logs --key backup --follow && belfry run retry --key backup --wait", "")
 	r.hears(`"backup late: backup has not succeeded for 1s\\nLast success: `) // a repetition says the same
 }
 

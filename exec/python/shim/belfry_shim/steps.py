@@ -93,6 +93,10 @@ class Steps:
             raise RuntimeError("only the main thread can wait: call %s there" % wait["kind"])
         name, stored = self._find(attempt, name, wait["kind"])
         if stored:
+            results = stored.get("result")
+            if stored["kind"] == "call_each" and results is not None and len(results) != len(wait["calls"]):
+                now = "gives it %d data in place of %d" % (len(wait["calls"]), len(results))
+                self._fail(attempt, "ReplayDiffers", _differs(stored, now))
             return stored
         partial = attempt.partial
         if partial and partial["name"] == name and len(partial["result"]) == len(wait.get("calls", ())):

@@ -95,6 +95,8 @@ def wait_for(*signals: str, timeout: str | float | timedelta | datetime | None =
     as for sleep. A signal that came earlier is kept until a wait_for takes it."""
     if not signals:
         raise TypeError('wait_for takes the names of signals, such as wait_for("approved", timeout="2d")')
+    if len(signals) > 1 and isinstance(signals[-1], str) and re.fullmatch("(%s)+" % _PART, signals[-1], re.ASCII):
+        raise TypeError('"%s" would be the name of a signal: write timeout="%s"' % (signals[-1], signals[-1]))
     name = "wait for " + " or ".join(_name(signal, "a signal") for signal in signals)
     end = {} if timeout is None else _end(timeout)
     signal = _result(_running().wait(name[:NAME_MAX], {"kind": "wait_for", "signals": signals, **end}))
