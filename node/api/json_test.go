@@ -30,6 +30,7 @@ func samples() []any {
 		api.Failures{}, api.FailuresView{}, api.Failure{}, api.ResolvedFailure{}, api.Resolve{}, api.RetryMany{}, api.RetriedMany{},
 		api.FunctionTemplate{}, api.FunctionTemplates{}, api.TemplatesInput{}, api.Message{}, api.Messages{}, api.Sent{}, api.SentMany{},
 		api.Rule{}, api.RuleInput{}, api.RuleTest{}, api.RuleTested{}, api.TestedItem{},
+		api.WaitInput{}, api.RunStep{}, api.Wait{}, api.Signal{}, api.Skip{},
 		api.Stats{}, api.StatsView{}, api.StatsStep{}, api.StatsSum{},
 		api.Timeline{}, api.TimelineView{}, api.TimelineRow{}, api.TimelineRuns{}, api.TimelineRunning{}, api.TimelineStarts{},
 		api.Trigger{}, api.TriggerInput{}, api.TriggerList{}, api.TriggerRun{}, api.User{}, api.UserInput{},

@@ -152,7 +152,7 @@ func (r *manualReader) hearsOfTheBackup() {
 	r.types(`belfry rule update "backup late" --after 1s && belfry trigger run backup --wait`, "")
 	r.hears(`"backup late: backup has not succeeded for 1s\\nLast success: `)
 	r.mu.Lock()
-	r.received = nil
+	r.received = slices.DeleteFunc(r.received, func(text string) bool { return strings.Contains(text, "backup late") })
 	r.mu.Unlock()
 	r.types("belfry run logs --key backup --follow && belfry run retry --key backup --wait", "")
 	r.hears(`"backup late: backup has not succeeded for 1s\\nLast success: `) // a repetition says the same
