@@ -62,12 +62,15 @@ RACE_TIMES ?= 1
 race: export GORACE ?= atexit_sleep_ms=50
 # make lint runs go vet.
 RACE := $(GO) test -race -vet=off -count=$(RACE_TIMES) -timeout 45m
-race: ## run all tests with the race detector, RACE_TIMES (1) times
-	$(RACE) -cpu 1 $$($(GO) list ./... | grep -vxF "$$($(GO) list $(TIMED) ./testing/cluster)")
+# These simulate months, which takes four times as long with the race detector. sim-short runs them without it.
+CALENDAR := '^(TestAYear|TestLeapDays|TestLongOutages)$$'
+race: ## run the tests with the race detector, RACE_TIMES (1) times
+	$(RACE) -cpu 1 -skip $(CALENDAR) $$($(GO) list ./... | grep -vxF "$$($(GO) list $(TIMED) ./testing/cluster)")
 	$(RACE) -parallel 5 ./testing/cluster
 	$(RACE) -cpu 1 -p 1 $(TIMED)
 
-sim-short: # 300 simulated clusters
+sim-short: # 300 simulated clusters, and the calendar up to the first change of the clocks
+	WHOLE_DAYS=100 $(GO) test -count=1 -vet=off -run $(CALENDAR) ./testing/sim
 	$(MAKE) --no-print-directory sim SIM_SEED=1 SIM_SEEDS=300
 
 chaos-short: # one minute of chaos; the tests of damaged files are part of race

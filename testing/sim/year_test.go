@@ -7,7 +7,6 @@ import (
 	"github.com/belfryhq/belfry/eventlog/check"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/setting"
-	"github.com/belfryhq/belfry/testing/sim"
 )
 
 const day = 24 * time.Hour
@@ -73,11 +72,7 @@ func (w *simulatedNode) checkRan(v *check.Verdict, item string, at time.Time) {
 // leap day, weekdays at nine in Berlin, and a day that is 300 days ahead. WHOLE_DAYS sets another length.
 func TestAYear(t *testing.T) {
 	setting.Long(t)
-	days := 367 // a leap year and a day
-	if sim.Race {
-		days = 100
-	}
-	days = setting.Number(t, "WHOLE_DAYS", days)
+	days := setting.Number(t, "WHOLE_DAYS", 367) // a leap year and a day
 	simulate(t, day, func(w *simulatedNode) {
 		from := time.Now()
 		w.function()
