@@ -120,6 +120,8 @@ func (ids storyIDs) fits(got, want any) bool {
 // checkStates fails the test unless two nodes have the same state, byte for byte.
 func (c *testCluster) checkStates(one, other string) {
 	c.t.Helper()
+	// After its last answer the leader may decide more, such as the step of an automation. Its state is ahead until that is stored.
+	shortPause()
 	of := func(node string) (parts [eventlog.Partitions][]byte) {
 		_, err := c.nodes[node].cfg.Scheduler.Read(c.t.Context(), func(st *projection.State) {
 			for p := range parts {
