@@ -1,6 +1,6 @@
-// What needs attention: failures, each with all its runs, and paused schedules.
+// What needs attention: failures, each with all its runs, rules that fail, and paused schedules.
 import { useState } from "preact/hooks"
-import { ask, type Page, type Trigger } from "../api"
+import { ask, askAll, type Page, type Rule, type Trigger } from "../api"
 import { useSteady } from "../list"
 import { useAnswer } from "../live"
 import { Action, count, Empty, say, When } from "../parts"
@@ -10,10 +10,15 @@ import { askResume } from "./schedule-actions"
 import type { Failure, FailuresView, ResolvedFailure } from "../records"
 
 const shownMax = 8
+const ruleErrorShown = 24 * 60 * 60 * 1000 // ms
+
+/** A change of the rule after its error may have mended it. */
+const fails = (r: Rule) => !!r.last_error_date && r.last_error_date >= r.modified_date && Date.now() - Date.parse(r.last_error_date) < ruleErrorShown
 
 export function Attention() {
   const answer = useAnswer<FailuresView>("run.failures", {}, ["run", "item", "trigger", "function"])
   const paused = useAnswer<Page<Trigger>>("trigger.list", { active: false, limit: shownMax }, ["trigger"])
+  const rules = useAnswer<Page<Rule>>("rule.list", {}, ["rule", "message"], askAll).value?.records.filter(fails) ?? []
   const [again, setAgain] = useState<Failure>()
   const { more = 0, resolved } = answer.value ?? {}
   const failures = useSteady(answer.value?.failures, shownMax), done = useSteady(resolved)
@@ -22,13 +27,18 @@ export function Attention() {
     {failures.rows.map(of => isOpen(of) ? <FailedLine key={of.id} of={of} again={() => setAgain(of)} /> : <OverLine key={of.id} of={of} by={resolved?.find(one => one.id === of.id)?.resolved_by} />)}
     {failures.more > 0 && <p><button type="button" class="link text" onClick={failures.showAll}>Show {failures.more} more</button></p>}
     {!failures.more && more > 0 && <p class="soft">{count(more, "older failure")} will follow when some of these are done.</p>}
+    {rules.slice(0, shownMax).map(r => <div class="line" key={r.id}>
+      <a href={"/rules/" + r.id} data-row>{r.name}</a><small><When at={r.last_error_date} away={false} seconds={false} /></small>
+      <small class="bad why" title={r.last_error}>The rule made no item: {r.last_error}</small>
+    </div>)}
+    {rules.length > shownMax && <p><a class="text" href="/rules">All rules</a></p>}
     {paused.value?.records.map(t => <div class="line" key={t.id}>
       <a href={"/schedules/" + t.id} data-row>{t.name}</a><small><When at={t.modified_date} away={false} seconds={false} /></small>
       <small>paused by {t.modified_by}{t.pause_reason && `: “${t.pause_reason}”`}</small>
       <Action act={() => askResume([t])}>Resume…</Action>
     </div>)}
     {paused.value?.next && <p><a class="text" href="/schedules?name=paused">All paused schedules</a></p>}
-    {!failures.listed.size && !paused.value?.records.length && <Empty answer={answer.value ? paused : answer} what="">Nothing. All is well.</Empty>}
+    {!failures.listed.size && !rules.length && !paused.value?.records.length && <Empty answer={answer.value ? paused : answer} what="">Nothing. All is well.</Empty>}
     {done.rows.length > 0 && <details class="later"><summary>{count(done.listed.size, "failure")} done</summary>
       {done.rows.map(of => <ResolvedLine key={of.id} of={of} over={!done.listed.has(of.id)} />)}</details>}
     {again && <RunAgain id={again.run} name={again.name} close={() => setAgain(undefined)} />}
