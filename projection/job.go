@@ -2,6 +2,7 @@ package projection
 
 import (
 	"cmp"
+	"math"
 
 	"github.com/go-json-experiment/json/jsontext"
 
@@ -60,7 +61,7 @@ type Job struct {
 	// Failure is the same for runs that failed with the same error, and 0 for all others.
 	Failure uint32 `cbor:"21,keyasint,omitempty"`
 	// Took is how many milliseconds the last attempt took that has ended, at least 1. It is 0 if the code did not start,
-	// or its executor was lost.
+	// or its executor was lost. For a run with steps, it is the sum of the attempts.
 	Took   uint32 `cbor:"22,keyasint,omitempty"`
 	Name   string `cbor:"17,keyasint"`
 	Runner string `cbor:"18,keyasint"` // id of the user that it runs as
@@ -357,8 +358,11 @@ func (job *Job) claimed(e *eventlog.Event, d *eventlog.Claimed, seq uint64) {
 func (job *Job) ended(ended eventlog.Ended, failure *eventlog.Error) {
 	r := job.run()
 	r.Open, r.Ended, r.Error, r.RetryAt = false, ended, failure, 0
-	if job.Took = 0; ended.Started != 0 && ended.Finished != 0 {
-		job.Took = uint32(max(ended.Finished-ended.Started, 1))
+	if !job.Lasts() {
+		job.Took = 0
+	}
+	if ended.Started != 0 && ended.Finished != 0 {
+		job.Took = uint32(min(eventlog.Time(job.Took)+max(ended.Finished-ended.Started, 1), math.MaxUint32))
 	}
 	if r.Lateness == nil && (ended.Started != 0 || ended.LatenessMS != 0) {
 		r.Lateness = new(ended.LatenessMS) // a pointer into ended would keep its output in memory

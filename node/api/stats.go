@@ -28,7 +28,8 @@ type StatsStep struct {
 	StatsSum
 }
 
-// StatsSum sums up runs. They took as long as their last attempts, in milliseconds.
+// StatsSum sums up runs. They took as long as their last attempts, in milliseconds. A run with steps took as long as
+// all its attempts, without its waits.
 type StatsSum struct {
 	Completed int `json:"completed"`
 	Failed    int `json:"failed"`

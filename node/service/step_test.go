@@ -21,6 +21,7 @@ type byHand struct {
 	*testCluster
 	id             string
 	attempt, steps int
+	claimed        time.Time
 }
 
 func withRunByHand(t *testing.T, test func(*byHand)) {
@@ -47,7 +48,7 @@ func (r *byHand) do(c command.Command) error {
 
 func (r *byHand) claim() {
 	r.t.Helper()
-	r.attempt++
+	r.attempt, r.claimed = r.attempt+1, time.Now()
 	if err := r.do(command.ClaimJob{By: bySystem(), ID: r.id, Executor: "x1", Incarnation: "i1", Pool: "default"}); err != nil {
 		r.t.Fatal(err)
 	}
@@ -64,7 +65,7 @@ func (r *byHand) store(bytes int) error {
 
 func (r *byHand) end(how command.Ending, what command.Reported, output ...string) {
 	r.t.Helper()
-	what.FunctionVersion, what.Sandbox, what.Started = 1, eventlog.SandboxRestricted, time.Now()
+	what.FunctionVersion, what.Sandbox, what.Started = 1, eventlog.SandboxRestricted, r.claimed
 	for _, text := range output {
 		what.Logs = append(what.Logs, eventlog.LogLine{Stream: "stdout", Text: text})
 	}
@@ -263,5 +264,34 @@ func TestARunKeepsAThousandSignals(t *testing.T) {
 			}
 		}
 		r.tell(`run.signal {"id":"$r","name":"s"} => too_large`)
+	})
+}
+
+// Otherwise run.retry_many would do the work of a call twice: by itself, and for its caller.
+func TestTheFailureOfACallIsThatOfItsCaller(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.claim()
+		r.call("hello", 1, "{}")
+		call := r.called()[0]
+		call.claim()
+		call.end(command.EndedFailed, command.Reported{Error: eventlog.Error{Type: "KeyError"}})
+		r.claim()
+		r.tell(`run.failures {} => {"failures":[]}`)
+		r.end(command.EndedFailed, command.Reported{Final: true, Error: eventlog.Error{Type: "StepFailed"}})
+		r.tell(`run.failures {} => {"failures":[{"run":"$r"}]}`)
+		r.tell(`run.retry_many {"function":"hello"} => {"retried":1,"settled":1}`)
+	})
+}
+
+func TestARunWithStepsTakesAsLongAsAllItsAttempts(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.claim()
+		time.Sleep(2 * time.Second)
+		r.end(command.EndedWaiting, command.Reported{Finished: time.Now(), Wait: command.WaitRequest{Name: "w", Kind: eventlog.StepSleep, After: "5s"}})
+		time.Sleep(5 * time.Second)
+		r.claim()
+		time.Sleep(time.Second)
+		r.end(command.EndedCompleted, command.Reported{Finished: time.Now(), Result: jsontext.Value("1")})
+		r.tell(`run.stats {} => {"completed":1,"typical_ms":3000}`)
 	})
 }

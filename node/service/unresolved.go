@@ -16,8 +16,9 @@ import (
 //   - when a run that repeats it has failed, because that one needs attention in its place;
 //   - when somebody is done with it.
 //
-// Tries and runs of deleted functions need no attention. What ended after the commit upTo is ignored, unless that is 0, so
-// that a bulk change finds the same runs until it is done.
+// Tries and runs of deleted functions need no attention. Nor does a run that a step has called: its caller handles the
+// failure, or fails in its place. What ended after the commit upTo is ignored, unless that is 0, so that a bulk change
+// finds the same runs until it is done.
 func (h *failures) unresolved(ctx context.Context, r *request, since eventlog.Time, upTo uint64, see func(*projection.Job)) error {
 	var done map[string]*projection.Resolutions
 	if _, err := h.reader.read(ctx, r, func(st *projection.State) { done = resolutions(st) }); err != nil {
@@ -44,7 +45,7 @@ func (h *failures) unresolved(ctx context.Context, r *request, since eventlog.Ti
 				resolve(job)
 				break
 			}
-			if job.Status == projection.Canceled || job.Try {
+			if job.Status == projection.Canceled || job.Try || job.Caller != "" {
 				break
 			}
 			if job.RetryOf != "" {
