@@ -63,6 +63,8 @@ func explainEffect(e eventlog.Effect) string {
 	switch e.Did {
 	case eventlog.DidKeep:
 		return "the message counts in this item"
+	case eventlog.DidStop:
+		return "its attempt goes on, and no other one follows"
 	case eventlog.DidRemember:
 		return "no item has the key: the cancel holds for a minute"
 	case eventlog.DidWithhold:

@@ -197,7 +197,7 @@ func printTested(term *terminal, t api.RuleTested) error {
 		text = "it would make no item\n" // the error says why
 	}
 	for _, e := range t.Effects {
-		if e.Did == eventlog.DidCancel || e.Did == eventlog.DidReplace {
+		if e.Did == eventlog.DidCancel || e.Did == eventlog.DidReplace || e.Did == eventlog.DidStop {
 			text += "it would cancel " + e.Item + " (key " + printable(e.Key) + ")\n"
 		}
 	}

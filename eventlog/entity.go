@@ -163,6 +163,8 @@ var eventTypes = []struct {
 	{"belfry.run.step_ended", empty[StepEnded]},
 	{"belfry.run.suspended", empty[Suspended]},
 	{"belfry.run.signaled", empty[Signaled]},
+	{"belfry.item.cancel_requested", empty[CancelRequested]},
+	{"belfry.run.cancel_requested", empty[CancelRequested]},
 }
 
 func empty[P any, T interface {

@@ -41,6 +41,7 @@ const (
 	DidKeep     Did = "kept"       // the message counts in an item that waits
 	DidReplace  Did = "replaced"   // an item was canceled for a new one
 	DidCancel   Did = "canceled"   // by cancel_on
+	DidStop     Did = "stopping"   // in place of these two, if an attempt is under way: see CancelRequested
 	DidRemember Did = "remembered" // cancel_on found no item: it holds for a minute
 	DidWithhold Did = "withheld"   // no item was made, as its cancel came first
 	DidFail     Did = "failed"

@@ -27,7 +27,7 @@ type RunCreated struct {
 	FirstKey string `json:"first_key,omitzero"`
 	// Steps and Partial are what it keeps of RetryOf: see Journal.
 	Steps    []RunStep `json:"steps,omitzero"`
-	Partial  *RunStep  `json:"partial,omitzero"`
+	Partial  *Partial  `json:"partial,omitzero"`
 	CalledBy *CalledBy `json:"called_by,omitzero"`
 	Timeout  Duration  `json:"timeout,omitzero"` // absent: the function's
 }
@@ -55,6 +55,14 @@ type Canceled struct {
 	Ended
 	Reason string `json:"reason,omitzero"`
 }
+
+// CancelRequested lets the attempt that is under way end by itself, and rules out another one. If that would follow, after a
+// failure or a wait, the item or run is canceled.
+type CancelRequested struct {
+	Reason string `json:"reason"`
+}
+
+func (*CancelRequested) verb() string { return "cancel_requested" }
 
 // Ended is the executor's report on an attempt that ended.
 type Ended struct {

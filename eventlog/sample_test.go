@@ -83,6 +83,12 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, ruleSamples(function)...)
 	payloads = append(payloads, stepSamples(function, head, end, failure, &retry)...)
 	payloads = append(payloads, payloadOf{eventlog.EntityRun, &eventlog.RunCreated{Run: "run_08", Name: "late", Function: function, RetryOf: "run_07", Rule: "rul_01", FirstKey: "backup"}})
+	for _, entity := range []eventlog.Entity{eventlog.EntityItem, eventlog.EntityRun} {
+		payloads = append(payloads, payloadOf{entity, &eventlog.CancelRequested{Reason: "the lead was closed"}})
+	}
+	payloads = append(payloads,
+		payloadOf{eventlog.EntityRun, &eventlog.RunCreated{Run: "run_09", Name: "bill", RetryOf: "run_08", Partial: &eventlog.Partial{RunStep: eventlog.RunStep{Name: "bill"}, Marks: []string{"a"}}}},
+		payloadOf{eventlog.EntityRun, &eventlog.Suspended{Calls: &eventlog.Calls{List: []eventlog.Call{{Result: jsontext.Value(`1`), Kept: "a"}}}}})
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -1,6 +1,11 @@
 package eventlog
 
-import "github.com/go-json-experiment/json/jsontext"
+import (
+	"crypto/sha256"
+	"encoding/base64"
+
+	"github.com/go-json-experiment/json/jsontext"
+)
 
 // A run may have steps. Each one that has ended is an event. When the run goes on, its code begins anew and gets what its
 // steps gave before.
@@ -111,6 +116,16 @@ type Calls struct {
 type Call struct {
 	Data   jsontext.Value `json:"data,omitzero"`
 	Result jsontext.Value `json:"result,omitzero"`
+	Kept   string         `json:"mark,omitzero"` // with a Result: the Mark of its data
+}
+
+// Mark is a short text that is the same for calls with the same data.
+func (c Call) Mark() string {
+	if c.Result != nil {
+		return c.Kept
+	}
+	sum := sha256.Sum256(c.Data)
+	return base64.RawURLEncoding.EncodeToString(sum[:9])
 }
 
 // CalledBy names the step of a run that has started another one. Both runs are in one partition.
@@ -130,23 +145,3 @@ type Signaled struct {
 func (*StepEnded) verb() string { return "step_ended" }
 func (*Suspended) verb() string { return "suspended" }
 func (*Signaled) verb() string  { return "signaled" }
-
-// Journal has the steps of a run.
-type Journal struct {
-	Steps []RunStep
-	// Partial is a failed StepCallEach of the run that this one repeats. Its calls that succeeded do not run again.
-	Partial *RunStep
-}
-
-// JournalOf finds the steps among the events of an item or a run.
-func JournalOf(life []Event) (j Journal) {
-	for n := range life {
-		switch d := life[n].Data.(type) {
-		case *RunCreated:
-			j.Steps, j.Partial = append(j.Steps, d.Steps...), d.Partial
-		case *StepEnded:
-			j.Steps, j.Partial = append(j.Steps, d.RunStep), nil
-		}
-	}
-	return j
-}

@@ -26,7 +26,7 @@ func stepSamples(function eventlog.Ref, head eventlog.RunAttempt, end eventlog.E
 	}
 	return append(all,
 		payloadOf{eventlog.EntityRun, &eventlog.RunCreated{
-			Run: "run_07", Name: "bill", Function: function, RetryOf: "run_06", Partial: &step, Timeout: hour,
+			Run: "run_07", Name: "bill", Function: function, RetryOf: "run_06", Partial: &eventlog.Partial{RunStep: step}, Timeout: hour,
 			Steps:    []eventlog.RunStep{{Name: "sleep", Kind: eventlog.StepSleep, Result: jsontext.Value(`null`)}},
 			CalledBy: &eventlog.CalledBy{Run: "run_05", Step: "bill", Index: 1, Depth: 1},
 		}},

@@ -132,6 +132,8 @@ func nextEventFault(job *Job, e *eventlog.Event, payload eventlog.Payload) strin
 		return endFault(job, d.RunAttempt)
 	case *eventlog.StepEnded:
 		return stepFault(job, d)
+	case *eventlog.CancelRequested:
+		return mustBe(job, Processing)
 	case *eventlog.Completed:
 		return endFault(job, d.RunAttempt)
 	case *eventlog.Failed:

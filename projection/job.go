@@ -110,6 +110,8 @@ type LiveJob struct {
 	Lasting  *Lasting           `json:"-" cbor:"lasting,omitempty"`
 	CalledBy *eventlog.CalledBy `json:"-" cbor:"called_by,omitempty"`
 	Timeout  eventlog.Duration  `json:"-" cbor:"timeout,omitempty"` // 0: the function's
+	// Stopping is the reason of a CancelRequested; "" if there was none.
+	Stopping string `json:"-" cbor:"stopping,omitempty"`
 	// CancelReason is why it was canceled. Only JobFromLog knows it, because a State drops
 	// what is live of a job that has ended.
 	CancelReason string `json:"-"`
@@ -277,6 +279,8 @@ func (job *Job) apply(e *eventlog.Event, seq uint64) {
 		job.stepEnded(e, d)
 	case *eventlog.Signaled:
 		job.signaled(e, d)
+	case *eventlog.CancelRequested:
+		job.Live.Stopping = d.Reason
 	case *eventlog.Completed:
 		job.Status = Completed
 		job.ended(d.Ended, nil)

@@ -12,7 +12,7 @@ import (
 // never is when a run is due that waits without an end: the last moment that events can name.
 const never eventlog.Time = 253_402_300_799_999
 
-// Lasting is what an open job keeps of its steps and signals. The results of steps are only in the log.
+// Lasting is what an open job keeps of its steps and signals. The results of steps that have ended are only in the log.
 type Lasting struct {
 	// Version is that of the code, or the automation's revision, with which the run goes on; 0 before it has stored a step.
 	Version int           `cbor:"1,keyasint,omitempty"`
@@ -27,6 +27,8 @@ type Lasting struct {
 	Calls *Calls         `cbor:"7,keyasint,omitempty"` // of Wait
 	// Signals wait for a step that takes them, the oldest first. An event replaces the list.
 	Signals []Signal `cbor:"8,keyasint,omitempty"`
+	// Partial is that of the run's eventlog.Journal.
+	Partial *eventlog.Partial `cbor:"10,keyasint,omitempty"`
 }
 
 // Signal is a signal as code gets it.
@@ -92,6 +94,9 @@ func (job *Job) stepEnded(e *eventlog.Event, d *eventlog.StepEnded) {
 	l, r := job.lasting(), job.run()
 	l.Version, l.Steps, l.Bytes, l.Last = d.Version, d.Number, l.Bytes+d.Size(), d.Finished
 	l.Wait, l.Since, l.Calls, l.LastError = nil, 0, nil, nil
+	if d.Replaces(l.Partial) {
+		l.Partial = nil
+	}
 	if n := slices.IndexFunc(l.Signals, func(s Signal) bool { return s.Name == d.Signal }); n >= 0 {
 		l.Signals = slices.Concat(l.Signals[:n], l.Signals[n+1:])
 	}
@@ -114,6 +119,7 @@ func (job *Job) keepSteps(d *eventlog.RunCreated) {
 		return
 	}
 	l := job.lasting()
+	l.Partial = d.Partial
 	for n := range d.Steps {
 		l.Steps, l.Bytes = l.Steps+1, l.Bytes+d.Steps[n].Size()
 	}

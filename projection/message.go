@@ -84,7 +84,7 @@ func (t *Tally) count(effect eventlog.Effect, at eventlog.Time) {
 	case eventlog.DidCancel:
 		t.Canceled++
 		return
-	case eventlog.DidReplace, eventlog.DidRemember:
+	case eventlog.DidReplace, eventlog.DidStop, eventlog.DidRemember:
 		return
 	case eventlog.DidCreate:
 		t.Created++

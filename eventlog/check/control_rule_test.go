@@ -45,6 +45,7 @@ func effectControls() []ruleControl {
 		{"M1", "an item without an effect", func(g *ruleLog) { g.effect("first", 0)["did"] = didFail }},
 		{"M1", "a count without an effect", func(g *ruleLog) { g.effect("counted", 0)["did"] = didFail }},
 		{"M1", "a cancel without an effect", func(g *ruleLog) { g.effect("closed", 0)["did"] = didFail }},
+		{"M1", "a request to cancel without an effect", func(g *ruleLog) { g.effect("closed in time", 0)["did"] = didFail }},
 		{"M1", "an item with another key than its effect", set("sci_a", "key", "7")},
 		{"M1", "an effect with another time than its item", func(g *ruleLog) { g.effect("first", 0)["run_date_time"] = iso(31) }},
 		{"M1", "a count that leaves out a message", set("count", "count", 1)},
@@ -82,6 +83,11 @@ func revisionControls() []ruleControl {
 		{"M2", "a second waiting item though again is replace", func(g *ruleLog) {
 			g.named["second"].data["effects"], g.named["sci_b"].data["key"] = []fields{did("rul_lead", didCreate, "sci_b", "1~2", 30)}, "1~2"
 			g.drop("replaced")
+		}},
+		{"M2", "another attempt after a request to cancel", func(g *ruleLog) {
+			g.named["sci_c failed"].kind = "item.retry_scheduled"
+			g.put("again", "item.claimed", "sci_c", fields{"run": "run_c", "attempt": 2, "executor": "x1"})
+			g.put("its end", "item.failed", "sci_c", fields{"run": "run_c", "attempt": 2, "executor": "x1"})
 		}},
 		{"M5", "an item that starts too soon after the last one", func(g *ruleLog) { g.named["rul_alarm"].data["at_most_every"] = "5.001s" }},
 		{"M6", "a first claim while the rule is paused", func(g *ruleLog) { g.moveAfter(g.named["resumed"], g.named["sci_c claimed"]) }},

@@ -36,6 +36,8 @@ func verbOf(did string) string {
 		return "updated"
 	case didReplace, didCancel:
 		return "canceled"
+	case didStop:
+		return "cancel_requested"
 	}
 	return ""
 }
@@ -88,7 +90,7 @@ func (f *effects) judge(l *Job, was before, e *Event, p *promise) (ledBy []strin
 	case p != nil:
 		ledBy = joined(p.of.ledBy, p.rule.self)
 		f.judgePromised(l, was, e, p, ledBy)
-	case d.Rule != "" && d.Rule != f.jobs.get(d.RetryOf).from().firstRule() || e.verb == "updated" && d.Count != 0 || f.isCancelOfRule(l, was, e):
+	case d.Rule != "" && d.Rule != f.jobs.get(d.RetryOf).from().firstRule() || e.verb == "updated" && d.Count != 0 || e.verb == "cancel_requested" || f.isCancelOfRule(l, was, e):
 		f.findings.fail("M1", e.place(), "%s of %s at %d is the work of a rule, and no message before it has that effect", e.Type, l.ID, e.Seq)
 		return d.LedBy
 	case e.verb == "created":
@@ -113,9 +115,9 @@ func (f *effects) judge(l *Job, was before, e *Event, p *promise) (ledBy []strin
 	return joined(ledBy, now.ledBy)
 }
 
-// isCancelOfRule says that Belfry itself cancels a queued item, which only rules do.
+// isCancelOfRule says that Belfry itself cancels a queued item, which only rules do. They may have asked for it earlier.
 func (f *effects) isCancelOfRule(l *Job, was before, e *Event) bool {
-	return len(f.rules.byID) > 0 && e.verb == "canceled" && l.Kind == "item" && was.queued && e.Actor == system
+	return len(f.rules.byID) > 0 && e.verb == "canceled" && l.Kind == "item" && was.queued && e.Actor == system && !l.stopping
 }
 
 // judgePromised judges that an event is what its effect says (M1), and applies it.
@@ -124,12 +126,12 @@ func (f *effects) judgePromised(l *Job, was before, e *Event, p *promise, ledBy 
 		f.findings.fail("M1", e.place(), "%s at %d says that %s has the key %q and is due at %s; it has %q and %s",
 			p.of.what, e.Seq, l.ID, p.Key, timeText(p.Due), l.Key(), timeText(l.Due))
 	}
-	if !was.queued && p.Did != didCreate || !was.waits && p.Did == didKeep {
+	if !was.queued && p.Did != didCreate && p.Did != didStop || !was.waits && p.Did == didKeep {
 		f.findings.fail("M2", e.place(), "rule %s has %s %s %s at %d, which had started", p.Rule, p.Did, l.Kind, l.ID, e.Seq)
 	}
 	o := l.ensureOrigin()
 	switch p.Did {
-	case didCancel:
+	case didCancel, didStop:
 		return
 	case didReplace:
 		if was.waits && p.rule.atMostEvery > 0 { // a limit drops nothing

@@ -32,6 +32,7 @@ type Job struct {
 	runner      string    // the user it runs as
 	scheduledBy string    // the run whose code has scheduled it
 	open        bool      // it has an open claim
+	stopping    bool      // a rule has ruled out another attempt
 	interrupted int       // attempts in a row that ended without a result
 	retry       time.Time // the earliest time of the next attempt
 	first       time.Time // when the first run was due that this one repeats; zero if it repeats none
@@ -122,6 +123,8 @@ func (j *jobs) judgeAttempt(l *Job, e *Event) {
 		j.steps.ended(l, e)
 	case "signaled":
 		j.steps.signaled(l, e)
+	case "cancel_requested":
+		l.stopping = j.judgeStatus(l, e, processing)
 	case "suspended":
 		j.judgeEnd(l, e)
 		j.judgeBackoff(l, e)
@@ -211,6 +214,9 @@ func (j *jobs) judgeClaim(l *Job, e *Event) {
 		j.findings.fail("C3", e.place(), "%s %s, due at %s, is claimed at %s", l.Kind, l.ID, timeText(l.Due), timeText(c.At))
 	case c.At.Before(l.retry):
 		j.findings.fail("C3", e.place(), "%s %s, to be tried again at %s, is claimed at %s", l.Kind, l.ID, timeText(l.retry), timeText(c.At))
+	}
+	if l.stopping {
+		j.findings.fail("M2", e.place(), "%s %s is claimed at %d, after a rule has ruled out another attempt", l.Kind, l.ID, e.Seq)
 	}
 	if c.Executor == "" {
 		j.findings.fail("R2", e.place(), "the claim of %s %s at %d names no executor", l.Kind, l.ID, e.Seq)

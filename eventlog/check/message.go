@@ -23,6 +23,7 @@ const (
 	didKeep     = "kept"
 	didReplace  = "replaced"
 	didCancel   = "canceled"
+	didStop     = "stopping"
 	didRemember = "remembered"
 	didWithhold = "withheld"
 	didFail     = "failed"
@@ -128,7 +129,7 @@ func (m *messages) event(e *Event) {
 			}
 			asked = append(asked, r)
 		}
-		if x.Did != didReplace { // the new item has to follow
+		if x.Did != didReplace && x.Did != didStop { // the new item has to follow
 			h.must = slices.DeleteFunc(h.must, func(other *rule) bool { return other == r })
 		}
 		m.judgeEffect(e, h, r, &x)
@@ -188,6 +189,8 @@ func (m *messages) judgeEffect(e *Event, h *heard, r *rule, x *Effect) {
 		allowed = matches && remembered && !own && !e.Time.After(until)
 	case didCancel:
 		allowed = cancels
+	case didStop:
+		allowed = cancels || matches && r.again == againReplace
 	case didRemember:
 		allowed = cancels && !own
 		r.remember(x.Key, e.Time)

@@ -106,6 +106,8 @@ func (g *ruleLog) addLeads() {
 	g.put("paused", "rule.paused", rule, fields{})
 	g.put("resumed", "rule.resumed", rule, fields{})
 	g.attempt("claimed", "sci_c")
+	g.send("closed in time", "lead.closed", did(rule, didStop, "sci_c", "1", 20))
+	g.then("stopping", "item.cancel_requested", "sci_c", fields{})
 	g.send("fourth", "lead.created", did(rule, didCreate, "sci_d", "1~2", 20))
 	g.made(g.effect("fourth", 0))
 	g.named["sci_d"].data["name"], g.named["sci_d"].data["running_user"] = "new", "bob"

@@ -238,13 +238,12 @@ func TestSignalsAndCallsReachTheCode(t *testing.T) {
 	l := newLasting(t, openForSteps(t), "s = valstorm.wait_for('yes')\nprint(bool(s), s.name, s.data, s.user, s.time.year)\n"+
 		"try:\n    valstorm.call_each('f', [{'n': 0}, {'n': 1}])\nexcept valstorm.CallsFailed as e:\n    return [e.results, [x and x.type for x in e.errors]]")
 	l.store(wire.Step{Name: "wait for yes", Kind: "wait_for", Result: jsontext.Value(`{"name":"yes","data":null,"user":"ann","time":"2026-03-01T12:00:00.000Z"}`)})
-	l.Partial = &wire.Step{
+	if calls := l.want("True yes None ann 2026 | waiting f").Wait.Calls; len(calls) != 2 || string(calls[1].Data) != `{"n":1}` {
+		t.Errorf("got the calls %s, want two with their data", calls)
+	}
+	l.store(wire.Step{
 		Name: "f", Kind: "call_each", Result: jsontext.Value(`[7,null]`), Error: &wire.Error{Type: "CallsFailed"}, Failures: []wire.CallFailure{{Index: 1, Type: "KeyError"}},
-	}
-	if calls := l.want("True yes None ann 2026 | waiting f").Wait.Calls; string(calls[0].Result) != "7" || calls[1].Result != nil {
-		t.Errorf("got the calls %s, want only the one that has failed in the run before", calls)
-	}
-	l.store(*l.Partial)
+	})
 	l.want(`completed [[7,null],[null,"KeyError"]]`)
 }
 

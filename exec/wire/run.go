@@ -46,9 +46,8 @@ type RunSpec struct {
 	FileSizeLimit int64 `json:"file_size_limit,omitzero"`
 	// Env names the variables that the code gets from the executor.
 	Env []string `json:"env,omitzero"`
-	// Steps are those that have ended, in their order. Partial is a failed call_each of the run that this one repeats.
-	Steps   []Step `json:"steps,omitzero"`
-	Partial *Step  `json:"partial,omitzero"`
+	// Steps are those that have ended, in their order.
+	Steps []Step `json:"steps,omitzero"`
 	// Rehearsal is set by belfry function rehearse, never by a leader.
 	Rehearsal Rehearsal `json:"rehearsal,omitzero"`
 	// Code is left out if the receiver has this version of the function already.

@@ -59,8 +59,7 @@ type Wait struct {
 	Calls    []Call `json:"calls,omitzero"`
 }
 
-// Call has the data of a call, or the result that it has in RunSpec.Partial.
+// Call is one of the calls of a Wait.
 type Call struct {
-	Data   jsontext.Value `json:"data,omitzero"`
-	Result jsontext.Value `json:"result,omitzero"`
+	Data jsontext.Value `json:"data,omitzero"`
 }

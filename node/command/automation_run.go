@@ -3,7 +3,6 @@ package command
 import (
 	"cmp"
 	"fmt"
-	"slices"
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
@@ -118,11 +117,8 @@ func (r AutomationRun) begin(step *eventlog.Step, before []eventlog.Step, scope 
 		return true, waitOf(step.Wait, language, scope, wait)
 	}
 	wait.Calls = eventlog.Calls{Function: eventlog.Ref{Name: step.Target()}, Retry: cmp.Or(step.Retry, r.Job.Live.Retry), Timeout: step.Timeout}
-	if wait.Calls.List, err = callsOf(step, language, scope); err != nil {
-		return false, err
-	}
-	r.keepResults(step.Name, wait.Calls.List)
-	return true, nil
+	wait.Calls.List, err = callsOf(step, language, scope)
+	return err == nil, err
 }
 
 func waitOf(w *eventlog.StepWait, language expression.Language, scope *expression.Scope, wait *WaitRequest) error {
@@ -174,18 +170,4 @@ func callsOf(step *eventlog.Step, language expression.Language, scope *expressio
 		return nil, fmt.Errorf("data: %s", messageOf(err))
 	}
 	return calls, nil
-}
-
-// keepResults gives calls the results that they had in the run that this one repeats.
-func (r AutomationRun) keepResults(step string, calls []eventlog.Call) {
-	var results []jsontext.Value
-	partial := r.Journal.Partial
-	if partial == nil || partial.Name != step || json.Unmarshal(partial.Result, &results) != nil || len(results) != len(calls) {
-		return
-	}
-	for n := range calls {
-		if !slices.ContainsFunc(partial.Failures, func(f eventlog.CallFailure) bool { return f.Index == n }) {
-			calls[n].Result = orNull(results[n])
-		}
-	}
 }

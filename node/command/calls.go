@@ -29,18 +29,20 @@ func resolveCalls(state *projection.State, caller *projection.Job, in WaitReques
 	}
 	calls.Function, calls.Automation = record.Target(state, target.Header().ID)
 	calls.List = append([]eventlog.Call{}, calls.List...)
-	size := 0
 	for n := range calls.List {
-		call, err := &calls.List[n], error(nil)
-		if call.Result != nil {
-			call.Data = nil
-			call.Result, err = eventlog.NormalizeJSON(call.Result)
-		} else {
-			call.Data, err = parseData(call.Data)
-		}
+		data, err := parseData(calls.List[n].Data)
 		if err != nil {
 			return nil, fmt.Errorf("call %d: %s", n, messageOf(err))
 		}
+		calls.List[n] = eventlog.Call{Data: data}
+	}
+	if partial := caller.Progress().Partial; partial != nil && partial.Name == in.Name {
+		if err := keepResults(partial, calls.List); err != nil {
+			return nil, err
+		}
+	}
+	size := 0
+	for _, call := range calls.List {
 		size += len(call.Data) + len(call.Result)
 	}
 	if size > api.CallsBytesMax {

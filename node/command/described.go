@@ -111,6 +111,8 @@ func (d *described) payload(data eventlog.Payload) {
 		d.Reason = p.Wait.Step
 	case *eventlog.StepEnded:
 		d.Attempt, d.Reason, d.Error = p.Attempt, p.Name, p.Error
+	case *eventlog.CancelRequested:
+		d.Reason = p.Reason
 	case *eventlog.Signaled:
 		d.Reason = p.Name
 	case *eventlog.Completed:

@@ -146,13 +146,19 @@ func (h *hearing) open(key string) []*projection.Job {
 	return slices.DeleteFunc(slices.Clone(h.state.OpenFamily(key)), func(job *projection.Job) bool { return slices.Contains(h.canceled, job) })
 }
 
-// cancel cancels the queued jobs of a key. Those that are Processing go on.
+// cancel cancels the queued jobs of a key. Those that are Processing get no further attempt.
 func (h *hearing) cancel(r *projection.Rule, key string, did eventlog.Did, reason string) {
 	for _, job := range h.open(key) {
-		if job.Status == projection.Queued {
+		effect := eventlog.Effect{Rule: r.ID, Did: did, Key: job.Key, Item: job.ID, Due: job.RunDateTime}
+		switch {
+		case job.Status == projection.Queued:
 			h.canceled, h.events = append(h.canceled, job), append(h.events, h.by.cancelEvent(job, reason))
-			h.effects = append(h.effects, eventlog.Effect{Rule: r.ID, Did: did, Key: job.Key, Item: job.ID, Due: job.RunDateTime})
+		case job.Live.Stopping != "" || slices.ContainsFunc(h.effects, func(e eventlog.Effect) bool { return e.Item == job.ID }):
+			continue
+		default:
+			effect.Did, h.events = eventlog.DidStop, append(h.events, h.by.jobEvent(job, &eventlog.CancelRequested{Reason: reason}))
 		}
+		h.effects = append(h.effects, effect)
 	}
 }
 

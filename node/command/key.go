@@ -103,11 +103,15 @@ func numbered(key string, open []*projection.Job) string {
 
 // cancelEvent ends a queued job.
 func (by By) cancelEvent(job *projection.Job, reason string) eventlog.Event {
+	return by.jobEvent(job, cancelOf(job, reason))
+}
+
+func cancelOf(job *projection.Job, reason string) *eventlog.Canceled {
 	canceled := &eventlog.Canceled{Reason: reason}
 	if job.Kind != projection.KindItem {
 		canceled.RunAttempt = attemptOf(job)
 	}
-	return by.jobEvent(job, canceled)
+	return canceled
 }
 
 // differences names the fields in which two items differ. It changes neither.

@@ -154,6 +154,16 @@ func (c FinishAttempt) decide(state *projection.State) ([]eventlog.Event, error)
 	}
 	s := c.stepsOf(job, c.FunctionVersion)
 	c.FunctionVersion = s.version
+	c.finish(s, state)
+	if job.Live.Stopping != "" && !s.endsJob() {
+		s.add(cancelOf(job, job.Live.Stopping))
+	}
+	return s.events, nil
+}
+
+// finish adds the events with which the attempt ends.
+func (c FinishAttempt) finish(s *steps, state *projection.State) {
+	job := s.job
 	for _, step := range c.Done {
 		s.end(step)
 	}
@@ -163,7 +173,7 @@ func (c FinishAttempt) decide(state *projection.State) ([]eventlog.Event, error)
 		} else {
 			s.suspend(state, c.ended(job), c.Wait)
 		}
-		return s.events, nil
+		return
 	}
 	noRetry := job.Trigger != "" && !state.Trigger(job.Trigger).Fired(job) && !job.Lasts() // a run with steps goes on
 	end := c.ending(job, state, noRetry)
@@ -172,7 +182,6 @@ func (c FinishAttempt) decide(state *projection.State) ([]eventlog.Event, error)
 	} else {
 		s.add(end)
 	}
-	return s.events, nil
 }
 
 // openOn says that an attempt is open, on this incarnation of this executor.

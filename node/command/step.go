@@ -3,7 +3,6 @@ package command
 import (
 	"cmp"
 	"fmt"
-	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
@@ -43,6 +42,15 @@ func (s *steps) add(p eventlog.Payload) {
 	e := s.by.jobEvent(s.job, p)
 	e.Revision += uint64(len(s.events))
 	s.events = append(s.events, e)
+}
+
+// endsJob says that the last event is the end of the job.
+func (s *steps) endsJob() bool {
+	switch s.events[len(s.events)-1].Data.(type) {
+	case *eventlog.Completed, *eventlog.Failed, *eventlog.Canceled:
+		return true
+	}
+	return false
 }
 
 // full returns the error of a run that has no room for more steps; nil if it has.
@@ -129,30 +137,4 @@ func (c StoreStep) decide(state *projection.State) ([]eventlog.Event, error) {
 	c.Step.Kind, c.Step.Tries, c.Step.Error = eventlog.StepWork, job.Live.Run.Failures+1, nil
 	s.end(c.Step)
 	return s.events, nil
-}
-
-// KeptSteps returns what a run keeps of the one that it repeats: all steps but those that failed at its end. A failure before
-// other steps was handled by the code, which may have undone something. So that one stays.
-func KeptSteps(of eventlog.Journal) (kept eventlog.Journal) {
-	atEnd := true
-	for n := len(of.Steps) - 1; n >= 0; n-- {
-		step := of.Steps[n]
-		if step.Logs = nil; step.Error != nil { // all steps must fit one event; the old run has their output and tracebacks
-			step.Error = &eventlog.Error{Type: step.Error.Type, Message: step.Error.Message}
-		}
-		switch {
-		case step.Error == nil || !atEnd:
-			atEnd = atEnd && step.Thread // threads end in any order
-			kept.Steps = append(kept.Steps, step)
-		case step.Failures != nil:
-			kept.Partial, atEnd = &step, false
-		default:
-			atEnd = step.Thread
-		}
-	}
-	slices.Reverse(kept.Steps)
-	if kept.Partial == nil && len(kept.Steps) == len(of.Steps) {
-		kept.Partial = of.Partial
-	}
-	return kept
 }

@@ -67,7 +67,7 @@ func (t Trial) Answer(state *projection.State, site string) (api.RuleTested, err
 			answer.Why = "a cancel for the key " + show(effect.Key) + " came less than a minute ago"
 		case eventlog.DidFail:
 			answer.Why, answer.Failed = effect.Error, true
-		case eventlog.DidReplace, eventlog.DidCancel, eventlog.DidRemember:
+		case eventlog.DidReplace, eventlog.DidCancel, eventlog.DidStop, eventlog.DidRemember:
 		}
 	}
 	return answer, nil

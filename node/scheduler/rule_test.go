@@ -142,6 +142,31 @@ func TestCancelOnLeavesARunAlone(t *testing.T) {
 	})
 }
 
+// The cancel is stored, so it holds through a restart.
+func TestNoAttemptFollowsTheOneThatARuleHasCanceled(t *testing.T) {
+	const cancelOn, replace = `"subject":"a","key":"k","cancel_on":[{"subject":"b"}]`, `"subject":"b","key":"k","after":"1d"`
+	for name, c := range map[string]struct{ rule, script, want string }{
+		"it would wait":           {cancelOn, "valstorm.step hello 5s\nvalstorm.sleep 1s\nvalstorm.step reminder", "Canceled: hello Completed, wait 2 Canceled"},
+		"it would be tried again": {cancelOn, "5s\nvalstorm.step hello raises", "Canceled:"},
+		"it is replaced":          {replace, "valstorm.step hello 5s\nvalstorm.call_each f 2", "Canceled: hello Completed, wait 2 Canceled"},
+		"it completes":            {cancelOn, "valstorm.step hello 5s", "Completed: hello Completed"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withPlayer(t, func(h *harness, _ *player, _ *executor) {
+				h.createFunction("slack", "code")
+				h.do(h.newRule("r", c.rule))
+				h.begin(c.script, func(in *api.ItemInput) { in.Key, in.Retry = new("k"), &api.RetryInput{MaxAttempts: new(3)} })
+				time.Sleep(3 * time.Second)
+				h.send("b")
+				h.send("b")
+				h.Stop()
+				h.boot()
+				h.after(time.Minute, c.want)
+			})
+		})
+	}
+}
+
 func TestARuleNeverMatchesWhatItHasStarted(t *testing.T) {
 	for name, test := range map[string]struct {
 		rules, want int

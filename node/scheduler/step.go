@@ -60,7 +60,7 @@ func waitOf(w *wire.Wait) command.WaitRequest {
 	wait := command.WaitRequest{Name: w.Name, Kind: eventlog.StepKind(w.Kind), At: w.At, After: w.After, Signals: w.Signals}
 	wait.Calls.Function.Name = w.Function
 	for _, call := range w.Calls {
-		wait.Calls.List = append(wait.Calls.List, eventlog.Call(call))
+		wait.Calls.List = append(wait.Calls.List, eventlog.Call{Data: call.Data})
 	}
 	return wait
 }
@@ -70,7 +70,8 @@ func addSteps(spec *wire.RunSpec, journal *eventlog.Journal) {
 	if journal == nil {
 		return
 	}
-	short := func(s *eventlog.RunStep) wire.Step {
+	for n := range journal.Steps {
+		s := &journal.Steps[n]
 		step := wire.Step{Name: s.Name, Kind: string(s.Kind), Thread: s.Thread, Finished: s.Finished.Std(), Result: s.Result}
 		if s.Error != nil {
 			step.Error = &wire.Error{Type: s.Error.Type, Message: s.Error.Message}
@@ -78,12 +79,6 @@ func addSteps(spec *wire.RunSpec, journal *eventlog.Journal) {
 		for _, f := range s.Failures {
 			step.Failures = append(step.Failures, wire.CallFailure(f))
 		}
-		return step
-	}
-	for n := range journal.Steps {
-		spec.Steps = append(spec.Steps, short(&journal.Steps[n]))
-	}
-	if journal.Partial != nil {
-		spec.Partial = new(short(journal.Partial))
+		spec.Steps = append(spec.Steps, step)
 	}
 }

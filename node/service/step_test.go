@@ -2,6 +2,7 @@ package service
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -294,4 +295,60 @@ func TestARunWithStepsTakesAsLongAsAllItsAttempts(t *testing.T) {
 		r.end(command.EndedCompleted, command.Reported{Finished: time.Now(), Result: jsontext.Value("1")})
 		r.tell(`run.stats {} => {"completed":1,"typical_ms":3000}`)
 	})
+}
+
+// callFor calls hello once for each letter, and returns the letters for which a run was made. That for "x" fails.
+func (r *byHand) callFor(letters string) (ran string) {
+	r.t.Helper()
+	wait := command.WaitRequest{Name: "each", Kind: eventlog.StepCallEach, Calls: eventlog.Calls{Function: eventlog.Ref{Name: "hello"}}}
+	for _, letter := range letters {
+		wait.Calls.List = append(wait.Calls.List, eventlog.Call{Data: fmt.Appendf(nil, `{ "of": "\u%04x" }`, letter)})
+	}
+	r.claim()
+	r.end(command.EndedWaiting, command.Reported{Wait: wait})
+	shortPause()
+	var all []string
+	for _, call := range r.called() {
+		var run struct {
+			Data map[string]string `json:"data"`
+		}
+		answer, _ := r.ask("a", "run.get", "", `{"id":"`+call.id+`"}`)
+		_ = json.Unmarshal(answer, &run) // else the letter is missing
+		how := command.EndedCompleted
+		if all = append(all, run.Data["of"]); run.Data["of"] == "x" {
+			how = command.EndedFailed
+		}
+		call.claim()
+		call.end(how, command.Reported{Result: jsontext.Value(`"` + run.Data["of"] + `"`), Error: eventlog.Error{Type: "KeyError"}})
+	}
+	slices.Sort(all)
+	r.claim()
+	return strings.Join(all, "")
+}
+
+func TestKeepStepsKnowsCallsByTheirData(t *testing.T) {
+	type turn struct{ letters, ran, step string }
+	for name, turns := range map[string][]turn{
+		"the failed one is left out": {{"abc", "", `{"result":["a","b","c"]}`}},
+		"the failed one is mended":   {{"adbc", "d", `{"result":["a","d","b","c"]}`}},
+		"another order, twice":       {{"cbxa", "x", `{"result":["c","b",null,"a"]}`}, {"bca", "", `{"result":["b","c","a"]}`}},
+		"one comes twice":            {{"aabc", "a", `{"result":["a","a","b","c"]}`}},
+		"a completed one has changed, and is put back": {
+			{"axbe", "", `{"error":{"message":"1 of the calls that had completed…"}}`}, {"adbc", "d", `{"result":["a","d","b","c"]}`},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withRunByHand(t, func(r *byHand) {
+				r.callFor("axbc")
+				for _, turn := range turns {
+					r.end(command.EndedFailed, command.Reported{Final: true, Error: eventlog.Error{Type: "CallsFailed"}})
+					r = &byHand{testCluster: r.testCluster, id: r.must("a", "run.retry", "", `{"id":"`+r.id+`","keep_steps":true}`)}
+					if ran := r.callFor(turn.letters); ran != turn.ran {
+						t.Errorf("of %q, the calls %q ran, want %q", turn.letters, ran, turn.ran)
+					}
+					r.tell(`run.get {"id":"$r"} => {"steps":[` + turn.step + `]}`)
+				}
+			})
+		})
+	}
 }

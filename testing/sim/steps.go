@@ -3,10 +3,8 @@ package sim
 import (
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
-	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog/check"
@@ -45,9 +43,6 @@ func (r replay) run(ctx context.Context) *wire.Outcome {
 			return &wire.Outcome{Kind: wire.Failed, Final: true, Error: &wire.Error{Type: "StepFailed", Message: step.Name}}
 		}
 	}
-	if r.spec.Partial != nil {
-		return r.repeatCalls(r.spec.Partial)
-	}
 	for n, last := len(r.spec.Steps)+1, r.w.randomOf(r.spec.Run+" steps").number(stepsMax+1); n <= last; n++ {
 		if wait := r.drawWait(n); wait != nil {
 			return &wire.Outcome{Kind: wire.Waiting, Wait: wait}
@@ -65,7 +60,11 @@ func stepName(place int) string { return fmt.Sprint("step ", place) }
 func (r replay) drawWait(place int) *wire.Wait {
 	rng := r.w.randomOf(fmt.Sprint(r.spec.Run, " step ", place))
 	wait := &wire.Wait{Name: stepName(place), After: fmt.Sprintf("%dms", rng.between(0, 30*r.w.plan.scale).Milliseconds())}
-	switch dice := rng.number(20); {
+	dice := rng.number(20)
+	if !r.spec.FirstScheduledFor.IsZero() && rng.oneIn(2) { // a repeated run may have kept results of a call_each
+		dice = 19
+	}
+	switch {
 	case dice < 10:
 		return nil
 	case dice < 12:
@@ -82,22 +81,6 @@ func (r replay) drawWait(place int) *wire.Wait {
 		}
 	}
 	return wait
-}
-
-// repeatCalls asks again for the calls that failed in the run that this one repeats.
-func (r replay) repeatCalls(partial *wire.Step) *wire.Outcome {
-	var results []jsontext.Value
-	if err := json.Unmarshal(partial.Result, &results); err != nil {
-		r.w.fail("run %s keeps the results %s: %v", r.spec.Run, partial.Result, err)
-	}
-	wait := &wire.Wait{Name: stepName(len(r.spec.Steps) + 1), Kind: "call_each", Function: calledFunction}
-	for n, result := range results {
-		if slices.ContainsFunc(partial.Failures, func(f wire.CallFailure) bool { return f.Index == n }) {
-			result = nil
-		}
-		wait.Calls = append(wait.Calls, wire.Call{Result: result})
-	}
-	return &wire.Outcome{Kind: wire.Waiting, Wait: wait}
 }
 
 // work does a step, and has it stored. It returns nil if the attempt goes on.

@@ -36,7 +36,6 @@ class Attempt:
         stored = spec.get("steps", ())
         self.stored = {step["name"]: step for step in stored}  # not yet handed out, in their order
         self.count = len(stored)  # with those of this attempt
-        self.partial = spec.get("partial")
         self.muted = bool(stored)
         self.now: str = spec["scheduled_for"]
         self.names: set[str] = set()
@@ -98,12 +97,6 @@ class Steps:
                 now = "gives it %d data in place of %d" % (len(wait["calls"]), len(results))
                 self._fail(attempt, "ReplayDiffers", _differs(stored, now))
             return stored
-        partial = attempt.partial
-        if partial and partial["name"] == name and len(partial["result"]) == len(wait.get("calls", ())):
-            failed = {failure["index"] for failure in partial["failures"]}
-            for index, result in enumerate(partial["result"]):
-                if index not in failed:
-                    wait["calls"][index] = {"result": result}
         wait["name"] = name
         self._leave(attempt, {"wait": channel.decode(outcome.encode(wait, CALLS).decode())})  # as it is now
 

@@ -52,7 +52,8 @@ function Did({ effect: e }: { effect: Effect }) {
   const item = <a class="text" href={"/items/" + e.item}>an item</a>
   const did = {
     created: <>made {item}{e.run_date_time && `, due ${moment(e.run_date_time, now.peek())}`}</>, kept: <>counted it in {item} that waits</>,
-    replaced: <>replaced {item}</>, canceled: <>canceled {item}</>, remembered: "found no item to cancel", withheld: "made no item, as its cancel came first",
+    replaced: <>replaced {item}</>, canceled: <>canceled {item}</>, stopping: <>allows {item} no further attempt</>,
+    remembered: "found no item to cancel", withheld: "made no item, as its cancel came first",
     failed: `failed${e.times ? ` ${e.times} times` : ""}: ${e.error}`,
   }[e.did]
   return <><a class="text" href={"/rules/" + e.rule}>a rule</a> {did ?? e.did}{e.key && e.key !== e.rule && <> <small class="mono">{e.key}</small></>}</>
@@ -78,6 +79,7 @@ function sentence(event: Event): string {
     case "step_ended": return stepEnded(d as RunStep) + error
     case "suspended": return "began to wait " + waitWords(d.waiting)
     case "signaled": return `got the signal “${d.name}”`
+    case "cancel_requested": return `gets no further attempt${reason}`
     case "fired": return d.manual ? "run by hand" : d.missed?.count > 1 ? `run once for ${d.missed.count} times that were missed` : "due, a run began"
     case "skipped": return `${d.count > 1 ? d.count + " runs" : "a run"} skipped: ${skips[d.reason] ?? d.reason}`
     case "completed": return "completed" + (d.started_date && d.finished_date ? ` in ${span(+new Date(d.finished_date) - +new Date(d.started_date))}` : "")
@@ -97,7 +99,7 @@ function stepEnded({ name, kind, error, skipped, signal }: RunStep): string {
 }
 
 /** What happens to a run with steps, without its claims: each wait is followed by one, which would read as a retry. */
-export const verbsOfSteps = ["created", "updated", "step_ended", "suspended", "signaled", "retry_scheduled", "interrupted", "completed", "failed", "canceled"]
+export const verbsOfSteps = ["created", "updated", "step_ended", "suspended", "signaled", "cancel_requested", "retry_scheduled", "interrupted", "completed", "failed", "canceled"]
 
 const eventsMax = 50
 
