@@ -84,6 +84,7 @@ belfry run retry-many --ids run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE,run_01KAQ3V9M2Z8Y4T6R
 		flags: append(runFilterFlags()[1:],
 			textFlag("status", "all runs with this `STATUS`: Failed, Canceled or Completed; by default, failed ones that need attention"),
 			textFlag("ids", "only the runs `ID,ID,…`"),
+			boolFlag("keep-steps", "keep the finished steps of each run, and go on where it failed"),
 			boolFlag("dry-run", "only count the runs"),
 			boolFlag("yes", "do not ask for confirmation", "y"),
 		),
@@ -92,7 +93,7 @@ belfry run retry-many --ids run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE,run_01KAQ3V9M2Z8Y4T6R
 			if err != nil {
 				return err
 			}
-			in := api.RetryMany{RunList: filter}
+			in := api.RetryMany{RunList: filter, KeepSteps: s.line.flags.Bool("keep-steps")}
 			if s.line.flags.IsSet("ids") {
 				in.IDs = strings.FieldsFunc(s.line.flags.String("ids"), func(r rune) bool { return r == ',' || r == ' ' })
 			}
@@ -141,7 +142,7 @@ func noteLeftOut(term *terminal, a bulkAnswer) {
 		term.note("%s left out: other runs repeat them already%s", countOf(a.Repeated, "run"), see)
 	}
 	if a.Settled > 0 {
-		term.note("%s left out, see --status: a later run has completed, somebody is done with the failure, or it was a try", countOf(a.Settled, "run"))
+		term.note("%s left out, see --status: a later run has completed, somebody is done with the failure, or it was a try or the call of a step", countOf(a.Settled, "run"))
 	}
 	if a.Deleted > 0 {
 		term.note("%s left out: their function or user was deleted", countOf(a.Deleted, "run"))

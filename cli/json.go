@@ -38,6 +38,11 @@ func jsonFault(text []byte, err error) string {
 		}
 		return where + "it ends too early, a quotation mark or a bracket is missing"
 	}
+	// The decoder takes the first letters of a word such as "fine" for the beginning of false.
+	before := bytes.TrimRight(text[:at], "truefalsn")
+	if value := bytes.TrimSpace(before); bytes.Count(before, []byte(`"`))%2 == 0 && (len(value) == 0 || bytes.ContainsAny(value[len(value)-1:], ":[,")) {
+		at = len(before)
+	}
 	if advice := adviceAt(text, at); advice != "" {
 		return where + advice
 	}

@@ -13,6 +13,8 @@ func TestFaultsOfJSON(t *testing.T) {
 		`{to: Ann}`:              `text needs double quotes, such as "to"`,
 		`{'to': 1}`:              `write " in place of '`,
 		`{“to”: 1}`:              `write " in place of “`,
+		`fine`:                   `text needs double quotes, such as "fine"`,
+		`{"to": no}`:             `text needs double quotes, such as "no"`,
 		`{"to": Ann}`:            `text needs double quotes, such as "Ann"`,
 		`{"to": None}`:           "write null in place of None",
 		`{"to": NaN}`:            "write null in place of NaN",

@@ -106,19 +106,18 @@ func flagOf(f api.Field, input any) fieldFlag {
 	case t.Kind() == reflect.Bool:
 		flag = boolField(flagName(f), f.Help)
 	case t.Kind() == reflect.Slice:
-		flag = flag.by(func(s *session, flag string) (any, error) { return readList(s.line, flag, t, f) })
+		flag = flag.by(func(s *session, flag string) (any, error) { return readList(s.line, flag, f) })
 	}
 	return flag.as(f.Name)
 }
 
-// readList reads the JSON list of a flag. t is the type of the list.
-func readList(line *commandLine, flag string, t reflect.Type, f api.Field) (any, error) {
+// readList reads the JSON list of a flag. The node checks its elements, and says which one is wrong.
+func readList(line *commandLine, flag string, f api.Field) (any, error) {
 	text, err := line.value(flag, api.RequestBytesMax, f.Example)
 	if err != nil {
 		return nil, err
 	}
-	list := reflect.New(t)
-	if err := json.Unmarshal(text, list.Interface(), json.RejectUnknownMembers(true)); err != nil || list.Elem().IsNil() {
+	if text.Kind() != jsontext.KindBeginArray {
 		return nil, usagef("--%s is not a list of %s: write it like '%s'", flag, strings.ReplaceAll(f.Name, "_", " "), f.Example)
 	}
 	return text, nil

@@ -349,7 +349,9 @@ func (job *Job) called(e *eventlog.Event, d *eventlog.RunCreated) {
 }
 
 func (job *Job) claimed(e *eventlog.Event, d *eventlog.Claimed, seq uint64) {
-	job.Status = Processing
+	if job.Status = Processing; !job.Lasts() {
+		job.Took = 0
+	}
 	if job.FirstClaimed == 0 {
 		job.FirstClaimed = e.Time
 	}
@@ -362,9 +364,6 @@ func (job *Job) claimed(e *eventlog.Event, d *eventlog.Claimed, seq uint64) {
 func (job *Job) ended(ended eventlog.Ended, failure *eventlog.Error) {
 	r := job.run()
 	r.Open, r.Ended, r.Error, r.RetryAt = false, ended, failure, 0
-	if !job.Lasts() {
-		job.Took = 0
-	}
 	if ended.Started != 0 && ended.Finished != 0 {
 		job.Took = uint32(min(eventlog.Time(job.Took)+max(ended.Finished-ended.Started, 1), math.MaxUint32))
 	}

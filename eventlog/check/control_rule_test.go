@@ -100,6 +100,12 @@ func revisionControls() []ruleControl {
 func hearingControls() []ruleControl {
 	return []ruleControl{
 		{"M3", "a message that one of two rules misses", set("rul_if", "when", "")},
+		{"M3", "a rule that acts on a try", func(g *ruleLog) {
+			g.put("try", "run.created", "run_try", attemptOf("run_try", 25, 0).with(fields{"function": functionRef, "running_user": "admin", "try": true}))
+			g.put("try claimed", "run.claimed", "run_try", claimOf("run_try", 25, 1))
+			g.put("try failed", "run.failed", "run_try", attemptOf("run_try", 25, 1))
+			g.react("heard", "try failed", fields{"rule": "rul_alarm", "did": didFail})
+		}},
 		{"M3", "an event that a rule misses", func(g *ruleLog) { g.drop("counted", "count") }},
 		{"M3", "more missed events than failures", func(g *ruleLog) {
 			g.drop("counted", "count")

@@ -12,6 +12,7 @@ type Run struct {
 	ScheduledFor time.Time
 	Manual       bool
 
+	try     bool     // rules do not see it
 	overlap string   // of its trigger, when it fired
 	life    *Trigger // its trigger, before any deletion; nil for a call
 }
@@ -26,7 +27,7 @@ func (j *jobs) run(e *Event) {
 		r := &Run{Job: Job{
 			Kind: "run", ID: e.Subject, Due: at, Status: queued,
 			partition: e.Partition, born: e.Seq, target: e.Data.target(), run: e.Subject, runner: runner(e),
-		}, ScheduledFor: at}
+		}, ScheduledFor: at, try: e.Data.Try}
 		j.judgeRetry(&r.Job, e)
 		j.steps.keep(&r.Job, j.get(e.Data.RetryOf), e)
 		if by := e.Data.CalledBy; by != nil {

@@ -145,7 +145,9 @@ func (v *Verdict) event(e *Event) {
 	case "message":
 		v.messages.event(e)
 	}
-	v.messages.offer(e, ledBy)
+	if r := v.jobs.runs[e.Subject]; e.Entity != "run" || r == nil || !r.try {
+		v.messages.offer(e, ledBy)
+	}
 	entity.steps = append(entity.steps, step{seq: e.Seq, status: v.statusOf(e), cause: e.Cause})
 	if e.Time.After(v.Last) {
 		v.Last = e.Time

@@ -35,13 +35,13 @@ return errors`))
 }
 
 func TestARunKnowsItsKeyAndItsRule(t *testing.T) {
-	j := job(t, execute("from valstorm import run\nreturn repr([run.key, run.rule, run.count])"))
+	j := job(t, execute("from valstorm import run\nreturn repr([run.key, run.rule, run.count, run.after])"))
 	r := open(t, python.Config{})
-	for _, want := range []string{"[None, None, 1]", "['k', 'failures', 3]"} {
+	for _, want := range []string{"[None, None, 1, 0.0]", "['k', 'failures', 3, 1.5]"} {
 		var got string
 		if completed(t, r, j, &got); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
-		j.Key, j.Rule, j.Count = "k", "failures", 3
+		j.Key, j.Rule, j.Count, j.AfterMS = "k", "failures", 3, 1500
 	}
 }

@@ -17,9 +17,10 @@ type RunSpec struct {
 	FirstScheduledFor time.Time      `json:"first_scheduled_for,omitzero"`
 	TimeZone          string         `json:"time_zone,omitzero"` // of the trigger; "" is UTC
 	Key               string         `json:"key,omitzero"`
-	Rule              string         `json:"rule,omitzero"`  // the name of the rule that made the item
-	Count             int            `json:"count,omitzero"` // for how many messages it stands; 0 is 1
-	Function          string         `json:"function"`       // id
+	Rule              string         `json:"rule,omitzero"`     // the name of the rule that made the item
+	AfterMS           int64          `json:"after_ms,omitzero"` // the delay of that rule
+	Count             int            `json:"count,omitzero"`    // for how many messages it stands; 0 is 1
+	Function          string         `json:"function"`          // id
 	FunctionName      string         `json:"function_name"`
 	Version           int            `json:"function_version"`
 	User              jsontext.Value `json:"user"` // the whole record, an object

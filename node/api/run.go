@@ -104,8 +104,9 @@ type RunList struct {
 // counted.
 type RetryMany struct {
 	RunList
-	IDs    []string `json:"ids,omitzero"` // selects these runs, as those of ItemFilter select items
-	DryRun bool     `json:"dry_run,omitzero"`
+	IDs       []string `json:"ids,omitzero"` // selects these runs, as those of ItemFilter select items
+	DryRun    bool     `json:"dry_run,omitzero"`
+	KeepSteps bool     `json:"keep_steps,omitzero"` // as in Call
 	// Seq is that of a DryRun. With it, the request repeats only runs that the DryRun counted: neither what failed later,
 	// nor what somebody has repeated meanwhile.
 	Seq uint64 `json:"seq,omitzero"`
@@ -113,7 +114,7 @@ type RetryMany struct {
 
 // HasFilter reports whether a field is set that selects runs.
 func (r RetryMany) HasFilter() bool {
-	r.List, r.Data, r.DryRun, r.Seq = List{}, false, false, 0
+	r.List, r.Data, r.DryRun, r.KeepSteps, r.Seq = List{}, false, false, false, 0
 	return !reflect.ValueOf(r).IsZero()
 }
 

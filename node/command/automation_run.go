@@ -54,7 +54,7 @@ func (r AutomationRun) Execute() (Ending, Reported) {
 			what.Error = stepFailure(&ended)
 			return EndedFailed, what
 		}
-		if !ended.Skipped {
+		if ended.Skipped = ended.Skipped && ended.Result == nil; !ended.Skipped { // a wait that was cut short counts as one whose time is over
 			what.Result = orNull(ended.Result)
 		}
 		scope.Steps[ended.Name] = valueOf(map[string]any{"result": orNull(ended.Result), "status": record.StatusOf(&ended), "error": ended.Error})

@@ -28,7 +28,6 @@ type described struct {
 	Run            string          `json:"run"`
 	Attempt        int             `json:"attempt"`
 	ScheduledFor   *eventlog.Time  `json:"scheduled_for"`
-	Try            bool            `json:"try"`
 	Status         string          `json:"status"`
 	Result         *jsontext.Value `json:"result"`
 	Error          *eventlog.Error `json:"error"`
@@ -64,14 +63,18 @@ func (b *Rulebook) describe(state *projection.State, e *eventlog.Event) jsontext
 }
 
 func (d *described) job(state *projection.State, job *projection.Job) {
-	d.Name, d.Key, d.Try, d.Source, d.ScheduledFor = job.Name, job.Key, job.Try, new(record.SourceOf(job)), new(job.RunDateTime)
+	d.Name, d.Key, d.Source, d.ScheduledFor = job.Name, job.Key, new(record.SourceOf(job)), new(job.RunDateTime)
 	d.Status, d.Link = projection.Queued.String(), "/items/"+job.ID
 	if job.RunSince() != 0 {
 		d.Run, d.Link = job.RunID(), "/runs/"+job.RunID()
 	}
 	d.target(state, job.Target)
-	if job.Trigger != "" {
-		d.trigger(state, job.Trigger, job.Name)
+	first := job
+	for first.RetryOf != "" && state.Run(first.RetryOf) != nil { // a backup has succeeded also if somebody had to repeat it
+		first = state.Run(first.RetryOf)
+	}
+	if first.Trigger != "" {
+		d.trigger(state, first.Trigger, job.Name)
 	}
 }
 

@@ -34,7 +34,7 @@ func Reactions(state *projection.State, book *Rulebook, events []eventlog.Event,
 		case *eventlog.MessageSent:
 			effects = d.Effects
 		}
-		if !awaited(state, e) {
+		if !awaited(state, e) || ofATry(state, e) {
 			continue
 		}
 		r := React{Book: book, Event: e, LedBy: union(ledBy, ledByOf(state, e)...)}
@@ -57,6 +57,15 @@ func awaited(state *projection.State, e *eventlog.Event) bool {
 	return slices.ContainsFunc(state.RulesOfEvents(), func(r *projection.Rule) bool {
 		return r.Subject.Match(subject) || slices.ContainsFunc(r.CancelOn, func(c eventlog.CancelOn) bool { return c.Subject.Match(subject) })
 	})
+}
+
+// ofATry says that an event is of a run with which somebody tries a function. Rules do not see it, so that a try starts no other work.
+func ofATry(state *projection.State, e *eventlog.Event) bool {
+	if created, ok := e.Data.(*eventlog.RunCreated); ok {
+		return created.Try
+	}
+	job := state.Job(e.Subject)
+	return e.Entity == eventlog.EntityRun && job != nil && job.Try
 }
 
 func subjectOf(e *eventlog.Event) string {

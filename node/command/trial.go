@@ -104,5 +104,8 @@ func (t Trial) message(state *projection.State, book *Rulebook, rule *projection
 	if !eventlog.HasFeed(t.Past.Entity) {
 		return message{}, api.Errorf(api.Invalid, "place", "rules do not see %s: name a caller's message, or an event of an item, a run or a trigger", t.Past.Type())
 	}
+	if ofATry(state, t.Past) {
+		return message{}, api.Errorf(api.Invalid, "run", "rules do not see tries: name another run")
+	}
 	return message{subject: subjectOf(t.Past), data: book.describe(state, t.Past), own: true, ledBy: t.LedBy}, nil
 }

@@ -246,13 +246,45 @@ func TestRulesOnTheEventsOfBelfry(t *testing.T) {
 	}
 }
 
+func TestRulesDoNotSeeTries(t *testing.T) {
+	withRules(t, false, func(h *harness, _ *executor) {
+		h.do(h.newRule("r", `"subject":"belfry.feed.run.>"`))
+		try, _ := command.NewCall(h.by("admin"), api.Call{ID: "ok", Try: true}, eventlog.EntityFunction, h.NewRunID(0))
+		h.do(try)
+		time.Sleep(5 * time.Second)
+		if did := h.tally("r"); did.Matched != 0 || h.job(try.Run).Status != projection.Completed {
+			t.Errorf("the try is %s, and the rule has done %+v; want Completed, and nothing", h.job(try.Run).Status, did)
+		}
+	})
+}
+
+func TestARepeatedRunHasTheTriggerOfTheFirst(t *testing.T) {
+	withRules(t, false, func(h *harness, e *executor) {
+		h.do(h.newTrigger(eventlog.Suffix(triggerID), "10 0 0 * * *", "ok"))
+		h.do(h.newRule("r", `"subject":"belfry.feed.run.*.completed","data":{"of":"{{ event.source.kind }} {{ event.trigger.id }}"}`))
+		time.Sleep(10500 * time.Millisecond)
+		var whole *projection.Job
+		for run := range e.runs() {
+			whole = h.job(run)
+		}
+		time.Sleep(5 * time.Second)
+		whole.Status = projection.Completed
+		retry, _ := command.NewRetry(h.by("admin"), api.Call{}, whole, h.NewRunID(eventlog.PartitionOf(eventlog.EntityRun, whole.ID)))
+		h.do(retry)
+		time.Sleep(5 * time.Second)
+		if told, want := e.told(), `{"of":"call `+triggerID+`"}`; len(told) != 2 || string(told[1].Data) != want {
+			t.Errorf("the rule has made the runs %+v, want two, the second with %s", told, want)
+		}
+	})
+}
+
 func TestAnEventHasAllFieldsOfTheManual(t *testing.T) {
 	withRules(t, false, func(h *harness, e *executor) {
 		h.do(h.newRule("r", `"subject":"belfry.feed.user.*.created"`), h.newUser("ada"))
 		time.Sleep(time.Second)
 		var event map[string]any
 		_ = json.Unmarshal(e.told()[0].Data, &event)
-		for field := range strings.FieldsSeq("type time actor id name key trigger function automation source run attempt scheduled_for try status result error reason failures_in_a_row link") {
+		for field := range strings.FieldsSeq("type time actor id name key trigger function automation source run attempt scheduled_for status result error reason failures_in_a_row link") {
 			if _, there := event[field]; !there {
 				t.Errorf("the event has no %s", field)
 			}

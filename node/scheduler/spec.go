@@ -24,7 +24,7 @@ func SpecOf(state *projection.State, job *projection.Job, f *projection.Function
 		ProcessLimit: f.ProcessLimit, FileLimit: f.FileLimit, FileSizeLimit: int64(f.FileSizeLimit), OutputLimit: int64(f.OutputLimit), Env: f.Env,
 	}
 	if r := state.Rule(string(job.Live.Rule)); r != nil {
-		spec.Rule = r.Name
+		spec.Rule, spec.AfterMS = r.Name, time.Duration(r.After).Milliseconds()
 	}
 	if spec.Data == nil {
 		spec.Data = []byte("{}")

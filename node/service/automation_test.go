@@ -111,6 +111,10 @@ func TestAnAutomationRunsItsSteps(t *testing.T) {
 			`run.get {"id":"$r"} => {"status":"Failed","attempt":1,"steps":[{"error":{"message":"each: …"}},{"error":{"message":"data: …"}}]}`,
 		"so does a condition with a missing field": run(`{"name":"a","function":"hello","when":"data.absent == 1"}`, `{}`) +
 			`run.get {"id":"$r"} => {"status":"Failed","steps":[{"error":{"message":"when: there is no data.absent"}}]}`,
+		"conditions take a skipped wait for one whose time is over": run(`{"name":"a","wait":{"for":"1h"}},{"name":"b","when":"steps.a.status == 'Completed'","wait":{"for":"1h"}}`, `{}`) +
+			`run.skip {"id":"$r"}
+			wait 1s
+			run.get {"id":"$r"} => {"waiting":{"step":"b"}}`,
 		"each over an empty list": run(`{"name":"a","function":"hello","each":"[]"}`, `{}`) + `run.get {"id":"$r"} => {"status":"Completed","result":[]}`,
 		"a run keeps the steps with which it started": run(`{"name":"a","wait":{"for":"10s"}},{"name":"b","wait":{"for":"10s"}}`, `{}`) +
 			`automation.update {"id":"$a","steps":[{"name":"other","wait":{"for":"1h"}}]}

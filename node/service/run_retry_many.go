@@ -199,11 +199,14 @@ func (m *retryMany) commands(ctx context.Context, chunk []selected) ([]command.C
 		by := m.runs.changer.by(m.r)
 		by.CauseIndex = indexOf(job.ID)
 		c, err := command.NewRetry(by, api.Call{Once: true}, &job, m.runs.changer.newRunID(job.ID))
+		if err == nil && m.in.KeepSteps && job.Live.Lasting != nil {
+			err = m.runs.reader.keepSteps(ctx, &c, &job, open)
+		}
 		if err != nil {
 			return nil, err
 		}
 		commands = append(commands, c)
-		if size += job.Size(); size > retryBytes {
+		if size += job.Size() + job.Progress().Bytes; size > retryBytes {
 			break
 		}
 	}

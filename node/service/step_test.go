@@ -115,6 +115,16 @@ func (r *byHand) called() (all []*byHand) {
 	return all
 }
 
+// newest returns the id of the newest run.
+func (r *byHand) newest() string {
+	var page api.Page[api.Run]
+	answer, _ := r.ask("a", "run.list", "", `{"limit":1}`)
+	if err := json.Unmarshal(answer, &page); err != nil {
+		r.t.Fatal(err)
+	}
+	return page.Records[0].ID
+}
+
 // tell is a line of a story, in which $r is the run.
 func (r *byHand) tell(line string) { r.t.Helper(); r.tellLine(line, storyIDs{"$r": r.id}) }
 
@@ -218,6 +228,8 @@ func TestKeepStepsDropsOnlyTheFailureAtTheEnd(t *testing.T) {
 		r.fail()
 		r.claim()
 		r.end(command.EndedFailed, command.Reported{Final: true, Error: eventlog.Error{Type: "StepFailed"}})
+		r.tell(`run.retry_many {"function":"hello","keep_steps":true} => {"retried":1}`)
+		r.tell(`run.get {"id":"` + r.newest() + `"} => {"retry_of":"$r","steps":[{"name":"1"},{"name":"2","result":"x"}]}`)
 		r.tell(`run.retry {"id":"$r","keep_steps":true} => {"steps":[{"name":"1","status":"Failed"},{"name":"2","result":"x"}]}`)
 		r.tell(`run.retry {"id":"$r"} => {"steps":null}`)
 	})

@@ -21,7 +21,10 @@ from valstorm.models import User
 def execute(current_user: User, belfry_test: bool = False, **data: Any) -> str:
     text = compose(data)
     mail = EmailMessage()
-    mail["From"], mail["To"] = os.environ["MAIL_FROM"], os.environ["MAIL_TO"]
+    to = os.environ["MAIL_TO"].replace(";", ",").strip(", ")
+    mail["From"], mail["To"] = os.environ["MAIL_FROM"], to
+    if not 0 < to.count("@") <= sum("@" in one.addr_spec for one in mail["To"].addresses):
+        raise valstorm.Fail("MAIL_TO is not a list of addresses: write it like ann@example.com, bob@example.com")
     # The e-mail library decodes =?…?= in a header, which could hide a line break.
     mail["Subject"] = " ".join(text.strip().split("\n")[0].replace("=?", "= ?").split())[:200]
     mail["Date"], mail["Message-ID"] = formatdate(), f"<{valstorm.run.id}@belfry.invalid>"
@@ -54,8 +57,8 @@ def describe(event: dict[str, Any]) -> list[str]:
     time = datetime.fromisoformat(event["time"].replace("Z", "+00:00"))
     minutes, seconds = divmod(int((run.first_scheduled_for - time).total_seconds()), 60)
     title, when = f"{name} {verb}", f"{time:%Y-%m-%d %H:%M:%S} UTC"
-    # An item with a key that was due later is an alarm: no newer event has replaced it.
-    if verb in ("completed", "created") and run.key and run.count == 1 and (minutes > 0 or seconds > 0):
+    # An item with a key that its rule delays is an alarm: no newer event has replaced it.
+    if verb in ("completed", "created") and run.key and run.count == 1 and run.after:
         span = f"{minutes // 60}h {minutes % 60}m" if minutes else f"{seconds}s"
         title = f"{name} has not succeeded for {span.removesuffix(' 0m').removeprefix('0h ')}"
         when = f"Last success: {when}" if verb == "completed" else f"Watched since: {when}"

@@ -45,8 +45,8 @@ def describe(event: dict[str, Any]) -> list[str]:
     time = datetime.fromisoformat(event["time"].replace("Z", "+00:00"))
     minutes, seconds = divmod(int((run.first_scheduled_for - time).total_seconds()), 60)
     title, when = f"{name} {verb}", f"{time:%Y-%m-%d %H:%M:%S} UTC"
-    # An item with a key that was due later is an alarm: no newer event has replaced it.
-    if verb in ("completed", "created") and run.key and run.count == 1 and (minutes > 0 or seconds > 0):
+    # An item with a key that its rule delays is an alarm: no newer event has replaced it.
+    if verb in ("completed", "created") and run.key and run.count == 1 and run.after:
         span = f"{minutes // 60}h {minutes % 60}m" if minutes else f"{seconds}s"
         title = f"{name} has not succeeded for {span.removesuffix(' 0m').removeprefix('0h ')}"
         when = f"Last success: {when}" if verb == "completed" else f"Watched since: {when}"

@@ -43,7 +43,7 @@ func newManualReader(t *testing.T) *manualReader {
 		}
 	}))
 	t.Cleanup(web.Close)
-	r.save("secrets.env", fmt.Sprintf("SLACK_WEBHOOK_URL=%s/slack\nWEBHOOK_URL=%[1]s/hook?token=s3cret-token\nSMTP_URL=smtp://%s\nMAIL_FROM=belfry@example.com\nMAIL_TO=team@example.com\n", web.URL, r.serveMail()))
+	r.save("secrets.env", fmt.Sprintf("SLACK_WEBHOOK_URL=%s/slack\nWEBHOOK_URL=%[1]s/hook?token=s3cret-token\nSMTP_URL=smtp://%s\nMAIL_FROM=belfry@example.com\nMAIL_TO=team@example.com;\n", web.URL, r.serveMail()))
 	r.p = cluster.New(t, "--secrets-file", filepath.Join(r.dir, "secrets.env"))
 	r.p.Start()
 	return r
@@ -202,6 +202,15 @@ func TestReadyFunctionsWithOddInputAndRefusals(t *testing.T) {
 	r.hears(`"A message from Belfry\\ntype: belfry.x\\ntime: 5\\nwho: &lt;!channel&gt;"`)
 	r.types(`belfry function run email --wait --data '{"text": "Hi\rBcc: eve@example.com", "to": "eve@example.com"}'`, "sent")
 	r.hears(`\nTo: team@example.com\nSubject: Hi Bcc: eve@example.com\nDate: `)
+
+	r.types(`belfry rule create --name done --subject 'belfry.feed.run.*.completed' --key done --again add --at-most-every 2s --when 'event.name == "webhook"' --function slack`, "")
+	r.types("belfry function run webhook --wait && belfry function run webhook --wait", "sent")
+	r.types("until belfry item count --key done --status Completed | grep -x 2; do sleep 0.05; done", "")
+	r.mu.Lock()
+	if got := strings.Join(r.received, "\n"); strings.Count(got, "done: webhook completed") != 2 {
+		t.Errorf("the messages are %s, want two that say completed: an item that at_most_every delays is no alarm", got)
+	}
+	r.mu.Unlock()
 
 	r.status.Store(http.StatusNotFound)
 	r.types("! belfry function run webhook --wait 2>&1", `Fail: the server of WEBHOOK_URL answered 404 Not Found: cannot POST /hook\?token=\*\*\*: check`)

@@ -65,8 +65,9 @@ type callers struct {
 	errors  []string
 	// compared counts the answers of run.stats that compareStats has checked.
 	compared int
-	// lastAttempts has the end of each run with steps, by the first attemptsRead commits.
-	lastAttempts map[string]*eventlog.Ended
+	// By the first attemptsRead commits: which runs have steps, and how long their attempts took since the one that began with them.
+	lasts        map[string]bool
+	took         map[string]int64
 	attemptsRead int
 }
 
@@ -74,7 +75,7 @@ func newCallers(w *World) *callers {
 	rng := w.randomOf("callers")
 	return &callers{
 		w: w, random: rng, draw: newDrawer(rng), stored: map[origin]*sentRequest{}, unknown: map[origin]bool{},
-		codes: map[api.Code]int{}, lastAttempts: map[string]*eventlog.Ended{},
+		codes: map[api.Code]int{}, lasts: map[string]bool{}, took: map[string]int64{},
 	}
 }
 

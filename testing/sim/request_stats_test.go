@@ -49,20 +49,29 @@ func (c *callers) compareStats(n *node) {
 	}
 }
 
-// readLastAttempts reads on in the log. run.list has the whole life of a run with steps, and run.stats only its last attempt.
-func (c *callers) readLastAttempts() {
+// readAttempts reads on in the log. run.list has the whole life of a run with steps, and run.stats the sum of its attempts.
+func (c *callers) readAttempts() {
 	for _, m := range c.w.messages()[c.attemptsRead:] {
 		c.attemptsRead++
 		events, _ := eventlog.Decode(m.Body) // countEvents reports an error
 		ended := func(run string, end eventlog.Ended) {
-			if c.lastAttempts[run] != nil {
-				c.lastAttempts[run] = &end
+			if end.Started != 0 {
+				c.took[run] += max(1, int64(end.Finished-end.Started))
 			}
 		}
 		for _, e := range events {
 			switch d := e.Data.(type) {
+			case *eventlog.Claimed:
+				if !c.lasts[d.Run] {
+					delete(c.took, d.Run)
+				}
 			case *eventlog.StepEnded:
-				c.lastAttempts[d.Run] = new(eventlog.Ended)
+				c.lasts[d.Run] = true
+			case *eventlog.Suspended:
+				c.lasts[d.Run] = true
+				ended(d.Run, d.Ended)
+			case *eventlog.RetryScheduled:
+				ended(d.Run, d.Ended)
 			case *eventlog.Completed:
 				ended(d.Run, d.Ended)
 			case *eventlog.Failed:
@@ -78,7 +87,7 @@ func (c *callers) listedSum(n *node) (sum api.StatsSum) {
 	for in := (body{"limit": api.PageMax}); ; {
 		var page api.Page[api.Run]
 		c.read(n, "run.list", in, &page)
-		c.readLastAttempts()
+		c.readAttempts()
 		for _, run := range page.Records {
 			switch {
 			case run.Try, run.RetryOf != "":
@@ -90,12 +99,10 @@ func (c *callers) listedSum(n *node) (sum api.StatsSum) {
 			default:
 				continue
 			}
-			ended := eventlog.Ended{Started: run.Started, Finished: run.Finished}
-			if last := c.lastAttempts[run.ID]; last != nil {
-				ended = *last
-			}
-			if ended.Started != 0 {
-				took = append(took, max(1, int64(ended.Finished-ended.Started)))
+			if ms := c.took[run.ID]; c.lasts[run.ID] && ms > 0 {
+				took = append(took, ms)
+			} else if !c.lasts[run.ID] && run.Started != 0 {
+				took = append(took, max(1, int64(run.Finished-run.Started)))
 			}
 		}
 		if page.Next == "" {

@@ -110,6 +110,9 @@ func oneLine(err error) error {
 		first, _, _ := strings.Cut(err.Error(), "\n")
 		return errors.New(first)
 	}
+	if strings.Contains(at.Message, "interface {} is nil") {
+		return errors.New("a value is null where another is needed: give it a default, as in (event.name ?? '')")
+	}
 	return errors.New(withoutBreaks(at.Message)) // it may quote a value
 }
 

@@ -232,5 +232,5 @@ def _final(kind: str, message: str) -> Message:
 
 
 def _differs(stored: Message, now: str) -> str:
-    return 'the run had %s "%s" here, and now the code %s: put clocks, random numbers and what it reads into steps' % (
-        stored["kind"], stored["name"], now)
+    advice = "put clocks, random numbers and what it reads into steps, and change no steps that a repetition keeps"
+    return 'the run had %s "%s" here, and now the code %s: %s' % (stored["kind"], stored["name"], now, advice)

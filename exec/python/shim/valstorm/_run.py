@@ -76,6 +76,11 @@ class Run:
         return self._spec.get("rule")
 
     @property
+    def after(self) -> "float | None":
+        """By how many seconds that rule delays its items. It is 0 for other runs."""
+        return self._spec.get("after_ms", 0) / 1000 if self._spec else None
+
+    @property
     def count(self) -> "int | None":
         """For how many messages of its rule the run stands. It is 1 for other runs."""
         return self._spec.get("count", 1) if self._spec else None

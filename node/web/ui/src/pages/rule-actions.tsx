@@ -35,6 +35,6 @@ export async function askDelete(rule: Rule): Promise<void> {
   }
   askFirst({
     title: `Delete ${rule.name}?`, yes: "Delete", no: "Keep it", danger: true, act: remove,
-    says: `${n ? `This cancels its ${count(n, "queued item")}.` : "It has no queued items."} What runs at this moment goes on. What has run stays in the lists.`,
+    says: `${n ? `This cancels its ${count(n, "queued item")}, unless ${n === 1 ? "it has" : "they have"} begun.` : "It has no queued items."} What has begun goes on, also if it waits. What has run stays in the lists.`,
   })
 }

@@ -14,7 +14,7 @@ function LeftOut({ of: { repeated, deleted, settled = 0, repeated_batch: batch }
   const latest = useAnswer<Page<Run>>("run.list", batch ? { batch, limit: 1 } : undefined).value?.records[0]
   return <>
     {repeated > 0 && <p class="soft">{count(repeated, "run")} {repeated === 1 ? "is" : "are"} left out: {latest?.created_by ?? "somebody"} has run {repeated === 1 ? "it" : "them"} again already.</p>}
-    {settled > 0 && <p class="soft">{count(settled, "run")} {settled === 1 ? "is" : "are"} left out: a later run has completed, somebody is done with the failure, or it was a try. Select runs to repeat them all the same.</p>}
+    {settled > 0 && <p class="soft">{count(settled, "run")} {settled === 1 ? "is" : "are"} left out: a later run has completed, somebody is done with the failure, or it was a try or the call of a step. Select runs to repeat them all the same.</p>}
     {deleted > 0 && <p class="soft">{count(deleted, "run")} {deleted === 1 ? "is" : "are"} left out: the function or the user was deleted.</p>}
   </>
 }
@@ -37,7 +37,7 @@ export async function askRunAgain(which: Which, done?: () => void, what?: Compon
   if (!found.matched) return sayNone(found, status)
   const filtered = Object.keys(which).some(name => name !== "status")
   const act = async () => {
-    const answer = await untilRetried({ ...which, seq: found.seq })
+    const answer = await untilRetried({ ...which, seq: found.seq, keep_steps: status === "failed" })
     done?.()
     refresh()
     if (!answer.retried) return sayNone(answer, status)
@@ -47,7 +47,7 @@ export async function askRunAgain(which: Which, done?: () => void, what?: Compon
     title: `Run ${count(found.matched, status + " run")} again?`, yes: "Run again", act,
     says: <>
       <p>{what ?? (which.ids ? "These are selected." : filtered ? "These match the filters." : "These are all there are. Set filters first to choose some.")}</p>
-      <p>Each gets its own data again, and the newest code runs.</p>
+      <p>Each gets its own data again, and the newest code runs.{status === "failed" && " Steps that have finished are kept."}</p>
       <LeftOut of={found} />
     </>,
   })
