@@ -131,7 +131,7 @@ func (r *removals) advance(ctx context.Context, name string) (waitsFor string, e
 			return "", err
 		}
 		if waitsFor != "" {
-			return waitsFor, r.cfg.Broker.Evacuate(ctx, name)
+			return waitsFor, r.cfg.Broker.Evacuate(ctx, name, r.cfg.Streams)
 		}
 		if err := r.cfg.Broker.RemovePeer(ctx, name); err != nil {
 			return "", err

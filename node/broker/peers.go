@@ -14,6 +14,8 @@ import (
 const (
 	// peerTimeout bounds one request to the servers. While they elect a leader, none answers.
 	peerTimeout = 2 * time.Second
+	// listTimeout is longer than the 4 s for which a server waits for consumers that do not answer.
+	listTimeout = 6 * time.Second
 	// The servers make the id of each server from its name. A server that has stopped can only be named by its id.
 	peerIDBytes = 8
 	peerDigits  = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
@@ -58,10 +60,42 @@ func (p *Peers) Leader() string {
 	return info.Meta.Leader
 }
 
-// Evacuate moves the replicas of the named server to others, and returns when that has begun. It may be
+// Evacuate moves the replicas of streams from the named server to others, and returns when that has begun. It may be
 // repeated, and the server may be dead.
-func (p *Peers) Evacuate(ctx context.Context, name string) error {
-	return p.askAbout(ctx, server.JSApiEvacuateServer, name)
+func (p *Peers) Evacuate(ctx context.Context, name string, streams []string) error {
+	err := p.askAbout(ctx, server.JSApiEvacuateServer, name)
+	for _, stream := range streams {
+		if err == nil {
+			err = p.deleteLostConsumers(ctx, stream)
+		}
+	}
+	return err
+}
+
+// deleteLostConsumers deletes the consumers whose server does not answer. A stream moves only after its consumers, and these
+// never do. The nodes that used them make new ones.
+func (p *Peers) deleteLostConsumers(ctx context.Context, stream string) error {
+	ctx, cancel := context.WithTimeout(ctx, listTimeout)
+	defer cancel()
+	conn, err := p.local.connect("consumers", userNode)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	var list server.JSApiConsumerListResponse
+	reply, err := conn.RequestWithContext(ctx, fmt.Sprintf(server.JSApiConsumerListT, stream), nil)
+	if err == nil {
+		err = json.Unmarshal(reply.Data, &list)
+	}
+	for _, name := range list.Missing {
+		if err == nil {
+			_, err = conn.RequestWithContext(ctx, fmt.Sprintf(server.JSApiConsumerDeleteT, stream, name), nil) // the next list shows a refusal
+		}
+	}
+	if err != nil {
+		return fmt.Errorf("delete the lost consumers of stream %s: %w", stream, err)
+	}
+	return nil
 }
 
 // RemovePeer permanently removes the named server from JetStream. The server loses its vote and, if it is

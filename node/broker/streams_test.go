@@ -1,7 +1,10 @@
 package broker
 
 import (
+	"context"
+	"slices"
 	"testing"
+	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
 
@@ -50,9 +53,48 @@ func TestAJoiningServerCountsOnlyAfterKeep(t *testing.T) {
 		wait.Until(t, b.cfg.Name+" counts n4", func() bool { return b.Peers.HasPeer("n4") })
 	}
 	// n4 takes the place of n1, and gets the messages of the stream.
-	wait.Until(t, "the copies of n1 move", func() bool { return brokers[2].Peers.Evacuate(t.Context(), "n1") == nil })
+	wait.Until(t, "the copies of n1 move", func() bool { return brokers[2].Peers.Evacuate(t.Context(), "n1", nil) == nil })
 	wait.Until(t, "n4 has a copy of the stream", func() bool {
 		copies, err := fourth.Peers.Copies(t.Context(), "BELFRY_EVENTS")
 		return err == nil && copies["n4"].Messages == 2
+	})
+}
+
+// Nodes follow the output of runs with consumers that live on one server.
+func TestAStreamLeavesADeadServerThatHadAConsumer(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+	brokers := threeBrokers(t, credential.Secret{})
+	conn := must(brokers[2].NodeConn("node"))(t)
+	createReplicatedStream(t, conn)
+	addr := port.Free(t, 1)[0]
+	fourth := start(t, func(c *Config) {
+		c.Name = "n4"
+		c.Cluster = &Cluster{Addr: addr, Members: append([]string{addr}, brokers[0].cfg.Cluster.Members...), Password: t.Name(), Joining: true}
+	})
+	if err := fourth.Streams.Keep(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	for _, b := range brokers {
+		wait.Until(t, b.cfg.Name+" counts n4", func() bool { return b.Peers.HasPeer("n4") })
+	}
+	js := must(jetstream.New(conn))(t)
+	wait.Until(t, "a consumer is on n1", func() bool {
+		consumer, err := js.CreateConsumer(t.Context(), "BELFRY_EVENTS", jetstream.ConsumerConfig{Replicas: 1, MemoryStorage: true, InactiveThreshold: time.Hour})
+		return err == nil && consumer.CachedInfo().Cluster.Leader == "n1"
+	})
+	brokers[0].Stop()
+	wait.Until(t, "the stream has left n1", func() bool {
+		if brokers[2].Peers.Evacuate(t.Context(), "n1", []string{"BELFRY_EVENTS"}) != nil {
+			return false
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), peerTimeout)
+		defer cancel()
+		stream, err := js.Stream(ctx, "BELFRY_EVENTS")
+		if err != nil {
+			return false
+		}
+		on := stream.CachedInfo().Cluster
+		return on.Leader != "" && on.Leader != "n1" && !slices.ContainsFunc(on.Replicas, func(p *jetstream.PeerInfo) bool { return p.Name == "n1" })
 	})
 }
