@@ -34,16 +34,22 @@ func (l *leader) hear(stream, incarnation string, epoch uint64, now time.Time) e
 	return nil
 }
 
-// introduce notes who leads. While the leader lives, it ignores former ones and those of other streams. After that, the
-// executor follows them: the nodes have another stream, or an older copy of it was restored. Then restored is true.
-func (l *leader) introduce(name, stream string, epoch uint64, now time.Time) (restored bool, err error) {
+// introduction is what a node says of itself as the leader.
+type introduction struct {
+	name, stream    string
+	epoch, replaces uint64 // see wire.Ask
+}
+
+// introduce notes who leads. Once the leader is silent, the executor follows that of another stream, or of a restored older
+// copy. Then restored is true. It never follows a former leader: it would forget its attempts, and run them a second time.
+func (l *leader) introduce(next introduction, now time.Time) (restored bool, err error) {
 	switch {
-	case stream == "" || stream != l.stream && l.lives(now):
+	case next.stream == "" || next.stream != l.stream && l.lives(now):
 		return false, errOtherStream
-	case epoch < l.epoch && l.lives(now):
+	case next.stream == l.stream && next.epoch < l.epoch && (l.lives(now) || next.replaces != l.epoch):
 		return false, errEpoch
 	}
-	restored = stream != l.stream || epoch < l.epoch
-	l.name, l.stream, l.epoch, l.lastMessage = name, stream, epoch, now
+	restored = next.stream != l.stream || next.epoch < l.epoch
+	l.name, l.stream, l.epoch, l.lastMessage = next.name, next.stream, next.epoch, now
 	return restored, nil
 }

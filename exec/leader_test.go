@@ -112,7 +112,7 @@ func changeStream(t *testing.T, next, why string) {
 		h.sleep(wire.LostAfter - time.Second)
 		h.sendStored() // any message shows that the leader lives
 		h.sleep(wire.LostAfter - time.Second)
-		other := wire.Ask{Owner: "node-x", Stream: next, Epochs: wire.OneEpoch(3)}
+		other := wire.Ask{Owner: "node-x", Stream: next, Epochs: wire.OneEpoch(3), Replaces: h.epoch}
 		if h.sendAsk(other) != nil {
 			t.Fatal("got an answer to another stream while the leader of the current one is alive")
 		}
@@ -135,5 +135,22 @@ func changeStream(t *testing.T, next, why string) {
 		missing.Stream, missing.Epoch, missing.Code = next, 3, ""
 		h.send(missing)
 		h.wantReport(wire.CodeMissing)
+	})
+}
+
+// A former leader may not know of the election yet. If the executor took it for the leader of a restored stream, it would
+// forget its attempts, and the next leader would send them again.
+func TestAFormerLeaderIsIgnoredAlsoAfterSilence(t *testing.T) {
+	inBubble(t, exec.Config{Slots: 1}, func(h *harness) {
+		h.send(h.run("r1", 100))
+		h.sleep(wire.LostAfter + time.Second)
+		h.sendAlive("node-x", stream, 3)
+		if h.sendAsk(wire.Ask{Owner: "node-x", Stream: stream, Epochs: wire.OneEpoch(3)}) != nil {
+			t.Error("got an answer to a former leader")
+		}
+		answer := h.sendAsk(wire.Ask{Owner: "node-x", Stream: stream, Epochs: wire.OneEpoch(h.epoch + 1)})
+		if h.wantAnswer(answer, map[string]wire.AttemptState{"r1": wire.AttemptRunning}); answer.Epoch != h.epoch+1 {
+			t.Errorf("the executor says that it follows the epoch %d, want %d", answer.Epoch, h.epoch+1)
+		}
 	})
 }

@@ -53,7 +53,9 @@ func (r *receiver) handle(msg *nats.Msg) error {
 	case wire.VerbStored:
 		return decode(msg, func(m *wire.Stored) error { return r.work.stored(m, now) })
 	case wire.VerbAlive:
-		return decode(msg, func(m *wire.Alive) error { return r.work.introduce(m.Owner, m.Stream, m.Epoch, now) })
+		return decode(msg, func(m *wire.Alive) error {
+			return r.work.introduce(introduction{name: m.Owner, stream: m.Stream, epoch: m.Epoch}, now)
+		})
 	case wire.VerbAsk:
 		return decode(msg, func(m *wire.Ask) error { return r.onAsk(msg, m, now) })
 	case wire.VerbCancel:
@@ -102,7 +104,7 @@ func (r *receiver) onAsk(msg *nats.Msg, m *wire.Ask, now time.Time) error {
 		epoch = max(epoch, n)
 	}
 	if epoch > 0 {
-		if err := r.work.introduce(m.Owner, m.Stream, epoch, now); err != nil {
+		if err := r.work.introduce(introduction{m.Owner, m.Stream, epoch, m.Replaces}, now); err != nil {
 			return err
 		}
 	}

@@ -134,23 +134,23 @@ func (w *workload) hear(stream, incarnation string, epoch uint64, now time.Time)
 
 // introduce notes who leads; see leader.introduce. If the nodes have another stream, or an older copy, no leader can store
 // reports of the old one any more. So all attempts are stopped and forgotten.
-func (w *workload) introduce(name, stream string, epoch uint64, now time.Time) error {
+func (w *workload) introduce(next introduction, now time.Time) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	last := w.leader
-	restored, err := w.leader.introduce(name, stream, epoch, now)
+	restored, err := w.leader.introduce(next, now)
 	if err != nil {
 		return err
 	}
 	if restored {
 		if last.stream != "" {
 			w.log.Warn("the nodes have another event log than before: runs of the old one are stopped",
-				"stream", stream, "last", last.stream, "attempts", len(w.attempts.byID))
+				"stream", next.stream, "last", last.stream, "attempts", len(w.attempts.byID))
 		}
 		w.attempts.forgetAll(errStream)
 		w.fence, w.code = fence{}, codeCache{}
 	}
-	if restored || name != last.name {
+	if restored || next.name != last.name {
 		w.window.announced = 0 // so that the new leader need not wait for the next heartbeat
 	}
 	w.setWindow(now)
@@ -274,7 +274,7 @@ func (w *workload) describe() *wire.Heartbeat {
 func (w *workload) heartbeat() *wire.Heartbeat {
 	h := w.self
 	h.Busy, h.Attempts, h.Draining, h.Reconnects = w.attempts.running, w.attempts.status(), w.draining, w.reconnects
-	h.Windows = map[string]int{w.leader.name: w.window.size}
+	h.Windows, h.Epoch = map[string]int{w.leader.name: w.window.size}, w.leader.epoch
 	return &h
 }
 

@@ -12,6 +12,8 @@ type Heartbeat struct {
 	Python      string `json:"python"` // version, for people
 	// Steps says that the executor knows steps. Those of earlier releases get no function that uses them.
 	Steps bool `json:"steps,omitzero"`
+	// Epoch is that of the leader that the executor follows. Executors of earlier releases leave it out.
+	Epoch uint64 `json:"epoch,omitzero"`
 	// Windows tells the leader, by name, how many attempts it may have open here. Executors of earlier releases may name
 	// several nodes.
 	Windows map[string]int `json:"windows"`
@@ -51,6 +53,9 @@ type Ask struct {
 	Incarnation string `json:"incarnation,omitzero"`
 	// Epochs has the leader's epoch, for each partition: see OneEpoch.
 	Epochs map[int]uint64 `json:"epochs"`
+	// Replaces is a higher epoch from the executor's Heartbeat. The leader has stored a commit since it heard of that one. A
+	// former leader cannot, so an older copy of the stream was restored.
+	Replaces uint64 `json:"replaces,omitzero"`
 }
 
 // OneEpoch gives all partitions the same epoch. Executors of earlier releases know one for each partition, since those

@@ -34,6 +34,7 @@ type executor struct {
 	asking     bool
 	question   int // the number of the last question: answers to earlier ones are ignored
 	unanswered int // questions in a row
+	later      laterEpoch
 
 	sentCode     map[codeKey]struct{}
 	claims       []*attempt                // in their order

@@ -42,6 +42,7 @@ func (d *dispatcher) heartbeat(h wire.Heartbeat) {
 	if !d.decider.decides() {
 		return
 	}
+	e.later.hear(d.decider, h.Epoch)
 	if !e.known {
 		d.ask(e)
 		return
@@ -68,7 +69,9 @@ func (d *dispatcher) ask(e *executor) {
 	}
 	e.asking = true
 	e.question++
-	body, err := json.Marshal(wire.Ask{Owner: d.cfg.Node, Stream: d.cfg.Stream, Incarnation: e.id.incarnation, Epochs: wire.OneEpoch(d.executors.epoch())})
+	body, err := json.Marshal(wire.Ask{
+		Owner: d.cfg.Node, Stream: d.cfg.Stream, Incarnation: e.id.incarnation, Epochs: wire.OneEpoch(d.executors.epoch()), Replaces: e.later.replaced(),
+	})
 	number, begun := e.question, time.Now()
 	d.loop.background(d.cfg.HeartbeatEvery, func(ctx context.Context) {
 		var answer wire.Heartbeat

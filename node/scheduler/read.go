@@ -73,19 +73,26 @@ func (s *Scheduler) StrongRead(ctx context.Context) error {
 	return failed
 }
 
-// unsentCommit finds a commit that is not sent yet, or begins one with a marker.
+// unsentCommit lets a request wait for a commit that is not sent yet.
 func (q *requests) unsentCommit() (OpenCommits, error) {
 	if err := q.checkLeader(); err != nil {
 		return OpenCommits{}, err
 	}
-	d := q.decider
+	c, err := q.decider.unsentCommit()
+	if err != nil {
+		return OpenCommits{}, err
+	}
+	c.requests++
+	return OpenCommits{open: []*commit{c}}, nil
+}
+
+// unsentCommit finds a commit that is not sent yet, or begins one with a marker.
+func (d *decider) unsentCommit() (*commit, error) {
 	if last := d.commits.last(); last == nil || last == d.commits.sending {
 		marker := command.Mark(d.system(), d.state)
 		if err := d.gather([]eventlog.Event{marker}); err != nil {
-			return OpenCommits{}, err
+			return nil, err
 		}
 	}
-	c := d.commits.last()
-	c.requests++
-	return OpenCommits{open: []*commit{c}}, nil
+	return d.commits.last(), nil
 }
