@@ -15,8 +15,10 @@ import (
 
 func ruleVerbs() verb {
 	n := ruleEntity()
+	remove := n.delete()
+	remove.usage += ", and cancel its items that have not begun"
 	return group("rule", n.kind.About,
-		n.create(needsTarget("rule")), getRule(n), n.list([]cli.Flag{nameFilter()}, byName), n.count([]cli.Flag{nameFilter()}, byName), n.update(), n.delete(),
+		n.create(needsTarget("rule")), getRule(n), n.list([]cli.Flag{nameFilter()}, byName), n.count([]cli.Flag{nameFilter()}, byName), n.update(), remove,
 		pauseRule(n, "pause", "stop the rule: it makes no items, and its items wait until it is resumed"),
 		pauseRule(n, "resume", "continue the rule; its items that became due meanwhile start now"),
 		testRule(n),

@@ -73,7 +73,7 @@ function Move({ item, close }: { item: Item; close: () => void }) {
 function askRun(item: Item): void {
   const run = async () => {
     await ask("item.update", { id: item.id, run_date_time: new Date().toISOString() })
-    say("It runs now")
+    say(item.rule ? "It is due now" : "It runs now") // a paused rule holds it
   }
   askFirst({ title: `Run ${item.name} now?`, yes: "Run now", act: run, says: <>It is due <When at={item.run_date_time} />, and does not run again then.</> })
 }

@@ -23,7 +23,7 @@ export async function askResume(rule: Rule): Promise<void> {
     await ask("rule.resume", { id: rule.id })
     say(`${rule.name} goes on`)
   }
-  askFirst({ title: `Resume ${rule.name}?`, yes: "Resume", act: resume, says: `It makes items again. ${n ? `${count(n, "item")} became due meanwhile, and will start at once.` : "None of its items is due yet."}` })
+  askFirst({ title: `Resume ${rule.name}?`, yes: "Resume", act: resume, says: `It makes items again. ${n ? `${count(n, "item")} became due meanwhile, and will start at once. An alarm for a schedule is set anew instead.` : "None of its items is due yet."}` })
 }
 
 export async function askDelete(rule: Rule): Promise<void> {
