@@ -42,8 +42,25 @@ func ruleEntity() entity[api.Rule] {
 		"subject":   repeated("subject", func(texts []string) (any, error) { return eventlog.Subjects(texts), nil }),
 		"cancel_on": repeated("cancel-on", readCancelOn),
 	})
-	n.afterChange = func(_ context.Context, s *session, r api.Rule) { s.term.note("%s", printable(ruleInWords(r))) }
+	n.afterChange = func(ctx context.Context, s *session, r api.Rule) {
+		s.term.note("%s", printable(ruleInWords(r)))
+		if r.Key != "" && s.line.flags.IsSet("key") {
+			noteSharedKey(ctx, s, r)
+		}
+	}
 	return n
+}
+
+// noteSharedKey warns if another rule has the same key. The rule is stored by then, so it says nothing if the node does not answer.
+func noteSharedKey(ctx context.Context, s *session, r api.Rule) {
+	raw, _ := s.conn.ask(ctx, "rule", "list", api.List{Limit: new(api.RulesMax)})
+	page, _ := decode[api.Page[api.Rule]](raw)
+	for _, other := range page.Records {
+		if other.ID != r.ID && other.Key == r.Key {
+			s.term.note("the rule %q has this key, too, so each replaces or keeps the other's items: begin each key with a word of its own", other.Name)
+			return
+		}
+	}
 }
 
 // readCancelOn reads the values of --cancel-on: subjects, objects, or lists of objects as get shows them. "" stands for none.

@@ -41,8 +41,8 @@ func languageFor(subjects eventlog.Subjects) expression.Language {
 	return l
 }
 
-// singleBrace finds an expression with one brace in place of two.
-var singleBrace = regexp.MustCompile(`(^|[^{])\{\s*(event|subject)\b`)
+// singleBrace finds an expression with one brace in place of two, or with none.
+var singleBrace = regexp.MustCompile(`(^|[^{])\{\s*(event|subject)\b|(^|^[^{]*/)event\.\w+$`)
 
 // checkBraces refuses a key that would be the same for all messages by mistake.
 func checkBraces(field, key string) error {

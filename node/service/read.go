@@ -3,6 +3,7 @@ package service
 import (
 	"cmp"
 	"context"
+	"strings"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -172,16 +173,23 @@ func (rd *reader) run(ctx context.Context, r *request, run string) (*api.Run, er
 }
 
 func (rd *reader) findRun(ctx context.Context, r *request, run string) (v view, open scheduler.OpenCommits, err error) {
+	var missing error
 	open, err = rd.read(ctx, r, func(st *projection.State) {
-		v = view{} // a view may be called again
 		if job := st.Run(run); job != nil {
-			v = view{id: job.ID, found: true, job: job.Copy()}
+			v, missing = view{id: job.ID, found: true, job: job.Copy()}, nil
+		} else {
+			v, missing = view{}, errNoRun(st, run)
 		}
 	})
-	if err == nil && !v.found {
-		err = api.Errorf(api.NotFound, "", "there is no run %q: see run.list", run)
+	return v, open, cmp.Or(err, missing)
+}
+
+// errNoRun is the error for a run that the state lacks. A caller who has named an item by its key does not know the run's id.
+func errNoRun(st *projection.State, run string) error {
+	if item := st.Job(eventlog.ItemOfRun(run)); item != nil && strings.HasPrefix(run, eventlog.PrefixRun) {
+		return api.Errorf(api.NotFound, "", "there is no run %q, as its item %s is %s and has not begun: see item.get", run, item.ID, item.Status)
 	}
-	return v, open, err
+	return api.Errorf(api.NotFound, "", "there is no run %q: see run.list", run)
 }
 
 // showRun returns the record of a view of a run.

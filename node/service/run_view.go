@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -26,22 +27,20 @@ type runView struct {
 // viewRun reads a run's state.
 func (rd *reader) viewRun(ctx context.Context, r *request, in api.RunLogsInput) (*runView, error) {
 	v := &runView{log: rd.log}
-	found := false
-	var err error
+	var err, missing error
 	v.commits, err = rd.read(ctx, r, func(st *projection.State) {
 		job := st.Run(in.ID)
 		if id, of := strings.CutPrefix(in.ID, eventlog.PrefixRun); job == nil && of && in.Wait != "" {
 			job = st.Job(eventlog.PrefixItem + id) // the item's run may begin soon
 		}
 		if job != nil {
-			found, v.job = true, job.Copy()
+			missing, v.job = nil, job.Copy()
+		} else {
+			missing = errNoRun(st, in.ID)
 		}
 	})
-	switch {
-	case err != nil:
+	if err = cmp.Or(err, missing); err != nil {
 		return nil, err
-	case !found:
-		return nil, api.Errorf(api.NotFound, "", "there is no run %q: see run.list", in.ID)
 	}
 	v.status, v.final = api.Status(v.job.Status.String()), v.job.Status.Final()
 	if !v.final {

@@ -55,7 +55,7 @@ def describe(event: dict[str, Any]) -> list[str]:
     run = valstorm.run
     name, verb = event.get("name") or event.get("id"), event["type"].split(".")[-1].replace("_", " ")
     time = datetime.fromisoformat(event["time"].replace("Z", "+00:00"))
-    minutes, seconds = divmod(int((run.first_scheduled_for - time).total_seconds()), 60)
+    minutes, seconds = divmod(int(run.after or 0), 60)
     title, when = f"{name} {verb}", f"{time:%Y-%m-%d %H:%M:%S} UTC"
     # An item with a key that its rule delays is an alarm: no newer event has replaced it.
     if verb in ("completed", "created") and run.key and run.count == 1 and run.after:

@@ -164,7 +164,11 @@ func TestTheManualOfRules(t *testing.T) {
 	r := newManualReader(t)
 	rules := r.follows("../../node/rules.md", 9)
 	r.types("belfry item list --key 'lead/*'", `(?s)lead/43 +Queued.*lead/42 +Canceled.*lead/41/follow-up +Canceled`)
+	r.types("! belfry run logs --key lead/43 2>&1", "is Queued and has not begun")
 	r.types("belfry item update --key lead/43 --in 0s >/dev/null && belfry run logs --key lead/43 --follow", "send a mail to eve@example.com")
+	const twin = `belfry rule create --name twin --subject other --function "follow up" 2>&1 --key `
+	r.types("! "+twin+"lead/event.id", "between two braces")
+	r.types(twin+"'lead/{{ event.id }}'", `the rule "follow up" has this key, too`)
 
 	r.addsBackup()
 	r.types(`belfry rule delete "follow up" && belfry function create --template slack && belfry function create --template webhook --name B`, "")

@@ -56,7 +56,9 @@ func TestAMissingFieldMakesItsPartOfAConditionFalse(t *testing.T) {
 func TestAWrongConditionGetsAnErrorInOneLine(t *testing.T) {
 	cases := map[string]string{
 		`event.id`:                       "failed: it is neither true nor false…",
-		`lower(event.none) == ''`:        "failed: a value is null…",
+		`lower(event.none) == ''`:        "missing: ",
+		`event.none < 10 or event.open`:  "true",
+		`event.none == null`:             "refused: unknown name null: write nil…",
 		`event.name > 1 or true`:         "failed: invalid operation…",
 		`int(event.text) > 1`:            "failed: invalid operation…",
 		`event.id % 0 == 1`:              "failed: …",

@@ -36,6 +36,8 @@ func (l Language) explain(err error) error {
 	}
 	ofSteps := !slices.Contains(l.Variables, "event")
 	switch unknown := strings.HasPrefix(at.Message, "unknown name "); {
+	case unknown && slices.Contains([]string{"null", "none", "true", "false"}, strings.ToLower(strings.TrimPrefix(at.Message, "unknown name "))):
+		err = fmt.Errorf("%w: write nil, true or false", err)
 	case unknown && ofSteps:
 		err = fmt.Errorf("%w: begin with one of %s, and put texts in quotes", err, strings.Join(l.Variables, ", "))
 	case unknown:

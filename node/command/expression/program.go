@@ -3,6 +3,7 @@ package expression
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"regexp/syntax"
 	"strings"
 
@@ -30,10 +31,13 @@ type Scope struct {
 	Budget *int `expr:"$budget"`
 }
 
-// MissingError says that the message lacks a field that an expression needs.
+// MissingError says that the message lacks a field that an expression needs. Path is "" if the field is null.
 type MissingError struct{ Path string }
 
 func (e *MissingError) Error() string {
+	if e.Path == "" {
+		return "a field is null: give it a default, as in (event.name ?? '')"
+	}
 	if strings.HasPrefix(e.Path, "event") {
 		return "the message has no " + e.Path
 	}
@@ -97,8 +101,14 @@ func (p program) run(s *Scope) (any, error) {
 	if missing, ok := errors.AsType[*MissingError](err); ok {
 		return nil, missing
 	}
+	if at, ok := errors.AsType[*file.Error](err); ok && nullRefused.MatchString(at.Message) {
+		return nil, new(MissingError)
+	}
 	return value, oneLine(err)
 }
+
+// nullRefused finds the errors of the library for an operator or a function that got null.
+var nullRefused = regexp.MustCompile(`^invalid operation: .*<nil>|^interface conversion: interface \{\} is nil`)
 
 // oneLine removes the picture of the source that the library adds to its errors.
 func oneLine(err error) error {
@@ -109,9 +119,6 @@ func oneLine(err error) error {
 	case !ok: // a defect of the compiler comes with its stack
 		first, _, _ := strings.Cut(err.Error(), "\n")
 		return errors.New(first)
-	}
-	if strings.Contains(at.Message, "interface {} is nil") {
-		return errors.New("a value is null where another is needed: give it a default, as in (event.name ?? '')")
 	}
 	return errors.New(withoutBreaks(at.Message)) // it may quote a value
 }
