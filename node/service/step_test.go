@@ -228,6 +228,7 @@ func TestKeepStepsDropsOnlyTheFailureAtTheEnd(t *testing.T) {
 		r.fail()
 		r.claim()
 		r.end(command.EndedFailed, command.Reported{Final: true, Error: eventlog.Error{Type: "StepFailed"}})
+		shortPause() // runs of the same millisecond have no order
 		r.tell(`run.retry_many {"function":"hello","keep_steps":true} => {"retried":1}`)
 		r.tell(`run.get {"id":"` + r.newest() + `"} => {"retry_of":"$r","steps":[{"name":"1"},{"name":"2","result":"x"}]}`)
 		r.tell(`run.retry {"id":"$r","keep_steps":true} => {"steps":[{"name":"1","status":"Failed"},{"name":"2","result":"x"}]}`)
