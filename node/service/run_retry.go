@@ -24,7 +24,7 @@ func (h *runs) retry(ctx context.Context, r *request, in api.Call) (any, error) 
 	}
 	c, err := command.NewRetry(h.changer.by(r), in, &v.job, h.changer.newRunID(v.job.ID))
 	if err == nil && in.KeepSteps {
-		err = h.reader.keepSteps(ctx, &c, &v.job, open)
+		err = keepSteps(ctx, h.log, &c, &v.job, open)
 	}
 	if err != nil {
 		return nil, err

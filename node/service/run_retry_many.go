@@ -200,7 +200,7 @@ func (m *retryMany) commands(ctx context.Context, chunk []selected) ([]command.C
 		by.CauseIndex = indexOf(job.ID)
 		c, err := command.NewRetry(by, api.Call{Once: true}, &job, m.runs.changer.newRunID(job.ID))
 		if err == nil && m.in.KeepSteps && job.Live.Lasting != nil {
-			err = m.runs.reader.keepSteps(ctx, &c, &job, open)
+			err = keepSteps(ctx, m.log, &c, &job, open)
 		}
 		if err != nil {
 			return nil, err

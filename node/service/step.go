@@ -51,8 +51,8 @@ func (rd *reader) addSteps(ctx context.Context, run *api.Run, job *projection.Jo
 }
 
 // keepSteps gives a run that repeats another one the steps that this has finished.
-func (rd *reader) keepSteps(ctx context.Context, c *command.Call, of *projection.Job, open scheduler.OpenCommits) error {
-	life, _, err := historyOfJob(ctx, rd.log, of, open)
+func keepSteps(ctx context.Context, log eventlog.Log, c *command.Call, of *projection.Job, open scheduler.OpenCommits) error {
+	life, _, err := historyOfJob(ctx, log, of, open)
 	kept := command.KeptSteps(eventlog.JournalOf(life))
 	c.New.Steps, c.New.Partial = kept.Steps, kept.Partial
 	return err
