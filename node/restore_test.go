@@ -17,6 +17,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/node/membership"
+	"github.com/belfryhq/belfry/testing/cluster"
 	"github.com/belfryhq/belfry/testing/logged"
 	"github.com/belfryhq/belfry/testing/port"
 	"github.com/belfryhq/belfry/testing/setting"
@@ -205,9 +206,7 @@ func TestTheNewestCopyIsKeptWhenTheOthersWentOn(t *testing.T) {
 	older := make([]string, 2)
 	for k := range older {
 		older[k] = t.TempDir()
-		if err := os.CopyFS(older[k], os.DirFS(m.cfgs[k].DataDir)); err != nil {
-			t.Fatal(err)
-		}
+		cluster.CopyRunning(t, older[k], m.cfgs[k].DataDir)
 	}
 	m.createUsers(20)
 	m.stop(2, 1, 0)

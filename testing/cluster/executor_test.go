@@ -385,6 +385,7 @@ func TestAStoppedExecutorLetsRunsEndWithinItsGrace(t *testing.T) {
 			stopped, idleStopped, begun := make(chan error, 1), make(chan time.Duration, 1), time.Now()
 			go func() { stopped <- e.Stop() }()
 			go func() { _ = idle.Stop(); idleStopped <- time.Since(begun) }() // only the time matters
+			usual := <-idleStopped
 			if test.attempts == 1 {
 				select {
 				case err := <-stopped:
@@ -395,7 +396,7 @@ func TestAStoppedExecutorLetsRunsEndWithinItsGrace(t *testing.T) {
 				if err := <-stopped; err != nil {
 					t.Errorf("without grace the executor ends with %v, want exit status 0: %s", err, e.Stderr())
 				}
-				if took, usual := time.Since(begun), <-idleStopped; took > usual+4500*time.Millisecond {
+				if took := time.Since(begun); took > usual+4500*time.Millisecond {
 					t.Errorf("without grace the executor ended after %v, and one without runs after %v; want less than the default grace between them", took, usual)
 				}
 				start(p.Executor(pool+"-two", "--pool", pool))

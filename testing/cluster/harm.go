@@ -107,6 +107,14 @@ func neighbour(file string) ([]byte, error) {
 // out the lock file, which each start writes.
 func Fingerprint(t testing.TB, dir string) map[string]string {
 	t.Helper()
+	all, err := fingerprint(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return all
+}
+
+func fingerprint(dir string) (map[string]string, error) {
 	all := map[string]string{}
 	err := filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
 		if err != nil || e.Name() == "belfry.lock" {
@@ -125,10 +133,7 @@ func Fingerprint(t testing.TB, dir string) map[string]string {
 		all[strings.TrimPrefix(path, dir)] = fmt.Sprintf("%s %d %x", info.Mode(), len(content), sha256.Sum256(content))
 		return nil
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return all
+	return all, err
 }
 
 // Changed lists the differences between two fingerprints.

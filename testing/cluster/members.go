@@ -87,7 +87,7 @@ func (m *Members) CopyOf(p *Process) *Process {
 	m.t.Helper()
 	c := m.Add(p.Args...)
 	m.Nodes = m.Nodes[:len(m.Nodes)-1]
-	Copy(m.t, c.Dir, p.Dir)
+	CopyRunning(m.t, c.Dir, p.Dir)
 	c.Name, c.line[slices.Index(c.line, "--name")+1] = p.Name, p.Name
 	var join []string
 	for _, p := range m.Nodes {

@@ -67,18 +67,15 @@ func (u *testUsers) restoreOlder(members ...*cluster.Process) {
 	for {
 		u.createEverywhere(5)
 		had, backups := u.progress(), map[*cluster.Process]string{}
-		quiet := true
 		for _, p := range members {
-			before := cluster.Fingerprint(u.t, p.Dir)
 			backups[p] = u.t.TempDir()
-			cluster.Copy(u.t, backups[p], p.Dir)
-			quiet = quiet && len(cluster.Changed(before, cluster.Fingerprint(u.t, p.Dir))) == 0
+			cluster.CopyRunning(u.t, backups[p], p.Dir)
 		}
 		u.create(60)
 		for _, p := range u.m.Nodes {
 			p.Kill()
 		}
-		if !quiet || !maps.Equal(had, u.progress()) {
+		if !maps.Equal(had, u.progress()) {
 			u.m.Start()
 			continue
 		}
