@@ -19,9 +19,12 @@ func signalRun(n entity[api.Run]) verb {
 	return n.recordVerb(verb{
 		name: "signal", usage: "send a signal to a run, or to an item that has not begun", argument: "[" + n.argument + "] SIGNAL", severalArguments: true,
 		example: n.example("signal"), notes: "The run keeps the signal until its code asks for it with valstorm.wait_for.",
-		flags: []cli.Flag{textFlag("data", "`JSON` that the code gets with the signal; @FILE reads a file"), keyFlag(n.argument)},
+		flags: []cli.Flag{
+			textFlag("data", "`JSON` that the code gets with the signal; @FILE reads a file"), keyFlag(n.argument),
+			textFlag("step", "only if the run waits for the signal in the step with this `NAME`"),
+		},
 	}, func(ctx context.Context, s *session) (any, error) {
-		args, in := s.line.flags.Args().Slice(), api.Signal{Key: s.line.key()}
+		args, in := s.line.flags.Args().Slice(), api.Signal{Key: s.line.key(), Step: s.line.flags.String("step")}
 		if slices.Contains(args, "") || in.Key == "" && len(args) != 2 || in.Key != "" && len(args) != 1 {
 			return nil, usagef("signal takes %s or --key, and the name of the signal: see belfry run signal --help", n.argument)
 		}

@@ -35,6 +35,8 @@ type Signal struct {
 	Key  string         `json:"key,omitzero"` // in place of ID
 	Name string         `json:"name"`         // of the signal
 	Data jsontext.Value `json:"data,omitzero"`
+	// Step, if given, must be the step in which the run waits for this signal. So a second click does not answer the next wait.
+	Step string `json:"step,omitzero"`
 }
 
 // Skip ends the sleep of a run, or its wait for a signal, as if the time were over.

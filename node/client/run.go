@@ -117,6 +117,7 @@ func (c *Client) WaitRun(ctx context.Context, id string) (api.Run, error) {
 }
 
 // SignalRun gives a signal to a run, or to an item that has not begun. The run keeps it until its code takes it.
+// With in.Step, the signal is refused unless that step takes it now.
 func (c *Client) SignalRun(ctx context.Context, in api.Signal) (api.Run, error) {
 	return call[api.Run](ctx, c, "run", "signal", in)
 }

@@ -147,6 +147,9 @@ func (c SignalRun) decide(state *projection.State) ([]eventlog.Event, error) {
 		return nil, err
 	}
 	s, signal := c.stepsOf(job, 0), projection.Signal{Name: c.Request.Name, Data: c.Request.Data, User: c.User, Time: c.Now}
+	if err := s.checkAwaited(signal, c.Request.Step); err != nil {
+		return nil, err
+	}
 	size := len(signal.Data)
 	for _, kept := range s.have.Signals {
 		size += len(kept.Data)
@@ -159,6 +162,19 @@ func (c SignalRun) decide(state *projection.State) ([]eventlog.Event, error) {
 		s.take(signal)
 	}
 	return s.events, nil
+}
+
+// checkAwaited refuses a signal for one step unless that step takes it now. If it were kept, a later wait would take it.
+func (s *steps) checkAwaited(signal projection.Signal, step string) error {
+	switch w := s.have.Wait; {
+	case step == "":
+		return nil
+	case w == nil:
+		return api.Errorf(api.IllegalTransition, "step", "the run does not wait in the step %s now: look at it again", show(step))
+	case w.Step != step:
+		return api.Errorf(api.IllegalTransition, "step", "the run waits in the step %s, not in %s: look at it again", show(w.Step), show(step))
+	}
+	return must(s.awaits(signal), api.IllegalTransition, "name", "the step %s does not wait for %s: see waiting.signals of the run", show(step), show(signal.Name))
 }
 
 // openJob finds an open job by the id of its run or its item.
