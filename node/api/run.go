@@ -32,6 +32,8 @@ type Run struct {
 	Key             string             `json:"key,omitzero"`
 	Rule            eventlog.Ref       `json:"rule,omitzero"` // that made its item
 	CalledBy        *eventlog.CalledBy `json:"called_by,omitzero"`
+	About           string             `json:"about,omitzero"`  // of a called run: the beginning of its data
+	Called          Called             `json:"called,omitzero"` // only in lists with TopLevel
 	Waiting         *Wait              `json:"waiting,omitzero"`
 	Signals         []string           `json:"signals,omitzero"` // the names of those that it has not taken
 	Steps           []RunStep          `json:"steps,omitzero"`   // not in lists
@@ -48,6 +50,12 @@ type Run struct {
 	LogsTruncated   bool               `json:"logs_truncated,omitzero"` // run.logs has more
 	Sandbox         eventlog.Sandbox   `json:"sandbox,omitzero"`        // level in which the last attempt ran
 	Stopped         eventlog.Stop      `json:"stopped,omitzero"`        // of a run that was stopped or ran out of time
+}
+
+// Called counts the runs that the steps of a run have started.
+type Called struct {
+	Runs   int `json:"runs"`
+	Failed int `json:"failed"`
 }
 
 // Call asks for a run of a function or an automation, by id or unique name. For run.retry, ID names
@@ -90,6 +98,8 @@ type RunList struct {
 	Failure  string `json:"failure,omitzero"`
 	CalledBy string `json:"called_by,omitzero"` // selects the runs that steps of the one with this id have started
 	Waiting  bool   `json:"waiting,omitzero"`   // selects the runs that wait in a step
+	// TopLevel leaves out the runs that steps have started. A list counts them in Called of their callers.
+	TopLevel bool `json:"top_level,omitzero"`
 	// Untriggered selects the runs of items and calls.
 	Untriggered bool   `json:"untriggered,omitzero"`
 	InStats     bool   `json:"in_stats,omitzero"` // selects the runs that run.stats counts
@@ -155,6 +165,8 @@ func runKind() Kind {
 			{Name: "retry_of", Means: "the run that this one repeats"}, {Name: "try", Means: "somebody tried the function while writing it"},
 			{Name: "key", Means: "that of its item, or of the call"}, {Name: "rule", Means: "the rule that made its item"},
 			{Name: "called_by", Means: "`run`, `step` and `index` of the call that started it"},
+			{Name: "about", Means: "of a called run: the first texts and numbers of its data, for people"},
+			{Name: "called", Means: "how many `runs` it has called, and how many of them `failed`; only in lists with `top_level`"},
 			{Name: "waiting", Means: "`step`, `kind`, `since`, `until`, `signals`, `calls` and `calls_left` of the step in which it waits"},
 			{Name: "signals", Means: "the names of the signals that it has got and not taken"},
 			{Name: "steps", Means: "its steps, each with `name`, `kind`, `status`, `attempt`, dates, `result`, `error` and `logs`; not in lists"},

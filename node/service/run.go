@@ -75,7 +75,7 @@ func (h *runs) list(ctx context.Context, r *request, in api.RunList) (any, error
 	if err != nil {
 		return nil, err
 	}
-	return h.reader.list(ctx, r, p, lister{
+	of := lister{
 		next: newestFirst(h.reader, runsSince(in.Since), match, func(job *projection.Job) projection.Cursor {
 			return projection.Cursor{Time: job.RunSince(), ID: job.ID}
 		}),
@@ -86,7 +86,11 @@ func (h *runs) list(ctx context.Context, r *request, in api.RunList) (any, error
 			}
 			return run
 		}).show,
-	})
+	}
+	if in.TopLevel {
+		of.show = h.withCalled(of.show)
+	}
+	return h.reader.list(ctx, r, p, of)
 }
 
 // filter makes the filter of a list. since and until bound the time of the run's creation; until
@@ -128,7 +132,7 @@ func (h *runs) filter(ctx context.Context, r *request, in api.RunList, upTo uint
 		}
 	}
 	return func(job *projection.Job) bool {
-		return fits(job) && (in.CalledBy == "" || job.Caller == in.CalledBy) && (!in.Waiting || job.Waiting() != nil) && (!in.Unresolved || unresolved[job.ID]) &&
+		return fits(job) && (in.CalledBy == "" || job.Caller == in.CalledBy) && (!in.TopLevel || job.Caller == "") && (!in.Waiting || job.Waiting() != nil) && (!in.Unresolved || unresolved[job.ID]) &&
 			(item == "" || job.ID == item) && (trigger == "" || job.Trigger == trigger) && (!in.Untriggered || job.Trigger == "") && (!in.InStats || countsInStats(job)) && (in.RetryOf == "" || job.RetryOf == in.RetryOf) && (batch == 0 || job.Batch == batch) &&
 			job.RunSince() >= from && (to == 0 || job.RunSince() < to)
 	}, nil

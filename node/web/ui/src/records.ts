@@ -42,6 +42,11 @@ export interface CallFailure {
   message: string
 }
 
+export interface Called {
+  runs: number
+  failed: number
+}
+
 export interface CalledBy {
   run: string
   step: string
@@ -409,6 +414,10 @@ export interface Run extends Meta {
   rule?: Ref
   /** `run`, `step` and `index` of the call that started it */
   called_by?: CalledBy
+  /** of a called run: the first texts and numbers of its data, for people */
+  about?: string
+  /** how many `runs` it has called, and how many of them `failed`; only in lists with `top_level` */
+  called?: Called
   /** `step`, `kind`, `since`, `until`, `signals`, `calls` and `calls_left` of the step in which it waits */
   waiting?: Wait
   /** the names of the signals that it has got and not taken */

@@ -1,0 +1,38 @@
+package record
+
+import (
+	"bytes"
+	"fmt"
+	"strings"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/projection"
+)
+
+// Lists have a row for each run, so about is short, and reads only the beginning of large data.
+const (
+	aboutFieldsMax = 3
+	aboutBytesMax  = 4 << 10
+)
+
+// about tells a called run from the others of its step, which have the same name: its first texts and numbers.
+func about(l *projection.LiveJob) string {
+	if l.CalledBy == nil {
+		return ""
+	}
+	var fields []string
+	for d := jsontext.NewDecoder(bytes.NewReader(l.Data[:min(len(l.Data), aboutBytesMax)])); len(fields) < aboutFieldsMax; {
+		token, err := d.ReadToken()
+		if err != nil {
+			break
+		}
+		within, read := d.StackIndex(d.StackDepth())
+		isName := within == '{' && read%2 == 1
+		if kind := token.Kind(); !isName && (kind == '"' || kind == '0') {
+			value := token.String()
+			fields = append(fields, fmt.Sprintf("%.20s: %.40s", d.StackPointer().LastToken(), value))
+		}
+	}
+	return strings.Join(strings.Fields(strings.Join(fields, ", ")), " ")
+}
