@@ -52,7 +52,7 @@ func TestAFirstFunctionOverPlainHTTP(t *testing.T) {
 	u.screenshot("timeline")
 	u.click("Audit")
 	u.sees("hello", "created")
-	if u.shows("text", "attempt 1 started") {
+	if u.shows("text", "an attempt started") {
 		t.Error("the audit begins with what Belfry did by itself")
 	}
 }

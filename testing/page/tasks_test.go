@@ -121,16 +121,23 @@ func TestFindOutWhyARunFailedAndRunItAgain(t *testing.T) {
 	u.sees("1 of 2 runs failed", "Nothing. All is well.")
 }
 
-// A try of a function that fails needs no attention.
+// A try gets the data of a real run only when the user takes it. If the try fails, it needs no attention.
 func TestAFailedTryNeedsNoAttention(t *testing.T) {
 	p, c := startNode(t)
 	createGreets(t, c)
+	must(c.RunFunction(patient(t), api.Call{ID: "greets", Data: []byte(`{"name": "a customer"}`), Wait: longest}))(t)
 	u := visit(t, p, "/functions/"+must(c.Functions().Get(patient(t), "greets"))(t).ID)
+	u.sees("This is a real run", "Use the data of the last run")
+	u.until("the field has no data", `[...document.querySelectorAll("textarea")].some(field => field.value === "{}")`)
+	u.screenshot("offered")
+	u.click("Use the data of the last run")
+	u.sees("This is the data of greets, a real run")
+	u.until("the field has the data", `[...document.querySelectorAll("textarea")].some(field => field.value.includes("a customer"))`)
 	u.fill("Data", `{"name": "bad"}`)
 	u.click("Run Ctrl")
 	u.sees("this name is taken")
 	u.click("Timeline")
-	u.sees("1 of 1 run failed", "Nothing. All is well.")
+	u.sees("1 of 2 runs failed", "Nothing. All is well.")
 }
 
 // A user cancels the 500 items of a name and a day at once. The other items stay queued.

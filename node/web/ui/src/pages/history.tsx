@@ -59,7 +59,7 @@ function Did({ effect: e }: { effect: Effect }) {
   return <><a class="text" href={"/rules/" + e.rule}>a rule</a> {did ?? e.did}{e.key && e.key !== e.rule && <> <small class="mono">{e.key}</small></>}</>
 }
 
-/** "paused: new provider". */
+/** "paused: new provider". Attempts have no numbers here: each wait begins one, and "attempt 402" would read as 401 failures. */
 function sentence(event: Event): string {
   const d = event.data ?? {}
   const verb = event.type.split(".").pop()!
@@ -73,9 +73,9 @@ function sentence(event: Event): string {
     case "updated":
       if (d.resolved && event.entity !== "user") return d.resolved.until_seq ? `is done with “${d.resolved.error}”` : `says that “${d.resolved.error}” needs attention again`
       return "changed " + Object.keys(d).filter(name => !["version", "next_run", "anchor"].includes(name)).join(", ").replaceAll("_", " ")
-    case "claimed": return `attempt ${d.attempt} started${d.executor ? " on " + d.executor : ""}`
-    case "retry_scheduled": return `attempt ${d.attempt} failed, the next begins ${moment(d.retry_at, now.peek(), true)}${error}`
-    case "interrupted": return d.reason === "handed_back" ? `attempt ${d.attempt} did not begin on ${d.executor}, and is given to another executor` : `attempt ${d.attempt} was lost with its executor ${d.executor}`
+    case "claimed": return `an attempt started${d.executor ? " on " + d.executor : ""}`
+    case "retry_scheduled": return `an attempt failed, the next begins ${moment(d.retry_at, now.peek(), true)}${error}`
+    case "interrupted": return d.reason === "handed_back" ? `handed back by ${d.executor}, for another executor` : `an attempt was lost with its executor ${d.executor}`
     case "step_ended": return stepEnded(d as RunStep) + error
     case "suspended": return "began to wait " + waitWords(d.waiting)
     case "signaled": return `got the signal “${d.name}”`

@@ -21,13 +21,13 @@ export function RunPage({ id }: { id: string }) {
   const open = run.status === "Queued" || run.status === "Processing"
   return <>
     <div class="head">
-      <StatusMark status={statusOf(run)} /><h1>{run.name}</h1><span class="grow" />
+      <StatusMark status={statusOf(run)} /><h1>{run.name}</h1>{run.about && <span class="soft words">{run.about}</span>}<span class="grow" />
       {open && <Action shortcut="c" act={() => askCancel(run)}>Cancel…</Action>}
       {!open && <Action shortcut="r" act={() => setAgain(true)}>Run again…</Action>}
       <Action act={async () => { await copy(location.href); say("The link is copied") }}>Copy link</Action>
     </div>
-    <Story run={run} />
     <Waiting run={run} />
+    <Story run={run} />
     {!open && <Repetitions run={run} />}
     {run.error && <div class="sheet failed"><pre class="pad"><b class="bad">{run.error.type}: {run.error.message}</b>{run.error.traceback && "\n" + run.error.traceback}</pre></div>}
     <Steps run={run} />
@@ -105,7 +105,7 @@ export function RunAgain({ id, name, close }: { id: string; name: string; close:
   }
   return <Dialog title={`Run ${name} again`} close={close}>
     {answer.value ? <Form send={send} submit="Run" close={close}>{error => <>
-      <Field label="Data" name="data" error={error} hint="The newest code runs, as the same user."><textarea name="data" class="mono" rows={8}>{json(answer.value!.data ?? {})}</textarea></Field>
+      <Field label="Data" name="data" error={error} hint="This is the data of the earlier run. The newest code runs as the same user, and its effects are real."><textarea name="data" class="mono" rows={8}>{json(answer.value!.data ?? {})}</textarea></Field>
       {answer.value!.status === "Failed" && answer.value!.steps && <Field label="Its steps" name="keep_steps" error={error}>
         <select name="keep_steps"><option value="on">Keep the finished steps, and go on where it failed</option><option value="">Do all steps again</option></select>
       </Field>}

@@ -16,7 +16,7 @@ export function RunningNow() {
   const long = all.slice(0, shownMax), more = all.length > shownMax || runs.value?.next
   return <div class="sheet pad"><h2>Running now</h2>
     {long.map(run => <div class="line" key={run.id}>
-      <a href={"/runs/" + run.id} data-row>{run.name}</a><RunningFor since={run.started_date ?? run.scheduled_for} />
+      <a href={"/runs/" + run.id} data-row>{run.name} <small>{run.about}</small></a><RunningFor since={run.started_date ?? run.scheduled_for} />
       <LastLine id={run.id} />
     </div>)}
     {more && <p><a class="text" href="/runs?status=Processing">All current runs</a></p>}
@@ -30,7 +30,7 @@ function WaitingNow() {
   const all = useAnswer<{ count: number }>("run.count", page?.next ? { waiting: true } : undefined, ["run", "item"]).value
   if (!page?.records.length) return null
   return <div class="later"><h2>Waiting</h2>
-    {page.records.map(run => <div class="line" key={run.id}><a href={"/runs/" + run.id} data-row>{run.name}</a><small class="mono">{run.key}</small>{run.waiting && <WaitingFor wait={run.waiting} />}</div>)}
+    {page.records.map(run => <div class="line" key={run.id}><a href={"/runs/" + run.id} data-row>{run.name}</a><small class="mono">{run.key ?? run.about}</small>{run.waiting && <WaitingFor wait={run.waiting} />}</div>)}
     {page.next && <p><a class="text" href="/runs?status=Waiting">All {all ? count(all.count, "waiting run") : "waiting runs"}</a></p>}
   </div>
 }

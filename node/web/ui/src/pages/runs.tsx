@@ -1,10 +1,12 @@
 import type { ComponentChildren } from "preact"
+import { useState } from "preact/hooks"
 import { Action, count, StatusMark, statusOf, When, RefLink, Empty } from "../parts"
 import { Choice, filtersOf, NewRows, Pages, PastChoice, pastFilter, RefChoice, runStatusOptions, Search, SelectBox, Selected, type Selection, useList, useSelection } from "../list"
 import type { ApiError, Meta, Run } from "../api"
 import { now, useAnswer } from "../live"
 import { place, setQuery } from "../route"
 import { age, span } from "../time"
+import { useCalled } from "./called"
 import { Origin } from "./origin"
 import { askRunAgain } from "./runs-again"
 import { WaitingFor } from "./waiting"
@@ -14,7 +16,8 @@ export function Runs() {
     ...filtersOf("name", "key", "rule", "status", "function", "running_user", "trigger", "item", "failure", "batch", "called_by"), ...pastFilter(), ...flag("untriggered"), ...flag("in_stats"),
     ...(place.value.query.get("status") === "Waiting" && { status: "Queued", waiting: true }),
   }
-  const list = useList<Run>("run.list", filters, ["run", "item", "trigger"])
+  const folded = !Object.keys(filters).length // a filter may select a called run without its caller
+  const list = useList<Run>("run.list", folded ? { top_level: true } : filters, ["run", "item", "trigger"])
   const status = filters.status ?? "Failed" // of the runs that can be run again here
   const selection = useSelection(list.value ?? [], run => run.status === status && ended.includes(status), true), { chosen } = selection
   return <>
@@ -69,17 +72,35 @@ export function RunTable({ list, of, none, selection }: { list: { value?: Run[];
     {list.value?.length
       ? <table>
         <thead><tr>{selection && <th><SelectBox of={selection} /></th>}<th>Status</th>{!of && <><th>Name</th><th>Function</th></>}<th>Due</th><th class="num">Took</th><th class="less says">Result or error</th></tr></thead>
-        <tbody>{list.value.map(run => <tr key={run.id} aria-selected={selection?.has(run)}>
-          {selection && <td>{selection.rows.includes(run) && <SelectBox of={selection} row={run} />}</td>}
-          <td><StatusMark status={statusOf(run)} /></td>
-          {!of && <><td><a href={"/runs/" + run.id} data-row>{run.name}</a>{run.try && <small> tried</small>}<Origin of={run} /></td><td class="less"><RefLink to={run.function ?? run.automation} /></td></>}
-          <td>{of ? <a href={"/runs/" + run.id} data-row><When at={run.scheduled_for} /></a> : <When at={run.scheduled_for} />}{of && run.manual && <small> by hand</small>}</td>
-          <td class="num" data-label={run.status === "Processing" || run.waiting ? "for" : "took"}><Took run={run} /></td>
-          <td class="mono less says"><Says run={run} /></td>
-        </tr>)}</tbody>
+        <tbody>{list.value.map(run => <Row key={run.id} run={run} of={of} selection={selection} />)}</tbody>
       </table>
       : <Empty answer={list} what="runs">{none || undefined}</Empty>}
   </div>
+}
+
+/** A run, and below it those that it has called, if somebody unfolds them. */
+function Row({ run, of, selection, nested }: { run: Run; of?: "schedule"; selection?: Selection<Run>; nested?: boolean }) {
+  const [open, setOpen] = useState(false), called = useCalled(open ? run.id : undefined)
+  return <>
+    <tr class={nested ? "called" : ""} aria-selected={selection?.has(run)}>
+      {selection && <td>{selection.rows.includes(run) && <SelectBox of={selection} row={run} />}</td>}
+      <td><StatusMark status={statusOf(run)} /></td>
+      {!of && <>
+        <td>
+          <a href={"/runs/" + run.id} data-row>{run.name}{run.about && <span class="about"> {run.about}</span>}</a>{run.try && <small> tried</small>}<Origin of={run} />
+          {run.called && <button type="button" class="link fold" aria-expanded={open} onClick={() => setOpen(!open)}>
+            {count(run.called.runs, "called run")}{run.called.failed > 0 && <span class="bad">, {run.called.failed.toLocaleString("en")} failed</span>}
+          </button>}
+        </td>
+        <td class="less"><RefLink to={run.function ?? run.automation} /></td>
+      </>}
+      <td>{of ? <a href={"/runs/" + run.id} data-row><When at={run.scheduled_for} /></a> : <When at={run.scheduled_for} />}{of && run.manual && <small> by hand</small>}</td>
+      <td class="num" data-label={run.status === "Processing" || run.waiting ? "for" : "took"}><Took run={run} /></td>
+      <td class="mono less says"><Says run={run} /></td>
+    </tr>
+    {called?.map(call => <Row key={call.id} run={call} selection={selection} nested />)}
+    {called && called.length < (run.called?.runs ?? 0) && <tr class="called"><td /><td colSpan={6}><a class="text" href={"/runs?called_by=" + run.id}>All called runs</a></td></tr>}
+  </>
 }
 
 export function Took({ run }: { run: { status: string; started_date?: string; finished_date?: string; waiting?: object } }) {

@@ -5,12 +5,13 @@ import type { Page, Run } from "../api"
 import { now, useAnswer } from "../live"
 import { count, json, StatusMark } from "../parts"
 import { age, moment, span, utc } from "../time"
+import { useCalled } from "./called"
 import { RunTable } from "./runs"
 import { WaitingFor } from "./waiting"
 import type { RunStep } from "../records"
 
 const firstShown = 5, lastShown = 25, more = 200 // steps of a long list
-const callsShown = 10, callsLinked = 100, failuresShown = 20
+const callsLinked = 100, failuresShown = 20
 const lineMax = 80 // characters of a result in its row
 
 /** Python names a wait after what it does. In an automation, people choose the name. */
@@ -19,14 +20,19 @@ const calls = (step: RunStep) => step.kind === "call" || step.kind === "call_eac
 
 export function Steps({ run }: { run: Run }) {
   const [first, setFirst] = useState(firstShown), [query, setQuery] = useState("")
-  const steps = run.steps ?? []
-  const called = useAnswer<Page<Run>>("run.list", steps.some(calls) ? { called_by: run.id, limit: callsLinked } : undefined, ["run"])
+  const steps = run.steps ?? [], shownCalls = useCalled(steps.some(calls) ? run.id : undefined)
+  const linked = useAnswer<Page<Run>>("run.list", steps.some(step => step.kind === "call") ? { called_by: run.id, limit: callsLinked } : undefined, ["run"]).value?.records
   if (!steps.length) return null
-  const words = query.toLowerCase().split(/\s+/), records = called.value?.records ?? []
+  const words = query.toLowerCase().split(/\s+/), axis = axisOf(run), failed = steps.filter(step => step.error).length
   const found = steps.map((step, n) => ({ step, number: n + 1 })).filter(({ step }) => words.every(word => `${step.name} ${step.status}`.toLowerCase().includes(word)))
-  const hidden = Math.max(0, found.length - first - lastShown), failed = steps.filter(step => step.error).length
-  const row = ({ step, number }: typeof found[number]) =>
-    <Row key={number} run={run} step={step} number={number} called={step.kind === "call" ? records.find(r => r.called_by?.step === step.name) : undefined} />
+  const shown = found.map(({ step }, n) => n < first || n >= found.length - lastShown || !!step.error)
+  const rows = found.map(({ step, number }, n) => {
+    if (shown[n]) return <Row key={number} run={run} step={step} number={number} axis={axis} called={step.kind === "call" ? linked?.find(r => r.called_by?.step === step.name) : undefined} />
+    const hidden = shown[n - 1] ? shown.indexOf(true, n) - n : 0 // the first of some hidden steps stands for them all
+    return hidden > 0 && <tr key={"hidden " + number}><td colSpan={7}>
+      <span class="soft">{count(hidden, "more step")}</span> <button type="button" onClick={() => setFirst(n + more)}>{hidden > more ? `Show the next ${more}` : "Show them"}</button>
+    </td></tr>
+  })
   return <>
     <div class="head later">
       <h2>Steps</h2><span class="soft">{count(steps.length, "step")}{failed > 0 && `, ${failed} failed`}</span><span class="grow" />
@@ -35,25 +41,43 @@ export function Steps({ run }: { run: Run }) {
     <div class="sheet">
       {found.length
         ? <table class="steps">
-          <thead><tr><th>Status</th><th>Step</th><th>Began</th><th class="num">Took</th><th class="less says">Result or error</th><th><span class="unseen">Details</span></th></tr></thead>
-          <tbody>{[
-            ...found.slice(0, first).map(row),
-            hidden > 0 && <tr key="hidden"><td colSpan={6}>
-              <span class="soft">{count(hidden, "more step")}</span> <button type="button" onClick={() => setFirst(first + more)}>{hidden > more ? `Show the next ${more}` : "Show them"}</button>
-            </td></tr>,
-            ...found.slice(first + hidden).map(row),
-          ]}</tbody>
+          <thead><tr>
+            <th>Status</th><th>Step</th><th class="less says">Result or error</th><th>Began</th><th class="num">Took</th>
+            <th class="track"><div><span>0</span><span>{span(axis.length)}</span></div></th><th><span class="unseen">Details</span></th>
+          </tr></thead>
+          <tbody>{rows}</tbody>
         </table>
         : <p class="soft pad">No step fits.</p>}
     </div>
-    {records.length > 0 && <>
+    {!!shownCalls?.length && <>
       <div class="head later"><h2>Runs that it called</h2><a class="text" href={"/runs?called_by=" + run.id}>All called runs</a></div>
-      <RunTable list={{ value: records.slice(0, callsShown) }} />
+      <RunTable list={{ value: shownCalls }} />
     </>}
   </>
 }
 
-function Row({ run, step, number, called }: { run: Run; step: RunStep; number: number; called?: Run }) {
+/** The time from the first step to the end of the last one, in ms. */
+interface Axis { from: number; length: number }
+
+/** When a step began and ended. A step that was kept from an earlier run has no place on the axis. */
+function timesOf({ attempt, status, started_date: began, finished_date: ended }: RunStep): number[] {
+  const from = began ?? ended
+  return attempt && from ? [+new Date(from), status === "Waiting" ? Math.max(now.value, +new Date(from)) : +new Date(ended ?? from)] : []
+}
+
+function axisOf({ steps = [] }: Run): Axis {
+  const times = steps.flatMap(timesOf), from = Math.min(...times)
+  return { from, length: Math.max(1, Math.max(...times) - from) }
+}
+
+function Bar({ step, axis: { from, length } }: { step: RunStep; axis: Axis }) {
+  const [began, ended] = timesOf(step), share = (ms: number) => `${100 * ms / length}%`
+  if (!began || !ended) return null
+  const colour = step.error ? "bad" : step.status === "Completed" ? "ok" : step.status === "Waiting" ? "busy" : "mute"
+  return <div><i class={colour + (step.kind === "sleep" || step.kind === "wait_for" ? " idle" : "")} style={{ left: share(began - from), width: share(ended - began) }} /></div>
+}
+
+function Row({ run, step, number, axis, called }: { run: Run; step: RunStep; number: number; axis: Axis; called?: Run }) {
   const [open, setOpen] = useState(false)
   const { started_date: began, finished_date: ended, tries = 1 } = step
   const notes = [run.automation && kinds[step.kind], tries > 1 && `${tries} tries`, !step.attempt && "kept from the earlier run"].filter(Boolean).join(", ")
@@ -62,13 +86,14 @@ function Row({ run, step, number, called }: { run: Run; step: RunStep; number: n
     <tr>
       <td><StatusMark status={step.status} /></td>
       <td><small>{number}.</small> {ran ? <a class="text" href={called ? "/runs/" + called.id : "/runs?called_by=" + run.id}>{step.name}</a> : step.name} <small>{notes}</small></td>
+      <td class="mono less says">{step.status === "Waiting" && run.waiting ? <WaitingFor wait={run.waiting} /> : <Says step={step} />}</td>
       <td>{began && <time dateTime={began} title={utc(began)}>{moment(began, now.peek(), true)}</time>}</td>
       <td class="num">{began && (ended ? span(+new Date(ended) - +new Date(began)) : age(now.value - +new Date(began)))}</td>
-      <td class="mono less says">{step.status === "Waiting" && run.waiting ? <WaitingFor wait={run.waiting} /> : <Says step={step} />}</td>
+      <td class="track"><Bar step={step} axis={axis} /></td>
       <td class="num">{(step.result != null || step.error || step.logs) &&
         <button type="button" class="link details" data-row={"step " + number} aria-label={`Details of ${step.name}`} aria-expanded={open} onClick={() => setOpen(!open)}>Details</button>}</td>
     </tr>
-    {open && <tr><td colSpan={6}><Details step={step} /></td></tr>}
+    {open && <tr><td colSpan={7}><Details step={step} /></td></tr>}
   </>
 }
 

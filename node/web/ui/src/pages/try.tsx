@@ -5,7 +5,7 @@ import { problemOf } from "../code"
 import type { Problem } from "../editor"
 import { useKept } from "../kept"
 import { useAnswer } from "../live"
-import { Action, json, readData, StatusMark, statusOf } from "../parts"
+import { Action, json, readData, StatusMark, statusOf, When } from "../parts"
 import { Output } from "./output"
 import { Took } from "./runs"
 import { WaitingFor } from "./waiting"
@@ -20,9 +20,10 @@ interface TryProps {
 
 export function Try({ f, unsaved, save, failed }: TryProps) {
   const [typed, setTyped] = useKept<string>("data for " + f.id)
-  const last = useAnswer<Page<Run>>("run.list", typed === undefined ? { function: f.id, limit: 1, data: true } : undefined)
+  const last = useAnswer<Page<Run>>("run.list", { function: f.id, limit: 1, data: true }).value?.records[0]
   const [tried, setTried] = useState("")
-  const data = typed ?? json(last.value?.records[0]?.data ?? {})
+  const data = typed ?? "{}" // never that of a real run unasked: a try would mail its customer again
+  const offered = last && Object.keys(last.data ?? {}).length > 0 && json(last.data)
   const run = async () => {
     setTried("")
     const input = readData(data)
@@ -34,7 +35,11 @@ export function Try({ f, unsaved, save, failed }: TryProps) {
     <div class="pad">
       <h2>Try it</h2>
       <div class="field"><label>Data<textarea class="mono" rows={4} spellcheck={false} value={data} onInput={event => setTyped(event.currentTarget.value)} /></label>
-        <small>The code gets it as <code>kwargs</code>.</small></div>
+        <small>The code gets it as <code>kwargs</code>. This is a real run: it sends its mails and makes its payments.</small></div>
+      {offered && <p class="buttons">
+        {data !== offered && <button type="button" onClick={() => setTyped(offered)}>Use the data of the last run</button>}
+        <small>{data === offered && "This is the data of "}<a class="text" href={"/runs/" + last.id}>{last.name}</a>, {last.try ? "a try" : "a real run"}, <When at={last.scheduled_for} away={false} seconds={false} /></small>
+      </p>}
       <Action shortcut="Ctrl Enter" act={run}>{unsaved ? "Save and run" : "Run"} <kbd>Ctrl ↵</kbd></Action>
     </div>
     {tried && <Tried key={tried} id={tried} failed={failed} />}

@@ -1,8 +1,9 @@
 // What a run waits for, and how people end the wait.
-import { ApiError, ask, parseJSON, type Run } from "../api"
+import type { Run } from "../api"
 import { now } from "../live"
-import { Action, askFirst, count, Field, type Fields, say, When } from "../parts"
+import { Action, askFirst, count, say, When } from "../parts"
 import { moment } from "../time"
+import { endWait, SignalButtons, Subject } from "./signal"
 import type { Wait } from "../records"
 
 export const quoted = (names: string[], joint = " or ") => names.map(name => `“${name}”`).join(joint)
@@ -27,19 +28,18 @@ export function Waiting({ run }: { run: Run }) {
   const { waiting: wait, signals: kept } = run
   if (run.finished_date || !wait && !kept?.length) return null
   const timed = wait?.kind === "sleep" || wait?.kind === "wait_for"
+  const named = wait?.signals && run.automation // Python names a wait after its signals
   return <div class="sheet pad before waiting">
     {wait && <>
-      <h2>Waiting {waitWords(wait)}</h2>
+      <h2>{named ? wait.step : "Waiting " + waitWords(wait)}</h2>
       <p class="soft">
-        Since <When at={wait.since} />.{" "}
+        {named ? `Waiting for ${quoted(wait.signals!)} since` : "Since"} <When at={wait.since} />.{" "}
         {wait.until ? <>It goes on {wait.signals && "without a signal "}<When at={wait.until} seconds />.</> : timed && "The wait has no time limit."}
       </p>
+      {wait.signals && <Subject run={run} />}
     </>}
     {kept && <p>Signals that are kept for a later wait: {tally(kept)}.</p>}
-    {wait && timed && <div class="buttons">
-      {wait.signals?.map(name => <Action key={name} main act={() => askSignal(run, name)}>Send “{name}”…</Action>)}
-      <Action act={() => askSkip(run, wait)}>Skip the wait…</Action>
-    </div>}
+    {wait && timed && <div class="buttons"><SignalButtons run={run} wait={wait} /><Action act={() => askSkip(run, wait)}>Skip the wait…</Action></div>}
   </div>
 }
 
@@ -50,30 +50,9 @@ function tally(names: string[]): string {
   return [...times].map(([name, n]) => `“${name}”${n > 1 ? ` (${n} times)` : ""}`).join(", ")
 }
 
-function readSignalData(text = ""): unknown {
-  try {
-    return text.trim() ? parseJSON(text) : undefined
-  } catch (error) {
-    throw new ApiError("invalid", `this is not JSON (${(error as Error).message}): write it as {"name": "value"}`, "data")
-  }
-}
-
-function askSignal(run: Run, name: string): void {
-  const send = async ({ data }: Fields) => {
-    await ask("run.signal", { id: run.id, name, data: readSignalData(data) })
-    say(`“${name}” is sent`)
-  }
-  askFirst({
-    title: `Send “${name}” to ${run.name}?`, yes: "Send", act: send, says: "The run goes on with this signal, and learns that you sent it.",
-    fields: error => <Field label="Data" name="data" error={error} hint="JSON. You can leave it empty.">
-      <input name="data" class="mono" autofocus autocomplete="off" spellcheck={false} placeholder={'{"note": "fine"}'} />
-    </Field>,
-  })
-}
-
 function askSkip(run: Run, wait: Wait): void {
   const skip = async () => {
-    await ask("run.skip", { id: run.id, step: wait.step }) // the run may be in its next wait by now
+    await endWait("run.skip", run, wait)
     say("The wait is skipped")
   }
   askFirst({

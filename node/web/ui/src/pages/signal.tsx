@@ -1,0 +1,84 @@
+// How people answer a run that waits for a signal.
+import { ApiError, ask, failure, parseJSON, type Run } from "../api"
+import { DataView, isObject } from "../data"
+import { More } from "../fields"
+import { now } from "../live"
+import { Action, askFirst, Field, type Fields, say, When } from "../parts"
+import { moment } from "../time"
+import type { RunStep, Wait } from "../records"
+
+/** The result of a step that has taken a signal. */
+interface Signal { name: string; data?: unknown; user: string; time: string }
+
+const signalOf = (step?: RunStep) => step?.signal ? step.result as Signal : undefined
+const answersShown = 5
+
+/** What is approved: the data of the run, and the latest answers of others. */
+export function Subject({ run }: { run: Run }) {
+  const answered = run.steps?.filter(signalOf).slice(-answersShown) ?? []
+  return <>
+    {Object.keys(run.data ?? {}).length > 0 && <div class="subject"><DataView of={run.data} /></div>}
+    {answered.map(step => {
+      const { name, data, user, time } = signalOf(step)!
+      return <p key={step.name}>
+        {run.automation && <span class="soft">{step.name}: </span>}“{name}” by {user}, <When at={time} away={false} seconds={false} />
+        {isObject(data) && typeof data.note === "string" && <>: <i>{data.note}</i></>}
+      </p>
+    })}
+  </>
+}
+
+const yes = /^(approved?|accept(ed)?|confirm(ed)?|grant(ed)?|yes|ok)$/i
+const no = /(^|[\W_])(declined?|reject(ed)?|den(y|ied)|refused?|cancel(l?ed)?|abort(ed)?|stop|not?)($|[\W_])/i
+
+/** A button for each signal. Belfry knows only their names: usual words get a colour, and else the first one stands out. */
+export function SignalButtons({ run, wait }: { run: Run; wait: Wait }) {
+  const names = wait.signals ?? [], main = names.find(name => yes.test(name)) ?? names.find(name => !no.test(name))
+  return <>{names.map(name => <span key={name} class={yes.test(name) ? "yes" : no.test(name) ? "no" : ""}>
+    <Action main={name === main} danger={no.test(name)} act={() => askSignal(run, wait, name)}>Send “{name}”…</Action>
+  </span>)}</>
+}
+
+function readSignalData({ note = "", data = "" }: Fields): unknown {
+  let value: unknown
+  try {
+    value = data.trim() ? parseJSON(data) : undefined
+  } catch (error) {
+    throw new ApiError("invalid", `this is not JSON (${(error as Error).message}): write it as {"name": "value"}`, "data")
+  }
+  if (!note.trim()) return value
+  if (value !== undefined && !isObject(value)) throw new ApiError("invalid", `a note needs data with fields: write it as {"name": "value"}, or leave the note empty`, "data")
+  return { ...value, note: note.trim() }
+}
+
+function askSignal(run: Run, wait: Wait, name: string): void {
+  const send = async (fields: Fields) => {
+    await endWait("run.signal", run, wait, { name, data: readSignalData(fields) })
+    say(`“${name}” is sent`)
+  }
+  askFirst({
+    title: `Send “${name}” to ${run.name}?`, yes: "Send", danger: no.test(name), act: send,
+    says: <div class="waiting"><p>You answer the step “{wait.step}”, under your name.</p><Subject run={run} /></div>,
+    fields: error => <>
+      <Field label="Note" name="note" error={error} hint="You can leave it empty."><input name="note" autofocus autocomplete="off" /></Field>
+      <More error={error} names={["data"]}>
+        <Field label="Data" name="data" error={error} hint={<>JSON that the run gets with the signal. The note is its field <code>note</code>.</>}>
+          <input name="data" class="mono" autocomplete="off" spellcheck={false} placeholder={'{"amount": 20}'} />
+        </Field>
+      </More>
+    </>,
+  })
+}
+
+/** Ends the wait that the person has seen, and never the next one. If it has ended meanwhile, the error says how. */
+export async function endWait(verb: "run.signal" | "run.skip", { id }: Run, { step }: Wait, input?: object): Promise<void> {
+  try {
+    await ask(verb, { id, step, ...input })
+  } catch (error) {
+    if (!["illegal_transition", "conflict"].includes(failure(error).code)) throw error
+    const run = await ask<Run>("run.get", { id }), ended = run.steps?.find(other => other.name === step), signal = signalOf(ended)
+    const how = signal ? `${signal.user} has answered “${step}” already, with “${signal.name}” (${moment(signal.time, now.peek(), false)})`
+      : run.status === "Canceled" ? "the run was canceled" : ended?.skipped ? `somebody has skipped “${step}”` : `the time for “${step}” is over`
+    throw new ApiError("conflict", `You changed nothing: ${how}. Close this to see where the run is now.`)
+  }
+}

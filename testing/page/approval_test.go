@@ -1,0 +1,60 @@
+package page_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/chromedp/cdproto/emulation"
+	"github.com/chromedp/chromedp"
+
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// phone and desktop set the size of the window.
+func (u *user) phone()   { u.run(emulation.SetDeviceMetricsOverride(390, 800, 1, false)) }
+func (u *user) desktop() { u.run(emulation.SetDeviceMetricsOverride(1280, 900, 1, false)) }
+
+// Two people open the dialog in the first of two approvals, one of them on a phone. The slower one approves nothing, and
+// learns why.
+func TestAnApprovalShowsItsDataAndCountsForOneStep(t *testing.T) {
+	p, c := startNode(t)
+	createGreets(t, c)
+	refund := createAutomation(t, c, `{"name": "Refund", "steps": [
+		{"name": "team lead", "wait": {"signal": ["approved", "declined"]}}, {"name": "finance", "wait": {"signal": ["approved", "declined"]}}]}`)
+	item := must(c.Items().Create(patient(t), api.ItemInput{
+		Name: new("Refund of order 7"), Automation: &api.RefInput{IDOrName: refund.ID}, RunDateTime: new("2020-01-01T00:00:00Z"),
+		Data: []byte(`{"order": 12345678901234567890, "amount": 249.5, "customer": {"name": "<b>Ann</b>", "email": "ann@example.com"}, "goods": ["Kettle", "Toaster"]}`),
+	}))(t)
+	u := visit(t, p, "/items/"+item.ID)
+	u.sees("team lead", "Send “approved”…")
+	run := must(c.Items().Get(patient(t), item.ID))(t).Run
+	u.phone()
+	u.run(chromedp.Navigate("http://" + p.HTTP + "/runs/" + run))
+	u.until("the step and the data stand above the buttons, as fields, without scrolling", fmt.Sprintf(`(card => card && %q.split("|").every(text => card.innerText.includes(text)) &&
+		!/[{"]/.test(card.innerText) && card.getBoundingClientRect().bottom < innerHeight)(document.querySelector(".waiting"))`,
+		"team lead|12345678901234567890|249.5|<b>Ann</b>|Toaster"))
+	u.until("the answers differ in colour", `new Set([...document.querySelectorAll(".waiting button")].map(button => getComputedStyle(button).color)).size === 3`)
+	u.screenshot("phone")
+
+	u.click("Send “approved”…")
+	u.sees("You answer the step “team lead”", "ann@example.com")
+	must(c.SignalRun(patient(t), api.Signal{ID: run, Name: "approved", Data: []byte(`{"note": "within the policy"}`)}))(t)
+	u.until("the page behind the dialog shows the next step", `document.querySelector("main .waiting h2")?.textContent === "finance"`)
+	u.click("Send")
+	u.sees("You changed nothing: admin has answered “team lead” already, with “approved”")
+	u.screenshot("too late")
+	if got := must(c.GetRun(patient(t), run))(t); got.Waiting == nil || got.Waiting.Step != "finance" || len(got.Signals) > 0 {
+		t.Fatalf("the run waits in %+v and keeps %q, want a wait in finance and no signal", got.Waiting, got.Signals)
+	}
+	u.click("Cancel")
+
+	u.desktop()
+	u.sees("within the policy")
+	u.screenshot("desktop")
+	u.click("Send “declined”…")
+	u.fill("Note", `too "much" {`)
+	u.press("Enter")
+	u.sees("got “declined”")
+	u.click("Details of finance")
+	u.sees(`"note": "too \"much\" {"`)
+}
