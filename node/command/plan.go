@@ -13,7 +13,7 @@ import (
 type plan struct {
 	schedule             *cron.Schedule
 	anchor, starts, ends eventlog.Time // starts and ends are 0 if there is no bound
-	zoned                bool          // not in UTC
+	zone                 *time.Location
 }
 
 // newPlan makes a plan of a schedule that was checked before, or is from the log.
@@ -29,7 +29,7 @@ func newPlan(t *eventlog.TriggerSpec, zones Zones) (plan, error) {
 	if err != nil {
 		return plan{}, err
 	}
-	return plan{schedule.In(zone), t.Anchor, t.StartsAt, t.EndsAt, t.TimeZone != ""}, nil
+	return plan{schedule.In(zone), t.Anchor, t.StartsAt, t.EndsAt, zone}, nil
 }
 
 // planOf is the plan of a trigger in the log. It is the zero plan if this node lacks the trigger's zone.
@@ -82,16 +82,40 @@ func (p plan) due(t *projection.Trigger, now eventlog.Time) (first, last eventlo
 }
 
 // settled is the moment up to which nothing is left to decide after an occurrence. If another zone database
-// has computed that, this one may say that it comes a little later. It must not run again then.
+// has computed that, this one may say that it comes a little later. It must not run again then. If this one says
+// that it came earlier, the next one is another occurrence, and must run.
 func (p plan) settled(at eventlog.Time) eventlog.Time {
-	const differenceMax = eventlog.Time(2 * time.Hour / time.Millisecond) // by which clocks change
-	if !p.zoned || p.next(at-1) == at {
+	const (
+		monthsBack    = 60                                              // how old the other database may be
+		differenceMax = eventlog.Time(2 * time.Hour / time.Millisecond) // by which clocks change
+	)
+	next := p.next(at - 1)
+	if next == at || next == 0 || p.zone == time.UTC {
 		return at
 	}
-	if next := p.next(at); next != 0 && next-at <= differenceMax {
+	// The other database most likely has an offset that the zone had before.
+	for month := range monthsBack {
+		same := at + p.offset(at.Std().AddDate(0, -month, 0)) - p.offset(at.Std())
+		if p.occurs(same) {
+			return max(at, same)
+		}
+	}
+	// Its offset is new, so the nearest occurrence is the same one.
+	if ahead := next - at; ahead <= differenceMax && p.next(at-ahead-1) == next {
 		return next
 	}
 	return at
+}
+
+// occurs says that the schedule has an occurrence at a moment, whatever its bounds are.
+func (p plan) occurs(at eventlog.Time) bool {
+	return p.schedule.Next(p.anchor.Std(), (at - 1).Std()).Equal(at.Std())
+}
+
+// offset is by how many milliseconds the clocks of the zone are ahead of UTC.
+func (p plan) offset(at time.Time) eventlog.Time {
+	_, seconds := at.In(p.zone).Zone()
+	return eventlog.Time(seconds) * 1000
 }
 
 // Steps counts the future occurrences of a trigger from one moment on and before another, as
