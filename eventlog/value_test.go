@@ -22,7 +22,10 @@ func TestDurationsAreReadAndWritten(t *testing.T) {
 		"1d1h1m1s1ms": {day + time.Hour + time.Minute + time.Second + time.Millisecond, "25h1m1.001s"}, "0s": {0, "0s"}, "0": {0, "0s"}, "0d": {0, "0s"},
 		"10m": {10 * time.Minute, "10m"}, "1h": {time.Hour, "1h"}, "20h": {20 * time.Hour, "20h"}, "100ms": {100 * time.Millisecond, "100ms"},
 		"1h5s": {time.Hour + 5*time.Second, "1h0m5s"}, "1µs": {time.Microsecond, "1µs"}, "10s": {10 * time.Second, "10s"}, "1m0s": {time.Minute, "1m"},
-		"-5m": {-5 * time.Minute, "-5m"},
+		"-5m":     {-5 * time.Minute, "-5m"},
+		"4 hours": {4 * time.Hour, "4h"}, "2 Days": {2 * day, "48h"}, "1 week": {7 * day, "168h"}, "1.5\u00a0hrs": {90 * time.Minute, "1h30m"},
+		"3d 12h": {84 * time.Hour, "84h"}, " 5 m ": {5 * time.Minute, "5m"}, "30min": {30 * time.Minute, "30m"}, "80 ms": {80 * time.Millisecond, "80ms"},
+		"1 hour and 30 minutes": {90 * time.Minute, "1h30m"}, "1 day, 2 hours, and 1 sec": {26*time.Hour + time.Second, "26h0m1s"}, "-2 hours": {-2 * time.Hour, "-2h"},
 	} {
 		got, err := eventlog.ParseDuration(in)
 		if err != nil || time.Duration(got) != want.length || got.String() != want.written {
@@ -30,7 +33,8 @@ func TestDurationsAreReadAndWritten(t *testing.T) {
 		}
 	}
 	for _, in := range []string{
-		"", " ", "5", "d", "w", "3x", "d3", "3d3w", "3d 12h", "-3d", "3d-", "nand", "NaNw", "infd", "1e300d", "100000000000w", "9999999h", "five minutes", "5M", "5 m", "1w1w", "1d1d",
+		"", " ", "5", "d", "w", "3x", "d3", "3d3w", "-3d", "3d-", "nand", "NaNw", "infd", "1e300d", "100000000000w", "9999999h", "five minutes", "5M", "1w1w", "1d1d",
+		"1 month", "2 years", "5 M", "1,5 hours", "1,000 s", "1 30m", "1 hour 30", "1:30", "2 days ago", "2 working days", "1 hour and", "1 day -2 hours x",
 	} {
 		if got, err := eventlog.ParseDuration(in); err == nil || !strings.Contains(err.Error(), "1h30m") {
 			t.Errorf("%q was read as %s, error %v; want an error with an example", in, got, err)

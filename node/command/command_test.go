@@ -322,7 +322,22 @@ func TestParseTime(t *testing.T) {
 		"2099/13/05 09:00":                  "invalid_time",
 		"2099/1/5":                          "invalid_time",
 		"2099/1/051 09:00":                  "invalid_time",
-		"2026-11-24  12:00:00":              "invalid_time",
+		"2026-11-24  12:00:00":              "2026-11-24T12:00:00.000Z",
+		"5 Jan 2099 09:00":                  "2099-01-05T09:00:00.000Z",
+		"05-JAN-2099 9:00:30":               "2099-01-05T09:00:30.000Z",
+		"2099-Jan-05 09:00":                 "2099-01-05T09:00:00.000Z",
+		"5. Sept. 2099, 09:00 +02:00":       "2099-09-05T07:00:00.000Z",
+		"January 5th, 2099 at 9pm":          "2099-01-05T21:00:00.000Z",
+		"Jan 5, 2099, 9:00\u202fAM":         "2099-01-05T09:00:00.000Z", // browsers
+		"Mon, 05 Jan 2099 09:00:00 GMT":     "2099-01-05T09:00:00.000Z", // HTTP
+		"Monday, January 5, 2099 12:30 AM":  "2099-01-05T00:30:00.000Z",
+		"2099/1/5 12:30:15 PM UTC":          "2099-01-05T12:30:15.000Z",
+		"2099-01-05 09:00p.m.":              "2099-01-05T21:00:00.000Z",
+		"Tue, 5 Jan 2099 09:00":             "invalid_time", // a Monday
+		"30 Feb 2099 09:00":                 "invalid_time",
+		"5 Jan 09:00":                       "invalid_time",
+		"5 Janvier 2099 09:00":              "invalid_time",
+		"5 Jan 2099 9":                      "invalid_time",
 		"2026-11-24 ":                       "invalid_time",
 		"1969-12-31T23:59:59Z":              "invalid_time",
 		"12026-11-24T12:00:00Z":             "invalid_time",
@@ -342,7 +357,7 @@ func TestParseTime(t *testing.T) {
 	}
 }
 
-// The error for an invalid time says how to write it. 1/5 may mean January or May, so the year must come first.
+// The error for an invalid time says how to write it. 1/5 may mean January or May, so the year must come first, or the month have a name.
 func TestInvalidTimesSayHowToWriteThem(t *testing.T) {
 	for in, want := range map[string]string{
 		"05.01.2099 09:00": "write it like 2026-11-24 12:00, in a spreadsheet with the cell format yyyy-mm-dd hh:mm",
@@ -355,9 +370,10 @@ func TestInvalidTimesSayHowToWriteThem(t *testing.T) {
 		"soon.":            "is not a time",
 
 		"2099-01-05 09:00 CET":      `unknown offset from UTC, "CET": write it like +02:00, or leave it out and name the zone in time_zone`,
-		"2099/1/5 9:00 PM":          `has "PM"`,
-		"2099-01-05 9:00 AM":        `has "AM": write hours from 0 to 23, such as 21:00 for 9 PM`,
-		"2099-01-05 09:00p.m.":      `has "p.m."`,
+		"2099/1/5 13:00 PM":         `has "PM": write hours from 0 to 23, such as 21:00 for 9 PM`,
+		"5 Jan 2099":                "has no time of day: write it like 2099-01-05 09:00",
+		"05-Jan-31 09:00":           "has an unclear date",
+		"05-01-2099 09:00":          "has an unclear date",
 		"2099-01-05T09:00:00+25:00": `unknown offset from UTC, "+25:00"`,
 		"2099-02-30 09:00:00 CET":   "with a day and an hour that exist",
 	} {

@@ -6,7 +6,6 @@ import (
 	"math"
 	"regexp"
 	"strings"
-	"time"
 	"unicode"
 	"unicode/utf8"
 
@@ -142,93 +141,6 @@ func checkText(field, s string, least, most int) error {
 
 func checkReason(reason string) error {
 	return checkText("reason", reason, 0, api.ReasonLengthMax)
-}
-
-// timeLayouts are tried in order.
-var timeLayouts = makeTimeLayouts()
-
-// makeTimeLayouts returns layouts with and without an offset. Those without mean UTC. Postgres writes an offset as
-// +02, Python's %z and Ruby as +0200.
-func makeTimeLayouts() []string {
-	layouts := []string{time.RFC3339Nano}
-	for _, zone := range []string{"", "Z07:00", "Z0700", "Z07"} {
-		layouts = append(layouts, "2006-01-02T15:04:05"+zone, "2006-01-02T15:04"+zone)
-	}
-	return layouts
-}
-
-// ParseTime reads a caller's time. It rounds up to the millisecond, so that
-// nothing is due before the time that was given.
-func ParseTime(field, s string) (eventlog.Time, error) {
-	clock, zone := splitTime(s)
-	for _, layout := range timeLayouts {
-		t, err := time.ParseInLocation(layout, clock+zone, time.UTC)
-		if err != nil {
-			continue
-		}
-		if t.Year() < 1971 || t.UTC().Year() > 9999 {
-			return 0, api.Errorf(api.InvalidTime, field, "%s is out of range: use a year from 1971 to 9999", show(s))
-		}
-		return eventlog.TimeOf(t.Add(time.Millisecond - time.Nanosecond)), nil
-	}
-	if zone != "" {
-		if _, err := ParseTime(field, clock); err == nil {
-			return 0, api.Errorf(api.InvalidTime, field, "%s %s", show(s), unknownOffset(field, zone))
-		}
-	}
-	if _, err := time.Parse(time.DateOnly, clock); err == nil {
-		return 0, api.Errorf(api.InvalidTime, field, "%s has no time of day: write it like %s 09:00", show(s), clock)
-	}
-	if mark := strings.IndexAny(s, "./"); mark > 0 && mark <= len("31") && strings.Trim(s[:mark], "0123456789") == "" {
-		return 0, api.Errorf(api.InvalidTime, field, "%s has an unclear date: write it like 2026-11-24 12:00, in a spreadsheet with the cell format yyyy-mm-dd hh:mm", show(s))
-	}
-	return 0, api.Errorf(api.InvalidTime, field, "%s is not a time: write it like 2026-11-24T12:00:00Z, with a day and an hour that exist", show(s))
-}
-
-// unknownOffset says what to write in place of what follows a time.
-func unknownOffset(field, text string) string {
-	switch mark := strings.ToUpper(strings.ReplaceAll(text, ".", "")); {
-	case mark == "AM", mark == "PM":
-		return "has " + show(text) + ": write hours from 0 to 23, such as 21:00 for 9 PM"
-	case !strings.ContainsAny(text[:1], "+-") && (field == "from" || strings.HasSuffix(field, "s_at") || strings.HasSuffix(field, "run_date_time")):
-		return "has an unknown offset from UTC, " + show(text) + ": write it like +02:00, or leave it out and name the zone in time_zone"
-	}
-	return "has an unknown offset from UTC, " + show(text) + ": write it like +02:00, or Z for UTC"
-}
-
-// looseDate matches a date that begins with the year, in the forms of spreadsheets: 2099/01/05, 2099-1-5 and 2099.1.5.
-var looseDate = regexp.MustCompile(`^(\d{4})[-/.](\d{1,2})[-/.](\d{1,2})(?:[ T].*)?$`)
-
-// plainDate writes the date of a time like 2099-01-05.
-func plainDate(s string) string {
-	day := len(time.DateOnly)
-	if len(s) >= day && s[4] == '-' && s[7] == '-' && (len(s) == day || s[day] == 'T' || s[day] == ' ') {
-		return s // the usual case takes no time
-	}
-	at := looseDate.FindStringSubmatchIndex(s)
-	if at == nil {
-		return s
-	}
-	pad := func(from, to int) string { return "-" + "0"[:2-(to-from)] + s[from:to] }
-	return s[at[2]:at[3]] + pad(at[4], at[5]) + pad(at[6], at[7]) + s[at[7]:]
-}
-
-// splitTime splits a time into its date with the time of day, and its offset. It removes the spaces that
-// Python, Ruby and databases write in place of the T and before the offset.
-func splitTime(s string) (clock, zone string) {
-	s = plainDate(s)
-	day := len(time.DateOnly)
-	if len(s) <= day || s[day] != 'T' && s[day] != ' ' {
-		return s, ""
-	}
-	clock = s[:day] + "T" + s[day+1:]
-	if end := strings.IndexFunc(s[day+1:], func(r rune) bool { return !strings.ContainsRune("0123456789:.,", r) }); end > 0 {
-		clock, zone = clock[:day+1+end], strings.TrimPrefix(clock[day+1+end:], " ")
-	}
-	if zone == "UTC" {
-		zone = "Z"
-	}
-	return clock, zone
 }
 
 func checkRetry(field string, attempts int, multiplier float64, backoff, most eventlog.Duration) error {

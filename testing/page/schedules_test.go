@@ -80,7 +80,7 @@ func TestMoveManyItems(t *testing.T) {
 	u.until("the page counts the days to the items as a calendar does", `(at => at?.textContent.endsWith(
 		"in " + Math.round((new Date(at.dateTime).setHours(0, 0, 0, 0) - new Date().setHours(0, 0, 0, 0)) / 86400000) + " d"))(document.querySelector("td time"))`)
 	u.click("Move all that match")
-	u.fill("By", "1h")
+	u.fill("By", "1 hour")
 	u.click("Move 2 items")
 	wait.Until(t, "only the two reminders are due an hour later", func() bool {
 		later, err := c.Items().List(t.Context(), api.ItemList{ItemFilter: api.ItemFilter{DueAfter: "2100-01-01T01:00:00Z"}})

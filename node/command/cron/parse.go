@@ -143,7 +143,7 @@ func parseMacro(text string, start int) (*Schedule, *Error) {
 		if time.Duration(d) < everyMin || time.Duration(d) > everyMax {
 			return nil, &Error{Position: at, Message: fmt.Sprintf("%s is out of range: use 1s to %d days", written, everyMax/(24*time.Hour))}
 		}
-		return &Schedule{text: "@every " + written, every: time.Duration(d)}, nil
+		return &Schedule{text: "@every " + eventlog.ShortDuration(written), every: time.Duration(d)}, nil
 	}
 	fields := macro(strings.ToLower(text))
 	if fields == "" {

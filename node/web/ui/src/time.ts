@@ -63,11 +63,13 @@ export function age(ms: number): string {
   return `${Math.floor(ms / size)} ${name}` + (next && rest ? ` ${rest} ${next[1]}` : "")
 }
 
-/** The length of "90s", "1h30m" or "1d" in ms; undefined for other texts. */
+const lengthPart = /(\d*\.?\d+)\s*(weeks?|days?|hours?|hrs?|minutes?|mins?|seconds?|secs?|[wdhms])(?:,?\s+and\s+|,?\s+)?/gi
+
+/** The length of "90s", "1h30m" or "2 days" in ms; undefined for other texts. */
 export function lengthOf(text: string): number | undefined {
-  const sizes: Record<string, number> = { s: 1000, m: minute, h: hour, d: day }
-  if (!/^(\d+(\.\d+)?[smhd])+$/.test(text)) return undefined
-  return [...text.matchAll(/([\d.]+)([smhd])/g)].reduce((sum, [, n, unit]) => sum + Number(n) * sizes[unit!]!, 0)
+  const sizes: Record<string, number> = { s: 1000, m: minute, h: hour, d: day, w: 7 * day }
+  if (!text || text.replace(lengthPart, "")) return undefined
+  return [...text.matchAll(lengthPart)].reduce((sum, [, n, unit]) => sum + Number(n) * sizes[unit![0]!.toLowerCase()]!, 0)
 }
 
 /** "in 22 h", "4 m ago". Thursday is 2 days after Tuesday, at any time of day. */

@@ -1,0 +1,142 @@
+package command
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// timeLayouts are tried in order.
+var timeLayouts = makeTimeLayouts()
+
+// makeTimeLayouts returns layouts with and without an offset. Those without mean UTC. Postgres writes an offset as
+// +02, Python's %z and Ruby as +0200.
+func makeTimeLayouts() []string {
+	layouts := []string{time.RFC3339Nano}
+	for _, zone := range []string{"", "Z07:00", "Z0700", "Z07"} {
+		layouts = append(layouts, "2006-01-02T15:04:05"+zone, "2006-01-02T15:04"+zone)
+	}
+	return layouts
+}
+
+// ParseTime reads a caller's time. It rounds up to the millisecond, so that
+// nothing is due before the time that was given.
+func ParseTime(field, s string) (eventlog.Time, error) {
+	clock, zone := splitTime(s)
+	for _, layout := range timeLayouts {
+		t, err := time.ParseInLocation(layout, clock+zone, time.UTC)
+		if err != nil {
+			continue
+		}
+		if t.Year() < 1971 || t.UTC().Year() > 9999 {
+			return 0, api.Errorf(api.InvalidTime, field, "%s is out of range: use a year from 1971 to 9999", show(s))
+		}
+		return eventlog.TimeOf(t.Add(time.Millisecond - time.Nanosecond)), nil
+	}
+	if zone != "" {
+		if _, err := ParseTime(field, clock); err == nil {
+			return 0, api.Errorf(api.InvalidTime, field, "%s %s", show(s), unknownOffset(field, zone))
+		}
+	}
+	if _, err := time.Parse(time.DateOnly, clock); err == nil {
+		return 0, api.Errorf(api.InvalidTime, field, "%s has no time of day: write it like %s 09:00", show(s), clock)
+	}
+	if mark := strings.IndexAny(s, "./-"); mark > 0 && mark <= len("31") && strings.Trim(s[:mark], "0123456789") == "" {
+		return 0, api.Errorf(api.InvalidTime, field, "%s has an unclear date: write it like 2026-11-24 12:00, in a spreadsheet with the cell format yyyy-mm-dd hh:mm", show(s))
+	}
+	return 0, api.Errorf(api.InvalidTime, field, "%s is not a time: write it like 2026-11-24T12:00:00Z or 24 Nov 2026 12:00, with a day and an hour that exist", show(s))
+}
+
+// unknownOffset says what to write in place of what follows a time.
+func unknownOffset(field, text string) string {
+	switch mark := strings.ToUpper(strings.ReplaceAll(text, ".", "")); {
+	case mark == "AM", mark == "PM":
+		return "has " + show(text) + ": write hours from 0 to 23, such as 21:00 for 9 PM"
+	case !strings.ContainsAny(text[:1], "+-") && (field == "from" || strings.HasSuffix(field, "s_at") || strings.HasSuffix(field, "run_date_time")):
+		return "has an unknown offset from UTC, " + show(text) + ": write it like +02:00, or leave it out and name the zone in time_zone"
+	}
+	return "has an unknown offset from UTC, " + show(text) + ": write it like +02:00, or Z for UTC"
+}
+
+const (
+	weekdayName = `(?:(?P<weekday>[a-z]{3,9})\.?,? )?`
+	monthName   = `(?P<month>[a-z]{3,9})\.?`
+	dayNumber   = `(?P<day>\d{1,2})(?:st|nd|rd|th|\.)?`
+	afterDate   = `(?:(?:,? at |,? |T)(?P<rest>.*))?$`
+)
+
+var (
+	// looseDates match dates that can be read in one way only: the year comes first, or the month has a name.
+	looseDates = []*regexp.Regexp{
+		regexp.MustCompile(`(?i)^(?P<year>\d{4})[-/.](?P<month>\d{1,2}|[a-z]{3,9})[-/.](?P<day>\d{1,2})` + afterDate),
+		regexp.MustCompile(`(?i)^` + weekdayName + dayNumber + `[-/ ]` + monthName + `,?[-/ ](?P<year>\d{4})` + afterDate),
+		regexp.MustCompile(`(?i)^` + weekdayName + monthName + `[-/ ]` + dayNumber + `,?[-/ ](?P<year>\d{4})` + afterDate),
+	}
+	// twelveHours matches a time of day such as 9:30 PM, and what follows it.
+	twelveHours = regexp.MustCompile(`(?i)^(0?[1-9]|1[0-2])(:[\d:.]+)? ?([ap])\.?m\.?( .*)?$`)
+)
+
+// plainDate writes the date of a time like 2099-01-05. A weekday must be that of the date.
+func plainDate(s string) string {
+	day := len(time.DateOnly)
+	if len(s) >= day && s[4] == '-' && s[7] == '-' && (len(s) == day || s[day] == 'T') {
+		return s // the usual case takes no time
+	}
+	for _, form := range looseDates {
+		found := form.FindStringSubmatch(strings.Join(strings.Fields(s), " "))
+		if found == nil {
+			continue
+		}
+		part := map[string]string{}
+		for n, name := range form.SubexpNames() {
+			part[name] = strings.ToLower(found[n])
+		}
+		for month := time.January; month <= time.December; month++ {
+			if strings.HasPrefix(strings.ToLower(month.String()), part["month"]) {
+				part["month"] = strconv.Itoa(int(month))
+			}
+		}
+		date, err := time.Parse("2006-1-2", part["year"]+"-"+part["month"]+"-"+part["day"])
+		if err == nil && strings.HasPrefix(strings.ToLower(date.Weekday().String()), part["weekday"]) {
+			return strings.TrimSpace(date.Format(time.DateOnly) + " " + plainHours(found[form.SubexpIndex("rest")]))
+		}
+	}
+	return s
+}
+
+// plainHours writes 9 PM as 21:00.
+func plainHours(s string) string {
+	found := twelveHours.FindStringSubmatch(s)
+	if found == nil {
+		return s
+	}
+	hour, _ := strconv.Atoi(found[1]) // digits
+	if hour %= 12; strings.EqualFold(found[3], "p") {
+		hour += 12
+	}
+	return fmt.Sprintf("%02d%s%s", hour, cmp.Or(found[2], ":00"), found[4])
+}
+
+// splitTime splits a time into its date with the time of day, and its offset. It removes the spaces that
+// Python, Ruby and databases write in place of the T and before the offset.
+func splitTime(s string) (clock, zone string) {
+	s = plainDate(s)
+	day := len(time.DateOnly)
+	if len(s) <= day || s[day] != 'T' && s[day] != ' ' {
+		return s, ""
+	}
+	clock = s[:day] + "T" + s[day+1:]
+	if end := strings.IndexFunc(s[day+1:], func(r rune) bool { return !strings.ContainsRune("0123456789:.,", r) }); end > 0 {
+		clock, zone = clock[:day+1+end], strings.TrimPrefix(clock[day+1+end:], " ")
+	}
+	if zone == "UTC" || zone == "GMT" {
+		zone = "Z"
+	}
+	return clock, zone
+}
