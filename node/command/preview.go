@@ -55,7 +55,7 @@ func NewPreview(by By, in api.Preview) (*Preview, error) {
 		if wrong != nil {
 			return nil, InvalidCron(wrong)
 		}
-		p.plan = plan{schedule: schedule.In(zone), anchor: p.from}
+		p.plan = plan{schedule: schedule.In(zone), anchor: p.from, zone: zone}
 	}
 	return p, nil
 }
@@ -101,6 +101,9 @@ func (p plan) describe(now eventlog.Time) (words, note string) {
 	var notes []string
 	if note := p.schedule.Note(); note != "" {
 		notes = append(notes, note)
+	}
+	if p.ends == 0 || p.next(now) != 0 {
+		notes = append(notes, p.schedule.IntervalNotes(p.zone, p.anchor.Std(), now.Std(), p.starts != 0 || p.anchor > now)...)
 	}
 	// A year has each change of the clocks once.
 	if from, until := max(now, p.starts-1), now.Std().AddDate(1, 0, 0); from.Std().Before(until) {

@@ -35,6 +35,35 @@ func (s *Schedule) Changes(after, until time.Time) (list []string) {
 	return list
 }
 
+// IntervalNotes says what may surprise about @every. If the anchor is a start that somebody chose, the first run is
+// an interval later. And an interval counts real time, so its time of day moves when the clocks of the zone change.
+func (s *Schedule) IntervalNotes(zone *time.Location, anchor, now time.Time, chosen bool) (list []string) {
+	if s.spec != nil {
+		return nil
+	}
+	local := func(at time.Time) string {
+		return at.In(zone).Format("2 January 2006") + " at " + clock(at.In(zone).Clock())
+	}
+	next := s.Next(anchor, now)
+	before := next.Add(-s.every)
+	if chosen && before.Equal(anchor) {
+		list = append(list, fmt.Sprintf("the first run is one interval after the start: on %s in %s", local(next), zone))
+	}
+	if s.every <= time.Hour || s.every%day != 0 && day%s.every != 0 { // it has no fixed times of day that could move
+		return list
+	}
+	offset, end := period(zone, before)
+	for until := next.AddDate(1, 0, 0); !end.IsZero() && end.Before(until); {
+		moved := s.Next(anchor, end.Add(-1))
+		var then time.Duration
+		if then, end = period(zone, moved); then != offset {
+			return append(list, fmt.Sprintf("@every counts real time, so it moves when the clocks change: it runs on %s, not at %s",
+				local(moved), clock(moved.Add(offset).Clock())))
+		}
+	}
+	return list
+}
+
 // change describes n occurrences on a day when clocks change.
 func (s *Schedule) change(first, last time.Time, n int, one, it, many, they string) string {
 	times := clock(first.Clock())
