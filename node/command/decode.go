@@ -118,12 +118,21 @@ func kindOf(t reflect.Type) string {
 // references by name, a retry with defaults. The errors name the field.
 func callerValues() json.Options {
 	return json.WithUnmarshalers(json.JoinUnmarshalers(
+		json.UnmarshalFromFunc(keepDefault[int]), json.UnmarshalFromFunc(keepDefault[float64]),
 		json.UnmarshalFromFunc(readWhole), json.UnmarshalFromFunc(readTime), json.UnmarshalFromFunc(readDuration), json.UnmarshalFromFunc(readSize),
 		json.UnmarshalFromFunc(readRef), json.UnmarshalFromFunc(readUser), json.UnmarshalFromFunc(readData), json.UnmarshalFromFunc(readRetry),
 	))
 }
 
-// readText reads a string. Given is false for null, which leaves the value at zero.
+// keepDefault skips null, which would else set a number within retry to 0.
+func keepDefault[T any](d *jsontext.Decoder, _ *T) error {
+	if d.PeekKind() != jsontext.KindNull {
+		return errors.ErrUnsupported // the next reader takes it
+	}
+	return d.SkipValue()
+}
+
+// readText reads a string. Given is false for null, which leaves the value at its default.
 func readText(d *jsontext.Decoder) (text, field string, given bool, err error) {
 	raw, err := d.ReadValue()
 	field = pathOf(d.StackPointer())
@@ -140,8 +149,7 @@ func readText(d *jsontext.Decoder) (text, field string, given bool, err error) {
 // readWhole reads a whole number. Spreadsheets, databases and Python write 2.0 for 2.
 func readWhole(d *jsontext.Decoder, to *int) error {
 	raw, err := d.ReadValue()
-	*to = 0 // for null
-	if err != nil || raw.Kind() == jsontext.KindNull || json.Unmarshal(raw, to) == nil {
+	if err != nil || json.Unmarshal(raw, to) == nil {
 		return err
 	}
 	const exactMax = 1 << 53 // larger numbers lose digits

@@ -65,14 +65,15 @@ func (c Update) revise(old draft, who runner, state *projection.State) (draft, e
 	if err := fill(next, c.Entity, fields); err != nil {
 		return nil, nil, err
 	}
+	var given map[string]jsontext.Value
+	_ = json.Unmarshal(c.Fields, &given) // it is valid: it was decoded before
+	c.reset(next, given, state)
 	next.common().ID, next.common().IfRevision = "", nil
 	if next.common().Name != old.common().Name {
 		if err := checkName(next.common().Name); err != nil {
 			return nil, nil, err
 		}
 	}
-	var given map[string]jsontext.Value
-	_ = json.Unmarshal(c.Fields, &given) // it is valid: it was decoded before
 	for _, err := range next.check(c.By, old) {
 		if err == nil {
 			continue
@@ -89,6 +90,27 @@ func (c Update) revise(old draft, who runner, state *projection.State) (draft, e
 		return nil, nil, api.Errorf(api.Invalid, "", "the change cannot be written: %v", err)
 	}
 	return next, changed, nil
+}
+
+// reset gives those fields their defaults that depend on the record. A user's name is its id. Other records run as
+// their creator, whom resolve checks like any other user.
+func (c Update) reset(next draft, given map[string]jsontext.Value, state *projection.State) {
+	creator := ""
+	switch user := string(given["running_user"]); {
+	case c.Entity == eventlog.EntityUser && given["name"].Kind() == jsontext.KindNull:
+		next.common().Name = c.ID
+		return
+	case c.Entity == eventlog.EntityUser || user != "null" && user != `""`:
+		return
+	case c.Entity == eventlog.EntityItem:
+		creator = state.Job(c.ID).Live.CreatedBy
+	case c.Entity == eventlog.EntityTrigger:
+		creator = state.Trigger(c.ID).CreatedBy
+	default:
+		creator = state.Rule(c.ID).CreatedBy
+	}
+	field, _ := json.Marshal(map[string]string{"running_user": creator}) // an id
+	_ = fill(next, c.Entity, field)                                      // it has taken the same field before
 }
 
 // asks also names the users as whom the record runs: only who acts for them may change what runs.
