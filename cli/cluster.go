@@ -86,6 +86,7 @@ func nodeColumns() []column[api.NodeStatus] {
 		{"RAFT", func(n api.NodeStatus) string { return n.Raft }},
 		{"HTTP", func(n api.NodeStatus) string { return n.HTTP }},
 		{"VERSION", func(n api.NodeStatus) string { return n.Version }},
+		{"TZDATA", func(n api.NodeStatus) string { return n.TZData }},
 	}
 }
 

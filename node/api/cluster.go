@@ -39,6 +39,9 @@ type NodeStatus struct {
 	Raft       string `json:"raft"`
 	HTTP       string `json:"http"`
 	Version    string `json:"version"`
+	// TZData is the release of its database of time zones, such as 2025b, "built-in" or "unknown". It is absent
+	// if the node has not said.
+	TZData string `json:"tzdata,omitzero"`
 	// ClockOffsetMS is by how many milliseconds its clock is ahead of the other nodes', if it is wrong.
 	// It is negative if the clock is behind.
 	ClockOffsetMS float64 `json:"clock_offset_ms,omitzero"`

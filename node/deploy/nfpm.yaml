@@ -14,6 +14,7 @@ description: |
 depends:
   - python3 (>= 3.9)
   - passwd
+  - tzdata
 contents:
   - {src: "bin/release/belfry_linux_${ARCH}/belfry", dst: /usr/bin/belfry, expand: true}
   - {src: node/deploy/belfry.service, dst: /usr/lib/systemd/system/belfry.service}

@@ -7,6 +7,7 @@ import (
 	"github.com/belfryhq/belfry/node/disk"
 	"github.com/belfryhq/belfry/node/leader"
 	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/node/zone"
 )
 
 // Local says what is wrong with this node alone. It is safe for concurrent use.
@@ -14,11 +15,12 @@ type Local struct {
 	storage   *Storage
 	disk      *disk.Space
 	scheduler *scheduler.Scheduler
+	tzdata    string // at the start: zones that are loaded stay as they are
 }
 
 // NewLocal returns the health of a node with these parts.
 func NewLocal(storage *Storage, space *disk.Space, sched *scheduler.Scheduler) *Local {
-	return &Local{storage: storage, disk: space, scheduler: sched}
+	return &Local{storage: storage, disk: space, scheduler: sched, tzdata: zone.Version()}
 }
 
 // Sound is an error when this node should not lead.
@@ -34,7 +36,7 @@ func (l *Local) Sound() error {
 
 // Condition is what the other members are told of this node.
 func (l *Local) Condition(stream string) leader.Condition {
-	c := leader.Condition{Problem: strings.Join(l.problems(), "; ")}
+	c := leader.Condition{Problem: strings.Join(l.problems(), "; "), TZData: l.tzdata}
 	if l.storage.streams != nil && l.disk.Full() {
 		held, err := l.storage.streams.Replica(stream)
 		c.Full = err == nil && held.Exists

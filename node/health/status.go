@@ -20,11 +20,14 @@ func (m *Monitor) Status(_ context.Context, st *api.ClusterStatus) {
 		st.Stream.MetaLeader = m.cfg.Servers.Leader()
 	}
 	clocksOff := map[string]float64{} // in milliseconds, by node
+	tzdata := map[string]string{}
 	if m.cfg.Keeper != nil {
 		for _, node := range m.cfg.Keeper.Status().Nodes {
 			clocksOff[node.Name] = float64(node.ClockOff.Milliseconds())
+			tzdata[node.Name] = node.TZData
 		}
 	}
+	tzdata[m.name()] = m.cfg.Local.tzdata
 	state, now := m.cfg.Members.State(), time.Now()
 	st.Removed = slices.Sorted(maps.Keys(state.Removed))
 	for _, name := range slices.Sorted(maps.Keys(state.Members)) {
@@ -39,7 +42,7 @@ func (m *Monitor) Status(_ context.Context, st *api.ClusterStatus) {
 		}
 		st.Nodes = append(st.Nodes, api.NodeStatus{
 			Name: name, Role: as, Alive: m.Alive(name) || !votes && m.joining().find(name, now).alive(now),
-			NATS: member.NATS, Raft: member.Raft, HTTP: member.HTTP, Version: member.Version, ClockOffsetMS: clocksOff[name],
+			NATS: member.NATS, Raft: member.Raft, HTTP: member.HTTP, Version: member.Version, TZData: tzdata[name], ClockOffsetMS: clocksOff[name],
 		})
 	}
 	st.Problems, st.Notes = m.problems(st.Nodes)

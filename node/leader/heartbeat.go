@@ -8,12 +8,14 @@ import (
 
 func (c Config) heartbeatSubject() string { return c.Prefix + ".node.alive" }
 
-// Condition is the part of a heartbeat that describes a node's problems.
+// Condition is the part of a heartbeat that describes a node's problems, and what may cause some.
 type Condition struct {
 	// Problem says what is wrong with the node and what to do, or is "".
 	Problem string `json:"problem,omitzero"`
 	// Full says that the node's copy of the event log has no room to grow.
 	Full bool `json:"full,omitzero"`
+	// TZData is the release of the node's database of time zones.
+	TZData string `json:"tzdata,omitzero"`
 }
 
 type heartbeat struct {

@@ -5,6 +5,9 @@
 package zone
 
 import (
+	"os"
+	"path/filepath"
+	"regexp"
 	"sync"
 	"time"
 	_ "time/tzdata" // the database for machines without one
@@ -31,3 +34,25 @@ func (d *Database) Load(name string) *time.Location {
 	known, _ := d.loaded.LoadOrStore(name, zone)
 	return known.(*time.Location)
 }
+
+// Version names the release of the database that Load reads first, such as 2025b. It is "unknown" if the files do
+// not say, and "built-in" on a machine without them.
+func Version() string {
+	// The places of package time, in its order.
+	for _, place := range []string{os.Getenv("ZONEINFO"), "/usr/share/zoneinfo", "/usr/share/lib/zoneinfo", "/usr/lib/locale/TZ", "/etc/zoneinfo"} {
+		_, err := os.Stat(filepath.Join(place, "America"))
+		if place == "" || err != nil && filepath.Ext(place) != ".zip" {
+			continue
+		}
+		for _, name := range []string{"tzdata.zi", "+VERSION"} { // of Linux, and of macOS
+			text, _ := os.ReadFile(filepath.Join(place, name)) // a missing file has no release
+			if found := release.FindSubmatch(text); found != nil {
+				return string(found[1])
+			}
+		}
+		return "unknown"
+	}
+	return "built-in"
+}
+
+var release = regexp.MustCompile(`^(?:# version )?(\d{4}[a-z]+)`)

@@ -84,7 +84,7 @@ func packages() []entry {
 		// node/scheduler: only its pure functions, which translate between executors and commands.
 		{path: "node/rehearsal", imports: "exec exec/wire node/api node/command node/scheduler projection eventlog", sentence: "plays a function in fake time, without a node"},
 		{path: "node/replica", imports: "eventlog eventlog/blocks node/broker node/datadir node/membership node/retry", sentence: "whether a member may use its copy of the event stream"},
-		{path: "node/health", imports: "node/api node/broker node/disk node/leader node/membership node/replica node/retry node/scheduler", sentence: "the health of a node and its cluster, and what to do about problems"},
+		{path: "node/health", imports: "node/api node/broker node/disk node/leader node/membership node/replica node/retry node/scheduler node/zone", sentence: "the health of a node and its cluster, and what to do about problems"},
 		{path: "node/admin", imports: "eventlog eventlog/jetstream exec/logging node/api node/broker node/leader node/membership node/replica node/retry node/scheduler", sentence: "removes nodes from the cluster, and transfers leadership"},
 		// It can be removed when backup and restore exist.
 		{path: "node/grow", imports: "node node/... exec/credential exec/wire projection eventlog eventlog/jetstream", sentence: "turns a single node into a member of a cluster"},

@@ -46,6 +46,10 @@ func testCluster(t *testing.T, nodes int) {
 	m := cluster.NewMembers(t, nodes)
 	m.Start()
 	waitSettled(t, m, nodes)
+	wait.Until(t, "the status names the tzdata of each node", func() bool {
+		status, err := m.Client(api.Admin).ClusterStatus(t.Context())
+		return err == nil && !slices.ContainsFunc(status.Nodes, func(n api.NodeStatus) bool { return n.TZData == "" })
+	})
 	create(t, m.Nodes[0].Client(api.Admin), "journal", journalCode)
 	journal := filepath.Join(t.TempDir(), "journal")
 	const items = 60

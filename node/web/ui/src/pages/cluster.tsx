@@ -47,7 +47,7 @@ export function Cluster() {
         <td><Alive alive={node.alive} /></td>
         <td>{node.role}</td>
         <td class="num" data-label="partitions">{node.partitions}</td>
-        <td>{node.version}</td>
+        <td>{node.version}{node.tzdata && <><br /><small>tzdata {node.tzdata}</small></>}</td>
         <td><small class="mono">HTTP {node.http}<br />NATS {node.nats.replace("nats://", "")}<br />Raft {node.raft}</small></td>
         {several && <td><span class="buttons">
           {node.alive && node.role === "follower" && <Action label={`Make ${node.name} the leader`} act={() => askLead(node.name)}>Make leader…</Action>}
