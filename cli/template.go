@@ -76,7 +76,7 @@ func createFunction(n entity[api.Function]) verb {
 		return err
 	})
 	v.required = nil
-	v.flags = append(v.flags, textFlag("template", "begin with the ready function `NAME`: slack, email or webhook. Other flags replace its fields"))
+	v.flags = append(v.flags, textFlag("template", "begin with the ready function `NAME`: slack, email, email-to or webhook. Other flags replace its fields"))
 	return v
 }
 

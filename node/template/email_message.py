@@ -7,6 +7,7 @@ import json
 import os
 import smtplib
 import ssl
+from base64 import b64encode
 from contextlib import closing
 from datetime import datetime
 from email.message import EmailMessage
@@ -29,11 +30,31 @@ def execute(current_user: User, belfry_test: bool = False, **data: Any) -> str:
     mail["Subject"] = " ".join(text.strip().split("\n")[0].replace("=?", "= ?").split())[:200]
     mail["Date"], mail["Message-ID"] = formatdate(), f"<{valstorm.run.id}@belfry.invalid>"
     mail.set_content(text, cte="quoted-printable")
+    everyone = list(dict.fromkeys(one.addr_spec for one in mail["To"].addresses))
+    waiting = everyone
+    refused: list[str] = []
     try:
-        send(mail)
+        while waiting:  # a finished step is not repeated, so a retry leaves out those who have the mail
+            waiting, failed = valstorm.step("send", attempt, mail, waiting, belfry_test)
+            refused += failed
+    except valstorm.StepFailed as error:
+        refused.append(error.message)
+    if refused:
+        raise valstorm.Fail("; ".join(refused))
+    return "sent to " + ", ".join(everyone)
+
+
+def attempt(mail: EmailMessage, to: list[str], test: bool) -> tuple[list[str], list[str]]:
+    """Returns the addresses to try again, and the errors of those that have failed for good."""
+    try:
+        answers = send(mail, to)
+        later = [one for one in answers if answers[one][0] < 500]
+        if len(later) == len(to):
+            raise valstorm.Retry(f"the mail server asks to try later: {answers}")
     except valstorm.Retry as error:
-        raise (valstorm.Fail(error) if belfry_test else error) from None  # a person waits for the test
-    return "sent"
+        raise (valstorm.Fail(error) if test else error) from None  # a person waits for the test
+    failed = [one for one in answers if one not in later]
+    return later, [f"the mail server refused {one} {answers[one]}: check MAIL_TO" for one in failed]
 
 
 def compose(data: dict[str, Any]) -> str:
@@ -69,8 +90,8 @@ def describe(event: dict[str, Any]) -> list[str]:
     return [f"{run.rule}: {title}" if run.rule else title, why, when, event.get("link", "")]
 
 
-def send(mail: EmailMessage) -> None:
-    """Errors leave SMTP_URL out, as it has the password."""
+def send(mail: EmailMessage, to: list[str]) -> dict[str, tuple[int, bytes]]:
+    """Returns the server's answer for each address that did not get the mail. Errors leave the secret SMTP_URL out."""
     try:
         url = urlsplit(os.environ["SMTP_URL"])
         host, port = url.hostname, url.port
@@ -85,18 +106,29 @@ def send(mail: EmailMessage) -> None:
             if url.scheme == "smtp" and host not in ("localhost", "127.0.0.1", "::1"):
                 server.starttls(context=tls)
             if url.username:
-                server.login(unquote(url.username), unquote(url.password or ""))
-            refused = server.send_message(mail)
-    except smtplib.SMTPRecipientsRefused as error:
-        refused = error.recipients
-        if all(code < 500 for code, _ in refused.values()):
-            raise valstorm.Retry(f"the mail server asks to try later: {refused}") from None
+                login(server, unquote(url.username), unquote(url.password or ""))
+            return server.send_message(mail, to_addrs=to)
+    except smtplib.SMTPRecipientsRefused as error:  # after a 421, it lacks the other addresses
+        return {one: error.recipients.get(one, (421, b"the server has hung up")) for one in to}
     except smtplib.SMTPNotSupportedError as error:
-        raise valstorm.Fail(f"the server of SMTP_URL lacks STARTTLS or a login: {error}") from None
+        raise valstorm.Fail(f"the server of SMTP_URL lacks what this mail needs: {error}") from None
     except smtplib.SMTPResponseException as error:
         problem = valstorm.Fail if error.smtp_code >= 500 else valstorm.Retry
         raise problem(f"the mail server answered {error.smtp_code} {error.smtp_error!r}") from None
     except OSError as error:
         raise valstorm.Retry(f"cannot reach the server of SMTP_URL: {error}") from None
-    if refused:
-        raise valstorm.Fail(f"the mail server refused {refused}: check MAIL_TO")
+
+
+def login(server: smtplib.SMTP, user: str, password: str) -> None:
+    """smtplib logs in with ASCII only. Servers take UTF-8: see RFC 4616."""
+    if (user + password).isascii():
+        server.login(user, password)
+        return
+    server.ehlo_or_helo_if_needed()
+    plain = "PLAIN" in server.esmtp_features.get("auth", "").upper().split()
+    code, said = server.docmd("AUTH", "PLAIN" if plain else "LOGIN")
+    for line in [f"\0{user}\0{password}"] if plain else [user, password]:
+        if code == 334:
+            code, said = server.docmd(b64encode(line.encode()).decode())
+    if code != 235:
+        raise smtplib.SMTPAuthenticationError(code, said)

@@ -15,6 +15,8 @@ var (
 	slack string
 	//go:embed email_message.py
 	email string
+	//go:embed email_to_person.py
+	emailTo string
 	//go:embed webhook_message.py
 	webhook string
 )
@@ -23,7 +25,8 @@ var (
 func All() []api.FunctionTemplate {
 	return []api.FunctionTemplate{
 		ready("slack", "Posts a message to a Slack channel", slack, "SLACK_WEBHOOK_URL"),
-		ready("email", "Sends an e-mail", email, "SMTP_URL", "MAIL_FROM", "MAIL_TO"),
+		ready("email", "Sends an e-mail to your team", email, "SMTP_URL", "MAIL_FROM", "MAIL_TO"),
+		ready("email-to", "Sends an e-mail to the person in its data", emailTo, "SMTP_URL", "MAIL_FROM"),
 		ready("webhook", "Posts a message as JSON to an address", webhook, "WEBHOOK_URL"),
 	}
 }

@@ -2,11 +2,13 @@
 
 import json
 import os
+import random
 import re
-from contextlib import closing
 from datetime import datetime
-from http.client import HTTPConnection, HTTPException, HTTPSConnection
+from email.utils import mktime_tz, parsedate_tz
+from http.client import HTTPException
 from typing import Any
+from urllib import request
 from urllib.parse import urlsplit
 
 import valstorm
@@ -62,19 +64,32 @@ def post(variable: str, body: dict[str, Any]) -> None:
     url = urlsplit(os.environ[variable])
     if url.scheme not in ("http", "https") or not url.hostname or "@" in url.netloc or " " in url.geturl():
         raise valstorm.Fail(f"{variable} is not an address such as https://host/path: correct it in the secrets file")
-    path = (url.path or "/") + (f"?{url.query}" if url.query else "")
-    connect = HTTPSConnection if url.scheme == "https" else HTTPConnection  # verifies the certificate
+    opener = request.OpenerDirector()  # urlopen would follow a redirect, and lose the message on the way
+    for handler in request.ProxyHandler(), request.HTTPHandler(), request.HTTPSHandler(), request.UnknownHandler():
+        opener.add_handler(handler)  # they read HTTPS_PROXY and verify the certificate
+    headers = {"Content-Type": "application/json", "User-Agent": "Belfry"}
     try:
-        with closing(connect(url.netloc, timeout=20)) as connection:
-            connection.request("POST", path, json.dumps(body), {"Content-Type": "application/json"})
-            answer = connection.getresponse()
+        with opener.open(request.Request(url.geturl(), json.dumps(body).encode(), headers), timeout=20) as answer:
             said = answer.read(2000).decode(errors="replace")
     except (OSError, HTTPException) as error:
-        raise valstorm.Retry(f"cannot reach the server of {variable}: {error}") from None
-    for secret in re.findall(r"[\w%-]{8,}", path):  # servers repeat the path in their errors
+        proxy = f"{url.scheme.upper()}_PROXY"
+        hint = f"check {proxy}" if url.scheme in request.getproxies() else f"if it needs a proxy, add {proxy} to env"
+        why = getattr(error, "reason", error)
+        raise valstorm.Retry(f"cannot reach the server of {variable}: {why}: {hint}") from None
+    for secret in re.findall(r"[\w%-]{8,}", f"{url.path}?{url.query}"):  # servers repeat the path in their errors
         said = said.replace(secret, "***")
     problem = f"the server of {variable} answered {answer.status} {answer.reason}: {' '.join(said.split())[:200]}"
     if answer.status in (408, 429) or answer.status >= 500:
-        raise valstorm.Retry(problem, after=answer.getheader("Retry-After"))
+        asked = answer.getheader("Retry-After", "").strip()
+        raise valstorm.Retry(problem, after=delay(asked) if asked or answer.status == 429 else None)
     if answer.status >= 300:
         raise valstorm.Fail(f"{problem}: check the address")
+
+
+def delay(retry_after: str) -> float:
+    """Seconds until a busy server gets the next attempt. Without a random part, all messages would return at once."""
+    asked = int(retry_after) if retry_after.isdecimal() else 0.0
+    if date := parsedate_tz(retry_after):
+        asked = mktime_tz(date) - datetime.now().timestamp()
+    backoff: float = min(10 * 2 ** ((valstorm.run.attempt or 1) - 1), 600)
+    return max(asked, backoff) + random.uniform(0, backoff)

@@ -10,7 +10,7 @@ import { goBack, replace, setQuery } from "../route"
 import { fieldsOfRule, happeningIn, readRule, subjectsIn } from "./rule-fields"
 import { TryRule } from "./rule-try"
 import { agains } from "./rule-words"
-import { askCopy, SendTest, type Template, templateOf, titleOf, useTemplates } from "./templates"
+import { askCopy, sendsAlerts, SendTest, type Template, titleOf, useTemplates } from "./templates"
 
 /** Forms that are filled in, by the word in their address. The first needs no key: such a rule uses its own id. */
 export const starters: Record<string, { title: string; fields: Fields }> = {
@@ -32,7 +32,7 @@ export function RuleForm({ rule: latest, starter = "" }: { rule?: Rule; starter?
   const element = useRef<HTMLDivElement>(null)
   const update = useUpdate("rule", rule), templates = useTemplates()
   const functions = useAnswer<Page<Func>>("function.list", {}, ["function"], askAll).value?.records
-  const runs = typed.function ?? (example && functions?.find(f => templateOf(f, templates))?.id) ?? "", chosen = functions?.find(f => f.id === runs)
+  const runs = typed.function ?? (example && functions?.find(f => sendsAlerts(f, templates))?.id) ?? "", chosen = functions?.find(f => f.id === runs)
   const happening = happeningIn(typed), late = happening.kind === "late"
   const title = rule ? `Change ${rule.name}` : example?.title ?? "New rule"
   useHeading(title)

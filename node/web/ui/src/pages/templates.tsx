@@ -9,10 +9,13 @@ export type { Template }
 
 export const useTemplates = () => useAnswer<{ templates: Template[] }>("function.templates", {}).value?.templates ?? []
 
-export const titleOf = ({ name }: Template) => ({ slack: "Slack", email: "E-mail", webhook: "Webhook" })[name] ?? name
+export const titleOf = ({ name }: Template) => ({ slack: "Slack", email: "E-mail", "email-to": "E-mail to a customer", webhook: "Webhook" })[name] ?? name
 
-/** The template that a function was made from. Its first variable tells, as people change the name and the code. */
-export const templateOf = (f: Func, templates: Template[]) => templates.find(template => f.env.includes(template.env[0]!))
+/** The template that a function was made from. Its variables tell, as people change the name and the code. */
+export const templateOf = (f: Func, templates: Template[]) => templates.find(template => template.env.every(name => f.env.includes(name)))
+
+/** Whether a function is a ready one that can tell of any event. email-to cannot: it needs an address in its data. */
+export const sendsAlerts = (f: Func, templates: Template[]) => (templateOf(f, templates)?.name ?? "email-to") !== "email-to"
 
 /** What a function takes from its template, besides a name and the code. */
 export const settingsOf = ({ description, env, retry }: Template) => ({ description, env, retry })

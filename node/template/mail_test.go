@@ -1,0 +1,139 @@
+package template_test
+
+import (
+	"cmp"
+	"encoding/base64"
+	"net"
+	"net/textproto"
+	"regexp"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/belfryhq/belfry/exec/python"
+)
+
+// mailServer speaks SMTP. Its login is jürgen with the password grün.
+type mailServer struct {
+	auth string // the ways to log in that it offers
+
+	mu       sync.Mutex
+	refusals map[string][]string // the next answers for a recipient, by the name before the @
+	mailed   []string            // the recipients of each mail
+	last     string              // the newest mail
+}
+
+func (s *mailServer) start(t *testing.T) (address string) {
+	t.Helper()
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = l.Close() })
+	go func() {
+		for conn, err := l.Accept(); err == nil; conn, err = l.Accept() {
+			s.talk(textproto.NewConn(conn))
+			_ = conn.Close()
+		}
+	}()
+	return l.Addr().String()
+}
+
+func (s *mailServer) talk(c *textproto.Conn) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	ask := func() string {
+		_ = c.PrintfLine("334 ")
+		line, _ := c.ReadLine()
+		text, _ := base64.StdEncoding.DecodeString(line)
+		return string(text)
+	}
+	var to []string
+	_ = c.PrintfLine("220 ready")
+	for line, err := c.ReadLine(); err == nil; line, err = c.ReadLine() {
+		answer := "250 ok"
+		switch verb, rest, _ := strings.Cut(strings.ToLower(line), " "); verb {
+		case "ehlo":
+			answer = "250-hello\r\n250 AUTH " + s.auth
+		case "auth":
+			answer = "535 wrong password"
+			if strings.EqualFold(rest, s.auth) && (rest == "plain" && ask() == "\x00jürgen\x00grün" || rest == "login" && ask()+" "+ask() == "jürgen grün") {
+				answer = "235 welcome"
+			}
+		case "rcpt":
+			name, _, _ := strings.Cut(strings.TrimPrefix(rest, "to:<"), "@")
+			if next := s.refusals[name]; len(next) > 0 {
+				answer, s.refusals[name] = next[0]+" no", next[1:]
+			} else {
+				to = append(to, name)
+			}
+		case "data":
+			_ = c.PrintfLine("354 go on")
+			mail, _ := c.ReadDotBytes()
+			s.mailed, s.last = append(s.mailed, strings.Join(to, "+")), string(mail)
+		}
+		_ = c.PrintfLine("%s", answer)
+	}
+}
+
+// mailCase is a run of an e-mail function. want and mail are regular expressions.
+type mailCase struct {
+	what, data, login, auth string
+	ann, bob                string // the server's first answers for them
+	want, mailed, mail      string
+}
+
+func (c mailCase) check(t *testing.T, function string) {
+	t.Helper()
+	s := &mailServer{auth: cmp.Or(c.auth, "PLAIN"), refusals: map[string][]string{"ann": strings.Fields(c.ann), "bob": strings.Fields(c.bob)}}
+	got, _ := install(t, function, python.Config{Env: map[string]string{
+		"SMTP_URL": "smtp://" + c.login + s.start(t), "MAIL_FROM": "Shop <shop@example.com>", "MAIL_TO": "ann@example.com, Bob <bob@example.com>",
+	}}).run(t, cmp.Or(c.data, `{"to": "ann@example.com", "text": "Hi"}`))
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if mailed := strings.Join(s.mailed, " "); !regexp.MustCompile(c.want).MatchString(got) || mailed != c.mailed || !regexp.MustCompile(c.mail).MatchString(s.last) {
+		t.Errorf("%s: got %s and mails to %q, want %s and %q; the last mail is\n%s", c.what, got, mailed, c.want, c.mailed, s.last)
+	}
+}
+
+func TestMailToTheTeam(t *testing.T) {
+	t.Parallel()
+	const sent = `^"sent to ann@example.com, bob@example.com"$`
+	for _, c := range []mailCase{
+		{what: "to in the data redirects nothing", data: `{"to": "eve@example.com", "subject": "Hi"}`, want: sent, mailed: "ann+bob"},
+		{what: "one is to be tried later", bob: "451 451 451", want: sent, mailed: "ann bob"},
+		{what: "both are to be tried later", ann: "451 451 451", bob: "451", want: sent, mailed: "bob ann"},
+		{what: "the server hangs up before the mail", bob: "421", want: sent, mailed: "ann+bob"},
+		{what: "one is unknown, and one is to be tried later", ann: "550", bob: "451 451", want: "refused ann@example.com .*550", mailed: "bob"},
+		{what: "one is never taken", bob: strings.Repeat("451 ", 20), want: "try later: .*bob@example.com.*451", mailed: "ann"},
+		{what: "a test does not wait", data: `{"belfry_test": true}`, ann: "451", bob: "451", want: "try later"},
+		{what: "a login beyond ASCII", login: "jürgen:grün@", want: sent, mailed: "ann+bob"},
+		{what: "a server without PLAIN", login: "jürgen:gr%C3%BCn@", auth: "LOGIN", want: sent, mailed: "ann+bob"},
+		{what: "a wrong password", login: "jürgen:müde@", want: "^the mail server answered 535 b'wrong password'$"},
+	} {
+		c.check(t, "email")
+	}
+}
+
+func TestMailToAPerson(t *testing.T) {
+	t.Parallel()
+	const sent = `^"sent to ann@example.com"$`
+	for _, c := range []mailCase{
+		{
+			what: "other fields stay out", data: `{"to": " Ann <ann@example.com>", "subject": "Your\norder", "text": "Dear Ann", "score": 3}`, want: sent, mailed: "ann",
+			mail: `(?s)\nTo: ann@example.com\n.*\nSubject: Your order\nMessage-ID: <run_\w+@example.com>\n.*\n\nDear Ann\n$`,
+		},
+		{what: "the first line is the subject", data: `{"to": "ann@example.com", "text": "Hi\nthere"}`, want: sent, mailed: "ann", mail: "\nSubject: Hi\n"},
+		{what: "a test goes to the sender", data: `{"text": "Hi", "belfry_test": true}`, want: "sent to shop@example.com", mailed: "shop"},
+		{what: "no address", data: `{"text": "Hi", "to": null}`, want: "to is not one address"},
+		{what: "two addresses", data: `{"text": "Hi", "to": "ann@example.com, bob@example.com"}`, want: "to is not one address"},
+		{what: "two addresses, one with a name", data: `{"text": "Hi", "to": "ann@example.com, Bob <bob@example.com>"}`, want: "to is not one address"},
+		{what: "a header in the address", data: `{"text": "Hi", "to": "ann@example.com\nBcc: bob@example.com"}`, want: "to is not one address"},
+		{what: "no text", data: `{"text": null, "to": "ann@example.com"}`, want: "text is empty"},
+		{what: "to be tried later", ann: "451 451", want: sent, mailed: "ann"},
+		{what: "unknown", ann: "550", want: "answered 550 .* for ann@example.com"},
+		{what: "a login beyond ASCII", login: "jürgen:grün@", want: sent, mailed: "ann"},
+	} {
+		c.check(t, "email-to")
+	}
+}

@@ -1,0 +1,169 @@
+package template_test
+
+import (
+	"cmp"
+	"encoding/pem"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/belfryhq/belfry/exec"
+	"github.com/belfryhq/belfry/exec/python"
+	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/testing/wait"
+)
+
+// posters are the ready functions that use HTTP, with the variables of their addresses.
+func posters() map[string]string {
+	return map[string]string{"slack": "SLACK_WEBHOOK_URL", "webhook": "WEBHOOK_URL"}
+}
+
+func serve(t *testing.T, handle http.HandlerFunc) (url string) {
+	t.Helper()
+	server := httptest.NewServer(handle)
+	t.Cleanup(server.Close)
+	return server.URL
+}
+
+// attempt runs one attempt of a message.
+func (f ready) attempt(t *testing.T, number int) wire.Outcome {
+	t.Helper()
+	return f.runtime.Run(t.Context(), &wire.RunSpec{
+		Run: "run_1", Attempt: number, MaxAttempts: *f.Retry.MaxAttempts, Function: "fun_1", FunctionName: f.Name, Version: 1, Code: f.Code, Env: f.Env,
+		User: []byte(`{"id":"ada"}`), UserID: "ada", Data: []byte(`{"text":"Hi"}`), TimeoutMS: wait.Timeout.Milliseconds(), MemoryLimit: 512 << 20,
+	}, exec.Callbacks{Log: func(wire.LogLine) {}})
+}
+
+// Slack takes one message a second. The test keeps the time, and starts each attempt when the code asked for it.
+func TestABurstPassesARateLimit(t *testing.T) {
+	t.Parallel()
+	var now, free atomic.Int64 // in milliseconds
+	f := install(t, "slack", python.Config{Env: map[string]string{"SLACK_WEBHOOK_URL": serve(t, func(w http.ResponseWriter, _ *http.Request) {
+		if now.Load() < free.Load() {
+			w.Header().Set("Retry-After", "1")
+			w.WriteHeader(http.StatusTooManyRequests)
+			return
+		}
+		free.Store(now.Load() + 1000)
+	})}})
+	type message struct {
+		due      int64
+		attempts int
+	}
+	for queue := make([]message, 60); len(queue) > 0; {
+		m := queue[0]
+		queue = queue[1:]
+		now.Store(m.due)
+		outcome := f.attempt(t, m.attempts+1)
+		if outcome.Kind == wire.Completed {
+			continue
+		}
+		if outcome.Final || m.attempts+1 == *f.Retry.MaxAttempts {
+			t.Fatalf("a message has failed for good after %d ms: %+v", m.due, outcome.Error)
+		}
+		queue = append(queue, message{m.due + outcome.RetryAfterMS, m.attempts + 1})
+		slices.SortFunc(queue, func(a, b message) int { return cmp.Compare(a.due, b.due) })
+	}
+}
+
+func TestTheWaitAfterARefusal(t *testing.T) {
+	t.Parallel()
+	for name, variable := range posters() {
+		var status atomic.Int64
+		var header atomic.Value
+		f := install(t, name, python.Config{Env: map[string]string{variable: serve(t, func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Retry-After", header.Load().(string))
+			w.Header().Set("Location", "/elsewhere")
+			w.WriteHeader(int(status.Load()))
+		})}})
+		for _, c := range []struct {
+			status      int64
+			header      string
+			attempt     int
+			least, most int64 // in seconds; 0 leaves it to the function's retry
+		}{
+			{429, "1", 1, 10, 20},
+			{429, "1", 3, 40, 80},
+			{429, "", 7, 600, 1200},
+			{429, "soon", 1, 10, 20},
+			{503, "300", 1, 300, 310},
+			{503, time.Now().Add(48 * time.Hour).UTC().Format(http.TimeFormat), 1, 47 * 3600, 48*3600 + 10},
+			{503, "", 1, 0, 0},
+			{302, "", 1, 0, 0},
+		} {
+			status.Store(c.status)
+			header.Store(c.header)
+			o := f.attempt(t, c.attempt)
+			if o.Kind != wire.Failed || o.Final != (c.status == 302) || !strings.Contains(o.Error.Message, fmt.Sprint("answered ", c.status)) ||
+				o.RetryAfterMS < c.least*1000 || o.RetryAfterMS > c.most*1000 {
+				t.Errorf("%s, %+v: it waits %d ms after %+v", name, c, o.RetryAfterMS, o.Error)
+			}
+		}
+	}
+}
+
+// serveProxy starts a proxy that wants a login, and makes tunnels to one server.
+func serveProxy(t *testing.T, server string, tunnels *atomic.Int64) (url string) {
+	t.Helper()
+	return strings.Replace(serve(t, func(w http.ResponseWriter, r *http.Request) {
+		if r.Method != http.MethodConnect || r.Host != server || r.Header.Get("Proxy-Authorization") != "Basic YW5uOnBAc3M=" {
+			w.WriteHeader(http.StatusProxyAuthRequired)
+			return
+		}
+		to, err := net.Dial("tcp", server)
+		if err != nil {
+			t.Error(err)
+			return
+		}
+		tunnels.Add(1)
+		from, _, _ := http.NewResponseController(w).Hijack()
+		_, _ = io.WriteString(from, "HTTP/1.1 200 OK\r\n\r\n")
+		go func() { _, _ = io.Copy(to, from); _ = to.Close() }()
+		_, _ = io.Copy(from, to)
+		_ = from.Close()
+	}), "//", "//ann:p%40ss@", 1)
+}
+
+func TestAProxyAndAFirewall(t *testing.T) {
+	t.Parallel()
+	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.UserAgent() != "Belfry" || r.URL.String() != "/hook?token=1" {
+			w.WriteHeader(http.StatusForbidden)
+		}
+	}))
+	t.Cleanup(server.Close)
+	authority := filepath.Join(t.TempDir(), "ca.pem")
+	if err := os.WriteFile(authority, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	var tunnels atomic.Int64
+	proxy := serveProxy(t, server.Listener.Addr().String(), &tunnels)
+	for name, variable := range posters() {
+		for _, c := range []struct {
+			what, variable, value, want string
+			tunnels                     int64
+		}{
+			{"through the proxy", "NO_PROXY", "example.com", `"sent"`, 1},
+			{"past the proxy", "NO_PROXY", "127.0.0.1", `"sent"`, 0},
+			{"a wrong password", "HTTPS_PROXY", strings.Replace(proxy, "ann", "bob", 1), "407 Proxy Authentication Required: check HTTPS_PROXY", 0},
+			{"an unknown certificate", "SSL_CERT_FILE", os.DevNull, "CERTIFICATE_VERIFY_FAILED", 1},
+		} {
+			env := map[string]string{variable: server.URL + "/hook?token=1", "HTTPS_PROXY": proxy, "SSL_CERT_FILE": authority}
+			env[c.variable] = c.value
+			tunnels.Store(0)
+			got, _ := install(t, name, python.Config{Env: env, Sandbox: "none"}).run(t, `{"belfry_test": true}`)
+			if !strings.Contains(got, c.want) || tunnels.Load() != c.tunnels {
+				t.Errorf("%s, %s: got %s with %d tunnels, want %s with %d", name, c.what, got, tunnels.Load(), c.want, c.tunnels)
+			}
+		}
+	}
+}
