@@ -211,7 +211,7 @@ export interface Item extends Meta {
   count?: number
   /** the ids of the rules that led to it: they do not match its events */
   led_by?: string[]
-  /** the user as whom it runs; default: the caller. Only superusers may choose another user */
+  /** the user as whom it runs; default: its creator. Only superusers may choose another user */
   running_user: Ref
   /** the rule that made it */
   rule?: Ref
@@ -280,6 +280,7 @@ export interface NodeStatus {
   raft: string
   http: string
   version: string
+  tzdata?: string
   clock_offset_ms?: number
 }
 
@@ -354,7 +355,7 @@ export interface Rule extends Meta {
   at_most_every?: string
   /** `false` while it is paused */
   active: boolean
-  /** the user as whom it runs; default: the caller. Only superusers may choose another user */
+  /** the user as whom it runs; default: its creator. Only superusers may choose another user */
   running_user: Ref
   pause_reason?: string
   /** how many messages asked for an item */
@@ -632,7 +633,7 @@ export interface Trigger extends Meta {
   anchor: string
   /** absent while it is paused */
   next_run?: string
-  /** the user as whom it runs; default: the caller. Only superusers may choose another user */
+  /** the user as whom it runs; default: its creator. Only superusers may choose another user */
   running_user: Ref
   /** the schedule in English */
   words?: string
