@@ -38,17 +38,17 @@ func TestTimesOfOneDayUnderAnotherDatabase(t *testing.T) {
 	for _, test := range []struct {
 		what, schedule string
 		zones          command.Zones
-		want           string // in UTC; the other database has named the first
+		want           string // day and time in UTC; the other database has named the first
 	}{
-		{"the clocks show more", "0 18,20 * * *", summer, "02:00 03:00 01:00"},
-		{"the clocks show more, at the last time of the day", "0 18,20 * * *", summer, "04:00 01:00 03:00"},
-		{"the clocks show less", "0 18,20 * * *", winter, "01:00 04:00 02:00"},
-		{"the clocks show less, at the last time of the day", "0 18,20 * * *", winter, "03:00 02:00 04:00"},
-		{"the clocks show less, and two times come again", "0,30 18 * * *", winter, "01:30 02:00 02:30 02:00"},
-		{"the clocks show more than they ever did", "0 18,20 * * *", database(t, -7), "02:00 03:00 01:00"},
-		{"the clocks show less than they ever did", "0 18,20 * * *", database(t, -8), "01:00 04:00 02:00"},
+		{"the clocks show more", "0 18,20 * * *", summer, "20T02:00 20T03:00 21T01:00"},
+		{"the clocks show more, at the last time of the day", "0 18,20 * * *", summer, "20T04:00 21T01:00 21T03:00"},
+		{"the clocks show less", "0 18,20 * * *", winter, "20T01:00 20T04:00 21T02:00"},
+		{"the clocks show less, at the last time of the day", "0 18,20 * * *", winter, "20T03:00 21T02:00 21T04:00"},
+		{"the clocks show less, and two times come again", "0,30 18 * * *", winter, "20T01:30 21T02:00 21T02:30"},
+		{"the clocks show more than they ever did", "0 18,20 * * *", database(t, -7), "20T02:00 20T03:00 21T01:00"},
+		{"the clocks show less than they ever did", "0 18,20 * * *", database(t, -8), "20T01:00 20T04:00 21T02:00"},
 	} {
-		first, _ := time.Parse(time.DateTime, "2027-01-20 "+test.want[:5]+":00")
+		first, _ := time.Parse("2006-01-02T15:04", "2027-01-"+strings.Fields(test.want)[0])
 		s := given(functionID, function(), triggerID, hourly(func(c *eventlog.TriggerCreated) {
 			c.CronSchedule, c.TimeZone, c.NextRun, c.Overlap = test.schedule, "Test/City", eventlog.TimeOf(first), eventlog.OverlapAllow
 		}))
@@ -61,7 +61,7 @@ func TestTimesOfOneDayUnderAnotherDatabase(t *testing.T) {
 				t.Fatalf("%s: got %d events and the error %v, want one run", test.what, len(events), err)
 			}
 			fired := events[0].Data.(*eventlog.TriggerFired)
-			got = append(got, fired.ScheduledFor.Std().Format("15:04"))
+			got = append(got, fired.ScheduledFor.Std().Format("02T15:04"))
 			s.add(triggerID, &eventlog.TriggerSkipped{Span: eventlog.Span{From: c.Now, To: c.Now, Count: 1}, NextRun: fired.NextRun})
 		}
 		if !slices.Equal(got, strings.Fields(test.want)) {
