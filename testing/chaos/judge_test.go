@@ -34,6 +34,7 @@ func (s *storm) judge() *check.Verdict {
 	}
 	v.Lateness = lateMax
 	v.Faults(s.faults)
+	v.Readiness(s.ready)
 	v.History(history.MarkReads(ops, commits))
 	v.Lines(cluster.JournalLines(s.t, s.journal))
 	v.Owned("local")

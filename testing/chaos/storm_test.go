@@ -51,7 +51,8 @@ type storm struct {
 
 	answers answers
 	faults  []check.Fault
-	errors  []string // the first line of each error
+	ready   []check.Readiness // of the node, after each fault
+	errors  []string          // the first line of each error
 }
 
 // TestStorm proves that a node keeps all properties of testing/README.md while faults hit its processes and its disk.
@@ -141,6 +142,7 @@ func (s *storm) run() {
 			kind = ofExecutor[n/3%len(ofExecutor)]
 		}
 		s.throw(s.t.Context(), kind)
+		s.ready = append(s.ready, s.node.Readiness())
 	}
 	load.Wait()
 	s.waitEnded()
