@@ -90,7 +90,7 @@ lint: ## check format, vet, the linters of .golangci.yml, and those of new Pytho
 	@files=$$(gofmt -l .); test -z "$$files" || { echo "not formatted, run gofmt -w on:"; echo "$$files"; exit 1; }
 	$(GO) vet ./...
 	@if $(MAKE) --no-print-directory $(GOLANGCI_LINT); then $(GOLANGCI_LINT) run; \
-	else echo "golangci-lint cannot be installed here: its checks are left out"; fi
+	else .ci/missing golangci-lint "mend what kept go install from building it"; fi
 	@.ci/lint-new
 
 ui: ## build the web page from node/web/ui; needs Node and npm
@@ -98,7 +98,7 @@ ui: ## build the web page from node/web/ui; needs Node and npm
 
 ui-built: # the committed page is what its sources make
 	@if command -v npm >/dev/null; then $(MAKE) --no-print-directory ui && git diff --exit-code --stat -- node/web/dist; \
-	else echo "npm is missing: whether the built page is up to date is left out"; fi
+	else .ci/missing npm "install Node and npm"; fi
 
 release: ## make the packages of a release in bin/release, and try them outside of the checkout
 	node/deploy/release
@@ -151,10 +151,10 @@ FAULTS_RATE ?= 200
 faults: ## measure the delay that each kind of failure causes, FAULTS_TIMES (3) times each
 	FAULTS="$(FAULTS)" FAULTS_TIMES=$(FAULTS_TIMES) FAULTS_RATE=$(FAULTS_RATE) FAULTS_AFTER=8 $(GO) test -count=1 -run TestFaultsByRole -v -timeout 0 ./testing/cluster
 
-# After 4,200 messages the nodes have compared their states. make check upgrades from the last release only, with fewer.
-UPGRADE_FROM ?= e03f9a2 1c2c33a
+# After 4,200 messages the nodes have compared their states. make check upgrades from the last two releases, with fewer.
+UPGRADE_FROM ?= e03f9a2 1c2c33a d5bd543
 UPGRADE_MESSAGES ?= 4200
-upgrade: ## upgrade three nodes under load from each commit of UPGRADE_FROM (the releases e03f9a2 and 1c2c33a)
+upgrade: ## upgrade three nodes under load from each commit of UPGRADE_FROM (all releases)
 	UPGRADE_FROM="$(UPGRADE_FROM)" UPGRADE_MESSAGES=$(UPGRADE_MESSAGES) $(GO) test -count=1 -run TestUpgrades -v -timeout 30m ./testing/cluster
 
 $(GOLANGCI_LINT):

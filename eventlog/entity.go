@@ -204,10 +204,12 @@ func (e Entity) Known() bool {
 	return false
 }
 
-// Schema is the number of event types that this release knows. A release with a higher
-// number may write events that this one cannot read. Fields do not count: a reader
-// ignores those that it does not know.
-func Schema() int { return len(eventTypes) }
+// Schema is the level of the events that this release knows. A release with a higher level may write events that this one
+// cannot read. Each type counts. A reader ignores unknown fields, so most fields do not count.
+func Schema() int { return len(eventTypes) + decisiveFields }
+
+// decisiveFields counts the releases that added fields without which a leader would decide wrongly, such as CancelOn.Holds.
+const decisiveFields = 1
 
 // Types lists every type of event, in the order in which they were introduced.
 func Types() []Type {

@@ -46,7 +46,7 @@ const (
 	StandaloneName = "local"
 	// Format is the format of the data directories that this release writes. Releases that cannot read its event stream
 	// know lower ones only, and refuse the directory.
-	Format = 2
+	Format = 3
 )
 
 // ignoredFiles may be in a data directory that still counts as empty. An interrupted start leaves

@@ -185,7 +185,13 @@ func (p *Process) Begin() error {
 		}
 		ended <- cmd.Wait()
 	}(p.cmd, p.ended)
-	p.t.Cleanup(p.Kill)
+	stderr := p.stderr
+	p.t.Cleanup(func() {
+		p.Kill()
+		if _, report, found := strings.Cut(stderr.String(), "WARNING: DATA RACE"); found { // a killed process has no exit status that tells
+			p.t.Errorf("belfry has a data race:%s", report)
+		}
+	})
 	return nil
 }
 
@@ -360,10 +366,4 @@ func (p *Process) Belfry(args ...string) (stdout, stderr string, status int) {
 		p.t.Fatal(err)
 	}
 	return out.String(), errs.String(), cmd.ProcessState.ExitCode()
-}
-
-// LeftOut prints that a fault is left out, and why. It prints to standard error, since go test hides the output of
-// tests that pass.
-func LeftOut(fault string, err error) {
-	fmt.Fprintf(os.Stderr, "\n*** %s is LEFT OUT: %v ***\n\n", fault, err)
 }

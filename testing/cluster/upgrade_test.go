@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -17,13 +15,18 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
+	"github.com/belfryhq/belfry/node/datadir"
 	"github.com/belfryhq/belfry/testing/cluster"
 	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
-// lastRelease is the last release.
-const lastRelease = "1c2c33a"
+// The releases.
+const (
+	firstRelease     = "e03f9a2"
+	releaseOfCluster = "1c2c33a" // the first with executors of their own
+	releaseOfSteps   = "d5bd543" // the first with rules and steps
+)
 
 // upgradeCallers create items at the same time.
 const upgradeCallers = 4
@@ -32,14 +35,16 @@ const upgradeCallers = 4
 func TestUpgrades(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
-	for from := range strings.FieldsSeq(cmp.Or(os.Getenv("UPGRADE_FROM"), lastRelease)) {
+	for from := range strings.FieldsSeq(cmp.Or(os.Getenv("UPGRADE_FROM"), releaseOfCluster+" "+releaseOfSteps)) {
 		t.Run("from "+from, func(t *testing.T) {
 			t.Parallel()
 			u := newUpgrade(t, from)
-			if from == lastRelease {
+			if from != firstRelease {
 				u.keepExecutor()
 			}
+			u.beginWaits(u.m.Nodes[0])
 			u.allTogether()
+			u.endWaits(u.m.Nodes[1])
 			u.check()
 			u.single()
 		})
@@ -51,6 +56,7 @@ type upgrade struct {
 	t       *testing.T
 	m       *cluster.Members
 	before  string // the program of the former release
+	steps   bool   // it has rules and steps
 	created atomic.Int64
 	// executor is one of the former release, or nil.
 	executor *cluster.Process
@@ -58,7 +64,7 @@ type upgrade struct {
 
 func newUpgrade(t *testing.T, from string) *upgrade {
 	t.Helper()
-	u := &upgrade{t: t, before: release(t, from), m: cluster.NewMembers(t, 3)}
+	u := &upgrade{t: t, before: cluster.Release(t, from), steps: from != firstRelease && from != releaseOfCluster, m: cluster.NewMembers(t, 3)}
 	for _, p := range u.m.Nodes {
 		p.Program = u.before
 	}
@@ -67,26 +73,6 @@ func newUpgrade(t *testing.T, from string) *upgrade {
 	mustRun(t, u.m.Nodes[0], "function", "create", "--name", "f", "--file", code)
 	mustRun(t, u.m.Nodes[0], "trigger", "create", "--name", "each second", "--cron", "* * * * * *", "--function", "f")
 	return u
-}
-
-// release builds the belfry program of a commit from git's history, and returns its path.
-func release(t *testing.T, commit string) string {
-	t.Helper()
-	if err := exec.Command("git", "cat-file", "-e", commit+"^{commit}").Run(); err != nil {
-		cluster.LeftOut("the upgrade from "+commit, errors.New("this copy of Belfry lacks that commit: clone it with its history, or run git fetch --unshallow"))
-		t.Skip("the former release is not in git's history")
-	}
-	dir := t.TempDir()
-	const script = `set -eo pipefail
-		cd "$(git rev-parse --show-toplevel)"
-		from=$(git show -s --format=%h.%cs "$1")
-		git archive "$1" | tar -x -C "$2"
-		cd "$2"
-		go build -ldflags "-X github.com/belfryhq/belfry/cli.commit=$from" -o belfry ./cli/belfry`
-	if out, err := exec.Command("bash", "-c", script, "bash", commit, dir).CombinedOutput(); err != nil {
-		t.Fatalf("build %s: %v: %s", commit, err, out)
-	}
-	return filepath.Join(dir, "belfry")
 }
 
 // load creates items that are due at once, until the returned function is called. That returns when the log has grown by
@@ -183,7 +169,7 @@ func (u *upgrade) isRefused(p *cluster.Process) {
 		u.t.Fatal(err)
 	}
 	p.Program = u.before
-	if message := p.StartError(1); !strings.Contains(message, "has format 2, this version of belfry knows 1: use the version that wrote it") {
+	if message := p.StartError(1); !strings.Contains(message, fmt.Sprintf("has format %d, this version of belfry knows", datadir.Format)) {
 		u.t.Errorf("the former release refuses to start with %q, want it to name the format", message)
 	}
 	p.Program = ""
@@ -199,12 +185,14 @@ func (u *upgrade) single() {
 	mustRun(u.t, p, "function", "create", "--name", "f", "--file", tempFile(u.t, "f.py", "def execute(current_user, **kwargs):\n    return 1\n"))
 	mustRun(u.t, p, "trigger", "create", "--name", "each second", "--cron", "* * * * * *", "--function", "f")
 	mustRun(u.t, p, "item", "create", "--name", "a", "--at", time.Now().Add(time.Second).UTC().Format(time.RFC3339Nano), "--function", "f") // former nodes refuse --in
+	u.beginWaits(p)
 	if err := p.Stop(); err != nil {
 		u.t.Fatal(err)
 	}
 	p.Program = ""
 	p.Start()
 	u.isRefused(p)
+	u.endWaits(p)
 	client := p.Client(api.Admin)
 	wait.Until(u.t, "the item has run", func() bool {
 		status, err := client.ClusterStatus(u.t.Context())
@@ -236,12 +224,19 @@ func (u *upgrade) check() {
 	stopAll(u.t, u.m)
 }
 
-// checkSteps wants that a function with steps passes over the executor of the former release, and waits for a newer one.
+// checkSteps wants that a function with steps runs on the executor of the former release if that has steps. Else it
+// waits for a newer one.
 func (u *upgrade) checkSteps(client *client.Client) {
 	u.t.Helper()
 	code := "import valstorm\n\ndef execute(current_user, **kwargs):\n    return valstorm.step('one', int, '1')\n"
 	mustRun(u.t, u.m.Nodes[0], "function", "create", "--name", "lasting", "--pool", "old", "--file", tempFile(u.t, "lasting.py", code))
 	run := must[api.Run](u.t)(client.RunFunction(u.t.Context(), api.Call{ID: "lasting"}))
+	if u.steps {
+		if run = must[api.Run](u.t)(client.WaitRun(wait.Context(u.t), run.ID)); run.Status != api.Completed || run.Executor != "old" {
+			u.t.Errorf("a run with steps is %s on %q, want Completed on old", run.Status, run.Executor)
+		}
+		return
+	}
 	later := must[api.Run](u.t)(client.RunFunction(u.t.Context(), api.Call{ID: "kept", Wait: "1m"}))
 	if run = must[api.Run](u.t)(client.GetRun(u.t.Context(), run.ID)); later.Status != api.Completed || run.Status != api.Queued || run.Executor != "" {
 		u.t.Errorf("a run with steps is %s on %q, and a later one without is %s; want Queued on no executor, and Completed", run.Status, run.Executor, later.Status)
