@@ -169,7 +169,11 @@ func (u *upgrade) isRefused(p *cluster.Process) {
 		u.t.Fatal(err)
 	}
 	p.Program = u.before
-	if message := p.StartError(1); !strings.Contains(message, fmt.Sprintf("has format %d, this version of belfry knows", datadir.Format)) {
+	status := 1
+	if u.steps { // since that release, 2 tells systemd that another start cannot help
+		status = 2
+	}
+	if message := p.StartError(status); !strings.Contains(message, fmt.Sprintf("has format %d, this version of belfry knows", datadir.Format)) {
 		u.t.Errorf("the former release refuses to start with %q, want it to name the format", message)
 	}
 	p.Program = ""
