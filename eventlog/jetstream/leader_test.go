@@ -38,3 +38,21 @@ func TestInfoNeedsALeader(t *testing.T) {
 		}
 	}
 }
+
+// A follower may answer in place of the leader, and lack acknowledged messages. Info then has the leader's last sequence.
+func TestInfoOfAFollowerHasTheEndOfTheLeader(t *testing.T) {
+	nc := natstest.Connect(t, natstest.Start(t, server.Options{DontListen: true}))
+	l := &Log{nc: nc, stream: "LED", cfg: Config{}.WithDefaults(), createdAs: identityOf(time.Time{}, nil)}
+	for request, answer := range map[string]string{
+		"INFO": `{"config":{"num_replicas":3},"state":{"messages":7,"first_seq":1,"last_seq":7},
+			"cluster":{"leader":"n2","replicas":[{"name":"n2","active":1000},{"name":"n3"}]}}`,
+		"MSG.GET": `{"message":{"seq":9}}`,
+	} {
+		if _, err := nc.Subscribe("$JS.API.STREAM."+request+".LED", func(m *nats.Msg) { _ = m.Respond([]byte(answer)) }); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if info, err := l.Info(t.Context()); err != nil || info.LastSeq != 9 || info.Messages != 9 {
+		t.Errorf("got %+v and error %v, want 9 messages up to sequence 9", info, err)
+	}
+}

@@ -50,8 +50,9 @@ type infoResponse struct {
 		// LeaderSince is set only by the leader.
 		LeaderSince time.Time `json:"leader_since"`
 		Replicas    []struct {
-			Offline bool  `json:"offline"`
-			Active  int64 `json:"active"` // nanoseconds since its last heartbeat
+			Name    string `json:"name"`
+			Offline bool   `json:"offline"`
+			Active  int64  `json:"active"` // nanoseconds since its last heartbeat
 		} `json:"replicas"`
 	} `json:"cluster"`
 }
@@ -68,6 +69,16 @@ func (r *infoResponse) reachable() int {
 		}
 	}
 	return n
+}
+
+// ofFollower reports whether a follower has answered. A server lists only the other replicas.
+func (r *infoResponse) ofFollower() bool {
+	for _, replica := range r.Cluster.Replicas {
+		if replica.Name != "" && replica.Name == r.Cluster.Leader {
+			return true
+		}
+	}
+	return false
 }
 
 // Why there is no answer.
@@ -133,6 +144,11 @@ func (l *Log) info(ctx context.Context) (eventlog.Info, error) {
 	if err := l.confirmIdentity(nil); err != nil {
 		return eventlog.Info{}, err
 	}
+	if resp.ofFollower() {
+		if err := l.addUnapplied(ctx, &resp); err != nil {
+			return eventlog.Info{}, err
+		}
+	}
 	return eventlog.Info{
 		FirstSeq: max(resp.State.FirstSeq, 1), // the server says 0 of a stream that never held anything
 		LastSeq:  resp.State.LastSeq,
@@ -143,6 +159,20 @@ func (l *Log) info(ctx context.Context) (eventlog.Info, error) {
 		Heard:    resp.reachable(),
 		Leader:   resp.Cluster.Leader,
 	}, nil
+}
+
+// addUnapplied adds to a follower's answer the messages that only the leader has applied yet. For ten seconds after a stream's
+// start, the server that was to lead it answers too, also as a follower. Its last sequence may lack acknowledged commits.
+func (l *Log) addUnapplied(ctx context.Context, resp *infoResponse) error {
+	var last getResponse // only the leader answers this request
+	err := l.ask(ctx, "$JS.API.STREAM.MSG.GET."+l.stream, map[string]string{"last_by_subj": l.subjects + ">"}, &last)
+	if errors.Is(err, eventlog.ErrNotFound) {
+		return nil
+	}
+	if state := &resp.State; err == nil && last.Message != nil && last.Message.Seq > state.LastSeq {
+		state.Messages, state.LastSeq = state.Messages+last.Message.Seq-state.LastSeq, last.Message.Seq
+	}
+	return err
 }
 
 // identity takes a finding about whether the stream is the one of Open.
