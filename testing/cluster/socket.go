@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"time"
 )
 
 // socketsFile lists all IPv4 connections of this machine.
@@ -27,14 +28,24 @@ var errNoCaller = errors.New("no process has the other end of the connection")
 type processes struct {
 	mu    sync.Mutex // also held during a search, so that there is one at a time
 	names map[int]string
+	// sockets is socketsFile as it was at the time read. A read takes long, so one serves all connections that wait for the lock.
+	sockets []byte
+	read    time.Time
 }
 
 // nameOfCaller returns the --name of the belfry process that opened a connection; "" for
 // this process.
 func (c *processes) nameOfCaller(conn net.Conn) (name string, err error) {
+	accepted := time.Now()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	socket, err := socketOf(conn)
+	if !c.read.After(accepted) {
+		c.read = time.Now()
+		if c.sockets, err = os.ReadFile(socketsFile); err != nil {
+			return "", err
+		}
+	}
+	socket, err := socketOf(conn, c.sockets)
 	if err != nil {
 		return "", err
 	}
@@ -59,7 +70,7 @@ func (c *processes) nameOfCaller(conn net.Conn) (name string, err error) {
 }
 
 // socketOf returns the other end of a connection in the form of the links in /proc/PID/fd.
-func socketOf(conn net.Conn) (string, error) {
+func socketOf(conn net.Conn, sockets []byte) (string, error) {
 	theirs, err := hexAddr(conn.RemoteAddr())
 	if err != nil {
 		return "", err
@@ -68,12 +79,8 @@ func socketOf(conn net.Conn) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	raw, err := os.ReadFile(socketsFile)
-	if err != nil {
-		return "", err
-	}
 	// sl local_address rem_address st queues timer retransmits uid timeout inode
-	_, line, found := bytes.Cut(raw, []byte(theirs+" "+ours+" "))
+	_, line, found := bytes.Cut(sockets, []byte(theirs+" "+ours+" "))
 	if f := bytes.Fields(line[:min(len(line), lineBytes)]); found && len(f) > 6 && string(f[6]) != "0" {
 		return "socket:[" + string(f[6]) + "]", nil
 	}
