@@ -91,7 +91,7 @@ func (c *checks) measured(ctx context.Context) {
 	if c.cfg.Cluster != nil || !c.wasFull || c.disk.Full() || since.IsZero() || time.Since(since) < reopenAfter {
 		return
 	}
-	// This must not happen on a full disk, because the server deletes a stream that it cannot open. In a
+	// This must not happen on a full disk, because the server could not open the streams there. In a
 	// cluster it is not necessary: the server stops storing streams, and that ends the node.
 	c.cfg.Logger.Info("reopening the streams, because their disk was full")
 	c.wasFull = false

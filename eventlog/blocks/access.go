@@ -11,7 +11,7 @@ import (
 // Access says whether this user may change all that is below dir, as a server
 // does, except what is below the paths of except. The first file or folder that
 // resists is the fault, with its reason: missing rights, too many open files, a
-// full disk. A server deletes a stream in which it meets one. Nothing is left
+// full disk. A server cannot open a stream with one. Nothing is left
 // behind.
 func Access(dir string, except ...string) *Fault {
 	var fault *Fault

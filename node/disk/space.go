@@ -91,8 +91,8 @@ func (s *Space) Err() error {
 	return nil
 }
 
-// CheckStart returns an error if the disk is too full to start. The NATS server deletes a stream that
-// it cannot open.
+// CheckStart returns an error if the disk is too full to start. The NATS server would start without
+// its streams.
 func (s *Space) CheckStart() error {
 	s.measure()
 	if free, _ := s.Free(); s.Full() && free < startBytesMin {
