@@ -28,6 +28,8 @@ type Effect struct {
 	Item  string `json:"item,omitzero"`
 	Due   Time   `json:"run_date_time,omitzero"` // of the item
 	Error string `json:"error,omitzero"`
+	// Until is the end of a remembered cancel. Without it, that is DefaultHolds after the message.
+	Until Time `json:"until,omitzero"`
 	// Times is set if the failure stands for several events, whose items had no room in the commit.
 	Times int `json:"times,omitzero"`
 }
@@ -42,7 +44,8 @@ const (
 	DidReplace  Did = "replaced"   // an item was canceled for a new one
 	DidCancel   Did = "canceled"   // by cancel_on
 	DidStop     Did = "stopping"   // in place of these two, if an attempt is under way: see CancelRequested
-	DidRemember Did = "remembered" // cancel_on found no item: it holds for a minute
+	DidRemember Did = "remembered" // cancel_on found no item: it holds for a while
+	DidNothing  Did = "nothing"    // the same, and it does not hold: Item has run, or else holds is 0
 	DidWithhold Did = "withheld"   // no item was made, as its cancel came first
 	DidFail     Did = "failed"
 )
@@ -59,17 +62,35 @@ func FeedSubject(entity Entity, id, verb string) string {
 // HasFeed says whether rules see the events of an entity.
 func HasFeed(entity Entity) bool {
 	switch entity {
-	case EntityRule, EntityMessage, EntityNode, EntityPartitions:
+	case EntityMessage, EntityNode, EntityPartitions:
 		return false
 	default:
 		return true
 	}
 }
 
+// kindIn returns the third word of a subject of Belfry's own events, or of a pattern.
+func kindIn(subject string) string {
+	kind, _, _ := strings.Cut(strings.TrimPrefix(subject, OwnPrefix+"feed."), ".")
+	return kind
+}
+
+// wildcardCovers lists the kinds that a wildcard stands for. It never grows, or stored rules would match more after an upgrade.
+func wildcardCovers(kind string) bool {
+	switch Entity(kind) {
+	case EntityFunction, EntityUser, EntityAutomation, EntityTrigger, EntityItem, EntityRun, "*":
+		return true
+	default:
+		return false
+	}
+}
+
 // MatchSubject matches as NATS does: * stands for one word, and > for all that follow. Only a pattern that begins with
-// OwnPrefix matches events of Belfry, so that ">" means all messages of callers.
+// OwnPrefix matches events of Belfry, so that ">" means all messages of callers. It matches events of rules only if it names
+// that kind.
 func MatchSubject(pattern, subject string) bool {
-	if strings.HasPrefix(pattern, OwnPrefix) != strings.HasPrefix(subject, OwnPrefix) {
+	own := strings.HasPrefix(subject, OwnPrefix)
+	if own != strings.HasPrefix(pattern, OwnPrefix) || own && !wildcardCovers(kindIn(subject)) && kindIn(pattern) != kindIn(subject) {
 		return false
 	}
 	for {

@@ -37,3 +37,15 @@ func TestOnlyAPatternThatBeginsWithBelfryMatchesItsEvents(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAPatternThatNamesTheKindMatchesRulesAndLaterKinds(t *testing.T) {
+	for _, kind := range []string{"rule", "calendar"} {
+		for pattern, want := range map[string]bool{
+			"belfry.>": false, "belfry.feed.>": false, "belfry.feed.*.*.failed": false, "belfry.feed." + kind + ".>": true, "belfry.feed." + kind + ".*.failed": true,
+		} {
+			if got := eventlog.MatchSubject(pattern, "belfry.feed."+kind+".x_1.failed"); got != want {
+				t.Errorf("%s and a %s: got %v, want %v", pattern, kind, got, want)
+			}
+		}
+	}
+}

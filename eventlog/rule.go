@@ -2,6 +2,7 @@ package eventlog
 
 import (
 	"slices"
+	"time"
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
@@ -47,7 +48,12 @@ type CancelOn struct {
 	Subject Subjects `json:"subject"`
 	When    string   `json:"when,omitzero"`
 	Key     string   `json:"key,omitzero"` // "": the rule's
+	// Holds is how long a cancel that finds no item waits for its message. It is nil for DefaultHolds.
+	Holds *Duration `json:"holds,omitzero"`
 }
+
+// DefaultHolds is longer than messages usually overtake each other.
+const DefaultHolds = Duration(time.Minute)
 
 // Subjects are patterns of subjects, with the wildcards of NATS. In JSON, a single one is a string.
 type Subjects []string

@@ -89,6 +89,13 @@ func samples() []eventlog.Event {
 	payloads = append(payloads,
 		payloadOf{eventlog.EntityRun, &eventlog.RunCreated{Run: "run_09", Name: "bill", RetryOf: "run_08", Partial: &eventlog.Partial{RunStep: eventlog.RunStep{Name: "bill"}, Marks: []string{"a"}}}},
 		payloadOf{eventlog.EntityRun, &eventlog.Suspended{Calls: &eventlog.Calls{List: []eventlog.Call{{Result: jsontext.Value(`1`), Kept: "a"}}}}})
+	payloads = append(payloads,
+		payloadOf{eventlog.EntityRule, &eventlog.RuleCreated{Name: "outage", Spec: eventlog.RuleSpec{
+			Subject: eventlog.Subjects{"down"}, CancelOn: []eventlog.CancelOn{{Subject: eventlog.Subjects{"up"}, Holds: new(eventlog.Duration)}},
+		}}},
+		payloadOf{eventlog.EntityMessage, &eventlog.MessageSent{Subject: "up", Effects: []eventlog.Effect{
+			{Rule: "rul_01", Did: eventlog.DidRemember, Key: "db", Until: later}, {Rule: "rul_02", Did: eventlog.DidNothing, Key: "web", Item: "sci_01"},
+		}}})
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -2,13 +2,18 @@ package projection
 
 import (
 	"cmp"
+	"slices"
+	"sort"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
 )
 
-// EarlyCancelMemory is how long a cancel that found no item waits for its message.
-const EarlyCancelMemory = time.Minute
+// EarlyCancelMemory is how long a cancel that found no item waits for its message, unless its effect says otherwise.
+const EarlyCancelMemory = time.Duration(eventlog.DefaultHolds)
+
+// RecentMessagesMax is how many of a rule's last messages can be found.
+const RecentMessagesMax = 20
 
 // messages is what a partition keeps of the messages that fall into it. Nothing of it is in the rules' records: their
 // partition may be at another sequence in a snapshot, and their chains of events would grow with each message.
@@ -16,7 +21,9 @@ type messages struct {
 	Tallies map[string]*Tally `cbor:"1,keyasint,omitempty"` // by rule
 	// Named are the commits of the messages with an id of the sender. They may be pending.
 	Named   map[string]uint64 `cbor:"2,keyasint,omitempty"`
-	Cancels []earlyCancel     `cbor:"3,keyasint,omitempty"` // in the order of the log
+	Cancels []earlyCancel     `cbor:"3,keyasint,omitempty"` // by their ends
+	// Recent are, by rule, the last commits with a message on which it has acted, the oldest first. They may be pending.
+	Recent map[string][]uint64 `cbor:"4,keyasint,omitempty"`
 }
 
 // Tally counts what a rule has done.
@@ -28,6 +35,7 @@ type Tally struct {
 	LastMatched eventlog.Time `cbor:"5,keyasint"`
 	LastFailed  eventlog.Time `cbor:"6,keyasint"`
 	LastError   string        `cbor:"7,keyasint"`
+	Withheld    int           `cbor:"8,keyasint,omitempty"`
 }
 
 // ruleKey is a key of a rule.
@@ -53,7 +61,7 @@ func (s *State) evolveMessage(m *messages, e *eventlog.Event, seq uint64) {
 		}
 	}
 	if m.Tallies == nil {
-		m.Tallies = map[string]*Tally{}
+		m.Tallies, m.Recent = map[string]*Tally{}, map[string][]uint64{}
 	}
 	if sent.ID != "" {
 		if m.Named == nil {
@@ -66,10 +74,25 @@ func (s *State) evolveMessage(m *messages, e *eventlog.Event, seq uint64) {
 			m.Tallies[effect.Rule] = new(Tally)
 		}
 		m.Tallies[effect.Rule].count(effect, e.Time)
+		if recent := m.Recent[effect.Rule]; !slices.Contains(recent, seq) {
+			m.Recent[effect.Rule] = append(recent[max(0, len(recent)+1-RecentMessagesMax):], seq)
+		}
 		if effect.Did == eventlog.DidRemember {
-			c := earlyCancel{ruleKey{effect.Rule, effect.Key}, e.Time + eventlog.Time(EarlyCancelMemory.Milliseconds())}
-			m.Cancels = append(m.Cancels, c)
+			c := earlyCancel{ruleKey{effect.Rule, effect.Key}, cmp.Or(effect.Until, e.Time+eventlog.Time(EarlyCancelMemory.Milliseconds()))}
+			m.Cancels = slices.Insert(m.Cancels, sort.Search(len(m.Cancels), func(n int) bool { return m.Cancels[n].Until > c.Until }), c)
 			s.noteEarlyCancel(c)
+		}
+	}
+}
+
+// settle puts the sequence of a stored commit in the place of its pending one, wherever a message left it.
+func (m *messages) settle(e *eventlog.Event, pending, seq uint64) {
+	if m.Named[e.Subject] == pending {
+		m.Named[e.Subject] = seq
+	}
+	for _, effect := range e.Data.(*eventlog.MessageSent).Effects {
+		if n := slices.Index(m.Recent[effect.Rule], pending); n >= 0 {
+			m.Recent[effect.Rule][n] = seq
 		}
 	}
 }
@@ -84,13 +107,15 @@ func (t *Tally) count(effect eventlog.Effect, at eventlog.Time) {
 	case eventlog.DidCancel:
 		t.Canceled++
 		return
-	case eventlog.DidReplace, eventlog.DidStop, eventlog.DidRemember:
+	case eventlog.DidReplace, eventlog.DidStop, eventlog.DidRemember, eventlog.DidNothing:
 		return
 	case eventlog.DidCreate:
 		t.Created++
 	case eventlog.DidFail:
 		t.Failed, t.LastFailed, t.LastError = t.Failed+times, at, effect.Error
-	case eventlog.DidKeep, eventlog.DidWithhold:
+	case eventlog.DidWithhold:
+		t.Withheld++
+	case eventlog.DidKeep:
 	}
 	t.Matched, t.LastMatched = t.Matched+times, at
 }
@@ -100,12 +125,21 @@ func (s *State) Tally(rule string) (sum Tally) {
 	for _, p := range s.partitions {
 		t := cmp.Or(p.messages.Tallies[rule], &Tally{})
 		sum.Matched, sum.Created, sum.Canceled, sum.Failed = sum.Matched+t.Matched, sum.Created+t.Created, sum.Canceled+t.Canceled, sum.Failed+t.Failed
-		sum.LastMatched = max(sum.LastMatched, t.LastMatched)
+		sum.Withheld, sum.LastMatched = sum.Withheld+t.Withheld, max(sum.LastMatched, t.LastMatched)
 		if t.LastFailed > sum.LastFailed {
 			sum.LastFailed, sum.LastError = t.LastFailed, t.LastError
 		}
 	}
 	return sum
+}
+
+// RecentMessages lists commits that hold the last RecentMessagesMax messages of a rule, the newest first. They may be pending.
+func (s *State) RecentMessages(rule string) (seqs []uint64) {
+	for _, p := range s.partitions {
+		seqs = append(seqs, p.messages.Recent[rule]...)
+	}
+	slices.SortFunc(seqs, func(a, b uint64) int { return cmp.Compare(b, a) }) // pending ones are the highest
+	return slices.Compact(seqs)
 }
 
 // CanceledEarly says that a rule has a cancel for a key that found no item, and still holds.

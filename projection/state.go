@@ -16,6 +16,7 @@ type State struct {
 	triggers     ordered[*Trigger] // by creation
 	refs         map[string]users  // id of a function or automation → who its open items and runs run as
 	counts       [statuses]int     // items by status
+	waiting      int               // runs that wait in a step
 	dueChanges   dueChanges
 	keys         keyIndex
 	calls        callIndex
@@ -224,7 +225,7 @@ func (s *State) evolveJob(p *Partition, e *eventlog.Event, seq uint64) {
 		s.runs.insert(job)
 	}
 	if t := p.triggers[job.Trigger]; t != nil {
-		t.countFailure(job.Status)
+		t.countFailure(job)
 	}
 	s.tellCaller(job, e)
 	s.index(p, job)
@@ -287,12 +288,18 @@ func shared(text, kept string) string {
 	return text
 }
 
-// count counts scheduled items by status.
+// count counts scheduled items by status, and waiting runs.
 func (s *State) count(job *Job, by int) {
 	if job.Kind == KindItem {
 		s.counts[job.Status] += by
 	}
+	if job.Waiting() != nil {
+		s.waiting += by
+	}
 }
+
+// CountWaiting counts the runs that wait in a step.
+func (s *State) CountWaiting() int { return s.waiting }
 
 // refer counts an open job among those of its target.
 func (s *State) refer(job *Job) {
@@ -349,9 +356,7 @@ func (s *State) Settle(events []eventlog.Event, pending, seq uint64) {
 			p.jobs[e.Subject].settle(pending, seq)
 			s.dueChanges.settle(p.jobs[e.Subject], pending, seq)
 		case eventlog.EntityMessage:
-			if p.messages.Named[e.Subject] == pending {
-				p.messages.Named[e.Subject] = seq
-			}
+			p.messages.settle(e, pending, seq)
 		default:
 			p.definitions[e.Entity].settle(e.Subject, pending, seq)
 			if e.Entity == eventlog.EntityRule {

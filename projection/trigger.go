@@ -25,6 +25,8 @@ type Trigger struct {
 	Born uint64 `json:"born"`
 	// FailuresInARow counts the runs that have failed since one has completed.
 	FailuresInARow int `json:"failures_in_a_row"`
+	// RecoveredBy is the last run that has completed after failures.
+	RecoveredBy string `json:"recovered_by"`
 
 	open  map[string]struct{} // ids of its runs that have not ended
 	place int                 // in the index of schedules, plus one; 0 when not in it
@@ -82,12 +84,14 @@ func (t *Trigger) apply(e *eventlog.Event) {
 }
 
 // countFailure notes the status of one of its runs after an event.
-func (t *Trigger) countFailure(status Status) {
-	switch status {
+func (t *Trigger) countFailure(job *Job) {
+	switch job.Status {
 	case Failed:
 		t.FailuresInARow++
 	case Completed:
-		t.FailuresInARow = 0
+		if t.FailuresInARow > 0 {
+			t.FailuresInARow, t.RecoveredBy = 0, job.ID
+		}
 	default:
 	}
 }

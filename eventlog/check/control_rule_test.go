@@ -75,6 +75,13 @@ func revisionControls() []ruleControl {
 		{"M2", "an item after a cancel that came early", func(g *ruleLog) { g.effect("early", 0)["key"], g.effect("late", 0)["key"] = "1", "1" }},
 		{"M2", "an item that is withheld without a cancel", func(g *ruleLog) { g.drop("early") }},
 		{"M2", "an item that is withheld after more than a minute", func(g *ruleLog) { g.named["late"].at = 80.001 }},
+		{"M2", "an item that is withheld after the end of holds", func(g *ruleLog) { g.named["too late"].at = 30.001 }},
+		{"M2", "a cancel that holds longer than its rule says", func(g *ruleLog) { g.effect("held", 0)["until"] = iso(31) }},
+		{"M2", "a cancel that holds though holds is 0", func(g *ruleLog) { g.effect("not held", 0)["did"], g.effect("not held", 0)["key"] = didRemember, "z" }},
+		{"M2", "a cancel that does not hold though it should", set("not held", "subject", "up")},
+		{"M2", "a cancel that holds after its item has run", func(g *ruleLog) { g.effect("answer", 0)["did"], g.effect("answer", 0)["until"] = didRemember, iso(30) }},
+		{"M2", "a cancel that answers the item of another key", func(g *ruleLog) { g.effect("answer", 0)["key"] = "z" }},
+		{"M2", "a wildcard that matches the failure of a rule", set("rul_watch", "subject", "belfry.feed.*.*.failed")},
 		{"M2", "a cancel that does not find its item", func(g *ruleLog) {
 			g.effect("closed", 0)["did"] = didRemember
 			g.drop("canceled")
@@ -107,6 +114,7 @@ func hearingControls() []ruleControl {
 			g.react("heard", "try failed", fields{"rule": "rul_alarm", "did": didFail})
 		}},
 		{"M3", "an event that a rule misses", func(g *ruleLog) { g.drop("counted", "count") }},
+		{"M3", "a failure of a rule that another one misses", func(g *ruleLog) { g.drop("watched") }},
 		{"M3", "more missed events than failures", func(g *ruleLog) {
 			g.drop("counted", "count")
 			g.moveAfter(g.named["sci_z failed"], g.named["sci_w failed"]).sameCommit = true

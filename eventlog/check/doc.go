@@ -85,9 +85,11 @@
 //	M1  The events after a message are those that its effects name, with their key, time and
 //	    count. No other event is the work of a rule.
 //	M2  The current revision of the rule allows each effect: by its subjects, its status, again
-//	    and a cancel that came early. A new item has the rule's name, target, user and delay.
+//	    and a cancel that came early. That holds as long as the rule says, and never after an item
+//	    that has run. A new item has the rule's name, target, user and delay.
 //	M3  An active rule without a condition acts on each stored message and each event that it
 //	    matches, in the same commit, or counts a failure. It reads the triggers that it matches.
+//	    The failure of another rule counts as an event, if the subject names the kind.
 //	    No rule acts twice on an event, or on a subject with the same id of the sender.
 //	M4  No rule acts on what it has led to, also through other rules, scheduled items and
 //	    repeated runs. led_by names exactly these rules.

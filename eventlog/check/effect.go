@@ -47,9 +47,15 @@ func (f *effects) expect(h *heard, r *rule, x Effect) {
 	if verbOf(x.Did) != "" {
 		f.promised = append(f.promised, promise{x, h, r})
 	}
-	if x.Did == didRemember || x.Did == didCancel {
+	if x.Did == didRemember || x.Did == didNothing || x.Did == didCancel {
 		f.canceled = append(f.canceled, promise{x, h, r})
 	}
+}
+
+// hasRun says that the item of an effect has its key, and has started and ended.
+func (f *effects) hasRun(x *Effect) bool {
+	l := f.jobs.get(x.Item)
+	return l != nil && familyOf(l.Key()) == x.Key && len(l.Claims) > 0 && l.ended()
 }
 
 // take returns the effect that an event carries out; nil if there is none. Any other event ends the current message.

@@ -130,6 +130,7 @@ type Reference struct {
 type CancelOn struct {
 	Subject Subjects `json:"subject"`
 	When    string   `json:"when"`
+	Holds   *string  `json:"holds"`
 }
 
 // Span is a range of occurrences.

@@ -9,6 +9,8 @@ import (
 type keys struct {
 	findings *Findings
 	open     map[string][]*Job // by family
+	// ran says of each family with jobs that have ended whether all of them had started.
+	ran map[string]bool
 }
 
 // familyOf returns a key without its number: backup for backup~2.
@@ -40,6 +42,8 @@ func (k *keys) judge(l *Job, e *Event) {
 		return
 	}
 	family := familyOf(l.Key())
+	all, known := k.ran[family]
+	k.ran[family] = (all || !known) && len(l.Claims) > 0
 	if k.open[family] = slices.DeleteFunc(k.open[family], func(other *Job) bool { return other == l }); len(k.open[family]) == 0 {
 		delete(k.open, family)
 	}

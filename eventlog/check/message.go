@@ -14,6 +14,7 @@ type Effect struct {
 	Key   string    `json:"key"`
 	Item  string    `json:"item"`
 	Due   time.Time `json:"run_date_time"`
+	Until time.Time `json:"until"` // of a remembered cancel; logs from before holds lack it
 	Times int       `json:"times"` // of a failure that stands for several events
 }
 
@@ -25,12 +26,13 @@ const (
 	didCancel   = "canceled"
 	didStop     = "stopping"
 	didRemember = "remembered"
+	didNothing  = "nothing"
 	didWithhold = "withheld"
 	didFail     = "failed"
 )
 
-// earlyCancelHolds is how long a cancel that found no item waits for its message.
-const earlyCancelHolds = time.Minute
+// defaultHolds is how long a cancel that found no item waits for its message, unless the rule says otherwise.
+const defaultHolds = time.Minute
 
 // heard is what rules can act on: a message of a caller, or an event of Belfry.
 type heard struct {
@@ -65,21 +67,25 @@ type messages struct {
 
 // offer notes an event that rules can act on later in the commit. ledBy are the rules that led to it.
 func (m *messages) offer(e *Event, ledBy []string) {
-	add := func(subject string, only *rule) {
-		h := &heard{what: "event " + e.ID + " (" + subject + ")", at: e.place(), time: e.Time, subject: words(subject), ledBy: ledBy, only: only}
-		m.feed[feedKey{e.ID, subject}] = h
-		m.expect(h)
-	}
 	switch e.Entity {
 	case "message", "node", "partitions":
 	case "rule":
 		for _, id := range e.Data.Triggers {
-			add(feedSubject("trigger", id, "created"), m.rules.byID[e.Subject])
+			m.offerAs(feedSubject("trigger", id, "created"), e, ledBy, m.rules.byID[e.Subject])
 		}
+		m.offerAs(feedSubject(e.Entity, e.Subject, e.verb), e, []string{e.Subject}, nil)
 	default:
 		if len(m.rules.living) > 0 {
-			add(feedSubject(e.Entity, e.Subject, e.verb), nil)
+			m.offerAs(feedSubject(e.Entity, e.Subject, e.verb), e, ledBy, nil)
 		}
+	}
+}
+
+// offerAs notes an event under one of its subjects.
+func (m *messages) offerAs(subject string, e *Event, ledBy []string, only *rule) {
+	if key := (feedKey{e.ID, subject}); m.feed[key] == nil { // a rule may fail twice on one message
+		m.feed[key] = &heard{what: "event " + e.ID + " (" + subject + ")", at: e.place(), time: e.Time, subject: words(subject), ledBy: ledBy, only: only}
+		m.expect(m.feed[key])
 	}
 }
 
@@ -134,6 +140,9 @@ func (m *messages) event(e *Event) {
 		}
 		m.judgeEffect(e, h, r, &x)
 		m.effects.expect(h, r, x)
+		if x.Did == didFail {
+			m.offerAs(feedSubject("rule", r.id, "failed"), e, joined(h.ledBy, r.self), nil)
+		}
 	}
 }
 
@@ -175,7 +184,7 @@ func (m *messages) judgeEffect(e *Event, h *heard, r *rule, x *Effect) {
 	}
 	matches, cancels, own := r.mayMatch(h.subject), r.mayCancel.match(h.subject), isOwn(h.subject)
 	until, remembered := r.early[familyOf(x.Key)]
-	// Nodes may forget an early cancel at the first message after its minute, also if the clock goes back afterwards.
+	// Nodes may forget an early cancel at the first message after its end, also if the clock goes back afterwards.
 	withholds := remembered && !own && !m.latest.After(until)
 	allowed := false
 	switch x.Did {
@@ -192,8 +201,14 @@ func (m *messages) judgeEffect(e *Event, h *heard, r *rule, x *Effect) {
 	case didStop:
 		allowed = cancels || matches && r.again == againReplace
 	case didRemember:
-		allowed = cancels && !own
-		r.remember(x.Key, e.Time)
+		end := e.Time.Add(defaultHolds)
+		if allowed = !own; !x.Until.IsZero() {
+			end, allowed = x.Until, allowed && x.Until.After(e.Time) && !m.effects.keys.ran[x.Key]
+		}
+		allowed = allowed && r.mayHold(h.subject, end.Sub(e.Time))
+		r.remember(x.Key, end)
+	case didNothing:
+		allowed = !own && (cancels && m.effects.hasRun(x) || x.Item == "" && r.mayHold(h.subject, 0))
 	case didFail:
 		allowed = cancels || matches
 	}
@@ -203,11 +218,11 @@ func (m *messages) judgeEffect(e *Event, h *heard, r *rule, x *Effect) {
 }
 
 // remember notes a cancel that found no item.
-func (r *rule) remember(key string, at time.Time) {
+func (r *rule) remember(key string, until time.Time) {
 	if r.early == nil {
 		r.early = map[string]time.Time{}
 	}
-	r.early[key] = later(r.early[key], at.Add(earlyCancelHolds))
+	r.early[key] = later(r.early[key], until)
 }
 
 // judgeCommit judges M3: each rule has acted on all that it must match, or has counted a failure for it.

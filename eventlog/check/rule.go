@@ -23,6 +23,7 @@ type rule struct {
 	subject                     patterns
 	conditional, keyed          bool     // it has a when; a key
 	mayCancel, mustCancel       patterns // of all entries of cancel_on; of those without a when
+	cancelOn                    []CancelOn
 	again                       string
 	after, atMostEvery          time.Duration
 
@@ -104,13 +105,24 @@ func (r *rule) change(d *Facts) {
 		r.atMostEvery = durationOf(d.AtMostEvery)
 	}
 	if d.CancelOn != nil {
-		r.mayCancel, r.mustCancel = nil, nil
+		r.cancelOn, r.mayCancel, r.mustCancel = d.CancelOn, nil, nil
 	}
 	for _, c := range d.CancelOn {
 		if r.mayCancel = append(r.mayCancel, patternsOf(c.Subject)...); c.When == "" {
 			r.mustCancel = append(r.mustCancel, patternsOf(c.Subject)...)
 		}
 	}
+}
+
+// mayHold says that an entry of cancel_on matches a subject, and holds for so long. Times are rounded up.
+func (r *rule) mayHold(subject []string, span time.Duration) bool {
+	return slices.ContainsFunc(r.cancelOn, func(c CancelOn) bool {
+		holds := defaultHolds
+		if c.Holds != nil {
+			holds = durationOf(c.Holds)
+		}
+		return patternsOf(c.Subject).match(subject) && holds <= span && span < holds+time.Millisecond
+	})
 }
 
 // mayMatch says that a subject may ask the rule for an item.

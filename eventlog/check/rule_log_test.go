@@ -77,6 +77,7 @@ func (g *validLog) addRules() *ruleLog {
 	r.addLeads()
 	r.addAlarms()
 	r.addReading()
+	r.addHolds()
 	return r
 }
 
@@ -168,6 +169,29 @@ func (g *ruleLog) addReading() {
 	})
 	g.made(g.effect("was read", 0))
 	g.put("given up", "item.canceled", "sci_g", fields{}).envelope["actor"] = "bob"
+}
+
+// addHolds adds a rule whose cancels hold for different times, and one that hears of its failure.
+func (g *ruleLog) addHolds() {
+	const rule = "rul_down"
+	missed := func(did, key string, more fields) fields {
+		return fields{"rule": rule, "did": did, "key": key}.with(more)
+	}
+	g.rule(rule, fields{"subject": "down", "key": "{{ event.id }}", "cancel_on": []fields{{"subject": "up", "holds": "5s"}, {"subject": "gone", "holds": "0s"}}})
+	g.send("held", "up", missed(didRemember, "x", fields{"until": iso(30)}))
+	g.send("not held", "gone", missed(didNothing, "y", nil))
+	g.send("down", "down", did(rule, didCreate, "sci_h", "y", 25))
+	g.made(g.effect("down", 0))
+	g.attempt("claimed", "sci_h")
+	g.attempt("failed", "sci_h")
+	g.react("its alarm", "sci_h failed", fields{"rule": "rul_alarm", "did": didFail})
+	g.send("answer", "up", missed(didNothing, "y", fields{"item": "sci_h"}))
+	g.send("too late", "down", missed(didWithhold, "x", nil))
+	g.rule("rul_watch", fields{"subject": "belfry.feed.rule.*.failed"})
+	g.send("broken", "down", fields{"rule": rule, "did": didFail})
+	g.then("watched", "message.sent", "msg_watched", fields{
+		"subject": "belfry.feed.rule.rul_down.failed", "event": "broken", "effects": []fields{{"rule": "rul_watch", "did": didFail}},
+	})
 }
 
 func TestNoViolationInAValidLogWithRules(t *testing.T) {

@@ -40,6 +40,15 @@ func patternsOf(subjects Subjects) (all patterns) {
 
 func isOwn(words []string) bool { return len(words) > 1 && words[0] == ownWord }
 
+// namesKind says that a pattern may match the kind in a subject. Wildcards stand for six kinds, and all others need their name.
+func namesKind(pattern, subject []string) bool {
+	const at = 2
+	if !isOwn(subject) || len(subject) <= at || slices.Contains([]string{"function", "user", "automation", "trigger", "item", "run"}, subject[at]) {
+		return true
+	}
+	return len(pattern) > at && pattern[at] == subject[at]
+}
+
 // match says that a pattern matches the words of a subject: * stands for one word, and > for one or more at the end.
 func (p patterns) match(subject []string) bool {
 	return slices.ContainsFunc(p, func(pattern []string) bool {
@@ -47,6 +56,7 @@ func (p patterns) match(subject []string) bool {
 		if last := len(pattern) - 1; pattern[last] == ">" && len(got) > last {
 			got = append(got[:last:last], ">")
 		}
-		return isOwn(pattern) == isOwn(subject) && slices.EqualFunc(pattern, got, func(want, word string) bool { return want == "*" || want == word })
+		return isOwn(pattern) == isOwn(subject) && namesKind(pattern, subject) &&
+			slices.EqualFunc(pattern, got, func(want, word string) bool { return want == "*" || want == word })
 	})
 }

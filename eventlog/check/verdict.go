@@ -57,7 +57,7 @@ func New() *Verdict {
 	functions := &functions{findings: findings, byID: map[string]*function{}}
 	jobs := &jobs{findings: findings, functions: functions, steps: &steps{findings: findings}, items: map[string]*Item{}, runs: map[string]*Run{}}
 	schedules := &schedules{findings: findings, calendar: newCalendar(findings, settings, stream), jobs: jobs, triggers: map[string]*Trigger{}}
-	keys := &keys{findings: findings, open: map[string][]*Job{}}
+	keys := &keys{findings: findings, open: map[string][]*Job{}, ran: map[string]bool{}}
 	rules := &rules{findings: findings, triggers: schedules.triggers, byID: map[string]*rule{}}
 	effects := &effects{findings: findings, jobs: jobs, keys: keys, rules: rules}
 	messages := &messages{

@@ -33,7 +33,15 @@ type described struct {
 	Error          *eventlog.Error `json:"error"`
 	Reason         string          `json:"reason"`
 	FailuresInARow int             `json:"failures_in_a_row"`
+	Recovered      bool            `json:"recovered"`
+	CalledBy       *caller         `json:"called_by"`
 	Link           string          `json:"link"`
+}
+
+// caller is the run whose step has started another one.
+type caller struct {
+	Run  string `json:"run"`
+	Name string `json:"name"`
 }
 
 // describe returns what rules see of an event that the state has.
@@ -54,9 +62,24 @@ func (b *Rulebook) describe(state *projection.State, e *eventlog.Event) jsontext
 		}
 		if e.Entity == eventlog.EntityFunction {
 			d.Function, d.Link = &eventlog.Ref{ID: e.Subject, Name: d.Name}, "/functions/"+e.Subject
+		} else if e.Entity == eventlog.EntityRule {
+			d.Link = "/rules/" + e.Subject
 		}
 	}
 	d.payload(e.Data)
+	d.Recovered = d.Recovered && d.Status == projection.Completed.String()
+	return b.encode(d)
+}
+
+// describeFailure returns what rules see when a rule has failed on the message e.
+func (b *Rulebook) describeFailure(state *projection.State, e *eventlog.Event, failure *eventlog.Effect) jsontext.Value {
+	return b.encode(described{
+		Type: typeRuleFailed, ID: failure.Rule, Name: state.Rule(failure.Rule).Name, Time: e.Time, Actor: e.Actor, Status: projection.Failed.String(),
+		Error: &eventlog.Error{Type: "RuleFailed", Message: failure.Error}, Reason: e.Data.(*eventlog.MessageSent).Subject, Link: "/rules/" + failure.Rule,
+	})
+}
+
+func (b *Rulebook) encode(d described) jsontext.Value {
 	d.Link = b.Site + d.Link
 	data, _ := json.Marshal(d, jsontext.AllowInvalidUTF8(true)) // the event has the same values, and was written
 	return data
@@ -69,6 +92,14 @@ func (d *described) job(state *projection.State, job *projection.Job) {
 		d.Run, d.Link = job.RunID(), "/runs/"+job.RunID()
 	}
 	d.target(state, job.Target)
+	if by := state.Run(job.Caller); by != nil {
+		d.CalledBy = &caller{Run: job.Caller, Name: by.Name}
+	}
+	if t := state.Trigger(job.Trigger); t != nil {
+		d.Recovered = t.RecoveredBy == job.ID
+	} else if repeated := state.Run(job.RetryOf); repeated != nil {
+		d.Recovered = repeated.Status == projection.Failed
+	}
 	first := job
 	for first.RetryOf != "" && state.Run(first.RetryOf) != nil { // a backup has succeeded also if somebody had to repeat it
 		first = state.Run(first.RetryOf)
@@ -134,6 +165,10 @@ func (d *described) payload(data eventlog.Payload) {
 	case *eventlog.TriggerPaused:
 		d.Reason = p.Reason
 	case *eventlog.TriggerResumed:
+		d.Reason = p.Reason
+	case *eventlog.RulePaused:
+		d.Reason = p.Reason
+	case *eventlog.RuleResumed:
 		d.Reason = p.Reason
 	case *eventlog.Deleted:
 		if d.Name = p.Name; d.Trigger != nil || d.Function != nil {

@@ -135,10 +135,22 @@ func (h *hearing) cancels(r *projection.Rule) (matches bool) {
 		case len(h.state.OpenFamily(key)) > 0:
 			h.cancel(r, key, eventlog.DidCancel, "rule "+show(r.Name)+": "+h.subject)
 		case !h.own: // events of Belfry are never out of order
-			h.effects = append(h.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidRemember, Key: key})
+			h.effects = append(h.effects, h.miss(r, c, key))
 		}
 	}
 	return matches
+}
+
+// miss is the effect of a cancel that finds no open job. If the key's last job has run, the cancel answers that one. It has
+// overtaken nothing then, and holding it would withhold the next alarm.
+func (h *hearing) miss(r *projection.Rule, c eventlog.CancelOn, key string) eventlog.Effect {
+	effect := eventlog.Effect{Rule: r.ID, Did: eventlog.DidNothing, Key: key}
+	if last := h.state.ByKey(key, projection.Queued); last != nil && last.FirstClaimed != 0 {
+		effect.Item = last.ID
+	} else if holds := *cmp.Or(c.Holds, new(eventlog.DefaultHolds)); holds > 0 {
+		effect.Did, effect.Until = eventlog.DidRemember, later(h.by.Now, holds)
+	}
+	return effect
 }
 
 // open lists the open jobs of a key, without those that this message has canceled.

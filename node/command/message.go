@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"strings"
 
+	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 	"github.com/oklog/ulid/v2"
 
@@ -26,7 +27,7 @@ type SendMessage struct {
 
 // NewSendMessage reads a request. It uses id unless the sender has given the message one.
 func NewSendMessage(by By, book *Rulebook, request jsontext.Value, id string) (SendMessage, error) {
-	in, err := Decode[api.Message](request)
+	in, err := decodeMessage(request)
 	if err == nil {
 		err = firstError(checkSubject(in.Subject), checkText("id", in.ID, 0, api.MessageIDLengthMax))
 	}
@@ -37,6 +38,21 @@ func NewSendMessage(by By, book *Rulebook, request jsontext.Value, id string) (S
 		id = derivedID(eventlog.PrefixMessage, 0, in.Subject, in.ID)
 	}
 	return SendMessage{By: by, ID: id, Message: in, Book: book}, err
+}
+
+// decodeMessage takes a number as the id, too. It keeps the digits as they are written, so that large ids stay exact.
+func decodeMessage(request jsontext.Value) (api.Message, error) {
+	in, err := Decode[struct {
+		api.Message
+		AnyID jsontext.Value `json:"id"`
+	}](request)
+	switch kind := in.AnyID.Kind(); {
+	case kind == jsontext.KindNumber:
+		in.ID = string(in.AnyID)
+	case err == nil && len(in.AnyID) > 0 && json.Unmarshal(in.AnyID, &in.ID) != nil:
+		err = wrongKind("id", "a string or a number", kind)
+	}
+	return in.Message, err
 }
 
 // parseMessage checks the data of a message, and normalizes it.

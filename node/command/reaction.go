@@ -18,6 +18,8 @@ type React struct {
 	LedBy []string
 	// trigger is set if Event is a RuleRead: the trigger that its rule reads.
 	trigger string
+	// failure is set if Event is a MessageSent: the effect of a rule that has failed on it.
+	failure *eventlog.Effect
 }
 
 // Reactions returns a command for each event that a rule may match. Call it before the events are folded, as the state
@@ -33,8 +35,9 @@ func Reactions(state *projection.State, book *Rulebook, events []eventlog.Event,
 			}
 		case *eventlog.MessageSent:
 			effects = d.Effects
+			all = append(all, failureReactions(state, book, e, ledBy)...)
 		}
-		if !awaited(state, e) || ofATry(state, e) {
+		if len(state.RulesOfEvents()) == 0 || !eventlog.HasFeed(e.Entity) || !awaited(state, subjectOf(e)) || ofATry(state, e) {
 			continue
 		}
 		r := React{Book: book, Event: e, LedBy: union(ledBy, ledByOf(state, e)...)}
@@ -48,12 +51,26 @@ func Reactions(state *projection.State, book *Rulebook, events []eventlog.Event,
 	return all
 }
 
-// awaited says whether a rule has the subject of an event.
-func awaited(state *projection.State, e *eventlog.Event) bool {
-	if len(state.RulesOfEvents()) == 0 || !eventlog.HasFeed(e.Entity) {
-		return false
+// typeRuleFailed is what rules see when another rule fails. The log has no such event, only the effect of a message.
+const typeRuleFailed eventlog.Type = "belfry.rule.failed"
+
+func failedSubject(rule string) string {
+	return eventlog.FeedSubject(eventlog.EntityRule, rule, typeRuleFailed.Verb())
+}
+
+// failureReactions returns a command for each rule that has failed on a message, if another one awaits that.
+func failureReactions(state *projection.State, book *Rulebook, e *eventlog.Event, ledBy []string) (all []React) {
+	for _, effect := range e.Data.(*eventlog.MessageSent).Effects {
+		if effect.Did == eventlog.DidFail && awaited(state, failedSubject(effect.Rule)) &&
+			!slices.ContainsFunc(all, func(r React) bool { return r.failure.Rule == effect.Rule }) {
+			all = append(all, React{Book: book, Event: e, LedBy: union(ledBy, effect.Rule), failure: new(effect)})
+		}
 	}
-	subject := subjectOf(e)
+	return all
+}
+
+// awaited says whether a rule has the subject of an event.
+func awaited(state *projection.State, subject string) bool {
 	return slices.ContainsFunc(state.RulesOfEvents(), func(r *projection.Rule) bool {
 		return r.Subject.Match(subject) || slices.ContainsFunc(r.CancelOn, func(c eventlog.CancelOn) bool { return c.Subject.Match(subject) })
 	})
@@ -79,6 +96,9 @@ func ledByOf(state *projection.State, e *eventlog.Event) []string {
 	case *eventlog.RunCreated:
 		return d.LedBy
 	}
+	if e.Entity == eventlog.EntityRule { // a rule does not see its own events
+		return []string{e.Subject}
+	}
 	if job := state.Job(e.Subject); job != nil && job.Live != nil && e.Entity != eventlog.EntityUser {
 		return job.Live.LedBy
 	}
@@ -98,9 +118,11 @@ func (c React) decide(state *projection.State) ([]eventlog.Event, error) {
 		created := BySystem(e.Time).event(eventlog.EntityTrigger, c.trigger, 1, new(eventlog.TriggerCreated))
 		e, rules = &created, []*projection.Rule{state.Rule(e.Subject)}
 	}
-	h := hearing{
-		message: message{id: id, subject: subjectOf(e), data: c.Book.describe(state, e), own: true, ledBy: c.LedBy},
-		state:   state, book: c.Book, by: BySystem(e.Time),
+	h := hearing{message: message{id: id, own: true, ledBy: c.LedBy}, state: state, book: c.Book, by: BySystem(e.Time)}
+	if f := c.failure; f != nil {
+		h.id, h.subject, h.data = derivedID(eventlog.PrefixMessage, e.Time, id, f.Rule), failedSubject(f.Rule), c.Book.describeFailure(state, e, f)
+	} else {
+		h.subject, h.data = subjectOf(e), c.Book.describe(state, e)
 	}
 	h.hear(rules)
 	return h.decided(h.by, &eventlog.MessageSent{Event: c.Event.ID}), nil

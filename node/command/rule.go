@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/go-json-experiment/json/jsontext"
@@ -13,6 +14,9 @@ import (
 	"github.com/belfryhq/belfry/node/command/expression"
 	"github.com/belfryhq/belfry/projection"
 )
+
+// holdsMax bounds holds of cancel_on, as each node keeps the cancels that hold in memory.
+const holdsMax = eventlog.Duration(24 * time.Hour)
 
 // ruleDraft is a rule that is about to be stored.
 type ruleDraft struct {
@@ -59,6 +63,9 @@ func (r *ruleDraft) check(_ By, old draft) []error {
 		field := fmt.Sprintf("cancel_on.%d.", n)
 		language := languageFor(c.Subject)
 		errs = append(errs, checkPatterns(field+"subject", c.Subject), checkCondition(field+"when", c.When, language), checkKeyTemplate(field+"key", c.Key, language))
+		if c.Holds != nil {
+			errs = append(errs, checkRange(field+"holds", *c.Holds, 0, holdsMax))
+		}
 	}
 	return errs
 }

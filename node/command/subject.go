@@ -68,7 +68,7 @@ func checkOwnPattern(field, pattern string, words []string) error {
 		id = words[idAt]
 	}
 	var verbs []string
-	for _, t := range eventlog.Types() {
+	for _, t := range append(eventlog.Types(), typeRuleFailed) {
 		switch entity := t.Entity(); {
 		case !eventlog.HasFeed(entity):
 		case !eventlog.MatchSubject(pattern, eventlog.FeedSubject(entity, id, t.Verb())):

@@ -64,10 +64,10 @@ func (t Trial) Answer(state *projection.State, site string) (api.RuleTested, err
 		case eventlog.DidKeep:
 			answer.Why = "it would count in " + effect.Item + ", which waits"
 		case eventlog.DidWithhold:
-			answer.Why = "a cancel for the key " + show(effect.Key) + " came less than a minute ago"
+			answer.Why = "a cancel for the key " + show(effect.Key) + " came first, and still holds"
 		case eventlog.DidFail:
 			answer.Why, answer.Failed = effect.Error, true
-		case eventlog.DidReplace, eventlog.DidCancel, eventlog.DidStop, eventlog.DidRemember:
+		case eventlog.DidReplace, eventlog.DidCancel, eventlog.DidStop, eventlog.DidRemember, eventlog.DidNothing:
 		}
 	}
 	return answer, nil

@@ -128,6 +128,49 @@ func TestAPauseHoldsTheItemsOfARule(t *testing.T) {
 	})
 }
 
+func TestACancelThatAnswersAnAlarmDoesNotWithholdTheNextOne(t *testing.T) {
+	withRules(t, false, func(h *harness, e *executor) {
+		h.do(h.newRule("r", `"subject":"down","key":"k","after":"2s","cancel_on":[{"subject":"up"}]`))
+		for range 3 {
+			h.send("down")
+			time.Sleep(4 * time.Second)
+			h.send("up")
+			h.send("up") // delivered twice
+		}
+		h.wantTold(e, "2x1 6x1 10x1")
+	})
+}
+
+func TestAConditionCanLeaveOutCalledRuns(t *testing.T) {
+	withPlayer(t, func(h *harness, _ *player, _ *executor) {
+		h.createFunction("slack", "code")
+		h.createFunction("callee", "1s")
+		const subject = `"subject":"belfry.feed.*.*.completed","after":"1d",`
+		h.do(h.newRule("own", subject+`"when":"event.called_by == nil"`), h.newRule("called", subject+`"when":"event.called_by.run startsWith 'run_'"`))
+		h.begin("valstorm.call_each callee 3")
+		time.Sleep(time.Minute)
+		if own, called := h.tally("own"), h.tally("called"); own.Created != 1 || called.Created != 3 || own.Failed+called.Failed != 0 {
+			h.t.Errorf("the rules have done %+v and %+v, want an item for the caller, and one for each of 3 calls", own, called)
+		}
+	})
+}
+
+func TestOnlyTheFirstSuccessAfterFailuresHasRecovered(t *testing.T) {
+	withScheduler(t, func(_ *testing.T, h *harness) {
+		e := h.startExecutor("local", "i1", 4, func(r wire.Run) (wire.Outcome, time.Duration) {
+			if at := r.ScheduledFor.Unix() % 86400; r.Rule == "" && (at == 20 || at == 30 || at == 60) {
+				return fail(time.Second)(r)
+			}
+			return succeed(time.Second)(r)
+		})
+		defer e.kill()
+		h.createFunction("slack", "code")
+		h.do(h.newTrigger("t", "*/10 * * * * *", "slack"), h.newRule("r", `"subject":"belfry.feed.run.>","when":"event.recovered"`))
+		time.Sleep(85 * time.Second)
+		h.wantTold(e, "41x1 71x1")
+	})
+}
+
 func TestCancelOnLeavesARunAlone(t *testing.T) {
 	withRules(t, false, func(h *harness, e *executor) {
 		h.do(h.newRule("r", `"subject":"a","key":"k","cancel_on":[{"subject":"b"}]`))
@@ -284,7 +327,7 @@ func TestAnEventHasAllFieldsOfTheManual(t *testing.T) {
 		time.Sleep(time.Second)
 		var event map[string]any
 		_ = json.Unmarshal(e.told()[0].Data, &event)
-		for field := range strings.FieldsSeq("type time actor id name key trigger function automation source run attempt scheduled_for status result error reason failures_in_a_row link") {
+		for field := range strings.FieldsSeq("type time actor id name key trigger function automation source run attempt scheduled_for status result error reason failures_in_a_row recovered called_by link") {
 			if _, there := event[field]; !there {
 				t.Errorf("the event has no %s", field)
 			}

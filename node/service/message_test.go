@@ -45,6 +45,16 @@ func TestRulesTurnMessagesIntoItems(t *testing.T) {
 			message.send {"subject":"crm.lead.created","data":{"id":43}} => {"created":[{}]}
 			wait 1ms
 			message.send ` + leadCreated + ` => {"created":[{}]}`,
+		"holds says how long": `
+			rule.create {"name":"r","subject":"down","key":"k","after":"1d","function":"hello","cancel_on":[{"subject":"up","holds":"5m"},{"subject":"gone","holds":"0s"}]}
+			message.send {"subject":"gone"} => {"other":[{"did":"nothing"}]}
+			message.send {"subject":"down"} => {"created":[{}]}
+			message.send {"subject":"up"} => {"canceled":[{}]}
+			message.send {"subject":"up"} => {"other":[{"did":"remembered","until":"2000-01-01T00:05:00.000Z"}]}
+			wait 5m
+			message.send {"subject":"down"} => {"other":[{"did":"withheld"}]}
+			wait 1ms
+			message.send {"subject":"down"} => {"created":[{}]}`,
 		"a message that matches cancel_on only cancels": `
 			rule.create {"name":"r","subject":"lead.>","key":"{{ event.id }}","after":"1d","function":"hello","cancel_on":[{"subject":"lead.*","when":"event.done","key":"{{ event.of }}"}]}
 			message.send {"subject":"lead.changed","data":{"id":1}} => {"created":[{"item":"$1"}]}
@@ -87,6 +97,12 @@ func TestARepeatedMessageDoesNothingAgain(t *testing.T) {
 			message.send {"subject":"crm.lead.created","id":"d1","data":{"a":1,"id":42}} => ={"id":"$m","repeated":true,"created":[{"item":"$1"}]}
 			message.send {"subject":"crm.lead.created","id":"d1","data":{"id":43}} => already_exists id
 			message.send {"subject":"crm.lead.closed","id":"d1","data":{"id":42}} => {"repeated":null,"other":[{}]}`,
+		"by an id that is a number, to its last digit": followUp + `}
+			message.send {"subject":"crm.lead.created","id":1541815603606036481,"data":{"id":1}} => {"id":"$m"}
+			message.send {"subject":"crm.lead.created","id":"1541815603606036481","data":{"id":1}} => ={"id":"$m","repeated":true}
+			message.send {"subject":"crm.lead.created","id":1541815603606036482,"data":{"id":1}} => {"repeated":null}
+			message.send {"subject":"crm.lead.created","id":null,"data":{"id":1}} => {"repeated":null}
+			message.send {"subject":"crm.lead.created","id":[42]} => invalid id`,
 		"by its id, within one request": followUp + `}
 			message.send_many {"messages":[` + named + `,` + named + `]} => {"results":[{"id":"$m"},{"id":"$m","repeated":true,"canceled":[]}]}`,
 		"by the id of the request": followUp + `}

@@ -96,6 +96,28 @@ func TestARuleRunsAsAnotherUserOnlyForASuperuser(t *testing.T) {
 	})
 }
 
+func TestARuleSeesOtherRulesOnlyIfItNamesTheirKind(t *testing.T) {
+	const broken = `rule.create {"name":"broken","subject":"a","key":"{{ event.id }}","function":"hello"} => {"id":"$broken"}
+		`
+	const watch = `rule.create {"after":"1d","function":"hello","name":`
+	tell(t, map[string]story{
+		"a failure": broken + watch + `"named","subject":"belfry.feed.rule.*.failed","key":"told"}
+			` + watch + `"wild","subject":["belfry.feed.*.*.failed","belfry.feed.*.*.paused"]}
+			message.send {"subject":"a"} => {"other":[{"did":"failed"}]}
+			item.get {"key":"told"} => {"data":{"type":"belfry.rule.failed","id":"$broken","name":"broken","reason":"a","error":{"message":"key: the message has no event.id"}}}
+			rule.pause {"id":"broken"}
+			rule.get {"name":"wild"} => {"matched":0}`,
+		"a pause, but not its own": broken + watch + `"named","subject":"belfry.feed.rule.>","key":"told"}
+			rule.update {"id":"named","after":"2d"} => {"matched":0}
+			rule.pause {"id":"broken","reason":"wrong"}
+			item.get {"key":"told"} => {"data":{"type":"belfry.rule.paused","name":"broken","reason":"wrong"}}`,
+		"rules that fail on failures come to an end": broken + watch + `"one","subject":"belfry.feed.rule.*.failed","key":"{{ event.key }}"}
+			` + watch + `"two","subject":"belfry.feed.rule.*.failed","key":"{{ event.run }}"}
+			message.send {"subject":"a"}
+			rule.get {"name":"one"} => {"failed":2}`,
+	})
+}
+
 func TestABadRuleIsRefused(t *testing.T) {
 	const rule = `rule.create {"name":"r","function":"hello","subject":`
 	tell(t, map[string]story{"and stores nothing": story(rule + `[]} => invalid subject
@@ -105,7 +127,11 @@ func TestABadRuleIsRefused(t *testing.T) {
 		` + rule + `"belfry.run.failed"} => invalid subject
 		` + rule + `"belfry.feed.run.*.skipped"} => invalid subject
 		` + rule + `"belfry.feed.trigger.backup.fired"} => invalid subject
-		` + rule + `"belfry.feed.rule.>"} => invalid subject
+		` + rule + `"belfry.feed.message.>"} => invalid subject
+		` + rule + `"belfry.feed.*.rul_1.failed"} => invalid subject
+		` + rule + `"a","key":"k","cancel_on":[{"subject":"b","holds":"-1s"}]} => invalid cancel_on.0.holds
+		` + rule + `"a","key":"k","cancel_on":[{"subject":"b","holds":"25h"}]} => invalid cancel_on.0.holds
+		` + rule + `"a","key":"k","cancel_on":[{"subject":"b","holds":"soon"}]} => invalid cancel_on.0.holds
 		` + rule + `[` + strings.Repeat(`"a",`, 20) + `"a"]} => invalid subject
 		` + rule + `"a","when":"amount > 1"} => invalid when
 		` + rule + `"a","key":"{{ event.id"} => invalid key
