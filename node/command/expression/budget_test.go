@@ -32,7 +32,7 @@ func TestTheBudgetEndsLongWork(t *testing.T) {
 		third:                                   "true",
 		third + " and " + third + " and " + third:      tooMuch,
 		`all(1..300, all(event.list, true))`:           tooMuch,
-		`reduce(1..10, #acc + #acc, event.text) != ''`: "failed: memory budget exceeded",
+		`reduce(1..10, #acc + #acc, event.text) != ''`: tooMuch,
 		`replace(event.text, 'a', event.text) != ''`:   tooMuch,
 		`replace(event.text, '', event.text) != ''`:    tooMuch,
 		`join(map(event.list, 'a'), event.text) != ''`: tooMuch,

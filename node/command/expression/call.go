@@ -52,6 +52,8 @@ func pay(value any, left *int) {
 			*left -= len(name) / bytesPerUnit
 			pay(element, left)
 		}
+	case digits:
+		*left -= len(v.text) / bytesPerUnit
 	case nil, bool, int, float64:
 	default:
 		payOther(reflect.ValueOf(value), left)
@@ -91,7 +93,7 @@ func field(args ...any) (any, error) {
 		value, there = element(of, args[1])
 	}
 	if !there && !args[3].(bool) {
-		return nil, &MissingError{args[2].(string)}
+		return nil, &MissingError{Path: args[2].(string)}
 	}
 	return value, nil
 }
@@ -152,7 +154,9 @@ func texts(function string, values []any) ([]string, error) {
 	all := make([]string, len(values))
 	for n, value := range values {
 		var ok bool
-		if all[n], ok = value.(string); !ok {
+		if all[n], ok = value.(string); value == nil {
+			return nil, &MissingError{Path: unnamed, Null: true}
+		} else if !ok {
 			return nil, fmt.Errorf("%s takes texts: convert other values with string()", function)
 		}
 	}

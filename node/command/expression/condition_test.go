@@ -56,13 +56,15 @@ func TestAMissingFieldMakesItsPartOfAConditionFalse(t *testing.T) {
 func TestAWrongConditionGetsAnErrorInOneLine(t *testing.T) {
 	cases := map[string]string{
 		`event.id`:                       "failed: it is neither true nor false…",
-		`lower(event.none) == ''`:        "missing: ",
+		`lower(event.none) == ''`:        "missing: event.none",
 		`event.none < 10 or event.open`:  "true",
 		`event.none == null`:             "refused: unknown name null: write nil…",
 		`event.name > 1 or true`:         "failed: invalid operation…",
 		`int(event.text) > 1`:            "failed: invalid operation…",
 		`event.id % 0 == 1`:              "failed: …",
 		`{{ event.open }}`:               "refused: a condition has no {{ }}…",
+		`event.id = 42`:                  "refused: a single = does not compare: write ==…",
+		`event.id === 42`:                "refused: a single = does not compare: write ==…",
 		`event.id >`:                     "refused: unexpected token…",
 		` `:                              "refused: unexpected token…",
 		`amount > 1`:                     "refused: unknown name amount: fields begin with event.…",

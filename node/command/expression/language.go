@@ -19,6 +19,9 @@ type Language struct {
 // ofRules is the language of the functions New….
 func ofRules() Language { return Language{Variables: []string{"event", "subject"}} }
 
+// ofSteps says that the language is that of automations.
+func (l Language) ofSteps() bool { return !slices.Contains(l.Variables, "event") }
+
 // checkVariable refuses a variable that a Scope has for another language.
 func (l Language) checkVariable(name string) error {
 	all := []string{"event", "subject", "data", "steps", "user", "run", "item"}
@@ -34,16 +37,17 @@ func (l Language) explain(err error) error {
 	if err = oneLine(err); !located {
 		return err
 	}
-	ofSteps := !slices.Contains(l.Variables, "event")
 	switch unknown := strings.HasPrefix(at.Message, "unknown name "); {
 	case unknown && slices.Contains([]string{"null", "none", "true", "false"}, strings.ToLower(strings.TrimPrefix(at.Message, "unknown name "))):
 		err = fmt.Errorf("%w: write nil, true or false", err)
-	case unknown && ofSteps:
+	case at.Message == `unexpected token Operator("=")`:
+		err = errors.New("a single = does not compare: write ==, or one of !=, <= and >=")
+	case unknown && l.ofSteps():
 		err = fmt.Errorf("%w: begin with one of %s, and put texts in quotes", err, strings.Join(l.Variables, ", "))
 	case unknown:
 		err = fmt.Errorf("%w: fields begin with event., and texts stand in quotes", err)
 	}
-	if ofSteps {
+	if l.ofSteps() {
 		err = fmt.Errorf("%w (position %d)", err, at.From+1)
 	}
 	return err

@@ -2,8 +2,8 @@ package expression
 
 import (
 	"bytes"
-	"strconv"
 
+	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 )
 
@@ -14,7 +14,12 @@ func NewScope(subject string, data jsontext.Value) *Scope {
 
 // Value reads valid JSON for a variable of a Scope. It is nil for no data.
 func Value(data jsontext.Value) any {
-	return read(jsontext.NewDecoder(bytes.NewBuffer(data), jsontext.AllowInvalidUTF8(true)))
+	return read(jsontext.NewDecoder(bytes.NewBuffer(data), lenient()))
+}
+
+// lenient lets texts have invalid UTF-8, and objects a name twice.
+func lenient() jsontext.Options {
+	return json.JoinOptions(jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true))
 }
 
 // read reads one value. Unlike json.Unmarshal it keeps whole numbers exact, as ids are often larger than a float64 can hold.
@@ -45,15 +50,4 @@ func read(d *jsontext.Decoder) any {
 	default:
 		return nil
 	}
-}
-
-// number is an int or a float64. A number that fits neither stays JSON: templates pass it on, and arithmetic refuses it.
-func number(text string) any {
-	if whole, err := strconv.Atoi(text); err == nil {
-		return whole
-	}
-	if fraction, err := strconv.ParseFloat(text, 64); err == nil && bytes.ContainsAny([]byte(text), ".eE") {
-		return fraction
-	}
-	return jsontext.Value(text)
 }

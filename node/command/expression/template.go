@@ -80,13 +80,9 @@ func (t *Template) text(s *Scope, needed bool) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		text, plain := value.(string)
-		if !plain && value != nil {
-			encoded, err := marshal(value)
-			if err != nil {
-				return "", err
-			}
-			text = string(encoded)
+		text, err := textOf(value, needed)
+		if err != nil {
+			return "", err
 		}
 		if text == "" && needed {
 			return "", fmt.Errorf("%s is empty", withoutBreaks(t.sources[n]))

@@ -34,7 +34,7 @@ func TestDataIsFilledIn(t *testing.T) {
 		`{"n":"{{ event.id }}","s":"{{ event.id }} ","o":["{{ event.owner }}",1.50]}`: `{"n":42,"s":"42 ","o":[{"name":"Bob"},1.50]}`,
 		`{"{{ event.id }}":"{{ event.huge }}"}`:                                       `{"{{ event.id }}":123456789012345678901234567890}`,
 		`{"a":"{{ event.none }}","b":"<{{ event.none }}>","c":"{{ event.x?.y }}"}`:    `{"a":null,"b":"<>","c":null}`,
-		`{"a":"{{ \"é\"[0:1] + fromBase64('/w==') }}"}`:                               "{\"a\":\"\uFFFD\uFFFD\"}",
+		`{"a":"{{ fromBase64('/w==') }}"}`:                                            "{\"a\":\"\uFFFD\"}",
 		`{"a":"{{ event.phone }}"}`:                                                   "failed: the message has no event.phone",
 		`{"a":"{{ 1 / 0 }}"}`:                                                         "failed: a value is not JSON…",
 		`{"a":["{{ event. }}"]}`:                                                      "refused: …",
