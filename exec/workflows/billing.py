@@ -1,4 +1,7 @@
-"""Runs the stored function "bill" for each customer, side by side, and sends a summary."""
+"""Runs the stored function "bill" for each customer, side by side, and sends a summary.
+
+If some calls fail, the run fails after its summary. Then `belfry run retry --keep-steps` bills the rest.
+"""
 
 from typing import Any
 
@@ -17,9 +20,11 @@ def send_summary(total: int, failed: list[int]) -> None:
 def execute(current_user: User, count: int = 500, **rest: Any) -> dict[str, Any]:
     customers = valstorm.step("customers", find_customers, count)  # a step, as the list may change meanwhile
     try:
-        amounts, failed = valstorm.call_each("bill", [{"customer": customer} for customer in customers]), []
+        total = sum(valstorm.call_each("bill", [{"customer": customer} for customer in customers]))
     except valstorm.CallsFailed as some:
-        amounts, failed = some.results, [customer for customer, error in zip(customers, some.errors) if error]
-    total = sum(amount or 0 for amount in amounts)
-    valstorm.step("summary", send_summary, total, failed)
-    return {"total": total, "failed": failed}
+        failed = [customer for customer, error in zip(customers, some.errors) if error]
+        # No step: a failure that a step follows counts as handled, and run retry --keep-steps would not bill the rest.
+        send_summary(sum(amount or 0 for amount in some.results), failed)
+        raise
+    valstorm.step("summary", send_summary, total, [])
+    return {"total": total, "failed": []}

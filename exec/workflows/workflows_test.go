@@ -69,8 +69,8 @@ func examples() []example {
 
 		{file: "billing", name: "500 customers", called: []rehearsal.Function{{Name: "bill", Result: []byte("10")}}, want: `0s billed 5000 EUR; failed: []; 0s {"total":5000,"failed":[]}`},
 		{
-			file: "billing", name: "the summary names those that failed", data: `{"count": 4}`, called: []rehearsal.Function{function("bill", `return 12 // (data["customer"] % 3)`)},
-			want: `0s billed 30 EUR; failed: [3]; 0s {"total":30,"failed":[3]}`,
+			file: "billing", name: "it fails after a summary that names those that failed", data: `{"count": 4}`, called: []rehearsal.Function{function("bill", `return 12 // (data["customer"] % 3)`)},
+			want: `0s billed 30 EUR; failed: [3]; 0s step "bill" failed: 1 of 4 calls failed, first that at index 2: ZeroDivisionError: integer division or modulo by zero`,
 		},
 
 		{file: "polling", name: "the third poll has the result", data: `{"url": "URL/job"}`, refusals: 2, want: "20m 42"},
