@@ -63,15 +63,12 @@ func rehearse(ctx context.Context, s *session) error {
 		env = slices.AppendSeq(slices.Collect(maps.Keys(cfg.Env)), maps.Keys(cfg.Secrets))
 	}
 	script.Settings.Env = &env
-	var runtimes [2]*python.Runtime
-	for n := range runtimes {
-		if runtimes[n], err = python.New(cfg); err != nil {
-			return err
-		}
-		defer func() { _ = runtimes[n].Close() }() // at worst, a temporary directory stays
-		cfg.Logger = slog.New(slog.DiscardHandler) // the first one has said it
+	runtime, err := python.New(cfg)
+	if err != nil {
+		return err
 	}
-	report, err := rehearsal.Play(ctx, rehearsal.Runtimes{First: runtimes[0], Second: runtimes[1]}, script)
+	defer func() { _ = runtime.Close() }() // at worst, a temporary directory stays
+	report, err := rehearsal.Play(ctx, rehearsal.Runtimes{First: runtime, Second: runtime}, script)
 	if errors.Is(err, context.Canceled) {
 		err = errors.New("interrupted")
 	}

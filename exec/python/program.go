@@ -19,6 +19,9 @@ import (
 
 const install = "install Python 3.9 or later or name one with --python"
 
+// hashSeed gives a set of texts the same order in each attempt of a run. Never change it: runs wait across upgrades.
+const hashSeed = "PYTHONHASHSEED=0"
+
 // find returns the absolute path of the interpreter.
 func find(name string) (string, error) {
 	path, err := exec.LookPath(name)
@@ -80,9 +83,10 @@ func (g program) start(ctx context.Context) (*parent, error) {
 	}
 	var printed head
 	p := &parent{conn: conn, workers: map[uint64]*process{}, ended: make(chan struct{}), over: make(chan struct{})}
-	p.cmd = exec.Command(g.python, "-I", "-X", "utf8", g.entry, "3", string(config))
+	// Not -I, with which Python ignores the seed. The environment has no other variable for Python.
+	p.cmd = exec.Command(g.python, "-s", "-X", "utf8", g.entry, "3", string(config))
 	p.cmd.Dir = "/"
-	p.cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "LANG=C.UTF-8", "TZ=UTC"}
+	p.cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "LANG=C.UTF-8", "TZ=UTC", hashSeed}
 	p.cmd.Stdout, p.cmd.Stderr = &printed, &printed
 	p.cmd.WaitDelay = exitMax // if g.python is a script, programs that it has started may keep its output open
 	p.cmd.ExtraFiles = []*os.File{childEnd}

@@ -62,7 +62,7 @@ func (s Script) WithDefaults() Script {
 	return s
 }
 
-// Runtimes execute the code of the two plays. Two Pythons differ in the order of their sets, as two executors do.
+// Runtimes execute the code of the two plays. They may be the same one.
 type Runtimes struct{ First, Second exec.Runtime }
 
 // Play rehearses a script. Report.Verdict says how that went. The error is for a script that is invalid, a Python that

@@ -1,6 +1,6 @@
 """Main file of the parent of all workers. It sends a hello, then forks workers.
 
-The runtime starts it as `python -I -X utf8 worker.py SOCKET CONFIG`. SOCKET is the number of an
+The runtime starts it as `python -s -X utf8 worker.py SOCKET CONFIG`. SOCKET is the number of an
 inherited file descriptor, CONFIG is JSON. Every Python 3 must be able to run this file, so that a
 Python that is too old can still report its version.
 """
