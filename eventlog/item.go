@@ -28,6 +28,8 @@ func (i *ItemSpec) Target() string { return i.Function.ID + i.Automation.ID }
 type ItemCreated struct {
 	Name string `json:"name"`
 	ItemSpec
+	// ScheduledIn is the step of the run ScheduledBy that created the item; "" outside of steps.
+	ScheduledIn string `json:"scheduled_in,omitzero"`
 }
 
 func (*ItemCreated) verb() string { return "created" }

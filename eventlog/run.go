@@ -111,7 +111,7 @@ type Interruption string
 // The reasons.
 const (
 	InterruptionLost       Interruption = "executor_lost"
-	InterruptionHandedBack Interruption = "handed_back" // before the code started; no loss
+	InterruptionHandedBack Interruption = "handed_back" // before the code started, or between two steps; no loss
 )
 
 // RetryScheduled ends a failed attempt. The next one follows at RetryAt.

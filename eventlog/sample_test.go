@@ -96,6 +96,7 @@ func samples() []eventlog.Event {
 		payloadOf{eventlog.EntityMessage, &eventlog.MessageSent{Subject: "up", Effects: []eventlog.Effect{
 			{Rule: "rul_01", Did: eventlog.DidRemember, Key: "db", Until: later}, {Rule: "rul_02", Did: eventlog.DidNothing, Key: "web", Item: "sci_01"},
 		}}})
+	payloads = append(payloads, payloadOf{eventlog.EntityItem, &eventlog.ItemCreated{Name: "mail", ItemSpec: eventlog.ItemSpec{ScheduledBy: "run_01"}, ScheduledIn: "follow up"}})
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

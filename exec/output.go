@@ -101,6 +101,13 @@ func (o *output) begin(unfinished func() []wire.LogLine) {
 	o.publishSoon()
 }
 
+// keepInStream has close send all lines to the log stream, however few they are.
+func (o *output) keepInStream() {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.truncated = true
+}
+
 // close sends the remaining lines, and returns those that travel with the report.
 func (o *output) close() (inline []wire.LogLine, truncated bool) {
 	o.mu.Lock()

@@ -35,4 +35,7 @@ type Callbacks struct {
 	Schedule func(ctx context.Context, item wire.Item) (wire.ScheduleAnswer, error)
 	// Step is Schedule for a step that the code has done. One call at a time.
 	Step func(ctx context.Context, step wire.Step) (wire.ScheduleAnswer, error)
+	// Stopping is closed when the executor begins to stop. The attempt then begins no further step: it ends as HandedBack.
+	// It may be nil.
+	Stopping <-chan struct{}
 }

@@ -35,13 +35,13 @@ func (q *questions) ofRun(r *wire.Run) func(context.Context, wire.Item) (wire.Sc
 // the item may be stored or not. The code can safely ask again, in this attempt or the next: an item with the same name
 // is stored only once.
 func (q *questions) ask(ctx context.Context, r *wire.Run, names map[string]bool, item wire.Item) (wire.ScheduleAnswer, error) {
-	if bytes := len(item.Name) + len(item.Function) + len(item.At) + len(item.After) + len(item.Key) + len(item.Again); bytes > wire.ScheduleBytesMax {
+	if bytes := len(item.Name) + len(item.Function) + len(item.At) + len(item.After) + len(item.Key) + len(item.Again) + len(item.Step); bytes > wire.ScheduleBytesMax {
 		return refuse("too_large", "the item has %d bytes without its data, %d are allowed: shorten its name", bytes, wire.ScheduleBytesMax), nil
 	}
 	if len(item.Data) > wire.DataBytesMax {
 		return refuse("too_large", "data has %d bytes, more than %d: store it elsewhere and pass a reference", len(item.Data), wire.DataBytesMax), nil
 	}
-	number, answer := q.begin(names, item.Name)
+	number, answer := q.begin(names, item.Identity())
 	if answer == nil {
 		return refuse("too_large", "a run may schedule %d items: schedule one that schedules the rest", wire.ScheduleMax), nil
 	}

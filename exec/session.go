@@ -101,6 +101,9 @@ func (s *session) sendDue(now time.Time) time.Time {
 func (s *session) stop(ctx context.Context) error {
 	close(s.slots.stopping)
 	s.conn.sendReports(s.work.drain(time.Now())...)
+	if busy := s.work.describe().Busy; busy > 0 {
+		s.log.Info("this executor stops, and waits for running code", "runs", busy, "grace", s.grace)
+	}
 	s.work.awaitRuns(ctx, s.grace)
 	s.work.stopRuns()
 	// Even if ctx has ended: wait until the runtime has stopped all runs.

@@ -36,7 +36,12 @@ func (s *slots) execute(ctx context.Context, a *attempt) {
 	r, cancel := a.run, a.cancel
 	defer cancel(nil)
 	out := s.conn.outputOf(r)
-	outcome := s.runtime.Run(ctx, &r.RunSpec, Callbacks{Log: out.add, Unfinished: out.begin, Schedule: s.questions.ofRun(r), Step: s.questions.stepsOf(r)})
+	outcome := s.runtime.Run(ctx, &r.RunSpec, Callbacks{
+		Log: out.add, Unfinished: out.begin, Schedule: s.questions.ofRun(r), Step: s.questions.stepsOf(r), Stopping: s.stopping,
+	})
+	if outcome.Kind == wire.HandedBack {
+		out.keepInStream() // its event has no output
+	}
 	outcome.Logs, outcome.LogsTruncated = out.close()
 	if s.stoppedWithExecutor(ctx, &outcome) {
 		outcome.Kind = wire.Lost

@@ -11,7 +11,7 @@ import (
 )
 
 // snapshotVersion must grow when Evolve changes and the fields of a snapshot stay the same.
-const snapshotVersion = 8
+const snapshotVersion = 9
 
 // Form identifies the format of this release's snapshots: a hash of their fields and of
 // snapshotVersion. Do not compare or load snapshots of another form; fold the log instead. It

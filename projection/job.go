@@ -132,7 +132,7 @@ type Execution struct {
 	Open     bool          `cbor:"8,keyasint,omitempty"`
 	Claimed  eventlog.Time `cbor:"9,keyasint,omitempty"`
 	RetryAt  eventlog.Time `cbor:"10,keyasint,omitempty"`
-	Lateness *float64      `cbor:"11,keyasint,omitempty"` // milliseconds, of the first attempt that was not handed back
+	Lateness *float64      `cbor:"11,keyasint,omitempty"` // milliseconds, of the first attempt that began
 
 	// Of the last attempt that ended.
 	Ended  eventlog.Ended  `cbor:"12,keyasint,omitempty"`
@@ -261,11 +261,12 @@ func (job *Job) apply(e *eventlog.Event, seq uint64) {
 		job.Status, job.Live.Due = Queued, max(e.Time, job.Live.Due)
 		r := job.run()
 		r.Open = false
-		if d.Reason == eventlog.InterruptionLost {
+		lost := d.Reason == eventlog.InterruptionLost
+		if lost {
 			r.Losses++
-			if r.Lateness == nil {
-				r.Lateness = new(job.ClaimLateness())
-			}
+		}
+		if r.Lateness == nil && (lost || job.Progress().Last >= r.Claimed) { // an attempt that has stored a step had begun
+			r.Lateness = new(job.ClaimLateness())
 		}
 	case *eventlog.RetryScheduled:
 		job.Status, job.Live.Due = Queued, max(d.RetryAt, job.Live.Due)

@@ -6,7 +6,7 @@ import (
 )
 
 // stepCalls are the names of valstorm that executors of earlier releases lack.
-const stepCalls = `(step|sleep|wait_for|call|call_each|now|StepFailed|CallsFailed|Signal)\b`
+const stepCalls = `(step|sleep|wait_for|call|call_each|now|aio|StepFailed|CallsFailed|Signal)\b`
 
 var (
 	comment         = regexp.MustCompile(`(?m)(^\s*#.*|#[^"'\n]*)$`) // after code, one with a quote may be within a string
@@ -27,7 +27,7 @@ func usesSteps(code string) bool {
 		names[alias[1]] = true
 	}
 	for _, use := range dottedStepCall.FindAllStringSubmatch(code, -1) {
-		if names[use[1]] {
+		if names[strings.TrimSuffix(use[1], ".aio")] {
 			return true
 		}
 	}

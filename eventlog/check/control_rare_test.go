@@ -59,6 +59,7 @@ func rareControls() []control {
 		{"L2", "an item of an unknown run", setScheduled("scheduled_by", "run_none")},
 		{"L2", "an item of another run", setScheduled("scheduled_by", runID(4))},
 		{"L2", "an item of a run with a wrong id", setScheduled("name", "another")},
+		{"L2", "an item of a step with an id that lacks the step", setScheduled("scheduled_in", "follow up")},
 		{"L2", "an item of a run that runs as another user", setScheduled("running_user", "bob")},
 		{"L2", "an item of a run that another user created", func(g *validLog) { g.find("item.created", 1).envelope["actor"] = "bob" }},
 		{"L2", "a run that repeats an unknown run", setRepeated("retry_of", "run_none")},

@@ -57,6 +57,7 @@ type Facts struct {
 	RetryAt           time.Time `json:"retry_at"`
 	Reason            string    `json:"reason"`
 	ScheduledBy       string    `json:"scheduled_by"`
+	ScheduledIn       string    `json:"scheduled_in"`
 	Try               bool      `json:"try"`
 	RetryOf           string    `json:"retry_of"`
 	FirstScheduledFor time.Time `json:"first_scheduled_for"`

@@ -51,7 +51,7 @@ func (j *jobs) item(e *Event) {
 }
 
 // judgeScheduled judges L2 of an item that a run has scheduled. The run is under way, both run
-// as the same user, and the item's id follows from the run and the name.
+// as the same user, and the item's id follows from the run, the step and the name.
 func (j *jobs) judgeScheduled(i *Item, e *Event) {
 	by := e.Data.ScheduledBy
 	if by == "" {
@@ -59,6 +59,9 @@ func (j *jobs) judgeScheduled(i *Item, e *Event) {
 	}
 	i.scheduledBy = by
 	run, name := j.get(by), e.Data.name()
+	if step := e.Data.ScheduledIn; step != "" {
+		name = step + "\x00" + name
+	}
 	switch {
 	case run == nil || !run.open || run.run != by:
 		j.findings.fail("L2", e.place(), "item %s at %d is scheduled by run %s, which is not under way", e.Subject, e.Seq, by)

@@ -16,7 +16,7 @@ import (
 type request struct {
 	Run       *runRequest `json:"run,omitzero"`
 	Check     *wire.Check `json:"check,omitzero"`
-	Scheduled *stepAnswer `json:"scheduled,omitzero"` // answers response.Schedule or response.Step
+	Scheduled *stepAnswer `json:"scheduled,omitzero"` // answers response.Schedule, Begin or Step
 }
 
 // runRequest starts a run. Only the first one for a worker contains the code.
@@ -33,7 +33,7 @@ type response struct {
 	Log      string        `json:"log"`    // text that was printed on Stream
 	Stream   string        `json:"stream"`
 	Schedule *wire.Item    `json:"schedule"` // an item that the code wants to schedule; the worker waits for the answer
-	Begin    *wire.Step    `json:"begin"`    // a step that is in progress from now on
+	Begin    *wire.Step    `json:"begin"`    // a step that is in progress from now on; the worker waits for the answer
 	Step     *wire.Step    `json:"step"`     // one that is done; the worker waits for the answer
 	Live     bool          `json:"live"`     // the code has passed its stored steps, so its output is new from here on
 	Checked  *wire.Checked `json:"checked"`

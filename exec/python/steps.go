@@ -51,6 +51,8 @@ type steps struct {
 	stored int // how many the run has
 	// rehearsal says that steps report their inputs.
 	rehearsal bool
+	// toldToStop says that the worker knows of the executor's stop, so it may hand the attempt back.
+	toldToStop bool
 
 	mu      sync.Mutex // output comes from other goroutines
 	muted   bool       // the code repeats what earlier attempts have printed
@@ -161,10 +163,25 @@ func (s *steps) raised(named []wire.Step, secrets mask) (failed []wire.Step) {
 	return failed
 }
 
-// stepAnswer tells a worker that its step is stored.
+// stepAnswer answers a question of a worker.
 type stepAnswer struct {
 	wire.ScheduleAnswer
 	Deadline time.Time `json:"deadline,omitzero"` // the new one of the run
+	Stopping bool      `json:"stopping,omitzero"` // see exec.Callbacks.Stopping
+}
+
+// beginStep notes a step in progress, and tells the worker whether the executor stops.
+func (w *worker) beginStep(s *steps, step *wire.Step) error {
+	for name, text := range step.Inputs {
+		step.Inputs[name] = w.mask.errorText(text)
+	}
+	s.begin(*step)
+	select {
+	case <-s.do.Stopping:
+		s.toldToStop = true
+	default:
+	}
+	return w.send(request{Scheduled: &stepAnswer{Stopping: s.toldToStop}})
 }
 
 // storeStep has the leader store a step that the code has done, and answers the worker. An outage of the leader does not count
@@ -188,5 +205,5 @@ func (w *worker) storeStep(ctx context.Context, s *steps, done *wire.Step) error
 		return nil // the worker needs no answer then
 	}
 	s.stored++
-	return w.send(request{Scheduled: &stepAnswer{answer, s.limit.deadline}})
+	return w.send(request{Scheduled: &stepAnswer{ScheduleAnswer: answer, Deadline: s.limit.deadline}})
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -21,7 +22,8 @@ type lasting struct {
 	t *testing.T
 	r *python.Runtime
 	*testRun
-	storing func(context.Context) // if set, it is called before a step is stored
+	storing  func(context.Context) // if set, it is called before a step is stored
+	stopping chan struct{}         // see exec.Callbacks
 }
 
 // openForSteps returns a runtime. Versions of Python differ in how they note a try, so run "make pythons", too.
@@ -51,7 +53,12 @@ func (l *lasting) attempt(ctx context.Context) (wire.Outcome, string) {
 	var story []string
 	spec := l.RunSpec
 	o := l.r.Run(ctx, &spec, exec.Callbacks{
-		Log: func(line wire.LogLine) { story = append(story, line.Text) },
+		Log:      func(line wire.LogLine) { story = append(story, line.Text) },
+		Stopping: l.stopping,
+		Schedule: func(_ context.Context, item wire.Item) (wire.ScheduleAnswer, error) {
+			story = append(story, fmt.Sprintf("item %s/%s %t", item.Step, item.Name, item.AlsoOutside))
+			return wire.ScheduleAnswer{ID: "sci_1", RunDateTime: "2026-03-01T12:00:00.000Z"}, nil
+		},
 		Step: func(ctx context.Context, step wire.Step) (wire.ScheduleAnswer, error) {
 			if l.storing != nil {
 				l.storing(ctx)
@@ -138,6 +145,8 @@ func TestARunGoesOnWhereItWas(t *testing.T) {
 		"a crash is a failure of its step":      {"try:\n    step('a', os._exit, 3)\nexcept valstorm.StepFailed as e:\n    return e.type", `failed WorkerCrashed in a | completed "WorkerCrashed"`},
 		"a result that is not JSON":             {"step('a', set)", "failed ResultNotJSON in a | failed StepFailed"},
 		"a step within a step":                  {"step('a', step, 'b', int)", "failed RuntimeError in a | failed StepFailed"},
+		"sys.exit(0) ends a step with null":     {"import sys\nasync def a(): sys.exit()\nreturn [step('a', sys.exit, 0), step('b', a)]", "completed [null,null]"},
+		"sys.exit(1) fails it":                  {"import sys\nstep('a', sys.exit, 1)", "failed SystemExit in a | failed StepFailed"},
 		"a wait outside of execute":             {"sleep(1)\ndef execute(user): pass", "failed RuntimeError"},
 		"an async step":                         {"async def a(): return 1\nreturn step('a', a)", "completed 1"},
 		"an async step in an async execute":     {"async def a(): return 1\nasync def execute(user):\n    return [step('a', a), sleep(1)]", "waiting sleep | completed [1,null]"},
@@ -162,6 +171,70 @@ func TestThreadsHaveSteps(t *testing.T) {
 				"    all = [pool.submit(step, 'a', lambda: [both.wait(), 1 / 0]), pool.submit(step, 'b', second)]\nreturn [f.exception().type for f in all]",
 			`failed ZeroDivisionError in a in b | completed ["ZeroDivisionError","KeyError"]`},
 	})
+}
+
+func TestAStepInAThreadOfAStepFailsTheOuterOne(t *testing.T) {
+	const head = "from concurrent.futures import ThreadPoolExecutor\nimport threading\ninner = lambda n: step(f'inner {n}', lambda: 1 / n)\n"
+	const failed = "failed ZeroDivisionError in outer | failed StepFailed"
+	tellSteps(t, map[string]stepStory{
+		"in a pool of the step": {head + "def outer():\n    with ThreadPoolExecutor() as pool: return list(pool.map(inner, [1, 0]))\nstep('outer', outer)", failed},
+		"in an older pool":      {head + "with ThreadPoolExecutor(1) as pool:\n    pool.submit(int).result()\n    step('outer', lambda: pool.submit(inner, 0).result())", failed},
+		"in threads of its own": {head + "from multiprocessing.pool import ThreadPool\nstep('outer', lambda: ThreadPool(1).map(inner, [0]))", failed},
+		"in an async step":      {head + "async def outer(): inner(0)\nasync def run(): step('outer', outer)\nreturn run()", failed},
+		"an error of Belfry":    {head + "step('outer', lambda: list(ThreadPoolExecutor(1).map(inner, range(1, 1001))))", "failed TooManySteps"},
+		"one that succeeds":     {head + "return step('outer', lambda: ThreadPoolExecutor().submit(inner, 2).result())", "completed 0.5"},
+		"a pool that a step has used before is outside of it": {
+			head + "with ThreadPoolExecutor(1) as pool:\n    step('outer', lambda: pool.submit(int).result())\n    pool.submit(inner, 0).result()",
+			"failed ZeroDivisionError in inner 0 | failed StepFailed"},
+	})
+}
+
+func TestAnItemNamesItsStep(t *testing.T) {
+	const mail = "mail = lambda: valstorm.schedule('mail', after='1d').id\n"
+	tellSteps(t, map[string]stepStory{
+		"each step has its own names": {mail + "step('a', mail)\nstep('a', mail)", "item a/mail false | item a#2/mail false | completed null"},
+		"so has the code outside":     {mail + "mail()\nstep('a', mail)", "item /mail false | item a/mail true | completed null"},
+		"a name twice in a step":      {mail + "step('a', lambda: [mail(), mail()])", "item a/mail false | failed ValueError in a | failed StepFailed"},
+		"in a thread of a step": {
+			mail + "from concurrent.futures import ThreadPoolExecutor\nwith ThreadPoolExecutor(1) as pool:\n    step('a', lambda: pool.submit(mail).result())\n    pool.submit(mail).result()",
+			"item a/mail false | item /mail false | completed null"},
+	})
+}
+
+func TestEachPythonHasTheSameOrderOfASet(t *testing.T) {
+	const code = "return step('a', list, set('abcdefghijklmnopqrstuvwxyz'))"
+	first, second := newLasting(t, openForSteps(t), code).finish(), newLasting(t, openForSteps(t), code).finish()
+	if first != second || !strings.HasPrefix(first, "completed") {
+		t.Errorf("one Python gives %s, and another %s", first, second)
+	}
+}
+
+func TestAnExecutorThatStopsBeginsNoStep(t *testing.T) {
+	r := openForSteps(t)
+	for name, c := range map[string]stepStory{
+		"it ends the step in progress": {"step('a', print, 'a')\nstep('b', print, 'b')", "a | handed_back | b | completed null"},
+		"no finally runs":              {"try:\n    step('a', int)\n    step('b', int)\nfinally:\n    print('released')", "handed_back | released | completed null"},
+		"nor an awaited one":           {"async def execute(user):\n    for n in 'ab': await valstorm.aio.step(n, print, n)", "a | handed_back | b | completed null"},
+		"a run may still end":          {"return step('a', int)", "completed 0"},
+		"or wait":                      {"step('a', int)\nsleep(1)", "waiting sleep"},
+		"steps within the step in progress go on": {
+			"from concurrent.futures import ThreadPoolExecutor as Pool\nreturn step('a', lambda: list(Pool(1).map(lambda n: step(n, int), 'bc')))", "completed [0,0]"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLasting(t, r, c.code)
+			l.stopping = make(chan struct{})
+			stop := sync.OnceFunc(func() { close(l.stopping) })
+			l.storing = func(context.Context) { stop() }
+			o, got := l.attempt(t.Context())
+			if o.Kind == wire.HandedBack {
+				l.stopping, l.storing = nil, nil
+				got += " | " + l.finish()
+			}
+			if got != c.want {
+				t.Errorf("got  %s\nwant %s", got, c.want)
+			}
+		})
+	}
 }
 
 func TestAWaitRunsNoFinally(t *testing.T) {
@@ -245,6 +318,15 @@ func TestSignalsAndCallsReachTheCode(t *testing.T) {
 		Name: "f", Kind: "call_each", Result: jsontext.Value(`[7,null]`), Error: &wire.Error{Type: "CallsFailed"}, Failures: []wire.CallFailure{{Index: 1, Type: "KeyError"}},
 	})
 	l.want(`completed [[7,null],[null,"KeyError"]]`)
+}
+
+func TestASignalEqualsItsName(t *testing.T) {
+	l := newLasting(t, openForSteps(t), "s, again = valstorm.wait_for('yes'), valstorm.wait_for('yes')\n"+
+		"return [all([s == 'yes', 'yes' == s, s != 'no', s in ['yes'], s in ('yes',), s in {'yes'}, 'yes' in {s}, s == s]), any([s != 'yes', s == 'no', s in {'no'}, s == None, s == again])]")
+	for _, name := range []string{"wait for yes", "wait for yes#2"} {
+		l.store(wire.Step{Name: name, Kind: "wait_for", Result: jsontext.Value(`{"name":"yes","data":null,"user":"ann","time":"2026-03-01T12:00:00.000Z"}`)})
+	}
+	l.want("completed [true,false]")
 }
 
 func TestResultsOfCallsAreNotHandedToAnotherList(t *testing.T) {

@@ -107,6 +107,8 @@ func (w *worker) run(ctx context.Context, spec *wire.RunSpec, steps *steps) (_ w
 	case err != nil:
 		o = w.crashed(err)
 		o.Steps = steps.failed()
+	case steps.toldToStop && answer.Done.Kind == wire.HandedBack:
+		o.Kind = wire.HandedBack
 	default:
 		w.explain(answer)
 		o = bounded(answer.Done)
@@ -223,10 +225,9 @@ func (w *worker) await(ctx context.Context, steps *steps) (response, error) {
 				}
 			}
 		case r.Begin != nil:
-			for name, text := range r.Begin.Inputs {
-				r.Begin.Inputs[name] = w.mask.errorText(text)
+			if err := w.beginStep(steps, r.Begin); err != nil {
+				return r, err
 			}
-			steps.begin(*r.Begin)
 		case r.Step != nil:
 			if err := w.storeStep(ctx, steps, r.Step); err != nil {
 				return r, err

@@ -31,7 +31,8 @@ const (
 	TimedOut  OutcomeKind = "timed_out" // Error is set
 	Canceled  OutcomeKind = "canceled"  // stopped by Cancel
 	Waiting   OutcomeKind = "waiting"   // the code waits in a step; Wait is set
-	// HandedBack means that the attempt never started, as it waited too long for a slot.
+	// HandedBack means that the attempt has waited too long for a slot, or that its executor stops and has ended it between
+	// two steps. No work was broken off.
 	HandedBack OutcomeKind = "handed_back"
 	// CodeMissing means that the executor lacks this version of the code. The attempt stays open.
 	CodeMissing OutcomeKind = "code_missing"

@@ -17,6 +17,7 @@ type RunSpec struct {
 	FirstScheduledFor time.Time      `json:"first_scheduled_for,omitzero"`
 	TimeZone          string         `json:"time_zone,omitzero"` // of the trigger; "" is UTC
 	Key               string         `json:"key,omitzero"`
+	Link              string         `json:"link,omitzero"`     // the URL of the run's page
 	Rule              string         `json:"rule,omitzero"`     // the name of the rule that made the item
 	AfterMS           int64          `json:"after_ms,omitzero"` // the delay of that rule
 	Count             int            `json:"count,omitzero"`    // for how many messages it stands; 0 is 1

@@ -16,8 +16,8 @@ const (
 // Item is an item that the code of a run schedules. Its fields are as the code wrote them: the leader
 // parses and checks them.
 type Item struct {
-	// Name identifies the item within its run: if any attempt of the run uses a name again, it
-	// means the same item.
+	// Name identifies the item within its Step: if any attempt of the run uses both again, they
+	// mean the same item.
 	Name     string         `json:"name"`
 	Function jsontext.Value `json:"function"` // an id, a name, or {"id"}
 	// Either At or After is set. At is a time. After is a duration, which begins when the leader
@@ -27,7 +27,14 @@ type Item struct {
 	Data  jsontext.Value `json:"data,omitzero"` // an object
 	Key   string         `json:"key,omitzero"`
 	Again string         `json:"again,omitzero"`
+	// Step is the name of the step that schedules it. It is "" outside of steps, and from executors up to the release d5bd543.
+	Step string `json:"step,omitzero"`
+	// AlsoOutside says that the attempt has scheduled an item of this Name outside of steps, too.
+	AlsoOutside bool `json:"also_outside,omitzero"`
 }
+
+// Identity is the same for two items of a run if they mean the same item.
+func (i Item) Identity() string { return i.Step + "\x00" + i.Name }
 
 // Schedule asks the leader to store an item that the run's code schedules, or a step that it has done. The executor repeats
 // it until the leader answers or the attempt ends.

@@ -15,11 +15,13 @@ import (
 )
 
 // ScheduleItem creates an item for the code of a run, as the run's user. The item's id derives
-// from the run and the item's name, so a repeated attempt creates no second item. The attempt
-// must be open on that executor and incarnation.
+// from the run, the step and the item's name, so a repeated attempt creates no second item. The
+// attempt must be open on that executor and incarnation.
 type ScheduleItem struct {
 	By
 	item        Create
+	step        string
+	alsoOutside bool
 	Run         string
 	Attempt     int
 	Executor    string
@@ -38,11 +40,13 @@ type ItemRequest struct {
 	Name, At, After string // one of At and After
 	Key, Again      string
 	Function, Data  []byte // JSON
+	Step            string // within which the name counts; "" outside of steps
+	AlsoOutside     bool   // the attempt has used the name outside of steps, too
 }
 
 // NewScheduleItem makes the command. The item gets its id when the command is decided.
 func NewScheduleItem(now eventlog.Time, by RunningAttempt, in ItemRequest) (ScheduleItem, error) {
-	c := ScheduleItem{Run: by.Run, Attempt: by.Attempt, Executor: by.Executor, Incarnation: by.Incarnation}
+	c := ScheduleItem{Run: by.Run, Attempt: by.Attempt, Executor: by.Executor, Incarnation: by.Incarnation, step: cut(in.Step, stepNameMax), alsoOutside: in.AlsoOutside}
 	c.By = By{Now: now, CauseIndex: -1}
 	switch {
 	case in.At == "" && in.After == "":
@@ -79,7 +83,7 @@ func (c ScheduleItem) decide(state *projection.State) ([]eventlog.Event, error) 
 	if job == nil || !openOn(job, c.Attempt, c.Executor, c.Incarnation) {
 		return nil, api.Errorf(api.IllegalTransition, "", "attempt %d of %s is not running on this executor", c.Attempt, show(c.Run))
 	}
-	c.item.ID = ScheduledID(c.Run, job.FirstClaimed, c.item.Name())
+	c.item.ID = c.ItemID(state, job)
 	if there := state.Job(c.item.ID); there != nil && there.Scheduled {
 		return nil, nil // an earlier attempt created it, or this one before
 	} else if there != nil { // a caller has created an item with this id
@@ -88,10 +92,32 @@ func (c ScheduleItem) decide(state *projection.State) ([]eventlog.Event, error) 
 	c.item.User = job.Live.Runner()
 	item := c.item.record.copy().(*itemDraft)
 	item.ScheduledBy, item.LedBy, c.item.record = c.Run, job.Live.LedBy, item
-	return Decide(state, c.item)
+	events, err := Decide(state, c.item)
+	for _, e := range events {
+		if created, ok := e.Data.(*eventlog.ItemCreated); ok {
+			created.ScheduledIn = c.step
+		}
+	}
+	return events, err
 }
 
-// ScheduledID is the id of the item that a run's code schedules under a name. It is the same in
+// ItemID is the id that the item has, or will get. job is the run that schedules it.
+func (c ScheduleItem) ItemID(state *projection.State, job *projection.Job) string {
+	ofRun := ScheduledID(c.Run, job.FirstClaimed, c.item.Name())
+	if c.step == "" {
+		return ofRun
+	}
+	ofStep := ScheduledID(c.Run, job.FirstClaimed, c.step+"\x00"+c.item.Name()) // no name has this character
+	// Up to the release d5bd543, items of steps had ids without the step. Such an item that is younger than the last stored
+	// step comes from an earlier try of this one.
+	old := state.Job(ofRun)
+	if old != nil && old.Scheduled && old.Created > job.Progress().Last && !c.alsoOutside && state.Job(ofStep) == nil {
+		return ofRun
+	}
+	return ofStep
+}
+
+// ScheduledID is the id of the item that a run's code schedules under a name, outside of steps. It is the same in
 // each attempt, and falls into the run's partition. It sorts by the time when the run was first
 // claimed.
 func ScheduledID(run string, claimed eventlog.Time, name string) string {

@@ -19,6 +19,9 @@ import (
 // executor is the name and the incarnation of the only one.
 const executor = "rehearsal"
 
+// site begins the link of a run, which has no page. The domain is reserved for examples.
+const site = "https://belfry.example"
+
 // outputMax bounds the lines that the timeline keeps of each step, and of the code between two steps.
 const outputMax = 1000
 
@@ -100,7 +103,7 @@ func broken(ctx context.Context, outcome wire.Outcome) error {
 func (a *attempt) spec(f *projection.Function) (wire.RunSpec, error) {
 	state := a.play.state
 	spec, err := scheduler.SpecOf(state, a.job, f, state.UserByRef(a.job.Runner, true), new(eventlog.JournalOf(a.run.life)))
-	spec.Code, spec.Rehearsal = f.Code, wire.RehearsalReal
+	spec.Code, spec.Rehearsal, spec.Link = f.Code, wire.RehearsalReal, site+"/runs/"+spec.Run
 	return spec, err
 }
 
@@ -119,15 +122,13 @@ func (a *attempt) store(_ context.Context, step wire.Step) (wire.ScheduleAnswer,
 // schedule checks an item and shows it. It does not store it, so its function need not be in the script.
 func (a *attempt) schedule(_ context.Context, item wire.Item) (wire.ScheduleAnswer, error) {
 	p := a.play
-	if answer, again := a.run.items[item.Name]; again {
+	if answer, again := a.run.items[item.Identity()]; again {
 		return answer, nil
 	}
 	if len(a.run.items) >= wire.ScheduleMax {
 		return refusal(api.Errorf(api.TooLarge, "", "a run may schedule %d items: schedule one that schedules the rest", wire.ScheduleMax)), nil
 	}
-	_, err := command.NewScheduleItem(p.now, a.open, command.ItemRequest{
-		Name: item.Name, At: item.At, After: item.After, Key: item.Key, Again: item.Again, Function: item.Function, Data: item.Data,
-	})
+	c, err := command.NewScheduleItem(p.now, a.open, scheduler.ItemOf(item))
 	if err != nil {
 		return refusal(err), nil
 	}
@@ -137,8 +138,8 @@ func (a *attempt) schedule(_ context.Context, item wire.Item) (wire.ScheduleAnsw
 	}
 	a.takeOutput(wire.Step{})
 	p.tell(a.run, Entry{What: Scheduled, Name: item.Name, Until: new(p.report.since(due)), Result: item.Data})
-	a.run.items[item.Name] = wire.ScheduleAnswer{ID: command.ScheduledID(a.run.id, a.job.FirstClaimed, item.Name), RunDateTime: due.String()}
-	return a.run.items[item.Name], nil
+	a.run.items[item.Identity()] = wire.ScheduleAnswer{ID: c.ItemID(p.state, a.job), RunDateTime: due.String()}
+	return a.run.items[item.Identity()], nil
 }
 
 func refusal(err error) wire.ScheduleAnswer {

@@ -45,7 +45,7 @@ type run struct {
 	// spec is that of its last attempt, with all steps that had ended by that attempt's end.
 	spec   wire.RunSpec
 	inputs map[string]map[string]string   // of its steps, by name
-	items  map[string]wire.ScheduleAnswer // that it has scheduled, by name
+	items  map[string]wire.ScheduleAnswer // that it has scheduled, by wire.Item.Identity
 	result jsontext.Value                 // nil unless it has completed
 }
 

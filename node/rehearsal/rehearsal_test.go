@@ -52,6 +52,15 @@ func TestVerdicts(t *testing.T) {
 		{name: "objects that each process has anew do not count", lines: []string{"thing = object()", `step("a", int)`, `step("b", bool, thing)`}, want: `^passed: \[\]`},
 		{name: "an item is the same in both plays", lines: []string{`step("a", int)`, `return valstorm.schedule("other", after="1d").id`}, want: `^passed: \[\]`},
 		{
+			name: "each step has items of its own", want: `^passed: \[\]`,
+			lines: []string{`mail = lambda: valstorm.schedule("mail", after="1d").id`, `ann = step("ann", mail)`, "sleep(1)", `assert len({ann, step("bob", mail), mail()}) == 3`},
+		},
+		{name: "a run has a link", lines: []string{`assert valstorm.run.link.endswith("/runs/" + valstorm.run.id)`}, want: `^passed: \[\]`},
+		{
+			name: "awaited steps may come in any order", want: `^passed: \[\]`,
+			lines: []string{"import asyncio", "async def run():", `    all = await asyncio.gather(*(valstorm.aio.step(f"t{n}", asyncio.sleep, n / 100, n) for n in (2, 1, 0)))`, `    await valstorm.aio.sleep(1)`, `    return await valstorm.aio.step("sum", sum, all)`, "return run()"},
+		},
+		{
 			name: "a step that changes a variable sends the code another way", lines: []string{"done = []", `step("a", done.append, 1)`, `step("b" if done else "c", int)`},
 			want: `^differs: if the run is stopped after the step "a", it comes to "c", and in one go it came to "b"`,
 		},

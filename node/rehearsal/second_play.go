@@ -56,7 +56,7 @@ func (p secondPlay) goOn(ctx context.Context, r *run, n int) (reached []wire.Ste
 			return stop, nil // it ends the attempt as a crash does
 		},
 		Schedule: func(_ context.Context, item wire.Item) (wire.ScheduleAnswer, error) {
-			return cmp.Or(r.items[item.Name], stop), nil
+			return cmp.Or(r.items[item.Identity()], stop), nil
 		},
 	})
 	if outcome.Wait != nil {

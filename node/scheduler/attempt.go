@@ -195,6 +195,7 @@ func (t *attempts) publish(e *executor, a *attempt, withCode bool) {
 		t.cfg.Logger.Error("a run cannot start, as its user's record cannot be written: please report this", "user", a.user.ID, "error", err)
 		return
 	}
+	spec.Link = t.cfg.Site + "/runs/" + a.run
 	run := wire.Run{
 		Stream: t.cfg.Stream, Incarnation: a.executor.incarnation, Partition: a.partition, Epoch: t.executors.epoch(),
 		ClaimSeq: a.claimSeq, OldestOpen: e.oldestOpen(a), RunSpec: spec,

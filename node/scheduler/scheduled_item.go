@@ -60,22 +60,27 @@ func (q *questions) ask(executor string, ask wire.Schedule) {
 	})
 }
 
+// ItemOf is an item of an executor as command.NewScheduleItem takes it.
+func ItemOf(i wire.Item) command.ItemRequest {
+	return command.ItemRequest{
+		Name: i.Name, At: i.At, After: i.After, Key: i.Key, Again: i.Again, Function: i.Function, Data: i.Data, Step: i.Step, AlsoOutside: i.AlsoOutside,
+	}
+}
+
 // answer creates the item. If the run is full, because it has scheduled as many items as it
 // may, it only looks whether the item exists. It returns false if there is no final answer: the
 // executor asks again, perhaps the next leader.
 func (q *questions) answer(ctx context.Context, executor string, ask wire.Schedule, full bool, reply *wire.Scheduled) bool {
 	c, failed := command.NewScheduleItem(q.decider.now(), command.RunningAttempt{
 		Run: ask.Run, Attempt: ask.Attempt, Executor: executor, Incarnation: ask.Incarnation,
-	}, command.ItemRequest{
-		Name: ask.Item.Name, At: ask.Item.At, After: ask.Item.After, Key: ask.Item.Key, Again: ask.Item.Again, Function: ask.Item.Function, Data: ask.Item.Data,
-	})
+	}, ItemOf(ask.Item))
 	request := Request{View: func(state *projection.State) {
 		reply.Epoch = state.Cluster().Leader.Seq
 		run := state.Run(ask.Run)
 		if run == nil || failed != nil {
 			return
 		}
-		job := state.Job(command.ScheduledID(ask.Run, run.FirstClaimed, ask.Item.Name))
+		job := state.Job(c.ItemID(state, run))
 		if job == nil && !full {
 			job = state.ByKey(ask.Item.Key, projection.Queued) // it stands for the new item, or the command has failed
 		}

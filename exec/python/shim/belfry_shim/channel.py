@@ -7,8 +7,8 @@
                        {"loaded": when the code of the function was loaded, in nanoseconds}
                        {"stream": "stdout", "stderr" or "log", "log": text}
                        1, 2 or 3, and the text of a whole line: the same for stdout, stderr and log, but cheaper
-                       {"schedule": {"name", "function", "at" or "after", "data"}}, answered by "scheduled"
-                       {"begin": {"name", "thread"}}      a step is in progress
+                       {"schedule": {"name", "function", "at" or "after", "data", "step"}}, answered by "scheduled"
+                       {"begin": {"name", "thread"}}      a step begins; answered by "scheduled", with "stopping"
                        {"step": {"name", "result"}}       it is done; answered by "scheduled", with "step" and "deadline"
                        {"live": true}                     the stored steps are passed, so output counts again
                        {"checked": {"error": null or {"message", "line", "column"}}}

@@ -59,13 +59,3 @@ class Function:
 def _does_nothing(execute):
     code = getattr(execute, "__code__", None)
     return code is not None and (code.co_code, code.co_consts) == (_nothing.__code__.co_code, _nothing.__code__.co_consts)
-
-
-def finish(value):
-    """Awaits a value in a new event loop, and returns the result."""
-    import asyncio
-
-    async def main():
-        return await value
-
-    return asyncio.run(main())

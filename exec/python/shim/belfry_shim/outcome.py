@@ -96,6 +96,11 @@ def describe(error, filename, hints):
     }
 
 
+def exits_well(error):
+    """Whether the error comes from sys.exit() or sys.exit(0), which mean success."""
+    return isinstance(error, SystemExit) and (error.code is None or isinstance(error.code, int) and error.code == 0)
+
+
 def captured(error):
     """Returns the last line that a failed program has written to standard error, if subprocess has captured it. A very
     long line becomes "", as cutting it could cut a secret, which would then not be masked."""

@@ -14,7 +14,6 @@ Each message is one packet of the socket, as JSON. n is the number of a worker.
 A fork request comes with four file descriptors for the worker: requests, responses, stdout, stderr.
 """
 
-import asyncio  # noqa: F401  so that workers with async code start faster
 import gc
 import json
 import os

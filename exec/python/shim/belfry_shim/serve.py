@@ -1,5 +1,6 @@
 """A worker: serves one request after the other, until the runtime closes the channel."""
 
+import asyncio
 import os
 import signal
 import sys
@@ -17,7 +18,7 @@ from belfry_shim import limits, outcome
 from belfry_shim.capture import Capture, NoInput
 from belfry_shim.channel import Channel
 from belfry_shim.check import check, missing
-from belfry_shim.function import Function, finish
+from belfry_shim.function import Function
 from belfry_shim.imported import Imported, now
 from belfry_shim.restore import Process, threads
 from belfry_shim.service_signals import ServiceSignals
@@ -88,7 +89,7 @@ class Worker:
             self.process.disarm()
             # After a half loaded module, or without memory, the process cannot serve another run.
             warm = self.execute is not None and not isinstance(error, MemoryError)
-            if exits_well(error) and not self.returned:
+            if outcome.exits_well(error) and not self.returned:
                 result = b"null"
             else:
                 done, captured = self.failure(error, self.returned or isinstance(error, StepFailed)), outcome.captured(error)
@@ -152,7 +153,7 @@ class Worker:
             self.capture.warn("execute does nothing: code outside of it runs once for each process, not once for each run; put it inside execute")
         value = copy_context().run(self.execute, user, **data)
         if hasattr(value, "__await__"):
-            value = finish(value)
+            value = asyncio.run(self.steps.execute(value))
         self.process.disarm()
         self.returned = True
         return outcome.encode(value)
@@ -182,7 +183,7 @@ class Worker:
         return self.question(schedule=item, raw=data)
 
     def question(self, **message):
-        """Sends a question to the leader, and returns the answer."""
+        """Sends a question to the runtime or the leader, and returns the answer."""
         with self.asking:
             if not self.running:
                 raise RuntimeError("only a run that is under way can schedule")
@@ -195,11 +196,6 @@ class Worker:
                 os._exit(0)
             self.unanswered = False
             return answer["scheduled"]
-
-
-def exits_well(error):
-    """Whether the error comes from sys.exit() or sys.exit(0), which mean success."""
-    return isinstance(error, SystemExit) and (error.code is None or isinstance(error.code, int) and error.code == 0)
 
 
 def children_left():
@@ -222,5 +218,6 @@ def main(requests, responses, why, hints):
     for number in STOPS:
         signal.signal(number, worker.told)
     valstorm._scheduler._ask = worker.ask
+    valstorm._scheduler._step = worker.steps.step_name
     valstorm._steps._steps = worker.steps
     worker.serve()

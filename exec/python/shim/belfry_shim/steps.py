@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import os
 import sys
 import threading
@@ -10,12 +11,13 @@ from valstorm._stop import Canceled
 
 from belfry_shim import channel, outcome
 from belfry_shim.enclosed import enclosed
-from belfry_shim.function import finish
 from belfry_shim.inputs import inputs
+from belfry_shim.loops import Loops
+from belfry_shim.within import follow_threads, within
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from typing import Any, Callable, NoReturn
+    from typing import Any, Awaitable, Callable, NoReturn
 
     from belfry_shim.serve import Worker
 
@@ -23,10 +25,11 @@ if TYPE_CHECKING:
 
 STEPS_MAX = 1000  # the node has the same limits
 CALLS = outcome.Value("calls", 480 << 10, TypeError, ValueError, "pass ids, and let the function read the rest")
+HANDED_BACK = {"kind": "handed_back"}  # the end of an attempt whose executor is being stopped
 
 
 class Leave(BaseException):
-    """Unwinds code that cannot notice it, so that the process stays warm."""
+    """The attempt has its ending. Only code that cannot notice it gets this, so that the process stays warm."""
 
 
 class Attempt:
@@ -39,12 +42,40 @@ class Attempt:
         self.muted = bool(stored)
         self.now: str = spec["scheduled_for"]
         self.names: set[str] = set()
-        self.working: set[int] = set()  # the threads that are within a step
+        self.working: set[Work] = set()
         self.ending: Message | None = None
+        self.loops = Loops()
 
     def next_stored(self) -> Message | None:
         """The step of the main thread that comes next."""
         return next((step for step in self.stored.values() if not step.get("thread")), None)
+
+    def outer(self) -> Work | None:
+        """The step in progress within which the caller runs."""
+        work = within.get()
+        return work if work in self.working else None
+
+
+class Work:
+    """A step that is stored already, or in progress. Then "with" encloses its function, and stores `value`."""
+
+    def __init__(self, steps: Steps, attempt: Attempt, name: str, main: bool, stored: Message | None) -> None:
+        self.steps, self.attempt, self.name, self.stored = steps, attempt, name, stored or {}
+        self.fields: Message = {"name": name, "thread": not main}
+        self.thread = threading.get_ident()
+        self.outer = within.get()
+        self.ended: asyncio.Event | None = None  # of a step that is awaited
+        self.value: Any = None
+
+    def __enter__(self) -> None:
+        within.set(self)
+
+    def __exit__(self, _: object, error: BaseException | None, __: object) -> bool:
+        within.set(self.outer)
+        try:
+            return self.steps.finish(self, error)
+        finally:
+            self.steps.idle(self)
 
 
 class Steps:
@@ -54,55 +85,78 @@ class Steps:
         self.worker = worker
         self.lock = threading.Condition()
         self.attempt: Attempt | None = None  # None until the code uses steps
+        self.task: asyncio.Task[Any] | None = None  # that of an async execute
+
+    async def execute(self, value: Awaitable[Any]) -> Any:
+        """Awaits what execute has returned."""
+        self.task = asyncio.current_task()
+        return await value
+
+    def step_name(self) -> str:
+        """The name of the step within which the caller runs, or ""."""
+        work = within.get()
+        return work.name if work else ""
 
     def now(self) -> str:
         return self._begin().now
 
     def work(self, name: str, function: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Message:
         """Returns the step as it is stored. If it is not stored yet, it does it first."""
-        attempt, thread = self._begin(), not _in_main_thread()
-        name, stored = self._find(attempt, name, "step")
-        if stored:
-            return stored
-        step: Message = {"name": name, "thread": thread}
-        rehearsal = self.worker.spec.get("rehearsal")
-        with self.lock:
-            attempt.working.add(threading.get_ident())
+        attempt = self._begin()
         try:
-            self.worker.channel.send(begin={**step, "inputs": inputs(function, args, kwargs)} if rehearsal else step)
-            result = b"null" if rehearsal == "dry" else self._try(attempt, step, lambda: function(*args, **kwargs))
-            flush()
-            answer = self.worker.question(step=step, raw=(b"result", result))
-        finally:
-            self._idle(attempt)
-        if "error" in answer:
-            self._fail(attempt, "StepRefused", answer["error"]["message"])
-        ended: Message = answer["step"]
-        self.worker.spec["deadline"] = answer.get("deadline")
-        if "error" not in ended:
-            ended["result"] = channel.decode(result.decode())
-        if not thread:
-            attempt.now = ended["finished"]
-        return ended
+            work, do = self._start(attempt, name, _in_main_thread(), function, args, kwargs)
+            if not work.stored:
+                with work:
+                    value = do()
+                    work.value = attempt.loops.finish(value) if hasattr(value, "__await__") else value
+            return work.stored
+        except Leave:
+            self._leave(attempt)
+
+    async def work_in_task(self, name: str, function: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Message:
+        """As work. Steps of other tasks than that of execute come in any order, as those of threads do."""
+        attempt = self._begin()
+        try:
+            work, do = self._start(attempt, name, asyncio.current_task() is self.task, function, args, kwargs)
+            if not work.stored:
+                with work:
+                    work.ended, value = asyncio.Event(), do()
+                    work.value = await value if hasattr(value, "__await__") else value
+            return work.stored
+        except Leave:
+            await _other_tasks(attempt)
+            self._leave(attempt)
+
+    async def before_wait(self) -> None:
+        """Lets the steps of other tasks end: a wait would break them off."""
+        attempt = self._begin()
+        if asyncio.current_task() is not self.task:
+            raise RuntimeError("only the task of an async execute can wait: await it there, or use call_each")
+        if not attempt.outer():  # else the wait is refused
+            await _other_tasks(attempt)
 
     def wait(self, name: str, wait: Message) -> Message:
         """Returns the step as it is stored. If it is not stored yet, it ends the attempt."""
         attempt = self._begin()
         if not _in_main_thread():
             raise RuntimeError("only the main thread can wait: call %s there" % wait["kind"])
-        name, stored = self._find(attempt, name, wait["kind"])
-        if stored:
+        try:
+            wait["name"], stored = self._find(attempt, name, wait["kind"], True)
+            if not stored:
+                self._end(attempt, {"wait": channel.decode(outcome.encode(wait, CALLS).decode())})  # as it is now
             results = stored.get("result")
             if stored["kind"] == "call_each" and results is not None and len(results) != len(wait["calls"]):
                 now = "gives it %d data in place of %d" % (len(wait["calls"]), len(results))
                 self._fail(attempt, "ReplayDiffers", _differs(stored, now))
             return stored
-        wait["name"] = name
-        self._leave(attempt, {"wait": channel.decode(outcome.encode(wait, CALLS).decode())})  # as it is now
+        except Leave:
+            self._leave(attempt)
 
     def end(self, returned: bool) -> Message | None:
         """Forgets the attempt. Returns how it ends, if that is not by the code's own result or exception."""
-        attempt, self.attempt = self.attempt, None
+        if self.attempt is not None:
+            self.attempt.loops.close()
+        attempt, self.attempt, self.task = self.attempt, None, None
         if attempt is None and returned and "steps" in self.worker.spec:
             attempt = Attempt(self.worker.spec)
         if attempt is None:
@@ -117,15 +171,16 @@ class Steps:
         with self.lock:
             if self.attempt is None:
                 self.attempt = Attempt(self.worker.spec)
+                follow_threads()
             return self.attempt
 
-    def _find(self, attempt: Attempt, name: str, kind: str) -> tuple[str, Message | None]:
-        """Returns the name that a step has in this run, and the step if it is stored."""
-        main = _in_main_thread()
-        if threading.get_ident() in attempt.working:
+    def _find(self, attempt: Attempt, name: str, kind: str, main: bool) -> tuple[str, Message | None]:
+        """Returns the name that a step has in this run, and the step if it is stored. Only main steps have an order."""
+        outer = attempt.outer()
+        if outer and outer.thread == threading.get_ident():
             raise RuntimeError("a step cannot have steps or waits within it: call %s outside of it" % kind)
-        if attempt.ending is not None:
-            self._leave(attempt, attempt.ending)
+        if attempt.ending is not None and not outer:
+            raise Leave
         with self.lock:
             name = _unique(attempt.names, name, main)
             stored, expected = attempt.stored.get(name), attempt.next_stored()
@@ -145,41 +200,89 @@ class Steps:
             attempt.now = stored["finished"]
         return name, stored
 
-    def _try(self, attempt: Attempt, step: Message, do: Callable[[], Any]) -> bytes:
-        """Returns the result of a step as JSON. If it fails, the attempt ends: the leader decides on another try."""
-        done = False
-        try:
-            value = do()
-            if hasattr(value, "__await__"):
-                value = _awaited(value)
-            done = True
-            result: bytes = outcome.encode(value)
-            return result
-        except Canceled:
-            raise
-        except BaseException as error:
-            failure = self.worker.failure(error, final=done)
-        with self.lock:
-            first = attempt.ending = attempt.ending or {**failure, "steps": []}
-            if "steps" in first and (failure["final"] or not first["final"]):  # else it keeps its tries
-                first["steps"].append({**step, "error": {**failure["error"], "traceback": ""}})
-        self._idle(attempt)
-        self._leave(attempt, first)
+    def _start(
+        self, attempt: Attempt, name: str, main: bool, function: Callable[..., Any], args: Any, kwargs: Any
+    ) -> tuple[Work, Callable[[], Any]]:
+        """Begins a step, unless it is stored. Returns it, and what it has to call."""
+        name, stored = self._find(attempt, name, "step", main)
+        work, rehearsal = Work(self, attempt, name, main, stored), self.worker.spec.get("rehearsal")
+        if not stored:
+            begin = {**work.fields, "inputs": inputs(function, args, kwargs)} if rehearsal else work.fields
+            with self.lock:
+                attempt.working.add(work)
+            try:
+                if self.worker.question(begin=begin).get("stopping") and not attempt.outer():
+                    self._end(attempt, dict(HANDED_BACK))
+            except BaseException:
+                self.idle(work)
+                raise
+        return work, lambda: None if rehearsal == "dry" else function(*args, **kwargs)
 
-    def _idle(self, attempt: Attempt) -> None:
+    def finish(self, work: Work, error: BaseException | None) -> bool:
+        """Stores the result of a step. If it has failed, the attempt ends: the leader decides on another try. Returns
+        False if the error must reach the code."""
+        done = error is None or outcome.exits_well(error)
+        if done:
+            try:
+                result = outcome.encode(work.value)
+            except BaseException as flaw:
+                error = flaw
+            else:
+                self._store(work, result)
+                return True
+        attempt, over = work.attempt, self.worker.stop or self.task and self.task.done()
+        if isinstance(error, Canceled) or isinstance(error, asyncio.CancelledError) and over or attempt.outer():
+            if done and error:
+                raise error
+            return False  # an outer step waits for this one, and fails in its place
+        failure = self.worker.failure(error, final=done)
         with self.lock:
-            attempt.working.discard(threading.get_ident())
+            if attempt.ending is None or attempt.ending == HANDED_BACK:
+                attempt.ending = {**failure, "steps": []}
+            first = attempt.ending
+            if "steps" in first and (failure["final"] or not first["final"]):  # else it keeps its tries
+                first["steps"].append({**work.fields, "error": {**failure["error"], "traceback": ""}})
+        raise Leave
+
+    def _store(self, work: Work, result: bytes) -> None:
+        flush()
+        answer = self.worker.question(step=work.fields, raw=(b"result", result))
+        if "error" in answer:
+            self._fail(work.attempt, "StepRefused", answer["error"]["message"])
+        work.stored = answer["step"]
+        self.worker.spec["deadline"] = answer.get("deadline")
+        if "error" not in work.stored:
+            work.stored["result"] = channel.decode(result.decode())
+        if not work.fields["thread"]:
+            work.attempt.now = work.stored["finished"]
+
+    def idle(self, work: Work) -> None:
+        with self.lock:
+            work.attempt.working.discard(work)
             self.lock.notify_all()
+        if work.ended:
+            work.ended.set()
 
     def _fail(self, attempt: Attempt, kind: str, message: str) -> NoReturn:
-        self._leave(attempt, _final(kind, message))
+        self._end(attempt, _final(kind, message))
 
-    def _leave(self, attempt: Attempt, ending: Message) -> NoReturn:
+    def _end(self, attempt: Attempt, ending: Message) -> NoReturn:
+        with self.lock:
+            attempt.ending = attempt.ending or ending
+        raise Leave
+
+    def _leave(self, attempt: Attempt) -> NoReturn:
         """Ends the attempt as a crash does: no finally, except or with of the code runs. Steps of other threads may
         end first, or else they would run again."""
         self.worker.calling = False
         with self.lock:
-            attempt.ending = attempt.ending or ending
+            # Steps of this thread, and those around the caller, cannot end while it waits here.
+            attempt.working -= {work for work in attempt.working if work.thread == threading.get_ident()}
+            outer = within.get()
+            while outer:
+                attempt.working.discard(outer)
+                outer = outer.outer
+            self.lock.notify_all()
             self.lock.wait_for(lambda: not attempt.working)
             if enclosed() or threading.active_count() > 1:
                 try:
@@ -197,19 +300,11 @@ def flush() -> None:
             pass
 
 
-def _awaited(value: Any) -> Any:
-    """Awaits what the function of a step has returned. Within an async execute, this thread's event loop stands still
-    until the step returns, so another thread does that."""
-    import asyncio
-
-    if asyncio._get_running_loop() is None:
-        return finish(value)
-    from concurrent.futures import ThreadPoolExecutor
-
-    pool = ThreadPoolExecutor(1)  # no "with": after a timeout it would wait for the step
-    result = pool.submit(finish, value).result()
-    pool.shutdown()
-    return result
+async def _other_tasks(attempt: Attempt) -> None:
+    """Returns when no task of this thread has a step in progress."""
+    thread = threading.get_ident()
+    while ends := [work.ended for work in attempt.working.copy() if work.ended and work.thread == thread]:
+        await ends[0].wait()
 
 
 def _in_main_thread() -> bool:
@@ -218,7 +313,7 @@ def _in_main_thread() -> bool:
 
 def _unique(names: set[str], name: str, main: bool) -> str:
     if name in names and not main:
-        raise ValueError('there is a step "%s" already: in threads, give each step a name of its own' % name)
+        raise ValueError('there is a step "%s" already: in threads and tasks, give each step a name of its own' % name)
     free, number = name, 1
     while free in names:
         number += 1

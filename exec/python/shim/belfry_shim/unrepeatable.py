@@ -1,4 +1,5 @@
-"""Finds clocks and random numbers outside of steps, without executing the code. In doubt it says nothing."""
+"""Finds clocks and random numbers outside of steps, and a wrong or missing await. It executes nothing of the code, and
+in doubt it says nothing."""
 
 from __future__ import annotations
 
@@ -11,7 +12,9 @@ if TYPE_CHECKING:
 WARNINGS_MAX = 5  # they become one note
 LONG_SLEEP = 60  # seconds
 
-STEPS = {"valstorm." + name for name in ("step", "sleep", "wait_for", "call", "call_each")}
+CALLS = ("step", "sleep", "wait_for", "call", "call_each")
+STEPS = {module + name for module in ("valstorm.", "valstorm.aio.") for name in CALLS}
+NOT_AWAITED = {"valstorm." + name for name in (*CALLS, "now", "schedule")}
 CLOCKS = {
     "time.time", "time.time_ns", "datetime.date.today",
     "datetime.datetime.now", "datetime.datetime.utcnow", "datetime.datetime.today",
@@ -24,16 +27,16 @@ FUNCTIONS = (ast.FunctionDef, ast.AsyncFunctionDef)
 
 
 def unrepeatable(code: str) -> list[str]:
-    """Returns warnings about valid code, in the order of its lines. Code without steps gets none."""
+    """Returns warnings about valid code, in the order of its lines. Code without steps may read clocks."""
     if "valstorm" not in code:
         return []
     tree = ast.parse(code.removeprefix("\ufeff"))
     imported = _imported(tree)
     names = {node: _name(node.func, imported) for node in ast.walk(tree) if isinstance(node, ast.Call)}
+    found = set(_awaits(tree, names))
     if STEPS.isdisjoint(names.values()):
-        return []
+        return _lines(found)
     seeded = "random.seed" in names.values()
-    found = set()
     for call in _outside_of_steps(tree, names):
         name, advice = names[call], ""
         if name in CLOCKS or name in CLOCKS_WITHOUT_ARGUMENTS and not call.args:
@@ -47,6 +50,20 @@ def unrepeatable(code: str) -> list[str]:
         if name == "time.sleep" and call.args and _number(call.args[0]) >= LONG_SLEEP:
             found.add((call.lineno, "time.sleep() keeps a process, and counts for the timeout: "
                                     "use valstorm.sleep() outside of steps"))
+    return _lines(found)
+
+
+def _awaits(tree: ast.Module, names: dict[ast.Call, str]) -> Iterator[tuple[int, str]]:
+    for node in ast.walk(tree):
+        if isinstance(node, (ast.Await, ast.Expr)) and isinstance(node.value, ast.Call):
+            name = names[node.value]
+            if isinstance(node, ast.Await) and name in NOT_AWAITED:
+                yield node.lineno, "%s() cannot be awaited: write await %s()" % (name, name.replace(".", ".aio."))
+            elif isinstance(node, ast.Expr) and name.startswith("valstorm.aio."):
+                yield node.lineno, "%s() does nothing without await: write await before it" % name
+
+
+def _lines(found: set[tuple[int, str]]) -> list[str]:
     warnings = ["line %d: %s" % warning for warning in sorted(found)]
     if len(warnings) > WARNINGS_MAX:
         warnings[WARNINGS_MAX:] = ["and %d more" % (len(warnings) - WARNINGS_MAX)]
@@ -64,8 +81,8 @@ def _imported(tree: ast.Module) -> dict[str, str]:
         elif isinstance(node, ast.ImportFrom):
             for alias in node.names:
                 names[alias.asname or alias.name] = "%s.%s" % (node.module, alias.name)
-                if (node.module, alias.name) == ("valstorm", "*"):
-                    names.update({step.partition(".")[2]: step for step in STEPS})
+                if node.module in ("valstorm", "valstorm.aio") and alias.name == "*":
+                    names.update({name: "%s.%s" % (node.module, name) for name in CALLS})
     return names
 
 

@@ -5,8 +5,10 @@
     from valstorm import schedule     # schedules a run of a function
     from valstorm import Retry, Fail  # raise Retry to try again later, Fail to give up
     from valstorm import step, sleep, wait_for, call, call_each, now  # work that lasts
+    from valstorm import aio          # the same calls for await
 """
 
+from valstorm import aio  # noqa: F401
 from valstorm._retry import Fail, Retry  # noqa: F401
 from valstorm._run import Run as _Run
 from valstorm._schedule import Scheduled, Scheduler as _Scheduler, ScheduleRefused  # noqa: F401

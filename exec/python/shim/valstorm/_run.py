@@ -71,6 +71,11 @@ class Run:
         return self._spec.get("key")
 
     @property
+    def link(self) -> "str | None":
+        """The URL of the run's page, as for a mail that asks for an approval. None if the node is too old to send it."""
+        return self._spec.get("link")
+
+    @property
     def rule(self) -> "str | None":
         """The name of the rule that has made the item, or None."""
         return self._spec.get("rule")

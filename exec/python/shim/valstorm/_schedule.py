@@ -50,8 +50,9 @@ class Scheduler:
 
     def __init__(self):
         self._ask = None  # a function that sends an item and its data, and returns the answer
+        self._step = str  # a function that returns the name of the caller's step, or ""
         self._run = None  # id and attempt of the run that _names belongs to
-        self._names = {}  # names of its items: True if the code gave the name, False if it is the function's
+        self._names = {}  # by step and name of its items: True if the code gave the name, False if it is the function's
 
     def schedule(self, function, *, at=None, after=None, data=None, name=None, key=None, again=None):
         """Schedules one run of a function, with the user of this run. Returns when the item is stored.
@@ -63,9 +64,9 @@ class Scheduler:
         after: a timedelta, seconds, or a duration such as "90s", "1h30m" or "3d".
         Give either at or after. If the time has passed, the run is due at once.
         data: a dict of JSON, the keyword arguments of the run.
-        name: the name of the item. Defaults to the key, or else the name of the function. Within a run, a name
-        stands for one item. If the run schedules it again, for example in its next attempt, the stored
-        item stays as it is.
+        name: the name of the item. Defaults to the key, or else the name of the function. Within a step, a name
+        stands for one item, and so it does outside of steps. If the code schedules it again, for example in its
+        next attempt, the stored item stays as it is.
         key: your own name for the item, such as "lead/42/follow-up". No other open item has it.
         again: what happens while one has it: "refuse" (the default) unless it has the same content, "keep"
         that one, or "replace" it.
@@ -93,12 +94,15 @@ class Scheduler:
             name = shown
         elif not isinstance(name, str):
             raise TypeError("name must be a string, not %s" % type(name).__name__)
-        names = self._of_this_run()
-        if name in names and not (given and names[name]):
-            raise ValueError("this run has scheduled %r before: give each item a name of its own" % name)
+        names, step = self._of_this_run(), self._step()
+        if (step, name) in names and not (given and names[step, name]):
+            who = "step" if step else "run"
+            raise ValueError("this %s has scheduled %r before: give each item a name of its own" % (who, name))
         if isinstance(function, dict):
             function = {"id": shown}
         item = {"name": name, "function": function, "key": key or "", "again": again or ""}
+        if step:
+            item.update(step=step, also_outside=("", name) in names)
         if at is not None:
             item["at"] = _time(at)
         else:
@@ -109,7 +113,7 @@ class Scheduler:
         error = answer.get("error")
         if error:
             raise ScheduleRefused(error["code"], error["message"], error.get("field", ""))
-        names[name] = given
+        names[step, name] = given
         return Scheduled(answer["id"], name, answer["run_date_time"])
 
     def _of_this_run(self):

@@ -57,7 +57,7 @@ class CallsFailed(StepFailed):
 
 class Signal:
     """A signal that a run has taken: its `name`, its `data`, the id of the `user` who sent it, and the `time` of that.
-    It is always true, also without data."""
+    It is always true, also without data. It equals its name: `signal == "approved"`."""
 
     __slots__ = ("name", "data", "user", "time")
 
@@ -66,6 +66,14 @@ class Signal:
         self.data = data
         self.user = user
         self.time = time
+
+    def __eq__(self, other: object) -> bool:
+        if not isinstance(other, str):
+            return NotImplemented  # so the approvals of two people stay two
+        return self.name == other
+
+    def __hash__(self) -> int:
+        return hash(self.name)
 
     def __repr__(self) -> str:
         return "Signal(name=%r, data=%r, user=%r)" % (self.name, self.data, self.user)
@@ -79,9 +87,8 @@ def step(name: str, function: Callable[..., Any], /, *args: Any, **kwargs: Any) 
     If it raises, times out or crashes, it is tried again as the function's `retry` says. After the last try this
     raises StepFailed, never the function's own exception.
     """
-    if not callable(function):
-        raise TypeError('step takes a function and then its arguments: write step("mail", send, to), not send(to)')
-    return _result(_running().work(_name(name), function, *args, **kwargs))
+    name = _step_name(name, function)
+    return _result(_running().work(name, function, *args, **kwargs))
 
 
 def sleep(time: str | float | timedelta | datetime) -> None:
@@ -153,6 +160,12 @@ def _result(stored: dict[str, Any]) -> Any:
     if error:
         raise StepFailed(name, error["type"], error["message"])
     return stored.get("result")
+
+
+def _step_name(name: str, function: object) -> str:
+    if not callable(function):
+        raise TypeError('step takes a function and then its arguments: write step("mail", send, to), not send(to)')
+    return _name(name)
 
 
 def _name(name: object, of: str = "a step") -> str:

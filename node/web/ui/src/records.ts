@@ -58,6 +58,7 @@ export interface CancelOn {
   subject: string | string[]
   when?: string
   key?: string
+  holds?: string
 }
 
 export interface CanceledMany {
@@ -88,6 +89,7 @@ export interface Effect {
   item?: string
   run_date_time?: string
   error?: string
+  until?: string
   times?: number
 }
 

@@ -1,0 +1,86 @@
+package python_test
+
+import (
+	"context"
+	"strings"
+	"testing"
+
+	"github.com/belfryhq/belfry/exec"
+	"github.com/belfryhq/belfry/exec/wire"
+)
+
+// asyncHead has a variable of the context, and a step that says whether it sees that, and runs in the first loop it was in.
+const asyncHead = `import asyncio, contextvars
+from valstorm import aio
+who, loops = contextvars.ContextVar('who', default='nobody'), []
+async def where():
+    loops.append(asyncio.get_running_loop())
+    return [who.get(), loops[-1] is loops[0]]
+`
+
+// asyncExecute returns the code of an async function with this body.
+func asyncExecute(body string) string { return asyncHead + "async " + execute(body) }
+
+func TestAsyncStepsShareALoopAndSeeTheContext(t *testing.T) {
+	const body, want = "who.set('ann')\nreturn [step('a', where), step('b', where)]", `completed [["ann",true],["ann",true]]`
+	tellSteps(t, map[string]stepStory{
+		"in a plain execute":  {asyncHead + execute(body), want},
+		"in an async execute": {asyncExecute(body), want},
+		"awaited steps are in the caller's loop": {
+			asyncExecute("who.set('ann')\nawait where()\nreturn [await aio.step('a', where), await aio.step('a', where)]"), want},
+		"a task of a step lasts until the attempt ends": {
+			asyncHead + "async def idle():\n    try: await asyncio.sleep(60)\n    finally: print('ended')\nasync def begin(): loops.append(asyncio.create_task(idle()))\n" +
+				execute("step('a', begin)\nstep('b', print, 'b')"), "b | ended | completed null"},
+		"threads await at the same time": {
+			asyncHead + "import threading, concurrent.futures\nboth = threading.Barrier(2)\nasync def meet(): both.wait()\n" +
+				execute("with concurrent.futures.ThreadPoolExecutor(2) as pool: return list(pool.map(lambda n: step(n, meet), 'ab'))"), "completed [null,null]"},
+	})
+}
+
+func TestAsyncStepsKeepTheProcess(t *testing.T) {
+	l := newLasting(t, openForSteps(t), asyncHead+execute("first = step('pid', os.getpid)\nstep('a', where)\nsleep(1)\nreturn first == os.getpid()"))
+	if got := l.finish(); got != "waiting sleep | completed true" {
+		t.Error(got)
+	}
+}
+
+func TestAnAsyncStepHearsOfACancel(t *testing.T) {
+	r := openForSteps(t)
+	for _, body := range []string{execute("step('a', idle)"), "async " + execute("await aio.step('a', idle)")} {
+		j := job(t, "from valstorm import step, aio\nimport asyncio\nasync def idle():\n    try:\n        print('began')\n"+
+			"        await asyncio.sleep(600)\n    finally: print('released')\n"+body)
+		ctx, cancel := context.WithCancel(t.Context())
+		var lines []string
+		o := r.Run(ctx, &j.RunSpec, exec.Callbacks{Log: func(l wire.LogLine) { lines = append(lines, l.Text); cancel() }})
+		if cancel(); o.Kind != wire.Canceled || !strings.HasSuffix(strings.Join(lines, " "), "released") {
+			t.Errorf("%s: got %s with the output %q, want a cancel that the step sees", body, o.Kind, lines)
+		}
+	}
+}
+
+func TestAwaitedSteps(t *testing.T) {
+	const slow = "async def slow():\n    await asyncio.sleep(0.05)\n    print('slow')\n"
+	tellSteps(t, map[string]stepStory{
+		"all calls can be awaited": {
+			asyncExecute("await aio.sleep(1)\nawait aio.schedule('f', after=1)\nreturn [await aio.wait_for('x', timeout=1), await aio.call('f'), await aio.call_each('g', []), (await aio.now()).hour]"),
+			"waiting sleep | item /f false | waiting wait for x | item /f false | waiting f | item /f false | waiting g | item /f false | completed [null,null,null,16]"},
+		"they run side by side, and end in any order": {
+			asyncExecute("met = asyncio.Event()\nall = await asyncio.gather(aio.step('a', met.wait), aio.step('b', met.set))\nawait aio.sleep(1)\nreturn all"),
+			"waiting sleep | completed [true,null]"},
+		"a failure lets the others end": {
+			asyncExecute(slow + "all = await asyncio.gather(aio.step('a', slow), aio.step('b', int, 'x'), return_exceptions=True)\nreturn all[1].type"),
+			`slow | failed ValueError in b | completed "ValueError"`},
+		"so does a wait": {
+			asyncExecute(slow + "task = asyncio.create_task(aio.step('a', slow))\nawait asyncio.sleep(0)\nawait aio.sleep(1)\nawait task"), "slow | waiting sleep | completed null"},
+		"a wait without await breaks them off": {
+			asyncExecute(slow + "task = asyncio.create_task(aio.step('a', slow))\nawait asyncio.sleep(0)\nsleep(1)\nawait task"), "waiting sleep | slow | completed null"},
+		"a step that the code cancels has failed": {
+			asyncExecute("await asyncio.wait_for(aio.step('a', asyncio.sleep, 600), 0.01)"), "failed CancelledError in a | failed StepFailed"},
+		"one that execute leaves behind has not": {asyncExecute("task = asyncio.create_task(aio.step('a', asyncio.sleep, 600))\nawait asyncio.sleep(0)"), "completed null"},
+		"a wait runs no finally":                 {asyncExecute("try: await aio.sleep(1)\nfinally: print('released')"), "waiting sleep | released | completed null"},
+		"a name twice in tasks":                  {asyncExecute("await asyncio.gather(aio.step('a', int), aio.step('a', int))"), "failed ValueError"},
+		"only the task of execute waits":         {asyncExecute("await asyncio.gather(aio.sleep(1))"), "failed RuntimeError"},
+		"a step within a step":                   {asyncExecute("await aio.step('a', aio.step, 'b', int)"), "failed RuntimeError in a | failed StepFailed"},
+		"a wait within a step":                   {asyncExecute("await aio.step('a', aio.sleep, 1)"), "failed RuntimeError in a | failed StepFailed"},
+	})
+}

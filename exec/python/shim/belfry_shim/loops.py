@@ -1,0 +1,70 @@
+"""The event loop in which valstorm.step awaits async functions."""
+
+from __future__ import annotations
+
+import asyncio
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from contextvars import copy_context
+
+from valstorm._stop import Stopped
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any, Awaitable
+
+
+class Loops:
+    """The steps of an attempt share one loop, since a client belongs to the loop in which it has connected. Only steps
+    that threads do at the same time get further ones."""
+
+    def __init__(self) -> None:
+        self.all: list[tuple[asyncio.AbstractEventLoop, threading.Lock]] = []
+
+    def finish(self, value: Awaitable[Any]) -> Any:
+        """Awaits a value. Within an async execute, this thread's loop stands still, so another thread does that."""
+        if asyncio._get_running_loop() is None:
+            return self._run(value)
+        pool = ThreadPoolExecutor(1)  # no "with": after a timeout it would wait for the step
+        context = copy_context()
+        future = pool.submit(lambda: context.run(self._run, value))
+        future.exception()  # waits
+        pool.shutdown()
+        return future.result()
+
+    def close(self) -> None:
+        """Ends the tasks that steps have left, as asyncio.run does. Never raises."""
+        for loop, busy in self.all:
+            if busy.acquire(blocking=False):
+                _close(loop)
+
+    def _run(self, value: Awaitable[Any]) -> Any:
+        free = next((entry for entry in self.all if entry[1].acquire(blocking=False)), None)
+        loop, busy = free or (asyncio.new_event_loop(), threading.Lock())
+        if not free:
+            busy.acquire()
+            self.all.append((loop, busy))
+        try:
+            return loop.run_until_complete(value)
+        except Stopped:  # it has interrupted the loop, and the step's code must hear of it
+            _close(loop)
+            raise
+        finally:
+            busy.release()
+
+
+def _close(loop: asyncio.AbstractEventLoop) -> None:
+    async def end() -> None:
+        left = asyncio.all_tasks() - {asyncio.current_task()}
+        for task in left:
+            task.cancel()
+        await asyncio.gather(*left, return_exceptions=True)
+        await loop.shutdown_asyncgens()
+        await loop.shutdown_default_executor()
+
+    try:
+        if not loop.is_closed():
+            loop.run_until_complete(end())
+            loop.close()
+    except BaseException:  # of a task: the steps have ended without it
+        pass

@@ -1,0 +1,60 @@
+"""The calls of valstorm for await. The function of a step runs in the caller's own event loop.
+
+    order = await valstorm.aio.step("pay", client.charge, card)
+
+Other tasks than that of execute may have steps, each with a name of its own. Only the task of execute waits.
+"""
+
+from __future__ import annotations
+
+import valstorm
+from valstorm import _steps
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from datetime import datetime, timedelta
+    from typing import Any, Callable, Iterable
+
+
+async def step(name: str, function: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Any:
+    """As valstorm.step. Other tasks go on while the function awaits."""
+    name = _steps._step_name(name, function)
+    return _steps._result(await _steps._running().work_in_task(name, function, *args, **kwargs))
+
+
+async def sleep(time: str | float | timedelta | datetime) -> None:
+    """As valstorm.sleep."""
+    await _wait(_steps.sleep, time)
+
+
+async def wait_for(*signals: str, timeout: str | float | timedelta | datetime | None = None) -> _steps.Signal | None:
+    """As valstorm.wait_for."""
+    signal: _steps.Signal | None = await _wait(_steps.wait_for, *signals, timeout=timeout)
+    return signal
+
+
+async def call(function: str, data: dict[str, Any] | None = None, *, name: str | None = None) -> Any:
+    """As valstorm.call."""
+    return await _wait(_steps.call, function, data, name=name)
+
+
+async def call_each(function: str, list_of_data: Iterable[dict[str, Any]], *, name: str | None = None) -> list[Any]:
+    """As valstorm.call_each."""
+    results: list[Any] = await _wait(_steps.call_each, function, list_of_data, name=name)
+    return results
+
+
+async def now() -> datetime:
+    """As valstorm.now."""
+    return _steps.now()
+
+
+async def schedule(function: str | dict[str, str], **item: Any) -> valstorm.Scheduled:
+    """As valstorm.schedule."""
+    scheduled: valstorm.Scheduled = valstorm.schedule(function, **item)
+    return scheduled
+
+
+async def _wait(wait: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Any:
+    await _steps._running().before_wait()
+    return wait(*args, **kwargs)
