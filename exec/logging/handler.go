@@ -9,7 +9,7 @@ import (
 // attribute are not repetitions of each other.
 func identifying(key string) bool {
 	switch key {
-	case "node", "executor", "addr", "step", "verb":
+	case "node", "executor", "addr", "step", "verb", "rule":
 		return true
 	}
 	return false

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/go-json-experiment/json/jsontext"
@@ -21,6 +22,14 @@ type Rulebook struct {
 	// Site is the address of the web page without a slash at its end, for the links in events.
 	Site     string
 	compiled expression.Cache
+	steps    atomic.Int64
+}
+
+// Steps counts the work of all decisions with this rulebook, in steps of expressions. No outcome depends on it.
+func (b *Rulebook) Steps() int { return int(b.steps.Load()) }
+
+func (b *Rulebook) evaluator(subject string, data jsontext.Value) *evaluator {
+	return &evaluator{compiled: &b.compiled, subject: subject, data: data}
 }
 
 // message is what rules see: a message of a caller, or an event of Belfry.
@@ -38,7 +47,8 @@ type hearing struct {
 	book  *Rulebook
 	by    By // Belfry itself
 
-	scope    *expression.Scope // nil until an expression needs it
+	values *evaluator // of the message
+
 	effects  []eventlog.Effect
 	events   []eventlog.Event // of items; the state does not have them yet
 	canceled []*projection.Job
@@ -48,6 +58,8 @@ type hearing struct {
 
 // hear decides what rules do with a message. All cancels come first, so that one rule can free a key for another.
 func (h *hearing) hear(rules []*projection.Rule) {
+	before := h.values.spent
+	defer func() { h.book.steps.Add(int64(len(rules) + h.values.spent - before)) }()
 	var matched []*projection.Rule
 	for _, r := range rules {
 		switch {
@@ -77,13 +89,6 @@ func (h *hearing) decided(by By, sent *eventlog.MessageSent) []eventlog.Event {
 	return append([]eventlog.Event{by.event(eventlog.EntityMessage, h.id, 1, sent)}, h.events...)
 }
 
-func (h *hearing) sees() *expression.Scope {
-	if h.scope == nil {
-		h.scope = expression.NewScope(h.subject, h.data)
-	}
-	return h.scope
-}
-
 // ruleErrorMax bounds the error of a rule, in bytes.
 const ruleErrorMax = 300
 
@@ -92,14 +97,8 @@ func (h *hearing) fail(r *projection.Rule, err error) {
 }
 
 // holds evaluates a condition. One that lacks a field is false. With another error it is false, too, and the rule fails.
-func (h *hearing) holds(r *projection.Rule, field, text string) (holds bool) {
-	if text == "" {
-		return true
-	}
-	condition, err := h.book.compiled.Condition(text)
-	if err == nil {
-		holds, err = condition.Holds(h.sees())
-	}
+func (h *hearing) holds(r *projection.Rule, field, text string) bool {
+	holds, err := h.values.condition(text)
 	if missing, ok := errors.AsType[*expression.MissingError](err); ok {
 		h.why = field + " is false: " + missing.Error()
 	} else if err != nil {
@@ -110,11 +109,8 @@ func (h *hearing) holds(r *projection.Rule, field, text string) (holds bool) {
 	return holds
 }
 
-func (h *hearing) key(text string) (key string, err error) {
-	template, err := h.book.compiled.Template(text)
-	if err == nil {
-		key, err = template.Key(h.sees())
-	}
+func (h *hearing) key(text string) (string, error) {
+	key, err := h.values.key(text)
 	if err != nil {
 		return "", fmt.Errorf("key: %w", err)
 	}
@@ -234,11 +230,7 @@ func (h *hearing) dataOf(r *projection.Rule) (jsontext.Value, error) {
 	if r.Data == nil {
 		return parseData(h.data)
 	}
-	template, err := h.book.compiled.Data(string(*r.Data))
-	var data jsontext.Value
-	if err == nil {
-		data, err = template.Fill(h.sees())
-	}
+	data, err := h.values.fill(*r.Data)
 	if err != nil {
 		return nil, fmt.Errorf("data: %w", err)
 	}

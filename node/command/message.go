@@ -23,6 +23,7 @@ type SendMessage struct {
 	Book    *Rulebook
 	// Overtaken says that a later message of the same request is stored. So this one was decided before, and stored nothing.
 	Overtaken bool
+	values    *evaluator
 }
 
 // NewSendMessage reads a request. It uses id unless the sender has given the message one.
@@ -37,7 +38,14 @@ func NewSendMessage(by By, book *Rulebook, request jsontext.Value, id string) (S
 	if in.ID != "" {
 		id = derivedID(eventlog.PrefixMessage, 0, in.Subject, in.ID)
 	}
-	return SendMessage{By: by, ID: id, Message: in, Book: book}, err
+	return SendMessage{By: by, ID: id, Message: in, Book: book, values: book.evaluator(in.Subject, in.Data)}, err
+}
+
+// Prepare evaluates the expressions of some rules, so that Decide need not. It returns the steps that the message has taken
+// so far. Decide evaluates those of rules that have changed since. Do not call both at the same time.
+func (c SendMessage) Prepare(rules []*projection.Rule) (steps int) {
+	c.values.prepare(rules)
+	return c.values.spent
 }
 
 // decodeMessage takes a number as the id, too. It keeps the digits as they are written, so that large ids stay exact.
@@ -79,7 +87,7 @@ func (c SendMessage) decide(state *projection.State) ([]eventlog.Event, error) {
 	if seq := state.Message(c.ID); seq != 0 {
 		return nil, &ExistingError{ID: c.ID, Seq: seq}
 	}
-	h := hearing{message: message{id: c.ID, subject: c.Message.Subject, data: c.Message.Data}, state: state, book: c.Book, by: BySystem(c.Now)}
+	h := hearing{message: message{id: c.ID, subject: c.Message.Subject, data: c.Message.Data}, state: state, book: c.Book, by: BySystem(c.Now), values: c.values}
 	h.hear(state.Rules())
 	if c.Overtaken && len(h.effects) > 0 { // a cancel would now hit the item of a later message
 		return nil, api.Errorf(api.Conflict, "", "this message was not stored the first time, and a later one was: if it still applies, send it in a new request")

@@ -16,6 +16,8 @@ type React struct {
 	Event *eventlog.Event
 	// LedBy are the rules that led to the event.
 	LedBy []string
+	// Spent is how many steps the rules have taken for earlier events of the same change.
+	Spent int
 	// trigger is set if Event is a RuleRead: the trigger that its rule reads.
 	trigger string
 	// failure is set if Event is a MessageSent: the effect of a rule that has failed on it.
@@ -124,6 +126,8 @@ func (c React) decide(state *projection.State) ([]eventlog.Event, error) {
 	} else {
 		h.subject, h.data = subjectOf(e), c.Book.describe(state, e)
 	}
+	h.values = c.Book.evaluator(h.subject, h.data)
+	h.values.spent = c.Spent
 	h.hear(rules)
 	return h.decided(h.by, &eventlog.MessageSent{Event: c.Event.ID}), nil
 }

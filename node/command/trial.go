@@ -53,6 +53,7 @@ func (t Trial) Answer(state *projection.State, site string) (api.RuleTested, err
 	if h.message, err = t.message(state, h.book, rule); err != nil {
 		return api.RuleTested{}, err
 	}
+	h.values = h.book.evaluator(h.subject, h.data)
 	h.hear([]*projection.Rule{rule})
 	answer := api.RuleTested{Why: h.why, Subject: h.subject, Event: h.data, Effects: h.effects}
 	answer.Paused = t.draft == nil && !bool(state.Rule(rule.ID).Active)

@@ -125,6 +125,13 @@ const (
 	// turnMax is how many requests and messages one turn of the loop handles before it looks at
 	// what is due.
 	turnMax = 512
+	// turnStepsMax is how much work a turn begins for requests, for what is due, and for claims, in steps of expressions:
+	// some tens of milliseconds for each. A command that has begun goes on to its end.
+	turnStepsMax = 150_000
+	// eventSteps is about how many such steps an event takes. So a turn has room for 1,000 messages that each replace an item.
+	eventSteps = 40
+	// slowTurn is the length from which a turn is logged and counted.
+	slowTurn = time.Second
 	// openBytesMax is how many bytes of open commits there may be, while the log is slow, before
 	// the loop takes no more.
 	openBytesMax = 8 * eventlog.CommitBytesMax

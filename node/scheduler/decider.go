@@ -30,6 +30,7 @@ type decider struct {
 	leadership *leadership
 	clockWrong bool   // see HoldClaims
 	diskFull   string // see SetDiskFull
+	shareBegan int    // see share
 
 	// stale: another node was elected, or a defect damaged the state.
 	// The open commits can never be stored. Nothing is decided until the log is read again.
@@ -53,9 +54,20 @@ func (d *decider) decides() bool {
 	return d.state.Cluster().Leader.Process == d.cfg.Process && !d.leadership.handsOver
 }
 
-// overloaded says that the loop takes no new work until open commits are stored.
+// overloaded says that the loop takes no new work until open commits are stored, or until its next turn.
 func (d *decider) overloaded() bool {
-	return d.stale || d.commits.draining || d.commits.openBytes() > openBytesMax
+	return d.stale || d.commits.draining || d.commits.openBytes() > openBytesMax || d.steps()-d.shareBegan > turnStepsMax
+}
+
+// steps counts the work that the loop has done so far. It counts no time, so a turn ends at the same place on each machine.
+func (d *decider) steps() int { return d.rulebook.Steps() + int(d.stats.Events.Load())*eventSteps }
+
+// share runs one kind of work with a share of the turn of its own, so that no kind starves the others. It says whether the
+// share was used up: then work may be left.
+func (d *decider) share(work func()) (usedUp bool) {
+	defer func() { d.shareBegan = d.steps() }()
+	work()
+	return d.steps()-d.shareBegan > turnStepsMax
 }
 
 // held says that due work must wait, as the clock is wrong or the disk is full.
@@ -172,6 +184,8 @@ func (d *decider) applied(events []eventlog.Event) {
 			if e.Entity == eventlog.EntityFunction && change.Has("pool") {
 				d.ready.reroute(d.state)
 			}
+		case *eventlog.MessageSent:
+			d.logFailures(change)
 		case *eventlog.Deleted:
 			if e.Entity == eventlog.EntityFunction {
 				d.ready.reroute(d.state)
@@ -214,9 +228,8 @@ func (d *decider) lost(c *commit) {
 
 // takeDue fires the triggers that are due, and moves jobs that are due to their pools.
 func (d *decider) takeDue() {
-	d.readTriggers()
 	at := d.now()
-	for d.commits.openBytes() < openBytesMax {
+	for !d.overloaded() {
 		t := d.state.TakeOccurrence(at)
 		if t == nil {
 			break

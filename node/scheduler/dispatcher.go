@@ -36,7 +36,7 @@ func (d *dispatcher) claim() {
 	at, now := d.decider.now(), time.Now() // by the configured clock, and for intervals
 	for _, queue := range d.decider.ready {
 		var waiting []readyJob // for other executors than those with free slots
-		for !d.decider.stale && d.decider.commits.openBytes() < openBytesMax {
+		for !d.decider.overloaded() {
 			r := queue.first(d.decider.state, at)
 			if r == nil {
 				break

@@ -10,8 +10,9 @@ import (
 //
 // It ends, as each reaction adds its rule to those that have led to the next one, and those do not match again.
 func (d *decider) react(first *eventlog.Event, reactions []command.React) {
-	c, noRoom := d.commits.filling, command.NoRoom{}
+	c, noRoom, began := d.commits.filling, command.NoRoom{}, d.rulebook.Steps()
 	for ; len(reactions) > 0; reactions = reactions[1:] {
+		reactions[0].Spent = d.rulebook.Steps() - began
 		events, _ := d.runCommand(reactions[0]) // it fails only by a defect, which is logged
 		if len(events) == 0 {
 			continue
@@ -28,6 +29,15 @@ func (d *decider) react(first *eventlog.Event, reactions []command.React) {
 		events := []eventlog.Event{noRoom.Event(first)}
 		encoded, _, _ := d.encode(c, events) // it has only ids and a constant text
 		d.add(c, events, encoded)
+	}
+}
+
+// logFailures tells the operator of the rules that have failed on a message.
+func (d *decider) logFailures(sent *eventlog.MessageSent) {
+	for _, effect := range sent.Effects {
+		if r := d.state.Rule(effect.Rule); r != nil && effect.Did == eventlog.DidFail {
+			d.cfg.Logger.Warn("a rule has failed on a message: see belfry rule messages", "rule", r.Name, "subject", sent.Subject, "error", effect.Error)
+		}
 	}
 }
 

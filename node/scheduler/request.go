@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
@@ -12,7 +13,7 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
-// Request is what one caller asks for. Its commands are decided together, in order, and each may
+// Request is what one caller asks for. Its commands are decided in order, and each may
 // fail by itself.
 type Request struct {
 	Commands []command.Command
@@ -27,6 +28,9 @@ type Request struct {
 	// Election, if not 0, is the election of the leader that is asked. After a later one the request is refused, since the
 	// leader between them may have rejected it.
 	Election uint64
+	// Until, if not zero, is the time after which no further part of the request begins: see Do. Then Answer.Results lacks the
+	// last commands, and View has seen the state without them.
+	Until time.Time
 }
 
 // View looks at the state of one moment. It must copy what it keeps, and return soon.
@@ -40,6 +44,7 @@ type Answer struct {
 	Repeated []uint64
 	Open     OpenCommits
 	leader   projection.Leader // this process, when it made the answer
+	known    []uint64          // the commits with the request's id after this part of it
 }
 
 // Result is the outcome of one command.
@@ -64,26 +69,6 @@ func (a *Answer) Stores() bool {
 	return slices.ContainsFunc(a.Results, func(r Result) bool { return r.Events > 0 })
 }
 
-// Do decides a request, and returns when its events are stored. A refusal depends on the state, so
-// it waits until the open commits are stored.
-//
-// The error concerns all commands. If it is unavailable, nothing is stored. If it is timeout, the
-// outcome is unknown. If another node decides, the error is unavailable and names it as the Owner.
-func (s *Scheduler) Do(ctx context.Context, r Request) (Answer, error) {
-	var answer Answer
-	var failed error
-	if err := s.loop.run(ctx, func() { answer, failed = s.requests.decide(r) }); err != nil {
-		return Answer{}, s.requests.apiError(err)
-	}
-	if failed == nil {
-		failed = s.requests.waitStored(ctx, answer.Open)
-	}
-	if failed == nil && !answer.Stores() {
-		failed = s.requests.confirm(ctx, answer.leader)
-	}
-	return answer, failed
-}
-
 // requests decides what callers ask for, and makes the errors that they get.
 type requests struct {
 	cfg     *Config
@@ -92,7 +77,7 @@ type requests struct {
 	barrier *barrier
 }
 
-// decide decides a request in the loop.
+// decide decides a part of a request in the loop.
 func (q *requests) decide(r Request) (answer Answer, failed error) {
 	d := q.decider
 	if leader := d.state.Cluster().Leader; r.Election != 0 && r.Election != leader.Seq {
@@ -110,7 +95,12 @@ func (q *requests) decide(r Request) (answer Answer, failed error) {
 	}
 	own, noRoom := d.commits.nextPlace(), 0
 	answer.Results = make([]Result, len(r.Commands))
+	began := d.steps()
 	for n, c := range r.Commands {
+		if d.steps()-began > turnStepsMax {
+			answer.Results = answer.Results[:n]
+			break
+		}
 		if err := q.checkDisk(c); err != nil {
 			answer.Results[n].Err = err
 			noRoom++
@@ -122,12 +112,15 @@ func (q *requests) decide(r Request) (answer Answer, failed error) {
 		}
 		answer.Results[n] = result
 	}
+	if r.Once && len(r.Commands) > 0 {
+		answer.known = d.state.Request(r.Commands[0].RequestID())
+	}
 	if r.View != nil {
 		if failed = d.show(r.View); failed != nil && answer.Stores() {
 			failed = api.Errorf(api.Timeout, "", "the request was carried out, but the result cannot be shown because of a defect of belfry: node %s has logged the details", q.cfg.Node)
 		}
 	}
-	if noRoom > 0 && noRoom == len(r.Commands) {
+	if noRoom > 0 && noRoom == len(answer.Results) {
 		return answer, failed // the disk may be too full for the open commits
 	}
 	if c := d.commits.last(); c != nil {

@@ -10,6 +10,7 @@ type Stats struct {
 	Events, Commits, CommitBytes atomic.Uint64
 	Refusals, Sent, VoidReports  atomic.Uint64
 	LastSeq, Messages, Bytes     atomic.Uint64
+	SlowTurns                    atomic.Uint64
 	Replicas                     atomic.Int64
 	StallMaxNanos, Stalls        atomic.Int64           // of the decider, by snapshots
 	unknownSince                 atomic.Int64           // Unix milliseconds; 0: every outcome is known

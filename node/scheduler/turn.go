@@ -53,24 +53,36 @@ func (t *turns) take(work func(), timer *time.Timer) {
 	d := t.decider
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	defer t.setTimer(timer)
+	more := false
+	defer t.noteSlow(time.Now())
+	defer func() { t.setTimer(timer, more) }()
 	defer d.onPanic(func(error) { d.stale = true }) // how far the turn came is unknown
-	for n := 0; work != nil; n++ {
-		work()
-		if work = nil; n < turnMax {
-			work = t.waiting()
+	d.share(func() {
+		for n := 0; work != nil; n++ {
+			work()
+			if work = nil; n < turnMax {
+				work = t.waiting()
+			}
 		}
-	}
+	})
 	if d.stale {
 		t.follower.reload()
 	}
 	if d.decides() && !d.commits.draining && !d.stale && !d.held() {
-		t.dispatcher.attempts.cancelOrphans()
-		d.takeDue()
-		t.dispatcher.claim()
+		for _, due := range []func(){t.dispatcher.attempts.cancelOrphans, d.readTriggers, d.takeDue, t.dispatcher.claim} {
+			more = d.share(due) || more
+		}
 	}
 	t.committer.send()
 	t.snapshots.step()
+}
+
+// noteSlow tells of a turn that has kept all callers waiting.
+func (t *turns) noteSlow(began time.Time) {
+	if took := time.Since(began); took > slowTurn {
+		t.decider.stats.SlowTurns.Add(1)
+		t.cfg.Logger.Warn("all requests had to wait for one turn of the scheduler: look for costly rules on events, or give the node more processor time", "took", took.Round(time.Millisecond))
+	}
 }
 
 // waiting takes the next work from the queues, messages of the stream first. It returns nil if
@@ -94,8 +106,8 @@ func (t *turns) waiting() (work func()) {
 	return work
 }
 
-// setTimer wakes the loop when something is due.
-func (t *turns) setTimer(timer *time.Timer) {
+// setTimer wakes the loop when something is due, or at once if the turn has left more to do.
+func (t *turns) setTimer(timer *time.Timer, more bool) {
 	d, now, next := t.decider, time.Now(), time.Time{}
 	wake := func(at time.Time) {
 		if !at.IsZero() && (next.IsZero() || at.Before(next)) {
@@ -109,6 +121,9 @@ func (t *turns) setTimer(timer *time.Timer) {
 	}
 	if d.commits.sending == nil && len(d.commits.open) > 0 && !d.stale {
 		wake(d.commits.gathersUntil())
+	}
+	if more {
+		wake(now)
 	}
 	if t.snapshots.underWay() {
 		wake(now.Add(snapshotPace))

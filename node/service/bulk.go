@@ -18,6 +18,12 @@ const (
 	bulkChunk = 1000
 )
 
+// lastStart is the time after which a request begins nothing new.
+func lastStart(ctx context.Context) time.Time {
+	until, _ := ctx.Deadline() // that of the node that got the request
+	return until.Add(-bulkRest)
+}
+
 // isBulk says whether a verb is a bulk change.
 func isBulk(verb string) bool {
 	return verb == "item.cancel_many" || verb == "item.update_many" || verb == "run.retry_many"
@@ -78,8 +84,7 @@ func (b *bulk) carryOut(ctx context.Context) (matched, changed int, err error) {
 	if err != nil || b.dryRun || len(left) == 0 {
 		return matched, changed, err
 	}
-	until, _ := ctx.Deadline() // that of the node that got the request
-	for more := true; more; more = len(left) > 0 && time.Until(until) > bulkRest {
+	for more := true; more; more = len(left) > 0 && time.Now().Before(lastStart(ctx)) {
 		if left, err = b.changeChunk(ctx, left); err != nil {
 			return 0, 0, b.r.callerError(err)
 		}
@@ -95,7 +100,7 @@ func (b *bulk) changeChunk(ctx context.Context, left []selected) ([]selected, er
 	if err != nil {
 		return nil, err
 	}
-	did, err := b.changer.decide(ctx, b.r, scheduler.Request{Commands: commands})
+	did, err := b.changer.decide(ctx, b.r, scheduler.Request{Commands: commands, Until: lastStart(ctx)})
 	if err != nil {
 		return nil, err
 	}
@@ -105,5 +110,5 @@ func (b *bulk) changeChunk(ctx context.Context, left []selected) ([]selected, er
 		}
 		return nil, refused
 	}
-	return left[len(commands):], nil
+	return left[len(did.Results):], nil
 }

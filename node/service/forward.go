@@ -61,7 +61,7 @@ func forwardTimeout(verb string) time.Duration {
 		return 3 * time.Second // the code is checked, and a Python may have to start first
 	case verb == "cluster.transfer": // a repetition would transfer again
 		return deadline
-	case isBulk(verb):
+	case isBulk(verb), verb == "message.send_many": // an earlier attempt could store what the answer calls left over
 		return deadline
 	}
 	return leaderTimeout

@@ -63,7 +63,7 @@ func (h *messages) decide(ctx context.Context, r *request, requests []jsontext.V
 	var known []uint64 // the commits that hold what the request did before
 	lastStored := 0    // the place of the last message in them
 	for {
-		var commands []command.Command
+		var commands, overtaken []command.Command
 		for place, request := range requests {
 			if settled[place] {
 				continue
@@ -72,14 +72,16 @@ func (h *messages) decide(ctx context.Context, r *request, requests []jsontext.V
 			by.CauseIndex = place
 			c, err := command.NewSendMessage(by, h.scheduler.Rulebook(), request, h.scheduler.NewID(eventlog.PrefixMessage))
 			c.Overtaken = place < lastStored
-			if results[place].Error = api.AsError(err); err == nil {
+			if results[place].Error = api.AsError(err); err == nil && c.Overtaken {
+				overtaken = append(overtaken, c)
+			} else if err == nil {
 				commands = append(commands, c)
 			}
 		}
-		if len(commands) == 0 {
+		if commands = append(commands, overtaken...); len(commands) == 0 { // those store nothing, so they must not take the time of the others
 			return results, nil
 		}
-		answer, err := h.changer.decide(ctx, r, scheduler.Request{Commands: commands, Once: r.once(), Known: known})
+		answer, err := h.changer.decide(ctx, r, scheduler.Request{Commands: commands, Once: r.once(), Known: known, Until: lastStart(ctx)})
 		if err != nil {
 			return nil, err
 		}
@@ -124,6 +126,11 @@ func (h *messages) settle(ctx context.Context, commands []command.Command, answe
 			result.Error = api.AsError(outcome.Err)
 		case outcome.First != nil:
 			*result = sentOf(outcome.First)
+		}
+	}
+	for _, left := range commands[len(answer.Results):] {
+		if c := left.(command.SendMessage); !c.Overtaken {
+			results[c.CauseIndex].Error = api.Errorf(api.Unavailable, "", "the rules left no time for this message: send it again; nothing was stored")
 		}
 	}
 	return nil

@@ -1,0 +1,86 @@
+package command
+
+import (
+	"cmp"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/node/command/expression"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// bytesPerStep is how many bytes of JSON take as long to read as a step of an expression.
+const bytesPerStep = 16
+
+// evaluator evaluates the expressions of rules for one message, each text once. Their outcomes depend on the message alone,
+// so they can be found before the leader's loop decides it: see SendMessage.Prepare.
+type evaluator struct {
+	compiled *expression.Cache
+	subject  string
+	data     jsontext.Value
+
+	scope *expression.Scope // nil until an expression needs it
+	known map[source]outcome
+	spent int // steps, also on earlier events of the same change
+}
+
+// source is the text of a condition, a key or data.
+type source struct{ kind, text string }
+
+type outcome struct {
+	value any
+	err   error
+}
+
+func evaluate[P, V any](e *evaluator, of source, compile func(string) (P, error), run func(P, *expression.Scope) (V, error)) (V, error) {
+	o, known := e.known[of]
+	if !known {
+		if e.scope == nil {
+			e.scope, e.known = expression.NewScope(e.subject, e.data), map[source]outcome{}
+			e.spent += len(e.data) / bytesPerStep
+		}
+		var program P
+		if program, o.err = compile(of.text); o.err == nil {
+			o.value, o.err = run(program, e.scope)
+			e.spent += e.scope.Spent()
+		}
+		e.known[of] = o
+	}
+	value, _ := o.value.(V)
+	return value, o.err
+}
+
+func (e *evaluator) condition(text string) (bool, error) {
+	if text == "" {
+		return true, nil
+	}
+	return evaluate(e, source{"when", text}, e.compiled.Condition, (*expression.Condition).Holds)
+}
+
+func (e *evaluator) key(text string) (string, error) {
+	return evaluate(e, source{"key", text}, e.compiled.Template, (*expression.Template).Key)
+}
+
+func (e *evaluator) fill(data jsontext.Value) (jsontext.Value, error) {
+	return evaluate(e, source{"data", string(data)}, e.compiled.Data, (*expression.Data).Fill)
+}
+
+// prepare evaluates what a hearing of these rules may ask for. The hearing reports the errors.
+func (e *evaluator) prepare(rules []*projection.Rule) {
+	holds := func(text string) bool { holds, _ := e.condition(text); return holds }
+	for _, r := range rules {
+		asks := bool(r.Active) && r.Subject.Match(e.subject)
+		for _, c := range r.CancelOn {
+			if c.Subject.Match(e.subject) && holds(c.When) {
+				_, _ = e.key(cmp.Or(c.Key, r.Key))
+				asks = false
+			}
+		}
+		if asks = asks && holds(r.When); asks && r.Key != "" {
+			_, _ = e.key(r.Key)
+		}
+		if asks && r.Data != nil {
+			_, _ = e.fill(*r.Data)
+		}
+	}
+}
