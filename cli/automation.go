@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"cmp"
+	"context"
 	"fmt"
 	"strings"
 
@@ -11,6 +13,11 @@ import (
 func automationVerbs() verb {
 	n := entityOf[api.Automation](eventlog.EntityAutomation, nil, nil)
 	n.inWords = func(a api.Automation) map[string]string { return map[string]string{"steps": automationText(a.Steps)} }
+	n.afterChange = func(_ context.Context, s *session, a api.Automation) {
+		for warning := range strings.Lines(a.Note) {
+			s.term.note("%s", warning)
+		}
+	}
 	return records(n, runNow(n.name, n.argument, "run it now", n.example("run"), callFlags(), callRequest))
 }
 
@@ -53,6 +60,6 @@ func stepDoes(step eventlog.Step) string {
 	case w.Until != "":
 		return "wait until " + w.Until
 	default:
-		return "wait for " + w.For.InDays()
+		return "wait for " + cmp.Or(w.ForExpression, w.For.InDays())
 	}
 }

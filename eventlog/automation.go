@@ -27,12 +27,22 @@ func (s *Step) Arguments() jsontext.Value {
 	return s.Data
 }
 
-// StepWait says what a step waits for. It has one of For, Until and Signal.
+// Template is the data of each run of the step, with its expressions. Without data, a run of Each gets its element as item.
+func (s *Step) Template() jsontext.Value {
+	if s.Each != "" && string(s.Arguments()) == "{}" {
+		return jsontext.Value(`{"item":"{{ item }}"}`)
+	}
+	return s.Arguments()
+}
+
+// StepWait says what a step waits for. It has one of For, ForExpression, Until and Signal.
 type StepWait struct {
-	For     Duration `json:"for,omitzero"`
-	Until   string   `json:"until,omitzero"` // a time; it may have {{ expressions }}
-	Signal  []string `json:"signal,omitzero"`
-	Timeout Duration `json:"timeout,omitzero"` // of Signal; absent: none
+	For Duration `json:"for,omitzero"`
+	// ForExpression is a duration with {{ expressions }}. It stands apart, as earlier releases read For as a duration.
+	ForExpression string   `json:"for_expression,omitzero"`
+	Until         string   `json:"until,omitzero"` // such as "a day before {{ data.due }} at 9:00 in Europe/Berlin"
+	Signal        []string `json:"signal,omitzero"`
+	Timeout       Duration `json:"timeout,omitzero"` // of Signal; absent: none
 }
 
 // AutomationSpec holds the fields of an automation, which callers set.

@@ -10,6 +10,8 @@ import (
 type Automation struct {
 	Meta
 	eventlog.AutomationSpec
+	// Note has a line for each step whose data lacks a required parameter. Only the answer to a create or an update has it.
+	Note string `json:"note,omitzero"`
 }
 
 // AutomationInput creates or updates an automation; steps are given as a whole.
@@ -35,7 +37,8 @@ type StepInput struct {
 	Wait            *WaitInput     `json:"wait,omitzero"`
 }
 
-// WaitInput is what a step waits for: one of For, Until and Signal. Timeout is that of Signal.
+// WaitInput is what a step waits for: one of For, Until and Signal. Timeout is that of Signal. For and Until may have
+// {{ expressions }}.
 type WaitInput struct {
 	For     string   `json:"for,omitzero"`
 	Until   string   `json:"until,omitzero"`
@@ -57,6 +60,7 @@ func automationKind() Kind {
 				Help:    "a `JSON` list of steps, such as {\"name\", \"function\", \"data\", \"when\"} or {\"name\", \"wait\": {\"for\": \"3d\"}}; @FILE reads a file",
 				Example: `[{"name": "greet", "function": "hello"}]`,
 			},
+			{Name: "note", Means: "warnings, one to a line: required parameters of a step's function that its data lacks; only in the answer to a create or an update"},
 		},
 		Examples: []string{
 			`belfry automation create --name welcome --steps '[{"name": "greet", "function": "hello", "data": {"to": "Ann"}}]'`,

@@ -13,6 +13,14 @@ type Function struct {
 	// Note names modules that the code imports and the Python of its pool lacks, and clocks and random numbers outside of
 	// steps. It has a line for each. Only the answer to a new version of the code has it.
 	Note string `json:"note,omitzero"`
+	// Parameters are those of execute, without current_user and **kwargs. They are absent if the text of the code does not tell.
+	Parameters []Parameter `json:"parameters,omitzero"`
+}
+
+// Parameter is a field of the data that a function takes. A required one has no default.
+type Parameter struct {
+	Name     string `json:"name"`
+	Required bool   `json:"required"`
 }
 
 // FunctionVersion is a version of a function's code.
@@ -108,6 +116,7 @@ func functionKind() Kind {
 			{Name: "file_size_limit", Means: "of each file that a run writes; `0B` for no limit", Help: "how large a file may be that a run writes: a `SIZE` such as 1GiB (default: 0B, no limit)"},
 			{Name: "output_limit", Means: "from `1KiB` to `1MiB`", Help: "how much is kept of the beginning of a long output: a `SIZE` such as 64KiB (default: 1MiB)"},
 			{Name: "env", Means: "names of the executor's environment variables that the code gets", Help: "`NAME` of a variable of the executor that the code gets; repeat it for more; '' for none"},
+			{Name: "parameters", Means: "of `execute`, each with `name` and `required`; absent if it has none, or is decorated or imported"},
 			{Name: "note", Means: "warnings, one to a line: modules that the Python of the pool lacks, and clocks and random numbers outside of steps; only in the answer to new code"},
 		},
 		Examples: []string{

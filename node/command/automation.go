@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -30,15 +31,15 @@ func (a *automationDraft) created() eventlog.Payload {
 	return &eventlog.AutomationCreated{Name: a.Name, Spec: a.AutomationSpec}
 }
 
-func (a *automationDraft) check(By, draft) []error {
+func (a *automationDraft) check(by By, _ draft) []error {
 	return []error{
 		must(a.Steps != nil, api.Invalid, "steps", "steps is missing: give a list such as [{\"name\": \"first\", \"function\": \"hello\"}]"),
 		must(len(a.Steps) > 0 && len(a.Steps) <= api.StepsMax, api.Invalid, "steps", "there are %d steps: give 1 to %d", len(a.Steps), api.StepsMax),
-		checkSteps(a.Steps),
+		by.checkSteps(a.Steps),
 	}
 }
 
-func checkSteps(steps []eventlog.Step) error {
+func (by By) checkSteps(steps []eventlog.Step) error {
 	for n, step := range steps {
 		err := firstError(
 			checkName(step.Name),
@@ -46,6 +47,9 @@ func checkSteps(steps []eventlog.Step) error {
 				"a step before is named %s too: give each a name of its own", show(step.Name)),
 			checkStepFields(&step), checkStepExpressions(&step, steps[:n]),
 		)
+		if err == nil && step.Wait != nil && step.Wait.Until != "" {
+			err = by.checkUntil(step.Wait.Until)
+		}
 		if err != nil {
 			wrong := api.AsError(err)
 			return api.Errorf(wrong.Code, fmt.Sprintf("steps.%d.%s", n, wrong.Field), "step %d, %s: %v", n+1, show(step.Name), errors.New(wrong.Message))
@@ -78,15 +82,12 @@ func checkStepFields(step *eventlog.Step) error {
 	err := firstError(
 		must(len(step.Arguments()) <= len("{}") && step.Each == "" && step.Retry == nil && step.Timeout == 0, api.Invalid, "wait",
 			"a wait has no data, each, retry or timeout beside it: the timeout of a signal stands within wait"),
-		must(count(w.For != 0, w.Until != "", w.Signal != nil) == 1 && (w.Timeout == 0 || w.Signal != nil), api.Invalid, "wait",
+		must(count(w.For != 0, w.ForExpression != "", w.Until != "", w.Signal != nil) == 1 && (w.Timeout == 0 || w.Signal != nil), api.Invalid, "wait",
 			`write wait like {"for": "3d"}, {"until": TIME} or {"signal": ["replied"], "timeout": "3d"}`),
 		checkRange("wait.for", w.For, 0, afterMax), checkRange("wait.timeout", w.Timeout, 0, afterMax),
 	)
 	if err == nil && w.Signal != nil {
 		err = checkSignalNames("wait.signal", w.Signal)
-	}
-	if err == nil && w.Until != "" && !strings.Contains(w.Until, "{{") {
-		_, err = ParseTime("wait.until", w.Until)
 	}
 	return err
 }
@@ -101,18 +102,17 @@ func checkStepExpressions(step *eventlog.Step, before []eventlog.Step) error {
 		err := compile()
 		return must(err == nil, api.Invalid, field, "%s: %v", field, err)
 	}
-	until := ""
-	if step.Wait != nil {
-		until = step.Wait.Until
-	}
-	if err := firstError(checkExpressionLength("when", step.When), checkExpressionLength("each", step.Each), checkExpressionLength("wait.until", until)); err != nil {
+	wait := cmp.Or(step.Wait, new(eventlog.StepWait))
+	if err := firstError(checkExpressionLength("when", step.When), checkExpressionLength("each", step.Each),
+		checkExpressionLength("wait.for", wait.ForExpression), checkExpressionLength(untilField, wait.Until)); err != nil {
 		return err
 	}
 	return firstError(
 		wrong("when", step.When, func() error { _, err := plain.Condition(step.When); return err }),
 		wrong("each", step.Each, func() error { _, err := plain.List(step.Each); return err }),
 		wrong("data", string(step.Arguments()), func() error { _, err := withItem.Data(string(step.Arguments())); return err }),
-		wrong("wait.until", until, func() error { _, err := plain.Template(until); return err }),
+		wrong("wait.for", wait.ForExpression, func() error { _, err := plain.Template(wait.ForExpression); return err }),
+		wrong(untilField, wait.Until, func() error { _, err := plain.Template(wait.Until); return err }),
 	)
 }
 

@@ -20,6 +20,8 @@ type AutomationRun struct {
 	Job        projection.Job // a copy
 	User       *projection.User
 	Journal    eventlog.Journal
+	Site       string // as in Rulebook
+	Zones      Zones
 }
 
 // ErrorReplayDiffers is the type of the error of a run whose code comes to another step than it has stored.
@@ -75,7 +77,9 @@ func valueOf(value any) any {
 }
 
 // runFields are those of the variable run.
-func runFields() []string { return []string{"id", "name", "key", "source", "scheduled_for", "count"} }
+func runFields() []string {
+	return []string{"id", "name", "key", "source", "scheduled_for", "count", "link"}
+}
 
 func (r AutomationRun) scope() *expression.Scope {
 	job := &r.Job
@@ -84,6 +88,7 @@ func (r AutomationRun) scope() *expression.Scope {
 	scope.Data, scope.User, scope.Steps = expression.Value(jsontext.Value(cmp.Or(string(job.Live.Data), "{}"))), expression.Value(user), map[string]any{}
 	scope.Run = valueOf(map[string]any{
 		"id": job.RunID(), "name": job.Name, "key": job.Key, "source": record.SourceOf(job), "scheduled_for": job.RunDateTime, "count": max(job.Live.Count, 1),
+		"link": r.Site + "/runs/" + job.RunID(),
 	})
 	return scope
 }
@@ -114,34 +119,16 @@ func (r AutomationRun) begin(step *eventlog.Step, before []eventlog.Step, scope 
 		}
 	}
 	if step.Wait != nil {
-		return true, waitOf(step.Wait, language, scope, wait)
+		return true, r.fillWait(step.Wait, language, scope, wait)
 	}
 	wait.Calls = eventlog.Calls{Function: eventlog.Ref{Name: step.Target()}, Retry: cmp.Or(step.Retry, r.Job.Live.Retry), Timeout: step.Timeout}
 	wait.Calls.List, err = callsOf(step, language, scope)
 	return err == nil, err
 }
 
-func waitOf(w *eventlog.StepWait, language expression.Language, scope *expression.Scope, wait *WaitRequest) error {
-	wait.Signals = w.Signal
-	if after := max(w.For, w.Timeout); after > 0 {
-		wait.After = after.String()
-	}
-	if w.Until == "" {
-		return nil
-	}
-	until, err := language.Template(w.Until)
-	if err == nil {
-		wait.At, err = until.Key(scope)
-	}
-	if err != nil {
-		return fmt.Errorf("until: %w", err)
-	}
-	return nil
-}
-
-// callsOf makes the data of each run of a step. Without data, a run of each gets its element as item.
+// callsOf makes the data of each run of a step.
 func callsOf(step *eventlog.Step, language expression.Language, scope *expression.Scope) ([]eventlog.Call, error) {
-	items, text := []any{nil}, string(step.Arguments())
+	items := []any{nil}
 	if step.Each != "" {
 		list, err := language.List(step.Each)
 		if err == nil {
@@ -153,11 +140,8 @@ func callsOf(step *eventlog.Step, language expression.Language, scope *expressio
 		if err != nil {
 			return nil, fmt.Errorf("each: %w", err)
 		}
-		if text == "{}" {
-			text = `{"item":"{{ item }}"}`
-		}
 	}
-	data, err := language.Data(text)
+	data, err := language.Data(string(step.Template()))
 	calls := make([]eventlog.Call, len(items))
 	for n, size := 0, 0; n < len(items) && err == nil; n++ {
 		scope.Item = items[n]

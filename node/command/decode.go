@@ -121,6 +121,7 @@ func callerValues() json.Options {
 		json.UnmarshalFromFunc(keepDefault[int]), json.UnmarshalFromFunc(keepDefault[float64]),
 		json.UnmarshalFromFunc(readWhole), json.UnmarshalFromFunc(readTime), json.UnmarshalFromFunc(readDuration), json.UnmarshalFromFunc(readSize),
 		json.UnmarshalFromFunc(readRef), json.UnmarshalFromFunc(readUser), json.UnmarshalFromFunc(readData), json.UnmarshalFromFunc(readRetry),
+		json.UnmarshalFromFunc(readWait),
 	))
 }
 

@@ -24,7 +24,7 @@ type Record interface{ Header() *api.Meta }
 func Of(r projection.Record, last projection.Status, names *projection.State) Record {
 	switch r := r.(type) {
 	case *projection.Function:
-		return &api.Function{Meta: r.Meta, FunctionSpec: r.FunctionSpec}
+		return &api.Function{Meta: r.Meta, FunctionSpec: r.FunctionSpec, Parameters: Parameters(r.Code)}
 	case *projection.User:
 		return user(r)
 	case *projection.Automation:

@@ -57,7 +57,7 @@ func (j *journals) load(a *attempt, done func(*loaded)) {
 	j.loop.background(journalReadMax, func(ctx context.Context) {
 		err := j.read(ctx, l, &job, claim, last)
 		if automation, ok := l.record.(*projection.Automation); ok && err == nil {
-			l.ending, l.what = j.execute(command.AutomationRun{Automation: automation, Job: job, User: user, Journal: l.journal})
+			l.ending, l.what = j.execute(command.AutomationRun{Automation: automation, Job: job, User: user, Journal: l.journal, Site: j.cfg.Site, Zones: j.cfg.Zones})
 		}
 		if err != nil {
 			if !errors.Is(err, errPending) && ctx.Err() == nil {

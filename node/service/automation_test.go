@@ -137,6 +137,14 @@ func TestAnAutomationRunsItsSteps(t *testing.T) {
 	})
 }
 
+func TestSavingWarnsOfARequiredParameterThatAStepLacks(t *testing.T) {
+	tell(t, map[string]story{"": `
+		function.create {"name":"mail","code":"def execute(current_user, email, item, text='', **rest): pass"} => {"parameters":[{"name":"email","required":true},{"name":"item"},{"name":"text","required":false}]}
+		automation.create {"name":"a","steps":[{"name":"w","wait":{"for":"1s"}},{"name":"m","function":"mail"}]} => {"id":"$a","note":"step 2, \"m\": the function mail needs email, item: add that to the step's data"}
+		automation.update {"id":"$a","steps":[{"name":"m","function":"mail","each":"data.all"}]} => {"note":"step 1, \"m\": the function mail needs email: …"}
+		automation.update {"id":"$a","steps":[{"name":"m","function":"mail","data":{"email":"{{ data.to }}","item":null}}]} => {"note":null}`})
+}
+
 func TestNoUserSlipsCodeIntoTheAutomationOfAnother(t *testing.T) {
 	tell(t, map[string]story{
 		"a name does not stand in for an id": ask + `bob:function.create {"name":"$ask","code":"pass"}
@@ -181,6 +189,15 @@ func TestAWrongStepIsRefusedWithItsPlace(t *testing.T) {
 			`"wait":{"for":"1s","timeout":"1s"}`:              {"wait", "write wait like"},
 			`"wait":{"for":"soon"}`:                           {"wait.for", ""},
 			`"wait":{"until":"soon"}`:                         {"wait.until", ""},
+			`"wait":{"for":3}`:                                {"wait.for", "must be a string"},
+			`"wait":{"for":"1s","four":1}`:                    {"wait.four", "there is no field"},
+			`"wait":{"for":"{{ days }}d"}`:                    {"wait.for", "unknown name days"},
+			`"wait":{"for":"{{ data.n }}","until":"at 9:00"}`: {"wait", "write wait like"},
+			`"wait":{"until":"a dya before {{ data.due }}"}`:  {"wait.until", "is not a duration"},
+			`"wait":{"until":"1d befor {{ data.due }}"}`:      {"wait.until", "write it like a day before"},
+			`"wait":{"until":"{{ data.due }} at 9 am"}`:       {"wait.until", "is not a time of day"},
+			`"wait":{"until":"at 9:00 in Berlin"}`:            {"wait.until", "did you mean Europe/Berlin"},
+			`"wait":{"until":" "}`:                            {"wait.until", "is not a time"},
 			`"wait":{"signal":[]}`:                            {"wait.signal", "name 1 to 20"},
 			`"wait":{"signal":["s"]},"timeout":"1s"`:          {"wait", "stands within wait"},
 		} {

@@ -44,7 +44,7 @@ func newVerbs(cfg Config, cluster *cluster, waits *waitSlots, life *lifecycle.Li
 	checker := &codeChecker{scheduler: sched, conn: cfg.Node, prefix: cfg.Prefix}
 	special := map[eventlog.Entity]map[string]verb{ // what differs from other definitions
 		eventlog.EntityFunction:   (&functions{records: of[eventlog.EntityFunction], checker: checker, scheduler: sched, log: log, reader: reader, changer: changer}).verbs(),
-		eventlog.EntityAutomation: {"run": decoded(reader, of[eventlog.EntityAutomation].run)},
+		eventlog.EntityAutomation: automationVerbs(of[eventlog.EntityAutomation]),
 		eventlog.EntityRule:       (&rules{scheduler: sched, log: log, reader: reader, changer: changer}).verbs(),
 	}
 	for _, kind := range eventlog.Kinds() {

@@ -34,6 +34,8 @@ export interface Automation extends Meta {
   description: string
   /** 1 to 100 objects with `name`; one of `function`, `automation` and `wait`; and `data`, `each`, `retry`, `timeout`, `when`, `continue_on_error` */
   steps: Step[]
+  /** warnings, one to a line: required parameters of a step's function that its data lacks; only in the answer to a create or an update */
+  note?: string
 }
 
 export interface CallFailure {
@@ -165,6 +167,8 @@ export interface Function extends Meta {
   env: string[]
   /** warnings, one to a line: modules that the Python of the pool lacks, and clocks and random numbers outside of steps; only in the answer to new code */
   note?: string
+  /** of `execute`, each with `name` and `required`; absent if it has none, or is decorated or imported */
+  parameters?: Parameter[]
 }
 
 export interface FunctionTemplate {
@@ -284,6 +288,11 @@ export interface NodeStatus {
   version: string
   tzdata?: string
   clock_offset_ms?: number
+}
+
+export interface Parameter {
+  name: string
+  required: boolean
 }
 
 export interface Previewed {
@@ -525,6 +534,7 @@ export interface Step {
 
 export interface StepWait {
   for?: string
+  for_expression?: string
   until?: string
   signal?: string[]
   timeout?: string
