@@ -4,15 +4,10 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 
 	"github.com/belfryhq/belfry/node/api"
 )
-
-// phone and desktop set the size of the window.
-func (u *user) phone()   { u.run(emulation.SetDeviceMetricsOverride(390, 800, 1, false)) }
-func (u *user) desktop() { u.run(emulation.SetDeviceMetricsOverride(1280, 900, 1, false)) }
 
 // Two people open the dialog in the first of two approvals, one of them on a phone. The slower one approves nothing, and
 // learns why.

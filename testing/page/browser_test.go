@@ -239,6 +239,10 @@ func (u *user) press(keys ...string) {
 	}
 }
 
+// phone and desktop set the size of the window.
+func (u *user) phone()   { u.run(emulation.SetDeviceMetricsOverride(390, 800, 1, false)) }
+func (u *user) desktop() { u.run(emulation.SetDeviceMetricsOverride(1280, 900, 1, false)) }
+
 // screenshot writes a picture of the page to the folder PAGE_SHOTS, if that is set.
 func (u *user) screenshot(name string) {
 	u.t.Helper()

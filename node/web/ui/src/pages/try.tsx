@@ -20,7 +20,7 @@ interface TryProps {
 
 export function Try({ f, unsaved, save, failed }: TryProps) {
   const [typed, setTyped] = useKept<string>("data for " + f.id)
-  const last = useAnswer<Page<Run>>("run.list", { function: f.id, limit: 1, data: true }).value?.records[0]
+  const last = useAnswer<Page<Run>>("run.list", { function: f.id, in_stats: true, limit: 1, data: true }).value?.records[0]
   const [tried, setTried] = useState("")
   const data = typed ?? "{}" // never that of a real run unasked: a try would mail its customer again
   const offered = last && Object.keys(last.data ?? {}).length > 0 && json(last.data)
@@ -35,12 +35,14 @@ export function Try({ f, unsaved, save, failed }: TryProps) {
     <div class="pad">
       <h2>Try it</h2>
       <div class="field"><label>Data<textarea class="mono" rows={4} spellcheck={false} value={data} onInput={event => setTyped(event.currentTarget.value)} /></label>
-        <small>The code gets it as <code>kwargs</code>. This is a real run: it sends its mails and makes its payments.</small></div>
-      {offered && <p class="buttons">
-        {data !== offered && <button type="button" onClick={() => setTyped(offered)}>Use the data of the last run</button>}
-        <small>{data === offered && "This is the data of "}<a class="text" href={"/runs/" + last.id}>{last.name}</a>, {last.try ? "a try" : "a real run"}, <When at={last.scheduled_for} away={false} seconds={false} /></small>
+        <small>The code gets it as <code>kwargs</code>. The effects are real: mails are sent, and payments are made.</small></div>
+      <p class="buttons">
+        <Action shortcut="Ctrl Enter" act={run}>{unsaved ? "Save and run" : "Run"} <kbd>Ctrl ↵</kbd></Action>
+        {offered && data !== offered && <button type="button" onClick={() => setTyped(offered)}>Use the data of the last run</button>}
+      </p>
+      {offered && <p class={data === offered ? "bad" : "soft"}>
+        {data === offered ? "This is the data of a real run" : "The last run"}: <a class="text" href={"/runs/" + last.id}>{last.name}</a>, <When at={last.scheduled_for} away={false} seconds={false} />.
       </p>}
-      <Action shortcut="Ctrl Enter" act={run}>{unsaved ? "Save and run" : "Run"} <kbd>Ctrl ↵</kbd></Action>
     </div>
     {tried && <Tried key={tried} id={tried} failed={failed} />}
   </div>
