@@ -1,7 +1,7 @@
 // Fields that the forms of schedules, scheduled items and rules share.
 import type { ComponentChildren } from "preact"
 import { useLayoutEffect, useRef } from "preact/hooks"
-import { ask, askAll, failure, Question, type ApiError, type Data, type Meta, type Page, type Ref, type Retry } from "./api"
+import { ask, askAll, failure, Question, type ApiError, type Data, type Func, type Meta, type Page, type Ref, type Retry } from "./api"
 import { differences } from "./differences"
 import { now, useAnswer } from "./live"
 import { Field, type Fields, json } from "./parts"
@@ -22,7 +22,7 @@ export function NameField({ of, copy, error }: { of?: Meta; copy?: boolean; erro
 type Named = "function" | "automation" | "user" | "rule"
 
 /** All records of a kind; undefined while they load, and without a kind. */
-const useRecords = (entity?: Named) => useAnswer<Page<Meta>>(entity + ".list", entity && {}, entity ? [entity] : [], askAll).value?.records
+const useRecords = <R extends Meta>(entity?: Named) => useAnswer<Page<R>>(entity + ".list", entity && {}, entity ? [entity] : [], askAll).value?.records
 
 /** All records of a kind by their ids, sorted by name. */
 export const useNames = (entity?: Named, also?: Ref) => namesOf(useRecords(entity), also)
@@ -36,7 +36,7 @@ function namesOf(records: Meta[] = [], also?: Ref): Record<string, string> {
 interface Runnable { function?: Ref; automation?: Ref; running_user?: Ref; data?: Data; retry?: Retry | null }
 
 /** What can run. Each list is undefined while it loads. */
-export interface Targets { functions?: Meta[]; automations?: Meta[] }
+export interface Targets { functions?: Func[]; automations?: Meta[] }
 
 export const useTargets = (): Targets => ({ functions: useRecords("function"), automations: useRecords("automation") })
 
@@ -112,10 +112,10 @@ export function readRetry(fields: Fields): object | null {
 }
 
 /** The rarer fields, folded away until one of them has an error, or gets back what was typed before. */
-export function More({ error, names, open, children }: { error?: ApiError; names: string[]; open?: boolean; children: ComponentChildren }) {
+export function More({ summary = "More", error, names, open, children }: { summary?: string; error?: ApiError; names: string[]; open?: boolean; children: ComponentChildren }) {
   const element = useRef<HTMLDetailsElement>(null)
   useLayoutEffect(() => { if (open || error && names.includes(error.field.split(/[.[]/)[0]!)) element.current!.open = true }, [error])
-  return <details ref={element} onInput={event => { event.currentTarget.open = true }}><summary>More</summary>{children}</details>
+  return <details ref={element} onInput={event => { event.currentTarget.open = true }}><summary>{summary}</summary>{children}</details>
 }
 
 /** Where the form that changes a record is kept, until somebody has changed the record. Runs of a schedule do not. */

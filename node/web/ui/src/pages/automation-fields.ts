@@ -28,7 +28,7 @@ export function draftOfStep(stored: Step, id: number): StepDraft {
     name: stored.name, does: !wait ? "run" : wait.signal ? "signal" : wait.until ? "until" : "for", function: (stored.function ?? stored.automation)?.id,
     data: Object.keys(data ?? {}).length ? json(data) : "", each: stored.each, when: stored.when, timeout: stored.timeout, continue_on_error: stored.continue_on_error && "on",
     retry: retry?.max_attempts, backoff: retry?.backoff, multiplier: retry?.multiplier, max_backoff: retry?.max_backoff,
-    for: wait?.for, until: wait?.until, signal: wait?.signal?.join(", "), patience: wait?.timeout,
+    for: wait?.for ?? wait?.for_expression, until: wait?.until, signal: wait?.signal?.join(", "), patience: wait?.timeout,
   }
   return { id, stored, fields: Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, String(value || "")])) }
 }
@@ -36,7 +36,7 @@ export function draftOfStep(stored: Step, id: number): StepDraft {
 function readWait(step: StepDraft): object {
   const { fields, stored } = step, does = fields.does!, text = fields[does]?.trim()
   if (!text) throw new ApiError("invalid", does === "signal" ? "Name a signal, such as replied." : does === "for" ? "Say how long, such as 3d." : "Say until when.", nameIn(step, does))
-  const wait = { ...stored?.wait, for: undefined, until: undefined, signal: undefined, timeout: undefined }
+  const wait = { ...stored?.wait, for: undefined, for_expression: undefined, until: undefined, signal: undefined, timeout: undefined }
   if (does !== "signal") return { ...wait, [does]: text }
   const signal = text === stored?.wait?.signal?.join(", ") ? stored.wait.signal : text.split(",").map(name => name.trim()).filter(Boolean) // a stored name may have a comma
   return { ...wait, signal, timeout: fields.patience?.trim() || undefined }

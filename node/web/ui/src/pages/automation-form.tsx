@@ -6,7 +6,9 @@ import { changed, draftOf, More, Options, TargetOptions, type Targets, useTarget
 import { useKept } from "../kept"
 import { Field, Form, say, useHeading } from "../parts"
 import { goBack, replace, setQuery } from "../route"
+import { StepData } from "./automation-data"
 import { atStep, doings, draftOfStep, nameIn, newStep, readStep, type StepDraft } from "./automation-fields"
+import { keepNote } from "./code-note"
 
 interface Draft { name: string; description: string; steps: StepDraft[] }
 
@@ -52,6 +54,7 @@ export function AutomationForm({ automation: latest }: { automation?: Automation
     try {
       const saved = await (automation ? update(changed(read(stored), read(draft))) : ask<Automation>("automation.create", read(draft)))
       keep(undefined)
+      keepNote({ ...saved, version: saved.revision })
       say(`${saved.name} is saved`)
       replace("/automations/" + saved.id)
     } catch (error) {
@@ -83,11 +86,13 @@ interface StepProps { step: StepDraft; number: number; targets: Targets; error?:
 
 const rare = ["each", "when", "retry", "backoff", "multiplier", "max_backoff", "timeout"]
 
+const untilExamples = ["2030-01-31T09:00:00Z", "a day before {{ data.due }}", "at 9:00 in {{ data.zone }}", "3 days before {{ data.due }} at 9:00 in Europe/Berlin"]
+
 function StepFields({ step, number, targets, error, change, children }: StepProps) {
   const { fields, stored } = step, { does } = fields
   const set = (name: string, value: string) => change({ ...step, fields: { ...fields, [name]: value } })
   const bind = (name: string) => ({
-    name: nameIn(step, name), onInput: (event: TargetedEvent<HTMLInputElement | HTMLSelectElement | HTMLTextAreaElement>) => set(name, event.currentTarget.value),
+    name: nameIn(step, name), onInput: (event: TargetedEvent<HTMLInputElement | HTMLSelectElement>) => set(name, event.currentTarget.value),
   })
   const input = (name: string, label: string, placeholder: string, hint?: ComponentChildren, mono?: boolean) => <Field key={name} label={label} name={nameIn(step, name)} error={error} hint={hint}>
     <input {...bind(name)} class={mono ? "mono" : ""} autocomplete="off" spellcheck={false} placeholder={placeholder} value={fields[name] ?? ""} />
@@ -103,18 +108,19 @@ function StepFields({ step, number, targets, error, change, children }: StepProp
       <Field label="What runs" name={nameIn(step, "function")} error={error}>
         <select {...bind("function")}><TargetOptions targets={targets} chosen={fields.function ?? ""} stored={stored?.function ?? stored?.automation} /></select>
       </Field>
-      <Field label="Data" name={nameIn(step, "data")} error={error} hint="JSON, whose texts may have {{ expressions }}.">
-        <textarea {...bind("data")} class="mono" spellcheck={false} rows={Math.min(10, (fields.data ?? "").split("\n").length + 1)} placeholder={'{"email": "{{ data.email }}"}'} value={fields.data ?? ""} />
-      </Field>
+      <StepData key={fields.function} name={nameIn(step, "data")} text={fields.data ?? ""} error={error} change={text => set("data", text)}
+        parameters={targets.functions?.find(f => f.id === fields.function)?.parameters} />
     </>}
-    {does === "for" && input("for", "How long", "3d", "Such as 30m, 2h or 3d.")}
-    {does === "until" && input("until", "Until", "{{ data.due }}", "A time such as 2030-01-31T09:00:00Z, or an {{ expression }} that gives one.", true)}
+    {does === "for" && input("for", "How long", "3d", <>Such as 30m, 2h, 3d or <code>{"{{ data.days }}d"}</code>.</>)}
+    {does === "until" && input("until", "Until", "{{ data.due }}", <span class="examples">
+      Such as {untilExamples.map(text => <button key={text} type="button" class="link text mono" onClick={() => set("until", text)}>{text}</button>)}
+    </span>, true)}
     {does === "signal" && <div class="pair">
       {input("signal", "Signals", "approved, declined", "The first one that comes ends the wait.")}
       {input("patience", "For at most", "no limit", "Such as 3d. Then the result is nil.")}
     </div>}
     <More error={error} names={rare.map(name => nameIn(step, name))} open={unfolded}>
-      {input("when", "Only if", "always", <>A condition such as <code>steps.reply.result == nil</code>.</>, true)}
+      {input("when", "Only if", "always", <>A condition such as <code>steps.reply.result == 'approved'</code>.</>, true)}
       {does === "run" && <>
         {input("each", "For each of", "once", <>A list such as <code>data.customers</code>. Each run knows its element as <code>item</code>.</>, true)}
         <div class="pair">
@@ -132,8 +138,8 @@ function StepFields({ step, number, targets, error, change, children }: StepProp
 
 const variables = [
   ["data.email", "a field of the run's data"], ["steps.reply.result", "the result of an earlier step; of a wait, its signal or nil"],
-  ["steps.reply.result?.name", "the name of that signal"], ["steps.hello.status", "Completed, Failed or Skipped"], ["steps.hello.error", "why it failed"],
-  ["steps['first mail']", "a step with spaces in its name"], ["item", "the element, in a step with “For each of”"], ["user.name", "the user as whom it runs"], ["run.key", "also id, name and scheduled_for"],
+  ["steps.reply.result == 'approved'", "whether that signal came"], ["steps.reply.result?.data?.note", "the note of its sender"], ["steps.hello.status", "Completed, Failed or Skipped"], ["steps.hello.error", "why it failed"],
+  ["steps['first mail']", "a step with spaces in its name"], ["item", "the element, in a step with “For each of”"], ["user.name", "the user as whom it runs"], ["run.link", "the page of the run, where people approve it"], ["run.key", "also id, name and scheduled_for"],
 ]
 
 function Variables() {

@@ -4,6 +4,7 @@ import { useAnswer } from "../live"
 import { Action, askFirst, Empty, ErrorNote, Field, type Fields, readData, RefLink, say, useHeading } from "../parts"
 import { go, goBack, place, setQuery } from "../route"
 import { AutomationForm } from "./automation-form"
+import { CodeNote } from "./code-note"
 import { History } from "./history"
 import { RunTable } from "./runs"
 import { retryWords } from "./schedule"
@@ -28,6 +29,7 @@ export function AutomationPage({ id }: { id: string }) {
       <Action shortcut="e" act={() => setQuery({ edit: "1" })}>Change</Action>
       <Action danger act={() => askDelete(a)}>Delete…</Action>
     </div>
+    <CodeNote f={{ ...a, version: a.revision }} />
     {a.description && <p>{a.description}</p>}
     <div class="two wide plan">
       <div class="sheet pad"><h2>Steps</h2><ol>{a.steps.map(step => <li key={step.name}><b>{step.name}</b>: <StepWords step={step} /></li>)}</ol></div>
@@ -45,7 +47,7 @@ function StepWords({ step: { wait, ...step } }: { step: Step }) {
     {step.when && <>if <code>{step.when}</code>, </>}
     {!wait ? <>run <RefLink to={step.function ?? step.automation} />{step.each && <> for each of <code>{step.each}</code></>}</>
       : wait.signal ? `wait for ${quoted(wait.signal)}${wait.timeout ? `, at most ${wait.timeout}` : ""}`
-        : wait.until ? <>wait until <code>{wait.until}</code></> : `wait ${wait.for}`}
+        : wait.until ? <>wait until <code>{wait.until}</code></> : <>wait {wait.for ?? <code>{wait.for_expression}</code>}</>}
     {Object.keys(step.data ?? {}).length > 0 && <pre class="soft">{JSON.stringify(step.data)}</pre>}
     <div><small>{notes.filter(Boolean).join(" ")}</small></div>
   </>

@@ -85,7 +85,7 @@ function Row({ run, step, number, axis, called }: { run: Run; step: RunStep; num
   return <>
     <tr>
       <td><StatusMark status={step.status} /></td>
-      <td><small>{number}.</small> {ran ? <a class="text" href={called ? "/runs/" + called.id : "/runs?called_by=" + run.id}>{step.name}</a> : step.name} <small>{notes}</small></td>
+      <td><small>{number}.</small> {ran ? <a class="text" href={called ? "/runs/" + called.id : "/runs?called_by=" + run.id}>{step.name}</a> : step.name} <small class="notes">{notes}</small></td>
       <td class="mono less says">{step.status === "Waiting" && run.waiting ? <WaitingFor wait={run.waiting} /> : <Says step={step} />}</td>
       <td>{began && <time dateTime={began} title={utc(began)}>{moment(began, now.peek(), true)}</time>}</td>
       <td class="num">{began && (ended ? span(+new Date(ended) - +new Date(began)) : age(now.value - +new Date(began)))}</td>

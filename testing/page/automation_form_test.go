@@ -1,0 +1,58 @@
+package page_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+	"github.com/go-json-experiment/json"
+
+	"github.com/belfryhq/belfry/node/api"
+)
+
+const mailCode = `def execute(current_user, to, text, copies=1, **kwargs):
+    return {"to": to, "text": text}
+`
+
+// Somebody fills in the parameters of a step, forgets one and is warned. The link that the step sends leads to the
+// approval.
+func TestAStepOffersTheParametersOfItsFunction(t *testing.T) {
+	p, c := startNode(t)
+	must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("mail"), Code: new(mailCode)}))(t)
+	refund := createAutomation(t, c, `{"name": "Refund", "steps": [
+		{"name": "ask", "function": "mail", "data": {"copies": 2}}, {"name": "answer", "wait": {"signal": ["approved", "declined"]}},
+		{"name": "cool off", "wait": {"for": "1h"}}, {"name": "pay day", "when": "steps.answer.result == 'approved'", "wait": {"until": "{{ data.due }}"}}]}`)
+	u := visit(t, p, "/automations/"+refund.ID+"?edit=1")
+	u.sees("copies (optional)", "This is no text")
+	u.fill("to", "007")
+	u.fill("How long", "{{ data.seconds }}s")
+	u.click("a day before")
+	u.screenshot("form")
+	u.click("Save")
+	u.sees("the function mail needs text", "{{ data.seconds }}s", "a day before {{ data.due }}")
+	u.screenshot("warning")
+
+	u.click("Change")
+	u.phone()
+	u.fill("text", "{{ run.link }}")
+	u.screenshot("form on a phone")
+	u.click("Save")
+	u.sees(`{"copies":2,"to":"007","text":"{{ run.link }}"}`, "{{ data.seconds }}s")
+	if u.shows("text", "needs text") {
+		t.Error("the page still warns of a parameter that the step has now")
+	}
+
+	run := must(c.RunAutomation(patient(t), api.Call{ID: refund.ID, Data: []byte(`{"seconds": 0, "due": "2100-01-02T00:00:00Z"}`)}))(t)
+	u.click("Refund")
+	u.sees("Send “approved”…")
+	var mail struct {
+		Text string `json:"text"`
+	}
+	if err := json.Unmarshal(must(c.GetRun(patient(t), run.ID))(t).Steps[0].Result, &mail); err != nil || !strings.HasSuffix(mail.Text, run.ID) {
+		t.Fatalf("the mail says %q (%v), want the link of the run", mail.Text, err)
+	}
+	u.run(chromedp.Navigate(mail.Text))
+	u.click("Send “declined”…")
+	u.click("Send")
+	u.sees("Skipped")
+}
