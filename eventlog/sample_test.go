@@ -97,6 +97,9 @@ func samples() []eventlog.Event {
 			{Rule: "rul_01", Did: eventlog.DidRemember, Key: "db", Until: later}, {Rule: "rul_02", Did: eventlog.DidNothing, Key: "web", Item: "sci_01"},
 		}}})
 	payloads = append(payloads, payloadOf{eventlog.EntityItem, &eventlog.ItemCreated{Name: "mail", ItemSpec: eventlog.ItemSpec{ScheduledBy: "run_01"}, ScheduledIn: "follow up"}})
+	for _, entity := range []eventlog.Entity{eventlog.EntityItem, eventlog.EntityRun} {
+		payloads = append(payloads, payloadOf{entity, &eventlog.Signaled{Name: "done", PassedOn: &eventlog.PassedOn{Run: "run_01", User: "ada", Time: noon}}})
+	}
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

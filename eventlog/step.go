@@ -140,6 +140,15 @@ type CalledBy struct {
 type Signaled struct {
 	Name string         `json:"name"`
 	Data jsontext.Value `json:"data,omitzero"`
+	// PassedOn is set if a run has ended without taking the signal, and this is its successor. Else the event's actor has sent it.
+	PassedOn *PassedOn `json:"passed_on,omitzero"`
+}
+
+// PassedOn says which run had a signal before, and who sent it at what time.
+type PassedOn struct {
+	Run  string `json:"run"`
+	User string `json:"user"`
+	Time Time   `json:"time"`
 }
 
 func (*StepEnded) verb() string { return "step_ended" }

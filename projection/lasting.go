@@ -109,8 +109,11 @@ func (job *Job) stepEnded(e *eventlog.Event, d *eventlog.StepEnded) {
 }
 
 func (job *Job) signaled(e *eventlog.Event, d *eventlog.Signaled) {
-	l := job.lasting()
-	l.Signals = append(slices.Clip(l.Signals), Signal{Name: d.Name, Data: d.Data, User: e.Actor, Time: e.Time})
+	l, signal := job.lasting(), Signal{Name: d.Name, Data: d.Data, User: e.Actor, Time: e.Time}
+	if d.PassedOn != nil {
+		signal.User, signal.Time = d.PassedOn.User, d.PassedOn.Time
+	}
+	l.Signals = append(slices.Clip(l.Signals), signal)
 }
 
 // keepSteps gives a new run the steps of the one that it repeats.

@@ -85,6 +85,14 @@ func waitControls() []stepControl {
 			move("in time", "timeout begins")(g)
 			g.named["timeout"].sameCommit = true
 		}},
+		{"S4", "a signal that is passed on with other data", setIn("passed on", "data", 2)},
+		{"S4", "a signal that is passed on and was never sent", func(g *stepLog) { g.drop("untaken") }},
+		{"S4", "a signal that is passed on twice", func(g *stepLog) {
+			once := g.named["passed on"]
+			g.moveAfter(g.put("again", "item.signaled", once.id, once.data), once).sameCommit = true
+		}},
+		{"S4", "a signal that is passed on after the end of its run", func(g *stepLog) { g.named["passed on"].sameCommit = false }},
+		{"S4", "a signal that is passed on to another key", setIn("successor", "key", "other")},
 		{"S4", "a signal that does not end its wait", func(g *stepLog) { g.named["late"].sameCommit = false }},
 		{"S4", "a wait that overlooks a kept signal", func(g *stepLog) { g.named["early"].sameCommit = false }},
 	}

@@ -106,7 +106,8 @@
 //	S3  A wait ends once, and not before its time, unless by a signal or a caller's skip. No
 //	    claim comes while it is open.
 //	S4  A wait takes the oldest kept signal of its names, in the commit in which both are
-//	    there. Each signal is taken once.
+//	    there. Each signal is taken once. A run that ends may pass its kept signals to the
+//	    successor that it has scheduled under its key, each once.
 //	S5  The version of the code stays from the first step or wait on.
 //	S6  The calls of a step are created once each, with its target, data and user. The step
 //	    ends after all of them, and fails if one has. Belfry cancels a call only after its

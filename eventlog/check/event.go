@@ -109,6 +109,7 @@ type Facts struct {
 	Skipped  bool            `json:"skipped"`
 	Result   json.RawMessage `json:"result"`
 	Error    *struct{}       `json:"error"`
+	PassedOn *PassedOn       `json:"passed_on"`
 	Waiting  *Wait           `json:"waiting"`
 	Calls    *Calls          `json:"calls"`
 	CalledBy *CalledBy       `json:"called_by"`

@@ -122,7 +122,7 @@ func (j *jobs) judgeAttempt(l *Job, e *Event) {
 	case "step_ended":
 		j.steps.ended(l, e)
 	case "signaled":
-		j.steps.signaled(l, e)
+		j.steps.signaled(l, j.get(l.scheduledBy), e)
 	case "cancel_requested":
 		l.stopping = j.judgeStatus(l, e, processing)
 	case "suspended":

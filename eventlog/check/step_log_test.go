@@ -61,6 +61,7 @@ func (g *validLog) addSteps() *stepLog {
 	s.addWaits()
 	s.addCalls()
 	s.addAutomation()
+	s.addSuccessor()
 	return s
 }
 
@@ -141,6 +142,21 @@ func (g *stepLog) addAutomation() {
 	g.of(run, "automation claimed", "claimed", fields{"executor": "none"})
 	g.end(run, "passed", "call", fields{"executor": "none", "skipped": true})
 	g.of(run, "automation ends", "completed", fields{"executor": "none", "function_version": 1})
+}
+
+// addSuccessor adds a run that schedules its successor, and passes a signal on to it.
+func (g *stepLog) addSuccessor() {
+	run := runID(16)
+	g.create(run, "predecessor", fields{"key": "k"})
+	g.claim(run, "predecessor claimed")
+	next := scheduledID(run, noonPlus(g.now), "next")
+	g.put("successor", "item.created", next, fields{
+		"name": "next", "key": "k~2", "scheduled_by": run, "function": fields{"id": "fun_s"}, "run_date_time": iso(g.now + 1000), "running_user": "admin",
+	}).envelope["actor"] = "admin"
+	g.put("untaken", "run.signaled", run, fields{"name": "done", "data": 1}).envelope["actor"] = "bob"
+	g.of(run, "predecessor ends", "completed", fields{"function_version": 2})
+	g.put("passed on", "item.signaled", next, fields{"name": "done", "data": 1, "passed_on": fields{"run": run, "user": "bob", "time": iso(g.now)}}).sameCommit = true
+	g.put("successor canceled", "item.canceled", next, fields{}).envelope["actor"] = "bob"
 }
 
 // waitOverDeletion lets the last run of the trigger sleep while the trigger is deleted.

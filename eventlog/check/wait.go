@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -48,10 +49,40 @@ func (s *steps) suspended(l *Job, e *Event) {
 	s.touched = append(s.touched, l)
 }
 
-func (s *steps) signaled(l *Job, e *Event) {
-	p := l.ensureProgress()
-	p.signals = append(p.signals, signal{Name: e.Data.name(), Data: e.Data.Data, User: e.Actor, Time: e.Time})
+// PassedOn says which run had a signal before, and who sent it at what time.
+type PassedOn struct {
+	Run  string    `json:"run"`
+	User string    `json:"user"`
+	Time time.Time `json:"time"`
+}
+
+// signaled keeps a signal. scheduler is the run whose code has scheduled the job; nil if there is none.
+func (s *steps) signaled(l, scheduler *Job, e *Event) {
+	p, x := l.ensureProgress(), signal{Name: e.Data.name(), Data: e.Data.Data, User: e.Actor, Time: e.Time}
+	if from := e.Data.PassedOn; from != nil {
+		x.User, x.Time = from.User, from.Time
+		s.passOn(scheduler, l, e, x)
+	}
+	p.signals = append(p.signals, x)
 	s.touched = append(s.touched, l)
+}
+
+// passOn judges S4: with its end, a run passes a signal that it has kept to the successor under its key, once.
+func (s *steps) passOn(from, to *Job, e *Event, x signal) {
+	if from == nil || from.run != e.Data.PassedOn.Run || from.ends != e.Seq || to.Key() == "" || familyOf(from.Key()) != familyOf(to.Key()) {
+		s.findings.fail("S4", e.place(), "%s %s gets a signal of %s at %d, and is not the successor of a run that ends there", to.Kind, to.ID, e.Data.PassedOn.Run, e.Seq)
+		return
+	}
+	p := from.ensureProgress()
+	n := slices.IndexFunc(p.signals, func(kept signal) bool {
+		kept.Name, x.Name = strings.TrimSpace(kept.Name), strings.TrimSpace(x.Name)
+		return kept.equal(&x)
+	})
+	if n < 0 {
+		s.findings.fail("S4", e.place(), "%s %s gets the signal %q at %d, which %s has not kept", to.Kind, to.ID, x.Name, e.Seq, from.run)
+		return
+	}
+	p.signals = slices.Delete(p.signals, n, n+1)
 }
 
 // awaited returns the place of the oldest kept signal that ends the open wait; -1 if there is none.

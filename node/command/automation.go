@@ -32,6 +32,7 @@ func (a *automationDraft) created() eventlog.Payload {
 }
 
 func (a *automationDraft) check(by By, _ draft) []error {
+	a.Steps = withTrimmedSignals(a.Steps)
 	return []error{
 		must(a.Steps != nil, api.Invalid, "steps", "steps is missing: give a list such as [{\"name\": \"first\", \"function\": \"hello\"}]"),
 		must(len(a.Steps) > 0 && len(a.Steps) <= api.StepsMax, api.Invalid, "steps", "there are %d steps: give 1 to %d", len(a.Steps), api.StepsMax),

@@ -201,7 +201,7 @@ func (c CancelJob) decide(state *projection.State) ([]eventlog.Event, error) {
 	case projection.Canceled:
 		return nil, nil
 	case projection.Queued:
-		return []eventlog.Event{c.cancelEvent(job, c.Reason)}, nil
+		return c.passSignalsOn(state, job, []eventlog.Event{c.cancelEvent(job, c.Reason)}), nil
 	case projection.Processing:
 		return nil, api.Errorf(api.IllegalTransition, "", "the item is Processing: run.cancel stops its run, %s", job.RunID())
 	case projection.Completed, projection.Failed:

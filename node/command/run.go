@@ -158,6 +158,9 @@ func (c FinishAttempt) decide(state *projection.State) ([]eventlog.Event, error)
 	if job.Live.Stopping != "" && !s.endsJob() {
 		s.add(cancelOf(job, job.Live.Stopping))
 	}
+	if s.endsJob() {
+		return c.passSignalsOn(state, job, s.events), nil
+	}
 	return s.events, nil
 }
 

@@ -32,6 +32,7 @@ func (s *steps) suspend(state *projection.State, ended eventlog.Ended, in WaitRe
 	var err error
 	switch in.Kind {
 	case eventlog.StepSleep, eventlog.StepWaitFor:
+		in.Signals = s.spelledAsKept(in.Signals)
 		err = in.fill(&suspended.Wait, s.by.Now)
 	case eventlog.StepCall, eventlog.StepCallEach:
 		suspended.Calls, err = resolveCalls(state, s.job, in)
@@ -102,6 +103,7 @@ func (s *steps) take(signal projection.Signal) {
 	step.Signal = signal.Name
 	step.Result, _ = json.Marshal(signal) // it was read from JSON
 	s.end(step)
+	s.have.Wait = nil
 }
 
 // wake ends the wait of a job that is due: its time is over, or its calls have ended. Until the claim, a signal may still come.
@@ -112,69 +114,6 @@ func (s *steps) wake() {
 	case s.have.Wait != nil:
 		s.end(s.waited())
 	}
-}
-
-// SignalRun gives a signal to an open run, or to an item that has not begun.
-type SignalRun struct {
-	By
-	Request api.Signal
-}
-
-// NewSignalRun makes the command of a request.
-func NewSignalRun(by By, in api.Signal) (c SignalRun, err error) {
-	if in.Data.Kind() == jsontext.KindNull {
-		in.Data = nil
-	} else if in.Data != nil {
-		in.Data, _ = eventlog.NormalizeJSON(in.Data) // it was decoded before
-	}
-	return SignalRun{by, in}, firstError(
-		must(in.Name != "", api.Invalid, "name", "name is missing: give that of the signal, as the code has it in wait_for"), checkName(in.Name),
-		must(len(in.Data) <= api.SignalBytesMax, api.TooLarge, "data", "data has %d bytes, more than %d: store it elsewhere and pass a reference", len(in.Data), api.SignalBytesMax),
-		must(depth(in.Data) <= api.DepthMax, api.Invalid, "data", "data is nested more than %d deep: flatten it", api.DepthMax),
-	)
-}
-
-// Target implements Command.
-func (c SignalRun) Target() (eventlog.Entity, string) { return eventlog.EntityRun, c.Request.ID }
-
-func (c SignalRun) asks(*projection.State) access.Request {
-	return c.wants(eventlog.EntityRun, "signal")
-}
-
-func (c SignalRun) decide(state *projection.State) ([]eventlog.Event, error) {
-	job, err := openJob(state, c.Request.ID)
-	if err != nil {
-		return nil, err
-	}
-	s, signal := c.stepsOf(job, 0), projection.Signal{Name: c.Request.Name, Data: c.Request.Data, User: c.User, Time: c.Now}
-	if err := s.checkAwaited(signal, c.Request.Step); err != nil {
-		return nil, err
-	}
-	size := len(signal.Data)
-	for _, kept := range s.have.Signals {
-		size += len(kept.Data)
-	}
-	if !s.awaits(signal) && (len(s.have.Signals) >= api.KeptSignalsMax || size > api.StepBytesMax) {
-		return nil, api.Errorf(api.TooLarge, "", "the run keeps %d signals that it has not taken, and has no room for more: look whether it waits for these names", len(s.have.Signals))
-	}
-	s.add(&eventlog.Signaled{Name: signal.Name, Data: signal.Data})
-	if s.awaits(signal) {
-		s.take(signal)
-	}
-	return s.events, nil
-}
-
-// checkAwaited refuses a signal for one step unless that step takes it now. If it were kept, a later wait would take it.
-func (s *steps) checkAwaited(signal projection.Signal, step string) error {
-	switch w := s.have.Wait; {
-	case step == "":
-		return nil
-	case w == nil:
-		return api.Errorf(api.IllegalTransition, "step", "the run does not wait in the step %s now: look at it again", show(step))
-	case w.Step != step:
-		return api.Errorf(api.IllegalTransition, "step", "the run waits in the step %s, not in %s: look at it again", show(w.Step), show(step))
-	}
-	return must(s.awaits(signal), api.IllegalTransition, "name", "the step %s does not wait for %s: see waiting.signals of the run", show(step), show(signal.Name))
 }
 
 // openJob finds an open job by the id of its run or its item.

@@ -150,6 +150,13 @@ func (p *firstPlay) warnOfSignals() {
 			kept[d.Signal]--
 		}
 	}
+	for _, r := range p.order[1:] {
+		for _, e := range r.life {
+			if d, ok := e.Data.(*eventlog.Signaled); ok && d.PassedOn != nil && d.PassedOn.Run == p.order[0].id {
+				kept[d.Name]--
+			}
+		}
+	}
 	for _, s := range p.script.Signals {
 		if kept[s.Name] > 0 {
 			p.report.warn("the run got the signal %s, and no wait_for took it", s.Name)

@@ -1,0 +1,171 @@
+package command
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/access"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// SignalRun gives a signal to an open run, or to an item that has not begun.
+type SignalRun struct {
+	By
+	Request api.Signal
+}
+
+// NewSignalRun makes the command of a request.
+func NewSignalRun(by By, in api.Signal) (c SignalRun, err error) {
+	if in.Data.Kind() == jsontext.KindNull {
+		in.Data = nil
+	} else if in.Data != nil {
+		in.Data, _ = eventlog.NormalizeJSON(in.Data) // it was decoded before
+	}
+	return SignalRun{by, in}, firstError(
+		checkSignalName(in.Name),
+		must(len(in.Data) <= api.SignalBytesMax, api.TooLarge, "data", "data has %d bytes, more than %d: store it elsewhere and pass a reference", len(in.Data), api.SignalBytesMax),
+		must(depth(in.Data) <= api.DepthMax, api.Invalid, "data", "data is nested more than %d deep: flatten it", api.DepthMax),
+	)
+}
+
+func checkSignalName(name string) error {
+	return firstError(must(name != "", api.Invalid, "name", "name is missing: give that of the signal, as the code has it in wait_for"), checkName(name))
+}
+
+// Target implements Command.
+func (c SignalRun) Target() (eventlog.Entity, string) { return eventlog.EntityRun, c.Request.ID }
+
+func (c SignalRun) asks(*projection.State) access.Request {
+	return c.wants(eventlog.EntityRun, "signal")
+}
+
+func (c SignalRun) decide(state *projection.State) ([]eventlog.Event, error) {
+	job, err := openJob(state, c.Request.ID)
+	if err != nil {
+		return nil, err
+	}
+	s := c.stepsOf(job, 0)
+	signal := projection.Signal{Name: s.spelledAsAwaited(c.Request.Name), Data: c.Request.Data, User: c.User, Time: c.Now}
+	if err := firstError(checkSignalName(signal.Name), s.checkAwaited(signal, c.Request.Step)); err != nil {
+		return nil, err
+	}
+	if !s.receive(signal, nil) {
+		return nil, api.Errorf(api.TooLarge, "", "the run keeps %d signals that it has not taken, and has no room for more: look whether it waits for these names", len(s.have.Signals))
+	}
+	return s.events, nil
+}
+
+// checkAwaited refuses a signal for one step unless that step takes it now. If it were kept, a later wait would take it.
+func (s *steps) checkAwaited(signal projection.Signal, step string) error {
+	switch w := s.have.Wait; {
+	case step == "":
+		return nil
+	case w == nil:
+		return api.Errorf(api.IllegalTransition, "step", "the run does not wait in the step %s now: look at it again", show(step))
+	case w.Step != step:
+		return api.Errorf(api.IllegalTransition, "step", "the run waits in the step %s, not in %s: look at it again", show(w.Step), show(step))
+	}
+	return must(s.awaits(signal), api.IllegalTransition, "name", "the step %s does not wait for %s: see waiting.signals of the run", show(step), show(signal.Name))
+}
+
+// receive gives the job a signal, and ends its wait if that takes it. It returns false if the job has no room to keep it.
+func (s *steps) receive(signal projection.Signal, passedOn *eventlog.PassedOn) bool {
+	size := len(signal.Data)
+	for _, kept := range s.have.Signals {
+		size += len(kept.Data)
+	}
+	if !s.awaits(signal) && (len(s.have.Signals) >= api.KeptSignalsMax || size > api.StepBytesMax) {
+		return false
+	}
+	s.add(&eventlog.Signaled{Name: signal.Name, Data: signal.Data, PassedOn: passedOn})
+	if s.awaits(signal) {
+		s.take(signal)
+	} else {
+		s.have.Signals = append(slices.Clip(s.have.Signals), signal)
+	}
+	return true
+}
+
+// Spaces around the name of a signal mean nothing. But code may have them, and so may the waits and signals of old logs, where
+// names must be equal. So the later one of a wait and its signal takes the spelling of the earlier one.
+
+// withTrimmedSignals returns a copy of the steps of an automation, without spaces around the names of signals.
+func withTrimmedSignals(steps []eventlog.Step) []eventlog.Step {
+	steps = slices.Clone(steps)
+	for n, step := range steps {
+		if step.Wait == nil {
+			continue
+		}
+		wait := *step.Wait
+		wait.Signal, steps[n].Wait = slices.Clone(wait.Signal), &wait
+		for at, name := range wait.Signal {
+			wait.Signal[at] = strings.TrimSpace(name)
+		}
+	}
+	return steps
+}
+
+// spelledAsAwaited is the name under which a new signal is stored.
+func (s *steps) spelledAsAwaited(name string) string {
+	if s.have.Wait == nil {
+		return strings.TrimSpace(name)
+	}
+	return spelled(name, s.have.Wait.Signals, strings.TrimSpace(name))
+}
+
+// spelledAsKept returns the names under which a new wait stores its signals.
+func (s *steps) spelledAsKept(names []string) (all []string) {
+	var kept []string
+	for _, signal := range s.have.Signals {
+		kept = append(kept, signal.Name)
+	}
+	for _, name := range names {
+		all = append(all, spelled(name, kept, name))
+	}
+	return all
+}
+
+// spelled finds a name among the known ones, with any spaces around it.
+func spelled(name string, known []string, otherwise string) string {
+	if slices.Contains(known, name) {
+		return name
+	}
+	if n := slices.IndexFunc(known, func(other string) bool { return strings.TrimSpace(other) == strings.TrimSpace(name) }); n >= 0 {
+		return known[n]
+	}
+	return otherwise
+}
+
+// passSignalsOn adds to the events that end a job those that give its kept signals to its successor: the open item that its
+// code has scheduled under its key. The events must fit one commit, so the newest of very many signals end with the job.
+func (by By) passSignalsOn(state *projection.State, job *projection.Job, ending []eventlog.Event) []eventlog.Event {
+	signals, family := job.Progress().Signals, state.OpenFamily(projection.FamilyOf(job.Key))
+	n := slices.IndexFunc(family, func(other *projection.Job) bool { return other.Live.ScheduledBy == job.RunID() })
+	if n < 0 || len(signals) == 0 {
+		return ending
+	}
+	s, size := BySystem(by.Now).stepsOf(family[n], 0), storedSize(ending)
+	for _, signal := range signals {
+		before := len(s.events)
+		signal.Name = s.spelledAsAwaited(signal.Name)
+		s.receive(signal, &eventlog.PassedOn{Run: job.RunID(), User: signal.User, Time: signal.Time})
+		if size += storedSize(s.events[before:]); size > eventlog.EventBytesMax {
+			return append(ending, s.events[:before]...)
+		}
+	}
+	return append(ending, s.events...)
+}
+
+// storedSize bounds the bytes that events take in a commit.
+func storedSize(events []eventlog.Event) (size int) {
+	const idAndSource = 128 // which the commit adds
+	for n := range events {
+		encoded, _ := eventlog.Encode(&events[n]) // the commit reports the error
+		size += encoded.Size() + idAndSource
+	}
+	return size
+}
