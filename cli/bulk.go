@@ -74,6 +74,33 @@ belfry item update-many --name "christmas mail" --at 2099-12-23T18:00:00Z`,
 	}
 }
 
+// cancelRuns is run cancel-many.
+func cancelRuns() verb {
+	return verb{
+		name: "cancel-many", usage: "cancel all open runs that match a filter, and the items that have not begun",
+		example: `belfry run cancel-many --key 'cust/1/*' --reason unsubscribed
+belfry run cancel-many --function campaign --waiting --dry-run`,
+		flags: append(runFilterFlags()[1:],
+			textFlag("status", "only those with this `STATUS`: Queued or Processing"),
+			textFlag("reason", "`TEXT` for the history"),
+			boolFlag("dry-run", "only count the runs"),
+			boolFlag("yes", "do not ask for confirmation", "y"),
+		),
+		do: func(ctx context.Context, s *session) error {
+			filter, err := runFilter(ctx, s, api.List{})
+			if err != nil {
+				return err
+			}
+			in := api.CancelRuns{RunList: filter, Reason: s.line.flags.String("reason")}
+			return changeMany(ctx, s, in.HasFilter(), bulk{
+				entity: "run", name: "cancel-many", verb: "cancel", done: "canceled", filters: "--function or --key", all: "queued run and item, give --status Queued",
+				missed:  "the others were told to stop and have not ended yet, see belfry run list --status Processing",
+				request: func(dryRun bool, _ uint64) any { in.DryRun = dryRun; return in },
+			})
+		},
+	}
+}
+
 // retryRuns is run retry-many.
 func retryRuns() verb {
 	return verb{
@@ -124,6 +151,8 @@ type bulkAnswer struct {
 	Repeated      int    `json:"repeated"`
 	Deleted       int    `json:"deleted"`
 	Settled       int    `json:"settled"`
+	Done          int    `json:"done"`
+	Left          int    `json:"left"`
 	RepeatedBatch string `json:"repeated_batch"`
 	Batch         string `json:"batch"`
 	Seq           uint64 `json:"seq"` // of a dry run
@@ -132,8 +161,14 @@ type bulkAnswer struct {
 
 func (a bulkAnswer) changed() int { return a.Canceled + a.Updated + a.Retried }
 
-// noteLeftOut says which runs retry-many leaves out.
+// noteLeftOut says which runs a request leaves out.
 func noteLeftOut(term *terminal, a bulkAnswer) {
+	if a.Left > 0 {
+		term.note("%s left open: item cancel-many cancels only queued items, belfry run cancel-many cancels runs too", countOf(a.Left, "run"))
+	}
+	if a.Done > 0 {
+		term.note("%s left out: completed in the newest code, so --keep-steps leaves nothing to do", countOf(a.Done, "run"))
+	}
 	if a.Repeated > 0 {
 		see := ""
 		if a.RepeatedBatch != "" {

@@ -56,7 +56,7 @@ func followRun(ctx context.Context, s *session, in api.RunLogsInput, print func(
 		case seen <= told:
 		case logs.HasSteps: // each wait ends an attempt, so only failures are news
 			if logs.Error != nil && !logs.Ended {
-				s.term.note("attempt %d failed, and the run goes on: %s: %s", seen, logs.Error.Type, logs.Error.Message)
+				s.term.note("an attempt failed, and the run goes on: %s: %s", logs.Error.Type, logs.Error.Message)
 				told = seen
 			}
 		case logs.Status == api.Queued:

@@ -31,7 +31,7 @@ func functionVerbs() verb {
 // noteWarnings says what may keep new code from working.
 func noteWarnings(s *session, f api.Function) {
 	for warning := range strings.Lines(f.Note) {
-		s.term.note("%s", warning)
+		s.term.note("%s", strings.Replace(warning, "cancel it, then retry it with keep_steps", "belfry run cancel RUN, then belfry run retry RUN --keep-steps", 1))
 	}
 }
 

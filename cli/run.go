@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -37,6 +38,7 @@ func runVerbs() verb {
 		orKey(retryRun(n.argument)),
 		retryRuns(),
 		orKey(n.cancel("stop one run")),
+		cancelRuns(),
 	)
 }
 
@@ -96,6 +98,12 @@ func runFilter(ctx context.Context, s *session, page api.List) (api.RunList, err
 
 func runEntity() entity[api.Run] {
 	n := entityOf(eventlog.EntityRun, cells[api.Run]{
+		"ATTEMPT": func(r api.Run) string {
+			if r.HasSteps {
+				return "" // each wait ends an attempt, so their number says nothing of failures
+			}
+			return strconv.Itoa(r.Attempt)
+		},
 		"LATE": func(r api.Run) string {
 			if r.LatenessMS == nil {
 				return ""
@@ -229,7 +237,11 @@ func noteFailure(term *terminal, logs api.RunLogs) {
 	if logs.Error == nil {
 		return
 	}
-	term.note("attempt %d failed: %s: %s", logs.Attempt, logs.Error.Type, logs.Error.Message)
+	which := "attempt " + strconv.Itoa(logs.Attempt)
+	if logs.HasSteps {
+		which = "the attempt"
+	}
+	term.note("%s failed: %s: %s", which, logs.Error.Type, logs.Error.Message)
 	for line := range strings.Lines(logs.Error.Traceback) {
 		_, _ = fmt.Fprintln(term.errs, ansi.Plain(line)) // as note does
 	}

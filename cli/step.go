@@ -54,7 +54,7 @@ func (s *session) runOrItem(ctx context.Context, idOrName string) (string, error
 
 // noteKept says that a run has not taken a signal, as after a typing error in its name.
 func noteKept(_ context.Context, s *session, r api.Run) {
-	if name := s.line.flags.Args().Get(s.line.flags.NArg() - 1); slices.Contains(r.Signals, name) {
+	if name := strings.TrimSpace(s.line.flags.Args().Get(s.line.flags.NArg() - 1)); slices.Contains(r.Signals, name) {
 		s.term.note("the run does not wait for %s now: it keeps the signal until a wait_for takes it", name)
 	}
 }
@@ -133,7 +133,9 @@ func shellWord(word string) string {
 // runFields are the fields that run get shows in words.
 func runFields(r api.Run) map[string]string {
 	shown := waitField(r.Waiting)
-	shown["steps"] = stepsText(r)
+	if shown["steps"] = stepsText(r); r.HasSteps {
+		shown["attempt"] = "see the steps"
+	}
 	if by := r.CalledBy; by != nil {
 		shown["called_by"] = fmt.Sprintf("%s, step %s, index %d", by.Run, by.Step, by.Index)
 	}

@@ -117,7 +117,7 @@ func functionKind() Kind {
 			{Name: "output_limit", Means: "from `1KiB` to `1MiB`", Help: "how much is kept of the beginning of a long output: a `SIZE` such as 64KiB (default: 1MiB)"},
 			{Name: "env", Means: "names of the executor's environment variables that the code gets", Help: "`NAME` of a variable of the executor that the code gets; repeat it for more; '' for none"},
 			{Name: "parameters", Means: "of `execute`, each with `name` and `required`; absent if it has none, or is decorated or imported"},
-			{Name: "note", Means: "warnings, one to a line: modules that the Python of the pool lacks, and clocks and random numbers outside of steps; only in the answer to new code"},
+			{Name: "note", Means: "warnings, one to a line: modules that the Python of the pool lacks, clocks and random numbers outside of steps, and waiting runs that keep the old code; only in the answer to new code"},
 		},
 		Examples: []string{
 			"belfry function create --name hello --file hello.py",

@@ -114,11 +114,13 @@ type CancelMany struct {
 	DryRun bool   `json:"dry_run,omitzero"`
 }
 
-// CanceledMany is the answer: how many items were selected, and how many of them the request
+// CanceledMany is the answer: how many items or runs were selected, and how many of them the request
 // canceled. If some are left, repeat the request.
 type CanceledMany struct {
 	Matched  int `json:"matched"`
 	Canceled int `json:"canceled"`
+	// Left is for item.cancel_many: how many open runs fit the filter and go on, as they are Processing or have no item.
+	Left int `json:"left,omitzero"`
 }
 
 // UpdateMany moves the queued items that a filter selects to another time. With DryRun they are only

@@ -27,7 +27,7 @@ func samples() []any {
 		api.Get{}, api.GetEnded{}, api.Item{}, api.ItemFilter{}, api.ItemInput{}, api.ItemList{}, api.ItemMove{}, api.ItemResult{}, api.ItemResults{}, api.ItemsInput{},
 		api.UpdateMany{}, api.UpdatedMany{}, api.List{}, api.NamedList{}, api.Page[api.Item]{}, api.Pause{}, api.Preview{}, api.Previewed{}, api.RefInput{}, api.RetryInput{},
 		api.Run{}, api.RunList{}, api.RunLogs{}, api.LeftOut{}, api.RunLogsInput{}, api.LastRun{}, api.Recent{}, api.RecentRuns{}, api.Source{},
-		api.Failures{}, api.FailuresView{}, api.Failure{}, api.ResolvedFailure{}, api.Resolve{}, api.RetryMany{}, api.RetriedMany{},
+		api.Failures{}, api.FailuresView{}, api.Failure{}, api.ResolvedFailure{}, api.Resolve{}, api.CancelRuns{}, api.RetryMany{}, api.RetriedMany{},
 		api.FunctionTemplate{}, api.FunctionTemplates{}, api.TemplatesInput{}, api.Message{}, api.Messages{}, api.Sent{}, api.SentMany{},
 		api.Rule{}, api.RuleInput{}, api.RuleTest{}, api.RuleTested{}, api.TestedItem{},
 		api.WaitInput{}, api.RunStep{}, api.Wait{}, api.Signal{}, api.Skip{},

@@ -35,8 +35,9 @@ type Run struct {
 	About           string             `json:"about,omitzero"`  // of a called run: the beginning of its data
 	Called          Called             `json:"called,omitzero"` // only in lists with TopLevel
 	Waiting         *Wait              `json:"waiting,omitzero"`
-	Signals         []string           `json:"signals,omitzero"` // the names of those that it has not taken
-	Steps           []RunStep          `json:"steps,omitzero"`   // not in lists
+	Signals         []string           `json:"signals,omitzero"`   // the names of those that it has not taken
+	Steps           []RunStep          `json:"steps,omitzero"`     // not in lists
+	HasSteps        bool               `json:"has_steps,omitzero"` // so each wait has ended an attempt
 	Executor        string             `json:"executor,omitzero"`
 	Started         eventlog.Time      `json:"started_date,omitzero"`
 	Finished        eventlog.Time      `json:"finished_date,omitzero"`
@@ -109,6 +110,17 @@ type RunList struct {
 	Data  bool   `json:"data,omitzero"` // show the input of each run, too
 }
 
+// CancelRuns cancels the open runs that a filter selects, and the items that have not begun. For these, Since and Until
+// bound the time of their creation. It takes no Limit, Cursor or Data. With DryRun they are only counted.
+type CancelRuns struct {
+	RunList
+	Reason string `json:"reason,omitzero"`
+	DryRun bool   `json:"dry_run,omitzero"`
+}
+
+// HasFilter reports whether a field is set that selects runs.
+func (c CancelRuns) HasFilter() bool { return RetryMany{RunList: c.RunList}.HasFilter() }
+
 // RetryMany repeats the failed runs that a filter selects, each once and with its own data. With another Status
 // it repeats the completed or the canceled ones. It takes no Limit, Cursor or Data. With DryRun the runs are only
 // counted.
@@ -140,6 +152,8 @@ type RetriedMany struct {
 	// Settled counts failed runs that are left out because they need no attention: a later run has completed, somebody is
 	// done with them, or they were tries.
 	Settled int `json:"settled,omitzero"`
+	// Done counts completed runs that are left out because KeepSteps leaves them nothing to do. A DryRun has them in Matched.
+	Done int `json:"done,omitzero"`
 	// RepeatedBatch is the Batch of the latest run that repeats one of the Repeated.
 	RepeatedBatch string `json:"repeated_batch,omitzero"`
 	// Batch selects the new runs in RunList. It is "" with DryRun.
@@ -151,7 +165,7 @@ type RetriedMany struct {
 func runKind() Kind {
 	return Kind{
 		Entity: eventlog.EntityRun, About: "executions, with their attempts", Record: Run{},
-		Verbs: []string{"get", "list", "count", "timeline", "recent", "stats", "failures", "resolve", "reopen", "logs", "cancel", "signal", "skip", "retry", "retry_many"},
+		Verbs: []string{"get", "list", "count", "timeline", "recent", "stats", "failures", "resolve", "reopen", "logs", "cancel", "cancel_many", "signal", "skip", "retry", "retry_many"},
 		Columns: []Column{
 			{"ID", []string{"id"}}, {"STATUS", []string{"status"}}, {"ATTEMPT", []string{"attempt"}}, {"NAME", []string{"name"}}, {"FUNCTION", []string{"function", "automation"}},
 			{"SCHEDULED", []string{"scheduled_for"}}, {"LATE", []string{"lateness_ms"}}, {"FINISHED", []string{"finished_date"}}, {"ERROR", []string{"error"}},
@@ -170,6 +184,7 @@ func runKind() Kind {
 			{Name: "waiting", Means: "`step`, `kind`, `since`, `until`, `signals`, `calls` and `calls_left` of the step in which it waits"},
 			{Name: "signals", Means: "the names of the signals that it has got and not taken"},
 			{Name: "steps", Means: "its steps, each with `name`, `kind`, `status`, `attempt`, dates, `result`, `error` and `logs`; not in lists"},
+			{Name: "has_steps", Means: "it has steps, so `attempt` counts its waits too"},
 			{Name: "executor", Means: "of the last attempt"}, {Name: "lateness_ms", Means: "how late the first attempt began"}, {Name: "retry_at", Means: "when the next attempt begins"},
 			{Name: "logs", Means: "objects with `time`, `stream` and `text`: the first 4 KiB of output"}, {Name: "logs_truncated", Means: "`run.logs` has more"},
 			{Name: "sandbox", Means: "level in which the last attempt ran"}, {Name: "stopped", Means: "`asked` or `killed`: how a canceled or timed-out run ended"},

@@ -99,6 +99,12 @@ func (c *Client) CancelRun(ctx context.Context, in api.Cancel) (api.Run, error) 
 	return call[api.Run](ctx, c, "run", "cancel", in)
 }
 
+// CancelRuns cancels the open runs and items that a filter selects, or counts them. Repeat it while it matches more than it
+// cancels, with the same request id: see WithRequestID.
+func (c *Client) CancelRuns(ctx context.Context, in api.CancelRuns) (api.CanceledMany, error) {
+	return call[api.CanceledMany](ctx, c, "run", "cancel_many", in)
+}
+
 // RetryRun repeats a run that has ended, with in.Data or else the same data. The new run names the old
 // one in RetryOf. in.Wait works as in RunFunction.
 func (c *Client) RetryRun(ctx context.Context, in api.Call) (api.Run, error) {

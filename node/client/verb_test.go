@@ -126,6 +126,9 @@ func verbs() map[string]struct {
 		"run.signal":   {func(x ctx, c c) error { return errorOf(c.SignalRun(x, api.Signal{Key: "k", Name: "go"})) }, `{"key":"k","name":"go"}`, true},
 		"run.skip":     {func(x ctx, c c) error { return errorOf(c.SkipWait(x, api.Skip{ID: "run_1"})) }, `{"id":"run_1"}`, true},
 		"run.retry":    {func(x ctx, c c) error { return errorOf(c.RetryRun(x, api.Call{ID: "run_1", Wait: "30s"})) }, `{"id":"run_1","wait":"30s"}`, true},
+		"run.cancel_many": {func(x ctx, c c) error {
+			return errorOf(c.CancelRuns(x, api.CancelRuns{RunList: api.RunList{Key: "k/*"}, Reason: "gone"}))
+		}, `{"key":"k/*","reason":"gone"}`, true},
 		"run.retry_many": {func(x ctx, c c) error {
 			return errorOf(c.RetryRuns(x, api.RetryMany{RunList: api.RunList{Since: "12h"}, DryRun: true}))
 		}, `{"since":"12h","dry_run":true}`, true},

@@ -21,6 +21,8 @@ type Call struct {
 	Once bool
 	// Again says what happens while a job with New.Key is open.
 	Again eventlog.Again
+	// DoneIn is the version of the code in which the kept steps leave nothing to do; 0 if they leave something: see KeepSteps.
+	DoneIn int
 }
 
 // Target implements Command.
@@ -95,6 +97,10 @@ func (c Call) decide(state *projection.State) ([]eventlog.Event, error) {
 			err = api.Errorf(api.NotFound, "id", "the function or automation of this run was deleted: use function.run to run another function")
 		}
 		return nil, api.InField(err, "id")
+	}
+	if c.DoneIn != 0 && c.DoneIn == VersionOf(state.Target(&projection.Job{Target: created.Function.ID + created.Automation.ID})) {
+		return nil, api.Errorf(api.IllegalTransition, "keep_steps",
+			"there is nothing to do: the run has completed in the newest code, and would keep all its steps; to do them again, leave keep_steps out")
 	}
 	if created.RunningUser == "" || !access.ActsFor(user, created.RunningUser) {
 		created.RunningUser = user.ID

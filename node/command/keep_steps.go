@@ -1,6 +1,7 @@
 package command
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"slices"
@@ -9,7 +10,30 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/projection"
 )
+
+// KeepSteps gives a repetition the finished steps of the run that it repeats. of is the whole record of that run.
+func (c *Call) KeepSteps(of *projection.Job, journal eventlog.Journal) {
+	kept := KeptSteps(journal)
+	c.New.Steps, c.New.Partial = kept.Steps, kept.Partial
+	// Such a run would only complete, and so hide from alarms that no work has succeeded.
+	if of.Status == projection.Completed && len(kept.Steps) == len(journal.Steps) && bytes.Equal(c.New.Data, of.Live.Data) {
+		c.DoneIn = of.Live.Run.Ended.FunctionVersion
+	}
+}
+
+// VersionOf is the version of a function's code, or the revision of an automation; 0 for nil.
+func VersionOf(r projection.Record) int {
+	switch r := r.(type) {
+	case nil:
+		return 0
+	case *projection.Function:
+		return r.Version
+	default:
+		return int(r.Header().Revision)
+	}
+}
 
 // KeptSteps returns what a run keeps of the one that it repeats: all steps but those that failed at its end. A failure before
 // other steps was handled by the code, which may have undone something. So that one stays.

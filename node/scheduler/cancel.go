@@ -2,6 +2,7 @@ package scheduler
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"github.com/belfryhq/belfry/node/api"
@@ -22,6 +23,20 @@ type cancelRequest struct {
 // If the log has other commits with the request's id than those in known, the request is a
 // repetition: CancelRun does nothing, and returns the commits in Answer.Repeated.
 func (s *Scheduler) CancelRun(ctx context.Context, known []uint64, by command.By, run, reason string) (Answer, error) {
+	return s.cancelRun(ctx, by, run, reason, func(commits []uint64) []uint64 { return unlessKnown(commits, known) })
+}
+
+// CancelRuns is CancelRun for the runs of one request, side by side. The log tells which of them it has canceled.
+func (s *Scheduler) CancelRuns(ctx context.Context, by command.By, runs []string, reason string) {
+	var all sync.WaitGroup
+	for _, run := range runs {
+		all.Go(func() { _, _ = s.cancelRun(ctx, by, run, reason, func([]uint64) []uint64 { return nil }) })
+	}
+	all.Wait()
+}
+
+// cancelRun does nothing if repeated returns some of the commits that have the request's id.
+func (s *Scheduler) cancelRun(ctx context.Context, by command.By, run, reason string, repeated func([]uint64) []uint64) (Answer, error) {
 	d := s.decider
 	for first := true; ; first = false { // later rounds would find the commits of this very request
 		var answer Answer
@@ -35,7 +50,7 @@ func (s *Scheduler) CancelRun(ctx context.Context, known []uint64, by command.By
 			answer.leader = d.state.Cluster().Leader
 			own := d.commits.nextPlace()
 			if first {
-				answer.Repeated = unlessKnown(d.state.Request(by.Cause), known)
+				answer.Repeated = repeated(d.state.Request(by.Cause))
 			}
 			if answer.Repeated == nil {
 				over, result = s.attempts.cancel(cancelRequest{by: by, reason: reason, since: time.Now()}, run)

@@ -26,7 +26,7 @@ func lastStart(ctx context.Context) time.Time {
 
 // isBulk says whether a verb is a bulk change.
 func isBulk(verb string) bool {
-	return verb == "item.cancel_many" || verb == "item.update_many" || verb == "run.retry_many"
+	return verb == "item.cancel_many" || verb == "item.update_many" || verb == "run.retry_many" || verb == "run.cancel_many"
 }
 
 // bulk is a change of all items or runs that match a filter.
@@ -52,7 +52,7 @@ type bulkChange interface {
 // selected is an item or a run that a bulk change selects, as it was then.
 type selected struct {
 	id       string
-	at       eventlog.Time // its run_date_time
+	at       eventlog.Time // its run_date_time; for run.cancel_many, its creation
 	revision uint64
 }
 

@@ -21,7 +21,7 @@ func TestNoFieldIsCalledUnknownForItsValue(t *testing.T) {
 			"function.versions": api.VersionsInput{}, "run.logs": api.RunLogsInput{}, "trigger.delete": api.Delete{}, "trigger.pause": api.Pause{},
 			"item.cancel": api.Cancel{}, "run.cancel": api.Cancel{}, "function.run": api.Call{}, "run.retry": api.Call{}, "trigger.run": api.TriggerRun{},
 			"trigger.preview": api.Preview{}, "user.list": api.NamedList{}, "trigger.list": api.TriggerList{}, "item.list": api.ItemList{}, "run.list": api.RunList{},
-			"item.cancel_many": api.CancelMany{}, "item.update_many": api.UpdateMany{}, "run.retry_many": api.RetryMany{}, "run.timeline": api.Timeline{}, "run.recent": api.Recent{}, "run.stats": api.Stats{},
+			"item.cancel_many": api.CancelMany{}, "item.update_many": api.UpdateMany{}, "run.retry_many": api.RetryMany{}, "run.cancel_many": api.CancelRuns{}, "run.timeline": api.Timeline{}, "run.recent": api.Recent{}, "run.stats": api.Stats{},
 			"audit.events": api.AuditEvents{}, "audit.at": api.AuditAt{}, "audit.verify": api.AuditVerify{},
 		} {
 			if _, err := c.ask("a", verb, "", `{"wait":5}`); takesWait(verb) && (err == nil || api.AsError(err).Message != "wait must be a string, not number") {

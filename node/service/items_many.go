@@ -15,6 +15,7 @@ func (h *items) cancelMany(ctx context.Context, r *request, in api.CancelMany) (
 	if _, err := command.NewCancelJob(h.changer.by(r), api.Cancel{Reason: in.Reason}); err != nil {
 		return nil, err
 	}
+	left := h.countLeft(ctx, r, in.ItemFilter)
 	matched, changed, err := h.changeMany(ctx, &itemChange{
 		items: h, r: r, dryRun: in.DryRun, filter: in.ItemFilter,
 		applies: func(*projection.Job, *projection.User) bool { return true },
@@ -22,7 +23,20 @@ func (h *items) cancelMany(ctx context.Context, r *request, in api.CancelMany) (
 			return command.CancelJob{By: h.changer.by(r), ID: of.id, Reason: in.Reason}
 		},
 	})
-	return api.CanceledMany{Matched: matched, Canceled: changed}, err
+	return api.CanceledMany{Matched: matched, Canceled: changed, Left: left}, err
+}
+
+// countLeft counts the open runs that fit a filter and are no queued items. It leaves errors to the cancel, which meets them too.
+func (h *items) countLeft(ctx context.Context, r *request, in api.ItemFilter) (left int) {
+	if match, err := itemFilter(ctx, h.reader, r, in); err == nil {
+		_ = look(h.reader, (*projection.State).ScanRuns, projection.Cursor{}, func(job *projection.Job) bool {
+			if (job.Status == projection.Processing || job.Status == projection.Queued && job.Kind != projection.KindItem) && match(job) {
+				left++
+			}
+			return true
+		})
+	}
+	return left
 }
 
 func (h *items) updateMany(ctx context.Context, r *request, in api.UpdateMany) (any, error) {
@@ -126,7 +140,7 @@ func (c *itemChange) changedByOthers(ctx context.Context, until uint64, changed 
 		if job.ID == "" {
 			continue
 		}
-		events, seqs, err := history(ctx, log, job.ID, open.Seq(job.Seq))
+		events, seqs, err := historyOfJob(ctx, log, &job, open)
 		if err != nil {
 			return nil, err
 		}

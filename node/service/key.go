@@ -63,7 +63,7 @@ func (rd *reader) idByKey(ctx context.Context, r *request, entity eventlog.Entit
 	case err != nil:
 		return "", err
 	case job.ID == "" && strings.HasSuffix(key, "*"):
-		return "", api.Errorf(api.Invalid, "key", "%q stands for many keys: give a whole one, or use list, count or a verb that ends with _many", key)
+		return "", api.Errorf(api.Invalid, "key", "%q stands for many keys: give a whole one, or use %s.list or %[2]s.cancel_many", key, entity)
 	case job.ID == "":
 		return "", api.Errorf(api.NotFound, "key", "there is no %s with the key %q: see %s.list", entity, key, entity)
 	case entity == eventlog.EntityRun:

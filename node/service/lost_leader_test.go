@@ -23,6 +23,7 @@ var forwardedChanges = []struct{ verb, body, answer string }{
 	{"item.create", `{"name":"new",` + inAnHour + `}`, `"name":"new"`},
 	{"item.create_many", `{"items":[{"name":"new",` + inAnHour + `},{"name":"other",` + inAnHour + `}]}`, `"name":"other"`},
 	{"item.cancel_many", `{"name":"old"}`, `{"matched":3,"canceled":3}`},
+	{"run.cancel_many", `{"name":"old"}`, `{"matched":3,"canceled":3}`},
 	{"item.update_many", `{"name":"old","set":{"by":"1d"}}`, `{"matched":3,"updated":3}`},
 	{"function.run", `{"id":"hello"}`, `"status":"Queued"`},
 	{"run.retry_many", `{"status":"Failed"}`, `"matched":2,"retried":2,`},

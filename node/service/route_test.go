@@ -89,6 +89,8 @@ var exampleRequests = []struct{ name, verb, id, body string }{
 	{"", "run.retry_many", "rm", `{"status":"Canceled","function":"hello"}`},
 	{"", "run.retry_many", "rm", `{"status":"Canceled"}`},
 	{"", "run.retry_many", "", `{}`},
+	{"", "run.cancel_many", "", `{"function":"hello","dry_run":true}`},
+	{"", "run.cancel_many", "cm", `{"key":"none/*"}`},
 	{"", "run.cancel", "", `{"id":"run_00000000000000000000000009"}`},
 	{"", "run.logs", "", `{"id":"$r"}`},
 	{"", "run.list", "", `{}`},

@@ -25,7 +25,7 @@ type runs struct {
 func (h *runs) verbs() map[string]verb {
 	return map[string]verb{
 		"get": decoded(h.reader, h.get), "list": decoded(h.reader, h.list), "count": decoded(h.reader, h.count),
-		"cancel": decoded(h.reader, h.cancel), "signal": decoded(h.reader, h.signal), "skip": decoded(h.reader, h.skip),
+		"cancel": decoded(h.reader, h.cancel), "cancel_many": decoded(h.reader, h.cancelMany), "signal": decoded(h.reader, h.signal), "skip": decoded(h.reader, h.skip),
 		"retry": decoded(h.reader, h.retry), "retry_many": decoded(h.reader, h.retryMany),
 	}
 }

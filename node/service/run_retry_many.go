@@ -47,7 +47,7 @@ func (h *runs) retryMany(ctx context.Context, r *request, in api.RetryMany) (any
 		return nil, err
 	}
 	answer := m.found
-	if answer.Matched, answer.Retried = matched, changed; in.DryRun {
+	if answer.Matched, answer.Retried = matched-answer.Done, changed; in.DryRun {
 		answer.Seq = b.until
 	} else {
 		answer.Batch = formatBatch(m.batch())
@@ -56,18 +56,27 @@ func (h *runs) retryMany(ctx context.Context, r *request, in api.RetryMany) (any
 }
 
 func checkRetryMany(in api.RetryMany) error {
-	const all = "retry_many repeats all runs that match: leave limit, cursor and data out"
-	switch {
-	case in.Limit != nil:
-		return api.Errorf(api.Invalid, "limit", all)
-	case in.Cursor != "":
-		return api.Errorf(api.Invalid, "cursor", all)
-	case in.Data:
-		return api.Errorf(api.Invalid, "data", all)
+	switch err := checkWholeList("retry_many repeats", in.RunList); {
+	case err != nil:
+		return err
 	case !in.HasFilter():
 		return api.Errorf(api.Invalid, "", `retry_many needs a filter, such as function or since: for every failed run, give {"status": "Failed"}`)
 	case in.Status == api.Queued, in.Status == api.Processing:
 		return api.Errorf(api.Invalid, "status", "retry_many repeats only runs that have ended, not %s ones: use Failed, Canceled or Completed", in.Status)
+	}
+	return nil
+}
+
+// checkWholeList refuses the fields of a list that a change of many runs does not take.
+func checkWholeList(does string, in api.RunList) error {
+	const all = "%s all runs that match: leave limit, cursor and data out"
+	switch {
+	case in.Limit != nil:
+		return api.Errorf(api.Invalid, "limit", all, does)
+	case in.Cursor != "":
+		return api.Errorf(api.Invalid, "cursor", all, does)
+	case in.Data:
+		return api.Errorf(api.Invalid, "data", all, does)
 	}
 	return nil
 }
@@ -181,9 +190,11 @@ func idsOf(st *projection.State, entities ...eventlog.Entity) map[string]bool {
 // commands reads the first runs of a chunk from the log, and makes the commands that repeat them.
 func (m *retryMany) commands(ctx context.Context, chunk []selected) ([]command.Command, error) {
 	jobs := make([]projection.Job, min(len(chunk), retryChunk))
+	versions := make([]int, len(jobs))
 	open, err := m.runs.reader.read(ctx, m.r, func(st *projection.State) {
 		for n := range jobs {
 			jobs[n] = *st.Job(chunk[n].id)
+			versions[n] = command.VersionOf(st.Target(&jobs[n]))
 		}
 	})
 	if err != nil {
@@ -199,13 +210,15 @@ func (m *retryMany) commands(ctx context.Context, chunk []selected) ([]command.C
 		by := m.runs.changer.by(m.r)
 		by.CauseIndex = indexOf(job.ID)
 		c, err := command.NewRetry(by, api.Call{Once: true}, &job, m.runs.changer.newRunID(job.ID))
-		if err == nil && m.in.KeepSteps && job.Live.Lasting != nil {
+		if err == nil && m.in.KeepSteps {
 			err = keepSteps(ctx, m.log, &c, &job, open)
 		}
 		if err != nil {
 			return nil, err
 		}
-		commands = append(commands, c)
+		if commands = append(commands, c); c.DoneIn != 0 && c.DoneIn == versions[n] { // the command refuses it
+			m.found.Done++
+		}
 		if size += job.Size() + job.Progress().Bytes; size > retryBytes {
 			break
 		}

@@ -51,9 +51,11 @@ func (rd *reader) addSteps(ctx context.Context, run *api.Run, job *projection.Jo
 }
 
 // keepSteps gives a run that repeats another one the steps that this has finished.
-func keepSteps(ctx context.Context, log eventlog.Log, c *command.Call, of *projection.Job, open scheduler.OpenCommits) error {
-	life, _, err := historyOfJob(ctx, log, of, open)
-	kept := command.KeptSteps(eventlog.JournalOf(life))
-	c.New.Steps, c.New.Partial = kept.Steps, kept.Partial
+func keepSteps(ctx context.Context, log eventlog.Log, c *command.Call, of *projection.Job, open scheduler.OpenCommits) (err error) {
+	var life []eventlog.Event
+	if of.Live.Lasting != nil {
+		life, _, err = historyOfJob(ctx, log, of, open)
+	}
+	c.KeepSteps(of, eventlog.JournalOf(life))
 	return err
 }

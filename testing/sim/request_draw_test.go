@@ -239,6 +239,8 @@ func (d *drawer) draw() (verb string, in body) {
 		if verb == "item.update_many" {
 			in["set"] = pick(d.random, []body{{"by": "1h"}, {"by": "-90s"}, {"run_date_time": time.Now().Add(time.Hour).UTC().Format(time.RFC3339)}})
 		}
+	case verb == "run.cancel_many":
+		in = pick(d.random, []body{{"name": d.name("item")}, {"waiting": true}, {"function": "hello", "dry_run": true}, {"status": "Failed"}, {}})
 	case verb == "run.retry_many":
 		in = pick(d.random, []body{{"status": "Failed"}, {"status": "Canceled"}, {"function": "hello"}, {"ids": []any{d.id("run")}}, {"unresolved": true}, {}})
 		if d.random.oneIn(3) {

@@ -66,6 +66,7 @@ export interface CancelOn {
 export interface CanceledMany {
   matched: number
   canceled: number
+  left?: number
 }
 
 export interface ClusterStatus {
@@ -165,7 +166,7 @@ export interface Function extends Meta {
   output_limit: string
   /** names of the executor's environment variables that the code gets */
   env: string[]
-  /** warnings, one to a line: modules that the Python of the pool lacks, and clocks and random numbers outside of steps; only in the answer to new code */
+  /** warnings, one to a line: modules that the Python of the pool lacks, clocks and random numbers outside of steps, and waiting runs that keep the old code; only in the answer to new code */
   note?: string
   /** of `execute`, each with `name` and `required`; absent if it has none, or is decorated or imported */
   parameters?: Parameter[]
@@ -322,6 +323,7 @@ export interface RetriedMany {
   repeated: number
   deleted: number
   settled?: number
+  done?: number
   repeated_batch?: string
   batch?: string
   seq?: number
@@ -436,6 +438,8 @@ export interface Run extends Meta {
   signals?: string[]
   /** its steps, each with `name`, `kind`, `status`, `attempt`, dates, `result`, `error` and `logs`; not in lists */
   steps?: RunStep[]
+  /** it has steps, so `attempt` counts its waits too */
+  has_steps?: boolean
   /** of the last attempt */
   executor?: string
   started_date?: string

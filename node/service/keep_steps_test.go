@@ -1,0 +1,58 @@
+package service
+
+import (
+	"testing"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/node/command"
+)
+
+func (r *byHand) completeRun() {
+	r.t.Helper()
+	r.end(command.EndedCompleted, command.Reported{Result: jsontext.Value("1")})
+}
+
+func TestKeepStepsStartsNoRunThatHasNothingToDo(t *testing.T) {
+	for name, before := range map[string]func(*byHand){
+		"no step has failed":             func(*byHand) {},
+		"the code has handled a failure": func(r *byHand) { r.fail(); r.claim() },
+	} {
+		t.Run(name, func(t *testing.T) {
+			withRunByHand(t, func(r *byHand) {
+				r.claim()
+				before(r)
+				_ = r.store(1)
+				r.completeRun()
+				r.tell(`run.retry {"id":"$r","keep_steps":true} => illegal_transition keep_steps`)
+				r.tell(`run.retry_many {"status":"Completed","keep_steps":true} => ={"matched":0,"retried":0,"done":1}`)
+				r.tell(`run.retry {"id":"$r","keep_steps":true,"data":{"more":true}} => {"status":"Queued"}`)
+				r.tell(`function.update {"id":"hello","code":"pass # mended"}`)
+				r.tell(`run.retry {"id":"$r","keep_steps":true} => {"status":"Queued"}`)
+			})
+		})
+	}
+}
+
+func TestKeepStepsRepeatsTheLastFailureOfACompletedRun(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.claim()
+		r.fail()
+		r.claim()
+		r.completeRun()
+		r.tell(`run.retry {"id":"$r","keep_steps":true} => {"status":"Queued","steps":null}`)
+	})
+}
+
+func TestNewCodeSaysHowManyWaitingRunsKeepTheOld(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.withKey("ann")
+		_ = r.store(1)
+		r.sleep()
+		r.tell(`function.update {"id":"hello","description":"greets"} => {"note":null}`)
+		r.tell(`function.update {"id":"hello","code":"pass # 2"} => {"note":"1 waiting run keeps the old code…"}`)
+		r.tell(`run.cancel {"key":"ann"} => {"has_steps":true}`)
+		r.tell(`run.retry {"key":"ann","keep_steps":true} => {"key":"ann","function_version":null,"steps":[{"name":"1"}]}`)
+		r.tell(`function.update {"id":"hello","code":"pass # 3"} => {"note":null}`)
+	})
+}

@@ -1,0 +1,107 @@
+package service
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// cancelMany is a bulkChange that cancels the open runs that match a filter, and the items that have not begun.
+type cancelMany struct {
+	runs *runs
+	r    *request
+	in   api.CancelRuns
+	// createdBy is the time of the request's last cancel if it is a repetition, else 0. A repetition spares what was created
+	// later. The sequence that other bulk changes use does not do here: each step of a run changes it.
+	createdBy eventlog.Time
+	running   []string // the runs that were Processing at the last look
+}
+
+func (h *runs) cancelMany(ctx context.Context, r *request, in api.CancelRuns) (any, error) {
+	_, err := command.NewCancelJob(h.changer.by(r), api.Cancel{Reason: in.Reason})
+	if err = cmp.Or(err, checkCancelMany(in)); err != nil {
+		return nil, err
+	}
+	m := &cancelMany{runs: h, r: r, in: in}
+	past, err := h.changer.past(ctx, r)
+	if err != nil {
+		return nil, err
+	} else if len(past) > 0 {
+		m.createdBy = past[len(past)-1].event.Time
+	}
+	b := bulk{scheduler: h.scheduler, changer: h.changer, r: r, of: m, dryRun: in.DryRun}
+	matched, canceled, err := b.carryOut(ctx) // the queued ones first, or they would take the slots of the others
+	until, _ := ctx.Deadline()
+	if err == nil && !in.DryRun && canceled < matched && time.Until(until) > bulkRest {
+		if err = m.stopRunning(ctx, until.Add(-bulkRest)); err == nil {
+			matched, canceled, err = b.carryOut(ctx) // also what they have scheduled meanwhile
+		}
+	}
+	return api.CanceledMany{Matched: matched, Canceled: canceled}, r.callerError(err)
+}
+
+func checkCancelMany(in api.CancelRuns) error {
+	switch {
+	case !in.HasFilter():
+		return api.Errorf(api.Invalid, "", `cancel_many needs a filter, such as function or key: for all that are queued, give {"status": "Queued"}`)
+	case in.Status.Final():
+		return api.Errorf(api.Invalid, "status", "cancel_many cancels only open runs, not %s ones: use Queued or Processing, or leave status out", in.Status)
+	}
+	return checkWholeList("cancel_many cancels", in.RunList)
+}
+
+// stopRunning stops the runs that are Processing, and waits for their ends up to a time.
+func (m *cancelMany) stopRunning(ctx context.Context, until time.Time) error {
+	if _, err := m.selected(ctx, 0); err != nil || len(m.running) == 0 {
+		return err
+	}
+	ctx, cancel := context.WithDeadline(ctx, until)
+	defer cancel()
+	*m.r.stored = true
+	m.runs.scheduler.CancelRuns(ctx, m.runs.changer.by(m.r), m.running, m.in.Reason)
+	return nil
+}
+
+// selected lists the oldest first. So a run ends before its calls, and cannot go on because they have ended.
+func (m *cancelMany) selected(ctx context.Context, _ uint64) ([]selected, error) {
+	match, err := m.runs.filter(ctx, m.r, m.in.RunList, 0)
+	if err != nil {
+		return nil, err
+	}
+	found := map[string]selected{}
+	m.running = nil
+	see := func(job *projection.Job) bool {
+		if _, twice := found[job.ID]; twice || job.Status.Final() || m.createdBy != 0 && job.Created > m.createdBy {
+			return true
+		}
+		run := *job
+		if run.FirstClaimed = cmp.Or(run.FirstClaimed, run.Created); match(&run) {
+			if found[job.ID] = (selected{id: job.ID, at: job.Created}); job.Status == projection.Processing {
+				m.running = append(m.running, job.RunID())
+			}
+		}
+		return true
+	}
+	err = cmp.Or(visit(ctx, m.runs.reader, m.r, scanItems(m.in.Key), see), visit(ctx, m.runs.reader, m.r, runsSince(m.in.Since), see))
+	return slices.SortedFunc(maps.Values(found), func(a, b selected) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.id, b.id)) }), err
+}
+
+// changed counts the events of the request: one for each run.
+func (m *cancelMany) changed(ctx context.Context) (int, error) {
+	past, err := m.runs.changer.past(ctx, m.r)
+	return len(past), err
+}
+
+func (m *cancelMany) commands(_ context.Context, chunk []selected) (commands []command.Command, _ error) {
+	for _, of := range chunk {
+		commands = append(commands, command.CancelJob{By: m.runs.changer.by(m.r), ID: of.id, Reason: m.in.Reason})
+	}
+	return commands, nil
+}

@@ -1,0 +1,60 @@
+package service
+
+import (
+	"testing"
+	"time"
+
+	"github.com/belfryhq/belfry/exec/wire"
+)
+
+func TestCancelingManyRuns(t *testing.T) {
+	const given = `
+		function.run {"id":"hello","key":"cust/1/drip"} => {"id":"$run"}
+		item.create {"name":"mail","key":"cust/1/mail",` + inAnHour + `} => {"id":"$item"}
+		function.run {"id":"hello","key":"cust/2/drip"} => {"id":"$other"}
+		wait 1s`
+	tell(t, map[string]story{
+		"it cancels runs, and items that have not begun": given + `
+			run.cancel_many {"key":"cust/1/*","dry_run":true} => ={"matched":2,"canceled":0}
+			bob:run.cancel_many {"key":"cust/1/*","reason":"gone"} => {"matched":2,"canceled":2}
+			run.get {"id":"$run"} => {"status":"Canceled","canceled_by":"bob","cancel_reason":"gone"}
+			item.get {"id":"$item"} => {"status":"Canceled"}
+			run.get {"id":"$other"} => {"status":"Queued"}
+			run.cancel_many {"key":"cust/1/*"} => ={"matched":0,"canceled":0}`,
+		"a repetition spares what came later": given + `
+			run.cancel_many#c {"key":"cust/1/*"} => {"matched":2,"canceled":2}
+			wait 1s
+			function.run {"id":"hello","key":"cust/1/drip"}
+			run.cancel_many#c {"key":"cust/1/*"} => ={"matched":2,"canceled":2}`,
+		"times bound the creation of an item": given + `
+			item.create {"name":"new",` + inAnHour + `}
+			run.cancel_many {"until":"2000-01-01T00:00:01Z","dry_run":true} => ={"matched":3}
+			run.cancel_many {"since":"2000-01-01T00:00:01Z","dry_run":true} => ={"matched":1}`,
+		"wrong requests store nothing": given + `
+			run.cancel_many {"reason":"all"} => invalid
+			run.cancel_many {"status":"Failed"} => invalid status
+			run.cancel_many {"status":"gone"} => invalid status
+			run.cancel_many {"key":"cust/*","limit":1} => invalid limit
+			run.cancel_many {"key":"cust/*","reason":"a\nb"} => invalid reason
+			run.cancel_many {"function":"none"} => not_found function
+			nobody:run.cancel_many {"key":"cust/*"} => unknown_user`,
+		"a cancel of many items says how many runs it has left": given + `
+			item.cancel_many {"key":"cust/1/*"} => {"matched":1,"canceled":1,"left":1}
+			item.cancel_many {"key":"cust/3/*"} => ={"matched":0,"left":null}`,
+	})
+}
+
+// The executor of the test never answers, so its attempt ends when it counts as lost.
+func TestCancelingManyRunsStopsThoseThatAreProcessing(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.withKey("k")
+		r.elect("b") // it takes the attempt over
+		time.Sleep(wire.LostAfter - time.Second)
+		go func() {
+			time.Sleep(time.Second / 2)
+			r.schedule("k")
+		}()
+		r.tell(`run.cancel_many {"key":"k","reason":"gone"} => {"matched":2,"canceled":2}`)
+		r.tell(`run.get {"id":"$r"} => {"status":"Canceled","canceled_by":"admin","cancel_reason":"gone"}`)
+	})
+}
