@@ -3,45 +3,80 @@ package eventlog
 import (
 	"context"
 	"fmt"
+	"sync"
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// cachedMax bounds the commits that a Cached remembers: 64 are 32 MB at most.
-const cachedMax = 64
+// cachedBytesMax bounds the commits that a Cached remembers, and likewise its histories.
+const cachedBytesMax = 16 << 20
 
-// Cached is a Log that remembers the commits that EventsOf has read. A list of a thousand items may
-// need one commit a thousand times. Use one for each request; it is not safe for concurrent use.
+// Cached is a Log that remembers what was read from it. A list of a thousand items may need one commit a thousand times, and
+// a run needs its history after each of its waits. It is safe for concurrent use; the events that it gives are read-only.
 type Cached struct {
 	Log
-	commits map[uint64]map[string][]jsontext.Value // by sequence and subject
+	commits   memory[uint64, map[string][]jsontext.Value] // by sequence and subject
+	histories memory[walk, history]
 }
 
 // NewCached adds a cache to a log.
-func NewCached(log Log) *Cached { return &Cached{log, map[uint64]map[string][]jsontext.Value{}} }
+func NewCached(log Log) *Cached { return &Cached{Log: log} }
+
+// cacheOf returns a log if it is a Cached, and else a cache for one read.
+func cacheOf(log Log) *Cached {
+	if cache, ok := log.(*Cached); ok {
+		return cache
+	}
+	return NewCached(log)
+}
 
 // EventsOf reads the events about one entity from the commit at seq.
 func EventsOf(ctx context.Context, log Log, seq uint64, subject string) ([]Event, error) {
-	cache, _ := log.(*Cached)
-	if cache == nil {
-		cache = NewCached(log)
-	}
-	if cache.commits[seq] == nil {
-		m, err := cache.Get(ctx, seq)
+	events, _, err := cacheOf(log).eventsOf(ctx, seq, subject)
+	return events, err
+}
+
+func (c *Cached) eventsOf(ctx context.Context, seq uint64, subject string) (_ []Event, bytes int, _ error) {
+	commit := c.commits.get(seq)
+	if commit == nil {
+		m, err := c.Get(ctx, seq)
 		if err != nil {
-			return nil, err
+			return nil, 0, err
 		}
-		events, err := bySubject(m.Body)
-		if err != nil {
-			return nil, err
+		if commit, err = bySubject(m.Body); err != nil {
+			return nil, 0, err
 		}
-		if len(cache.commits) >= cachedMax {
-			clear(cache.commits)
-		}
-		cache.commits[seq] = events
+		c.commits.put(seq, commit, len(m.Body))
 	}
-	return decodeAll(cache.commits[seq][subject])
+	for _, raw := range commit[subject] {
+		bytes += len(raw)
+	}
+	events, err := decodeAll(commit[subject])
+	return events, bytes, err
+}
+
+// memory is a map that forgets everything when it has more than cachedBytesMax.
+type memory[K comparable, V any] struct {
+	mu     sync.Mutex
+	values map[K]V
+	sizes  map[K]int
+	bytes  int // the sum of sizes
+}
+
+func (m *memory[K, V]) get(key K) V {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.values[key]
+}
+
+func (m *memory[K, V]) put(key K, value V, bytes int) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.bytes += bytes - m.sizes[key]; m.values == nil || m.bytes > cachedBytesMax {
+		m.values, m.sizes, m.bytes = map[K]V{}, map[K]int{}, bytes
+	}
+	m.values[key], m.sizes[key] = value, bytes
 }
 
 // bySubject splits a commit into its events, by entity.

@@ -1,6 +1,7 @@
 package eventlog
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"slices"
@@ -9,43 +10,91 @@ import (
 // History reads all events of one entity from the log, oldest first, each with the sequence of its commit. It
 // begins with the entity's last event, in the commit at seq, and follows prev and former.
 func History(ctx context.Context, log Log, subject string, seq uint64) ([]Event, []uint64, error) {
-	return historyBack(ctx, log, subject, seq, func(Event) bool { return false })
+	return walk{subject: subject}.back(ctx, log, seq, nil)
+}
+
+// HistoryOfItem is History without most events that only count a message: of each series it reads the last one, which has
+// the sum. beforeCounts are the commits of the events that these series follow, in ascending order.
+func HistoryOfItem(ctx context.Context, log Log, subject string, seq uint64, beforeCounts []uint64) ([]Event, []uint64, error) {
+	return walk{subject: subject, skipsCounts: len(beforeCounts) > 0}.back(ctx, log, seq, beforeCounts)
+}
+
+// OnlyCounts says that an event of an item changes nothing but its count of messages.
+func (e *Event) OnlyCounts() bool {
+	d, ok := e.Data.(*Updated)
+	return ok && bytes.HasPrefix(d.Changes, []byte(`{"count":`)) && !bytes.ContainsRune(d.Changes, ',')
 }
 
 // ReadJournal reads the steps of an item or a run up to the commit at seq. It stops at the first step: the commit that created
 // an item may have a thousand others.
 func ReadJournal(ctx context.Context, log Log, subject string, seq uint64) (Journal, error) {
-	life, _, err := historyBack(ctx, log, subject, seq, func(e Event) bool {
-		step, ok := e.Data.(*StepEnded)
-		return ok && step.Number == 1
-	})
+	life, _, err := walk{subject: subject, toFirstStep: true}.back(ctx, log, seq, nil)
 	return JournalOf(life), err
 }
 
-// historyBack is History, back to the commit with an event that is enough.
-func historyBack(ctx context.Context, log Log, subject string, seq uint64, enough func(Event) bool) ([]Event, []uint64, error) {
-	var events []Event // newest commit first; within a commit, latest first
-	var seqs []uint64
+// walk is a way to read the history of an entity.
+type walk struct {
+	subject                  string
+	skipsCounts, toFirstStep bool
+}
+
+// history is what a walk has read.
+type history struct {
+	events []Event
+	seqs   []uint64
+	bytes  int
+}
+
+// longHistory is the number of events from which a Cached remembers a history, and later reads only what is new.
+const longHistory = 32
+
+// back reads from the commit at seq back to the beginning.
+func (w walk) back(ctx context.Context, log Log, seq uint64, beforeCounts []uint64) ([]Event, []uint64, error) {
+	cache := cacheOf(log)
+	known := cache.histories.get(w)
+	var read history // newest commit first; within a commit, latest first
 	for seq != 0 {
-		found, err := EventsOf(ctx, log, seq, subject)
-		if err != nil {
-			return nil, nil, fmt.Errorf("read the history of %s at sequence %d: %w", subject, seq, err)
-		}
-		if len(found) == 0 {
-			return nil, nil, damaged("commit %d should hold an event of %s and does not", seq, subject)
-		}
-		for n := len(found) - 1; n >= 0; n-- {
-			events, seqs = append(events, found[n]), append(seqs, seq)
-		}
-		before := found[0].Before()
-		if before >= seq {
-			return nil, nil, damaged("event %s names %d as the commit before it", found[0].ID, before)
-		}
-		if seq = before; slices.ContainsFunc(found, enough) {
+		if n := len(known.seqs); n > 0 && known.seqs[n-1] == seq {
 			break
 		}
+		found, size, err := cache.eventsOf(ctx, seq, w.subject)
+		if err != nil {
+			return nil, nil, fmt.Errorf("read the history of %s at sequence %d: %w", w.subject, seq, err)
+		}
+		if len(found) == 0 {
+			return nil, nil, damaged("commit %d should hold an event of %s and does not", seq, w.subject)
+		}
+		for n := len(found) - 1; n >= 0; n-- {
+			read.events, read.seqs = append(read.events, found[n]), append(read.seqs, seq)
+		}
+		read.bytes += size
+		if found[0].Before() >= seq {
+			return nil, nil, damaged("event %s names %d as the commit before it", found[0].ID, found[0].Before())
+		}
+		seq = w.next(found, seq, beforeCounts)
 	}
-	slices.Reverse(events)
-	slices.Reverse(seqs)
-	return events, seqs, nil
+	if seq == 0 {
+		known = history{}
+	}
+	slices.Reverse(read.events)
+	slices.Reverse(read.seqs)
+	whole := history{slices.Concat(known.events, read.events), slices.Concat(known.seqs, read.seqs), known.bytes + read.bytes}
+	if len(whole.events) >= longHistory {
+		cache.histories.put(w, history{slices.Clone(whole.events), slices.Clone(whole.seqs), whole.bytes}, whole.bytes)
+	}
+	return whole.events, whole.seqs, nil
+}
+
+// next returns the commit to read after the one at seq, in which events were found; 0 at the end.
+func (w walk) next(found []Event, seq uint64, beforeCounts []uint64) uint64 {
+	if w.toFirstStep && slices.ContainsFunc(found, func(e Event) bool {
+		step, ok := e.Data.(*StepEnded)
+		return ok && step.Number == 1
+	}) {
+		return 0
+	}
+	if n, _ := slices.BinarySearch(beforeCounts, seq); n > 0 && found[0].OnlyCounts() {
+		return beforeCounts[n-1]
+	}
+	return found[0].Before()
 }

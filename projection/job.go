@@ -79,6 +79,8 @@ type Job struct {
 	RetryOf string `cbor:"16,keyasint,omitempty"`
 	// Batch identifies the request that made a run with RetryOf: see BatchOf.
 	Batch uint64 `cbor:"19,keyasint,omitempty"`
+	// Counts is nil unless a rule has counted further messages in the item.
+	Counts *Counts `cbor:"30,keyasint,omitempty"`
 
 	dueChange uint64 // the number of its last change in State.dueChanges; 0 if there is none
 }
@@ -173,6 +175,7 @@ func (job *Job) settle(pending, seq uint64) {
 	if job.Seq == pending {
 		job.Seq = seq
 	}
+	job.Counts = job.Counts.settled(pending, seq)
 	if job.Fired == pending {
 		job.Fired = seq
 	}
@@ -244,6 +247,7 @@ func (job *Job) apply(e *eventlog.Event, seq uint64) {
 	if job.Live == nil {
 		job.Live = new(LiveJob)
 	}
+	job.noteCount(e)
 	job.Seq, job.Revision = seq, uint32(e.Revision)
 	job.Live.Modified, job.Live.ModifiedBy = e.Time, e.Actor
 	switch d := e.Data.(type) {

@@ -24,11 +24,12 @@ const (
 )
 
 // journals reads from the log what a run with steps needs to go on: the steps, and the version with which it began. So a run
-// that waits takes no memory for them.
+// that waits takes no memory for them, beyond the bounded cache.
 type journals struct {
 	cfg     *Config
 	loop    *loop
 	decider *decider
+	log     *eventlog.Cached              // runs that wake together share commits
 	readers chan struct{}                 // a semaphore
 	pinned  map[codeKey]projection.Record // only the loop uses it
 }
@@ -49,7 +50,7 @@ func (j *journals) load(a *attempt, done func(*loaded)) {
 	key, claim, user := codeKey{job.Target, job.Pinned()}, a.claimSeq, a.user
 	l := &loaded{record: a.record()}
 	var last uint64 // the last commit of the record, if its old version has to be read
-	if key.version != 0 && key.version != versionOf(l.record) {
+	if key.version != 0 && key.version != command.VersionOf(l.record) {
 		if l.record = j.pinned[key]; l.record == nil {
 			last = state.Target(&job).Header().Seq
 		}
@@ -98,15 +99,15 @@ func (j *journals) read(ctx context.Context, l *loaded, job *projection.Job, cla
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	if job.Live.Lasting != nil {
-		if l.journal, err = eventlog.ReadJournal(ctx, j.cfg.Log, job.ID, claim); err != nil {
+	if have := job.Progress(); have.Steps > 0 || have.Partial != nil {
+		if l.journal, err = eventlog.ReadJournal(ctx, j.log, job.ID, claim); err != nil {
 			return err
 		}
 	}
 	if last == 0 {
 		return nil
 	}
-	events, seqs, err := eventlog.History(ctx, j.cfg.Log, job.Target, last)
+	events, seqs, err := eventlog.History(ctx, j.log, job.Target, last)
 	if err != nil {
 		return err
 	}
@@ -130,14 +131,6 @@ func PinnedVersion(job *projection.Job, events []eventlog.Event, seqs []uint64) 
 		return nil, errors.New("the log lacks the version with which the run began")
 	}
 	return projection.RecordFromLog(events[:n+1], seqs[:n+1]), nil
-}
-
-// versionOf is the version of a function's code, or the revision of an automation.
-func versionOf(r projection.Record) int {
-	if f, ok := r.(*projection.Function); ok {
-		return f.Version
-	}
-	return int(r.Header().Revision)
 }
 
 // record is the function or the automation of the attempt, as it was at the claim.

@@ -40,7 +40,7 @@ func New(config Config) *Scheduler {
 	s.executors = &executors{cfg: cfg, decider: s.decider, byName: map[string]*executor{}, avoided: map[string]avoidance{}}
 	s.attempts = &attempts{
 		cfg: cfg, stats: stats, loop: loop, decider: s.decider, executors: s.executors,
-		journals: &journals{cfg: cfg, loop: loop, decider: s.decider, readers: make(chan struct{}, journalReadersMax), pinned: map[codeKey]projection.Record{}},
+		journals: &journals{cfg: cfg, loop: loop, decider: s.decider, log: eventlog.NewCached(cfg.Log), readers: make(chan struct{}, journalReadersMax), pinned: map[codeKey]projection.Record{}},
 		open:     map[string]*attempt{}, cancels: map[string]*cancelRequest{},
 	}
 	s.dispatcher = &dispatcher{cfg: cfg, stats: stats, loop: loop, decider: s.decider, executors: s.executors, attempts: s.attempts}

@@ -62,11 +62,13 @@ func (ch *changer) change(ctx context.Context, r *request, c command.Command) (a
 // content, or was created with it: the caller may have lost the first answer. If that is an item which was canceled since,
 // the answer has both the record and an error, because nothing will run.
 func (ch *changer) outcome(ctx context.Context, log eventlog.Log, c command.Command, v view, err error, open scheduler.OpenCommits) (any, error) {
-	if existing, ok := errors.AsType[*command.ExistingError](err); ok {
+	if existing, ok := errors.AsType[*command.ExistingError](err); ok && v.id != existing.ID {
 		v.id = existing.ID
 		if open, err = ch.scheduler.Read(ctx, v.see); err != nil {
 			return nil, err
 		}
+	} else if ok {
+		err = nil // the caller has seen it
 	}
 	create, creates := c.(command.Create)
 	if err != nil && (!creates || api.AsError(err).Entity == "" || !v.found) {
@@ -79,7 +81,12 @@ func (ch *changer) outcome(ctx context.Context, log eventlog.Log, c command.Comm
 	if unread != nil || err == nil {
 		return rec, unread
 	}
-	events, _, unread := history(ctx, log, v.id, rec.Header().Seq)
+	var events []eventlog.Event
+	if v.entity == eventlog.EntityItem {
+		events, _, unread = historyOfJob(ctx, log, &v.job, open)
+	} else {
+		events, _, unread = history(ctx, log, v.id, rec.Header().Seq)
+	}
 	if unread != nil {
 		return nil, unread
 	}
@@ -105,7 +112,7 @@ func (ch *changer) outcome(ctx context.Context, log eventlog.Log, c command.Comm
 
 // repeated answers a repeated request with the record as it was after the first one.
 func (ch *changer) repeated(ctx context.Context, past pastEvent) (any, error) {
-	events, seqs, err := historyUntil(ctx, ch.log, past)
+	events, seqs, err := ch.reader.historyUntil(ctx, past)
 	if err != nil {
 		return nil, err
 	}

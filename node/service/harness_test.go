@@ -162,7 +162,13 @@ func newTestCluster(t testing.TB, names ...string) *testCluster {
 // start starts a node whose access to the log has faults. The first one leads.
 func (c *testCluster) start(name string, faults memlog.Faults) {
 	c.t.Helper()
-	log, logger := c.log.With(faults), slog.New(slog.DiscardHandler)
+	c.startOn(name, c.log.With(faults))
+}
+
+// startOn starts a node with its own access to the log.
+func (c *testCluster) startOn(name string, log eventlog.Log) {
+	c.t.Helper()
+	logger := slog.New(slog.DiscardHandler)
 	sched := scheduler.New(scheduler.Config{
 		Node: name, Process: name + "1", Version: "test", Log: log, Stream: "01STREAM", Bus: c.network, Logger: logger,
 	})

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -24,11 +25,20 @@ func logReadError(err error) error {
 
 // historyUntil reads a record's events up to one of them. The first event needs no read, which makes
 // a repeated create_many fast.
-func historyUntil(ctx context.Context, log eventlog.Log, d pastEvent) ([]eventlog.Event, []uint64, error) {
+func (rd *reader) historyUntil(ctx context.Context, d pastEvent) ([]eventlog.Event, []uint64, error) {
 	if d.event.Revision == 1 {
 		return []eventlog.Event{d.event}, []uint64{d.seq}, nil
 	}
-	events, seqs, err := history(ctx, log, d.event.Subject, d.seq)
+	then := projection.Job{ID: d.event.Subject, Seq: d.seq, Revision: uint32(d.event.Revision)} // or another record
+	open, err := rd.scheduler.Read(ctx, func(st *projection.State) {
+		if job := st.Job(then.ID); job != nil {
+			then.Counts = job.Counts
+		}
+	})
+	if err != nil {
+		return nil, nil, err
+	}
+	events, seqs, err := historyOfJob(ctx, rd.log, &then, open)
 	for n := range events {
 		if events[n].ID == d.event.ID {
 			return events[:n+1], seqs[:n+1], nil
@@ -38,13 +48,19 @@ func historyUntil(ctx context.Context, log eventlog.Log, d pastEvent) ([]eventlo
 }
 
 // historyOfJob reads the events of an item or a run. The first event of a trigger's run is the
-// trigger.fired that created it.
+// trigger.fired that created it. Of the events that only count messages, most are left out.
 func historyOfJob(ctx context.Context, log eventlog.Log, job *projection.Job, open scheduler.OpenCommits) (events []eventlog.Event, seqs []uint64, err error) {
 	if job.Revision > 0 {
-		events, seqs, err = history(ctx, log, job.ID, open.Seq(job.Seq))
+		var beforeCounts []uint64
+		for _, seq := range cmp.Or(job.Counts, new(projection.Counts)).Before {
+			beforeCounts = append(beforeCounts, open.Seq(seq))
+		}
+		if events, seqs, err = eventlog.HistoryOfItem(ctx, log, job.ID, open.Seq(job.Seq), beforeCounts); err != nil {
+			return nil, nil, logReadError(err)
+		}
 	}
-	if err != nil || job.Kind != projection.KindTrigger {
-		return events, seqs, err
+	if job.Kind != projection.KindTrigger {
+		return events, seqs, nil
 	}
 	fired := open.Seq(job.Fired)
 	made, failure := eventlog.EventsOf(ctx, log, fired, job.Trigger)

@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"errors"
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
@@ -21,9 +22,17 @@ func (h *items) createMany(ctx context.Context, r *request, in api.ItemsInput) (
 	if len(in.Items) > api.ManyMax {
 		return nil, api.Errorf(api.TooLarge, "items", "%d items are more than %d: send them in parts", len(in.Items), api.ManyMax)
 	}
-	m := many{scheduler: h.scheduler, changer: h.changer, r: r, log: eventlog.NewCached(h.log), items: in.Items, results: make([]any, len(in.Items))}
+	reader := *h.reader
+	reader.looks = true
+	changer := &changer{scheduler: h.scheduler, log: h.log, reader: &reader}
+	m := many{scheduler: h.scheduler, changer: changer, r: r, log: eventlog.NewCached(h.log), items: in.Items, results: make([]any, len(in.Items))}
 	if err := m.create(ctx); err != nil {
 		return nil, err
+	}
+	if m.repeats {
+		if err := reader.catchUp(ctx, r); err != nil {
+			return nil, r.callerError(err)
+		}
 	}
 	return m.answer()
 }
@@ -37,6 +46,7 @@ type many struct {
 	items     []jsontext.Value
 	results   []any // by place: a record, or an error; nil until it is settled
 	existing  []int // places of items that existed already
+	repeats   bool  // some of the results are of items that an earlier request has created
 }
 
 func (m *many) refuse(place int, err error) {
@@ -82,11 +92,9 @@ func (m *many) create(ctx context.Context) error {
 			return err
 		}
 		if len(answer.Repeated) == 0 {
-			for n, outcome := range answer.Results {
-				m.settle(ctx, places[n], commands[n], outcome, views[n], answer.Open)
-			}
-			return nil
+			return m.r.callerError(m.settleAll(ctx, places, commands, views, answer))
 		}
+		m.repeats = true
 		if err := m.addPast(ctx, answer); err != nil {
 			return m.r.callerError(err)
 		}
@@ -97,11 +105,39 @@ func (m *many) create(ctx context.Context) error {
 	return nil
 }
 
+// settleAll stores the results of a decision. It reads the open items that stand for new ones, by their keys, all at once.
+func (m *many) settleAll(ctx context.Context, places []int, commands []command.Command, views []view, answer scheduler.Answer) (err error) {
+	kept := map[int]bool{}
+	for n, outcome := range answer.Results {
+		if existing, ok := errors.AsType[*command.ExistingError](outcome.Err); ok {
+			views[n].id, kept[n] = existing.ID, true
+		}
+	}
+	var later scheduler.OpenCommits
+	if len(kept) > 0 {
+		if later, err = m.scheduler.Read(ctx, func(st *projection.State) {
+			for n := range kept {
+				views[n].see(st)
+			}
+		}); err != nil {
+			return err
+		}
+	}
+	for n, outcome := range answer.Results {
+		open := answer.Open
+		if kept[n] {
+			open = later
+		}
+		m.settle(ctx, places[n], commands[n], outcome, views[n], open)
+	}
+	return nil
+}
+
 // settle stores the result of one item.
 func (m *many) settle(ctx context.Context, place int, c command.Command, outcome scheduler.Result, v view, open scheduler.OpenCommits) {
 	rec, err := m.changer.outcome(ctx, m.log, c, v, outcome.Err, open)
 	if rec != nil && outcome.Err != nil {
-		m.existing = append(m.existing, place)
+		m.existing, m.repeats = append(m.existing, place), true
 	}
 	if err != nil {
 		m.refuse(place, m.r.callerError(err))

@@ -19,9 +19,14 @@ import (
 type reader struct {
 	scheduler *scheduler.Scheduler
 	log       eventlog.Log
+	steps     *eventlog.Cached // for the steps of runs: each signal answers with all of them
+	// looks says that withNames does not wait for the log. A request that shows many records calls catchUp once, after them.
+	looks bool
 }
 
-func newReader(cfg Config) *reader { return &reader{scheduler: cfg.Scheduler, log: cfg.Log} }
+func newReader(cfg Config) *reader {
+	return &reader{scheduler: cfg.Scheduler, log: cfg.Log, steps: eventlog.NewCached(cfg.Log)}
+}
 
 // read calls Scheduler.Read. It fails if the caller may not do what they ask.
 func (rd *reader) read(ctx context.Context, r *request, view scheduler.View) (scheduler.OpenCommits, error) {
@@ -146,9 +151,13 @@ func (rd *reader) show(ctx context.Context, log eventlog.Log, v view, open sched
 }
 
 // withNames makes a record that shows the current names of others.
-func (rd *reader) withNames(ctx context.Context, show func(*projection.State) record.Record) (record.Record, error) {
-	var rec record.Record
-	_, err := rd.scheduler.Read(ctx, func(st *projection.State) { rec = show(st) })
+func (rd *reader) withNames(ctx context.Context, show func(*projection.State) record.Record) (rec record.Record, err error) {
+	view := func(st *projection.State) { rec = show(st) }
+	if rd.looks {
+		err = rd.scheduler.Look(view)
+	} else {
+		_, err = rd.scheduler.Read(ctx, view)
+	}
 	return rd.inWords(rec), err
 }
 

@@ -45,7 +45,7 @@ func (rd *reader) addSteps(ctx context.Context, run *api.Run, job *projection.Jo
 	if job.Live.Lasting == nil {
 		return nil
 	}
-	life, _, err := historyOfJob(ctx, rd.log, job, open)
+	life, _, err := historyOfJob(ctx, rd.steps, job, open)
 	run.Steps = record.Steps(life)
 	return err
 }
