@@ -74,6 +74,7 @@ func calculate(args ...any) (any, error) {
 		return result, nil
 	}
 	switch n, whole := result.(int); {
+	case whole && int(int32(x)) == x && int(int32(y)) == y: // it cannot overflow
 	case whole && math.Abs(operate(operator, float64(x), float64(y)).(float64)-float64(n)) > exactMax:
 		return nil, errDigits
 	case operator == "/" && rounded(result):

@@ -45,7 +45,7 @@ func (r *rewriter) Visit(node *ast.Node) {
 			r.negate(n.Node)
 		}
 	case *ast.PredicateNode:
-		n.Node = paid(n.Node)
+		n.Node = paidForLength(paid(n.Node))
 	case *ast.CallNode:
 		n.Callee = unpaid(n.Callee)
 		if name := source(n.Callee); name != "replace" && name != "join" {
@@ -156,6 +156,18 @@ func added(n ast.Node, name string) []ast.Node {
 }
 
 func paid(n ast.Node) ast.Node { return call(callSpend, n, &ast.IdentifierNode{Value: nameBudget}) }
+
+// paidForLength makes each round of a loop pay for a long body. Its constants and comparisons cost nothing else.
+func paidForLength(body ast.Node) ast.Node {
+	const nodesPerUnit, nodesFree = 4, 100 // with the calls that rewriter has added
+	nodes := -nodesFree
+	ast.Find(body, func(ast.Node) bool { nodes++; return false })
+	if nodes < nodesPerUnit {
+		return body
+	}
+	payment := call(callSpend, &ast.NilNode{}, &ast.IdentifierNode{Value: nameBudget}, &ast.IntegerNode{Value: nodes / nodesPerUnit})
+	return &ast.SequenceNode{Nodes: []ast.Node{payment, body}}
+}
 
 // unpaid removes the payment from a variable or a path. The result of a function stays paid, as it took work to make it.
 func unpaid(n ast.Node) ast.Node {
