@@ -37,8 +37,13 @@ func runFailures() verb {
 		do: func(ctx context.Context, s *session) error {
 			in := api.Failures{Since: s.line.time("since"), Limit: s.line.number("limit")}
 			return askAndPrint(ctx, s, "run", "failures", in, func(view api.FailuresView) error {
-				if len(view.Failures) == 0 {
+				for _, r := range view.Rules {
+					s.term.note("the rule %q has failed on %s, last at %s: %s", r.Rule.Name, countOf(r.Count, "message"), formatTime(r.Last), printable(r.Error))
+				}
+				if len(view.Failures)+len(view.Rules) == 0 {
 					s.term.note("nothing needs attention")
+				}
+				if len(view.Failures) == 0 {
 					return nil
 				}
 				err := s.term.print(table(columns, view.Failures, true))

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,16 +18,17 @@ import (
 )
 
 func messageVerbs() verb {
-	return group("message", "say that something has happened, so that rules make or cancel items", sendMessage(), sendMessages())
+	return group("message", "say that something has happened, so that rules make or cancel items", sendMessage(), sendMessages(), unmatchedMessages())
 }
 
 func sendMessage() verb {
+	var names map[string]string
 	columns := []column[eventlog.Effect]{
 		{"DID", func(e eventlog.Effect) string { return string(e.Did) }},
 		{"ITEM", func(e eventlog.Effect) string { return e.Item }},
 		{"KEY", func(e eventlog.Effect) string { return e.Key }},
 		{"DUE", func(e eventlog.Effect) string { return formatTime(e.Due) }},
-		{"RULE", func(e eventlog.Effect) string { return e.Rule }},
+		{"RULE", func(e eventlog.Effect) string { return cmp.Or(names[e.Rule], e.Rule) }},
 		{"NOTE", explainEffect},
 	}
 	return verb{
@@ -49,7 +51,7 @@ belfry message send shop.order.paid --data @order.json --id delivery-4711`,
 					s.term.note("no rule has acted, so nothing is stored: belfry rule test says whether a rule is paused or does not match")
 					return nil
 				}
-				if sent.Repeated {
+				if names = sent.Names; sent.Repeated {
 					s.term.note("it was sent before, and did nothing now: this is what it did then")
 				}
 				return s.term.print(table(columns, slices.Concat(sent.Canceled, sent.Created, sent.Other), true))
@@ -66,9 +68,14 @@ func explainEffect(e eventlog.Effect) string {
 	case eventlog.DidStop:
 		return "its attempt goes on, and no other one follows"
 	case eventlog.DidRemember:
-		return "no item has the key: the cancel holds for a minute"
+		if e.Until == 0 { // a node of an earlier release
+			return "no item has the key: the cancel holds for a minute"
+		}
+		return "no item has the key: the cancel holds until " + formatTime(e.Until)
+	case eventlog.DidNothing:
+		return "no item is open, and the cancel does not hold"
 	case eventlog.DidWithhold:
-		return "a cancel for the key came less than a minute ago"
+		return "a cancel for the key came first, and still holds"
 	default:
 		return e.Error
 	}
@@ -85,6 +92,24 @@ func messageInShort(m eventlog.MessageSent) string {
 		subject = words[2] + "." + words[4]
 	}
 	return strings.TrimSpace(subject + ": " + strings.Join(did, ", ") + " " + string(m.Data))
+}
+
+func unmatchedMessages() verb {
+	columns := []column[api.UnmatchedSubject]{
+		{"SUBJECT", func(u api.UnmatchedSubject) string { return u.Subject }},
+		{"MESSAGES", func(u api.UnmatchedSubject) string { return strconv.Itoa(u.Count) }},
+		{"LAST", func(u api.UnmatchedSubject) string { return formatTime(u.Last) }},
+		{"RULE", func(u api.UnmatchedSubject) string { return u.Rule.Name }},
+	}
+	return verb{
+		name: "unmatched", usage: "list the subjects of the last day's messages on which no rule has acted", example: "belfry message unmatched",
+		notes: "RULE has the subject, but its condition was false or it was paused. The leader counts in memory, so a restart or a failover empties the list.",
+		do: func(ctx context.Context, s *session) error {
+			return askAndPrint(ctx, s, "message", "unmatched", api.UnmatchedInput{}, func(u api.Unmatched) error {
+				return s.term.print(table(columns, u.Subjects, true))
+			})
+		},
+	}
 }
 
 func sendMessages() verb {
@@ -150,6 +175,7 @@ func messagePlace(f *itemFile, row fileItem) string {
 // sendAll sends a file part by part. It stops at a part that fails, as later messages must not overtake it.
 func sendAll(ctx context.Context, s *session, c *client.Client, file *itemFile) (all api.SentMany, _ error) {
 	defer s.term.endProgress()
+	all.Names = map[string]string{}
 	for n, part := range parts(file.rows) {
 		in := api.Messages{Messages: make([]jsontext.Value, len(part))}
 		for place, row := range part {
@@ -165,7 +191,14 @@ func sendAll(ctx context.Context, s *session, c *client.Client, file *itemFile) 
 		if err != nil {
 			return all, fmt.Errorf("stopped at %s (%w): give the same command again if the messages have ids", messagePlace(file, part[0]), err)
 		}
-		all.Results, all.Partial = append(all.Results, answer.Results...), all.Partial || answer.Partial
+		maps.Copy(all.Names, answer.Names)
+		all.Partial = all.Partial || answer.Partial
+		for place, sent := range answer.Results {
+			if sent.Error != nil && sent.Error.Code == api.Unavailable {
+				return all, fmt.Errorf("stopped at %s (%w): send the file from there on", messagePlace(file, part[place]), sent.Error)
+			}
+			all.Results = append(all.Results, sent)
+		}
 		s.term.progress("sent %d of %d", len(all.Results), len(file.rows))
 	}
 	return all, nil
@@ -190,7 +223,7 @@ func printSent(s *session, file *itemFile, all api.SentMany, failure error) erro
 		for _, e := range sent.Other {
 			if e.Did == eventlog.DidFail {
 				failed++
-				s.term.note("%s: the rule %s failed: %s", messagePlace(file, file.rows[n]), e.Rule, e.Error)
+				s.term.note("%s: the rule %q failed: %s", messagePlace(file, file.rows[n]), cmp.Or(all.Names[e.Rule], e.Rule), e.Error)
 			}
 		}
 	}

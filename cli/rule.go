@@ -21,7 +21,7 @@ func ruleVerbs() verb {
 		n.create(needsTarget("rule")), getRule(n), n.list([]cli.Flag{nameFilter()}, byName), n.count([]cli.Flag{nameFilter()}, byName), n.update(), remove,
 		pauseRule(n, "pause", "stop the rule: it makes no items, and its items wait until it is resumed"),
 		pauseRule(n, "resume", "continue the rule; its items that became due meanwhile start now"),
-		testRule(n),
+		testRule(n), ruleMessages(n),
 	)
 }
 
@@ -163,6 +163,24 @@ func pauseRule(n entity[api.Rule], name, usage string) verb {
 		id, err := s.conn.id(ctx, n.name, s.line.arg())
 		return api.Pause{ID: id, Reason: s.line.flags.String("reason"), IfRevision: s.line.ifRevision()}, err
 	})
+}
+
+func ruleMessages(n entity[api.Rule]) verb {
+	columns := []column[api.RuleMessage]{
+		{"TIME", func(m api.RuleMessage) string { return formatTime(m.Time) }},
+		{"PLACE", func(m api.RuleMessage) string { return m.Place }},
+		{"MESSAGE", func(m api.RuleMessage) string {
+			return messageInShort(eventlog.MessageSent{Subject: m.Subject, Data: m.Data, Effects: m.Effects})
+		}},
+	}
+	return verb{
+		name: "messages", usage: "list the last messages of one rule, with what it did or withheld", argument: n.argument, example: n.example("messages"),
+		do: func(ctx context.Context, s *session) error {
+			return askAndPrint(ctx, s, "rule", "messages", api.RuleMessagesInput{ID: s.line.arg()}, func(last api.RuleMessages) error {
+				return s.term.print(table(columns, last.Messages, true))
+			})
+		},
+	}
 }
 
 func testRule(n entity[api.Rule]) verb {

@@ -25,6 +25,11 @@ func (r *Rule) clone() Record { c := *r; return &c }
 // Runner is the user that the rule's items run as.
 func (r *Rule) Runner() string { return cmp.Or(string(r.RunningUser), r.CreatedBy) }
 
+// Hears says that the rule, or its cancel_on, has a subject.
+func (r *Rule) Hears(subject string) bool {
+	return r.Subject.Match(subject) || slices.ContainsFunc(r.CancelOn, func(c eventlog.CancelOn) bool { return c.Subject.Match(subject) })
+}
+
 // holds says that the rule's items do not start: it is paused, or may yet replace them as it reads the triggers.
 func (r *Rule) holds() bool { return r != nil && (!bool(r.Active) || r.Unread != Cursor{}) }
 

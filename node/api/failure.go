@@ -16,6 +16,16 @@ type FailuresView struct {
 	Since    eventlog.Time `json:"since"`
 	// Resolved are those that somebody is done with and that did not come again, the latest first.
 	Resolved []ResolvedFailure `json:"resolved"`
+	// Rules are those that have failed on a message since then, and since their last change.
+	Rules []FailedRule `json:"rules,omitzero"`
+}
+
+// FailedRule is a rule that could not act on a message.
+type FailedRule struct {
+	Rule  eventlog.Ref  `json:"rule"`
+	Count int           `json:"count"` // since its creation
+	Last  eventlog.Time `json:"last"`
+	Error string        `json:"error"`
 }
 
 // Failure stands for all runs of one function that failed with the same error and need attention. The Failure of a RunList

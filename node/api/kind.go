@@ -56,7 +56,7 @@ func Verbs() map[string][]string {
 	verbs := map[string][]string{
 		"cluster": {"status", "remove", "transfer"},
 		"audit":   {"events", "at", "verify"},
-		"message": {"send", "send_many"},
+		"message": {"send", "send_many", "unmatched"},
 	}
 	for _, kind := range Kinds() {
 		verbs[string(kind.Entity)] = kind.Verbs

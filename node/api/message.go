@@ -1,6 +1,8 @@
 package api
 
 import (
+	"time"
+
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -11,7 +13,7 @@ type Message struct {
 	Subject string         `json:"subject"`
 	Data    jsontext.Value `json:"data,omitzero"` // an object
 	// ID is the sender's own id of the message. A message with the subject and the id of a stored one is a repetition, at any
-	// age: it is answered like the first one, and does nothing.
+	// age: it is answered like the first one, and does nothing. In JSON it may be a number.
 	ID string `json:"id,omitzero"`
 }
 
@@ -26,6 +28,8 @@ type Sent struct {
 	Other []eventlog.Effect `json:"other,omitzero"`
 	// Error is set in the results of send_many, for a message that was refused.
 	Error *Error `json:"error,omitzero"`
+	// Names are those of the rules in the effects, by id. For send_many, they stand in SentMany.
+	Names map[string]string `json:"names,omitzero"`
 }
 
 // Messages is the request of send_many: up to ManyMax Message objects. Each is read on its own, so an invalid one does not
@@ -39,4 +43,32 @@ type SentMany struct {
 	Results []Sent `json:"results"`
 	// Partial says that the results have only ID, Repeated and Error, as whole ones would be too long for one answer.
 	Partial bool `json:"partial,omitzero"`
+	// Names are those of the rules in the effects, by id.
+	Names map[string]string `json:"names,omitzero"`
+}
+
+// The leader keeps so many subjects of unmatched messages in memory, and shows each for so long after its last message.
+const (
+	UnmatchedMax = 100
+	UnmatchedFor = 24 * time.Hour
+)
+
+// UnmatchedInput is the request of message.unmatched.
+type UnmatchedInput struct {
+	Strong bool `json:"strong,omitzero"`
+}
+
+// Unmatched is the answer: the subjects of messages on which no rule has acted, the latest first. Each node counts only
+// while it leads, and forgets at a restart.
+type Unmatched struct {
+	Subjects []UnmatchedSubject `json:"subjects"`
+}
+
+// UnmatchedSubject stands for such messages with one subject.
+type UnmatchedSubject struct {
+	Subject string        `json:"subject"`
+	Count   int           `json:"count"`
+	Last    eventlog.Time `json:"last"`
+	// Rule is one that has the subject now. So its condition was false, or it was paused, or it is newer.
+	Rule eventlog.Ref `json:"rule,omitzero"`
 }

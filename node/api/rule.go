@@ -17,6 +17,7 @@ type Rule struct {
 	Matched         int           `json:"matched"`
 	Created         int           `json:"created"`
 	Canceled        int           `json:"canceled"`
+	Withheld        int           `json:"withheld"`
 	Failed          int           `json:"failed"`
 	Open            int           `json:"open"`
 	LastMatchedDate eventlog.Time `json:"last_matched_date,omitzero"`
@@ -76,10 +77,31 @@ type TestedItem struct {
 	eventlog.ItemSpec
 }
 
+// RuleMessagesInput is the request of rule.messages.
+type RuleMessagesInput struct {
+	ID     string `json:"id"`
+	Strong bool   `json:"strong,omitzero"`
+}
+
+// RuleMessages is the answer: the last 20 messages and events on which the rule has acted, the newest first.
+type RuleMessages struct {
+	Messages []RuleMessage `json:"messages"`
+}
+
+// RuleMessage is one of them, with what this rule did.
+type RuleMessage struct {
+	Time    eventlog.Time     `json:"time"`
+	Place   string            `json:"place"` // of its event in the log
+	Subject string            `json:"subject"`
+	Data    jsontext.Value    `json:"data,omitzero"` // absent for an event of Belfry, and beyond 2 KiB
+	Effects []eventlog.Effect `json:"effects"`
+	More    int               `json:"more,omitzero"` // how many effects are left out
+}
+
 func ruleKind() Kind {
 	return Kind{
 		Entity: eventlog.EntityRule, About: "when this happens, run that: turn messages and events into items",
-		Record: Rule{}, Input: RuleInput{}, Verbs: recordVerbs("pause", "resume", "test"),
+		Record: Rule{}, Input: RuleInput{}, Verbs: recordVerbs("pause", "resume", "test", "messages"),
 		Create: `{"name":"x","subject":"x","function":"x"}`, CreateHelp: "run a function when something happens",
 		Columns: []Column{
 			{"ID", []string{"id"}}, {"NAME", []string{"name"}}, {"SUBJECT", []string{"subject"}}, {"AFTER", []string{"after"}}, {"RUNS", []string{"function", "automation"}},
@@ -97,6 +119,7 @@ func ruleKind() Kind {
 			`belfry rule delete "follow up"`,
 			`belfry rule pause "follow up" --reason "the text is wrong"`,
 			`belfry rule resume "follow up"`,
+			`belfry rule messages "follow up"`,
 			`belfry rule test "follow up" --event '{"id": 42}'`,
 			"belfry rule test failures --run run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE",
 		},
@@ -122,8 +145,8 @@ func ruleFields() []Field {
 		},
 		runningUserField(),
 		{
-			Name: "cancel_on", Means: "up to 20 objects with `subject`, `when` and `key`: messages that cancel the items of the key",
-			Help:    "a `SUBJECT` whose messages cancel the items of the key, or JSON with \"subject\", \"when\" and \"key\"; repeat it for several; '' for none",
+			Name: "cancel_on", Means: "up to 20 objects with `subject`, `when`, `key` and `holds` (default `1m`): messages that cancel the items of the key",
+			Help:    "a `SUBJECT` whose messages cancel the items of the key, or JSON with \"subject\", \"when\", \"key\" and \"holds\"; repeat it for several; '' for none",
 			Example: `[{"subject": "crm.lead.closed"}]`,
 		},
 		{
@@ -136,6 +159,7 @@ func ruleFields() []Field {
 		{Name: "matched", Means: "how many messages asked for an item"},
 		{Name: "created", Means: "how many items it has made"},
 		{Name: "canceled", Means: "how many items `cancel_on` has canceled"},
+		{Name: "withheld", Means: "how many items it did not make, as their cancel came first"},
 		{Name: "failed", Means: "how many messages it could not act on"},
 		{Name: "open", Means: "how many of its items have not ended"},
 		{Name: "last_matched_date"},

@@ -25,7 +25,8 @@ func requestID(ctx context.Context) string {
 // does no harm.
 func IsRead(verb string) bool {
 	switch verb {
-	case "get", "list", "count", "timeline", "recent", "stats", "failures", "versions", "logs", "status", "events", "at", "verify", "preview", "test", "templates":
+	case "get", "list", "count", "timeline", "recent", "stats", "failures", "versions", "logs", "status", "events", "at", "verify", "preview", "test", "templates",
+		"messages", "unmatched":
 		return true
 	}
 	return false

@@ -30,3 +30,13 @@ func (c *Client) ResumeRule(ctx context.Context, in api.Pause) (api.Rule, error)
 func (c *Client) TestRule(ctx context.Context, in api.RuleTest) (api.RuleTested, error) {
 	return call[api.RuleTested](ctx, c, "rule", "test", in)
 }
+
+// RuleMessages lists the last messages on which a rule has acted, with what it did.
+func (c *Client) RuleMessages(ctx context.Context, in api.RuleMessagesInput) (api.RuleMessages, error) {
+	return call[api.RuleMessages](ctx, c, "rule", "messages", in)
+}
+
+// UnmatchedMessages lists the subjects of recent messages on which no rule has acted.
+func (c *Client) UnmatchedMessages(ctx context.Context, in api.UnmatchedInput) (api.Unmatched, error) {
+	return call[api.Unmatched](ctx, c, "message", "unmatched", in)
+}

@@ -70,6 +70,8 @@ func verbs() map[string]struct {
 		"rule.resume": {func(x ctx, c c) error { return errorOf(c.ResumeRule(x, api.Pause{ID: "rul_1"})) }, `{"id":"rul_1"}`, true},
 		"rule.test":   {func(x ctx, c c) error { return errorOf(c.TestRule(x, api.RuleTest{Run: "run_1"})) }, `{"run":"run_1"}`, false},
 
+		"rule.messages":     {func(x ctx, c c) error { return errorOf(c.RuleMessages(x, api.RuleMessagesInput{ID: "rul_1"})) }, `{"id":"rul_1"}`, false},
+		"message.unmatched": {func(x ctx, c c) error { return errorOf(c.UnmatchedMessages(x, api.UnmatchedInput{})) }, `{}`, false},
 		"message.send":      {func(x ctx, c c) error { return errorOf(c.SendMessage(x, api.Message{Subject: "a.b"})) }, `{"subject":"a.b"}`, true},
 		"message.send_many": {func(x ctx, c c) error { return errorOf(c.SendMessages(x, api.Messages{})) }, `{"messages":[]}`, true},
 

@@ -49,3 +49,9 @@ groups:
         annotations:
           summary: "Runs of {{ $labels.function }} ended as {{ $labels.status }}."
           action: Run "belfry run list --function NAME --status Failed", then "belfry run logs ID".
+      - alert: BelfryRuleFails
+        expr: max by (rule) (increase(belfry_rule_failures_total[10m])) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: The rule {{ $labels.rule }} could not act on a message.
+          action: Run "belfry rule messages NAME". It shows the messages with their errors.

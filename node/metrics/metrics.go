@@ -71,6 +71,7 @@ func (m *Metrics) Observe(s *scheduler.Scheduler) {
 	m.counter("commit_bytes_total", "Size of the commits that the node has stored.", t.CommitBytes.Load)
 	m.counter("refusals_total", "Commands that the node has refused.", t.Refusals.Load)
 	m.counter("void_reports_total", "Reports of executors that came too late to count.", t.VoidReports.Load)
+	m.counter("slow_turns_total", "Turns of the scheduler that kept all requests waiting for more than a second.", t.SlowTurns.Load)
 	m.counter("snapshot_stalls_total", "Pauses of the scheduler while it copied its state for a snapshot.", func() uint64 { return uint64(t.Stalls.Load()) })
 	m.gauge("snapshot_stall_max_seconds", "Longest of these pauses since the start.", func() float64 {
 		return time.Duration(t.StallMaxNanos.Load()).Seconds()
@@ -114,7 +115,14 @@ func (m *Metrics) members(to chan<- prometheus.Metric) {
 func (m *Metrics) scheduler(s *scheduler.Scheduler, to chan<- prometheus.Metric) {
 	ctx, cancel := context.WithTimeout(context.Background(), scrapeTimeout)
 	defer cancel()
-	err := s.Look(func(st *projection.State) { m.runs.expect(st.Records(eventlog.EntityFunction)) })
+	var ofState []prometheus.Metric
+	err := s.Look(func(st *projection.State) {
+		m.runs.expect(st.Records(eventlog.EntityFunction))
+		ofState = stateMetrics(st)
+	})
+	for _, metric := range ofState {
+		to <- metric
+	}
 	m.runs.ended.Collect(to)
 	if err != nil {
 		return
@@ -141,6 +149,17 @@ func (m *Metrics) scheduler(s *scheduler.Scheduler, to chan<- prometheus.Metric)
 		gauge(slots, float64(p.Slots), name)
 		gauge(busy, float64(p.Busy), name)
 	}
+}
+
+// stateMetrics shows waiting runs, and the failures of rules. All nodes have the same.
+func stateMetrics(st *projection.State) []prometheus.Metric {
+	waiting := describe("waiting_runs", "Runs that wait in a step: for a time, a signal or their calls.")
+	failures := describe("rule_failures_total", "Messages and events on which a rule could not act, since its creation.", "rule")
+	all := []prometheus.Metric{prometheus.MustNewConstMetric(waiting, prometheus.GaugeValue, float64(st.CountWaiting()))}
+	for _, r := range st.Rules() {
+		all = append(all, prometheus.MustNewConstMetric(failures, prometheus.CounterValue, float64(st.Tally(r.ID).Failed), r.Name))
+	}
+	return all
 }
 
 func number(is bool) float64 {

@@ -80,7 +80,7 @@ func requestID(headers nats.Header) (string, error) {
 // isLargeRead reports whether a read may visit or return thousands of records or lines.
 func isLargeRead(name string, body []byte) bool {
 	switch name {
-	case "function.versions", "audit.events", "audit.at", "run.timeline", "run.recent", "run.stats", "run.failures":
+	case "function.versions", "audit.events", "audit.at", "run.timeline", "run.recent", "run.stats", "run.failures", "rule.messages":
 		return true
 	case "run.logs":
 		return !bytes.Contains(body, []byte(`"wait"`)) // a long wait must not block one of the few workers

@@ -85,12 +85,23 @@ func (h *failures) list(ctx context.Context, r *request, in api.Failures) (any, 
 	}
 	view := api.FailuresView{Since: since, More: more, Failures: []api.Failure{}}
 	err = h.scheduler.Look(func(st *projection.State) {
-		view.Resolved = resolvedFailures(st, since, found)
+		view.Resolved, view.Rules = resolvedFailures(st, since, found), failedRules(st, since)
 		for _, of := range shown {
 			view.Failures = append(view.Failures, of.show(st))
 		}
 	})
 	return view, err
+}
+
+// failedRules lists the rules that have failed since a time, and were not changed afterwards. The latest failure comes first.
+func failedRules(st *projection.State, since eventlog.Time) (all []api.FailedRule) {
+	for _, r := range st.Rules() {
+		if did := st.Tally(r.ID); did.LastFailed >= max(since, r.ModifiedDate) {
+			all = append(all, api.FailedRule{Rule: eventlog.Ref{ID: r.ID, Name: r.Name}, Count: did.Failed, Last: did.LastFailed, Error: did.LastError})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b api.FailedRule) int { return cmp.Compare(b.Last, a.Last) })
+	return all
 }
 
 // add takes runs from the newest to the oldest.

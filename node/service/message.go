@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/go-json-experiment/json/jsontext"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/projection"
 )
 
 // messages carries out the verbs of messages.
@@ -18,10 +20,11 @@ type messages struct {
 	log       eventlog.Log
 	reader    *reader
 	changer   *changer
+	unmatched unmatched
 }
 
 func (h *messages) verbs() map[string]verb {
-	return map[string]verb{"send": h.send, "send_many": decoded(h.reader, h.sendMany)}
+	return map[string]verb{"send": h.send, "send_many": decoded(h.reader, h.sendMany), "unmatched": decoded(h.reader, h.listUnmatched)}
 }
 
 func (h *messages) send(ctx context.Context, r *request) (any, error) {
@@ -32,6 +35,7 @@ func (h *messages) send(ctx context.Context, r *request) (any, error) {
 	if refused := results[0].Error; refused != nil {
 		return nil, refused
 	}
+	results[0].Names = h.ruleNames(results)
 	return results[0], nil
 }
 
@@ -46,7 +50,7 @@ func (h *messages) sendMany(ctx context.Context, r *request, in api.Messages) (a
 	if err != nil {
 		return nil, err
 	}
-	if whole, err := encode(api.SentMany{Results: results}); err != nil || len(whole) <= replyBytesMax {
+	if whole, err := encode(api.SentMany{Results: results, Names: h.ruleNames(results)}); err != nil || len(whole) <= replyBytesMax {
 		return jsontext.Value(whole), err
 	}
 	for n, whole := range results { // the messages are stored, so the answer must not fail for its size
@@ -55,6 +59,22 @@ func (h *messages) sendMany(ctx context.Context, r *request, in api.Messages) (a
 		}
 	}
 	return api.SentMany{Results: results, Partial: true}, nil
+}
+
+// ruleNames returns the names of the rules in some results, by id. It is nil if no rule has acted.
+func (h *messages) ruleNames(results []api.Sent) (names map[string]string) {
+	_ = h.scheduler.Look(func(st *projection.State) { // after a defect, callers see ids
+		for _, sent := range results {
+			for _, effect := range slices.Concat(sent.Created, sent.Canceled, sent.Other) {
+				if r := st.Rule(effect.Rule); r != nil && names == nil {
+					names = map[string]string{r.ID: r.Name}
+				} else if r != nil {
+					names[r.ID] = r.Name
+				}
+			}
+		}
+	})
+	return names
 }
 
 // decide decides messages in their order. A repeated request goes on with those that the log does not have.
@@ -126,6 +146,8 @@ func (h *messages) settle(ctx context.Context, commands []command.Command, answe
 			result.Error = api.AsError(outcome.Err)
 		case outcome.First != nil:
 			*result = sentOf(outcome.First)
+		case !c.Overtaken:
+			h.unmatched.count(c.Message.Subject, c.Now)
 		}
 	}
 	for _, left := range commands[len(answer.Results):] {

@@ -105,6 +105,8 @@ var exampleRequests = []struct{ name, verb, id, body string }{
 	{"", "message.send", "m1", `{"subject":"lead.created","data":{"id":1}}`},
 	{"", "message.send", "m1", `{"subject":"lead.created","data":{"id":1}}`},
 	{"", "message.send_many", "", `{"messages":[{"subject":"lead.created","data":{"id":1}},{"subject":"lead.*"}]}`},
+	{"", "rule.messages", "", `{"id":"$ru"}`},
+	{"", "message.unmatched", "", `{}`},
 	{"", "rule.test", "", `{"id":"$ru","event":{"id":1}}`},
 	{"", "rule.update", "", `{"id":"$ru","after":"2d"}`},
 	{"", "rule.pause", "", `{"id":"$ru"}`},

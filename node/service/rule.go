@@ -22,7 +22,7 @@ type rules struct {
 func (h *rules) verbs() map[string]verb {
 	return map[string]verb{
 		"pause": changes(h.changer, command.NewPauseRule), "resume": changes(h.changer, command.NewResumeRule),
-		"test": decoded(h.reader, h.test),
+		"test": decoded(h.reader, h.test), "messages": decoded(h.reader, h.messages),
 	}
 }
 

@@ -123,8 +123,17 @@ func TestMetricsCountWhatRan(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	if _, err := c.Rules().Create(t.Context(), api.RuleInput{Name: new("broken"), Subject: []string{"a"}, Key: new("{{ event.id }}"), Function: &api.RefInput{IDOrName: "good"}}); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := c.SendMessage(t.Context(), api.Message{Subject: "a"}); err != nil {
+		t.Fatal(err)
+	}
+
 	now := scrape(t, p)
 	for series, want := range map[string]float64{
+		`belfry_rule_failures_total{rule="broken"}`:             1,
+		`belfry_waiting_runs`:                                   0,
 		`belfry_runs_total{function="good",status="completed"}`: 3,
 		`belfry_runs_total{function="good",status="canceled"}`:  0,
 		`belfry_runs_total{function="bad",status="failed"}`:     2,

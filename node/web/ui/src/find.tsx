@@ -1,6 +1,6 @@
-// Ctrl K: find a page or a record by its name or id.
+// Ctrl K: find a page or a record by its name, its id, or the beginning of its key.
 import { useState } from "preact/hooks"
-import type { Meta, Page } from "./api"
+import type { Item, Meta, Page, Run } from "./api"
 import { useAnswer } from "./live"
 import { addressOf, Dialog } from "./parts"
 import { go } from "./route"
@@ -24,12 +24,17 @@ export function Find({ close }: { close: () => void }) {
     ["Rule", useAnswer<Page<Meta>>("rule.list", input)],
     ["Item", useAnswer<Page<Meta>>("item.list", input && { ...input, order: "due" })],
   ] as const
+  const keyed = words ? { key: words.replace(/\*$/, "") + "*", limit: each } : undefined
+  const items = useAnswer<Page<Item>>("item.list", keyed), runs = useAnswer<Page<Run>>("run.list", keyed)
+  const withKey = [...items.value?.records ?? [], ...runs.value?.records.filter(run => run.source.kind !== "item") ?? []]
   const results: [string, string, string][] = [
     ...(addressOf(words) ? [["Open", words, addressOf(words)] as [string, string, string]] : []),
     ...places.filter(([name]) => name.toLowerCase().includes(words.toLowerCase())).map(([name, to]): [string, string, string] => ["Page", name, to]),
     ...found.flatMap(([kind, answer]) => (answer.value?.records ?? []).map((r): [string, string, string] => [kind, r.name, addressOf(r.id)])),
+    ...withKey.map((r): [string, string, string] => [r.status, `${r.key} · ${r.name}`, addressOf(r.id)]),
+    ...(items.value?.next ? [["Page", `All items with the key ${keyed!.key}`, "/items?key=" + encodeURIComponent(keyed!.key)] as [string, string, string]] : []),
   ]
-  const looking = found.some(([, answer]) => !answer.value && !answer.error)
+  const looking = [...found.map(([, answer]) => answer), items, runs].some(answer => !answer.value && !answer.error)
   const chosen = Math.min(at, results.length - 1)
   const open = (to?: string) => {
     if (!to) return
@@ -44,12 +49,12 @@ export function Find({ close }: { close: () => void }) {
     event.preventDefault()
   }
   return <Dialog title="Find" close={close}>
-    <input type="text" autofocus role="combobox" aria-expanded="true" aria-controls="found" aria-activedescendant={`found-${chosen}`} aria-label="A name, an id or a page"
-      placeholder="A name, an id or a page" value={text} onInput={event => { setText(event.currentTarget.value); setAt(0) }} onKeyDown={onKeyDown} />
+    <input type="text" autofocus role="combobox" aria-expanded="true" aria-controls="found" aria-activedescendant={`found-${chosen}`} aria-label="A name, a key, an id or a page"
+      placeholder="A name, a key, an id or a page" value={text} onInput={event => { setText(event.currentTarget.value); setAt(0) }} onKeyDown={onKeyDown} />
     <ul id="found" role="listbox" aria-label="Results" class="found">
       {results.map(([kind, name, to], n) =>
         <li key={to + name} id={`found-${n}`} role="option" aria-selected={n === chosen} onClick={() => open(to)}><span>{name}</span><small>{kind}</small></li>)}
     </ul>
-    {words && !results.length && <p class="soft" role="status">{looking ? "Looking…" : "Nothing is named like this."}</p>}
+    {words && !results.length && <p class="soft" role="status">{looking ? "Looking…" : "Nothing is named like this, and no key begins so."}</p>}
   </Dialog>
 }

@@ -48,15 +48,21 @@ export function Said({ event }: { event: Event }) {
 }
 
 /** What a rule did with a message. */
-function Did({ effect: e }: { effect: Effect }) {
+function Did({ effect }: { effect: Effect }) {
+  return <><a class="text" href={"/rules/" + effect.rule}>a rule</a> <Does effect={effect} /></>
+}
+
+/** The same without the rule. */
+export function Does({ effect: e }: { effect: Effect }) {
   const item = <a class="text" href={"/items/" + e.item}>an item</a>
   const did = {
     created: <>made {item}{e.run_date_time && `, due ${moment(e.run_date_time, now.peek())}`}</>, kept: <>counted it in {item} that waits</>,
     replaced: <>replaced {item}</>, canceled: <>canceled {item}</>, stopping: <>allows {item} no further attempt</>,
-    remembered: "found no item to cancel", withheld: "made no item, as its cancel came first",
+    remembered: `found no item to cancel${e.until ? `, and makes none until ${moment(e.until, now.peek())}` : ""}`,
+    nothing: e.item ? <>found only {item} that has run</> : "found no item to cancel", withheld: "made no item, as its cancel came first",
     failed: `failed${e.times ? ` ${e.times} times` : ""}: ${e.error}`,
   }[e.did]
-  return <><a class="text" href={"/rules/" + e.rule}>a rule</a> {did ?? e.did}{e.key && e.key !== e.rule && <> <small class="mono">{e.key}</small></>}</>
+  return <>{did ?? e.did}{e.key && e.key !== e.rule && <> <small class="mono">{e.key}</small></>}</>
 }
 
 /** "paused: new provider". Attempts have no numbers here: each wait begins one, and "attempt 402" would read as 401 failures. */

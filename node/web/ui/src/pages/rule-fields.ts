@@ -12,7 +12,7 @@ export function fieldsOfRule(rule: Rule): Fields {
   return {
     name: rule.name, description: rule.description, happens: kind, [kind === "completes" ? "completed" : "schedule"]: name,
     subject: kind === "message" ? listOf(rule.subject).join(" ") : "", when: condition, function: (rule.function ?? rule.automation)?.id ?? "", after: rule.after ?? "",
-    cancel_on: cancels.some(entry => entry.when || entry.key) ? json(cancels) : cancels.flatMap(entry => entry.subject).join(" "),
+    cancel_on: cancels.some(entry => entry.when || entry.key || entry.holds) ? json(cancels) : cancels.flatMap(entry => entry.subject).join(" "),
     key: rule.key ?? "", again: rule.again, at_most_every: rule.at_most_every ?? "", data: rule.data ? json(rule.data) : "",
   }
 }

@@ -7,6 +7,7 @@ import { History } from "./history"
 import { Says } from "./items"
 import { askDelete, askPause, askResume } from "./rule-actions"
 import { RuleForm } from "./rule-form"
+import { LastMessages, UnmatchedSubjects } from "./rule-messages"
 import { TryRule } from "./rule-try"
 import { agains, RuleWords } from "./rule-words"
 import { counted } from "./rules"
@@ -38,6 +39,9 @@ export function RulePage({ id }: { id: string }) {
       </div>
       <TryRule rule={() => ({ id })} happening={happeningOf(r)} subjects={listOf(r.subject)} />
     </div>
+    <div class="head later"><h2>Its last messages</h2></div>
+    <LastMessages id={id} />
+    <UnmatchedSubjects rule={id} />
     <div class="head later"><h2>What it made lately</h2><a class="text" href={"/items?rule=" + id}>All items</a><a class="text" href={"/runs?rule=" + id}>All runs</a></div>
     <Made id={id} />
     <div class="sheet pad later"><h2>Who changed it</h2><History id={id} verbs={["created", "updated", "paused", "resumed", "deleted"]} /></div>
@@ -45,7 +49,8 @@ export function RulePage({ id }: { id: string }) {
 }
 
 function Counts({ rule: r }: { rule: Rule }) {
-  const rows: [string, number][] = [["Messages that matched", r.matched], ["Items made", r.created], ["Items still open", r.open], ["Items canceled by a message", r.canceled], ["Messages that it failed on", r.failed]]
+  const rows: [string, number][] = [["Messages that matched", r.matched], ["Items made", r.created], ["Items still open", r.open], ["Items canceled by a message", r.canceled], ["Items withheld by a cancel", r.withheld],
+    ["Messages that it failed on", r.failed]]
   return <dl>{rows.map(([name, n]) => <><dt>{name}</dt><dd>{n.toLocaleString("en")}</dd></>)}<dt>Last match</dt><dd><When at={r.last_matched_date} /></dd></dl>
 }
 
@@ -55,7 +60,7 @@ function Settings({ rule: r }: { rule: Rule }) {
     ["Condition", r.when && <pre>{r.when}</pre>],
     ["Key", r.key && <pre>{r.key}</pre>],
     ["If an item waits", (r.key || r.at_most_every || r.again === "keep") && agains[r.again]],
-    ["Canceled by", r.cancel_on.length > 0 && r.cancel_on.map(c => <pre>{[listOf(c.subject).join(" or "), c.when && `if ${c.when}`, c.key && `for the key ${c.key}`].filter(Boolean).join(" ")}</pre>)],
+    ["Canceled by", r.cancel_on.length > 0 && r.cancel_on.map(c => <pre>{[listOf(c.subject).join(" or "), c.when && `if ${c.when}`, c.key && `for the key ${c.key}`, c.holds && `holds ${c.holds}`].filter(Boolean).join(" ")}</pre>)],
     ["Data", r.data ? <pre>{json(r.data)}</pre> : "the fields of the message"],
     ["Runs as", <RefLink to={r.running_user} />],
   ]

@@ -5,6 +5,7 @@ import { Action, count, Empty, When } from "../parts"
 import { go, place, setQuery } from "../route"
 import { askPause, askResume } from "./rule-actions"
 import { RuleForm, starters } from "./rule-form"
+import { UnmatchedSubjects } from "./rule-messages"
 import { RuleWords } from "./rule-words"
 
 export function Rules() {
@@ -36,6 +37,7 @@ function RuleList() {
         </table>
         : <Empty answer={answer} what="rules">{all.length ? "No rule fits this search." : "There is no rule yet. A rule runs a function when something happens: a message comes, a schedule fails, a function completes."}</Empty>}
     </div>
+    <UnmatchedSubjects />
     <div class="sheet pad later">
       <h2>Start from an example</h2>
       {Object.entries(starters).map(([name, { title }]) => <div class="line" key={name}><a class="text" href={"/rules?new=" + name}>{title}</a></div>)}

@@ -1,0 +1,52 @@
+package service
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// unmatched counts the messages on which no rule has acted. The log does not have them, so only the leader knows them.
+type unmatched struct {
+	mu       sync.Mutex
+	subjects []api.UnmatchedSubject // the latest first, at most api.UnmatchedMax
+}
+
+func (u *unmatched) count(subject string, at eventlog.Time) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	one := api.UnmatchedSubject{Subject: subject, Count: 1, Last: at}
+	if n := slices.IndexFunc(u.subjects, func(s api.UnmatchedSubject) bool { return s.Subject == subject }); n >= 0 {
+		one.Count += u.subjects[n].Count
+		u.subjects = slices.Delete(u.subjects, n, n+1)
+	}
+	u.subjects = slices.Insert(u.subjects[:min(len(u.subjects), api.UnmatchedMax-1)], 0, one)
+}
+
+func (u *unmatched) since(oldest eventlog.Time) []api.UnmatchedSubject {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return slices.DeleteFunc(slices.Clone(u.subjects), func(s api.UnmatchedSubject) bool { return s.Last < oldest })
+}
+
+func (h *messages) listUnmatched(ctx context.Context, r *request, _ api.UnmatchedInput) (any, error) {
+	if err := h.scheduler.CheckLeader(); err != nil {
+		return nil, err
+	}
+	var rules []*projection.Rule
+	if _, err := h.reader.read(ctx, r, func(st *projection.State) { rules = st.Rules() }); err != nil {
+		return nil, err
+	}
+	subjects := h.unmatched.since(eventlog.TimeOf(time.Now().Add(-api.UnmatchedFor)))
+	for n, s := range subjects {
+		if at := slices.IndexFunc(rules, func(r *projection.Rule) bool { return r.Hears(s.Subject) }); at >= 0 {
+			subjects[n].Rule = eventlog.Ref{ID: rules[at].ID, Name: rules[at].Name}
+		}
+	}
+	return api.Unmatched{Subjects: subjects}, nil
+}
