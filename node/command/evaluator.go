@@ -2,6 +2,7 @@ package command
 
 import (
 	"cmp"
+	"errors"
 
 	"github.com/go-json-experiment/json/jsontext"
 
@@ -9,8 +10,17 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
-// bytesPerStep is how many bytes of JSON take as long to read as a step of an expression.
-const bytesPerStep = 16
+const (
+	// bytesPerStep is how many bytes of JSON take as long to read as a step of an expression.
+	bytesPerStep = 16
+	// sharedSteps is what all rules together may spend on a message, or on the events of one change: five whole budgets.
+	// The loop cannot cut that work, as it belongs to one commit.
+	sharedSteps = 5_000_000
+	// spareSteps is the budget of each expression after that. Plain ones need less, so costly rules silence no alarm.
+	spareSteps = 1000
+)
+
+var errShared = errors.New("the rules together take too much work for this message: let functions do the work of the costly ones")
 
 // evaluator evaluates the expressions of rules for one message, each text once. Their outcomes depend on the message alone,
 // so they can be found before the leader's loop decides it: see SendMessage.Prepare.
@@ -39,10 +49,16 @@ func evaluate[P, V any](e *evaluator, of source, compile func(string) (P, error)
 			e.scope, e.known = expression.NewScope(e.subject, e.data), map[source]outcome{}
 			e.spent += len(e.data) / bytesPerStep
 		}
+		spare := e.spent >= sharedSteps
+		if spare {
+			e.scope.Limit(spareSteps)
+		}
 		var program P
 		if program, o.err = compile(of.text); o.err == nil {
 			o.value, o.err = run(program, e.scope)
-			e.spent += e.scope.Spent()
+			if e.spent += e.scope.Spent(); spare && o.err != nil && e.scope.Spent() == spareSteps {
+				o.err = errShared
+			}
 		}
 		e.known[of] = o
 	}

@@ -22,7 +22,7 @@ func reads() map[string]string {
 		"function.get": `"name":"hello"`, "function.list": ``, "function.count": ``, "function.versions": `"name":"hello"`, "function.templates": ``,
 		"user.get": `"id":"admin"`, "user.list": ``, "user.count": ``,
 		"automation.get": `"name":"welcome"`, "automation.list": ``, "automation.count": ``,
-		"rule.get": `"name":"follow up"`, "rule.list": ``, "rule.count": ``, "rule.messages": `"id":"follow up"`, "message.unmatched": ``,
+		"rule.get": `"name":"follow up"`, "rule.list": ``, "rule.count": ``, "rule.messages": `"id":"rul_1234567890123456"`, "message.unmatched": ``,
 		"trigger.get": `"name":"daily"`, "trigger.list": `"function":"hello"`, "trigger.count": `"function":"hello"`, "trigger.preview": `"id":"sts_1234567890123456"`,
 		"item.get": `"name":"one"`, "item.list": `"function":"hello"`, "item.count": `"function":"hello"`,
 		"run.get": `"name":"hello"`, "run.list": `"function":"hello"`, "run.count": `"function":"hello"`, "run.timeline": ``, "run.recent": `"triggers":["sts_1234567890123456"]`, "run.stats": ``, "run.failures": ``, "run.logs": `"name":"hello"`,
@@ -39,7 +39,7 @@ func newReadCluster(t *testing.T, ofB memlog.Faults) *testCluster {
 	c.createFunction()
 	c.must("a", "automation.create", "", `{"name":"welcome","steps":[{"name":"first","function":"hello"}]}`)
 	c.must("a", "trigger.create", "", `{"id":"sts_1234567890123456","name":"daily","cron_schedule":"@daily","function":"hello"}`)
-	c.must("a", "rule.create", "", `{"name":"follow up","subject":"lead.created","function":"hello"}`)
+	c.must("a", "rule.create", "", `{"id":"rul_1234567890123456","name":"follow up","subject":"lead.created","function":"hello"}`)
 	c.must("a", "item.create", "", `{"name":"one",`+inAnHour+`}`)
 	c.must("a", "function.run", "", `{"id":"hello"}`)
 	return c

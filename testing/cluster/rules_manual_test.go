@@ -196,6 +196,9 @@ func TestTheManualOfMessagesToPeople(t *testing.T) {
 	r.hears(`^/slack \{"text": "Smith &amp; Sons has paid 1200 EUR"`)
 	r.types(`! belfry function run "slack sales" --test 2>&1`, "the test has failed: VariableMissing.*SLACK_SALES_URL")
 	r.hearsOfTheBackup()
+	r.hears(`"works again: backup completed\\n`)
+	r.types(`belfry message send shop.order.paid --data '{"amount": 1200}'`, "large order")
+	r.hears(`"broken rules: large order failed\\nRuleFailed: data: the message has no event.customer`)
 }
 
 // What people type stays text, and errors say what is wrong without the address.

@@ -28,9 +28,9 @@ func TestWhyACustomerGotNoMail(t *testing.T) {
 		t.Errorf("the form has stored %+v, want holds", got)
 	}
 
-	u.click("Find")
+	u.press("Ctrl k")
 	u.fill("A name, a key, an id or a page", "lead/41")
 	u.sees("lead/41/mail · follow up")
-	u.press("\r")
+	u.press("Enter")
 	u.sees("Queued", "lead/41/mail")
 }

@@ -37,7 +37,7 @@ func TestAFirstFunctionOverPlainHTTP(t *testing.T) {
 	u.hears("The link is copied")
 	u.evaluate(`window.fetch = (fetch => { window.answerAgain = () => { window.fetch = fetch }; return () => new Promise(() => {}) })(fetch)`, nil)
 	u.press("Ctrl k")
-	u.find("field", "A name, an id or a page")
+	u.find("field", "A name, a key, an id or a page")
 	u.run(input.DispatchKeyEvent(input.KeyDown).WithKey("v").WithModifiers(input.ModifierCtrl).WithCommands([]string{"paste"}))
 	u.until("the link is pasted", `document.querySelector("dialog input").value === location.href`)
 	u.sees("Looking…")

@@ -45,7 +45,7 @@ func (l Language) conditionOf(node ast.Node) (c *Condition, err error) {
 
 // Holds evaluates the condition. If that is false because a field is missing, the error is a *MissingError.
 func (c *Condition) Holds(s *Scope) (bool, error) {
-	*s.Budget = budget
+	s.refill()
 	return c.holds(s)
 }
 

@@ -27,6 +27,7 @@ type Scope struct {
 	Item  any            `expr:"item"`
 
 	Budget *int `expr:"$budget"`
+	limit  int  // see Limit
 }
 
 // MissingError says that the message lacks a field that an expression needs, or that the field is null.

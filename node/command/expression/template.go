@@ -69,7 +69,7 @@ func (l Language) firstExpression(text string) (p program, length int, first err
 
 // Key fills the template in. It refuses empty values: else all messages without the value would share a key.
 func (t *Template) Key(s *Scope) (string, error) {
-	*s.Budget = budget
+	s.refill()
 	return t.text(s, true)
 }
 
@@ -151,7 +151,7 @@ func (l Language) Data(data string) (*Data, error) {
 
 // Fill fills the templates in. Values become JSON values or parts of texts, never a part of the JSON around them.
 func (d *Data) Fill(s *Scope) (filled jsontext.Value, _ error) {
-	*s.Budget = budget
+	s.refill()
 	for n, t := range d.templates {
 		value, err := t.value(s)
 		if err != nil {

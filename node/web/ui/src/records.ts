@@ -111,6 +111,13 @@ export interface ExecStatus {
   python: string
 }
 
+export interface FailedRule {
+  rule: Ref
+  count: number
+  last: string
+  error: string
+}
+
 export interface Failure {
   id: string
   run: string
@@ -131,6 +138,7 @@ export interface FailuresView {
   more: number
   since: string
   resolved: ResolvedFailure[]
+  rules?: FailedRule[]
 }
 
 export interface Function extends Meta {
@@ -360,7 +368,7 @@ export interface Rule extends Meta {
   automation?: Ref
   /** an object whose texts may have `{{ expressions }}`; without it, the function gets the message */
   data?: Record<string, unknown>
-  /** up to 20 objects with `subject`, `when` and `key`: messages that cancel the items of the key */
+  /** up to 20 objects with `subject`, `when`, `key` and `holds` (default `1m`): messages that cancel the items of the key */
   cancel_on: CancelOn[]
   /** `replace`, `keep` or `add`: what a message does while an item with its key waits */
   again: string
@@ -377,6 +385,8 @@ export interface Rule extends Meta {
   created: number
   /** how many items `cancel_on` has canceled */
   canceled: number
+  /** how many items it did not make, as their cancel came first */
+  withheld: number
   /** how many messages it could not act on */
   failed: number
   /** how many of its items have not ended */
@@ -385,6 +395,19 @@ export interface Rule extends Meta {
   /** why it failed last */
   last_error?: string
   last_error_date?: string
+}
+
+export interface RuleMessage {
+  time: string
+  place: string
+  subject: string
+  data?: Record<string, unknown>
+  effects: Effect[]
+  more?: number
+}
+
+export interface RuleMessages {
+  messages: RuleMessage[]
 }
 
 export interface RuleTested {
@@ -660,6 +683,17 @@ export interface Trigger extends Meta {
   pause_reason?: string
   /** all occurrences up to this time ran, or were skipped */
   decided_up_to?: string
+}
+
+export interface Unmatched {
+  subjects: UnmatchedSubject[]
+}
+
+export interface UnmatchedSubject {
+  subject: string
+  count: number
+  last: string
+  rule?: Ref
 }
 
 export interface UpdatedMany {
