@@ -14,7 +14,7 @@
 //
 // New (scheduler.go) puts the parts together, and Start has them run.
 //
-// A create comes in by Scheduler.Do (request.go). The loop takes it in its next turn (turn.go), decides it (decider.go)
+// A create comes in by Scheduler.Do (part.go). The loop takes it in its next turn (turn.go), decides it (request.go)
 // and sends the commit to the committer (committer.go). Do returns when the commit is stored (follow.go).
 //
 // A due item is found by the loop's timer (turn.go) and moves to the pool of its function (pools.go). The
