@@ -170,6 +170,9 @@ func stepsText(r api.Run) string {
 		}
 		rows = append(rows, []string{truncate(step.Name, cellWidthMax), string(step.Status), cmp.Or(formatTime(step.Started), "-"), cmp.Or(took, "-"), truncate(result, lastWidthMax)})
 		var lines []string
+		if step.Condition != "" {
+			lines = append(lines, printable(step.Condition))
+		}
 		for _, line := range step.Logs {
 			lines = append(lines, line.Text)
 		}

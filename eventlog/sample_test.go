@@ -100,6 +100,12 @@ func samples() []eventlog.Event {
 	for _, entity := range []eventlog.Entity{eventlog.EntityItem, eventlog.EntityRun} {
 		payloads = append(payloads, payloadOf{entity, &eventlog.Signaled{Name: "done", PassedOn: &eventlog.PassedOn{Run: "run_01", User: "ada", Time: noon}}})
 	}
+	skipped := eventlog.RunStep{Name: "pay", Skipped: true, Condition: "data.ok is false: data.ok is nil"}
+	payloads = append(payloads,
+		payloadOf{eventlog.EntityItem, &eventlog.StepEnded{Number: 1, RunStep: skipped}}, payloadOf{eventlog.EntityRun, &eventlog.StepEnded{Number: 1, RunStep: skipped}},
+		payloadOf{eventlog.EntityAutomation, &eventlog.AutomationCreated{Name: "later", Spec: eventlog.AutomationSpec{Steps: []eventlog.Step{
+			{Name: "pause", Data: jsontext.Value(`{}`), Wait: &eventlog.StepWait{ForExpression: "{{ data.days }}d"}},
+		}}}})
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

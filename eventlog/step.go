@@ -36,8 +36,10 @@ type RunStep struct {
 	Failures []CallFailure `json:"failures,omitzero"`
 	Signal   string        `json:"signal,omitzero"` // the name of the one that a StepWaitFor has taken
 	// Skipped says that somebody has cut the wait short, or that the condition of an automation's step was false.
-	Skipped bool      `json:"skipped,omitzero"`
-	Logs    []LogLine `json:"logs,omitzero"` // the beginning of its output
+	Skipped bool `json:"skipped,omitzero"`
+	// Condition is the false condition of a skipped step with its values, as one line for people.
+	Condition string    `json:"condition,omitzero"`
+	Logs      []LogLine `json:"logs,omitzero"` // the beginning of its output
 }
 
 // Size is about how many bytes the step takes in the message that lets its run go on.

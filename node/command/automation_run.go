@@ -3,6 +3,7 @@ package command
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
@@ -49,6 +50,8 @@ func (r AutomationRun) Execute() (Ending, Reported) {
 			ended = eventlog.RunStep{Name: steps[n].Name, Kind: what.Wait.Kind, Skipped: err == nil}
 			if err != nil {
 				ended.Error = &eventlog.Error{Type: ErrorInvalidStep, Message: messageOf(err)}
+			} else {
+				ended.Condition = whySkipped(steps[n].When, steps[:n], scope)
 			}
 			what.Done = append(what.Done, ended)
 		}
@@ -124,6 +127,22 @@ func (r AutomationRun) begin(step *eventlog.Step, before []eventlog.Step, scope 
 	wait.Calls = eventlog.Calls{Function: eventlog.Ref{Name: step.Target()}, Retry: cmp.Or(step.Retry, r.Job.Live.Retry), Timeout: step.Timeout}
 	wait.Calls.List, err = callsOf(step, language, scope)
 	return err == nil, err
+}
+
+// Bounds of what a skipped step keeps of its condition, in bytes. All steps of an automation may be skipped in one commit.
+const (
+	conditionShownMax = 300
+	valueShownMax     = 60
+	whySkippedMax     = 700
+)
+
+// whySkipped writes a false condition with its values.
+func whySkipped(when string, before []eventlog.Step, scope *expression.Scope) string {
+	text, glue := cut(strings.Join(strings.Fields(when), " "), conditionShownMax)+" is false", ": "
+	for _, v := range stepLanguage(before, false).Values(when, scope) {
+		text, glue = text+glue+v.Path+" is "+cut(v.Value, valueShownMax), ", "
+	}
+	return cut(text, whySkippedMax)
 }
 
 // callsOf makes the data of each run of a step.

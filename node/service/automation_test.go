@@ -97,6 +97,17 @@ func TestAnAutomationRunsItsSteps(t *testing.T) {
 			run.cancel {"id":"$c","reason":"enough"}
 			wait 1s
 			run.get {"id":"$r"} => {"status":"Failed","error":{"type":"StepFailed","message":"step \"yes\" failed: Canceled: enough"}}`,
+		"a signal equals its name, and a skipped step shows its condition": run(`{"name":"answer","wait":{"signal":["approved","declined"]}},
+			{"name":"pay","when":"steps.answer.result != 'declined' or data.amount < 10","function":"hello"},
+			{"name":"tell","when":"steps.answer.result == 'declined'","function":"hello","data":{"link":"{{ run.link }}"}}`, `{"amount":25}`).oneLine() +
+			`run.signal {"key":"k","name":"declined"}
+			wait 1s
+			run.get {"id":"$r"} => {"waiting":{"step":"tell"},"steps":[{"condition":null},{"status":"Skipped","condition":"steps.answer.result != 'declined' or data.amount < 10 is false: steps.answer.result is the signal \"declined\", data.amount is 25"},{}]}
+			run.list {"called_by":"$r"} => {"records":[{"id":"$c"}]}
+			run.get {"id":"$c"} => {"data":{"link":"/runs/run_…"}}`,
+		"a called wait that has timed out equals no name": run(`{"name":"a","automation":"ask"},{"name":"b","when":"steps.a.result == 'yes'","function":"hello"},
+			{"name":"c","when":"steps.a.result not in ['yes', 'no']","function":"hello"}`, `{}`).oneLine() + `wait 1m
+			run.get {"id":"$r"} => {"waiting":{"step":"c"},"steps":[{},{"condition":"steps.a.result == 'yes' is false: steps.a.result is nil"},{}]}`,
 		"the result is that of the last step that ran": run(`{"name":"a","automation":"ask"},{"name":"b","when":"false","automation":"ask"}`, `{}`) +
 			`run.list {"called_by":"$r"} => {"records":[{"id":"$c"}]}
 			run.signal {"id":"$c","name":"yes"}

@@ -518,6 +518,7 @@ export interface RunStep {
   failures?: CallFailure[]
   signal?: string
   skipped?: boolean
+  condition?: string
   logs?: LogLine[]
 }
 
