@@ -115,6 +115,9 @@ func Merge(record any, fields jsontext.Value, defaults any, options ...json.Opti
 // Changes compares two records, which point to structs of one type, field by field. It returns the event
 // that turns the first into the second, or nil if they are equal.
 func Changes(before, after any) (*Updated, error) {
+	if reflect.DeepEqual(before, after) { // much faster, and a repeated create_many compares a thousand equal items
+		return nil, nil
+	}
 	a, b := reflect.ValueOf(before).Elem(), reflect.ValueOf(after).Elem()
 	changes := []byte{'{'}
 	for _, f := range fieldsOf(a.Type()) {
