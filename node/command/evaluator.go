@@ -13,9 +13,9 @@ import (
 const (
 	// bytesPerStep is how many bytes of JSON take as long to read as a step of an expression.
 	bytesPerStep = 16
-	// sharedSteps is what all rules together may spend on a message, or on the events of one change: five whole budgets.
+	// sharedSteps is what all rules together may spend on a message, or on the events of one change: three whole budgets.
 	// The loop cannot cut that work, as it belongs to one commit.
-	sharedSteps = 5_000_000
+	sharedSteps = 3_000_000
 	// spareSteps is the budget of each expression after that. Plain ones need less, so costly rules silence no alarm.
 	spareSteps = 1000
 )

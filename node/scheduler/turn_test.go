@@ -38,13 +38,13 @@ func TestManyCostlyRulesShareABudgetAndSilenceNoPlainOne(t *testing.T) {
 		"belfry.feed.user.*.created": func(h *harness) { h.do(h.newUser("ada")) },
 	} {
 		withRules(t, false, func(h *harness, _ *executor) {
-			for n := range 9 {
+			for n := range 6 {
 				h.do(h.newRule(fmt.Sprint(n), `"subject":"`+subject+`","after":"1d",`+costlyCondition(7500+n)))
 			}
 			time.Sleep(time.Second)
 			h.do(h.newRule("plain", `"subject":"`+subject+`","after":"1d","when":"subject != ''"`))
 			happens(h)
-			if first, last, plain := h.tally("0"), h.tally("8"), h.tally("plain"); first.Created != 1 || !strings.Contains(last.LastError, "together") || plain.Created != 1 {
+			if first, last, plain := h.tally("0"), h.tally("5"), h.tally("plain"); first.Created != 1 || !strings.Contains(last.LastError, "together") || plain.Created != 1 {
 				t.Errorf("%s: the rules have done %+v, %+v and %+v; want an item, a failure and an item", subject, first, last, plain)
 			}
 		})
