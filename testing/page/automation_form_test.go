@@ -55,4 +55,5 @@ func TestAStepOffersTheParametersOfItsFunction(t *testing.T) {
 	u.click("Send “declined”…")
 	u.click("Send")
 	u.sees("Skipped")
+	u.sees("is false: steps.")
 }

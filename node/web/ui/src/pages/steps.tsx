@@ -100,6 +100,7 @@ function Row({ run, step, number, axis, called }: { run: Run; step: RunStep; num
 /** How a step has ended, in one line. */
 function Says({ step }: { step: RunStep }) {
   if (step.error) return <span class="bad">{step.error.type}: {step.error.message}</span>
+  if (step.condition) return <span class="soft condition">{step.condition}</span>
   if (step.signal) return <span class="soft">got “{step.signal}”</span>
   if (step.kind === "wait_for" && step.status === "Completed") return <span class="soft">no signal came in time</span>
   return <span class="soft">{step.result == null ? "" : JSON.stringify(step.result).slice(0, lineMax)}</span>
