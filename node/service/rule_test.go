@@ -87,7 +87,7 @@ func TestARuleRunsAsAnotherUserOnlyForASuperuser(t *testing.T) {
 			message.send ` + leadCreated + `
 			item.get {"key":"lead/42"} => {"running_user":{"id":"bob"}}`,
 		"bob cannot give a rule back to its creator": followUp + `,"running_user":"bob"} => {"id":"$rule"}
-			bob:rule.update {"id":"$rule","running_user":null} => not_found running_user
+			bob:rule.update {"id":"$rule","running_user":null} => forbidden running_user
 			bob:rule.update {"id":"$rule","running_user":"admin"} => forbidden running_user`,
 		"bob cannot change the automation of a rule": `
 			automation.create {"name":"welcome","steps":[{"name":"first","function":"hello"}]} => {"id":"$a"}
