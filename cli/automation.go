@@ -13,11 +13,7 @@ import (
 func automationVerbs() verb {
 	n := entityOf[api.Automation](eventlog.EntityAutomation, nil, nil)
 	n.inWords = func(a api.Automation) map[string]string { return map[string]string{"steps": automationText(a.Steps)} }
-	n.afterChange = func(_ context.Context, s *session, a api.Automation) {
-		for warning := range strings.Lines(a.Note) {
-			s.term.note("%s", warning)
-		}
-	}
+	n.afterChange = func(_ context.Context, s *session, a api.Automation) { noteWarnings(s, a.Note) }
 	return records(n, runNow(n.name, n.argument, "run it now", n.example("run"), callFlags(), callRequest))
 }
 

@@ -20,7 +20,7 @@ func functionVerbs() verb {
 		}},
 	})
 	n.afterChange = func(_ context.Context, s *session, f api.Function) {
-		noteWarnings(s, f)
+		noteWarnings(s, f.Note)
 		noteTemplate(s, f)
 	}
 	g := records(n, functionVersions(n.argument, n.example("versions")), runFunction(n.argument, n.example("run")), rehearseVerb(), functionTemplates(n.example("templates")))
@@ -29,8 +29,8 @@ func functionVerbs() verb {
 }
 
 // noteWarnings says what may keep new code from working.
-func noteWarnings(s *session, f api.Function) {
-	for warning := range strings.Lines(f.Note) {
+func noteWarnings(s *session, note string) {
+	for warning := range strings.Lines(note) {
 		s.term.note("%s", strings.Replace(warning, "cancel it, then retry it with keep_steps", "belfry run cancel RUN, then belfry run retry RUN --keep-steps", 1))
 	}
 }

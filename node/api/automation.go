@@ -10,7 +10,8 @@ import (
 type Automation struct {
 	Meta
 	eventlog.AutomationSpec
-	// Note has a line for each step whose data lacks a required parameter. Only the answer to a create or an update has it.
+	// Note has a line for each step whose data lacks a required parameter, and one if waiting runs keep the old steps.
+	// Only the answer to a create or an update has it.
 	Note string `json:"note,omitzero"`
 }
 
@@ -60,7 +61,7 @@ func automationKind() Kind {
 				Help:    "a `JSON` list of steps, such as {\"name\", \"function\", \"data\", \"when\"} or {\"name\", \"wait\": {\"for\": \"3d\"}}; @FILE reads a file",
 				Example: `[{"name": "greet", "function": "hello"}]`,
 			},
-			{Name: "note", Means: "warnings, one to a line: required parameters of a step's function that its data lacks; only in the answer to a create or an update"},
+			{Name: "note", Means: "warnings, one to a line: required parameters of a step's function that its data lacks, and waiting runs that keep the old steps; only in the answer to a create or an update"},
 		},
 		Examples: []string{
 			`belfry automation create --name welcome --steps '[{"name": "greet", "function": "hello", "data": {"to": "Ann"}}]'`,

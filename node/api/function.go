@@ -10,8 +10,8 @@ import (
 type Function struct {
 	Meta
 	eventlog.FunctionSpec
-	// Note names modules that the code imports and the Python of its pool lacks, and clocks and random numbers outside of
-	// steps. It has a line for each. Only the answer to a new version of the code has it.
+	// Note says how many waiting runs keep the old code. It names modules that the code imports and the Python of its pool
+	// lacks, and clocks and random numbers outside of steps. It has a line for each. Only the answer to a new version of the code has it.
 	Note string `json:"note,omitzero"`
 	// Parameters are those of execute, without current_user and **kwargs. They are absent if the text of the code does not tell.
 	Parameters []Parameter `json:"parameters,omitzero"`

@@ -74,28 +74,9 @@ func (h *functions) update(ctx context.Context, r *request) (any, error) {
 	}
 	answer, err := h.withCode(ctx, r, c, name, pool, code)
 	if f, ok := answer.(*api.Function); ok && code != nil {
-		f.Note = strings.TrimSpace(f.Note + "\n" + h.oldCodeNote(f))
+		f.Note = strings.TrimSpace(f.Note + "\n" + h.reader.oldCodeNote(f.ID, f.Version))
 	}
 	return answer, err
-}
-
-// oldCodeNote says how many waiting runs keep an earlier version of a function's code; "" if none does.
-func (h *functions) oldCodeNote(f *api.Function) string {
-	old := 0
-	_ = look(h.reader, (*projection.State).ScanRuns, projection.Cursor{}, func(job *projection.Job) bool { // the update is stored, with or without a note
-		if job.Target == f.ID && job.Waiting() != nil && job.Pinned() != f.Version {
-			old++
-		}
-		return true
-	})
-	const how = " the old code: to take one along, cancel it, then retry it with keep_steps; its wait begins anew"
-	switch old {
-	case 0:
-		return ""
-	case 1:
-		return "1 waiting run keeps" + how
-	}
-	return strconv.Itoa(old) + " waiting runs keep" + how
 }
 
 // withCode checks the code, if any, on its pool, then decides the command. It does not check the code of a

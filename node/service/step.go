@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"strconv"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
@@ -58,4 +59,23 @@ func keepSteps(ctx context.Context, log eventlog.Log, c *command.Call, of *proje
 	}
 	c.KeepSteps(of, eventlog.JournalOf(life))
 	return err
+}
+
+// oldCodeNote says how many waiting runs keep an earlier version of a function or an automation; "" if none does.
+func (rd *reader) oldCodeNote(target string, version int) string {
+	old := 0
+	_ = look(rd, (*projection.State).ScanRuns, projection.Cursor{}, func(job *projection.Job) bool { // the update is stored, with or without a note
+		if job.Target == target && job.Waiting() != nil && job.Pinned() != version {
+			old++
+		}
+		return true
+	})
+	const how = " the old code: to take one along, cancel it, then retry it with keep_steps; its wait begins anew"
+	switch old {
+	case 0:
+		return ""
+	case 1:
+		return "1 waiting run keeps" + how
+	}
+	return strconv.Itoa(old) + " waiting runs keep" + how
 }

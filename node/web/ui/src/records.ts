@@ -34,7 +34,7 @@ export interface Automation extends Meta {
   description: string
   /** 1 to 100 objects with `name`; one of `function`, `automation` and `wait`; and `data`, `each`, `retry`, `timeout`, `when`, `continue_on_error` */
   steps: Step[]
-  /** warnings, one to a line: required parameters of a step's function that its data lacks; only in the answer to a create or an update */
+  /** warnings, one to a line: required parameters of a step's function that its data lacks, and waiting runs that keep the old steps; only in the answer to a create or an update */
   note?: string
 }
 
