@@ -23,7 +23,9 @@ func withCostlyRule(t *testing.T, subject string, test func(c *testCluster)) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newTestCluster(t)
 		defer c.stop()
-		c.start("a", memlog.Faults{BeforeAppend: func(string, string) memlog.Fault { return memlog.Fault{Kind: memlog.Delayed, Delay: 100 * time.Millisecond} }})
+		c.start("a", memlog.Faults{BeforeAppend: func(string, string) memlog.Fault {
+			return memlog.Fault{Kind: memlog.Delayed, Delay: 100 * time.Millisecond}
+		}})
 		c.start("b", memlog.Faults{})
 		c.heartbeat()
 		c.createFunction()
