@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/go-json-experiment/json"
@@ -44,7 +45,7 @@ func lackingData(steps []eventlog.Step, st *projection.State) string {
 		var lacking []string
 		for _, p := range record.Parameters(f.Code) {
 			if p.Required && data[p.Name] == nil {
-				lacking = append(lacking, p.Name)
+				lacking = append(lacking, strconv.Quote(p.Name))
 			}
 		}
 		if lacking != nil {

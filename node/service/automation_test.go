@@ -151,8 +151,8 @@ func TestAnAutomationRunsItsSteps(t *testing.T) {
 func TestSavingWarnsOfARequiredParameterThatAStepLacks(t *testing.T) {
 	tell(t, map[string]story{"": `
 		function.create {"name":"mail","code":"def execute(current_user, email, item, text='', **rest): pass"} => {"parameters":[{"name":"email","required":true},{"name":"item"},{"name":"text","required":false}]}
-		automation.create {"name":"a","steps":[{"name":"w","wait":{"for":"1s"}},{"name":"m","function":"mail"}]} => {"id":"$a","note":"step 2, \"m\": the function mail needs email, item: add that to the step's data"}
-		automation.update {"id":"$a","steps":[{"name":"m","function":"mail","each":"data.all"}]} => {"note":"step 1, \"m\": the function mail needs email: …"}
+		automation.create {"name":"a","steps":[{"name":"w","wait":{"for":"1s"}},{"name":"m","function":"mail"}]} => {"id":"$a","note":"step 2, \"m\": the function mail needs \"email\", \"item\": add that to the step's data"}
+		automation.update {"id":"$a","steps":[{"name":"m","function":"mail","each":"data.all"}]} => {"note":"step 1, \"m\": the function mail needs \"email\": …"}
 		automation.update {"id":"$a","steps":[{"name":"m","function":"mail","data":{"email":"{{ data.to }}","item":null}}]} => {"note":null}`})
 }
 

@@ -29,7 +29,7 @@ func TestAStepOffersTheParametersOfItsFunction(t *testing.T) {
 	u.click("a day before")
 	u.screenshot("form")
 	u.click("Save")
-	u.sees("the function mail needs text", "{{ data.seconds }}s", "a day before {{ data.due }}")
+	u.sees(`the function mail needs "text"`, "{{ data.seconds }}s", "a day before {{ data.due }}")
 	u.screenshot("warning")
 
 	u.click("Change")
@@ -38,7 +38,7 @@ func TestAStepOffersTheParametersOfItsFunction(t *testing.T) {
 	u.screenshot("form on a phone")
 	u.click("Save")
 	u.sees(`{"copies":2,"to":"007","text":"{{ run.link }}"}`, "{{ data.seconds }}s")
-	if u.shows("text", "needs text") {
+	if u.shows("text", `needs "text"`) {
 		t.Error("the page still warns of a parameter that the step has now")
 	}
 
