@@ -15,7 +15,7 @@ const mailCode = `def execute(current_user, to, text, copies=1, **kwargs):
 `
 
 // Somebody fills in the parameters of a step, forgets one and is warned. The link that the step sends leads to the
-// approval.
+// approval. After a refusal, the page says why the payment was skipped.
 func TestAStepOffersTheParametersOfItsFunction(t *testing.T) {
 	p, c := startNode(t)
 	must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("mail"), Code: new(mailCode)}))(t)
@@ -23,7 +23,7 @@ func TestAStepOffersTheParametersOfItsFunction(t *testing.T) {
 		{"name": "ask", "function": "mail", "data": {"copies": 2}}, {"name": "answer", "wait": {"signal": ["approved", "declined"]}},
 		{"name": "cool off", "wait": {"for": "1h"}}, {"name": "pay day", "when": "steps.answer.result == 'approved'", "wait": {"until": "{{ data.due }}"}}]}`)
 	u := visit(t, p, "/automations/"+refund.ID+"?edit=1")
-	u.sees("copies (optional)", "This is no text")
+	u.sees("copies (optional)", "change this value in the JSON")
 	u.fill("to", "007")
 	u.fill("How long", "{{ data.seconds }}s")
 	u.click("a day before")
@@ -54,6 +54,8 @@ func TestAStepOffersTheParametersOfItsFunction(t *testing.T) {
 	u.run(chromedp.Navigate(mail.Text))
 	u.click("Send “declined”…")
 	u.click("Send")
-	u.sees("Skipped")
-	u.sees("is false: steps.")
+	u.sees("steps.answer.result == 'approved' is false", `the signal "declined"`)
+	u.screenshot("skipped on a phone")
+	u.desktop()
+	u.screenshot("skipped")
 }

@@ -32,7 +32,7 @@ export function StepData({ name, text, parameters = [], error, change }: DataPro
   return <>
     {parameters.map(({ name: key, required }) => {
       const value = values.has(key) ? values.get(key) : "", isText = typeof value === "string" // typing would turn a number into a text
-      return <Field key={key} label={key + (required ? "" : " (optional)")} name={`${name}-${key}`} hint={!isText && "This is no text: change it in the JSON below."}>
+      return <Field key={key} label={key + (required ? "" : " (optional)")} name={`${name}-${key}`} hint={!isText && "Only texts are edited here: change this value in the JSON below."}>
         <textarea class="mono grows" rows={1} spellcheck={false} disabled={!data || !isText} placeholder={required ? `a text, or {{ data.${key} }}` : "as the function says"}
           value={isText ? value : JSON.stringify(value)} onInput={event => change(json({ ...data, [key]: event.currentTarget.value || undefined }))} />
       </Field>

@@ -143,5 +143,5 @@ const variables = [
 ]
 
 function Variables() {
-  return <div class="sheet pad"><h2>What expressions know</h2><dl>{variables.map(([name, means]) => <><dt><code>{name}</code></dt><dd>{means}</dd></>)}</dl></div>
+  return <div class="sheet pad"><h2>What expressions know</h2><dl class="stacked">{variables.map(([name, means]) => <><dt><code>{name}</code></dt><dd>{means}</dd></>)}</dl></div>
 }
