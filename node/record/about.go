@@ -2,7 +2,6 @@ package record
 
 import (
 	"bytes"
-	"fmt"
 	"strings"
 
 	"github.com/go-json-experiment/json/jsontext"
@@ -12,8 +11,9 @@ import (
 
 // Lists have a row for each run, so about is short, and reads only the beginning of large data.
 const (
-	aboutFieldsMax = 3
-	aboutBytesMax  = 4 << 10
+	aboutFieldsMax  = 3
+	aboutLettersMax = 40 // of a name or a value
+	aboutBytesMax   = 4 << 10
 )
 
 // about tells a called run from the others of its step, which have the same name: its first texts and numbers.
@@ -31,8 +31,15 @@ func about(l *projection.LiveJob) string {
 		isName := within == '{' && read%2 == 1
 		if kind := token.Kind(); !isName && (kind == '"' || kind == '0') {
 			value := token.String()
-			fields = append(fields, fmt.Sprintf("%.20s: %.40s", d.StackPointer().LastToken(), value))
+			fields = append(fields, shortened(d.StackPointer().LastToken())+": "+shortened(value))
 		}
 	}
 	return strings.Join(strings.Fields(strings.Join(fields, ", ")), " ")
+}
+
+func shortened(text string) string {
+	if letters := []rune(text); len(letters) > aboutLettersMax {
+		return string(letters[:aboutLettersMax]) + "…"
+	}
+	return text
 }

@@ -27,7 +27,7 @@ func TestACalledRunIsNamedByItsData(t *testing.T) {
 	for data, want := range map[string]string{
 		`{}`: "",
 		`{"customer":{"id":12345678901234567890,"vip":true,"name":"Ann\nLee"},"x":1.5,"y":2}`: "id: 12345678901234567890, name: Ann Lee, x: 1.5",
-		`{"a":"` + strings.Repeat("ü", 50) + `","b":"` + strings.Repeat("x", 5000) + `"}`:     "a: " + strings.Repeat("ü", 40),
+		`{"a":"` + strings.Repeat("ü", 50) + `","b":"` + strings.Repeat("x", 5000) + `"}`:     "a: " + strings.Repeat("ü", 40) + "…",
 	} {
 		withRunByHand(t, func(r *byHand) {
 			r.claim()
