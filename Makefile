@@ -7,7 +7,7 @@ GOLANGCI_LINT_VERSION := v2.15.0
 GOLANGCI_LINT := bin/golangci-lint-$(GOLANGCI_LINT_VERSION)
 
 .DEFAULT_GOAL := help
-.PHONY: help build run cluster test check modules compat race release sim-short chaos-short lint ui ui-built bench kill9 messages steps campaign triggers sim requests chaos faults grow upgrade pythons
+.PHONY: help build run cluster test check modules compat race race-packages programs race-programs release sim-short chaos-short lint ui ui-built bench kill9 messages steps campaign triggers sim requests chaos faults grow upgrade pythons
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / {printf "  make %-8s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -31,19 +31,15 @@ cluster: build ## build, and run three nodes with their data in ./data/n1 to n3;
 	while sleep 3; do ./bin/belfry --nats $(CLUSTER_NATS) cluster status | sed '/^stream/,$$d'; done
 
 # The tests draw the same random cases each time. With RAPID_SEED=0 they draw new ones, as go test does.
-test race: export RAPID_SEED ?= 1
+test race race-packages programs race-programs: export RAPID_SEED ?= 1
 test: ## run the tests in a few minutes; long ones are left out
-	$(GO) test -short -vet=off ./...
+	$(GO) test -short -vet=off -p 4 ./...
 
-# What CI runs, in this order.
-CHECKS := modules compat ui-built lint race sim-short chaos-short
-check: ## run everything that CI runs
-	@echo "make check runs: $(CHECKS)"; \
-	for step in $(CHECKS); do \
-		begun=$$(date +%s); printf '\n== %s\n' "$$step"; \
-		$(MAKE) --no-print-directory "$$step" || { echo "make $$step failed"; exit 1; }; \
-		took="$$took$$(printf '%6d s  %s' $$(($$(date +%s) - begun)) "$$step")\n"; \
-	done; printf "\nmake check passed:\n$$took"
+# What CI runs. The tests of real processes often wait, so the checks of BESIDE use the processors meanwhile.
+CHECKS := modules compat race-packages programs race-programs chaos-short
+BESIDE := lint sim-short
+check: ui-built ## run everything that CI runs
+	@MAKE="$(MAKE)" .ci/check "$(CHECKS)" "$(BESIDE)"
 
 modules: ## check go.mod and go.sum
 	$(GO) mod verify
@@ -52,28 +48,35 @@ modules: ## check go.mod and go.sum
 compat: ## check that nothing is gone that a release offered
 	$(GO) test -count=1 ./testing/compat
 
-# Packages whose tests measure time run one after the other. Tests of testing/cluster mostly wait
-# for elections and timeouts, so five of them run at the same time.
-TIMED := ./testing/chaos ./exec/python ./exec/process ./eventlog/jetstream ./node/broker ./node/membership
-# Tests that use synctest run on one processor (-cpu 1): the race detector of Go 1.26 crashes when two
-# threads run timers of one bubble at the same moment. It finds races on one processor, too.
+# The tests of these packages drive the built program. It is several times slower with the race detector, so
+# make check uses that only for the kills, failovers and splits of RACED.
+PROGRAMS := ./testing/cluster ./testing/page ./testing/chaos
+RACED := '^Test(Kill9|StepsKill9OfTheLeader|MessagesKill9OfTheLeader|TriggersKill9|RetryManySurvivesAKill|RunOfAKilledExecutorIsRepeated|ANodeRestartsWhileAnExecutorRuns|StoppedLeaderHandsOverFirst|DeadNodeIsReportedAndRemoved|MembersRestart|Split|ReadsInASplit)$$'
 RACE_TIMES ?= 1
-# A program with the race detector sleeps for a second before it exits, and tests wait for each command and each stop.
-race: export GORACE ?= atexit_sleep_ms=50
-# make lint runs go vet.
-RACE := $(GO) test -race -vet=off -count=$(RACE_TIMES) -timeout 45m
+# make lint runs go vet. A program with the race detector sleeps for a second before it exits, and tests wait for each exit.
+LONG := GORACE=atexit_sleep_ms=50 $(GO) test -vet=off -count=$(RACE_TIMES) -timeout 45m
 # These simulate months, which takes four times as long with the race detector. sim-short runs them without it.
 CALENDAR := '^(TestAYear|TestLeapDays|TestLongOutages)$$'
-race: ## run the tests with the race detector, RACE_TIMES (1) times
-	$(RACE) -cpu 1 -skip $(CALENDAR) $$($(GO) list ./... | grep -vxF "$$($(GO) list $(TIMED) ./testing/cluster)")
-	$(RACE) -parallel 5 ./testing/cluster
-	$(RACE) -cpu 1 -p 1 $(TIMED)
+race: race-packages ## run all tests with the race detector, RACE_TIMES (1) times
+	$(LONG) -race -p 1 -parallel 5 $(PROGRAMS)
+
+# Tests that use synctest run on one processor (-cpu 1): the race detector of Go 1.26 crashes when two
+# threads run timers of one bubble at the same moment. It finds races on one processor, too.
+race-packages:
+	$(LONG) -race -cpu 1 -p 4 -parallel 4 -skip $(CALENDAR) $$($(GO) list ./... | grep -vxF "$$($(GO) list $(PROGRAMS) ./testing/compat)")
+
+programs:
+	$(LONG) -parallel 6 -skip $(RACED) ./testing/cluster
+	$(LONG) -parallel 3 ./testing/page ./testing/chaos
+
+race-programs:
+	$(LONG) -race -parallel 4 -run $(RACED) ./testing/cluster
 
 sim-short: # 300 simulated clusters, and the calendar up to the first change of the clocks
 	WHOLE_DAYS=100 $(GO) test -count=1 -vet=off -run $(CALENDAR) ./testing/sim
 	$(MAKE) --no-print-directory sim SIM_SEED=1 SIM_SEEDS=300
 
-chaos-short: # one minute of chaos; the tests of damaged files are part of race
+chaos-short: # one minute of chaos; the tests of damaged files are part of programs
 	CHAOS_SEED=1 CHAOS_MINUTES=1 $(GO) test -count=1 -v -run 'TestStorm|TestPower|TestDiskFilled' ./testing/chaos
 
 # A directory with the interpreter as python3 goes first in PATH: tests take that one.

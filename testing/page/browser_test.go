@@ -22,7 +22,6 @@ import (
 	"github.com/chromedp/chromedp/kb"
 
 	"github.com/belfryhq/belfry/testing/cluster"
-	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -44,7 +43,6 @@ type user struct {
 // visit opens a page of the node in a new browser. It skips the test if there is no Chromium.
 func visit(t *testing.T, p *cluster.Process, path string) *user {
 	t.Helper()
-	setting.Long(t)
 	program := ""
 	for _, name := range []string{"chromium", "chromium-browser", "google-chrome"} {
 		if found, err := exec.LookPath(name); err == nil {
@@ -53,9 +51,7 @@ func visit(t *testing.T, p *cluster.Process, path string) *user {
 		}
 	}
 	if program == "" {
-		err := errors.New("Chromium is not installed")
-		cluster.LeftOut("page: "+t.Name(), err)
-		t.Skip(err)
+		cluster.Missing(t, errors.New("Chromium is not installed"))
 	}
 	allocator, _ := chromedp.NewExecAllocator(t.Context(), append(chromedp.DefaultExecAllocatorOptions[:],
 		chromedp.ExecPath(program), chromedp.NoSandbox, chromedp.WindowSize(1280, 900), chromedp.WSURLReadTimeout(browserTimeout),

@@ -56,8 +56,7 @@ func TestEveryPageIsAccessible(t *testing.T) {
 	waits := must(c.RunAutomation(patient(t), api.Call{ID: drip.ID}))(t)
 	checker, err := os.ReadFile(axe)
 	if err != nil {
-		cluster.LeftOut("page: "+t.Name(), err)
-		t.Skip(err)
+		cluster.Missing(t, err)
 	}
 	u := visit(t, p, "/")
 	for path, shows := range map[string]string{

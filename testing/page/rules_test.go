@@ -15,7 +15,6 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
-	"github.com/belfryhq/belfry/testing/cluster"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -106,9 +105,7 @@ func TestHearOfFailuresFromTheStarters(t *testing.T) {
 	if err := os.WriteFile(secrets, []byte("SLACK_WEBHOOK_URL="+slack.URL+"\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	p := cluster.New(t, "--sandbox", "process", "--secrets-file", secrets)
-	p.Start()
-	c := p.Client(api.Admin)
+	p, c := startNode(t, "--secrets-file", secrets)
 	createGreets(t, c)
 	const name = `Ann's "backup" \ db`
 	backup := must(c.Triggers().Create(patient(t), api.TriggerInput{Name: new(name), CronSchedule: new("0 0 1 1 *"), Function: &api.RefInput{IDOrName: "greets"}, Data: []byte(`{"name": "bad"}`)}))(t)

@@ -34,9 +34,12 @@ def execute(current_user, **kwargs):
 // longest is how long a request may wait for the end of a run. On a loaded machine, the first start of Python takes long.
 const longest = "10m"
 
-func startNode(t *testing.T) (*cluster.Process, *client.Client) {
+// startNode starts a node with further flags. It makes the test a long one that runs beside the others.
+func startNode(t *testing.T, flags ...string) (*cluster.Process, *client.Client) {
 	t.Helper()
-	p := cluster.New(t, "--sandbox", "process")
+	setting.Long(t)
+	t.Parallel()
+	p := cluster.New(t, flags...)
 	p.Start()
 	return p, p.Client(api.Admin)
 }
@@ -300,6 +303,7 @@ func TestUseThePageWithTheKeyboard(t *testing.T) {
 // The page of a node shows that another member was killed, and goes on to show new runs.
 func TestThePageWorksWhileAMemberIsDown(t *testing.T) {
 	setting.Long(t)
+	t.Parallel()
 	m := cluster.NewMembers(t, 3)
 	m.Start()
 	c := m.Client(api.Admin)
