@@ -58,11 +58,10 @@ func TestNewCodeSaysHowManyWaitingRunsKeepTheOld(t *testing.T) {
 }
 
 func TestNewStepsSayHowManyWaitingRunsKeepTheOld(t *testing.T) {
-	withRunByHand(t, func(r *byHand) {
-		r.tell(`automation.create {"name":"a","steps":[{"name":"w","wait":{"for":"1d"}}]} => {"note":null}`)
-		for range 2 {
-			(&byHand{testCluster: r.testCluster, id: r.must("a", "automation.run", "", `{"id":"a"}`)}).waitFor("w", "go")
-		}
-		r.tell(`automation.update {"id":"a","steps":[{"name":"w","wait":{"for":"2d"}}]} => {"note":"2 waiting runs keep the old code…"}`)
-	})
+	tell(t, map[string]story{"two runs wait": `
+		automation.create {"name":"a","steps":[{"name":"w","wait":{"for":"1d"}}]} => {"note":null}
+		automation.run {"id":"a"}
+		automation.run {"id":"a"}
+		wait 2s
+		automation.update {"id":"a","steps":[{"name":"w","wait":{"for":"2d"}}]} => {"note":"2 waiting runs keep the old code…"}`})
 }
