@@ -277,7 +277,7 @@ func (d *drawer) draw() (verb string, in body) {
 		if verb != "run.retry" && entity != "trigger" && d.random.oneIn(2) {
 			in["id"] = map[string]string{"function": lastingFunction, "automation": flowAutomation}[entity]
 		}
-	case entity == "cluster", verb == "audit.verify", verb == "function.templates":
+	case entity == "cluster", verb == "audit.verify", verb == "function.templates", verb == "message.unmatched":
 		in = body{}
 	default:
 		in = body{"id": d.id(entity)}
