@@ -64,6 +64,7 @@ func TestAwaitedSteps(t *testing.T) {
 		"all calls can be awaited": {
 			asyncExecute("await aio.sleep(1)\nawait aio.schedule('f', after=1)\nreturn [await aio.wait_for('x', timeout=1), await aio.call('f'), await aio.call_each('g', []), (await aio.now()).hour]"),
 			"waiting sleep | item /f false | waiting wait for x | item /f false | waiting f | item /f false | waiting g | item /f false | completed [null,null,null,16]"},
+		"a wait takes a name": {asyncExecute("await aio.wait_for('x', timeout=1, name='finance')"), "waiting finance | completed null"},
 		"they run side by side, and end in any order": {
 			asyncExecute("met = asyncio.Event()\nall = await asyncio.gather(aio.step('a', met.wait), aio.step('b', met.set))\nawait aio.sleep(1)\nreturn all"),
 			"waiting sleep | completed [true,null]"},

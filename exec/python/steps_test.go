@@ -286,6 +286,8 @@ func TestAWaitSaysWhatItIsFor(t *testing.T) {
 		`sleep(timedelta(minutes=1))`:            "sleep sleep 60000ms []",
 		`sleep(datetime(2030, 1, 2))`:            "sleep sleep 2030-01-02T00:00:00 []",
 		`wait_for("yes", "no", timeout="1s")`:    "wait_for wait for yes or no 1000ms [yes no]",
+		`wait_for("yes", name="finance")`:        "wait_for finance  [yes]",
+		`wait_for("yes", name="")`:               "ValueError",
 		`call("f", {"a": 1}, name="first")`:      `call first  [] f {"a":1}`,
 		`call_each("f", iter([{"a": 1}, None]))`: `call_each f  [] f {"a":1} f null`,
 		`sleep("tomorrow")`:                      "ValueError", `sleep(float("nan"))`: "ValueError", `wait_for()`: "TypeError", `call("f", [1])`: "TypeError",

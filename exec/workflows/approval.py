@@ -16,7 +16,7 @@ def pay(employee: str, amount: int) -> None:
 
 def execute(current_user: User, employee: str, amount: int, **rest: Any) -> dict[str, Any]:
     valstorm.step("ask", ask, employee, amount)
-    answer = valstorm.wait_for("approved", "declined", timeout="2d")
+    answer = valstorm.wait_for("approved", "declined", timeout="2d", name="approval by the manager")
     if answer is None:
         return {"outcome": "expired"}
     if answer.name == "approved":

@@ -53,3 +53,19 @@ func TestAnApprovalShowsItsDataAndCountsForOneStep(t *testing.T) {
 	u.click("Details of finance")
 	u.sees(`"note": "too \"much\" {"`)
 }
+
+func TestAnApprovalInPythonShowsWhoseTurnItIs(t *testing.T) {
+	p, c := startNode(t)
+	must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("Refund"), Code: new(`import valstorm
+
+def execute(current_user, **kwargs):
+    valstorm.wait_for("approved", name="team lead")
+    valstorm.wait_for("approved", name="wait for finance")
+`)}))(t)
+	u := visit(t, p, "/runs/"+must(c.RunFunction(patient(t), api.Call{ID: "Refund"}))(t).ID)
+	u.until("the card has the name of the wait", `document.querySelector("main .waiting h2")?.textContent === "team lead"`)
+	u.click("Send “approved”…")
+	u.click("Send")
+	u.until("the card has the name of the next wait", `document.querySelector("main .waiting h2")?.textContent === "wait for finance"`)
+	u.sees("team lead: “approved” by admin")
+}

@@ -97,16 +97,20 @@ def sleep(time: str | float | timedelta | datetime) -> None:
     _result(_running().wait("sleep", {"kind": "sleep", **_end(time)}))
 
 
-def wait_for(*signals: str, timeout: str | float | timedelta | datetime | None = None) -> Signal | None:
+def wait_for(
+    *signals: str, timeout: str | float | timedelta | datetime | None = None, name: str | None = None
+) -> Signal | None:
     """Waits without a process for one of the signals, and returns it. Returns None after the timeout, which is written
-    as for sleep. A signal that came earlier is kept until a wait_for takes it."""
+    as for sleep. A signal that came earlier is kept until a wait_for takes it. name is that of the step, and tells
+    people whose turn it is."""
     if not signals:
         raise TypeError('wait_for takes the names of signals, such as wait_for("approved", timeout="2d")')
     if len(signals) > 1 and isinstance(signals[-1], str) and re.fullmatch("(%s)+" % _PART, signals[-1], re.ASCII):
         raise TypeError('"%s" would be the name of a signal: write timeout="%s"' % (signals[-1], signals[-1]))
-    name = "wait for " + " or ".join(_name(signal, "a signal") for signal in signals)
+    default = "wait for " + " or ".join(_name(signal, "a signal") for signal in signals)
+    name = default[:NAME_MAX] if name is None else _name(name)
     end = {} if timeout is None else _end(timeout)
-    signal = _result(_running().wait(name[:NAME_MAX], {"kind": "wait_for", "signals": signals, **end}))
+    signal = _result(_running().wait(name, {"kind": "wait_for", "signals": signals, **end}))
     return signal and Signal(signal["name"], signal["data"], signal["user"], _time(signal["time"]))
 
 

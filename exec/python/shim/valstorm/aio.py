@@ -27,9 +27,11 @@ async def sleep(time: str | float | timedelta | datetime) -> None:
     await _wait(_steps.sleep, time)
 
 
-async def wait_for(*signals: str, timeout: str | float | timedelta | datetime | None = None) -> _steps.Signal | None:
+async def wait_for(
+    *signals: str, timeout: str | float | timedelta | datetime | None = None, name: str | None = None
+) -> _steps.Signal | None:
     """As valstorm.wait_for."""
-    signal: _steps.Signal | None = await _wait(_steps.wait_for, *signals, timeout=timeout)
+    signal: _steps.Signal | None = await _wait(_steps.wait_for, *signals, timeout=timeout, name=name)
     return signal
 
 

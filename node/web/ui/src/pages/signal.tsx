@@ -13,6 +13,9 @@ interface Signal { name: string; data?: unknown; user: string; time: string }
 const signalOf = (step?: RunStep) => step?.signal ? step.result as Signal : undefined
 const answersShown = 5
 
+/** False for a wait that Python has named after its signals, of which this is one. */
+export const hasName = (run: Run, step: string, signal: string) => !!run.automation || !(step.startsWith("wait for ") && step.includes(signal))
+
 /** What is approved: the data of the run, and the latest answers of others. */
 export function Subject({ run }: { run: Run }) {
   const answered = run.steps?.filter(signalOf).slice(-answersShown) ?? []
@@ -21,7 +24,7 @@ export function Subject({ run }: { run: Run }) {
     {answered.map(step => {
       const { name, data, user, time } = signalOf(step)!
       return <p key={step.name}>
-        {run.automation && <span class="soft">{step.name}: </span>}“{name}” by {user}, <When at={time} away={false} seconds={false} />
+        {hasName(run, step.name, name) && <span class="soft">{step.name}: </span>}“{name}” by {user}, <When at={time} away={false} seconds={false} />
         {isObject(data) && typeof data.note === "string" && <>: <i>{data.note}</i></>}
       </p>
     })}

@@ -3,7 +3,7 @@ import type { Run } from "../api"
 import { now } from "../live"
 import { Action, askFirst, count, say, When } from "../parts"
 import { moment } from "../time"
-import { endWait, SignalButtons, Subject } from "./signal"
+import { endWait, hasName, SignalButtons, Subject } from "./signal"
 import type { Wait } from "../records"
 
 export const quoted = (names: string[], joint = " or ") => names.map(name => `“${name}”`).join(joint)
@@ -28,7 +28,7 @@ export function Waiting({ run }: { run: Run }) {
   const { waiting: wait, signals: kept } = run
   if (run.finished_date || !wait && !kept?.length) return null
   const timed = wait?.kind === "sleep" || wait?.kind === "wait_for"
-  const named = wait?.signals && run.automation // Python names a wait after its signals
+  const named = wait?.signals && hasName(run, wait.step, wait.signals[0]!)
   return <div class="sheet pad before waiting">
     {wait && <>
       <h2>{named ? wait.step : "Waiting " + waitWords(wait)}</h2>
