@@ -110,6 +110,9 @@ func checkStepExpressions(step *eventlog.Step, before []eventlog.Step) error {
 	}
 	return firstError(
 		wrong("when", step.When, func() error { _, err := plain.Condition(step.When); return err }),
+		wrong("when", step.When, func() error {
+			return plain.CheckTexts(step.When, func(path []string, text string) error { return checkCanEqual(before, path, text) })
+		}),
 		wrong("each", step.Each, func() error { _, err := plain.List(step.Each); return err }),
 		wrong("data", string(step.Arguments()), func() error { _, err := withItem.Data(string(step.Arguments())); return err }),
 		wrong("wait.for", wait.ForExpression, func() error { _, err := plain.Template(wait.ForExpression); return err }),
