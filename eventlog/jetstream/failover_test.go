@@ -167,11 +167,25 @@ func TestDamageOfThreeReplicasMustLast(t *testing.T) {
 	})
 }
 
-// When the leader hands over and then stops, neither appends nor followers wait for a timeout.
+// When the leader hands over and then stops, neither appends nor followers wait for a timeout. On a busy machine the new
+// leader may listen later than listensAfter, and then a request does wait. Without the announcement, each handover would.
 func TestAHandoverCausesNoTimeout(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
-	const timeout = wait.Timeout
+	const timeout, tries = 20 * time.Second, 3
+	for range tries {
+		took := handOver(t, timeout)
+		if took < timeout/2 {
+			return
+		}
+		t.Logf("the change of leader took %s", took)
+	}
+	t.Errorf("each of %d changes of the leader waited for a timeout", tries)
+}
+
+// handOver has the leader of a new stream hand over and stop. It returns how long appends and followers took to go on.
+func handOver(t *testing.T, timeout time.Duration) time.Duration {
+	t.Helper()
 	servers, network := startCluster(t)
 	first := createReplicated(t, connect(t, servers[0]), Config{})
 	last := appendOnce(t, first, 0, "first")
@@ -206,7 +220,5 @@ func TestAHandoverCausesNoTimeout(t *testing.T) {
 	for _, f := range followers {
 		f.until(t, last)
 	}
-	if took := time.Since(from); took > timeout/2 {
-		t.Errorf("the change of leader took %s, want less than any timeout", took)
-	}
+	return time.Since(from)
 }

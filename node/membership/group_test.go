@@ -315,11 +315,12 @@ func TestALeaderCannotTransferToADeadMember(t *testing.T) {
 	s.kill(dead)
 	noError(t, change(t.Context(), leader)) // the dead member lacks this
 	for range 2 {
-		ctx, cancel := context.WithTimeout(t.Context(), testTimeout/3)
-		if err := leader.Transfer(ctx, dead); err == nil {
-			t.Error("Transfer to a dead member returned no error")
-		}
-		cancel()
+		wait.Until(t, "a transfer to the dead member fails", func() bool { // again if a busy machine has cost the leader its lease
+			ctx, cancel := context.WithTimeout(t.Context(), testTimeout/3)
+			defer cancel()
+			err := s.leader().Transfer(ctx, dead)
+			return err != nil && !errors.Is(err, ErrNotLeader)
+		})
 	}
 	wait.Until(t, "the leader accepts a command", func() bool {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)

@@ -151,5 +151,6 @@ func (c *Cluster) Expelled() <-chan struct{} { return c.registration.member.Done
 func (c *Cluster) Expulsion() error { return c.registration.member.Err() }
 
 // Transfer makes the named member the leader, or any other member for "". It works on the
-// leader only. If the named member leads already, it does nothing.
+// leader only. If the named member leads already, it does nothing. It also succeeds if this node
+// loses its lead meanwhile for another reason, so look who leads afterwards.
 func (c *Cluster) Transfer(ctx context.Context, to string) error { return c.raft.transfer(ctx, to) }
