@@ -31,12 +31,13 @@ cluster: build ## build, and run three nodes with their data in ./data/n1 to n3;
 	while sleep 3; do ./bin/belfry --nats $(CLUSTER_NATS) cluster status | sed '/^stream/,$$d'; done
 
 # The tests draw the same random cases each time. With RAPID_SEED=0 they draw new ones, as go test does.
-test race race-packages programs race-programs: export RAPID_SEED ?= 1
+test race race-packages programs race-programs sim-short: export RAPID_SEED ?= 1
 test: ## run the tests in a few minutes; long ones are left out
 	$(GO) test -short -vet=off -p 4 ./...
 
-# What CI runs. The tests of real processes often wait, so the checks of BESIDE use the processors meanwhile.
-CHECKS := modules compat race-packages programs race-programs chaos-short
+# What CI runs. Go remembers that the tests of make test have passed. Tests of real processes often wait, so the checks
+# of BESIDE use the processors meanwhile.
+CHECKS := modules test race-packages programs race-programs chaos-short
 BESIDE := lint sim-short
 check: ui-built ## run everything that CI runs
 	@MAKE="$(MAKE)" .ci/check "$(CHECKS)" "$(BESIDE)"
@@ -48,32 +49,41 @@ modules: ## check go.mod and go.sum
 compat: ## check that nothing is gone that a release offered
 	$(GO) test -count=1 ./testing/compat
 
-# The tests of these packages drive the built program. It is several times slower with the race detector, so
-# make check uses that only for the kills, failovers and splits of RACED.
+# The race detector makes tests several times slower, so make check leaves it out where it finds little:
+# The tests of PROGRAMS drive the built program. That has it only for the kills, failovers and splits of RACED.
 PROGRAMS := ./testing/cluster ./testing/page ./testing/chaos
 RACED := '^Test(Kill9|StepsKill9OfTheLeader|MessagesKill9OfTheLeader|TriggersKill9|RetryManySurvivesAKill|RunOfAKilledExecutorIsRepeated|ANodeRestartsWhileAnExecutorRuns|StoppedLeaderHandsOverFirst|DeadNodeIsReportedAndRemoved|MembersRestart|Split|ReadsInASplit)$$'
+# SIMULATED have it for their short tests. sim-short runs the long ones.
+SIMULATED := ./node/scheduler ./testing/sim
+# SEQUENTIAL compute in one goroutine, or test Python code. They have no long tests, so make test runs all of them.
+SEQUENTIAL := ./eventlog/check/... ./node/command/... ./projection ./node/template ./exec/workflows ./testing/arch ./testing/compat ./testing/property ./testing/reference
+
 RACE_TIMES ?= 1
 # make lint runs go vet. A program with the race detector sleeps for a second before it exits, and tests wait for each exit.
 LONG := GORACE=atexit_sleep_ms=50 $(GO) test -vet=off -count=$(RACE_TIMES) -timeout 45m
-# These simulate months, which takes four times as long with the race detector. sim-short runs them without it.
-CALENDAR := '^(TestAYear|TestLeapDays|TestLongOutages)$$'
-race: race-packages ## run all tests with the race detector, RACE_TIMES (1) times
-	$(LONG) -race -p 1 -parallel 5 $(PROGRAMS)
-
 # Tests that use synctest run on one processor (-cpu 1): the race detector of Go 1.26 crashes when two
 # threads run timers of one bubble at the same moment. It finds races on one processor, too.
+RACE := $(LONG) -race -cpu 1 -p 3 -parallel 3
+all-but = $$($(GO) list ./... | grep -vxF "$$($(GO) list $(1))")
+
+# It skips only the tests that simulate months.
+race: ## run the tests with the race detector, RACE_TIMES (1) times
+	$(RACE) -skip '^(TestAYear|TestLeapDays|TestLongOutages)$$' $(call all-but,$(PROGRAMS))
+	$(LONG) -race -p 1 -parallel 4 $(PROGRAMS)
+
 race-packages:
-	$(LONG) -race -cpu 1 -p 4 -parallel 4 -skip $(CALENDAR) $$($(GO) list ./... | grep -vxF "$$($(GO) list $(PROGRAMS) ./testing/compat)")
+	$(RACE) $(call all-but,$(PROGRAMS) $(SIMULATED) $(SEQUENTIAL))
+	$(RACE) -short $(SIMULATED)
 
 programs:
-	$(LONG) -parallel 6 -skip $(RACED) ./testing/cluster
+	$(LONG) -parallel 7 -skip $(RACED) ./testing/cluster
 	$(LONG) -parallel 3 ./testing/page ./testing/chaos
 
 race-programs:
 	$(LONG) -race -parallel 4 -run $(RACED) ./testing/cluster
 
 sim-short: # 300 simulated clusters, and the calendar up to the first change of the clocks
-	WHOLE_DAYS=100 $(GO) test -count=1 -vet=off -run $(CALENDAR) ./testing/sim
+	WHOLE_DAYS=100 $(LONG) $(SIMULATED)
 	$(MAKE) --no-print-directory sim SIM_SEED=1 SIM_SEEDS=300
 
 chaos-short: # one minute of chaos; the tests of damaged files are part of programs
@@ -89,11 +99,10 @@ pythons: ## run the tests of the Python runtime with each installed version of P
 		PATH="$$dir:$$PATH" $(GO) test -count=1 -run 'TestMisbehavingCode|TestWhatEachSandboxClosed' ./testing/cluster; failed=$$?; rm -r "$$dir"; [ $$failed -eq 0 ] || exit 1; \
 	done
 
-lint: ## check format, vet, the linters of .golangci.yml, and those of new Python and TypeScript files
+lint: ## check format, the linters of .golangci.yml with vet, and those of new Python and TypeScript files
 	@files=$$(gofmt -l .); test -z "$$files" || { echo "not formatted, run gofmt -w on:"; echo "$$files"; exit 1; }
-	$(GO) vet ./...
 	@if $(MAKE) --no-print-directory $(GOLANGCI_LINT); then $(GOLANGCI_LINT) run; \
-	else .ci/missing golangci-lint "mend what kept go install from building it"; fi
+	else .ci/missing golangci-lint "mend what kept go install from building it" && $(GO) vet ./...; fi
 	@.ci/lint-new
 
 ui: ## build the web page from node/web/ui; needs Node and npm

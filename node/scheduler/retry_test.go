@@ -23,7 +23,7 @@ func TestCodeChoosesTheTimeOfItsRetry(t *testing.T) {
 		h.createFunction("f", "code")
 		three := 3
 		h.do(h.newItem("0000000000000001", "f", time.Second, func(i *api.ItemInput) { i.Retry = &api.RetryInput{MaxAttempts: &three} }))
-		time.Sleep(24 * time.Hour)
+		time.Sleep(4 * time.Hour)
 
 		var attempts [][2]int // each with its max_attempts
 		for _, r := range e.runs()["run_0000000000000001"] {

@@ -22,3 +22,19 @@ func TestTheRacedTestsExist(t *testing.T) {
 		}
 	}
 }
+
+// Only make test runs the packages of SEQUENTIAL, so a long test there would never run in CI.
+func TestSequentialPackagesHaveNoLongTests(t *testing.T) {
+	list := regexp.MustCompile(`(?m)^SEQUENTIAL := (.+)`).FindStringSubmatch(read(t, "../../Makefile"))
+	if list == nil {
+		t.Fatal("the Makefile has no list SEQUENTIAL")
+	}
+	long := regexp.MustCompile(`setting\.Long\(|testing\.Short\(`)
+	for dir := range strings.FieldsSeq(list[1]) {
+		for _, file := range filesBelow(t, "../../"+strings.TrimSuffix(dir, "/..."), ".go") {
+			if long.MatchString(read(t, file)) {
+				t.Errorf("%s has a long test: take %s out of SEQUENTIAL in the Makefile", file, dir)
+			}
+		}
+	}
+}
