@@ -18,6 +18,7 @@ type Cached struct {
 	Log
 	commits   memory[uint64, map[string][]jsontext.Value] // by sequence and subject
 	histories memory[walk, history]
+	reading   sync.Map // by sequence: a channel that is closed when the read of that commit ends
 }
 
 // NewCached adds a cache to a log.
@@ -38,22 +39,52 @@ func EventsOf(ctx context.Context, log Log, seq uint64, subject string) ([]Event
 }
 
 func (c *Cached) eventsOf(ctx context.Context, seq uint64, subject string) (_ []Event, bytes int, _ error) {
-	commit := c.commits.get(seq)
-	if commit == nil {
-		m, err := c.Get(ctx, seq)
-		if err != nil {
-			return nil, 0, err
-		}
-		if commit, err = bySubject(m.Body); err != nil {
-			return nil, 0, err
-		}
-		c.commits.put(seq, commit, len(m.Body))
+	commit, err := c.commit(ctx, seq)
+	if err != nil {
+		return nil, 0, err
 	}
 	for _, raw := range commit[subject] {
 		bytes += len(raw)
 	}
 	events, err := decodeAll(commit[subject])
 	return events, bytes, err
+}
+
+// commit returns the events of a commit by subject. Readers that miss it at the same moment share one read. If that fails,
+// perhaps only because its context has ended, the next of them reads.
+func (c *Cached) commit(ctx context.Context, seq uint64) (map[string][]jsontext.Value, error) {
+	for {
+		if commit := c.commits.get(seq); commit != nil {
+			return commit, nil
+		}
+		done := make(chan struct{})
+		other, busy := c.reading.LoadOrStore(seq, done)
+		if !busy {
+			defer close(done)
+			defer c.reading.Delete(seq)
+			return c.read(ctx, seq)
+		}
+		select {
+		case <-other.(chan struct{}):
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	}
+}
+
+func (c *Cached) read(ctx context.Context, seq uint64) (map[string][]jsontext.Value, error) {
+	if commit := c.commits.get(seq); commit != nil { // another read has just ended
+		return commit, nil
+	}
+	m, err := c.Get(ctx, seq)
+	if err != nil {
+		return nil, err
+	}
+	commit, err := bySubject(m.Body)
+	if err == nil {
+		c.commits.put(seq, commit, len(m.Body))
+	}
+	return commit, err
 }
 
 // memory is a map that forgets everything when it has more than cachedBytesMax.
