@@ -123,7 +123,14 @@ func (f *effects) judge(l *Job, was before, e *Event, p *promise) (ledBy []strin
 
 // isCancelOfRule says that Belfry itself cancels a queued item, which only rules do. They may have asked for it earlier.
 func (f *effects) isCancelOfRule(l *Job, was before, e *Event) bool {
-	return len(f.rules.byID) > 0 && e.verb == "canceled" && l.Kind == "item" && was.queued && e.Actor == system && !l.stopping
+	return len(f.rules.byID) > 0 && e.verb == "canceled" && l.Kind == "item" && was.queued && e.Actor == system && !l.stopping && !f.succeedsStopped(l, e)
+}
+
+// succeedsStopped says that this commit creates a job as the successor of a run that a rule has stopped. It may be canceled
+// for that. Earlier releases let it run, so it need not be.
+func (f *effects) succeedsStopped(l *Job, e *Event) bool {
+	by := f.jobs.get(l.scheduledBy)
+	return by != nil && by.stopping && l.born == e.Seq && familyOf(l.Key()) == familyOf(by.Key())
 }
 
 // judgePromised judges that an event is what its effect says (M1), and applies it.

@@ -112,6 +112,11 @@ func (g *ruleLog) addLeads() {
 	g.send("fourth", "lead.created", did(rule, didCreate, "sci_d", "1~2", 20))
 	g.made(g.effect("fourth", 0))
 	g.named["sci_d"].data["name"], g.named["sci_d"].data["running_user"] = "new", "bob"
+	next := scheduledID("run_c", noonPlus(20), "next")
+	g.put("successor", "item.created", next, fields{
+		"name": "next", "key": "1~3", "run_date_time": iso(99), "function": functionRef, "running_user": "bob", "scheduled_by": "run_c", "led_by": []string{rule},
+	}).envelope["actor"] = "bob"
+	g.then("successor canceled", "item.canceled", next, fields{})
 	g.attempt("failed", "sci_c")
 	g.put("deleted", "rule.deleted", rule, fields{})
 	g.then("deleted item", "item.canceled", "sci_d", fields{}).envelope["actor"] = "admin"
@@ -203,6 +208,9 @@ func TestNoViolationInAValidLogWithRules(t *testing.T) {
 		},
 		"a cancel_on with a condition may take the message": func(g *ruleLog) {
 			g.named["rul_if"].data = g.named["rul_if"].data.with(fields{"when": "", "cancel_on": []fields{{"subject": ">", "when": "true"}}})
+		},
+		"an earlier release leaves the successor of a stopped run to its user": func(g *ruleLog) {
+			g.named["successor canceled"].sameCommit, g.named["successor canceled"].envelope["actor"] = false, "bob"
 		},
 		"a create replaces the item of a key": func(g *ruleLog) {
 			item := fields{"name": "i", "key": "k", "run_date_time": iso(30), "function": functionRef}

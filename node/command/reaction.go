@@ -43,6 +43,9 @@ func Reactions(state *projection.State, book *Rulebook, events []eventlog.Event,
 			continue
 		}
 		r := React{Book: book, Event: e, LedBy: union(ledBy, ledByOf(state, e)...)}
+		if n > 0 && events[n-1].Subject == e.Subject { // the state lacks an item that ends as it is created
+			r.LedBy = union(r.LedBy, ledByOf(state, &events[n-1])...)
+		}
 		for _, effect := range effects {
 			if effect.Item == e.Subject {
 				r.LedBy = union(r.LedBy, effect.Rule)

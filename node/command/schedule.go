@@ -92,10 +92,20 @@ func (c ScheduleItem) decide(state *projection.State) ([]eventlog.Event, error) 
 	c.item.User = job.Live.Runner()
 	item := c.item.record.copy().(*itemDraft)
 	item.ScheduledBy, item.LedBy, c.item.record = c.Run, job.Live.LedBy, item
+	// A rule has stopped the run, so its successor ends as it is created: at the run's end it might have begun.
+	// It does not compete for the key, which a new item of that rule may have.
+	key := item.Key
+	stopped := job.Live.Stopping != "" && key == projection.FamilyOf(job.Key)
+	if stopped {
+		item.Key = ""
+	}
 	events, err := Decide(state, c.item)
 	for _, e := range events {
 		if created, ok := e.Data.(*eventlog.ItemCreated); ok {
-			created.ScheduledIn = c.step
+			if created.ScheduledIn = c.step; stopped {
+				created.Key = numbered(key, state.OpenFamily(key))
+				events = append(events, BySystem(c.Now).event(eventlog.EntityItem, e.Subject, e.Revision+1, &eventlog.Canceled{Reason: job.Live.Stopping}))
+			}
 		}
 	}
 	return events, err

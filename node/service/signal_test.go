@@ -46,7 +46,7 @@ func (r *byHand) withKey(key string) {
 func (r *byHand) schedule(key string) *byHand {
 	r.t.Helper()
 	attempt := command.RunningAttempt{Run: r.id, Attempt: r.attempt, Executor: "x1", Incarnation: "i1"}
-	c, err := command.NewScheduleItem(bySystem().Now, attempt, command.ItemRequest{Name: "next " + key, After: "0s", Key: key, Function: []byte(`"hello"`), Data: []byte("{}")})
+	c, err := command.NewScheduleItem(bySystem().Now, attempt, command.ItemRequest{Name: "next " + key, After: "0s", Key: key, Again: r.again, Function: []byte(`"hello"`), Data: []byte("{}")})
 	if err == nil {
 		err = r.do(c)
 	}

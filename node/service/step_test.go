@@ -23,6 +23,7 @@ type byHand struct {
 	id             string
 	attempt, steps int
 	claimed        time.Time
+	again          string // of the items that it schedules
 }
 
 func withRunByHand(t *testing.T, test func(*byHand)) {
