@@ -85,11 +85,11 @@ func (s *Scheduler) cancelRun(ctx context.Context, by command.By, run, reason st
 // cancel ends a run that waits, or has its executor stop it: over is closed when that attempt
 // has ended.
 func (t *attempts) cancel(request cancelRequest, run string) (over <-chan struct{}, result Result) {
-	job := t.decider.state.Run(run)
+	job := t.decider.state.JobOf(run) // its item may not have begun
 	switch {
 	case run == "":
 		return nil, Result{Err: api.Errorf(api.Invalid, "id", "id is missing: see run.list")}
-	case job == nil:
+	case job == nil || job.RunID() != run:
 		return nil, Result{Err: api.Errorf(api.NotFound, "", "there is no run %q: see run.list", run)}
 	}
 	a := t.open[run]

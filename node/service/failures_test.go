@@ -53,7 +53,7 @@ func TestListTheRunsThatFailedAlike(t *testing.T) {
 			fmt.Sprintf(`{"failure":%q,"since":"1999-12-01T00:00:00Z"}`, of): `{"count":3}`,
 			fmt.Sprintf(`{"failure":%q,"trigger":%q}`, of, two):              `{"count":1}`,
 			fmt.Sprintf(`{"failure":%q}`, completed):                         `invalid: ` + completed + ` is Completed: give the id of a run that failed (field failure)`,
-			`{"failure":"run_nobody"}`:                                       `not_found: there is no run with the id "run_nobody": give that of a failed run (field failure)`,
+			`{"failure":"run_nobody"}`:                                       `not_found: there is no run "run_nobody": see run.list (field failure)`,
 		} {
 			answer, err := c.ask("a", "run.count", "", request)
 			got := string(answer)

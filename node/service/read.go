@@ -196,7 +196,7 @@ func (rd *reader) findRun(ctx context.Context, r *request, run string) (v view, 
 // errNoRun is the error for a run that the state lacks. A caller who has named an item by its key does not know the run's id.
 func errNoRun(st *projection.State, run string) error {
 	if item := st.Job(eventlog.ItemOfRun(run)); item != nil && strings.HasPrefix(run, eventlog.PrefixRun) {
-		return api.Errorf(api.NotFound, "", "there is no run %q, as its item %s is %s and has not begun: see item.get", run, item.ID, item.Status)
+		return api.Errorf(api.NotFound, "", "there is no run, as the item %s is %s and has not begun: see item.get", item.ID, item.Status)
 	}
 	return api.Errorf(api.NotFound, "", "there is no run %q: see run.list", run)
 }

@@ -150,5 +150,5 @@ func (h *runs) cancel(ctx context.Context, r *request, in api.Cancel) (any, erro
 		return nil, err
 	}
 	*r.stored = true // the end of the run
-	return h.reader.run(ctx, r, in.ID)
+	return h.steered(ctx, r, in.ID)
 }

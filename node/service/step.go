@@ -24,7 +24,7 @@ func (h *runs) skip(ctx context.Context, r *request, in api.Skip) (any, error) {
 	return h.steer(ctx, r, command.SkipWait{By: h.changer.by(r), Request: in}, in.ID)
 }
 
-// steer decides a command for an open run, and answers with the run. That of an item may not have begun.
+// steer decides a command for an open run, and answers with the run.
 func (h *runs) steer(ctx context.Context, r *request, c command.Command, id string) (any, error) {
 	answer, past, err := h.changer.do(ctx, r, nil, c)
 	if err == nil && len(past) == 0 {
@@ -33,6 +33,11 @@ func (h *runs) steer(ctx context.Context, r *request, c command.Command, id stri
 	if err != nil {
 		return nil, err
 	}
+	return h.steered(ctx, r, id)
+}
+
+// steered answers with a run that a command has found. That of an item may not have begun.
+func (h *runs) steered(ctx context.Context, r *request, id string) (any, error) {
 	var v view
 	open, err := h.reader.read(ctx, r, func(st *projection.State) { v.job = st.JobOf(id).Copy() })
 	if err != nil {

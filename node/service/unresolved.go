@@ -82,7 +82,7 @@ func (h *failures) failedRun(ctx context.Context, r *request, field, run string)
 	v, open, err := h.reader.findRun(ctx, r, run)
 	switch {
 	case api.Is(err, api.NotFound):
-		err = api.Errorf(api.NotFound, field, "there is no run with the id %q: give that of a failed run", run)
+		err = api.InField(err, field)
 	case err == nil && v.job.Status != projection.Failed:
 		err = api.Errorf(api.Invalid, field, "%s is %s: give the id of a run that failed", run, v.job.Status)
 	}
