@@ -91,7 +91,7 @@ func (z Zones) itemInUTC(entity eventlog.Entity, request jsontext.Value) (jsonte
 		}
 		given["run_date_time"], _ = jsontext.AppendQuote(nil, at.String()) // digits
 	case given["run_date_time"] == nil && zone != "":
-		return nil, api.Errorf(api.Invalid, "time_zone", "time_zone is that of a new run_date_time, which is missing: give both")
+		return nil, api.Errorf(api.Invalid, "time_zone", "run_date_time is missing: give a date and time, as time_zone only says how to read it")
 	}
 	changed, _ := json.Marshal(given) // it was read from JSON
 	return changed, nil

@@ -46,6 +46,9 @@ func TestLocalTimesOfItems(t *testing.T) {
 		if err != nil || !strings.Contains(string(answer), "2027-03-01T14:00:00.000Z") || !strings.Contains(string(answer), "did you mean Europe/Berlin?") {
 			t.Errorf("create_many: got %s and the error %v, want one item at 14:00 UTC and one error", answer, err)
 		}
+		if _, err := c.ask("a", "item.create", "", `{`+item+`,"time_zone":"Europe/Berlin"}`); err == nil || !strings.HasPrefix(api.AsError(err).Message, "run_date_time is missing") {
+			t.Errorf("a zone without a time: got the error %v, want that the time is missing", err)
+		}
 		for _, wrong := range [][3]string{
 			{"item.create", `{` + item + `,"run_date_time":"2027-03-01 09:00","time_zone":7}`, "time_zone"},
 			{"item.create", `{` + item + `,"run_date_time":"2027-07-01 09:00","time_zone":"EST"}`, "time_zone"},
