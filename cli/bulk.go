@@ -174,7 +174,8 @@ func noteLeftOut(term *terminal, a bulkAnswer) {
 		if a.RepeatedBatch != "" {
 			see = ", see belfry run list --batch " + a.RepeatedBatch
 		}
-		term.note("%s left out: other runs repeat them already%s", countOf(a.Repeated, "run"), see)
+		term.note("%s left out: repeated before%s", countOf(a.Repeated, "run"), see)
+		term.note("if a repetition was canceled, its failure stays: repeat it with belfry run retry, or close it with belfry run resolve")
 	}
 	if a.Settled > 0 {
 		term.note("%s left out, see --status: a later run has completed, somebody is done with the failure, or it was a try or the call of a step", countOf(a.Settled, "run"))

@@ -50,12 +50,15 @@ func runFailures() verb {
 				if view.More > 0 {
 					s.term.note("there are %d more failures: solve these first, or add --since", view.More)
 				}
-				last, since := view.Failures[0].Run, ""
+				last, since, keep := view.Failures[0].Run, "", ""
+				if view.Failures[0].HasSteps {
+					keep = " --keep-steps"
+				}
 				if s.line.flags.IsSet("since") {
 					since = " --since " + s.line.flags.String("since")
 				}
 				s.term.note("to see the runs of the first failure: belfry run list --failure %s%s", last, since)
-				s.term.note("to repeat them: belfry run retry-many --failure %s%s", last, since)
+				s.term.note("to repeat them: belfry run retry-many --failure %s%s%s", last, since, keep)
 				s.term.note("if nothing is left to do: belfry run resolve %s", last)
 				return err
 			})

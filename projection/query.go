@@ -116,6 +116,12 @@ func (s *State) Target(job *Job) Record {
 	return s.Record(eventlog.EntityAutomation, job.Target, true)
 }
 
+// UsesSteps says that an id is that of an automation, or of a function whose newest code uses steps.
+func (s *State) UsesSteps(target string) bool {
+	f := s.FunctionByRef(target, true)
+	return f != nil && f.UsesSteps || s.AutomationByRef(target, true) != nil
+}
+
 // AutomationByRef is FunctionByRef for an automation.
 func (s *State) AutomationByRef(ref string, idOnly bool) *Automation {
 	a, _ := s.Record(eventlog.EntityAutomation, ref, idOnly).(*Automation)

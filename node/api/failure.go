@@ -43,6 +43,8 @@ type Failure struct {
 	Count int            `json:"count"`
 	First eventlog.Time  `json:"first"` // when the first of these runs was created
 	Last  eventlog.Time  `json:"last"`  // when Run failed
+	// HasSteps says that these runs may have finished steps, which a repetition does again unless it has KeepSteps.
+	HasSteps bool `json:"has_steps,omitzero"`
 	// Triggers are those whose runs failed: at most FailureTriggersMax.
 	Triggers []eventlog.Ref `json:"triggers"`
 	// ResolvedBy and ResolvedDate are set if the failure has come again since somebody was done with it.

@@ -145,7 +145,7 @@ func (r RetryMany) HasFilter() bool {
 type RetriedMany struct {
 	Matched int `json:"matched"`
 	Retried int `json:"retried"`
-	// Repeated and Deleted count runs that fit the filter and are left out: another run repeats them already, or
+	// Repeated and Deleted count runs that fit the filter and are left out: they were repeated before, or
 	// their function or user was deleted.
 	Repeated int `json:"repeated"`
 	Deleted  int `json:"deleted"`

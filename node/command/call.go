@@ -112,6 +112,9 @@ func (c Call) decide(state *projection.State) ([]eventlog.Event, error) {
 	}
 	created.Run, created.ScheduledFor = c.Run, c.Now
 	created.Name = cmp.Or(created.Name, created.Function.Name+created.Automation.Name)
+	if created.RetryOf != "" && state.UsesSteps(created.Function.ID+created.Automation.ID) { // the first run may have failed before its steps
+		created.Key = projection.FamilyOf(created.FirstKey)
+	}
 	if created.RetryOf != "" && len(state.OpenFamily(created.Key)) > 0 {
 		created.Key = ""
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/command"
 )
 
@@ -64,4 +65,19 @@ func TestNewStepsSayHowManyWaitingRunsKeepTheOld(t *testing.T) {
 		automation.run {"id":"a"}
 		wait 2s
 		automation.update {"id":"a","steps":[{"name":"w","wait":{"for":"2d"}}]} => {"note":"2 waiting runs keep the old code…"}`})
+}
+
+func TestARepetitionHasTheKeyOfARunThatFailedBeforeItsSteps(t *testing.T) {
+	for _, retry := range []string{`run.retry {"key":"ann"}`, `run.retry {"key":"ann","keep_steps":true}`, `run.retry_many {"status":"Failed"}`} {
+		withRunByHand(t, func(r *byHand) {
+			r.withKey("ann")
+			r.end(command.EndedFailed, command.Reported{Final: true, Error: eventlog.Error{Type: "KeyError"}})
+			r.tell(`run.failures {} => {"failures":[{"has_steps":null}]}`)
+			r.tell(`function.update {"id":"hello","code":"import valstorm\ndef execute(u, **d): valstorm.sleep(1)"}`)
+			r.tell(`run.failures {} => {"failures":[{"has_steps":true}]}`)
+			r.tell(retry)
+			r.tell(`run.get {"key":"ann"} => {"status":"Queued","retry_of":"$r"}`)
+			r.tell(`run.retry {"id":"$r"} => {"key":null}`)
+		})
+	}
 }

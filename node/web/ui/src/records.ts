@@ -128,6 +128,7 @@ export interface Failure {
   count: number
   first: string
   last: string
+  has_steps?: boolean
   triggers: Ref[]
   resolved_by?: string
   resolved_date?: string
