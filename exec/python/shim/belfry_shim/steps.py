@@ -327,5 +327,6 @@ def _final(kind: str, message: str) -> Message:
 
 
 def _differs(stored: Message, now: str) -> str:
-    advice = "put clocks, random numbers and what it reads into steps, and change no steps that a repetition keeps"
+    advice = ("put clocks, random numbers and what it reads into steps, take results in the order of their list "
+              "(gather or map, not as_completed), and change no steps that a repetition keeps")
     return 'the run had %s "%s" here, and now the code %s: %s' % (stored["kind"], stored["name"], now, advice)
