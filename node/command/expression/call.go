@@ -73,7 +73,8 @@ func payOther(v reflect.Value, left *int) {
 	}
 }
 
-// field takes an object or a list, a name or an index, the path for errors, and whether it may be missing.
+// field takes an object or a list, a name or an index, the path for errors, and whether it may be missing. With one more
+// argument, it only says whether the field is there.
 func field(args ...any) (any, error) {
 	var value any
 	there := false
@@ -91,6 +92,9 @@ func field(args ...any) (any, error) {
 		value, there = element(of, args[1])
 	case []string:
 		value, there = element(of, args[1])
+	}
+	if len(args) > 4 {
+		return there, nil
 	}
 	if !there && !args[3].(bool) {
 		return nil, &MissingError{Path: args[2].(string)}

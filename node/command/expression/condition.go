@@ -27,6 +27,7 @@ func (l Language) Condition(text string) (*Condition, error) {
 	if err != nil {
 		return nil, err
 	}
+	l.ofWhen = !l.ofSteps()
 	return l.conditionOf(node)
 }
 

@@ -117,3 +117,25 @@ func TestAConditionMeansWhatTheLibrarySays(t *testing.T) {
 		}
 	}
 }
+
+func TestAMissingFieldMakesAPredicateFalseForItsElementAlone(t *testing.T) {
+	wantOutcomes(t, verdict, `{"x":null,"l":[{"s":null,"p":null,"on":null},{},null,{"s":"bad","p":2,"on":true,"l":[null,3],"o":{"n":1}}]}`, map[string]string{
+		`any(event.l, .s != 'ok') and any(event.l, .s not in ['ok'])`:                            "true",
+		`any(event.l, .p > 1) and any(event.l, .on) and any(event.l, .o.n + 1 > 1)`:              "true",
+		`any(event.l, upper(.s) matches 'B') and any(event.l, .on ? true : false)`:               "true",
+		`any(event.l, any(.l, # > 2))`:                                                           "true",
+		`any(event.l, event.x != 'a' or .p > 1)`:                                                 "true",
+		`one(event.l, .s != 'ok') and count(event.l, 1 < .p < 3) == 1`:                           "true",
+		`len(filter(event.l, .p > 1)) == 1 and find(event.l, .p > 1).s == 'bad'`:                 "true",
+		`none(event.l, .s == 'ok') and not any(event.l, .s == 'ok')`:                             "true",
+		`count(event.l, .s == 'ok') != 1`:                                                        "true",
+		`count(event.l, .p > 1 or .s == nil) == 4`:                                               "true",
+		`count(event.l, not (.p != nil and .p > 1)) == 3`:                                        "true",
+		`count(event.l, (.p ?? 0) < 1) == 3 and count(event.l, .o?.n != 1) == 3`:                 "true",
+		`one(event.l, type(.s) == 'nil') and one(event.l, .s == event.x)`:                        "true",
+		`let least = 1; any(event.l, .p > least)`:                                                "true",
+		`all(event.l, .p > 1)`:                                                                   "false",
+		`one(event.l, not (.s == nil and .p > 1)) and one(event.l, not (.p == 5 or .s == 'ok'))`: "true",
+		`sum(event.l, .p) > 1`:                                                                   "missing: …",
+	})
+}

@@ -32,11 +32,14 @@ func corrected(name string, correct correction) *builtin.Function {
 }
 
 func fromJSON(_ *builtin.Function, args []any) (any, error) {
-	text := jsontext.Value(args[0].(string))
-	if !text.IsValid(lenient()) {
+	text, ok := args[0].(string)
+	if !ok {
+		return nil, errors.New("the value in fromJSON is not a text: use it without fromJSON")
+	}
+	if !jsontext.Value(text).IsValid(lenient()) {
 		return nil, errors.New("the text in fromJSON is not JSON")
 	}
-	return Value(text), nil
+	return Value(jsontext.Value(text)), nil
 }
 
 func toString(_ *builtin.Function, args []any) (any, error) { return textOf(args[0], true) }

@@ -14,6 +14,8 @@ type Language struct {
 	Variables []string
 	// CheckPath may refuse the beginning of a path, such as steps, greet. It is called for each length from 2 on, and may be nil.
 	CheckPath func(path []string) error
+
+	ofWhen bool // it compiles the condition of a rule
 }
 
 // ofRules is the language of the functions New….

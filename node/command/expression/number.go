@@ -19,7 +19,7 @@ const (
 	floatTextMax = 40
 )
 
-var errDigits = errors.New("a number is too large to keep all its digits: let the function calculate it")
+var errDigits = errors.New("a number is too large to keep all its digits: let the function compare or calculate it")
 
 // digits is a number that fits neither an int nor a float64. Templates pass it on, and arithmetic refuses it.
 type digits struct{ text string }
@@ -42,6 +42,16 @@ func number(text string) any {
 		}
 	}
 	return fraction
+}
+
+// long says that a float64 has lost digits of the number of JSON that it was read from.
+func long(text string, value any) bool {
+	significant := func(text string) string {
+		mantissa, _, _ := strings.Cut(strings.ToLower(text), "e")
+		return strings.Trim(strings.Replace(mantissa, ".", "", 1), "-0")
+	}
+	f, is := value.(float64)
+	return is && significant(text) != significant(strconv.FormatFloat(f, 'e', -1, 64))
 }
 
 // rounded says that a value is written like a whole number, but its last digits may be wrong.

@@ -28,6 +28,7 @@ type Scope struct {
 
 	Budget *int `expr:"$budget"`
 	limit  int  // see Limit
+	exact  any  // Event with all digits of its fractions; nil if Event has lost none
 }
 
 // MissingError says that the message lacks a field that an expression needs, or that the field is null.
@@ -41,7 +42,7 @@ func (e *MissingError) Error() string {
 		return "a field is null: give it a default with ??"
 	}
 	if e.Null {
-		return fmt.Sprintf("%s is null: give it a default, as in (%[1]s ?? '')", e.Path)
+		return fmt.Sprintf("%s is null: give it a default of its type, such as (%[1]s ?? 0) or (%[1]s ?? '')", e.Path)
 	}
 	if strings.HasPrefix(e.Path, "event") {
 		return "the message has no " + e.Path
@@ -99,7 +100,7 @@ func newConfig() *conf.Config {
 
 // compileNode changes the node, which comes from parse.
 func (l Language) compileNode(node ast.Node) (program, error) {
-	r := rewriter{language: l}
+	r := rewriter{language: l, inLoop: map[ast.Node]bool{}}
 	if ast.Walk(&node, &r); r.refused != nil {
 		return program{}, l.explain(r.refused)
 	}
@@ -120,7 +121,24 @@ func (p program) run(s *Scope) (any, error) {
 	if at, ok := errors.AsType[*file.Error](err); ok && nullRefused.MatchString(at.Message) {
 		return nil, &MissingError{Path: unnamed, Null: true}
 	}
-	return value, oneLine(err)
+	return value, advised(oneLine(err))
+}
+
+// advised rewrites an error of the library for a value of the wrong type, which names types of Go and no remedy.
+func advised(err error) error {
+	advice := "convert the value with string(), int() or float()"
+	switch {
+	case err == nil:
+		return nil
+	case strings.Contains(err.Error(), "expression.digits"):
+		return errDigits
+	case strings.HasSuffix(err.Error(), "[]interface {}, not string"):
+		advice = "search a list with in, or convert it with string()"
+	case !strings.HasPrefix(err.Error(), "invalid operation") && !strings.Contains(err.Error(), "interface {}"):
+		return err
+	}
+	plain := strings.NewReplacer("interface conversion: interface {} is", "a value has the type", "map[string]interface {}", "object", "[]interface {}", "list", "float64", "float")
+	return errors.New(plain.Replace(err.Error()) + ": " + advice)
 }
 
 // oneLine removes the picture of the source that the library adds to its errors.

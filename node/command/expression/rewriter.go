@@ -18,6 +18,7 @@ import (
 type rewriter struct {
 	language Language
 	refused  error
+	inLoop   map[ast.Node]bool // the nodes within predicates that it has finished
 }
 
 // refuse notes the first mistake.
@@ -36,6 +37,7 @@ func (r *rewriter) Visit(node *ast.Node) {
 	case *ast.PointerNode:
 		*node = paid(n)
 	case *ast.BuiltinNode:
+		r.finishPredicates(n)
 		*node = paid(builtinCall(n))
 	case *ast.SliceNode:
 		from, to := cmp.Or[ast.Node](n.From, &ast.IntegerNode{}), cmp.Or[ast.Node](n.To, &ast.IntegerNode{Value: math.MaxInt})
@@ -44,8 +46,6 @@ func (r *rewriter) Visit(node *ast.Node) {
 		if n.Node = needed(n.Node); n.Operator == "not" || n.Operator == "!" {
 			r.negate(n.Node)
 		}
-	case *ast.PredicateNode:
-		n.Node = paidForLength(paid(n.Node))
 	case *ast.CallNode:
 		n.Callee = unpaid(n.Callee)
 		if name := source(n.Callee); name != "replace" && name != "join" {
@@ -70,11 +70,15 @@ func (r *rewriter) Visit(node *ast.Node) {
 	}
 }
 
-// negate prepares what stands within a negation. In automations a missing field fails the step, so comparisons there take
-// null as a value: it is the result of a wait that has timed out.
-func (r *rewriter) negate(n ast.Node) {
-	if !r.language.ofSteps() {
-		needCompared(n)
+func (r *rewriter) finishPredicates(n *ast.BuiltinNode) {
+	for _, argument := range n.Arguments {
+		if predicate, is := argument.(*ast.PredicateNode); is {
+			if r.language.ofWhen && !slices.Contains([]string{"map", "reduce", "sum", "sortBy", "groupBy"}, n.Name) {
+				predicate.Node = guarded(predicate.Node)
+			}
+			ast.Find(predicate, func(within ast.Node) bool { r.inLoop[within] = true; return false })
+			predicate.Node = paidForLength(paid(predicate.Node))
+		}
 	}
 }
 

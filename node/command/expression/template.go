@@ -76,7 +76,7 @@ func (t *Template) Key(s *Scope) (string, error) {
 func (t *Template) text(s *Scope, needed bool) (string, error) {
 	var b strings.Builder
 	for n, p := range t.values {
-		value, err := p.run(s)
+		value, err := p.runForText(s)
 		if err != nil {
 			return "", err
 		}
@@ -92,6 +92,16 @@ func (t *Template) text(s *Scope, needed bool) (string, error) {
 		}
 	}
 	return b.String() + t.texts[len(t.values)], nil
+}
+
+// runForText keeps all digits of a fraction that the program only passes on. It rounds them if the program calculates.
+func (p program) runForText(s *Scope) (any, error) {
+	if s.exact != nil {
+		if value, err := p.run(&Scope{Event: s.exact, Subject: s.Subject, Budget: s.Budget}); err == nil {
+			return value, nil
+		}
+	}
+	return p.run(s)
 }
 
 // value fills the template in. If it is one expression and nothing else, the value keeps its type.

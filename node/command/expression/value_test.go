@@ -31,8 +31,8 @@ func TestALargeNumberKeepsItsDigits(t *testing.T) {
 		`{{ event.id + 0.5 }}`:           lostDigits,
 		`{{ string(mean(event.ids)) }}`:  lostDigits,
 		`{{ median(event.ids) }}`:        lostDigits,
-		`{{ len(event.huge) }}`:          "failed: invalid argument…",
-		`{{ event.huge + 1 }}`:           "failed: invalid operation…",
+		`{{ len(event.huge) }}`:          lostDigits,
+		`{{ event.huge + 1 }}`:           lostDigits,
 		`{{ fromJSON('{') }}`:            "failed: the text in fromJSON is not JSON",
 
 		`{{ event.id == float(event.id - 1) or event.id in [1541815603606036481.0] }}`: "false",
@@ -172,4 +172,33 @@ func TestValuesNamesEachPathOfAnExpressionOnce(t *testing.T) {
 	if got != want {
 		t.Errorf("got %s\nwant %s", got, want)
 	}
+}
+
+func TestComparisonsOutsideOfConditionsTakeNullAsAValue(t *testing.T) {
+	wantOutcomes(t, filled, `{"x":null,"l":[{"s":null},{"s":"ok"}]}`, map[string]string{
+		`["{{ event.x != 'a' }}","{{ event.x not in ['a'] }}","{{ not (event.x == 'a') }}"]`: `[true,true,true]`,
+		`["{{ filter(event.l, .s != 'ok') }}"]`:                                              `[[{"s":null}]]`,
+	})
+}
+
+func TestAKeyHasAllDigitsOfAFraction(t *testing.T) {
+	for _, id := range []string{"1700000000.123456789", "1700000000.123456701", "1700000000.000000001", "1700000000.123456"} {
+		data := `{"id":` + id + `,"price":1.50}`
+		wantOutcomes(t, keyOf, data, map[string]string{
+			`o/{{ event.id }}`: "o/" + id, `{{ 'o/' + string(event.id) }}`: "o/" + id,
+			`{{ int(event.id / 10) }}/{{ event.price }}/{{ event.no ?? event.id }}`: "170000000/1.5/" + id,
+		})
+		wantOutcomes(t, verdict, data, map[string]string{`event.id > 5`: "true"})
+	}
+}
+
+func TestAValueOfTheWrongTypeGetsAdvice(t *testing.T) {
+	wantOutcomes(t, keyOf, lead, map[string]string{
+		`{{ event.huge > 5 }}`:           lostDigits,
+		`{{ fromJSON(event.owner) }}`:    "failed: the value in fromJSON is not a text: use it without fromJSON",
+		`{{ event.lines contains 'x' }}`: "failed: a value has the type list, not string: search a list with in…",
+		`{{ lower(event.owner) }}`:       "failed: a value has the type object, not string: convert the value with string()…",
+		`{{ 'lead/' + event.id }}`:       "failed: invalid operation: string + int: convert the value with string()…",
+		`{{ event.none > 1 }}`:           "failed: event.none is null: give it a default of its type, such as (event.none ?? 0) or…",
+	})
 }
