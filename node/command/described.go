@@ -97,8 +97,6 @@ func (d *described) job(state *projection.State, job *projection.Job) {
 	}
 	if t := state.Trigger(job.Trigger); t != nil {
 		d.Recovered = t.RecoveredBy == job.ID
-	} else if repeated := state.Run(job.RetryOf); repeated != nil {
-		d.Recovered = repeated.Status == projection.Failed
 	}
 	first := job
 	for first.RetryOf != "" && state.Run(first.RetryOf) != nil { // a backup has succeeded also if somebody had to repeat it

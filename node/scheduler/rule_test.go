@@ -171,6 +171,32 @@ func TestOnlyTheFirstSuccessAfterFailuresHasRecovered(t *testing.T) {
 	})
 }
 
+// A repetition may have other data, and says nothing of the next occurrence.
+func TestARepetitionOfAFailedRunHasNotRecovered(t *testing.T) {
+	withScheduler(t, func(_ *testing.T, h *harness) {
+		e := h.startExecutor("local", "i1", 4, func(r wire.Run) (wire.Outcome, time.Duration) {
+			if r.Source.Kind == "trigger" && r.ScheduledFor.Unix()%86400 == 10 {
+				return fail(time.Second)(r)
+			}
+			return succeed(time.Second)(r)
+		})
+		defer e.kill()
+		h.createFunction("slack", "code")
+		h.do(h.newTrigger("t", "*/10 * * * * *", "slack"), h.newRule("r", `"subject":"belfry.feed.*.*.completed","when":"event.recovered"`))
+		time.Sleep(10500 * time.Millisecond)
+		var whole *projection.Job
+		for run := range e.runs() {
+			whole = h.job(run)
+		}
+		time.Sleep(2 * time.Second)
+		whole.Status = projection.Failed
+		retry, _ := command.NewRetry(h.by("admin"), api.Call{}, whole, h.NewRunID(eventlog.PartitionOf(eventlog.EntityRun, whole.ID)))
+		h.do(retry)
+		time.Sleep(25 * time.Second)
+		h.wantTold(e, "21x1")
+	})
+}
+
 func TestCancelOnLeavesARunAlone(t *testing.T) {
 	withRules(t, false, func(h *harness, e *executor) {
 		h.do(h.newRule("r", `"subject":"a","key":"k","cancel_on":[{"subject":"b"}]`))
