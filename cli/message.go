@@ -184,22 +184,26 @@ func sendAll(ctx context.Context, s *session, c *client.Client, file *itemFile) 
 		if s.conn.requestID != "" {
 			ctx = client.WithRequestID(ctx, s.conn.requestID+"."+strconv.Itoa(n))
 		}
-		answer, err := c.SendMessages(ctx, in)
-		if err == nil && len(answer.Results) != len(part) {
-			err = fmt.Errorf("%d messages have %d results", len(part), len(answer.Results))
-		}
-		if err != nil {
-			return all, fmt.Errorf("stopped at %s (%w): give the same command again if the messages have ids", messagePlace(file, part[0]), err)
-		}
-		maps.Copy(all.Names, answer.Names)
-		all.Partial = all.Partial || answer.Partial
-		for place, sent := range answer.Results {
-			if sent.Error != nil && sent.Error.Code == api.Unavailable {
-				return all, fmt.Errorf("stopped at %s (%w): send the file from there on", messagePlace(file, part[place]), sent.Error)
+		for done := 0; done < len(part); { // costly rules may leave no time for the last messages
+			answer, err := c.SendMessages(ctx, in)
+			if err == nil && len(answer.Results) != len(part) {
+				err = fmt.Errorf("%d messages have %d results", len(part), len(answer.Results))
 			}
-			all.Results = append(all.Results, sent)
+			if err != nil {
+				return all, fmt.Errorf("stopped at %s (%w): give the same command again if the messages have ids", messagePlace(file, part[done]), err)
+			}
+			maps.Copy(all.Names, answer.Names)
+			all.Partial = all.Partial || answer.Partial
+			before := done
+			for ; done < len(part) && (answer.Results[done].Error == nil || answer.Results[done].Error.Code != api.Unavailable); done++ {
+				// Belfry refuses an empty message at once. The others keep their places, by which a request id knows them.
+				all.Results, in.Messages[done] = append(all.Results, answer.Results[done]), jsontext.Value("{}")
+			}
+			if left := answer.Results[done:]; done == before || slices.ContainsFunc(left, func(sent api.Sent) bool { return sent.ID != "" && !sent.Repeated }) {
+				return all, fmt.Errorf("stopped at %s (%w): send the file from there on", messagePlace(file, part[done]), left[0].Error)
+			}
+			s.term.progress("sent %d of %d", len(all.Results), len(file.rows))
 		}
-		s.term.progress("sent %d of %d", len(all.Results), len(file.rows))
 	}
 	return all, nil
 }

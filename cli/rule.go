@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -78,7 +79,11 @@ func readCancelOn(texts []string) (any, error) {
 		}
 		var some []eventlog.CancelOn
 		if err := json.Unmarshal([]byte(text), &some, json.RejectUnknownMembers(true)); err != nil {
-			return nil, usagef(`--cancel-on is not valid: give a subject, or JSON such as '{"subject": "crm.lead.changed", "when": "event.closed", "key": "lead/{{ event.id }}"}'`)
+			what := "is not valid"
+			if wrong, ok := errors.AsType[*json.SemanticError](err); ok && strings.Count(string(wrong.JSONPointer), "/") > 1 {
+				what = fmt.Sprintf("has a mistake in the field %q", strings.Split(string(wrong.JSONPointer), "/")[2])
+			}
+			return nil, usagef(`--cancel-on %s: give a subject, or JSON such as '{"subject": "crm.lead.changed", "when": "event.closed", "key": "lead/{{ event.id }}", "holds": "0s"}'`, what)
 		}
 		all = append(all, some...)
 	}
