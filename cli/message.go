@@ -184,23 +184,25 @@ func sendAll(ctx context.Context, s *session, c *client.Client, file *itemFile) 
 		if s.conn.requestID != "" {
 			ctx = client.WithRequestID(ctx, s.conn.requestID+"."+strconv.Itoa(n))
 		}
-		for done := 0; done < len(part); { // costly rules may leave no time for the last messages
+		for left := part; len(left) > 0; { // costly rules may leave no time for the last messages
+			if s.conn.requestID == "" { // else Belfry needs the same request, and skips what it has stored
+				in.Messages = in.Messages[len(in.Messages)-len(left):]
+			}
 			answer, err := c.SendMessages(ctx, in)
-			if err == nil && len(answer.Results) != len(part) {
-				err = fmt.Errorf("%d messages have %d results", len(part), len(answer.Results))
+			if err == nil && len(answer.Results) != len(in.Messages) {
+				err = fmt.Errorf("%d messages have %d results", len(in.Messages), len(answer.Results))
 			}
 			if err != nil {
-				return all, fmt.Errorf("stopped at %s (%w): give the same command again if the messages have ids", messagePlace(file, part[done]), err)
+				return all, fmt.Errorf("stopped at %s (%w): give the same command again if the messages have ids", messagePlace(file, left[0]), err)
 			}
 			maps.Copy(all.Names, answer.Names)
-			all.Partial = all.Partial || answer.Partial
-			before := done
-			for ; done < len(part) && (answer.Results[done].Error == nil || answer.Results[done].Error.Code != api.Unavailable); done++ {
-				// Belfry refuses an empty message at once. The others keep their places, by which a request id knows them.
-				all.Results, in.Messages[done] = append(all.Results, answer.Results[done]), jsontext.Value("{}")
+			results, done := answer.Results[len(in.Messages)-len(left):], 0
+			for done < len(results) && (results[done].Error == nil || results[done].Error.Code != api.Unavailable) {
+				done++
 			}
-			if left := answer.Results[done:]; done == before || slices.ContainsFunc(left, func(sent api.Sent) bool { return sent.ID != "" && !sent.Repeated }) {
-				return all, fmt.Errorf("stopped at %s (%w): send the file from there on", messagePlace(file, part[done]), left[0].Error)
+			all.Results, all.Partial, left = append(all.Results, results[:done]...), all.Partial || answer.Partial, left[done:]
+			if done == 0 || slices.ContainsFunc(results[done:], func(sent api.Sent) bool { return sent.ID != "" && !sent.Repeated }) {
+				return all, fmt.Errorf("stopped at %s (%w): send the file from there on", messagePlace(file, left[0]), results[done].Error)
 			}
 			s.term.progress("sent %d of %d", len(all.Results), len(file.rows))
 		}

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -16,10 +17,6 @@ func TestWhatRulesCouldNotDoIsTold(t *testing.T) {
 			`{"failures":[],"rules":[{"rule":{"id":"rul_1","name":"follow up"},"count":50,"last":"2026-11-24T06:30:00.000Z","error":"key: it is empty"}]}`,
 			`the rule "follow up" has failed on 50 messages`,
 		},
-		"message send-many testdata/messages.jsonl": { // the second answer makes no progress
-			`{"results":[{},{},{},{"error":{"code":"unavailable","message":"no time"}},{"error":{"code":"unavailable","message":"no time"}}]}`,
-			"stopped at line 5",
-		},
 	} {
 		b := startBelfry(t)
 		b.onRequest = func(string, []byte) string { return c.reply }
@@ -29,30 +26,29 @@ func TestWhatRulesCouldNotDoIsTold(t *testing.T) {
 	}
 }
 
-func TestSendManySendsWhatTheRulesLeftNoTimeFor(t *testing.T) {
-	var taken []string
-	startBelfry(t).onRequest = func(_ string, request []byte) string {
-		var in struct {
-			Messages []api.Message `json:"messages"`
+func TestSendManyGoesOnWhileItMakesProgress(t *testing.T) {
+	for name, c := range map[string]struct {
+		flags      string
+		taken      []int // how many messages of each request the rules leave time for
+		sent, want string
+	}{
+		"it sends the rest":                   {"", []int{2, 2, 1}, "[5 3 1]", "sent 5 messages"},
+		"a request id needs the same request": {" --request-id once", []int{2, 4, 5}, "[5 5 5]", "sent 5 messages"},
+		"it stops without progress":           {"", []int{3, 0}, "[5 2]", "stopped at line 5"},
+	} {
+		var sent []int
+		b := startBelfry(t)
+		b.onRequest = func(_ string, request []byte) string {
+			var in api.Messages
+			_ = json.Unmarshal(request, &in)
+			results := slices.Repeat([]string{`{"error":{"code":"unavailable","message":"no time"}}`}, len(in.Messages))
+			copy(results, slices.Repeat([]string{`{"id":"msg_1"}`}, c.taken[len(sent)]))
+			sent = append(sent, len(in.Messages))
+			return `{"results":[` + strings.Join(results, ",") + `]}`
 		}
-		_ = json.Unmarshal(request, &in)
-		results, before := make([]string, len(in.Messages)), len(taken)
-		for place, m := range in.Messages {
-			switch {
-			case m.Subject == "":
-				results[place] = `{"error":{"code":"invalid","message":"subject is missing"}}`
-			case len(taken) == before+2:
-				results[place] = `{"error":{"code":"unavailable","message":"no time"}}`
-			default:
-				results[place], taken = `{"id":"msg_1"}`, append(taken, fmt.Sprint(place, " ", m.Subject))
-			}
+		if got := transcribe(t, b, words("message send-many testdata/messages.jsonl"+c.flags)); fmt.Sprint(sent) != c.sent || !strings.Contains(got, c.want) {
+			t.Errorf("%s: requests with %v messages print\n%s\nwant %s and %s", name, sent, got, c.sent, c.want)
 		}
-		return `{"results":[` + strings.Join(results, ",") + `]}`
-	}
-	status, out, errs := run(t, "message", "send-many", "testdata/messages.jsonl")
-	const want = "0 crm.lead.created, 1 crm.lead.created, 2 crm lead, 3 crm.lead.closed, 4 crm.lead.seen"
-	if got := strings.Join(taken, ", "); status != 0 || got != want || !strings.HasPrefix(out, "sent 5 messages") {
-		t.Errorf("Belfry took %s, want %s; the status is %d, with %q and %q", got, want, status, out, errs)
 	}
 }
 
