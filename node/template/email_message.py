@@ -19,8 +19,8 @@ import valstorm
 from valstorm.models import User
 
 
-def execute(current_user: User, belfry_test: bool = False, **data: Any) -> str:
-    text = compose(data)
+def execute(current_user: User, text: str = "", belfry_test: bool = False, **data: Any) -> str:
+    text = compose({**data, "text": text})
     mail = EmailMessage()
     to = os.environ["MAIL_TO"].replace(";", ",").strip(", ")
     mail["From"], mail["To"] = os.environ["MAIL_FROM"], to

@@ -15,8 +15,8 @@ import valstorm
 from valstorm.models import User
 
 
-def execute(current_user: User, belfry_test: bool = False, **data: Any) -> str:
-    text = compose(data)[:3900]  # Slack splits longer messages
+def execute(current_user: User, text: str = "", belfry_test: bool = False, **data: Any) -> str:
+    text = compose({**data, "text": text})[:3900]  # Slack splits longer messages
     # Slack reads <!channel> and <address|label> as commands.
     escaped = text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;")
     try:

@@ -15,7 +15,9 @@ import valstorm
 from valstorm.models import User
 
 
-def execute(current_user: User, belfry_test: bool = False, **data: Any) -> str:
+def execute(current_user: User, text: Any = ..., belfry_test: bool = False, **data: Any) -> str:
+    if text is not ...:  # the receiver gets the data as it came, also with a text that is null
+        data["text"] = text
     run = valstorm.run
     # A repeated attempt has the same id, so the receiver can drop it.
     body = {"id": run.id, "text": compose(data), "rule": run.rule, "key": run.key, "count": run.count, "data": data}
