@@ -2,8 +2,10 @@ package page_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
+	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 
 	"github.com/belfryhq/belfry/node/api"
@@ -15,10 +17,11 @@ func TestAnApprovalShowsItsDataAndCountsForOneStep(t *testing.T) {
 	p, c := startNode(t)
 	createGreets(t, c)
 	refund := createAutomation(t, c, `{"name": "Refund", "steps": [
-		{"name": "team lead", "wait": {"signal": ["approved", "declined"]}}, {"name": "finance", "wait": {"signal": ["approved", "declined"]}}]}`)
+		{"name": "team lead", "wait": {"signal": ["approved", "declined"]}}, {"name": "finance", "wait": {"signal": ["approved", "declined"]}},
+		{"name": "appeal", "wait": {"signal": ["appealed"], "timeout": "1s"}}]}`)
 	item := must(c.Items().Create(patient(t), api.ItemInput{
 		Name: new("Refund of order 7"), Automation: &api.RefInput{IDOrName: refund.ID}, RunDateTime: new("2020-01-01T00:00:00Z"),
-		Data: []byte(`{"order": 12345678901234567890, "amount": 249.5, "customer": {"name": "<b>Ann</b>", "email": "ann@example.com"}, "goods": ["Kettle", "Toaster"]}`),
+		Data: []byte(`{"order": 12345678901234567890, "amount": 249.5, "customer": {"name": "<b>Ann</b>", "billing": {"email": "ann@example.com"}}, "goods": ["Kettle", "Toaster"]}`),
 	}))(t)
 	u := visit(t, p, "/items/"+item.ID)
 	u.sees("team lead", "Send “approved”…")
@@ -29,13 +32,21 @@ func TestAnApprovalShowsItsDataAndCountsForOneStep(t *testing.T) {
 		!/[{"]/.test(card.innerText) && card.getBoundingClientRect().bottom < innerHeight)(document.querySelector(".waiting"))`,
 		"team lead|12345678901234567890|249.5|<b>Ann</b>|Toaster"))
 	u.until("the answers differ in colour", `new Set([...document.querySelectorAll(".waiting button")].map(button => getComputedStyle(button).color)).size === 3`)
+	u.until("a nested field is indented", `(([outer, inner]) => inner.offsetLeft > outer.offsetLeft)(
+		["billing", "email"].map(name => [...document.querySelectorAll("dt")].find(dt => dt.textContent === name)))`)
 	u.screenshot("phone")
 
+	u.run(emulation.SetDeviceMetricsOverride(375, 400, 1, false))
 	u.click("Send “approved”…")
+	u.until("a dialog that is taller than the screen opens at its top, and its button names the signal", `(dialog => dialog && dialog.scrollHeight > dialog.clientHeight &&
+		dialog.scrollTop === 0 && dialog.querySelector("button.main").textContent === "Send “approved”")(document.querySelector("dialog[open]"))`)
+	u.screenshot("long dialog")
 	u.sees("You answer the step “team lead”", "ann@example.com")
-	must(c.SignalRun(patient(t), api.Signal{ID: run, Name: "approved", Data: []byte(`{"note": "within the policy"}`)}))(t)
+	must(c.SignalRun(patient(t), api.Signal{ID: run, Name: "approved", Data: []byte(`{"note": "within the policy", "limit": 321}`)}))(t)
 	u.until("the page behind the dialog shows the next step", `document.querySelector("main .waiting h2")?.textContent === "finance"`)
 	u.click("Send")
+	u.until("the error is in view, above the buttons", `(error => error?.top > 0 && error.bottom <= document.querySelector("dialog .buttons").getBoundingClientRect().top)(
+		document.querySelector("dialog .error")?.getBoundingClientRect())`)
 	u.sees("You changed nothing: admin has answered “team lead” already, with “approved”")
 	u.screenshot("too late")
 	if got := must(c.GetRun(patient(t), run))(t); got.Waiting == nil || got.Waiting.Step != "finance" || len(got.Signals) > 0 {
@@ -44,12 +55,21 @@ func TestAnApprovalShowsItsDataAndCountsForOneStep(t *testing.T) {
 	u.click("Cancel")
 
 	u.desktop()
-	u.sees("within the policy")
+	u.sees("within the policy", "limit", "321")
 	u.screenshot("desktop")
 	u.click("Send “declined”…")
 	u.fill("Note", `too "much" {`)
 	u.press("Enter")
-	u.sees("got “declined”")
+	u.phone()
+	u.sees("got “declined” from admin", "finance: “declined” by admin", "appeal: no signal came in time")
+	u.until("the run has completed", `document.querySelector("main .head .st").textContent.includes("Completed") && /^completed/m.test(document.body.innerText)`)
+	if strings.Contains(u.text(), "completed in") {
+		t.Error("the page gives the time of the last attempt as that of the run")
+	}
+	if strings.Contains(u.text(), "earlier run") {
+		t.Error("the page takes an answer of this run for one of an earlier run")
+	}
+	u.screenshot("declined on a phone")
 	u.click("Details of finance")
 	u.sees(`"note": "too \"much\" {"`)
 }

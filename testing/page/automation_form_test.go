@@ -1,6 +1,7 @@
 package page_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -10,7 +11,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
-const mailCode = `def execute(current_user, to, text, copies=1, **kwargs):
+const mailCode = `def execute(current_user, to, text, copies=1, belfry_test=False, **kwargs):
     return {"to": to, "text": text}
 `
 
@@ -23,7 +24,25 @@ func TestAStepOffersTheParametersOfItsFunction(t *testing.T) {
 		{"name": "ask", "function": "mail", "data": {"copies": 2}}, {"name": "answer", "wait": {"signal": ["approved", "declined"]}},
 		{"name": "cool off", "wait": {"for": "1h"}}, {"name": "pay day", "when": "steps.answer.result == 'approved'", "wait": {"until": "{{ data.due }}"}}]}`)
 	u := visit(t, p, "/automations/"+refund.ID+"?edit=1")
-	u.sees("copies (optional)", "change this value in the JSON")
+	u.sees("copies (optional)", "The number 2")
+	if u.shows("field", "belfry_test") {
+		t.Error("the form offers belfry_test")
+	}
+	for _, c := range []struct{ typed, stored, hint string }{
+		{"false", "false", "The value false"},
+		{"null", "null", "The value null"},
+		{"20 ", "20", "The number 20"},
+		{`"20"`, `"20"`, "A text"},
+		{"1.10", `"1.10"`, "A text"},
+		{"12345678901234567890", `"12345678901234567890"`, "A text"},
+		{"[1]", "[1]", "JSON"},
+		{"{{ data.a }} ", `"{{ data.a }}"`, "The value of the expression"},
+		{"{{ data.a }} {{ data.b }} ", `"{{ data.a }} {{ data.b }} "`, "A text"},
+	} {
+		u.fill("to", c.typed)
+		u.until(fmt.Sprintf("%q stays in the field, and means %s", c.typed, c.stored), fmt.Sprintf(`(field => field.value === %q && field.closest(".field").innerText.includes(%q) &&
+			JSON.stringify(JSON.parse(document.querySelector("[name=step-0-data]").value).to) === %q)(document.querySelector(".grows"))`, c.typed, c.hint, c.stored))
+	}
 	u.fill("to", "007")
 	u.fill("How long", "{{ data.seconds }}s")
 	u.click("a day before")

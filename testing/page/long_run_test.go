@@ -44,6 +44,7 @@ func TestALongRunShowsWhatHasFailed(t *testing.T) {
 
 	u.click("step “greet all”")
 	u.sees("7 more steps", "part 12", "ZeroDivisionError", "14 more steps", "greets name: bad")
+	u.until("the page says how many of the called runs it shows", `/Runs that it called\s+1[01] of 12/.test(document.body.innerText)`)
 	u.until("each step has a bar, and those after the wait lie further right", `(([failed, calls], later) => later && calls &&
 		document.querySelectorAll(".track i").length === 31 && failed.offsetLeft < later.offsetLeft && later.offsetLeft <= calls.offsetLeft
 		)(document.querySelectorAll(".track i.bad"), document.querySelectorAll(".track i")[6])`)

@@ -63,8 +63,16 @@ func TestApproveARunThatWaits(t *testing.T) {
 	}
 	u.click("Run again…")
 	u.sees("Keep the finished steps")
+	u.fill("Data", `{"amount": 7000}`)
+	u.until("other data selects all steps", `document.querySelector("[name=keep_steps]").value === ""`)
+	u.fill("Data", `{ }`)
+	u.until("the same data keeps the steps", `document.querySelector("[name=keep_steps]").value === "on"`)
+	u.fill("Data", `{"amount": 7000}`)
+	u.choose("Its steps", "Keep the finished steps")
+	u.sees("are those for the earlier data")
+	u.screenshot("other data")
 	u.click("Run")
-	u.sees("It repeats an earlier run", "kept from the earlier run", "4 steps, 1 failed")
+	u.sees("It repeats an earlier run", "kept from the earlier run", "(for the earlier run): fine", "4 steps, 1 failed")
 }
 
 // Somebody who writes no Python makes an automation, corrects it where the error stands, runs it and schedules it. A change

@@ -117,6 +117,7 @@ export function Dialog({ title, close, children }: { title: string; close: () =>
     const dialog = element.current!
     dialog.showModal() // at once: the next key is for it
     if (!dialog.querySelector("[autofocus], textarea")) dialog.querySelector<HTMLElement>("button.main")?.focus({ preventScroll: true }) // Enter goes on
+    if (dialog.scrollTop) { dialog.focus(); dialog.scrollTop = 0 } // a phone would scroll back to a field that keeps the focus
     return () => dialog.close() // the focus returns to where it was
   }, [])
   return <dialog ref={element} aria-label={title} onClose={close}>
@@ -224,7 +225,10 @@ export function Form({ send, submit, close, keep = "Cancel", danger, draft, chil
   }
   const question = state.error instanceof Question ? state.error : undefined
   const placed = state.error?.field ? form.current?.elements.namedItem(state.error.field.split(/[.[]/)[0]!) as HTMLElement | null : null
-  useEffect(() => { if (!question) placed?.focus?.() }, [state.error])
+  useEffect(() => {
+    if (!question) placed?.focus?.()
+    if (state.error) form.current?.querySelector(".error")?.scrollIntoView({ block: "nearest" })
+  }, [state.error])
   const onInput = (event: TargetedEvent<HTMLFormElement>) => { // another answer is another question
     if (question?.field && (event.target as HTMLInputElement).name === question.field) setState({})
   }
@@ -262,6 +266,15 @@ export function readData(text: string, field = "data"): Record<string, unknown> 
   }
   if (typeof data !== "object" || data === null || Array.isArray(data)) throw new ApiError("invalid", `data is an object: write it as {"name": "value"}`, field)
   return data as Record<string, unknown>
+}
+
+/** Undefined while somebody is in the middle of the JSON. */
+export function tryRead<T>(read: (text: string) => T, text: string): T | undefined {
+  try {
+    return read(text)
+  } catch {
+    return undefined
+  }
 }
 
 export function json(value: unknown): string {

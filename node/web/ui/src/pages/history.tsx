@@ -88,7 +88,8 @@ function sentence(event: Event): string {
     case "cancel_requested": return `gets no further attempt${reason}`
     case "fired": return d.manual ? "run by hand" : d.missed?.count > 1 ? `run once for ${d.missed.count} times that were missed` : "due, a run began"
     case "skipped": return `${d.count > 1 ? d.count + " runs" : "a run"} skipped: ${skips[d.reason] ?? d.reason}`
-    case "completed": return "completed" + (d.started_date && d.finished_date ? ` in ${span(+new Date(d.finished_date) - +new Date(d.started_date))}` : "")
+    case "completed": // the dates are those of the last attempt, and each wait begins one
+      return "completed" + (d.attempt === 1 && d.started_date && d.finished_date ? ` in ${span(+new Date(d.finished_date) - +new Date(d.started_date))}` : "")
     case "failed": return `failed${error}`
     case "read": return `looked at ${count(d.triggers?.length ?? 0, "existing schedule")}`
     case "opened": return `started, version ${d.version}`

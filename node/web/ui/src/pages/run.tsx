@@ -2,7 +2,7 @@ import { useState } from "preact/hooks"
 import { type ApiError, ask, failure, type Item, type Page, Question, type Run } from "../api"
 import { copy } from "../copy"
 import { now, useAnswer } from "../live"
-import { Action, askFirst, count, Dialog, Empty, Field, type Fields, Form, json, readData, reasonField, RefLink, say, StatusMark, statusOf, useHeading, When } from "../parts"
+import { Action, askFirst, count, Dialog, Empty, Field, type Fields, Form, json, readData, reasonField, RefLink, say, StatusMark, statusOf, tryRead, useHeading, When } from "../parts"
 import { go } from "../route"
 import { age, dayAndTime, relative, span } from "../time"
 import { History, verbsOfSteps } from "./history"
@@ -96,6 +96,9 @@ async function askOnceMore(id: string, refused: ApiError): Promise<Question> {
 /** Runs the same function again, with other data if wanted. */
 export function RunAgain({ id, name, close }: { id: string; name: string; close: () => void }) {
   const answer = useAnswer<Run>("run.get", { id })
+  const [differs, setDiffers] = useState(false), [chosen, setChosen] = useState<string>()
+  const keep = chosen ?? (differs ? "" : "on") // an approval holds only for the data that its sender saw
+  const compare = (text: string) => setDiffers(json(tryRead(readData, text)) !== json(answer.value!.data ?? {}))
   const send = async (fields: Fields, _: Fields, sure: boolean) => {
     const data = readData(fields.data!)
     const next = await ask<Run>("run.retry", { id, data, once: !sure, ...(fields.keep_steps && { keep_steps: true }) }).catch(async error => { throw failure(error).field === "once" ? await askOnceMore(id, failure(error)) : error })
@@ -105,9 +108,11 @@ export function RunAgain({ id, name, close }: { id: string; name: string; close:
   }
   return <Dialog title={`Run ${name} again`} close={close}>
     {answer.value ? <Form send={send} submit="Run" close={close}>{error => <>
-      <Field label="Data" name="data" error={error} hint="This is the data of the earlier run. The newest code runs as the same user, and its effects are real."><textarea name="data" class="mono" rows={8}>{json(answer.value!.data ?? {})}</textarea></Field>
-      {answer.value!.status === "Failed" && answer.value!.steps && <Field label="Its steps" name="keep_steps" error={error}>
-        <select name="keep_steps"><option value="on">Keep the finished steps, and go on where it failed</option><option value="">Do all steps again</option></select>
+      <Field label="Data" name="data" error={error} hint="This is the data of the earlier run. The newest code runs as the same user, and its effects are real."><textarea name="data" class="mono" rows={8} onInput={event => compare(event.currentTarget.value)}>{json(answer.value!.data ?? {})}</textarea></Field>
+      {answer.value!.status === "Failed" && answer.value!.steps && <Field label="Its steps" name="keep_steps" error={error} hint={differs && (keep
+        ? <b class="bad" role="alert">You have changed the data. The kept steps do not run again: their approvals, answers and results are those for the earlier data.</b>
+        : "You have changed the data, so all steps run again, and people are asked again.")}>
+        <select name="keep_steps" value={keep} onInput={event => setChosen(event.currentTarget.value)}><option value="on">Keep the finished steps, and go on where it failed</option><option value="">Do all steps again</option></select>
       </Field>}
     </>}</Form>
       : <Empty answer={answer} what="" />}

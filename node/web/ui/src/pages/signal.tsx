@@ -10,25 +10,34 @@ import type { RunStep, Wait } from "../records"
 /** The result of a step that has taken a signal. */
 interface Signal { name: string; data?: unknown; user: string; time: string }
 
-const signalOf = (step?: RunStep) => step?.signal ? step.result as Signal : undefined
+export const signalOf = (step?: RunStep) => step?.signal ? step.result as Signal : undefined
 const answersShown = 5
 
 /** False for a wait that Python has named after its signals, of which this is one. */
 export const hasName = (run: Run, step: string, signal: string) => !!run.automation || !(step.startsWith("wait for ") && step.includes(signal))
 
+/** The latest waits for a signal that have ended with one, or whose time ran out. */
+export const answersOf = (run: Run) => run.steps?.filter(step => step.kind === "wait_for" && step.status === "Completed").slice(-answersShown) ?? []
+
 /** What is approved: the data of the run, and the latest answers of others. */
 export function Subject({ run }: { run: Run }) {
-  const answered = run.steps?.filter(signalOf).slice(-answersShown) ?? []
-  return <>
-    {Object.keys(run.data ?? {}).length > 0 && <div class="subject"><DataView of={run.data} /></div>}
-    {answered.map(step => {
-      const { name, data, user, time } = signalOf(step)!
-      return <p key={step.name}>
-        {hasName(run, step.name, name) && <span class="soft">{step.name}: </span>}“{name}” by {user}, <When at={time} away={false} seconds={false} />
-        {isObject(data) && typeof data.note === "string" && <>: <i>{data.note}</i></>}
+  return <>{Object.keys(run.data ?? {}).length > 0 && <div class="subject"><DataView of={run.data} /></div>}<Answers run={run} /></>
+}
+
+export function Answers({ run }: { run: Run }) {
+  return <>{answersOf(run).map(step => {
+    const signal = signalOf(step), data = signal?.data
+    const note = isObject(data) && typeof data.note === "string" && data.note
+    const rest = note ? Object.fromEntries(Object.entries(data).filter(([name]) => name !== "note")) : data ?? {}
+    return <>
+      <p>
+        {(!signal || hasName(run, step.name, signal.name)) && <span class="soft">{step.name}: </span>}
+        {signal ? <>“{signal.name}” by {signal.user}, <When at={signal.time} away={false} seconds={false} /></> : "no signal came in time"}
+        {!step.attempt && <b> (for the earlier run)</b>}{note && <>: <i>{note}</i></>}
       </p>
-    })}
-  </>
+      {JSON.stringify(rest) !== "{}" && <div class="subject"><DataView of={rest} /></div>}
+    </>
+  })}</>
 }
 
 const yes = /^(approved?|accept(ed)?|confirm(ed)?|grant(ed)?|yes|ok)$/i
@@ -60,10 +69,10 @@ function askSignal(run: Run, wait: Wait, name: string): void {
     say(`“${name}” is sent`)
   }
   askFirst({
-    title: `Send “${name}” to ${run.name}?`, yes: "Send", danger: no.test(name), act: send,
-    says: <div class="waiting"><p>You answer the step “{wait.step}”, under your name.</p><Subject run={run} /></div>,
+    title: `Send “${name}” to ${run.name}?`, yes: `Send “${name}”`, danger: no.test(name), act: send,
+    says: <div class="waiting"><p>You answer the step “{wait.step}”.</p><Subject run={run} /></div>,
     fields: error => <>
-      <Field label="Note" name="note" error={error} hint="You can leave it empty."><input name="note" autofocus autocomplete="off" /></Field>
+      <Field label="Note" name="note" error={error} hint="The answer is recorded under the page’s user, not your name. Add your name here if it matters."><input name="note" autofocus autocomplete="off" /></Field>
       <More error={error} names={["data"]}>
         <Field label="Data" name="data" error={error} hint={<>JSON that the run gets with the signal. The note is its field <code>note</code>.</>}>
           <input name="data" class="mono" autocomplete="off" spellcheck={false} placeholder={'{"amount": 20}'} />

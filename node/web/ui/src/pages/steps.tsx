@@ -7,6 +7,7 @@ import { count, json, StatusMark } from "../parts"
 import { age, moment, span, utc } from "../time"
 import { useCalled } from "./called"
 import { RunTable } from "./runs"
+import { signalOf } from "./signal"
 import { WaitingFor } from "./waiting"
 import type { RunStep } from "../records"
 
@@ -22,6 +23,7 @@ export function Steps({ run }: { run: Run }) {
   const [first, setFirst] = useState(firstShown), [query, setQuery] = useState("")
   const steps = run.steps ?? [], shownCalls = useCalled(steps.some(calls) ? run.id : undefined)
   const linked = useAnswer<Page<Run>>("run.list", steps.some(step => step.kind === "call") ? { called_by: run.id, limit: callsLinked } : undefined, ["run"]).value?.records
+  const allCalls = useAnswer<{ count: number }>("run.count", steps.some(calls) ? { called_by: run.id } : undefined, ["run"]).value?.count ?? 0
   if (!steps.length) return null
   const words = query.toLowerCase().split(/\s+/), axis = axisOf(run), failed = steps.filter(step => step.error).length
   const found = steps.map((step, n) => ({ step, number: n + 1 })).filter(({ step }) => words.every(word => `${step.name} ${step.status}`.toLowerCase().includes(word)))
@@ -50,7 +52,10 @@ export function Steps({ run }: { run: Run }) {
         : <p class="soft pad">No step fits.</p>}
     </div>
     {!!shownCalls?.length && <>
-      <div class="head later"><h2>Runs that it called</h2><a class="text" href={"/runs?called_by=" + run.id}>All called runs</a></div>
+      <div class="head later">
+        <h2>Runs that it called</h2>{allCalls > shownCalls.length && <span class="soft">{shownCalls.length} of {allCalls.toLocaleString("en")}</span>}
+        <a class="text" href={"/runs?called_by=" + run.id}>All called runs</a>
+      </div>
       <RunTable list={{ value: shownCalls }} />
     </>}
   </>
@@ -101,8 +106,8 @@ function Row({ run, step, number, axis, called }: { run: Run; step: RunStep; num
 function Says({ step }: { step: RunStep }) {
   if (step.error) return <span class="bad">{step.error.type}: {step.error.message}</span>
   if (step.condition) return <span class="soft condition">{step.condition}</span>
-  if (step.signal) return <span class="soft">got “{step.signal}”</span>
-  if (step.kind === "wait_for" && step.status === "Completed") return <span class="soft">no signal came in time</span>
+  if (step.signal) return <span class="soft outcome">got “{step.signal}” from {signalOf(step)?.user}</span>
+  if (step.kind === "wait_for" && step.status === "Completed") return <span class="soft outcome">no signal came in time</span>
   return <span class="soft">{step.result == null ? "" : JSON.stringify(step.result).slice(0, lineMax)}</span>
 }
 

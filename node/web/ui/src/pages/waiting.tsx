@@ -3,7 +3,7 @@ import type { Run } from "../api"
 import { now } from "../live"
 import { Action, askFirst, count, say, When } from "../parts"
 import { moment } from "../time"
-import { endWait, hasName, SignalButtons, Subject } from "./signal"
+import { Answers, answersOf, endWait, hasName, SignalButtons, Subject } from "./signal"
 import type { Wait } from "../records"
 
 export const quoted = (names: string[], joint = " or ") => names.map(name => `“${name}”`).join(joint)
@@ -23,10 +23,10 @@ export function WaitingFor({ wait }: { wait: Wait }) {
   return <span class="soft waits" title={words}>{words}</span>
 }
 
-/** On the page of a run or its item: its wait with the buttons that end it, and the signals that it has not taken. */
+/** On the page of a run or its item: its wait with the buttons that end it, the answers so far, and the signals that it has not taken. */
 export function Waiting({ run }: { run: Run }) {
   const { waiting: wait, signals: kept } = run
-  if (run.finished_date || !wait && !kept?.length) return null
+  if (run.finished_date || !wait && !kept?.length) return answersOf(run).length ? <div class="sheet pad before answers"><Answers run={run} /></div> : null
   const timed = wait?.kind === "sleep" || wait?.kind === "wait_for"
   const named = wait?.signals && hasName(run, wait.step, wait.signals[0]!)
   return <div class="sheet pad before waiting">
@@ -36,7 +36,7 @@ export function Waiting({ run }: { run: Run }) {
         {named ? `Waiting for ${quoted(wait.signals!)} since` : "Since"} <When at={wait.since} />.{" "}
         {wait.until ? <>It goes on {wait.signals && "without a signal "}<When at={wait.until} seconds />.</> : timed && "The wait has no time limit."}
       </p>
-      {wait.signals && <Subject run={run} />}
+      {wait.signals ? <Subject run={run} /> : <Answers run={run} />}
     </>}
     {kept && <p>Signals that are kept for a later wait: {tally(kept)}.</p>}
     {wait && timed && <div class="buttons"><SignalButtons run={run} wait={wait} /><Action act={() => askSkip(run, wait)}>Skip the wait…</Action></div>}
