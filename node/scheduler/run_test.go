@@ -200,8 +200,12 @@ func TestCancelRun(t *testing.T) {
 		defer e.kill()
 		h.createFunction("slow", "code")
 		h.do(h.newItem("0000000000000001", "slow", time.Second))
-		if _, err := h.CancelRun(t.Context(), nil, h.by("admin"), "run_0000000000000001", "too early"); !api.Is(err, api.NotFound) {
-			t.Errorf("a cancel before the first claim got the error %v, want not_found", err)
+		h.do(h.newItem("0000000000000002", "slow", time.Second))
+		if _, err := h.CancelRun(t.Context(), nil, h.by("admin"), "run_0000000000000002", "early"); err != nil || h.status("0000000000000002") != projection.Canceled {
+			t.Errorf("a cancel before the first claim got the error %v and left the item %v, want Canceled", err, h.status("0000000000000002"))
+		}
+		if _, err := h.CancelRun(t.Context(), nil, h.by("admin"), "run_0000000000000003", "unknown"); !api.Is(err, api.NotFound) {
+			t.Errorf("a cancel of an unknown run got the error %v, want not_found", err)
 		}
 		time.Sleep(2 * time.Second)
 		if _, err := h.CancelRun(t.Context(), nil, h.by("admin"), "run_0000000000000001", "enough"); err != nil {
