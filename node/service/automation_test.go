@@ -121,7 +121,7 @@ func TestAnAutomationRunsItsSteps(t *testing.T) {
 			{"name":"b","when":"steps.a.error.type == 'InvalidStep'","function":"hello","data":{"x":"{{ data.absent }}"}},{"name":"c","wait":{"for":"1s"}}`, `{"n":1}`).oneLine() +
 			`run.get {"id":"$r"} => {"status":"Failed","attempt":1,"steps":[{"error":{"message":"each: …"}},{"error":{"message":"data: …"}}]}`,
 		"so does a condition with a missing field": run(`{"name":"a","function":"hello","when":"data.absent == 1"}`, `{}`) +
-			`run.get {"id":"$r"} => {"status":"Failed","steps":[{"error":{"message":"when: there is no data.absent"}}]}`,
+			`run.get {"id":"$r"} => {"status":"Failed","steps":[{"error":{"message":"when: there is no data.absent: if it may be missing, …"}}]}`,
 		"conditions take a skipped wait for one whose time is over": run(`{"name":"a","wait":{"for":"1h"}},{"name":"b","when":"steps.a.status == 'Completed'","wait":{"for":"1h"}}`, `{}`) +
 			`run.skip {"id":"$r"}
 			wait 1s

@@ -13,6 +13,7 @@ type Condition struct {
 	part        program // if it has no left and right
 	left, right *Condition
 	or          bool
+	example     string // of a comparison, for errors
 }
 
 // NewCondition compiles the condition of a rule.
@@ -32,7 +33,9 @@ func (l Language) Condition(text string) (*Condition, error) {
 }
 
 func (l Language) conditionOf(node ast.Node) (c *Condition, err error) {
-	c = new(Condition)
+	if c = (&Condition{example: "event.count > 0"}); l.ofSteps() {
+		c.example = "data.count > 0 or data.vip == 'yes'"
+	}
 	b, _ := node.(*ast.BinaryNode)
 	if c.or = b != nil && (b.Operator == "||" || b.Operator == "or"); b == nil || !c.or && b.Operator != "&&" && b.Operator != "and" {
 		c.part, err = l.compileNode(node)
@@ -55,7 +58,7 @@ func (c *Condition) holds(s *Scope) (bool, error) {
 		value, err := c.part.run(s)
 		holds, ok := value.(bool)
 		if err == nil && !ok && value != nil {
-			err = errors.New("it is neither true nor false: compare the value, such as event.count > 0")
+			err = errors.New("it is neither true nor false: compare the value, such as " + c.example)
 		}
 		return holds, err
 	}

@@ -44,6 +44,8 @@ func (l Language) explain(err error) error {
 		err = fmt.Errorf("%w: write nil, true or false", err)
 	case at.Message == `unexpected token Operator("=")`:
 		err = errors.New("a single = does not compare: write ==, or one of !=, <= and >=")
+	case strings.Contains(at.Message, "strconv.ParseInt") && strings.HasSuffix(at.Message, "out of range"):
+		err = errors.New("a number has too many digits: put it in quotes, and the other side in string()")
 	case unknown && l.ofSteps():
 		err = fmt.Errorf("%w: begin with one of %s, and put texts in quotes", err, strings.Join(l.Variables, ", "))
 	case unknown:

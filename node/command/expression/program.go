@@ -3,6 +3,7 @@ package expression
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/expr-lang/expr"
@@ -47,8 +48,10 @@ func (e *MissingError) Error() string {
 	if strings.HasPrefix(e.Path, "event") {
 		return "the message has no " + e.Path
 	}
-	return "there is no " + e.Path
+	return fmt.Sprintf("there is no %s: if it may be missing, write (%s ?? '')", e.Path, lastField.ReplaceAllString(e.Path, "?$0"))
 }
+
+var lastField = regexp.MustCompile(`\.\w+$`)
 
 // The calls that rewriter adds. People cannot write these names.
 const (

@@ -11,6 +11,7 @@ import (
 	"github.com/expr-lang/expr/ast"
 	"github.com/expr-lang/expr/builtin"
 	"github.com/expr-lang/expr/file"
+	"github.com/expr-lang/expr/parser/utils"
 )
 
 // rewriter makes an expression pay for its values, makes missing fields errors, and calls the corrected functions and
@@ -214,6 +215,9 @@ func namesOf(n ast.Node) []string {
 func step(property ast.Node) string {
 	switch p := property.(type) {
 	case *ast.StringNode:
+		if !utils.IsValidIdentifier(p.Value) { // errors advise to write the path
+			return "['" + p.Value + "']"
+		}
 		return "." + p.Value
 	case *ast.IntegerNode:
 		return "[" + p.String() + "]"
