@@ -44,7 +44,7 @@ type user struct {
 func visit(t *testing.T, p *cluster.Process, path string) *user {
 	t.Helper()
 	program := ""
-	for _, name := range []string{"chromium", "chromium-browser", "google-chrome"} {
+	for _, name := range []string{"chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"} { // the first starts three times as fast
 		if found, err := exec.LookPath(name); err == nil {
 			program = found
 			break
