@@ -44,7 +44,8 @@ type user struct {
 func visit(t *testing.T, p *cluster.Process, path string) *user {
 	t.Helper()
 	program := ""
-	for _, name := range []string{"chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"} { // the first starts three times as fast
+	// The headless shell starts three times as fast. Started by Debian's script in PATH, it would outlive the test.
+	for _, name := range []string{"/usr/lib/chromium/chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"} {
 		if found, err := exec.LookPath(name); err == nil {
 			program = found
 			break
@@ -57,7 +58,8 @@ func visit(t *testing.T, p *cluster.Process, path string) *user {
 		chromedp.ExecPath(program), chromedp.NoSandbox, chromedp.WindowSize(1280, 900), chromedp.WSURLReadTimeout(browserTimeout),
 		chromedp.Flag("allow-pre-commit-input", true), // else Chromium drops clicks and keys until it has drawn the page
 	)...)
-	ctx, cancel := chromedp.NewContext(allocator, chromedp.WithBrowserOption(chromedp.WithDialTimeout(browserTimeout)))
+	ctx, cancel := chromedp.NewContext(allocator, chromedp.WithErrorf(func(string, ...any) {}), // they name events that chromedp does not know
+		chromedp.WithBrowserOption(chromedp.WithDialTimeout(browserTimeout)))
 	t.Cleanup(cancel)
 	u := &user{t, ctx}
 	chromedp.ListenTarget(ctx, func(event any) {
