@@ -77,7 +77,7 @@ race-packages:
 
 programs:
 	$(LONG) -parallel 7 -skip $(RACED) ./testing/cluster
-	$(LONG) -parallel 3 ./testing/page ./testing/chaos
+	$(LONG) -parallel 4 ./testing/page ./testing/chaos
 
 race-programs:
 	$(LONG) -race -parallel 4 -run $(RACED) ./testing/cluster

@@ -62,7 +62,8 @@ func (b *Rulebook) describe(state *projection.State, e *eventlog.Event) jsontext
 		}
 		if e.Entity == eventlog.EntityFunction {
 			d.Function, d.Link = &eventlog.Ref{ID: e.Subject, Name: d.Name}, "/functions/"+e.Subject
-		} else if e.Entity == eventlog.EntityRule {
+		}
+		if e.Entity == eventlog.EntityRule {
 			d.Link = "/rules/" + e.Subject
 		}
 	}
