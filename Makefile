@@ -57,6 +57,8 @@ RACED := '^Test(Kill9|StepsKill9OfTheLeader|MessagesKill9OfTheLeader|TriggersKil
 SIMULATED := ./node/scheduler ./testing/sim
 # SEQUENTIAL compute in one goroutine, or test Python code. They have no long tests, so make test runs all of them.
 SEQUENTIAL := ./eventlog/check/... ./node/command/... ./projection ./node/template ./exec/workflows ./testing/arch ./testing/compat ./testing/property ./testing/reference
+# BULKY are short tests of node/service with thousands of records, or a day of fake time. make test runs them.
+BULKY := '^Test(CreateManyAnswersAlthoughItsRecordsAreTooLong|AListHasEachItemOnceWhileItemsChange|UnmatchedSubjectsAreCounted|EndedItemsAreFoundByNameAtAnySize|APageOfEndedItemsNeedsFewReads)$$'
 
 RACE_TIMES ?= 1
 # make lint runs go vet. A program with the race detector sleeps for a second before it exits, and tests wait for each exit.
@@ -72,7 +74,7 @@ race: ## run the tests with the race detector, RACE_TIMES (1) times
 	$(LONG) -race -p 1 -parallel 4 $(PROGRAMS)
 
 race-packages:
-	$(RACE) $(call all-but,$(PROGRAMS) $(SIMULATED) $(SEQUENTIAL))
+	$(RACE) -skip $(BULKY) $(call all-but,$(PROGRAMS) $(SIMULATED) $(SEQUENTIAL))
 	$(RACE) -short $(SIMULATED)
 
 programs:

@@ -1,4 +1,4 @@
-// What Belfry found when code or an automation was saved, such as a missing module. It says so only then, so this tab keeps it.
+// The note that Belfry gave when code or an automation was saved, such as a missing module. It comes only then, so this tab keeps it.
 import type { Func } from "../api"
 
 type Saved = Pick<Func, "id" | "version" | "note">
