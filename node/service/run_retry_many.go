@@ -187,7 +187,8 @@ func idsOf(st *projection.State, entities ...eventlog.Entity) map[string]bool {
 	return ids
 }
 
-// commands reads the first runs of a chunk from the log, and makes the commands that repeat them.
+// commands reads the first runs of a chunk from the log, and makes the commands that repeat them. It stops reading in time to
+// store them: otherwise each repetition of the request would read the same runs, and run out of time again.
 func (m *retryMany) commands(ctx context.Context, chunk []selected) ([]command.Command, error) {
 	jobs := make([]projection.Job, min(len(chunk), retryChunk))
 	versions := make([]int, len(jobs))
@@ -219,7 +220,7 @@ func (m *retryMany) commands(ctx context.Context, chunk []selected) ([]command.C
 		if commands = append(commands, c); c.DoneIn != 0 && c.DoneIn == versions[n] { // the command refuses it
 			m.found.Done++
 		}
-		if size += job.Size() + job.Progress().Bytes; size > retryBytes {
+		if size += job.Size() + job.Progress().Bytes; size > retryBytes || time.Now().After(lastStart(ctx)) {
 			break
 		}
 	}

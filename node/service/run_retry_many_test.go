@@ -14,6 +14,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/testing/memlog"
 )
 
 // retryMany sends a request of a user, and compares the numbers of the answer. It returns the batch.
@@ -283,6 +284,35 @@ func TestRetryManyLeavesOutWhatNeedsNoAttention(t *testing.T) {
 		c.retryMany(api.Admin, "b", "", `{"function":"hello","dry_run":true}`, `{"matched":1,"retried":0,"repeated":0,"deleted":0,"settled":3}`)
 		c.retryMany(api.Admin, "b", "", `{"function":"hello"}`, `{"matched":1,"retried":1,"repeated":0,"deleted":0,"settled":3}`)
 		c.retryMany(api.Admin, "b", "", `{"function":"hello","status":"Failed"}`, `{"matched":3,"retried":3,"repeated":1,"deleted":0}`)
+		c.checkLog()
+	})
+}
+
+// The log is so slow that one request cannot read all failed runs. Each request repeats those that it has read, so the
+// repeated request comes to an end.
+func TestRetryManyGoesOnWithASlowLog(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const failures = 60
+		c := newTestCluster(t)
+		defer c.stop()
+		c.start("a", memlog.Faults{BeforeRead: func() error { time.Sleep(deadline / failures); return nil }})
+		c.heartbeat()
+		c.createFunction()
+		time.Sleep(time.Hour)
+		c.calledRuns(api.Admin, failures, command.EndedFailed)
+
+		requests := 0
+		for before := 0; before < failures; requests++ {
+			answer, refusal := c.ask("a", "run.retry_many", "once", `{"function":"hello"}`)
+			var done api.RetriedMany
+			if refusal != nil || json.Unmarshal(answer, &done) != nil || done.Matched != failures || done.Retried <= before {
+				t.Fatalf("after %d repeated runs: got %s, %v, want more of %d", before, answer, refusal, failures)
+			}
+			before = done.Retried
+		}
+		if requests < 2 {
+			t.Error("one request repeated all runs, so the log is not slow enough for this test")
+		}
 		c.checkLog()
 	})
 }
