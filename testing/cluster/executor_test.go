@@ -209,7 +209,7 @@ func TestRunOfAKilledExecutorIsRepeated(t *testing.T) {
 	g := newGate(t)
 	g.createItem(c, 1, "")
 	g.waitBegun(1, 1)
-	run, err := c.GetRun(t.Context(), "run_"+strings.TrimPrefix(itemID(1), "sci_"))
+	run, err := c.GetRun(wait.Context(t), "run_"+strings.TrimPrefix(itemID(1), "sci_"))
 	if err != nil {
 		t.Fatal(err)
 	}

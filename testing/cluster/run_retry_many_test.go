@@ -1,6 +1,7 @@
 package cluster_test
 
 import (
+	"context"
 	"fmt"
 	"testing"
 
@@ -26,18 +27,20 @@ func TestRetryManySurvivesAKill(t *testing.T) {
 	failedRuns(t, c, failures)
 
 	again := api.RetryMany{RunList: api.RunList{Status: api.Failed}}
-	ctx := client.WithRequestID(t.Context(), "again")
+	// The context has a deadline, so the client repeats a request that a busy node refuses.
+	ctx := client.WithRequestID(wait.Context(t), "again")
+	untilKill, killed := context.WithCancel(ctx)
+	defer killed()
 	sent := make(chan error, 1)
 	go func() {
-		_, err := p.Client(api.Admin).RetryRuns(ctx, again)
+		_, err := c.RetryRuns(untilKill, again)
 		sent <- err
 	}()
-	wait.Until(t, "some runs are repeated", func() bool {
-		return must[api.Counted](t)(c.CountRuns(t.Context(), api.RunList{})).Count > failures
-	})
+	wait.Until(t, "some runs are repeated", func() bool { return countRuns(t, c, api.RunList{}) > failures })
 	p.Kill()
-	p.Start()
+	killed()
 	t.Logf("the request during the kill ended with the error %v", <-sent)
+	p.Start()
 
 	var done api.RetriedMany
 	wait.Until(t, "all runs are repeated", func() bool {
@@ -45,7 +48,7 @@ func TestRetryManySurvivesAKill(t *testing.T) {
 		done, err = c.RetryRuns(ctx, again)
 		return err == nil && done.Retried == done.Matched
 	})
-	made := must[api.Counted](t)(c.CountRuns(t.Context(), api.RunList{Batch: done.Batch})).Count
+	made := countRuns(t, c, api.RunList{Batch: done.Batch})
 	if done.Matched != failures || made != failures {
 		t.Errorf("the answer is %+v, and there are %d new runs, want %d", done, made, failures)
 	}
@@ -56,7 +59,7 @@ func TestRetryManySurvivesAKill(t *testing.T) {
 func failedRuns(t *testing.T, c *client.Client, n int) {
 	t.Helper()
 	name := "sequence"
-	must[api.Automation](t)(c.Automations().Create(t.Context(), api.AutomationInput{Name: &name, Steps: []api.StepInput{{Name: &name, Wait: &api.WaitInput{Until: "{{ data.due }}"}}}}))
+	must[api.Automation](t)(c.Automations().Create(wait.Context(t), api.AutomationInput{Name: &name, Steps: []api.StepInput{{Name: &name, Wait: &api.WaitInput{Until: "{{ data.due }}"}}}}))
 	for from := 0; from < n; from += api.ManyMax {
 		var in api.ItemsInput
 		for n := range min(api.ManyMax, n-from) {
@@ -66,9 +69,12 @@ func failedRuns(t *testing.T, c *client.Client, n int) {
 			}
 			in.Items = append(in.Items, jsontext.Value(item))
 		}
-		must[api.ItemResults](t)(c.CreateItems(t.Context(), in))
+		must[api.ItemResults](t)(c.CreateItems(wait.Context(t), in))
 	}
-	wait.Until(t, "all runs have failed", func() bool {
-		return must[api.Counted](t)(c.CountRuns(t.Context(), api.RunList{Status: api.Failed})).Count == n
-	})
+	wait.Until(t, "all runs have failed", func() bool { return countRuns(t, c, api.RunList{Status: api.Failed}) == n })
+}
+
+func countRuns(t *testing.T, c *client.Client, filter api.RunList) int {
+	t.Helper()
+	return must[api.Counted](t)(c.CountRuns(wait.Context(t), filter)).Count
 }

@@ -79,7 +79,7 @@ func TestTriggersKill9(t *testing.T) {
 	takes := []float64{1.3, 0.3, 0, 0, 0} // seconds: some runs overlap with the next occurrence, some run when the node is killed
 	var ids []string
 	for k := range n {
-		x, err := c.Triggers().Create(t.Context(), everySecond(fmt.Sprint("each second ", k), journal, takes[k%len(takes)]))
+		x, err := c.Triggers().Create(wait.Context(t), everySecond(fmt.Sprint("each second ", k), journal, takes[k%len(takes)]))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -114,7 +114,7 @@ func TestTriggersKill9(t *testing.T) {
 		})
 	}
 	for _, id := range ids {
-		if _, err := c.PauseTrigger(t.Context(), api.Pause{ID: id, Reason: "the end"}); err != nil {
+		if _, err := c.PauseTrigger(wait.Context(t), api.Pause{ID: id, Reason: "the end"}); err != nil {
 			t.Fatal(err)
 		}
 	}
