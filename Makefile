@@ -2,12 +2,12 @@
 
 GO ?= go
 
-# The linter is pinned: a new version finds new things, in a change of its own.
-GOLANGCI_LINT_VERSION := v2.15.0
-GOLANGCI_LINT := bin/golangci-lint-$(GOLANGCI_LINT_VERSION)
+# The linter is pinned: a new version finds new things, in a change of its own. Choose one that conda-forge has.
+GOLANGCI_LINT_VERSION := 2.12.2
+GOLANGCI_LINT := bin/golangci-lint-$(GOLANGCI_LINT_VERSION)/bin/golangci-lint
 
 .DEFAULT_GOAL := help
-.PHONY: help build run cluster test check modules compat race race-packages programs race-programs release sim-short chaos-short lint ui ui-built bench kill9 messages steps campaign triggers sim requests chaos faults grow upgrade pythons
+.PHONY: help build run cluster test check modules compat race race-packages race-simulated programs race-programs release sim-short chaos-short lint ui ui-built bench kill9 messages steps campaign triggers sim requests chaos faults grow upgrade pythons
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / {printf "  make %-8s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -31,14 +31,14 @@ cluster: build ## build, and run three nodes with their data in ./data/n1 to n3;
 	while sleep 3; do ./bin/belfry --nats $(CLUSTER_NATS) cluster status | sed '/^stream/,$$d'; done
 
 # The tests draw the same random cases each time. With RAPID_SEED=0 they draw new ones, as go test does.
-test race race-packages programs race-programs sim-short: export RAPID_SEED ?= 1
+test race race-packages race-simulated programs race-programs sim-short: export RAPID_SEED ?= 1
 test: ## run the tests in a few minutes; long ones are left out
 	$(GO) test -short -vet=off -p 4 ./...
 
 # What CI runs. Go remembers that the tests of make test have passed. Tests of real processes often wait, so the checks
-# of BESIDE use the processors meanwhile.
-CHECKS := modules test race-packages programs race-programs chaos-short
-BESIDE := lint sim-short
+# of BESIDE use the processors meanwhile. race-simulated also compiles most of what the later checks with the race detector need.
+CHECKS := modules test programs race-packages race-programs chaos-short
+BESIDE := race-simulated lint sim-short
 check: ui-built ## run everything that CI runs
 	@MAKE="$(MAKE)" .ci/check "$(CHECKS)" "$(BESIDE)"
 
@@ -75,6 +75,8 @@ race: ## run the tests with the race detector, RACE_TIMES (1) times
 
 race-packages:
 	$(RACE) -skip $(BULKY) $(call all-but,$(PROGRAMS) $(SIMULATED) $(SEQUENTIAL))
+
+race-simulated:
 	$(RACE) -short $(SIMULATED)
 
 programs:
@@ -171,6 +173,7 @@ UPGRADE_MESSAGES ?= 4200
 upgrade: ## upgrade three nodes under load from each commit of UPGRADE_FROM (all releases)
 	UPGRADE_FROM="$(UPGRADE_FROM)" UPGRADE_MESSAGES=$(UPGRADE_MESSAGES) $(GO) test -count=1 -run TestUpgrades -v -timeout 30m ./testing/cluster
 
+# Building the linter takes four minutes of processor time, so it is fetched if micromamba is there.
 $(GOLANGCI_LINT):
-	GOBIN="$(CURDIR)/bin" $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$(GOLANGCI_LINT_VERSION)
-	mv bin/golangci-lint $@
+	command -v micromamba >/dev/null && micromamba create -qy -p "$(abspath $(@D)/..)" --override-channels -c conda-forge golangci-lint=$(GOLANGCI_LINT_VERSION) || \
+		GOBIN="$(abspath $(@D))" $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v$(GOLANGCI_LINT_VERSION)
