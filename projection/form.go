@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"reflect"
+	"sync"
 
 	"github.com/belfryhq/belfry/eventlog"
 )
@@ -14,9 +15,12 @@ import (
 const snapshotVersion = 9
 
 // Form identifies the format of this release's snapshots: a hash of their fields and of
-// snapshotVersion. Do not compare or load snapshots of another form; fold the log instead. It
-// takes some 50 µs.
-func Form() string {
+// snapshotVersion. Do not compare or load snapshots of another form; fold the log instead.
+func Form() string { return form() }
+
+var form = sync.OnceValue(hashForm)
+
+func hashForm() string {
 	h := sha256.New()
 	_, _ = fmt.Fprintln(h, snapshotVersion) // a hash never refuses
 	describe(h, reflect.TypeFor[snapshot](), map[reflect.Type]bool{})

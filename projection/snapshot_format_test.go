@@ -31,7 +31,7 @@ func TestFormHasEachField(t *testing.T) {
 	if form(reflect.TypeFor[map[string][]*kept]()) != old {
 		t.Errorf("a field outside of snapshots changes the form (%v)", kept{index: 1})
 	}
-	if first, second := Form(), Form(); first != second {
+	if first, second := Form(), hashForm(); first != second {
 		t.Errorf("Form returned %q, then %q", first, second)
 	}
 }
