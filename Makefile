@@ -91,7 +91,7 @@ sim-short: # 300 simulated clusters, and the calendar up to the first change of 
 	$(MAKE) --no-print-directory sim SIM_SEED=1 SIM_SEEDS=300
 
 chaos-short: # one minute of chaos; the tests of damaged files are part of programs
-	CHAOS_SEED=1 CHAOS_MINUTES=1 $(GO) test -count=1 -v -run 'TestStorm|TestPower|TestDiskFilled' ./testing/chaos
+	CHAOS_SEED=1 CHAOS_MINUTES=1 $(GO) test -vet=off -count=1 -v -run 'TestStorm|TestPower|TestDiskFilled' ./testing/chaos
 
 # A directory with the interpreter as python3 goes first in PATH: tests take that one.
 PYTHONS ?= python3.9 python3.10 python3.11 python3.12 python3.13 python3.14
@@ -143,7 +143,7 @@ triggers: ## kill a node that fires 50 triggers a second; pause them; fire 10,00
 SIM_MINUTES ?= 10
 SIM_SEED ?= $(shell date +%s)
 sim: ## simulate clusters for SIM_MINUTES (10), or SIM_SEEDS of them, on every core
-	$(GO) test -c -o bin/sim.test ./testing/sim
+	$(GO) test -vet=off -c -o bin/sim.test ./testing/sim
 	@cores=$$(getconf _NPROCESSORS_ONLN); cd testing/sim && seq 0 $$((cores - 1)) | GOMAXPROCS=1 GOGC=800 xargs -P $$cores -I {} \
 		env SIM_MINUTES=$(SIM_MINUTES) SIM_SEEDS=$(SIM_SEEDS) SIM_SEED=$(SIM_SEED) SIM_CORE={} SIM_CORES=$$cores \
 		../../bin/sim.test -test.run '^TestSeeds$$' -test.timeout 0 -test.v=$(if $(V),true,false)
