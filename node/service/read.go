@@ -19,13 +19,15 @@ import (
 type reader struct {
 	scheduler *scheduler.Scheduler
 	log       eventlog.Log
-	steps     *eventlog.Cached // for the steps of runs: each signal answers with all of them
+	// cached is for requests that read the same commits as earlier ones. Each signal answers with all steps of its run, and a
+	// repeated run.retry_many goes on in the commits where it stopped.
+	cached *eventlog.Cached
 	// looks says that withNames does not wait for the log. A request that shows many records calls catchUp once, after them.
 	looks bool
 }
 
 func newReader(cfg Config) *reader {
-	return &reader{scheduler: cfg.Scheduler, log: cfg.Log, steps: eventlog.NewCached(cfg.Log)}
+	return &reader{scheduler: cfg.Scheduler, log: cfg.Log, cached: eventlog.NewCached(cfg.Log)}
 }
 
 // read calls Scheduler.Read. It fails if the caller may not do what they ask.

@@ -28,7 +28,6 @@ type retryMany struct {
 	r     *request
 	in    api.RetryMany
 	exact bool            // all runs of the status that the request names
-	log   eventlog.Log    // remembers the commits that the runs share; only one goroutine uses it at a time
 	found api.RetriedMany // Repeated and Deleted are of the last look
 }
 
@@ -40,7 +39,7 @@ func (h *runs) retryMany(ctx context.Context, r *request, in api.RetryMany) (any
 	if !exact {
 		in.Status = api.Failed
 	}
-	m := &retryMany{runs: h, r: r, in: in, exact: exact, log: eventlog.NewCached(h.log)}
+	m := &retryMany{runs: h, r: r, in: in, exact: exact}
 	b := bulk{scheduler: h.scheduler, changer: h.changer, r: r, of: m, dryRun: in.DryRun, until: in.Seq}
 	matched, changed, err := b.carryOut(ctx)
 	if err != nil {
@@ -204,7 +203,7 @@ func (m *retryMany) commands(ctx context.Context, chunk []selected) ([]command.C
 	var commands []command.Command
 	size := 0
 	for n := range jobs {
-		job, err := readEnded(ctx, m.log, jobs[n], open)
+		job, err := readEnded(ctx, m.runs.reader.cached, jobs[n], open)
 		if err != nil {
 			return nil, err
 		}
@@ -212,7 +211,7 @@ func (m *retryMany) commands(ctx context.Context, chunk []selected) ([]command.C
 		by.CauseIndex = indexOf(job.ID)
 		c, err := command.NewRetry(by, api.Call{Once: true}, &job, m.runs.changer.newRunID(job.ID))
 		if err == nil && m.in.KeepSteps {
-			err = keepSteps(ctx, m.log, &c, &job, open)
+			err = keepSteps(ctx, m.runs.reader.cached, &c, &job, open)
 		}
 		if err != nil {
 			return nil, err

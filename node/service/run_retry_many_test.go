@@ -1,6 +1,7 @@
 package service
 
 import (
+	"context"
 	"fmt"
 	"regexp"
 	"strings"
@@ -11,10 +12,10 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/nats-io/nats.go"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
-	"github.com/belfryhq/belfry/testing/memlog"
 )
 
 // retryMany sends a request of a user, and compares the numbers of the answer. It returns the batch.
@@ -288,31 +289,54 @@ func TestRetryManyLeavesOutWhatNeedsNoAttention(t *testing.T) {
 	})
 }
 
-// The log is so slow that one request cannot read all failed runs. Each request repeats those that it has read, so the
-// repeated request comes to an end.
-func TestRetryManyGoesOnWithASlowLog(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		const failures = 60
-		c := newTestCluster(t)
-		defer c.stop()
-		c.start("a", memlog.Faults{BeforeRead: func() error { time.Sleep(deadline / failures); return nil }})
-		c.heartbeat()
-		c.createFunction()
-		time.Sleep(time.Hour)
-		c.calledRuns(api.Admin, failures, command.EndedFailed)
+// slowLog takes its time to read a commit.
+type slowLog struct {
+	eventlog.Log
+	takes time.Duration
+}
 
-		requests := 0
-		for before := 0; before < failures; requests++ {
-			answer, refusal := c.ask("a", "run.retry_many", "once", `{"function":"hello"}`)
-			var done api.RetriedMany
-			if refusal != nil || json.Unmarshal(answer, &done) != nil || done.Matched != failures || done.Retried <= before {
-				t.Fatalf("after %d repeated runs: got %s, %v, want more of %d", before, answer, refusal, failures)
-			}
-			before = done.Retried
-		}
-		if requests < 2 {
-			t.Error("one request repeated all runs, so the log is not slow enough for this test")
-		}
-		c.checkLog()
-	})
+func (l *slowLog) Get(ctx context.Context, seq uint64) (eventlog.Message, error) {
+	time.Sleep(l.takes)
+	return l.Log.Get(ctx, seq)
+}
+
+// The log is so slow that one request cannot read all failed runs. Its repetitions go on where it stopped.
+func TestRetryManyGoesOnWithASlowLog(t *testing.T) {
+	for name, tt := range map[string]struct {
+		failures int
+		read     time.Duration
+		refusals int // at most
+	}{
+		"a request repeats the runs that it has read": {failures: 60, read: deadline / 60},
+		"a request uses what the one before has read": {failures: 1, read: deadline * 3 / 5, refusals: 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c := newTestCluster(t)
+				defer c.stop()
+				log := &slowLog{Log: c.log}
+				c.startOn("a", log)
+				c.heartbeat()
+				c.createFunction()
+				time.Sleep(time.Hour)
+				c.calledRuns(api.Admin, tt.failures, command.EndedFailed)
+				log.takes = tt.read
+
+				requests, refusals := 0, 0
+				for done := (api.RetriedMany{}); done.Retried < tt.failures; requests++ {
+					before := done.Retried
+					answer, refusal := c.ask("a", "run.retry_many", "once", `{"function":"hello"}`)
+					if api.Is(refusal, api.Unavailable) && refusals < tt.refusals {
+						refusals++
+					} else if refusal != nil || json.Unmarshal(answer, &done) != nil || done.Matched != tt.failures || done.Retried <= before {
+						t.Fatalf("after %d repeated runs: got %s, %v, want more of %d", before, answer, refusal, tt.failures)
+					}
+				}
+				if requests < 2 {
+					t.Error("one request repeated all runs, so the log is not slow enough for this test")
+				}
+				c.checkLog()
+			})
+		})
+	}
 }

@@ -51,7 +51,7 @@ func (rd *reader) addSteps(ctx context.Context, run *api.Run, job *projection.Jo
 	if job.Live.Lasting == nil {
 		return nil
 	}
-	life, _, err := historyOfJob(ctx, rd.steps, job, open)
+	life, _, err := historyOfJob(ctx, rd.cached, job, open)
 	run.Steps = record.Steps(life)
 	return err
 }

@@ -28,8 +28,8 @@ func TestRetryManySurvivesAKill(t *testing.T) {
 
 	again := api.RetryMany{RunList: api.RunList{Status: api.Failed}}
 	// The context has a deadline, so the client repeats a request that a busy node refuses.
-	ctx := client.WithRequestID(wait.Context(t), "again")
-	untilKill, killed := context.WithCancel(ctx)
+	sameID := func() context.Context { return client.WithRequestID(wait.Context(t), "again") }
+	untilKill, killed := context.WithCancel(sameID())
 	defer killed()
 	sent := make(chan error, 1)
 	go func() {
@@ -45,7 +45,7 @@ func TestRetryManySurvivesAKill(t *testing.T) {
 	var done api.RetriedMany
 	wait.Until(t, "all runs are repeated", func() bool {
 		var err error
-		done, err = c.RetryRuns(ctx, again)
+		done, err = c.RetryRuns(sameID(), again)
 		return err == nil && done.Retried == done.Matched
 	})
 	made := countRuns(t, c, api.RunList{Batch: done.Batch})
