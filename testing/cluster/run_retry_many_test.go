@@ -60,9 +60,10 @@ func failedRuns(t *testing.T, c *client.Client, n int) {
 	t.Helper()
 	name := "sequence"
 	must[api.Automation](t)(c.Automations().Create(wait.Context(t), api.AutomationInput{Name: &name, Steps: []api.StepInput{{Name: &name, Wait: &api.WaitInput{Until: "{{ data.due }}"}}}}))
-	for from := 0; from < n; from += api.ManyMax {
+	const batch = 100 // with the race detector, a busy machine cannot answer for a thousand in time
+	for from := 0; from < n; from += batch {
 		var in api.ItemsInput
-		for n := range min(api.ManyMax, n-from) {
+		for n := range min(batch, n-from) {
 			item, err := json.Marshal(map[string]any{"name": fmt.Sprint(from + n), "run_date_time": "2020-01-01T00:00:00Z", "automation": name})
 			if err != nil {
 				t.Fatal(err)
