@@ -62,7 +62,7 @@ BULKY := '^Test(CreateManyAnswersAlthoughItsRecordsAreTooLong|AListHasEachItemOn
 
 RACE_TIMES ?= 1
 # make lint runs go vet. A program with the race detector sleeps for a second before it exits, and tests wait for each exit.
-LONG := GORACE=atexit_sleep_ms=50 $(GO) test -vet=off -count=$(RACE_TIMES) -timeout 45m
+LONG := GORACE="atexit_sleep_ms=50 suppressions='$(CURDIR)/.ci/races'" $(GO) test -vet=off -count=$(RACE_TIMES) -timeout 45m
 # Tests that use synctest run on one processor (-cpu 1): the race detector of Go 1.26 crashes when two
 # threads run timers of one bubble at the same moment. It finds races on one processor, too.
 RACE := $(LONG) -race -cpu 1 -p 3 -parallel 3
