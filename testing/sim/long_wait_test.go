@@ -13,6 +13,8 @@ import (
 func TestAWaitOfThirtyDays(t *testing.T) {
 	setting.Long(t)
 	simulate(t, day, func(w *simulatedNode) {
+		// Belfry counts whole milliseconds. The start of a node ends between two of them by chance; this run always begins there.
+		w.until(time.Now().Truncate(time.Millisecond).Add(1900 * time.Microsecond))
 		w.function()
 		f, from := &api.RefInput{IDOrName: "f"}, time.Now()
 		steps := []api.StepInput{{Name: new("hello"), Function: f}, {Name: new("month"), Wait: &api.WaitInput{For: "30d"}}, {Name: new("reminder"), Function: f}}
@@ -31,7 +33,7 @@ func TestAWaitOfThirtyDays(t *testing.T) {
 		if r.Status != "Completed" || r.Steps() != len(steps) || len(lines) != 2 {
 			w.t.Fatalf("the run is %s with %d steps and %d calls, want Completed with %d and 2", r.Status, r.Steps(), len(lines), len(steps))
 		}
-		if waited := lines[1].Start.Sub(lines[0].End); waited < 30*day || waited > 30*day+2*time.Second {
+		if waited := lines[1].Start.Sub(lines[0].End.Truncate(time.Millisecond)); waited < 30*day || waited > 30*day+2*time.Second {
 			w.t.Errorf("the reminder came %s after the greeting, want 30 days", waited)
 		}
 	})
