@@ -103,6 +103,8 @@ pythons: ## run the tests of the Python runtime with each installed version of P
 		PATH="$$dir:$$PATH" $(GO) test -count=1 -run 'TestMisbehavingCode|TestWhatEachSandboxClosed' ./testing/cluster; failed=$$?; rm -r "$$dir"; [ $$failed -eq 0 ] || exit 1; \
 	done
 
+# The linter's cache names files by their paths. In a cache that checkouts share, it would look for nolint in the files of another.
+lint: export GOLANGCI_LINT_CACHE := $(CURDIR)/bin/lint-cache
 lint: ## check format, the linters of .golangci.yml with vet, and those of new Python and TypeScript files
 	@files=$$(gofmt -l .); test -z "$$files" || { echo "not formatted, run gofmt -w on:"; echo "$$files"; exit 1; }
 	@if $(MAKE) --no-print-directory $(GOLANGCI_LINT); then $(GOLANGCI_LINT) run; \
