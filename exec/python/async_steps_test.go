@@ -46,14 +46,17 @@ func TestAsyncStepsKeepTheProcess(t *testing.T) {
 
 func TestAnAsyncStepHearsOfACancel(t *testing.T) {
 	r := openForSteps(t)
-	for _, body := range []string{execute("step('a', idle)"), "async " + execute("await aio.step('a', idle)")} {
-		j := job(t, "from valstorm import step, aio\nimport asyncio\nasync def idle():\n    try:\n        print('began')\n"+
-			"        await asyncio.sleep(600)\n    finally: print('released')\n"+body)
-		ctx, cancel := context.WithCancel(t.Context())
-		var lines []string
-		o := r.Run(ctx, &j.RunSpec, exec.Callbacks{Log: func(l wire.LogLine) { lines = append(lines, l.Text); cancel() }})
-		if cancel(); o.Kind != wire.Canceled || !strings.HasSuffix(strings.Join(lines, " "), "released") {
-			t.Errorf("%s: got %s with the output %q, want a cancel that the step sees", body, o.Kind, lines)
+	const inACallback = "asyncio.get_running_loop().call_soon(lambda: (print('began'), signal.pause()))" // the loop drops its exceptions
+	for _, begins := range []string{"print('began')", inACallback} {
+		for _, body := range []string{execute("step('a', idle)"), "async " + execute("await aio.step('a', idle)"), "async " + execute("await idle()")} {
+			j := job(t, "from valstorm import step, aio\nimport asyncio, signal\nasync def idle():\n    try:\n        "+begins+"\n"+
+				"        await asyncio.sleep(600)\n    finally: print('released')\n"+body)
+			ctx, cancel := context.WithCancel(t.Context())
+			var lines []string
+			o := r.Run(ctx, &j.RunSpec, exec.Callbacks{Log: func(l wire.LogLine) { lines = append(lines, l.Text); cancel() }})
+			if cancel(); o.Kind != wire.Canceled || !strings.HasSuffix(strings.Join(lines, " "), "released") {
+				t.Errorf("%s after %s: got %s with the output %q, want a cancel that the step sees", body, begins, o.Kind, lines)
+			}
 		}
 	}
 }

@@ -154,24 +154,32 @@ func (w *worker) started(sent time.Time) time.Time {
 	return w.loaded
 }
 
+// signalEvery is how often the signal that ends a run is repeated. Python overlooks one that comes just before it blocks
+// in a system call, and the worker lets one pass that an event loop would drop. The code gets only one exception.
+const signalEvery = 20 * time.Millisecond
+
 // interrupt stops a run. It asks the code to end with a signal, and kills it after Config.StopMax. A run that
 // has used its processor time is killed at once.
 func (w *worker) interrupt(cause error, answered <-chan struct{}) {
-	switch {
-	case errors.Is(cause, errProcessor):
+	if errors.Is(cause, errProcessor) {
 		w.proc.kill()
 		return
-	case errors.Is(cause, errTimeout):
-		w.proc.signal(syscall.SIGUSR1)
-	default:
-		w.proc.signal(syscall.SIGUSR2)
 	}
-	grace := time.NewTimer(w.stopMax)
-	defer grace.Stop()
-	select {
-	case <-answered:
-	case <-grace.C:
-		w.proc.kill()
+	signal := syscall.SIGUSR2
+	if errors.Is(cause, errTimeout) {
+		signal = syscall.SIGUSR1
+	}
+	grace := time.After(w.stopMax)
+	for {
+		w.proc.signal(signal)
+		select {
+		case <-answered:
+			return
+		case <-grace:
+			w.proc.kill()
+			return
+		case <-time.After(signalEvery):
+		}
 	}
 }
 

@@ -20,6 +20,7 @@ from belfry_shim.channel import Channel
 from belfry_shim.check import check, missing
 from belfry_shim.function import Function
 from belfry_shim.imported import Imported, now
+from belfry_shim.loops import loop_is_busy
 from belfry_shim.restore import Process, threads
 from belfry_shim.service_signals import ServiceSignals
 from belfry_shim.steps import Steps, flush
@@ -50,11 +51,11 @@ class Worker:
         self.spec = {}  # of the run
         self.steps = Steps(self)
 
-    def told(self, number, _):
+    def told(self, number, frame):
         """Signal handler: ends the code of the run with an exception. If the code has not begun, it will not. No other
-        run comes after such a signal."""
+        run comes after such a signal. The runtime repeats it, so the handler can let a bad moment pass."""
         self.stop = STOPS[number]
-        if self.calling:
+        if self.calling and not loop_is_busy(frame):
             self.calling = False
             raise self.stop(self.stop.__doc__)
 
