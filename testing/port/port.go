@@ -12,9 +12,9 @@ import (
 )
 
 // The ports from firstPort on are divided into blocks. The system uses ports from 32768 on for outgoing connections, so
-// it could take such a port while a test restarts its server.
+// it could take such a port while a test restarts its server. Browsers refuse some ports up to 10080.
 const (
-	firstPort = 10_000
+	firstPort = 10_100
 	blocks    = 220
 	blockSize = 100
 	triesMax  = 10_000 // to find a free block
