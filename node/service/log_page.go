@@ -89,7 +89,7 @@ func (p *logPage) fill(ctx context.Context, h *outputs, of Printed, ended *attem
 	case p.full:
 		return false
 	case ended == nil && err != nil && !p.waits:
-		p.answer.Miss(fmt.Sprintf("everything after line %d, which cannot be read now", p.at.Line))
+		p.missRest(err)
 		return true
 	case ended == nil, end, err == nil && !ended.reported:
 		return true
@@ -98,8 +98,18 @@ func (p *logPage) fill(ctx context.Context, h *outputs, of Printed, ended *attem
 		p.late = late
 		return false
 	}
-	p.answer.Miss(fmt.Sprintf("everything after line %d", p.at.Line))
+	p.missRest(err)
 	return true
+}
+
+// missRest notes that the lines after the page's place are missing. After an error of Output they are not lost: its
+// stream may be electing a leader.
+func (p *logPage) missRest(err error) {
+	rest := fmt.Sprintf("everything after line %d", p.at.Line)
+	if err != nil {
+		rest += ", which cannot be read now"
+	}
+	p.answer.Miss(rest)
 }
 
 // read adds what Output has after the page's place. It reports whether the output ends there.

@@ -82,7 +82,7 @@ func TestTheOutputOfAnAttemptIsPutTogether(t *testing.T) {
 		"some lines were lost":                             {fakeOutput{numbers: []int{1, 2, 5}, end: true}, reportedEnd(2, true, now), 0, "1 2 5", true, "lines 3 to 4", false},
 		"some lines of a running attempt were lost":        {fakeOutput{numbers: []int{1, 4}}, nil, 0, "1 4", true, "lines 2 to 3", false},
 		"the stored output was deleted":                    {fakeOutput{}, reportedEnd(2, true, long), 0, "1 2", true, "everything after line 2", false},
-		"the stored output cannot be read":                 {fakeOutput{err: errors.New("no")}, reportedEnd(2, true, long), 0, "1 2", true, "everything after line 2", false},
+		"the stored output cannot be read":                 {fakeOutput{err: errors.New("no")}, reportedEnd(2, true, long), 0, "1 2", true, "everything after line 2, which cannot be read now", false},
 		"no output is stored":                              {nil, reportedEnd(2, true, now), 0, "1 2", true, "everything after line 2", false},
 		"the executor was lost":                            {fakeOutput{numbers: []int{1, 2}}, &attemptEnd{}, 1, "2", true, "", false},
 		"the executor was lost within a line":              {fakeOutput{numbers: []int{1, 2}, live: []int{3}}, &attemptEnd{}, 0, "1 2 3", true, "", false},
