@@ -17,6 +17,7 @@ const (
 	EntityRun        Entity = "run"
 	EntityNode       Entity = "node"
 	EntityPartitions Entity = "partitions"
+	EntityCluster    Entity = "cluster"
 )
 
 // Kind describes how the log keeps a kind of record. node/api describes what callers may do with it.
@@ -54,7 +55,7 @@ const (
 // Partitions is the number of partitions. It never changes, because ids hash to them.
 const Partitions = 64
 
-// NoPartition stands in the events of nodes and of partitions.
+// NoPartition stands in the events of nodes, of partitions and of the cluster.
 const NoPartition = -1
 
 // DefinitionPartition holds all definitions: see Kind.
@@ -66,7 +67,7 @@ func PartitionOf(entity Entity, id string) int {
 	switch entity {
 	case EntityItem, EntityTrigger, EntityRun, EntityMessage:
 		return HashPartition(Suffix(id))
-	case EntityNode, EntityPartitions:
+	case EntityNode, EntityPartitions, EntityCluster:
 		return NoPartition
 	default:
 		return DefinitionPartition
@@ -165,6 +166,9 @@ var eventTypes = []struct {
 	{"belfry.run.signaled", empty[Signaled]},
 	{"belfry.item.cancel_requested", empty[CancelRequested]},
 	{"belfry.run.cancel_requested", empty[CancelRequested]},
+	{"belfry.cluster.restored", empty[ClusterRestored]},
+	{"belfry.cluster.resumed", empty[ClusterResumed]},
+	{"belfry.cluster.backed_up", empty[ClusterBackedUp]},
 }
 
 func empty[P any, T interface {

@@ -62,7 +62,7 @@ func FeedSubject(entity Entity, id, verb string) string {
 // HasFeed says whether rules see the events of an entity.
 func HasFeed(entity Entity) bool {
 	switch entity {
-	case EntityMessage, EntityNode, EntityPartitions:
+	case EntityMessage, EntityNode, EntityPartitions, EntityCluster:
 		return false
 	default:
 		return true

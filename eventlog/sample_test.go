@@ -106,6 +106,10 @@ func samples() []eventlog.Event {
 		payloadOf{eventlog.EntityAutomation, &eventlog.AutomationCreated{Name: "later", Spec: eventlog.AutomationSpec{Steps: []eventlog.Step{
 			{Name: "pause", Data: jsontext.Value(`{}`), Wait: &eventlog.StepWait{ForExpression: "{{ data.days }}d"}},
 		}}}})
+	payloads = append(payloads,
+		payloadOf{eventlog.EntityCluster, &eventlog.ClusterRestored{Stream: "01JXS7E8000000000000000013", Reason: eventlog.RestoredFromBackup, BackupTime: noon}},
+		payloadOf{eventlog.EntityCluster, &eventlog.ClusterResumed{Overdue: eventlog.OverdueSkip}},
+		payloadOf{eventlog.EntityCluster, &eventlog.ClusterBackedUp{Seq: 12, Bytes: 4096}})
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)
@@ -216,7 +220,7 @@ func sample(i int, p payloadOf) eventlog.Event {
 		eventlog.EntityNode: "n1", eventlog.EntityPartitions: "partitions",
 		eventlog.EntityAutomation: "aut_01jxs7e8000000000000000007", eventlog.EntityTrigger: "sts_01jxs7e8000000000000000010",
 		eventlog.EntityRun: "run_01jxs7e8000000000000000008", eventlog.EntityRule: "rul_01jxs7e8000000000000000011",
-		eventlog.EntityMessage: "msg_01jxs7e8000000000000000012",
+		eventlog.EntityMessage: "msg_01jxs7e8000000000000000012", eventlog.EntityCluster: "01JXS7E8000000000000000014",
 	}[e.Entity]
 	e.Partition = eventlog.PartitionOf(e.Entity, e.Subject)
 	return e

@@ -59,13 +59,13 @@ func lifeFault(alive bool, e *eventlog.Event) string {
 	return ""
 }
 
-// clusterFault checks events about nodes.
+// clusterFault checks events about nodes and the cluster.
 func (s *State) clusterFault(e *eventlog.Event, at At) string {
 	marked, marks := e.Data.(*eventlog.NodeMarked)
 	switch leader := s.cluster.Leader; {
 	case e.Entity == eventlog.EntityPartitions: // of an earlier release
 		return ""
-	case e.Subject != at.Node:
+	case e.Entity == eventlog.EntityNode && e.Subject != at.Node:
 		return "L7: another node wrote it"
 	case marks && leader.Process != "" && marked.Process != leader.Process:
 		return fmt.Sprintf("L7: process %s marks the log, and %s decides", marked.Process, leader.Process)

@@ -5,12 +5,22 @@ import "github.com/belfryhq/belfry/eventlog"
 // Cluster is the state of the nodes, as the log has it.
 type Cluster struct {
 	Seq    uint64          `cbor:"1,keyasint"` // folded up to here
-	Stream string          `cbor:"2,keyasint"` // incarnation, from the first message; "" before it
+	Stream string          `cbor:"2,keyasint"` // incarnation, from the first message or the last restore; "" before
 	Leader Leader          `cbor:"3,keyasint"`
 	Nodes  map[string]Node `cbor:"4,keyasint"` // by name
+	Hold   Hold            `cbor:"5,keyasint"`
+	// LastBackup is when the last backup was made; 0 if there was none.
+	LastBackup eventlog.Time `cbor:"6,keyasint"`
 }
 
-// Leader is the process that decides. It is zero in the part of a log where each node decided for some partitions.
+// Hold lasts from a restore until an operator resumes. It is zero at other times.
+type Hold struct {
+	Since  eventlog.Time `cbor:"1,keyasint"`
+	Reason string        `cbor:"2,keyasint"` // of the restore
+}
+
+// Leader is the process that decides. It is zero in the part of a log where each node decided for some partitions,
+// and from a restore to the next election.
 type Leader struct {
 	Node    string `cbor:"1,keyasint"`
 	Process string `cbor:"2,keyasint"`
@@ -28,8 +38,16 @@ func (s *State) evolveCluster(e *eventlog.Event, at At) {
 	if c.Stream == "" {
 		c.Stream = eventlog.StreamOf(e)
 	}
-	if d, elected := e.Data.(*eventlog.NodeElected); elected {
+	switch d := e.Data.(type) {
+	case *eventlog.NodeElected:
 		c.Leader = Leader{Node: at.Node, Process: d.Process, Seq: at.Seq}
+	case *eventlog.ClusterRestored:
+		c.Stream, c.Leader, c.Hold = d.Stream, Leader{}, Hold{Since: e.Time, Reason: d.Reason}
+		c.LastBackup = max(c.LastBackup, d.BackupTime)
+	case *eventlog.ClusterResumed:
+		c.Hold = Hold{}
+	case *eventlog.ClusterBackedUp:
+		c.LastBackup = e.Time
 	}
 	if e.Entity == eventlog.EntityNode {
 		c.Nodes[e.Subject] = Node{Revision: e.Revision, Seq: at.Seq}

@@ -384,6 +384,7 @@ func (s *State) lastOf(e *eventlog.Event) (seq, revision uint64) {
 			return job.Seq, uint64(job.Revision)
 		}
 	case eventlog.EntityPartitions: // of earlier releases, which Audit does not check
+	case eventlog.EntityCluster: // each event has a subject of its own
 	default:
 		if r := s.partitions[e.Partition].find(e.Entity, e.Subject); r != nil {
 			return r.Header().Seq, r.Header().Revision

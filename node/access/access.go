@@ -39,14 +39,14 @@ func needsSuperuser(entity eventlog.Entity, verb string) bool {
 	case eventlog.EntityUser:
 		return verb == "create" || verb == "update" || verb == "delete"
 	case Cluster:
-		return verb == "remove" || verb == "transfer"
+		return verb == "remove" || verb == "transfer" || verb == "record_backup" || verb == "resume"
 	default:
 		return false
 	}
 }
 
 // Cluster is the entity of requests about the cluster. It has no records.
-const Cluster eventlog.Entity = "cluster"
+const Cluster = eventlog.EntityCluster
 
 // ActsFor says whether a caller may let something run as a user, or change what runs as that user.
 func ActsFor(caller *projection.User, user string) bool {

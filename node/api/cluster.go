@@ -92,6 +92,12 @@ type Transferred struct {
 	Leader string `json:"leader"`
 }
 
+// RecordBackup is the request of cluster.record_backup, and its answer.
+type RecordBackup struct {
+	Seq   uint64 `json:"seq"`   // of the backup's last message
+	Bytes int64  `json:"bytes"` // of its file
+}
+
 // ExecStatus is one executor.
 type ExecStatus struct {
 	Name   string `json:"name"`

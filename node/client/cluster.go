@@ -22,3 +22,9 @@ func (c *Client) RemoveNode(ctx context.Context, name string) (api.Removal, erro
 func (c *Client) TransferLead(ctx context.Context, to string) (api.Transferred, error) {
 	return call[api.Transferred](ctx, c, "cluster", "transfer", api.ClusterTransfer{To: to})
 }
+
+// RecordBackup notes that a backup is complete. Status and metrics tell its age from then on.
+func (c *Client) RecordBackup(ctx context.Context, backup api.RecordBackup) error {
+	_, err := call[api.RecordBackup](ctx, c, "cluster", "record_backup", backup)
+	return err
+}

@@ -135,12 +135,13 @@ func verbs() map[string]struct {
 			return errorOf(c.RetryRuns(x, api.RetryMany{RunList: api.RunList{Since: "12h"}, DryRun: true}))
 		}, `{"since":"12h","dry_run":true}`, true},
 
-		"cluster.status":   {func(x ctx, c c) error { return errorOf(c.ClusterStatus(x)) }, `{}`, false},
-		"cluster.remove":   {func(x ctx, c c) error { return errorOf(c.RemoveNode(x, "n4")) }, `{"name":"n4"}`, true},
-		"cluster.transfer": {func(x ctx, c c) error { return errorOf(c.TransferLead(x, "n2")) }, `{"to":"n2"}`, true},
-		"audit.events":     {func(x ctx, c c) error { return errorOf(c.AuditEvents(x, api.AuditEvents{Entity: "item"})) }, `{"entity":"item"}`, false},
-		"audit.at":         {func(x ctx, c c) error { return errorOf(c.AuditAt(x, api.AuditAt{ID: "sts_1", Seq: 7})) }, `{"id":"sts_1","seq":7}`, false},
-		"audit.verify":     {func(x ctx, c c) error { return errorOf(c.VerifyAudit(x, "ver_1", nil)) }, `{"id":"ver_1","wait":"1s"}`, false},
+		"cluster.status":        {func(x ctx, c c) error { return errorOf(c.ClusterStatus(x)) }, `{}`, false},
+		"cluster.remove":        {func(x ctx, c c) error { return errorOf(c.RemoveNode(x, "n4")) }, `{"name":"n4"}`, true},
+		"cluster.record_backup": {func(x ctx, c c) error { return c.RecordBackup(x, api.RecordBackup{Seq: 7, Bytes: 9}) }, `{"seq":7,"bytes":9}`, true},
+		"cluster.transfer":      {func(x ctx, c c) error { return errorOf(c.TransferLead(x, "n2")) }, `{"to":"n2"}`, true},
+		"audit.events":          {func(x ctx, c c) error { return errorOf(c.AuditEvents(x, api.AuditEvents{Entity: "item"})) }, `{"entity":"item"}`, false},
+		"audit.at":              {func(x ctx, c c) error { return errorOf(c.AuditAt(x, api.AuditAt{ID: "sts_1", Seq: 7})) }, `{"id":"sts_1","seq":7}`, false},
+		"audit.verify":          {func(x ctx, c c) error { return errorOf(c.VerifyAudit(x, "ver_1", nil)) }, `{"id":"ver_1","wait":"1s"}`, false},
 	}
 }
 

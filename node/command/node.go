@@ -8,14 +8,15 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
-// Elected is the event with which a node begins to decide. In an empty stream, the user admin comes with it.
+// Elected is the event with which a node begins to decide. The user admin comes with the first one.
 func Elected(by By, node string, state *projection.State, elected eventlog.NodeElected) []eventlog.Event {
 	events := []eventlog.Event{by.nodeEvent(node, state, &elected)}
-	if state.Cluster().Stream == "" {
-		events = append(events, by.event(eventlog.EntityUser, api.Admin, 1, &eventlog.UserCreated{
-			Name:   api.Admin,
-			Fields: eventlog.UserFields{projection.FieldSuperuser: jsontext.Value("true")},
-		}))
+	admin := by.event(eventlog.EntityUser, api.Admin, 1, &eventlog.UserCreated{
+		Name:   api.Admin,
+		Fields: eventlog.UserFields{projection.FieldSuperuser: jsontext.Value("true")},
+	})
+	if state.SeqOf(&admin) == 0 {
+		events = append(events, admin)
 	}
 	return events
 }

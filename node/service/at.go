@@ -107,7 +107,7 @@ func (h *audit) foldAt(ctx context.Context, in api.AuditAt, events []eventlog.Ev
 		entity = eventlog.EntityRun
 	}
 	switch entity {
-	case eventlog.EntityNode, eventlog.EntityPartitions:
+	case eventlog.EntityNode, eventlog.EntityPartitions, eventlog.EntityCluster:
 		return nil, api.Errorf(api.Invalid, "id", "%q is not a record: see audit.events for its life", in.ID)
 	case eventlog.EntityItem, eventlog.EntityRun:
 		job := projection.JobFromLog(events, seqs)

@@ -26,7 +26,7 @@ func (h *audit) namesIn(ctx context.Context, r *request, events []jsontext.Value
 		if err := json.Unmarshal(event, &e); err != nil {
 			return nil, logReadError(err)
 		}
-		if e.Entity != eventlog.EntityNode && e.Entity != eventlog.EntityPartitions {
+		if eventlog.PartitionOf(e.Entity, e.Subject) != eventlog.NoPartition {
 			ids[e.Subject] = e.Entity
 		}
 		ids[e.Data.Function.ID], ids[e.Data.Automation.ID] = eventlog.EntityFunction, eventlog.EntityAutomation

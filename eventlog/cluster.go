@@ -1,0 +1,42 @@
+package eventlog
+
+// Each event of the cluster has a subject of its own, and revision 1. So a restore can write one without reading the log.
+
+// ClusterRestored says that the log goes on in another Belfry than the one that wrote it so far. That one holds: it starts
+// nothing until a ClusterResumed. No node leads until the next NodeElected.
+type ClusterRestored struct {
+	Stream     string `json:"stream"` // the stream's incarnation from here on
+	Reason     string `json:"reason"`
+	BackupTime Time   `json:"backup_time,omitzero"` // when the backup was made
+}
+
+// The reasons of a ClusterRestored.
+const (
+	RestoredFromBackup = "backup"
+	RestoredByAdoption = "adopted" // new nodes took over the stream in an external NATS
+	RestoredFromCopy   = "copy"    // of a data directory: the stream keeps its incarnation
+)
+
+// ClusterResumed ends the hold.
+type ClusterResumed struct {
+	Overdue Overdue `json:"overdue"`
+}
+
+// Overdue says what happens to the work that is due at the time of a ClusterResumed.
+type Overdue string
+
+// The choices.
+const (
+	OverdueRun  Overdue = "run"  // as after a long stop
+	OverdueSkip Overdue = "skip" // occurrences are skipped, and queued runs are canceled
+)
+
+// ClusterBackedUp says that a backup is complete.
+type ClusterBackedUp struct {
+	Seq   uint64 `json:"seq"`   // of its last message
+	Bytes int64  `json:"bytes"` // of its file
+}
+
+func (*ClusterRestored) verb() string { return "restored" }
+func (*ClusterResumed) verb() string  { return "resumed" }
+func (*ClusterBackedUp) verb() string { return "backed_up" }
