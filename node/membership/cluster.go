@@ -63,11 +63,12 @@ func open(cfg Config) (*Cluster, error) {
 		cfg.Self.Raft = c.port.addr
 	}
 	c.cfg = cfg
+	stored, _ := StoredState(cfg.Dir) // before the store is locked; openStore and Raft report damage
 	if c.store, err = openStore(cfg); err != nil {
 		c.port.close()
 		return nil, err
 	}
-	c.roster = &roster{cfg: cfg, fsm: c.fsm, store: c.store}
+	c.roster = &roster{cfg: cfg, fsm: c.fsm, store: c.store, stored: stored}
 	if c.port != nil {
 		c.network = &network{cfg: cfg, port: c.port, roster: c.roster}
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"sync"
+	"sync/atomic"
 
 	"github.com/hashicorp/raft"
 )
@@ -21,6 +22,8 @@ type fsm struct {
 	// applied is the last entry that was applied since the last Restore. After Raft has started
 	// again in this process, it applies old entries a second time.
 	applied uint64
+	// hasApplied says that this process has applied an entry. Until then, state is that of the last snapshot, or empty.
+	hasApplied atomic.Bool
 }
 
 // result is the outcome of a command. Only the leader uses it.
@@ -42,6 +45,7 @@ func (f *fsm) Apply(entry *raft.Log) any {
 		return result{stream: f.state.Stream}
 	}
 	f.applied = entry.Index
+	f.hasApplied.Store(true)
 	r := result{err: c.apply(&f.state), stream: f.state.Stream}
 	if offer, ok := c.(putSecret); ok && r.err == nil {
 		r.secret = f.state.Secrets[offer.Name]

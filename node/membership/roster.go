@@ -10,6 +10,7 @@ type roster struct {
 	cfg       Config
 	fsm       *fsm
 	store     *store // it may have a founding that is not committed yet
+	stored    State  // what the whole store had when this process began, committed or not
 	addresses addressBook
 }
 
@@ -21,8 +22,12 @@ func (r *roster) id() string {
 	return r.store.founding().ID
 }
 
-// members returns the members by name.
+// members returns the members by name. Do not change the map.
 func (r *roster) members() map[string]Member {
+	// Raft applies its log only when there is a leader, and the election needs the members of that log.
+	if r.stored.ID != "" && !r.fsm.hasApplied.Load() {
+		return r.stored.Members
+	}
 	state := r.fsm.State()
 	if state.ID != "" {
 		return state.Members
