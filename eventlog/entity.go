@@ -1,6 +1,9 @@
 package eventlog
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // Entity is a kind of thing that events are about.
 type Entity string
@@ -212,8 +215,16 @@ func (e Entity) Known() bool {
 // cannot read. Each type counts. A reader ignores unknown fields, so most fields do not count.
 func Schema() int { return len(eventTypes) + decisiveFields }
 
-// decisiveFields counts the releases that added fields without which a leader would decide wrongly, such as CancelOn.Holds.
+// BaseSchema is the level that a cluster always writes. It writes a later type once all its members read that. Do not raise
+// BaseSchema for a new type: clusters would need a full stop for the upgrade.
+const BaseSchema = 54
+
+// decisiveFields is the level that CancelOn.Holds took, a field without which a leader would decide wrongly. It must stay 1,
+// or the levels of released types would change. A further such field needs a new type.
 const decisiveFields = 1
+
+// Level is the lowest Schema that has the type.
+func (t Type) Level() int { return slices.Index(Types(), t) + 1 + decisiveFields }
 
 // Types lists every type of event, in the order in which they were introduced.
 func Types() []Type {

@@ -64,7 +64,7 @@ func (c Config) membership(dir *datadir.Dir) membership.Config {
 // formats returns the levels of events and of messages to executors.
 func formats() membership.Formats {
 	return membership.Formats{
-		Events:    membership.Both(eventlog.Schema()),
+		Events:    membership.Level{Reads: eventlog.Schema(), Writes: eventlog.BaseSchema},
 		Executors: membership.Both(wire.Version),
 	}
 }

@@ -37,6 +37,8 @@ func (n *Node) startScheduler(ctx context.Context, stream membership.Stream) (er
 		}
 		n.onStop(acked.Close)
 		cfg.Acknowledged = acked.Raise
+	} else {
+		cfg.EventLevel = n.members.EventLevel
 	}
 	n.scheduler = scheduler.New(cfg)
 	n.onStop(n.scheduler.Stop) // also if its start fails

@@ -26,6 +26,8 @@ const (
 	InUse             Code = "in_use"
 	IllegalTransition Code = "illegal_transition"
 	TooLarge          Code = "too_large"
+	// UpgradePending: the request needs a release that some nodes of the cluster lack; nothing was stored.
+	UpgradePending Code = "upgrade_pending"
 	// Unavailable: try again; nothing was stored.
 	Unavailable Code = "unavailable"
 	// Timeout: the outcome is unknown; repeat the request with the same id.
@@ -51,6 +53,7 @@ var codes = []struct {
 	{Conflict, 409},
 	{InUse, 409},
 	{IllegalTransition, 409},
+	{UpgradePending, 409},
 	{TooLarge, 413},
 	{Internal, 500},
 	{Unavailable, 503},

@@ -8,7 +8,7 @@ import (
 
 // answer serves a request of another node.
 func (c *Cluster) answer(q request) response {
-	a := response{V: wireVersion, Self: c.cfg.Self, Formats: c.cfg.Formats, Cluster: c.roster.id(), Reached: c.formation.reachedNodes()}
+	a := response{V: wireVersion, Self: c.cfg.Self, Formats: c.cfg.Formats, Cluster: c.roster.id(), EventLevel: c.fsm.eventLevel(), Reached: c.formation.reachedNodes()}
 	if a.Refused = whyStandalone(a.Self); a.Refused != "" {
 		return a
 	}

@@ -29,6 +29,7 @@ type Cluster struct {
 	formation    *formation
 
 	wantsVote atomic.Bool
+	old       atomic.Pointer[[]string] // see EventLevel
 }
 
 // Start starts this node's part in the cluster. It does not wait for a leader: see WaitLeader.
@@ -99,6 +100,7 @@ func (c *Cluster) begin(ctx context.Context) error {
 			return err
 		}
 		c.life.Go(c.registration.keep)
+		c.life.Go(c.watchReleases)
 	}
 	c.life.Go(c.leading.watch)
 	c.life.Go(func(ctx context.Context) {

@@ -18,7 +18,7 @@ type envelope struct {
 }
 
 // command is one change of State. apply depends on State and the command alone, so all members
-// arrive at the same State. An error wraps ErrRefused and leaves the state as it was.
+// arrive at the same State. An error wraps ErrRefused or ErrMixed, and leaves the state as it was.
 type command interface {
 	kind() string
 	apply(*State) error
@@ -86,7 +86,10 @@ func (c putMember) apply(s *State) error {
 		return refuse("node %s belongs to this cluster with another data directory: start this one with another --name and an empty --data; %s", c.Name, ifLost(c.Name))
 	}
 	if c.Start == "" {
-		c.Start = known.Start
+		c.Start, c.Reads = known.Start, known.Reads
+	}
+	if err := c.checkReads(s.EventLevel); err != nil {
+		return err
 	}
 	put(&s.Members, c.Name, c.Member)
 	return nil
@@ -228,7 +231,7 @@ func readers() map[string]func(envelope) (command, error) {
 		intendStream{}.kind(): decodeBody[intendStream], streamCreated{}.kind(): decodeBody[streamCreated],
 		raiseLowWater{}.kind(): decodeBody[raiseLowWater], foundCluster{}.kind(): decodeBody[foundCluster],
 		startLeaving{}.kind(): decodeBody[startLeaving], forget{}.kind(): decodeBody[forget],
-		putSecret{}.kind(): decodeBody[putSecret],
+		putSecret{}.kind(): decodeBody[putSecret], raiseEventLevel{}.kind(): decodeBody[raiseEventLevel],
 	}
 }
 

@@ -25,7 +25,7 @@ type Config struct {
 	// DontListen runs a single node without a port. Defaults to false.
 	DontListen bool
 
-	// Self describes this node to the other members. Start sets Name and Raft. Instance names
+	// Self describes this node to the other members. Start sets Name, Raft and Reads. Instance names
 	// the data directory; without it this is a single node, which no other node can join.
 	// PutMember can change the other fields later.
 	Self Member
@@ -73,7 +73,7 @@ func (c Config) standalone() bool { return c.Self.Instance == "" }
 // WithDefaults returns c with its empty fields set, except Transport. It also sets the fields of Self and Formats that
 // Start sets, apart from the address of a port, which is not open yet.
 func (c Config) WithDefaults() Config {
-	c.Self.Name, c.Self.Raft = c.Name, c.Name
+	c.Self.Name, c.Self.Raft, c.Self.Reads = c.Name, c.Name, c.Formats.Events.Reads
 	if c.Transport != nil {
 		c.Self.Raft = string(c.Transport.LocalAddr())
 	}

@@ -67,6 +67,12 @@ func (f *fsm) id() string {
 	return f.state.ID
 }
 
+func (f *fsm) eventLevel() int {
+	f.mu.RLock()
+	defer f.mu.RUnlock()
+	return f.state.EventLevel
+}
+
 // Snapshot implements raft.FSM.
 func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 	return snapshot{Version: snapshotVersion, State: f.State()}, nil

@@ -152,15 +152,15 @@ func (r *registration) register(ctx context.Context, starting bool) (hasLeader b
 }
 
 // registerSelf has this node, as the leader, accept its own process with admit. It returns an error if another process runs
-// as this node, or if ctx ends. A removed node goes on, too: reconcile then removes it from Raft's configuration, and
-// another node leads.
+// as this node, if its release is too old, or if ctx ends. A removed node goes on, too: reconcile then removes it from
+// Raft's configuration, and another node leads.
 func (r *registration) registerSelf(ctx context.Context, admit func(context.Context, Member, string) error) error {
 	return retry.Until(ctx, retryPause, func() (done bool, err error) {
 		err = admit(ctx, r.cfg.Self, r.roster.id())
 		switch {
 		case err == nil:
 			r.accepted.Store(true)
-		case errors.Is(err, ErrCopy):
+		case errors.Is(err, ErrCopy), errors.Is(err, ErrMixed):
 			r.member.End(err)
 			return false, err
 		}

@@ -19,11 +19,10 @@ type Formats struct {
 	Executors Level `json:"executors"`
 }
 
-// Level grows with each change that an older reader would not understand. To allow a rolling
-// upgrade, one release can read the new level, and only the next one writes it.
+// Level grows with each change that an older reader would not understand.
 type Level struct {
-	Reads  int `json:"reads"` // the highest that it can read; it can read all lower ones, too
-	Writes int `json:"writes"`
+	Reads  int `json:"reads"`  // the highest that it can read; it can read all lower ones, too
+	Writes int `json:"writes"` // from its start on; the members may agree on newer events: see Cluster.EventLevel
 }
 
 // Both returns the level of a release that writes the highest level that it can read.
@@ -31,10 +30,13 @@ func Both(n int) Level { return Level{Reads: n, Writes: n} }
 
 // CheckReleases asks the other nodes whether their releases can work with this one. It changes nothing in the data
 // directory, so that the former release can still start the node. The error is ErrMixed if no node that answers has
-// a compatible release.
+// a compatible release, or if the cluster writes events that this release cannot read.
 func CheckReleases(ctx context.Context, cfg Config) error {
 	cfg = cfg.WithDefaults()
 	state, _ := StoredState(cfg.Dir) // a damaged store is an error of the start itself
+	if err := cfg.Self.checkReads(state.EventLevel); err != nil {
+		return fmt.Errorf("%w; nothing in %s has changed", err, cfg.Dir)
+	}
 	addrs := cfg.Join
 	for _, m := range state.Members {
 		addrs = append(slices.Clip(addrs), m.Raft)
@@ -52,7 +54,7 @@ func CheckReleases(ctx context.Context, cfg Config) error {
 		}
 	}
 	if mixed != nil {
-		return fmt.Errorf("%w; nothing in %s has changed, so the former release can still start this node", mixed, cfg.Dir)
+		return fmt.Errorf("%w; nothing in %s has changed", mixed, cfg.Dir)
 	}
 	return nil
 }

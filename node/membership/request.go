@@ -48,6 +48,8 @@ type response struct {
 	Self    Member  `json:"self"` // the node that answers
 	Formats Formats `json:"speaks"`
 	Cluster string  `json:"cluster,omitempty"` // "" if it belongs to none
+	// EventLevel is that of the node's State.
+	EventLevel int `json:"event_level,omitempty"`
 	// Reached has name and instance of all nodes that this one has reached, and its own, sorted. It
 	// is empty unless this node forms a cluster with them: see formation.
 	Reached []string `json:"met,omitempty"`
@@ -128,7 +130,7 @@ func (c *client) ask(ctx context.Context, addr string, q request) (response, err
 	if why := c.cfg.incompatible(a.Self, a.Formats); why != "" {
 		return response{}, fmt.Errorf("%w: %s", ErrMixed, why)
 	}
-	return a, nil
+	return a, c.cfg.Self.checkReads(a.EventLevel)
 }
 
 // reply is the response from one address, or the error.

@@ -26,6 +26,9 @@ type State struct {
 	Progress map[string]Progress `json:"had,omitempty"`
 	// Secrets of the whole cluster, by name.
 	Secrets map[string]Secret `json:"secrets,omitempty"`
+	// EventLevel is the level of events that the members have agreed to write; 0 before the first upgrade.
+	// Invariant: it never falls, and no member reads less.
+	EventLevel int `json:"event_level,omitempty"`
 }
 
 // Member is a node and its addresses.
@@ -41,6 +44,8 @@ type Member struct {
 	Instance string `json:"instance,omitempty"`
 	// Start is the id of the node's last process that the cluster accepted: see admission.go.
 	Start string `json:"start,omitempty"`
+	// Reads is the highest level of events that this process can read.
+	Reads int `json:"reads,omitempty"`
 	// Stream is the id of the event stream that a founder brings into the new cluster, or "".
 	// It has no meaning once the cluster is formed.
 	Stream string `json:"brings,omitempty"`
@@ -51,7 +56,7 @@ func (m Member) updated(n Member) Member {
 	return Member{
 		Name: cmp.Or(n.Name, m.Name), Raft: cmp.Or(n.Raft, m.Raft), NATS: cmp.Or(n.NATS, m.NATS), Cluster: cmp.Or(n.Cluster, m.Cluster),
 		HTTP: cmp.Or(n.HTTP, m.HTTP), Version: cmp.Or(n.Version, m.Version), Instance: cmp.Or(n.Instance, m.Instance),
-		Start: cmp.Or(n.Start, m.Start), Stream: cmp.Or(n.Stream, m.Stream),
+		Start: cmp.Or(n.Start, m.Start), Reads: cmp.Or(n.Reads, m.Reads), Stream: cmp.Or(n.Stream, m.Stream),
 	}
 }
 

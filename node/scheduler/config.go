@@ -38,6 +38,9 @@ type Config struct {
 	Stream string
 	// LowWater is a sequence that the stream is known to have reached.
 	LowWater uint64
+	// EventLevel returns the highest level of events that all members read, and the members that keep it from rising. The loop
+	// calls it for each command, so it must be fast. Defaults to eventlog.Schema.
+	EventLevel func() (level int, old []string)
 	// Acknowledged is called with each sequence that the log has acknowledged, before the scheduler
 	// acts on it. It is called from several goroutines, and must be fast. It may be nil.
 	Acknowledged func(seq uint64)
@@ -94,6 +97,9 @@ func (c Config) WithDefaults() Config {
 	}
 	if c.HeartbeatEvery == 0 {
 		c.HeartbeatEvery = wire.HeartbeatEvery
+	}
+	if c.EventLevel == nil {
+		c.EventLevel = func() (int, []string) { return eventlog.Schema(), nil }
 	}
 	if c.Clock == nil {
 		c.Clock = time.Now

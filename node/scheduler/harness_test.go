@@ -39,6 +39,7 @@ type harness struct {
 	// snapshotEvents is the number of events after which the scheduler writes a snapshot.
 	snapshotEvents int
 	logger         *slog.Logger
+	eventLevel     func() (int, []string) // nil outside of an upgrade
 }
 
 func newHarness(t *testing.T, faults memlog.Faults) *harness {
@@ -73,7 +74,7 @@ func (h *harness) bootOn(log eventlog.Log) *scheduler.Scheduler {
 		Node: "local", Process: string(rune('A' + h.processes)), Version: "test",
 		Log: log, Alone: true, Stream: streamID, Bus: h.bus, SnapshotFile: h.snapshot, SnapshotEvents: h.snapshotEvents,
 		Clock:  h.clock,
-		Logger: h.logger,
+		Logger: h.logger, EventLevel: h.eventLevel,
 	})
 	if err := s.Start(h.t.Context()); err != nil {
 		h.t.Fatal(err)

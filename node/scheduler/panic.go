@@ -26,7 +26,13 @@ func (d *decider) runCommand(c command.Command) (events []eventlog.Event, failed
 			d.cfg.Zones(t.TimeZone) // now it is loaded, so Decide reads no file
 		}
 	}
-	return command.Decide(d.state, c)
+	if events, failed = command.Decide(d.state, c); failed != nil {
+		return nil, failed
+	}
+	if err := d.checkLevel(events); err != nil {
+		return nil, err
+	}
+	return events, nil
 }
 
 // apply calls gather. A panic may leave half of an event in the state, so the log is read again.

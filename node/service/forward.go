@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -115,7 +116,8 @@ func (p *peers) receive(m *nats.Msg) {
 	do := p.verbs[token[3]]
 	if do == nil { // the node that asks is of a later release
 		do = func(context.Context, *request) (any, error) {
-			return nil, api.Errorf(api.Unavailable, "", "the leader, node %s, runs an earlier release and does not know %s: upgrade that node; nothing was stored", p.name, token[3])
+			unknown := api.Errorf(api.UpgradePending, "", "the leader, node %s, runs an earlier release and does not know %s: upgrade that node; nothing was stored", p.name, token[3])
+			return nil, cmp.Or[error](p.scheduler.CheckRelease(), unknown)
 		}
 	}
 	p.workers.take(call{

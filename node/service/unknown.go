@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -80,7 +81,7 @@ func (s *Service) answerUnknown(shared bool) nats.MsgHandler {
 		s.callers.take(call{
 			caller: callerOf(m.Reply), size: len(m.Data),
 			do: func() {
-				err := unknownVerb(words)
+				err := cmp.Or(s.cfg.Scheduler.CheckRelease(), unknownVerb(words))
 				if shared && s.mixedReleases() {
 					err = api.Errorf(api.Timeout, "", "this node does not know the request, and nodes of another release may: ask again when all run the same release")
 				}

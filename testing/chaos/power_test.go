@@ -6,11 +6,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -116,38 +113,11 @@ func TestPowerCut(t *testing.T) {
 // setting for that, so the test builds it with one changed line.
 func TestPowerCutControl(t *testing.T) {
 	setting.Long(t)
-	program := buildWithFault(t, "../../node/broker/broker.go", "SyncAlways:             true,", "SyncAlways:             false,")
+	program := cluster.BuildChanged(t, cluster.Change{File: "node/broker/broker.go", Old: "SyncAlways:             true,", New: "SyncAlways:             false,"})
 	v := cutPowerDuringCreates(t, program)
 	if !slices.ContainsFunc(v.Violations, func(x check.Violation) bool { return x.Property == "L1" }) {
 		t.Errorf("the judge found %v, want a violation of L1", v.Violations)
 		return
 	}
 	t.Log(v.Violations[0])
-}
-
-// buildWithFault builds belfry with one changed line in a source file, and returns the path of the program.
-func buildWithFault(t *testing.T, file, correct, faulty string) string {
-	t.Helper()
-	path, err := filepath.Abs(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	raw, err := os.ReadFile(path)
-	if err != nil || strings.Count(string(raw), correct) != 1 {
-		t.Fatalf("%s must have the text %q once: %v", file, correct, err)
-	}
-	dir := t.TempDir()
-	changed, overlay, program := filepath.Join(dir, "changed.go"), filepath.Join(dir, "overlay.json"), filepath.Join(dir, "belfry")
-	for name, content := range map[string]string{
-		changed: strings.Replace(string(raw), correct, faulty, 1),
-		overlay: fmt.Sprintf(`{"Replace":{%q:%q}}`, path, changed),
-	} {
-		if err := os.WriteFile(name, []byte(content), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if out, err := exec.Command("go", "build", "-overlay", overlay, "-o", program, "../../cli/belfry").CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
-	return program
 }

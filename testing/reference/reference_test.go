@@ -79,6 +79,7 @@ func codes() string {
 		api.Conflict:          "it was changed after `if_revision`, another run of the trigger has not ended, or you used the request id for another request",
 		api.InUse:             "an active trigger, an open item or run, a rule or an automation refers to it",
 		api.IllegalTransition: "its status does not allow it",
+		api.UpgradePending:    "it needs a newer release on all nodes. The message names those that are older or down: see [upgrade](../upgrade.md#a-cluster)",
 		api.TooLarge:          "data, code or request beyond a limit of `cluster.status`",
 		api.Internal:          "a defect in Belfry; nothing was stored, and the node's log has the details",
 		api.Unavailable:       "try again; nothing was stored",
