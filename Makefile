@@ -172,7 +172,9 @@ faults: ## measure the delay that each kind of failure causes, FAULTS_TIMES (3) 
 # After 4,200 messages the nodes have compared their states. make check upgrades from the last two releases, with fewer.
 UPGRADE_FROM ?= e03f9a2 1c2c33a d5bd543
 UPGRADE_MESSAGES ?= 4200
-upgrade: ## upgrade three nodes under load from each commit of UPGRADE_FROM (all releases)
+ROLLING_RATE ?= 50
+upgrade: ## upgrade three nodes under load: one by one to a next release, and from each commit of UPGRADE_FROM (all releases)
+	ROLLING_RATE=$(ROLLING_RATE) $(GO) test -count=1 -run TestARollingUpgrade -v -timeout 30m ./testing/cluster
 	UPGRADE_FROM="$(UPGRADE_FROM)" UPGRADE_MESSAGES=$(UPGRADE_MESSAGES) $(GO) test -count=1 -run TestUpgrades -v -timeout 30m ./testing/cluster
 
 # Building the linter takes four minutes of processor time, so it is fetched if micromamba is there.
