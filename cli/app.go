@@ -41,6 +41,7 @@ belfry item create --name greet --in 10s --function hello --data '{"to": "Ann"}'
 		runVerbs(),
 		userVerbs(),
 		clusterVerbs(),
+		backupVerb(),
 		auditVerbs(),
 		completionVerb(),
 	) {
@@ -59,6 +60,14 @@ func globalFlags() []cli.Flag {
 		&cli.StringFlag{Name: "output", Aliases: []string{"o"}, Usage: "`FORMAT` of answers: table, or json for programs", Value: outputTable},
 		&cli.StringFlag{Name: "request-id", Usage: "`ID` of a change: if you repeat it with this id within ten minutes, it is done only once"},
 	}
+}
+
+// prefixFlag returns what a command needs for a prefix, with a space before it.
+func prefixFlag(prefix string) string {
+	if prefix == string(api.DefaultPrefix) {
+		return ""
+	}
+	return " --prefix " + prefix
 }
 
 // Formats of answers.

@@ -21,6 +21,16 @@ func logFormat() cli.Flag {
 	return &cli.StringFlag{Name: "log-format", Usage: "`FORMAT` of the log: text, or json with one object a line", Value: logging.Formats()[0]}
 }
 
+// withLog calls run with the log that the flags describe.
+func withLog(s *session, run func(*slog.Logger) error) error {
+	log, closeLog, err := openLog(s.line.flags, s.term.errs)
+	if err != nil {
+		return err
+	}
+	defer closeLog()
+	return run(log)
+}
+
 // openLog logs to standard error until closeLog is called. The server goes on when nothing
 // reads its output any more.
 func openLog(flags *cli.Context, errs io.Writer) (_ *slog.Logger, closeLog func(), _ error) {

@@ -4,12 +4,12 @@ package cli
 
 import (
 	"context"
+	"log/slog"
 	"strings"
 
 	"github.com/urfave/cli/v2"
 
 	"github.com/belfryhq/belfry/node"
-	"github.com/belfryhq/belfry/node/grow"
 )
 
 func nodeVerb() verb {
@@ -27,6 +27,8 @@ belfry node --name n1 --data /var/lib/belfry --bootstrap-expect 1 --nats nats://
 			textFlag("nats", "`URL` of a NATS of your own, instead of a server in each node; BELFRY_NATS is ignored"),
 			textFlag("nats-creds", "`FILE` with credentials for that NATS; BELFRY_NATS_CREDS is ignored"),
 			intFlag("nats-replicas", "`N` replicas of each stream on that NATS: 1, 3 or 5; 0 for 3 on a cluster and 1 on a single server", "0"),
+			textFlag("restore", "begin the new cluster with the backup in `FILE`; give it to one node only"),
+			boolFlag("adopt", "begin the new cluster with the streams that lost nodes have left on --nats; give it to one node only"),
 		),
 		required: []string{"name"},
 		do: func(ctx context.Context, s *session) error {
@@ -35,16 +37,19 @@ belfry node --name n1 --data /var/lib/belfry --bootstrap-expect 1 --nats nats://
 			if member.External, err = readExternal(s.line.flags); err != nil {
 				return err
 			}
-			log, closeLog, err := openLog(s.line.flags, s.term.errs)
-			if err != nil {
-				return err
-			}
-			defer closeLog()
-			cfg, err := nodeConfig(s.line, log, "node", s.line.flags.String("data"), member)
-			if err != nil {
-				return err
-			}
-			return runNode(ctx, s.term.out, cfg)
+			member.Adopt = s.line.flags.Bool("adopt")
+			return withLog(s, func(log *slog.Logger) error {
+				cfg, err := nodeConfig(s.line, log, "node", s.line.flags.String("data"), member)
+				if err != nil {
+					return err
+				}
+				if s.line.flags.IsSet("restore") {
+					if cfg.Restore, err = openBackup(s, s.line.flags.String("restore")); err != nil {
+						return err
+					}
+				}
+				return runNode(ctx, s.term.out, cfg)
+			})
 		},
 	}
 }
@@ -80,25 +85,21 @@ func initVerb() verb {
 		}, addressFlags()...), memberFlags()...),
 		required: []string{"from", "name", "join", "bootstrap-expect"},
 		do: func(ctx context.Context, s *session) error {
-			log, closeLog, err := openLog(s.line.flags, s.term.errs)
-			if err != nil {
-				return err
-			}
-			defer closeLog()
-			cfg, err := nodeConfig(s.line, log, "cluster init", s.line.flags.String("from"), readMember(s.line.flags))
-			if err != nil {
-				return err
-			}
-			if cfg.Cluster.Expect == 0 {
-				return usagef("init starts a new cluster: give --bootstrap-expect 3 or 5, see belfry cluster init --help")
-			}
-			if err := grow.Init(ctx, cfg); err != nil {
-				if ctx.Err() != nil {
-					return nil // the next init continues
+			return withLog(s, func(log *slog.Logger) error {
+				cfg, err := nodeConfig(s.line, log, "cluster init", s.line.flags.String("from"), readMember(s.line.flags))
+				if err != nil {
+					return err
 				}
-				return err
-			}
-			return runNode(ctx, s.term.out, cfg)
+				if cfg.Cluster.Expect == 0 {
+					return usagef("init starts a new cluster: give --bootstrap-expect 3 or 5, see belfry cluster init --help")
+				}
+				if cfg.Restore, err = node.InitCluster(ctx, cfg); ctx.Err() != nil {
+					return nil // the next init continues
+				} else if err != nil {
+					return err
+				}
+				return runNode(ctx, s.term.out, cfg)
+			})
 		},
 	}
 }

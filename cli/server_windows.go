@@ -8,7 +8,11 @@ import (
 // errServer is the answer to commands that run a part of Belfry. On Windows there is only the command line.
 var errServer = usagef("Belfry does not run on Windows: run it on Linux or macOS, and name it with --nats")
 
-func serverVerbs() []verb { return []verb{serverVerb("up"), serverVerb("node"), serverVerb("exec")} }
+func serverVerbs() []verb {
+	return []verb{serverVerb("up"), serverVerb("node"), serverVerb("exec"), serverVerb("restore")}
+}
+
+func backupStopped(context.Context, *session) error { return errServer }
 
 func initVerb() verb { return serverVerb("init") }
 

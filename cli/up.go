@@ -33,24 +33,22 @@ type server interface {
 }
 
 // serverVerbs are the commands that run a node or an executor.
-func serverVerbs() []verb { return []verb{upVerb(), nodeVerb(), execVerb()} }
+func serverVerbs() []verb { return []verb{upVerb(), nodeVerb(), execVerb(), restoreVerb()} }
 
 func upVerb() verb {
 	return verb{
 		name: "up", usage: "run all of Belfry in this process, until interrupted",
 		example: "belfry up --data /var/lib/belfry",
-		flags:   serverFlags(),
+		flags:   append(serverFlags(), boolFlag("hold", "run nothing until belfry cluster resume: for an older copy of a data directory")),
 		do: func(ctx context.Context, s *session) error {
-			log, closeLog, err := openLog(s.line.flags, s.term.errs)
-			if err != nil {
-				return err
-			}
-			defer closeLog()
-			cfg, err := nodeConfig(s.line, log, "up", s.line.flags.String("data"), nil)
-			if err != nil {
-				return err
-			}
-			return runNode(ctx, s.term.out, cfg)
+			return withLog(s, func(log *slog.Logger) error {
+				cfg, err := nodeConfig(s.line, log, "up", s.line.flags.String("data"), nil)
+				if err != nil {
+					return err
+				}
+				cfg.Hold = s.line.flags.Bool("hold")
+				return runNode(ctx, s.term.out, cfg)
+			})
 		},
 	}
 }
@@ -127,7 +125,7 @@ func nodeConfig(line *commandLine, log *slog.Logger, command, dir string, member
 func runNode(ctx context.Context, out io.Writer, cfg node.Config) error {
 	n, err := node.New(cfg)
 	if err != nil {
-		return err
+		return usagef("%v", err)
 	}
 	return serve(ctx, out, cfg.Logger, n, stopTimeout+cfg.Grace)
 }

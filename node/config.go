@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/backup"
 	"github.com/belfryhq/belfry/node/broker"
 	"github.com/belfryhq/belfry/node/datadir"
 	"github.com/belfryhq/belfry/node/membership"
@@ -30,6 +31,11 @@ type Config struct {
 	URL string
 	// Cluster makes the node a member of a cluster. Defaults to a single node.
 	Cluster *ClusterConfig
+	// Restore is the backup with which a new cluster begins. Only one of its nodes has it. For a single node, call the function
+	// Restore. Defaults to none.
+	Restore *backup.File
+	// Hold has a single node run nothing until cluster.resume, as after a restore. Defaults to false.
+	Hold bool
 	// Prefix is the first token of all subjects and, in capitals, the beginning of the streams' names.
 	// Defaults to belfry.
 	Prefix string
@@ -87,6 +93,9 @@ type ClusterConfig struct {
 	// External is a NATS that the user runs. The node then ignores NATSAddr and Addr. By default each node
 	// embeds a NATS server.
 	External *ExternalConfig
+	// Adopt has a new cluster go on with the streams on External, and hold as after a restore. Only one of its nodes has it.
+	// Defaults to false.
+	Adopt bool
 	// Insecure lets other machines connect to the node, without a login. Defaults to false.
 	Insecure bool
 }
@@ -124,7 +133,7 @@ func (c Config) serviceName() string {
 
 // identity returns the identity that this node's data directory must have.
 func (c Config) identity() datadir.Identity {
-	id := datadir.Identity{Mode: datadir.Standalone, Node: c.name(), External: c.external() != nil}
+	id := datadir.Identity{Mode: datadir.Standalone, Node: c.name(), External: c.external() != nil, Origin: c.origin(), Restoring: c.newStreamID()}
 	if c.Cluster != nil {
 		id.Mode = datadir.Clustered
 	}
@@ -187,6 +196,13 @@ func (c Config) Validate() error {
 	}
 	if err := c.Cluster.validate(c.advertised(c.RaftAddr)); err != nil {
 		return err
+	}
+	switch {
+	case c.Cluster == nil:
+	case c.Cluster.Adopt && (c.Restore != nil || c.external() == nil):
+		return errors.New("--adopt goes on with the streams on a NATS of your own: name that with --nats, and leave --restore out")
+	case c.origin() != "" && c.Cluster.Expect == 0:
+		return errors.New("--restore and --adopt begin a new cluster: give --bootstrap-expect")
 	}
 	if c.Cluster != nil {
 		for _, addr := range c.Cluster.Join {

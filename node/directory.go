@@ -2,6 +2,11 @@ package node
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
 
 	"github.com/belfryhq/belfry/exec/credential"
 	"github.com/belfryhq/belfry/node/datadir"
@@ -13,6 +18,9 @@ type LastingError = datadir.LastingError
 
 // openDirectory locks the data directory and checks its content.
 func (n *Node) openDirectory(ctx context.Context) (err error) {
+	if _, err := os.Stat(filepath.Join(n.cfg.DataDir, datadir.IdentityFile)); n.cfg.Hold && errors.Is(err, fs.ErrNotExist) {
+		return &LastingError{Err: fmt.Errorf("%s has no node, so there is nothing to hold: name a copy of a data directory with --data", n.cfg.DataDir)}
+	}
 	if n.dir, err = datadir.Open(n.cfg.DataDir, n.cfg.identity()); err != nil {
 		return err
 	}
@@ -29,6 +37,9 @@ func (n *Node) openDirectory(ctx context.Context) (err error) {
 		return membership.CheckReleases(ctx, membership.Config{
 			Name: n.cfg.name(), Dir: n.dir.Path, Join: n.cfg.Cluster.Join, Self: n.cfg.member(n.dir.Identity.Instance), Formats: formats(),
 		})
+	}
+	if n.dir.Identity.Restoring != "" {
+		return n.dir.Clear()
 	}
 	return n.dir.Check(ctx, n.cfg.Logger)
 }

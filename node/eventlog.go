@@ -67,10 +67,15 @@ func (s *eventStream) open(ctx context.Context) (membership.Stream, error) {
 	if err != nil {
 		return stream, err
 	}
-	if stream.Phase != membership.PhaseCreated {
-		if stream, err = s.create(ctx, stream); err != nil {
-			return stream, err
-		}
+	switch {
+	case stream.Phase == membership.PhaseCreated:
+	case stream.From != "":
+		stream, err = waitFounder(ctx, s.members, stream, s.node)
+	default:
+		err = s.create(ctx, "")
+	}
+	if err != nil {
+		return stream, err
 	}
 	if stream.Phase == membership.PhaseCreated {
 		stream.LowWater = max(stream.LowWater, 1) // the stream was created with its first message
@@ -85,18 +90,15 @@ func (s *eventStream) open(ctx context.Context) (membership.Stream, error) {
 	})
 }
 
-// create creates the event stream, or waits for the member that brings it.
-func (s *eventStream) create(ctx context.Context, stream membership.Stream) (membership.Stream, error) {
-	if stream.From != "" {
-		return waitFounder(ctx, s.members, stream, s.node)
-	}
+// create creates the event stream. See eventstream.Config for identity.
+func (s *eventStream) create(ctx context.Context, identity string) error {
 	if err := s.dir.RefuseEarlierReleases(); err != nil { // first, because a kill may follow
-		return stream, err
+		return err
 	}
 	cfg := s.cfg
-	cfg.Compress = s.mayCompress()
+	cfg.Compress, cfg.Identity = s.mayCompress(), identity
 	begun := time.Now()
-	return stream, s.waits.retry(ctx, "create the event stream", func() error {
+	return s.waits.retry(ctx, "create the event stream", func() error {
 		err := eventstream.Create(ctx, s.conn, cfg)
 		if errors.Is(err, eventstream.ErrNoServers) && s.external != nil && time.Since(begun) > missingTimeout {
 			return finalError{fmt.Errorf("%w: start %d NATS servers with JetStream, or say --nats-replicas 1", err, cfg.Replicas)}
@@ -171,7 +173,7 @@ func (s *eventStream) explainForeign(err error) error {
 	if s.external == nil || !errors.Is(err, scheduler.ErrForeign) {
 		return err
 	}
-	return fmt.Errorf("stream %s: %w: choose another --prefix, or give the --data that it was made with", s.place(), scheduler.ErrForeign)
+	return fmt.Errorf("stream %s: %w: choose another --prefix, give the --data that it was made with, or, if that is lost, add --adopt", s.place(), scheduler.ErrForeign)
 }
 
 // scrub reads the whole event stream of an external NATS once, and returns an error if that is damaged. Its server notices a

@@ -17,7 +17,7 @@ import (
 func (n *Node) startMembership(ctx context.Context) (_ context.Context, err error) {
 	cfg := n.cfg.membership(n.dir)
 	if n.cfg.Cluster != nil {
-		cfg.Waits, cfg.Self.Stream = n.phase.Waiting, n.bringsStream
+		cfg.Waits, cfg.Self.Stream = n.phase.Waiting, n.dir.Identity.Restoring
 		if n.cfg.external() == nil {
 			n.replica = replica.New(replica.Config{Name: n.cfg.name(), Dir: n.dir, Stream: n.cfg.streams()[0], Waiting: n.phase.Waiting, Logger: n.cfg.Logger})
 			cfg.Copy, cfg.Event = n.replica.Status, n.replica.Event

@@ -10,6 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/oklog/ulid/v2"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/lifecycle"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/broker"
@@ -48,8 +49,7 @@ type Node struct {
 	health    *health.Monitor
 	service   *service.Service
 
-	refused      bool   // the start was refused before other nodes or callers relied on this one
-	bringsStream string // the id of the event stream that this member brings into its cluster: see Founder
+	refused bool // the start was refused before other nodes or callers relied on this one
 
 	closers  []func() // Stop calls them in reverse order
 	stopOnce sync.Once
@@ -101,7 +101,7 @@ func (n *Node) reliedOn(err error) bool {
 	if n.members == nil {
 		return false
 	}
-	if n.external == nil || n.scheduler != nil && !errors.Is(err, scheduler.ErrForeign) {
+	if n.external == nil || n.cfg.origin() != "" || n.scheduler != nil && !errors.Is(err, scheduler.ErrForeign) {
 		return true
 	}
 	members := n.members.State().Members
@@ -133,18 +133,24 @@ func (n *Node) start(ctx context.Context) error {
 	if err := n.connectExternal(ctx); err != nil {
 		return err
 	}
+	if err := n.checkOrigin(ctx); err != nil {
+		return err
+	}
 
 	// 3. Start Raft. It knows the members, and whether there ever was an event stream.
 	if ctx, err = n.startMembership(ctx); err != nil {
 		return err
 	}
 
-	// 4. Start NATS, and open the event stream in it.
+	// 4. Start NATS, and open the event stream in it. A restore fills it first.
 	if err := n.startNATS(ctx); err != nil {
 		return err
 	}
 	n.events = &eventStream{
 		node: n.cfg, cfg: n.cfg.eventStream(n.external), external: n.external, conn: n.conn, dir: n.dir, members: n.members, waits: n.waits,
+	}
+	if err := n.bringStream(ctx); err != nil {
+		return err
 	}
 	stream, err := n.events.open(ctx)
 	if err != nil {
@@ -155,6 +161,11 @@ func (n *Node) start(ctx context.Context) error {
 	// events, and decides while this node leads the cluster.
 	if err := n.events.upgrade(ctx); err != nil {
 		return err
+	}
+	if n.cfg.Hold {
+		if err := n.events.hold(ctx, eventlog.ClusterRestored{Stream: stream.ID, Reason: eventlog.RestoredFromCopy}); err != nil {
+			return err
+		}
 	}
 	if err := n.startScheduler(ctx, stream); err != nil {
 		return err

@@ -6,6 +6,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/backup"
 	"github.com/belfryhq/belfry/node/broker"
 	"github.com/belfryhq/belfry/node/datadir"
 	"github.com/belfryhq/belfry/node/disk"
@@ -86,6 +87,9 @@ func (n *Node) startService(ctx context.Context) error {
 		Scheduler: n.scheduler, Log: n.events.log, Version: n.cfg.Version, Logger: n.cfg.Logger, Status: n.health.Status, Output: outputs,
 		Judge: judge.Config{Command: n.cfg.Judge, Memory: n.cfg.VerifyMemory},
 	}
+	sender := backup.NewSender(backup.SenderConfig{Node: n.conn, Callers: callers, Prefix: n.cfg.Prefix, Stream: n.members.State().Stream.ID, Logger: n.cfg.Logger})
+	n.onStop(sender.Stop)
+	cfg.Backup = sender.Send
 	if n.candidate != nil {
 		cfg.Members = n.candidate.admin
 	}

@@ -180,20 +180,20 @@ func readBlock(dir, folder string, number int, l *loader) (b block) {
 			b.fault = fault(at, err)
 			b.fault.Last = !c.packed && !holdsLater(c.records[at:], b.last, hash)
 			return b
-		case r.seq&tombstone != 0:
-		case r.seq&erased != 0:
-			b.fault = fault(at, fmt.Errorf("the message of sequence %d was deleted", r.seq&^erased))
+		case r.Seq&tombstone != 0:
+		case r.Seq&erased != 0:
+			b.fault = fault(at, fmt.Errorf("the message of sequence %d was deleted", r.Seq&^erased))
 			return b
-		case b.last != 0 && r.seq != b.last+1:
-			b.fault = fault(at, fmt.Errorf("sequence %d follows %d", r.seq, b.last))
+		case b.last != 0 && r.Seq != b.last+1:
+			b.fault = fault(at, fmt.Errorf("sequence %d follows %d", r.Seq, b.last))
 			return b
 		case b.first == 0:
-			b.first, b.begin = r.seq, slices.Clone(r.body)
+			b.first, b.begin = r.Seq, slices.Clone(r.Body)
 			fallthrough
 		default:
-			b.last, b.end = r.seq, r.body
+			b.last, b.end = r.Seq, r.Body
 		}
-		at += r.size
+		at += r.Size
 	}
 	if c.damage != nil {
 		b.fault = fault(0, c.damage)

@@ -45,10 +45,10 @@ func messageIn(dir, folder string, number int, seq uint64) ([]byte, error) {
 		if err != nil {
 			return nil, &Fault{File: file, Offset: int64(at), Err: cmp.Or(c.damage, err)}
 		}
-		if r.seq == seq {
-			return r.body, nil
+		if r.Seq == seq {
+			return r.Body, nil
 		}
-		at += r.size
+		at += r.Size
 	}
 	return nil, cmp.Or(c.damage, fs.ErrNotExist)
 }

@@ -27,17 +27,10 @@ var (
 	errChecksum = errors.New("a record does not match its checksum")
 )
 
-// record is what the server wrote at once.
-type record struct {
-	seq  uint64 // with its flags
-	size int    // in the file
-	body []byte // a part of the buffer that it was read from
-}
-
-// readRecord reads the record that buf begins with. hash is the block's.
-func readRecord(buf []byte, hash *highwayhash.Digest64) (record, error) {
+// readRecord reads the record that buf begins with. hash is the block's. The sequence has its flags.
+func readRecord(buf []byte, hash *highwayhash.Digest64) (Stored, error) {
 	if len(buf) < headSize {
-		return record{}, errCut
+		return Stored{}, errCut
 	}
 	length := binary.LittleEndian.Uint32(buf)
 	size, subject := int(length&^withHeader), int(binary.LittleEndian.Uint16(buf[20:]))
@@ -47,24 +40,27 @@ func readRecord(buf []byte, hash *highwayhash.Digest64) (record, error) {
 	}
 	switch {
 	case size > lengthMax, size < content+hashSize:
-		return record{}, fmt.Errorf("a record of %d bytes is impossible", size)
+		return Stored{}, fmt.Errorf("a record of %d bytes is impossible", size)
 	case size > len(buf):
-		return record{}, errCut
+		return Stored{}, errCut
 	case length&withHeader != 0:
 		headers = int(binary.LittleEndian.Uint32(buf[content-4:]))
 	}
 	// The checksum does not cover the headers' length, but their end shows it.
 	if headers > size-hashSize-content || headers > 0 && !bytes.HasSuffix(buf[content:content+headers], []byte("\r\n\r\n")) {
-		return record{}, errHeaders
+		return Stored{}, errHeaders
 	}
 	hash.Reset()
 	_, _ = hash.Write(buf[4:20]) // a hash takes everything
 	_, _ = hash.Write(buf[headSize : headSize+subject])
 	_, _ = hash.Write(buf[content : size-hashSize])
 	if hash.Sum64() != binary.LittleEndian.Uint64(buf[size-hashSize:]) {
-		return record{}, errChecksum
+		return Stored{}, errChecksum
 	}
-	return record{seq: binary.LittleEndian.Uint64(buf[4:]), size: size, body: buf[content+headers : size-hashSize]}, nil
+	return Stored{
+		Seq: binary.LittleEndian.Uint64(buf[4:]), Time: int64(binary.LittleEndian.Uint64(buf[12:])), Size: size,
+		Subject: buf[headSize : headSize+subject], Header: buf[content : content+headers], Body: buf[content+headers : size-hashSize],
+	}, nil
 }
 
 // holdsLater says whether any whole record of a sequence after last is in buf,

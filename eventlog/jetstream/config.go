@@ -18,6 +18,9 @@ type Config struct {
 	// Compress has the server of a stream that Create makes compress each full block. Only set it for a single server whose
 	// files blocks.UnpackNewest prepares. Defaults to false.
 	Compress bool
+	// Identity tells the stream that Create makes from all others of its name: see Log.Identity. Defaults to the time of its
+	// creation.
+	Identity string
 	// AppendTimeout bounds one try of Append; then its outcome is unknown.
 	// Defaults to 2s.
 	AppendTimeout time.Duration

@@ -155,8 +155,10 @@ func Open(ctx context.Context, nc *nats.Conn, cfg Config) (*Log, error) {
 // identityKey is in the metadata of a restored stream.
 const identityKey = "belfry.made"
 
-// identityOf distinguishes streams of one name by the time of their creation. The replicas of a restored stream disagree on
-// that time, so it has an identity in its metadata.
+// Identity returns what tells this stream from all others of its name.
+func (l *Log) Identity() string { return l.createdAs }
+
+// identityOf distinguishes streams of one name by Config.Identity, or by the time of their creation.
 func identityOf(created time.Time, metadata map[string]string) string {
 	if made := metadata[identityKey]; made != "" {
 		return made
@@ -187,6 +189,10 @@ func settings(cfg Config) js.StreamConfig {
 	if cfg.Compress {
 		compression = js.S2Compression
 	}
+	metadata := map[string]string{"belfry": "events"}
+	if cfg.Identity != "" {
+		metadata[identityKey] = cfg.Identity
+	}
 	return js.StreamConfig{
 		Compression:       compression,
 		Name:              cfg.Prefix.Stream(),
@@ -203,7 +209,7 @@ func settings(cfg Config) js.StreamConfig {
 		Duplicates:        duplicates,
 		Replicas:          cfg.Replicas,
 		DenyDelete:        true,
-		Metadata:          map[string]string{"belfry": "events"},
+		Metadata:          metadata,
 	}
 }
 

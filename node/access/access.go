@@ -39,7 +39,7 @@ func needsSuperuser(entity eventlog.Entity, verb string) bool {
 	case eventlog.EntityUser:
 		return verb == "create" || verb == "update" || verb == "delete"
 	case Cluster:
-		return verb == "remove" || verb == "transfer" || verb == "record_backup" || verb == "resume"
+		return verb == "remove" || verb == "transfer" || verb == "backup" || verb == "record_backup" || verb == "resume"
 	default:
 		return false
 	}

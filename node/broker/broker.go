@@ -126,7 +126,7 @@ func options(cfg Config) (*server.Options, error) {
 
 		JetStream:              true,
 		StoreDir:               cfg.StoreDir,
-		SyncAlways:             true,
+		SyncAlways:             !cfg.Unsynced,
 		SyncInterval:           cfg.PingEvery, // with SyncAlways, there is nothing left to sync
 		JetStreamMaxMemory:     memoryBytesMax,
 		JetStreamMaxStore:      storeBytesMax,

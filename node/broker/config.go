@@ -22,6 +22,9 @@ type Config struct {
 	DontListen bool
 	// StoreDir is the folder of JetStream's files. Required.
 	StoreDir string
+	// Unsynced acknowledges messages before they are on the disk. It is only for a restore, which syncs all files at its end.
+	// Defaults to false.
+	Unsynced bool
 	// PingEvery is the interval at which both sides of an idle connection check each other, and at
 	// which the stores check themselves. Defaults to 2 minutes.
 	PingEvery time.Duration

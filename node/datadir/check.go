@@ -138,7 +138,7 @@ func (s *streams) compare(found blocks.Report, stream membership.Stream, acked u
 	if err != nil {
 		return fmt.Errorf("%w: the first message of %s cannot be read (%w): use the version of belfry that wrote it", eventlog.ErrDamaged, s.events, err)
 	}
-	if made := eventlog.StreamOf(&first[0]); made != "" && made != stream.ID {
+	if made := eventlog.StreamOf(&first[0]); made != "" && made != stream.ID && s.dir.Identity.Origin == "" { // a restore gives it another id
 		return fmt.Errorf("%w: %s has event stream %s, but %s belongs to %s: restore both from the same copy of the data directory",
 			eventlog.ErrDamaged, s.dir.Store(), made, s.dir.Join(raftDir), stream.ID)
 	}

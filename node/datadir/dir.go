@@ -1,6 +1,7 @@
 package datadir
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -40,11 +41,11 @@ func Open(path string, owner Identity) (*Dir, error) {
 	if err := os.MkdirAll(path, 0o700); err != nil {
 		return nil, fmt.Errorf("data directory %s cannot be created (%w): %s", path, cause(err), remedy(err, path, "--data"))
 	}
-	d, err := Lock(path, "--data")
+	d, err := lockDir(path, "--data")
 	if err != nil {
 		return nil, err
 	}
-	if err = checkGrown(path); err == nil {
+	if err = d.checkOldInit(); err == nil {
 		err = d.identify(owner)
 	}
 	if err != nil {
@@ -53,9 +54,29 @@ func Open(path string, owner Identity) (*Dir, error) {
 	return d, nil
 }
 
-// Lock locks an existing directory for this process, and does not check its content. Errors name flag,
-// which gave the path.
-func Lock(path, flag string) (*Dir, error) {
+// OpenExisting locks the data directory of any node, and reads its identity. Errors name flag, which gave the path.
+func OpenExisting(path, flag string) (*Dir, error) {
+	if _, err := os.Stat(filepath.Join(path, IdentityFile)); errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {
+		return nil, fmt.Errorf("%s is no data directory of Belfry's, it has no %s: name that of a node with %s", path, IdentityFile, flag)
+	}
+	d, err := lockDir(path, flag)
+	if err != nil {
+		return nil, err
+	}
+	if err := cmp.Or(d.checkOldInit(), d.readIdentity()); err != nil {
+		return nil, d.abandon(err)
+	}
+	return d, nil
+}
+
+// WasEmpty says whether Open found no node in the directory.
+func (d *Dir) WasEmpty() bool { return d.wasEmpty }
+
+// ErrInUse says that another process has locked a data directory.
+var ErrInUse = errors.New("in use by another belfry")
+
+// lockDir locks an existing directory for this process, and does not check its content.
+func lockDir(path, flag string) (*Dir, error) {
 	_, missing := os.Stat(filepath.Join(path, lockFile))
 	lock, err := os.OpenFile(filepath.Join(path, lockFile), os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
@@ -63,12 +84,12 @@ func Lock(path, flag string) (*Dir, error) {
 	}
 	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
 		holder, _ := os.ReadFile(lock.Name()) // for the message only
-		return nil, errors.Join(fmt.Errorf("data directory %s is in use by another belfry (process %s): stop it, or choose another with %s", path, strings.TrimSpace(string(holder)), flag), lock.Close())
+		return nil, errors.Join(fmt.Errorf("data directory %s is %w (process %s): stop it, or choose another with %s", path, ErrInUse, strings.TrimSpace(string(holder)), flag), lock.Close())
 	}
 	d := &Dir{Path: path, lock: lock, hadLock: missing == nil}
 	if d.Present() != nil { // the process that had the lock has just removed the file: see Discard
 		_ = lock.Close()
-		return Lock(path, flag)
+		return lockDir(path, flag)
 	}
 	if err = lock.Truncate(0); err == nil {
 		_, err = fmt.Fprintln(lock, os.Getpid())
@@ -119,7 +140,7 @@ func (d *Dir) Replace(name string, content []byte) error {
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return errors.Join(notWritable(err, d.Path, "--data"), os.Remove(temporary))
 	}
-	return os.Rename(temporary, file)
+	return cmp.Or(os.Rename(temporary, file), syncPath(filepath.Dir(file)))
 }
 
 // MoveAside renames a file or folder that cannot be used. Its new name is as, followed by the reason

@@ -33,6 +33,10 @@ type Identity struct {
 	External bool `json:"external,omitzero"`
 	// Removed says that the cluster has removed the node. It can never join again.
 	Removed bool `json:"removed,omitzero"`
+	// Origin says that the node began with the events of a former Belfry: it is the checksum of the backup, or "adopted".
+	Origin string `json:"origin,omitzero"`
+	// Restoring is the id of the new event stream until that is complete. Only the command that began it may go on.
+	Restoring string `json:"restoring,omitzero"`
 }
 
 // Modes of an Identity.
@@ -55,11 +59,21 @@ var ignoredFiles = []string{lockFile, IdentityFile + ".new", "lost+found", ".sna
 
 // identify reads belfry.json and compares it with owner, or writes it into an empty directory.
 func (d *Dir) identify(owner Identity) error {
-	file := d.Join(IdentityFile)
-	raw, err := os.ReadFile(file)
-	if errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Stat(d.Join(IdentityFile)); errors.Is(err, fs.ErrNotExist) {
 		return d.adopt(owner)
 	}
+	if err := d.readIdentity(); err != nil {
+		return err
+	}
+	if problem := d.Identity.mismatch(owner); problem != "" {
+		return fmt.Errorf("data directory %s %s", d.Path, problem)
+	}
+	return nil
+}
+
+func (d *Dir) readIdentity() error {
+	file := d.Join(IdentityFile)
+	raw, err := os.ReadFile(file)
 	if err != nil {
 		return fmt.Errorf("%s cannot be read (%w): %s", file, cause(err), remedy(err, d.Path, "--data"))
 	}
@@ -70,8 +84,8 @@ func (d *Dir) identify(owner Identity) error {
 	if found.Format <= 0 || found.Mode != Standalone && found.Mode != Clustered || found.Mode == Standalone && found.Node != StandaloneName {
 		return fmt.Errorf("%s is damaged (it is of node %q in mode %q and format %d): restore it from a copy of the data directory", file, found.Node, found.Mode, found.Format)
 	}
-	if problem := found.mismatch(owner); problem != "" {
-		return fmt.Errorf("data directory %s %s", d.Path, problem)
+	if found.Format > Format {
+		return fmt.Errorf("data directory %s has format %d, this version of belfry knows %d: use the version that wrote it", d.Path, found.Format, Format)
 	}
 	return nil
 }
@@ -80,6 +94,10 @@ func (d *Dir) identify(owner Identity) error {
 func (i Identity) mismatch(owner Identity) string {
 	const another = ", or choose another directory with --data"
 	switch {
+	case i.Restoring != "" && i.Origin != owner.Origin:
+		return Unfinished
+	case owner.Origin != "" && i.Restoring == "" && (i.Origin != owner.Origin || i.Mode == Standalone): // a member may keep its flags
+		return "has a node already, and a restore replaces nothing: choose an empty directory with --data"
 	case i.Mode != owner.Mode && owner.Mode == Clustered:
 		return fmt.Sprintf("belongs to a %s node: start it with \"belfry up\"%s", i.Mode, another)
 	case i.Mode != owner.Mode:
@@ -92,8 +110,6 @@ func (i Identity) mismatch(owner Identity) string {
 		return "is of a node whose streams are on a NATS of your own: name that with --nats" + another
 	case i.External != owner.External:
 		return "is of a node that runs NATS itself: leave --nats out" + another
-	case i.Format > Format:
-		return fmt.Sprintf("has format %d, this version of belfry knows %d: use the version that wrote it", i.Format, Format)
 	case i.Removed:
 		return fmt.Sprintf("is of node %s, which was removed from its cluster for good: choose an empty one with --data, and another --name", i.Node)
 	}
@@ -110,7 +126,11 @@ func (d *Dir) adopt(owner Identity) error {
 		return err
 	}
 	for _, e := range entries {
-		if !slices.Contains(ignoredFiles, e.Name()) {
+		switch {
+		case slices.Contains(ignoredFiles, e.Name()):
+		case owner.Origin != "":
+			return fmt.Errorf("data directory %s has %s, and a restore replaces nothing: choose an empty directory with --data", d.Path, e.Name())
+		default:
 			return fmt.Errorf("data directory %s has %s but no %s: restore the missing file from a copy of the directory, or, if the directory is not Belfry's, choose an empty one with --data", d.Path, e.Name(), IdentityFile)
 		}
 	}

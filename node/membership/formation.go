@@ -140,7 +140,7 @@ func (f *formation) tryFounding(others []reply) (now outcome, waitsFor string, e
 		}
 	}
 	if len(withStream) > 1 {
-		return waiting, "", fmt.Errorf("nodes %s all bring an event stream, and a cluster has one: run belfry cluster init on one of them and start the others with empty data directories", strings.Join(withStream, ", "))
+		return waiting, "", fmt.Errorf("nodes %s all bring an event stream, and a cluster has one: use --restore, --adopt or belfry cluster init on one of them only, and start the others with empty data directories", strings.Join(withStream, ", "))
 	}
 	slices.Sort(reached)
 	f.reached.Store(&reached)

@@ -50,6 +50,8 @@ type Config struct {
 	Members Members
 	Output  Output       // the output of runs that is not in events; optional
 	Judge   judge.Config // how audit.verify judges the log
+	// Backup begins to send a stream to a caller.
+	Backup func(api.Backup) error
 	// HasListener reports whether a client still waits for a reply. It is nil on an external
 	// NATS, which does not tell.
 	HasListener func(subject string) bool

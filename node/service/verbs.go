@@ -68,6 +68,7 @@ func newVerbs(cfg Config, cluster *cluster, waits *waitSlots, life *lifecycle.Li
 	add(entityAudit, (&audit{reader: reader, scheduler: sched, log: log}).verbs())
 	add(entityAudit, newVerifications(cfg, waits, life).verbs())
 	add(access.Cluster, cluster.verbs())
+	add(access.Cluster, map[string]verb{"backup": backupVerb(reader, cfg.Backup)})
 	add(access.Cluster, (&restores{scheduler: sched, reader: reader, changer: changer}).verbs())
 	return table
 }

@@ -86,8 +86,11 @@ func packages() []entry {
 		{path: "node/replica", imports: "eventlog eventlog/blocks node/broker node/datadir node/membership node/retry", sentence: "whether a member may use its copy of the event stream"},
 		{path: "node/health", imports: "node/api node/broker node/disk node/leader node/membership node/replica node/retry node/scheduler node/zone", sentence: "the health of a node and its cluster, and what to do about problems"},
 		{path: "node/admin", imports: "eventlog eventlog/jetstream exec/logging node/api node/broker node/leader node/membership node/replica node/retry node/scheduler", sentence: "removes nodes from the cluster, and transfers leadership"},
-		// It can be removed when backup and restore exist.
-		{path: "node/grow", imports: "node node/... exec/credential exec/wire projection eventlog eventlog/jetstream", sentence: "turns a single node into a member of a cluster"},
+		{
+			// eventlog/blocks, node/broker, node/datadir and node/membership: it reads the files of a stopped node.
+			path: "node/backup", imports: "eventlog eventlog/blocks eventlog/jetstream exec/lifecycle exec/wire node/api node/broker node/datadir node/membership",
+			sentence: "writes and reads backups",
+		},
 		{path: "node/disk", imports: "exec/lifecycle exec/logging node/retry", sentence: "the free space of the disk: when to warn, and when to refuse new work"},
 		{path: "node/output", imports: "eventlog exec/lifecycle exec/wire node/retry node/service", sentence: "the stream that keeps the output of functions"},
 		{path: "node/client", imports: "node/api exec/address", sentence: "the Go client, for other services and for cli"},
@@ -125,7 +128,7 @@ func packages() []entry {
 		},
 
 		// node is for belfry up, exec/process for belfry exec, node/judge for the process that judges. eventlog: it reads and prints times and durations.
-		{path: "cli", imports: "node node/grow node/judge node/zone node/api node/client node/command node/rehearsal exec exec/wire exec/python exec/process exec/ansi eventlog exec/logging", sentence: "the belfry command"},
+		{path: "cli", imports: "node node/backup node/datadir node/judge node/zone node/api node/client node/command node/rehearsal exec exec/wire exec/python exec/process exec/ansi eventlog exec/logging", sentence: "the belfry command"},
 		{path: "cli/belfry", imports: "cli", sentence: "main"},
 
 		{path: "testing/arch", sentence: "tests of the architecture"},

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -17,6 +16,8 @@ import (
 	"github.com/belfryhq/belfry/eventlog/check"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
+	"github.com/belfryhq/belfry/node/datadir"
+	"github.com/belfryhq/belfry/node/membership"
 	"github.com/belfryhq/belfry/testing/cluster"
 	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
@@ -168,21 +169,6 @@ func (l *singleNode) pause(t *testing.T, c *client.Client) {
 	})
 }
 
-// keptFiles returns the names of the files that the single node had and that init has kept as NAME.before-cluster-….
-func keptFiles(t *testing.T, dir string) (names []string) {
-	t.Helper()
-	entries, err := os.ReadDir(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, e := range entries {
-		if before, _, ok := strings.Cut(e.Name(), ".before-cluster-"); ok {
-			names = append(names, before)
-		}
-	}
-	return names
-}
-
 // A single node becomes a member of a cluster of three with all its data: INIT_ITEMS queued items, items that are
 // due, a trigger, output and request ids. Its old files are kept, and it no longer starts as a single node.
 func TestInitOfASingleNode(t *testing.T) {
@@ -221,8 +207,12 @@ func TestInitOfASingleNode(t *testing.T) {
 	first.RunAsNode()
 	m.Start()
 	l.checkCluster(t, m)
-	if got := keptFiles(t, l.p.Dir); !slices.Equal(got, []string{"cluster-init", "nats", "raft", "snapshot"}) {
-		t.Errorf("the files %q of the single node are kept, want cluster-init, nats, raft and snapshot", got)
+	stopAll(t, m)
+	former := cluster.New(t, "--no-exec")
+	former.Dir = filepath.Join(l.p.Dir, "before-cluster")
+	former.Start()
+	if got := cluster.LastSeq(t, former.Conn()); got < l.stored {
+		t.Errorf("the kept single node has events up to sequence %d, want %d", got, l.stored)
 	}
 }
 
@@ -235,42 +225,36 @@ func TestInitContinuesAfterAKill(t *testing.T) {
 	m := cluster.NewMembers(t, 3)
 	last, others := m.Nodes[2], m.Nodes[:2] // n1 forms the cluster, so test init on another node
 	last.InitFrom(l.p)
-	last.KillAfterOutput("backing up the event stream", 5*time.Millisecond)
-	if stepOfInit(t, l.p.Dir) == "" {
-		l.p.Start() // before the first step is saved, the single node can still start
+	last.KillAfterOutput("backing up the single node", 5*time.Millisecond)
+	if identityOf(t, l.p.Dir).Origin == "" {
+		l.p.Start() // until the backup is complete, the single node can still start
 		l.p.Kill()
 	}
 	beginAll(t, others)
 	for _, at := range []struct {
 		text  string
-		until string // the step after which init no longer logs the text
 		later time.Duration
 		all   bool
 		short bool // tested by default; the others only if INIT_ITEMS is set, as they are similar
 	}{
-		{"step=saved", "saved", 0, false, true},
-		{"restoring the event stream", "compared", 0, false, false},
-		{"restoring the event stream", "compared", 20 * time.Millisecond, false, false},
-		{"restoring the event stream", "compared", 60 * time.Millisecond, true, true},
-		{"restoring the event stream", "compared", 150 * time.Millisecond, false, false},
-		{"comparing all copies", "compared", 0, true, false},
-		{"a copy of the event stream is as it was", "compared", 0, false, false},
-		{"step=compared", "compared", 0, false, true},
-		{"step=created", "agreed", 0, false, true},
-		{"the single node is now a member of the cluster", "done", 0, false, true},
+		{"the single node is becoming a member", 0, false, true},
+		{"restoring the backup", 0, false, false},
+		{"restoring the backup", 20 * time.Millisecond, false, false},
+		{"restoring the backup", 150 * time.Millisecond, true, true},
+		{"restoring the backup", 400 * time.Millisecond, false, false},
+		{"the new event stream is complete", 0, false, true},
 	} {
-		if !at.short && os.Getenv("INIT_ITEMS") == "" {
+		is := identityOf(t, l.p.Dir)
+		if !at.short && os.Getenv("INIT_ITEMS") == "" || is.Origin != "" && strings.Contains(at.text, "becoming") {
 			continue
 		}
-		if steps := []string{"", "saved", "compared", "agreed", "done"}; slices.Index(steps, stepOfInit(t, l.p.Dir)) >= slices.Index(steps, at.until) {
+		if known, _ := membership.StoredState(l.p.Dir); is.Mode == datadir.Clustered && known.Stream.Phase == membership.PhaseCreated {
 			t.Logf("the kill before came so late that %q is over", at.text)
-			continue
+			break
 		}
-		begun := time.Now()
 		last.KillAfterOutput(at.text, at.later)
-		t.Logf("killed %v after %q, %v after its start", at.later, at.text, time.Since(begun).Round(time.Millisecond))
-		want := "belfry cluster init --from " + l.p.Dir
-		if stepOfInit(t, l.p.Dir) == "done" {
+		want := `"belfry cluster init"`
+		if identityOf(t, l.p.Dir).Restoring == "" {
 			want = "belongs to a clustered node"
 		}
 		if message := l.p.StartError(2); !strings.Contains(message, want) {
@@ -283,7 +267,9 @@ func TestInitContinuesAfterAKill(t *testing.T) {
 			beginAll(t, others)
 		}
 	}
-	last.RunAsNode()
+	if identityOf(t, l.p.Dir).Restoring == "" {
+		last.RunAsNode()
+	}
 	last.Start()
 	for _, p := range others {
 		if err := p.Ready(); err != nil {
@@ -293,22 +279,17 @@ func TestInitContinuesAfterAKill(t *testing.T) {
 	l.checkCluster(t, m)
 }
 
-// stepOfInit returns the last step that belfry cluster init has completed in a data directory: "", saved, compared, agreed
-// or done.
-func stepOfInit(t *testing.T, dir string) string {
+// identityOf returns the identity of a data directory; the zero value if it has none.
+func identityOf(t *testing.T, dir string) (is datadir.Identity) {
 	t.Helper()
-	if slices.Contains(keptFiles(t, dir), "cluster-init") {
-		return "done"
-	}
-	var progress struct{ Step string }
-	raw, err := os.ReadFile(filepath.Join(dir, "cluster-init", "progress.json"))
+	raw, err := os.ReadFile(filepath.Join(dir, datadir.IdentityFile))
 	if err == nil {
-		err = json.Unmarshal(raw, &progress)
+		err = json.Unmarshal(raw, &is)
 	}
 	if err != nil && !os.IsNotExist(err) {
 		t.Fatal(err)
 	}
-	return progress.Step
+	return is
 }
 
 // beginAll starts nodes without waiting until they are ready.
@@ -321,8 +302,8 @@ func beginAll(t *testing.T, nodes []*cluster.Process) {
 	}
 }
 
-// belfry cluster init refuses a data directory that is in use, incomplete or older than the node, a damaged backup,
-// and a restored event stream that differs from the original. It changes nothing then.
+// belfry cluster init refuses a data directory that is in use, incomplete or older than the node, and a damaged
+// backup. It changes nothing then.
 func TestInitRefusesDamagedData(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
@@ -348,8 +329,8 @@ func TestInitRefusesDamagedData(t *testing.T) {
 	if message, want := first.StartError(1), "BELFRY_EVENTS is missing, with all events"; !strings.Contains(message, want) {
 		t.Errorf("without an event stream, init fails with %s, want %q", message, want)
 	}
-	if _, err := os.Stat(filepath.Join(gone.Dir, "cluster-init")); err == nil {
-		t.Error("init was refused and has left the folder cluster-init behind")
+	if _, err := os.Stat(filepath.Join(gone.Dir, datadir.Former)); err == nil {
+		t.Error("init was refused and has left a folder behind")
 	}
 	if err := os.RemoveAll(filepath.Join(gone.Dir, "nats")); err != nil {
 		t.Fatal(err)
@@ -359,50 +340,14 @@ func TestInitRefusesDamagedData(t *testing.T) {
 		t.Errorf("with an older event stream, init fails with %s, want %q", message, want)
 	}
 	first.InitFrom(l.p)
-	first.KillAfterOutput("step=saved", 0)
-	backup := filepath.Join(l.p.Dir, "cluster-init", "backup", "BELFRY_EVENTS")
-	progress := filepath.Join(l.p.Dir, "cluster-init", "progress.json")
-	good, plan := readFile(t, backup), readFile(t, progress)
-	beginAll(t, m.Nodes[1:])
-
-	bad := slices.Clone(good)
-	bad[len(bad)/2] ^= 1
-	writeFile(t, backup, bad)
-	if message, want := first.StartError(1), "the backup is damaged"; !strings.Contains(message, want) {
+	first.KillAfterOutput("the single node is becoming a member", 0)
+	editFile(t, filepath.Join(l.p.Dir, datadir.Former, "backup.tar"), func(content []byte) []byte {
+		content[len(content)/2] ^= 1
+		return content
+	})
+	if message, want := first.StartError(1), "is cut or changed"; !strings.Contains(message, want) {
 		t.Errorf("with a damaged backup, init fails with %s, want %q", message, want)
 	}
-	writeFile(t, backup, good)
-
-	var p map[string]any
-	if err := json.Unmarshal(plan, &p); err != nil {
-		t.Fatal(err)
-	}
-	p["events"].(map[string]any)["content"] = "of another"
-	other, err := json.Marshal(p)
-	if err != nil {
-		t.Fatal(err)
-	}
-	writeFile(t, progress, other)
-	if message, want := first.StartError(1), "is not as it was: its messages are others"; !strings.Contains(message, want) {
-		t.Errorf("with other messages in the stream, init fails with %s, want %q", message, want)
-	}
-	if got := keptFiles(t, l.p.Dir); len(got) > 0 {
-		t.Errorf("init was refused and has renamed the files %q", got)
-	}
-	for _, p := range m.Nodes[1:] {
-		if strings.Contains(p.Stderr(), "this node has read the event log") {
-			t.Errorf("%s reads a restored stream before it was compared with the original: %s", p.Name, p.Stderr())
-		}
-	}
-
-	writeFile(t, progress, plan)
-	first.Start()
-	for _, p := range m.Nodes[1:] {
-		if err := p.Ready(); err != nil {
-			t.Fatal(err)
-		}
-	}
-	l.checkCluster(t, m)
 }
 
 func readFile(t *testing.T, file string) []byte {

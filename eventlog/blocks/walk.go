@@ -1,0 +1,139 @@
+package blocks
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/binary"
+	"fmt"
+	"path/filepath"
+
+	"github.com/klauspost/compress/s2"
+)
+
+// Stored is a message as a server has stored it. Its bytes are valid until the next one is read.
+type Stored struct {
+	Seq                   uint64
+	Time                  int64 // in nanoseconds since 1970
+	Subject, Header, Body []byte
+	Size                  int // in a block
+}
+
+// Salvage calls visit for each message of the stream in dir that can be read, in order. Deleted messages may be among them.
+// No server may run on dir. The errors are those of ctx and visit.
+func Salvage(ctx context.Context, dir string, visit func(Stored) error) error {
+	folder := messagesOf(dir)
+	numbers, _ := list(folder) // a missing folder has no messages
+	var l loader
+	last := uint64(0)
+	for _, number := range numbers {
+		if ctx.Err() != nil {
+			return context.Cause(ctx)
+		}
+		c, _ := l.load(filepath.Join(folder, blockName(number))) // nor has a file that cannot be read
+		for hash := blockHash(dir, number); ; {
+			r, err := readRecord(c.records, hash)
+			if err != nil {
+				break
+			}
+			if c.records = c.records[r.Size:]; r.Seq <= last || r.Seq&(erased|tombstone) != 0 {
+				continue
+			}
+			if err := visit(r); err != nil {
+				return err
+			}
+			last = r.Seq
+		}
+	}
+	return nil
+}
+
+// Log calls visit for all messages of the event stream in dir, without a gap. It includes the newest ones, which a replica
+// may have only in the log of its Raft group. The error is a *Fault if messages are missing before others.
+func Log(ctx context.Context, dir string, visit func(Stored) error) error {
+	found, err := Check(ctx, dir)
+	if err != nil {
+		return err
+	}
+	if found.FirstSeq > 1 {
+		return &Fault{File: filepath.Join(dir, "msgs"), Err: fmt.Errorf("the files before sequence %d are missing", found.FirstSeq)}
+	}
+	err = Salvage(ctx, dir, func(m Stored) error {
+		if m.Seq > found.LastSeq {
+			return nil
+		}
+		return visit(m)
+	})
+	last := found.LastSeq
+	groups, _ := filepath.Glob(filepath.Join(groupsOf(dir), "S-*")) // the pattern is valid
+	for _, group := range groups {
+		err = cmp.Or(err, Salvage(ctx, group, func(entry Stored) error {
+			for _, m := range proposed(entry.Body) {
+				if !bytes.Contains(m.Subject, []byte(".events.")) || !bytes.Contains(m.Header, fmt.Appendf(nil, "\nNats-Expected-Last-Sequence: %d\r", last)) {
+					continue
+				}
+				last++
+				m.Seq = last
+				if err := visit(m); err != nil {
+					return err
+				}
+			}
+			return nil
+		}))
+	}
+	if err == nil && found.Fault != nil && !found.Fault.Last && (last == found.LastSeq || !inLastBlock(found.Fault)) {
+		return found.Fault
+	}
+	return err
+}
+
+// An entry of a group's log has a head, and then proposals: length 4 | type 1 | operation 1 | its content. A message is:
+//
+//	sequence 8 | time 8 | length 2 | subject | length 2 | reply | length 2 | headers | length 4 | body
+const (
+	entryHead           = 42
+	operationMessage    = 4
+	operationCompressed = 14
+)
+
+// proposed returns the messages of an entry, without their sequences.
+func proposed(entry []byte) (messages []Stored) {
+	for rest := (fields{entry[min(entryHead, len(entry)):]}); ; {
+		proposal := rest.next(4)
+		if proposal == nil {
+			return messages
+		}
+		var content []byte
+		switch {
+		case bytes.HasPrefix(proposal, []byte{0, operationMessage}):
+			content = proposal[2:]
+		case bytes.HasPrefix(proposal, []byte{0, operationCompressed}):
+			content, _ = s2.Decode(nil, proposal[2:]) // its checksum was right
+		}
+		if len(content) < 16 {
+			continue
+		}
+		of := fields{content[16:]}
+		m := Stored{Time: int64(binary.LittleEndian.Uint64(content[8:])), Subject: of.next(2), Size: len(content)}
+		_, m.Header, m.Body = of.next(2), of.next(2), of.next(4)
+		messages = append(messages, m)
+	}
+}
+
+// fields are bytes that each follow their length.
+type fields struct{ rest []byte }
+
+// next returns the next field, whose length takes width bytes; nil if there is none.
+func (f *fields) next(width int) []byte {
+	var length [8]byte
+	if copy(length[:width], f.rest) < width {
+		return nil
+	}
+	end := uint64(width) + binary.LittleEndian.Uint64(length[:])
+	if end > uint64(len(f.rest)) {
+		return nil
+	}
+	field := f.rest[width:end]
+	f.rest = f.rest[end:]
+	return field
+}

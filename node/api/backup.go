@@ -1,0 +1,24 @@
+package api
+
+import "github.com/go-json-experiment/json/jsontext"
+
+// The streams of a backup.
+const (
+	BackupEvents = "events"
+	BackupOutput = "output"
+)
+
+// Backup is the request of cluster.backup, and its answer. The node sends the stream to the subject To, in chunks. It sends
+// the next one when the caller has published an empty message on the reply subject of the last. The last message has no
+// reply subject, and is a SavedStream.
+type Backup struct {
+	Stream string `json:"stream"` // BackupEvents or BackupOutput
+	To     string `json:"to"`     // it begins with _INBOX.
+}
+
+// SavedStream ends the chunks of a stream. Together they are the file stream.tar.s2 of "nats stream backup".
+type SavedStream struct {
+	ID       string         `json:"id,omitzero"`       // of the event stream
+	Settings jsontext.Value `json:"settings,omitzero"` // the file backup.json
+	Error    string         `json:"error,omitzero"`    // why the chunks are incomplete
+}

@@ -1,0 +1,14 @@
+// Package backup writes and reads backups of Belfry.
+//
+//	a running Belfry ── Sender ──┐                  ┌── File.Events ──┐
+//	                             ├─▶ Write ─▶ file ─┤                 ├─▶ new streams
+//	a stopped node ── Stopped ───┘                  └── File.Output ──┘
+//
+// A backup is one tar file. The folder of a stream is what "nats stream backup" writes.
+//
+//	belfry.json                  the Manifest
+//	BELFRY_EVENTS/backup.json    the settings and the state of the stream
+//	BELFRY_EVENTS/stream.tar.s2  its messages
+//	BELFRY_LOGS/…                the same for the output of functions
+//	SHA256SUMS                   of all files above, as sha256sum prints them
+package backup

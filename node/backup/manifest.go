@@ -1,0 +1,38 @@
+package backup
+
+import (
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// format is the format of the backups that this release writes. It reads all lower ones, too.
+const format = 1
+
+// Names in a backup.
+const (
+	manifestFile = "belfry.json"
+	settingsFile = "/backup.json"
+	messagesFile = "/stream.tar.s2"
+	sumsFile     = "SHA256SUMS"
+)
+
+// Manifest says what a backup holds.
+type Manifest struct {
+	Format  int    `json:"format"`
+	Version string `json:"version"` // of the program that wrote it
+	// Time is when the backup began. It has all that was acknowledged before.
+	Time   eventlog.Time `json:"time"`
+	Prefix string        `json:"prefix"`
+	// Stream is the id of the event stream, and LastSeq its last sequence.
+	Stream  string `json:"stream"`
+	LastSeq uint64 `json:"last_seq"`
+}
+
+// streamName returns the name that NATS has for api.BackupEvents or api.BackupOutput.
+func streamName(prefix, kind string) string {
+	if kind == api.BackupEvents {
+		return eventlog.Prefix(prefix).Stream()
+	}
+	return wire.Prefix(prefix).LogsStream()
+}

@@ -1,0 +1,106 @@
+//go:build !windows
+
+package backup
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"os"
+	"path/filepath"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+	"github.com/klauspost/compress/s2"
+	"github.com/nats-io/nats-server/v2/server/archive"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/eventlog/blocks"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/broker"
+	"github.com/belfryhq/belfry/node/datadir"
+	"github.com/belfryhq/belfry/node/membership"
+)
+
+// Stopped reads the streams of a stopped node from their files. It starts no server, so it also works for a member without
+// its cluster.
+type Stopped struct {
+	Dir *datadir.Dir
+	// Store is the folder of the streams: that of Dir, or one that the node has moved aside.
+	Store  string
+	Logger *slog.Logger
+}
+
+// Save implements Source.
+func (s Stopped) Save(ctx context.Context, kind string, to io.Writer) (saved api.SavedStream, err error) {
+	name := streamName(s.Dir.Identity.PrefixOrDefault(), kind)
+	dir := broker.StreamDir(s.Store, name)
+	known, _ := membership.StoredState(s.Dir.Path) // the events count, also if Raft's files are damaged
+	each := func(visit func(blocks.Stored) error) error { return blocks.Salvage(ctx, dir, visit) }
+	if kind == api.BackupEvents {
+		if err := s.checkEvents(ctx, dir); err != nil {
+			return saved, err
+		}
+		each = func(visit func(blocks.Stored) error) error { return blocks.Log(ctx, dir, visit) }
+	}
+	all, err := writeMessages(to, each)
+	if err != nil {
+		return saved, datadir.Explain(err, s.Dir.Path)
+	}
+	if kind == api.BackupEvents && all.LastSeq < known.Stream.LowWater {
+		s.Logger.Warn("this copy lacks the newest events of its cluster: prefer another member's, if one is left", "seq", all.LastSeq, "cluster_had", known.Stream.LowWater)
+	}
+	config := map[string]jsontext.Value{"name": jsontext.Value(`"` + name + `"`)}
+	if raw, err := os.ReadFile(filepath.Join(dir, "meta.inf")); err == nil {
+		_ = json.Unmarshal(raw, &config) // a restore by Belfry has its own settings
+		delete(config, "Created")
+	}
+	saved.ID = known.Stream.ID
+	saved.Settings, err = json.Marshal(map[string]any{"config": config, "state": all}, json.Deterministic(true))
+	return saved, err
+}
+
+// checkEvents returns an error if the node has no events, or is a single node that has lost some.
+func (s Stopped) checkEvents(ctx context.Context, dir string) error {
+	switch is := s.Dir.Identity; {
+	case is.External:
+		return errors.New("the streams of this node are on a NATS of your own: start the node, and leave --data out")
+	case is.Mode == datadir.Standalone:
+		if err := s.Dir.Check(ctx, s.Logger); err != nil {
+			return err
+		}
+	}
+	if _, err := os.Stat(dir); err != nil {
+		return fmt.Errorf("%w: %s is missing: name the directory of a node that has the events", eventlog.ErrDamaged, dir)
+	}
+	return nil
+}
+
+// writeMessages writes stream.tar.s2. It goes through the messages twice, since their state comes first.
+func writeMessages(to io.Writer, each func(visit func(blocks.Stored) error) error) (all state, err error) {
+	err = each(func(m blocks.Stored) error {
+		all = state{Messages: all.Messages + 1, Bytes: all.Bytes + uint64(m.Size), FirstSeq: cmp.Or(all.FirstSeq, m.Seq), LastSeq: m.Seq}
+		return nil
+	})
+	if err != nil {
+		return all, err
+	}
+	packed := s2.NewWriter(to)
+	entries := archive.NewWriter(packed)
+	write := func(m blocks.Stored) error {
+		err := entries.WriteHeader(&archive.Header{
+			Name: string(m.Subject), Sequence: m.Seq, Timestamp: m.Time, HeaderSize: int64(len(m.Header)), PayloadSize: int64(len(m.Body)),
+		})
+		_, header := entries.Write(m.Header)
+		_, body := entries.Write(m.Body)
+		return cmp.Or(err, header, body)
+	}
+	text, err := json.Marshal(all)
+	if err != nil {
+		return all, err
+	}
+	return all, cmp.Or(write(blocks.Stored{Subject: []byte(stateEntry), Body: text}), each(write), write(blocks.Stored{}), packed.Close())
+}

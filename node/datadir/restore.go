@@ -1,0 +1,102 @@
+package datadir
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/oklog/ulid/v2"
+
+	"github.com/belfryhq/belfry/exec/credential"
+)
+
+// Unfinished says why no node starts in a directory whose Identity.Restoring is set.
+const Unfinished = `is not complete: "belfry restore", "belfry cluster init", or "belfry node" with --restore or --adopt was interrupted: run that command again, with the same file`
+
+// Former is the folder that keeps the single node after "belfry cluster init". It is a data directory, too.
+const Former = "before-cluster"
+
+// nodeFiles hold the events of a node, and what it knows of them.
+var nodeFiles = []string{natsDir, raftDir, ackedFile, SnapshotFile}
+
+// checkOldInit returns an error if "belfry cluster init" of an earlier release has not finished in the directory.
+func (d *Dir) checkOldInit() error {
+	if _, err := os.Stat(d.Join("cluster-init", "progress.json")); err != nil {
+		return nil //nolint:nilerr // it has not begun
+	}
+	return fmt.Errorf("data directory %s is becoming that of a member: run \"belfry cluster init\" again, with the release that began it", d.Path)
+}
+
+// Clear deletes what an interrupted restore of a single node has written. Those files were not synced, so they may be damaged.
+func (d *Dir) Clear() (err error) {
+	for _, name := range nodeFiles {
+		err = errors.Join(err, os.RemoveAll(d.Join(name)))
+	}
+	return errors.Join(err, d.Update(func(i *Identity) { i.Served = false }))
+}
+
+// FinishRestore lets nodes start in the directory, once the streams of a single node are on the disk.
+func (d *Dir) FinishRestore() error {
+	if d.Identity.Mode == Standalone {
+		err := filepath.WalkDir(d.Store(), func(path string, _ fs.DirEntry, err error) error { return errors.Join(err, syncPath(path)) })
+		if err != nil {
+			return err
+		}
+	}
+	return d.Update(func(i *Identity) { i.Restoring = "" })
+}
+
+// PrepareFormer makes the folder Former, with copies of the files that both the single node and the member need.
+func (d *Dir) PrepareFormer() error {
+	if err := errors.Join(d.RemoveFormer(), os.MkdirAll(d.Join(Former), 0o700)); err != nil {
+		return err
+	}
+	for _, name := range []string{IdentityFile, credential.File} {
+		content, err := os.ReadFile(d.Join(name))
+		if err == nil {
+			err = d.Replace(filepath.Join(Former, name), content)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// RemoveFormer undoes PrepareFormer. It leaves a folder that has streams.
+func (d *Dir) RemoveFormer() error {
+	if _, err := os.Stat(d.Join(Former, natsDir)); err == nil {
+		return fmt.Errorf("%s has the streams of an earlier node: move it out of the data directory", d.Join(Former))
+	}
+	return os.RemoveAll(d.Join(Former))
+}
+
+// BecomeMember moves the files of the single node to Former, and gives the directory to a member that is being restored. It
+// may be repeated after a crash.
+func (d *Dir) BecomeMember(member Identity) error {
+	// From here on the single node does not start.
+	if err := d.Update(func(i *Identity) { i.Format, i.Origin, i.Restoring = Format, member.Origin, member.Restoring }); err != nil {
+		return err
+	}
+	for _, name := range nodeFiles {
+		if err := os.Rename(d.Join(name), d.Join(Former, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	if err := errors.Join(syncPath(d.Join(Former)), syncPath(d.Path)); err != nil {
+		return err
+	}
+	member.Format, member.Instance = Format, ulid.Make().String()
+	return d.Update(func(i *Identity) { *i = member })
+}
+
+// syncPath returns when a file or a folder is on the disk.
+func syncPath(path string) error {
+	file, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	return errors.Join(file.Sync(), file.Close())
+}

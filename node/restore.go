@@ -1,0 +1,184 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"github.com/oklog/ulid/v2"
+
+	"github.com/belfryhq/belfry/eventlog"
+	eventstream "github.com/belfryhq/belfry/eventlog/jetstream"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/datadir"
+	"github.com/belfryhq/belfry/node/membership"
+	"github.com/belfryhq/belfry/node/scheduler"
+)
+
+const (
+	// progressEvery is how often a restore logs how far it is.
+	progressEvery = 2 * time.Second
+	// answerTimeout is how long a Belfry may take to show that it runs.
+	answerTimeout = 5 * time.Second
+)
+
+// Restore makes cfg.DataDir the data directory of a single node with all that cfg.Restore has. The directory must be empty,
+// or have an unfinished restore of the same backup. No node starts there before Restore has returned nil.
+func Restore(ctx context.Context, cfg Config) error {
+	cfg.DontListen, cfg.NoExec = true, true
+	n, err := New(cfg)
+	if err != nil {
+		return err
+	}
+	// The start folds all events, and the stop writes a snapshot. So the backup is proven, and the next start is fast.
+	if err := errors.Join(n.Start(ctx), n.Stop(context.WithoutCancel(ctx))); err != nil {
+		return err
+	}
+	dir, err := datadir.OpenExisting(cfg.DataDir, "--data")
+	if err != nil {
+		return err
+	}
+	return errors.Join(dir.FinishRestore(), dir.Close())
+}
+
+// origin returns Identity.Origin of a node that begins with the events of a former Belfry, or "".
+func (c Config) origin() string {
+	switch {
+	case c.Restore != nil:
+		return c.Restore.Sum
+	case c.Cluster != nil && c.Cluster.Adopt:
+		return eventlog.RestoredByAdoption
+	}
+	return ""
+}
+
+// checkOrigin refuses the first start of a node that would take the event stream of a Belfry on an external NATS by mistake.
+func (n *Node) checkOrigin(ctx context.Context) error {
+	if n.external == nil || n.cfg.origin() == "" || !n.dir.WasEmpty() {
+		return nil
+	}
+	conn, err := n.external.CallerConn("restore")
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	place := eventlog.Prefix(n.cfg.Prefix).Stream() + " at " + n.external.ClientURL()
+	switch _, err := eventstream.Open(ctx, conn, n.cfg.eventStream(n.external)); {
+	case errors.Is(err, eventstream.ErrNoStream) && n.cfg.Restore != nil:
+		return nil
+	case errors.Is(err, eventstream.ErrNoStream):
+		return fmt.Errorf("there is no stream %s to adopt: check --nats and --prefix, or use --restore", place)
+	case err != nil:
+		return err
+	case n.cfg.Restore != nil:
+		return fmt.Errorf("stream %s exists, and a restore replaces nothing: choose another --prefix, or use --adopt to go on with that stream", place)
+	}
+	if _, err := conn.Request(api.SubjectPrefix(n.cfg.Prefix).Subject(api.Admin, "cluster", "status"), []byte("{}"), answerTimeout); !errors.Is(err, nats.ErrNoResponders) {
+		return fmt.Errorf("a Belfry runs on stream %s: stop its nodes before you adopt it, or join them with --join alone", place)
+	}
+	return nil
+}
+
+// bringStream gives the new Belfry its events, if it begins with those of a former one. The other members wait until then.
+// It may be interrupted at any moment, and goes on at the next start.
+func (n *Node) bringStream(ctx context.Context) error {
+	id := n.dir.Identity.Restoring
+	if id == "" {
+		return nil
+	}
+	stream, err := n.members.IntendStream(ctx, id)
+	if err != nil {
+		return err
+	}
+	if stream.Phase != membership.PhaseCreated {
+		if err := n.bringEvents(ctx, id); err != nil {
+			return err
+		}
+		if err := n.members.StreamCreated(ctx, id); err != nil {
+			return err
+		}
+		n.cfg.Logger.Info("the new event stream is complete", "stream", id)
+	}
+	if n.cfg.Cluster == nil {
+		return nil // its files are not on the disk yet: see Restore
+	}
+	return n.dir.FinishRestore()
+}
+
+func (n *Node) bringEvents(ctx context.Context, id string) error {
+	file := n.cfg.Restore
+	if file == nil {
+		return n.events.hold(ctx, eventlog.ClusterRestored{Stream: id, Reason: eventlog.RestoredByAdoption})
+	}
+	n.cfg.Logger.Info("restoring the backup", "taken", file.Manifest.Time, "seq", file.Manifest.LastSeq)
+	if err := n.events.createOwn(ctx, "restored as "+id); err != nil {
+		return err
+	}
+	if _, err := n.startOutput(ctx); err != nil {
+		return err
+	}
+	for _, kind := range []string{api.BackupEvents, api.BackupOutput} {
+		logged := time.Now()
+		err := n.waits.retry(ctx, "restore the "+kind, func() error {
+			return file.Fill(ctx, n.conn, n.cfg.Prefix, kind, func(done, total uint64) {
+				if time.Since(logged) > progressEvery {
+					logged = time.Now()
+					n.cfg.Logger.Info("restoring a stream", "stream", kind, "percent", 100*done/max(total, 1))
+				}
+			})
+		})
+		if err != nil {
+			return n.storage.Explain(fmt.Errorf("restore the %s: %w", kind, err))
+		}
+	}
+	if id == file.Manifest.Stream {
+		return nil // it is the same Belfry: see InitCluster
+	}
+	return n.events.hold(ctx, eventlog.ClusterRestored{Stream: id, Reason: eventlog.RestoredFromBackup, BackupTime: file.Manifest.Time})
+}
+
+// newStreamID returns Identity.Restoring for an empty directory.
+func (c Config) newStreamID() string {
+	if c.origin() == "" {
+		return ""
+	}
+	return ulid.Make().String()
+}
+
+// createOwn creates an event stream with an identity. The error says if another one has its name.
+func (s *eventStream) createOwn(ctx context.Context, identity string) error {
+	if err := s.create(ctx, identity); err != nil {
+		return err
+	}
+	return s.waits.retry(ctx, "read the event stream", func() error {
+		log, err := eventstream.Open(ctx, s.conn, s.cfg)
+		if err == nil && log.Identity() != identity {
+			return finalError{fmt.Errorf("stream %s: %w: begin anew, with another --prefix", s.place(), scheduler.ErrForeign)}
+		}
+		return err
+	})
+}
+
+// hold appends the event after which nothing runs until an operator resumes. Two of them do no harm.
+func (s *eventStream) hold(ctx context.Context, event eventlog.ClusterRestored) error {
+	return s.waits.retry(ctx, "write to the event stream", func() error {
+		log, err := eventstream.Open(ctx, s.conn, s.cfg)
+		if err != nil {
+			return err
+		}
+		info, err := log.Info(ctx)
+		if err != nil {
+			return err
+		}
+		if info.LastSeq == 0 {
+			return finalError{fmt.Errorf("%s has no events, so there is nothing to hold: leave --hold and --adopt out", s.place())}
+		}
+		id, body, err := scheduler.Restored(s.node.name(), time.Now(), event)
+		if err != nil {
+			return finalError{err}
+		}
+		return log.Append(ctx, s.node.name(), info.LastSeq, id, body)
+	})
+}

@@ -1,0 +1,26 @@
+package service
+
+import (
+	"context"
+	"regexp"
+
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// inboxPattern matches the subjects to which a backup may go. On an external NATS, others could be those of events.
+var inboxPattern = regexp.MustCompile(`^_INBOX(\.[\w-]{1,64}){1,8}$`)
+
+// backupVerb makes cluster.backup.
+func backupVerb(reader *reader, send func(api.Backup) error) verb {
+	return decoded(reader, func(ctx context.Context, r *request, in api.Backup) (any, error) {
+		switch err := reader.catchUp(ctx, r); {
+		case err != nil:
+			return nil, err
+		case in.Stream != api.BackupEvents && in.Stream != api.BackupOutput:
+			return nil, api.Errorf(api.Invalid, "stream", "there is no stream %q: use %s or %s", in.Stream, api.BackupEvents, api.BackupOutput)
+		case !inboxPattern.MatchString(in.To):
+			return nil, api.Errorf(api.Invalid, "to", "a backup goes only to an inbox: subscribe to a subject that begins with _INBOX., and name it")
+		}
+		return in, send(in)
+	})
+}
