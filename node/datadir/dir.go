@@ -73,7 +73,7 @@ func OpenExisting(path, flag string) (*Dir, error) {
 func (d *Dir) WasEmpty() bool { return d.wasEmpty }
 
 // ErrInUse says that another process has locked a data directory.
-var ErrInUse = errors.New("in use by another belfry")
+var ErrInUse = errors.New("is in use by another belfry")
 
 // lockDir locks an existing directory for this process, and does not check its content.
 func lockDir(path, flag string) (*Dir, error) {
@@ -84,7 +84,7 @@ func lockDir(path, flag string) (*Dir, error) {
 	}
 	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
 		holder, _ := os.ReadFile(lock.Name()) // for the message only
-		return nil, errors.Join(fmt.Errorf("data directory %s is %w (process %s): stop it, or choose another with %s", path, ErrInUse, strings.TrimSpace(string(holder)), flag), lock.Close())
+		return nil, errors.Join(fmt.Errorf("data directory %s %w (process %s): stop it, or choose another with %s", path, ErrInUse, strings.TrimSpace(string(holder)), flag), lock.Close())
 	}
 	d := &Dir{Path: path, lock: lock, hadLock: missing == nil}
 	if d.Present() != nil { // the process that had the lock has just removed the file: see Discard
