@@ -153,6 +153,9 @@ func TestEveryVerbHasAMethod(t *testing.T) {
 		cases := verbs()
 		for entity, names := range api.Verbs() {
 			for _, verb := range names {
+				if entity+"."+verb == "cluster.backup" {
+					continue // SaveStream needs more than an answer: testing/cluster tests it on real nodes
+				}
 				test, ok := cases[entity+"."+verb]
 				if !ok {
 					t.Errorf("verbs has no call for %s.%s", entity, verb)
