@@ -65,6 +65,9 @@ func TestEveryVerbHasACommand(t *testing.T) {
 	app := (&terminal{}).app()
 	for entity, verbs := range api.Verbs() {
 		for _, verb := range verbs {
+			if entity == "cluster" && strings.HasSuffix(verb, "backup") {
+				continue // belfry backup sends both
+			}
 			group := app.Command(entity)
 			if group == nil || group.Command(strings.ReplaceAll(verb, "_", "-")) == nil {
 				t.Errorf("there is no command for %s.%s", entity, verb)

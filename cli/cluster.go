@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"strconv"
+	"time"
 
 	"github.com/urfave/cli/v2"
 
@@ -22,9 +23,9 @@ func clusterVerbs() verb {
 			if err != nil {
 				return err
 			}
-			return printAnswer(s, raw, func(status api.ClusterStatus) error { return s.term.print(statusText(status)) })
+			return printAnswer(s, raw, func(status api.ClusterStatus) error { return s.term.print(statusText(status, s.term.now())) })
 		},
-	}, initVerb(), joinVerb(), removeVerb(), transferVerb())
+	}, initVerb(), joinVerb(), removeVerb(), transferVerb(), resumeVerb())
 }
 
 // problems shows what is wrong and what goes on, before the tables.
@@ -45,7 +46,7 @@ func problems(status api.ClusterStatus) string {
 	return align(rows) + "\n"
 }
 
-func statusText(status api.ClusterStatus) string {
+func statusText(status api.ClusterStatus, now time.Time) string {
 	stream, limits := status.Stream, status.Limits
 	rows := [][]string{
 		{"stream", "messages", strconv.FormatUint(stream.Messages, 10)},
@@ -57,6 +58,7 @@ func statusText(status api.ClusterStatus) string {
 	if stream.MetaLeader != "" {
 		rows = append(rows, []string{"", "meta leader", truncate(stream.MetaLeader, cellWidthMax)})
 	}
+	rows = append(rows, restoreRows(status, now)...)
 	head := "items"
 	for _, status_ := range []api.Status{api.Queued, api.Processing, api.Completed, api.Failed, api.Canceled} {
 		rows = append(rows, []string{head, string(status_), strconv.Itoa(status.Items[status_])})

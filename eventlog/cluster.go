@@ -20,6 +20,9 @@ const (
 // ClusterResumed ends the hold.
 type ClusterResumed struct {
 	Overdue Overdue `json:"overdue"`
+	// Runs counts the items and runs that are overdue, and Triggers the triggers with overdue occurrences.
+	Runs     int `json:"overdue_runs,omitzero"`
+	Triggers int `json:"overdue_triggers,omitzero"`
 }
 
 // Overdue says what happens to the work that is due at the time of a ClusterResumed.

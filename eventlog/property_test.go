@@ -87,8 +87,10 @@ func draw(t *rapid.T, v reflect.Value, name string) {
 		v.SetString(rapid.String().Draw(t, name))
 	case reflect.Bool:
 		v.SetBool(rapid.Bool().Draw(t, name))
-	case reflect.Int:
+	case reflect.Int, reflect.Int64:
 		v.SetInt(int64(rapid.Int().Draw(t, name)))
+	case reflect.Uint64:
+		v.SetUint(rapid.Uint64().Draw(t, name))
 	case reflect.Float64:
 		v.SetFloat(rapid.Float64().Draw(t, name))
 	case reflect.Pointer:

@@ -109,7 +109,8 @@ func samples() []eventlog.Event {
 	payloads = append(payloads,
 		payloadOf{eventlog.EntityCluster, &eventlog.ClusterRestored{Stream: "01JXS7E8000000000000000013", Reason: eventlog.RestoredFromBackup, BackupTime: noon}},
 		payloadOf{eventlog.EntityCluster, &eventlog.ClusterResumed{Overdue: eventlog.OverdueSkip}},
-		payloadOf{eventlog.EntityCluster, &eventlog.ClusterBackedUp{Seq: 12, Bytes: 4096}})
+		payloadOf{eventlog.EntityCluster, &eventlog.ClusterBackedUp{Seq: 12, Bytes: 4096}},
+		payloadOf{eventlog.EntityCluster, &eventlog.ClusterResumed{Overdue: eventlog.OverdueRun, Runs: 3, Triggers: 1}})
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -114,11 +114,13 @@ const (
 	SkipBacklog Skip = "backlog" // the trigger has too many open runs
 	SkipPaused  Skip = "paused"  // the trigger was paused before they were decided
 	SkipDeleted Skip = "deleted" // the trigger was deleted before they were decided
+	// SkipRestored: they were overdue after a restore. The operator chose to skip them, or changed the schedule during the hold.
+	SkipRestored Skip = "restored"
 )
 
 // Skips lists all reasons.
 func Skips() []Skip {
-	return []Skip{SkipOverlap, SkipMissed, SkipExpired, SkipBacklog, SkipPaused, SkipDeleted}
+	return []Skip{SkipOverlap, SkipMissed, SkipExpired, SkipBacklog, SkipPaused, SkipDeleted, SkipRestored}
 }
 
 func (*TriggerCreated) verb() string { return "created" }

@@ -1,6 +1,10 @@
 package projection
 
-import "github.com/belfryhq/belfry/eventlog"
+import (
+	"slices"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
 
 // Cluster is the state of the nodes, as the log has it.
 type Cluster struct {
@@ -11,12 +15,9 @@ type Cluster struct {
 	Hold   Hold            `cbor:"5,keyasint"`
 	// LastBackup is when the last backup was made; 0 if there was none.
 	LastBackup eventlog.Time `cbor:"6,keyasint"`
-}
-
-// Hold lasts from a restore until an operator resumes. It is zero at other times.
-type Hold struct {
-	Since  eventlog.Time `cbor:"1,keyasint"`
-	Reason string        `cbor:"2,keyasint"` // of the restore
+	Cutoff     Cutoff        `cbor:"7,keyasint"`
+	// Requests are those that stored an event of the cluster lately: see RequestMemory.
+	Requests []request `cbor:"8,keyasint,omitempty"`
 }
 
 // Leader is the process that decides. It is zero in the part of a log where each node decided for some partitions,
@@ -46,16 +47,31 @@ func (s *State) evolveCluster(e *eventlog.Event, at At) {
 		c.LastBackup = max(c.LastBackup, d.BackupTime)
 	case *eventlog.ClusterResumed:
 		c.Hold = Hold{}
+		if d.Overdue == eventlog.OverdueSkip {
+			c.Cutoff = Cutoff{Time: e.Time, Seq: at.Seq}
+		}
 	case *eventlog.ClusterBackedUp:
 		c.LastBackup = e.Time
 	}
 	if e.Entity == eventlog.EntityNode {
 		c.Nodes[e.Subject] = Node{Revision: e.Revision, Seq: at.Seq}
 	}
+	if e.Entity == eventlog.EntityCluster && eventlog.Remembered(e.Cause) {
+		c.Requests = slices.DeleteFunc(c.Requests, func(r request) bool { return r.Time < e.Time-eventlog.Time(RequestMemory.Milliseconds()) })
+		c.Requests = append(c.Requests, request{hashRequest(e.Cause), at.Seq, e.Time})
+	}
 }
 
 // settle puts the sequence of a stored commit in the place of its pending one.
 func (c *Cluster) settle(pending, seq uint64) {
+	if c.Cutoff.Seq == pending {
+		c.Cutoff.Seq = seq
+	}
+	for n := range c.Requests {
+		if c.Requests[n].Seq == pending {
+			c.Requests[n].Seq = seq
+		}
+	}
 	for name, n := range c.Nodes {
 		if n.Seq == pending {
 			n.Seq = seq

@@ -108,6 +108,11 @@ func (s *State) Request(id string) []uint64 {
 	for places := s.requested[hashRequest(id)]; places != 0; places &= places - 1 {
 		seqs = append(seqs, s.partitions[bits.TrailingZeros64(places)].requests.find(id)...)
 	}
+	for _, r := range s.cluster.Requests {
+		if r.Hash == hashRequest(id) {
+			seqs = append(seqs, r.Seq)
+		}
+	}
 	slices.Sort(seqs) // pending ones come last, as they do in the log
 	return slices.Compact(seqs)
 }

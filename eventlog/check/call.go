@@ -95,9 +95,9 @@ func (s *steps) judgeCalled(l *Job, c *calls, e *Event) {
 	}
 }
 
-// judgeCancel judges S6: Belfry itself cancels a call only after its caller has ended.
+// judgeCancel judges S6: Belfry itself cancels a call only after its caller has ended, or for a resume.
 func (s *steps) judgeCancel(l *Job, e *Event) {
-	if caller := l.made().caller; caller != nil && !caller.ended() && l.Status == queued && e.Actor == system {
+	if caller := l.made().caller; caller != nil && !caller.ended() && l.Status == queued && e.Actor == system && !s.hold.skips(l) {
 		s.findings.fail("S6", e.place(), "run %s is canceled at %d, while its caller %s waits for it", l.ID, e.Seq, caller.ID)
 	}
 }

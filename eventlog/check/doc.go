@@ -71,7 +71,7 @@
 //	R1  Only allowed changes of the status. The first event is the creation.
 //	R2  The end of an attempt has the run, attempt, executor and incarnation of the claim.
 //	    Lines: the same for the journal, and a completed attempt ended there before its
-//	    result was stored. An election names the stream of the first commit.
+//	    result was stored. An election names the stream of the first commit, or of the last restore.
 //	R3  Attempts are 1, 2, 3 …
 //	R4  Nothing follows the end.
 //	R5  No run is interrupted more than a hundred times within a minute.
@@ -126,6 +126,8 @@
 //	N4  Readiness: a ready node answers, except during faults.
 //	B1  Restored, then Lines: what had ended before a backup is not claimed, fired or run
 //	    again after it was restored.
+//	B2  From a restore to its resume nothing is claimed or completed, no occurrence fires, and only a caller's change
+//	    skips one. After "skip", no item or run without steps is claimed that was overdue then.
 //
 // # Parts
 //
@@ -133,6 +135,7 @@
 //
 //	stream     a hash of each message
 //	writers    the leader, and the processes of each node
+//	hold       the last restore and its resume
 //	requests   what each request did
 //	chains     the events of each entity
 //	functions  the newest version of each function and automation

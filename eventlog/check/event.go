@@ -117,6 +117,7 @@ type Facts struct {
 
 	Partitions []int           `json:"partitions"`
 	Stream     string          `json:"stream"`
+	Overdue    string          `json:"overdue"`
 	Process    string          `json:"process"`
 	Version    json.RawMessage `json:"version"` // of a function a number, of a node a name
 	// Resolved is set if somebody is done with a failure of a function.

@@ -84,6 +84,7 @@ func (s *schedules) skipped(t *Trigger, e *Event) {
 		if late := e.Time.Sub(o.to); late <= t.Window {
 			s.findings.fail("C8", e.place(), "trigger %s at %d skips %s as expired after %v, its window is %v", t.ID, e.Seq, timeText(o.to), late, t.Window)
 		}
+	case "restored": // hold judges it
 	case paused, deleted:
 		t.skippedFor = why
 	default:

@@ -8,7 +8,8 @@ import (
 // writers knows which process may write the current event.
 type writers struct {
 	findings   *Findings
-	streamName string             // by the first commit
+	streamName string             // by the first commit, or the last restore
+	restored   uint64             // the sequence of a restore that no election has followed yet
 	leader     string             // the node that was elected last; "" before the first election
 	processes  map[string]process // the last one of each node
 	replaced   map[string]bool    // those before
@@ -39,7 +40,11 @@ func (w *writers) judge(e *Event) {
 	switch {
 	case e.Type == "belfry.node.elected":
 		w.judgeNewProcess(e)
-		w.leader = e.node
+		w.leader, w.restored = e.node, 0
+	case e.Type == "belfry.cluster.restored": // any process may write it
+		w.streamName, w.restored = e.Data.Stream, e.Seq
+	case w.restored != 0:
+		w.findings.fail("L7", e.place(), "%s of %s at %d follows the restore at %d without an election", e.Type, e.Subject, e.Seq, w.restored)
 	case w.leader == "":
 		w.judgeOwner(e)
 	case e.node != w.leader:

@@ -51,6 +51,7 @@ func (l *Job) lasts() bool { return l.made().version != 0 }
 // steps judges the steps, waits, signals and calls of items and runs.
 type steps struct {
 	findings *Findings
+	hold     *hold
 	touched  []*Job // by a wait or a signal in this commit
 	retried  *Job   // its attempt has just failed in this commit, so its steps in progress may fail for good
 }

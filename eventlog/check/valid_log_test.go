@@ -300,7 +300,7 @@ func (g *validLog) render() (commits []Commit) {
 		deleted[k] = strings.HasSuffix(e.kind, ".deleted")
 		revision[k]++
 		e.seq, e.revision = seq, revision[k]
-		partition := map[string]int{"user": 0, "function": 0, "automation": 0, "rule": 0, "node": -1, "partitions": -1}
+		partition := map[string]int{"user": 0, "function": 0, "automation": 0, "rule": 0, "node": -1, "partitions": -1, "cluster": -1}
 		place, fixed := partition[entity]
 		if !fixed {
 			place = Partition(e.id)
@@ -382,6 +382,7 @@ func TestNoViolationInAValidLog(t *testing.T) {
 		"records that are deleted and created again": func(g *validLog) { g.addLives() },
 		"a repeated run": func(g *validLog) { g.addRepeat() },
 		"a repeated run as the user who asked for it": func(g *validLog) { g.addRepeat().data["running_user"] = "bob" },
+		"restored, held and resumed":                  func(g *validLog) { g.addHold(); g.addResume("run"); g.runHeldItem() },
 		"restored from a backup at its end":           func(g *validLog) { g.backup = &restored{100, noonPlus(100)} },
 	} {
 		g := newValidLog()

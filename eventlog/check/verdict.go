@@ -41,6 +41,7 @@ type Verdict struct {
 	messages  *messages
 	effects   *effects
 	faults    *faults
+	hold      *hold
 
 	decided [partitions]time.Time // the last event of each partition
 	events  []Event               // of the current commit; reused
@@ -55,7 +56,8 @@ func New() *Verdict {
 	findings := &Findings{}
 	stream := &stream{findings: findings, seed: maphash.MakeSeed()}
 	functions := &functions{findings: findings, byID: map[string]*function{}}
-	jobs := &jobs{findings: findings, functions: functions, steps: &steps{findings: findings}, items: map[string]*Item{}, runs: map[string]*Run{}}
+	hold := &hold{findings: findings}
+	jobs := &jobs{findings: findings, functions: functions, steps: &steps{findings: findings, hold: hold}, items: map[string]*Item{}, runs: map[string]*Run{}}
 	schedules := &schedules{findings: findings, calendar: newCalendar(findings, settings, stream), jobs: jobs, triggers: map[string]*Trigger{}}
 	keys := &keys{findings: findings, open: map[string][]*Job{}, ran: map[string]bool{}}
 	rules := &rules{findings: findings, triggers: schedules.triggers, byID: map[string]*rule{}}
@@ -68,7 +70,7 @@ func New() *Verdict {
 		Settings: settings, Findings: findings, Items: jobs.items, Triggers: schedules.triggers, Runs: jobs.runs,
 		stream: stream, writers: newWriters(findings), requests: newRequests(findings), chains: newChains(findings),
 		functions: functions, jobs: jobs, schedules: schedules, faults: &faults{settings: settings},
-		keys: keys, rules: rules, messages: messages, effects: effects,
+		keys: keys, rules: rules, messages: messages, effects: effects, hold: hold,
 	}
 }
 
@@ -126,6 +128,7 @@ func (v *Verdict) event(e *Event) {
 	v.writers.judge(e)
 	v.Openings, v.Markers = v.writers.openings, v.writers.markers
 	v.requests.judge(e)
+	v.hold.judge(e, v.jobs.get(e.Subject))
 	entity := v.chains.judge(e)
 	effect := v.effects.take(e)
 	var ledBy []string
@@ -172,6 +175,7 @@ func (v *Verdict) job(e *Event, effect *promise) (ledBy []string) {
 	if l == nil {
 		return nil // jobs has reported it
 	}
+	l.changed = e.Seq
 	v.keys.judge(l, e)
 	return v.effects.judge(l, was, e, effect)
 }

@@ -1,5 +1,7 @@
 package api
 
+import "github.com/belfryhq/belfry/eventlog"
+
 // ClusterStatus is the answer of cluster.status.
 type ClusterStatus struct {
 	// Node is the name of the node that answers.
@@ -25,6 +27,30 @@ type ClusterStatus struct {
 	Stream        StreamStatus   `json:"stream"`
 	Items         map[Status]int `json:"items"`
 	Limits        Limits         `json:"limits"`
+	// Hold is set from a restore until cluster.resume.
+	Hold *Hold `json:"hold,omitzero"`
+	// LastBackup is when the last backup was made; absent if there was none.
+	LastBackup eventlog.Time `json:"last_backup,omitzero"`
+}
+
+// Hold says that Belfry starts nothing, and what is overdue.
+type Hold struct {
+	Since    eventlog.Time `json:"since"`
+	Reason   string        `json:"reason"`   // backup, adopted or copy
+	Runs     int           `json:"runs"`     // items and runs that are overdue
+	Triggers int           `json:"triggers"` // that have overdue occurrences
+}
+
+// ClusterResume is the request of cluster.resume. Overdue is required.
+type ClusterResume struct {
+	Overdue eventlog.Overdue `json:"overdue"`
+}
+
+// Resumed is the answer of cluster.resume. It counts what was overdue, as Hold does.
+type Resumed struct {
+	Overdue  eventlog.Overdue `json:"overdue"`
+	Runs     int              `json:"runs"`
+	Triggers int              `json:"triggers"`
 }
 
 // NodeStatus is one member. Partitions is 64 for the leader, and 0 for the others.

@@ -54,7 +54,7 @@ func KindOf(entity eventlog.Entity) Kind {
 // Verbs lists the verbs of each entity that this version answers.
 func Verbs() map[string][]string {
 	verbs := map[string][]string{
-		"cluster": {"status", "remove", "transfer", "backup", "record_backup"},
+		"cluster": {"status", "remove", "transfer", "resume", "backup", "record_backup"},
 		"audit":   {"events", "at", "verify"},
 		"message": {"send", "send_many", "unmatched"},
 	}

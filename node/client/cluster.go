@@ -28,3 +28,9 @@ func (c *Client) RecordBackup(ctx context.Context, backup api.RecordBackup) erro
 	_, err := call[api.RecordBackup](ctx, c, "cluster", "record_backup", backup)
 	return err
 }
+
+// ResumeCluster ends the hold after a restore, and runs or skips what is overdue. A skip continues after it has returned.
+// Without a hold, the error is illegal_transition.
+func (c *Client) ResumeCluster(ctx context.Context, in api.ClusterResume) (api.Resumed, error) {
+	return call[api.Resumed](ctx, c, "cluster", "resume", in)
+}

@@ -30,3 +30,56 @@ func (c RecordBackup) decide(state *projection.State) ([]eventlog.Event, error) 
 	}
 	return []eventlog.Event{c.event(eventlog.EntityCluster, c.ID, 1, new(eventlog.ClusterBackedUp(c.Backup)))}, nil
 }
+
+// ResumeCluster ends the hold after a restore.
+type ResumeCluster struct {
+	By
+	ID      string // a new one, for the event's subject
+	Overdue eventlog.Overdue
+}
+
+// Target implements Command.
+func (c ResumeCluster) Target() (eventlog.Entity, string) { return eventlog.EntityCluster, c.ID }
+
+func (c ResumeCluster) asks(*projection.State) access.Request {
+	return c.wants(eventlog.EntityCluster, "resume")
+}
+
+func (c ResumeCluster) decide(state *projection.State) ([]eventlog.Event, error) {
+	if err := checkOneOf("overdue", c.Overdue, eventlog.OverdueRun, eventlog.OverdueSkip); err != nil {
+		return nil, err
+	}
+	if !state.Cluster().Held() {
+		return nil, api.Errorf(api.IllegalTransition, "", "Belfry is not on hold, so there is nothing to resume: see cluster.status")
+	}
+	resumed := &eventlog.ClusterResumed{Overdue: c.Overdue}
+	resumed.Runs, resumed.Triggers = state.CountOverdue(c.Now)
+	return []eventlog.Event{c.event(eventlog.EntityCluster, c.ID, 1, resumed)}, nil
+}
+
+// SkipOverdue cancels a job, or skips the occurrences of a trigger, that the cutoff of a resume covers. It ignores other ids.
+type SkipOverdue struct {
+	By
+	ID string
+}
+
+// Target implements Command.
+func (c SkipOverdue) Target() (eventlog.Entity, string) { return eventlog.EntityItem, c.ID }
+
+func (c SkipOverdue) decide(state *projection.State) ([]eventlog.Event, error) {
+	cutoff := state.Cluster().Cutoff
+	if job := state.JobOf(c.ID); cutoff.SkipsJob(job) {
+		return CancelJob{By: c.By, ID: job.ID, Reason: "it was overdue after a restore, and the operator chose to skip it"}.decide(state)
+	}
+	t := state.Trigger(c.ID)
+	if !cutoff.SkipsTrigger(t) {
+		return nil, nil
+	}
+	c.Now = max(c.Now, cutoff.Time) // after a failover, the clock may be a little behind that of the resume
+	s, p := series{by: c.By, t: t, revision: t.Revision}, planOf(t, c.Zones)
+	first, last, count := p.due(t, cutoff.Time)
+	s.add(&eventlog.TriggerSkipped{
+		Span: eventlog.Span{From: first, To: last, Count: count}, Reason: eventlog.SkipRestored, NextRun: p.next(max(cutoff.Time, p.settled(last))),
+	})
+	return s.events, nil
+}

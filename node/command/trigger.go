@@ -126,7 +126,8 @@ func (by By) wantsTrigger(state *projection.State, verb, id string) access.Reque
 	return by.wants(eventlog.EntityTrigger, verb, t.Runner())
 }
 
-// trigger updates a trigger. Due occurrences are decided first, by the old fields.
+// trigger updates a trigger. Due occurrences are decided first, by the old fields. During a hold they stay undecided,
+// unless the schedule changes: then they are skipped.
 func (c Update) trigger(state *projection.State) ([]eventlog.Event, error) {
 	t, err := findTrigger(state, c.ID, c.IfRevision)
 	if err != nil {
@@ -140,15 +141,20 @@ func (c Update) trigger(state *projection.State) ([]eventlog.Event, error) {
 	next := revised.(*triggerDraft)
 	active := next.Active
 	next.Active = t.Active // a pause and a resume are events of their own
-	changed, err := c.reschedule(t, old, next, bool(t.Active && active))
+	held := state.Cluster().Held()
+	postponed := held && next.CronSchedule == old.CronSchedule && next.TimeZone == old.TimeZone && next.StartsAt == old.StartsAt && next.EndsAt == old.EndsAt
+	changed, err := c.reschedule(t, old, next, bool(t.Active && active), postponed)
 	if err != nil || changed == nil && active == t.Active {
 		return nil, err
 	}
 	s := series{by: c.By, t: t, revision: t.Revision}
-	if active {
-		s.occurrences(c.Run)
-	} else {
+	switch {
+	case !bool(active):
 		s.skipDue(eventlog.SkipPaused)
+	case !held:
+		s.occurrences(c.Run)
+	case !postponed:
+		s.skipDue(eventlog.SkipRestored)
 	}
 	if changed != nil {
 		s.add(changed)
@@ -170,9 +176,9 @@ func (c Update) trigger(state *projection.State) ([]eventlog.Event, error) {
 	return s.events, nil
 }
 
-// reschedule derives the anchor and, if the trigger stays active, the next occurrence. It
+// reschedule derives the anchor and, if the trigger stays active, the next occurrence, unless that is postponed. It
 // returns the event of the change, nil if nothing has changed.
-func (c Update) reschedule(t *projection.Trigger, old, next *triggerDraft, active bool) (eventlog.Payload, error) {
+func (c Update) reschedule(t *projection.Trigger, old, next *triggerDraft, active, postponed bool) (eventlog.Payload, error) {
 	if next.CronSchedule != old.CronSchedule || next.StartsAt != old.StartsAt {
 		next.Anchor = cmp.Or(next.StartsAt, c.Now)
 	}
@@ -186,7 +192,9 @@ func (c Update) reschedule(t *projection.Trigger, old, next *triggerDraft, activ
 	}
 	before := *old
 	before.NextRun, next.NextRun = 0, 0 // so that the event has it even if it stays the same
-	if active {
+	if active && postponed {
+		next.NextRun = t.NextRun
+	} else if active {
 		next.NextRun = p.next(max(c.Now, t.DecidedUpTo))
 	}
 	changed, _ = changes(&before, next) // as before

@@ -11,6 +11,7 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/leader"
+	"github.com/belfryhq/belfry/node/scheduler"
 )
 
 // Status fills in the members and what is wrong with them.
@@ -46,6 +47,9 @@ func (m *Monitor) Status(_ context.Context, st *api.ClusterStatus) {
 		})
 	}
 	st.Problems, st.Notes = m.problems(st.Nodes)
+	if m.cfg.Local.scheduler.Held() {
+		st.Problems = append(st.Problems, scheduler.HoldAdvice)
+	}
 }
 
 func role(vote bool) string {

@@ -37,6 +37,13 @@ groups:
         annotations:
           summary: A run has been due for {{ $value | humanizeDuration }} and has not started.
           action: Run "belfry cluster status". If all slots are busy, start another executor.
+      - alert: BelfryOnHold
+        expr: max(belfry_held) == 1
+        for: 15m
+        labels: {severity: page}
+        annotations:
+          summary: Belfry is on hold after a restore, and starts nothing.
+          action: Check what is overdue, then run "belfry cluster resume --overdue run" or "--overdue skip".
       - alert: BelfryDiskLow
         expr: belfry_disk_free_bytes < 4 * belfry_disk_reserve_bytes
         labels: {severity: page}

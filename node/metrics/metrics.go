@@ -151,11 +151,17 @@ func (m *Metrics) scheduler(s *scheduler.Scheduler, to chan<- prometheus.Metric)
 	}
 }
 
-// stateMetrics shows waiting runs, and the failures of rules. All nodes have the same.
+// stateMetrics shows waiting runs, the hold, the last backup, and the failures of rules. All nodes have the same.
 func stateMetrics(st *projection.State) []prometheus.Metric {
 	waiting := describe("waiting_runs", "Runs that wait in a step: for a time, a signal or their calls.")
 	failures := describe("rule_failures_total", "Messages and events on which a rule could not act, since its creation.", "rule")
-	all := []prometheus.Metric{prometheus.MustNewConstMetric(waiting, prometheus.GaugeValue, float64(st.CountWaiting()))}
+	held := describe("held", "1 from a restore until belfry cluster resume: nothing starts. Else 0.")
+	backup := describe("last_backup_timestamp_seconds", "When the last backup was made, in Unix time; 0 if there was none.")
+	all := []prometheus.Metric{
+		prometheus.MustNewConstMetric(waiting, prometheus.GaugeValue, float64(st.CountWaiting())),
+		prometheus.MustNewConstMetric(held, prometheus.GaugeValue, number(st.Cluster().Held())),
+		prometheus.MustNewConstMetric(backup, prometheus.GaugeValue, float64(st.Cluster().LastBackup)/1000),
+	}
 	for _, r := range st.Rules() {
 		all = append(all, prometheus.MustNewConstMetric(failures, prometheus.CounterValue, float64(st.Tally(r.ID).Failed), r.Name))
 	}

@@ -142,17 +142,23 @@ func (t *attempts) drop() {
 	clear(t.cancels)
 }
 
-// takeOver makes this process responsible for the attempts that are open in the log.
+// takeOver makes this process responsible for the attempts that are open in the log. During a hold they are from before
+// the restore, so their executors are lost.
 func (t *attempts) takeOver() {
 	t.decider.state.OpenClaims(func(job *projection.Job) {
 		a := newAttempt(job)
 		a.claimSeq = job.Live.Run.ClaimSeq
 		a.openBefore = max(0, t.decider.now().Std().Sub(max(job.Live.Run.Claimed, job.Progress().Last).Std()))
 		t.open[a.run] = a
-		if a.takeAutomation(t.decider.state, job); a.automation != nil {
+		a.takeAutomation(t.decider.state, job)
+	})
+	for _, a := range t.open {
+		if t.decider.state.Cluster().Held() {
+			t.end(a, command.EndedLost, command.Reported{})
+		} else if a.automation != nil {
 			t.load(a)
 		}
-	})
+	}
 }
 
 // errorRunTooLarge is the type of the error of a run that does not fit a message or a commit.

@@ -31,6 +31,7 @@ type decider struct {
 	clockWrong bool   // see HoldClaims
 	diskFull   string // see SetDiskFull
 	shareBegan int    // see share
+	holdLogged bool   // see logHold
 
 	// stale: another node was elected, or a defect damaged the state.
 	// The open commits can never be stored. Nothing is decided until the log is read again.
@@ -70,8 +71,8 @@ func (d *decider) share(work func()) (usedUp bool) {
 	return d.steps()-d.shareBegan > turnStepsMax
 }
 
-// held says that due work must wait, as the clock is wrong or the disk is full.
-func (d *decider) held() bool { return d.clockWrong || d.diskFull != "" }
+// held says that due work must wait, as the clock is wrong, the disk is full, or the log was restored.
+func (d *decider) held() bool { return d.clockWrong || d.diskFull != "" || d.state.Cluster().Held() }
 
 // decide runs a command and adds its events to the open commit.
 func (d *decider) decide(c command.Command) (events int, err error) {
@@ -184,6 +185,8 @@ func (d *decider) applied(events []eventlog.Event) {
 			if e.Entity == eventlog.EntityFunction && change.Has("pool") {
 				d.ready.reroute(d.state)
 			}
+		case *eventlog.ClusterResumed:
+			d.commits.filling = nil // see projection.Cutoff
 		case *eventlog.MessageSent:
 			d.logFailures(change)
 		case *eventlog.Deleted:
@@ -234,15 +237,18 @@ func (d *decider) takeDue() {
 		if t == nil {
 			break
 		}
-		d.fire(t, at)
+		if !d.skipOverdue(t.ID) {
+			d.fire(t, at)
+		}
 	}
 	for job := d.state.TakeDue(at); job != nil; job = d.state.TakeDue(at) {
 		switch {
-		case !job.HasCallsToStart():
+		case !job.HasCallsToStart() && !d.state.Cluster().Cutoff.SkipsJob(job):
 			d.ready.add(d.state, job)
 		case d.overloaded():
 			d.state.PutBack(job)
 			return
+		case d.skipOverdue(job.ID):
 		default: // its events make it due again, for the next ones
 			if _, err := d.decide(command.StartCalls{By: command.BySystem(at), ID: job.ID}); err != nil {
 				d.cfg.Logger.Error("the calls of a run could not start: please report this", "run", job.RunID(), "error", err)

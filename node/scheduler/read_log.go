@@ -119,6 +119,9 @@ func (f *follower) reload() {
 // reloaded replaces the stale state by the one that reload has read from the log.
 func (f *follower) reloaded(state *projection.State, err error) {
 	f.reloading = false
+	if err == nil {
+		err = f.checkStreamID(state)
+	}
 	if err != nil {
 		f.loop.fail(err)
 		return

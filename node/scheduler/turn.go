@@ -139,6 +139,7 @@ func (t *turns) setTimer(timer *time.Timer, more bool) {
 func (t *turns) housekeep() {
 	t.dispatcher.housekeep()
 	t.decider.checkClock()
+	t.decider.logHold()
 	t.hashes.compare()
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/projection"
 )
 
 // Members changes the members of the cluster. Only the leader can: other nodes return an error
@@ -105,6 +106,9 @@ func (h *cluster) current(ctx context.Context) api.ClusterStatus {
 	answer := api.ClusterStatus{
 		Partial: busy != nil, Nodes: []api.NodeStatus{}, Executors: []api.ExecStatus{}, Items: st.Items,
 		Limits: api.ListLimits(wire.ResultBytesMax, wire.OutputBytesMax),
+	}
+	if busy == nil { // else the loop may hold the lock
+		_ = h.scheduler.Look(func(st *projection.State) { addRestores(st, &answer) }) // a defect is logged
 	}
 	size := 0
 	for n, e := range st.Executors { // executors choose their names, so the list may be long

@@ -84,6 +84,9 @@ func (h *outputs) logs(ctx context.Context, r *request, in api.RunLogsInput) (an
 	case timeout == 0:
 		timeout = f.late // the attempt has just ended, and its last lines may still arrive
 	}
+	if err := refuseHeld(ctx, h.scheduler, in.ID); err != nil && in.Wait != "" {
+		return nil, err
+	}
 	over, leave, err := h.waits.take(r)
 	if err != nil {
 		return nil, err

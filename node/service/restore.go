@@ -1,11 +1,15 @@
 package service
 
 import (
+	"cmp"
 	"context"
+	"time"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/projection"
 )
 
 // restores carries out the verbs that the log keeps of backups and restores.
@@ -16,18 +20,61 @@ type restores struct {
 }
 
 func (h *restores) verbs() map[string]verb {
-	return map[string]verb{"record_backup": decoded(h.reader, h.recordBackup)}
+	return map[string]verb{"record_backup": decoded(h.reader, h.recordBackup), "resume": decoded(h.reader, h.resume)}
 }
 
 func (h *restores) recordBackup(ctx context.Context, r *request, in api.RecordBackup) (any, error) {
-	return in, h.do(ctx, r, nil, command.RecordBackup{By: h.changer.by(r), ID: h.scheduler.NewID(""), Backup: in})
+	_, err := h.do(ctx, r, command.RecordBackup{By: h.changer.by(r), ID: h.scheduler.NewID(""), Backup: in})
+	return in, err
 }
 
-// do decides a command, unless the request is a repetition.
-func (h *restores) do(ctx context.Context, r *request, view scheduler.View, c command.Command) error {
-	answer, past, err := h.changer.do(ctx, r, view, c)
-	if err != nil || len(past) > 0 {
-		return err
+func (h *restores) resume(ctx context.Context, r *request, in api.ClusterResume) (any, error) {
+	e, err := h.do(ctx, r, command.ResumeCluster{By: h.changer.by(r), ID: h.scheduler.NewID(""), Overdue: in.Overdue})
+	if err != nil {
+		return nil, err
 	}
-	return answer.Results[0].Err
+	resumed, ok := e.Data.(*eventlog.ClusterResumed)
+	if !ok {
+		return nil, idReused(pastEvent{event: *e})
+	}
+	return api.Resumed(*resumed), nil
+}
+
+// do decides a command, and returns its event. For a repeated request that is the event of the first time.
+func (h *restores) do(ctx context.Context, r *request, c command.Command) (*eventlog.Event, error) {
+	answer, past, err := h.changer.do(ctx, r, nil, c)
+	switch {
+	case err != nil:
+		return nil, err
+	case len(past) > 0:
+		return &past[0].event, nil
+	}
+	return answer.Results[0].First, answer.Results[0].Err
+}
+
+// addRestores adds the hold and the last backup to a status.
+func addRestores(st *projection.State, status *api.ClusterStatus) {
+	c := st.Cluster()
+	status.LastBackup = c.LastBackup
+	if c.Held() {
+		status.Hold = &api.Hold{Since: c.Hold.Since, Reason: c.Hold.Reason}
+		status.Hold.Runs, status.Hold.Triggers = st.CountOverdue(eventlog.TimeOf(time.Now()))
+	}
+}
+
+// refuseHeld refuses to wait for an open run during a hold. run is "" for one that the request would make.
+func refuseHeld(ctx context.Context, of *scheduler.Scheduler, run string) (refusal error) {
+	if !of.Held() {
+		return nil
+	}
+	_, err := of.Read(ctx, func(st *projection.State) { // another node may have stored the resume
+		switch job := st.JobOf(run); {
+		case !st.Cluster().Held():
+		case run == "":
+			refusal = api.Errorf(api.IllegalTransition, "wait", "%s; nothing was stored", scheduler.HoldAdvice)
+		case job != nil && !job.Status.Final():
+			refusal = api.Errorf(api.IllegalTransition, "wait", "%s stays queued: %s", job.ID, scheduler.HoldAdvice)
+		}
+	})
+	return cmp.Or(err, refusal)
 }

@@ -32,6 +32,11 @@ const (
 // is over. The node that received the request waits, also if it forwards the request.
 func (s *Service) untilEnd(wait time.Duration, do verb) verb {
 	return func(ctx context.Context, r *request) (any, error) {
+		if !strings.HasSuffix(r.verb, ".get") {
+			if err := refuseHeld(ctx, s.cfg.Scheduler, ""); err != nil {
+				return nil, err
+			}
+		}
 		over, leave, err := s.waits.take(r) // before anything is stored
 		if err != nil {
 			return nil, err
@@ -44,6 +49,9 @@ func (s *Service) untilEnd(wait time.Duration, do verb) verb {
 		id, err := idOf(answer)
 		if err == nil { // catch up: another node may have created the run
 			_, err = s.cfg.Scheduler.Read(ctx, func(*projection.State) {})
+		}
+		if err == nil {
+			err = refuseHeld(ctx, s.cfg.Scheduler, id)
 		}
 		if err != nil {
 			return nil, r.callerError(err)

@@ -277,6 +277,10 @@ func (d *drawer) draw() (verb string, in body) {
 		if verb != "run.retry" && entity != "trigger" && d.random.oneIn(2) {
 			in["id"] = map[string]string{"function": lastingFunction, "automation": flowAutomation}[entity]
 		}
+	case verb == "cluster.record_backup":
+		in = body{"seq": 1 + d.random.number(200), "bytes": 4096}
+	case verb == "cluster.resume":
+		in = body{"overdue": pick(d.random, []string{"run", "skip"})}
 	case entity == "cluster", verb == "audit.verify", verb == "function.templates", verb == "message.unmatched":
 		in = body{}
 	default:

@@ -6,13 +6,14 @@ import { keys, overlay } from "./keys"
 import { connect, lostSince, now, useAnswer } from "./live"
 import { runStatusOptions } from "./list"
 import { AskedFirst, Dialog, heading, said } from "./parts"
+import type { ClusterStatus } from "./records"
 import { comeBack, place } from "./route"
 import { age, timeOfDay } from "./time"
 import { zone } from "./zones"
 import { Audit } from "./pages/audit"
 import { AutomationPage } from "./pages/automation"
 import { Automations } from "./pages/automations"
-import { Cluster, useCluster } from "./pages/cluster"
+import { Cluster, OnHold, useCluster } from "./pages/cluster"
 import { FunctionPage } from "./pages/function"
 import { Functions } from "./pages/functions"
 import { ItemPage } from "./pages/item"
@@ -40,12 +41,12 @@ const pages: Record<string, Entry> = {
   cluster: { title: "Cluster", list: Cluster },
 }
 
-function Nav({ current }: { current: string }) {
+function Nav({ current, cluster }: { current: string; cluster?: ClusterStatus }) {
   return <nav aria-label="Main">
     <a class="brand" href="/"><img src="/icon.svg" width="18" height="18" alt="" />Belfry</a>
     {Object.entries(pages).map(([path, page]) =>
       <a key={path} href={"/" + path} aria-current={path === current ? "page" : undefined}>{page.title}{page.count && <Total of={page.count} />}</a>)}
-    <footer><Nodes /><br />Times in {zone.replaceAll("_", " ")}<br /><button class="link" type="button" onClick={() => { overlay.value = "keys" }}>Keys <kbd>?</kbd></button></footer>
+    <footer><Nodes status={cluster} /><br />Times in {zone.replaceAll("_", " ")}<br /><button class="link" type="button" onClick={() => { overlay.value = "keys" }}>Keys <kbd>?</kbd></button></footer>
   </nav>
 }
 
@@ -54,8 +55,7 @@ function Total({ of }: { of: string }) {
   return <span class="count">{answer.value?.count.toLocaleString("en")}</span>
 }
 
-function Nodes() {
-  const status = useCluster().value
+function Nodes({ status }: { status?: ClusterStatus }) {
   if (lostSince.value) return <span>no connection</span>
   if (!status) return <span>…</span>
   const alive = status.nodes.filter(node => node.alive).length
@@ -73,6 +73,7 @@ function Lost() {
 function App() {
   const [first = "", id = ""] = place.value.path.split("/").slice(1)
   const page = pages[first]
+  const cluster = useCluster().value
   const Record = id ? page?.record : undefined
   const { name, status = "" } = Object.fromEntries(place.value.query)
   const title = [heading.value || [status && runStatusOptions[status], name].filter(Boolean).join(" "), page?.title, "Belfry"].filter(Boolean).join(" · ")
@@ -81,9 +82,10 @@ function App() {
     document.querySelector("nav [aria-current]")?.scrollIntoView({ block: "nearest", inline: "center" }) // it may be out of sight on a narrow screen
   }, [first])
   return <>
-    <Nav current={first} />
+    <Nav current={first} cluster={cluster} />
     <main>
       <Lost />
+      {cluster?.hold && <OnHold hold={cluster.hold} />}
       {Record ? <Record key={id} id={decodeURIComponent(id)} /> : page && !id ? <page.list /> : <><h1>Nothing is here</h1><p>The address may be wrong. <a class="text" href="/">Go to the timeline</a></p></>}
       <p class="clocks soft">Times in {zone.replaceAll("_", " ")}</p>
     </main>

@@ -83,6 +83,8 @@ export interface ClusterStatus {
   stream: StreamStatus
   items: Record<string, number>
   limits: Limits
+  hold?: Hold
+  last_backup?: string
 }
 
 export interface Effect {
@@ -200,6 +202,13 @@ export interface FunctionVersion {
 export interface FunctionVersions {
   versions: FunctionVersion[]
   next?: string
+}
+
+export interface Hold {
+  since: string
+  reason: string
+  runs: number
+  triggers: number
 }
 
 export interface Item extends Meta {

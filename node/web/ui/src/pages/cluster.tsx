@@ -1,14 +1,15 @@
 import { useEffect } from "preact/hooks"
 import { ask } from "../api"
-import { useAnswer } from "../live"
+import { now, useAnswer } from "../live"
 import { Action, askFirst, count, Empty, ErrorNote, say } from "../parts"
-import type { ClusterStatus } from "../records"
+import type { ClusterStatus, Hold } from "../records"
+import { age } from "../time"
 
 const askAgain = 5000 // ms
 
 /** The state of the cluster. Not all of it is in events, so it is also asked for every few seconds. */
 export function useCluster() {
-  const answer = useAnswer<ClusterStatus>("cluster.status", {}, ["node", "partitions"])
+  const answer = useAnswer<ClusterStatus>("cluster.status", {}, ["node", "partitions", "cluster"])
   const reload = answer.reload
   useEffect(() => {
     const timer = setInterval(() => { if (!document.hidden) reload() }, askAgain)
@@ -25,6 +26,15 @@ const size = (bytes: number) => {
 
 function Alive({ alive }: { alive: boolean }) {
   return <span class={"st " + (alive ? "ok" : "bad")}><i aria-hidden="true">{alive ? "✓" : "✕"}</i>{alive ? "alive" : "not alive"}</span>
+}
+
+/** Stands above each page from a restore until its resume. */
+export function OnHold({ hold }: { hold: Hold }) {
+  return <div class="sheet pad failed hold" role="alert">
+    <h2>Belfry is on hold after a restore, and starts nothing</h2>
+    <p>Overdue: {count(hold.runs, "run")} and {count(hold.triggers, "schedule")}. They may have run since the backup. Check them, then
+      run <code>belfry cluster resume --overdue run</code> or <code>--overdue skip</code>.</p>
+  </div>
 }
 
 export function Cluster() {
@@ -72,6 +82,7 @@ export function Cluster() {
         <dt>Size</dt><dd>{size(status.stream.bytes)}</dd>
         <dt>Copies</dt><dd>{status.stream.replicas}</dd>
         <dt>Led by</dt><dd class="mono">{status.stream.leader}</dd>
+        <dt>Last backup</dt><dd>{status.last_backup ? `${age(now.value - Date.parse(status.last_backup))} ago` : "never"}</dd>
         <dt>Items</dt><dd>{Object.entries(status.items).filter(([, n]) => n).map(([name, n], at) => <>{at > 0 && ", "}<a href={"/items?status=" + name}>{n.toLocaleString("en")} {name}</a></>)}{!Object.values(status.items).some(Boolean) && "none"}</dd>
       </dl></div>
       <div class="sheet pad"><h2>Limits</h2><dl>{Object.entries(status.limits).map(([name, limit]) => <>

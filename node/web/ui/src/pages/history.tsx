@@ -30,6 +30,7 @@ export const itself = "belfry"
 const skips: Record<string, string> = {
   overlap: "another run had not ended", missed: "they were missed", expired: "they were missed for too long",
   backlog: "too many runs had not ended", paused: "the schedule was paused", deleted: "the schedule was deleted",
+  restored: "it was overdue after a restore",
 }
 
 /** What an event says, without its actor and record. An update says what was before. */

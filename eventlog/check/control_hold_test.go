@@ -1,0 +1,49 @@
+package check
+
+import "strings"
+
+var heldItem = nthID("sci_", false, 5)
+
+// addHold adds an item that is due, a restore, and the election that follows it.
+func (g *validLog) addHold() {
+	g.add("A", "item.created", heldItem, 20, fields{"name": "i", "run_date_time": iso(20), "function": functionRef})
+	g.add("R", "cluster.restored", "one", 21, fields{"stream": "T", "reason": "backup"})
+	g.add("A", "node.elected", "A", 22, fields{"process": "A9", "stream": "T", "version": "v2"})
+}
+
+func (g *validLog) addResume(overdue string) {
+	g.add("A", "cluster.resumed", "two", 23, fields{"overdue": overdue})
+}
+
+func (g *validLog) runHeldItem() {
+	run := strings.Replace(heldItem, "sci_", "run_", 1)
+	g.add("A", "item.claimed", heldItem, 24, claimOf(run, 20, 1))
+	g.add("A", "item.failed", heldItem, 25, attemptOf(run, 20, 1))
+}
+
+// holdControls are errors after a restore.
+func holdControls() []control {
+	// restoreBefore puts a restore and an election before an entry of node B.
+	restoreBefore := func(g *validLog, e *entry) {
+		restored := g.moveAfter(g.add("R", "cluster.restored", "one", e.at, fields{"stream": "S"}), e)
+		g.moveAfter(e, g.moveAfter(g.add("B", "node.elected", "B", e.at, fields{"process": "B1", "stream": "S"}), restored))
+	}
+	return []control{
+		{"B2", "a claim during a hold", func(g *validLog) { g.addHold(); g.runHeldItem() }},
+		{"B2", "an occurrence that fires during a hold", func(g *validLog) { restoreBefore(g, g.find("trigger.fired", 4)) }},
+		{"B2", "a result from before the restore", func(g *validLog) { restoreBefore(g, g.find("run.completed", 4)) }},
+		{"B2", "a claim of what a resume has skipped", func(g *validLog) { g.addHold(); g.addResume("skip"); g.runHeldItem() }},
+		{"B2", "a resume without a restore", func(g *validLog) { g.addResume("run") }},
+		{"B2", "an occurrence that is skipped for a restore that never was", func(g *validLog) {
+			g.moveAfter(g.add("B", "trigger.skipped", "sts_1", 8, fields{"from": iso(8), "to": iso(8), "count": 1, "reason": "restored", "next_run": iso(9)}), g.find("run.completed", 4))
+		}},
+		{"R2", "an election for the stream from before a restore", func(g *validLog) {
+			g.addHold()
+			g.entries[len(g.entries)-1].data["stream"] = "S"
+		}},
+		{"L7", "an event of the former leader after a restore", func(g *validLog) {
+			g.add("R", "cluster.restored", "one", 21, fields{"stream": "T"})
+			g.add("A", "user.updated", "bob", 22, fields{})
+		}},
+	}
+}

@@ -1,0 +1,37 @@
+package check
+
+import "time"
+
+// hold judges B2: what a restore holds back, and what its resume skips.
+type hold struct {
+	findings *Findings
+	since    uint64 // the sequence of the restore; 0 while nothing is held
+	// skipSeq and skipTime are those of the last resume that skips what is overdue.
+	skipSeq  uint64
+	skipTime time.Time
+}
+
+// judge judges an event before it is applied. l is its item or run; nil if there is none yet.
+func (h *hold) judge(e *Event, l *Job) {
+	own := e.Actor == system
+	switch {
+	case e.Type == "belfry.cluster.restored":
+		h.since = e.Seq
+	case e.Type == "belfry.cluster.resumed":
+		if h.since == 0 {
+			h.findings.fail("B2", e.place(), "%s at %d follows no restore", e.Type, e.Seq)
+		}
+		if h.since = 0; e.Data.Overdue == "skip" {
+			h.skipSeq, h.skipTime = e.Seq, e.Time
+		}
+	case h.since != 0 && (e.verb == "claimed" || e.verb == "completed" || e.verb == "fired" && !e.Data.Manual || e.verb == "skipped" && own):
+		h.findings.fail("B2", e.place(), "%s of %s at %d, during the hold that began at %d", e.Type, e.Subject, e.Seq, h.since)
+	case e.verb == "claimed" && h.skips(l) && !l.lasts() && !later(l.Due, l.retry).After(h.skipTime):
+		h.findings.fail("B2", e.place(), "%s %s is claimed at %d, and the resume at %d has skipped it", l.Kind, l.ID, e.Seq, h.skipSeq)
+	case e.verb == "skipped" && e.Data.Reason == "restored" && h.since == 0 && parseTime(e.Data.To).After(h.skipTime):
+		h.findings.fail("B2", e.place(), "trigger %s skips %s at %d for a restore, and no resume has asked for that", e.Subject, e.Data.To, e.Seq)
+	}
+}
+
+// skips says that a resume may skip an item or a run, as that has had no event since.
+func (h *hold) skips(l *Job) bool { return l != nil && max(l.born, l.changed) <= h.skipSeq }

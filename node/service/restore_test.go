@@ -1,0 +1,93 @@
+package service
+
+import (
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/scheduler"
+)
+
+// restore begins a hold, and has node b lead.
+func (c *testCluster) restore(backup time.Time) {
+	c.t.Helper()
+	c.depose()
+	id, body, err := scheduler.Restored("a", time.Now(), eventlog.ClusterRestored{Stream: "01STREAM", Reason: eventlog.RestoredFromBackup, BackupTime: eventlog.TimeOf(backup)})
+	if err == nil {
+		err = c.log.Append(c.t.Context(), "a", c.leader.cfg.Scheduler.LastSeq(), id, body)
+	}
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	shortPause()
+	c.elect("b")
+	shortPause()
+}
+
+func TestAHoldExplainsItselfUntilItsResume(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newTestCluster(t, "a", "b")
+		defer c.stop()
+		function := c.createFunction()
+		c.must("a", "user.create", "", `{"id":"ann"}`)
+		backup := time.Now().Add(-time.Hour)
+		c.restore(backup)
+		run := c.must("a", "function.run", "", `{"id":"`+function+`"}`)
+		for verb, id := range map[string]string{"function.run": function, "run.get": run, "run.logs": run} {
+			if _, err := c.ask("a", verb, "", `{"id":"`+id+`","wait":"30s"}`); !api.Is(err, api.IllegalTransition) || !strings.Contains(err.Error(), "cluster resume") {
+				t.Errorf("%s with wait: %v, want a refusal that names the command", verb, err)
+			}
+		}
+		if status := c.nodes["a"].Status(t.Context()); status.Hold == nil || status.Hold.Runs != 1 || status.LastBackup != eventlog.TimeOf(backup) {
+			t.Errorf("the status has the hold %+v and the backup %v, want one overdue run and %v", status.Hold, status.LastBackup, backup)
+		}
+		if _, _, err := c.nodes["a"].Ask(t.Context(), "cluster.resume", "ann", "", []byte(`{"overdue":"run"}`)); !api.Is(err, api.Forbidden) {
+			t.Errorf("a resume of ann: %v, want forbidden", err)
+		}
+		if _, err := c.ask("a", "cluster.resume", "", `{}`); !api.Is(err, api.Invalid) {
+			t.Errorf("a resume without a choice: %v, want invalid", err)
+		}
+		for range 2 { // the second one is a repetition, and goes to another leader
+			if answer, err := c.ask("b", "cluster.resume", "once", `{"overdue":"skip"}`); err != nil || string(answer) != `{"overdue":"skip","runs":1,"triggers":0}` {
+				t.Errorf("the resume answers %s, %v", answer, err)
+			}
+			c.elect("a")
+		}
+		if answer, err := c.ask("b", "run.get", "", `{"id":"`+run+`","wait":"30s"}`); err != nil || field(t, answer, "status") != "Canceled" {
+			t.Errorf("after the skip the run is %s, %v", answer, err)
+		}
+		if hold := c.nodes["b"].Status(t.Context()).Hold; hold != nil {
+			t.Errorf("after the resume the status has the hold %+v", hold)
+		}
+		c.checkLog()
+	})
+}
+
+func TestTheStatusTellsTheLastBackup(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newTestCluster(t, "a", "b")
+		defer c.stop()
+		c.must("a", "user.create", "", `{"id":"ann"}`)
+		if _, _, err := c.nodes["b"].Ask(t.Context(), "cluster.record_backup", "ann", "", []byte(`{"seq":1}`)); !api.Is(err, api.Forbidden) {
+			t.Errorf("a backup of ann: %v, want forbidden", err)
+		}
+		if _, err := c.ask("b", "cluster.record_backup", "", `{"seq":99}`); !api.Is(err, api.Invalid) {
+			t.Errorf("a backup beyond the log: %v, want invalid", err)
+		}
+		if at := c.nodes["a"].Status(t.Context()).LastBackup; at != 0 {
+			t.Errorf("without a backup the status has one at %v", at)
+		}
+		now := eventlog.TimeOf(time.Now())
+		for range 2 { // a repetition stores nothing
+			c.must("b", "cluster.record_backup", "once", `{"seq":1,"bytes":9}`)
+			time.Sleep(time.Second)
+		}
+		if at := c.nodes["b"].Status(t.Context()).LastBackup; at != now {
+			t.Errorf("the last backup is at %v, want %v", at, now)
+		}
+		c.checkLog()
+	})
+}
