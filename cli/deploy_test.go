@@ -41,25 +41,29 @@ func TestDeployedCommandLines(t *testing.T) {
 		}
 		return string(found[1])
 	}
-	service := strings.Fields(find("belfry.service", `ExecStart=(.*) \$BELFRY_FLAGS`))
 	var image []string
 	if err := json.Unmarshal([]byte(find("Dockerfile", "CMD (.*)")), &image); err != nil {
 		t.Fatal(err)
 	}
 	app := (&terminal{}).app()
-	for file, args := range map[string][]string{"belfry.service": service, "Dockerfile": append([]string{"belfry"}, image...)} {
-		if _, err := arrange(app, args); err != nil || args[1] != "up" {
-			t.Errorf("%s: the command line %v is not a valid belfry up: %v", file, args, err)
+	if _, err := arrange(app, append([]string{"belfry"}, image...)); err != nil || image[0] != "up" {
+		t.Errorf("Dockerfile: the command line %v is not a valid belfry up: %v", image, err)
+	}
+	for file, verb := range map[string]string{"belfry.service": "up", "belfry-node.service": "node", "belfry-exec.service": "exec"} {
+		args := strings.Fields(find(file, `ExecStart=(.*) \$BELFRY_FLAGS`))
+		if _, err := arrange(app, args); err != nil || args[1] != verb {
+			t.Errorf("%s: the command line %v is not a valid belfry %s: %v", file, args, verb, err)
 		}
-	}
+		find("nfpm.yaml", `.*src: node/deploy/(`+file+`), dst: /usr/lib/systemd/system/`+file+`}`)
 
-	// systemd must not kill Belfry while it waits for runs to end.
-	grace, err := time.ParseDuration(find("belfry.service", `ExecStart=.* --grace (\S+) .*`))
-	if err != nil {
-		t.Fatal(err)
-	}
-	timeout, err := time.ParseDuration(find("belfry.service", "TimeoutStopSec=(.*)"))
-	if err != nil || timeout < grace+stopTimeout {
-		t.Errorf("systemd kills Belfry after %v (%v), want at least %v", timeout, err, grace+stopTimeout)
+		// systemd must not kill Belfry while it waits for runs to end.
+		grace, err := time.ParseDuration(find(file, `ExecStart=.* --grace (\S+) .*`))
+		if err != nil {
+			t.Fatal(err)
+		}
+		timeout, err := time.ParseDuration(find(file, "TimeoutStopSec=(.*)"))
+		if err != nil || timeout < grace+stopTimeout {
+			t.Errorf("%s: systemd kills Belfry after %v (%v), want at least %v", file, timeout, err, grace+stopTimeout)
+		}
 	}
 }

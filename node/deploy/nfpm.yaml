@@ -18,6 +18,8 @@ depends:
 contents:
   - {src: "bin/release/belfry_linux_${ARCH}/belfry", dst: /usr/bin/belfry, expand: true}
   - {src: node/deploy/belfry.service, dst: /usr/lib/systemd/system/belfry.service}
+  - {src: node/deploy/belfry-node.service, dst: /usr/lib/systemd/system/belfry-node.service}
+  - {src: node/deploy/belfry-exec.service, dst: /usr/lib/systemd/system/belfry-exec.service}
   - {src: bin/release/completion/bash, dst: /usr/share/bash-completion/completions/belfry}
   - {src: bin/release/completion/zsh, dst: /usr/share/zsh/vendor-completions/_belfry}
   - {src: bin/release/completion/fish, dst: /usr/share/fish/vendor_completions.d/belfry.fish}

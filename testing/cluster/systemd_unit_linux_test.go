@@ -22,11 +22,22 @@ const nobody = 65534
 // unit is the text of the systemd unit.
 type unit string
 
-func readUnit(t *testing.T) unit {
+// readUnit reads a unit, and has systemd check it if that is installed.
+func readUnit(t *testing.T, name string) unit {
 	t.Helper()
-	text, err := os.ReadFile("../../node/deploy/belfry.service")
+	text, err := os.ReadFile("../../node/deploy/" + name)
 	if err != nil {
 		t.Fatal(err)
+	}
+	if analyze, err := exec.LookPath("systemd-analyze"); err == nil {
+		file := filepath.Join(t.TempDir(), name)
+		installed := strings.Replace(string(text), "ExecStart=belfry", "ExecStart="+cluster.Binary(t), 1)
+		if err := os.WriteFile(file, []byte(installed), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		if out, err := exec.Command(analyze, "verify", "--man=no", file).CombinedOutput(); err != nil || strings.Contains(string(out), name) {
+			t.Errorf("systemd-analyze verify: %v\n%s", err, out)
+		}
 	}
 	return unit(text)
 }
@@ -37,6 +48,12 @@ func (u unit) setting(name string) string {
 		return found[1]
 	}
 	return ""
+}
+
+// flags returns the flags of the unit's command, with more in the place of BELFRY_FLAGS. The sandbox is the default.
+func (u unit) flags(more ...string) []string {
+	line := strings.NewReplacer("${CREDENTIALS_DIRECTORY}", "/mnt", "$BELFRY_FLAGS", strings.Join(more, " ")).Replace(u.setting("ExecStart"))
+	return append(strings.Fields(line)[2:], "--sandbox=")
 }
 
 // service prepares Belfry as the unit starts it: as another user than root, with a root directory that is read-only but
@@ -73,8 +90,7 @@ func (u unit) service(t *testing.T, flags ...string) *cluster.Process {
 	if err := os.Chmod(filepath.Dir(cluster.Binary(t)), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	line := strings.NewReplacer("${CREDENTIALS_DIRECTORY}", "/mnt", "$BELFRY_FLAGS", strings.Join(flags, " ")).Replace(u.setting("ExecStart"))
-	p := cluster.New(t, append(strings.Fields(line)[2:], "--sandbox=")...) // after "belfry up"; the sandbox is the default
+	p := cluster.New(t, u.flags(flags...)...)
 	p.Program, p.Dir = program, filepath.Join(dir, "lib/belfry")
 	return p
 }
@@ -89,18 +105,7 @@ func TestTheSystemdUnit(t *testing.T) {
 		cluster.LeftOut(t.Name(), err)
 		t.Skip(err)
 	}
-	u := readUnit(t)
-	if analyze, err := exec.LookPath("systemd-analyze"); err == nil {
-		file := filepath.Join(t.TempDir(), "belfry.service")
-		installed := strings.Replace(string(u), "ExecStart=belfry", "ExecStart="+cluster.Binary(t), 1)
-		if err := os.WriteFile(file, []byte(installed), 0o644); err != nil {
-			t.Fatal(err)
-		}
-		if out, err := exec.Command(analyze, "verify", "--man=no", file).CombinedOutput(); err != nil || strings.Contains(string(out), "belfry.service") {
-			t.Errorf("systemd-analyze verify: %v\n%s", err, out)
-		}
-	}
-
+	u := readUnit(t, "belfry.service")
 	p := u.service(t, "--write", "/srv/reports")
 	p.Start()
 	c := p.Client(api.Admin)
@@ -112,7 +117,12 @@ func TestTheSystemdUnit(t *testing.T) {
 	if err != nil || string(run.Result) != "11" {
 		t.Errorf("the function returns %s (%v, %+v), want the length of the secret", run.Result, err, run.Error)
 	}
-	if err := p.Stop(); err != nil {
+	executor := start(p.Executor("own", readUnit(t, "belfry-exec.service").flags("--pool", "own", "--write", "/srv/reports")...))
+	must[api.Function](t)(c.Functions().Create(wait.Context(t), api.FunctionInput{Name: new("apart"), Code: &code, Env: &[]string{"TOKEN"}, Pool: new("own")}))
+	if run, err = c.RunFunction(t.Context(), api.Call{ID: "apart", Wait: "1m"}); err != nil || string(run.Result) != "11" {
+		t.Errorf("at belfry-exec the function returns %s (%v, %+v), want the length of the secret", run.Result, err, run.Error)
+	}
+	if err := errors.Join(executor.Stop(), p.Stop()); err != nil {
 		t.Error(err)
 	}
 
@@ -131,5 +141,32 @@ func TestTheSystemdUnit(t *testing.T) {
 	}
 	if status := u.setting("RestartPreventExitStatus"); status != "2" {
 		t.Errorf("systemd does not restart after the status %q, want 2", status)
+	}
+}
+
+// The units of a member and of an executor have the settings that TestTheSystemdUnit tries, and flags of their own.
+func TestTheUnitsOfMembersAndExecutors(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+	single := readUnit(t, "belfry.service")
+	for _, verb := range []string{"node", "exec"} {
+		u := readUnit(t, "belfry-"+verb+".service")
+		for line := range strings.Lines(string(single)) {
+			name, _, _ := strings.Cut(line, "=")
+			want := single.setting(regexp.QuoteMeta(name))
+			switch {
+			case name == "Description":
+				continue
+			case name == "EnvironmentFile":
+				want += "-" + verb
+			case name == "ExecStart":
+				want = strings.Replace(want, "belfry up", "belfry "+verb, 1)
+			case verb == "exec" && strings.HasPrefix(name, "StateDirectory"): // an executor stores nothing
+				want = ""
+			}
+			if got := u.setting(regexp.QuoteMeta(name)); got != want && !strings.HasPrefix(name, "#") {
+				t.Errorf("belfry-%s has %s=%s, want %q", verb, name, got, want)
+			}
+		}
 	}
 }
