@@ -2,6 +2,7 @@ package cluster_test
 
 import (
 	"bytes"
+	"crypto/rand"
 	"slices"
 	"strings"
 	"testing"
@@ -11,7 +12,9 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog/check"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/history"
 	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
@@ -57,6 +60,7 @@ type rollingUpgrade struct {
 	roles  *roles
 	load   *load
 	faults []check.Fault
+	notes  []check.Op // the requests that need the new type
 }
 
 // A cluster under load upgrades node by node to a release with a new type of event. ROLLING_RATE is the number of runs due
@@ -121,7 +125,10 @@ func (u *rollingUpgrade) restart(p *cluster.Process, programs ...string) {
 func (u *rollingUpgrade) note(p *cluster.Process) error {
 	c := u.load.connect(p.URL, nats.IgnoreDiscoveredServers())
 	defer c.Close()
-	_, err := c.Ask(wait.Context(u.t), "cluster", "note", map[string]any{})
+	op := check.Op{Client: "operator", Node: p.Name, Verb: "cluster.note", Entity: "cluster", Request: rand.Text(), Invoked: time.Now()}
+	_, err := c.Ask(client.WithRequestID(wait.Context(u.t), op.Request), "cluster", "note", map[string]any{})
+	op.Returned, op.Outcome = time.Now(), history.OutcomeOf(err)
+	u.notes = append(u.notes, op)
 	return err
 }
 
@@ -174,7 +181,7 @@ func (u *rollingUpgrade) judge() {
 	ops, lines := u.load.history.All(), cluster.JournalLines(u.t, u.load.journal)
 	v := check.Log(commits)
 	v.Faults(u.faults)
-	v.History(ops)
+	v.History(slices.Concat(ops, u.notes))
 	v.Lines(lines)
 	v.AllEnded()
 	cluster.Report(u.t, v)
