@@ -47,7 +47,8 @@ func buildNextRelease(t *testing.T) string {
 
 			type RecordBackup struct {`},
 		cluster.Change{File: "node/service/restore.go", Old: "return map[string]verb{", New: `note := func(ctx context.Context, r *request) (any, error) {
-				return struct{}{}, h.do(ctx, r, nil, command.Note{RecordBackup: command.RecordBackup{By: h.changer.by(r), ID: h.scheduler.NewID("")}})
+				_, err := h.do(ctx, r, command.Note{RecordBackup: command.RecordBackup{By: h.changer.by(r), ID: h.scheduler.NewID("")}})
+				return struct{}{}, err
 			}
 			return map[string]verb{"note": note, `},
 	)
