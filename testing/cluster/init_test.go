@@ -126,14 +126,7 @@ func (l *singleNode) checkCluster(t *testing.T, m *cluster.Members) *check.Verdi
 		t.Errorf("the cluster has the items %v, %d replicas and the last sequence %d; want %d Queued, 3 replicas and at least %d: %v",
 			st.Items, st.Stream.Replicas, st.Stream.LastSeq, l.queued+1, l.stored, err)
 	}
-	var logs api.RunLogs
-	wait.Until(t, "the stream of outputs has a leader", func() bool {
-		logs, err = c.RunLogs(wait.Context(t), l.printed.Run)
-		return !strings.HasSuffix(logs.Missing, "cannot be read now")
-	})
-	if err != nil || len(logs.Lines) < 1000 {
-		t.Errorf("the output of an earlier run has %d lines, want at least 1000: %v", len(logs.Lines), err)
-	}
+	checkLongOutput(t, c, l.printed.Run)
 	for _, p := range m.Nodes {
 		if !bytes.Equal(readFile(t, filepath.Join(p.Dir, "executors.key")), l.key) {
 			t.Errorf("%s has another executors.key than the single node had", p.Name)

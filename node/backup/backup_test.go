@@ -1,0 +1,187 @@
+package backup_test
+
+import (
+	"archive/tar"
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+	"github.com/nats-io/nats-server/v2/server"
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/belfryhq/belfry/eventlog"
+	eventstream "github.com/belfryhq/belfry/eventlog/jetstream"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/backup"
+	"github.com/belfryhq/belfry/testing/natstest"
+	"github.com/belfryhq/belfry/testing/wait"
+)
+
+func must[T any](t *testing.T) func(T, error) T {
+	return func(v T, err error) T {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+		return v
+	}
+}
+
+// streams are the two streams of a Belfry, on a server of their own.
+type streams struct {
+	t              *testing.T
+	nc             *nats.Conn
+	js             jetstream.JetStream
+	events, output jetstream.Stream
+}
+
+func newServer(t *testing.T) *streams {
+	t.Helper()
+	nc := natstest.Connect(t, natstest.Start(t, server.Options{DontListen: true, JetStream: true, StoreDir: t.TempDir()}))
+	return &streams{t: t, nc: nc, js: must[jetstream.JetStream](t)(jetstream.New(nc))}
+}
+
+func newStreams(t *testing.T, prefix string, messages int) *streams {
+	t.Helper()
+	s := newServer(t)
+	create := func(name, word string) jetstream.Stream {
+		return must[jetstream.Stream](t)(s.js.CreateStream(wait.Context(t), jetstream.StreamConfig{
+			Name: strings.ToUpper(prefix) + name, Subjects: []string{prefix + word + ">"},
+		}))
+	}
+	s.events, s.output = create("_EVENTS", ".events."), create("_LOGS", ".logs.")
+	for n := range messages {
+		for _, subject := range []string{".events.n1", ".logs.n1.run"} {
+			must[jetstream.PubAckFuture](t)(s.js.PublishAsync(prefix+subject, fmt.Append(nil, "message ", n), jetstream.WithMsgID(fmt.Sprint(n))))
+		}
+	}
+	<-s.js.PublishAsyncComplete()
+	return s
+}
+
+func (s *streams) save(ctx context.Context, kind string, to io.Writer) (saved api.SavedStream, err error) {
+	name := map[string]string{api.BackupEvents: "BELFRY_EVENTS", api.BackupOutput: "BELFRY_LOGS"}[kind]
+	saved.Settings, err = eventstream.Save(ctx, s.nc, name, func(chunk []byte) error {
+		_, err := to.Write(chunk)
+		return err
+	})
+	return saved, err
+}
+
+func (s *streams) config() backup.Config { return backup.Config{Source: s.save, Prefix: "belfry"} }
+
+func (s *streams) backup() []byte {
+	var file bytes.Buffer
+	must[backup.Written](s.t)(backup.Write(wait.Context(s.t), s.config(), &file, s.t.TempDir()))
+	return file.Bytes()
+}
+
+// has checks that a stream has the messages of newStreams.
+func (s *streams) has(stream jetstream.Stream, messages int) {
+	s.t.Helper()
+	if got := must[*jetstream.StreamInfo](s.t)(stream.Info(wait.Context(s.t))).State; got.Msgs != uint64(messages) || got.LastSeq != got.Msgs {
+		s.t.Fatalf("the stream has %d messages up to sequence %d, want %d", got.Msgs, got.LastSeq, messages)
+	}
+	for _, n := range []int{0, messages / 2, messages - 1} {
+		if m := must[*jetstream.RawStreamMsg](s.t)(stream.GetMsg(wait.Context(s.t), uint64(n+1))); string(m.Data) != fmt.Sprint("message ", n) {
+			s.t.Errorf("sequence %d is %q", n+1, m.Data)
+		}
+	}
+}
+
+func TestAFileThatIsCutOrChangedIsRefused(t *testing.T) {
+	whole := newStreams(t, "belfry", 3).backup()
+	open := func(content []byte) error {
+		file, err := backup.Read(bytes.NewReader(content), "the file")
+		if err == nil {
+			_ = file.Close()
+		}
+		return err
+	}
+	if err := open(whole); err != nil {
+		t.Fatal(err)
+	}
+	for at := len(whole) - 1; at >= 0; at -= 7 {
+		changed := slices.Clone(whole)
+		changed[at] ^= 0x41
+		if open(whole[:at]) == nil || open(changed) == nil {
+			t.Fatalf("a backup of %d bytes is accepted although it is cut or changed at byte %d", len(whole), at)
+		}
+	}
+}
+
+func TestABackupWithAMissingEventFailsAndKeepsTheEarlierFile(t *testing.T) {
+	for _, missing := range []uint64{1, 5, 10} {
+		s, dir := newStreams(t, "belfry", 10), t.TempDir()
+		path := filepath.Join(dir, "belfry.tar")
+		must[backup.Written](t)(backup.WriteFile(wait.Context(t), s.config(), path))
+		earlier := must[[]byte](t)(os.ReadFile(path))
+		if err := s.events.DeleteMsg(wait.Context(t), missing); err != nil {
+			t.Fatal(err)
+		}
+		_, err := backup.WriteFile(wait.Context(t), s.config(), path)
+		if !errors.Is(err, eventlog.ErrDamaged) || !strings.Contains(err.Error(), fmt.Sprintf("sequence %d is missing", missing)) {
+			t.Errorf("without message %d the error is %v", missing, err)
+		}
+		if files := must[[]os.DirEntry](t)(os.ReadDir(dir)); len(files) != 1 || !bytes.Equal(must[[]byte](t)(os.ReadFile(path)), earlier) {
+			t.Errorf("the folder has %v, want only the earlier backup, unchanged", files)
+		}
+	}
+}
+
+func TestAnInterruptedFillGoesOnUnderAnotherPrefix(t *testing.T) {
+	const messages = 4500
+	file := must[*backup.File](t)(backup.Read(bytes.NewReader(newStreams(t, "belfry", messages).backup()), "the file"))
+	defer file.Close() //nolint:errcheck // it was only read
+	to := newStreams(t, "drill", 0)
+	for _, kind := range []string{api.BackupEvents, api.BackupOutput} {
+		ctx, interrupt := context.WithCancel(wait.Context(t))
+		if err := file.Fill(ctx, to.nc, "drill", kind, func(uint64, uint64) { interrupt() }); err == nil {
+			t.Fatal("the fill was not interrupted")
+		}
+		wait.Until(t, "the fill has ended", func() bool { // messages of the first one may still arrive
+			return file.Fill(wait.Context(t), to.nc, "drill", kind, func(uint64, uint64) {}) == nil
+		})
+	}
+	to.has(to.events, messages)
+	to.has(to.output, messages)
+}
+
+// This sends the requests of "nats stream restore".
+func TestAServerRestoresTheFoldersOfABackup(t *testing.T) {
+	files := map[string][]byte{}
+	for entries := tar.NewReader(bytes.NewReader(newStreams(t, "belfry", 20).backup())); ; {
+		header, err := entries.Next()
+		if err != nil {
+			break
+		}
+		files[header.Name] = must[[]byte](t)(io.ReadAll(entries))
+	}
+	to := newServer(t)
+	for _, name := range []string{"BELFRY_EVENTS", "BELFRY_LOGS"} {
+		var answer struct {
+			Deliver string         `json:"deliver_subject"`
+			Error   jsontext.Value `json:"error"`
+		}
+		ask := func(subject string, body []byte) {
+			reply := must[*nats.Msg](t)(to.nc.RequestWithContext(wait.Context(t), subject, body))
+			if len(reply.Data) > 0 && (json.Unmarshal(reply.Data, &answer) != nil || answer.Error != nil) {
+				t.Fatalf("the server answers %s", reply.Data)
+			}
+		}
+		ask("$JS.API.STREAM.RESTORE."+name, files[name+"/backup.json"])
+		ask(answer.Deliver, files[name+"/stream.tar.s2"])
+		ask(answer.Deliver, nil)
+		to.has(must[jetstream.Stream](t)(to.js.Stream(wait.Context(t), name)), 20)
+	}
+}

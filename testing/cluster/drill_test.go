@@ -1,0 +1,133 @@
+package cluster_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/belfryhq/belfry/eventlog/check"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/client"
+	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/logged"
+	"github.com/belfryhq/belfry/testing/port"
+	"github.com/belfryhq/belfry/testing/setting"
+	"github.com/belfryhq/belfry/testing/wait"
+)
+
+// drillReader types the commands of node/backup.md, with free ports in place of the printed ones.
+type drillReader struct {
+	t         *testing.T
+	dir       string
+	variables string // the lines that have set variables
+	addresses map[string]string
+}
+
+// follows types the commands of a section. Each node stays running, as in a terminal of its own. It returns when all are ready.
+func (r *drillReader) follows(heading string) {
+	r.t.Helper()
+	_, section, _ := strings.Cut(string(readFile(r.t, "../../node/backup.md")), "\n## "+heading+"\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+	commands := regexp.MustCompile(`(?m)^\$ (.*)$`).FindAllStringSubmatch(section, -1)
+	if len(commands) == 0 {
+		r.t.Fatalf("the manual has no commands under %q", heading)
+	}
+	var nodes []*logged.Log
+	for _, m := range commands {
+		line := regexp.MustCompile(`127\.0\.0\.1:\d+`).ReplaceAllStringFunc(m[1], r.address)
+		if !strings.HasPrefix(line, "belfry ") {
+			r.variables += line + "\n"
+			continue
+		}
+		cmd, out := exec.Command("bash", "-c", r.variables+"exec "+line), new(logged.Log)
+		cmd.Dir, cmd.Env = r.dir, append(os.Environ(), "PATH="+filepath.Dir(cluster.Binary(r.t))+":"+os.Getenv("PATH"))
+		cmd.Stdout, cmd.Stderr = out, out
+		if err := cmd.Start(); err != nil {
+			r.t.Fatal(err)
+		}
+		if strings.HasPrefix(line, "belfry node ") {
+			r.t.Cleanup(func() { _, _ = cmd.Process.Kill(), cmd.Wait() })
+			nodes = append(nodes, out)
+		} else if err := cmd.Wait(); err != nil {
+			r.t.Fatalf("%s: %v: %s", line, err, out)
+		}
+	}
+	for _, out := range nodes {
+		wait.Until(r.t, "a node of the manual is ready", func() bool { return strings.Contains(out.String(), "ready nats=") })
+	}
+}
+
+func (r *drillReader) address(printed string) string {
+	if r.addresses[printed] == "" {
+		r.addresses[printed] = port.Free(r.t, 1)[0]
+	}
+	return r.addresses[printed]
+}
+
+// The drill of the manual, beside a live cluster that notices nothing. Then that cluster is lost, and the restored one goes
+// on with a run that waits, a rule, and output.
+func TestTheDrillOfTheManual(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+	m := cluster.NewMembers(t, 3)
+	m.Start()
+	waitSettled(t, m, 3)
+	live := m.Nodes[0]
+	c := m.Client(api.Admin)
+	create(t, c, "waits", "import valstorm\ndef execute(current_user, **kwargs):\n    return valstorm.wait_for('go', timeout='3d').name\n")
+	create(t, c, "prints", "def execute(current_user, **kwargs):\n    print('line\\n' * 4000)\n")
+	mustRun(t, live, "rule", "create", "--name", "on lead", "--subject", "lead.created", "--key", "lead/{{ event.id }}", "--function", "prints")
+	mustRun(t, live, "item", "create", "--name", "waits", "--key", "waits", "--in", "0s", "--function", "waits")
+	mustRun(t, live, "message", "send", "lead.created", "--data", `{"id": 1}`)
+	printed := runOfKey(t, live, "lead/1", "the rule's run has ended", runHasEnded)
+	runOfKey(t, live, "waits", "the run waits", func(run api.Run) bool { return run.Status == api.Waiting })
+	load := startTrickle(t, c)
+
+	r := &drillReader{t: t, dir: t.TempDir(), variables: "export BELFRY_NATS=" + m.URL() + "\n", addresses: map[string]string{}}
+	r.follows("Back up")
+	r.follows("Restore a cluster")
+	restored := cluster.New(t)
+	restored.URL, restored.HTTP = "nats://"+r.address("127.0.0.1:4232"), r.address("127.0.0.1:8432")
+	checkHeld(t, restored, "backup")
+	r.follows("Resume")
+
+	mustRun(t, live, "run", "cancel", "--key", "waits")
+	load.stop()
+	load.ended.Wait()
+	waitEnded(t, c)
+	st := must[api.ClusterStatus](t)(c.ClusterStatus(wait.Context(t)))
+	if st.Hold != nil || st.LastBackup.IsZero() || len(st.Nodes) != 3 || st.Items[api.Completed] != load.made+1 {
+		t.Errorf("the live cluster has the status %+v, want no hold, a backup, three nodes and %d completed items", st, load.made+1)
+	}
+	cluster.Judge(t, m.Conn())
+	for _, p := range m.Nodes {
+		p.Kill()
+	}
+
+	mustRun(t, restored, "run", "signal", "--key", "waits", "go")
+	mustRun(t, restored, "message", "send", "lead.created", "--data", `{"id": 2}`)
+	for _, key := range []string{"waits", "lead/2"} {
+		if run := runOfKey(t, restored, key, "the run has ended", runHasEnded); run.Status != api.Completed {
+			t.Errorf("the run of %s has ended as %+v", key, run)
+		}
+	}
+	checkLongOutput(t, restored.Client(api.Admin), printed.ID)
+	cluster.Report(t, check.Log(cluster.Commits(t, restored.Conn())))
+}
+
+// checkLongOutput checks that a run has more output than its event holds.
+func checkLongOutput(t *testing.T, c *client.Client, run string) {
+	t.Helper()
+	var logs api.RunLogs
+	var err error
+	wait.Until(t, "the stream of outputs has a leader", func() bool {
+		logs, err = c.RunLogs(wait.Context(t), run)
+		return !strings.HasSuffix(logs.Missing, "cannot be read now")
+	})
+	if err != nil || len(logs.Lines) < 1000 {
+		t.Errorf("the output of an earlier run has %d lines, want at least 1000: %v", len(logs.Lines), err)
+	}
+}
