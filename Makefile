@@ -7,7 +7,7 @@ GOLANGCI_LINT_VERSION := 2.12.2
 GOLANGCI_LINT := bin/golangci-lint-$(GOLANGCI_LINT_VERSION)/bin/golangci-lint
 
 .DEFAULT_GOAL := help
-.PHONY: help build run cluster test check modules compat race race-packages race-simulated programs race-programs release sim-short chaos-short lint ui ui-built bench kill9 messages steps campaign triggers sim requests chaos faults grow upgrade pythons
+.PHONY: help build run cluster test check modules compat race race-packages race-simulated programs race-programs release sim-short chaos-short lint ui ui-built bench kill9 messages steps campaign triggers sim requests chaos faults grow backup upgrade pythons
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / {printf "  make %-8s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -160,8 +160,11 @@ chaos: ## break real processes, disks and files for CHAOS_MINUTES (10)
 	CHAOS_MINUTES=$(CHAOS_MINUTES) $(GO) test -count=1 -v -timeout 0 ./testing/chaos
 
 INIT_ITEMS ?= 100000
-grow: ## turn a node with INIT_ITEMS (100000) items into a cluster, and kill it at each step
-	INIT_ITEMS=$(INIT_ITEMS) $(GO) test -count=1 -run TestInit -v -timeout 30m ./testing/cluster
+grow: ## kill backup, restore and cluster init at each step, with INIT_ITEMS (100000) items
+	INIT_ITEMS=$(INIT_ITEMS) $(GO) test -count=1 -run 'TestInit|TestBackupAndRestoreSurviveKills' -v -timeout 30m ./testing/cluster
+
+backup: ## measure backup and restore of BACKUP_ITEMS (1000000) items
+	$(GO) test -run '^$$' -bench BenchmarkBackup -benchtime 1x -timeout 30m ./testing/cluster
 
 FAULTS ?= kill standby,kill leader,kill meta,fill disk,stop standby,stop leader,freeze standby,freeze leader,kill executor,two gone,kill all,restart rolling,split standby,split leader
 FAULTS_TIMES ?= 3

@@ -82,8 +82,8 @@ func TestTheDrillOfTheManual(t *testing.T) {
 	mustRun(t, live, "rule", "create", "--name", "on lead", "--subject", "lead.created", "--key", "lead/{{ event.id }}", "--function", "prints")
 	mustRun(t, live, "item", "create", "--name", "waits", "--key", "waits", "--in", "0s", "--function", "waits")
 	mustRun(t, live, "message", "send", "lead.created", "--data", `{"id": 1}`)
-	printed := runOfKey(t, live, "lead/1", "the rule's run has ended", runHasEnded)
-	runOfKey(t, live, "waits", "the run waits", func(run api.Run) bool { return run.Status == api.Waiting })
+	printed := runOfKey(t, live, "lead/1", "has ended", runHasEnded)
+	runOfKey(t, live, "waits", "waits", func(run api.Run) bool { return run.Waiting != nil })
 	load := startTrickle(t, c)
 
 	r := &drillReader{t: t, dir: t.TempDir(), variables: "export BELFRY_NATS=" + m.URL() + "\n", addresses: map[string]string{}}
@@ -99,7 +99,7 @@ func TestTheDrillOfTheManual(t *testing.T) {
 	load.ended.Wait()
 	waitEnded(t, c)
 	st := must[api.ClusterStatus](t)(c.ClusterStatus(wait.Context(t)))
-	if st.Hold != nil || st.LastBackup.IsZero() || len(st.Nodes) != 3 || st.Items[api.Completed] != load.made+1 {
+	if st.Hold != nil || st.LastBackup == 0 || len(st.Nodes) != 3 || st.Items[api.Completed] != load.made+1 {
 		t.Errorf("the live cluster has the status %+v, want no hold, a backup, three nodes and %d completed items", st, load.made+1)
 	}
 	cluster.Judge(t, m.Conn())
@@ -110,7 +110,7 @@ func TestTheDrillOfTheManual(t *testing.T) {
 	mustRun(t, restored, "run", "signal", "--key", "waits", "go")
 	mustRun(t, restored, "message", "send", "lead.created", "--data", `{"id": 2}`)
 	for _, key := range []string{"waits", "lead/2"} {
-		if run := runOfKey(t, restored, key, "the run has ended", runHasEnded); run.Status != api.Completed {
+		if run := runOfKey(t, restored, key, "has ended", runHasEnded); run.Status != api.Completed {
 			t.Errorf("the run of %s has ended as %+v", key, run)
 		}
 	}

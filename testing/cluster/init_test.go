@@ -94,7 +94,7 @@ func (l *singleNode) request(t *testing.T, c *client.Client) {
 }
 
 // queueMany creates items that are due in a year.
-func queueMany(t *testing.T, c *client.Client, n int, journal string) {
+func queueMany(t testing.TB, c *client.Client, n int, journal string) {
 	t.Helper()
 	due := time.Now().AddDate(1, 0, 0).UTC().Format(time.RFC3339)
 	for n > 0 {
@@ -103,7 +103,7 @@ func queueMany(t *testing.T, c *client.Client, n int, journal string) {
 			many.Items = append(many.Items, jsontext.Value(fmt.Sprintf(
 				`{"name": "later", "run_date_time": %q, "function": "journal", "data": {"item": "later", "journal": %q}}`, due, journal)))
 		}
-		made, err := c.CreateItems(t.Context(), many)
+		made, err := c.CreateItems(wait.Context(t), many)
 		if err != nil || len(made.Results) != len(many.Items) || made.Results[0].Error != nil {
 			t.Fatalf("item.create_many returns %v, want %d new items: %v", made.Results, len(many.Items), err)
 		}

@@ -119,7 +119,7 @@ func TestBackupAndRestoreSurviveKills(t *testing.T) {
 func TestOneSurvivorFoundsANewCluster(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
-	m := cluster.NewMembers(t, 3, "--no-exec")
+	m := cluster.NewMembers(t, 3)
 	m.Start()
 	c := m.Client(api.Admin)
 	create(t, c, "journal", journalCode)
@@ -153,21 +153,16 @@ func TestOneSurvivorFoundsANewCluster(t *testing.T) {
 	}
 }
 
-// dueItem creates an item that is due, on a node without an executor. overdue checks later that a hold keeps it from running.
-func dueItem(t *testing.T, c *client.Client) (journal string, overdue func()) {
+// heldItem creates an item that is due, and checks that a hold keeps it from running. It returns its journal.
+func heldItem(t *testing.T, c *client.Client) (journal string) {
 	t.Helper()
 	journal = filepath.Join(t.TempDir(), "journal")
-	create(t, c, "journal", journalCode)
-	createWithRetry(t, c, 1, time.Now(), journal)
-	return journal, func() {
-		wait.Until(t, "the hold counts the item", func() bool {
-			st, err := c.ClusterStatus(t.Context())
-			return err == nil && st.Hold != nil && st.Hold.Runs == 1 && len(st.Executors) > 0
-		})
-		if runs := len(cluster.JournalLines(t, journal)); runs > 0 {
-			t.Errorf("the item has run %d times during the hold", runs)
-		}
-	}
+	createWithRetry(t, c, 1, time.Now().Add(-time.Minute), journal)
+	wait.Until(t, "the hold counts the item, although an executor is free", func() bool {
+		st, err := c.ClusterStatus(t.Context())
+		return err == nil && st.Hold != nil && st.Hold.Runs == 1 && len(st.Executors) > 0
+	})
+	return journal
 }
 
 func TestACopiedDirectoryIsHeld(t *testing.T) {
@@ -177,18 +172,18 @@ func TestACopiedDirectoryIsHeld(t *testing.T) {
 	if message := p.StartError(2); !strings.Contains(message, "there is nothing to hold") {
 		t.Errorf("without a node, --hold says %s", message)
 	}
-	p.Args = []string{"--no-exec"}
+	p.Args = nil
 	p.Start()
 	c := p.Client(api.Admin)
-	journal, overdue := dueItem(t, c)
+	create(t, c, "journal", journalCode)
 	p.Kill()
 	p.Args = []string{"--hold"}
 	p.Start()
 	checkHeld(t, p, "copy")
-	overdue()
+	journal := heldItem(t, c)
 	mustRun(t, p, "cluster", "resume", "--overdue", "skip")
 	waitEnded(t, c)
-	if v := cluster.Judge(t, p.Conn()); v.Counts()["Canceled"] != 1 || len(cluster.JournalLines(t, journal)) > 0 {
+	if v := cluster.Judge(t, p.Conn()); v.Counts()["Canceled"] != 1 || len(cluster.Journal(t, journal)) > 0 {
 		t.Errorf("the items ended as %v, want one Canceled that never ran", v.Counts())
 	}
 }
@@ -210,16 +205,16 @@ func TestAdoptionOfTheStreamsOnAnExternalNATS(t *testing.T) {
 	}
 	heir := node("--adopt")
 	refused(heir, "there is no stream")
-	lost := start(node("--no-exec"))
+	lost := start(node())
 	c := lost.Client(api.Admin)
-	journal, overdue := dueItem(t, c)
+	create(t, c, "journal", journalCode)
 	file := filepath.Join(t.TempDir(), "belfry.tar")
 	mustRun(t, lost, "backup", file)
 	refused(heir, "a Belfry runs on stream")
 	refused(node("--restore", file), "a restore replaces nothing")
 	drill := start(node("--restore", file, "--prefix", "drill", "--no-exec"))
-	if out := mustRun(t, drill, "--prefix", "drill", "item", "list"); !strings.Contains(out, itemID(1)) {
-		t.Errorf("the Belfry with another prefix has the items\n%s", out)
+	if out := mustRun(t, drill, "--prefix", "drill", "function", "list"); !strings.Contains(out, "journal") {
+		t.Errorf("the Belfry with another prefix has the functions\n%s", out)
 	}
 	if err := lost.Stop(); err != nil {
 		t.Fatal(err)
@@ -228,12 +223,12 @@ func TestAdoptionOfTheStreamsOnAnExternalNATS(t *testing.T) {
 	refused(node(), "--adopt")
 	heir.Start()
 	checkHeld(t, heir, "adopted")
-	overdue()
+	journal := heldItem(t, c)
 	mustRun(t, heir, "cluster", "resume", "--overdue", "run")
 	waitEnded(t, c)
 	heir.Kill()
 	heir.Start() // with the same flags
-	if st := must[api.ClusterStatus](t)(c.ClusterStatus(wait.Context(t))); st.Hold != nil || len(cluster.JournalLines(t, journal)) != 1 {
+	if st := must[api.ClusterStatus](t)(c.ClusterStatus(wait.Context(t))); st.Hold != nil || cluster.Journal(t, journal)[itemID(1)] != 1 {
 		t.Errorf("after a restart the hold is %+v and the items are %v; want no hold, and one run", st.Hold, st.Items)
 	}
 	cluster.Judge(t, heir.Conn())
