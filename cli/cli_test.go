@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"net"
+	"net/http"
 	"runtime"
 	"slices"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/testing/port"
 	"github.com/belfryhq/belfry/testing/setting"
 )
 
@@ -167,6 +169,30 @@ func TestStatusOfADeadNode(t *testing.T) {
 	status, out, errs := run(t, "cluster", "status", "--http", "127.0.0.1:1")
 	if status != exitFailed || out != "" || !strings.HasPrefix(errs, "belfry: no node answers over HTTP at 127.0.0.1:1: ") {
 		t.Errorf("got status %d, output %q, standard error %q, want that no node answers", status, out, errs)
+	}
+}
+
+// recordedHTTP refuses each request, and notes its address.
+type recordedHTTP struct{ asked []string }
+
+func (r *recordedHTTP) RoundTrip(req *http.Request) (*http.Response, error) {
+	r.asked = append(r.asked, req.URL.Host)
+	return nil, http.ErrServerClosed
+}
+
+// If the NATS that the user named does not answer, cluster status asks no default HTTP address: another Belfry may be there.
+func TestStatusAsksOnlyTheNamedNATS(t *testing.T) {
+	web, before := new(recordedHTTP), http.DefaultClient.Transport
+	http.DefaultClient.Transport = web
+	t.Cleanup(func() { http.DefaultClient.Transport = before })
+	dead := "nats://" + port.Free(t, 1)[0]
+	for _, flags := range [][]string{{"--nats", dead}, nil} {
+		if flags == nil {
+			t.Setenv("BELFRY_NATS", dead)
+		}
+		if status, _, errs := run(t, append([]string{"cluster", "status"}, flags...)...); status != exitFailed || len(web.asked) > 0 || !strings.Contains(errs, "--http") {
+			t.Errorf("flags %v: got status %d, standard error %q and requests to %v; want a failure that names --http, and no request", flags, status, errs, web.asked)
+		}
 	}
 }
 

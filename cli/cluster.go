@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 	"time"
@@ -16,14 +17,23 @@ func clusterVerbs() verb {
 		name: "status", usage: "show nodes, executors, the event stream and limits",
 		example: "belfry cluster status",
 		flags: []cli.Flag{
-			textFlag("http", "HTTP `ADDRESS` of the node to ask, for example while it starts (default: NATS and, if that does not answer, port 8420 of its host)"),
+			textFlag("http", "HTTP `ADDRESS` of the node to ask, for example while it starts (default: NATS and, without --nats, then "+defaultHTTPAddr+")"),
+			boolFlag("check", "exit with status 1 if the cluster has a problem, or the answer is partial"),
 		},
 		do: func(ctx context.Context, s *session) error {
 			raw, err := clusterStatus(ctx, s)
 			if err != nil {
 				return err
 			}
-			return printAnswer(s, raw, func(status api.ClusterStatus) error { return s.term.print(statusText(status, s.term.now())) })
+			err = printAnswer(s, raw, func(status api.ClusterStatus) error { return s.term.print(statusText(status, s.term.now())) })
+			if err != nil || !s.line.flags.Bool("check") {
+				return err
+			}
+			status, err := decode[api.ClusterStatus](raw)
+			if err == nil && (status.Partial || len(status.Problems) > 0) {
+				err = errors.New("the cluster is not in order: see the problems and notes of its status")
+			}
+			return err
 		},
 	}, initVerb(), joinVerb(), removeVerb(), transferVerb(), resumeVerb())
 }

@@ -5,11 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
-	"net/url"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/go-json-experiment/json/jsontext"
@@ -18,15 +14,15 @@ import (
 )
 
 const (
-	// httpPort is the default of --http-addr.
-	httpPort = "8420"
+	// defaultHTTPAddr is the default of --http-addr.
+	defaultHTTPAddr = "127.0.0.1:8420"
 	// httpTimeout bounds one request over HTTP.
 	httpTimeout    = 5 * time.Second
 	statusBytesMax = 4 << 20
 )
 
-// clusterStatus asks the node of --http. Without that flag it asks over NATS and, if that does not answer, over
-// HTTP: a node that starts and waits for others answers only there.
+// clusterStatus asks the node of --http. Without that flag it asks over NATS and, if the default one does not
+// answer, over HTTP: a node that starts and waits for others answers only there.
 func clusterStatus(ctx context.Context, s *session) (jsontext.Value, error) {
 	if addr := s.line.flags.String("http"); addr != "" {
 		raw, err := getStatus(ctx, addr)
@@ -40,30 +36,13 @@ func clusterStatus(ctx context.Context, s *session) (jsontext.Value, error) {
 	if !errors.As(err, &apiErr) || apiErr.Code != api.Unavailable {
 		return raw, err
 	}
-	addrs := httpAddrs(s.line.flags.String("nats"))
-	for _, addr := range addrs {
-		if raw, err := getStatus(ctx, addr); err == nil {
-			return raw, nil
-		}
+	if s.line.flags.IsSet("nats") { // the default address may be that of another Belfry
+		return nil, fmt.Errorf("%w; to ask a node that is starting, name it with --http", err)
 	}
-	return nil, fmt.Errorf("%w; no node answers over HTTP at %s either: name one with --http", err, strings.Join(addrs, ", "))
-}
-
-// httpAddrs returns the default HTTP addresses of the hosts in a list of NATS addresses.
-func httpAddrs(nats string) (addrs []string) {
-	for _, addr := range strings.Split(nats, ",") {
-		u, err := url.Parse(strings.TrimSpace(addr))
-		if err != nil || u.Hostname() == "" {
-			u, err = url.Parse("nats://" + strings.TrimSpace(addr))
-		}
-		if err != nil || u.Hostname() == "" {
-			continue
-		}
-		if addr := net.JoinHostPort(u.Hostname(), httpPort); !slices.Contains(addrs, addr) {
-			addrs = append(addrs, addr)
-		}
+	if raw, err := getStatus(ctx, defaultHTTPAddr); err == nil {
+		return raw, nil
 	}
-	return addrs
+	return nil, fmt.Errorf("%w; no node answers over HTTP at %s either: name one with --http", err, defaultHTTPAddr)
 }
 
 func getStatus(ctx context.Context, addr string) (jsontext.Value, error) {

@@ -64,7 +64,7 @@ func serverFlags() []cli.Flag {
 func addressFlags() []cli.Flag {
 	return append([]cli.Flag{
 		&cli.StringFlag{Name: "nats-addr", Usage: "`ADDRESS` for NATS, where clients connect", Value: "127.0.0.1:4222"},
-		&cli.StringFlag{Name: "http-addr", Usage: "`ADDRESS` for HTTP: health, metrics, status", Value: "127.0.0.1:8420"},
+		&cli.StringFlag{Name: "http-addr", Usage: "`ADDRESS` for HTTP: health, metrics, status", Value: defaultHTTPAddr},
 		&cli.StringFlag{Name: "raft-addr", Usage: "`ADDRESS` for Raft, where other nodes connect", Value: "127.0.0.1:7420"},
 		textFlag("url", "the `ADDRESS` of the web page as people type it, for links in messages (default: that of --http-addr)"),
 		textFlag("advertise", "`HOST` at which others reach this node, also through a proxy; a member of a cluster needs it if it listens on 0.0.0.0"),

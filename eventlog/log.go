@@ -23,6 +23,7 @@ type Info struct {
 	Bytes    uint64
 	Replicas int
 	Heard    int    // replicas from which the leader has heard lately, itself included
+	Current  int    // those of them that are not far behind
 	Leader   string // the leading server, "" without a cluster
 }
 

@@ -37,7 +37,7 @@ func (c Config) streams() []string {
 func (c Config) eventStream(external *broker.External) eventstream.Config {
 	cfg := eventstream.Config{Prefix: eventlog.Prefix(c.Prefix), Logger: c.Logger, Replicas: 1}
 	if c.Cluster != nil {
-		cfg.AppendTimeout, cfg.Replicas = memberAppendTimeout, replica.Replicas
+		cfg.AppendTimeout, cfg.Replicas = memberAppendTimeout, replica.CopiesMin
 	}
 	if external != nil {
 		cfg.Replicas = external.Replicas()

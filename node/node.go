@@ -149,6 +149,9 @@ func (n *Node) start(ctx context.Context) error {
 	n.events = &eventStream{
 		node: n.cfg, cfg: n.cfg.eventStream(n.external), external: n.external, conn: n.conn, dir: n.dir, members: n.members, waits: n.waits,
 	}
+	if n.replica != nil {
+		n.events.cfg.Replicas = replica.Copies(n.members.Votes())
+	}
 	if err := n.bringStream(ctx); err != nil {
 		return err
 	}

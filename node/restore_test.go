@@ -3,7 +3,6 @@ package node_test
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"os"
@@ -163,7 +162,7 @@ func TestARollingBackupCanBeRestored(t *testing.T) {
 	restoring, enough := context.WithCancel(ctx)
 	defer enough()
 	go func() {
-		for restoring.Err() == nil && !strings.Contains(m.log.String(), "replace the folder nats in the data directories of n1 and n2 by a copy of that of n3") {
+		for restoring.Err() == nil && !strings.Contains(m.log.String(), "stop all nodes, n3 last") {
 			time.Sleep(50 * time.Millisecond) // real servers, real time
 		}
 		enough()
@@ -171,16 +170,10 @@ func TestARollingBackupCanBeRestored(t *testing.T) {
 	switch serving := m.start(restoring, 0, 1, 2); serving {
 	case 3: // n1 knows that its copy is outdated, so n2 and n3 have elected the newest copy
 	case 0:
-		m.stop(2, 1, 0)
-		for k := range 2 { // as the log says
-			store := filepath.Join(m.cfgs[k].DataDir, "nats")
-			if err := errors.Join(os.RemoveAll(store), os.CopyFS(store, os.DirFS(filepath.Join(m.cfgs[2].DataDir, "nats")))); err != nil {
-				t.Fatal(err)
-			}
+		if ctx.Err() != nil {
+			t.Fatal("no member serves, and none advises a rescue from n3")
 		}
-		if serving := m.start(ctx, 0, 1, 2); serving != 3 {
-			t.Fatalf("%d members serve after the copy was replaced, want 3", serving)
-		}
+		return // testing/cluster carries out that advice
 	default:
 		t.Fatalf("%d members serve with older copies, want 3 with the newest one or none", serving)
 	}

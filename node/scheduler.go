@@ -62,7 +62,7 @@ func (n *Node) startOutput(ctx context.Context) (*output.Stream, error) {
 	if err != nil {
 		return nil, err
 	}
-	cfg := output.Config{Prefix: wire.Prefix(n.cfg.Prefix), Replicas: n.events.cfg.Replicas, Logger: n.cfg.Logger}
+	cfg := output.Config{Prefix: wire.Prefix(n.cfg.Prefix), Replicas: n.events.cfg.Replicas, KeepReplicas: n.replica != nil, Logger: n.cfg.Logger}
 	if n.external != nil {
 		cfg.Capacity = n.external.MaxStore()
 	} else {

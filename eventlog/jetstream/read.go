@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"strings"
 	"time"
 
@@ -53,6 +54,7 @@ type infoResponse struct {
 			Name    string `json:"name"`
 			Offline bool   `json:"offline"`
 			Active  int64  `json:"active"` // nanoseconds since its last heartbeat
+			Lag     uint64 `json:"lag"`
 		} `json:"replicas"`
 	} `json:"cluster"`
 }
@@ -60,11 +62,15 @@ type infoResponse struct {
 // heardWithin is how old a replica's last heartbeat may be. They come each second.
 const heardWithin = 2 * time.Second
 
-// reachable counts the replicas with a recent heartbeat, and the leader. Active is 0 if there never was one.
-func (r *infoResponse) reachable() int {
+// currentLagMax is how many messages a current replica may lack. Under load, each one is a few behind.
+const currentLagMax = 100
+
+// reachable counts the leader, and the replicas with a recent heartbeat that lack at most lagMax messages. Active is 0
+// if there never was a heartbeat.
+func (r *infoResponse) reachable(lagMax uint64) int {
 	n := 1
 	for _, replica := range r.Cluster.Replicas {
-		if !replica.Offline && 0 < replica.Active && replica.Active < int64(heardWithin) {
+		if !replica.Offline && 0 < replica.Active && replica.Active < int64(heardWithin) && replica.Lag <= lagMax {
 			n++
 		}
 	}
@@ -156,7 +162,8 @@ func (l *Log) info(ctx context.Context) (eventlog.Info, error) {
 		Deleted:  resp.State.Deleted,
 		Bytes:    resp.State.Bytes,
 		Replicas: resp.Config.Replicas,
-		Heard:    resp.reachable(),
+		Heard:    resp.reachable(math.MaxUint64),
+		Current:  resp.reachable(currentLagMax),
 		Leader:   resp.Cluster.Leader,
 	}, nil
 }

@@ -56,14 +56,14 @@ type Admin struct {
 // New returns an Admin. Run does its part as the leader.
 func New(cfg Config) *Admin { return &Admin{cfg: cfg, removals: &removals{cfg: cfg}} }
 
-// Run removes the nodes that are leaving, and keeps the streams beside the leader, while this node leads and until
-// ctx ends.
+// Run removes the nodes that are leaving, and keeps the streams beside the leader and on the right number of nodes. It
+// runs while this node leads and until ctx ends.
 func (a *Admin) Run(ctx context.Context) {
 	defer a.removals.reset()
 	for retry.Sleep(ctx, stepPause) {
 		a.removals.runOnce(ctx)
-		if err := a.MoveStreams(ctx, a.cfg.Name); err != nil && ctx.Err() == nil {
-			a.cfg.Logger.Debug("the streams are not led beside the cluster yet: trying again", "error", err)
+		if err := a.eachStream(ctx, a.place); err != nil && ctx.Err() == nil {
+			a.cfg.Logger.Debug("the streams are not placed yet: trying again", "error", err)
 		}
 	}
 }
@@ -159,7 +159,7 @@ func requireMember(state membership.State, name, field string) error {
 
 // requireOthers rejects a removal that would leave too few nodes, or too few that are alive.
 func (a *Admin) requireOthers(state membership.State, without string) error {
-	left, alive, least := 0, 0, replica.Replicas
+	left, alive, least := 0, 0, replica.CopiesMin
 	if a.cfg.Broker == nil {
 		least = 1
 	}

@@ -17,6 +17,13 @@ import (
 // stream's leader stops all changes for seconds, or loses output of functions, and the loss of the cluster's stops
 // changes, too. If one node is all that, two of three nodes may be lost at no cost.
 func (a *Admin) MoveStreams(ctx context.Context, leader string) error {
+	return a.eachStream(ctx, func(ctx context.Context, js jetstream.JetStream, stream *jetstream.StreamInfo) error {
+		return moveStream(ctx, js, stream, leader)
+	})
+}
+
+// eachStream calls do for each stream that is on the nodes.
+func (a *Admin) eachStream(ctx context.Context, do func(context.Context, jetstream.JetStream, *jetstream.StreamInfo) error) error {
 	if a.cfg.Broker == nil {
 		return nil
 	}
@@ -24,25 +31,39 @@ func (a *Admin) MoveStreams(ctx context.Context, leader string) error {
 	if err != nil {
 		return err
 	}
+	var failed error
 	for _, name := range a.cfg.Streams {
-		err = errors.Join(err, moveStream(ctx, js, name, leader))
+		stream, err := js.Stream(ctx, name)
+		if err == nil {
+			err = do(ctx, js, stream.CachedInfo())
+		}
+		failed = errors.Join(failed, err)
 	}
-	return err
+	return failed
 }
 
-func moveStream(ctx context.Context, js jetstream.JetStream, name, leader string) error {
-	stream, err := js.Stream(ctx, name)
-	if err != nil {
-		return err
+// place has this node lead a stream, and gives the stream as many copies as the votes of the cluster call for. It keeps
+// the number while a node is leaving, because the servers might drop the copy of a node that stays.
+func (a *Admin) place(ctx context.Context, js jetstream.JetStream, stream *jetstream.StreamInfo) (err error) {
+	cfg := stream.Config
+	cfg.Replicas = replica.Copies(a.cfg.Members.Votes())
+	if cfg.Replicas != stream.Config.Replicas && len(a.cfg.Members.State().Leaving) == 0 {
+		if _, err = js.UpdateStream(ctx, cfg); err == nil {
+			a.cfg.Logger.Info("a stream gets another number of copies", "stream", cfg.Name, "copies", cfg.Replicas)
+		}
 	}
-	on := stream.CachedInfo().Cluster
+	return errors.Join(err, moveStream(ctx, js, stream, a.cfg.Name))
+}
+
+func moveStream(ctx context.Context, js jetstream.JetStream, stream *jetstream.StreamInfo, leader string) error {
+	on := stream.Cluster
 	if on == nil || !slices.ContainsFunc(on.Replicas, func(p *jetstream.PeerInfo) bool { return p.Name == leader && p.Current }) {
 		return nil // it leads already, or cannot
 	}
-	return eventstream.HandOn(ctx, js.Conn(), name, leader)
+	return eventstream.HandOn(ctx, js.Conn(), stream.Config.Name, leader)
 }
 
-// unmoved says what the streams lack before a node can go; "" if the other nodes have all replicas.
+// unmoved says what the streams lack before a node can go; "" if the other nodes have enough replicas.
 func unmoved(ctx context.Context, conn *nats.Conn, streams []string, leaving string) (string, error) {
 	js, err := jetstream.New(conn)
 	if err != nil {
@@ -67,18 +88,21 @@ func missingReplica(on *jetstream.ClusterInfo, leaving string) string {
 	if on.Leader == leaving {
 		return "another node to lead and copy the data"
 	}
+	complete, missing := 1, fmt.Sprintf("%d complete copies", replica.CopiesMin)
 	for _, follower := range on.Replicas {
 		switch {
 		case follower.Name == leaving:
 			return "another node to copy the data"
 		case follower.Offline:
-			return fmt.Sprintf("%s, which does not answer and has a copy", follower.Name)
+			missing = fmt.Sprintf("%s, which does not answer and has a copy", follower.Name)
 		case !follower.Current:
-			return fmt.Sprintf("%s, which has %d entries to copy", follower.Name, follower.Lag)
+			missing = fmt.Sprintf("%s, which has %d entries to copy", follower.Name, follower.Lag)
+		default:
+			complete++
 		}
 	}
-	if len(on.Replicas) < replica.Replicas-1 {
-		return fmt.Sprintf("%d complete copies", replica.Replicas)
+	if complete < replica.CopiesMin { // not all of five: two of them may be dead, and are removed one after the other
+		return missing
 	}
 	return ""
 }

@@ -142,6 +142,8 @@ type StreamStatus struct {
 	LastSeq  uint64 `json:"last_seq"`
 	Replicas int    `json:"replicas"`
 	Leader   string `json:"leader"`
+	// CurrentReplicas is how many replicas answer and have caught up. It is 0 while that is unknown.
+	CurrentReplicas int `json:"current_replicas,omitzero"`
 	// MetaLeader is the node whose NATS server leads JetStream's meta group, which places
 	// streams. It is "" with an external NATS, on a single node, and while it is unknown.
 	MetaLeader string `json:"meta_leader,omitzero"`

@@ -82,7 +82,7 @@ func mostFull(members map[string]membership.Member, nodes []leader.NodeStatus) s
 			full = append(full, node.Name)
 		}
 	}
-	if len(full) <= min(replica.Replicas, len(members))/2 {
+	if len(full) <= min(replica.Copies(len(members)), len(members))/2 {
 		return ""
 	}
 	return fmt.Sprintf("disk full: most copies of the event log have no room, those of %s: make room on their disks, and the cluster goes on by itself", strings.Join(full, ", "))

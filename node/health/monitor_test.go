@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/leader"
 	"github.com/belfryhq/belfry/node/membership"
 )
@@ -19,7 +20,7 @@ func TestAClusterIsFullWhenMostDisksAre(t *testing.T) {
 		want    bool
 	}{
 		{"a b c", "", false}, {"a b c", "c", false}, {"a b c", "b c", true}, {"a b c", "a b c", true},
-		{"a b c", "c gone", false}, {"a b c d e", "a", false}, {"a b c d e", "a e", true}, {"a b", "a", false}, {"a", "a", true},
+		{"a b c", "c gone", false}, {"a b c d e", "a e", false}, {"a b c d e", "a c e", true}, {"a b", "a", false}, {"a", "a", true},
 	} {
 		members := map[string]membership.Member{}
 		var nodes []leader.NodeStatus
@@ -71,9 +72,9 @@ func TestTheStatusSaysWhatTheLossOfNodesMeans(t *testing.T) {
 		{4, "n3 n4", false, true, "2 of 4 nodes are alive and 3 are needed to elect a leader; events are still stored"},
 		{4, "n3 n4", false, false, "2 of 4 nodes are alive and 3 are needed, so nothing is stored and nothing is run: start n3, n4"},
 		{3, "n3", false, true, "not alive: n3; if one more ends, the cluster may store and run nothing"},
-		{5, "n3", false, true, "not alive: n3; the cluster can lose 1 more"},
+		{5, "n3", false, true, "not alive: n3; the cluster can lose at most 1 more"},
 	} {
-		if got := missingVotes(c.votes, strings.Fields(c.dead), c.leaving, c.stores); !strings.HasPrefix(got, c.want) {
+		if got := missingVotes(c.votes, strings.Fields(c.dead), c.leaving, c.stores, api.StreamStatus{}); !strings.HasPrefix(got, c.want) {
 			t.Errorf("without %s of %d nodes the status says %q, want %q", c.dead, c.votes, got, c.want)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/leader"
+	"github.com/belfryhq/belfry/node/replica"
 	"github.com/belfryhq/belfry/node/scheduler"
 )
 
@@ -46,7 +47,7 @@ func (m *Monitor) Status(_ context.Context, st *api.ClusterStatus) {
 			NATS: member.NATS, Raft: member.Raft, HTTP: member.HTTP, Version: member.Version, TZData: tzdata[name], ClockOffsetMS: clocksOff[name],
 		})
 	}
-	st.Problems, st.Notes = m.problems(st.Nodes)
+	st.Problems, st.Notes = m.problems(st.Nodes, st.Stream)
 	if m.cfg.Local.scheduler.Held() {
 		st.Problems = append(st.Problems, scheduler.HoldAdvice)
 	}
@@ -62,7 +63,7 @@ func role(vote bool) string {
 func (m *Monitor) votes(name string) bool { return m.cfg.Keeper == nil || m.cfg.Members.HasVote(name) }
 
 // problems says what is wrong and what to do, the worst first. notes says what the cluster is doing.
-func (m *Monitor) problems(nodes []api.NodeStatus) (all, notes []string) {
+func (m *Monitor) problems(nodes []api.NodeStatus, stream api.StreamStatus) (all, notes []string) {
 	votes, now := 0, time.Now()
 	var gone, leaving, unready []string
 	for _, n := range nodes {
@@ -84,10 +85,17 @@ func (m *Monitor) problems(nodes []api.NodeStatus) (all, notes []string) {
 			leaving = append(leaving, n.Name)
 		}
 	}
-	if lost := m.cfg.Members.Lost(); lost != "" {
+	if m.cfg.Servers == nil || m.cfg.Keeper == nil {
+		stream = api.StreamStatus{} // its copies are not on the members of a cluster
+	}
+	switch lost := m.cfg.Members.Lost(); {
+	case lost != "":
 		all = append(all, lost)
-	} else if len(gone) > 0 {
-		all = append(all, missingVotes(votes, gone, len(leaving) == len(gone), m.cfg.Local.scheduler.Ready() == nil))
+	case len(gone) > 0:
+		all = append(all, missingVotes(votes, gone, len(leaving) == len(gone), m.cfg.Local.scheduler.Ready() == nil, stream))
+	case stream.CurrentReplicas > 0 && stream.CurrentReplicas < replica.Copies(votes):
+		all = append(all, fmt.Sprintf("only %d of %d copies of the event stream are current; %s: wait until the nodes have copied it, or see their logs",
+			stream.CurrentReplicas, replica.Copies(votes), mayLose(votes, votes, stream)))
 	}
 	own := m.cfg.Local.problems()
 	if err := m.Ready(); err != nil && !slices.Contains(slices.Concat(all, own), err.Error()) {
@@ -104,6 +112,18 @@ func (m *Monitor) problems(nodes []api.NodeStatus) (all, notes []string) {
 		}
 	}
 	return append(all, unready...), notes
+}
+
+// mayLose says how many more nodes may end. The cluster needs a majority of the votes, and one of the stream's copies.
+func mayLose(alive, votes int, stream api.StreamStatus) string {
+	spare, format := alive-votes/2-1, "the cluster can lose at most %d more"
+	if stream.CurrentReplicas > 0 {
+		spare, format = min(spare, stream.CurrentReplicas-stream.Replicas/2-1), "the cluster can lose %d more"
+	}
+	if spare <= 0 {
+		return "if one more ends, the cluster may store and run nothing"
+	}
+	return fmt.Sprintf(format, spare)
 }
 
 // wrongClocks names the members whose clocks are wrong, as the node self has measured them.
@@ -138,24 +158,21 @@ func (m *Monitor) checkMajority() error {
 	if votes-len(gone) > votes/2 {
 		return nil
 	}
-	return errors.New(missingVotes(votes, gone, false, false))
+	return errors.New(missingVotes(votes, gone, false, false, api.StreamStatus{}))
 }
 
 // missingVotes says what the loss of nodes with a vote means. Without a majority of them the cluster has no
 // leader, but the event stream still stores if most of its own copies are alive. Leaving says that all
 // of them are being removed.
-func missingVotes(votes int, gone []string, leaving, stores bool) string {
+func missingVotes(votes int, gone []string, leaving, stores bool, stream api.StreamStatus) string {
 	alive, majority, names := votes-len(gone), votes/2+1, strings.Join(gone, ", ")
-	left := fmt.Sprintf("the cluster can lose %d more", alive-majority)
+	left := mayLose(alive, votes, stream)
 	switch {
 	case alive < majority && stores:
 		return fmt.Sprintf("%d of %d nodes are alive and %d are needed to elect a leader; events are still stored, but if one more ends, no other node takes over its work: start %s", alive, votes, majority, names)
 	case alive < majority:
 		return fmt.Sprintf("%d of %d nodes are alive and %d are needed, so nothing is stored and nothing is run: start %s", alive, votes, majority, names)
-	case alive == majority:
-		left = "if one more ends, the cluster may store and run nothing"
-	}
-	if leaving {
+	case leaving:
 		return fmt.Sprintf("not alive, and being removed: %s; until then, %s: \"belfry cluster remove %s\" shows how far it is", names, left, gone[0])
 	}
 	return fmt.Sprintf("not alive: %s; %s: start it again, or replace it for good with \"belfry cluster join\" and \"belfry cluster remove\"", names, left)

@@ -131,6 +131,9 @@ func (c *Cluster) AskForVote() { c.wantsVote.Store(true) }
 // HasVote tells whether a member has a vote, as far as this node knows.
 func (c *Cluster) HasVote(name string) bool { return c.raft.hasVote(name) }
 
+// Votes returns how many members have a vote, as far as this node knows.
+func (c *Cluster) Votes() int { return len(c.raft.voters()) }
+
 // Stop transfers leadership to another member, if there is one, and stops this node's part in the
 // cluster. It does not wait for the work of Lead. It may be called again.
 func (c *Cluster) Stop() { c.shut(true) }

@@ -54,7 +54,7 @@ func (s *setup) addNode(name string) Config {
 	listener := s.listen()
 	cfg := Config{
 		Name: name, Addr: listener.Addr().String(), Dir: s.t.TempDir(), HeartbeatTimeout: s.heartbeat,
-		Self: Member{Instance: "instance-of-" + name, NATS: "nats-" + name}, listener: listener,
+		Self: Member{Instance: "instance-of-" + name, NATS: "nats-" + name, Cluster: "routes-" + name}, listener: listener,
 	}
 	s.cfgs[name] = cfg
 	return cfg

@@ -157,7 +157,7 @@ func TestMostDirectoriesLost(t *testing.T) {
 	s.start("n1", "n2", "n3")
 	s.waitMembers("n1", "n2", "n3")
 	s.kill("n2", "n3")
-	const want = "too many nodes (n2, n3) run on empty or other data directories, so the cluster cannot go on: put copies of their directories back"
+	want := "too many nodes (n2, n3) run on empty or other data directories, so the cluster cannot go on: start them on their own directories, or " + RescueFrom("n1")
 	ctx, cancel := context.WithCancel(t.Context())
 	var starts sync.WaitGroup
 	defer starts.Wait()
@@ -177,7 +177,7 @@ func TestMostDirectoriesLost(t *testing.T) {
 	wait.Until(t, "all nodes say that directories are lost", func() bool {
 		n2, _ := waits.Load("n2")
 		n3, _ := waits.Load("n3")
-		const waiting = "it belongs to no cluster yet: " + want
+		waiting := "it belongs to no cluster yet: " + want
 		return s.node("n1").Lost() == want && n2 == waiting && n3 == waiting
 	})
 }

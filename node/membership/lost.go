@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-
-	"github.com/hashicorp/raft"
 )
 
 // noteLost notes whether so many members have lost their data directories that the others can elect
@@ -19,18 +17,24 @@ func (r *registration) noteLost(replies []reply) {
 			lost = append(lost, name)
 		}
 	}
-	votes := 0
-	for _, server := range r.raft.servers() {
-		if server.Suffrage == raft.Voter {
-			votes++
-		}
-	}
-	why := ""
-	if len(lost) > 0 && votes-len(lost) <= votes/2 {
+	voters, why := r.raft.voters(), ""
+	if len(lost) > 0 && len(voters)-len(lost) <= len(voters)/2 {
 		slices.Sort(lost)
-		why = fmt.Sprintf("too many nodes (%s) run on empty or other data directories, so the cluster cannot go on: put copies of their directories back", strings.Join(lost, ", "))
+		survivors := slices.DeleteFunc(voters, func(name string) bool { return slices.Contains(lost, name) })
+		rescue := RescueFrom(strings.Join(survivors, " and "))
+		if r.cfg.Self.Cluster == "" { // an external NATS has the events
+			rescue = `stop all nodes; found a new cluster on empty directories with "belfry node --adopt"`
+		} else if len(survivors) > 1 {
+			rescue += ", with the file that has the highest sequence"
+		}
+		why = fmt.Sprintf("too many nodes (%s) run on empty or other data directories, so the cluster cannot go on: start them on their own directories, or %s", strings.Join(lost, ", "), rescue)
 	}
 	r.lost.Store(&why)
+}
+
+// RescueFrom says how to found a new cluster with the events of a member.
+func RescueFrom(name string) string {
+	return fmt.Sprintf(`stop all nodes, %[1]s last; run "belfry backup FILE --data DIR" on %[1]s; found a new cluster on empty directories with "belfry node --restore FILE"`, name)
 }
 
 // whyLost is Cluster.Lost.

@@ -21,6 +21,8 @@ type Copy struct {
 	Agreed uint64 `json:"agreed,omitempty"`
 	// Reading says that the member has just started and has not read its copy yet.
 	Reading bool `json:"reading,omitempty"`
+	// Running says that the member's NATS server has started.
+	Running bool `json:"running,omitempty"`
 	// Current says that the member's NATS server runs and has caught up.
 	Current bool `json:"current,omitempty"`
 	// Fault is what is wrong with the copy, in one line, or "".
@@ -36,16 +38,12 @@ type Progress struct {
 }
 
 // raised returns p, moved forward to now. Entries of two logs cannot be compared, so those of a new
-// log replace those of the old one.
+// log replace those of the old one. A member without a log has given up its copy, as the cluster has shrunk.
 func (p Progress) raised(now Progress) Progress {
-	switch now.Log {
-	case "":
-	case p.Log:
-		p.Entry = max(p.Entry, now.Entry)
-	default:
-		p.Log, p.Entry = now.Log, now.Entry
+	if now.Log == p.Log {
+		now.Entry = max(p.Entry, now.Entry)
 	}
-	return p
+	return now
 }
 
 // Progress returns how far this node was before this start, as the members noted it. It is zero if

@@ -113,8 +113,17 @@ func (n *raftNode) isServer(name string) bool {
 // isOnlyMember tells whether Raft's configuration has only this node.
 func (n *raftNode) isOnlyMember() bool { return len(n.servers()) == 1 && n.isServer(n.cfg.Name) }
 
-func (n *raftNode) hasVote(name string) bool {
-	return slices.ContainsFunc(n.servers(), func(s raft.Server) bool { return string(s.ID) == name && s.Suffrage == raft.Voter })
+func (n *raftNode) hasVote(name string) bool { return slices.Contains(n.voters(), name) }
+
+// voters returns the names of the members that have a vote, sorted.
+func (n *raftNode) voters() (names []string) {
+	for _, server := range n.servers() {
+		if server.Suffrage == raft.Voter {
+			names = append(names, string(server.ID))
+		}
+	}
+	slices.Sort(names)
+	return names
 }
 
 // apply applies a command if this node leads. Otherwise the error is ErrNotLeader.

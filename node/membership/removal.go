@@ -3,8 +3,7 @@ package membership
 import (
 	"context"
 	"fmt"
-
-	"github.com/hashicorp/raft"
+	"slices"
 )
 
 // BeginRemoval records in State.Leaving that a member is being removed. The caller then has its
@@ -63,13 +62,9 @@ func (c *changes) endRemoval(ctx context.Context, name string) error {
 // checkVotes returns an error if the named member is the last one with a vote, apart from those
 // that are leaving.
 func (c *changes) checkVotes(name string, leaving map[string]bool) error {
-	if !c.raft.hasVote(name) {
+	stays := func(other string) bool { return other != name && !leaving[other] }
+	if !c.raft.hasVote(name) || slices.ContainsFunc(c.raft.voters(), stays) {
 		return nil
-	}
-	for _, other := range c.raft.servers() {
-		if string(other.ID) != name && other.Suffrage == raft.Voter && !leaving[string(other.ID)] {
-			return nil
-		}
 	}
 	return fmt.Errorf("%w: node %s is the last that has a vote: let another one join first", ErrRefused, name)
 }

@@ -38,6 +38,8 @@ const (
 type Config struct {
 	Prefix   wire.Prefix
 	Replicas int
+	// KeepReplicas leaves a stream that exists with the replicas that it has: the cluster's leader sets their number.
+	KeepReplicas bool
 	// Capacity is the size of the disk, or what the NATS account may hold, in bytes.
 	Capacity int64
 	Logger   *slog.Logger
@@ -91,7 +93,7 @@ func (s *Stream) open(ctx context.Context, js jetstream.JetStream) {
 	_ = retry.Until(ctx, openPause, func() (bool, error) {
 		trying, cancel := context.WithTimeout(ctx, openTimeout)
 		defer cancel()
-		stream, err := js.CreateOrUpdateStream(trying, cfg)
+		stream, err := s.put(trying, js, cfg)
 		if err == nil {
 			s.stream = stream
 			close(s.ready)
@@ -104,6 +106,18 @@ func (s *Stream) open(ctx context.Context, js jetstream.JetStream) {
 		s.cfg.Logger.Log(ctx, level, "the stream that keeps the output of runs is not ready: trying again", "stream", cfg.Name, "error", err)
 		return false, nil
 	})
+}
+
+// put creates the stream, or updates it.
+func (s *Stream) put(ctx context.Context, js jetstream.JetStream, cfg jetstream.StreamConfig) (jetstream.Stream, error) {
+	if s.cfg.KeepReplicas {
+		if found, err := js.Stream(ctx, cfg.Name); err == nil {
+			cfg.Replicas = found.CachedInfo().Config.Replicas
+		} else if !errors.Is(err, jetstream.ErrStreamNotFound) {
+			return nil, err
+		}
+	}
+	return js.CreateOrUpdateStream(ctx, cfg)
 }
 
 func (s *Stream) opened() (jetstream.Stream, error) {

@@ -16,17 +16,25 @@ type comparison struct {
 	members []string                   // all, sorted
 	copies  map[string]membership.Copy // of the members that answered, by name
 	entry   uint64                     // the last entry of the stream's log that any member has or had
+	quorum  int                        // the majority of the members that hold the stream
 }
 
 func (r *Replica) compare(ctx context.Context, from *membership.Cluster) comparison {
-	state := from.State()
-	c := comparison{own: r.cfg.Name, members: slices.Sorted(maps.Keys(state.Members)), copies: from.Copies(ctx)}
-	for _, had := range state.Progress {
-		c.entry = max(c.entry, had.Entry)
+	return newComparison(r.cfg.Name, from.State(), from.Copies(ctx))
+}
+
+func newComparison(own string, state membership.State, copies map[string]membership.Copy) comparison {
+	c := comparison{own: own, members: slices.Sorted(maps.Keys(state.Members)), copies: copies}
+	holders := 0
+	for _, name := range c.members {
+		had, copied := state.Progress[name], c.copies[name]
+		c.entry = max(c.entry, had.Entry, copied.Entry)
+		if had.Log != "" || copied.Last > 0 {
+			holders++
+		}
 	}
-	for _, copied := range c.copies {
-		c.entry = max(c.entry, copied.Entry)
-	}
+	// Five members have only three copies until their leader has added the others.
+	c.quorum = min(max(holders, CopiesMin), Copies(len(c.members)))/2 + 1
 	return c
 }
 
@@ -44,7 +52,7 @@ func (c comparison) mayDiscard(last uint64) bool {
 			complete++
 		}
 	}
-	return current > len(c.members)/2 && complete >= Replicas-1
+	return current > len(c.members)/2 && complete >= c.quorum
 }
 
 // last returns the last sequence that any other member has, or 1.
@@ -76,7 +84,7 @@ func (c comparison) sorted() (silent, bad, good []string) {
 // mostAreBad says that so many copies cannot be used that waiting does not help.
 func (c comparison) mostAreBad() bool {
 	_, bad, _ := c.sorted()
-	return len(c.members)-len(bad) <= len(c.members)/2
+	return len(bad) >= c.quorum || len(c.members)-len(bad) <= len(c.members)/2
 }
 
 // newest returns the member with the most complete copy.
@@ -100,17 +108,15 @@ func (c comparison) advice() string {
 		return fmt.Sprintf("start %s: this node gets a new copy when most nodes have all events", list(silent))
 	}
 	if best := c.newest(good); best != "" && c.copies[best].Entry >= c.entry {
-		return fmt.Sprintf("the copies of %s cannot be used; %s has the most complete one, up to sequence %d: %s", list(bad), best, c.copies[best].Last, replaceCopies(bad, best))
+		return fmt.Sprintf("the copies of %s cannot be used; %s has the most complete one, up to sequence %d: %s", list(bad), best, c.copies[best].Last, membership.RescueFrom(best))
 	}
 	if len(silent) > 0 {
 		return fmt.Sprintf("start %s: the copies of %s cannot be used", list(silent), list(bad))
 	}
-	best := c.newest(append(good, bad...))
-	return fmt.Sprintf("no node can read all events; %s has the most complete copy, up to sequence %d: put back the files that were changed, or stop all nodes and restore all data directories from copies of the same moment", best, c.copies[best].Last)
-}
-
-func replaceCopies(names []string, by string) string {
-	return fmt.Sprintf("stop all nodes, replace the folder nats in the data directories of %s by a copy of that of %s, and start all nodes", list(names), by)
+	if best := c.newest(good); c.copies[best].Last > 0 {
+		return fmt.Sprintf("no node can read all events; %s has those up to sequence %d: put back the files that were changed, or give up the later events: %s", best, c.copies[best].Last, membership.RescueFrom(best))
+	}
+	return `no node can read all events: put back the files that were changed, or stop all nodes; found a new cluster on empty directories with "belfry node --restore FILE", with your last backup`
 }
 
 func list(names []string) string {

@@ -7,8 +7,8 @@
 //
 //	read the files ──▶ damaged, or older than it was ─────────────▶ wait until the others have all
 //	      │                                                         events, then move the copy aside
-//	      ├──▶ most others are older ──▶ wait, and tell the operator which copies to replace
-//	      ├──▶ most others continued from older copies: their events differ ──▶ move the copy aside
+//	      ├──▶ most others are older, and run or have stored other events ──▶ move the copy aside
+//	      ├──▶ most others are older, and wait, too ──▶ wait, and name the member to back up and restore
 //	      └──▶ otherwise the server may start
 //
 // After a copy was moved aside, the server fills a new one from the others. Nothing is deleted.

@@ -14,7 +14,7 @@ const (
 	// readingChecks is for how many checks a member waits for others that still read their copies:
 	// 10 s. A member that takes longer compares its copy itself.
 	readingChecks = 40
-	// olderChecks is how many checks in a row must find older copies before the operator is told. A
+	// olderChecks is how many checks in a row must find older copies before a member acts on that. A
 	// copy that is just being filled is older for a moment.
 	olderChecks = 8
 	// eventChecks is for how many checks a member waits for others to return the id of an event.
@@ -22,37 +22,88 @@ const (
 	eventChecks = 8
 )
 
-// waitForNewest returns when this member's server may start. It waits while most copies lack
-// committed events that another copy has. That happens when an operator restores older backups of
-// most members.
-func (r *Replica) waitForNewest(ctx context.Context, members *membership.Cluster) error {
+// history is a comparison that also says whether the others have the same events as this member.
+type history struct {
+	comparison
+	asked, same int      // how many members were asked for an event, and how many have the same one
+	differ      []string // the members that have another one
+}
+
+// compareHistory returns "" when this member's server may start with its copy, which ends at last. If the others
+// have gone on without some of its events, it returns that as the fault of this copy: the servers would delete those
+// events. That happens when an operator restores most members from older copies.
+func (r *Replica) compareHistory(ctx context.Context, members *membership.Cluster, last uint64) (fault string, err error) {
 	advice := ""
-	// othersServe says that the other servers run without the newest events, which only this copy has.
-	// Then this member waits on, even when their logs have become as long as its own.
-	othersServe := false
 	checks, found := 0, 0
-	return retry.Until(ctx, checkPause, func() (bool, error) {
-		copies := members.Copies(ctx)
-		newest, older := olderCopies(copies)
+	err = retry.Until(ctx, checkPause, func() (bool, error) {
+		h := r.askHistory(ctx, members, last)
+		newest, older := h.older()
 		checks++
-		if newest == "" {
+		if found++; newest == "" {
 			found = 0
-			if othersServe || checks <= readingChecks && anyReading(copies) {
-				return false, nil
-			}
-			r.cfg.Waiting("")
-			return true, nil
 		}
-		found++
-		othersServe = othersServe || newest == r.cfg.Name && !slices.ContainsFunc(older, func(name string) bool { return !copies[name].Current })
-		now := fmt.Sprintf("the copies of %s are older than that of %s, which has all events up to sequence %d: %s", list(older), newest, copies[newest].Last, replaceCopies(older, newest))
-		if now != advice && (othersServe || found >= olderChecks) {
+		now := advice
+		switch sure := found >= olderChecks; {
+		case len(h.differ) >= h.quorum:
+			fault = wentOn(h.differ)
+		case sure && newest == h.own && h.haveGoneOn(older):
+			fault = wentOn(older)
+		case sure:
+			now = h.olderAdvice(newest, older)
+		case newest != "", checks <= readingChecks && anyReading(h.copies):
+		case h.same+1 >= h.quorum, len(h.differ) == 0 && (h.same == h.asked || checks > eventChecks):
+			return true, nil
+		case len(h.differ) > 0:
+			now = fmt.Sprintf("start the other nodes: the copies of %s and %s differ, and the majority decides which is right", h.own, list(h.differ))
+		}
+		if now != advice {
 			advice = now
-			r.cfg.Logger.Error("most copies of the event stream are too old: this node waits, and changes nothing", "do", advice)
+			r.cfg.Logger.Error("the copies of the event stream disagree: this node waits, and changes nothing", "do", advice)
 			r.cfg.Waiting(advice)
 		}
-		return false, nil
+		return fault != "", nil
 	})
+	r.cfg.Waiting("")
+	return fault, err
+}
+
+// askHistory asks each member for the event at which the shorter of its copy and this one ends.
+func (r *Replica) askHistory(ctx context.Context, members *membership.Cluster, last uint64) history {
+	h := history{comparison: r.compare(ctx, members)}
+	at := make(map[string]uint64)
+	for name, c := range h.copies {
+		if c.Fault == "" && name != h.own && min(c.Last, last) > 0 {
+			at[name] = min(c.Last, last)
+		}
+	}
+	h.asked = len(at)
+	h.same, h.differ = compareIDs(at, members.Events(ctx, at), r.Event)
+	return h
+}
+
+func wentOn(names []string) string {
+	return list(names) + " go on from older copies and lack events that this node has"
+}
+
+// haveGoneOn says whether the members with older copies have stored something new, or can do so at any moment.
+func (h history) haveGoneOn(older []string) bool {
+	running := 0
+	for _, name := range older {
+		if c := h.copies[name]; c.Running || c.Current { // earlier releases do not set Running
+			running++
+		}
+	}
+	return running >= h.quorum || len(h.differ) > 0
+}
+
+// olderAdvice says what to do about older copies. The member with the newest copy advises the rescue, because it knows
+// best that it has all events of the others. If its server runs already, it compares no more, so the others advise.
+func (h history) olderAdvice(newest string, older []string) string {
+	do := "wait, and do what " + newest + " says"
+	if h.same == h.asked && (newest == h.own || h.copies[newest].Running) {
+		do = membership.RescueFrom(newest)
+	}
+	return fmt.Sprintf("the copies of %s are older than that of %s, which has all events up to sequence %d: %s", list(older), newest, h.copies[newest].Last, do)
 }
 
 func anyReading(copies map[string]membership.Copy) bool {
@@ -64,12 +115,12 @@ func anyReading(copies map[string]membership.Copy) bool {
 	return false
 }
 
-// olderCopies returns the member with the newest copy, and the members whose copies lack events that
+// older returns the member with the newest copy, and the members whose copies lack events that
 // are committed there. It returns "" unless those members could elect a leader among them. That is
 // possible only if files were restored from an older backup, because a majority has each committed
 // event.
-func olderCopies(copies map[string]membership.Copy) (newest string, older []string) {
-	names := slices.Sorted(maps.Keys(copies))
+func (h history) older() (newest string, older []string) {
+	copies, names := h.copies, slices.Sorted(maps.Keys(h.copies))
 	for _, name := range names {
 		if c := copies[name]; c.Fault == "" && c.Agreed > copies[newest].Agreed {
 			newest = name
@@ -87,47 +138,10 @@ func olderCopies(copies map[string]membership.Copy) (newest string, older []stri
 			older = append(older, name)
 		}
 	}
-	if complete > Replicas/2 || len(older) <= Replicas/2 {
+	if complete >= h.quorum || len(older) < h.quorum {
 		return "", nil
 	}
 	return newest, older
-}
-
-// compareEvents compares the events of this copy, which ends at last, with those of the others. If
-// most copies have other events, it returns that as the fault of this copy. That happens when most
-// members were started from older copies and have continued since. Their logs may be as long as this
-// one by now, and the servers would delete the events that only this copy has. If one other copy
-// differs and the third is unknown, compareEvents waits.
-func (r *Replica) compareEvents(ctx context.Context, members *membership.Cluster, last uint64) (fault string, err error) {
-	reported := false
-	checks := 0
-	err = retry.Until(ctx, checkPause, func() (bool, error) {
-		at := make(map[string]uint64)
-		for name, c := range members.Copies(ctx) {
-			if c.Fault == "" && name != r.cfg.Name && min(c.Last, last) > 0 {
-				at[name] = min(c.Last, last)
-			}
-		}
-		same, others := compareIDs(at, members.Events(ctx, at), r.Event)
-		checks++
-		switch {
-		case same > 0, len(at) == 0, len(others) == 0 && checks > eventChecks:
-			if reported {
-				r.cfg.Waiting("")
-			}
-			return true, nil
-		case len(others) > Replicas/2:
-			fault = fmt.Sprintf("%s go on from older copies and lack events that this node has", list(others))
-			return true, nil
-		case !reported && len(others) > 0:
-			reported = true
-			advice := fmt.Sprintf("start the other nodes: the copies of %s and %s differ, and a third one decides which is right", r.cfg.Name, list(others))
-			r.cfg.Logger.Error("this node's copy of the event stream has other events than another node's: this node waits, and changes nothing", "do", advice)
-			r.cfg.Waiting(advice)
-		}
-		return false, nil
-	})
-	return fault, err
 }
 
 // compareIDs returns how many members have the same event as this one, and which members have another

@@ -30,9 +30,41 @@ func TestAMajorityOfOlderCopiesIsFound(t *testing.T) {
 		{"two members have no copy", map[string]membership.Copy{"n1": {}, "n2": {}, "n3": copyOf(267, 266)}, ""},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			newest, older := olderCopies(test.copies)
+			newest, older := history{comparison: comparison{copies: test.copies, quorum: 2}}.older()
 			if strings.Join(older, " ") != test.older || (newest == "n3") != (test.older != "") {
 				t.Errorf("got the older copies %v and the newest one %q, want the older ones [%s]", older, newest, test.older)
+			}
+		})
+	}
+}
+
+// No member advises a rescue that would drop what the members with older copies have stored since.
+func TestWhatFollowsFromOlderCopies(t *testing.T) {
+	waits, runs := membership.Copy{}, membership.Copy{Running: true}
+	for _, test := range []struct {
+		name, own  string
+		n1, n2, n3 membership.Copy
+		same       int
+		differ     []string
+		goneOn     bool
+		rescue     bool
+	}{
+		{"all wait, and the newest has the events of the others", "n3", waits, waits, waits, 2, nil, false, true},
+		{"one older member runs, and cannot store alone", "n3", runs, waits, waits, 2, nil, false, true},
+		{"both older members run", "n3", runs, runs, waits, 1, nil, true, false},
+		{"an older member has stored other events", "n3", waits, waits, waits, 1, []string{"n2"}, true, false},
+		{"an older member has not named its event", "n3", waits, waits, waits, 1, nil, false, false},
+		{"an older member leaves the advice to the newest", "n1", waits, waits, waits, 2, nil, false, false},
+		{"an older member advises if the newest runs", "n1", waits, waits, runs, 2, nil, false, true},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			copies, older := map[string]membership.Copy{"n1": test.n1, "n2": test.n2, "n3": test.n3}, []string{"n1", "n2"}
+			h := history{comparison: comparison{own: test.own, copies: copies, quorum: 2}, asked: 2, same: test.same, differ: test.differ}
+			if got := h.haveGoneOn(older); got != test.goneOn {
+				t.Errorf("haveGoneOn: got %t, want %t", got, test.goneOn)
+			}
+			if advice := h.olderAdvice("n3", older); strings.Contains(advice, membership.RescueFrom("n3")) != test.rescue {
+				t.Errorf("got the advice %q, want a rescue: %t", advice, test.rescue)
 			}
 		})
 	}

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"os"
 	"sync/atomic"
 	"time"
 
@@ -22,8 +23,19 @@ import (
 	"github.com/belfryhq/belfry/node/retry"
 )
 
-// Replicas is the number of copies of the event stream in a cluster. One of them may be lost.
-const Replicas = 3
+// The numbers of copies of each stream: three survive the loss of one, and five the loss of two.
+const (
+	CopiesMin = 3
+	copiesMax = 5
+)
+
+// Copies returns how many copies of each stream a cluster of so many nodes keeps.
+func Copies(nodes int) int {
+	if nodes < copiesMax {
+		return CopiesMin
+	}
+	return copiesMax
+}
 
 // checkPause is the pause between two checks of the other members' copies.
 const checkPause = 250 * time.Millisecond
@@ -67,9 +79,12 @@ func (r *Replica) Status() membership.Copy {
 		return found
 	}
 	running, err := server.Replica(r.cfg.Stream)
+	if err == nil && running.Current && !running.Exists {
+		found = membership.Copy{} // other members have the copies now
+	}
 	return membership.Copy{
 		Last: max(running.LastSeq, found.Last), Log: cmp.Or(running.Group, found.Log), Entry: max(running.Entry, found.Entry),
-		Held: max(running.Held, found.Held), Agreed: max(running.Entry, found.Agreed), Current: err == nil && running.Current,
+		Held: max(running.Held, found.Held), Agreed: max(running.Entry, found.Agreed), Running: true, Current: err == nil && running.Current,
 	}
 }
 
@@ -112,30 +127,36 @@ func (r *Replica) Prepare(ctx context.Context, members *membership.Cluster) erro
 	if err != nil {
 		return err
 	}
-	read := found
-	r.found.Store(&read)
-	reason := damaged
-	if found.Fault == "" {
-		if err := r.waitForNewest(ctx, members); err != nil {
-			return err
-		}
-		if found.Fault, err = r.compareEvents(ctx, members, found.Last); err != nil || found.Fault == "" {
+	r.found.Store(&found)
+	fault, reason := found.Fault, damaged
+	if fault == "" {
+		if fault, err = r.compareHistory(ctx, members, found.Last); err != nil || fault == "" {
 			return err
 		}
 		reason = diverged
-		r.found.Store(&found)
+		r.found.Store(&membership.Copy{Fault: fault}) // without its sequence, which the others need not reach
 	}
-	if err := r.waitForOthers(ctx, members, found.Fault); err != nil {
+	if err := r.waitForOthers(ctx, members, fault); err != nil {
 		return err
+	}
+	return r.moveAside(reason, fault)
+}
+
+// moveAside makes room for a new copy, and tells the operator what to do with the old one.
+func (r *Replica) moveAside(reason, fault string) error {
+	// The snapshot is made of the old copy. If it is ahead of the new one, the scheduler takes that for damaged.
+	if err := os.Remove(r.cfg.Dir.Join(datadir.SnapshotFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return datadir.Explain(err, r.cfg.Dir.Path)
 	}
 	store := r.cfg.Dir.Store()
 	aside, err := datadir.MoveAside(store, store, reason)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return datadir.Explain(err, r.cfg.Dir.Path)
 	}
-	log := r.cfg.Logger.With("cause", found.Fault, "old", aside)
+	log := r.cfg.Logger.With("cause", fault, "old", aside)
 	if reason == diverged {
-		log.Warn("this node's copy of the event stream has events that the other nodes lack, and it gets their copy: keep the old one; to go back to it, stop all nodes and replace the folder nats of each by a copy of it")
+		log.Warn("this node's copy of the event stream has events that the other nodes lack, and it gets their copy: keep the old one",
+			"do", fmt.Sprintf(`to get at those events, stop this node for a moment; run "belfry backup FILE --data %s"`, aside))
 	} else {
 		log.Warn("this node's copy of the event stream cannot be used, so it gets a new one from the other nodes: delete the old one when this node is ready")
 	}
@@ -176,7 +197,7 @@ func (r *Replica) waitForOthers(ctx context.Context, members *membership.Cluster
 		if c.mayDiscard(last) {
 			return true, nil
 		}
-		last = max(last, c.last())
+		last = c.last()
 		if now := c.advice(); now != advice {
 			advice = now
 			level := slog.LevelWarn

@@ -131,7 +131,7 @@ func (h *cluster) current(ctx context.Context) api.ClusterStatus {
 	}
 	answer.Stream = api.StreamStatus{
 		Messages: info.Messages, Bytes: info.Bytes, LastSeq: info.LastSeq,
-		Replicas: info.Replicas, Leader: info.Leader,
+		Replicas: info.Replicas, CurrentReplicas: info.Current, Leader: info.Leader,
 	}
 	h.addStatus(ctx, &answer)
 	for n := range answer.Nodes {

@@ -242,7 +242,7 @@ func restoreNATS(t *testing.T, p *cluster.Process, from string) {
 }
 
 // If two of three copies are damaged, the members change none of them. Each member logs which copies are damaged and
-// how to replace them. Following this advice restores everything.
+// how to found a new cluster with the third. Following this advice restores everything.
 func TestTwoDamagedCopiesAreReportedAndKept(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
@@ -268,9 +268,8 @@ func TestTwoDamagedCopiesAreReportedAndKept(t *testing.T) {
 		}
 	}
 	for _, p := range m.Nodes {
-		wait.Until(t, p.Name+" logs how to replace the damaged copies", func() bool {
-			return strings.Contains(p.Stderr(), "the copies of n2 and n3 cannot be used; n1 has the most complete one") &&
-				strings.Contains(p.Stderr(), "replace the folder nats in the data directories of n2 and n3 by a copy of that of n1")
+		wait.Until(t, p.Name+" logs how to rescue the good copy", func() bool {
+			return strings.Contains(p.Stderr(), "the copies of n2 and n3 cannot be used; n1 has the most complete one") && advisesRescue(p, m.Nodes[0])
 		})
 	}
 	for _, p := range m.Nodes {
@@ -279,14 +278,7 @@ func TestTwoDamagedCopiesAreReportedAndKept(t *testing.T) {
 			t.Errorf("%s changed the files %v and moved %v aside, want no change", p.Name, changed, movedAside(t, p))
 		}
 	}
-	for _, p := range m.Nodes[1:] { // as the log advises
-		restoreNATS(t, p, filepath.Join(m.Nodes[0].Dir, "nats"))
-	}
-	m.Start()
-	users.checkReads()
-	users.createEverywhere(1)
-	stopAll(t, m)
-	users.checkCopies()
+	users.rescueFrom(m.Nodes[0])
 }
 
 // After a power cut of all members, no member takes its copy for damaged. The newest events are then only in the log

@@ -584,6 +584,7 @@ export interface StreamStatus {
   last_seq: number
   replicas: number
   leader: string
+  current_replicas?: number
   meta_leader?: string
 }
 
