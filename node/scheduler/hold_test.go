@@ -154,6 +154,33 @@ func TestASkipCancelsOverdueCalls(t *testing.T) {
 	})
 }
 
+func TestASkipLeavesAWaitThatFollowsALoss(t *testing.T) {
+	withPlayer(t, func(h *harness, p *player, former *executor) {
+		h.begin("10s\nvalstorm.sleep 10m")
+		time.Sleep(5 * time.Second)
+		former.kill()
+		next := p.start("other", "i2")
+		h.after(time.Minute, "Queued: wait 2 Waiting")
+		next.kill()
+		h.restore(time.Hour)
+		h.do(h.endHold(eventlog.OverdueSkip))
+		h.after(time.Second, "Queued: wait 2 Waiting")
+	})
+}
+
+// The leader knows the resume by a pending sequence first, and the others by the stored one.
+func TestASkipNamesItsStoredSequence(t *testing.T) {
+	withScheduler(t, func(t *testing.T, h *harness) {
+		h.restore(0)
+		defer h.Stop()
+		h.do(h.endHold(eventlog.OverdueSkip))
+		var cutoff projection.Cutoff
+		if _, err := h.Read(t.Context(), func(s *projection.State) { cutoff = s.Cluster().Cutoff }); err != nil || cutoff.Seq != h.LastSeq() {
+			t.Errorf("the cutoff is at %d, want %d; error %v", cutoff.Seq, h.LastSeq(), err)
+		}
+	})
+}
+
 func TestASkipGoesOnAfterACrashAtAnyCommit(t *testing.T) {
 	const items = 3000
 	withScheduler(t, func(t *testing.T, h *harness) {
