@@ -184,8 +184,8 @@ func TestALeaderOfAnOlderReleaseRefusesAnUnknownVerb(t *testing.T) {
 		c.nodes["a"].peers.verbs = nil
 		began := time.Now()
 		_, err := c.ask("b", "item.create", "", `{"name":"n",`+inAnHour+`}`)
-		if !api.Is(err, api.Unavailable) || time.Since(began) > 0 {
-			t.Errorf("error %v after %s, want %s at once", err, time.Since(began), api.Unavailable)
+		if !api.Is(err, api.UpgradePending) || time.Since(began) > 0 {
+			t.Errorf("error %v after %s, want %s at once", err, time.Since(began), api.UpgradePending)
 		}
 	})
 }

@@ -76,7 +76,7 @@ func TestAStandbyReadsWhatWasAcknowledged(t *testing.T) {
 // read to the leader, which appends one marker to the log, so that the answer is current (property P3 in
 // testing/README.md). A normal read appends nothing.
 func TestEveryReadCanBeStrong(t *testing.T) {
-	changes := map[string]bool{"create": true, "create_many": true, "update": true, "delete": true, "cancel": true, "cancel_many": true, "update_many": true, "pause": true, "resume": true, "run": true, "retry": true, "retry_many": true, "resolve": true, "reopen": true, "remove": true, "transfer": true, "send": true, "send_many": true, "signal": true, "skip": true}
+	changes := map[string]bool{"create": true, "create_many": true, "update": true, "delete": true, "cancel": true, "cancel_many": true, "update_many": true, "pause": true, "resume": true, "run": true, "retry": true, "retry_many": true, "resolve": true, "reopen": true, "remove": true, "transfer": true, "record_backup": true, "send": true, "send_many": true, "signal": true, "skip": true}
 	changes["backup"] = true // it reads the stream, and no state
 	changes["test"] = true   // rule.test stands for a change, and takes the fields of one
 	for entity, verbs := range api.Verbs() {

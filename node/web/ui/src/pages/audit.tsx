@@ -10,7 +10,7 @@ import { Verify } from "./verify"
 
 const kinds = {
   "": "Any kind", function: "Functions", trigger: "Schedules", item: "Scheduled items", run: "Runs", rule: "Rules", message: "Messages", user: "Users", automation: "Automations",
-  node: "Nodes", partitions: "Partitions",
+  cluster: "Backups and restores", node: "Nodes", partitions: "Partitions",
 }
 /** Stands for all actors. It is no id of a user. */
 const anybody = "*"
@@ -115,7 +115,7 @@ function Row({ event, name }: { event: Event; name?: string }) {
 
 /** The event as it is stored, and the record right after it. */
 function Details({ event }: { event: Event }) {
-  const isRecord = !["node", "partitions", "message"].includes(event.entity)
+  const isRecord = !["cluster", "node", "partitions", "message"].includes(event.entity)
   const then = useAnswer<object>("audit.at", isRecord ? { id: event.subject, seq: event.seq } : undefined)
   return <div class="two first">
     <div><h2>The event</h2><pre>{json(event)}</pre></div>

@@ -93,10 +93,11 @@ function sentence(event: Event): string {
       return "completed" + (d.attempt === 1 && d.started_date && d.finished_date ? ` in ${span(+new Date(d.finished_date) - +new Date(d.started_date))}` : "")
     case "failed": return `failed${error}`
     case "read": return `looked at ${count(d.triggers?.length ?? 0, "existing schedule")}`
+    case "resumed": return d.overdue ? `ended the hold, and chose to ${d.overdue} what was overdue` : "resumed" + reason
     case "opened": return `started, version ${d.version}`
     case "marked": return "confirmed that it can store, for a strong read"
     case "moved": return d.from ? `${d.partitions.length} moved from ${d.from} to ${d.to}` : `given to ${d.to}, as the event log began`
-    default: return verb.replaceAll("_", " ") + reason // deleted, paused, resumed, canceled
+    default: return verb.replaceAll("_", " ") + reason // deleted, paused, canceled
   }
 }
 
