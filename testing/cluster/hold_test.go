@@ -26,8 +26,8 @@ func TestANodeSaysThatItIsOnHold(t *testing.T) {
 		if status, body := readyz(t, p); status != http.StatusOK || strings.Contains(body, advice) != held {
 			t.Errorf("held is %v, and /readyz answers %d %s", held, status, body)
 		}
-		if out, _, _ := p.Belfry("cluster", "status"); strings.Contains(out, advice) != held {
-			t.Errorf("held is %v, and cluster status says:\n%s", held, out)
+		if out, _, status := p.Belfry("cluster", "status", "--check"); strings.Contains(out, advice) != held || (status == 1) != held {
+			t.Errorf("held is %v, and cluster status --check ends with %d:\n%s", held, status, out)
 		}
 		if _, body := fetch(t, p, "/metrics"); strings.Contains(body, "\nbelfry_held 1\n") != held {
 			t.Errorf("held is %v, and belfry_held says otherwise", held)
