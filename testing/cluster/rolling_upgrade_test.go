@@ -189,7 +189,10 @@ func (u *rollingUpgrade) judge() {
 
 	requests := 0
 	for _, op := range ops {
-		if op.Node != "all" || op.Returned.After(end) { // its caller knows one node alone, or the end of the load has canceled it
+		meetsRestart := slices.ContainsFunc(u.faults, func(f check.Fault) bool {
+			return f.Node == op.Node && op.Returned.After(f.From) && op.Invoked.Before(f.To)
+		})
+		if meetsRestart || op.Returned.After(end) { // its caller knows that node alone, or the end of the load has canceled it
 			continue
 		}
 		if requests++; op.Outcome != check.Acknowledged {
@@ -200,6 +203,6 @@ func (u *rollingUpgrade) judge() {
 	if latest(runs) > upgradeLateMax {
 		u.t.Errorf("a run started %v late, want at most %v", latest(runs), upgradeLateMax)
 	}
-	u.t.Logf("%d requests of callers that know all nodes; %d runs, late by %v (median) and %v at most\n%s",
+	u.t.Logf("%d requests that could reach a node; %d runs, late by %v (median) and %v at most\n%s",
 		requests, len(runs), median(runs), latest(runs), table(u.load.rows(u.faults, end)))
 }
