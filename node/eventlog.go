@@ -107,6 +107,42 @@ func (s *eventStream) create(ctx context.Context, identity string) error {
 	})
 }
 
+// createOwn creates an event stream with an identity. The error says if another one has its name.
+func (s *eventStream) createOwn(ctx context.Context, identity string) error {
+	if err := s.create(ctx, identity); err != nil {
+		return err
+	}
+	return s.waits.retry(ctx, "read the event stream", func() error {
+		log, err := eventstream.Open(ctx, s.conn, s.cfg)
+		if err == nil && log.Identity() != identity {
+			return finalError{fmt.Errorf("stream %s: %w: begin anew, with another --prefix", s.place(), scheduler.ErrForeign)}
+		}
+		return err
+	})
+}
+
+// hold appends the event after which nothing runs until an operator resumes. Two of them do no harm.
+func (s *eventStream) hold(ctx context.Context, event eventlog.ClusterRestored) error {
+	return s.waits.retry(ctx, "write to the event stream", func() error {
+		log, err := eventstream.Open(ctx, s.conn, s.cfg)
+		if err != nil {
+			return err
+		}
+		info, err := log.Info(ctx)
+		if err != nil {
+			return err
+		}
+		if info.LastSeq == 0 {
+			return finalError{fmt.Errorf("%s has no events, so there is nothing to hold: leave --hold and --adopt out", s.place())}
+		}
+		id, body, err := scheduler.Restored(s.node.name(), time.Now(), event)
+		if err != nil {
+			return finalError{err}
+		}
+		return log.Append(ctx, s.node.name(), info.LastSeq, id, body)
+	})
+}
+
 // errStreamGone says that the event stream existed, but NATS has none.
 var errStreamGone = errors.New("the event stream existed and is gone")
 

@@ -14,15 +14,11 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/datadir"
 	"github.com/belfryhq/belfry/node/membership"
-	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/node/retry"
 )
 
-const (
-	// progressEvery is how often a restore logs how far it is.
-	progressEvery = 2 * time.Second
-	// answerTimeout is how long a Belfry may take to show that it runs.
-	answerTimeout = 5 * time.Second
-)
+// answerTimeout is how long a Belfry may take to show that it runs.
+const answerTimeout = 5 * time.Second
 
 // Restore makes cfg.DataDir the data directory of a single node with all that cfg.Restore has. The directory must be empty,
 // or have an unfinished restore of the same backup. No node starts there before Restore has returned nil.
@@ -120,16 +116,7 @@ func (n *Node) bringEvents(ctx context.Context, id string) error {
 		return err
 	}
 	for _, kind := range []string{api.BackupEvents, api.BackupOutput} {
-		logged := time.Now()
-		err := n.waits.retry(ctx, "restore the "+kind, func() error {
-			return file.Fill(ctx, n.conn, n.cfg.Prefix, kind, func(done, total uint64) {
-				if time.Since(logged) > progressEvery {
-					logged = time.Now()
-					n.cfg.Logger.Info("restoring a stream", "stream", kind, "percent", 100*done/max(total, 1))
-				}
-			})
-		})
-		if err != nil {
+		if err := n.fill(ctx, kind); err != nil {
 			return n.storage.Explain(fmt.Errorf("restore the %s: %w", kind, err))
 		}
 	}
@@ -139,46 +126,31 @@ func (n *Node) bringEvents(ctx context.Context, id string) error {
 	return n.events.hold(ctx, eventlog.ClusterRestored{Stream: id, Reason: eventlog.RestoredFromBackup, BackupTime: file.Manifest.Time})
 }
 
+// fill restores one stream, and tells each tenth of it. In a cluster it goes on after elections.
+func (n *Node) fill(ctx context.Context, kind string) error {
+	defer n.phase.Waiting("")
+	told := uint64(0)
+	return retry.Until(ctx, retryPause, func() (bool, error) {
+		err := n.cfg.Restore.Fill(ctx, n.conn, n.cfg.Prefix, kind, func(done, total uint64) {
+			if tenths := 10 * done / max(total, 1); tenths > told {
+				told = tenths
+				step := fmt.Sprintf("%d0 %% of the %s", tenths, kind)
+				n.cfg.Logger.Info("the restore goes on", "step", step)
+				n.phase.Waiting("the restore has reached " + step)
+			}
+		})
+		if err == nil || n.cfg.Cluster == nil || ctx.Err() != nil || n.storage.Err() != nil {
+			return true, err
+		}
+		n.cfg.Logger.Warn("the NATS servers have not stored a part of the backup: trying again", "error", err)
+		return false, nil
+	})
+}
+
 // newStreamID returns Identity.Restoring for an empty directory.
 func (c Config) newStreamID() string {
 	if c.origin() == "" {
 		return ""
 	}
 	return ulid.Make().String()
-}
-
-// createOwn creates an event stream with an identity. The error says if another one has its name.
-func (s *eventStream) createOwn(ctx context.Context, identity string) error {
-	if err := s.create(ctx, identity); err != nil {
-		return err
-	}
-	return s.waits.retry(ctx, "read the event stream", func() error {
-		log, err := eventstream.Open(ctx, s.conn, s.cfg)
-		if err == nil && log.Identity() != identity {
-			return finalError{fmt.Errorf("stream %s: %w: begin anew, with another --prefix", s.place(), scheduler.ErrForeign)}
-		}
-		return err
-	})
-}
-
-// hold appends the event after which nothing runs until an operator resumes. Two of them do no harm.
-func (s *eventStream) hold(ctx context.Context, event eventlog.ClusterRestored) error {
-	return s.waits.retry(ctx, "write to the event stream", func() error {
-		log, err := eventstream.Open(ctx, s.conn, s.cfg)
-		if err != nil {
-			return err
-		}
-		info, err := log.Info(ctx)
-		if err != nil {
-			return err
-		}
-		if info.LastSeq == 0 {
-			return finalError{fmt.Errorf("%s has no events, so there is nothing to hold: leave --hold and --adopt out", s.place())}
-		}
-		id, body, err := scheduler.Restored(s.node.name(), time.Now(), event)
-		if err != nil {
-			return finalError{err}
-		}
-		return log.Append(ctx, s.node.name(), info.LastSeq, id, body)
-	})
 }
