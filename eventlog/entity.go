@@ -212,19 +212,15 @@ func (e Entity) Known() bool {
 }
 
 // Schema is the level of the events that this release knows. A release with a higher level may write events that this one
-// cannot read. Each type counts. A reader ignores unknown fields, so most fields do not count.
-func Schema() int { return len(eventTypes) + decisiveFields }
+// cannot read. A reader ignores unknown fields, so a field without which a leader would decide wrongly needs a new type.
+func Schema() int { return len(eventTypes) }
 
 // BaseSchema is the level that a cluster always writes. It writes a later type once all its members read that. Do not raise
 // BaseSchema for a new type: clusters would need a full stop for the upgrade.
-const BaseSchema = 54
-
-// decisiveFields is the level that CancelOn.Holds took, a field without which a leader would decide wrongly. It must stay 1,
-// or the levels of released types would change. A further such field needs a new type.
-const decisiveFields = 1
+const BaseSchema = 53
 
 // Level is the lowest Schema that has the type.
-func (t Type) Level() int { return slices.Index(Types(), t) + 1 + decisiveFields }
+func (t Type) Level() int { return slices.Index(Types(), t) + 1 }
 
 // Types lists every type of event, in the order in which they were introduced.
 func Types() []Type {

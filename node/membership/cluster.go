@@ -29,7 +29,7 @@ type Cluster struct {
 	formation    *formation
 
 	wantsVote atomic.Bool
-	old       atomic.Pointer[[]string] // see EventLevel
+	old       atomic.Value // []string: see EventLevel
 }
 
 // Start starts this node's part in the cluster. It does not wait for a leader: see WaitLeader.

@@ -37,9 +37,7 @@ func (m Member) checkReads(level int) error {
 // EventLevel returns the highest level of events that the cluster may write. It never falls. old has the sorted names of
 // the members that keep it from rising: they run an older release than another member, or are down. old may lag by a second.
 func (c *Cluster) EventLevel() (level int, old []string) {
-	if names := c.old.Load(); names != nil {
-		old = *names
-	}
+	old, _ = c.old.Load().([]string) // nil before the first round of watchReleases
 	return max(c.fsm.eventLevel(), c.cfg.Formats.Events.Writes), old
 }
 
@@ -48,7 +46,7 @@ func (c *Cluster) watchReleases(ctx context.Context) {
 	for retry.Sleep(ctx, registerPause) {
 		level, _ := c.EventLevel()
 		lowest, old := c.findOld(ctx, level)
-		c.old.Store(&old)
+		c.old.Store(old)
 		if lowest <= level || !c.IsLeader() {
 			continue
 		}

@@ -44,30 +44,21 @@ func (d *dispatcher) heartbeat(h wire.Heartbeat) {
 	}
 	e.later.hear(d.decider, h.Epoch)
 	has := listed(h.Attempts)
-	if e.draining {
-		d.handBackRefused(e, has)
+	for _, a := range d.attempts.at(h.Name) {
+		switch {
+		case a.executor != e.id || has[a.key()]:
+		case e.draining: // it ignores what was on its way, which would wait for seconds and then count as lost
+			d.attempts.end(a, command.EndedHandedBack, command.Reported{})
+		case e.known && !a.sent.IsZero() && time.Since(a.sent) > resendAfter*d.cfg.HeartbeatEvery:
+			d.attempts.send(e, a, true)
+		}
 	}
 	if !e.known {
 		d.ask(e)
 		return
 	}
-	for _, a := range d.attempts.at(h.Name) {
-		if a.executor == e.id && !a.sent.IsZero() && time.Since(a.sent) > resendAfter*d.cfg.HeartbeatEvery && !has[a.key()] {
-			d.attempts.send(e, a, true)
-		}
-	}
 	if len(e.hung) > 0 {
 		d.executors.checkHung(e, unfinished(h.Attempts))
-	}
-}
-
-// handBackRefused ends the attempts that a draining executor does not list. They were on their way when it began to stop, and
-// it ignores them. They would wait for seconds, and then count as lost.
-func (d *dispatcher) handBackRefused(e *executor, has map[wire.Attempt]bool) {
-	for _, a := range d.attempts.at(e.id.name) {
-		if a.executor == e.id && !has[a.key()] {
-			d.attempts.end(a, command.EndedHandedBack, command.Reported{})
-		}
 	}
 }
 

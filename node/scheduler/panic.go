@@ -29,10 +29,7 @@ func (d *decider) runCommand(c command.Command) (events []eventlog.Event, failed
 	if events, failed = command.Decide(d.state, c); failed != nil {
 		return nil, failed
 	}
-	if err := d.checkLevel(events); err != nil {
-		return nil, err
-	}
-	return events, nil
+	return d.withinLevel(events)
 }
 
 // apply calls gather. A panic may leave half of an event in the state, so the log is read again.

@@ -8,18 +8,14 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
-// checkLevel refuses events of a type that some member cannot read yet.
-func (d *decider) checkLevel(events []eventlog.Event) error {
+// withinLevel returns the events, or refuses them if some member cannot read one of their types yet.
+func (d *decider) withinLevel(events []eventlog.Event) ([]eventlog.Event, error) {
 	level, old := d.cfg.EventLevel()
-	if level >= eventlog.Schema() {
-		return nil // outside of an upgrade, no event is looked at
+	tooNew := func(e eventlog.Event) bool { return e.Type().Level() > level }
+	if level < eventlog.Schema() && slices.ContainsFunc(events, tooNew) { // outside of an upgrade, no event is looked at
+		return nil, errUpgradePending(old)
 	}
-	for n := range events {
-		if events[n].Type().Level() > level {
-			return errUpgradePending(old)
-		}
-	}
-	return nil
+	return events, nil
 }
 
 // CheckRelease returns upgrade_pending if another member runs a release with newer events than this node does. That

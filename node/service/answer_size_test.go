@@ -174,7 +174,7 @@ func TestErrorsCutLongInputShort(t *testing.T) {
 	})
 }
 
-// During an upgrade, the leader may not know a forwarded verb yet. It answers unavailable at once, so that the caller
+// During an upgrade, the leader may not know a forwarded verb yet. It refuses it at once, so that the caller
 // does not wait for a timeout.
 func TestALeaderOfAnOlderReleaseRefusesAnUnknownVerb(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
