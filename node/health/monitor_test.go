@@ -74,7 +74,7 @@ func TestTheStatusSaysWhatTheLossOfNodesMeans(t *testing.T) {
 		{3, "n3", false, true, "not alive: n3; if one more ends, the cluster may store and run nothing"},
 		{5, "n3", false, true, "not alive: n3; the cluster can lose at most 1 more"},
 	} {
-		if got := missingVotes(c.votes, strings.Fields(c.dead), c.leaving, c.stores, api.StreamStatus{}); !strings.HasPrefix(got, c.want) {
+		if got := missingVotes(c.votes, strings.Fields(c.dead), c.leaving, c.stores, api.StreamStatus{}, ""); !strings.HasPrefix(got, c.want) {
 			t.Errorf("without %s of %d nodes the status says %q, want %q", c.dead, c.votes, got, c.want)
 		}
 	}

@@ -92,7 +92,7 @@ func (m *Monitor) problems(nodes []api.NodeStatus, stream api.StreamStatus) (all
 	case lost != "":
 		all = append(all, lost)
 	case len(gone) > 0:
-		all = append(all, missingVotes(votes, gone, len(leaving) == len(gone), m.cfg.Local.scheduler.Ready() == nil, stream))
+		all = append(all, missingVotes(votes, gone, len(leaving) == len(gone), m.cfg.Local.scheduler.Ready() == nil, stream, m.cfg.Members.Rescue()))
 	case stream.CurrentReplicas > 0 && stream.CurrentReplicas < replica.Copies(votes):
 		all = append(all, fmt.Sprintf("only %d of %d copies of the event stream are current; %s: wait until the nodes have copied it, or see their logs",
 			stream.CurrentReplicas, replica.Copies(votes), mayLose(votes, votes, stream)))
@@ -158,20 +158,20 @@ func (m *Monitor) checkMajority() error {
 	if votes-len(gone) > votes/2 {
 		return nil
 	}
-	return errors.New(missingVotes(votes, gone, false, false, api.StreamStatus{}))
+	return errors.New(missingVotes(votes, gone, false, false, api.StreamStatus{}, m.cfg.Members.Rescue()))
 }
 
 // missingVotes says what the loss of nodes with a vote means. Without a majority of them the cluster has no
 // leader, but the event stream still stores if most of its own copies are alive. Leaving says that all
 // of them are being removed.
-func missingVotes(votes int, gone []string, leaving, stores bool, stream api.StreamStatus) string {
+func missingVotes(votes int, gone []string, leaving, stores bool, stream api.StreamStatus, rescue string) string {
 	alive, majority, names := votes-len(gone), votes/2+1, strings.Join(gone, ", ")
 	left := mayLose(alive, votes, stream)
 	switch {
 	case alive < majority && stores:
-		return fmt.Sprintf("%d of %d nodes are alive and %d are needed to elect a leader; events are still stored, but if one more ends, no other node takes over its work: start %s", alive, votes, majority, names)
+		return fmt.Sprintf("%d of %d nodes are alive and %d are needed to elect a leader; events are still stored, but if one more ends, no other node takes over its work: start %s; %s", alive, votes, majority, names, rescue)
 	case alive < majority:
-		return fmt.Sprintf("%d of %d nodes are alive and %d are needed, so nothing is stored and nothing is run: start %s", alive, votes, majority, names)
+		return fmt.Sprintf("%d of %d nodes are alive and %d are needed, so nothing is stored and nothing is run: start %s; %s", alive, votes, majority, names, rescue)
 	case leaving:
 		return fmt.Sprintf("not alive, and being removed: %s; until then, %s: \"belfry cluster remove %s\" shows how far it is", names, left, gone[0])
 	}

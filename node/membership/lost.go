@@ -20,16 +20,20 @@ func (r *registration) noteLost(replies []reply) {
 	voters, why := r.raft.voters(), ""
 	if len(lost) > 0 && len(voters)-len(lost) <= len(voters)/2 {
 		slices.Sort(lost)
-		survivors := slices.DeleteFunc(voters, func(name string) bool { return slices.Contains(lost, name) })
-		rescue := RescueFrom(strings.Join(survivors, " and "))
-		if r.cfg.Self.Cluster == "" { // an external NATS has the events
-			rescue = `stop all nodes; found a new cluster on empty directories with "belfry node --adopt"`
-		} else if len(survivors) > 1 {
-			rescue += ", with the file that has the highest sequence"
-		}
-		why = fmt.Sprintf("too many nodes (%s) run on empty or other data directories, so the cluster cannot go on: start them on their own directories, or %s", strings.Join(lost, ", "), rescue)
+		why = fmt.Sprintf("too many nodes (%s) run on empty or other data directories, so the cluster cannot go on: start them on their own directories; %s", strings.Join(lost, ", "), r.cfg.rescue())
 	}
 	r.lost.Store(&why)
+}
+
+// Rescue says what to do if most members cannot be started again. It follows the advice to start them.
+func (c *Cluster) Rescue() string { return c.cfg.rescue() }
+
+// rescue names no member: one with newer events may be unknown to this node, if its directory is an older copy.
+func (c Config) rescue() string {
+	if c.Self.Cluster == "" { // an external NATS has the events
+		return `only if those are lost: stop all nodes; found a new cluster on empty directories with "belfry node --adopt"`
+	}
+	return `only if those are lost: stop all nodes; run "belfry backup FILE --data DIR" on each that is left; found a new cluster on empty directories with "belfry node --restore FILE", with the file that has the highest sequence`
 }
 
 // RescueFrom says how to found a new cluster with the events of a member.
