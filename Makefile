@@ -7,7 +7,7 @@ GOLANGCI_LINT_VERSION := 2.12.2
 GOLANGCI_LINT := bin/golangci-lint-$(GOLANGCI_LINT_VERSION)/bin/golangci-lint
 
 .DEFAULT_GOAL := help
-.PHONY: help build run cluster test check modules compat race race-packages race-simulated programs race-programs release sim-short chaos-short lint ui ui-built bench kill9 messages steps campaign triggers sim requests chaos faults grow backup upgrade pythons
+.PHONY: help build run cluster test check modules compat race race-packages race-simulated programs race-programs release sim-short chaos-short lint ui ui-built bench kill9 messages steps campaign triggers sim requests chaos faults grow backup sequences upgrade pythons
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / {printf "  make %-8s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -51,7 +51,7 @@ compat: ## check that nothing is gone that a release offered
 
 # The race detector makes tests several times slower, so make check leaves it out where it finds little:
 # The tests of PROGRAMS drive the built program. That has it only for the kills, failovers and splits of RACED.
-PROGRAMS := ./testing/cluster ./testing/page ./testing/chaos
+PROGRAMS := ./testing/cluster ./testing/sequence ./testing/page ./testing/chaos
 RACED := '^Test(Kill9|StepsKill9OfTheLeader|MessagesKill9OfTheLeader|TriggersKill9|RetryManySurvivesAKill|RunOfAKilledExecutorIsRepeated|ANodeRestartsWhileAnExecutorRuns|StoppedLeaderHandsOverFirst|DeadNodeIsReportedAndRemoved|MembersRestart|Split|ReadsInASplit)$$'
 # SIMULATED have it for their short tests. sim-short runs the long ones.
 SIMULATED := ./node/scheduler ./testing/sim
@@ -81,7 +81,7 @@ race-simulated:
 
 programs:
 	$(LONG) -parallel 7 -skip $(RACED) ./testing/cluster
-	$(LONG) -parallel 4 ./testing/page ./testing/chaos
+	$(LONG) -parallel 4 ./testing/page ./testing/chaos ./testing/sequence
 
 race-programs:
 	$(LONG) -race -parallel 4 -run $(RACED) ./testing/cluster
@@ -158,6 +158,13 @@ requests: ## send random requests of all kinds for REQUESTS_MINUTES (10)
 CHAOS_MINUTES ?= 10
 chaos: ## break real processes, disks and files for CHAOS_MINUTES (10)
 	CHAOS_MINUTES=$(CHAOS_MINUTES) $(GO) test -count=1 -v -timeout 0 ./testing/chaos
+
+SEQUENCES ?= 50
+SEQUENCE_SEED ?= 1
+SEQUENCE_STEPS ?= 5
+SEQUENCES_AT_ONCE ?= 6
+sequences: ## play SEQUENCES (50) random sequences of changes, restarts, restores and upgrades, from SEQUENCE_SEED (1) on
+	SEQUENCES=$(SEQUENCES) SEQUENCE_SEED=$(SEQUENCE_SEED) SEQUENCE_STEPS=$(SEQUENCE_STEPS) SEQUENCE_UPGRADE=1 $(GO) test -count=1 -v -parallel $(SEQUENCES_AT_ONCE) -timeout 0 ./testing/sequence
 
 INIT_ITEMS ?= 100000
 grow: ## kill backup, restore and cluster init at each step, with INIT_ITEMS (100000) items

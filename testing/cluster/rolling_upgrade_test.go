@@ -19,40 +19,8 @@ import (
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
-const (
-	// upgradeLateMax is how late a run may start during a rolling upgrade.
-	upgradeLateMax = 3 * time.Second
-	// newType is the type of event that only the next release has. Its verb cluster.note stores one.
-	newType = "belfry.cluster.noted"
-)
-
-// buildNextRelease builds a program with a further type of event, and a verb that needs it.
-func buildNextRelease(t *testing.T) string {
-	t.Helper()
-	return cluster.BuildChanged(t,
-		cluster.Change{File: "eventlog/entity.go", Old: "}\n\nfunc empty[", New: `{"` + newType + `", empty[ClusterNoted]},
-			}
-
-			type ClusterNoted struct{ ClusterBackedUp }
-
-			func (*ClusterNoted) verb() string { return "noted" }
-
-			func empty[`},
-		cluster.Change{File: "node/api/kind.go", Old: `"cluster": {`, New: `"cluster": {"note", `},
-		cluster.Change{File: "node/command/cluster.go", Old: "type RecordBackup struct {", New: `type Note struct{ RecordBackup }
-
-			func (c Note) decide(*projection.State) ([]eventlog.Event, error) {
-				return []eventlog.Event{c.event(eventlog.EntityCluster, c.ID, 1, &eventlog.ClusterNoted{ClusterBackedUp: eventlog.ClusterBackedUp{Seq: 1}})}, nil
-			}
-
-			type RecordBackup struct {`},
-		cluster.Change{File: "node/service/restore.go", Old: "return map[string]verb{", New: `note := func(ctx context.Context, r *request) (any, error) {
-				_, err := h.do(ctx, r, command.Note{RecordBackup: command.RecordBackup{By: h.changer.by(r), ID: h.scheduler.NewID("")}})
-				return struct{}{}, err
-			}
-			return map[string]verb{"note": note, `},
-	)
-}
+// upgradeLateMax is how late a run may start during a rolling upgrade.
+const upgradeLateMax = 3 * time.Second
 
 // rollingUpgrade is three nodes under load, which run the functions themselves.
 type rollingUpgrade struct {
@@ -72,7 +40,7 @@ func TestARollingUpgrade(t *testing.T) {
 		t.Skip("make upgrade runs it")
 	}
 	const present = "" // the program of this checkout
-	next := buildNextRelease(t)
+	next := cluster.BuildNextRelease(t)
 	u := &rollingUpgrade{t: t, m: cluster.NewMembers(t, 3)}
 	u.m.Start()
 	t.Cleanup((&faultRun{t: t, m: u.m}).logOutput)
@@ -173,8 +141,8 @@ func (u *rollingUpgrade) judge() {
 	u.load.end()
 	commits, noted := cluster.Commits(u.t, u.m.Conn()), 0
 	for n, c := range commits { // this judge lacks the new type, and knows one with the same fields
-		noted += bytes.Count(c.Body, []byte(newType))
-		commits[n].Body = bytes.ReplaceAll(c.Body, []byte(newType), []byte("belfry.cluster.backed_up"))
+		noted += bytes.Count(c.Body, []byte(cluster.NextType))
+		commits[n].Body = bytes.ReplaceAll(c.Body, []byte(cluster.NextType), []byte("belfry.cluster.backed_up"))
 	}
 	if noted != 1 {
 		u.t.Errorf("the log has %d events of the new type, want that of the one accepted request", noted)
