@@ -50,6 +50,7 @@ func TestEveryCommandHasAValidExample(t *testing.T) {
 		for line := range strings.Lines(text) {
 			if _, rest, found := strings.Cut(line, "belfry "); found && !strings.Contains(line, "<(") {
 				examples++
+				rest, _, _ = strings.Cut(rest, " | ")
 				if _, err := arrange(app, append([]string{"belfry"}, words(rest)...)); err != nil {
 					t.Errorf("%v: the example %q is invalid: %v", path, line, err)
 				}

@@ -127,10 +127,10 @@ func (c *candidate) watchRemoval(ctx context.Context) {
 }
 
 // noteRemoval writes into the data directory that the cluster has removed the node. It does not if the cluster
-// refused the node for another reason. After ErrMixed the node is still a member, and after ErrCopy its directory
+// refused the node for another reason. After ErrMixed and ErrAhead the node is still a member, and after ErrCopy its directory
 // may be needed later.
 func noteRemoval(dir *datadir.Dir, expelled error, log *slog.Logger) {
-	if errors.Is(expelled, membership.ErrMixed) || errors.Is(expelled, membership.ErrCopy) {
+	if errors.Is(expelled, membership.ErrMixed) || errors.Is(expelled, membership.ErrCopy) || errors.Is(expelled, membership.ErrAhead) {
 		return
 	}
 	if err := dir.Update(func(i *datadir.Identity) { i.Removed = true }); err != nil {

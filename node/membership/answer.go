@@ -36,7 +36,7 @@ func (c *Cluster) answer(q request) response {
 			break
 		}
 		err := c.changes.admit(ctx, q.Self, q.Cluster)
-		a.OK = err == nil
+		a.OK, a.Applied = err == nil, c.raft.running.Load().AppliedIndex() // now it is all that the cluster has agreed on
 		if errors.Is(err, ErrCopy) {
 			a.Refused, a.Fault = reason(err, ErrCopy), faultCopy
 		} else if errors.Is(err, ErrRefused) {

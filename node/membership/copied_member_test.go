@@ -136,3 +136,31 @@ func TestMembersAgreeAfterARestoreOfDifferentMoments(t *testing.T) {
 		t.Errorf("got cluster %s and the state %+v on n3, want cluster %s and the secret of the others", got, s.node("n3").State(), id)
 	}
 }
+
+// A member whose snapshot is ahead of all that the others know cannot follow them. It says so, and what to do.
+func TestAMemberIsAheadOfOlderCopies(t *testing.T) {
+	t.Parallel()
+	s := newSetup(t, 3)
+	s.start("n1", "n2", "n3")
+	s.waitSameState()
+	s.kill("n1", "n2", "n3")
+	older := map[string]Config{"n1": s.copyOf("n1"), "n2": s.copyOf("n2")}
+	s.start("n1", "n2", "n3")
+	for range 100 { // more entries than the others write when they start again
+		noError(t, change(t.Context(), s.leader()))
+	}
+	ahead := s.node("n3").raft.running.Load()
+	wait.Until(t, "n3 has applied them", func() bool { return ahead.AppliedIndex() > 100 })
+	noError(t, ahead.Snapshot().Error())
+	s.kill("n1", "n2", "n3")
+	s.cfgs["n1"], s.cfgs["n2"] = older["n1"], older["n2"]
+	s.start("n1", "n2")
+	n3, err := s.tryStart(s.config("n3"))
+	wait.Until(t, "n3 is refused", func() bool { return err != nil || n3.Expulsion() != nil })
+	if err == nil {
+		err = n3.Expulsion()
+	}
+	if !errors.Is(err, ErrAhead) || !strings.Contains(err.Error(), `run "belfry cluster remove n3"`) {
+		t.Errorf("got error %v, want ErrAhead with the advice to replace the node", err)
+	}
+}

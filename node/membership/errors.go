@@ -28,6 +28,9 @@ var ErrMixed = errors.New("incompatible releases")
 // ErrCopy says that another process runs as this node. It is an ErrRefused.
 var ErrCopy = fmt.Errorf("%w: this data directory is a copy", ErrRefused)
 
+// ErrAhead says that this node has a snapshot of a history that its cluster has lost. It is an ErrRefused.
+var ErrAhead = fmt.Errorf("%w: this data directory is newer than the cluster", ErrRefused)
+
 // reason returns the text of an error without that of its kind.
 func reason(err, kind error) string { return strings.TrimPrefix(err.Error(), kind.Error()+": ") }
 

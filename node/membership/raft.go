@@ -31,6 +31,7 @@ type raftNode struct {
 type runningRaft struct {
 	*raft.Raft
 	transport raft.Transport
+	snapshot  uint64 // the entry of the snapshot with which it began, or 0
 }
 
 // startRaft starts Raft with the content of the store. With Config.Bootstrap, it first forms a cluster in an empty one.
@@ -67,7 +68,7 @@ func (n *raftNode) start() (err error) {
 	}()
 	started, err := raft.NewRaft(n.config, n.fsm, n.store.log, n.store.log, n.store.snapshots, transport)
 	if err == nil {
-		n.running.Store(&runningRaft{started, transport})
+		n.running.Store(&runningRaft{started, transport, started.AppliedIndex()})
 	}
 	return err
 }

@@ -55,7 +55,7 @@ func (r *registration) awaitAdmission(ctx context.Context) error {
 	hasLeader := false
 	err := retry.Until(ctx, retryPause, func() (done bool, err error) {
 		hasLeader, _, err = r.register(ctx, true)
-		if err != nil && !errors.Is(err, ErrCopy) {
+		if err != nil && !errors.Is(err, ErrCopy) && !errors.Is(err, ErrAhead) {
 			return true, nil //nolint:nilerr // keep handles it
 		}
 		return !hasLeader || r.accepted.Load(), err
@@ -178,6 +178,9 @@ func (r *registration) requestAdmission(ctx context.Context, leader string) (wai
 		return "", err
 	case err != nil:
 		return fmt.Sprintf("asked %s for admission: %v", leader, withoutPort(err)), nil
+	case a.OK && a.Applied < r.raft.running.Load().snapshot: // Raft would never give this node the entries up to there
+		return "", fmt.Errorf(`%w: the other nodes go on from older copies, and lack what node %[2]s has agreed to: start a new node with another --name and an empty --data, and when that is ready run "belfry cluster remove %[2]s"; "belfry backup FILE --data %[3]s" gets at the events that only %[2]s has`,
+			ErrAhead, r.cfg.Name, r.cfg.Dir)
 	case a.OK:
 		r.accepted.Store(true)
 		return "", nil
