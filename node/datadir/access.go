@@ -76,7 +76,7 @@ func cause(err error) error {
 
 // restore says how to restore a missing or damaged file.
 func restore(what string) string {
-	return fmt.Sprintf("restore %s from a copy of the data directory, or replace the whole directory with that copy", what)
+	return fmt.Sprintf("restore %s from a copy of the data directory, replace the whole directory with that copy, or run \"belfry restore\" with a backup", what)
 }
 
 // IsDamage tells whether a file is damaged. It is false if this process only lacks permission, open

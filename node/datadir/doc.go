@@ -9,4 +9,5 @@
 //	snapshot      the scheduler's state, so that a start reads only newer events
 //	executors.key the secret that admits executors
 //	python/       files of the Python runtime, unpacked at each start
+//	before-cluster/  the former single node, after belfry cluster init
 package datadir
