@@ -87,15 +87,18 @@ func (n *Node) startService(ctx context.Context) error {
 		Scheduler: n.scheduler, Log: n.events.log, Version: n.cfg.Version, Logger: n.cfg.Logger, Status: n.health.Status, Output: outputs,
 		Judge: judge.Config{Command: n.cfg.Judge, Memory: n.cfg.VerifyMemory},
 	}
-	sender := backup.NewSender(backup.SenderConfig{Node: n.conn, Callers: callers, Prefix: n.cfg.Prefix, Stream: n.members.State().Stream.ID, Logger: n.cfg.Logger})
-	n.onStop(sender.Stop)
-	cfg.Backup = sender.Send
+	backups := backup.SenderConfig{
+		Node: n.conn, Callers: callers, Prefix: n.cfg.Prefix, Stream: n.members.State().Stream.ID, Log: n.events.log, Store: n.dir.Store(), Logger: n.cfg.Logger,
+	}
 	if n.candidate != nil {
 		cfg.Members = n.candidate.admin
 	}
 	if n.broker != nil {
-		cfg.HasListener = n.broker.HasListener
+		cfg.HasListener, backups.Streams = n.broker.HasListener, n.broker.Streams
 	}
+	sender := backup.NewSender(backups)
+	n.onStop(sender.Stop)
+	cfg.Backup = sender.Send
 	n.service = service.New(cfg)
 	if err := n.service.Start(); err != nil {
 		return err

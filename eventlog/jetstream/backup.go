@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"io"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -17,9 +18,9 @@ const (
 	chunkTimeout = 10 * time.Second
 )
 
-// Save has the server send the messages that a stream has now, in its own form, and calls write for each chunk of them.
+// Save has the server send the messages that a stream has now, in its own form, and writes them.
 // It returns the stream's settings and state, as "nats stream backup" writes them to backup.json.
-func Save(ctx context.Context, nc *nats.Conn, stream string, write func(chunk []byte) error) (settings []byte, err error) {
+func Save(ctx context.Context, nc *nats.Conn, stream string, to io.Writer) (settings []byte, err error) {
 	chunks, err := nc.SubscribeSync(nc.NewInbox())
 	if err != nil {
 		return nil, err
@@ -34,7 +35,7 @@ func Save(ctx context.Context, nc *nats.Conn, stream string, write func(chunk []
 		"deliver_subject": chunks.Subject, "no_consumers": true, "chunk_size": chunkBytes, "window_size": 4 * chunkBytes,
 	}, &begun)
 	for more := true; more && err == nil; {
-		more, err = takeChunk(ctx, chunks, write)
+		more, err = takeChunk(ctx, chunks, to)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read stream %s: %w", stream, err)
@@ -42,7 +43,7 @@ func Save(ctx context.Context, nc *nats.Conn, stream string, write func(chunk []
 	return json.Marshal(map[string]any{"config": begun.Config, "state": begun.State})
 }
 
-func takeChunk(ctx context.Context, chunks *nats.Subscription, write func([]byte) error) (more bool, err error) {
+func takeChunk(ctx context.Context, chunks *nats.Subscription, to io.Writer) (more bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, chunkTimeout)
 	defer cancel()
 	m, err := chunks.NextMsgWithContext(ctx)
@@ -55,7 +56,7 @@ func takeChunk(ctx context.Context, chunks *nats.Subscription, write func([]byte
 	if len(m.Data) == 0 {
 		return false, nil
 	}
-	if err := write(m.Data); err != nil || m.Reply == "" { // the server does not wait for the last one
+	if _, err := to.Write(m.Data); err != nil || m.Reply == "" { // the server does not wait for the last one
 		return true, err
 	}
 	return true, m.Respond(nil)

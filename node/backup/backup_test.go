@@ -71,10 +71,7 @@ func newStreams(t *testing.T, prefix string, messages int) *streams {
 
 func (s *streams) save(ctx context.Context, kind string, to io.Writer) (saved api.SavedStream, err error) {
 	name := map[string]string{api.BackupEvents: "BELFRY_EVENTS", api.BackupOutput: "BELFRY_LOGS"}[kind]
-	saved.Settings, err = eventstream.Save(ctx, s.nc, name, func(chunk []byte) error {
-		_, err := to.Write(chunk)
-		return err
-	})
+	saved.Settings, err = eventstream.Save(ctx, s.nc, name, to)
 	return saved, err
 }
 

@@ -36,8 +36,7 @@ type Stopped struct {
 
 // Save implements Source.
 func (s Stopped) Save(ctx context.Context, kind string, to io.Writer) (saved api.SavedStream, err error) {
-	name := streamName(s.Dir.Identity.PrefixOrDefault(), kind)
-	dir := broker.StreamDir(s.Store, name)
+	dir := broker.StreamDir(s.Store, streamName(s.Dir.Identity.PrefixOrDefault(), kind))
 	known, _ := membership.StoredState(s.Dir.Path) // the events count, also if Raft's files are damaged
 	each := func(visit func(blocks.Stored) error) error { return blocks.Salvage(ctx, dir, visit) }
 	if kind == api.BackupEvents {
@@ -46,20 +45,22 @@ func (s Stopped) Save(ctx context.Context, kind string, to io.Writer) (saved api
 		}
 		each = func(visit func(blocks.Stored) error) error { return blocks.Log(ctx, dir, visit) }
 	}
-	all, err := writeMessages(to, each)
+	var all state // it comes first, so the messages are read twice
+	err = each(func(m blocks.Stored) error {
+		all = state{Messages: all.Messages + 1, Bytes: all.Bytes + uint64(m.Size), FirstSeq: cmp.Or(all.FirstSeq, m.Seq), LastSeq: m.Seq}
+		return nil
+	})
 	if err != nil {
 		return saved, datadir.Explain(err, s.Dir.Path)
+	}
+	if err := writeMessages(to, all, each); err != nil {
+		return saved, err
 	}
 	if kind == api.BackupEvents && all.LastSeq < known.Stream.LowWater {
 		s.Logger.Warn("this copy lacks the newest events of its cluster: prefer another member's, if one is left", "seq", all.LastSeq, "cluster_had", known.Stream.LowWater)
 	}
-	config := map[string]jsontext.Value{"name": jsontext.Value(`"` + name + `"`)}
-	if raw, err := os.ReadFile(filepath.Join(dir, "meta.inf")); err == nil {
-		_ = json.Unmarshal(raw, &config) // a restore by Belfry has its own settings
-		delete(config, "Created")
-	}
 	saved.ID = known.Stream.ID
-	saved.Settings, err = json.Marshal(map[string]any{"config": config, "state": all}, json.Deterministic(true))
+	saved.Settings, err = settingsOf(dir, all)
 	return saved, err
 }
 
@@ -79,16 +80,9 @@ func (s Stopped) checkEvents(ctx context.Context, dir string) error {
 	return nil
 }
 
-// writeMessages writes stream.tar.s2. It goes through the messages twice, since their state comes first.
-func writeMessages(to io.Writer, each func(visit func(blocks.Stored) error) error) (all state, err error) {
-	err = each(func(m blocks.Stored) error {
-		all = state{Messages: all.Messages + 1, Bytes: all.Bytes + uint64(m.Size), FirstSeq: cmp.Or(all.FirstSeq, m.Seq), LastSeq: m.Seq}
-		return nil
-	})
-	if err != nil {
-		return all, err
-	}
-	packed := s2.NewWriter(to)
+// writeMessages writes stream.tar.s2.
+func writeMessages(to io.Writer, all state, each func(visit func(blocks.Stored) error) error) error {
+	packed := s2.NewWriter(to, s2.WriterConcurrency(1)) // the other processors are for runs
 	entries := archive.NewWriter(packed)
 	write := func(m blocks.Stored) error {
 		err := entries.WriteHeader(&archive.Header{
@@ -100,7 +94,17 @@ func writeMessages(to io.Writer, each func(visit func(blocks.Stored) error) erro
 	}
 	text, err := json.Marshal(all)
 	if err != nil {
-		return all, err
+		return err
 	}
-	return all, cmp.Or(write(blocks.Stored{Subject: []byte(stateEntry), Body: text}), each(write), write(blocks.Stored{}), packed.Close())
+	return cmp.Or(write(blocks.Stored{Subject: []byte(stateEntry), Body: text}), each(write), write(blocks.Stored{}), packed.Close())
+}
+
+// settingsOf returns backup.json for the stream in dir.
+func settingsOf(dir string, all state) ([]byte, error) {
+	config := map[string]jsontext.Value{"name": jsontext.Value(`"` + filepath.Base(dir) + `"`)}
+	if raw, err := os.ReadFile(filepath.Join(dir, "meta.inf")); err == nil {
+		_ = json.Unmarshal(raw, &config) // a restore by Belfry has its own settings
+		delete(config, "Created")
+	}
+	return json.Marshal(map[string]any{"config": config, "state": all}, json.Deterministic(true))
 }

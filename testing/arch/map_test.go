@@ -88,7 +88,7 @@ func packages() []entry {
 		{path: "node/admin", imports: "eventlog eventlog/jetstream exec/logging node/api node/broker node/leader node/membership node/replica node/retry node/scheduler", sentence: "removes nodes from the cluster, and transfers leadership"},
 		{
 			// eventlog/blocks, node/broker, node/datadir and node/membership: it reads the files of a stopped node.
-			path: "node/backup", imports: "eventlog eventlog/blocks eventlog/jetstream exec/lifecycle exec/wire node/api node/broker node/datadir node/membership",
+			path: "node/backup", imports: "eventlog eventlog/blocks eventlog/jetstream exec/lifecycle exec/wire node/api node/broker node/datadir node/membership node/retry",
 			sentence: "writes and reads backups",
 		},
 		{path: "node/disk", imports: "exec/lifecycle exec/logging node/retry", sentence: "the free space of the disk: when to warn, and when to refuse new work"},
