@@ -48,7 +48,7 @@ func startCluster(t *testing.T) ([]*server.Server, *network) {
 func createReplicated(t *testing.T, nc *nats.Conn, cfg Config) *Log {
 	t.Helper()
 	cfg.Replicas = 3
-	wait.Until(t, "there is no stream", func() bool { return Remove(t.Context(), nc, eventlog.DefaultPrefix.Stream()) == nil })
+	wait.Until(t, "there is no stream", func() bool { return remove(t.Context(), nc, eventlog.DefaultPrefix.Stream()) == nil })
 	wait.Until(t, "the stream is created", func() bool { return Create(t.Context(), nc, cfg) == nil })
 	return openReplicated(t, nc, cfg)
 }

@@ -157,7 +157,7 @@ func TestDamageOfThreeReplicasMustLast(t *testing.T) {
 	if err := errors.Join(integrity(t, later, last+1), <-appended); err != nil {
 		t.Error(err)
 	}
-	wait.Until(t, "the stream is deleted", func() bool { return Remove(t.Context(), l.nc, l.stream) == nil })
+	wait.Until(t, "the stream is deleted", func() bool { return remove(t.Context(), l.nc, l.stream) == nil })
 	if _, err := l.Info(t.Context()); err == nil || errors.Is(err, eventlog.ErrDamaged) {
 		t.Errorf("right after the deletion: got %v, want another error than ErrDamaged", err)
 	}

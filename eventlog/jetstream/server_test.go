@@ -1,6 +1,7 @@
 package jetstream
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net"
@@ -127,4 +128,12 @@ func blocks(t testing.TB, dir string) []string {
 		t.Fatalf("the stream has no blocks: %v", err)
 	}
 	return files
+}
+
+// remove deletes a stream. It is no error if there is none.
+func remove(ctx context.Context, nc *nats.Conn, stream string) error {
+	if err := call(ctx, nc, "$JS.API.STREAM.DELETE."+stream, nil, new(answer)); !hasCode(err, noStream) {
+		return err
+	}
+	return nil
 }
