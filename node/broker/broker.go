@@ -53,10 +53,7 @@ func Start(ctx context.Context, cfg Config) (*Broker, error) {
 		return nil, err
 	}
 	local := &local{server: embedded, identities: identities, pingEvery: cfg.PingEvery, log: cfg.Logger}
-	peers := &Peers{server: embedded, local: local, count: 1}
-	if cfg.Cluster != nil {
-		peers.count = len(cfg.Cluster.Members)
-	}
+	peers := &Peers{server: embedded, local: local}
 	b := &Broker{Streams: &Streams{cfg: cfg, server: embedded, local: local, peers: peers}, Peers: peers, cfg: cfg, server: embedded, local: local}
 	if err := b.run(ctx); err != nil {
 		b.Stop()

@@ -25,7 +25,6 @@ const (
 type Peers struct {
 	server *server.Server
 	local  *local
-	count  int // how many servers there are, with this one
 }
 
 // peerID returns the id of the server with this name.

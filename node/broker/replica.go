@@ -49,20 +49,15 @@ func (s *Streams) find(name string) (found server.StreamDetail, exists bool, err
 	if err != nil {
 		return found, false, fmt.Errorf("read the state of this server's copy of %s: %w", name, err)
 	}
-	found, exists = streamIn(info, name)
-	return found, exists, nil
-}
-
-func streamIn(info *server.JSInfo, name string) (found server.StreamDetail, exists bool) {
 	for _, account := range info.AccountDetails {
 		for _, stream := range account.Streams {
 			if account.Name == accountNode && stream.Name == name {
 				if stream.Cluster == nil {
 					stream.Cluster = new(server.ClusterInfo) // a single server's
 				}
-				return stream, true
+				return stream, true, nil
 			}
 		}
 	}
-	return found, false
+	return found, false, nil
 }

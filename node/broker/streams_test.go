@@ -55,8 +55,8 @@ func TestAJoiningServerCountsOnlyAfterKeep(t *testing.T) {
 	// n4 takes the place of n1, and gets the messages of the stream.
 	wait.Until(t, "the copies of n1 move", func() bool { return brokers[2].Peers.Evacuate(t.Context(), "n1", nil) == nil })
 	wait.Until(t, "n4 has a copy of the stream", func() bool {
-		copies, err := fourth.Peers.Copies(t.Context(), "BELFRY_EVENTS")
-		return err == nil && copies["n4"].Messages == 2
+		replica, err := fourth.Streams.Replica("BELFRY_EVENTS")
+		return err == nil && replica.Whole && replica.LastSeq == 2
 	})
 }
 
