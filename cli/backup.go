@@ -43,7 +43,7 @@ func backupRunning(ctx context.Context, s *session) error {
 	if err != nil {
 		return err
 	}
-	if _, err := s.conn.ask(ctx, "cluster", "record_backup", api.RecordBackup{Seq: written.LastSeq, Bytes: written.Bytes}); err != nil {
+	if err := c.RecordBackup(ctx, api.RecordBackup{Seq: written.LastSeq, Bytes: written.Bytes}); err != nil {
 		s.term.note("the backup is complete, but the status may not show it: %v", err)
 	}
 	return nil

@@ -45,7 +45,7 @@ belfry node --name n1 --data /var/lib/belfry --bootstrap-expect 1 --nats nats://
 				}
 				if s.line.flags.IsSet("restore") {
 					if cfg.Restore, err = openBackup(s, s.line.flags.String("restore")); err != nil {
-						return err
+						return usagef("%v; a node that was restored already starts without --restore", err)
 					}
 				}
 				return runNode(ctx, s.term.out, cfg)

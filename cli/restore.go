@@ -30,7 +30,6 @@ func restoreVerb() verb {
 			if err != nil {
 				return err
 			}
-			defer file.Close() //nolint:errcheck // it was only read
 			cfg := node.Config{DataDir: s.line.flags.String("data"), Prefix: file.Manifest.Prefix, Restore: file, Version: version()}
 			if s.line.flags.IsSet("prefix") {
 				cfg.Prefix = s.line.flags.String("prefix")

@@ -32,7 +32,7 @@ type Config struct {
 	// Cluster makes the node a member of a cluster. Defaults to a single node.
 	Cluster *ClusterConfig
 	// Restore is the backup with which a new cluster begins. Only one of its nodes has it. For a single node, call the function
-	// Restore. Defaults to none.
+	// Restore. The node closes it. Defaults to none.
 	Restore *backup.File
 	// Hold has a single node run nothing until cluster.resume, as after a restore. Defaults to false.
 	Hold bool

@@ -152,7 +152,7 @@ func (s *eventStream) find(ctx context.Context, stream membership.Stream) (err e
 		s.log, err = eventstream.Open(ctx, s.conn, s.cfg)
 	}
 	if errors.Is(err, eventstream.ErrNoStream) {
-		return fmt.Errorf("%w: %w: restore stream %s, up to sequence %d or later, in %s from a backup", eventlog.ErrDamaged, errStreamGone, stream.ID, stream.LowWater, s.place())
+		return fmt.Errorf("%w: %w: put stream %s, up to sequence %d or later, back into %s, or restore a backup on empty directories", eventlog.ErrDamaged, errStreamGone, stream.ID, stream.LowWater, s.place())
 	}
 	if err != nil {
 		return err
@@ -187,13 +187,17 @@ func checkLog(ctx context.Context, log *eventstream.Log, lowWater uint64) error 
 // kill: see "Compression" in eventlog/DESIGN.md.
 func (s *eventStream) mayCompress() bool { return s.node.Cluster == nil }
 
-// upgrade prepares the data directory of an earlier release for what this one writes. The server compresses new events from
-// its next start on.
-func (s *eventStream) upgrade(ctx context.Context) error {
-	if err := s.dir.RefuseEarlierReleases(); err != nil || !s.mayCompress() || s.log.Compressed() {
+// prepare readies the data directory of an earlier release for what this one writes, and holds a copied one. The server
+// compresses new events from its next start on.
+func (s *eventStream) prepare(ctx context.Context, stream membership.Stream) error {
+	err := s.dir.RefuseEarlierReleases()
+	if err == nil && s.mayCompress() && !s.log.Compressed() {
+		err = s.log.Compress(ctx)
+	}
+	if err != nil || !s.node.Hold {
 		return err
 	}
-	return s.log.Compress(ctx)
+	return s.hold(ctx, eventlog.ClusterRestored{Stream: stream.ID, Reason: eventlog.RestoredFromCopy})
 }
 
 // place says where the stream is, for the operator who repairs it.

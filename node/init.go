@@ -6,8 +6,11 @@ import (
 	"fmt"
 	"os"
 
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/eventlog/blocks"
 	"github.com/belfryhq/belfry/exec/credential"
 	"github.com/belfryhq/belfry/node/backup"
+	"github.com/belfryhq/belfry/node/broker"
 	"github.com/belfryhq/belfry/node/datadir"
 )
 
@@ -37,8 +40,14 @@ func InitCluster(ctx context.Context, cfg Config) (_ *backup.File, err error) {
 		}
 	}
 	file, err := backup.Open(path)
-	if err != nil || dir.Identity.Mode == datadir.Clustered {
-		return file, err
+	if err != nil {
+		return nil, err
+	}
+	if err := checkFormer(ctx, dir.Join(datadir.Former), file.Manifest); err != nil {
+		return nil, errors.Join(err, file.Close())
+	}
+	if dir.Identity.Mode == datadir.Clustered {
+		return file, nil
 	}
 	member := cfg.identity()
 	member.Origin, member.Restoring = file.Sum, file.Manifest.Stream
@@ -47,6 +56,16 @@ func InitCluster(ctx context.Context, cfg Config) (_ *backup.File, err error) {
 	}
 	cfg.Logger.Info("the single node is becoming a member of the cluster; its old files are kept", "in", dir.Join(datadir.Former))
 	return file, nil
+}
+
+// checkFormer returns an error if the operator has given up, and has started the kept single node. The backup lacks what
+// that has done since.
+func checkFormer(ctx context.Context, path string, saved backup.Manifest) error {
+	found, _ := blocks.Check(ctx, broker.StreamDir((&datadir.Dir{Path: path}).Store(), eventlog.Prefix(saved.Prefix).Stream()))
+	if found.LastSeq > saved.LastSeq {
+		return fmt.Errorf("the single node in %s has run since this init began: begin anew with --from %[1]s, and with empty directories for the other nodes", path)
+	}
+	return nil
 }
 
 // saveFormer backs the single node up. It can still start afterwards.

@@ -10,7 +10,6 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/oklog/ulid/v2"
 
-	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/lifecycle"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/broker"
@@ -162,13 +161,8 @@ func (n *Node) start(ctx context.Context) error {
 
 	// 5. From here on, earlier releases can no longer use the data directory. Start the scheduler. It reads the
 	// events, and decides while this node leads the cluster.
-	if err := n.events.upgrade(ctx); err != nil {
+	if err := n.events.prepare(ctx, stream); err != nil {
 		return err
-	}
-	if n.cfg.Hold {
-		if err := n.events.hold(ctx, eventlog.ClusterRestored{Stream: stream.ID, Reason: eventlog.RestoredFromCopy}); err != nil {
-			return err
-		}
 	}
 	if err := n.startScheduler(ctx, stream); err != nil {
 		return err

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
 	"github.com/oklog/ulid/v2"
 
 	"github.com/belfryhq/belfry/eventlog"
-	eventstream "github.com/belfryhq/belfry/eventlog/jetstream"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/datadir"
 	"github.com/belfryhq/belfry/node/membership"
@@ -50,9 +50,10 @@ func (c Config) origin() string {
 	return ""
 }
 
-// checkOrigin refuses the first start of a node that would take the event stream of a Belfry on an external NATS by mistake.
+// checkOrigin keeps a new Belfry from taking the streams of another one on an external NATS by mistake. Once its cluster has
+// formed, the streams may be its own.
 func (n *Node) checkOrigin(ctx context.Context) error {
-	if n.external == nil || n.cfg.origin() == "" || !n.dir.WasEmpty() {
+	if n.external == nil || n.dir.Identity.Restoring == "" || n.dir.Identity.Member {
 		return nil
 	}
 	conn, err := n.external.CallerConn("restore")
@@ -60,26 +61,41 @@ func (n *Node) checkOrigin(ctx context.Context) error {
 		return err
 	}
 	defer conn.Close()
-	place := eventlog.Prefix(n.cfg.Prefix).Stream() + " at " + n.external.ClientURL()
-	switch _, err := eventstream.Open(ctx, conn, n.cfg.eventStream(n.external)); {
-	case errors.Is(err, eventstream.ErrNoStream) && n.cfg.Restore != nil:
-		return nil
-	case errors.Is(err, eventstream.ErrNoStream):
-		return fmt.Errorf("there is no stream %s to adopt: check --nats and --prefix, or use --restore", place)
-	case err != nil:
+	js, err := jetstream.New(conn)
+	if err != nil {
 		return err
-	case n.cfg.Restore != nil:
-		return fmt.Errorf("stream %s exists, and a restore replaces nothing: choose another --prefix, or use --adopt to go on with that stream", place)
 	}
-	if _, err := conn.Request(api.SubjectPrefix(n.cfg.Prefix).Subject(api.Admin, "cluster", "status"), []byte("{}"), answerTimeout); !errors.Is(err, nats.ErrNoResponders) {
-		return fmt.Errorf("a Belfry runs on stream %s: stop its nodes before you adopt it, or join them with --join alone", place)
+	for _, name := range n.cfg.streams() {
+		switch _, err := js.Stream(ctx, name); {
+		case errors.Is(err, jetstream.ErrStreamNotFound) && n.cfg.Restore != nil:
+		case errors.Is(err, jetstream.ErrStreamNotFound):
+			return fmt.Errorf("there is no stream %s at %s to adopt: check --nats and --prefix, or use --restore", name, n.external.ClientURL())
+		case err != nil:
+			return err
+		case n.cfg.Restore != nil:
+			return fmt.Errorf("stream %s at %s exists, and a restore replaces nothing: choose another --prefix, or use --adopt to go on with its events", name, n.external.ClientURL())
+		default:
+			return n.checkAbandoned(conn)
+		}
 	}
 	return nil
+}
+
+// checkAbandoned returns an error if a Belfry answers on the external NATS. An adoption would end its nodes.
+func (n *Node) checkAbandoned(conn *nats.Conn) error {
+	_, err := conn.Request(api.SubjectPrefix(n.cfg.Prefix).Subject(api.Admin, "cluster", "status"), []byte("{}"), answerTimeout)
+	if errors.Is(err, nats.ErrNoResponders) {
+		return nil
+	}
+	return fmt.Errorf("a Belfry runs on stream %s at %s: stop its nodes before you adopt it, or join them with --join alone", n.cfg.streams()[0], n.external.ClientURL())
 }
 
 // bringStream gives the new Belfry its events, if it begins with those of a former one. The other members wait until then.
 // It may be interrupted at any moment, and goes on at the next start.
 func (n *Node) bringStream(ctx context.Context) error {
+	if n.cfg.Restore != nil {
+		defer n.cfg.Restore.Close() //nolint:errcheck // it is only read
+	}
 	id := n.dir.Identity.Restoring
 	if id == "" {
 		return nil
@@ -106,6 +122,9 @@ func (n *Node) bringStream(ctx context.Context) error {
 func (n *Node) bringEvents(ctx context.Context, id string) error {
 	file := n.cfg.Restore
 	if file == nil {
+		if err := n.checkAbandoned(n.conn); err != nil { // again, since the other members may have taken long
+			return err
+		}
 		return n.events.hold(ctx, eventlog.ClusterRestored{Stream: id, Reason: eventlog.RestoredByAdoption})
 	}
 	n.cfg.Logger.Info("restoring the backup", "taken", file.Manifest.Time, "seq", file.Manifest.LastSeq)
@@ -130,7 +149,7 @@ func (n *Node) bringEvents(ctx context.Context, id string) error {
 func (n *Node) fill(ctx context.Context, kind string) error {
 	defer n.phase.Waiting("")
 	told := uint64(0)
-	return retry.Until(ctx, retryPause, func() (bool, error) {
+	return retry.Backoff(ctx, retryPause, answerTimeout, func() (bool, error) {
 		err := n.cfg.Restore.Fill(ctx, n.conn, n.cfg.Prefix, kind, func(done, total uint64) {
 			if tenths := 10 * done / max(total, 1); tenths > told {
 				told = tenths

@@ -5,7 +5,10 @@ import (
 	"cmp"
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
+	"io/fs"
+	"os"
 	"path/filepath"
 
 	"github.com/klauspost/compress/s2"
@@ -20,17 +23,25 @@ type Stored struct {
 }
 
 // Salvage calls visit for each message of the stream in dir that can be read, in order. Deleted messages may be among them.
-// No server may run on dir. The errors are those of ctx and visit.
+// A server may run on dir; messages that it removes or writes meanwhile may be missing. The error is a *Fault if a file
+// cannot be opened or read, or that of ctx or visit.
 func Salvage(ctx context.Context, dir string, visit func(Stored) error) error {
 	folder := messagesOf(dir)
-	numbers, _ := list(folder) // a missing folder has no messages
+	numbers, fault := list(folder)
+	if fault != nil && !errors.Is(fault, fs.ErrNotExist) {
+		return fault
+	}
 	var l loader
 	last := uint64(0)
 	for _, number := range numbers {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
-		c, _ := l.load(filepath.Join(folder, blockName(number))) // nor has a file that cannot be read
+		file := filepath.Join(folder, blockName(number))
+		c, err := l.load(file)
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return &Fault{File: file, Err: err}
+		}
 		for hash := blockHash(dir, number); ; {
 			r, err := readRecord(c.records, hash)
 			if err != nil {
@@ -65,9 +76,12 @@ func Log(ctx context.Context, dir string, visit func(Stored) error) error {
 		return visit(m)
 	})
 	last := found.LastSeq
-	groups, _ := filepath.Glob(filepath.Join(groupsOf(dir), "S-*")) // the pattern is valid
+	groups, unlisted := os.ReadDir(groupsOf(dir))
+	if unlisted != nil && !errors.Is(unlisted, fs.ErrNotExist) { // a single server has none
+		return unlisted
+	}
 	for _, group := range groups {
-		err = cmp.Or(err, Salvage(ctx, group, func(entry Stored) error {
+		err = cmp.Or(err, Salvage(ctx, filepath.Join(groupsOf(dir), group.Name()), func(entry Stored) error {
 			for _, m := range proposed(entry.Body) {
 				if !bytes.Contains(m.Subject, []byte(".events.")) || !bytes.Contains(m.Header, fmt.Appendf(nil, "\nNats-Expected-Last-Sequence: %d\r", last)) {
 					continue

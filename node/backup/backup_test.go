@@ -140,7 +140,7 @@ func TestABackupWithAMissingEventFailsAndKeepsTheEarlierFile(t *testing.T) {
 func TestAnInterruptedFillGoesOnUnderAnotherPrefix(t *testing.T) {
 	const messages = 4500
 	file := must[*backup.File](t)(backup.Read(bytes.NewReader(newStreams(t, "belfry", messages).backup()), "the file"))
-	defer file.Close() //nolint:errcheck // it was only read
+	defer file.Close()
 	to := newStreams(t, "drill", 0)
 	for _, kind := range []string{api.BackupEvents, api.BackupOutput} {
 		ctx, interrupt := context.WithCancel(wait.Context(t))

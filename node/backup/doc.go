@@ -1,8 +1,8 @@
 // Package backup writes and reads backups of Belfry.
 //
-//	a running Belfry ── Sender ──┐                  ┌── File.Events ──┐
-//	                             ├─▶ Write ─▶ file ─┤                 ├─▶ new streams
-//	a stopped node ── Stopped ───┘                  └── File.Output ──┘
+//	a running Belfry ── Sender ──┐
+//	                             ├─▶ Write ─▶ file ─▶ Open ─▶ File.Fill ─▶ new streams
+//	a stopped node ── Stopped ───┘
 //
 // A backup is one tar file. The folder of a stream is what "nats stream backup" writes.
 //

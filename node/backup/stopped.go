@@ -38,9 +38,16 @@ type Stopped struct {
 func (s Stopped) Save(ctx context.Context, kind string, to io.Writer) (saved api.SavedStream, err error) {
 	dir := broker.StreamDir(s.Store, streamName(s.Dir.Identity.PrefixOrDefault(), kind))
 	known, _ := membership.StoredState(s.Dir.Path) // the events count, also if Raft's files are damaged
-	each := func(visit func(blocks.Stored) error) error { return blocks.Salvage(ctx, dir, visit) }
+	each := func(visit func(blocks.Stored) error) error {
+		err := blocks.Salvage(ctx, dir, visit)
+		if _, unreadable := errors.AsType[*blocks.Fault](err); unreadable { // the events count more
+			s.Logger.Warn("the backup lacks output of functions", "error", err)
+			return nil
+		}
+		return err
+	}
 	if kind == api.BackupEvents {
-		if err := s.checkEvents(ctx, dir); err != nil {
+		if err := s.checkEvents(ctx, dir, known.Stream); err != nil {
 			return saved, err
 		}
 		each = func(visit func(blocks.Stored) error) error { return blocks.Log(ctx, dir, visit) }
@@ -65,8 +72,10 @@ func (s Stopped) Save(ctx context.Context, kind string, to io.Writer) (saved api
 }
 
 // checkEvents returns an error if the node has no events, or is a single node that has lost some.
-func (s Stopped) checkEvents(ctx context.Context, dir string) error {
+func (s Stopped) checkEvents(ctx context.Context, dir string, stream membership.Stream) error {
 	switch is := s.Dir.Identity; {
+	case stream.From != "" && stream.Phase != membership.PhaseCreated:
+		return fmt.Errorf("the cluster of this node is not complete: finish the restore on node %s, or use its backup", stream.From)
 	case is.External:
 		return errors.New("the streams of this node are on a NATS of your own: start the node, and leave --data out")
 	case is.Mode == datadir.Standalone:

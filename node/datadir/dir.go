@@ -69,9 +69,6 @@ func OpenExisting(path, flag string) (*Dir, error) {
 	return d, nil
 }
 
-// WasEmpty says whether Open found no node in the directory.
-func (d *Dir) WasEmpty() bool { return d.wasEmpty }
-
 // ErrInUse says that another process has locked a data directory.
 var ErrInUse = errors.New("is in use by another belfry")
 

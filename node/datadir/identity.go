@@ -96,8 +96,10 @@ func (i Identity) mismatch(owner Identity) string {
 	switch {
 	case i.Restoring != "" && i.Origin != owner.Origin:
 		return Unfinished
-	case owner.Origin != "" && i.Restoring == "" && (i.Origin != owner.Origin || i.Mode == Standalone): // a member may keep its flags
+	case owner.Origin != "" && i.Restoring == "" && owner.Mode == Standalone:
 		return "has a node already, and a restore replaces nothing: choose an empty directory with --data"
+	case owner.Origin != "" && i.Origin != owner.Origin:
+		return "has a node already, and a restore replaces nothing: leave --restore and --adopt out to start that node, or choose an empty directory with --data"
 	case i.Mode != owner.Mode && owner.Mode == Clustered:
 		return fmt.Sprintf("belongs to a %s node: start it with \"belfry up\"%s", i.Mode, another)
 	case i.Mode != owner.Mode:

@@ -13,7 +13,7 @@ import (
 )
 
 // Unfinished says why no node starts in a directory whose Identity.Restoring is set.
-const Unfinished = `is not complete: "belfry restore", "belfry cluster init", or "belfry node" with --restore or --adopt was interrupted: run that command again, with the same file`
+const Unfinished = `is not complete: "belfry restore", "belfry cluster init", or "belfry node" with --restore or --adopt was interrupted: run that command again, with the same file; after an init, the folder before-cluster has the single node`
 
 // Former is the folder that keeps the single node after "belfry cluster init". It is a data directory, too.
 const Former = "before-cluster"

@@ -61,7 +61,7 @@ func openStore(cfg Config) (*store, error) {
 func openLog(dir string) (*raftboltdb.BoltStore, error) {
 	path := filepath.Join(dir, logFile)
 	if err := boltfile.Check(path); err != nil {
-		return nil, fmt.Errorf("raft store %s is damaged (%w): restore it from a backup", path, err)
+		return nil, fmt.Errorf("raft store %s is damaged (%w): restore it from a copy of the data directory, or replace the node", path, err)
 	}
 	log, err := raftboltdb.New(raftboltdb.Options{Path: path, BoltOptions: storeOptions(false)})
 	switch {

@@ -89,7 +89,7 @@ func wentOn(names []string) string {
 func (h history) haveGoneOn(older []string) bool {
 	running := 0
 	for _, name := range older {
-		if c := h.copies[name]; c.Running || c.Current { // earlier releases do not set Running
+		if h.copies[name].Running {
 			running++
 		}
 	}

@@ -138,7 +138,7 @@ func (f *follower) followLeader() {
 // checkStreamID returns ErrForeign if another Belfry made the stream. An empty one has no name yet.
 func (f *follower) checkStreamID(state *projection.State) error {
 	if found := state.Cluster().Stream; found != "" && found != f.cfg.Stream {
-		return fmt.Errorf("%w: %w: it is stream %s, not %s, which this node knows: put the right files back", eventlog.ErrDamaged, ErrForeign, found, f.cfg.Stream)
+		return fmt.Errorf("%w: %w: it is stream %s, not %s, which this node knows: if new nodes have adopted it, retire this one; otherwise put the right files back", eventlog.ErrDamaged, ErrForeign, found, f.cfg.Stream)
 	}
 	return nil
 }

@@ -334,6 +334,13 @@ func TestInitRefusesDamagedData(t *testing.T) {
 	}
 	first.InitFrom(l.p)
 	first.KillAfterOutput("the single node is becoming a member", 0)
+	former := cluster.New(t, "--no-exec")
+	former.Dir = filepath.Join(l.p.Dir, datadir.Former)
+	former.Start() // the operator gives up
+	former.Kill()
+	if message, want := first.StartError(1), "has run since this init began"; !strings.Contains(message, want) {
+		t.Errorf("after the single node has run again, init fails with %s, want %q", message, want)
+	}
 	editFile(t, filepath.Join(l.p.Dir, datadir.Former, "backup.tar"), func(content []byte) []byte {
 		content[len(content)/2] ^= 1
 		return content
@@ -350,11 +357,4 @@ func readFile(t *testing.T, file string) []byte {
 		t.Fatal(err)
 	}
 	return content
-}
-
-func writeFile(t *testing.T, file string, content []byte) {
-	t.Helper()
-	if err := os.WriteFile(file, content, 0o600); err != nil {
-		t.Fatal(err)
-	}
 }

@@ -211,6 +211,8 @@ func TestAdoptionOfTheStreamsOnAnExternalNATS(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "belfry.tar")
 	mustRun(t, lost, "backup", file)
 	refused(heir, "a Belfry runs on stream")
+	identity(t, heir.Dir, `{"mode":"clustered","node":"n1","format":3,"instance":"01KAQ3V9M2Z8Y4T6R1W5X7C0DE","external":true,"origin":"adopted","restoring":"01KAQ3V9M2Z8Y4T6R1W5X7C0DF"}`)
+	refused(heir, "a Belfry runs on stream") // also after a start that was killed before it had looked
 	refused(node("--restore", file), "a restore replaces nothing")
 	drill := start(node("--restore", file, "--prefix", "drill", "--no-exec"))
 	if out := mustRun(t, drill, "--prefix", "drill", "function", "list"); !strings.Contains(out, "journal") {
