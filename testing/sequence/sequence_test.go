@@ -3,6 +3,9 @@ package sequence_test
 import (
 	"fmt"
 	"math/rand/v2"
+	"os"
+	"regexp"
+	"slices"
 	"testing"
 
 	"github.com/belfryhq/belfry/testing/cluster"
@@ -41,6 +44,7 @@ var operations = []operation{
 
 // TestSequences plays SEQUENCES sequences of SEQUENCE_STEPS steps, with the seeds from SEQUENCE_SEED on. With
 // SEQUENCE_UPGRADE=1 it builds a next release. Otherwise an upgrade restarts the nodes with the same program.
+// SEQUENCE_ONLY is a regular expression for the names of the operations.
 func TestSequences(t *testing.T) {
 	setting.Long(t)
 	first, steps := setting.Number(t, "SEQUENCE_SEED", uint64(1)), setting.Number(t, "SEQUENCE_STEPS", 5)
@@ -48,24 +52,25 @@ func TestSequences(t *testing.T) {
 	if upgrade != 0 {
 		next = cluster.BuildNextRelease(t)
 	}
+	only := regexp.MustCompile(os.Getenv("SEQUENCE_ONLY"))
 	for n := range setting.Number(t, "SEQUENCES", uint64(1)) {
 		seed := first + n
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			o := &operator{t: t, next: next, diary: newDiary(t)}
-			defer o.report(fmt.Sprintf("SEQUENCE_SEED=%d SEQUENCE_STEPS=%d SEQUENCE_UPGRADE=%d go test -v ./testing/sequence", seed, steps, upgrade))
-			o.play(seed, steps)
+			defer o.report(fmt.Sprintf("SEQUENCE_SEED=%d SEQUENCE_STEPS=%d SEQUENCE_UPGRADE=%d SEQUENCE_ONLY=%q go test -v ./testing/sequence", seed, steps, upgrade, only))
+			o.play(seed, steps, only)
 		})
 	}
 }
 
-func (o *operator) play(seed uint64, steps int) {
+func (o *operator) play(seed uint64, steps int, only *regexp.Regexp) {
 	o.take(seed, 0, operation{name: "found a cluster", do: func(o *operator) { o.found(o.oneOf(3, 3, 3, 5), "") }})
 	draws := rand.New(rand.NewPCG(seed, seed))
 	for n := 1; n <= steps; n++ {
 		o.save()
 		o.write()
-		o.take(seed, n, draw(draws))
+		o.take(seed, n, draw(draws, only))
 	}
 	o.take(seed, steps+1, operation{name: "stop and start all", do: func(o *operator) {
 		o.stop(o.members...)
@@ -87,11 +92,11 @@ func (o *operator) take(seed uint64, n int, op operation) {
 	o.checkWrites()
 }
 
-func draw(r *rand.Rand) operation {
+func draw(r *rand.Rand, only *regexp.Regexp) operation {
 	var lots []operation
 	for _, op := range operations {
-		for range op.weight {
-			lots = append(lots, op)
+		if only.MatchString(op.name) {
+			lots = append(lots, slices.Repeat([]operation{op}, op.weight)...)
 		}
 	}
 	return lots[r.IntN(len(lots))]
