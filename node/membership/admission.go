@@ -27,7 +27,7 @@ func (c *changes) admit(ctx context.Context, m Member, cluster string) error {
 	}
 	switch state := c.fsm.State(); {
 	case m.Stream != "" && m.Stream != state.Stream.ID:
-		return refuse("node %s brings an event stream, and the nodes of --join form a cluster already, with its own: begin with new nodes, on empty data directories", m.Name)
+		return refuse("node %s brings an event stream, and the nodes of --join form a cluster already, with its own: to join them, leave --restore and --adopt out; otherwise begin with new nodes, on empty data directories", m.Name)
 	case cluster != "" && cluster != state.ID:
 		return refuse("%s", otherCluster(m.Name))
 	}

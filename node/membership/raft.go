@@ -63,7 +63,7 @@ func (n *raftNode) start() (err error) {
 			err = fmt.Errorf("%v", fault)
 		}
 		if err != nil {
-			err = errors.Join(fmt.Errorf("raft store %s is damaged (%w): restore it from a copy of the data directory, or replace the node", filepath.Join(n.cfg.Dir, raftDir, logFile), err), closeTransport(transport))
+			err = errors.Join(damagedStore(filepath.Join(n.cfg.Dir, raftDir), err), closeTransport(transport))
 		}
 	}()
 	started, err := raft.NewRaft(n.config, n.fsm, n.store.log, n.store.log, n.store.snapshots, transport)

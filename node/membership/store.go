@@ -61,7 +61,7 @@ func openStore(cfg Config) (*store, error) {
 func openLog(dir string) (*raftboltdb.BoltStore, error) {
 	path := filepath.Join(dir, logFile)
 	if err := boltfile.Check(path); err != nil {
-		return nil, fmt.Errorf("raft store %s is damaged (%w): restore it from a copy of the data directory, or replace the node", path, err)
+		return nil, damagedStore(dir, err)
 	}
 	log, err := raftboltdb.New(raftboltdb.Options{Path: path, BoltOptions: storeOptions(false)})
 	switch {
@@ -71,6 +71,11 @@ func openLog(dir string) (*raftboltdb.BoltStore, error) {
 		return nil, fmt.Errorf("raft store %s: %w", path, err)
 	}
 	return log, nil
+}
+
+// damagedStore says what to do about damage in Raft's folder. A file of belfry backup does not have that folder.
+func damagedStore(dir string, err error) error {
+	return fmt.Errorf("raft store %s is damaged (%w): restore %s from a copy of the data directory, or replace this node if it is one of a cluster", filepath.Join(dir, logFile), err, dir)
 }
 
 func (s *store) close() error { return s.log.Close() }

@@ -31,7 +31,7 @@ func StoredState(dir string) (state State, err error) {
 			err = errors.New("a part of it cannot be read")
 		}
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
-			err = fmt.Errorf("raft store %s is damaged (%w): restore %s from a copy of the data directory", path, err, dir)
+			err = damagedStore(dir, err)
 		}
 	}()
 	if err := boltfile.Check(path); err != nil {
