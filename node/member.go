@@ -120,5 +120,9 @@ func (n *Node) join(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return n.members.StreamCreated(ctx, n.members.State().Stream.ID)
+	state := n.members.State()
+	if err := n.members.StreamCreated(ctx, state.Stream.ID); err != nil || n.replica == nil || state.StreamLog() != "" {
+		return err
+	}
+	return n.members.RaiseLowWater(ctx, state.Stream.ID, 0) // so each copy of a ready member's directory can be compared
 }

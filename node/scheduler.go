@@ -39,7 +39,7 @@ func (n *Node) startScheduler(ctx context.Context, stream membership.Stream) (er
 		n.onStop(acked.Close)
 		cfg.Acknowledged = acked.Raise
 	} else {
-		cfg.EventLevel = n.members.EventLevel
+		cfg.EventLevel, cfg.DropNewerSnapshot = n.members.EventLevel, n.replica != nil
 	}
 	n.scheduler = scheduler.New(cfg)
 	n.onStop(n.scheduler.Stop) // also if its start fails

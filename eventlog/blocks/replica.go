@@ -1,6 +1,7 @@
 package blocks
 
 import (
+	"bytes"
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
@@ -20,7 +21,7 @@ type Replica struct {
 	LastSeq uint64
 	// Entry is the last entry of the group's log; 0 if the group is unknown.
 	Entry uint64
-	// Agreed is the last entry that is marked as committed in the log. Newer ones may be committed, too.
+	// Agreed is the last entry that the files show as committed. Newer ones may be committed, too.
 	Agreed uint64
 }
 
@@ -35,6 +36,7 @@ const (
 // group's name, or "" if it is unknown. The error is a *Fault for damage that the server cannot repair, or that of ctx.
 func ReadReplica(ctx context.Context, dir, group string) (result Replica, err error) {
 	synced := uint64(0) // the last sequence at the newest snapshot: the stream's files must have everything up to it
+	var lastEntry []byte
 	if group != "" {
 		dir := filepath.Join(groupsOf(dir), group)
 		log, err := readMessages(ctx, dir)
@@ -54,7 +56,7 @@ func ReadReplica(ctx context.Context, dir, group string) (result Replica, err er
 		if state, err := server.DecodeStreamState(content); err == nil {
 			synced = state.LastSeq
 		}
-		result.Entry, result.Agreed = max(log.LastSeq, entry), entry
+		result.Entry, result.Agreed, lastEntry = max(log.LastSeq, entry), entry, log.Last
 		if len(log.Last) >= agreedAt+8 {
 			result.Agreed = max(entry, binary.LittleEndian.Uint64(log.Last[agreedAt:]))
 		}
@@ -73,6 +75,9 @@ func ReadReplica(ctx context.Context, dir, group string) (result Replica, err er
 		return result, &Fault{File: filepath.Join(dir, "msgs"), Err: fmt.Errorf("the files before sequence %d are missing", found.FirstSeq)}
 	}
 	result.LastSeq = found.LastSeq
+	if len(found.Last) > 0 && bytes.Contains(lastEntry, found.Last) {
+		result.Agreed = result.Entry // no later entry marks it, but the stream gets only what is committed
+	}
 	switch {
 	case found.Fault != nil && (result.LastSeq < synced || !found.Fault.Last && !inLastBlock(found.Fault)):
 		return result, found.Fault

@@ -7,6 +7,8 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/hashicorp/raft"
+
 	"github.com/belfryhq/belfry/exec/lifecycle"
 )
 
@@ -28,6 +30,7 @@ type Cluster struct {
 	changes      *changes
 	formation    *formation
 
+	lastEntry raft.Log // of the store when this process began
 	wantsVote atomic.Bool
 	old       atomic.Value // []string: see EventLevel
 }
@@ -69,6 +72,8 @@ func open(cfg Config) (*Cluster, error) {
 		c.port.close()
 		return nil, err
 	}
+	last, _ := c.store.log.LastIndex() // Raft reports damage
+	c.lastEntry = c.store.entry(last)
 	c.roster = &roster{cfg: cfg, fsm: c.fsm, store: c.store, stored: stored}
 	if c.port != nil {
 		c.network = &network{cfg: cfg, port: c.port, roster: c.roster}

@@ -50,6 +50,20 @@ func (p Progress) raised(now Progress) Progress {
 // they noted nothing. Call it after WaitLeader.
 func (c *Cluster) Progress() Progress { return c.fsm.State().Progress[c.cfg.Name] }
 
+// StreamLog returns the Log that the members noted for any copy, or "".
+func (s State) StreamLog() (log string) {
+	for _, p := range s.Progress {
+		log = max(log, p.Log)
+	}
+	return log
+}
+
+// Overwritten tells whether the leader has replaced the entry with which this node's Raft log ended at its start. That
+// happens if the others went on from older copies, and rarely after a crash. Call it after WaitLeader.
+func (c *Cluster) Overwritten() bool {
+	return c.lastEntry.Index > 0 && c.store.entry(c.lastEntry.Index).Term != c.lastEntry.Term
+}
+
 // Copies asks all members for the state of their copies of the event stream. Members that do
 // not answer within a second are left out.
 func (c *Cluster) Copies(ctx context.Context) map[string]Copy {

@@ -113,14 +113,18 @@ func (s foundingStore) StoreLog(first *raft.Log) error {
 	return s.StoreLogs([]*raft.Log{first, {Index: foundingIndex, Term: first.Term, Type: raft.LogCommand, Data: s.founding}})
 }
 
+// entry returns an entry of the log. It is zero if the log lacks it.
+func (s *store) entry(index uint64) (entry raft.Log) {
+	if err := s.log.GetLog(index, &entry); err != nil {
+		return raft.Log{}
+	}
+	return entry
+}
+
 // founding returns the founding from this node's log, committed or not. It is empty if the cluster
 // began with one node, or if the log does not reach back that far.
 func (s *store) founding() foundCluster {
-	var entry raft.Log
-	if err := s.log.GetLog(foundingIndex, &entry); err != nil || entry.Type != raft.LogCommand {
-		return foundCluster{}
-	}
-	command, err := decode(entry.Data)
+	command, err := decode(s.entry(foundingIndex).Data)
 	if err != nil {
 		return foundCluster{}
 	}

@@ -51,6 +51,9 @@ func (r *Replica) compareHistory(ctx context.Context, members *membership.Cluste
 		case sure:
 			now = h.olderAdvice(newest, older)
 		case newest != "", checks <= readingChecks && anyReading(h.copies):
+		case members.Progress().Log == "" && members.Overwritten():
+			// Its server may have no events to compare, but what it knows of the other servers is newer, too.
+			fault = "the other nodes go on without what this node has agreed to"
 		case h.same+1 >= h.quorum, len(h.differ) == 0 && (h.same == h.asked || checks > eventChecks):
 			return true, nil
 		case len(h.differ) > 0:

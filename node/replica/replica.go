@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
-	"os"
 	"sync/atomic"
 	"time"
 
@@ -123,7 +122,7 @@ func (r *Replica) Prepare(ctx context.Context, members *membership.Cluster) erro
 	if err != nil || stream.Phase != membership.PhaseCreated {
 		return err
 	}
-	found, err := r.read(ctx, members.Progress())
+	found, err := r.read(ctx, members.Progress(), members.State().StreamLog())
 	if err != nil {
 		return err
 	}
@@ -133,7 +132,9 @@ func (r *Replica) Prepare(ctx context.Context, members *membership.Cluster) erro
 		if fault, err = r.compareHistory(ctx, members, found.Last); err != nil || fault == "" {
 			return err
 		}
-		reason = diverged
+		if found.Last > 0 {
+			reason = diverged
+		}
 		r.found.Store(&membership.Copy{Fault: fault}) // without its sequence, which the others need not reach
 	}
 	if err := r.waitForOthers(ctx, members, fault); err != nil {
@@ -144,10 +145,6 @@ func (r *Replica) Prepare(ctx context.Context, members *membership.Cluster) erro
 
 // moveAside makes room for a new copy, and tells the operator what to do with the old one.
 func (r *Replica) moveAside(reason, fault string) error {
-	// The snapshot is made of the old copy. If it is ahead of the new one, the scheduler takes that for damaged.
-	if err := os.Remove(r.cfg.Dir.Join(datadir.SnapshotFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return datadir.Explain(err, r.cfg.Dir.Path)
-	}
 	store := r.cfg.Dir.Store()
 	aside, err := datadir.MoveAside(store, store, reason)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -165,16 +162,22 @@ func (r *Replica) moveAside(reason, fault string) error {
 }
 
 // read reads the files of the copy. If a new copy would help, it returns the problem in Copy.Fault.
-// It returns other problems, such as a file without read permission, as an error.
-func (r *Replica) read(ctx context.Context, had membership.Progress) (result membership.Copy, err error) {
+// It returns other problems, such as a file without read permission, as an error. log is that of the others' copies.
+func (r *Replica) read(ctx context.Context, had membership.Progress, log string) (result membership.Copy, err error) {
 	dir := r.cfg.Dir
 	if err := dir.CheckCopy(r.cfg.Logger); err != nil {
 		return result, err
 	}
-	found, err := blocks.ReadReplica(ctx, broker.StreamDir(dir.Store(), r.cfg.Stream), had.Log)
-	result = membership.Copy{Last: found.LastSeq, Log: had.Log, Entry: found.Entry, Held: found.Entry, Agreed: found.Agreed}
+	// The members note a new copy only some seconds later. Without its log, it could not be compared with the others.
+	files, log := broker.StreamDir(dir.Store(), r.cfg.Stream), cmp.Or(had.Log, log)
+	found, err := blocks.ReadReplica(ctx, files, log)
+	if had.Log == "" && errors.Is(err, fs.ErrNotExist) {
+		log = ""
+		found, err = blocks.ReadReplica(ctx, files, log)
+	}
+	result = membership.Copy{Last: found.LastSeq, Log: log, Entry: found.Entry, Held: found.Entry, Agreed: found.Agreed}
 	switch fault := new(blocks.Fault); {
-	case errors.As(err, &fault) && fault.File == broker.StreamDir(dir.Store(), r.cfg.Stream) && had.Log == "":
+	case errors.As(err, &fault) && fault.File == files && had.Log == "":
 		return result, nil // the member has never had a copy
 	case errors.As(err, &fault) && datadir.IsDamage(fault):
 		result.Fault = fault.Error()

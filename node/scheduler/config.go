@@ -56,6 +56,9 @@ type Config struct {
 	Prefix wire.Prefix
 	// SnapshotFile is where the snapshot is kept. If it is "", no snapshots are made.
 	SnapshotFile string
+	// DropNewerSnapshot ignores a snapshot that is ahead of the log. Otherwise that counts as lost events. Members that
+	// hold the log set it: they have compared their copies, and most may have gone on from older ones.
+	DropNewerSnapshot bool
 	// SnapshotEvents is after how many events a new snapshot is made.
 	// Defaults to 50,000: what folds again in well under a second.
 	SnapshotEvents int

@@ -17,7 +17,11 @@ import (
 func (f *follower) readLog(ctx context.Context) error {
 	begun := time.Now()
 	state := loadSnapshot(f.cfg)
-	info, err := f.wholeInfo(ctx, max(f.cfg.LowWater, state.Highest()))
+	remembered := f.cfg.LowWater
+	if !f.cfg.DropNewerSnapshot {
+		remembered = max(remembered, state.Highest())
+	}
+	info, err := f.wholeInfo(ctx, remembered)
 	if err != nil {
 		return err
 	}
