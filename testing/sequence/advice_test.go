@@ -39,6 +39,7 @@ func advices() []advice {
 		{re(`not alive: ([^;]+);.*start it again`), readingTime, (*operator).planStart},
 		{re(`belfry cluster resume`), 0, (*operator).planResume},
 		{re(`start it with the newer release`), 0, (*operator).planUpgrade},
+		{re(`to join them, leave --restore and --adopt out`), 0, (*operator).planWithoutRestore},
 		{re(`start the node again`), 0, (*operator).planRestart},
 		{re(`restore (\S+) from a copy of the data directory`), 0, (*operator).planPutBack},
 		{re(`another --name and an empty --data.*"belfry cluster remove (n\d+)"`), 0, (*operator).planReplace},
@@ -165,6 +166,11 @@ func (o *operator) planUpgrade(from *node, _ string) func() {
 	return o.planRestart(from, "")
 }
 
+func (o *operator) planWithoutRestore(from *node, _ string) func() {
+	from.Args = []string{"--no-exec"}
+	return o.planRestart(from, "")
+}
+
 // planPutBack takes a file or folder from the newest copy of the node's directory.
 func (o *operator) planPutBack(from *node, path string) func() {
 	return func() {
@@ -216,7 +222,7 @@ func (o *operator) planRescueIfLost(_ *node, condition string) func() {
 		return nil
 	}
 	return func() {
-		o.rescue(slices.DeleteFunc(slices.Clone(o.members), func(n *node) bool { return len(o.eventFiles(n.Dir)) == 0 }))
+		o.rescue(slices.DeleteFunc(slices.Clone(o.members), func(n *node) bool { return !o.hasEvents(n) }))
 	}
 }
 

@@ -121,7 +121,7 @@ func (o *operator) damageMost() {
 }
 
 func (o *operator) damageEvents(n *node) {
-	for _, file := range o.eventFiles(n.Dir) {
+	for _, file := range o.files(n, eventFiles) {
 		o.edit(file, func(b []byte) []byte { clear(b[len(b)/3 : len(b)/2]); return b })
 	}
 }
@@ -132,7 +132,7 @@ func (o *operator) loseOne() { o.lose(o.pick(1)...) }
 // loseAllButOne leaves a member that has a copy of the events. With four or six members, one has none.
 func (o *operator) loseAllButOne() {
 	all := o.shuffled(o.members)
-	survivor := all[slices.IndexFunc(all, func(n *node) bool { return len(o.eventFiles(n.Dir)) > 0 })]
+	survivor := all[slices.IndexFunc(all, o.hasEvents)]
 	o.lose(o.others(survivor)...)
 	o.oweOnlyWhatIsOn(survivor)
 	if o.toss() {

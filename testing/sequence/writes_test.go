@@ -8,10 +8,15 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/broker"
 	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/testing/cluster"
 	"github.com/belfryhq/belfry/testing/wait"
+)
+
+// The files in a member's directory that have its events. Members do not compress small ones.
+const (
+	eventFiles   = "nats/jetstream/BELFRY/streams/" + cluster.Stream + "/msgs/*.blk"
+	raftLogFiles = "nats/jetstream/SYS/_js_/*/msgs/*.blk"
 )
 
 // write creates some users. The numbers differ widely, so that of two histories either may be the longer one.
@@ -71,41 +76,52 @@ func (o *operator) oweOnlyWhatIsOn(nodes ...*node) {
 }
 
 // allowParting lets the cluster go on without the writes that the older members lack. A parted copy must have them then.
-func (o *operator) allowParting(older ...*node) { o.owed, o.parted = o.findOnDisk(older) }
+func (o *operator) allowParting(older ...*node) {
+	o.owed, o.parted = o.findOnDisk(older)
+	// After a kill, the last write may be only at the end of the newer Raft logs. Then only the files that the
+	// operator has replaced could show that most members had it.
+	if last := len(o.parted) - 1; last >= 0 && !strings.Contains(o.read(o.others(older...), eventFiles), o.parted[last]) {
+		o.diary.notef("this throws away %s", o.parted[last])
+		o.parted = o.parted[:last]
+	}
+}
 
 // findOnDisk sorts the writes that are owed by whether the files of any of the nodes have them. After a kill, the
 // newest ones may be only in the Raft log of the stream.
 func (o *operator) findOnDisk(nodes []*node) (found, missing []string) {
-	var stored strings.Builder
-	for _, n := range nodes {
-		for _, file := range append(o.eventFiles(n.Dir), o.glob(n.Dir, "nats/jetstream/*/_js_/*/msgs/*.blk")...) {
-			content, err := os.ReadFile(file)
-			if err != nil {
-				o.t.Fatal(err)
-			}
-			stored.Write(content)
-		}
-	}
+	stored := o.read(nodes, eventFiles) + o.read(nodes, raftLogFiles)
 	for _, id := range o.owed {
-		if strings.Contains(stored.String(), id) {
+		if strings.Contains(stored, id) {
 			found = append(found, id)
 		} else {
 			missing = append(missing, id)
 		}
 	}
-	if len(found) == 0 && slices.ContainsFunc(nodes, func(n *node) bool { return len(o.eventFiles(n.Dir)) > 0 }) {
+	if len(found) == 0 && slices.ContainsFunc(nodes, o.hasEvents) {
 		o.t.Fatalf("the files of %v show no write: has their format changed?", nodes)
 	}
 	return found, missing
 }
 
-// eventFiles returns the files with the events in a member's directory. Members do not compress them.
-func (o *operator) eventFiles(dir string) []string {
-	return o.glob(broker.StreamDir(filepath.Join(dir, "nats"), cluster.Stream), "msgs/*.blk")
+func (o *operator) hasEvents(n *node) bool { return len(o.files(n, eventFiles)) > 0 }
+
+// read returns the content of all files of some nodes that match a pattern.
+func (o *operator) read(nodes []*node, pattern string) string {
+	var all strings.Builder
+	for _, n := range nodes {
+		for _, file := range o.files(n, pattern) {
+			content, err := os.ReadFile(file)
+			if err != nil {
+				o.t.Fatal(err)
+			}
+			all.Write(content)
+		}
+	}
+	return all.String()
 }
 
-func (o *operator) glob(dir, pattern string) []string {
-	files, err := filepath.Glob(filepath.Join(dir, pattern))
+func (o *operator) files(n *node, pattern string) []string {
+	files, err := filepath.Glob(filepath.Join(n.Dir, pattern))
 	if err != nil {
 		o.t.Fatal(err)
 	}
