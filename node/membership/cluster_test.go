@@ -215,7 +215,7 @@ func TestADamagedStoreIsRefusedInOneLine(t *testing.T) {
 				c.Stop()
 				t.Fatal("Start returned no error for a damaged store")
 			}
-			if text := err.Error(); !strings.Contains(text, logFile) || !strings.Contains(text, "restore it") || strings.Contains(text, "\n") {
+			if text := err.Error(); !strings.Contains(text, logFile) || !strings.Contains(text, "from a copy of the data directory") || strings.Contains(text, "\n") {
 				t.Fatalf("got error %q, want one line that names %s and says to restore it", text, logFile)
 			}
 		})

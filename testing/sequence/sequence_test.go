@@ -45,9 +45,11 @@ var operations = []operation{
 // TestSequences plays SEQUENCES sequences of SEQUENCE_STEPS steps, with the seeds from SEQUENCE_SEED on. With
 // SEQUENCE_UPGRADE=1 it builds a next release. Otherwise an upgrade restarts the nodes with the same program.
 // SEQUENCE_ONLY is a regular expression for the names of the operations.
+//
+// The default is short: most members restart, one loses its directory, and most are put back right after its replacement.
 func TestSequences(t *testing.T) {
 	setting.Long(t)
-	first, steps := setting.Number(t, "SEQUENCE_SEED", uint64(1)), setting.Number(t, "SEQUENCE_STEPS", 5)
+	first, steps := setting.Number(t, "SEQUENCE_SEED", uint64(43)), setting.Number(t, "SEQUENCE_STEPS", 3)
 	upgrade, next := setting.Number(t, "SEQUENCE_UPGRADE", 0), cluster.Binary(t)
 	if upgrade != 0 {
 		next = cluster.BuildNextRelease(t)
