@@ -1,11 +1,14 @@
 package cli
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"time"
 
 	"github.com/urfave/cli/v2"
@@ -40,6 +43,9 @@ func backupRunning(ctx context.Context, s *session) error {
 		return err
 	}
 	written, err := writeBackup(ctx, s, c.SaveStream, s.line.flags.String("prefix"))
+	if api.Is(err, api.Unavailable) {
+		return fmt.Errorf("%w; if the other nodes are lost, stop this one and name its directory with --data", err)
+	}
 	if err != nil {
 		return err
 	}
@@ -55,14 +61,15 @@ func writeBackup(ctx context.Context, s *session, source backup.Source, prefix s
 	cfg := backup.Config{Source: source, Prefix: prefix, Version: version(), Progress: func(kind string, done, total uint64) {
 		if time.Since(shown) > backupProgressEvery {
 			shown = time.Now()
-			s.term.progress("%s: %s of %s", kind, megabytes(done), megabytes(total))
+			s.term.progress("%s: %s of %s", kind, sizeText(done), sizeText(total))
 		}
 	}}
 	switch info, missing := os.Stat(path); {
 	case path == "-":
 		written, err = backup.Write(ctx, cfg, s.term.out, "")
 	case missing != nil || info.Mode().IsRegular():
-		written, err = backup.WriteFile(ctx, cfg, path)
+		target, _ := filepath.EvalSymlinks(path) // a link stays one
+		written, err = backup.WriteFile(ctx, cfg, cmp.Or(target, path))
 	default:
 		err = withDevice(path, info, func(device io.Writer) error {
 			written, err = backup.Write(ctx, cfg, device, "")
@@ -70,13 +77,16 @@ func writeBackup(ctx context.Context, s *session, source backup.Source, prefix s
 		})
 	}
 	s.term.endProgress()
+	if errors.Is(err, context.Canceled) {
+		return written, errors.New("interrupted: no backup was written")
+	}
 	if err != nil {
 		return written, err
 	}
 	if s.line.json() && path != "-" {
 		return written, s.term.printAsJSON(written)
 	}
-	s.term.note("the backup has all events up to sequence %d, in %s", written.LastSeq, megabytes(uint64(written.Bytes)))
+	s.term.note("the backup has all events up to sequence %d, in %s", written.LastSeq, sizeText(uint64(written.Bytes)))
 	return written, nil
 }
 
@@ -93,4 +103,9 @@ func withDevice(path string, info fs.FileInfo, write func(io.Writer) error) erro
 	return write(device)
 }
 
-func megabytes(bytes uint64) string { return fmt.Sprintf("%.1f MB", float64(bytes)/1e6) }
+func sizeText(bytes uint64) string {
+	if bytes < 1e6 {
+		return fmt.Sprintf("%d kB", bytes/1e3)
+	}
+	return fmt.Sprintf("%.1f MB", float64(bytes)/1e6)
+}

@@ -75,9 +75,6 @@ func backupStopped(ctx context.Context, s *session) error {
 		return err
 	}
 	defer dir.Close() //nolint:errcheck // the lock ends with the process
-	if dir.Identity.Restoring != "" {
-		return fmt.Errorf("data directory %s %s", path, datadir.Unfinished)
-	}
 	log := slog.New(slog.NewTextHandler(s.term.errs, &slog.HandlerOptions{Level: slog.LevelWarn}))
 	source := backup.Stopped{Dir: dir, Store: cmp.Or(store, dir.Store()), Logger: log}
 	_, err = writeBackup(ctx, s, source.Save, dir.Identity.PrefixOrDefault())

@@ -70,7 +70,7 @@ func (s *eventStream) open(ctx context.Context) (membership.Stream, error) {
 	switch {
 	case stream.Phase == membership.PhaseCreated:
 	case stream.From != "":
-		stream, err = waitFounder(ctx, s.members, stream, s.node)
+		stream, err = waitFounder(ctx, s.members, stream, s.waits)
 	default:
 		err = s.create(ctx, "")
 	}

@@ -10,23 +10,22 @@ import (
 
 // waitFounderSecret waits until the member that brings the event stream has offered its secret of executors. So all
 // members use that secret, and admit the executors that the founder had.
-func waitFounderSecret(ctx context.Context, members *membership.Cluster, cfg Config) error {
+func waitFounderSecret(ctx context.Context, members *membership.Cluster, name string, waits waits) error {
 	// This asks the leader, because this node's own state may not have the founder yet.
 	stream, err := members.IntendStream(ctx, ulid.Make().String())
-	if err != nil || stream.From == "" || stream.From == cfg.name() || stream.Phase == membership.PhaseCreated {
+	if err != nil || stream.From == "" || stream.From == name || stream.Phase == membership.PhaseCreated {
 		return err
 	}
-	logFounder(stream, cfg)
-	return waitState(ctx, members, hasExecutorSecret)
+	return waits.founder(stream, func() error { return waitState(ctx, members, hasExecutorSecret) })
 }
 
 // waitFounder returns the event stream when the founder has moved all of it into the cluster.
-func waitFounder(ctx context.Context, members *membership.Cluster, stream membership.Stream, cfg Config) (membership.Stream, error) {
-	logFounder(stream, cfg)
-	err := waitState(ctx, members, hasStream)
+func waitFounder(ctx context.Context, members *membership.Cluster, stream membership.Stream, waits waits) (membership.Stream, error) {
+	err := waits.founder(stream, func() error { return waitState(ctx, members, hasStream) })
 	return members.State().Stream, err
 }
 
-func logFounder(stream membership.Stream, cfg Config) {
-	cfg.Logger.Info("waiting for the node that brings the event log: check that it runs, with --restore, --adopt or as belfry cluster init", "node", stream.From)
+// founder runs a step that waits for the member that brings the event stream.
+func (w waits) founder(stream membership.Stream, run func() error) error {
+	return w.during("get the events", "node "+stream.From+" brings the events: it must run, with --restore, --adopt or as belfry cluster init, and its log tells how far it is", run)
 }

@@ -30,7 +30,7 @@ func InitCluster(ctx context.Context, cfg Config) (_ *backup.File, err error) {
 	case is.PrefixOrDefault() != cfg.Prefix:
 		return nil, fmt.Errorf("data directory %s belongs to a Belfry with --prefix %s, not %s: give that", dir.Path, is.PrefixOrDefault(), cfg.Prefix)
 	case is.Restoring != "" && noBackup != nil:
-		return nil, fmt.Errorf("data directory %s %s", dir.Path, datadir.Unfinished)
+		return nil, dir.Unfinished()
 	case is.Restoring != "":
 	case is.Mode == datadir.Clustered:
 		return nil, fmt.Errorf("data directory %s is that of node %s of a cluster already: start it with \"belfry node --data %s\"", dir.Path, is.Node, dir.Path)

@@ -45,7 +45,7 @@ func (s natsMember) prepare(ctx context.Context, cfg *broker.Config) error {
 	if err != nil {
 		return err
 	}
-	if err := waitFounderSecret(ctx, s.members, s.cfg); err != nil {
+	if err := waitFounderSecret(ctx, s.members, s.cfg.name(), s.waits); err != nil {
 		return err
 	}
 	if cfg.ExecutorSecret, err = s.executorSecret(ctx); err != nil {

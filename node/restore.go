@@ -136,7 +136,7 @@ func (n *Node) bringEvents(ctx context.Context, id string) error {
 	}
 	for _, kind := range []string{api.BackupEvents, api.BackupOutput} {
 		if err := n.fill(ctx, kind); err != nil {
-			return n.storage.Explain(fmt.Errorf("restore the %s: %w", kind, err))
+			return n.storage.Explain(fmt.Errorf("the %s cannot be stored (%w): make room on the disk, and run the command again", kind, err))
 		}
 	}
 	if id == file.Manifest.Stream {

@@ -178,7 +178,7 @@ func readBlock(dir, folder string, number int, l *loader) (b block) {
 		switch {
 		case err != nil:
 			b.fault = fault(at, err)
-			b.fault.Last = !c.packed && !holdsLater(c.records[at:], b.last, hash)
+			b.fault.Last = !c.packed && at+nextRecord(c.records[at:], b.last, hash) == len(c.records)
 			return b
 		case r.Seq&tombstone != 0:
 		case r.Seq&erased != 0:

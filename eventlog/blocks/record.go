@@ -63,16 +63,16 @@ func readRecord(buf []byte, hash *highwayhash.Digest64) (Stored, error) {
 	}, nil
 }
 
-// holdsLater says whether any whole record of a sequence after last is in buf,
-// wherever it begins. Text never looks like a sequence: its bytes are not 0.
-func holdsLater(buf []byte, last uint64, hash *highwayhash.Digest64) bool {
-	for ; len(buf) >= headSize+hashSize; buf = buf[1:] {
-		if seq := binary.LittleEndian.Uint64(buf[4:]); seq <= last || seq > sequenceMax {
+// nextRecord returns where in buf the first whole record of a sequence after last begins, or len(buf). Text never looks
+// like a sequence: its bytes are not 0.
+func nextRecord(buf []byte, last uint64, hash *highwayhash.Digest64) int {
+	for at := 0; at+headSize+hashSize <= len(buf); at++ {
+		if seq := binary.LittleEndian.Uint64(buf[at+4:]); seq <= last || seq > sequenceMax {
 			continue
 		}
-		if _, err := readRecord(buf, hash); err == nil {
-			return true
+		if _, err := readRecord(buf[at:], hash); err == nil {
+			return at
 		}
 	}
-	return false
+	return len(buf)
 }

@@ -20,6 +20,8 @@ type Stored struct {
 	Time                  int64 // in nanoseconds since 1970
 	Subject, Header, Body []byte
 	Size                  int // in a block
+	// Skipped is how many damaged bytes Salvage has passed over before it.
+	Skipped int
 }
 
 // Salvage calls visit for each message of the stream in dir that can be read, in order. Deleted messages may be among them.
@@ -32,7 +34,7 @@ func Salvage(ctx context.Context, dir string, visit func(Stored) error) error {
 		return fault
 	}
 	var l loader
-	last := uint64(0)
+	last, skipped := uint64(0), 0
 	for _, number := range numbers {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
@@ -42,14 +44,17 @@ func Salvage(ctx context.Context, dir string, visit func(Stored) error) error {
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return &Fault{File: file, Err: err}
 		}
-		for hash := blockHash(dir, number); ; {
+		for hash := blockHash(dir, number); len(c.records) > 0; {
 			r, err := readRecord(c.records, hash)
 			if err != nil {
-				break
+				next := nextRecord(c.records, last, hash)
+				c.records, skipped = c.records[next:], skipped+next
+				continue
 			}
 			if c.records = c.records[r.Size:]; r.Seq <= last || r.Seq&(erased|tombstone) != 0 {
 				continue
 			}
+			r.Skipped, skipped = skipped, 0
 			if err := visit(r); err != nil {
 				return err
 			}

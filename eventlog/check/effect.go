@@ -87,6 +87,7 @@ func (f *effects) judgeMessage() {
 // before is what the judge knew of a job before an event.
 type before struct {
 	queued, waits bool
+	overdue       bool // a resume skips it
 }
 
 // judge judges an event that jobs and keys have applied. p is its effect, or nil. It returns the rules that led to the event.
@@ -121,9 +122,9 @@ func (f *effects) judge(l *Job, was before, e *Event, p *promise) (ledBy []strin
 	return joined(ledBy, now.ledBy)
 }
 
-// isCancelOfRule says that Belfry itself cancels a queued item, which only rules do. They may have asked for it earlier.
+// isCancelOfRule says that Belfry itself cancels a queued item, which only rules and a resume do. Rules may have asked for it earlier.
 func (f *effects) isCancelOfRule(l *Job, was before, e *Event) bool {
-	return len(f.rules.byID) > 0 && e.verb == "canceled" && l.Kind == "item" && was.queued && e.Actor == system && !l.stopping && !f.succeedsStopped(l, e)
+	return len(f.rules.byID) > 0 && e.verb == "canceled" && l.Kind == "item" && was.queued && !was.overdue && e.Actor == system && !l.stopping && !f.succeedsStopped(l, e)
 }
 
 // succeedsStopped says that this commit creates a job as the successor of a run that a rule has stopped. It may be canceled

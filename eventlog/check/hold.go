@@ -26,7 +26,7 @@ func (h *hold) judge(e *Event, l *Job) {
 		}
 	case h.since != 0 && (e.verb == "claimed" || e.verb == "completed" || e.verb == "fired" && !e.Data.Manual || e.verb == "skipped" && own):
 		h.findings.fail("B2", e.place(), "%s of %s at %d, during the hold that began at %d", e.Type, e.Subject, e.Seq, h.since)
-	case e.verb == "claimed" && h.skips(l) && !l.lasts() && !later(l.Due, l.retry).After(h.skipTime):
+	case e.verb == "claimed" && h.isOverdue(l) && !l.lasts():
 		h.findings.fail("B2", e.place(), "%s %s is claimed at %d, and the resume at %d has skipped it", l.Kind, l.ID, e.Seq, h.skipSeq)
 	case e.verb == "skipped" && e.Data.Reason == "restored" && h.since == 0 && parseTime(e.Data.To).After(h.skipTime):
 		h.findings.fail("B2", e.place(), "trigger %s skips %s at %d for a restore, and no resume has asked for that", e.Subject, e.Data.To, e.Seq)
@@ -35,3 +35,6 @@ func (h *hold) judge(e *Event, l *Job) {
 
 // skips says that a resume may skip an item or a run, as that has had no event since.
 func (h *hold) skips(l *Job) bool { return l != nil && max(l.born, l.changed) <= h.skipSeq }
+
+// isOverdue says that a resume may skip an item or a run, and that it was due by then.
+func (h *hold) isOverdue(l *Job) bool { return h.skips(l) && !later(l.Due, l.retry).After(h.skipTime) }

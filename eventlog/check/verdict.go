@@ -164,7 +164,7 @@ func (v *Verdict) event(e *Event) {
 func (v *Verdict) job(e *Event, effect *promise) (ledBy []string) {
 	var was before
 	if l := v.jobs.get(e.Subject); l != nil {
-		was = before{queued: l.Status == queued, waits: l.waits()}
+		was = before{queued: l.Status == queued, waits: l.waits(), overdue: v.hold.isOverdue(l)}
 	}
 	if e.Entity == "item" {
 		v.jobs.item(e)

@@ -54,6 +54,9 @@ func (s Stopped) Save(ctx context.Context, kind string, to io.Writer) (saved api
 	}
 	var all state // it comes first, so the messages are read twice
 	err = each(func(m blocks.Stored) error {
+		if m.Skipped > 0 {
+			s.Logger.Warn("a file is damaged, so the backup lacks output of functions", "bytes", m.Skipped)
+		}
 		all = state{Messages: all.Messages + 1, Bytes: all.Bytes + uint64(m.Size), FirstSeq: cmp.Or(all.FirstSeq, m.Seq), LastSeq: m.Seq}
 		return nil
 	})
@@ -76,6 +79,8 @@ func (s Stopped) checkEvents(ctx context.Context, dir string, stream membership.
 	switch is := s.Dir.Identity; {
 	case stream.From != "" && stream.Phase != membership.PhaseCreated:
 		return fmt.Errorf("the cluster of this node is not complete: finish the restore on node %s, or use its backup", stream.From)
+	case is.Restoring != "":
+		return s.Dir.Unfinished()
 	case is.External:
 		return errors.New("the streams of this node are on a NATS of your own: start the node, and leave --data out")
 	case is.Mode == datadir.Standalone:

@@ -44,7 +44,7 @@ func (c *Client) noReplyError(ctx context.Context, q outgoing, err error, waited
 	case errors.Is(err, nats.ErrConnectionClosed), errors.Is(err, nats.ErrConnectionDraining):
 		return q.unknownOutcome("the connection was closed")
 	case errors.Is(err, errForbidden):
-		return api.Errorf(api.Forbidden, "", "NATS does not let this connection ask as user %q: use --user or Config.User with the user of its credentials", c.user)
+		return api.Errorf(api.Forbidden, "", "NATS does not let this connection ask as user %q: use --user or Config.User with the user of its credentials, and check --prefix", c.user)
 	case errors.Is(err, errLost), errors.Is(err, nats.ErrDisconnected):
 		return q.unknownOutcome("the connection was lost")
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, nats.ErrTimeout):

@@ -65,6 +65,9 @@ func (d *Dir) identify(owner Identity) error {
 	if err := d.readIdentity(); err != nil {
 		return err
 	}
+	if d.Identity.Restoring != "" && d.Identity.Origin != owner.Origin {
+		return d.Unfinished()
+	}
 	if problem := d.Identity.mismatch(owner); problem != "" {
 		return fmt.Errorf("data directory %s %s", d.Path, problem)
 	}
@@ -94,8 +97,6 @@ func (d *Dir) readIdentity() error {
 func (i Identity) mismatch(owner Identity) string {
 	const another = ", or choose another directory with --data"
 	switch {
-	case i.Restoring != "" && i.Origin != owner.Origin:
-		return Unfinished
 	case owner.Origin != "" && i.Restoring == "" && owner.Mode == Standalone:
 		return "has a node already, and a restore replaces nothing: choose an empty directory with --data"
 	case owner.Origin != "" && i.Origin != owner.Origin:

@@ -12,9 +12,6 @@ import (
 	"github.com/belfryhq/belfry/exec/credential"
 )
 
-// Unfinished says why no node starts in a directory whose Identity.Restoring is set.
-const Unfinished = `is not complete: "belfry restore", "belfry cluster init", or "belfry node" with --restore or --adopt was interrupted: run that command again, with the same file; after an init, the folder before-cluster has the single node`
-
 // Former is the folder that keeps the single node after "belfry cluster init". It is a data directory, too.
 const Former = "before-cluster"
 
@@ -27,6 +24,14 @@ func (d *Dir) checkOldInit() error {
 		return nil //nolint:nilerr // it has not begun
 	}
 	return fmt.Errorf("data directory %s is becoming that of a member: run \"belfry cluster init\" again, with the release that began it", d.Path)
+}
+
+// Unfinished says why no node starts in a directory whose Identity.Restoring is set.
+func (d *Dir) Unfinished() error {
+	if _, err := os.Stat(d.Join(Former)); err == nil {
+		return fmt.Errorf(`data directory %s is not complete, as "belfry cluster init" was interrupted: run that command again; to give up, run "belfry up --data %s"`, d.Path, d.Join(Former))
+	}
+	return fmt.Errorf(`data directory %s is not complete, as a restore or --adopt was interrupted: run that command again, with the same file; to give up, empty the directory`, d.Path)
 }
 
 // Clear deletes what an interrupted restore of a single node has written. Those files were not synced, so they may be damaged.

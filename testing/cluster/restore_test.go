@@ -176,6 +176,7 @@ func TestACopiedDirectoryIsHeld(t *testing.T) {
 	p.Start()
 	c := p.Client(api.Admin)
 	create(t, c, "journal", journalCode)
+	mustRun(t, p, "rule", "create", "--name", "any", "--subject", "a.b", "--function", "journal") // the judge must not take a skip for its work
 	p.Kill()
 	p.Args = []string{"--hold"}
 	p.Start()
