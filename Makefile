@@ -162,7 +162,7 @@ chaos: ## break real processes, disks and files for CHAOS_MINUTES (10)
 SEQUENCES ?= 50
 SEQUENCE_SEED ?= 1
 SEQUENCE_STEPS ?= 5
-SEQUENCES_AT_ONCE ?= 8
+SEQUENCES_AT_ONCE ?= 14
 sequences: ## play SEQUENCES (50) random sequences of changes, restarts, restores and upgrades, from SEQUENCE_SEED (1) on
 	SEQUENCES=$(SEQUENCES) SEQUENCE_SEED=$(SEQUENCE_SEED) SEQUENCE_STEPS=$(SEQUENCE_STEPS) SEQUENCE_UPGRADE=1 $(GO) test -count=1 -v -parallel $(SEQUENCES_AT_ONCE) -timeout 0 ./testing/sequence
 
