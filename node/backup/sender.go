@@ -31,6 +31,8 @@ const (
 	chunkTimeout = 5 * time.Second
 	// chunkBytes is below the 1 MB of a message.
 	chunkBytes = 256 << 10
+	// bytesPerSecond bounds the reading of events. At full speed, node and caller would each keep a processor from runs.
+	bytesPerSecond = 150e6
 	// writtenPause and writtenTries bound the wait for messages that the server has not written to its files yet.
 	writtenPause = 500 * time.Millisecond
 	writtenTries = 6
@@ -118,7 +120,7 @@ func (s *Sender) ownCopy(ctx context.Context, kind string) (all state, own bool)
 // saveFiles reads the event stream from the files of a running server. The server itself would take new memory for each
 // block, and the collections of that delay runs.
 func saveFiles(ctx context.Context, dir string, all state, to io.Writer) (settings []byte, err error) {
-	last, tries := uint64(0), 0
+	last, tries, due := uint64(0), 0, time.Now()
 	err = writeMessages(to, all, func(visit func(blocks.Stored) error) error {
 		return retry.Until(ctx, writtenPause, func() (bool, error) { // a replica writes the newest messages a moment later
 			tries++
@@ -126,7 +128,10 @@ func saveFiles(ctx context.Context, dir string, all state, to io.Writer) (settin
 				if m.Seq != last+1 || m.Seq > all.LastSeq {
 					return nil
 				}
-				last = m.Seq
+				last, due = m.Seq, due.Add(time.Duration(m.Size)*time.Second/bytesPerSecond)
+				if early := time.Until(due); early > time.Millisecond {
+					retry.Sleep(ctx, early)
+				}
 				return visit(m)
 			})
 			return last == all.LastSeq || tries == writtenTries, err // the caller finds what is missing

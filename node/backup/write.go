@@ -47,7 +47,7 @@ func WriteFile(ctx context.Context, cfg Config, path string) (Written, error) {
 		return Written{}, fmt.Errorf("%s cannot be written (%w): name a file in a folder that this user may write to", path, errors.Unwrap(err))
 	}
 	defer os.Remove(file.Name()) //nolint:errcheck // it is gone after the rename
-	written, err := Write(ctx, cfg, file, dir)
+	written, err := Write(ctx, cfg, &syncing{File: file}, dir)
 	if err := cmp.Or(err, file.Sync(), file.Close()); err != nil {
 		return written, err
 	}
@@ -172,6 +172,23 @@ type counter struct {
 func (c *counter) Write(p []byte) (int, error) {
 	n, err := c.to.Write(p)
 	c.bytes += int64(n)
+	return n, err
+}
+
+// syncBytes is how much of a file may wait for the disk. A node on the same disk waits for that with its next commit.
+const syncBytes = 1 << 20
+
+// syncing writes a file to the disk bit by bit.
+type syncing struct {
+	*os.File
+	unsynced int
+}
+
+func (s *syncing) Write(p []byte) (int, error) {
+	n, err := s.File.Write(p)
+	if s.unsynced += n; err == nil && s.unsynced >= syncBytes {
+		s.unsynced, err = 0, s.Sync()
+	}
 	return n, err
 }
 
