@@ -213,7 +213,7 @@ func TestJoinedNodesReplaceFounders(t *testing.T) {
 		waitRemoved(t, c, p)
 	}
 
-	// Only the fourth node has the last events when the fifth starts again. So it must lead.
+	// Only the fourth node has the last events when the fifth starts again. So it must lead the stream first.
 	createUser := func(id string) {
 		t.Helper()
 		wait.Until(t, "two of three nodes store user "+id, func() bool {
@@ -226,8 +226,8 @@ func TestJoinedNodesReplaceFounders(t *testing.T) {
 	third.Kill()
 	fifth.Start()
 	createUser("bob")
-	if st, err := fourth.Client(api.Admin).ClusterStatus(t.Context()); err != nil || st.Stream.Leader != fourth.Name {
-		t.Errorf("the event stream is led by %q, want %s: %v", st.Stream.Leader, fourth.Name, err)
+	if _, err := fifth.Client(api.Admin).Users().Get(wait.Context(t), "ada"); err != nil { // by now the fifth may lead again
+		t.Errorf("the fifth node lacks the user that only the fourth had: %v", err)
 	}
 	third.Start()
 	waitSettled(t, m, 3)
