@@ -2,6 +2,7 @@ package blocks
 
 import (
 	"cmp"
+	"crypto/rand"
 	"fmt"
 	"maps"
 	"os"
@@ -177,7 +178,7 @@ func (s *servers) publish(on string) {
 	var last uint64
 	for range replicated {
 		wait.Until(s.t, "a message is stored", func() bool {
-			ack, err := js.Publish(s.t.Context(), "events.n1", []byte("event"))
+			ack, err := js.Publish(s.t.Context(), "events.n1", []byte(rand.Text())) // no two commits are the same either
 			if err == nil {
 				last = ack.Sequence
 			}
