@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"slices"
 	"strings"
@@ -51,6 +52,8 @@ type Admin struct {
 	// other's node as one that stays.
 	removing sync.Mutex
 	removals *removals
+	// spreading is true for each stream that does not have its fifth copy yet, by name.
+	spreading sync.Map
 }
 
 // New returns an Admin. Run does its part as the leader.
@@ -60,6 +63,7 @@ func New(cfg Config) *Admin { return &Admin{cfg: cfg, removals: &removals{cfg: c
 // runs while this node leads and until ctx ends.
 func (a *Admin) Run(ctx context.Context) {
 	defer a.removals.reset()
+	defer a.spreading.Clear()
 	for retry.Sleep(ctx, stepPause) {
 		a.removals.runOnce(ctx)
 		if err := a.eachStream(ctx, a.place); err != nil && ctx.Err() == nil {
@@ -68,8 +72,16 @@ func (a *Admin) Run(ctx context.Context) {
 	}
 }
 
-// Problem says which removal takes long and what it waits for; "" if there is none, or another node leads.
-func (a *Admin) Problem() string { return a.removals.problem() }
+// Problem says which removal takes long and what it waits for, or which stream is still getting further copies; "" if there
+// is none, or another node leads.
+func (a *Admin) Problem() string {
+	for _, name := range a.cfg.Streams {
+		if spreading, _ := a.spreading.Load(name); spreading == true {
+			return fmt.Sprintf("stream %s is being copied to further nodes: until that has ended, stop at most one node", name)
+		}
+	}
+	return a.removals.problem()
+}
 
 // Remove begins the removal of a node: the members agree that it leaves. Run does the rest.
 func (a *Admin) Remove(ctx context.Context, name string) (answer api.Removal, err error) {

@@ -118,10 +118,12 @@ func waitCopies(t *testing.T, m *cluster.Members, copies int) {
 		status, err := c.ClusterStatus(t.Context())
 		return err == nil && status.Stream.Replicas == copies && status.Stream.CurrentReplicas == copies && events == copies && outputs == copies
 	})
-	wait.Until(t, "cluster status --check succeeds", func() bool {
-		_, _, status := m.Nodes[0].Belfry("cluster", "status", "--check")
-		return status == 0
-	})
+	for _, p := range m.Nodes { // the leader knows first that a stream is still being copied
+		wait.Until(t, "cluster status --check succeeds at "+p.Name, func() bool {
+			_, _, status := p.Belfry("cluster", "status", "--check")
+			return status == 0
+		})
+	}
 }
 
 func exists(path string) bool {
