@@ -142,7 +142,7 @@ func proposed(entry []byte) (messages []Stored) {
 // fields are bytes that each follow their length.
 type fields struct{ rest []byte }
 
-// next returns the next field, whose length takes width bytes; nil if there is none.
+// next returns the next field, whose length takes width bytes. It returns nil at the end.
 func (f *fields) next(width int) []byte {
 	var length [8]byte
 	if copy(length[:width], f.rest) < width {

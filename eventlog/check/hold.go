@@ -11,7 +11,7 @@ type hold struct {
 	skipTime time.Time
 }
 
-// judge judges an event before it is applied. l is its item or run; nil if there is none yet.
+// judge judges an event before it is applied. l is its item or run, or nil before the creation.
 func (h *hold) judge(e *Event, l *Job) {
 	own := e.Actor == system
 	switch {

@@ -130,7 +130,7 @@ func blocks(t testing.TB, dir string) []string {
 	return files
 }
 
-// remove deletes a stream. It is no error if there is none.
+// remove deletes a stream. It accepts a missing one.
 func remove(ctx context.Context, nc *nats.Conn, stream string) error {
 	if err := call(ctx, nc, "$JS.API.STREAM.DELETE."+stream, nil, new(answer)); !hasCode(err, noStream) {
 		return err

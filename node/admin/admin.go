@@ -72,8 +72,8 @@ func (a *Admin) Run(ctx context.Context) {
 	}
 }
 
-// Problem says which removal takes long and what it waits for, or which stream is still getting further copies; "" if there
-// is none, or another node leads.
+// Problem says which removal takes long and what it waits for, or which stream is still getting further copies. It returns
+// "" if all is well, or if another node leads.
 func (a *Admin) Problem() string {
 	for _, name := range a.cfg.Streams {
 		if spreading, _ := a.spreading.Load(name); spreading == true {

@@ -10,7 +10,7 @@ type roster struct {
 	cfg       Config
 	fsm       *fsm
 	store     *store // it may have a founding that is not committed yet
-	stored    State  // what the whole store had when this process began, committed or not
+	stored    State  // the state in the store at this process's start, with uncommitted entries
 	addresses addressBook
 }
 
