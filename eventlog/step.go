@@ -95,6 +95,8 @@ type Wait struct {
 	Kind    StepKind `json:"kind"`
 	Until   Time     `json:"until,omitzero"` // absent: without an end
 	Signals []string `json:"signals,omitzero"`
+	// By has the ids of the users whose signals end the wait. Without it, each user's signals do.
+	By []string `json:"by,omitzero"`
 }
 
 // Suspended ends an attempt in a wait. The run is Queued, and has no process.

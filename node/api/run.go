@@ -181,7 +181,7 @@ func runKind() Kind {
 			{Name: "called_by", Means: "`run`, `step` and `index` of the call that started it"},
 			{Name: "about", Means: "of a called run: the first texts and numbers of its data, for people"},
 			{Name: "called", Means: "how many `runs` it has called, and how many of them `failed`; only in lists with `top_level`"},
-			{Name: "waiting", Means: "`step`, `kind`, `since`, `until`, `signals`, `calls` and `calls_left` of the step in which it waits"},
+			{Name: "waiting", Means: "`step`, `kind`, `since`, `until`, `signals`, `by`, `calls` and `calls_left` of the step in which it waits"},
 			{Name: "signals", Means: "the names of the signals that it has got and not taken"},
 			{Name: "steps", Means: "its steps, each with `name`, `kind`, `status`, `attempt`, dates, `result`, `error` and `logs`; not in lists"},
 			{Name: "has_steps", Means: "it has steps, so `attempt` counts its waits too"},
