@@ -15,7 +15,7 @@ type Request struct {
 	User   string          // the caller's id
 	Entity eventlog.Entity // with Verb the name of the request, such as trigger.update
 	Verb   string
-	// For are the users as whom something runs that the request starts or changes.
+	// For are the users as whom something runs that the request starts or changes, or whose tokens it concerns.
 	For []string
 }
 
@@ -25,23 +25,28 @@ func Check(state *projection.State, r Request) (*projection.User, error) {
 	if caller == nil {
 		return nil, api.Errorf(api.UnknownUser, "", "there is no user %q: create it first, or ask as another", r.User)
 	}
-	if needsSuperuser(r.Entity, r.Verb) && !caller.Superuser() {
-		return nil, api.Errorf(api.Forbidden, "", "only a superuser may do %s.%s: ask one, or ask as one", r.Entity, r.Verb)
+	if !May(caller, string(r.Entity)+"."+r.Verb) {
+		return nil, errRole(caller, string(r.Entity)+"."+r.Verb)
 	}
-	if n := slices.IndexFunc(r.For, func(user string) bool { return !ActsFor(caller, user) }); n >= 0 {
-		return nil, api.Errorf(api.Forbidden, "", "it runs as %s, so only a superuser may do %s.%s: ask one, or ask as one", r.For[n], r.Entity, r.Verb)
+	n := slices.IndexFunc(r.For, func(user string) bool { return !ActsFor(caller, user) })
+	switch {
+	case n < 0:
+		return caller, nil
+	case r.Entity == eventlog.EntityUser:
+		return nil, api.Errorf(api.Forbidden, "", "only a superuser may do %s.%s for another user: ask one, or leave the id out", r.Entity, r.Verb)
 	}
-	return caller, nil
+	return nil, api.Errorf(api.Forbidden, "", "it runs as %s, so only a superuser may do %s.%s: ask one, or ask as one", r.For[n], r.Entity, r.Verb)
 }
 
-func needsSuperuser(entity eventlog.Entity, verb string) bool {
-	switch entity {
-	case eventlog.EntityUser:
-		return verb == "create" || verb == "update" || verb == "delete"
-	case Cluster:
-		return verb == "remove" || verb == "transfer" || verb == "backup" || verb == "record_backup" || verb == "resume"
+// errRole is the error for a caller whose role does not allow a verb.
+func errRole(caller *projection.User, verb string) error {
+	switch least, known := LeastRole(verb); {
+	case !known:
+		return api.Errorf(api.Forbidden, "", "no role may do %s: see the table of roles in the manual", verb)
+	case least == Superuser:
+		return api.Errorf(api.Forbidden, "", "only a superuser may do %s: ask one, or ask as one", verb)
 	default:
-		return false
+		return api.Errorf(api.Forbidden, "", "%s needs the role %s, and %s has the role %s: ask a superuser for that role", verb, least, caller.ID, RoleOf(caller))
 	}
 }
 
