@@ -8,6 +8,7 @@ import { runStatusOptions } from "./list"
 import { AskedFirst, Dialog, heading, said } from "./parts"
 import type { ClusterStatus } from "./records"
 import { comeBack, place } from "./route"
+import { loadSession } from "./session"
 import { age, timeOfDay } from "./time"
 import { zone } from "./zones"
 import { Audit } from "./pages/audit"
@@ -98,6 +99,7 @@ function App() {
   </>
 }
 
+void loadSession()
 connect()
 render(<App />, document.getElementById("app")!)
 comeBack()

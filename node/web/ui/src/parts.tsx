@@ -5,6 +5,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks"
 import { ApiError, failure, parseJSON, Question, type Ref, type Status } from "./api"
 import { keepForm } from "./kept"
 import { lostSince, now, refresh } from "./live"
+import { may } from "./session"
 import { moment, relative, utc } from "./time"
 
 /** What screen readers say, and the corner of the page shows, after an action. */
@@ -74,9 +75,16 @@ export function ErrorNote({ error }: { error?: ApiError }) {
   return error ? <p class="error" role="alert">{error.message}</p> : null
 }
 
+/** Stands in place of contents that the user's role does not show. */
+export function Hidden() {
+  return <span class="soft">hidden for your role</span>
+}
+
 interface ActionProps {
   /** What happens on a click. An error that it throws appears beside the button. */
   act: () => unknown
+  /** The request that it leads to, such as "trigger.pause". Users who may not send it see no button. */
+  needs?: string
   children?: ComponentChildren
   main?: boolean
   /** It deletes something. */
@@ -88,7 +96,7 @@ interface ActionProps {
   on?: boolean
 }
 
-export function Action({ act, children, main, danger, shortcut, label, disabled, on }: ActionProps) {
+export function Action({ act, needs, children, main, danger, shortcut, label, disabled, on }: ActionProps) {
   const [state, setState] = useState<{ busy?: boolean; error?: ApiError }>({})
   const offline = !!lostSince.value
   useEffect(() => { if (!offline && state.error?.code === "offline") setState({}) }, [offline]) // the node answers again
@@ -103,6 +111,7 @@ export function Action({ act, children, main, danger, shortcut, label, disabled,
       setState({ error: failure(error) })
     }
   }
+  if (needs && !may(needs)) return on === undefined ? null : <span class="soft">{on ? "active" : "paused"}</span>
   return <span class="action">
     <button type="button" class={on !== undefined ? "switch" : main ? "main" : danger ? "danger" : ""} role={on !== undefined ? "switch" : undefined} aria-checked={on}
       data-key={shortcut} aria-label={label} disabled={disabled} aria-busy={state.busy} onClick={click}>{children}</button>
