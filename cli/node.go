@@ -17,7 +17,7 @@ func nodeVerb() verb {
 		name: "node", usage: "run a member of a cluster in this process, until interrupted",
 		example: `belfry node --name n1 --data /var/lib/belfry --bootstrap-expect 3 \
   --join 10.0.0.1:7420,10.0.0.2:7420,10.0.0.3:7420 \
-  --nats-addr 10.0.0.1:4222 --http-addr 10.0.0.1:8420 --raft-addr 10.0.0.1:7420 --cluster-addr 10.0.0.1:6222 --insecure
+  --nats-addr 10.0.0.1:4222 --http-addr 10.0.0.1:8420 --raft-addr 10.0.0.1:7420 --cluster-addr 10.0.0.1:6222
 
 A node by itself, on a NATS of your own:
 belfry node --name n1 --data /var/lib/belfry --bootstrap-expect 1 --nats nats://nats-1:4222,nats://nats-2:4222 --nats-creds belfry.creds`,
@@ -61,7 +61,6 @@ func memberFlags() []cli.Flag {
 		&cli.StringFlag{Name: "cluster-addr", Usage: "`ADDRESS` for connections between the nodes' NATS servers", Value: "127.0.0.1:6222"},
 		textFlag("join", "Raft `ADDRESSES` of members, separated by commas; the node's own may be among them"),
 		intFlag("bootstrap-expect", "form a new cluster of `N` nodes as soon as they have found each other: 3 or 5, or 1 with --nats; 0 joins an existing cluster", "0"),
-		boolFlag("insecure", "allow addresses that other machines can reach; everyone who connects may then do everything"),
 	}
 }
 
@@ -70,7 +69,7 @@ func readMember(flags *cli.Context) *node.ClusterConfig {
 	return &node.ClusterConfig{
 		Name: flags.String("name"), Addr: flags.String("cluster-addr"),
 		Join:   strings.FieldsFunc(flags.String("join"), func(r rune) bool { return r == ',' || r == ' ' }),
-		Expect: flags.Int("bootstrap-expect"), Insecure: flags.Bool("insecure"),
+		Expect: flags.Int("bootstrap-expect"),
 	}
 }
 
@@ -79,7 +78,7 @@ func initVerb() verb {
 		name: "init", usage: "turn the node of belfry up into the first node of a new cluster, with all its data, and run it",
 		example: `belfry cluster init --from /var/lib/belfry --name n1 --bootstrap-expect 3 \
   --join 10.0.0.1:7420,10.0.0.2:7420,10.0.0.3:7420 \
-  --nats-addr 10.0.0.1:4222 --http-addr 10.0.0.1:8420 --raft-addr 10.0.0.1:7420 --cluster-addr 10.0.0.1:6222 --insecure`,
+  --nats-addr 10.0.0.1:4222 --http-addr 10.0.0.1:8420 --raft-addr 10.0.0.1:7420 --cluster-addr 10.0.0.1:6222`,
 		flags: append(append([]cli.Flag{
 			textFlag("from", "data `DIR` of belfry up, which must be stopped; the new node uses it"),
 		}, addressFlags()...), memberFlags()...),

@@ -68,6 +68,8 @@ func addressFlags() []cli.Flag {
 		&cli.StringFlag{Name: "raft-addr", Usage: "`ADDRESS` for Raft, where other nodes connect", Value: "127.0.0.1:7420"},
 		textFlag("url", "the `ADDRESS` of the web page as people type it, for links in messages (default: that of --http-addr)"),
 		textFlag("advertise", "`HOST` at which others reach this node, also through a proxy; a member of a cluster needs it if it listens on 0.0.0.0"),
+		boolFlag("login", "close this Belfry, so that every caller needs a token: make cluster.key in the data directory if it has none"),
+		boolFlag("insecure", "stay open and unencrypted on addresses that other machines can reach; everyone who connects may then do everything"),
 		pythonProgram(), sandboxLevel(), slots(),
 		boolFlag("no-exec", "start no executor in this process; see belfry exec"),
 		envFile(), secretsFile(), grace(), verifyMemory(),
@@ -111,6 +113,7 @@ func nodeConfig(line *commandLine, log *slog.Logger, command, dir string, member
 		Version: version(),
 		Logger:  log,
 
+		Login: flags.Bool("login"), Insecure: flags.Bool("insecure"),
 		Judge: judgeCommand, VerifyMemory: memory,
 		FunctionEnv: env, FunctionSecrets: secrets,
 		Read: read, Write: write,

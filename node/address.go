@@ -6,34 +6,59 @@ import (
 	"net"
 	"net/url"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 )
 
-var (
-	errNotLoopback = errors.New("this is not a loopback address, and Belfry has no login yet: put a reverse proxy in front of it (node/deploy/README.md), or reach the page through ssh -L 8420:127.0.0.1:8420 SERVER")
-	errInsecure    = errors.New("this is not a loopback address, and Belfry has no security yet, so anybody who reaches it may do everything: use a loopback address, or say --insecure")
-	errWildcard    = errors.New("others cannot call this address: say with --advertise under which host they reach this node")
-)
+var errWildcard = errors.New("others cannot call this address: say with --advertise under which host they reach this node")
 
-// validateAddresses checks that all listeners have different addresses. Only an Insecure node may have addresses
-// that other machines can reach. The other members must be able to connect to them.
-func (c Config) validateAddresses() error {
-	type address struct{ flag, addr string }
-	addresses := []address{{"--http-addr", c.HTTPAddr}, {"--raft-addr", c.RaftAddr}}
+// listener is an address at which the node listens, and the flag that sets it.
+type listener struct{ flag, addr string }
+
+func (c Config) listeners() []listener {
+	all := []listener{{"--http-addr", c.HTTPAddr}, {"--raft-addr", c.RaftAddr}}
 	if c.external() == nil {
-		addresses = append([]address{{"--nats-addr", c.NATSAddr}}, addresses...)
+		all = append([]listener{{"--nats-addr", c.NATSAddr}}, all...)
 		if c.Cluster != nil {
-			addresses = append(addresses, address{"--cluster-addr", c.Cluster.Addr})
+			all = append(all, listener{"--cluster-addr", c.Cluster.Addr})
 		}
 	}
+	return all
+}
+
+// reachable returns a flag with its value that involves other machines, or "". The --advertise of a single node does not
+// count, because a proxy decides who reaches that.
+func (c Config) reachable() string {
+	if c.DontListen {
+		return ""
+	}
+	for _, l := range c.listeners() {
+		if isRemote(l.addr) {
+			return l.flag + " " + l.addr
+		}
+	}
+	if c.Cluster == nil {
+		return ""
+	}
+	if isRemote(c.advertised(c.RaftAddr)) {
+		return "--advertise " + c.Advertise
+	}
+	if i := slices.IndexFunc(c.Cluster.Join, isRemote); i >= 0 {
+		return "--join " + c.Cluster.Join[i]
+	}
+	return ""
+}
+
+// validateAddresses checks that all listeners have different addresses, and that the other members can connect to them.
+func (c Config) validateAddresses() error {
 	used := map[string]string{}
-	for _, a := range addresses {
+	for _, a := range c.listeners() {
 		if other := used[a.addr]; other != "" && !strings.HasSuffix(a.addr, ":0") {
 			return fmt.Errorf("%s and %s are both %s: give each a port of its own", other, a.flag, a.addr)
 		}
 		used[a.addr] = a.flag
-		err := c.validateListener(a.addr)
+		err := validateListener(a.addr)
 		if err == nil && c.Cluster != nil && a.flag != "--http-addr" && isWildcard(c.advertised(a.addr)) {
 			err = errWildcard
 		}
@@ -47,27 +72,19 @@ func (c Config) validateAddresses() error {
 	return c.validateAdvertise()
 }
 
-// validateListener returns an error if addr is not host:port. It also rejects addresses other than loopback,
-// unless the node is an Insecure member of a cluster.
-func (c Config) validateListener(addr string) error {
-	host, port, err := net.SplitHostPort(addr)
-	_, portErr := strconv.ParseUint(port, 10, 16)
-	switch {
-	case err != nil || portErr != nil:
+// validateListener returns an error if addr is not host:port.
+func validateListener(addr string) error {
+	_, port, err := net.SplitHostPort(addr)
+	if _, portErr := strconv.ParseUint(port, 10, 16); err != nil || portErr != nil {
 		return errors.New("an address is written host:port, such as 127.0.0.1:4222")
-	case isLoopback(host):
-		return nil
-	case c.Cluster == nil:
-		return errNotLoopback
-	case !c.Cluster.Insecure:
-		return errInsecure
 	}
 	return nil
 }
 
-func isLoopback(host string) bool {
-	ip := net.ParseIP(host)
-	return host == "localhost" || ip != nil && ip.IsLoopback()
+// isRemote tells whether other machines may reach host:port.
+func isRemote(addr string) bool {
+	host, _, _ := net.SplitHostPort(addr)
+	return host != "localhost" && !net.ParseIP(host).IsLoopback()
 }
 
 // isWildcard tells whether an address stands for all addresses of the machine, as 0.0.0.0 does.
@@ -80,15 +97,8 @@ func isWildcard(addr string) bool {
 var hostPattern = regexp.MustCompile(`^[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?$`)
 
 func (c Config) validateAdvertise() error {
-	switch {
-	case c.Advertise == "":
-		return nil
-	case net.ParseIP(c.Advertise) == nil && !hostPattern.MatchString(c.Advertise):
+	if c.Advertise != "" && net.ParseIP(c.Advertise) == nil && !hostPattern.MatchString(c.Advertise) {
 		return fmt.Errorf("--advertise %s: give a host without a port, such as 10.0.0.1 or belfry.example.com", c.Advertise)
-	case c.Cluster == nil: // it listens on loopback only, and a proxy decides who reaches it
-		return nil
-	case !isLoopback(c.Advertise) && !c.Cluster.Insecure:
-		return fmt.Errorf("--advertise %s: %w", c.Advertise, errInsecure)
 	}
 	return nil
 }

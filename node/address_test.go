@@ -18,26 +18,23 @@ func TestAddressesAreChecked(t *testing.T) {
 		change func(*Config)
 		want   string // "" for a valid config
 	}{
-		"all addresses for NATS":                              {func(c *Config) { c.NATSAddr, c.Cluster.Insecure = "0.0.0.0:4222", true }, "--nats-addr 0.0.0.0:4222: others cannot call this address: say with --advertise"},
-		"all IPv6 addresses for Raft":                         {func(c *Config) { c.RaftAddr, c.Cluster.Insecure = "[::]:7420", true }, "--raft-addr [::]:7420: others cannot call this address: say with --advertise"},
-		"all addresses for the cluster port, as a port alone": {func(c *Config) { c.Cluster.Addr, c.Cluster.Insecure = ":6222", true }, "--cluster-addr :6222: others cannot call this address: say with --advertise"},
+		"all addresses for NATS":                              {func(c *Config) { c.NATSAddr, c.Insecure = "0.0.0.0:4222", true }, "--nats-addr 0.0.0.0:4222: others cannot call this address: say with --advertise"},
+		"all IPv6 addresses for Raft":                         {func(c *Config) { c.RaftAddr, c.Insecure = "[::]:7420", true }, "--raft-addr [::]:7420: others cannot call this address: say with --advertise"},
+		"all addresses for the cluster port, as a port alone": {func(c *Config) { c.Cluster.Addr, c.Insecure = ":6222", true }, "--cluster-addr :6222: others cannot call this address: say with --advertise"},
 		"all addresses, with an advertised host": {func(c *Config) {
 			c.NATSAddr, c.RaftAddr, c.HTTPAddr, c.Cluster.Addr = "0.0.0.0:4222", "0.0.0.0:7420", "0.0.0.0:8420", "0.0.0.0:6222"
-			c.Advertise, c.Cluster.Insecure = "n1.example.com", true
+			c.Advertise, c.Insecure = "n1.example.com", true
 		}, ""},
-		"another loopback address": {func(c *Config) { c.Advertise = "127.0.1.1" }, ""},
-		"localhost":                {func(c *Config) { c.Advertise = "localhost" }, ""},
-		"an address in a network without --insecure":    {func(c *Config) { c.Advertise = "10.0.0.1" }, "--advertise 10.0.0.1: this is not a loopback address"},
-		"a host name without --insecure":                {func(c *Config) { c.Advertise = "n1.example.com" }, "--advertise n1.example.com: this is not a loopback address"},
-		"all addresses as the advertised host":          {func(c *Config) { c.Advertise, c.Cluster.Insecure = "0.0.0.0", true }, "others cannot call this address"},
-		"an advertised host with a port":                {func(c *Config) { c.Advertise, c.Cluster.Insecure = "10.0.0.1:4222", true }, "--advertise 10.0.0.1:4222: give a host without a port"},
-		"a URL as the advertised host":                  {func(c *Config) { c.Advertise, c.Cluster.Insecure = "nats://10.0.0.1", true }, "give a host without a port"},
-		"members on another machine without --insecure": {func(c *Config) { c.Cluster.Join = []string{"10.0.0.2:7420"} }, "--join 10.0.0.2:7420: this is not a loopback address"},
-		"a member without a port":                       {func(c *Config) { c.Cluster.Join = []string{"127.0.0.2"} }, "--join 127.0.0.2: an address is written host:port"},
-		"an invalid port":                               {func(c *Config) { c.RaftAddr = "127.0.0.1:raft" }, "--raft-addr 127.0.0.1:raft: an address is written host:port"},
-		"all addresses for a single node":               {func(c *Config) { c.HTTPAddr, c.Cluster = "0.0.0.0:8420", nil }, "ssh -L 8420:127.0.0.1:8420"},
-		"more founders than addresses":                  {func(c *Config) { c.Cluster.Expect = 5 }, "--bootstrap-expect 5, and --join names 2"},
-		"--join names only this node":                   {func(c *Config) { c.Advertise, c.Cluster.Join = "127.0.1.1", []string{"127.0.1.1:7420"} }, "--join names this node alone"},
+		"another loopback address":             {func(c *Config) { c.Advertise = "127.0.1.1" }, ""},
+		"localhost":                            {func(c *Config) { c.Advertise = "localhost" }, ""},
+		"all addresses as the advertised host": {func(c *Config) { c.Advertise, c.Insecure = "0.0.0.0", true }, "others cannot call this address"},
+		"an advertised host with a port":       {func(c *Config) { c.Advertise, c.Insecure = "10.0.0.1:4222", true }, "--advertise 10.0.0.1:4222: give a host without a port"},
+		"a URL as the advertised host":         {func(c *Config) { c.Advertise, c.Insecure = "nats://10.0.0.1", true }, "give a host without a port"},
+		"a member without a port":              {func(c *Config) { c.Cluster.Join = []string{"127.0.0.2"} }, "--join 127.0.0.2: an address is written host:port"},
+		"an invalid port":                      {func(c *Config) { c.RaftAddr = "127.0.0.1:raft" }, "--raft-addr 127.0.0.1:raft: an address is written host:port"},
+		"all addresses for a single node":      {func(c *Config) { c.HTTPAddr, c.Cluster = "0.0.0.0:8420", nil }, "ssh -L 8420:127.0.0.1:8420"},
+		"more founders than addresses":         {func(c *Config) { c.Cluster.Expect = 5 }, "--bootstrap-expect 5, and --join names 2"},
+		"--join names only this node":          {func(c *Config) { c.Advertise, c.Cluster.Join = "127.0.1.1", []string{"127.0.1.1:7420"} }, "--join names this node alone"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			err := memberConfig(test.change).Validate()
@@ -67,7 +64,7 @@ func TestASingleNodeMayHaveANameBehindAProxy(t *testing.T) {
 // A node tells the others its advertised host. Its HTTP address stays as it is unless it listens on all addresses,
 // since other nodes do not call it.
 func TestMembersKnowTheAdvertisedHost(t *testing.T) {
-	cfg := memberConfig(func(c *Config) { c.Advertise, c.Cluster.Insecure = "fd00::1", true })
+	cfg := memberConfig(func(c *Config) { c.Advertise, c.Insecure = "fd00::1", true })
 	m := cfg.member("")
 	if m.Raft != "[fd00::1]:7420" || m.NATS != "nats://[fd00::1]:4222" || m.Cluster != "[fd00::1]:6222" || m.HTTP != "127.0.0.1:8420" {
 		t.Errorf("got the member %+v, want the advertised host in all addresses but that of HTTP", m)

@@ -19,8 +19,8 @@ import (
 type Config struct {
 	// DataDir is the directory in which the node stores everything. Required.
 	DataDir string
-	// NATSAddr, HTTPAddr and RaftAddr are host:port. Unless the cluster is Insecure, they must be loopback
-	// addresses. They default to 127.0.0.1:4222, 127.0.0.1:8420 and 127.0.0.1:7420.
+	// NATSAddr, HTTPAddr and RaftAddr are host:port. Addresses other than loopback need a cluster key, or Insecure.
+	// They default to 127.0.0.1:4222, 127.0.0.1:8420 and 127.0.0.1:7420.
 	NATSAddr, HTTPAddr, RaftAddr string
 	// Advertise is the host at which others reach the node. A single node is reached there through a proxy. A member
 	// of a cluster is reached there at the ports of its addresses, and needs it if one of them is a wildcard such as
@@ -29,6 +29,11 @@ type Config struct {
 	// URL is the address of the web page as people type it, also behind a proxy. Links in messages to people begin with it.
 	// Defaults to that of HTTPAddr.
 	URL string
+	// Login closes the Belfry: it makes cluster.key if the data directory has none. A first start on an address that others can
+	// reach does so, too. A node with Cluster.Join never makes a key. Defaults to false.
+	Login bool
+	// Insecure lets other machines connect to a Belfry without a cluster key: without login and encryption. Defaults to false.
+	Insecure bool
 	// Cluster makes the node a member of a cluster. Defaults to a single node.
 	Cluster *ClusterConfig
 	// Restore is the backup with which a new cluster begins. Only one of its nodes has it. For a single node, call the function
@@ -96,8 +101,6 @@ type ClusterConfig struct {
 	// Adopt has a new cluster go on with the streams on External, and hold as after a restore. Only one of its nodes has it.
 	// Defaults to false.
 	Adopt bool
-	// Insecure lets other machines connect to the node, without a login. Defaults to false.
-	Insecure bool
 }
 
 // ExternalConfig describes a NATS that the user runs.
@@ -180,6 +183,9 @@ func (c Config) Validate() error {
 	if c.DataDir == "" {
 		return errors.New("a data directory is needed: name one with --data")
 	}
+	if c.Login && c.Insecure {
+		return errors.New("--login closes this Belfry, and --insecure leaves it open: keep one")
+	}
 	if c.Idle < idleMin {
 		return fmt.Errorf("an idle interval of %s is too short: use %s or more", c.Idle, idleMin)
 	}
@@ -206,7 +212,7 @@ func (c Config) Validate() error {
 	}
 	if c.Cluster != nil {
 		for _, addr := range c.Cluster.Join {
-			if err := c.validateListener(addr); err != nil {
+			if err := validateListener(addr); err != nil {
 				return fmt.Errorf("--join %s: %w", addr, err)
 			}
 		}

@@ -33,6 +33,9 @@ func (n *Node) openDirectory(ctx context.Context) (err error) {
 		_ = n.dir.Close() // if that fails, the lock ends with the process
 	})
 	credential.Protect(n.dir.Join(credential.File), n.cfg.Logger)
+	if err := n.openKey(); err != nil {
+		return err
+	}
 	if n.cfg.Cluster != nil { // the other members have the events, too: see node/replica
 		return membership.CheckReleases(ctx, membership.Config{
 			Name: n.cfg.name(), Dir: n.dir.Path, Join: n.cfg.Cluster.Join, Self: n.cfg.member(n.dir.Identity.Instance), Formats: formats(),

@@ -13,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/exec/lifecycle"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/broker"
+	"github.com/belfryhq/belfry/node/clusterkey"
 	"github.com/belfryhq/belfry/node/datadir"
 	"github.com/belfryhq/belfry/node/disk"
 	"github.com/belfryhq/belfry/node/health"
@@ -33,6 +34,7 @@ type Node struct {
 	waits     waits
 	metrics   *metrics.Metrics
 	dir       *datadir.Dir
+	key       clusterkey.Key // zero in an open Belfry
 	disk      *disk.Space
 	web       *web.Server // nil if the node does not listen
 	members   *membership.Cluster

@@ -59,10 +59,10 @@ func Protect(path string, log *slog.Logger) {
 		return // there is nothing to protect; Read and Make report errors
 	}
 	if err := os.Chmod(path, 0o600); err != nil {
-		log.Warn("other users of this machine can read the secret of executors, and act as any of them: let its owner chmod 600 it", "file", path, "error", cause(err))
+		log.Warn("other users of this machine can read a secret of this node: let its owner chmod 600 it", "file", path, "error", cause(err))
 		return
 	}
-	log.Info("other users of this machine could read the secret of executors: only its owner can now", "file", path)
+	log.Info("other users of this machine could read a secret of this node: only its owner can now", "file", path)
 }
 
 // Read reads the secret from a file. The error is fs.ErrNotExist if there is none.

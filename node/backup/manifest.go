@@ -27,6 +27,8 @@ type Manifest struct {
 	// Stream is the id of the event stream, and LastSeq its last sequence.
 	Stream  string `json:"stream"`
 	LastSeq uint64 `json:"last_seq"`
+	// Closed says that the Belfry had a cluster key, so its restore needs one. The key itself is in no backup.
+	Closed bool `json:"closed,omitzero"`
 }
 
 // streamName returns the name that NATS has for api.BackupEvents or api.BackupOutput.

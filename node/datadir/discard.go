@@ -25,5 +25,8 @@ func (d *Dir) Discard() error {
 	return os.Remove(d.lock.Name())
 }
 
+// WasEmpty tells whether this is the first start in the directory.
+func (d *Dir) WasEmpty() bool { return d.wasEmpty }
+
 // abandon is Discard and Close, after err.
 func (d *Dir) abandon(err error) error { return errors.Join(err, d.Discard(), d.Close()) }

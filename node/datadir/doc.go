@@ -7,6 +7,7 @@
 //	nats/         the streams: events, and the output of functions
 //	reached       the last acknowledged sequence of the event stream; only in a single node
 //	snapshot      the scheduler's state, so that a start reads only newer events
+//	cluster.key   closes the Belfry: see node/clusterkey
 //	executors.key the secret that admits executors
 //	python/       files of the Python runtime, unpacked at each start
 //	before-cluster/  the former single node, after belfry cluster init

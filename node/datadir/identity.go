@@ -13,6 +13,7 @@ import (
 	"github.com/oklog/ulid/v2"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/clusterkey"
 )
 
 // Identity is the content of belfry.json. It says which node a data directory belongs to.
@@ -33,6 +34,8 @@ type Identity struct {
 	External bool `json:"external,omitzero"`
 	// Removed says that the cluster has removed the node. It can never join again.
 	Removed bool `json:"removed,omitzero"`
+	// Closed says that the node has had a cluster key, so it does not start without one.
+	Closed bool `json:"closed,omitzero"`
 	// Origin says that the node began with the events of a former Belfry: it is the checksum of the backup, or "adopted".
 	Origin string `json:"origin,omitzero"`
 	// Restoring is the id of the new event stream until that is complete. Only the command that began it may go on.
@@ -54,8 +57,8 @@ const (
 )
 
 // ignoredFiles may be in a data directory that still counts as empty. An interrupted start leaves
-// some, and file systems have the others at their root.
-var ignoredFiles = []string{lockFile, IdentityFile + ".new", "lost+found", ".snapshot"}
+// some, and file systems have others at their root. Operators put the cluster key there before the first start.
+var ignoredFiles = []string{lockFile, IdentityFile + ".new", "lost+found", ".snapshot", clusterkey.File}
 
 // identify reads belfry.json and compares it with owner, or writes it into an empty directory.
 func (d *Dir) identify(owner Identity) error {

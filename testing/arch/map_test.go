@@ -45,6 +45,8 @@ func packages() []entry {
 		{path: "node/zone", sentence: "loads time zones"},
 		// A package of its own, since it embeds Python files.
 		{path: "node/template", imports: "node/api", sentence: "the ready functions that send messages to people"},
+		// A package of its own, since the node, its data directory and cli all need it.
+		{path: "node/clusterkey", sentence: "the key that closes a Belfry, and the certificates that follow from it"},
 		{path: "node/retry", sentence: "repeats an action until it succeeds"},
 		{path: "node/membership", imports: "node/membership/boltfile node/retry exec/lifecycle exec/logging", sentence: "the members of the cluster: Raft, joining and leaving"},
 		// A package of its own, since it knows files and not Raft.
@@ -53,7 +55,7 @@ func packages() []entry {
 		{path: "node/broker", imports: "eventlog/blocks exec/address exec/credential exec/logging node/retry", sentence: "connects to NATS: to the embedded server, or to an external one"},
 		{
 			// node/broker, node/membership and node/scheduler each check their files before a start.
-			path: "node/datadir", imports: "eventlog eventlog/blocks exec/credential exec/wire node/api node/broker node/membership node/scheduler",
+			path: "node/datadir", imports: "eventlog eventlog/blocks exec/credential exec/wire node/api node/broker node/clusterkey node/membership node/scheduler",
 			sentence: "the data directory: its lock, its layout, and checks for damage",
 		},
 		{
@@ -128,7 +130,7 @@ func packages() []entry {
 		},
 
 		// node is for belfry up, exec/process for belfry exec, node/judge for the process that judges. eventlog: it reads and prints times and durations.
-		{path: "cli", imports: "node node/backup node/datadir node/judge node/zone node/api node/client node/command node/rehearsal exec exec/wire exec/python exec/process exec/ansi eventlog exec/logging", sentence: "the belfry command"},
+		{path: "cli", imports: "node node/backup node/clusterkey node/datadir node/judge node/zone node/api node/client node/command node/rehearsal exec exec/wire exec/python exec/process exec/ansi eventlog exec/logging", sentence: "the belfry command"},
 		{path: "cli/belfry", imports: "cli", sentence: "main"},
 
 		{path: "testing/arch", sentence: "tests of the architecture"},

@@ -1,0 +1,69 @@
+package node
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/belfryhq/belfry/exec/credential"
+	"github.com/belfryhq/belfry/node/clusterkey"
+	"github.com/belfryhq/belfry/node/datadir"
+)
+
+// closed tells whether the node has a cluster key, so that every connection logs in. It is valid from openDirectory on.
+func (n *Node) closed() bool { return !n.key.IsZero() }
+
+// openKey reads or makes the cluster key. The directory remembers that it had one, so a lost key never opens the Belfry.
+func (n *Node) openKey() (err error) {
+	if n.key, err = n.cfg.clusterKey(n.dir); err != nil || !n.closed() {
+		return err
+	}
+	credential.Protect(n.dir.Join(clusterkey.File), n.cfg.Logger)
+	if n.cfg.Insecure {
+		n.cfg.Logger.Warn("--insecure has no effect, because the cluster key closes this Belfry: leave the flag out")
+	}
+	return n.dir.Update(func(i *datadir.Identity) { i.Closed = true })
+}
+
+// clusterKey returns the key in dir, and makes one if the node needs it and may. An open Belfry has the zero Key.
+func (c Config) clusterKey(dir *datadir.Dir) (clusterkey.Key, error) {
+	path := dir.Join(clusterkey.File)
+	key, err := clusterkey.Read(path)
+	if err != nil {
+		return key, &LastingError{Err: err}
+	}
+	why, mayMake := c.needsKey(dir)
+	switch {
+	case !key.IsZero() || why == "":
+		return key, nil
+	case c.Cluster != nil && len(c.Cluster.Join) > 0: // each node would make another one
+		err = fmt.Errorf("%s, and %s is missing: copy it from another node; for the first node, make it with \"belfry cluster key --data %s\"", why, path, dir.Path)
+	case !mayMake:
+		err = fmt.Errorf("%s, and %s is missing: add --login to make a key; all callers then need a token", why, path)
+	default:
+		key = clusterkey.New()
+		c.Logger.Info("making a cluster key: all callers need a token", "reason", why, "file", path)
+		return key, key.Create(path)
+	}
+	if !c.Login && !dir.Identity.Closed && !c.restoresClosed() {
+		err = errors.New(err.Error() + "; or add --insecure to let everybody in")
+	}
+	return key, &LastingError{Err: err}
+}
+
+// needsKey returns why the node must not start open, or "". A key that nobody asked for would lock out the callers of a Belfry
+// that has some, so mayMake is false then.
+func (c Config) needsKey(dir *datadir.Dir) (why string, mayMake bool) {
+	switch {
+	case c.Login:
+		return "--login is given", true
+	case c.restoresClosed():
+		return "the backup is of a closed Belfry", true
+	case dir.Identity.Closed:
+		return "this Belfry is closed", false
+	case c.reachable() != "" && !c.Insecure:
+		return c.reachable() + " is not a loopback address", dir.WasEmpty()
+	}
+	return "", false
+}
+
+func (c Config) restoresClosed() bool { return c.Restore != nil && c.Restore.Manifest.Closed }
