@@ -172,6 +172,9 @@ var eventTypes = []struct {
 	{"belfry.cluster.restored", empty[ClusterRestored]},
 	{"belfry.cluster.resumed", empty[ClusterResumed]},
 	{"belfry.cluster.backed_up", empty[ClusterBackedUp]},
+	{"belfry.user.role_set", empty[RoleSet]},
+	{"belfry.user.token_created", empty[TokenCreated]},
+	{"belfry.user.token_deleted", empty[TokenDeleted]},
 }
 
 func empty[P any, T interface {

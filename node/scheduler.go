@@ -84,7 +84,7 @@ func (n *Node) startService(ctx context.Context) error {
 	}
 	cfg := service.Config{
 		Callers: callers, Node: n.conn, Listen: broker.Messenger{Conn: n.conn}.Listen, Prefix: wire.Prefix(n.cfg.Prefix), Name: n.cfg.serviceName(),
-		Scheduler: n.scheduler, Log: n.events.log, Version: n.cfg.Version, Logger: n.cfg.Logger, Status: n.health.Status, Output: outputs,
+		Scheduler: n.scheduler, Log: n.events.log, Version: n.cfg.Version, Logger: n.cfg.Logger, Status: n.health.Status, Output: outputs, Site: n.site(),
 		Judge: judge.Config{Command: n.cfg.Judge, Memory: n.cfg.VerifyMemory},
 	}
 	backups := backup.SenderConfig{

@@ -39,6 +39,8 @@ type Automation = Definition[eventlog.AutomationSpec]
 type User struct {
 	eventlog.Meta
 	Fields eventlog.UserFields `json:"fields"`
+	Role   eventlog.Role       `json:"-" cbor:"role,omitempty"`   // "" stands for editor
+	Tokens []Token             `json:"-" cbor:"tokens,omitempty"` // oldest first; some may have expired
 }
 
 // FieldSuperuser is the user field that Belfry itself reads.
@@ -94,6 +96,12 @@ func (u *User) apply(e *eventlog.Event) {
 		maps.Copy(fields, d.Fields)
 		maps.DeleteFunc(fields, func(name string, _ jsontext.Value) bool { return string(d.Fields[name]) == "null" })
 		u.Fields = fields
+	case *eventlog.RoleSet:
+		u.Role = d.Role
+	case *eventlog.TokenCreated:
+		u.addToken(e, d)
+	case *eventlog.TokenDeleted:
+		u.dropTokens(func(t Token) bool { return t.ID() == d.Token || t.From == d.Token })
 	}
 }
 
@@ -115,7 +123,7 @@ func newRecord(entity eventlog.Entity) Record {
 }
 
 // fold changes a record by an event other than a deletion. The outcome of an occurrence, what a rule reads,
-// and what somebody says of failures do not count as a modification.
+// tokens, and what somebody says of failures do not count as a modification.
 func fold(r Record, e *eventlog.Event, seq uint64) {
 	m := r.Header()
 	if m.CreatedDate == 0 {
@@ -128,7 +136,7 @@ func fold(r Record, e *eventlog.Event, seq uint64) {
 		}
 	}
 	switch e.Data.(type) {
-	case *eventlog.TriggerFired, *eventlog.TriggerSkipped, *eventlog.RuleRead:
+	case *eventlog.TriggerFired, *eventlog.TriggerSkipped, *eventlog.RuleRead, *eventlog.TokenCreated, *eventlog.TokenDeleted:
 	default:
 		m.ModifiedDate, m.ModifiedBy = e.Time, e.Actor
 	}

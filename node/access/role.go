@@ -1,6 +1,7 @@
 package access
 
 import (
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -31,5 +32,14 @@ func RoleOf(user *projection.User) Role {
 	case user.Superuser():
 		return Superuser
 	}
-	return Editor
+	switch user.Role {
+	case "", eventlog.RoleEditor:
+		return Editor
+	case eventlog.RoleSender:
+		return Sender
+	case eventlog.RoleViewer:
+		return Viewer
+	default:
+		return None
+	}
 }

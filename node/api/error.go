@@ -18,6 +18,7 @@ const (
 	InvalidTime       Code = "invalid_time"
 	InvalidCode       Code = "invalid_code"
 	UnknownUser       Code = "unknown_user"
+	Unauthorized      Code = "unauthorized"
 	Forbidden         Code = "forbidden"
 	NotFound          Code = "not_found"
 	AlreadyExists     Code = "already_exists"
@@ -46,6 +47,7 @@ var codes = []struct {
 	{InvalidTime, 400},
 	{InvalidCode, 400},
 	{UnknownUser, 401},
+	{Unauthorized, 401},
 	{Forbidden, 403},
 	{NotFound, 404},
 	{AlreadyExists, 409},

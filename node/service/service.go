@@ -44,6 +44,8 @@ type Config struct {
 	Scheduler *scheduler.Scheduler
 	Log       eventlog.Log
 	Version   string // a semantic version
+	// Site is the address of the web page, for links; "" if the node has none.
+	Site string
 	// Status adds to cluster.status what the scheduler does not know.
 	Status func(context.Context, *api.ClusterStatus)
 	// Members changes the members of the cluster; nil for a single node.

@@ -54,6 +54,8 @@ func newVerbs(cfg Config, cluster *cluster, waits *waitSlots, life *lifecycle.Li
 			add(kind.Entity, verbs)
 		}
 	}
+	tokens := &tokens{scheduler: sched, reader: reader, changer: changer, site: cfg.Site}
+	add(eventlog.EntityUser, tokens.verbs())
 	add(eventlog.EntityTrigger, (&triggers{records: of[eventlog.EntityTrigger], reader: reader, changer: changer, zones: sched.Zone}).verbs())
 	add(eventlog.EntityItem, (&items{records: of[eventlog.EntityItem], scheduler: sched, log: log, reader: reader, changer: changer}).verbs())
 	add(eventlog.EntityMessage, (&messages{scheduler: sched, log: log, reader: reader, changer: changer}).verbs())

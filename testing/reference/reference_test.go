@@ -71,6 +71,7 @@ func codes() string {
 		api.InvalidCron:       "the schedule is wrong; the message says which field, and at which byte",
 		api.InvalidTime:       "a time has the wrong form, or is out of range",
 		api.InvalidCode:       "Python cannot compile the code, or it lacks `execute(current_user, **kwargs)`",
+		api.Unauthorized:      "the token is missing, wrong, expired or deleted",
 		api.UnknownUser:       "the caller does not exist",
 		api.Forbidden:         "only a superuser may do this",
 		api.NotFound:          "there is no such record; also for a record that the request refers to",

@@ -1,0 +1,56 @@
+package eventlog
+
+// Role says what a user may do, unless they are a superuser. It is no field of the user's record, since those belong to the
+// functions.
+type Role string
+
+// The roles. A user who never got one is an editor.
+const (
+	RoleNone   Role = "none"
+	RoleViewer Role = "viewer"
+	RoleSender Role = "sender"
+	RoleEditor Role = "editor"
+)
+
+// RoleSet gives a user a role.
+type RoleSet struct {
+	Role Role `json:"role"`
+}
+
+// TokenKind says what a token is for.
+type TokenKind string
+
+// The kinds of tokens.
+const (
+	TokenPlain   TokenKind = "token"   // for programs, and for the login form
+	TokenSession TokenKind = "session" // in a browser's cookie
+	TokenLink    TokenKind = "link"    // gives a session, once
+)
+
+// TokenCreated gives a user a token. The log never holds the token itself.
+type TokenCreated struct {
+	Hash    string    `json:"hash"` // SHA-256, in hex
+	Kind    TokenKind `json:"kind"`
+	Name    string    `json:"name,omitzero"`
+	Expires Time      `json:"expires,omitzero"` // 0 for never
+	// From is the id of the token with which a session began. The session ends with it.
+	From string `json:"from,omitzero"`
+}
+
+// tokenIDLength is how many digits of its hash name a token among those of its user.
+const tokenIDLength = 12
+
+// ID names the token in lists and events.
+func (t TokenCreated) ID() string { return t.Hash[:min(len(t.Hash), tokenIDLength)] }
+
+// ValidAt says whether the token has not expired at a time.
+func (t TokenCreated) ValidAt(now Time) bool { return t.Expires == 0 || now < t.Expires }
+
+// TokenDeleted ends a token, and the sessions that began with it.
+type TokenDeleted struct {
+	Token string `json:"token"` // its id
+}
+
+func (*RoleSet) verb() string      { return "role_set" }
+func (*TokenCreated) verb() string { return "token_created" }
+func (*TokenDeleted) verb() string { return "token_deleted" }

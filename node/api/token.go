@@ -1,0 +1,110 @@
+package api
+
+import (
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/hex"
+	"regexp"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
+
+// Lifetimes and limits of tokens.
+const (
+	LinkLifetime        = 24 * time.Hour
+	SessionLifetime     = 30 * 24 * time.Hour
+	OIDCSessionLifetime = 12 * time.Hour // short, so that the provider soon decides again
+	// TokensMax bounds a user's tokens of each kind, since each login reads them. A further session ends the oldest one.
+	TokensMax = 200
+)
+
+var tokenPattern = regexp.MustCompile(`^belfry_([a-z0-9][a-z0-9_-]{0,62})_[A-Z2-7]{26,64}$`)
+
+// NewToken draws a token. It names its user, so that a caller needs nothing else.
+func NewToken(user string) string { return "belfry_" + user + "_" + rand.Text() }
+
+// UserOfToken returns the user whom a token names, or "" if the text is no token.
+func UserOfToken(token string) string {
+	if parts := tokenPattern.FindStringSubmatch(token); parts != nil {
+		return parts[1]
+	}
+	return ""
+}
+
+// HashToken returns what the log holds of a token. Tokens are random, so a fast hash is enough.
+func HashToken(token string) string {
+	sum := sha256.Sum256([]byte(token))
+	return hex.EncodeToString(sum[:])
+}
+
+// InboxPrefix begins the reply subjects of a caller who logs in to NATS with a token.
+func InboxPrefix(user string) string { return "_INBOX_" + user }
+
+// LinkCreate is the request of user.link.
+type LinkCreate struct {
+	ID string `json:"id,omitzero"` // of the user; defaults to the caller
+}
+
+// TokenList is the request of user.token_list.
+type TokenList struct {
+	ID     string `json:"id,omitzero"` // of the user; defaults to the caller
+	Strong bool   `json:"strong,omitzero"`
+}
+
+// RoleList is the request of user.roles.
+type RoleList struct {
+	Strong bool `json:"strong,omitzero"`
+}
+
+// TokenCreate is the request of user.token_create.
+type TokenCreate struct {
+	ID   string `json:"id,omitzero"` // of the user; defaults to the caller
+	Name string `json:"name,omitzero"`
+	// Expires is a duration such as 90d, or a time. Defaults to never.
+	Expires string `json:"expires,omitzero"`
+}
+
+// TokenInfo describes a token, a session or a link.
+type TokenInfo struct {
+	ID          string             `json:"id"`
+	Kind        eventlog.TokenKind `json:"kind"`
+	Name        string             `json:"name,omitzero"`
+	CreatedDate eventlog.Time      `json:"created_date"`
+	CreatedBy   string             `json:"created_by"`
+	Expires     eventlog.Time      `json:"expires,omitzero"`
+}
+
+// NewTokenInfo is the answer to user.token_create. No other answer has the token.
+type NewTokenInfo struct {
+	Token string `json:"token"`
+	TokenInfo
+}
+
+// Tokens is the answer to user.token_list. The newest comes first.
+type Tokens struct {
+	Tokens []TokenInfo `json:"tokens"`
+}
+
+// TokenDelete is the request of user.token_delete, which answers with Deleted.
+type TokenDelete struct {
+	ID    string `json:"id,omitzero"` // of the user; defaults to the caller
+	Token string `json:"token"`       // its id, or the token itself
+}
+
+// Link is the answer to user.link.
+type Link struct {
+	URL     string        `json:"url"`
+	Expires eventlog.Time `json:"expires"`
+}
+
+// SetRole is the request of user.set_role, and its answer.
+type SetRole struct {
+	ID   string        `json:"id"`
+	Role eventlog.Role `json:"role"`
+}
+
+// Roles is the answer to user.roles.
+type Roles struct {
+	Roles map[string]string `json:"roles"` // by user: a role, or "superuser"
+}

@@ -1,0 +1,127 @@
+package command
+
+import (
+	"slices"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/access"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// SetRole gives a user a role.
+type SetRole struct {
+	By
+	Request api.SetRole
+}
+
+// Target implements Command.
+func (c SetRole) Target() (eventlog.Entity, string) { return eventlog.EntityUser, c.Request.ID }
+
+func (c SetRole) asks(*projection.State) access.Request {
+	return c.wants(eventlog.EntityUser, "set_role")
+}
+
+func (c SetRole) decide(state *projection.State) ([]eventlog.Event, error) {
+	u, role := state.UserByRef(c.Request.ID, true), c.Request.Role
+	if err := CheckRole("role", role); err != nil {
+		return nil, err
+	}
+	switch {
+	case u == nil:
+		return nil, notFound(eventlog.EntityUser, c.Request.ID)
+	case u.Superuser() && role != eventlog.RoleEditor:
+		return nil, api.Errorf(api.IllegalTransition, "id", "%s is a superuser, who may do everything: first set is_superuser to false", u.ID)
+	case u.Role == role:
+		return nil, nil
+	}
+	return c.ofUser(u.ID, u.Revision, &eventlog.RoleSet{Role: role}), nil
+}
+
+// CheckRole returns an error for an unknown role.
+func CheckRole(field string, role eventlog.Role) error {
+	known := slices.Contains([]eventlog.Role{eventlog.RoleNone, eventlog.RoleViewer, eventlog.RoleSender, eventlog.RoleEditor}, role)
+	return must(known, api.Invalid, field, "%s is no role: use none, viewer, sender or editor; a superuser is a user with is_superuser", show(string(role)))
+}
+
+// ofUser makes events of a user, after a revision.
+func (by By) ofUser(user string, revision uint64, payloads ...eventlog.Payload) (events []eventlog.Event) {
+	for _, data := range payloads {
+		revision++
+		events = append(events, by.event(eventlog.EntityUser, user, revision, data))
+	}
+	return events
+}
+
+// CreateToken gives a user a token or a link.
+type CreateToken struct {
+	By
+	ID    string // of the user
+	Token eventlog.TokenCreated
+}
+
+// NewCreateToken makes the command of user.token_create, for the token with this hash.
+func NewCreateToken(by By, in api.TokenCreate, hash string) (c CreateToken, err error) {
+	c = CreateToken{By: by, ID: in.ID, Token: eventlog.TokenCreated{Hash: hash, Kind: eventlog.TokenPlain, Name: in.Name}}
+	if in.Expires == "" {
+		return c, checkName(in.Name)
+	}
+	if lifetime, failed := eventlog.ParseDuration(in.Expires); failed == nil {
+		c.Token.Expires = eventlog.TimeOf(by.Now.Std().Add(time.Duration(lifetime)))
+	} else if c.Token.Expires, failed = ParseTime("expires", in.Expires); failed != nil {
+		return c, api.Errorf(api.InvalidTime, "expires", "expires is %s: give a duration such as 90d, or a time such as 2027-01-31T12:00:00Z", show(in.Expires))
+	}
+	return c, firstError(checkName(in.Name), must(c.Token.Expires > by.Now, api.InvalidTime, "expires", "expires is not in the future: give a later time, or leave it out"))
+}
+
+// Target implements Command.
+func (c CreateToken) Target() (eventlog.Entity, string) { return eventlog.EntityUser, c.ID }
+
+func (c CreateToken) asks(*projection.State) access.Request {
+	if c.Token.Kind == eventlog.TokenLink {
+		return c.wants(eventlog.EntityUser, "link", c.ID)
+	}
+	return c.wants(eventlog.EntityUser, "token_create", c.ID)
+}
+
+func (c CreateToken) decide(state *projection.State) ([]eventlog.Event, error) {
+	u := state.UserByRef(c.ID, true)
+	if u == nil {
+		return nil, notFound(eventlog.EntityUser, c.ID)
+	}
+	if len(validTokens(u, c.Token.Kind, c.Now)) >= api.TokensMax {
+		return nil, api.Errorf(api.TooLarge, "", "%s has %d %ss, the most that a user may have: delete some with user.token_delete", u.ID, api.TokensMax, c.Token.Kind)
+	}
+	return c.ofUser(u.ID, u.Revision, &c.Token), nil
+}
+
+// validTokens returns a user's tokens of a kind, oldest first.
+func validTokens(u *projection.User, kind eventlog.TokenKind, now eventlog.Time) []projection.Token {
+	return slices.DeleteFunc(slices.Clone(u.Tokens), func(t projection.Token) bool { return t.Kind != kind || !t.ValidAt(now) })
+}
+
+// DeleteToken ends a token, a session or a link.
+type DeleteToken struct {
+	By
+	ID    string // of the user
+	Token string // its id
+}
+
+// Target implements Command.
+func (c DeleteToken) Target() (eventlog.Entity, string) { return eventlog.EntityUser, c.ID }
+
+func (c DeleteToken) asks(*projection.State) access.Request {
+	return c.wants(eventlog.EntityUser, "token_delete", c.ID)
+}
+
+func (c DeleteToken) decide(state *projection.State) ([]eventlog.Event, error) {
+	u := state.UserByRef(c.ID, true)
+	switch {
+	case u == nil:
+		return nil, notFound(eventlog.EntityUser, c.ID)
+	case !slices.ContainsFunc(u.Tokens, func(t projection.Token) bool { return t.ID() == c.Token }):
+		return nil, api.Errorf(api.NotFound, "token", "%s has no such token: give an id from user.token_list", u.ID) // the text may be a mistyped token
+	}
+	return c.ofUser(u.ID, u.Revision, &eventlog.TokenDeleted{Token: c.Token}), nil
+}

@@ -1,0 +1,133 @@
+package service
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/access"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// tokens carries out the verbs of users' tokens and roles.
+type tokens struct {
+	scheduler *scheduler.Scheduler
+	reader    *reader
+	changer   *changer
+	site      string
+}
+
+func (h *tokens) verbs() map[string]verb {
+	return map[string]verb{
+		"token_create": decoded(h.reader, h.create), "token_list": decoded(h.reader, h.list), "token_delete": decoded(h.reader, h.delete),
+		"link": decoded(h.reader, h.link), "set_role": decoded(h.reader, h.setRole), "roles": decoded(h.reader, h.roles),
+	}
+}
+
+// anew returns the author of a command that ignores the request's id. Belfry does not keep a secret, so it cannot answer a
+// repeated request with the first one. The repetition makes another. The first is harmless, as its answer was lost.
+func (h *tokens) anew(r *request) command.By {
+	by := h.changer.by(r)
+	by.Cause, by.Digest = h.scheduler.NewCause(), ""
+	return by
+}
+
+// store decides a command, also for a repeated request.
+func (h *tokens) store(ctx context.Context, r *request, c command.Command) error {
+	answer, err := h.changer.decide(ctx, r, scheduler.Request{Commands: []command.Command{c}})
+	if err != nil {
+		return err
+	}
+	return answer.Results[0].Err
+}
+
+// storeOnce decides a command, unless the request is a repetition.
+func (h *tokens) storeOnce(ctx context.Context, r *request, c command.Command) error {
+	answer, past, err := h.changer.do(ctx, r, nil, c)
+	if err != nil || len(past) > 0 {
+		return err
+	}
+	return answer.Results[0].Err
+}
+
+func (h *tokens) create(ctx context.Context, r *request, in api.TokenCreate) (any, error) {
+	in.ID = cmp.Or(in.ID, r.user)
+	token := api.NewToken(in.ID)
+	c, err := command.NewCreateToken(h.anew(r), in, api.HashToken(token))
+	if err != nil {
+		return nil, err
+	}
+	info := tokenInfo(projection.Token{TokenCreated: c.Token, Created: c.Now, CreatedBy: c.User})
+	return api.NewTokenInfo{Token: token, TokenInfo: info}, h.store(ctx, r, c)
+}
+
+func (h *tokens) link(ctx context.Context, r *request, in api.LinkCreate) (any, error) {
+	if h.site == "" {
+		return nil, api.Errorf(api.IllegalTransition, "", "this Belfry has no web page, so a link leads nowhere: use user.token_create")
+	}
+	c := command.CreateToken{By: h.anew(r), ID: cmp.Or(in.ID, r.user)}
+	secret := api.NewToken(c.ID)
+	c.Token = eventlog.TokenCreated{Hash: api.HashToken(secret), Kind: eventlog.TokenLink, Expires: eventlog.TimeOf(c.Now.Std().Add(api.LinkLifetime))}
+	// Browsers do not send a fragment, so no proxy logs the secret, and no preview of a chat uses it up.
+	return api.Link{URL: h.site + "/login#" + secret, Expires: c.Token.Expires}, h.store(ctx, r, c)
+}
+
+// beginSession is a verb of the HTTP door.
+func (h *tokens) beginSession(ctx context.Context, r *request, in command.NewSession) (any, error) {
+	return struct{}{}, h.store(ctx, r, command.BeginSession{By: h.anew(r), Session: in})
+}
+
+func (h *tokens) delete(ctx context.Context, r *request, in api.TokenDelete) (any, error) {
+	owner := api.UserOfToken(in.Token)
+	if owner != "" { // a token that has leaked can be deleted as it was found
+		in.Token = eventlog.TokenCreated{Hash: api.HashToken(in.Token)}.ID()
+	}
+	return api.Deleted{ID: in.Token, Deleted: true}, h.storeOnce(ctx, r, command.DeleteToken{By: h.changer.by(r), ID: cmp.Or(in.ID, owner, r.user), Token: in.Token})
+}
+
+func (h *tokens) list(ctx context.Context, r *request, in api.TokenList) (any, error) {
+	id := cmp.Or(in.ID, r.user)
+	var u *projection.User
+	var refusal error
+	_, err := h.reader.read(ctx, r, func(st *projection.State) {
+		u = st.UserByRef(id, true)
+		_, refusal = access.Check(st, access.Request{User: r.user, Entity: eventlog.EntityUser, Verb: "token_list", For: []string{id}})
+	})
+	if err = cmp.Or(err, refusal); err != nil {
+		return nil, err
+	}
+	if u == nil {
+		return nil, api.Errorf(api.NotFound, "", "there is no user with the id %q: see user.list", id)
+	}
+	var answer api.Tokens
+	now := eventlog.TimeOf(time.Now())
+	for _, t := range slices.Backward(u.Tokens) {
+		if t.ValidAt(now) {
+			answer.Tokens = append(answer.Tokens, tokenInfo(t))
+		}
+	}
+	return answer, nil
+}
+
+func tokenInfo(t projection.Token) api.TokenInfo {
+	return api.TokenInfo{ID: t.ID(), Kind: t.Kind, Name: t.Name, CreatedDate: t.Created, CreatedBy: t.CreatedBy, Expires: t.Expires}
+}
+
+func (h *tokens) setRole(ctx context.Context, r *request, in api.SetRole) (any, error) {
+	return in, h.storeOnce(ctx, r, command.SetRole{By: h.changer.by(r), Request: in})
+}
+
+func (h *tokens) roles(ctx context.Context, r *request, _ api.RoleList) (any, error) {
+	var users []projection.Record
+	_, err := h.reader.read(ctx, r, func(st *projection.State) { users = st.Records(eventlog.EntityUser) })
+	roles := map[string]string{}
+	for _, u := range users {
+		roles[u.Header().ID] = access.RoleOf(u.(*projection.User)).String()
+	}
+	return api.Roles{Roles: roles}, err
+}
