@@ -50,9 +50,9 @@ func stepDoes(step eventlog.Step) string {
 	case w == nil:
 		return "run the function " + nameOrID(step.Function)
 	case len(w.Signal) > 0 && w.Timeout != 0:
-		return "wait for the signal " + strings.Join(w.Signal, " or ") + ", at most " + w.Timeout.InDays()
+		return "wait for the signal " + strings.Join(w.Signal, " or ") + fromUsers(w.By) + ", at most " + w.Timeout.InDays()
 	case len(w.Signal) > 0:
-		return "wait for the signal " + strings.Join(w.Signal, " or ")
+		return "wait for the signal " + strings.Join(w.Signal, " or ") + fromUsers(w.By)
 	case w.Until != "":
 		return "wait until " + w.Until
 	default:

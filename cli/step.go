@@ -75,13 +75,21 @@ func waitsFor(w *api.Wait) string {
 	case w == nil:
 		return ""
 	case len(w.Signals) > 0:
-		return "signal " + strings.Join(w.Signals, " or ")
+		return "signal " + strings.Join(w.Signals, " or ") + fromUsers(w.By)
 	case w.Kind == eventlog.StepCallEach:
 		return fmt.Sprintf("%d of %d calls of %s", w.CallsLeft, w.Calls, w.Step)
 	case w.Kind == eventlog.StepCall:
 		return "call " + w.Step
 	}
 	return "time"
+}
+
+// fromUsers names the users whose signals end a wait. It is empty if those of all users do.
+func fromUsers(by []string) string {
+	if len(by) == 0 {
+		return ""
+	}
+	return " from " + strings.Join(by, " or ")
 }
 
 // waitInWords completes "the run waits".

@@ -43,6 +43,7 @@ type StepWait struct {
 	Until         string   `json:"until,omitzero"` // such as "a day before {{ data.due }} at 9:00 in Europe/Berlin"
 	Signal        []string `json:"signal,omitzero"`
 	Timeout       Duration `json:"timeout,omitzero"` // of Signal; absent: none
+	By            []string `json:"by,omitzero"`      // of Signal, as in Wait; each id may have {{ expressions }}
 }
 
 // AutomationSpec holds the fields of an automation, which callers set.

@@ -3,6 +3,7 @@ package eventlog
 import (
 	"crypto/sha256"
 	"encoding/base64"
+	"slices"
 
 	"github.com/go-json-experiment/json/jsontext"
 )
@@ -98,6 +99,9 @@ type Wait struct {
 	// By has the ids of the users whose signals end the wait. Without it, each user's signals do.
 	By []string `json:"by,omitzero"`
 }
+
+// Admits says whether the signals of a user may end the wait.
+func (w *Wait) Admits(user string) bool { return len(w.By) == 0 || slices.Contains(w.By, user) }
 
 // Suspended ends an attempt in a wait. The run is Queued, and has no process.
 type Suspended struct {

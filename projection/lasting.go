@@ -93,12 +93,12 @@ func (job *Job) suspended(e *eventlog.Event, d *eventlog.Suspended) {
 func (job *Job) stepEnded(e *eventlog.Event, d *eventlog.StepEnded) {
 	l, r := job.lasting(), job.run()
 	l.Version, l.Steps, l.Bytes, l.Last = d.Version, d.Number, l.Bytes+d.Size(), d.Finished
+	if n := slices.IndexFunc(l.Signals, func(s Signal) bool { return s.Name == d.Signal && (l.Wait == nil || l.Wait.Admits(s.User)) }); n >= 0 {
+		l.Signals = slices.Concat(l.Signals[:n], l.Signals[n+1:])
+	}
 	l.Wait, l.Since, l.Calls, l.LastError = nil, 0, nil, nil
 	if d.Replaces(l.Partial) {
 		l.Partial = nil
-	}
-	if n := slices.IndexFunc(l.Signals, func(s Signal) bool { return s.Name == d.Signal }); n >= 0 {
-		l.Signals = slices.Concat(l.Signals[:n], l.Signals[n+1:])
 	}
 	r.Failures, r.Losses, r.Error, r.RetryAt = 0, 0, nil, 0
 	if job.Status == Queued {

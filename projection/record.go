@@ -23,6 +23,8 @@ type Function struct {
 	Resolutions
 	// UsesSteps says that its code needs an executor that knows steps.
 	UsesSteps bool `json:"-" cbor:"uses_steps,omitempty"`
+	// NamesApprovers says that it also needs one that knows the argument by of wait_for.
+	NamesApprovers bool `json:"-" cbor:"names_approvers,omitempty"`
 }
 
 // Definition is a record with a unique name that has only the fields of S, and no logic of its own.
@@ -64,6 +66,7 @@ func (f *Function) apply(e *eventlog.Event) {
 		_ = d.Apply(f) // a field that cannot be read stays as it was: a fold never refuses
 	}
 	f.UsesSteps = usesSteps(f.Code)
+	f.NamesApprovers = f.UsesSteps && namesApprovers(f.Code)
 }
 
 // refersTo returns the part of the record that refers to another one; "" if none does.

@@ -13,6 +13,7 @@ var (
 	importsStepCall = regexp.MustCompile(`from\s+valstorm\s+import\s*(\([^)]*|(\\\r?\n|[^\n#;])*)\b` + stepCalls)
 	valstormAlias   = regexp.MustCompile(`\bvalstorm\s+as\s+(\w+)`)
 	dottedStepCall  = regexp.MustCompile(`([\w./]+)\.` + stepCalls)
+	waitWithBy      = regexp.MustCompile(`\bwait_for\(([^()]|\(([^()]|\([^()]*\))*\))*\bby\s*=`)
 )
 
 // usesSteps says whether code seems to use steps. It reads the text, since the executor that has checked the code may know no
@@ -32,4 +33,10 @@ func usesSteps(code string) bool {
 		}
 	}
 	return importsStepCall.MatchString(code)
+}
+
+// namesApprovers says whether code seems to give wait_for the argument by. If it misses one, the call raises a TypeError on an
+// older executor, so the run never waits without its approvers.
+func namesApprovers(code string) bool {
+	return waitWithBy.MatchString(comment.ReplaceAllString(code, ""))
 }

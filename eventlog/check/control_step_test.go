@@ -93,6 +93,12 @@ func waitControls() []stepControl {
 		}},
 		{"S4", "a signal that is passed on after the end of its run", func(g *stepLog) { g.named["passed on"].sameCommit = false }},
 		{"S4", "a signal that is passed on to another key", setIn("successor", "key", "other")},
+		{"S8", "a signal of a user that the wait does not name", func(g *stepLog) { g.name("late", "ada") }},
+		{"S8", "an early signal of a user that the wait does not name", func(g *stepLog) { g.name("kept", "ada") }},
+		{"S8", "a step that gives another user's signal as the approver's", func(g *stepLog) {
+			g.name("late", "ada")
+			g.named["late"].data["result"].(fields)["user"] = "ada"
+		}},
 		{"S4", "a signal that does not end its wait", func(g *stepLog) { g.named["late"].sameCommit = false }},
 		{"S4", "a wait that overlooks a kept signal", func(g *stepLog) { g.named["early"].sameCommit = false }},
 	}

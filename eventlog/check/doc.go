@@ -114,6 +114,8 @@
 //	    caller has ended. AllResolved: no such call is still queued.
 //	S7  Lines: no step runs again after its end was stored, or twice in an attempt. A step
 //	    with a result ran in the attempt that has stored it.
+//	S8  A wait that names users takes only a signal that one of them has sent. S4 holds among
+//	    their signals, and those of other users stay kept.
 //
 // Of nodes:
 //

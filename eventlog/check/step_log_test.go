@@ -48,6 +48,11 @@ func (g *stepLog) suspend(step, kind string, wait fields) *entry {
 	return g.of(lastingRun, step+" begins", "suspended", fields{"function_version": 1, "waiting": fields{"step": step, "kind": kind}.with(wait)})
 }
 
+// name lets a wait name its approvers.
+func (g *stepLog) name(step string, by ...string) {
+	g.named[step+" begins"].data["waiting"].(fields)["by"] = by
+}
+
 // signal adds a signal, and returns the fields of a step that takes it.
 func (g *stepLog) signal(name, signal string) fields {
 	g.put(name, "run.signaled", lastingRun, fields{"name": signal, "data": name}).envelope["actor"] = "bob"
@@ -176,6 +181,12 @@ func TestNoViolationInAValidLogWithSteps(t *testing.T) {
 		"a run that waits outlives its trigger": func(g *stepLog) { g.waitOverDeletion() },
 		"a signal that is too large fails its step": func(g *stepLog) {
 			g.named["late"].data["result"], g.named["late"].data["error"] = nil, fields{}
+		},
+		"a wait names the sender of its signal": func(g *stepLog) { g.name("late", "ada", "bob") },
+		"a wait times out beside the signal of a user that it does not name": func(g *stepLog) {
+			g.name("timeout", "ada")
+			g.moveAfter(g.put("other's", "run.signaled", lastingRun, fields{"name": "yes"}), g.named["timeout"])
+			g.moveAfter(g.named["timeout"], g.named["other's"])
 		},
 		"a run goes on after the clock was set back": func(g *stepLog) { g.named["claim after two"].at = stepsBegin - 1 },
 		"the step in progress runs in two attempts": func(g *stepLog) {

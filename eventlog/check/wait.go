@@ -14,7 +14,10 @@ type Wait struct {
 	Kind    string    `json:"kind"`
 	Until   time.Time `json:"until"` // zero: without an end
 	Signals []string  `json:"signals"`
+	By      []string  `json:"by"` // empty: the signals of all users count
 }
+
+func (w *Wait) admits(user string) bool { return len(w.By) == 0 || slices.Contains(w.By, user) }
 
 // wait is an open wait.
 type wait struct {
@@ -90,7 +93,7 @@ func (p *progress) awaited() int {
 	if p.wait == nil {
 		return -1
 	}
-	return slices.IndexFunc(p.signals, func(x signal) bool { return slices.Contains(p.wait.Signals, x.Name) })
+	return slices.IndexFunc(p.signals, func(x signal) bool { return slices.Contains(p.wait.Signals, x.Name) && p.wait.admits(x.User) })
 }
 
 // endWait judges S3: the open wait ends by its time, a signal, a caller's skip or its calls.
@@ -102,6 +105,7 @@ func (s *steps) endWait(l *Job, e *Event) {
 	case d.name() != w.Step || d.Kind != w.Kind:
 		s.findings.fail("S3", e.place(), "the %s %q of %s %s ends at %d, open is the %s %q", d.Kind, d.name(), l.Kind, l.ID, e.Seq, w.Kind, w.Step)
 	case d.Signal != "" || awaited >= 0:
+		s.judgeSender(l, w, e, awaited)
 		s.take(l, e, awaited)
 	case w.calls != nil:
 		s.judgeCalled(l, w.calls, e)
@@ -112,7 +116,16 @@ func (s *steps) endWait(l *Job, e *Event) {
 	}
 }
 
-// take judges S4: a wait takes the oldest kept signal of its names, which is at the place n.
+// judgeSender judges S8: a wait with by takes only a signal that one of these users has sent. n is as in take.
+func (s *steps) judgeSender(l *Job, w *wait, e *Event, n int) {
+	var got signal
+	_ = json.Unmarshal(e.Data.Result, &got) // a signal that is too large leaves no result
+	if len(w.By) > 0 && (n < 0 || got.User != "" && !w.admits(got.User)) {
+		s.findings.fail("S8", e.place(), "step %q of %s %s ends at %d with a signal that none of %q has sent", w.Step, l.Kind, l.ID, e.Seq, w.By)
+	}
+}
+
+// take judges S4: a wait takes the oldest kept signal of its names and users, which is at the place n.
 func (s *steps) take(l *Job, e *Event, n int) {
 	d, p := &e.Data, l.progress
 	if n < 0 {

@@ -283,10 +283,13 @@ func TestAWaitSaysWhatItIsFor(t *testing.T) {
 	r, jobFor := openForSteps(t), warmJobs(t)
 	for call, want := range map[string]string{
 		`sleep("1d2h")`: "sleep sleep 93600000ms []", `sleep(0.0001)`: "sleep sleep 1ms []", `sleep(-1)`: "sleep sleep 0ms []",
-		`sleep(timedelta(minutes=1))`:            "sleep sleep 60000ms []",
-		`sleep(datetime(2030, 1, 2))`:            "sleep sleep 2030-01-02T00:00:00 []",
-		`wait_for("yes", "no", timeout="1s")`:    "wait_for wait for yes or no 1000ms [yes no]",
-		`wait_for("yes", name="finance")`:        "wait_for finance  [yes]",
+		`sleep(timedelta(minutes=1))`:         "sleep sleep 60000ms []",
+		`sleep(datetime(2030, 1, 2))`:         "sleep sleep 2030-01-02T00:00:00 []",
+		`wait_for("yes", "no", timeout="1s")`: "wait_for wait for yes or no 1000ms [yes no]",
+		`wait_for("yes", name="finance")`:     "wait_for finance  [yes]",
+		`wait_for("yes", by=("ada", "bob"))`:  "wait_for wait for yes  [] {[yes] [ada bob]}",
+		`wait_for("yes", by="ada")`:           "TypeError", `wait_for("yes", by=[])`: "ValueError", `wait_for("yes", by=["Ada L"])`: "ValueError",
+		`wait_for("yes", by=[None])`: "ValueError", `wait_for("yes", by=map(str, range(101)))`: "ValueError",
 		`wait_for("yes", name="")`:               "ValueError",
 		`call("f", {"a": 1}, name="first")`:      `call first  [] f {"a":1}`,
 		`call_each("f", iter([{"a": 1}, None]))`: `call_each f  [] f {"a":1} f null`,
@@ -297,6 +300,9 @@ func TestAWaitSaysWhatItIsFor(t *testing.T) {
 		got := fmt.Sprint(o.Kind)
 		if w := o.Wait; w != nil {
 			got = fmt.Sprint(w.Kind, " ", w.Name, " ", w.At+w.After, " ", w.Signals)
+			if w.Approval != nil {
+				got += fmt.Sprint(" ", *w.Approval)
+			}
 			for _, c := range w.Calls {
 				got += fmt.Sprint(" ", w.Function, " ", c.Data)
 			}

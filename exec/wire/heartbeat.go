@@ -12,6 +12,8 @@ type Heartbeat struct {
 	Python      string `json:"python"` // version, for people
 	// Steps says that the executor knows steps. Those of earlier releases get no function that uses them.
 	Steps bool `json:"steps,omitzero"`
+	// Approvers says the same of the argument by of wait_for.
+	Approvers bool `json:"approvers,omitzero"`
 	// Epoch is that of the leader that the executor follows. Executors of earlier releases leave it out.
 	Epoch uint64 `json:"epoch,omitzero"`
 	// Windows tells the leader, by name, how many attempts it may have open here. Executors of earlier releases may name

@@ -54,9 +54,18 @@ type Wait struct {
 	At      string   `json:"at,omitzero"`
 	After   string   `json:"after,omitzero"`
 	Signals []string `json:"signals,omitzero"`
+	// Approval stands in place of Signals if only some users may answer. A node of an earlier release then finds no signals
+	// and fails the step. With a field beside Signals, it would let any user answer.
+	Approval *Approval `json:"approval,omitzero"`
 	// Function is the id or the name of the function or automation to call, once for each of Calls.
 	Function string `json:"function,omitzero"`
 	Calls    []Call `json:"calls,omitzero"`
+}
+
+// Approval has the signals of a Wait, and the ids of the users who may send them.
+type Approval struct {
+	Signals []string `json:"signals"`
+	By      []string `json:"by"`
 }
 
 // Call is one of the calls of a Wait.

@@ -1,13 +1,15 @@
-"""Pays an expense if somebody approves it within two days."""
+"""Pays an expense if the manager approves it within two days."""
 
 from typing import Any
 
 import valstorm
 from valstorm.models import User
 
+MANAGERS = ["ada"]  # user ids; if the data named them, an employee could name themselves
+
 
 def ask(employee: str, amount: int) -> None:
-    print(f"please approve {amount} EUR for {employee}")  # a real message has valstorm.run.id, for the signal
+    print(f"please approve {amount} EUR for {employee}")  # a real message has valstorm.run.link
 
 
 def pay(employee: str, amount: int) -> None:
@@ -16,7 +18,7 @@ def pay(employee: str, amount: int) -> None:
 
 def execute(current_user: User, employee: str, amount: int, **rest: Any) -> dict[str, Any]:
     valstorm.step("ask", ask, employee, amount)
-    answer = valstorm.wait_for("approved", "declined", timeout="2d", name="approval by the manager")
+    answer = valstorm.wait_for("approved", "declined", timeout="2d", name="approval by the manager", by=MANAGERS)
     if answer is None:
         return {"outcome": "expired"}
     if answer.name == "approved":

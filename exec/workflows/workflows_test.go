@@ -43,11 +43,11 @@ func examples() []example {
 
 		{
 			file: "approval", name: "approved is paid", data: `{"employee": "ann", "amount": 80}`, signals: `approved@2h={"note":"fine"}`,
-			want: `0s please approve 80 EUR for ann; 2h paid 80 EUR to ann; 2h {"outcome":"approved","by":"admin","data":{"note":"fine"}}`,
+			want: `0s please approve 80 EUR for ann; 2h paid 80 EUR to ann; 2h {"outcome":"approved","by":"ada","data":{"note":"fine"}}`,
 		},
 		{
 			file: "approval", name: "declined is not paid", data: `{"employee": "ann", "amount": 80}`, signals: "declined@1h",
-			want: `0s please approve 80 EUR for ann; 1h {"outcome":"declined","by":"admin","data":null}`,
+			want: `0s please approve 80 EUR for ann; 1h {"outcome":"declined","by":"ada","data":null}`,
 		},
 		{file: "approval", name: "it expires", data: `{"employee": "ann", "amount": 80}`, want: `0s please approve 80 EUR for ann; 48h {"outcome":"expired"}`},
 

@@ -38,13 +38,14 @@ type StepInput struct {
 	Wait            *WaitInput     `json:"wait,omitzero"`
 }
 
-// WaitInput is what a step waits for: one of For, Until and Signal. Timeout is that of Signal. For and Until may have
-// {{ expressions }}.
+// WaitInput is what a step waits for: one of For, Until and Signal. Timeout and By are those of Signal. For, Until
+// and By may have {{ expressions }}.
 type WaitInput struct {
 	For     string   `json:"for,omitzero"`
 	Until   string   `json:"until,omitzero"`
 	Signal  []string `json:"signal,omitzero"`
 	Timeout string   `json:"timeout,omitzero"`
+	By      []string `json:"by,omitzero"` // the ids of the users whose signals end the wait
 }
 
 func automationKind() Kind {

@@ -123,6 +123,11 @@ const (
 	SignalBytesMax = 64 << 10
 	// KeptSignalsMax bounds the signals that a run has not taken yet: they are in memory.
 	KeptSignalsMax = 1000
+	// ReservedSignals is how many signals a run keeps of each user even beyond its limits, with SignalBytesMax of data in
+	// all. So the signals of others cannot crowd out that of an approver.
+	ReservedSignals = 10
+	// ApproversMax bounds the users that one wait names: its event and the run's record list them.
+	ApproversMax = 100
 	// WaitSignalsMax bounds the signals that one step waits for. The page shows a button for each.
 	WaitSignalsMax = 20
 	// CallsMax and CallsBytesMax bound the calls of one step and their data, which is one event.

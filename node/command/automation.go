@@ -46,7 +46,7 @@ func (by By) checkSteps(steps []eventlog.Step) error {
 			checkName(step.Name),
 			must(!slices.ContainsFunc(steps[:n], func(other eventlog.Step) bool { return other.Name == step.Name }), api.Invalid, "name",
 				"a step before is named %s too: give each a name of its own", show(step.Name)),
-			checkStepFields(&step), checkStepExpressions(&step, steps[:n]),
+			checkStepFields(&step), checkStepExpressions(&step, steps[:n]), checkStepApprovers(&step, steps[:n]),
 		)
 		if err == nil && step.Wait != nil && step.Wait.Until != "" {
 			err = by.checkUntil(step.Wait.Until)
@@ -85,6 +85,7 @@ func checkStepFields(step *eventlog.Step) error {
 			"a wait has no data, each, retry or timeout beside it: the timeout of a signal stands within wait"),
 		must(count(w.For != 0, w.ForExpression != "", w.Until != "", w.Signal != nil) == 1 && (w.Timeout == 0 || w.Signal != nil), api.Invalid, "wait",
 			`write wait like {"for": "3d"}, {"until": TIME} or {"signal": ["replied"], "timeout": "3d"}`),
+		must(w.By == nil || w.Signal != nil, api.Invalid, "wait.by", "by names the users whose signals end the wait: give signal too, or leave by out"),
 		checkRange("wait.for", w.For, 0, afterMax), checkRange("wait.timeout", w.Timeout, 0, afterMax),
 	)
 	if err == nil && w.Signal != nil {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -123,9 +124,49 @@ func (u until) base(zone *time.Location) (eventlog.Time, error) {
 	return at, err
 }
 
+// checkStepApprovers checks the by of a wait. An id with expressions is checked when the wait begins.
+func checkStepApprovers(step *eventlog.Step, before []eventlog.Step) error {
+	const field = "wait.by"
+	if step.Wait == nil {
+		return nil
+	}
+	users := slices.Clone(step.Wait.By)
+	for n, text := range users {
+		if !strings.Contains(text, "{{") {
+			continue
+		}
+		if err := checkExpressionLength(field, text); err != nil {
+			return err
+		}
+		if _, err := stepLanguage(before, false).Template(text); err != nil {
+			return api.Errorf(api.Invalid, field, "%s: %v", field, err)
+		}
+		users[n] = api.Admin // any valid id
+	}
+	return checkApprovers(field, users)
+}
+
+// fillApprovers fills in the expressions of by. A missing value is an error, so that the wait never admits all users.
+func fillApprovers(by []string, language expression.Language, scope *expression.Scope) ([]string, error) {
+	users := slices.Clone(by)
+	for n, text := range users {
+		template, err := language.Template(text)
+		if err == nil {
+			users[n], err = template.Key(scope)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("by: %s", messageOf(err))
+		}
+	}
+	return users, nil
+}
+
 // fillWait fills in the expressions of a wait.
-func (r AutomationRun) fillWait(w *eventlog.StepWait, language expression.Language, scope *expression.Scope, wait *WaitRequest) error {
+func (r AutomationRun) fillWait(w *eventlog.StepWait, language expression.Language, scope *expression.Scope, wait *WaitRequest) (err error) {
 	wait.Signals = w.Signal
+	if wait.By, err = fillApprovers(w.By, language, scope); err != nil {
+		return err
+	}
 	if after := max(w.For, w.Timeout); after > 0 {
 		wait.After = after.String()
 	}

@@ -50,13 +50,22 @@ func (c SignalRun) decide(state *projection.State) ([]eventlog.Event, error) {
 	}
 	s := c.stepsOf(job, 0)
 	signal := projection.Signal{Name: s.spelledAsAwaited(c.Request.Name), Data: c.Request.Data, User: c.User, Time: c.Now}
-	if err := firstError(checkSignalName(signal.Name), s.checkAwaited(signal, c.Request.Step)); err != nil {
+	if err := firstError(checkSignalName(signal.Name), s.checkSender(signal, c.Request.Step), s.checkAwaited(signal, c.Request.Step)); err != nil {
 		return nil, err
 	}
 	if !s.receive(signal, nil) {
 		return nil, api.Errorf(api.TooLarge, "", "the run keeps %d signals that it has not taken, and has no room for more: look whether it waits for these names", len(s.have.Signals))
 	}
 	return s.events, nil
+}
+
+// checkSender refuses a signal for the present wait if that names other users. A superuser is no exception.
+func (s *steps) checkSender(signal projection.Signal, step string) error {
+	w := s.have.Wait
+	if w == nil || w.Admits(signal.User) || !slices.Contains(w.Signals, signal.Name) || step != "" && step != w.Step {
+		return nil
+	}
+	return api.Errorf(api.Forbidden, "", "only %s may answer the step %s, and you are %s: ask them to answer", strings.Join(w.By, " or "), show(w.Step), signal.User)
 }
 
 // checkAwaited refuses a signal for one step unless that step takes it now. If it were kept, a later wait would take it.
@@ -74,11 +83,7 @@ func (s *steps) checkAwaited(signal projection.Signal, step string) error {
 
 // receive gives the job a signal, and ends its wait if that takes it. It returns false if the job has no room to keep it.
 func (s *steps) receive(signal projection.Signal, passedOn *eventlog.PassedOn) bool {
-	size := len(signal.Data)
-	for _, kept := range s.have.Signals {
-		size += len(kept.Data)
-	}
-	if !s.awaits(signal) && (len(s.have.Signals) >= api.KeptSignalsMax || size > api.StepBytesMax) {
+	if !s.awaits(signal) && !s.hasRoomFor(signal) {
 		return false
 	}
 	s.add(&eventlog.Signaled{Name: signal.Name, Data: signal.Data, PassedOn: passedOn})
@@ -88,6 +93,18 @@ func (s *steps) receive(signal projection.Signal, passedOn *eventlog.PassedOn) b
 		s.have.Signals = append(slices.Clip(s.have.Signals), signal)
 	}
 	return true
+}
+
+// hasRoomFor says whether a signal fits the limits of the job, or else the reserve of its user.
+func (s *steps) hasRoomFor(signal projection.Signal) bool {
+	size, own, ownSize := len(signal.Data), 0, len(signal.Data)
+	for _, kept := range s.have.Signals {
+		size += len(kept.Data)
+		if kept.User == signal.User {
+			own, ownSize = own+1, ownSize+len(kept.Data)
+		}
+	}
+	return len(s.have.Signals) < api.KeptSignalsMax && size <= api.StepBytesMax || own < api.ReservedSignals && ownSize <= api.SignalBytesMax
 }
 
 // Spaces around the name of a signal mean nothing. But code may have them, and so may the waits and signals of old logs, where
@@ -148,16 +165,41 @@ func (by By) passSignalsOn(state *projection.State, job *projection.Job, ending 
 	if n < 0 || len(signals) == 0 {
 		return ending
 	}
-	s, size := BySystem(by.Now).stepsOf(family[n], 0), storedSize(ending)
+	room := eventlog.EventBytesMax - storedSize(ending)
+	events, all := by.passOn(job, family[n], signals, room)
+	if !all {
+		events, _ = by.passOn(job, family[n], inTurns(signals), room)
+	}
+	return append(ending, events...)
+}
+
+// passOn returns the events for as many signals as fit room, in bytes, and whether all fit.
+func (by By) passOn(from, to *projection.Job, signals []projection.Signal, room int) (_ []eventlog.Event, all bool) {
+	s := BySystem(by.Now).stepsOf(to, 0)
 	for _, signal := range signals {
 		before := len(s.events)
 		signal.Name = s.spelledAsAwaited(signal.Name)
-		s.receive(signal, &eventlog.PassedOn{Run: job.RunID(), User: signal.User, Time: signal.Time})
-		if size += storedSize(s.events[before:]); size > eventlog.EventBytesMax {
-			return append(ending, s.events[:before]...)
+		s.receive(signal, &eventlog.PassedOn{Run: from.RunID(), User: signal.User, Time: signal.Time})
+		if room -= storedSize(s.events[before:]); room < 0 {
+			return s.events[:before], false
 		}
 	}
-	return append(ending, s.events...)
+	return s.events, true
+}
+
+// inTurns orders signals so that the first of each user comes before the second of any. So a user with many signals
+// cannot crowd out that of an approver.
+func inTurns(signals []projection.Signal) []projection.Signal {
+	var turns [][]projection.Signal
+	sent := map[string]int{}
+	for _, signal := range signals {
+		turn := sent[signal.User]
+		if turn == len(turns) {
+			turns = append(turns, nil)
+		}
+		turns[turn], sent[signal.User] = append(turns[turn], signal), turn+1
+	}
+	return slices.Concat(turns...)
 }
 
 // storedSize bounds the bytes that events take in a commit.

@@ -21,6 +21,7 @@ type WaitRequest struct {
 	Kind      eventlog.StepKind
 	At, After string // a time or a duration; without both, the wait has no end
 	Signals   []string
+	By        []string // nil admits the signals of all users
 	// Calls names its function or automation in Function.Name, by id or name.
 	Calls eventlog.Calls
 }
@@ -69,12 +70,12 @@ func (in WaitRequest) fill(w *eventlog.Wait, now eventlog.Time) (err error) {
 		until, err = later(now, after), must(wrong == nil && after >= 0 && after <= afterMax, api.Invalid, "", "%s is not a duration: write it like 90s, 1h30m or 3d", show(in.After))
 	}
 	if err == nil && in.Kind == eventlog.StepWaitFor {
-		err = checkSignalNames("signal", in.Signals)
+		err = firstError(checkSignalNames("signal", in.Signals), checkApprovers("by", in.By))
 	}
 	if err == nil {
 		w.Until = until
 		if in.Kind == eventlog.StepWaitFor {
-			w.Signals = in.Signals
+			w.Signals, w.By = in.Signals, in.By
 		}
 	}
 	return err
@@ -88,13 +89,23 @@ func checkSignalNames(field string, names []string) error {
 	return err
 }
 
+// checkApprovers does not ask whether the users exist: a person may get a user while the run waits.
+func checkApprovers(field string, users []string) error {
+	err := must(users == nil || len(users) > 0 && len(users) <= api.ApproversMax, api.Invalid, field,
+		"by has %d users: name 1 to %d, or leave it out so that any user may answer", len(users), api.ApproversMax)
+	for _, user := range users {
+		err = cmp.Or(err, must(api.ValidUserID(user) && user != eventlog.System, api.Invalid, field, "%s in by is not a user's id: give ids as user.list shows them", show(user)))
+	}
+	return err
+}
+
 // waited is the step for which the job waits, as it ends if nothing comes.
 func (s *steps) waited() eventlog.RunStep {
 	return eventlog.RunStep{Name: s.have.Wait.Step, Kind: s.have.Wait.Kind, Started: s.have.Since, Result: jsontext.Value("null")}
 }
 
 func (s *steps) awaits(signal projection.Signal) bool {
-	return s.have.Wait != nil && slices.Contains(s.have.Wait.Signals, signal.Name)
+	return s.have.Wait != nil && slices.Contains(s.have.Wait.Signals, signal.Name) && s.have.Wait.Admits(signal.User)
 }
 
 // take ends the wait with a signal.

@@ -55,10 +55,7 @@ func newFirstPlay(runtime exec.Runtime, script Script, report *Report) (*firstPl
 		runtime: runtime, script: script, report: report, state: projection.NewState(), now: report.Start,
 		fixed: map[string]jsontext.Value{}, runs: map[string]*run{},
 	}
-	p.apply([]eventlog.Event{{
-		Entity: eventlog.EntityUser, Subject: script.User, Partition: eventlog.PartitionOf(eventlog.EntityUser, script.User), Revision: 1, Time: p.now,
-		Actor: eventlog.System, Data: &eventlog.UserCreated{Name: script.User, Fields: eventlog.UserFields{projection.FieldSuperuser: []byte("true")}},
-	}})
+	p.addUser(script.User)
 	by := command.By{User: script.User, Now: p.now, CauseIndex: -1}
 	for n, f := range append([]Function{script.Function}, script.Called...) {
 		if err := p.create(by, f, fmt.Sprintf("%s%026d", eventlog.PrefixFunction, n)); err != nil {
@@ -84,6 +81,25 @@ func newFirstPlay(runtime exec.Runtime, script Script, report *Report) (*firstPl
 	return p, p.decide(call)
 }
 
+func (p *firstPlay) addUser(id string) {
+	if p.state.UserByRef(id, true) != nil {
+		return
+	}
+	p.apply([]eventlog.Event{{
+		Entity: eventlog.EntityUser, Subject: id, Partition: eventlog.PartitionOf(eventlog.EntityUser, id), Revision: 1, Time: p.now,
+		Actor: eventlog.System, Data: &eventlog.UserCreated{Name: id, Fields: eventlog.UserFields{projection.FieldSuperuser: []byte("true")}},
+	}})
+}
+
+// send sends a signal. If the present wait does not admit the script's user, its first approver sends it.
+func (p *firstPlay) send(signal command.SignalRun) error {
+	if job := p.state.JobOf(signal.Request.ID); job != nil && job.Waiting() != nil && !job.Waiting().Admits(signal.User) {
+		signal.User = job.Waiting().By[0]
+		p.addUser(signal.User)
+	}
+	return p.decide(signal)
+}
+
 func (p *firstPlay) create(by command.By, f Function, id string) error {
 	in := p.script.Settings
 	in.Name, in.Code = &f.Name, new(cmp.Or(f.Code, "# it has a fixed result"))
@@ -103,7 +119,7 @@ func (p *firstPlay) create(by command.By, f Function, id string) error {
 func (p *firstPlay) play(ctx context.Context) (err error) {
 	for err == nil && p.report.Verdict == "" {
 		if len(p.signals) > 0 && p.signals[0].Now <= p.now {
-			err, p.signals = p.decide(p.signals[0]), p.signals[1:]
+			err, p.signals = p.send(p.signals[0]), p.signals[1:]
 			continue
 		}
 		switch job := p.state.TakeDue(p.now); {

@@ -41,7 +41,7 @@ func (d *dispatcher) claim() {
 			if r == nil {
 				break
 			}
-			e, avoided := d.executors.roomiest(queue.name, r.job.ID, needsSteps(d.decider.state, r.job), now)
+			e, avoided := d.executors.roomiest(queue.name, r.job.ID, needsOf(d.decider.state, r.job), now)
 			if avoided {
 				waiting = append(waiting, queue.take())
 				continue
@@ -58,12 +58,6 @@ func (d *dispatcher) claim() {
 			heap.Push(&queue.ready, r)
 		}
 	}
-}
-
-// needsSteps says that only an executor that knows steps may get a job.
-func needsSteps(state *projection.State, job *projection.Job) bool {
-	f := state.Next(job)
-	return f != nil && (f.UsesSteps || job.Lasts() || job.Progress().Steps > 0)
 }
 
 // claimJob gives a job to an executor. False means that the claim failed, and the job still
@@ -126,14 +120,17 @@ func (d *dispatcher) housekeep() {
 
 // checkPools notes the pools in which runs wait and no executor is alive, once a second.
 func (d *dispatcher) checkPools(now time.Time) {
-	served, steps := map[string]bool{noPool: true}, map[string]bool{noPool: true}
+	all := features{steps: true, approvers: true}
+	served, known := map[string]bool{noPool: true}, map[string]features{noPool: all}
 	for _, e := range d.executors.byName {
-		served[e.pool], steps[e.pool] = true, steps[e.pool] || e.steps
+		if served[e.pool] = true; e.knows.cover(known[e.pool]) {
+			known[e.pool] = e.knows
+		}
 	}
 	held := d.decider.held() || d.decider.violation.Load() != nil
 	var names []string
 	for name, p := range d.decider.ready {
-		if served[name] && !steps[name] && slices.ContainsFunc(p.ready, func(r readyJob) bool { return r.unchanged() && needsSteps(d.decider.state, r.job) }) {
+		if served[name] && known[name] != all && slices.ContainsFunc(p.ready, func(r readyJob) bool { return r.unchanged() && !known[name].cover(needsOf(d.decider.state, r.job)) }) {
 			d.cfg.Logger.Warn("runs with steps wait, as the executors of their pool are of an earlier release: upgrade one", "pool", name)
 		}
 		switch {

@@ -24,8 +24,8 @@ type executor struct {
 	open         int       // how many of them are open
 	seen         time.Time // the last heartbeat
 	reconnects   int       // how often the executor has reconnected: messages from before may be lost
-	steps        bool      // it knows steps
-	draining     bool      // it stops: another incarnation may follow at once
+	knows        features
+	draining     bool // it stops: another incarnation may follow at once
 
 	// known: the executor has answered Ask. So it refuses messages of former leaders, and this node
 	// knows which attempts it has. It gets no runs before that.
@@ -108,8 +108,8 @@ func (x *executors) of(a *attempt) *executor {
 const noExecutor = "none"
 
 // roomiest is the executor of a pool with the most free slots, nil if there is none. Avoided says
-// that there are free slots, but only on executors that must not get this job yet, or that lack the steps which it needs.
-func (x *executors) roomiest(pool, job string, steps bool, now time.Time) (best *executor, avoided bool) {
+// that there are free slots, but only on executors that must not get this job yet, or that lack a feature which it needs.
+func (x *executors) roomiest(pool, job string, needs features, now time.Time) (best *executor, avoided bool) {
 	avoid, most := x.avoided[job], 0
 	if pool == noPool {
 		none := executorID{name: noExecutor}
@@ -121,7 +121,7 @@ func (x *executors) roomiest(pool, job string, steps bool, now time.Time) (best 
 		case e.pool != pool, room <= 0, now.Before(e.backoffUntil):
 		case avoid.covers(e.id, now):
 			avoided = true
-		case steps && !e.steps:
+		case !e.knows.cover(needs):
 			avoided = true
 		case room > most:
 			best, most = e, room

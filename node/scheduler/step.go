@@ -58,6 +58,9 @@ func linesOf(lines []wire.LogLine) (all []eventlog.LogLine) {
 
 func waitOf(w *wire.Wait) command.WaitRequest {
 	wait := command.WaitRequest{Name: w.Name, Kind: eventlog.StepKind(w.Kind), At: w.At, After: w.After, Signals: w.Signals}
+	if w.Approval != nil {
+		wait.Signals, wait.By = w.Approval.Signals, w.Approval.By
+	}
 	wait.Calls.Function.Name = w.Function
 	for _, call := range w.Calls {
 		wait.Calls.List = append(wait.Calls.List, eventlog.Call{Data: call.Data})

@@ -219,6 +219,15 @@ func TestAnExecutorOfTheLastReleaseGetsNoSteps(t *testing.T) {
 	})
 }
 
+func TestAnExecutorThatKnowsNoApproversGetsNoCodeWithThem(t *testing.T) {
+	withPlayer(t, func(h *harness, p *player, _ *executor) {
+		h.begin("valstorm.step wait_for(by=ada)") // the player takes this as the name of a step
+		h.after(10*time.Second, "Queued:")
+		p.start("new", "i1", func(e *executor) { e.changeHeartbeat = func(h *wire.Heartbeat) { h.Steps, h.Approvers = true, true } })
+		h.after(5*time.Second, "Completed: wait_for(by=ada) Completed")
+	})
+}
+
 func TestARunWithStepsOutlivesItsTrigger(t *testing.T) {
 	withPlayer(t, func(h *harness, p *player, _ *executor) {
 		h.createFunction("f", "valstorm.step a\nvalstorm.sleep 1m\nvalstorm.step b raises 1")

@@ -71,6 +71,9 @@ func (r replay) drawWait(place int) *wire.Wait {
 		wait.Kind = "sleep"
 	case dice < 17:
 		wait.Kind, wait.Signals = "wait_for", []string{"yes", "no"}[:1+rng.number(2)]
+		if rng.oneIn(3) { // admin sends all signals
+			wait.Signals, wait.Approval = nil, &wire.Approval{Signals: wait.Signals, By: []string{"ann", api.Admin}[:1+rng.number(2)]}
+		}
 	case dice < 19:
 		wait.Kind, wait.After, wait.Calls = "call", "", []wire.Call{{Data: jsontext.Value(`{"n":1}`)}}
 		wait.Function = pick(rng, []string{calledFunction, calledFunction, flowAutomation, "missing"})

@@ -21,6 +21,7 @@ if TYPE_CHECKING:
 
 CALLS_MAX = 1000  # the node has the same limits
 NAME_MAX = 200
+APPROVERS_MAX = 100
 WAIT_MAX = 100 * 365 * 24 * 3600  # seconds
 
 _steps: Steps | None = None  # the worker sets it
@@ -98,11 +99,14 @@ def sleep(time: str | float | timedelta | datetime) -> None:
 
 
 def wait_for(
-    *signals: str, timeout: str | float | timedelta | datetime | None = None, name: str | None = None
+    *signals: str,
+    timeout: str | float | timedelta | datetime | None = None,
+    name: str | None = None,
+    by: Iterable[str] | None = None,
 ) -> Signal | None:
     """Waits without a process for one of the signals, and returns it. Returns None after the timeout, which is written
     as for sleep. A signal that came earlier is kept until a wait_for takes it. name is that of the step, and tells
-    people whose turn it is."""
+    people whose turn it is. by lists the ids of the users whose signals count; without it, those of all users do."""
     if not signals:
         raise TypeError('wait_for takes the names of signals, such as wait_for("approved", timeout="2d")')
     if len(signals) > 1 and isinstance(signals[-1], str) and re.fullmatch("(%s)+" % _PART, signals[-1], re.ASCII):
@@ -110,7 +114,10 @@ def wait_for(
     default = "wait for " + " or ".join(_name(signal, "a signal") for signal in signals)
     name = default[:NAME_MAX] if name is None else _name(name)
     end = {} if timeout is None else _end(timeout)
-    signal = _result(_running().wait(name, {"kind": "wait_for", "signals": signals, **end}))
+    awaited: dict[str, Any] = {"signals": signals}
+    if by is not None:
+        awaited = {"approval": {"signals": signals, "by": _approvers(by)}}
+    signal = _result(_running().wait(name, {"kind": "wait_for", **awaited, **end}))
     return signal and Signal(signal["name"], signal["data"], signal["user"], _time(signal["time"]))
 
 
@@ -178,6 +185,19 @@ def _name(name: object, of: str = "a step") -> str:
     if not 0 < len(name) <= NAME_MAX or re.search(r"[\x00-\x1f\x7f-\x9f\ud800-\udfff]", name):
         raise ValueError("the name of %s has 1 to %d characters in one line, not %.100r" % (of, NAME_MAX, name))
     return name
+
+
+def _approvers(by: Iterable[str]) -> list[str]:
+    if isinstance(by, (str, bytes, dict)) or not hasattr(by, "__iter__"):
+        raise TypeError('by must be a list of user ids such as by=["ada"], not %.100r' % (by,))
+    users = list(by)
+    if not 0 < len(users) <= APPROVERS_MAX:
+        advice = "name 1 to %d, or leave it out so that any user may answer" % APPROVERS_MAX
+        raise ValueError("by has %d users: %s" % (len(users), advice))
+    for user in users:
+        if not isinstance(user, str) or not re.fullmatch("[a-z0-9][a-z0-9_-]{0,62}", user):
+            raise ValueError("%.100r in by is not a user's id: give ids as belfry user list shows them" % (user,))
+    return users
 
 
 def _end(time: Any) -> dict[str, str]:

@@ -28,10 +28,13 @@ async def sleep(time: str | float | timedelta | datetime) -> None:
 
 
 async def wait_for(
-    *signals: str, timeout: str | float | timedelta | datetime | None = None, name: str | None = None
+    *signals: str,
+    timeout: str | float | timedelta | datetime | None = None,
+    name: str | None = None,
+    by: Iterable[str] | None = None,
 ) -> _steps.Signal | None:
     """As valstorm.wait_for."""
-    signal: _steps.Signal | None = await _wait(_steps.wait_for, *signals, timeout=timeout, name=name)
+    signal: _steps.Signal | None = await _wait(_steps.wait_for, *signals, timeout=timeout, name=name, by=by)
     return signal
 
 

@@ -1,0 +1,19 @@
+package scheduler
+
+import "github.com/belfryhq/belfry/projection"
+
+// features are what code may use, and executors of earlier releases lack. An executor with a later one has the earlier ones.
+type features struct{ steps, approvers bool }
+
+// needsOf returns the features that an executor needs for a job.
+func needsOf(state *projection.State, job *projection.Job) features {
+	f := state.Next(job)
+	if f == nil {
+		return features{}
+	}
+	return features{steps: f.UsesSteps || job.Lasts() || job.Progress().Steps > 0, approvers: f.NamesApprovers}
+}
+
+func (f features) cover(needs features) bool {
+	return (f.steps || !needs.steps) && (f.approvers || !needs.approvers)
+}
