@@ -58,6 +58,8 @@ type Job struct {
 	Try bool `cbor:"20,keyasint,omitempty"`
 	// Repeated says that another run repeats this one.
 	Repeated bool `cbor:"-"`
+	// NamedByKey says that it was created with its key as its name. Such a name is content.
+	NamedByKey bool `cbor:"31,keyasint,omitempty"`
 	// Failure is the same for runs that failed with the same error, and 0 for all others.
 	Failure uint32 `cbor:"21,keyasint,omitempty"`
 	// Took is how many milliseconds the last attempt took that has ended, at least 1. It is 0 if the code did not start,
@@ -304,7 +306,7 @@ func (job *Job) apply(e *eventlog.Event, seq uint64) {
 func (job *Job) created(e *eventlog.Event, d *eventlog.ItemCreated) {
 	job.ID, job.Created, job.Status, job.Scheduled = e.Subject, e.Time, Queued, d.ScheduledBy != ""
 	job.Live.Name, job.Live.ItemSpec, job.Live.CreatedBy = d.Name, d.ItemSpec, e.Actor
-	job.Key, job.Rule = d.Key, string(d.Rule)
+	job.Key, job.Rule, job.NamedByKey = d.Key, string(d.Rule), namedByKey(d.Name, d.Key)
 	job.specChanged(e)
 }
 
@@ -343,7 +345,7 @@ func (job *Job) called(e *eventlog.Event, d *eventlog.RunCreated) {
 	l.Name, l.Data, l.CreatedBy, l.RunningUser = d.Name, d.Data, e.Actor, eventlog.UserID(d.RunningUser)
 	l.Due, l.Retry, l.TimeZone, l.FirstDue = d.ScheduledFor, d.Retry, d.TimeZone, d.FirstScheduledFor
 	job.Key, l.Key, l.Rule, l.Count, l.LedBy = d.Key, cmp.Or(d.Key, d.FirstKey), d.Rule, d.Count, d.LedBy
-	job.RetryOf, job.Try, job.Runner = d.RetryOf, d.Try, l.Runner()
+	job.RetryOf, job.Try, job.Runner, job.NamedByKey = d.RetryOf, d.Try, l.Runner(), namedByKey(d.Name, l.Key)
 	if l.CalledBy, l.Timeout = d.CalledBy, d.Timeout; d.CalledBy != nil {
 		job.Caller = d.CalledBy.Run
 	}

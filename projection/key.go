@@ -23,6 +23,15 @@ func FamilyOf(key string) string {
 	return key
 }
 
+// namedByKey reports whether a name is a key. valstorm.schedule names an item so by default. For a long key, it takes the
+// beginning, a ~ and a hash.
+func namedByKey(name, key string) bool {
+	if mark := strings.LastIndexByte(name, '~'); mark > 0 && len(key) > len(name) {
+		return strings.HasPrefix(key, name[:mark])
+	}
+	return key != "" && (name == key || name == FamilyOf(key))
+}
+
 // keyIndex finds jobs by their keys. It follows from the jobs in any order, so snapshots do not hold it.
 type keyIndex struct {
 	open  map[string][]*Job        // by family, in the order of keys

@@ -13,6 +13,8 @@ type Automation struct {
 	// Note has a line for each step whose data lacks a required parameter, and one if waiting runs keep the old steps.
 	// Only the answer to a create or an update has it.
 	Note string `json:"note,omitzero"`
+
+	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }
 
 // AutomationInput creates or updates an automation; steps are given as a whole.

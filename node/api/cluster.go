@@ -31,6 +31,8 @@ type ClusterStatus struct {
 	Hold *Hold `json:"hold,omitzero"`
 	// LastBackup is when the last backup was made; absent if there was none.
 	LastBackup eventlog.Time `json:"last_backup,omitzero"`
+
+	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }
 
 // Hold says that Belfry starts nothing, and what is overdue.

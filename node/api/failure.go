@@ -26,6 +26,8 @@ type FailedRule struct {
 	Count int           `json:"count"` // since its creation
 	Last  eventlog.Time `json:"last"`
 	Error string        `json:"error"`
+
+	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }
 
 // Failure stands for all runs of one function that failed with the same error and need attention. The Failure of a RunList
@@ -50,6 +52,8 @@ type Failure struct {
 	// ResolvedBy and ResolvedDate are set if the failure has come again since somebody was done with it.
 	ResolvedBy   string        `json:"resolved_by,omitzero"`
 	ResolvedDate eventlog.Time `json:"resolved_date,omitzero"`
+
+	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }
 
 // ResolvedFailure is a failure that somebody is done with.
@@ -61,6 +65,8 @@ type ResolvedFailure struct {
 	Error        string        `json:"error"`                // in short
 	ResolvedBy   string        `json:"resolved_by,omitzero"` // "" after run.reopen
 	ResolvedDate eventlog.Time `json:"resolved_date,omitzero"`
+
+	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }
 
 // Resolve names a failure by one of its runs. run.resolve covers the runs that failed until that one, run.reopen all.

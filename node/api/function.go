@@ -15,6 +15,8 @@ type Function struct {
 	Note string `json:"note,omitzero"`
 	// Parameters are those of execute, without current_user and **kwargs. They are absent if the text of the code does not tell.
 	Parameters []Parameter `json:"parameters,omitzero"`
+
+	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }
 
 // Parameter is a field of the data that a function takes. A required one has no default.

@@ -25,6 +25,8 @@ type Item struct {
 
 	CanceledBy   string `json:"canceled_by,omitzero"`
 	CancelReason string `json:"cancel_reason,omitzero"`
+
+	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }
 
 // ItemInput creates or updates an item. RunDateTime is RFC 3339; without an

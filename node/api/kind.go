@@ -78,6 +78,7 @@ func CommonFields() []Field {
 		{Name: "created_by", Means: "the id of a user"}, {Name: "modified_by", Means: "the id of a user"},
 		{Name: "revision", Means: "1 after the create, then one more with each event of the record"},
 		{Name: "seq", Means: "sequence of the commit with the record's last event"},
+		{Name: "hidden", Means: "the fields that [your role](#roles) may not see; absent if the record is whole"},
 	}
 }
 

@@ -30,6 +30,8 @@ type Sent struct {
 	Error *Error `json:"error,omitzero"`
 	// Names are those of the rules in the effects, by id. For send_many, they stand in SentMany.
 	Names map[string]string `json:"names,omitzero"`
+
+	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }
 
 // Messages is the request of send_many: up to ManyMax Message objects. Each is read on its own, so an invalid one does not

@@ -23,6 +23,8 @@ type Rule struct {
 	LastMatchedDate eventlog.Time `json:"last_matched_date,omitzero"`
 	LastError       string        `json:"last_error,omitzero"`
 	LastErrorDate   eventlog.Time `json:"last_error_date,omitzero"`
+
+	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }
 
 // RuleInput creates or updates a rule. CancelOn is given as a whole.

@@ -51,6 +51,8 @@ type Run struct {
 	LogsTruncated   bool               `json:"logs_truncated,omitzero"` // run.logs has more
 	Sandbox         eventlog.Sandbox   `json:"sandbox,omitzero"`        // level in which the last attempt ran
 	Stopped         eventlog.Stop      `json:"stopped,omitzero"`        // of a run that was stopped or ran out of time
+
+	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }
 
 // Called counts the runs that the steps of a run have started.

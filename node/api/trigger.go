@@ -19,6 +19,8 @@ type Trigger struct {
 	PauseReason string   `json:"pause_reason,omitzero"`
 	// DecidedUpTo is the time up to which no occurrence is left to decide.
 	DecidedUpTo eventlog.Time `json:"decided_up_to,omitzero"`
+
+	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }
 
 // LastRun is a trigger's newest run.

@@ -16,7 +16,8 @@ type User struct {
 	OrganizationName string   `json:"organization_name"`
 	Permissions      []string `json:"permissions"`
 	IsSuperuser      bool     `json:"is_superuser"`
-	// Further fields reach the code as attributes of current_user too.
+	// Further fields reach the code as attributes of current_user too. For a role that may not see them, Further has
+	// only "hidden", which is like the Hidden of other records.
 	Further map[string]jsontext.Value `json:",embed"`
 }
 

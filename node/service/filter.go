@@ -58,11 +58,20 @@ func (rd *reader) jobFilter(ctx context.Context, r *request, in api.ItemFilter) 
 	if err != nil {
 		return nil, err
 	}
+	seesKeys := true
+	if in.Key != "" || in.Name != "" {
+		if seesKeys, err = rd.seesContents(ctx, r); err != nil {
+			return nil, err
+		}
+	}
+	if in.Key != "" && !seesKeys {
+		return nil, errKeyHidden()
+	}
 	user, err := rd.refFilter(ctx, r, eventlog.EntityUser, "running_user", in.RunningUser)
 	named, keyed := nameFilter(in.Name), keyFilter(in.Key)
 	return func(job *projection.Job) bool {
 		return keyed(job.Key) && (anyStatus || job.Status == status) && (function == "" || job.Target == function) &&
-			(rule == "" || job.Rule == rule) && (user == "" || job.Runner == user) && named(job.Name)
+			(rule == "" || job.Rule == rule) && (user == "" || job.Runner == user) && named(job.Name) && (seesKeys || !job.NamedByKey)
 	}, err
 }
 

@@ -88,9 +88,6 @@ func (h *functions) withCode(ctx context.Context, r *request, c command.Command,
 	}
 	var note string
 	if code != nil && len(past) == 0 {
-		if err := h.reader.checkCaller(r); err != nil { // before an executor has work with it
-			return nil, err
-		}
 		if note, err = h.checker.check(ctx, name, pool, *code); err != nil {
 			return nil, err
 		}

@@ -62,6 +62,8 @@ func (rd *reader) idByKey(ctx context.Context, r *request, entity eventlog.Entit
 	switch {
 	case err != nil:
 		return "", err
+	case r.verb != "run.signal" && !rd.roleOf(r).SeesContents(): // a sender knows runs by their keys
+		return "", errKeyHidden()
 	case job.ID == "" && strings.HasSuffix(key, "*"):
 		return "", api.Errorf(api.Invalid, "key", "%q stands for many keys: give a whole one, or use %s.list or %[2]s.cancel_many", key, entity)
 	case job.ID == "":

@@ -67,8 +67,12 @@ func (rd *reader) idByName(ctx context.Context, r *request, entity eventlog.Enti
 
 // searchJobs finds items or runs with a name.
 func searchJobs(ctx context.Context, rd *reader, r *request, over scanOf[projection.Job], name string, idOf func(*projection.Job) string, search *nameSearch) error {
+	seesKeys, err := rd.seesContents(ctx, r)
+	if err != nil {
+		return err
+	}
 	return visit(ctx, rd, r, over, func(job *projection.Job) (more bool) {
-		return job.Name != name || !search.add(idOf(job), job.Live != nil)
+		return job.Name != name || job.NamedByKey && !seesKeys || !search.add(idOf(job), job.Live != nil)
 	})
 }
 

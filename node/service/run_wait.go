@@ -32,6 +32,9 @@ const (
 // is over. The node that received the request waits, also if it forwards the request.
 func (s *Service) untilEnd(wait time.Duration, do verb) verb {
 	return func(ctx context.Context, r *request) (any, error) {
+		if err := s.reader.authorize(ctx, r); err != nil { // before it takes another caller's slot
+			return nil, err
+		}
 		if !strings.HasSuffix(r.verb, ".get") {
 			if err := refuseHeld(ctx, s.cfg.Scheduler, ""); err != nil {
 				return nil, err
@@ -61,12 +64,13 @@ func (s *Service) untilEnd(wait time.Duration, do verb) verb {
 		end()
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), deadline)
 		defer cancel()
-		get, show := s.verbs["run.get"], *r
+		show := *r
+		show.verb = "run.get" // so a caller whose role was lowered meanwhile gets the record without contents
 		if strings.HasPrefix(id, eventlog.PrefixItem) {
-			get = s.verbs["item.get"]
+			show.verb = "item.get"
 		}
 		show.body, _ = json.Marshal(api.Get{ID: id}) // strings only
-		answer, err = get(ctx, &show)
+		answer, err = s.verbs[show.verb](ctx, &show)
 		return answer, r.callerError(err)
 	}
 }

@@ -65,6 +65,7 @@ type Service struct {
 	cfg     Config
 	life    *lifecycle.Life
 	verbs   map[string]verb // by entity.verb
+	reader  *reader
 	cluster *cluster
 	peers   *peers
 
@@ -85,7 +86,7 @@ func New(cfg Config) *Service {
 	cluster := newCluster(cfg)
 	verbs := newVerbs(cfg, cluster, waits, life)
 	return &Service{
-		cfg: cfg, life: life, verbs: verbs, cluster: cluster, waits: waits,
+		cfg: cfg, life: life, verbs: verbs, reader: newReader(cfg), cluster: cluster, waits: waits,
 		peers: &peers{
 			name: cfg.Name, prefix: cfg.Prefix, conn: cfg.Node, scheduler: cfg.Scheduler, logger: cfg.Logger,
 			verbs: verbs, workers: newWorkers(life, requestsMax),

@@ -33,7 +33,7 @@ func newVerbs(cfg Config, cluster *cluster, waits *waitSlots, life *lifecycle.Li
 			if takesKey(name) {
 				do = changer.byKey(entity, do)
 			}
-			table[name] = do
+			table[name] = reader.byRole(name, do)
 		}
 	}
 

@@ -86,6 +86,9 @@ func (h *verifications) verify(ctx context.Context, r *request, in api.AuditVeri
 		case <-v.done:
 		case <-waiting.Done():
 		}
+		if err := h.reader.checkCaller(r); err != nil { // the role may be lower by now
+			return nil, err
+		}
 	}
 	return h.answer(v)
 }

@@ -130,6 +130,9 @@ func (w typeWriter) declare(t reflect.Type) string {
 		}
 		fmt.Fprintf(&b, "  %s%s: %s\n", nameOf(f), optional, kind)
 	}
+	if t == reflect.TypeFor[api.User]() {
+		b.WriteString("  /** as in other records for viewers and senders; for editors, a free field of this name */\n  hidden?: unknown\n")
+	}
 	b.WriteString("}\n")
 	return b.String()
 }

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -24,6 +25,7 @@ func TestTablesOfTheReference(t *testing.T) {
 	tables := []table{
 		{"api", apiGuide, verbs() + "\n" + codes()},
 		{"requests", apiGuide, requests()},
+		{"roles", apiGuide, roles()},
 		{"events", eventGuide, events()},
 	}
 	for _, r := range records() {
@@ -64,6 +66,26 @@ func verbs() string {
 	return b.String()
 }
 
+// roles returns the table of verbs by their least role.
+func roles() string {
+	rows := map[access.Role][]string{}
+	for entity, verbs := range api.Verbs() {
+		for _, verb := range verbs {
+			if least, known := access.LeastRole(entity + "." + verb); known {
+				rows[least] = append(rows[least], entity+"."+verb)
+			}
+		}
+	}
+	var b strings.Builder
+	b.WriteString("| least role | verbs |\n|---|---|\n")
+	for role := access.None; role <= access.Superuser; role++ {
+		if slices.Sort(rows[role]); len(rows[role]) > 0 {
+			fmt.Fprintf(&b, "| `%s` | `%s` |\n", role, strings.Join(rows[role], "` `"))
+		}
+	}
+	return b.String()
+}
+
 // codes returns the table of all error codes.
 func codes() string {
 	meanings := map[api.Code]string{
@@ -73,7 +95,7 @@ func codes() string {
 		api.InvalidCode:       "Python cannot compile the code, or it lacks `execute(current_user, **kwargs)`",
 		api.Unauthorized:      "the token is missing, wrong, expired or deleted",
 		api.UnknownUser:       "the caller does not exist",
-		api.Forbidden:         "only a superuser may do this",
+		api.Forbidden:         "your [role](#roles) does not allow it",
 		api.NotFound:          "there is no such record; also for a record that the request refers to",
 		api.AlreadyExists:     "the id, the key or the unique name is taken",
 		api.Ambiguous:         "several records have this name: give an id",

@@ -1,0 +1,77 @@
+package access
+
+import (
+	"reflect"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// harmless lists the fields of answers that all roles may see: names, schedules, states and times. A field that is
+// missing here counts as content, and so do all fields of a missing type.
+func harmless() map[reflect.Type]string {
+	const (
+		meta = "id name created_date modified_date created_by modified_by revision seq "
+		job  = meta + "function automation running_user "
+		sum  = "completed failed typical_ms slowest_ms "
+	)
+	return map[reflect.Type]string{
+		reflect.TypeFor[eventlog.Ref]():   "id name",
+		reflect.TypeFor[eventlog.Retry](): "max_attempts backoff multiplier max_backoff",
+		reflect.TypeFor[api.Counted]():    "count",
+
+		reflect.TypeFor[api.User]():  meta + "first_name last_name is_superuser",
+		reflect.TypeFor[api.Roles](): "roles",
+
+		reflect.TypeFor[api.Function](): meta + `description version timeout memory_limit retry on_executor_loss pool isolation
+			sandbox cpu_limit process_limit file_limit file_size_limit output_limit`,
+		reflect.TypeFor[api.Automation]():    meta + "description steps",
+		reflect.TypeFor[eventlog.Step]():     "name function automation continue_on_error retry timeout wait",
+		reflect.TypeFor[eventlog.StepWait](): "for timeout",
+
+		reflect.TypeFor[api.Trigger](): job + `description cron_schedule time_zone active overlap catch_up catch_up_window jitter
+			starts_at ends_at retry anchor next_run words note last_run decided_up_to`,
+		reflect.TypeFor[api.LastRun]():   "id status scheduled_for",
+		reflect.TypeFor[api.Previewed](): "times words note",
+
+		reflect.TypeFor[api.Rule](): job + `description subject after cancel_on again at_most_every active matched created canceled
+			withheld failed open last_matched_date last_error_date`,
+		reflect.TypeFor[eventlog.CancelOn](): "subject holds",
+		reflect.TypeFor[api.Sent]():          "id repeated created canceled other error names",
+		reflect.TypeFor[api.SentMany]():      "results partial names",
+		reflect.TypeFor[eventlog.Effect]():   "rule did item run_date_time until times",
+		reflect.TypeFor[api.Error]():         "code message field", // about the sender's own message
+
+		reflect.TypeFor[api.Item](): job + `status run_date_time priority retry scheduled_by rule count led_by run waiting
+			started_date finished_date canceled_by`,
+		reflect.TypeFor[api.Run](): job + `source scheduled_for status attempt manual function_version retry_of try rule called_by
+			called waiting has_steps executor started_date finished_date lateness_ms retry_at canceled_by sandbox stopped`,
+		reflect.TypeFor[api.Source]():        "kind id",
+		reflect.TypeFor[api.Called]():        "runs failed",
+		reflect.TypeFor[eventlog.CalledBy](): "run index depth",
+		reflect.TypeFor[api.Wait]():          "kind since until by calls calls_left",
+
+		reflect.TypeFor[api.FailuresView]():    "failures more since resolved rules",
+		reflect.TypeFor[api.Failure]():         "run function automation count first last has_steps triggers resolved_by resolved_date",
+		reflect.TypeFor[api.ResolvedFailure](): "run function automation resolved_by resolved_date",
+		reflect.TypeFor[api.FailedRule]():      "rule count last",
+
+		reflect.TypeFor[api.RecentRuns]():      "recent",
+		reflect.TypeFor[api.StatsView]():       sum + "since until slowest_run step_ms steps",
+		reflect.TypeFor[api.StatsStep]():       sum + "from",
+		reflect.TypeFor[api.TimelineView]():    "now since until step_ms rows more runs due_items ended failed running due busiest",
+		reflect.TypeFor[api.TimelineRow]():     "trigger function automation past running waiting future next",
+		reflect.TypeFor[api.TimelineRuns]():    "from count failed canceled run",
+		reflect.TypeFor[api.TimelineRunning](): "run name started_date",
+		reflect.TypeFor[api.TimelineStarts]():  "from count",
+
+		reflect.TypeFor[api.ClusterStatus](): `node partial problems notes leader nodes removed external_nats executors
+			more_executors stream items limits hold last_backup`,
+		reflect.TypeFor[api.NodeStatus]():   "name role alive partitions nats raft http version tzdata clock_offset_ms",
+		reflect.TypeFor[api.ExecStatus]():   "name pool slots busy alive python",
+		reflect.TypeFor[api.StreamStatus](): "messages bytes last_seq replicas leader current_replicas meta_leader",
+		reflect.TypeFor[api.Hold]():         "since reason runs triggers",
+		reflect.TypeFor[api.Limits](): `request_bytes data_bytes code_bytes result_bytes output_bytes create_many page_records
+			page_bytes trigger_open_runs`,
+	}
+}
