@@ -224,7 +224,7 @@ func TestRetryManyRepeatsAllThatWasUnresolved(t *testing.T) {
 		c.end(again.ID, command.EndedCompleted)
 		for until, want := range map[uint64]bool{0: false, begun.LastSeq: true} {
 			found := false
-			refusal := c.failuresOf("a").unresolved(t.Context(), &request{user: api.Admin}, 0, until, func(job *projection.Job) { found = job.ID == failed })
+			refusal := c.failuresOf("a").unresolved(t.Context(), &request{verb: "run.list", user: api.Admin}, 0, until, func(job *projection.Job) { found = job.ID == failed })
 			if refusal != nil || found != want {
 				t.Errorf("up to commit %d, the run is unresolved: %t, %v, want %t", until, found, refusal, want)
 			}

@@ -68,7 +68,7 @@ func TestAFailureIsResolvedByALaterSuccess(t *testing.T) {
 			t.Errorf("run.count with retry_of answers %s, %v, want 1", answer, err)
 		}
 		found := map[string]bool{}
-		err = c.failuresOf("a").unresolved(t.Context(), &request{user: api.Admin}, 0, 0, func(job *projection.Job) { found[job.ID] = true })
+		err = c.failuresOf("a").unresolved(t.Context(), &request{verb: "run.list", user: api.Admin}, 0, 0, func(job *projection.Job) { found[job.ID] = true })
 		if err != nil || !maps.Equal(found, want) {
 			t.Errorf("the unresolved runs are %v, %v, want %v", found, err, want)
 		}

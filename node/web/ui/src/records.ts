@@ -36,6 +36,8 @@ export interface Automation extends Meta {
   steps: Step[]
   /** warnings, one to a line: required parameters of a step's function that its data lacks, and waiting runs that keep the old steps; only in the answer to a create or an update */
   note?: string
+  /** the fields that [your role](#roles) may not see; absent if the record is whole */
+  hidden?: string[]
 }
 
 export interface CallFailure {
@@ -85,6 +87,7 @@ export interface ClusterStatus {
   limits: Limits
   hold?: Hold
   last_backup?: string
+  hidden?: string[]
 }
 
 export interface Effect {
@@ -118,6 +121,7 @@ export interface FailedRule {
   count: number
   last: string
   error: string
+  hidden?: string[]
 }
 
 export interface Failure {
@@ -134,6 +138,7 @@ export interface Failure {
   triggers: Ref[]
   resolved_by?: string
   resolved_date?: string
+  hidden?: string[]
 }
 
 export interface FailuresView {
@@ -181,6 +186,8 @@ export interface Function extends Meta {
   note?: string
   /** of `execute`, each with `name` and `required`; absent if it has none, or is decorated or imported */
   parameters?: Parameter[]
+  /** the fields that [your role](#roles) may not see; absent if the record is whole */
+  hidden?: string[]
 }
 
 export interface FunctionTemplate {
@@ -253,6 +260,8 @@ export interface Item extends Meta {
   /** the id of a user */
   canceled_by?: string
   cancel_reason?: string
+  /** the fields that [your role](#roles) may not see; absent if the record is whole */
+  hidden?: string[]
 }
 
 export interface LastRun {
@@ -333,6 +342,7 @@ export interface ResolvedFailure {
   error: string
   resolved_by?: string
   resolved_date?: string
+  hidden?: string[]
 }
 
 export interface RetriedMany {
@@ -405,6 +415,8 @@ export interface Rule extends Meta {
   /** why it failed last */
   last_error?: string
   last_error_date?: string
+  /** the fields that [your role](#roles) may not see; absent if the record is whole */
+  hidden?: string[]
 }
 
 export interface RuleMessage {
@@ -465,7 +477,7 @@ export interface Run extends Meta {
   about?: string
   /** how many `runs` it has called, and how many of them `failed`; only in lists with `top_level` */
   called?: Called
-  /** `step`, `kind`, `since`, `until`, `signals`, `calls` and `calls_left` of the step in which it waits */
+  /** `step`, `kind`, `since`, `until`, `signals`, `by`, `calls` and `calls_left` of the step in which it waits */
   waiting?: Wait
   /** the names of the signals that it has got and not taken */
   signals?: string[]
@@ -496,6 +508,8 @@ export interface Run extends Meta {
   sandbox?: string
   /** `asked` or `killed`: how a canceled or timed-out run ended */
   stopped?: string
+  /** the fields that [your role](#roles) may not see; absent if the record is whole */
+  hidden?: string[]
 }
 
 export interface RunLogs {
@@ -576,6 +590,7 @@ export interface StepWait {
   until?: string
   signal?: string[]
   timeout?: string
+  by?: string[]
 }
 
 export interface StreamStatus {
@@ -695,6 +710,8 @@ export interface Trigger extends Meta {
   pause_reason?: string
   /** all occurrences up to this time ran, or were skipped */
   decided_up_to?: string
+  /** the fields that [your role](#roles) may not see; absent if the record is whole */
+  hidden?: string[]
 }
 
 export interface Unmatched {
@@ -723,6 +740,8 @@ export interface User extends Meta {
   permissions: string[]
   /** `true` if the user may do everything */
   is_superuser: boolean
+  /** as in other records for viewers and senders; for editors, a free field of this name */
+  hidden?: unknown
 }
 
 export interface Violation {
@@ -737,6 +756,7 @@ export interface Wait {
   kind: string
   until?: string
   signals?: string[]
+  by?: string[]
   since: string
   calls?: number
   calls_left?: number
