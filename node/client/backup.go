@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/go-json-experiment/json"
-	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -18,7 +17,7 @@ const chunkTimeout = 15 * time.Second
 // SaveStream writes all messages of api.BackupEvents or api.BackupOutput, in the form of "nats stream backup". It needs a
 // superuser. It does not check that the messages are complete: "belfry backup" does.
 func (c *Client) SaveStream(ctx context.Context, stream string, to io.Writer) (saved api.SavedStream, err error) {
-	chunks, err := c.nc.SubscribeSync(nats.NewInbox())
+	chunks, err := c.nc.SubscribeSync(c.nc.NewInbox())
 	if err != nil {
 		return saved, err
 	}
@@ -33,6 +32,8 @@ func (c *Client) SaveStream(ctx context.Context, stream string, to io.Writer) (s
 		switch {
 		case ctx.Err() != nil:
 			return saved, context.Cause(ctx)
+		case err != nil && c.loggedOut() != nil:
+			return saved, c.loggedOut()
 		case err != nil:
 			return saved, api.Errorf(api.Unavailable, "", "the node sends no more (%v): try again", err)
 		case m.Reply == "":

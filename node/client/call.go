@@ -110,6 +110,9 @@ func (c *Client) sendWithRetries(ctx context.Context, q outgoing) (jsontext.Valu
 	_, patient := ctx.Deadline()
 	for {
 		answer, err := c.sendOnce(ctx, q)
+		if refused, ok := errors.AsType[*api.Error](err); ok && refused.Code == api.Unauthorized && unknown > 0 && q.id != "" {
+			return nil, api.Errorf(api.Unauthorized, "", "%s; %s may have been carried out before, with the request id %s", refused.Message, q.name, q.id)
+		}
 		apiErr := temporary(err)
 		if apiErr == nil {
 			return answer, err

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -19,8 +20,16 @@ const (
 type Config struct {
 	// URL is the address of NATS, or several separated by commas. Defaults to DefaultURL.
 	URL string
-	// User is the id of the calling user. Defaults to admin.
+	// User is the id of the calling user. Defaults to the user of Token, and else to admin.
 	User string
+	// Token logs the user in. A closed Belfry needs one. If URL or Options have credentials for a NATS of your own, the
+	// token only names the user.
+	Token string
+	// Fingerprint names Belfry's own certificate. With it, the client speaks TLS and accepts only that certificate.
+	// Defaults to the certificates that this machine trusts.
+	Fingerprint string
+	// AllowUnencrypted lets the token go to another machine without TLS, where others can read it on the network.
+	AllowUnencrypted bool
 	// Prefix is the first word of Belfry's subjects. Defaults to belfry.
 	Prefix string
 	// Timeout bounds one attempt of a request; the context bounds them all.
@@ -37,9 +46,7 @@ func (c Config) WithDefaults() Config {
 	if c.URL == "" {
 		c.URL = DefaultURL
 	}
-	if c.User == "" {
-		c.User = api.Admin
-	}
+	c.User = cmp.Or(c.User, api.UserOfToken(c.Token), api.Admin)
 	if c.Timeout == 0 {
 		c.Timeout = DefaultTimeout
 	}
@@ -53,6 +60,7 @@ func (c Config) WithDefaults() Config {
 type Client struct {
 	nc       *nats.Conn
 	user     string
+	login    login
 	prefix   api.SubjectPrefix
 	timeout  time.Duration
 	owned    bool // Close closes nc

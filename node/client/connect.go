@@ -3,9 +3,11 @@ package client
 import (
 	"context"
 	"errors"
+	"io"
 	"net"
 	"net/url"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -17,6 +19,25 @@ import (
 // reconnectWait is the pause before the next attempt to connect. A node restarts within seconds, so
 // the default of nats.go, 2 s, is too long.
 const reconnectWait = 250 * time.Millisecond
+
+// A node closes the connections of a token that has ended, and of a user whose role has changed. The first rounds of
+// reconnects are quick, since nats.go gives up only after the second refusal.
+const (
+	quickReconnects    = 2
+	quickReconnectWait = 40 * time.Millisecond
+)
+
+// reconnectDelay is the pause after a round of attempts to reconnect with a token.
+func reconnectDelay(round int) time.Duration {
+	if round <= quickReconnects {
+		return spread(quickReconnectWait)
+	}
+	return spread(reconnectWait)
+}
+
+// startingMax is how long Connect without a deadline waits for a node that reads its log. Such a node does not know
+// the tokens yet, and closes their connections.
+const startingMax = 5 * time.Second
 
 // A frozen server does not close its connections. After pingsMax missing answers to pings, the client
 // connects to the next server.
@@ -34,8 +55,9 @@ const (
 )
 
 // Connect connects to NATS. It tries until the deadline of ctx, also while no server runs yet. Without a
-// deadline, it tries each server once, for up to 2 s. The error is an *api.Error, or the cause of ctx if ctx
-// is canceled. Later, the client reconnects by itself until Close, whatever happens to ctx.
+// deadline, it tries each server once, for up to 2 s, and waits 5 s for a node that is starting. The error wraps an
+// *api.Error, or is the cause of ctx if ctx is canceled. Later, the client reconnects by itself until Close, whatever
+// happens to ctx. Once its token is deleted or has expired, all requests fail with api.Unauthorized.
 func Connect(ctx context.Context, cfg Config) (*Client, error) {
 	cfg = cfg.WithDefaults()
 	if err := checkUser(cfg.User); err != nil {
@@ -43,6 +65,14 @@ func Connect(ctx context.Context, cfg Config) (*Client, error) {
 	}
 	if p := api.SubjectPrefix(cfg.Prefix); !p.Valid() {
 		return nil, api.Errorf(api.Invalid, "prefix", "%q is not a prefix: use 1 to 32 of a-z, 0-9 and -, beginning with a letter or digit", cfg.Prefix)
+	}
+	if err := cfg.checkToken(); err != nil {
+		return nil, err
+	}
+	how := cfg.login()
+	secured, err := cfg.loginOptions(how)
+	if err != nil {
+		return nil, err
 	}
 	current := &attempts{pending: map[*attempt]struct{}{}}
 	options := append([]nats.Option{
@@ -57,37 +87,63 @@ func Connect(ctx context.Context, cfg Config) (*Client, error) {
 		nats.DisconnectErrHandler(current.disconnected),
 		nats.ErrorHandler(current.failed),
 	}, cfg.Options...)
-	nc, err := connect(ctx, cfg.URL, options)
+	nc, err := connect(ctx, cfg, append(options, secured...))
 	if err != nil {
 		return nil, err
 	}
-	return &Client{nc: nc, user: cfg.User, prefix: api.SubjectPrefix(cfg.Prefix), timeout: cfg.Timeout, owned: true, attempts: current}, nil
+	return &Client{nc: nc, user: cfg.User, login: how, prefix: api.SubjectPrefix(cfg.Prefix), timeout: cfg.Timeout, owned: true, attempts: current}, nil
 }
 
 // connect tries to connect until ctx ends, or once if ctx has no deadline.
-func connect(ctx context.Context, addresses string, options []nats.Option) (*nats.Conn, error) {
+func connect(ctx context.Context, cfg Config, options []nats.Option) (*nats.Conn, error) {
 	deadline, patient := ctx.Deadline()
-	timeout, pause := dialTimeout, firstRetry
+	timeout, pause, begun := dialTimeout, firstRetry, time.Now()
 	for {
 		started := time.Now()
-		nc, err := dial(ctx, addresses, append([]nats.Option{nats.Timeout(timeout)}, options...))
+		nc, err := dialAny(ctx, cfg, append([]nats.Option{nats.Timeout(timeout)}, options...))
 		if err == nil {
 			return nc, nil
 		}
-		apiErr := connectError(addresses, err)
+		failure := connectError(cfg, err)
+		starting := cfg.Token != "" && closedByServer(err) && time.Since(begun) < startingMax
 		_, unreadable := errors.AsType[*url.Error](err)
-		if !patient || unreadable || apiErr.Outcome() == api.Rejected || !sleep(ctx, pause) {
+		if !patient && !starting || unreadable || temporary(failure) == nil || !sleep(ctx, pause) {
 			if errors.Is(ctx.Err(), context.Canceled) {
 				return nil, context.Cause(ctx)
 			}
-			return nil, apiErr
+			return nil, failure
 		}
 		pause = min(2*pause, longestRetry)
 		if time.Since(started) >= timeout { // a server accepts connections, but slowly
-			share := time.Until(deadline) / time.Duration(1+strings.Count(addresses, ","))
+			share := time.Until(deadline) / time.Duration(1+strings.Count(cfg.URL, ","))
 			timeout = min(max(timeout, share), slowDialTimeout)
 		}
 	}
+}
+
+// closedByServer reports whether a server has accepted a connection and closed it without a reason.
+func closedByServer(err error) bool {
+	return errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE)
+}
+
+// dialAny is dial, and finds out why the servers refuse a token. nats.go reports only the last server that it has
+// tried, so a stopped node would hide the answer of the others.
+func dialAny(ctx context.Context, cfg Config, options []nats.Option) (*nats.Conn, error) {
+	nc, err := dial(ctx, cfg.URL, options)
+	if cfg.Token == "" || !strings.Contains(cfg.URL, ",") || !errors.Is(err, nats.ErrNoServers) {
+		return nc, err
+	}
+	for server := range strings.SplitSeq(cfg.URL, ",") {
+		probe, reason := dial(ctx, server, options)
+		if reason == nil {
+			probe.Close()
+			return dial(ctx, cfg.URL, options)
+		}
+		if closedByServer(reason) || temporary(connectError(cfg, reason)) == nil {
+			return nil, reason
+		}
+	}
+	return nil, err
 }
 
 // dial tries each server once. It returns early if ctx ends.
@@ -115,13 +171,20 @@ func dial(ctx context.Context, addresses string, options []nats.Option) (*nats.C
 	}
 }
 
-func connectError(addresses string, err error) *api.Error {
+func connectError(cfg Config, err error) error {
+	addresses := cfg.URL
+	if refused := cfg.login().refusal(address.Shown(addresses), err); refused != nil {
+		return refused
+	}
+	if untrusted := encryptionError(cfg, err); untrusted != nil {
+		return untrusted
+	}
 	var unreachable *net.OpError
 	switch {
-	case errors.Is(err, nats.ErrAuthorization), errors.Is(err, nats.ErrAuthExpired):
-		return api.Errorf(api.Forbidden, "", "NATS at %s refuses these credentials: check them", address.Shown(addresses))
 	case strings.Contains(addresses, "http://"), strings.Contains(addresses, "https://"):
 		return api.Errorf(api.Unavailable, "", "no NATS answers at %s, which is an HTTP address: give that of NATS, such as %s", address.Shown(addresses), DefaultURL)
+	case cfg.Token != "" && closedByServer(err):
+		return api.Errorf(api.Unavailable, "", "%s closes the connection, as a node does while it starts: try again, or check the address", address.Shown(addresses))
 	case errors.Is(err, nats.ErrNoServers), errors.As(err, &unreachable):
 		return notRunning(address.Shown(addresses))
 	}

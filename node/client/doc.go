@@ -7,12 +7,26 @@
 //	defer c.Close()
 //	item, err := c.Items().Create(ctx, api.ItemInput{ … })
 //
+// # Logins
+//
+// A closed Belfry needs a token, which also names the user:
+//
+//	c, err := client.Connect(ctx, client.Config{URL: url, Token: os.Getenv("BELFRY_TOKEN")})
+//
+// The token goes to another machine only over TLS, unless Config.AllowUnencrypted is set. If Belfry has its own
+// certificate, set Config.Fingerprint to the fingerprint that the node prints.
+//
+// A missing or wrong token gives api.Unauthorized. When a token is deleted or expires, open requests and waits end with
+// that code, and so do all later ones: connect again with a new token. If a write was on its way then, the error has its
+// request id, since the write may have been carried out. After a change of role, the client reconnects by itself.
+//
 // # Retries
 //
 // Each write has a request id, so Belfry never carries it out twice. If the context has a deadline, the
 // client retries until then, and so does [Connect]. Without a deadline, it soon gives up:
 //
 //	no connection at first            each server once, for up to 2 s
+//	a node reads its log at first     for up to 5 s, with a token
 //	unavailable: nothing was stored   up to UnavailableRetriesMax times, for 3 to 14 s
 //	timeout, or connection lost       once; each attempt takes up to Config.Timeout
 //

@@ -36,6 +36,9 @@ func (c *Client) noReplyError(ctx context.Context, q outgoing, err error, waited
 	if errors.Is(ctx.Err(), context.Canceled) {
 		return context.Cause(ctx)
 	}
+	if refused := c.loggedOut(); refused != nil {
+		return refused
+	}
 	switch {
 	case errors.Is(err, nats.ErrNoResponders), errors.Is(err, nats.ErrReconnectBufExceeded):
 		return notRunning(c.address())
@@ -51,6 +54,14 @@ func (c *Client) noReplyError(ctx context.Context, q outgoing, err error, waited
 		return q.unknownOutcome("no answer within " + waited.Round(time.Millisecond).String())
 	}
 	return api.Errorf(api.Unavailable, "", "cannot send %s: %v", q.name, err)
+}
+
+// loggedOut returns an error if nats.go has closed the connection for good because Belfry refuses its login.
+func (c *Client) loggedOut() *api.Error {
+	if c.login == loginOther || !c.nc.IsClosed() {
+		return nil
+	}
+	return c.login.refusal(c.address(), c.nc.LastError())
 }
 
 // address returns the current or last address of the connection.

@@ -21,9 +21,12 @@ func temporary(err error) *api.Error {
 	return nil
 }
 
+// spread returns about d, since many clients lose the same node at once.
+func spread(d time.Duration) time.Duration { return d/2 + rand.N(d) }
+
 // sleep pauses for about d. It returns false if ctx has ended.
 func sleep(ctx context.Context, d time.Duration) bool {
-	timer := time.NewTimer(d/2 + rand.N(d)) // spread: many clients lose the same node
+	timer := time.NewTimer(spread(d))
 	defer timer.Stop()
 	select {
 	case <-timer.C:

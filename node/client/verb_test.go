@@ -94,6 +94,13 @@ func verbs() map[string]struct {
 		"user.update": {func(x ctx, c c) error { return errorOf(c.Users().Update(x, api.UserInput{ID: "bob"})) }, `{"id":"bob"}`, true},
 		"user.delete": {func(x ctx, c c) error { return errorOf(c.Users().Delete(x, api.Delete{ID: "bob"})) }, `{"id":"bob"}`, true},
 
+		"user.token_create": {func(x ctx, c c) error { return errorOf(c.CreateToken(x, api.TokenCreate{Name: "ci"})) }, `{"name":"ci"}`, true},
+		"user.token_list":   {func(x ctx, c c) error { return errorOf(c.ListTokens(x, api.TokenList{ID: "bob"})) }, `{"id":"bob"}`, false},
+		"user.token_delete": {func(x ctx, c c) error { return errorOf(c.DeleteToken(x, api.TokenDelete{Token: "tok_1"})) }, `{"token":"tok_1"}`, true},
+		"user.link":         {func(x ctx, c c) error { return errorOf(c.CreateLink(x, api.LinkCreate{ID: "bob"})) }, `{"id":"bob"}`, true},
+		"user.set_role":     {func(x ctx, c c) error { return errorOf(c.SetRole(x, api.SetRole{ID: "bob", Role: "viewer"})) }, `{"id":"bob","role":"viewer"}`, true},
+		"user.roles":        {func(x ctx, c c) error { return errorOf(c.Roles(x, api.RoleList{})) }, `{}`, false},
+
 		"item.create": {func(x ctx, c c) error { return errorOf(c.Items().Create(x, api.ItemInput{Name: &name, Function: ref})) }, `{"name":"hello","function":"hello"}`, true},
 		"item.create_many": {func(x ctx, c c) error {
 			return errorOf(c.CreateItems(x, api.ItemsInput{Items: []jsontext.Value{jsontext.Value(`{"name":1,"name":2}`)}}))

@@ -95,7 +95,7 @@ func packages() []entry {
 		},
 		{path: "node/disk", imports: "exec/lifecycle exec/logging node/retry", sentence: "the free space of the disk: when to warn, and when to refuse new work"},
 		{path: "node/output", imports: "eventlog exec/lifecycle exec/wire node/retry node/service", sentence: "the stream that keeps the output of functions"},
-		{path: "node/client", imports: "node/api exec/address", sentence: "the Go client, for other services and for cli"},
+		{path: "node/client", imports: "node/api exec/address exec/credential", sentence: "the Go client, for other services and for cli"},
 		// projection, eventlog: it counts the stored events. node/command: it has the names of errors.
 		{path: "node/metrics", imports: "node/api node/command node/scheduler projection eventlog", sentence: "metrics for Prometheus"},
 		{path: "node/feed", imports: "eventlog exec/lifecycle node/retry", sentence: "sends stored events to live subscribers"},
@@ -123,14 +123,14 @@ func packages() []entry {
 		// A package of its own, since the broker needs it and must not know Python.
 		{path: "exec/credential", sentence: "the keys by which executors prove their names"},
 		// A package of its own, since nodes, callers and executors all name the NATS server to which they cannot connect.
-		{path: "exec/address", sentence: "prints addresses of NATS without their secrets"},
+		{path: "exec/address", sentence: "prints addresses of NATS without their secrets, and tells which are loopback"},
 		{
 			path: "exec/process", imports: "exec exec/wire exec/python exec/credential exec/address exec/lifecycle exec/logging",
 			sentence: "an executor as a separate process",
 		},
 
 		// node is for belfry up, exec/process for belfry exec, node/judge for the process that judges. eventlog: it reads and prints times and durations.
-		{path: "cli", imports: "node node/backup node/clusterkey node/datadir node/judge node/zone node/api node/client node/command node/rehearsal exec exec/wire exec/python exec/process exec/ansi eventlog exec/logging", sentence: "the belfry command"},
+		{path: "cli", imports: "node node/backup node/clusterkey node/datadir node/judge node/zone node/api node/client node/command node/rehearsal exec exec/wire exec/python exec/process exec/address exec/credential exec/ansi eventlog exec/logging", sentence: "the belfry command"},
 		{path: "cli/belfry", imports: "cli", sentence: "main"},
 
 		{path: "testing/arch", sentence: "tests of the architecture"},
