@@ -40,6 +40,8 @@ belfry item create --name greet --in 10s --function hello --data '{"to": "Ann"}'
 		automationVerbs(),
 		runVerbs(),
 		userVerbs(),
+		loginVerb(),
+		logoutVerb(),
 		clusterVerbs(),
 		backupVerb(),
 		auditVerbs(),
@@ -53,10 +55,12 @@ belfry item create --name greet --in 10s --function hello --data '{"to": "Ann"}'
 // globalFlags may stand anywhere on a command line: arrange moves them.
 func globalFlags() []cli.Flag {
 	return []cli.Flag{
-		&cli.StringFlag{Name: "nats", Usage: "where to ask: the `URL` of Belfry's NATS", Value: client.DefaultURL, EnvVars: []string{"BELFRY_NATS"}},
+		&cli.StringFlag{Name: "nats", Usage: "where to ask: the `URL` of Belfry's NATS", Value: client.DefaultURL, DefaultText: "that of belfry login, else " + client.DefaultURL, EnvVars: []string{"BELFRY_NATS"}},
 		&cli.StringFlag{Name: "nats-creds", Usage: "`FILE` with credentials, if that NATS needs them", EnvVars: []string{"BELFRY_NATS_CREDS"}},
 		&cli.StringFlag{Name: "prefix", Usage: "first word of all subjects: the `NAME` of one Belfry, if several share a NATS", Value: string(api.DefaultPrefix), EnvVars: []string{"BELFRY_PREFIX"}},
-		&cli.StringFlag{Name: "user", Usage: "who asks: the `ID` of a user", Value: api.Admin, EnvVars: []string{"BELFRY_USER"}},
+		&cli.StringFlag{Name: "user", Usage: "who asks: the `ID` of a user", Value: api.Admin, DefaultText: "the user of the token, else admin", EnvVars: []string{"BELFRY_USER"}},
+		&cli.StringFlag{Name: "fingerprint", Usage: "accept only Belfry's own certificate with this `FINGERPRINT`", EnvVars: []string{"BELFRY_FINGERPRINT"}},
+		&cli.BoolFlag{Name: "allow-unencrypted", Usage: "send the token of belfry login or BELFRY_TOKEN to another machine without TLS", DisableDefaultText: true, EnvVars: []string{"BELFRY_ALLOW_UNENCRYPTED"}},
 		&cli.StringFlag{Name: "output", Aliases: []string{"o"}, Usage: "`FORMAT` of answers: table, or json for programs", Value: outputTable},
 		&cli.StringFlag{Name: "request-id", Usage: "`ID` of a change: if you repeat it with this id within ten minutes, it is done only once"},
 	}

@@ -42,7 +42,7 @@ func backupRunning(ctx context.Context, s *session) error {
 	if err != nil {
 		return err
 	}
-	written, err := writeBackup(ctx, s, c.SaveStream, s.line.flags.String("prefix"))
+	written, err := writeBackup(ctx, s, c.SaveStream, s.conn.prefix)
 	if api.Is(err, api.Unavailable) {
 		return fmt.Errorf("%w; if the other nodes are lost, stop this one and name its directory with --data", err)
 	}

@@ -72,6 +72,9 @@ func TestEveryVerbHasACommand(t *testing.T) {
 				continue // belfry backup sends both
 			}
 			group := app.Command(entity)
+			if rest, ok := strings.CutPrefix(verb, "token_"); ok {
+				group, verb = group.Command("token"), rest
+			}
 			if group == nil || group.Command(strings.ReplaceAll(verb, "_", "-")) == nil {
 				t.Errorf("there is no command for %s.%s", entity, verb)
 			}
@@ -183,9 +186,9 @@ func (r *recordedHTTP) RoundTrip(req *http.Request) (*http.Response, error) {
 
 // If the NATS that the user named does not answer, cluster status asks no default HTTP address: another Belfry may be there.
 func TestStatusAsksOnlyTheNamedNATS(t *testing.T) {
-	web, before := new(recordedHTTP), http.DefaultClient.Transport
-	http.DefaultClient.Transport = web
-	t.Cleanup(func() { http.DefaultClient.Transport = before })
+	web, before := new(recordedHTTP), http.DefaultTransport
+	http.DefaultTransport = web
+	t.Cleanup(func() { http.DefaultTransport = before })
 	dead := "nats://" + port.Free(t, 1)[0]
 	for _, flags := range [][]string{{"--nats", dead}, nil} {
 		if flags == nil {

@@ -46,8 +46,8 @@ type itemFile struct {
 	changes   []string // what clocks that change do to items
 }
 
-// readItemFile reads a file of items.
-func readItemFile(line *commandLine, path string) (*itemFile, error) {
+// readItemFile reads a file of items. Their ids depend on the user who sends them.
+func readItemFile(line *commandLine, path, user string) (*itemFile, error) {
 	text, err := line.read(path, itemsFileMax, fmt.Sprintf("create-many reads less than %d MB at once, so split it", int64(itemsFileMax/1e6)))
 	if err != nil {
 		return nil, usagef("%v", err)
@@ -62,7 +62,7 @@ func readItemFile(line *commandLine, path string) (*itemFile, error) {
 	if err := f.prepare(line, path); err != nil {
 		return nil, err
 	}
-	addIDs(f.rows, line.flags.String("user"), line.flags.String("request-id"))
+	addIDs(f.rows, user, line.flags.String("request-id"))
 	return f, nil
 }
 

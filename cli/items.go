@@ -52,8 +52,12 @@ stores the file once.`,
 			if path == "" || s.line.arg() != "" && s.line.flags.IsSet("file") {
 				return usagef("create-many needs one FILE: see belfry item create-many --help")
 			}
+			cfg, err := s.conn.config()
+			if err != nil {
+				return err
+			}
 			s.term.progress("reading %s", path)
-			file, err := untilInterrupted(ctx, func() (*itemFile, error) { return readItemFile(s.line, path) })
+			file, err := untilInterrupted(ctx, func() (*itemFile, error) { return readItemFile(s.line, path, cfg.WithDefaults().User) })
 			s.term.endProgress()
 			if err != nil {
 				return err

@@ -55,7 +55,7 @@ func joinVerb() verb {
 			if err != nil {
 				return err
 			}
-			j.Command += prefixFlag(s.line.flags.String("prefix"))
+			j.Command += prefixFlag(s.conn.prefix)
 			if !s.line.json() {
 				s.term.note("add the --read, --write, --env-file and --secrets-file of the other nodes, or functions that need them fail on this one")
 				return s.term.print(j.Command, "\n")

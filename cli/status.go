@@ -4,62 +4,79 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"github.com/belfryhq/belfry/exec/address"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/client"
 )
 
 const (
 	// defaultHTTPAddr is the default of --http-addr.
 	defaultHTTPAddr = "127.0.0.1:8420"
-	// httpTimeout bounds one request over HTTP.
-	httpTimeout    = 5 * time.Second
-	statusBytesMax = 4 << 20
+	// httpTimeout bounds the request for a status over HTTP.
+	httpTimeout = 5 * time.Second
 )
 
 // clusterStatus asks the node of --http. Without that flag it asks over NATS and, if the default one does not
 // answer, over HTTP: a node that starts and waits for others answers only there.
 func clusterStatus(ctx context.Context, s *session) (jsontext.Value, error) {
 	if addr := s.line.flags.String("http"); addr != "" {
-		raw, err := getStatus(ctx, addr)
-		if err != nil {
-			err = fmt.Errorf("no node answers over HTTP at %s: see that it runs, and give its --http-addr", addr)
-		}
-		return raw, err
+		return statusOverHTTP(ctx, s, addr)
 	}
 	raw, err := s.conn.ask(ctx, "cluster", "status", struct{}{})
-	var apiErr *api.Error
-	if !errors.As(err, &apiErr) || apiErr.Code != api.Unavailable {
+	if !api.Is(err, api.Unavailable) {
 		return raw, err
 	}
-	if s.line.flags.IsSet("nats") { // the default address may be that of another Belfry
+	if cfg, _ := s.conn.config(); s.line.flags.IsSet("nats") || cfg.URL != client.DefaultURL { // the default address may be that of another Belfry
 		return nil, fmt.Errorf("%w; to ask a node that is starting, name it with --http", err)
 	}
-	if raw, err := getStatus(ctx, defaultHTTPAddr); err == nil {
+	if raw, err := statusOverHTTP(ctx, s, defaultHTTPAddr); err == nil {
 		return raw, nil
 	}
 	return nil, fmt.Errorf("%w; no node answers over HTTP at %s either: name one with --http", err, defaultHTTPAddr)
 }
 
-func getStatus(ctx context.Context, addr string) (jsontext.Value, error) {
+// statusOverHTTP asks the node at host:port. It uses the kept login only for a node that the login has seen.
+func statusOverHTTP(ctx context.Context, s *session, addr string) (jsontext.Value, error) {
+	kept, err := readLogin()
+	if err != nil {
+		return nil, err
+	}
+	if !slices.Contains(kept.HTTP, addr) {
+		kept = keptLogin{}
+	}
+	raw, err := getStatus(ctx, addr, s.conn.withLogin(client.Config{}, kept))
+	switch _, refused := errors.AsType[*api.Error](err); {
+	case api.Is(err, api.Unauthorized) && kept.Token == "":
+		return nil, fmt.Errorf("%w; no login is kept for %s: give a token in %s", err, addr, tokenVariable)
+	case err != nil && !refused:
+		return nil, fmt.Errorf("no node answers over HTTP at %s: see that it runs, and give its --http-addr", addr)
+	}
+	return raw, err
+}
+
+// getStatus tries TLS first if it has a token. Without TLS, the token stays on this machine unless cfg allows more.
+func getStatus(ctx context.Context, addr string, cfg client.Config) (jsontext.Value, error) {
 	ctx, cancel := context.WithTimeout(ctx, httpTimeout)
 	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+addr+"/status", nil)
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "https://"+addr+"/status", nil)
 	if err != nil {
 		return nil, err
 	}
-	answer, err := http.DefaultClient.Do(req)
-	if err != nil {
-		return nil, err
+	if cfg.Token != "" || cfg.Fingerprint != "" {
+		raw, err := sendHTTP(req, cfg.Token, cfg.Fingerprint)
+		if !errors.Is(err, http.ErrSchemeMismatch) {
+			return raw, err
+		}
+		if !address.IsLoopback(req.URL.Hostname()) && !cfg.AllowUnencrypted {
+			return nil, api.Errorf(api.Invalid, "", "%s does not encrypt, so the token was not sent: check the address, or accept that with --allow-unencrypted", addr)
+		}
 	}
-	defer answer.Body.Close() //nolint:errcheck // it was read, or is not needed
-	if answer.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("%s answers %s", addr, answer.Status)
-	}
-	raw, err := io.ReadAll(io.LimitReader(answer.Body, statusBytesMax))
-	return jsontext.Value(raw), err
+	req.URL.Scheme = "http"
+	return sendHTTP(req, cfg.Token, "")
 }

@@ -1,6 +1,9 @@
 package cli
 
 import (
+	"context"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/go-json-experiment/json/jsontext"
@@ -23,7 +26,38 @@ func userVerbs() verb {
 			},
 		},
 	})
-	return records(n)
+	return records(n, setRole(), listRoles(), tokenVerbs(), linkVerb())
+}
+
+func setRole() verb {
+	return verb{
+		name: "set-role", usage: "say what a user may do", argument: "USER ROLE", severalArguments: true, example: "belfry user set-role ann viewer",
+		notes: "ROLE is none (answers approvals), viewer (sees no contents), sender (sends messages and signals) or editor.",
+		do: func(ctx context.Context, s *session) error {
+			args := s.line.flags.Args().Slice()
+			if len(args) != 2 || slices.Contains(args, "") {
+				return usagef("set-role takes two arguments, USER and ROLE: see belfry user set-role --help")
+			}
+			return askAndPrint(ctx, s, "user", "set_role", api.SetRole{ID: args[0], Role: eventlog.Role(args[1])}, func(set api.SetRole) error {
+				return s.term.print(set.ID, " has the role ", string(set.Role), "\n")
+			})
+		},
+	}
+}
+
+func listRoles() verb {
+	return verb{
+		name: "roles", usage: "show the role of each user", example: "belfry user roles",
+		do: func(ctx context.Context, s *session) error {
+			return askAndPrint(ctx, s, "user", "roles", api.RoleList{}, func(found api.Roles) error {
+				rows := [][]string{{"USER", "ROLE"}}
+				for _, user := range slices.Sorted(maps.Keys(found.Roles)) {
+					rows = append(rows, []string{user, found.Roles[user]})
+				}
+				return s.term.print(align(rows))
+			})
+		},
+	}
 }
 
 // furtherFields reads fields that people choose. They are fields of the user's record.

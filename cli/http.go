@@ -1,0 +1,92 @@
+package cli
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"net/http"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/exec/credential"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+const (
+	// localTimeout bounds a request with --data. A node without a leader takes four seconds to say so.
+	localTimeout = 15 * time.Second
+	// answerBytesMax bounds an answer over HTTP. The largest is the status of a cluster.
+	answerBytesMax = 4 << 20
+)
+
+// sendHTTP sends a request to a node. A refusal by the node is an *api.Error. The secret and the fingerprint are optional.
+func sendHTTP(req *http.Request, secret, fingerprint string) (jsontext.Value, error) {
+	// A redirect could lead the secret to another address.
+	web := &http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+	if fingerprint != "" {
+		pinned, err := credential.Pin(fingerprint)
+		if err != nil {
+			return nil, api.Errorf(api.Invalid, "fingerprint", "%v", err)
+		}
+		web.Transport = &http.Transport{TLSClientConfig: pinned, DisableKeepAlives: true}
+	}
+	if secret != "" {
+		req.Header.Set("Authorization", "Bearer "+secret)
+	}
+	answer, err := web.Do(req)
+	if _, unknown := errors.AsType[*tls.CertificateVerificationError](err); unknown || errors.Is(err, credential.ErrFingerprint) {
+		return nil, api.Errorf(api.Invalid, "fingerprint", "the certificate of %s is not trusted: give the fingerprint that the node prints with --fingerprint", req.URL.Host)
+	}
+	if err != nil {
+		return nil, err
+	}
+	defer answer.Body.Close() //nolint:errcheck // it was read, or is not needed
+	raw, err := io.ReadAll(io.LimitReader(answer.Body, answerBytesMax))
+	if err != nil || answer.StatusCode == http.StatusOK {
+		return raw, err
+	}
+	if refusal, err := decode[api.ErrorBody](raw); err == nil && refusal.Error != nil {
+		return nil, refusal.Error
+	}
+	return nil, fmt.Errorf("%s answers %s", req.URL.Host, answer.Status)
+}
+
+// askLocalNode sends a verb of a user to the node that runs in a data directory. The secret in that directory stands in
+// for a token.
+func askLocalNode(ctx context.Context, dir, user, verb string, in any) (jsontext.Value, error) {
+	path := filepath.Join(dir, api.LocalAccessFile)
+	var local api.LocalAccess
+	switch text, err := os.ReadFile(path); {
+	case errors.Is(err, fs.ErrNotExist):
+		return nil, fmt.Errorf("no node runs in %s: start it, or give its --data", dir)
+	case err != nil:
+		return nil, fmt.Errorf("%w: give the node's --data, and run this command as the account that runs the node", err)
+	case json.Unmarshal(text, &local) != nil || local.URL == "":
+		return nil, fmt.Errorf("%s is damaged: restart the node, which writes it again", path)
+	}
+	body, err := json.Marshal(in, lenient())
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, localTimeout)
+	defer cancel()
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, local.URL+"/api/user/"+verb, bytes.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	req.Header.Set("Content-Type", "application/json")
+	req.Header.Set("Belfry-User", user)
+	raw, err := sendHTTP(req, local.Secret, local.Fingerprint)
+	if _, refused := errors.AsType[*api.Error](err); err != nil && !refused {
+		return nil, fmt.Errorf("the node of %s does not answer (%w): start it, and try again when it is ready", dir, err)
+	}
+	return raw, err
+}
