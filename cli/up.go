@@ -74,7 +74,7 @@ func addressFlags() []cli.Flag {
 		boolFlag("no-exec", "start no executor in this process; see belfry exec"),
 		envFile(), secretsFile(), grace(), verifyMemory(),
 		logLevel(), logFormat(),
-	}, sandboxPathFlags()...)
+	}, append(sandboxPathFlags(), oidcFlags()...)...)
 }
 
 // nodeConfig reads the flags of a node. member is nil for belfry up.
@@ -92,7 +92,11 @@ func nodeConfig(line *commandLine, log *slog.Logger, command, dir string, member
 	if err != nil {
 		return node.Config{}, err
 	}
-	read, write, err := sandboxPaths(flags, dir, flags.String("env-file"), flags.String("secrets-file"), flags.String("nats-creds"))
+	read, write, err := sandboxPaths(flags, dir, flags.String("env-file"), flags.String("secrets-file"), flags.String("nats-creds"), flags.String("oidc-secret-file"))
+	if err != nil {
+		return node.Config{}, err
+	}
+	oidc, err := oidcConfig(flags)
 	if err != nil {
 		return node.Config{}, err
 	}
@@ -113,7 +117,7 @@ func nodeConfig(line *commandLine, log *slog.Logger, command, dir string, member
 		Version: version(),
 		Logger:  log,
 
-		Login: flags.Bool("login"), Insecure: flags.Bool("insecure"),
+		Login: flags.Bool("login"), Insecure: flags.Bool("insecure"), OIDC: oidc,
 		Judge: judgeCommand, VerifyMemory: memory,
 		FunctionEnv: env, FunctionSecrets: secrets,
 		Read: read, Write: write,

@@ -34,6 +34,8 @@ type Config struct {
 	Login bool
 	// Insecure lets other machines connect to a Belfry without a cluster key: without login and encryption. Defaults to false.
 	Insecure bool
+	// OIDC lets people log in to the page at a provider of OpenID Connect. It needs URL and a cluster key. Defaults to none.
+	OIDC *OIDCConfig
 	// Cluster makes the node a member of a cluster. Defaults to a single node.
 	Cluster *ClusterConfig
 	// Restore is the backup with which a new cluster begins. Only one of its nodes has it. For a single node, call the function
@@ -185,6 +187,9 @@ func (c Config) Validate() error {
 	}
 	if c.Login && c.Insecure {
 		return errors.New("--login closes this Belfry, and --insecure leaves it open: keep one")
+	}
+	if err := c.validateOIDC(); err != nil {
+		return err
 	}
 	if c.Idle < idleMin {
 		return fmt.Errorf("an idle interval of %s is too short: use %s or more", c.Idle, idleMin)

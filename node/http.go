@@ -7,6 +7,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/broker"
 	"github.com/belfryhq/belfry/node/feed"
+	"github.com/belfryhq/belfry/node/login"
 	"github.com/belfryhq/belfry/node/metrics"
 	"github.com/belfryhq/belfry/node/web"
 )
@@ -20,6 +21,10 @@ func (n *Node) openPorts() (err error) {
 	cfg := web.Config{
 		Addr: n.cfg.HTTPAddr, Host: n.cfg.Advertise, Ready: n.ready, Degraded: func() string { return n.health.Degraded() },
 		Status: n.Status, Metrics: n.metrics, Logger: n.cfg.Logger,
+		URL: n.cfg.URL, Logins: n.logins, LocalSecret: n.localSecret,
+	}
+	if n.cfg.OIDC != nil {
+		cfg.OIDC = login.NewProvider(*n.cfg.OIDC, n.site()+web.CallbackPath)
 	}
 	n.web, err = web.Start(cfg)
 	if err != nil {
@@ -58,8 +63,9 @@ func (n *Node) serveAPI() error {
 	}
 	live := feed.New(feed.Config{Log: n.events.log, LastSeq: n.scheduler.LastSeq, Logger: n.cfg.Logger})
 	n.onStop(live.Stop)
-	n.web.Open(web.API{Callers: callers, Prefix: n.cfg.Prefix, Feed: live})
+	n.web.Open(web.API{Callers: callers, Prefix: n.cfg.Prefix, Feed: live, Stream: n.members.State().Stream.ID, Ask: n.service.Ask})
 	n.onStop(n.web.Close)
+	n.writeLocalAccess()
 	return nil
 }
 

@@ -54,6 +54,7 @@ func (n *Node) startBroker(ctx context.Context) (err error) {
 		Name: n.cfg.name(), Prefix: n.cfg.Prefix, Addr: n.cfg.NATSAddr, DontListen: n.cfg.DontListen, StoreDir: n.dir.Store(),
 		Executors: []string{n.cfg.name()}, PingEvery: pingIdles * n.cfg.Idle, Logger: n.cfg.Logger,
 		Unsynced:    n.cfg.Cluster == nil && n.cfg.Restore != nil,
+		Logins:      n.logins,
 		ServiceDeny: service.KnownSubjects(wire.Prefix(n.cfg.Prefix), n.cfg.serviceName()),
 	}
 	if !n.cfg.DontListen { // without a port, no executor of another process can connect

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"slices"
@@ -17,6 +18,7 @@ import (
 	"github.com/belfryhq/belfry/node/datadir"
 	"github.com/belfryhq/belfry/node/disk"
 	"github.com/belfryhq/belfry/node/health"
+	"github.com/belfryhq/belfry/node/login"
 	"github.com/belfryhq/belfry/node/membership"
 	"github.com/belfryhq/belfry/node/metrics"
 	"github.com/belfryhq/belfry/node/replica"
@@ -29,12 +31,15 @@ import (
 type Node struct {
 	cfg     Config
 	process string // identifies this start of the node
+	// localSecret is that of api.LocalAccess.
+	localSecret string
 
 	phase     *health.Phase
 	waits     waits
 	metrics   *metrics.Metrics
 	dir       *datadir.Dir
 	key       clusterkey.Key // zero in an open Belfry
+	logins    *login.Gate
 	disk      *disk.Space
 	web       *web.Server // nil if the node does not listen
 	members   *membership.Cluster
@@ -62,7 +67,7 @@ type Node struct {
 func New(cfg Config) (*Node, error) {
 	cfg = cfg.WithDefaults()
 	n := &Node{
-		cfg: cfg, process: ulid.Make().String(), phase: health.NewPhase(cfg.name(), cfg.external() != nil), disk: disk.New(cfg.DataDir, cfg.Logger),
+		cfg: cfg, process: ulid.Make().String(), localSecret: rand.Text(), phase: health.NewPhase(cfg.name(), cfg.external() != nil), disk: disk.New(cfg.DataDir, cfg.Logger),
 		life: lifecycle.New(), failure: lifecycle.New(),
 	}
 	n.waits = waits{single: cfg.Cluster == nil, phase: n.phase, log: cfg.Logger}
@@ -119,6 +124,9 @@ func (n *Node) start(ctx context.Context) error {
 
 	// 2. Check everything that can fail on this machine, before the other members rely on this node: a
 	// port that is taken, a full disk, no Python, an external NATS with the wrong settings.
+	if err := n.prepareLogins(); err != nil {
+		return err
+	}
 	if err := n.openPorts(); err != nil {
 		return err
 	}
@@ -189,6 +197,7 @@ func (n *Node) start(ctx context.Context) error {
 		return err
 	}
 	n.phase.Serve()
+	n.adviseFirstLogin()
 	n.members.AskForVote()
 	n.startChecks()
 	return nil

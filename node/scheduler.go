@@ -29,7 +29,7 @@ func (n *Node) startScheduler(ctx context.Context, stream membership.Stream) (er
 	cfg := scheduler.Config{
 		Node: n.cfg.name(), Process: n.process, Version: n.cfg.Version,
 		Prefix: wire.Prefix(n.cfg.Prefix), Log: n.events.log, Alone: n.cfg.Cluster == nil, Stream: stream.ID, LowWater: stream.LowWater, Bus: broker.Messenger{Conn: n.conn},
-		Feed: publisher.Offer, Stored: n.metrics.Stored, SnapshotFile: n.dir.Join(datadir.SnapshotFile), Housekeeping: n.cfg.Idle, HeartbeatEvery: n.cfg.Idle, Site: n.site(), Logger: n.cfg.Logger,
+		Feed: publisher.Offer, Stored: n.metrics.Stored, UsersChanged: n.logins.UsersChanged, SnapshotFile: n.dir.Join(datadir.SnapshotFile), Housekeeping: n.cfg.Idle, HeartbeatEvery: n.cfg.Idle, Site: n.site(), Logger: n.cfg.Logger,
 	}
 	if n.cfg.Cluster == nil { // a cluster stores the last sequence in Raft: see checks.raiseLowWater
 		acked, err := n.dir.OpenAckedSeq(n.cfg.Logger)
@@ -85,7 +85,7 @@ func (n *Node) startService(ctx context.Context) error {
 	cfg := service.Config{
 		Callers: callers, Node: n.conn, Listen: broker.Messenger{Conn: n.conn}.Listen, Prefix: wire.Prefix(n.cfg.Prefix), Name: n.cfg.serviceName(),
 		Scheduler: n.scheduler, Log: n.events.log, Version: n.cfg.Version, Logger: n.cfg.Logger, Status: n.health.Status, Output: outputs, Site: n.site(),
-		Judge: judge.Config{Command: n.cfg.Judge, Memory: n.cfg.VerifyMemory},
+		Logins: n.logins, PrivateInboxes: n.closed() && n.broker != nil, Judge: judge.Config{Command: n.cfg.Judge, Memory: n.cfg.VerifyMemory},
 	}
 	backups := backup.SenderConfig{
 		Node: n.conn, Callers: callers, Prefix: n.cfg.Prefix, Stream: n.members.State().Stream.ID, Log: n.events.log, Store: n.dir.Store(), Logger: n.cfg.Logger,
@@ -104,6 +104,7 @@ func (n *Node) startService(ctx context.Context) error {
 		return err
 	}
 	n.onStop(n.service.Stop)
+	defer n.logins.Open(n.scheduler) // last, so that a caller who gets in finds a service
 	if n.broker == nil {
 		return nil // an external NATS sends a request to any node
 	}

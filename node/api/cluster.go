@@ -31,6 +31,8 @@ type ClusterStatus struct {
 	Hold *Hold `json:"hold,omitzero"`
 	// LastBackup is when the last backup was made; absent if there was none.
 	LastBackup eventlog.Time `json:"last_backup,omitzero"`
+	// WithoutToken are the clients that have connected to an open Belfry without a token lately. Closing it locks them out.
+	WithoutToken []Tokenless `json:"without_token,omitzero"`
 
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }

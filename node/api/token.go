@@ -41,6 +41,9 @@ func HashToken(token string) string {
 // InboxPrefix begins the reply subjects of a caller who logs in to NATS with a token.
 func InboxPrefix(user string) string { return "_INBOX_" + user }
 
+// LocalInboxPrefix is that of the callers in the process of a closed node. Ids of users have no capitals.
+const LocalInboxPrefix = "_INBOX_LOCAL"
+
 // LinkCreate is the request of user.link.
 type LinkCreate struct {
 	ID string `json:"id,omitzero"` // of the user; defaults to the caller

@@ -68,7 +68,7 @@ func NewSender(cfg SenderConfig) *Sender {
 func (s *Sender) Stop() { s.life.Stop() }
 
 // Send begins to send a stream, and returns at once.
-func (s *Sender) Send(in api.Backup) error {
+func (s *Sender) Send(user string, in api.Backup) error {
 	select {
 	case s.slots <- struct{}{}:
 	default:
@@ -76,7 +76,7 @@ func (s *Sender) Send(in api.Backup) error {
 	}
 	s.life.Go(func(ctx context.Context) {
 		end := nats.NewMsg(in.To)
-		saved, err := s.send(ctx, in)
+		saved, err := s.send(ctx, user, in)
 		<-s.slots
 		if err == nil {
 			end.Data, err = json.Marshal(saved)
@@ -90,8 +90,8 @@ func (s *Sender) Send(in api.Backup) error {
 	return nil
 }
 
-func (s *Sender) send(ctx context.Context, in api.Backup) (saved api.SavedStream, err error) {
-	next, err := s.cfg.Callers.SubscribeSync(s.cfg.Prefix + ".api." + ulid.Make().String()) // callers may publish nowhere else
+func (s *Sender) send(ctx context.Context, user string, in api.Backup) (saved api.SavedStream, err error) {
+	next, err := s.cfg.Callers.SubscribeSync(s.cfg.Prefix + ".api." + user + "." + ulid.Make().String()) // callers may publish nowhere else
 	if err != nil {
 		return saved, err
 	}

@@ -108,15 +108,16 @@ func servicePermissions(p string) *server.Permissions {
 	}
 }
 
-func callerPermissions(p string) *server.Permissions {
+// answeredByNATS returns the subjects for callers that the server or its library answers, not Belfry's service.
+func answeredByNATS(p string) []string {
 	stream := strings.ToUpper(p) + "_EVENTS"
+	return []string{"$SRV.>", "$JS.API.STREAM.INFO." + stream, "$JS.API.STREAM.MSG.GET." + stream}
+}
+
+// callerPermissions are those of a caller without a token.
+func callerPermissions(p string) *server.Permissions {
 	return &server.Permissions{
-		Publish: &server.SubjectPermission{Allow: []string{
-			p + ".api.>",
-			"$SRV.>",
-			"$JS.API.STREAM.INFO." + stream,
-			"$JS.API.STREAM.MSG.GET." + stream,
-		}},
+		Publish: &server.SubjectPermission{Allow: append(answeredByNATS(p), p+".api.>")},
 		// A caller that subscribes to ">" in a queue group could take requests away from the nodes.
 		Subscribe: &server.SubjectPermission{Deny: append(deniedToCallers(p), "> >")},
 	}

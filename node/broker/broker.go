@@ -12,6 +12,8 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
+
+	"github.com/belfryhq/belfry/node/api"
 )
 
 const (
@@ -68,7 +70,7 @@ func newServer(cfg Config, identities map[string]identity) (*server.Server, erro
 	if err != nil {
 		return nil, err
 	}
-	gate := &gate{cfg: cfg, local: identities}
+	gate := &gate{cfg: cfg, local: identities, tokens: &tokens{prefix: cfg.Prefix, logins: cfg.Logins, stops: map[uint64]func(){}}}
 	if err := gate.install(opts); err != nil {
 		return nil, err
 	}
@@ -86,6 +88,7 @@ func (b *Broker) run(ctx context.Context) error {
 		return err
 	}
 	log := newServerLog(ctx, b.cfg.Logger, b.cfg.StoreDir)
+	log.forbidden = func() { b.cfg.Logins.Count(api.Forbidden) }
 	b.server.SetLoggerV2(log, log.debug, false, false)
 	b.server.Start()
 	if fatal := log.Fatal(); fatal != nil {
@@ -180,7 +183,7 @@ func (b *Broker) ExecutorConn(executor string) (*nats.Conn, error) {
 	return b.local.connect(executor, userExecutor+executor)
 }
 
-// CallerConn connects as a caller. It has the same rights as a client of ClientURL without credentials.
+// CallerConn connects as a caller. It has the rights of a client without a token on an open Belfry: it may ask as any user.
 func (b *Broker) CallerConn(name string) (*nats.Conn, error) {
 	return b.local.connect(name, userCaller)
 }

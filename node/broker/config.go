@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/exec/credential"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/login"
 )
 
 // Config describes an embedded server. The node that fills it in checks names and addresses.
@@ -42,6 +44,8 @@ type Config struct {
 	// ExecutorSecret admits executors in other processes, with any name that is not in Executors.
 	// Defaults to admitting none.
 	ExecutorSecret credential.Secret
+	// Logins admits callers with a token, and says whether they need one. Defaults to an open Belfry that knows no tokens.
+	Logins *login.Gate
 	// Logger receives the server's log. Defaults to discarding it.
 	Logger *slog.Logger
 }
@@ -54,6 +58,9 @@ func (c Config) WithDefaults() Config {
 	c.Addr = cmp.Or(c.Addr, "127.0.0.1:4222")
 	c.PingEvery = cmp.Or(c.PingEvery, 2*time.Minute)
 	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
+	if c.Logins == nil {
+		c.Logins = login.New(login.Config{Count: func(api.Code) {}, Logger: c.Logger})
+	}
 	return c
 }
 

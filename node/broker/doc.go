@@ -37,7 +37,8 @@
 //   - An executor ([Broker.ExecutorConn]) may use the subjects with its name, answer a request once
 //     within 30 s, and read its own inbox. An executor in a separate process connects over TCP. Its key
 //     is made from [Config.ExecutorSecret] and its name (exec/credential).
-//   - A caller ([Broker.CallerConn]) connects without credentials. Wrong credentials are refused.
+//   - A caller ([Broker.CallerConn]) gives a token, and may then publish as its user and read its own inbox. On an open
+//     Belfry it may connect without credentials, and ask as any user. Wrong credentials are refused.
 //
 // An External uses the same credentials for all of them, and does not separate them.
 //

@@ -6,6 +6,9 @@ import (
 	"slices"
 
 	"github.com/nats-io/nats-server/v2/server"
+
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/login"
 )
 
 // gate admits or refuses connections, in place of the server's own check. That one must know all names at
@@ -13,6 +16,7 @@ import (
 type gate struct {
 	cfg    Config
 	local  map[string]identity
+	tokens *tokens
 	server *server.Server // set before it accepts connections
 }
 
@@ -24,8 +28,9 @@ func (g *gate) install(opts *server.Options) error {
 	opts.CustomClientAuthentication = g
 	opts.AlwaysEnableNonce = true // an executor signs the nonce with its key
 	// The server tells clients that they need no credentials. The gate decides.
-	opts.Users = []*server.User{{Username: userCaller}}
-	opts.NoAuthUser = userCaller
+	if !g.cfg.Logins.Closed() {
+		opts.Users, opts.NoAuthUser = []*server.User{{Username: userCaller}}, userCaller
+	}
 	return nil
 }
 
@@ -50,14 +55,28 @@ func (g *gate) Check(c server.ClientAuthentication) bool {
 
 func (g *gate) identify(c server.ClientAuthentication) (identity, bool) {
 	client := c.GetOpts()
-	if addr := c.RemoteAddress(); addr != nil && addr.Network() == "pipe" { // only connections from this process are pipes
+	addr := c.RemoteAddress()
+	if addr == nil {
+		return identity{}, false // it is closed already
+	}
+	if addr.Network() == "pipe" { // only connections from this process are pipes
 		id, ok := g.local[client.Username]
 		return id, ok
 	}
-	if client.Nkey == "" && client.Sig == "" && client.JWT == "" && client.Username == "" && client.Password == "" && client.Token == "" {
-		return g.local[userCaller], true
+	from, logins := addr.String(), g.cfg.Logins
+	switch {
+	case client.Nkey != "" || client.Sig != "" || client.JWT != "":
+		admitted := g.isExecutor(client.Name, c.GetNonce(), client.Sig)
+		if !admitted {
+			logins.Refused(api.Errorf(api.Unauthorized, "", "the key is not that of an executor with this name: copy executors.key from a node, and choose a name that no node has"), "from", from)
+		}
+		return executorIdentity(g.cfg.Prefix, client.Name), admitted
+	case client.Username != "" || client.Password != "" || client.Token != "" || logins.Closed():
+		return g.tokens.admit(g.server, c, from)
 	}
-	return executorIdentity(g.cfg.Prefix, client.Name), g.isExecutor(client.Name, c.GetNonce(), client.Sig)
+	id := c.GetID()
+	logins.NoteTokenless(login.DoorNATS, from, client.Name, func() bool { return g.server.GetClient(id) != nil })
+	return g.local[userCaller], true
 }
 
 // isExecutor tells whether a client is an executor in another process. The client must have signed the nonce

@@ -1,6 +1,10 @@
 package broker
 
-import "github.com/nats-io/nats-server/v2/server"
+import (
+	"github.com/nats-io/nats-server/v2/server"
+
+	"github.com/belfryhq/belfry/node/api"
+)
 
 // identity says what a connection may do.
 type identity struct {
@@ -27,6 +31,9 @@ func localIdentities(cfg Config) map[string]identity {
 		userService: {accountCallers, inboxCaller, service},
 		userCaller:  {accountCallers, inboxCaller, callerPermissions(cfg.Prefix)},
 		userSystem:  {accountSystem, inboxNode, nil},
+	}
+	if cfg.Logins.Closed() { // so the service can tell its replies from those that a caller with a token may not name
+		local[userCaller] = identity{accountCallers, api.LocalInboxPrefix, callerPermissions(cfg.Prefix)}
 	}
 	for _, name := range cfg.Executors {
 		local[userExecutor+name] = executorIdentity(cfg.Prefix, name)

@@ -17,13 +17,15 @@ type serverLog struct {
 	logger *slog.Logger
 	dir    string // of the streams
 	debug  bool
+	// forbidden counts a subject that a client may not use.
+	forbidden func()
 
 	mu    sync.Mutex
 	fatal error // the first fatal line: the server logs it instead of returning an error
 }
 
 func newServerLog(ctx context.Context, logger *slog.Logger, dir string) *serverLog {
-	return &serverLog{logger: logger, dir: dir, debug: logger.Enabled(ctx, slog.LevelDebug)}
+	return &serverLog{logger: logger, dir: dir, forbidden: func() {}, debug: logger.Enabled(ctx, slog.LevelDebug)}
 }
 
 func (l *serverLog) detail(format string, args []any) {
@@ -95,7 +97,7 @@ func translations() []translation {
 	return []translation{
 		{noPublish, slog.LevelWarn, []string{"Publish Violation"}},
 		{noSubscribe, slog.LevelWarn, []string{"Subscription Violation"}},
-		{"refused a NATS client: its credentials are not valid here", slog.LevelWarn, []string{"authentication error"}},
+		{"", slog.LevelWarn, []string{"authentication error"}}, // the gate knows the reason
 		{"disconnected a NATS client: it does not speak the NATS protocol", slog.LevelWarn, []string{"parser ERROR", "Parser Error", "maximum control line exceeded"}},
 		{"disconnected a NATS client: its message is longer than 1 MB", slog.LevelWarn, []string{"maximum payload exceeded", "Maximum Payload"}},
 		{"refused a NATS client: there are too many connections or subscriptions", slog.LevelWarn, []string{"maximum subscriptions exceeded", "maximum connections exceeded"}},
@@ -138,6 +140,7 @@ func (l *serverLog) translate(line string, isError bool) {
 			_, after, _ := strings.Cut(line, `Subject "`)
 			subject, _, _ := strings.Cut(after, `"`)
 			args = []any{"subject", subject}
+			l.forbidden()
 		case !strings.HasPrefix(rest, "cid:"):
 			args = []any{"error", line}
 		}

@@ -3,6 +3,8 @@ package command
 import (
 	"bytes"
 
+	"github.com/go-json-experiment/json"
+
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
@@ -25,9 +27,11 @@ type NewSession struct {
 
 // Person is somebody for whom a provider of OpenID Connect vouches. The first login creates their user.
 type Person struct {
-	Name   string              `json:"name"`
-	Fields eventlog.UserFields `json:"fields"`
-	Role   eventlog.Role       `json:"role"`
+	Name      string        `json:"name"`
+	Email     string        `json:"email"`
+	FirstName string        `json:"first_name"`
+	LastName  string        `json:"last_name"`
+	Role      eventlog.Role `json:"role"`
 }
 
 // Target implements Command.
@@ -72,9 +76,11 @@ func (c BeginSession) add(u *projection.User, payloads ...eventlog.Payload) []ev
 // many providers let people choose theirs. Functions may trust the address, so a second user does not get it either.
 func (c BeginSession) createPerson(state *projection.State, session *eventlog.TokenCreated) ([]eventlog.Event, error) {
 	person := c.Session.Person
-	fields, err := userFields(person.Fields)
-	if err = firstError(err, checkName(person.Name)); err != nil {
-		return nil, err
+	fields := eventlog.UserFields{}
+	for name, text := range map[string]string{"email": person.Email, "first_name": person.FirstName, "last_name": person.LastName} {
+		if text != "" {
+			fields[name], _ = json.Marshal(api.Cut(text, api.NameLengthMax)) // Cut makes it valid
+		}
 	}
 	for _, r := range state.Records(eventlog.EntityUser) {
 		if email := fields["email"]; email != nil && bytes.EqualFold(r.(*projection.User).Fields["email"], email) {
@@ -82,7 +88,7 @@ func (c BeginSession) createPerson(state *projection.State, session *eventlog.To
 		}
 	}
 	name := person.Name
-	if name == "" || freeName(state, eventlog.EntityUser, name) != nil {
+	if name == "" || checkName(name) != nil || freeName(state, eventlog.EntityUser, name) != nil {
 		name = c.User
 	}
 	former := state.Deletion(eventlog.EntityUser, c.User)

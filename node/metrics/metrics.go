@@ -27,8 +27,9 @@ type Config struct {
 // Metrics are what /metrics shows.
 type Metrics struct {
 	*prometheus.Registry
-	cfg  Config
-	runs *runs
+	cfg     Config
+	runs    *runs
+	refused *prometheus.CounterVec
 }
 
 // scrapeTimeout bounds the wait for the scheduler: a scrape has 10 s by default.
@@ -39,6 +40,13 @@ func New(cfg Config) *Metrics {
 	m := &Metrics{Registry: prometheus.NewRegistry(), cfg: cfg, runs: newRuns()}
 	m.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	m.MustRegister(m.runs.all...)
+	m.refused = prometheus.NewCounterVec(prometheus.CounterOpts{
+		Namespace: namespace, Name: "access_refusals_total", Help: "Callers that the node has refused for their token (unauthorized) or their rights (forbidden).",
+	}, []string{"code"})
+	m.MustRegister(m.refused)
+	for _, code := range []api.Code{api.Unauthorized, api.Forbidden} {
+		m.refused.WithLabelValues(string(code)) // so that the first refusal shows as an increase
+	}
 	m.gauge("ready", "1 if the node is ready, as /readyz says; else 0.", func() float64 { return number(cfg.Ready() == nil) })
 	if cfg.Room != nil {
 		m.gauge("disk_free_bytes", "Free space on the disk of the data directory.", func() float64 {
@@ -53,6 +61,9 @@ func New(cfg Config) *Metrics {
 	m.MustRegister(collectorFunc(m.members))
 	return m
 }
+
+// Refused counts a refusal of access.
+func (m *Metrics) Refused(code api.Code) { m.refused.WithLabelValues(string(code)).Inc() }
 
 // collectorFunc is a prometheus.Collector that is called at each scrape. Its series depend on the state, so it describes none.
 type collectorFunc func(chan<- prometheus.Metric)

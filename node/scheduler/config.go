@@ -51,7 +51,10 @@ type Config struct {
 	// the state and how long the log took. The loop calls it: it must be fast, and keep nothing
 	// of its arguments. It may be nil.
 	Stored func(state *projection.State, events []eventlog.Event, took time.Duration)
-	Bus    Bus
+	// UsersChanged is called after the state has got stored events of users, whichever node decided them. The loop calls it:
+	// it must not block. It may be nil.
+	UsersChanged func()
+	Bus          Bus
 	// Prefix of the subjects on it. Defaults to wire.DefaultPrefix.
 	Prefix wire.Prefix
 	// SnapshotFile is where the snapshot is kept. If it is "", no snapshots are made.

@@ -125,6 +125,17 @@ func (f *follower) advance(seq uint64, commit string, events []eventlog.Event) {
 	f.hashes.publish(seq)
 	f.decider.watchers.notify(f.decider.state, events)
 	f.snapshots.events += len(events)
+	for n := range events {
+		if events[n].Entity == eventlog.EntityUser {
+			f.usersChanged()
+		}
+	}
+}
+
+func (f *follower) usersChanged() {
+	if f.cfg.UsersChanged != nil {
+		f.cfg.UsersChanged()
+	}
 }
 
 // followLeader begins to decide, or ends it, after an election.

@@ -133,5 +133,6 @@ func (f *follower) reloaded(state *projection.State, err error) {
 	f.decider.replace(state)
 	f.barrier.advance(state.Seq())
 	f.decider.watchers.notifyAll()
+	f.usersChanged()
 	f.followLeader()
 }

@@ -154,6 +154,8 @@ func (q *requests) checkDisk(c command.Command) error {
 	switch c.(type) {
 	case command.CancelJob, command.PauseTrigger, command.PauseRule, command.Delete:
 		return nil // they need little, and less is stored afterwards
+	case command.BeginSession, command.CreateToken, command.DeleteToken, command.SetRole:
+		return nil // operators must get in, and must be able to lock others out
 	}
 	if events, err := q.decider.runCommand(c); err != nil || len(events) == 0 {
 		return nil // it stores nothing, so decide may answer it as always

@@ -8,10 +8,10 @@ import (
 )
 
 // inboxPattern matches the subjects to which a backup may go. On an external NATS, others could be those of events.
-var inboxPattern = regexp.MustCompile(`^_INBOX(\.[\w-]{1,64}){1,8}$`)
+var inboxPattern = regexp.MustCompile(`^_INBOX(_LOCAL|_[a-z0-9][a-z0-9_-]*)?(\.[\w-]{1,64}){1,8}$`)
 
 // backupVerb makes cluster.backup.
-func backupVerb(reader *reader, send func(api.Backup) error) verb {
+func backupVerb(reader *reader, send func(user string, in api.Backup) error) verb {
 	return decoded(reader, func(ctx context.Context, r *request, in api.Backup) (any, error) {
 		switch err := reader.catchUp(ctx, r); {
 		case err != nil:
@@ -19,8 +19,8 @@ func backupVerb(reader *reader, send func(api.Backup) error) verb {
 		case in.Stream != api.BackupEvents && in.Stream != api.BackupOutput:
 			return nil, api.Errorf(api.Invalid, "stream", "there is no stream %q: use %s or %s", in.Stream, api.BackupEvents, api.BackupOutput)
 		case !inboxPattern.MatchString(in.To):
-			return nil, api.Errorf(api.Invalid, "to", "a backup goes only to an inbox: subscribe to a subject that begins with _INBOX., and name it")
+			return nil, api.Errorf(api.Invalid, "to", "a backup goes only to an inbox: subscribe to a subject that begins with _INBOX, and name it")
 		}
-		return in, send(in)
+		return in, send(r.user, in)
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/login"
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -24,10 +25,12 @@ type cluster struct {
 	log       eventlog.Log
 	members   Members // nil for a single node
 	addStatus func(context.Context, *api.ClusterStatus)
+	logins    *login.Gate // may be nil
+	peers     *peers
 }
 
-func newCluster(cfg Config) *cluster {
-	return &cluster{reader: newReader(cfg), scheduler: cfg.Scheduler, log: cfg.Log, members: cfg.Members, addStatus: cfg.Status}
+func newCluster(cfg Config, peers *peers) *cluster {
+	return &cluster{reader: newReader(cfg), scheduler: cfg.Scheduler, log: cfg.Log, members: cfg.Members, addStatus: cfg.Status, logins: cfg.Logins, peers: peers}
 }
 
 func (h *cluster) verbs() map[string]verb {
@@ -134,6 +137,9 @@ func (h *cluster) current(ctx context.Context) api.ClusterStatus {
 		Replicas: info.Replicas, CurrentReplicas: info.Current, Leader: info.Leader,
 	}
 	h.addStatus(ctx, &answer)
+	if h.logins != nil && !h.logins.Closed() {
+		answer.WithoutToken = h.peers.tokenless(ctx, h.logins.Tokenless(), answer.Nodes)
+	}
 	for n := range answer.Nodes {
 		if answer.Nodes[n].Name == h.scheduler.Leader() {
 			answer.Nodes[n].Partitions = eventlog.Partitions

@@ -24,6 +24,9 @@ func largeMax() int { return max(2, runtime.GOMAXPROCS(0)) }
 func (s *Service) endpoint(name string) micro.Handler {
 	return micro.HandlerFunc(func(m micro.Request) {
 		subject, reply, body := m.Subject(), m.Reply(), m.Data()
+		if !s.mayReply(subject, reply) {
+			return
+		}
 		id, err := requestID(nats.Header(m.Headers()))
 		if err != nil {
 			s.reply(subject, reply, nil, err)
@@ -48,6 +51,21 @@ func (s *Service) endpoint(name string) micro.Handler {
 		}
 		s.callers.take(c)
 	})
+}
+
+// mayReply tells whether the reply subject of a request is in its caller's own inbox, where inboxes are private. NATS does not
+// check that. Such a request is dropped, as its caller could not read the answer, and another caller would.
+func (s *Service) mayReply(subject, reply string) bool {
+	if !s.cfg.PrivateInboxes || reply == "" {
+		return true
+	}
+	user := api.UserOf(subject)
+	inbox, _, _ := strings.Cut(reply, ".")
+	if inbox == api.LocalInboxPrefix || inbox == api.InboxPrefix(user) {
+		return true
+	}
+	s.cfg.Logins.Refused(api.Errorf(api.Forbidden, "", "the reply subject is not in the caller's inbox: give the client the inbox prefix %s", api.InboxPrefix(user)), "user", user)
+	return false
 }
 
 // takeLarge gives a large call to one of a few workers. If the log does not answer, it fails the
@@ -120,6 +138,9 @@ func (s *Service) answer(name, subject, reply, id string, body []byte) {
 	}
 	if api.Is(err, api.Timeout) && id == "" {
 		err = api.Errorf(api.Timeout, "", "the outcome is unknown: look whether it was done before you repeat it; with a %s you could simply repeat it", api.HeaderRequestID)
+	}
+	if api.Is(err, api.Forbidden) && s.cfg.Logins != nil {
+		s.cfg.Logins.Refused(err, "user", api.UserOf(subject), "verb", name)
 	}
 	s.reply(subject, reply, answer, err)
 }

@@ -41,7 +41,7 @@ type peers struct {
 	conn      Nodes
 	scheduler *scheduler.Scheduler
 	logger    *slog.Logger
-	verbs     map[string]verb // by entity.verb
+	verbs     map[string]verb // those of callers and doorVerbs, by entity.verb
 	// workers carry out forwarded requests. Those for callers may all be waiting for other nodes.
 	workers *workers
 }

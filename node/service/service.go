@@ -16,6 +16,7 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/judge"
+	"github.com/belfryhq/belfry/node/login"
 	"github.com/belfryhq/belfry/node/scheduler"
 )
 
@@ -46,6 +47,10 @@ type Config struct {
 	Version   string // a semantic version
 	// Site is the address of the web page, for links; "" if the node has none.
 	Site string
+	// Logins notes refusals, and knows who has connected without a token; optional.
+	Logins *login.Gate
+	// PrivateInboxes says that each caller reads only the inbox of its user. The service then answers no other.
+	PrivateInboxes bool
 	// Status adds to cluster.status what the scheduler does not know.
 	Status func(context.Context, *api.ClusterStatus)
 	// Members changes the members of the cluster; nil for a single node.
@@ -53,7 +58,7 @@ type Config struct {
 	Output  Output       // the output of runs that is not in events; optional
 	Judge   judge.Config // how audit.verify judges the log
 	// Backup begins to send a stream to a caller.
-	Backup func(api.Backup) error
+	Backup func(user string, in api.Backup) error
 	// HasListener reports whether a client still waits for a reply. It is nil on an external
 	// NATS, which does not tell.
 	HasListener func(subject string) bool
@@ -64,7 +69,7 @@ type Config struct {
 type Service struct {
 	cfg     Config
 	life    *lifecycle.Life
-	verbs   map[string]verb // by entity.verb
+	verbs   map[string]verb // those of callers, by entity.verb
 	reader  *reader
 	cluster *cluster
 	peers   *peers
@@ -83,14 +88,15 @@ type Service struct {
 func New(cfg Config) *Service {
 	life := lifecycle.New()
 	waits := &waitSlots{life: life, hasListener: cfg.HasListener}
-	cluster := newCluster(cfg)
+	peers := &peers{
+		name: cfg.Name, prefix: cfg.Prefix, conn: cfg.Node, scheduler: cfg.Scheduler, logger: cfg.Logger,
+		verbs: doorVerbs(cfg), workers: newWorkers(life, requestsMax),
+	}
+	cluster := newCluster(cfg, peers)
 	verbs := newVerbs(cfg, cluster, waits, life)
+	maps.Copy(peers.verbs, verbs)
 	return &Service{
-		cfg: cfg, life: life, verbs: verbs, reader: newReader(cfg), cluster: cluster, waits: waits,
-		peers: &peers{
-			name: cfg.Name, prefix: cfg.Prefix, conn: cfg.Node, scheduler: cfg.Scheduler, logger: cfg.Logger,
-			verbs: verbs, workers: newWorkers(life, requestsMax),
-		},
+		cfg: cfg, life: life, verbs: verbs, reader: newReader(cfg), cluster: cluster, waits: waits, peers: peers,
 		callers: newWorkers(life, requestsMax), pages: newWorkers(life, largeMax()), long: newWorkers(life, largeMax()),
 		stopListening: func() {},
 	}
@@ -170,10 +176,10 @@ func (s *Service) drain() {
 	}
 }
 
-// Ask carries out a request of this process, without NATS. The answer is JSON. cause is the
+// Ask carries out a request of this process, without NATS. It may be one of doorVerbs. The answer is JSON. cause is the
 // cause of the request's events.
 func (s *Service) Ask(ctx context.Context, name, user, id string, body []byte) (answer []byte, cause string, err error) {
-	if s.verbs[name] == nil {
+	if s.peers.verbs[name] == nil {
 		return nil, "", unknownName(name)
 	}
 	ctx, cancel := context.WithTimeout(ctx, deadline)
@@ -195,7 +201,7 @@ func (s *Service) Ask(ctx context.Context, name, user, id string, body []byte) (
 
 // carryOut carries out a request of a caller. With wait, the answer comes when the run has ended.
 func (s *Service) carryOut(ctx context.Context, r *request, wait time.Duration) (any, error) {
-	do := s.verbs[r.verb]
+	do := s.peers.verbs[r.verb]
 	if wait > 0 {
 		do = s.untilEnd(wait, do)
 	}

@@ -75,7 +75,7 @@ func (s *Service) answerUnknown(shared bool) nats.MsgHandler {
 		if !shared {
 			words = words[:len(words)-1] // without the node's name
 		}
-		if m.Reply == "" || len(words) == 3 && s.verbs[words[1]+"."+words[2]] != nil {
+		if m.Reply == "" || len(words) == 3 && s.verbs[words[1]+"."+words[2]] != nil || !s.mayReply(m.Subject, m.Reply) {
 			return
 		}
 		s.callers.take(call{

@@ -75,6 +75,16 @@ func newVerbs(cfg Config, cluster *cluster, waits *waitSlots, life *lifecycle.Li
 	return table
 }
 
+// doorVerbs are the requests that only a node sends, after its own checks. They have no subject for callers.
+func doorVerbs(cfg Config) map[string]verb {
+	reader := newReader(cfg)
+	changer := &changer{scheduler: cfg.Scheduler, log: cfg.Log, reader: reader}
+	return map[string]verb{
+		"session.begin": decoded(reader, (&tokens{scheduler: cfg.Scheduler, changer: changer}).beginSession),
+		verbTokenless:   func(context.Context, *request) (any, error) { return cfg.Logins.Tokenless(), nil },
+	}
+}
+
 // entityAudit is the entity of requests about the log. It has no records.
 const entityAudit eventlog.Entity = "audit"
 

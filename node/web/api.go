@@ -20,7 +20,7 @@ import (
 	"github.com/belfryhq/belfry/node/feed"
 )
 
-// HeaderUser names the calling user of a request. Without it, admin calls.
+// HeaderUser names the calling user of a request. Without it, the user of the token calls, or admin on an open Belfry.
 const HeaderUser = "Belfry-User"
 
 // API is what the paths below /api need of a node.
@@ -30,6 +30,10 @@ type API struct {
 	// Prefix is the first word of the API's subjects. Defaults to belfry.
 	Prefix string
 	Feed   *feed.Feed
+	// Stream is the id of the event stream. It tells this Belfry from others.
+	Stream string
+	// Ask carries out a request in this process, also one that only doors may send: see service.Service.Ask.
+	Ask func(ctx context.Context, verb, user, id string, body []byte) (answer []byte, cause string, err error)
 }
 
 // session is an API from Open to Close.
@@ -84,11 +88,7 @@ func (s *Server) call(w http.ResponseWriter, r *http.Request) {
 	} else if err != nil {
 		return // the caller went away
 	}
-	user := api.Admin
-	if named := r.Header.Get(HeaderUser); named != "" {
-		user = named
-	}
-	ctx := r.Context()
+	ctx, user := r.Context(), userOf(r)
 	if len(id) > 0 {
 		ctx = client.WithRequestID(ctx, id[0])
 	}
@@ -108,7 +108,9 @@ func (s *Server) call(w http.ResponseWriter, r *http.Request) {
 	} else {
 		answer, err = ask(ctx)
 	}
-	if r.Context().Err() != nil {
+	if ended := context.Cause(r.Context()); api.Is(ended, api.Unauthorized) {
+		err = ended
+	} else if ended != nil {
 		return // the caller went away
 	}
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -19,6 +20,7 @@ import (
 
 	"github.com/belfryhq/belfry/exec/lifecycle"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/login"
 )
 
 // Config configures a Server.
@@ -36,6 +38,14 @@ type Config struct {
 	Status func(context.Context) api.ClusterStatus
 	// Metrics is what /metrics shows.
 	Metrics prometheus.Gatherer
+	// URL is the address of the page as people type it. Defaults to none.
+	URL string
+	// Logins checks tokens. Required.
+	Logins *login.Gate
+	// LocalSecret is that of api.LocalAccess. Defaults to none.
+	LocalSecret string
+	// OIDC lets people log in at a provider. Defaults to none.
+	OIDC *login.Provider
 	// Heartbeat is how long a stream of events may be silent. Defaults to 15 s.
 	Heartbeat time.Duration
 	Logger    *slog.Logger
@@ -68,15 +78,9 @@ func Start(cfg Config) (*Server, error) {
 	}
 	s := &Server{cfg: cfg, listener: listener, life: lifecycle.New(), files: sync.OnceValue(loadPage)}
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { say(w, http.StatusOK, "ok") })
-	mux.HandleFunc("GET /readyz", s.ready)
-	mux.HandleFunc("GET /status", s.status)
-	mux.Handle("GET /metrics", promhttp.HandlerFor(cfg.Metrics, promhttp.HandlerOpts{}))
-	mux.HandleFunc("POST /api/{entity}/{verb}", s.call)
-	mux.HandleFunc("GET /api/events", s.events)
-	mux.HandleFunc("GET /api/changes", s.changes)
-	mux.HandleFunc("/api/", unknown)
-	mux.HandleFunc("/", s.page)
+	for pattern, handler := range s.routes() {
+		mux.HandleFunc(pattern, handler)
+	}
 	s.http = &http.Server{
 		Handler: s.guard(mux), ReadHeaderTimeout: headerTimeout,
 		ConnContext: func(ctx context.Context, _ net.Conn) context.Context {
@@ -92,6 +96,26 @@ func Start(cfg Config) (*Server, error) {
 	return s, nil
 }
 
+// routes returns the handlers by pattern. Those without admit answer everybody. The manual has a row for each.
+func (s *Server) routes() map[string]http.HandlerFunc {
+	return map[string]http.HandlerFunc{
+		"GET /healthz":              func(w http.ResponseWriter, _ *http.Request) { say(w, http.StatusOK, "ok") },
+		"GET /readyz":               s.ready,
+		"GET /status":               s.admit("", s.status),
+		"GET /metrics":              s.admit("", promhttp.HandlerFor(s.cfg.Metrics, promhttp.HandlerOpts{}).ServeHTTP),
+		"POST /api/{entity}/{verb}": s.admit("", s.call), // the service asks for the role
+		"GET /api/events":           s.admit("audit.events", s.events),
+		"GET /api/changes":          s.admit("run.list", s.changes),
+		"GET /api/session":          s.serving(s.showSession),
+		"POST /api/session":         s.serving(s.logIn),
+		"DELETE /api/session":       s.serving(s.logOut),
+		"GET /oidc/login":           s.withProvider(s.beginOIDC),
+		"GET " + CallbackPath:       s.withProvider(s.finishOIDC),
+		"/api/":                     unknown,
+		"/":                         s.page,
+	}
+}
+
 // errorLog gives all lines of net/http the same message, so that the log combines them.
 type errorLog struct{ slog.Handler }
 
@@ -102,16 +126,18 @@ func (l errorLog) Handle(ctx context.Context, r slog.Record) error {
 	return l.Handler.Handle(ctx, line)
 }
 
+// ready answers everybody, so a closed Belfry gives no details.
 func (s *Server) ready(w http.ResponseWriter, _ *http.Request) {
-	if err := s.cfg.Ready(); err != nil {
+	switch err, closed := s.cfg.Ready(), s.cfg.Logins.Closed(); {
+	case err != nil && closed:
+		say(w, http.StatusServiceUnavailable, "not ready")
+	case err != nil:
 		say(w, http.StatusServiceUnavailable, err.Error())
-		return
+	case closed:
+		say(w, http.StatusOK, "ready")
+	default:
+		say(w, http.StatusOK, strings.TrimSuffix("ready; "+s.cfg.Degraded(), "; "))
 	}
-	text := "ready"
-	if problem := s.cfg.Degraded(); problem != "" {
-		text += "; " + problem
-	}
-	say(w, http.StatusOK, text)
 }
 
 func (s *Server) status(w http.ResponseWriter, r *http.Request) {

@@ -1,0 +1,74 @@
+package node
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/go-json-experiment/json"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/login"
+	"github.com/belfryhq/belfry/node/web"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// OIDCConfig describes a provider of OpenID Connect.
+type OIDCConfig = login.OIDCConfig
+
+// prepareLogins makes the gate that all doors ask. It admits no token until the scheduler has read the log.
+func (n *Node) prepareLogins() error {
+	if n.cfg.OIDC != nil && !n.closed() {
+		return errors.New("--oidc-issuer has no effect while this Belfry is open to everybody: close it with --login")
+	}
+	n.logins = login.New(login.Config{Node: n.cfg.name(), Closed: n.closed(), Count: n.metrics.Refused, Logger: n.cfg.Logger})
+	n.onStop(n.logins.Stop)
+	return nil
+}
+
+func (c Config) validateOIDC() error {
+	if c.OIDC == nil {
+		return nil
+	}
+	if err := c.OIDC.Validate(); err != nil || c.URL != "" {
+		return err
+	}
+	return errors.New("OpenID Connect needs the address of the web page: give it with --url, and register URL" + web.CallbackPath + " at the provider")
+}
+
+// writeLocalAccess lets those who can read the data directory make tokens and links, while this process runs.
+func (n *Node) writeLocalAccess() {
+	raw, _ := json.Marshal(api.LocalAccess{URL: "http://" + n.web.Addr(), Secret: n.localSecret}) // strings only
+	if err := n.dir.Replace(api.LocalAccessFile, raw); err != nil {
+		n.cfg.Logger.Warn("\"belfry user link --data\" will not work on this node: make room on its disk, and restart it", "error", err)
+	}
+	n.onStop(func() { _ = os.Remove(n.dir.Join(api.LocalAccessFile)) }) // a secret that stays opens nothing
+}
+
+// adviseFirstLogin says how to get into a closed Belfry, as long as no superuser can. It names a command, because logs are
+// no place for a secret.
+func (n *Node) adviseFirstLogin() {
+	if !n.closed() || n.web == nil {
+		return
+	}
+	superuser := ""
+	now := eventlog.TimeOf(time.Now())
+	opens := func(t projection.Token) bool { return t.Kind != eventlog.TokenLink && t.ValidAt(now) }
+	_ = n.logins.Look(func(st *projection.State) { // after a defect the node stops
+		for _, r := range st.Records(eventlog.EntityUser) { // the oldest comes last
+			if u := r.(*projection.User); u.Superuser() {
+				if superuser = u.ID; slices.ContainsFunc(u.Tokens, opens) {
+					superuser = ""
+					return
+				}
+			}
+		}
+	})
+	if superuser != "" {
+		dir, _ := filepath.Abs(n.cfg.DataDir) // the start has opened it
+		n.cfg.Logger.Warn("no superuser can log in yet: make a link on this machine, and open it", "run", "belfry user link "+superuser+" --data "+dir)
+	}
+}

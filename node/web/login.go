@@ -1,0 +1,133 @@
+package web
+
+import (
+	"context"
+	"crypto/subtle"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/belfryhq/belfry/node/access"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/login"
+)
+
+// callerKey is the key of the calling user's id in the context of a request that has passed admit.
+type callerKey struct{}
+
+func userOf(r *http.Request) string { return r.Context().Value(callerKey{}).(string) }
+
+// admit lets a request through if its caller may ask for a verb; "" needs any token. The request ends with the token.
+func (s *Server) admit(verb string, next http.HandlerFunc) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		named := r.Header.Get(HeaderUser)
+		if s.isLocalAccess(r) {
+			next(w, r.WithContext(context.WithValue(r.Context(), callerKey{}, named)))
+			return
+		}
+		caller, err := s.caller(r)
+		switch {
+		case err != nil:
+		case caller.User == nil: // an open Belfry
+			if strings.HasPrefix(r.URL.Path, "/api/") {
+				s.cfg.Logins.NoteTokenless(login.DoorHTTP, r.RemoteAddr, r.UserAgent(), nil)
+			}
+			next(w, r.WithContext(context.WithValue(r.Context(), callerKey{}, namedOrAdmin(r))))
+			return
+		case named != "" && named != caller.User.ID:
+			err = api.Errorf(api.Forbidden, HeaderUser, "%s names another user than the token, which is that of %s: leave the header out", HeaderUser, caller.User.ID)
+		case verb != "" && !access.May(caller.User, verb):
+			err = api.Errorf(api.Forbidden, "", "%s needs the right to %s, which the role %s lacks: ask a superuser for another role", r.URL.Path, verb, access.RoleOf(caller.User))
+		}
+		if err != nil {
+			s.deny(w, r, err)
+			return
+		}
+		ctx, cancel := context.WithCancelCause(context.WithValue(r.Context(), callerKey{}, caller.User.ID))
+		defer cancel(nil)
+		defer s.cfg.Logins.Watch(caller, verb, func() {
+			cancel(api.Errorf(api.Unauthorized, "", "the token has expired or was deleted during the request: give another one; a change may have been stored"))
+		})()
+		next(w, r.WithContext(ctx))
+	}
+}
+
+func namedOrAdmin(r *http.Request) string {
+	if named := r.Header.Get(HeaderUser); named != "" {
+		return named
+	}
+	return api.Admin
+}
+
+// caller returns who has sent a request. On an open Belfry, the User is nil for a request without a token.
+func (s *Server) caller(r *http.Request) (login.Caller, error) {
+	logins := s.cfg.Logins
+	named, token := credentials(r)
+	cookie, _ := r.Cookie(s.cookieName())
+	switch {
+	case api.UserOfToken(token) != "": // other credentials may be meant for a proxy
+	case s.cookieName() == "" && logins.Closed() && len(r.Cookies()) > 0: // the page must not take that for a logout
+		return login.Caller{}, errNotServing()
+	case cookie != nil && fromOtherSite(r):
+		return login.Caller{}, errOtherSite()
+	case cookie != nil:
+		caller, err := logins.Admit(r.Context(), "", cookie.Value)
+		if err != nil && !logins.Closed() {
+			err = nil // an old cookie must not lock a person out
+		}
+		return caller, err
+	case !logins.Closed() && !strings.HasPrefix(token, "belfry_"):
+		return login.Caller{}, nil
+	}
+	return logins.Admit(r.Context(), named, token)
+}
+
+// credentials returns the user and the token in the header Authorization. A bearer names no user.
+func credentials(r *http.Request) (user, token string) {
+	if user, token, ok := r.BasicAuth(); ok {
+		return user, token
+	}
+	if scheme, token, _ := strings.Cut(r.Header.Get("Authorization"), " "); strings.EqualFold(scheme, "Bearer") {
+		return "", strings.TrimSpace(token)
+	}
+	return "", ""
+}
+
+// fromOtherSite says that a page of another origin has caused a request. SameSite does not keep the cookie from those of
+// another port or a sibling domain.
+func fromOtherSite(r *http.Request) bool {
+	if site := r.Header.Get("Sec-Fetch-Site"); site != "" {
+		return site != "same-origin" && site != "none"
+	}
+	origin, err := url.Parse(r.Header.Get("Origin"))
+	return err != nil || origin.String() != "" && origin.Host != r.Host
+}
+
+func errOtherSite() *api.Error {
+	return api.Errorf(api.Forbidden, "", "this request comes from a page of another site: use Belfry's own page, or a program")
+}
+
+// isLocalAccess says that a request shows the secret in the data directory, and asks for what that allows.
+func (s *Server) isLocalAccess(r *http.Request) bool {
+	if r.URL.Path != "/api/user/token_create" && r.URL.Path != "/api/user/link" {
+		return false
+	}
+	_, token := credentials(r)
+	return token != "" && subtle.ConstantTimeCompare([]byte(token), []byte(s.cfg.LocalSecret)) == 1
+}
+
+// deny answers with an error, and notes it if it is a refusal of access.
+func (s *Server) deny(w http.ResponseWriter, r *http.Request, err error) {
+	_, token := credentials(r)
+	s.cfg.Logins.Refused(err, "from", r.RemoteAddr, "user", api.UserOfToken(token), "route", r.Pattern)
+	refusal := api.AsError(err)
+	switch {
+	case refusal.Code == api.Unauthorized:
+		w.Header().Set("WWW-Authenticate", `Bearer realm="belfry"`) // Basic would make browsers show their own dialog
+	case refusal.Code == api.Unavailable && r.Header.Get("Accept") == "text/event-stream":
+		_, end := startStream(w, r, nil) // a browser connects again after the end of a stream, but never after an error
+		end()
+		return
+	}
+	refuse(w, refusal)
+}

@@ -1,0 +1,160 @@
+package web
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/go-json-experiment/json"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/access"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/projection"
+)
+
+const (
+	// loginBytesMax bounds the body of a login, which anybody may send.
+	loginBytesMax = 4096
+	// sessionNameMax is how many characters of a browser's name describe its session.
+	sessionNameMax = 150
+	// askMax is how many superusers a session names.
+	askMax = 5
+)
+
+// cookieName is named after the Belfry, since all ports of a host share their cookies. It is "" while the node does not serve.
+func (s *Server) cookieName() string {
+	if opened := s.session.Load(); opened != nil {
+		return "belfry_" + api.HashToken(opened.Stream)[:8]
+	}
+	return ""
+}
+
+// setCookie sets a cookie that scripts cannot read. With a negative MaxAge, it deletes one.
+func (s *Server) setCookie(w http.ResponseWriter, r *http.Request, cookie http.Cookie) {
+	origin := cmp.Or(r.Header.Get("Origin"), s.cfg.URL) // tells of a proxy that speaks TLS
+	cookie.HttpOnly, cookie.Secure = true, r.TLS != nil || strings.HasPrefix(origin, "https:")
+	http.SetCookie(w, &cookie)
+}
+
+// serving refuses requests while the node starts or stops.
+func (s *Server) serving(next func(http.ResponseWriter, *http.Request, *session)) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if opened := s.session.Load(); opened != nil {
+			next(w, r, opened)
+		} else {
+			refuse(w, errNotServing())
+		}
+	}
+}
+
+func errNotServing() *api.Error {
+	return api.Errorf(api.Unavailable, "", "this node starts or stops: try again")
+}
+
+// showSession tells the page who is logged in.
+func (s *Server) showSession(w http.ResponseWriter, r *http.Request, _ *session) {
+	switch caller, err := s.caller(r); {
+	case api.Is(err, api.Unauthorized):
+		s.describe(w, "")
+	case err != nil:
+		s.deny(w, r, err)
+	case caller.User == nil:
+		s.describe(w, "")
+	default:
+		s.describe(w, caller.User.ID)
+	}
+}
+
+// describe answers with the session of a user, or of nobody.
+func (s *Server) describe(w http.ResponseWriter, user string) {
+	answer := api.Session{Closed: s.cfg.Logins.Closed(), OIDC: s.cfg.OIDC != nil}
+	_ = s.cfg.Logins.Look(func(st *projection.State) { // after a defect nobody is logged in
+		u := st.UserByRef(user, true)
+		if u == nil {
+			return
+		}
+		answer.User, answer.Name, answer.Role, answer.May = u.ID, u.Name, access.RoleOf(u).String(), access.Verbs(u)
+		answer.Ask = superusers(st)
+	})
+	raw, _ := json.Marshal(answer) // its strings were JSON before
+	reply(w, http.StatusOK, raw)
+}
+
+// superusers returns the names and e-mail addresses of the oldest superusers.
+func superusers(st *projection.State) (names []string) {
+	for _, r := range slices.Backward(st.Records(eventlog.EntityUser)) {
+		if u := r.(*projection.User); u.Superuser() && len(names) < askMax {
+			name, email := u.Name, ""
+			if json.Unmarshal(u.Fields["email"], &email) == nil && email != "" {
+				name += " <" + email + ">"
+			}
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// logIn gives a session for a token or a link.
+func (s *Server) logIn(w http.ResponseWriter, r *http.Request, opened *session) {
+	var in api.Login
+	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, loginBytesMax))
+	if err != nil || !isJSON(r) || json.Unmarshal(body, &in, json.RejectUnknownMembers(true)) != nil || (in.Token == "") == (in.Link == "") {
+		refuse(w, api.Errorf(api.Invalid, "", `the login cannot be read: send {"user","token"} or {"link"} as application/json`))
+		return
+	}
+	proof := strings.TrimSpace(in.Token + in.Link)
+	user := api.UserOfToken(proof)
+	if in.Token != "" {
+		err = s.checkLogin(r.Context(), strings.TrimSpace(in.User), proof)
+	}
+	if err == nil {
+		err = s.beginSession(w, r, opened, user, command.NewSession{Proof: api.HashToken(proof)})
+	}
+	if err != nil {
+		s.deny(w, r, err)
+		return
+	}
+	s.describe(w, user)
+}
+
+// checkLogin checks a token, and that the name is the id or the name of its user.
+func (s *Server) checkLogin(ctx context.Context, name, token string) error {
+	caller, err := s.cfg.Logins.Admit(ctx, "", token)
+	if err == nil && name != "" && !strings.EqualFold(name, caller.User.ID) && !strings.EqualFold(name, caller.User.Name) {
+		return api.Errorf(api.Unauthorized, "user", "the token belongs to another user than the one that is named: name %s, or give another token", caller.User.ID)
+	}
+	return err
+}
+
+// beginSession stores a session and sets its cookie. When it returns, this node knows the session.
+func (s *Server) beginSession(w http.ResponseWriter, r *http.Request, opened *session, user string, session command.NewSession) error {
+	token := api.NewToken(user)
+	session.Hash, session.Name = api.HashToken(token), api.Cut(r.UserAgent(), sessionNameMax)
+	body, _ := json.Marshal(session) // api.Cut has made the name valid
+	if _, _, err := opened.Ask(r.Context(), "session.begin", user, "", body); err != nil {
+		return err
+	}
+	s.setCookie(w, r, http.Cookie{Name: s.cookieName(), Value: token, Path: "/", MaxAge: int(api.SessionLifetime.Seconds()), SameSite: http.SameSiteStrictMode})
+	_, _ = s.cfg.Logins.Admit(r.Context(), "", token) // it catches up with the leader
+	return nil
+}
+
+// logOut ends the session of the cookie.
+func (s *Server) logOut(w http.ResponseWriter, r *http.Request, opened *session) {
+	caller, err := s.caller(r)
+	if err == nil && caller.Token.Kind == eventlog.TokenSession {
+		body, _ := json.Marshal(api.TokenDelete{Token: caller.Token.ID()})
+		_, _, err = opened.Ask(r.Context(), "user.token_delete", caller.User.ID, "", body)
+	}
+	if err != nil && !api.Is(err, api.Unauthorized) && !api.Is(err, api.NotFound) {
+		s.deny(w, r, err)
+		return
+	}
+	s.setCookie(w, r, http.Cookie{Name: s.cookieName(), Path: "/", MaxAge: -1, SameSite: http.SameSiteStrictMode})
+	s.describe(w, "")
+}
