@@ -68,10 +68,10 @@ func keyFilterFlag() cli.Flag {
 	return textFlag("key", "with this `KEY`; 'lead/42/*' selects all keys that begin so")
 }
 
-// refuseEmpty refuses an empty --key, --rule or --called-by, as from a variable that is not set. Belfry would take it as no filter,
+// refuseEmpty refuses an empty filter such as --key, as from a variable that is not set. Belfry would take it as no filter,
 // and change all that the other filters select.
 func (l *commandLine) refuseEmpty() error {
-	for _, flag := range []string{"key", "rule", "called-by"} {
+	for _, flag := range []string{"key", "rule", "called-by", "approver"} {
 		if l.flags.IsSet(flag) && l.flags.String(flag) == "" {
 			return usagef("--%s is empty: give one, or leave the flag out", flag)
 		}

@@ -17,6 +17,8 @@ type Request struct {
 	Verb   string
 	// For are the users as whom something runs that the request starts or changes, or whose tokens it concerns.
 	For []string
+	// AsApprover says that the request concerns only waits that name the caller. Such a request needs no role.
+	AsApprover bool
 }
 
 // Check returns the caller, or why they may not do it.
@@ -25,7 +27,7 @@ func Check(state *projection.State, r Request) (*projection.User, error) {
 	if caller == nil {
 		return nil, api.Errorf(api.UnknownUser, "", "there is no user %q: create it first, or ask as another", r.User)
 	}
-	if !May(caller, string(r.Entity)+"."+r.Verb) {
+	if !r.AsApprover && !May(caller, string(r.Entity)+"."+r.Verb) {
 		return nil, errRole(caller, string(r.Entity)+"."+r.Verb)
 	}
 	n := slices.IndexFunc(r.For, func(user string) bool { return !ActsFor(caller, user) })

@@ -101,6 +101,8 @@ type RunList struct {
 	Failure  string `json:"failure,omitzero"`
 	CalledBy string `json:"called_by,omitzero"` // selects the runs that steps of the one with this id have started
 	Waiting  bool   `json:"waiting,omitzero"`   // selects the runs that wait in a step
+	// Approver is the id of a user. It selects the runs whose present wait names that user in By.
+	Approver string `json:"approver,omitzero"`
 	// TopLevel leaves out the runs that steps have started. A list counts them in Called of their callers.
 	TopLevel bool `json:"top_level,omitzero"`
 	// Untriggered selects the runs of items and calls.
@@ -194,6 +196,7 @@ func runKind() Kind {
 		Examples: []string{
 			"belfry run list --trigger 'Weekly Report'",
 			"belfry run list --waiting",
+			"belfry run list --approver ada",
 			"belfry run list --called-by run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE",
 			"belfry run signal --key campaign/ann replied",
 			`belfry run signal run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE approved --data '{"note": "fine"}'`,

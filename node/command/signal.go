@@ -39,8 +39,14 @@ func checkSignalName(name string) error {
 // Target implements Command.
 func (c SignalRun) Target() (eventlog.Entity, string) { return eventlog.EntityRun, c.Request.ID }
 
-func (c SignalRun) asks(*projection.State) access.Request {
-	return c.wants(eventlog.EntityRun, "signal")
+// asks lets an approver of any role answer the present wait. Other signals would be kept, so they need the role.
+func (c SignalRun) asks(state *projection.State) access.Request {
+	r := c.wants(eventlog.EntityRun, "signal")
+	if job := state.JobOf(c.Request.ID); access.IsApprover(c.User, job) {
+		s := c.stepsOf(job, 0)
+		r.AsApprover = s.awaits(projection.Signal{Name: s.spelledAsAwaited(c.Request.Name), User: c.User})
+	}
+	return r
 }
 
 func (c SignalRun) decide(state *projection.State) ([]eventlog.Event, error) {
@@ -60,12 +66,13 @@ func (c SignalRun) decide(state *projection.State) ([]eventlog.Event, error) {
 }
 
 // checkSender refuses a signal for the present wait if that names other users. A superuser is no exception.
+// The error leaves out the name of the step, which is hidden from senders.
 func (s *steps) checkSender(signal projection.Signal, step string) error {
 	w := s.have.Wait
 	if w == nil || w.Admits(signal.User) || !slices.Contains(w.Signals, signal.Name) || step != "" && step != w.Step {
 		return nil
 	}
-	return api.Errorf(api.Forbidden, "", "only %s may answer the step %s, and you are %s: ask them to answer", strings.Join(w.By, " or "), show(w.Step), signal.User)
+	return api.Errorf(api.Forbidden, "", "the run waits for this signal from %s, and you are %s: ask them to answer", strings.Join(w.By, " or "), signal.User)
 }
 
 // checkAwaited refuses a signal for one step unless that step takes it now. If it were kept, a later wait would take it.

@@ -107,3 +107,66 @@ func TestAnAutomationNamesItsApprovers(t *testing.T) {
 			automation.create {"name":"a","steps":[{"name":"w","wait":{"for":"1d","by":["ada"]}}]} => invalid steps.0.wait.by`,
 	})
 }
+
+// withApprover gives ada and bob a role. The run has SECRET in its key, its output and the result of a step, and waits for ada.
+func withApprover(t *testing.T, role string, test func(r, other *byHand)) {
+	withApprovers(t, func(other *byHand) {
+		for _, user := range []string{"ada", "bob"} {
+			other.must("a", "user.set_role", "", `{"id":"`+user+`","role":"`+role+`"}`)
+		}
+		other.waitForUsers("finance", "bob")
+		r := &byHand{testCluster: other.testCluster, id: other.must("a", "function.run", "", `{"id":"hello","key":"SECRET","data":{"amount":80}}`)}
+		r.tell(`run.signal {"id":"$r","name":"SECRET","data":"SECRET"} => {"id":"$r"}`)
+		r.waitFor("first", "SECRET")
+		r.claim()
+		r.end(command.EndedWaiting, command.Reported{Wait: command.WaitRequest{Name: "manager", Kind: eventlog.StepWaitFor, Signals: []string{"yes"}, By: []string{"ada"}}}, "SECRET")
+		test(r, other)
+	})
+}
+
+func TestAnApproverOfAnyRoleSeesTheDataAndAnswers(t *testing.T) {
+	for _, role := range []string{"none", "viewer", "sender"} {
+		t.Run(role, func(t *testing.T) {
+			withApprover(t, role, func(r, _ *byHand) {
+				r.tell(`ada:run.list {"approver":"ada"} => {"records":[{"id":"$r"}]}`)
+				r.tell(`ada:run.get {"id":"$r"} => {"data":{"amount":80},"waiting":{"step":"manager","signals":["yes"],"by":["ada"]},"hidden":["key","steps"]}`)
+				r.tell(`bob:run.signal {"id":"$r","name":"yes"} => forbidden`)
+				signal := `{"id":"` + r.id + `","name":"yes","step":"manager"}`
+				for _, ask := range [][2]string{{"run.list", `{"approver":"ada"}`}, {"run.get", `{"id":"` + r.id + `"}`}, {"run.signal", signal}, {"run.signal", signal}} {
+					answer, _, err := r.nodes["b"].Ask(r.t.Context(), ask[0], "ada", ask[0], []byte(ask[1]))
+					if err != nil || !strings.Contains(string(answer), r.id) || strings.Contains(string(answer), "SECRET") {
+						r.t.Errorf("%s answers %s, %v, want the run without SECRET", ask[0], answer, err)
+					}
+				}
+				r.tell(`run.get {"id":"$r"} => {"waiting":null,"signals":null,"steps":[{},{"result":{"user":"ada"}}]}`)
+				r.tell(`ada:run.list {"approver":"ada"} => {"records":[]}`)
+			})
+		})
+	}
+}
+
+func TestAnApproverWithoutARoleGetsNothingElse(t *testing.T) {
+	withApprover(t, "none", func(r, other *byHand) {
+		for _, ask := range []string{
+			`run.signal {"id":"$r","name":"other"}`, `run.signal {"key":"SECRET","name":"yes"}`, `run.get {"key":"SECRET"}`, `run.get {"id":"run_missing"}`,
+			`run.logs {"id":"$r"}`, `run.skip {"id":"$r"}`, `run.cancel {"id":"$r"}`, `function.get {"name":"hello"}`,
+			`run.list {}`, `run.list {"approver":"bob"}`, `run.list {"approver":"ada","data":true}`,
+		} {
+			r.tell("ada:" + ask + " => forbidden")
+		}
+		other.tell(`ada:run.get {"id":"$r"} => forbidden`)
+		other.tell(`ada:run.signal {"id":"$r","name":"yes"} => forbidden`)
+		r.tell(`ada:run.signal {"id":"$r","name":"yes"} => {"id":"$r"}`)
+		r.tell(`ada:run.get {"id":"$r"} => forbidden`)
+		r.tell(`ada:run.signal {"id":"$r","name":"yes"} => forbidden`)
+		r.waitFor("of any sender", "yes")
+		r.tell(`ada:run.get {"id":"$r"} => forbidden`)
+		r.tell(`ada:run.signal {"id":"$r","name":"yes"} => forbidden`)
+	})
+}
+
+func TestAViewerSeesNoDataOfARunThatWaitsForAnother(t *testing.T) {
+	withApprover(t, "viewer", func(r, _ *byHand) {
+		r.tell(`bob:run.get {"id":"$r"} => {"data":null,"waiting":{"by":["ada"],"signals":null}}`)
+	})
+}

@@ -54,7 +54,7 @@ func (rd *reader) checkCaller(r *request) error {
 func (r *request) allowed(view scheduler.View, refusal *error) scheduler.View {
 	entity, action := split(r.verb)
 	return func(st *projection.State) {
-		if _, *refusal = access.Check(st, access.Request{User: r.user, Entity: eventlog.Entity(entity), Verb: action}); *refusal == nil {
+		if _, *refusal = access.Check(st, access.Request{User: r.user, Entity: eventlog.Entity(entity), Verb: action, AsApprover: r.asApprover}); *refusal == nil {
 			view(st)
 		}
 	}

@@ -18,9 +18,10 @@ type request struct {
 	body  []byte // without the field wait
 	reply string // where the answer goes; "" if not over NATS
 	// digest tells different requests with one id apart; "" if the caller gave no id.
-	digest   string
-	election uint64 // of a forwarded request: see scheduler.Request.Election
-	stored   *bool  // whether a part of the request is stored, or may be
+	digest     string
+	election   uint64 // of a forwarded request: see scheduler.Request.Election
+	stored     *bool  // whether a part of the request is stored, or may be
+	asApprover bool   // its reads need no role: see approvals
 }
 
 // newRequest makes the request of a caller. wait is how long the caller waits for the end of an item or a run.

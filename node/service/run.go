@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/record"
@@ -134,7 +135,7 @@ func (h *runs) filter(ctx context.Context, r *request, in api.RunList, upTo uint
 	return func(job *projection.Job) bool {
 		return fits(job) && (in.CalledBy == "" || job.Caller == in.CalledBy) && (!in.TopLevel || job.Caller == "") && (!in.Waiting || job.Waiting() != nil) && (!in.Unresolved || unresolved[job.ID]) &&
 			(item == "" || job.ID == item) && (trigger == "" || job.Trigger == trigger) && (!in.Untriggered || job.Trigger == "") && (!in.InStats || countsInStats(job)) && (in.RetryOf == "" || job.RetryOf == in.RetryOf) && (batch == 0 || job.Batch == batch) &&
-			job.RunSince() >= from && (to == 0 || job.RunSince() < to)
+			(in.Approver == "" || access.IsApprover(in.Approver, job)) && job.RunSince() >= from && (to == 0 || job.RunSince() < to)
 	}, nil
 }
 

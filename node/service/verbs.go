@@ -62,7 +62,9 @@ func newVerbs(cfg Config, cluster *cluster, waits *waitSlots, life *lifecycle.Li
 
 	failures := &failures{scheduler: sched, log: log, reader: reader, changer: changer}
 	outputs := &outputs{reader: reader, scheduler: sched, output: cfg.Output, waits: waits, logger: cfg.Logger}
-	add(eventlog.EntityRun, (&runs{scheduler: sched, log: log, reader: reader, changer: changer, failures: failures, outputs: outputs}).verbs())
+	runs := &runs{scheduler: sched, log: log, reader: reader, changer: changer, failures: failures, outputs: outputs}
+	add(eventlog.EntityRun, runs.verbs())
+	(&approvals{runs: runs, reader: reader}).extend(table)
 	add(eventlog.EntityRun, failures.verbs())
 	add(eventlog.EntityRun, outputs.verbs())
 	add(eventlog.EntityRun, (&overviews{reader: reader, zones: sched.Zone}).verbs())

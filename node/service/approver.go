@@ -1,0 +1,99 @@
+package service
+
+import (
+	"context"
+	"errors"
+
+	"github.com/belfryhq/belfry/node/access"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// approvals lets a user of any role find, see and answer the runs whose present wait names them.
+type approvals struct {
+	runs   *runs
+	reader *reader
+}
+
+// errNoApproval leaves a request to the usual verb, which goes by the caller's role.
+var errNoApproval = errors.New("the request is not that of an approver")
+
+// extend wraps three verbs of the table.
+func (h *approvals) extend(table map[string]verb) {
+	table["run.get"] = below(h.reader, access.Editor, h.get, table["run.get"])
+	table["run.list"] = below(h.reader, access.Viewer, h.list, table["run.list"])
+	table["run.signal"] = below(h.reader, access.Sender, h.signal, table["run.signal"])
+}
+
+// below makes a verb that tries do first if the caller's role is lower than enough. The reads of do need no role,
+// so it must show only runs that name the caller.
+func below[In any](rd *reader, enough access.Role, do func(context.Context, *request, In) (any, error), usual verb) verb {
+	return func(ctx context.Context, r *request) (any, error) {
+		if rd.roleOf(r) >= enough {
+			return usual(ctx, r)
+		}
+		if _, err := command.Decode[In](r.body); err != nil {
+			return usual(ctx, r)
+		}
+		exempt := *r
+		exempt.asApprover = true
+		answer, err := decoded(rd, do)(ctx, &exempt)
+		if errors.Is(err, errNoApproval) {
+			return usual(ctx, r)
+		}
+		return answer, err
+	}
+}
+
+func (h *approvals) get(ctx context.Context, r *request, in api.Get) (any, error) {
+	if in.ID == "" || in.Name != "" || in.Key != "" {
+		return nil, errNoApproval
+	}
+	var v view
+	open, err := h.reader.read(ctx, r, func(st *projection.State) {
+		job := st.Run(in.ID)
+		if v.found = access.IsApprover(r.user, job) && !access.RoleOf(st.UserByRef(r.user, true)).SeesContents(); v.found {
+			v.job = job.Copy()
+		}
+	})
+	if err != nil {
+		return nil, err
+	}
+	if !v.found {
+		return nil, errNoApproval
+	}
+	run, err := h.reader.showRun(ctx, v, open)
+	if err != nil {
+		return nil, err
+	}
+	return access.ForApprover(run, h.reader.nameInPlaceOfKey)
+}
+
+// list takes no other filter, since its errors would tell which functions and users exist.
+func (h *approvals) list(ctx context.Context, r *request, in api.RunList) (any, error) {
+	if in != (api.RunList{List: in.List, Approver: r.user}) {
+		return nil, errNoApproval
+	}
+	answer, err := h.runs.list(ctx, r, in)
+	if err != nil {
+		return nil, err
+	}
+	return h.reader.withoutContents(r.verb, answer)
+}
+
+// signal leaves the check to the command, which sees the wait as it is when the leader decides. So a repeated request
+// succeeds although the wait has ended.
+func (h *approvals) signal(ctx context.Context, r *request, in api.Signal) (any, error) {
+	if in.ID == "" || in.Key != "" {
+		return nil, errNoApproval
+	}
+	answer, err := h.runs.signal(ctx, r, in)
+	if api.Is(err, api.Forbidden) {
+		return nil, api.Errorf(api.Forbidden, "", "the run does not wait for this signal from %s: it may be answered already, or be another person's turn", r.user)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return h.reader.withoutContents(r.verb, answer)
+}
