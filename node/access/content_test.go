@@ -1,0 +1,49 @@
+package access
+
+import (
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// A new field is hidden from viewers. This test makes its author decide whether it should be.
+func TestEachFieldIsHarmlessOrContent(t *testing.T) {
+	contents := map[string]string{
+		"Function": "code env note parameters", "Automation": "note", "Step": "data when each", "StepWait": "for_expression until signal",
+		"Trigger": "data pause_reason", "Rule": "when key data pause_reason last_error", "CancelOn": "when key", "Effect": "key error",
+		"Item": "description data key result error cancel_reason", "Wait": "step signals", "CalledBy": "step",
+		"Run":     "data key about signals steps result error cancel_reason logs logs_truncated",
+		"Failure": "id name error", "ResolvedFailure": "id error", "FailedRule": "error",
+		"User": "email organization_id organization_name permissions",
+	}
+	for of, declared := range harmless() {
+		var all []string
+		for _, f := range fieldsByType[of] {
+			all = append(all, f.name)
+			if content := slices.Contains(strings.Fields(contents[of.Name()]), f.name); content == f.harmless && f.name != "hidden" {
+				t.Errorf("%s of %s must be either in harmless, or in this test and in the manual's table of hidden fields", f.name, of)
+			}
+			inner := f.Type
+			for slices.Contains([]reflect.Kind{reflect.Pointer, reflect.Slice, reflect.Map}, inner.Kind()) {
+				inner = inner.Elem()
+			}
+			if f.harmless && inner.Kind() == reflect.Struct && fieldsByType[inner] == nil {
+				t.Errorf("%s of %s would be empty: add %s to harmless", f.name, of, inner)
+			}
+		}
+		for name := range strings.FieldsSeq(declared) {
+			if !slices.Contains(all, name) {
+				t.Errorf("harmless names %s, which %s lacks", name, of)
+			}
+		}
+	}
+}
+
+func TestAnAnswerOfAnUndeclaredTypeIsRefused(t *testing.T) {
+	if shown, err := WithoutContents(api.FunctionVersions{}, nil); !api.Is(err, api.Internal) {
+		t.Errorf("got %v, %v, want %s", shown, err, api.Internal)
+	}
+}

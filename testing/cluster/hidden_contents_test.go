@@ -1,0 +1,250 @@
+package cluster_test
+
+import (
+	"bufio"
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/client"
+	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/wait"
+)
+
+// secretMarker stands in all contents of a markedNode.
+const secretMarker = "xyzzy"
+
+const markedCode = `import valstorm
+
+def execute(current_user, do="", xyzzy=None, **kwargs):
+    print("xyzzy")
+    if do == "fail":
+        raise type("xyzzy", (Exception,), {})("xyzzy")
+    if do == "fail otherwise":
+        raise KeyError("xyzzy")
+    if do == "wait":
+        valstorm.step("xyzzy step", lambda: "xyzzy")
+        valstorm.call("marked", {"xyzzy": "xyzzy"}, name="xyzzy call")
+        valstorm.wait_for("xyzzy signal", name="xyzzy wait")
+    if do == "schedule":
+        valstorm.schedule("marked", after="0s", key="xyzzy/failed", data={"do": "fail"})
+        valstorm.schedule("marked", after="0s", key="xyzzy/running", data={"do": "sleep"})
+        valstorm.schedule("marked", after="1d", key="xyzzy/" + "long" * 49)
+    if do == "sleep":
+        import time
+        time.sleep(600)
+    return "xyzzy"
+`
+
+// markedNode is a node with secretMarker in each kind of content. It has a user for each role, named after it.
+type markedNode struct {
+	*cluster.Process
+	t       *testing.T
+	clients map[string]*client.Client
+	ids     *strings.Replacer // of $item and the like in requests
+}
+
+func (n *markedNode) ask(user, verb, body string) (string, error) {
+	if n.clients[user] == nil {
+		n.clients[user] = n.Client(user)
+	}
+	entity, action, _ := strings.Cut(verb, ".")
+	answer, err := n.clients[user].Ask(wait.Context(n.t), entity, action, jsontext.Value(n.ids.Replace(body)))
+	return string(answer), err
+}
+
+// must asks as admin, and returns the id in the answer.
+func (n *markedNode) must(verb, body string) string {
+	n.t.Helper()
+	answer, err := n.ask(api.Admin, verb, body)
+	var record api.Deleted
+	if err != nil || json.Unmarshal([]byte(answer), &record) != nil {
+		n.t.Fatalf("%s %s: %s, %v", verb, body, answer, err)
+	}
+	return record.ID
+}
+
+// until waits for an answer that has a text.
+func (n *markedNode) until(verb, body, text string) {
+	n.t.Helper()
+	wait.Until(n.t, verb+" "+body+" has "+text, func() bool {
+		answer, _ := n.ask(api.Admin, verb, body)
+		return strings.Contains(answer, text)
+	})
+}
+
+func (n *markedNode) addDefinitions() {
+	for _, role := range []string{"none", "viewer", "sender", "editor"} {
+		n.must("user.create", `{"id":"`+role+`","email":"xyzzy","permissions":["xyzzy"],"xyzzy":1,"hidden":"xyzzy"}`)
+		n.must("user.set_role", `{"id":"`+role+`","role":"`+role+`"}`)
+	}
+	create(n.t, n.Client(api.Admin), "marked", markedCode)
+	n.must("automation.create", `{"name":"flow","steps":[
+		{"name":"first","function":"marked","data":{"a":"xyzzy"},"when":"data.xyzzy == 1","each":"data.xyzzy"},
+		{"name":"second","wait":{"signal":["xyzzy"]}}, {"name":"third","wait":{"until":"{{ data.xyzzy }}"}}]}`)
+	n.must("rule.create", `{"name":"later","subject":"lead","when":"event.a != 'xyzzy'","key":"xyzzy/{{ event.id }}","after":"1d",
+		"function":"marked","data":{"a":"xyzzy"},"cancel_on":[{"subject":"gone","when":"event.a != 'xyzzy'","key":"xyzzy/{{ event.id }}"}]}`)
+	n.must("rule.create", `{"name":"broken","subject":"lead","key":"{{ event.xyzzy }}","function":"marked"}`)
+}
+
+func (n *markedNode) addRuns() {
+	trigger := n.must("trigger.create", `{"name":"yearly","cron_schedule":"@yearly","function":"marked","data":{"a":"xyzzy"}}`)
+	n.must("trigger.run", `{"id":"yearly","wait":"20s"}`)
+	n.must("trigger.pause", `{"id":"yearly","reason":"xyzzy"}`)
+	item := n.must("item.create", `{"name":"done","description":"xyzzy","after":"0s","function":"marked","key":"xyzzy/done","data":{"do":"schedule"},"wait":"20s"}`)
+	n.must("item.create", `{"name":"canceled","after":"1d","function":"marked"}`)
+	n.must("item.cancel", `{"id":"canceled","reason":"xyzzy"}`)
+	n.until("run.get", `{"key":"xyzzy/failed"}`, `"status":"Failed"`)
+	failed := n.must("run.retry", `{"key":"xyzzy/failed","wait":"20s"}`) // it has the name of the item, too
+	n.must("run.resolve", `{"id":"`+n.must("function.run", `{"id":"marked","data":{"do":"fail otherwise"},"wait":"20s"}`)+`"}`)
+	waiting := n.must("function.run", `{"id":"marked","key":"xyzzy/waits","data":{"do":"wait"}}`)
+	n.until("run.get", `{"key":"xyzzy/waits"}`, `"signals":["xyzzy signal"]`)
+	n.until("run.get", `{"key":"xyzzy/running"}`, `"status":"Processing"`)
+	n.must("run.signal", `{"key":"xyzzy/waits","name":"xyzzy kept","data":"xyzzy"}`)
+	n.must("message.send", `{"subject":"lead","data":{"id":1,"a":1,"b":"xyzzy"}}`)
+	n.must("message.send", `{"subject":"xyzzy"}`)
+	n.ids = strings.NewReplacer("$trigger", trigger, "$item", item, "$failed", failed, "$waiting", waiting)
+}
+
+// markedRead is a request, and what the answer to a sender has. A viewer gets the same, or forbidden.
+type markedRead struct {
+	verb, body string
+	want       string
+	marked     bool // an editor finds the marker in the answer
+}
+
+func markedReads() []markedRead {
+	const forbidden, marked, plain = "forbidden:", true, false
+	return []markedRead{
+		{"function.get", `{"name":"marked"}`, `"hidden":["code","parameters"]`, marked},
+		{"function.list", `{}`, `"name":"marked"`, marked},
+		{"function.count", `{}`, `"count":1`, plain},
+		{"function.versions", `{"name":"marked"}`, forbidden, marked},
+		{"function.templates", `{}`, forbidden, plain},
+		{"automation.get", `{"name":"flow"}`, `"name":"second"`, marked},
+		{"automation.list", `{}`, `"steps.wait.signal"`, marked},
+		{"automation.count", `{}`, `"count":1`, plain},
+		{"trigger.get", `{"name":"yearly"}`, `"cron_schedule":"@yearly"`, marked},
+		{"trigger.list", `{}`, `"hidden":["data","pause_reason"]`, marked},
+		{"trigger.count", `{}`, `"count":1`, plain},
+		{"trigger.preview", `{"id":"yearly"}`, `"times":["`, plain},
+		{"rule.get", `{"name":"broken"}`, `"last_error"]`, marked},
+		{"rule.list", `{}`, `"subject":"lead"`, marked},
+		{"rule.count", `{}`, `"count":2`, plain},
+		{"rule.test", `{"id":"later","event":{"id":2,"a":1}}`, forbidden, marked},
+		{"rule.messages", `{"id":"later"}`, forbidden, marked},
+		{"message.unmatched", `{}`, forbidden, marked},
+		{"user.get", `{"id":"editor"}`, `"hidden":["email"`, marked},
+		{"user.list", `{}`, `"id":"viewer"`, marked},
+		{"user.count", `{}`, `"count":5`, plain},
+		{"user.roles", `{}`, `"viewer":"viewer"`, plain},
+		{"user.token_list", `{}`, `"tokens":[]`, plain},
+		{"item.get", `{"id":"$item"}`, `"hidden":["description","data","key","result"]`, marked},
+		{"item.get", `{"id":"$item","wait":"1s"}`, `"status":"Completed"`, marked},
+		{"item.get", `{"key":"xyzzy/done"}`, forbidden, marked},
+		{"item.list", `{}`, `"name":"canceled"`, marked},
+		{"item.list", `{"order":"due"}`, `"name":"marked"`, marked},
+		{"item.list", `{"key":"xy*"}`, forbidden, marked},
+		{"item.list", `{"name":"xyz"}`, `"records":[]`, marked},
+		{"item.count", `{"key":"xy*"}`, forbidden, plain},
+		{"item.count", `{"name":"done"}`, `"count":1`, plain},
+		{"run.get", `{"id":"$failed"}`, `"status":"Failed"`, marked},
+		{"run.get", `{"id":"$waiting"}`, `"kind":"wait_for"`, marked},
+		{"run.get", `{"key":"xyzzy/waits"}`, forbidden, marked},
+		{"run.list", `{"data":true}`, `"about"`, marked},
+		{"run.list", `{"top_level":true}`, `"called":{"runs":1`, marked},
+		{"run.list", `{"failure":"$failed"}`, `"retry_of"`, marked},
+		{"run.list", `{"name":"xyz"}`, `"records":[]`, marked},
+		{"run.count", `{"key":"xy*"}`, forbidden, plain},
+		{"run.logs", `{"id":"$failed"}`, forbidden, marked},
+		{"run.failures", `{}`, `"name":"marked"`, marked},
+		{"run.timeline", `{}`, `"running":[{`, marked},
+		{"run.recent", `{"triggers":["$trigger"]}`, `"status":"Completed"`, plain},
+		{"run.stats", `{}`, `"slowest_run"`, plain},
+		{"audit.events", `{}`, forbidden, marked},
+		{"audit.at", `{"id":"$item","seq":9999}`, forbidden, marked},
+		{"audit.verify", `{}`, forbidden, plain},
+		{"cluster.status", `{}`, `"alive":true`, plain},
+		{"cluster.backup", `{}`, forbidden, plain},
+		{"message.send", `{"subject":"lead","data":{"id":2,"a":1}}`, `"other.error"]`, marked},
+		{"message.send_many", `{"messages":[{"subject":"gone","data":{"id":2,"a":1}},{}]}`, `"code":"invalid"`, marked},
+		{"run.signal", `{"key":"xyzzy/waits","name":"other"}`, `"waiting.step"`, marked},
+		{"run.signal", `{"id":"$waiting","name":"other","step":"another"}`, "illegal_transition:", marked},
+	}
+}
+
+func (n *markedNode) get(path string) *http.Response {
+	n.t.Helper()
+	r, _ := http.NewRequestWithContext(wait.Context(n.t), http.MethodGet, "http://"+n.HTTP+path, nil)
+	r.Header.Set("Belfry-User", "viewer")
+	answer, err := http.DefaultClient.Do(r)
+	if err != nil || answer.StatusCode != http.StatusOK {
+		n.t.Fatalf("GET %s: %v, %v", path, answer, err)
+	}
+	n.t.Cleanup(func() { _ = answer.Body.Close() })
+	return answer
+}
+
+func (n *markedNode) checkRead(r markedRead) {
+	for _, role := range []string{"none", "viewer", "sender", "editor"} {
+		got, err := n.ask(role, r.verb, r.body)
+		if err != nil {
+			got = err.Error()
+		}
+		if want := role == "editor" && r.marked; strings.Contains(got, secretMarker) != want {
+			n.t.Errorf("%s %s as %s: the marker is there: %v, want %v, in %s", r.verb, r.body, role, !want, want, got)
+		}
+		_, action, _ := strings.Cut(r.verb, ".")
+		if (role == "sender" || role == "viewer" && client.IsRead(action)) && !strings.Contains(got, r.want) {
+			n.t.Errorf("%s %s as %s answers %s, want %s", r.verb, r.body, role, got, r.want)
+		}
+	}
+}
+
+// Roles below editor see names, schedules, states and times, and no contents. An editor finds the contents in the same answers.
+func TestOnlyEditorsSeeContents(t *testing.T) {
+	t.Parallel()
+	n := &markedNode{Process: cluster.New(t, "--slots", "3"), t: t, clients: map[string]*client.Client{}, ids: strings.NewReplacer()}
+	n.Start()
+	n.addDefinitions()
+	changes := bufio.NewScanner(n.get("/api/changes").Body)
+	for changes.Scan() && !strings.Contains(changes.Text(), `"seq"`) { // from its first message on, it misses nothing
+	}
+	n.addRuns()
+
+	asked := map[string]bool{}
+	for _, r := range markedReads() {
+		asked[r.verb] = true
+		n.checkRead(r)
+	}
+	for entity, actions := range api.Verbs() {
+		for _, action := range actions {
+			if client.IsRead(action) && !asked[entity+"."+action] {
+				t.Errorf("%s.%s has no case: add one to markedReads", entity, action)
+			}
+		}
+	}
+	if _, err := n.ask("viewer", "item.get", `{"name":"xyzzy/failed"}`); !api.Is(err, api.NotFound) {
+		t.Errorf("a search for a name that is a key: got %v, want %s", err, api.NotFound)
+	}
+
+	for _, path := range []string{"/metrics", "/status"} {
+		if got, err := io.ReadAll(n.get(path).Body); err != nil || strings.Contains(string(got), secretMarker) {
+			t.Errorf("%s has the marker, or fails: %s, %v", path, got, err)
+		}
+	}
+	n.must("user.create", `{"id":"the-last-change"}`)
+	for line := ""; !strings.Contains(line, "the-last-change"); {
+		if !changes.Scan() {
+			t.Fatalf("/api/changes has ended: %v", changes.Err())
+		}
+		if line = changes.Text(); strings.Contains(line, secretMarker) {
+			t.Errorf("/api/changes has the marker: %s", line)
+		}
+	}
+}
