@@ -1,5 +1,5 @@
-// Package access decides what callers may do. Each request asks it: a change when it is decided, a read when the state is
-// read. It is pure.
+// Package access decides what callers may do and see. Each request asks it before it begins. A change asks again when it
+// is decided, and a read when the state is read. It is pure.
 package access
 
 import (

@@ -13,14 +13,14 @@ import (
 // Names returns the name to show in place of that of an item or a run, if its own name is its key.
 type Names func(id string) (name string, replaced bool)
 
-// WithoutContents returns a copy of an answer that has only the fields in harmless. The other fields are empty, and
-// the nearest record around them names them in Hidden. It fails for a type that harmless lacks.
+// WithoutContents returns a pointer to a copy of an answer that has only the fields in harmless. The other fields are
+// empty, and the nearest record around them names them in Hidden. It fails for a type that harmless lacks.
 func WithoutContents(answer any, names Names) (any, error) {
 	v := reflect.Indirect(reflect.ValueOf(answer))
 	if fieldsByType[v.Type()] == nil {
 		return nil, api.Errorf(api.Internal, "", "Belfry cannot hide the contents of a %s: ask as an editor, and report this defect", v.Type())
 	}
-	return names.copy(v, "", new([]string)).Interface(), nil
+	return names.copy(v, "", new([]string)).Addr().Interface(), nil
 }
 
 // copy copies the harmless parts of a value, and adds the paths of the others to hidden. path is "" or ends in a dot.

@@ -7,7 +7,8 @@
 //	belfry.node.<leader>.<entity>.<verb> ◀──────────────────────────┘
 //
 // Each kind of record has its handler, whose methods are the verbs: see newVerbs. A changer decides commands and recognises
-// repeated requests. A reader reads the state and the log, if the caller may do what they ask.
+// repeated requests. A reader reads the state and the log, if the caller may do what they ask. Each verb is
+// wrapped in byRole, which checks the caller's role first, and hides contents afterwards.
 //
 // Any node answers any request. It reads from its own state, and forwards changes and strong reads to the leader. A
 // forwarded request is not forwarded again.
