@@ -25,7 +25,9 @@ func clusterVerbs() verb {
 			if err != nil {
 				return err
 			}
-			err = printAnswer(s, raw, func(status api.ClusterStatus) error { return s.term.print(statusText(status, s.term.now())) })
+			err = printAnswer(s, raw, func(status api.ClusterStatus) error {
+				return s.term.print(insecureLine(s.term, status), statusText(status, s.term.now()))
+			})
 			if err != nil || !s.line.flags.Bool("check") {
 				return err
 			}
@@ -35,7 +37,15 @@ func clusterVerbs() verb {
 			}
 			return err
 		},
-	}, initVerb(), joinVerb(), removeVerb(), transferVerb(), resumeVerb())
+	}, clusterKeyVerb(), initVerb(), joinVerb(), removeVerb(), transferVerb(), resumeVerb())
+}
+
+// insecureLine warns of --insecure, in red on a terminal. It is no problem for --check, because the operator has chosen it.
+func insecureLine(term *terminal, status api.ClusterStatus) string {
+	if !status.Insecure {
+		return ""
+	}
+	return term.shown("\x1b[31minsecure  everybody who reaches this Belfry may do everything, and nothing is encrypted: close it with \"belfry cluster key\"\x1b[0m") + "\n\n"
 }
 
 // problems shows what is wrong and what goes on, before the tables.

@@ -58,6 +58,9 @@ func joinVerb() verb {
 			j.Command += prefixFlag(s.conn.prefix)
 			if !s.line.json() {
 				s.term.note("add the --read, --write, --env-file and --secrets-file of the other nodes, or functions that need them fail on this one")
+				if j.CopyKey != "" {
+					s.term.note("first copy the cluster key from a member's data directory, on the new node's machine: %s", j.CopyKey)
+				}
 				return s.term.print(j.Command, "\n")
 			}
 			return s.term.printAsJSON(j)
@@ -70,6 +73,8 @@ type joining struct {
 	Name    string   `json:"name"`
 	Join    []string `json:"join"`
 	Command string   `json:"command"`
+	// CopyKey is the command that brings the key of a closed cluster. It has DATA in place of a member's data directory.
+	CopyKey string `json:"copy_key,omitzero"`
 }
 
 const (
@@ -95,7 +100,7 @@ func howToJoin(status api.ClusterStatus) (joining, error) {
 		onLoopback = onLoopback && net.ParseIP(host).IsLoopback()
 		raft = max(raft, port)
 		if !status.ExternalNATS {
-			_, port = splitAddress(strings.TrimPrefix(n.NATS, "nats://"))
+			_, port = splitAddress(n.NATS)
 			nats = max(nats, port)
 		}
 		_, port = splitAddress(n.HTTP)
@@ -110,6 +115,9 @@ func howToJoin(status api.ClusterStatus) (joining, error) {
 		up = freeAbove(1, http, raft, nats)
 		routeUp = freeAbove(0, routePort)
 	}
+	if status.Closed {
+		insecure, j.CopyKey = "", copyKey(j, onLoopback)
+	}
 	at := func(port int) string { return net.JoinHostPort(host, strconv.Itoa(port)) }
 	natsFlags, route := "--nats-addr "+at(nats+up), " --cluster-addr "+at(routePort+routeUp)
 	if status.ExternalNATS { // people must add the credentials
@@ -118,6 +126,15 @@ func howToJoin(status api.ClusterStatus) (joining, error) {
 	j.Command = fmt.Sprintf("belfry node --name %s --data ./data-%s --join %s %s --http-addr %s --raft-addr %s%s%s",
 		j.Name, j.Name, strings.Join(j.Join, ","), natsFlags, at(http+up), at(raft+up), route, insecure)
 	return j, nil
+}
+
+// copyKey returns the command that copies the cluster key to the new node.
+func copyKey(j joining, onLoopback bool) string {
+	from := "cp "
+	if host, _ := splitAddress(j.Join[0]); !onLoopback {
+		from = "scp " + strings.TrimSuffix(net.JoinHostPort(host, "0"), "0")
+	}
+	return fmt.Sprintf("mkdir -p -m 700 ./data-%[1]s && %[2]sDATA/cluster.key ./data-%[1]s/", j.Name, from)
 }
 
 // freeName returns a name that no member has or had, such as n4 after n3.
@@ -140,8 +157,11 @@ func freeName(status api.ClusterStatus) string {
 	}
 }
 
-// splitAddress splits an address; an invalid port is returned as 0.
+// splitAddress splits an address, which may have a scheme; an invalid port is returned as 0.
 func splitAddress(addr string) (host string, port int) {
+	if _, rest, found := strings.Cut(addr, "://"); found {
+		addr = rest
+	}
 	host, text, _ := net.SplitHostPort(addr)
 	port, _ = strconv.Atoi(text)
 	return host, port

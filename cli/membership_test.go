@@ -22,6 +22,13 @@ func TestHowToJoin(t *testing.T) {
 	if err != nil || j.Command != want {
 		t.Errorf("on several machines: got %q, %v, want %q", j.Command, err, want)
 	}
+	for i := range remote {
+		remote[i].NATS, remote[i].HTTP = strings.Replace(remote[i].NATS, "nats", "tls", 1), "https://"+remote[i].HTTP
+	}
+	j, err = howToJoin(api.ClusterStatus{Nodes: remote, Removed: []string{"n5"}, Closed: true})
+	if err != nil || j.Command != strings.TrimSuffix(want, " --insecure") || !strings.HasSuffix(j.CopyKey, "scp 10.0.0.1:DATA/cluster.key ./data-n6/") {
+		t.Errorf("for a closed cluster: got %+v, %v, want how to copy the key, and no --insecure", j, err)
+	}
 	local := []api.NodeStatus{node("ada", "127.0.0.1"), node("bob", "127.0.0.1"), node("cid", "127.0.0.1")}
 	local[2].Role = api.RoleLeaving
 	j, err = howToJoin(api.ClusterStatus{Nodes: local})

@@ -43,6 +43,9 @@ func restoreVerb() verb {
 			}
 			s.term.note("%s has the backup of %s: start it with \"belfry up --data %s%s\"; nothing runs until \"belfry cluster resume\"",
 				cfg.DataDir, file.Manifest.Time, cfg.DataDir, prefixFlag(cfg.Prefix))
+			if file.Manifest.Closed {
+				s.term.note("it is closed, with a cluster key of its own; tokens that were deleted after the backup are valid again: delete them again")
+			}
 			return nil
 		},
 	}

@@ -16,6 +16,8 @@ func backupStopped(context.Context, *session) error { return errServer }
 
 func initVerb() verb { return serverVerb("init") }
 
+func clusterKeyVerb() verb { return serverVerb("key") }
+
 func rehearseVerb() verb {
 	v := serverVerb("rehearse")
 	v.argument = "[FILE]"

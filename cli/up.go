@@ -70,6 +70,8 @@ func addressFlags() []cli.Flag {
 		textFlag("advertise", "`HOST` at which others reach this node, also through a proxy; a member of a cluster needs it if it listens on 0.0.0.0"),
 		boolFlag("login", "close this Belfry, so that every caller needs a token: make cluster.key in the data directory if it has none"),
 		boolFlag("insecure", "stay open and unencrypted on addresses that other machines can reach; everyone who connects may then do everything"),
+		textFlag("tls-cert", "PEM `FILE` with the certificate for addresses that others can reach; it is read again when it changes (default: Belfry's own)"),
+		textFlag("tls-key", "PEM `FILE` with the private key of --tls-cert"),
 		pythonProgram(), sandboxLevel(), slots(),
 		boolFlag("no-exec", "start no executor in this process; see belfry exec"),
 		envFile(), secretsFile(), grace(), verifyMemory(),
@@ -92,7 +94,7 @@ func nodeConfig(line *commandLine, log *slog.Logger, command, dir string, member
 	if err != nil {
 		return node.Config{}, err
 	}
-	read, write, err := sandboxPaths(flags, dir, flags.String("env-file"), flags.String("secrets-file"), flags.String("nats-creds"), flags.String("oidc-secret-file"))
+	read, write, err := sandboxPaths(flags, dir, flags.String("env-file"), flags.String("secrets-file"), flags.String("nats-creds"), flags.String("oidc-secret-file"), flags.String("tls-key"))
 	if err != nil {
 		return node.Config{}, err
 	}
@@ -118,6 +120,7 @@ func nodeConfig(line *commandLine, log *slog.Logger, command, dir string, member
 		Logger:  log,
 
 		Login: flags.Bool("login"), Insecure: flags.Bool("insecure"), OIDC: oidc,
+		TLSCert: flags.String("tls-cert"), TLSKey: flags.String("tls-key"),
 		Judge: judgeCommand, VerifyMemory: memory,
 		FunctionEnv: env, FunctionSecrets: secrets,
 		Read: read, Write: write,

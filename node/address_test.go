@@ -3,6 +3,9 @@ package node
 import (
 	"strings"
 	"testing"
+
+	"github.com/belfryhq/belfry/node/clusterkey"
+	"github.com/belfryhq/belfry/node/datadir"
 )
 
 // memberConfig returns the config of a cluster member, with a change.
@@ -12,7 +15,7 @@ func memberConfig(change func(*Config)) Config {
 	return c.WithDefaults()
 }
 
-// A config with an address that other nodes cannot call, or that is not safe, is refused in one line.
+// A config with an address that other nodes cannot call is refused in one line.
 func TestAddressesAreChecked(t *testing.T) {
 	for name, test := range map[string]struct {
 		change func(*Config)
@@ -32,7 +35,9 @@ func TestAddressesAreChecked(t *testing.T) {
 		"a URL as the advertised host":         {func(c *Config) { c.Advertise, c.Insecure = "nats://10.0.0.1", true }, "give a host without a port"},
 		"a member without a port":              {func(c *Config) { c.Cluster.Join = []string{"127.0.0.2"} }, "--join 127.0.0.2: an address is written host:port"},
 		"an invalid port":                      {func(c *Config) { c.RaftAddr = "127.0.0.1:raft" }, "--raft-addr 127.0.0.1:raft: an address is written host:port"},
-		"all addresses for a single node":      {func(c *Config) { c.HTTPAddr, c.Cluster = "0.0.0.0:8420", nil }, "ssh -L 8420:127.0.0.1:8420"},
+		"all addresses for a single node":      {func(c *Config) { c.HTTPAddr, c.Cluster = "0.0.0.0:8420", nil }, ""},
+		"--login with --insecure":              {func(c *Config) { c.Login, c.Insecure = true, true }, "keep one"},
+		"a certificate without its key":        {func(c *Config) { c.TLSCert = "cert.pem" }, "give both"},
 		"more founders than addresses":         {func(c *Config) { c.Cluster.Expect = 5 }, "--bootstrap-expect 5, and --join names 2"},
 		"--join names only this node":          {func(c *Config) { c.Advertise, c.Cluster.Join = "127.0.1.1", []string{"127.0.1.1:7420"} }, "--join names this node alone"},
 	} {
@@ -48,7 +53,7 @@ func TestAddressesAreChecked(t *testing.T) {
 	}
 }
 
-// A single node listens on loopback only, so it may have any name behind a proxy.
+// A single node may have any name behind a proxy.
 func TestASingleNodeMayHaveANameBehindAProxy(t *testing.T) {
 	for host, want := range map[string]string{
 		"belfry.example.com": "", "belfry": "", "10.0.0.1": "",
@@ -64,13 +69,17 @@ func TestASingleNodeMayHaveANameBehindAProxy(t *testing.T) {
 // A node tells the others its advertised host. Its HTTP address stays as it is unless it listens on all addresses,
 // since other nodes do not call it.
 func TestMembersKnowTheAdvertisedHost(t *testing.T) {
-	cfg := memberConfig(func(c *Config) { c.Advertise, c.Insecure = "fd00::1", true })
-	m := cfg.member("")
+	n := &Node{cfg: memberConfig(func(c *Config) { c.Advertise, c.Insecure = "fd00::1", true }), dir: &datadir.Dir{}}
+	m := n.member()
 	if m.Raft != "[fd00::1]:7420" || m.NATS != "nats://[fd00::1]:4222" || m.Cluster != "[fd00::1]:6222" || m.HTTP != "127.0.0.1:8420" {
 		t.Errorf("got the member %+v, want the advertised host in all addresses but that of HTTP", m)
 	}
-	cfg.HTTPAddr = "0.0.0.0:8420"
-	if m := cfg.member(""); m.HTTP != "[fd00::1]:8420" {
+	n.cfg.HTTPAddr = "0.0.0.0:8420"
+	if m := n.member(); m.HTTP != "[fd00::1]:8420" {
 		t.Errorf("got the HTTP address %s, want [fd00::1]:8420", m.HTTP)
+	}
+	n.key = clusterkey.New()
+	if m := n.member(); m.HTTP != "https://[fd00::1]:8420" || m.NATS != "tls://[fd00::1]:4222" {
+		t.Errorf("got the closed member %+v, want the schemes of TLS", m)
 	}
 }

@@ -1,10 +1,12 @@
 package node
 
 import (
+	"context"
 	"errors"
 	"fmt"
 
 	"github.com/belfryhq/belfry/exec/credential"
+	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/clusterkey"
 	"github.com/belfryhq/belfry/node/datadir"
 )
@@ -12,9 +14,37 @@ import (
 // closed tells whether the node has a cluster key, so that every connection logs in. It is valid from openDirectory on.
 func (n *Node) closed() bool { return !n.key.IsZero() }
 
+// insecure tells whether other machines reach a node that has no login.
+func (n *Node) insecure() bool { return !n.closed() && n.cfg.reachable() != "" }
+
+// fillStatus fills in the members, their health, and who may connect.
+func (n *Node) fillStatus(ctx context.Context, st *api.ClusterStatus) {
+	n.health.Status(ctx, st)
+	st.Closed, st.Insecure = n.closed(), n.insecure()
+}
+
+func (c Config) validateAccess() error {
+	switch {
+	case c.Login && c.Insecure:
+		return errors.New("--login closes this Belfry, and --insecure leaves it open: keep one")
+	case (c.TLSCert == "") != (c.TLSKey == ""):
+		return errors.New("--tls-cert and --tls-key belong together: give both")
+	}
+	return nil
+}
+
 // openKey reads or makes the cluster key. The directory remembers that it had one, so a lost key never opens the Belfry.
 func (n *Node) openKey() (err error) {
-	if n.key, err = n.cfg.clusterKey(n.dir); err != nil || !n.closed() {
+	if n.key, err = n.cfg.clusterKey(n.dir); err != nil {
+		return err
+	}
+	if n.insecure() {
+		n.cfg.Logger.Warn("everybody who reaches this node may do everything, and nothing is encrypted: close the Belfry with a cluster key")
+	}
+	if !n.closed() {
+		return nil
+	}
+	if n.nodeTLS, err = n.key.NodeTLS(); err != nil {
 		return err
 	}
 	credential.Protect(n.dir.Join(clusterkey.File), n.cfg.Logger)
@@ -45,7 +75,7 @@ func (c Config) clusterKey(dir *datadir.Dir) (clusterkey.Key, error) {
 		return key, key.Create(path)
 	}
 	if !c.Login && !dir.Identity.Closed && !c.restoresClosed() {
-		err = errors.New(err.Error() + "; or add --insecure to let everybody in")
+		err = fmt.Errorf("%w; or add --insecure to let everybody in", err)
 	}
 	return key, &LastingError{Err: err}
 }

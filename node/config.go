@@ -36,6 +36,9 @@ type Config struct {
 	Insecure bool
 	// OIDC lets people log in to the page at a provider of OpenID Connect. It needs URL and a cluster key. Defaults to none.
 	OIDC *OIDCConfig
+	// TLSCert and TLSKey are PEM files with the certificate that a closed Belfry shows to callers on other machines. The node reads
+	// them again when they change. Default to Belfry's own certificate.
+	TLSCert, TLSKey string
 	// Cluster makes the node a member of a cluster. Defaults to a single node.
 	Cluster *ClusterConfig
 	// Restore is the backup with which a new cluster begins. Only one of its nodes has it. For a single node, call the function
@@ -185,8 +188,8 @@ func (c Config) Validate() error {
 	if c.DataDir == "" {
 		return errors.New("a data directory is needed: name one with --data")
 	}
-	if c.Login && c.Insecure {
-		return errors.New("--login closes this Belfry, and --insecure leaves it open: keep one")
+	if err := c.validateAccess(); err != nil {
+		return err
 	}
 	if err := c.validateOIDC(); err != nil {
 		return err

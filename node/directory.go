@@ -36,9 +36,12 @@ func (n *Node) openDirectory(ctx context.Context) (err error) {
 	if err := n.openKey(); err != nil {
 		return err
 	}
+	if err := n.openCertificate(); err != nil {
+		return err
+	}
 	if n.cfg.Cluster != nil { // the other members have the events, too: see node/replica
 		return membership.CheckReleases(ctx, membership.Config{
-			Name: n.cfg.name(), Dir: n.dir.Path, Join: n.cfg.Cluster.Join, Self: n.cfg.member(n.dir.Identity.Instance), Formats: formats(),
+			Name: n.cfg.name(), Dir: n.dir.Path, Join: n.cfg.Cluster.Join, Self: n.member(), Formats: formats(), TLS: n.nodeTLS,
 		})
 	}
 	if n.dir.Identity.Restoring != "" {

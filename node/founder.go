@@ -9,14 +9,14 @@ import (
 )
 
 // waitFounderSecret waits until the member that brings the event stream has offered its secret of executors. So all
-// members use that secret, and admit the executors that the founder had.
-func waitFounderSecret(ctx context.Context, members *membership.Cluster, name string, waits waits) error {
+// members use that secret, and admit the executors that the founder had. It returns the stream as the leader knows it.
+func (s natsMember) waitFounderSecret(ctx context.Context) (membership.Stream, error) {
 	// This asks the leader, because this node's own state may not have the founder yet.
-	stream, err := members.IntendStream(ctx, ulid.Make().String())
-	if err != nil || stream.From == "" || stream.From == name || stream.Phase == membership.PhaseCreated {
-		return err
+	stream, err := s.members.IntendStream(ctx, ulid.Make().String())
+	if err != nil || stream.From == "" || stream.From == s.cfg.name() || stream.Phase == membership.PhaseCreated {
+		return stream, err
 	}
-	return waits.founder(stream, func() error { return waitState(ctx, members, hasExecutorSecret) })
+	return stream, s.waits.founder(stream, func() error { return waitState(ctx, s.members, s.hasExecutorSecret) })
 }
 
 // waitFounder returns the event stream when the founder has moved all of it into the cluster.

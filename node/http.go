@@ -19,12 +19,15 @@ func (n *Node) openPorts() (err error) {
 		return nil
 	}
 	cfg := web.Config{
-		Addr: n.cfg.HTTPAddr, Host: n.cfg.Advertise, Ready: n.ready, Degraded: func() string { return n.health.Degraded() },
+		Addr: n.cfg.HTTPAddr, Hosts: n.cfg.ownHosts(), Ready: n.ready, Degraded: func() string { return n.health.Degraded() },
 		Status: n.Status, Metrics: n.metrics, Logger: n.cfg.Logger,
 		URL: n.cfg.URL, Logins: n.logins, LocalSecret: n.localSecret,
 	}
 	if n.cfg.OIDC != nil {
 		cfg.OIDC = login.NewProvider(*n.cfg.OIDC, n.site()+web.CallbackPath)
+	}
+	if n.secures(n.cfg.HTTPAddr) {
+		cfg.TLS = n.cert.config()
 	}
 	n.web, err = web.Start(cfg)
 	if err != nil {
@@ -46,10 +49,10 @@ func (n *Node) site() string {
 	switch {
 	case n.cfg.URL != "" || n.web == nil:
 		return strings.TrimRight(n.cfg.URL, "/")
-	case isWildcard(n.cfg.HTTPAddr):
-		return "http://" + n.cfg.advertisedHTTP()
+	case isWildcard(n.cfg.HTTPAddr), n.secures(n.cfg.HTTPAddr):
+		return n.web.URLAt(n.cfg.siteHost())
 	}
-	return "http://" + n.web.Addr()
+	return n.web.URL()
 }
 
 // serveAPI starts to answer callers on the HTTP port.

@@ -24,6 +24,9 @@ func InitCluster(ctx context.Context, cfg Config) (_ *backup.File, err error) {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, dir.Close()) }()
+	if _, err := cfg.clusterKey(dir); err != nil { // while the single node can still start
+		return nil, err
+	}
 	path := dir.Join(datadir.Former, "backup.tar")
 	_, noBackup := os.Stat(path)
 	switch is := dir.Identity; {

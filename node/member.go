@@ -7,6 +7,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/address"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/broker"
 	"github.com/belfryhq/belfry/node/datadir"
 	"github.com/belfryhq/belfry/node/membership"
 	"github.com/belfryhq/belfry/node/replica"
@@ -15,7 +16,7 @@ import (
 // startMembership starts Raft, which forms or joins a cluster, and returns when there is a leader. The returned context
 // ends with ctx, or when the cluster removes this node. Without it, a removed node would wait forever in its start.
 func (n *Node) startMembership(ctx context.Context) (_ context.Context, err error) {
-	cfg := n.cfg.membership(n.dir)
+	cfg := n.membership()
 	if n.cfg.Cluster != nil {
 		cfg.Waits, cfg.Self.Stream = n.phase.Waiting, n.dir.Identity.Restoring
 		if n.cfg.external() == nil {
@@ -44,16 +45,17 @@ func (n *Node) startMembership(ctx context.Context) (_ context.Context, err erro
 }
 
 // membership says how Raft forms or joins the cluster.
-func (c Config) membership(dir *datadir.Dir) membership.Config {
+func (n *Node) membership() membership.Config {
+	c := n.cfg
 	cfg := membership.Config{
-		Name: c.name(), Addr: c.RaftAddr, DontListen: c.DontListen, Dir: dir.Path, Bootstrap: c.Cluster == nil,
+		Name: c.name(), Addr: c.RaftAddr, DontListen: c.DontListen, Dir: n.dir.Path, Bootstrap: c.Cluster == nil, TLS: n.nodeTLS,
 		HeartbeatTimeout: c.Idle * 3 / 4, // an election takes up to three such timeouts
 		Logger:           c.Logger,
 	}
 	if c.Cluster == nil {
 		return cfg
 	}
-	cfg.Self, cfg.Join, cfg.Expect = c.member(dir.Identity.Instance), c.Cluster.Join, c.Cluster.Expect
+	cfg.Self, cfg.Join, cfg.Expect = n.member(), c.Cluster.Join, c.Cluster.Expect
 	cfg.Formats, cfg.Advertise = formats(), c.Advertise
 	if cfg.Expect == 1 {
 		cfg.Join = []string{c.advertised(c.RaftAddr)} // this node
@@ -70,15 +72,24 @@ func formats() membership.Formats {
 }
 
 // member describes this node to the other members. A single node has more addresses when it has started: see Node.join.
-func (c Config) member(instance string) membership.Member {
-	m := membership.Member{Name: c.name(), Version: c.Version, Raft: c.advertised(c.RaftAddr), Instance: instance}
+func (n *Node) member() membership.Member {
+	c := n.cfg
+	m := membership.Member{Name: c.name(), Version: c.Version, Raft: c.advertised(c.RaftAddr), Instance: n.dir.Identity.Instance}
 	switch {
 	case c.external() != nil:
-		m.NATS, m.HTTP = address.Shown(c.external().URL), c.advertisedHTTP()
+		m.NATS, m.HTTP = address.Shown(c.external().URL), n.shownHTTP(c.advertisedHTTP())
 	case c.Cluster != nil:
-		m.NATS, m.HTTP, m.Cluster = "nats://"+c.advertised(c.NATSAddr), c.advertisedHTTP(), c.advertised(c.Cluster.Addr)
+		m.NATS, m.HTTP, m.Cluster = broker.URL(c.advertised(c.NATSAddr), n.securesNATS()), n.shownHTTP(c.advertisedHTTP()), c.advertised(c.Cluster.Addr)
 	}
 	return m
+}
+
+// shownHTTP returns an HTTP address as the status shows it: with a scheme only if the port speaks TLS.
+func (n *Node) shownHTTP(addr string) string {
+	if n.secures(n.cfg.HTTPAddr) {
+		return "https://" + addr
+	}
+	return addr
 }
 
 // join makes this node a full member. Its NATS server stores streams from now on, and the node can lead. join waits until
@@ -100,12 +111,12 @@ func (n *Node) join(ctx context.Context) error {
 			return err
 		}
 	}
-	self := n.cfg.member(n.dir.Identity.Instance)
+	self := n.member()
 	self.Raft = n.members.Addr()
 	if n.cfg.Cluster == nil {
 		self.NATS = n.nats.ClientURL()
 		if n.web != nil {
-			self.HTTP = n.web.Addr()
+			self.HTTP = n.shownHTTP(n.web.Addr())
 		}
 	}
 	if err := n.members.PutMember(ctx, self); err != nil || n.candidate == nil {

@@ -62,7 +62,10 @@ func (n *Node) startBroker(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	member := natsMember{cfg: n.cfg, dir: n.dir, members: n.members, replica: n.replica, waits: n.waits}
+	if n.securesNATS() {
+		cfg.TLS = n.cert.config()
+	}
+	member := natsMember{key: n.key, tls: n.nodeTLS, cfg: n.cfg, dir: n.dir, members: n.members, replica: n.replica, waits: n.waits}
 	if n.cfg.Cluster != nil {
 		if err := member.prepare(ctx, &cfg); err != nil {
 			return err

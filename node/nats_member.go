@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/rand"
+	"crypto/tls"
 	"encoding/base64"
 	"os"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/exec/credential"
 	"github.com/belfryhq/belfry/exec/lifecycle"
 	"github.com/belfryhq/belfry/node/broker"
+	"github.com/belfryhq/belfry/node/clusterkey"
 	"github.com/belfryhq/belfry/node/datadir"
 	"github.com/belfryhq/belfry/node/membership"
 	"github.com/belfryhq/belfry/node/replica"
@@ -30,6 +32,8 @@ const statePoll = 10 * time.Millisecond
 // natsMember connects the NATS server of a member with those of the others.
 type natsMember struct {
 	cfg     Config
+	key     clusterkey.Key
+	tls     *tls.Config // of the routes
 	dir     *datadir.Dir
 	members *membership.Cluster
 	replica *replica.Replica
@@ -45,14 +49,15 @@ func (s natsMember) prepare(ctx context.Context, cfg *broker.Config) error {
 	if err != nil {
 		return err
 	}
-	if err := waitFounderSecret(ctx, s.members, s.cfg.name(), s.waits); err != nil {
+	stream, err := s.waitFounderSecret(ctx)
+	if err != nil {
 		return err
 	}
-	if cfg.ExecutorSecret, err = s.executorSecret(ctx); err != nil {
+	if cfg.ExecutorSecret, err = s.executorSecret(ctx, stream); err != nil {
 		return err
 	}
 	// This node's own state gets the secret a moment later than the leader's.
-	if err := waitState(ctx, s.members, hasExecutorSecret); err != nil {
+	if err := waitState(ctx, s.members, s.hasExecutorSecret); err != nil {
 		return err
 	}
 	own := s.cfg.name()
@@ -68,7 +73,7 @@ func (s natsMember) prepare(ctx context.Context, cfg *broker.Config) error {
 	}
 	cfg.Cluster = &broker.Cluster{
 		Addr: s.cfg.Cluster.Addr, Advertise: s.cfg.Advertise, Password: base64.RawURLEncoding.EncodeToString(password), // it is part of URLs
-		Joining: joining,
+		Joining: joining, TLS: s.tls,
 	}
 	for _, m := range s.members.State().Members {
 		if m.Cluster != "" {
@@ -110,20 +115,39 @@ func (s natsMember) unconnected(connected []string) (missing []string) {
 
 // executorSecret agrees with the other nodes on one secret of executors, so that an executor can connect to
 // each node. It stores the secret in the data directory, where executors read it.
-func (s natsMember) executorSecret(ctx context.Context) (credential.Secret, error) {
+//
+// Each cluster key has a secret of its own, because Raft has told the former one to everybody who had the former key, or
+// who reached an open cluster. So only the nodes of a new cluster offer their files. Later they offer a new secret.
+func (s natsMember) executorSecret(ctx context.Context, stream membership.Stream) (credential.Secret, error) {
 	path := s.dir.Join(credential.File)
 	own, err := os.ReadFile(path)
 	if err != nil {
 		return credential.Secret{}, err
 	}
-	shared, err := s.members.PutSecret(ctx, secretExecutors, own)
+	offer := own
+	if stream.Phase == membership.PhaseCreated {
+		offer = credential.NewText()
+	}
+	shared, err := s.members.PutSecret(ctx, s.executorSecretName(), offer)
 	if err == nil && !bytes.Equal(shared, own) {
+		s.cfg.Logger.Info("this node takes the cluster's secret of executors: those on other machines need a copy of it", "file", path)
 		err = s.dir.Replace(credential.File, shared)
 	}
 	if err != nil {
 		return credential.Secret{}, err
 	}
 	return credential.Read(path)
+}
+
+func (s natsMember) executorSecretName() string {
+	if s.key.IsZero() {
+		return secretExecutors
+	}
+	return secretExecutors + "-" + s.key.ID()
+}
+
+func (s natsMember) hasExecutorSecret(state membership.State) bool {
+	return state.Secrets[s.executorSecretName()] != nil
 }
 
 // waitStreamCreated returns when the event stream exists. Until then, the servers of the founders may be electing their
@@ -139,5 +163,4 @@ func waitState(ctx context.Context, members *membership.Cluster, reached func(me
 	return retry.Until(ctx, statePoll, func() (bool, error) { return reached(members.State()), nil })
 }
 
-func hasStream(s membership.State) bool         { return s.Stream.Phase == membership.PhaseCreated }
-func hasExecutorSecret(s membership.State) bool { return s.Secrets[secretExecutors] != nil }
+func hasStream(s membership.State) bool { return s.Stream.Phase == membership.PhaseCreated }

@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"crypto/rand"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"slices"
@@ -40,6 +41,8 @@ type Node struct {
 	dir       *datadir.Dir
 	key       clusterkey.Key // zero in an open Belfry
 	logins    *login.Gate
+	nodeTLS   *tls.Config  // for connections between nodes; nil in an open Belfry
+	cert      *certificate // nil if no port for callers speaks TLS
 	disk      *disk.Space
 	web       *web.Server // nil if the node does not listen
 	members   *membership.Cluster
@@ -287,7 +290,7 @@ func (n *Node) Ready() string {
 	if n.cfg.DontListen {
 		return fmt.Sprintf("data=%s", n.cfg.DataDir)
 	}
-	return fmt.Sprintf("nats=%s http=http://%s raft=%s data=%s", n.nats.ClientURL(), n.web.Addr(), n.members.Addr(), n.cfg.DataDir)
+	return fmt.Sprintf("nats=%s http=%s raft=%s data=%s", n.nats.ClientURL(), n.web.URL(), n.members.Addr(), n.cfg.DataDir)
 }
 
 // CallerConn connects a program that embeds the node to its API, within the process. client.New makes a

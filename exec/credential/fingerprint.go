@@ -10,6 +10,9 @@ import (
 	"strings"
 )
 
+// CertificateFile is the name of Belfry's own certificate in a node's data directory. It is no secret.
+const CertificateFile = "certificate.pem"
+
 const fingerprintPrefix = "sha256:"
 
 // ErrFingerprint says that a node has shown another certificate than the one that Pin was given.

@@ -107,12 +107,11 @@ func Make(path string) (Secret, error) {
 	case !errors.Is(err, fs.ErrNotExist):
 		return s, err
 	}
-	_, _ = rand.Read(s.bytes[:]) // it never fails
 	f, err := os.OpenFile(path+".new", os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
 	if err != nil {
 		return Secret{}, unwritable(path, err)
 	}
-	_, err = f.WriteString(hex.EncodeToString(s.bytes[:]) + "\n")
+	_, err = f.Write(NewText())
 	if err = errors.Join(err, f.Chmod(0o600), f.Sync(), f.Close()); err == nil {
 		err = os.Rename(path+".new", path)
 	}
@@ -122,7 +121,14 @@ func Make(path string) (Secret, error) {
 	if err != nil {
 		return Secret{}, unwritable(path, err)
 	}
-	return s, nil
+	return read(path)
+}
+
+// NewText returns the content of a file with a new, random secret.
+func NewText() []byte {
+	var s Secret
+	_, _ = rand.Read(s.bytes[:]) // it never fails
+	return []byte(hex.EncodeToString(s.bytes[:]) + "\n")
 }
 
 // syncDir makes sure that a new file survives a crash. Otherwise executors could keep copies of a

@@ -2,6 +2,7 @@ package process
 
 import (
 	"errors"
+	"fmt"
 	"log/slog"
 	"os"
 	"strings"
@@ -19,6 +20,8 @@ type Config struct {
 	// Credentials is the file with the secret of the node's executors. Required, unless External
 	// is set.
 	Credentials string
+	// Fingerprint is that of the node's certificate. Defaults to that of certificate.pem beside Credentials, if that exists.
+	Fingerprint string
 	// External says that URL is an external NATS, not a node's. The executor logs in there with
 	// Creds, with the user in URL, or without a login. Defaults to true if Creds or a user in URL
 	// is given.
@@ -61,6 +64,9 @@ func (c Config) Validate() error {
 		return errors.New("the address of a node is missing: give it with --nats")
 	case c.Credentials == "" && !c.External:
 		return errors.New("the file with the node's secret is missing: name it with --credentials")
+	}
+	if _, err := credential.Pin(c.Fingerprint); err != nil && c.Fingerprint != "" {
+		return fmt.Errorf("--fingerprint: %w", err)
 	}
 	return c.Executor.Validate()
 }

@@ -46,7 +46,12 @@ func backoff(n int) time.Duration {
 
 // login returns the options for the login. At a node, the process uses the key that it derives from the
 // node's secret and its own name. At an external NATS, it uses the credentials of its Config.
-func login(cfg Config) (options []nats.Option, err error) {
+func login(cfg Config) ([]nats.Option, error) {
+	trusted, err := trust(cfg)
+	if err != nil {
+		return nil, err
+	}
+	options := []nats.Option{trusted}
 	if cfg.External {
 		if cfg.Creds != "" {
 			if _, err := os.Stat(cfg.Creds); err != nil {
@@ -69,7 +74,7 @@ func login(cfg Config) (options []nats.Option, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("public key: %w", err)
 	}
-	return []nats.Option{nats.Nkey(public, key.Sign)}, nil
+	return append(options, nats.Nkey(public, key.Sign)), nil
 }
 
 // connect connects to the node. It retries until ctx ends. Later, the connection reconnects by itself.
@@ -95,6 +100,11 @@ func connect(ctx context.Context, cfg Config, login []nats.Option) (*nats.Conn, 
 		nats.ReconnectHandler(func(nc *nats.Conn) {
 			log.InfoContext(logging.State("node"), "the node answers again", "addr", address.Shown(nc.ConnectedUrl()))
 		}),
+		nats.ReconnectErrHandler(func(_ *nats.Conn, err error) {
+			if untrusted(err) {
+				log.Warn("the node cannot be verified: if its cluster key is new, copy executors.key and certificate.pem again, and restart this executor", "error", err)
+			}
+		}),
 		nats.ErrorHandler(func(_ *nats.Conn, sub *nats.Subscription, err error) {
 			if errors.Is(err, nats.ErrAuthorization) {
 				err = unauthorized(cfg)
@@ -116,6 +126,8 @@ func connect(ctx context.Context, cfg Config, login []nats.Option) (*nats.Conn, 
 			return nc, nil
 		case errors.Is(err, nats.ErrAuthorization):
 			return nil, unauthorized(cfg)
+		case untrusted(err) && !cfg.External:
+			return nil, fmt.Errorf("the node at %s cannot be verified (%w): copy its %s beside %s, or give --fingerprint", address.Shown(cfg.URL), err, credential.CertificateFile, cfg.Credentials)
 		case !unreachable(err):
 			return nil, fmt.Errorf("cannot connect to %s: %w: check --nats", address.Shown(cfg.URL), address.Failure(err))
 		case n == 1:

@@ -20,5 +20,6 @@ type Backup struct {
 type SavedStream struct {
 	ID       string         `json:"id,omitzero"`       // of the event stream
 	Settings jsontext.Value `json:"settings,omitzero"` // the file backup.json
+	Closed   bool           `json:"closed,omitzero"`   // the Belfry has a cluster key
 	Error    string         `json:"error,omitzero"`    // why the chunks are incomplete
 }

@@ -44,6 +44,7 @@ type SenderConfig struct {
 	Node, Callers *nats.Conn
 	Prefix        string
 	Stream        string // the id of the event stream
+	Closed        bool   // the Belfry has a cluster key
 	Log           eventlog.Log
 	// Streams are those of the node's own server, and Store is their folder. Streams is nil with an external NATS.
 	Streams *broker.Streams
@@ -98,7 +99,7 @@ func (s *Sender) send(ctx context.Context, user string, in api.Backup) (saved ap
 	defer next.Unsubscribe() //nolint:errcheck // it fails only when the connection is closed
 	to := bufio.NewWriterSize(&chunks{ctx: ctx, conn: s.cfg.Callers, to: in.To, next: next}, chunkBytes)
 	name := streamName(s.cfg.Prefix, in.Stream)
-	saved.ID = s.cfg.Stream
+	saved.ID, saved.Closed = s.cfg.Stream, s.cfg.Closed
 	if all, own := s.ownCopy(ctx, in.Stream); own {
 		saved.Settings, err = saveFiles(ctx, broker.StreamDir(s.cfg.Store, name), all, to)
 	} else {

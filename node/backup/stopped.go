@@ -69,7 +69,7 @@ func (s Stopped) Save(ctx context.Context, kind string, to io.Writer) (saved api
 	if kind == api.BackupEvents && all.LastSeq < known.Stream.LowWater {
 		s.Logger.Warn("this copy lacks the newest events of its cluster: prefer another member's, if one is left", "seq", all.LastSeq, "cluster_had", known.Stream.LowWater)
 	}
-	saved.ID = known.Stream.ID
+	saved.ID, saved.Closed = known.Stream.ID, s.Dir.IsClosed()
 	saved.Settings, err = settingsOf(dir, all)
 	return saved, err
 }

@@ -76,7 +76,7 @@ func Write(ctx context.Context, cfg Config, to io.Writer, spoolDir string) (Writ
 			return Written{}, fmt.Errorf("the backup of the %s has failed: %w", kind, err)
 		}
 		if kind == api.BackupEvents {
-			manifest.Stream, manifest.LastSeq = saved.ID, all.LastSeq
+			manifest.Stream, manifest.LastSeq, manifest.Closed = saved.ID, all.LastSeq, saved.Closed
 		}
 		name := streamName(cfg.Prefix, kind)
 		parts = append(parts, part{name + settingsFile, bytes.NewReader(saved.Settings)}, part{name + messagesFile, messages})

@@ -31,6 +31,14 @@ func splitAddr(addr string) (host string, port int, err error) {
 	return host, port, nil
 }
 
+// URL returns the URL of a port for clients.
+func URL(addr string, withTLS bool) string {
+	if withTLS {
+		return "tls://" + addr
+	}
+	return "nats://" + addr
+}
+
 // CheckPort returns an error if a server cannot listen on addr. The error names flag, which set the address.
 func CheckPort(addr, flag string) error {
 	listener, err := net.Listen("tcp", addr)

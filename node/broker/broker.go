@@ -28,6 +28,8 @@ const (
 	// readyTimeout bounds the wait for the server to accept connections. It normally does when its
 	// start returns.
 	readyTimeout = 10 * time.Second
+	// handshakeTimeout bounds a handshake of TLS. The server's default of 2 s is too short on a busy machine.
+	handshakeTimeout = 10 * time.Second
 )
 
 // Broker is a running NATS server.
@@ -116,6 +118,8 @@ func options(cfg Config) (*server.Options, error) {
 		Host:       host,
 		Port:       port,
 		DontListen: cfg.DontListen,
+		TLSConfig:  cfg.TLS,
+		TLSTimeout: handshakeTimeout.Seconds(),
 		NoSigs:     true,
 		MaxPending: pendingBytesMax,
 		// The other half of the open files is for the streams. If the server cannot open one, it
@@ -154,7 +158,7 @@ func (b *Broker) ClientURL() string {
 	if !ok {
 		return ""
 	}
-	return "nats://" + net.JoinHostPort(addr.IP.String(), strconv.Itoa(addr.Port))
+	return URL(net.JoinHostPort(addr.IP.String(), strconv.Itoa(addr.Port)), b.cfg.TLS != nil)
 }
 
 // Stop closes the connections that the Broker opened, stops the server and returns when it is down. It

@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"crypto/tls"
 	"net"
 	"net/url"
 	"strconv"
@@ -22,6 +23,8 @@ type Cluster struct {
 	Members []string
 	// Password is what the servers of the cluster show each other. Required.
 	Password string
+	// TLS is for both ends of the routes, which then speak TLS only. Defaults to none.
+	TLS *tls.Config
 	// Joining makes the server use the streams of the others, and store none until Streams.Keep is
 	// called. So the cluster loses no replica if the start of the node fails. Defaults to false.
 	Joining bool
@@ -45,6 +48,7 @@ func (c *Cluster) apply(opts *server.Options) error {
 	opts.Cluster = server.ClusterOpts{
 		Name: clusterName, Host: host, Port: port,
 		Username: clusterUser, Password: c.Password,
+		TLSConfig: c.TLS, TLSTimeout: handshakeTimeout.Seconds(),
 		PingInterval: routePing, MaxPingsOut: routePingMax,
 	}
 	if c.Advertise != "" {

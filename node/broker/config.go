@@ -2,6 +2,7 @@ package broker
 
 import (
 	"cmp"
+	"crypto/tls"
 	"log/slog"
 	"regexp"
 	"time"
@@ -20,6 +21,8 @@ type Config struct {
 	// Addr is host:port of the listener for clients. Port 0 takes any free port.
 	// Defaults to 127.0.0.1:4222.
 	Addr string
+	// TLS makes that listener speak TLS only. Defaults to none.
+	TLS *tls.Config
 	// DontListen allows connections from inside this process only. Defaults to false.
 	DontListen bool
 	// StoreDir is the folder of JetStream's files. Required.

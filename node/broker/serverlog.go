@@ -97,6 +97,8 @@ func translations() []translation {
 	return []translation{
 		{noPublish, slog.LevelWarn, []string{"Publish Violation"}},
 		{noSubscribe, slog.LevelWarn, []string{"Subscription Violation"}},
+		{"the NATS server of another node cannot be verified: give all nodes the same cluster.key, and restart them", slog.LevelWarn, []string{"TLS route handshake error: tls:", "TLS route handshake error: remote error"}},
+		{"a NATS client has not completed TLS: it needs TLS, and the node's certificate or its fingerprint", slog.LevelWarn, []string{"TLS handshake error"}},
 		{"", slog.LevelWarn, []string{"authentication error"}}, // the gate knows the reason
 		{"disconnected a NATS client: it does not speak the NATS protocol", slog.LevelWarn, []string{"parser ERROR", "Parser Error", "maximum control line exceeded"}},
 		{"disconnected a NATS client: its message is longer than 1 MB", slog.LevelWarn, []string{"maximum payload exceeded", "Maximum Payload"}},

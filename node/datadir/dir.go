@@ -32,7 +32,8 @@ type Dir struct {
 
 	lock *os.File
 	// hadLock says that the lock file existed before, and wasEmpty that no other file of a node did: see Discard.
-	hadLock, wasEmpty bool
+	// hadKey says that the operator had put a cluster key into the empty directory.
+	hadLock, wasEmpty, hadKey bool
 }
 
 // Open locks the data directory of a node for this process, and creates it if it is missing. It

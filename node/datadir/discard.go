@@ -3,11 +3,14 @@ package datadir
 import (
 	"errors"
 	"os"
+
+	"github.com/belfryhq/belfry/exec/credential"
+	"github.com/belfryhq/belfry/node/clusterkey"
 )
 
 // startFiles are what a node writes before it belongs to a cluster and has events. The identity is the last one,
 // because a start refuses the others without it.
-var startFiles = []string{raftDir, "python", SnapshotFile, IdentityFile}
+var startFiles = []string{raftDir, "python", SnapshotFile, credential.CertificateFile, IdentityFile}
 
 // Discard undoes a first start that was refused: it leaves the directory as Open found it. So the next start may
 // have another name. If the directory was in use before, its files stay. Call Close afterwards.
@@ -17,6 +20,11 @@ func (d *Dir) Discard() error {
 			if err := os.RemoveAll(d.Join(name)); err != nil {
 				return err
 			}
+		}
+	}
+	if d.wasEmpty && !d.hadKey { // this start may have made one, which nobody has used
+		if err := os.RemoveAll(d.Join(clusterkey.File)); err != nil {
+			return err
 		}
 	}
 	if d.hadLock {

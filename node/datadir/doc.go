@@ -8,6 +8,7 @@
 //	reached       the last acknowledged sequence of the event stream; only in a single node
 //	snapshot      the scheduler's state, so that a start reads only newer events
 //	cluster.key   closes the Belfry: see node/clusterkey
+//	certificate.pem  Belfry's own certificate, for programs that verify the node
 //	executors.key the secret that admits executors
 //	python/       files of the Python runtime, unpacked at each start
 //	before-cluster/  the former single node, after belfry cluster init

@@ -122,6 +122,14 @@ func (i Identity) mismatch(owner Identity) string {
 	return ""
 }
 
+// IsClosed tells whether the directory has a cluster key, or has had one.
+func (d *Dir) IsClosed() bool { return d.Identity.Closed || d.hasKey() }
+
+func (d *Dir) hasKey() bool {
+	_, err := os.Lstat(d.Join(clusterkey.File))
+	return err == nil
+}
+
 // PrefixOrDefault returns the prefix of subjects and streams.
 func (i Identity) PrefixOrDefault() string { return cmp.Or(i.Prefix, string(api.DefaultPrefix)) }
 
@@ -140,7 +148,7 @@ func (d *Dir) adopt(owner Identity) error {
 			return fmt.Errorf("data directory %s has %s but no %s: restore the missing file from a copy of the directory, or, if the directory is not Belfry's, choose an empty one with --data", d.Path, e.Name(), IdentityFile)
 		}
 	}
-	d.wasEmpty = true
+	d.wasEmpty, d.hadKey = true, d.hasKey()
 	return d.Update(func(i *Identity) {
 		*i = owner
 		i.Format = Format

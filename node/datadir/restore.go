@@ -10,6 +10,7 @@ import (
 	"github.com/oklog/ulid/v2"
 
 	"github.com/belfryhq/belfry/exec/credential"
+	"github.com/belfryhq/belfry/node/clusterkey"
 )
 
 // Former is the folder that keeps the single node after "belfry cluster init". It is a data directory, too.
@@ -58,7 +59,11 @@ func (d *Dir) PrepareFormer() error {
 	if err := errors.Join(d.RemoveFormer(), os.MkdirAll(d.Join(Former), 0o700)); err != nil {
 		return err
 	}
-	for _, name := range []string{IdentityFile, credential.File} {
+	names := []string{IdentityFile, credential.File}
+	if d.hasKey() {
+		names = append(names, clusterkey.File)
+	}
+	for _, name := range names {
 		content, err := os.ReadFile(d.Join(name))
 		if err == nil {
 			err = d.Replace(filepath.Join(Former, name), content)
@@ -93,7 +98,7 @@ func (d *Dir) BecomeMember(member Identity) error {
 	if err := errors.Join(syncPath(d.Join(Former)), syncPath(d.Path)); err != nil {
 		return err
 	}
-	member.Format, member.Instance = Format, ulid.Make().String()
+	member.Format, member.Instance, member.Closed = Format, ulid.Make().String(), d.IsClosed()
 	return d.Update(func(i *Identity) { *i = member })
 }
 

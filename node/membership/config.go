@@ -2,6 +2,7 @@ package membership
 
 import (
 	"cmp"
+	"crypto/tls"
 	"log/slog"
 	"net"
 	"time"
@@ -22,6 +23,8 @@ type Config struct {
 	// Advertise is the host at which the other members reach this node, at the port of Addr.
 	// Set it if Addr is a wildcard such as 0.0.0.0. Defaults to the host of Addr.
 	Advertise string
+	// TLS is for both ends of all connections between nodes, which then speak TLS only. Defaults to none.
+	TLS *tls.Config
 	// DontListen runs a single node without a port. Defaults to false.
 	DontListen bool
 

@@ -1,6 +1,7 @@
 package membership
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -67,7 +68,9 @@ func (l *layer) Dial(target raft.ServerAddress, timeout time.Duration) (net.Conn
 	if !n.takesPart.Load() {
 		return nil, errNotYet
 	}
-	conn, err := net.DialTimeout("tcp", n.roster.addressOf(name), timeout)
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+	defer cancel()
+	conn, err := n.cfg.dial(ctx, n.roster.addressOf(name))
 	if err != nil {
 		return nil, err
 	}

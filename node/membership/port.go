@@ -2,6 +2,7 @@ package membership
 
 import (
 	"cmp"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -34,6 +35,7 @@ type port struct {
 	listener net.Listener
 	addr     string // at which the other members reach it
 	logger   *slog.Logger
+	tls      *tls.Config // nil in an open Belfry
 
 	raft     chan net.Conn // connections for Raft
 	pending  chan struct{} // holds one for each pending connection
@@ -60,12 +62,12 @@ func listen(cfg Config) (*port, error) {
 		host = "127.0.0.1"
 	}
 	number := listener.Addr().(*net.TCPAddr).Port
-	return newPort(listener, net.JoinHostPort(cmp.Or(cfg.Advertise, host), strconv.Itoa(number)), cfg.Logger), nil
+	return newPort(listener, net.JoinHostPort(cmp.Or(cfg.Advertise, host), strconv.Itoa(number)), cfg.TLS, cfg.Logger), nil
 }
 
-func newPort(listener net.Listener, addr string, logger *slog.Logger) *port {
+func newPort(listener net.Listener, addr string, secure *tls.Config, logger *slog.Logger) *port {
 	return &port{
-		listener: listener, addr: addr, logger: logger,
+		listener: listener, addr: addr, tls: secure, logger: logger,
 		raft: make(chan net.Conn), pending: make(chan struct{}, pendingMax), closed: make(chan struct{}), conns: make(map[net.Conn]struct{}),
 	}
 }
@@ -118,6 +120,9 @@ func (p *port) receive(conn net.Conn, admit func(greeting) error, answer func(re
 	if err := conn.SetDeadline(time.Now().Add(requestTimeout)); err != nil {
 		return false, err
 	}
+	if conn, err = p.secure(conn); err != nil {
+		return false, err
+	}
 	first := make([]byte, 1)
 	if _, err := conn.Read(first); err != nil {
 		return false, err
@@ -129,6 +134,8 @@ func (p *port) receive(conn net.Conn, admit func(greeting) error, answer func(re
 			return false, fmt.Errorf("not a request: %w", err)
 		}
 		return false, json.NewEncoder(conn).Encode(answer(q))
+	case tlsByte:
+		return false, p.refuse(conn, errNeedsKey)
 	case raftByte:
 		g, err := readGreeting(conn)
 		if err != nil {

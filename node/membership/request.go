@@ -1,12 +1,12 @@
 package membership
 
 import (
+	"bufio"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"sync"
 	"time"
 )
@@ -111,7 +111,7 @@ func (c *client) ask(ctx context.Context, addr string, q request) (response, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	conn, err := new(net.Dialer).DialContext(ctx, "tcp", addr)
+	conn, err := c.cfg.dial(ctx, addr)
 	if err != nil {
 		return response{}, fmt.Errorf("%w: %w", errNotSent, err)
 	}
@@ -120,8 +120,14 @@ func (c *client) ask(ctx context.Context, addr string, q request) (response, err
 	if _, err := conn.Write(append([]byte{requestByte}, data...)); err != nil {
 		return response{}, fmt.Errorf("ask %s: %w", addr, err)
 	}
+	answer := bufio.NewReader(io.LimitReader(conn, requestBytesMax))
+	if first, err := answer.Peek(1); err != nil {
+		return response{}, fmt.Errorf("ask %s: no answer: %w", addr, err)
+	} else if first[0] == wrongMode[0] {
+		return response{}, fmt.Errorf("%w: %w", errNotSent, c.cfg.keysDiffer(addr, errNeedsKey))
+	}
 	var a response
-	if err := json.NewDecoder(io.LimitReader(conn, requestBytesMax)).Decode(&a); err != nil {
+	if err := json.NewDecoder(answer).Decode(&a); err != nil {
 		return response{}, fmt.Errorf("ask %s: no answer: %w", addr, err)
 	}
 	if why := whyStandalone(a.Self); why != "" {

@@ -37,7 +37,7 @@ type Member struct {
 	Raft    string `json:"raft"`              // host:port
 	NATS    string `json:"nats"`              // URL
 	Cluster string `json:"cluster,omitempty"` // host:port of NATS's routes
-	HTTP    string `json:"http"`              // host:port
+	HTTP    string `json:"http"`              // host:port, after https:// if it speaks TLS
 	Version string `json:"version"`
 	// Instance is a ULID that names the data directory. A node that lost its disk has the old
 	// name and another instance.

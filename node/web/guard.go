@@ -4,6 +4,7 @@ import (
 	"mime"
 	"net"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/belfryhq/belfry/node/api"
@@ -38,7 +39,7 @@ func (s *Server) guard(next http.Handler) http.Handler {
 // isOwnHost rejects names that another site's DNS may have pointed to this machine: its pages could then read all answers (DNS rebinding).
 func (s *Server) isOwnHost(hostport string) bool {
 	host := hostname(hostport)
-	return net.ParseIP(host) != nil || strings.EqualFold(host, "localhost") || s.cfg.Host != "" && strings.EqualFold(host, s.cfg.Host)
+	return net.ParseIP(host) != nil || strings.EqualFold(host, "localhost") || slices.ContainsFunc(s.cfg.Hosts, func(own string) bool { return strings.EqualFold(host, own) })
 }
 
 // hostname returns a Host header without its port.

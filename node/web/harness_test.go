@@ -54,7 +54,7 @@ func startWith(t *testing.T, heartbeat time.Duration) *testServer {
 	}
 	var err error
 	p.Server, err = web.Start(web.Config{
-		Addr: "127.0.0.1:0", Host: "node1.example", Heartbeat: heartbeat, Logger: slog.New(slog.DiscardHandler), Metrics: prometheus.NewRegistry(),
+		Addr: "127.0.0.1:0", Hosts: []string{"node1.example"}, Heartbeat: heartbeat, Logger: slog.New(slog.DiscardHandler), Metrics: prometheus.NewRegistry(),
 		Ready: func() error { return errors.New("the node is starting") }, Degraded: func() string { return "" },
 		Status: func(context.Context) api.ClusterStatus { return api.ClusterStatus{} },
 	})

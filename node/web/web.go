@@ -3,6 +3,7 @@ package web
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -25,11 +26,13 @@ import (
 
 // Config configures a Server.
 type Config struct {
-	// Addr is host:port, of a loopback address.
+	// Addr is host:port.
 	Addr string
-	// Host is a name at which others reach the node, also through a proxy, besides its IP addresses and localhost.
+	// TLS makes the port speak TLS only. Defaults to none.
+	TLS *tls.Config
+	// Hosts are names at which others reach the node, also through a proxy, besides its IP addresses and localhost.
 	// Defaults to none.
-	Host string
+	Hosts []string
 	// Ready returns nil while the node stores commands, else the reason.
 	Ready func() error
 	// Degraded returns a problem of a node that is ready, or "".
@@ -75,6 +78,9 @@ func Start(cfg Config) (*Server, error) {
 	listener, err := net.Listen("tcp", cfg.Addr)
 	if err != nil {
 		return nil, fmt.Errorf("HTTP address %s cannot be used (%w): stop the other program or choose another with --http-addr", cfg.Addr, err)
+	}
+	if cfg.TLS != nil {
+		listener = tls.NewListener(listener, cfg.TLS)
 	}
 	s := &Server{cfg: cfg, listener: listener, life: lifecycle.New(), files: sync.OnceValue(loadPage)}
 	mux := http.NewServeMux()
@@ -158,6 +164,18 @@ func say(w http.ResponseWriter, status int, text string) {
 
 // Addr returns the address with the actual port.
 func (s *Server) Addr() string { return s.listener.Addr().String() }
+
+// URL returns Addr with its scheme.
+func (s *Server) URL() string { return s.URLAt(hostname(s.Addr())) }
+
+// URLAt returns URL with another host.
+func (s *Server) URLAt(host string) string {
+	_, port, _ := net.SplitHostPort(s.Addr())
+	if s.cfg.TLS != nil {
+		return "https://" + net.JoinHostPort(host, port)
+	}
+	return "http://" + net.JoinHostPort(host, port)
+}
 
 // Stop calls Close, waits up to stopTimeout for current requests, then closes the server. It may be called twice.
 func (s *Server) Stop() {
