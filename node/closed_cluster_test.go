@@ -62,7 +62,7 @@ func (m *threeNodes) connectExecutor(secret credential.Secret, options ...nats.O
 		m.t.Fatal(err)
 	}
 	public, _ := key.PublicKey()
-	conn, err := nats.Connect(m.cfgs[0].NATSAddr, append(options, nats.Name("worker"), nats.Nkey(public, key.Sign))...)
+	conn, err := nats.Connect(m.cfgs[0].NATSAddr, append(options, nats.NoReconnect(), nats.Name("worker"), nats.Nkey(public, key.Sign))...)
 	if err == nil {
 		m.t.Cleanup(conn.Close)
 	}
