@@ -28,7 +28,6 @@ func execVerb() verb {
 			grace(),
 			&cli.StringFlag{Name: "credentials", Usage: "`FILE` with the secret of the node's executors", EnvVars: []string{"BELFRY_EXEC_CREDENTIALS"}, DefaultText: "executors.key in --data"},
 			&cli.StringFlag{Name: "data", Usage: "the node's data `DIR`, where the credentials are", Value: "./belfry-data"},
-			&cli.StringFlag{Name: "fingerprint", Usage: "`FINGERPRINT` of the node's certificate", EnvVars: []string{"BELFRY_FINGERPRINT"}, DefaultText: "that of certificate.pem beside the credentials"},
 			boolFlag("external", "--nats is a NATS of your own, so --credentials is not used; implied by --nats-creds, or a user in --nats"),
 			logLevel(), logFormat(),
 		}, sandboxPathFlags()...),

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/belfryhq/belfry/exec/address"
 )
 
 var errWildcard = errors.New("others cannot call this address: say with --advertise under which host they reach this node")
@@ -82,10 +84,7 @@ func validateListener(addr string) error {
 }
 
 // isRemote tells whether other machines may reach host:port.
-func isRemote(addr string) bool {
-	host, _, _ := net.SplitHostPort(addr)
-	return host != "localhost" && !net.ParseIP(host).IsLoopback()
-}
+func isRemote(addr string) bool { return !address.IsLoopback(hostOf(addr)) }
 
 // isWildcard tells whether an address stands for all addresses of the machine, as 0.0.0.0 does.
 func isWildcard(addr string) bool {

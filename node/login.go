@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"errors"
 	"os"
 	"path/filepath"
@@ -12,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/login"
+	"github.com/belfryhq/belfry/node/retry"
 	"github.com/belfryhq/belfry/node/web"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -41,11 +43,38 @@ func (c Config) validateOIDC() error {
 
 // writeLocalAccess lets those who can read the data directory make tokens and links, while this process runs.
 func (n *Node) writeLocalAccess() {
-	raw, _ := json.Marshal(api.LocalAccess{URL: "http://" + n.web.Addr(), Secret: n.localSecret}) // strings only
+	written := n.localAccess()
+	n.storeLocalAccess(written)
+	n.onStop(func() { _ = os.Remove(n.dir.Join(api.LocalAccessFile)) }) // a secret that stays opens nothing
+	if n.cfg.TLSCert == "" {
+		return
+	}
+	n.life.Go(func(ctx context.Context) {
+		for retry.Sleep(ctx, n.cfg.Idle) {
+			if now := n.localAccess(); now != written { // the certificate was renewed
+				written = now
+				n.storeLocalAccess(now)
+			}
+		}
+	})
+}
+
+func (n *Node) localAccess() api.LocalAccess {
+	local := api.LocalAccess{URL: n.web.URL(), Secret: n.localSecret}
+	if isWildcard(n.cfg.HTTPAddr) {
+		local.URL = n.web.URLAt("127.0.0.1")
+	}
+	if n.secures(n.cfg.HTTPAddr) {
+		local.Fingerprint = n.cert.fingerprint()
+	}
+	return local
+}
+
+func (n *Node) storeLocalAccess(local api.LocalAccess) {
+	raw, _ := json.Marshal(local) // strings only
 	if err := n.dir.Replace(api.LocalAccessFile, raw); err != nil {
 		n.cfg.Logger.Warn("\"belfry user link --data\" will not work on this node: make room on its disk, and restart it", "error", err)
 	}
-	n.onStop(func() { _ = os.Remove(n.dir.Join(api.LocalAccessFile)) }) // a secret that stays opens nothing
 }
 
 // adviseFirstLogin says how to get into a closed Belfry, as long as no superuser can. It names a command, because logs are

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"net"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -59,7 +58,7 @@ func readFingerprint(path string) (string, error) {
 func isLoopback(addresses string) bool {
 	for addr := range strings.SplitSeq(address.Shown(addresses), ",") {
 		u, err := url.Parse("nats://" + strings.TrimPrefix(addr, "nats://"))
-		if err != nil || u.Hostname() != "localhost" && !net.ParseIP(u.Hostname()).IsLoopback() {
+		if err != nil || !address.IsLoopback(u.Hostname()) {
 			return false
 		}
 	}
