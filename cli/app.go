@@ -36,6 +36,7 @@ belfry item create --name greet --in 10s --function hello --data '{"to": "Ann"}'
 		triggerVerbs(),
 		itemVerbs(),
 		ruleVerbs(),
+		hookVerbs(),
 		messageVerbs(),
 		automationVerbs(),
 		runVerbs(),

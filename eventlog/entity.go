@@ -16,6 +16,7 @@ const (
 	EntityTrigger    Entity = "trigger"
 	EntityAutomation Entity = "automation"
 	EntityRule       Entity = "rule"
+	EntityHook       Entity = "hook"
 	EntityMessage    Entity = "message"
 	EntityRun        Entity = "run"
 	EntityNode       Entity = "node"
@@ -38,6 +39,7 @@ func Kinds() []Kind {
 		{EntityUser, "", true},
 		{EntityAutomation, PrefixAutomation, true},
 		{EntityRule, PrefixRule, true},
+		{EntityHook, PrefixHook, true},
 		{EntityTrigger, PrefixTrigger, false},
 		{EntityItem, PrefixItem, false},
 		{EntityRun, PrefixRun, false},
@@ -51,6 +53,7 @@ const (
 	PrefixTrigger    = "sts_"
 	PrefixAutomation = "aut_"
 	PrefixRule       = "rul_"
+	PrefixHook       = "hok_"
 	PrefixMessage    = "msg_"
 	PrefixRun        = "run_"
 )
@@ -175,6 +178,9 @@ var eventTypes = []struct {
 	{"belfry.user.role_set", empty[RoleSet]},
 	{"belfry.user.token_created", empty[TokenCreated]},
 	{"belfry.user.token_deleted", empty[TokenDeleted]},
+	{"belfry.hook.created", empty[HookCreated]},
+	{"belfry.hook.updated", empty[Updated]},
+	{"belfry.hook.deleted", empty[Deleted]},
 }
 
 func empty[P any, T interface {

@@ -12,6 +12,8 @@ type MessageSent struct {
 	Subject string `json:"subject"`
 	// ID is the sender's own id of the message.
 	ID string `json:"id,omitzero"`
+	// Hook is the id of the hook at which the message arrived.
+	Hook string `json:"hook,omitzero"`
 	// Data is absent for an event of Belfry: that stands earlier in the same commit, and Event is its id.
 	Data    jsontext.Value `json:"data,omitzero"`
 	Event   string         `json:"event,omitzero"`

@@ -111,6 +111,11 @@ func samples() []eventlog.Event {
 		payloadOf{eventlog.EntityCluster, &eventlog.ClusterResumed{Overdue: eventlog.OverdueSkip}},
 		payloadOf{eventlog.EntityCluster, &eventlog.ClusterBackedUp{Seq: 12, Bytes: 4096}},
 		payloadOf{eventlog.EntityCluster, &eventlog.ClusterResumed{Overdue: eventlog.OverdueRun, Runs: 3, Triggers: 1}})
+	payloads = append(payloads,
+		payloadOf{eventlog.EntityUser, &eventlog.RoleSet{Role: eventlog.RoleViewer}},
+		payloadOf{eventlog.EntityUser, &eventlog.TokenCreated{Hash: "2c26b46b68ffc68f", Kind: eventlog.TokenSession, Name: "phone", Expires: later, From: "fcde2b2edba5"}},
+		payloadOf{eventlog.EntityUser, &eventlog.TokenDeleted{Token: "2c26b46b68ff"}})
+	payloads = append(payloads, hookSamples()...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)
@@ -210,6 +215,19 @@ func ruleSamples(function eventlog.Ref) []payloadOf {
 	}
 }
 
+// hookSamples are about a hook and its message.
+func hookSamples() []payloadOf {
+	return []payloadOf{
+		{eventlog.EntityHook, &eventlog.HookCreated{Name: "stripe", Spec: eventlog.Hook{
+			HookSpec: eventlog.HookSpec{Description: "payments", Subject: "stripe", SubjectFrom: "body.type", IDFrom: "body.id", Signature: eventlog.SignatureStripe, Secret: "STRIPE"},
+			HookURL:  eventlog.HookURL{TokenHash: "9f86d081", Sender: "ada"},
+		}}},
+		{eventlog.EntityHook, &eventlog.Updated{Changes: jsontext.Value(`{"token_hash":"60303ae2","sender":"bob"}`)}},
+		{eventlog.EntityHook, &eventlog.Deleted{Name: "stripe"}},
+		{eventlog.EntityMessage, &eventlog.MessageSent{Subject: "stripe.paid", Hook: "hok_01jxs7e8000000000000000015", Effects: []eventlog.Effect{{Rule: "rul_01", Did: eventlog.DidCreate}}}},
+	}
+}
+
 // sample returns the i-th sample, with all fields outside of data.
 func sample(i int, p payloadOf) eventlog.Event {
 	e := eventlog.Event{
@@ -222,6 +240,7 @@ func sample(i int, p payloadOf) eventlog.Event {
 		eventlog.EntityAutomation: "aut_01jxs7e8000000000000000007", eventlog.EntityTrigger: "sts_01jxs7e8000000000000000010",
 		eventlog.EntityRun: "run_01jxs7e8000000000000000008", eventlog.EntityRule: "rul_01jxs7e8000000000000000011",
 		eventlog.EntityMessage: "msg_01jxs7e8000000000000000012", eventlog.EntityCluster: "01JXS7E8000000000000000014",
+		eventlog.EntityHook: "hok_01jxs7e8000000000000000015",
 	}[e.Entity]
 	e.Partition = eventlog.PartitionOf(e.Entity, e.Subject)
 	return e

@@ -65,7 +65,7 @@ type Config struct {
 	// Defaults to restricted, or the next level that the kernel allows.
 	Sandbox string
 	// FunctionEnv and FunctionSecrets are variables that functions can ask for by name. The values of
-	// secrets are masked in the output of functions.
+	// secrets are masked in the output of functions. Hooks check signatures with secrets, also with NoExec.
 	FunctionEnv, FunctionSecrets map[string]string
 	// Read and Write are absolute paths of files and directories that functions may use besides their own.
 	// Functions can read those in Read, and also change those in Write. Default to none.

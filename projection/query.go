@@ -128,6 +128,12 @@ func (s *State) AutomationByRef(ref string, idOnly bool) *Automation {
 	return a
 }
 
+// Hook finds a hook by its id. It returns nil for an unknown id.
+func (s *State) Hook(id string) *Hook {
+	h, _ := s.Record(eventlog.EntityHook, id, true).(*Hook)
+	return h
+}
+
 // UserByRef is FunctionByRef for a user.
 func (s *State) UserByRef(ref string, idOnly bool) *User {
 	u, _ := s.Record(eventlog.EntityUser, ref, idOnly).(*User)

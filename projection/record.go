@@ -37,6 +37,9 @@ type Definition[S any] struct {
 // Automation is a named sequence of steps.
 type Automation = Definition[eventlog.AutomationSpec]
 
+// Hook is a URL at which webhooks become messages.
+type Hook = Definition[eventlog.Hook]
+
 // User calls Belfry, and functions run as a user.
 type User struct {
 	eventlog.Meta
@@ -118,6 +121,8 @@ func newRecord(entity eventlog.Entity) Record {
 		return new(Automation)
 	case eventlog.EntityRule:
 		return new(Rule)
+	case eventlog.EntityHook:
+		return new(Hook)
 	case eventlog.EntityTrigger:
 		return new(Trigger)
 	default:

@@ -53,6 +53,8 @@ func effectControls() []ruleControl {
 		{"M1", "an effect with another time than its item", func(g *ruleLog) { g.effect("first", 0)["run_date_time"] = iso(31) }},
 		{"M1", "a count that leaves out a message", set("count", "count", 1)},
 		{"M1", "a repeated run that names another rule", set("repeated", "rule", "rul_lead")},
+		{"M1", "a message outside the subject of its hook", set("hook", "subject", "lea")},
+		{"M1", "a message of a deleted hook", set("bad", "hook", "hok_1")},
 		{"M1", "a message without effects", set("bad", "effects", []fields{})},
 	}
 }

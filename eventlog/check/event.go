@@ -101,6 +101,7 @@ type Facts struct {
 
 	ID      string   `json:"id"`    // that the sender gave to a message
 	Event   string   `json:"event"` // the id of the event that a message stands for
+	Hook    string   `json:"hook"`  // at which a message arrived
 	Effects []Effect `json:"effects"`
 
 	Number   int             `json:"number"` // of a step

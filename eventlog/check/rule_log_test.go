@@ -94,7 +94,10 @@ func (g *ruleLog) addLeads() {
 	g.send("closed", "lead.closed", did(rule, didCancel, "sci_b", "1", 30))
 	g.then("canceled", "item.canceled", "sci_b", fields{})
 	g.send("early", "lead.closed", fields{"rule": rule, "did": didRemember, "key": "2"})
+	g.put("hook", "hook.created", "hok_1", fields{"name": "crm", "subject": "lead"})
 	g.send("late", "lead.created", fields{"rule": rule, "did": didWithhold, "key": "2"})
+	g.named["late"].data["hook"] = "hok_1"
+	g.put("hook deleted", "hook.deleted", "hok_1", fields{"name": "crm"})
 	g.send("bad", "lead.created", fields{"rule": rule, "did": didFail})
 
 	g.put("own key", "item.created", "sci_own", fields{"name": "i", "key": "1", "run_date_time": iso(30), "function": functionRef}).envelope["actor"] = "bob"

@@ -39,6 +39,7 @@ type Verdict struct {
 	keys      *keys
 	rules     *rules
 	messages  *messages
+	hooks     hooks
 	effects   *effects
 	faults    *faults
 	hold      *hold
@@ -70,7 +71,7 @@ func New() *Verdict {
 		Settings: settings, Findings: findings, Items: jobs.items, Triggers: schedules.triggers, Runs: jobs.runs,
 		stream: stream, writers: newWriters(findings), requests: newRequests(findings), chains: newChains(findings),
 		functions: functions, jobs: jobs, schedules: schedules, faults: &faults{settings: settings},
-		keys: keys, rules: rules, messages: messages, effects: effects, hold: hold,
+		keys: keys, rules: rules, messages: messages, hooks: hooks{}, effects: effects, hold: hold,
 	}
 }
 
@@ -145,7 +146,10 @@ func (v *Verdict) event(e *Event) {
 		v.functions.automation(e)
 	case "rule":
 		v.rules.event(e)
+	case "hook":
+		v.hooks.event(e)
 	case "message":
+		v.hooks.judgeMessage(e, v.Findings)
 		v.messages.event(e)
 	}
 	if r := v.jobs.runs[e.Subject]; e.Entity != "run" || r == nil || !r.try {

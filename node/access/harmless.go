@@ -42,6 +42,8 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[eventlog.Effect]():   "rule did item run_date_time until times",
 		reflect.TypeFor[api.Error]():         "code message field", // about the sender's own message
 
+		reflect.TypeFor[api.Hook](): meta + "description sender",
+
 		reflect.TypeFor[api.Item](): job + `status run_date_time priority retry scheduled_by rule count led_by run waiting
 			started_date finished_date canceled_by`,
 		reflect.TypeFor[api.Run](): job + `source scheduled_for status attempt manual function_version retry_of try rule called_by

@@ -14,6 +14,7 @@ var leastRoles = byVerb(map[Role]string{
 		automation.get automation.list automation.count
 		cluster.status
 		function.get function.list function.count
+		hook.get hook.list hook.count
 		item.get item.list item.count
 		rule.get rule.list rule.count
 		run.get run.list run.count run.timeline run.recent run.stats run.failures
@@ -24,6 +25,7 @@ var leastRoles = byVerb(map[Role]string{
 		audit.events audit.at audit.verify
 		automation.create automation.update automation.delete automation.run
 		function.create function.update function.delete function.run function.versions function.templates
+		hook.create hook.update hook.delete hook.renew hook.deliveries
 		item.create item.create_many item.update item.update_many item.cancel item.cancel_many
 		message.unmatched
 		rule.create rule.update rule.delete rule.pause rule.resume rule.test rule.messages

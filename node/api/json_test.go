@@ -29,6 +29,7 @@ func samples() []any {
 		api.Run{}, api.RunList{}, api.RunLogs{}, api.LeftOut{}, api.RunLogsInput{}, api.LastRun{}, api.Recent{}, api.RecentRuns{}, api.Source{},
 		api.Failures{}, api.FailuresView{}, api.Failure{}, api.ResolvedFailure{}, api.Resolve{}, api.CancelRuns{}, api.RetryMany{}, api.RetriedMany{},
 		api.FunctionTemplate{}, api.FunctionTemplates{}, api.TemplatesInput{}, api.Message{}, api.Messages{}, api.Sent{}, api.SentMany{},
+		api.Hook{}, api.HookInput{}, api.HookRenew{}, api.HookDeliveriesInput{}, api.HookDeliveries{}, api.HookDelivery{}, api.HookAnswer{}, api.HookPost{},
 		api.Rule{}, api.RuleInput{}, api.RuleTest{}, api.RuleTested{}, api.TestedItem{}, api.FailedRule{}, api.RuleMessagesInput{}, api.RuleMessages{}, api.RuleMessage{},
 		api.UnmatchedSubject{}, api.Parameter{}, api.Called{}, api.UnmatchedInput{}, api.Unmatched{},
 		api.WaitInput{}, api.RunStep{}, api.Wait{}, api.Signal{}, api.Skip{},

@@ -114,6 +114,20 @@ const (
 	RuleCancelsMax = 500
 )
 
+// Hooks.
+const (
+	// HookBodyBytesMax bounds the raw body of a delivery. With indentation, or encoded as a form, a body can be three times as
+	// long as its message.
+	HookBodyBytesMax = 4 * MessageBytesMax
+	// HookTolerance is how far the timestamp of a signature may be from now, as in Stripe's own libraries. It bounds the time in
+	// which a recorded delivery can be sent again.
+	HookTolerance = 5 * time.Minute
+	// HookDeliveriesMax and HookEffectsMax bound what the leader keeps in memory: the deliveries of a hook, and the effects of
+	// a delivery.
+	HookDeliveriesMax = 50
+	HookEffectsMax    = 5
+)
+
 // Steps, signals and calls.
 const (
 	// RunStepsMax and StepBytesMax bound the steps of a run and their results: they travel with each attempt in one message.

@@ -26,7 +26,7 @@ func requestID(ctx context.Context) string {
 func IsRead(verb string) bool {
 	switch verb {
 	case "get", "list", "count", "timeline", "recent", "stats", "failures", "versions", "logs", "status", "events", "at", "verify", "preview", "test", "templates",
-		"messages", "unmatched", "backup", "token_list", "roles":
+		"messages", "unmatched", "deliveries", "backup", "token_list", "roles":
 		return true
 	}
 	return false

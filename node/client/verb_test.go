@@ -75,6 +75,15 @@ func verbs() map[string]struct {
 		"message.send":      {func(x ctx, c c) error { return errorOf(c.SendMessage(x, api.Message{Subject: "a.b"})) }, `{"subject":"a.b"}`, true},
 		"message.send_many": {func(x ctx, c c) error { return errorOf(c.SendMessages(x, api.Messages{})) }, `{"messages":[]}`, true},
 
+		"hook.create":     {func(x ctx, c c) error { return errorOf(c.Hooks().Create(x, api.HookInput{Name: &name})) }, `{"name":"hello"}`, true},
+		"hook.get":        {func(x ctx, c c) error { return errorOf(c.Hooks().Get(x, "hello")) }, `{"name":"hello"}`, false},
+		"hook.count":      {func(x ctx, c c) error { return errorOf(c.Hooks().Count(x, api.NamedList{})) }, `{}`, false},
+		"hook.list":       {func(x ctx, c c) error { return errorOf(c.Hooks().List(x, api.NamedList{})) }, `{}`, false},
+		"hook.update":     {func(x ctx, c c) error { return errorOf(c.Hooks().Update(x, api.HookInput{ID: "hok_1"})) }, `{"id":"hok_1"}`, true},
+		"hook.delete":     {func(x ctx, c c) error { return errorOf(c.Hooks().Delete(x, api.Delete{ID: "hok_1"})) }, `{"id":"hok_1"}`, true},
+		"hook.renew":      {func(x ctx, c c) error { return errorOf(c.RenewHook(x, api.HookRenew{ID: "hok_1"})) }, `{"id":"hok_1"}`, true},
+		"hook.deliveries": {func(x ctx, c c) error { return errorOf(c.HookDeliveries(x, api.HookDeliveriesInput{ID: "hok_1"})) }, `{"id":"hok_1"}`, false},
+
 		"automation.create": {func(x ctx, c c) error {
 			return errorOf(c.Automations().Create(x, api.AutomationInput{Name: &name, Steps: []api.StepInput{{Name: &name, Function: ref}}}))
 		}, `{"name":"hello","steps":[{"name":"hello","function":"hello"}]}`, true},

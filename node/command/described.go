@@ -66,6 +66,9 @@ func (b *Rulebook) describe(state *projection.State, e *eventlog.Event) jsontext
 		if e.Entity == eventlog.EntityRule {
 			d.Link = "/rules/" + e.Subject
 		}
+		if e.Entity == eventlog.EntityHook {
+			d.Link = api.HookPath + e.Subject
+		}
 	}
 	d.payload(e.Data)
 	d.Recovered = d.Recovered && d.Status == projection.Completed.String()

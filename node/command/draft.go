@@ -58,6 +58,8 @@ func newDraft(entity eventlog.Entity) draft {
 		return newTriggerDraft()
 	case eventlog.EntityRule:
 		return newRuleDraft()
+	case eventlog.EntityHook:
+		return new(hookDraft)
 	case eventlog.EntityUser:
 		return new(userDraft)
 	default:

@@ -23,7 +23,9 @@ type SendMessage struct {
 	Book    *Rulebook
 	// Overtaken says that a later message of the same request is stored. So this one was decided before, and stored nothing.
 	Overtaken bool
-	values    *evaluator
+	// Hook is the hook at which the message arrived, as it was when the delivery was checked. It is nil for other messages.
+	Hook   *projection.Hook
+	values *evaluator
 }
 
 // NewSendMessage reads a request. It uses id unless the sender has given the message one.
@@ -84,6 +86,13 @@ func (c SendMessage) asks(*projection.State) access.Request {
 }
 
 func (c SendMessage) decide(state *projection.State) ([]eventlog.Event, error) {
+	sent := &eventlog.MessageSent{ID: c.Message.ID, Data: c.Message.Data}
+	if c.Hook != nil {
+		if err := checkHookUnchanged(state, c.Hook); err != nil {
+			return nil, err
+		}
+		sent.Hook = c.Hook.ID
+	}
 	if seq := state.Message(c.ID); seq != 0 {
 		return nil, &ExistingError{ID: c.ID, Seq: seq}
 	}
@@ -92,7 +101,7 @@ func (c SendMessage) decide(state *projection.State) ([]eventlog.Event, error) {
 	if c.Overtaken && len(h.effects) > 0 { // a cancel would now hit the item of a later message
 		return nil, api.Errorf(api.Conflict, "", "this message was not stored the first time, and a later one was: if it still applies, send it in a new request")
 	}
-	return h.decided(c.By, &eventlog.MessageSent{ID: c.Message.ID, Data: c.Message.Data}), nil
+	return h.decided(c.By, sent), nil
 }
 
 // CheckRepeats returns an error unless a stored message with the same id has the same data.

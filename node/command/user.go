@@ -156,7 +156,7 @@ func checkUserField(name string, value jsontext.Value) error {
 }
 
 // userInUse prevents the deletion of the last superuser, and of a user as whom open jobs, rules or active
-// triggers run.
+// triggers run, or hooks send.
 func userInUse(state *projection.State, u *projection.User) error {
 	if u.Superuser() && state.Superusers() == 1 {
 		return api.Errorf(api.Forbidden, "", "%s is the last superuser: make another one first", u.ID)
@@ -172,5 +172,5 @@ func userInUse(state *projection.State, u *projection.User) error {
 			return api.Errorf(api.InUse, "", "the rule %s runs as %s: give it another running_user or delete it, then delete the user", show(r.Name), u.ID)
 		}
 	}
-	return nil
+	return hookOfSender(state, u.ID)
 }

@@ -37,6 +37,8 @@ func Of(r projection.Record, last projection.Status, names *projection.State) Re
 		return a
 	case *projection.Rule:
 		return rule(r, names)
+	case *projection.Hook:
+		return &api.Hook{Meta: r.Meta, HookSpec: r.Spec.HookSpec, Sender: userRef(names, string(r.Spec.Sender))}
 	case *projection.Trigger:
 		return trigger(r, last, names)
 	default: // its fields are those of the API

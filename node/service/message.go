@@ -23,6 +23,11 @@ type messages struct {
 	unmatched unmatched
 }
 
+func newMessages(cfg Config) *messages {
+	reader := newReader(cfg)
+	return &messages{scheduler: cfg.Scheduler, log: cfg.Log, reader: reader, changer: &changer{scheduler: cfg.Scheduler, log: cfg.Log, reader: reader}}
+}
+
 func (h *messages) verbs() map[string]verb {
 	return map[string]verb{"send": h.send, "send_many": decoded(h.reader, h.sendMany), "unmatched": decoded(h.reader, h.listUnmatched)}
 }
@@ -91,7 +96,7 @@ func (h *messages) decide(ctx context.Context, r *request, requests []jsontext.V
 			by := h.changer.by(r)
 			by.CauseIndex = place
 			c, err := command.NewSendMessage(by, h.scheduler.Rulebook(), request, h.scheduler.NewID(eventlog.PrefixMessage))
-			c.Overtaken = place < lastStored
+			c.Overtaken, c.Hook = place < lastStored, r.hook
 			if results[place].Error = api.AsError(err); err == nil && c.Overtaken {
 				overtaken = append(overtaken, c)
 			} else if err == nil {

@@ -80,7 +80,7 @@ func searchJobs(ctx context.Context, rd *reader, r *request, over scanOf[project
 // themselves.
 func takesID(verb string) bool {
 	switch _, action := split(verb); action {
-	case "get", "update", "delete", "pause", "resume", "preview", "cancel", "retry", "versions", "logs", "test", "messages":
+	case "get", "update", "delete", "pause", "resume", "preview", "cancel", "retry", "versions", "logs", "test", "messages", "renew", "deliveries":
 		return true
 	default:
 		return verb == "trigger.run"

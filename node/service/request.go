@@ -7,6 +7,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/projection"
 )
 
 // request is a request that is being carried out.
@@ -22,6 +23,8 @@ type request struct {
 	election   uint64 // of a forwarded request: see scheduler.Request.Election
 	stored     *bool  // whether a part of the request is stored, or may be
 	asApprover bool   // its reads need no role: see approvals
+	// hook is set if the request sends the message of a delivery.
+	hook *projection.Hook
 }
 
 // newRequest makes the request of a caller. wait is how long the caller waits for the end of an item or a run.

@@ -57,6 +57,8 @@ type Config struct {
 	Members Members
 	Output  Output       // the output of runs that is not in events; optional
 	Judge   judge.Config // how audit.verify judges the log
+	// Secrets are those of the node, by name. Hooks check signatures with them.
+	Secrets map[string]string
 	// Backup begins to send a stream to a caller.
 	Backup func(user string, in api.Backup) error
 	// HasListener reports whether a client still waits for a reply. It is nil on an external
@@ -88,12 +90,14 @@ type Service struct {
 func New(cfg Config) *Service {
 	life := lifecycle.New()
 	waits := &waitSlots{life: life, hasListener: cfg.HasListener}
+	messages := newMessages(cfg)
+	hooks := newHooks(cfg, messages)
 	peers := &peers{
 		name: cfg.Name, prefix: cfg.Prefix, conn: cfg.Node, scheduler: cfg.Scheduler, logger: cfg.Logger,
-		verbs: doorVerbs(cfg), workers: newWorkers(life, requestsMax),
+		verbs: doorVerbs(cfg, hooks), workers: newWorkers(life, requestsMax),
 	}
 	cluster := newCluster(cfg, peers)
-	verbs := newVerbs(cfg, cluster, waits, life)
+	verbs := newVerbs(cfg, cluster, messages, hooks, waits, life)
 	maps.Copy(peers.verbs, verbs)
 	return &Service{
 		cfg: cfg, life: life, verbs: verbs, reader: newReader(cfg), cluster: cluster, waits: waits, peers: peers,

@@ -17,7 +17,7 @@ import (
 type verb func(context.Context, *request) (any, error)
 
 // newVerbs makes the API: it gives each kind of record its handler, and returns all verbs by entity.verb.
-func newVerbs(cfg Config, cluster *cluster, waits *waitSlots, life *lifecycle.Life) map[string]verb {
+func newVerbs(cfg Config, cluster *cluster, messages *messages, hooks *hooks, waits *waitSlots, life *lifecycle.Life) map[string]verb {
 	sched, log, reader := cfg.Scheduler, cfg.Log, newReader(cfg)
 	changer := &changer{scheduler: sched, log: log, reader: reader}
 	table := map[string]verb{}
@@ -46,6 +46,7 @@ func newVerbs(cfg Config, cluster *cluster, waits *waitSlots, life *lifecycle.Li
 		eventlog.EntityFunction:   (&functions{records: of[eventlog.EntityFunction], checker: checker, scheduler: sched, log: log, reader: reader, changer: changer}).verbs(),
 		eventlog.EntityAutomation: automationVerbs(of[eventlog.EntityAutomation]),
 		eventlog.EntityRule:       (&rules{scheduler: sched, log: log, reader: reader, changer: changer}).verbs(),
+		eventlog.EntityHook:       hooks.verbs(),
 	}
 	for _, kind := range eventlog.Kinds() {
 		if kind.Definition {
@@ -58,7 +59,7 @@ func newVerbs(cfg Config, cluster *cluster, waits *waitSlots, life *lifecycle.Li
 	add(eventlog.EntityUser, tokens.verbs())
 	add(eventlog.EntityTrigger, (&triggers{records: of[eventlog.EntityTrigger], reader: reader, changer: changer, zones: sched.Zone}).verbs())
 	add(eventlog.EntityItem, (&items{records: of[eventlog.EntityItem], scheduler: sched, log: log, reader: reader, changer: changer}).verbs())
-	add(eventlog.EntityMessage, (&messages{scheduler: sched, log: log, reader: reader, changer: changer}).verbs())
+	add(eventlog.EntityMessage, messages.verbs())
 
 	failures := &failures{scheduler: sched, log: log, reader: reader, changer: changer}
 	outputs := &outputs{reader: reader, scheduler: sched, output: cfg.Output, waits: waits, logger: cfg.Logger}
@@ -78,10 +79,11 @@ func newVerbs(cfg Config, cluster *cluster, waits *waitSlots, life *lifecycle.Li
 }
 
 // doorVerbs are the requests that only a node sends, after its own checks. They have no subject for callers.
-func doorVerbs(cfg Config) map[string]verb {
+func doorVerbs(cfg Config, hooks *hooks) map[string]verb {
 	reader := newReader(cfg)
 	changer := &changer{scheduler: cfg.Scheduler, log: cfg.Log, reader: reader}
 	return map[string]verb{
+		"hook.deliver":  hooks.deliver,
 		"session.begin": decoded(reader, (&tokens{scheduler: cfg.Scheduler, changer: changer}).beginSession),
 		verbTokenless:   func(context.Context, *request) (any, error) { return cfg.Logins.Tokenless(), nil },
 	}

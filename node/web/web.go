@@ -88,7 +88,7 @@ func Start(cfg Config) (*Server, error) {
 		mux.HandleFunc(pattern, handler)
 	}
 	s.http = &http.Server{
-		Handler: s.guard(mux), ReadHeaderTimeout: headerTimeout,
+		Handler: s.withHooks(s.guard(mux)), ReadHeaderTimeout: headerTimeout,
 		ConnContext: func(ctx context.Context, _ net.Conn) context.Context {
 			return context.WithValue(ctx, connection{}, nuid.Next())
 		},

@@ -47,6 +47,8 @@ func packages() []entry {
 		{path: "node/template", imports: "node/api", sentence: "the ready functions that send messages to people"},
 		// A package of its own, since the node, its data directory and cli all need it.
 		{path: "node/clusterkey", sentence: "the key that closes a Belfry, and the certificates that follow from it"},
+		// A package of its own, so that only one place knows how vendors sign and encode.
+		{path: "node/hook", imports: "eventlog node/api", sentence: "checks the webhooks of vendors, and turns them into messages"},
 		{path: "node/retry", sentence: "repeats an action until it succeeds"},
 		{path: "node/membership", imports: "node/membership/boltfile node/retry exec/lifecycle exec/logging", sentence: "the members of the cluster: Raft, joining and leaving"},
 		// A package of its own, since it knows files and not Raft.
@@ -75,7 +77,7 @@ func packages() []entry {
 			sentence: "checks the event log in a process of its own",
 		},
 		{
-			path: "node/service", imports: "node/access node/api node/command node/judge node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/wire",
+			path: "node/service", imports: "node/access node/api node/command node/hook node/judge node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/wire",
 			sentence: "answers requests",
 		},
 		{

@@ -40,7 +40,7 @@ func (a *sentRequest) String() string {
 // writes reports whether the verb may store an event.
 func (a *sentRequest) writes() bool {
 	_, action, _ := strings.Cut(a.verb, ".")
-	return !slices.Contains([]string{"get", "list", "count", "timeline", "recent", "stats", "failures", "versions", "preview", "test", "templates", "unmatched", "backup", "messages", "logs", "status", "events", "at", "verify", "remove", "transfer"}, action)
+	return !slices.Contains([]string{"get", "list", "count", "timeline", "recent", "stats", "failures", "versions", "preview", "test", "templates", "unmatched", "deliveries", "backup", "messages", "logs", "status", "events", "at", "verify", "remove", "transfer"}, action)
 }
 
 // creates reports whether a successful request always stores an event.

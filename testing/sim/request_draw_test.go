@@ -153,13 +153,15 @@ func (d *drawer) rule() body {
 	return in
 }
 
-// ofRules returns a request of a verb that only messages or rules have; nil for other verbs.
+// ofRules returns a request of a verb that only messages, hooks or rules have; nil for other verbs.
 func (d *drawer) ofRules(verb string) body {
 	switch verb {
 	case "message.send":
 		return d.message()
 	case "message.send_many":
 		return body{"messages": []any{d.message(), d.message(), pick(d.random, []body{d.message(), {"data": 1}})}}
+	case "hook.create":
+		return d.create("hook", body{"name": d.name("hook"), "subject": "lead", "subject_from": "body.type"})
 	case "rule.create":
 		return d.create("rule", d.rule())
 	case "rule.update":

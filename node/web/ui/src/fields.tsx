@@ -133,7 +133,7 @@ export function changed(before: object, after: object): object {
  * Updates the record that a form was opened with. If others have changed it since, it says what, and asks
  * whether to go on.
  */
-export function useUpdate<R extends Meta>(entity: "trigger" | "item" | "function" | "rule" | "automation", record?: R): (input: object) => Promise<R> {
+export function useUpdate<R extends Meta>(entity: "trigger" | "item" | "function" | "rule" | "hook" | "automation", record?: R): (input: object) => Promise<R> {
   const seen = useRef(record)
   return async input => {
     for (;;) {

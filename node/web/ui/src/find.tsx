@@ -7,7 +7,7 @@ import { go } from "./route"
 
 const places: [string, string][] = [
   ["New schedule", "/schedules?new=1"], ["New function", "/functions?new=1"], ["New scheduled item", "/items?new=1"], ["New rule", "/rules?new=1"], ["New automation", "/automations?new=1"],
-  ["Timeline", "/"], ["Schedules", "/schedules"], ["Scheduled items", "/items"], ["Rules", "/rules"], ["Runs", "/runs"], ["Failed runs", "/runs?status=Failed"],
+  ["Timeline", "/"], ["Schedules", "/schedules"], ["Scheduled items", "/items"], ["Rules", "/rules"], ["Hooks", "/hooks"], ["Runs", "/runs"], ["Failed runs", "/runs?status=Failed"],
   ["Waiting runs", "/runs?status=Waiting"], ["Functions", "/functions"], ["Automations", "/automations"], ["Audit", "/audit"], ["Cluster", "/cluster"],
 ]
 const each = 6 // results of one kind

@@ -17,6 +17,8 @@ import { Automations } from "./pages/automations"
 import { Cluster, OnHold, useCluster } from "./pages/cluster"
 import { FunctionPage } from "./pages/function"
 import { Functions } from "./pages/functions"
+import { HookPage } from "./pages/hook"
+import { Hooks } from "./pages/hooks"
 import { ItemPage } from "./pages/item"
 import { Items } from "./pages/items"
 import { RulePage } from "./pages/rule"
@@ -35,6 +37,7 @@ const pages: Record<string, Entry> = {
   schedules: { title: "Schedules", list: Schedules, record: SchedulePage, count: "trigger" },
   items: { title: "Scheduled items", list: Items, record: ItemPage, count: "item" },
   rules: { title: "Rules", list: Rules, record: RulePage },
+  hooks: { title: "Hooks", list: Hooks, record: HookPage },
   runs: { title: "Runs", list: Runs, record: RunPage },
   functions: { title: "Functions", list: Functions, record: FunctionPage },
   automations: { title: "Automations", list: Automations, record: AutomationPage },

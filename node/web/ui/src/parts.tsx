@@ -60,7 +60,7 @@ export function When({ at, away = true, seconds }: { at?: string; away?: boolean
 
 /** The address of a record by its id. */
 export function addressOf(id: string): string {
-  const folders: Record<string, string> = { fun: "functions", sts: "schedules", sci: "items", run: "runs", rul: "rules", aut: "automations" }
+  const folders: Record<string, string> = { fun: "functions", sts: "schedules", sci: "items", run: "runs", rul: "rules", hok: "hooks", aut: "automations" }
   const folder = folders[id.split("_")[0]!]
   return folder ? `/${folder}/${id}` : ""
 }

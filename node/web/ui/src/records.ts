@@ -218,6 +218,44 @@ export interface Hold {
   triggers: number
 }
 
+export interface Hook extends Meta {
+  /** for people, at most 10,000 characters */
+  description: string
+  /** the subject of its messages, or its beginning */
+  subject: string
+  /** where the rest of the subject is: `body.a.b` or `header.NAME` */
+  subject_from?: string
+  /** where the vendor's id is, by which a repetition is recognised */
+  id_from?: string
+  /** `github`, `stripe` or `standard`; default: no check */
+  signature?: string
+  /** the name of the signing secret in the `--secrets-file` of the nodes */
+  secret?: string
+  /** the user who got the URL, and as whom its messages are sent */
+  sender: Ref
+  /** only in the first answer to a create or a renew */
+  url?: string
+  /** warnings, one to a line; only in the answer to a change */
+  note?: string
+  /** the fields that [your role](#roles) may not see; absent if the record is whole */
+  hidden?: string[]
+}
+
+export interface HookDeliveries {
+  deliveries: HookDelivery[]
+}
+
+export interface HookDelivery {
+  time: string
+  status: number
+  subject?: string
+  matched: boolean
+  repeated?: boolean
+  error?: Error
+  effects?: Effect[]
+  names?: Record<string, string>
+}
+
 export interface Item extends Meta {
   /** see [statuses](#statuses). In an update, `Canceled` cancels the item */
   status: Status

@@ -9,7 +9,7 @@ import { type Event, type Events, itself, Said } from "./history"
 import { Verify } from "./verify"
 
 const kinds = {
-  "": "Any kind", function: "Functions", trigger: "Schedules", item: "Scheduled items", run: "Runs", rule: "Rules", message: "Messages", user: "Users", automation: "Automations",
+  "": "Any kind", function: "Functions", trigger: "Schedules", item: "Scheduled items", run: "Runs", rule: "Rules", hook: "Hooks", message: "Messages", user: "Users", automation: "Automations",
   cluster: "Backups and restores", node: "Nodes", partitions: "Partitions",
 }
 /** Stands for all actors. It is no id of a user. */

@@ -1,0 +1,125 @@
+package api
+
+import (
+	"strings"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
+
+// Hook is a URL at which a vendor's webhooks become messages.
+type Hook struct {
+	Meta
+	eventlog.HookSpec
+	Sender eventlog.Ref `json:"sender"`
+	// URL is set only in the first answer to a create or a renew, because Belfry keeps only its hash.
+	URL string `json:"url,omitzero"`
+	// Note has warnings, one to a line. Only the answer to a change has it.
+	Note string `json:"note,omitzero"`
+
+	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
+}
+
+// HookInput creates or updates a hook.
+type HookInput struct {
+	ID          string  `json:"id,omitzero"`
+	IfRevision  *uint64 `json:"if_revision,omitzero"`
+	Name        *string `json:"name,omitzero"`
+	Description *string `json:"description,omitzero"`
+	Subject     *string `json:"subject,omitzero"`
+	SubjectFrom *string `json:"subject_from,omitzero"`
+	IDFrom      *string `json:"id_from,omitzero"`
+	Signature   *string `json:"signature,omitzero"`
+	Secret      *string `json:"secret,omitzero"`
+}
+
+// HookRenew is the request of hook.renew.
+type HookRenew struct {
+	ID string `json:"id"` // or the name
+}
+
+// HookDeliveriesInput is the request of hook.deliveries.
+type HookDeliveriesInput struct {
+	ID     string `json:"id"` // or the name
+	Strong bool   `json:"strong,omitzero"`
+}
+
+// HookDeliveries is the answer: the last deliveries, the newest first. Only the leader's memory has them.
+type HookDeliveries struct {
+	Deliveries []HookDelivery `json:"deliveries"`
+}
+
+// HookDelivery is one POST to a hook, and what came of it.
+type HookDelivery struct {
+	Time    eventlog.Time `json:"time"`
+	Status  int           `json:"status"` // of HTTP
+	Subject string        `json:"subject,omitzero"`
+	HookAnswer
+	Error *Error `json:"error,omitzero"`
+	// Effects are the first HookEffectsMax things that rules did, and Names the names of these rules, by id.
+	Effects []eventlog.Effect `json:"effects,omitzero"`
+	Names   map[string]string `json:"names,omitzero"`
+}
+
+// HookAnswer is all that a vendor learns of a delivery that was taken.
+type HookAnswer struct {
+	// Matched says that a rule has acted, so that the message is stored.
+	Matched  bool `json:"matched"`
+	Repeated bool `json:"repeated,omitzero"`
+}
+
+// HookPost is a delivery on its way from a node's HTTP port to the leader. It has the hash in place of the token.
+type HookPost struct {
+	ID        string              `json:"id"`
+	TokenHash string              `json:"token_hash"`
+	Header    map[string][]string `json:"header"`
+	Body      []byte              `json:"body"`
+}
+
+// HookPath begins the path of a hook's URL. The token follows: the hook's id, an underscore and a random text.
+const HookPath = "/hooks/"
+
+// SplitHookToken returns the two parts of a hook's token. ok is false for a text of another form.
+func SplitHookToken(token string) (id, random string, ok bool) {
+	rest, isHook := strings.CutPrefix(token, eventlog.PrefixHook)
+	suffix, random, found := strings.Cut(rest, "_")
+	return eventlog.PrefixHook + suffix, random, isHook && found
+}
+
+// NoSuchHook is the error for a wrong URL. It does not repeat the URL, which may be nearly right.
+func NoSuchHook() *Error {
+	return Errorf(NotFound, "", "no hook has this URL: check it, or get a new one with belfry hook renew")
+}
+
+func hookKind() Kind {
+	return Kind{
+		Entity: eventlog.EntityHook, About: "URLs at which the webhooks of vendors become messages",
+		Record: Hook{}, Input: HookInput{}, Verbs: recordVerbs("renew", "deliveries"),
+		Create: `{"name":"x","subject":"x"}`, CreateHelp: "create a hook, and print its URL once",
+		Columns: []Column{
+			{"ID", []string{"id"}}, {"NAME", []string{"name"}}, {"SUBJECT", []string{"subject"}}, {"FROM", []string{"subject_from"}},
+			{"SIGNATURE", []string{"signature"}}, {"SENDER", []string{"sender"}},
+		},
+		Fields: []Field{
+			{Name: "name", Means: "unique", Help: "its `NAME`, which no other hook has"},
+			descriptionField(),
+			{Name: "subject", Means: "the subject of its messages, or its beginning", Help: "the `SUBJECT` of its messages, or its beginning"},
+			{Name: "subject_from", Means: "where the rest of the subject is: `body.a.b` or `header.NAME`", Help: "the `PLACE` of the rest of the subject: body.a.b or header.NAME"},
+			{Name: "id_from", Means: "where the vendor's id is, by which a repetition is recognised", Help: "the `PLACE` of the vendor's id, so that a repetition does nothing"},
+			{Name: "signature", Means: "`github`, `stripe` or `standard`; default: no check", Help: "check the signature of this `KIND`: github, stripe or standard"},
+			{Name: "secret", Means: "the name of the signing secret in the `--secrets-file` of the nodes", Help: "the `NAME` of the signing secret in the --secrets-file of the nodes"},
+			{Name: "sender", Means: "the user who got the URL, and as whom its messages are sent"},
+			{Name: "url", Means: "only in the first answer to a create or a renew"},
+			{Name: "note", Means: "warnings, one to a line; only in the answer to a change"},
+		},
+		Examples: []string{
+			"belfry hook create --name stripe --subject stripe --subject-from body.type --id-from body.id",
+			"belfry hook get stripe",
+			"belfry hook list",
+			"belfry hook count --name str",
+			"belfry hook update stripe --signature stripe --secret STRIPE_SIGNING_SECRET",
+			"belfry hook delete stripe",
+			"belfry hook renew stripe",
+			"belfry hook deliveries stripe",
+		},
+	}
+}

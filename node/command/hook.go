@@ -1,0 +1,109 @@
+package command
+
+import (
+	"regexp"
+	"slices"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/access"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/projection"
+)
+
+var (
+	deliveryPart = regexp.MustCompile(`^(body(\.[^.\s]+)+|header\.[A-Za-z0-9_-]+)?$`)
+	secretName   = regexp.MustCompile(`^([A-Z_][A-Z0-9_]*)?$`) // capitals, so that a secret given in place of its name is refused
+)
+
+// hookDraft is a hook that is about to be stored.
+type hookDraft struct {
+	header
+	eventlog.HookSpec
+	url eventlog.HookURL // of a new hook; requests cannot set it
+}
+
+// NewCreateHook is NewCreate for a hook, whose token has this hash.
+func NewCreateHook(by By, request []byte, id, tokenHash string) (Create, error) {
+	c, err := NewCreate(by, eventlog.EntityHook, request, id)
+	c.record.(*hookDraft).url = eventlog.HookURL{TokenHash: tokenHash, Sender: eventlog.UserID(by.User)}
+	return c, err
+}
+
+func (h *hookDraft) copy() draft { c := *h; return &c }
+
+func (h *hookDraft) load(r projection.Record) { h.HookSpec = r.(*projection.Hook).Spec.HookSpec }
+
+func (h *hookDraft) normalize(string) {}
+
+func (h *hookDraft) created() eventlog.Payload {
+	return &eventlog.HookCreated{Name: h.Name, Spec: eventlog.Hook{HookSpec: h.HookSpec, HookURL: h.url}}
+}
+
+func (h *hookDraft) check(By, draft) []error {
+	signatures := []eventlog.Signature{"", eventlog.SignatureGitHub, eventlog.SignatureStripe, eventlog.SignatureStandard}
+	return []error{
+		checkSubject(h.Subject),
+		must(h.Subject+"." != eventlog.OwnPrefix, api.Invalid, "subject", "subjects that begin with %s are Belfry's own: choose another first word", eventlog.OwnPrefix),
+		checkDeliveryPart("subject_from", h.SubjectFrom), checkDeliveryPart("id_from", h.IDFrom),
+		must(slices.Contains(signatures, h.Signature), api.Invalid, "signature", "%s is not a known signature: use github, stripe or standard", show(string(h.Signature))),
+		must(secretName.MatchString(h.Secret) && len(h.Secret) <= api.EnvNameMax, api.Invalid, "secret",
+			"secret is not a name in capitals, such as STRIPE_SIGNING_SECRET: put the secret into the --secrets-file, and give its name"),
+	}
+}
+
+func checkDeliveryPart(field, part string) error {
+	return firstError(
+		checkText(field, part, 0, api.NameLengthMax),
+		must(deliveryPart.MatchString(part), api.Invalid, field, "%s is no part of a delivery: write it like body.data.type or header.X-GitHub-Event", show(part)),
+	)
+}
+
+// resolve checks the pair of signature and secret. check cannot: an update ignores errors about the field that it leaves alone.
+func (h *hookDraft) resolve(runner, *projection.State, draft) error {
+	return firstError(
+		must(h.Signature == "" || h.Secret != "", api.Invalid, "secret", "secret is missing: name the signing secret in the --secrets-file of the nodes"),
+		must(h.Signature != "" || h.Secret == "", api.Invalid, "signature", "signature is missing: give github, stripe or standard, or leave secret empty"),
+	)
+}
+
+// RenewHook gives a hook a new URL, which ends the old one. The caller becomes its sender.
+type RenewHook struct {
+	By
+	ID, TokenHash string
+}
+
+// Target implements Command.
+func (c RenewHook) Target() (eventlog.Entity, string) { return eventlog.EntityHook, c.ID }
+
+func (c RenewHook) asks(*projection.State) access.Request {
+	return c.wants(eventlog.EntityHook, "renew")
+}
+
+func (c RenewHook) decide(state *projection.State) ([]eventlog.Event, error) {
+	h := state.Hook(c.ID)
+	if h == nil {
+		return nil, notFound(eventlog.EntityHook, c.ID)
+	}
+	changed, err := eventlog.Changes(&h.Spec.HookURL, &eventlog.HookURL{TokenHash: c.TokenHash, Sender: eventlog.UserID(c.User)})
+	if changed == nil {
+		return nil, err
+	}
+	return []eventlog.Event{c.event(eventlog.EntityHook, h.ID, h.Revision+1, changed)}, nil
+}
+
+// checkHookUnchanged refuses a delivery that was checked against an earlier revision of its hook. Otherwise a message could
+// be stored after the deletion of the hook, or after the end of its URL.
+func checkHookUnchanged(state *projection.State, checked *projection.Hook) error {
+	now := state.Hook(checked.ID)
+	return must(now != nil && now.Revision == checked.Revision, api.Unavailable, "", "the hook has just changed: send the delivery again; nothing was stored")
+}
+
+// hookOfSender prevents the deletion of a user as whom a hook sends.
+func hookOfSender(state *projection.State, user string) error {
+	for _, r := range state.Records(eventlog.EntityHook) {
+		if h := r.(*projection.Hook); string(h.Spec.Sender) == user {
+			return api.Errorf(api.InUse, "", "the hook %s sends as %s: renew or delete it, then delete the user", show(h.Name), user)
+		}
+	}
+	return nil
+}

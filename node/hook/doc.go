@@ -1,0 +1,2 @@
+// Package hook reads the webhooks of vendors: it checks their signatures, and turns them into messages.
+package hook

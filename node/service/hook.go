@@ -1,0 +1,89 @@
+package service
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+	"log/slog"
+	"strings"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/hook"
+	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// hooks carries out the verbs of hooks that differ from those of other definitions, and takes their deliveries.
+type hooks struct {
+	scheduler *scheduler.Scheduler
+	reader    *reader
+	changer   *changer
+	messages  *messages
+	secrets   map[string]string
+	logger    *slog.Logger
+	recent    deliveries
+}
+
+func newHooks(cfg Config, messages *messages) *hooks {
+	return &hooks{scheduler: cfg.Scheduler, reader: messages.reader, changer: messages.changer, messages: messages, secrets: cfg.Secrets, logger: cfg.Logger}
+}
+
+func (h *hooks) verbs() map[string]verb {
+	return map[string]verb{"create": h.create, "update": h.update, "renew": decoded(h.reader, h.renew), "deliveries": decoded(h.reader, h.listDeliveries)}
+}
+
+func (h *hooks) create(ctx context.Context, r *request) (any, error) {
+	random := rand.Text()
+	c, err := command.NewCreateHook(h.changer.by(r), r.body, h.scheduler.NewID(eventlog.PrefixHook), api.HashToken(random))
+	if err != nil {
+		return nil, err
+	}
+	return h.change(ctx, r, c, random)
+}
+
+func (h *hooks) update(ctx context.Context, r *request) (any, error) {
+	c, err := command.NewUpdate(h.changer.by(r), eventlog.EntityHook, r.body, "")
+	if err != nil {
+		return nil, err
+	}
+	return h.change(ctx, r, c, "")
+}
+
+func (h *hooks) renew(ctx context.Context, r *request, in api.HookRenew) (any, error) {
+	random := rand.Text()
+	return h.change(ctx, r, command.RenewHook{By: h.changer.by(r), ID: in.ID, TokenHash: api.HashToken(random)}, random)
+}
+
+// change answers with the hook and its warnings. random is the secret part of the URL that the command makes, if it makes
+// one. A repeated request stores nothing, so its answer has no URL.
+func (h *hooks) change(ctx context.Context, r *request, c command.Command, random string) (any, error) {
+	answer, err := h.changer.change(ctx, r, c)
+	changed, ok := answer.(*api.Hook)
+	if err != nil || !ok {
+		return answer, err
+	}
+	var stored *projection.Hook
+	_ = h.scheduler.Look(func(st *projection.State) { stored = st.Hook(changed.ID) }) // after a defect, the answer has no URL
+	var notes []string
+	if stored != nil && stored.Spec.TokenHash == api.HashToken(random) {
+		changed.URL = h.scheduler.Rulebook().Site + api.HookPath + changed.ID + "_" + random
+	} else if random != "" {
+		notes = append(notes, "the request was carried out before, and only its first answer had the URL: if that is lost, use belfry hook renew")
+	}
+	if _, missing := h.key(changed.HookSpec); missing != nil {
+		notes = append(notes, missing.Error())
+	}
+	changed.Note = strings.Join(notes, "\n")
+	return changed, nil
+}
+
+// key returns the key that checks a hook's signatures. It is empty for a hook without signatures.
+func (h *hooks) key(spec eventlog.HookSpec) ([]byte, error) {
+	key := hook.Key(spec.Signature, h.secrets[spec.Secret])
+	if spec.Signature != "" && len(key) == 0 {
+		return nil, fmt.Errorf("the leader has no valid secret %s, so it refuses deliveries: add it to the --secrets-file of all nodes, and restart them", spec.Secret)
+	}
+	return key, nil
+}

@@ -1,0 +1,92 @@
+import { useEffect } from "preact/hooks"
+import { ask } from "../api"
+import { copy } from "../copy"
+import { useAnswer } from "../live"
+import { Action, askFirst, Empty, Hidden, RefLink, say, useHeading, When } from "../parts"
+import type { Hook, HookDeliveries, HookDelivery } from "../records"
+import { goBack, place, setQuery } from "../route"
+import { may } from "../session"
+import { Does } from "./history"
+import { HookForm, lastAnswer, signatures } from "./hook-form"
+import { subjectOf } from "./hooks"
+
+export function HookPage({ id }: { id: string }) {
+  const answer = useAnswer<Hook>("hook.get", { id }, [id])
+  const h = answer.value, form = place.value.query.has("edit")
+  useHeading(form ? undefined : h?.name)
+  useEffect(() => () => { lastAnswer.value = undefined }, [])
+  if (!h) return <Empty answer={answer} what="such hook" />
+  if (form) return <HookForm hook={h} />
+  const { url, note } = lastAnswer.value ?? {}
+  return <>
+    <div class="head">
+      <h1>{h.name}</h1><span class="grow" />
+      <Action needs="hook.update" shortcut="e" act={() => setQuery({ edit: "1" })}>Change</Action>
+      <Action needs="hook.renew" act={() => askRenew(h)}>New URL…</Action>
+      <Action needs="hook.delete" danger act={() => askDelete(h)}>Delete…</Action>
+    </div>
+    {h.description && <p class="soft">{h.description}</p>}
+    {url && <div class="sheet pad note">
+      <h2>Give this URL to the vendor</h2><pre>{url}</pre>
+      <p class="buttons"><Action main act={async () => { await copy(url); say("The URL is copied") }}>Copy</Action> Keep it secret. Belfry shows it only now.</p>
+    </div>}
+    {note && <p class="sheet pad note later">Note: {note}.</p>}
+    <div class="sheet pad later"><dl>
+      <dt>Subject</dt><dd>{h.subject ? <span class="mono">{subjectOf(h)}</span> : <Hidden />}</dd>
+      {h.id_from && <><dt>Id from</dt><dd class="mono">{h.id_from}</dd></>}
+      {h.subject && <><dt>Signature</dt><dd>{signatures[h.signature ?? ""]}{h.secret && <>, with the secret <span class="mono">{h.secret}</span></>}</dd></>}
+      <dt>Sends as</dt><dd><RefLink to={h.sender} /></dd>
+      <dt>Changed</dt><dd><When at={h.modified_date} /></dd>
+    </dl></div>
+    {may("hook.deliveries") && <Deliveries id={id} />}
+  </>
+}
+
+function askRenew({ id, name }: Hook): void {
+  askFirst({
+    title: `Give ${name} a new URL?`, yes: "Make a new URL", act: async () => { lastAnswer.value = await ask<Hook>("hook.renew", { id }) },
+    says: "The old URL ends at once, so deliveries fail until the vendor has the new one. Its messages are then sent as you.",
+  })
+}
+
+function askDelete({ id, name }: Hook): void {
+  const remove = async () => {
+    await ask("hook.delete", { id })
+    say(`${name} is deleted`)
+    goBack("/hooks")
+  }
+  askFirst({ title: `Delete ${name}?`, yes: "Delete", no: "Keep it", danger: true, act: remove, says: "Its URL ends at once. The items that its messages have made stay." })
+}
+
+const deliveriesEvery = 3000 // ms; a refused or unmatched delivery stores nothing, so no change tells of it
+
+function Deliveries({ id }: { id: string }) {
+  const answer = useAnswer<HookDeliveries>("hook.deliveries", { id }, ["message"])
+  useEffect(() => {
+    const timer = setInterval(() => { if (!document.hidden) answer.reload() }, deliveriesEvery)
+    return () => clearInterval(timer)
+  }, [answer.reload])
+  return <>
+    <div class="head later"><h2>Last deliveries</h2><span class="soft">A restart or a failover empties this list.</span></div>
+    <div class="sheet">
+      {answer.value?.deliveries.length
+        ? <table>
+          <thead><tr><th>When</th><th>Status</th><th>Subject</th><th>Outcome</th></tr></thead>
+          <tbody>{answer.value.deliveries.map(d => <tr>
+            <td><When at={d.time} seconds /></td>
+            <td class={d.error ? "bad" : "ok"}>{d.error ? "✕" : "✓"}&nbsp;{d.status}</td>
+            <td class="mono">{d.subject}</td>
+            <td><Outcome of={d} /></td>
+          </tr>)}</tbody>
+        </table>
+        : <Empty answer={answer} what="deliveries yet" />}
+    </div>
+  </>
+}
+
+function Outcome({ of: d }: { of: HookDelivery }) {
+  if (d.error) return <span class="bad">{d.error.message}</span>
+  if (d.repeated) return <>A repetition, which did nothing</>
+  if (!d.matched) return <>No rule has acted, so nothing is stored</>
+  return <>{d.effects?.map(e => <div class={e.did === "failed" ? "bad" : ""}><a class="text" href={"/rules/" + e.rule}>{d.names?.[e.rule] ?? e.rule}</a> <Does effect={e} /></div>)}</>
+}

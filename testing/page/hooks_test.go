@@ -1,0 +1,49 @@
+package page_test
+
+import (
+	"net/http"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// A person creates a hook, is shown its URL once, and sees what came of each delivery.
+func TestAHookShowsItsURLOnceAndItsDeliveries(t *testing.T) {
+	t.Parallel()
+	p, c := startNode(t)
+	createGreets(t, c)
+	must(c.Rules().Create(patient(t), api.RuleInput{Name: new("Thank the buyer"), Subject: []string{"shop.order.paid"}, After: new("1d"), Function: &api.RefInput{IDOrName: "greets"}}))(t)
+
+	u := visit(t, p, "/hooks")
+	u.click("New hook")
+	u.fill("Name", "Shop")
+	u.fill("Subject", "shop")
+	u.fill("Rest of the subject from", "body.type")
+	u.screenshot("form")
+	u.click("Create")
+	u.sees("Give this URL to the vendor")
+	url := regexp.MustCompile(`http://\S+/hooks/hok_\w+`).FindString(u.text())
+	for _, kind := range []string{"order.*", "order.sent", "order.paid"} {
+		r := must(http.NewRequestWithContext(patient(t), http.MethodPost, url, strings.NewReader(`{"type":"`+kind+`"}`)))(t)
+		reply, err := http.DefaultClient.Do(r)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_ = reply.Body.Close()
+	}
+	u.sees("has a wildcard", "No rule has acted", "Thank the buyer made an item")
+	u.screenshot("hook")
+	if out, _, _ := p.Belfry("hook", "deliveries", "Shop"); !strings.Contains(out, "Thank the buyer: created") {
+		t.Errorf("belfry hook deliveries prints %q", out)
+	}
+	u.click("Hooks")
+	u.sees("1 hook")
+	u.screenshot("list")
+	u.click("Shop")
+	u.sees("Last deliveries")
+	if strings.Contains(u.text(), url) {
+		t.Error("the page shows the URL again")
+	}
+}
