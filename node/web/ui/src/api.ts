@@ -1,6 +1,7 @@
 // The API: the same requests and answers as over NATS. node/api/README.md describes them.
 
 import type { Trigger as Answer } from "./records"
+import { loadSession, loggedOut } from "./session"
 
 export type { Automation, Error as Failure, Function as Func, Item, LogLine as Line, Meta, Ref, Retry, Rule, Run, Status } from "./records"
 export type Trigger = Answer & { time_zone: string } // the API always names the zone
@@ -97,10 +98,11 @@ export async function each<R extends { name: string }>(records: R[], act: (recor
 /** What this page knows of the log. Pages that ask the same after the same change share one answer. */
 export const known = { seq: 0, wroteAt: -Infinity }
 
-const reads = /\.(get|list|count|timeline|recent|stats|failures|versions|status|events|at|preview|templates)$/
+const reads = /\.(get|list|count|timeline|recent|stats|failures|versions|status|events|at|preview|templates|roles|token_list)$/
 const ownChange = 1000 // ms in which an answer may not be older than what was changed here
 
 async function send<T>(name: string, input: object, id: string, signal?: AbortSignal): Promise<T> {
+  if (loggedOut.peek()) throw new ApiError("unauthorized", "your session had ended: try again") // the node would log a refusal
   const headers: Record<string, string> = { "Content-Type": "application/json" }
   if (!reads.test(name)) headers["Belfry-Request-Id"] = id
   else if (known.seq && performance.now() - known.wroteAt > ownChange) headers["Belfry-Seq"] = String(known.seq)
@@ -120,8 +122,14 @@ async function send<T>(name: string, input: object, id: string, signal?: AbortSi
   }
   if (!reads.test(name)) known.wroteAt = performance.now()
   if (response.ok) return parseJSON(text) as T
-  const { code = "internal", message = `the node answered with status ${response.status}`, field = "" } = errorIn(text) ?? {}
-  throw new ApiError(code, message, field)
+  if (response.status === 401 || response.status === 403) void loadSession() // the session may have ended, or the role changed
+  throw errorOf(response.status, text)
+}
+
+/** The error that an answer stands for. */
+export function errorOf(status: number, text: string): ApiError {
+  const { code = "internal", message = `the node answered with status ${status}`, field = "" } = errorIn(text) ?? {}
+  return new ApiError(code, message, field)
 }
 
 /** The error of an answer; undefined if a proxy has written it. */

@@ -4,11 +4,13 @@ import type { Item, Meta, Page, Run } from "./api"
 import { useAnswer } from "./live"
 import { addressOf, Dialog } from "./parts"
 import { go } from "./route"
+import { may, seesContents } from "./session"
 
-const places: [string, string][] = [
-  ["New schedule", "/schedules?new=1"], ["New function", "/functions?new=1"], ["New scheduled item", "/items?new=1"], ["New rule", "/rules?new=1"], ["New automation", "/automations?new=1"],
-  ["Timeline", "/"], ["Schedules", "/schedules"], ["Scheduled items", "/items"], ["Rules", "/rules"], ["Hooks", "/hooks"], ["Runs", "/runs"], ["Failed runs", "/runs?status=Failed"],
-  ["Waiting runs", "/runs?status=Waiting"], ["Functions", "/functions"], ["Automations", "/automations"], ["Audit", "/audit"], ["Cluster", "/cluster"],
+const places: [name: string, address: string, needs?: string][] = [
+  ["New schedule", "/schedules?new=1", "trigger.create"], ["New function", "/functions?new=1", "function.create"], ["New scheduled item", "/items?new=1", "item.create"],
+  ["New rule", "/rules?new=1", "rule.create"], ["New automation", "/automations?new=1", "automation.create"],
+  ["Timeline", "/"], ["Schedules", "/schedules"], ["Scheduled items", "/items"], ["Rules", "/rules"], ["Hooks", "/hooks", "hook.list"], ["Runs", "/runs"], ["Failed runs", "/runs?status=Failed"],
+  ["Waiting runs", "/runs?status=Waiting"], ["Functions", "/functions"], ["Automations", "/automations"], ["Audit", "/audit", "audit.events"], ["Cluster", "/cluster"], ["Users", "/users"],
 ]
 const each = 6 // results of one kind
 
@@ -24,17 +26,17 @@ export function Find({ close }: { close: () => void }) {
     ["Rule", useAnswer<Page<Meta>>("rule.list", input)],
     ["Item", useAnswer<Page<Meta>>("item.list", input && { ...input, order: "due" })],
   ] as const
-  const keyed = words ? { key: words.replace(/\*$/, "") + "*", limit: each } : undefined
+  const keyed = words && seesContents() ? { key: words.replace(/\*$/, "") + "*", limit: each } : undefined
   const items = useAnswer<Page<Item>>("item.list", keyed), runs = useAnswer<Page<Run>>("run.list", keyed)
   const withKey = [...items.value?.records ?? [], ...runs.value?.records.filter(run => run.source.kind !== "item") ?? []]
   const results: [string, string, string][] = [
     ...(addressOf(words) ? [["Open", words, addressOf(words)] as [string, string, string]] : []),
-    ...places.filter(([name]) => name.toLowerCase().includes(words.toLowerCase())).map(([name, to]): [string, string, string] => ["Page", name, to]),
+    ...places.filter(([name, , needs]) => (!needs || may(needs)) && name.toLowerCase().includes(words.toLowerCase())).map(([name, to]): [string, string, string] => ["Page", name, to]),
     ...found.flatMap(([kind, answer]) => (answer.value?.records ?? []).map((r): [string, string, string] => [kind, r.name, addressOf(r.id)])),
     ...withKey.map((r): [string, string, string] => [r.status, `${r.key} · ${r.name}`, addressOf(r.id)]),
     ...(items.value?.next ? [["Page", `All items with the key ${keyed!.key}`, "/items?key=" + encodeURIComponent(keyed!.key)] as [string, string, string]] : []),
   ]
-  const looking = [...found.map(([, answer]) => answer), items, runs].some(answer => !answer.value && !answer.error)
+  const looking = [...found.map(([, answer]) => answer), ...keyed ? [items, runs] : []].some(answer => !answer.value && !answer.error)
   const chosen = Math.min(at, results.length - 1)
   const open = (to?: string) => {
     if (!to) return

@@ -3,6 +3,7 @@ import { signal } from "@preact/signals"
 import { useEffect, useRef, useState } from "preact/hooks"
 import { ApiError, ask, failure, known } from "./api"
 import { place } from "./route"
+import { loadSession, loggedOut, may } from "./session"
 
 /** Without entities, it only tells where the log ends. */
 interface Changes { seq: number; entities?: Record<string, { count: number; ids: string[] }> }
@@ -21,11 +22,15 @@ document.addEventListener("visibilitychange", connect)
 addEventListener("pagehide", () => source?.close())
 addEventListener("pageshow", connect)
 
-/** Connects, or disconnects a hidden tab. */
+/** Whether the node tells this user of changes. */
+export const isLive = () => !loggedOut.value && may("run.list")
+
+/** Connects, or disconnects a hidden tab and a user who may not see changes. */
 export function connect(): void {
   source?.close()
   source = undefined
-  if (document.hidden) return
+  if (!isLive()) lostSince.value = 0
+  if (document.hidden || !isLive()) return
   now.value = Date.now()
   const mine = source = new EventSource("/api/changes")
   source.onmessage = event => {
@@ -43,6 +48,7 @@ export function connect(): void {
     mine.close() // the browser does not try again after every error
     if (source !== mine) return
     lostSince.value ||= Date.now()
+    void loadSession() // the stream does not tell whether the session has ended
     setTimeout(() => { if (source === mine) connect() }, reconnectAfter)
   }
 }
@@ -77,12 +83,15 @@ const pauseMax = 2000
 /** Answers that are shown again at once when somebody comes back to a page. A single record is not: forms begin with it. */
 const lists = /\.(list|recent|timeline|stats|events)$/
 
+const hidden = new ApiError("hidden", "hidden for your role")
+
 /**
  * Asks, and asks again when one of the watched entities or ids changes. A slow answer is asked for less
- * often. No input: nothing is asked.
+ * often. No input: nothing is asked. The same holds if the user's role forbids the request.
  */
 export function useAnswer<T>(name: string, input: object | undefined, watched: string[] = [], askFor: (name: string, input: object, signal: AbortSignal) => Promise<T> = ask): Answer<T> {
-  const key = input && JSON.stringify([name, input, watched])
+  const refused = !!input && name !== "run.get" && !may(name) // an approver may read a run with any role
+  const key = input && !refused ? JSON.stringify([name, input, watched]) : undefined
   const [state, setState] = useState<{ key?: string; value?: T; error?: ApiError; reload(): void }>({ reload() {} })
   useEffect(() => {
     if (!key) return
@@ -126,7 +135,17 @@ export function useAnswer<T>(name: string, input: object | undefined, watched: s
       if (place.peek().kept === kept) kept.delete(key) // another question is asked here now
     }
   }, [key])
+  if (refused) return { error: hidden, reload: state.reload }
   return state.key === key ? state : { value: key ? place.value.kept.get(key) as T | undefined : undefined, reload: state.reload }
+}
+
+/** Asks again at an interval in ms, for what no change tells of. 0 turns that off. */
+export function useReloading({ reload }: Answer<unknown>, every: number): void {
+  useEffect(() => {
+    if (!every) return undefined
+    const timer = setInterval(() => { if (!document.hidden) reload() }, every)
+    return () => clearInterval(timer)
+  }, [reload, every])
 }
 
 /** The value of an answer. The last one stays while the question has changed and its answer is on its way. */

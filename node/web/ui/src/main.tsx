@@ -3,12 +3,12 @@ import { render, type ComponentType } from "preact"
 import { useEffect } from "preact/hooks"
 import { Find } from "./find"
 import { keys, overlay } from "./keys"
-import { connect, lostSince, now, useAnswer } from "./live"
+import { connect, isLive, lostSince, now, onChange, refresh, useAnswer } from "./live"
 import { runStatusOptions } from "./list"
-import { AskedFirst, Dialog, heading, said } from "./parts"
+import { Action, AskedFirst, Dialog, heading, said } from "./parts"
 import type { ClusterStatus } from "./records"
 import { comeBack, place } from "./route"
-import { loadSession } from "./session"
+import { loadSession, loggedOut, may, session } from "./session"
 import { age, timeOfDay } from "./time"
 import { zone } from "./zones"
 import { Audit } from "./pages/audit"
@@ -21,6 +21,8 @@ import { HookPage } from "./pages/hook"
 import { Hooks } from "./pages/hooks"
 import { ItemPage } from "./pages/item"
 import { Items } from "./pages/items"
+import { Login, LoginAgain, logOut, NextTime } from "./pages/login"
+import { NoAccess } from "./pages/no-access"
 import { RulePage } from "./pages/rule"
 import { Rules } from "./pages/rules"
 import { RunPage } from "./pages/run"
@@ -28,29 +30,57 @@ import { Runs } from "./pages/runs"
 import { SchedulePage } from "./pages/schedule"
 import { Schedules } from "./pages/schedules"
 import { Timeline } from "./pages/timeline"
+import { UserPage } from "./pages/user"
+import { Users } from "./pages/users"
 
-interface Entry { title: string; list: ComponentType; record?: ComponentType<{ id: string }>; count?: string }
+interface Entry {
+  title: string
+  list: ComponentType
+  record?: ComponentType<{ id: string }>
+  count?: string
+  /** The requests that a user must be allowed to see the page, and to see its forms. */
+  reads: string
+  writes?: string
+}
 
 /** The pages by the first part of their address. */
 const pages: Record<string, Entry> = {
-  "": { title: "Timeline", list: Timeline },
-  schedules: { title: "Schedules", list: Schedules, record: SchedulePage, count: "trigger" },
-  items: { title: "Scheduled items", list: Items, record: ItemPage, count: "item" },
-  rules: { title: "Rules", list: Rules, record: RulePage },
-  hooks: { title: "Hooks", list: Hooks, record: HookPage },
-  runs: { title: "Runs", list: Runs, record: RunPage },
-  functions: { title: "Functions", list: Functions, record: FunctionPage },
-  automations: { title: "Automations", list: Automations, record: AutomationPage },
-  audit: { title: "Audit", list: Audit },
-  cluster: { title: "Cluster", list: Cluster },
+  "": { title: "Timeline", list: Timeline, reads: "run.timeline" },
+  schedules: { title: "Schedules", list: Schedules, record: SchedulePage, count: "trigger", reads: "trigger.list", writes: "trigger.create" },
+  items: { title: "Scheduled items", list: Items, record: ItemPage, count: "item", reads: "item.list", writes: "item.create" },
+  rules: { title: "Rules", list: Rules, record: RulePage, reads: "rule.list", writes: "rule.create" },
+  hooks: { title: "Hooks", list: Hooks, record: HookPage, reads: "hook.list", writes: "hook.create" },
+  runs: { title: "Runs", list: Runs, record: RunPage, reads: "run.list" },
+  functions: { title: "Functions", list: Functions, record: FunctionPage, reads: "function.list", writes: "function.create" },
+  automations: { title: "Automations", list: Automations, record: AutomationPage, reads: "automation.list", writes: "automation.create" },
+  audit: { title: "Audit", list: Audit, reads: "audit.events" },
+  users: { title: "Users", list: Users, record: UserPage, reads: "user.roles" },
+  cluster: { title: "Cluster", list: Cluster, reads: "cluster.status" },
+}
+
+const forms = ["new", "edit", "copy", "deleted"] // in the query
+
+function Content({ page, id }: { page?: Entry; id: string }) {
+  if (!page || id && !page.record) return <><h1>Nothing is here</h1><p>The address may be wrong. <a class="text" href="/">Go to the timeline</a></p></>
+  const anyRole = id && (page.record === RunPage || page.record === UserPage) // for approvals, and one's own tokens
+  const needs = page.writes && forms.some(name => place.value.query.has(name)) ? page.writes : page.reads
+  if (!anyRole && !may(needs)) return <NoAccess />
+  return id && page.record ? <page.record key={id} id={decodeURIComponent(id)} /> : <page.list />
+}
+
+/** Who is logged in. */
+function Me() {
+  const { closed, user, role } = session.value!
+  return closed ? <div class="me"><a href={"/users/" + user}>{user} <small>{role}</small></a><Action act={logOut}>Log out</Action></div> : null
 }
 
 function Nav({ current, cluster }: { current: string; cluster?: ClusterStatus }) {
   return <nav aria-label="Main">
     <a class="brand" href="/"><img src="/icon.svg" width="18" height="18" alt="" />Belfry</a>
-    {Object.entries(pages).map(([path, page]) =>
+    {Object.entries(pages).filter(([, page]) => may(page.reads)).map(([path, page]) =>
       <a key={path} href={"/" + path} aria-current={path === current ? "page" : undefined}>{page.title}{page.count && <Total of={page.count} />}</a>)}
-    <footer><Nodes status={cluster} /><br />Times in {zone.replaceAll("_", " ")}<br /><button class="link" type="button" onClick={() => { overlay.value = "keys" }}>Keys <kbd>?</kbd></button></footer>
+    <Me />
+    <footer>{may("cluster.status") && <><Nodes status={cluster} /><br /></>}Times in {zone.replaceAll("_", " ")}<br /><button class="link" type="button" onClick={() => { overlay.value = "keys" }}>Keys <kbd>?</kbd></button></footer>
   </nav>
 }
 
@@ -78,7 +108,6 @@ function App() {
   const [first = "", id = ""] = place.value.path.split("/").slice(1)
   const page = pages[first]
   const cluster = useCluster().value
-  const Record = id ? page?.record : undefined
   const { name, status = "" } = Object.fromEntries(place.value.query)
   const title = [heading.value || [status && runStatusOptions[status], name].filter(Boolean).join(" "), page?.title, "Belfry"].filter(Boolean).join(" · ")
   useEffect(() => { document.title = title }, [title])
@@ -90,7 +119,8 @@ function App() {
     <main>
       <Lost />
       {cluster?.hold && <OnHold hold={cluster.hold} />}
-      {Record ? <Record key={id} id={decodeURIComponent(id)} /> : page && !id ? <page.list /> : <><h1>Nothing is here</h1><p>The address may be wrong. <a class="text" href="/">Go to the timeline</a></p></>}
+      <NextTime />
+      <Content page={page} id={id} />
       <p class="clocks soft">Times in {zone.replaceAll("_", " ")}</p>
     </main>
     <p class="said" role="status" aria-live="polite">{said}</p>
@@ -102,7 +132,17 @@ function App() {
   </>
 }
 
+/** The login, or the page for the user who is logged in. */
+function Root() {
+  const known = session.value, out = loggedOut.value, live = isLive(), user = known?.user
+  useEffect(connect, [live])
+  useEffect(() => { if (!out) refresh() }, [out]) // requests have failed meanwhile
+  useEffect(() => user ? onChange([user], () => void loadSession()) : undefined, [user]) // the role may have changed
+  if (!known) return <main class="alone"><p class="soft">Waiting for Belfry…</p></main>
+  if (place.value.path === "/login" || out && !user) return <Login />
+  return <><App />{out && <LoginAgain />}</>
+}
+
 void loadSession()
-connect()
-render(<App />, document.getElementById("app")!)
+render(<Root />, document.getElementById("app")!)
 comeBack()

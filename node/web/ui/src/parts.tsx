@@ -194,7 +194,7 @@ interface FormProps {
   send: (fields: Fields, before: Fields, sure: boolean) => unknown
   submit: string
   close?: () => void
-  /** What the button says that closes the form; "Cancel" if absent. */
+  /** What the button says that closes the form; "Cancel" if absent. With "", there is no such button. */
   keep?: string
   /** It deletes something. */
   danger?: boolean
@@ -245,7 +245,7 @@ export function Form({ send, submit, close, keep = "Cancel", danger, draft, chil
     {restored && <div class="field buttons"><span>Not saved yet: this is what you typed before.</span><button type="button" onClick={() => { drop(); location.reload() }}>Start anew</button></div>}
     {children(state.error)}
     {!placed && <ErrorNote error={state.error} />}
-    <p class="buttons"><button class={danger ? "main danger" : "main"} aria-busy={state.busy} data-key="Ctrl s">{question?.yes ?? submit}</button>{more}{close && <button type="button" onClick={() => { drop(); close() }}>{keep}</button>}</p>
+    <p class="buttons"><button class={danger ? "main danger" : "main"} aria-busy={state.busy} data-key="Ctrl s">{question?.yes ?? submit}</button>{more}{close && keep && <button type="button" onClick={() => { drop(); close() }}>{keep}</button>}</p>
   </form>
 }
 
@@ -297,6 +297,7 @@ export function count(n: number, noun: string): string {
 
 /** Says that a list is loading, empty, or cannot be read. */
 export function Empty({ answer, what, children }: { answer: { value?: unknown; error?: ApiError }; what: string; children?: ComponentChildren }) {
+  if (answer.error?.code === "hidden") return <p class="pad"><Hidden /></p>
   if (answer.error && !answer.value) return <ErrorNote error={answer.error} />
   return <p class="soft pad">{answer.value ? children ?? `No ${what}.` : "Loading…"}</p>
 }

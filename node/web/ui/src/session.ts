@@ -1,18 +1,47 @@
 // Who uses the page, and what they may do. The page only hides things: the node decides.
-import { signal } from "@preact/signals"
+import { batch, signal } from "@preact/signals"
+import type { Session } from "./records"
 
-interface Session { closed: boolean; oidc?: boolean; user?: string; name?: string; role?: string; may?: string[]; ask?: string[] }
-
-/** What the node said last. */
-export const session = signal<Session>({ closed: false })
+/** Undefined until the node has answered. After a session has ended, it stays, so that open forms stay too. */
+export const session = signal<Session>()
+/** Whether the node wants a login. */
+export const loggedOut = signal(false)
 
 /** Whether the user's role allows a request, such as may("trigger.pause"). */
 export function may(verb: string): boolean {
-  const { closed, user, may: verbs = [] } = session.value
-  return user ? verbs.includes(verb) : !closed
+  const { closed = true, user, may: verbs = [] } = session.value ?? {}
+  return user ? verbs.includes(verb) : !closed // an open Belfry explains an unknown user in its errors
 }
 
-export async function loadSession(): Promise<void> {
-  const response = await fetch(location.origin + "/api/session")
-  if (response.ok) session.value = await response.json() as Session
+/** Whether the user's role shows code, data, keys, results and error texts. */
+export const seesContents = () => may("audit.events")
+
+/** Takes what the node has said of the session. */
+export function setSession(next: Session): void {
+  const before = sessionStorage.getItem("user"), ended = next.closed && !next.user
+  if (next.user && before && before !== next.user) { // the tab holds drafts and answers of another person
+    sessionStorage.clear()
+    if (session.peek()?.user) return location.reload()
+  }
+  if (next.user) sessionStorage.setItem("user", next.user)
+  batch(() => {
+    loggedOut.value = ended
+    if (!(ended && session.peek()?.user) && JSON.stringify(next) !== JSON.stringify(session.peek())) session.value = next
+  })
 }
+
+const tryAgainAfter = 1000 // ms
+let loading = false
+
+/** Asks the node. Only the first question is repeated until it has an answer. */
+export async function loadSession(): Promise<void> {
+  if (loading) return
+  loading = true
+  const next = await fetch(location.origin + "/api/session").then(response => response.ok ? response.json() as Promise<Session> : undefined).catch(() => undefined)
+  loading = false
+  if (next) setSession(next)
+  else if (!session.peek()) setTimeout(loadSession, tryAgainAfter)
+}
+
+// The user may have logged in or out in another tab.
+document.addEventListener("visibilitychange", () => { if (!document.hidden) void loadSession() })

@@ -35,7 +35,7 @@ export function Attention() {
     {paused.value?.records.map(t => <div class="line" key={t.id}>
       <a href={"/schedules/" + t.id} data-row>{t.name}</a><small><When at={t.modified_date} away={false} seconds={false} /></small>
       <small>paused by {t.modified_by}{t.pause_reason && `: “${t.pause_reason}”`}</small>
-      <Action act={() => askResume([t])}>Resume…</Action>
+      <Action needs="trigger.resume" act={() => askResume([t])}>Resume…</Action>
     </div>)}
     {paused.value?.next && <p><a class="text" href="/schedules?name=paused">All paused schedules</a></p>}
     {!failures.listed.size && !rules.length && !paused.value?.records.length && <Empty answer={answer.value ? paused : answer} what="">Nothing. All is well.</Empty>}
@@ -62,8 +62,8 @@ function FailedLine({ of, again }: { of: Failure; again: () => void }) {
       {target?.name && target.name !== of.name && <> {target.name}</>}
     </small>
     <span class="buttons">
-      <Action shortcut="r" label={`Run again… ${of.name}`} act={() => of.count > 1 ? askAgain() : again()}>Run again…</Action>
-      <Action label={`Done with it: ${of.name}`} act={done}>Done with it</Action>
+      <Action needs="run.retry" shortcut="r" label={`Run again… ${of.name}`} act={() => of.count > 1 ? askAgain() : again()}>Run again…</Action>
+      <Action needs="run.resolve" label={`Done with it: ${of.name}`} act={done}>Done with it</Action>
     </span>
   </div>
 }
@@ -75,8 +75,8 @@ function OverLine({ of, by }: { of: Failure; by?: string }) {
     <small class="mono why">{of.error.type}: {of.error.message}</small>
     <small>{by ? `${by} is done with it` : "solved"}</small>
     <span class="buttons">
-      {by && <Action label={`Undo: done with ${of.name}`} act={() => ask("run.reopen", { id: of.run })}>Undo</Action>}
-      <Action disabled act={() => {}}>Done with it</Action>
+      {by && <Action needs="run.reopen" label={`Undo: done with ${of.name}`} act={() => ask("run.reopen", { id: of.run })}>Undo</Action>}
+      <Action needs="run.resolve" disabled act={() => {}}>Done with it</Action>
     </span>
   </div>
 }
@@ -85,6 +85,6 @@ function ResolvedLine({ of, over }: { of: ResolvedFailure; over: boolean }) {
   return <div class="line">
     <a href={"/runs/" + of.run}>{(of.function ?? of.automation)?.name}</a><small>{of.resolved_by}, <When at={of.resolved_date} away={false} seconds={false} /></small>
     <small class="mono why">{of.error}</small>
-    <Action disabled={over} act={() => ask("run.reopen", { id: of.run })}>Show again</Action>
+    <Action needs="run.reopen" disabled={over} act={() => ask("run.reopen", { id: of.run })}>Show again</Action>
   </div>
 }

@@ -25,9 +25,9 @@ export function AutomationPage({ id }: { id: string }) {
     {answer.error?.code === "not_found" && <ErrorNote error={answer.error} />}
     <div class="head">
       <h1>{a.name}</h1><span class="grow" />
-      <Action main shortcut="r" act={() => askRun(a)}>Run…</Action>
-      <Action shortcut="e" act={() => setQuery({ edit: "1" })}>Change</Action>
-      <Action danger act={() => askDelete(a)}>Delete…</Action>
+      <Action needs="automation.run" main shortcut="r" act={() => askRun(a)}>Run…</Action>
+      <Action needs="automation.update" shortcut="e" act={() => setQuery({ edit: "1" })}>Change</Action>
+      <Action needs="automation.delete" danger act={() => askDelete(a)}>Delete…</Action>
     </div>
     <CodeNote f={{ ...a, version: a.revision }} />
     {a.description && <p>{a.description}</p>}

@@ -2,6 +2,7 @@ import type { Automation } from "../api"
 import { filtersOf, NewRows, Pages, Search, useList } from "../list"
 import { Action, Empty, When } from "../parts"
 import { go, place } from "../route"
+import { may } from "../session"
 import { AutomationForm } from "./automation-form"
 import { useReferrers, Uses } from "./uses"
 
@@ -15,7 +16,7 @@ function AutomationList() {
     <div class="head">
       <h1>Automations</h1><span class="grow" />
       <Search label="Name" />
-      <Action main shortcut="n" act={() => go("/automations?new=1")}>New automation</Action>
+      <Action needs="automation.create" main shortcut="n" act={() => go("/automations?new=1")}>New automation</Action>
     </div>
     <NewRows list={list} noun="automation" />
     <div class="sheet">
@@ -31,7 +32,7 @@ function AutomationList() {
         </table>
         : <Empty answer={list} what="automations">{place.value.query.get("name")
           ? "No automation has this in its name."
-          : <>An automation is a list of steps that run functions and wait, without Python. <a class="text" href="/automations?new=1">Create the first one</a>.</>}</Empty>}
+          : <>An automation is a list of steps that run functions and wait, without Python. {may("automation.create") && <><a class="text" href="/automations?new=1">Create the first one</a>.</>}</>}</Empty>}
     </div>
     <Pages list={list} />
   </>

@@ -1,6 +1,5 @@
-import { useEffect } from "preact/hooks"
 import { ask } from "../api"
-import { now, useAnswer } from "../live"
+import { now, useAnswer, useReloading } from "../live"
 import { Action, askFirst, count, Empty, ErrorNote, say } from "../parts"
 import type { ClusterStatus, Hold } from "../records"
 import { age } from "../time"
@@ -10,11 +9,7 @@ const askAgain = 5000 // ms
 /** The state of the cluster. Not all of it is in events, so it is also asked for every few seconds. */
 export function useCluster() {
   const answer = useAnswer<ClusterStatus>("cluster.status", {}, ["node", "partitions", "cluster"])
-  const reload = answer.reload
-  useEffect(() => {
-    const timer = setInterval(() => { if (!document.hidden) reload() }, askAgain)
-    return () => clearInterval(timer)
-  }, [reload])
+  useReloading(answer, askAgain)
   return answer
 }
 
@@ -60,8 +55,8 @@ export function Cluster() {
         <td>{node.version}{node.tzdata && <><br /><small>tzdata {node.tzdata}</small></>}</td>
         <td><small class="mono">HTTP {node.http}<br />NATS {node.nats.replace("nats://", "")}<br />Raft {node.raft}</small></td>
         {several && <td><span class="buttons">
-          {node.alive && node.role === "follower" && <Action label={`Make ${node.name} the leader`} act={() => askLead(node.name)}>Make leader…</Action>}
-          {node.role !== "leaving" && <Action danger label={`Remove ${node.name}`} act={() => askRemove(node.name)}>Remove…</Action>}
+          {node.alive && node.role === "follower" && <Action needs="cluster.transfer" label={`Make ${node.name} the leader`} act={() => askLead(node.name)}>Make leader…</Action>}
+          {node.role !== "leaving" && <Action needs="cluster.remove" danger label={`Remove ${node.name}`} act={() => askRemove(node.name)}>Remove…</Action>}
         </span></td>}
       </tr>)}</tbody>
     </table></div>

@@ -4,8 +4,9 @@ import { Code, problemOf } from "../code"
 import type { Problem } from "../editor"
 import { useKept } from "../kept"
 import { useAnswer } from "../live"
-import { Action, Empty, ErrorNote, say, useHeading } from "../parts"
+import { Action, Empty, ErrorNote, Hidden, say, useHeading } from "../parts"
 import { place, setQuery } from "../route"
+import { may } from "../session"
 import { CodeNote, keepNote } from "./code-note"
 import { Settings } from "./settings"
 import { Stats } from "./stats"
@@ -23,7 +24,18 @@ export function FunctionPage({ id }: { id: string }) {
   if (!f) return <Empty answer={answer} what="such function" />
   return <>
     {answer.error?.code === "not_found" && <ErrorNote error={answer.error} />}
-    {place.value.query.has("version") ? <Versions f={f} saved={keep} /> : <Edit f={f} saved={keep} />}
+    {!may("function.update") ? <About f={f} /> : place.value.query.has("version") ? <Versions f={f} saved={keep} /> : <Edit f={f} saved={keep} />}
+  </>
+}
+
+/** For users who may not see the code. */
+function About({ f }: { f: Func }) {
+  const referrers = useReferrers()
+  return <>
+    <div class="head"><h1>{f.name}</h1><span class="soft">version {f.version}</span></div>
+    {f.description && <p>{f.description}</p>}
+    <div class="sheet pad"><h2>Code</h2><Hidden /></div>
+    <Stats filter={{ function: f.id }} /><UsedBy f={f} referrers={referrers} />
   </>
 }
 

@@ -5,6 +5,7 @@ import { useKept } from "../kept"
 import { filtersOf, NewRows, Pages, Search, useList } from "../list"
 import { Action, askFirst, Empty, ErrorNote, say, useHeading, When } from "../parts"
 import { go, goBack, place, replace } from "../route"
+import { may } from "../session"
 import { keepNote } from "./code-note"
 import { Needs, settingsOf, type Template, titleOf, useTemplates } from "./templates"
 import { useReferrers, Uses } from "./uses"
@@ -19,7 +20,7 @@ function FunctionList() {
     <div class="head">
       <h1>Functions</h1><span class="grow" />
       <Search label="Name" />
-      <Action main shortcut="n" act={() => go("/functions?new=1")}>New function</Action>
+      <Action needs="function.create" main shortcut="n" act={() => go("/functions?new=1")}>New function</Action>
     </div>
     <NewRows list={list} noun="function" />
     <div class="sheet">
@@ -35,7 +36,7 @@ function FunctionList() {
         </table>
         : <Empty answer={list} what="functions">{place.value.query.get("name")
           ? "No function has this in its name."
-          : <>A function is Python code that Belfry runs when it is due. <a class="text" href="/functions?new=1">Write the first one</a>.</>}</Empty>}
+          : <>A function is Python code that Belfry runs when it is due. {may("function.create") && <><a class="text" href="/functions?new=1">Write the first one</a>.</>}</>}</Empty>}
     </div>
     <Pages list={list} />
   </>

@@ -29,13 +29,13 @@ export function ItemPage({ id }: { id: string }) {
     <div class="head">
       <StatusMark status={statusOf(item)} /><h1>{item.name}</h1><span class="grow" />
       {pending && <>
-        <Action shortcut="r" act={() => askRun(item)}>Run now…</Action>
-        <Action shortcut="m" act={() => setOpen("move")}>Move…</Action>
-        <Action shortcut="e" act={() => setQuery({ edit: "1" })}>Change</Action>
+        <Action needs="item.update" shortcut="r" act={() => askRun(item)}>Run now…</Action>
+        <Action needs="item.update" shortcut="m" act={() => setOpen("move")}>Move…</Action>
+        <Action needs="item.update" shortcut="e" act={() => setQuery({ edit: "1" })}>Change</Action>
       </>}
-      {(item.status === "Queued" || item.status === "Processing") && <Action shortcut="c" act={() => askCancel(item)}>Cancel…</Action>}
-      {item.run && item.finished_date && <Action shortcut="r" act={() => setOpen("again")}>Run again…</Action>}
-      <Action act={() => setQuery({ copy: "1" })}>Copy…</Action>
+      {(item.status === "Queued" || item.status === "Processing") && <Action needs="item.cancel" shortcut="c" act={() => askCancel(item)}>Cancel…</Action>}
+      {item.run && item.finished_date && <Action needs="run.retry" shortcut="r" act={() => setOpen("again")}>Run again…</Action>}
+      <Action needs="item.create" act={() => setQuery({ copy: "1" })}>Copy…</Action>
     </div>
     {item.rule && pending && <Held by={item.rule} />}
     {item.description && <p>{item.description}</p>}

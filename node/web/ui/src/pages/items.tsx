@@ -4,6 +4,7 @@ import { Bound, Choice, filtersOf, Pages, RefChoice, Search, SelectBox, Selected
 import { now, useAnswer, useLast } from "../live"
 import { Action, count, Empty, RefLink, StatusMark, statusOf, When } from "../parts"
 import { go, place } from "../route"
+import { may, seesContents } from "../session"
 import { midnight } from "../time"
 import { ItemForm } from "./item-form"
 import { CancelMany, MoveMany } from "./items-many"
@@ -42,12 +43,12 @@ function ItemList() {
     <div class="head">
       <h1>Scheduled items</h1>{chosen.length ? <Selected of={selection} /> : <Count filters={filters} />}<span class="grow" />
       {chosen.length > 0 && <><Action shortcut="c" act={() => setMany("cancel")}>Cancel…</Action><Action shortcut="m" act={() => setMany("move")}>Move…</Action><button type="button" onClick={selection.clear}>Clear</button></>}
-      {open && !chosen.length && <><Action shortcut="c" act={() => setMany("cancel")}>Cancel all that match…</Action><Action shortcut="m" act={() => setMany("move")}>Move all that match…</Action></>}
-      <Action main shortcut="n" act={() => go("/items?new=1")}>New item</Action>
+      {open && !chosen.length && <><Action needs="item.cancel_many" shortcut="c" act={() => setMany("cancel")}>Cancel all that match…</Action><Action needs="item.update_many" shortcut="m" act={() => setMany("move")}>Move all that match…</Action></>}
+      <Action needs="item.create" main shortcut="n" act={() => go("/items?new=1")}>New item</Action>
     </div>
     <div class="head">
       <Search label="Name" />
-      <Search label="Key, or lead/42/*" name="key" />
+      {seesContents() && <Search label="Key, or lead/42/*" name="key" />}
       <Choice name="status" label="Status" options={statusOptions} />
       <RefChoice of="function" />
       <RefChoice of="rule" />
@@ -58,9 +59,9 @@ function ItemList() {
     <div class="sheet">
       {rows.list.length
         ? <table {...rows.hold}>
-          <thead><tr><th><SelectBox of={selection} /></th><th>Status</th><th>Name</th><th class="less">Function</th><th>Due</th><th class="less says">Result or error</th></tr></thead>
+          <thead><tr><th>{may("item.update_many") && <SelectBox of={selection} />}</th><th>Status</th><th>Name</th><th class="less">Function</th><th>Due</th><th class="less says">Result or error</th></tr></thead>
           <tbody>{rows.list.map(item => <tr key={item.id} aria-selected={selection.has(item)}>
-            <td>{item.status === "Queued" && <SelectBox of={selection} row={item} />}</td>
+            <td>{item.status === "Queued" && may("item.update_many") && <SelectBox of={selection} row={item} />}</td>
             <td><StatusMark status={statusOf(item)} /></td>
             <td><a href={"/items/" + item.id} data-row>{item.name}</a><Origin of={item} /></td>
             <td class="less"><RefLink to={item.function ?? item.automation} /></td>
@@ -68,7 +69,7 @@ function ItemList() {
             <td class="mono less says"><Says item={item} /></td>
           </tr>)}</tbody>
         </table>
-        : <Empty answer={{ value: page, error: answer.error }} what="items">{Object.keys(filters).length ? "No item fits." : <>There is no item yet. <a class="text" href="/items?new=1">Create the first one</a></>}</Empty>}
+        : <Empty answer={{ value: page, error: answer.error }} what="items">{Object.keys(filters).length ? "No item fits." : <>There is no item yet. {may("item.create") && <a class="text" href="/items?new=1">Create the first one</a>}</>}</Empty>}
     </div>
     {page && <Pages list={page} />}
     {many === "cancel" && <CancelMany filters={filters} chosen={chosen} close={() => setMany("")} done={selection.clear} />}

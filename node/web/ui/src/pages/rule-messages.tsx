@@ -1,6 +1,5 @@
 // Why a message led to nothing: what a rule did with its last ones, and the subjects on which no rule has acted.
-import { useEffect } from "preact/hooks"
-import { useAnswer } from "../live"
+import { useAnswer, useReloading } from "../live"
 import { Empty, RefLink, When } from "../parts"
 import type { RuleMessages, Unmatched } from "../records"
 import { Does } from "./history"
@@ -26,10 +25,7 @@ const unmatchedEvery = 5000 // ms; such a message stores nothing, so no change t
 /** With rule, it leaves out the subjects of other rules. */
 export function UnmatchedSubjects({ rule }: { rule?: string }) {
   const answer = useAnswer<Unmatched>("message.unmatched", {}, ["rule"])
-  useEffect(() => {
-    const timer = setInterval(() => { if (!document.hidden) answer.reload() }, unmatchedEvery)
-    return () => clearInterval(timer)
-  }, [answer.reload])
+  useReloading(answer, unmatchedEvery)
   const subjects = answer.value?.subjects.filter(s => !rule || !s.rule || s.rule.id === rule)
   if (!subjects?.length) return null
   return <>

@@ -3,6 +3,7 @@ import { happeningOf, listOf } from "../happenings"
 import { useAnswer } from "../live"
 import { Action, Empty, ErrorNote, json, RefLink, StatusMark, statusOf, useHeading, When } from "../parts"
 import { place, setQuery } from "../route"
+import { may } from "../session"
 import { History } from "./history"
 import { Says } from "./items"
 import { askDelete, askPause, askResume } from "./rule-actions"
@@ -24,9 +25,9 @@ export function RulePage({ id }: { id: string }) {
     {answer.error?.code === "not_found" && <ErrorNote error={answer.error} />}
     <div class="head">
       <h1>{r.name}</h1><span class="grow" />
-      {r.active ? <Action shortcut="p" act={() => askPause(r)}>Pause…</Action> : <Action main shortcut="p" act={() => askResume(r)}>Resume…</Action>}
-      <Action shortcut="e" act={() => setQuery({ edit: "1" })}>Change</Action>
-      <Action danger act={() => askDelete(r)}>Delete…</Action>
+      {r.active ? <Action needs="rule.pause" shortcut="p" act={() => askPause(r)}>Pause…</Action> : <Action needs="rule.resume" main shortcut="p" act={() => askResume(r)}>Resume…</Action>}
+      <Action needs="rule.update" shortcut="e" act={() => setQuery({ edit: "1" })}>Change</Action>
+      <Action needs="rule.delete" danger act={() => askDelete(r)}>Delete…</Action>
     </div>
     <p><RuleWords rule={r} /></p>
     {r.description && <p class="soft">{r.description}</p>}
@@ -37,7 +38,7 @@ export function RulePage({ id }: { id: string }) {
         <div class="sheet pad"><h2>So far</h2><Counts rule={r} /></div>
         <div class="sheet pad later"><h2>Settings</h2><Settings rule={r} /></div>
       </div>
-      <TryRule rule={() => ({ id })} happening={happeningOf(r)} subjects={listOf(r.subject)} />
+      {may("rule.test") && <TryRule rule={() => ({ id })} happening={happeningOf(r)} subjects={listOf(r.subject)} />}
     </div>
     <div class="head later"><h2>Its last messages</h2></div>
     <LastMessages id={id} />

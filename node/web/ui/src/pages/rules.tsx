@@ -3,6 +3,7 @@ import { Search } from "../list"
 import { useAnswer } from "../live"
 import { Action, count, Empty, When } from "../parts"
 import { go, place, setQuery } from "../route"
+import { may } from "../session"
 import { askPause, askResume } from "./rule-actions"
 import { RuleForm, starters } from "./rule-form"
 import { UnmatchedSubjects } from "./rule-messages"
@@ -27,7 +28,7 @@ function RuleList() {
       <h1>Rules</h1><span class="soft" role="status">{answer.value && count(rules.length, "rule")}</span><span class="grow" />
       {runs && <button type="button" onClick={() => setQuery({ function: "" })}>Of one function <span aria-hidden="true">✕</span></button>}
       <Search label="Name, subject, function…" />
-      <Action main shortcut="n" act={() => go("/rules?new=1")}>New rule</Action>
+      <Action needs="rule.create" main shortcut="n" act={() => go("/rules?new=1")}>New rule</Action>
     </div>
     <div class="sheet">
       {rules.length
@@ -38,10 +39,10 @@ function RuleList() {
         : <Empty answer={answer} what="rules">{all.length ? "No rule fits this search." : "There is no rule yet. A rule runs a function when something happens: a message comes, a schedule fails, a function completes."}</Empty>}
     </div>
     <UnmatchedSubjects />
-    <div class="sheet pad later">
+    {may("rule.create") && <div class="sheet pad later">
       <h2>Start from an example</h2>
       {Object.entries(starters).map(([name, { title }]) => <div class="line" key={name}><a class="text" href={"/rules?new=" + name}>{title}</a></div>)}
-    </div>
+    </div>}
   </>
 }
 
@@ -56,6 +57,6 @@ function Row({ rule: r }: { rule: Rule }) {
     <td class="num" data-label="open">{r.open.toLocaleString("en")}</td>
     <td class="num" data-label="failed">{r.failed.toLocaleString("en")}</td>
     <td class="less"><When at={r.last_matched_date} /></td>
-    <td><Action on={r.active} label={`${r.name} is active`} shortcut="p" act={() => r.active ? askPause(r) : askResume(r)} /></td>
+    <td><Action needs="rule.pause" on={r.active} label={`${r.name} is active`} shortcut="p" act={() => r.active ? askPause(r) : askResume(r)} /></td>
   </tr>
 }

@@ -22,8 +22,8 @@ export function RunPage({ id }: { id: string }) {
   return <>
     <div class="head">
       <StatusMark status={statusOf(run)} /><h1>{run.name}</h1>{run.about && <span class="soft words">{run.about}</span>}<span class="grow" />
-      {open && <Action shortcut="c" act={() => askCancel(run)}>Cancel…</Action>}
-      {!open && <Action shortcut="r" act={() => setAgain(true)}>Run again…</Action>}
+      {open && <Action needs="run.cancel" shortcut="c" act={() => askCancel(run)}>Cancel…</Action>}
+      {!open && <Action needs="run.retry" shortcut="r" act={() => setAgain(true)}>Run again…</Action>}
       <Action act={async () => { await copy(location.href); say("The link is copied") }}>Copy link</Action>
     </div>
     <Waiting run={run} />

@@ -3,6 +3,7 @@ import { useEffect, useState } from "preact/hooks"
 import { ask, type Page, type Run } from "../api"
 import { now, useAnswer } from "../live"
 import { count, Empty } from "../parts"
+import { may } from "../session"
 import { RunningFor } from "./run"
 import { WaitingFor } from "./waiting"
 
@@ -17,7 +18,7 @@ export function RunningNow() {
   return <div class="sheet pad"><h2>Running now</h2>
     {long.map(run => <div class="line" key={run.id}>
       <a href={"/runs/" + run.id} data-row>{run.name} <small>{run.about}</small></a><RunningFor since={run.started_date ?? run.scheduled_for} />
-      <LastLine id={run.id} />
+      {may("run.logs") && <LastLine id={run.id} />}
     </div>)}
     {more && <p><a class="text" href="/runs?status=Processing">All current runs</a></p>}
     {!long.length && !more && <Empty answer={runs} what="">Nothing has run for more than a second.</Empty>}

@@ -5,6 +5,7 @@ import { Choice, filtersOf, NewRows, Pages, PastChoice, pastFilter, RefChoice, r
 import type { ApiError, Meta, Run } from "../api"
 import { now, useAnswer } from "../live"
 import { place, setQuery } from "../route"
+import { may, seesContents } from "../session"
 import { age, span } from "../time"
 import { useCalled } from "./called"
 import { Origin } from "./origin"
@@ -24,12 +25,12 @@ export function Runs() {
     <div class="head">
       <h1>Runs</h1>{chosen.length ? <Selected of={selection} /> : <Count filters={filters} />}<span class="grow" />
       {chosen.length > 0
-        ? <><Action shortcut="r" act={() => askRunAgain({ status, ids: chosen.map(run => run.id) }, selection.clear)}>Run again…</Action><button type="button" onClick={selection.clear}>Clear</button></>
-        : ended.includes(status) && !!list.value?.length && <Action shortcut="r" act={() => askRunAgain({ ...filters, status })}>Run all {status.toLowerCase()} again…</Action>}
+        ? <><Action needs="run.retry_many" shortcut="r" act={() => askRunAgain({ status, ids: chosen.map(run => run.id) }, selection.clear)}>Run again…</Action><button type="button" onClick={selection.clear}>Clear</button></>
+        : ended.includes(status) && !!list.value?.length && <Action needs="run.retry_many" shortcut="r" act={() => askRunAgain({ ...filters, status })}>Run all {status.toLowerCase()} again…</Action>}
     </div>
     <div class="head">
       <Search label="Name" />
-      <Search label="Key, or lead/42/*" name="key" />
+      {seesContents() && <Search label="Key, or lead/42/*" name="key" />}
       <Choice name="status" label="Status" options={runStatusOptions} />
       <RefChoice of="function" />
       <RefChoice of="rule" />
@@ -38,7 +39,7 @@ export function Runs() {
       <Source of="trigger" /><Source of="item" /><Source of="run" name="called_by" /><Only name="untriggered">Scheduled items, runs by hand</Only><Only name="in_stats">Without canceled runs, repetitions and tries</Only><Only name="failure">Failed alike</Only><Only name="batch">Run again together</Only>
     </div>
     <NewRows list={list} noun="run" />
-    <RunTable list={list} selection={selection} none={filters.name || filters.key ? "No run fits." : undefined} />
+    <RunTable list={list} selection={may("run.retry_many") ? selection : undefined} none={filters.name || filters.key ? "No run fits." : undefined} />
     <Pages list={list} />
   </>
 }

@@ -55,7 +55,7 @@ export function askPause(triggers: Trigger[]): void {
 
 /** Shows whether a schedule is active. A click pauses or resumes it. */
 export function Switch({ trigger: t, shortcut }: { trigger: Trigger; shortcut?: string }) {
-  return <Action on={t.active} label={`${t.name} is active`} shortcut={shortcut} act={() => t.active ? askPause([t]) : askResume([t])} />
+  return <Action needs="trigger.pause" on={t.active} label={`${t.name} is active`} shortcut={shortcut} act={() => t.active ? askPause([t]) : askResume([t])} />
 }
 
 /** Runs a schedule now with other data, once. */
@@ -68,7 +68,7 @@ export function RunWith({ trigger: t }: { trigger: Trigger }) {
     <DataField data={t.data} error={error} rows={8} />
     <p><label><input type="checkbox" name="overlap" value="allow" /> Also if another run has not ended</label></p>
   </>
-  return <Action act={() => askFirst({ title: `Run ${t.name} now?`, yes: "Run now", act: run, fields })}>Run with other data…</Action>
+  return <Action needs="trigger.run" act={() => askFirst({ title: `Run ${t.name} now?`, yes: "Run now", act: run, fields })}>Run with other data…</Action>
 }
 
 export function Delete({ trigger: t }: { trigger: Trigger }) {
@@ -77,5 +77,5 @@ export function Delete({ trigger: t }: { trigger: Trigger }) {
     say(`${t.name} is deleted`)
     goBack("/schedules")
   }
-  return <Action danger act={() => askFirst({ title: `Delete ${t.name}?`, yes: "Delete", no: "Keep it", danger: true, act: remove, says: "It will not run again. What has run stays in the list of runs, and the schedule can be brought back." })}>Delete…</Action>
+  return <Action needs="trigger.delete" danger act={() => askFirst({ title: `Delete ${t.name}?`, yes: "Delete", no: "Keep it", danger: true, act: remove, says: "It will not run again. What has run stays in the list of runs, and the schedule can be brought back." })}>Delete…</Action>
 }

@@ -2,6 +2,7 @@ import type { Page, Retry, Run, Trigger } from "../api"
 import { now, useAnswer } from "../live"
 import { Action, Empty, json, RefLink, useHeading, When } from "../parts"
 import { place, setQuery } from "../route"
+import { may } from "../session"
 import { momentIn } from "../time"
 import { cityOf, zone } from "../zones"
 import { type Events, History } from "./history"
@@ -27,12 +28,12 @@ export function SchedulePage({ id }: { id: string }) {
   return <>
     <div class="head">
       <h1>{t.name}</h1><span class="grow" />
-      {t.active && <Action shortcut="p" act={() => askPause([t])}>Pause…</Action>}
-      {resumable(t) && <Action main shortcut={t.active ? undefined : "p"} act={() => askResume([t])}>Resume…</Action>}
-      <Action shortcut="r" act={() => askRun([t])}>Run now…</Action>
+      {t.active && <Action needs="trigger.pause" shortcut="p" act={() => askPause([t])}>Pause…</Action>}
+      {resumable(t) && <Action needs="trigger.resume" main shortcut={t.active ? undefined : "p"} act={() => askResume([t])}>Resume…</Action>}
+      <Action needs="trigger.run" shortcut="r" act={() => askRun([t])}>Run now…</Action>
       <RunWith trigger={t} />
-      <Action shortcut="e" act={() => setQuery({ edit: "1" })}>Change</Action>
-      <Action act={() => setQuery({ copy: "1" })}>Copy…</Action>
+      <Action needs="trigger.update" shortcut="e" act={() => setQuery({ edit: "1" })}>Change</Action>
+      <Action needs="trigger.create" act={() => setQuery({ copy: "1" })}>Copy…</Action>
       <Delete trigger={t} />
     </div>
     {!t.active && <Paused trigger={t} />}
@@ -67,7 +68,7 @@ function Bound({ at, of }: { at: string; of: string }) {
 function Settings({ trigger: t }: { trigger: Trigger }) {
   const rows: [string, unknown][] = [
     ["When", <Words trigger={t} />],
-    ["Time zone", <>{t.time_zone.replaceAll("_", " ")} {t.time_zone !== zone && <button type="button" class="link text" onClick={() => askZone([t])}>Change to {cityOf(zone)}…</button>}</>],
+    ["Time zone", <>{t.time_zone.replaceAll("_", " ")} {t.time_zone !== zone && may("trigger.update") && <button type="button" class="link text" onClick={() => askZone([t])}>Change to {cityOf(zone)}…</button>}</>],
     [t.automation?.id ? "Automation" : "Function", <RefLink to={t.function ?? t.automation} />],
     ["Runs as", <RefLink to={t.running_user} />],
     ["Data", Object.keys(t.data ?? {}).length ? <pre>{json(t.data)}</pre> : undefined],

@@ -5,6 +5,7 @@ import { filtersOf, Search, SelectBox, type Selection, useOrder, useSelection } 
 import { now, useAnswer } from "../live"
 import { Action, count, Empty, RefLink, When } from "../parts"
 import { go, place, setQuery, useHere } from "../route"
+import { may } from "../session"
 import { age, moment } from "../time"
 import { cityOf, zone } from "../zones"
 import { askPause, askResume, askRun, resumable, Switch } from "./schedule-actions"
@@ -71,21 +72,21 @@ function ScheduleList() {
           {chosen.length === 1 && <Action act={() => go(`/schedules/${chosen[0]!.id}?copy=1`)}>Copy…</Action>}
           <button type="button" onClick={selection.clear}>Clear</button>
         </>
-        : <Action main shortcut="n" act={() => go("/schedules?new=1")}>New schedule</Action>}
+        : <Action needs="trigger.create" main shortcut="n" act={() => go("/schedules?new=1")}>New schedule</Action>}
     </div>
     <div class="sheet">
       {shown.list.length
         ? <table class="schedules" {...shown.hold}>
           <thead><tr>
-            <th><SelectBox of={selection} /></th>
+            <th>{may("trigger.update") && <SelectBox of={selection} />}</th>
             <Sort name="name" by={by}>Name</Sort><Sort name="runs" by={by} less>Function</Sort><th class="less">When</th><th class="less">Last 12 runs</th><Sort name="next" by={by}>Next run</Sort><th>Active</th><th class="less"><span class="unseen">Run now</span></th>
           </tr></thead>
           {chunks.map((chunk, n) => <Rows key={n} triggers={chunk} selection={selection} failing={failing} />)}
         </table>
-        : <Empty answer={answer} what="schedules">{filter ? "No schedule fits this search." : <>There is no schedule yet. <a class="text" href="/schedules?new=1">Create the first one</a></>}</Empty>}
+        : <Empty answer={answer} what="schedules">{filter ? "No schedule fits this search." : <>There is no schedule yet. {may("trigger.create") && <a class="text" href="/schedules?new=1">Create the first one</a>}</>}</Empty>}
     </div>
     {rows < shown.list.length && <p><button type="button" onClick={() => setRows(rows + rowsAtOnce)}>Show more</button> <span class="soft">{rows} of {count(shown.list.length, "schedule")}</span></p>}
-    <p><a class="text" href="/schedules?deleted=1">Deleted schedules</a></p>
+    {may("audit.events") && <p><a class="text" href="/schedules?deleted=1">Deleted schedules</a></p>}
   </>
 }
 
@@ -101,14 +102,14 @@ function Rows({ triggers, selection, failing }: { triggers: Trigger[]; selection
   const known = useRef<Record<string, Last[]>>({}) // while the rows change
   Object.assign(known.current, answer.value?.recent)
   return <tbody>{triggers.map(t => <tr key={t.id} aria-selected={selection.has(t)}>
-    <td><SelectBox of={selection} row={t} /></td>
+    <td>{may("trigger.update") && <SelectBox of={selection} row={t} />}</td>
     <td><a href={"/schedules/" + t.id} data-row>{t.name}</a>{failing(t) && <small class="bad whole"> ✕ failing</small>}</td>
     <td class="less"><RefLink to={t.function ?? t.automation} /></td>
     <td class={elsewhere(t) || !t.active ? "" : "less"}><Words trigger={t} /></td>
     <td class="less"><Strip runs={known.current[t.id] ?? []} /></td>
     <td><Next trigger={t} last={known.current[t.id]?.[0]} /><LastWaits last={known.current[t.id]?.[0]} /></td>
     <td><Switch trigger={t} shortcut={keys ? "p" : undefined} /></td>
-    <td class="less"><Action label={`Run ${t.name} now`} shortcut={keys ? "r" : undefined} act={() => askRun([t])}>Run…</Action></td>
+    <td class="less"><Action needs="trigger.run" label={`Run ${t.name} now`} shortcut={keys ? "r" : undefined} act={() => askRun([t])}>Run…</Action></td>
   </tr>)}</tbody>
 }
 

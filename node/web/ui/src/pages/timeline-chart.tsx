@@ -2,6 +2,7 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks"
 import { now } from "../live"
 import { count } from "../parts"
+import { may } from "../session"
 import { age, moment, timeOfDay } from "../time"
 import type { TimelineRow, TimelineView } from "../records"
 
@@ -44,7 +45,7 @@ function begin(t: TimelineView): number {
 export function Chart({ timeline: t }: { timeline: TimelineView }) {
   const drawing = useRef<HTMLDivElement>(null), [width, setWidth] = useState(600)
   useLayoutEffect(() => { if (drawing.current) setWidth(drawing.current.clientWidth) }) // it follows the window each second
-  if (!t.rows.length) return <div class="sheet pad"><p>Nothing ran, and nothing is due. <a class="text" href="/functions?new=1">Write a function</a>, then <a class="text" href="/schedules?new=1">schedule it</a>.</p></div>
+  if (!t.rows.length) return <div class="sheet pad"><p>Nothing ran, and nothing is due. {may("function.create") && <><a class="text" href="/functions?new=1">Write a function</a>, then <a class="text" href="/schedules?new=1">schedule it</a>.</>}</p></div>
   const from = begin(t), to = +new Date(t.until)
   const x = (at: string | number) => Math.max(0, (+new Date(at) - from) / (to - from) * width)
   const pixel = (to - from) / width, slot = t.step_ms * Math.ceil(markEvery * pixel / t.step_ms), present = x(now.value) // in ms

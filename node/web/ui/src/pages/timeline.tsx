@@ -29,7 +29,7 @@ export function Timeline() {
         {Object.entries(spans).map(([value, text]) => <option key={value} value={value}>{text}</option>)}
       </select>
       <button type="button" onClick={() => { overlay.value = "find" }}>Search <kbd>/</kbd></button>
-      <Action main shortcut="n" act={() => go("/schedules?new=1")}>New schedule</Action>
+      <Action needs="trigger.create" main shortcut="n" act={() => go("/schedules?new=1")}>New schedule</Action>
     </div>
     {shown && <Summary timeline={shown} hours={hours} />}
     <div class="two first"><Attention /><RunningNow /></div>

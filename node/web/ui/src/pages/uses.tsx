@@ -4,6 +4,7 @@ import { ApiError, ask, askAll, type Automation, each, type Meta, type Page, typ
 import { Options } from "../fields"
 import { useAnswer } from "../live"
 import { Action, addressOf, count, Dialog, Empty, Field, type Fields, Form, say, When } from "../parts"
+import { may } from "../session"
 import { untilDone } from "./items-many"
 import { resume } from "./schedule-actions"
 
@@ -61,11 +62,11 @@ export function UsedBy({ f, referrers }: { f: Meta; referrers?: Referrers }) {
     {automations.map(a => <div class="line" key={a.id}><a href={"/automations/" + a.id} data-row>{a.name}</a><small>automation</small></div>)}
     <div class="line"><a href={`/items?function=${f.id}&status=Queued`} data-row>{items ? count(items, "queued item") : counted === 0 ? "No queued items" : "Queued items"}</a></div>
     <div class="line"><a href={"/runs?function=" + f.id} data-row>Its runs</a></div>
-    <div class="line"><a href={"/audit?id=" + f.id} data-row>Its history</a></div>
+    {may("audit.events") && <div class="line"><a href={"/audit?id=" + f.id} data-row>Its history</a></div>}
     <p class="buttons">
-      {(records.some(t => t.active) || items > 0) && <Action act={() => setOpen("pause")}>Pause all that use it…</Action>}
-      {records.some(t => !t.active) && <Action act={() => setOpen("resume")}>Resume what is paused…</Action>}
-      <a class="text" href={"/schedules?new=1&function=" + f.id}>Schedule it</a>
+      {(records.some(t => t.active) || items > 0) && <Action needs="trigger.pause" act={() => setOpen("pause")}>Pause all that use it…</Action>}
+      {records.some(t => !t.active) && <Action needs="trigger.resume" act={() => setOpen("resume")}>Resume what is paused…</Action>}
+      {may("trigger.create") && <a class="text" href={"/schedules?new=1&function=" + f.id}>Schedule it</a>}
     </p>
     {open === "pause" && <PauseAll f={f} rules={own.some(rule => rule.active)} items={items} close={() => setOpen("")} />}
     {open === "resume" && <ResumeAll f={f} close={() => setOpen("")} />}

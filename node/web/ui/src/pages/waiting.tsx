@@ -39,7 +39,7 @@ export function Waiting({ run }: { run: Run }) {
       {wait.signals ? <Subject run={run} /> : <Answers run={run} />}
     </>}
     {kept && <p>Signals that are kept for a later wait: {tally(kept)}.</p>}
-    {wait && timed && <div class="buttons"><SignalButtons run={run} wait={wait} /><Action act={() => askSkip(run, wait)}>Skip the wait…</Action></div>}
+    {wait && timed && <div class="buttons"><SignalButtons run={run} wait={wait} /><Action needs="run.skip" act={() => askSkip(run, wait)}>Skip the wait…</Action></div>}
   </div>
 }
 

@@ -1,0 +1,80 @@
+// One user: the role, and the tokens, sessions and links with which they log in.
+import { ask } from "../api"
+import { Options } from "../fields"
+import { useAnswer } from "../live"
+import { Action, askFirst, Empty, Field, type Fields, say, useHeading, When } from "../parts"
+import type { Link, NewTokenInfo, TokenInfo, Tokens } from "../records"
+import { may, session } from "../session"
+import { logOut } from "./login"
+import { NoAccess } from "./no-access"
+import { showLink, showSecret } from "./secret"
+import { OpenNote, RoleField, setRole, useRoles } from "./users"
+
+export function UserPage({ id }: { id: string }) {
+  const { user, role: myRole, closed } = session.value!, own = id === user, manages = own || may("user.set_role")
+  const answer = useAnswer<Tokens>("user.token_list", manages ? { id } : undefined, ["user"]), tokens = answer.value?.tokens
+  const role = useRoles()?.[id] ?? (own ? myRole : undefined)
+  useHeading(id)
+  if (!manages) return <NoAccess />
+  if (!tokens) return <Empty answer={answer} what="such user" />
+  return <>
+    <div class="head">
+      <h1>{id}</h1><span class="soft">{own && "you, "}role {role}</span><span class="grow" />
+      <Action needs="user.set_role" shortcut="e" disabled={!role} act={() => askRole(id, role!)}>Change the role…</Action>
+      <Action act={async () => showLink(id, await ask<Link>("user.link", { id }))}>New login link</Action>
+      <Action main shortcut="n" act={() => askToken(id)}>New token…</Action>
+      {own && closed && <Action act={logOut}>Log out</Action>}
+    </div>
+    <OpenNote />
+    <p class="soft">A token is the password for this page, the command line and programs. A session is a browser that is logged in. A link logs in one browser, once.</p>
+    <div class="sheet">
+      {tokens.length
+        ? <table>
+          <thead><tr><th>Kind</th><th>Name</th><th>Made</th><th>Ends</th><th><span class="unseen">Delete</span></th></tr></thead>
+          <tbody>{tokens.map(token => <tr key={token.id}>
+            <td>{token.kind}</td>
+            <td>{token.name}</td>
+            <td data-label="made"><When at={token.created_date} away={false} seconds={false} /> <small>by {token.created_by}</small></td>
+            <td data-label="ends">{token.expires ? <When at={token.expires} seconds={false} /> : "never"}</td>
+            <td class="num"><Action danger label={`Delete the ${titleOf(token)}`} act={() => askDelete(id, token)}>Delete…</Action></td>
+          </tr>)}</tbody>
+        </table>
+        : <Empty answer={answer} what="tokens, sessions or links" />}
+    </div>
+  </>
+}
+
+const titleOf = (token: TokenInfo) => token.name ? `${token.kind} “${token.name}”` : token.kind
+
+function askRole(id: string, before: string): void {
+  const change = async ({ role }: Fields) => {
+    await setRole(id, role!, before)
+    say(`${id} has the role ${role}`)
+  }
+  const says = id === session.value!.user && "This is your own role. Only another superuser can give it back to you."
+  askFirst({ title: `Change the role of ${id}`, says, yes: "Change the role", act: change, fields: error => <RoleField chosen={before} error={error} /> })
+}
+
+const lifetimes = { "": "never", "30d": "in 30 days", "90d": "in 90 days", "365d": "in a year" }
+
+function askToken(id: string): void {
+  const create = async ({ name, expires }: Fields) => {
+    const { token } = await ask<NewTokenInfo>("user.token_create", { id, name, ...(expires && { expires }) })
+    showSecret(`The new token of ${id}`, token, <>Keep it in a password manager, as the password for the name <b>{id}</b>.</>)
+  }
+  askFirst({
+    title: `New token for ${id}`, yes: "Make the token", act: create,
+    fields: error => <>
+      <Field label="What it is for" name="name" error={error}><input name="name" autofocus autocomplete="off" placeholder="password manager" /></Field>
+      <Field label="It ends" name="expires" error={error}><select name="expires"><Options of={lifetimes} /></select></Field>
+    </>,
+  })
+}
+
+function askDelete(id: string, token: TokenInfo): void {
+  const remove = async () => {
+    await ask("user.token_delete", { id, token: token.id })
+    say(`The ${token.kind} is deleted`)
+  }
+  askFirst({ title: `Delete the ${titleOf(token)} of ${id}?`, yes: "Delete", no: "Keep it", danger: true, act: remove, says: "It stops working at once. A browser or program that uses it is logged out." })
+}

@@ -1,0 +1,93 @@
+// Users and their roles, and invitations.
+import { useRef, useState } from "preact/hooks"
+import { ask, askAll, type ApiError, type Page } from "../api"
+import { Options } from "../fields"
+import { Search } from "../list"
+import { useAnswer } from "../live"
+import { Action, count, Dialog, Empty, Field, type Fields, Form } from "../parts"
+import type { Link, Roles, User } from "../records"
+import { place } from "../route"
+import { session } from "../session"
+import { showLink } from "./secret"
+
+const roles: Record<string, string> = {
+  none: "logs in, and answers approvals that name them",
+  viewer: "sees names, schedules, states and times, but no code, data, results or output",
+  sender: "sees what a viewer sees, and sends messages and signals",
+  editor: "sees and changes all code, data and schedules",
+  superuser: "does everything, and manages users and the cluster",
+}
+
+const editorWarning = "An editor can act as anybody through code, also as a superuser. Give that role only to people whom you trust with everything."
+
+/** The role of each user. */
+export const useRoles = () => useAnswer<Roles>("user.roles", {}, ["user"]).value?.roles
+
+export function RoleField({ chosen, error }: { chosen?: string; error?: ApiError }) {
+  const [role, setRole] = useState(chosen ?? "viewer")
+  return <Field label="Role" name="role" error={error} hint={<>This person {roles[role]}. {role === "editor" && <b>{editorWarning}</b>}</>}>
+    <select name="role" onInput={event => setRole(event.currentTarget.value)}><Options of={Object.fromEntries(Object.keys(roles).map(name => [name, name]))} chosen={role} /></select>
+  </Field>
+}
+
+/** A superuser is a field of the user, and outranks the role. So the role is set first: a failure then grants nothing new. */
+export async function setRole(id: string, role: string, before?: string): Promise<void> {
+  if (role !== "superuser") await ask("user.set_role", { id, role })
+  if ((role === "superuser") !== (before === "superuser")) await ask("user.update", { id, is_superuser: role === "superuser" })
+}
+
+export function OpenNote() {
+  return session.value!.closed ? null : <p class="sheet pad warning">This Belfry is open: nobody logs in, and each caller can name any user. Start it with <code>--login</code> to close it.</p>
+}
+
+export function Users() {
+  const answer = useAnswer<Page<User>>("user.list", {}, ["user"], askAll), roleOf = useRoles()
+  const [inviting, setInviting] = useState(false)
+  const sought = (place.value.query.get("name") ?? "").toLowerCase()
+  const users = answer.value?.records.filter(u => [u.id, u.name, u.email, roleOf?.[u.id]].join(" ").toLowerCase().includes(sought)).sort((a, b) => a.id.localeCompare(b.id))
+  return <>
+    <div class="head">
+      <h1>Users</h1><span class="soft" role="status">{users && count(users.length, "user")}</span><span class="grow" />
+      <Search label="Name, e-mail, role…" />
+      <Action needs="user.create" main shortcut="n" act={() => setInviting(true)}>Invite…</Action>
+    </div>
+    <OpenNote />
+    <div class="sheet">
+      {users?.length
+        ? <table>
+          <thead><tr><th>Name</th><th>Role</th><th>E-mail</th></tr></thead>
+          <tbody>{users.map(u => <tr key={u.id}>
+            <td><a href={"/users/" + u.id} data-row>{u.id}</a> <small>{u.name !== u.id && u.name} {u.id === session.value!.user && "(you)"}</small></td>
+            <td>{roleOf?.[u.id]}</td>
+            <td>{u.email}</td>
+          </tr>)}</tbody>
+        </table>
+        : <Empty answer={answer} what="users">No user fits this search.</Empty>}
+    </div>
+    <div class="sheet pad later">
+      <h2>Roles</h2>
+      <dl>{Object.entries(roles).map(([name, does]) => <><dt>{name}</dt><dd>{does}</dd></>)}</dl>
+      <p class="last"><b>{editorWarning}</b></p>
+    </div>
+    {inviting && <Invite close={() => setInviting(false)} />}
+  </>
+}
+
+function Invite({ close }: { close: () => void }) {
+  const created = useRef("") // if a later request fails, the form is sent again
+  const send = async ({ id = "", email, role = "" }: Fields) => {
+    if (!id || created.current !== id) await ask("user.create", { id, ...(email && { email }) })
+    created.current = id
+    await setRole(id, role)
+    const link = await ask<Link>("user.link", { id })
+    close()
+    showLink(id, link)
+  }
+  return <Dialog title="Invite a person" close={close}>
+    <Form send={send} submit="Make the link" close={close}>{error => <>
+      <Field label="Name" name="id" error={error} hint="The person logs in with it. Lower-case letters, digits, _ and -."><input name="id" required autofocus autocomplete="off" autocapitalize="none" spellcheck={false} /></Field>
+      <Field label="E-mail" name="email" error={error} hint="Belfry sends no mail: you pass the link on. You can leave it empty."><input name="email" type="email" autocomplete="off" /></Field>
+      <RoleField error={error} />
+    </>}</Form>
+  </Dialog>
+}
