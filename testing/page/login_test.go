@@ -1,0 +1,161 @@
+package page_test
+
+import (
+	"encoding/json"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/cdproto/emulation"
+	"github.com/chromedp/chromedp"
+
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/setting"
+)
+
+// closedNode is a node that wants a login, with a token of admin.
+type closedNode struct {
+	*cluster.Process
+	t     *testing.T
+	token string
+}
+
+func startClosed(t *testing.T) closedNode {
+	t.Helper()
+	setting.Long(t)
+	t.Parallel()
+	p := cluster.New(t, "--login")
+	p.Start()
+	token, stderr, status := p.Belfry("user", "token", "create", api.Admin, "--data", p.Dir)
+	if status != 0 {
+		t.Fatal(stderr)
+	}
+	return closedNode{p, t, strings.TrimSpace(token)}
+}
+
+// answer holds the fields of answers that the tests read.
+type answer struct {
+	ID, Run, URL, Token, Status string
+	Stream                      struct {
+		LastSeq uint64 `json:"last_seq"`
+	}
+}
+
+// ask sends a request as admin.
+func (n closedNode) ask(verb, body string) (got answer) {
+	n.t.Helper()
+	request := must(http.NewRequestWithContext(patient(n.t), http.MethodPost, "http://"+n.HTTP+"/api/"+strings.Replace(verb, ".", "/", 1), strings.NewReader(body)))(n.t)
+	request.Header.Set("Content-Type", "application/json")
+	request.Header.Set("Authorization", "Bearer "+n.token)
+	response := must(http.DefaultClient.Do(request))(n.t)
+	defer response.Body.Close()
+	text := must(io.ReadAll(response.Body))(n.t)
+	if err := json.Unmarshal(text, &got); err != nil || response.StatusCode >= http.StatusBadRequest {
+		n.t.Fatalf("%s: status %d, %v: %s", verb, response.StatusCode, err, text)
+	}
+	return got
+}
+
+// addUser creates a user with a role, and returns a token.
+func (n closedNode) addUser(id, role string) string {
+	n.t.Helper()
+	n.ask("user.create", `{"id": "`+id+`"}`)
+	n.ask("user.set_role", `{"id": "`+id+`", "role": "`+role+`"}`)
+	return n.ask("user.token_create", `{"id": "`+id+`"}`).Token
+}
+
+func (u *user) logIn(name, token string) {
+	u.t.Helper()
+	u.fill("Name", name)
+	u.fill("Token", token)
+	u.press("Enter")
+	u.until("the login is gone", `!document.querySelector(".door")`)
+}
+
+// secret returns the token or link that a dialog shows, and closes the dialog.
+func (u *user) secret() (text string) {
+	u.t.Helper()
+	u.sees("You see it only now")
+	u.evaluate(`document.querySelector(".secret").textContent`, &text)
+	u.screenshots("secret")
+	u.click("Done")
+	return text
+}
+
+// screenshots takes a picture on a phone and on a wide screen.
+func (u *user) screenshots(name string) {
+	u.t.Helper()
+	u.phone()
+	u.screenshot(name + " 390")
+	u.run(emulation.SetDeviceMetricsOverride(1400, 900, 1, false))
+	u.screenshot(name + " 1400")
+}
+
+// serveSite serves one page on another port of 127.0.0.1. Browsers take it for another site under the name localhost.
+func serveSite(t *testing.T, html string) (otherPort, otherSite string) {
+	t.Helper()
+	site := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "<!doctype html>"+html) }))
+	t.Cleanup(site.Close)
+	return site.URL, strings.Replace(site.URL, "127.0.0.1", "localhost", 1)
+}
+
+func TestAnInvitedPersonLogsInAndOut(t *testing.T) {
+	n := startClosed(t)
+	u := visit(t, n.Process, "/users")
+	u.fill("Name", api.Admin)
+	u.fill("Token", api.NewToken(api.Admin))
+	u.press("Enter")
+	u.until("a wrong token gets an error", `document.querySelector(".door .error")`)
+	u.screenshots("login")
+	u.logIn(api.Admin, n.token)
+	u.sees("An editor can act as anybody through code")
+	u.click("Invite…")
+	u.fill("Name", "ada")
+	u.fill("Role", "editor")
+	u.screenshots("invite")
+	u.click("Make the link")
+	link := u.secret()
+	u.screenshots("users")
+	u.click("Log out")
+	u.sees("Log in to Belfry")
+
+	// Opening the link, as a preview does, leaves it unused. It leads to the page that asked for the login.
+	u.run(chromedp.Navigate("http://" + n.HTTP + "/runs?status=Failed"))
+	u.sees("Log in to Belfry")
+	for range 2 {
+		u.run(chromedp.Navigate("about:blank"), chromedp.Navigate(link))
+		u.sees("Log in as ada")
+		u.until("the secret has left the address", `location.href.endsWith("/login")`)
+	}
+	u.screenshots("link")
+	u.click("Log in as ada")
+	u.sees("make a token and keep it in your password manager")
+	u.until("the page shows the failed runs", `location.href.endsWith("/runs?status=Failed")`)
+	u.screenshots("next time")
+	u.click("Go to my tokens")
+	u.click("New token…")
+	u.click("Make the token")
+	token := u.secret()
+	u.screenshots("tokens")
+
+	// The session ends while a form is open.
+	u.click("New token…")
+	u.fill("What it is for", "half typed")
+	u.evaluate(`void fetch("/api/session", {method: "DELETE"})`, nil)
+	u.sees("Your session has ended")
+	u.screenshots("ended")
+	u.logIn("ada", token)
+	u.until("the form has kept its text", `document.querySelector("dialog[open] [name=name]")?.value === "half typed"`)
+	u.click("Cancel")
+	n.ask("user.token_create", `{"id": "ada", "name": "made elsewhere"}`)
+	u.sees("made elsewhere") // the page is live again
+
+	u.click("Log out")
+	u.sees("Log in to Belfry")
+	u.run(chromedp.Navigate(link))
+	u.click("Log in as ada")
+	u.sees("This link was used already", "Ask a superuser for a new one")
+}
