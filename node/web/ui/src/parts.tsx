@@ -80,6 +80,9 @@ export function Hidden() {
   return <span class="soft">hidden for your role</span>
 }
 
+/** Whether a record has a field that the user's role does not show. */
+export const hides = (record: { hidden?: string[] }, field: string) => !!record.hidden?.includes(field)
+
 interface ActionProps {
   /** What happens on a click. An error that it throws appears beside the button. */
   act: () => unknown

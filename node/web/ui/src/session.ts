@@ -13,11 +13,17 @@ export function may(verb: string): boolean {
   return user ? verbs.includes(verb) : !closed // an open Belfry explains an unknown user in its errors
 }
 
+/** The id of the user. Without a login, the node takes the page for admin. */
+export const me = () => session.value?.user ?? "admin"
+
 /** Whether the user's role shows code, data, keys, results and error texts. */
 export const seesContents = () => may("audit.events")
 
+let answers = 0
+
 /** Takes what the node has said of the session. */
 export function setSession(next: Session): void {
+  answers++
   const before = sessionStorage.getItem("user"), ended = next.closed && !next.user
   if (next.user && before && before !== next.user) { // the tab holds drafts and answers of another person
     sessionStorage.clear()
@@ -31,14 +37,12 @@ export function setSession(next: Session): void {
 }
 
 const tryAgainAfter = 1000 // ms
-let loading = false
 
 /** Asks the node. Only the first question is repeated until it has an answer. */
 export async function loadSession(): Promise<void> {
-  if (loading) return
-  loading = true
+  const before = answers
   const next = await fetch(location.origin + "/api/session").then(response => response.ok ? response.json() as Promise<Session> : undefined).catch(() => undefined)
-  loading = false
+  if (answers !== before) return // a login meanwhile is newer
   if (next) setSession(next)
   else if (!session.peek()) setTimeout(loadSession, tryAgainAfter)
 }

@@ -3,7 +3,7 @@ import { useState } from "preact/hooks"
 import { ask, askAll, type Page, type Rule, type Trigger } from "../api"
 import { useSteady } from "../list"
 import { useAnswer } from "../live"
-import { Action, count, Empty, say, When } from "../parts"
+import { Action, count, Empty, Hidden, hides, say, When } from "../parts"
 import { RunAgain } from "./run"
 import { askRunAgain } from "./runs-again"
 import { askResume } from "./schedule-actions"
@@ -29,7 +29,7 @@ export function Attention() {
     {!failures.more && more > 0 && <p class="soft">{count(more, "older failure")} will follow when some of these are done.</p>}
     {rules.slice(0, shownMax).map(r => <div class="line" key={r.id}>
       <a href={"/rules/" + r.id} data-row>{r.name}</a><small><When at={r.last_error_date} away={false} seconds={false} /></small>
-      <small class="bad why" title={r.last_error}>The rule made no item: {r.last_error}</small>
+      <small class="bad why" title={r.last_error}>The rule made no item: {r.last_error ?? <Hidden />}</small>
     </div>)}
     {rules.length > shownMax && <p><a class="text" href="/rules">All rules</a></p>}
     {paused.value?.records.map(t => <div class="line" key={t.id}>
@@ -45,9 +45,11 @@ export function Attention() {
   </div>
 }
 
+const errorOf = (of: Failure) => hides(of, "error") ? <>failed; the error is <Hidden /></> : `${of.error.type}: ${of.error.message}`
+
 /** A failure: what, when, why, and what to do. */
 function FailedLine({ of, again }: { of: Failure; again: () => void }) {
-  const target = of.function ?? of.automation, error = `${of.error.type}: ${of.error.message}`
+  const target = of.function ?? of.automation, error = errorOf(of)
   const done = async () => {
     await ask("run.resolve", { id: of.run })
     say(`Done with ${of.name}, until this error comes again`)
@@ -72,7 +74,7 @@ function FailedLine({ of, again }: { of: Failure; again: () => void }) {
 function OverLine({ of, by }: { of: Failure; by?: string }) {
   return <div class="line failure over">
     <a href={"/runs/" + of.run} data-row>{of.name}</a><small><When at={of.last} away={false} seconds={false} /></small>
-    <small class="mono why">{of.error.type}: {of.error.message}</small>
+    <small class="mono why">{errorOf(of)}</small>
     <small>{by ? `${by} is done with it` : "solved"}</small>
     <span class="buttons">
       {by && <Action needs="run.reopen" label={`Undo: done with ${of.name}`} act={() => ask("run.reopen", { id: of.run })}>Undo</Action>}
@@ -84,7 +86,7 @@ function OverLine({ of, by }: { of: Failure; by?: string }) {
 function ResolvedLine({ of, over }: { of: ResolvedFailure; over: boolean }) {
   return <div class="line">
     <a href={"/runs/" + of.run}>{(of.function ?? of.automation)?.name}</a><small>{of.resolved_by}, <When at={of.resolved_date} away={false} seconds={false} /></small>
-    <small class="mono why">{of.error}</small>
+    <small class="mono why">{of.error || <Hidden />}</small>
     <Action needs="run.reopen" disabled={over} act={() => ask("run.reopen", { id: of.run })}>Show again</Action>
   </div>
 }

@@ -1,7 +1,7 @@
 import { ask, type Automation, type Page, type Run } from "../api"
 import { DataField } from "../fields"
 import { useAnswer } from "../live"
-import { Action, askFirst, Empty, ErrorNote, Field, type Fields, readData, RefLink, say, useHeading } from "../parts"
+import { Action, askFirst, Empty, ErrorNote, Field, type Fields, Hidden, readData, RefLink, say, useHeading } from "../parts"
 import { go, goBack, place, setQuery } from "../route"
 import { AutomationForm } from "./automation-form"
 import { CodeNote } from "./code-note"
@@ -32,7 +32,8 @@ export function AutomationPage({ id }: { id: string }) {
     <CodeNote f={{ ...a, version: a.revision }} />
     {a.description && <p>{a.description}</p>}
     <div class="two wide plan">
-      <div class="sheet pad"><h2>Steps</h2><ol>{a.steps.map(step => <li key={step.name}><b>{step.name}</b>: <StepWords step={step} /></li>)}</ol></div>
+      <div class="sheet pad"><h2>Steps</h2><ol>{a.steps.map(step => <li key={step.name}><b>{step.name}</b>: <StepWords step={step} /></li>)}</ol>
+        {a.hidden && <p class="last">Their data, conditions and signals are <Hidden />.</p>}</div>
       <UsedBy f={a} referrers={referrers} />
     </div>
     <div class="head later"><h2>Last runs</h2><a class="text" href={"/runs?function=" + id}>All runs</a></div>
@@ -46,8 +47,8 @@ function StepWords({ step: { wait, ...step } }: { step: Step }) {
   return <>
     {step.when && <>if <code>{step.when}</code>, </>}
     {!wait ? <>run <RefLink to={step.function ?? step.automation} />{step.each && <> for each of <code>{step.each}</code></>}</>
-      : wait.signal ? `wait for ${quoted(wait.signal)}${wait.timeout ? `, at most ${wait.timeout}` : ""}`
-        : wait.until ? <>wait until <code>{wait.until}</code></> : <>wait {wait.for ?? <code>{wait.for_expression}</code>}</>}
+      : wait.signal ? `wait for ${quoted(wait.signal)}${wait.by ? " from " + wait.by.join(" or ") : ""}${wait.timeout ? `, at most ${wait.timeout}` : ""}`
+        : wait.until ? <>wait until <code>{wait.until}</code></> : <>wait {wait.for ?? <code>{wait.for_expression}</code>}{wait.timeout && `at most ${wait.timeout}`}</>}
     {Object.keys(step.data ?? {}).length > 0 && <pre class="soft">{JSON.stringify(step.data)}</pre>}
     <div><small>{notes.filter(Boolean).join(" ")}</small></div>
   </>

@@ -2,12 +2,13 @@ import { useState } from "preact/hooks"
 import { ask, type Item, type Run } from "../api"
 import { checkDue, useUpdate } from "../fields"
 import { useAnswer } from "../live"
-import { Action, askFirst, count, Dialog, Empty, type Fields, Form, json, reasonField, RefLink, say, StatusMark, statusOf, useHeading, When } from "../parts"
+import { Action, askFirst, count, Dialog, Empty, type Fields, Form, Hidden, hides, reasonField, RefLink, say, StatusMark, statusOf, useHeading, When } from "../parts"
 import { place, setQuery } from "../route"
 import { fromInput } from "../time"
 import { History, verbsOfSteps } from "./history"
 import { ItemForm, TimeField } from "./item-form"
 import { Held, KeyLink } from "./origin"
+import { DataAndResult, Failed } from "./outcome"
 import { cancelWords, RunAgain } from "./run"
 import { Took } from "./runs"
 import { retryWords } from "./schedule"
@@ -40,13 +41,12 @@ export function ItemPage({ id }: { id: string }) {
     {item.rule && pending && <Held by={item.rule} />}
     {item.description && <p>{item.description}</p>}
     {run && <Waiting run={run} />}
-    {item.error && <div class="sheet failed"><pre class="pad"><b class="bad">{item.error.type}: {item.error.message}</b>{item.error.traceback && "\n" + item.error.traceback}</pre></div>}
+    <Failed of={item} />
     {run && <Steps run={run} />}
     <div class="two">
       <div class="sheet pad"><h2>Settings</h2><Settings item={item} /></div>
       <div class="sheet pad">
-        <h2>Data</h2><pre>{json(item.data ?? {})}</pre>
-        {item.result != null && <><h2 class="later">Result</h2><pre>{json(item.result)}</pre></>}
+        <DataAndResult of={item} />
         <h2 class="later">What happened</h2><History id={id} verbs={run?.steps && verbsOfSteps} />
       </div>
     </div>
@@ -94,7 +94,7 @@ function Settings({ item }: { item: Item }) {
   const rows: [string, unknown][] = [
     ["Due", <When at={item.run_date_time} seconds />],
     [item.automation?.id ? "Automation" : "Function", <RefLink to={item.function ?? item.automation} />],
-    ["Key", item.key && <KeyLink to="items" name={item.key} />],
+    ["Key", hides(item, "key") ? <Hidden /> : item.key && <KeyLink to="items" name={item.key} />],
     ["Made by the rule", item.rule && <RefLink to={item.rule} />],
     ["Stands for", item.count && count(item.count, "message")],
     ["Runs as", <RefLink to={item.running_user} />],

@@ -2,7 +2,7 @@ import { useState } from "preact/hooks"
 import type { Item, Page } from "../api"
 import { Bound, Choice, filtersOf, Pages, RefChoice, Search, SelectBox, Selected, statusOptions, useOrder, useSelection } from "../list"
 import { now, useAnswer, useLast } from "../live"
-import { Action, count, Empty, RefLink, StatusMark, statusOf, When } from "../parts"
+import { Action, count, Empty, Hidden, hides, RefLink, StatusMark, statusOf, When } from "../parts"
 import { go, place } from "../route"
 import { may, seesContents } from "../session"
 import { midnight } from "../time"
@@ -86,6 +86,7 @@ function Count({ filters }: { filters: Record<string, string> }) {
 
 export function Says({ item }: { item: Item }) {
   if (item.waiting) return <WaitingFor wait={item.waiting} />
+  if (hides(item, "error") || hides(item, "result")) return <Hidden />
   if (item.error) return <span class="bad">{item.error.type}: {item.error.message}</span>
   return <span class="soft">{item.cancel_reason ?? (item.result == null ? "" : JSON.stringify(item.result).slice(0, 80))}</span>
 }

@@ -1,7 +1,7 @@
 // A rule as a sentence.
 import type { Rule } from "../api"
 import { cancelsOf, type Happening, happeningOf, listOf } from "../happenings"
-import { count, RefLink } from "../parts"
+import { count, Hidden, hides, RefLink } from "../parts"
 
 /** "1 day" for 24h, and "26 hours". A length with several units stays as it is. */
 export function lengthInWords(text: string): string {
@@ -35,6 +35,7 @@ export function RuleWords({ rule }: { rule: Rule }) {
     {rule.at_most_every && `, at most once ${rule.at_most_every === "1h" ? "an hour" : "every " + lengthInWords(rule.at_most_every).replace(/^1 /, "")}`}
     {cancels.map((entry, n) => <>{n ? " or " : ", unless "}<Subjects of={entry.subject} />{entry.when && <> with <code>{entry.when}</code></>}</>)}{cancels.length > 0 && " comes first"}.
     {condition && kind === "late" && <> It counts only events with <code>{condition}</code>.</>}
+    {(hides(rule, "when") || hides(rule, "cancel_on.when")) && <> Its conditions are <Hidden />.</>}
   </span>
 }
 

@@ -1,7 +1,7 @@
 import type { Item, Page, Rule } from "../api"
 import { happeningOf, listOf } from "../happenings"
 import { useAnswer } from "../live"
-import { Action, Empty, ErrorNote, json, RefLink, StatusMark, statusOf, useHeading, When } from "../parts"
+import { Action, Empty, ErrorNote, Hidden, hides, json, RefLink, StatusMark, statusOf, useHeading, When } from "../parts"
 import { place, setQuery } from "../route"
 import { may } from "../session"
 import { History } from "./history"
@@ -32,7 +32,7 @@ export function RulePage({ id }: { id: string }) {
     <p><RuleWords rule={r} /></p>
     {r.description && <p class="soft">{r.description}</p>}
     {!r.active && <p class="sheet pad note">Paused{r.pause_reason && `: “${r.pause_reason}”`}. It makes no items, and its queued items wait until it is resumed.</p>}
-    {r.last_error && <div class="sheet pad failed"><h2>Last error, <When at={r.last_error_date} /></h2><pre class="bad">{r.last_error}</pre></div>}
+    {r.last_error_date && <div class="sheet pad failed"><h2>Last error, <When at={r.last_error_date} /></h2>{hides(r, "last_error") ? <Hidden /> : <pre class="bad">{r.last_error}</pre>}</div>}
     <div class="two">
       <div>
         <div class="sheet pad"><h2>So far</h2><Counts rule={r} /></div>
@@ -58,11 +58,11 @@ function Counts({ rule: r }: { rule: Rule }) {
 function Settings({ rule: r }: { rule: Rule }) {
   const rows: [string, unknown][] = [
     ["Subject", <pre>{listOf(r.subject).join("\n")}</pre>],
-    ["Condition", r.when && <pre>{r.when}</pre>],
-    ["Key", r.key && <pre>{r.key}</pre>],
+    ["Condition", hides(r, "when") ? <Hidden /> : r.when && <pre>{r.when}</pre>],
+    ["Key", hides(r, "key") ? <Hidden /> : r.key && <pre>{r.key}</pre>],
     ["If an item waits", (r.key || r.at_most_every || r.again === "keep") && agains[r.again]],
     ["Canceled by", r.cancel_on.length > 0 && r.cancel_on.map(c => <pre>{[listOf(c.subject).join(" or "), c.when && `if ${c.when}`, c.key && `for the key ${c.key}`, c.holds && `holds ${c.holds}`].filter(Boolean).join(" ")}</pre>)],
-    ["Data", r.data ? <pre>{json(r.data)}</pre> : "the fields of the message"],
+    ["Data", hides(r, "data") ? <Hidden /> : r.data ? <pre>{json(r.data)}</pre> : "the fields of the message"],
     ["Runs as", <RefLink to={r.running_user} />],
   ]
   return <dl>{rows.map(([name, value]) => value ? <><dt>{name}</dt><dd>{value as string}</dd></> : null)}</dl>
@@ -77,7 +77,7 @@ function Made({ id }: { id: string }) {
         <tbody>{answer.value.records.map(item => <tr key={item.id}>
           <td><StatusMark status={statusOf(item)} /></td>
           <td><a href={"/items/" + item.id} data-row><When at={item.run_date_time} /></a></td>
-          <td class="mono">{item.key}</td>
+          <td class="mono">{hides(item, "key") ? <Hidden /> : item.key}</td>
           <td class="num" data-label="messages">{(item.count ?? 1).toLocaleString("en")}</td>
           <td class="mono less says"><Says item={item} /></td>
         </tr>)}</tbody>

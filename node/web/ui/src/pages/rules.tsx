@@ -1,7 +1,7 @@
 import { askAll, type Page, type Rule } from "../api"
 import { Search } from "../list"
 import { useAnswer } from "../live"
-import { Action, count, Empty, When } from "../parts"
+import { Action, count, Empty, Hidden, When } from "../parts"
 import { go, place, setQuery } from "../route"
 import { may } from "../session"
 import { askPause, askResume } from "./rule-actions"
@@ -51,7 +51,7 @@ function Row({ rule: r }: { rule: Rule }) {
     <td>
       <a href={"/rules/" + r.id} data-row><b>{r.name}</b></a>{!r.active && <small> paused{r.pause_reason && `: “${r.pause_reason}”`}</small>}
       <div><RuleWords rule={r} /></div>
-      {r.last_error && <small class="bad why">✕ Last error, <When at={r.last_error_date} away={false} />: {r.last_error}</small>}
+      {r.last_error_date && <small class="bad why">✕ Last error, <When at={r.last_error_date} away={false} />: {r.last_error ?? <Hidden />}</small>}
     </td>
     <td class="num" data-label="matched">{r.matched.toLocaleString("en")}</td>
     <td class="num" data-label="open">{r.open.toLocaleString("en")}</td>

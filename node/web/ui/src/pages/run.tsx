@@ -1,22 +1,30 @@
 import { useState } from "preact/hooks"
 import { type ApiError, ask, failure, type Item, type Page, Question, type Run } from "../api"
 import { copy } from "../copy"
-import { now, useAnswer } from "../live"
-import { Action, askFirst, count, Dialog, Empty, Field, type Fields, Form, json, readData, reasonField, RefLink, say, StatusMark, statusOf, tryRead, useHeading, When } from "../parts"
+import { isLive, now, useAnswer, useReloading } from "../live"
+import { Action, askFirst, count, Dialog, Empty, Field, type Fields, Form, Hidden, json, readData, reasonField, RefLink, say, StatusMark, statusOf, tryRead, useHeading, When } from "../parts"
 import { go } from "../route"
+import { may } from "../session"
 import { age, dayAndTime, relative, span } from "../time"
 import { History, verbsOfSteps } from "./history"
+import { WhomToAsk } from "./no-access"
 import { KeyLink } from "./origin"
+import { DataAndResult, Failed } from "./outcome"
 import { Output } from "./output"
 import { Took } from "./runs"
 import { Steps } from "./steps"
 import { Waiting } from "./waiting"
+
+const askAgain = 5000 // ms, for an approver whose role has no live changes
 
 export function RunPage({ id }: { id: string }) {
   const answer = useAnswer<Run>("run.get", { id }, [id, "run", "item"])
   const [again, setAgain] = useState(false)
   const run = answer.value
   useHeading(run && headingOf(run))
+  const refused = answer.error?.code === "forbidden"
+  useReloading(answer, isLive() || refused || run?.finished_date ? 0 : askAgain)
+  if (refused) return <NotYours run={run} />
   if (!run) return <Empty answer={answer} what="such run" />
   const open = run.status === "Queued" || run.status === "Processing"
   return <>
@@ -27,19 +35,33 @@ export function RunPage({ id }: { id: string }) {
       <Action act={async () => { await copy(location.href); say("The link is copied") }}>Copy link</Action>
     </div>
     <Waiting run={run} />
+    {may("run.list") && <Details run={run} open={open} />}
+    {again && <RunAgain id={id} name={run.name} close={() => setAgain(false)} />}
+  </>
+}
+
+/** For an approver whom the run does not name, or names no longer. run is what the page has shown before. */
+function NotYours({ run }: { run?: Run }) {
+  return <>
+    <div class="head"><h1>{run?.name ?? "This run"} does not wait for you{run && " any more"}</h1></div>
+    <p>Your role shows a run only while it waits for your answer.{!run && " Somebody may have answered already, or it is not your turn yet."}</p>
+    <WhomToAsk />
+  </>
+}
+
+function Details({ run, open }: { run: Run; open: boolean }) {
+  return <>
     <Story run={run} />
     {!open && <Repetitions run={run} />}
-    {run.error && <div class="sheet failed"><pre class="pad"><b class="bad">{run.error.type}: {run.error.message}</b>{run.error.traceback && "\n" + run.error.traceback}</pre></div>}
+    <Failed of={run} />
     <Steps run={run} />
     <div class={run.automation ? "later" : "two"}>
-      {!run.automation && <div class="sheet"><Output key={id} run={run} /></div>}
+      {!run.automation && <div class="sheet">{may("run.logs") ? <Output key={run.id} run={run} /> : <div class="pad"><h2>Output</h2><Hidden /></div>}</div>}
       <div class="sheet pad">
-        <h2>Data</h2><pre>{json(run.data ?? {})}</pre>
-        {run.result != null && <><h2 class="later">Result</h2><pre>{json(run.result)}</pre></>}
+        <DataAndResult of={run} />
         <h2 class="later">What happened</h2><History id={run.source.kind === "item" ? run.source.id : run.id} verbs={run.steps && verbsOfSteps} />
       </div>
     </div>
-    {again && <RunAgain id={id} name={run.name} close={() => setAgain(false)} />}
   </>
 }
 
@@ -64,7 +86,7 @@ function Story({ run }: { run: Run }) {
     <RefLink to={run.function ?? run.automation} />{run.function_version ? `, version ${run.function_version}` : ""}.{" "}
     {run.source.kind === "trigger" && <>{run.manual ? "Started by hand from" : "Due by"} <a class="text" href={"/schedules/" + run.source.id}>its schedule</a>, </>}
     {run.source.kind === "item" && <>From <a class="text" href={"/items/" + run.source.id}>a scheduled item</a>, due </>}
-    {run.called_by && <>Called by the step “{run.called_by.step}” of <Caller id={run.called_by.run} />, </>}
+    {run.called_by && <>Called by {run.called_by.step ? `the step “${run.called_by.step}”` : "a step"} of <Caller id={run.called_by.run} />, </>}
     {run.source.kind === "call" && !run.called_by && <>{run.try ? "Tried" : "Started by hand"} </>}
     <When at={run.scheduled_for} seconds />.{" "}
     {run.started_date && <>It {run.status === "Processing" ? "has run for" : run.waiting ? "has lasted" : "ran"} <Took run={run} />, started {late === undefined ? "" : `${span(Math.max(0, late))} after it was due, `}as <RefLink to={run.running_user} />{!run.steps && <>{run.executor && <> on <span class="mono">{run.executor}</span></>}, attempt {run.attempt}</>}. </>}

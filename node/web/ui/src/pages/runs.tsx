@@ -1,6 +1,6 @@
 import type { ComponentChildren } from "preact"
 import { useState } from "preact/hooks"
-import { Action, count, StatusMark, statusOf, When, RefLink, Empty } from "../parts"
+import { Action, count, Hidden, hides, StatusMark, statusOf, When, RefLink, Empty } from "../parts"
 import { Choice, filtersOf, NewRows, Pages, PastChoice, pastFilter, RefChoice, runStatusOptions, Search, SelectBox, Selected, type Selection, useList, useSelection } from "../list"
 import type { ApiError, Meta, Run } from "../api"
 import { now, useAnswer } from "../live"
@@ -115,6 +115,7 @@ export function Took({ run }: { run: { status: string; started_date?: string; fi
 function Says({ run }: { run: Run }) {
   const cut = (text: string) => text.length > 80 ? text.slice(0, 80) + "…" : text
   if (run.waiting) return <WaitingFor wait={run.waiting} />
+  if (hides(run, "error") || hides(run, "result")) return <Hidden />
   if (run.error) return <span class="bad">{cut(`${run.error.type}: ${run.error.message}`)}</span>
   if (run.cancel_reason) return <span class="soft">{cut(run.cancel_reason)}</span>
   return <span class="soft">{run.result == null ? "" : cut(JSON.stringify(run.result))}</span>

@@ -1,6 +1,6 @@
 import type { Page, Retry, Run, Trigger } from "../api"
 import { now, useAnswer } from "../live"
-import { Action, Empty, json, RefLink, useHeading, When } from "../parts"
+import { Action, Empty, Hidden, hides, json, RefLink, useHeading, When } from "../parts"
 import { place, setQuery } from "../route"
 import { may } from "../session"
 import { momentIn } from "../time"
@@ -71,7 +71,7 @@ function Settings({ trigger: t }: { trigger: Trigger }) {
     ["Time zone", <>{t.time_zone.replaceAll("_", " ")} {t.time_zone !== zone && may("trigger.update") && <button type="button" class="link text" onClick={() => askZone([t])}>Change to {cityOf(zone)}…</button>}</>],
     [t.automation?.id ? "Automation" : "Function", <RefLink to={t.function ?? t.automation} />],
     ["Runs as", <RefLink to={t.running_user} />],
-    ["Data", Object.keys(t.data ?? {}).length ? <pre>{json(t.data)}</pre> : undefined],
+    ["Data", hides(t, "data") ? <Hidden /> : Object.keys(t.data ?? {}).length ? <pre>{json(t.data)}</pre> : undefined],
     ["If the last run has not ended", t.overlap === "allow" ? "both run" : "the next is skipped"],
     ["If runs were missed", t.catch_up === "none" ? "they are left out" : `one run for all that were missed in the last ${t.catch_up_window}`],
     ["Delay", t.jitter && `up to ${t.jitter}`],

@@ -4,6 +4,7 @@ import { DataView, isObject } from "../data"
 import { More } from "../fields"
 import { now } from "../live"
 import { Action, askFirst, Field, type Fields, say, When } from "../parts"
+import { me, session } from "../session"
 import { moment } from "../time"
 import type { RunStep, Wait } from "../records"
 
@@ -72,7 +73,7 @@ function askSignal(run: Run, wait: Wait, name: string): void {
     title: `Send “${name}” to ${run.name}?`, yes: `Send “${name}”`, danger: no.test(name), act: send,
     says: <div class="waiting"><p>You answer the step “{wait.step}”.</p><Subject run={run} /></div>,
     fields: error => <>
-      <Field label="Note" name="note" error={error} hint="The answer is recorded under the page’s user, not your name. Add your name here if it matters."><input name="note" autofocus autocomplete="off" /></Field>
+      <Field label="Note" name="note" error={error} hint={session.value?.user ? `The answer is recorded under your name, ${me()}.` : "The answer is recorded under the page’s user, not your name. Add your name here if it matters."}><input name="note" autofocus autocomplete="off" /></Field>
       <More error={error} names={["data"]}>
         <Field label="Data" name="data" error={error} hint={<>JSON that the run gets with the signal. The note is its field <code>note</code>.</>}>
           <input name="data" class="mono" autocomplete="off" spellcheck={false} placeholder={'{"amount": 20}'} />
@@ -87,8 +88,11 @@ export async function endWait(verb: "run.signal" | "run.skip", { id }: Run, { st
   try {
     await ask(verb, { id, step, ...input })
   } catch (error) {
-    if (!["illegal_transition", "conflict"].includes(failure(error).code)) throw error
-    const run = await ask<Run>("run.get", { id }), ended = run.steps?.find(other => other.name === step), signal = signalOf(ended)
+    if (!["illegal_transition", "conflict", "forbidden"].includes(failure(error).code)) throw error
+    const run = await ask<Run>("run.get", { id }).catch(() => undefined)
+    if (!run?.steps) throw new ApiError("conflict", "You changed nothing: the run does not wait for your answer any more.") // the user's role hides why
+    if (run.waiting?.step === step) throw error
+    const ended = run.steps?.find(other => other.name === step), signal = signalOf(ended)
     const how = signal ? `${signal.user} has answered “${step}” already, with “${signal.name}” (${moment(signal.time, now.peek(), false)})`
       : run.status === "Canceled" ? "the run was canceled" : ended?.skipped ? `somebody has skipped “${step}”` : `the time for “${step}” is over`
     throw new ApiError("conflict", `You changed nothing: ${how}. Close this to see where the run is now.`)

@@ -3,7 +3,7 @@ import { useState } from "preact/hooks"
 import { plain } from "../ansi"
 import type { Page, Run } from "../api"
 import { now, useAnswer } from "../live"
-import { count, json, StatusMark } from "../parts"
+import { count, Hidden, hides, json, StatusMark } from "../parts"
 import { age, moment, span, utc } from "../time"
 import { useCalled } from "./called"
 import { RunTable } from "./runs"
@@ -24,6 +24,7 @@ export function Steps({ run }: { run: Run }) {
   const steps = run.steps ?? [], shownCalls = useCalled(steps.some(calls) ? run.id : undefined)
   const linked = useAnswer<Page<Run>>("run.list", steps.some(step => step.kind === "call") ? { called_by: run.id, limit: callsLinked } : undefined, ["run"]).value?.records
   const allCalls = useAnswer<{ count: number }>("run.count", steps.some(calls) ? { called_by: run.id } : undefined, ["run"]).value?.count ?? 0
+  if (hides(run, "steps")) return <p>Its steps are <Hidden />.</p>
   if (!steps.length) return null
   const words = query.toLowerCase().split(/\s+/), axis = axisOf(run), failed = steps.filter(step => step.error).length
   const found = steps.map((step, n) => ({ step, number: n + 1 })).filter(({ step }) => words.every(word => `${step.name} ${step.status}`.toLowerCase().includes(word)))

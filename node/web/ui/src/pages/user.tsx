@@ -11,7 +11,7 @@ import { showLink, showSecret } from "./secret"
 import { OpenNote, RoleField, setRole, useRoles } from "./users"
 
 export function UserPage({ id }: { id: string }) {
-  const { user, role: myRole, closed } = session.value!, own = id === user, manages = own || may("user.set_role")
+  const { user, role: myRole } = session.value!, own = id === user, manages = own || may("user.set_role")
   const answer = useAnswer<Tokens>("user.token_list", manages ? { id } : undefined, ["user"]), tokens = answer.value?.tokens
   const role = useRoles()?.[id] ?? (own ? myRole : undefined)
   useHeading(id)
@@ -23,7 +23,7 @@ export function UserPage({ id }: { id: string }) {
       <Action needs="user.set_role" shortcut="e" disabled={!role} act={() => askRole(id, role!)}>Change the role…</Action>
       <Action act={async () => showLink(id, await ask<Link>("user.link", { id }))}>New login link</Action>
       <Action main shortcut="n" act={() => askToken(id)}>New token…</Action>
-      {own && closed && <Action act={logOut}>Log out</Action>}
+      {own && <Action act={logOut}>Log out</Action>}
     </div>
     <OpenNote />
     <p class="soft">A token is the password for this page, the command line and programs. A session is a browser that is logged in. A link logs in one browser, once.</p>
@@ -33,7 +33,7 @@ export function UserPage({ id }: { id: string }) {
           <thead><tr><th>Kind</th><th>Name</th><th>Made</th><th>Ends</th><th><span class="unseen">Delete</span></th></tr></thead>
           <tbody>{tokens.map(token => <tr key={token.id}>
             <td>{token.kind}</td>
-            <td>{token.name}</td>
+            <td title={token.name}>{nameOf(token)}</td>
             <td data-label="made"><When at={token.created_date} away={false} seconds={false} /> <small>by {token.created_by}</small></td>
             <td data-label="ends">{token.expires ? <When at={token.expires} seconds={false} /> : "never"}</td>
             <td class="num"><Action danger label={`Delete the ${titleOf(token)}`} act={() => askDelete(id, token)}>Delete…</Action></td>
@@ -44,7 +44,13 @@ export function UserPage({ id }: { id: string }) {
   </>
 }
 
-const titleOf = (token: TokenInfo) => token.name ? `${token.kind} “${token.name}”` : token.kind
+/** A session is named after its browser's User-Agent, which names other browsers too. The first of each list counts. */
+function nameOf({ kind, name = "" }: TokenInfo): string {
+  const browser = ["Edg", "Firefox", "Chrome", "Safari"].find(word => name.includes(word)), system = ["iPhone", "iPad", "Android", "Windows", "Mac", "Linux"].find(word => name.includes(word))
+  return kind === "session" && browser && system ? `${browser.replace("Edg", "Edge")} on ${system}` : name
+}
+
+const titleOf = (token: TokenInfo) => token.name ? `${token.kind} “${nameOf(token)}”` : token.kind
 
 function askRole(id: string, before: string): void {
   const change = async ({ role }: Fields) => {

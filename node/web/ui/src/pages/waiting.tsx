@@ -2,6 +2,7 @@
 import type { Run } from "../api"
 import { now } from "../live"
 import { Action, askFirst, count, say, When } from "../parts"
+import { may, me } from "../session"
 import { moment } from "../time"
 import { Answers, answersOf, endWait, hasName, SignalButtons, Subject } from "./signal"
 import type { Wait } from "../records"
@@ -9,12 +10,13 @@ import type { Wait } from "../records"
 export const quoted = (names: string[], joint = " or ") => names.map(name => `“${name}”`).join(joint)
 
 /** What follows "waiting": "for “replied” until Fri 18 Dec, 13:00". An event has no counts of calls. */
-export function waitWords({ kind, step, signals = [], until, calls = 0, calls_left: left = 0 }: Omit<Wait, "since">): string {
+export function waitWords({ kind, step, signals = [], by, until, calls = 0, calls_left: left = 0 }: Omit<Wait, "since">): string {
   const end = until ? `until ${moment(until, now.peek(), false)}` : ""
   if (kind === "sleep") return end
-  if (kind === "wait_for") return `for ${quoted(signals)} ${end}`.trim()
-  if (kind === "call") return `for the run of “${step}”`
-  return `for ${calls ? `${left.toLocaleString("en")} of ${count(calls, "run")}` : "the runs"} of “${step}”`
+  if (kind === "wait_for") return `for ${quoted(signals) || "a signal"} ${by ? `from ${by.join(" or ")} ` : ""}${end}`.trim()
+  const ofStep = step ? `“${step}”` : "a step" // a role may hide its name
+  if (kind === "call") return `for the run of ${ofStep}`
+  return `for ${calls ? `${left.toLocaleString("en")} of ${count(calls, "run")}` : "the runs"} of ${ofStep}`
 }
 
 /** In a list. */
@@ -36,11 +38,20 @@ export function Waiting({ run }: { run: Run }) {
         {named ? `Waiting for ${quoted(wait.signals!)} since` : "Since"} <When at={wait.since} />.{" "}
         {wait.until ? <>It goes on {wait.signals && "without a signal "}<When at={wait.until} seconds />.</> : timed && "The wait has no time limit."}
       </p>
+      {wait.by && <Approvers by={wait.by} />}
       {wait.signals ? <Subject run={run} /> : <Answers run={run} />}
     </>}
     {kept && <p>Signals that are kept for a later wait: {tally(kept)}.</p>}
-    {wait && timed && <div class="buttons"><SignalButtons run={run} wait={wait} /><Action needs="run.skip" act={() => askSkip(run, wait)}>Skip the wait…</Action></div>}
+    {wait && timed && <div class="buttons">{mayAnswer(wait) && <SignalButtons run={run} wait={wait} />}<Action needs="run.skip" act={() => askSkip(run, wait)}>Skip the wait…</Action></div>}
   </div>
+}
+
+/** A wait that names users admits only them, whatever their roles. */
+const mayAnswer = ({ by }: Wait) => by ? by.includes(me()) : may("run.signal")
+
+function Approvers({ by }: { by: string[] }) {
+  const others = by.filter(user => user !== me())
+  return <p>{others.length < by.length ? `It waits for ${["you", ...others].join(" or ")}.` : `Only ${by.join(" or ")} can answer.`}</p>
 }
 
 /** "“paid” (3 times), “sent”". */

@@ -1,0 +1,16 @@
+// The error, the data and the result of a run or an item.
+import type { Item, Run } from "../api"
+import { Hidden, hides, json } from "../parts"
+
+export function Failed({ of }: { of: Run | Item }) {
+  if (hides(of, "error")) return <div class="sheet pad failed">The error is <Hidden />.</div>
+  return of.error ? <div class="sheet failed"><pre class="pad"><b class="bad">{of.error.type}: {of.error.message}</b>{of.error.traceback && "\n" + of.error.traceback}</pre></div> : null
+}
+
+export function DataAndResult({ of }: { of: Run | Item }) {
+  return <>
+    <h2>Data</h2>{hides(of, "data") ? <Hidden /> : <pre>{json(of.data ?? {})}</pre>}
+    {hides(of, "result") && <><h2 class="later">Result</h2><Hidden /></>}
+    {of.result != null && <><h2 class="later">Result</h2><pre>{json(of.result)}</pre></>}
+  </>
+}
