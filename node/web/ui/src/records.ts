@@ -326,6 +326,11 @@ export interface Limits {
   trigger_open_runs: number
 }
 
+export interface Link {
+  url: string
+  expires: string
+}
+
 export interface LogLine {
   time: string
   stream: string
@@ -341,6 +346,16 @@ export interface Meta {
   modified_by: string
   revision: number
   seq: number
+}
+
+export interface NewTokenInfo {
+  token: string
+  id: string
+  kind: string
+  name?: string
+  created_date: string
+  created_by: string
+  expires?: string
 }
 
 export interface NodeStatus {
@@ -407,6 +422,10 @@ export interface RetryInput {
   backoff?: string
   multiplier?: number
   max_backoff?: string
+}
+
+export interface Roles {
+  roles: Record<string, string>
 }
 
 export interface Rule extends Meta {
@@ -584,6 +603,16 @@ export interface RunStep {
   logs?: LogLine[]
 }
 
+export interface Session {
+  closed: boolean
+  oidc: boolean
+  user?: string
+  name?: string
+  role?: string
+  may?: string[]
+  ask?: string[]
+}
+
 export interface Source {
   kind: string
   id: string
@@ -702,6 +731,19 @@ export interface TimelineView {
   running: number
   due: number
   busiest?: TimelineStarts
+}
+
+export interface TokenInfo {
+  id: string
+  kind: string
+  name?: string
+  created_date: string
+  created_by: string
+  expires?: string
+}
+
+export interface Tokens {
+  tokens: TokenInfo[]
 }
 
 export interface Trigger extends Meta {

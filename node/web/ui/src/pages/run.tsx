@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks"
 import { type ApiError, ask, failure, type Item, type Page, Question, type Run } from "../api"
 import { copy } from "../copy"
-import { isLive, now, useAnswer, useReloading } from "../live"
+import { isLive, now, refresh, useAnswer, useReloading } from "../live"
 import { Action, askFirst, count, Dialog, Empty, Field, type Fields, Form, Hidden, json, readData, reasonField, RefLink, say, StatusMark, statusOf, tryRead, useHeading, When } from "../parts"
 import { go } from "../route"
 import { may } from "../session"
@@ -45,6 +45,7 @@ function NotYours({ run }: { run?: Run }) {
   return <>
     <div class="head"><h1>{run?.name ?? "This run"} does not wait for you{run && " any more"}</h1></div>
     <p>Your role shows a run only while it waits for your answer.{!run && " Somebody may have answered already, or it is not your turn yet."}</p>
+    <p><Action act={refresh}>Look again</Action></p>
     <WhomToAsk />
   </>
 }
