@@ -29,7 +29,7 @@ func startClosed(t *testing.T) closedNode {
 	t.Parallel()
 	p := cluster.New(t, "--login")
 	p.Start()
-	token, stderr, status := p.Belfry("user", "token", "create", api.Admin, "--data", p.Dir)
+	token, stderr, status := p.Belfry("user", "token", "create", api.Admin, "--name", "test", "--data", p.Dir)
 	if status != 0 {
 		t.Fatal(stderr)
 	}
@@ -64,7 +64,7 @@ func (n closedNode) addUser(id, role string) string {
 	n.t.Helper()
 	n.ask("user.create", `{"id": "`+id+`"}`)
 	n.ask("user.set_role", `{"id": "`+id+`", "role": "`+role+`"}`)
-	return n.ask("user.token_create", `{"id": "`+id+`"}`).Token
+	return n.ask("user.token_create", `{"id": "`+id+`", "name": "test"}`).Token
 }
 
 func (u *user) logIn(name, token string) {

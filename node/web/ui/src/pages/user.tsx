@@ -4,7 +4,7 @@ import { Options } from "../fields"
 import { useAnswer } from "../live"
 import { Action, askFirst, Empty, Field, type Fields, say, useHeading, When } from "../parts"
 import type { Link, NewTokenInfo, TokenInfo, Tokens } from "../records"
-import { may, session } from "../session"
+import { may, me, session } from "../session"
 import { logOut } from "./login"
 import { NoAccess } from "./no-access"
 import { showLink, showSecret } from "./secret"
@@ -71,7 +71,7 @@ function askToken(id: string): void {
   askFirst({
     title: `New token for ${id}`, yes: "Make the token", act: create,
     fields: error => <>
-      <Field label="What it is for" name="name" error={error}><input name="name" autofocus autocomplete="off" placeholder="password manager" /></Field>
+      <Field label="What it is for" name="name" error={error}><input name="name" required autofocus autocomplete="off" defaultValue={id === me() ? "password manager" : ""} /></Field>
       <Field label="It ends" name="expires" error={error}><select name="expires"><Options of={lifetimes} /></select></Field>
     </>,
   })
