@@ -92,6 +92,7 @@ function Total({ of }: { of: string }) {
 function Nodes({ status }: { status?: ClusterStatus }) {
   if (lostSince.value) return <span>no connection</span>
   if (!status) return <span>…</span>
+  if (status.insecure) return <a class="bad" href="/cluster"><span aria-hidden="true">✕</span> insecure: no login</a>
   const alive = status.nodes.filter(node => node.alive).length
   const well = alive === status.nodes.length && !status.problems?.length
   return <a href="/cluster"><span class={well ? "ok" : "bad"} aria-hidden="true">{well ? "✓" : "✕"}</span> {status.nodes.length === 1 ? (well ? "the node is well" : "the node needs attention") : `${alive} of ${status.nodes.length} nodes`}</a>

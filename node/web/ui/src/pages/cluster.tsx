@@ -1,7 +1,7 @@
 import { ask } from "../api"
 import { now, useAnswer, useReloading } from "../live"
-import { Action, askFirst, count, Empty, ErrorNote, say } from "../parts"
-import type { ClusterStatus, Hold } from "../records"
+import { Action, askFirst, count, Empty, ErrorNote, say, When } from "../parts"
+import type { ClusterStatus, Hold, Tokenless } from "../records"
 import { age } from "../time"
 
 const askAgain = 5000 // ms
@@ -32,6 +32,26 @@ export function OnHold({ hold }: { hold: Hold }) {
   </div>
 }
 
+function Insecure() {
+  return <div class="sheet pad failed before" role="alert">
+    <h2 class="bad">✕ Insecure: everybody who reaches this Belfry may do everything, and nothing is encrypted</h2>
+    It runs with <code>--insecure</code>. To close it, give each caller a token, run <code>belfry cluster key</code>, and restart all nodes with that key.
+  </div>
+}
+
+function WithoutToken({ callers }: { callers: Tokenless[] }) {
+  return <>
+    <div class="head later"><h2>Connected without a token lately</h2><span class="soft">They need one before you close this Belfry.</span></div>
+    <div class="sheet"><table>
+      <thead><tr><th>From</th><th>Name</th><th>Over</th><th>Node</th><th>Last seen</th></tr></thead>
+      <tbody>{callers.map(c => <tr>
+        <td class="mono whole">{c.host}</td><td><small>{c.name}</small></td><td class="whole">{c.door.toUpperCase()}</td><td class="mono whole">{c.node}</td>
+        <td>{c.connected ? "connected now" : <When at={c.last} seconds={false} />}</td>
+      </tr>)}</tbody>
+    </table></div>
+  </>
+}
+
 export function Cluster() {
   const answer = useCluster()
   const status = answer.value
@@ -41,9 +61,10 @@ export function Cluster() {
     <div class="head"><h1>Cluster</h1>{!several && <span class="soft">a single node</span>}</div>
     <ErrorNote error={answer.error} />
     {status.partial && <p class="soft">Only the node {status.node} has answered. What it knows of the others may be old.</p>}
+    {status.insecure && <Insecure />}
     {status.problems?.length
       ? <div class="sheet pad failed" role="alert"><h2>What is wrong</h2><ul>{status.problems.map(problem => <li key={problem} class="problem"><span class="bad" aria-hidden="true">✕ </span>{problem}</li>)}</ul></div>
-      : <p><span class="ok">✓ All is well.</span> {several && `${count(status.nodes.length, "node")} share the work.`}</p>}
+      : !status.insecure && <p><span class="ok">✓ All is well.</span> {several && `${count(status.nodes.length, "node")} share the work.`}</p>}
     <h2 class="later">Nodes</h2>
     <div class="sheet"><table>
       <thead><tr><th>Name</th><th>State</th><th>Role</th><th class="num">Partitions</th><th>Version</th><th>Addresses</th>{several && <th><span class="unseen">Actions</span></th>}</tr></thead>
@@ -71,6 +92,7 @@ export function Cluster() {
       </table>
       : <p class="pad">No executor is there, so nothing runs. Start one with <code>belfry exec</code>.</p>}</div>
     {!!status.more_executors && <p class="soft">And {count(status.more_executors, "more executor")}.</p>}
+    {!!status.without_token?.length && <WithoutToken callers={status.without_token} />}
     <div class="two">
       <div class="sheet pad"><h2>Event log</h2><dl>
         <dt>Commits</dt><dd>{status.stream.messages.toLocaleString("en")}</dd>
