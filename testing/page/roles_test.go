@@ -27,6 +27,9 @@ func TestAPersonWithoutARoleApprovesFromAChatOnAPhone(t *testing.T) {
 	u.click("Approve the refund")
 	u.logIn("ada", token)
 	u.sees("Send “approved”…") // the link has survived the login
+	u.click("Belfry")
+	u.sees("You have no role yet", "Waiting for your answer", "ask a superuser: admin")
+	u.screenshot("no role")
 
 	u.run(chromedp.Navigate(chat))
 	u.click("Approve the refund")
@@ -44,9 +47,6 @@ func TestAPersonWithoutARoleApprovesFromAChatOnAPhone(t *testing.T) {
 			t.Error("the browser sent the cookie with a link from another site")
 		}
 	}
-	u.click("Belfry")
-	u.sees("You have no role yet", "ask a superuser: admin")
-	u.screenshot("no role")
 
 	u.click("Log out")
 	u.logIn("admin", n.token)
@@ -74,6 +74,7 @@ func TestAViewerSeesEveryPageWithoutErrorsOrForbiddenButtons(t *testing.T) {
 		{"name": "first", "wait": {"signal": ["seen"]}}, {"name": "reply", "wait": {"signal": ["replied"], "by": ["admin"]}}]}`).ID
 	waits := n.ask("automation.run", `{"id": "Drip", "data": {"a": "marker"}}`).ID
 	n.ask("run.signal", `{"id": "`+waits+`", "name": "seen", "data": {"note": "marker"}}`)
+	hook := n.ask("hook.create", `{"name": "shop", "subject": "shop"}`).ID
 	u := visit(t, n.Process, "/")
 	seen := u.watchTraffic()
 	u.logIn("vera", token)
@@ -82,6 +83,7 @@ func TestAViewerSeesEveryPageWithoutErrorsOrForbiddenButtons(t *testing.T) {
 		{"/runs/" + waits, "Only admin can answer"}, {"/", "paused by admin"}, {"/runs", "Once"}, {"/runs/" + item.Run, hidden},
 		{"/schedules", "Yearly"}, {"/schedules/" + trigger, hidden}, {"/schedules?new=1", hidden},
 		{"/items", "Later"}, {"/items/" + item.ID, hidden}, {"/items/" + queued, hidden}, {"/rules", "Follow up"}, {"/rules/" + rule, hidden},
+		{"/hooks", "shop"}, {"/hooks/" + hook, hidden},
 		{"/functions", "fails"}, {"/functions/" + function, hidden}, {"/automations", "Drip"}, {"/automations/" + automation, hidden},
 		{"/audit", hidden}, {"/users", "superuser"}, {"/users/admin", hidden}, {"/cluster", "Executors"},
 	} {

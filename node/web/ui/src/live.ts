@@ -90,7 +90,7 @@ const hidden = new ApiError("hidden", "hidden for your role")
  * often. No input: nothing is asked. The same holds if the user's role forbids the request.
  */
 export function useAnswer<T>(name: string, input: object | undefined, watched: string[] = [], askFor: (name: string, input: object, signal: AbortSignal) => Promise<T> = ask): Answer<T> {
-  const refused = !!input && name !== "run.get" && !may(name) // an approver may read a run with any role
+  const refused = !!input && !may(name) && name !== "run.get" && !("approver" in input) // approvers need no role
   const key = input && !refused ? JSON.stringify([name, input, watched]) : undefined
   const [state, setState] = useState<{ key?: string; value?: T; error?: ApiError; reload(): void }>({ reload() {} })
   useEffect(() => {

@@ -79,6 +79,8 @@ export interface ClusterStatus {
   leader: string
   nodes: NodeStatus[]
   removed?: string[]
+  closed?: boolean
+  insecure?: boolean
   external_nats?: boolean
   executors: ExecStatus[]
   more_executors?: number
@@ -87,6 +89,7 @@ export interface ClusterStatus {
   limits: Limits
   hold?: Hold
   last_backup?: string
+  without_token?: Tokenless[]
   hidden?: string[]
 }
 
@@ -740,6 +743,15 @@ export interface TokenInfo {
   created_date: string
   created_by: string
   expires?: string
+}
+
+export interface Tokenless {
+  node: string
+  door: string
+  host: string
+  name?: string
+  last: string
+  connected?: boolean
 }
 
 export interface Tokens {

@@ -1,5 +1,6 @@
 // What people see in place of a page that their role does not allow.
 import { session } from "../session"
+import { Approvals } from "./approvals"
 
 export function WhomToAsk() {
   const { ask = [] } = session.value!
@@ -10,7 +11,8 @@ export function NoAccess() {
   const { user, role } = session.value!
   return <>
     <div class="head"><h1>{role === "none" ? "You have no role yet" : "This page is hidden for your role"}</h1></div>
-    <p>You are logged in as <b>{user}</b>, with the role <b>{role}</b>. {role === "none" && "You can answer approvals that name you: open the link in the message that asks you."}</p>
+    <p>You are logged in as <b>{user}</b>, with the role <b>{role}</b>. {role === "none" && "You can answer approvals that name you."}</p>
+    {role === "none" && <Approvals />}
     <WhomToAsk />
   </>
 }

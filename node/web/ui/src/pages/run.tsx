@@ -6,6 +6,7 @@ import { Action, askFirst, count, Dialog, Empty, Field, type Fields, Form, Hidde
 import { go } from "../route"
 import { may } from "../session"
 import { age, dayAndTime, relative, span } from "../time"
+import { Approvals } from "./approvals"
 import { History, verbsOfSteps } from "./history"
 import { WhomToAsk } from "./no-access"
 import { KeyLink } from "./origin"
@@ -46,6 +47,7 @@ function NotYours({ run }: { run?: Run }) {
     <div class="head"><h1>{run?.name ?? "This run"} does not wait for you{run && " any more"}</h1></div>
     <p>Your role shows a run only while it waits for your answer.{!run && " Somebody may have answered already, or it is not your turn yet."}</p>
     <p><Action act={refresh}>Look again</Action></p>
+    <Approvals />
     <WhomToAsk />
   </>
 }

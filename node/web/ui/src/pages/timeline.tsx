@@ -5,6 +5,7 @@ import { now, useAnswer } from "../live"
 import { Action, count, Empty } from "../parts"
 import { go, place, setQuery } from "../route"
 import { moment, timeOfDay } from "../time"
+import { Approvals } from "./approvals"
 import { Attention } from "./attention"
 import { RunningNow } from "./running"
 import type { TimelineView } from "../records"
@@ -32,6 +33,7 @@ export function Timeline() {
       <Action needs="trigger.create" main shortcut="n" act={() => go("/schedules?new=1")}>New schedule</Action>
     </div>
     {shown && <Summary timeline={shown} hours={hours} />}
+    <Approvals />
     <div class="two first"><Attention /><RunningNow /></div>
     <div class="later">{shown ? <Chart timeline={shown} /> : <Empty answer={answer} what="runs" />}</div>
   </>
