@@ -100,7 +100,7 @@ func TestAHookTakesDeliveriesAndItsTokenIsNowhere(t *testing.T) {
 		all = append(all, content...)
 		return nil
 	})
-	for text, want := range map[string]bool{random: false, "s3cret": false, api.HashToken(random): true, "secret_name=MISSING": true} {
+	for text, want := range map[string]bool{random: false, "s3cret": false, api.HashToken(random): true, "secret_name=MISSING": true, "refused a caller": true} {
 		if bytes.Contains(all, []byte(text)) != want {
 			t.Errorf("the node's files and log have %s: got %v", text, !want)
 		}

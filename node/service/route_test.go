@@ -149,6 +149,8 @@ var exampleRequests = []struct{ name, verb, id, body string }{
 var (
 	sizes = regexp.MustCompile(`"bytes":[0-9]+,`)
 	ulids = regexp.MustCompile(`[0-9A-HJKMNP-TV-Z]{26}`)
+	// hookRandoms are the random parts of the URLs of hooks.
+	hookRandoms = regexp.MustCompile(`("/hooks/hok_[^_"]+_)\w+`)
 )
 
 // answersOf sends the example requests to one node of a new cluster. It returns the answers, with a number for
@@ -177,6 +179,7 @@ func answersOf(t *testing.T, node string) (answers []string) {
 				ids[example.name] = field(t, answer, "id")
 			}
 			text = sizes.ReplaceAllString(strings.ReplaceAll(text, "~~", "~"), "") // the ids of forwarded requests are longer
+			text = hookRandoms.ReplaceAllString(text, "$1")
 			text = ulids.ReplaceAllStringFunc(text, func(id string) string {
 				if numbers[id] == "" {
 					numbers[id] = fmt.Sprint("#", len(numbers))

@@ -55,6 +55,7 @@ func (s *Server) deliver(w http.ResponseWriter, r *http.Request, post api.HookPo
 	request, _ := json.Marshal(post, jsontext.AllowInvalidUTF8(true)) // strings and bytes only
 	answer, _, err := opened.Ask(r.Context(), "hook.deliver", "", "", request)
 	if err != nil {
+		s.cfg.Logins.Refused(err, "from", r.RemoteAddr, "hook", post.ID) // only after a right token, so the id is that of a hook
 		refuse(w, api.AsError(err))
 		return
 	}

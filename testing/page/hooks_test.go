@@ -11,7 +11,6 @@ import (
 
 // A person creates a hook, is shown its URL once, and sees what came of each delivery.
 func TestAHookShowsItsURLOnceAndItsDeliveries(t *testing.T) {
-	t.Parallel()
 	p, c := startNode(t)
 	createGreets(t, c)
 	must(c.Rules().Create(patient(t), api.RuleInput{Name: new("Thank the buyer"), Subject: []string{"shop.order.paid"}, After: new("1d"), Function: &api.RefInput{IDOrName: "greets"}}))(t)

@@ -26,11 +26,11 @@ export function HookPage({ id }: { id: string }) {
       <Action needs="hook.delete" danger act={() => askDelete(h)}>Delete…</Action>
     </div>
     {h.description && <p class="soft">{h.description}</p>}
-    {url && <div class="sheet pad note">
+    {url && <div class="sheet pad">
       <h2>Give this URL to the vendor</h2><pre>{url}</pre>
       <p class="buttons"><Action main act={async () => { await copy(url); say("The URL is copied") }}>Copy</Action> Keep it secret. Belfry shows it only now.</p>
     </div>}
-    {note && <p class="sheet pad note later">Note: {note}.</p>}
+    {note && <p class="sheet pad later">Note: {note}.</p>}
     <div class="sheet pad later"><dl>
       <dt>Subject</dt><dd>{h.subject ? <span class="mono">{subjectOf(h)}</span> : <Hidden />}</dd>
       {h.id_from && <><dt>Id from</dt><dd class="mono">{h.id_from}</dd></>}
