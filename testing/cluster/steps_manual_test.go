@@ -54,7 +54,7 @@ func TestTheManualOfSteps(t *testing.T) {
 	r.types("belfry run list --called-by drip", "Completed +1 +mail")
 
 	// The refund of "Approvals". Ada has answered, so the second approval is left to the others.
-	r.save("slack.py", "def execute(current_user, text):\n    print(text)\n")
+	r.save("slack.py", "def execute(current_user, text, **rest):\n    print(text)\n")
 	r.types("belfry function create --name slack --file slack.py && belfry function create --name refund --file refund.py && belfry user create --id ada", "")
 	r.types(`belfry function run refund --key refund --data '{"order": "o7", "amount": 80}' && belfry run signal --key refund approved --user ada`, "")
 	r.types("until belfry run get --key refund | grep 'waiting.*from bob'; do sleep 0.05; done; belfry run list --approver bob", "signal approved or declined from bob or eve")
