@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -79,6 +80,7 @@ func statusText(status api.ClusterStatus, now time.Time) string {
 		rows = append(rows, []string{"", "meta leader", truncate(stream.MetaLeader, cellWidthMax)})
 	}
 	rows = append(rows, restoreRows(status, now)...)
+	rows = append(rows, tokenlessRows(status.WithoutToken, now)...)
 	head := "items"
 	for _, status_ := range []api.Status{api.Queued, api.Processing, api.Completed, api.Failed, api.Canceled} {
 		rows = append(rows, []string{head, string(status_), strconv.Itoa(status.Items[status_])})
@@ -96,6 +98,20 @@ func statusText(status api.ClusterStatus, now time.Time) string {
 	)
 	return problems(status) + "leader  " + truncate(status.Leader, cellWidthMax) + "\n\n" +
 		table(nodeColumns(), status.Nodes, true) + "\n" + table(executorColumns(), status.Executors, true) + "\n" + align(rows)
+}
+
+// tokenlessRows name the clients that closing this Belfry would lock out.
+func tokenlessRows(clients []api.Tokenless, now time.Time) (rows [][]string) {
+	head := "no token"
+	for _, c := range clients {
+		when := formatSpan(max(0, now.Sub(c.Last.Std()))) + " ago"
+		if c.Connected {
+			when = "connected"
+		}
+		rows = append(rows, []string{head, truncate(cmp.Or(c.Name, "without a name"), cellWidthMax), fmt.Sprintf("%s from %s to %s, %s", c.Door, c.Host, c.Node, when)})
+		head = ""
+	}
+	return rows
 }
 
 func nodeColumns() []column[api.NodeStatus] {

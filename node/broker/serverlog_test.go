@@ -9,7 +9,7 @@ import (
 // Each line of the NATS server is logged in words that an operator understands, or dropped.
 func TestLinesOfTheServerAreTranslated(t *testing.T) {
 	for line, want := range map[string]string{
-		`127.0.0.1:53344 - cid:48 - authentication error`:                                             `msg="refused a NATS client: its credentials are not valid here" from=127.0.0.1:53344`,
+		`127.0.0.1:53344 - cid:48 - authentication error`:                                             "",
 		`127.0.0.1:38438 - rid:58 - authentication error - User "a"`:                                  `msg="refused a connection to the cluster port: only nodes of this cluster may connect there" from=127.0.0.1:38438`,
 		`127.0.0.1:53376 - cid:53 - Client parser ERROR, state=31, i=15: proto='"\r"...'`:             `msg="disconnected a NATS client: it does not speak the NATS protocol" from=127.0.0.1:53376`,
 		`127.0.0.1:37206 - cid:9 - Publish Violation - Subject "belfry.events.x"`:                     `msg="refused a message: the NATS client may not publish on this subject" from=127.0.0.1:37206 subject=belfry.events.x`,

@@ -64,15 +64,15 @@ type CreateToken struct {
 // NewCreateToken makes the command of user.token_create, for the token with this hash.
 func NewCreateToken(by By, in api.TokenCreate, hash string) (c CreateToken, err error) {
 	c = CreateToken{By: by, ID: in.ID, Token: eventlog.TokenCreated{Hash: hash, Kind: eventlog.TokenPlain, Name: in.Name}}
-	if in.Expires == "" {
-		return c, checkName(in.Name)
+	if err := checkText("name", in.Name, 0, api.NameLengthMax); err != nil || in.Expires == "" {
+		return c, err
 	}
 	if lifetime, failed := eventlog.ParseDuration(in.Expires); failed == nil {
 		c.Token.Expires = eventlog.TimeOf(by.Now.Std().Add(time.Duration(lifetime)))
 	} else if c.Token.Expires, failed = ParseTime("expires", in.Expires); failed != nil {
 		return c, api.Errorf(api.InvalidTime, "expires", "expires is %s: give a duration such as 90d, or a time such as 2027-01-31T12:00:00Z", show(in.Expires))
 	}
-	return c, firstError(checkName(in.Name), must(c.Token.Expires > by.Now, api.InvalidTime, "expires", "expires is not in the future: give a later time, or leave it out"))
+	return c, must(c.Token.Expires > by.Now, api.InvalidTime, "expires", "expires is not in the future: give a later time, or leave it out")
 }
 
 // Target implements Command.

@@ -81,6 +81,15 @@ func (g *Gate) Closed() bool { return g.cfg.Closed }
 // The error is unauthorized, or unavailable if this node cannot tell now. A door must not turn the second into a refusal,
 // because clients give up after that.
 func (g *Gate) Admit(ctx context.Context, named, token string) (Caller, error) {
+	c, err := g.Find(ctx, named, token)
+	if c.Token.Kind == eventlog.TokenLink {
+		return Caller{}, api.Errorf(api.Unauthorized, "", "this is the secret of a link: open the link in a browser, and make a token there")
+	}
+	return c, err
+}
+
+// Find is Admit for a login, which also takes the secret of a link.
+func (g *Gate) Find(ctx context.Context, named, token string) (Caller, error) {
 	user := api.UserOfToken(token)
 	switch {
 	case token == "":
@@ -105,8 +114,6 @@ func (g *Gate) Admit(ctx context.Context, named, token string) (Caller, error) {
 		return Caller{}, err
 	case !valid:
 		return Caller{}, api.Errorf(api.Unauthorized, "", "the token is wrong, expired or deleted: give another one, or ask a superuser for a link")
-	case c.Token.Kind == eventlog.TokenLink:
-		return Caller{}, api.Errorf(api.Unauthorized, "", "this is the secret of a link: open the link in a browser, and make a token there")
 	}
 	return c, nil
 }

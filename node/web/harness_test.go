@@ -19,6 +19,7 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/feed"
+	"github.com/belfryhq/belfry/node/login"
 	"github.com/belfryhq/belfry/node/web"
 	"github.com/belfryhq/belfry/testing/memlog"
 	"github.com/belfryhq/belfry/testing/natstest"
@@ -55,7 +56,8 @@ func startWith(t *testing.T, heartbeat time.Duration) *testServer {
 	var err error
 	p.Server, err = web.Start(web.Config{
 		Addr: "127.0.0.1:0", Hosts: []string{"node1.example"}, Heartbeat: heartbeat, Logger: slog.New(slog.DiscardHandler), Metrics: prometheus.NewRegistry(),
-		Ready: func() error { return errors.New("the node is starting") }, Degraded: func() string { return "" },
+		Logins: login.New(login.Config{Count: func(api.Code) {}, Logger: slog.New(slog.DiscardHandler)}),
+		Ready:  func() error { return errors.New("the node is starting") }, Degraded: func() string { return "" },
 		Status: func(context.Context) api.ClusterStatus { return api.ClusterStatus{} },
 	})
 	if err != nil {

@@ -2,7 +2,6 @@ package web
 
 import (
 	"cmp"
-	"context"
 	"io"
 	"net/http"
 	"slices"
@@ -107,28 +106,22 @@ func (s *Server) logIn(w http.ResponseWriter, r *http.Request, opened *session) 
 		refuse(w, api.Errorf(api.Invalid, "", `the login cannot be read: send {"user","token"} or {"link"} as application/json`))
 		return
 	}
-	proof := strings.TrimSpace(in.Token + in.Link)
-	user := api.UserOfToken(proof)
-	if in.Token != "" {
-		err = s.checkLogin(r.Context(), strings.TrimSpace(in.User), proof)
-	}
-	if err == nil {
-		err = s.beginSession(w, r, opened, user, command.NewSession{Proof: api.HashToken(proof)})
+	proof, name := strings.TrimSpace(in.Token+in.Link), strings.TrimSpace(in.User)
+	caller, err := s.cfg.Logins.Find(r.Context(), "", proof) // here, so that strangers give the leader no work
+	switch {
+	case api.Is(err, api.Unauthorized) && in.Link != "":
+		err = api.Errorf(api.Unauthorized, "link", "the link is used, incomplete, or older than 24 hours: ask a superuser for a new one")
+	case err != nil:
+	case name != "" && !strings.EqualFold(name, caller.User.ID) && !strings.EqualFold(name, caller.User.Name):
+		err = api.Errorf(api.Unauthorized, "user", "the token belongs to another user than the one that is named: name %s, or give another token", caller.User.ID)
+	default:
+		err = s.beginSession(w, r, opened, caller.User.ID, command.NewSession{Proof: caller.Token.Hash})
 	}
 	if err != nil {
 		s.deny(w, r, err)
 		return
 	}
-	s.describe(w, user)
-}
-
-// checkLogin checks a token, and that the name is the id or the name of its user.
-func (s *Server) checkLogin(ctx context.Context, name, token string) error {
-	caller, err := s.cfg.Logins.Admit(ctx, "", token)
-	if err == nil && name != "" && !strings.EqualFold(name, caller.User.ID) && !strings.EqualFold(name, caller.User.Name) {
-		return api.Errorf(api.Unauthorized, "user", "the token belongs to another user than the one that is named: name %s, or give another token", caller.User.ID)
-	}
-	return err
+	s.describe(w, caller.User.ID)
 }
 
 // beginSession stores a session and sets its cookie. When it returns, this node knows the session.

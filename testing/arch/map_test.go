@@ -54,7 +54,11 @@ func packages() []entry {
 		// A package of its own, since it knows files and not Raft.
 		{path: "node/membership/boltfile", sentence: "checks a bbolt file for damage"},
 		// exec/credential: the broker checks the keys of executors. eventlog/blocks: it knows the files of a stopped server.
-		{path: "node/broker", imports: "eventlog/blocks exec/address exec/credential exec/logging node/retry", sentence: "connects to NATS: to the embedded server, or to an external one"},
+		{
+			// node/access, node/api and node/login: its gate admits callers by their tokens.
+			path: "node/broker", imports: "node/access node/api node/login eventlog/blocks exec/address exec/credential exec/logging node/retry",
+			sentence: "connects to NATS: to the embedded server, or to an external one",
+		},
 		{
 			// node/broker, node/membership and node/scheduler each check their files before a start.
 			path: "node/datadir", imports: "eventlog eventlog/blocks exec/credential exec/wire node/api node/broker node/clusterkey node/membership node/scheduler",
@@ -77,7 +81,7 @@ func packages() []entry {
 			sentence: "checks the event log in a process of its own",
 		},
 		{
-			path: "node/service", imports: "node/access node/api node/command node/hook node/judge node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/wire",
+			path: "node/service", imports: "node/access node/api node/command node/hook node/judge node/login node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/wire",
 			sentence: "answers requests",
 		},
 		{
@@ -101,7 +105,8 @@ func packages() []entry {
 		// projection, eventlog: it counts the stored events. node/command: it has the names of errors.
 		{path: "node/metrics", imports: "node/api node/command node/scheduler projection eventlog", sentence: "metrics for Prometheus"},
 		{path: "node/feed", imports: "eventlog exec/lifecycle node/retry", sentence: "sends stored events to live subscribers"},
-		{path: "node/web", imports: "eventlog exec/lifecycle node/api node/client node/feed", sentence: "HTTP: health, metrics, the API, live events and the page"},
+		{path: "node/login", imports: "eventlog exec/lifecycle node/access node/api node/command node/scheduler projection", sentence: "whose token a caller has shown"},
+		{path: "node/web", imports: "projection node/access node/command node/login eventlog exec/lifecycle node/api node/client node/feed", sentence: "HTTP: health, metrics, the API, live events and the page"},
 		{
 			// eventlog/blocks: a node checks the stored stream before it starts.
 			path: "node", imports: "node/... exec/... projection eventlog eventlog/jetstream eventlog/blocks",

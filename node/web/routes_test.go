@@ -1,0 +1,25 @@
+package web
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/prometheus/client_golang/prometheus"
+)
+
+// A test of the program tries each row as each role.
+func TestEachRouteHasARowInTheManual(t *testing.T) {
+	manual, err := os.ReadFile("../security.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for pattern := range (&Server{cfg: Config{Metrics: prometheus.NewRegistry()}}).routes() {
+		if strings.HasPrefix(pattern, "/") {
+			pattern = "GET " + pattern
+		}
+		if !strings.Contains(string(manual), "\n| `"+pattern+"` |") {
+			t.Errorf("node/security.md has no row for %s", pattern)
+		}
+	}
+}
