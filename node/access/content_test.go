@@ -18,6 +18,7 @@ func TestEachFieldIsHarmlessOrContent(t *testing.T) {
 		"Run":     "data key about signals steps result error cancel_reason logs logs_truncated",
 		"Failure": "id name error", "ResolvedFailure": "id error", "FailedRule": "error",
 		"User": "email organization_id organization_name permissions",
+		"Hook": "subject subject_from id_from signature secret url note",
 	}
 	for of, declared := range harmless() {
 		var all []string

@@ -68,7 +68,8 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.TimelineStarts]():  "from count",
 
 		reflect.TypeFor[api.ClusterStatus](): `node partial problems notes leader nodes removed external_nats executors
-			more_executors stream items limits hold last_backup`,
+			more_executors stream items limits hold last_backup closed insecure without_token`,
+		reflect.TypeFor[api.Tokenless]():    "node door host name last connected",
 		reflect.TypeFor[api.NodeStatus]():   "name role alive partitions nats raft http version tzdata clock_offset_ms",
 		reflect.TypeFor[api.ExecStatus]():   "name pool slots busy alive python",
 		reflect.TypeFor[api.StreamStatus](): "messages bytes last_seq replicas leader current_replicas meta_leader",

@@ -92,7 +92,11 @@ func (c *testCluster) expectForbidden(user, verb string) {
 	ctx, cancel := context.WithTimeout(c.t.Context(), deadline)
 	defer cancel()
 	election, kept := c.nodes["b"].cfg.Scheduler.Election()
-	for _, body := range []string{`[]`, `{"id":"no such name"}`, `{"key":"no such key"}`, `{"name":"x","code":"pass"}`, `{"cron_schedule":"@daily"}`} {
+	byName := `{"id":"no such name"}`
+	if verb == "run.signal" { // an approver of any role may send it, and learns that a field is missing
+		byName = `{"id":"no such name","name":"go"}`
+	}
+	for _, body := range []string{`[]`, byName, `{"key":"no such key"}`, `{"name":"x","code":"pass"}`, `{"cron_schedule":"@daily"}`} {
 		_, atLeader := c.askAs(user, "a", verb, body)
 		_, atStandby := c.askAs(user, "b", verb, body)
 		_, forwarded := c.nodes["b"].peers.forward(ctx, kept, &request{verb: verb, user: user, id: "1", body: []byte(body)}, "a", election)

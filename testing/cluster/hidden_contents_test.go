@@ -89,6 +89,7 @@ func (n *markedNode) addDefinitions() {
 		{"name":"second","wait":{"signal":["xyzzy"]}}, {"name":"third","wait":{"until":"{{ data.xyzzy }}"}}]}`)
 	n.must("rule.create", `{"name":"later","subject":"lead","when":"event.a != 'xyzzy'","key":"xyzzy/{{ event.id }}","after":"1d",
 		"function":"marked","data":{"a":"xyzzy"},"cancel_on":[{"subject":"gone","when":"event.a != 'xyzzy'","key":"xyzzy/{{ event.id }}"}]}`)
+	n.must("hook.create", `{"name":"shop","subject":"xyzzy","subject_from":"body.xyzzy"}`)
 	n.must("rule.create", `{"name":"broken","subject":"lead","key":"{{ event.xyzzy }}","function":"marked"}`)
 }
 
@@ -138,6 +139,10 @@ func markedReads() []markedRead {
 		{"rule.count", `{}`, `"count":2`, plain},
 		{"rule.test", `{"id":"later","event":{"id":2,"a":1}}`, forbidden, marked},
 		{"rule.messages", `{"id":"later"}`, forbidden, marked},
+		{"hook.get", `{"name":"shop"}`, `"hidden":["subject","subject_from"`, marked},
+		{"hook.list", `{}`, `"name":"shop"`, marked},
+		{"hook.count", `{}`, `"count":1`, plain},
+		{"hook.deliveries", `{"id":"shop"}`, forbidden, plain},
 		{"message.unmatched", `{}`, forbidden, marked},
 		{"user.get", `{"id":"editor"}`, `"hidden":["email"`, marked},
 		{"user.list", `{}`, `"id":"viewer"`, marked},
