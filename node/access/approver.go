@@ -18,7 +18,7 @@ func ForApprover(run *api.Run, names Names) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	shown := answer.(api.Run)
+	shown := answer.(*api.Run)
 	shown.Data, shown.About, shown.Waiting = run.Data, run.About, run.Waiting
 	shown.Hidden = slices.DeleteFunc(shown.Hidden, func(field string) bool {
 		return slices.Contains([]string{"data", "about", "waiting.step", "waiting.signals"}, field)
