@@ -12,16 +12,20 @@ import (
 
 func automationVerbs() verb {
 	n := entityOf[api.Automation](eventlog.EntityAutomation, nil, nil)
-	n.inWords = func(a api.Automation) map[string]string { return map[string]string{"steps": automationText(a.Steps)} }
+	n.inWords = func(a api.Automation) map[string]string { return map[string]string{"steps": automationText(a)} }
 	n.afterChange = func(_ context.Context, s *session, a api.Automation) { noteWarnings(s, a.Note) }
 	return records(n, runNow(n.name, n.argument, "run it now", n.example("run"), callFlags(), callRequest))
 }
 
 // automationText has a line for each step, and below it one for each of its settings.
-func automationText(steps []eventlog.Step) string {
+func automationText(a api.Automation) string {
 	var text strings.Builder
-	for n, step := range steps {
-		fmt.Fprintf(&text, "%d. %s: %s\n", n+1, printable(step.Name), printable(stepDoes(step)))
+	for n, step := range a.Steps {
+		does := stepDoes(step)
+		if step.Wait != nil && step.Wait.For == 0 && len(a.Hidden) > 0 {
+			does = "wait " + hiddenText
+		}
+		fmt.Fprintf(&text, "%d. %s: %s\n", n+1, printable(step.Name), printable(does))
 		setting := func(name, value string) {
 			if value != "" && value != "{}" && value != "null" {
 				fmt.Fprintf(&text, "     %-8s %s\n", name, printable(value))

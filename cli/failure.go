@@ -25,7 +25,7 @@ func runFailures() verb {
 			}
 			return strings.Join(names, ", ")
 		}},
-		{"ERROR", func(f api.Failure) string { return why(&f.Error, "", "") }},
+		{"ERROR", func(f api.Failure) string { return orHidden(why(&f.Error, "", ""), "error", f.Hidden) }},
 	}
 	return verb{
 		name: "failures", usage: "show what has failed and needs attention, by function and error",
@@ -38,7 +38,7 @@ func runFailures() verb {
 			in := api.Failures{Since: s.line.time("since"), Limit: s.line.number("limit")}
 			return askAndPrint(ctx, s, "run", "failures", in, func(view api.FailuresView) error {
 				for _, r := range view.Rules {
-					s.term.note("the rule %q has failed on %s, last at %s: %s", r.Rule.Name, countOf(r.Count, "message"), formatTime(r.Last), printable(r.Error))
+					s.term.note("the rule %q has failed on %s, last at %s: %s", r.Rule.Name, countOf(r.Count, "message"), formatTime(r.Last), orHidden(printable(r.Error), "error", r.Hidden))
 				}
 				if len(view.Failures)+len(view.Rules) == 0 {
 					s.term.note("nothing needs attention")

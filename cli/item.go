@@ -54,7 +54,9 @@ func listItems(_ context.Context, s *session, page api.List) (any, error) {
 
 func itemEntity() entity[api.Item] {
 	n := entityOf(eventlog.EntityItem, cells[api.Item]{
-		"ERROR": func(i api.Item) string { return why(i.Error, i.CanceledBy, i.CancelReason) },
+		"ERROR": func(i api.Item) string {
+			return orHidden(why(i.Error, i.CanceledBy, i.CancelReason), "error", i.Hidden)
+		},
 	}, flags{"key": nil /* only a create sets it */, "run_date_time": {
 		textField("at", "when to run: a `TIME` such as 2099-12-24T18:00:00Z, in UTC unless it has an offset").as("run_date_time").by(readAt),
 		{Flag: zoneOfTimes("--at"), value: needsAt},

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"crypto/tls"
 	"io"
+	"log"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -178,6 +179,58 @@ func TestStatusOverHTTPSendsAKeptTokenOnlyToKnownNodes(t *testing.T) {
 		if got := <-sent; got != want {
 			t.Errorf("%s got the authorization %q, want %q", addr, got, want)
 		}
+	}
+}
+
+func TestHTTPChecksTheFingerprint(t *testing.T) {
+	var asked atomic.Int32
+	web := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		asked.Add(1)
+		_, _ = io.WriteString(w, "{}")
+	}))
+	web.Config.ErrorLog = log.New(io.Discard, "", 0) // refused handshakes
+	web.StartTLS()
+	defer web.Close()
+	t.Setenv(tokenVariable, api.NewToken("ada"))
+	for fingerprint, want := range map[string]int32{credential.Fingerprint(web.Certificate()): 1, strings.Repeat("0", 64): 0, "": 0} {
+		dir := t.TempDir()
+		local := `{"url":"` + web.URL + `","secret":"s","fingerprint":"` + fingerprint + `"}`
+		if err := os.WriteFile(filepath.Join(dir, api.LocalAccessFile), []byte(local), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		for _, args := range [][]string{
+			{"cluster", "status", "--http", web.Listener.Addr().String(), "--fingerprint", fingerprint},
+			{"user", "link", "ada", "--data", dir},
+		} {
+			status, out := typed(t, false, "", args...)
+			if got := asked.Swap(0); got != want || (status == exitDone) != (want == 1) {
+				t.Errorf("%v with the fingerprint %q: the node got %d requests, want %d; the output is %q", args, fingerprint, got, want, out)
+			}
+		}
+	}
+}
+
+// plainHTTP stands for a node on another machine that has no TLS. It opens no connection.
+type plainHTTP struct{ unencrypted int }
+
+func (p *plainHTTP) RoundTrip(req *http.Request) (*http.Response, error) {
+	if req.URL.Scheme == "https" {
+		return nil, http.ErrSchemeMismatch
+	}
+	p.unencrypted++
+	return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader("{}"))}, nil
+}
+
+func TestStatusSendsATokenToAnotherMachineOnlyEncrypted(t *testing.T) {
+	web, before := new(plainHTTP), http.DefaultTransport
+	http.DefaultTransport = web
+	t.Cleanup(func() { http.DefaultTransport = before })
+	t.Setenv(tokenVariable, api.NewToken("ada"))
+	if _, _, errs := run(t, "cluster", "status", "--http", "belfry.test:8420"); web.unencrypted > 0 || !strings.Contains(errs, "--allow-unencrypted") {
+		t.Errorf("got %d unencrypted requests and %q, want 0 and advice", web.unencrypted, errs)
+	}
+	if status, _, errs := run(t, "cluster", "status", "--http", "belfry.test:8420", "--allow-unencrypted"); status != exitDone {
+		t.Error(errs)
 	}
 }
 

@@ -31,6 +31,7 @@ func (t *terminal) printRecordWith(raw jsontext.Value, inWords map[string]string
 			fields[n].value, _ = jsontext.AppendQuote(nil, text) // invalid UTF-8 is replaced
 		}
 	}
+	markHidden(raw, fields)
 	fields = unfold(fields)
 	width := 0
 	for _, f := range fields {

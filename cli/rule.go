@@ -92,7 +92,7 @@ func readCancelOn(texts []string) (any, error) {
 
 // ruleInWords says what a rule does.
 func ruleInWords(r api.Rule) string {
-	text := "when " + happens(r.Subject, r.When) + ", run " + fmt.Sprintf("%q", target(r.Function, r.Automation))
+	text := "when " + happens(r.Subject, orHidden(r.When, "when", r.Hidden)) + ", run " + fmt.Sprintf("%q", target(r.Function, r.Automation))
 	if r.After > 0 {
 		text += " after " + r.After.String()
 	}

@@ -111,7 +111,7 @@ func runEntity() entity[api.Run] {
 			}
 			return formatSpan(time.Duration(*r.LatenessMS * float64(time.Millisecond)))
 		},
-		"ERROR": func(r api.Run) string { return why(r.Error, r.CanceledBy, r.CancelReason) },
+		"ERROR": func(r api.Run) string { return orHidden(why(r.Error, r.CanceledBy, r.CancelReason), "error", r.Hidden) },
 	}, nil)
 	n.hint, n.keyOf = moreOutput, func(r api.Run) string { return r.Key }
 	n.inWords, n.waitOf = runFields, func(r api.Run) *api.Wait { return r.Waiting }

@@ -76,10 +76,12 @@ func waitsFor(w *api.Wait) string {
 		return ""
 	case len(w.Signals) > 0:
 		return "signal " + strings.Join(w.Signals, " or ") + fromUsers(w.By)
+	case w.Kind == eventlog.StepWaitFor:
+		return "signal " + hiddenText + fromUsers(w.By)
 	case w.Kind == eventlog.StepCallEach:
-		return fmt.Sprintf("%d of %d calls of %s", w.CallsLeft, w.Calls, w.Step)
+		return fmt.Sprintf("%d of %d calls of %s", w.CallsLeft, w.Calls, cmp.Or(w.Step, hiddenText))
 	case w.Kind == eventlog.StepCall:
-		return "call " + w.Step
+		return "call " + cmp.Or(w.Step, hiddenText)
 	}
 	return "time"
 }
@@ -99,7 +101,7 @@ func waitInWords(w *api.Wait) string {
 		return "until " + formatTime(w.Until)
 	case w.Until != 0:
 		return "for " + waitsFor(w) + ", until " + formatTime(w.Until)
-	case len(w.Signals) > 0:
+	case len(w.Signals) > 0, w.Kind == eventlog.StepWaitFor:
 		return "for " + waitsFor(w) + ", without a timeout"
 	}
 	return "for " + waitsFor(w)
