@@ -5,8 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net"
 	"os"
+	"strconv"
 
+	"github.com/belfryhq/belfry/exec/address"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 )
@@ -54,7 +57,7 @@ func login(ctx context.Context, s *session) error {
 	}
 	kept := keptLogin{URL: cfg.URL, Prefix: cfg.Prefix, Token: cfg.Token, Fingerprint: cfg.Fingerprint, AllowUnencrypted: cfg.AllowUnencrypted}
 	for _, node := range status.Nodes {
-		kept.HTTP = append(kept.HTTP, node.HTTP)
+		kept.HTTP = append(kept.HTTP, seenFrom(cfg.URL, node.HTTP))
 	}
 	if err := kept.write(path); err != nil {
 		return fmt.Errorf("cannot keep the login: %w: name another file in BELFRY_LOGIN_FILE", err)
@@ -64,6 +67,17 @@ func login(ctx context.Context, s *session) error {
 		s.term.note("%s is set, and commands use it first: unset it to use this login", tokenVariable)
 	}
 	return nil
+}
+
+// seenFrom returns a node's HTTP address for a caller who reaches NATS at natsURL. If a distant node listens on loopback,
+// that address would lead the token to another program on the caller's machine.
+func seenFrom(natsURL, addr string) string {
+	dialed, _ := splitAddress(servers(natsURL)[0])
+	host, port := splitAddress(addr)
+	if net.ParseIP(host).IsUnspecified() || address.IsLoopback(host) && !address.IsLoopback(dialed) {
+		host = dialed
+	}
+	return net.JoinHostPort(host, strconv.Itoa(port))
 }
 
 // connectAndTrust connects. If the certificate is unknown, it asks a person and puts the fingerprint into cfg.

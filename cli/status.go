@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/go-json-experiment/json/jsontext"
@@ -47,6 +48,7 @@ func statusOverHTTP(ctx context.Context, s *session, addr string) (jsontext.Valu
 	if err != nil {
 		return nil, err
 	}
+	addr = strings.TrimPrefix(strings.TrimPrefix(addr, "https://"), "http://") // the status shows addresses with a scheme, too
 	if !slices.Contains(kept.HTTP, addr) {
 		kept = keptLogin{}
 	}
@@ -60,7 +62,7 @@ func statusOverHTTP(ctx context.Context, s *session, addr string) (jsontext.Valu
 	return raw, err
 }
 
-// getStatus tries TLS first if it has a token. Without TLS, the token stays on this machine unless cfg allows more.
+// getStatus tries TLS first. Without TLS, the token stays on this machine unless cfg allows more.
 func getStatus(ctx context.Context, addr string, cfg client.Config) (jsontext.Value, error) {
 	ctx, cancel := context.WithTimeout(ctx, httpTimeout)
 	defer cancel()
@@ -68,14 +70,11 @@ func getStatus(ctx context.Context, addr string, cfg client.Config) (jsontext.Va
 	if err != nil {
 		return nil, err
 	}
-	if cfg.Token != "" || cfg.Fingerprint != "" {
-		raw, err := sendHTTP(req, cfg.Token, cfg.Fingerprint)
-		if !errors.Is(err, http.ErrSchemeMismatch) {
-			return raw, err
-		}
-		if !address.IsLoopback(req.URL.Hostname()) && !cfg.AllowUnencrypted {
-			return nil, api.Errorf(api.Invalid, "", "%s does not encrypt, so the token was not sent: check the address, or accept that with --allow-unencrypted", addr)
-		}
+	if raw, err := sendHTTP(req, cfg.Token, cfg.Fingerprint); !errors.Is(err, http.ErrSchemeMismatch) {
+		return raw, err
+	}
+	if cfg.Token != "" && !address.IsLoopback(req.URL.Hostname()) && !cfg.AllowUnencrypted {
+		return nil, api.Errorf(api.Invalid, "", "%s does not encrypt, so the token was not sent: check the address, or accept that with --allow-unencrypted", addr)
 	}
 	req.URL.Scheme = "http"
 	return sendHTTP(req, cfg.Token, "")

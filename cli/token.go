@@ -19,7 +19,7 @@ func createToken() verb {
 		name: "create", usage: "make a token and print it, this one time", argument: "[USER]", notes: forAnotherUser,
 		example: "belfry user token create ann --name laptop --expires 90d\nbelfry user token create admin --data belfry-data",
 		flags: []cli.Flag{
-			textFlag("name", "`TEXT` that tells what the token is for"),
+			&cli.StringFlag{Name: "name", Usage: "`TEXT` that tells what the token is for", Value: "command line"},
 			textFlag("expires", "a `DURATION` such as 90d, or a time (default: never)"),
 			localFlag(),
 		},

@@ -99,7 +99,7 @@ func TestCommandsFollowTheRoleAndEndWithTheToken(t *testing.T) {
 	defer c.Close()
 
 	admin.types("belfry user set-role ada viewer")
-	admin.types("belfry function create --name fail --file " + tempFile(t, "fail.py", "def execute(**kwargs):\n    raise ValueError('marker')\n"))
+	admin.types("belfry function create --name fail --file " + tempFile(t, "fail.py", "def execute(current_user, **kwargs):\n    raise ValueError('marker')\n"))
 	admin.fails(`belfry function run fail --data '{"a": "marker"}' --wait`, "marker")
 	later := admin.types("belfry item create --name later --in 1d --function fail -o json")
 	for _, read := range []string{"function get fail", "run list", "run failures"} {
@@ -125,10 +125,13 @@ func TestCommandsFollowTheRoleAndEndWithTheToken(t *testing.T) {
 	ada.fails("belfry item list", "unauthorized")
 }
 
-// A node that advertises a host name speaks TLS only. The test dials loopback, and never that name.
+// The node takes LOCALHOST for the name of a machine in a network, so it speaks TLS and still listens on loopback.
 func TestLoginWithTheFingerprintOfBelfrysOwnCertificate(t *testing.T) {
 	t.Parallel()
-	p := start(cluster.New(t, "--no-exec", "--login", "--advertise", "belfry.test"))
+	p := cluster.New(t, "--no-exec", "--login")
+	named := func(addr string) string { return "LOCALHOST" + addr[strings.LastIndexByte(addr, ':'):] }
+	p.URL, p.HTTP = "nats://"+named(p.URL), named(p.HTTP)
+	p.Start()
 	printed := regexp.MustCompile(`sha256:[0-9a-f]{64}`)
 	wait.Until(t, "the node prints its fingerprint", func() bool { return printed.MatchString(p.Stderr()) })
 	fingerprint, admin := printed.FindString(p.Stderr()), newPerson(t, p)
@@ -137,7 +140,7 @@ func TestLoginWithTheFingerprintOfBelfrysOwnCertificate(t *testing.T) {
 	admin.fails("belfry login --nats $NATS < token", fingerprint)
 	admin.fails("BELFRY_TOKEN=$(cat token) belfry user list --nats $NATS", "BELFRY_FINGERPRINT")
 	admin.types("belfry login --nats $NATS --fingerprint " + fingerprint + " < token")
-	admin.types("belfry user list")
+	admin.types("belfry user list && belfry cluster status --http https://$HTTP")
 
 	if err := p.Stop(); err != nil {
 		t.Fatal(err)
