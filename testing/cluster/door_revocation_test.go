@@ -31,8 +31,8 @@ func (d doors) opened(token string, ended chan<- string) {
 	}()
 }
 
+// The test does not run beside others, since it has a limit of time.
 func TestARevokedTokenEndsOnAllNodes(t *testing.T) {
-	t.Parallel()
 	m, key := cluster.NewMembers(t, 3), clusterkey.New()
 	for _, p := range m.Nodes {
 		if err := errors.Join(os.MkdirAll(p.Dir, 0o700), key.Create(filepath.Join(p.Dir, clusterkey.File))); err != nil {
@@ -42,7 +42,7 @@ func TestARevokedTokenEndsOnAllNodes(t *testing.T) {
 	m.Start()
 	d := doorsOf(t, m.Nodes[0])
 	token, other := d.user("ada", "editor"), d.do("user.token_create", `{"id":"ada"}`)["token"]
-	d.do("function.create", `{"name":"f","code":"def execute(current_user):\n    pass\n"}`)
+	d.do("function.create", `{"name":"f","code":"def execute(current_user, **kwargs):\n    pass\n"}`)
 	item := d.do("item.create", `{"function":"f","run_date_time":"2100-01-01T00:00:00Z"}`)["id"]
 
 	ended, kept := make(chan string, 9), make(chan string, 6)

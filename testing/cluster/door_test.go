@@ -121,10 +121,14 @@ func (d doors) unchanged(do func()) {
 	}
 }
 
+func ignoreErrors() nats.Option {
+	return nats.ErrorHandler(func(*nats.Conn, *nats.Subscription, error) {})
+}
+
 // violates says whether NATS has refused what do did on a connection.
 func (d doors) violates(token string, do func(*nats.Conn) error) bool {
 	d.t.Helper()
-	nc := d.ConnWith(token, nats.ErrorHandler(func(*nats.Conn, *nats.Subscription, error) {}))
+	nc := d.ConnWith(token, ignoreErrors())
 	defer nc.Close()
 	if err := errors.Join(do(nc), nc.Flush()); err != nil {
 		d.t.Fatal(err)
@@ -206,7 +210,7 @@ func TestRequestsWithoutAValidTokenAreRefused(t *testing.T) {
 
 	code, _ := json.Marshal(map[string]string{"name": "knock", "code": knockingCode})
 	d.do("function.create", string(code))
-	ran := d.send("POST /api/function/run", `{"name":"knock","wait":"1m","data":{"http":"`+d.HTTP+`","nats":"`+strings.TrimPrefix(d.URL, "nats://")+`"}}`, bearer(d.admin)...)
+	ran := d.send("POST /api/function/run", `{"function":"knock","wait":"1m","data":{"http":"`+d.HTTP+`","nats":"`+strings.TrimPrefix(d.URL, "nats://")+`"}}`, bearer(d.admin)...)
 	if want := "401 -ERR 'Authorization Violation'"; !strings.Contains(ran.body, want) {
 		t.Errorf("a function has got %s, want %s", ran.body, want)
 	}
@@ -304,7 +308,7 @@ func TestRoutesAndSubjectsFollowTheManual(t *testing.T) {
 func TestAClientThatReconnectsGetsInAfterARestart(t *testing.T) {
 	t.Parallel()
 	d := startClosed(t) // the start of its executor leaves time for many attempts
-	nc := d.ConnWith(d.user("ada", "viewer"), nats.ReconnectWait(time.Millisecond), nats.ReconnectJitter(0, 0))
+	nc := d.ConnWith(d.user("ada", "viewer"), nats.ReconnectWait(time.Millisecond), nats.ReconnectJitter(0, 0), ignoreErrors())
 	for range 2 {
 		before := nc.Stats().Reconnects
 		d.Kill()
