@@ -43,7 +43,7 @@ func TestARevokedTokenEndsOnAllNodes(t *testing.T) {
 	d := doorsOf(t, m.Nodes[0])
 	token, other := d.user("ada", "editor"), d.do("user.token_create", `{"id":"ada"}`)["token"]
 	d.do("function.create", `{"name":"f","code":"def execute(current_user, **kwargs):\n    pass\n"}`)
-	item := d.do("item.create", `{"function":"f","run_date_time":"2100-01-01T00:00:00Z"}`)["id"]
+	item := d.do("item.create", `{"name":"later","function":"f","run_date_time":"2100-01-01T00:00:00Z"}`)["id"]
 
 	ended, kept := make(chan string, 9), make(chan string, 6)
 	for _, p := range m.Nodes {

@@ -209,8 +209,8 @@ func TestRequestsWithoutAValidTokenAreRefused(t *testing.T) {
 	}
 
 	code, _ := json.Marshal(map[string]string{"name": "knock", "code": knockingCode})
-	d.do("function.create", string(code))
-	ran := d.send("POST /api/function/run", `{"function":"knock","wait":"1m","data":{"http":"`+d.HTTP+`","nats":"`+strings.TrimPrefix(d.URL, "nats://")+`"}}`, bearer(d.admin)...)
+	knock := d.do("function.create", string(code))["id"]
+	ran := d.send("POST /api/function/run", `{"id":"`+knock+`","wait":"1m","data":{"http":"`+d.HTTP+`","nats":"`+strings.TrimPrefix(d.URL, "nats://")+`"}}`, bearer(d.admin)...)
 	if want := "401 -ERR 'Authorization Violation'"; !strings.Contains(ran.body, want) {
 		t.Errorf("a function has got %s, want %s", ran.body, want)
 	}
