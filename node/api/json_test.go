@@ -130,6 +130,8 @@ func fill(v reflect.Value, depth int) {
 		v.SetBool(true)
 	case reflect.Int, reflect.Int64:
 		v.SetInt(7)
+	case reflect.Uint8:
+		v.SetUint(7)
 	case reflect.Uint64:
 		v.SetUint(1 << 60)
 	case reflect.Float64:

@@ -175,6 +175,9 @@ func TestAURLEndsWithItsHookItsRenewalOrItsSendersRole(t *testing.T) {
 		c.refuses(url+"A", paid, "", api.NotFound)
 		c.must("a", "user.set_role", "", `{"id":"ann","role":"viewer"}`)
 		c.refuses(url, paid, "", api.Forbidden)
+		if seen, _, err := c.nodes["a"].Ask(t.Context(), "hook.get", "ann", "", []byte(`{"name":"shop"}`)); err != nil || field(t, seen, "subject") != "" {
+			t.Errorf("a viewer gets %s, %v", seen, err)
+		}
 		if _, err := c.ask("a", "user.delete", "", `{"id":"ann"}`); !api.Is(err, api.InUse) {
 			t.Errorf("the deletion of the sender got %v", err)
 		}
