@@ -62,8 +62,8 @@ func (s *Server) showSession(w http.ResponseWriter, r *http.Request, _ *session)
 		s.describe(w, "")
 	case err != nil:
 		s.deny(w, r, err)
-	case caller.User == nil:
-		s.describe(w, "")
+	case caller.User == nil: // an open Belfry, where a proxy may name the user
+		s.describe(w, r.Header.Get(HeaderUser))
 	default:
 		s.describe(w, caller.User.ID)
 	}

@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"strings"
 	"testing"
 
@@ -88,6 +89,9 @@ func (u *user) secret() (text string) {
 // screenshots takes a picture on a phone and on a wide screen.
 func (u *user) screenshots(name string) {
 	u.t.Helper()
+	if os.Getenv("PAGE_SHOTS") == "" {
+		return
+	}
 	u.phone()
 	u.screenshot(name + " 390")
 	u.run(emulation.SetDeviceMetricsOverride(1400, 900, 1, false))

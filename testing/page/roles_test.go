@@ -68,8 +68,8 @@ func TestAViewerSeesEveryPageWithoutErrorsOrForbiddenButtons(t *testing.T) {
 	item := n.ask("item.create", `{"name": "Once", "function": "fails", "key": "marker", "data": {"a": "marker"}, "after": "0s", "wait": "1m"}`)
 	queued := n.ask("item.create", `{"name": "Later", "function": "fails", "after": "1d"}`).ID
 	rule := n.ask("rule.create", `{"name": "Follow up", "subject": "lead", "when": "event.a != 'marker'", "key": "marker/{{ event.id }}", "after": "1d", "function": "fails", "cancel_on": [{"subject": "lost"}]}`).ID
-	n.ask("message.send", `{"subject": "lead", "data": {"id": 1}}`)
-	n.ask("message.send", `{"subject": "lead", "data": {}}`)
+	n.ask("message.send", `{"subject": "lead", "data": {"id": 1, "a": 1}}`)
+	n.ask("message.send", `{"subject": "lead", "data": {"a": 1}}`)
 	automation := n.ask("automation.create", `{"name": "Drip", "steps": [{"name": "hello", "function": "fails", "data": {"a": "marker"}, "continue_on_error": true},
 		{"name": "first", "wait": {"signal": ["seen"]}}, {"name": "reply", "wait": {"signal": ["replied"], "by": ["admin"]}}]}`).ID
 	waits := n.ask("automation.run", `{"id": "Drip", "data": {"a": "marker"}}`).ID

@@ -70,8 +70,8 @@ function Content({ page, id }: { page?: Entry; id: string }) {
 
 /** Who is logged in. */
 function Me() {
-  const { user, role } = session.value!
-  return user ? <div class="me"><a href={"/users/" + user}>{user} <small>{role}</small></a><Action act={logOut}>Log out</Action></div> : null
+  const { closed, user, role } = session.value!
+  return user ? <div class="me"><a href={"/users/" + user}>{user} <small>{role}</small></a>{closed && <Action act={logOut}>Log out</Action>}</div> : null
 }
 
 function Nav({ current, cluster }: { current: string; cluster?: ClusterStatus }) {

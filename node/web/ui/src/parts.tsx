@@ -77,7 +77,7 @@ export function ErrorNote({ error }: { error?: ApiError }) {
 
 /** Stands in place of contents that the user's role does not show. */
 export function Hidden() {
-  return <span class="soft">hidden for your role</span>
+  return <span class="withheld">hidden for your role</span>
 }
 
 /** Whether a record has a field that the user's role does not show. */

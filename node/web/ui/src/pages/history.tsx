@@ -85,6 +85,9 @@ function sentence(event: Event): string {
     case "interrupted": return d.reason === "handed_back" ? `handed back by ${d.executor}, for another executor` : `an attempt was lost with its executor ${d.executor}`
     case "step_ended": return stepEnded(d as RunStep) + error
     case "suspended": return "began to wait " + waitWords(d.waiting)
+    case "role_set": return `got the role ${d.role}`
+    case "token_created": return d.kind === "session" ? "logged in" : d.kind === "link" ? "got a login link" : `got the token “${d.name}”`
+    case "token_deleted": return "a token, a session or a link was deleted"
     case "signaled": return `got the signal “${d.name}”`
     case "cancel_requested": return `gets no further attempt${reason}`
     case "fired": return d.manual ? "run by hand" : d.missed?.count > 1 ? `run once for ${d.missed.count} times that were missed` : "due, a run began"

@@ -11,7 +11,7 @@ import { showLink, showSecret } from "./secret"
 import { OpenNote, RoleField, setRole, useRoles } from "./users"
 
 export function UserPage({ id }: { id: string }) {
-  const { user, role: myRole } = session.value!, own = id === user, manages = own || may("user.set_role")
+  const { user, role: myRole, closed } = session.value!, own = id === user, manages = own || may("user.set_role")
   const answer = useAnswer<Tokens>("user.token_list", manages ? { id } : undefined, ["user"]), tokens = answer.value?.tokens
   const role = useRoles()?.[id] ?? (own ? myRole : undefined)
   useHeading(id)
@@ -23,7 +23,7 @@ export function UserPage({ id }: { id: string }) {
       <Action needs="user.set_role" shortcut="e" disabled={!role} act={() => askRole(id, role!)}>Change the role…</Action>
       <Action act={async () => showLink(id, await ask<Link>("user.link", { id }))}>New login link</Action>
       <Action main shortcut="n" act={() => askToken(id)}>New token…</Action>
-      {own && <Action act={logOut}>Log out</Action>}
+      {own && closed && <Action act={logOut}>Log out</Action>}
     </div>
     <OpenNote />
     <p class="soft">A token is the password for this page, the command line and programs. A session is a browser that is logged in. A link logs in one browser, once.</p>
