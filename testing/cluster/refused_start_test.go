@@ -40,7 +40,7 @@ func TestStartsThatAreRefused(t *testing.T) {
 		"the NATS port is taken":                          {func(p *cluster.Process) { p.URL = "nats://" + taken.Addr().String() }, 1, "--nats-addr"},
 		"the HTTP port is taken":                          {func(p *cluster.Process) { p.HTTP = taken.Addr().String() }, 1, "--http-addr"},
 		"the Raft port is taken":                          {func(p *cluster.Process) { p.Raft = taken.Addr().String() }, 1, "--raft-addr"},
-		"the NATS address is not on loopback":             {func(p *cluster.Process) { p.URL = "nats://0.0.0.0:0" }, 2, "loopback"},
+		"a certificate for an open Belfry":                {func(p *cluster.Process) { p.Args = []string{"--tls-cert", "cert.pem", "--tls-key", "key.pem"} }, 2, "--tls-cert has no effect"},
 		"the HTTP address is not on loopback":             {func(p *cluster.Process) { p.HTTP = ":0" }, 2, "loopback"},
 		"the Raft address is not on loopback":             {func(p *cluster.Process) { p.Raft = "10.1.2.3:7420" }, 2, "loopback"},
 		"another node uses the directory":                 {func(p *cluster.Process) { p.Dir = running.Dir }, 1, "in use"},
