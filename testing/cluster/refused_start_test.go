@@ -35,14 +35,16 @@ func TestStartsThatAreRefused(t *testing.T) {
 		status  int
 		want    string // in the error
 	}{
-		"Python is missing":                               {func(p *cluster.Process) { p.Args = []string{"--python", "/no/such/python"} }, 2, "Python"},
-		"--python is another program":                     {func(p *cluster.Process) { p.Args = []string{"--python", "/bin/true"} }, 2, "Python"},
-		"the NATS port is taken":                          {func(p *cluster.Process) { p.URL = "nats://" + taken.Addr().String() }, 1, "--nats-addr"},
-		"the HTTP port is taken":                          {func(p *cluster.Process) { p.HTTP = taken.Addr().String() }, 1, "--http-addr"},
-		"the Raft port is taken":                          {func(p *cluster.Process) { p.Raft = taken.Addr().String() }, 1, "--raft-addr"},
-		"a certificate for an open Belfry":                {func(p *cluster.Process) { p.Args = []string{"--tls-cert", "cert.pem", "--tls-key", "key.pem"} }, 2, "--tls-cert has no effect"},
-		"the HTTP address is not on loopback":             {func(p *cluster.Process) { p.HTTP = ":0" }, 2, "loopback"},
-		"the Raft address is not on loopback":             {func(p *cluster.Process) { p.Raft = "10.1.2.3:7420" }, 2, "loopback"},
+		"Python is missing":                {func(p *cluster.Process) { p.Args = []string{"--python", "/no/such/python"} }, 2, "Python"},
+		"--python is another program":      {func(p *cluster.Process) { p.Args = []string{"--python", "/bin/true"} }, 2, "Python"},
+		"the NATS port is taken":           {func(p *cluster.Process) { p.URL = "nats://" + taken.Addr().String() }, 1, "--nats-addr"},
+		"the HTTP port is taken":           {func(p *cluster.Process) { p.HTTP = taken.Addr().String() }, 1, "--http-addr"},
+		"the Raft port is taken":           {func(p *cluster.Process) { p.Raft = taken.Addr().String() }, 1, "--raft-addr"},
+		"a certificate for an open Belfry": {func(p *cluster.Process) { p.Args = []string{"--tls-cert", "cert.pem", "--tls-key", "key.pem"} }, 2, "--tls-cert has no effect"},
+		"an open Belfry on an address that others reach": {func(p *cluster.Process) {
+			identity(t, p.Dir, `{"mode":"standalone","node":"local","format":1}`)
+			p.HTTP = ":0"
+		}, 2, "add --login"},
 		"another node uses the directory":                 {func(p *cluster.Process) { p.Dir = running.Dir }, 1, "in use"},
 		"the directory cannot be created":                 {func(p *cluster.Process) { p.Dir = filepath.Join(file, "data") }, 2, "--data"},
 		"the directory has the files of another program":  {func(p *cluster.Process) { p.Dir = filepath.Dir(file) }, 2, "not Belfry's"},
