@@ -45,6 +45,7 @@ func TestAStepOffersTheParametersOfItsFunction(t *testing.T) {
 	}
 	u.fill("to", "007")
 	u.fill("How long", "{{ data.seconds }}s")
+	u.fill("Who may answer", "admin, ada")
 	u.click("a day before")
 	u.screenshot("form")
 	u.click("Save")
@@ -56,7 +57,7 @@ func TestAStepOffersTheParametersOfItsFunction(t *testing.T) {
 	u.fill("text", "{{ run.link }}")
 	u.screenshot("form on a phone")
 	u.click("Save")
-	u.sees(`{"copies":2,"to":"007","text":"{{ run.link }}"}`, "{{ data.seconds }}s")
+	u.sees(`{"copies":2,"to":"007","text":"{{ run.link }}"}`, "{{ data.seconds }}s", "from admin or ada")
 	if u.shows("text", `needs "text"`) {
 		t.Error("the page still warns of a parameter that the step has now")
 	}

@@ -28,7 +28,7 @@ export function draftOfStep(stored: Step, id: number): StepDraft {
     name: stored.name, does: !wait ? "run" : wait.signal ? "signal" : wait.until ? "until" : "for", function: (stored.function ?? stored.automation)?.id,
     data: Object.keys(data ?? {}).length ? json(data) : "", each: stored.each, when: stored.when, timeout: stored.timeout, continue_on_error: stored.continue_on_error && "on",
     retry: retry?.max_attempts, backoff: retry?.backoff, multiplier: retry?.multiplier, max_backoff: retry?.max_backoff,
-    for: wait?.for ?? wait?.for_expression, until: wait?.until, signal: wait?.signal?.join(", "), patience: wait?.timeout,
+    for: wait?.for ?? wait?.for_expression, until: wait?.until, signal: wait?.signal?.join(", "), patience: wait?.timeout, by: wait?.by?.join(", "),
   }
   return { id, stored, fields: Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, String(value || "")])) }
 }
@@ -36,10 +36,12 @@ export function draftOfStep(stored: Step, id: number): StepDraft {
 function readWait(step: StepDraft): object {
   const { fields, stored } = step, does = fields.does!, text = fields[does]?.trim()
   if (!text) throw new ApiError("invalid", does === "signal" ? "Name a signal, such as replied." : does === "for" ? "Say how long, such as 3d." : "Say until when.", nameIn(step, does))
-  const wait = { ...stored?.wait, for: undefined, for_expression: undefined, until: undefined, signal: undefined, timeout: undefined }
+  const wait = { ...stored?.wait, for: undefined, for_expression: undefined, until: undefined, signal: undefined, timeout: undefined, by: undefined }
   if (does !== "signal") return { ...wait, [does]: text }
   const signal = text === stored?.wait?.signal?.join(", ") ? stored.wait.signal : text.split(",").map(name => name.trim()).filter(Boolean) // a stored name may have a comma
-  return { ...wait, signal, timeout: fields.patience?.trim() || undefined }
+  const users = fields.by?.trim()
+  const by = users === stored?.wait?.by?.join(", ") ? stored?.wait?.by : users ? users.split(",").map(id => id.trim()).filter(Boolean) : undefined
+  return { ...wait, signal, by, timeout: fields.patience?.trim() || undefined }
 }
 
 /** A step as the API takes it. JSON leaves out what is undefined. */
@@ -60,7 +62,7 @@ export function readStep(step: StepDraft): object {
 
 /** The fields of the form by those of the API, where they differ. */
 const formFields: Record<string, string> = {
-  automation: "function", "wait.timeout": "patience", "retry.backoff": "backoff", "retry.multiplier": "multiplier", "retry.max_backoff": "max_backoff",
+  automation: "function", "wait.timeout": "patience", "wait.by": "by", "retry.backoff": "backoff", "retry.multiplier": "multiplier", "retry.max_backoff": "max_backoff",
 }
 
 /** Moves an error of the API, such as one of steps.2.wait.for, to the field of its step. */
