@@ -63,7 +63,7 @@ func deleteToken() verb {
 	return verb{
 		name: "delete", usage: "revoke a token, a session or a link, and end its connections", argument: "[USER] ID", severalArguments: true,
 		notes:   "ID is the id that list shows. With - in its place, the command asks for the token itself. " + forAnotherUser,
-		example: "belfry user token delete ann tok_01KAQ3V9M2Z8Y4T6R1W5X7C0DE\nbelfry user token delete -",
+		example: "belfry user token delete ann 3f9a1c07b2e4\nbelfry user token delete -",
 		do: func(ctx context.Context, s *session) (err error) {
 			var in api.TokenDelete
 			switch args := s.line.flags.Args().Slice(); len(args) {

@@ -105,7 +105,7 @@ func verbs() map[string]struct {
 
 		"user.token_create": {func(x ctx, c c) error { return errorOf(c.CreateToken(x, api.TokenCreate{Name: "ci"})) }, `{"name":"ci"}`, true},
 		"user.token_list":   {func(x ctx, c c) error { return errorOf(c.ListTokens(x, api.TokenList{ID: "bob"})) }, `{"id":"bob"}`, false},
-		"user.token_delete": {func(x ctx, c c) error { return errorOf(c.DeleteToken(x, api.TokenDelete{Token: "tok_1"})) }, `{"token":"tok_1"}`, true},
+		"user.token_delete": {func(x ctx, c c) error { return errorOf(c.DeleteToken(x, api.TokenDelete{Token: "3f9a1c07b2e4"})) }, `{"token":"3f9a1c07b2e4"}`, true},
 		"user.link":         {func(x ctx, c c) error { return errorOf(c.CreateLink(x, api.LinkCreate{ID: "bob"})) }, `{"id":"bob"}`, true},
 		"user.set_role":     {func(x ctx, c c) error { return errorOf(c.SetRole(x, api.SetRole{ID: "bob", Role: "viewer"})) }, `{"id":"bob","role":"viewer"}`, true},
 		"user.roles":        {func(x ctx, c c) error { return errorOf(c.Roles(x, api.RoleList{})) }, `{}`, false},
