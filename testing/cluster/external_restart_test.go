@@ -152,8 +152,8 @@ func TestCredentialsInAFile(t *testing.T) {
 	p := cluster.NewMembersOn(t, external.URL(), 1, "--no-exec", "--nats-creds", file).Nodes[0]
 	p.Start()
 	start(p.ExecutorAt(external.URL(), "e1", "--nats-creds", file))
-	if _, errs, status := p.Belfry("cluster", "status"); status != 1 || !strings.Contains(errs, "refuses these credentials") {
-		t.Errorf("without credentials the command ends with %d: %s; want 1 and \"refuses these credentials\"", status, errs)
+	if _, errs, status := p.Belfry("cluster", "status"); status != 1 || !strings.Contains(errs, "--nats-creds") {
+		t.Errorf("without credentials the command ends with %d: %s; want 1 and advice to give --nats-creds", status, errs)
 	}
 	t.Setenv("BELFRY_NATS_CREDS", file)
 	code := tempFile(t, "f.py", "def execute(current_user, **kwargs):\n    return 'done'\n")

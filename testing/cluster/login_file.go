@@ -4,11 +4,17 @@ import (
 	"crypto/rand"
 	"os"
 	"path/filepath"
+	"sync"
 )
 
-// The commands that tests start inherit the environment. They must not use the login of the person who runs the tests.
-func init() {
-	_ = os.Unsetenv("BELFRY_TOKEN") // these names are valid, so neither call fails
-	_ = os.Unsetenv("BELFRY_FINGERPRINT")
-	_ = os.Setenv("BELFRY_LOGIN_FILE", filepath.Join(os.TempDir(), "belfry-no-login-"+rand.Text()))
+var loginHidden sync.Once
+
+// HideLogin keeps commands from the login of the person who runs the tests. It changes the environment, which they
+// inherit. Binary calls it.
+func HideLogin() {
+	loginHidden.Do(func() {
+		_ = os.Unsetenv("BELFRY_TOKEN") // these names are valid, so the calls cannot fail
+		_ = os.Unsetenv("BELFRY_FINGERPRINT")
+		_ = os.Setenv("BELFRY_LOGIN_FILE", filepath.Join(os.TempDir(), "belfry-no-login-"+rand.Text()))
+	})
 }

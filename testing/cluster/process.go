@@ -59,6 +59,7 @@ var build struct {
 // Binary is the belfry program, built once for all tests of a package. BELFRY_PROGRAM names an installed one instead.
 func Binary(t testing.TB) string {
 	t.Helper()
+	HideLogin()
 	if installed := os.Getenv("BELFRY_PROGRAM"); installed != "" {
 		return installed
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/belfryhq/belfry/cli"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/testing/cluster"
 )
 
 func joined(lines []string) []byte { return []byte(strings.Join(lines, "\n") + "\n") }
@@ -20,6 +21,7 @@ func split(text []byte) []string   { return strings.Split(strings.TrimSpace(stri
 // run runs a command line in this process.
 func run(t *testing.T, words ...string) (out string, ok bool) {
 	var stdout, stderr bytes.Buffer
+	cluster.HideLogin()
 	status := cli.Main(t.Context(), words, strings.NewReader(""), &stdout, &stderr)
 	return stdout.String(), status == 0
 }
