@@ -84,7 +84,7 @@ func startDoorman(t *testing.T, status string, secure *tls.Config) *doorman {
 }
 
 func TestAKeptTokenGoesOnlyToItsAddress(t *testing.T) {
-	path, token := ownLoginFile(t), api.NewToken("ada")
+	path, token := ownLoginFile(t), api.NewToken("ada", rand.Text())
 	own, other := startDoorman(t, "{}", nil), startDoorman(t, "{}", nil)
 	if status, out := typed(t, false, token+"\r\n", "login", "--nats", own.url); status != exitDone || strings.Contains(out, token) {
 		t.Fatalf("login: got status %d and %q, want success without the token", status, out)
@@ -114,7 +114,7 @@ func TestAKeptTokenGoesOnlyToItsAddress(t *testing.T) {
 			}
 		}
 	}
-	t.Setenv(tokenVariable, api.NewToken("bob"))
+	t.Setenv(tokenVariable, api.NewToken("bob", rand.Text()))
 	if typed(t, false, "", "item", "count"); own.password.Load() != os.Getenv(tokenVariable) {
 		t.Errorf("the server got %q, want the token of the variable", own.password.Load())
 	}
@@ -123,7 +123,7 @@ func TestAKeptTokenGoesOnlyToItsAddress(t *testing.T) {
 func TestLoginAsksAboutAnUnknownCertificate(t *testing.T) {
 	web := httptest.NewTLSServer(nil) // for its certificate
 	web.Close()
-	path, token, fingerprint := ownLoginFile(t), api.NewToken("ada"), credential.Fingerprint(web.Certificate())
+	path, token, fingerprint := ownLoginFile(t), api.NewToken("ada", rand.Text()), credential.Fingerprint(web.Certificate())
 	d := startDoorman(t, "{}", &tls.Config{Certificates: web.TLS.Certificates})
 	login := []string{"login", "--nats", d.url}
 	for name, try := range map[string]func() (int, string){
@@ -159,7 +159,7 @@ func TestLoginAsksAboutAnUnknownCertificate(t *testing.T) {
 
 func TestStatusOverHTTPSendsAKeptTokenOnlyToKnownNodes(t *testing.T) {
 	ownLoginFile(t)
-	token, sent := api.NewToken("ada"), make(chan string, 1)
+	token, sent := api.NewToken("ada", rand.Text()), make(chan string, 1)
 	node := func() string {
 		web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			sent <- r.Header.Get("Authorization")
@@ -204,7 +204,7 @@ func TestHTTPChecksTheFingerprint(t *testing.T) {
 	web.Config.ErrorLog = log.New(io.Discard, "", 0) // refused handshakes
 	web.StartTLS()
 	defer web.Close()
-	t.Setenv(tokenVariable, api.NewToken("ada"))
+	t.Setenv(tokenVariable, api.NewToken("ada", rand.Text()))
 	for fingerprint, want := range map[string]int32{credential.Fingerprint(web.Certificate()): 1, strings.Repeat("0", 64): 0, "": 0} {
 		dir := t.TempDir()
 		local := `{"url":"` + web.URL + `","secret":"s","fingerprint":"` + fingerprint + `"}`
@@ -238,7 +238,7 @@ func TestStatusSendsATokenToAnotherMachineOnlyEncrypted(t *testing.T) {
 	web, before := new(plainHTTP), http.DefaultTransport
 	http.DefaultTransport = web
 	t.Cleanup(func() { http.DefaultTransport = before })
-	t.Setenv(tokenVariable, api.NewToken("ada"))
+	t.Setenv(tokenVariable, api.NewToken("ada", rand.Text()))
 	if _, _, errs := run(t, "cluster", "status", "--http", "belfry.test:8420"); web.unencrypted > 0 || !strings.Contains(errs, "--allow-unencrypted") {
 		t.Errorf("got %d unencrypted requests and %q, want 0 and advice", web.unencrypted, errs)
 	}
@@ -248,7 +248,7 @@ func TestStatusSendsATokenToAnotherMachineOnlyEncrypted(t *testing.T) {
 }
 
 func TestBadLoginsSayWhatToDo(t *testing.T) {
-	path, token, d := ownLoginFile(t), api.NewToken("ada"), startDoorman(t, "{}", nil)
+	path, token, d := ownLoginFile(t), api.NewToken("ada", rand.Text()), startDoorman(t, "{}", nil)
 	t.Setenv("BELFRY_NATS", d.url)
 	local := func(content string) string {
 		dir := t.TempDir()

@@ -226,7 +226,7 @@ func Schema() int { return len(eventTypes) }
 
 // BaseSchema is the level that a cluster always writes. It writes a later type once all its members read that. Do not raise
 // BaseSchema for a new type: clusters would need a full stop for the upgrade.
-const BaseSchema = 53
+const BaseSchema = 59
 
 // Level is the lowest Schema that has the type.
 func (t Type) Level() int { return slices.Index(Types(), t) + 1 }

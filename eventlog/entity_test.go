@@ -105,7 +105,7 @@ func TestTypeNamesBeginWithTheirEntity(t *testing.T) {
 
 // Nodes of different releases compare levels, so a released type keeps its level. Later types are above the base.
 func TestTypesKeepTheirLevels(t *testing.T) {
-	if level := eventlog.Type("belfry.cluster.backed_up").Level(); level != eventlog.BaseSchema {
+	if level := eventlog.Type("belfry.hook.deleted").Level(); level != eventlog.BaseSchema {
 		t.Errorf("the last type of the base has level %d, want %d: add new types at the end", level, eventlog.BaseSchema)
 	}
 	if types := eventlog.Types(); types[len(types)-1].Level() != eventlog.Schema() {

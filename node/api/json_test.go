@@ -35,6 +35,8 @@ func samples() []any {
 		api.WaitInput{}, api.RunStep{}, api.Wait{}, api.Signal{}, api.Skip{},
 		api.Stats{}, api.StatsView{}, api.StatsStep{}, api.StatsSum{},
 		api.Timeline{}, api.TimelineView{}, api.TimelineRow{}, api.TimelineRuns{}, api.TimelineRunning{}, api.TimelineStarts{},
+		api.Session{}, api.Login{}, api.LocalAccess{}, api.Tokenless{}, api.LinkCreate{}, api.Link{}, api.SetRole{}, api.RoleList{}, api.Roles{},
+		api.TokenCreate{}, api.NewTokenInfo{}, api.TokenInfo{}, api.TokenList{}, api.Tokens{}, api.TokenDelete{},
 		api.Trigger{}, api.TriggerInput{}, api.TriggerList{}, api.TriggerRun{}, api.User{}, api.UserInput{},
 	}
 }

@@ -1,7 +1,6 @@
 package api
 
 import (
-	"crypto/rand"
 	"crypto/sha256"
 	"encoding/hex"
 	"regexp"
@@ -21,8 +20,8 @@ const (
 
 var tokenPattern = regexp.MustCompile(`^belfry_([a-z0-9][a-z0-9_-]{0,62})_[A-Z2-7]{26,64}$`)
 
-// NewToken draws a token. It names its user, so that a caller needs nothing else.
-func NewToken(user string) string { return "belfry_" + user + "_" + rand.Text() }
+// NewToken makes a token of a text from crypto/rand.Text. It names its user, so that a caller needs nothing else.
+func NewToken(user, random string) string { return "belfry_" + user + "_" + random }
 
 // UserOfToken returns the user whom a token names, or "" if the text is no token.
 func UserOfToken(token string) string {

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"crypto/rand"
 	"testing"
 
 	"github.com/nats-io/nats.go"
@@ -10,7 +11,7 @@ import (
 
 // A server on loopback may announce servers on other machines. The test asks the dialer's check, and dials nothing.
 func TestAnUnencryptedTokenDoesNotFollowAnnouncedServers(t *testing.T) {
-	options, err := Config{Token: api.NewToken("ada")}.WithDefaults().loginOptions(loginToken)
+	options, err := Config{Token: api.NewToken("ada", rand.Text())}.WithDefaults().loginOptions(loginToken)
 	if err != nil {
 		t.Fatal(err)
 	}

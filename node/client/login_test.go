@@ -1,6 +1,7 @@
 package client_test
 
 import (
+	"crypto/rand"
 	"io"
 	"net"
 	"strings"
@@ -31,7 +32,7 @@ type closedNATS struct {
 
 func startClosed(t *testing.T, opts server.Options) *closedNATS {
 	t.Helper()
-	n := &closedNATS{token: api.NewToken("ada"), asked: make(chan *nats.Msg, 100)}
+	n := &closedNATS{token: api.NewToken("ada", rand.Text()), asked: make(chan *nats.Msg, 100)}
 	opts.CustomClientAuthentication = n
 	n.server = natstest.Start(t, opts)
 	nc, err := nats.Connect("", nats.InProcessServer(n.server), nats.UserInfo("node", "x"), nats.Timeout(wait.Timeout))
@@ -115,7 +116,7 @@ func TestOtherCredentialsComeBeforeTheToken(t *testing.T) {
 
 func TestConnectRefusesABadLoginAtOnce(t *testing.T) {
 	n := startClosed(t, server.Options{})
-	stopped, wrong := port.Free(t, 1)[0], api.NewToken("ada")
+	stopped, wrong := port.Free(t, 1)[0], api.NewToken("ada", rand.Text())
 	for name, test := range map[string]struct {
 		cfg  client.Config
 		code api.Code

@@ -18,7 +18,7 @@ func TestAPanicIsAnsweredWithAnError(t *testing.T) {
 		c := newTestCluster(t, "a", "b")
 		defer c.stop()
 		s := c.nodes["a"]
-		s.verbs["item.create"] = func(context.Context, *request) (any, error) { panic("defect") }
+		s.peers.verbs["item.create"] = func(context.Context, *request) (any, error) { panic("defect") }
 		if _, err := c.ask("a", "item.create", "", ""); !api.Is(err, api.Internal) {
 			t.Errorf("the caller gets the error %v, want %s", err, api.Internal)
 		}
@@ -31,7 +31,7 @@ func TestAPanicIsAnsweredWithAnError(t *testing.T) {
 		if answer := <-replies; answer.Header.Get(api.HeaderErrorCode) != "500" || !strings.Contains(string(answer.Data), `"internal"`) {
 			t.Errorf("the forwarding node gets %v, %s, want the error %s", answer.Header, answer.Data, api.Internal)
 		}
-		s.verbs["item.create"] = func(_ context.Context, r *request) (any, error) {
+		s.peers.verbs["item.create"] = func(_ context.Context, r *request) (any, error) {
 			*r.stored = true
 			panic("defect")
 		}

@@ -18,6 +18,12 @@ var exampleRequests = []struct{ name, verb, id, body string }{
 	{"user", "user.create", "", `{"id":"ann","name":"Ann"}`},
 	{"", "user.update", "", `{"id":"ann","name":"Anne"}`},
 	{"", "user.get", "", `{"id":"ann"}`},
+	{"", "user.set_role", "", `{"id":"ann","role":"editor"}`},
+	{"", "user.roles", "", `{}`},
+	{"key", "user.token_create", "", `{"id":"ann","expires":"2100-01-01T00:00:00Z"}`},
+	{"", "user.token_list", "", `{"id":"ann"}`},
+	{"", "user.token_delete", "", `{"id":"ann","token":"$key"}`},
+	{"", "user.link", "", `{"id":"ann"}`},
 	{"f", "function.create", "f1", `{"name":"hello","code":"pass"}`},
 	{"", "function.create", "f1", `{"name":"hello","code":"pass"}`},
 	{"", "function.create", "", `{"name":"hello","code":"pass"}`},
@@ -149,6 +155,8 @@ var exampleRequests = []struct{ name, verb, id, body string }{
 var (
 	sizes = regexp.MustCompile(`"bytes":[0-9]+,`)
 	ulids = regexp.MustCompile(`[0-9A-HJKMNP-TV-Z]{26}`)
+	// tokenRandoms are tokens and their ids.
+	tokenRandoms = regexp.MustCompile(`belfry_ann_\w+|"id":"[0-9a-f]{12}"`)
 	// hookRandoms are the random parts of the URLs of hooks.
 	hookRandoms = regexp.MustCompile(`("/hooks/hok_[^_"]+_)\w+`)
 )
@@ -180,6 +188,7 @@ func answersOf(t *testing.T, node string) (answers []string) {
 			}
 			text = sizes.ReplaceAllString(strings.ReplaceAll(text, "~~", "~"), "") // the ids of forwarded requests are longer
 			text = hookRandoms.ReplaceAllString(text, "$1")
+			text = tokenRandoms.ReplaceAllString(text, "")
 			text = ulids.ReplaceAllStringFunc(text, func(id string) string {
 				if numbers[id] == "" {
 					numbers[id] = fmt.Sprint("#", len(numbers))

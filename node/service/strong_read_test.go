@@ -20,7 +20,7 @@ import (
 func reads() map[string]string {
 	return map[string]string{
 		"function.get": `"name":"hello"`, "function.list": ``, "function.count": ``, "function.versions": `"name":"hello"`, "function.templates": ``,
-		"user.get": `"id":"admin"`, "user.list": ``, "user.count": ``,
+		"user.get": `"id":"admin"`, "user.list": ``, "user.count": ``, "user.token_list": ``, "user.roles": ``,
 		"automation.get": `"name":"welcome"`, "automation.list": ``, "automation.count": ``,
 		"rule.get": `"name":"follow up"`, "rule.list": ``, "rule.count": ``, "rule.messages": `"id":"rul_1234567890123456"`, "message.unmatched": ``,
 		"hook.get": `"name":"shop"`, "hook.list": ``, "hook.count": ``, "hook.deliveries": `"id":"hok_1234567890123456"`,
@@ -79,7 +79,7 @@ func TestAStandbyReadsWhatWasAcknowledged(t *testing.T) {
 // testing/README.md). A normal read appends nothing.
 func TestEveryReadCanBeStrong(t *testing.T) {
 	changes := map[string]bool{"create": true, "create_many": true, "update": true, "delete": true, "cancel": true, "cancel_many": true, "update_many": true, "pause": true, "resume": true, "run": true, "retry": true, "retry_many": true, "resolve": true, "reopen": true, "remove": true, "transfer": true, "record_backup": true, "send": true, "send_many": true, "signal": true, "skip": true}
-	changes["renew"] = true
+	changes["renew"], changes["token_create"], changes["token_delete"], changes["link"], changes["set_role"] = true, true, true, true, true
 	changes["backup"] = true // it reads the stream, and no state
 	changes["test"] = true   // rule.test stands for a change, and takes the fields of one
 	for entity, verbs := range api.Verbs() {

@@ -3,6 +3,7 @@ package service
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"slices"
 	"time"
 
@@ -57,7 +58,7 @@ func (h *tokens) storeOnce(ctx context.Context, r *request, c command.Command) e
 
 func (h *tokens) create(ctx context.Context, r *request, in api.TokenCreate) (any, error) {
 	in.ID = cmp.Or(in.ID, r.user)
-	token := api.NewToken(in.ID)
+	token := api.NewToken(in.ID, rand.Text())
 	c, err := command.NewCreateToken(h.anew(r), in, api.HashToken(token))
 	if err != nil {
 		return nil, err
@@ -71,7 +72,7 @@ func (h *tokens) link(ctx context.Context, r *request, in api.LinkCreate) (any, 
 		return nil, api.Errorf(api.IllegalTransition, "", "this Belfry has no web page, so a link leads nowhere: use user.token_create")
 	}
 	c := command.CreateToken{By: h.anew(r), ID: cmp.Or(in.ID, r.user)}
-	secret := api.NewToken(c.ID)
+	secret := api.NewToken(c.ID, rand.Text())
 	c.Token = eventlog.TokenCreated{Hash: api.HashToken(secret), Kind: eventlog.TokenLink, Expires: eventlog.TimeOf(c.Now.Std().Add(api.LinkLifetime))}
 	// Browsers do not send a fragment, so no proxy logs the secret, and no preview of a chat uses it up.
 	return api.Link{URL: h.site + "/login#" + secret, Expires: c.Token.Expires}, h.store(ctx, r, c)

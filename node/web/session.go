@@ -2,6 +2,7 @@ package web
 
 import (
 	"cmp"
+	"crypto/rand"
 	"io"
 	"net/http"
 	"slices"
@@ -126,7 +127,7 @@ func (s *Server) logIn(w http.ResponseWriter, r *http.Request, opened *session) 
 
 // beginSession stores a session and sets its cookie. When it returns, this node knows the session.
 func (s *Server) beginSession(w http.ResponseWriter, r *http.Request, opened *session, user string, session command.NewSession) error {
-	token := api.NewToken(user)
+	token := api.NewToken(user, rand.Text())
 	session.Hash, session.Name = api.HashToken(token), api.Cut(r.UserAgent(), sessionNameMax)
 	body, _ := json.Marshal(session) // api.Cut has made the name valid
 	if _, _, err := opened.Ask(r.Context(), "session.begin", user, "", body); err != nil {

@@ -1,6 +1,7 @@
 package page_test
 
 import (
+	"crypto/rand"
 	"encoding/json"
 	"io"
 	"net/http"
@@ -110,7 +111,7 @@ func TestAnInvitedPersonLogsInAndOut(t *testing.T) {
 	n := startClosed(t)
 	u := visit(t, n.Process, "/users")
 	u.fill("Name", api.Admin)
-	u.fill("Token", api.NewToken(api.Admin))
+	u.fill("Token", api.NewToken(api.Admin, rand.Text()))
 	u.press("Enter")
 	u.until("a wrong token gets an error", `document.querySelector(".door .error")`)
 	u.screenshots("login")

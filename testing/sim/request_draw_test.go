@@ -220,6 +220,10 @@ func (d *drawer) draw() (verb string, in body) {
 		in = d.create(entity, body{"name": d.name("function"), "code": "pass"})
 	case verb == "user.create":
 		in = body{"id": d.name("user"), "name": d.name("name"), "team": d.name("team")}
+	case verb == "user.set_role":
+		in = body{"id": d.id("user"), "role": pick(d.random, []string{"none", "viewer", "sender", "editor"})}
+	case verb == "user.token_delete":
+		in = body{"id": d.id("user"), "token": d.id("user")} // the ids of tokens are remembered with those of users
 	case verb == "trigger.create":
 		in = d.create(entity, d.trigger())
 	case verb == "item.create":
@@ -283,7 +287,7 @@ func (d *drawer) draw() (verb string, in body) {
 		in = body{"seq": 1 + d.random.number(200), "bytes": 4096}
 	case verb == "cluster.resume":
 		in = body{"overdue": pick(d.random, []string{"run", "skip"})}
-	case entity == "cluster", verb == "audit.verify", verb == "function.templates", verb == "message.unmatched":
+	case entity == "cluster", verb == "audit.verify", verb == "user.roles", verb == "function.templates", verb == "message.unmatched":
 		in = body{}
 	default:
 		in = body{"id": d.id(entity)}
