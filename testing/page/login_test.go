@@ -40,8 +40,9 @@ func startClosed(t *testing.T) closedNode {
 
 // answer holds the fields of answers that the tests read.
 type answer struct {
-	ID, Run, URL, Token, Status string
-	Stream                      struct {
+	ID, Run, Token string
+	Waiting        *struct{}
+	Stream         struct {
 		LastSeq uint64 `json:"last_seq"`
 	}
 }
@@ -75,6 +76,12 @@ func (u *user) logIn(name, token string) {
 	u.fill("Token", token)
 	u.press("Enter")
 	u.until("the login is gone", `!document.querySelector(".door")`)
+}
+
+func (u *user) logOut() {
+	u.t.Helper()
+	u.click("Log out")
+	u.until("the page shows only the login", `document.querySelector("main .door")`)
 }
 
 // secret returns the token or link that a dialog shows, and closes the dialog.
@@ -124,8 +131,7 @@ func TestAnInvitedPersonLogsInAndOut(t *testing.T) {
 	u.click("Make the link")
 	link := u.secret()
 	u.screenshots("users")
-	u.click("Log out")
-	u.sees("Log in to Belfry")
+	u.logOut()
 
 	// Opening the link, as a preview does, leaves it unused. It leads to the page that asked for the login.
 	u.run(chromedp.Navigate("http://" + n.HTTP + "/runs?status=Failed"))
@@ -158,8 +164,7 @@ func TestAnInvitedPersonLogsInAndOut(t *testing.T) {
 	n.ask("user.token_create", `{"id": "ada", "name": "made elsewhere"}`)
 	u.sees("made elsewhere") // the page is live again
 
-	u.click("Log out")
-	u.sees("Log in to Belfry")
+	u.logOut()
 	u.run(chromedp.Navigate(link))
 	u.click("Log in as ada")
 	u.sees("This link was used already", "Ask a superuser for a new one")

@@ -32,7 +32,7 @@ func (u *user) watchTraffic() *traffic {
 	chromedp.ListenTarget(u.ctx, func(event any) {
 		switch e := event.(type) {
 		case *network.EventRequestWillBeSent:
-			seen.change(e.RequestID, func(x *exchange) { x.url = e.Request.URL })
+			seen.change(e.RequestID, func(x *exchange) { x.url = e.Request.URL + e.Request.URLFragment })
 		case *network.EventRequestWillBeSentExtraInfo:
 			seen.change(e.RequestID, func(x *exchange) { x.cookie = e.Headers["Cookie"] != nil })
 		case *network.EventResponseReceivedExtraInfo:
@@ -65,10 +65,10 @@ func (s *traffic) answered(text string) (found []exchange) {
 // foreignRequests is how many requests foreignPage sends.
 const foreignRequests = 7
 
-// foreignPage sends requests to the node with the browser's cookies. Their queries name the page's host.
+// foreignPage sends requests to the node with the browser's cookies. Their fragments name the page's host.
 const foreignPage = `<form method="post" enctype="text/plain" target="answer"><input name='{"id":"form","x":"' value='"}'></form><iframe name="answer"></iframe>
 <script>
-const at = path => "http://%s" + path + "?from=" + location.hostname, blind = {mode: "no-cors", credentials: "include"}
+const at = path => "http://%s" + path + "#from=" + location.hostname, blind = {mode: "no-cors", credentials: "include"}
 document.forms[0].action = at("/api/user/create")
 document.forms[0].submit()
 fetch(at("/api/user/create"), {...blind, method: "POST", body: '{"id":"plain"}'}).catch(() => {})
@@ -88,8 +88,8 @@ func TestAnotherSiteCannotUseTheSession(t *testing.T) {
 	seen, before := u.watchTraffic(), n.ask("cluster.status", "{}").Stream.LastSeq
 	for host, site := range map[string]string{"127.0.0.1": otherPort, "localhost": otherSite} {
 		u.run(chromedp.Navigate(site))
-		wait.Until(t, "the node has answered all requests from "+host, func() bool { return len(seen.answered("?from="+host)) >= foreignRequests })
-		for _, x := range seen.answered("?from=" + host) {
+		wait.Until(t, "the node has answered all requests from "+host, func() bool { return len(seen.answered("#from="+host)) >= foreignRequests })
+		for _, x := range seen.answered("#from=" + host) {
 			if x.status != http.StatusUnauthorized && x.status != http.StatusForbidden {
 				t.Errorf("%s: got status %d, want a refusal", x.url, x.status)
 			}

@@ -19,6 +19,7 @@ func TestAPersonWithoutARoleApprovesFromAChatOnAPhone(t *testing.T) {
 	n.ask("automation.create", `{"name": "Refund", "steps": [
 		{"name": "team lead", "wait": {"signal": ["approved", "declined"], "by": ["ada"]}}, {"name": "finance", "wait": {"signal": ["approved"], "by": ["admin"]}}]}`)
 	run := n.ask("automation.run", `{"id": "Refund", "data": {"customer": "Ann", "amount": 249.5}}`).ID
+	wait.Until(t, "the run waits", func() bool { return n.ask("run.get", `{"id": "`+run+`"}`).Waiting != nil })
 	_, chat := serveSite(t, fmt.Sprintf(`<a href="http://%s/runs/%s">Approve the refund</a>`, n.HTTP, run))
 	u := visit(t, n.Process, "/")
 	u.phone()
@@ -39,8 +40,7 @@ func TestAPersonWithoutARoleApprovesFromAChatOnAPhone(t *testing.T) {
 	u.fill("Note", "within the policy")
 	u.screenshot("dialog")
 	u.click("Send")
-	u.hears("“approved” is sent")
-	u.until("the buttons are gone", `!document.querySelector(".waiting button")`)
+	u.sees("Your answer “approved” is recorded", "does not wait for you any more")
 	u.screenshot("answered")
 	for _, x := range seen.answered("/runs/" + run) {
 		if x.cookie {
@@ -48,7 +48,7 @@ func TestAPersonWithoutARoleApprovesFromAChatOnAPhone(t *testing.T) {
 		}
 	}
 
-	u.click("Log out")
+	u.logOut()
 	u.logIn("admin", n.token)
 	u.run(chromedp.Navigate("http://" + n.HTTP + "/runs/" + run))
 	u.sees("team lead: “approved” by ada", "within the policy")

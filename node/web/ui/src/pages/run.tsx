@@ -13,6 +13,7 @@ import { KeyLink } from "./origin"
 import { DataAndResult, Failed } from "./outcome"
 import { Output } from "./output"
 import { Took } from "./runs"
+import { sent } from "./signal"
 import { Steps } from "./steps"
 import { Waiting } from "./waiting"
 
@@ -45,6 +46,7 @@ export function RunPage({ id }: { id: string }) {
 function NotYours({ run }: { run?: Run }) {
   return <>
     <div class="head"><h1>{run?.name ?? "This run"} does not wait for you{run && " any more"}</h1></div>
+    {run && sent.value?.run === run.id && <p class="ok">✓ Your answer “{sent.value.name}” is recorded.</p>}
     <p>Your role shows a run only while it waits for your answer.{!run && " Somebody may have answered already, or it is not your turn yet."}</p>
     <p><Action act={refresh}>Look again</Action></p>
     <Approvals />

@@ -1,4 +1,5 @@
 // How people answer a run that waits for a signal.
+import { signal as signalOfPage } from "@preact/signals"
 import { ApiError, ask, failure, parseJSON, type Run } from "../api"
 import { DataView, isObject } from "../data"
 import { More } from "../fields"
@@ -13,6 +14,9 @@ interface Signal { name: string; data?: unknown; user: string; time: string }
 
 export const signalOf = (step?: RunStep) => step?.signal ? step.result as Signal : undefined
 const answersShown = 5
+
+/** The last answer from this tab. After it, the role of an approver may not show the run any more. */
+export const sent = signalOfPage<{ run: string; name: string }>()
 
 /** False for a wait that Python has named after its signals, of which this is one. */
 export const hasName = (run: Run, step: string, signal: string) => !!run.automation || !(step.startsWith("wait for ") && step.includes(signal))
@@ -67,6 +71,7 @@ function readSignalData({ note = "", data = "" }: Fields): unknown {
 function askSignal(run: Run, wait: Wait, name: string): void {
   const send = async (fields: Fields) => {
     await endWait("run.signal", run, wait, { name, data: readSignalData(fields) })
+    sent.value = { run: run.id, name }
     say(`“${name}” is sent`)
   }
   askFirst({
