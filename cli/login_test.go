@@ -5,7 +5,7 @@ import (
 	"crypto/rand"
 	"crypto/tls"
 	"io"
-	"log"
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -201,7 +201,7 @@ func TestHTTPChecksTheFingerprint(t *testing.T) {
 		asked.Add(1)
 		_, _ = io.WriteString(w, "{}")
 	}))
-	web.Config.ErrorLog = log.New(io.Discard, "", 0) // refused handshakes
+	web.Config.ErrorLog = slog.NewLogLogger(slog.DiscardHandler, slog.LevelError) // refused handshakes
 	web.StartTLS()
 	defer web.Close()
 	t.Setenv(tokenVariable, api.NewToken("ada", rand.Text()))

@@ -63,13 +63,18 @@ func deleteToken() verb {
 	return verb{
 		name: "delete", usage: "revoke a token, a session or a link, and end its connections", argument: "[USER] ID", severalArguments: true,
 		notes:   "ID is the id that list shows. With - in its place, the command asks for the token itself. " + forAnotherUser,
-		example: "belfry user token delete ann 3f9a1c07b2e4\nbelfry user token delete -",
+		example: "belfry user token delete ann 3f9a1c07b2e4\nbelfry user token delete -\nbelfry user token delete ann --all",
+		flags:   []cli.Flag{boolFlag("all", "revoke all tokens, sessions and links of USER at once, in place of ID")},
 		do: func(ctx context.Context, s *session) (err error) {
-			var in api.TokenDelete
-			switch args := s.line.flags.Args().Slice(); len(args) {
-			case 1:
+			in := api.TokenDelete{All: s.line.flags.Bool("all")}
+			switch args := s.line.flags.Args().Slice(); {
+			case in.All && (len(args) != 1 || args[0] == ""):
+				return usagef("--all takes only the USER: see belfry user token delete --help")
+			case in.All:
+				in.ID = args[0]
+			case len(args) == 1:
 				in.Token = args[0]
-			case 2:
+			case len(args) == 2:
 				in.ID, in.Token = args[0], args[1]
 			default:
 				return usagef("delete takes the ID of a token, after its USER if that is not you: see belfry user token delete --help")

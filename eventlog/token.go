@@ -48,7 +48,8 @@ func (t TokenCreated) ValidAt(now Time) bool { return t.Expires == 0 || now < t.
 
 // TokenDeleted ends a token, and the sessions that began with it.
 type TokenDeleted struct {
-	Token string `json:"token"` // its id
+	Token string `json:"token,omitzero"` // its id
+	All   bool   `json:"all,omitzero"`   // all tokens, links and sessions of the user, in place of Token
 }
 
 func (*RoleSet) verb() string      { return "role_set" }

@@ -106,6 +106,10 @@ type ClusterConfig struct {
 	// Adopt has a new cluster go on with the streams on External, and hold as after a restore. Only one of its nodes has it.
 	// Defaults to false.
 	Adopt bool
+	// Insecure is Config.Insecure.
+	//
+	// Deprecated: Set Config.Insecure.
+	Insecure bool
 }
 
 // ExternalConfig describes a NATS that the user runs.
@@ -175,6 +179,7 @@ func (c Config) WithDefaults() Config {
 	c.Version = cmp.Or(c.Version, "0.0.0")
 	c.Idle = cmp.Or(c.Idle, time.Second)
 	c.Logger = cmp.Or(c.Logger, slog.Default())
+	c.Insecure = c.Insecure || c.Cluster != nil && c.Cluster.Insecure
 	if c.Cluster != nil && c.Cluster.Addr == "" {
 		own := *c.Cluster
 		own.Addr = "127.0.0.1:6222"

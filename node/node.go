@@ -158,12 +158,7 @@ func (n *Node) start(ctx context.Context) error {
 	if err := n.startNATS(ctx); err != nil {
 		return err
 	}
-	n.events = &eventStream{
-		node: n.cfg, cfg: n.cfg.eventStream(n.external), external: n.external, conn: n.conn, dir: n.dir, members: n.members, waits: n.waits,
-	}
-	if n.replica != nil {
-		n.events.cfg.Replicas = replica.Copies(n.members.Votes())
-	}
+	n.events = n.newEventStream()
 	if err := n.bringStream(ctx); err != nil {
 		return err
 	}
@@ -204,6 +199,16 @@ func (n *Node) start(ctx context.Context) error {
 	n.members.AskForVote()
 	n.startChecks()
 	return nil
+}
+
+func (n *Node) newEventStream() *eventStream {
+	events := &eventStream{
+		node: n.cfg, cfg: n.cfg.eventStream(n.external), external: n.external, conn: n.conn, dir: n.dir, members: n.members, waits: n.waits,
+	}
+	if n.replica != nil {
+		events.cfg.Replicas = replica.Copies(n.members.Votes())
+	}
+	return events
 }
 
 // watchHealth creates what tells callers and the other members how this node is.

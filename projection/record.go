@@ -46,6 +46,7 @@ type User struct {
 	Fields eventlog.UserFields `json:"fields"`
 	Role   eventlog.Role       `json:"-" cbor:"role,omitempty"`   // "" stands for editor
 	Tokens []Token             `json:"-" cbor:"tokens,omitempty"` // oldest first; some may have expired
+	Made   TokenCount          `json:"-" cbor:"made"`
 }
 
 // FieldSuperuser is the user field that Belfry itself reads.
@@ -107,7 +108,7 @@ func (u *User) apply(e *eventlog.Event) {
 	case *eventlog.TokenCreated:
 		u.addToken(e, d)
 	case *eventlog.TokenDeleted:
-		u.dropTokens(func(t Token) bool { return t.ID() == d.Token || t.From == d.Token })
+		u.dropTokens(func(t Token) bool { return d.All || t.ID() == d.Token || t.From == d.Token })
 	}
 }
 

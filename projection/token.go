@@ -2,6 +2,7 @@ package projection
 
 import (
 	"slices"
+	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
 )
@@ -27,10 +28,27 @@ func (u *User) Token(hash string, now eventlog.Time) (Token, bool) {
 	return Token{}, false
 }
 
+// TokenCount counts the tokens that a user has got in the hour of the last one.
+type TokenCount struct {
+	Hour  int64 // since 1970
+	Count int
+}
+
+func hourOf(t eventlog.Time) int64 { return int64(t) / time.Hour.Milliseconds() }
+
+// TokensInHourOf counts the tokens of all kinds that the user has got in the present hour.
+func (u *User) TokensInHourOf(now eventlog.Time) int {
+	if u.Made.Hour != hourOf(now) {
+		return 0
+	}
+	return u.Made.Count
+}
+
 // addToken also forgets the tokens that have expired, so that the list stays short.
 func (u *User) addToken(e *eventlog.Event, created *eventlog.TokenCreated) {
 	u.dropTokens(func(t Token) bool { return !t.ValidAt(e.Time) })
 	u.Tokens = append(u.Tokens, Token{*created, e.Time, e.Actor})
+	u.Made = TokenCount{hourOf(e.Time), u.TokensInHourOf(e.Time) + 1}
 }
 
 // dropTokens changes a copy of the list, as readers keep the user.

@@ -65,8 +65,6 @@ type ResolvedFailure struct {
 	Error        string        `json:"error"`                // in short
 	ResolvedBy   string        `json:"resolved_by,omitzero"` // "" after run.reopen
 	ResolvedDate eventlog.Time `json:"resolved_date,omitzero"`
-
-	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }
 
 // Resolve names a failure by one of its runs. run.resolve covers the runs that failed until that one, run.reopen all.

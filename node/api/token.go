@@ -16,6 +16,8 @@ const (
 	OIDCSessionLifetime = 12 * time.Hour // short, so that the provider soon decides again
 	// TokensMax bounds a user's tokens of each kind, since each login reads them. A further session ends the oldest one.
 	TokensMax = 200
+	// TokensPerHourMax bounds the tokens of all kinds that a user gets in an hour, since each stays in the log.
+	TokensPerHourMax = 1000
 )
 
 var tokenPattern = regexp.MustCompile(`^belfry_([a-z0-9][a-z0-9_-]{0,62})_[A-Z2-7]{26,64}$`)
@@ -90,8 +92,10 @@ type Tokens struct {
 
 // TokenDelete is the request of user.token_delete, which answers with Deleted.
 type TokenDelete struct {
-	ID    string `json:"id,omitzero"` // of the user; defaults to the caller
-	Token string `json:"token"`       // its id, or the token itself
+	ID    string `json:"id,omitzero"`    // of the user; defaults to the caller
+	Token string `json:"token,omitzero"` // its id, or the token itself
+	// All deletes all tokens, links and sessions of the user at once, in place of Token.
+	All bool `json:"all,omitzero"`
 }
 
 // Link is the answer to user.link.

@@ -124,7 +124,7 @@ func options(cfg Config) (*server.Options, error) {
 		MaxPending: pendingBytesMax,
 		// The other half of the open files is for the streams. If the server cannot open one, it
 		// stores nothing more until its next start. 0 means the server's default.
-		MaxConn: min(openFilesMax()/2, server.DEFAULT_MAX_CONNECTIONS),
+		MaxConn: min(OpenFilesMax()/2, server.DEFAULT_MAX_CONNECTIONS),
 
 		PingInterval: cfg.PingEvery,
 
@@ -142,8 +142,8 @@ func options(cfg Config) (*server.Options, error) {
 	return opts, nil
 }
 
-// openFilesMax returns how many files and connections this process may have open, or 0 if that is unknown.
-func openFilesMax() int {
+// OpenFilesMax returns how many files and connections this process may have open, or 0 if that is unknown.
+func OpenFilesMax() int {
 	var limit syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit); err != nil {
 		return 0

@@ -6,6 +6,7 @@ import (
 	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -29,6 +30,7 @@ type NewSession struct {
 type Person struct {
 	Name      string        `json:"name"`
 	Email     string        `json:"email"`
+	Verified  bool          `json:"verified"` // the provider has checked Email
 	FirstName string        `json:"first_name"`
 	LastName  string        `json:"last_name"`
 	Role      eventlog.Role `json:"role"`
@@ -36,6 +38,11 @@ type Person struct {
 
 // Target implements Command.
 func (c BeginSession) Target() (eventlog.Entity, string) { return eventlog.EntityUser, c.User }
+
+// OfSuperuser implements Login.
+func (c BeginSession) OfSuperuser(state *projection.State) bool {
+	return access.RoleOf(c.caller(state)) == access.Superuser
+}
 
 func (c BeginSession) decide(state *projection.State) ([]eventlog.Event, error) {
 	u := c.caller(state)
@@ -48,28 +55,31 @@ func (c BeginSession) decide(state *projection.State) ([]eventlog.Event, error) 
 		if u == nil {
 			return c.createPerson(state, session)
 		}
-		return c.add(u, session), nil
+		return c.add(u, session)
 	}
 	session.Expires = eventlog.TimeOf(c.Now.Std().Add(api.SessionLifetime))
 	switch proof, valid := u.Token(c.Session.Proof, c.Now); {
 	case !valid || proof.Kind == eventlog.TokenSession:
 		return nil, api.Errorf(api.Unauthorized, "", "the token or link is wrong, expired, used or deleted: ask a superuser for a new link")
 	case proof.Kind == eventlog.TokenLink:
-		return c.add(u, session, &eventlog.TokenDeleted{Token: proof.ID()}), nil
+		return c.add(u, session, &eventlog.TokenDeleted{Token: proof.ID()})
 	default:
 		if session.From = proof.ID(); proof.Expires != 0 {
 			session.Expires = min(session.Expires, proof.Expires)
 		}
-		return c.add(u, session), nil
+		return c.add(u, session)
 	}
 }
 
 // add makes the events of a new session. If the user has too many, they end the oldest.
-func (c BeginSession) add(u *projection.User, payloads ...eventlog.Payload) []eventlog.Event {
+func (c BeginSession) add(u *projection.User, payloads ...eventlog.Payload) ([]eventlog.Event, error) {
+	if err := c.checkPace(u); err != nil {
+		return nil, err
+	}
 	if sessions := validTokens(u, eventlog.TokenSession, c.Now); len(sessions) >= api.TokensMax {
 		payloads = append(payloads, &eventlog.TokenDeleted{Token: sessions[0].ID()})
 	}
-	return c.ofUser(u.ID, u.Revision, payloads...)
+	return c.ofUser(u.ID, u.Revision, payloads...), nil
 }
 
 // createPerson makes the events of a first login with OpenID Connect. An e-mail address never leads to an existing user, since
@@ -86,6 +96,9 @@ func (c BeginSession) createPerson(state *projection.State, session *eventlog.To
 		if email := fields["email"]; email != nil && bytes.EqualFold(r.(*projection.User).Fields["email"], email) {
 			return nil, api.Errorf(api.AlreadyExists, "email", "the user %s has this e-mail address: log in with a token or a link of that user, or let a superuser change its address", r.Header().ID)
 		}
+	}
+	if !person.Verified {
+		delete(fields, "email")
 	}
 	name := person.Name
 	if name == "" || checkName(name) != nil || freeName(state, eventlog.EntityUser, name) != nil {

@@ -98,3 +98,31 @@ func TestTheExpiryOfATokenIsChecked(t *testing.T) {
 		}
 	}
 }
+
+func TestAllTokensOfAUserAreDeletedAtOnce(t *testing.T) {
+	l := newLogins()
+	_, _, _ = l.give("token", eventlog.TokenPlain, time.Hour), l.give("link", eventlog.TokenLink, time.Hour), l.give("other", eventlog.TokenPlain, time.Hour)
+	if err := l.do(command.DeleteToken{By: l.by(), ID: "ada"}); !api.Is(err, api.Invalid) || !l.valid("token") {
+		t.Errorf("without a token and without all: got %v, want invalid", err)
+	}
+	if err := l.do(command.DeleteToken{By: l.by(), ID: "ada", Tokens: eventlog.TokenDeleted{All: true}}); err != nil || l.valid("token") || l.valid("link") || l.valid("other") {
+		t.Errorf("got %v, want all of them deleted", err)
+	}
+}
+
+func TestAUserCannotFillTheLogWithTokens(t *testing.T) {
+	l := newLogins()
+	_ = l.give("token", eventlog.TokenPlain, 2*time.Hour)
+	for n := 1; n < api.TokensPerHourMax; n++ {
+		if err := l.give(fmt.Sprint(n), eventlog.TokenPlain, time.Millisecond); err != nil {
+			t.Fatal(err)
+		}
+		l.now = l.now.Add(time.Millisecond)
+	}
+	if token, session := l.give("more", eventlog.TokenPlain, time.Hour), l.logIn("more", "token"); !api.Is(token, api.TooLarge) || !api.Is(session, api.TooLarge) {
+		t.Errorf("got %v and %v, want too_large", token, session)
+	}
+	if l.now = l.now.Add(time.Hour); l.logIn("later", "token") != nil {
+		t.Error("the next hour allows no session")
+	}
+}

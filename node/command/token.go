@@ -54,6 +54,24 @@ func (by By) ofUser(user string, revision uint64, payloads ...eventlog.Payload) 
 	return events
 }
 
+// Login is a command that makes a token, a link or a session.
+type Login interface {
+	Command
+	// OfSuperuser says whether a superuser asks for it.
+	OfSuperuser(*projection.State) bool
+}
+
+// OfSuperuser implements Login.
+func (c CreateToken) OfSuperuser(state *projection.State) bool {
+	return access.RoleOf(c.caller(state)) == access.Superuser
+}
+
+// checkPace refuses a further token of a user who makes very many. Otherwise even the role none could fill the log.
+func (by By) checkPace(u *projection.User) error {
+	return must(u.Superuser() || u.TokensInHourOf(by.Now) < api.TokensPerHourMax, api.TooLarge, "",
+		"%s has got %d tokens, links and sessions in this hour: keep a token instead of making new ones, or try again in the next hour", u.ID, api.TokensPerHourMax)
+}
+
 // CreateToken gives a user a token or a link.
 type CreateToken struct {
 	By
@@ -93,6 +111,9 @@ func (c CreateToken) decide(state *projection.State) ([]eventlog.Event, error) {
 	if len(validTokens(u, c.Token.Kind, c.Now)) >= api.TokensMax {
 		return nil, api.Errorf(api.TooLarge, "", "%s has %d %ss, the most that a user may have: delete some with user.token_delete", u.ID, api.TokensMax, c.Token.Kind)
 	}
+	if err := c.checkPace(u); err != nil && !c.OfSuperuser(state) {
+		return nil, err
+	}
 	return c.ofUser(u.ID, u.Revision, &c.Token), nil
 }
 
@@ -104,8 +125,8 @@ func validTokens(u *projection.User, kind eventlog.TokenKind, now eventlog.Time)
 // DeleteToken ends a token, a session or a link.
 type DeleteToken struct {
 	By
-	ID    string // of the user
-	Token string // its id
+	ID     string // of the user
+	Tokens eventlog.TokenDeleted
 }
 
 // Target implements Command.
@@ -120,8 +141,12 @@ func (c DeleteToken) decide(state *projection.State) ([]eventlog.Event, error) {
 	switch {
 	case u == nil:
 		return nil, notFound(eventlog.EntityUser, c.ID)
-	case !slices.ContainsFunc(u.Tokens, func(t projection.Token) bool { return t.ID() == c.Token }):
+	case c.Tokens.All == (c.Tokens.Token != ""):
+		return nil, api.Errorf(api.Invalid, "token", "give either the id of a token as token, or all")
+	case c.Tokens.All && len(u.Tokens) == 0:
+		return nil, nil
+	case !c.Tokens.All && !slices.ContainsFunc(u.Tokens, func(t projection.Token) bool { return t.ID() == c.Tokens.Token }):
 		return nil, api.Errorf(api.NotFound, "token", "%s has no such token: give an id from user.token_list", u.ID) // the text may be a mistyped token
 	}
-	return c.ofUser(u.ID, u.Revision, &eventlog.TokenDeleted{Token: c.Token}), nil
+	return c.ofUser(u.ID, u.Revision, &c.Tokens), nil
 }

@@ -100,15 +100,12 @@ func (g *Gate) Find(ctx context.Context, named, token string) (Caller, error) {
 		return Caller{}, api.Errorf(api.Unauthorized, "", "the token belongs to another user than the one that is named: name %s, or give another token", user)
 	}
 	var c Caller
-	hash, valid := api.HashToken(token), false
-	find := func(st *projection.State) {
+	hash := api.HashToken(token)
+	valid, err := g.knows(ctx, func(st *projection.State) (valid bool) {
 		c.User = st.UserByRef(user, true)
 		c.Token, valid = c.User.Token(hash, eventlog.TimeOf(time.Now()))
-	}
-	err := g.Look(find)
-	if err == nil && !valid { // another node may have stored the token a moment ago
-		err = g.Read(ctx, find)
-	}
+		return valid
+	})
 	switch {
 	case err != nil:
 		return Caller{}, err
@@ -116,6 +113,28 @@ func (g *Gate) Find(ctx context.Context, named, token string) (Caller, error) {
 		return Caller{}, api.Errorf(api.Unauthorized, "", "the token is wrong, expired or deleted: give another one, or ask a superuser for a link")
 	}
 	return c, nil
+}
+
+// CheckHook returns an error unless a hook has the URL of a delivery.
+func (g *Gate) CheckHook(ctx context.Context, post api.HookPost) error {
+	valid, err := g.knows(ctx, func(st *projection.State) bool {
+		hook := st.Hook(post.ID)
+		return hook != nil && hook.Spec.TokenHash == post.TokenHash
+	})
+	if err == nil && !valid {
+		return api.NoSuchHook()
+	}
+	return err
+}
+
+// knows tells whether the state has a token. It waits for the log only before it says no, since another node may have stored
+// the token a moment ago.
+func (g *Gate) knows(ctx context.Context, has func(*projection.State) bool) (found bool, err error) {
+	view := func(st *projection.State) { found = has(st) }
+	if err = g.Look(view); err == nil && !found {
+		err = g.Read(ctx, view)
+	}
+	return found, err
 }
 
 // Look lets view see the state as this node has it.

@@ -7,7 +7,6 @@ import (
 	"encoding/base32"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"net/url"
 	"regexp"
@@ -19,6 +18,7 @@ import (
 	"golang.org/x/oauth2"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/address"
 	"github.com/belfryhq/belfry/node/command"
 )
 
@@ -41,15 +41,13 @@ func (c OIDCConfig) Validate() error {
 	switch {
 	case c.Issuer == "" || c.Client == "":
 		return errors.New("OpenID Connect needs --oidc-issuer and --oidc-client: give both")
-	case err != nil || issuer.Host == "" || issuer.Scheme != "https" && (issuer.Scheme != "http" || !isLoopback(issuer.Hostname())):
+	case err != nil || issuer.Host == "" || issuer.Scheme != "https" && (issuer.Scheme != "http" || !address.IsLoopback(issuer.Hostname())):
 		return fmt.Errorf("--oidc-issuer %s: give the provider's https address, such as https://accounts.google.com", c.Issuer)
 	case command.CheckRole("", cmp.Or(c.Role, eventlog.RoleNone)) != nil:
 		return fmt.Errorf("--oidc-role %s: use none, viewer, sender or editor", c.Role)
 	}
 	return nil
 }
-
-func isLoopback(host string) bool { return host == "localhost" || net.ParseIP(host).IsLoopback() }
 
 // Provider lets people log in with OpenID Connect. It keeps nothing of a login, so any node can finish one.
 type Provider struct {
@@ -152,12 +150,12 @@ func (c claims) identity(issuer, subject string, role eventlog.Role) Identity {
 	sum := sha256.Sum256([]byte(issuer + " " + subject))
 	handle, _, _ := strings.Cut(cmp.Or(c.Username, c.Email, c.Name), "@")
 	slug := notInSlug.ReplaceAllString(strings.ToLower(handle), "-")
-	if fmt.Sprint(c.Verified) == "false" {
-		c.Email = ""
-	}
 	return Identity{
 		Suffix: "-" + strings.ToLower(base32.StdEncoding.EncodeToString(sum[:suffixBytes])),
 		Slug:   cmp.Or(strings.Trim(slug[:min(len(slug), slugMax)], "-"), "user"),
-		Person: command.Person{Name: strings.TrimSpace(cmp.Or(c.Name, c.Email)), Email: c.Email, FirstName: c.FirstName, LastName: c.LastName, Role: role},
+		Person: command.Person{
+			Name: strings.TrimSpace(cmp.Or(c.Name, c.Email)), Email: c.Email, Verified: fmt.Sprint(c.Verified) == "true",
+			FirstName: c.FirstName, LastName: c.LastName, Role: role,
+		},
 	}
 }

@@ -41,10 +41,24 @@ func (g *Gate) NoteTokenless(door, addr, name string, connected func() bool) {
 	if t.seen == nil {
 		t.seen = map[api.Tokenless]sighting{}
 	}
-	t.seen[api.Tokenless{Node: g.cfg.Node, Door: door, Host: host, Name: api.Cut(name, clientNameMax)}] = sighting{time.Now(), connected}
-	if len(t.seen) > tokenlessMax {
-		delete(t.seen, slices.MinFunc(slices.Collect(maps.Keys(t.seen)), func(a, b api.Tokenless) int { return t.seen[a].at.Compare(t.seen[b].at) }))
+	client := api.Tokenless{Node: g.cfg.Node, Door: door, Host: host, Name: api.Cut(name, clientNameMax)}
+	if earlier := t.seen[client]; earlier.isConnected() { // a short connection must not hide a lasting one of the same name
+		connected = earlier.connected
 	}
+	t.seen[client] = sighting{time.Now(), connected}
+	if len(t.seen) > tokenlessMax {
+		delete(t.seen, slices.MinFunc(slices.Collect(maps.Keys(t.seen)), func(a, b api.Tokenless) int { return t.seen[a].last().Compare(t.seen[b].last()) }))
+	}
+}
+
+func (s sighting) isConnected() bool { return s.connected != nil && s.connected() }
+
+// last is when the client was last there.
+func (s sighting) last() time.Time {
+	if s.isConnected() {
+		return time.Now()
+	}
+	return s.at
 }
 
 // Tokenless lists the clients that have connected to this node without a token lately, or still are connected.
@@ -53,7 +67,7 @@ func (g *Gate) Tokenless() (clients []api.Tokenless) {
 	seen := maps.Clone(g.tokenless.seen)
 	g.tokenless.mu.Unlock()
 	for client, last := range seen {
-		client.Last, client.Connected = eventlog.TimeOf(last.at), last.connected != nil && last.connected()
+		client.Last, client.Connected = eventlog.TimeOf(last.at), last.isConnected()
 		if client.Connected || time.Since(last.at) < tokenlessAge {
 			clients = append(clients, client)
 		}

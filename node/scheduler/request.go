@@ -151,11 +151,15 @@ func (q *requests) checkDisk(c command.Command) error {
 	if q.decider.diskFull == "" {
 		return nil
 	}
-	switch c.(type) {
+	switch c := c.(type) {
 	case command.CancelJob, command.PauseTrigger, command.PauseRule, command.Delete:
 		return nil // they need little, and less is stored afterwards
-	case command.BeginSession, command.CreateToken, command.DeleteToken, command.SetRole:
-		return nil // operators must get in, and must be able to lock others out
+	case command.DeleteToken, command.SetRole:
+		return nil // operators must be able to lock others out
+	case command.Login:
+		if c.OfSuperuser(q.decider.state) {
+			return nil // and to get in
+		}
 	}
 	if events, err := q.decider.runCommand(c); err != nil || len(events) == 0 {
 		return nil // it stores nothing, so decide may answer it as always

@@ -88,7 +88,8 @@ func (h *tokens) delete(ctx context.Context, r *request, in api.TokenDelete) (an
 	if owner != "" { // a token that has leaked can be deleted as it was found
 		in.Token = eventlog.TokenCreated{Hash: api.HashToken(in.Token)}.ID()
 	}
-	return api.Deleted{ID: in.Token, Deleted: true}, h.storeOnce(ctx, r, command.DeleteToken{By: h.changer.by(r), ID: cmp.Or(in.ID, owner, r.user), Token: in.Token})
+	c := command.DeleteToken{By: h.changer.by(r), ID: cmp.Or(in.ID, owner, r.user), Tokens: eventlog.TokenDeleted{Token: in.Token, All: in.All}}
+	return api.Deleted{ID: cmp.Or(in.Token, "all"), Deleted: true}, h.storeOnce(ctx, r, c)
 }
 
 func (h *tokens) list(ctx context.Context, r *request, in api.TokenList) (any, error) {

@@ -1,19 +1,14 @@
 package web
 
 import (
-	"io"
 	"net/http"
 	"strings"
-	"time"
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/node/api"
 )
-
-// hookBodyTimeout ends a delivery whose body does not arrive. Anybody can begin one, without a login.
-const hookBodyTimeout = 30 * time.Second
 
 // withHooks answers at the URLs of hooks, and passes all other requests on. A hook needs neither a login nor the guard: its
 // token is in the URL, which a page of another site does not know. Never log or repeat that URL.
@@ -42,10 +37,12 @@ func (s *Server) deliver(w http.ResponseWriter, r *http.Request, post api.HookPo
 		refuse(w, api.Errorf(api.Unavailable, "", "this node does not serve now: try again"))
 		return
 	}
-	connection := http.NewResponseController(w)
-	_ = connection.SetReadDeadline(time.Now().Add(hookBodyTimeout)) // the server supports it
-	var err error
-	if post.Body, err = io.ReadAll(io.LimitReader(r.Body, api.HookBodyBytesMax+1)); err != nil { // the leader refuses and lists a longer one
+	err := s.cfg.Logins.CheckHook(r.Context(), post) // before the body, so that strangers cannot fill the memory
+	if err != nil {
+		refuse(w, api.AsError(err))
+		return
+	}
+	if post.Body, err = readOfStranger(w, r, api.HookBodyBytesMax+1); err != nil { // the leader refuses and lists a longer one
 		refuse(w, api.Errorf(api.Unavailable, "", "the body did not arrive whole: send it again"))
 		return
 	}

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/go-json-experiment/json"
 
@@ -99,10 +100,16 @@ func superusers(st *projection.State) (names []string) {
 	return names
 }
 
+// readOfStranger reads the beginning of a body that anybody may have sent, within bodyTimeout.
+func readOfStranger(w http.ResponseWriter, r *http.Request, most int64) ([]byte, error) {
+	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(bodyTimeout)) // the server supports it
+	return io.ReadAll(io.LimitReader(r.Body, most))
+}
+
 // logIn gives a session for a token or a link.
 func (s *Server) logIn(w http.ResponseWriter, r *http.Request, opened *session) {
 	var in api.Login
-	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, loginBytesMax))
+	body, err := readOfStranger(w, r, loginBytesMax)
 	if err != nil || !isJSON(r) || json.Unmarshal(body, &in, json.RejectUnknownMembers(true)) != nil || (in.Token == "") == (in.Link == "") {
 		refuse(w, api.Errorf(api.Invalid, "", `the login cannot be read: send {"user","token"} or {"link"} as application/json`))
 		return

@@ -18,6 +18,7 @@ import (
 	"github.com/nats-io/nuid"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+	"golang.org/x/net/netutil"
 
 	"github.com/belfryhq/belfry/exec/lifecycle"
 	"github.com/belfryhq/belfry/node/api"
@@ -49,6 +50,8 @@ type Config struct {
 	LocalSecret string
 	// OIDC lets people log in at a provider. Defaults to none.
 	OIDC *login.Provider
+	// ConnectionsMax bounds the open connections. Further ones wait. Defaults to no limit.
+	ConnectionsMax int
 	// Heartbeat is how long a stream of events may be silent. Defaults to 15 s.
 	Heartbeat time.Duration
 	Logger    *slog.Logger
@@ -69,7 +72,11 @@ type connection struct{}
 
 const (
 	headerTimeout = 5 * time.Second
-	stopTimeout   = 2 * time.Second
+	// idleTimeout is longer than that of proxies and clients, so that they never send on a connection that is being closed.
+	idleTimeout = 11 * time.Minute
+	// bodyTimeout ends a request without a login whose body does not arrive.
+	bodyTimeout = 30 * time.Second
+	stopTimeout = 2 * time.Second
 )
 
 // Start listens and serves.
@@ -78,6 +85,9 @@ func Start(cfg Config) (*Server, error) {
 	listener, err := net.Listen("tcp", cfg.Addr)
 	if err != nil {
 		return nil, fmt.Errorf("HTTP address %s cannot be used (%w): stop the other program or choose another with --http-addr", cfg.Addr, err)
+	}
+	if cfg.ConnectionsMax > 0 {
+		listener = netutil.LimitListener(listener, cfg.ConnectionsMax)
 	}
 	if cfg.TLS != nil {
 		listener = tls.NewListener(listener, cfg.TLS)
@@ -88,7 +98,7 @@ func Start(cfg Config) (*Server, error) {
 		mux.HandleFunc(pattern, handler)
 	}
 	s.http = &http.Server{
-		Handler: s.withHooks(s.guard(mux)), ReadHeaderTimeout: headerTimeout,
+		Handler: s.withHooks(s.guard(mux)), ReadHeaderTimeout: headerTimeout, IdleTimeout: idleTimeout,
 		ConnContext: func(ctx context.Context, _ net.Conn) context.Context {
 			return context.WithValue(ctx, connection{}, nuid.Next())
 		},

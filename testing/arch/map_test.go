@@ -105,7 +105,7 @@ func packages() []entry {
 		// projection, eventlog: it counts the stored events. node/command: it has the names of errors.
 		{path: "node/metrics", imports: "node/api node/command node/scheduler projection eventlog", sentence: "metrics for Prometheus"},
 		{path: "node/feed", imports: "eventlog exec/lifecycle node/retry", sentence: "sends stored events to live subscribers"},
-		{path: "node/login", imports: "eventlog exec/lifecycle node/access node/api node/command node/scheduler projection", sentence: "whose token a caller has shown"},
+		{path: "node/login", imports: "eventlog exec/address exec/lifecycle node/access node/api node/command node/scheduler projection", sentence: "whose token a caller has shown"},
 		{path: "node/web", imports: "projection node/access node/command node/login eventlog exec/lifecycle node/api node/client node/feed", sentence: "HTTP: health, metrics, the API, live events and the page"},
 		{
 			// eventlog/blocks: a node checks the stored stream before it starts.

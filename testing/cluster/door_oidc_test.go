@@ -93,14 +93,15 @@ func TestOpenIDConnect(t *testing.T) {
 			changed map[string]any
 			failed  string
 		}{
-			"another key":      {rsaKey(t), nil, "invalid"},
-			"another audience": {p.key, map[string]any{"aud": "other"}, "invalid"},
-			"another issuer":   {p.key, map[string]any{"iss": "https://other.example.com"}, "invalid"},
-			"another nonce":    {p.key, map[string]any{"nonce": "other"}, "invalid"},
-			"another state":    {p.key, map[string]any{"state": "other"}, "invalid"},
-			"no subject":       {p.key, map[string]any{"sub": ""}, "invalid"},
-			"an old answer":    {p.key, map[string]any{"exp": time.Now().Add(-time.Hour).Unix()}, "invalid"},
-			"admin's e-mail":   {p.key, map[string]any{"email": "Root@example.com", "email_verified": true}, "taken"},
+			"another key":                  {rsaKey(t), nil, "invalid"},
+			"another audience":             {p.key, map[string]any{"aud": "other"}, "invalid"},
+			"another issuer":               {p.key, map[string]any{"iss": "https://other.example.com"}, "invalid"},
+			"another nonce":                {p.key, map[string]any{"nonce": "other"}, "invalid"},
+			"another state":                {p.key, map[string]any{"state": "other"}, "invalid"},
+			"no subject":                   {p.key, map[string]any{"sub": ""}, "invalid"},
+			"an old answer":                {p.key, map[string]any{"exp": time.Now().Add(-time.Hour).Unix()}, "invalid"},
+			"admin's e-mail":               {p.key, map[string]any{"email": "Root@example.com", "email_verified": true}, "taken"},
+			"admin's e-mail, not verified": {p.key, map[string]any{"email": "root@example.com"}, "taken"},
 		} {
 			if a := p.logIn(d, "/", c.key, c.changed); a.sessionCookie() != nil || !strings.HasPrefix(a.header.Get("Location"), "/login?failed="+c.failed) {
 				t.Errorf("%s: got %v, want no session, and %s", name, a.header, c.failed)
@@ -130,8 +131,10 @@ func TestOpenIDConnect(t *testing.T) {
 	if again := sessionOf("//other.example.com", "/", map[string]any{"email": "root@example.com"}); again.User != first.User || again.Role != "viewer" {
 		t.Errorf("the same subject with another e-mail has got %+v, want %s as viewer", again, first.User)
 	}
-	if other := sessionOf("/\\other.example.com", "/", map[string]any{"sub": "2", "name": "admin", "email_verified": false}); other.User == first.User || other.Name == "admin" {
+	if other := sessionOf("/\\other.example.com", "/", map[string]any{"sub": "2", "name": "admin", "email": "other@example.com", "email_verified": true}); other.User == first.User || other.Name == "admin" {
 		t.Errorf("another subject has got %+v, want a user and a name of its own", other)
+	} else if got, not := d.do("user.get", `{"id":"`+other.User+`"}`)["email"], d.do("user.get", `{"id":"`+first.User+`"}`)["email"]; got != "other@example.com" || not != "" {
+		t.Errorf("the users have the addresses %q and %q, want only the verified one", got, not)
 	}
 	d.do("user.delete", `{"id":"`+first.User+`"}`)
 	if back := sessionOf("/", "/", nil); back.Role != "none" {

@@ -183,7 +183,7 @@ func markedReads() []markedRead {
 	}
 }
 
-func (n *markedNode) get(path string) *http.Response {
+func (n *markedNode) get(path string) io.Reader {
 	n.t.Helper()
 	r, _ := http.NewRequestWithContext(wait.Context(n.t), http.MethodGet, "http://"+n.HTTP+path, nil)
 	r.Header.Set("Belfry-User", "viewer")
@@ -192,7 +192,7 @@ func (n *markedNode) get(path string) *http.Response {
 		n.t.Fatalf("GET %s: %v, %v", path, answer, err)
 	}
 	n.t.Cleanup(func() { _ = answer.Body.Close() })
-	return answer
+	return answer.Body
 }
 
 func (n *markedNode) checkRead(r markedRead) {
@@ -217,7 +217,7 @@ func TestOnlyEditorsSeeContents(t *testing.T) {
 	n := &markedNode{Process: cluster.New(t, "--slots", "3"), t: t, clients: map[string]*client.Client{}, ids: strings.NewReplacer()}
 	n.Start()
 	n.addDefinitions()
-	changes := bufio.NewScanner(n.get("/api/changes").Body)
+	changes := bufio.NewScanner(n.get("/api/changes"))
 	for changes.Scan() && !strings.Contains(changes.Text(), `"seq"`) { // from its first message on, it misses nothing
 	}
 	n.addRuns()
@@ -239,7 +239,7 @@ func TestOnlyEditorsSeeContents(t *testing.T) {
 	}
 
 	for _, path := range []string{"/metrics", "/status"} {
-		if got, err := io.ReadAll(n.get(path).Body); err != nil || strings.Contains(string(got), secretMarker) {
+		if got, err := io.ReadAll(n.get(path)); err != nil || strings.Contains(string(got), secretMarker) {
 			t.Errorf("%s has the marker, or fails: %s, %v", path, got, err)
 		}
 	}

@@ -53,7 +53,10 @@ func (n closedNode) ask(verb, body string) (got answer) {
 	request := must(http.NewRequestWithContext(patient(n.t), http.MethodPost, "http://"+n.HTTP+"/api/"+strings.Replace(verb, ".", "/", 1), strings.NewReader(body)))(n.t)
 	request.Header.Set("Content-Type", "application/json")
 	request.Header.Set("Authorization", "Bearer "+n.token)
-	response := must(http.DefaultClient.Do(request))(n.t)
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		n.t.Fatal(err)
+	}
 	defer response.Body.Close()
 	text := must(io.ReadAll(response.Body))(n.t)
 	if err := json.Unmarshal(text, &got); err != nil || response.StatusCode >= http.StatusBadRequest {

@@ -398,7 +398,6 @@ export interface ResolvedFailure {
   error: string
   resolved_by?: string
   resolved_date?: string
-  hidden?: string[]
 }
 
 export interface RetriedMany {
