@@ -19,6 +19,7 @@ func clusterVerbs() verb {
 		example: "belfry cluster status",
 		flags: []cli.Flag{
 			textFlag("http", "HTTP `ADDRESS` of the node to ask, for example while it starts (default: NATS and, without --nats, then "+defaultHTTPAddr+")"),
+			localFlag(),
 			boolFlag("check", "exit with status 1 if the cluster has a problem, or the answer is partial"),
 		},
 		do: func(ctx context.Context, s *session) error {

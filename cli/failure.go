@@ -58,6 +58,9 @@ func runFailures() verb {
 					since = " --since " + s.line.flags.String("since")
 				}
 				s.term.note("to see the runs of the first failure: belfry run list --failure %s%s", last, since)
+				if len(view.Failures[0].Hidden) > 0 { // the caller's role may change nothing
+					return err
+				}
 				s.term.note("to repeat them: belfry run retry-many --failure %s%s%s", last, since, keep)
 				s.term.note("if nothing is left to do: belfry run resolve %s", last)
 				return err

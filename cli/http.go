@@ -59,34 +59,51 @@ func sendHTTP(req *http.Request, secret, fingerprint string) (jsontext.Value, er
 	return nil, fmt.Errorf("%s answers %s", req.URL.Host, answer.Status)
 }
 
-// askLocalNode sends a verb of a user to the node that runs in a data directory. The secret in that directory stands in
-// for a token.
-func askLocalNode(ctx context.Context, dir, user, verb string, in any) (jsontext.Value, error) {
-	path := filepath.Join(dir, api.LocalAccessFile)
-	var local api.LocalAccess
+// localNode is the node that runs in a data directory. The secret in that directory stands in for a token.
+type localNode struct {
+	api.LocalAccess
+	dir string
+}
+
+func findLocalNode(dir string) (localNode, error) {
+	path, local := filepath.Join(dir, api.LocalAccessFile), localNode{dir: dir}
 	switch text, err := os.ReadFile(path); {
 	case errors.Is(err, fs.ErrNotExist):
-		return nil, fmt.Errorf("no node runs in %s: start it, or give its --data", dir)
+		return local, fmt.Errorf("no node runs in %s: start it, or give its --data", dir)
 	case err != nil:
-		return nil, fmt.Errorf("%w: give the node's --data, and run this command as the account that runs the node", err)
-	case json.Unmarshal(text, &local) != nil || local.URL == "":
-		return nil, fmt.Errorf("%s is damaged: restart the node, which writes it again", path)
+		return local, fmt.Errorf("%w: give the node's --data, and run this command as the account that runs the node", err)
+	case json.Unmarshal(text, &local.LocalAccess) != nil || local.URL == "":
+		return local, fmt.Errorf("%s is damaged: restart the node, which writes it again", path)
 	}
+	return local, nil
+}
+
+// ask sends a verb of users, as a user.
+func (n localNode) ask(ctx context.Context, user, verb string, in any) (jsontext.Value, error) {
 	body, err := json.Marshal(in, lenient())
 	if err != nil {
 		return nil, err
 	}
+	return n.send(ctx, http.MethodPost, "/api/user/"+verb, user, body)
+}
+
+// status works while the node starts, too.
+func (n localNode) status(ctx context.Context) (jsontext.Value, error) {
+	return n.send(ctx, http.MethodGet, "/status", "", nil)
+}
+
+func (n localNode) send(ctx context.Context, method, path, user string, body []byte) (jsontext.Value, error) {
 	ctx, cancel := context.WithTimeout(ctx, localTimeout)
 	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, local.URL+"/api/user/"+verb, bytes.NewReader(body))
+	req, err := http.NewRequestWithContext(ctx, method, n.URL+path, bytes.NewReader(body))
 	if err != nil {
 		return nil, err
 	}
 	req.Header.Set("Content-Type", "application/json")
 	req.Header.Set("Belfry-User", user)
-	raw, err := sendHTTP(req, local.Secret, local.Fingerprint)
+	raw, err := sendHTTP(req, n.Secret, n.Fingerprint)
 	if _, refused := errors.AsType[*api.Error](err); err != nil && !refused {
-		return nil, fmt.Errorf("the node of %s does not answer (%w): start it, and try again when it is ready", dir, err)
+		return nil, fmt.Errorf("the node of %s does not answer (%w): start it, and try again when it is ready", n.dir, err)
 	}
 	return raw, err
 }

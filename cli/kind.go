@@ -150,6 +150,9 @@ func cellOf[R any](names []string) func(R) string {
 				return text
 			}
 		}
+		if hidden := reflect.ValueOf(record).FieldByName("Hidden"); hidden.IsValid() && len(names) > 0 {
+			return orHidden("", names[0], hidden.Interface().([]string))
+		}
 		return ""
 	}
 }

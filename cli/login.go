@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,9 @@ import (
 	"net"
 	"os"
 	"strconv"
+	"strings"
+
+	"github.com/urfave/cli/v2"
 
 	"github.com/belfryhq/belfry/exec/address"
 	"github.com/belfryhq/belfry/node/api"
@@ -18,7 +22,8 @@ func loginVerb() verb {
 	return verb{
 		name: "login", usage: "check a token, and keep it with the address for later commands",
 		notes:   "It asks for the token, or reads it from standard input. It replaces the login that was kept before.",
-		example: "belfry login --nats tls://belfry.example.com:4222\nbelfry user token create admin --data belfry-data | belfry login",
+		example: "belfry login --nats tls://belfry.example.com:4222\nbelfry login --data belfry-data",
+		flags:   []cli.Flag{textFlag("data", "data `DIR` of a node that runs on this machine: make a token for --user there, and keep it")},
 		// The usual error for an argument would show it, and it may be a token.
 		severalArguments: true,
 		do:               login,
@@ -40,7 +45,12 @@ func login(ctx context.Context, s *session) error {
 	if s.conn.ownCredentials() {
 		return usagef("a NATS of your own decides who connects, so it needs no login: leave out --nats-creds and the credentials in --nats, or use them without a login")
 	}
-	if cfg.Token, err = s.term.askSecret(ctx, "token"); err != nil {
+	if s.line.flags.IsSet("data") {
+		err = loginOfLocalNode(ctx, s.line.flags.String("data"), s.line.flags.String("user"), &cfg)
+	} else {
+		cfg.Token, err = s.term.askSecret(ctx, "token")
+	}
+	if err != nil {
 		return err
 	}
 	if cfg.Token == "" {
@@ -69,6 +79,36 @@ func login(ctx context.Context, s *session) error {
 	return nil
 }
 
+// loginOfLocalNode gives cfg the address and the fingerprint of the node in a data directory, and a new token of a user.
+func loginOfLocalNode(ctx context.Context, dir, user string, cfg *client.Config) error {
+	local, err := findLocalNode(dir)
+	if err != nil {
+		return err
+	}
+	raw, err := local.status(ctx)
+	if err != nil {
+		return err
+	}
+	status, err := decode[api.ClusterStatus](raw)
+	if err != nil || status.ExternalNATS {
+		return cmp.Or(err, usagef("a NATS of your own decides who connects, so it needs no login: use its credentials with --nats"))
+	}
+	if raw, err = local.ask(ctx, user, "token_create", api.TokenCreate{Name: "command line"}); err != nil {
+		return err
+	}
+	made, err := decode[api.NewTokenInfo](raw)
+	cfg.Token, cfg.Fingerprint = made.Token, ""
+	for _, node := range status.Nodes {
+		if node.Name == status.Node {
+			cfg.URL = node.NATS
+		}
+	}
+	if strings.HasPrefix(cfg.URL, "tls://") {
+		cfg.Fingerprint = local.Fingerprint
+	}
+	return err
+}
+
 // seenFrom returns a node's HTTP address for a caller who reaches NATS at natsURL. If a distant node listens on loopback,
 // that address would lead the token to another program on the caller's machine.
 func seenFrom(natsURL, addr string) string {
@@ -87,7 +127,7 @@ func connectAndTrust(ctx context.Context, t *terminal, cfg *client.Config) (*cli
 	if !ok {
 		return c, err
 	}
-	seen := fmt.Sprintf("the certificate of %s is unknown, and has the fingerprint %s", cfg.URL, unknown.Fingerprint)
+	seen := fmt.Sprintf("the certificate of %s is unknown or expired, and has the fingerprint %s", cfg.URL, unknown.Fingerprint)
 	if !t.isTerminal(t.in) {
 		return nil, fmt.Errorf("%s: if the node prints the same one at its start, give it with --fingerprint", seen)
 	}

@@ -48,7 +48,7 @@ belfry message send shop.order.paid --data @order.json --id delivery-4711`,
 			in := api.Message{Subject: s.line.arg(), Data: data, ID: s.line.flags.String("id")}
 			return askAndPrint(ctx, s, "message", "send", in, func(sent api.Sent) error {
 				if sent.ID == "" {
-					s.term.note("no rule has acted, so nothing is stored: belfry rule test says whether a rule is paused or does not match")
+					s.term.note("no rule has acted, so nothing is stored: belfry rule test tells an editor whether a rule is paused or does not match")
 					return nil
 				}
 				if names = sent.Names; sent.Repeated {
@@ -76,6 +76,8 @@ func explainEffect(e eventlog.Effect) string {
 		return "no item is open, and the cancel does not hold"
 	case eventlog.DidWithhold:
 		return "a cancel for the key came first, and still holds"
+	case eventlog.DidFail:
+		return cmp.Or(e.Error, hiddenText)
 	default:
 		return e.Error
 	}

@@ -36,7 +36,7 @@ func (t *terminal) askSecret(ctx context.Context, name string) (string, error) {
 	}()
 	select {
 	case line := <-typed:
-		return strings.TrimSpace(string(line)), nil
+		return strings.TrimSpace(strings.TrimPrefix(string(line), "\uFEFF")), nil
 	case <-ctx.Done():
 		return "", errors.New("interrupted: nothing was sent")
 	}

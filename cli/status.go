@@ -23,9 +23,16 @@ const (
 	httpTimeout = 5 * time.Second
 )
 
-// clusterStatus asks the node of --http. Without that flag it asks over NATS and, if the default one does not
+// clusterStatus asks the node of --data or --http. Without these flags it asks over NATS and, if the default one does not
 // answer, over HTTP: a node that starts and waits for others answers only there.
 func clusterStatus(ctx context.Context, s *session) (jsontext.Value, error) {
+	if s.line.flags.IsSet("data") {
+		local, err := findLocalNode(s.line.flags.String("data"))
+		if err != nil {
+			return nil, err
+		}
+		return local.status(ctx)
+	}
 	if addr := s.line.flags.String("http"); addr != "" {
 		return statusOverHTTP(ctx, s, addr)
 	}

@@ -122,5 +122,9 @@ func askForUser(ctx context.Context, s *session, verb string, req any) (jsontext
 	if !api.ValidUserID(s.line.arg()) {
 		return nil, usagef("--data needs the id of a user, such as admin: see %s --help", s.line.flags.Command.HelpName)
 	}
-	return askLocalNode(ctx, s.line.flags.String("data"), s.line.arg(), verb, req)
+	local, err := findLocalNode(s.line.flags.String("data"))
+	if err != nil {
+		return nil, err
+	}
+	return local.ask(ctx, s.line.arg(), verb, req)
 }

@@ -26,6 +26,14 @@ func userVerbs() verb {
 			},
 		},
 	})
+	n.afterChange = func(_ context.Context, s *session, u api.User) {
+		if cfg, _ := s.conn.config(); cfg.Token != "" && u.Revision == 1 && !u.IsSuperuser {
+			s.term.note("%s is an editor, who may change all code: give less with belfry user set-role", u.ID)
+		}
+		if u.Further["role"] != nil {
+			s.term.note("the field role is for your functions, and gives no rights: see belfry user set-role")
+		}
+	}
 	return records(n, setRole(), listRoles(), tokenVerbs(), linkVerb())
 }
 
@@ -39,6 +47,7 @@ func setRole() verb {
 				return usagef("set-role takes two arguments, USER and ROLE: see belfry user set-role --help")
 			}
 			return askAndPrint(ctx, s, "user", "set_role", api.SetRole{ID: args[0], Role: eventlog.Role(args[1])}, func(set api.SetRole) error {
+				defer noteWarnings(s, set.Note)
 				return s.term.print(set.ID, " has the role ", string(set.Role), "\n")
 			})
 		},

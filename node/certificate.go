@@ -42,6 +42,9 @@ func (n *Node) openCertificate() error {
 		if err := n.cert.reload(); err != nil {
 			return &LastingError{Err: err}
 		}
+		if n.cert.problem() != "" {
+			n.cfg.Logger.Warn("the certificate of --tls-cert has expired, so callers refuse this node: renew it")
+		}
 		return nil
 	}
 	own, authority, err := n.key.Certificate(n.cfg.certifiedHosts())
@@ -89,6 +92,14 @@ func (c *certificate) reload() error {
 	c.current = &pair
 	c.log.Info("callers get the certificate of --tls-cert", "fingerprint", credential.Fingerprint(pair.Leaf), "expires", pair.Leaf.NotAfter)
 	return nil
+}
+
+// problem says that the operator's certificate has expired, or returns "". c may be nil.
+func (c *certificate) problem() string {
+	if c == nil || time.Now().Before(c.get().Leaf.NotAfter) {
+		return ""
+	}
+	return fmt.Sprintf("the certificate %s has expired, so callers refuse this node: renew it", c.certFile)
 }
 
 func (c *certificate) modified() (times [2]time.Time) {

@@ -21,6 +21,9 @@ func (n *Node) insecure() bool { return !n.closed() && n.cfg.reachable() != "" }
 func (n *Node) fillStatus(ctx context.Context, st *api.ClusterStatus) {
 	n.health.Status(ctx, st)
 	st.Closed, st.Insecure = n.closed(), n.insecure()
+	if problem := n.cert.problem(); problem != "" {
+		st.Problems = append(st.Problems, problem)
+	}
 }
 
 func (c Config) validateAccess() error {

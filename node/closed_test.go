@@ -194,4 +194,8 @@ func TestACertificateIsReadAgainWhenItsFilesChange(t *testing.T) {
 			t.Error("the node does not show the new certificate")
 		}
 	}
+	valid := c.problem()
+	if c.current.Leaf.NotAfter = time.Now(); valid != "" || c.problem() == "" {
+		t.Errorf("got the problem %q before the expiry, and %q after it", valid, c.problem())
+	}
 }

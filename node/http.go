@@ -35,6 +35,7 @@ func (n *Node) openPorts() (err error) {
 		return err
 	}
 	n.onStop(n.web.Stop)
+	n.writeLocalAccess()
 	if n.cfg.external() != nil {
 		return nil
 	}
@@ -69,7 +70,6 @@ func (n *Node) serveAPI() error {
 	n.onStop(live.Stop)
 	n.web.Open(web.API{Callers: callers, Prefix: n.cfg.Prefix, Feed: live, Stream: n.members.State().Stream.ID, Ask: n.service.Ask})
 	n.onStop(n.web.Close)
-	n.writeLocalAccess()
 	return nil
 }
 

@@ -41,7 +41,7 @@ func (c Config) validateOIDC() error {
 	return errors.New("OpenID Connect needs the address of the web page: give it with --url, and register URL" + web.CallbackPath + " at the provider")
 }
 
-// writeLocalAccess lets those who can read the data directory make tokens and links, while this process runs.
+// writeLocalAccess lets those who can read the data directory make tokens and links, and see the status, while this process runs.
 func (n *Node) writeLocalAccess() {
 	written := n.localAccess()
 	n.storeLocalAccess(written)
@@ -64,7 +64,7 @@ func (n *Node) localAccess() api.LocalAccess {
 	if isWildcard(n.cfg.HTTPAddr) {
 		local.URL = n.web.URLAt("127.0.0.1")
 	}
-	if n.secures(n.cfg.HTTPAddr) {
+	if n.cert != nil {
 		local.Fingerprint = n.cert.fingerprint()
 	}
 	return local

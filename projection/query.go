@@ -140,6 +140,16 @@ func (s *State) UserByRef(ref string, idOnly bool) *User {
 	return u
 }
 
+// HookOf returns the newest hook that sends as a user, or nil.
+func (s *State) HookOf(user string) *Hook {
+	for _, r := range s.Records(eventlog.EntityHook) {
+		if h := r.(*Hook); string(h.Spec.Sender) == user {
+			return h
+		}
+	}
+	return nil
+}
+
 // Records lists all functions, users or automations, newest first.
 func (s *State) Records(entity eventlog.Entity) []Record {
 	list := slices.Collect(maps.Values(s.defined(entity).byID))

@@ -87,7 +87,7 @@ func read(path string) (Secret, error) {
 		return Secret{}, unreadable(path, err)
 	}
 	var s Secret
-	decoded, err := hex.DecodeString(strings.TrimSpace(string(raw)))
+	decoded, err := hex.DecodeString(strings.TrimSpace(strings.TrimPrefix(string(raw), "\uFEFF")))
 	if err != nil || len(decoded) != secretBytes {
 		return Secret{}, noSecret(path)
 	}

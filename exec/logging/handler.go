@@ -9,7 +9,7 @@ import (
 // attribute are not repetitions of each other.
 func identifying(key string) bool {
 	switch key {
-	case "node", "executor", "addr", "step", "verb", "rule", "hook",
+	case "node", "executor", "addr", "step", "verb", "rule", "hook", "fingerprint",
 		"do": // advice: an operator must not act on an outdated one
 		return true
 	}

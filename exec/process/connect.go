@@ -100,11 +100,6 @@ func connect(ctx context.Context, cfg Config, login []nats.Option) (*nats.Conn, 
 		nats.ReconnectHandler(func(nc *nats.Conn) {
 			log.InfoContext(logging.State("node"), "the node answers again", "addr", address.Shown(nc.ConnectedUrl()))
 		}),
-		nats.ReconnectErrHandler(func(_ *nats.Conn, err error) {
-			if untrusted(err) {
-				log.Warn("the node cannot be verified: if its cluster key is new, copy executors.key and certificate.pem again, and restart this executor", "error", err)
-			}
-		}),
 		nats.ErrorHandler(func(_ *nats.Conn, sub *nats.Subscription, err error) {
 			if errors.Is(err, nats.ErrAuthorization) {
 				err = unauthorized(cfg)
@@ -127,7 +122,7 @@ func connect(ctx context.Context, cfg Config, login []nats.Option) (*nats.Conn, 
 		case errors.Is(err, nats.ErrAuthorization):
 			return nil, unauthorized(cfg)
 		case untrusted(err) && !cfg.External:
-			return nil, fmt.Errorf("the node at %s cannot be verified (%w): copy its %s beside %s, or give --fingerprint", address.Shown(cfg.URL), err, credential.CertificateFile, cfg.Credentials)
+			return nil, fmt.Errorf("the node at %s cannot be verified (%w): copy its %s beside %s; if it has --tls-cert, delete that copy, use a name in its certificate, and name a private authority in SSL_CERT_FILE", address.Shown(cfg.URL), err, credential.CertificateFile, cfg.Credentials)
 		case !unreachable(err):
 			return nil, fmt.Errorf("cannot connect to %s: %w: check --nats", address.Shown(cfg.URL), address.Failure(err))
 		case n == 1:

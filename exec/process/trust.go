@@ -1,6 +1,7 @@
 package process
 
 import (
+	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
 	"errors"
@@ -30,11 +31,22 @@ func trust(cfg Config) (_ nats.Option, err error) {
 		return func(*nats.Options) error { return nil }, nil
 	}
 	pinned, err := credential.Pin(fingerprint)
+	if err != nil {
+		return nil, err
+	}
+	verify := pinned.VerifyConnection
+	pinned.VerifyConnection = func(state tls.ConnectionState) error { // nats.go tells nobody why a reconnect has failed
+		err := verify(state)
+		if err != nil {
+			cfg.Logger.Warn("the node cannot be verified: if its cluster key or certificate is new, copy executors.key and certificate.pem again, and restart this executor", "error", err)
+		}
+		return err
+	}
 	return func(o *nats.Options) error {
 		// An impostor would just offer no TLS. Only a node's loopback address may lack it.
 		o.TLSConfig, o.Secure = pinned, !isLoopback(cfg.URL)
 		return nil
-	}, err
+	}, nil
 }
 
 // readFingerprint returns "" if the file is missing.

@@ -75,6 +75,9 @@ type HookPost struct {
 	Body      []byte              `json:"body"`
 }
 
+// HookBlindHeaders are the headers that a hook must not copy into its messages.
+func HookBlindHeaders() []string { return []string{"Authorization", "Proxy-Authorization", "Cookie"} }
+
 // HookPath begins the path of a hook's URL. The token follows: the hook's id, an underscore and a random text.
 const HookPath = "/hooks/"
 

@@ -24,12 +24,12 @@ type Login struct {
 // LocalAccessFile is the name of the file with a LocalAccess, in the data directory of a running node.
 const LocalAccessFile = "local-access.json"
 
-// LocalAccess lets a person who can read a node's data directory make a token or a link for any user. The secret ends
-// with the node's process.
+// LocalAccess lets a person who can read a node's data directory make a token or a link for any user, and see the status.
+// The secret ends with the node's process.
 type LocalAccess struct {
 	URL         string `json:"url"` // of the node's HTTP port
 	Secret      string `json:"secret"`
-	Fingerprint string `json:"fingerprint,omitzero"` // of the port's certificate
+	Fingerprint string `json:"fingerprint,omitzero"` // of the node's certificate for callers
 }
 
 // Tokenless is a client that has connected to a node without a token.

@@ -108,6 +108,8 @@ type Link struct {
 type SetRole struct {
 	ID   string        `json:"id"`
 	Role eventlog.Role `json:"role"`
+	// Note is a warning in the answer.
+	Note string `json:"note,omitzero"`
 }
 
 // Roles is the answer to user.roles.

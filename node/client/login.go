@@ -112,7 +112,7 @@ func (how login) refusal(at string, err error) *api.Error {
 	case !errors.Is(err, nats.ErrAuthorization) && !errors.Is(err, nats.ErrAuthExpired):
 		return nil
 	case how == loginToken:
-		return api.Errorf(api.Unauthorized, "", `the token is wrong, expired or deleted at %s: get a new one with "belfry user token create", and run "belfry login"`, at)
+		return api.Errorf(api.Unauthorized, "", `the token is wrong, expired or deleted at %s: get a new one with "belfry user token create", and run "belfry login"; a NATS of your own takes no token`, at)
 	case how == loginNone:
 		return api.Errorf(api.Unauthorized, "", `%s needs a login: run "belfry login", or give a token in BELFRY_TOKEN or Config.Token; a NATS of your own takes --nats-creds`, at)
 	}
@@ -139,7 +139,7 @@ func encryptionError(cfg Config, err error) error {
 	switch {
 	case errors.Is(err, credential.ErrFingerprint):
 		return api.Errorf(api.Invalid, "fingerprint",
-			`the certificate of %s has another fingerprint than %s: if its cluster key is new, run "belfry login --fingerprint" with the one that the node prints`, at, cfg.Fingerprint)
+			`the certificate of %s has another fingerprint than %s: if its operator has changed the cluster key or the certificate, run "belfry logout", and log in again`, at, cfg.Fingerprint)
 	case errors.Is(err, nats.ErrSecureConnWanted) && cfg.Fingerprint != "":
 		return api.Errorf(api.Invalid, "fingerprint", "%s does not encrypt, so it has no fingerprint: check the address, or leave out the fingerprint", at)
 	case errors.Is(err, nats.ErrSecureConnWanted) && cfg.login() == loginToken:

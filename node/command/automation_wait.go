@@ -146,17 +146,23 @@ func checkStepApprovers(step *eventlog.Step, before []eventlog.Step) error {
 	return checkApprovers(field, users)
 }
 
-// fillApprovers fills in the expressions of by. A missing value is an error, so that the wait never admits all users.
+// fillApprovers fills in the expressions of by. Each gives one user or a list of them. A missing value and an empty list
+// are errors, so that the wait never admits all users.
 func fillApprovers(by []string, language expression.Language, scope *expression.Scope) ([]string, error) {
-	users := slices.Clone(by)
-	for n, text := range users {
+	users := slices.Clone(by[:0]) // nil only without by
+	for _, text := range by {
 		template, err := language.Template(text)
 		if err == nil {
-			users[n], err = template.Key(scope)
+			text, err = template.Key(scope)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("by: %s", messageOf(err))
 		}
+		var several []string
+		if !strings.HasPrefix(text, "[") || json.Unmarshal([]byte(text), &several) != nil {
+			several = []string{text}
+		}
+		users = append(users, several...)
 	}
 	return users, nil
 }

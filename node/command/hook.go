@@ -3,6 +3,7 @@ package command
 import (
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/access"
@@ -11,7 +12,7 @@ import (
 )
 
 var (
-	deliveryPart = regexp.MustCompile(`^(body(\.[^.\s]+)+|header\.[A-Za-z0-9_-]+)?$`)
+	deliveryPart = regexp.MustCompile(`^(body(\.[^.\s\[]+)+|header\.[A-Za-z0-9_-]+)?$`)
 	secretName   = regexp.MustCompile(`^([A-Z_][A-Z0-9_]*)?$`) // capitals, so that a secret given in place of its name is refused
 )
 
@@ -54,7 +55,9 @@ func (h *hookDraft) check(By, draft) []error {
 func checkDeliveryPart(field, part string) error {
 	return firstError(
 		checkText(field, part, 0, api.NameLengthMax),
-		must(deliveryPart.MatchString(part), api.Invalid, field, "%s is no part of a delivery: write it like body.data.type or header.X-GitHub-Event", show(part)),
+		must(deliveryPart.MatchString(part), api.Invalid, field, "%s is no part of a delivery: write it like body.data.type, body.items.0.id or header.X-GitHub-Event", show(part)),
+		must(!slices.ContainsFunc(api.HookBlindHeaders(), func(name string) bool { return strings.EqualFold("header."+name, part) }),
+			api.Invalid, field, "a hook cannot read %s, which holds logins: choose another part", show(part)),
 	)
 }
 
@@ -100,10 +103,8 @@ func checkHookUnchanged(state *projection.State, checked *projection.Hook) error
 
 // hookOfSender prevents the deletion of a user as whom a hook sends.
 func hookOfSender(state *projection.State, user string) error {
-	for _, r := range state.Records(eventlog.EntityHook) {
-		if h := r.(*projection.Hook); string(h.Spec.Sender) == user {
-			return api.Errorf(api.InUse, "", "the hook %s sends as %s: renew or delete it, then delete the user", show(h.Name), user)
-		}
+	if h := state.HookOf(user); h != nil {
+		return api.Errorf(api.InUse, "", "the hook %s sends as %s: renew or delete it, then delete the user", show(h.Name), user)
 	}
 	return nil
 }

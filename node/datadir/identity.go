@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
@@ -142,6 +143,8 @@ func (d *Dir) adopt(owner Identity) error {
 	for _, e := range entries {
 		switch {
 		case slices.Contains(ignoredFiles, e.Name()):
+		case strings.HasPrefix(e.Name(), clusterkey.File): // an editor has left it, or has added an ending
+			return fmt.Errorf("the new data directory %s has %s: name the key %s, and remove other copies", d.Path, e.Name(), clusterkey.File)
 		case owner.Origin != "":
 			return fmt.Errorf("data directory %s has %s, and a restore replaces nothing: choose an empty directory with --data", d.Path, e.Name())
 		default:

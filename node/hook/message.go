@@ -6,6 +6,7 @@ import (
 	"mime/multipart"
 	"net/http"
 	"net/url"
+	"strconv"
 	"strings"
 
 	"github.com/go-json-experiment/json"
@@ -44,15 +45,24 @@ func find(part string, header http.Header, value jsontext.Value) (text string, k
 		return strings.ToValidUTF8(header.Get(name), "\uFFFD"), jsontext.KindString
 	}
 	for _, name := range strings.Split(part, ".")[1:] {
-		var fields map[string]jsontext.Value
-		_ = json.Unmarshal(value, &fields) // only an object has fields
-		value = fields[name]
+		value = member(value, name)
 	}
 	if value.Kind() == jsontext.KindNumber {
 		return string(value), jsontext.KindNumber
 	}
 	_ = json.Unmarshal(value, &text) // only a string has a text
 	return text, value.Kind()
+}
+
+// member returns a field of an object, or an element of a list by its number. It returns nil for a missing one.
+func member(of jsontext.Value, name string) jsontext.Value {
+	var list []jsontext.Value
+	if n, err := strconv.Atoi(name); err == nil && json.Unmarshal(of, &list) == nil && n >= 0 && n < len(list) {
+		return list[n]
+	}
+	var fields map[string]jsontext.Value
+	_ = json.Unmarshal(of, &fields) // only an object has fields
+	return fields[name]
 }
 
 // readBody returns a body as a JSON object. It recognises JSON by its first character, as vendors also send it as text/plain,
@@ -74,7 +84,7 @@ func readBody(contentType string, body []byte) (jsontext.Value, error) {
 			return readForm(form.Value)
 		}
 	}
-	return nil, api.Errorf(api.Invalid, "", "the body is neither a JSON object or list, nor a form: let the vendor send JSON")
+	return nil, api.Errorf(api.Invalid, "", "the body is neither a JSON object or list, nor a form: let the vendor send one of these, without compression")
 }
 
 // readJSON puts a list into the field items. It replaces broken characters, which vendors make when they cut a text.
@@ -100,9 +110,9 @@ func readForm(fields url.Values) (jsontext.Value, error) {
 			data[name] = values[0]
 		}
 	}
-	text, err := json.Marshal(data, json.Deterministic(true), jsontext.AllowInvalidUTF8(true))
+	text, err := json.Marshal(data, json.Deterministic(true))
 	if err != nil {
-		return nil, api.Errorf(api.Invalid, "", "the names of the form's fields are not UTF-8: let the vendor send JSON")
+		return nil, api.Errorf(api.Invalid, "", "the form is not in UTF-8: choose that encoding at the vendor")
 	}
 	return text, nil
 }

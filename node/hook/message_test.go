@@ -17,7 +17,7 @@ func TestBodiesBecomeData(t *testing.T) {
 		"a list":                          {"application/json", `[{"a":1}]`, `{"items":[{"a":1}]}`},
 		"half an emoji":                   {"application/json", `{"a":"\ud83d` + "\xff" + `"}`, "{\"a\":\"\uFFFD\uFFFD\"}"},
 		"nothing":                         {"", "", `{}`},
-		"a form":                          {form, "to=%2B49+1&tag=a&tag=b;c&bad=%ff", "{\"bad\":\"\uFFFD\",\"tag\":[\"a\",\"b;c\"],\"to\":\"+49 1\"}"},
+		"a form":                          {form, "to=%2B49+1&tag=a&tag=b;c", "{\"tag\":[\"a\",\"b;c\"],\"to\":\"+49 1\"}"},
 		"GitHub's form":                   {form, "payload=%7B%22zen%22%3A+%22a%22%7D", `{"zen":"a"}`},
 		"a field that is named payload":   {form, "payload=heavy", `{"payload":"heavy"}`},
 		"a multipart form":                {"multipart/form-data; boundary=x", "--x\r\nContent-Disposition: form-data; name=\"a\"\r\n\r\n1\r\n--x--\r\n", `{"a":"1"}`},
@@ -25,6 +25,7 @@ func TestBodiesBecomeData(t *testing.T) {
 		"broken JSON is refused":          {"application/json", `{"a":`, ""},
 		"two objects are refused":         {"application/json", `{"a":1}{"a":2}`, ""},
 		"a field twice is refused":        {"application/json", `{"a":1,"a":2}`, ""},
+		"a form in Latin-1 is refused":    {form, "name=J%F6rg", ""},
 		"a broken form is refused":        {form, "a=%zz", ""},
 	} {
 		m, err := hook.Message(eventlog.HookSpec{Subject: "shop"}, post(c.body, "Content-Type", c.contentType))
@@ -35,9 +36,10 @@ func TestBodiesBecomeData(t *testing.T) {
 }
 
 func TestSubjectAndIDComeFromTheDelivery(t *testing.T) {
-	delivery := post(`{"data":{"type":"order.paid","n":12345678901234567890}}`, "X-GitHub-Event", "push")
+	delivery := post(`{"data":{"type":"order.paid","n":12345678901234567890},"all":[{"id":7}]}`, "X-GitHub-Event", "push")
 	for _, c := range []struct{ subjectFrom, idFrom, subject, id string }{
 		{"", "", "shop", ""},
+		{"", "body.all.0.id", "shop", "7"},
 		{"body.data.type", "body.data.n", "shop.order.paid", "12345678901234567890"},
 		{"header.x-github-event", "header.X-GitHub-Event", "shop.push", "push"},
 	} {

@@ -159,7 +159,7 @@ func (g *Gate) Read(ctx context.Context, view scheduler.View) error {
 }
 
 func errStarting() error {
-	return api.Errorf(api.Unavailable, "", "this node starts, and cannot check tokens yet: try again, or see its log")
+	return api.Errorf(api.Unavailable, "", "this node starts, and cannot check tokens yet: try again, or run \"belfry cluster status --data DIR\" on its machine")
 }
 
 // Count counts a refusal that its door has logged.

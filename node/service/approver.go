@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"errors"
+	"strings"
 
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
@@ -39,8 +40,11 @@ func below[In any](rd *reader, enough access.Role, do func(context.Context, *req
 		exempt := *r
 		exempt.asApprover = true
 		answer, err := decoded(rd, do)(ctx, &exempt)
-		if errors.Is(err, errNoApproval) {
-			return usual(ctx, r)
+		if !errors.Is(err, errNoApproval) {
+			return answer, err
+		}
+		if answer, err = usual(ctx, r); api.Is(err, api.Forbidden) && api.FieldOf(err) == "" {
+			err = api.Errorf(api.Forbidden, "", "%s may %s only while a run waits for their answer: find it with run.list and approver alone, and name it by its id; or ask a superuser for a role", r.user, r.verb)
 		}
 		return answer, err
 	}
@@ -72,7 +76,7 @@ func (h *approvals) get(ctx context.Context, r *request, in api.Get) (any, error
 
 // list takes no other filter, since its errors would tell which functions and users exist.
 func (h *approvals) list(ctx context.Context, r *request, in api.RunList) (any, error) {
-	if in != (api.RunList{List: in.List, Approver: r.user}) {
+	if in != (api.RunList{List: in.List, Approver: r.user, Waiting: in.Waiting}) {
 		return nil, errNoApproval
 	}
 	answer, err := h.runs.list(ctx, r, in)
@@ -90,10 +94,24 @@ func (h *approvals) signal(ctx context.Context, r *request, in api.Signal) (any,
 	}
 	answer, err := h.runs.signal(ctx, r, in)
 	if api.Is(err, api.Forbidden) {
-		return nil, api.Errorf(api.Forbidden, "", "the run does not wait for this signal from %s: it may be answered already, or be another person's turn", r.user)
+		return nil, h.errNotAwaited(r.user, in.ID)
 	}
 	if err != nil {
 		return nil, err
 	}
 	return h.reader.withoutContents(r.verb, answer)
+}
+
+// errNotAwaited explains a refused signal. It tells nothing of a run that does not wait for the user.
+func (h *approvals) errNotAwaited(user, run string) error {
+	var names []string
+	_ = h.reader.scheduler.Look(func(st *projection.State) { // after a defect, the error has no names
+		if job := st.JobOf(run); access.IsApprover(user, job) {
+			names = job.Waiting().Signals
+		}
+	})
+	if names != nil {
+		return api.Errorf(api.Forbidden, "", "the run now waits for %s from %s: send that; nothing was stored", strings.Join(names, " or "), user)
+	}
+	return api.Errorf(api.Forbidden, "", "the run does not wait for an answer of %s at this moment, so it was not counted: look at the run again, and repeat it if it waits for you then", user)
 }

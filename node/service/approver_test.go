@@ -96,6 +96,13 @@ func TestAnAutomationNamesItsApprovers(t *testing.T) {
 			run.get {"id":"$r"} => {"waiting":{"by":["eve","bob"]}}
 			run.signal {"id":"$r","name":"yes"} => forbidden
 			bob:run.signal {"id":"$r","name":"yes"} => {"waiting":null}`,
+		"by a list": create + `automation.run {"id":"a","data":{"manager":["bob","ada"]}} => {"id":"$r"}
+			wait 1s
+			run.get {"id":"$r"} => {"waiting":{"by":["eve","bob","ada"]}}`,
+		"an empty list fails the step": `automation.create {"name":"a","steps":[{"name":"w","wait":{"signal":["yes"],"by":["{{ data.all }}"]}}]} => {"name":"a"}
+			automation.run {"id":"a","data":{"all":[]}} => {"id":"$r"}
+			wait 1s
+			run.get {"id":"$r"} => {"status":"Failed","steps":[{"error":{"type":"InvalidStep"}}]}`,
 		"a missing value fails the step": create + `automation.run {"id":"a"} => {"id":"$r"}
 			wait 1s
 			run.get {"id":"$r"} => {"status":"Failed","steps":[{"error":{"type":"InvalidStep"}}]}`,

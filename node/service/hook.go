@@ -82,7 +82,11 @@ func (h *hooks) change(ctx context.Context, r *request, c command.Command, rando
 // key returns the key that checks a hook's signatures. It is empty for a hook without signatures.
 func (h *hooks) key(spec eventlog.HookSpec) ([]byte, error) {
 	key := hook.Key(spec.Signature, h.secrets[spec.Secret])
-	if spec.Signature != "" && len(key) == 0 {
+	switch {
+	case spec.Signature == "" || len(key) > 0:
+	case h.secrets[spec.Secret] != "":
+		return nil, fmt.Errorf("the secret %s is not whsec_ and base64, so the leader refuses deliveries: correct it in the --secrets-file of all nodes, and restart them", spec.Secret)
+	default:
 		return nil, fmt.Errorf("the leader has no valid secret %s, so it refuses deliveries: add it to the --secrets-file of all nodes, and restart them", spec.Secret)
 	}
 	return key, nil

@@ -87,6 +87,8 @@ func (h *hooks) send(ctx context.Context, r *request, to *projection.Hook, m api
 		d.Names = h.messages.ruleNames([]api.Sent{{Other: d.Effects}})
 	case sent.Error.Code == api.AlreadyExists: // vendors change details, such as a count of attempts, when they repeat
 		d.Matched, d.Repeated = true, true
+	case sent.Error.Code == api.TooLarge:
+		return api.Errorf(api.TooLarge, "", "the body is too large for a message, which has at most %d bytes: fetch this event from the vendor", api.MessageBytesMax)
 	case sent.Error.Code == api.Forbidden:
 		return api.Errorf(api.Forbidden, "", "the hook's sender may no longer send messages: give the role back, or use belfry hook renew")
 	default:

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"fmt"
 	"slices"
 	"time"
 
@@ -121,7 +122,16 @@ func tokenInfo(t projection.Token) api.TokenInfo {
 }
 
 func (h *tokens) setRole(ctx context.Context, r *request, in api.SetRole) (any, error) {
-	return in, h.storeOnce(ctx, r, command.SetRole{By: h.changer.by(r), Request: in})
+	if err := h.storeOnce(ctx, r, command.SetRole{By: h.changer.by(r), Request: in}); err != nil {
+		return nil, err
+	}
+	answer := api.SetRole{ID: in.ID, Role: in.Role}
+	_ = h.scheduler.Look(func(st *projection.State) { // after a defect, the answer has no note
+		if hook := st.HookOf(in.ID); hook != nil && !access.May(st.UserByRef(in.ID, true), "message.send") {
+			answer.Note = fmt.Sprintf("hooks that send as %s, such as %q, now refuse deliveries: renew them, and give the vendors the new URLs", in.ID, hook.Name)
+		}
+	})
+	return answer, nil
 }
 
 func (h *tokens) roles(ctx context.Context, r *request, _ api.RoleList) (any, error) {

@@ -46,7 +46,7 @@ func (s *Server) deliver(w http.ResponseWriter, r *http.Request, post api.HookPo
 		refuse(w, api.Errorf(api.Unavailable, "", "the body did not arrive whole: send it again"))
 		return
 	}
-	for _, login := range []string{"Authorization", "Proxy-Authorization", "Cookie"} { // a hook must not copy these into its messages
+	for _, login := range api.HookBlindHeaders() {
 		delete(post.Header, login)
 	}
 	request, _ := json.Marshal(post, jsontext.AllowInvalidUTF8(true)) // strings and bytes only

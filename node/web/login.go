@@ -5,6 +5,7 @@ import (
 	"crypto/subtle"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/belfryhq/belfry/node/access"
@@ -107,7 +108,7 @@ func errOtherSite() *api.Error {
 
 // isLocalAccess says that a request shows the secret in the data directory, and asks for what that allows.
 func (s *Server) isLocalAccess(r *http.Request) bool {
-	if r.URL.Path != "/api/user/token_create" && r.URL.Path != "/api/user/link" {
+	if !slices.Contains([]string{"/api/user/token_create", "/api/user/link", "/status"}, r.URL.Path) {
 		return false
 	}
 	_, token := credentials(r)

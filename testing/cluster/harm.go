@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/belfryhq/belfry/node/api"
 )
 
 // Harm is one kind of damage to a file in the data directory of a stopped node.
@@ -104,7 +106,7 @@ func neighbour(file string) ([]byte, error) {
 }
 
 // Fingerprint returns a hash of the content and the mode of each file below dir. It leaves
-// out the lock file, which each start writes.
+// out the lock file and the secret for local commands, which each start writes.
 func Fingerprint(t testing.TB, dir string) map[string]string {
 	t.Helper()
 	all, err := fingerprint(dir)
@@ -117,7 +119,7 @@ func Fingerprint(t testing.TB, dir string) map[string]string {
 func fingerprint(dir string) (map[string]string, error) {
 	all := map[string]string{}
 	err := filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
-		if err != nil || e.Name() == "belfry.lock" {
+		if err != nil || e.Name() == "belfry.lock" || e.Name() == api.LocalAccessFile {
 			return err
 		}
 		info, err := e.Info()

@@ -64,7 +64,7 @@ func TestALostAdminTokenIsReplacedInOneCommand(t *testing.T) {
 	admin := newPerson(t, p)
 	admin.fails("belfry user list --nats $NATS", "unauthorized")
 
-	admin.types("belfry user token create admin --data $DATA | belfry login --nats $NATS")
+	admin.types("belfry login --data $DATA")
 
 	admin.types("belfry user create --id ada")
 	admin.types("belfry cluster status --http $HTTP")
@@ -150,4 +150,21 @@ func TestLoginWithTheFingerprintOfBelfrysOwnCertificate(t *testing.T) {
 	}
 	p.Start() // with a new key, and so a new certificate
 	admin.fails("belfry user list", "another fingerprint")
+	admin.types("belfry login --data $DATA && belfry user list")
+}
+
+func TestAClosedNodeThatStartsTellsItsOperatorWhyItWaits(t *testing.T) {
+	t.Parallel()
+	p := cluster.NewMembers(t, 3, "--no-exec").Nodes[0]
+	admin := newPerson(t, p)
+	admin.types("belfry cluster key --data $DATA")
+	if err := p.Begin(); err != nil {
+		t.Fatal(err)
+	}
+	wait.Until(t, "the status says that the node waits", func() bool {
+		out, _, _ := p.Belfry("cluster", "status", "--data", p.Dir)
+		return strings.Contains(out, "waits")
+	})
+	admin.fails("belfry user link admin --data $DATA", "starting")
+	admin.fails("belfry cluster status --http $HTTP", "unauthorized")
 }

@@ -54,8 +54,8 @@ const titleOf = (token: TokenInfo) => token.name ? `${token.kind} “${nameOf(to
 
 function askRole(id: string, before: string): void {
   const change = async ({ role }: Fields) => {
-    await setRole(id, role!, before)
-    say(`${id} has the role ${role}`)
+    const note = await setRole(id, role!, before)
+    say(`${id} has the role ${role}${note ? `; ${note}` : ""}`)
   }
   const says = id === session.value!.user && "This is your own role. Only another superuser can give it back to you."
   askFirst({ title: `Change the role of ${id}`, says, yes: "Change the role", act: change, fields: error => <RoleField chosen={before} error={error} /> })

@@ -31,9 +31,10 @@ export function RoleField({ chosen, error }: { chosen?: string; error?: ApiError
 }
 
 /** A superuser is a field of the user, and outranks the role. So the role is set first: a failure then grants nothing new. */
-export async function setRole(id: string, role: string, before?: string): Promise<void> {
-  if (role !== "superuser") await ask("user.set_role", { id, role })
+export async function setRole(id: string, role: string, before?: string): Promise<string | undefined> {
+  const set = role === "superuser" ? undefined : await ask<{ note?: string }>("user.set_role", { id, role })
   if ((role === "superuser") !== (before === "superuser")) await ask("user.update", { id, is_superuser: role === "superuser" })
+  return set?.note
 }
 
 export function OpenNote() {
