@@ -76,7 +76,7 @@ func TestAHookTakesDeliveriesAndItsTokenIsNowhere(t *testing.T) {
 		{"", "POST", strings.Replace(url, "hok_", "", 1), "", 404},
 		{"", "GET", url, "", 405},
 		{"", "POST", url, "{" + strings.Repeat(" ", api.HookBodyBytesMax) + "}", 413},
-		{`"id_from":"header.Authorization"`, "POST", url, "", 400},
+		{`"id_from":"header.X-Missing"`, "POST", url, "", 400},
 		{`"signature":"github","secret":"GITHUB"`, "POST", url, "", 401},
 		{`"secret":"MISSING"`, "POST", url, "", 503},
 	} {

@@ -96,7 +96,7 @@ func TestBadInput(t *testing.T) {
 		// Callers.
 		{"nobody.item.list", `{}`, "unknown_user"}, {"nobody.item.create", newItem(``), "unknown_user"},
 		{"nobody.function.get", `{"id":"x"}`, "unknown_user"}, {"nobody.cluster.status", ``, "unknown_user"},
-		{"nobody.audit.events", ``, "unknown_user"}, {"nobody.run.cancel", `{"id":"run_x"}`, "not_found"},
+		{"nobody.audit.events", ``, "unknown_user"}, {"nobody.run.cancel", `{"id":"run_x"}`, "unknown_user"},
 		{"ann.user.create", `{"id":"eve"}`, "forbidden"}, {"ann.user.update", `{"id":"ann","is_superuser":true}`, "forbidden"},
 		{"ann.user.delete", `{"id":"admin"}`, "forbidden"},
 		{"ann.item.create", newItem(`,"running_user":"admin"`), "forbidden"},
