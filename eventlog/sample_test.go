@@ -114,9 +114,9 @@ func samples() []eventlog.Event {
 	payloads = append(payloads,
 		payloadOf{eventlog.EntityUser, &eventlog.RoleSet{Role: eventlog.RoleViewer}},
 		payloadOf{eventlog.EntityUser, &eventlog.TokenCreated{Hash: "2c26b46b68ffc68f", Kind: eventlog.TokenSession, Name: "phone", Expires: later, From: "fcde2b2edba5"}},
-		payloadOf{eventlog.EntityUser, &eventlog.TokenDeleted{Token: "2c26b46b68ff"}},
-		payloadOf{eventlog.EntityUser, &eventlog.TokenDeleted{All: true}})
+		payloadOf{eventlog.EntityUser, &eventlog.TokenDeleted{Token: "2c26b46b68ff"}})
 	payloads = append(payloads, hookSamples()...)
+	payloads = append(payloads, payloadOf{eventlog.EntityUser, &eventlog.TokenDeleted{All: true}})
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -7,11 +7,13 @@ type Session struct {
 	Closed bool `json:"closed"` // every caller logs in
 	OIDC   bool `json:"oidc"`   // people can log in with OpenID Connect
 	// The other fields are absent unless somebody is logged in.
-	User string   `json:"user,omitzero"`
-	Name string   `json:"name,omitzero"`
-	Role string   `json:"role,omitzero"` // a role, or "superuser"
-	May  []string `json:"may,omitzero"`  // verbs, such as item.create
-	Ask  []string `json:"ask,omitzero"`  // the superusers, with their e-mail addresses
+	User string `json:"user,omitzero"`
+	// LoggedIn says that the user has shown a token or a session. On an open Belfry, User may be only a name.
+	LoggedIn bool     `json:"logged_in,omitzero"`
+	Name     string   `json:"name,omitzero"`
+	Role     string   `json:"role,omitzero"` // a role, or "superuser"
+	May      []string `json:"may,omitzero"`  // verbs, such as item.create
+	Ask      []string `json:"ask,omitzero"`  // the superusers, with their e-mail addresses
 }
 
 // Login is the request that begins a session: a token, or the secret of a link.

@@ -10,7 +10,7 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
-// SetRole gives a user a role.
+// SetRole gives a user a role. A superuser takes one, too, so that they need not be an editor for a moment when they step down.
 type SetRole struct {
 	By
 	Request api.SetRole
@@ -31,8 +31,6 @@ func (c SetRole) decide(state *projection.State) ([]eventlog.Event, error) {
 	switch {
 	case u == nil:
 		return nil, notFound(eventlog.EntityUser, c.Request.ID)
-	case u.Superuser() && role != eventlog.RoleEditor:
-		return nil, api.Errorf(api.IllegalTransition, "id", "%s is a superuser, who may do everything: first set is_superuser to false", u.ID)
 	case u.Role == role:
 		return nil, nil
 	}

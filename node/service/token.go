@@ -127,7 +127,10 @@ func (h *tokens) setRole(ctx context.Context, r *request, in api.SetRole) (any, 
 	}
 	answer := api.SetRole{ID: in.ID, Role: in.Role}
 	_ = h.scheduler.Look(func(st *projection.State) { // after a defect, the answer has no note
-		if hook := st.HookOf(in.ID); hook != nil && !access.May(st.UserByRef(in.ID, true), "message.send") {
+		switch u, hook := st.UserByRef(in.ID, true), st.HookOf(in.ID); {
+		case access.RoleOf(u) == access.Superuser:
+			answer.Note = fmt.Sprintf("%s is a superuser and may still do everything: the role counts after belfry user update %[1]s --superuser=false", in.ID)
+		case hook != nil && !access.May(u, "message.send"):
 			answer.Note = fmt.Sprintf("hooks that send as %s, such as %q, now refuse deliveries: renew them, and give the vendors the new URLs", in.ID, hook.Name)
 		}
 	})

@@ -61,19 +61,19 @@ func errNotServing() *api.Error {
 func (s *Server) showSession(w http.ResponseWriter, r *http.Request, _ *session) {
 	switch caller, err := s.caller(r); {
 	case api.Is(err, api.Unauthorized):
-		s.describe(w, "")
+		s.describe(w, "", false)
 	case err != nil:
 		s.deny(w, r, err)
 	case caller.User == nil: // an open Belfry, where a proxy may name the user
-		s.describe(w, r.Header.Get(HeaderUser))
+		s.describe(w, r.Header.Get(HeaderUser), false)
 	default:
-		s.describe(w, caller.User.ID)
+		s.describe(w, caller.User.ID, true)
 	}
 }
 
 // describe answers with the session of a user, or of nobody.
-func (s *Server) describe(w http.ResponseWriter, user string) {
-	answer := api.Session{Closed: s.cfg.Logins.Closed(), OIDC: s.cfg.OIDC != nil}
+func (s *Server) describe(w http.ResponseWriter, user string, loggedIn bool) {
+	answer := api.Session{LoggedIn: loggedIn, Closed: s.cfg.Logins.Closed(), OIDC: s.cfg.OIDC != nil}
 	_ = s.cfg.Logins.Look(func(st *projection.State) { // after a defect nobody is logged in
 		u := st.UserByRef(user, true)
 		if u == nil {
@@ -129,7 +129,7 @@ func (s *Server) logIn(w http.ResponseWriter, r *http.Request, opened *session) 
 		s.deny(w, r, err)
 		return
 	}
-	s.describe(w, caller.User.ID)
+	s.describe(w, caller.User.ID, true)
 }
 
 // beginSession stores a session and sets its cookie. When it returns, this node knows the session.
@@ -157,5 +157,5 @@ func (s *Server) logOut(w http.ResponseWriter, r *http.Request, opened *session)
 		return
 	}
 	s.setCookie(w, r, http.Cookie{Name: s.cookieName(), Path: "/", MaxAge: -1, SameSite: http.SameSiteStrictMode})
-	s.describe(w, "")
+	s.describe(w, "", false)
 }

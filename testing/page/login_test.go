@@ -172,3 +172,23 @@ func TestAnInvitedPersonLogsInAndOut(t *testing.T) {
 	u.click("Log in as ada")
 	u.sees("This link was used already", "Ask a superuser for a new one")
 }
+
+func TestASuperuserManagesUsersThatExist(t *testing.T) {
+	n := startClosed(t)
+	n.ask("user.create", `{"id": "bob"}`)
+	n.ask("user.create", `{"id": "vic", "is_superuser": true, "email": "vic@example.com"}`)
+	u := visit(t, n.Process, "/users")
+	u.logIn(api.Admin, n.token)
+	u.click("Invite…")
+	u.fill("Name", "bob")
+	u.click("Make the link")
+	u.sees("bob exists: choose another name")
+	u.click("Cancel")
+
+	u.click("vic")
+	u.sees("vic@example.com", "role superuser")
+	u.click("Change the role…")
+	u.fill("Role", "viewer")
+	u.click("Change the role")
+	u.sees("role viewer")
+}

@@ -70,8 +70,8 @@ function Content({ page, id }: { page?: Entry; id: string }) {
 
 /** Who is logged in. */
 function Me() {
-  const { closed, user, role } = session.value!
-  return user ? <div class="me"><a href={"/users/" + user}>{user} <small>{role}</small></a>{closed && <Action act={logOut}>Log out</Action>}</div> : null
+  const { logged_in, user, role } = session.value!
+  return user ? <div class="me"><a href={"/users/" + user}>{user} <small>{role}</small></a>{logged_in && <Action act={logOut}>Log out</Action>}</div> : null
 }
 
 function Nav({ current, cluster }: { current: string; cluster?: ClusterStatus }) {
@@ -133,15 +133,23 @@ function App() {
   </>
 }
 
+const lookAgain = 5000 // ms
+
 /** The login, or the page for the user who is logged in. */
 function Root() {
   const known = session.value, out = loggedOut.value, live = isLive(), user = known?.user
   useEffect(connect, [live])
   useEffect(() => { if (!out) refresh() }, [out]) // requests have failed meanwhile
   useEffect(() => user ? onChange([user], () => void loadSession()) : undefined, [user]) // the role may have changed
+  useEffect(() => { // without a stream, no change tells of a new role, an approval, or a login in another tab
+    if (live) return undefined
+    const timer = setInterval(() => { if (!document.hidden) void loadSession().then(() => loggedOut.peek() || refresh()) }, lookAgain)
+    return () => clearInterval(timer)
+  }, [live])
   if (!known) return <main class="alone"><p class="soft">Waiting for Belfry…</p></main>
   if (place.value.path === "/login" || out && !user) return <Login />
-  return <><App />{out && <LoginAgain />}</>
+  // The key drops what another role has loaded.
+  return <><App key={known.role} />{out && <LoginAgain />}</>
 }
 
 void loadSession()

@@ -609,6 +609,7 @@ export interface Session {
   closed: boolean
   oidc: boolean
   user?: string
+  logged_in?: boolean
   name?: string
   role?: string
   may?: string[]

@@ -74,7 +74,7 @@ function Deliveries({ id }: { id: string }) {
           <thead><tr><th>When</th><th>Status</th><th>Subject</th><th>Outcome</th></tr></thead>
           <tbody>{answer.value.deliveries.map(d => <tr>
             <td><When at={d.time} seconds /></td>
-            <td class={d.error ? "bad" : "ok"}>{d.error ? "✕" : "✓"}&nbsp;{d.status}</td>
+            <td class={d.error ? "bad whole" : "ok whole"}>{d.error ? "✕" : "✓"}&nbsp;{d.status}</td>
             <td class="mono">{d.subject}</td>
             <td><Outcome of={d} /></td>
           </tr>)}</tbody>

@@ -57,6 +57,7 @@ export async function logOut(): Promise<void> {
 const failures: Record<string, string> = {
   denied: "Your organization’s login has refused you. Ask its administrator for access to Belfry.",
   invalid: "The login took too long, or its answer was not valid. Try again.",
+  taken: "Another user of this Belfry has your e-mail address. Log in with that user’s token or link, or ask a superuser to change its address.",
   provider: "Your organization’s login does not answer. Try again later, or use a token.",
 }
 
@@ -67,7 +68,7 @@ function TokenLogin() {
   }, [])
   const send = (fields: Fields) => logIn({ user: fields.user!.trim(), token: fields.token!.trim() })
   return <>
-    {user && loggedOut.value && <p role="alert">Your session has ended. Log in again to go on: what you have typed is kept.</p>}
+    {user && loggedOut.value && <p role="alert">Your session has ended. Log in again to go on. {oidc ? "What you have typed is kept if you log in with a token, or in another tab." : "What you have typed is kept."}</p>}
     {failed && <p class="error" role="alert">{failed}</p>}
     {oidc && <p><Action main act={() => location.assign("/oidc/login?next=" + encodeURIComponent(wanted()))}>Log in with your organization</Action></p>}
     <Form send={send} submit="Log in">{error => <>

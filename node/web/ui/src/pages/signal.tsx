@@ -95,7 +95,10 @@ export async function endWait(verb: "run.signal" | "run.skip", { id }: Run, { st
   } catch (error) {
     if (!["illegal_transition", "conflict", "forbidden"].includes(failure(error).code)) throw error
     const run = await ask<Run>("run.get", { id }).catch(() => undefined)
-    if (!run?.steps) throw new ApiError("conflict", "You changed nothing: the run does not wait for your answer any more.") // the user's role hides why
+    if (run?.waiting?.by?.includes(me()) && run.waiting.step !== step) {
+      throw new ApiError("conflict", `Your answer is not counted yet: “${step}” has ended, and the run now waits for you at “${run.waiting.step}”. Close this, and answer again.`)
+    }
+    if (!run?.steps) throw new ApiError("conflict", "You changed nothing: the run does not wait for your answer now. Close this to see whether it asks you again.") // the user's role hides why
     if (run.waiting?.step === step) throw error
     const ended = run.steps?.find(other => other.name === step), signal = signalOf(ended)
     const how = signal ? `${signal.user} has answered “${step}” already, with “${signal.name}” (${moment(signal.time, now.peek(), false)})`

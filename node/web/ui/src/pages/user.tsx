@@ -3,7 +3,7 @@ import { ask } from "../api"
 import { Options } from "../fields"
 import { useAnswer } from "../live"
 import { Action, askFirst, Empty, Field, type Fields, say, useHeading, When } from "../parts"
-import type { Link, NewTokenInfo, TokenInfo, Tokens } from "../records"
+import type { Link, NewTokenInfo, TokenInfo, Tokens, User } from "../records"
 import { may, me, session } from "../session"
 import { logOut } from "./login"
 import { NoAccess } from "./no-access"
@@ -11,9 +11,10 @@ import { showLink, showSecret } from "./secret"
 import { OpenNote, RoleField, setRole, useRoles } from "./users"
 
 export function UserPage({ id }: { id: string }) {
-  const { user, role: myRole, closed } = session.value!, own = id === user, manages = own || may("user.set_role")
+  const { user, role: myRole, logged_in } = session.value!, own = id === user, manages = own || may("user.set_role")
   const answer = useAnswer<Tokens>("user.token_list", manages ? { id } : undefined, ["user"]), tokens = answer.value?.tokens
   const role = useRoles()?.[id] ?? (own ? myRole : undefined)
+  const person = useAnswer<User>("user.get", { id }, [id]).value
   useHeading(id)
   if (!manages) return <NoAccess />
   if (!tokens) return <Empty answer={answer} what="such user" />
@@ -23,8 +24,9 @@ export function UserPage({ id }: { id: string }) {
       <Action needs="user.set_role" shortcut="e" disabled={!role} act={() => askRole(id, role!)}>Change the role…</Action>
       <Action act={async () => showLink(id, await ask<Link>("user.link", { id }))}>New login link</Action>
       <Action main shortcut="n" act={() => askToken(id)}>New token…</Action>
-      {own && closed && <Action act={logOut}>Log out</Action>}
+      {own && logged_in && <Action act={logOut}>Log out</Action>}
     </div>
+    {person && <p class="words">{person.name !== id && person.name} {person.email}</p>}
     <OpenNote />
     <p class="soft">A token is the password for this page, the command line and programs. A session is a browser that is logged in. A link logs in one browser, once.</p>
     <div class="sheet">

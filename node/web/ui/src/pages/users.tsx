@@ -1,6 +1,6 @@
 // Users and their roles, and invitations.
 import { useRef, useState } from "preact/hooks"
-import { ask, askAll, type ApiError, type Page } from "../api"
+import { ApiError, ask, askAll, type Page } from "../api"
 import { Options } from "../fields"
 import { Search } from "../list"
 import { useAnswer } from "../live"
@@ -34,11 +34,11 @@ export function RoleField({ chosen, error }: { chosen?: string; error?: ApiError
 export async function setRole(id: string, role: string, before?: string): Promise<string | undefined> {
   const set = role === "superuser" ? undefined : await ask<{ note?: string }>("user.set_role", { id, role })
   if ((role === "superuser") !== (before === "superuser")) await ask("user.update", { id, is_superuser: role === "superuser" })
-  return set?.note
+  return before === "superuser" ? undefined : set?.note // that would be of the superuser
 }
 
 export function OpenNote() {
-  return session.value!.closed ? null : <p class="sheet pad warning">This Belfry is open: nobody logs in, and each caller can name any user. Start it with <code>--login</code> to close it.</p>
+  return session.value!.closed ? null : <p class="sheet pad warning">This Belfry is open: nobody needs to log in, and each caller can name any user. Start it with <code>--login</code> to close it.</p>
 }
 
 export function Users() {
@@ -59,7 +59,7 @@ export function Users() {
           <thead><tr><th>Name</th><th>Role</th><th>E-mail</th></tr></thead>
           <tbody>{users.map(u => <tr key={u.id}>
             <td><a href={"/users/" + u.id} data-row>{u.id}</a> <small>{u.name !== u.id && u.name} {u.id === session.value!.user && "(you)"}</small></td>
-            <td>{roleOf?.[u.id]}</td>
+            <td class="whole">{roleOf?.[u.id]}</td>
             <td>{u.email}</td>
           </tr>)}</tbody>
         </table>
@@ -77,7 +77,11 @@ export function Users() {
 function Invite({ close }: { close: () => void }) {
   const created = useRef("") // if a later request fails, the form is sent again
   const send = async ({ id = "", email, role = "" }: Fields) => {
-    if (!id || created.current !== id) await ask("user.create", { id, ...(email && { email }) })
+    if (!id || created.current !== id) {
+      const taken = await ask<User>("user.get", { id }).catch(() => undefined) // a repeated create would succeed
+      if (taken) throw new ApiError("already_exists", `${id} exists: choose another name, or make a link on that user’s page`, "id")
+      await ask("user.create", { id, ...(email && { email }) })
+    }
     created.current = id
     await setRole(id, role)
     const link = await ask<Link>("user.link", { id })
