@@ -34,6 +34,12 @@ type LocalAccess struct {
 	Fingerprint string `json:"fingerprint,omitzero"` // of the node's certificate for callers
 }
 
+// The doors of a node.
+const (
+	DoorNATS = "nats"
+	DoorHTTP = "http"
+)
+
 // Tokenless is a client that has connected to a node without a token.
 type Tokenless struct {
 	Node      string        `json:"node"`

@@ -47,8 +47,9 @@ type streams struct {
 
 func newServer(t *testing.T) *streams {
 	t.Helper()
+	const pending = 100_000 // above all that a test publishes: at the limit, a slow server makes a publish fail
 	nc := natstest.Connect(t, natstest.Start(t, server.Options{DontListen: true, JetStream: true, StoreDir: t.TempDir()}))
-	return &streams{t: t, nc: nc, js: must[jetstream.JetStream](t)(jetstream.New(nc))}
+	return &streams{t: t, nc: nc, js: must[jetstream.JetStream](t)(jetstream.New(nc, jetstream.WithPublishAsyncMaxPending(pending)))}
 }
 
 func newStreams(t *testing.T, prefix string, messages int) *streams {

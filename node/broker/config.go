@@ -8,8 +8,6 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/exec/credential"
-	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/login"
 )
 
 // Config describes an embedded server. The node that fills it in checks names and addresses.
@@ -48,7 +46,7 @@ type Config struct {
 	// Defaults to admitting none.
 	ExecutorSecret credential.Secret
 	// Logins admits callers with a token, and says whether they need one. Defaults to an open Belfry that knows no tokens.
-	Logins *login.Gate
+	Logins Logins
 	// Logger receives the server's log. Defaults to discarding it.
 	Logger *slog.Logger
 }
@@ -62,7 +60,7 @@ func (c Config) WithDefaults() Config {
 	c.PingEvery = cmp.Or(c.PingEvery, 2*time.Minute)
 	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
 	if c.Logins == nil {
-		c.Logins = login.New(login.Config{Count: func(api.Code) {}, Logger: c.Logger})
+		c.Logins = noLogins{}
 	}
 	return c
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/login"
 )
 
 // gate admits or refuses connections, in place of the server's own check. That one must know all names at
@@ -75,7 +74,7 @@ func (g *gate) identify(c server.ClientAuthentication) (identity, bool) {
 		return g.tokens.admit(g.server, c, from)
 	}
 	id := c.GetID()
-	logins.NoteTokenless(login.DoorNATS, from, client.Name, func() bool { return g.server.GetClient(id) != nil })
+	logins.NoteTokenless(api.DoorNATS, from, client.Name, func() bool { return g.server.GetClient(id) != nil })
 	return g.local[userCaller], true
 }
 

@@ -2,18 +2,36 @@ package broker
 
 import (
 	"cmp"
-	"context"
 	"sync"
 
 	"github.com/nats-io/nats-server/v2/server"
 
-	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/login"
 )
 
-// readsEvents is the verb whose right also opens the feed and the messages of the event stream.
-const readsEvents = "audit.events"
+// Logins knows the tokens of callers: a *login.Gate.
+type Logins interface {
+	// Closed says that every caller needs a token.
+	Closed() bool
+	// AdmitConnection returns the user of a token, and whether they may read events. Until stop, it calls end if that changes.
+	// Only the error unauthorized is a refusal.
+	AdmitConnection(named, token string, end func()) (user string, readsEvents bool, stop func(), err error)
+	NoteTokenless(door, addr, name string, connected func() bool)
+	// Refused counts and logs a refusal, and Count only counts one.
+	Refused(err error, attrs ...any)
+	Count(api.Code)
+}
+
+// noLogins are those of a server without a node, as during a restore. It is open, and knows no tokens.
+type noLogins struct{}
+
+func (noLogins) Closed() bool                                { return false }
+func (noLogins) NoteTokenless(_, _, _ string, _ func() bool) {}
+func (noLogins) Refused(error, ...any)                       {}
+func (noLogins) Count(api.Code)                              {}
+func (noLogins) AdmitConnection(_, _ string, _ func()) (string, bool, func(), error) {
+	return "", false, nil, api.Errorf(api.Unauthorized, "", "this server knows no tokens: connect without one")
+}
 
 // watchesSpare is how many watches of closed connections may be kept besides one for each open connection.
 const watchesSpare = 256
@@ -21,7 +39,7 @@ const watchesSpare = 256
 // tokens admits callers by their tokens, and closes their connections when the tokens end.
 type tokens struct {
 	prefix string
-	logins *login.Gate
+	logins Logins
 
 	mu    sync.Mutex
 	stops map[uint64]func() // of the watches, by connection
@@ -32,7 +50,7 @@ func (t *tokens) admit(srv *server.Server, c server.ClientAuthentication, from s
 	client, id := c.GetOpts(), c.GetID()
 	disconnect := func() { _ = srv.DisconnectClientByID(id) } // the connection may be closed already
 	token := cmp.Or(client.Password, client.Token)
-	caller, err := t.logins.Admit(context.Background(), client.Username, token)
+	user, readsEvents, stop, err := t.logins.AdmitConnection(client.Username, token, disconnect)
 	if err != nil {
 		if api.UserOfToken(client.Username) != "" {
 			client.Username = "" // the server would log it
@@ -44,8 +62,8 @@ func (t *tokens) admit(srv *server.Server, c server.ClientAuthentication, from s
 		}
 		return identity{}, false
 	}
-	t.keep(srv, id, t.logins.Watch(caller, readsEvents, disconnect))
-	return identity{account: accountCallers, permissions: userPermissions(t.prefix, caller.User.ID, access.May(caller.User, readsEvents))}, true
+	t.keep(srv, id, stop)
+	return identity{account: accountCallers, permissions: userPermissions(t.prefix, user, readsEvents)}, true
 }
 
 // keep keeps the watch of a connection. The server does not tell when a connection ends, so keep looks now and then.

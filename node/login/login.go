@@ -17,12 +17,6 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
-// The doors of a node.
-const (
-	DoorNATS = "nats"
-	DoorHTTP = "http"
-)
-
 // catchUpTimeout bounds the wait for the log when a token is unknown. NATS clients wait 2 s for their answer.
 const catchUpTimeout = 1500 * time.Millisecond
 

@@ -11,10 +11,10 @@ import (
 
 func TestALastingClientStaysListedAmongManyShortOnes(t *testing.T) {
 	gate := login.New(login.Config{})
-	gate.NoteTokenless(login.DoorNATS, "10.0.0.1:1", "mailer", func() bool { return true })
-	gate.NoteTokenless(login.DoorNATS, "10.0.0.1:2", "mailer", func() bool { return false })
+	gate.NoteTokenless(api.DoorNATS, "10.0.0.1:1", "mailer", func() bool { return true })
+	gate.NoteTokenless(api.DoorNATS, "10.0.0.1:2", "mailer", func() bool { return false })
 	for n := range 500 {
-		gate.NoteTokenless(login.DoorHTTP, "10.0.0.2:1", fmt.Sprint("script ", n), nil)
+		gate.NoteTokenless(api.DoorHTTP, "10.0.0.2:1", fmt.Sprint("script ", n), nil)
 	}
 	listed := gate.Tokenless()
 	if len(listed) != 50 || !slices.ContainsFunc(listed, func(c api.Tokenless) bool { return c.Name == "mailer" && c.Connected }) {

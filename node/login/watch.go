@@ -53,6 +53,16 @@ func (g *Gate) Watch(c Caller, verb string, end func()) (stop func()) {
 	}
 }
 
+// AdmitConnection implements broker.Logins. A connection gets its rights once, so it ends when they change.
+func (g *Gate) AdmitConnection(named, token string, end func()) (user string, readsEvents bool, stop func(), err error) {
+	const verb = "audit.events" // its right also opens the feed and the messages of the event stream
+	c, err := g.Admit(context.Background(), named, token)
+	if err != nil {
+		return "", false, nil, err
+	}
+	return c.User.ID, access.May(c.User, verb), g.Watch(c, verb, end), nil
+}
+
 // UsersChanged has the watches checked. It does not block.
 func (g *Gate) UsersChanged() {
 	select {

@@ -5,9 +5,11 @@
 //	/status    cluster.status as this node knows it, also while it starts
 //	/metrics   Prometheus
 //	/api       the API, and live events
+//	/oidc      the login with OpenID Connect
+//	/hooks     the webhooks of vendors
 //	/          the web page, from the folder dist
 //
-// guard.go keeps pages of other sites out.
+// guard.go keeps pages of other sites out, and login.go asks for tokens.
 //
 // Start and Stop are for one caller.
 package web

@@ -30,7 +30,7 @@ func (s *Server) admit(verb string, next http.HandlerFunc) http.HandlerFunc {
 		switch {
 		case err != nil:
 		case caller.User == nil: // an open Belfry
-			s.cfg.Logins.NoteTokenless(login.DoorHTTP, r.RemoteAddr, r.UserAgent(), nil)
+			s.cfg.Logins.NoteTokenless(api.DoorHTTP, r.RemoteAddr, r.UserAgent(), nil)
 			next(w, r.WithContext(context.WithValue(r.Context(), callerKey{}, namedOrAdmin(r))))
 			return
 		case named != "" && named != caller.User.ID:

@@ -55,8 +55,8 @@ func packages() []entry {
 		{path: "node/membership/boltfile", sentence: "checks a bbolt file for damage"},
 		// exec/credential: the broker checks the keys of executors. eventlog/blocks: it knows the files of a stopped server.
 		{
-			// node/access, node/api and node/login: its gate admits callers by their tokens.
-			path: "node/broker", imports: "node/access node/api node/login eventlog/blocks exec/address exec/credential exec/logging node/retry",
+			// node/api: the form of tokens and inboxes.
+			path: "node/broker", imports: "node/api eventlog/blocks exec/address exec/credential exec/logging node/retry",
 			sentence: "connects to NATS: to the embedded server, or to an external one",
 		},
 		{

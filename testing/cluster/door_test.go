@@ -322,3 +322,24 @@ func TestAClientThatReconnectsGetsInAfterARestart(t *testing.T) {
 		t.Errorf("the node has logged a refusal:\n%s", d.Stderr())
 	}
 }
+
+func TestOnANATSOfOnesOwnTokensCountForHTTP(t *testing.T) {
+	t.Parallel()
+	m := cluster.NewMembersOn(t, cluster.NewNATS(t, 1, cluster.JetStream).URL(), 1, "--no-exec")
+	p := m.Nodes[0]
+	if _, stderr, status := p.Belfry("cluster", "key", "--data", p.Dir); status != 0 {
+		t.Fatal(stderr)
+	}
+	m.Start()
+	d := doors{Process: p, t: t, admin: p.Token(api.Admin)}
+	viewer := d.user("ada", "viewer")
+	if a := d.send("POST /api/user/list", "{}"); !a.refusedWith(api.Unauthorized) {
+		t.Errorf("without a token: got %d %s, want unauthorized", a.status, a.body)
+	}
+	if a := d.send("POST /api/audit/events", "{}", withCookie(d.logIn(`{"token":"`+viewer+`"}`))...); !a.refusedWith(api.Forbidden) {
+		t.Errorf("with a viewer's session: got %d %s, want forbidden", a.status, a.body)
+	}
+	if _, err := m.Client(api.Admin).Roles(wait.Context(t), api.RoleList{}); err != nil {
+		t.Errorf("over NATS, which has admitted the caller: %v", err)
+	}
+}
