@@ -18,6 +18,7 @@ func BuildNextRelease(t testing.TB) string {
 
 			func empty[`},
 		Change{File: "node/api/kind.go", Old: `"cluster": {`, New: `"cluster": {"note", `},
+		Change{File: "node/access/verb.go", Old: "cluster.remove ", New: "cluster.note cluster.remove "},
 		Change{File: "node/command/cluster.go", Old: "type RecordBackup struct {", New: `type Note struct{ RecordBackup }
 
 			func (c Note) decide(*projection.State) ([]eventlog.Event, error) {
