@@ -6,7 +6,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// hiddenText stands for a content that the caller's role may not see. An empty cell would say that there is none.
+// hiddenText stands for a content that the caller's role may not see. An empty cell would look like an empty value.
 const hiddenText = "(hidden)"
 
 // orHidden returns the text of a field, or hiddenText if its record hides it.

@@ -40,7 +40,7 @@ func userVerbs() verb {
 func setRole() verb {
 	return verb{
 		name: "set-role", usage: "say what a user may do", argument: "USER ROLE", severalArguments: true, example: "belfry user set-role ann viewer",
-		notes: "ROLE is none (answers approvals), viewer (sees no contents), sender (sends messages and signals) or editor.",
+		notes: "The roles are \"none\" (answers approvals), viewer (sees no contents), sender (sends messages and signals) or editor.",
 		do: func(ctx context.Context, s *session) error {
 			args := s.line.flags.Args().Slice()
 			if len(args) != 2 || slices.Contains(args, "") {

@@ -83,8 +83,8 @@ func (c Config) clusterKey(dir *datadir.Dir) (clusterkey.Key, error) {
 	return key, &LastingError{Err: err}
 }
 
-// needsKey returns why the node must not start open, or "". A key that nobody asked for would lock out the callers of a Belfry
-// that has some, so mayMake is false then.
+// needsKey returns why the node must not start open, or "". mayMake is false for a directory in use, unless the operator asks
+// for a key: a new one would lock out its callers.
 func (c Config) needsKey(dir *datadir.Dir) (why string, mayMake bool) {
 	switch {
 	case c.Login:

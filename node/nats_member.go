@@ -116,8 +116,8 @@ func (s natsMember) unconnected(connected []string) (missing []string) {
 // executorSecret agrees with the other nodes on one secret of executors, so that an executor can connect to
 // each node. It stores the secret in the data directory, where executors read it.
 //
-// Each cluster key has a secret of its own, because Raft has told the former one to everybody who had the former key, or
-// who reached an open cluster. So only the nodes of a new cluster offer their files. Later they offer a new secret.
+// Each cluster key has a secret of its own, because holders of the former key could read the former secret from Raft.
+// In an open cluster, any client of that port could. So only the nodes of a new cluster offer their files. Later they offer a new secret.
 func (s natsMember) executorSecret(ctx context.Context, stream membership.Stream) (credential.Secret, error) {
 	path := s.dir.Join(credential.File)
 	own, err := os.ReadFile(path)

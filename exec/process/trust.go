@@ -35,7 +35,7 @@ func trust(cfg Config) (_ nats.Option, err error) {
 		return nil, err
 	}
 	verify := pinned.VerifyConnection
-	pinned.VerifyConnection = func(state tls.ConnectionState) error { // nats.go tells nobody why a reconnect has failed
+	pinned.VerifyConnection = func(state tls.ConnectionState) error { // nats.go does not report why a reconnect has failed
 		err := verify(state)
 		if err != nil {
 			cfg.Logger.Warn("the node cannot be verified: if its cluster key or certificate is new, copy executors.key and certificate.pem again, and restart this executor", "error", err)

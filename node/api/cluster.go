@@ -18,7 +18,7 @@ type ClusterStatus struct {
 	Nodes  []NodeStatus `json:"nodes"`
 	// Removed are the names of removed nodes. No other node may use them again.
 	Removed []string `json:"removed,omitzero"`
-	// Closed says that every caller logs in. Insecure says that nobody does, although other machines reach the node.
+	// Closed says that every caller logs in. Insecure says that other machines reach the node without a login.
 	Closed   bool `json:"closed,omitzero"`
 	Insecure bool `json:"insecure,omitzero"`
 	// ExternalNATS says that the nodes use an external NATS.

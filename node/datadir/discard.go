@@ -22,7 +22,7 @@ func (d *Dir) Discard() error {
 			}
 		}
 	}
-	if d.wasEmpty && !d.hadKey { // this start may have made one, which nobody has used
+	if d.wasEmpty && !d.hadKey { // this start may have made a key, which is still unused
 		if err := os.RemoveAll(d.Join(clusterkey.File)); err != nil {
 			return err
 		}

@@ -71,10 +71,10 @@ func (s *Server) showSession(w http.ResponseWriter, r *http.Request, _ *session)
 	}
 }
 
-// describe answers with the session of a user, or of nobody.
+// describe answers with the session of a user. user is "" for a visitor.
 func (s *Server) describe(w http.ResponseWriter, user string, loggedIn bool) {
 	answer := api.Session{LoggedIn: loggedIn, Closed: s.cfg.Logins.Closed(), OIDC: s.cfg.OIDC != nil}
-	_ = s.cfg.Logins.Look(func(st *projection.State) { // after a defect nobody is logged in
+	_ = s.cfg.Logins.Look(func(st *projection.State) { // after a defect the answer names no user
 		u := st.UserByRef(user, true)
 		if u == nil {
 			return

@@ -126,7 +126,7 @@ func (m *machines) follow(section string) (printed string) {
 	return printed
 }
 
-// The commands of the manual work as printed. Nothing without a key, a token or TLS gets in, and nobody trusts another Belfry.
+// The commands of the manual work as printed. Connections need a key or a token, and TLS. Clients refuse another Belfry's certificate.
 func TestThreeNodesOnThreeMachines(t *testing.T) {
 	t.Parallel()
 	manual, err := os.ReadFile("../../node/cluster.md")
