@@ -1,7 +1,7 @@
 import { useEffect } from "preact/hooks"
 import { ask } from "../api"
 import { copy } from "../copy"
-import { useAnswer } from "../live"
+import { useAnswer, useReloading } from "../live"
 import { Action, askFirst, Empty, Hidden, RefLink, say, useHeading, When } from "../parts"
 import type { Hook, HookDeliveries, HookDelivery } from "../records"
 import { goBack, place, setQuery } from "../route"
@@ -62,10 +62,7 @@ const deliveriesEvery = 3000 // ms; a refused or unmatched delivery stores nothi
 
 function Deliveries({ id }: { id: string }) {
   const answer = useAnswer<HookDeliveries>("hook.deliveries", { id }, ["message"])
-  useEffect(() => {
-    const timer = setInterval(() => { if (!document.hidden) answer.reload() }, deliveriesEvery)
-    return () => clearInterval(timer)
-  }, [answer.reload])
+  useReloading(answer, deliveriesEvery)
   return <>
     <div class="head later"><h2>Last deliveries</h2><span class="soft">A restart or a failover empties this list.</span></div>
     <div class="sheet">
