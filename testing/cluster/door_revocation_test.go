@@ -65,6 +65,7 @@ func TestARevokedTokenEndsOnAllNodes(t *testing.T) {
 	}
 	d.do("user.token_delete", `{"token":"`+token+`"}`)
 	revoked := time.Now()
+	wait.Until(t, "the token's connections, streams and waits end", func() bool { return len(ended) == cap(ended) })
 	for range cap(ended) {
 		if what := <-ended; !strings.HasPrefix(what, "the ") && !strings.Contains(what, `"unauthorized"`) {
 			t.Errorf("a wait has ended with %s, want unauthorized", what)
