@@ -61,7 +61,7 @@ func (r *receiver) handle(msg *nats.Msg) error {
 	case wire.VerbCancel:
 		return decode(msg, func(m *wire.Cancel) error { return r.onCancel(m, now) })
 	case wire.VerbScheduled:
-		return decode(msg, func(m *wire.Scheduled) error { return r.onScheduled(m, now) })
+		return decode(msg, func(m *wire.CallbackReply) error { return r.onCallbackReply(m, now) })
 	case wire.VerbNameTaken:
 		return decode(msg, func(m *wire.NameTaken) error { return r.onNameTaken(m, now) })
 	case wire.VerbCheck:
@@ -115,8 +115,8 @@ func (r *receiver) onAsk(msg *nats.Msg, m *wire.Ask, now time.Time) error {
 	return nil
 }
 
-// onScheduled passes the answer of the leader to the run that waits for it.
-func (r *receiver) onScheduled(m *wire.Scheduled, now time.Time) error {
+// onCallbackReply passes the answer of the leader to the run that waits for it.
+func (r *receiver) onCallbackReply(m *wire.CallbackReply, now time.Time) error {
 	if err := r.work.hear(m.Stream, m.Incarnation, m.Epoch, now); err != nil {
 		return err
 	}

@@ -32,9 +32,9 @@ type Callbacks struct {
 	Unfinished func(lines func() []wire.LogLine)
 	// Schedule asks for an item to be stored, and waits for the answer. The only error is the
 	// cause for which ctx ended. Safe for concurrent use.
-	Schedule func(ctx context.Context, item wire.Item) (wire.ScheduleAnswer, error)
+	Schedule func(ctx context.Context, item wire.Item) (wire.CallbackResult, error)
 	// Step is Schedule for a step that the code has done. One call at a time.
-	Step func(ctx context.Context, step wire.Step) (wire.ScheduleAnswer, error)
+	Step func(ctx context.Context, step wire.Step) (wire.CallbackResult, error)
 	// Stopping is closed when the executor begins to stop. The attempt then begins no further step: it ends as HandedBack.
 	// It may be nil.
 	Stopping <-chan struct{}

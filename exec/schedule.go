@@ -19,14 +19,14 @@ type questions struct {
 	repeatEvery time.Duration
 
 	mu   sync.Mutex
-	open map[uint64]chan wire.ScheduleAnswer // by number; runs wait here until their item is stored
+	open map[uint64]chan wire.CallbackResult // by number; runs wait here until their item is stored
 	last uint64                              // number of the last question
 }
 
 // ofRun returns what the code of an attempt calls to schedule an item.
-func (q *questions) ofRun(r *wire.Run) func(context.Context, wire.Item) (wire.ScheduleAnswer, error) {
+func (q *questions) ofRun(r *wire.Run) func(context.Context, wire.Item) (wire.CallbackResult, error) {
 	names := map[string]bool{} // of the items that the attempt has scheduled; q.mu guards it
-	return func(ctx context.Context, item wire.Item) (wire.ScheduleAnswer, error) {
+	return func(ctx context.Context, item wire.Item) (wire.CallbackResult, error) {
 		return q.ask(ctx, r, names, item)
 	}
 }
@@ -34,7 +34,7 @@ func (q *questions) ofRun(r *wire.Run) func(context.Context, wire.Item) (wire.Sc
 // ask asks the leader to store an item. It repeats the question until the leader answers or ctx ends. If ctx ends first,
 // the item may be stored or not. The code can safely ask again, in this attempt or the next: an item with the same name
 // is stored only once.
-func (q *questions) ask(ctx context.Context, r *wire.Run, names map[string]bool, item wire.Item) (wire.ScheduleAnswer, error) {
+func (q *questions) ask(ctx context.Context, r *wire.Run, names map[string]bool, item wire.Item) (wire.CallbackResult, error) {
 	if bytes := len(item.Name) + len(item.Function) + len(item.At) + len(item.After) + len(item.Key) + len(item.Again) + len(item.Step); bytes > wire.ScheduleBytesMax {
 		return refuse("too_large", "the item has %d bytes without its data, %d are allowed: shorten its name", bytes, wire.ScheduleBytesMax), nil
 	}
@@ -45,19 +45,19 @@ func (q *questions) ask(ctx context.Context, r *wire.Run, names map[string]bool,
 	if answer == nil {
 		return refuse("too_large", "a run may schedule %d items: schedule one that schedules the rest", wire.ScheduleMax), nil
 	}
-	return q.send(ctx, r, wire.Schedule{Number: number, Item: item}, answer)
+	return q.send(ctx, r, wire.CallbackRequest{Number: number, Item: item}, answer)
 }
 
 // stepsOf returns what the code of an attempt calls to store a step.
-func (q *questions) stepsOf(r *wire.Run) func(context.Context, wire.Step) (wire.ScheduleAnswer, error) {
-	return func(ctx context.Context, step wire.Step) (wire.ScheduleAnswer, error) {
+func (q *questions) stepsOf(r *wire.Run) func(context.Context, wire.Step) (wire.CallbackResult, error) {
+	return func(ctx context.Context, step wire.Step) (wire.CallbackResult, error) {
 		number, answer := q.begin(map[string]bool{}, step.Name) // the leader bounds the steps
-		return q.send(ctx, r, wire.Schedule{Number: number, Step: &step}, answer)
+		return q.send(ctx, r, wire.CallbackRequest{Number: number, Step: &step}, answer)
 	}
 }
 
 // send repeats a question that has begun, and ends it.
-func (q *questions) send(ctx context.Context, r *wire.Run, ask wire.Schedule, answer <-chan wire.ScheduleAnswer) (wire.ScheduleAnswer, error) {
+func (q *questions) send(ctx context.Context, r *wire.Run, ask wire.CallbackRequest, answer <-chan wire.CallbackResult) (wire.CallbackResult, error) {
 	defer q.end(ask.Number)
 	ask.Stream, ask.Incarnation, ask.Partition, ask.Run, ask.Attempt = r.Stream, q.incarnation, r.Partition, r.Run, r.Attempt
 	body, err := json.Marshal(ask, jsontext.AllowInvalidUTF8(true))
@@ -73,14 +73,14 @@ func (q *questions) send(ctx context.Context, r *wire.Run, ask wire.Schedule, an
 			return a, nil
 		case <-retry.C:
 		case <-ctx.Done():
-			return wire.ScheduleAnswer{}, context.Cause(ctx)
+			return wire.CallbackResult{}, context.Cause(ctx)
 		}
 	}
 }
 
 // begin numbers a question about the item with this name. It returns no channel if the attempt has scheduled too many
 // items.
-func (q *questions) begin(names map[string]bool, name string) (number uint64, answer <-chan wire.ScheduleAnswer) {
+func (q *questions) begin(names map[string]bool, name string) (number uint64, answer <-chan wire.CallbackResult) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if !names[name] && len(names) >= wire.ScheduleMax {
@@ -88,7 +88,7 @@ func (q *questions) begin(names map[string]bool, name string) (number uint64, an
 	}
 	names[name] = true
 	q.last++
-	c := make(chan wire.ScheduleAnswer, 1)
+	c := make(chan wire.CallbackResult, 1)
 	q.open[q.last] = c
 	return q.last, c
 }
@@ -100,7 +100,7 @@ func (q *questions) end(number uint64) {
 }
 
 // answer passes the answer of the leader to the run that waits for it.
-func (q *questions) answer(number uint64, a wire.ScheduleAnswer) {
+func (q *questions) answer(number uint64, a wire.CallbackResult) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	select {
@@ -109,6 +109,6 @@ func (q *questions) answer(number uint64, a wire.ScheduleAnswer) {
 	}
 }
 
-func refuse(code, format string, args ...any) wire.ScheduleAnswer {
-	return wire.ScheduleAnswer{Error: &wire.ScheduleError{Code: code, Message: fmt.Sprintf(format, args...)}}
+func refuse(code, format string, args ...any) wire.CallbackResult {
+	return wire.CallbackResult{Error: &wire.CallbackError{Code: code, Message: fmt.Sprintf(format, args...)}}
 }

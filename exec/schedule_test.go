@@ -22,7 +22,7 @@ type schedulingHarness struct {
 
 // scheduleResult is what the code gets from schedule.
 type scheduleResult struct {
-	answer wire.ScheduleAnswer
+	answer wire.CallbackResult
 	err    error
 }
 
@@ -50,13 +50,13 @@ func (h *schedulingHarness) schedule(ctx context.Context, item wire.Item) {
 }
 
 // newQuestions returns the questions to the leader since its last call.
-func (h *schedulingHarness) newQuestions() (all []wire.Schedule) {
+func (h *schedulingHarness) newQuestions() (all []wire.CallbackRequest) {
 	h.t.Helper()
 	h.settle()
 	for {
 		select {
 		case msg := <-h.questions:
-			var m wire.Schedule
+			var m wire.CallbackRequest
 			h.decode(msg.Data, &m)
 			if wire.Sender(msg.Subject) != name || msg.Subject != wire.DefaultPrefix.ScheduleSubject(name, m.Partition) {
 				h.t.Errorf("got a question on the subject %s", msg.Subject)
@@ -69,11 +69,11 @@ func (h *schedulingHarness) newQuestions() (all []wire.Schedule) {
 }
 
 // answer answers a question with the id of an item, as the leader does. change may change the answer before.
-func (h *schedulingHarness) answer(q wire.Schedule, id string, change func(*wire.Scheduled)) {
+func (h *schedulingHarness) answer(q wire.CallbackRequest, id string, change func(*wire.CallbackReply)) {
 	h.t.Helper()
-	m := wire.Scheduled{
+	m := wire.CallbackReply{
 		Stream: q.Stream, Incarnation: q.Incarnation, Partition: q.Partition, Epoch: 10, Number: q.Number,
-		Answer: wire.ScheduleAnswer{ID: id},
+		Answer: wire.CallbackResult{ID: id},
 	}
 	if change != nil {
 		change(&m)
@@ -101,15 +101,15 @@ func TestAQuestionIsRepeatedUntilItIsAnswered(t *testing.T) {
 		if len(again) < 1 || fmt.Sprint(again[0]) != fmt.Sprint(first[0]) {
 			t.Fatalf("got repeated questions %+v, want %+v", again, first[0])
 		}
-		for why, change := range map[string]func(*wire.Scheduled){
-			"another stream":      func(m *wire.Scheduled) { m.Stream = "other" },
-			"another incarnation": func(m *wire.Scheduled) { m.Incarnation = "other" },
-			"a past epoch":        func(m *wire.Scheduled) { m.Epoch = 9 },
+		for why, change := range map[string]func(*wire.CallbackReply){
+			"another stream":      func(m *wire.CallbackReply) { m.Stream = "other" },
+			"another incarnation": func(m *wire.CallbackReply) { m.Incarnation = "other" },
+			"a past epoch":        func(m *wire.CallbackReply) { m.Epoch = 9 },
 		} {
 			h.answer(first[0], "sci_wrong", change)
 			h.wantIgnored(why, 1)
 		}
-		h.answer(first[0], "sci_other", func(m *wire.Scheduled) { m.Number++ })
+		h.answer(first[0], "sci_other", func(m *wire.CallbackReply) { m.Number++ })
 		if !h.isWaiting() {
 			t.Fatalf("got %+v from the answer to another question", <-h.results)
 		}
@@ -129,12 +129,12 @@ func TestALateAnswerDoesNotAnswerTheNextQuestion(t *testing.T) {
 	inSchedulingBubble(t, func(h *schedulingHarness) {
 		h.schedule(h.t.Context(), item("next"))
 		first := h.newQuestions()[0]
-		h.answer(first, "", func(m *wire.Scheduled) { m.Answer.Error = &wire.ScheduleError{Code: "not_found"} })
+		h.answer(first, "", func(m *wire.CallbackReply) { m.Answer.Error = &wire.CallbackError{Code: "not_found"} })
 		if got := <-h.results; got.answer.Error == nil || got.answer.Error.Code != "not_found" {
 			t.Fatalf("got %+v, want the error not_found", got)
 		}
 		h.schedule(h.t.Context(), item("next"))
-		h.answer(first, "", func(m *wire.Scheduled) { m.Answer.Error = &wire.ScheduleError{Code: "not_found"} })
+		h.answer(first, "", func(m *wire.CallbackReply) { m.Answer.Error = &wire.CallbackError{Code: "not_found"} })
 		if !h.isWaiting() {
 			t.Fatalf("got %+v from the answer to the question before", <-h.results)
 		}

@@ -44,7 +44,7 @@ func start(ctx context.Context, cfg Config, bus Bus, runtime Runtime) (*session,
 	}
 	life, reporter := lifecycle.New(), reporter{name: cfg.Name, incarnation: incarnation, log: log}
 	work := newWorkload(cfg, reporter, runtime.Version())
-	questions := &questions{conn: conn, incarnation: incarnation, repeatEvery: cfg.ReportEvery, open: map[uint64]chan wire.ScheduleAnswer{}}
+	questions := &questions{conn: conn, incarnation: incarnation, repeatEvery: cfg.ReportEvery, open: map[uint64]chan wire.CallbackResult{}}
 	s := &session{
 		log: log, life: life, conn: conn, work: work, grace: cfg.Grace, reportMax: cfg.FlushMax,
 		receiver: &receiver{

@@ -37,7 +37,7 @@ func open(t *testing.T, cfg python.Config) *python.Runtime {
 // testRun is an attempt, with the function that answers when its code schedules an item.
 type testRun struct {
 	wire.RunSpec
-	Schedule func(context.Context, wire.Item) (wire.ScheduleAnswer, error)
+	Schedule func(context.Context, wire.Item) (wire.CallbackResult, error)
 }
 
 // job returns a valid attempt of a function with this code. Each test has a function of its own.

@@ -40,9 +40,9 @@ func TestAProgressBarIsOneLine(t *testing.T) {
 			outcome := r.Run(t.Context(), &j.RunSpec, exec.Callbacks{
 				Log:        func(wire.LogLine) {},
 				Unfinished: func(lines func() []wire.LogLine) { now = lines },
-				Schedule: func(context.Context, wire.Item) (wire.ScheduleAnswer, error) {
+				Schedule: func(context.Context, wire.Item) (wire.CallbackResult, error) {
 					seen = outputText(now())
-					return wire.ScheduleAnswer{ID: "sci_1", RunDateTime: "2026-03-04T12:00:00Z"}, nil
+					return wire.CallbackResult{ID: "sci_1", RunDateTime: "2026-03-04T12:00:00Z"}, nil
 				},
 			})
 			if seen != c.seen || len(now()) > 0 || outcome.Kind != wire.Completed {
@@ -62,14 +62,14 @@ func TestUnfinishedLinesBelongToTheirRun(t *testing.T) {
 		outcome := r.Run(t.Context(), &j.RunSpec, exec.Callbacks{
 			Log:        func(wire.LogLine) {},
 			Unfinished: func(lines func() []wire.LogLine) { readers = append(readers[:n], lines) },
-			Schedule: func(context.Context, wire.Item) (wire.ScheduleAnswer, error) {
+			Schedule: func(context.Context, wire.Item) (wire.CallbackResult, error) {
 				if got := outputText(readers[n]()); got != "stdout|begun\n" {
 					t.Errorf("run %d shows %q, want its unfinished line", n, got)
 				}
 				if n > 0 && len(readers[0]()) > 0 {
 					t.Error("the reader of the first run gets lines of the second one")
 				}
-				return wire.ScheduleAnswer{ID: "sci_1", RunDateTime: "2026-03-04T12:00:00Z"}, nil
+				return wire.CallbackResult{ID: "sci_1", RunDateTime: "2026-03-04T12:00:00Z"}, nil
 			},
 		})
 		if outcome.Kind != wire.Completed {

@@ -20,17 +20,17 @@ import (
 type fakeLeader struct {
 	mu     sync.Mutex
 	items  []wire.Item
-	answer func(wire.Item) wire.ScheduleAnswer
+	answer func(wire.Item) wire.CallbackResult
 }
 
-func (l *fakeLeader) schedule(_ context.Context, item wire.Item) (wire.ScheduleAnswer, error) {
+func (l *fakeLeader) schedule(_ context.Context, item wire.Item) (wire.CallbackResult, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.items = append(l.items, item)
 	if l.answer != nil {
 		return l.answer(item), nil
 	}
-	return wire.ScheduleAnswer{ID: "sci_" + item.Name, RunDateTime: "2026-03-04T12:00:00.120Z"}, nil
+	return wire.CallbackResult{ID: "sci_" + item.Name, RunDateTime: "2026-03-04T12:00:00.120Z"}, nil
 }
 
 func TestScheduleSendsTheItemToTheLeader(t *testing.T) {
@@ -105,8 +105,8 @@ func TestScheduleRejectsInvalidArguments(t *testing.T) {
 }
 
 func TestARefusedItemRaisesAnError(t *testing.T) {
-	r, l := open(t, python.Config{}), &fakeLeader{answer: func(wire.Item) wire.ScheduleAnswer {
-		return wire.ScheduleAnswer{Error: &wire.ScheduleError{Code: "not_found", Message: "there is no function", Field: "function"}}
+	r, l := open(t, python.Config{}), &fakeLeader{answer: func(wire.Item) wire.CallbackResult {
+		return wire.CallbackResult{Error: &wire.CallbackError{Code: "not_found", Message: "there is no function", Field: "function"}}
 	}}
 	j := job(t, execute("import valstorm\ntry:\n    valstorm.schedule('g', after=1)\nexcept valstorm.ScheduleRefused as e:\n    return [e.code, e.field, str(e)]"))
 	j.Schedule = l.schedule
@@ -160,14 +160,14 @@ func runWithLateAnswer(t *testing.T, r *python.Runtime, j *testRun, worker int) 
 				ended()
 			}
 		},
-		Schedule: func(context.Context, wire.Item) (wire.ScheduleAnswer, error) {
+		Schedule: func(context.Context, wire.Item) (wire.CallbackResult, error) {
 			if err := unix.Kill(worker, unix.SIGALRM); err != nil {
 				t.Error(err)
 			}
 			if <-ctx.Done(); !errors.Is(ctx.Err(), context.Canceled) {
 				t.Error("the code has not ended")
 			}
-			return wire.ScheduleAnswer{ID: "sci_1"}, nil
+			return wire.CallbackResult{ID: "sci_1"}, nil
 		},
 	})
 }
@@ -187,9 +187,9 @@ func TestAForkedProcessCannotSchedule(t *testing.T) {
 func TestATimeoutEndsARunThatWaitsForTheLeader(t *testing.T) {
 	r, jobFor := open(t, python.Config{StopMax: wait.Timeout}), warmJobs(t)
 	completed(t, r, jobFor("pass"), new(any)) // starts the worker, so that the timeout counts for the code alone
-	silent := func(ctx context.Context, _ wire.Item) (wire.ScheduleAnswer, error) {
+	silent := func(ctx context.Context, _ wire.Item) (wire.CallbackResult, error) {
 		<-ctx.Done()
-		return wire.ScheduleAnswer{}, context.Cause(ctx)
+		return wire.CallbackResult{}, context.Cause(ctx)
 	}
 	j := jobFor("import valstorm\ntry:\n    valstorm.schedule('f', after=1)\nexcept valstorm.TimedOut:\n    try:\n        valstorm.schedule('g', after=1)\n    except RuntimeError as e:\n        print(e)\n    raise")
 	j.Schedule, j.TimeoutMS = silent, 2000

@@ -165,7 +165,7 @@ func (s *steps) raised(named []wire.Step, secrets mask) (failed []wire.Step) {
 
 // stepAnswer answers a question of a worker.
 type stepAnswer struct {
-	wire.ScheduleAnswer
+	wire.CallbackResult
 	Deadline time.Time `json:"deadline,omitzero"` // the new one of the run
 	Stopping bool      `json:"stopping,omitzero"` // see exec.Callbacks.Stopping
 }
@@ -198,12 +198,12 @@ func (w *worker) storeStep(ctx context.Context, s *steps, done *wire.Step) error
 	}
 	step := begun[0]
 	step.Number, step.Result = s.stored+1, done.Result
-	var answer wire.ScheduleAnswer
+	var answer wire.CallbackResult
 	var err error
 	s.limit.after(func() { answer, err = s.do.Step(ctx, step) })
 	if err != nil { // ctx has ended, so the run is being stopped
 		return nil // the worker needs no answer then
 	}
 	s.stored++
-	return w.send(request{Scheduled: &stepAnswer{ScheduleAnswer: answer, Deadline: s.limit.deadline}})
+	return w.send(request{Scheduled: &stepAnswer{CallbackResult: answer, Deadline: s.limit.deadline}})
 }

@@ -55,21 +55,21 @@ func (l *lasting) attempt(ctx context.Context) (wire.Outcome, string) {
 	o := l.r.Run(ctx, &spec, exec.Callbacks{
 		Log:      func(line wire.LogLine) { story = append(story, line.Text) },
 		Stopping: l.stopping,
-		Schedule: func(_ context.Context, item wire.Item) (wire.ScheduleAnswer, error) {
+		Schedule: func(_ context.Context, item wire.Item) (wire.CallbackResult, error) {
 			story = append(story, fmt.Sprintf("item %s/%s %t", item.Step, item.Name, item.AlsoOutside))
-			return wire.ScheduleAnswer{ID: "sci_1", RunDateTime: "2026-03-01T12:00:00.000Z"}, nil
+			return wire.CallbackResult{ID: "sci_1", RunDateTime: "2026-03-01T12:00:00.000Z"}, nil
 		},
-		Step: func(ctx context.Context, step wire.Step) (wire.ScheduleAnswer, error) {
+		Step: func(ctx context.Context, step wire.Step) (wire.CallbackResult, error) {
 			if l.storing != nil {
 				l.storing(ctx)
 			}
 			if ctx.Err() != nil {
-				return wire.ScheduleAnswer{}, context.Cause(ctx)
+				return wire.CallbackResult{}, context.Cause(ctx)
 			}
 			if step.Number != len(l.Steps)+1 {
 				l.t.Errorf("the step %s has the number %d after %d others", step.Name, step.Number, len(l.Steps))
 			}
-			return wire.ScheduleAnswer{Step: new(l.store(step))}, nil
+			return wire.CallbackResult{Step: new(l.store(step))}, nil
 		},
 	})
 	l.Attempt++

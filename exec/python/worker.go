@@ -228,7 +228,7 @@ func (w *worker) await(ctx context.Context, steps *steps) (response, error) {
 			// After an error, the worker gets no answer. That is fine: ctx has ended, so the run is
 			// being stopped and its worker is not used again.
 			if answer, err := schedule(ctx, *r.Schedule); err == nil {
-				if err := w.send(request{Scheduled: &stepAnswer{ScheduleAnswer: answer}}); err != nil {
+				if err := w.send(request{Scheduled: &stepAnswer{CallbackResult: answer}}); err != nil {
 					return r, err
 				}
 			}

@@ -21,8 +21,8 @@ func TestMessagesStayCompatible(t *testing.T) {
 		`{"specversion":"1.0","id":"i1/run_1/2","source":"/belfry/exec/e1","type":"belfry.run.reported","subject":"run_1","time":"2026-03-01T12:00:00.25Z","data":{"stream":"s1","incarnation":"i1","partition":7,"run":"run_1","attempt":2,"kind":"failed","function_version":3,"started":"2026-03-01T12:00:00.25Z","finished":"2026-03-01T12:00:00.25Z","result":null,"error":{"type":"ValueError","message":"no","traceback":"t"},"logs":[{"time":"2026-03-01T12:00:00.25Z","stream":"stdout","text":"x","n":1,"left_out":2,"left_out_bytes":3}],"logs_truncated":true,"sandbox":"process","stopped":"asked","final":true,"retry_after_ms":5,"signaled":true}}`: new(Report),
 		`{"name":"f","code":"x"}`: new(Check),
 		`{"error":{"message":"m","line":1,"column":2},"missing":["pandas"],"python":"/usr/bin/python3","unavailable":"u"}`:                                                  new(Checked),
-		`{"stream":"s1","incarnation":"i1","partition":7,"run":"run_1","attempt":2,"number":4,"item":{"name":"n","function":"f","at":"a","after":"3d","data":{}}}`:          new(Schedule),
-		`{"stream":"s1","incarnation":"i1","partition":7,"epoch":10,"number":4,"answer":{"id":"sci_2","run_date_time":"t","error":{"code":"c","message":"m","field":"f"}}}`: new(Scheduled),
+		`{"stream":"s1","incarnation":"i1","partition":7,"run":"run_1","attempt":2,"number":4,"item":{"name":"n","function":"f","at":"a","after":"3d","data":{}}}`:          new(CallbackRequest),
+		`{"stream":"s1","incarnation":"i1","partition":7,"epoch":10,"number":4,"answer":{"id":"sci_2","run_date_time":"t","error":{"code":"c","message":"m","field":"f"}}}`: new(CallbackReply),
 	} {
 		if err := json.Unmarshal([]byte(text), message, json.RejectUnknownMembers(true)); err != nil {
 			t.Errorf("%T: %v", message, err)

@@ -9,8 +9,8 @@
 //	   │ belfry.result.<executor>.<partition>    Report, again until it is stored ─▶ │
 //	   │ ◀── belfry.exec.<executor>.stored   Stored: these reports are in the log    │
 //	   │ ◀── belfry.exec.<executor>.cancel   Cancel: stop this attempt               │
-//	   │ belfry.schedule.<executor>.<partition>  Schedule, again until answered ───▶ │
-//	   │ ◀── belfry.exec.<executor>.scheduled    Scheduled: the item, or an error    │
+//	   │ belfry.schedule.<executor>.<partition>  CallbackRequest: item or step ────▶ │
+//	   │ ◀── belfry.exec.<executor>.scheduled    CallbackReply: stored, or an error  │
 //	   │ ◀── belfry.exec.<executor>.check    Check: does this code compile?          │
 //	   │ ◀── belfry.exec.<executor>.taken    NameTaken: another executor has it      │
 //

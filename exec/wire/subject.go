@@ -36,7 +36,7 @@ func (p Prefix) HeartbeatAll() string { return p.String() + ".announce.*" }
 // ReportAll is the pattern for all reports.
 func (p Prefix) ReportAll() string { return p.String() + ".result.*.*" }
 
-// ScheduleAll is the pattern for all Schedule messages.
+// ScheduleAll is the pattern for all CallbackRequest messages.
 func (p Prefix) ScheduleAll() string { return p.String() + ".schedule.*.*" }
 
 // LogsAll is the pattern for all messages with output.
@@ -58,7 +58,7 @@ func (p Prefix) ReportSubject(executor string, partition int) string {
 	return p.String() + ".result." + executor + "." + strconv.Itoa(partition)
 }
 
-// ScheduleSubject is where an executor publishes a Schedule of a partition's runs.
+// ScheduleSubject is where an executor publishes a CallbackRequest of a partition's runs.
 func (p Prefix) ScheduleSubject(executor string, partition int) string {
 	return p.String() + ".schedule." + executor + "." + strconv.Itoa(partition)
 }
@@ -80,7 +80,7 @@ func (p Prefix) LiveSubject(executor, run string, attempt int) string {
 	return p.LogsSubject(executor, run, attempt) + ".live"
 }
 
-// Sender returns the name of the executor that published a heartbeat, report or Schedule. It reads the
+// Sender returns the name of the executor that published a heartbeat, report or CallbackRequest. It reads the
 // name from the subject, because NATS permissions let an executor publish only subjects with its own
 // name. The body of a message could hold any name. For other subjects, Sender returns "".
 func Sender(subject string) string {

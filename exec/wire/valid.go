@@ -99,9 +99,9 @@ func (r *Report) Check() error {
 	return errors.New("it does not say how the attempt ended")
 }
 
-// Check returns the first mistake in a Schedule, or nil. It does not check the item: the code gets an
+// Check returns the first mistake in a CallbackRequest, or nil. It does not check the item: the code gets an
 // answer about mistakes in it.
-func (s *Schedule) Check() error {
+func (s *CallbackRequest) Check() error {
 	if !validID(s.Incarnation) {
 		return fmt.Errorf("its incarnation is not 1 to %d visible characters", IDMax)
 	}

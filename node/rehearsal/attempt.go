@@ -107,7 +107,7 @@ func (a *attempt) spec(f *projection.Function) (wire.RunSpec, error) {
 	return spec, err
 }
 
-func (a *attempt) store(_ context.Context, step wire.Step) (wire.ScheduleAnswer, error) {
+func (a *attempt) store(_ context.Context, step wire.Step) (wire.CallbackResult, error) {
 	p := a.play
 	a.run.gave(step)
 	output, done := a.takeOutput(step), scheduler.StepOf(step)
@@ -116,11 +116,11 @@ func (a *attempt) store(_ context.Context, step wire.Step) (wire.ScheduleAnswer,
 		return refusal(err), nil
 	}
 	p.report.Timeline[len(p.report.Timeline)-1].Output = output
-	return wire.ScheduleAnswer{Step: scheduler.StoredStep(step.Name, a.job.Progress())}, nil
+	return wire.CallbackResult{Step: scheduler.StoredStep(step.Name, a.job.Progress())}, nil
 }
 
 // schedule checks an item and shows it. It does not store it, so its function need not be in the script.
-func (a *attempt) schedule(_ context.Context, item wire.Item) (wire.ScheduleAnswer, error) {
+func (a *attempt) schedule(_ context.Context, item wire.Item) (wire.CallbackResult, error) {
 	p := a.play
 	if answer, again := a.run.items[item.Identity()]; again {
 		return answer, nil
@@ -138,13 +138,13 @@ func (a *attempt) schedule(_ context.Context, item wire.Item) (wire.ScheduleAnsw
 	}
 	a.takeOutput(wire.Step{})
 	p.tell(a.run, Entry{What: Scheduled, Name: item.Name, Until: new(p.report.since(due)), Result: item.Data})
-	a.run.items[item.Identity()] = wire.ScheduleAnswer{ID: c.ItemID(p.state, a.job), RunDateTime: due.String()}
+	a.run.items[item.Identity()] = wire.CallbackResult{ID: c.ItemID(p.state, a.job), RunDateTime: due.String()}
 	return a.run.items[item.Identity()], nil
 }
 
-func refusal(err error) wire.ScheduleAnswer {
+func refusal(err error) wire.CallbackResult {
 	refused := api.AsError(err)
-	return wire.ScheduleAnswer{Error: &wire.ScheduleError{Code: string(refused.Code), Message: refused.Message, Field: refused.Field}}
+	return wire.CallbackResult{Error: &wire.CallbackError{Code: string(refused.Code), Message: refused.Message, Field: refused.Field}}
 }
 
 func (a *attempt) log(line wire.LogLine) {

@@ -45,7 +45,7 @@ type run struct {
 	// spec is that of its last attempt, with all steps that had ended by that attempt's end.
 	spec   wire.RunSpec
 	inputs map[string]map[string]string   // of its steps, by name
-	items  map[string]wire.ScheduleAnswer // that it has scheduled, by wire.Item.Identity
+	items  map[string]wire.CallbackResult // that it has scheduled, by wire.Item.Identity
 	result jsontext.Value                 // nil unless it has completed
 }
 
@@ -207,7 +207,7 @@ func (p *firstPlay) apply(events []eventlog.Event) {
 }
 
 func (p *firstPlay) add(created *eventlog.RunCreated) {
-	r := &run{id: created.Run, inputs: map[string]map[string]string{}, items: map[string]wire.ScheduleAnswer{}}
+	r := &run{id: created.Run, inputs: map[string]map[string]string{}, items: map[string]wire.CallbackResult{}}
 	if by := created.CalledBy; by != nil {
 		r.call = strings.TrimPrefix(p.runs[by.Run].call+"/"+by.Step, "/")
 		if p.state.Run(by.Run).Waiting().Kind == eventlog.StepCallEach {

@@ -47,15 +47,15 @@ func (p secondPlay) play(ctx context.Context, r *run) error {
 func (p secondPlay) goOn(ctx context.Context, r *run, n int) (reached []wire.Step, _ wire.Outcome) {
 	spec := r.spec
 	spec.Steps, spec.Fresh, spec.Rehearsal = spec.Steps[:n], true, wire.RehearsalDry
-	stop := wire.ScheduleAnswer{Error: &wire.ScheduleError{Message: "the first play did not come here"}}
+	stop := wire.CallbackResult{Error: &wire.CallbackError{Message: "the first play did not come here"}}
 	outcome := p.runtime.Run(ctx, &spec, exec.Callbacks{
 		Log: func(wire.LogLine) {},
-		Step: func(_ context.Context, step wire.Step) (wire.ScheduleAnswer, error) {
+		Step: func(_ context.Context, step wire.Step) (wire.CallbackResult, error) {
 			step.Kind = string(eventlog.StepWork)
 			reached = append(reached, step)
 			return stop, nil // it ends the attempt as a crash does
 		},
-		Schedule: func(_ context.Context, item wire.Item) (wire.ScheduleAnswer, error) {
+		Schedule: func(_ context.Context, item wire.Item) (wire.CallbackResult, error) {
 			return cmp.Or(r.items[item.Identity()], stop), nil
 		},
 	})

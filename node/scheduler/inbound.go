@@ -43,7 +43,7 @@ func (i *inbound) subscribe() error {
 		i.cfg.Prefix.ReportAll(): receive(i, "report", func(from string, r *wire.Report) {
 			i.loop.post(func() { i.attempts.report(from, r.Data) })
 		}),
-		i.cfg.Prefix.ScheduleAll(): receive(i, "question", func(from string, q *wire.Schedule) {
+		i.cfg.Prefix.ScheduleAll(): receive(i, "question", func(from string, q *wire.CallbackRequest) {
 			i.loop.post(func() { i.questions.ask(from, *q) })
 		}),
 	}

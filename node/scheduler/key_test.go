@@ -17,7 +17,7 @@ func keyedItem(name, after, again string) wire.Item {
 
 func TestARunSchedulesAnItemWithAKey(t *testing.T) {
 	withRun(t, func(h *harness, client *scheduleClient, _ *executor, r wire.Run) {
-		ask := func(name, after, again string) wire.ScheduleAnswer {
+		ask := func(name, after, again string) wire.CallbackResult {
 			return client.schedule(r, "local", keyedItem(name, after, again)).Answer
 		}
 		first := ask("one", "1d", "")

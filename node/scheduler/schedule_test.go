@@ -23,15 +23,15 @@ type scheduleClient struct {
 	h       *harness
 	mu      sync.Mutex
 	number  uint64 // of the last request
-	answers map[uint64]wire.Scheduled
+	answers map[uint64]wire.CallbackReply
 }
 
 // scheduleClient returns a client that receives the answers to an executor.
 func (h *harness) scheduleClient(executor string) *scheduleClient {
 	h.t.Helper()
-	client := &scheduleClient{h: h, answers: map[uint64]wire.Scheduled{}}
+	client := &scheduleClient{h: h, answers: map[uint64]wire.CallbackReply{}}
 	stop, err := h.bus.Subscribe(wire.DefaultPrefix.ExecSubject(executor, wire.VerbScheduled), func(_ string, body []byte) {
-		var m wire.Scheduled
+		var m wire.CallbackReply
 		_ = json.Unmarshal(body, &m)
 		client.mu.Lock()
 		defer client.mu.Unlock()
@@ -45,10 +45,10 @@ func (h *harness) scheduleClient(executor string) *scheduleClient {
 }
 
 // schedule sends the request of a received run, and returns the answer, or nil if none arrives within 100 ms.
-func (client *scheduleClient) schedule(r wire.Run, executor string, item wire.Item, change ...func(*wire.Schedule)) *wire.Scheduled {
+func (client *scheduleClient) schedule(r wire.Run, executor string, item wire.Item, change ...func(*wire.CallbackRequest)) *wire.CallbackReply {
 	client.h.t.Helper()
 	client.number++
-	m := wire.Schedule{
+	m := wire.CallbackRequest{
 		Stream: r.Stream, Incarnation: r.Incarnation, Partition: r.Partition,
 		Run: r.Run, Attempt: r.Attempt, Number: client.number, Item: item,
 	}
@@ -175,12 +175,12 @@ func TestARunSchedulesEachNameOnce(t *testing.T) {
 func TestOnlyTheOpenAttemptSchedules(t *testing.T) {
 	withRun(t, func(h *harness, client *scheduleClient, _ *executor, r wire.Run) {
 		before := len(h.commits())
-		for what, change := range map[string]func(*wire.Schedule){
-			"another attempt":     func(m *wire.Schedule) { m.Attempt = 2 },
-			"another incarnation": func(m *wire.Schedule) { m.Incarnation = "i9" },
-			"another run":         func(m *wire.Schedule) { m.Run = eventlog.RunOfItem(eventlog.PrefixItem + "first0") },
-			"another stream":      func(m *wire.Schedule) { m.Stream = "other" },
-			"another partition":   func(m *wire.Schedule) { m.Partition = (m.Partition + 1) % eventlog.Partitions },
+		for what, change := range map[string]func(*wire.CallbackRequest){
+			"another attempt":     func(m *wire.CallbackRequest) { m.Attempt = 2 },
+			"another incarnation": func(m *wire.CallbackRequest) { m.Incarnation = "i9" },
+			"another run":         func(m *wire.CallbackRequest) { m.Run = eventlog.RunOfItem(eventlog.PrefixItem + "first0") },
+			"another stream":      func(m *wire.CallbackRequest) { m.Stream = "other" },
+			"another partition":   func(m *wire.CallbackRequest) { m.Partition = (m.Partition + 1) % eventlog.Partitions },
 		} {
 			m := client.schedule(r, "local", scheduledItem("next", "10s"), change)
 			if m != nil && m.Answer.Error == nil {
@@ -300,7 +300,7 @@ func TestSchedulingDuringALogOutage(t *testing.T) {
 func TestTheLimitOfScheduledItems(t *testing.T) {
 	withRun(t, func(h *harness, client *scheduleClient, _ *executor, r wire.Run) {
 		for n := range wire.ScheduleMax + 50 {
-			body, _ := json.Marshal(wire.Schedule{
+			body, _ := json.Marshal(wire.CallbackRequest{
 				Stream: r.Stream, Incarnation: r.Incarnation, Partition: r.Partition,
 				Run: r.Run, Attempt: r.Attempt, Number: uint64(n) + 10_000, Item: scheduledItem(fmt.Sprint("step ", n), "100h"),
 			})

@@ -33,7 +33,7 @@ type questions struct {
 
 // ask creates the item that the code of a run wants, or stores its step. The answer waits for the log, so it is
 // made outside of the loop.
-func (q *questions) ask(executor string, ask wire.Schedule) {
+func (q *questions) ask(executor string, ask wire.CallbackRequest) {
 	if ask.Stream != q.cfg.Stream || ask.Partition != eventlog.PartitionOf(eventlog.EntityRun, ask.Run) || !q.decider.decides() {
 		return
 	}
@@ -53,7 +53,7 @@ func (q *questions) ask(executor string, ask wire.Schedule) {
 	full := a != nil && a.items >= wire.ScheduleMax // executors check this limit first
 	q.loop.background(questionTimeout, func(ctx context.Context) {
 		defer func() { <-q.answering }()
-		reply := wire.Scheduled{Stream: ask.Stream, Incarnation: ask.Incarnation, Partition: ask.Partition, Number: ask.Number}
+		reply := wire.CallbackReply{Stream: ask.Stream, Incarnation: ask.Incarnation, Partition: ask.Partition, Number: ask.Number}
 		if ask.Step != nil && q.storeStep(ctx, executor, ask, version, &reply) || ask.Step == nil && q.answer(ctx, executor, ask, full, &reply) {
 			q.executors.send(executor, wire.VerbScheduled, reply)
 		}
@@ -70,7 +70,7 @@ func ItemOf(i wire.Item) command.ItemRequest {
 // answer creates the item. If the run is full, because it has scheduled as many items as it
 // may, it only looks whether the item exists. It returns false if there is no final answer: the
 // executor asks again, perhaps the next leader.
-func (q *questions) answer(ctx context.Context, executor string, ask wire.Schedule, full bool, reply *wire.Scheduled) bool {
+func (q *questions) answer(ctx context.Context, executor string, ask wire.CallbackRequest, full bool, reply *wire.CallbackReply) bool {
 	c, failed := command.NewScheduleItem(q.decider.now(), command.RunningAttempt{
 		Run: ask.Run, Attempt: ask.Attempt, Executor: executor, Incarnation: ask.Incarnation,
 	}, ItemOf(ask.Item))
@@ -115,7 +115,7 @@ func (q *questions) answer(ctx context.Context, executor string, ask wire.Schedu
 		if refused.Outcome() != api.Rejected {
 			return false
 		}
-		reply.Answer = wire.ScheduleAnswer{Error: &wire.ScheduleError{Code: string(refused.Code), Message: refused.Message, Field: refused.Field}}
+		reply.Answer = wire.CallbackResult{Error: &wire.CallbackError{Code: string(refused.Code), Message: refused.Message, Field: refused.Field}}
 	}
 	return true
 }

@@ -73,7 +73,7 @@ func (client *scheduleClient) idOf(r wire.Run, item wire.Item) string {
 func (client *scheduleClient) endStep(r wire.Run, number int) {
 	client.h.t.Helper()
 	step := &wire.Step{Number: number, Name: strings.Repeat("s", number), Result: jsontext.Value("null")}
-	if m := client.schedule(r, "local", wire.Item{}, func(m *wire.Schedule) { m.Step = step }); m == nil || m.Answer.Step == nil {
+	if m := client.schedule(r, "local", wire.Item{}, func(m *wire.CallbackRequest) { m.Step = step }); m == nil || m.Answer.Step == nil {
 		client.h.t.Fatalf("step %d was answered %+v, want it stored", number, m)
 	}
 }

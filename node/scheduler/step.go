@@ -13,7 +13,7 @@ import (
 
 // storeStep stores a step of an attempt with this version of the code. It returns false if there is no final answer, as answer
 // does.
-func (q *questions) storeStep(ctx context.Context, executor string, ask wire.Schedule, version int, reply *wire.Scheduled) bool {
+func (q *questions) storeStep(ctx context.Context, executor string, ask wire.CallbackRequest, version int, reply *wire.CallbackReply) bool {
 	c := command.StoreStep{
 		By: command.BySystem(q.decider.now()), Version: version, Number: ask.Step.Number, Step: StepOf(*ask.Step),
 		RunningAttempt: command.RunningAttempt{Run: ask.Run, Attempt: ask.Attempt, Executor: executor, Incarnation: ask.Incarnation},
@@ -32,7 +32,7 @@ func (q *questions) storeStep(ctx context.Context, executor string, ask wire.Sch
 		return false
 	}
 	if refused := api.AsError(answer.Results[0].Err); refused != nil {
-		reply.Answer.Error = &wire.ScheduleError{Code: string(refused.Code), Message: refused.Message}
+		reply.Answer.Error = &wire.CallbackError{Code: string(refused.Code), Message: refused.Message}
 		return refused.Outcome() == api.Rejected
 	}
 	reply.Answer.Step = StoredStep(ask.Step.Name, have)

@@ -38,7 +38,7 @@ type player struct {
 	began     []string  // the steps, as "NAME vVERSION"
 	lostUntil time.Time // answers are lost until then
 	number    uint64    // of the last question
-	answers   map[uint64]chan wire.ScheduleAnswer
+	answers   map[uint64]chan wire.CallbackResult
 }
 
 // withPlayer runs a test with a single node and the executor "local".
@@ -55,7 +55,7 @@ func withPlayer(t *testing.T, test func(*harness, *player, *executor)) {
 }
 
 func newPlayer(h *harness) *player {
-	return &player{h: h, answers: map[uint64]chan wire.ScheduleAnswer{}}
+	return &player{h: h, answers: map[uint64]chan wire.CallbackResult{}}
 }
 
 // start starts an executor that knows steps, until the test ends.
@@ -117,7 +117,7 @@ func (e *executor) pause(duration string) bool {
 func (p *player) step(e *executor, r wire.Run, step wire.Step, how, times string) *wire.Outcome {
 	p.mu.Lock()
 	p.number++
-	number, answer, entry := p.number, make(chan wire.ScheduleAnswer, 100), fmt.Sprint(step.Name, " v", r.Version)
+	number, answer, entry := p.number, make(chan wire.CallbackResult, 100), fmt.Sprint(step.Name, " v", r.Version)
 	p.answers[number], p.began = answer, append(p.began, entry)
 	tries := len(slices.DeleteFunc(slices.Clone(p.began), func(other string) bool { return other != entry }))
 	p.mu.Unlock()
@@ -126,7 +126,7 @@ func (p *player) step(e *executor, r wire.Run, step wire.Step, how, times string
 		return failed
 	}
 	step.Result = request(strings.Repeat("r", 4000))
-	body := request(wire.Schedule{Stream: r.Stream, Incarnation: r.Incarnation, Partition: r.Partition, Run: r.Run, Attempt: r.Attempt, Number: number, Step: &step})
+	body := request(wire.CallbackRequest{Stream: r.Stream, Incarnation: r.Incarnation, Partition: r.Partition, Run: r.Run, Attempt: r.Attempt, Number: number, Step: &step})
 	for {
 		_ = e.bus.Publish(wire.DefaultPrefix.ScheduleSubject(e.name, r.Partition), body)
 		select {
@@ -143,7 +143,7 @@ func (p *player) step(e *executor, r wire.Run, step wire.Step, how, times string
 }
 
 func (p *player) answered(body []byte) {
-	var m wire.Scheduled
+	var m wire.CallbackReply
 	_ = json.Unmarshal(body, &m)
 	p.mu.Lock()
 	defer p.mu.Unlock()

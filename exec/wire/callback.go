@@ -1,0 +1,52 @@
+package wire
+
+// CallbackRequest asks the leader to store an item that the run's code schedules, or a step that it has done.
+// The executor repeats it until the leader answers or the attempt ends.
+type CallbackRequest struct {
+	Stream      string `json:"stream"`
+	Incarnation string `json:"incarnation"`
+	Partition   int    `json:"partition"` // of the run
+	Run         string `json:"run"`
+	Attempt     int    `json:"attempt"`
+	Number      uint64 `json:"number"` // of this question, counted in each incarnation
+	Item        Item   `json:"item,omitzero"`
+	Step        *Step  `json:"step,omitzero"` // in place of Item
+}
+
+// CallbackReply answers a CallbackRequest. The item or step is stored, or Answer.Error says why it is not.
+type CallbackReply struct {
+	Stream      string         `json:"stream"`
+	Incarnation string         `json:"incarnation"`
+	Partition   int            `json:"partition"`
+	Epoch       uint64         `json:"epoch"`
+	Number      uint64         `json:"number"`
+	Answer      CallbackResult `json:"answer"`
+}
+
+// CallbackResult is the answer that the code gets.
+type CallbackResult struct {
+	ID string `json:"id,omitzero"`
+	// RunDateTime is when the stored item is due, in the format of the API. It may differ from
+	// what the code asked for, if the run has scheduled an item with this name before.
+	RunDateTime string `json:"run_date_time,omitzero"`
+	// Step is the stored step, without its result. It has an error if that was too large.
+	Step  *Step          `json:"step,omitzero"`
+	Error *CallbackError `json:"error,omitzero"`
+}
+
+// CallbackError says what is wrong with an item or a step. The codes and messages are those of the API.
+type CallbackError struct {
+	Code    string `json:"code"`
+	Message string `json:"message"`
+	Field   string `json:"field,omitzero"`
+}
+
+// The names up to the release d5bd543.
+//
+// Deprecated: use the types that they stand for.
+type (
+	Schedule       = CallbackRequest
+	Scheduled      = CallbackReply
+	ScheduleAnswer = CallbackResult
+	ScheduleError  = CallbackError
+)
