@@ -70,6 +70,8 @@ func (n *Node) startBroker(ctx context.Context) (err error) {
 		if err := member.prepare(ctx, &cfg); err != nil {
 			return err
 		}
+	} else {
+		n.dir.WriteIndex(n.cfg.Logger)
 	}
 	if n.broker, err = broker.Start(ctx, cfg); err != nil {
 		return err

@@ -1,10 +1,12 @@
 package node
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -62,6 +64,39 @@ func TestAMemberWithoutItsRaftStoreIsRefused(t *testing.T) {
 		t.Errorf("got error %v, want one that says to restore the Raft store", err)
 	}
 	if err := n.Stop(t.Context()); err != nil {
+		t.Error(err)
+	}
+}
+
+// A single node writes the index of its event stream before NATS starts. A check alone, as for a backup, writes none.
+func TestAStartWritesTheIndexOfTheEvents(t *testing.T) {
+	cfg := Config{DataDir: t.TempDir(), NATSAddr: "127.0.0.1:0", HTTPAddr: "127.0.0.1:0", RaftAddr: "127.0.0.1:0", NoExec: true, Logger: slog.New(slog.DiscardHandler)}
+	start := func() (stop func(context.Context) error) {
+		n, err := New(cfg)
+		if err == nil {
+			err = n.Start(t.Context())
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		return n.Stop
+	}
+	index := filepath.Join(cfg.DataDir, "nats", "jetstream", "BELFRY", "streams", "BELFRY_EVENTS", "msgs", "index.db")
+	if err := errors.Join(start()(t.Context()), os.Remove(index)); err != nil {
+		t.Fatal(err)
+	}
+
+	d, err := datadir.Open(cfg.DataDir, cfg.identity())
+	if err == nil {
+		err = errors.Join(d.Check(t.Context(), cfg.Logger), d.Close())
+	}
+	if _, missing := os.Stat(index); err != nil || missing == nil {
+		t.Fatalf("the check has failed or has written the index: %v", err)
+	}
+
+	stop := start()
+	_, missing := os.Stat(index) // the server writes its own after two minutes, or when it stops
+	if err := errors.Join(missing, stop(t.Context())); err != nil {
 		t.Error(err)
 	}
 }

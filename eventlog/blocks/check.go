@@ -18,6 +18,9 @@ import (
 	"github.com/minio/highwayhash"
 )
 
+// readersMax bounds how many blocks are read at once. Each reader takes up to 20 MB of memory.
+const readersMax = 8
+
 // Report is what Check found in a stream's files.
 type Report struct {
 	// FirstSeq and LastSeq are of the messages that can be read one after the
@@ -29,6 +32,8 @@ type Report struct {
 	Last []byte
 	// Fault is the first one; nil if there is none.
 	Fault *Fault
+	// Index lets a server open the stream without reading it again.
+	Index Index
 }
 
 // Fault is a place at which a stream's files cannot be read on.
@@ -63,7 +68,7 @@ func (f *Fault) Unwrap() error { return f.Err }
 // Check reads all files of the stream in dir and compares each record with its
 // checksum. The stream's name is dir's last element. No server may run on dir.
 // Its own errors are ctx's, and fs.ErrNotExist if there is no dir; whatever is
-// wrong with the files is in the report. It reads some GB a second from memory.
+// wrong with the files is in the report. It changes no file, and reads some GB a second from memory.
 func Check(ctx context.Context, dir string) (Report, error) {
 	if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
 		return Report{}, err
@@ -87,7 +92,7 @@ func readMessages(ctx context.Context, dir string) (Report, error) {
 	found := make([]block, len(numbers))
 	var readers sync.WaitGroup
 	next := make(chan int)
-	for range min(runtime.GOMAXPROCS(0), len(numbers)) {
+	for range min(runtime.GOMAXPROCS(0), readersMax, len(numbers)) {
 		readers.Go(func() {
 			var l loader
 			for i := range next {
@@ -106,7 +111,25 @@ func readMessages(ctx context.Context, dir string) (Report, error) {
 	if ctx.Err() != nil {
 		return Report{}, context.Cause(ctx)
 	}
-	return join(found), nil
+	report := join(found)
+	report.First = report.body(dir, found, report.FirstSeq)
+	report.Last = report.body(dir, found, report.LastSeq)
+	report.Index = indexOf(dir, found, report)
+	return report, nil
+}
+
+// body reads a message again, and notes a fault if that fails. If each block kept its first and last message, they would take
+// an eighth of the stream's size.
+func (r *Report) body(dir string, all []block, seq uint64) []byte {
+	if seq == 0 {
+		return nil
+	}
+	b := all[slices.IndexFunc(all, func(b block) bool { return b.last >= seq })]
+	body, err := messageIn(dir, filepath.Dir(b.file), b.number, seq)
+	if err != nil {
+		r.Fault = &Fault{File: b.file, FromSeq: seq, Err: err}
+	}
+	return body
 }
 
 // messagesOf returns the folder with the messages of the stream in dir. A purge writes what is left into a new folder,
@@ -147,19 +170,18 @@ func blockName(n int) string { return fmt.Sprintf("%d.blk", n) }
 
 // block is what one file holds.
 type block struct {
-	number      int
-	file        string
-	size        int
-	first, last uint64 // sequences without a gap; 0 if there are none
-	begin       []byte // the content of the first message
-	end         []byte // the content of the last one
-	fault       *Fault
+	number       int
+	file         string
+	size         int
+	first, last  uint64 // sequences without a gap; 0 if there are none
+	summary      summary
+	hasTombstone bool
+	fault        *Fault
 }
 
 // readBlock reads a block up to its first fault.
 func readBlock(dir, folder string, number int, l *loader) (b block) {
 	b = block{number: number, file: filepath.Join(folder, blockName(number))}
-	defer func() { b.end = slices.Clone(b.end) }() // the loader's memory is used again
 	c, err := l.load(b.file)
 	if err != nil {
 		b.fault = &Fault{File: b.file, Err: err}
@@ -181,17 +203,16 @@ func readBlock(dir, folder string, number int, l *loader) (b block) {
 			b.fault.Last = !c.packed && at+nextRecord(c.records[at:], b.last, hash) == len(c.records)
 			return b
 		case r.Seq&tombstone != 0:
+			b.hasTombstone = true
 		case r.Seq&erased != 0:
 			b.fault = fault(at, fmt.Errorf("the message of sequence %d was deleted", r.Seq&^erased))
 			return b
 		case b.last != 0 && r.Seq != b.last+1:
 			b.fault = fault(at, fmt.Errorf("sequence %d follows %d", r.Seq, b.last))
 			return b
-		case b.first == 0:
-			b.first, b.begin = r.Seq, slices.Clone(r.Body)
-			fallthrough
 		default:
-			b.last, b.end = r.Seq, r.Body
+			b.first, b.last = cmp.Or(b.first, r.Seq), r.Seq
+			b.summary.add(r, c.records[at:at+r.Size])
 		}
 		at += r.Size
 	}
@@ -207,12 +228,7 @@ func join(all []block) Report {
 	for i, b := range all {
 		switch {
 		case b.first == 0 || r.LastSeq == 0 || b.first == r.LastSeq+1: // a server that removes blocks leaves gaps in their numbers
-			if r.FirstSeq == 0 {
-				r.FirstSeq, r.First = b.first, b.begin
-			}
-			if b.last > r.LastSeq {
-				r.LastSeq, r.Last = b.last, b.end
-			}
+			r.FirstSeq, r.LastSeq = cmp.Or(r.FirstSeq, b.first), max(r.LastSeq, b.last)
 			r.Fault = b.fault
 		case b.number != all[i-1].number+1:
 			missing := filepath.Join(filepath.Dir(b.file), blockName(all[i-1].number+1))

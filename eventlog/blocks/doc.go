@@ -1,5 +1,5 @@
 // Package blocks reads the files of a JetStream stream while no server runs on
-// them.
+// them, and prepares them for the next server.
 //
 // A server that opens a stream cuts a file at its first bad record, and deletes
 // the whole stream if it cannot open one of its files. So a node reads the files
@@ -9,7 +9,7 @@
 //	DIR/meta.sum     their checksum
 //	DIR/msgs/N.blk   the messages, in blocks of some 8 MB, in the order of their numbers
 //	DIR/__new_msgs__   what an interrupted purge leaves of msgs, if there is a block in it
-//	DIR/msgs/index.db  what the server remembers of them; it is rebuilt if it is missing or damaged
+//	DIR/msgs/index.db  what the server remembers of them; it rebuilds one that is stale, missing or damaged
 //
 // A block is a row of records:
 //
@@ -24,6 +24,13 @@
 // blocks stay as they are, so a stream may have both kinds:
 //
 //	"cmp" | 1 | size of all records, as a varint | all records without the last checksum, as an S2 stream | the last checksum
+//
+// The index is a row of varints, except for its head, the subjects and the checksums. A block's times count from the stream's first:
+//
+//	11 | 4 | messages | bytes | first sequence | its time | last sequence | its time
+//	subjects | for each: length | subject | messages | first block | last block
+//	blocks | for each: number | bytes | first sequence | its time | last sequence | its time | deleted | with a time to live | schedules
+//	last block | checksum of its last record 8 | checksum of the index 8
 //
 // A replica of a stream has a second part: the log of its Raft group, in blocks of the same kind.
 // The stream's files are synced only when the group makes a snapshot, and the log has everything since then. After a

@@ -55,9 +55,14 @@ func replace(name string, content []byte) error {
 		_ = os.Remove(next) // the next start writes it again
 		return err
 	}
-	folder, err := os.Open(filepath.Dir(name))
+	return flush(filepath.Dir(name))
+}
+
+// flush syncs a file or a folder.
+func flush(name string) error {
+	f, err := os.Open(name)
 	if err != nil {
 		return err
 	}
-	return errors.Join(folder.Sync(), folder.Close())
+	return errors.Join(f.Sync(), f.Close())
 }

@@ -28,6 +28,14 @@ func (d *Dir) Check(ctx context.Context, log *slog.Logger) error {
 	return lasting(d.streams(log).check(ctx))
 }
 
+// WriteIndex saves the NATS server from reading the events that Check has just read. Call it right before the server of a
+// single node starts. It is not part of Check, because a backup and a refused start must change no file.
+func (d *Dir) WriteIndex(log *slog.Logger) {
+	if err := d.index.Write(); err != nil {
+		log.Warn("this start takes longer, because the index of the event stream cannot be written", "error", err)
+	}
+}
+
 // CheckStreams reads the event stream's files again while the node runs, with its streams closed. It
 // accepts an incomplete last write, because a write that a full disk interrupts is not acknowledged.
 func (d *Dir) CheckStreams(ctx context.Context, stream membership.Stream, log *slog.Logger) error {
@@ -93,6 +101,7 @@ func (s *streams) check(ctx context.Context) error {
 	if err := s.compare(found, raft.Stream, acked); err != nil {
 		return err
 	}
+	s.dir.index = found.Index
 	if took := time.Since(begun); took > slowCheck {
 		s.log.Info("the event stream's files were read", "seq", found.LastSeq, "took", took.Round(time.Millisecond))
 	}
