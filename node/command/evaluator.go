@@ -81,7 +81,7 @@ func (e *evaluator) fill(data jsontext.Value) (jsontext.Value, error) {
 	return evaluate(e, source{"data", string(data)}, e.compiled.Data, (*expression.Data).Fill)
 }
 
-// prepare evaluates what a hearing of these rules may ask for. The hearing reports the errors.
+// prepare evaluates what a ruleMatch of these rules may ask for. The ruleMatch reports the errors.
 func (e *evaluator) prepare(rules []*projection.Rule) {
 	holds := func(text string) bool { holds, _ := e.condition(text); return holds }
 	for _, r := range rules {

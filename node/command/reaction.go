@@ -121,7 +121,7 @@ func (c React) decide(state *projection.State) ([]eventlog.Event, error) {
 		created := BySystem(e.Time).event(eventlog.EntityTrigger, c.trigger, 1, new(eventlog.TriggerCreated))
 		e, rules = &created, []*projection.Rule{state.Rule(e.Subject)}
 	}
-	h := hearing{message: message{id: id, own: true, ledBy: c.LedBy}, state: state, book: c.Book, by: BySystem(e.Time)}
+	h := ruleMatch{message: message{id: id, own: true, ledBy: c.LedBy}, state: state, book: c.Book, by: BySystem(e.Time)}
 	if f := c.failure; f != nil {
 		h.id, h.subject, h.data = derivedID(eventlog.PrefixMessage, e.Time, id, f.Rule), failedSubject(f.Rule), c.Book.describeFailure(state, e, f)
 	} else {
@@ -129,7 +129,7 @@ func (c React) decide(state *projection.State) ([]eventlog.Event, error) {
 	}
 	h.values = c.Book.evaluator(h.subject, h.data)
 	h.values.spent = c.Spent
-	h.hear(rules)
+	h.apply(rules)
 	return h.decided(h.by, &eventlog.MessageSent{Event: c.Event.ID}), nil
 }
 

@@ -49,12 +49,12 @@ func (t Trial) Answer(state *projection.State, site string) (api.RuleTested, err
 	if err != nil {
 		return api.RuleTested{}, err
 	}
-	h := hearing{state: state, book: &Rulebook{Site: site}, by: BySystem(t.by.Now)}
+	h := ruleMatch{state: state, book: &Rulebook{Site: site}, by: BySystem(t.by.Now)}
 	if h.message, err = t.message(state, h.book, rule); err != nil {
 		return api.RuleTested{}, err
 	}
 	h.values = h.book.evaluator(h.subject, h.data)
-	h.hear([]*projection.Rule{rule})
+	h.apply([]*projection.Rule{rule})
 	answer := api.RuleTested{Why: h.why, Subject: h.subject, Event: h.data, Effects: h.effects}
 	answer.Paused = t.draft == nil && !bool(state.Rule(rule.ID).Active)
 	for n := range h.effects {

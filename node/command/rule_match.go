@@ -40,8 +40,8 @@ type message struct {
 	ledBy       []string // the rules that led to it
 }
 
-// hearing is the decision about one message: what all rules do with it.
-type hearing struct {
+// ruleMatch is the decision about one message: what all rules do with it.
+type ruleMatch struct {
 	message
 	state *projection.State
 	book  *Rulebook
@@ -56,61 +56,61 @@ type hearing struct {
 	why string
 }
 
-// hear decides what rules do with a message. All cancels come first, so that one rule can free a key for another.
-func (h *hearing) hear(rules []*projection.Rule) {
-	before := h.values.spent
-	defer func() { h.book.steps.Add(int64(len(rules) + h.values.spent - before)) }()
+// apply decides what rules do with a message. All cancels come first, so that one rule can free a key for another.
+func (m *ruleMatch) apply(rules []*projection.Rule) {
+	before := m.values.spent
+	defer func() { m.book.steps.Add(int64(len(rules) + m.values.spent - before)) }()
 	var matched []*projection.Rule
 	for _, r := range rules {
 		switch {
-		case slices.Contains(h.ledBy, r.ID):
-			h.why = "the rule has led to this event itself"
-		case h.cancels(r):
-			h.why = "it matches cancel_on"
-		case !bool(r.Active) || !r.Subject.Match(h.subject):
-			h.why = "the subject does not match"
-		case h.holds(r, "when", r.When):
+		case slices.Contains(m.ledBy, r.ID):
+			m.why = "the rule has led to this event itself"
+		case m.cancels(r):
+			m.why = "it matches cancel_on"
+		case !bool(r.Active) || !r.Subject.Match(m.subject):
+			m.why = "the subject does not match"
+		case m.holds(r, "when", r.When):
 			matched = append(matched, r)
 		}
 	}
 	for _, r := range matched {
-		if err := h.makeItem(r); err != nil {
-			h.fail(r, err)
+		if err := m.makeItem(r); err != nil {
+			m.fail(r, err)
 		}
 	}
 }
 
 // decided returns the event of the message and those of its items; none if no rule has acted.
-func (h *hearing) decided(by By, sent *eventlog.MessageSent) []eventlog.Event {
-	if len(h.effects) == 0 {
+func (m *ruleMatch) decided(by By, sent *eventlog.MessageSent) []eventlog.Event {
+	if len(m.effects) == 0 {
 		return nil
 	}
-	sent.Subject, sent.Effects = h.subject, h.effects
-	return append([]eventlog.Event{by.event(eventlog.EntityMessage, h.id, 1, sent)}, h.events...)
+	sent.Subject, sent.Effects = m.subject, m.effects
+	return append([]eventlog.Event{by.event(eventlog.EntityMessage, m.id, 1, sent)}, m.events...)
 }
 
 // ruleErrorMax bounds the error of a rule, in bytes.
 const ruleErrorMax = 300
 
-func (h *hearing) fail(r *projection.Rule, err error) {
-	h.effects = append(h.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidFail, Error: cut(messageOf(err), ruleErrorMax)})
+func (m *ruleMatch) fail(r *projection.Rule, err error) {
+	m.effects = append(m.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidFail, Error: cut(messageOf(err), ruleErrorMax)})
 }
 
 // holds evaluates a condition. One that lacks a field is false. With another error it is false, too, and the rule fails.
-func (h *hearing) holds(r *projection.Rule, field, text string) bool {
-	holds, err := h.values.condition(text)
+func (m *ruleMatch) holds(r *projection.Rule, field, text string) bool {
+	holds, err := m.values.condition(text)
 	if missing, ok := errors.AsType[*expression.MissingError](err); ok {
-		h.why = field + " is false: " + missing.Error()
+		m.why = field + " is false: " + missing.Error()
 	} else if err != nil {
-		h.fail(r, fmt.Errorf("%s: %w", field, err))
+		m.fail(r, fmt.Errorf("%s: %w", field, err))
 	} else {
-		h.why = field + " is false"
+		m.why = field + " is false"
 	}
 	return holds
 }
 
-func (h *hearing) key(text string) (string, error) {
-	key, err := h.values.key(text)
+func (m *ruleMatch) key(text string) (string, error) {
+	key, err := m.values.key(text)
 	if err != nil {
 		return "", fmt.Errorf("key: %w", err)
 	}
@@ -118,20 +118,20 @@ func (h *hearing) key(text string) (string, error) {
 }
 
 // cancels carries out the rule's cancel_on, and says whether the message matches it.
-func (h *hearing) cancels(r *projection.Rule) (matches bool) {
+func (m *ruleMatch) cancels(r *projection.Rule) (matches bool) {
 	for _, c := range r.CancelOn {
-		if !c.Subject.Match(h.subject) || !h.holds(r, "when of cancel_on", c.When) {
+		if !c.Subject.Match(m.subject) || !m.holds(r, "when of cancel_on", c.When) {
 			continue
 		}
 		matches = true
-		key, err := h.key(cmp.Or(c.Key, r.Key))
+		key, err := m.key(cmp.Or(c.Key, r.Key))
 		switch {
 		case err != nil:
-			h.fail(r, err)
-		case len(h.state.OpenFamily(key)) > 0:
-			h.cancel(r, key, eventlog.DidCancel, "rule "+show(r.Name)+": "+h.subject)
-		case !h.own: // events of Belfry are never out of order
-			h.effects = append(h.effects, h.miss(r, c, key))
+			m.fail(r, err)
+		case len(m.state.OpenFamily(key)) > 0:
+			m.cancel(r, key, eventlog.DidCancel, "rule "+show(r.Name)+": "+m.subject)
+		case !m.own: // events of Belfry are never out of order
+			m.effects = append(m.effects, m.miss(r, c, key))
 		}
 	}
 	return matches
@@ -139,98 +139,98 @@ func (h *hearing) cancels(r *projection.Rule) (matches bool) {
 
 // miss is the effect of a cancel that finds no open job. If the key's last job has run, the cancel answers that one. It has
 // overtaken nothing then, and holding it would withhold the next alarm.
-func (h *hearing) miss(r *projection.Rule, c eventlog.CancelOn, key string) eventlog.Effect {
+func (m *ruleMatch) miss(r *projection.Rule, c eventlog.CancelOn, key string) eventlog.Effect {
 	effect := eventlog.Effect{Rule: r.ID, Did: eventlog.DidNothing, Key: key}
-	if last := h.state.ByKey(key, projection.Queued); last != nil && last.FirstClaimed != 0 {
+	if last := m.state.ByKey(key, projection.Queued); last != nil && last.FirstClaimed != 0 {
 		effect.Item = last.ID
 	} else if holds := *cmp.Or(c.Holds, new(eventlog.DefaultHolds)); holds > 0 {
-		effect.Did, effect.Until = eventlog.DidRemember, later(h.by.Now, holds)
+		effect.Did, effect.Until = eventlog.DidRemember, later(m.by.Now, holds)
 	}
 	return effect
 }
 
 // open lists the open jobs of a key, without those that this message has canceled.
-func (h *hearing) open(key string) []*projection.Job {
-	return slices.DeleteFunc(slices.Clone(h.state.OpenFamily(key)), func(job *projection.Job) bool { return slices.Contains(h.canceled, job) })
+func (m *ruleMatch) open(key string) []*projection.Job {
+	return slices.DeleteFunc(slices.Clone(m.state.OpenFamily(key)), func(job *projection.Job) bool { return slices.Contains(m.canceled, job) })
 }
 
 // cancel cancels the queued jobs of a key. Those that are Processing get no further attempt.
-func (h *hearing) cancel(r *projection.Rule, key string, did eventlog.Did, reason string) {
-	for _, job := range h.open(key) {
+func (m *ruleMatch) cancel(r *projection.Rule, key string, did eventlog.Did, reason string) {
+	for _, job := range m.open(key) {
 		effect := eventlog.Effect{Rule: r.ID, Did: did, Key: job.Key, Item: job.ID, Due: job.RunDateTime}
 		switch {
 		case job.Status == projection.Queued:
-			h.canceled, h.events = append(h.canceled, job), append(h.events, h.by.cancelEvent(job, reason))
-		case job.Live.Stopping != "" || slices.ContainsFunc(h.effects, func(e eventlog.Effect) bool { return e.Item == job.ID }):
+			m.canceled, m.events = append(m.canceled, job), append(m.events, m.by.cancelEvent(job, reason))
+		case job.Live.Stopping != "" || slices.ContainsFunc(m.effects, func(e eventlog.Effect) bool { return e.Item == job.ID }):
 			continue
 		default:
-			effect.Did, h.events = eventlog.DidStop, append(h.events, h.by.jobEvent(job, &eventlog.CancelRequested{Reason: reason}))
+			effect.Did, m.events = eventlog.DidStop, append(m.events, m.by.jobEvent(job, &eventlog.CancelRequested{Reason: reason}))
 		}
-		h.effects = append(h.effects, effect)
+		m.effects = append(m.effects, effect)
 	}
 }
 
 // makeItem acts on a message that matches a rule. If it fails, it has changed nothing.
-func (h *hearing) makeItem(r *projection.Rule) error {
-	key, err := h.keyOf(r)
+func (m *ruleMatch) makeItem(r *projection.Rule) error {
+	key, err := m.keyOf(r)
 	if err != nil {
 		return err
 	}
-	if !h.own && h.state.CanceledEarly(r.ID, key, h.by.Now) {
-		h.effects = append(h.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidWithhold, Key: key})
+	if !m.own && m.state.CanceledEarly(r.ID, key, m.by.Now) {
+		m.effects = append(m.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidWithhold, Key: key})
 		return nil
 	}
-	open := h.open(key)
+	open := m.open(key)
 	waits := func(job *projection.Job) bool { return job.Kind == projection.KindItem && job.FirstClaimed == 0 }
 	if n := slices.IndexFunc(open, waits); n >= 0 && r.Again == eventlog.AgainKeep {
-		h.countIn(r, open[n])
+		m.countIn(r, open[n])
 		return nil
 	}
-	item, id := &eventlog.ItemCreated{Name: r.Name}, derivedID(eventlog.PrefixItem, h.by.Now, h.id, r.ID)
-	if item.Data, err = h.dataOf(r); err != nil {
+	item, id := &eventlog.ItemCreated{Name: r.Name}, derivedID(eventlog.PrefixItem, m.by.Now, m.id, r.ID)
+	if item.Data, err = m.dataOf(r); err != nil {
 		return err
 	}
 	if len(open) >= api.RuleCancelsMax {
 		return fmt.Errorf(`%d items with the key %s are open: let them end, or set again to "keep"`, len(open), show(key))
 	}
-	item.Function, item.Automation = record.Target(h.state, r.Target())
-	item.RunningUser, item.Rule, item.Count, item.LedBy = eventlog.UserID(r.Runner()), eventlog.RuleID(r.ID), 1, union(h.ledBy, r.ID)
+	item.Function, item.Automation = record.Target(m.state, r.Target())
+	item.RunningUser, item.Rule, item.Count, item.LedBy = eventlog.UserID(r.Runner()), eventlog.RuleID(r.ID), 1, union(m.ledBy, r.ID)
 	if r.Again == eventlog.AgainReplace {
 		for _, job := range open {
 			if waits(job) && r.AtMostEvery > 0 { // a limit drops nothing
 				item.Count, item.LedBy = item.Count+max(job.Live.Count, 1), union(item.LedBy, job.Live.LedBy...)
 			}
 		}
-		h.cancel(r, key, eventlog.DidReplace, "replaced by "+id)
-		open = h.open(key)
+		m.cancel(r, key, eventlog.DidReplace, "replaced by "+id)
+		open = m.open(key)
 	}
-	item.Key, item.RunDateTime = numbered(key, open), h.due(r, key, open)
-	h.events = append(h.events, h.by.event(eventlog.EntityItem, id, 1, item))
-	h.effects = append(h.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidCreate, Key: item.Key, Item: id, Due: item.RunDateTime})
+	item.Key, item.RunDateTime = numbered(key, open), m.due(r, key, open)
+	m.events = append(m.events, m.by.event(eventlog.EntityItem, id, 1, item))
+	m.effects = append(m.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidCreate, Key: item.Key, Item: id, Due: item.RunDateTime})
 	return nil
 }
 
 // keyOf returns the key for the message. A rule that needs one and has none uses its id.
-func (h *hearing) keyOf(r *projection.Rule) (key string, err error) {
+func (m *ruleMatch) keyOf(r *projection.Rule) (key string, err error) {
 	switch {
 	case r.Key != "":
-		key, err = h.key(r.Key)
+		key, err = m.key(r.Key)
 	case r.AtMostEvery > 0 || r.Again == eventlog.AgainKeep:
 		key = r.ID
 	}
-	for _, earlier := range h.effects {
+	for _, earlier := range m.effects {
 		if key != "" && projection.FamilyOf(earlier.Key) == key && (earlier.Did == eventlog.DidCreate || earlier.Did == eventlog.DidKeep) {
-			return "", fmt.Errorf("the rule %s has the key %s for this message, too: give each rule keys of its own", show(h.state.Rule(earlier.Rule).Name), show(key))
+			return "", fmt.Errorf("the rule %s has the key %s for this message, too: give each rule keys of its own", show(m.state.Rule(earlier.Rule).Name), show(key))
 		}
 	}
 	return key, err
 }
 
-func (h *hearing) dataOf(r *projection.Rule) (jsontext.Value, error) {
+func (m *ruleMatch) dataOf(r *projection.Rule) (jsontext.Value, error) {
 	if r.Data == nil {
-		return parseData(h.data)
+		return parseData(m.data)
 	}
-	data, err := h.values.fill(*r.Data)
+	data, err := m.values.fill(*r.Data)
 	if err != nil {
 		return nil, fmt.Errorf("data: %w", err)
 	}
@@ -238,24 +238,24 @@ func (h *hearing) dataOf(r *projection.Rule) (jsontext.Value, error) {
 }
 
 // countIn counts the message in an item that waits.
-func (h *hearing) countIn(r *projection.Rule, job *projection.Job) {
+func (m *ruleMatch) countIn(r *projection.Rule, job *projection.Job) {
 	type counted struct {
 		Count int      `json:"count"`
 		LedBy []string `json:"led_by"`
 	}
 	was := counted{job.Live.Count, job.Live.LedBy}
-	changed, _ := eventlog.Changes(&was, &counted{max(was.Count, 1) + 1, union(was.LedBy, union(h.ledBy, r.ID)...)}) // ids can be written
-	h.events = append(h.events, h.by.jobEvent(job, changed))
-	h.effects = append(h.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidKeep, Key: job.Key, Item: job.ID, Due: job.RunDateTime})
+	changed, _ := eventlog.Changes(&was, &counted{max(was.Count, 1) + 1, union(was.LedBy, union(m.ledBy, r.ID)...)}) // ids can be written
+	m.events = append(m.events, m.by.jobEvent(job, changed))
+	m.effects = append(m.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidKeep, Key: job.Key, Item: job.ID, Due: job.RunDateTime})
 }
 
 // due is when a new item is due. open are the other jobs of its key.
-func (h *hearing) due(r *projection.Rule, key string, open []*projection.Job) eventlog.Time {
-	due := later(h.by.Now, r.After)
+func (m *ruleMatch) due(r *projection.Rule, key string, open []*projection.Job) eventlog.Time {
+	due := later(m.by.Now, r.After)
 	if r.AtMostEvery == 0 {
 		return due
 	}
-	last := h.state.FamilyBegan(key)
+	last := m.state.FamilyBegan(key)
 	for _, job := range open {
 		last = max(last, job.RunDateTime)
 	}
