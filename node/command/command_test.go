@@ -181,10 +181,10 @@ func TestDecide(t *testing.T) {
 		"a function without open items is deleted":                   {given(functionID, function(), itemID, item(), canceled), command.Delete{Entity: eventlog.EntityFunction, By: by("admin"), ID: functionID}, "function.deleted"},
 		"a function with open items cannot be deleted":               {given(functionID, function(), itemID, item()), command.Delete{Entity: eventlog.EntityFunction, By: by("admin"), ID: functionID}, "in_use"},
 		"the name of a deleted function is free":                     {given(functionID, function(), &eventlog.Deleted{Name: "f"}), createFunction(functionID+"x", api.FunctionInput{Name: new("f"), Code: new("c")}), "function.created"},
-		"an update with the same code changes nothing":               {given(functionID, function()), command.Update{Entity: eventlog.EntityFunction, By: by("admin"), ID: functionID, Fields: request(api.FunctionInput{Code: new("c")})}, ""},
-		"an update with a future revision conflicts":                 {given(functionID, function()), command.Update{Entity: eventlog.EntityFunction, By: by("admin"), ID: functionID, IfRevision: &five, Fields: request(api.FunctionInput{Code: new("d")})}, "conflict"},
-		"a user may edit a function whose items run as that user":    {given("ann", ann, functionID, function(), itemID, item(func(c *eventlog.ItemCreated) { c.RunningUser = "ann" })), command.Update{Entity: eventlog.EntityFunction, By: by("ann"), ID: functionID, Fields: request(api.FunctionInput{Code: new("d")})}, "function.updated"},
-		"a user may not edit a function whose items run as others":   {given("ann", ann, functionID, function(), itemID, item()), command.Update{Entity: eventlog.EntityFunction, By: by("ann"), ID: functionID, Fields: request(api.FunctionInput{Code: new("d")})}, "forbidden"},
+		"an update with the same code changes nothing":               {given(functionID, function()), command.Update{Entity: eventlog.EntityFunction, By: by("admin"), ID: functionID, Fields: command.ReadBody(request(api.FunctionInput{Code: new("c")}))}, ""},
+		"an update with a future revision conflicts":                 {given(functionID, function()), command.Update{Entity: eventlog.EntityFunction, By: by("admin"), ID: functionID, IfRevision: &five, Fields: command.ReadBody(request(api.FunctionInput{Code: new("d")}))}, "conflict"},
+		"a user may edit a function whose items run as that user":    {given("ann", ann, functionID, function(), itemID, item(func(c *eventlog.ItemCreated) { c.RunningUser = "ann" })), command.Update{Entity: eventlog.EntityFunction, By: by("ann"), ID: functionID, Fields: command.ReadBody(request(api.FunctionInput{Code: new("d")}))}, "function.updated"},
+		"a user may not edit a function whose items run as others":   {given("ann", ann, functionID, function(), itemID, item()), command.Update{Entity: eventlog.EntityFunction, By: by("ann"), ID: functionID, Fields: command.ReadBody(request(api.FunctionInput{Code: new("d")}))}, "forbidden"},
 		"the last superuser cannot be deleted":                       {given(), command.Delete{Entity: eventlog.EntityUser, By: by("admin"), ID: "admin"}, "forbidden"},
 		"a user cannot be deleted while open items run as that user": {given("ann", ann, functionID, function(), itemID, item(func(c *eventlog.ItemCreated) { c.RunningUser = "ann" })), command.Delete{Entity: eventlog.EntityUser, By: by("admin"), ID: "ann"}, "in_use"},
 		"a user without open items is deleted":                       {given("ann", ann), command.Delete{Entity: eventlog.EntityUser, By: by("admin"), ID: "ann"}, "user.deleted"},
@@ -220,7 +220,7 @@ func createFunction(id string, in api.FunctionInput) command.Command {
 func TestCodeVersions(t *testing.T) {
 	s := given(functionID, function())
 	for version := 2; version < 5; version++ {
-		c := command.Update{Entity: eventlog.EntityFunction, By: by("admin"), ID: functionID, Fields: request(api.FunctionInput{Code: new(fmt.Sprint(version))})}
+		c := command.Update{Entity: eventlog.EntityFunction, By: by("admin"), ID: functionID, Fields: command.ReadBody(request(api.FunctionInput{Code: new(fmt.Sprint(version))}))}
 		events, err := command.Decide(s.State, c)
 		if err != nil {
 			t.Fatal(err)

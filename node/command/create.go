@@ -1,7 +1,6 @@
 package command
 
 import (
-	"bytes"
 	"strings"
 
 	"github.com/go-json-experiment/json/jsontext"
@@ -24,21 +23,23 @@ type Create struct {
 // Target implements Command.
 func (c Create) Target() (eventlog.Entity, string) { return c.Entity, c.ID }
 
-// NewCreate reads a request to create a record. It uses id if the request has none.
+// NewCreate is NewCreateOf for JSON that is not read yet.
 func NewCreate(by By, entity eventlog.Entity, request jsontext.Value, id string) (Create, error) {
+	return NewCreateOf(by, entity, ReadBody(request), id)
+}
+
+// NewCreateOf reads a request to create a record. It uses id if the request has none.
+func NewCreateOf(by By, entity eventlog.Entity, request Body, id string) (Create, error) {
 	c := Create{By: by, Entity: entity, ID: id, record: newDraft(entity)}
-	request, err := by.Zones.splitZoneOf(entity, request)
-	if err == nil {
-		request, err = by.Zones.itemInUTC(entity, request)
-	}
+	request, err := by.Zones.applyZone(entity, request)
 	if err != nil {
 		return c, err
 	}
 	request = by.Zones.boundsInUTC(entity, request, "")
-	if bytes.Contains(request, []byte("null")) || entity == eventlog.EntityUser {
-		err = fill(c.record, entity, request)
+	if request.hasNull() || request.MalformedWith("null") || entity == eventlog.EntityUser {
+		err = fill(c.record, entity, request.JSON)
 	} else {
-		err = decode(request, c.record, callerValues()) // the same, and faster: items come by the thousand
+		err = decode(request.JSON, c.record, callerValues()) // the same, and faster: items come by the thousand
 	}
 	h := c.record.common()
 	switch {

@@ -24,8 +24,8 @@ type hookDraft struct {
 }
 
 // NewCreateHook is NewCreate for a hook, whose token has this hash.
-func NewCreateHook(by By, request []byte, id, tokenHash string) (Create, error) {
-	c, err := NewCreate(by, eventlog.EntityHook, request, id)
+func NewCreateHook(by By, request Body, id, tokenHash string) (Create, error) {
+	c, err := NewCreateOf(by, eventlog.EntityHook, request, id)
 	c.record.(*hookDraft).url = eventlog.HookURL{TokenHash: tokenHash, Sender: eventlog.UserID(by.User)}
 	return c, err
 }

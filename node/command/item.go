@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -113,7 +112,7 @@ func (i *itemDraft) resolve(who runner, state *projection.State, old draft) erro
 }
 
 // NewUpdateItem reads a request to change an item. It is a CancelJob if its status says so.
-func NewUpdateItem(by By, request jsontext.Value) (Command, error) {
+func NewUpdateItem(by By, request Body) (Command, error) {
 	c, err := NewUpdate(by, eventlog.EntityItem, request, "")
 	if err != nil {
 		return nil, err
@@ -121,15 +120,12 @@ func NewUpdateItem(by By, request jsontext.Value) (Command, error) {
 	if strings.HasPrefix(c.ID, eventlog.PrefixRun) {
 		return nil, notFound(eventlog.EntityItem, c.ID)
 	}
-	var fields map[string]jsontext.Value
-	_ = json.Unmarshal(c.Fields, &fields) // it is valid: it was decoded before
-	var status api.Status
-	_ = json.Unmarshal(fields["status"], &status) // valid as well; absent or null gives ""
-	switch status {
+	status, _ := c.Fields.Text("status")
+	switch api.Status(status) {
 	case "":
 		return c, nil
 	case api.Canceled:
-		for name, value := range fields {
+		for name, value := range c.Fields.fields {
 			if name != "id" && name != "if_revision" && name != "status" && value.Kind() != jsontext.KindNull {
 				return nil, api.Errorf(api.Invalid, "status", "a cancel changes nothing else: leave the other fields out")
 			}
@@ -138,7 +134,7 @@ func NewUpdateItem(by By, request jsontext.Value) (Command, error) {
 	case api.Queued, api.Processing, api.Completed, api.Failed:
 		return nil, api.Errorf(api.IllegalTransition, "status", "only Belfry sets status to %s: a caller may set it to Canceled", status)
 	default:
-		return nil, api.Errorf(api.Invalid, "status", "%s is not a status: a caller may set it to Canceled", show(string(status)))
+		return nil, api.Errorf(api.Invalid, "status", "%s is not a status: a caller may set it to Canceled", show(status))
 	}
 }
 

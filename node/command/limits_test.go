@@ -63,12 +63,12 @@ func TestBoundsOfFunctionLimits(t *testing.T) {
 	} {
 		s := given(functionID, function())
 		for _, in := range c.valid {
-			if got := s.decide(command.Update{Entity: eventlog.EntityFunction, By: by("admin"), ID: functionID, Fields: request(in)}); got != "function.updated" && got != "" {
+			if got := s.decide(command.Update{Entity: eventlog.EntityFunction, By: by("admin"), ID: functionID, Fields: command.ReadBody(request(in))}); got != "function.updated" && got != "" {
 				t.Errorf("an update with a valid %s: got %s, want function.updated or no event", field, got)
 			}
 		}
 		for n, in := range c.invalid {
-			update, err := command.NewUpdate(by("admin"), eventlog.EntityFunction, request(in), "")
+			update, err := command.NewUpdate(by("admin"), eventlog.EntityFunction, command.ReadBody(request(in)), "")
 			if err == nil {
 				update.ID = functionID
 				_, err = command.Decide(s.State, update)
@@ -100,8 +100,8 @@ func TestDefaultLimitsOfAFunction(t *testing.T) {
 // An update of the limits makes no new version of the code. Its event has only the changed fields.
 func TestAnUpdateOfLimits(t *testing.T) {
 	s := given(functionID, function())
-	update := command.Update{Entity: eventlog.EntityFunction, By: by("admin"), ID: functionID, Fields: []byte(`{
-		"isolation":"fresh","sandbox":"isolated","cpu_limit":"1s","process_limit":8,"file_limit":32,"output_limit":"2KiB","env":["V0","V1"],"timeout":null}`)}
+	update := command.Update{Entity: eventlog.EntityFunction, By: by("admin"), ID: functionID, Fields: command.ReadBody([]byte(`{
+		"isolation":"fresh","sandbox":"isolated","cpu_limit":"1s","process_limit":8,"file_limit":32,"output_limit":"2KiB","env":["V0","V1"],"timeout":null}`))}
 	events, err := command.Decide(s.State, update)
 	if err != nil || len(events) != 1 {
 		t.Fatal(events, err)
@@ -114,7 +114,7 @@ func TestAnUpdateOfLimits(t *testing.T) {
 	if events, err = command.Decide(s.State, update); len(events) > 0 || err != nil {
 		t.Errorf("the same update again: got the events %v and the error %v, want neither", events, err)
 	}
-	update.Fields = []byte(`{"env":[]}`)
+	update.Fields = command.ReadBody([]byte(`{"env":[]}`))
 	if events, _ = command.Decide(s.State, update); len(events) != 1 || string(events[0].Data.(*eventlog.Updated).Changes) != `{"env":[]}` {
 		t.Errorf("an update with an empty env: got the events %v, want one that empties it", events)
 	}

@@ -1,12 +1,10 @@
 package command
 
 import (
-	"bytes"
 	"cmp"
 	"strings"
 	"time"
 
-	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -42,57 +40,43 @@ func timeIn(location *time.Location, field, text string) (at eventlog.Time, note
 
 // boundsInUTC replaces the local times in the request to create or to update a trigger. They are those of its time zone,
 // which is old if the request names none.
-func (z Zones) boundsInUTC(entity eventlog.Entity, request jsontext.Value, old string) jsontext.Value {
-	if entity != eventlog.EntityTrigger || !bytes.Contains(request, []byte("s_at")) {
+func (z Zones) boundsInUTC(entity eventlog.Entity, request Body, old string) Body {
+	if entity != eventlog.EntityTrigger || !request.Has("starts_at") && !request.Has("ends_at") {
 		return request
 	}
-	var given map[string]jsontext.Value
-	zone := old
-	if json.Unmarshal(request, &given) != nil || given["time_zone"] != nil && json.Unmarshal(given["time_zone"], &zone) != nil {
-		return request // decoding it says what is wrong
+	zone, ok := request.Text("time_zone")
+	if !request.Has("time_zone") {
+		zone = old
 	}
 	location, err := z.Find("time_zone", ReadZone(zone))
-	if err != nil {
-		return request // as before
+	if !ok || err != nil {
+		return request // decoding and checking it says what is wrong
 	}
+	inUTC := map[string]string{}
 	for _, field := range []string{"starts_at", "ends_at"} {
-		var text string
-		if json.Unmarshal(given[field], &text) != nil {
-			continue
-		}
+		text, _ := request.Text(field)
 		if at, _, err := timeIn(location, field, text); err == nil {
-			given[field], _ = jsontext.AppendQuote(nil, at.String()) // digits
+			inUTC[field] = at.String()
 		}
 	}
-	changed, _ := json.Marshal(given, json.Deterministic(true)) // it was read from JSON
-	return changed
+	return request.With(inUTC)
 }
 
 // itemInUTC replaces the local time in the request to create or to update an item.
-func (z Zones) itemInUTC(entity eventlog.Entity, request jsontext.Value) (jsontext.Value, error) {
-	if entity != eventlog.EntityItem || !bytes.Contains(request, []byte("time_zone")) {
+func (z Zones) itemInUTC(request Body) (Body, error) {
+	if !request.Has("time_zone") {
 		return request, nil
 	}
-	var given map[string]jsontext.Value
-	if json.Unmarshal(request, &given) != nil || given["time_zone"] == nil {
-		return request, nil // decoding it says what is wrong
-	}
-	var zone, text string
-	if json.Unmarshal(given["time_zone"], &zone) != nil {
-		return nil, wrongKind("time_zone", "a string", given["time_zone"].Kind())
-	}
-	delete(given, "time_zone")
-	switch kind := given["run_date_time"].Kind(); {
-	case kind == jsontext.KindString:
-		_ = json.Unmarshal(given["run_date_time"], &text) // it is a string
+	zone, ok := request.Text("time_zone")
+	switch {
+	case !ok:
+		return request, wrongKind("time_zone", "a string", request.Kind("time_zone"))
+	case request.Kind("run_date_time") == jsontext.KindString:
+		text, _ := request.Text("run_date_time")
 		at, _, err := z.LocalTime("run_date_time", text, zone)
-		if err != nil {
-			return nil, err
-		}
-		given["run_date_time"], _ = jsontext.AppendQuote(nil, at.String()) // digits
-	case given["run_date_time"] == nil && zone != "":
-		return nil, api.Errorf(api.Invalid, "time_zone", "run_date_time is missing: give a date and time, as time_zone only says how to read it")
+		return request.With(map[string]string{"run_date_time": at.String()}, "time_zone"), err
+	case !request.Has("run_date_time") && zone != "":
+		return request, api.Errorf(api.Invalid, "time_zone", "run_date_time is missing: give a date and time, as time_zone only says how to read it")
 	}
-	changed, _ := json.Marshal(given) // it was read from JSON
-	return changed, nil
+	return request.With(nil, "time_zone"), nil
 }

@@ -63,7 +63,7 @@ func TestATakenNameIsRefused(t *testing.T) {
 	if got := s.decide(create); got != "already_exists" {
 		t.Errorf("a second user named bob: got %s, want already_exists", got)
 	}
-	update := command.Update{By: by("admin"), Entity: eventlog.EntityUser, ID: "admin", Fields: []byte(`{"name":"bob"}`)}
+	update := command.Update{By: by("admin"), Entity: eventlog.EntityUser, ID: "admin", Fields: command.ReadBody([]byte(`{"name":"bob"}`))}
 	if got := s.decide(update); got != "already_exists" {
 		t.Errorf("a user renamed to bob: got %s, want already_exists", got)
 	}

@@ -4,8 +4,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/go-json-experiment/json/jsontext"
-
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -55,6 +53,6 @@ func (s Shift) From(at eventlog.Time) eventlog.Time {
 func (s Shift) Item(by By, id string, revision uint64, at eventlog.Time) Command {
 	return Update{
 		By: by, Entity: eventlog.EntityItem, ID: id, IfRevision: &revision,
-		Fields: jsontext.Value(`{"run_date_time":"` + s.From(at).String() + `"}`),
+		Fields: ReadBody([]byte(`{"run_date_time":"` + s.From(at).String() + `"}`)),
 	}
 }

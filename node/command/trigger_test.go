@@ -48,7 +48,7 @@ func fire(now eventlog.Time) command.FireTrigger {
 // update returns a command that updates the trigger.
 func update(now eventlog.Time, in api.TriggerInput) command.Update {
 	in.ID = triggerID
-	c, err := command.NewUpdate(byAt("admin", now), eventlog.EntityTrigger, request(in), runID)
+	c, err := command.NewUpdate(byAt("admin", now), eventlog.EntityTrigger, command.ReadBody(request(in)), runID)
 	if err != nil {
 		panic(err)
 	}

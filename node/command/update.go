@@ -18,8 +18,8 @@ type Update struct {
 	Entity     eventlog.Entity
 	ID         string
 	IfRevision *uint64
-	// Fields is a JSON object with the fields to change. null resets a field to its default.
-	Fields jsontext.Value
+	// Fields has the fields to change. null resets a field to its default.
+	Fields Body
 	given  draft // the defaults of a new record with Fields; nil if Belfry itself makes the update
 	// Run is an id for a run. An update of a trigger first decides its due occurrences, by the old
 	// fields, and one of them may become this run.
@@ -30,20 +30,17 @@ type Update struct {
 func (c Update) Target() (eventlog.Entity, string) { return c.Entity, c.ID }
 
 // NewUpdate reads a request to change a record. run is an id in a trigger's partition.
-func NewUpdate(by By, entity eventlog.Entity, request jsontext.Value, run string) (Update, error) {
-	request, wrong := by.Zones.splitZoneOf(entity, request)
-	if wrong == nil {
-		request, wrong = by.Zones.itemInUTC(entity, request)
-	}
+func NewUpdate(by By, entity eventlog.Entity, request Body, run string) (Update, error) {
+	request, wrong := by.Zones.applyZone(entity, request)
 	c := Update{By: by, Entity: entity, Fields: request, Run: run}
 	if wrong != nil {
 		return c, wrong
 	}
-	if len(request) == 0 {
-		c.Fields = jsontext.Value("{}")
+	if len(request.JSON) == 0 {
+		c.Fields = ReadBody([]byte("{}"))
 	}
 	trial := newDraft(entity)
-	err := fill(trial, entity, c.Fields)
+	err := fill(trial, entity, c.Fields.JSON)
 	c.given = trial
 	c.ID, c.IfRevision = trial.common().ID, trial.common().IfRevision
 	if err == nil && entity != eventlog.EntityUser {
@@ -62,12 +59,10 @@ func (c Update) revise(old draft, who runner, state *projection.State) (draft, e
 	if t, ok := old.(*triggerDraft); ok {
 		fields = c.Zones.boundsInUTC(c.Entity, fields, t.TimeZone)
 	}
-	if err := fill(next, c.Entity, fields); err != nil {
+	if err := fill(next, c.Entity, fields.JSON); err != nil {
 		return nil, nil, err
 	}
-	var given map[string]jsontext.Value
-	_ = json.Unmarshal(c.Fields, &given) // it is valid: it was decoded before
-	c.reset(next, given, state)
+	c.reset(next, state)
 	next.common().ID, next.common().IfRevision = "", nil
 	if next.common().Name != old.common().Name {
 		if err := checkName(next.common().Name); err != nil {
@@ -78,7 +73,7 @@ func (c Update) revise(old draft, who runner, state *projection.State) (draft, e
 		if err == nil {
 			continue
 		}
-		if field, _, _ := strings.Cut(api.FieldOf(err), "."); given[field] != nil { // faults of fields that the request leaves alone do not matter
+		if field, _, _ := strings.Cut(api.FieldOf(err), "."); c.Fields.Has(field) { // faults of fields that the request leaves alone do not matter
 			return nil, nil, err
 		}
 	}
@@ -94,10 +89,10 @@ func (c Update) revise(old draft, who runner, state *projection.State) (draft, e
 
 // reset gives those fields their defaults that depend on the record. A user's name is its id. Other records run as
 // their creator, whom resolve checks like any other user.
-func (c Update) reset(next draft, given map[string]jsontext.Value, state *projection.State) {
+func (c Update) reset(next draft, state *projection.State) {
 	creator := ""
-	switch user := string(given["running_user"]); {
-	case c.Entity == eventlog.EntityUser && given["name"].Kind() == jsontext.KindNull:
+	switch user := string(c.Fields.fields["running_user"]); {
+	case c.Entity == eventlog.EntityUser && c.Fields.Kind("name") == jsontext.KindNull:
 		next.common().Name = c.ID
 		return
 	case c.Entity == eventlog.EntityUser || user != "null" && user != `""`:

@@ -9,7 +9,6 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -49,7 +48,7 @@ func checkName(name string) error {
 
 // checkGiven refuses a new function without code and a new trigger without a schedule. Empty texts
 // count as given: the checks of their content refuse them.
-func checkGiven(entity eventlog.Entity, request jsontext.Value) error {
+func checkGiven(entity eventlog.Entity, request Body) error {
 	var field, advice string
 	switch entity {
 	case eventlog.EntityFunction:
@@ -59,35 +58,23 @@ func checkGiven(entity eventlog.Entity, request jsontext.Value) error {
 	default:
 		return nil
 	}
-	var given map[string]jsontext.Value
-	_ = json.Unmarshal(request, &given) // it is valid: it was decoded before
-	return must(given[field].Kind() == '"', api.Invalid, field, "%s is missing: %s", field, advice)
+	return must(request.Kind(field) == jsontext.KindString, api.Invalid, field, "%s is missing: %s", field, advice)
 }
 
 // checkDescription bounds the description that a request brings, for records of any kind.
-func checkDescription(request jsontext.Value) error {
-	if len(request) <= api.DescriptionLengthMax {
-		return nil
-	}
-	var in struct {
-		Description string `json:"description"`
-	}
-	_ = json.Unmarshal(request, &in) // it is valid: it was decoded before
-	return must(utf8.RuneCountInString(in.Description) <= api.DescriptionLengthMax, api.Invalid, "description",
+func checkDescription(request Body) error {
+	description, _ := request.Text("description")
+	return must(utf8.RuneCountInString(description) <= api.DescriptionLengthMax, api.Invalid, "description",
 		"description has more than %d characters: shorten it", api.DescriptionLengthMax)
 }
 
 // checkActive refuses an update of a trigger or a rule that sets active to null. The default is true, so a client that
 // writes unset fields as null would resume a paused trigger.
-func checkActive(entity eventlog.Entity, request jsontext.Value) error {
-	if entity != eventlog.EntityTrigger && entity != eventlog.EntityRule || !bytes.Contains(request, []byte("null")) {
+func checkActive(entity eventlog.Entity, request Body) error {
+	if entity != eventlog.EntityTrigger && entity != eventlog.EntityRule {
 		return nil
 	}
-	var in struct {
-		Active jsontext.Value `json:"active"`
-	}
-	_ = json.Unmarshal(request, &in) // it is valid: it was decoded before
-	return must(in.Active.Kind() != jsontext.KindNull, api.Invalid, "active", "active is true or false: leave it out to keep it as it is")
+	return must(request.Kind("active") != jsontext.KindNull, api.Invalid, "active", "active is true or false: leave it out to keep it as it is")
 }
 
 // checkRange refuses a value outside of least to most.
@@ -205,6 +192,5 @@ func depth(v jsontext.Value) int {
 
 // hasMember says whether a valid object has a member of this name.
 func hasMember(object jsontext.Value, name string) bool {
-	var members map[string]jsontext.Value
-	return bytes.Contains(object, []byte(name)) && json.Unmarshal(object, &members) == nil && members[name] != nil
+	return bytes.Contains(object, []byte(name)) && ReadBody(object).Has(name)
 }

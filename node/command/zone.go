@@ -6,9 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
-
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command/cron"
@@ -116,23 +113,20 @@ func (z Zones) splitZone(schedule, zone string) (rest, of string, err error) {
 	return rest, written, nil
 }
 
-// splitZoneOf is splitZone for the request to create or to update a trigger.
-func (z Zones) splitZoneOf(entity eventlog.Entity, request jsontext.Value) (jsontext.Value, error) {
-	var given map[string]jsontext.Value
-	if entity != eventlog.EntityTrigger || json.Unmarshal(request, &given) != nil {
-		return request, nil // decoding it says what is wrong
+// applyZone applies the time zone in the request to create or to update a record. It moves the zone in a trigger's
+// schedule to time_zone, and writes an item's time in UTC.
+func (z Zones) applyZone(entity eventlog.Entity, request Body) (Body, error) {
+	if entity == eventlog.EntityItem {
+		return z.itemInUTC(request)
 	}
-	var schedule, zone string
-	if json.Unmarshal(given["cron_schedule"], &schedule) != nil || given["time_zone"] != nil && json.Unmarshal(given["time_zone"], &zone) != nil {
-		return request, nil // as before
+	schedule, _ := request.Text("cron_schedule")
+	zone, ok := request.Text("time_zone")
+	if entity != eventlog.EntityTrigger || !ok {
+		return request, nil // decoding it says what is wrong
 	}
 	rest, of, err := z.splitZone(schedule, zone)
 	if err != nil || rest == schedule {
 		return request, err
 	}
-	for name, text := range map[string]string{"cron_schedule": rest, "time_zone": of} {
-		given[name], _ = jsontext.AppendQuote(nil, text) // it was read from JSON
-	}
-	changed, _ := json.Marshal(given, json.Deterministic(true)) // as before
-	return changed, nil
+	return request.With(map[string]string{"cron_schedule": rest, "time_zone": of}), nil
 }

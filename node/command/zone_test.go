@@ -168,7 +168,7 @@ func TestATriggerKeepsItsZone(t *testing.T) {
 		{"the zone of the place", api.TriggerInput{TimeZone: new("America/New_York")}, "trigger.fired trigger.updated"},
 	} {
 		test.change.ID = triggerID
-		c, err := command.NewUpdate(by, eventlog.EntityTrigger, request(test.change), runID)
+		c, err := command.NewUpdate(by, eventlog.EntityTrigger, command.ReadBody(request(test.change)), runID)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -17,7 +17,7 @@ import (
 func (h *harness) updateFunction(id string, in api.FunctionInput) {
 	h.t.Helper()
 	in.ID = eventlog.PrefixFunction + id
-	c, err := command.NewUpdate(h.by("admin"), eventlog.EntityFunction, request(in), "")
+	c, err := command.NewUpdate(h.by("admin"), eventlog.EntityFunction, command.ReadBody(request(in)), "")
 	if err != nil {
 		h.t.Fatal(err)
 	}

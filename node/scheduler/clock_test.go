@@ -93,7 +93,7 @@ func TestTriggersAreResumedAfterTheClockWasAhead(t *testing.T) {
 					h.newTrigger("0000000000000005", "0 0 1 1 *", "hello"))
 			}, func(h *harness) {
 				h.do(h.newTrigger("0000000000000003", "@every 10m", "hello"))
-				c, err := command.NewUpdate(h.by("admin"), eventlog.EntityTrigger, request(api.TriggerInput{ID: "sts_0000000000000002", CronSchedule: new("*/5 * * * *")}), h.NewRunID(eventlog.PartitionOf(eventlog.EntityTrigger, "sts_0000000000000002")))
+				c, err := command.NewUpdate(h.by("admin"), eventlog.EntityTrigger, command.ReadBody(request(api.TriggerInput{ID: "sts_0000000000000002", CronSchedule: new("*/5 * * * *")})), h.NewRunID(eventlog.PartitionOf(eventlog.EntityTrigger, "sts_0000000000000002")))
 				if err != nil {
 					h.t.Fatal(err)
 				}

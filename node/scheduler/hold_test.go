@@ -45,7 +45,7 @@ func (h *harness) endHold(overdue eventlog.Overdue) command.Command {
 
 func (h *harness) edit(entity eventlog.Entity, fields string) command.Command {
 	h.t.Helper()
-	c, err := command.NewUpdate(h.by("admin"), entity, []byte(fields), h.NewRunID(eventlog.PartitionOf(entity, "sts_tick")))
+	c, err := command.NewUpdate(h.by("admin"), entity, command.ReadBody([]byte(fields)), h.NewRunID(eventlog.PartitionOf(entity, "sts_tick")))
 	if err != nil {
 		h.t.Fatal(err)
 	}

@@ -47,10 +47,10 @@ func TestLimitsReachTheExecutor(t *testing.T) {
 		h.createFunction("f", "code")
 		h.do(h.newItem("0000000000000001", "f", time.Second))
 		time.Sleep(2 * time.Second)
-		change, err := command.NewUpdate(h.by("admin"), eventlog.EntityFunction, request(api.FunctionInput{
+		change, err := command.NewUpdate(h.by("admin"), eventlog.EntityFunction, command.ReadBody(request(api.FunctionInput{
 			ID: eventlog.PrefixFunction + "f", Isolation: new("fresh"), Sandbox: new("isolated"), CPULimit: new("1500ms"),
 			ProcessLimit: new(8), FileLimit: new(32), FileSizeLimit: new("3MiB"), OutputLimit: new("2KiB"), Env: &[]string{"KEY", "B"},
-		}), "")
+		})), "")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -44,7 +44,7 @@ func TestRunsKnowTheTimeZoneOfTheirTrigger(t *testing.T) {
 			return job
 		}
 		job := read(run)
-		update, refused := command.NewUpdate(by, eventlog.EntityTrigger, request(api.TriggerInput{ID: triggerID, TimeZone: new("Asia/Tokyo")}), "")
+		update, refused := command.NewUpdate(by, eventlog.EntityTrigger, command.ReadBody(request(api.TriggerInput{ID: triggerID, TimeZone: new("Asia/Tokyo")})), "")
 		if refused != nil {
 			t.Fatal(refused)
 		}

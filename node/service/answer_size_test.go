@@ -16,6 +16,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/testing/memlog"
 )
 
@@ -27,7 +28,7 @@ func (c *testCluster) reply(node, verb, id, body string) *nats.Msg {
 	ctx, cancel := context.WithTimeout(context.Background(), deadline)
 	defer cancel()
 	var answer any
-	r, wait, err := s.newRequest(verb, api.Admin, id, []byte(body))
+	r, wait, err := s.newRequest(verb, api.Admin, id, command.ReadBody([]byte(body)))
 	if err == nil {
 		answer, err = s.carryOut(ctx, r, wait)
 	}

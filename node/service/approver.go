@@ -34,12 +34,13 @@ func below[In any](rd *reader, enough access.Role, do func(context.Context, *req
 		if rd.roleOf(r) >= enough {
 			return usual(ctx, r)
 		}
-		if _, err := command.Decode[In](r.body); err != nil {
+		in, err := command.Decode[In](r.body.JSON)
+		if err != nil {
 			return usual(ctx, r)
 		}
 		exempt := *r
 		exempt.asApprover = true
-		answer, err := decoded(rd, do)(ctx, &exempt)
+		answer, err := withInput(ctx, rd, &exempt, in, do)
 		if !errors.Is(err, errNoApproval) {
 			return answer, err
 		}

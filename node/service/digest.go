@@ -1,12 +1,10 @@
 package service
 
 import (
-	"bytes"
 	"crypto/sha256"
 	"encoding/base64"
 	"slices"
 
-	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/node/api"
@@ -16,32 +14,16 @@ import (
 // not withstand an attack.
 const digestBytes = 8
 
-// digest identifies the verb and the body of a request. It ignores white space, the order of
-// fields, and "wait".
+// digest identifies the verb and the body of a request. It ignores white space and the order of
+// fields. The body is without "wait".
 func digest(verb string, body []byte) string {
 	text := jsontext.Value("{}")
 	if len(body) > 0 {
 		text = slices.Clone(body)
 	}
-	if takesWait(verb) {
-		text = removeField(text, "wait")
-	}
 	_ = text.Format(jsontext.ReorderRawObjects(true)) // invalid JSON is refused later
 	sum := sha256.Sum256(append([]byte(verb+" "), text...))
 	return base64.RawURLEncoding.EncodeToString(sum[:digestBytes])
-}
-
-func removeField(object jsontext.Value, field string) jsontext.Value {
-	var fields map[string]jsontext.Value
-	if !bytes.Contains(object, []byte(field)) || json.Unmarshal(object, &fields) != nil || fields[field] == nil {
-		return object
-	}
-	delete(fields, field)
-	rest, err := json.Marshal(fields)
-	if err != nil {
-		return object
-	}
-	return rest
 }
 
 // checkReuse returns an error if the caller used the request's id for another request. all has the events of

@@ -1,15 +1,16 @@
 package service
 
 import (
-	"bytes"
 	"context"
 	"runtime"
 	"strings"
+	"sync"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/micro"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -23,7 +24,7 @@ func largeMax() int { return max(2, runtime.GOMAXPROCS(0)) }
 // endpoint gives requests to workers, because micro handles only one at a time.
 func (s *Service) endpoint(name string) micro.Handler {
 	return micro.HandlerFunc(func(m micro.Request) {
-		subject, reply, body := m.Subject(), m.Reply(), m.Data()
+		subject, reply, data := m.Subject(), m.Reply(), m.Data()
 		if !s.mayReply(subject, reply) {
 			return
 		}
@@ -32,9 +33,10 @@ func (s *Service) endpoint(name string) micro.Handler {
 			s.reply(subject, reply, nil, err)
 			return
 		}
-		answer := func() { s.answer(name, subject, reply, id, body) }
+		body := sync.OnceValue(func() command.Body { return command.ReadBody(data) }) // most are read by a worker
+		answer := func() { s.answer(name, subject, reply, id, body()) }
 		c := call{
-			caller: callerOf(reply), size: len(body), do: answer,
+			caller: callerOf(reply), size: len(data), do: answer,
 			refuse: func(stopping bool) { s.refuse(subject, reply, stopping) },
 		}
 		large := c
@@ -46,7 +48,7 @@ func (s *Service) endpoint(name string) micro.Handler {
 				}
 			}
 			c.do = func() { s.takeLarge(s.pages, subject, reply, large) }
-		case len(body) >= longBody, isBulk(name):
+		case len(data) >= longBody, isBulk(name):
 			c.do = func() { s.takeLarge(s.long, subject, reply, large) }
 		}
 		s.callers.take(c)
@@ -96,12 +98,12 @@ func requestID(headers nats.Header) (string, error) {
 }
 
 // isLargeRead reports whether a read may visit or return thousands of records or lines.
-func isLargeRead(name string, body []byte) bool {
+func isLargeRead(name string, body func() command.Body) bool {
 	switch name {
 	case "function.versions", "audit.events", "audit.at", "run.timeline", "run.recent", "run.stats", "run.failures", "rule.messages":
 		return true
 	case "run.logs":
-		return !bytes.Contains(body, []byte(`"wait"`)) // a long wait must not block one of the few workers
+		return !body().Has("wait") // a long wait must not block one of the few workers
 	}
 	return strings.HasSuffix(name, ".list") || strings.HasSuffix(name, ".count")
 }
@@ -127,7 +129,7 @@ func (s *Service) reply(subject, reply string, answer any, err error) {
 	}
 }
 
-func (s *Service) answer(name, subject, reply, id string, body []byte) {
+func (s *Service) answer(name, subject, reply, id string, body command.Body) {
 	ctx, cancel := context.WithTimeout(context.Background(), deadline)
 	defer cancel()
 	var answer any

@@ -16,6 +16,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/scheduler"
 )
 
@@ -81,14 +82,14 @@ func (p *peers) forward(ctx, kept context.Context, r *request, leader string, el
 	m.Header.Set(api.HeaderRequestID, r.id)
 	m.Header.Set(headerWithin, strconv.FormatInt(time.Until(until).Milliseconds(), 10))
 	m.Header.Set(headerElection, strconv.FormatUint(election, 10))
-	m.Data = r.body
+	m.Data = r.body.JSON
 	reply, err := p.conn.RequestMsgWithContext(ctx, m)
 	switch {
 	case errors.Is(err, nats.ErrNoResponders):
 		// it decides until another node is elected
 		return nil, api.Errorf(api.Unavailable, "", "the leader, node %s, cannot be reached: try again; nothing was stored", leader).DecidedBy(leader)
 	case errors.Is(err, nats.ErrMaxPayload):
-		return nil, api.Errorf(api.TooLarge, "", "the request has %d bytes, too many to forward it to the leader: send it in parts", len(r.body))
+		return nil, api.Errorf(api.TooLarge, "", "the request has %d bytes, too many to forward it to the leader: send it in parts", len(m.Data))
 	case err != nil:
 		return nil, errNoAnswer()
 	case reply.Header.Get(api.HeaderErrorCode) == "":
@@ -137,7 +138,7 @@ func (p *peers) answer(m *nats.Msg, name string, do verb) {
 	ctx, cancel := context.WithTimeout(context.Background(), min(deadline, time.Duration(within)*time.Millisecond))
 	defer cancel()
 	id := m.Header.Get(api.HeaderRequestID)
-	r := &request{verb: name, user: m.Header.Get(headerUser), id: id, cause: id, body: m.Data, stored: new(bool)}
+	r := &request{verb: name, user: m.Header.Get(headerUser), id: id, cause: id, body: command.ReadBody(m.Data), stored: new(bool)}
 	if !strings.HasPrefix(id, eventlog.GeneratedCause) {
 		r.digest = digest(name, m.Data)
 	}

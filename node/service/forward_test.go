@@ -14,6 +14,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
 )
 
 // The leader carries out a forwarded change, and its reply is lost. The standby forwards the change again and answers with
@@ -100,7 +101,7 @@ func TestAStandbyNamesTheLeader(t *testing.T) {
 		defer c.stop()
 		ctx, cancel := context.WithTimeout(t.Context(), deadline)
 		defer cancel()
-		r := &request{verb: "user.create", user: api.Admin, id: "1", body: []byte(`{"id":"ann"}`)}
+		r := &request{verb: "user.create", user: api.Admin, id: "1", body: command.ReadBody([]byte(`{"id":"ann"}`))}
 		election, kept := c.nodes["b"].cfg.Scheduler.Election()
 		if _, err := c.nodes["b"].peers.forward(ctx, kept, r, "c", election); !api.Is(err, api.Unavailable) || api.AsError(err).Owner != "a" {
 			t.Errorf("the standby c answers with the error %+v, want %s, with a as the leader", err, api.Unavailable)

@@ -38,7 +38,7 @@ func (h *functions) templates(ctx context.Context, r *request, _ api.TemplatesIn
 }
 
 func (h *functions) create(ctx context.Context, r *request) (any, error) {
-	c, err := command.NewCreate(h.changer.by(r), eventlog.EntityFunction, r.body, h.scheduler.NewID(eventlog.PrefixFunction))
+	c, err := command.NewCreateOf(h.changer.by(r), eventlog.EntityFunction, r.body, h.scheduler.NewID(eventlog.PrefixFunction))
 	if err == nil {
 		err = h.scheduler.CheckLeader() // it has the code checked
 	}
@@ -65,7 +65,7 @@ func (h *functions) update(ctx context.Context, r *request) (any, error) {
 			return // the decision returns the error
 		}
 		next := f.FunctionSpec
-		_ = eventlog.Merge(&next, c.Fields, nil) // the decision returns the error
+		_ = eventlog.Merge(&next, c.Fields.JSON, nil) // the decision returns the error
 		if name, pool = f.Name, next.Pool; next.Code != f.Code {
 			code = &next.Code
 		}

@@ -22,7 +22,7 @@ import (
 // deliveries.
 func (h *hooks) deliver(ctx context.Context, r *request) (any, error) {
 	var post api.HookPost
-	if err := json.Unmarshal(r.body, &post); err != nil {
+	if err := json.Unmarshal(r.body.JSON, &post); err != nil {
 		return nil, err
 	}
 	var to *projection.Hook

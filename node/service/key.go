@@ -1,12 +1,8 @@
 package service
 
 import (
-	"bytes"
 	"context"
 	"strings"
-
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
@@ -23,15 +19,14 @@ func takesKey(verb string) bool {
 // byKey lets callers give a key where a verb takes an id. Like byName, it changes a copy of the request.
 func (ch *changer) byKey(entity eventlog.Entity, do verb) verb {
 	return func(ctx context.Context, r *request) (any, error) {
-		var in map[string]jsontext.Value
-		var key string
-		if !bytes.Contains(r.body, []byte(`"key"`)) || json.Unmarshal(r.body, &in) != nil || json.Unmarshal(in["key"], &key) != nil || key == "" {
+		key, _ := r.body.Text("key")
+		if key == "" {
 			return do(ctx, r) // it has no key, or the verb says what is wrong
 		}
 		switch update := r.verb == "item.update"; {
-		case update && in["id"] != nil:
+		case update && r.body.Has("id"):
 			return do(ctx, r) // the record as it was read: the update refuses another key
-		case in["id"] != nil || in["name"] != nil && !update && r.verb != "run.signal":
+		case r.body.Has("id") || r.body.Has("name") && !update && r.verb != "run.signal":
 			return nil, api.Errorf(api.Invalid, "key", "key stands in place of id and name: keep one")
 		}
 		id, err := ch.idOfRepeated(ctx, r, entity) // another item may have the key by now
@@ -41,8 +36,7 @@ func (ch *changer) byKey(entity eventlog.Entity, do verb) verb {
 		if err != nil {
 			return nil, err
 		}
-		delete(in, "key")
-		return do(ctx, r.withID(in, id))
+		return do(ctx, r.withID(id, "key"))
 	}
 }
 

@@ -33,7 +33,7 @@ func (h *messages) verbs() map[string]verb {
 }
 
 func (h *messages) send(ctx context.Context, r *request) (any, error) {
-	results, err := h.decide(ctx, r, []jsontext.Value{r.body})
+	results, err := h.decide(ctx, r, []jsontext.Value{r.body.JSON})
 	if err != nil {
 		return nil, err
 	}

@@ -4,9 +4,6 @@ import (
 	"context"
 	"strings"
 
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
-
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
@@ -92,10 +89,8 @@ func takesID(verb string) bool {
 // forwarded looks the name up itself.
 func (ch *changer) byName(entity eventlog.Entity, do verb) verb {
 	return func(ctx context.Context, r *request) (any, error) {
-		var in map[string]jsontext.Value
-		var name string
-		if json.Unmarshal(r.body, &in) != nil || json.Unmarshal(in["id"], &name) != nil || name == "" ||
-			api.GetOf(string(entity), name).ID != "" || in["name"] != nil && !strings.HasSuffix(r.verb, ".update") {
+		name, _ := r.body.Text("id")
+		if name == "" || api.GetOf(string(entity), name).ID != "" || r.body.Has("name") && !strings.HasSuffix(r.verb, ".update") {
 			return do(ctx, r) // it has an id, or the verb says what is wrong
 		}
 		id, err := ch.idOfRepeated(ctx, r, entity)
@@ -105,15 +100,14 @@ func (ch *changer) byName(entity eventlog.Entity, do verb) verb {
 		if err != nil {
 			return nil, err
 		}
-		return do(ctx, r.withID(in, id))
+		return do(ctx, r.withID(id))
 	}
 }
 
-// withID returns a copy of the request whose body has these fields and an id.
-func (r *request) withID(fields map[string]jsontext.Value, id string) *request {
+// withID returns a copy of the request whose body has an id, and lacks some fields.
+func (r *request) withID(id string, without ...string) *request {
 	named := *r
-	fields["id"], _ = json.Marshal(id)
-	named.body, _ = json.Marshal(fields, json.Deterministic(true)) // it was JSON before
+	named.body = r.body.With(map[string]string{"id": id}, without...)
 	return &named
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -14,10 +15,10 @@ import (
 type request struct {
 	verb  string // entity.verb
 	user  string
-	id    string // from the header; "" if none
-	cause string // the id, or a generated one
-	body  []byte // without the field wait
-	reply string // where the answer goes; "" if not over NATS
+	id    string       // from the header; "" if none
+	cause string       // the id, or a generated one
+	body  command.Body // without the field wait
+	reply string       // where the answer goes; "" if not over NATS
 	// digest tells different requests with one id apart; "" if the caller gave no id.
 	digest     string
 	election   uint64 // of a forwarded request: see scheduler.Request.Election
@@ -28,7 +29,7 @@ type request struct {
 }
 
 // newRequest makes the request of a caller. wait is how long the caller waits for the end of an item or a run.
-func (s *Service) newRequest(name, user, id string, body []byte) (r *request, wait time.Duration, err error) {
+func (s *Service) newRequest(name, user, id string, body command.Body) (r *request, wait time.Duration, err error) {
 	r = &request{verb: name, user: user, id: id, cause: id, body: body, stored: new(bool)}
 	if takesWait(name) {
 		if r.body, wait, err = withoutWait(body); err != nil {
@@ -39,7 +40,7 @@ func (s *Service) newRequest(name, user, id string, body []byte) (r *request, wa
 		r.cause = s.cfg.Scheduler.NewCause()
 		return r, wait, nil
 	}
-	r.digest = digest(name, body)
+	r.digest = digest(name, r.body.JSON)
 	if len(id) > api.RequestIDLengthMax || id[:1] == eventlog.GeneratedCause || !printable(id) {
 		return nil, 0, api.Errorf(api.Invalid, api.HeaderRequestID, "a request id has 1 to %d visible ASCII characters and does not begin with %s", api.RequestIDLengthMax, eventlog.GeneratedCause)
 	}

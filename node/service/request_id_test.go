@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/testing/memlog"
 )
 
@@ -174,7 +175,14 @@ func TestARequestIDCanBeReusedAfterTenMinutes(t *testing.T) {
 
 // The digest of a request depends on its content, not on spaces, the order of fields or the wait.
 func TestDigest(t *testing.T) {
-	original := digest("function.run", []byte(`{"id":"f","data":{"a":1,"b":[2]}}`))
+	digestOf := func(body string) string {
+		r, _, err := new(Service).newRequest("function.run", api.Admin, "1", command.ReadBody([]byte(body)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return r.digest
+	}
+	original := digestOf(`{"id":"f","data":{"a":1,"b":[2]}}`)
 	for body, same := range map[string]bool{
 		` { "data" : {"b":[2],"a":1}, "id":"f" }`:          true,
 		`{"id":"f","data":{"a":1,"b":[2]},"wait":"30s"}`:   true,
@@ -184,14 +192,14 @@ func TestDigest(t *testing.T) {
 		`{"id":"f","data":{"a":9007199254740993,"b":[2]}}`: false,
 		`{"id":"f","data":{"a":1,"b":[2]}`:                 false,
 	} {
-		if (digest("function.run", []byte(body)) == original) != same {
+		if (digestOf(body) == original) != same {
 			t.Errorf("the digest of %s equals that of the original: %v, want %v", body, !same, same)
 		}
 	}
 	if digest("x.get", nil) != digest("x.get", []byte("{}")) || digest("x.get", nil) == digest("x.list", nil) {
 		t.Error("want the same digest for no body and an empty one, and another for another verb")
 	}
-	if n := len(original); n != 11 {
-		t.Errorf("the digest has %d characters, want 11", n)
+	if want := "J-m66FQ4bSw"; original != want {
+		t.Errorf("the digest is %s, but stored events have %s", original, want)
 	}
 }

@@ -99,7 +99,7 @@ func (c *testCluster) expectForbidden(user, verb string) {
 	for _, body := range []string{`[]`, byName, `{"key":"no such key"}`, `{"name":"x","code":"pass"}`, `{"cron_schedule":"@daily"}`} {
 		_, atLeader := c.askAs(user, "a", verb, body)
 		_, atStandby := c.askAs(user, "b", verb, body)
-		_, forwarded := c.nodes["b"].peers.forward(ctx, kept, &request{verb: verb, user: user, id: "1", body: []byte(body)}, "a", election)
+		_, forwarded := c.nodes["b"].peers.forward(ctx, kept, &request{verb: verb, user: user, id: "1", body: command.ReadBody([]byte(body))}, "a", election)
 		if !api.Is(atLeader, api.Forbidden) || !api.Is(atStandby, api.Forbidden) || !api.Is(forwarded, api.Forbidden) {
 			c.t.Errorf("%s %s as %s: got %v; %v; %v; want %s each time", verb, body, user, atLeader, atStandby, forwarded, api.Forbidden)
 		}

@@ -1,7 +1,6 @@
 package service
 
 import (
-	"bytes"
 	"context"
 	"slices"
 	"strings"
@@ -69,7 +68,8 @@ func (s *Service) untilEnd(wait time.Duration, do verb) verb {
 		if strings.HasPrefix(id, eventlog.PrefixItem) {
 			show.verb = "item.get"
 		}
-		show.body, _ = json.Marshal(api.Get{ID: id}) // strings only
+		get, _ := json.Marshal(api.Get{ID: id}) // strings only
+		show.body = command.ReadBody(get)
 		answer, err = s.verbs[show.verb](ctx, &show)
 		return answer, r.callerError(err)
 	}
@@ -85,18 +85,19 @@ func takesWait(verb string) bool {
 }
 
 // withoutWait takes the field wait out of the body of a request.
-func withoutWait(body []byte) (rest []byte, wait time.Duration, err error) {
-	if !bytes.Contains(body, []byte(`"wait"`)) {
-		return body, 0, nil
+func withoutWait(body command.Body) (rest command.Body, wait time.Duration, err error) {
+	text, ok := body.Text("wait")
+	if !ok || body.MalformedWith(`"wait"`) { // the decoder says what is wrong
+		_, err = command.Decode[struct {
+			Wait string                    `json:"wait"`
+			Rest map[string]jsontext.Value `json:",embed"`
+		}](body.JSON)
 	}
-	in, err := command.Decode[struct {
-		Wait string                    `json:"wait"`
-		Rest map[string]jsontext.Value `json:",embed"`
-	}](body)
-	if err == nil {
-		wait, err = parseWait(in.Wait)
+	if err != nil || !body.Has("wait") {
+		return body, 0, err
 	}
-	return removeField(body, "wait"), wait, err
+	wait, err = parseWait(text)
+	return body.With(nil, "wait"), wait, err
 }
 
 // idOf returns the id of an answer, which is a record or the JSON of another node.

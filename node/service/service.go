@@ -15,6 +15,7 @@ import (
 	"github.com/belfryhq/belfry/exec/lifecycle"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/judge"
 	"github.com/belfryhq/belfry/node/login"
 	"github.com/belfryhq/belfry/node/scheduler"
@@ -188,7 +189,7 @@ func (s *Service) Ask(ctx context.Context, name, user, id string, body []byte) (
 	}
 	ctx, cancel := context.WithTimeout(ctx, deadline)
 	defer cancel()
-	r, wait, err := s.newRequest(name, user, id, body)
+	r, wait, err := s.newRequest(name, user, id, command.ReadBody(body))
 	if err != nil {
 		return nil, "", err
 	}

@@ -1,11 +1,10 @@
 package service
 
 import (
-	"bytes"
 	"context"
 	"maps"
 
-	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/lifecycle"
@@ -96,22 +95,22 @@ const entityAudit eventlog.Entity = "audit"
 // the function reads is linearizable.
 func decoded[In any](reader *reader, do func(context.Context, *request, In) (any, error)) verb {
 	return func(ctx context.Context, r *request) (any, error) {
-		in, err := command.Decode[In](r.body)
-		if err == nil && isStrong(r.body) {
-			err = reader.scheduler.StrongRead(ctx)
-		}
+		in, err := command.Decode[In](r.body.JSON)
 		if err != nil {
 			return nil, err
 		}
-		return do(ctx, r, in)
+		return withInput(ctx, reader, r, in, do)
 	}
 }
 
-func isStrong(body []byte) bool {
-	var in struct {
-		Strong bool `json:"strong"`
+// withInput calls do with the decoded request, after the barrier that "strong" asks for.
+func withInput[In any](ctx context.Context, reader *reader, r *request, in In, do func(context.Context, *request, In) (any, error)) (any, error) {
+	if r.body.Kind("strong") == jsontext.KindTrue {
+		if err := reader.scheduler.StrongRead(ctx); err != nil {
+			return nil, err
+		}
 	}
-	return bytes.Contains(body, []byte(`"strong"`)) && json.Unmarshal(body, &in) == nil && in.Strong
+	return do(ctx, r, in)
 }
 
 // changes makes a verb that changes a record by the command of a request.

@@ -33,7 +33,7 @@ func (h draws) changeItem() makeCommand {
 		if in.Status != nil && !h.seldom("more than a status") {
 			in = api.ItemInput{ID: in.ID, Status: in.Status, IfRevision: in.IfRevision}
 		}
-		return func() (command.Command, error) { return command.NewUpdateItem(by, request(in)) }
+		return func() (command.Command, error) { return command.NewUpdateItem(by, command.ReadBody(request(in))) }
 	}
 	cancel := api.Cancel{ID: in.ID, Reason: one(h, "reason", "", "no more", "a\x00b")}
 	return func() (command.Command, error) { return made(command.NewCancelJob(by, cancel)) }
@@ -58,7 +58,7 @@ func (h draws) changeTrigger() makeCommand {
 		in := h.trigger(id)
 		in.IfRevision = revision
 		return func() (command.Command, error) {
-			return made(command.NewUpdate(by, eventlog.EntityTrigger, request(in), run))
+			return made(command.NewUpdate(by, eventlog.EntityTrigger, command.ReadBody(request(in)), run))
 		}
 	case "pause":
 		return func() (command.Command, error) { return made(command.NewPauseTrigger(by, pause)) }

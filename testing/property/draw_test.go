@@ -193,7 +193,7 @@ func (h draws) changeFunction(by command.By) makeCommand {
 	}
 	in.IfRevision = h.revision()
 	return func() (command.Command, error) {
-		return made(command.NewUpdate(by, eventlog.EntityFunction, request(in), ""))
+		return made(command.NewUpdate(by, eventlog.EntityFunction, command.ReadBody(request(in)), ""))
 	}
 }
 
@@ -219,7 +219,7 @@ func (h draws) changeUser(by command.By) makeCommand {
 	}
 	in.IfRevision = h.revision()
 	return func() (command.Command, error) {
-		return made(command.NewUpdate(by, eventlog.EntityUser, request(in), ""))
+		return made(command.NewUpdate(by, eventlog.EntityUser, command.ReadBody(request(in)), ""))
 	}
 }
 
@@ -238,7 +238,7 @@ func (h draws) changeAutomation(by command.By) makeCommand {
 	}
 	in.IfRevision = h.revision()
 	return func() (command.Command, error) {
-		return made(command.NewUpdate(by, eventlog.EntityAutomation, request(in), ""))
+		return made(command.NewUpdate(by, eventlog.EntityAutomation, command.ReadBody(request(in)), ""))
 	}
 }
 

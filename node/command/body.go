@@ -1,0 +1,64 @@
+package command
+
+import (
+	"bytes"
+	"maps"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+)
+
+// Body is the JSON of a request, split into its fields. It never changes. A malformed body has no fields:
+// Decode says what is wrong with it.
+type Body struct {
+	JSON   jsontext.Value
+	fields map[string]jsontext.Value
+}
+
+// ReadBody splits a request into its fields.
+func ReadBody(request []byte) Body {
+	b := Body{JSON: request}
+	if json.Unmarshal(request, &b.fields) != nil {
+		b.fields = nil
+	}
+	return b
+}
+
+// Has says whether the body has a field, which may be null.
+func (b Body) Has(field string) bool { return b.fields[field] != nil }
+
+// Kind is the kind of a field's value; jsontext.KindInvalid if the field is absent.
+func (b Body) Kind(field string) jsontext.Kind { return b.fields[field].Kind() }
+
+// Text returns the string in a field, or "". ok is false if the field has a value other than a string or null.
+func (b Body) Text(field string) (text string, ok bool) {
+	ok = !b.Has(field) || json.Unmarshal(b.fields[field], &text) == nil
+	return text, ok
+}
+
+// MalformedWith says that the body is malformed and contains a text. It only chooses between errors.
+func (b Body) MalformedWith(text string) bool {
+	return b.fields == nil && bytes.Contains(b.JSON, []byte(text))
+}
+
+func (b Body) hasNull() bool {
+	for _, value := range b.fields {
+		if value.Kind() == jsontext.KindNull {
+			return true
+		}
+	}
+	return false
+}
+
+// With returns a copy that has some strings, and lacks some fields. The body must be well-formed.
+func (b Body) With(texts map[string]string, without ...string) Body {
+	b.fields = maps.Clone(b.fields)
+	for field, text := range texts {
+		b.fields[field], _ = jsontext.AppendQuote(nil, text) // invalid UTF-8 becomes U+FFFD
+	}
+	for _, field := range without {
+		delete(b.fields, field)
+	}
+	b.JSON, _ = json.Marshal(b.fields, json.Deterministic(true)) // it was read from JSON
+	return b
+}
