@@ -44,14 +44,19 @@ func (t Time) String() string {
 	if t == 0 {
 		return ""
 	}
-	return t.Std().Format(TimeLayout)
+	text, _ := t.AppendText(make([]byte, 0, len(TimeLayout)))
+	return string(text)
 }
 
 // MarshalText writes t in TimeLayout.
 func (t Time) MarshalText() ([]byte, error) { return t.AppendText(nil) }
 
-// AppendText appends t in TimeLayout.
-func (t Time) AppendText(b []byte) ([]byte, error) { return t.Std().AppendFormat(b, TimeLayout), nil }
+// AppendText appends t in TimeLayout. It begins with RFC3339, which the standard library writes several times as fast.
+func (t Time) AppendText(b []byte) ([]byte, error) {
+	std := t.Std()
+	b, ms := std.AppendFormat(b, time.RFC3339), std.Nanosecond()/int(time.Millisecond)
+	return append(b[:len(b)-len("Z")], '.', byte('0'+ms/100), byte('0'+ms/10%10), byte('0'+ms%10), 'Z'), nil
+}
 
 // UnmarshalText reads any RFC 3339 time.
 func (t *Time) UnmarshalText(b []byte) error {

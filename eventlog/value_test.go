@@ -168,3 +168,12 @@ func TestAnyRetryDelayIsInBounds(t *testing.T) {
 		}
 	})
 }
+
+func TestATimeIsWrittenInTimeLayout(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		at := eventlog.TimeOf(time.UnixMilli(rapid.Int64Range(-1<<48, 1<<48).Draw(t, "milliseconds")))
+		if got, _ := at.MarshalText(); string(got) != at.Std().Format(eventlog.TimeLayout) {
+			t.Fatalf("got %s, want %s", got, at.Std().Format(eventlog.TimeLayout))
+		}
+	})
+}

@@ -39,7 +39,7 @@ func NewCreateOf(by By, entity eventlog.Entity, request Body, id string) (Create
 	if request.hasNull() || request.MalformedWith("null") || entity == eventlog.EntityUser {
 		err = fill(c.record, entity, request.JSON)
 	} else {
-		err = decode(request.JSON, c.record, callerValues()) // the same, and faster: items come by the thousand
+		err = decode(request.JSON, c.record, callerValues) // the same, and faster: items come by the thousand
 	}
 	h := c.record.common()
 	switch {

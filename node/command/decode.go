@@ -4,6 +4,7 @@ import (
 	"errors"
 	"math"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -78,13 +79,7 @@ func nameOf(field string) string {
 }
 
 // pathOf writes /retry/backoff as retry.backoff.
-func pathOf(p jsontext.Pointer) string {
-	var path []string
-	for token := range p.Tokens() {
-		path = append(path, token)
-	}
-	return strings.Join(path, ".")
-}
+func pathOf(p jsontext.Pointer) string { return strings.Join(slices.Collect(p.Tokens()), ".") }
 
 const aReference = `an id, a name, or {"id": "…"}`
 
@@ -116,14 +111,13 @@ func kindOf(t reflect.Type) string {
 
 // callerValues reads the values of records as callers write them: times without an offset,
 // references by name, a retry with defaults. The errors name the field.
-func callerValues() json.Options {
-	return json.WithUnmarshalers(json.JoinUnmarshalers(
-		json.UnmarshalFromFunc(keepDefault[int]), json.UnmarshalFromFunc(keepDefault[float64]),
-		json.UnmarshalFromFunc(readWhole), json.UnmarshalFromFunc(readTime), json.UnmarshalFromFunc(readDuration), json.UnmarshalFromFunc(readSize),
-		json.UnmarshalFromFunc(readRef), json.UnmarshalFromFunc(readUser), json.UnmarshalFromFunc(readData), json.UnmarshalFromFunc(readRetry),
-		json.UnmarshalFromFunc(readWait),
-	))
-}
+// The decoder remembers in it which reader takes which type, so all requests share one.
+var callerValues = json.WithUnmarshalers(json.JoinUnmarshalers(
+	json.UnmarshalFromFunc(keepDefault[int]), json.UnmarshalFromFunc(keepDefault[float64]),
+	json.UnmarshalFromFunc(readWhole), json.UnmarshalFromFunc(readTime), json.UnmarshalFromFunc(readDuration), json.UnmarshalFromFunc(readSize),
+	json.UnmarshalFromFunc(readRef), json.UnmarshalFromFunc(readUser), json.UnmarshalFromFunc(readData), json.UnmarshalFromFunc(readRetry),
+	json.UnmarshalFromFunc(readWait),
+))
 
 // keepDefault skips null, which would else set a number within retry to 0.
 func keepDefault[T any](d *jsontext.Decoder, _ *T) error {

@@ -83,7 +83,7 @@ func fill(to draft, entity eventlog.Entity, request jsontext.Value) error {
 	if entity == eventlog.EntityUser {
 		return to.(*userDraft).fill(request)
 	}
-	return jsonError(eventlog.Merge(to, request, newDraft(entity), callerValues(), json.RejectUnknownMembers(true)))
+	return jsonError(eventlog.Merge(to, request, newDraft(entity), callerValues, json.RejectUnknownMembers(true)))
 }
 
 // draftFromLog is the record that events have created and changed.

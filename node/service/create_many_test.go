@@ -11,6 +11,7 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/nats-io/nats.go"
 
+	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/memlog"
 )
 
@@ -35,7 +36,7 @@ func TestCreateManyThroughAStandbyIsComplete(t *testing.T) {
 				t.Fatalf("the answer is %s, %v, want 31 results", first, refusal)
 			}
 			for n, raw := range answer.Results {
-				if name := field(t, raw, "name"); n < 30 && name != fmt.Sprint(request, n) || n == 30 && !isError(raw) {
+				if name := field(t, raw, "name"); n < 30 && name != fmt.Sprint(request, n) || n == 30 && !strings.HasPrefix(string(raw), `{"error":`) {
 					t.Errorf("the result %d is %s, want the item %s%d, or an error at 30", n, raw, request, n)
 				}
 			}
@@ -119,6 +120,24 @@ func TestCreateManyNamesExistingItems(t *testing.T) {
 		var answer manyAnswer
 		if err := json.Unmarshal(raw, &answer); refusal != nil || err != nil || len(answer.Existing) != 30 || answer.Existing[29] != 29 {
 			t.Errorf("the existing items are %v (%v, %v), want 0 to 29", answer.Existing, refusal, err)
+		}
+	})
+}
+
+// Allocations stand for processor time, which varies too much for a test. An item takes about 46.
+func TestCreateManyAllocatesLittle(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newTestCluster(t, "a")
+		defer c.stop()
+		const most = 70
+		body := manyItems(c.createFunction())
+		allocations := testing.AllocsPerRun(1, func() {
+			if _, err := c.ask("a", "item.create_many", "", body); err != nil {
+				t.Error(err)
+			}
+		})
+		if each := allocations / api.ManyMax; each > most {
+			t.Errorf("an item takes %.0f allocations, want at most %d", each, most)
 		}
 	})
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 
-	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -165,10 +164,4 @@ func (m *many) addPast(ctx context.Context, answer scheduler.Answer) error {
 		m.results[place] = rec
 	}
 	return nil
-}
-
-// isError says whether a result is an error, not a record.
-func isError(result jsontext.Value) bool {
-	var r api.ItemResult
-	return json.Unmarshal(result, &r) != nil || r.Error != nil
 }

@@ -32,14 +32,25 @@ func (m *many) answer() (any, error) {
 		}
 	}
 	if a.size() > replyBytesMax {
-		a.shorten(func(field string) bool { return field != "data" && field != "result" && field != "error" })
+		a.shorten(m.results, func(field string) bool { return field != "data" && field != "result" && field != "error" })
 	}
 	if a.size() > replyBytesMax {
-		a.shorten(func(field string) bool {
+		a.shorten(m.results, func(field string) bool {
 			return field == "id" || field == "revision" || field == "seq" || field == "status"
 		})
 	}
-	return a, nil
+	return a.join(), nil
+}
+
+// join writes the answer around its results. They are JSON already, and the encoder would parse them again.
+func (a *manyAnswer) join() jsontext.Value {
+	whole := append(make([]byte, 0, a.size()), `{"results":[`...)
+	frame, _ := json.Marshal(manyAnswer{Partial: a.Partial, Existing: a.Existing}) // numbers only
+	end := frame[len(whole):]
+	for _, result := range a.Results {
+		whole = append(append(whole, result...), ',')
+	}
+	return append(whole[:len(whole)-len(",")], end...)
 }
 
 func (a *manyAnswer) size() int {
@@ -51,14 +62,14 @@ func (a *manyAnswer) size() int {
 }
 
 // shorten keeps some fields of each record, and the beginning of each error.
-func (a *manyAnswer) shorten(keep func(field string) bool) {
+func (a *manyAnswer) shorten(results []any, keep func(field string) bool) {
 	a.Partial = true
 	for place, result := range a.Results {
 		var short any
 		var body api.ErrorBody
 		var rec map[string]jsontext.Value
-		switch {
-		case isError(result) && json.Unmarshal(result, &body) == nil:
+		switch _, failed := results[place].(api.ErrorBody); {
+		case failed && json.Unmarshal(result, &body) == nil:
 			short = api.ErrorBody{Error: body.Error.Short(errorLengthMax)}
 		case json.Unmarshal(result, &rec) == nil:
 			for field := range rec {

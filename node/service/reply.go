@@ -5,6 +5,7 @@ import (
 	"log/slog"
 
 	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/node/api"
@@ -38,8 +39,11 @@ func encodeError(err error) error {
 	return api.Errorf(api.Internal, "", "the answer cannot be written: %v", err)
 }
 
-// encode writes an answer as JSON.
+// encode writes an answer as JSON. It passes on what this node or the leader has written already.
 func encode(answer any) (body []byte, err error) {
+	if written, ok := answer.(jsontext.Value); ok {
+		return written, nil
+	}
 	defer func() {
 		if cause := recover(); cause != nil {
 			body, err = nil, fmt.Errorf("panic: %v", cause)
