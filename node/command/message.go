@@ -96,12 +96,12 @@ func (c SendMessage) decide(state *projection.State) ([]eventlog.Event, error) {
 	if seq := state.Message(c.ID); seq != 0 {
 		return nil, &ExistingError{ID: c.ID, Seq: seq}
 	}
-	h := ruleMatch{message: message{id: c.ID, subject: c.Message.Subject, data: c.Message.Data}, state: state, book: c.Book, by: BySystem(c.Now), values: c.values}
-	h.apply(state.Rules())
-	if c.Overtaken && len(h.effects) > 0 { // a cancel would now hit the item of a later message
+	m := ruleMatch{message: message{id: c.ID, subject: c.Message.Subject, data: c.Message.Data}, state: state, book: c.Book, by: BySystem(c.Now), values: c.values}
+	m.apply(state.Rules())
+	if c.Overtaken && len(m.effects) > 0 { // a cancel would now hit the item of a later message
 		return nil, api.Errorf(api.Conflict, "", "this message was not stored the first time, and a later one was: if it still applies, send it in a new request")
 	}
-	return h.decided(c.By, sent), nil
+	return m.decided(c.By, sent), nil
 }
 
 // CheckRepeats returns an error unless a stored message with the same id has the same data.

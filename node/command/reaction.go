@@ -121,16 +121,16 @@ func (c React) decide(state *projection.State) ([]eventlog.Event, error) {
 		created := BySystem(e.Time).event(eventlog.EntityTrigger, c.trigger, 1, new(eventlog.TriggerCreated))
 		e, rules = &created, []*projection.Rule{state.Rule(e.Subject)}
 	}
-	h := ruleMatch{message: message{id: id, own: true, ledBy: c.LedBy}, state: state, book: c.Book, by: BySystem(e.Time)}
+	m := ruleMatch{message: message{id: id, own: true, ledBy: c.LedBy}, state: state, book: c.Book, by: BySystem(e.Time)}
 	if f := c.failure; f != nil {
-		h.id, h.subject, h.data = derivedID(eventlog.PrefixMessage, e.Time, id, f.Rule), failedSubject(f.Rule), c.Book.describeFailure(state, e, f)
+		m.id, m.subject, m.data = derivedID(eventlog.PrefixMessage, e.Time, id, f.Rule), failedSubject(f.Rule), c.Book.describeFailure(state, e, f)
 	} else {
-		h.subject, h.data = subjectOf(e), c.Book.describe(state, e)
+		m.subject, m.data = subjectOf(e), c.Book.describe(state, e)
 	}
-	h.values = c.Book.evaluator(h.subject, h.data)
-	h.values.spent = c.Spent
-	h.apply(rules)
-	return h.decided(h.by, &eventlog.MessageSent{Event: c.Event.ID}), nil
+	m.values = c.Book.evaluator(m.subject, m.data)
+	m.values.spent = c.Spent
+	m.apply(rules)
+	return m.decided(m.by, &eventlog.MessageSent{Event: c.Event.ID}), nil
 }
 
 // NoRoom counts the events on which each rule could not act, as their commit was full.

@@ -49,18 +49,18 @@ func (t Trial) Answer(state *projection.State, site string) (api.RuleTested, err
 	if err != nil {
 		return api.RuleTested{}, err
 	}
-	h := ruleMatch{state: state, book: &Rulebook{Site: site}, by: BySystem(t.by.Now)}
-	if h.message, err = t.message(state, h.book, rule); err != nil {
+	m := ruleMatch{state: state, book: &Rulebook{Site: site}, by: BySystem(t.by.Now)}
+	if m.message, err = t.message(state, m.book, rule); err != nil {
 		return api.RuleTested{}, err
 	}
-	h.values = h.book.evaluator(h.subject, h.data)
-	h.apply([]*projection.Rule{rule})
-	answer := api.RuleTested{Why: h.why, Subject: h.subject, Event: h.data, Effects: h.effects}
+	m.values = m.book.evaluator(m.subject, m.data)
+	m.apply([]*projection.Rule{rule})
+	answer := api.RuleTested{Why: m.why, Subject: m.subject, Event: m.data, Effects: m.effects}
 	answer.Paused = t.draft == nil && !bool(state.Rule(rule.ID).Active)
-	for n := range h.effects {
-		switch effect := &h.effects[n]; effect.Did {
+	for n := range m.effects {
+		switch effect := &m.effects[n]; effect.Did {
 		case eventlog.DidCreate:
-			created := h.events[len(h.events)-1].Data.(*eventlog.ItemCreated)
+			created := m.events[len(m.events)-1].Data.(*eventlog.ItemCreated)
 			answer.Item, answer.Why, effect.Item = &api.TestedItem{Name: created.Name, ItemSpec: created.ItemSpec}, "", ""
 		case eventlog.DidKeep:
 			answer.Why = "it would count in " + effect.Item + ", which waits"
