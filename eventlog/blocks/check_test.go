@@ -3,11 +3,14 @@ package blocks
 import (
 	"bytes"
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -243,6 +246,34 @@ func TestCheckFails(t *testing.T) {
 	}
 	if _, err := Check(t.Context(), dir+"-missing"); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("without a stream: got %v, want %v", err, fs.ErrNotExist)
+	}
+}
+
+// The memory that a check takes does not grow with the messages.
+func TestCheckKeepsNoMessages(t *testing.T) {
+	const count, size = 256, 32 << 10
+	dir := t.TempDir()
+	mkdir("msgs")(t, dir)
+	record := make([]byte, size)
+	binary.LittleEndian.PutUint32(record, size)
+	for n := 1; n <= count; n++ { // each block has one message, without a subject
+		binary.LittleEndian.PutUint64(record[4:], uint64(n))
+		hash := blockHash(dir, n)
+		_, _ = hash.Write(slices.Concat(record[4:20], record[headSize:size-hashSize]))
+		binary.LittleEndian.PutUint64(record[size-hashSize:], hash.Sum64())
+		if err := os.WriteFile(filepath.Join(dir, "msgs", blockName(n)), record, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	r, err := readMessages(t.Context(), dir)
+	runtime.ReadMemStats(&after)
+	if err != nil || r.Fault != nil || r.LastSeq != count {
+		t.Fatalf("got %d messages, and then %v, %v; want %d", r.LastSeq, r.Fault, err, count)
+	}
+	if took := after.TotalAlloc - before.TotalAlloc; took > count*size/4 {
+		t.Errorf("the check of %d bytes took %d bytes of memory, want at most a quarter", count*size, took)
 	}
 }
 
