@@ -74,8 +74,8 @@ func BenchmarkClusterQueue(b *testing.B) {
 		createInBulk(b, leader.Conn(), items, farAhead)
 		b.ReportMetric(items/time.Since(start).Seconds(), "items/s")
 		standby := m.Nodes[(slices.Index(m.Nodes, leader)+1)%len(m.Nodes)]
-		b.ReportMetric(float64(residentMemory(b, leader.Pid()))/(1<<20), "leader-MiB")
-		b.ReportMetric(float64(residentMemory(b, standby.Pid()))/(1<<20), "standby-MiB")
+		b.ReportMetric(memoryOf(b, leader, resident), "leader-MiB")
+		b.ReportMetric(memoryOf(b, standby, resident), "standby-MiB")
 		b.ReportMetric(float64(bytesBelow(b, leader.Dir))/(1<<20), "disk-MiB")
 	}
 	b.ReportMetric(0, "ns/op")

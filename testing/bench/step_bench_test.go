@@ -2,13 +2,18 @@ package bench
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"testing"
+	"time"
 
+	"github.com/go-json-experiment/json"
 	"github.com/nats-io/nats.go"
 
+	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/cluster"
 	"github.com/belfryhq/belfry/testing/setting"
+	"github.com/belfryhq/belfry/testing/wait"
 )
 
 // stepsCode has a number of steps that do nothing, and of waits that are over at once.
@@ -50,4 +55,35 @@ func BenchmarkSteps(b *testing.B) {
 		b.ReportMetric(1000/(each*measure(conns[:1], runs/clients, steps)), "ms/step")
 		b.ReportMetric(1000/(each*measure(conns[:1], runs/clients, waits)), "ms/wait")
 	}
+}
+
+// BenchmarkLateWait compares the time of a run's 800th wait with that of its 10th. Dates have whole milliseconds, so each
+// figure is the mean of the ten waits around that one.
+func BenchmarkLateWait(b *testing.B) {
+	const early, late, around = 10, 800, 5
+	for b.Loop() {
+		p := cluster.New(b)
+		p.Start()
+		nc := p.Conn()
+		mustAsk(b, nc, "function.create", fmt.Sprintf(`{"name":"steps","code":%q}`, stepsCode), `"id"`)
+		mustAsk(b, nc, "function.run", fmt.Sprintf(`{"id":"steps","key":"long","data":{"waits":%d}}`, late+around+1), `"id"`)
+		// A count does not read the steps, so it hardly delays the run.
+		wait.Until(b, "the run has completed", func() bool {
+			time.Sleep(200 * time.Millisecond) // real processes, real time
+			answer, err := ask(nc, "run.count", []byte(`{"status":"Completed"}`))
+			return err == nil && string(answer) == counted(1)
+		})
+		var run api.Run
+		answer, err := ask(nc, "run.get", []byte(`{"key":"long"}`))
+		if err = errors.Join(err, json.Unmarshal(answer, &run)); err != nil || len(run.Steps) <= late+around {
+			b.Fatalf("the run has %d steps, want more than %d: %v", len(run.Steps), late+around, err)
+		}
+		took := func(n int) float64 {
+			return run.Steps[n+around].Finished.Std().Sub(run.Steps[n-around].Finished.Std()).Seconds() * 1000 / (2 * around)
+		}
+		b.ReportMetric(took(early), "10th-wait-ms")
+		b.ReportMetric(took(late), "800th-wait-ms")
+		b.ReportMetric(took(late)/took(early), "times")
+	}
+	b.ReportMetric(0, "ns/op")
 }

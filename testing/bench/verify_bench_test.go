@@ -27,14 +27,14 @@ func BenchmarkVerify(b *testing.B) {
 		fill(b, p, 120_000)
 		verifyLoad(b, p, "warm")
 		before := verifyLoad(b, p, "before")
-		memory := residentMemory(b, p.Pid())
+		memory := memoryOf(b, p, resident)
 		start := time.Now()
 		v, err := p.Client(api.Admin).VerifyAudit(b.Context(), "", nil)
 		if err != nil || v.Status != api.VerifyClean || v.Compared != v.Sections {
 			b.Fatalf("got the verdict %+v, %v, want a clean one that compared all sections", v, err)
 		}
 		b.ReportMetric(float64(v.Events)/time.Since(start).Seconds(), "idle-events/s")
-		b.ReportMetric(float64(residentMemory(b, p.Pid())-memory)/(1<<20), "more-MiB")
+		b.ReportMetric(memoryOf(b, p, resident)-memory, "more-MiB")
 
 		ctx, stop := context.WithCancel(b.Context())
 		verified, rounds := make(chan struct{}), 0
