@@ -7,7 +7,7 @@ GOLANGCI_LINT_VERSION := 2.12.2
 GOLANGCI_LINT := bin/golangci-lint-$(GOLANGCI_LINT_VERSION)/bin/golangci-lint
 
 .DEFAULT_GOAL := help
-.PHONY: help build run cluster test check modules compat race race-packages race-simulated programs race-programs release sim-short chaos-short lint ui ui-built bench kill9 messages steps campaign triggers sim requests chaos faults grow backup sequences upgrade pythons
+.PHONY: help build run cluster test check modules compat race race-packages race-simulated programs race-programs release sim-short chaos-short lint ui ui-built bench kill9 messages steps campaign triggers sim requests compare chaos faults grow backup sequences upgrade pythons
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / {printf "  make %-8s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -154,6 +154,13 @@ REQUESTS_MINUTES ?= 10
 REQUESTS_SEED ?= $(shell date +%s)
 requests: ## send random requests of all kinds for REQUESTS_MINUTES (10)
 	REQUESTS_MINUTES=$(REQUESTS_MINUTES) REQUESTS_SEED=$(REQUESTS_SEED) $(GO) test -count=1 -v -run '^TestRequests$$' -timeout 0 ./testing/sim
+
+COMPARE_BATCHES ?= 500
+compare: ## compare all reads of this program with those of the program BEFORE, on the logs of make requests
+	@test -x "$(BEFORE)" || { echo "BEFORE names no program: run make compare BEFORE=path/to/belfry"; exit 2; }
+	logs=$$(mktemp -d) && trap 'rm -r "$$logs"' EXIT && \
+	REQUESTS_LOGS=$$logs REQUESTS_BATCHES=$(COMPARE_BATCHES) REQUESTS_SEED=$(REQUESTS_SEED) $(GO) test -count=1 -run '^TestRequests$$' ./testing/sim; made=$$?; \
+	REQUESTS_LOGS=$$logs COMPARE_WITH="$(abspath $(BEFORE))" $(GO) test -count=1 -v -timeout 0 ./testing/compare && exit $$made
 
 CHAOS_MINUTES ?= 10
 chaos: ## break real processes, disks and files for CHAOS_MINUTES (10)

@@ -3,8 +3,10 @@ package sim
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
 	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -24,7 +26,11 @@ func requests(t *testing.T, seed uint64, nodes, batches int, planted plantedFaul
 	dir := t.TempDir()
 	cryptotest.SetGlobalRandom(t, seed)
 	var output bytes.Buffer
+	logs, today := os.Getenv("REQUESTS_LOGS"), time.Now()
 	synctest.Test(t, func(t *testing.T) {
+		if logs != "" {
+			time.Sleep(time.Until(today.Add(-keptLogAge(batches))))
+		}
 		w := newWorld(seed, dir)
 		w.plan.nodes, w.plan.hosts, w.plan.slots, w.plan.scale, w.plan.keepers, w.plan.long = nodes, 1, 4, time.Second, false, false
 		w.plan.length = 1000 * time.Hour
@@ -38,6 +44,9 @@ func requests(t *testing.T, seed uint64, nodes, batches int, planted plantedFaul
 		c = newCallers(w)
 		c.createRecords()
 		c.ask(batches)
+		if logs != "" {
+			keepLog(t, w, filepath.Join(logs, fmt.Sprintf("%d.json", seed)))
+		}
 		if len(c.errors) == 0 {
 			report = c.verdict()
 		}
@@ -48,6 +57,24 @@ func requests(t *testing.T, seed uint64, nodes, batches int, planted plantedFaul
 		t.Log(output.String())
 	}
 	return c, report
+}
+
+// keptLogAge is how long before the real time a world begins if its log is kept. Most worlds end by then. Their runs are
+// still young enough for the overviews of a real node, which look back for some hours or days.
+func keptLogAge(batches int) time.Duration {
+	return 2*time.Hour + time.Duration(batches)*15*time.Second
+}
+
+// keepLog writes the log of a world for testing/compare. Call it before the verdict, which deletes all triggers.
+func keepLog(t *testing.T, w *World, file string) {
+	t.Helper()
+	text, err := json.Marshal(w.messages())
+	if err == nil {
+		err = os.WriteFile(file, text, 0o600)
+	}
+	if err != nil {
+		t.Error(err)
+	}
 }
 
 // lastRequests is how many requests before an error the test prints.
@@ -62,10 +89,12 @@ const lastRequests = 12
 //   - run.stats sums up the runs that run.list shows.
 //   - No request ends a process, and the judge finds no error in the log.
 //
-// REQUESTS_SEED is the first seed. The test runs for at least REQUESTS_MINUTES.
+// REQUESTS_SEED is the first seed. The test runs for at least REQUESTS_MINUTES. Each world gets REQUESTS_BATCHES.
+// If REQUESTS_LOGS names a directory, the test writes the log of each seed there.
 func TestRequests(t *testing.T) {
 	first, minutes := setting.Number(t, "REQUESTS_SEED", uint64(1)), setting.Number(t, "REQUESTS_MINUTES", 0)
 	until := time.Now().Add(time.Duration(minutes) * time.Minute)
+	batches := setting.Number(t, "REQUESTS_BATCHES", 250)
 	codes, sent, compared := map[api.Code]int{}, 0, 0
 	worlds := uint64(12)
 	if Race || testing.Short() {
@@ -75,7 +104,7 @@ func TestRequests(t *testing.T) {
 		nodes := 1 + 2*int(seed%2)
 		reproduce := fmt.Sprintf("GOMAXPROCS=1 REQUESTS_SEED=%d go test -run TestRequests ./testing/sim", seed)
 		fmt.Printf("requests to %d nodes: %s\n", nodes, reproduce) // printed first, in case the process ends
-		c, report := requests(t, seed, nodes, 250, plantedFaults{})
+		c, report := requests(t, seed, nodes, batches, plantedFaults{})
 		for _, message := range c.errors {
 			t.Errorf("%s\nreproduce: %s", message, reproduce)
 		}
