@@ -34,9 +34,10 @@ func isLongRun() bool { return os.Getenv("CHAOS_MINUTES") != "" }
 // case it must name the damage and what to do, change no file, and start once the file is restored.
 //
 // `make chaos` damages every file in every way. A short run does so only for the file with the events, and damages each
-// other file in a fifth of the ways.
+// other file in a fifth of the ways. The store is never a reason to refuse: see damageStore.
 func TestDamage(t *testing.T) {
 	setting.Long(t)
+	t.Run("the store", damageStore)
 	l := newKilledNode(t)
 	l.removeParts(t)
 	t.Run("an earlier version, without nats, raft, reached", l.removeStores)
@@ -102,7 +103,7 @@ func (l *killedNode) damagePages(t *testing.T) {
 
 // removeParts starts the node without some parts of its data directory. Each sub-test removes another combination.
 func (l *killedNode) removeParts(t *testing.T) {
-	parts := []string{"belfry.json", "nats", "raft", "snapshot", "reached"}
+	parts := []string{"belfry.json", "nats", "raft", storeFolder, "reached"}
 	for set := 1; set < 1<<len(parts); set++ {
 		var removed []string
 		for n, part := range parts {
@@ -126,7 +127,7 @@ func (l *killedNode) removeParts(t *testing.T) {
 	}
 }
 
-// removeStores starts a node without its events, but with its snapshot. Its belfry.json is that of an earlier version,
+// removeStores starts a node without its events, but with its store. Its belfry.json is that of an earlier version,
 // which did not record that there were events.
 func (l *killedNode) removeStores(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
@@ -242,7 +243,8 @@ func (l *killedNode) start(t *testing.T, dir string) error {
 	return nil
 }
 
-// files returns the files in a directory that are not empty. It omits the folder python, which each start writes again.
+// files returns the files in a directory that are not empty. It omits the folder python, which each start writes again,
+// and the store, which damageStore covers.
 func files(t *testing.T, dir string) (all []string) {
 	t.Helper()
 	err := filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
@@ -254,7 +256,7 @@ func files(t *testing.T, dir string) (all []string) {
 			return err
 		}
 		name, err := filepath.Rel(dir, path)
-		if !strings.HasPrefix(name, "python") {
+		if !strings.HasPrefix(name, "python") && !strings.HasPrefix(name, storeFolder+"/") {
 			all = append(all, name)
 		}
 		return err

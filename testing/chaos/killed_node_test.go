@@ -27,8 +27,8 @@ type killedNode struct {
 	records map[string]string // its records as JSON, by id
 }
 
-// newKilledNode runs items on a node, stops it, runs more items and kills it. So its data directory has a snapshot, and
-// a log that goes on after the snapshot.
+// newKilledNode runs items on a node, stops it, runs more items and kills it. So its data directory has a store, and
+// a log that may go on after its last save.
 func newKilledNode(t *testing.T) *killedNode {
 	t.Helper()
 	p := cluster.New(t)

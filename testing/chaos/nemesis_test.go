@@ -4,8 +4,8 @@ package chaos
 
 import (
 	"context"
-	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -20,7 +20,7 @@ const (
 	killCreate            = "kill -9 during creates"
 	killClaim             = "kill -9 at a claim"
 	killRun               = "kill -9 during a run"
-	killSnapshot          = "kill -9 during the last snapshot"
+	killSave              = "kill -9 during the last save"
 	restart               = "SIGTERM and start"
 	nodePaused            = "SIGSTOP, SIGCONT"
 	workerKilled          = "a Python worker killed"
@@ -34,7 +34,7 @@ const (
 // often.
 func (s *storm) nodeFaults() []string {
 	all := []string{
-		killAnywhere, killCreate, killClaim, killRun, killSnapshot, restart, nodePaused, nodePaused, workerKilled, pythonKilled, pythonKilledDuringRun,
+		killAnywhere, killCreate, killClaim, killRun, killSave, restart, nodePaused, nodePaused, workerKilled, pythonKilled, pythonKilledDuringRun,
 	}
 	if s.disk != nil {
 		all = append(all, powerLoss, powerLoss, diskFull)
@@ -61,8 +61,8 @@ func (s *storm) throw(ctx context.Context, kind string) {
 			f.Kind = killAnywhere
 		}
 		s.node.Kill()
-	case killSnapshot:
-		f.Kind = s.killDuringSnapshot()
+	case killSave:
+		f.Kind = s.killDuringSave()
 	case restart:
 		if err := s.node.Stop(); err != nil {
 			s.errorf("the node did not stop cleanly: %v: %s", err, s.node.Stderr())
@@ -195,16 +195,19 @@ func (s *storm) createLongItem(ctx context.Context) string {
 	})
 }
 
-// killDuringSnapshot stops the node, and kills it while it writes its last snapshot. It returns the kind of the fault:
+// killDuringSave stops the node, and kills it once its last save has begun a table. It returns the kind of the fault:
 // a restart if the node was faster.
-func (s *storm) killDuringSnapshot() string {
-	file := filepath.Join(s.node.Dir, "snapshot.new")
-	_ = os.Remove(file) // left by an earlier kill
+func (s *storm) killDuringSave() string {
+	newestTable := func() string {
+		tables, _ := filepath.Glob(filepath.Join(s.node.Dir, storeFolder, "*.sst")) // the pattern is valid
+		return slices.Max(append(tables, ""))
+	}
+	saved := newestTable()
 	s.signal(syscall.SIGTERM)
 	for deadline := time.Now().Add(time.Minute); s.node.Runs() && time.Now().Before(deadline); {
-		if _, err := os.Stat(file); err == nil {
+		if newestTable() > saved {
 			s.node.Kill()
-			return killSnapshot
+			return killSave
 		}
 		time.Sleep(50 * time.Microsecond)
 	}
