@@ -9,8 +9,6 @@ import (
 // Audit checks an event against the state before it; call it before Evolve. The leader must have written the event (L7).
 // It must follow its entity's last event (L6) and make a legal transition (R1, R4). An attempt is claimed once and ended by
 // its executor (C1, R2, R3).
-//
-// For an event that is not stored yet, at is pending, and Audit does not check prev.
 func (s *State) Audit(e *eventlog.Event, at At) error {
 	if fault := s.fault(e, at); fault != "" {
 		return fmt.Errorf("%s of %s %s at sequence %d of node %s: %s", e.Type(), e.Entity, e.Subject, at.Seq, at.Node, fault)
@@ -77,9 +75,6 @@ func (s *State) chainFault(e *eventlog.Event, at At) string {
 	before, revision := s.lastOf(e)
 	if e.Revision != revision+1 {
 		return fmt.Sprintf("L6: it has revision %d after %d", e.Revision, revision)
-	}
-	if _, pending := IsPending(at.Seq); pending {
-		return ""
 	}
 	if before != at.Seq && e.Before() != before {
 		return fmt.Sprintf("L6: it follows sequence %d and names %d", before, e.Before())

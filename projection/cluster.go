@@ -31,7 +31,7 @@ type Leader struct {
 // Node is the last event about a node.
 type Node struct {
 	Revision uint64 `cbor:"1,keyasint"`
-	Seq      uint64 `cbor:"2,keyasint"` // may be pending
+	Seq      uint64 `cbor:"2,keyasint"`
 }
 
 func (s *State) evolveCluster(e *eventlog.Event, at At) {
@@ -59,23 +59,5 @@ func (s *State) evolveCluster(e *eventlog.Event, at At) {
 	if e.Entity == eventlog.EntityCluster && eventlog.Remembered(e.Cause) {
 		c.Requests = slices.DeleteFunc(c.Requests, func(r request) bool { return r.Time < e.Time-eventlog.Time(RequestMemory.Milliseconds()) })
 		c.Requests = append(c.Requests, request{hashRequest(e.Cause), at.Seq, e.Time})
-	}
-}
-
-// settle puts the sequence of a stored commit in the place of its pending one.
-func (c *Cluster) settle(pending, seq uint64) {
-	if c.Cutoff.Seq == pending {
-		c.Cutoff.Seq = seq
-	}
-	for n := range c.Requests {
-		if c.Requests[n].Seq == pending {
-			c.Requests[n].Seq = seq
-		}
-	}
-	for name, n := range c.Nodes {
-		if n.Seq == pending {
-			n.Seq = seq
-			c.Nodes[name] = n
-		}
 	}
 }

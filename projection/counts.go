@@ -9,7 +9,7 @@ import (
 // Counts lets readers of the log leap over the events with which an item has counted messages. There may be millions.
 // Copies of a job share it, so an event replaces it.
 type Counts struct {
-	// Before has, for each series of such events, the commit of the event before it. They ascend, and may be pending.
+	// Before has, for each series of such events, the commit of the event before it. They ascend.
 	Before   []uint64 `cbor:"1,keyasint"`
 	Revision uint32   `cbor:"2,keyasint"` // of the last such event
 }
@@ -27,18 +27,4 @@ func (job *Job) noteCount(e *eventlog.Event) {
 		next.Before = append(slices.Clip(next.Before), job.Seq)
 	}
 	job.Counts = &next
-}
-
-// settled returns counts with the sequence of a stored commit in the place of its pending one.
-func (c *Counts) settled(pending, seq uint64) *Counts {
-	if c == nil || !slices.Contains(c.Before, pending) {
-		return c
-	}
-	next := Counts{Before: slices.Clone(c.Before), Revision: c.Revision}
-	for n := range next.Before {
-		if next.Before[n] == pending {
-			next.Before[n] = seq
-		}
-	}
-	return &next
 }

@@ -11,12 +11,6 @@
 // A Job is whatever runs once: an item, or the run of a trigger or a call. An ended job keeps
 // only its fixed fields in memory; JobFromLog reads the rest from the log.
 //
-// # Pending sequences
-//
-// The leader folds events before they are stored, when their sequence is unknown. Pending(n)
-// stands for it, where n numbers the commits of this process. Settle replaces it once the
-// commit is acknowledged.
-//
 // # Concurrency
 //
 // A State has no lock: one writer, or many readers, at a time. node/scheduler guards it.

@@ -35,7 +35,7 @@ type dueChanges struct {
 
 // dueChange is a change of the due time of one item.
 type dueChange struct {
-	seq    uint64 // of the commit; may be pending
+	seq    uint64 // of the commit
 	from   eventlog.Time
 	before uint64 // the number of the item's change before this one; 0 if there is none
 }
@@ -43,7 +43,7 @@ type dueChange struct {
 // add remembers a change, and returns its number.
 func (d *dueChanges) add(c dueChange) uint64 {
 	if len(d.kept) == 2*dueChangesKept {
-		for _, old := range d.kept[:dueChangesKept] { // none is pending: open commits have less room
+		for _, old := range d.kept[:dueChangesKept] {
 			d.lost = max(d.lost, old.seq)
 		}
 		d.kept = append(d.kept[:0], d.kept[dueChangesKept:]...)
@@ -71,14 +71,4 @@ func (d *dueChanges) dueAt(job *Job, seq uint64) (due eventlog.Time, known bool)
 		due = c.from
 	}
 	return due, seq >= d.lost || job.Revision == 1
-}
-
-// settle puts the sequence of a stored commit in the place of its pending one.
-func (d *dueChanges) settle(job *Job, pending, seq uint64) {
-	if job == nil {
-		return
-	}
-	for c := d.get(job.dueChange); c != nil && c.seq == pending; c = d.get(c.before) {
-		c.seq = seq
-	}
 }

@@ -32,9 +32,7 @@ func TestFormerPlacesByDueTime(t *testing.T) {
 	open := func(due eventlog.Time) projection.Cursor { return projection.Cursor{Time: due, ID: id} }
 	evolve(created(id, 2000, "fun_a"), 1)
 	evolve(moved(id, 2, 3000), 5)
-	s.Evolve(moved(id, 3, 4000), projection.At{Seq: projection.Pending(1), Node: "local"})
-	check("with an open commit", 5, open(3000), true)
-	s.Settle([]eventlog.Event{*moved(id, 3, 4000)}, projection.Pending(1), 9)
+	evolve(moved(id, 3, 4000), 9)
 	for at, due := range map[uint64]eventlog.Time{1: 2000, 4: 2000, 5: 3000, 8: 3000, 9: 4000} {
 		check("when the commit is stored", at, open(due), true)
 	}

@@ -15,7 +15,7 @@ func (c *Cluster) Held() bool { return c.Hold != Hold{} }
 // event takes its job or trigger past Seq. So work that callers add later runs, whatever its time.
 type Cutoff struct {
 	Time eventlog.Time `cbor:"1,keyasint"`
-	Seq  uint64        `cbor:"2,keyasint"` // may be pending. Invariant: the resume is the last event of its commit
+	Seq  uint64        `cbor:"2,keyasint"` // Invariant: the resume is the last event of its commit
 }
 
 // SkipsJob says that a job, which may be nil, must be canceled instead of claimed.

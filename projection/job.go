@@ -48,7 +48,7 @@ type Job struct {
 	Created      eventlog.Time `cbor:"3,keyasint"`
 	RunDateTime  eventlog.Time `cbor:"4,keyasint"`
 	FirstClaimed eventlog.Time `cbor:"5,keyasint,omitempty"`
-	Seq          uint64        `cbor:"6,keyasint"` // of the commit with the last event; may be pending
+	Seq          uint64        `cbor:"6,keyasint"` // of the commit with the last event
 	Revision     uint32        `cbor:"7,keyasint"`
 	Status       Status        `cbor:"9,keyasint"`
 	Kind         Kind          `cbor:"11,keyasint,omitempty"`
@@ -71,7 +71,7 @@ type Job struct {
 	Rule   string `cbor:"24,keyasint,omitempty"` // id of the rule that made it
 	Caller string `cbor:"25,keyasint,omitempty"` // id of the run whose step has started it
 	// Trigger and Fired are of a trigger's run: the trigger's id, and the
-	// sequence of the commit with its TriggerFired, which may be pending.
+	// sequence of the commit with its TriggerFired.
 	Trigger string `cbor:"12,keyasint,omitempty"`
 	Fired   uint64 `cbor:"13,keyasint,omitempty"`
 	// Live is nil once the item has ended. Invariant: Live != nil in a State
@@ -131,7 +131,7 @@ type Execution struct {
 	Executor    string `cbor:"4,keyasint,omitempty"`
 	Incarnation string `cbor:"5,keyasint,omitempty"` // the executor's
 	Pool        string `cbor:"6,keyasint,omitempty"`
-	ClaimSeq    uint64 `cbor:"7,keyasint,omitempty"` // of the last claim; may be pending
+	ClaimSeq    uint64 `cbor:"7,keyasint,omitempty"` // of the last claim
 	// Open says that the last attempt has not ended.
 	Open     bool          `cbor:"8,keyasint,omitempty"`
 	Claimed  eventlog.Time `cbor:"9,keyasint,omitempty"`
@@ -167,23 +167,6 @@ func (job *Job) RunSince() eventlog.Time {
 		return job.FirstClaimed
 	}
 	return job.Created
-}
-
-// settle puts the sequence of a stored commit in the place of its pending one.
-func (job *Job) settle(pending, seq uint64) {
-	if job == nil {
-		return
-	}
-	if job.Seq == pending {
-		job.Seq = seq
-	}
-	job.Counts = job.Counts.settled(pending, seq)
-	if job.Fired == pending {
-		job.Fired = seq
-	}
-	if job.Live != nil && job.Live.Run != nil && job.Live.Run.ClaimSeq == pending {
-		job.Live.Run.ClaimSeq = seq
-	}
 }
 
 // Runner is the user that the job runs as.

@@ -19,10 +19,10 @@ const RecentMessagesMax = 20
 // partition may be at another sequence in a snapshot, and their chains of events would grow with each message.
 type messages struct {
 	Tallies map[string]*Tally `cbor:"1,keyasint,omitempty"` // by rule
-	// Named are the commits of the messages with an id of the sender. They may be pending.
+	// Named are the commits of the messages with an id of the sender.
 	Named   map[string]uint64 `cbor:"2,keyasint,omitempty"`
 	Cancels []earlyCancel     `cbor:"3,keyasint,omitempty"` // by their ends
-	// Recent are, by rule, the last commits with a message on which it has acted, the oldest first. They may be pending.
+	// Recent are, by rule, the last commits with a message on which it has acted, the oldest first.
 	Recent map[string][]uint64 `cbor:"4,keyasint,omitempty"`
 }
 
@@ -85,18 +85,6 @@ func (s *State) evolveMessage(m *messages, e *eventlog.Event, seq uint64) {
 	}
 }
 
-// settle puts the sequence of a stored commit in the place of its pending one, wherever a message left it.
-func (m *messages) settle(e *eventlog.Event, pending, seq uint64) {
-	if m.Named[e.Subject] == pending {
-		m.Named[e.Subject] = seq
-	}
-	for _, effect := range e.Data.(*eventlog.MessageSent).Effects {
-		if n := slices.Index(m.Recent[effect.Rule], pending); n >= 0 {
-			m.Recent[effect.Rule][n] = seq
-		}
-	}
-}
-
 func (s *State) noteEarlyCancel(c earlyCancel) {
 	s.earlyCancels[c.Of] = max(s.earlyCancels[c.Of], c.Until)
 }
@@ -133,12 +121,12 @@ func (s *State) Tally(rule string) (sum Tally) {
 	return sum
 }
 
-// RecentMessages lists commits that hold the last RecentMessagesMax messages of a rule, the newest first. They may be pending.
+// RecentMessages lists commits that hold the last RecentMessagesMax messages of a rule, the newest first.
 func (s *State) RecentMessages(rule string) (seqs []uint64) {
 	for _, p := range s.partitions {
 		seqs = append(seqs, p.messages.Recent[rule]...)
 	}
-	slices.SortFunc(seqs, func(a, b uint64) int { return cmp.Compare(b, a) }) // pending ones are the highest
+	slices.SortFunc(seqs, func(a, b uint64) int { return cmp.Compare(b, a) })
 	return slices.Compact(seqs)
 }
 
@@ -148,7 +136,7 @@ func (s *State) CanceledEarly(rule, key string, now eventlog.Time) bool {
 	return there && now <= until
 }
 
-// Message is the sequence of the commit with a message that has an id of its sender; 0 if there is none. It may be pending.
+// Message is the sequence of the commit with a message that has an id of its sender; 0 if there is none.
 func (s *State) Message(id string) uint64 {
 	return s.partitions[eventlog.PartitionOf(eventlog.EntityMessage, id)].messages.Named[id]
 }

@@ -305,25 +305,6 @@ func TestRequestMemory(t *testing.T) {
 	}
 }
 
-// When a commit is stored, Settle replaces its pending sequence everywhere in the state.
-func TestSettle(t *testing.T) {
-	const id = "sci_0000000000000001"
-	s := projection.NewState()
-	pending := projection.Pending(3)
-	events := life(id, &eventlog.Completed{})[:2]
-	events[0].Cause = "mine"
-	var list []eventlog.Event
-	for _, e := range events {
-		s.Evolve(e, projection.At{Seq: pending})
-		list = append(list, *e)
-	}
-	s.Settle(list, pending, 42)
-	i := s.Job(id)
-	if i.Seq != 42 || i.Live.Run.ClaimSeq != 42 || s.Request("mine")[0] != 42 {
-		t.Errorf("the item has sequence %d and its claim %d, want 42", i.Seq, i.Live.Run.ClaimSeq)
-	}
-}
-
 // The last process that was elected leads. The first one names the stream.
 func TestTheLastElectionNamesTheLeader(t *testing.T) {
 	s := projection.NewState()

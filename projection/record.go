@@ -217,23 +217,3 @@ func (d *definitions) evolve(e *eventlog.Event, seq uint64) {
 	fold(r, e, seq)
 	d.put(r)
 }
-
-// settle puts the sequence of a stored commit in the place of its pending one.
-func (d *definitions) settle(id string, pending, seq uint64) {
-	if r := d.byID[id]; r != nil && r.Header().Seq == pending {
-		r = r.clone()
-		r.Header().Seq = seq
-		d.byID[id] = r
-	}
-}
-
-const pendingBit = 1 << 63
-
-// Pending is the sequence of an event in this process's n-th commit, as long
-// as that is not stored.
-func Pending(n uint64) uint64 { return n | pendingBit }
-
-// IsPending tells the number of the commit whose sequence is not yet known.
-func IsPending(seq uint64) (n uint64, pending bool) {
-	return seq &^ pendingBit, seq&pendingBit != 0
-}

@@ -80,25 +80,6 @@ func (m *requestMemory) forget(before eventlog.Time) {
 	m.queue = m.queue[n:] // what is cut off goes with the next growth
 }
 
-// settle replaces a pending sequence. Pending ones are at the queue's end.
-func (m *requestMemory) settle(pending, seq uint64) {
-	for n := len(m.queue) - 1; n >= 0; n-- {
-		r := &m.queue[n]
-		if _, waits := IsPending(r.Seq); !waits {
-			return
-		}
-		if r.Seq != pending {
-			continue
-		}
-		r.Seq = seq
-		for k, s := range m.byID[r.Hash] {
-			if s == pending {
-				m.byID[r.Hash][k] = seq
-			}
-		}
-	}
-}
-
 func (m *requestMemory) find(id string) []uint64 { return m.byID[hashRequest(id)] }
 
 // Request lists the commits with events of requests under this id, in the order of the log, for
@@ -113,6 +94,6 @@ func (s *State) Request(id string) []uint64 {
 			seqs = append(seqs, r.Seq)
 		}
 	}
-	slices.Sort(seqs) // pending ones come last, as they do in the log
+	slices.Sort(seqs)
 	return slices.Compact(seqs)
 }

@@ -40,7 +40,7 @@ func decoding() cbor.DecMode {
 	return mode
 }
 
-// Encode writes a partition without its Seq. Call it only while no sequence in it is pending.
+// Encode writes a partition without its Seq. Call it only while no open commit has changed it.
 func (p *Partition) Encode() ([]byte, error) {
 	to := snapshot{Deleted: p.deleted, Items: byID(p.jobs), Requests: p.requests.queue, Triggers: byID(p.triggers), Messages: p.messages}
 	for entity, d := range p.definitions {

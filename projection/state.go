@@ -56,14 +56,14 @@ type entityID struct {
 
 // Deletion is what the next life of a deleted record goes on from.
 type Deletion struct {
-	Seq      uint64 `cbor:"1,keyasint"` // of its commit; may be pending
+	Seq      uint64 `cbor:"1,keyasint"` // of its commit
 	Revision uint64 `cbor:"2,keyasint"`
 	Version  int    `cbor:"3,keyasint,omitempty"` // of a function's code
 }
 
 // At is where in the stream an event stands.
 type At struct {
-	Seq  uint64 // may be pending
+	Seq  uint64
 	Node string // that wrote it
 }
 
@@ -328,46 +328,8 @@ func (s *State) unindex(job *Job) {
 	}
 }
 
-// Settle puts the sequence of a stored commit in the place of its pending one,
-// wherever these events left it.
-func (s *State) Settle(events []eventlog.Event, pending, seq uint64) {
-	for n := range events {
-		e := &events[n]
-		if e.Partition < 0 {
-			s.cluster.settle(pending, seq)
-			continue
-		}
-		p := s.partitions[e.Partition]
-		p.requests.settle(pending, seq)
-		if id := (entityID{e.Entity, e.Subject}); p.deleted[id].Seq == pending {
-			d := p.deleted[id]
-			d.Seq = seq
-			p.deleted[id] = d
-		}
-		switch e.Entity {
-		case eventlog.EntityTrigger:
-			if t := p.triggers[e.Subject]; t != nil && t.Seq == pending {
-				t.Seq = seq
-			}
-			if fired, ok := e.Data.(*eventlog.TriggerFired); ok {
-				p.jobs[fired.Run].settle(pending, seq)
-			}
-		case eventlog.EntityItem, eventlog.EntityRun:
-			p.jobs[e.Subject].settle(pending, seq)
-			s.dueChanges.settle(p.jobs[e.Subject], pending, seq)
-		case eventlog.EntityMessage:
-			p.messages.settle(e, pending, seq)
-		default:
-			p.definitions[e.Entity].settle(e.Subject, pending, seq)
-			if e.Entity == eventlog.EntityRule {
-				s.listRules()
-			}
-		}
-	}
-}
-
 // SeqOf is the sequence of the commit with the entity's last event, which may be its deletion: 0 if
-// it has none, pending if that is not stored.
+// it has none.
 func (s *State) SeqOf(e *eventlog.Event) uint64 {
 	seq, _ := s.lastOf(e)
 	return seq

@@ -14,7 +14,7 @@ import (
 // ExistingError says that a command stores nothing, as what it asks for exists. The caller gets that as a success.
 type ExistingError struct {
 	ID  string
-	Seq uint64 // of a message's commit; may be pending
+	Seq uint64 // of a message's commit
 }
 
 func (e *ExistingError) Error() string { return e.ID + " exists" }

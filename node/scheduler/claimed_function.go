@@ -31,7 +31,7 @@ func (t *attempts) claimedFunction(a *attempt) *projection.Function {
 		}
 		last = f.Seq
 	}
-	if _, pending := projection.IsPending(last); pending || a.reading {
+	if last > t.decider.commits.folded || a.reading {
 		return nil
 	}
 	a.reading = true

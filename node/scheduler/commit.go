@@ -7,12 +7,12 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/projection"
 )
 
 // commit is decided work on its way into the log.
 type commit struct {
-	n        uint64 // of this process, from 1
+	// seq is its place in the stream. With one writer it is known in advance: any other message there discards the commit.
+	seq      uint64
 	id       string // Nats-Msg-Id
 	size     int    // bytes, at most
 	requests int    // of callers that wait for it
@@ -25,34 +25,20 @@ type commit struct {
 
 	events  []eventlog.Event
 	encoded []eventlog.Encoded
-	prev    []link
-	first   map[entity]link // prev of the entity's next event in this commit
+	prev    []uint64
+	first   map[entity]uint64 // prev of the entity's next event in this commit
 
 	// What the dispatcher does when the commit is stored.
 	claimed []*attempt // it sends them to their executors
 	ended   []*attempt // it forgets them
 	reports []storedReport
 
-	seq  uint64        // set before done is closed; 0 if the commit will never be stored
-	done chan struct{} // closed when the outcome is known
+	stored bool          // set before done is closed
+	done   chan struct{} // closed when the outcome is known
 }
 
-// link is an event's Before: a sequence, or a commit whose sequence is not known yet.
-// Commits are stored in order, so it is known when the event's own commit is sent.
-type link struct {
-	seq   uint64
-	after *commit
-}
-
-func (l link) resolve() uint64 {
-	if l.after != nil {
-		return l.after.seq
-	}
-	return l.seq
-}
-
-func newCommit(n uint64, id string) *commit {
-	return &commit{n: n, id: id, begun: time.Now(), first: map[entity]link{}, done: make(chan struct{})}
+func newCommit(id string) *commit {
+	return &commit{id: id, begun: time.Now(), first: map[entity]uint64{}, done: make(chan struct{})}
 }
 
 // entity is a record whose events are linked by prev. The id alone is not enough: a user and a node
@@ -62,13 +48,16 @@ type entity struct {
 	id   string
 }
 
-// add takes an event. Before is where the entity's last event is.
-func (c *commit) add(e *eventlog.Event, encoded eventlog.Encoded, before link) {
+// add takes an event, and sets its Prev. Before is where the entity's last event is.
+func (c *commit) add(e *eventlog.Event, encoded eventlog.Encoded, before uint64) {
 	of := entity{e.Entity, e.Subject}
 	first, again := c.first[of]
 	if !again {
 		first = before
 		c.first[of] = first
+	}
+	if e.Former == 0 {
+		e.Prev = first
 	}
 	switch e.Data.(type) {
 	case *eventlog.Completed, *eventlog.Failed:
@@ -79,18 +68,14 @@ func (c *commit) add(e *eventlog.Event, encoded eventlog.Encoded, before link) {
 	c.encoded = append(c.encoded, encoded)
 	c.prev = append(c.prev, first)
 	if e.Former != 0 {
-		c.first[of] = link{} // prev links the events of one life
+		c.first[of] = 0 // prev links the events of one life
 	}
 	c.size += encoded.Size()
 }
 
 // body is the commit as it is stored.
 func (c *commit) body() []byte {
-	prev := make([]uint64, len(c.prev))
-	for i, l := range c.prev {
-		prev[i] = l.resolve()
-	}
-	return eventlog.AppendCommit(make([]byte, 0, c.size+2), c.encoded, prev)
+	return eventlog.AppendCommit(make([]byte, 0, c.size+2), c.encoded, c.prev)
 }
 
 var (
@@ -128,24 +113,10 @@ func (o OpenCommits) wait(ctx context.Context, l *loop) error {
 		return err
 	}
 	switch { // commits are stored in order
-	case last.seq != 0:
+	case last.stored:
 		return nil
-	case o.own == len(o.open) || o.open[o.own].seq == 0:
+	case o.own == len(o.open) || !o.open[o.own].stored:
 		return errNotStored
 	}
 	return errPartlyStored
-}
-
-// Seq replaces a pending sequence by the real one. Call it when the commits are stored.
-func (o OpenCommits) Seq(seq uint64) uint64 {
-	n, pending := projection.IsPending(seq)
-	if !pending {
-		return seq
-	}
-	for _, c := range o.open {
-		if c.n == n {
-			return c.seq
-		}
-	}
-	return 0
 }

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/projection"
 )
 
 // commits are on their way into the log: one gathers events, others wait, and one is
@@ -14,7 +13,6 @@ type commits struct {
 	// open are the commits that are not yet stored, oldest first. The slice is
 	// replaced, never changed, so that OpenCommits can keep it.
 	open    []*commit
-	count   uint64
 	filling *commit // takes new events; nil if the next event begins a commit
 	sending *commit // with the committer; nil if it is idle
 
@@ -35,13 +33,13 @@ func (c *commits) openBytes() (n int) {
 
 // begin starts a commit. It is open once it has an event: see add.
 func (c *commits) begin(id string) *commit {
-	c.count++
-	c.filling = newCommit(c.count, id)
+	c.filling = newCommit(id)
 	return c.filling
 }
 
 // add makes a commit the newest open one.
 func (c *commits) add(newest *commit) {
+	newest.seq = c.folded + uint64(len(c.open)) + 1
 	c.open = append(c.open[:len(c.open):len(c.open)], newest)
 }
 
@@ -62,22 +60,8 @@ func (c *commits) nextPlace() int {
 	return len(c.open)
 }
 
-// linkTo is the link to the commit at seq, which may be pending.
-func (c *commits) linkTo(seq uint64) link {
-	n, pending := projection.IsPending(seq)
-	if !pending {
-		return link{seq: seq}
-	}
-	for _, open := range c.open {
-		if open.n == n {
-			return link{after: open}
-		}
-	}
-	return link{}
-}
-
 // next takes the oldest open commit for the committer; nil if there is none to send
-// now. Every earlier commit is stored, so the sequences that its events name are known.
+// now.
 func (c *commits) next(now time.Time) *commit {
 	if c.sending != nil || len(c.open) == 0 || now.Before(c.gathersUntil()) {
 		return nil
@@ -93,7 +77,7 @@ func (c *commits) next(now time.Time) *commit {
 // stored removes the commit that was sent from the open ones: the log has it as the next message. Took is how long that took.
 func (c *commits) stored(took time.Duration) {
 	stored := c.sending
-	stored.seq = c.folded + 1
+	stored.stored = true
 	c.sending, c.open = nil, c.open[1:]
 	c.answered, c.waitUntil = stored.requests, time.Now().Add(min(took, gatherMax))
 	if c.yields {

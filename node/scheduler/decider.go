@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
@@ -144,8 +143,8 @@ func (d *decider) encode(c *commit, events []eventlog.Event) (encoded []eventlog
 func (d *decider) add(c *commit, events []eventlog.Event, encoded []eventlog.Encoded) {
 	for n := range events {
 		e := &events[n]
-		c.add(e, encoded[n], d.commits.linkTo(d.state.SeqOf(e)))
-		at := projection.At{Seq: projection.Pending(c.n), Node: d.cfg.Node}
+		c.add(e, encoded[n], d.state.SeqOf(e))
+		at := projection.At{Seq: c.seq, Node: d.cfg.Node}
 		d.noteViolation(d.state.Audit(e, at))
 		d.state.Evolve(e, at)
 	}
@@ -194,15 +193,6 @@ func (d *decider) applied(events []eventlog.Event) {
 				d.ready.reroute(d.state)
 			}
 		}
-	}
-}
-
-// settle notes that the log has the commit that was sent. Took is how long that took.
-func (d *decider) settle(took time.Duration) {
-	c := d.commits.sending
-	d.commits.stored(took)
-	if !d.stale { // a stale state is replaced soon
-		d.state.Settle(c.events, projection.Pending(c.n), c.seq)
 	}
 }
 

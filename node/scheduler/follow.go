@@ -109,7 +109,7 @@ func (f *follower) stored(c *commit, took time.Duration) {
 	if c != d.commits.sending {
 		return // the stream brought it earlier
 	}
-	d.settle(took)
+	d.commits.stored(took)
 	if f.cfg.Stored != nil {
 		f.cfg.Stored(d.state, c.events, time.Since(c.sealed))
 	}

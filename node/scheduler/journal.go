@@ -90,7 +90,7 @@ func (j *journals) execute(run command.AutomationRun) (ending command.Ending, wh
 var errPending = errors.New("a change of the function is being stored")
 
 func (j *journals) read(ctx context.Context, l *loaded, job *projection.Job, claim, last uint64) (err error) {
-	if _, pending := projection.IsPending(last); pending {
+	if last > j.decider.stats.LastSeq.Load() {
 		return errPending
 	}
 	select {

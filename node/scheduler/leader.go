@@ -86,7 +86,7 @@ func (w *committer) election() (m eventlog.Message, events []eventlog.Event, err
 	d := w.decider
 	d.mu.RLock()
 	defer d.mu.RUnlock()
-	c := newCommit(0, d.ids.ULID(w.cfg.Clock()))
+	c := newCommit(d.ids.ULID(w.cfg.Clock()))
 	events = command.Elected(d.system(), w.cfg.Node, d.state, eventlog.NodeElected{
 		Process: w.cfg.Process, Stream: w.cfg.Stream, Version: w.cfg.Version,
 	})
@@ -97,7 +97,7 @@ func (w *committer) election() (m eventlog.Message, events []eventlog.Event, err
 		if err != nil {
 			return m, nil, err
 		}
-		c.add(e, encoded, link{seq: d.state.SeqOf(e)})
+		c.add(e, encoded, d.state.SeqOf(e))
 	}
 	return eventlog.Message{Seq: d.commits.folded + 1, Node: w.cfg.Node, ID: c.id, Body: c.body()}, events, nil
 }

@@ -32,10 +32,7 @@ func (s *Scheduler) Do(ctx context.Context, r Request) (Answer, error) {
 		if left = left[len(part.Results):]; len(left) == 0 || !r.Until.IsZero() && time.Now().After(r.Until) {
 			return all, nil
 		}
-		r.Election, r.Known = part.leader.Seq, nil
-		for _, seq := range part.known {
-			r.Known = append(r.Known, part.Open.Seq(seq))
-		}
+		r.Election, r.Known = part.leader.Seq, part.known
 	}
 }
 

@@ -55,15 +55,6 @@ type Result struct {
 	First  *eventlog.Event // of them, without its Prev; read-only
 }
 
-// Commits are the sequences of Repeated. Call it when Do has returned.
-func (a *Answer) Commits() []uint64 {
-	seqs := make([]uint64, len(a.Repeated))
-	for n, seq := range a.Repeated {
-		seqs[n] = a.Open.Seq(seq)
-	}
-	return seqs
-}
-
 // Stores says whether the request has stored something.
 func (a *Answer) Stores() bool {
 	return slices.ContainsFunc(a.Results, func(r Result) bool { return r.Events > 0 })

@@ -261,7 +261,7 @@ func TestPauseAndDeleteCancelWaitingRuns(t *testing.T) {
 			}
 			// The run refers to the event that created it, although it ended in a later commit.
 			if _, err := h.Read(t.Context(), func(s *projection.State) {
-				if _, pending := projection.IsPending(s.Job(got.fired[0].Run).Fired); pending {
+				if fired := s.Job(got.fired[0].Run).Fired; fired == 0 || fired > s.Seq() {
 					t.Errorf("the run of %s does not know the sequence of its first event", id)
 				}
 			}); err != nil {

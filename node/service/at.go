@@ -37,7 +37,7 @@ func (h *audit) at(ctx context.Context, r *request, in api.AuditAt) (any, error)
 	case job.Kind == projection.KindTrigger:
 		events, seqs, err = historyOfJob(ctx, h.log, &job, open)
 	case last != 0:
-		events, seqs, err = history(ctx, h.log, id, open.Seq(last))
+		events, seqs, err = history(ctx, h.log, id, last)
 	}
 	if err != nil {
 		return nil, err

@@ -30,7 +30,7 @@ func (h *audit) events(ctx context.Context, r *request, in api.AuditEvents) (any
 		return nil, err
 	}
 	last := uint64(0) // the commit with the last event of the one entity asked for
-	open, err := h.reader.read(ctx, r, func(st *projection.State) {
+	_, err = h.reader.read(ctx, r, func(st *projection.State) {
 		if job := st.Run(s.filter.id); job != nil {
 			s.filter.id = job.ID // the events of an item's run are the item's
 		}
@@ -39,7 +39,7 @@ func (h *audit) events(ctx context.Context, r *request, in api.AuditEvents) (any
 	if err != nil {
 		return nil, err
 	}
-	if err := s.run(ctx, open.Seq(last)); err != nil {
+	if err := s.run(ctx, last); err != nil {
 		return nil, err
 	}
 	if in.Names {

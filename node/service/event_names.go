@@ -33,7 +33,7 @@ func (h *audit) namesIn(ctx context.Context, r *request, events []jsontext.Value
 	}
 	delete(ids, "") // the references that are not set
 	deleted := map[string]uint64{}
-	open, err := h.reader.read(ctx, r, func(st *projection.State) {
+	_, err := h.reader.read(ctx, r, func(st *projection.State) {
 		for id, entity := range ids {
 			if job := st.Job(id); job != nil {
 				names[id] = job.Name
@@ -49,7 +49,7 @@ func (h *audit) namesIn(ctx context.Context, r *request, events []jsontext.Value
 	}
 	log := eventlog.NewCached(h.log)
 	for id, last := range deleted {
-		life, seqs, err := history(ctx, log, id, open.Seq(last))
+		life, seqs, err := history(ctx, log, id, last)
 		if err != nil {
 			return nil, err
 		}

@@ -124,7 +124,7 @@ func (f *failure) add(job *projection.Job) {
 func (h *failures) readErrors(ctx context.Context, r *request, shown []*failure) error {
 	open, err := h.reader.read(ctx, r, func(st *projection.State) {
 		for _, of := range shown {
-			of.last = *st.Job(of.last.ID) // its sequence may have been pending
+			of.last = *st.Job(of.last.ID)
 		}
 	})
 	log := eventlog.NewCached(h.log)
@@ -195,7 +195,7 @@ func (h *failures) resolves(done bool) verb {
 		}
 		c := command.Resolve{By: h.changer.by(r), Of: v.job.Target, Resolution: eventlog.Resolution{Failure: v.job.Failure, Run: run.ID, Error: shortError(run.Error)}}
 		if done {
-			c.Resolution.UntilSeq = open.Seq(v.job.Seq)
+			c.Resolution.UntilSeq = v.job.Seq
 		}
 		answer, past, err := h.changer.do(ctx, r, nil, c)
 		if err == nil && len(past) == 0 {

@@ -51,18 +51,15 @@ func (rd *reader) historyUntil(ctx context.Context, d pastEvent) ([]eventlog.Eve
 // trigger.fired that created it. Of the events that only count messages, most are left out.
 func historyOfJob(ctx context.Context, log eventlog.Log, job *projection.Job, open scheduler.OpenCommits) (events []eventlog.Event, seqs []uint64, err error) {
 	if job.Revision > 0 {
-		var beforeCounts []uint64
-		for _, seq := range cmp.Or(job.Counts, new(projection.Counts)).Before {
-			beforeCounts = append(beforeCounts, open.Seq(seq))
-		}
-		if events, seqs, err = eventlog.HistoryOfItem(ctx, log, job.ID, open.Seq(job.Seq), beforeCounts); err != nil {
+		beforeCounts := cmp.Or(job.Counts, new(projection.Counts)).Before
+		if events, seqs, err = eventlog.HistoryOfItem(ctx, log, job.ID, job.Seq, beforeCounts); err != nil {
 			return nil, nil, logReadError(err)
 		}
 	}
 	if job.Kind != projection.KindTrigger {
 		return events, seqs, nil
 	}
-	fired := open.Seq(job.Fired)
+	fired := job.Fired
 	made, failure := eventlog.EventsOf(ctx, log, fired, job.Trigger)
 	if failure != nil {
 		return nil, nil, logReadError(failure)

@@ -48,11 +48,6 @@ func (j *jobRecords) show(ctx context.Context, places []projection.Cursor) ([]re
 	if err != nil {
 		return nil, err
 	}
-	for _, rec := range records {
-		if rec != nil {
-			rec.Header().Seq = open.Seq(rec.Header().Seq)
-		}
-	}
 	if len(ended) == 0 {
 		return records, nil
 	}

@@ -51,7 +51,7 @@ func newestFirst[T any](rd *reader, over scanOf[T], match func(*T) bool, place f
 func (rd *reader) namedRecords(r *request, entity eventlog.Entity, match func(projection.Record) bool) func(context.Context, []projection.Cursor) ([]record.Record, error) {
 	return func(ctx context.Context, places []projection.Cursor) ([]record.Record, error) {
 		records := make([]record.Record, len(places))
-		open, err := rd.read(ctx, r, func(st *projection.State) {
+		_, err := rd.read(ctx, r, func(st *projection.State) {
 			for n, at := range places {
 				records[n] = nil // a view may be called again
 				if found := st.Find(entity, at.ID); found != nil && match(found) {
@@ -61,7 +61,6 @@ func (rd *reader) namedRecords(r *request, entity eventlog.Entity, match func(pr
 		})
 		for _, rec := range records {
 			if rec != nil {
-				rec.Header().Seq = open.Seq(rec.Header().Seq)
 				rd.inWords(rec)
 			}
 		}

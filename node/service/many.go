@@ -97,7 +97,7 @@ func (m *many) create(ctx context.Context) error {
 		if err := m.addPast(ctx, answer); err != nil {
 			return m.r.callerError(err)
 		}
-		known = answer.Commits()
+		known = answer.Repeated
 		// The other items were refused the first time, or never reached the log: decide them now.
 		commands, places = m.commands()
 	}

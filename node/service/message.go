@@ -124,7 +124,7 @@ func (h *messages) decide(ctx context.Context, r *request, requests []jsontext.V
 			}
 			results[place], settled[place], lastStored = sentOf(&p.event), true, max(lastStored, place)
 		}
-		known = answer.Commits()
+		known = answer.Repeated
 	}
 }
 
@@ -137,7 +137,7 @@ func (h *messages) settle(ctx context.Context, commands []command.Command, answe
 		existing, repeated := errors.AsType[*command.ExistingError](outcome.Err)
 		switch {
 		case repeated:
-			first, err := eventlog.EventsOf(ctx, log, answer.Open.Seq(existing.Seq), existing.ID)
+			first, err := eventlog.EventsOf(ctx, log, existing.Seq, existing.ID)
 			if err != nil || len(first) == 0 {
 				return logReadError(err)
 			}

@@ -142,7 +142,6 @@ func lastStatus(st *projection.State, r projection.Record) projection.Status {
 // show returns the record of a view.
 func (rd *reader) show(ctx context.Context, log eventlog.Log, v view, open scheduler.OpenCommits) (record.Record, error) {
 	if v.rec != nil {
-		v.rec.Header().Seq = open.Seq(v.rec.Header().Seq)
 		return rd.inWords(v.rec), nil
 	}
 	job, err := readEnded(ctx, log, v.job, open)
@@ -206,9 +205,7 @@ func errNoRun(st *projection.State, run string) error {
 // showRun returns the record of a view of a run.
 func (rd *reader) showRun(ctx context.Context, v view, open scheduler.OpenCommits) (*api.Run, error) {
 	job := v.job
-	if job.Live != nil {
-		job.Seq = open.Seq(job.Seq)
-	} else {
+	if job.Live == nil {
 		var err error
 		if job, err = readEnded(ctx, rd.log, job, open); err != nil {
 			return nil, err

@@ -22,7 +22,6 @@ func (ch *changer) readPast(ctx context.Context, r *request, answer scheduler.An
 	var all []pastEvent
 	oldest := eventlog.TimeOf(time.Now().Add(-projection.RequestMemory))
 	for _, seq := range answer.Repeated {
-		seq = answer.Open.Seq(seq)
 		m, err := ch.log.Get(ctx, seq)
 		if err != nil {
 			return nil, logReadError(err)
@@ -64,7 +63,7 @@ func (ch *changer) firstPast(ctx context.Context, r *request) (uint64, error) {
 	for _, seq := range commits {
 		past, err := ch.readPast(ctx, r, scheduler.Answer{Repeated: []uint64{seq}, Open: open})
 		if err != nil || len(past) > 0 {
-			return open.Seq(seq), err
+			return seq, err
 		}
 	}
 	return 0, err
@@ -113,6 +112,6 @@ func (ch *changer) once(ctx context.Context, r *request, do func(known []uint64)
 			return answer, past, err
 		}
 		*r.stored = before
-		known = answer.Commits()
+		known = answer.Repeated
 	}
 }

@@ -19,7 +19,7 @@ const (
 func (h *rules) messages(ctx context.Context, r *request, in api.RuleMessagesInput) (any, error) {
 	var rule *projection.Rule
 	var seqs []uint64
-	open, err := h.reader.read(ctx, r, func(st *projection.State) { rule, seqs = st.Rule(in.ID), st.RecentMessages(in.ID) })
+	_, err := h.reader.read(ctx, r, func(st *projection.State) { rule, seqs = st.Rule(in.ID), st.RecentMessages(in.ID) })
 	if err != nil {
 		return nil, err
 	}
@@ -28,7 +28,7 @@ func (h *rules) messages(ctx context.Context, r *request, in api.RuleMessagesInp
 	}
 	var all []api.RuleMessage
 	for ; len(seqs) > 0 && len(all) < projection.RecentMessagesMax; seqs = seqs[1:] {
-		m, err := h.log.Get(ctx, open.Seq(seqs[0]))
+		m, err := h.log.Get(ctx, seqs[0])
 		if err != nil {
 			return nil, logReadError(err)
 		}

@@ -195,7 +195,7 @@ func (w *world) remembers(d decision) error {
 		return nil
 	}
 	w.cause[cause] = true
-	if commit := len(w.leader.commits); !slices.Contains(found, projection.Pending(uint64(commit))) {
+	if commit := w.seqOfOpen(); !slices.Contains(found, commit) {
 		return fmt.Errorf("request %s is remembered in the commits %v, it is in commit %d", cause, found, commit)
 	}
 	return nil

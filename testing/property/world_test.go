@@ -50,7 +50,7 @@ type batch struct {
 	id      string
 	events  []eventlog.Event
 	encoded []eventlog.Encoded
-	prev    []uint64          // may be pending
+	prev    []uint64
 	first   map[entity]uint64 // the prev of a record's next event in this commit
 	seq     uint64            // 0 until it is stored
 }
@@ -140,11 +140,16 @@ func (w *world) add(events []eventlog.Event) (error, error) {
 				w.versions[of] = f.Version
 			}
 		}
-		if err := evolve(l.state, e, projection.At{Seq: projection.Pending(uint64(len(l.commits))), Node: l.name}, w.rules); err != nil {
+		if err := evolve(l.state, e, projection.At{Seq: w.seqOfOpen(), Node: l.name}, w.rules); err != nil {
 			return nil, err
 		}
 	}
 	return nil, nil
+}
+
+// seqOfOpen is the sequence that the newest commit of the leader gets.
+func (w *world) seqOfOpen() uint64 {
+	return uint64(len(w.log) + len(w.leader.commits) - w.leader.stored)
 }
 
 func (w *world) newBatch() *batch {
@@ -174,7 +179,9 @@ func (c *batch) take(events []eventlog.Event, node string, s *projection.State) 
 			c.first[of] = s.SeqOf(e)
 		}
 		c.prev = append(c.prev, c.first[of])
-		if e.Former != 0 {
+		if e.Former == 0 {
+			e.Prev = c.first[of]
+		} else {
 			c.first[of] = 0 // prev links the events of one life
 		}
 	}
@@ -229,14 +236,8 @@ func (w *world) store() bool {
 	if c == l.open {
 		l.open = nil
 	}
-	for n, seq := range c.prev {
-		if of, pending := projection.IsPending(seq); pending {
-			c.prev[n] = l.commits[of-1].seq
-		}
-	}
 	w.append(l.name, c)
 	l.stored++
-	l.state.Settle(c.events, projection.Pending(uint64(l.stored)), c.seq)
 	l.state.Advance(c.seq)
 	return true
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog/check"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/history"
 )
@@ -150,16 +149,15 @@ func (c *client) get(ctx context.Context, p *process, op *check.Op) {
 // look reads a record from the state of a process.
 func (c *client) look(ctx context.Context, p *process, op *check.Op) {
 	var seen record
-	var open scheduler.OpenCommits
 	var refused error
 	if op.Strong {
 		refused = p.StrongRead(ctx)
 	}
 	if refused == nil {
-		open, refused = p.Read(ctx, func(s *projection.State) { seen = recordOf(s, op.Entity, op.ID) })
+		_, refused = p.Read(ctx, func(s *projection.State) { seen = recordOf(s, op.Entity, op.ID) })
 	}
 	if op.Outcome = outcomeOf(refused); refused == nil {
-		op.Revision, op.Seq, op.Status = seen.revision, open.Seq(seen.seq), seen.status
+		op.Revision, op.Seq, op.Status = seen.revision, seen.seq, seen.status
 	}
 }
 
