@@ -25,17 +25,10 @@ func (e *Event) OnlyCounts() bool {
 	return ok && bytes.HasPrefix(d.Changes, []byte(`{"count":`)) && !bytes.ContainsRune(d.Changes, ',')
 }
 
-// ReadJournal reads the steps of an item or a run up to the commit at seq. It stops at the first step: the commit that created
-// an item may have a thousand others.
-func ReadJournal(ctx context.Context, log Log, subject string, seq uint64) (Journal, error) {
-	life, _, err := walk{subject: subject, toFirstStep: true}.back(ctx, log, seq, nil)
-	return JournalOf(life), err
-}
-
 // walk is a way to read the history of an entity.
 type walk struct {
-	subject                  string
-	skipsCounts, toFirstStep bool
+	subject     string
+	skipsCounts bool
 }
 
 // history is what a walk has read.
@@ -87,12 +80,6 @@ func (w walk) back(ctx context.Context, log Log, seq uint64, beforeCounts []uint
 
 // next returns the commit to read after the one at seq, in which events were found; 0 at the end.
 func (w walk) next(found []Event, seq uint64, beforeCounts []uint64) uint64 {
-	if w.toFirstStep && slices.ContainsFunc(found, func(e Event) bool {
-		step, ok := e.Data.(*StepEnded)
-		return ok && step.Number == 1
-	}) {
-		return 0
-	}
 	if n, _ := slices.BinarySearch(beforeCounts, seq); n > 0 && found[0].OnlyCounts() {
 		return beforeCounts[n-1]
 	}

@@ -28,7 +28,7 @@ func Restore(ctx context.Context, cfg Config) error {
 	if err != nil {
 		return err
 	}
-	// The start folds all events, and the stop writes a snapshot. So the backup is proven, and the next start is fast.
+	// The start folds all events, and the stop saves the state. So the backup is proven, and the next start is fast.
 	if err := errors.Join(n.Start(ctx), n.Stop(context.WithoutCancel(ctx))); err != nil {
 		return err
 	}

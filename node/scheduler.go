@@ -16,6 +16,7 @@ import (
 	"github.com/belfryhq/belfry/node/output"
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/node/service"
+	"github.com/belfryhq/belfry/node/store"
 )
 
 func (n *Node) startScheduler(ctx context.Context, stream membership.Stream) (err error) {
@@ -29,7 +30,7 @@ func (n *Node) startScheduler(ctx context.Context, stream membership.Stream) (er
 	cfg := scheduler.Config{
 		Node: n.cfg.name(), Process: n.process, Version: n.cfg.Version,
 		Prefix: wire.Prefix(n.cfg.Prefix), Log: n.events.log, Alone: n.cfg.Cluster == nil, Stream: stream.ID, LowWater: stream.LowWater, Bus: broker.Messenger{Conn: n.conn},
-		Feed: publisher.Offer, Stored: n.metrics.Stored, UsersChanged: n.logins.UsersChanged, SnapshotFile: n.dir.Join(datadir.SnapshotFile), Housekeeping: n.cfg.Idle, HeartbeatEvery: n.cfg.Idle, Site: n.site(), Logger: n.cfg.Logger,
+		Feed: publisher.Offer, Stored: n.metrics.Stored, UsersChanged: n.logins.UsersChanged, Store: store.OnDisk(n.dir.Join(datadir.StoreDir)), Housekeeping: n.cfg.Idle, HeartbeatEvery: n.cfg.Idle, Site: n.site(), Logger: n.cfg.Logger,
 	}
 	if n.cfg.Cluster == nil { // a cluster stores the last sequence in Raft: see checks.raiseLowWater
 		acked, err := n.dir.OpenAckedSeq(n.cfg.Logger)
@@ -39,7 +40,7 @@ func (n *Node) startScheduler(ctx context.Context, stream membership.Stream) (er
 		n.onStop(acked.Close)
 		cfg.Acknowledged = acked.Raise
 	} else {
-		cfg.EventLevel, cfg.DropNewerSnapshot = n.members.EventLevel, n.replica != nil
+		cfg.EventLevel = n.members.EventLevel
 	}
 	n.scheduler = scheduler.New(cfg)
 	n.onStop(n.scheduler.Stop) // also if its start fails

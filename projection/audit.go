@@ -23,8 +23,7 @@ func (s *State) fault(e *eventlog.Event, at At) string {
 	if e.Partition >= eventlog.Partitions || e.Partition != eventlog.PartitionOf(e.Entity, e.Subject) {
 		return fmt.Sprintf("L7: it names partition %d", e.Partition)
 	}
-	// After a load the leader may be that of a later sequence.
-	if leader := s.cluster.Leader.Node; leader != "" && leader != at.Node && at.Seq > s.cluster.Seq {
+	if leader := s.cluster.Leader.Node; leader != "" && leader != at.Node {
 		return fmt.Sprintf("L7: node %q decides", leader)
 	}
 	if fault := s.chainFault(e, at); fault != "" {
@@ -34,7 +33,7 @@ func (s *State) fault(e *eventlog.Event, at At) string {
 	case eventlog.EntityItem, eventlog.EntityRun:
 		return s.jobFault(e)
 	case eventlog.EntityTrigger:
-		return triggerFault(s.partitions[e.Partition].triggers[e.Subject], e)
+		return triggerFault(s.Trigger(e.Subject), e)
 	case eventlog.EntityMessage:
 		if s.Message(e.Subject) != 0 {
 			return "L2: it is sent again"
@@ -87,7 +86,7 @@ func (s *State) jobFault(e *eventlog.Event) string {
 	i, payload, key := s.Job(e.Subject), e.Data, ""
 	switch d := payload.(type) {
 	case *eventlog.ItemCreated:
-		if run := s.Run(d.ScheduledBy); d.ScheduledBy != "" && (run == nil || run.Live == nil || run.Live.Run == nil || !run.Live.Run.Open) {
+		if run := s.Run(d.ScheduledBy); d.ScheduledBy != "" && (run == nil || run.Live.Run == nil || !run.Live.Run.Open) {
 			return "L2: the run that scheduled it is not under way"
 		}
 		key = d.Key
@@ -99,8 +98,7 @@ func (s *State) jobFault(e *eventlog.Event) string {
 	if i != nil {
 		return "R1: it is created again"
 	}
-	// After a load, other partitions may be at other sequences: then their jobs prove nothing.
-	if open := s.OpenKey(key); open != nil && s.Seq() == s.Highest() {
+	if open := s.OpenKey(key); open != nil {
 		return "K1: " + open.ID + " is open, and has its key"
 	}
 	return ""

@@ -2,8 +2,6 @@ package projection
 
 import (
 	"cmp"
-	"maps"
-	"slices"
 	"strings"
 
 	"github.com/go-json-experiment/json/jsontext"
@@ -11,7 +9,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 )
 
-// Calls are the runs that a waiting run has asked for. They are in its partition, so their events can change it: it gathers
+// Calls are the runs that a waiting run has asked for. Their events change it: it gathers
 // their results, and becomes due with the last one.
 type Calls struct {
 	// Asked loses its List when all calls are started.
@@ -86,16 +84,23 @@ func (job *Job) HasCallsToStart() bool {
 	return calls != nil && calls.Asked.List != nil
 }
 
-// tellCaller changes the run that waits for a job, after an event of the job. Call it while the job has its Live.
+// tellCaller changes the run that waits for a job, after an event of the job.
 func (s *State) tellCaller(job *Job, e *eventlog.Event) {
 	by := job.Live.CalledBy
 	if by == nil || !e.Creates() && !job.Status.Final() {
 		return
 	}
 	caller := s.Run(by.Run)
-	if caller == nil || caller.Progress().Calls == nil || by.Index < 0 || by.Index >= len(caller.Live.Lasting.Calls.Results) {
-		return // it was canceled
+	if hasEnded(caller) {
+		if e.Creates() {
+			s.open.orphans[job.ID] = struct{}{}
+		}
+		return
 	}
+	if caller.Progress().Calls == nil || by.Index < 0 || by.Index >= len(caller.Live.Lasting.Calls.Results) {
+		return
+	}
+	caller = s.jobs.edit(caller.ID)
 	calls := caller.Live.Lasting.Calls
 	if e.Creates() {
 		calls.Open++
@@ -106,45 +111,5 @@ func (s *State) tellCaller(job *Job, e *eventlog.Event) {
 	if caller.Live.Due = never; calls.Open == 0 || calls.Asked.List != nil {
 		caller.Live.Due = e.Time
 	}
-	s.due.put(caller)
-}
-
-// callIndex finds the open runs that others have called. Snapshots do not hold it.
-type callIndex struct {
-	open    map[string]map[*Job]struct{} // by the run that has called them
-	orphans map[*Job]struct{}            // those whose caller has ended
-}
-
-// keepCalls notes a job after an event.
-func (s *State) keepCalls(job *Job) {
-	x := &s.calls
-	if job.Status.Final() && len(x.open) > 0 {
-		for call := range x.open[job.RunID()] {
-			x.orphans[call] = struct{}{}
-		}
-	}
-	switch {
-	case job.Caller == "":
-	case job.Status.Final():
-		delete(x.orphans, job)
-		if delete(x.open[job.Caller], job); len(x.open[job.Caller]) == 0 {
-			delete(x.open, job.Caller)
-		}
-	default:
-		if x.open[job.Caller] == nil {
-			x.open[job.Caller] = map[*Job]struct{}{}
-		}
-		x.open[job.Caller][job] = struct{}{}
-		if caller := s.Run(job.Caller); caller == nil || caller.Status.Final() {
-			x.orphans[job] = struct{}{}
-		}
-	}
-}
-
-// Orphans lists the open runs whose caller has ended, by id. The leader cancels them.
-func (s *State) Orphans() []*Job {
-	if len(s.calls.orphans) == 0 {
-		return nil
-	}
-	return slices.SortedFunc(maps.Keys(s.calls.orphans), func(a, b *Job) int { return cmp.Compare(a.ID, b.ID) })
+	s.due.keep(caller)
 }

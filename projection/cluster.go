@@ -1,14 +1,13 @@
 package projection
 
 import (
-	"slices"
+	"maps"
 
 	"github.com/belfryhq/belfry/eventlog"
 )
 
 // Cluster is the state of the nodes, as the log has it.
 type Cluster struct {
-	Seq    uint64          `cbor:"1,keyasint"` // folded up to here
 	Stream string          `cbor:"2,keyasint"` // incarnation, from the first message or the last restore; "" before
 	Leader Leader          `cbor:"3,keyasint"`
 	Nodes  map[string]Node `cbor:"4,keyasint"` // by name
@@ -16,8 +15,6 @@ type Cluster struct {
 	// LastBackup is when the last backup was made; 0 if there was none.
 	LastBackup eventlog.Time `cbor:"6,keyasint"`
 	Cutoff     Cutoff        `cbor:"7,keyasint"`
-	// Requests are those that stored an event of the cluster lately: see RequestMemory.
-	Requests []request `cbor:"8,keyasint,omitempty"`
 }
 
 // Leader is the process that decides. It is zero in the part of a log where each node decided for some partitions,
@@ -34,8 +31,13 @@ type Node struct {
 	Seq      uint64 `cbor:"2,keyasint"`
 }
 
-func (s *State) evolveCluster(e *eventlog.Event, at At) {
-	c := &s.cluster
+func (c *Cluster) copy() Cluster {
+	copied := *c
+	copied.Nodes = maps.Clone(c.Nodes)
+	return copied
+}
+
+func (c *Cluster) evolve(e *eventlog.Event, at At) {
 	if c.Stream == "" {
 		c.Stream = eventlog.StreamOf(e)
 	}
@@ -55,9 +57,5 @@ func (s *State) evolveCluster(e *eventlog.Event, at At) {
 	}
 	if e.Entity == eventlog.EntityNode {
 		c.Nodes[e.Subject] = Node{Revision: e.Revision, Seq: at.Seq}
-	}
-	if e.Entity == eventlog.EntityCluster && eventlog.Remembered(e.Cause) {
-		c.Requests = slices.DeleteFunc(c.Requests, func(r request) bool { return r.Time < e.Time-eventlog.Time(RequestMemory.Milliseconds()) })
-		c.Requests = append(c.Requests, request{hashRequest(e.Cause), at.Seq, e.Time})
 	}
 }

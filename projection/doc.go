@@ -1,15 +1,15 @@
-// Package projection folds the log into its present state: records, the due index, queries and
-// snapshots. It is pure: no clock, no I/O, no randomness, no logging.
+// Package projection folds the log into its present state: records, indexes and counts. It is pure: no clock, no randomness,
+// no logging. It reads and writes the rows of a store only through Reader and Writer.
+//
+//	events ──Evolve──▶ State: rows in use ──Checkpoint──▶ store: all rows, and indexes ──▶ Snapshot: lists, counts
+//	                      ▲                                  │
+//	                      └──────a row that memory lacks─────┘
 //
 // Evolve accepts every event, because a stored event has happened. node/command decides which
 // events may follow, and node/scheduler when.
 //
-//	events ──Evolve──▶ partition 0: functions, users        ─┐
-//	                   partition p: items with their runs    ├─▶ due index, newest-first order,
-//	                   cluster: the leader, the nodes       ─┘   references, request memory
-//
-// A Job is whatever runs once: an item, or the run of a trigger or a call. An ended job keeps
-// only its fixed fields in memory; JobFromLog reads the rest from the log.
+// A Job is whatever runs once: an item, or the run of a trigger or a call. Each job is a row with its whole record.
+// rows.go lists all kinds of rows, table.go moves them between memory and the store, and index.go has the indexes.
 //
 // # Concurrency
 //

@@ -11,20 +11,21 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 )
 
-// snapshotVersion must grow when Evolve changes and the fields of a snapshot stay the same.
-const snapshotVersion = 9
+// rowsVersion must grow when Evolve, a key or an index row changes, and the fields of the rows stay the same.
+const rowsVersion = 10
 
-// Form identifies the format of this release's snapshots: a hash of their fields and of
-// snapshotVersion. Do not compare or load snapshots of another form; fold the log instead.
+// Form identifies the format of this release's rows: a hash of their fields and of rowsVersion. Do not compare or open
+// stores of another form; fold the log instead.
 func Form() string { return form() }
 
 var form = sync.OnceValue(hashForm)
 
 func hashForm() string {
 	h := sha256.New()
-	_, _ = fmt.Fprintln(h, snapshotVersion) // a hash never refuses
-	describe(h, reflect.TypeFor[snapshot](), map[reflect.Type]bool{})
-	describe(h, reflect.TypeFor[Cluster](), map[reflect.Type]bool{})
+	_, _ = fmt.Fprintln(h, rowsVersion) // a hash never refuses
+	for _, row := range []any{head{}, Job{}, Step{}, Trigger{}, Deletion{}, ruleTally{}, family{}} {
+		describe(h, reflect.TypeOf(row), map[reflect.Type]bool{})
+	}
 	for _, kind := range eventlog.Kinds() {
 		if kind.Definition {
 			describe(h, reflect.TypeOf(newRecord(kind.Entity)), map[reflect.Type]bool{})

@@ -20,7 +20,7 @@ type Cutoff struct {
 
 // SkipsJob says that a job, which may be nil, must be canceled instead of claimed.
 func (c Cutoff) SkipsJob(job *Job) bool {
-	return job != nil && job.Seq <= c.Seq && job.overdue(c.Time)
+	return job != nil && job.Seq <= c.Seq && job.Status == Queued && job.Live.Due <= c.Time && job.skippable()
 }
 
 // SkipsTrigger says that a trigger, which may be nil, has occurrences to skip.
@@ -28,21 +28,26 @@ func (c Cutoff) SkipsTrigger(t *Trigger) bool {
 	return t != nil && t.Seq <= c.Seq && t.NextRun != 0 && t.NextRun <= c.Time
 }
 
-// overdue says that a job should have started by a time. A run that waits in a step is never overdue, nor is one that has
-// just ended a step and has had no failure or loss since.
-func (job *Job) overdue(at eventlog.Time) bool {
-	if job.Status != Queued || job.Live.Due > at || job.Waiting() != nil {
-		return false
-	}
+// skippable says that a queued job counts as overdue after its time. A run that waits in a step never does, nor does one
+// that has just ended a step and has had no failure or loss since.
+func (job *Job) skippable() bool {
 	r := job.Live.Run
-	return r == nil || !job.Lasts() || r.Failures+r.Losses > 0
+	return job.Waiting() == nil && (r == nil || !job.Lasts() || r.Failures+r.Losses > 0)
 }
 
-// CountOverdue counts the jobs and the triggers that a resume at this time would skip. It looks at all that is queued, and is
-// complete only during a hold: see TakeDue.
+// CountOverdue counts the jobs and the triggers that a resume at this time would skip. It is complete only during a hold: see
+// TakeDue.
 func (s *State) CountOverdue(at eventlog.Time) (jobs, triggers int) {
-	for _, job := range s.due {
-		if job.overdue(at) {
+	for _, d := range s.due.heap {
+		if d.At <= at && d.skippable {
+			jobs++
+		}
+	}
+	for d, missing := range s.storedDue() {
+		if d.At > at {
+			break
+		}
+		if missing && d.skippable {
 			jobs++
 		}
 	}

@@ -3,6 +3,7 @@ package projection
 import (
 	"cmp"
 	"math"
+	"slices"
 
 	"github.com/go-json-experiment/json/jsontext"
 
@@ -40,8 +41,7 @@ const (
 	KindCall
 )
 
-// Job is whatever runs once: a scheduled item, or the run of a trigger or a call. When it has
-// ended, only the fields of Job itself stay in memory.
+// Job is whatever runs once: a scheduled item, or the run of a trigger or a call.
 type Job struct {
 	ID           string        `cbor:"1,keyasint"`
 	Target       string        `cbor:"2,keyasint"` // id of a function or an automation
@@ -57,7 +57,7 @@ type Job struct {
 	// Try says that somebody tried the function while writing it: see RunCreated.Try.
 	Try bool `cbor:"20,keyasint,omitempty"`
 	// Repeated says that another run repeats this one.
-	Repeated bool `cbor:"-"`
+	Repeated bool `cbor:"32,keyasint,omitempty"`
 	// NamedByKey says that it was created with its key as its name. Such a name is content.
 	NamedByKey bool `cbor:"31,keyasint,omitempty"`
 	// Failure is the same for runs that failed with the same error, and 0 for all others.
@@ -74,8 +74,7 @@ type Job struct {
 	// sequence of the commit with its TriggerFired.
 	Trigger string `cbor:"12,keyasint,omitempty"`
 	Fired   uint64 `cbor:"13,keyasint,omitempty"`
-	// Live is nil once the item has ended. Invariant: Live != nil in a State
-	// exactly while Status is not final.
+	// Live is nil only in an Entry.
 	Live *LiveJob `cbor:"10,keyasint,omitempty"`
 	// RetryOf is the run that this one repeats; "" if it repeats none.
 	RetryOf string `cbor:"16,keyasint,omitempty"`
@@ -83,14 +82,12 @@ type Job struct {
 	Batch uint64 `cbor:"19,keyasint,omitempty"`
 	// Counts is nil unless a rule has counted further messages in the item.
 	Counts *Counts `cbor:"30,keyasint,omitempty"`
-
-	dueChange uint64 // the number of its last change in State.dueChanges; 0 if there is none
 }
 
-// LiveJob is what a job needs while it is open. The references of its spec are empty:
+// LiveJob has the fields of a job that indexes lack. The references of its spec are empty:
 // Job.Target says what it runs.
 type LiveJob struct {
-	Name string `json:"name" cbor:"-"` // as Job.Name; here events can update it
+	Name string `json:"name"` // as Job.Name; here events can update it
 	eventlog.ItemSpec
 	CreatedBy  string        `json:"created_by"`
 	ModifiedBy string        `json:"modified_by"`
@@ -116,11 +113,8 @@ type LiveJob struct {
 	Timeout  eventlog.Duration  `json:"-" cbor:"timeout,omitempty"` // 0: the function's
 	// Stopping is the reason of a CancelRequested; "" if there was none.
 	Stopping string `json:"-" cbor:"stopping,omitempty"`
-	// CancelReason is why it was canceled. Only JobFromLog knows it, because a State drops
-	// what is live of a job that has ended.
-	CancelReason string `json:"-"`
-
-	place int // in the due index, plus one; 0 when not in it
+	// CancelReason is why it was canceled.
+	CancelReason string `json:"-" cbor:"cancel_reason,omitempty"`
 }
 
 // Execution is a job's run, with its attempts.
@@ -142,15 +136,6 @@ type Execution struct {
 	Ended  eventlog.Ended  `cbor:"12,keyasint,omitempty"`
 	Error  *eventlog.Error `cbor:"13,keyasint,omitempty"`
 	Result jsontext.Value  `cbor:"14,keyasint,omitempty"`
-}
-
-func (job *Job) due() eventlog.Time { return job.Live.Due }
-func (job *Job) id() string         { return job.ID }
-func (job *Job) slot() *int {
-	if job.Live == nil { // it ended, and is in no index
-		return new(int)
-	}
-	return &job.Live.place
 }
 
 // RunID is the id of the job's run.
@@ -206,7 +191,8 @@ func (job *Job) Copy() Job {
 		}
 		if live.Lasting != nil {
 			if live.Lasting = new(*live.Lasting); live.Lasting.Calls != nil {
-				live.Lasting.Calls = new(*live.Lasting.Calls) // for its counts: later events change its results
+				live.Lasting.Calls = new(*live.Lasting.Calls)
+				live.Lasting.Calls.Results = slices.Clone(live.Lasting.Calls.Results)
 			}
 		}
 		c.Live = &live
@@ -214,8 +200,8 @@ func (job *Job) Copy() Job {
 	return c
 }
 
-// JobFromLog folds the events of one job, oldest first, into its whole record, also when it has
-// ended. seqs are the sequences of their commits. A trigger's run begins with its TriggerFired.
+// JobFromLog folds the events of one job, oldest first, into its record as it was then.
+// seqs are the sequences of their commits. A trigger's run begins with its TriggerFired.
 func JobFromLog(events []eventlog.Event, seqs []uint64) Job {
 	var job Job
 	for n := range events {
@@ -332,7 +318,7 @@ func (job *Job) called(e *eventlog.Event, d *eventlog.RunCreated) {
 	if l.CalledBy, l.Timeout = d.CalledBy, d.Timeout; d.CalledBy != nil {
 		job.Caller = d.CalledBy.Run
 	}
-	job.keepSteps(d)
+	job.countKeptSteps(d)
 	if d.RetryOf != "" {
 		job.Batch = BatchOf(e.Cause, e.Actor)
 	}

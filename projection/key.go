@@ -32,56 +32,65 @@ func namedByKey(name, key string) bool {
 	return key != "" && (name == key || name == FamilyOf(key))
 }
 
-// keyIndex finds jobs by their keys. It follows from the jobs in any order, so snapshots do not hold it.
-type keyIndex struct {
-	open  map[string][]*Job        // by family, in the order of keys
-	ended map[string]*Job          // the newest of each key and of each family
-	began map[string]eventlog.Time // by family: the latest first claim of a rule's item
+// family is the row of a key. Decisions read it with one look-up, which an index could not answer. An event replaces it.
+type family struct {
+	Open  []keyedJob    `cbor:"1,keyasint,omitempty"` // of the key and its numbered ones, in the order of keys
+	Ended endedJob      `cbor:"2,keyasint,omitzero"`  // the newest of them
+	Began eventlog.Time `cbor:"3,keyasint,omitempty"` // the latest first claim of a rule's item
 }
 
-func newKeyIndex() keyIndex {
-	return keyIndex{open: map[string][]*Job{}, ended: map[string]*Job{}, began: map[string]eventlog.Time{}}
+type keyedJob struct {
+	Key string `cbor:"1,keyasint"`
+	ID  string `cbor:"2,keyasint"`
 }
 
-// keep notes a job after an event.
-func (k *keyIndex) keep(job *Job) {
-	if job.Key == "" {
-		return
-	}
-	family := FamilyOf(job.Key)
-	if job.Rule != "" && job.FirstClaimed > k.began[family] {
-		k.began[family] = job.FirstClaimed
-	}
-	open := k.open[family]
-	at, there := slices.BinarySearchFunc(open, job, func(a, b *Job) int { return cmp.Or(cmp.Compare(a.Key, b.Key), cmp.Compare(a.ID, b.ID)) })
-	if !job.Status.Final() {
-		if !there {
-			k.open[family] = slices.Insert(open, at, job)
-		}
-		return
-	}
-	if there && len(open) == 1 {
-		delete(k.open, family)
-	} else if there {
-		k.open[family] = slices.Delete(open, at, at+1)
-	}
-	for _, key := range []string{family, job.Key} {
-		if last := k.ended[key]; last == nil || newer(job, last) {
-			k.ended[key] = job
-		}
-	}
+type endedJob struct {
+	Created eventlog.Time `cbor:"1,keyasint"`
+	Seq     uint64        `cbor:"2,keyasint"`
+	ID      string        `cbor:"3,keyasint"`
 }
 
 // newer compares two jobs that have ended. Within a millisecond their ids say little, but a replaced job ends first.
-func newer(a, b *Job) bool {
+func (a endedJob) newer(b endedJob) bool {
 	return cmp.Or(cmp.Compare(a.Created, b.Created), cmp.Compare(a.Seq, b.Seq), cmp.Compare(a.ID, b.ID)) > 0
+}
+
+// keepKey notes a job after an event.
+func (s *State) keepKey(job *Job) {
+	if job.Key == "" {
+		return
+	}
+	name := FamilyOf(job.Key)
+	f := s.families.get(name)
+	began := job.Rule != "" && job.FirstClaimed > f.Began
+	if began {
+		f.Began = job.FirstClaimed
+	}
+	at, there := slices.BinarySearchFunc(f.Open, job, func(a keyedJob, b *Job) int { return cmp.Or(cmp.Compare(a.Key, b.Key), cmp.Compare(a.ID, b.ID)) })
+	switch ended := job.Status.Final(); {
+	case there && ended:
+		f.Open = slices.Concat(f.Open[:at], f.Open[at+1:])
+	case !there && !ended:
+		f.Open = slices.Concat(f.Open[:at], []keyedJob{{job.Key, job.ID}}, f.Open[at:])
+	case !began:
+		return
+	}
+	s.families.put(name, f)
+	if ended := (endedJob{job.Created, job.Seq, job.ID}); job.Status.Final() {
+		for _, key := range []string{name, job.Key} {
+			if f = s.families.get(key); ended.newer(f.Ended) {
+				f.Ended = ended
+				s.families.put(key, f)
+			}
+		}
+	}
 }
 
 // OpenKey finds the open item or run with a key; nil if the key is free.
 func (s *State) OpenKey(key string) *Job {
-	for _, job := range s.keys.open[FamilyOf(key)] {
-		if job.Key == key {
-			return job
+	for _, open := range s.families.get(FamilyOf(key)).Open {
+		if open.Key == key {
+			return s.Job(open.ID)
 		}
 	}
 	return nil
@@ -90,35 +99,22 @@ func (s *State) OpenKey(key string) *Job {
 // ByKey finds an open job of a key, or else the newest one that had it; nil if there is none. Of several open ones it prefers
 // the one with a status.
 func (s *State) ByKey(key string, prefer Status) *Job {
-	open := s.keys.open[key]
-	if len(open) == 0 {
-		return cmp.Or(s.OpenKey(key), s.keys.ended[key])
+	if open := s.OpenFamily(key); len(open) > 0 {
+		return open[max(0, slices.IndexFunc(open, func(job *Job) bool { return job.Status == prefer }))]
 	}
-	return open[max(0, slices.IndexFunc(open, func(job *Job) bool { return job.Status == prefer }))]
+	if open := s.OpenKey(key); open != nil {
+		return open
+	}
+	return s.Job(s.families.get(key).Ended.ID)
 }
 
-// OpenFamily lists the open jobs with a key or one of its numbered ones. The list is read-only, and valid until the next event.
-func (s *State) OpenFamily(key string) []*Job { return s.keys.open[key] }
+// OpenFamily lists the open jobs with a key or one of its numbered ones. The jobs are read-only.
+func (s *State) OpenFamily(key string) (jobs []*Job) {
+	for _, open := range s.families.get(key).Open {
+		jobs = append(jobs, s.Job(open.ID))
+	}
+	return jobs
+}
 
 // FamilyBegan is when the latest item of a rule began that had a key or one of its numbered ones; 0 if none has.
-func (s *State) FamilyBegan(key string) eventlog.Time { return s.keys.began[key] }
-
-// ScanItemsWithKey is ScanItems over the items whose key begins with a prefix. It compares the keys first, in a loop of
-// their own: a scan mostly waits for memory, and in a short loop the processor fetches several items at once.
-func (s *State) ScanItemsWithKey(prefix string, c Cursor, steps, limit int, match func(*Job) bool) (found []Job, next Cursor, done bool) {
-	older := s.newest.items
-	if c != (Cursor{}) {
-		older = older[:s.newest.search(c)]
-	}
-	start, keyed := max(0, len(older)-steps), ordered[*Job]{key: s.newest.key}
-	for _, job := range older[start:] {
-		if strings.HasPrefix(job.Key, prefix) {
-			keyed.items = append(keyed.items, job)
-		}
-	}
-	refs, next, done := keyed.scan(Cursor{}, steps, limit, match)
-	if done && start > 0 {
-		next, done = Cursor{older[start].Created, older[start].ID}, false
-	}
-	return copies(refs, (*Job).Copy), next, done
-}
+func (s *State) FamilyBegan(key string) eventlog.Time { return s.families.get(key).Began }

@@ -12,7 +12,7 @@ import (
 // never is when a run is due that waits without an end: the last moment that events can name.
 const never eventlog.Time = 253_402_300_799_999
 
-// Lasting is what an open job keeps of its steps and signals. The results of steps that have ended are only in the log.
+// Lasting is how far a job has come with its steps and signals. The steps that have ended are rows of their own.
 type Lasting struct {
 	// Version is that of the code, or the automation's revision, with which the run goes on; 0 before it has stored a step.
 	Version int           `cbor:"1,keyasint,omitempty"`
@@ -116,8 +116,8 @@ func (job *Job) signaled(e *eventlog.Event, d *eventlog.Signaled) {
 	l.Signals = append(slices.Clip(l.Signals), signal)
 }
 
-// keepSteps gives a new run the steps of the one that it repeats.
-func (job *Job) keepSteps(d *eventlog.RunCreated) {
+// countKeptSteps counts the steps that a new run keeps of the one that it repeats.
+func (job *Job) countKeptSteps(d *eventlog.RunCreated) {
 	if len(d.Steps) == 0 && d.Partial == nil {
 		return
 	}

@@ -3,7 +3,6 @@ package projection
 import (
 	"cmp"
 	"slices"
-	"sort"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -15,15 +14,10 @@ const EarlyCancelMemory = time.Duration(eventlog.DefaultHolds)
 // RecentMessagesMax is how many of a rule's last messages can be found.
 const RecentMessagesMax = 20
 
-// messages is what a partition keeps of the messages that fall into it. Nothing of it is in the rules' records: their
-// partition may be at another sequence in a snapshot, and their chains of events would grow with each message.
-type messages struct {
-	Tallies map[string]*Tally `cbor:"1,keyasint,omitempty"` // by rule
-	// Named are the commits of the messages with an id of the sender.
-	Named   map[string]uint64 `cbor:"2,keyasint,omitempty"`
-	Cancels []earlyCancel     `cbor:"3,keyasint,omitempty"` // by their ends
-	// Recent are, by rule, the last commits with a message on which it has acted, the oldest first.
-	Recent map[string][]uint64 `cbor:"4,keyasint,omitempty"`
+// ruleTally is what a rule has done. It is not part of the rule's record, whose chain of events would grow with each message.
+type ruleTally struct {
+	Tally  Tally    `cbor:"1,keyasint"`
+	Recent []uint64 `cbor:"2,keyasint"` // the last commits with a message on which it has acted, the newest first. An event replaces the list
 }
 
 // Tally counts what a rule has done.
@@ -38,55 +32,29 @@ type Tally struct {
 	Withheld    int           `cbor:"8,keyasint,omitempty"`
 }
 
-// ruleKey is a key of a rule.
-type ruleKey struct {
-	Rule string `cbor:"1,keyasint"`
-	Key  string `cbor:"2,keyasint"`
-}
-
-// earlyCancel is a cancel that found no item.
-type earlyCancel struct {
-	Of    ruleKey       `cbor:"1,keyasint"`
-	Until eventlog.Time `cbor:"2,keyasint"`
-}
-
-func (s *State) evolveMessage(m *messages, e *eventlog.Event, seq uint64) {
+func (s *State) evolveMessage(e *eventlog.Event, seq uint64) {
 	sent, ok := e.Data.(*eventlog.MessageSent)
 	if !ok {
 		return
 	}
-	for ; len(m.Cancels) > 0 && m.Cancels[0].Until < e.Time; m.Cancels = m.Cancels[1:] {
-		if old := m.Cancels[0]; s.earlyCancels[old.Of] == old.Until {
-			delete(s.earlyCancels, old.Of)
-		}
-	}
-	if m.Tallies == nil {
-		m.Tallies, m.Recent = map[string]*Tally{}, map[string][]uint64{}
-	}
 	if sent.ID != "" {
-		if m.Named == nil {
-			m.Named = map[string]uint64{}
-		}
-		m.Named[e.Subject] = seq
+		s.messages.put(e.Subject, seq)
 	}
 	for _, effect := range sent.Effects {
-		if m.Tallies[effect.Rule] == nil {
-			m.Tallies[effect.Rule] = new(Tally)
+		t := s.tallies.edit(effect.Rule)
+		if t == nil {
+			t = new(ruleTally)
+			s.tallies.put(effect.Rule, t)
 		}
-		m.Tallies[effect.Rule].count(effect, e.Time)
-		if recent := m.Recent[effect.Rule]; !slices.Contains(recent, seq) {
-			m.Recent[effect.Rule] = append(recent[max(0, len(recent)+1-RecentMessagesMax):], seq)
+		t.Tally.count(effect, e.Time)
+		if len(t.Recent) == 0 || t.Recent[0] != seq {
+			t.Recent = slices.Concat([]uint64{seq}, t.Recent[:min(len(t.Recent), RecentMessagesMax-1)])
 		}
 		if effect.Did == eventlog.DidRemember {
-			c := earlyCancel{ruleKey{effect.Rule, effect.Key}, cmp.Or(effect.Until, e.Time+eventlog.Time(EarlyCancelMemory.Milliseconds()))}
-			m.Cancels = slices.Insert(m.Cancels, sort.Search(len(m.Cancels), func(n int) bool { return m.Cancels[n].Until > c.Until }), c)
-			s.noteEarlyCancel(c)
+			key, until := effect.Rule+"/"+effect.Key, cmp.Or(effect.Until, e.Time+eventlog.Time(EarlyCancelMemory.Milliseconds()))
+			s.earlyCancels.put(key, max(s.earlyCancels.get(key), until))
 		}
 	}
-}
-
-func (s *State) noteEarlyCancel(c earlyCancel) {
-	s.earlyCancels[c.Of] = max(s.earlyCancels[c.Of], c.Until)
 }
 
 func (t *Tally) count(effect eventlog.Effect, at eventlog.Time) {
@@ -105,38 +73,21 @@ func (t *Tally) count(effect eventlog.Effect, at eventlog.Time) {
 		t.Withheld++
 	case eventlog.DidKeep:
 	}
-	t.Matched, t.LastMatched = t.Matched+times, at
+	t.Matched, t.LastMatched = t.Matched+times, max(t.LastMatched, at)
 }
 
-// Tally sums up what a rule has done.
-func (s *State) Tally(rule string) (sum Tally) {
-	for _, p := range s.partitions {
-		t := cmp.Or(p.messages.Tallies[rule], &Tally{})
-		sum.Matched, sum.Created, sum.Canceled, sum.Failed = sum.Matched+t.Matched, sum.Created+t.Created, sum.Canceled+t.Canceled, sum.Failed+t.Failed
-		sum.Withheld, sum.LastMatched = sum.Withheld+t.Withheld, max(sum.LastMatched, t.LastMatched)
-		if t.LastFailed > sum.LastFailed {
-			sum.LastFailed, sum.LastError = t.LastFailed, t.LastError
-		}
-	}
-	return sum
-}
+// Tally says what a rule has done.
+func (s *State) Tally(rule string) Tally { return cmp.Or(s.tallies.get(rule), &ruleTally{}).Tally }
 
-// RecentMessages lists commits that hold the last RecentMessagesMax messages of a rule, the newest first.
-func (s *State) RecentMessages(rule string) (seqs []uint64) {
-	for _, p := range s.partitions {
-		seqs = append(seqs, p.messages.Recent[rule]...)
-	}
-	slices.SortFunc(seqs, func(a, b uint64) int { return cmp.Compare(b, a) })
-	return slices.Compact(seqs)
+// RecentMessages lists commits that hold the last RecentMessagesMax messages of a rule, the newest first. The list is read-only.
+func (s *State) RecentMessages(rule string) []uint64 {
+	return cmp.Or(s.tallies.get(rule), &ruleTally{}).Recent
 }
 
 // CanceledEarly says that a rule has a cancel for a key that found no item, and still holds.
 func (s *State) CanceledEarly(rule, key string, now eventlog.Time) bool {
-	until, there := s.earlyCancels[ruleKey{rule, key}]
-	return there && now <= until
+	return now <= s.earlyCancels.get(rule+"/"+key)
 }
 
 // Message is the sequence of the commit with a message that has an id of its sender; 0 if there is none.
-func (s *State) Message(id string) uint64 {
-	return s.partitions[eventlog.PartitionOf(eventlog.EntityMessage, id)].messages.Named[id]
-}
+func (s *State) Message(id string) uint64 { return s.messages.get(id) }

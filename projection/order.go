@@ -3,17 +3,9 @@ package projection
 import (
 	"cmp"
 	"slices"
-	"sort"
 
 	"github.com/belfryhq/belfry/eventlog"
 )
-
-// ordered sorts jobs or triggers by a time that never changes, then by id. Almost every
-// insertion is at the end, because events come in the order of time.
-type ordered[T timed] struct {
-	key   func(T) eventlog.Time
-	items []T
-}
 
 // Cursor is a place in an order.
 type Cursor struct {
@@ -21,48 +13,35 @@ type Cursor struct {
 	ID   string
 }
 
-// search is the number of items that stand before c.
-func (o *ordered[T]) search(c Cursor) int {
-	return sort.Search(len(o.items), func(n int) bool {
-		i := o.items[n]
-		at := o.key(i)
-		return at > c.Time || at == c.Time && i.id() >= c.ID
-	})
+// Compare orders cursors by time, and then by id.
+func (c Cursor) Compare(other Cursor) int {
+	return cmp.Or(cmp.Compare(c.Time, other.Time), cmp.Compare(c.ID, other.ID))
 }
 
-func (o *ordered[T]) insert(i T) {
-	o.items = slices.Insert(o.items, o.search(Cursor{o.key(i), i.id()}), i)
+// triggerOrder has the triggers by creation. Almost every insertion is at the end.
+type triggerOrder []*Trigger
+
+func (t *Trigger) created() Cursor { return Cursor{t.CreatedDate, t.ID} }
+
+// search is the number of triggers that stand before c.
+func (o triggerOrder) search(c Cursor) int {
+	n, _ := slices.BinarySearchFunc(o, c, func(t *Trigger, c Cursor) int { return t.created().Compare(c) })
+	return n
 }
 
-// scan walks at most steps items from the newest before c (or the newest of
-// all, for a zero c) to older ones, and finds those that match, at most limit.
-// It returns where it stopped; done when there is nothing older.
-func (o *ordered[T]) scan(c Cursor, steps, limit int, match func(T) bool) (found []T, next Cursor, done bool) {
-	n := len(o.items)
+// ScanTriggers returns copies of at most limit matching triggers that are older than c, newest first. It looks at most at
+// steps triggers, so that a reader holds its lock for a bounded time. A zero c begins at the newest. done says that the
+// oldest was reached.
+func (s *State) ScanTriggers(c Cursor, steps, limit int, match func(*Trigger) bool) (found []Trigger, next Cursor, done bool) {
+	n := len(s.triggersByAge)
 	if c != (Cursor{}) {
-		n = o.search(c)
+		n = s.triggersByAge.search(c)
 	}
-	for ; n > 0 && steps > 0 && len(found) < limit; n-- {
-		steps--
-		i := o.items[n-1]
-		next = Cursor{o.key(i), i.id()}
-		if match(i) {
-			found = append(found, i)
+	for ; n > 0 && steps > 0 && len(found) < limit; n, steps = n-1, steps-1 {
+		t := s.triggersByAge[n-1]
+		if next = t.created(); match(t) {
+			found = append(found, t.Copy())
 		}
 	}
 	return found, next, n == 0
-}
-
-// remove takes out an entry, if it is there.
-func (o *ordered[T]) remove(i T) {
-	if n := o.search(Cursor{o.key(i), i.id()}); n < len(o.items) && o.items[n].id() == i.id() {
-		o.items = slices.Delete(o.items, n, n+1)
-	}
-}
-
-// sort orders items that were added without regard to it.
-func (o *ordered[T]) sort() {
-	slices.SortFunc(o.items, func(a, b T) int {
-		return cmp.Or(cmp.Compare(o.key(a), o.key(b)), cmp.Compare(a.id(), b.id()))
-	})
 }

@@ -2,37 +2,23 @@ package projection
 
 import (
 	"cmp"
-	"maps"
 	"slices"
-	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
 )
 
-// Partition is one partition's state.
-func (s *State) Partition(p int) *Partition { return s.partitions[p] }
-
 // Cluster is what is known of the nodes; read only.
 func (s *State) Cluster() *Cluster { return &s.cluster }
 
-// defined has the records of a kind with unique names. It is empty for other kinds.
-func (s *State) defined(entity eventlog.Entity) definitions {
-	if d := s.partitions[eventlog.DefinitionPartition].definitions[entity]; d != nil {
-		return *d
-	}
-	return definitions{}
-}
-
 // Named finds a function, a user or an automation by its unique name; nil if there is none.
 func (s *State) Named(entity eventlog.Entity, name string) Record {
-	d := s.defined(entity)
-	return d.byID[d.byName[name]]
+	return s.definitions[entity].named(name)
 }
 
 // Superusers counts the users that may do everything.
 func (s *State) Superusers() int {
 	n := 0
-	for _, u := range s.defined(eventlog.EntityUser).byID {
+	for _, u := range s.definitions[eventlog.EntityUser].byID.inMemory() {
 		if u.(*User).Superuser() {
 			n++
 		}
@@ -42,46 +28,19 @@ func (s *State) Superusers() int {
 
 // Deletion is the last event of a record that is deleted now; zero for any other.
 func (s *State) Deletion(entity eventlog.Entity, id string) Deletion {
-	return s.partitions[eventlog.PartitionOf(entity, id)].deleted[entityID{entity, id}]
-}
-
-// Job finds a job by its id; nil if there never was one. It is read-only; Copy it to keep it.
-func (s *State) Job(id string) *Job {
-	return s.partitions[eventlog.PartitionOf(eventlog.EntityItem, id)].jobs[id]
-}
-
-// Run finds the item or the run that a run's id names; nil if there is none.
-func (s *State) Run(id string) *Job {
-	jobs := s.partitions[eventlog.PartitionOf(eventlog.EntityRun, id)].jobs
-	if i := jobs[id]; i != nil && i.Kind != KindItem {
-		return i
-	}
-	if i := jobs[eventlog.ItemOfRun(id)]; i != nil && i.FirstClaimed != 0 && i.RunID() == id {
-		return i
-	}
-	return nil
-}
-
-// JobOf finds a job by the id of its item or its run, also if that has not begun; nil if there is none.
-func (s *State) JobOf(id string) *Job {
-	if job := s.Job(id); job != nil || !strings.HasPrefix(id, eventlog.PrefixRun) {
-		return job
-	}
-	return s.Job(eventlog.ItemOfRun(id))
+	return s.deleted.get(entityKey(entity, id))
 }
 
 // Trigger finds a trigger by its id; nil if there is none. It is read-only; Copy it to keep it.
 func (s *State) Trigger(id string) *Trigger {
-	return s.partitions[eventlog.PartitionOf(eventlog.EntityTrigger, id)].triggers[id]
+	return s.triggers.get(id)
 }
 
-// Triggers calls f with every trigger, in no order, until f returns false.
+// Triggers calls f with every trigger, the oldest first, until f returns false.
 func (s *State) Triggers(f func(*Trigger) bool) {
-	for _, p := range s.partitions {
-		for _, t := range p.triggers {
-			if !f(t) {
-				return
-			}
+	for _, t := range s.triggersByAge {
+		if !f(t) {
+			return
 		}
 	}
 }
@@ -89,12 +48,15 @@ func (s *State) Triggers(f func(*Trigger) bool) {
 // Record finds a function, a user or an automation by its id or, unless idOnly, its unique
 // name; nil if there is none. Its value never changes: updates replace it.
 func (s *State) Record(entity eventlog.Entity, ref string, idOnly bool) Record {
-	return s.defined(entity).find(ref, idOnly)
+	return s.definitions[entity].find(ref, idOnly)
 }
 
 // Find finds a function, a user, an automation or a trigger by its id; nil if there is none.
 func (s *State) Find(entity eventlog.Entity, id string) Record {
-	return s.partitions[eventlog.PartitionOf(entity, id)].find(entity, id)
+	if t := s.triggers.get(id); entity == eventlog.EntityTrigger && t != nil {
+		return t
+	}
+	return s.definitions[entity].find(id, true)
 }
 
 // FunctionByRef finds a function by id or, unless idOnly, by its unique name; nil if there is none.
@@ -152,7 +114,12 @@ func (s *State) HookOf(user string) *Hook {
 
 // Records lists all functions, users or automations, newest first.
 func (s *State) Records(entity eventlog.Entity) []Record {
-	list := slices.Collect(maps.Values(s.defined(entity).byID))
+	var list []Record
+	if d := s.definitions[entity]; d != nil {
+		for _, r := range d.byID.inMemory() {
+			list = append(list, r)
+		}
+	}
 	slices.SortFunc(list, func(a, b Record) int {
 		x, y := a.Header(), b.Header()
 		return cmp.Or(cmp.Compare(y.CreatedDate, x.CreatedDate), cmp.Compare(y.ID, x.ID))
@@ -175,58 +142,4 @@ func (s *State) Referrer(id string) (by Record, part string) {
 		}
 	}
 	return nil, ""
-}
-
-// OpenJobs counts the open items and runs that refer to a function or an automation, by the user they run as. The map
-// must not be changed.
-func (s *State) OpenJobs(target string) map[string]int { return s.refs[target] }
-
-// OpenJobsOf counts the open items and runs that run as a user.
-func (s *State) OpenJobsOf(user string) (n int) {
-	for _, byUser := range s.refs {
-		n += byUser[user]
-	}
-	return n
-}
-
-// CountItems counts the items of a status.
-func (s *State) CountItems(status Status) int { return s.counts[status] }
-
-// ScanItems returns matching items that are older than c, newest first. It looks at most at
-// steps items, so that a reader holds its lock for a bounded time. A zero c begins at the
-// newest. done says that the oldest was reached.
-func (s *State) ScanItems(c Cursor, steps, limit int, match func(*Job) bool) (found []Job, next Cursor, done bool) {
-	refs, next, done := s.newest.scan(c, steps, limit, match)
-	return copies(refs, (*Job).Copy), next, done
-}
-
-// ScanRuns is ScanItems over runs, by Job.RunSince.
-func (s *State) ScanRuns(c Cursor, steps, limit int, match func(*Job) bool) (found []Job, next Cursor, done bool) {
-	refs, next, done := s.runs.scan(c, steps, limit, match)
-	return copies(refs, (*Job).Copy), next, done
-}
-
-// ScanTriggers is ScanItems over triggers.
-func (s *State) ScanTriggers(c Cursor, steps, limit int, match func(*Trigger) bool) (found []Trigger, next Cursor, done bool) {
-	refs, next, done := s.triggers.scan(c, steps, limit, match)
-	return copies(refs, (*Trigger).Copy), next, done
-}
-
-func copies[T any](refs []*T, copyOf func(*T) T) []T {
-	list := make([]T, len(refs))
-	for n, r := range refs {
-		list[n] = copyOf(r)
-	}
-	return list
-}
-
-// OpenClaims calls f with every job that has an open attempt.
-func (s *State) OpenClaims(f func(*Job)) {
-	for _, p := range s.partitions {
-		for _, job := range p.jobs {
-			if job.Live != nil && job.Live.Run != nil && job.Live.Run.Open {
-				f(job)
-			}
-		}
-	}
 }

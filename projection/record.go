@@ -177,43 +177,53 @@ func RecordFromLog(events []eventlog.Event, seqs []uint64) Record {
 // definitions are the records of one entity, whose names are unique. Their values never
 // change, because readers keep them: an event puts a new value in the place of the old.
 type definitions struct {
-	byID   map[string]Record
+	byID   *table[Record]
 	byName map[string]string // name → id
 }
 
-func newDefinitions() *definitions { return &definitions{map[string]Record{}, map[string]string{}} }
-
-func (d *definitions) put(r Record) {
-	m := r.Header()
-	d.byID[m.ID], d.byName[m.Name] = r, m.ID
+func newDefinitions(b *backing, entity eventlog.Entity) *definitions {
+	options := tableOptions[Record]{resident: true, blank: func() Record { return newRecord(entity) }}
+	return &definitions{newTable(b, prefixDefinition+entityKey(entity, ""), options), map[string]string{}}
 }
 
-func (d *definitions) remove(id string) {
-	if r := d.byID[id]; r != nil {
-		delete(d.byID, id)
-		delete(d.byName, r.Header().Name)
+func (d *definitions) readAll() {
+	d.byID.readAll()
+	for id, r := range d.byID.inMemory() {
+		d.byName[r.Header().Name] = id
 	}
 }
 
-// find looks for an id and, unless idOnly, for a name.
-func (d definitions) find(ref string, idOnly bool) Record {
-	if r := d.byID[ref]; r != nil || idOnly {
+// find looks for an id and, unless idOnly, for a name. d is nil for an entity without definitions.
+func (d *definitions) find(ref string, idOnly bool) Record {
+	if d == nil {
+		return nil
+	}
+	if r := d.byID.get(ref); r != nil || idOnly {
 		return r
 	}
-	return d.byID[d.byName[ref]]
+	return d.named(ref)
+}
+
+func (d *definitions) named(name string) Record {
+	if d == nil {
+		return nil
+	}
+	return d.byID.get(d.byName[name])
 }
 
 func (d *definitions) evolve(e *eventlog.Event, seq uint64) {
-	r := d.byID[e.Subject]
-	d.remove(e.Subject)
-	if _, deleted := e.Data.(*eventlog.Deleted); deleted {
-		return
-	}
+	r := d.byID.get(e.Subject)
 	if r == nil {
 		r = newRecord(e.Entity)
 	} else {
 		r = r.clone()
+		delete(d.byName, r.Header().Name)
+	}
+	if _, deleted := e.Data.(*eventlog.Deleted); deleted {
+		d.byID.delete(e.Subject)
+		return
 	}
 	fold(r, e, seq)
-	d.put(r)
+	d.byID.put(e.Subject, r)
+	d.byName[r.Header().Name] = e.Subject
 }

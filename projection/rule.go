@@ -2,7 +2,6 @@ package projection
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
@@ -62,12 +61,11 @@ func (r *Rule) apply(e *eventlog.Event) {
 	r.SetRevision = e.Revision
 }
 
-// ruleIndex has what each message and each turn of the leader need of the rules. Snapshots do not hold it.
+// ruleIndex has what each message and each turn of the leader need of the rules.
 type ruleIndex struct {
-	all     []*Rule                      // by creation
-	own     []*Rule                      // those with a subject of Belfry's own events
-	reading []*Rule                      // those with triggers left to read
-	items   map[string]map[*Job]struct{} // rule → its open items
+	all     []*Rule // by creation
+	own     []*Rule // those with a subject of Belfry's own events
+	reading []*Rule // those with triggers left to read
 }
 
 // listRules must follow each change of a rule, as that replaces its value.
@@ -89,27 +87,14 @@ func (s *State) listRules() {
 	}
 }
 
-// keep notes an item after an event.
-func (x *ruleIndex) keep(job *Job) {
-	switch open := x.items[job.Rule]; {
-	case job.Rule == "":
-	case job.Status.Final():
-		if delete(open, job); len(open) == 0 {
-			delete(x.items, job.Rule)
-		}
-	case open == nil:
-		x.items[job.Rule] = map[*Job]struct{}{job: {}}
-	default:
-		open[job] = struct{}{}
-	}
-}
-
 // evolveRule follows an event of a rule, which is folded already. held is what holds said before.
 func (s *State) evolveRule(e *eventlog.Event, held bool) {
 	s.listRules()
 	if r := s.Rule(e.Subject); r != nil && !r.holds() && held {
-		for job := range s.rules.items[e.Subject] { // the leader has dropped those that became due: see Held
-			s.due.keep(job, job.Status == Queued)
+		for _, d := range s.due.byID { // the leader has dropped those that became due: see Held
+			if d.rule == r.ID {
+				s.due.heap.put(d)
+			}
 		}
 	}
 }
@@ -129,19 +114,26 @@ func (s *State) RulesOfEvents() []*Rule { return s.rules.own }
 // RulesReading lists the rules that have triggers left to read.
 func (s *State) RulesReading() []*Rule { return s.rules.reading }
 
-// CountItemsOf counts the open items that a rule has made.
-func (s *State) CountItemsOf(rule string) int { return len(s.rules.items[rule]) }
-
-// ItemsOf lists them, by id.
+// ItemsOf lists the open items that a rule has made, and the runs that repeat them, by id.
 func (s *State) ItemsOf(rule string) []*Job {
-	return slices.SortedFunc(maps.Keys(s.rules.items[rule]), func(a, b *Job) int { return cmp.Compare(a.ID, b.ID) })
+	var stored []string
+	for _, order := range []Order{ItemsByCreation, RunsByStart} {
+		from, to := listPrefix(order, OfRule(rule), Queued), after(listPrefix(order, OfRule(rule), Processing))
+		for key := range scan(s.backing.rows, from, to) {
+			stored = append(stored, parseTimeKey(key[len(from):]).ID)
+		}
+	}
+	return s.jobsAmong(stored, func(job *Job) bool { return job.Rule == rule && !job.Status.Final() })
+}
+
+// holdingRule is the rule that can keep a job from starting; "" once the job has begun.
+func (job *Job) holdingRule() string {
+	if job.FirstClaimed != 0 {
+		return ""
+	}
+	return job.Rule
 }
 
 // Held says that an item must not start: see Rule.holds. The leader may drop it from its queues, as it becomes due
 // again when the rule goes on.
-func (s *State) Held(job *Job) bool {
-	if job.Rule == "" || job.FirstClaimed != 0 {
-		return false
-	}
-	return s.Rule(job.Rule).holds()
-}
+func (s *State) Held(d *Due) bool { return s.Rule(d.rule).holds() }

@@ -1,144 +1,138 @@
 package projection
 
 import (
-	"fmt"
-	"maps"
+	"bytes"
+	"errors"
+	"iter"
 	"slices"
-
-	"github.com/fxamacker/cbor/v2"
 
 	"github.com/belfryhq/belfry/eventlog"
 )
 
-// snapshot is one partition in canonical CBOR. Equal states have equal bytes, so nodes can
-// compare hashes.
-type snapshot struct {
-	Definitions map[eventlog.Entity][]cbor.RawMessage `cbor:"1,keyasint,omitempty"` // by id
-	Deleted     map[entityID]Deletion                 `cbor:"3,keyasint,omitempty"`
-	Items       []*Job                                `cbor:"4,keyasint,omitempty"`
-	Requests    []request                             `cbor:"5,keyasint,omitempty"`
-	Triggers    []*Trigger                            `cbor:"7,keyasint,omitempty"`
-	Messages    messages                              `cbor:"8,keyasint,omitempty"`
+// Snapshot is a fixed view of all jobs in a store, for lists and counts. A read that fails panics with a *StoreError.
+type Snapshot struct{ rows Reader }
+
+// NewSnapshot reads rows that do not change.
+func NewSnapshot(rows Reader) *Snapshot { return &Snapshot{rows} }
+
+// Seq is the sequence of the last commit in the snapshot.
+func (v *Snapshot) Seq() uint64 { return readHead(v.rows).Seq }
+
+// Hash is that of the state as of Seq: see Checkpoint.Write.
+func (v *Snapshot) Hash() uint64 {
+	encoded, err := v.rows.Get([]byte(keyHead))
+	check(err)
+	return hashRow(keyHead, encoded)
 }
 
-// encoding is canonical CBOR (RFC 8949, 4.2.1).
-func encoding() cbor.EncMode {
-	mode, err := cbor.CoreDetEncOptions().EncMode()
-	if err != nil {
-		panic(err) // constant options
+// Job reads the whole record of a job. It returns nil for an unknown id.
+func (v *Snapshot) Job(id string) (job *Job) {
+	encoded, err := v.rows.Get([]byte(prefixJob + id))
+	if err == nil && encoded != nil {
+		err = decoding.Unmarshal(encoded, &job)
 	}
-	return mode
+	check(err)
+	return job
 }
 
-// decoding allows as many records as memory does.
-func decoding() cbor.DecMode {
-	const many = 1<<31 - 1
-	mode, err := cbor.DecOptions{MaxArrayElements: many, MaxMapPairs: many}.DecMode()
-	if err != nil {
-		panic(err) // constant options
+// Range is a part of a list.
+type Range struct {
+	Order Order
+	Scope Scope
+	// Statuses defaults to all. Each status has its own rows, so a scan is faster without the empty ones.
+	Statuses []Status
+	// From is inclusive, To exclusive. Zero means no bound.
+	From, To  Cursor
+	Ascending bool
+}
+
+// Scan visits the jobs in a range. It reuses the entry, but not its strings.
+func (v *Snapshot) Scan(r Range) iter.Seq[*Entry] {
+	if r.Statuses == nil {
+		r.Statuses = []Status{Queued, Processing, Completed, Failed, Canceled}
 	}
-	return mode
-}
-
-// Encode writes a partition without its Seq. Call it only while no open commit has changed it.
-func (p *Partition) Encode() ([]byte, error) {
-	to := snapshot{Deleted: p.deleted, Items: byID(p.jobs), Requests: p.requests.queue, Triggers: byID(p.triggers), Messages: p.messages}
-	for entity, d := range p.definitions {
-		for _, r := range byID(d.byID) {
-			encoded, err := encoding().Marshal(r)
-			if err != nil {
-				return nil, err
+	before := func(a, b Iterator) int { return bytes.Compare(b.Key()[r.placeAt():], a.Key()[r.placeAt():]) }
+	return func(yield func(*Entry) bool) {
+		var opened, left []Iterator
+		defer func() {
+			var err error
+			for _, it := range opened {
+				err = errors.Join(err, it.Close())
 			}
-			if to.Definitions == nil {
-				to.Definitions = map[eventlog.Entity][]cbor.RawMessage{}
+			check(err)
+		}()
+		for _, status := range r.Statuses {
+			it, err := r.open(v.rows, status)
+			check(err)
+			if opened = append(opened, it); it.Next() {
+				left = append(left, it)
 			}
-			to.Definitions[entity] = append(to.Definitions[entity], encoded)
+		}
+		for entry := new(Entry); len(left) > 0; {
+			first := slices.MinFunc(left, before)
+			if r.Ascending {
+				first = slices.MaxFunc(left, before)
+			}
+			if entry.decode(first.Value()); !yield(entry) {
+				return
+			}
+			if !first.Next() {
+				left = slices.DeleteFunc(left, func(it Iterator) bool { return it == first })
+			}
 		}
 	}
-	return encoding().Marshal(to)
 }
 
-func byID[R any](records map[string]R) []R {
-	ids := slices.Sorted(maps.Keys(records))
-	list := make([]R, len(ids))
-	for n, id := range ids {
-		list[n] = records[id]
+// placeAt is where the time begins in the keys of a range: see listPrefix.
+func (r Range) placeAt() int { return len(prefixList) + len(r.Scope.key) + 3 }
+
+func (r Range) open(rows Reader, status Status) (Iterator, error) {
+	prefix := listPrefix(r.Order, r.Scope, status)
+	from, to := prefix, after(prefix)
+	if r.From != (Cursor{}) {
+		from = timeKey(prefix, r.From.Time, r.From.ID)
 	}
-	return list
+	if r.To != (Cursor{}) {
+		to = max(from, timeKey(prefix, r.To.Time, r.To.ID))
+	}
+	return rows.Range([]byte(from), []byte(to), !r.Ascending)
 }
 
-// Load puts an encoded partition, folded up to seq, into a new state. Call Reindex after the
-// last Load.
-func (s *State) Load(partition int, seq uint64, encoded []byte) error {
-	var from snapshot
-	if err := decoding().Unmarshal(encoded, &from); err != nil {
-		return fmt.Errorf("partition %d: %w", partition, err)
-	}
-	p := s.newPartition(partition)
-	p.Seq, p.messages = seq, from.Messages
-	for entity, records := range from.Definitions {
-		for _, encoded := range records {
-			r := newRecord(entity)
-			if err := decoding().Unmarshal(encoded, r); err != nil {
-				return fmt.Errorf("partition %d: %w", partition, err)
+// WithKey visits the items and runs whose key begins with a prefix, in the order of their keys. It reuses the entry.
+func (v *Snapshot) WithKey(prefix string) iter.Seq[*Entry] {
+	return func(yield func(*Entry) bool) {
+		entry := new(Entry)
+		for _, value := range scan(v.rows, prefixKey+prefix, after(prefixKey+prefix)) {
+			if entry.decode(value); len(entry.Key) >= len(prefix) && !yield(entry) {
+				return
 			}
-			p.definitions[entity].put(r)
 		}
 	}
-	for _, t := range from.Triggers {
-		t.open = map[string]struct{}{}
-		p.triggers[t.ID] = t
-	}
-	maps.Copy(p.deleted, from.Deleted)
-	p.jobs = make(map[string]*Job, len(from.Items))
-	for _, i := range from.Items {
-		if i.Live != nil {
-			i.Live.Name = i.Name
-		}
-		p.jobs[i.ID] = i
-	}
-	for _, r := range from.Requests {
-		p.requests.add(r)
-	}
-	s.partitions[partition] = p
-	return nil
 }
 
-// EncodeCluster is Encode for the state of the nodes.
-func (s *State) EncodeCluster() ([]byte, error) { return encoding().Marshal(s.cluster) }
-
-// LoadCluster is the inverse of EncodeCluster.
-func (s *State) LoadCluster(encoded []byte) error {
-	s.cluster.Nodes = nil
-	if err := decoding().Unmarshal(encoded, &s.cluster); err != nil {
-		return fmt.Errorf("cluster: %w", err)
+// Counts visits the groups that have jobs.
+func (v *Snapshot) Counts() iter.Seq2[Group, int] {
+	return func(yield func(Group, int) bool) {
+		for key, value := range scan(v.rows, prefixCount, after(prefixCount)) {
+			var n int
+			if check(decoding.Unmarshal(value, &n)); !yield(parseGroup(string(key[len(prefixCount):])), n) {
+				return
+			}
+		}
 	}
-	return nil
 }
 
-// Reindex builds the indexes of loaded partitions.
-func (s *State) Reindex() {
-	s.listRules()
-	for _, p := range s.partitions {
-		for _, c := range p.messages.Cancels {
-			s.noteEarlyCancel(c)
-		}
-		for _, t := range p.triggers {
-			s.triggers.items = append(s.triggers.items, t)
-			s.schedules.keep(t, t.NextRun != 0)
-		}
-		for _, job := range p.jobs {
-			if job.Kind == KindItem {
-				s.newest.items = append(s.newest.items, job)
-			}
-			if job.RunSince() != 0 {
-				s.runs.items = append(s.runs.items, job)
-			}
-			s.index(p, job)
+// MovedSince finds the items whose RunDateTime has changed after a sequence, with the time before the first such change.
+// A list by due time keeps the places of its beginning with it. Else an item that moves could come twice, or never.
+func (v *Snapshot) MovedSince(seq uint64) map[string]eventlog.Time {
+	moved := map[string]eventlog.Time{}
+	for key, value := range scan(v.rows, prefixMove+numberKey(seq)+"\xff", after(prefixMove)) {
+		id := string(key[len(prefixMove)+numberBytes:])
+		if _, again := moved[id]; !again {
+			var from eventlog.Time
+			check(decoding.Unmarshal(value, &from))
+			moved[id] = from
 		}
 	}
-	s.dueChanges.lost = s.Highest() // those before are not in snapshots
-	s.triggers.sort()
-	s.newest.sort()
-	s.runs.sort()
+	return moved
 }

@@ -2,7 +2,6 @@ package projection
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -28,8 +27,7 @@ type Trigger struct {
 	// RecoveredBy is the last run that has completed after failures.
 	RecoveredBy string `json:"recovered_by"`
 
-	open  map[string]struct{} // ids of its runs that have not ended
-	place int                 // in the index of schedules, plus one; 0 when not in it
+	place int // in the index of schedules, plus one; 0 when not in it
 }
 
 func (t *Trigger) clone() Record { c := t.Copy(); return &c }
@@ -44,13 +42,10 @@ func (t *Trigger) Runner() string { return cmp.Or(string(t.RunningUser), t.Creat
 // Fired says whether an open run is of the trigger as it is now, not as it was before a deletion.
 func (t *Trigger) Fired(job *Job) bool { return t != nil && job.Live.FiredBy > t.Born }
 
-// OpenRuns lists the ids of the runs that have not ended, in order.
-func (t *Trigger) OpenRuns() []string { return slices.Sorted(maps.Keys(t.open)) }
-
-// Copy is a copy that later events do not change. It has no open runs.
+// Copy is a copy that later events do not change.
 func (t *Trigger) Copy() Trigger {
 	c := *t
-	c.open, c.place = nil, 0
+	c.place = 0
 	return c
 }
 
@@ -83,16 +78,15 @@ func (t *Trigger) apply(e *eventlog.Event) {
 	t.SetRevision = e.Revision
 }
 
-// countFailure notes the status of one of its runs after an event.
-func (t *Trigger) countFailure(job *Job) {
-	switch job.Status {
-	case Failed:
-		t.FailuresInARow++
-	case Completed:
-		if t.FailuresInARow > 0 {
-			t.FailuresInARow, t.RecoveredBy = 0, job.ID
-		}
-	default:
+// countFailure tells the trigger of a run how the run has ended.
+func (s *State) countFailure(job *Job) {
+	switch t := s.Trigger(job.Trigger); {
+	case t == nil:
+	case job.Status == Failed:
+		s.triggers.edit(t.ID).FailuresInARow++
+	case job.Status == Completed && t.FailuresInARow > 0:
+		t = s.triggers.edit(t.ID)
+		t.FailuresInARow, t.RecoveredBy = 0, job.ID
 	}
 }
 
@@ -108,44 +102,40 @@ func (t *Trigger) updated(d *eventlog.Updated) {
 	_ = d.Apply(t) // a field that cannot be read stays as it was: a fold never refuses
 }
 
-// adoptRuns gives a trigger that came back the runs that its deletion did not end, because overlap
-// counts them.
-func (p *Partition) adoptRuns(id string, t *Trigger) {
-	for _, job := range p.jobs {
-		if job.Trigger == id && !job.Status.Final() {
-			t.open[job.ID] = struct{}{}
-		}
-	}
-}
-
-func (s *State) evolveTrigger(p *Partition, e *eventlog.Event, seq uint64) {
-	t := p.triggers[e.Subject]
+func (s *State) evolveTrigger(e *eventlog.Event, seq uint64) {
+	t := s.triggers.edit(e.Subject)
 	if _, deleted := e.Data.(*eventlog.Deleted); deleted {
 		if t != nil {
+			n := s.triggersByAge.search(t.created())
+			s.triggersByAge = slices.Delete(s.triggersByAge, n, n+1)
 			s.schedules.remove(t)
-			s.triggers.remove(t)
-			delete(p.triggers, t.ID)
+			s.triggers.delete(t.ID)
 		}
 		return
 	}
 	known := t != nil
 	if !known {
-		t = &Trigger{open: map[string]struct{}{}}
-		p.triggers[e.Subject] = t
-		if e.Revision > 1 {
-			p.adoptRuns(e.Subject, t)
-		}
+		t = new(Trigger)
+		s.triggers.put(e.Subject, t)
 	}
 	fold(t, e, seq)
 	if !known {
-		s.triggers.insert(t)
+		s.triggersByAge = slices.Insert(s.triggersByAge, s.triggersByAge.search(t.created()), t)
 	}
 	s.schedules.keep(t, t.NextRun != 0)
 	if d, fired := e.Data.(*eventlog.TriggerFired); fired {
-		job := &Job{}
+		job := new(Job)
 		job.fired(e, d, seq)
-		p.jobs[job.ID] = job
-		s.runs.insert(job)
-		s.index(p, job)
+		s.addJob(job)
+		s.keepJob(job)
 	}
+}
+
+func (s *State) readTriggers() {
+	s.triggers.readAll()
+	for _, t := range s.triggers.inMemory() {
+		s.triggersByAge = append(s.triggersByAge, t)
+		s.schedules.keep(t, t.NextRun != 0)
+	}
+	slices.SortFunc(s.triggersByAge, func(a, b *Trigger) int { return a.created().Compare(b.created()) })
 }

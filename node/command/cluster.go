@@ -23,7 +23,7 @@ func (c RecordBackup) asks(*projection.State) access.Request {
 
 func (c RecordBackup) decide(state *projection.State) ([]eventlog.Event, error) {
 	switch {
-	case c.Backup.Seq == 0 || c.Backup.Seq > state.Highest():
+	case c.Backup.Seq == 0 || c.Backup.Seq > state.Seq():
 		return nil, api.Errorf(api.Invalid, "seq", "the log has no message %d: give the sequence of the backup's last message", c.Backup.Seq)
 	case c.Backup.Bytes < 0:
 		return nil, api.Errorf(api.Invalid, "bytes", "bytes is negative: give the size of the backup's file")

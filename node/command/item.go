@@ -144,7 +144,7 @@ func (c Update) item(state *projection.State) ([]eventlog.Event, error) {
 	if job == nil || job.Kind != projection.KindItem {
 		return nil, notFound(eventlog.EntityItem, c.ID)
 	}
-	if job.Live == nil {
+	if job.Status.Final() {
 		return nil, api.Errorf(api.IllegalTransition, "", "the item is %s, and that is final: create a new one", job.Status)
 	}
 	if err := checkRevision(c.IfRevision, uint64(job.Live.SetRevision), uint64(job.Revision)); err != nil {
@@ -188,7 +188,7 @@ func (c CancelJob) decide(state *projection.State) ([]eventlog.Event, error) {
 	if job == nil {
 		return nil, notFound(eventlog.EntityItem, c.ID)
 	}
-	if job.Live != nil {
+	if !job.Status.Final() {
 		if err := checkRevision(c.IfRevision, uint64(job.Live.SetRevision), uint64(job.Revision)); err != nil {
 			return nil, err
 		}

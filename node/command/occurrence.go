@@ -74,7 +74,7 @@ func (c FireTrigger) decide(state *projection.State) ([]eventlog.Event, error) {
 		s.pause(state, reason)
 		return s.events, nil
 	}
-	s.occurrences(c.Run)
+	s.occurrences(state, c.Run)
 	return s.events, nil
 }
 
@@ -95,7 +95,7 @@ func (c RunTrigger) decide(state *projection.State) ([]eventlog.Event, error) {
 	if c.Data != nil {
 		fired.Data = c.Data
 	}
-	switch open := t.OpenRuns(); {
+	switch open := state.OpenRuns(t.ID); {
 	case fired.Overlap == eventlog.OverlapSkip && len(open) > 0:
 		return nil, api.Errorf(api.Conflict, "", "%s of this trigger has not ended: wait for it, cancel it, or set overlap to \"allow\" to run beside it", open[0])
 	case len(open) >= api.TriggerOpenRunsMax:
@@ -127,7 +127,7 @@ func (s *series) add(p eventlog.Payload) {
 }
 
 // occurrences decides what is due. At most one occurrence becomes a run, and the rest are skipped.
-func (s *series) occurrences(run string) {
+func (s *series) occurrences(state *projection.State, run string) {
 	t, now := s.t, s.by.Now
 	p := planOf(t, s.by.Zones)
 	first, last, count := p.due(t, now)
@@ -139,7 +139,7 @@ func (s *series) occurrences(run string) {
 	skip := func(from, to eventlog.Time, n int, why eventlog.Skip) {
 		s.add(&eventlog.TriggerSkipped{Span: eventlog.Span{From: from, To: to, Count: n}, Reason: why, NextRun: next})
 	}
-	open := len(t.OpenRuns())
+	open := len(state.OpenRuns(t.ID))
 	switch {
 	case late > eventlog.Time(time.Duration(t.CatchUpWindow).Milliseconds()):
 		skip(first, last, count, eventlog.SkipExpired)
@@ -193,7 +193,7 @@ func (s *series) pause(state *projection.State, reason string) {
 
 // cancel cancels those queued runs of the trigger for which chosen returns true.
 func (s *series) cancel(state *projection.State, reason string, chosen func(*projection.Job) bool) {
-	for _, id := range s.t.OpenRuns() {
+	for _, id := range state.OpenRuns(s.t.ID) {
 		job := state.Job(id)
 		if job == nil || job.Status != projection.Queued || !chosen(job) {
 			continue

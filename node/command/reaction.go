@@ -102,7 +102,7 @@ func ledByOf(state *projection.State, e *eventlog.Event) []string {
 	if e.Entity == eventlog.EntityRule { // a rule does not see its own events
 		return []string{e.Subject}
 	}
-	if job := state.Job(e.Subject); job != nil && job.Live != nil && e.Entity != eventlog.EntityUser {
+	if job := state.Job(e.Subject); job != nil && !job.Status.Final() && e.Entity != eventlog.EntityUser {
 		return job.Live.LedBy
 	}
 	return nil

@@ -51,7 +51,7 @@ type ruleMatch struct {
 
 	effects  []eventlog.Effect
 	events   []eventlog.Event // of items; the state does not have them yet
-	canceled []*projection.Job
+	canceled []string // ids of jobs
 	// why says why the last rule made no item, if it had no effect. Only rule.test shows it.
 	why string
 }
@@ -151,7 +151,7 @@ func (m *ruleMatch) miss(r *projection.Rule, c eventlog.CancelOn, key string) ev
 
 // open lists the open jobs of a key, without those that this message has canceled.
 func (m *ruleMatch) open(key string) []*projection.Job {
-	return slices.DeleteFunc(slices.Clone(m.state.OpenFamily(key)), func(job *projection.Job) bool { return slices.Contains(m.canceled, job) })
+	return slices.DeleteFunc(m.state.OpenFamily(key), func(job *projection.Job) bool { return slices.Contains(m.canceled, job.ID) })
 }
 
 // cancel cancels the queued jobs of a key. Those that are Processing get no further attempt.
@@ -160,7 +160,7 @@ func (m *ruleMatch) cancel(r *projection.Rule, key string, did eventlog.Did, rea
 		effect := eventlog.Effect{Rule: r.ID, Did: did, Key: job.Key, Item: job.ID, Due: job.RunDateTime}
 		switch {
 		case job.Status == projection.Queued:
-			m.canceled, m.events = append(m.canceled, job), append(m.events, m.by.cancelEvent(job, reason))
+			m.canceled, m.events = append(m.canceled, job.ID), append(m.events, m.by.cancelEvent(job, reason))
 		case job.Live.Stopping != "" || slices.ContainsFunc(m.effects, func(e eventlog.Effect) bool { return e.Item == job.ID }):
 			continue
 		default:

@@ -189,7 +189,7 @@ func (c FinishAttempt) finish(s *steps, state *projection.State) {
 
 // openOn says that an attempt is open, on this incarnation of this executor.
 func openOn(job *projection.Job, attempt int, executor, incarnation string) bool {
-	if job.Live == nil || job.Live.Run == nil {
+	if job.Status.Final() || job.Live.Run == nil {
 		return false
 	}
 	r := job.Live.Run
@@ -208,9 +208,7 @@ func (c FinishAttempt) ending(job *projection.Job, state *projection.State, noRe
 		if depth(c.Result) > api.ResultDepthMax {
 			return c.failure(job, state, true, eventlog.Error{Type: ErrorResultTooLarge, Message: fmt.Sprintf("the result is nested more than %d deep: flatten it", api.ResultDepthMax)})
 		}
-		if job.Caller != "" { // the caller keeps the result in the state, which must be the same on all nodes
-			c.Result, _ = eventlog.NormalizeJSON(c.Result) // it was decoded before
-		}
+		c.Result, _ = eventlog.NormalizeJSON(c.Result) // it was decoded before
 		return &eventlog.Completed{RunAttempt: head, Ended: ended, Result: c.Result}
 	case EndedFailed:
 		return c.failure(job, state, noRetry || c.Final, c.Error)

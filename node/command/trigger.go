@@ -152,7 +152,7 @@ func (c Update) trigger(state *projection.State) ([]eventlog.Event, error) {
 	case !bool(active):
 		s.skipDue(eventlog.SkipPaused)
 	case !held:
-		s.occurrences(c.Run)
+		s.occurrences(state, c.Run)
 	case !postponed:
 		s.skipDue(eventlog.SkipRestored)
 	}

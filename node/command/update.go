@@ -116,7 +116,7 @@ func (c Update) asks(state *projection.State) access.Request {
 	case eventlog.EntityRule:
 		return c.wants(c.Entity, "update", ruleRunners(state, c.ID)...)
 	case eventlog.EntityItem:
-		if job := state.Job(c.ID); job != nil && job.Live != nil {
+		if job := state.Job(c.ID); job != nil && !job.Status.Final() {
 			return c.wants(c.Entity, "update", job.Live.Runner())
 		}
 		return c.wants(c.Entity, "update")

@@ -13,7 +13,6 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog/blocks"
 	"github.com/belfryhq/belfry/node/membership"
-	"github.com/belfryhq/belfry/node/scheduler"
 )
 
 // AckedSeq is a file with the last sequence of the event stream that a single node has acknowledged.
@@ -50,7 +49,7 @@ func (d *Dir) ackedSeq(stream membership.Stream) (uint64, error) {
 		return 0, Explain(&blocks.Fault{File: path, Err: cause(err)}, d.Path)
 	}
 	if seq == 0 {
-		seq = scheduler.Remembered(d.Join(SnapshotFile), stream.ID)
+		seq = max(d.seqOfStore(stream.ID), d.seqOfSnapshot(stream.ID))
 	}
 	if stream.Phase == membership.PhaseCreated {
 		seq = max(seq, stream.LowWater, 1) // the stream was created with its first message

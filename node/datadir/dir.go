@@ -20,7 +20,9 @@ const (
 	ackedFile = "reached"
 	// IdentityFile has the Identity.
 	IdentityFile = "belfry.json"
-	// SnapshotFile has the scheduler's snapshot.
+	// StoreDir has the store with the state.
+	StoreDir = "state"
+	// SnapshotFile has the state of an earlier release.
 	SnapshotFile = "snapshot"
 	raftDir      = "raft"
 	natsDir      = "nats"

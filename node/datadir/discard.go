@@ -10,7 +10,7 @@ import (
 
 // startFiles are what a node writes before it belongs to a cluster and has events. The identity is the last one,
 // because a start refuses the others without it.
-var startFiles = []string{raftDir, "python", SnapshotFile, credential.CertificateFile, IdentityFile}
+var startFiles = []string{raftDir, "python", StoreDir, SnapshotFile, credential.CertificateFile, IdentityFile}
 
 // Discard undoes a first start that was refused: it leaves the directory as Open found it. So the next start may
 // have another name. If the directory was in use before, its files stay. Call Close afterwards.

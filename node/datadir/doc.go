@@ -6,7 +6,7 @@
 //	raft/         what the members have agreed on, such as the id of the event stream
 //	nats/         the streams: events, and the output of functions
 //	reached       the last acknowledged sequence of the event stream; only in a single node
-//	snapshot      the scheduler's state, so that a start reads only newer events
+//	state/        the store with the state, so that a start reads only newer events
 //	cluster.key   closes the Belfry: see node/clusterkey
 //	certificate.pem  Belfry's own certificate, for programs that verify the node
 //	executors.key the secret that admits executors

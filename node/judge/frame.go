@@ -13,7 +13,6 @@ type frame struct {
 	// Sample is a hash of the node's state. It follows the message of its sequence.
 	Sample *scheduler.Sample
 	Damage string // why the log cannot be read any further
-	Defect string // why the node's state cannot be hashed
 	End    bool   // the last frame
 }
 

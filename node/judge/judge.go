@@ -3,10 +3,10 @@ package judge
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"encoding/gob"
 	"fmt"
 	"io"
+	"log/slog"
 	"math"
 	"runtime/debug"
 	"runtime/metrics"
@@ -19,6 +19,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog/check"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/node/store"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -29,6 +30,8 @@ const (
 	aroundMax = 8
 	// lineLengthMax bounds the lines of these events, and the texts of violations.
 	lineLengthMax = 1000
+	// saveRows is how many rows of the fold are kept as values. The store has the others, compressed.
+	saveRows = 10_000
 )
 
 // pass judges the events of a log, and compares the state that follows from them with the node's.
@@ -41,6 +44,7 @@ type pass struct {
 	checked, folded uint64 // sequences
 	judge           *check.Verdict
 	fold            *projection.State // nil after an event that cannot be folded
+	store           *store.Store      // of fold
 	compared        int
 }
 
@@ -51,7 +55,15 @@ func Serve(ctx context.Context, in io.Reader, out io.Writer) error {
 }
 
 func serve(ctx context.Context, in io.Reader, out io.Writer, worked clock) error {
-	p := &pass{out: out, reported: time.Now(), judge: check.New(), fold: projection.NewState()}
+	p := &pass{out: out, reported: time.Now(), judge: check.New()}
+	var err error
+	if p.store, err = store.InMemory().Open(slog.Default(), func() {}); err != nil {
+		return err
+	}
+	defer p.store.Close()
+	if p.fold, err = projection.Open(p.store.Rows()); err != nil {
+		return err
+	}
 	p.judge.OtherZones = true         // that of the node which decided, or of that time
 	limit := debug.SetMemoryLimit(-1) // of GOMEMLIMIT
 	for frames := gob.NewDecoder(in); ; {
@@ -100,9 +112,7 @@ func (p *pass) take(f *frame) {
 	case f.Sample != nil:
 		p.compare(*f.Sample)
 	case f.Damage != "":
-		p.violation("L3", p.checked+1, -1, "%s", f.Damage)
-	case f.Defect != "":
-		p.violation("P1", 0, -1, "%s", f.Defect)
+		p.violation("L3", p.checked+1, "%s", f.Damage)
 	case f.End:
 		p.judge.Finish()
 	}
@@ -114,56 +124,39 @@ func (p *pass) message(m eventlog.Message) {
 		p.checked = m.Seq
 	}
 	if p.fold != nil {
-		if _, _, err := p.fold.Fold(m); err != nil {
+		_, _, err := p.fold.Fold(m)
+		if err == nil && p.fold.Unsaved().Rows > saveRows {
+			_, err = p.store.SaveAll(p.fold)
+		}
+		if err != nil {
 			p.fold = nil
-			p.violation("P1", m.Seq, -1, "commit %d cannot be folded: %v", m.Seq, err)
+			p.violation("P1", m.Seq, "commit %d cannot be folded: %v", m.Seq, err)
 		}
 	}
 	p.folded = m.Seq
 }
 
-// compare compares a sample with the fold. It skips an older one, which exists if the node has read its log again.
+// compare compares a sample with the fold. It skips an empty one: the node had none in time.
 func (p *pass) compare(s scheduler.Sample) {
 	if p.fold == nil || s.Seq != p.folded {
 		return
 	}
-	hash, err := p.hash(s.Partition)
-	if err != nil || hash != s.Hash {
-		p.violation("P1", s.Seq, s.Partition, "%s in this node's state differs from the log at sequence %d", section(s.Partition), s.Seq)
+	if hash, err := p.store.SaveAll(p.fold); err != nil || hash != s.Hash {
+		p.violation("P1", s.Seq, "this node's state differs from the log at sequence %d", s.Seq)
 	}
 	p.compared++
 }
 
-func section(partition int) string {
-	if partition < 0 {
-		return "the part about nodes"
-	}
-	return fmt.Sprintf("partition %d", partition)
-}
-
-// hash returns the hash of a partition that follows from the log.
-func (p *pass) hash(partition int) ([sha256.Size]byte, error) {
-	var body []byte
-	var err error
-	if partition < 0 {
-		body, err = p.fold.EncodeCluster()
-	} else {
-		body, err = p.fold.Partition(partition).Encode()
-	}
-	return sha256.Sum256(body), err
-}
-
-// violation notes a violation that package check cannot find. The partition is -1 if it concerns no
-// partition.
-func (p *pass) violation(property string, seq uint64, partition int, format string, args ...any) {
-	p.judge.Note(check.Violation{Property: property, Seq: seq, Partition: partition, Text: fmt.Sprintf(format, args...)})
+// violation notes a violation that package check cannot find.
+func (p *pass) violation(property string, seq uint64, format string, args ...any) {
+	p.judge.Note(check.Violation{Property: property, Seq: seq, Partition: eventlog.NoPartition, Text: fmt.Sprintf(format, args...)})
 }
 
 // progress returns the counts so far.
 func (p *pass) progress() api.AuditVerdict {
 	return api.AuditVerdict{
 		Checked: p.checked, FirstSeq: p.First, LastSeq: p.Target, Commits: p.judge.Commits, Events: p.judge.Events,
-		Compared: p.compared, Sections: eventlog.Partitions + 1, ViolationCount: p.violations(),
+		Compared: p.compared, Sections: 1, ViolationCount: p.violations(),
 	}
 }
 

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"context"
 	"encoding/gob"
 	"errors"
@@ -10,28 +11,23 @@ import (
 	"github.com/belfryhq/belfry/node/scheduler"
 )
 
-const (
-	// samplePause is the pause between two looks for a partition without pending changes.
-	// sampleTimeout bounds the search.
-	samplePause   = 2 * time.Millisecond
-	sampleTimeout = 10 * time.Second
-)
+// sampleTimeout bounds the wait for the hash of the state. Without it, the verdict says that nothing was compared.
+const sampleTimeout = 10 * time.Second
 
 // reader sends the log to the process that judges it.
 type reader struct {
-	log     eventlog.Log
-	node    Sampler
-	target  uint64
-	to      *gob.Encoder
-	cut     bool // the process takes no more
-	pace    pace
-	samples []scheduler.Sample // not sent yet, by sequence
+	log    eventlog.Log
+	node   Sampler
+	target uint64
+	to     *gob.Encoder
+	cut    bool             // the process takes no more
+	sample scheduler.Sample // taken at the target
 }
 
 // errRead ends Follow when everything is sent.
 var errRead = errors.New("the log is read")
 
-// read sends the log up to the target, and further until all samples are sent. Damage of the log is a finding, not an
+// read sends the log up to the target, and further up to the sample. Damage of the log is a finding, not an
 // error.
 func (r *reader) read(ctx context.Context) error {
 	info, err := r.log.Info(ctx)
@@ -61,45 +57,12 @@ func (r *reader) message(ctx context.Context, m eventlog.Message) error {
 		return err
 	}
 	if m.Seq == r.target {
-		if err := r.sample(ctx); err != nil {
-			return err
-		}
+		waiting, cancel := context.WithTimeout(ctx, sampleTimeout)
+		defer cancel()
+		r.sample, _ = r.node.Sample(waiting)
 	}
-	for len(r.samples) > 0 && r.samples[0].Seq <= m.Seq {
-		if err := r.send(frame{Sample: &r.samples[0]}); err != nil {
-			return err
-		}
-		r.samples = r.samples[1:]
+	if m.Seq < r.sample.Seq {
+		return nil
 	}
-	if len(r.samples) == 0 {
-		return errRead
-	}
-	return nil
-}
-
-// sample takes a hash of each partition of the node's state.
-func (r *reader) sample(ctx context.Context) error {
-	left, since := scheduler.Sections(), time.Now()
-	for len(left) > 0 && time.Since(since) < sampleTimeout {
-		begun := time.Now()
-		taken, found, err := r.node.Sample(&left)
-		switch {
-		case err != nil:
-			if err := r.send(frame{Defect: err.Error()}); err != nil {
-				return err
-			}
-		case !found:
-			if err := sleep(ctx, samplePause); err != nil {
-				return err
-			}
-			continue
-		default:
-			r.samples = append(r.samples, taken)
-		}
-		since = time.Now()
-		if err := r.pace.rest(ctx, time.Since(begun)); err != nil {
-			return err
-		}
-	}
-	return nil
+	return cmp.Or(r.send(frame{Sample: &r.sample}), errRead)
 }

@@ -16,9 +16,9 @@ import (
 	"github.com/belfryhq/belfry/node/scheduler"
 )
 
-// Sampler returns hashes of the node's state. It is a scheduler.
+// Sampler returns a hash of the node's state. It is a scheduler.
 type Sampler interface {
-	Sample(left *[]int) (scheduler.Sample, bool, error)
+	Sample(ctx context.Context) (scheduler.Sample, error)
 }
 
 // Config says how a node has its log judged.

@@ -83,7 +83,8 @@ func (m *Metrics) Observe(s *scheduler.Scheduler) {
 	m.counter("refusals_total", "Commands that the node has refused.", t.Refusals.Load)
 	m.counter("void_reports_total", "Reports of executors that came too late to count.", t.VoidReports.Load)
 	m.counter("slow_turns_total", "Turns of the scheduler that kept all requests waiting for more than a second.", t.SlowTurns.Load)
-	m.counter("snapshot_stalls_total", "Pauses of the scheduler while it copied its state for a snapshot.", func() uint64 { return uint64(t.Stalls.Load()) })
+	m.gauge("turn_max_seconds", "Longest turn of the scheduler since the start.", func() float64 { return time.Duration(t.TurnMaxNanos.Load()).Seconds() })
+	m.counter("snapshot_stalls_total", "Pauses of the scheduler while it copied changed rows for the store.", func() uint64 { return uint64(t.Stalls.Load()) })
 	m.gauge("snapshot_stall_max_seconds", "Longest of these pauses since the start.", func() float64 {
 		return time.Duration(t.StallMaxNanos.Load()).Seconds()
 	})

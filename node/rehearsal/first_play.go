@@ -122,13 +122,13 @@ func (p *firstPlay) play(ctx context.Context) (err error) {
 			err, p.signals = p.send(p.signals[0]), p.signals[1:]
 			continue
 		}
-		switch job := p.state.TakeDue(p.now); {
-		case job == nil:
+		switch due := p.state.TakeDue(p.now); {
+		case due == nil:
 			p.advance()
-		case job.HasCallsToStart():
-			err = p.decide(command.StartCalls{By: command.BySystem(p.now), ID: job.ID})
+		case due.StartsCalls:
+			err = p.decide(command.StartCalls{By: command.BySystem(p.now), ID: due.ID})
 		default:
-			err = p.attempt(ctx, job)
+			err = p.attempt(ctx, p.state.Job(due.ID))
 		}
 	}
 	if p.report.Verdict == Passed {

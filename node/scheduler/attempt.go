@@ -29,7 +29,6 @@ type attempt struct {
 
 	// automation is set if the leader carries the attempt out itself: see attempts.load.
 	automation *projection.Automation
-	journal    *eventlog.Journal // nil until it is read, and for a run without steps
 	loading    bool
 	steps      int // how many its run had when since was set
 
@@ -81,7 +80,7 @@ type attempts struct {
 	loop      *loop
 	decider   *decider
 	executors *executors
-	journals  *journals
+	versions  *versions
 	open      map[string]*attempt       // by run
 	cancels   map[string]*cancelRequest // by run
 }
@@ -189,14 +188,14 @@ func (t *attempts) send(e *executor, a *attempt, again bool) {
 // publish sends the message of a run, with the code if the executor may lack it.
 func (t *attempts) publish(e *executor, a *attempt, withCode bool) {
 	job := t.decider.state.Job(a.job)
-	if a.journal == nil && job.Live.Lasting != nil { // without its steps, the run would do them again
+	if job.Lasts() && job.Pinned() != a.function.Version {
 		t.load(a)
 		return
 	}
 	a.sent = time.Now()
 	a.sends++
 	f := a.function
-	spec, err := SpecOf(t.decider.state, job, f, a.user, a.journal)
+	spec, err := SpecOf(t.decider.state, job, f, a.user)
 	if err != nil {
 		t.cfg.Logger.Error("a run cannot start, as its user's record cannot be written: please report this", "user", a.user.ID, "error", err)
 		return

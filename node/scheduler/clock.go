@@ -36,7 +36,7 @@ type clockBehind struct {
 // start looks at the log that another process has written. Only the time of its last event counts, as
 // the clock may have been ahead for a while and right again at the end. Triggers that wait count in any case.
 func (w *clockWatch) start(ctx context.Context, state *projection.State) {
-	if m, err := w.cfg.Log.Get(ctx, state.Highest()); err == nil {
+	if m, err := w.cfg.Log.Get(ctx, state.Seq()); err == nil {
 		if events, err := eventlog.Decode(m.Body); err == nil {
 			w.note(events)
 		}
@@ -113,7 +113,7 @@ func (s *Scheduler) CheckClock() error {
 	c := s.stats.clock.Load()
 	if c != nil && *c != (clockBehind{}) { // triggers may have been resumed since the last check
 		s.decider.mu.Lock()
-		s.decider.checkClock()
+		_ = s.decider.show(func(*projection.State) { s.decider.checkClock() }) // after a failure the last check counts
 		s.decider.mu.Unlock()
 		c = s.stats.clock.Load()
 	}

@@ -8,8 +8,8 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
-// stalledRetries has the runs that wait for an attempt because the clock was ahead. All queued jobs are
-// searched only once after that, since there may be a million.
+// stalledRetries has the runs that wait for an attempt because the clock was ahead. They are searched only
+// once after that.
 type stalledRetries struct {
 	latest   eventlog.Time // the latest time in the log that was ahead
 	searched bool          // since then
@@ -20,11 +20,9 @@ type stalledRetries struct {
 func (r *stalledRetries) count(state *projection.State, now eventlog.Time) (n int, last eventlog.Time) {
 	if !r.searched {
 		r.searched, r.runs = true, nil
-		state.Waiting(func(job *projection.Job) {
-			if command.RetryStalled(job, now) {
-				r.runs = append(r.runs, job.ID)
-			}
-		})
+		for _, job := range state.RetriesAfter(now + command.ClockAheadMax) {
+			r.runs = append(r.runs, job.ID)
+		}
 	}
 	r.runs = slices.DeleteFunc(r.runs, func(id string) bool {
 		job := state.Job(id)

@@ -1,10 +1,7 @@
 package scheduler
 
 import (
-	"slices"
 	"time"
-
-	"github.com/belfryhq/belfry/eventlog"
 )
 
 // commits are on their way into the log: one gathers events, others wait, and one is
@@ -18,7 +15,7 @@ type commits struct {
 
 	folded uint64 // every message up to here is in the state and stored
 
-	draining  bool      // the loop takes nothing new until all is stored: see snapshots
+	draining  bool      // the loop ends, so it takes nothing new, and commits gather no more
 	yields    bool      // this node decides only until the next leader is elected: see Scheduler.Lead
 	answered  int       // requests in the last stored commit
 	waitUntil time.Time // how long the next one may wait for as many
@@ -117,21 +114,4 @@ func (c *commits) gathersUntil() time.Time {
 		return c.waitUntil
 	}
 	return time.Time{}
-}
-
-// foldedPartition finds a partition without events in open commits, so that its state is a
-// prefix of the log. It returns the partition's place in among, or -1 if there is none.
-func (c *commits) foldedPartition(among []int) int {
-	var pending [eventlog.Partitions]bool
-	var cluster bool
-	for _, open := range c.open {
-		for n := range open.events {
-			if p := open.events[n].Partition; p >= 0 {
-				pending[p] = true
-			} else {
-				cluster = true
-			}
-		}
-	}
-	return slices.IndexFunc(among, func(p int) bool { return p < 0 && !cluster || p >= 0 && !pending[p] })
 }

@@ -29,7 +29,7 @@ type sealed struct {
 
 // send hands the next commit over if the committer is idle. The loop calls it.
 func (w *committer) send() {
-	if w.decider.stale {
+	if w.decider.isStale() {
 		return
 	}
 	if c := w.decider.commits.next(time.Now()); c != nil {

@@ -8,6 +8,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/store"
 	"github.com/belfryhq/belfry/node/zone"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -57,19 +58,11 @@ type Config struct {
 	Bus          Bus
 	// Prefix of the subjects on it. Defaults to wire.DefaultPrefix.
 	Prefix wire.Prefix
-	// SnapshotFile is where the snapshot is kept. If it is "", no snapshots are made.
-	SnapshotFile string
-	// DropNewerSnapshot ignores a snapshot that is ahead of the log. Otherwise that counts as lost events. Members that
-	// hold the log set it: they have compared their copies, and most may have gone on from older ones.
-	DropNewerSnapshot bool
-	// SnapshotEvents is after how many events a new snapshot is made.
-	// Defaults to 50,000: what folds again in well under a second.
-	SnapshotEvents int
-	// SnapshotEvery is the longest time between snapshots when anything
-	// happened. Defaults to 5 minutes.
-	SnapshotEvery time.Duration
-	// AuditEvery is after how many messages nodes compare their state of a partition, another
-	// one each time. Defaults to 4,096: then it costs less than a hundredth of folding them.
+	// Store is where the state is kept. Defaults to memory.
+	Store store.Dir
+	// SaveRows is after how many used rows they go to the store. Defaults to 4,000: the loop copies them in a few milliseconds.
+	SaveRows int
+	// AuditEvery is after how many messages nodes compare their states. Defaults to 4,096.
 	AuditEvery uint64
 	// Housekeeping is how often the scheduler looks for lost executors, jumps of the clock and
 	// damage of the stream. Defaults to 1 s.
@@ -89,11 +82,11 @@ type Config struct {
 
 // WithDefaults fills absent fields.
 func (c Config) WithDefaults() Config {
-	if c.SnapshotEvents == 0 {
-		c.SnapshotEvents = 50_000
+	if c.Store.FS == nil {
+		c.Store = store.InMemory()
 	}
-	if c.SnapshotEvery == 0 {
-		c.SnapshotEvery = 5 * time.Minute
+	if c.SaveRows == 0 {
+		c.SaveRows = 4000
 	}
 	if c.AuditEvery == 0 {
 		c.AuditEvery = 4096
@@ -119,6 +112,9 @@ func (c Config) WithDefaults() Config {
 	return c
 }
 
+// audits says whether the nodes compare their states at a sequence.
+func (c Config) audits(seq uint64) bool { return !c.Alone && seq != 0 && seq%c.AuditEvery == 0 }
+
 // lostAfter is the silence after which an executor is lost.
 func (c Config) lostAfter() time.Duration {
 	return wire.LostAfter / wire.HeartbeatEvery * c.HeartbeatEvery
@@ -128,9 +124,9 @@ func (c Config) lostAfter() time.Duration {
 const (
 	// inboxLength is how many requests may wait for the loop: some milliseconds of work.
 	inboxLength = 4096
-	// ackedLength has room for everything that the committer and a reload can send to the loop, so
-	// that both can end after the loop has ended.
-	ackedLength = 4
+	// ackedLength has room for everything that the committer, the saver and a reload can send to the loop, so
+	// that they can end after the loop has ended.
+	ackedLength = 5
 	// streamLength is how many messages of the stream may wait for the loop. Folding one takes
 	// about as long as reading one.
 	streamLength = 64
@@ -142,6 +138,8 @@ const (
 	turnStepsMax = 150_000
 	// eventSteps is about how many such steps an event takes. So a turn has room for 1,000 messages that each replace an item.
 	eventSteps = 40
+	// duePortion is how many due jobs a turn loads from the store, and moves to their pools: about a microsecond each.
+	duePortion = 5000
 	// slowTurn is the length from which a turn is logged and counted.
 	slowTurn = time.Second
 	// openBytesMax is how many bytes of open commits there may be, while the log is slow, before

@@ -8,6 +8,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/store"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -20,19 +21,21 @@ type decider struct {
 	rulebook *command.Rulebook
 
 	// mu guards all fields below, and what they have. The loop writes, readers share.
-	mu         sync.RWMutex
-	state      *projection.State
-	commits    commits
-	ready      readyPools // jobs that are due: the state has handed them over
-	watchers   runWatchers
-	clock      clockWatch
-	leadership *leadership
-	clockWrong bool   // see HoldClaims
-	diskFull   string // see SetDiskFull
-	shareBegan int    // see share
-	holdLogged bool   // see logHold
+	mu          sync.RWMutex
+	state       *projection.State
+	store       *store.Store // has the rows of the state that memory lacks
+	commits     commits
+	checkpoints checkpoints
+	ready       readyPools // jobs that are due: the state has handed them over
+	watchers    runWatchers
+	clock       clockWatch
+	leadership  *leadership
+	clockWrong  bool   // see HoldClaims
+	diskFull    string // see SetDiskFull
+	shareBegan  int    // see share
+	holdLogged  bool   // see logHold
 
-	// stale: another node was elected, or a defect damaged the state.
+	// stale: another node was elected, a defect damaged the state, or the store has failed.
 	// The open commits can never be stored. Nothing is decided until the log is read again.
 	stale bool
 	// violation is the first event that broke a rule. Nothing is claimed after it.
@@ -42,7 +45,7 @@ type decider struct {
 func newDecider(cfg *Config, stats *Stats, ids *idSource) *decider {
 	return &decider{
 		cfg: cfg, stats: stats, ids: ids, rulebook: &command.Rulebook{Site: cfg.Site},
-		state: projection.NewState(), ready: readyPools{}, watchers: runWatchers{},
+		state: projection.NewState(), checkpoints: checkpoints{changed: make(chan struct{})}, ready: readyPools{}, watchers: runWatchers{},
 		clock: clockWatch{cfg: cfg, stats: stats}, leadership: newLeadership(cfg),
 	}
 }
@@ -54,9 +57,18 @@ func (d *decider) decides() bool {
 	return d.state.Cluster().Leader.Process == d.cfg.Process && !d.leadership.handsOver
 }
 
-// overloaded says that the loop takes no new work until open commits are stored, or until its next turn.
+// isStale also looks whether the store has failed: then a command may have been decided without a row that it needed.
+func (d *decider) isStale() bool {
+	d.stale = d.stale || d.store.Err() != nil
+	return d.stale
+}
+
+// waitsForStore says that the loop takes no new work and no messages until a checkpoint is written.
+func (d *decider) waitsForStore() bool { return unsaved(d.cfg, d.state) >= unsavedMax }
+
+// overloaded says that the loop takes no new work until commits or checkpoints are stored, or until its next turn.
 func (d *decider) overloaded() bool {
-	return d.stale || d.commits.draining || d.commits.openBytes() > openBytesMax || d.steps()-d.shareBegan > turnStepsMax
+	return d.stale || d.commits.draining || d.waitsForStore() || d.commits.openBytes() > openBytesMax || d.steps()-d.shareBegan > turnStepsMax
 }
 
 // steps counts the work that the loop has done so far. It counts no time, so a turn ends at the same place on each machine.
@@ -100,6 +112,7 @@ func (d *decider) gather(events []eventlog.Event) error {
 	}
 	c := d.commits.filling
 	if c == nil {
+		d.cutForAudit()
 		c = d.commits.begin(d.ids.ULID(d.cfg.Clock()))
 	}
 	encoded, size, err := d.encode(c, events)
@@ -147,6 +160,7 @@ func (d *decider) add(c *commit, events []eventlog.Event, encoded []eventlog.Enc
 		at := projection.At{Seq: c.seq, Node: d.cfg.Node}
 		d.noteViolation(d.state.Audit(e, at))
 		d.state.Evolve(e, at)
+		d.state.NoteBytes(encoded[n].Size())
 	}
 	d.stats.Events.Add(uint64(len(events)))
 	d.applied(events)
@@ -198,17 +212,20 @@ func (d *decider) applied(events []eventlog.Event) {
 
 // advance notes that everything up to a message is folded.
 func (d *decider) advance(seq uint64, commit string) {
-	d.state.Advance(seq)
-	d.state.LastCommit = commit
+	d.state.Advance(seq, commit)
 	d.commits.folded = seq
 	d.stats.LastSeq.Store(seq)
 }
 
 // replace puts a state that was read from the log in the place of the present one. The open commits are never stored.
-func (d *decider) replace(state *projection.State) {
+func (d *decider) replace(next loadedState) {
+	state := next.state
 	d.commits.drop(state.Seq())
+	d.checkpoints.queue, d.checkpoints.cut = nil, next.saved
+	d.checkpoints.setSaved(next.saved)
 	d.ready = readyPools{} // it holds jobs of the old state
-	d.state, d.stale = state, false
+	d.state, d.store, d.stale = state, next.store, false
+	d.stats.rebuilding.Store(false)
 	d.stats.LastSeq.Store(state.Seq())
 }
 
@@ -219,8 +236,9 @@ func (d *decider) lost(c *commit) {
 	}
 }
 
-// takeDue fires the triggers that are due, and moves jobs that are due to their pools.
-func (d *decider) takeDue() {
+// takeDue fires the triggers that are due, and moves jobs that are due to their pools. It returns true if it has left some of
+// these jobs for the next turn.
+func (d *decider) takeDue() (left bool) {
 	at := d.now()
 	for !d.overloaded() {
 		t := d.state.TakeOccurrence(at)
@@ -231,20 +249,26 @@ func (d *decider) takeDue() {
 			d.fire(t, at)
 		}
 	}
-	for job := d.state.TakeDue(at); job != nil; job = d.state.TakeDue(at) {
-		switch {
-		case !job.HasCallsToStart() && !d.state.Cluster().Cutoff.SkipsJob(job):
-			d.ready.add(d.state, job)
+	for range duePortion {
+		due := d.state.TakeDue(at)
+		if due == nil {
+			return false
+		}
+		cutoff := d.state.Cluster().Cutoff
+		switch skips := cutoff.Seq != 0 && due.At <= cutoff.Time && cutoff.SkipsJob(d.state.Job(due.ID)); {
+		case !due.StartsCalls && !skips:
+			d.ready.add(d.state, due)
 		case d.overloaded():
-			d.state.PutBack(job)
-			return
-		case d.skipOverdue(job.ID):
+			d.state.PutBack(due)
+			return false
+		case d.skipOverdue(due.ID):
 		default: // its events make it due again, for the next ones
-			if _, err := d.decide(command.StartCalls{By: command.BySystem(at), ID: job.ID}); err != nil {
-				d.cfg.Logger.Error("the calls of a run could not start: please report this", "run", job.RunID(), "error", err)
+			if _, err := d.decide(command.StartCalls{By: command.BySystem(at), ID: due.ID}); err != nil {
+				d.cfg.Logger.Error("the calls of a run could not start: please report this", "run", due.ID, "error", err)
 			}
 		}
 	}
+	return true
 }
 
 // fire has command.FireTrigger decide which due occurrences of a trigger run, and which are skipped.

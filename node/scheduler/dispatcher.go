@@ -35,13 +35,13 @@ func (d *dispatcher) claim() {
 	}
 	at, now := d.decider.now(), time.Now() // by the configured clock, and for intervals
 	for _, queue := range d.decider.ready {
-		var waiting []readyJob // for other executors than those with free slots
+		var waiting []*projection.Due // for other executors than those with free slots
 		for !d.decider.overloaded() {
 			r := queue.first(d.decider.state, at)
 			if r == nil {
 				break
 			}
-			e, avoided := d.executors.roomiest(queue.name, r.job.ID, needsOf(d.decider.state, r.job), now)
+			e, avoided := d.executors.roomiest(queue.name, r.ID, needsOf(d.decider.state, r), now)
 			if avoided {
 				waiting = append(waiting, queue.take())
 				continue
@@ -49,8 +49,8 @@ func (d *dispatcher) claim() {
 			if e == nil {
 				break
 			}
-			if r := queue.take(); !d.claimJob(r.job, e, at) {
-				d.executors.avoid(r.job.ID, executorID{})
+			if r := queue.take(); !d.claimJob(r.ID, e, at) {
+				d.executors.avoid(r.ID, executorID{})
 				waiting = append(waiting, r)
 			}
 		}
@@ -62,16 +62,16 @@ func (d *dispatcher) claim() {
 
 // claimJob gives a job to an executor. False means that the claim failed, and the job still
 // waits.
-func (d *dispatcher) claimJob(job *projection.Job, e *executor, at eventlog.Time) bool {
+func (d *dispatcher) claimJob(id string, e *executor, at eventlog.Time) bool {
 	n, err := d.decider.decide(command.ClaimJob{
-		By: command.BySystem(at), ID: job.ID,
+		By: command.BySystem(at), ID: id,
 		Executor: e.id.name, Incarnation: e.id.incarnation, Pool: e.pool,
 	})
 	if err != nil {
-		d.cfg.Logger.Error("a run could not start, and is tried again: please report this", "run", job.ID, "error", err)
+		d.cfg.Logger.Error("a run could not start, and is tried again: please report this", "run", id, "error", err)
 		return false
 	}
-	if n > 0 && job.Status == projection.Processing {
+	if job := d.decider.state.Job(id); n > 0 && job.Status == projection.Processing {
 		d.attempts.begin(job)
 		e.open++
 	}
@@ -130,7 +130,7 @@ func (d *dispatcher) checkPools(now time.Time) {
 	held := d.decider.held() || d.decider.violation.Load() != nil
 	var names []string
 	for name, p := range d.decider.ready {
-		if served[name] && known[name] != all && slices.ContainsFunc(p.ready, func(r readyJob) bool { return r.unchanged() && !known[name].cover(needsOf(d.decider.state, r.job)) }) {
+		if served[name] && known[name] != all && slices.ContainsFunc(p.ready, func(r *projection.Due) bool { return !r.Stale && !known[name].cover(needsOf(d.decider.state, r)) }) {
 			d.cfg.Logger.Warn("runs with steps wait, as the executors of their pool are of an earlier release: upgrade one", "pool", name)
 		}
 		switch {

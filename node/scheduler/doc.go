@@ -30,6 +30,7 @@
 //	barrier      how far this node has folded the stream, for reads that must be current
 //	decider      the state with its lock: it decides commands and applies events
 //	  commits      the open commits, in their order
+//	  checkpoints  changes of the state on their way into the store
 //	  readyPools   the jobs that are due, by pool
 //	  runWatchers  callers that wait for events of a run
 //	  clockWatch   whether the clock is behind the log
@@ -38,8 +39,9 @@
 //	executors    the executors that live, and messages to them
 //	attempts     the open attempts: how they are sent, canceled and ended
 //	dispatcher   which executor gets a job, which attempts it has, and whether it is lost
-//	snapshots    the file with the state
 //	hashes       comparisons of the state with that of other nodes
+//	saver        writes checkpoints to the store
+//	loader       makes a state of the store and the rest of the log
 //	follower     reads the log, and does what waits for a message to be stored
 //	streamWatch  whether the stream is damaged
 //	committer    appends commits and elections

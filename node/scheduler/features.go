@@ -6,12 +6,12 @@ import "github.com/belfryhq/belfry/projection"
 type features struct{ steps, approvers bool }
 
 // needsOf returns the features that an executor needs for a job.
-func needsOf(state *projection.State, job *projection.Job) features {
-	f := state.Next(job)
+func needsOf(state *projection.State, due *projection.Due) features {
+	f := state.FunctionByRef(due.Target, true)
 	if f == nil {
 		return features{}
 	}
-	return features{steps: f.UsesSteps || job.Lasts() || job.Progress().Steps > 0, approvers: f.NamesApprovers}
+	return features{steps: f.UsesSteps || due.HasSteps, approvers: f.NamesApprovers}
 }
 
 func (f features) cover(needs features) bool {

@@ -20,8 +20,7 @@ type follower struct {
 	attempts   *attempts
 	dispatcher *dispatcher
 	barrier    *barrier
-	snapshots  *snapshots
-	hashes     *hashes
+	saver      *saver
 
 	received  uint64 // the last message that the stream brought: a reload reads at least to here
 	reloading bool   // the log is being read again, since the state is stale
@@ -88,6 +87,7 @@ func (f *follower) followed(m eventlog.Message) {
 func (f *follower) fold(m eventlog.Message) {
 	d := f.decider
 	before := d.state.Cluster().Leader
+	d.cutForAudit()
 	events, err := d.fold(d.state, m)
 	if err == nil {
 		err = f.checkStreamID(d.state)
@@ -122,9 +122,7 @@ func (f *follower) stored(c *commit, took time.Duration) {
 func (f *follower) advance(seq uint64, commit string, events []eventlog.Event) {
 	f.decider.advance(seq, commit)
 	f.barrier.advance(seq)
-	f.hashes.publish(seq)
 	f.decider.watchers.notify(f.decider.state, events)
-	f.snapshots.events += len(events)
 	for n := range events {
 		if events[n].Entity == eventlog.EntityUser {
 			f.usersChanged()

@@ -1,20 +1,18 @@
 package scheduler
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
+	"context"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/go-json-experiment/json"
 
-	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/projection"
 )
 
 // hashes compare this node's state with that of other nodes. At each AuditEvery-th message, all
-// nodes publish the hash of one partition, one partition after the other.
+// nodes publish the hash of their state.
 type hashes struct {
 	cfg         *Config
 	loop        *loop
@@ -25,20 +23,18 @@ type hashes struct {
 // comparisonsMax bounds the comparisons under way. When there are more, all are dropped.
 const comparisonsMax = 64
 
-// partitionHash is a node's hash of a partition after all events up to a sequence.
-type partitionHash struct {
-	Node      string `json:"node"`
-	Stream    string `json:"stream"`
-	Seq       uint64 `json:"seq"`
-	Partition int    `json:"partition"`
-	Sum       string `json:"sum"` // SHA-256 of the encoded partition, in hex
+// stateHash is a node's hash of its state after all events up to a sequence.
+type stateHash struct {
+	Node   string `json:"node"`
+	Stream string `json:"stream"`
+	Seq    uint64 `json:"seq"`
+	Sum    uint64 `json:"sum,string"`
 }
 
 // comparison has the hashes of one sequence.
 type comparison struct {
-	partition int
-	since     time.Time
-	sums      map[string]string // by node
+	since time.Time
+	sums  map[string]uint64 // by node
 }
 
 // subject is where a node publishes its hashes. During a rolling upgrade, releases that keep other
@@ -47,46 +43,37 @@ func (h *hashes) subject(node string) string {
 	return h.cfg.Prefix.String() + ".hash." + projection.Form() + "." + node
 }
 
-// publish sends a hash if seq is due, and the partition has no events beyond seq.
-func (h *hashes) publish(seq uint64) {
-	if h.cfg.Alone || seq%h.cfg.AuditEvery != 0 {
+// publish sends the hash of a checkpoint, if nodes compare their states at its sequence.
+func (h *hashes) publish(seq, sum uint64) {
+	if !h.cfg.audits(seq) {
 		return
 	}
-	p := int(seq / h.cfg.AuditEvery % eventlog.Partitions)
-	if h.decider.commits.foldedPartition([]int{p}) < 0 {
-		return
-	}
-	body, err := h.decider.state.Partition(p).Encode()
-	if err != nil {
-		h.decider.noteViolation(fmt.Errorf("P1: partition %d cannot be encoded at sequence %d: %w", p, seq, err))
-		return
-	}
-	sum := sha256.Sum256(body)
-	own := partitionHash{h.cfg.Node, h.cfg.Stream, seq, p, hex.EncodeToString(sum[:])}
+	own := stateHash{h.cfg.Node, h.cfg.Stream, seq, sum}
 	h.add(own)
-	if body, err = json.Marshal(own); err == nil {
+	body, err := json.Marshal(own)
+	if err == nil {
 		err = h.cfg.Bus.Publish(h.subject(h.cfg.Node), body)
 	}
 	if err != nil {
-		h.cfg.Logger.Debug("a partition's hash could not be sent", "seq", seq, "error", err)
+		h.cfg.Logger.Debug("the hash of the state could not be sent", "seq", seq, "error", err)
 	}
 }
 
 // receive takes another node's hash.
 func (h *hashes) receive(_ string, body []byte) {
-	var other partitionHash
+	var other stateHash
 	if json.Unmarshal(body, &other) == nil && other.Node != h.cfg.Node && other.Stream == h.cfg.Stream {
 		h.loop.post(func() { h.add(other) })
 	}
 }
 
-func (h *hashes) add(hash partitionHash) {
+func (h *hashes) add(hash stateHash) {
 	c := h.comparisons[hash.Seq]
 	if c == nil {
 		if len(h.comparisons) >= comparisonsMax {
 			clear(h.comparisons)
 		}
-		c = &comparison{partition: hash.Partition, since: time.Now(), sums: map[string]string{}}
+		c = &comparison{since: time.Now(), sums: map[string]uint64{}}
 		h.comparisons[hash.Seq] = c
 	}
 	c.sums[hash.Node] = hash.Sum
@@ -113,31 +100,21 @@ func (h *hashes) compare() {
 		slices.Sort(differ)
 		switch {
 		case 2*len(differ) >= len(c.sums):
-			h.decider.noteViolation(fmt.Errorf("P1: at sequence %d, partition %d is not the same as on nodes %v", seq, c.partition, differ))
+			h.decider.noteViolation(fmt.Errorf("P1: at sequence %d, the state is not the same as on nodes %v", seq, differ))
 		case len(differ) > 0:
-			h.cfg.Logger.Error("some nodes have read the event log differently: restart them, and report this", "partition", c.partition, "seq", seq, "nodes", differ)
+			h.cfg.Logger.Error("some nodes have read the event log differently: restart them, and report this", "seq", seq, "nodes", differ)
 		}
 	}
 }
 
-// Sample is this node's hash of a partition after all events up to Seq, and no others.
-type Sample struct {
-	Partition int // -1 is the cluster's part of the state
-	Seq       uint64
-	Hash      [32]byte
-}
+// Sample is this node's hash of its state after all events up to Seq, and no others.
+type Sample struct{ Seq, Hash uint64 }
 
-// Sample hashes one of these partitions, and removes it from the list. If open commits touch all of
-// them just now, found is false. The loop waits meanwhile, as for a snapshot.
-func (s *Scheduler) Sample(left *[]int) (sample Sample, found bool, err error) {
-	d := s.decider
-	d.mu.RLock()
-	defer d.mu.RUnlock()
-	n := d.commits.foldedPartition(*left)
-	if n < 0 {
-		return sample, false, nil
-	}
-	taken, err := encodeSection(d.state, (*left)[n])
-	*left = slices.Delete(*left, n, n+1)
-	return Sample{taken.Partition, taken.Seq, sha256.Sum256(taken.Body)}, err == nil, err
+// Sample returns the hash of the present state.
+func (s *Scheduler) Sample(ctx context.Context) (sample Sample, err error) {
+	err = s.Query(ctx, func(v *projection.Snapshot) error {
+		sample = Sample{v.Seq(), v.Hash()}
+		return nil
+	})
+	return sample, err
 }

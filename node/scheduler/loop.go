@@ -15,7 +15,7 @@ import (
 type loop struct {
 	inbox   chan func()   // from callers and executors
 	stream  chan func()   // for messages of the event stream
-	acked   chan func()   // from the committer and reloads: taken also while the loop takes nothing else
+	acked   chan func()   // from the committer, the saver and reloads: taken also while the loop takes nothing else
 	hurried chan struct{} // wakes the loop when a caller begins to wait for a commit
 
 	// life is that of all goroutines except the committer. After its end the loop only stores what is open.
@@ -33,7 +33,7 @@ func newLoop() *loop {
 }
 
 // fail ends the scheduler by itself. The first error counts, also if it comes while the scheduler stops: a damaged state
-// must not become a snapshot.
+// must not be saved.
 func (l *loop) fail(err error) {
 	l.failure.CompareAndSwap(nil, &err)
 	l.life.End(err)

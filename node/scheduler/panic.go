@@ -1,21 +1,40 @@
 package scheduler
 
 import (
+	"errors"
 	"runtime/debug"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/store"
 	"github.com/belfryhq/belfry/projection"
 )
 
 // onPanic, deferred, calls f with an error for the caller if the function panics. The
 // log has the stack.
 func (d *decider) onPanic(f func(error)) {
-	if cause := recover(); cause != nil {
+	switch cause := recover().(type) {
+	case nil:
+	case *projection.StoreError:
+		f(storeFailed(d.store, cause))
+	default:
 		d.cfg.Logger.Error("a defect of belfry: please report it with this stack", "panic", cause, "stack", string(debug.Stack()))
 		f(api.Errorf(api.Internal, "", "a defect of belfry, nothing was stored: node %s has logged the details", d.cfg.Node))
 	}
+}
+
+// errNoStore is the answer to a request that needs a row while the node reads its log again.
+func errNoStore() error {
+	return api.Errorf(api.Unavailable, "", "the node reads its log again, as its store has failed or another node decides: try again; nothing was stored")
+}
+
+// storeFailed has the loop build another store after a failed read, and returns the error for the caller.
+func storeFailed(s *store.Store, failure *projection.StoreError) error {
+	if !errors.Is(failure, projection.ErrDetached) && !errors.Is(failure, store.ErrClosed) {
+		s.Fail(failure.Err)
+	}
+	return errNoStore()
 }
 
 // runCommand calls command.Decide. Decide is pure, so a panic makes only this command fail.

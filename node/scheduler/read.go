@@ -11,21 +11,25 @@ import (
 // Read lets view see the state, and returns when everything that it saw is stored. View sees all
 // that was acknowledged before the call, unless a leader of the stream was just cut off and
 // does not know it yet: see StrongRead. View may be called several times; the last call counts.
-func (s *Scheduler) Read(ctx context.Context, view View) (OpenCommits, error) {
+func (s *Scheduler) Read(ctx context.Context, view View) error {
 	if err := s.barrier.catchUp(ctx); err != nil {
-		return OpenCommits{}, s.requests.errNoRead()
+		return s.requests.errNoRead()
 	}
 	for {
+		_, kept := s.Election()
 		open, failed := s.decider.look(view)
+		if api.Is(failed, api.Unavailable) && s.loop.wait(ctx, kept.Done()) == nil {
+			continue // the store has failed, and the node has read its log again
+		}
 		if failed != nil {
-			return open, failed
+			return failed
 		}
 		err := open.wait(ctx, s.loop)
 		if err == nil {
-			return open, nil
+			return nil
 		}
 		if !neverStored(err) {
-			return open, s.requests.errNoRead()
+			return s.requests.errNoRead()
 		}
 	}
 }
@@ -42,6 +46,9 @@ func (s *Scheduler) Look(view View) error {
 func (q *requests) errNoRead() error {
 	q.decider.mu.RLock()
 	defer q.decider.mu.RUnlock()
+	if q.decider.stats.rebuilding.Load() {
+		return errNoStore()
+	}
 	if q.decider.diskFull != "" {
 		return api.Errorf(api.Unavailable, "", "the log does not answer: %s", q.decider.diskFull)
 	}

@@ -9,37 +9,36 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/retry"
-	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/node/store"
 )
 
-// readLog builds the state from the last snapshot and the rest of the log. It refuses a stream
+// readLog builds the state from the store and the rest of the log. It refuses a stream
 // that is shorter than remembered, has holes, or belongs to another Belfry.
 func (f *follower) readLog(ctx context.Context) error {
 	begun := time.Now()
-	state := loadSnapshot(f.cfg)
-	remembered := f.cfg.LowWater
-	if !f.cfg.DropNewerSnapshot {
-		remembered = max(remembered, state.Highest())
-	}
-	info, err := f.wholeInfo(ctx, remembered)
+	info, err := f.wholeInfo(ctx, f.cfg.LowWater)
 	if err != nil {
 		return err
 	}
-	state = checkHistory(ctx, f.cfg, state)
-	from := state.Seq()
-	if err := f.foldTo(ctx, state, info.LastSeq); err != nil {
+	l := f.newLoader(nil)
+	if err = l.load(ctx, info.LastSeq); err == nil {
+		err = f.checkStreamID(l.state)
+	}
+	if err != nil {
+		l.close()
 		return err
 	}
-	f.cfg.Logger.Info("this node has read the event log", "from", from, "seq", state.Seq(), "took", time.Since(begun).Round(time.Millisecond))
-	if err := f.checkStreamID(state); err != nil {
-		return err
-	}
-	f.decider.clock.start(ctx, state)
+	f.cfg.Logger.Info("this node has read the event log", "from", l.from, "seq", l.state.Seq(), "took", time.Since(begun).Round(time.Millisecond))
+	f.decider.clock.start(ctx, l.state)
 	f.decider.mu.Lock()
 	defer f.decider.mu.Unlock()
-	f.decider.replace(state)
-	f.barrier.advance(state.Seq())
+	f.decider.replace(l.loadedState)
+	f.barrier.advance(l.state.Seq())
 	return nil
+}
+
+func (f *follower) newLoader(open *store.Store) *loader {
+	return &loader{cfg: f.cfg, fold: f.decider.fold, storeFailed: f.loop.hurry, loadedState: loadedState{store: open}}
 }
 
 // wholeInfo returns the stream's state if the stream is complete, at least up to the remembered
@@ -67,71 +66,51 @@ func (f *follower) wholeInfo(ctx context.Context, remembered uint64) (info event
 	return info, err
 }
 
-// errFolded ends a Follow at the last message that is wanted.
-var errFolded = errors.New("folded")
-
-// foldTo folds the stored messages into a state, up to a sequence.
-func (f *follower) foldTo(ctx context.Context, state *projection.State, last uint64) error {
-	next := state.Seq() + 1
-	if next > last {
-		return nil
-	}
-	err := f.cfg.Log.Follow(ctx, next, func(m eventlog.Message) error {
-		if _, err := f.decider.fold(state, m); err != nil {
-			return err
-		}
-		if m.Seq >= last {
-			return errFolded
-		}
-		return nil
-	})
-	if errors.Is(err, errFolded) {
-		return nil
-	}
-	return err
-}
-
-// reload reads the log again, beside the loop, and replaces a stale state. It waits until the
-// committer has returned its commit. The loop takes nothing meanwhile.
+// reload reads the log again, beside the loop, and replaces a stale state. It waits until the committer has returned its
+// commit, and the saver its checkpoint. The loop takes nothing meanwhile.
 func (f *follower) reload() {
 	d := f.decider
-	if d.commits.sending != nil || f.reloading {
+	if d.commits.sending != nil || f.saver.writing || f.reloading {
 		return
 	}
-	f.cfg.Logger.Info("the last commits of this node were not stored: it reads the event log again, and callers repeat their requests", "commits", len(d.commits.open))
+	if d.store.Err() == nil {
+		f.cfg.Logger.Info("the last commits of this node were not stored: it reads the event log again, and callers repeat their requests", "commits", len(d.commits.open))
+	}
 	f.reloading = true
-	f.snapshots.abandon()
-	least := max(f.received, d.commits.folded)
+	f.stats.rebuilding.Store(d.store.Err() != nil)
+	d.state.Detach()
+	least, l := max(f.received, d.commits.folded), f.newLoader(d.store)
 	f.loop.life.Go(func(ctx context.Context) {
-		state := checkHistory(ctx, f.cfg, loadSnapshot(f.cfg))
 		err := retry.Until(ctx, followAgainAfter, func() (bool, error) {
 			info, err := f.cfg.Log.Info(ctx)
 			if err == nil {
-				err = f.foldTo(ctx, state, max(info.LastSeq, least))
+				err = l.load(ctx, max(info.LastSeq, least))
 			}
 			if errors.Is(err, eventlog.ErrDamaged) {
 				return true, err
 			}
 			return err == nil, nil
 		})
-		if ctx.Err() == nil {
-			f.loop.acked <- func() { f.reloaded(state, err) }
+		if err == nil {
+			err = f.checkStreamID(l.state)
+		}
+		replaced := make(chan struct{})
+		if err == nil {
+			f.loop.acked <- func() { f.reloaded(l.loadedState); close(replaced) }
+		} else if ctx.Err() == nil {
+			f.loop.fail(err)
+		}
+		if f.loop.wait(context.WithoutCancel(ctx), replaced) != nil {
+			l.close() // the loop has ended without it
 		}
 	})
 }
 
 // reloaded replaces the stale state by the one that reload has read from the log.
-func (f *follower) reloaded(state *projection.State, err error) {
+func (f *follower) reloaded(next loadedState) {
 	f.reloading = false
-	if err == nil {
-		err = f.checkStreamID(state)
-	}
-	if err != nil {
-		f.loop.fail(err)
-		return
-	}
-	f.decider.replace(state)
-	f.barrier.advance(state.Seq())
+	f.decider.replace(next)
+	f.barrier.advance(next.state.Seq())
 	f.decider.watchers.notifyAll()
 	f.usersChanged()
 	f.followLeader()

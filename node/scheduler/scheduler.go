@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -23,11 +24,12 @@ type Scheduler struct {
 	executors  *executors
 	attempts   *attempts
 	dispatcher *dispatcher
-	snapshots  *snapshots
+	saver      *saver
 	follower   *follower
 	committer  *committer
 	turns      *turns
 	inbound    *inbound
+	stopped    sync.Once
 }
 
 // New makes a scheduler that does nothing yet.
@@ -40,20 +42,20 @@ func New(config Config) *Scheduler {
 	s.executors = &executors{cfg: cfg, decider: s.decider, byName: map[string]*executor{}, avoided: map[string]avoidance{}}
 	s.attempts = &attempts{
 		cfg: cfg, stats: stats, loop: loop, decider: s.decider, executors: s.executors,
-		journals: &journals{cfg: cfg, loop: loop, decider: s.decider, log: eventlog.NewCached(cfg.Log), readers: make(chan struct{}, journalReadersMax), pinned: map[codeKey]projection.Record{}},
+		versions: &versions{cfg: cfg, loop: loop, decider: s.decider, log: eventlog.NewCached(cfg.Log), pinned: map[codeKey]projection.Record{}},
 		open:     map[string]*attempt{}, cancels: map[string]*cancelRequest{},
 	}
 	s.dispatcher = &dispatcher{cfg: cfg, stats: stats, loop: loop, decider: s.decider, executors: s.executors, attempts: s.attempts}
-	s.snapshots = &snapshots{cfg: cfg, stats: stats, decider: s.decider, last: time.Now()}
 	hashes := &hashes{cfg: cfg, loop: loop, decider: s.decider, comparisons: map[uint64]*comparison{}}
+	s.saver = &saver{cfg: cfg, loop: loop, decider: s.decider, hashes: hashes}
 	s.follower = &follower{
 		cfg: cfg, stats: stats, loop: loop, decider: s.decider, attempts: s.attempts, dispatcher: s.dispatcher,
-		barrier: s.barrier, snapshots: s.snapshots, hashes: hashes,
+		barrier: s.barrier, saver: s.saver,
 	}
 	s.committer = &committer{cfg: cfg, stats: stats, loop: loop, decider: s.decider, follower: s.follower, sealed: make(chan sealed, 1)}
 	s.turns = &turns{
 		cfg: cfg, loop: loop, decider: s.decider, dispatcher: s.dispatcher,
-		committer: s.committer, follower: s.follower, snapshots: s.snapshots, hashes: hashes,
+		committer: s.committer, follower: s.follower, saver: s.saver, hashes: hashes,
 	}
 	questions := &questions{
 		cfg: cfg, loop: loop, decider: s.decider, executors: s.executors, attempts: s.attempts,
@@ -79,7 +81,6 @@ func (s *Scheduler) Start(ctx context.Context) error {
 	s.loop.life.Go(func(ctx context.Context) {
 		s.turns.run(ctx)
 		s.loop.storing.Stop() // only now, as the last turn stores what is open
-		s.snapshots.end(s.Err() == nil)
 	})
 	if s.loop.life.Context().Err() != nil {
 		s.loop.storing.Stop() // it failed before, so the loop never runs
@@ -96,12 +97,13 @@ func (s *Scheduler) Start(ctx context.Context) error {
 	return cmp.Or(s.Err(), err) // the first one says why the scheduler has ended
 }
 
-// Stop ends deciding, waits for what is being stored, writes a snapshot, and returns when all
+// Stop ends deciding, waits for what is being stored, saves the state, and returns when all
 // goroutines have ended. It may be called twice.
 func (s *Scheduler) Stop() {
 	s.inbound.unsubscribe()
 	s.loop.life.Stop()
 	s.loop.storing.Stop() // it has ended already, unless Start failed
+	s.stopped.Do(func() { s.saver.end(s.Err() == nil) })
 }
 
 // Fail ends this scheduler for good: another process decides as this node, or the log is damaged.
@@ -144,6 +146,9 @@ func (s *Scheduler) Healthy() error {
 	case <-s.Done():
 		return ErrStopped
 	default:
+	}
+	if s.stats.rebuilding.Load() {
+		return errors.New("the store has failed, so this node builds it anew from the event log")
 	}
 	if err := s.decider.violation.Load(); err != nil {
 		return fmt.Errorf("the event log breaks a rule, so this node starts no more runs: %w", *err)

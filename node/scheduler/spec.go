@@ -9,8 +9,8 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
-// SpecOf describes the open attempt of a job to an executor, without the code. journal is nil for a run without steps.
-func SpecOf(state *projection.State, job *projection.Job, f *projection.Function, u *projection.User, journal *eventlog.Journal) (wire.RunSpec, error) {
+// SpecOf describes the open attempt of a job to an executor, without the code.
+func SpecOf(state *projection.State, job *projection.Job, f *projection.Function, u *projection.User) (wire.RunSpec, error) {
 	user, err := record.UserJSON(u)
 	spec := wire.RunSpec{
 		Run: job.RunID(), Attempt: job.Live.Run.Attempt, Source: wire.Source(record.SourceOf(job)),
@@ -29,7 +29,7 @@ func SpecOf(state *projection.State, job *projection.Job, f *projection.Function
 	if spec.Data == nil {
 		spec.Data = []byte("{}")
 	}
-	addSteps(&spec, journal)
+	addSteps(&spec, state.Steps(job))
 	return spec, err
 }
 

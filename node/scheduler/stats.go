@@ -12,7 +12,9 @@ type Stats struct {
 	LastSeq, Messages, Bytes     atomic.Uint64
 	SlowTurns                    atomic.Uint64
 	Replicas                     atomic.Int64
-	StallMaxNanos, Stalls        atomic.Int64           // of the decider, by snapshots
+	StallMaxNanos, Stalls        atomic.Int64 // of the loop, by checkpoints
+	TurnMaxNanos                 atomic.Int64
+	rebuilding                   atomic.Bool            // the store has failed, and is built anew
 	unknownSince                 atomic.Int64           // Unix milliseconds; 0: every outcome is known
 	logAnswered                  atomic.Int64           // Unix milliseconds: when the stream was last asked and answered
 	unserved                     atomic.Pointer[string] // pools in which runs wait and no executor is alive
@@ -43,7 +45,7 @@ func (s *Scheduler) Stats() *Stats { return s.stats }
 // LastSeq is the sequence of the last message that is known to be stored.
 func (s *Scheduler) LastSeq() uint64 { return s.stats.LastSeq.Load() }
 
-// stalled notes for how long a snapshot stopped the loop, which alone calls it.
+// stalled notes for how long a checkpoint stopped the loop, which alone calls it.
 func (t *Stats) stalled(d time.Duration) {
 	t.Stalls.Add(1)
 	t.StallMaxNanos.Store(max(int64(d), t.StallMaxNanos.Load()))

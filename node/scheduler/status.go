@@ -59,10 +59,10 @@ func (d *dispatcher) status() Status {
 	}
 	for _, p := range d.decider.ready {
 		for _, r := range p.ready {
-			if r.job.Status == projection.Queued {
+			if !r.Stale {
 				st.Ready++
-				if st.OldestDue == 0 || r.due < st.OldestDue {
-					st.OldestDue = r.due
+				if st.OldestDue == 0 || r.At < st.OldestDue {
+					st.OldestDue = r.At
 				}
 			}
 		}

@@ -69,12 +69,9 @@ func waitOf(w *wire.Wait) command.WaitRequest {
 }
 
 // addSteps gives a run what its code needs of its steps.
-func addSteps(spec *wire.RunSpec, journal *eventlog.Journal) {
-	if journal == nil {
-		return
-	}
-	for n := range journal.Steps {
-		s := &journal.Steps[n]
+func addSteps(spec *wire.RunSpec, steps []projection.Step) {
+	for n := range steps {
+		s := &steps[n]
 		step := wire.Step{Name: s.Name, Kind: string(s.Kind), Thread: s.Thread, Finished: s.Finished.Std(), Result: s.Result}
 		if s.Error != nil {
 			step.Error = &wire.Error{Type: s.Error.Type, Message: s.Error.Message}

@@ -3,6 +3,8 @@ package scheduler
 import (
 	"context"
 	"time"
+
+	"github.com/belfryhq/belfry/projection"
 )
 
 // turns is what the loop does: a turn runs the functions that wait, starts what is due, and sends what was decided.
@@ -13,7 +15,7 @@ type turns struct {
 	dispatcher *dispatcher
 	committer  *committer
 	follower   *follower
-	snapshots  *snapshots
+	saver      *saver
 	hashes     *hashes
 }
 
@@ -28,8 +30,8 @@ func (t *turns) run(ctx context.Context) {
 		if t.decider.overloaded() {
 			inbox = nil // until open commits are stored
 		}
-		if t.decider.stale {
-			stream = nil // a reload reads it
+		if t.decider.stale || t.decider.waitsForStore() {
+			stream = nil // a reload reads it, or a later turn
 		}
 		var work func()
 		select {
@@ -53,6 +55,8 @@ func (t *turns) take(work func(), timer *time.Timer) {
 	d := t.decider
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	d.state.SetExclusive(true)
+	defer func() { d.state.SetExclusive(false) }()
 	more := false
 	defer t.noteSlow(time.Now())
 	defer func() { t.setTimer(timer, more) }()
@@ -65,21 +69,38 @@ func (t *turns) take(work func(), timer *time.Timer) {
 			}
 		}
 	})
-	if d.stale {
+	if d.isStale() {
 		t.follower.reload()
+		return
 	}
-	if d.decides() && !d.commits.draining && !d.stale && !d.held() {
-		for _, due := range []func(){t.dispatcher.attempts.cancelOrphans, d.readTriggers, d.takeDue, t.dispatcher.claim} {
-			more = d.share(due) || more
-		}
+	more = d.state.LoadDue(d.now(), duePortion)
+	if d.decides() && !d.commits.draining && !d.held() {
+		more = t.startDue(more)
 	}
 	t.committer.send()
-	t.snapshots.step()
+	t.saver.step()
+}
+
+// startDue starts what is due. Claims wait while memory or the pools lack due jobs, since one of those may have a higher
+// priority. It returns true if work is left.
+func (t *turns) startDue(lacking bool) (more bool) {
+	d := t.decider
+	claim := func() {
+		if !lacking {
+			t.dispatcher.claim()
+		}
+	}
+	for _, due := range []func(){t.dispatcher.attempts.cancelOrphans, d.readTriggers, func() { lacking = d.takeDue() || lacking }, claim} {
+		more = d.share(due) || more
+	}
+	return more || lacking
 }
 
 // noteSlow tells of a turn that has kept all callers waiting.
 func (t *turns) noteSlow(began time.Time) {
-	if took := time.Since(began); took > slowTurn {
+	took := time.Since(began)
+	t.decider.stats.TurnMaxNanos.Store(max(int64(took), t.decider.stats.TurnMaxNanos.Load()))
+	if took > slowTurn {
 		t.decider.stats.SlowTurns.Add(1)
 		t.cfg.Logger.Warn("all requests had to wait for one turn of the scheduler: look for costly rules on events, or give the node more processor time", "took", took.Round(time.Millisecond))
 	}
@@ -91,10 +112,12 @@ func (t *turns) waiting() (work func()) {
 	if t.decider.stale {
 		return nil
 	}
-	select {
-	case work = <-t.loop.stream:
-		return work
-	default:
+	if unsaved(t.cfg, t.decider.state) == 0 { // else the turn ends soon, with a checkpoint
+		select {
+		case work = <-t.loop.stream:
+			return work
+		default:
+		}
 	}
 	if t.decider.overloaded() {
 		return nil
@@ -125,8 +148,8 @@ func (t *turns) setTimer(timer *time.Timer, more bool) {
 	if more {
 		wake(now)
 	}
-	if t.snapshots.underWay() {
-		wake(now.Add(snapshotPace))
+	if at, any := d.state.NextLoad(); any && !d.stale {
+		wake(now.Add(at.Std().Sub(t.cfg.Clock())))
 	}
 	if next.IsZero() {
 		timer.Stop()
@@ -169,7 +192,9 @@ func (t *turns) storeRest() {
 			return
 		}
 		d.mu.Lock()
-		work()
+		if d.show(func(*projection.State) { work() }) != nil {
+			d.stale = true
+		}
 		d.mu.Unlock()
 	}
 }

@@ -14,40 +14,38 @@ import (
 )
 
 const (
-	// journalReadersMax bounds the attempts whose steps are read from the log at a time.
-	journalReadersMax = 16
-	// journalReadMax bounds one try, with its wait for the others. journalPause is the pause before the next one.
-	journalReadMax = time.Minute
-	journalPause   = 200 * time.Millisecond
+	// versionReadMax bounds one try to read an old version. versionPause is the pause before the next one.
+	versionReadMax = time.Minute
+	versionPause   = 200 * time.Millisecond
 	// pinnedMax bounds the old versions that are kept. If there are more, they are read again.
 	pinnedMax = 100
 )
 
-// journals reads from the log what a run with steps needs to go on: the steps, and the version with which it began. So a run
-// that waits takes no memory for them, beyond the bounded cache.
-type journals struct {
+// versions finds the version with which a run with steps goes on. Only the log has old versions.
+type versions struct {
 	cfg     *Config
 	loop    *loop
 	decider *decider
 	log     *eventlog.Cached              // runs that wake together share commits
-	readers chan struct{}                 // a semaphore
 	pinned  map[codeKey]projection.Record // only the loop uses it
 }
 
-// loaded is what journals has read for an attempt.
+// loaded is what versions has found for an attempt.
 type loaded struct {
-	journal eventlog.Journal
-	record  projection.Record // the function or the automation, in the run's version
+	record projection.Record // the function or the automation, in the run's version
 	// For an automation, how the attempt ends.
 	ending command.Ending
 	what   command.Reported
 }
 
 // load reads for an attempt whose claim is stored. It calls done in the loop, with nil after a failure.
-func (j *journals) load(a *attempt, done func(*loaded)) {
+func (j *versions) load(a *attempt, done func(*loaded)) {
 	state := j.decider.state
 	job := state.Job(a.job).Copy()
-	key, claim, user := codeKey{job.Target, job.Pinned()}, a.claimSeq, a.user
+	key, run := codeKey{job.Target, job.Pinned()}, command.AutomationRun{Job: job, User: a.user, Site: j.cfg.Site, Zones: j.cfg.Zones}
+	if a.automation != nil {
+		run.Journal = state.Journal(&job)
+	}
 	l := &loaded{record: a.record()}
 	var last uint64 // the last commit of the record, if its old version has to be read
 	if key.version != 0 && key.version != command.VersionOf(l.record) {
@@ -55,16 +53,19 @@ func (j *journals) load(a *attempt, done func(*loaded)) {
 			last = state.Target(&job).Header().Seq
 		}
 	}
-	j.loop.background(journalReadMax, func(ctx context.Context) {
-		err := j.read(ctx, l, &job, claim, last)
-		if automation, ok := l.record.(*projection.Automation); ok && err == nil {
-			l.ending, l.what = j.execute(command.AutomationRun{Automation: automation, Job: job, User: user, Journal: l.journal, Site: j.cfg.Site, Zones: j.cfg.Zones})
+	j.loop.background(versionReadMax, func(ctx context.Context) {
+		var err error
+		if last != 0 {
+			l.record, err = j.read(ctx, &job, last)
+		}
+		if run.Automation, _ = l.record.(*projection.Automation); run.Automation != nil {
+			l.ending, l.what = j.execute(run)
 		}
 		if err != nil {
 			if !errors.Is(err, errPending) && ctx.Err() == nil {
-				j.cfg.Logger.Warn("the steps of a run cannot be read from the event log: trying again", "run", job.RunID(), "error", err)
+				j.cfg.Logger.Warn("the code of a run cannot be read from the event log: trying again", "run", job.RunID(), "error", err)
 			}
-			retry.Sleep(ctx, journalPause)
+			retry.Sleep(ctx, versionPause)
 			l = nil
 		}
 		j.loop.post(func() {
@@ -80,7 +81,7 @@ func (j *journals) load(a *attempt, done func(*loaded)) {
 }
 
 // execute carries out an attempt of an automation. That is pure, so a panic makes only this run fail.
-func (j *journals) execute(run command.AutomationRun) (ending command.Ending, what command.Reported) {
+func (j *versions) execute(run command.AutomationRun) (ending command.Ending, what command.Reported) {
 	defer j.decider.onPanic(func(err error) {
 		ending, what = command.EndedFailed, command.Reported{Final: true, Error: eventlog.Error{Type: "Internal", Message: api.AsError(err).Message}}
 	})
@@ -89,30 +90,15 @@ func (j *journals) execute(run command.AutomationRun) (ending command.Ending, wh
 
 var errPending = errors.New("a change of the function is being stored")
 
-func (j *journals) read(ctx context.Context, l *loaded, job *projection.Job, claim, last uint64) (err error) {
+func (j *versions) read(ctx context.Context, job *projection.Job, last uint64) (projection.Record, error) {
 	if last > j.decider.stats.LastSeq.Load() {
-		return errPending
-	}
-	select {
-	case j.readers <- struct{}{}:
-		defer func() { <-j.readers }()
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-	if have := job.Progress(); have.Steps > 0 || have.Partial != nil {
-		if l.journal, err = eventlog.ReadJournal(ctx, j.log, job.ID, claim); err != nil {
-			return err
-		}
-	}
-	if last == 0 {
-		return nil
+		return nil, errPending
 	}
 	events, seqs, err := eventlog.History(ctx, j.log, job.Target, last)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	l.record, err = PinnedVersion(job, events, seqs)
-	return err
+	return PinnedVersion(job, events, seqs)
 }
 
 // PinnedVersion finds the version with which a run goes on among the events of its function or automation.
@@ -149,19 +135,19 @@ func (a *attempt) takeAutomation(state *projection.State, job *projection.Job) {
 	}
 }
 
-// load reads the steps of an attempt, and then sends it or carries out its automation.
+// load finds the version of an attempt, and then sends it or carries out its automation.
 func (t *attempts) load(a *attempt) {
 	if a.loading {
 		return
 	}
 	a.loading = true
-	t.journals.load(a, func(l *loaded) {
+	t.versions.load(a, func(l *loaded) {
 		a.loading = false
 		switch e := t.executors.of(a); {
 		case t.open[a.run] != a:
 		case l == nil || !t.decider.decides(): // during a handover, as this node may go on
-			t.loop.background(journalReadMax, func(ctx context.Context) {
-				retry.Sleep(ctx, journalPause)
+			t.loop.background(versionReadMax, func(ctx context.Context) {
+				retry.Sleep(ctx, versionPause)
 				t.loop.post(func() {
 					if t.open[a.run] == a {
 						t.load(a)
@@ -174,7 +160,7 @@ func (t *attempts) load(a *attempt) {
 		default:
 			pinned, old := *a.function, l.record.(*projection.Function) // the settings are those of today
 			pinned.Version, pinned.Code = old.Version, old.Code
-			if a.function, a.journal = &pinned, &l.journal; e != nil {
+			if a.function = &pinned; e != nil {
 				t.send(e, a, false)
 			}
 		}
@@ -185,13 +171,13 @@ func (t *attempts) load(a *attempt) {
 func (t *attempts) cancelOrphans() {
 	for more := true; more; {
 		more = false
-		for _, job := range t.decider.state.Orphans() {
+		for _, id := range t.decider.state.Orphans() {
 			request := cancelRequest{by: command.BySystem(t.decider.now()), reason: "the run that called it has ended", since: time.Now()}
-			switch a := t.open[job.ID]; {
+			switch a := t.open[id]; {
 			case t.decider.overloaded():
 				return
 			case a == nil:
-				events, _ := t.decider.decide(command.CancelCall{By: request.by, ID: job.ID, Reason: request.reason}) // a defect is logged
+				events, _ := t.decider.decide(command.CancelCall{By: request.by, ID: id, Reason: request.reason}) // a defect is logged
 				more = more || events > 0
 			case t.cancels[a.run] == nil:
 				t.stop(a, request)

@@ -1,0 +1,158 @@
+package scheduler
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/belfryhq/belfry/node/retry"
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/logging"
+	"github.com/belfryhq/belfry/node/store"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// progressEvery is how often a long fold says how far it has come.
+const progressEvery = 2 * time.Second
+
+// loadedState is a state with its store.
+type loadedState struct {
+	state *projection.State
+	store *store.Store
+	saved uint64 // the store has everything up to here
+}
+
+// loader makes a state of the store and the rest of the log. If the store cannot be used, it builds another one.
+type loader struct {
+	loadedState
+	cfg         *Config
+	fold        func(*projection.State, eventlog.Message) ([]eventlog.Event, error)
+	storeFailed func() // for the stores that it opens
+	from        uint64 // where the fold began
+}
+
+// load folds the log up to a sequence. The error is one of the log; after it, load can go on.
+func (l *loader) load(ctx context.Context, last uint64) error {
+	err := l.loadFrom(ctx, l.cfg.Store, last)
+	if unusable(err) && !store.DiskFull(err) {
+		if errors.Is(err, projection.ErrOtherForm) {
+			l.cfg.Logger.Info("another release wrote the store: reading the whole event log instead, once")
+		} else {
+			l.cfg.Logger.Warn("the store cannot be used: reading the whole event log instead", "error", err)
+		}
+		l.close()
+		if err = asUnusable(l.cfg.Store.Remove()); err == nil {
+			err = l.loadFrom(ctx, l.cfg.Store, last)
+		}
+	}
+	if unusable(err) {
+		logging.CannotWrite(l.cfg.Logger, "dir", l.cfg.Store.Path, "error", err, "do", "the state stays in memory until the next start")
+		l.close()
+		err = l.loadFrom(ctx, store.InMemory(), last)
+	}
+	return err
+}
+
+func unusable(err error) bool {
+	_, is := errors.AsType[*projection.StoreError](err)
+	return is
+}
+
+func asUnusable(err error) error {
+	if err == nil || unusable(err) {
+		return err
+	}
+	return &projection.StoreError{Err: err}
+}
+
+// close closes the store, and forgets the state.
+func (l *loader) close() {
+	if l.store != nil {
+		l.store.Close()
+	}
+	l.loadedState = loadedState{}
+}
+
+// loadFrom is load with the open store, or else that of a directory. If the error is a StoreError, the store is unusable.
+func (l *loader) loadFrom(ctx context.Context, dir store.Dir, last uint64) (err error) {
+	if l.store == nil {
+		if l.store, err = dir.Open(l.cfg.Logger, l.storeFailed); err != nil {
+			return asUnusable(err)
+		}
+	}
+	if err := l.store.Err(); err != nil {
+		return asUnusable(err)
+	}
+	if l.state == nil {
+		state, err := projection.Open(l.store.Rows())
+		if err != nil {
+			return asUnusable(err)
+		}
+		if err := l.checkHistory(ctx, state, last); err != nil {
+			return err
+		}
+		l.state, l.saved, l.from = state, state.Seq(), state.Seq()
+	}
+	return l.foldTo(ctx, last)
+}
+
+// checkHistory makes sure that the log has the last commit of a stored state. The stream's id does not suffice: a copy of a
+// data directory has the same id, but other commits since the copy was started.
+func (l *loader) checkHistory(ctx context.Context, state *projection.State, last uint64) error {
+	seq := state.Seq()
+	if seq == 0 {
+		return nil
+	}
+	if seq > last {
+		return asUnusable(fmt.Errorf("it has message %d, and the event log ends at %d", seq, last))
+	}
+	var m eventlog.Message
+	err := retry.Until(ctx, followAgainAfter, func() (done bool, err error) { // a change of the stream's leader must not cost the store
+		if m, err = l.cfg.Log.Get(ctx, seq); err == nil || l.cfg.Alone || errors.Is(err, eventlog.ErrDamaged) {
+			return true, err
+		}
+		return false, nil
+	})
+	if err == nil && (m.ID != state.LastCommit || m.ID == "") {
+		return asUnusable(fmt.Errorf("it is of another copy of this directory, with another message %d", seq))
+	}
+	return err
+}
+
+// errFolded ends a Follow at the last message that is wanted.
+var errFolded = errors.New("folded")
+
+// foldTo folds the stored messages into the state, up to a sequence.
+func (l *loader) foldTo(ctx context.Context, last uint64) error {
+	if l.state.Seq() >= last {
+		return nil
+	}
+	reported := time.Now()
+	var unread error
+	err := l.cfg.Log.Follow(ctx, l.state.Seq()+1, func(m eventlog.Message) error {
+		if unread = l.take(m); unread != nil || m.Seq >= last {
+			return errFolded
+		}
+		if time.Since(reported) >= progressEvery {
+			reported = time.Now()
+			l.cfg.Logger.Info("reading the event log into the store", "step", fmt.Sprintf("%d%%", 100*(m.Seq-l.from)/(last-l.from)), "seq", m.Seq, "of", last)
+		}
+		return nil
+	})
+	if errors.Is(err, errFolded) {
+		return unread
+	}
+	return err
+}
+
+// take folds a message, and saves the state when that is due.
+func (l *loader) take(m eventlog.Message) (err error) {
+	defer projection.Recover(&err)
+	if _, err := l.fold(l.state, m); err != nil || unsaved(l.cfg, l.state) == 0 {
+		return err
+	}
+	l.saved = m.Seq
+	_, err = l.store.SaveAll(l.state)
+	return asUnusable(err)
+}

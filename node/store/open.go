@@ -1,0 +1,113 @@
+package store
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"syscall"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/bloom"
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/belfryhq/belfry/exec/logging"
+)
+
+// Dir is the directory of a store.
+type Dir struct {
+	FS   vfs.FS
+	Path string
+	// ReadOnly opens the store without a change to its files.
+	ReadOnly bool
+}
+
+// OnDisk is a directory of the machine.
+func OnDisk(path string) Dir { return Dir{FS: vfs.Default, Path: path} }
+
+// InMemory is a new directory that lasts as long as the process.
+func InMemory() Dir { return Dir{FS: vfs.NewMem(), Path: "state"} }
+
+// Remove deletes the store in the directory. It must be closed.
+func (d Dir) Remove() error { return d.FS.RemoveAll(d.Path) }
+
+const (
+	// cacheBytes bounds the blocks that are kept in memory, and the tables that are being filled.
+	cacheBytes = 48 << 20
+	// memTableBytes is how much is gathered for one file. A start after a crash folds about as much again.
+	memTableBytes = 8 << 20
+	// memTablesMax is how many such tables may wait for the disk before Save does.
+	memTablesMax = 6
+	// roomBytes is how much free space ends the wait on a full disk, and roomEvery how often the store looks.
+	roomBytes = memTableBytes
+	roomEvery = time.Second
+)
+
+// Open opens the store in a directory, or makes an empty one. It calls failed once, from any goroutine, if the store fails later.
+func (d Dir) Open(logger *slog.Logger, failed func()) (s *Store, err error) {
+	s = &Store{dir: d, logger: logger, onFailure: failed, failed: make(chan struct{}), full: make(chan struct{})}
+	options := &pebble.Options{
+		FS: vfs.OnDiskFull(d.FS, s.waitForRoom), Logger: pebbleLog{s}, FormatMajorVersion: pebble.FormatTableFormatV6, DisableWAL: true, ReadOnly: d.ReadOnly,
+		CacheSize: cacheBytes, MemTableSize: memTableBytes, MemTableStopWritesThreshold: memTablesMax,
+		L0CompactionThreshold: 8, L0StopWritesThreshold: 1000, FlushSplitBytes: 1 << 20,
+		EventListener: &pebble.EventListener{
+			DataCorruption: func(found pebble.DataCorruptionInfo) { s.Fail(found.Details) },
+			BackgroundError: func(err error) {
+				if !DiskFull(err) { // pebble tries again
+					s.Fail(err)
+				}
+			},
+		},
+	}
+	options.Levels[0].FilterPolicy = bloom.FilterPolicy(10)
+	defer func() {
+		if cause := recover(); cause != nil { // of Fatalf, or on a damaged manifest
+			s, err = nil, fmt.Errorf("%v", cause)
+		}
+	}()
+	if err := d.FS.MkdirAll(d.Path, 0o700); err != nil {
+		return nil, err
+	}
+	if s.db, err = pebble.Open(d.Path, options); err != nil {
+		return nil, err
+	}
+	s.opened.Store(true)
+	return s, nil
+}
+
+// DiskFull says that an error comes from a full disk.
+func DiskFull(err error) bool {
+	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)
+}
+
+// waitForRoom holds pebble's writes while the disk is full, since pebble ends the process when some of them fail. Rows stay
+// in memory meanwhile, and reads go on.
+func (s *Store) waitForRoom() {
+	if !s.opened.Load() {
+		return // Open fails instead
+	}
+	logging.CannotWrite(s.logger, "dir", s.dir.Path, "error", syscall.ENOSPC)
+	for {
+		select {
+		case s.full <- struct{}{}: // Close waits no longer
+		case <-time.After(roomEvery):
+		}
+		if usage, err := s.dir.FS.GetDiskUsage(s.dir.Path); err != nil || usage.AvailBytes >= roomBytes {
+			return
+		}
+	}
+}
+
+// pebbleLog takes what pebble logs. Errors arrive through the event listener, too.
+type pebbleLog struct{ store *Store }
+
+func (pebbleLog) Infof(string, ...any)  {}
+func (pebbleLog) Errorf(string, ...any) {}
+
+// Fatalf must not return. It removes the store first, so that the next start does not end the same way.
+func (l pebbleLog) Fatalf(format string, args ...any) {
+	if l.store.opened.Load() {
+		_ = l.store.dir.Remove() // the panic says more
+	}
+	panic(fmt.Sprintf(format, args...))
+}

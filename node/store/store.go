@@ -1,0 +1,119 @@
+package store
+
+import (
+	"errors"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/belfryhq/belfry/projection"
+)
+
+// ErrClosed is the error of each use of a store after Close.
+var ErrClosed = errors.New("the store is closed")
+
+// flushEvents is after how many events the rows go to the disk at the latest. A start folds as many in a fifth of a second.
+const flushEvents = 20_000
+
+// Store is an open store. It is safe for concurrent use, with one Save at a time.
+type Store struct {
+	dir       Dir
+	logger    *slog.Logger
+	db        *pebble.DB
+	opened    atomic.Bool
+	batch     batch
+	unflushed int           // events
+	full      chan struct{} // takes a value while the disk is full
+
+	onFailure func()
+	failure   atomic.Pointer[error]
+	failed    chan struct{} // closed with the first failure
+
+	mu     sync.Mutex
+	closed bool
+	users  sync.WaitGroup // pebble panics if it is used after its Close
+}
+
+// Fail notes that the store cannot be trusted. The first error counts.
+func (s *Store) Fail(err error) {
+	if s.failure.CompareAndSwap(nil, &err) {
+		close(s.failed)
+		s.onFailure()
+	}
+}
+
+// Err is why the store has failed, or nil.
+func (s *Store) Err() error {
+	if err := s.failure.Load(); err != nil {
+		return *err
+	}
+	return nil
+}
+
+// use keeps the store open until users.Done.
+func (s *Store) use() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.closed {
+		return ErrClosed
+	}
+	s.users.Add(1)
+	return nil
+}
+
+// Save applies a checkpoint at once, and returns the hash of the state. The rows reach the disk later.
+func (s *Store) Save(c *projection.Checkpoint) (hash uint64, err error) {
+	if err := s.use(); err != nil {
+		return 0, err
+	}
+	defer s.users.Done()
+	if hash, err = c.Write(&s.batch); err == nil {
+		err = s.batch.apply(s.db)
+	}
+	if s.unflushed += c.Load.Events; err == nil && s.unflushed >= flushEvents {
+		s.unflushed = 0
+		_, err = s.db.AsyncFlush()
+	}
+	if err != nil {
+		s.Fail(err)
+	}
+	return hash, err
+}
+
+// SaveAll saves a state that has only stored commits, and lets its rows leave memory. Only the state's writer may call it.
+func (s *Store) SaveAll(state *projection.State) (hash uint64, err error) {
+	c := state.Checkpoint(state.Seq(), state.LastCommit)
+	if hash, err = s.Save(c); err == nil {
+		c.Evict()
+	}
+	return hash, err
+}
+
+// Close waits for all readers, and writes the last rows to the disk. It gives up if the disk is full: the log has everything.
+func (s *Store) Close() {
+	s.mu.Lock()
+	again := s.closed
+	s.closed = true
+	s.mu.Unlock()
+	if again {
+		return
+	}
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		s.users.Wait()
+		if flushed, err := s.db.AsyncFlush(); err == nil {
+			select {
+			case <-flushed:
+			case <-s.failed:
+			}
+		}
+		_ = s.db.Close() // the next Open finds out what the disk has
+	}()
+	select {
+	case <-done:
+	case <-s.full:
+	}
+}

@@ -1,0 +1,67 @@
+package projection
+
+import (
+	"encoding/binary"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
+
+// Entry is what an index row says of a job: all that filters and overviews read. Live and Counts of its Job are nil.
+type Entry struct {
+	Job
+	Due    eventlog.Time // as in LiveJob
+	Waits  bool          // in a step
+	Pinned int           // see Job.Pinned
+}
+
+// encodeEntry writes the fields one after the other. Decoding them as CBOR would make a scan ten times slower.
+func encodeEntry(job *Job) string {
+	var room [256]byte
+	b := append(room[:0], byte(job.Status), byte(job.Kind), bits(job.Scheduled, job.Try, job.Repeated, job.NamedByKey, job.Waiting() != nil))
+	for _, n := range [...]int64{
+		int64(job.Created), int64(job.RunDateTime), int64(job.FirstClaimed), int64(job.Live.Due - job.RunDateTime), int64(job.Seq), int64(job.Fired),
+		int64(job.Batch), int64(job.Revision), int64(job.Failure), int64(job.Took), int64(job.Pinned()),
+	} {
+		b = binary.AppendVarint(b, n)
+	}
+	for _, text := range job.texts() {
+		b = append(binary.AppendVarint(b, int64(len(*text))), *text...)
+	}
+	return string(b)
+}
+
+func (job *Job) texts() [9]*string {
+	return [...]*string{&job.ID, &job.Target, &job.Name, &job.Runner, &job.Key, &job.Rule, &job.Caller, &job.Trigger, &job.RetryOf}
+}
+
+// decode is the inverse of encodeEntry.
+func (e *Entry) decode(b []byte) {
+	flags, all := b[2], string(b) // one copy for all texts
+	e.Status, e.Kind = Status(b[0]), Kind(b[1])
+	e.Scheduled, e.Try, e.Repeated, e.NamedByKey, e.Waits = bit(flags, 0), bit(flags, 1), bit(flags, 2), bit(flags, 3), bit(flags, 4)
+	at := 3
+	number := func() int64 {
+		n, size := binary.Varint(b[at:])
+		at += size
+		return n
+	}
+	e.Created, e.RunDateTime, e.FirstClaimed = eventlog.Time(number()), eventlog.Time(number()), eventlog.Time(number())
+	e.Due, e.Seq, e.Fired, e.Batch = e.RunDateTime+eventlog.Time(number()), uint64(number()), uint64(number()), uint64(number())
+	e.Revision, e.Failure, e.Took, e.Pinned = uint32(number()), uint32(number()), uint32(number()), int(number())
+	for _, text := range e.texts() {
+		size := int(number())
+		*text, at = all[at:at+size], at+size
+	}
+}
+
+// bits packs at most seven flags into a byte, the first one lowest.
+func bits(flags ...bool) (b byte) {
+	for n, set := range flags {
+		if set {
+			b |= 1 << n
+		}
+	}
+	return b
+}
+
+func bit(flags byte, n int) bool { return flags>>n&1 != 0 }

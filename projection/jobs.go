@@ -1,0 +1,117 @@
+package projection
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
+
+// evolveJob folds an event of an item or of a run.
+func (s *State) evolveJob(e *eventlog.Event, seq uint64) {
+	job := s.jobs.edit(e.Subject)
+	if job == nil {
+		job = &Job{ID: e.Subject}
+		if e.Entity == eventlog.EntityRun {
+			job.Kind = KindCall
+		}
+		job.apply(e, seq)
+		s.addJob(job)
+	} else {
+		was, due := groupOf(job), job.RunDateTime
+		job.apply(e, seq)
+		if now := groupOf(job); now != was {
+			s.count(was, -1)
+			s.count(now, 1)
+		}
+		if job.RunDateTime != due {
+			s.noteMove(job.ID, due, seq)
+		}
+	}
+	s.keepSteps(job, e)
+	s.countFailure(job)
+	s.tellCaller(job, e)
+	s.keepJob(job)
+}
+
+// addJob takes a new job. keepJob must follow.
+func (s *State) addJob(job *Job) {
+	s.jobs.put(job.ID, job)
+	s.count(groupOf(job), 1)
+	if of := s.Run(job.RetryOf); of != nil {
+		s.jobs.edit(of.ID).Repeated = true
+	}
+}
+
+// keepJob notes a job after an event, in the indexes that decisions read.
+func (s *State) keepJob(job *Job) {
+	s.keepKey(job)
+	s.open.keep(job)
+	s.due.keep(job)
+}
+
+// noteMove remembers the due time that an item had before a commit: see Snapshot.MovedSince.
+func (s *State) noteMove(id string, from eventlog.Time, seq uint64) {
+	if key := numberKey(seq) + id; s.moves.byKey[key] == nil {
+		s.moves.insert(key, from)
+	}
+}
+
+// releaseJob lets a saved job leave memory, unless it runs.
+func (s *State) releaseJob(job *Job) bool {
+	s.due.release(job.ID)
+	return job.Status != Processing
+}
+
+// Job finds a job by its id, or returns nil. The job is read-only; Copy it to keep it. Later events may change it or
+// not, so find it again after them.
+func (s *State) Job(id string) *Job { return s.jobs.get(id) }
+
+// Run finds the item or the run that a run's id names, or returns nil.
+func (s *State) Run(id string) *Job {
+	if job := s.JobOf(id); job != nil && job.RunID() == id && (job.Kind != KindItem || job.FirstClaimed != 0) {
+		return job
+	}
+	return nil
+}
+
+// JobOf finds a job by the id of its item or its run, also if that has not begun. It returns nil for an unknown id.
+func (s *State) JobOf(id string) *Job {
+	if !strings.HasPrefix(id, eventlog.PrefixRun) {
+		return s.Job(id)
+	}
+	if job := s.Job(id); job != nil {
+		return job
+	}
+	return s.Job(eventlog.ItemOfRun(id))
+}
+
+// OpenClaims calls f with every job that has an open attempt.
+func (s *State) OpenClaims(f func(*Job)) {
+	for _, job := range s.jobs.inMemory() {
+		if job.Live.Run != nil && job.Live.Run.Open {
+			f(job)
+		}
+	}
+}
+
+// jobsAmong lists the matching jobs by id. stored are the ids that an index of the store has for the match. That index
+// lacks what is not saved yet, so all jobs in memory are candidates, too.
+func (s *State) jobsAmong(stored []string, match func(*Job) bool) (jobs []*Job) {
+	found := map[string]*Job{}
+	for _, id := range stored {
+		if job := s.Job(id); match(job) {
+			found[id] = job
+		}
+	}
+	for id, job := range s.jobs.inMemory() {
+		if match(job) {
+			found[id] = job
+		}
+	}
+	for _, id := range slices.Sorted(maps.Keys(found)) {
+		jobs = append(jobs, found[id])
+	}
+	return jobs
+}
