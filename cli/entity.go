@@ -173,7 +173,7 @@ func (n entity[R]) cancel(usage string) verb {
 }
 
 // list is the command that shows records, newest first. build makes the request for a page.
-func (n entity[R]) list(flags []cli.Flag, build func(context.Context, *session, api.List) (any, error)) verb {
+func (n entity[R]) list(flags []cli.Flag, build buildList) verb {
 	return verb{
 		name: "list", usage: "list " + n.name + "s, newest first", example: n.example("list"),
 		flags: append(flags,
@@ -184,11 +184,7 @@ func (n entity[R]) list(flags []cli.Flag, build func(context.Context, *session, 
 			page := api.List{Limit: s.line.number("limit"), Cursor: s.line.flags.String("cursor")}
 			out := newPages(s, n)
 			for {
-				req, err := build(ctx, s, page)
-				if err != nil {
-					return err
-				}
-				raw, err := s.conn.ask(ctx, n.name, "list", req)
+				raw, err := build.page(ctx, s, n.name, page)
 				if err != nil {
 					return err
 				}
@@ -203,15 +199,15 @@ func (n entity[R]) list(flags []cli.Flag, build func(context.Context, *session, 
 }
 
 // count is the command that counts what list shows, with the same flags and the same build.
-func (n entity[R]) count(flags []cli.Flag, build func(context.Context, *session, api.List) (any, error)) verb {
+func (n entity[R]) count(flags []cli.Flag, build buildList) verb {
 	return verb{
 		name: "count", usage: "count " + n.name + "s", example: n.example("count"), flags: flags,
 		do: func(ctx context.Context, s *session) error {
-			req, err := build(ctx, s, api.List{})
+			raw, err := build.count(ctx, s, n.name)
 			if err != nil {
 				return err
 			}
-			return askAndPrint(ctx, s, n.name, "count", req, func(found api.Counted) error {
+			return printAnswer(s, raw, func(found api.Counted) error {
 				return s.term.print(strconv.Itoa(found.Count), "\n")
 			})
 		},

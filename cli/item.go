@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -19,8 +20,8 @@ func itemVerbs() verb {
 		createItem(n),
 		createItems(),
 		orKey(n.get()),
-		n.list(append(itemFilterFlags(), textFlag("order", "`due` for those that run next first, instead of the newest")), listItems),
-		n.count(itemFilterFlags(), listItems),
+		n.list(append(itemFilterFlags(), whereFlag(), textFlag("order", "`due` for those that run next first, instead of the newest")), listItems),
+		n.count(append(itemFilterFlags(), whereFlag()), listItems),
 		orKey(n.update()),
 		orKey(n.cancel("cancel one item before its run starts")),
 		cancelItems(),
@@ -33,7 +34,7 @@ func itemFilterFlags() []cli.Flag {
 		textFlag("status", "`STATUS`: Queued, Processing, Completed, Failed or Canceled"),
 		textFlag("function", "of the function `NAME_OR_ID`"),
 		textFlag("running-user", "that run as the user `NAME_OR_ID`"),
-		textFlag("name", "whose name contains `TEXT`; items that ended long ago may need the whole name"),
+		textFlag("name", "whose name contains `TEXT`"),
 		keyFilterFlag(),
 		textFlag("rule", "that the rule `NAME_OR_ID` has made"),
 		textFlag("due-after", "due at `TIME` or later; 12h is 12 hours ago, +12h in 12 hours"),
@@ -49,7 +50,8 @@ func itemFilter(line *commandLine) api.ItemFilter {
 }
 
 func listItems(_ context.Context, s *session, page api.List) (any, error) {
-	return api.ItemList{List: page, ItemFilter: itemFilter(s.line), Order: s.line.flags.String("order")}, s.line.refuseEmpty()
+	where, err := s.line.where()
+	return api.ItemList{List: page, ItemFilter: itemFilter(s.line), Order: s.line.flags.String("order"), Where: where}, cmp.Or(err, s.line.refuseEmpty())
 }
 
 func itemEntity() entity[api.Item] {

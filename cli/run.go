@@ -23,8 +23,8 @@ func runVerbs() verb {
 	signaled := n
 	signaled.afterChange = noteKept
 	return group("run", n.kind.About,
-		n.list(append(runFilterFlags(), boolFlag("data", "with the input of each run, for -o json")), listRuns),
-		n.count(runFilterFlags(), listRuns),
+		n.list(append(runFilterFlags(), whereFlag(), boolFlag("data", "with the input of each run, for -o json")), listRuns),
+		n.count(append(runFilterFlags(), whereFlag()), listRuns),
 		runTimeline(),
 		recentRuns(),
 		runStats(),
@@ -49,7 +49,7 @@ func runFilterFlags() []cli.Flag {
 		textFlag("item", "of the item `NAME_OR_ID`"),
 		textFlag("function", "of the function `NAME_OR_ID`"),
 		textFlag("running-user", "that ran as the user `NAME_OR_ID`"),
-		textFlag("name", "whose name contains `TEXT`; runs that ended long ago may need the whole name"),
+		textFlag("name", "whose name contains `TEXT`"),
 		keyFilterFlag(),
 		textFlag("rule", "whose item the rule `NAME_OR_ID` has made"),
 		textFlag("since", "created since `TIME`, or a duration ago such as 12h"),
@@ -67,7 +67,11 @@ func runFilterFlags() []cli.Flag {
 }
 
 func listRuns(ctx context.Context, s *session, page api.List) (any, error) {
-	return runFilter(ctx, s, page)
+	in, err := runFilter(ctx, s, page)
+	if err == nil {
+		in.Where, err = s.line.where()
+	}
+	return in, err
 }
 
 func runFilter(ctx context.Context, s *session, page api.List) (api.RunList, error) {

@@ -18,7 +18,7 @@ func harmless() map[reflect.Type]string {
 	return map[reflect.Type]string{
 		reflect.TypeFor[eventlog.Ref]():   "id name",
 		reflect.TypeFor[eventlog.Retry](): "max_attempts backoff multiplier max_backoff",
-		reflect.TypeFor[api.Counted]():    "count",
+		reflect.TypeFor[api.Counted]():    "count next searched",
 
 		reflect.TypeFor[api.User]():  meta + "first_name last_name is_superuser",
 		reflect.TypeFor[api.Roles](): "roles",

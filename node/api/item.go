@@ -102,6 +102,7 @@ type ItemList struct {
 	ItemFilter
 	// Order is OrderDue, or "" for the newest first.
 	Order string `json:"order,omitzero"`
+	Where *Where `json:"where,omitzero"`
 }
 
 // OrderDue lists open items first, the soonest at the top, and then those that have ended, the latest

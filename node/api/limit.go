@@ -36,6 +36,12 @@ const (
 	PageDefault  = 100
 	PageMax      = 1000
 	PageBytesMax = 512 << 10
+	// WhereRecordsMax and WhereBytesMax bound the records, and their data and results, that one request with Where reads.
+	// Each takes less than half a second.
+	WhereRecordsMax = 20_000
+	WhereBytesMax   = 32 << 20
+	// WhereFieldsMax bounds the paths of a Where: the data is read once for each.
+	WhereFieldsMax = 10
 	// NamesSearchedMax bounded a search by a part of a name.
 	//
 	// Deprecated: all items and runs are found by a part of their name.
@@ -87,7 +93,7 @@ const (
 	StatsStepsMax = 31
 	// FailuresDefault is how long a failure needs attention, unless somebody asks for older ones.
 	FailuresDefault = 7 * 24 * time.Hour
-	// FailuresMax and FailureTriggersMax bound run.failures. For each failure, a run is read from the log.
+	// FailuresMax and FailureTriggersMax bound run.failures, so that its answer fits one message.
 	FailuresMax        = 100
 	FailureTriggersMax = 10
 	// FailureErrorMax bounds the error that the event of run.resolve repeats, in bytes.

@@ -35,4 +35,6 @@ type Page[R any] struct {
 	// Incomplete says why records may be missing or may come twice, and what to do. It is "" for nearly
 	// every page.
 	Incomplete string `json:"incomplete,omitzero"`
+	// Searched is how many records a list with Where has looked at for this page.
+	Searched int `json:"searched,omitzero"`
 }

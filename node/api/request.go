@@ -40,10 +40,13 @@ type NamedList struct {
 	Name string `json:"name,omitzero"` // a part of the name, in upper or lower case
 }
 
-// Counted is the answer of count, which takes the request of list. It ignores the limit and the
-// cursor.
+// Counted is the answer of count, which takes the request of list. It ignores the limit. Without
+// Where it also ignores the cursor.
 type Counted struct {
 	Count int `json:"count"`
+	// Next is set if a count with Where has not reached the end. Count again with it as the cursor, and add up.
+	Next     string `json:"next,omitzero"`
+	Searched int    `json:"searched,omitzero"` // as in Page
 }
 
 // RetryInput is a retry. Absent fields have the defaults of eventlog.DefaultRetry.

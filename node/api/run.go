@@ -111,7 +111,8 @@ type RunList struct {
 	RetryOf     string `json:"retry_of,omitzero"` // selects the runs that repeat the one with this id
 	// Batch selects the runs that one RetryMany started: see RetriedMany.
 	Batch string `json:"batch,omitzero"`
-	Data  bool   `json:"data,omitzero"` // show the input of each run, too
+	Where *Where `json:"where,omitzero"` // only for list and count
+	Data  bool   `json:"data,omitzero"`  // show the input of each run, too
 }
 
 // CancelRuns cancels the open runs that a filter selects, and the items that have not begun. For these, Since and Until

@@ -23,7 +23,7 @@ const catchUpTimeout = 1500 * time.Millisecond
 // State is the state of a node: a *scheduler.Scheduler.
 type State interface {
 	Look(scheduler.View) error
-	Read(context.Context, scheduler.View) (scheduler.OpenCommits, error)
+	Read(context.Context, scheduler.View) error
 }
 
 // Config configures a Gate.
@@ -148,8 +148,7 @@ func (g *Gate) Read(ctx context.Context, view scheduler.View) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, catchUpTimeout)
 	defer cancel()
-	_, err := (*state).Read(ctx, view)
-	return err
+	return (*state).Read(ctx, view)
 }
 
 func errStarting() error {

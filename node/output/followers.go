@@ -21,7 +21,7 @@ type followers struct {
 	waiting map[string][]chan struct{}
 }
 
-// Watch implements service.Output: the channel has a value when there may be more of a run's output.
+// Watch implements query.Output: the channel has a value when there may be more of a run's output.
 // Watch before you read.
 func (s *Stream) Watch(run string) (more <-chan struct{}, stop func()) {
 	f, c := &s.followers, make(chan struct{}, 1)

@@ -12,8 +12,8 @@ import (
 
 	"github.com/belfryhq/belfry/exec/lifecycle"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/retry"
-	"github.com/belfryhq/belfry/node/service"
 )
 
 // Limits of the stream. When it is full, the oldest output is deleted.
@@ -129,8 +129,8 @@ func (s *Stream) opened() (jetstream.Stream, error) {
 	}
 }
 
-// Read implements service.Output.
-func (s *Stream) Read(ctx context.Context, of service.Printed, from service.OutputPlace, take func(wire.LogLine) bool) (service.OutputPlace, bool, error) {
+// Read implements query.Output.
+func (s *Stream) Read(ctx context.Context, of query.Printed, from query.OutputPlace, take func(wire.LogLine) bool) (query.OutputPlace, bool, error) {
 	stream, err := s.opened()
 	if err != nil {
 		return from, false, err
@@ -170,8 +170,8 @@ func (s *Stream) Read(ctx context.Context, of service.Printed, from service.Outp
 	return from, true, nil
 }
 
-// ReadLive implements service.Output.
-func (s *Stream) ReadLive(ctx context.Context, of service.Printed) (lines []wire.LogLine, seq uint64, err error) {
+// ReadLive implements query.Output.
+func (s *Stream) ReadLive(ctx context.Context, of query.Printed) (lines []wire.LogLine, seq uint64, err error) {
 	stream, err := s.opened()
 	if err != nil {
 		return nil, 0, err

@@ -12,7 +12,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/belfryhq/belfry/exec/wire"
-	"github.com/belfryhq/belfry/node/service"
+	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/testing/natstest"
 	"github.com/belfryhq/belfry/testing/wait"
 )
@@ -48,7 +48,7 @@ func startStream(t *testing.T) (o *Stream, store func(executor, chunk string)) {
 // Start returns after some seconds even if NATS cannot create the stream. Until the stream exists, Read fails.
 func TestReadFailsUntilTheStreamExists(t *testing.T) {
 	o := &Stream{ready: make(chan struct{})}
-	_, _, err := o.Read(t.Context(), service.Printed{Run: "run_1", Attempt: 1, Executor: "e1"}, service.OutputPlace{}, func(wire.LogLine) bool { return true })
+	_, _, err := o.Read(t.Context(), query.Printed{Run: "run_1", Attempt: 1, Executor: "e1"}, query.OutputPlace{}, func(wire.LogLine) bool { return true })
 	if !errors.Is(err, errNotReady) {
 		t.Errorf("error %v, want %v", err, errNotReady)
 	}
@@ -62,9 +62,9 @@ func lineOf(text string, number string) string {
 // Lines that were sent twice are read once. After a gap, the numbers of the lines show how many were lost.
 func TestLinesAreReadByTheirNumbers(t *testing.T) {
 	o, store := startStream(t)
-	read := func(from service.OutputPlace) (got string, at service.OutputPlace, end bool) {
+	read := func(from query.OutputPlace) (got string, at query.OutputPlace, end bool) {
 		t.Helper()
-		at, end, err := o.Read(t.Context(), service.Printed{Run: "run_1", Attempt: 1, Executor: "e1"}, from, func(l wire.LogLine) bool {
+		at, end, err := o.Read(t.Context(), query.Printed{Run: "run_1", Attempt: 1, Executor: "e1"}, from, func(l wire.LogLine) bool {
 			got += fmt.Sprint(l.N, l.Text, " ")
 			return true
 		})
@@ -74,7 +74,7 @@ func TestLinesAreReadByTheirNumbers(t *testing.T) {
 		return got, at, end
 	}
 	store("e1", "["+lineOf("a", `"n":1,`)+","+lineOf("b", "")+"]")
-	got, at, end := read(service.OutputPlace{})
+	got, at, end := read(query.OutputPlace{})
 	if got != "1a 2b " || end {
 		t.Errorf("read %q, end %t, want the lines 1 and 2, and no end", got, end)
 	}
@@ -84,7 +84,7 @@ func TestLinesAreReadByTheirNumbers(t *testing.T) {
 	if got, _, end = read(at); got != "3c 5e " || !end {
 		t.Errorf("then read %q, end %t, want the lines 3 and 5, and the end", got, end)
 	}
-	if got, _, end = read(service.OutputPlace{Line: 4, Seq: 1 << 62}); got != "" || end {
+	if got, _, end = read(query.OutputPlace{Line: 4, Seq: 1 << 62}); got != "" || end {
 		t.Errorf("after the end of the stream read %q, end %t, want nothing", got, end)
 	}
 }
@@ -101,7 +101,7 @@ func TestOnlyTheOutputOfTheClaimsExecutorIsRead(t *testing.T) {
 	store("e1", "["+lineOf("b", `"n":2,`)+"]")
 	store("e1", "[]")
 	got := ""
-	_, end, err := o.Read(t.Context(), service.Printed{Run: "run_1", Attempt: 1, Executor: "e1"}, service.OutputPlace{}, func(l wire.LogLine) bool {
+	_, end, err := o.Read(t.Context(), query.Printed{Run: "run_1", Attempt: 1, Executor: "e1"}, query.OutputPlace{}, func(l wire.LogLine) bool {
 		got += fmt.Sprint(l.N, l.Text, " ")
 		return true
 	})
@@ -147,7 +147,7 @@ func TestOnlyTheNewestLiveLinesAreKept(t *testing.T) {
 	nc := natstest.Connect(t, natstest.Start(t, server.Options{DontListen: true, JetStream: true, StoreDir: t.TempDir()}))
 	js := natstest.JetStream(t, nc)
 	o := startOn(t, js)
-	of := service.Printed{Run: "run_1", Attempt: 1, Executor: "e1"}
+	of := query.Printed{Run: "run_1", Attempt: 1, Executor: "e1"}
 	if lines, seq, err := o.ReadLive(t.Context(), of); len(lines) > 0 || seq != 0 || err != nil {
 		t.Errorf("got %v at %d before there is any, want nothing: %v", lines, seq, err)
 	}

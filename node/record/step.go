@@ -30,24 +30,19 @@ func keptSignals(job *projection.Job) (names []string) {
 // stepDetailsMax bounds the output and the tracebacks of all steps in an answer, in bytes. The latest steps keep theirs.
 const stepDetailsMax = 64 << 10
 
-// Steps lists the steps among the events of an item or a run.
-func Steps(life []eventlog.Event) (steps []api.RunStep) {
-	var wait []api.RunStep // the one that has not ended
-	for n := range life {
-		switch d := life[n].Data.(type) {
-		case *eventlog.RunCreated:
-			for _, kept := range d.Steps {
-				steps = append(steps, api.RunStep{Status: StatusOf(&kept), RunStep: kept})
-			}
-		case *eventlog.Suspended:
-			wait = []api.RunStep{{Status: api.Waiting, Attempt: d.Attempt, RunStep: eventlog.RunStep{Name: d.Wait.Step, Kind: d.Wait.Kind, Started: life[n].Time}}}
-		case *eventlog.StepEnded:
-			steps, wait = append(steps, api.RunStep{Status: StatusOf(&d.RunStep), Attempt: d.Attempt, RunStep: d.RunStep}), nil
-		case *eventlog.Canceled:
-			if wait != nil {
-				wait[0].Status, wait[0].Finished = api.Canceled, life[n].Time
-			}
-		}
+// RunWithSteps is Run with the steps that have ended, and the wait that has not.
+func RunWithSteps(job *projection.Job, state *projection.State) *api.Run {
+	run := Run(job, state)
+	if job.Live.Lasting != nil {
+		run.Steps = Steps(job, state.Steps(job))
+	}
+	return run
+}
+
+// Steps lists the steps of a job that have ended, and then its wait.
+func Steps(job *projection.Job, ended []projection.Step) (steps []api.RunStep) {
+	for _, step := range ended {
+		steps = append(steps, api.RunStep{Status: StatusOf(&step.RunStep), Attempt: step.Attempt, RunStep: step.RunStep})
 	}
 	for n, size := len(steps)-1, 0; n >= 0; n-- {
 		step := &steps[n]
@@ -63,7 +58,15 @@ func Steps(life []eventlog.Event) (steps []api.RunStep) {
 			}
 		}
 	}
-	return append(steps, wait...)
+	have := job.Progress()
+	if have.Wait == nil {
+		return steps
+	}
+	wait := api.RunStep{Status: api.Waiting, Attempt: job.Live.Run.Attempt, RunStep: eventlog.RunStep{Name: have.Wait.Step, Kind: have.Wait.Kind, Started: have.Since}}
+	if job.Status == projection.Canceled {
+		wait.Status, wait.Finished = api.Canceled, job.Live.Modified
+	}
+	return append(steps, wait)
 }
 
 // StatusOf is the status of a step that has ended.

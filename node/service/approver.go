@@ -8,13 +8,15 @@ import (
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/query"
+	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
 )
 
 // approvals lets a user of any role find, see and answer the runs whose present wait names them.
 type approvals struct {
 	runs   *runs
-	reader *reader
+	reader *query.Reader
 }
 
 // errNoApproval leaves a request to the usual verb, which goes by the caller's role.
@@ -29,9 +31,9 @@ func (h *approvals) extend(table map[string]verb) {
 
 // below makes a verb that tries do first if the caller's role is lower than enough. The reads of do need no role,
 // so it must show only runs that name the caller.
-func below[In any](rd *reader, enough access.Role, do func(context.Context, *request, In) (any, error), usual verb) verb {
+func below[In any](rd *query.Reader, enough access.Role, do func(context.Context, *request, In) (any, error), usual verb) verb {
 	return func(ctx context.Context, r *request) (any, error) {
-		if rd.roleOf(r) >= enough {
+		if rd.RoleOf(r.user) >= enough {
 			return usual(ctx, r)
 		}
 		in, err := command.Decode[In](r.body.JSON)
@@ -55,24 +57,19 @@ func (h *approvals) get(ctx context.Context, r *request, in api.Get) (any, error
 	if in.ID == "" || in.Name != "" || in.Key != "" {
 		return nil, errNoApproval
 	}
-	var v view
-	open, err := h.reader.read(ctx, r, func(st *projection.State) {
-		job := st.Run(in.ID)
-		if v.found = access.IsApprover(r.user, job) && !access.RoleOf(st.UserByRef(r.user, true)).SeesContents(); v.found {
-			v.job = job.Copy()
+	var run *api.Run
+	if err := h.reader.Read(ctx, r.caller(), func(st *projection.State) {
+		run = nil // a view may be called again
+		if job := st.Run(in.ID); access.IsApprover(r.user, job) && !access.RoleOf(st.UserByRef(r.user, true)).SeesContents() {
+			run = record.RunWithSteps(job, st)
 		}
-	})
-	if err != nil {
+	}); err != nil {
 		return nil, err
 	}
-	if !v.found {
+	if run == nil {
 		return nil, errNoApproval
 	}
-	run, err := h.reader.showRun(ctx, v, open)
-	if err != nil {
-		return nil, err
-	}
-	return access.ForApprover(run, h.reader.nameInPlaceOfKey)
+	return access.ForApprover(run, h.reader.NameInPlaceOfKey)
 }
 
 // list takes no other filter, since its errors would tell which functions and users exist.
@@ -80,11 +77,11 @@ func (h *approvals) list(ctx context.Context, r *request, in api.RunList) (any, 
 	if in != (api.RunList{List: in.List, Approver: r.user, Waiting: in.Waiting}) {
 		return nil, errNoApproval
 	}
-	answer, err := h.runs.list(ctx, r, in)
+	answer, err := h.reader.ListRuns(ctx, r.caller(), in)
 	if err != nil {
 		return nil, err
 	}
-	return h.reader.withoutContents(r.verb, answer)
+	return withoutContents(h.reader, r.verb, answer)
 }
 
 // signal leaves the check to the command, which sees the wait as it is when the leader decides. So a repeated request
@@ -100,13 +97,13 @@ func (h *approvals) signal(ctx context.Context, r *request, in api.Signal) (any,
 	if err != nil {
 		return nil, err
 	}
-	return h.reader.withoutContents(r.verb, answer)
+	return withoutContents(h.reader, r.verb, answer)
 }
 
 // errNotAwaited explains a refused signal. It tells nothing of a run that does not wait for the user.
 func (h *approvals) errNotAwaited(user, run string) error {
 	var names []string
-	_ = h.reader.scheduler.Look(func(st *projection.State) { // after a defect, the error has no names
+	_ = h.runs.scheduler.Look(func(st *projection.State) { // after a defect, the error has no names
 		if job := st.JobOf(run); access.IsApprover(user, job) {
 			names = job.Waiting().Signals
 		}

@@ -23,7 +23,7 @@ func automationVerbs(h *records) map[string]verb {
 			if a, ok := answer.(*api.Automation); ok && err == nil {
 				_ = h.scheduler.Look(func(st *projection.State) { a.Note = lackingData(a.Steps, st) }) // it is stored, with or without a note
 				if a.Revision > 1 {
-					a.Note = strings.TrimSpace(a.Note + "\n" + h.reader.oldCodeNote(a.ID, int(a.Revision)))
+					a.Note = strings.TrimSpace(a.Note + "\n" + oldCodeNote(ctx, h.reader, r, a.ID, int(a.Revision)))
 				}
 			}
 			return answer, err

@@ -5,15 +5,16 @@ import (
 	"regexp"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/query"
 )
 
 // inboxPattern matches the subjects to which a backup may go. On an external NATS, others could be those of events.
 var inboxPattern = regexp.MustCompile(`^_INBOX(_LOCAL|_[a-z0-9][a-z0-9_-]*)?(\.[\w-]{1,64}){1,8}$`)
 
 // backupVerb makes cluster.backup.
-func backupVerb(reader *reader, send func(user string, in api.Backup) error) verb {
+func backupVerb(reader *query.Reader, send func(user string, in api.Backup) error) verb {
 	return decoded(reader, func(ctx context.Context, r *request, in api.Backup) (any, error) {
-		switch err := reader.catchUp(ctx, r); {
+		switch err := reader.CatchUp(ctx, r.caller()); {
 		case err != nil:
 			return nil, err
 		case in.Stream != api.BackupEvents && in.Stream != api.BackupOutput:

@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/scheduler"
 )
 
@@ -42,18 +42,11 @@ type bulk struct {
 // bulkChange is what a bulk change does.
 type bulkChange interface {
 	// selected lists what matched at the commit until and is not changed yet.
-	selected(ctx context.Context, until uint64) ([]selected, error)
+	selected(ctx context.Context, until uint64) (query.Found, error)
 	// changed counts what the request has changed so far.
 	changed(ctx context.Context) (int, error)
 	// commands returns the commands for the first ones of a chunk: one for each, and at least one.
-	commands(ctx context.Context, chunk []selected) ([]command.Command, error)
-}
-
-// selected is an item or a run that a bulk change selects, as it was then.
-type selected struct {
-	id       string
-	at       eventlog.Time // its run_date_time; for run.cancel_many, its creation
-	revision uint64
+	commands(ctx context.Context, chunk []query.Selected) ([]command.Command, error)
 }
 
 // carryOut changes what matches and existed at the time of the request, until the time is over. It counts the
@@ -76,11 +69,12 @@ func (b *bulk) carryOut(ctx context.Context) (matched, changed int, err error) {
 	if changed, err = b.of.changed(ctx); err != nil {
 		return 0, 0, err
 	}
-	left, err := b.of.selected(ctx, b.until)
+	found, err := b.of.selected(ctx, b.until)
 	if changed > 0 && api.Is(err, api.NotFound) {
 		err = nil // the function was deleted after the first time
 	}
-	matched = changed + len(left)
+	left := found.First
+	matched = changed + found.Count
 	if err != nil || b.dryRun || len(left) == 0 {
 		return matched, changed, err
 	}
@@ -95,7 +89,7 @@ func (b *bulk) carryOut(ctx context.Context) (matched, changed int, err error) {
 
 // changeChunk changes the first ones of what is left, and returns the others. What somebody else changes at the same
 // moment is left for the next request.
-func (b *bulk) changeChunk(ctx context.Context, left []selected) ([]selected, error) {
+func (b *bulk) changeChunk(ctx context.Context, left []query.Selected) ([]query.Selected, error) {
 	commands, err := b.of.commands(ctx, left[:min(bulkChunk, len(left))])
 	if err != nil {
 		return nil, err

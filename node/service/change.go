@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/projection"
@@ -17,8 +19,7 @@ import (
 // changer decides the commands of requests, recognises repeated requests, and answers with the record.
 type changer struct {
 	scheduler *scheduler.Scheduler
-	log       eventlog.Log
-	reader    *reader
+	reader    *query.Reader
 }
 
 // by returns the author, time and cause of the request's events.
@@ -44,6 +45,15 @@ func (ch *changer) decide(ctx context.Context, r *request, of scheduler.Request)
 	return answer, err
 }
 
+// view is a record in the state, as of one read.
+type view struct {
+	entity eventlog.Entity
+	id     string
+	rec    record.Record // nil if the state lacks it
+}
+
+func (v *view) see(st *projection.State) { v.rec = query.RecordIn(st, v.entity, v.id) }
+
 // change decides a command for one record, and answers with the record.
 func (ch *changer) change(ctx context.Context, r *request, c command.Command) (any, error) {
 	var v view
@@ -53,40 +63,37 @@ func (ch *changer) change(ctx context.Context, r *request, c command.Command) (a
 		return nil, err
 	}
 	if len(past) > 0 {
-		return ch.repeated(ctx, lastAbout(past, v.entity))
+		rec, err := ch.repeated(ctx, lastAbout(past, v.entity))
+		return rec, cmp.Or(err, ch.scheduler.Read(ctx, func(*projection.State) {}))
 	}
-	return ch.outcome(ctx, ch.log, c, v, answer.Results[0].Err, answer.Open)
+	return ch.outcome(ctx, c, v, answer.Results[0].Err)
 }
 
 // outcome answers with the record of a command. A create of an existing id succeeds if the record has the same
 // content, or was created with it: the caller may have lost the first answer. If that is an item which was canceled since,
 // the answer has both the record and an error, because nothing will run.
-func (ch *changer) outcome(ctx context.Context, log eventlog.Log, c command.Command, v view, err error, open scheduler.OpenCommits) (any, error) {
+func (ch *changer) outcome(ctx context.Context, c command.Command, v view, err error) (any, error) {
 	if existing, ok := errors.AsType[*command.ExistingError](err); ok && v.id != existing.ID {
 		v.id = existing.ID
-		if open, err = ch.scheduler.Read(ctx, v.see); err != nil {
+		if err = ch.scheduler.Read(ctx, v.see); err != nil {
 			return nil, err
 		}
 	} else if ok {
 		err = nil // the caller has seen it
 	}
 	create, creates := c.(command.Create)
-	if err != nil && (!creates || api.AsError(err).Entity == "" || !v.found) {
+	if err != nil && (!creates || api.AsError(err).Entity == "" || v.rec == nil) {
 		return nil, err
 	}
-	if !v.found {
+	if v.rec == nil {
 		return api.Deleted{ID: v.id, Deleted: true}, nil
 	}
-	rec, unread := ch.reader.show(ctx, log, v, open)
-	if unread != nil || err == nil {
-		return rec, unread
+	rec := ch.reader.InWords(v.rec)
+	if err == nil {
+		return rec, nil
 	}
-	var events []eventlog.Event
-	if v.entity == eventlog.EntityItem {
-		events, _, unread = historyOfJob(ctx, log, &v.job, open)
-	} else {
-		events, _, unread = history(ctx, log, v.id, rec.Header().Seq)
-	}
+	head := rec.Header()
+	events, _, unread := ch.reader.HistoryUpTo(ctx, v.id, head.Revision, head.Seq)
 	if unread != nil {
 		return nil, unread
 	}
@@ -98,33 +105,26 @@ func (ch *changer) outcome(ctx context.Context, log eventlog.Log, c command.Comm
 	if unread := ch.scheduler.Look(func(st *projection.State) { same, differs = create.Repeats(events[first:], st) }); unread != nil {
 		return nil, unread
 	}
-	switch {
+	switch item, isItem := rec.(*api.Item); {
 	case !same:
-		if ended := v.entity == eventlog.EntityItem && v.job.Status.Final(); len(differs) > 0 && !ended {
+		if ended := isItem && item.Status.Final(); len(differs) > 0 && !ended {
 			err = api.Errorf(api.AlreadyExists, "id", "%s exists with another %s: choose another id, or update it", v.id, strings.Join(differs, ", "))
 		}
 		return nil, err
-	case v.entity == eventlog.EntityItem && v.job.Status == projection.Canceled:
+	case isItem && item.Status == api.Canceled:
 		return rec, api.Errorf(api.AlreadyExists, "id", "%s was created before and then canceled, so it will not run: to schedule it again, choose another id", v.id)
 	}
 	return rec, nil
 }
 
-// repeated answers a repeated request with the record as it was after the first one.
+// repeated answers a repeated request with the record as it was after the first one. The names of other records in it may
+// not be stored yet: read the state afterwards.
 func (ch *changer) repeated(ctx context.Context, past pastEvent) (any, error) {
-	events, seqs, err := ch.reader.historyUntil(ctx, past)
-	if err != nil {
-		return nil, err
-	}
-	if past.event.Entity == eventlog.EntityItem {
-		then := projection.JobFromLog(events, seqs)
-		return ch.reader.withNames(ctx, func(st *projection.State) record.Record { return record.Item(&then, st) })
-	}
-	then := projection.RecordFromLog(events, seqs)
-	if then == nil {
+	rec, err := ch.reader.RecordAfter(ctx, past.event, past.seq)
+	if err == nil && rec == nil {
 		return api.Deleted{ID: past.event.Subject, Deleted: true}, nil
 	}
-	return ch.reader.withNames(ctx, func(st *projection.State) record.Record { return record.Of(then, lastStatus(st, then), st) })
+	return rec, err
 }
 
 // newRunID returns an id for a run of a trigger. For a repetition of a run, trigger is the id of that run.
@@ -140,7 +140,7 @@ func (ch *changer) startRun(ctx context.Context, r *request, c command.Command, 
 		err = answer.Results[0].Err
 	}
 	if existing, ok := errors.AsType[*command.ExistingError](err); ok {
-		return ch.reader.run(ctx, r, existing.ID)
+		return ch.reader.Run(ctx, r.caller(), existing.ID)
 	}
 	if err != nil {
 		return nil, err
@@ -153,7 +153,7 @@ func (ch *changer) startRun(ctx context.Context, r *request, c command.Command, 
 			return nil, idReused(past[0])
 		}
 	}
-	return ch.reader.run(ctx, r, run)
+	return ch.reader.Run(ctx, r.caller(), run)
 }
 
 func runMadeBy(past []pastEvent) string {

@@ -7,6 +7,7 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/login"
+	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -20,7 +21,7 @@ type Members interface {
 
 // cluster carries out the verbs of the cluster.
 type cluster struct {
-	reader    *reader
+	reader    *query.Reader
 	scheduler *scheduler.Scheduler
 	log       eventlog.Log
 	members   Members // nil for a single node
@@ -29,8 +30,8 @@ type cluster struct {
 	peers     *peers
 }
 
-func newCluster(cfg Config, peers *peers) *cluster {
-	return &cluster{reader: newReader(cfg), scheduler: cfg.Scheduler, log: cfg.Log, members: cfg.Members, addStatus: cfg.Status, logins: cfg.Logins, peers: peers}
+func newCluster(cfg Config, reader *query.Reader, peers *peers) *cluster {
+	return &cluster{reader: reader, scheduler: cfg.Scheduler, log: cfg.Log, members: cfg.Members, addStatus: cfg.Status, logins: cfg.Logins, peers: peers}
 }
 
 func (h *cluster) verbs() map[string]verb {
@@ -55,7 +56,7 @@ func (h *cluster) transfer(ctx context.Context, r *request, in api.ClusterTransf
 
 // checkChange returns an error unless the caller may change the cluster, and the node is in one.
 func (h *cluster) checkChange(ctx context.Context, r *request) error {
-	if err := h.reader.catchUp(ctx, r); err != nil {
+	if err := h.reader.CatchUp(ctx, r.caller()); err != nil {
 		return err
 	}
 	if h.members == nil {
@@ -90,9 +91,9 @@ type statusInput struct {
 func (h *cluster) status(ctx context.Context, r *request, in statusInput) (any, error) {
 	reading, cancel := context.WithTimeout(ctx, streamTimeout)
 	defer cancel()
-	err := h.reader.catchUp(reading, r)
+	err := h.reader.CatchUp(reading, r.caller())
 	if api.Is(err, api.Unavailable) && !in.Strong {
-		err = h.reader.checkCaller(r)
+		err = h.reader.Check(r.caller())
 	}
 	if err != nil {
 		return nil, err

@@ -1,22 +1,20 @@
 // Package service answers requests of callers over NATS: it reads a request, has the scheduler decide it, and
 // replies when the answer is stored.
 //
-//	belfry.api.<user>.<entity>.<verb> ──▶ endpoint ──▶ worker ──▶ route ──▶ handler ──▶ changer or reader ──▶ Scheduler
+//	belfry.api.<user>.<entity>.<verb> ──▶ endpoint ──▶ worker ──▶ route ──▶ handler ──▶ changer or query.Reader ──▶ Scheduler
 //	                                                               │
 //	                                                               │ another node leads: forward
 //	belfry.node.<leader>.<entity>.<verb> ◀──────────────────────────┘
 //
-// Each kind of record has its handler, whose methods are the verbs: see newVerbs. A changer decides commands and recognises
-// repeated requests. A reader reads the state and the log, if the caller may do what they ask. Each verb is
-// wrapped in byRole, which checks the caller's role first, and hides contents afterwards.
+// Each kind of record has its handler, whose methods are the verbs: see newVerbs. The changer decides commands and recognises
+// repeated requests. Package query answers the reads. Each verb is wrapped in byRole, which checks the caller's role
+// first, and hides contents afterwards.
 //
 // Any node answers any request. It reads from its own state, and forwards changes and strong reads to the leader. A
 // forwarded request is not forwarded again.
 //
 // A member also has subjects under its own name. Its NATS server sends its callers there, so that no other node
 // makes them wait.
-//
-// Ended records are not in memory: they are read back from the log.
 //
 // # Retries
 //

@@ -75,7 +75,7 @@ func (s *Service) mayReply(subject, reply string) bool {
 func (s *Service) takeLarge(few *workers, subject, reply string, c call) {
 	ctx, cancel := context.WithTimeout(context.Background(), deadline)
 	defer cancel()
-	if _, err := s.cfg.Scheduler.Read(ctx, func(*projection.State) {}); err != nil {
+	if err := s.cfg.Scheduler.Read(ctx, func(*projection.State) {}); err != nil {
 		s.reply(subject, reply, nil, err)
 		return
 	}

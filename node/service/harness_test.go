@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -145,7 +146,8 @@ type testCluster struct {
 	*network
 	nodes  map[string]*Service
 	leader *Service
-	depose func() // ends the work of the leader
+	depose func()      // ends the work of the leader
+	folded atomic.Bool // fold has changed the state, and no commit has followed
 }
 
 // newTestCluster starts nodes. The first one leads.
@@ -249,6 +251,11 @@ func (c *testCluster) kill(name string) {
 
 // ask sends a request of admin to a node. id is the request id, and may be empty.
 func (c *testCluster) ask(node, verb, id, body string) (jsontext.Value, error) {
+	if c.folded.Swap(false) { // the store gets changes only with a commit
+		if err := c.leader.cfg.Scheduler.StrongRead(context.Background()); err != nil {
+			return nil, err
+		}
+	}
 	answer, _, err := c.nodes[node].Ask(context.Background(), verb, api.Admin, id, []byte(body))
 	return answer, err
 }
@@ -343,6 +350,7 @@ func shortPause() { time.Sleep(10 * time.Millisecond) }
 // trigger.
 func (c *testCluster) fold(node string, entity eventlog.Entity, id, partitionOf string, at eventlog.Time, data eventlog.Payload) {
 	c.t.Helper()
+	c.folded.Store(true)
 	of := entity
 	if partitionOf != id {
 		of = eventlog.EntityTrigger

@@ -11,6 +11,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/hook"
+	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -18,7 +19,7 @@ import (
 // hooks carries out the verbs of hooks that differ from those of other definitions, and takes their deliveries.
 type hooks struct {
 	scheduler *scheduler.Scheduler
-	reader    *reader
+	reader    *query.Reader
 	changer   *changer
 	messages  *messages
 	secrets   map[string]string

@@ -26,7 +26,7 @@ func (h *hooks) deliver(ctx context.Context, r *request) (any, error) {
 		return nil, err
 	}
 	var to *projection.Hook
-	if _, err := h.scheduler.Read(ctx, func(st *projection.State) { to = st.Hook(post.ID) }); err != nil {
+	if err := h.scheduler.Read(ctx, func(st *projection.State) { to = st.Hook(post.ID) }); err != nil {
 		return nil, err
 	}
 	if to == nil || subtle.ConstantTimeCompare([]byte(to.Spec.TokenHash), []byte(post.TokenHash)) != 1 {
@@ -101,7 +101,7 @@ func (h *hooks) listDeliveries(ctx context.Context, r *request, in api.HookDeliv
 	if err := h.scheduler.CheckLeader(); err != nil {
 		return nil, err
 	}
-	if _, err := h.reader.find(ctx, r, eventlog.EntityHook, api.Get{ID: in.ID}); err != nil {
+	if _, err := h.reader.Find(ctx, r.caller(), eventlog.EntityHook, api.Get{ID: in.ID}); err != nil {
 		return nil, err
 	}
 	return api.HookDeliveries{Deliveries: h.recent.of(in.ID)}, nil

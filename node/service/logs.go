@@ -2,74 +2,20 @@ package service
 
 import (
 	"context"
-	"fmt"
-	"log/slog"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/record"
-	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/node/query"
 )
 
-// Output stores the output of attempts.
-type Output interface {
-	// Read calls take for each stored line of an attempt after a place, in order, until take returns
-	// false. It returns the place after the last accepted line, and whether the output ends there. All
-	// lines have their numbers. A gap in them means that lines were lost.
-	Read(ctx context.Context, of Printed, from OutputPlace, take func(wire.LogLine) bool) (OutputPlace, bool, error)
-	// ReadLive returns the lines of an attempt that may still change, and their place. They have numbers,
-	// too. All lines that were stored before are there for the next Read.
-	ReadLive(ctx context.Context, of Printed) (lines []wire.LogLine, seq uint64, err error)
-	// Watch returns a channel that gets a value when there may be more output of a run, until stop.
-	// Call Watch before Read.
-	Watch(run string) (more <-chan struct{}, stop func())
-}
-
-// Printed identifies the output of an attempt. Only output of the executor in the claim counts,
-// because any executor can publish output for any run.
-type Printed struct {
-	Run      string
-	Attempt  int
-	Executor string
-}
-
-// OutputPlace is a position in the output of an attempt.
-type OutputPlace struct {
-	Line int    // the number of the last line seen
-	Seq  uint64 // where Output goes on
-}
-
-// outputLate is how long the last output may arrive after the event that ends its attempt. They are
-// stored in two streams.
-const outputLate = time.Second
-
-// outputs carries out run.logs, and shows the output of runs.
-type outputs struct {
-	reader    *reader
-	scheduler *scheduler.Scheduler
-	output    Output // optional
-	waits     *waitSlots
-	logger    *slog.Logger
-}
-
-func (h *outputs) verbs() map[string]verb { return map[string]verb{"logs": decoded(h.reader, h.logs)} }
-
 // logs returns the output of an attempt after a place. With wait, it waits for new output.
-func (h *outputs) logs(ctx context.Context, r *request, in api.RunLogsInput) (any, error) {
-	_, err := oneOf(api.Get{ID: in.ID, Name: in.Name})
-	if err != nil {
+func (h *runs) logs(ctx context.Context, r *request, in api.RunLogsInput) (any, error) {
+	var err error
+	if in.ID, err = h.reader.IDOf(ctx, r.caller(), eventlog.EntityRun, api.Get{ID: in.ID, Name: in.Name}); err != nil {
 		return nil, err
 	}
-	if in.ID == "" {
-		if in.ID, err = h.reader.idByName(ctx, r, eventlog.EntityRun, in.Name); err != nil {
-			return nil, err
-		}
-	}
-	f, err := h.newReader(r, in)
+	f, err := h.reader.NewLogReader(r.caller(), in)
 	if err != nil {
 		return nil, err
 	}
@@ -77,12 +23,12 @@ func (h *outputs) logs(ctx context.Context, r *request, in api.RunLogsInput) (an
 	if err != nil {
 		return nil, err
 	}
-	answer, err := f.read(ctx)
+	answer, err := f.Read(ctx)
 	switch {
-	case err != nil, timeout == 0 && f.late == 0, timeout > 0 && f.hasNews(answer):
+	case err != nil, timeout == 0 && f.Late() == 0, timeout > 0 && f.HasNews(answer):
 		return answer, err
 	case timeout == 0:
-		timeout = f.late // the attempt has just ended, and its last lines may still arrive
+		timeout = f.Late() // the attempt has just ended, and its last lines may still arrive
 	}
 	if err := refuseHeld(ctx, h.scheduler, in.ID); err != nil && in.Wait != "" {
 		return nil, err
@@ -96,8 +42,8 @@ func (h *outputs) logs(ctx context.Context, r *request, in api.RunLogsInput) (an
 	defer cancel()
 	for {
 		changed, stop := h.watch(in.ID)
-		answer, err := f.readWithin(ctx)
-		on := err == nil && !f.hasNews(answer) && await(waiting, changed, f.late)
+		answer, err := readAgain(ctx, f)
+		on := err == nil && !f.HasNews(answer) && await(waiting, changed, f.Late())
 		stop()
 		if !on {
 			return answer, err
@@ -105,17 +51,21 @@ func (h *outputs) logs(ctx context.Context, r *request, in api.RunLogsInput) (an
 	}
 }
 
+// readAgain reads with a new deadline, after a wait.
+func readAgain(ctx context.Context, f *query.LogReader) (api.RunLogs, error) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), deadline)
+	defer cancel()
+	return f.Read(ctx)
+}
+
 // runSignals signal that a run may have more output.
 type runSignals struct{ run, output <-chan struct{} }
 
-func (h *outputs) watch(run string) (runSignals, func()) {
+func (h *runs) watch(run string) (runSignals, func()) {
 	var c runSignals
 	var stopRun, stopOutput func()
 	c.run, stopRun = h.scheduler.WatchRun(run)
-	if h.output == nil {
-		return c, stopRun
-	}
-	c.output, stopOutput = h.output.Watch(run)
+	c.output, stopOutput = h.reader.WatchOutput(run)
 	return c, func() { stopRun(); stopOutput() }
 }
 
@@ -134,184 +84,4 @@ func await(waiting context.Context, c runSignals, late time.Duration) bool {
 		return false
 	}
 	return true
-}
-
-// Bounds of the output that run.get reads, in bytes.
-const (
-	runOutputMax = wire.InlineLogBytesMax
-	runLineCost  = 16 // of a line, besides its text
-)
-
-// addTo adds the beginning of the output of the last attempt if the record lacks it: the attempt is open, its
-// executor was lost before it reported, or the first line was too long for the report.
-func (h *outputs) addTo(ctx context.Context, run *api.Run) {
-	open := run.Status == api.Processing
-	interrupted := run.RetryAt == 0 && (run.Status == api.Queued || run.Status == api.Canceled && run.Stopped == "")
-	if open || interrupted {
-		run.Logs, run.LogsTruncated = []eventlog.LogLine{}, false // remove those of the previous attempt
-	} else if len(run.Logs) > 0 || run.Sandbox != "" && !run.LogsTruncated {
-		return // the executor reported all there is to show
-	}
-	if h.output == nil || run.Executor == "" {
-		return
-	}
-	size := 0
-	of := Printed{Run: run.ID, Attempt: run.Attempt, Executor: run.Executor}
-	_, _, err := h.output.Read(ctx, of, OutputPlace{}, func(l wire.LogLine) bool {
-		number, line := l.N, logLine(l)
-		size += len(line.Text) + runLineCost
-		fits := size <= runOutputMax && number == len(run.Logs)+1
-		if !fits && number == 1 {
-			line.Text = strings.ToValidUTF8(line.Text[:runOutputMax-runLineCost], "") + "…"
-		}
-		if fits || number == 1 {
-			run.Logs = append(run.Logs, line)
-		}
-		run.LogsTruncated = run.LogsTruncated || !fits
-		return fits
-	})
-	if err != nil {
-		h.logger.Warn("the output of a run cannot be read: run.get answers without it", "run", run.ID, "error", err)
-	}
-}
-
-// logReader reads the output of a run for one request.
-type logReader struct {
-	outputs *outputs
-	r       *request
-	in      api.RunLogsInput
-	one     int // the only attempt to read; 0 for all attempts from the place on
-	begun   int // the attempt in which the place is; 0 for the last attempt
-	from    OutputPlace
-	// parts is true if the caller reads the output in parts. waits is true if each part may also be the
-	// lines that have just come.
-	parts, waits bool
-
-	// Results of the last read. over: the caller has all output of an ended attempt. late: the
-	// attempt has ended, and its last lines may still take this long. changed: a line that has no end
-	// yet has changed since the caller's place.
-	over    bool
-	late    time.Duration
-	changed bool
-}
-
-func (h *outputs) newReader(r *request, in api.RunLogsInput) (*logReader, error) {
-	f := &logReader{outputs: h, r: r, in: in, parts: in.After != "" || in.Wait != "", waits: in.Wait != ""}
-	if in.After != "" {
-		var ok bool
-		if f.begun, f.from, ok = parsePlace(in.After); !ok {
-			return nil, api.Errorf(api.Invalid, "after", "this is not a place in an output: pass the next of the answer before, or begin without one")
-		}
-	}
-	if in.Attempt == nil {
-		return f, nil
-	}
-	f.one = *in.Attempt
-	switch {
-	case f.one < 1:
-		return nil, api.Errorf(api.Invalid, "attempt", "%d is not an attempt: they count from 1", f.one)
-	case f.begun == 0:
-		f.begun = f.one
-	case f.begun != f.one:
-		return nil, api.Errorf(api.Invalid, "after", "this place is in attempt %d, not in %d: leave one of them out", f.begun, f.one)
-	}
-	return f, nil
-}
-
-func formatPlace(attempt int, p OutputPlace) string {
-	return fmt.Sprintf("%d.%d.%d", attempt, p.Line, p.Seq)
-}
-
-func parsePlace(s string) (attempt int, p OutputPlace, ok bool) {
-	part := strings.Split(s, ".")
-	if len(part) != 3 {
-		return 0, p, false
-	}
-	n, err1 := strconv.ParseUint(part[0], 10, 31)
-	line, err2 := strconv.ParseUint(part[1], 10, 31)
-	seq, err3 := strconv.ParseUint(part[2], 10, 63)
-	return int(n), OutputPlace{int(line), seq}, err1 == nil && err2 == nil && err3 == nil
-}
-
-// hasNews reports whether an answer ends the caller's wait: it has lines, or the attempt has ended.
-func (f *logReader) hasNews(a api.RunLogs) bool {
-	if f.late > 0 { // wait, so that the last lines and the end come in one answer
-		return f.waits && len(a.Lines) > 0
-	}
-	return !f.waits || len(a.Lines) > 0 || a.Ended || f.over || f.changed
-}
-
-// readWithin is read with a new deadline, for use after a wait.
-func (f *logReader) readWithin(ctx context.Context) (api.RunLogs, error) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), deadline)
-	defer cancel()
-	return f.read(ctx)
-}
-
-// read returns the output so far.
-func (f *logReader) read(ctx context.Context) (api.RunLogs, error) {
-	f.over, f.late, f.changed = false, 0, false
-	run, err := f.outputs.reader.viewRun(ctx, f.r, f.in)
-	if err != nil {
-		return api.RunLogs{}, err
-	}
-	if f.begun > run.attempts+1 || f.one > run.attempts && run.final {
-		field := "attempt"
-		if f.one == 0 {
-			field = "after"
-		}
-		return api.RunLogs{}, api.Errorf(api.NotFound, field, "run %s has no attempt %d: it has %d", f.in.ID, f.begun, run.attempts)
-	}
-	attempt := f.begun
-	switch {
-	case attempt != 0:
-	case run.lasts:
-		attempt = 1
-	default:
-		attempt = run.attempts
-	}
-	answer := api.RunLogs{Lines: []eventlog.LogLine{}, Attempt: attempt, Status: run.status, Next: formatPlace(attempt, f.from)}
-	answer.HasSteps, answer.Waiting = run.lasts, record.Waiting(&run.job)
-	if attempt == 0 || attempt > run.attempts { // it has not begun
-		answer.Attempt, answer.Ended = run.attempts, run.final
-		answer.Next = formatPlace(max(attempt, 1), OutputPlace{})
-		return answer, nil
-	}
-	p := &logPage{answer: &answer, at: f.from, waits: f.waits}
-	ended, err := f.fill(ctx, p, run, attempt)
-	for err == nil && f.over && run.lasts && f.one == 0 && attempt < run.attempts { // its attempts have one output
-		attempt, p.at = attempt+1, OutputPlace{}
-		answer.Attempt = attempt
-		ended, err = f.fill(ctx, p, run, attempt)
-	}
-	if err != nil {
-		return api.RunLogs{}, err
-	}
-	if f.over {
-		answer.Error = ended.failure
-	}
-	answer.More = p.full
-	answer.Truncated = answer.Missing != "" || answer.LeftOut != nil || answer.More && !f.parts
-	last := attempt == run.attempts
-	answer.Next = formatPlace(attempt, p.at)
-	answer.Ended = f.over && (f.one != 0 || run.final && last)
-	if f.over && !answer.Ended {
-		answer.Next = formatPlace(attempt+1, OutputPlace{})
-	}
-	return answer, nil
-}
-
-// fill adds the lines of an attempt to a page, and returns how the attempt has ended; nil if it is open.
-func (f *logReader) fill(ctx context.Context, p *logPage, run *runView, attempt int) (*attemptEnd, error) {
-	ended, err := run.endOf(ctx, attempt)
-	if err != nil {
-		return nil, err
-	}
-	executor, err := run.executor(ctx, attempt)
-	if err != nil {
-		return nil, err
-	}
-	whole := p.fill(ctx, f.outputs, Printed{f.in.ID, attempt, executor}, ended)
-	f.over, f.late, f.changed = ended != nil && whole, p.late, p.changed
-	return ended, nil
 }

@@ -21,15 +21,12 @@ func (h *items) createMany(ctx context.Context, r *request, in api.ItemsInput) (
 	if len(in.Items) > api.ManyMax {
 		return nil, api.Errorf(api.TooLarge, "items", "%d items are more than %d: send them in parts", len(in.Items), api.ManyMax)
 	}
-	reader := *h.reader
-	reader.looks = true
-	changer := &changer{scheduler: h.scheduler, log: h.log, reader: &reader}
-	m := many{scheduler: h.scheduler, changer: changer, r: r, log: eventlog.NewCached(h.log), items: in.Items, results: make([]any, len(in.Items))}
+	m := many{scheduler: h.scheduler, changer: h.changer, r: r, items: in.Items, results: make([]any, len(in.Items))}
 	if err := m.create(ctx); err != nil {
 		return nil, err
 	}
 	if m.repeats {
-		if err := reader.catchUp(ctx, r); err != nil {
+		if err := h.reader.CatchUp(ctx, r.caller()); err != nil {
 			return nil, r.callerError(err)
 		}
 	}
@@ -41,7 +38,6 @@ type many struct {
 	scheduler *scheduler.Scheduler
 	changer   *changer
 	r         *request
-	log       eventlog.Log // remembers the commits that the items share
 	items     []jsontext.Value
 	results   []any // by place: a record, or an error; nil until it is settled
 	existing  []int // places of items that existed already
@@ -105,16 +101,15 @@ func (m *many) create(ctx context.Context) error {
 }
 
 // settleAll stores the results of a decision. It reads the open items that stand for new ones, by their keys, all at once.
-func (m *many) settleAll(ctx context.Context, places []int, commands []command.Command, views []view, answer scheduler.Answer) (err error) {
+func (m *many) settleAll(ctx context.Context, places []int, commands []command.Command, views []view, answer scheduler.Answer) error {
 	kept := map[int]bool{}
 	for n, outcome := range answer.Results {
 		if existing, ok := errors.AsType[*command.ExistingError](outcome.Err); ok {
 			views[n].id, kept[n] = existing.ID, true
 		}
 	}
-	var later scheduler.OpenCommits
 	if len(kept) > 0 {
-		if later, err = m.scheduler.Read(ctx, func(st *projection.State) {
+		if err := m.scheduler.Read(ctx, func(st *projection.State) {
 			for n := range kept {
 				views[n].see(st)
 			}
@@ -123,18 +118,14 @@ func (m *many) settleAll(ctx context.Context, places []int, commands []command.C
 		}
 	}
 	for n, outcome := range answer.Results {
-		open := answer.Open
-		if kept[n] {
-			open = later
-		}
-		m.settle(ctx, places[n], commands[n], outcome, views[n], open)
+		m.settle(ctx, places[n], commands[n], outcome, views[n])
 	}
 	return nil
 }
 
 // settle stores the result of one item.
-func (m *many) settle(ctx context.Context, place int, c command.Command, outcome scheduler.Result, v view, open scheduler.OpenCommits) {
-	rec, err := m.changer.outcome(ctx, m.log, c, v, outcome.Err, open)
+func (m *many) settle(ctx context.Context, place int, c command.Command, outcome scheduler.Result, v view) {
+	rec, err := m.changer.outcome(ctx, c, v, outcome.Err)
 	if rec != nil && outcome.Err != nil {
 		m.existing, m.repeats = append(m.existing, place), true
 	}

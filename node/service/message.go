@@ -10,6 +10,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -17,15 +18,9 @@ import (
 // messages carries out the verbs of messages.
 type messages struct {
 	scheduler *scheduler.Scheduler
-	log       eventlog.Log
-	reader    *reader
+	reader    *query.Reader
 	changer   *changer
 	unmatched unmatched
-}
-
-func newMessages(cfg Config) *messages {
-	reader := newReader(cfg)
-	return &messages{scheduler: cfg.Scheduler, log: cfg.Log, reader: reader, changer: &changer{scheduler: cfg.Scheduler, log: cfg.Log, reader: reader}}
 }
 
 func (h *messages) verbs() map[string]verb {
@@ -130,16 +125,15 @@ func (h *messages) decide(ctx context.Context, r *request, requests []jsontext.V
 
 // settle puts the outcomes of commands at their places.
 func (h *messages) settle(ctx context.Context, commands []command.Command, answer scheduler.Answer, results []api.Sent) error {
-	log := eventlog.NewCached(h.log)
 	for n, outcome := range answer.Results {
 		c := commands[n].(command.SendMessage)
 		result := &results[c.CauseIndex]
 		existing, repeated := errors.AsType[*command.ExistingError](outcome.Err)
 		switch {
 		case repeated:
-			first, err := eventlog.EventsOf(ctx, log, existing.Seq, existing.ID)
+			first, err := eventlog.EventsOf(ctx, h.reader.Log(), existing.Seq, existing.ID)
 			if err != nil || len(first) == 0 {
-				return logReadError(err)
+				return query.LogError(err)
 			}
 			if result.Error = api.AsError(c.CheckRepeats(first[0].Data.(*eventlog.MessageSent))); result.Error == nil {
 				*result = sentOf(&first[0])

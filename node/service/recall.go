@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -22,13 +23,13 @@ func (ch *changer) readPast(ctx context.Context, r *request, answer scheduler.An
 	var all []pastEvent
 	oldest := eventlog.TimeOf(time.Now().Add(-projection.RequestMemory))
 	for _, seq := range answer.Repeated {
-		m, err := ch.log.Get(ctx, seq)
+		m, err := ch.reader.Log().Get(ctx, seq)
 		if err != nil {
-			return nil, logReadError(err)
+			return nil, query.LogError(err)
 		}
 		events, err := eventlog.DecodeCaused(m.Body, r.id)
 		if err != nil {
-			return nil, logReadError(err)
+			return nil, query.LogError(err)
 		}
 		for _, e := range events {
 			if e.Actor == r.user && e.Time >= oldest {
@@ -45,11 +46,10 @@ func (ch *changer) past(ctx context.Context, r *request) ([]pastEvent, error) {
 		return nil, nil
 	}
 	var known scheduler.Answer
-	open, err := ch.scheduler.Read(ctx, func(st *projection.State) { known.Repeated = st.Request(r.id) })
+	err := ch.scheduler.Read(ctx, func(st *projection.State) { known.Repeated = st.Request(r.id) })
 	if err != nil {
 		return nil, err
 	}
-	known.Open = open
 	return ch.readPast(ctx, r, known)
 }
 
@@ -59,9 +59,9 @@ func (ch *changer) firstPast(ctx context.Context, r *request) (uint64, error) {
 		return 0, nil
 	}
 	var commits []uint64
-	open, err := ch.scheduler.Read(ctx, func(st *projection.State) { commits = st.Request(r.id) })
+	err := ch.scheduler.Read(ctx, func(st *projection.State) { commits = st.Request(r.id) })
 	for _, seq := range commits {
-		past, err := ch.readPast(ctx, r, scheduler.Answer{Repeated: []uint64{seq}, Open: open})
+		past, err := ch.readPast(ctx, r, scheduler.Answer{Repeated: []uint64{seq}})
 		if err != nil || len(past) > 0 {
 			return seq, err
 		}
@@ -76,9 +76,9 @@ func (ch *changer) lastCovered(ctx context.Context, r *request) (uint64, error) 
 	if first != 0 || err != nil {
 		return first - 1, err
 	}
-	info, failure := ch.log.Info(ctx)
+	info, failure := ch.reader.Log().Info(ctx)
 	if failure != nil {
-		return 0, logReadError(failure)
+		return 0, query.LogError(failure)
 	}
 	return info.LastSeq, nil
 }

@@ -6,8 +6,8 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/scheduler"
-	"github.com/belfryhq/belfry/projection"
 )
 
 // records carries out the verbs that work in the same way for several kinds of records. Definitions share all of them,
@@ -15,7 +15,7 @@ import (
 type records struct {
 	kind      eventlog.Kind
 	scheduler *scheduler.Scheduler
-	reader    *reader
+	reader    *query.Reader
 	changer   *changer
 }
 
@@ -48,43 +48,15 @@ func (h *records) newDelete(by command.By, in api.Delete) (command.Delete, error
 }
 
 func (h *records) get(ctx context.Context, r *request, in api.Get) (any, error) {
-	return h.reader.find(ctx, r, h.kind.Entity, in)
+	return h.reader.Find(ctx, r.caller(), h.kind.Entity, in)
 }
 
-// list lists definitions, the newest first.
 func (h *records) list(ctx context.Context, r *request, in api.NamedList) (any, error) {
-	p, err := newPage(in.List)
-	if err != nil {
-		return nil, err
-	}
-	named := nameFilter(in.Name)
-	match := func(found projection.Record) bool { return named(found.Header().Name) }
-	next := func(after projection.Cursor, limit int) (places []projection.Cursor, more bool, err error) {
-		err = h.scheduler.Look(func(st *projection.State) {
-			for _, found := range st.Records(h.kind.Entity) {
-				at := projection.Cursor{Time: found.Header().CreatedDate, ID: found.Header().ID}
-				if match(found) && (after.ID == "" || comparePlaces(at, after) < 0) {
-					places = append(places, at)
-				}
-			}
-		})
-		return places[:min(len(places), limit)], len(places) > limit, err
-	}
-	return h.reader.list(ctx, r, p, lister{next: next, show: h.reader.namedRecords(r, h.kind.Entity, match)})
+	return h.reader.ListDefinitions(ctx, r.caller(), h.kind.Entity, in)
 }
 
-// count counts definitions.
 func (h *records) count(ctx context.Context, r *request, in api.NamedList) (any, error) {
-	n, named := 0, nameFilter(in.Name)
-	_, err := h.reader.read(ctx, r, func(st *projection.State) {
-		n = 0 // a view may be called again
-		for _, found := range st.Records(h.kind.Entity) {
-			if named(found.Header().Name) {
-				n++
-			}
-		}
-	})
-	return api.Counted{Count: n}, err
+	return h.reader.CountDefinitions(ctx, r.caller(), h.kind.Entity, in)
 }
 
 // run starts a run of a function or an automation now.

@@ -7,6 +7,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -59,6 +60,10 @@ func printable(s string) bool {
 func split(name string) (entity, action string) {
 	entity, action, _ = strings.Cut(name, ".")
 	return entity, action
+}
+
+func (r *request) caller() query.Caller {
+	return query.Caller{User: r.user, Verb: r.verb, AsApprover: r.asApprover}
 }
 
 // once reports whether a repeated request must be recognised.

@@ -8,6 +8,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -15,7 +16,7 @@ import (
 // restores carries out the verbs that the log keeps of backups and restores.
 type restores struct {
 	scheduler *scheduler.Scheduler
-	reader    *reader
+	reader    *query.Reader
 	changer   *changer
 }
 
@@ -67,7 +68,7 @@ func refuseHeld(ctx context.Context, of *scheduler.Scheduler, run string) (refus
 	if !of.Held() {
 		return nil
 	}
-	_, err := of.Read(ctx, func(st *projection.State) { // another node may have stored the resume
+	err := of.Read(ctx, func(st *projection.State) { // another node may have stored the resume
 		switch job := st.JobOf(run); {
 		case !st.Cluster().Held():
 		case run == "":

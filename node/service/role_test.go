@@ -111,7 +111,7 @@ func TestAVerbWithoutARowIsRefused(t *testing.T) {
 		c := newTestCluster(t, "a")
 		defer c.stop()
 		c.createFunction()
-		do := c.leader.reader.byRole("item.new", func(context.Context, *request) (any, error) { return api.Counted{}, nil })
+		do := c.leader.changer.byRole("item.new", func(context.Context, *request) (any, error) { return api.Counted{}, nil })
 		if _, err := do(t.Context(), &request{verb: "item.new", user: api.Admin}); !api.Is(err, api.Forbidden) {
 			t.Errorf("got %v, want %s", err, api.Forbidden)
 		}

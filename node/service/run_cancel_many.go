@@ -3,14 +3,12 @@ package service
 import (
 	"cmp"
 	"context"
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/node/query"
 )
 
 // cancelMany is a bulkChange that cancels the open runs that match a filter, and the items that have not begun.
@@ -70,27 +68,9 @@ func (m *cancelMany) stopRunning(ctx context.Context, until time.Time) error {
 }
 
 // selected lists the oldest first. So a run ends before its calls, and cannot go on because they have ended.
-func (m *cancelMany) selected(ctx context.Context, _ uint64) ([]selected, error) {
-	match, err := m.runs.filter(ctx, m.r, m.in.RunList, 0)
-	if err != nil {
-		return nil, err
-	}
-	found := map[string]selected{}
-	m.running = nil
-	see := func(job *projection.Job) bool {
-		if _, twice := found[job.ID]; twice || job.Status.Final() || m.createdBy != 0 && job.Created > m.createdBy {
-			return true
-		}
-		run := *job
-		if run.FirstClaimed = cmp.Or(run.FirstClaimed, run.Created); match(&run) {
-			if found[job.ID] = (selected{id: job.ID, at: job.Created}); job.Status == projection.Processing {
-				m.running = append(m.running, job.RunID())
-			}
-		}
-		return true
-	}
-	err = cmp.Or(visit(ctx, m.runs.reader, m.r, scanItems(m.in.Key), see), visit(ctx, m.runs.reader, m.r, runsSince(m.in.Since), see))
-	return slices.SortedFunc(maps.Values(found), func(a, b selected) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.id, b.id)) }), err
+func (m *cancelMany) selected(ctx context.Context, _ uint64) (found query.Found, err error) {
+	found, m.running, err = m.runs.reader.OpenRuns(ctx, m.r.caller(), m.in.RunList, m.createdBy)
+	return found, err
 }
 
 // changed counts the events of the request: one for each run.
@@ -99,9 +79,9 @@ func (m *cancelMany) changed(ctx context.Context) (int, error) {
 	return len(past), err
 }
 
-func (m *cancelMany) commands(_ context.Context, chunk []selected) (commands []command.Command, _ error) {
+func (m *cancelMany) commands(_ context.Context, chunk []query.Selected) (commands []command.Command, _ error) {
 	for _, of := range chunk {
-		commands = append(commands, command.CancelJob{By: m.runs.changer.by(m.r), ID: of.id, Reason: m.in.Reason})
+		commands = append(commands, command.CancelJob{By: m.runs.changer.by(m.r), ID: of.ID, Reason: m.in.Reason})
 	}
 	return commands, nil
 }

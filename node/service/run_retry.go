@@ -5,7 +5,7 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/node/query"
 )
 
 // retry repeats a run that has ended, as a run of its own.
@@ -13,18 +13,13 @@ func (h *runs) retry(ctx context.Context, r *request, in api.Call) (any, error) 
 	if in.ID == "" {
 		return nil, api.Errorf(api.Invalid, "id", "id is missing: give the id of the run to repeat")
 	}
-	v, open, err := h.reader.findRun(ctx, r, in.ID)
+	job, err := h.reader.JobOfRun(ctx, r.caller(), in.ID)
 	if err != nil {
 		return nil, err
 	}
-	if v.job.Live == nil {
-		if v.job, err = readEnded(ctx, h.log, v.job, open); err != nil {
-			return nil, err
-		}
-	}
-	c, err := command.NewRetry(h.changer.by(r), in, &v.job, h.changer.newRunID(v.job.ID))
+	c, err := command.NewRetry(h.changer.by(r), in, &job, h.changer.newRunID(job.ID))
 	if err == nil && in.KeepSteps {
-		err = keepSteps(ctx, h.log, &c, &v.job, open)
+		err = h.keepSteps(ctx, &c, &job)
 	}
 	if err != nil {
 		return nil, err
@@ -33,18 +28,8 @@ func (h *runs) retry(ctx context.Context, r *request, in api.Call) (any, error) 
 }
 
 // errRepeated is the error if a run is to be repeated once, and another run repeats it already. It names the latest one.
-func errRepeated(ctx context.Context, rd *reader, r *request, of string) error {
-	latest := ""
-	err := visit(ctx, rd, r, (*projection.State).ScanRuns, func(job *projection.Job) bool {
-		if job.RetryOf == of {
-			latest = job.RunID()
-		}
-		return latest == ""
-	})
-	if err != nil {
-		return err
-	}
-	run, err := rd.run(ctx, r, latest)
+func errRepeated(ctx context.Context, rd *query.Reader, r *request, of string) error {
+	run, err := rd.LatestRetry(ctx, r.caller(), of)
 	if err != nil {
 		return err
 	}

@@ -3,19 +3,16 @@ package service
 import (
 	"context"
 	"hash/fnv"
-	"slices"
-	"strconv"
 	"time"
 
-	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/projection"
 )
 
 const (
-	// retryChunk is how many runs are repeated at once. Each has to be read from the log first.
+	// retryChunk is how many runs are repeated at once. Each may have data of its own.
 	retryChunk = 250
 	// retryBytes bounds the data and results, in bytes, that are read for one chunk.
 	retryBytes = 4 << 20
@@ -27,7 +24,6 @@ type retryMany struct {
 	runs  *runs
 	r     *request
 	in    api.RetryMany
-	exact bool            // all runs of the status that the request names
 	found api.RetriedMany // Repeated and Deleted are of the last look
 }
 
@@ -35,11 +31,7 @@ func (h *runs) retryMany(ctx context.Context, r *request, in api.RetryMany) (any
 	if err := checkRetryMany(in); err != nil {
 		return nil, err
 	}
-	exact := in.Status != ""
-	if !exact {
-		in.Status = api.Failed
-	}
-	m := &retryMany{runs: h, r: r, in: in, exact: exact}
+	m := &retryMany{runs: h, r: r, in: in}
 	b := bulk{scheduler: h.scheduler, changer: h.changer, r: r, of: m, dryRun: in.DryRun, until: in.Seq}
 	matched, changed, err := b.carryOut(ctx)
 	if err != nil {
@@ -49,7 +41,7 @@ func (h *runs) retryMany(ctx context.Context, r *request, in api.RetryMany) (any
 	if answer.Matched, answer.Retried = matched-answer.Done, changed; in.DryRun {
 		answer.Seq = b.until
 	} else {
-		answer.Batch = formatBatch(m.batch())
+		answer.Batch = query.FormatBatch(m.batch())
 	}
 	return answer, nil
 }
@@ -76,6 +68,8 @@ func checkWholeList(does string, in api.RunList) error {
 		return api.Errorf(api.Invalid, "cursor", all, does)
 	case in.Data:
 		return api.Errorf(api.Invalid, "data", all, does)
+	case in.Where != nil:
+		return api.Errorf(api.Invalid, "where", "only list and count take where: find the runs with run.list, and name them by their ids or keys")
 	}
 	return nil
 }
@@ -85,138 +79,39 @@ func (m *retryMany) batch() uint64 { return projection.BatchOf(m.r.cause, m.r.us
 
 // changed counts the runs that the request has made so far.
 func (m *retryMany) changed(ctx context.Context) (int, error) {
-	n, batch := 0, m.batch()
-	oldest := eventlog.TimeOf(time.Now().Add(-projection.RequestMemory))
-	err := visit(ctx, m.runs.reader, m.r, (*projection.State).ScanRuns, func(job *projection.Job) bool {
-		if job.Batch == batch {
-			n++
-		}
-		return job.RunSince() >= oldest
-	})
-	return n, err
+	return m.runs.reader.CountBatch(ctx, m.r.caller(), m.batch())
 }
 
 // selected lists the runs to repeat, the oldest first. It counts those that are left out.
-func (m *retryMany) selected(ctx context.Context, until uint64) ([]selected, error) {
-	match, err := m.runs.filter(ctx, m.r, m.in.RunList, until)
-	if err != nil {
-		return nil, err
-	}
-	chosen, err := idFilter(m.in.IDs, eventlog.PrefixRun)
-	if err != nil {
-		return nil, err
-	}
-	exists, err := m.references(ctx)
-	if err != nil {
-		return nil, err
-	}
-	needed, err := m.needed(ctx, until)
-	if err != nil {
-		return nil, err
-	}
-	var all []selected
-	var repeated []string
-	batches, own := map[string]uint64{}, m.batch() // batches has the latest repetition of each run, or the own one
-	m.found = api.RetriedMany{}
-	err = visit(ctx, m.runs.reader, m.r, (*projection.State).ScanRuns, func(job *projection.Job) bool {
-		if batches[job.RetryOf] == 0 || job.Batch == own {
-			batches[job.RetryOf] = job.Batch
-		}
-		switch {
-		case !chosen(job.ID) || !match(job) || job.Seq > until:
-		case job.Repeated:
-			repeated = append(repeated, job.RunID())
-		case !exists(job):
-			m.found.Deleted++
-		case !needed(job):
-			m.found.Settled++
-		default:
-			all = append(all, selected{id: job.ID})
-		}
-		return true
-	})
-	for _, run := range repeated {
-		if batches[run] == own {
-			continue
-		}
-		if m.found.Repeated++; m.found.RepeatedBatch == "" && batches[run] != 0 {
-			m.found.RepeatedBatch = formatBatch(batches[run])
-		}
-	}
-	slices.Reverse(all)
-	return all, err
+func (m *retryMany) selected(ctx context.Context, until uint64) (found query.Found, err error) {
+	found, m.found, err = m.runs.reader.Repeatable(ctx, m.r.caller(), m.in, until, m.batch())
+	return found, err
 }
 
-// needed returns a function that reports whether a run is to be repeated. It must still need attention, unless the
-// request names a status or the run itself.
-func (m *retryMany) needed(ctx context.Context, until uint64) (func(*projection.Job) bool, error) {
-	if m.exact || m.in.IDs != nil {
-		return func(*projection.Job) bool { return true }, nil
-	}
-	since, _, err := timeRange("since", m.in.Since, "", "")
-	if err != nil {
-		return nil, err
-	}
-	open := map[string]bool{}
-	err = m.runs.failures.unresolved(ctx, m.r, since, until, func(job *projection.Job) { open[job.ID] = true })
-	return func(job *projection.Job) bool { return open[job.ID] }, err
-}
-
-// references returns a function that reports whether the function and the user of a run still exist. A caller who may
-// not act for that user repeats the run as themselves, so the user does not matter.
-func (m *retryMany) references(ctx context.Context) (func(*projection.Job) bool, error) {
-	var targets, users map[string]bool
-	var caller *projection.User
-	_, err := m.runs.reader.read(ctx, m.r, func(st *projection.State) {
-		caller = st.UserByRef(m.r.user, true)
-		targets, users = idsOf(st, eventlog.EntityFunction, eventlog.EntityAutomation), idsOf(st, eventlog.EntityUser)
-	})
-	return func(job *projection.Job) bool {
-		return targets[job.Target] && (users[job.Runner] || !access.ActsFor(caller, job.Runner))
-	}, err
-}
-
-func idsOf(st *projection.State, entities ...eventlog.Entity) map[string]bool {
-	ids := map[string]bool{}
-	for _, entity := range entities {
-		for _, found := range st.Records(entity) {
-			ids[found.Header().ID] = true
-		}
-	}
-	return ids
-}
-
-// commands reads the first runs of a chunk from the log, and makes the commands that repeat them. It stops reading in time to
-// store them: otherwise each repetition of the request would read the same runs, and run out of time again.
-func (m *retryMany) commands(ctx context.Context, chunk []selected) ([]command.Command, error) {
-	jobs := make([]projection.Job, min(len(chunk), retryChunk))
-	versions := make([]int, len(jobs))
-	open, err := m.runs.reader.read(ctx, m.r, func(st *projection.State) {
-		for n := range jobs {
-			jobs[n] = *st.Job(chunk[n].id)
-			versions[n] = command.VersionOf(st.Target(&jobs[n]))
-		}
-	})
-	if err != nil {
-		return nil, err
-	}
+// commands makes the commands that repeat the first runs of a chunk. It stops in time to store them: with keep_steps it reads
+// the log, and each repetition of the request would otherwise read the same runs and run out of time again.
+func (m *retryMany) commands(ctx context.Context, chunk []query.Selected) ([]command.Command, error) {
 	var commands []command.Command
 	size := 0
-	for n := range jobs {
-		job, err := readEnded(ctx, m.runs.reader.cached, jobs[n], open)
-		if err != nil {
+	for _, of := range chunk[:min(len(chunk), retryChunk)] {
+		var job projection.Job // it has ended, so it does not change
+		var version int
+		if err := m.runs.scheduler.Look(func(st *projection.State) {
+			job = st.Job(of.ID).Copy()
+			version = command.VersionOf(st.Target(&job))
+		}); err != nil {
 			return nil, err
 		}
 		by := m.runs.changer.by(m.r)
 		by.CauseIndex = indexOf(job.ID)
 		c, err := command.NewRetry(by, api.Call{Once: true}, &job, m.runs.changer.newRunID(job.ID))
 		if err == nil && m.in.KeepSteps {
-			err = keepSteps(ctx, m.runs.reader.cached, &c, &job, open)
+			err = m.runs.keepSteps(ctx, &c, &job)
 		}
 		if err != nil {
 			return nil, err
 		}
-		if commands = append(commands, c); c.DoneIn != 0 && c.DoneIn == versions[n] { // the command refuses it
+		if commands = append(commands, c); c.DoneIn != 0 && c.DoneIn == version { // the command refuses it
 			m.found.Done++
 		}
 		if size += job.Size() + job.Progress().Bytes; size > retryBytes || time.Now().After(lastStart(ctx)) {
@@ -232,18 +127,4 @@ func indexOf(job string) int {
 	h := fnv.New64a()
 	_, _ = h.Write([]byte(job)) // a hash never refuses
 	return int(h.Sum64() >> 11) // JSON keeps 53 bits exactly
-}
-
-// A batch is an opaque text for callers.
-func formatBatch(batch uint64) string { return strconv.FormatUint(batch, 36) }
-
-func parseBatch(text string) (uint64, error) {
-	if text == "" {
-		return 0, nil
-	}
-	batch, err := strconv.ParseUint(text, 36, 64)
-	if err != nil {
-		return 0, api.Errorf(api.Invalid, "batch", "%q is not a batch: give the one that run.retry_many answered", text)
-	}
-	return batch, nil
 }

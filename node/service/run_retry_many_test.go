@@ -15,7 +15,6 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/projection"
 )
 
 // retryMany sends a request of a user, and compares the numbers of the answer. It returns the batch.
@@ -222,11 +221,12 @@ func TestRetryManyRepeatsAllThatWasUnresolved(t *testing.T) {
 			t.Fatal(refusal)
 		}
 		c.end(again.ID, command.EndedCompleted)
-		for until, want := range map[uint64]bool{0: false, begun.LastSeq: true} {
-			found := false
-			refusal := c.failuresOf("a").unresolved(t.Context(), &request{verb: "run.list", user: api.Admin}, 0, until, func(job *projection.Job) { found = job.ID == failed })
-			if refusal != nil || found != want {
-				t.Errorf("up to commit %d, the run is unresolved: %t, %v, want %t", until, found, refusal, want)
+		for until, want := range map[uint64]int{0: 0, begun.LastSeq: 1} {
+			// It is left out as repeated only if it was still unresolved.
+			answer, refusal := c.ask("a", "run.retry_many", "", fmt.Sprintf(`{"unresolved":true,"dry_run":true,"seq":%d}`, until))
+			var got api.RetriedMany
+			if err := json.Unmarshal(answer, &got); err != nil || refusal != nil || got.Repeated != want {
+				t.Errorf("up to commit %d: got %s, %v, want %d repeated", until, answer, refusal, want)
 			}
 		}
 	})

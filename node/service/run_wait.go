@@ -31,7 +31,7 @@ const (
 // is over. The node that received the request waits, also if it forwards the request.
 func (s *Service) untilEnd(wait time.Duration, do verb) verb {
 	return func(ctx context.Context, r *request) (any, error) {
-		if err := s.reader.authorize(ctx, r); err != nil { // before it takes another caller's slot
+		if err := s.changer.authorize(ctx, r); err != nil { // before it takes another caller's slot
 			return nil, err
 		}
 		if !strings.HasSuffix(r.verb, ".get") {
@@ -50,7 +50,7 @@ func (s *Service) untilEnd(wait time.Duration, do verb) verb {
 		}
 		id, err := idOf(answer)
 		if err == nil { // catch up: another node may have created the run
-			_, err = s.cfg.Scheduler.Read(ctx, func(*projection.State) {})
+			err = s.cfg.Scheduler.Read(ctx, func(*projection.State) {})
 		}
 		if err == nil {
 			err = refuseHeld(ctx, s.cfg.Scheduler, id)

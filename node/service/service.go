@@ -18,6 +18,7 @@ import (
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/judge"
 	"github.com/belfryhq/belfry/node/login"
+	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/scheduler"
 )
 
@@ -56,7 +57,7 @@ type Config struct {
 	Status func(context.Context, *api.ClusterStatus)
 	// Members changes the members of the cluster; nil for a single node.
 	Members Members
-	Output  Output       // the output of runs that is not in events; optional
+	Output  query.Output // the output of runs that is not in events; optional
 	Judge   judge.Config // how audit.verify judges the log
 	// Secrets are those of the node, by name. Hooks check signatures with them.
 	Secrets map[string]string
@@ -73,7 +74,7 @@ type Service struct {
 	cfg     Config
 	life    *lifecycle.Life
 	verbs   map[string]verb // those of callers, by entity.verb
-	reader  *reader
+	changer *changer
 	cluster *cluster
 	peers   *peers
 
@@ -91,17 +92,19 @@ type Service struct {
 func New(cfg Config) *Service {
 	life := lifecycle.New()
 	waits := &waitSlots{life: life, hasListener: cfg.HasListener}
-	messages := newMessages(cfg)
+	reader := query.NewReader(cfg.Scheduler, cfg.Log, cfg.Output, cfg.Logger)
+	changer := &changer{scheduler: cfg.Scheduler, reader: reader}
+	messages := &messages{scheduler: cfg.Scheduler, reader: reader, changer: changer}
 	hooks := newHooks(cfg, messages)
 	peers := &peers{
 		name: cfg.Name, prefix: cfg.Prefix, conn: cfg.Node, scheduler: cfg.Scheduler, logger: cfg.Logger,
-		verbs: doorVerbs(cfg, hooks), workers: newWorkers(life, requestsMax),
+		verbs: doorVerbs(cfg, changer, hooks), workers: newWorkers(life, requestsMax),
 	}
-	cluster := newCluster(cfg, peers)
-	verbs := newVerbs(cfg, cluster, messages, hooks, waits, life)
+	cluster := newCluster(cfg, reader, peers)
+	verbs := newVerbs(cfg, changer, cluster, messages, hooks, waits, life)
 	maps.Copy(peers.verbs, verbs)
 	return &Service{
-		cfg: cfg, life: life, verbs: verbs, reader: newReader(cfg), cluster: cluster, waits: waits, peers: peers,
+		cfg: cfg, life: life, verbs: verbs, changer: changer, cluster: cluster, waits: waits, peers: peers,
 		callers: newWorkers(life, requestsMax), pages: newWorkers(life, largeMax()), long: newWorkers(life, largeMax()),
 		stopListening: func() {},
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -117,26 +118,38 @@ func (ids storyIDs) fits(got, want any) bool {
 	return reflect.DeepEqual(got, want)
 }
 
-// checkStates fails the test unless two nodes have the same state, byte for byte.
+// checkStates fails the test unless two nodes have the same definitions, triggers and jobs.
 func (c *testCluster) checkStates(one, other string) {
 	c.t.Helper()
 	// After its last answer the leader may decide more, such as the step of an automation. Its state is ahead until that is stored.
 	shortPause()
-	of := func(node string) (parts [eventlog.Partitions][]byte) {
-		_, err := c.nodes[node].cfg.Scheduler.Read(c.t.Context(), func(st *projection.State) {
-			for p := range parts {
-				parts[p], _ = st.Partition(p).Encode()
+	of := func(node string) map[string]any {
+		all, sched := map[string]any{}, c.nodes[node].cfg.Scheduler
+		err := sched.Query(c.t.Context(), func(v *projection.Snapshot) error {
+			for _, order := range []projection.Order{projection.ItemsByCreation, projection.RunsByStart} {
+				for e := range v.Scan(projection.Range{Order: order}) {
+					all[e.ID] = v.Job(e.ID)
+				}
 			}
+			return sched.Look(func(st *projection.State) {
+				for _, kind := range eventlog.Kinds() {
+					for _, r := range st.Records(kind.Entity) {
+						all[r.Header().ID] = record.Of(r, projection.Queued, st)
+					}
+				}
+				st.Triggers(func(t *projection.Trigger) bool {
+					all[t.ID] = record.Of(t, projection.Queued, st)
+					return true
+				})
+			})
 		})
 		if err != nil {
 			c.t.Fatal(err)
 		}
-		return parts
+		return all
 	}
-	want := of(one)
-	for p, got := range of(other) {
-		if !bytes.Equal(got, want[p]) {
-			c.t.Errorf("the states of partition %d differ:\n%q\n%q", p, want[p], got)
-		}
+	want, _ := encode(of(one))
+	if got, err := encode(of(other)); err != nil || !bytes.Equal(got, want) {
+		c.t.Errorf("the states differ, %v:\n%s\n%s", err, want, got)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -19,7 +20,7 @@ import (
 // tokens carries out the verbs of users' tokens and roles.
 type tokens struct {
 	scheduler *scheduler.Scheduler
-	reader    *reader
+	reader    *query.Reader
 	changer   *changer
 	site      string
 }
@@ -97,7 +98,7 @@ func (h *tokens) list(ctx context.Context, r *request, in api.TokenList) (any, e
 	id := cmp.Or(in.ID, r.user)
 	var u *projection.User
 	var refusal error
-	_, err := h.reader.read(ctx, r, func(st *projection.State) {
+	err := h.reader.Read(ctx, r.caller(), func(st *projection.State) {
 		u = st.UserByRef(id, true)
 		_, refusal = access.Check(st, access.Request{User: r.user, Entity: eventlog.EntityUser, Verb: "token_list", For: []string{id}})
 	})
@@ -139,7 +140,7 @@ func (h *tokens) setRole(ctx context.Context, r *request, in api.SetRole) (any, 
 
 func (h *tokens) roles(ctx context.Context, r *request, _ api.RoleList) (any, error) {
 	var users []projection.Record
-	_, err := h.reader.read(ctx, r, func(st *projection.State) { users = st.Records(eventlog.EntityUser) })
+	err := h.reader.Read(ctx, r.caller(), func(st *projection.State) { users = st.Records(eventlog.EntityUser) })
 	roles := map[string]string{}
 	for _, u := range users {
 		roles[u.Header().ID] = access.RoleOf(u.(*projection.User)).String()

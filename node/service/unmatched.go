@@ -39,7 +39,7 @@ func (h *messages) listUnmatched(ctx context.Context, r *request, _ api.Unmatche
 		return nil, err
 	}
 	var rules []*projection.Rule
-	if _, err := h.reader.read(ctx, r, func(st *projection.State) { rules = st.Rules() }); err != nil {
+	if err := h.reader.Read(ctx, r.caller(), func(st *projection.State) { rules = st.Rules() }); err != nil {
 		return nil, err
 	}
 	subjects := h.unmatched.since(eventlog.TimeOf(time.Now().Add(-api.UnmatchedFor)))

@@ -8,14 +8,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/projection"
 )
-
-// failuresOf returns the handler of a node.
-func (c *testCluster) failuresOf(node string) *failures {
-	return &failures{reader: newReader(c.nodes[node].cfg)}
-}
 
 // A failed run is unresolved until its repetition, or a later run of its trigger, has completed.
 func TestAFailureIsResolvedByALaterSuccess(t *testing.T) {
@@ -68,9 +61,11 @@ func TestAFailureIsResolvedByALaterSuccess(t *testing.T) {
 			t.Errorf("run.count with retry_of answers %s, %v, want 1", answer, err)
 		}
 		found := map[string]bool{}
-		err = c.failuresOf("a").unresolved(t.Context(), &request{verb: "run.list", user: api.Admin}, 0, 0, func(job *projection.Job) { found[job.ID] = true })
-		if err != nil || !maps.Equal(found, want) {
-			t.Errorf("the unresolved runs are %v, %v, want %v", found, err, want)
+		for _, id := range c.pagesOf("run.list", `"unresolved":true`, nil) {
+			found[id] = true
+		}
+		if !maps.Equal(found, want) {
+			t.Errorf("the unresolved runs are %v, want %v", found, want)
 		}
 	})
 }

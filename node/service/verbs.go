@@ -10,15 +10,15 @@ import (
 	"github.com/belfryhq/belfry/exec/lifecycle"
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/query"
 )
 
 // verb carries out a request. Its answer is marshalled as JSON.
 type verb func(context.Context, *request) (any, error)
 
 // newVerbs makes the API: it gives each kind of record its handler, and returns all verbs by entity.verb.
-func newVerbs(cfg Config, cluster *cluster, messages *messages, hooks *hooks, waits *waitSlots, life *lifecycle.Life) map[string]verb {
-	sched, log, reader := cfg.Scheduler, cfg.Log, newReader(cfg)
-	changer := &changer{scheduler: sched, log: log, reader: reader}
+func newVerbs(cfg Config, changer *changer, cluster *cluster, messages *messages, hooks *hooks, waits *waitSlots, life *lifecycle.Life) map[string]verb {
+	sched, reader := cfg.Scheduler, changer.reader
 	table := map[string]verb{}
 	add := func(entity eventlog.Entity, verbs map[string]verb) {
 		for action, do := range verbs {
@@ -32,7 +32,7 @@ func newVerbs(cfg Config, cluster *cluster, messages *messages, hooks *hooks, wa
 			if takesKey(name) {
 				do = changer.byKey(entity, do)
 			}
-			table[name] = reader.byRole(name, do)
+			table[name] = changer.byRole(name, do)
 		}
 	}
 
@@ -42,9 +42,9 @@ func newVerbs(cfg Config, cluster *cluster, messages *messages, hooks *hooks, wa
 	}
 	checker := &codeChecker{scheduler: sched, conn: cfg.Node, prefix: cfg.Prefix}
 	special := map[eventlog.Entity]map[string]verb{ // what differs from other definitions
-		eventlog.EntityFunction:   (&functions{records: of[eventlog.EntityFunction], checker: checker, scheduler: sched, log: log, reader: reader, changer: changer}).verbs(),
+		eventlog.EntityFunction:   (&functions{records: of[eventlog.EntityFunction], checker: checker, scheduler: sched, reader: reader, changer: changer}).verbs(),
 		eventlog.EntityAutomation: automationVerbs(of[eventlog.EntityAutomation]),
-		eventlog.EntityRule:       (&rules{scheduler: sched, log: log, reader: reader, changer: changer}).verbs(),
+		eventlog.EntityRule:       ruleVerbs(changer),
 		eventlog.EntityHook:       hooks.verbs(),
 	}
 	for _, kind := range eventlog.Kinds() {
@@ -56,21 +56,16 @@ func newVerbs(cfg Config, cluster *cluster, messages *messages, hooks *hooks, wa
 	}
 	tokens := &tokens{scheduler: sched, reader: reader, changer: changer, site: cfg.Site}
 	add(eventlog.EntityUser, tokens.verbs())
-	add(eventlog.EntityTrigger, (&triggers{records: of[eventlog.EntityTrigger], reader: reader, changer: changer, zones: sched.Zone}).verbs())
-	add(eventlog.EntityItem, (&items{records: of[eventlog.EntityItem], scheduler: sched, log: log, reader: reader, changer: changer}).verbs())
+	add(eventlog.EntityTrigger, (&triggers{records: of[eventlog.EntityTrigger], reader: reader, changer: changer}).verbs())
+	add(eventlog.EntityItem, (&items{records: of[eventlog.EntityItem], scheduler: sched, reader: reader, changer: changer}).verbs())
 	add(eventlog.EntityMessage, messages.verbs())
 
-	failures := &failures{scheduler: sched, log: log, reader: reader, changer: changer}
-	outputs := &outputs{reader: reader, scheduler: sched, output: cfg.Output, waits: waits, logger: cfg.Logger}
-	runs := &runs{scheduler: sched, log: log, reader: reader, changer: changer, failures: failures, outputs: outputs}
+	runs := &runs{scheduler: sched, reader: reader, changer: changer, waits: waits}
 	add(eventlog.EntityRun, runs.verbs())
 	(&approvals{runs: runs, reader: reader}).extend(table)
-	add(eventlog.EntityRun, failures.verbs())
-	add(eventlog.EntityRun, outputs.verbs())
-	add(eventlog.EntityRun, (&overviews{reader: reader, zones: sched.Zone}).verbs())
 
-	add(entityAudit, (&audit{reader: reader, scheduler: sched, log: log}).verbs())
-	add(entityAudit, newVerifications(cfg, waits, life).verbs())
+	add(entityAudit, map[string]verb{"events": queries(reader, reader.Events), "at": queries(reader, reader.At)})
+	add(entityAudit, newVerifications(cfg, reader, waits, life).verbs())
 	add(access.Cluster, cluster.verbs())
 	add(access.Cluster, map[string]verb{"backup": backupVerb(reader, cfg.Backup)})
 	add(access.Cluster, (&restores{scheduler: sched, reader: reader, changer: changer}).verbs())
@@ -78,12 +73,10 @@ func newVerbs(cfg Config, cluster *cluster, messages *messages, hooks *hooks, wa
 }
 
 // doorVerbs are the requests that only a node sends, after its own checks. They have no subject for callers.
-func doorVerbs(cfg Config, hooks *hooks) map[string]verb {
-	reader := newReader(cfg)
-	changer := &changer{scheduler: cfg.Scheduler, log: cfg.Log, reader: reader}
+func doorVerbs(cfg Config, changer *changer, hooks *hooks) map[string]verb {
 	return map[string]verb{
 		"hook.deliver":  hooks.deliver,
-		"session.begin": decoded(reader, (&tokens{scheduler: cfg.Scheduler, changer: changer}).beginSession),
+		"session.begin": decoded(changer.reader, (&tokens{scheduler: cfg.Scheduler, changer: changer}).beginSession),
 		verbTokenless:   func(context.Context, *request) (any, error) { return cfg.Logins.Tokenless(), nil },
 	}
 }
@@ -93,7 +86,7 @@ const entityAudit eventlog.Entity = "audit"
 
 // decoded makes a verb of a function that takes the decoded request. If the request has "strong", all that
 // the function reads is linearizable.
-func decoded[In any](reader *reader, do func(context.Context, *request, In) (any, error)) verb {
+func decoded[In any](reader *query.Reader, do func(context.Context, *request, In) (any, error)) verb {
 	return func(ctx context.Context, r *request) (any, error) {
 		in, err := command.Decode[In](r.body.JSON)
 		if err != nil {
@@ -104,13 +97,18 @@ func decoded[In any](reader *reader, do func(context.Context, *request, In) (any
 }
 
 // withInput calls do with the decoded request, after the barrier that "strong" asks for.
-func withInput[In any](ctx context.Context, reader *reader, r *request, in In, do func(context.Context, *request, In) (any, error)) (any, error) {
+func withInput[In any](ctx context.Context, reader *query.Reader, r *request, in In, do func(context.Context, *request, In) (any, error)) (any, error) {
 	if r.body.Kind("strong") == jsontext.KindTrue {
-		if err := reader.scheduler.StrongRead(ctx); err != nil {
+		if err := reader.StrongRead(ctx); err != nil {
 			return nil, err
 		}
 	}
 	return do(ctx, r, in)
+}
+
+// queries makes a verb of a method of the reader.
+func queries[In, Out any](reader *query.Reader, do func(context.Context, query.Caller, In) (Out, error)) verb {
+	return decoded(reader, func(ctx context.Context, r *request, in In) (any, error) { return do(ctx, r.caller(), in) })
 }
 
 // changes makes a verb that changes a record by the command of a request.

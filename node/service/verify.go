@@ -14,6 +14,7 @@ import (
 	"github.com/belfryhq/belfry/exec/lifecycle"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/judge"
+	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/scheduler"
 )
 
@@ -25,7 +26,7 @@ const (
 
 // verifications carries out audit.verify, and keeps the verifications of this node. At most one runs, and one waits.
 type verifications struct {
-	reader    *reader
+	reader    *query.Reader
 	scheduler *scheduler.Scheduler
 	log       eventlog.Log
 	judge     judge.Config
@@ -38,9 +39,9 @@ type verifications struct {
 	all  []*verification // the newest last
 }
 
-func newVerifications(cfg Config, waits *waitSlots, life *lifecycle.Life) *verifications {
+func newVerifications(cfg Config, reader *query.Reader, waits *waitSlots, life *lifecycle.Life) *verifications {
 	return &verifications{
-		reader: newReader(cfg), scheduler: cfg.Scheduler, log: cfg.Log, judge: cfg.Judge, waits: waits, life: life, logger: cfg.Logger,
+		reader: reader, scheduler: cfg.Scheduler, log: cfg.Log, judge: cfg.Judge, waits: waits, life: life, logger: cfg.Logger,
 		slot: make(chan struct{}, 1),
 	}
 }
@@ -67,7 +68,7 @@ func (h *verifications) verify(ctx context.Context, r *request, in api.AuditVeri
 	if err != nil {
 		return nil, err
 	}
-	if err := h.reader.catchUp(ctx, r); err != nil {
+	if err := h.reader.CatchUp(ctx, r.caller()); err != nil {
 		return nil, err
 	}
 	v, err := h.find(in.ID)
@@ -86,7 +87,7 @@ func (h *verifications) verify(ctx context.Context, r *request, in api.AuditVeri
 		case <-v.done:
 		case <-waiting.Done():
 		}
-		if err := h.reader.checkCaller(r); err != nil { // the role may be lower by now
+		if err := h.reader.Check(r.caller()); err != nil { // the role may be lower by now
 			return nil, err
 		}
 	}

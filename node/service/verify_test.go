@@ -211,7 +211,7 @@ func TestANodeStopsDuringAVerification(t *testing.T) {
 		log := memlog.New(memlog.Faults{})
 		s, stop := startAlone(t, log, slowReads(), "A")
 		createUsers(t, s, "u", 50)
-		all := newVerifications(s.cfg, s.waits, s.life)
+		all := newVerifications(s.cfg, s.changer.reader, s.waits, s.life)
 		first, err := all.find("")
 		if err != nil {
 			t.Fatal(err)
@@ -262,7 +262,7 @@ func TestInvalidVerifyRequestsAreRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, stop := startAlone(t, memlog.New(memlog.Faults{}), memlog.Faults{}, "A")
 		defer stop()
-		all := newVerifications(s.cfg, s.waits, s.life)
+		all := newVerifications(s.cfg, s.changer.reader, s.waits, s.life)
 		s.verbs["audit.verify"] = all.verbs()["verify"]
 		for body, want := range map[string]api.Code{
 			`{"id":"ver_1"}`: api.NotFound, `{"wait":"11m"}`: api.Invalid, `{"wait":"-1s"}`: api.Invalid, `{"wait":"soon"}`: api.Invalid,

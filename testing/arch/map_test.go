@@ -81,8 +81,13 @@ func packages() []entry {
 			sentence: "checks the event log in a process of its own",
 		},
 		{
-			path: "node/service", imports: "node/access node/api node/command node/hook node/judge node/login node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/wire",
-			sentence: "answers requests",
+			// node/command: it reads times and zones as changes do, and tries rules.
+			path: "node/query", imports: "node/access node/api node/command node/record node/scheduler projection eventlog exec/wire",
+			sentence: "answers reads: records, lists, counts, overviews, output and the audit",
+		},
+		{
+			path: "node/service", imports: "node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/wire",
+			sentence: "takes requests, forwards them to the leader, and carries out changes",
 		},
 		{
 			// eventlog: events and records use the same types for times, durations, sizes and references.
@@ -100,7 +105,7 @@ func packages() []entry {
 			sentence: "writes and reads backups",
 		},
 		{path: "node/disk", imports: "exec/lifecycle exec/logging node/retry", sentence: "the free space of the disk: when to warn, and when to refuse new work"},
-		{path: "node/output", imports: "eventlog exec/lifecycle exec/wire node/retry node/service", sentence: "the stream that keeps the output of functions"},
+		{path: "node/output", imports: "eventlog exec/lifecycle exec/wire node/query node/retry", sentence: "the stream that keeps the output of functions"},
 		{path: "node/client", imports: "node/api exec/address exec/credential", sentence: "the Go client, for other services and for cli"},
 		// projection, eventlog: it counts the stored events. node/command: it has the names of errors.
 		{path: "node/metrics", imports: "node/api node/command node/scheduler projection eventlog", sentence: "metrics for Prometheus"},

@@ -129,7 +129,7 @@ func typeOf(t reflect.Type) string {
 		return "boolean"
 	case reflect.Slice:
 		return "list"
-	case reflect.Struct:
+	case reflect.Struct, reflect.Map:
 		return "object"
 	default:
 		return "number"

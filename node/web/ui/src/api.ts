@@ -11,6 +11,8 @@ export interface Page<R> {
   next: string
   /** Why records may be missing. */
   incomplete?: string
+  /** How many records a list with where has looked at. */
+  searched?: number
 }
 
 /** What Belfry says of a request that it did not carry out. */

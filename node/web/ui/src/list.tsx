@@ -5,8 +5,10 @@ import { useNames } from "./fields"
 import { now, useAnswer, useLast } from "./live"
 import { place, setQuery, turnTo, useHere, withQuery } from "./route"
 import { dayAfter, fromInput, midnight, toInput } from "./time"
+import { usePage, whereOf } from "./where"
 
 export interface List<R> {
+  answer: { value?: Page<R>; sofar?: Page<R> }
   value?: R[]
   error?: ApiError
   /** How many records came since. */
@@ -20,16 +22,16 @@ const pageSize = 100
 const open = ["Queued", "Processing"]
 
 /** One page of a list, with the filters and the cursor of the address. Its rows stay where they are, and up to date. */
-export function useList<R extends Meta>(name: string, filters: { status?: string; until?: string; [filter: string]: unknown }, watched: string[]): List<R> {
+export function useList<R extends Meta>(name: string, filters: { name?: string; status?: string; until?: string; [filter: string]: unknown }, watched: string[]): List<R> {
   const cursor = place.value.query.get("cursor") ?? ""
   const key = String(place.value.query)
   const [shown, setShown] = useHere<{ key: string; ids: Set<string>; newest?: string } | undefined>("rows", undefined)
   const { ids, newest } = shown?.key === key ? shown : {}
   // Later runs would push the last rows off the page. So it goes on to end where it did, and they are counted.
-  const end = newest && name === "run.list" && !cursor && !open.includes(filters.status!) ? new Date(+new Date(newest) + 1).toISOString() : undefined
-  const answer = useAnswer<Page<R>>(name, { ...filters, ...(end && { until: end }), cursor, limit: pageSize }, watched)
+  const end = newest && name === "run.list" && !cursor && !open.includes(filters.status!) && !whereOf(filters.name) ? new Date(+new Date(newest) + 1).toISOString() : undefined
+  const answer = usePage<R>(name, { ...filters, ...(end && { until: end }), cursor, limit: pageSize }, watched)
   const later = useAnswer<Page<R>>(name, end && !filters.until ? { ...filters, since: end, limit: pageSize } : undefined, watched)
-  const page = useLast(answer)
+  const last = useLast(answer), page = answer.sofar ?? last
   const known = ids && page?.records.filter(r => ids.has(r.id))
   useEffect(() => { // an empty list shows its first rows at once
     const records = answer.value?.records
@@ -37,7 +39,7 @@ export function useList<R extends Meta>(name: string, filters: { status?: string
   }, [answer.value, key, shown])
   const value = known?.length ? known : page?.records
   return {
-    value, error: answer.error, next: page?.next ?? "", incomplete: page?.incomplete,
+    answer, value, error: answer.error, next: page?.next ?? "", incomplete: page?.incomplete,
     waiting: (later.value?.records.length ?? 0) + (page && value ? page.records.length - value.length : 0),
     showNew: () => setShown(undefined),
   }

@@ -1,11 +1,12 @@
 import { useState } from "preact/hooks"
-import type { Item, Page } from "../api"
+import type { Item } from "../api"
 import { Bound, Choice, filtersOf, Pages, RefChoice, Search, SelectBox, Selected, statusOptions, useOrder, useSelection } from "../list"
 import { now, useAnswer, useLast } from "../live"
 import { Action, count, Empty, Hidden, hides, RefLink, StatusMark, statusOf, When } from "../parts"
 import { go, place } from "../route"
 import { may, seesContents } from "../session"
 import { midnight } from "../time"
+import { Searched, searchLabel, usePage, whereOf } from "../where"
 import { ItemForm } from "./item-form"
 import { CancelMany, MoveMany } from "./items-many"
 import { Origin } from "./origin"
@@ -32,8 +33,8 @@ function useFilters(): Record<string, string> {
 function ItemList() {
   const filters = useFilters()
   const { query } = place.value
-  const answer = useAnswer<Page<Item>>("item.list", { ...filters, order: "due", cursor: query.get("cursor") ?? "", limit: 100 }, ["item"])
-  const page = useLast(answer)
+  const answer = usePage<Item>("item.list", { ...filters, order: "due", cursor: query.get("cursor") ?? "", limit: 100 }, ["item"])
+  const last = useLast(answer), page = answer.sofar ?? last, byData = !!whereOf(filters.name) // changes of all that match do not take where
   const places = new Map(page?.records.map((item, n) => [item.id, n]))
   const rows = useOrder(page?.records ?? [], item => places.get(item.id)!, String(query))
   const selection = useSelection(rows.list, item => item.status === "Queued", true), { chosen } = selection
@@ -41,13 +42,13 @@ function ItemList() {
   const [many, setMany] = useState<"" | "cancel" | "move">("")
   return <>
     <div class="head">
-      <h1>Scheduled items</h1>{chosen.length ? <Selected of={selection} /> : <Count filters={filters} />}<span class="grow" />
+      <h1>Scheduled items</h1>{chosen.length ? <Selected of={selection} /> : byData ? <Searched answer={answer} /> : <Count filters={filters} />}<span class="grow" />
       {chosen.length > 0 && <><Action shortcut="c" act={() => setMany("cancel")}>Cancel…</Action><Action shortcut="m" act={() => setMany("move")}>Move…</Action><button type="button" onClick={selection.clear}>Clear</button></>}
-      {open && !chosen.length && <><Action needs="item.cancel_many" shortcut="c" act={() => setMany("cancel")}>Cancel all that match…</Action><Action needs="item.update_many" shortcut="m" act={() => setMany("move")}>Move all that match…</Action></>}
+      {open && !byData && !chosen.length && <><Action needs="item.cancel_many" shortcut="c" act={() => setMany("cancel")}>Cancel all that match…</Action><Action needs="item.update_many" shortcut="m" act={() => setMany("move")}>Move all that match…</Action></>}
       <Action needs="item.create" main shortcut="n" act={() => go("/items?new=1")}>New item</Action>
     </div>
     <div class="head">
-      <Search label="Name" />
+      <Search label={searchLabel()} />
       {seesContents() && <Search label="Key, or lead/42/*" name="key" />}
       <Choice name="status" label="Status" options={statusOptions} />
       <RefChoice of="function" />
@@ -69,7 +70,7 @@ function ItemList() {
             <td class="mono less says"><Says item={item} /></td>
           </tr>)}</tbody>
         </table>
-        : <Empty answer={{ value: page, error: answer.error }} what="items">{Object.keys(filters).length ? "No item fits." : <>There is no item yet. {may("item.create") && <a class="text" href="/items?new=1">Create the first one</a>}</>}</Empty>}
+        : <Empty answer={{ value: page, error: answer.error }} what="items">{answer.sofar ? "Searching…" : Object.keys(filters).length ? "No item fits." : <>There is no item yet. {may("item.create") && <a class="text" href="/items?new=1">Create the first one</a>}</>}</Empty>}
     </div>
     {page && <Pages list={page} />}
     {many === "cancel" && <CancelMany filters={filters} chosen={chosen} close={() => setMany("")} done={selection.clear} />}

@@ -7,6 +7,7 @@ import { now, useAnswer } from "../live"
 import { place, setQuery } from "../route"
 import { may, seesContents } from "../session"
 import { age, span } from "../time"
+import { Searched, searchLabel, whereOf } from "../where"
 import { useCalled } from "./called"
 import { Origin } from "./origin"
 import { askRunAgain } from "./runs-again"
@@ -19,17 +20,18 @@ export function Runs() {
   }
   const folded = !Object.keys(filters).length // a filter may select a called run without its caller
   const list = useList<Run>("run.list", folded ? { top_level: true } : filters, ["run", "item", "trigger"])
+  const byData = !!whereOf(filters.name) // changes of all that match do not take where
   const status = filters.status ?? "Failed" // of the runs that can be run again here
   const selection = useSelection(list.value ?? [], run => run.status === status && ended.includes(status), true), { chosen } = selection
   return <>
     <div class="head">
-      <h1>Runs</h1>{chosen.length ? <Selected of={selection} /> : <Count filters={filters} />}<span class="grow" />
+      <h1>Runs</h1>{chosen.length ? <Selected of={selection} /> : byData ? <Searched answer={list.answer} /> : <Count filters={filters} />}<span class="grow" />
       {chosen.length > 0
         ? <><Action needs="run.retry_many" shortcut="r" act={() => askRunAgain({ status, ids: chosen.map(run => run.id) }, selection.clear)}>Run again…</Action><button type="button" onClick={selection.clear}>Clear</button></>
-        : ended.includes(status) && !!list.value?.length && <Action needs="run.retry_many" shortcut="r" act={() => askRunAgain({ ...filters, status })}>Run all {status.toLowerCase()} again…</Action>}
+        : ended.includes(status) && !byData && !!list.value?.length && <Action needs="run.retry_many" shortcut="r" act={() => askRunAgain({ ...filters, status })}>Run all {status.toLowerCase()} again…</Action>}
     </div>
     <div class="head">
-      <Search label="Name" />
+      <Search label={searchLabel()} />
       {seesContents() && <Search label="Key, or lead/42/*" name="key" />}
       <Choice name="status" label="Status" options={runStatusOptions} />
       <RefChoice of="function" />
@@ -39,7 +41,7 @@ export function Runs() {
       <Source of="trigger" /><Source of="item" /><Source of="run" name="called_by" /><Only name="untriggered">Scheduled items, runs by hand</Only><Only name="in_stats">Without canceled runs, repetitions and tries</Only><Only name="failure">Failed alike</Only><Only name="batch">Run again together</Only>
     </div>
     <NewRows list={list} noun="run" />
-    <RunTable list={list} selection={may("run.retry_many") ? selection : undefined} none={filters.name || filters.key ? "No run fits." : undefined} />
+    <RunTable list={list} selection={may("run.retry_many") ? selection : undefined} none={list.answer.sofar ? "Searching…" : filters.name || filters.key ? "No run fits." : undefined} />
     <Pages list={list} />
   </>
 }

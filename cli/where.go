@@ -1,0 +1,96 @@
+package cli
+
+import (
+	"context"
+	"strings"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+	"github.com/urfave/cli/v2"
+
+	"github.com/belfryhq/belfry/node/api"
+)
+
+func whereFlag() cli.Flag {
+	return &cli.StringSliceFlag{Name: "where", Usage: "whose data has `FIELD=VALUE`, such as email=ann@example.com or customer.id=5; repeat it for more"}
+}
+
+// where reads --where. It returns nil without the flag.
+func (l *commandLine) where() (*api.Where, error) {
+	if !l.flags.IsSet("where") {
+		return nil, nil
+	}
+	where := api.Where{}
+	for _, text := range l.flags.StringSlice("where") {
+		path, value, ok := strings.Cut(text, "=")
+		if !ok || path == "" {
+			return nil, usagef("--where %q is not FIELD=VALUE: write it like email=ann@example.com", text)
+		}
+		if _, twice := where[path]; twice {
+			return nil, usagef("--where names %s twice: keep one value", path)
+		}
+		where[path] = value
+	}
+	return &where, nil
+}
+
+// buildList makes the request of a list or a count.
+type buildList func(context.Context, *session, api.List) (any, error)
+
+func (build buildList) ask(ctx context.Context, s *session, entity, verb string, page api.List) (jsontext.Value, error) {
+	req, err := build(ctx, s, page)
+	if err != nil {
+		return nil, err
+	}
+	return s.conn.ask(ctx, entity, verb, req)
+}
+
+// page asks for a page. With --where, one request searches only some records, so it asks until the page is full.
+func (build buildList) page(ctx context.Context, s *session, entity string, page api.List) (jsontext.Value, error) {
+	if !s.line.flags.IsSet("where") {
+		return build.ask(ctx, s, entity, "list", page)
+	}
+	defer s.term.endProgress()
+	whole := api.Page[jsontext.Value]{}
+	for left := api.PageDefault; ; page.Limit, page.Cursor = &left, whole.Next {
+		raw, err := build.ask(ctx, s, entity, "list", page)
+		if err != nil {
+			return nil, err
+		}
+		part, err := decode[api.Page[jsontext.Value]](raw)
+		if err != nil {
+			return nil, err
+		}
+		if page.Limit != nil {
+			left = *page.Limit
+		}
+		left -= len(part.Records)
+		part.Records, part.Searched = append(whole.Records, part.Records...), whole.Searched+part.Searched
+		if whole = part; left <= 0 || whole.Next == "" {
+			return json.Marshal(whole, lenient())
+		}
+		s.term.progress("searched %d %ss, found %d", whole.Searched, entity, len(whole.Records))
+	}
+}
+
+// count adds up the parts of a count. It has several only with --where.
+func (build buildList) count(ctx context.Context, s *session, entity string) (jsontext.Value, error) {
+	if !s.line.flags.IsSet("where") {
+		return build.ask(ctx, s, entity, "count", api.List{})
+	}
+	defer s.term.endProgress()
+	for whole := (api.Counted{}); ; {
+		raw, err := build.ask(ctx, s, entity, "count", api.List{Cursor: whole.Next})
+		if err != nil {
+			return nil, err
+		}
+		part, err := decode[api.Counted](raw)
+		if err != nil {
+			return nil, err
+		}
+		if whole = (api.Counted{Count: whole.Count + part.Count, Searched: whole.Searched + part.Searched, Next: part.Next}); whole.Next == "" {
+			return json.Marshal(whole)
+		}
+		s.term.progress("searched %d %ss, found %d", whole.Searched, entity, whole.Count)
+	}
+}

@@ -1,0 +1,63 @@
+package query
+
+import (
+	"context"
+	"math"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// Events answers audit.events. It returns events in the order of the log or the newest first, each with its place.
+func (rd *Reader) Events(ctx context.Context, by Caller, in api.AuditEvents) (any, error) {
+	s, err := rd.newEventSearch(in)
+	if err != nil {
+		return nil, err
+	}
+	last := uint64(0) // the commit with the last event of the one entity asked for
+	err = rd.Read(ctx, by, func(st *projection.State) {
+		if job := st.Run(s.filter.id); job != nil {
+			s.filter.id = job.ID // the events of an item's run are the item's
+		}
+		last = lastOf(st, s.filter.id)
+	})
+	if err != nil {
+		return nil, err
+	}
+	if err := s.run(ctx, last); err != nil {
+		return nil, err
+	}
+	if in.Names {
+		s.answer.Names, err = rd.namesIn(ctx, by, s.answer.Events)
+	}
+	return s.answer, err
+}
+
+func (rd *Reader) newEventSearch(in api.AuditEvents) (*eventSearch, error) {
+	filter, err := newEventFilter(in)
+	if err != nil {
+		return nil, err
+	}
+	s := &eventSearch{
+		reader: rd, filter: filter, newest: in.Newest, seq: 1,
+		answer: api.AuditPage{Events: []jsontext.Value{}},
+	}
+	if s.newest {
+		s.seq = math.MaxUint64
+	}
+	if s.limit, err = limitOf("limit", in.Limit, api.PageDefault, api.PageMax); err != nil {
+		return nil, err
+	}
+	if in.After == "" {
+		return s, nil
+	}
+	place, wrong := eventlog.ParsePlace(in.After)
+	if wrong != nil {
+		return nil, api.Errorf(api.Invalid, "after", "%.40q is not a place in the log: pass the place of an event, or the next of a page", in.After)
+	}
+	s.goOn(place, in.After)
+	return s, nil
+}

@@ -1,0 +1,162 @@
+package query
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/record"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// failure stands for runs that failed with the same function and the same error.
+type failure struct {
+	last     projection.Job // that failed
+	count    int
+	first    eventlog.Time
+	name     string // of all these runs; "" if they have several
+	triggers map[string]bool
+	resolved projection.Resolution // before they failed
+}
+
+type failureKey struct {
+	target  string
+	failure uint32
+}
+
+func (k failureKey) String() string {
+	return k.target + "/" + strconv.FormatUint(uint64(k.failure), 36)
+}
+
+// Failures answers run.failures.
+func (rd *Reader) Failures(ctx context.Context, by Caller, in api.Failures) (any, error) {
+	limit, err := limitOf("limit", in.Limit, api.FailuresMax, api.FailuresMax)
+	if err != nil {
+		return nil, err
+	}
+	since, _, err := timeRange("since", in.Since, "", "")
+	if err != nil {
+		return nil, err
+	}
+	if in.Since == "" {
+		since = eventlog.TimeOf(time.Now().Add(-api.FailuresDefault))
+	}
+	var done map[string]*projection.Resolutions
+	if err := rd.Read(ctx, by, func(st *projection.State) { done = resolutions(st) }); err != nil {
+		return nil, err
+	}
+	found := map[failureKey]*failure{}
+	var shown []*failure
+	if err := rd.query(ctx, by, func(v *snapshot) error {
+		v.unresolved(done, since, 0, func(e *projection.Entry) {
+			key := failureKey{e.Target, e.Failure}
+			if found[key] == nil {
+				found[key] = &failure{triggers: map[string]bool{}}
+			}
+			found[key].add(&e.Job)
+		})
+		shown = slices.SortedFunc(maps.Values(found), func(a, b *failure) int { return cmp.Compare(b.last.Seq, a.last.Seq) })
+		shown = shown[:min(len(shown), limit)]
+		for _, of := range shown {
+			of.last = *v.Job(of.last.ID) // with its error
+		}
+		return nil
+	}); err != nil {
+		return nil, err
+	}
+	view := api.FailuresView{Since: since, More: len(found) - len(shown), Failures: []api.Failure{}}
+	err = rd.scheduler.Look(func(st *projection.State) {
+		view.Resolved, view.Rules = resolvedFailures(st, since, found), failedRules(st, since)
+		for _, of := range shown {
+			view.Failures = append(view.Failures, of.show(st))
+		}
+	})
+	return view, err
+}
+
+// failedRules lists the rules that have failed since a time, and were not changed afterwards. The latest failure comes first.
+func failedRules(st *projection.State, since eventlog.Time) (all []api.FailedRule) {
+	for _, r := range st.Rules() {
+		if did := st.Tally(r.ID); did.LastFailed >= max(since, r.ModifiedDate) {
+			all = append(all, api.FailedRule{Rule: eventlog.Ref{ID: r.ID, Name: r.Name}, Count: did.Failed, Last: did.LastFailed, Error: did.LastError})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b api.FailedRule) int { return cmp.Compare(b.Last, a.Last) })
+	return all
+}
+
+// add takes runs from the newest to the oldest.
+func (f *failure) add(job *projection.Job) {
+	if f.count++; f.count == 1 || job.Seq > f.last.Seq {
+		f.last = *job
+	}
+	if f.count == 1 {
+		f.name = job.Name
+	} else if f.name != job.Name {
+		f.name = ""
+	}
+	f.first = job.RunSince()
+	if job.Trigger != "" {
+		f.triggers[job.Trigger] = true
+	}
+}
+
+func (f *failure) show(st *projection.State) api.Failure {
+	run := record.Run(&f.last, st)
+	one := api.Failure{
+		ID: failureKey{f.last.Target, f.last.Failure}.String(), Run: run.ID, Name: cmp.Or(f.name, run.Function.Name+run.Automation.Name), Function: run.Function, Automation: run.Automation, Count: f.count, First: f.first, Last: run.Finished,
+		HasSteps: run.HasSteps || st.UsesSteps(f.last.Target), Triggers: []eventlog.Ref{}, ResolvedBy: f.resolved.By, ResolvedDate: f.resolved.Date,
+	}
+	if run.Error != nil {
+		one.Error = eventlog.Error{Type: run.Error.Type, Message: run.Error.Message}
+	}
+	triggers := slices.Sorted(maps.Keys(f.triggers))
+	for _, id := range triggers[:min(len(triggers), api.FailureTriggersMax)] {
+		of := eventlog.Ref{ID: id}
+		if t := st.Trigger(id); t != nil {
+			of.Name = t.Name
+		}
+		one.Triggers = append(one.Triggers, of)
+	}
+	return one
+}
+
+// resolvedFailures lists what somebody is done with since a time, the latest first. If a failure has come again, it only
+// notes that there.
+func resolvedFailures(st *projection.State, since eventlog.Time, found map[failureKey]*failure) []api.ResolvedFailure {
+	list := []api.ResolvedFailure{}
+	for target, all := range resolutions(st) {
+		for _, said := range all.Resolved {
+			if again := found[failureKey{target, said.Failure}]; again != nil {
+				again.resolved = said
+			} else if said.Date >= since {
+				list = append(list, showResolved(st, target, said))
+			}
+		}
+	}
+	slices.SortFunc(list, func(a, b api.ResolvedFailure) int { return cmp.Compare(b.ResolvedDate, a.ResolvedDate) })
+	return list[:min(len(list), api.FailuresMax)]
+}
+
+func showResolved(st *projection.State, target string, said projection.Resolution) api.ResolvedFailure {
+	one := api.ResolvedFailure{ID: failureKey{target, said.Failure}.String(), Run: said.Run, Error: said.Error, ResolvedBy: said.By, ResolvedDate: said.Date}
+	one.Function, one.Automation = record.Target(st, target)
+	return one
+}
+
+// Resolved shows a resolution that was just stored. If the failure has a later one, it shows that.
+func (rd *Reader) Resolved(ctx context.Context, by Caller, target string, stored eventlog.Resolution) (now api.ResolvedFailure, err error) {
+	err = rd.Read(ctx, by, func(st *projection.State) {
+		said := projection.Resolution{Resolution: stored}
+		if of := resolutions(st)[target]; of != nil && of.Of(stored.Failure).UntilSeq > 0 {
+			said = of.Of(stored.Failure)
+		}
+		now = showResolved(st, target, said)
+	})
+	return now, err
+}

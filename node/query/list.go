@@ -1,0 +1,195 @@
+package query
+
+import (
+	"context"
+
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/record"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// readAheadMax bounds the data and results, in bytes, of the jobs that wait to be written into a page.
+const readAheadMax = 4 * api.PageBytesMax
+
+// ListItems answers item.list.
+func (rd *Reader) ListItems(ctx context.Context, by Caller, in api.ItemList) (Page, error) {
+	s, err := rd.selectItems(ctx, by, in.ItemFilter)
+	if err != nil {
+		return Page{}, err
+	}
+	l, err := rd.newJobList(ctx, by, in.List, in.Where)
+	if err != nil {
+		return Page{}, err
+	}
+	if in.Order != "" && in.Order != api.OrderDue {
+		return Page{}, api.Errorf(api.Invalid, "order", "%q is not an order: use %q, or leave it out for the newest first", in.Order, api.OrderDue)
+	}
+	show := func(job *projection.Job, st *projection.State) record.Record { return record.Item(job, st) }
+	incomplete := ""
+	err = rd.query(ctx, by, func(v *snapshot) error {
+		last := &l.page.last
+		if in.Order == "" {
+			return l.fill(ctx, v, v.newestFirst(s, last.Cursor), show)
+		}
+		if last.began == 0 {
+			if last.began = v.Seq(); last.ID != "" {
+				incomplete = incompleteOrder
+			}
+		}
+		return l.fill(ctx, v, v.dueFirst(s, *last), show)
+	})
+	answer := l.answer()
+	answer.Incomplete = incomplete
+	return answer, err
+}
+
+// ListRuns answers run.list.
+func (rd *Reader) ListRuns(ctx context.Context, by Caller, in api.RunList) (Page, error) {
+	f, err := rd.selectRuns(ctx, by, in)
+	if err != nil {
+		return Page{}, err
+	}
+	l, err := rd.newJobList(ctx, by, in.List, in.Where)
+	if err != nil {
+		return Page{}, err
+	}
+	err = rd.query(ctx, by, func(v *snapshot) error {
+		if in.TopLevel {
+			l.complete = v.countCalled
+		}
+		return l.fill(ctx, v, v.newestFirst(f.in(v, 0), l.page.last.Cursor), func(job *projection.Job, st *projection.State) record.Record {
+			run := record.Run(job, st)
+			if !in.Data {
+				run.Data = nil
+			}
+			return run
+		})
+	})
+	return l.answer(), err
+}
+
+// countCalled adds to the record of a run how many runs it has called.
+func (v *snapshot) countCalled(rec record.Record) {
+	if run := rec.(*api.Run); run.HasSteps {
+		for e := range v.all(selection{runs: true}.calledBy(run.ID)) {
+			if run.Called.Runs++; e.Status == projection.Failed {
+				run.Called.Failed++
+			}
+		}
+	}
+}
+
+// CountItems answers item.count.
+func (rd *Reader) CountItems(ctx context.Context, by Caller, in api.ItemList) (api.Counted, error) {
+	s, err := rd.selectItems(ctx, by, in.ItemFilter)
+	if err != nil {
+		return api.Counted{}, err
+	}
+	return rd.countJobs(ctx, by, in.Cursor, in.Where, func(*snapshot) selection { return s })
+}
+
+// CountRuns answers run.count.
+func (rd *Reader) CountRuns(ctx context.Context, by Caller, in api.RunList) (api.Counted, error) {
+	f, err := rd.selectRuns(ctx, by, in)
+	if err != nil {
+		return api.Counted{}, err
+	}
+	return rd.countJobs(ctx, by, in.Cursor, in.Where, func(v *snapshot) selection { return f.in(v, 0) })
+}
+
+func (rd *Reader) countJobs(ctx context.Context, by Caller, from string, where *api.Where, of func(*snapshot) selection) (answer api.Counted, _ error) {
+	search, err := rd.newSearch(ctx, by, where)
+	if err != nil {
+		return answer, err
+	}
+	err = rd.query(ctx, by, func(v *snapshot) error {
+		if len(search.where) == 0 {
+			answer.Count = v.count(of(v))
+			return nil
+		}
+		after, err := parseCursor(from)
+		if err != nil {
+			return err
+		}
+		for range search.jobs(v, v.newestFirst(of(v), after.Cursor)) {
+			answer.Count++
+		}
+		if answer.Searched = search.searched; search.stopped {
+			answer.Next = cursor{Cursor: search.last}.String()
+		}
+		return nil
+	})
+	return answer, err
+}
+
+// jobList makes a page of items or runs.
+type jobList struct {
+	reader   *Reader
+	by       Caller
+	page     *page
+	search   *search
+	complete func(record.Record) // adds to a record without the state's lock; optional
+
+	// The jobs that are read and not written yet.
+	jobs   []*projection.Job
+	places []projection.Cursor
+	bytes  int
+}
+
+func (rd *Reader) newJobList(ctx context.Context, by Caller, in api.List, where *api.Where) (l *jobList, err error) {
+	l = &jobList{reader: rd, by: by}
+	if l.page, err = newPage(in); err != nil {
+		return nil, err
+	}
+	l.search, err = rd.newSearch(ctx, by, where)
+	return l, err
+}
+
+// showJob makes the record of a job, with the present names of other records.
+type showJob func(*projection.Job, *projection.State) record.Record
+
+// fill reads jobs until the page is full, or the search has reached its bound.
+func (l *jobList) fill(ctx context.Context, v *snapshot, of ordered, show showJob) error {
+	p, beyond := l.page, false
+	for at, job := range l.search.jobs(v, of) {
+		if beyond = len(p.records)+len(l.jobs) == p.limit; beyond {
+			break
+		}
+		l.jobs, l.places = append(l.jobs, job), append(l.places, at)
+		if l.bytes += job.Size(); l.bytes > readAheadMax {
+			if err := l.write(ctx, show); err != nil || p.more {
+				return err
+			}
+		}
+	}
+	err := l.write(ctx, show)
+	if l.search.stopped && !p.more {
+		p.last.Cursor = l.search.last
+	}
+	p.more = p.more || beyond || l.search.stopped
+	return err
+}
+
+// write adds the jobs that are read to the page.
+func (l *jobList) write(ctx context.Context, show showJob) error {
+	records := make([]record.Record, len(l.jobs))
+	err := l.reader.Read(ctx, l.by, func(st *projection.State) {
+		for n, job := range l.jobs {
+			records[n] = show(job, st)
+		}
+	})
+	for n := 0; err == nil && n < len(records); n++ {
+		if l.complete != nil {
+			l.complete(records[n])
+		}
+		err = l.page.add(records[n], l.places[n])
+	}
+	l.jobs, l.places, l.bytes = nil, nil, 0
+	return err
+}
+
+func (l *jobList) answer() Page {
+	answer := l.page.answer()
+	answer.Searched = l.search.searched
+	return answer
+}

@@ -1,0 +1,134 @@
+package query
+
+import (
+	"context"
+	"strings"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/record"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// IDOf returns the id of the record that a get names. It fails unless the get has either an id or a name.
+func (rd *Reader) IDOf(ctx context.Context, by Caller, entity eventlog.Entity, in api.Get) (string, error) {
+	switch {
+	case in.Key != "": // the service has replaced that of an item or a run
+		return "", api.Errorf(api.Invalid, "key", "only items and runs are found by a key: give an id or a name")
+	case in.ID == "" && in.Name == "":
+		return "", api.Errorf(api.Invalid, "id", "id is missing: give an id or a name")
+	case in.ID != "" && in.Name != "":
+		return "", api.Errorf(api.Invalid, "name", "id and name are both given: keep one")
+	case in.ID != "":
+		return in.ID, nil
+	}
+	return rd.IDByName(ctx, by, "name", entity, in.Name)
+}
+
+// IDByName returns the id of the record with the name in a field of a request. A run has the name of its item,
+// trigger, function or automation.
+func (rd *Reader) IDByName(ctx context.Context, by Caller, field string, entity eventlog.Entity, name string) (string, error) {
+	var found []string // at most two: a second one makes the name ambiguous
+	var err error
+	switch entity {
+	case eventlog.EntityItem, eventlog.EntityRun:
+		found, err = rd.jobsNamed(ctx, by, entity, name)
+	case eventlog.EntityTrigger:
+		named := func(t *projection.Trigger) bool { return t.Name == name }
+		found, err = scanTriggers(ctx, rd, by, projection.Cursor{}, 2, named, func(t *projection.Trigger, _ *projection.State) string { return t.ID })
+	default:
+		err = rd.Read(ctx, by, func(st *projection.State) {
+			found = nil // a view may be called again
+			if r := st.Named(entity, name); r != nil {
+				found = []string{r.Header().ID}
+			}
+		})
+	}
+	switch {
+	case err != nil:
+		return "", err
+	case len(found) == 0:
+		return "", api.Errorf(api.NotFound, field, "there is no %s named %q: see %s.list", entity, name, entity)
+	case len(found) == 1:
+		return found[0], nil
+	}
+	return "", api.Errorf(api.Ambiguous, field, "several %ss are named %q, such as %s and %s: give an id", entity, name, found[0], found[1])
+}
+
+// jobsNamed finds two items or runs with a name. Names are often reused, so open ones win over those that have ended.
+func (rd *Reader) jobsNamed(ctx context.Context, by Caller, entity eventlog.Entity, name string) (ids []string, _ error) {
+	err := rd.query(ctx, by, func(v *snapshot) error {
+		seesKeys := rd.RoleOf(by.User).SeesContents()
+		named := selection{runs: entity == eventlog.EntityRun}.that(func(e *projection.Entry) bool { return e.Name == name && (seesKeys || !e.NamedByKey) })
+		for _, of := range []selection{named.only(open()...), named.only(ended()...)} {
+			for _, e := range v.newestFirst(of, projection.Cursor{}) {
+				if ids = append(ids, of.idOf(e)); len(ids) == 2 {
+					break
+				}
+			}
+			if ids != nil {
+				break
+			}
+		}
+		return nil
+	})
+	return ids, err
+}
+
+// IDByKey returns the id of the open item or run with a key, or else of the newest one that had it.
+func (rd *Reader) IDByKey(ctx context.Context, by Caller, entity eventlog.Entity, key string) (string, error) {
+	var job projection.Job
+	prefer := projection.Queued
+	if entity == eventlog.EntityRun {
+		prefer = projection.Processing
+	}
+	err := rd.Read(ctx, by, func(st *projection.State) {
+		job = projection.Job{} // a view may be called again
+		if found := st.ByKey(key, prefer); found != nil {
+			job = *found
+		}
+	})
+	switch {
+	case err != nil:
+		return "", err
+	case by.Verb != "run.signal" && !rd.RoleOf(by.User).SeesContents(): // a sender knows runs by their keys
+		return "", errKeyHidden()
+	case job.ID == "" && strings.HasSuffix(key, "*"):
+		return "", api.Errorf(api.Invalid, "key", "%q stands for many keys: give a whole one, or use %s.list or %[2]s.cancel_many", key, entity)
+	case job.ID == "":
+		return "", api.Errorf(api.NotFound, "key", "there is no %s with the key %q: see %s.list", entity, key, entity)
+	case entity == eventlog.EntityRun:
+		return job.RunID(), nil
+	case job.Kind != projection.KindItem:
+		return "", api.Errorf(api.NotFound, "key", "the key %q is that of %s, which has no item: use the verbs of runs", key, job.ID)
+	}
+	return job.ID, nil
+}
+
+// filterID returns the id of the item or the trigger in a filter, or "" for an empty filter. It finds a deleted
+// trigger by id only.
+func (rd *Reader) filterID(ctx context.Context, by Caller, entity eventlog.Entity, idOrName string) (string, error) {
+	get := api.GetOf(string(entity), idOrName)
+	switch {
+	case idOrName == "":
+		return "", nil
+	case get.Name != "":
+		return rd.IDByName(ctx, by, string(entity), entity, get.Name)
+	}
+	known := false
+	if err := rd.Read(ctx, by, func(st *projection.State) { known = lastOf(st, get.ID) != 0 }); err != nil || known {
+		return get.ID, err
+	}
+	return "", api.Errorf(api.NotFound, string(entity), "there is no %s %q: see %s.list", entity, get.ID, entity)
+}
+
+// NameInPlaceOfKey implements access.Names. It gives the name of the function or the automation.
+func (rd *Reader) NameInPlaceOfKey(id string) (name string, replaced bool) {
+	err := rd.scheduler.Look(func(st *projection.State) {
+		if job := st.JobOf(id); job != nil && job.NamedByKey {
+			function, automation := record.Target(st, job.Target)
+			name, replaced = function.Name+automation.Name, true
+		}
+	})
+	return name, replaced || err != nil
+}

@@ -1,0 +1,76 @@
+package query
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// TestRule says what a rule would do. It stores nothing.
+func (rd *Reader) TestRule(ctx context.Context, by Caller, author command.By, in api.RuleTest) (any, error) {
+	trial, err := command.NewTrial(author, in)
+	if err == nil && in.Place != "" {
+		trial.Past, err = rd.eventAt(ctx, by, in.Place)
+	}
+	if trial.Past != nil && (trial.Past.Entity == eventlog.EntityItem || trial.Past.Entity == eventlog.EntityRun) {
+		in.Run = trial.Past.Subject
+	}
+	if err == nil && in.Run != "" {
+		var life []eventlog.Event
+		if life, err = rd.lifeOf(ctx, by, in.Run); err == nil {
+			trial.Past = cmp.Or(trial.Past, &life[len(life)-1])
+			trial.LedBy = projection.JobFromLog(life, make([]uint64, len(life))).Live.LedBy
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	var answer api.RuleTested
+	var refusal error
+	err = rd.Read(ctx, by, func(st *projection.State) { answer, refusal = trial.Answer(st, rd.scheduler.Rulebook().Site) })
+	return answer, cmp.Or(err, refusal)
+}
+
+// eventAt reads the event at a place.
+func (rd *Reader) eventAt(ctx context.Context, by Caller, text string) (*eventlog.Event, error) {
+	place, err := eventlog.ParsePlace(text)
+	if err != nil || place.Index == eventlog.WholeCommit {
+		return nil, api.Errorf(api.Invalid, "place", "%q is not the place of an event: take one from audit.events, such as 4711.00002", text)
+	}
+	var last uint64
+	if err := rd.Read(ctx, by, func(st *projection.State) { last = st.Seq() }); err != nil {
+		return nil, err
+	}
+	var events []eventlog.Event
+	if place.Seq > 0 && place.Seq <= last {
+		m, err := rd.log.Get(ctx, place.Seq)
+		if err == nil {
+			events, err = eventlog.Decode(m.Body)
+		}
+		if err != nil {
+			return nil, LogError(err)
+		}
+	}
+	if place.Index >= len(events) {
+		return nil, api.Errorf(api.NotFound, "place", "there is no event at %s: see audit.events", text)
+	}
+	return &events[place.Index], nil
+}
+
+// lifeOf reads the events of an item or a run.
+func (rd *Reader) lifeOf(ctx context.Context, by Caller, id string) ([]eventlog.Event, error) {
+	var job projection.Job
+	err := rd.Read(ctx, by, func(st *projection.State) { job = *cmp.Or(st.Run(id), st.Job(id), new(projection.Job)) })
+	if err != nil {
+		return nil, err
+	}
+	if job.ID == "" {
+		return nil, api.Errorf(api.NotFound, "run", "there is no run or item with the id %q: see run.list", id)
+	}
+	life, _, err := rd.HistoryOfJob(ctx, &job)
+	return life, err
+}

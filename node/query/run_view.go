@@ -1,0 +1,118 @@
+package query
+
+import (
+	"cmp"
+	"context"
+	"strings"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// runView is the state of a run that its output depends on.
+type runView struct {
+	reader   *Reader
+	job      projection.Job
+	status   api.Status
+	final    bool
+	lasts    bool             // it has steps, so each attempt goes on where the last one ended
+	attempts int              // that have begun
+	open     bool             // the last of them has not ended
+	life     []eventlog.Event // nil until it is read
+}
+
+// viewRun reads a run's state.
+func (rd *Reader) viewRun(ctx context.Context, by Caller, in api.RunLogsInput) (*runView, error) {
+	v := &runView{reader: rd}
+	var missing error
+	err := rd.Read(ctx, by, func(st *projection.State) {
+		job := st.Run(in.ID)
+		if id, of := strings.CutPrefix(in.ID, eventlog.PrefixRun); job == nil && of && in.Wait != "" {
+			job = st.Job(eventlog.PrefixItem + id) // the item's run may begin soon
+		}
+		if job != nil {
+			missing, v.job = nil, job.Copy()
+		} else {
+			missing = errNoRun(st, in.ID)
+		}
+	})
+	if err = cmp.Or(err, missing); err != nil {
+		return nil, err
+	}
+	v.status, v.final = api.Status(v.job.Status.String()), v.job.Status.Final()
+	if run := v.job.Live.Run; run != nil {
+		v.attempts, v.open = run.Attempt, run.Open && !v.final
+	}
+	v.lasts = v.job.Lasts()
+	return v, nil
+}
+
+// executor returns the executor in the claim of an attempt.
+func (v *runView) executor(ctx context.Context, attempt int) (string, error) {
+	if attempt == v.attempts {
+		return v.job.Live.Run.Executor, nil
+	}
+	if err := v.readLife(ctx); err != nil {
+		return "", err
+	}
+	for n := range v.life {
+		if d, ok := v.life[n].Data.(*eventlog.Claimed); ok && d.Attempt == attempt {
+			return d.Executor, nil
+		}
+	}
+	return "", nil
+}
+
+func (v *runView) readLife(ctx context.Context) (err error) {
+	if v.life == nil {
+		v.life, _, err = v.reader.HistoryOfJob(ctx, &v.job)
+	}
+	return err
+}
+
+// attemptEnd is the end of an attempt. It is empty if the attempt was interrupted.
+type attemptEnd struct {
+	eventlog.Ended
+	at       eventlog.Time
+	reported bool // by the executor; false if that was lost or hung
+	failure  *eventlog.Error
+}
+
+// endOf returns the end of an attempt, or nil while the attempt is open.
+func (v *runView) endOf(ctx context.Context, attempt int) (*attemptEnd, error) {
+	if v.open && attempt == v.attempts {
+		return nil, nil
+	}
+	// The row has the end of the last attempt, unless the run has ended later than that.
+	if run := v.job.Live.Run; attempt == v.attempts && v.final && v.job.Status != projection.Canceled && !v.lasts && run.Ended.Sandbox != "" {
+		return &attemptEnd{run.Ended, v.job.Live.Modified, true, run.Error}, nil
+	}
+	if err := v.readLife(ctx); err != nil {
+		return nil, err
+	}
+	for n := range v.life {
+		var head eventlog.RunAttempt
+		var ended eventlog.Ended
+		var failure *eventlog.Error
+		switch d := v.life[n].Data.(type) {
+		case *eventlog.RetryScheduled:
+			head, ended, failure = d.RunAttempt, d.Ended, &d.Error
+		case *eventlog.Suspended:
+			head, ended = d.RunAttempt, d.Ended
+		case *eventlog.Completed:
+			head, ended = d.RunAttempt, d.Ended
+		case *eventlog.Failed:
+			head, ended, failure = d.RunAttempt, d.Ended, &d.Error
+		case *eventlog.Canceled:
+			head, ended = d.RunAttempt, d.Ended
+		default:
+			continue
+		}
+		if head.Attempt == attempt {
+			reported := ended.Sandbox != "" || len(ended.Logs) > 0 || ended.LogsTruncated
+			return &attemptEnd{ended, v.life[n].Time, reported, failure}, nil
+		}
+	}
+	return &attemptEnd{}, nil
+}

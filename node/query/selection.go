@@ -1,0 +1,115 @@
+package query
+
+import (
+	"slices"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// selection selects items or runs. Empty fields select all. Its methods return changed copies.
+type selection struct {
+	runs bool
+
+	// The store keeps counts by these fields.
+	statuses             []projection.Status // nil selects all, an empty list none
+	target, runner, rule string
+	waits                bool
+
+	// tests decide about all else.
+	tests    []func(*projection.Entry) bool
+	approver string // only whole rows name the approvers
+
+	// These fields tell where the jobs are. Invariant: tests reject each job that lies elsewhere.
+	ids          []string          // of items or runs; nil for all
+	key          string            // as in api.ItemFilter
+	scope        *projection.Scope // of runs: their trigger, caller, batch, or the run that they repeat
+	due, started period
+}
+
+// period is a range of time. from is inclusive, to exclusive, and 0 is no bound.
+type period struct{ from, to eventlog.Time }
+
+func (p period) has(t eventlog.Time) bool { return t >= p.from && (p.to == 0 || t < p.to) }
+
+func open() []projection.Status { return []projection.Status{projection.Queued, projection.Processing} }
+
+func ended() []projection.Status {
+	return []projection.Status{projection.Completed, projection.Failed, projection.Canceled}
+}
+
+// only leaves out all other statuses.
+func (s selection) only(statuses ...projection.Status) selection {
+	s.statuses = slices.DeleteFunc(slices.Clone(statuses), func(status projection.Status) bool { return !s.hasStatus(status) })
+	return s
+}
+
+func (s *selection) hasStatus(status projection.Status) bool {
+	return s.statuses == nil || slices.Contains(s.statuses, status)
+}
+
+// that adds a test.
+func (s selection) that(test func(*projection.Entry) bool) selection {
+	s.tests = append(slices.Clip(s.tests), test)
+	return s
+}
+
+func (s selection) within(scope projection.Scope, test func(*projection.Entry) bool) selection {
+	s.scope = &scope
+	return s.that(test)
+}
+
+func (s selection) ofTrigger(id string) selection {
+	return s.within(projection.OfTrigger(id), func(e *projection.Entry) bool { return e.Trigger == id })
+}
+
+func (s selection) calledBy(run string) selection {
+	return s.within(projection.OfCaller(run), func(e *projection.Entry) bool { return e.Caller == run })
+}
+
+func (s selection) retriesOf(run string) selection {
+	return s.within(projection.OfRetry(run), func(e *projection.Entry) bool { return e.RetryOf == run })
+}
+
+func (s selection) ofBatch(batch uint64) selection {
+	return s.within(projection.OfBatch(batch), func(e *projection.Entry) bool { return e.Batch == batch })
+}
+
+// startedIn bounds the creation of runs. For an item that has not begun, it bounds that of the item.
+func (s selection) startedIn(p period) selection {
+	s.started = p
+	return s.that(func(e *projection.Entry) bool {
+		if since := e.RunSince(); since != 0 {
+			return p.has(since)
+		}
+		return p.has(e.Created)
+	})
+}
+
+// hasGroup reports whether the jobs of a group may be selected.
+func (s *selection) hasGroup(g projection.Group) bool {
+	return (s.runs && g.Run || !s.runs && g.Item) && s.hasStatus(g.Status) && (!s.waits || g.Waits) &&
+		(s.target == "" || g.Target == s.target) && (s.runner == "" || g.Runner == s.runner) && (s.rule == "" || g.Rule == s.rule)
+}
+
+func (s *selection) has(e *projection.Entry) bool {
+	group := projection.Group{
+		Status: e.Status, Item: e.Kind == projection.KindItem, Run: e.RunSince() != 0, Waits: e.Waits, Target: e.Target, Runner: e.Runner, Rule: e.Rule,
+	}
+	return s.hasGroup(group) && !slices.ContainsFunc(s.tests, func(test func(*projection.Entry) bool) bool { return !test(e) })
+}
+
+func (s *selection) order() projection.Order {
+	if s.runs {
+		return projection.RunsByStart
+	}
+	return projection.ItemsByCreation
+}
+
+// idOf returns the id of the item or of the run.
+func (s *selection) idOf(e *projection.Entry) string {
+	if s.runs {
+		return e.RunID()
+	}
+	return e.ID
+}

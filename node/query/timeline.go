@@ -1,0 +1,290 @@
+package query
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// timeline gathers past runs and future starts.
+type timeline struct {
+	api.TimelineView
+	step   eventlog.Time // its length
+	rows   map[string]*timelineRow
+	starts []api.TimelineStarts // of all rows, by step
+}
+
+// timelineRow is a trigger, a function or an automation.
+type timelineRow struct {
+	id string
+	api.TimelineRow
+	starts []api.TimelineStarts // by step, from now on; nil if there are none
+	urgent bool                 // a run goes on or has failed
+}
+
+// Timeline answers run.timeline.
+func (rd *Reader) Timeline(ctx context.Context, by Caller, in api.Timeline) (any, error) {
+	rows, err := limitOf("rows", in.Rows, api.TimelineRowsDefault, api.TimelineRowsMax)
+	if err != nil {
+		return nil, err
+	}
+	t, err := newTimeline(in, eventlog.TimeOf(time.Now()))
+	if err != nil {
+		return nil, err
+	}
+	runs, trigger, err := rd.runsOf(ctx, by, in.Function, in.Trigger)
+	if err != nil {
+		return nil, err
+	}
+	active, err := scanTriggers(ctx, rd, by, projection.Cursor{}, math.MaxInt, func(of *projection.Trigger) bool {
+		return of.NextRun != 0 && (trigger == "" || trigger == of.ID) && (runs.target == "" || runs.target == of.Target())
+	}, func(of *projection.Trigger, _ *projection.State) projection.Trigger { return of.Copy() })
+	if err != nil {
+		return nil, err
+	}
+	for _, of := range active { // without the state's lock
+		row := t.row(of.ID)
+		row.Next = of.NextRun
+		command.Steps(&of, rd.scheduler.Zone, t.begin(), t.Until, time.Duration(t.StepMS)*time.Millisecond, func(first eventlog.Time, count int) { t.due(row, first, count) })
+	}
+	if err := rd.query(ctx, by, func(v *snapshot) error {
+		if trigger == "" {
+			t.addItems(v, selection{target: runs.target}.only(projection.Queued))
+		}
+		t.addRuns(v, runs)
+		return nil
+	}); err != nil {
+		return nil, err
+	}
+	t.choose(rows)
+	err = rd.Read(ctx, by, t.name)
+	return t.TimelineView, err
+}
+
+// newTimeline reads the bounds of a request.
+func newTimeline(in api.Timeline, now eventlog.Time) (*timeline, error) {
+	t := &timeline{rows: map[string]*timelineRow{}}
+	since, until, err := timeRange("since", in.Since, "until", in.Until)
+	if err != nil {
+		return nil, err
+	}
+	reach := eventlog.Time(api.TimelineDefault.Milliseconds())
+	t.Now, t.Since, t.Until = now, cmp.Or(since, now-reach), cmp.Or(until, now+reach)
+	span := time.Duration(t.Until-t.Since) * time.Millisecond
+	switch {
+	case t.Until <= t.Since:
+		return nil, api.Errorf(api.InvalidTime, "until", "until is not after since: choose a later one")
+	case t.Until-t.Since > eventlog.Time(api.TimelineMax.Milliseconds()):
+		return nil, api.Errorf(api.InvalidTime, "until", "since and until are more than %d days apart: choose a shorter time", api.TimelineMax/(24*time.Hour))
+	}
+	t.StepMS = stepOf(span, api.TimelineStepsMax).Milliseconds()
+	t.step = eventlog.Time(t.StepMS)
+	if t.Until > t.begin() {
+		t.starts = make([]api.TimelineStarts, t.Until/t.step-t.begin()/t.step+1)
+	}
+	return t, nil
+}
+
+// stepOf is the shortest round step that divides a time into at most so many steps.
+func stepOf(span time.Duration, most int) time.Duration {
+	for _, step := range []time.Duration{
+		time.Second, 2 * time.Second, 5 * time.Second, 10 * time.Second, 30 * time.Second,
+		time.Minute, 2 * time.Minute, 5 * time.Minute, 10 * time.Minute, 30 * time.Minute, time.Hour, 2 * time.Hour, 6 * time.Hour,
+	} {
+		if span <= time.Duration(most)*step {
+			return step
+		}
+	}
+	const day = 24 * time.Hour
+	return (span/time.Duration(most) + day - 1).Truncate(day)
+}
+
+// begin is where the future begins.
+func (t *timeline) begin() eventlog.Time { return max(t.Now, t.Since) }
+
+func (t *timeline) row(id string) *timelineRow {
+	row := t.rows[id]
+	if row == nil {
+		row = &timelineRow{id: id}
+		switch {
+		case strings.HasPrefix(id, eventlog.PrefixTrigger):
+			row.Trigger.ID = id
+		case strings.HasPrefix(id, eventlog.PrefixAutomation):
+			row.Automation.ID = id
+		default:
+			row.Function.ID = id
+		}
+		t.rows[id] = row
+	}
+	return row
+}
+
+// due adds starts to a row. Those that are overdue start now.
+func (t *timeline) due(row *timelineRow, at eventlog.Time, count int) {
+	at = max(at, t.Now)
+	if row.Next == 0 || at < row.Next {
+		row.Next = at
+	}
+	if at < t.begin() || at >= t.Until {
+		return
+	}
+	if row.starts == nil {
+		row.starts = make([]api.TimelineStarts, len(t.starts))
+	}
+	t.Due += count
+	for _, starts := range [][]api.TimelineStarts{row.starts, t.starts} {
+		in := &starts[at/t.step-t.begin()/t.step]
+		if in.Count == 0 || at < in.From {
+			in.From = at
+		}
+		in.Count += count
+	}
+}
+
+// addItems adds the queued items that do not wait in a step. Of those after the timeline, it needs only the first of each row.
+func (t *timeline) addItems(v *snapshot, queued selection) {
+	add := func(e *projection.Entry) {
+		if e.RunDateTime < t.Until {
+			t.DueItems++
+		}
+		t.due(t.row(e.Target), e.Due, 1)
+	}
+	queued = queued.that(func(e *projection.Entry) bool { return !e.Waits })
+	sizes := map[string]int{}
+	for g, n := range v.groups() {
+		if queued.hasGroup(g) && !g.Waits {
+			sizes[g.Target] += n
+		}
+	}
+	unseen := map[string]bool{} // targets with many items, whose first one may still come
+	for target, size := range sizes {
+		if size > sortMax {
+			unseen[target] = true
+			continue
+		}
+		own := projection.Range{Order: projection.ItemsByCreation, Scope: projection.OfTarget(target), Statuses: queued.statuses}
+		for e := range v.matching(queued, v.Scan(own)) {
+			add(e)
+		}
+	}
+	if len(unseen) == 0 {
+		return
+	}
+	for e := range v.matching(queued, v.Scan(projection.Range{Order: projection.ItemsByDue, Statuses: queued.statuses, Ascending: true})) {
+		if e.RunDateTime >= t.Until && len(unseen) == 0 {
+			return
+		}
+		if sizes[e.Target] > sortMax {
+			add(e)
+		}
+		if e.Due <= e.RunDateTime { // else it waits for a retry, and a later item may start first
+			delete(unseen, e.Target)
+		}
+	}
+}
+
+// addRuns adds all open runs, and the ended ones in the timeline. It skips queued runs of items, as addItems has counted them.
+func (t *timeline) addRuns(v *snapshot, runs selection) {
+	shown := period{t.Since, t.Until}
+	for _, part := range []selection{runs.only(open()...), runs.only(ended()...).startedIn(shown)} {
+		for at, e := range v.newestFirst(part, projection.Cursor{}) {
+			if shown.has(at.Time) {
+				t.Runs++
+			}
+			switch row := t.row(cmp.Or(e.Trigger, e.Target)); {
+			case e.Status.Final():
+				t.addEnded(row, &e.Job, at.Time)
+			case e.Status == projection.Processing:
+				t.Running++
+				if row.urgent = true; len(row.Running) < api.TimelineRunningMax {
+					row.Running = append(row.Running, api.TimelineRunning{Run: e.RunID(), Name: e.Name, Started: v.Job(e.ID).Live.Run.Claimed})
+				}
+			case e.Waits: // it has started, and its wait may have no end
+				row.Waiting++
+			case e.Kind != projection.KindItem:
+				t.due(row, e.Due, 1)
+			}
+		}
+	}
+}
+
+func (t *timeline) addEnded(row *timelineRow, job *projection.Job, at eventlog.Time) {
+	if n := len(row.Past); n == 0 || row.Past[n-1].From/t.step != at/t.step {
+		row.Past = append(row.Past, api.TimelineRuns{})
+	}
+	in := &row.Past[len(row.Past)-1]
+	failed := job.Status == projection.Failed
+	switch {
+	case in.Count == 0, failed && in.Failed == 0:
+		in.Run = job.RunID()
+	case in.Failed == 0:
+		in.Run = ""
+	}
+	in.From = at
+	in.Count++
+	t.Ended++
+	if failed {
+		in.Failed++
+		t.Failed++
+		row.urgent = true
+	}
+	if job.Status == projection.Canceled {
+		in.Canceled++
+	}
+}
+
+// rank orders rows: those with a run that goes on or has failed, then those that start again or wait.
+func (r *timelineRow) rank() int {
+	switch {
+	case r.urgent:
+		return 0
+	case r.Next != 0, r.Waiting > 0:
+		return 1
+	}
+	return 2
+}
+
+// choose keeps the rows that matter most, and finds the busiest step.
+func (t *timeline) choose(limit int) {
+	all := make([]*timelineRow, 0, len(t.rows))
+	for _, row := range t.rows {
+		all = append(all, row)
+	}
+	slices.SortFunc(all, func(a, b *timelineRow) int {
+		return cmp.Or(cmp.Compare(a.rank(), b.rank()), cmp.Compare(a.Next, b.Next), cmp.Compare(a.id, b.id))
+	})
+	shown := min(limit, len(all))
+	t.More = len(all) - shown
+	for _, row := range all[:shown] {
+		slices.Reverse(row.Past)
+		row.Future = slices.DeleteFunc(row.starts, func(s api.TimelineStarts) bool { return s.Count == 0 })
+		t.Rows = append(t.Rows, row.TimelineRow)
+	}
+	for n := range t.starts {
+		if in := &t.starts[n]; in.Count > 0 && (t.Busiest == nil || in.Count > t.Busiest.Count) {
+			t.Busiest = in
+		}
+	}
+}
+
+// name adds the names that the records have now.
+func (t *timeline) name(st *projection.State) {
+	for n := range t.Rows {
+		row := &t.Rows[n]
+		for entity, ref := range map[eventlog.Entity]*eventlog.Ref{
+			eventlog.EntityTrigger: &row.Trigger, eventlog.EntityFunction: &row.Function, eventlog.EntityAutomation: &row.Automation,
+		} {
+			if found := st.Find(entity, ref.ID); ref.ID != "" && found != nil {
+				ref.Name = found.Header().Name
+			}
+		}
+	}
+}

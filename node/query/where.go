@@ -1,0 +1,104 @@
+package query
+
+import (
+	"bytes"
+	"context"
+	"iter"
+	"strconv"
+	"strings"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// search reads whole jobs for one request, and selects them by their data.
+type search struct {
+	where    api.Where // empty selects all, without a bound
+	searched int       // jobs
+	bytes    int
+	last     projection.Cursor // of the last job searched
+	stopped  bool              // at its bound, before the end of the list
+}
+
+func (rd *Reader) newSearch(ctx context.Context, by Caller, where *api.Where) (*search, error) {
+	if where == nil || len(*where) == 0 {
+		return &search{}, nil
+	}
+	if err := where.Check(); err != nil {
+		return nil, err
+	}
+	sees, err := rd.seesContents(ctx, by)
+	if err == nil && !sees { // the result would tell the data
+		err = api.Errorf(api.Forbidden, "where", "data is hidden from your role: leave where out, or ask a superuser for the role editor")
+	}
+	return &search{where: *where}, err
+}
+
+// jobs returns the whole jobs whose data match.
+func (s *search) jobs(v *snapshot, of ordered) iter.Seq2[projection.Cursor, *projection.Job] {
+	return func(yield func(projection.Cursor, *projection.Job) bool) {
+		for at, e := range of {
+			if s.stopped = s.searched == api.WhereRecordsMax || s.bytes > api.WhereBytesMax; s.stopped {
+				return
+			}
+			job := v.Job(e.ID)
+			if len(s.where) > 0 {
+				s.searched, s.bytes, s.last = s.searched+1, s.bytes+job.Size(), at
+			}
+			if matches(s.where, job.Live.Data) && !yield(at, job) {
+				return
+			}
+		}
+	}
+}
+
+func matches(where api.Where, data jsontext.Value) bool {
+	for path, want := range where {
+		if !holds(jsontext.NewDecoder(bytes.NewBuffer(data)), "."+path, want) {
+			return false
+		}
+	}
+	return true
+}
+
+// holds reads a value, and reports whether it has the wanted one at a path. Each name of the path follows a dot. A list
+// holds what one of its elements holds.
+func holds(d *jsontext.Decoder, path, want string) bool {
+	token, err := d.ReadToken()
+	if err != nil {
+		return false // the job has no data
+	}
+	switch token.Kind() {
+	case jsontext.KindBeginArray:
+		for d.PeekKind() != jsontext.KindEndArray {
+			if holds(d, path, want) {
+				return true
+			}
+		}
+	case jsontext.KindBeginObject:
+		for d.PeekKind() != jsontext.KindEndObject {
+			name, _ := d.ReadToken() // stored data is valid
+			if rest, ok := strings.CutPrefix(path, "."+name.String()); !ok || rest != "" && rest[0] != '.' {
+				_ = d.SkipValue()
+			} else if holds(d, rest, want) {
+				return true
+			}
+		}
+	default:
+		return path == "" && (token.String() == want || token.Kind() == jsontext.KindNumber && sameNumber(token.String(), want))
+	}
+	_, _ = d.ReadToken() // the end of the list or the object
+	return false
+}
+
+// sameNumber finds 5.0 for 5. It leaves whole numbers to their digits, since a float cannot tell long ids apart.
+func sameNumber(have, want string) bool {
+	if !strings.ContainsAny(have+want, ".eE") {
+		return false
+	}
+	a, _ := strconv.ParseFloat(have, 64) // it is a JSON number
+	b, err := strconv.ParseFloat(want, 64)
+	return err == nil && a == b
+}
