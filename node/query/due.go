@@ -66,7 +66,7 @@ func (d *dueOrder) list(s selection, scan func(projection.Range) entries, yield 
 	if most == 0 {
 		return true
 	}
-	small := d.v.shortcut(s, plan, most)
+	small := d.v.lookUp(s)
 	if small == nil && most <= sortMax && plan.Scope != (projection.Scope{}) {
 		small = d.v.Scan(plan)
 	}

@@ -113,18 +113,24 @@ func byDue(s selection, plan projection.Range) projection.Range {
 	return projection.Range{Order: projection.ItemsByDue, Statuses: plan.Statuses, From: projection.Cursor{Time: s.due.from}, To: projection.Cursor{Time: s.due.to}}
 }
 
-// shortcut returns entries that include a selection, and may be far fewer than those of its plan. It returns nil
-// unless the selection has ids, a key or due times.
-func (v *snapshot) shortcut(s selection, plan projection.Range, most int) entries {
+// lookUp returns the jobs with the ids or the key of a selection. It returns nil if the selection has neither.
+func (v *snapshot) lookUp(s selection) entries {
 	switch {
 	case s.ids != nil:
 		return v.withIDs(s.ids)
 	case s.key != "":
 		return v.withKey(s.key)
-	case s.due != period{} && !s.runs && most > sortMax:
-		return v.Scan(byDue(s, plan))
 	}
 	return nil
+}
+
+// shortcut is lookUp, or else the items with the due times of a selection. These may be far fewer than those of its plan.
+func (v *snapshot) shortcut(s selection, plan projection.Range, most int) entries {
+	found := v.lookUp(s)
+	if found == nil && s.due != (period{}) && !s.runs && most > sortMax {
+		return v.Scan(byDue(s, plan))
+	}
+	return found
 }
 
 // withIDs finds jobs by the ids of their items or runs.

@@ -124,17 +124,19 @@ func TestCreateManyNamesExistingItems(t *testing.T) {
 	})
 }
 
-// Allocations stand for processor time, which varies too much for a test. An item takes about 46.
+// Allocations stand for processor time, which varies too much for a test. An item takes about 95, half of
+// them for its rows in the store.
 func TestCreateManyAllocatesLittle(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newTestCluster(t, "a")
 		defer c.stop()
-		const most = 70
+		const most = 120
 		body := manyItems(c.createFunction())
 		allocations := testing.AllocsPerRun(1, func() {
 			if _, err := c.ask("a", "item.create_many", "", body); err != nil {
 				t.Error(err)
 			}
+			c.must("a", "item.count", "", "{}") // waits for the store
 		})
 		if each := allocations / api.ManyMax; each > most {
 			t.Errorf("an item takes %.0f allocations, want at most %d", each, most)

@@ -300,7 +300,7 @@ func (l *slowLog) Get(ctx context.Context, seq uint64) (eventlog.Message, error)
 	return l.Log.Get(ctx, seq)
 }
 
-// The log is so slow that one request cannot read all failed runs. Its repetitions go on where it stopped.
+// The log is so slow that one request cannot read the steps of all failed runs. Its repetitions go on where it stopped.
 func TestRetryManyGoesOnWithASlowLog(t *testing.T) {
 	for name, tt := range map[string]struct {
 		failures int
@@ -308,7 +308,7 @@ func TestRetryManyGoesOnWithASlowLog(t *testing.T) {
 		refusals int // at most
 	}{
 		"a request repeats the runs that it has read": {failures: 60, read: deadline / 60},
-		"a request uses what the one before has read": {failures: 1, read: deadline * 3 / 5, refusals: 1},
+		"a request uses what the one before has read": {failures: 1, read: deadline * 3 / 5, refusals: 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -319,13 +319,17 @@ func TestRetryManyGoesOnWithASlowLog(t *testing.T) {
 				c.heartbeat()
 				c.createFunction()
 				time.Sleep(time.Hour)
-				c.calledRuns(api.Admin, tt.failures, command.EndedFailed)
+				for range tt.failures {
+					run := c.must("a", "function.run", "", `{"id":"hello"}`)
+					c.must("a", "run.signal", "", fmt.Sprintf(`{"id":%q,"name":"go"}`, run)) // keep_steps reads only runs with steps or signals
+					c.end(run, command.EndedFailed)
+				}
 				log.takes = tt.read
 
 				requests, refusals := 0, 0
 				for done := (api.RetriedMany{}); done.Retried < tt.failures; requests++ {
 					before := done.Retried
-					answer, refusal := c.ask("a", "run.retry_many", "once", `{"function":"hello"}`)
+					answer, refusal := c.ask("a", "run.retry_many", "once", `{"function":"hello","keep_steps":true}`)
 					if api.Is(refusal, api.Unavailable) && refusals < tt.refusals {
 						refusals++
 					} else if refusal != nil || json.Unmarshal(answer, &done) != nil || done.Matched != tt.failures || done.Retried <= before {

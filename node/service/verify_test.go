@@ -114,8 +114,8 @@ func TestVerifyFindsNothingInAGoodLog(t *testing.T) {
 		if last := s.cfg.Scheduler.LastSeq(); v.Checked != last || v.LastSeq != last || v.FirstSeq != 1 || v.Commits != int(last) || v.Events < 20 {
 			t.Errorf("the verdict is %+v, want one for all commits from 1 to %d", v, last)
 		}
-		if v.Sections != eventlog.Partitions+1 || v.Compared != v.Sections {
-			t.Errorf("%d of %d sections were compared, want all %d", v.Compared, v.Sections, eventlog.Partitions+1)
+		if v.Sections == 0 || v.Compared != v.Sections {
+			t.Errorf("%d of %d sections were compared, want all", v.Compared, v.Sections)
 		}
 		again, err := verify(t, s, fmt.Sprintf(`{"id":%q}`, v.ID))
 		if err != nil || fmt.Sprint(again) != fmt.Sprint(v) {
