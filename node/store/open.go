@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -20,6 +21,8 @@ type Dir struct {
 	Path string
 	// ReadOnly opens the store without a change to its files.
 	ReadOnly bool
+	// Memory bounds the blocks that are kept in memory, and the tables that are being filled, in bytes. Defaults to 48 MiB.
+	Memory int
 }
 
 // OnDisk is a directory of the machine.
@@ -32,23 +35,22 @@ func InMemory() Dir { return Dir{FS: vfs.NewMem(), Path: "state"} }
 func (d Dir) Remove() error { return d.FS.RemoveAll(d.Path) }
 
 const (
-	// cacheBytes bounds the blocks that are kept in memory, and the tables that are being filled.
-	cacheBytes = 48 << 20
-	// memTableBytes is how much is gathered for one file. A start after a crash folds about as much again.
-	memTableBytes = 8 << 20
-	// memTablesMax is how many such tables may wait for the disk before Save does.
+	defaultMemory = 48 << 20
+	// memTablesMax is how many tables share that memory, and may wait for the disk before Save does. One table becomes one
+	// file. A start after a crash folds about as much again.
 	memTablesMax = 6
 	// roomBytes is how much free space ends the wait on a full disk, and roomEvery how often the store looks.
-	roomBytes = memTableBytes
+	roomBytes = defaultMemory / memTablesMax
 	roomEvery = time.Second
 )
 
 // Open opens the store in a directory, or makes an empty one. It calls failed once, from any goroutine, if the store fails later.
 func (d Dir) Open(logger *slog.Logger, failed func()) (s *Store, err error) {
 	s = &Store{dir: d, logger: logger, onFailure: failed, failed: make(chan struct{}), full: make(chan struct{})}
+	memory := cmp.Or(d.Memory, defaultMemory)
 	options := &pebble.Options{
 		FS: vfs.OnDiskFull(d.FS, s.waitForRoom), Logger: pebbleLog{s}, FormatMajorVersion: pebble.FormatTableFormatV6, DisableWAL: true, ReadOnly: d.ReadOnly,
-		CacheSize: cacheBytes, MemTableSize: memTableBytes, MemTableStopWritesThreshold: memTablesMax,
+		CacheSize: int64(memory), MemTableSize: uint64(memory / memTablesMax), MemTableStopWritesThreshold: memTablesMax,
 		L0CompactionThreshold: 8, L0StopWritesThreshold: 1000, FlushSplitBytes: 1 << 20,
 		EventListener: &pebble.EventListener{
 			DataCorruption: func(found pebble.DataCorruptionInfo) { s.Fail(found.Details) },

@@ -154,7 +154,7 @@ func (c *client) look(ctx context.Context, p *process, op *check.Op) {
 		refused = p.StrongRead(ctx)
 	}
 	if refused == nil {
-		_, refused = p.Read(ctx, func(s *projection.State) { seen = recordOf(s, op.Entity, op.ID) })
+		refused = p.Read(ctx, func(s *projection.State) { seen = recordOf(s, op.Entity, op.ID) })
 	}
 	if op.Outcome = outcomeOf(refused); refused == nil {
 		op.Revision, op.Seq, op.Status = seen.revision, seen.seq, seen.status

@@ -65,7 +65,7 @@ func TestControls(t *testing.T) {
 				w.plan.nodes = 1 // else another node decides them meanwhile
 				return onLog(func(l eventlog.Log) eventlog.Log { return futureRuns{l, 5 * w.plan.scale} })
 			},
-			[]string{faultCrashNoSnapshot}, []string{"C2", "C4"},
+			[]string{faultStoreLost}, []string{"C2", "C4"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

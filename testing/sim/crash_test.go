@@ -12,6 +12,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node"
+	"github.com/belfryhq/belfry/node/datadir"
 	"github.com/belfryhq/belfry/testing/setting"
 )
 
@@ -49,9 +50,9 @@ func TestKillsDuringRuns(t *testing.T) {
 	})
 }
 
-// TestANodeNeedsNoSnapshot proves that a node shows the same records after a restart with its snapshot, with a damaged
+// TestANodeNeedsNoStore proves that a node shows the same records after a restart with its store, with a damaged
 // one and with none.
-func TestANodeNeedsNoSnapshot(t *testing.T) {
+func TestANodeNeedsNoStore(t *testing.T) {
 	setting.Long(t)
 	simulate(t, day, func(w *simulatedNode) {
 		w.function()
@@ -62,15 +63,24 @@ func TestANodeNeedsNoSnapshot(t *testing.T) {
 		w.item(time.Now().Add(300 * day)) // still queued at the end
 		w.until(time.Now().Add(40*day + time.Hour))
 		want := w.allRecords()
-		file := func() string { return filepath.Join(w.dir, "snapshot") }
+		dir := filepath.Join(w.dir, datadir.StoreDir)
+		eachFile := func(change func(file string) error) error {
+			files, err := os.ReadDir(dir)
+			for _, file := range files {
+				err = errors.Join(err, change(filepath.Join(dir, file.Name())))
+			}
+			return err
+		}
 		for _, c := range []struct {
 			name   string
 			damage func() error
 		}{
-			{"the snapshot", func() error { _, err := os.Stat(file()); return err }},
-			{"no snapshot", func() error { return os.Remove(file()) }},
-			{"half of the snapshot", func() error { return os.Truncate(file(), 1000) }},
-			{"another file as the snapshot", func() error { return os.WriteFile(file(), []byte("no snapshot"), 0o600) }},
+			{"the store", func() error { _, err := os.Stat(dir); return err }},
+			{"no store", func() error { return os.RemoveAll(dir) }},
+			{"a store whose files are cut", func() error { return eachFile(func(file string) error { return os.Truncate(file, 100) }) }},
+			{"other files as the store", func() error {
+				return eachFile(func(file string) error { return os.WriteFile(file, []byte("no store"), 0o600) })
+			}},
 		} {
 			w.stop()
 			w.must(c.damage())
@@ -80,10 +90,10 @@ func TestANodeNeedsNoSnapshot(t *testing.T) {
 			}
 		}
 		w.kill()
-		w.must(os.Remove(file()))
+		w.must(os.RemoveAll(dir))
 		w.start()
 		if got := w.allRecords(); got != want {
-			t.Errorf("after kill -9 and a start with no snapshot, the node shows\n%s\nwant\n%s", got, want)
+			t.Errorf("after kill -9 and a start with no store, the node shows\n%s\nwant\n%s", got, want)
 		}
 		w.open = 1
 		w.judge()
@@ -105,7 +115,7 @@ func TestAnOldCopyOfTheEventsIsRefused(t *testing.T) {
 		w.kill()
 		w.must(os.RemoveAll(filepath.Join(w.dir, "nats")))
 		w.must(os.Rename(old, filepath.Join(w.dir, "nats")))
-		w.must(os.Remove(filepath.Join(w.dir, "snapshot"))) // it would reveal the lost events, too
+		w.must(os.RemoveAll(filepath.Join(w.dir, datadir.StoreDir))) // it would reveal the lost events, too
 		n, err := node.New(node.Config{DataDir: w.dir, DontListen: true, NoExec: true, Idle: w.idle, Logger: testLogger(w.t)})
 		w.must(err)
 		if err := n.Start(w.t.Context()); !errors.Is(err, eventlog.ErrDamaged) {

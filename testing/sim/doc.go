@@ -1,19 +1,20 @@
 // Package sim runs clusters in simulated time, throws faults at them, and judges the result with eventlog/check.
 //
-// The scheduler, the service, the keeper of the leader, the projection and the executor are those of the product. The
-// simulation replaces the rest: the log (testing/memlog), Raft, the network, the clocks, the clients and the code of
-// functions.
+// The scheduler, the service, the keeper of the leader, the projection, the store and the executor are those of the product. The
+// simulation replaces the rest: the log (testing/memlog), Raft, the network, the disks, the clocks, the clients and the
+// code of functions.
 //
 // TestSeeds runs random clusters. TestRequests sends random requests to clusters without faults. TestAYear and its
 // neighbours run a complete node, with NATS and Raft, for simulated months and years.
 //
 //	seed ──▶ World ── nodes ─────── scheduler.Scheduler ──▶ memlog, with faults
+//	           │  │     ├────────── store on a disk in memory, with faults
 //	           │  │     └────────── service.Service       ╲
 //	           │  └── hosts ─────── exec.Executor          ▶ network, with faults
 //	           │        └ runtime: writes the journal; replay models code with steps
 //	           ├── clients:   send requests and messages, and record the answers
 //	           ├── raftModel: replaces Raft, and has the leader decide
-//	           ├── nemesis:   crashes, pauses, splits, elections, two leaders, wrong clocks
+//	           ├── nemesis:   crashes, pauses, splits, elections, two leaders, wrong clocks, damaged stores
 //	           └── judge:     log + answers + journal + faults ──▶ check
 //
 // # Leaders
@@ -22,6 +23,12 @@
 // that works. The former leader learns of that late, so two nodes may lead at once. In half of the worlds, nodes have
 // keepers: they send heartbeats, compare their clocks, and a leader with a fault hands over. In the others, a node with a
 // wrong clock goes on to lead. A world may also have one node.
+//
+// # Stores
+//
+// Each node has a file system in memory. A crash keeps only what was synced. The seed draws after how few rows a node saves,
+// and how little memory its store has, so that decisions read files. The nemesis loses a store, puts back an earlier one or
+// that of another node, lets a read fail, and changes a bit. A changed bit stays until the node finds it.
 //
 // # Time
 //

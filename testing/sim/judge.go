@@ -2,14 +2,12 @@ package sim
 
 import (
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/eventlog/check"
-	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/history"
 )
 
@@ -37,71 +35,6 @@ func (w *World) messages() (all []eventlog.Message) {
 	})
 	if !errors.Is(err, done) {
 		w.fail("%v", err)
-	}
-	return all
-}
-
-// fold folds messages into a state.
-func (w *World) fold(s *projection.State, messages []eventlog.Message) {
-	for _, m := range messages {
-		if _, _, err := s.Fold(m); err != nil {
-			w.fail("%v", err)
-		}
-	}
-}
-
-// reloaded returns the state that a node gets from a snapshot of another one.
-func (w *World) reloaded(from *projection.State) *projection.State {
-	s := projection.NewState()
-	cluster, err := from.EncodeCluster()
-	err = errors.Join(err, s.LoadCluster(cluster))
-	for p := range eventlog.Partitions {
-		encoded, failed := from.Partition(p).Encode()
-		err = errors.Join(err, failed, s.Load(p, from.Seq(), encoded))
-	}
-	if err != nil {
-		w.fail("%v", err)
-	}
-	s.Reindex()
-	return s
-}
-
-// hashes returns the hashes of the state of each node, of a state that is folded from the whole log, and of one from a
-// snapshot and the log after it. Call it when no commit is under way.
-func (w *World) hashes() (all []check.Hash) {
-	fresh, messages := projection.NewState(), w.messages()
-	cut := len(messages) - w.randomOf("snapshot").number(len(messages)/2+1)
-	w.fold(fresh, messages[:cut])
-	loaded := w.reloaded(fresh)
-	w.fold(fresh, messages[cut:])
-	w.fold(loaded, messages[cut:])
-	seq := fresh.Seq()
-	all = append(hashesOf(check.FullFold, seq, fresh), hashesOf(check.SnapshotAndTail, seq, loaded)...)
-	for _, n := range w.nodes {
-		p := n.process()
-		if p == nil {
-			w.fail("node %s does not run, although all faults have ended", n.name)
-			continue
-		}
-		if _, refused := p.Read(context.Background(), func(s *projection.State) {
-			if s.Seq() != seq { // the judge compares only hashes at the same message
-				w.fail("node %s has folded the log up to %d, want %d", n.name, s.Seq(), seq)
-			}
-			all = append(all, hashesOf(n.name, s.Seq(), s)...)
-		}); refused != nil {
-			w.fail("node %s cannot be read, although all faults have ended: %v", n.name, refused)
-		}
-	}
-	return all
-}
-
-func hashesOf(node string, seq uint64, s *projection.State) (all []check.Hash) {
-	for p := range eventlog.Partitions {
-		body, err := s.Partition(p).Encode()
-		if err != nil {
-			body = []byte(err.Error())
-		}
-		all = append(all, check.Hash{Node: node, Partition: p, Seq: seq, Sum: sha256.Sum256(body)})
 	}
 	return all
 }

@@ -9,31 +9,36 @@ import (
 
 // The kinds of faults that the nemesis throws.
 const (
-	faultCrash           = "crash"
-	faultCrashNoSnapshot = "crash, snapshot lost"
-	faultDeploy          = "deploy"
-	faultPause           = "pause"
-	faultCut             = "cut off"
-	faultUnreliable      = "log and network unreliable"
-	faultClock           = "clock"
-	faultHandOver        = "orderly hand-over"
-	faultLeaderDead      = "election while the leader is dead"
-	faultLeaderSlow      = "election while the leader is slow"
-	faultLeaderLive      = "election while the leader is alive"
-	faultTwoLeaders      = "two leaders"
-	faultNewLeaderLost   = "new leader lost while it takes over"
-	faultSecondProcess   = "second process of a node"
-	faultExecKill        = "executor killed"
-	faultExecCut         = "executor cut off and back late"
-	faultExecRestart     = "executor restarted"
-	faultExecHung        = "executor hung"
-	faultExecHandsBack   = "executor hands back all runs"
+	faultCrash         = "crash"
+	faultStoreLost     = "crash, store lost"
+	faultStoreEarlier  = "crash, earlier store put back"
+	faultStoreOfOther  = "crash, store of another node"
+	faultStoreRead     = "read of the store fails"
+	faultStoreBit      = "bit of the store changed"
+	faultDeploy        = "deploy"
+	faultPause         = "pause"
+	faultCut           = "cut off"
+	faultUnreliable    = "log and network unreliable"
+	faultClock         = "clock"
+	faultHandOver      = "orderly hand-over"
+	faultLeaderDead    = "election while the leader is dead"
+	faultLeaderSlow    = "election while the leader is slow"
+	faultLeaderLive    = "election while the leader is alive"
+	faultTwoLeaders    = "two leaders"
+	faultNewLeaderLost = "new leader lost while it takes over"
+	faultSecondProcess = "second process of a node"
+	faultExecKill      = "executor killed"
+	faultExecCut       = "executor cut off and back late"
+	faultExecRestart   = "executor restarted"
+	faultExecHung      = "executor hung"
+	faultExecHandsBack = "executor hands back all runs"
 )
 
 // faultKinds returns all kinds. Some are listed twice, so they are thrown more often.
 func faultKinds() []string {
 	return []string{
-		faultCrash, faultCrash, faultCrashNoSnapshot, faultDeploy, faultPause, faultCut, faultUnreliable, faultUnreliable, faultClock,
+		faultStoreLost, faultStoreEarlier, faultStoreOfOther, faultStoreRead, faultStoreRead, faultStoreBit,
+		faultCrash, faultCrash, faultDeploy, faultPause, faultCut, faultUnreliable, faultUnreliable, faultClock,
 		faultHandOver, faultHandOver, faultLeaderDead, faultLeaderDead, faultLeaderSlow, faultLeaderSlow, faultLeaderLive, faultTwoLeaders,
 		faultNewLeaderLost, faultSecondProcess, faultExecKill, faultExecKill, faultExecCut, faultExecRestart, faultExecHung, faultExecHandsBack,
 	}
@@ -90,13 +95,10 @@ func (w faultRun) throw() {
 		}
 	}
 	switch kind {
-	case faultCrash, faultCrashNoSnapshot:
-		n.crash()
-		if kind == faultCrashNoSnapshot {
-			n.loseSnapshot()
-		}
-		time.Sleep(rng.between(0, 15*scale))
-		n.ensureRunning()
+	case faultCrash, faultStoreLost, faultStoreEarlier, faultStoreOfOther:
+		w.crash(n, kind)
+	case faultStoreRead, faultStoreBit:
+		ifNot(w.damageStore(n, kind), "")
 	case faultDeploy:
 		ifNot(w.deploy(n), "")
 	case faultPause, faultCut:
@@ -145,6 +147,36 @@ func (w faultRun) throw() {
 	default:
 		ifNot(w.throwAtExecutor(h, kind), "")
 	}
+}
+
+// crash kills a node, and starts it again. Meanwhile its store may be lost or replaced.
+func (w faultRun) crash(n *node, kind string) {
+	n.crash()
+	switch kind {
+	case faultStoreLost:
+		n.replaceDisk(newDisk())
+	case faultStoreEarlier:
+		n.replaceDisk(n.backup(w.random))
+	case faultStoreOfOther:
+		n.replaceDisk(pick(w.random, w.nodes).backup(w.random))
+	}
+	time.Sleep(w.random.between(0, 15*w.plan.scale))
+	n.ensureRunning()
+}
+
+// damageStore changes a bit in the store of a running node, or lets one of its next reads fail. It returns false if neither
+// has happened.
+func (w faultRun) damageStore(n *node, kind string) bool {
+	p := n.process()
+	if p == nil {
+		return false
+	}
+	if kind == faultStoreBit {
+		return p.disk.changeBit(w.random)
+	}
+	p.disk.failsIn.Store(int64(1 + w.random.number(10)))
+	time.Sleep(20 * w.plan.scale)
+	return p.disk.failsIn.Swap(0) <= 0
 }
 
 // throwAtExecutor throws a fault at an executor. It returns false if none was running.

@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"os"
-	"path/filepath"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -32,12 +30,15 @@ type node struct {
 	mu       sync.Mutex
 	procs    []*process // that run; a newer one replaces the others
 	starting *process   // nil if no process is starting
+	disk     *disk      // the next process gets what is synced on it
+	backups  []*disk    // the disk at each start
 }
 
 // process is one process of a node.
 type process struct {
 	node      *node
 	condition *condition
+	disk      *disk
 	*scheduler.Scheduler
 	service     *service.Service
 	stopService sync.Once
@@ -48,8 +49,6 @@ type process struct {
 
 // errCrash ends a process as kill -9 does.
 var errCrash = errors.New("crash")
-
-func (n *node) snapshot() string { return filepath.Join(n.w.dir, n.name+".snapshot") }
 
 func (n *node) clock() time.Time { return time.Now().Add(time.Duration(n.skew.Load())) }
 
@@ -74,12 +73,12 @@ func (n *node) replaced() []*process {
 func (n *node) startProcess() *process {
 	w := n.w
 	c := w.newCondition(n.name)
-	p := &process{node: n, condition: c, leads: make(chan struct{}, 1)}
+	p := &process{node: n, condition: c, disk: n.nextDisk(), leads: make(chan struct{}, 1)}
 	log, bus := w.log(n, c), w.net.endpoint(c)
 	p.Scheduler = scheduler.New(scheduler.Config{
 		Node: n.name, Process: c.name, Version: "sim", Log: log, Stream: stream,
-		Bus: bus, SnapshotFile: n.snapshot(), SnapshotEvents: w.plan.snapshotEvents,
-		SnapshotEvery: 60 * w.plan.scale, Housekeeping: w.plan.scale, HeartbeatEvery: w.plan.scale,
+		Bus: bus, Store: p.disk.dir(w.plan.storeMemory), SaveRows: w.plan.saveRows,
+		Housekeeping: w.plan.scale, HeartbeatEvery: w.plan.scale,
 		AuditEvery: 8, Clock: n.clock, Logger: w.logger(n.name),
 	})
 	w.raft.join(p, bus)
@@ -165,6 +164,7 @@ func (n *node) crash() {
 	procs, starting := slices.Clone(n.procs), n.starting
 	n.mu.Unlock()
 	if starting != nil {
+		n.cutPower(starting)
 		starting.condition.kill()
 		starting.cancelStart()
 	}
@@ -174,14 +174,12 @@ func (n *node) crash() {
 }
 
 func (p *process) crash() {
+	p.node.cutPower(p)
 	p.condition.kill()
 	p.Fail(errCrash)
 	<-p.Done()
 	p.node.forget(p)
 }
-
-// loseSnapshot makes the next process read the whole log.
-func (n *node) loseSnapshot() { _ = os.Remove(n.snapshot()) }
 
 // ensureRunning starts a process if none runs. It tries until that succeeds.
 func (n *node) ensureRunning() {

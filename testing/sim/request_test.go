@@ -23,7 +23,6 @@ import (
 // found, and the report of the judge.
 func requests(t *testing.T, seed uint64, nodes, batches int, planted plantedFaults) (c *callers, report string) {
 	t.Helper()
-	dir := t.TempDir()
 	cryptotest.SetGlobalRandom(t, seed)
 	var output bytes.Buffer
 	logs, today := os.Getenv("REQUESTS_LOGS"), time.Now()
@@ -31,7 +30,7 @@ func requests(t *testing.T, seed uint64, nodes, batches int, planted plantedFaul
 		if logs != "" {
 			time.Sleep(time.Until(today.Add(-keptLogAge(batches))))
 		}
-		w := newWorld(seed, dir)
+		w := newWorld(seed)
 		w.plan.nodes, w.plan.hosts, w.plan.slots, w.plan.scale, w.plan.keepers, w.plan.long = nodes, 1, 4, time.Second, false, false
 		w.plan.length = 1000 * time.Hour
 		if os.Getenv("SIM_LOG") != "" {

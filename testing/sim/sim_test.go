@@ -19,10 +19,9 @@ import (
 // run runs the world of a seed in a synctest bubble, after change has adapted it. It returns the verdict of the judge.
 func run(t *testing.T, seed uint64, change func(*World)) (w *World, v *check.Verdict) {
 	t.Helper()
-	dir := t.TempDir()
 	cryptotest.SetGlobalRandom(t, seed) // for the ids of records
 	synctest.Test(t, func(t *testing.T) {
-		w = newWorld(seed, dir)
+		w = newWorld(seed)
 		change(w)
 		w.live()
 		v = w.judge()

@@ -22,7 +22,6 @@ import (
 type World struct {
 	seed      uint64
 	born      time.Time
-	dir       string // where nodes write their snapshots
 	plan      plan
 	planted   plantedFaults
 	faultRate faultRate
@@ -54,7 +53,8 @@ type plan struct {
 	nodes, hosts   int
 	slots, clients int
 	commands       int // of each client
-	snapshotEvents int
+	saveRows       int // few, so that most rows leave memory soon
+	storeMemory    int // in bytes; little, so that stores write files and read them
 	crons, zones   []string
 	kinds          []string // of faults that the nemesis throws
 	long           bool     // every run takes some units of time
@@ -78,10 +78,11 @@ func planOf(rng *random) plan {
 	p := plan{
 		scale: time.Second, length: 6 * time.Minute,
 		nodes: pick(rng, []int{1, 2, 3, 3, 3, 5}), hosts: 1 + rng.number(3), slots: 1 + rng.number(4),
-		clients: 2, commands: 20 + rng.number(40), snapshotEvents: 20 + rng.number(200),
-		kinds: faultKinds(),
-		crons: []string{"*/20 * * * * *", "*/30 * * * * *", "7 * * * * *", "* * * * *", "@every 45s", "*/30 * 1-22 * * *"},
-		zones: []string{"UTC", "Europe/Berlin", "Australia/Lord_Howe", "Antarctica/Troll", "Pacific/Chatham"},
+		clients: 2, commands: 20 + rng.number(40), saveRows: 1 + rng.number(60),
+		storeMemory: pick(rng, []int{200 << 10, 400 << 10, 2 << 20}),
+		kinds:       faultKinds(),
+		crons:       []string{"*/20 * * * * *", "*/30 * * * * *", "7 * * * * *", "* * * * *", "@every 45s", "*/30 * 1-22 * * *"},
+		zones:       []string{"UTC", "Europe/Berlin", "Australia/Lord_Howe", "Antarctica/Troll", "Pacific/Chatham"},
 	}
 	if rng.oneIn(4) {
 		p.scale, p.length = time.Minute, 54*time.Hour
@@ -113,8 +114,8 @@ func (w *World) fail(format string, args ...any) {
 }
 
 // newWorld returns a world that live can start. Call it in a synctest bubble.
-func newWorld(seed uint64, dir string) *World {
-	w := &World{seed: seed, born: time.Now(), dir: dir, store: memlog.New(memlog.Faults{}), names: map[string]int{}}
+func newWorld(seed uint64) *World {
+	w := &World{seed: seed, born: time.Now(), store: memlog.New(memlog.Faults{}), names: map[string]int{}}
 	w.plan = planOf(w.randomOf("plan"))
 	w.plan.keepers = w.randomOf("keepers").oneIn(2)
 	w.net = &network{planted: &w.planted, subs: map[*subscription]struct{}{}}
@@ -141,7 +142,7 @@ func (w *World) moveToChange() {
 func (w *World) populate() {
 	w.nodes, w.hosts, w.clients = nil, nil, nil
 	for n := range w.plan.nodes {
-		w.nodes = append(w.nodes, &node{w: w, name: fmt.Sprintf("n%d", n+1)})
+		w.nodes = append(w.nodes, &node{w: w, name: fmt.Sprintf("n%d", n+1), disk: newDisk()})
 	}
 	for n := range w.plan.hosts {
 		w.hosts = append(w.hosts, &host{w: w, name: fmt.Sprintf("x%d", n+1)})
@@ -230,8 +231,7 @@ func (w *World) read(view func(*projection.State)) error {
 	for !w.isOverdue() {
 		for _, n := range w.nodes {
 			if p := n.process(); p != nil {
-				_, refused := p.Read(context.Background(), view)
-				return refused
+				return p.Read(context.Background(), view)
 			}
 		}
 		time.Sleep(w.plan.scale)
