@@ -20,7 +20,9 @@ func packages() []entry {
 		// The judge imports nothing of the product, so that it does not share its mistakes.
 		{path: "eventlog/check", imports: "eventlog/check/crontab", sentence: "the judge: checks an event log for broken promises"},
 		{path: "eventlog/check/crontab", sentence: "the judge's own evaluator of cron expressions"},
-		{path: "projection", imports: "eventlog", pure: true, sentence: "the state that follows from the events: records, indexes, queries and snapshots"},
+		{path: "projection", imports: "eventlog", pure: true, sentence: "the state that follows from the events: records, indexes and counts"},
+		// A package of its own, so that only one place knows pebble, and projection stays pure.
+		{path: "node/store", imports: "projection exec/logging", sentence: "keeps the rows of the state on disk"},
 
 		// A package of its own, since changes and reads both ask it. node/api: it has the errors.
 		{path: "node/access", imports: "projection eventlog node/api", pure: true, sentence: "decides what callers may do"},
@@ -61,12 +63,12 @@ func packages() []entry {
 		},
 		{
 			// node/broker, node/membership and node/scheduler each check their files before a start.
-			path: "node/datadir", imports: "eventlog eventlog/blocks exec/credential exec/wire node/api node/broker node/clusterkey node/membership node/scheduler",
+			path: "node/datadir", imports: "eventlog eventlog/blocks exec/credential exec/wire node/api node/broker node/clusterkey node/membership node/store projection",
 			sentence: "the data directory: its lock, its layout, and checks for damage",
 		},
 		{
 			// node/api: it has the errors. node/record: an executor gets the record of the user with a run.
-			path: "node/scheduler", imports: "node/access node/command node/retry node/zone node/api node/record projection eventlog exec/wire exec/logging exec/lifecycle",
+			path: "node/scheduler", imports: "node/access node/command node/retry node/store node/zone node/api node/record projection eventlog exec/wire exec/logging exec/lifecycle",
 			sentence: "the loop that decides, stores and dispatches",
 		},
 		{
@@ -77,7 +79,7 @@ func packages() []entry {
 		},
 		{
 			// node/scheduler: only the type of its hashes.
-			path: "node/judge", imports: "exec/machine node/api node/scheduler projection eventlog eventlog/check",
+			path: "node/judge", imports: "exec/machine node/api node/scheduler node/store projection eventlog eventlog/check",
 			sentence: "checks the event log in a process of its own",
 		},
 		{

@@ -34,7 +34,7 @@ func BenchmarkAuditor(b *testing.B) {
 			for n := range events {
 				s.Evolve(&events[n], projection.At{Seq: m.Seq, Node: m.Node})
 			}
-			s.Advance(m.Seq)
+			s.Advance(m.Seq, m.ID)
 		}
 		without += processorTime(b) - start
 	}

@@ -27,7 +27,7 @@ func BenchmarkBackup(b *testing.B) {
 	create(b, c, "journal", journalCode)
 	queueMany(b, c, setting.Number(b, "BACKUP_ITEMS", 1_000_000), journal)
 
-	quiet := time.Now().Add(20 * time.Second).Truncate(time.Second) // the last snapshot is written by then
+	quiet := time.Now().Add(20 * time.Second).Truncate(time.Second) // the last checkpoint is written by then
 	busy, end := quiet.Add(phase), quiet.Add(2*phase)
 	for second := quiet; second.Before(end); second = second.Add(time.Second) {
 		var many api.ItemsInput

@@ -44,7 +44,7 @@ func TestTwoOlderBackupsDoNotReplaceTheNewestCopy(t *testing.T) {
 }
 
 // Two members go on from older copies, and store less than the third has. The third advises nothing that drops their
-// writes. It keeps its copy in another folder and joins them, although its snapshot and its Raft log are ahead.
+// writes. It keeps its copy in another folder and joins them, although its store and its Raft log are ahead.
 func TestAMemberWithALongerLogParts(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
