@@ -1,15 +1,15 @@
 package store
 
 import (
-	"errors"
+	"sync"
 
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/belfryhq/belfry/projection"
 )
 
-// Rows reads the newest rows. Each read sees whole checkpoints.
-func (s *Store) Rows() projection.Reader { return reader{s, s.db} }
+// Rows reads the newest rows. Each read sees all checkpoints whose Save has returned.
+func (s *Store) Rows() projection.Reader { return reader{s, s.db, &s.finder} }
 
 // View calls f with the rows of this moment. A failed read ends f, and is the error.
 func (s *Store) View(f func(*projection.Snapshot) error) (err error) {
@@ -19,29 +19,52 @@ func (s *Store) View(f func(*projection.Snapshot) error) (err error) {
 	defer s.users.Done()
 	snapshot := s.db.NewSnapshot()
 	defer snapshot.Close() //nolint:errcheck // it only frees memory
+	rows := reader{s, snapshot, new(finder)}
+	defer rows.finder.reset()
 	defer projection.Recover(&err)
-	return f(projection.NewSnapshot(reader{s, snapshot}))
+	return f(projection.NewSnapshot(rows))
 }
 
 type reader struct {
-	store *Store
-	from  pebble.Reader
+	store  *Store
+	from   pebble.Reader
+	finder *finder
 }
 
-func (r reader) Get(key []byte) ([]byte, error) {
+// finder reads single rows. It keeps an iterator with its files open, which is several times faster than pebble's Get.
+type finder struct {
+	mu sync.Mutex
+	it *pebble.Iterator // sees the rows of the moment in which it was made
+}
+
+// reset lets the next read see the newest rows.
+func (f *finder) reset() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.it != nil {
+		_ = f.it.Close() // the read has returned its error
+		f.it = nil
+	}
+}
+
+func (r reader) Get(key []byte) (value []byte, err error) {
 	if err := r.store.use(); err != nil {
 		return nil, err
 	}
 	defer r.store.users.Done()
-	value, closer, err := r.from.Get(key)
-	switch {
-	case errors.Is(err, pebble.ErrNotFound):
-		return nil, nil
-	case err != nil:
-		return nil, err
+	f := r.finder
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.it == nil {
+		if f.it, err = r.from.NewIter(&pebble.IterOptions{UseL6Filters: true}); err != nil {
+			return nil, err
+		}
 	}
-	value = append([]byte{}, value...)
-	return value, closer.Close()
+	if !f.it.SeekPrefixGE(key) { // the prefix of a key is the whole key
+		return nil, f.it.Error()
+	}
+	value, err = f.it.ValueAndErr()
+	return append([]byte{}, value...), err
 }
 
 func (r reader) Range(from, to []byte, descending bool) (projection.Iterator, error) {

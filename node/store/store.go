@@ -23,6 +23,7 @@ type Store struct {
 	logger    *slog.Logger
 	db        *pebble.DB
 	opened    atomic.Bool
+	finder    finder
 	batch     batch
 	unflushed int           // events
 	full      chan struct{} // takes a value while the disk is full
@@ -71,6 +72,7 @@ func (s *Store) Save(c *projection.Checkpoint) (hash uint64, err error) {
 	defer s.users.Done()
 	if hash, err = c.Write(&s.batch); err == nil {
 		err = s.batch.apply(s.db)
+		s.finder.reset()
 	}
 	if s.unflushed += c.Load.Events; err == nil && s.unflushed >= flushEvents {
 		s.unflushed = 0
@@ -104,6 +106,7 @@ func (s *Store) Close() {
 	go func() {
 		defer close(done)
 		s.users.Wait()
+		s.finder.reset()
 		if flushed, err := s.db.AsyncFlush(); err == nil {
 			select {
 			case <-flushed:
