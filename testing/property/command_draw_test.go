@@ -2,7 +2,6 @@ package property
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -131,7 +130,7 @@ func (h draws) call() makeCommand {
 // repeat draws a repetition of a run that has ended, as run.retry and run.retry_many make it.
 func (h draws) repeat() makeCommand {
 	id := h.job(func(i projection.Job) bool { return i.Status.Final() && i.RunSince() != 0 })
-	i := h.w.leader.state.Job(id)
+	i := h.w.leader.twin.Job(id)
 	if i == nil || !i.Status.Final() || i.RunSince() == 0 {
 		return h.call()
 	}
@@ -151,15 +150,14 @@ func (h draws) functionName() string {
 // job draws the id of an item or a run that fulfills a condition. Without one it returns a fixed id.
 func (h draws) job(condition func(projection.Job) bool) (id string) {
 	var ids []string
-	for id, i := range records(h.w.leader.state) {
-		if condition(i) {
-			ids = append(ids, id)
+	for _, i := range h.w.names.records(h.w.leader.twin) {
+		if condition(*i) {
+			ids = append(ids, i.ID)
 		}
 	}
 	if len(ids) == 0 {
 		return "sci_0000000000000001"
 	}
-	slices.Sort(ids)
 	return rapid.SampledFrom(ids).Draw(h.T, "record")
 }
 
@@ -184,7 +182,7 @@ func (h draws) finish() (build makeCommand, counts bool) {
 		id = h.job(func(projection.Job) bool { return true })
 	}
 	f := command.FinishAttempt{By: command.BySystem(h.w.now), ID: id, Attempt: 1, Executor: "e1", Incarnation: "i1"}
-	if i := h.w.leader.state.Job(id); i != nil && i.Live != nil && i.Live.Run != nil {
+	if i := h.w.leader.twin.Job(id); i != nil && i.Live != nil && i.Live.Run != nil {
 		f.Attempt, f.Executor, f.Incarnation = i.Live.Run.Attempt, i.Live.Run.Executor, i.Live.Run.Incarnation
 		counts = i.Live.Run.Open
 	}
@@ -211,7 +209,7 @@ func (h draws) finish() (build makeCommand, counts bool) {
 func (h draws) clock() {
 	jump := one(h, "jump", time.Second, time.Millisecond, 7*time.Second, 5*time.Minute, time.Hour, 26*time.Hour, 40*24*time.Hour, 400*24*time.Hour,
 		-time.Millisecond, -3*time.Second, -2*time.Hour)
-	h.w.leader.state.Triggers(func(t *projection.Trigger) bool { jump = min(jump, h.jumpMax(t)); return true })
+	h.w.leader.twin.Triggers(func(t *projection.Trigger) bool { jump = min(jump, h.jumpMax(t)); return true })
 	h.w.now += eventlog.Time(jump.Milliseconds())
 }
 

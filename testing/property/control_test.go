@@ -1,6 +1,7 @@
 package property
 
 import (
+	"bytes"
 	"flag"
 	"fmt"
 	"runtime"
@@ -29,15 +30,68 @@ func TestAPlantedFaultIsFound(t *testing.T) {
 	setFlag(t, "rapid.checks", "2000")
 	setFlag(t, "rapid.seed", "1") // another seed may find the same fault by an error that is not listed
 	for name, c := range controls() {
-		t.Run(name, func(t *testing.T) {
-			r := product()
-			c.plant(&r)
-			message := failure(t.Name(), sequence(r))
-			if !slices.ContainsFunc(c.errors, func(text string) bool { return strings.Contains(message, text) }) {
-				t.Errorf("got the failure %q, want one of %q", message, c.errors)
-			}
-		})
+		t.Run(name, func(t *testing.T) { c.check(t, sequence) })
 	}
+}
+
+// The checks of TestRandomEvents find each fault of a store. The letters begin the keys of one kind of rows.
+func TestAFaultOfTheStoreIsFound(t *testing.T) {
+	noFiles(t)
+	setFlag(t, "rapid.shrinktime", "0s")
+	setFlag(t, "rapid.checks", "2000")
+	setFlag(t, "rapid.seed", "1")
+	for name, c := range map[string]control{
+		"lost steps":                {loseRows("s"), []string{"about steps"}},
+		"lost keys":                 {loseRows("f"), []string{"about key", "the hash of the state"}},
+		"lost requests":             {loseRows("q"), []string{"about request"}},
+		"lost open runs":            {loseRows("O"), []string{"about open"}},
+		"lost due times":            {loseRows("d"), []string{"the due jobs are", "the due index returned"}},
+		"lost retries":              {loseRows("w"), []string{"about retries"}},
+		"lost moves":                {loseRows("v"), []string{"the items that have moved"}},
+		"lost counts":               {loseRows("N"), []string{"the counts are", "about open jobs", "about rule"}},
+		"a lost index of keys":      {loseRows("k"), []string{"the keys that begin with"}},
+		"a lost list of due times":  {loseRows("ld"), []string{"the list "}},
+		"a lost list of calls":      {loseRows("lrc"), []string{"the list "}},
+		"lost lists of rules' jobs": {loseRows("lcr"), []string{"about rule", "the list "}},
+	} {
+		t.Run(name, func(t *testing.T) { c.check(t, eventSequence) })
+	}
+}
+
+// check plants the fault, and lets a property find it.
+func (c control) check(t *testing.T, property func(rules) func(*rapid.T)) {
+	r := product()
+	c.plant(&r)
+	message := failure(t.Name(), property(r))
+	if !slices.ContainsFunc(c.errors, func(text string) bool { return strings.Contains(message, text) }) {
+		t.Errorf("got the failure %q, want one of %q", message, c.errors)
+	}
+}
+
+// withoutRows reads a store as if it had lost the rows whose keys have a prefix.
+type withoutRows struct {
+	projection.Reader
+	prefix []byte
+}
+
+func loseRows(prefix string) func(*rules) {
+	return func(r *rules) {
+		r.rows = func(all projection.Reader) projection.Reader { return withoutRows{all, []byte(prefix)} }
+	}
+}
+
+func (r withoutRows) Get(key []byte) ([]byte, error) {
+	if bytes.HasPrefix(key, r.prefix) {
+		return nil, nil
+	}
+	return r.Reader.Get(key)
+}
+
+func (r withoutRows) Range(from, to []byte, descending bool) (projection.Iterator, error) {
+	if bytes.HasPrefix(from, r.prefix) {
+		to = from
+	}
+	return r.Reader.Range(from, to, descending)
 }
 
 func controls() map[string]control {
@@ -76,9 +130,7 @@ func controls() map[string]control {
 				s.Evolve(&late, at)
 			}
 		}, foldErrors()},
-		"a snapshot without records": {func(r *rules) {
-			r.encode = func(p *projection.Partition) ([]byte, error) { return projection.NewState().Partition(p.ID).Encode() }
-		}, []string{"P2: snapshot + tail"}},
+		"a store that loses the jobs":            {loseRows("j"), []string{"P1: ", "P2: ", "the decision is", "the auditor rejects an event"}},
 		"a skipped revision":                     {skipRevision(decide, false), []string{"the auditor rejects an event"}},
 		"a skipped revision without the auditor": {skipRevision(decide, true), []string{"L6 does not hold"}},
 		"a command that is carried out twice": {func(r *rules) {

@@ -1,9 +1,9 @@
 package property
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
-	"hash/fnv"
 	"reflect"
 	"slices"
 	"strings"
@@ -25,7 +25,7 @@ type decideFunc func(*projection.State, command.Command) ([]eventlog.Event, erro
 type rules struct {
 	decide decideFunc
 	evolve func(*projection.State, *eventlog.Event, projection.At)
-	encode func(*projection.Partition) ([]byte, error)
+	rows   func(projection.Reader) projection.Reader // of a store
 	zones  command.Zones
 	// silent ignores the auditor, so that the judge has to find the fault.
 	silent bool
@@ -42,7 +42,7 @@ func (r rules) rejected(objection error) error {
 // product returns the rules of the product.
 func product() rules {
 	return rules{
-		decide: command.Decide, evolve: (*projection.State).Evolve, encode: (*projection.Partition).Encode,
+		decide: command.Decide, evolve: (*projection.State).Evolve, rows: func(all projection.Reader) projection.Reader { return all },
 		zones: new(zone.Database).Load,
 	}
 }
@@ -102,19 +102,20 @@ func buildTwice(build makeCommand) (decision, error) {
 	return decision{command: c, refused: err}, isInCatalogue(err)
 }
 
-// decideTwice decides a command twice and compares the results. The state must not change.
+// decideTwice decides a command with the leader's state, and with its twin in memory, and compares the results. The twin must
+// not change.
 func (w *world) decideTwice(c command.Command) ([]eventlog.Event, error, error) {
-	s, partition := w.leader.state, eventlog.PartitionOf(c.Target())
-	watched := []int{partition, eventlog.DefinitionPartition, (partition*7 + 3) % eventlog.Partitions}
-	before := hashes(s, watched...)
-	due, any := s.NextDue()
-	events, err := w.rules.decide(s, c)
-	again, refusedAgain := w.rules.decide(s, c)
-	if !slices.Equal(before, hashes(s, watched...)) {
-		return nil, nil, errors.New("the decision changes the state")
+	twin := w.leader.twin
+	_, id := c.Target()
+	watched := func() []byte {
+		due, any := twin.NextDue()
+		return encoded(twin.Job(id), definitions(twin), twin.Unsaved(), due, any)
 	}
-	if dueAfter, anyAfter := s.NextDue(); due != dueAfter || any != anyAfter {
-		return nil, nil, errors.New("the decision changes what is due")
+	before := watched()
+	events, err := w.rules.decide(w.leader.state, c)
+	again, refusedAgain := w.rules.decide(twin, c)
+	if !bytes.Equal(before, watched()) {
+		return nil, nil, errors.New("the decision changes the state")
 	}
 	if !reflect.DeepEqual(events, again) || !reflect.DeepEqual(err, refusedAgain) {
 		return nil, nil, fmt.Errorf("the decision is %+v (%v), then %+v (%v)", events, errorText(err), again, errorText(refusedAgain))
@@ -146,41 +147,6 @@ func isInCatalogue(err error) error {
 	return nil
 }
 
-// evolve folds one event. The auditor must accept it, and it may change only its own partition, since a snapshot takes one
-// partition after the other.
-func evolve(s *projection.State, e *eventlog.Event, at projection.At, r rules) error {
-	if err := r.rejected(s.Audit(e, at)); err != nil {
-		return err
-	}
-	var others []int
-	for _, p := range []int{eventlog.DefinitionPartition, (e.Partition + 1) % eventlog.Partitions, (e.Partition + int(e.Revision)*2 + 7) % eventlog.Partitions} {
-		if p != e.Partition {
-			others = append(others, p)
-		}
-	}
-	before := hashes(s, others...)
-	r.evolve(s, e, at)
-	if !slices.Equal(before, hashes(s, others...)) {
-		return fmt.Errorf("%s of partition %d changes one of the partitions %v", e.Type(), e.Partition, others)
-	}
-	return nil
-}
-
-// hashes returns a hash of each partition.
-func hashes(s *projection.State, partitions ...int) []uint64 {
-	var all []uint64
-	for _, p := range partitions {
-		encoded, err := s.Partition(p).Encode()
-		if err != nil {
-			panic(err)
-		}
-		h := fnv.New64a()
-		_, _ = h.Write(encoded) // never fails
-		all = append(all, h.Sum64())
-	}
-	return all
-}
-
 // remembers checks that the state knows the commit of a command by the caller's request id. It must not know generated ids.
 func (w *world) remembers(d decision) error {
 	cause := d.command.RequestID()
@@ -194,7 +160,6 @@ func (w *world) remembers(d decision) error {
 		}
 		return nil
 	}
-	w.cause[cause] = true
 	if commit := w.seqOfOpen(); !slices.Contains(found, commit) {
 		return fmt.Errorf("request %s is remembered in the commits %v, it is in commit %d", cause, found, commit)
 	}

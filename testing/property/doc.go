@@ -6,15 +6,19 @@
 //	rapid ──command──▶ Decide ──events──▶ auditor, Evolve ──commits──▶ the log ──▶ judge
 //
 // For each command:
-//   - Deciding it twice gives the same events, and changes neither the state nor the command.
+//   - A state with a store and one in memory alone decide the same events. Neither the state nor the command changes.
 //   - A refused or repeated command stores nothing. An outdated report changes nothing.
 //
 // At the end of a sequence:
 //   - The judge accepts the log.
-//   - The states of both nodes, the fold of the whole log, and a snapshot with the log after it are the same, in their bytes and
-//     in their answers to queries.
+//   - The states of both nodes, the fold of the whole log, and a store with the log after it are the same, in their hashes and
+//     in their answers.
+//   - Each index of a store equals a plain filter over all jobs.
 //
-// control_test.go plants faults into Decide and Evolve. The checks must find each.
+// Both nodes cut, write and evict checkpoints at drawn moments. TestRandomEvents does the same with events in the place of
+// commands, so that each sequence has keys, rules, steps and calls.
+//
+// control_test.go plants faults into Decide, Evolve and the store. The checks must find each.
 //
 // If a sequence fails, rapid reduces it to a short one and prints its -rapid.seed.
 //

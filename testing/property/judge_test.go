@@ -7,11 +7,10 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"math"
-	"reflect"
 	"slices"
 
 	"github.com/fxamacker/cbor/v2"
+	"pgregory.net/rapid"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/eventlog/check"
@@ -52,127 +51,21 @@ func fold(log []eventlog.Message, r rules) (*projection.State, error) {
 	return s, read(s, log, r)
 }
 
-// reload returns the state that follows from snapshots and the log after them. The snapshots of the even partitions are from
-// another place in the log than those of the odd ones.
-func reload(log []eventlog.Message, even, odd int, r rules) (*projection.State, error) {
-	s := projection.NewState()
-	for parity, cut := range []int{even, odd} {
-		from, err := fold(log[:cut], r)
-		if err != nil {
-			return nil, err
-		}
-		for p := parity; p < eventlog.Partitions; p += 2 {
-			encoded, err := r.encode(from.Partition(p))
-			if err != nil {
-				return nil, err
-			}
-			if err := s.Load(p, uint64(cut), encoded); err != nil {
-				return nil, err
-			}
-		}
-		if parity > 0 {
-			continue
-		}
-		encoded, err := from.EncodeCluster()
-		if err != nil {
-			return nil, err
-		}
-		if err := s.LoadCluster(encoded); err != nil {
-			return nil, err
-		}
+// sameStore saves a state. Its store must have the hash and the jobs of a state that lives in memory alone.
+func sameStore(t *rapid.T, s *stored, memory *projection.State, n *names, log []eventlog.Message) error {
+	want, err := hashInMemory(memory)
+	if err = cmp.Or(err, s.saveAll()); err != nil {
+		return err
 	}
-	s.Reindex()
-	return s, read(s, log[min(even, odd):], r)
-}
-
-// equal compares all partitions byte by byte, and what is known of the nodes.
-func equal(a, b *projection.State) error {
-	for p := range eventlog.Partitions {
-		x, errX := a.Partition(p).Encode()
-		y, errY := b.Partition(p).Encode()
-		if err := errors.Join(errX, errY); err != nil {
-			return err
-		}
-		if !bytes.Equal(x, y) {
-			return fmt.Errorf("partition %d differs: %q and %q", p, x, y)
-		}
-		if a.Partition(p).Seq != b.Partition(p).Seq {
-			return fmt.Errorf("partition %d has read the log up to %d and up to %d", p, a.Partition(p).Seq, b.Partition(p).Seq)
-		}
+	v := projection.NewSnapshot(s.rows)
+	if v.Hash() != want {
+		return fmt.Errorf("the hash of the state is %x, want %x", v.Hash(), want)
 	}
-	if !reflect.DeepEqual(a.Cluster(), b.Cluster()) {
-		return fmt.Errorf("the clusters differ: %+v and %+v", a.Cluster(), b.Cluster())
-	}
-	return nil
-}
-
-// every accepts all records.
-func every[T any](*T) bool { return true }
-
-// list reads all pages of a list and returns the ids.
-func list[T any](scan func(projection.Cursor, int, int, func(*T) bool) ([]T, projection.Cursor, bool), size int, id func(*T) string) (ids []string) {
-	for c, done := (projection.Cursor{}), false; !done; {
-		var page []T
-		page, c, done = scan(c, size, size, every[T])
-		for n := range page {
-			ids = append(ids, id(&page[n]))
-		}
-	}
-	return ids
-}
-
-func idOf(i *projection.Job) string { return i.ID }
-
-// records returns all items and runs.
-func records(s *projection.State) map[string]projection.Job {
-	all := map[string]projection.Job{}
-	items, _, _ := s.ScanItems(projection.Cursor{}, math.MaxInt, math.MaxInt, every[projection.Job])
-	runs, _, _ := s.ScanRuns(projection.Cursor{}, math.MaxInt, math.MaxInt, every[projection.Job])
-	for _, i := range slices.Concat(items, runs) {
-		all[i.ID] = i
-	}
-	return all
-}
-
-// sameAnswers compares the answers that depend on indexes: lists, requests and open runs. checkDueIndex compares what is due.
-func sameAnswers(a, b *projection.State, causes map[string]bool) error {
-	for id := range causes {
-		if x, y := a.Request(id), b.Request(id); !slices.Equal(x, y) {
-			return fmt.Errorf("request %s has the commits %v and %v", id, x, y)
-		}
-	}
-	x, y := answers(a), answers(b)
-	for n := range x {
-		if !reflect.DeepEqual(x[n], y[n]) {
-			return fmt.Errorf("answer %d differs: %+v and %+v", n, x[n], y[n])
-		}
-	}
-	return openRuns(a, b)
-}
-
-// answers returns the lists of all kinds of records.
-func answers(s *projection.State) []any {
-	return []any{
-		list(s.ScanItems, 2, idOf), list(s.ScanRuns, 3, idOf),
-		list(s.ScanTriggers, 1, func(t *projection.Trigger) string { return t.ID }),
-		s.Records(eventlog.EntityFunction), s.Records(eventlog.EntityUser), s.Records(eventlog.EntityAutomation),
-	}
-}
-
-// openRuns compares the open runs of each trigger.
-func openRuns(a, b *projection.State) (err error) {
-	a.Triggers(func(t *projection.Trigger) bool {
-		other := b.Trigger(t.ID)
-		if other == nil || !slices.Equal(t.OpenRuns(), other.OpenRuns()) {
-			err = fmt.Errorf("trigger %s has the open runs %v, the other one is %+v", t.ID, t.OpenRuns(), other)
-		}
-		return err == nil
-	})
-	return err
+	return checkSnapshot(t, v, n.records(memory), log)
 }
 
 // sameCounts compares the counters and the open claims of a state with those of the judge.
-func sameCounts(s *projection.State, v *check.Verdict) error {
+func sameCounts(s *projection.State, all []*projection.Job, v *check.Verdict) error {
 	counts := v.Counts()
 	for status, name := range []string{"Queued", "Processing", "Completed", "Failed", "Canceled"} {
 		if got := s.CountItems(projection.Status(status)); got != counts[name] {
@@ -181,7 +74,7 @@ func sameCounts(s *projection.State, v *check.Verdict) error {
 	}
 	claims := map[string]bool{}
 	s.OpenClaims(func(i *projection.Job) { claims[i.ID] = true })
-	open, all := map[string]bool{}, records(s)
+	open := map[string]bool{}
 	for id, i := range v.Items {
 		if i.Status == "Processing" {
 			open[id] = true
@@ -200,7 +93,7 @@ func sameCounts(s *projection.State, v *check.Verdict) error {
 	}
 	refs := map[string]map[string]int{}
 	for _, i := range all {
-		if i.Live != nil {
+		if !i.Status.Final() {
 			if refs[i.Target] == nil {
 				refs[i.Target] = map[string]int{}
 			}
@@ -215,9 +108,12 @@ func sameCounts(s *projection.State, v *check.Verdict) error {
 	return nil
 }
 
+// endOfTime is later than all times of events.
+const endOfTime eventlog.Time = 1 << 60
+
 // checkDueIndex takes everything from the due index. It must return all waiting records in the order of time and id. Those in
 // taken were taken before.
-func checkDueIndex(s *projection.State, taken map[string]bool) error {
+func checkDueIndex(s *projection.State, jobs []*projection.Job, taken map[string]bool) error {
 	type entry struct {
 		at eventlog.Time
 		id string
@@ -228,9 +124,9 @@ func checkDueIndex(s *projection.State, taken map[string]bool) error {
 			want = append(want, entry{at, id})
 		}
 	}
-	for id, i := range records(s) {
+	for _, i := range jobs {
 		if i.Status == projection.Queued {
-			add(i.Live.Due, id)
+			add(i.Live.Due, i.ID)
 		}
 	}
 	order := func(a, b entry) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.id, b.id)) }
@@ -243,11 +139,12 @@ func checkDueIndex(s *projection.State, taken map[string]bool) error {
 		return true
 	})
 	slices.SortFunc(want[runs:], order)
+	loadDue(s, endOfTime)
 	first, due := s.NextDue()
-	for i := s.TakeDue(math.MaxInt64); i != nil; i = s.TakeDue(math.MaxInt64) {
-		got = append(got, entry{i.Live.Due, i.ID})
+	for i := s.TakeDue(endOfTime); i != nil; i = s.TakeDue(endOfTime) {
+		got = append(got, entry{i.At, i.ID})
 	}
-	for t := s.TakeOccurrence(math.MaxInt64); t != nil; t = s.TakeOccurrence(math.MaxInt64) {
+	for t := s.TakeOccurrence(endOfTime); t != nil; t = s.TakeOccurrence(endOfTime) {
 		got = append(got, entry{t.NextRun, t.ID})
 	}
 	if !slices.Equal(want, got) {
@@ -274,8 +171,9 @@ func (s storedLog) Get(_ context.Context, seq uint64) (eventlog.Message, error) 
 
 // readBack reads the events of each item and run from the log, and compares the record that follows from them with the one in
 // the state.
-func readBack(s *projection.State, log []eventlog.Message) error {
-	for id, i := range records(s) {
+func readBack(jobs []*projection.Job, log []eventlog.Message) error {
+	for _, i := range jobs {
+		id := i.ID
 		var events []eventlog.Event
 		var seqs []uint64
 		var err error
@@ -296,9 +194,7 @@ func readBack(s *projection.State, log []eventlog.Message) error {
 			events, seqs = append(commit[fired:fired+1:fired+1], events...), append([]uint64{i.Fired}, seqs...)
 		}
 		was := projection.JobFromLog(events, seqs)
-		if i.Live == nil {
-			was.Live = nil
-		}
+		was.Repeated = i.Repeated // the event of another run sets it
 		x, errX := cbor.Marshal(was)
 		y, errY := cbor.Marshal(i)
 		if errX != nil || errY != nil || !bytes.Equal(x, y) {
@@ -306,12 +202,4 @@ func readBack(s *projection.State, log []eventlog.Message) error {
 		}
 	}
 	return nil
-}
-
-// same compares the bytes and the answers of two states.
-func same(a, b *projection.State, causes map[string]bool) error {
-	if err := equal(a, b); err != nil {
-		return err
-	}
-	return sameAnswers(a, b, causes)
 }

@@ -1,6 +1,7 @@
 package property
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"strings"
@@ -35,23 +36,25 @@ func sequence(r rules) func(*rapid.T) {
 		start := rapid.SampledFrom([]eventlog.Time{
 			1_800_000_000_000, 1_835_395_199_000, 1_798_761_599_999, 1_806_193_800_000, 1_824_939_000_000, // the last two before a change of clocks
 		}).Draw(t, "start")
-		w := newWorld(start, r)
+		w := newWorld(t, start, r)
 		furnish(t, w)
 		p := &play{w: w}
 		t.Repeat(map[string]func(*rapid.T){
-			"change":   func(t *rapid.T) { p.do(t, draws{t, w}.change()) },
-			"item":     func(t *rapid.T) { p.do(t, draws{t, w}.changeItem()) },
-			"trigger":  func(t *rapid.T) { p.do(t, draws{t, w}.changeTrigger()) },
-			"call":     func(t *rapid.T) { p.do(t, draws{t, w}.call()) },
-			"repeat":   func(t *rapid.T) { p.do(t, draws{t, w}.repeat()) },
-			"claim":    func(t *rapid.T) { p.do(t, draws{t, w}.claim()) },
-			"finish":   p.finish,
-			"due":      p.due,
-			"again":    p.again,
-			"redeploy": p.redeploy,
-			"clock":    func(t *rapid.T) { draws{t, w}.clock() },
-			"commit":   p.commit,
-			"elect":    p.elect,
+			"change":     func(t *rapid.T) { p.do(t, draws{t, w}.change()) },
+			"item":       func(t *rapid.T) { p.do(t, draws{t, w}.changeItem()) },
+			"trigger":    func(t *rapid.T) { p.do(t, draws{t, w}.changeTrigger()) },
+			"call":       func(t *rapid.T) { p.do(t, draws{t, w}.call()) },
+			"repeat":     func(t *rapid.T) { p.do(t, draws{t, w}.repeat()) },
+			"claim":      func(t *rapid.T) { p.do(t, draws{t, w}.claim()) },
+			"finish":     p.finish,
+			"due":        p.due,
+			"again":      p.again,
+			"redeploy":   p.redeploy,
+			"clock":      func(t *rapid.T) { draws{t, w}.clock() },
+			"commit":     p.commit,
+			"elect":      p.elect,
+			"save":       p.save,
+			"save again": p.save,
 		})
 		must(t, p.end(t))
 	}
@@ -143,9 +146,10 @@ func (p *play) due(t *rapid.T) {
 			t.Fatalf("the occurrence of %s that is due at %v led to %d events, and the next one is at %v", id, p.w.now, len(d.events), after.NextRun)
 		}
 	}
+	loadDue(s, p.w.now)
 	if item := s.TakeDue(p.w.now); item != nil {
 		id := item.ID
-		p.checkTaken(t, id, item.Live.Due)
+		p.checkTaken(t, id, item.At)
 		if d := p.do(t, h.claimOf(id)); len(d.events) == 0 {
 			t.Fatalf("%s is due at %v, but cannot be claimed", id, p.w.now)
 		}
@@ -206,10 +210,24 @@ func (p *play) commit(t *rapid.T) {
 			p.w.store()
 		}
 	case 2:
-		must(t, p.w.follow(rapid.IntRange(int(p.w.follower.Seq()), len(p.w.log)).Draw(t, "up to")))
+		must(t, p.w.follow(rapid.IntRange(int(p.w.follower.state.Seq()), len(p.w.log)).Draw(t, "up to")))
 	case 3:
 		must(t, p.w.storeAll())
 	}
+}
+
+// save takes a step with the store of the leader or of the follower.
+func (p *play) save(t *rapid.T) {
+	w, f := p.w, p.w.follower
+	if rapid.Bool().Draw(t, "the follower") {
+		must(t, w.follow(len(w.log)))
+		f.step(t, w.now, func() { f.checkpoint(f.state.Seq(), f.state.LastCommit) })
+		return
+	}
+	for stores := rapid.Bool().Draw(t, "the commits are stored first"); stores; {
+		stores = w.store()
+	}
+	w.leader.step(t, w.now, w.cut)
 }
 
 // end checks that the judge accepts the log, and that all states agree with it.
@@ -217,11 +235,6 @@ func (p *play) end(t *rapid.T) error {
 	w := p.w
 	if err := w.storeAll(); err != nil {
 		return err
-	}
-	cut := func(label string) int { return rapid.IntRange(0, len(w.log)).Draw(t, label) }
-	reloaded, err := reload(w.log, cut("snapshot of even partitions"), cut("snapshot of odd partitions"), w.rules)
-	if err != nil {
-		return fmt.Errorf("P2: snapshot + tail: %w", err)
 	}
 	verdict := judge(w.log)
 	verdict.Owned(w.leader.name)
@@ -232,29 +245,30 @@ func (p *play) end(t *rapid.T) error {
 	if err != nil {
 		return err
 	}
-	if err := checkState(reloaded, full, w, verdict, nil); err != nil {
-		return fmt.Errorf("P2: snapshot + tail: %w", err)
+	if err := w.checkState(t, w.leader.stored, full, verdict, w.leader.taken); err != nil {
+		return fmt.Errorf("P1: the leader: %w", err)
 	}
-	if err := checkState(w.follower, full, w, verdict, nil); err != nil {
+	if err := sameAnswers(answers(w.leader.twin, w.names, w.now), answers(full, w.names, w.now)); err != nil {
+		return fmt.Errorf("P1: the leader's twin: %w", err)
+	}
+	if err := sameAnswers(answers(w.follower.state, w.names, w.now), answers(full, w.names, w.now)); err != nil {
 		return fmt.Errorf("P1: the follower: %w", err)
 	}
-	if err := checkState(w.leader.state, full, w, verdict, w.leader.taken); err != nil {
-		return fmt.Errorf("P1: the leader: %w", err)
+	if err := cmp.Or(w.follower.reopen(), w.follow(len(w.log))); err != nil {
+		return fmt.Errorf("P2: store + tail: %w", err)
+	}
+	if err := w.checkState(t, w.follower, full, verdict, nil); err != nil {
+		return fmt.Errorf("P2: store + tail: %w", err)
 	}
 	return nil
 }
 
 // checkState checks that a state agrees with the fold of the log, with the judge, and with the log itself. Records in taken
 // are not in its due index.
-func checkState(s, full *projection.State, w *world, verdict *check.Verdict, taken map[string]bool) error {
-	if err := same(full, s, w.cause); err != nil {
+func (w *world) checkState(t *rapid.T, s *stored, full *projection.State, verdict *check.Verdict, taken map[string]bool) error {
+	if err := sameAnswers(answers(s.state, w.names, w.now), answers(full, w.names, w.now)); err != nil {
 		return err
 	}
-	if err := sameCounts(s, verdict); err != nil {
-		return err
-	}
-	if err := readBack(s, w.log); err != nil {
-		return err
-	}
-	return checkDueIndex(s, taken)
+	jobs := w.names.records(s.state)
+	return cmp.Or(sameCounts(s.state, jobs, verdict), readBack(jobs, w.log), sameStore(t, s, full, w.names, w.log), checkDueIndex(s.state, jobs, taken))
 }

@@ -1,11 +1,13 @@
 package property
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
+	"pgregory.net/rapid"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
@@ -19,9 +21,9 @@ type world struct {
 	now      eventlog.Time
 	log      []eventlog.Message
 	leader   *leader
-	follower *projection.State
-	drawn    int             // the last number in ids and causes
-	cause    map[string]bool // request ids of callers whose commands have led to events
+	follower *stored
+	drawn    int // the last number in ids and causes
+	names    *names
 	rules    rules
 	// versions has the version of the function when an attempt was claimed, which its executor reports. It is 0 for a deleted
 	// function and for an automation.
@@ -36,11 +38,12 @@ type attempt struct {
 
 // leader is the node that decides. Its state has events that are not stored yet.
 type leader struct {
+	*stored
 	name    string
-	state   *projection.State
-	commits []*batch // all commits, stored or not; the first one has the number 1
-	open    *batch   // takes further events; nil if it was closed
-	stored  int      // the number of its commits in the log
+	twin    *projection.State // has the same events, and lives in memory alone
+	commits []*batch          // all commits, stored or not; the first one has the number 1
+	open    *batch            // takes further events; nil if it was closed
+	inLog   int               // the number of its commits in the log
 	// taken has the records that were taken from the due index and have had no event since.
 	taken map[string]bool
 }
@@ -62,38 +65,46 @@ type entity struct {
 }
 
 // newWorld creates a log that begins with the election of node ada.
-func newWorld(now eventlog.Time, r rules) *world {
-	w := &world{now: now, cause: map[string]bool{}, rules: r, versions: map[attempt]int{}, follower: projection.NewState()}
-	if err := w.elect("ada"); err != nil {
-		panic(err)
-	}
+func newWorld(t *rapid.T, now eventlog.Time, r rules) *world {
+	w := &world{now: now, names: newNames(), rules: r, versions: map[attempt]int{}, leader: &leader{stored: newStored(t, r)}, follower: newStored(t, r)}
+	must(t, w.elect("ada"))
 	return w
 }
 
-// elect lets a node lead once it has read the log. What the former leader has not stored is lost, so it reads the log again,
+// elect lets a node lead once it has read the log. What the former leader has not stored is lost, so it opens its store again,
 // and follows.
 func (w *world) elect(name string) error {
 	if err := w.follow(len(w.log)); err != nil {
 		return err
 	}
-	c := w.newBatch()
-	events := command.Elected(command.BySystem(w.now), name, w.follower, eventlog.NodeElected{Process: name + "1", Stream: "s", Version: "0"})
-	if _, err := c.take(events, name, w.follower); err != nil {
+	c, s := w.newBatch(), w.follower.state
+	events := command.Elected(command.BySystem(w.now), name, s, eventlog.NodeElected{Process: name + "1", Stream: "s", Version: "0"})
+	if _, err := c.take(events, name, s); err != nil {
 		return err
 	}
 	w.append(name, c)
 	if err := w.follow(len(w.log)); err != nil {
 		return err
 	}
-	w.leader = &leader{name: name, state: w.follower, taken: map[string]bool{}}
-	var err error
-	w.follower, err = fold(w.log, w.rules)
-	return err
+	twin, err := fold(w.log, w.rules)
+	w.leader, w.follower = &leader{name: name, stored: w.follower, twin: twin, taken: map[string]bool{}}, w.leader.stored
+	return cmp.Or(err, w.follower.reopen())
 }
 
 // follow lets the follower read the log up to a message.
 func (w *world) follow(upTo int) error {
-	return read(w.follower, w.log[w.follower.Seq():upTo], w.rules)
+	return read(w.follower.state, w.log[w.follower.state.Seq():upTo], w.rules)
+}
+
+// cut takes a checkpoint of the leader. Its next event begins another commit.
+func (w *world) cut() {
+	l := w.leader
+	commit := l.state.LastCommit
+	if len(l.commits) > 0 {
+		commit = l.commits[len(l.commits)-1].id
+	}
+	l.checkpoint(w.seqOfOpen(), commit)
+	l.open = nil
 }
 
 // partitionOf returns the partition of an item, a run or a trigger.
@@ -140,16 +151,20 @@ func (w *world) add(events []eventlog.Event) (error, error) {
 				w.versions[of] = f.Version
 			}
 		}
-		if err := evolve(l.state, e, projection.At{Seq: w.seqOfOpen(), Node: l.name}, w.rules); err != nil {
+		at := projection.At{Seq: w.seqOfOpen(), Node: l.name}
+		if err := w.rules.rejected(l.state.Audit(e, at)); err != nil {
 			return nil, err
 		}
+		w.rules.evolve(l.state, e, at)
+		w.rules.evolve(l.twin, e, at)
+		w.names.note(l.twin, e)
 	}
 	return nil, nil
 }
 
 // seqOfOpen is the sequence that the newest commit of the leader gets.
 func (w *world) seqOfOpen() uint64 {
-	return uint64(len(w.log) + len(w.leader.commits) - w.leader.stored)
+	return uint64(len(w.log) + len(w.leader.commits) - w.leader.inLog)
 }
 
 func (w *world) newBatch() *batch {
@@ -223,22 +238,23 @@ func normalized(e eventlog.Event) eventlog.Event {
 // append stores a commit as the next message.
 func (w *world) append(node string, c *batch) {
 	c.seq = uint64(len(w.log) + 1)
-	w.log = append(w.log, eventlog.Message{Seq: c.seq, Node: node, Body: eventlog.AppendCommit(nil, c.encoded, c.prev)})
+	w.log = append(w.log, eventlog.Message{Seq: c.seq, ID: c.id, Node: node, Body: eventlog.AppendCommit(nil, c.encoded, c.prev)})
 }
 
 // store stores the next commit of the leader. It returns false if there is none.
 func (w *world) store() bool {
 	l := w.leader
-	if l.stored == len(l.commits) {
+	if l.inLog == len(l.commits) {
 		return false
 	}
-	c := l.commits[l.stored]
+	c := l.commits[l.inLog]
 	if c == l.open {
 		l.open = nil
 	}
 	w.append(l.name, c)
-	l.stored++
-	l.state.Advance(c.seq)
+	l.inLog++
+	l.state.Advance(c.seq, c.id)
+	l.twin.Advance(c.seq, c.id)
 	return true
 }
 
