@@ -14,7 +14,7 @@ func (l *laterEpoch) hear(d *decider, epoch uint64) {
 	switch {
 	case epoch <= d.state.Cluster().Leader.Seq:
 		*l = laterEpoch{}
-	case epoch != l.epoch || l.proof == nil || l.proof.seq == 0 && !slices.Contains(d.commits.open, l.proof):
+	case epoch != l.epoch || l.proof == nil || !l.proof.stored && !slices.Contains(d.commits.open, l.proof):
 		l.epoch = epoch
 		l.proof, _ = d.unsentCommit() // the next heartbeat tries again
 	}
@@ -22,7 +22,7 @@ func (l *laterEpoch) hear(d *decider, epoch uint64) {
 
 // replaced returns the epoch if the stream was restored, and else 0: see wire.Ask.
 func (l *laterEpoch) replaced() uint64 {
-	if l.proof == nil || l.proof.seq == 0 {
+	if l.proof == nil || !l.proof.stored {
 		return 0
 	}
 	return l.epoch
