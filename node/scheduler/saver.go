@@ -75,7 +75,7 @@ type saver struct {
 	wanted  uint64 // a query waits for the store to have this sequence; the decider's lock guards it
 }
 
-// step cuts a checkpoint if it is time, and begins to write the next one. Each turn ends with it.
+// step cuts a checkpoint if it is time, and begins to write the next one. Each turn calls it.
 func (s *saver) step() {
 	d, c := s.decider, &s.decider.checkpoints
 	if d.isStale() {

@@ -77,8 +77,8 @@ func (t *turns) take(work func(), timer *time.Timer) {
 	if d.decides() && !d.commits.draining && !d.held() {
 		more = t.startDue(more)
 	}
+	t.saver.step() // first, since a commit that it cuts off must not wait for a later turn
 	t.committer.send()
-	t.saver.step()
 }
 
 // startDue starts what is due. Claims wait while memory or the pools lack due jobs, since one of those may have a higher
