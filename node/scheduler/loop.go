@@ -70,7 +70,7 @@ var (
 	errStopping = errors.New("the node is stopping, and did not take the request")
 	// errOverloaded: the function never runs, as the loop had no room for it in time.
 	errOverloaded = errors.New("the node is overloaded or its log does not answer, and did not take the request")
-	// errNoResult: the function may run later, or has panicked.
+	// errNoResult: the function may run later.
 	errNoResult = errors.New("the node did not finish the request in time")
 )
 
@@ -101,6 +101,7 @@ func (l *loop) run(ctx context.Context, f func()) error {
 		if ok {
 			return nil
 		}
+		return errNotStored // the turn discards the state, with all that f has decided
 	case <-ctx.Done():
 	case <-l.storing.Done():
 	}

@@ -19,9 +19,25 @@ func (d *decider) onPanic(f func(error)) {
 	case *projection.StoreError:
 		f(storeFailed(d.store, cause))
 	default:
-		d.cfg.Logger.Error("a defect of belfry: please report it with this stack", "panic", cause, "stack", string(debug.Stack()))
-		f(api.Errorf(api.Internal, "", "a defect of belfry, nothing was stored: node %s has logged the details", d.cfg.Node))
+		f(d.logDefect(cause))
 	}
+}
+
+// onDefect is onPanic within a turn. A failed read of the store goes on, and ends the turn: else the caller would take the
+// command for refused, and for example acknowledge a result that is lost.
+func (d *decider) onDefect(f func(error)) {
+	switch cause := recover().(type) {
+	case nil:
+	case *projection.StoreError:
+		panic(cause)
+	default:
+		f(d.logDefect(cause))
+	}
+}
+
+func (d *decider) logDefect(cause any) error {
+	d.cfg.Logger.Error("a defect of belfry: please report it with this stack", "panic", cause, "stack", string(debug.Stack()))
+	return api.Errorf(api.Internal, "", "a defect of belfry, nothing was stored: node %s has logged the details", d.cfg.Node)
 }
 
 // errNoStore is the answer to a request that needs a row while the node reads its log again.
@@ -39,7 +55,7 @@ func storeFailed(s *store.Store, failure *projection.StoreError) error {
 
 // runCommand calls command.Decide. Decide is pure, so a panic makes only this command fail.
 func (d *decider) runCommand(c command.Command) (events []eventlog.Event, failed error) {
-	defer d.onPanic(func(err error) { events, failed = nil, err })
+	defer d.onDefect(func(err error) { events, failed = nil, err })
 	if entity, id := c.Target(); entity == eventlog.EntityTrigger {
 		if t := d.state.Trigger(id); t != nil {
 			d.cfg.Zones(t.TimeZone) // now it is loaded, so Decide reads no file
@@ -53,7 +69,7 @@ func (d *decider) runCommand(c command.Command) (events []eventlog.Event, failed
 
 // apply calls gather. A panic may leave half of an event in the state, so the log is read again.
 func (d *decider) apply(events []eventlog.Event) (failed error) {
-	defer d.onPanic(func(err error) { failed, d.stale = err, true })
+	defer d.onDefect(func(err error) { failed, d.stale = err, true })
 	return d.gather(events)
 }
 

@@ -109,7 +109,7 @@ func (q *requests) decide(r Request) (answer Answer, failed error) {
 		answer.known = d.state.Request(r.Commands[0].RequestID())
 	}
 	if r.View != nil {
-		if failed = d.show(r.View); failed != nil && answer.Stores() {
+		if failed = d.show(r.View); failed != nil && answer.Stores() && !d.isStale() {
 			failed = api.Errorf(api.Timeout, "", "the request was carried out, but the result cannot be shown because of a defect of belfry: node %s has logged the details", q.cfg.Node)
 		}
 	}
