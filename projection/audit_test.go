@@ -97,15 +97,14 @@ func TestAudit(t *testing.T) {
 					t.Errorf("Audit returned %v, want a violation of %q", err, c.want)
 				}
 				s.Evolve(&c.log[n], at)
-				s.Advance(at.Seq)
+				s.Advance(at.Seq, "commit")
 			}
 		})
 	}
 }
 
-// After a node has loaded a snapshot, it may know a newer leader than its partitions do. Audit still accepts the events of
-// the earlier one.
-func TestAuditAcceptsAnEarlierLeaderAfterALoad(t *testing.T) {
+// A state from the store knows who leads, so Audit rejects the events of an earlier leader.
+func TestAuditKnowsTheLeaderAfterARestart(t *testing.T) {
 	const id = "sci_0000000000000001"
 	item := eventlog.Event{Subject: id, Revision: 1, Partition: eventlog.PartitionOf(eventlog.EntityItem, id), Entity: eventlog.EntityItem, Data: &eventlog.ItemCreated{}}
 	late := item
@@ -119,22 +118,9 @@ func TestAuditAcceptsAnEarlierLeaderAfterALoad(t *testing.T) {
 		log = append(log, eventlog.Message{Seq: uint64(n + 1), Node: "n1", Body: eventlog.AppendCommit(nil, []eventlog.Encoded{encoded}, []uint64{e.Prev})})
 	}
 	log[2].Node = "n2"
-	from := projection.NewState()
-	for _, m := range log[:3] {
-		if _, objection, err := from.Fold(m); err != nil || objection != nil {
-			t.Fatal(err, objection)
-		}
-	}
-	cluster, err := from.EncodeCluster()
-	if err != nil {
-		t.Fatal(err)
-	}
-	s := projection.NewState()
-	if err := s.LoadCluster(cluster); err != nil {
-		t.Fatal(err)
-	}
-	s.Reindex() // no partition has read a commit yet
+	s := newStored(t)
 	for n, m := range log {
+		s.restart()
 		_, objection, err := s.Fold(m)
 		if err != nil || (objection != nil) != (n == 3) {
 			t.Errorf("message %d: got %v, rejected with %v, want a rejection of message 4 only", m.Seq, err, objection)

@@ -8,10 +8,11 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
-// If the events of a function have no limits, it gets the defaults of the first release. Limits are the same after a snapshot
-// was loaded.
+// If the events of a function have no limits, it gets the defaults of the first release. Limits are the same after a
+// restart.
 func TestLimitsOfFunctions(t *testing.T) {
-	s := projection.NewState()
+	loaded := newStored(t)
+	s := loaded.State
 	old := event(eventlog.EntityFunction, "fun_old", 1, 1, &eventlog.FunctionCreated{Name: "old", FunctionSpec: eventlog.FunctionSpec{Code: "c", Version: 1}})
 	fold(s, old,
 		event(eventlog.EntityFunction, "fun_new", 1, 1, &eventlog.FunctionCreated{Name: "new", FunctionSpec: eventlog.FunctionSpec{
@@ -21,14 +22,7 @@ func TestLimitsOfFunctions(t *testing.T) {
 		event(eventlog.EntityFunction, "fun_changed", 1, 1, &eventlog.FunctionCreated{Name: "changed", FunctionSpec: eventlog.FunctionSpec{Code: "c", Version: 1, Env: []string{"KEY"}}}),
 		event(eventlog.EntityFunction, "fun_changed", 2, 2, &eventlog.Updated{Changes: []byte(`{"isolation":"fresh","file_limit":32,"env":[]}`)}))
 
-	encoded, err := s.Partition(0).Encode()
-	if err != nil {
-		t.Fatal(err)
-	}
-	loaded := projection.NewState()
-	if err := loaded.Load(0, 4, encoded); err != nil {
-		t.Fatal(err)
-	}
+	loaded.restart()
 	type limits struct {
 		isolation        eventlog.Isolation
 		sandbox          eventlog.Sandbox
@@ -37,7 +31,7 @@ func TestLimitsOfFunctions(t *testing.T) {
 		output           eventlog.Size
 		env              string
 	}
-	for _, state := range []*projection.State{s, loaded} {
+	for _, state := range []*projection.State{s, loaded.State} {
 		for name, want := range map[string]limits{
 			"old":     {"warm", "", 0, 64, 256, 1 << 20, ""},
 			"new":     {"fresh", "isolated", 1e9, 1, 16, 1 << 10, "KEY"},

@@ -1,11 +1,8 @@
 package projection_test
 
 import (
-	"bytes"
 	"fmt"
 	"testing"
-
-	"pgregory.net/rapid"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/projection"
@@ -70,9 +67,6 @@ func TestAnItemsLife(t *testing.T) {
 		if i.Status != want[n] {
 			t.Errorf("after %s the item is %v, want %v", e.Type(), i.Status, want[n])
 		}
-		if (i.Live == nil) != i.Status.Final() {
-			t.Errorf("after %s the item has live data: %t, want it until the item ends", e.Type(), i.Live != nil)
-		}
 		if s.CountItems(i.Status) != 1 {
 			t.Errorf("after %s %d items are counted as %v, want 1", e.Type(), s.CountItems(i.Status), i.Status)
 		}
@@ -102,7 +96,7 @@ func TestTheDueTimeNeverGoesBack(t *testing.T) {
 	}
 }
 
-// JobFromLog returns all fields of an ended item, of which the state keeps only a few.
+// JobFromLog returns all fields of an ended item.
 func TestJobFromLog(t *testing.T) {
 	const id = "sci_0000000000000001"
 	var events []eventlog.Event
@@ -148,161 +142,6 @@ func TestEvolveAcceptsEveryEvent(t *testing.T) {
 		event(eventlog.EntityFunction, "fun_y", 1, 1, &eventlog.Updated{}),
 		event(eventlog.EntityUser, "u", 1, 1, &eventlog.UserUpdated{}),
 		event(eventlog.EntityUser, "v", 1, 1, &eventlog.Deleted{}))
-}
-
-// The due index returns items in the order of their due times, and none before its time.
-func TestTheDueIndex(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		s := projection.NewState()
-		due := map[string]eventlog.Time{}
-		revision := map[string]uint64{}
-		for step := range rapid.IntRange(1, 60).Draw(t, "steps") {
-			id := fmt.Sprintf("sci_%016d", rapid.IntRange(0, 15).Draw(t, "id"))
-			at := eventlog.Time(rapid.IntRange(1, 50).Draw(t, "at"))
-			var data eventlog.Payload
-			switch _, exists := due[id]; {
-			case revision[id] == 0:
-				data, due[id] = &eventlog.ItemCreated{ItemSpec: eventlog.ItemSpec{RunDateTime: at, Function: eventlog.Ref{ID: "f"}}}, at
-			case exists && rapid.Bool().Draw(t, "move"):
-				data, due[id] = &eventlog.Updated{Changes: fmt.Appendf(nil, `{"run_date_time":%q}`, at)}, at
-			case exists:
-				data = &eventlog.Canceled{}
-				delete(due, id)
-			default:
-				continue
-			}
-			revision[id]++
-			s.Evolve(event(eventlog.EntityItem, id, revision[id], eventlog.Time(step+1), data), projection.At{Seq: uint64(step + 1)})
-		}
-		now := eventlog.Time(rapid.IntRange(0, 51).Draw(t, "now"))
-		last := eventlog.Time(0)
-		for i := s.TakeDue(now); i != nil; i = s.TakeDue(now) {
-			if want, open := due[i.ID]; !open || want != i.Live.Due || i.Live.Due > now || i.Live.Due < last {
-				t.Fatalf("at %v the index returned item %s, due at %v, after one due at %v", now, i.ID, i.Live.Due, last)
-			}
-			last = i.Live.Due
-			delete(due, i.ID)
-		}
-		for id, at := range due {
-			if at <= now {
-				t.Fatalf("at %v the index did not return item %s, due at %v", now, id, at)
-			}
-		}
-	})
-}
-
-// The pages of ScanItems have each item once, from the newest to the oldest.
-func TestScanItems(t *testing.T) {
-	s := projection.NewState()
-	for n := range 100 {
-		id := fmt.Sprintf("sci_%016d", n)
-		e := created(id, 5000, "f")
-		e.Time = eventlog.Time(1000 + (n*37)%100) // not in order
-		s.Evolve(e, projection.At{Seq: uint64(n + 1)})
-	}
-	var scanned []projection.Job
-	var c projection.Cursor
-	for done := false; !done; {
-		var found []projection.Job
-		found, c, done = s.ScanItems(c, 7, 3, func(*projection.Job) bool { return true })
-		if len(found) > 3 {
-			t.Fatalf("a page has %d items, want at most 3", len(found))
-		}
-		scanned = append(scanned, found...)
-	}
-	if len(scanned) != 100 {
-		t.Fatalf("all pages have %d items, want 100", len(scanned))
-	}
-	for n := 1; n < len(scanned); n++ {
-		if scanned[n].Created >= scanned[n-1].Created {
-			t.Fatalf("an item created at %v comes after one created at %v", scanned[n].Created, scanned[n-1].Created)
-		}
-	}
-}
-
-// A state that was encoded and loaded again has the same records and indexes.
-func TestSnapshotRoundTrip(t *testing.T) {
-	s := projection.NewState()
-	var all []*eventlog.Event
-	for n := range 50 {
-		id := fmt.Sprintf("sci_%016d", n)
-		events := life(id, &eventlog.Completed{})
-		events[0].Cause = fmt.Sprint("request ", n)
-		all = append(all, events[:1+n%7]...)
-	}
-	all = append(all,
-		event(eventlog.EntityFunction, "fun_a", 1, 1, &eventlog.FunctionCreated{Name: "a", FunctionSpec: eventlog.FunctionSpec{Code: "c", Version: 1}}),
-		event(eventlog.EntityFunction, "fun_b", 1, 1, &eventlog.FunctionCreated{Name: "b"}),
-		event(eventlog.EntityFunction, "fun_b", 2, 1, &eventlog.Deleted{}),
-		event(eventlog.EntityUser, "u", 1, 1, &eventlog.UserCreated{Name: "u", Fields: eventlog.UserFields{"x": []byte("[1]"), "a": []byte("2")}}))
-	fold(s, all...)
-	s.Advance(uint64(len(all)))
-
-	loaded := projection.NewState()
-	for p := range eventlog.Partitions {
-		encoded, err := s.Partition(p).Encode()
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := loaded.Load(p, s.Partition(p).Seq, encoded); err != nil {
-			t.Fatal(err)
-		}
-		again, err := loaded.Partition(p).Encode()
-		if err != nil || !bytes.Equal(encoded, again) {
-			t.Errorf("partition %d differs after it was loaded: %v", p, err)
-		}
-	}
-	loaded.Reindex()
-	for status := projection.Queued; status <= projection.Canceled; status++ {
-		if loaded.CountItems(status) != s.CountItems(status) {
-			t.Errorf("%d items are %v, want %d", loaded.CountItems(status), status, s.CountItems(status))
-		}
-	}
-	if got := loaded.Request("request 7"); len(got) != 1 || got[0] == 0 {
-		t.Errorf("the commits of the request are %v, want one", got)
-	}
-	if loaded.Deletion(eventlog.EntityFunction, "fun_b") != s.Deletion(eventlog.EntityFunction, "fun_b") || loaded.Deletion(eventlog.EntityFunction, "fun_b").Seq == 0 || loaded.FunctionByRef("a", false) == nil || loaded.FunctionByRef("b", false) != nil {
-		t.Error("want function a, and function b as deleted")
-	}
-	if fmt.Sprint(loaded.OpenJobs("fun_a")) != fmt.Sprint(s.OpenJobs("fun_a")) {
-		t.Errorf("the open items of the function are %v, want %v", loaded.OpenJobs("fun_a"), s.OpenJobs("fun_a"))
-	}
-	for {
-		a, b := s.TakeDue(1<<40), loaded.TakeDue(1<<40)
-		if a == nil && b == nil {
-			break
-		}
-		if a == nil || b == nil || a.ID != b.ID {
-			t.Fatalf("the next due item is %v, want %v", b, a)
-		}
-	}
-}
-
-// The state knows the commits of a request for ten minutes, measured by the times of events.
-func TestRequestMemory(t *testing.T) {
-	s := projection.NewState()
-	ids := map[int][]string{} // by partition
-	for n := 0; len(ids[7]) < 2; n++ {
-		id := fmt.Sprintf("sci_%016d", n)
-		p := eventlog.PartitionOf(eventlog.EntityItem, id)
-		ids[p] = append(ids[p], id)
-	}
-	first, second := created(ids[7][0], 1, "f"), created(ids[7][1], 1, "f")
-	first.Cause, second.Cause = "mine", "~generated"
-	first.Time, second.Time = 1000, 1000+eventlog.Time(projection.RequestMemory.Milliseconds())
-	s.Evolve(first, projection.At{Seq: 5})
-	s.Evolve(second, projection.At{Seq: 6})
-	if got := s.Request("mine"); len(got) != 1 || got[0] != 5 {
-		t.Errorf("after ten minutes the request has the commits %v, want 5", got)
-	}
-	if got := s.Request("~generated"); got != nil {
-		t.Errorf("a generated request id has the commits %v, want none", got)
-	}
-	third := event(eventlog.EntityItem, ids[7][1], 2, second.Time+1, &eventlog.Canceled{})
-	s.Evolve(third, projection.At{Seq: 7})
-	if got := s.Request("mine"); got != nil {
-		t.Errorf("a millisecond later the request has the commits %v, want none", got)
-	}
 }
 
 // The last process that was elected leads. The first one names the stream.

@@ -91,24 +91,22 @@ func verify(t *testing.T, log eventlog.Log, node judge.Sampler, target uint64) a
 	return v
 }
 
-// wrongHash is a sampler with a wrong hash for partition 7.
+// wrongHash is a sampler with a wrong hash.
 type wrongHash struct{ judge.Sampler }
 
-func (w wrongHash) Sample(left *[]int) (scheduler.Sample, bool, error) {
-	taken, found, err := w.Sampler.Sample(left)
-	if taken.Partition == 7 {
-		taken.Hash[0]++
-	}
-	return taken, found, err
+func (w wrongHash) Sample(ctx context.Context) (scheduler.Sample, error) {
+	taken, err := w.Sampler.Sample(ctx)
+	taken.Hash++
+	return taken, err
 }
 
-func TestAPartitionThatDiffersFromTheLogIsNamed(t *testing.T) {
+func TestAStateThatDiffersFromTheLogIsFound(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		log := memlog.New(memlog.Faults{})
 		s := startScheduler(t, log, 0, "")
 		v := verify(t, log, wrongHash{s}, s.LastSeq())
-		if v.Status != api.VerifyBroken || len(v.Violations) != 1 || v.Violations[0].Property != "P1" || !strings.Contains(v.Violations[0].Text, "partition 7 ") {
-			t.Errorf("the verdict is %+v, want the violation P1 in partition 7", v)
+		if v.Status != api.VerifyBroken || len(v.Violations) != 1 || v.Violations[0].Property != "P1" || v.Violations[0].Seq != s.LastSeq() {
+			t.Errorf("the verdict is %+v, want the violation P1 at the last sequence", v)
 		}
 	})
 }

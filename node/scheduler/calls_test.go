@@ -1,9 +1,7 @@
 package scheduler_test
 
 import (
-	"bytes"
 	"fmt"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -105,33 +103,18 @@ func TestANewLeaderGoesOnAfterEachCommit(t *testing.T) {
 	})
 }
 
-// wantSnapshotsFit folds the log. After each commit it goes on with a state from a snapshot, too, which must stay the same.
-// It returns how often the calls of the item one were half started.
-func (h *harness) wantSnapshotsFit() (halfStarted int) {
-	const id = eventlog.PrefixItem + "one"
-	home := eventlog.PartitionOf(eventlog.EntityItem, id)
-	source, loaded := projection.NewState(), projection.NewState()
-	for _, c := range h.commits() {
-		m := eventlog.Message{Seq: c.Seq, Node: strings.TrimPrefix(c.Subject, eventlog.DefaultPrefix.Subject("")), Body: c.Body}
-		_, _, _ = source.Fold(m)
-		_, violation, err := loaded.Fold(m)
-		want, _ := source.Partition(home).Encode()
-		if got, _ := loaded.Partition(home).Encode(); !bytes.Equal(got, want) || violation != nil || err != nil {
-			h.t.Fatalf("the state from a snapshot differs after commit %d: %v, %v", c.Seq, violation, err)
-		}
-		loaded = projection.NewState()
-		if err := loaded.Load(home, c.Seq, want); err != nil {
-			h.t.Fatal(err)
-		}
-		if loaded.Reindex(); source.Job(id) != nil && source.Job(id).HasCallsToStart() && source.Job(id).Progress().Calls.Next > 0 {
+// wantStoresFit checks foldWithRestarts. It returns how often the calls of the item one were half started.
+func (h *harness) wantStoresFit() (halfStarted int) {
+	h.foldWithRestarts(func(state *projection.State) {
+		if job := state.Job(eventlog.PrefixItem + "one"); job != nil && job.HasCallsToStart() && job.Progress().Calls.Next > 0 {
 			halfStarted++
 		}
-	}
+	})
 	return halfStarted
 }
 
 // The leader folds its events before they are written, a standby after they were read.
-func TestCallsGiveAllNodesAndSnapshotsTheSameState(t *testing.T) {
+func TestCallsGiveAllNodesAndStoresTheSameState(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t, memlog.Faults{})
 		leader, standby := h.join("n1", memlog.Faults{}), h.join("n2", memlog.Faults{})
@@ -147,7 +130,7 @@ func TestCallsGiveAllNodesAndSnapshotsTheSameState(t *testing.T) {
 		h.compareStates(leader, standby)
 		h.after(10*time.Second, "Queued: a Failed, wait 2 Completed, wait 3 Completed, wait 4 Waiting")
 		h.compareStates(leader, standby)
-		h.wantSnapshotsFit()
+		h.wantStoresFit()
 		h.judge()
 	})
 }
@@ -167,7 +150,7 @@ func TestTheNextLeaderStartsTheRestOfTheCalls(t *testing.T) {
 		}))
 		h.after(time.Second, "Queued: each Waiting")
 		next := h.replay(len(h.commits()) - 1)
-		if next.wantSnapshotsFit() == 0 {
+		if next.wantStoresFit() == 0 {
 			t.Fatal("the calls are not half started")
 		}
 		next.boot()

@@ -11,6 +11,7 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/store"
 	"github.com/belfryhq/belfry/testing/memlog"
 )
 
@@ -20,7 +21,7 @@ func withClockAhead(t *testing.T, restart bool, before, during, test func(*harne
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t, memlog.Faults{})
-		h.snapshot = t.TempDir() + "/snapshot"
+		h.store = store.InMemory()
 		h.boot()
 		defer func() { h.Stop() }()
 		h.createFunction("hello", "code")

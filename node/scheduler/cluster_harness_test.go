@@ -1,10 +1,10 @@
 package scheduler_test
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -23,7 +23,7 @@ func (h *harness) join(name string, faults memlog.Faults) *scheduler.Scheduler {
 	s := scheduler.New(scheduler.Config{
 		Node: name, Process: fmt.Sprint(name, h.processes), Version: "test",
 		Log: h.log.With(faults), Stream: streamID, Bus: h.bus, Clock: h.clock,
-		SnapshotEvents: h.snapshotEvents, SnapshotFile: h.snapshot, Logger: h.logger,
+		Store: h.store, SaveRows: h.saveRows, AuditEvery: h.auditEvery, Logger: h.logger,
 	})
 	if err := s.Start(h.t.Context()); err != nil {
 		h.t.Fatal(err)
@@ -83,20 +83,17 @@ func wantLeader(t *testing.T, leader string, err error) {
 func hasItem(t *testing.T, s *scheduler.Scheduler, id string) bool {
 	t.Helper()
 	var found bool
-	if _, err := s.Read(withTimeout(t), func(state *projection.State) { found = state.Job(eventlog.PrefixItem+id) != nil }); err != nil {
+	if err := s.Read(withTimeout(t), func(state *projection.State) { found = state.Job(eventlog.PrefixItem+id) != nil }); err != nil {
 		t.Fatal(err)
 	}
 	return found
 }
 
-// compareStates checks that two nodes have the same state.
+// compareStates checks that two nodes have the same state, which is that of the log.
 func (h *harness) compareStates(one, other *scheduler.Scheduler) {
 	h.t.Helper()
-	of := func(s *scheduler.Scheduler) [][]byte { return encodedState(&harness{t: h.t, Scheduler: s}) }
-	want := of(one)
-	for p, got := range of(other) {
-		if !bytes.Equal(got, want[p]) {
-			h.t.Errorf("the states of partition %d differ", p)
-		}
+	synctest.Wait()
+	if a, b := h.wantStateOfLog(one), h.wantStateOfLog(other); a != b {
+		h.t.Errorf("the states differ: %+v and %+v", a, b)
 	}
 }

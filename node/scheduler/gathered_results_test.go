@@ -22,7 +22,7 @@ func TestResultsAreStoredTogether(t *testing.T) {
 		"a caller reads an item": {func(h *harness) { h.status("0000000000000000") }, 2},
 	} {
 		t.Run(name, func(t *testing.T) {
-			withScheduler(t, func(t *testing.T, h *harness) {
+			withRareCheckpoints(t, func(t *testing.T, h *harness) {
 				var started atomic.Int64
 				e := h.startExecutor("local", "i1", runs, func(wire.Run) (wire.Outcome, time.Duration) {
 					return wire.Outcome{Kind: wire.Completed}, time.Second + time.Duration(started.Add(1))*apart

@@ -19,6 +19,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/node/store"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/memlog"
 )
@@ -33,19 +34,21 @@ type harness struct {
 	bus *localBus
 	*scheduler.Scheduler
 	processes int
-	snapshot  string
+	// store is that of the next process. Without one, each process reads the whole log.
+	store store.Dir
 	// clockOffset is how far the wall clock has jumped, in nanoseconds.
 	clockOffset atomic.Int64
-	// snapshotEvents is the number of events after which the scheduler writes a snapshot.
-	snapshotEvents int
-	logger         *slog.Logger
-	eventLevel     func() (int, []string) // nil outside of an upgrade
+	// saveRows is small, so that rows leave memory all the time.
+	saveRows   int
+	auditEvery uint64
+	logger     *slog.Logger
+	eventLevel func() (int, []string) // nil outside of an upgrade
 }
 
 func newHarness(t *testing.T, faults memlog.Faults) *harness {
 	return &harness{
 		t: t, log: memlog.New(faults), bus: &localBus{handlers: map[string][]*subscription{}},
-		logger: slog.New(slog.DiscardHandler),
+		logger: slog.New(slog.DiscardHandler), saveRows: 8,
 	}
 }
 
@@ -54,6 +57,19 @@ func withScheduler(t *testing.T, test func(*testing.T, *harness)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t, memlog.Faults{})
+		h.boot()
+		defer h.Stop()
+		test(t, h)
+	})
+}
+
+// withRareCheckpoints is withScheduler with the default of Config.SaveRows. A checkpoint ends a commit, so tests that count
+// commits need it.
+func withRareCheckpoints(t *testing.T, test func(*testing.T, *harness)) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		h := newHarness(t, memlog.Faults{})
+		h.saveRows = 0
 		h.boot()
 		defer h.Stop()
 		test(t, h)
@@ -72,7 +88,7 @@ func (h *harness) bootOn(log eventlog.Log) *scheduler.Scheduler {
 	h.processes++
 	s := scheduler.New(scheduler.Config{
 		Node: "local", Process: string(rune('A' + h.processes)), Version: "test",
-		Log: log, Alone: true, Stream: streamID, Bus: h.bus, SnapshotFile: h.snapshot, SnapshotEvents: h.snapshotEvents,
+		Log: log, Alone: true, Stream: streamID, Bus: h.bus, Store: h.store, SaveRows: h.saveRows,
 		Clock:  h.clock,
 		Logger: h.logger, EventLevel: h.eventLevel,
 	})
@@ -143,7 +159,7 @@ func (h *harness) newItem(id, function string, in time.Duration, change ...func(
 func (h *harness) status(id string) projection.Status {
 	h.t.Helper()
 	var status projection.Status
-	if _, err := h.Read(h.t.Context(), func(s *projection.State) { status = s.Job(eventlog.PrefixItem + id).Status }); err != nil {
+	if err := h.Read(h.t.Context(), func(s *projection.State) { status = s.Job(eventlog.PrefixItem + id).Status }); err != nil {
 		h.t.Fatal(err)
 	}
 	return status
@@ -171,7 +187,8 @@ func (h *harness) commits() []check.Commit {
 	return all
 }
 
-// judge checks the log with eventlog/check, and fails the test if it violates a property.
+// judge checks the log with eventlog/check, and fails the test if it violates a property. A scheduler that runs must
+// have the state of the log.
 func (h *harness) judge() *check.Verdict {
 	h.t.Helper()
 	v := check.Log(h.commits())
@@ -180,6 +197,9 @@ func (h *harness) judge() *check.Verdict {
 			break
 		}
 		h.t.Error(violation)
+	}
+	if h.Scheduler != nil && h.Healthy() == nil {
+		h.wantStateOfLog(h.Scheduler)
 	}
 	return v
 }

@@ -175,7 +175,7 @@ func TestASkipNamesItsStoredSequence(t *testing.T) {
 		defer h.Stop()
 		h.do(h.endHold(eventlog.OverdueSkip))
 		var cutoff projection.Cutoff
-		if _, err := h.Read(t.Context(), func(s *projection.State) { cutoff = s.Cluster().Cutoff }); err != nil || cutoff.Seq != h.LastSeq() {
+		if err := h.Read(t.Context(), func(s *projection.State) { cutoff = s.Cluster().Cutoff }); err != nil || cutoff.Seq != h.LastSeq() {
 			t.Errorf("the cutoff is at %d, want %d; error %v", cutoff.Seq, h.LastSeq(), err)
 		}
 	})
@@ -183,7 +183,7 @@ func TestASkipNamesItsStoredSequence(t *testing.T) {
 
 func TestASkipGoesOnAfterACrashAtAnyCommit(t *testing.T) {
 	const items = 3000
-	withScheduler(t, func(t *testing.T, h *harness) {
+	withRareCheckpoints(t, func(t *testing.T, h *harness) {
 		h.createFunction("hello", "code")
 		var creates []command.Command
 		for n := range items {
@@ -200,6 +200,7 @@ func TestASkipGoesOnAfterACrashAtAnyCommit(t *testing.T) {
 		}
 		for commits := resumed; commits < int(h.LastSeq()); commits++ {
 			next := h.replay(commits)
+			next.saveRows = 100
 			next.boot()
 			x := next.startExecutor("x1", "i1", 4, succeed(time.Millisecond))
 			time.Sleep(3 * time.Second)

@@ -172,7 +172,7 @@ func TestALeaderGoesOnAfterADefect(t *testing.T) {
 		h.do(h.newItem("0000000000000001", "hello", 0))
 		time.Sleep(5 * time.Second) // it runs
 		broken := h.newItem("0000000000000002", "hello", 0)
-		h.spoil(broken)
+		h.spoil()
 		if err := decide(t, n1, broken); !api.Is(err, api.Internal) {
 			t.Errorf("the command got the error %v, want internal", err)
 		}

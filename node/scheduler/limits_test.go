@@ -18,7 +18,7 @@ func (h *harness) runOf(item string) api.Run {
 	h.t.Helper()
 	id := eventlog.PrefixItem + item
 	var run api.Run
-	if _, err := h.Read(h.t.Context(), func(s *projection.State) {
+	if err := h.Read(h.t.Context(), func(s *projection.State) {
 		events, seqs, err := eventlog.History(h.t.Context(), h.log, id, s.Job(id).Seq)
 		if err != nil {
 			h.t.Error(err)

@@ -31,7 +31,7 @@ func TestAPanicFailsOnlyItsRequest(t *testing.T) {
 			t.Errorf("the item of the same request is %v, want Queued", got)
 		}
 		broken := func(*projection.State) { panic("defect") }
-		if _, err := h.Read(t.Context(), broken); !api.Is(err, api.Internal) {
+		if err := h.Read(t.Context(), broken); !api.Is(err, api.Internal) {
 			t.Errorf("a read that panics got the error %v, want internal", err)
 		}
 		if _, err := h.Do(t.Context(), scheduler.Request{View: broken}); !api.Is(err, api.Internal) {
@@ -47,13 +47,12 @@ func TestAPanicFailsOnlyItsRequest(t *testing.T) {
 	})
 }
 
-// spoil damages the scheduler's state, so that the fold of a command's events panics.
-func (h *harness) spoil(c command.Command) {
+// spoil damages the scheduler's state, so that it panics when the next event has begun its commit.
+func (h *harness) spoil() {
 	h.t.Helper()
-	p := eventlog.PartitionOf(c.Target())
-	if _, err := h.Do(h.t.Context(), scheduler.Request{View: func(s *projection.State) {
-		*s.Partition(p) = projection.Partition{ID: p} // its maps are nil
-	}}); err != nil {
+	h.createFunction("slack", "pass")
+	h.do(h.newRule("r", `"subject":"belfry.feed.user.*.created"`))
+	if _, err := h.Do(h.t.Context(), scheduler.Request{View: func(s *projection.State) { s.RulesOfEvents()[0] = nil }}); err != nil {
 		h.t.Fatal(err)
 	}
 }
@@ -64,7 +63,7 @@ func TestAPanicWhileFoldingReloadsTheLog(t *testing.T) {
 		h.createFunction("f", "pass")
 		h.do(h.newItem("one", "f", time.Hour))
 		broken := h.newItem("two", "f", time.Hour)
-		h.spoil(broken)
+		h.spoil()
 		if _, err := h.Do(t.Context(), scheduler.Request{Commands: []command.Command{broken}}); !api.Is(err, api.Internal) {
 			t.Errorf("the command got the error %v, want internal", err)
 		}

@@ -1,7 +1,6 @@
 package scheduler_test
 
 import (
-	"bytes"
 	"fmt"
 	"strings"
 	"testing"
@@ -84,46 +83,16 @@ func TestTheNextLeaderReadsTheRestOfTheTriggers(t *testing.T) {
 	})
 }
 
-// staggered loads a state whose partitions are at different sequences, as those of a snapshot are, and folds the rest of the log.
-func (h *harness) staggered() *projection.State {
-	h.t.Helper()
-	source, loaded, commits := projection.NewState(), projection.NewState(), h.commits()
-	fold := func(state *projection.State, n int) {
-		if _, violation, err := state.Fold(eventlog.Message{Seq: commits[n].Seq, Node: "local", Body: commits[n].Body}); err != nil || violation != nil {
-			h.t.Fatal(err, violation)
-		}
-	}
-	for n := range commits {
-		fold(source, n)
-		for p := range eventlog.Partitions {
-			if n == len(commits)-1-p*7%20 {
-				body, _ := source.Partition(p).Encode()
-				if err := loaded.Load(p, commits[n].Seq, body); err != nil {
-					h.t.Fatal(err)
-				}
-			}
-		}
-	}
-	loaded.Reindex()
-	for n := range commits {
-		fold(loaded, n)
-	}
-	return loaded
-}
-
-func TestRulesGoOnAfterASnapshot(t *testing.T) {
+func TestRulesGoOnAfterAStartFromTheStore(t *testing.T) {
 	withRules(t, false, func(h *harness, _ *executor) {
 		h.do(h.newRule("r", `"subject":"on.*","key":"{{ subject[-1:] }}","after":"1d","cancel_on":[{"subject":"off.*"}]`))
 		h.send("off.x")
 		for n := range 40 {
 			h.send(fmt.Sprint("on.", n%3))
 		}
-		loaded := h.staggered()
-		for p, want := range encodedState(h) {
-			if got, _ := loaded.Partition(p).Encode(); !bytes.Equal(got, want) {
-				t.Errorf("the states of partition %d differ", p)
-			}
-		}
+		var loaded *projection.State
+		h.foldWithRestarts(func(state *projection.State) { loaded = state })
+		h.wantStateOfLog(h.Scheduler)
 		if !loaded.CanceledEarly(ruleID("r"), "x", h.by("").Now) {
 			t.Error("the early cancel is forgotten")
 		}

@@ -42,7 +42,7 @@ func (h *harness) send(subject string) {
 func (h *harness) tally(rule string) (did projection.Tally) {
 	h.t.Helper()
 	synctest.Wait()
-	if _, err := h.Read(h.t.Context(), func(s *projection.State) { did = s.Tally(ruleID(rule)) }); err != nil {
+	if err := h.Read(h.t.Context(), func(s *projection.State) { did = s.Tally(ruleID(rule)) }); err != nil {
 		h.t.Fatal(err)
 	}
 	return did

@@ -1,25 +1,16 @@
 package scheduler_test
 
 import (
-	"bytes"
-	"errors"
 	"fmt"
-	"io"
-	"os"
-	"path/filepath"
-	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/fxamacker/cbor/v2"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
-	"github.com/belfryhq/belfry/testing/memlog"
 )
 
 // newCancel returns a command that cancels an item.
@@ -216,140 +207,4 @@ func TestCancelRun(t *testing.T) {
 		}
 		h.judge()
 	})
-}
-
-// A start from a snapshot gives the same state as a start from the whole log.
-func TestAStartFromASnapshot(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		h := newHarness(t, memlog.Faults{})
-		h.snapshot = filepath.Join(t.TempDir(), "snapshot")
-		h.boot()
-		e := h.startExecutor("local", "i1", 8, succeed(time.Millisecond))
-		defer e.kill()
-		h.createFunction("hello", "code")
-		for i := range 400 {
-			h.do(h.newItem(fmt.Sprintf("%016d", i), "hello", time.Duration(i)*time.Second))
-		}
-		time.Sleep(100 * time.Second)
-		synctest.Wait()
-		h.Stop() // writes a snapshot
-		if _, err := os.Stat(h.snapshot); err != nil {
-			t.Fatal(err)
-		}
-		h.boot()
-		time.Sleep(50 * time.Second)
-		synctest.Wait()
-		fromSnapshot := encodedState(h)
-		h.snapshot = ""
-		h.Stop()
-		h.boot() // reads the whole log
-		fromLog := encodedState(h)
-		for p := range fromSnapshot {
-			if !bytes.Equal(fromSnapshot[p], fromLog[p]) {
-				t.Errorf("the states of partition %d differ", p)
-			}
-		}
-		h.Stop()
-	})
-}
-
-// encodedState returns the encoded state of each partition. Call it while no commit is being stored.
-func encodedState(h *harness) [][]byte {
-	h.t.Helper()
-	synctest.Wait()
-	var all [][]byte
-	if _, err := h.Read(h.t.Context(), func(s *projection.State) {
-		for p := range eventlog.Partitions {
-			b, err := s.Partition(p).Encode()
-			if err != nil {
-				h.t.Error(err)
-			}
-			all = append(all, b)
-		}
-	}); err != nil {
-		h.t.Fatal(err)
-	}
-	return all
-}
-
-// A snapshot that is written under load has, for each partition, the state after some commit of the log.
-func TestSnapshotUnderLoad(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		h := newHarness(t, delayAppends(500*time.Microsecond))
-		h.snapshot, h.snapshotEvents = filepath.Join(t.TempDir(), "snapshot"), 200
-		h.boot()
-		e := h.startExecutor("local", "i1", 8, succeed(time.Millisecond))
-		defer e.kill()
-		h.createFunction("hello", "code")
-		var creating sync.WaitGroup
-		for w := range 20 {
-			creating.Go(func() {
-				for i := range 250 {
-					h.do(h.newItem(fmt.Sprintf("%08d%08d", w, i), "hello", time.Millisecond))
-				}
-			})
-		}
-		creating.Wait()
-		time.Sleep(time.Second) // the snapshot gets the remaining partitions
-		if h.Stats().Stalls.Load() < eventlog.Partitions {
-			t.Fatalf("the snapshot has %d partitions, want %d", h.Stats().Stalls.Load(), eventlog.Partitions)
-		}
-		snapshot, err := os.ReadFile(h.snapshot)
-		if err != nil {
-			t.Fatal(err)
-		}
-		time.Sleep(time.Minute)
-		h.Stop()
-		checkSections(h, snapshot)
-		// Restart as if the process had ended right after that snapshot.
-		if err := os.WriteFile(h.snapshot, snapshot, 0o600); err != nil {
-			t.Fatal(err)
-		}
-		h.boot()
-		fromSnapshot := encodedState(h)
-		h.Stop()
-		h.snapshot = ""
-		h.boot()
-		defer h.Stop()
-		for p, fromLog := range encodedState(h) {
-			if !bytes.Equal(fromSnapshot[p], fromLog) {
-				t.Errorf("the states of partition %d differ", p)
-			}
-		}
-	})
-}
-
-// checkSections checks that each section of a snapshot is the fold of the log up to its sequence.
-func checkSections(h *harness, snapshot []byte) {
-	h.t.Helper()
-	in := cbor.NewDecoder(bytes.NewReader(snapshot))
-	var header map[int]any
-	if err := in.Decode(&header); err != nil {
-		h.t.Fatal(err)
-	}
-	log, state, folded := h.commits(), projection.NewState(), uint64(0)
-	for {
-		var section struct {
-			Partition int    `cbor:"1,keyasint"`
-			Seq       uint64 `cbor:"2,keyasint"`
-			Body      []byte `cbor:"4,keyasint"`
-		}
-		if err := in.Decode(&section); errors.Is(err, io.EOF) {
-			return
-		} else if err != nil {
-			h.t.Fatal(err)
-		}
-		if section.Partition < 0 {
-			continue
-		}
-		for ; folded < section.Seq; folded++ { // sections come in the order of the log
-			c := log[folded]
-			if _, _, err := state.Fold(eventlog.Message{Seq: c.Seq, Node: "local", Body: c.Body}); err != nil {
-				h.t.Fatal(err)
-			}
-		}
-		if want, err := state.Partition(section.Partition).Encode(); err != nil || !bytes.Equal(want, section.Body) {
-			h.t.Errorf("partition %d differs from the fold of the log up to %d; error: %v", section.Partition, section.Seq, err)
-		}
-	}
 }

@@ -104,7 +104,7 @@ func withRun(t *testing.T, test func(h *harness, client *scheduleClient, e *exec
 // job returns a copy of an item or a run, or nil if it does not exist.
 func (h *harness) job(id string) (i *projection.Job) {
 	h.t.Helper()
-	if _, err := h.Read(h.t.Context(), func(s *projection.State) {
+	if err := h.Read(h.t.Context(), func(s *projection.State) {
 		if found := s.Job(id); found != nil {
 			item := found.Copy()
 			i = &item

@@ -184,9 +184,10 @@ func (h *harness) after(pause time.Duration, want string) {
 	time.Sleep(pause)
 	synctest.Wait()
 	job := h.job(eventlog.PrefixItem + "one")
-	life, _, err := eventlog.History(h.t.Context(), h.log, job.ID, job.Seq)
+	var ended []projection.Step
+	err := h.Read(h.t.Context(), func(s *projection.State) { ended = s.Steps(job) })
 	var steps []string
-	for _, step := range record.Steps(life) {
+	for _, step := range record.Steps(job, ended) {
 		steps = append(steps, fmt.Sprint(step.Name, " ", step.Status))
 	}
 	if got := strings.TrimSpace(fmt.Sprint(job.Status, ": ", strings.Join(steps, ", "))); got != want || err != nil {
@@ -199,15 +200,15 @@ func (h *harness) calls() string {
 	h.t.Helper()
 	synctest.Wait()
 	counts := map[string]int{}
-	count := func(s *projection.State) {
-		s.ScanRuns(projection.Cursor{}, 10_000, 1, func(job *projection.Job) bool {
-			if job.Caller != "" {
-				counts[job.Status.String()]++
+	count := func(v *projection.Snapshot) error {
+		for run := range v.Scan(projection.Range{Order: projection.RunsByStart}) {
+			if run.Caller != "" {
+				counts[run.Status.String()]++
 			}
-			return false
-		})
+		}
+		return nil
 	}
-	if _, err := h.Read(h.t.Context(), count); err != nil {
+	if err := h.Query(h.t.Context(), count); err != nil {
 		h.t.Fatal(err)
 	}
 	return fmt.Sprint(counts)

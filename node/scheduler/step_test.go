@@ -3,9 +3,6 @@ package scheduler_test
 import (
 	"context"
 	"fmt"
-	"os"
-	"path/filepath"
-	"runtime"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -15,6 +12,7 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/store"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/memlog"
 )
@@ -25,7 +23,7 @@ const day = 24 * time.Hour
 func TestAWaitOf30DaysLastsThroughRestartsLeadersAndReleases(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t, memlog.Faults{})
-		h.snapshot = filepath.Join(t.TempDir(), "snapshot")
+		h.store = store.InMemory()
 		h.lead(h.join("n1", memlog.Faults{}))
 		p, began := newPlayer(h), time.Now()
 		e := p.start("local", "i0")
@@ -33,9 +31,9 @@ func TestAWaitOf30DaysLastsThroughRestartsLeadersAndReleases(t *testing.T) {
 		h.after(5*time.Second, "Queued: hello Completed, wait 2 Waiting")
 		for week, spoil := range []func() error{
 			func() error { return nil },
-			func() error { return os.WriteFile(h.snapshot, []byte("of another release"), 0o600) },
+			h.spoilStore,
 			func() error { return nil },
-			func() error { return os.Remove(h.snapshot) },
+			h.store.Remove,
 		} {
 			h.updateFunction("f", api.FunctionInput{Code: new(fmt.Sprint("valstorm.step other", week))})
 			e.kill()
@@ -277,41 +275,19 @@ func TestAnEndThatFitsNoCommitFailsTheRun(t *testing.T) {
 	})
 }
 
-// heapOf is how many bytes the state of a log takes, as a standby folds it.
-func heapOf(h *harness) int {
-	commits, heap := h.commits(), func() int {
-		var m runtime.MemStats
-		runtime.GC()
-		runtime.GC() // for pools
-		runtime.ReadMemStats(&m)
-		return int(m.HeapAlloc)
-	}
-	state := projection.NewState()
-	for _, c := range commits {
-		if _, _, err := state.Fold(eventlog.Message{Seq: c.Seq, Node: "local", Body: append([]byte{}, c.Body...)}); err != nil {
-			h.t.Fatal(err)
-		}
-	}
-	with := heap()
-	runtime.KeepAlive(state)
-	defer runtime.KeepAlive(commits)
-	return with - heap()
-}
-
-// Each run has failed once, and has two steps with a result of 4 KB and output of 3 KB.
-func TestAWaitingRunTakesLittleMoreMemoryThanAQueuedItem(t *testing.T) {
-	const runs = 40
+// A step in memory is the same value for each reader. One from the store is decoded anew.
+func TestAWaitingRunAndItsStepsLeaveMemory(t *testing.T) {
 	withPlayer(t, func(h *harness, _ *player, _ *executor) {
-		h.createFunction("f", "valstorm.step a raises\nvalstorm.step b\nvalstorm.step c\nvalstorm.wait_for replied")
-		for n := range runs {
-			h.do(h.newItem(fmt.Sprint("lead", n), "f", 10*time.Second))
-		}
-		queued := heapOf(h)
-		time.Sleep(20 * time.Second)
-		synctest.Wait()
-		more := (heapOf(h) - queued) / runs
-		if t.Logf("a waiting run takes %d bytes more", more); more > 1000 || h.job(eventlog.PrefixItem+"lead0").Waiting() == nil {
-			t.Errorf("a run takes %d bytes more than its queued item, want that it waits with at most 1000", more)
+		h.begin("valstorm.step a\nvalstorm.wait_for replied")
+		h.after(20*time.Second, "Queued: a Completed, wait 2 Waiting")
+		err := h.Look(func(s *projection.State) {
+			job := s.Job(eventlog.PrefixItem + "one")
+			if first, second := s.Steps(job)[0].Result, s.Steps(job)[0].Result; job == s.Job(job.ID) || &first[0] == &second[0] {
+				t.Error("memory still has the run or its step")
+			}
+		})
+		if err != nil {
+			t.Fatal(err)
 		}
 	})
 }

@@ -2,12 +2,12 @@ package scheduler_test
 
 import (
 	"errors"
-	"path/filepath"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/node/store"
 	"github.com/belfryhq/belfry/testing/memlog"
 )
 
@@ -43,11 +43,11 @@ func TestDoneWithoutAStart(t *testing.T) {
 	}
 }
 
-// The last snapshot is written when nothing waits for the loop, so it does not count as a long pause.
+// The last checkpoint is written when nothing waits for the loop, so it does not count as a long pause.
 func TestStopIsNoPauseOfTheLoop(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t, memlog.Faults{})
-		h.snapshot = filepath.Join(t.TempDir(), "snapshot")
+		h.store = store.InMemory()
 		h.boot()
 		h.createFunction("hello", "code")
 		h.Stop()

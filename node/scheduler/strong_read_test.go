@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/belfryhq/belfry/node/store"
 	"github.com/belfryhq/belfry/testing/memlog"
 )
 
@@ -136,11 +137,11 @@ func TestASentCommitIsNoMarker(t *testing.T) {
 	})
 }
 
-// A node starts from a snapshot although its last commit is a marker.
+// A node starts from its store although its last commit is a marker.
 func TestARestartAfterAMarker(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t, memlog.Faults{})
-		h.snapshot = t.TempDir() + "/snapshot"
+		h.store = store.InMemory()
 		for range 3 {
 			h.lead(h.join("n1", memlog.Faults{}))
 			if err := h.StrongRead(withTimeout(t)); err != nil {

@@ -37,7 +37,7 @@ func TestRunsKnowTheTimeZoneOfTheirTrigger(t *testing.T) {
 		time.Sleep(time.Second)
 
 		read := func(run string) (job projection.Job) {
-			if _, err := h.Read(t.Context(), func(s *projection.State) { job = s.Run(run).Copy() }); err != nil {
+			if err := h.Read(t.Context(), func(s *projection.State) { job = s.Run(run).Copy() }); err != nil {
 				t.Fatal(err)
 			}
 			job.Status = projection.Failed // as it is two minutes later

@@ -10,6 +10,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/node/store"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/memlog"
 )
@@ -260,7 +261,7 @@ func TestPauseAndDeleteCancelWaitingRuns(t *testing.T) {
 				t.Errorf("%s has %d runs, %d claims and the end %q, want one run that was canceled without a claim", id, len(got.fired), got.claims[got.fired[0].Run], got.ended[got.fired[0].Run])
 			}
 			// The run refers to the event that created it, although it ended in a later commit.
-			if _, err := h.Read(t.Context(), func(s *projection.State) {
+			if err := h.Read(t.Context(), func(s *projection.State) {
 				if fired := s.Job(got.fired[0].Run).Fired; fired == 0 || fired > s.Seq() {
 					t.Errorf("the run of %s does not know the sequence of its first event", id)
 				}
@@ -299,7 +300,7 @@ func TestARunByHandOfAPausedTrigger(t *testing.T) {
 		<-waited
 		var status projection.Status
 		var source wire.Source
-		if _, err := h.Read(t.Context(), func(s *projection.State) { status = s.Run(run).Status }); err != nil {
+		if err := h.Read(t.Context(), func(s *projection.State) { status = s.Run(run).Status }); err != nil {
 			t.Fatal(err)
 		}
 		for _, runs := range e.runs() {
@@ -316,7 +317,7 @@ func TestARunByHandOfAPausedTrigger(t *testing.T) {
 func TestTriggersFireOnceAcrossRestarts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t, memlog.Faults{})
-		h.snapshot = t.TempDir() + "/snapshot"
+		h.store = store.InMemory()
 		h.boot()
 		defer func() { h.Stop() }()
 		e := h.startExecutor("local", "i1", 2, succeed(time.Millisecond))
@@ -350,7 +351,7 @@ func TestTriggersFireOnceAcrossRestarts(t *testing.T) {
 func TestOverlapAfterARestart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t, memlog.Faults{})
-		h.snapshot = t.TempDir() + "/snapshot"
+		h.store = store.InMemory()
 		h.boot()
 		defer func() { h.Stop() }()
 		e := h.startExecutor("local", "i1", 2, succeed(time.Minute))
@@ -358,7 +359,7 @@ func TestOverlapAfterARestart(t *testing.T) {
 		h.createFunction("slow", "code")
 		h.do(h.newTrigger("0000000000000001", "* * * * * *", "slow"))
 		time.Sleep(1500 * time.Millisecond)
-		h.Stop() // which writes a snapshot
+		h.Stop() // which saves the state
 		h.boot()
 		time.Sleep(10 * time.Second)
 		synctest.Wait()

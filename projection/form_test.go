@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// The description of the snapshot format changes with each field that a snapshot holds, at any depth.
+// The description of the form changes with each field that a row holds, at any depth.
 func TestFormHasEachField(t *testing.T) {
 	type before struct {
 		Name string `cbor:"1,keyasint"`
@@ -17,7 +17,7 @@ func TestFormHasEachField(t *testing.T) {
 	}
 	type kept struct {
 		Name  string `cbor:"1,keyasint"`
-		index int    // not part of a snapshot
+		index int    // not part of a row
 	}
 	form := func(t reflect.Type) string {
 		var b strings.Builder
@@ -29,7 +29,7 @@ func TestFormHasEachField(t *testing.T) {
 		t.Error("a new field does not change the form")
 	}
 	if form(reflect.TypeFor[map[string][]*kept]()) != old {
-		t.Errorf("a field outside of snapshots changes the form (%v)", kept{index: 1})
+		t.Errorf("a field outside of rows changes the form (%v)", kept{index: 1})
 	}
 	if first, second := Form(), hashForm(); first != second {
 		t.Errorf("Form returned %q, then %q", first, second)
