@@ -32,6 +32,7 @@ func BenchmarkPage(b *testing.B) {
 	for n := range 100_000 {
 		d := &eventlog.ItemCreated{Name: fmt.Sprint("item ", n)}
 		d.Function.ID, d.RunDateTime = function, later+eventlog.Time(n*400)
+		d.Key, d.Data = fmt.Sprint("lead/", n), fmt.Appendf(nil, `{"lead":%d,"email":"lead%[1]d@example.com"}`, n)
 		item := fmt.Sprintf("sci_%026d", n)
 		c.fold("a", eventlog.EntityItem, item, item, now, d)
 	}
@@ -59,6 +60,10 @@ func BenchmarkPage(b *testing.B) {
 		{"runs of a failure", "run.count", fmt.Sprintf(`{"failure":%q}`, last)},
 		{"queued items", "item.count", `{"status":"Queued"}`},
 		{"items by due time", "item.list", `{"order":"due"}`},
+		{"newest items", "item.list", `{}`},
+		{"runs with their calls", "run.list", `{"top_level":true}`},
+		{"ten keys", "item.list", `{"key":"lead/4711*","order":"due"}`},
+		{"a part of a search by data", "item.list", `{"where":{"email":"ann@example.com"}}`},
 		{"runs of the last hour", "run.count", fmt.Sprintf(`{"since":%q}`, now-3600_000)},
 		{"running now", "run.list", `{"status":"Processing"}`},
 		{"trigger.list", "trigger.list", `{"limit":1000}`},
