@@ -94,8 +94,6 @@ type LiveJob struct {
 	Modified   eventlog.Time `json:"modified_date"`
 	// SetRevision is that of the last event that changed a field callers set.
 	SetRevision uint32 `json:"set_revision"`
-	// SetRequest is the hash of the request that made this change: see SetBy.
-	SetRequest uint64 `json:"set_request"`
 	// Due is when the next attempt may begin.
 	Due eventlog.Time `json:"due"`
 	Run *Execution    `json:"run,omitempty"` // nil before the first claim
@@ -156,9 +154,6 @@ func (job *Job) RunSince() eventlog.Time {
 
 // Runner is the user that the job runs as.
 func (l *LiveJob) Runner() string { return cmp.Or(string(l.RunningUser), l.CreatedBy) }
-
-// SetBy reports whether a request, by its id, made the last change of a field that callers set.
-func (l *LiveJob) SetBy(request string) bool { return l.SetRequest == hashRequest(request) }
 
 // RetryOr is the job's retry, or else that of its function.
 func (l *LiveJob) RetryOr(of eventlog.Retry) eventlog.Retry {
@@ -290,7 +285,7 @@ func (job *Job) specChanged(e *eventlog.Event) {
 		job.RunDateTime, l.Due = l.RunDateTime, l.RunDateTime
 	}
 	job.Name, job.Runner = l.Name, l.Runner()
-	l.SetRevision, l.SetRequest = uint32(e.Revision), hashRequest(e.Cause)
+	l.SetRevision = uint32(e.Revision)
 }
 
 // fired makes the run of a trigger. It has no event of its own yet.

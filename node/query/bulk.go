@@ -36,21 +36,19 @@ func (f *Found) Add(job *projection.Job) {
 }
 
 // EachQueued calls see for the queued items that match a filter, the newest first, and returns those that see accepts.
-// whole reads the whole record, which costs fifty times as much as the entry.
-func (rd *Reader) EachQueued(ctx context.Context, by Caller, in api.ItemFilter, see func(job *projection.Job, whole func(id string) *projection.Job) bool) (found Found, _ error) {
+// The jobs lack Live.
+func (rd *Reader) EachQueued(ctx context.Context, by Caller, in api.ItemFilter, see func(*projection.Job) bool) (found Found, _ error) {
 	in.Status = api.Queued
 	s, err := rd.selectItems(ctx, by, in)
 	if err != nil {
 		return found, err
 	}
-	err = rd.query(ctx, by, func(v *snapshot) error {
-		whole := v.Job
+	err = rd.query(ctx, by, func(v *snapshot) {
 		for _, e := range v.newestFirst(s, projection.Cursor{}) {
-			if see(&e.Job, whole) {
+			if see(&e.Job) {
 				found.Add(&e.Job)
 			}
 		}
-		return nil
 	})
 	return found, err
 }
@@ -79,21 +77,17 @@ func (rd *Reader) CountBatch(ctx context.Context, by Caller, batch uint64) (int,
 }
 
 func (rd *Reader) count(ctx context.Context, by Caller, s selection) (n int, err error) {
-	err = rd.query(ctx, by, func(v *snapshot) error {
-		n = v.count(s)
-		return nil
-	})
+	err = rd.query(ctx, by, func(v *snapshot) { n = v.count(s) })
 	return n, err
 }
 
 // LatestRetry returns the newest run that repeats a run.
 func (rd *Reader) LatestRetry(ctx context.Context, by Caller, of string) (*api.Run, error) {
 	latest := ""
-	if err := rd.query(ctx, by, func(v *snapshot) error {
+	if err := rd.query(ctx, by, func(v *snapshot) {
 		if e := first(v.newestFirst(selection{runs: true}.retriesOf(of), projection.Cursor{})); e != nil {
 			latest = e.RunID()
 		}
-		return nil
 	}); err != nil {
 		return nil, err
 	}
@@ -107,7 +101,7 @@ func (rd *Reader) OpenRuns(ctx context.Context, by Caller, in api.RunList, creat
 	if err != nil {
 		return found, nil, err
 	}
-	err = rd.query(ctx, by, func(v *snapshot) error {
+	err = rd.query(ctx, by, func(v *snapshot) {
 		s := f.in(v, 0).only(open()...).that(func(e *projection.Entry) bool { return createdBy == 0 || e.Created <= createdBy })
 		others, items := s.that(func(e *projection.Entry) bool { return e.Kind != projection.KindItem }), s
 		items.runs = false
@@ -120,7 +114,6 @@ func (rd *Reader) OpenRuns(ctx context.Context, by Caller, in api.RunList, creat
 			}
 			found = Found{Count: found.Count + part.Count, First: append(found.First, part.First...)}
 		}
-		return nil
 	})
 	slices.SortFunc(found.First, func(a, b Selected) int { return cmp.Or(cmp.Compare(a.Created, b.Created), cmp.Compare(a.ID, b.ID)) })
 	found.First = found.First[:min(len(found.First), foundMax)]
@@ -144,7 +137,7 @@ func (rd *Reader) Repeatable(ctx context.Context, by Caller, in api.RetryMany, u
 	if err := rd.Read(ctx, by, func(st *projection.State) { exists, f.resolutions = references(st, by.User), resolutions(st) }); err != nil {
 		return found, left, err
 	}
-	err = rd.query(ctx, by, func(v *snapshot) error {
+	err = rd.query(ctx, by, func(v *snapshot) {
 		needed := map[string]bool{}
 		if !exact {
 			v.unresolved(f.resolutions, f.since, until, func(e *projection.Entry) { needed[e.ID] = true })
@@ -164,7 +157,6 @@ func (rd *Reader) Repeatable(ctx context.Context, by Caller, in api.RetryMany, u
 				found.Add(&e.Job)
 			}
 		}
-		return nil
 	})
 	return found, left, err
 }

@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/belfryhq/belfry/node/api"
@@ -24,22 +25,19 @@ func (rd *Reader) ListItems(ctx context.Context, by Caller, in api.ItemList) (Pa
 	if in.Order != "" && in.Order != api.OrderDue {
 		return Page{}, api.Errorf(api.Invalid, "order", "%q is not an order: use %q, or leave it out for the newest first", in.Order, api.OrderDue)
 	}
-	show := func(job *projection.Job, st *projection.State) record.Record { return record.Item(job, st) }
-	incomplete := ""
-	err = rd.query(ctx, by, func(v *snapshot) error {
-		last := &l.page.last
-		if in.Order == "" {
-			return l.fill(ctx, v, v.newestFirst(s, last.Cursor), show)
-		}
-		if last.began == 0 {
-			if last.began = v.Seq(); last.ID != "" {
-				incomplete = incompleteOrder
-			}
-		}
-		return l.fill(ctx, v, v.dueFirst(s, *last), show)
+	l.show = func(job *projection.Job, st *projection.State) record.Record { return record.Item(job, st) }
+	if in.Order == "" {
+		return l.read(ctx, func(v *snapshot) ordered { return v.newestFirst(s, l.page.last.Cursor) })
+	}
+	last := &l.page.last
+	early := last.began == 0 && last.ID != ""
+	answer, err := l.read(ctx, func(v *snapshot) ordered {
+		last.began = cmp.Or(last.began, v.Seq())
+		return v.dueFirst(s, *last)
 	})
-	answer := l.answer()
-	answer.Incomplete = incomplete
+	if early {
+		answer.Incomplete = incompleteOrder
+	}
 	return answer, err
 }
 
@@ -53,24 +51,20 @@ func (rd *Reader) ListRuns(ctx context.Context, by Caller, in api.RunList) (Page
 	if err != nil {
 		return Page{}, err
 	}
-	err = rd.query(ctx, by, func(v *snapshot) error {
-		if in.TopLevel {
-			l.complete = v.countCalled
+	l.withCalled = in.TopLevel
+	l.show = func(job *projection.Job, st *projection.State) record.Record {
+		run := record.Run(job, st)
+		if !in.Data {
+			run.Data = nil
 		}
-		return l.fill(ctx, v, v.newestFirst(f.in(v, 0), l.page.last.Cursor), func(job *projection.Job, st *projection.State) record.Record {
-			run := record.Run(job, st)
-			if !in.Data {
-				run.Data = nil
-			}
-			return run
-		})
-	})
-	return l.answer(), err
+		return run
+	}
+	return l.read(ctx, func(v *snapshot) ordered { return v.newestFirst(f.in(v, 0), l.page.last.Cursor) })
 }
 
 // countCalled adds to the record of a run how many runs it has called.
-func (v *snapshot) countCalled(rec record.Record) {
-	if run := rec.(*api.Run); run.HasSteps {
+func (v *snapshot) countCalled(run *api.Run) {
+	if run.HasSteps {
 		for e := range v.all(selection{runs: true}.calledBy(run.ID)) {
 			if run.Called.Runs++; e.Status == projection.Failed {
 				run.Called.Failed++
@@ -102,33 +96,33 @@ func (rd *Reader) countJobs(ctx context.Context, by Caller, from string, where *
 	if err != nil {
 		return answer, err
 	}
-	err = rd.query(ctx, by, func(v *snapshot) error {
-		if len(search.where) == 0 {
-			answer.Count = v.count(of(v))
-			return nil
-		}
-		after, err := parseCursor(from)
-		if err != nil {
-			return err
-		}
+	if len(search.where) == 0 {
+		err = rd.query(ctx, by, func(v *snapshot) { answer.Count = v.count(of(v)) })
+		return answer, err
+	}
+	after, err := parseCursor(from)
+	if err != nil {
+		return answer, err
+	}
+	err = rd.query(ctx, by, func(v *snapshot) {
 		for range search.jobs(v, v.newestFirst(of(v), after.Cursor)) {
 			answer.Count++
 		}
-		if answer.Searched = search.searched; search.stopped {
-			answer.Next = cursor{Cursor: search.last}.String()
-		}
-		return nil
 	})
+	if answer.Searched = search.searched; search.stopped {
+		answer.Next = cursor{Cursor: search.last}.String()
+	}
 	return answer, err
 }
 
 // jobList makes a page of items or runs.
 type jobList struct {
-	reader   *Reader
-	by       Caller
-	page     *page
-	search   *search
-	complete func(record.Record) // adds to a record without the state's lock; optional
+	reader     *Reader
+	by         Caller
+	page       *page
+	search     *search
+	show       func(*projection.Job, *projection.State) record.Record
+	withCalled bool // count the runs that each run has called
 
 	// The jobs that are read and not written yet.
 	jobs   []*projection.Job
@@ -145,11 +139,17 @@ func (rd *Reader) newJobList(ctx context.Context, by Caller, in api.List, where 
 	return l, err
 }
 
-// showJob makes the record of a job, with the present names of other records.
-type showJob func(*projection.Job, *projection.State) record.Record
+// read makes the page from a snapshot.
+func (l *jobList) read(ctx context.Context, of func(*snapshot) ordered) (Page, error) {
+	var unwritten error
+	err := l.reader.query(ctx, l.by, func(v *snapshot) { unwritten = l.fill(ctx, v, of(v)) })
+	answer := l.page.answer()
+	answer.Searched = l.search.searched
+	return answer, cmp.Or(err, unwritten)
+}
 
 // fill reads jobs until the page is full, or the search has reached its bound.
-func (l *jobList) fill(ctx context.Context, v *snapshot, of ordered, show showJob) error {
+func (l *jobList) fill(ctx context.Context, v *snapshot, of ordered) error {
 	p, beyond := l.page, false
 	for at, job := range l.search.jobs(v, of) {
 		if beyond = len(p.records)+len(l.jobs) == p.limit; beyond {
@@ -157,12 +157,12 @@ func (l *jobList) fill(ctx context.Context, v *snapshot, of ordered, show showJo
 		}
 		l.jobs, l.places = append(l.jobs, job), append(l.places, at)
 		if l.bytes += job.Size(); l.bytes > readAheadMax {
-			if err := l.write(ctx, show); err != nil || p.more {
+			if err := l.write(ctx, v); err != nil || p.more {
 				return err
 			}
 		}
 	}
-	err := l.write(ctx, show)
+	err := l.write(ctx, v)
 	if l.search.stopped && !p.more {
 		p.last.Cursor = l.search.last
 	}
@@ -171,25 +171,19 @@ func (l *jobList) fill(ctx context.Context, v *snapshot, of ordered, show showJo
 }
 
 // write adds the jobs that are read to the page.
-func (l *jobList) write(ctx context.Context, show showJob) error {
+func (l *jobList) write(ctx context.Context, v *snapshot) error {
 	records := make([]record.Record, len(l.jobs))
 	err := l.reader.Read(ctx, l.by, func(st *projection.State) {
 		for n, job := range l.jobs {
-			records[n] = show(job, st)
+			records[n] = l.show(job, st)
 		}
 	})
 	for n := 0; err == nil && n < len(records); n++ {
-		if l.complete != nil {
-			l.complete(records[n])
+		if l.withCalled {
+			v.countCalled(records[n].(*api.Run))
 		}
 		err = l.page.add(records[n], l.places[n])
 	}
 	l.jobs, l.places, l.bytes = nil, nil, 0
 	return err
-}
-
-func (l *jobList) answer() Page {
-	answer := l.page.answer()
-	answer.Searched = l.search.searched
-	return answer
 }

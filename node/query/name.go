@@ -57,7 +57,7 @@ func (rd *Reader) IDByName(ctx context.Context, by Caller, field string, entity 
 
 // jobsNamed finds two items or runs with a name. Names are often reused, so open ones win over those that have ended.
 func (rd *Reader) jobsNamed(ctx context.Context, by Caller, entity eventlog.Entity, name string) (ids []string, _ error) {
-	err := rd.query(ctx, by, func(v *snapshot) error {
+	err := rd.query(ctx, by, func(v *snapshot) {
 		seesKeys := rd.RoleOf(by.User).SeesContents()
 		named := selection{runs: entity == eventlog.EntityRun}.that(func(e *projection.Entry) bool { return e.Name == name && (seesKeys || !e.NamedByKey) })
 		for _, of := range []selection{named.only(open()...), named.only(ended()...)} {
@@ -70,7 +70,6 @@ func (rd *Reader) jobsNamed(ctx context.Context, by Caller, entity eventlog.Enti
 				break
 			}
 		}
-		return nil
 	})
 	return ids, err
 }

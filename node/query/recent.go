@@ -34,7 +34,7 @@ func (rd *Reader) Recent(ctx context.Context, by Caller, in api.Recent) (any, er
 		return nil, api.Errorf(api.NotFound, "triggers", "there is no trigger with the id %q: see trigger.list", unknown)
 	}
 	answer := api.RecentRuns{Recent: map[string][]api.LastRun{}}
-	err = rd.query(ctx, by, func(v *snapshot) error {
+	err = rd.query(ctx, by, func(v *snapshot) {
 		for _, id := range in.Triggers {
 			runs := []api.LastRun{}
 			for e := range v.Scan(projection.Range{Order: projection.RunsByStart, Scope: projection.OfTrigger(id)}) {
@@ -44,7 +44,6 @@ func (rd *Reader) Recent(ctx context.Context, by Caller, in api.Recent) (any, er
 			}
 			answer.Recent[id] = runs
 		}
-		return nil
 	})
 	return answer, err
 }

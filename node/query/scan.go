@@ -38,14 +38,14 @@ type snapshot struct {
 }
 
 // query calls f with a snapshot. It fails if the caller may not ask for the verb, or if ctx ends during a scan.
-func (rd *Reader) query(ctx context.Context, by Caller, f func(*snapshot) error) error {
+func (rd *Reader) query(ctx context.Context, by Caller, f func(*snapshot)) error {
 	return rd.scheduler.Query(ctx, func(of *projection.Snapshot) error {
 		if err := rd.Check(by); err != nil {
 			return err
 		}
 		v := &snapshot{Snapshot: of, done: ctx.Done()}
-		if err := f(v); !v.expired {
-			return err
+		if f(v); !v.expired {
+			return nil
 		}
 		return api.Errorf(api.Unavailable, "", "the search has not ended in time: try again, or narrow it by status, function or time")
 	})
@@ -177,6 +177,7 @@ func (v *snapshot) all(s selection) entries {
 	if few := v.shortcut(s, r, most); few != nil {
 		return v.matching(s, few)
 	}
+	r.Ascending = true // the store reads faster forward
 	return v.matching(s, v.Scan(r))
 }
 
@@ -252,4 +253,3 @@ func first(of ordered) *projection.Entry {
 func sortBy(list []*projection.Entry, place func(*projection.Entry) projection.Cursor) {
 	slices.SortFunc(list, func(a, b *projection.Entry) int { return place(a).Compare(place(b)) })
 }
-

@@ -26,10 +26,7 @@ func (rd *Reader) Stats(ctx context.Context, by Caller, in api.Stats) (any, erro
 	if err != nil {
 		return nil, err
 	}
-	err = rd.query(ctx, by, func(v *snapshot) error {
-		v.addStats(&view, s.inStats().startedIn(period{from: view.Since}))
-		return nil
-	})
+	err = rd.query(ctx, by, func(v *snapshot) { v.addStats(&view, s.inStats().startedIn(period{from: view.Since})) })
 	return view, err
 }
 

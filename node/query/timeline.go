@@ -55,12 +55,11 @@ func (rd *Reader) Timeline(ctx context.Context, by Caller, in api.Timeline) (any
 		row.Next = of.NextRun
 		command.Steps(&of, rd.scheduler.Zone, t.begin(), t.Until, time.Duration(t.StepMS)*time.Millisecond, func(first eventlog.Time, count int) { t.due(row, first, count) })
 	}
-	if err := rd.query(ctx, by, func(v *snapshot) error {
+	if err := rd.query(ctx, by, func(v *snapshot) {
 		if trigger == "" {
 			t.addItems(v, selection{target: runs.target}.only(projection.Queued))
 		}
 		t.addRuns(v, runs)
-		return nil
 	}); err != nil {
 		return nil, err
 	}

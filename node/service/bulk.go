@@ -31,12 +31,11 @@ func isBulk(verb string) bool {
 
 // bulk is a change of all items or runs that match a filter.
 type bulk struct {
-	scheduler *scheduler.Scheduler
-	changer   *changer
-	r         *request
-	of        bulkChange
-	dryRun    bool
-	until     uint64 // the last commit that it covers; 0 for now
+	changer *changer
+	r       *request
+	of      bulkChange
+	dryRun  bool
+	until   uint64 // the last commit that it covers; 0 for now
 }
 
 // bulkChange is what a bulk change does.
@@ -54,7 +53,7 @@ type bulkChange interface {
 // has changed is not selected again.
 func (b *bulk) carryOut(ctx context.Context) (matched, changed int, err error) {
 	if !b.dryRun {
-		if err := b.scheduler.CheckLeader(); err != nil {
+		if err := b.changer.scheduler.CheckLeader(); err != nil {
 			return 0, 0, err
 		}
 		b.r.setForwardID() // its events are found by the id

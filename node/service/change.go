@@ -35,6 +35,15 @@ func (ch *changer) do(ctx context.Context, r *request, view scheduler.View, c co
 	})
 }
 
+// store decides the command of a request, and returns its refusal. A repeated request succeeds.
+func (ch *changer) store(ctx context.Context, r *request, c command.Command) error {
+	answer, past, err := ch.do(ctx, r, nil, c)
+	if err != nil || len(past) > 0 {
+		return err
+	}
+	return answer.Results[0].Err
+}
+
 // decide decides commands of a request, and notes whether anything is stored.
 func (ch *changer) decide(ctx context.Context, r *request, of scheduler.Request) (scheduler.Answer, error) {
 	of.Election = r.election

@@ -48,7 +48,7 @@ func (h *items) changeMany(ctx context.Context, c *itemChange) (matched, changed
 	if err := checkItemFilter(c.r.verb, c.filter); err != nil {
 		return 0, 0, err
 	}
-	b := bulk{scheduler: h.scheduler, changer: h.changer, r: c.r, of: c, dryRun: c.dryRun}
+	b := bulk{changer: h.changer, r: c.r, of: c, dryRun: c.dryRun}
 	return b.carryOut(ctx)
 }
 
@@ -84,25 +84,21 @@ func (c *itemChange) selected(ctx context.Context, until uint64) (query.Found, e
 	if err := rd.Read(ctx, by, func(st *projection.State) { caller = st.UserByRef(c.r.user, true) }); err != nil {
 		return query.Found{}, err
 	}
-	var later []*projection.Job // changed by others after the commit until
-	found, err := rd.EachQueued(ctx, by, c.filter, func(job *projection.Job, whole func(string) *projection.Job) bool {
-		if !c.applies(job, caller) {
-			return false
+	var later []projection.Job // changed by others after the commit until
+	found, err := rd.EachQueued(ctx, by, c.filter, func(job *projection.Job) bool {
+		applies, old := c.applies(job, caller), job.Seq <= until || c.dryRun
+		if applies && !old && job.Revision > 1 && !c.done[job.ID] && len(later) < bulkChunk { // the rest comes next time
+			later = append(later, *job)
 		}
-		old := job.Seq <= until || c.dryRun
-		if !old && job.Revision > 1 && !c.done[job.ID] && len(later) < bulkChunk { // the rest comes next time
-			if job = whole(job.ID); !job.Live.SetBy(c.r.cause) {
-				job.Live, later = nil, append(later, job) // its data may be large
-			}
-		}
-		return old
+		return applies && old
 	})
-	for n := 0; err == nil && n < len(later); n++ { // only the log knows whether they existed before
-		var events []eventlog.Event
-		var seqs []uint64
-		events, seqs, err = rd.HistoryOfJob(ctx, later[n])
-		if err == nil && seqs[0] <= until && !slices.ContainsFunc(events, func(e eventlog.Event) bool { return e.Cause == c.r.cause }) {
-			found.Add(later[n])
+	for _, job := range later { // only the log knows whether it existed before
+		events, seqs, err := rd.HistoryUpTo(ctx, job.ID, uint64(job.Revision), job.Seq)
+		if err != nil {
+			return found, err
+		}
+		if seqs[0] <= until && !slices.ContainsFunc(events, func(e eventlog.Event) bool { return e.Cause == c.r.cause }) {
+			found.Add(&job)
 		}
 	}
 	return found, err

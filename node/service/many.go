@@ -21,7 +21,7 @@ func (h *items) createMany(ctx context.Context, r *request, in api.ItemsInput) (
 	if len(in.Items) > api.ManyMax {
 		return nil, api.Errorf(api.TooLarge, "items", "%d items are more than %d: send them in parts", len(in.Items), api.ManyMax)
 	}
-	m := many{scheduler: h.scheduler, changer: h.changer, r: r, items: in.Items, results: make([]any, len(in.Items))}
+	m := many{changer: h.changer, r: r, items: in.Items, results: make([]any, len(in.Items))}
 	if err := m.create(ctx); err != nil {
 		return nil, err
 	}
@@ -35,13 +35,12 @@ func (h *items) createMany(ctx context.Context, r *request, in api.ItemsInput) (
 
 // many is the state of a create_many.
 type many struct {
-	scheduler *scheduler.Scheduler
-	changer   *changer
-	r         *request
-	items     []jsontext.Value
-	results   []any // by place: a record, or an error; nil until it is settled
-	existing  []int // places of items that existed already
-	repeats   bool  // some of the results are of items that an earlier request has created
+	changer  *changer
+	r        *request
+	items    []jsontext.Value
+	results  []any // by place: a record, or an error; nil until it is settled
+	existing []int // places of items that existed already
+	repeats  bool  // some of the results are of items that an earlier request has created
 }
 
 func (m *many) refuse(place int, err error) {
@@ -56,7 +55,7 @@ func (m *many) commands() (commands []command.Command, places []int) {
 		}
 		by := m.changer.by(m.r)
 		by.CauseIndex = place
-		c, err := command.NewCreate(by, eventlog.EntityItem, raw, m.scheduler.NewID(eventlog.PrefixItem))
+		c, err := command.NewCreate(by, eventlog.EntityItem, raw, m.changer.scheduler.NewID(eventlog.PrefixItem))
 		if err != nil {
 			m.refuse(place, err)
 			continue
@@ -109,7 +108,7 @@ func (m *many) settleAll(ctx context.Context, places []int, commands []command.C
 		}
 	}
 	if len(kept) > 0 {
-		if err := m.scheduler.Read(ctx, func(st *projection.State) {
+		if err := m.changer.scheduler.Read(ctx, func(st *projection.State) {
 			for n := range kept {
 				views[n].see(st)
 			}
@@ -139,7 +138,7 @@ func (m *many) settle(ctx context.Context, place int, c command.Command, outcome
 // addPast notes what a repeated request created, by the places that the events
 // name.
 func (m *many) addPast(ctx context.Context, answer scheduler.Answer) error {
-	past, err := m.changer.readPast(ctx, m.r, answer)
+	past, err := m.changer.readPast(ctx, m.r, answer.Repeated...)
 	if err != nil {
 		return err
 	}

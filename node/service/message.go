@@ -108,7 +108,7 @@ func (h *messages) decide(ctx context.Context, r *request, requests []jsontext.V
 		if len(answer.Repeated) == 0 {
 			return results, r.callerError(h.settle(ctx, commands, answer, results))
 		}
-		past, err := h.changer.readPast(ctx, r, answer)
+		past, err := h.changer.readPast(ctx, r, answer.Repeated...)
 		if err != nil {
 			return nil, r.callerError(err)
 		}

@@ -19,10 +19,10 @@ type pastEvent struct {
 // readPast reads the events of an earlier request with the same id from the log. It ignores other
 // callers, and ids that are older than RequestMemory. If the caller used the id for a different
 // request, it returns a conflict.
-func (ch *changer) readPast(ctx context.Context, r *request, answer scheduler.Answer) ([]pastEvent, error) {
+func (ch *changer) readPast(ctx context.Context, r *request, commits ...uint64) ([]pastEvent, error) {
 	var all []pastEvent
 	oldest := eventlog.TimeOf(time.Now().Add(-projection.RequestMemory))
-	for _, seq := range answer.Repeated {
+	for _, seq := range commits {
 		m, err := ch.reader.Log().Get(ctx, seq)
 		if err != nil {
 			return nil, query.LogError(err)
@@ -42,39 +42,32 @@ func (ch *changer) readPast(ctx context.Context, r *request, answer scheduler.An
 
 // past returns the events of an earlier request with the same id, without a new decision.
 func (ch *changer) past(ctx context.Context, r *request) ([]pastEvent, error) {
-	if !r.once() {
-		return nil, nil
-	}
-	var known scheduler.Answer
-	err := ch.scheduler.Read(ctx, func(st *projection.State) { known.Repeated = st.Request(r.id) })
+	commits, err := ch.commitsOf(ctx, r)
 	if err != nil {
 		return nil, err
 	}
-	return ch.readPast(ctx, r, known)
+	return ch.readPast(ctx, r, commits...)
 }
 
-// firstPast returns the first commit of an earlier request with the same id; 0 if there is none.
-func (ch *changer) firstPast(ctx context.Context, r *request) (uint64, error) {
-	if !r.once() {
-		return 0, nil
+// commitsOf returns the commits that have the id of a request.
+func (ch *changer) commitsOf(ctx context.Context, r *request) (commits []uint64, err error) {
+	if r.once() {
+		err = ch.scheduler.Read(ctx, func(st *projection.State) { commits = st.Request(r.id) })
 	}
-	var commits []uint64
-	err := ch.scheduler.Read(ctx, func(st *projection.State) { commits = st.Request(r.id) })
-	for _, seq := range commits {
-		past, err := ch.readPast(ctx, r, scheduler.Answer{Repeated: []uint64{seq}})
-		if err != nil || len(past) > 0 {
-			return seq, err
-		}
-	}
-	return 0, err
+	return commits, err
 }
 
 // lastCovered returns the last commit that a request covers: the last one in the log, or for a
 // repeated request the one before its first.
 func (ch *changer) lastCovered(ctx context.Context, r *request) (uint64, error) {
-	first, err := ch.firstPast(ctx, r)
-	if first != 0 || err != nil {
-		return first - 1, err
+	commits, err := ch.commitsOf(ctx, r)
+	if err != nil {
+		return 0, err
+	}
+	for _, seq := range commits {
+		if past, err := ch.readPast(ctx, r, seq); err != nil || len(past) > 0 {
+			return seq - 1, err
+		}
 	}
 	info, failure := ch.reader.Log().Info(ctx)
 	if failure != nil {
@@ -108,7 +101,7 @@ func (ch *changer) once(ctx context.Context, r *request, do func(known []uint64)
 		if len(answer.Repeated) == 0 {
 			return answer, nil, nil
 		}
-		if past, err = ch.readPast(ctx, r, answer); err != nil || len(past) > 0 {
+		if past, err = ch.readPast(ctx, r, answer.Repeated...); err != nil || len(past) > 0 {
 			return answer, past, err
 		}
 		*r.stored = before

@@ -2,7 +2,9 @@ package service
 
 import (
 	"context"
+	"strings"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/query"
@@ -41,4 +43,62 @@ func (h *runs) cancel(ctx context.Context, r *request, in api.Cancel) (any, erro
 	}
 	*r.stored = true // the end of the run
 	return h.steered(ctx, r, in.ID)
+}
+
+// retry repeats a run that has ended, as a run of its own.
+func (h *runs) retry(ctx context.Context, r *request, in api.Call) (any, error) {
+	if in.ID == "" {
+		return nil, api.Errorf(api.Invalid, "id", "id is missing: give the id of the run to repeat")
+	}
+	job, err := h.reader.JobOfRun(ctx, r.caller(), in.ID)
+	if err != nil {
+		return nil, err
+	}
+	c, err := command.NewRetry(h.changer.by(r), in, &job, h.changer.newRunID(job.ID))
+	if err == nil && in.KeepSteps {
+		err = h.keepSteps(ctx, &c, &job)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return h.changer.startRun(ctx, r, c, c.Run)
+}
+
+// errRepeated is the error if a run is to be repeated once, and another run repeats it already. It names the latest one.
+func errRepeated(ctx context.Context, rd *query.Reader, r *request, of string) error {
+	run, err := rd.LatestRetry(ctx, r.caller(), of)
+	if err != nil {
+		return err
+	}
+	return api.Errorf(api.Conflict, "once", "%s has run it again already, and %s is %s: to run it once more all the same, leave once out", run.CreatedBy, run.ID, run.Status)
+}
+
+// resolves makes the verb by which somebody is done with a failure, or takes that back.
+func (h *runs) resolves(done bool) verb {
+	return decoded(h.reader, func(ctx context.Context, r *request, in api.Resolve) (any, error) {
+		if in.ID == "" {
+			return nil, api.Errorf(api.Invalid, "id", "id is missing: give the id of a run that failed, see run.failures")
+		}
+		job, err := h.reader.FailedRun(ctx, r.caller(), "id", in.ID)
+		if err != nil {
+			return nil, err
+		}
+		c := command.Resolve{By: h.changer.by(r), Of: job.Target, Resolution: eventlog.Resolution{Failure: job.Failure, Run: in.ID, Error: shortError(job.Live.Run.Error)}}
+		if done {
+			c.Resolution.UntilSeq = job.Seq
+		}
+		if err := h.changer.store(ctx, r, c); err != nil {
+			return nil, err
+		}
+		return h.reader.Resolved(ctx, r.caller(), c.Of, c.Resolution)
+	})
+}
+
+// shortError is the first line of an error.
+func shortError(err *eventlog.Error) string {
+	if err == nil {
+		return ""
+	}
+	text, _, _ := strings.Cut(err.Type+": "+err.Message, "\n")
+	return strings.ToValidUTF8(text[:min(len(text), api.FailureErrorMax)], "")
 }

@@ -34,7 +34,7 @@ func (h *runs) cancelMany(ctx context.Context, r *request, in api.CancelRuns) (a
 	} else if len(past) > 0 {
 		m.createdBy = past[len(past)-1].event.Time
 	}
-	b := bulk{scheduler: h.scheduler, changer: h.changer, r: r, of: m, dryRun: in.DryRun}
+	b := bulk{changer: h.changer, r: r, of: m, dryRun: in.DryRun}
 	matched, canceled, err := b.carryOut(ctx) // the queued ones first, or they would take the slots of the others
 	until, _ := ctx.Deadline()
 	if err == nil && !in.DryRun && canceled < matched && time.Until(until) > bulkRest {

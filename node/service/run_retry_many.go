@@ -32,7 +32,7 @@ func (h *runs) retryMany(ctx context.Context, r *request, in api.RetryMany) (any
 		return nil, err
 	}
 	m := &retryMany{runs: h, r: r, in: in}
-	b := bulk{scheduler: h.scheduler, changer: h.changer, r: r, of: m, dryRun: in.DryRun, until: in.Seq}
+	b := bulk{changer: h.changer, r: r, of: m, dryRun: in.DryRun, until: in.Seq}
 	matched, changed, err := b.carryOut(ctx)
 	if err != nil {
 		return nil, err

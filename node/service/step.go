@@ -26,11 +26,7 @@ func (h *runs) skip(ctx context.Context, r *request, in api.Skip) (any, error) {
 
 // steer decides a command for an open run, and answers with the run.
 func (h *runs) steer(ctx context.Context, r *request, c command.Command, id string) (any, error) {
-	answer, past, err := h.changer.do(ctx, r, nil, c)
-	if err == nil && len(past) == 0 {
-		err = answer.Results[0].Err
-	}
-	if err != nil {
+	if err := h.changer.store(ctx, r, c); err != nil {
 		return nil, err
 	}
 	return h.steered(ctx, r, id)

@@ -40,19 +40,10 @@ func (h *tokens) anew(r *request) command.By {
 	return by
 }
 
-// store decides a command, also for a repeated request.
-func (h *tokens) store(ctx context.Context, r *request, c command.Command) error {
+// storeAnew decides a command, also for a repeated request.
+func (h *tokens) storeAnew(ctx context.Context, r *request, c command.Command) error {
 	answer, err := h.changer.decide(ctx, r, scheduler.Request{Commands: []command.Command{c}})
 	if err != nil {
-		return err
-	}
-	return answer.Results[0].Err
-}
-
-// storeOnce decides a command, unless the request is a repetition.
-func (h *tokens) storeOnce(ctx context.Context, r *request, c command.Command) error {
-	answer, past, err := h.changer.do(ctx, r, nil, c)
-	if err != nil || len(past) > 0 {
 		return err
 	}
 	return answer.Results[0].Err
@@ -66,7 +57,7 @@ func (h *tokens) create(ctx context.Context, r *request, in api.TokenCreate) (an
 		return nil, err
 	}
 	info := tokenInfo(projection.Token{TokenCreated: c.Token, Created: c.Now, CreatedBy: c.User})
-	return api.NewTokenInfo{Token: token, TokenInfo: info}, h.store(ctx, r, c)
+	return api.NewTokenInfo{Token: token, TokenInfo: info}, h.storeAnew(ctx, r, c)
 }
 
 func (h *tokens) link(ctx context.Context, r *request, in api.LinkCreate) (any, error) {
@@ -77,12 +68,12 @@ func (h *tokens) link(ctx context.Context, r *request, in api.LinkCreate) (any, 
 	secret := api.NewToken(c.ID, rand.Text())
 	c.Token = eventlog.TokenCreated{Hash: api.HashToken(secret), Kind: eventlog.TokenLink, Expires: eventlog.TimeOf(c.Now.Std().Add(api.LinkLifetime))}
 	// Browsers do not send a fragment, so no proxy logs the secret, and no preview of a chat uses it up.
-	return api.Link{URL: h.site + "/login#" + secret, Expires: c.Token.Expires}, h.store(ctx, r, c)
+	return api.Link{URL: h.site + "/login#" + secret, Expires: c.Token.Expires}, h.storeAnew(ctx, r, c)
 }
 
 // beginSession is a verb of the HTTP door.
 func (h *tokens) beginSession(ctx context.Context, r *request, in command.NewSession) (any, error) {
-	return struct{}{}, h.store(ctx, r, command.BeginSession{By: h.anew(r), Session: in})
+	return struct{}{}, h.storeAnew(ctx, r, command.BeginSession{By: h.anew(r), Session: in})
 }
 
 func (h *tokens) delete(ctx context.Context, r *request, in api.TokenDelete) (any, error) {
@@ -91,7 +82,7 @@ func (h *tokens) delete(ctx context.Context, r *request, in api.TokenDelete) (an
 		in.Token = eventlog.TokenCreated{Hash: api.HashToken(in.Token)}.ID()
 	}
 	c := command.DeleteToken{By: h.changer.by(r), ID: cmp.Or(in.ID, owner, r.user), Tokens: eventlog.TokenDeleted{Token: in.Token, All: in.All}}
-	return api.Deleted{ID: cmp.Or(in.Token, "all"), Deleted: true}, h.storeOnce(ctx, r, c)
+	return api.Deleted{ID: cmp.Or(in.Token, "all"), Deleted: true}, h.changer.store(ctx, r, c)
 }
 
 func (h *tokens) list(ctx context.Context, r *request, in api.TokenList) (any, error) {
@@ -123,7 +114,7 @@ func tokenInfo(t projection.Token) api.TokenInfo {
 }
 
 func (h *tokens) setRole(ctx context.Context, r *request, in api.SetRole) (any, error) {
-	if err := h.storeOnce(ctx, r, command.SetRole{By: h.changer.by(r), Request: in}); err != nil {
+	if err := h.changer.store(ctx, r, command.SetRole{By: h.changer.by(r), Request: in}); err != nil {
 		return nil, err
 	}
 	answer := api.SetRole{ID: in.ID, Role: in.Role}
