@@ -60,7 +60,7 @@ func (t *turns) take(work func(), timer *time.Timer) {
 	more := false
 	defer t.noteSlow(time.Now())
 	defer func() { t.setTimer(timer, more) }()
-	defer d.onPanic(func(error) { d.stale = true }) // how far the turn came is unknown
+	defer d.onPanic(func(error) { d.stale = true; t.loop.hurry() }) // how far the turn came is unknown: the next one reloads
 	d.share(func() {
 		for n := 0; work != nil; n++ {
 			work()
