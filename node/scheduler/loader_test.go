@@ -348,3 +348,43 @@ func TestAPausedRuleHoldsItemsThatOnlyTheStoreHas(t *testing.T) {
 		}
 	})
 }
+
+// filesystem is a disk in memory on which no table of the store fits while it is full.
+type filesystem struct {
+	vfs.FS
+	full atomic.Bool
+}
+
+func (f *filesystem) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
+	if f.full.Load() && strings.HasSuffix(name, ".sst") {
+		return nil, syscall.ENOSPC
+	}
+	return f.FS.Create(name, category)
+}
+
+func (f *filesystem) GetDiskUsage(string) (vfs.DiskUsage, error) {
+	if f.full.Load() {
+		return vfs.DiskUsage{}, nil
+	}
+	return vfs.DiskUsage{AvailBytes: 1 << 30}, nil
+}
+
+func TestANodeStartsAndStopsThoughItsStoreDoesNotFitTheDisk(t *testing.T) {
+	withScheduler(t, func(t *testing.T, h *harness) {
+		h.createFunction("hello", "code")
+		for n := range 40 {
+			h.do(h.newItem(fmt.Sprint(n), "hello", time.Hour, func(in *api.ItemInput) { in.Data = request(map[string]string{"x": strings.Repeat("x", 50_000)}) }))
+		}
+		disk := &filesystem{FS: vfs.NewMem()}
+		disk.full.Store(true)
+		time.AfterFunc(time.Minute, func() { disk.full.Store(false) })
+		h.store = store.Dir{FS: disk, Path: "state", Memory: 1 << 20}
+		h.restart(0)
+		h.do(newCancel(h, "0"))
+		h.judge()
+		if h.Stop(); !disk.full.Load() {
+			t.Error("the node has waited for room")
+		}
+		time.Sleep(2 * time.Minute) // pebble ends when there is room
+	})
+}

@@ -53,7 +53,9 @@ func (d Dir) Open(logger *slog.Logger, failed func()) (s *Store, err error) {
 		CacheSize: int64(memory), MemTableSize: uint64(memory / memTablesMax), MemTableStopWritesThreshold: memTablesMax,
 		L0CompactionThreshold: 8, L0StopWritesThreshold: 1000, FlushSplitBytes: 1 << 20,
 		EventListener: &pebble.EventListener{
-			DataCorruption: func(found pebble.DataCorruptionInfo) { s.Fail(found.Details) },
+			WriteStallBegin: func(pebble.WriteStallBeginInfo) { s.stalled.Store(true) },
+			WriteStallEnd:   func() { s.stalled.Store(false) },
+			DataCorruption:  func(found pebble.DataCorruptionInfo) { s.Fail(found.Details) },
 			BackgroundError: func(err error) {
 				if !DiskFull(err) { // pebble tries again
 					s.Fail(err)
@@ -92,6 +94,9 @@ func (s *Store) waitForRoom() {
 	}
 	logging.CannotWrite(s.logger, "dir", s.dir.Path, "error", syscall.ENOSPC)
 	for {
+		if s.stalled.Load() {
+			s.Fail(syscall.ENOSPC) // else the node would stand still, and could not even stop
+		}
 		select {
 		case s.full <- struct{}{}: // Close waits no longer
 		case <-time.After(roomEvery):

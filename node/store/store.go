@@ -23,6 +23,7 @@ type Store struct {
 	logger    *slog.Logger
 	db        *pebble.DB
 	opened    atomic.Bool
+	stalled   atomic.Bool // pebble takes no more rows until the disk has taken some
 	finder    finder
 	batch     batch
 	unflushed int           // events
@@ -64,13 +65,31 @@ func (s *Store) use() error {
 	return nil
 }
 
-// Save applies a checkpoint at once, and returns the hash of the state. The rows reach the disk later.
-func (s *Store) Save(c *projection.Checkpoint) (hash uint64, err error) {
+// Save applies a checkpoint at once, and returns the hash of the state. The rows reach the disk later. If the disk is
+// full and so is the memory of the store, the store fails.
+func (s *Store) Save(c *projection.Checkpoint) (uint64, error) {
+	if err := s.Err(); err != nil {
+		return 0, err
+	}
 	if err := s.use(); err != nil {
 		return 0, err
 	}
-	defer s.users.Done()
-	if hash, err = c.Write(&s.batch); err == nil {
+	saved := make(chan uint64, 1)
+	go func() { // pebble cannot give up a write that waits
+		defer s.users.Done()
+		saved <- s.save(c)
+	}()
+	select {
+	case hash := <-saved:
+		return hash, s.Err()
+	case <-s.failed:
+		return 0, s.Err()
+	}
+}
+
+func (s *Store) save(c *projection.Checkpoint) uint64 {
+	hash, err := c.Write(&s.batch)
+	if err == nil {
 		err = s.batch.apply(s.db)
 		s.finder.reset()
 	}
@@ -81,7 +100,7 @@ func (s *Store) Save(c *projection.Checkpoint) (hash uint64, err error) {
 	if err != nil {
 		s.Fail(err)
 	}
-	return hash, err
+	return hash
 }
 
 // SaveAll saves a state that has only stored commits, and lets its rows leave memory. Only the state's writer may call it.

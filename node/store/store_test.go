@@ -207,3 +207,21 @@ func TestAFlippedBitFailsTheStore(t *testing.T) {
 		t.Errorf("a scan of all rows ends with %v, and the store has the error %v; want two errors", err, damaged.Err())
 	}
 }
+
+func TestSaveGivesUpWhenDiskAndMemoryAreFull(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		disk := newSmallDisk()
+		s := open(t, store.Dir{FS: disk, Path: "state", Memory: 1 << 20})
+		disk.full.Store(true)
+		time.AfterFunc(time.Minute, func() { disk.full.Store(false) })
+		var err error
+		for n := 0; n < 100 && err == nil; n++ {
+			s.create(50_000)
+			_, err = s.SaveAll(s.state)
+		}
+		if s.Close(); !store.DiskFull(err) || !disk.full.Load() {
+			t.Errorf("got the error %v, want that of a full disk while it is full", err)
+		}
+		time.Sleep(2 * time.Minute) // pebble ends when there is room
+	})
+}
