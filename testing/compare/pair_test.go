@@ -43,6 +43,7 @@ type pair struct {
 	t             *testing.T
 	before, after *nats.Conn
 	user          string
+	tied          [][]byte // see tiedErrors
 	// answered and refused count the requests by verb.
 	answered, refused map[string]int
 	differences       map[string][]string // by verb
@@ -91,7 +92,8 @@ func (p *pair) compare(verb string, toBefore, toAfter fields) (before, after rep
 			want, got = nil, nil
 			break
 		}
-		if want, got = masked(verb, before, began), masked(verb, after, began); bytes.Equal(want, got) {
+		want, got = p.withoutTies(verb, masked(verb, before, began)), p.withoutTies(verb, masked(verb, after, began))
+		if bytes.Equal(want, got) {
 			break
 		}
 	}
