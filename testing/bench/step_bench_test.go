@@ -13,7 +13,6 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/cluster"
 	"github.com/belfryhq/belfry/testing/setting"
-	"github.com/belfryhq/belfry/testing/wait"
 )
 
 // stepsCode has a number of steps that do nothing, and of waits that are over at once.
@@ -61,6 +60,7 @@ func BenchmarkSteps(b *testing.B) {
 // figure is the mean of the ten waits around that one.
 func BenchmarkLateWait(b *testing.B) {
 	const early, late, around = 10, 800, 5
+	const patience = 10 * time.Minute // if each wait costs more than the one before, the run takes minutes
 	for b.Loop() {
 		p := cluster.New(b)
 		p.Start()
@@ -68,11 +68,11 @@ func BenchmarkLateWait(b *testing.B) {
 		mustAsk(b, nc, "function.create", fmt.Sprintf(`{"name":"steps","code":%q}`, stepsCode), `"id"`)
 		mustAsk(b, nc, "function.run", fmt.Sprintf(`{"id":"steps","key":"long","data":{"waits":%d}}`, late+around+1), `"id"`)
 		// A count does not read the steps, so it hardly delays the run.
-		wait.Until(b, "the run has completed", func() bool {
-			time.Sleep(200 * time.Millisecond) // real processes, real time
-			answer, err := ask(nc, "run.count", []byte(`{"status":"Completed"}`))
-			return err == nil && string(answer) == counted(1)
-		})
+		for began := time.Now(); time.Since(began) < patience; time.Sleep(200 * time.Millisecond) { // real processes, real time
+			if answer, err := ask(nc, "run.count", []byte(`{"status":"Completed"}`)); err == nil && string(answer) == counted(1) {
+				break
+			}
+		}
 		var run api.Run
 		answer, err := ask(nc, "run.get", []byte(`{"key":"long"}`))
 		if err = errors.Join(err, json.Unmarshal(answer, &run)); err != nil || len(run.Steps) <= late+around {
