@@ -127,12 +127,15 @@ func (l *killedNode) removeParts(t *testing.T) {
 	}
 }
 
-// removeStores starts a node without its events, but with its store. Its belfry.json is that of an earlier version,
+// removeStores starts a node without its events, but with a snapshot. That and its belfry.json are of an earlier version,
 // which did not record that there were events.
 func (l *killedNode) removeStores(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
 	cluster.Copy(t, dir, l.dir)
 	removed := []string{"nats", "raft", "reached"}
+	if err := errors.Join(os.RemoveAll(filepath.Join(dir, storeFolder)), os.WriteFile(filepath.Join(dir, "snapshot"), []byte("a state"), 0o600)); err != nil {
+		t.Fatal(err)
+	}
 	for _, part := range removed {
 		if err := os.RemoveAll(filepath.Join(dir, part)); err != nil {
 			t.Fatal(err)

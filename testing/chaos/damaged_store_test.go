@@ -40,7 +40,9 @@ func damageStore(t *testing.T) {
 	}
 	for _, kind := range []string{"*.sst", "MANIFEST-*", "OPTIONS-*"} {
 		for _, h := range cluster.Harms(filepath.Join(s.earlier, storeFolder)) {
-			if isLongRun() || h.Name == "cut to half of its size" || h.Name == "a flipped bit at 4 of 8" {
+			// Pebble takes a damaged end of the manifest for an interrupted write, and opens the store without that record.
+			hitsTheEnd := kind == "MANIFEST-*" && (h.Name == "cut by a byte" || h.Name == "a flipped bit at 8 of 8")
+			if isLongRun() || hitsTheEnd || h.Name == "cut to half of its size" || h.Name == "a flipped bit at 4 of 8" {
 				t.Run(kind+"/"+h.Name, func(t *testing.T) { s.harm(t, kind, h.Do) })
 			}
 		}
