@@ -330,6 +330,29 @@ func TestAJobThatOnlyTheStoreHasIsMovedOrCanceled(t *testing.T) {
 	})
 }
 
+func TestAnIdleNodeWakesToLoadWhatIsDueSoon(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := newHarness(t, memlog.Faults{})
+		h.Scheduler = scheduler.New(scheduler.Config{
+			Node: "local", Process: "A", Log: h.log, Alone: true, Stream: streamID, Bus: h.bus, Logger: h.logger, Housekeeping: day,
+		})
+		if err := h.Start(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		defer h.Stop()
+		h.createFunction("hello", "code")
+		h.createLater("item", 1)
+		h.sample(h.Scheduler)
+		for _, want := range []bool{false, true} {
+			var loaded bool
+			if err := h.Look(func(s *projection.State) { _, loaded = s.NextDue() }); err != nil || loaded != want {
+				t.Errorf("memory has the item: %t, want %t; error: %v", loaded, want, err)
+			}
+			time.Sleep(time.Hour - time.Second)
+		}
+	})
+}
+
 func TestAPausedRuleHoldsItemsThatOnlyTheStoreHas(t *testing.T) {
 	withStore(t, func(t *testing.T, h *harness) {
 		e := h.startExecutor("local", "i1", 8, succeed(time.Millisecond))

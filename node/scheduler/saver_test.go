@@ -107,6 +107,28 @@ func TestAQuerySeesEachAcknowledgedChange(t *testing.T) {
 	})
 }
 
+// A query cuts a checkpoint while the second item's commit waits for the first one's. The third item must not join it.
+func TestACheckpointHasWholeCommits(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := newHarness(t, delayAppends(10*time.Millisecond))
+		h.saveRows = 0
+		h.boot()
+		defer h.Stop()
+		h.createFunction("hello", "code")
+		var callers sync.WaitGroup
+		for _, call := range []func(){
+			func() { h.createLater("first", 1) },
+			func() { h.createLater("second", 1) },
+			func() { h.wantStateOfLog(h.Scheduler) },
+			func() { h.createLater("third", 1) },
+		} {
+			callers.Go(call)
+			time.Sleep(2 * time.Millisecond)
+		}
+		callers.Wait()
+	})
+}
+
 // A commit of results waits a moment for more. A cut ends that, and must not leave the commit lying.
 func TestACheckpointDelaysNoCommit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -157,7 +179,13 @@ func TestMembersCompareTheirStatesUnderLoad(t *testing.T) {
 				var published atomic.Uint64
 				stop, _ := h.bus.Subscribe("belfry.hash.*.*", func(string, []byte) { published.Add(1) })
 				defer stop()
-				nodes := []*scheduler.Scheduler{h.join("n1", delayAppends(time.Millisecond)), h.join("n2", memlog.Faults{}), h.join("n3", memlog.Faults{})}
+				late := memlog.Faults{BeforeDeliver: func(seq uint64) time.Duration { // so one turn folds many commits
+					if seq == 3 {
+						return 500 * time.Millisecond
+					}
+					return 0
+				}}
+				nodes := []*scheduler.Scheduler{h.join("n1", delayAppends(time.Millisecond)), h.join("n2", memlog.Faults{}), h.join("n3", late)}
 				h.lead(nodes[0])
 				e := h.startExecutor("local", "i1", 8, succeed(time.Millisecond))
 				defer e.kill()
