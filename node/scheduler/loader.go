@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/belfryhq/belfry/node/retry"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/logging"
+	"github.com/belfryhq/belfry/node/retry"
 	"github.com/belfryhq/belfry/node/store"
 	"github.com/belfryhq/belfry/projection"
 )

@@ -1,6 +1,7 @@
 package scheduler_test
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/scheduler"
@@ -213,4 +215,29 @@ func TestMembersCompareTheirStatesUnderLoad(t *testing.T) {
 			})
 		})
 	}
+}
+
+// The leader keeps what an executor or a caller has sent, a standby what the log has of it. Both must have the same bytes.
+func TestTheSpellingOfDataAndResultsLeavesTheStatesEqual(t *testing.T) {
+	const odd = `{ "b" : "\u00e9\/<\u2028\ud83d\ude00", "a" : [ 1.0, 1E2, -0 ] }`
+	withStore(t, func(t *testing.T, h *harness) {
+		e := h.startExecutor("local", "i1", 1, func(wire.Run) (wire.Outcome, time.Duration) { return wire.Outcome{}, time.Hour })
+		defer e.kill()
+		by, at := h.by("admin"), h.by("admin").Now
+		c, err := command.NewCreate(by, eventlog.EntityItem, fmt.Appendf(nil, `{"name":"n","function":"hello","run_date_time":%q,"data":%s}`, at, odd), "sci_one")
+		if err != nil {
+			t.Fatal(err)
+		}
+		h.do(c)
+		time.Sleep(2 * time.Second)
+		partition := eventlog.PartitionOf(eventlog.EntityRun, "run_one")
+		report := request(wire.Report{SpecVersion: "1.0", Type: wire.ReportType, Subject: "run_one", Data: wire.Outcome{
+			Stream: streamID, Incarnation: "i1", Partition: partition, Run: "run_one", Attempt: 1, Kind: wire.Completed, Result: []byte(`"RESULT"`),
+			Started: time.Now().Add(-1234567), Finished: time.Now(), Logs: []wire.LogLine{{Time: time.Now().Add(-1), Stream: "stdout", Text: "\x00é"}},
+		}})
+		_ = h.bus.Publish(wire.DefaultPrefix.ReportSubject("local", partition), bytes.Replace(report, []byte(`"RESULT"`), []byte(odd), 1))
+		time.Sleep(time.Second)
+		h.wantStatuses(map[string]projection.Status{"one": projection.Completed})
+		h.judge()
+	})
 }
