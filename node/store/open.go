@@ -64,8 +64,7 @@ func (d Dir) Open(logger *slog.Logger, failed func()) (s *Store, err error) {
 		},
 	}
 	options.Levels[0].FilterPolicy = bloom.FilterPolicy(10)
-	// The default wakes ten times a second to see whether more compactions may run side by side. Here it is always one.
-	options.Experimental.CompactionScheduler = pebble.NewConcurrencyLimitSchedulerWithNoPeriodicGrantingForTest()
+	options.Experimental.CompactionScheduler = newCompactions(s)
 	defer func() {
 		if cause := recover(); cause != nil { // of Fatalf, or on a damaged manifest
 			s, err = nil, fmt.Errorf("%v", cause)
