@@ -134,7 +134,7 @@ func clientControls() []control {
 func nodeControls() []control {
 	return []control{
 		{"P1", "a node with another state", func(g *validLog) { g.hashes[1].Sum[0]++ }},
-		{"P2", "a snapshot and the log after it that give another state", func(g *validLog) { g.hashes[3].Sum[0]++ }},
+		{"P2", "a store and the log after it that give another state", func(g *validLog) { g.hashes[3].Sum[0]++ }},
 		{"N4", "a ready node that does not answer", func(g *validLog) { g.ready[0].Served = false }},
 	}
 }

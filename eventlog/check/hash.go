@@ -1,6 +1,6 @@
 package check
 
-// These names stand for states that no node holds: one made of a snapshot and the log after
+// These names stand for states that no node holds: one made of a store and the log after
 // it, and one made of the whole log.
 const (
 	SnapshotAndTail = "snapshot+tail"

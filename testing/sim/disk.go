@@ -11,8 +11,12 @@ import (
 	"github.com/belfryhq/belfry/node/store"
 )
 
-// storePath is the directory of the store on each disk.
-const storePath = "state"
+const (
+	// storePath is the directory of the store on each disk.
+	storePath = "state"
+	// storeMemoryMin leaves a store room for a few blocks, so that most of its reads reach the disk.
+	storeMemoryMin = 96 << 10
+)
 
 // disk is the file system of one process, in memory. The next process gets a copy, so an ending one cannot write to it.
 type disk struct {
@@ -58,29 +62,39 @@ func (f rowFile) ReadAt(to []byte, at int64) (int, error) {
 	return f.File.ReadAt(to, at)
 }
 
-// changeBit changes one bit in one file of the store. It returns false if it has drawn an empty file, or a deleted one.
+// changeBit changes one bit in one file of the store. It returns false if the store has no such file just now.
 func (d *disk) changeBit(rng *random) bool {
 	names, err := d.List(storePath)
+	names = slices.DeleteFunc(names, func(name string) bool { return d.size(name) == 0 })
 	if err != nil || len(names) == 0 {
 		return false
 	}
 	slices.Sort(names)
-	name := d.PathJoin(storePath, pick(rng, names))
-	info, err := d.Stat(name)
-	if err != nil || info.Size() == 0 {
+	name := pick(rng, names)
+	size := d.size(name)
+	if size == 0 {
 		return false
 	}
-	file, err := d.OpenReadWrite(name, vfs.WriteCategoryUnspecified)
+	file, err := d.OpenReadWrite(d.PathJoin(storePath, name), vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return false
 	}
-	at, b := int64(rng.number(int(info.Size()))), make([]byte, 1)
+	at, b := int64(rng.number(size)), make([]byte, 1)
 	if _, err = file.ReadAt(b, at); err == nil {
 		d.changed.Store(true)
 		b[0] ^= 1 << rng.number(8)
 		_, err = file.WriteAt(b, at)
 	}
 	return errors.Join(err, file.Sync(), file.Close()) == nil
+}
+
+// size returns the bytes of a file of the store, or 0 if the file is gone.
+func (d *disk) size(name string) int {
+	info, err := d.Stat(d.PathJoin(storePath, name))
+	if err != nil {
+		return 0
+	}
+	return int(info.Size())
 }
 
 // nextDisk returns the disk for a new process. It keeps the former one as a backup.

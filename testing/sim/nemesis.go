@@ -174,8 +174,8 @@ func (w faultRun) damageStore(n *node, kind string) bool {
 	if kind == faultStoreBit {
 		return p.disk.changeBit(w.random)
 	}
-	p.disk.failsIn.Store(int64(1 + w.random.number(10)))
-	time.Sleep(20 * w.plan.scale)
+	p.disk.failsIn.Store(int64(1 + w.random.number(3)))
+	time.Sleep(30 * w.plan.scale)
 	return p.disk.failsIn.Swap(0) <= 0
 }
 

@@ -79,7 +79,7 @@ func planOf(rng *random) plan {
 		scale: time.Second, length: 6 * time.Minute,
 		nodes: pick(rng, []int{1, 2, 3, 3, 3, 5}), hosts: 1 + rng.number(3), slots: 1 + rng.number(4),
 		clients: 2, commands: 20 + rng.number(40), saveRows: 1 + rng.number(60),
-		storeMemory: pick(rng, []int{200 << 10, 400 << 10, 2 << 20}),
+		storeMemory: pick(rng, []int{storeMemoryMin, 2 * storeMemoryMin, 2 << 20}),
 		kinds:       faultKinds(),
 		crons:       []string{"*/20 * * * * *", "*/30 * * * * *", "7 * * * * *", "* * * * *", "@every 45s", "*/30 * 1-22 * * *"},
 		zones:       []string{"UTC", "Europe/Berlin", "Australia/Lord_Howe", "Antarctica/Troll", "Pacific/Chatham"},
