@@ -41,7 +41,7 @@ class Attempt:
         self.count = len(stored)  # with those of this attempt
         self.muted = bool(stored)
         self.now: str = spec["scheduled_for"]
-        self.names: set[str] = set()
+        self.names: dict[str, int] = {}
         self.working: set[Work] = set()
         self.ending: Message | None = None
         self.loops = Loops()
@@ -311,14 +311,15 @@ def _in_main_thread() -> bool:
     return threading.current_thread() is threading.main_thread()
 
 
-def _unique(names: set[str], name: str, main: bool) -> str:
+def _unique(names: dict[str, int], name: str, main: bool) -> str:
+    """names has the last number of each name, so a replay of a long loop does not try all numbers at each step."""
     if name in names and not main:
         raise ValueError('there is a step "%s" already: in threads and tasks, give each step a name of its own' % name)
-    free, number = name, 1
+    free, number = name, names.get(name, 1)
     while free in names:
         number += 1
         free = "%s#%d" % (name, number)
-    names.add(free)
+    names[free], names[name] = 1, number
     return free
 
 
