@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"syscall"
 	"time"
 
@@ -76,8 +77,28 @@ func (d Dir) Open(logger *slog.Logger, failed func()) (s *Store, err error) {
 	if s.db, err = pebble.Open(d.Path, options); err != nil {
 		return nil, err
 	}
+	if err := s.checkSequence(); err != nil {
+		return nil, errors.Join(err, s.db.Close())
+	}
 	s.opened.Store(true)
 	return s, nil
+}
+
+// checkSequence finds a manifest that has lost its last record. Pebble then counts its writes from 0 again: it hides rows
+// at first, and later they take the place of newer ones.
+func (s *Store) checkSequence() error {
+	levels, err := s.db.SSTables()
+	if err != nil || s.dir.ReadOnly {
+		return err
+	}
+	probe := s.db.NewBatch() // only a write tells the count
+	if err := cmp.Or(probe.Delete([]byte{0}, nil), probe.Commit(pebble.NoSync)); err != nil {
+		return err
+	}
+	if slices.ContainsFunc(slices.Concat(levels...), func(t pebble.SSTableInfo) bool { return t.LargestSeqNum >= probe.SeqNum() }) {
+		return errors.New("its manifest is cut")
+	}
+	return nil
 }
 
 // DiskFull says that an error comes from a full disk.
