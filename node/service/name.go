@@ -57,5 +57,8 @@ func (ch *changer) idOfRepeated(ctx context.Context, r *request, entity eventlog
 	if d, ok := about.Data.(*eventlog.RunCreated); ok {
 		return d.RetryOf, nil
 	}
+	if d, ok := about.Data.(*eventlog.Updated); ok && d.Has(eventlog.FieldResolved) { // an event of the run's function
+		return d.Resolution().Run, nil
+	}
 	return api.Prefix(string(entity)) + eventlog.Suffix(about.Subject), nil
 }

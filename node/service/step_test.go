@@ -249,6 +249,17 @@ func TestARepeatedRunWithStepsTakesSignalsByItsKey(t *testing.T) {
 	})
 }
 
+func TestARepeatedResolveFindsItsRunByTheKey(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.id = r.must("a", "function.run", "", `{"id":"hello","key":"ann"}`)
+		r.claim()
+		r.end(command.EndedFailed, command.Reported{Final: true, Error: eventlog.Error{Type: "Error"}})
+		for range 2 {
+			r.must("a", "run.resolve", "once", `{"key":"ann"}`)
+		}
+	})
+}
+
 func TestASignalAfterTheTimeoutCountsUntilTheRunGoesOn(t *testing.T) {
 	withRunByHand(t, func(r *byHand) {
 		r.claim()
