@@ -18,6 +18,8 @@ const RecentMessagesMax = 20
 type ruleTally struct {
 	Tally  Tally    `cbor:"1,keyasint"`
 	Recent []uint64 `cbor:"2,keyasint"` // the last commits with a message on which it has acted, the newest first. An event replaces the list
+	// FailedIn is the partition of the message with Tally.LastError. Of the errors of one millisecond, the lowest partition's is shown.
+	FailedIn int `cbor:"3,keyasint"`
 }
 
 // Tally counts what a rule has done.
@@ -47,6 +49,9 @@ func (s *State) evolveMessage(e *eventlog.Event, seq uint64) {
 			s.tallies.put(effect.Rule, t)
 		}
 		t.Tally.count(effect, e.Time)
+		if effect.Did == eventlog.DidFail && (e.Time > t.Tally.LastFailed || e.Time == t.Tally.LastFailed && e.Partition <= t.FailedIn) {
+			t.Tally.LastFailed, t.Tally.LastError, t.FailedIn = e.Time, effect.Error, e.Partition
+		}
 		if len(t.Recent) == 0 || t.Recent[0] != seq {
 			t.Recent = slices.Concat([]uint64{seq}, t.Recent[:min(len(t.Recent), RecentMessagesMax-1)])
 		}
@@ -68,7 +73,7 @@ func (t *Tally) count(effect eventlog.Effect, at eventlog.Time) {
 	case eventlog.DidCreate:
 		t.Created++
 	case eventlog.DidFail:
-		t.Failed, t.LastFailed, t.LastError = t.Failed+times, at, effect.Error
+		t.Failed += times
 	case eventlog.DidWithhold:
 		t.Withheld++
 	case eventlog.DidKeep:

@@ -51,7 +51,7 @@ type ruleMatch struct {
 
 	effects  []eventlog.Effect
 	events   []eventlog.Event // of items; the state does not have them yet
-	canceled []string // ids of jobs
+	canceled []string         // ids of jobs
 	// why says why the last rule made no item, if it had no effect. Only rule.test shows it.
 	why string
 }

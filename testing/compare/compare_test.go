@@ -40,7 +40,6 @@ func compareOn(t *testing.T, program string, log []eventlog.Message, prepare fun
 	before, after := startOnCopy(t, program, dir), startOnCopy(t, "", dir)
 	prepare(after)
 	r := &reads{pair: newPair(t, before.Conn(), after.Conn()), until: until}
-	r.tied = tiedErrors(t, log)
 	r.all(log)
 	return r
 }

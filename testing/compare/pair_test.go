@@ -43,7 +43,6 @@ type pair struct {
 	t             *testing.T
 	before, after *nats.Conn
 	user          string
-	tied          [][]byte // see tiedErrors
 	// answered and refused count the requests by verb.
 	answered, refused map[string]int
 	differences       map[string][]string // by verb
@@ -92,8 +91,7 @@ func (p *pair) compare(verb string, toBefore, toAfter fields) (before, after rep
 			want, got = nil, nil
 			break
 		}
-		want, got = p.withoutTies(verb, masked(verb, before, began)), p.withoutTies(verb, masked(verb, after, began))
-		if bytes.Equal(want, got) {
+		if want, got = masked(verb, before, began), masked(verb, after, began); bytes.Equal(want, got) {
 			break
 		}
 	}
