@@ -2,15 +2,19 @@ package service
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/query"
+	"github.com/belfryhq/belfry/projection"
 )
 
 // modelItem is what a test knows of an item. Its name is its number.
@@ -122,6 +126,9 @@ func TestLargeListsAgreeWithAModel(t *testing.T) {
 			}
 		}
 
+		c.checkTimelineOf(all)
+		c.checkThatAScanEnds()
+
 		// Between the pages, items move in both directions across the cursor, and end. They keep their places.
 		listed := func(i *modelItem) bool { return strings.Contains(fmt.Sprint(i.n), "77") }
 		open := slices.DeleteFunc(slices.Clone(all), func(i *modelItem) bool { return i.canceled || !listed(i) })
@@ -136,4 +143,44 @@ func TestLargeListsAgreeWithAModel(t *testing.T) {
 			t.Errorf("while items move and end: got %d items, want %d, or the order differs", len(got), len(want))
 		}
 	})
+}
+
+// checkTimelineOf compares the timeline with the queued items. Both rows begin at the first of them, also if that is later.
+func (c *testCluster) checkTimelineOf(all []*modelItem) {
+	c.t.Helper()
+	for _, until := range []int{0, 300} {
+		due, next := 0, map[string]int{"hello": 1000, "rare": 1000}
+		for _, i := range all {
+			if i.canceled {
+				continue
+			}
+			if next[i.function] = min(next[i.function], i.minute); i.minute < until {
+				due++
+			}
+		}
+		answer, refusal := c.ask("a", "run.timeline", "", fmt.Sprintf(`{"until":%q}`, minuteAt(until)))
+		var view api.TimelineView
+		if err := json.Unmarshal(answer, &view); err != nil || refusal != nil || view.DueItems != due || view.Due != due || len(view.Rows) != 2 {
+			c.t.Fatalf("the timeline until minute %d has %d due items in %d rows, %v, want %d in 2", until, view.DueItems, len(view.Rows), refusal, due)
+		}
+		for _, row := range view.Rows {
+			if got, want := row.Next.Std().UTC().Format(time.RFC3339), minuteAt(next[row.Function.Name]); got != want {
+				c.t.Errorf("%s starts next at %s, want %s", row.Function.Name, got, want)
+			}
+		}
+	}
+}
+
+// checkThatAScanEnds ends a request during a long scan. What the scan has found must not pass for the whole answer.
+func (c *testCluster) checkThatAScanEnds() {
+	c.t.Helper()
+	ctx, cancel := context.WithCancel(c.t.Context())
+	defer cancel()
+	found, err := c.leader.changer.reader.EachQueued(ctx, query.Caller{User: api.Admin, Verb: "item.list"}, api.ItemFilter{}, func(*projection.Job) bool {
+		cancel()
+		return true
+	})
+	if !api.Is(err, api.Unavailable) {
+		c.t.Errorf("a scan that outlasts its request finds %d items, %v, want %s", found.Count, err, api.Unavailable)
+	}
 }
