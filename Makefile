@@ -58,7 +58,7 @@ SIMULATED := ./node/scheduler ./testing/sim
 # SEQUENTIAL compute in one goroutine, or test Python code. They have no long tests, so make test runs all of them.
 SEQUENTIAL := ./eventlog/check/... ./node/command/... ./projection ./node/template ./exec/workflows ./testing/arch ./testing/compat ./testing/property ./testing/reference
 # BULKY are short tests of node/service with thousands of records, or a day of fake time. make test runs them.
-BULKY := '^Test(CreateManyAnswersAlthoughItsRecordsAreTooLong|AListHasEachItemOnceWhileItemsChange|UnmatchedSubjectsAreCounted|EndedItemsAreFoundByNameAtAnySize|APageOfEndedItemsNeedsFewReads)$$'
+BULKY := '^Test(CreateManyAnswersAlthoughItsRecordsAreTooLong|AListHasEachItemOnceWhileItemsChange|UnmatchedSubjectsAreCounted|EndedItemsAreFoundByNameAtAnySize|APageOfEndedItemsNeedsFewReads|LargeListsAgreeWithAModel|WhereSearchesInParts)$$'
 
 RACE_TIMES ?= 1
 # make lint runs go vet. A program with the race detector sleeps for a second before it exits, and tests wait for each exit.

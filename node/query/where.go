@@ -6,12 +6,16 @@ import (
 	"iter"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
 )
+
+// searchTime ends a search on a slow disk before the deadline of its request.
+const searchTime = time.Second
 
 // search reads whole jobs for one request, and selects them by their data.
 type search struct {
@@ -39,8 +43,10 @@ func (rd *Reader) newSearch(ctx context.Context, by Caller, where *api.Where) (*
 // jobs returns the whole jobs whose data match.
 func (s *search) jobs(v *snapshot, of ordered) iter.Seq2[projection.Cursor, *projection.Job] {
 	return func(yield func(projection.Cursor, *projection.Job) bool) {
+		begun := time.Now()
 		for at, e := range of {
-			if s.stopped = s.searched == api.WhereRecordsMax || s.bytes > api.WhereBytesMax; s.stopped {
+			slow := s.searched > 0 && time.Since(begun) > searchTime
+			if s.stopped = slow || s.searched == api.WhereRecordsMax || s.bytes > api.WhereBytesMax; s.stopped {
 				return
 			}
 			job := v.Job(e.ID)

@@ -130,7 +130,7 @@ func Target(names *projection.State, id string) (function, automation eventlog.R
 	return ref, eventlog.Ref{}
 }
 
-// Item is an item's record; Live must be set (see projection.JobFromLog).
+// Item is the record of an item. The job must be whole, not an entry of an index.
 func Item(job *projection.Job, names *projection.State) *api.Item {
 	l := job.Live
 	r := &api.Item{Meta: meta(job), Status: api.Status(job.Status.String()), ItemSpec: l.ItemSpec, RunningUser: userRef(names, l.Runner())}

@@ -57,8 +57,8 @@ func (c *testCluster) pagesOf(verb, fields string, between func(api.Page[api.Met
 	for cursor := ""; ; {
 		answer, refusal := c.ask("a", verb, "", fmt.Sprintf(`{"cursor":%q,%s}`, cursor, fields))
 		var page api.Page[api.Meta]
-		if err := json.Unmarshal(answer, &page); refusal != nil || err != nil || page.Incomplete != "" {
-			c.t.Fatalf("%s %s: %v, %v, %s", verb, fields, refusal, err, page.Incomplete)
+		if err := json.Unmarshal(answer, &page); refusal != nil || err != nil || page.Incomplete != "" || page.Next != "" && page.Next == cursor {
+			c.t.Fatalf("%s %s: %v, %v, %s, next %q", verb, fields, refusal, err, page.Incomplete, page.Next)
 		}
 		for _, r := range page.Records {
 			ids = append(ids, r.ID)
