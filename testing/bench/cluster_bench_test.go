@@ -83,22 +83,9 @@ func BenchmarkClusterQueue(b *testing.B) {
 
 // BenchmarkClusterRuns measures how many runs three nodes complete per second if 20,000 items are due at one moment.
 func BenchmarkClusterRuns(b *testing.B) {
-	const items, ahead = 20_000, 10 * time.Second
 	for b.Loop() {
 		_, leader := startCluster(b)
-		due := time.Now().Add(ahead)
-		createInBulk(b, leader.Conn(), items, due.UTC().Format(time.RFC3339Nano))
-		if late := time.Since(due); late > 0 {
-			b.Fatalf("the last item was created %v after it was due", late)
-		}
-		c := leader.Client(api.Admin)
-		time.Sleep(time.Until(due)) // real processes, real time
-		wait.Until(b, "all items are completed", func() bool {
-			time.Sleep(50 * time.Millisecond) // more frequent requests would slow down the nodes
-			status, err := c.ClusterStatus(b.Context())
-			return err == nil && status.Items[api.Completed] == items
-		})
-		b.ReportMetric(items/time.Since(due).Seconds(), "runs/s")
+		measureBurst(b, leader, 20_000, 10*time.Second)
 	}
 	b.ReportMetric(0, "ns/op")
 }
