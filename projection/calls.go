@@ -97,11 +97,11 @@ func (s *State) tellCaller(job *Job, e *eventlog.Event) {
 		}
 		return
 	}
-	if caller.Progress().Calls == nil || by.Index < 0 || by.Index >= len(caller.Live.Lasting.Calls.Results) {
+	if caller.Progress().Calls == nil || by.Index < 0 || by.Index >= len(caller.Live.Progress.Calls.Results) {
 		return
 	}
 	caller = s.jobs.edit(caller.ID)
-	calls := caller.Live.Lasting.Calls
+	calls := caller.Live.Progress.Calls
 	if e.Creates() {
 		calls.Open++
 		calls.advance(by.Index + 1)

@@ -17,7 +17,7 @@ type Due struct {
 	Priority   int
 	// StartsCalls says that the job is due for its calls to be created, and not for an attempt.
 	StartsCalls bool
-	HasSteps    bool // its own, or kept ones
+	NeedsSteps  bool // its own, or kept ones
 	// Stale says that the job has had an event since. If it is still queued, the index has a new entry for it.
 	Stale bool
 
@@ -29,7 +29,7 @@ type Due struct {
 func dueOf(job *Job) *Due {
 	return &Due{
 		ID: job.ID, Target: job.Target, At: job.Live.Due, Priority: job.Live.Priority,
-		StartsCalls: job.HasCallsToStart(), HasSteps: job.Lasts() || job.Progress().Steps > 0, skippable: job.skippable(), rule: job.holdingRule(),
+		StartsCalls: job.HasCallsToStart(), NeedsSteps: job.HasSteps() || job.Progress().Steps > 0, skippable: job.skippable(), rule: job.holdingRule(),
 	}
 }
 
@@ -39,7 +39,7 @@ func (d *Due) slot() *int         { return &d.place }
 func (d *Due) key() string        { return timeKey(prefixDue, d.At, d.ID) }
 
 func (d *Due) row() indexRow {
-	head := binary.AppendVarint([]byte{bits(d.StartsCalls, d.skippable, d.HasSteps)}, int64(d.Priority))
+	head := binary.AppendVarint([]byte{bits(d.StartsCalls, d.skippable, d.NeedsSteps)}, int64(d.Priority))
 	return indexRow{d.key(), string(head) + d.Target + "/" + d.rule}
 }
 
@@ -47,7 +47,7 @@ func (d *Due) row() indexRow {
 func parseDue(key, value []byte) *Due {
 	at := parseTimeKey(key[len(prefixDue):])
 	priority, size := binary.Varint(value[1:])
-	d := &Due{ID: at.ID, At: at.Time, Priority: int(priority), StartsCalls: bit(value[0], 0), skippable: bit(value[0], 1), HasSteps: bit(value[0], 2)}
+	d := &Due{ID: at.ID, At: at.Time, Priority: int(priority), StartsCalls: bit(value[0], 0), skippable: bit(value[0], 1), NeedsSteps: bit(value[0], 2)}
 	d.Target, d.rule, _ = strings.Cut(unique.Make(string(value[1+size:])).Value(), "/") // a backlog shares these texts
 	return d
 }

@@ -32,7 +32,7 @@ func (c Cutoff) SkipsTrigger(t *Trigger) bool {
 // that has just ended a step and has had no failure or loss since.
 func (job *Job) skippable() bool {
 	r := job.Live.Run
-	return job.Waiting() == nil && (r == nil || !job.Lasts() || r.Failures+r.Losses > 0)
+	return job.Waiting() == nil && (r == nil || !job.HasSteps() || r.Failures+r.Losses > 0)
 }
 
 // CountOverdue counts the jobs and the triggers that a resume at this time would skip. It is complete only during a hold: see

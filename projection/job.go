@@ -105,8 +105,8 @@ type LiveJob struct {
 	Manual bool `json:"manual,omitempty"`
 	// FiredBy is the trigger's revision that made the run.
 	FiredBy uint64 `json:"fired_by,omitempty"`
-	// Lasting is nil for a job without steps and signals.
-	Lasting  *Lasting           `json:"-" cbor:"lasting,omitempty"`
+	// Progress is nil for a job without steps and signals.
+	Progress *Progress          `json:"-" cbor:"progress,omitempty"`
 	CalledBy *eventlog.CalledBy `json:"-" cbor:"called_by,omitempty"`
 	Timeout  eventlog.Duration  `json:"-" cbor:"timeout,omitempty"` // 0: the function's
 	// Stopping is the reason of a CancelRequested; "" if there was none.
@@ -184,10 +184,10 @@ func (job *Job) Copy() Job {
 			run := *live.Run
 			live.Run = &run
 		}
-		if live.Lasting != nil {
-			if live.Lasting = new(*live.Lasting); live.Lasting.Calls != nil {
-				live.Lasting.Calls = new(*live.Lasting.Calls)
-				live.Lasting.Calls.Results = slices.Clone(live.Lasting.Calls.Results)
+		if live.Progress != nil {
+			if live.Progress = new(*live.Progress); live.Progress.Calls != nil {
+				live.Progress.Calls = new(*live.Progress.Calls)
+				live.Progress.Calls.Results = slices.Clone(live.Progress.Calls.Results)
 			}
 		}
 		c.Live = &live
@@ -320,7 +320,7 @@ func (job *Job) called(e *eventlog.Event, d *eventlog.RunCreated) {
 }
 
 func (job *Job) claimed(e *eventlog.Event, d *eventlog.Claimed, seq uint64) {
-	if job.Status = Processing; !job.Lasts() {
+	if job.Status = Processing; !job.HasSteps() {
 		job.Took = 0
 	}
 	if job.FirstClaimed == 0 {

@@ -25,7 +25,7 @@ func (x *openRuns) keep(job *Job) {
 		x.add(owner, job.ID)
 		return
 	}
-	if job.Lasts() {
+	if job.HasSteps() {
 		maps.Copy(x.orphans, x.byOwner[job.RunID()])
 	}
 	delete(x.orphans, job.ID)

@@ -65,14 +65,14 @@ func (s *State) FunctionByRef(ref string, idOnly bool) *Function {
 	return f
 }
 
-// Next returns the function that a job runs next, or ran last if it has ended. It is nil if the function was deleted, and
+// FunctionOf returns the function that a job runs next, or ran last if it has ended. It is nil if the function was deleted, and
 // for automations, which the leader carries out itself. Only this function knows how a job leads to its code. A job with
 // steps keeps the version of the code that Job.Pinned names.
-func (s *State) Next(job *Job) *Function { return s.FunctionByRef(job.Target, true) }
+func (s *State) FunctionOf(job *Job) *Function { return s.FunctionByRef(job.Target, true) }
 
 // Target returns the function or the automation of a job; nil if it was deleted.
 func (s *State) Target(job *Job) Record {
-	if f := s.Next(job); f != nil {
+	if f := s.FunctionOf(job); f != nil {
 		return f
 	}
 	return s.Record(eventlog.EntityAutomation, job.Target, true)

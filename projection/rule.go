@@ -24,8 +24,8 @@ func (r *Rule) clone() Record { c := *r; return &c }
 // Runner is the user that the rule's items run as.
 func (r *Rule) Runner() string { return cmp.Or(string(r.RunningUser), r.CreatedBy) }
 
-// Hears says that the rule, or its cancel_on, has a subject.
-func (r *Rule) Hears(subject string) bool {
+// Subscribes says that the rule, or its cancel_on, has a subject.
+func (r *Rule) Subscribes(subject string) bool {
 	return r.Subject.Match(subject) || slices.ContainsFunc(r.CancelOn, func(c eventlog.CancelOn) bool { return c.Subject.Match(subject) })
 }
 

@@ -65,7 +65,7 @@ func NewRetry(by By, in api.Call, of *projection.Job, run string) (Call, error) 
 		Name: of.Live.Name, Data: of.Live.Data, RunningUser: of.Live.Runner(), Retry: of.Live.Retry, RetryOf: of.RunID(), Try: of.Try || in.Try,
 		TimeZone: of.Live.TimeZone, FirstScheduledFor: cmp.Or(of.Live.FirstDue, of.RunDateTime), Timeout: of.Live.Timeout, Rule: of.Live.Rule, FirstKey: of.Live.Key, Count: of.Live.Count, LedBy: of.Live.LedBy,
 	}
-	if of.Live.Lasting != nil { // signals come by key
+	if of.Live.Progress != nil { // signals come by key
 		c.New.Key = projection.FamilyOf(of.Live.Key)
 	}
 	c.New.Function, c.New.Automation = refsOf(of.Target)

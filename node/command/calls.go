@@ -98,7 +98,7 @@ func (c StartCalls) decide(state *projection.State) (events []eventlog.Event, _ 
 }
 
 // calledID follows from the caller, its step and the call's index. It falls into the caller's partition.
-func calledID(state *projection.State, caller string, have projection.Lasting, index int) string {
+func calledID(state *projection.State, caller string, have projection.Progress, index int) string {
 	home, place := eventlog.PartitionOf(eventlog.EntityRun, caller), strconv.Itoa(have.Steps+1)+"."+strconv.Itoa(index)
 	for try := 0; ; try++ { // about 64 times
 		id := derivedID(eventlog.PrefixRun, have.Since, caller, place, strconv.Itoa(try))

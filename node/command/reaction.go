@@ -76,7 +76,7 @@ func failureReactions(state *projection.State, book *Rulebook, e *eventlog.Event
 
 // awaited says whether a rule has the subject of an event.
 func awaited(state *projection.State, subject string) bool {
-	return slices.ContainsFunc(state.RulesOfEvents(), func(r *projection.Rule) bool { return r.Hears(subject) })
+	return slices.ContainsFunc(state.RulesOfEvents(), func(r *projection.Rule) bool { return r.Subscribes(subject) })
 }
 
 // ofATry says that an event is of a run with which somebody tries a function. Rules do not see it, so that a try starts no other work.

@@ -178,7 +178,7 @@ func (c FinishAttempt) finish(s *steps, state *projection.State) {
 		}
 		return
 	}
-	noRetry := job.Trigger != "" && !state.Trigger(job.Trigger).Fired(job) && !job.Lasts() // a run with steps goes on
+	noRetry := job.Trigger != "" && !state.Trigger(job.Trigger).Fired(job) && !job.HasSteps() // a run with steps goes on
 	end := c.ending(job, state, noRetry)
 	if failed, ok := end.(*eventlog.Failed); ok && c.Ending == EndedFailed && len(c.Trying) > 0 && s.full(len(c.Trying)) == nil {
 		s.failForGood(failed, c.Trying)
@@ -228,7 +228,7 @@ func (c FinishAttempt) ending(job *projection.Job, state *projection.State, noRe
 // it or too many were lost.
 func (c FinishAttempt) lost(job *projection.Job, state *projection.State, noRetry bool) eventlog.Payload {
 	head, ended := attemptOf(job), c.ended(job)
-	f := state.Next(job)
+	f := state.FunctionOf(job)
 	if noRetry || job.Live.Run.Losses >= LossesMax || f != nil && f.OnExecutorLoss == eventlog.LossFail {
 		return &eventlog.Failed{RunAttempt: head, Ended: ended, Error: eventlog.Error{
 			Type: ErrorExecutorLost, Message: fmt.Sprintf("executor %s was lost while it had the run (lost executors: %d)", head.Executor, job.Live.Run.Losses+1),
@@ -243,7 +243,7 @@ func (c FinishAttempt) failure(job *projection.Job, state *projection.State, noR
 	head, ended := attemptOf(job), c.ended(job)
 	failed = bounded(failed)
 	retry := eventlog.DefaultRetry()
-	if f := state.Next(job); f != nil {
+	if f := state.FunctionOf(job); f != nil {
 		retry = f.Retry
 	}
 	retry = job.Live.RetryOr(retry)

@@ -29,7 +29,7 @@ type steps struct {
 	by      By
 	job     *projection.Job
 	version int // of the code
-	have    projection.Lasting
+	have    projection.Progress
 	events  []eventlog.Event
 }
 

@@ -238,6 +238,6 @@ func (c Delete) trigger(state *projection.State) ([]eventlog.Event, error) {
 	s := series{by: c.By, t: t, revision: t.Revision}
 	s.skipDue(eventlog.SkipDeleted)
 	s.add(&eventlog.Deleted{Name: t.Name})
-	s.cancel(state, "the trigger was deleted", func(job *projection.Job) bool { return !job.Lasts() })
+	s.cancel(state, "the trigger was deleted", func(job *projection.Job) bool { return !job.HasSteps() })
 	return s.events, nil
 }

@@ -44,7 +44,7 @@ func (rd *Reader) viewRun(ctx context.Context, by Caller, in api.RunLogsInput) (
 	if run := v.job.Live.Run; run != nil {
 		v.attempts, v.open = run.Attempt, run.Open && !v.final
 	}
-	v.lasts = v.job.Lasts()
+	v.lasts = v.job.HasSteps()
 	return v, nil
 }
 

@@ -169,7 +169,7 @@ func orEmpty(d jsontext.Value) jsontext.Value {
 // started is when the last attempt began. For an open attempt it is the time of the claim, as an
 // executor has a free slot then. A run with steps goes on in each attempt, so it began with the first.
 func started(job *projection.Job, r *projection.Execution) eventlog.Time {
-	if job.Lasts() {
+	if job.HasSteps() {
 		return job.FirstClaimed
 	}
 	if r.Open {
@@ -215,7 +215,7 @@ func Run(job *projection.Job, names *projection.State) *api.Run {
 		Started: started(job, run), Finished: finished(job), LatenessMS: run.Lateness, RetryAt: run.RetryAt,
 		Result: run.Result, Error: run.Error,
 		Logs: append([]eventlog.LogLine{}, run.Ended.Logs...), LogsTruncated: run.Ended.LogsTruncated,
-		CalledBy: l.CalledBy, About: about(l), Waiting: Waiting(job), Signals: keptSignals(job), HasSteps: job.Lasts(),
+		CalledBy: l.CalledBy, About: about(l), Waiting: Waiting(job), Signals: keptSignals(job), HasSteps: job.HasSteps(),
 		Sandbox: run.Ended.Sandbox, Stopped: run.Ended.Stopped,
 	}
 	r.ID, r.CreatedDate = job.RunID(), job.RunSince()

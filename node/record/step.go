@@ -33,7 +33,7 @@ const stepDetailsMax = 64 << 10
 // RunWithSteps is Run with the steps that have ended, and the wait that has not.
 func RunWithSteps(job *projection.Job, state *projection.State) *api.Run {
 	run := Run(job, state)
-	if job.Live.Lasting != nil {
+	if job.Live.Progress != nil {
 		run.Steps = Steps(job, state.Steps(job))
 	}
 	return run

@@ -76,7 +76,7 @@ func (p *firstPlay) attempt(ctx context.Context, job *projection.Job) error {
 }
 
 func (a *attempt) execute(ctx context.Context) (wire.Outcome, error) {
-	f := a.play.state.Next(a.job)
+	f := a.play.state.FunctionOf(a.job)
 	if result := a.play.fixed[f.Name]; result != nil {
 		return wire.Outcome{Kind: wire.Completed, Result: result}, nil
 	}

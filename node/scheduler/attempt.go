@@ -64,7 +64,7 @@ func (a *attempt) resolve(state *projection.State) bool {
 		return true
 	}
 	job := state.Job(a.job)
-	f := state.Next(job)
+	f := state.FunctionOf(job)
 	u := state.UserByRef(job.Live.Runner(), true)
 	if f == nil || u == nil || f.Seq >= a.claimSeq || u.Seq >= a.claimSeq {
 		return false
@@ -88,7 +88,7 @@ type attempts struct {
 // begin begins an attempt with the claim of a job. It is sent when the claim is stored.
 func (t *attempts) begin(job *projection.Job) {
 	a := newAttempt(job)
-	a.function = t.decider.state.Next(job)
+	a.function = t.decider.state.FunctionOf(job)
 	a.user = t.decider.state.UserByRef(job.Live.Runner(), true)
 	a.takeAutomation(t.decider.state, job)
 	t.open[a.run] = a
@@ -188,7 +188,7 @@ func (t *attempts) send(e *executor, a *attempt, again bool) {
 // publish sends the message of a run, with the code if the executor may lack it.
 func (t *attempts) publish(e *executor, a *attempt, withCode bool) {
 	job := t.decider.state.Job(a.job)
-	if job.Lasts() && job.Pinned() != a.function.Version {
+	if job.HasSteps() && job.Pinned() != a.function.Version {
 		t.load(a)
 		return
 	}

@@ -24,7 +24,7 @@ func (t *attempts) claimedFunction(a *attempt) *projection.Function {
 		return cmp.Or(a.function, a.claimed)
 	}
 	last := t.decider.state.Deletion(eventlog.EntityFunction, job.Target).Seq
-	if f := t.decider.state.Next(job); f != nil {
+	if f := t.decider.state.FunctionOf(job); f != nil {
 		if f.Seq < a.claimSeq {
 			a.claimed = f
 			return f

@@ -11,7 +11,7 @@ func needsOf(state *projection.State, due *projection.Due) features {
 	if f == nil {
 		return features{}
 	}
-	return features{steps: f.UsesSteps || due.HasSteps, approvers: f.NamesApprovers}
+	return features{steps: f.UsesSteps || due.NeedsSteps, approvers: f.NamesApprovers}
 }
 
 func (f features) cover(needs features) bool {

@@ -18,7 +18,7 @@ func (q *questions) storeStep(ctx context.Context, executor string, ask wire.Cal
 		By: command.BySystem(q.decider.now()), Version: version, Number: ask.Step.Number, Step: StepOf(*ask.Step),
 		RunningAttempt: command.RunningAttempt{Run: ask.Run, Attempt: ask.Attempt, Executor: executor, Incarnation: ask.Incarnation},
 	}
-	var have projection.Lasting
+	var have projection.Progress
 	answer, err := q.do(ctx, Request{Commands: []command.Command{c}, View: func(state *projection.State) {
 		reply.Epoch = state.Cluster().Leader.Seq
 		if job := state.Run(ask.Run); job != nil {
@@ -40,7 +40,7 @@ func (q *questions) storeStep(ctx context.Context, executor string, ask wire.Cal
 }
 
 // StoredStep is the answer about the last step of a run.
-func StoredStep(name string, have projection.Lasting) *wire.Step {
+func StoredStep(name string, have projection.Progress) *wire.Step {
 	return &wire.Step{Name: name, Kind: string(eventlog.StepWork), Finished: have.Last.Std(), Error: (*wire.Error)(have.LastError)}
 }
 

@@ -42,7 +42,7 @@ func (h *runs) steered(ctx context.Context, r *request, id string) (any, error) 
 // keepSteps gives a run that repeats another one the steps that this has finished.
 func (h *runs) keepSteps(ctx context.Context, c *command.Call, of *projection.Job) (err error) {
 	var life []eventlog.Event
-	if of.Live.Lasting != nil {
+	if of.Live.Progress != nil {
 		life, _, err = h.reader.HistoryOfJob(ctx, of)
 	}
 	c.KeepSteps(of, eventlog.JournalOf(life))

@@ -44,7 +44,7 @@ func (h *messages) listUnmatched(ctx context.Context, r *request, _ api.Unmatche
 	}
 	subjects := h.unmatched.since(eventlog.TimeOf(time.Now().Add(-api.UnmatchedFor)))
 	for n, s := range subjects {
-		if at := slices.IndexFunc(rules, func(r *projection.Rule) bool { return r.Hears(s.Subject) }); at >= 0 {
+		if at := slices.IndexFunc(rules, func(r *projection.Rule) bool { return r.Subscribes(s.Subject) }); at >= 0 {
 			subjects[n].Rule = eventlog.Ref{ID: rules[at].ID, Name: rules[at].Name}
 		}
 	}

@@ -12,8 +12,8 @@ import (
 // never is when a run is due that waits without an end: the last moment that events can name.
 const never eventlog.Time = 253_402_300_799_999
 
-// Lasting is how far a job has come with its steps and signals. The steps that have ended are rows of their own.
-type Lasting struct {
+// Progress is how far a job has come with its steps and signals. The steps that have ended are rows of their own.
+type Progress struct {
 	// Version is that of the code, or the automation's revision, with which the run goes on; 0 before it has stored a step.
 	Version int           `cbor:"1,keyasint,omitempty"`
 	Steps   int           `cbor:"2,keyasint,omitempty"` // how many have ended
@@ -39,48 +39,48 @@ type Signal struct {
 	Time eventlog.Time  `json:"time"`
 }
 
-// Lasts says that a run has begun to store steps.
-func (job *Job) Lasts() bool { return job.Pinned() != 0 }
+// HasSteps says that a run has begun to store steps.
+func (job *Job) HasSteps() bool { return job.Pinned() != 0 }
 
-// Pinned is Lasting.Version; 0 for a job without steps.
+// Pinned is Progress.Version; 0 for a job without steps.
 func (job *Job) Pinned() int {
-	if job.Live == nil || job.Live.Lasting == nil {
+	if job.Live == nil || job.Live.Progress == nil {
 		return 0
 	}
-	return job.Live.Lasting.Version
+	return job.Live.Progress.Version
 }
 
 // Waiting is the step for which an open job waits; nil if there is none.
 func (job *Job) Waiting() *eventlog.Wait {
-	if job.Live == nil || job.Live.Lasting == nil || job.Status.Final() {
+	if job.Live == nil || job.Live.Progress == nil || job.Status.Final() {
 		return nil
 	}
-	return job.Live.Lasting.Wait
+	return job.Live.Progress.Wait
 }
 
 // WaitsWithoutEnd says that a job has no due time: only a signal or the end of its calls makes it due.
 func (job *Job) WaitsWithoutEnd() bool { return job.Waiting() != nil && job.Live.Due == never }
 
-// Progress is a copy of the job's Lasting. It is empty for a job without steps and signals.
-func (job *Job) Progress() Lasting {
-	if job.Live == nil || job.Live.Lasting == nil {
-		return Lasting{}
+// Progress is a copy of the job's Progress. It is empty for a job without steps and signals.
+func (job *Job) Progress() Progress {
+	if job.Live == nil || job.Live.Progress == nil {
+		return Progress{}
 	}
-	return *job.Live.Lasting
+	return *job.Live.Progress
 }
 
-func (job *Job) lasting() *Lasting {
-	if job.Live.Lasting == nil {
-		job.Live.Lasting = new(Lasting)
+func (job *Job) progress() *Progress {
+	if job.Live.Progress == nil {
+		job.Live.Progress = new(Progress)
 	}
-	return job.Live.Lasting
+	return job.Live.Progress
 }
 
 func (job *Job) suspended(e *eventlog.Event, d *eventlog.Suspended) {
 	ended := d.Ended
 	ended.Logs = nil // it may wait for months, and the log has them
 	job.ended(ended, nil)
-	l := job.lasting()
+	l := job.progress()
 	l.Version, l.Wait, l.Since = d.FunctionVersion, new(d.Wait), e.Time
 	job.Status, job.Live.Due = Queued, cmp.Or(d.Wait.Until, never)
 	if d.Calls != nil {
@@ -91,7 +91,7 @@ func (job *Job) suspended(e *eventlog.Event, d *eventlog.Suspended) {
 
 // stepEnded also starts the counts of failures and losses anew.
 func (job *Job) stepEnded(e *eventlog.Event, d *eventlog.StepEnded) {
-	l, r := job.lasting(), job.run()
+	l, r := job.progress(), job.run()
 	l.Version, l.Steps, l.Bytes, l.Last = d.Version, d.Number, l.Bytes+d.Size(), d.Finished
 	if n := slices.IndexFunc(l.Signals, func(s Signal) bool { return s.Name == d.Signal && (l.Wait == nil || l.Wait.Admits(s.User)) }); n >= 0 {
 		l.Signals = slices.Concat(l.Signals[:n], l.Signals[n+1:])
@@ -109,7 +109,7 @@ func (job *Job) stepEnded(e *eventlog.Event, d *eventlog.StepEnded) {
 }
 
 func (job *Job) signaled(e *eventlog.Event, d *eventlog.Signaled) {
-	l, signal := job.lasting(), Signal{Name: d.Name, Data: d.Data, User: e.Actor, Time: e.Time}
+	l, signal := job.progress(), Signal{Name: d.Name, Data: d.Data, User: e.Actor, Time: e.Time}
 	if d.PassedOn != nil {
 		signal.User, signal.Time = d.PassedOn.User, d.PassedOn.Time
 	}
@@ -121,7 +121,7 @@ func (job *Job) countKeptSteps(d *eventlog.RunCreated) {
 	if len(d.Steps) == 0 && d.Partial == nil {
 		return
 	}
-	l := job.lasting()
+	l := job.progress()
 	l.Partial = d.Partial
 	for n := range d.Steps {
 		l.Steps, l.Bytes = l.Steps+1, l.Bytes+d.Steps[n].Size()
