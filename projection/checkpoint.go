@@ -31,6 +31,7 @@ type head struct {
 	Sum        uint64     `cbor:"3,keyasint"` // of the hashes of the other rows
 	Cluster    Cluster    `cbor:"4,keyasint"`
 	Generation generation `cbor:"5,keyasint"`
+	Highest    highestIDs `cbor:"6,keyasint"`
 }
 
 type change struct {
@@ -50,7 +51,7 @@ func (s *State) Checkpoint(seq uint64, commit string) *Checkpoint {
 	b := s.backing
 	c := &Checkpoint{
 		Seq: seq, Load: b.load, saved: &s.saved, changes: make([]change, 0, b.load.Rows),
-		head: head{Seq: seq, Commit: commit, Cluster: s.cluster.copy(), Generation: s.generation},
+		head: head{Seq: seq, Commit: commit, Cluster: s.cluster.copy(), Generation: s.generation, Highest: s.highest},
 	}
 	for _, t := range b.tables {
 		t.cut(c)
@@ -140,7 +141,8 @@ func Open(rows Reader) (s *State, err error) {
 		return nil, ErrOtherForm
 	}
 	s.saved = readHead(rows)
-	s.seq, s.LastCommit, s.cluster, s.generation = s.saved.Seq, s.saved.Commit, s.saved.Cluster.copy(), s.saved.Generation
+	s.seq, s.LastCommit, s.cluster = s.saved.Seq, s.saved.Commit, s.saved.Cluster.copy()
+	s.generation, s.highest = s.saved.Generation, s.saved.Highest
 	for _, d := range s.definitions {
 		d.readAll()
 	}

@@ -29,29 +29,35 @@ func (o Order) Place(job *Job) Cursor {
 }
 
 // Scope selects the jobs that have one value in common. The zero Scope selects all.
-type Scope struct{ key string }
+type Scope struct {
+	kind  rune
+	value string
+}
 
 // OfTarget selects the items or runs of a function or an automation.
-func OfTarget(id string) Scope { return Scope{"f" + id} }
+func OfTarget(id string) Scope { return Scope{'f', id} }
 
 // OfRule selects the items or runs that a rule has made.
-func OfRule(id string) Scope { return Scope{"r" + id} }
+func OfRule(id string) Scope { return Scope{'r', id} }
 
 // OfTrigger selects the runs of a trigger.
-func OfTrigger(id string) Scope { return Scope{"t" + id} }
+func OfTrigger(id string) Scope { return Scope{'t', id} }
 
 // OfCaller selects the runs that the steps of a run have called.
-func OfCaller(run string) Scope { return Scope{"c" + run} }
+func OfCaller(run string) Scope { return Scope{'c', run} }
 
 // OfRetry selects the runs that repeat a run.
-func OfRetry(run string) Scope { return Scope{"a" + run} }
+func OfRetry(run string) Scope { return Scope{'a', run} }
 
 // OfBatch selects the runs that one request has repeated: see BatchOf.
-func OfBatch(batch uint64) Scope { return Scope{"b" + strconv.FormatUint(batch, 36)} }
+func OfBatch(batch uint64) Scope { return Scope{'b', strconv.FormatUint(batch, 36)} }
+
+// listHeadBytes is the length of a listPrefix without the value of its scope.
+const listHeadBytes = 5
 
 // listPrefix begins the index rows of the jobs with one status. The time and the id of the order follow.
 func listPrefix(order Order, scope Scope, status Status) string {
-	return prefixList + string(rune(order)) + scope.key + "\x00" + string(rune(status))
+	return prefixList + string([]byte{byte(order), byte(scope.kind), byte(status)}) + scope.value + "\x00"
 }
 
 // indexRow is a row that follows from a job. Its key ends with the job's id.

@@ -10,7 +10,7 @@ import (
 
 // evolveJob folds an event of an item or of a run.
 func (s *State) evolveJob(e *eventlog.Event, seq uint64) {
-	job := s.jobs.edit(e.Subject)
+	job := s.Job(e.Subject)
 	if job == nil {
 		job = &Job{ID: e.Subject}
 		if e.Entity == eventlog.EntityRun {
@@ -19,6 +19,7 @@ func (s *State) evolveJob(e *eventlog.Event, seq uint64) {
 		job.apply(e, seq)
 		s.addJob(job)
 	} else {
+		job = s.jobs.edit(job.ID)
 		was, due := groupOf(job), job.RunDateTime
 		job.apply(e, seq)
 		if now := groupOf(job); now != was {
@@ -37,7 +38,12 @@ func (s *State) evolveJob(e *eventlog.Event, seq uint64) {
 
 // addJob takes a new job. keepJob must follow.
 func (s *State) addJob(job *Job) {
-	s.jobs.put(job.ID, job)
+	if highest := s.highest.like(job.ID); job.ID > *highest {
+		*highest = job.ID
+		s.jobs.insert(job.ID, job)
+	} else {
+		s.jobs.put(job.ID, job)
+	}
 	s.count(groupOf(job), 1)
 	if of := s.Run(job.RetryOf); of != nil {
 		s.jobs.edit(of.ID).Repeated = true
@@ -66,7 +72,25 @@ func (s *State) releaseJob(job *Job) bool {
 
 // Job finds a job by its id, or returns nil. The job is read-only; Copy it to keep it. Later events may change it or
 // not, so find it again after them.
-func (s *State) Job(id string) *Job { return s.jobs.get(id) }
+func (s *State) Job(id string) *Job {
+	if id > *s.highest.like(id) {
+		return nil
+	}
+	return s.jobs.get(id)
+}
+
+// highestIDs are the highest ids of jobs. Generated ids ascend, so a create needs no read to know that its id is free.
+type highestIDs struct {
+	Item string `cbor:"1,keyasint"`
+	Run  string `cbor:"2,keyasint"`
+}
+
+func (h *highestIDs) like(id string) *string {
+	if strings.HasPrefix(id, eventlog.PrefixRun) {
+		return &h.Run
+	}
+	return &h.Item
+}
 
 // Run finds the item or the run that a run's id names, or returns nil.
 func (s *State) Run(id string) *Job {

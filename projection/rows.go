@@ -99,6 +99,21 @@ func after(prefix string) string {
 	return string(end)
 }
 
+// SectionEnd returns the first key behind the section of a key. Most sections grow at their end. A store that gives each
+// its own files seldom has to write old rows again.
+func SectionEnd(key []byte) []byte {
+	size := 1
+	switch {
+	case len(key) == 0 || key[0] < 'a':
+		return []byte("a") // the small tables
+	case key[0] == prefixJob[0]:
+		size = 2 // items apart from runs
+	case key[0] == prefixList[0]:
+		size = listHeadBytes - 1 // the order, the kind of scope and the status
+	}
+	return []byte(after(string(key[:min(size, len(key))])))
+}
+
 // scan visits rows in ascending order.
 func scan(rows Reader, from, to string) iter.Seq2[[]byte, []byte] {
 	return func(yield func(key, value []byte) bool) {

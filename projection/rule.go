@@ -63,9 +63,10 @@ func (r *Rule) apply(e *eventlog.Event) {
 
 // ruleIndex has what each message and each turn of the leader need of the rules.
 type ruleIndex struct {
-	all     []*Rule // by creation
-	own     []*Rule // those with a subject of Belfry's own events
-	reading []*Rule // those with triggers left to read
+	all     []*Rule           // by creation
+	own     []*Rule           // those with a subject of Belfry's own events
+	reading []*Rule           // those with triggers left to read
+	held    map[string][]*Due // by rule: see Hold
 }
 
 // listRules must follow each change of a rule, as that replaces its value.
@@ -90,12 +91,11 @@ func (s *State) listRules() {
 // evolveRule follows an event of a rule, which is folded already. held is what holds said before.
 func (s *State) evolveRule(e *eventlog.Event, held bool) {
 	s.listRules()
-	if r := s.Rule(e.Subject); r != nil && !r.holds() && held {
-		for _, d := range s.due.byID { // the leader has dropped those that became due: see Held
-			if d.rule == r.ID {
-				s.due.heap.put(d)
-			}
+	if r := s.Rule(e.Subject); !r.holds() && held {
+		for _, d := range s.rules.held[e.Subject] {
+			s.PutBack(d)
 		}
+		delete(s.rules.held, e.Subject)
 	}
 }
 
@@ -114,13 +114,13 @@ func (s *State) RulesOfEvents() []*Rule { return s.rules.own }
 // RulesReading lists the rules that have triggers left to read.
 func (s *State) RulesReading() []*Rule { return s.rules.reading }
 
-// ItemsOf lists the open items that a rule has made, and the runs that repeat them, by id.
+// ItemsOf lists the open items that a rule has made, by id.
 func (s *State) ItemsOf(rule string) []*Job {
 	var stored []string
-	for _, order := range []Order{ItemsByCreation, RunsByStart} {
-		from, to := listPrefix(order, OfRule(rule), Queued), after(listPrefix(order, OfRule(rule), Processing))
-		for key := range scan(s.backing.rows, from, to) {
-			stored = append(stored, parseTimeKey(key[len(from):]).ID)
+	for _, status := range []Status{Queued, Processing} {
+		prefix := listPrefix(ItemsByCreation, OfRule(rule), status)
+		for key := range scan(s.backing.rows, prefix, after(prefix)) {
+			stored = append(stored, parseTimeKey(key[len(prefix):]).ID)
 		}
 	}
 	return s.jobsAmong(stored, func(job *Job) bool { return job.Rule == rule && !job.Status.Final() })
@@ -134,6 +134,11 @@ func (job *Job) holdingRule() string {
 	return job.Rule
 }
 
-// Held says that an item must not start: see Rule.holds. The leader may drop it from its queues, as it becomes due
-// again when the rule goes on.
-func (s *State) Held(d *Due) bool { return s.Rule(d.rule).holds() }
+// Hold takes back a job of TakeDue if its rule keeps it from starting: see Rule.holds. It becomes due again when the rule
+// goes on.
+func (s *State) Hold(d *Due) (held bool) {
+	if held = s.Rule(d.rule).holds(); held {
+		s.rules.held[d.rule] = append(s.rules.held[d.rule], d)
+	}
+	return held
+}

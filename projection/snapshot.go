@@ -84,7 +84,7 @@ func (v *Snapshot) Scan(r Range) iter.Seq[*Entry] {
 }
 
 // placeAt is where the time begins in the keys of a range: see listPrefix.
-func (r Range) placeAt() int { return len(prefixList) + len(r.Scope.key) + 3 }
+func (r Range) placeAt() int { return listHeadBytes + len(r.Scope.value) }
 
 func (r Range) open(rows Reader, status Status) (Iterator, error) {
 	prefix := listPrefix(r.Order, r.Scope, status)

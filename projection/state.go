@@ -11,6 +11,7 @@ type State struct {
 	seq        uint64
 	cluster    Cluster
 	generation generation
+	highest    highestIDs
 
 	backing *backing
 	saved   head // only Checkpoint.Write uses it
@@ -60,6 +61,7 @@ func NewState() *State {
 		backing: b, cluster: Cluster{Nodes: map[string]Node{}}, definitions: map[eventlog.Entity]*definitions{},
 		due:    dueIndex{byID: map[string]*Due{}, loaded: prefixDue, stored: latest},
 		totals: totals{byTarget: map[string]map[string]int{}, byRule: map[string]int{}},
+		rules:  ruleIndex{held: map[string][]*Due{}},
 		open:   openRuns{byOwner: map[string]map[string]struct{}{}, orphans: map[string]struct{}{}},
 	}
 	for _, kind := range eventlog.Kinds() {

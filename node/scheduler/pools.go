@@ -79,7 +79,7 @@ func (r readyPools) add(state *projection.State, due *projection.Due) {
 func (p *pool) first(state *projection.State, at eventlog.Time) *projection.Due {
 	for len(p.ready) > 0 {
 		switch due := p.ready[0]; {
-		case due.Stale || poolOf(state, due) != p.name || state.Held(due):
+		case due.Stale || poolOf(state, due) != p.name || state.Hold(due):
 			p.take()
 		case due.At > at: // the clock went back
 			state.PutBack(p.take())

@@ -1,31 +1,81 @@
 package store
 
-import "github.com/cockroachdb/pebble/v2"
+import (
+	"sync"
+	"time"
 
-// compactions lets pebble run one compaction at a time, until the store fails. Pebble would repeat a compaction that meets
-// a damaged file without a pause, until the store is closed.
+	"github.com/cockroachdb/pebble/v2"
+)
+
+// After an optional compaction, the next one waits restMin plus restFactor times as long as it took. Each change of a status
+// deletes index rows. Without a rest, pebble clears those away after each flush, and a burst takes a tenth longer.
+const (
+	restMin    = 250 * time.Millisecond
+	restFactor = 10
+)
+
+// compactions decides when pebble compacts: one compaction at a time, and none after the store has failed. Pebble would
+// repeat one that meets a damaged file without a pause. It is a pebble.CompactionScheduler, and the grant of each compaction.
 type compactions struct {
-	pebble.CompactionScheduler
-	store *Store
+	store         *Store
+	wanted, ended chan struct{} // each has room for one
+	stop          chan struct{}
+	stopped       sync.Once
+	running       sync.WaitGroup
 }
 
-func newCompactions(s *Store) compactions {
-	// The default wakes ten times a second to see whether the limit has risen. Here it never does.
-	return compactions{pebble.NewConcurrencyLimitSchedulerWithNoPeriodicGrantingForTest(), s}
+func newCompactions(s *Store) *compactions {
+	return &compactions{store: s, wanted: make(chan struct{}, 1), ended: make(chan struct{}, 1), stop: make(chan struct{})}
 }
 
-func (c compactions) Register(goroutines int, db pebble.DBForCompaction) {
-	c.CompactionScheduler.Register(goroutines, compactionLimit{db, c.store})
-}
-
-type compactionLimit struct {
-	pebble.DBForCompaction
-	store *Store
-}
-
-func (l compactionLimit) GetAllowedWithoutPermission() int {
-	if l.store.Err() != nil {
-		return 0
+func (c *compactions) run(db pebble.DBForCompaction) {
+	var rest <-chan time.Time // nil while optional compactions may begin
+	for {
+		select {
+		case <-c.wanted:
+		case <-rest:
+			rest = nil
+		case <-c.stop:
+			return
+		}
+		for c.store.Err() == nil {
+			waits, next := db.GetWaitingCompaction()
+			begun := time.Now()
+			if !waits || next.Optional && rest != nil || !db.Schedule(c) {
+				break
+			}
+			select {
+			case <-c.ended:
+			case <-c.stop:
+				return
+			}
+			if next.Optional {
+				rest = time.After(restMin + restFactor*time.Since(begun))
+			}
+		}
 	}
-	return 1
 }
+
+func (c *compactions) Register(_ int, db pebble.DBForCompaction) { c.running.Go(func() { c.run(db) }) }
+
+func (c *compactions) Unregister() {
+	c.stopped.Do(func() { close(c.stop) })
+	c.running.Wait()
+}
+
+func (c *compactions) TrySchedule() (bool, pebble.CompactionGrantHandle) {
+	c.UpdateGetAllowedWithoutPermission()
+	return false, nil
+}
+
+func (c *compactions) UpdateGetAllowedWithoutPermission() {
+	select {
+	case c.wanted <- struct{}{}:
+	default:
+	}
+}
+
+func (c *compactions) Done()                                           { c.ended <- struct{}{} }
+func (*compactions) Started()                                          {}
+func (*compactions) MeasureCPU(pebble.CompactionGoroutineKind)         {}
+func (*compactions) CumulativeStats(pebble.CompactionGrantHandleStats) {}

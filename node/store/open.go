@@ -11,9 +11,11 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/bloom"
+	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/belfryhq/belfry/exec/logging"
+	"github.com/belfryhq/belfry/projection"
 )
 
 // Dir is the directory of a store.
@@ -40,6 +42,8 @@ const (
 	// memTablesMax is how many tables share that memory, and may wait for the disk before Save does. One table becomes one
 	// file. A start after a crash folds about as much again.
 	memTablesMax = 6
+	// blockBytes is how much is read and checked at once: about 40 jobs, or 100 index rows.
+	blockBytes = 16 << 10
 	// roomBytes is how much free space ends the wait on a full disk, and roomEvery how often the store looks.
 	roomBytes = defaultMemory / memTablesMax
 	roomEvery = time.Second
@@ -64,11 +68,20 @@ func (d Dir) Open(logger *slog.Logger, failed func()) (s *Store, err error) {
 			},
 		},
 	}
-	options.Levels[0].FilterPolicy = bloom.FilterPolicy(10)
-	options.Experimental.CompactionScheduler = newCompactions(s)
+	options.Levels[0] = pebble.LevelOptions{ // the lower levels inherit these
+		BlockSize: blockBytes, FilterPolicy: bloom.FilterPolicy(10), Compression: func() *sstable.CompressionProfile { return sstable.FastestCompression },
+	}
+	options.Experimental.SpanPolicyFunc = func(key []byte) (pebble.SpanPolicy, []byte, error) {
+		return pebble.SpanPolicy{}, projection.SectionEnd(key), nil
+	}
+	compactions := newCompactions(s)
+	options.Experimental.CompactionScheduler = compactions
 	defer func() {
 		if cause := recover(); cause != nil { // of Fatalf, or on a damaged manifest
 			s, err = nil, fmt.Errorf("%v", cause)
+		}
+		if err != nil {
+			compactions.Unregister()
 		}
 	}()
 	if err := d.FS.MkdirAll(d.Path, 0o700); err != nil {

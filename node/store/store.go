@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -112,7 +113,7 @@ func (s *Store) SaveAll(state *projection.State) (hash uint64, err error) {
 	return hash, err
 }
 
-// Close waits for all readers, and writes the last rows to the disk. It gives up if the disk is full: the log has everything.
+// Close waits for all readers, and writes the last rows to the disk. It gives up if the disk is full or broken: the log has everything.
 func (s *Store) Close() {
 	s.mu.Lock()
 	again := s.closed
@@ -134,8 +135,16 @@ func (s *Store) Close() {
 		}
 		_ = s.db.Close() // the next Open finds out what the disk has
 	}()
-	select {
-	case <-done:
-	case <-s.full:
+	for {
+		select {
+		case <-done:
+			return
+		case <-s.full:
+			return
+		case <-time.After(roomEvery):
+			if s.Err() != nil && s.stalled.Load() { // a Save waits for a disk that has failed
+				return
+			}
+		}
 	}
 }

@@ -84,7 +84,7 @@ func (w *twins) due(t *rapid.T) {
 		seen[n] = []any{jobs, triggers}
 		loadDue(s, w.now)
 		for d := s.TakeDue(w.now); d != nil; d = s.TakeDue(w.now) {
-			taken[n], seen[n] = append(taken[n], d), append(seen[n], *d, s.Held(d))
+			taken[n], seen[n] = append(taken[n], d), append(seen[n], *d, s.Hold(d))
 		}
 		for _, d := range taken[n] {
 			s.PutBack(d)
