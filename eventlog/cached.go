@@ -12,8 +12,9 @@ import (
 // cachedBytesMax bounds the commits that a Cached remembers, and likewise its histories.
 const cachedBytesMax = 16 << 20
 
-// Cached is a Log that remembers what was read from it. A list of a thousand items may need one commit a thousand times, and
-// a run needs its history after each of its waits. It is safe for concurrent use; the events that it gives are read-only.
+// Cached is a Log that remembers what was read from it. A repeated request may need one commit a thousand times, and a
+// caller who follows a run's output needs its history again and again. It is safe for concurrent use; the events that it
+// gives are read-only.
 type Cached struct {
 	Log
 	commits   memory[uint64, map[string][]jsontext.Value] // by sequence and subject
@@ -21,20 +22,17 @@ type Cached struct {
 	reading   sync.Map // by sequence: a channel that is closed when the read of that commit ends
 }
 
-// NewCached adds a cache to a log.
-func NewCached(log Log) *Cached { return &Cached{Log: log} }
-
-// cacheOf returns a log if it is a Cached, and else a cache for one read.
-func cacheOf(log Log) *Cached {
+// NewCached adds a cache to a log, unless it has one.
+func NewCached(log Log) *Cached {
 	if cache, ok := log.(*Cached); ok {
 		return cache
 	}
-	return NewCached(log)
+	return &Cached{Log: log}
 }
 
 // EventsOf reads the events about one entity from the commit at seq.
 func EventsOf(ctx context.Context, log Log, seq uint64, subject string) ([]Event, error) {
-	events, _, err := cacheOf(log).eventsOf(ctx, seq, subject)
+	events, _, err := NewCached(log).eventsOf(ctx, seq, subject)
 	return events, err
 }
 

@@ -24,7 +24,7 @@ const CommitWithRulesBytesMax = 1_000_000
 const EventBytesMax = CommitBytesMax - 1000
 
 // Encoded is an event in JSON without its end: the value of prev (or of former) and the closing
-// brace. The value is known only when the commit before is stored.
+// brace. The value depends on the commit that takes the event.
 type Encoded []byte
 
 // endBytesMax is the room for a uint64, a brace and a comma.

@@ -43,7 +43,7 @@ const longHistory = 32
 
 // back reads from the commit at seq back to the beginning.
 func (w walk) back(ctx context.Context, log Log, seq uint64, beforeCounts []uint64) ([]Event, []uint64, error) {
-	cache := cacheOf(log)
+	cache := NewCached(log)
 	known := cache.histories.get(w)
 	var read history // newest commit first; within a commit, latest first
 	for seq != 0 {

@@ -136,7 +136,7 @@ func (c Call) Mark() string {
 	return base64.RawURLEncoding.EncodeToString(sum[:9])
 }
 
-// CalledBy names the step of a run that has started another one. Both runs are in one partition.
+// CalledBy names the step of a run that has started another one. The events of both have the same partition.
 type CalledBy struct {
 	Run   string `json:"run"`
 	Step  string `json:"step"`

@@ -14,8 +14,8 @@ import (
 // TimeLayout is the format of every stored and sent time: RFC 3339, UTC, milliseconds.
 const TimeLayout = "2006-01-02T15:04:05.000Z"
 
-// Time is in milliseconds since the Unix epoch, always UTC. Zero means no time. It takes a
-// third of the memory of a time.Time, of which a million items would hold several each.
+// Time is in milliseconds since the Unix epoch, always UTC. Zero means no time. Unlike a time.Time, it has
+// only one form for each moment, so states compare equal.
 type Time int64
 
 // RFC 3339 can write the years 1 to 9999. An event with another year could not be read back.

@@ -55,7 +55,8 @@ type eventStream struct {
 	members  *membership.Cluster
 	waits    waits
 
-	log *eventstream.Log // nil until open has found the stream
+	log    *eventstream.Log // nil until open has found the stream
+	cached *eventlog.Cached // log with the one cache of the node
 }
 
 // open opens the event stream, or creates it if there never was one. If the stream existed and is lost, it

@@ -12,6 +12,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/oklog/ulid/v2"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/lifecycle"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/broker"
@@ -166,6 +167,7 @@ func (n *Node) start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	n.events.cached = eventlog.NewCached(n.events.log)
 
 	// 5. From here on, earlier releases can no longer use the data directory. Start the scheduler. It reads the
 	// events, and decides while this node leads the cluster.

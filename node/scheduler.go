@@ -29,7 +29,7 @@ func (n *Node) startScheduler(ctx context.Context, stream membership.Stream) (er
 	n.onStop(publisher.Stop)
 	cfg := scheduler.Config{
 		Node: n.cfg.name(), Process: n.process, Version: n.cfg.Version,
-		Prefix: wire.Prefix(n.cfg.Prefix), Log: n.events.log, Alone: n.cfg.Cluster == nil, Stream: stream.ID, LowWater: stream.LowWater, Bus: broker.Messenger{Conn: n.conn},
+		Prefix: wire.Prefix(n.cfg.Prefix), Log: n.events.cached, Alone: n.cfg.Cluster == nil, Stream: stream.ID, LowWater: stream.LowWater, Bus: broker.Messenger{Conn: n.conn},
 		Feed: publisher.Offer, Stored: n.metrics.Stored, UsersChanged: n.logins.UsersChanged, Store: store.OnDisk(n.dir.Join(datadir.StoreDir)), Housekeeping: n.cfg.Idle, HeartbeatEvery: n.cfg.Idle, Site: n.site(), Logger: n.cfg.Logger,
 	}
 	if n.cfg.Cluster == nil { // a cluster stores the last sequence in Raft: see checks.raiseLowWater
@@ -85,7 +85,7 @@ func (n *Node) startService(ctx context.Context) error {
 	}
 	cfg := service.Config{
 		Callers: callers, Node: n.conn, Listen: broker.Messenger{Conn: n.conn}.Listen, Prefix: wire.Prefix(n.cfg.Prefix), Name: n.cfg.serviceName(),
-		Scheduler: n.scheduler, Log: n.events.log, Version: n.cfg.Version, Logger: n.cfg.Logger, Status: n.fillStatus, Output: outputs, Site: n.site(),
+		Scheduler: n.scheduler, Log: n.events.cached, Version: n.cfg.Version, Logger: n.cfg.Logger, Status: n.fillStatus, Output: outputs, Site: n.site(),
 		Logins: n.logins, PrivateInboxes: n.closed() && n.broker != nil, Judge: judge.Config{Command: n.cfg.Judge, Memory: n.cfg.VerifyMemory},
 		Secrets: n.cfg.FunctionSecrets,
 	}

@@ -30,8 +30,9 @@ const (
 	aroundMax = 8
 	// lineLengthMax bounds the lines of these events, and the texts of violations.
 	lineLengthMax = 1000
-	// saveRows is how many rows of the fold are kept as values. The store has the others, compressed.
-	saveRows = 10_000
+	// saveRows and saveBytes bound the rows of the fold that are kept as values. The store has the others, compressed.
+	saveRows  = 10_000
+	saveBytes = 8 << 20
 )
 
 // pass judges the events of a log, and compares the state that follows from them with the node's.
@@ -125,7 +126,7 @@ func (p *pass) message(m eventlog.Message) {
 	}
 	if p.fold != nil {
 		_, _, err := p.fold.Fold(m)
-		if err == nil && p.fold.Unsaved().Rows > saveRows {
+		if load := p.fold.Unsaved(); err == nil && (load.Rows > saveRows || load.Bytes > saveBytes) {
 			_, err = p.store.SaveAll(p.fold)
 		}
 		if err != nil {

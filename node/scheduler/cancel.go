@@ -114,3 +114,22 @@ func (t *attempts) stop(a *attempt, request cancelRequest) {
 		t.executors.cancel(a)
 	}
 }
+
+// cancelOrphans cancels the runs whose caller has ended, and then their own calls.
+func (t *attempts) cancelOrphans() {
+	for more := true; more; {
+		more = false
+		for _, id := range t.decider.state.Orphans() {
+			request := cancelRequest{by: command.BySystem(t.decider.now()), reason: "the run that called it has ended", since: time.Now()}
+			switch a := t.open[id]; {
+			case t.decider.overloaded():
+				return
+			case a == nil:
+				events, _ := t.decider.decide(command.CancelCall{By: request.by, ID: id, Reason: request.reason}) // a defect is logged
+				more = more || events > 0
+			case t.cancels[a.run] == nil:
+				t.stop(a, request)
+			}
+		}
+	}
+}

@@ -19,10 +19,11 @@ type stalledRetries struct {
 // count returns how many runs wait because the clock was ahead, and the last one's time.
 func (r *stalledRetries) count(state *projection.State, now eventlog.Time) (n int, last eventlog.Time) {
 	if !r.searched {
-		r.searched, r.runs = true, nil
+		r.runs = nil
 		for _, job := range state.RetriesAfter(now + command.ClockAheadMax) {
 			r.runs = append(r.runs, job.ID)
 		}
+		r.searched = true // only now, as the read may fail
 	}
 	r.runs = slices.DeleteFunc(r.runs, func(id string) bool {
 		job := state.Job(id)

@@ -49,7 +49,7 @@ func (w *committer) run(ctx context.Context) {
 			err := w.store(ctx, m.after, c.id, body)
 			switch {
 			case errors.Is(err, errTaken) && !w.cfg.Alone:
-				w.loop.acked <- func() { w.decider.lost(c) }
+				w.loop.ack(func() { w.decider.lost(c) })
 			case errors.Is(err, errTaken):
 				w.loop.fail(fmt.Errorf("%w (%w)", ErrFenced, err))
 				return
@@ -57,7 +57,7 @@ func (w *committer) run(ctx context.Context) {
 				return // ctx ended
 			default:
 				took := time.Since(begun)
-				w.loop.acked <- func() { w.follower.stored(c, took) }
+				w.loop.ack(func() { w.follower.stored(c, took) })
 				w.feed(m.after+1, c.events, body)
 			}
 		}

@@ -124,8 +124,7 @@ func (c Config) lostAfter() time.Duration {
 const (
 	// inboxLength is how many requests may wait for the loop: some milliseconds of work.
 	inboxLength = 4096
-	// ackedLength has room for everything that the committer, the saver and a reload can send to the loop, so
-	// that they can end after the loop has ended.
+	// ackedLength lets the committer, the saver and a reload go on without waiting for the loop.
 	ackedLength = 5
 	// streamLength is how many messages of the stream may wait for the loop. Folding one takes
 	// about as long as reading one.

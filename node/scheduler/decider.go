@@ -188,7 +188,7 @@ func (d *decider) noteViolation(found error) {
 // commit is sent soon.
 func (d *decider) applied(events []eventlog.Event) {
 	d.clock.note(events)
-	if d.commits.filling != nil && d.watchers.wait(d.state, events) {
+	if d.commits.filling != nil && d.watchers.wait(events) {
 		d.commits.filling.urgent = true
 	}
 	for n := range events {

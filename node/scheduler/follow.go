@@ -122,7 +122,7 @@ func (f *follower) stored(c *commit, took time.Duration) {
 func (f *follower) advance(seq uint64, commit string, events []eventlog.Event) {
 	f.decider.advance(seq, commit)
 	f.barrier.advance(seq)
-	f.decider.watchers.notify(f.decider.state, events)
+	f.decider.watchers.notify(events)
 	for n := range events {
 		if events[n].Entity == eventlog.EntityUser {
 			f.usersChanged()

@@ -47,6 +47,14 @@ func (l *loop) err() error {
 	return nil
 }
 
+// ack gives the loop f, also while it takes nothing else. After the loop's end f is dropped.
+func (l *loop) ack(f func()) {
+	select {
+	case l.acked <- f:
+	case <-l.storing.Context().Done():
+	}
+}
+
 // hurry wakes the loop, which then sends a commit that gathers results.
 func (l *loop) hurry() {
 	select {

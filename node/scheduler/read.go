@@ -6,6 +6,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/projection"
 )
 
 // Read lets view see the state, and returns when everything that it saw is stored. View sees all
@@ -17,7 +18,12 @@ func (s *Scheduler) Read(ctx context.Context, view View) error {
 	}
 	for {
 		_, kept := s.Election()
-		open, failed := s.decider.look(view)
+		open, failed := s.decider.look(func(state *projection.State) {
+			if err := s.decider.store.Err(); err != nil { // the state may have half of a commit
+				panic(&projection.StoreError{Err: err})
+			}
+			view(state)
+		})
 		if api.Is(failed, api.Unavailable) && s.loop.wait(ctx, kept.Done()) == nil {
 			continue // the store has failed, and the node has read its log again
 		}

@@ -96,7 +96,7 @@ func (f *follower) reload() {
 		}
 		replaced := make(chan struct{})
 		if err == nil {
-			f.loop.acked <- func() { f.reloaded(l.loadedState); close(replaced) }
+			f.loop.ack(func() { f.reloaded(l.loadedState); close(replaced) })
 		} else if ctx.Err() == nil {
 			f.loop.fail(err)
 		}

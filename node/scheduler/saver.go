@@ -93,13 +93,13 @@ func (s *saver) step() {
 	next, to := c.queue[0], d.store
 	s.writer.Go(func() {
 		hash, err := to.Save(next)
-		s.loop.acked <- func() {
+		s.loop.ack(func() {
 			if s.writing, c.queue = false, c.queue[1:]; err == nil { // else the store has failed
 				next.Evict()
 				c.setSaved(next.Seq)
 				s.hashes.publish(next.Seq, hash)
 			}
-		}
+		})
 	})
 }
 
@@ -107,12 +107,12 @@ func (s *saver) step() {
 func (s *saver) end(good bool) {
 	s.writer.Wait()
 	d := s.decider
-	d.mu.Lock()
-	defer d.mu.Unlock()
 	if d.store == nil {
 		return // Start has failed
 	}
-	defer d.store.Close()
+	defer d.store.Close() // without the lock: Close waits for queries, which may take it
+	d.mu.Lock()
+	defer d.mu.Unlock()
 	if !good || d.isStale() {
 		return
 	}

@@ -13,23 +13,30 @@ import (
 type runWatchers map[string][]chan struct{}
 
 // notify wakes the watchers of the runs whose events were stored.
-func (w runWatchers) notify(state *projection.State, events []eventlog.Event) {
+func (w runWatchers) notify(events []eventlog.Event) {
 	if len(w) == 0 {
 		return
 	}
 	for n := range events {
-		if job := state.Job(events[n].Subject); job != nil {
-			w.end(job.RunID())
-		}
+		w.end(runOf(&events[n]))
 	}
 }
 
 // wait says whether a caller watches a run with one of these events.
-func (w runWatchers) wait(state *projection.State, events []eventlog.Event) bool {
-	return len(w) > 0 && slices.ContainsFunc(events, func(e eventlog.Event) bool {
-		job := state.Job(e.Subject)
-		return job != nil && w[job.RunID()] != nil
-	})
+func (w runWatchers) wait(events []eventlog.Event) bool {
+	return len(w) > 0 && slices.ContainsFunc(events, func(e eventlog.Event) bool { return w[runOf(&e)] != nil })
+}
+
+// runOf is the id of the run that an event is about; "" for events of other records.
+func runOf(e *eventlog.Event) string {
+	switch e.Entity {
+	case eventlog.EntityItem:
+		return eventlog.RunOfItem(e.Subject)
+	case eventlog.EntityRun:
+		return e.Subject
+	default:
+		return ""
+	}
 }
 
 func (w runWatchers) end(run string) {
