@@ -124,9 +124,13 @@ func (v *Snapshot) Counts() iter.Seq2[Group, int] {
 
 // MovedSince finds the items whose RunDateTime has changed after a sequence, with the time before the first such change.
 // A list by due time keeps the places of its beginning with it. Else an item that moves could come twice, or never.
-func (v *Snapshot) MovedSince(seq uint64) map[string]eventlog.Time {
-	moved := map[string]eventlog.Time{}
+// It reads only the first most changes, and reports whether these are all.
+func (v *Snapshot) MovedSince(seq uint64, most int) (moved map[string]eventlog.Time, complete bool) {
+	moved = map[string]eventlog.Time{}
 	for key, value := range scan(v.rows, prefixMove+numberKey(seq)+"\xff", after(prefixMove)) {
+		if most--; most < 0 {
+			return moved, false
+		}
 		id := string(key[len(prefixMove)+numberBytes:])
 		if _, again := moved[id]; !again {
 			var from eventlog.Time
@@ -134,5 +138,5 @@ func (v *Snapshot) MovedSince(seq uint64) map[string]eventlog.Time {
 			moved[id] = from
 		}
 	}
-	return moved
+	return moved, true
 }

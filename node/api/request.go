@@ -45,6 +45,7 @@ type NamedList struct {
 type Counted struct {
 	Count int `json:"count"`
 	// Next is set if a count with Where has not reached the end. Count again with it as the cursor, and add up.
+	// The Go client does that itself.
 	Next     string `json:"next,omitzero"`
 	Searched int    `json:"searched,omitzero"` // as in Page
 }

@@ -59,9 +59,23 @@ func (r Records[In, Filter, R]) List(ctx context.Context, filter Filter) (api.Pa
 	return call[api.Page[R]](ctx, r.client, r.entity, "list", filter)
 }
 
-// Count counts the records that List would show on all its pages.
+// Count counts the records that List would show on all its pages. With Where it may need several requests.
 func (r Records[In, Filter, R]) Count(ctx context.Context, filter Filter) (api.Counted, error) {
-	return call[api.Counted](ctx, r.client, r.entity, "count", filter)
+	for whole := (api.Counted{}); ; {
+		part, err := call[api.Counted](ctx, r.client, r.entity, "count", filter)
+		if err != nil {
+			return api.Counted{}, err
+		}
+		if whole.Count, whole.Searched = whole.Count+part.Count, whole.Searched+part.Searched; part.Next == "" {
+			return whole, nil
+		}
+		switch list := any(&filter).(type) { // only these have Where
+		case *api.ItemList:
+			list.Cursor = part.Next
+		case *api.RunList:
+			list.Cursor = part.Next
+		}
+	}
 }
 
 // Update changes the record with the id in.ID. Fields that are not set keep their values.

@@ -18,7 +18,7 @@ func (c *Client) ListRuns(ctx context.Context, in api.RunList) (api.Page[api.Run
 
 // CountRuns counts the runs that ListRuns would show on all its pages.
 func (c *Client) CountRuns(ctx context.Context, in api.RunList) (api.Counted, error) {
-	return call[api.Counted](ctx, c, "run", "count", in)
+	return Records[struct{}, api.RunList, api.Run]{c, "run"}.Count(ctx, in)
 }
 
 // Timeline reads past runs and future starts, grouped for a drawing.

@@ -3,6 +3,7 @@ package client_test
 import (
 	"context"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/go-json-experiment/json/jsontext"
@@ -233,6 +234,25 @@ func TestAnInvalidAnswerIsAnError(t *testing.T) {
 		defer c.Close()
 		if _, err := c.Items().Get(t.Context(), "sci_1"); err == nil {
 			t.Error("an array was decoded as an item, want an error")
+		}
+	})
+}
+
+func TestACountAddsUpItsParts(t *testing.T) {
+	inBubble(t, func(_ int, m *nats.Msg) *nats.Msg {
+		if strings.Contains(string(m.Data), `"cursor":"c1"`) {
+			return success(`{"count":2,"searched":5}`)
+		}
+		return success(`{"count":1,"searched":20,"next":"c1"}`)
+	}, func(t *testing.T, b *belfry) {
+		c := b.client()
+		defer c.Close()
+		want, where := api.Counted{Count: 3, Searched: 25}, &api.Where{"id": "5"}
+		if got, err := c.Items().Count(t.Context(), api.ItemList{Where: where}); err != nil || got != want {
+			t.Errorf("the count of items is %+v, %v, want %+v", got, err, want)
+		}
+		if got, err := c.CountRuns(t.Context(), api.RunList{Where: where}); err != nil || got != want {
+			t.Errorf("the count of runs is %+v, %v, want %+v", got, err, want)
 		}
 	})
 }

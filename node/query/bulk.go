@@ -17,7 +17,7 @@ const foundMax = 100_000
 
 // Found are the jobs that a bulk change selects.
 type Found struct {
-	Count int
+	Count int        // an estimate beyond foundMax: see find
 	First []Selected // at most foundMax
 }
 
@@ -35,34 +35,51 @@ func (f *Found) Add(job *projection.Job) {
 	}
 }
 
+// find lists the jobs of a selection that see accepts, and stops after foundMax of them. The kept counts then tell how
+// many are unread. If they cannot, Count is foundMax+1, except in a dry run: a person confirms that number, so it reads on.
+func (v *snapshot) find(s selection, of ordered, dryRun bool, see func(*projection.Job) bool) (found Found) {
+	read := 0
+	for _, e := range of {
+		if read++; see(&e.Job) {
+			found.Add(&e.Job)
+		}
+		switch {
+		case found.Count <= foundMax:
+		case s.isCounted():
+			found.Count += v.count(s) - read
+			return found
+		case !dryRun:
+			return found
+		}
+	}
+	return found
+}
+
 // EachQueued calls see for the queued items that match a filter, the newest first, and returns those that see accepts.
 // The jobs lack Live.
-func (rd *Reader) EachQueued(ctx context.Context, by Caller, in api.ItemFilter, see func(*projection.Job) bool) (found Found, _ error) {
+func (rd *Reader) EachQueued(ctx context.Context, by Caller, in api.ItemFilter, dryRun bool, see func(*projection.Job) bool) (found Found, _ error) {
 	in.Status = api.Queued
 	s, err := rd.selectItems(ctx, by, in)
 	if err != nil {
 		return found, err
 	}
-	err = rd.query(ctx, by, func(v *snapshot) {
-		for _, e := range v.newestFirst(s, projection.Cursor{}) {
-			if see(&e.Job) {
-				found.Add(&e.Job)
-			}
-		}
-	})
+	err = rd.query(ctx, by, func(v *snapshot) { found = v.find(s, v.newestFirst(s, projection.Cursor{}), dryRun, see) })
 	return found, err
 }
 
-// CountOpenRuns counts the open runs that fit a filter of items and are no queued items.
-func (rd *Reader) CountOpenRuns(ctx context.Context, by Caller, in api.ItemFilter) (int, error) {
+// CountOpenRuns counts the open runs that fit a filter of items and are no queued items. It is bounded as find is.
+func (rd *Reader) CountOpenRuns(ctx context.Context, by Caller, in api.ItemFilter) (n int, _ error) {
 	s, err := rd.selectItems(ctx, by, in)
 	if err != nil {
 		return 0, err
 	}
 	s.runs = true
-	return rd.count(ctx, by, s.only(open()...).that(func(e *projection.Entry) bool {
-		return e.Status == projection.Processing || e.Kind != projection.KindItem
-	}))
+	err = rd.query(ctx, by, func(v *snapshot) {
+		for _, part := range []selection{s.only(projection.Processing), s.only(projection.Queued).withoutItems()} {
+			n += v.find(part, v.oldestFirst(part), false, func(*projection.Job) bool { return true }).Count
+		}
+	})
+	return n, err
 }
 
 // CountPinned counts the waiting runs of a function or an automation that keep another version of it.
@@ -85,7 +102,7 @@ func (rd *Reader) count(ctx context.Context, by Caller, s selection) (n int, err
 func (rd *Reader) LatestRetry(ctx context.Context, by Caller, of string) (*api.Run, error) {
 	latest := ""
 	if err := rd.query(ctx, by, func(v *snapshot) {
-		if e := first(v.newestFirst(selection{runs: true}.retriesOf(of), projection.Cursor{})); e != nil {
+		if e := v.latestRetry(of); e != nil {
 			latest = e.RunID()
 		}
 	}); err != nil {
@@ -96,22 +113,23 @@ func (rd *Reader) LatestRetry(ctx context.Context, by Caller, of string) (*api.R
 
 // OpenRuns finds the open runs that match a filter, and the items that have not begun, the oldest first. running are
 // the ids of the runs that are Processing. It leaves out what was created after createdBy, unless that is 0.
-func (rd *Reader) OpenRuns(ctx context.Context, by Caller, in api.RunList, createdBy eventlog.Time) (found Found, running []string, _ error) {
-	f, err := rd.selectRuns(ctx, by, in)
+func (rd *Reader) OpenRuns(ctx context.Context, by Caller, in api.CancelRuns, createdBy eventlog.Time) (found Found, running []string, _ error) {
+	f, err := rd.selectRuns(ctx, by, in.RunList)
 	if err != nil {
 		return found, nil, err
 	}
 	err = rd.query(ctx, by, func(v *snapshot) {
-		s := f.in(v, 0).only(open()...).that(func(e *projection.Entry) bool { return createdBy == 0 || e.Created <= createdBy })
-		others, items := s.that(func(e *projection.Entry) bool { return e.Kind != projection.KindItem }), s
+		runs := f.in(v).only(open()...)
+		items := runs
 		items.runs = false
-		for _, kind := range []selection{items, others} {
-			var part Found
-			for _, e := range v.oldestFirst(kind) {
-				if part.Add(&e.Job); e.Status == projection.Processing {
-					running = append(running, e.RunID())
+		for _, kind := range []selection{items, runs.withoutItems()} {
+			part := v.find(kind, v.oldestFirst(kind), in.DryRun, func(job *projection.Job) bool {
+				old := createdBy == 0 || job.Created <= createdBy
+				if old && job.Status == projection.Processing {
+					running = append(running, job.RunID())
 				}
-			}
+				return old
+			})
 			found = Found{Count: found.Count + part.Count, First: append(found.First, part.First...)}
 		}
 	})
@@ -138,17 +156,19 @@ func (rd *Reader) Repeatable(ctx context.Context, by Caller, in api.RetryMany, u
 		return found, left, err
 	}
 	err = rd.query(ctx, by, func(v *snapshot) {
-		needed := map[string]bool{}
-		if !exact {
-			v.unresolved(f.resolutions, f.since, until, func(e *projection.Entry) { needed[e.ID] = true })
+		f.upTo, f.repeatedLater = until, map[string]bool{}
+		for e := range v.all(selection{runs: true}.ofBatch(batch)) {
+			f.repeatedLater[e.RetryOf] = true
 		}
-		for _, e := range v.oldestFirst(f.in(v, until)) {
+		needed, lastRepeated := map[string]bool{}, ""
+		if !exact {
+			v.unresolved(f, func(e *projection.Entry) { needed[e.ID] = true })
+		}
+		for _, e := range v.oldestFirst(f.in(v)) {
 			switch {
-			case e.Seq > until:
+			case e.Seq > until, f.repeatedLater[e.RunID()]:
 			case e.Repeated:
-				if in := v.batchThatRepeats(e.RunID(), batch); in != batch {
-					left.Repeated, left.RepeatedBatch = left.Repeated+1, FormatBatch(in)
-				}
+				left.Repeated, lastRepeated = left.Repeated+1, e.RunID()
 			case !exists(e):
 				left.Deleted++
 			case !exact && !needed[e.ID]:
@@ -157,18 +177,15 @@ func (rd *Reader) Repeatable(ctx context.Context, by Caller, in api.RetryMany, u
 				found.Add(&e.Job)
 			}
 		}
+		if latest := v.latestRetry(lastRepeated); latest != nil {
+			left.RepeatedBatch = FormatBatch(latest.Batch)
+		}
 	})
 	return found, left, err
 }
 
-// batchThatRepeats returns own if that batch repeats a run, and else the batch of its latest repetition.
-func (v *snapshot) batchThatRepeats(run string, own uint64) (batch uint64) {
-	for e := range v.Scan(projection.Range{Order: projection.RunsByStart, Scope: projection.OfRetry(run)}) {
-		if batch == 0 || e.Batch == own {
-			batch = e.Batch
-		}
-	}
-	return batch
+func (v *snapshot) latestRetry(of string) *projection.Entry {
+	return first(v.newestFirst(selection{runs: true}.retriesOf(of), projection.Cursor{}))
 }
 
 // references returns a function that reports whether the function and the user of a run still exist. A caller who may

@@ -16,9 +16,12 @@ const (
 	afterAllTimes eventlog.Time = 1 << 52
 	// tiesMax is how many ended items with one due time are reversed in memory. More of them get a scan of their own.
 	tiesMax = 100
+	// movesMax is how many moves since the first page a later page reads and keeps in memory.
+	movesMax = 100_000
 )
 
-// incompleteOrder is the answer's Incomplete for a cursor of an early release, which does not say when its list began.
+// incompleteOrder is the answer's Incomplete beyond movesMax, and for a cursor of an early release, which does not say
+// when its list began.
 const incompleteOrder = "items have moved since this list began, and Belfry does not remember from where: some may be missing or come twice; list again without the cursor"
 
 // dueOrder lists a selection of items by due time.
@@ -28,14 +31,13 @@ type dueOrder struct {
 	moved map[string]eventlog.Time // the due times that items had when the list began, if they have changed
 }
 
-func (v *snapshot) dueFirst(s selection, after cursor) ordered {
-	d := dueOrder{v: v, after: after, moved: v.MovedSince(after.began)}
+func (d *dueOrder) of(s selection) ordered {
 	wasOpen, hadEnded := s.that(d.wasOpen), s.only(ended()...).that(func(e *projection.Entry) bool { return !d.wasOpen(e) })
-	if v.Seq() == after.began {
+	if d.v.Seq() == d.after.began {
 		wasOpen = s.only(open()...)
 	}
 	return func(yield func(projection.Cursor, *projection.Entry) bool) {
-		if after.Time > afterAllTimes/2 || d.list(wasOpen, d.soonestFirst, yield) {
+		if d.after.Time > afterAllTimes/2 || d.list(wasOpen, d.soonestFirst, yield) {
 			d.list(hadEnded, d.latestFirst, yield)
 		}
 	}

@@ -46,14 +46,14 @@ func (rd *Reader) Failures(ctx context.Context, by Caller, in api.Failures) (any
 	if in.Since == "" {
 		since = eventlog.TimeOf(time.Now().Add(-api.FailuresDefault))
 	}
-	var done map[string]*projection.Resolutions
-	if err := rd.Read(ctx, by, func(st *projection.State) { done = resolutions(st) }); err != nil {
+	filter := &runFilter{since: since}
+	if err := rd.Read(ctx, by, func(st *projection.State) { filter.resolutions = resolutions(st) }); err != nil {
 		return nil, err
 	}
 	found := map[failureKey]*failure{}
 	var shown []*failure
 	if err := rd.query(ctx, by, func(v *snapshot) {
-		v.unresolved(done, since, 0, func(e *projection.Entry) {
+		v.unresolved(filter, func(e *projection.Entry) {
 			key := failureKey{e.Target, e.Failure}
 			if found[key] == nil {
 				found[key] = &failure{triggers: map[string]bool{}}
@@ -168,15 +168,15 @@ func (rd *Reader) Resolved(ctx context.Context, by Caller, target string, stored
 //   - when somebody is done with it.
 //
 // Tries and runs of deleted functions need no attention. Nor does a run that a step has called: its caller handles the
-// failure, or fails in its place. What ended after the commit upTo is ignored, unless that is 0, so that a bulk change
-// finds the same runs until it is done.
-func (v *snapshot) unresolved(done map[string]*projection.Resolutions, since eventlog.Time, upTo uint64, see func(*projection.Entry)) {
-	runs := selection{runs: true}.startedIn(period{from: since}).that(func(e *projection.Entry) bool { return upTo == 0 || e.Seq <= upTo })
+// failure, or fails in its place.
+func (v *snapshot) unresolved(f *runFilter, see func(*projection.Entry)) {
+	runs := selection{runs: true}.startedIn(period{from: f.since}).that(func(e *projection.Entry) bool { return f.upTo == 0 || e.Seq <= f.upTo })
 	completed := map[projection.Scope]projection.Cursor{} // the place of the newest completed run
 	completedAfter := func(scope projection.Scope, at projection.Cursor) bool {
 		if _, known := completed[scope]; !known {
 			completed[scope] = projection.Cursor{}
-			for e := range v.matching(runs, v.Scan(projection.Range{Order: projection.RunsByStart, Scope: scope, Statuses: []projection.Status{projection.Completed}})) {
+			r := projection.Range{Order: projection.RunsByStart, Scope: scope, Statuses: []projection.Status{projection.Completed}, From: projection.Cursor{Time: f.since}}
+			for e := range v.matching(runs, v.Scan(r)) {
 				completed[scope] = projection.RunsByStart.Place(&e.Job)
 				break
 			}
@@ -186,12 +186,12 @@ func (v *snapshot) unresolved(done map[string]*projection.Resolutions, since eve
 	resolved, repeated := map[string]bool{}, map[string]bool{} // resolved has runs and triggers
 	for at, e := range v.newestFirst(runs.only(projection.Failed, projection.Canceled), projection.Cursor{}) {
 		switch run := e.RunID(); {
-		case resolved[run], e.Repeated && completedAfter(projection.OfRetry(run), at),
+		case resolved[run], e.Repeated && !f.repeatedLater[run] && completedAfter(projection.OfRetry(run), at),
 			e.Trigger != "" && (resolved[e.Trigger] || completedAfter(projection.OfTrigger(e.Trigger), at)):
 			resolved[e.RetryOf], resolved[e.Trigger] = true, true
 		case e.Status == projection.Failed && !e.Try && e.Caller == "":
 			repeated[e.RetryOf] = true
-			if of := done[e.Target]; of != nil && !repeated[run] && e.Seq > of.Of(e.Failure).UntilSeq {
+			if of := f.resolutions[e.Target]; of != nil && !repeated[run] && e.Seq > of.Of(e.Failure).UntilSeq {
 				see(e)
 			}
 		}

@@ -83,15 +83,19 @@ type runFilter struct {
 	unresolved  bool
 	since       eventlog.Time
 	resolutions map[string]*projection.Resolutions
+	// A bulk change must find the same runs until it is done. So unresolved ignores what ended after the commit upTo,
+	// unless that is 0, and does not look for repetitions of the runs that the change itself has repeated.
+	upTo          uint64
+	repeatedLater map[string]bool
 }
 
-// in returns the selection in a snapshot. upTo is that of unresolved.
-func (f *runFilter) in(v *snapshot, upTo uint64) selection {
+// in returns the selection in a snapshot.
+func (f *runFilter) in(v *snapshot) selection {
 	if !f.unresolved {
 		return f.all
 	}
 	found := map[string]bool{}
-	v.unresolved(f.resolutions, f.since, upTo, func(e *projection.Entry) { found[e.ID] = true })
+	v.unresolved(f, func(e *projection.Entry) { found[e.ID] = true })
 	return f.all.only(projection.Failed).that(func(e *projection.Entry) bool { return found[e.ID] })
 }
 

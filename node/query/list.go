@@ -30,12 +30,14 @@ func (rd *Reader) ListItems(ctx context.Context, by Caller, in api.ItemList) (Pa
 		return l.read(ctx, func(v *snapshot) ordered { return v.newestFirst(s, l.page.last.Cursor) })
 	}
 	last := &l.page.last
-	early := last.began == 0 && last.ID != ""
+	early, complete := last.began == 0 && last.ID != "", true
 	answer, err := l.read(ctx, func(v *snapshot) ordered {
 		last.began = cmp.Or(last.began, v.Seq())
-		return v.dueFirst(s, *last)
+		d := dueOrder{v: v, after: *last}
+		d.moved, complete = v.MovedSince(last.began, movesMax)
+		return d.of(s)
 	})
-	if early {
+	if early || !complete {
 		answer.Incomplete = incompleteOrder
 	}
 	return answer, err
@@ -59,7 +61,7 @@ func (rd *Reader) ListRuns(ctx context.Context, by Caller, in api.RunList) (Page
 		}
 		return run
 	}
-	return l.read(ctx, func(v *snapshot) ordered { return v.newestFirst(f.in(v, 0), l.page.last.Cursor) })
+	return l.read(ctx, func(v *snapshot) ordered { return v.newestFirst(f.in(v), l.page.last.Cursor) })
 }
 
 // countCalled adds to the record of a run how many runs it has called.
@@ -88,7 +90,7 @@ func (rd *Reader) CountRuns(ctx context.Context, by Caller, in api.RunList) (api
 	if err != nil {
 		return api.Counted{}, err
 	}
-	return rd.countJobs(ctx, by, in.Cursor, in.Where, func(v *snapshot) selection { return f.in(v, 0) })
+	return rd.countJobs(ctx, by, in.Cursor, in.Where, func(v *snapshot) selection { return f.in(v) })
 }
 
 func (rd *Reader) countJobs(ctx context.Context, by Caller, from string, where *api.Where, of func(*snapshot) selection) (answer api.Counted, _ error) {

@@ -192,13 +192,13 @@ func (f *LogReader) Read(ctx context.Context) (api.RunLogs, error) {
 	attempt := f.begun
 	switch {
 	case attempt != 0:
-	case run.lasts:
+	case run.hasSteps:
 		attempt = 1
 	default:
 		attempt = run.attempts
 	}
 	answer := api.RunLogs{Lines: []eventlog.LogLine{}, Attempt: attempt, Status: run.status, Next: formatPlace(attempt, f.from)}
-	answer.HasSteps, answer.Waiting = run.lasts, record.Waiting(&run.job)
+	answer.HasSteps, answer.Waiting = run.hasSteps, record.Waiting(&run.job)
 	if attempt == 0 || attempt > run.attempts { // it has not begun
 		answer.Attempt, answer.Ended = run.attempts, run.final
 		answer.Next = formatPlace(max(attempt, 1), OutputPlace{})
@@ -206,7 +206,7 @@ func (f *LogReader) Read(ctx context.Context) (api.RunLogs, error) {
 	}
 	p := &logPage{answer: &answer, at: f.from, waits: f.waits}
 	ended, err := f.fill(ctx, p, run, attempt)
-	for err == nil && f.over && run.lasts && f.one == 0 && attempt < run.attempts { // its attempts have one output
+	for err == nil && f.over && run.hasSteps && f.one == 0 && attempt < run.attempts { // its attempts have one output
 		attempt, p.at = attempt+1, OutputPlace{}
 		answer.Attempt = attempt
 		ended, err = f.fill(ctx, p, run, attempt)

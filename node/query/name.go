@@ -57,6 +57,7 @@ func (rd *Reader) IDByName(ctx context.Context, by Caller, field string, entity 
 
 // jobsNamed finds two items or runs with a name. Names are often reused, so open ones win over those that have ended.
 func (rd *Reader) jobsNamed(ctx context.Context, by Caller, entity eventlog.Entity, name string) (ids []string, _ error) {
+	late := false
 	err := rd.query(ctx, by, func(v *snapshot) {
 		seesKeys := rd.RoleOf(by.User).SeesContents()
 		named := selection{runs: entity == eventlog.EntityRun}.that(func(e *projection.Entry) bool { return e.Name == name && (seesKeys || !e.NamedByKey) })
@@ -66,11 +67,14 @@ func (rd *Reader) jobsNamed(ctx context.Context, by Caller, entity eventlog.Enti
 					break
 				}
 			}
-			if ids != nil {
+			if late = v.expired; ids != nil {
 				break
 			}
 		}
 	})
+	if late {
+		return nil, api.Errorf(api.Unavailable, "", "the search for the name has not ended in time: give an id or a key")
+	}
 	return ids, err
 }
 

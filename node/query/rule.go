@@ -78,8 +78,8 @@ func (rd *Reader) lifeOf(ctx context.Context, by Caller, id string) ([]eventlog.
 
 // These bounds let the last messages of a rule fit one answer.
 const (
-	heardBytesMax   = 2 << 10
-	heardEffectsMax = 10
+	messageBytesMax   = 2 << 10
+	messageEffectsMax = 10
 )
 
 // RuleMessages lists the last messages on which a rule has acted.
@@ -104,7 +104,7 @@ func (rd *Reader) RuleMessages(ctx context.Context, by Caller, in api.RuleMessag
 			return nil, LogError(err)
 		}
 		for n, e := range slices.Backward(events) {
-			if one := heardBy(rule.ID, &e); len(one.Effects) > 0 {
+			if one := ruleMessageOf(rule.ID, &e); len(one.Effects) > 0 {
 				one.Place = eventlog.Place{Seq: m.Seq, Index: n}.String()
 				all = append(all, one)
 			}
@@ -113,18 +113,18 @@ func (rd *Reader) RuleMessages(ctx context.Context, by Caller, in api.RuleMessag
 	return api.RuleMessages{Messages: all[:min(len(all), projection.RecentMessagesMax)]}, nil
 }
 
-// heardBy returns a message with the effects of one rule. For other events it has none.
-func heardBy(rule string, e *eventlog.Event) api.RuleMessage {
+// ruleMessageOf returns a message with the effects of one rule. For other events it has none.
+func ruleMessageOf(rule string, e *eventlog.Event) api.RuleMessage {
 	sent, is := e.Data.(*eventlog.MessageSent)
 	if !is {
 		return api.RuleMessage{}
 	}
 	one := api.RuleMessage{Time: e.Time, Subject: sent.Subject}
-	if len(sent.Data) <= heardBytesMax {
+	if len(sent.Data) <= messageBytesMax {
 		one.Data = sent.Data
 	}
 	one.Effects = slices.DeleteFunc(sent.Effects, func(effect eventlog.Effect) bool { return effect.Rule != rule })
-	one.More = max(0, len(one.Effects)-heardEffectsMax)
+	one.More = max(0, len(one.Effects)-messageEffectsMax)
 	one.Effects = one.Effects[one.More:] // a new item follows those that it replaces
 	return one
 }

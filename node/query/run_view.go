@@ -16,7 +16,7 @@ type runView struct {
 	job      projection.Job
 	status   api.Status
 	final    bool
-	lasts    bool             // it has steps, so each attempt goes on where the last one ended
+	hasSteps bool             // so each attempt goes on where the last one ended
 	attempts int              // that have begun
 	open     bool             // the last of them has not ended
 	life     []eventlog.Event // nil until it is read
@@ -44,7 +44,7 @@ func (rd *Reader) viewRun(ctx context.Context, by Caller, in api.RunLogsInput) (
 	if run := v.job.Live.Run; run != nil {
 		v.attempts, v.open = run.Attempt, run.Open && !v.final
 	}
-	v.lasts = v.job.HasSteps()
+	v.hasSteps = v.job.HasSteps()
 	return v, nil
 }
 
@@ -85,7 +85,7 @@ func (v *runView) endOf(ctx context.Context, attempt int) (*attemptEnd, error) {
 		return nil, nil
 	}
 	// The row has the end of the last attempt, unless the run has ended later than that.
-	if run := v.job.Live.Run; attempt == v.attempts && v.final && v.job.Status != projection.Canceled && !v.lasts && run.Ended.Sandbox != "" {
+	if run := v.job.Live.Run; attempt == v.attempts && v.final && v.job.Status != projection.Canceled && !v.hasSteps && run.Ended.Sandbox != "" {
 		return &attemptEnd{run.Ended, v.job.Live.Modified, true, run.Error}, nil
 	}
 	if err := v.readLife(ctx); err != nil {

@@ -95,7 +95,7 @@ func (v *snapshot) plan(s selection) (r projection.Range, most int) {
 		}
 	}
 	switch {
-	case s.scope != nil && s.runs:
+	case s.scope != nil:
 		r.Scope = *s.scope
 	case s.rule != "":
 		r.Scope = projection.OfRule(s.rule)
@@ -183,7 +183,7 @@ func (v *snapshot) all(s selection) entries {
 
 // count counts a selection. It reads no entry if the kept counts tell.
 func (v *snapshot) count(s selection) (n int) {
-	if s.tests == nil && s.approver == "" {
+	if s.isCounted() {
 		_, n = v.plan(s)
 		return n
 	}

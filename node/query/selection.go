@@ -14,7 +14,7 @@ type selection struct {
 	// The store keeps counts by these fields.
 	statuses             []projection.Status // nil selects all, an empty list none
 	target, runner, rule string
-	waits                bool
+	waits, noItems       bool
 
 	// tests decide about all else.
 	tests    []func(*projection.Entry) bool
@@ -47,6 +47,14 @@ func (s selection) only(statuses ...projection.Status) selection {
 func (s *selection) hasStatus(status projection.Status) bool {
 	return s.statuses == nil || slices.Contains(s.statuses, status)
 }
+
+func (s selection) withoutItems() selection {
+	s.noItems = true
+	return s
+}
+
+// isCounted reports whether the kept counts tell the size of the selection.
+func (s *selection) isCounted() bool { return s.tests == nil && s.approver == "" }
 
 // that adds a test.
 func (s selection) that(test func(*projection.Entry) bool) selection {
@@ -86,8 +94,11 @@ func (s selection) startedIn(p period) selection {
 	})
 }
 
-// hasGroup reports whether the jobs of a group may be selected.
+// hasGroup reports whether the jobs of a group may be selected. No item lies in a scope.
 func (s *selection) hasGroup(g projection.Group) bool {
+	if g.Item && (s.noItems || s.scope != nil) {
+		return false
+	}
 	return (s.runs && g.Run || !s.runs && g.Item) && s.hasStatus(g.Status) && (!s.waits || g.Waits) &&
 		(s.target == "" || g.Target == s.target) && (s.runner == "" || g.Runner == s.runner) && (s.rule == "" || g.Rule == s.rule)
 }

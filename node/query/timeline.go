@@ -163,28 +163,42 @@ func (t *timeline) addItems(v *snapshot, queued selection) {
 			sizes[g.Target] += n
 		}
 	}
-	unseen := map[string]bool{} // targets with many items, whose first one may still come
-	for target, size := range sizes {
-		if size > sortMax {
-			unseen[target] = true
-			continue
-		}
+	addOwn := func(target string, from projection.Cursor) {
 		own := projection.Range{Order: projection.ItemsByCreation, Scope: projection.OfTarget(target), Statuses: queued.statuses}
 		for e := range v.matching(queued, v.Scan(own)) {
-			add(e)
+			if projection.ItemsByDue.Place(&e.Job).Compare(from) >= 0 {
+				add(e)
+			}
+		}
+	}
+	// unseen has the sizes of the large targets whose first item may still come. After the timeline, the scan by due time
+	// reads at most as many items as these have. From then on their own indexes are cheaper.
+	unseen, budget := map[string]int{}, 0
+	for target, size := range sizes {
+		if size > sortMax {
+			unseen[target], budget = size, budget+size
+		} else {
+			addOwn(target, projection.Cursor{Time: math.MinInt64})
 		}
 	}
 	if len(unseen) == 0 {
 		return
 	}
-	for e := range v.matching(queued, v.Scan(projection.Range{Order: projection.ItemsByDue, Statuses: queued.statuses, Ascending: true})) {
-		if e.RunDateTime >= t.Until && len(unseen) == 0 {
+	for e := range v.Scan(projection.Range{Order: projection.ItemsByDue, Statuses: queued.statuses, Ascending: true}) {
+		if e.RunDateTime >= t.Until {
+			budget--
+		}
+		if budget < 0 || v.isLate() {
+			for target := range unseen {
+				addOwn(target, projection.ItemsByDue.Place(&e.Job))
+			}
 			return
 		}
-		if sizes[e.Target] > sortMax {
-			add(e)
+		if sizes[e.Target] <= sortMax || !queued.has(e) {
+			continue
 		}
-		if e.Due <= e.RunDateTime { // else it waits for a retry, and a later item may start first
+		if add(e); e.Due <= e.RunDateTime { // else it waits for a retry, and a later item may start first
+			budget -= unseen[e.Target]
 			delete(unseen, e.Target)
 		}
 	}

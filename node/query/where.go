@@ -62,7 +62,7 @@ func (s *search) jobs(v *snapshot, of ordered) iter.Seq2[projection.Cursor, *pro
 
 func matches(where api.Where, data jsontext.Value) bool {
 	for path, want := range where {
-		if !holds(jsontext.NewDecoder(bytes.NewBuffer(data)), "."+path, want) {
+		if found, _ := holds(jsontext.NewDecoder(bytes.NewBuffer(data)), "."+path, want); !found { // it fails for a job without data
 			return false
 		}
 	}
@@ -71,32 +71,31 @@ func matches(where api.Where, data jsontext.Value) bool {
 
 // holds reads a value, and reports whether it has the wanted one at a path. Each name of the path follows a dot. A list
 // holds what one of its elements holds.
-func holds(d *jsontext.Decoder, path, want string) bool {
+func holds(d *jsontext.Decoder, path, want string) (found bool, _ error) {
 	token, err := d.ReadToken()
-	if err != nil {
-		return false // the job has no data
-	}
 	switch token.Kind() {
 	case jsontext.KindBeginArray:
-		for d.PeekKind() != jsontext.KindEndArray {
-			if holds(d, path, want) {
-				return true
-			}
+		for !found && err == nil && d.PeekKind() != jsontext.KindEndArray {
+			found, err = holds(d, path, want)
 		}
 	case jsontext.KindBeginObject:
-		for d.PeekKind() != jsontext.KindEndObject {
-			name, _ := d.ReadToken() // stored data is valid
-			if rest, ok := strings.CutPrefix(path, "."+name.String()); !ok || rest != "" && rest[0] != '.' {
-				_ = d.SkipValue()
-			} else if holds(d, rest, want) {
-				return true
+		for !found && err == nil && d.PeekKind() != jsontext.KindEndObject {
+			if token, err = d.ReadToken(); err != nil {
+				break
+			}
+			if rest, ok := strings.CutPrefix(path, "."+token.String()); ok && (rest == "" || rest[0] == '.') {
+				found, err = holds(d, rest, want)
+			} else {
+				err = d.SkipValue()
 			}
 		}
 	default:
-		return path == "" && (token.String() == want || token.Kind() == jsontext.KindNumber && sameNumber(token.String(), want))
+		return err == nil && path == "" && (token.String() == want || token.Kind() == jsontext.KindNumber && sameNumber(token.String(), want)), err
 	}
-	_, _ = d.ReadToken() // the end of the list or the object
-	return false
+	if !found && err == nil {
+		_, err = d.ReadToken() // the end of the list or the object
+	}
+	return found, err
 }
 
 // sameNumber finds 5.0 for 5. It leaves whole numbers to their digits, since a float cannot tell long ids apart.

@@ -85,7 +85,7 @@ func (c *itemChange) selected(ctx context.Context, until uint64) (query.Found, e
 		return query.Found{}, err
 	}
 	var later []projection.Job // changed by others after the commit until
-	found, err := rd.EachQueued(ctx, by, c.filter, func(job *projection.Job) bool {
+	found, err := rd.EachQueued(ctx, by, c.filter, c.dryRun, func(job *projection.Job) bool {
 		applies, old := c.applies(job, caller), job.Seq <= until || c.dryRun
 		if applies && !old && job.Revision > 1 && !c.done[job.ID] && len(later) < bulkChunk { // the rest comes next time
 			later = append(later, *job)

@@ -142,6 +142,7 @@ func TestLargeListsAgreeWithAModel(t *testing.T) {
 		if want := idsByDue(all, listed); !slices.Equal(got, want) {
 			t.Errorf("while items move and end: got %d items, want %d, or the order differs", len(got), len(want))
 		}
+		c.checkTimelineBehindMoreItems()
 	})
 }
 
@@ -171,12 +172,28 @@ func (c *testCluster) checkTimelineOf(all []*modelItem) {
 	}
 }
 
+// checkTimelineBehindMoreItems adds a large function whose items all follow those of a larger one. The scan by due time
+// ends before them, and the row must still begin at the first.
+func (c *testCluster) checkTimelineBehindMoreItems() {
+	c.t.Helper()
+	c.must("a", "function.create", "", `{"name":"late","code":"pass"}`)
+	for _, minute := range []int{902, 900, 901, 903, 904, 905} {
+		item := fmt.Sprintf(`{"name":"late","function":"late","run_date_time":%q}`, minuteAt(minute))
+		c.must("a", "item.create_many", "", `{"items":[`+strings.Repeat(item+",", 849)+item+`]}`)
+	}
+	answer, refusal := c.ask("a", "run.timeline", "", fmt.Sprintf(`{"function":"late","until":%q}`, minuteAt(0)))
+	var view api.TimelineView
+	if err := json.Unmarshal(answer, &view); err != nil || refusal != nil || len(view.Rows) != 1 || view.Rows[0].Next.Std().UTC().Format(time.RFC3339) != minuteAt(900) {
+		c.t.Errorf("the timeline is %s, %v, want one row that starts at %s", answer, refusal, minuteAt(900))
+	}
+}
+
 // checkThatAScanEnds ends a request during a long scan. What the scan has found must not pass for the whole answer.
 func (c *testCluster) checkThatAScanEnds() {
 	c.t.Helper()
 	ctx, cancel := context.WithCancel(c.t.Context())
 	defer cancel()
-	found, err := c.leader.changer.reader.EachQueued(ctx, query.Caller{User: api.Admin, Verb: "item.list"}, api.ItemFilter{}, func(*projection.Job) bool {
+	found, err := c.leader.changer.reader.EachQueued(ctx, query.Caller{User: api.Admin, Verb: "item.list"}, api.ItemFilter{}, false, func(*projection.Job) bool {
 		cancel()
 		return true
 	})

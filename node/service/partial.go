@@ -66,10 +66,9 @@ func (a *manyAnswer) shorten(results []any, keep func(field string) bool) {
 	a.Partial = true
 	for place, result := range a.Results {
 		var short any
-		var body api.ErrorBody
 		var rec map[string]jsontext.Value
-		switch _, failed := results[place].(api.ErrorBody); {
-		case failed && json.Unmarshal(result, &body) == nil:
+		switch body, failed := results[place].(api.ErrorBody); {
+		case failed:
 			short = api.ErrorBody{Error: body.Error.Short(errorLengthMax)}
 		case json.Unmarshal(result, &rec) == nil:
 			for field := range rec {

@@ -69,7 +69,7 @@ func (m *cancelMany) stopRunning(ctx context.Context, until time.Time) error {
 
 // selected lists the oldest first. So a run ends before its calls, and cannot go on because they have ended.
 func (m *cancelMany) selected(ctx context.Context, _ uint64) (found query.Found, err error) {
-	found, m.running, err = m.runs.reader.OpenRuns(ctx, m.r.caller(), m.in.RunList, m.createdBy)
+	found, m.running, err = m.runs.reader.OpenRuns(ctx, m.r.caller(), m.in, m.createdBy)
 	return found, err
 }
 

@@ -69,7 +69,7 @@ func checkWholeList(does string, in api.RunList) error {
 	case in.Data:
 		return api.Errorf(api.Invalid, "data", all, does)
 	case in.Where != nil:
-		return api.Errorf(api.Invalid, "where", "only list and count take where: find the runs with run.list, and name them by their ids or keys")
+		return api.Errorf(api.Invalid, "where", "only list and count take where: find the runs with run.list, and select them by another filter, such as key")
 	}
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"iter"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 
@@ -185,8 +186,11 @@ func checkMoves(v *projection.Snapshot, log []eventlog.Message, since uint64) er
 			}
 		}
 	}
-	if got := v.MovedSince(since); !maps.Equal(got, want) {
-		return fmt.Errorf("the items that have moved since %d are %v, want %v", since, got, want)
+	if got, complete := v.MovedSince(since, math.MaxInt); !complete || !maps.Equal(got, want) {
+		return fmt.Errorf("the items that have moved since %d are %v, complete: %v, want %v", since, got, complete, want)
+	}
+	if got, complete := v.MovedSince(since, 1); len(got) > 1 || complete && len(want) > 1 {
+		return fmt.Errorf("the first move since %d is %v, complete: %v, of %v", since, got, complete, want)
 	}
 	return nil
 }
