@@ -12,7 +12,7 @@ import (
 )
 
 func whereFlag() cli.Flag {
-	return &cli.StringSliceFlag{Name: "where", Usage: "whose data has `FIELD=VALUE`, such as email=ann@example.com or customer.id=5; repeat it for more"}
+	return &cli.StringSliceFlag{Name: "where", KeepSpace: true, Usage: "whose data has `FIELD=VALUE`, such as email=ann@example.com or customer.id=5; repeat it for more"}
 }
 
 // where reads --where. It returns nil without the flag.
@@ -23,7 +23,7 @@ func (l *commandLine) where() (*api.Where, error) {
 	where := api.Where{}
 	for _, text := range l.flags.StringSlice("where") {
 		path, value, ok := strings.Cut(text, "=")
-		if !ok || path == "" {
+		if !ok || path == "" || strings.TrimRight(path, " !<>") != path { // "a = 1" and "a!=1" would find nothing, and not say why
 			return nil, usagef("--where %q is not FIELD=VALUE: write it like email=ann@example.com", text)
 		}
 		if _, twice := where[path]; twice {

@@ -2,7 +2,7 @@ package projection
 
 import (
 	"bytes"
-	"errors"
+	"cmp"
 	"iter"
 	"slices"
 
@@ -57,7 +57,7 @@ func (v *Snapshot) Scan(r Range) iter.Seq[*Entry] {
 		defer func() {
 			var err error
 			for _, it := range opened {
-				err = errors.Join(err, it.Close())
+				err = cmp.Or(err, it.Close())
 			}
 			check(err)
 		}()

@@ -60,6 +60,9 @@ func jsonError(err error) error {
 }
 
 func unknownField(field string) error {
+	if field == "where" { // without it, a bulk change would select far more
+		return api.Errorf(api.Invalid, field, "only item.list, run.list and their counts take where: find the records with these, and give their ids or keys")
+	}
 	return api.Errorf(api.Invalid, field, "there is no field %q here: take it out", field)
 }
 

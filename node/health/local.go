@@ -46,7 +46,7 @@ func (l *Local) Condition(stream string) leader.Condition {
 
 // problems lists what is wrong, even if the node can go on.
 func (l *Local) problems() (all []string) {
-	for _, err := range []error{cmp.Or(l.Sound(), l.disk.Err()), l.scheduler.CheckClock(), l.scheduler.Unserved()} {
+	for _, err := range []error{cmp.Or(l.Sound(), l.disk.Err()), l.scheduler.CheckClock(), l.scheduler.Unserved(), l.scheduler.CheckStore()} {
 		if err != nil {
 			all = append(all, err.Error())
 		}

@@ -100,7 +100,7 @@ func holds(d *jsontext.Decoder, path, want string) (found bool, _ error) {
 
 // sameNumber finds 5.0 for 5. It leaves whole numbers to their digits, since a float cannot tell long ids apart.
 func sameNumber(have, want string) bool {
-	if !strings.ContainsAny(have+want, ".eE") {
+	if !strings.ContainsAny(have+want, ".eE") || !jsontext.Value(want).IsValid() { // 007 is a text
 		return false
 	}
 	a, _ := strconv.ParseFloat(have, 64) // it is a JSON number

@@ -16,6 +16,17 @@ import (
 // progressEvery is how often a long fold says how far it has come.
 const progressEvery = 2 * time.Second
 
+// memoryAdvice is for a node that cannot write its store.
+const memoryAdvice = "the node keeps all items in memory: give it room, or the right to write the folder state, and start it again"
+
+// CheckStore is an error while the node keeps its whole state in memory.
+func (s *Scheduler) CheckStore() error {
+	if s.stats.inMemory.Load() {
+		return errors.New("the store cannot be written, so " + memoryAdvice)
+	}
+	return nil
+}
+
 // loadedState is a state with its store.
 type loadedState struct {
 	state *projection.State
@@ -27,6 +38,7 @@ type loadedState struct {
 type loader struct {
 	loadedState
 	cfg         *Config
+	stats       *Stats
 	fold        func(*projection.State, eventlog.Message) ([]eventlog.Event, error)
 	storeFailed func() // for the stores that it opens
 	from        uint64 // where the fold began
@@ -47,7 +59,8 @@ func (l *loader) load(ctx context.Context, last uint64) error {
 		}
 	}
 	if unusable(err) {
-		logging.CannotWrite(l.cfg.Logger, "dir", l.cfg.Store.Path, "error", err, "do", "the state stays in memory until the next start")
+		logging.CannotWrite(l.cfg.Logger, "dir", l.cfg.Store.Path, "error", err, "do", memoryAdvice)
+		l.stats.inMemory.Store(true)
 		l.close()
 		err = l.loadFrom(ctx, store.InMemory(), last)
 	}
@@ -91,6 +104,9 @@ func (l *loader) loadFrom(ctx context.Context, dir store.Dir, last uint64) (err 
 		}
 		if err := l.checkHistory(ctx, state, last); err != nil {
 			return err
+		}
+		if state.Seq() == 0 && last > 1 {
+			l.cfg.Logger.Info("the store is empty: building it from the event log", "messages", last)
 		}
 		l.state, l.saved, l.from = state, state.Seq(), state.Seq()
 	}

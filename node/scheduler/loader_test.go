@@ -405,6 +405,9 @@ func TestANodeStartsAndStopsThoughItsStoreDoesNotFitTheDisk(t *testing.T) {
 		h.restart(0)
 		h.do(newCancel(h, "0"))
 		h.judge()
+		if h.CheckStore() == nil {
+			t.Error("the node does not report that its state is in memory")
+		}
 		if h.Stop(); !disk.full.Load() {
 			t.Error("the node has waited for room")
 		}

@@ -38,7 +38,7 @@ func (f *follower) readLog(ctx context.Context) error {
 }
 
 func (f *follower) newLoader(open *store.Store) *loader {
-	return &loader{cfg: f.cfg, fold: f.decider.fold, storeFailed: f.loop.hurry, loadedState: loadedState{store: open}}
+	return &loader{cfg: f.cfg, stats: f.stats, fold: f.decider.fold, storeFailed: f.loop.hurry, loadedState: loadedState{store: open}}
 }
 
 // wholeInfo returns the stream's state if the stream is complete, at least up to the remembered
@@ -109,6 +109,7 @@ func (f *follower) reload() {
 // reloaded replaces the stale state by the one that reload has read from the log.
 func (f *follower) reloaded(next loadedState) {
 	f.reloading = false
+	f.cfg.Logger.Info("this node has read the event log", "seq", next.state.Seq())
 	f.decider.replace(next)
 	f.barrier.advance(next.state.Seq())
 	f.decider.watchers.notifyAll()

@@ -15,6 +15,7 @@ type Stats struct {
 	StallMaxNanos, Stalls        atomic.Int64 // of the loop, by checkpoints
 	TurnMaxNanos                 atomic.Int64
 	rebuilding                   atomic.Bool            // the store has failed, and is built anew
+	inMemory                     atomic.Bool            // see Scheduler.CheckStore
 	unknownSince                 atomic.Int64           // Unix milliseconds; 0: every outcome is known
 	logAnswered                  atomic.Int64           // Unix milliseconds: when the stream was last asked and answered
 	unserved                     atomic.Pointer[string] // pools in which runs wait and no executor is alive

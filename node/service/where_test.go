@@ -31,7 +31,7 @@ func TestWhereSelectsByTheData(t *testing.T) {
 			`{"id":5}`: "float number text", `{"id":"5"}`: "float number text", `{"id":5,"email":"bob@example.com"}`: "text",
 			`{"customer.id":5}`: "dotted nested", `{"customer":5}`: "", `{"customer.vip":true}`: "nested", `{"customer.note":null}`: "nested",
 			`{"tags":"b"}`: "list", `{"lines.sku":2}`: "list", `{"to":"Zoë"}`: "escaped",
-			`{"id":9007199254740993}`: "long", `{"id":9007199254740992}`: "",
+			`{"id":9007199254740993}`: "long", `{"id":9007199254740992}`: "", `{"id":"005"}`: "",
 		} {
 			for _, entity := range []string{"item", "run"} {
 				var got []string

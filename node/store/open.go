@@ -34,8 +34,17 @@ func OnDisk(path string) Dir { return Dir{FS: vfs.Default, Path: path} }
 // InMemory is a new directory that lasts as long as the process.
 func InMemory() Dir { return Dir{FS: vfs.NewMem(), Path: "state"} }
 
-// Remove deletes the store in the directory. It must be closed.
-func (d Dir) Remove() error { return d.FS.RemoveAll(d.Path) }
+// Remove deletes the store in the directory. It must be closed. The directory stays, as it may be a link to another disk.
+func (d Dir) Remove() error {
+	names, err := d.FS.List(d.Path)
+	if err != nil { // it is missing, or a file
+		return d.FS.RemoveAll(d.Path)
+	}
+	for _, name := range names {
+		err = cmp.Or(err, d.FS.RemoveAll(d.FS.PathJoin(d.Path, name)))
+	}
+	return err
+}
 
 const (
 	defaultMemory = 48 << 20
