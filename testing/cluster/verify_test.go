@@ -133,7 +133,7 @@ func TestVerifyOfABrokenLog(t *testing.T) {
 	seq := forge(t, p)
 	p.Start()
 	out, errs, status := p.Belfry("audit", "verify")
-	if status != 1 || !strings.Contains(out, fmt.Sprintf("%8d  L6  ", seq)) || !strings.Contains(out, "state          65 of 65") {
+	if status != 1 || !strings.Contains(out, fmt.Sprintf("%8d  L6  ", seq)) || !strings.Contains(out, "state          1 of 1") {
 		t.Errorf("audit verify ends with %d, want 1 and a violation of L6 at %d:\n%s", status, seq, out)
 	}
 	lines := strings.Split(strings.TrimSpace(errs), "\n")
