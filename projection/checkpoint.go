@@ -177,7 +177,7 @@ func readHead(rows Reader) (h head) {
 	return h
 }
 
-// Recover, deferred, turns the panic of a failed read into an error. Other panics go on.
+// Recover turns the panic of a failed read into an error, if it is deferred. Other panics go on.
 func Recover(err *error) {
 	switch cause := recover().(type) {
 	case nil:

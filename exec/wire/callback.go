@@ -41,12 +41,22 @@ type CallbackError struct {
 	Field   string `json:"field,omitzero"`
 }
 
-// The names up to the release d5bd543.
+// Schedule is the former name of CallbackRequest.
 //
-// Deprecated: use the types that they stand for.
-type (
-	Schedule       = CallbackRequest
-	Scheduled      = CallbackReply
-	ScheduleAnswer = CallbackResult
-	ScheduleError  = CallbackError
-)
+// Deprecated: use CallbackRequest.
+type Schedule = CallbackRequest
+
+// Scheduled is the former name of CallbackReply.
+//
+// Deprecated: use CallbackReply.
+type Scheduled = CallbackReply
+
+// ScheduleAnswer is the former name of CallbackResult.
+//
+// Deprecated: use CallbackResult.
+type ScheduleAnswer = CallbackResult
+
+// ScheduleError is the former name of CallbackError.
+//
+// Deprecated: use CallbackError.
+type ScheduleError = CallbackError

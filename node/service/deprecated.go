@@ -2,12 +2,17 @@ package service
 
 import "github.com/belfryhq/belfry/node/query"
 
-// These types have moved with the reads.
-type (
-	// Deprecated: use query.Output.
-	Output = query.Output
-	// Deprecated: use query.Printed.
-	Printed = query.Printed
-	// Deprecated: use query.OutputPlace.
-	OutputPlace = query.OutputPlace
-)
+// Output is the former name of query.Output.
+//
+// Deprecated: use query.Output.
+type Output = query.Output
+
+// Printed is the former name of query.Printed.
+//
+// Deprecated: use query.Printed.
+type Printed = query.Printed
+
+// OutputPlace is the former name of query.OutputPlace.
+//
+// Deprecated: use query.OutputPlace.
+type OutputPlace = query.OutputPlace
