@@ -17,6 +17,8 @@ type turns struct {
 	follower   *follower
 	saver      *saver
 	hashes     *hashes
+
+	inbox, stream chan func() // those of the loop; nil while they may begin no turn
 }
 
 // run is the loop. Everything that changes the state happens in it. When ctx ends, it stores what is open, and returns.
@@ -25,22 +27,16 @@ func (t *turns) run(ctx context.Context) {
 	defer timer.Stop()
 	tick := time.NewTicker(t.cfg.Housekeeping)
 	defer tick.Stop()
+	t.inbox, t.stream = t.loop.inbox, t.loop.stream
 	for {
-		inbox, stream := t.loop.inbox, t.loop.stream
-		if t.decider.overloaded() {
-			inbox = nil // until open commits are stored
-		}
-		if t.decider.stale || t.decider.waitsForStore() {
-			stream = nil // a reload reads it, or a later turn
-		}
 		var work func()
 		select {
 		case <-ctx.Done():
 			t.storeRest()
 			return
 		case work = <-t.loop.acked:
-		case work = <-stream:
-		case work = <-inbox:
+		case work = <-t.stream:
+		case work = <-t.inbox:
 		case <-t.loop.hurried:
 		case <-timer.C:
 		case <-tick.C:
@@ -59,7 +55,7 @@ func (t *turns) take(work func(), timer *time.Timer) {
 	defer func() { d.state.SetExclusive(false) }()
 	more := false
 	defer t.noteSlow(time.Now())
-	defer func() { t.setTimer(timer, more) }()
+	defer func() { t.listen(); t.setTimer(timer, more) }()
 	defer d.onPanic(func(error) { d.stale = true; t.loop.hurry() }) // how far the turn came is unknown: the next one reloads
 	d.share(func() {
 		for n := 0; work != nil; n++ {
@@ -127,6 +123,17 @@ func (t *turns) waiting() (work func()) {
 	default:
 	}
 	return work
+}
+
+// listen chooses the queues that may begin the next turn.
+func (t *turns) listen() {
+	t.inbox, t.stream = t.loop.inbox, t.loop.stream
+	if t.decider.overloaded() {
+		t.inbox = nil // until open commits are stored
+	}
+	if t.decider.stale || t.decider.waitsForStore() {
+		t.stream = nil // a reload reads it, or a later turn
+	}
 }
 
 // setTimer wakes the loop when something is due, or at once if the turn has left more to do.
