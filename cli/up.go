@@ -137,6 +137,9 @@ func runNode(ctx context.Context, out io.Writer, cfg node.Config) error {
 	if err != nil {
 		return usagef("%v", err)
 	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	go releaseMemory(ctx)
 	return serve(ctx, out, cfg.Logger, n, stopTimeout+cfg.Grace)
 }
 
