@@ -80,8 +80,10 @@ func (d Dir) Open(logger *slog.Logger, failed func()) (s *Store, err error) {
 	options.Levels[0] = pebble.LevelOptions{ // the lower levels inherit these
 		BlockSize: blockBytes, FilterPolicy: bloom.FilterPolicy(10), Compression: func() *sstable.CompressionProfile { return sstable.FastestCompression },
 	}
-	options.Experimental.SpanPolicyFunc = func(key []byte) (pebble.SpanPolicy, []byte, error) {
-		return pebble.SpanPolicy{}, projection.SectionEnd(key), nil
+	if memory >= defaultMemory { // with less, the files of the sections would be tiny
+		options.Experimental.SpanPolicyFunc = func(key []byte) (pebble.SpanPolicy, []byte, error) {
+			return pebble.SpanPolicy{}, projection.SectionEnd(key), nil
+		}
 	}
 	compactions := newCompactions(s)
 	options.Experimental.CompactionScheduler = compactions
