@@ -150,7 +150,7 @@ type panickingLog struct{ eventlog.Log }
 // Get implements eventlog.Log.
 func (l panickingLog) Get(ctx context.Context, seq uint64) (eventlog.Message, error) {
 	m, err := l.Log.Get(ctx, seq)
-	if bytes.Contains(m.Body, []byte(`"belfry.trigger.fired"`)) {
+	if _, ofRequest := ctx.Deadline(); ofRequest && bytes.Contains(m.Body, []byte(`"belfry.trigger.fired"`)) { // a start reads messages, too
 		panic("planted by the test")
 	}
 	return m, err
