@@ -23,7 +23,7 @@ func releaseMemory(ctx context.Context) {
 	tick := time.NewTicker(quietPeriod)
 	defer tick.Stop()
 	sample := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}}
-	var before, released uint64 // what was allocated until then
+	var before, released uint64 // bytes allocated up to the last tick, and up to the last release
 	for quiet := 0; ; {
 		select {
 		case <-ctx.Done():

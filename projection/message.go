@@ -94,5 +94,5 @@ func (s *State) CanceledEarly(rule, key string, now eventlog.Time) bool {
 	return now <= s.earlyCancels.get(rule+"/"+key)
 }
 
-// Message is the sequence of the commit with a message that has an id of its sender; 0 if there is none.
+// Message finds the commit of a message by the id that its sender gave it. It returns 0 for an unknown id.
 func (s *State) Message(id string) uint64 { return s.messages.get(id) }

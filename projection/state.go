@@ -32,7 +32,7 @@ type State struct {
 	earlyCancels *table[eventlog.Time] // until when they hold
 	moves        *table[eventlog.Time] // the due times that items had before a commit
 
-	// What follows from the tables.
+	// The state derives these indexes from the tables.
 	due           dueIndex
 	schedules     dueHeap[*Trigger]
 	triggersByAge triggerOrder

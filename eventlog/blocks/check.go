@@ -173,7 +173,7 @@ type block struct {
 	number       int
 	file         string
 	size         int
-	first, last  uint64 // sequences without a gap; 0 if there are none
+	first, last  uint64 // sequences without a gap; both are 0 without messages
 	summary      summary
 	hasTombstone bool
 	fault        *Fault

@@ -188,7 +188,7 @@ func (c *testCluster) checkTimelineBehindMoreItems() {
 	}
 }
 
-// checkThatAScanEnds ends a request during a long scan. What the scan has found must not pass for the whole answer.
+// checkThatAScanEnds ends a request during a long scan. The caller must not get a part as the whole answer.
 func (c *testCluster) checkThatAScanEnds() {
 	c.t.Helper()
 	ctx, cancel := context.WithCancel(c.t.Context())

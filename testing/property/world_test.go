@@ -71,7 +71,7 @@ func newWorld(t *rapid.T, now eventlog.Time, r rules) *world {
 	return w
 }
 
-// elect lets a node lead once it has read the log. What the former leader has not stored is lost, so it opens its store again,
+// elect lets a node lead once it has read the log. The former leader loses its unstored commits, so it opens its store again,
 // and follows.
 func (w *world) elect(name string) error {
 	if err := w.follow(len(w.log)); err != nil {
