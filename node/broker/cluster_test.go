@@ -39,6 +39,11 @@ func threeBrokers(t *testing.T, secret credential.Secret) []*Broker {
 		}))
 	}
 	waitCluster(t, brokers...)
+	// The first leader may begin with one other member, and add the third a moment later. Until then the loss of a server
+	// ends the majority. Nodes are ready only later, since their event stream needs three members.
+	for _, b := range brokers {
+		wait.Until(t, b.cfg.Name+" counts three members", func() bool { return must(b.server.Jsz(nil))(t).Meta.Size == len(names) })
+	}
 	return brokers
 }
 
@@ -332,6 +337,7 @@ func TestAStoppedServerIsNoticed(t *testing.T) {
 	brokers[2].Stop()
 	for _, b := range brokers[:2] {
 		wait.Until(t, "the routes to n3 end", func() bool { return b.server.NumRemotes() == 1 })
+		wait.Until(t, "another server than n3 leads", func() bool { return slices.Contains([]string{"n1", "n2"}, b.Peers.Leader()) })
 	}
 	waitCluster(t, brokers[:2]...)
 }
