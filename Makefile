@@ -2,6 +2,11 @@
 
 GO ?= go
 
+# Build and test as the packages are built. With cgo, pebble takes its memory from the C library, which keeps about 100 MiB
+# more of it. Only the race detector needs cgo.
+export CGO_ENABLED = 0
+race race-packages race-simulated race-programs: export CGO_ENABLED = 1
+
 # The linter is pinned: a new version finds new things, in a change of its own. Choose one that conda-forge has.
 GOLANGCI_LINT_VERSION := 2.12.2
 GOLANGCI_LINT := bin/golangci-lint-$(GOLANGCI_LINT_VERSION)/bin/golangci-lint

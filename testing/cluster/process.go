@@ -70,12 +70,13 @@ func Binary(t testing.TB) string {
 			return
 		}
 		build.path = filepath.Join(dir, "belfry")
-		args := []string{"build", "-o", build.path}
+		args, cgo := []string{"build", "-o", build.path}, "CGO_ENABLED=0" // as in the packages
 		if raceEnabled {
-			args = append(args, "-race")
+			args, cgo = append(args, "-race"), "CGO_ENABLED=1"
 		}
-		out, err := exec.Command("go", append(args, "github.com/belfryhq/belfry/cli/belfry")...).CombinedOutput()
-		if err != nil {
+		cmd := exec.Command("go", append(args, "github.com/belfryhq/belfry/cli/belfry")...)
+		cmd.Env = append(os.Environ(), cgo)
+		if out, err := cmd.CombinedOutput(); err != nil {
 			build.err = fmt.Errorf("%w: %s", err, out)
 		}
 	})
