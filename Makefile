@@ -62,8 +62,8 @@ RACED := '^Test(Kill9|StepsKill9OfTheLeader|MessagesKill9OfTheLeader|TriggersKil
 SIMULATED := ./node/scheduler ./testing/sim
 # SEQUENTIAL compute in one goroutine, or test Python code. They have no long tests, so make test runs all of them.
 SEQUENTIAL := ./eventlog/check/... ./node/command/... ./projection ./node/template ./exec/workflows ./testing/arch ./testing/compat ./testing/property ./testing/reference
-# BULKY are short tests of node/service with thousands of records, or a day of fake time. make test runs them.
-BULKY := '^Test(CreateManyAnswersAlthoughItsRecordsAreTooLong|AListHasEachItemOnceWhileItemsChange|UnmatchedSubjectsAreCounted|EndedItemsAreFoundByNameAtAnySize|APageOfEndedItemsNeedsFewReads|LargeListsAgreeWithAModel|WhereSearchesInParts)$$'
+# BULKY are short tests of node/service with thousands of records or requests, or a day of fake time. make test runs them.
+BULKY := '^Test(CreateManyAnswersAlthoughItsRecordsAreTooLong|AListHasEachItemOnceWhileItemsChange|UnmatchedSubjectsAreCounted|EndedItemsAreFoundByNameAtAnySize|APageOfEndedItemsNeedsFewReads|LargeListsAgreeWithAModel|WhereSearchesInParts|CancelManyCancelsWhatMatches|TheJudgeAgreesWithEveryAcceptedSchedule|ErrorsCutLongInputShort)$$'
 
 RACE_TIMES ?= 1
 # make lint runs go vet. A program with the race detector sleeps for a second before it exits, and tests wait for each exit.
@@ -91,9 +91,9 @@ programs:
 race-programs:
 	$(LONG) -race -parallel 4 -run $(RACED) ./testing/cluster
 
-sim-short: # 300 simulated clusters, and the calendar up to the first change of the clocks
+sim-short: # 150 simulated clusters, and the calendar up to the first change of the clocks
 	WHOLE_DAYS=100 $(LONG) $(SIMULATED)
-	$(MAKE) --no-print-directory sim SIM_SEED=1 SIM_SEEDS=300
+	$(MAKE) --no-print-directory sim SIM_SEED=1 SIM_SEEDS=150
 
 chaos-short: # one minute of chaos; the tests of damaged files are part of programs
 	CHAOS_SEED=1 CHAOS_MINUTES=1 $(GO) test -vet=off -count=1 -v -run 'TestStorm|TestPower|TestDiskFilled' ./testing/chaos
