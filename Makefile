@@ -37,8 +37,9 @@ cluster: build ## build, and run three nodes with their data in ./data/n1 to n3;
 
 # The tests draw the same random cases each time. With RAPID_SEED=0 they draw new ones, as go test does.
 test race race-packages race-simulated programs race-programs sim-short: export RAPID_SEED ?= 1
+# The tests of testing/cluster often wait, so they go first.
 test: ## run the tests in a few minutes; long ones are left out
-	$(GO) test -short -vet=off -p 4 ./...
+	$(GO) test -short -vet=off -p 4 ./testing/cluster ./...
 
 # What CI runs. Go remembers that the tests of make test have passed. Tests of real processes often wait, so the checks
 # of BESIDE use the processors meanwhile. race-simulated also compiles most of what the later checks with the race detector need.
@@ -61,7 +62,9 @@ RACED := '^Test(Kill9|StepsKill9OfTheLeader|MessagesKill9OfTheLeader|TriggersKil
 # SIMULATED have it for their short tests. sim-short runs the long ones.
 SIMULATED := ./node/scheduler ./testing/sim
 # SEQUENTIAL compute in one goroutine, or test Python code. They have no long tests, so make test runs all of them.
-SEQUENTIAL := ./eventlog/check/... ./node/command/... ./projection ./node/template ./exec/workflows ./testing/arch ./testing/compat ./testing/property ./testing/reference
+SEQUENTIAL := ./eventlog/check/... ./node/command/... ./projection ./node/template ./exec/workflows ./testing/arch ./testing/compat ./testing/property ./testing/reference \
+	./exec/address ./exec/ansi ./exec/credential ./exec/wire ./node/access ./node/api ./node/hook ./node/membership/boltfile ./node/query ./node/record ./node/retry \
+	./testing/bench ./testing/compare
 # BULKY are short tests of node/service with thousands of records or requests, or a day of fake time. make test runs them.
 BULKY := '^Test(CreateManyAnswersAlthoughItsRecordsAreTooLong|AListHasEachItemOnceWhileItemsChange|UnmatchedSubjectsAreCounted|EndedItemsAreFoundByNameAtAnySize|APageOfEndedItemsNeedsFewReads|LargeListsAgreeWithAModel|WhereSearchesInParts|CancelManyCancelsWhatMatches|TheJudgeAgreesWithEveryAcceptedSchedule|ErrorsCutLongInputShort)$$'
 

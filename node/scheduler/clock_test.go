@@ -13,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/store"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // withClockAhead runs a test after the node has started with a clock that was two hours ahead for a minute. Before had
@@ -85,6 +86,7 @@ func (h *harness) fired() map[string]int {
 // After the clock was ahead, the scheduler says so until all triggers that wait were resumed. Each then goes on from
 // now, also one that was created or changed meanwhile, and one that counts an interval.
 func TestTriggersAreResumedAfterTheClockWasAhead(t *testing.T) {
+	setting.Long(t)
 	for name, restart := range map[string]bool{"the clock is set back": false, "the node starts again": true} {
 		t.Run(name, func(t *testing.T) {
 			var e *executor
@@ -166,6 +168,7 @@ func TestRunsThatWaitAfterTheClockWasAheadAreCanceled(t *testing.T) {
 
 // Items that failed while the clock was ahead wait for hours. The scheduler says how many, until none waits.
 func TestRetriesThatWaitAfterTheClockWasAheadAreCounted(t *testing.T) {
+	setting.Long(t)
 	for name, restart := range map[string]bool{"the clock is set back": false, "the node starts again": true} {
 		t.Run(name, func(t *testing.T) {
 			var e *executor

@@ -13,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // claimsMax is above the number of claims that one item can get while an executor hands back everything for a
@@ -22,6 +23,7 @@ const claimsMax = 16
 // FuzzExecutor sends invalid executor messages. The scheduler must not panic, and a working executor must complete
 // each item. The log must stay short and violate no property.
 func FuzzExecutor(f *testing.F) {
+	setting.Long(f)
 	for seed := range uint64(12) {
 		f.Add(seed, []byte(nil))
 	}

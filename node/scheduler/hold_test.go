@@ -15,6 +15,7 @@ import (
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // appendRestored appends the commit of a restore to the log.
@@ -182,6 +183,7 @@ func TestASkipNamesItsStoredSequence(t *testing.T) {
 }
 
 func TestASkipGoesOnAfterACrashAtAnyCommit(t *testing.T) {
+	setting.Long(t)
 	const items = 3000
 	withRareCheckpoints(t, func(t *testing.T, h *harness) {
 		h.createFunction("hello", "code")

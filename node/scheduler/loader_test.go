@@ -22,6 +22,7 @@ import (
 	"github.com/belfryhq/belfry/node/store"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // lines is what the schedulers of a harness log.
@@ -278,6 +279,7 @@ func (h *harness) once(requestID, item string) scheduler.Request {
 
 // Memory gets the backlog in portions, the earliest first. The jobs with the highest priority are in the last one.
 func TestABacklogStartsByPriorityAndTimeAfterARestart(t *testing.T) {
+	setting.Long(t)
 	withStore(t, func(t *testing.T, h *harness) {
 		const count = 10_100
 		var items []command.Command

@@ -8,10 +8,12 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // Code can choose when its next attempt starts. A lost attempt does not count, so it raises max_attempts by one.
 func TestCodeChoosesTheTimeOfItsRetry(t *testing.T) {
+	setting.Long(t)
 	withScheduler(t, func(t *testing.T, h *harness) {
 		e := h.startExecutor("local", "i1", 1, func(r wire.Run) (wire.Outcome, time.Duration) {
 			if r.Attempt == 2 {

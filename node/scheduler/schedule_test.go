@@ -16,6 +16,7 @@ import (
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // scheduleClient sends the requests by which runs schedule items, and keeps the answers.
@@ -298,6 +299,7 @@ func TestSchedulingDuringALogOutage(t *testing.T) {
 
 // A run may schedule only wire.ScheduleMax items. At the limit, requests for existing items are still answered.
 func TestTheLimitOfScheduledItems(t *testing.T) {
+	setting.Long(t)
 	withRun(t, func(h *harness, client *scheduleClient, _ *executor, r wire.Run) {
 		for n := range wire.ScheduleMax + 50 {
 			body, _ := json.Marshal(wire.CallbackRequest{

@@ -13,6 +13,7 @@ import (
 
 	"github.com/belfryhq/belfry/node/clusterkey"
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -33,6 +34,7 @@ func (d doors) opened(token string, ended chan<- string) {
 
 // The test does not run beside others, since it has a limit of time.
 func TestARevokedTokenEndsOnAllNodes(t *testing.T) {
+	setting.Long(t)
 	m, key := cluster.NewMembers(t, 3), clusterkey.New()
 	for _, p := range m.Nodes {
 		if err := errors.Join(os.MkdirAll(p.Dir, 0o700), key.Create(filepath.Join(p.Dir, clusterkey.File))); err != nil {

@@ -206,6 +206,7 @@ func killDuringMessages(t *testing.T, url string, kill func(waitForFlow func()),
 // Messages make exactly the items that they should, although the node is killed in the middle and some are repeated. Each
 // completion leads to exactly one item.
 func TestMessagesKill9OfOneNode(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	p := cluster.New(t)
 	p.Start()

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 func readManual(t *testing.T, path string) string {
@@ -19,6 +21,7 @@ func readManual(t *testing.T, path string) string {
 
 // The commands of exec/steps.md work as printed.
 func TestTheManualOfSteps(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	const path = "../../exec/steps.md"
 	r, manual := newManualReader(t), readManual(t, path)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/belfryhq/belfry/testing/cluster"
 	"github.com/belfryhq/belfry/testing/logged"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -128,6 +129,7 @@ func (m *machines) follow(section string) (printed string) {
 
 // The commands of the manual work as printed. Connections need a key or a token, and TLS. Clients refuse another Belfry's certificate.
 func TestThreeNodesOnThreeMachines(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	manual, err := os.ReadFile("../../node/cluster.md")
 	if err != nil {
