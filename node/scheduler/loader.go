@@ -16,6 +16,9 @@ import (
 // progressEvery is how often a long fold says how far it has come.
 const progressEvery = 2 * time.Second
 
+// storeTopic joins the lines that begin and end a build of the store. Without it, the log folds the end of a second build.
+const storeTopic = "building the store"
+
 // memoryAdvice is for a node that cannot write its store.
 const memoryAdvice = "the node keeps all items in memory: give it room, or the right to write the folder state, and start it again"
 
@@ -106,7 +109,7 @@ func (l *loader) loadFrom(ctx context.Context, dir store.Dir, last uint64) (err 
 			return err
 		}
 		if state.Seq() == 0 && last > 1 {
-			l.cfg.Logger.Info("the store is empty: building it from the event log", "messages", last)
+			l.cfg.Logger.InfoContext(logging.State(storeTopic), "the store is empty: building it from the event log", "messages", last)
 		}
 		l.state, l.saved, l.from = state, state.Seq(), state.Seq()
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/logging"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/scheduler"
@@ -414,5 +415,22 @@ func TestANodeStartsAndStopsThoughItsStoreDoesNotFitTheDisk(t *testing.T) {
 			t.Error("the node has waited for room")
 		}
 		time.Sleep(2 * time.Minute) // pebble ends when there is room
+	})
+}
+
+// The manual tells operators to wait for the line that ends a rebuild, so the log must not fold it as a repetition.
+func TestEachRebuildLogsItsEnd(t *testing.T) {
+	withStore(t, func(t *testing.T, h *harness) {
+		log := h.listen()
+		folding := logging.Fold(h.logger.Handler())
+		defer folding.Flush()
+		h.logger = slog.New(folding)
+		h.createLater("item", 1)
+		h.restart(time.Second)
+		h.store = store.InMemory()
+		h.restart(time.Second)
+		if n := strings.Count(log.String(), "this node has read the event log"); n != 2 {
+			t.Errorf("a start and a rebuild logged %d ends:\n%s", n, log)
+		}
 	})
 }

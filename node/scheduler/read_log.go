@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/logging"
 	"github.com/belfryhq/belfry/node/retry"
 	"github.com/belfryhq/belfry/node/store"
 )
@@ -28,7 +29,7 @@ func (f *follower) readLog(ctx context.Context) error {
 		l.close()
 		return err
 	}
-	f.cfg.Logger.Info("this node has read the event log", "from", l.from, "seq", l.state.Seq(), "took", time.Since(begun).Round(time.Millisecond))
+	f.cfg.Logger.InfoContext(logging.State(storeTopic), "this node has read the event log", "from", l.from, "seq", l.state.Seq(), "took", time.Since(begun).Round(time.Millisecond))
 	f.decider.clock.start(ctx, l.state)
 	f.decider.mu.Lock()
 	defer f.decider.mu.Unlock()
@@ -109,7 +110,7 @@ func (f *follower) reload() {
 // reloaded replaces the stale state by the one that reload has read from the log.
 func (f *follower) reloaded(next loadedState) {
 	f.reloading = false
-	f.cfg.Logger.Info("this node has read the event log", "seq", next.state.Seq())
+	f.cfg.Logger.InfoContext(logging.State(storeTopic), "this node has read the event log", "seq", next.state.Seq())
 	f.decider.replace(next)
 	f.barrier.advance(next.state.Seq())
 	f.decider.watchers.notifyAll()
