@@ -74,7 +74,7 @@ func verdictText(v api.AuditVerdict) string {
 		[]string{"commits", strconv.Itoa(v.Commits)},
 		[]string{"events", strconv.Itoa(v.Events)},
 		[]string{"items", byStatus(v.Items)},
-		[]string{"runs", byStatus(v.Runs)},
+		[]string{"runs", byStatus(v.Runs) + " (without the runs of items)"},
 		[]string{"triggers", byStatus(v.Triggers)},
 		[]string{"properties", strings.Join(v.Properties, " ")},
 		[]string{"state", fmt.Sprintf("%d of %d sections compared", v.Compared, v.Sections)},
