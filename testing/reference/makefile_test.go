@@ -25,7 +25,8 @@ func TestTheRacedTestsExist(t *testing.T) {
 
 // Only make test runs the packages of SEQUENTIAL, so a long test there would never run in CI.
 func TestSequentialPackagesHaveNoLongTests(t *testing.T) {
-	list := regexp.MustCompile(`(?m)^SEQUENTIAL := (.+)`).FindStringSubmatch(read(t, "../../Makefile"))
+	joined := strings.ReplaceAll(read(t, "../../Makefile"), "\\\n", "")
+	list := regexp.MustCompile(`(?m)^SEQUENTIAL := (.+)`).FindStringSubmatch(joined)
 	if list == nil {
 		t.Fatal("the Makefile has no list SEQUENTIAL")
 	}
