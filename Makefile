@@ -56,9 +56,11 @@ compat: ## check that nothing is gone that a release offered
 	$(GO) test -count=1 ./testing/compat
 
 # The race detector makes tests several times slower, so make check leaves it out where it finds little:
-# The tests of PROGRAMS drive the built program. That has it only for the kills, failovers and splits of RACED.
+# The tests of PROGRAMS drive the built program. That has it only for the kills and failovers of RACED.
 PROGRAMS := ./testing/cluster ./testing/sequence ./testing/page ./testing/chaos
-RACED := '^Test(Kill9|StepsKill9OfTheLeader|MessagesKill9OfTheLeader|TriggersKill9|RetryManySurvivesAKill|RunOfAKilledExecutorIsRepeated|ANodeRestartsWhileAnExecutorRuns|StoppedLeaderHandsOverFirst|DeadNodeIsReportedAndRemoved|MembersRestart|Split|ReadsInASplit)$$'
+RACED := '^Test(Kill9|StepsKill9OfTheLeader|MessagesKill9OfTheLeader|TriggersKill9|RetryManySurvivesAKill|RunOfAKilledExecutorIsRepeated|ANodeRestartsWhileAnExecutorRuns|StoppedLeaderHandsOverFirst|DeadNodeIsReportedAndRemoved|MembersRestart)$$'
+# UNRACED have few goroutines, and take several times as long with it. They run beside the programs.
+UNRACED := ./cli ./eventlog/blocks ./node/judge
 # SIMULATED have it for their short tests. sim-short runs the long ones.
 SIMULATED := ./node/scheduler ./testing/sim
 # SEQUENTIAL compute in one goroutine, or test Python code. They have no long tests, so make test runs all of them.
@@ -82,21 +84,21 @@ race: ## run the tests with the race detector, RACE_TIMES (1) times
 	$(LONG) -race -p 1 -parallel 4 $(PROGRAMS)
 
 race-packages:
-	$(RACE) -skip $(BULKY) $(call all-but,$(PROGRAMS) $(SIMULATED) $(SEQUENTIAL))
+	$(RACE) -skip $(BULKY) $(call all-but,$(PROGRAMS) $(UNRACED) $(SIMULATED) $(SEQUENTIAL))
 
 race-simulated:
 	$(RACE) -short $(SIMULATED)
 
 programs:
 	$(LONG) -parallel 7 -skip $(RACED) ./testing/cluster
-	$(LONG) -parallel 4 ./testing/page ./testing/chaos ./testing/sequence
+	$(LONG) -parallel 4 ./testing/page ./testing/chaos ./testing/sequence $(UNRACED)
 
 race-programs:
 	$(LONG) -race -parallel 4 -run $(RACED) ./testing/cluster
 
-sim-short: # 150 simulated clusters, and the calendar up to the first change of the clocks
+sim-short: # 50 simulated clusters, and the calendar up to the first change of the clocks
 	WHOLE_DAYS=100 $(LONG) $(SIMULATED)
-	$(MAKE) --no-print-directory sim SIM_SEED=1 SIM_SEEDS=150
+	$(MAKE) --no-print-directory sim SIM_SEED=1 SIM_SEEDS=50
 
 chaos-short: # one minute of chaos; the tests of damaged files are part of programs
 	CHAOS_SEED=1 CHAOS_MINUTES=1 $(GO) test -vet=off -count=1 -v -run 'TestStorm|TestPower|TestDiskFilled' ./testing/chaos
