@@ -78,13 +78,16 @@ func decode[T any](msg *nats.Msg, handle func(*T) error) error {
 	return handle(v)
 }
 
-func (r *receiver) onRun(m *wire.Run, now time.Time) error {
-	err := r.work.accept(m, now)
-	if errors.Is(err, errCodeMissing) {
-		r.conn.sendReports(r.reporter.report(m, wire.Outcome{Kind: wire.CodeMissing}))
-		return nil
+// onRun accepts each attempt of a message that it can.
+func (r *receiver) onRun(m *wire.Run, now time.Time) (ignored error) {
+	for _, run := range m.Split() {
+		if err := r.work.accept(run, now); errors.Is(err, errCodeMissing) {
+			r.conn.sendReports(r.reporter.report(run, wire.Outcome{Kind: wire.CodeMissing}))
+		} else if err != nil {
+			ignored = err
+		}
 	}
-	return err
+	return ignored
 }
 
 func (r *receiver) onCancel(m *wire.Cancel, now time.Time) error {

@@ -14,6 +14,8 @@ type Heartbeat struct {
 	Steps bool `json:"steps,omitzero"`
 	// Approvers says the same of the argument by of wait_for.
 	Approvers bool `json:"approvers,omitzero"`
+	// Batches says that the executor reads Run.More.
+	Batches bool `json:"batches,omitzero"`
 	// Epoch is that of the leader that the executor follows. Executors of earlier releases leave it out.
 	Epoch uint64 `json:"epoch,omitzero"`
 	// Windows tells the leader, by name, how many attempts it may have open here. Executors of earlier releases may name

@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"slices"
 	"time"
 
 	"github.com/go-json-experiment/json/jsontext"
@@ -74,6 +75,50 @@ type Run struct {
 	// earlier claims, as they are late copies.
 	OldestOpen uint64 `json:"oldest_open"`
 	RunSpec
+	// More are further attempts of the same commit. Only executors with Heartbeat.Batches get any.
+	More []More `json:"more,omitzero"`
+}
+
+// More is a further attempt in the message of a Run. It has Own if it is like the last attempt with a whole spec, and else Spec.
+type More struct {
+	Partition int      `json:"partition"`
+	Own       *Own     `json:"own,omitzero"`
+	Spec      *RunSpec `json:"spec,omitzero"`
+}
+
+// Add adds an attempt to the message.
+func (r *Run) Add(partition int, spec *RunSpec) {
+	last := &r.RunSpec
+	for _, m := range slices.Backward(r.More) {
+		if m.Spec != nil {
+			last = m.Spec
+			break
+		}
+	}
+	if spec.Code == "" && spec.Like(last) {
+		r.More = append(r.More, More{Partition: partition, Own: new(spec.Own())})
+	} else {
+		r.More = append(r.More, More{Partition: partition, Spec: new(*spec)})
+	}
+}
+
+// Split returns a Run for each attempt of the message.
+func (r *Run) Split() []*Run {
+	last := *r
+	last.More = nil
+	all := append(make([]*Run, 0, 1+len(r.More)), new(last))
+	for _, m := range r.More {
+		switch last.Partition = m.Partition; {
+		case m.Spec != nil:
+			last.RunSpec = *m.Spec
+		case m.Own != nil:
+			last.RunSpec = last.With(*m.Own)
+		default:
+			continue
+		}
+		all = append(all, new(last))
+	}
+	return all
 }
 
 // Cancel stops a queued or running attempt. The executor then reports it like any other.
@@ -91,7 +136,7 @@ type Cancel struct {
 type Stored struct {
 	Stream      string    `json:"stream"`
 	Incarnation string    `json:"incarnation"`
-	Partition   int       `json:"partition"`
+	Partition   int       `json:"partition"` // any one: executors of earlier releases look up their epoch by it
 	Epoch       uint64    `json:"epoch"`
 	Attempts    []Attempt `json:"attempts"`
 }

@@ -2,11 +2,8 @@ package scheduler
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
@@ -83,6 +80,7 @@ type attempts struct {
 	versions  *versions
 	open      map[string]*attempt       // by run
 	cancels   map[string]*cancelRequest // by run
+	lastUser  lastUser
 }
 
 // begin begins an attempt with the claim of a job. It is sent when the claim is stored.
@@ -107,15 +105,18 @@ func (t *attempts) stored(c *commit) {
 			t.load(a)
 		case e != nil:
 			e.claims = append(e.claims, a)
-			t.send(e, a, false)
+			if t.sendable(e, a, false) {
+				t.pack(e, a, false)
+			}
 		}
 	}
 	for _, a := range c.ended {
-		if e := t.executors.of(a); e != nil {
-			e.forget(a)
-		}
 		a.endStored = true
 		close(a.over)
+	}
+	for _, e := range t.executors.byName {
+		t.publish(e)
+		e.forgetEnded()
 	}
 	t.executors.acknowledge(c.reports)
 }
@@ -157,73 +158,6 @@ func (t *attempts) takeOver() {
 		} else if a.automation != nil {
 			t.load(a)
 		}
-	}
-}
-
-// errorRunTooLarge is the type of the error of a run that does not fit a message or a commit.
-const errorRunTooLarge = "RunTooLarge"
-
-// sendsMax is how often an attempt is sent to an executor that does not take it.
-const sendsMax = 10
-
-// send sends an attempt to its executor; again means that an earlier message did not arrive. If the
-// code may have changed since the claim, send hands the attempt back, and the next attempt uses the
-// newest code.
-func (t *attempts) send(e *executor, a *attempt, again bool) {
-	switch {
-	case !a.resolve(t.decider.state):
-		t.end(a, command.EndedHandedBack, command.Reported{})
-		return
-	case again && a.sends >= sendsMax:
-		t.cfg.Logger.Warn("an executor does not take a run: restart it", "executor", e.id.name, "run", a.run, "attempt", a.n)
-		t.end(a, command.EndedHandedBack, command.Reported{})
-		t.executors.backOff(a)
-		return
-	case again:
-		t.cfg.Logger.Info("a run did not reach its executor: sending it again", "run", a.run, "attempt", a.n, "executor", e.id.name)
-	}
-	t.publish(e, a, again)
-}
-
-// publish sends the message of a run, with the code if the executor may lack it.
-func (t *attempts) publish(e *executor, a *attempt, withCode bool) {
-	job := t.decider.state.Job(a.job)
-	if job.HasSteps() && job.Pinned() != a.function.Version {
-		t.load(a)
-		return
-	}
-	a.sent = time.Now()
-	a.sends++
-	f := a.function
-	spec, err := SpecOf(t.decider.state, job, f, a.user)
-	if err != nil {
-		t.cfg.Logger.Error("a run cannot start, as its user's record cannot be written: please report this", "user", a.user.ID, "error", err)
-		return
-	}
-	spec.Link = t.cfg.Site + "/runs/" + a.run
-	run := wire.Run{
-		Stream: t.cfg.Stream, Incarnation: a.executor.incarnation, Partition: a.partition, Epoch: t.executors.epoch(),
-		ClaimSeq: a.claimSeq, OldestOpen: e.oldestOpen(a), RunSpec: spec,
-	}
-	if e.lacksCode(f) || withCode {
-		run.Code = f.Code
-	}
-	body, err := json.Marshal(run)
-	if len(body) > wire.RunBytesMax {
-		t.end(a, command.EndedFailed, command.Reported{FunctionVersion: f.Version, Error: eventlog.Error{Type: errorRunTooLarge, Message: fmt.Sprintf(
-			"the code, the data, the steps and the user together have %d bytes, and %d can be sent: make them smaller", len(body), wire.RunBytesMax)}})
-		return
-	}
-	if err == nil {
-		err = t.cfg.Bus.Publish(t.cfg.Prefix.RunSubject(e.pool, e.id.name), body)
-	}
-	if err != nil {
-		t.cfg.Logger.Warn("a run could not be sent to its executor: trying again", "run", a.run, "attempt", a.n, "executor", e.id.name, "error", err)
-		return
-	}
-	t.stats.Sent.Add(1)
-	if t.cancels[a.run] != nil {
-		t.executors.cancel(a)
 	}
 }
 

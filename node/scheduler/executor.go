@@ -25,6 +25,7 @@ type executor struct {
 	seen         time.Time // the last heartbeat
 	reconnects   int       // how often the executor has reconnected: messages from before may be lost
 	knows        features
+	batches      bool // see wire.Heartbeat.Batches
 	draining     bool // it stops: another incarnation may follow at once
 
 	// known: the executor has answered Ask. So it refuses messages of former leaders, and this node
@@ -37,6 +38,7 @@ type executor struct {
 	later      laterEpoch
 
 	sentCode     map[codeKey]struct{}
+	batch        batch                     // empty between two pieces of work of the loop
 	claims       []*attempt                // in their order
 	failures     int                       // attempts that it gave back in a row, one for each backoff
 	backoffUntil time.Time                 // it gets no runs before
@@ -83,9 +85,9 @@ func (e *executor) oldestOpen(a *attempt) uint64 {
 	return a.claimSeq
 }
 
-// forget removes a closed attempt from the open claims.
-func (e *executor) forget(a *attempt) {
-	e.claims = slices.DeleteFunc(e.claims, func(b *attempt) bool { return b == a })
+// forgetEnded removes the attempts whose ends are stored from the open claims.
+func (e *executor) forgetEnded() {
+	e.claims = slices.DeleteFunc(e.claims, func(a *attempt) bool { return a.endStored })
 }
 
 // executors has those that send heartbeats to this node, and sends them messages.

@@ -8,9 +8,8 @@ import (
 
 // storedReport is a report that its executor may forget when the commit is stored.
 type storedReport struct {
-	executor  executorID
-	partition int
-	attempt   wire.Attempt
+	executor executorID
+	attempt  wire.Attempt
 }
 
 // report handles the outcome of an attempt. It counts only if it comes from the executor of the
@@ -31,7 +30,8 @@ func (t *attempts) report(executor string, o wire.Outcome) {
 		}
 	case o.Kind == wire.CodeMissing:
 		if e := t.executors.of(a); e != nil && a.function != nil && a.sends < sendsMax {
-			t.publish(e, a, true)
+			t.pack(e, a, true)
+			t.publish(e)
 		}
 		return
 	default:
@@ -55,7 +55,7 @@ func (t *attempts) report(executor string, o wire.Outcome) {
 		case wire.Canceled, wire.CodeMissing:
 		}
 	}
-	done := storedReport{from, o.Partition, wire.Attempt{Run: o.Run, Attempt: o.Attempt}}
+	done := storedReport{from, wire.Attempt{Run: o.Run, Attempt: o.Attempt}}
 	if c := t.decider.commits.last(); c != nil {
 		c.reports = append(c.reports, done)
 	} else {
@@ -107,19 +107,11 @@ func Reported(o wire.Outcome) (command.Ending, command.Reported) {
 
 // acknowledge tells executors which reports they may forget.
 func (x *executors) acknowledge(reports []storedReport) {
-	type recipient struct {
-		executor  executorID
-		partition int
-	}
-	lists := map[recipient][]wire.Attempt{}
+	lists := map[executorID][]wire.Attempt{}
 	for _, r := range reports {
-		to := recipient{r.executor, r.partition}
-		lists[to] = append(lists[to], r.attempt)
+		lists[r.executor] = append(lists[r.executor], r.attempt)
 	}
 	for to, attempts := range lists {
-		x.send(to.executor.name, wire.VerbStored, wire.Stored{
-			Stream: x.cfg.Stream, Incarnation: to.executor.incarnation, Partition: to.partition,
-			Epoch: x.epoch(), Attempts: attempts,
-		})
+		x.send(to.name, wire.VerbStored, wire.Stored{Stream: x.cfg.Stream, Incarnation: to.incarnation, Epoch: x.epoch(), Attempts: attempts})
 	}
 }

@@ -3,6 +3,8 @@ package scheduler
 import (
 	"time"
 
+	"github.com/go-json-experiment/json/jsontext"
+
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/record"
@@ -12,12 +14,16 @@ import (
 // SpecOf describes the open attempt of a job to an executor, without the code.
 func SpecOf(state *projection.State, job *projection.Job, f *projection.Function, u *projection.User) (wire.RunSpec, error) {
 	user, err := record.UserJSON(u)
+	return specOf(state, job, f, u.ID, user), err
+}
+
+func specOf(state *projection.State, job *projection.Job, f *projection.Function, userID string, user jsontext.Value) wire.RunSpec {
 	spec := wire.RunSpec{
 		Run: job.RunID(), Attempt: job.Live.Run.Attempt, Source: wire.Source(record.SourceOf(job)),
 		ScheduledFor: job.RunDateTime.Std(), FirstScheduledFor: job.Live.FirstDue.Std(), TimeZone: job.Live.TimeZone,
 		Key: projection.FamilyOf(job.Live.Key), Count: job.Live.Count,
 		Function: f.ID, FunctionName: f.Name, Version: f.Version,
-		User: user, UserID: u.ID, Data: job.Live.Data,
+		User: user, UserID: userID, Data: job.Live.Data,
 		TimeoutMS: time.Duration(job.Live.TimeoutOr(f.Timeout)).Milliseconds(), MaxAttempts: lastAttempt(job, f), MemoryLimit: int64(f.MemoryLimit),
 		Fresh: f.Isolation == eventlog.IsolationFresh, Sandbox: string(f.Sandbox),
 		CPULimitMS:   time.Duration(f.CPULimit).Milliseconds(),
@@ -30,7 +36,7 @@ func SpecOf(state *projection.State, job *projection.Job, f *projection.Function
 		spec.Data = []byte("{}")
 	}
 	addSteps(&spec, state.Steps(job))
-	return spec, err
+	return spec
 }
 
 // lastAttempt is the number of the attempt after which a failure ends the run. An

@@ -1,0 +1,46 @@
+package wire
+
+import (
+	"reflect"
+	"time"
+
+	"github.com/go-json-experiment/json/jsontext"
+)
+
+// Own has the fields of a RunSpec that differ between the attempts of one function and user. After the first of such
+// attempts, messages have only these.
+type Own struct {
+	Run               string         `json:"run"`
+	Attempt           int            `json:"attempt"`
+	Source            Source         `json:"source"`
+	ScheduledFor      time.Time      `json:"scheduled_for"`
+	FirstScheduledFor time.Time      `json:"first_scheduled_for,omitzero"`
+	TimeZone          string         `json:"time_zone,omitzero"`
+	Key               string         `json:"key,omitzero"`
+	Link              string         `json:"link,omitzero"`
+	Count             int            `json:"count,omitzero"`
+	MaxAttempts       int            `json:"max_attempts,omitzero"`
+	Data              jsontext.Value `json:"data"`
+	Steps             []Step         `json:"steps,omitzero"`
+}
+
+// Own returns what the attempt has of its own.
+func (s *RunSpec) Own() Own {
+	return Own{s.Run, s.Attempt, s.Source, s.ScheduledFor, s.FirstScheduledFor, s.TimeZone, s.Key, s.Link, s.Count, s.MaxAttempts, s.Data, s.Steps}
+}
+
+// With returns an attempt that is like s, with these own fields and without code.
+func (s RunSpec) With(o Own) RunSpec {
+	s.Run, s.Attempt, s.Source, s.ScheduledFor, s.FirstScheduledFor, s.TimeZone = o.Run, o.Attempt, o.Source, o.ScheduledFor, o.FirstScheduledFor, o.TimeZone
+	s.Key, s.Link, s.Count, s.MaxAttempts, s.Data, s.Steps, s.Code = o.Key, o.Link, o.Count, o.MaxAttempts, o.Data, o.Steps, ""
+	return s
+}
+
+// Like says whether two attempts differ only in their own fields. It ignores the code, which the version names.
+func (s *RunSpec) Like(other *RunSpec) bool {
+	if s.Function != other.Function || s.UserID != other.UserID { // most that differ
+		return false
+	}
+	a, b := s.With(Own{}), other.With(Own{})
+	return reflect.DeepEqual(&a, &b)
+}

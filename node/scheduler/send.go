@@ -1,0 +1,152 @@
+package scheduler
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/record"
+	"github.com/belfryhq/belfry/projection"
+)
+
+const (
+	// errorRunTooLarge is the type of the error of a run that does not fit a message or a commit.
+	errorRunTooLarge = "RunTooLarge"
+	// sendsMax is how often an attempt is sent to an executor that does not take it.
+	sendsMax = 10
+	// batchBytesMax bounds the attempts that share a message, so that it always fits wire.RunBytesMax. Each counts with its
+	// data, its user, the names of its variables, and specBytes for all other fields.
+	batchBytesMax = 256 << 10
+	specBytes     = 1 << 10
+)
+
+// batch is a message with attempts of one commit, before it is published.
+type batch struct {
+	message  wire.Run
+	attempts []*attempt
+	bytes    int
+}
+
+// send sends an attempt to its executor; again means that an earlier message did not arrive.
+func (t *attempts) send(e *executor, a *attempt, again bool) {
+	if t.sendable(e, a, again) {
+		t.pack(e, a, again)
+		t.publish(e)
+	}
+}
+
+// sendable says whether an attempt may be sent. If the code may have changed since the claim, it hands the attempt back,
+// and the next attempt uses the newest code.
+func (t *attempts) sendable(e *executor, a *attempt, again bool) bool {
+	switch {
+	case !a.resolve(t.decider.state):
+		t.end(a, command.EndedHandedBack, command.Reported{})
+		return false
+	case again && a.sends >= sendsMax:
+		t.cfg.Logger.Warn("an executor does not take a run: restart it", "executor", e.id.name, "run", a.run, "attempt", a.n)
+		t.end(a, command.EndedHandedBack, command.Reported{})
+		t.executors.backOff(a)
+		return false
+	case again:
+		t.cfg.Logger.Info("a run did not reach its executor: sending it again", "run", a.run, "attempt", a.n, "executor", e.id.name)
+	}
+	return true
+}
+
+// pack adds an attempt to its executor's batch, with the code if the executor may lack it. The caller publishes the batch
+// before it packs an attempt of another commit.
+func (t *attempts) pack(e *executor, a *attempt, withCode bool) {
+	job := t.decider.state.Job(a.job)
+	if job.HasSteps() && job.Pinned() != a.function.Version {
+		t.load(a)
+		return
+	}
+	a.sent = time.Now()
+	a.sends++
+	user, err := t.lastUser.json(a.user)
+	if err != nil {
+		t.cfg.Logger.Error("a run cannot start, as its user's record cannot be written: please report this", "user", a.user.ID, "error", err)
+		return
+	}
+	spec := specOf(t.decider.state, job, a.function, a.user.ID, user)
+	spec.Link = t.cfg.Site + "/runs/" + a.run
+	if e.lacksCode(a.function) || withCode {
+		spec.Code = a.function.Code
+	}
+	bytes := bytesInBatch(&spec)
+	if !e.batches || e.batch.bytes+bytes > batchBytesMax {
+		t.publish(e)
+	}
+	b := &e.batch
+	if len(b.attempts) == 0 {
+		b.message = wire.Run{
+			Stream: t.cfg.Stream, Incarnation: a.executor.incarnation, Partition: a.partition, Epoch: t.executors.epoch(),
+			ClaimSeq: a.claimSeq, OldestOpen: e.oldestOpen(a), RunSpec: spec,
+		}
+	} else {
+		b.message.Add(a.partition, &spec)
+	}
+	b.attempts, b.bytes = append(b.attempts, a), b.bytes+bytes
+}
+
+// bytesInBatch estimates the JSON of an attempt. One with code or steps fills a batch: their size shows only when they are encoded.
+func bytesInBatch(s *wire.RunSpec) int {
+	if s.Code != "" || len(s.Steps) > 0 {
+		return batchBytesMax
+	}
+	bytes := len(s.Data) + len(s.User) + specBytes
+	for _, name := range s.Env {
+		bytes += len(name)
+	}
+	return bytes
+}
+
+// publish sends an executor's batch, if it has one.
+func (t *attempts) publish(e *executor) {
+	b := e.batch
+	if e.batch = (batch{}); len(b.attempts) == 0 {
+		return
+	}
+	first := b.attempts[0]
+	body, err := json.Marshal(&b.message)
+	if len(body) > wire.RunBytesMax && len(b.attempts) == 1 {
+		t.end(first, command.EndedFailed, command.Reported{FunctionVersion: first.function.Version, Error: eventlog.Error{Type: errorRunTooLarge, Message: fmt.Sprintf(
+			"the code, the data, the steps and the user together have %d bytes, and %d can be sent: make them smaller", len(body), wire.RunBytesMax)}})
+		return
+	}
+	if err == nil {
+		err = t.cfg.Bus.Publish(t.cfg.Prefix.RunSubject(e.pool, e.id.name), body)
+	}
+	if err != nil {
+		t.cfg.Logger.Warn("a run could not be sent to its executor: trying again", "run", first.run, "attempt", first.n, "executor", e.id.name, "error", err)
+		return
+	}
+	t.stats.Sent.Add(uint64(len(b.attempts)))
+	for _, a := range b.attempts {
+		if t.cancels[a.run] != nil {
+			t.executors.cancel(a)
+		}
+	}
+}
+
+// lastUser keeps the JSON of the user of the last attempt. A change of a user replaces its record.
+type lastUser struct {
+	record  *projection.User
+	encoded jsontext.Value
+}
+
+func (l *lastUser) json(u *projection.User) (jsontext.Value, error) {
+	if l.record != u {
+		encoded, err := record.UserJSON(u)
+		if err != nil {
+			return nil, err
+		}
+		l.record, l.encoded = u, encoded
+	}
+	return l.encoded, nil
+}
