@@ -12,17 +12,29 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 )
 
-// request is a message to a worker: one line of JSON, with one of these fields.
+// request is a message to a worker: one line of JSON with Runs, Check or Scheduled.
 type request struct {
-	Run       *runRequest `json:"run,omitzero"`
+	Runs []wire.Own `json:"runs,omitzero"`
+	// Spec has the other fields of Runs, unless the worker has them from an earlier request. Only the first one has the code.
+	Spec *wire.RunSpec `json:"spec,omitzero"`
+	// Deadline is that of the first run, and comes with Spec. The worker computes the others.
+	Deadline  time.Time   `json:"deadline,omitzero"`
 	Check     *wire.Check `json:"check,omitzero"`
 	Scheduled *stepAnswer `json:"scheduled,omitzero"` // answers response.Schedule, Begin or Step
 }
 
-// runRequest starts a run. Only the first one for a worker contains the code.
-type runRequest struct {
-	wire.RunSpec
-	Deadline time.Time `json:"deadline,omitzero"`
+// requestFor returns the request that starts a run in the worker.
+func (w *worker) requestFor(spec *wire.RunSpec, deadline time.Time) request {
+	r := request{Runs: []wire.Own{spec.Own()}}
+	if w.runs > 0 && spec.Like(&w.spec) {
+		return r
+	}
+	w.spec = spec.With(wire.Own{})
+	r.Spec, r.Deadline = new(w.spec), deadline
+	if w.runs == 0 {
+		r.Spec.Code = spec.Code
+	}
+	return r
 }
 
 // response is a message of a worker: one line of JSON, or of output; see lineStreams. The worker sends
@@ -38,6 +50,8 @@ type response struct {
 	Live     bool          `json:"live"`     // the code has passed its stored steps, so its output is new from here on
 	Checked  *wire.Checked `json:"checked"`
 	Done     *wire.Outcome `json:"done"`
+	Began    int64         `json:"began"`    // with Done: when the function was called, in Unix nanoseconds; 0 if it was not
+	Ended    int64         `json:"ended"`    // with Done: when the run was over
 	Warm     bool          `json:"warm"`     // with Done: the worker can serve another run
 	Stderr   string        `json:"stderr"`   // with Done: the last line that a failed program wrote to standard error, if the code has captured it
 	Outdated bool          `json:"outdated"` // with Done: the run has not begun, because modules that the worker has imported have changed

@@ -44,8 +44,9 @@ type worker struct {
 	mask      mask
 	stopMax   time.Duration // see Config.StopMax
 	runs      int
-	ready     bool      // it has sent its hello
-	loaded    time.Time // when it had loaded the code of the function; zero before that
+	spec      wire.RunSpec // the last request.Spec
+	ready     bool         // it has sent its hello
+	loaded    time.Time    // when it had loaded the code of the function; zero before that
 	idleSince time.Time
 	bytes     int64 // of memory that it keeps between its runs; 0 if unknown
 }
@@ -72,14 +73,10 @@ func (w *worker) run(ctx context.Context, spec *wire.RunSpec, steps *steps) (_ w
 	answered := make(chan struct{})
 	stopWatching := context.AfterFunc(ctx, func() { w.interrupt(context.Cause(ctx), answered) })
 	w.proc.pipes.out.begin(steps.callbacks(), w.mask)
+	start := w.requestFor(spec, steps.limit.deadline)
 	w.runs++
-	run := runRequest{RunSpec: *spec}
-	if w.runs > 1 {
-		run.Code = ""
-	}
-	run.Deadline = steps.limit.deadline
 	sent := time.Now()
-	if err := w.send(request{Run: &run}); err != nil && ctx.Err() == nil && w.runs > 1 {
+	if err := w.send(start); err != nil && ctx.Err() == nil && w.runs > 1 {
 		stopWatching()
 		w.proc.pipes.out.end()
 		return wire.Outcome{}, false, errStale

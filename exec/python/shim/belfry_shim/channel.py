@@ -1,6 +1,6 @@
 """The messages between the runtime and a worker: lines of JSON over two file descriptors.
 
-    to the worker      {"run": …}         a RunSpec of exec/wire with the deadline; only the first one has the code
+    to the worker      {"runs": [an Own of exec/wire, …], "spec", "deadline"}     see request in message.go
                        {"check": {"name", "code"}}
                        {"scheduled": {"id", "run_date_time"} or {"error"}}
     from the worker    {"hello": why the worker could not enter its sandbox, or ""}
@@ -13,6 +13,7 @@
                        {"live": true}                     the stored steps are passed, so output counts again
                        {"checked": {"error": null or {"message", "line", "column"}}}
                        {"done": an Outcome of exec/wire, "warm": whether it can serve another run,
+                        "began", "ended": in nanoseconds,
                         "stderr": the last line of a failed program, if the code has captured it}
                        {"done": {}, "outdated": true}     the run has not begun, as imported files have changed
 """
@@ -83,6 +84,10 @@ class Channel:
         if raw is not None:
             text = b'%s,"%s":%s}}' % (text[:-2], *raw)
         self._write(text + b"\n")
+
+    def send_result(self, result, began, ended):
+        """Is a faster `send` for the usual end of a run: it has a result, and the worker stays warm."""
+        self._write(b'{"warm":true,"began":%d,"ended":%d,"done":{"result":%b}}\n' % (began, ended, result))
 
     def send_lines(self, stream, text):
         """Sends whole lines of output, in UTF-8."""

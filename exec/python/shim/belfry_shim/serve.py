@@ -6,6 +6,7 @@ import signal
 import sys
 import threading
 from contextvars import copy_context
+from marshal import dumps as marshal, loads as unmarshal
 from time import time_ns
 
 import valstorm
@@ -48,6 +49,8 @@ class Worker:
         self.asking = threading.Lock()  # held while a thread waits for an answer about an item
         self.unanswered = False  # a question was sent, and its answer was not read yet
         self.signals = ServiceSignals()
+        self.shared = {}  # the fields that the runs of a request have in common
+        self.user = b""  # their user, marshaled: each run gets a copy
         self.spec = {}  # of the run
         self.steps = Steps(self)
 
@@ -64,18 +67,24 @@ class Worker:
             request = self.channel.receive()
             if request is None:
                 os._exit(0)  # at once: no exit handlers, no waiting for threads
-            if "run" in request:
-                self.run(request["run"])
+            if "runs" in request:
+                self.run_all(**request)
             elif "check" in request:
                 flaw, code = check(**request["check"]), request["check"]["code"]
                 self.channel.send(checked={"error": flaw} if flaw else {"missing": missing(code), "warnings": unrepeatable(code)})
             else:
                 os._exit(1)  # an answer that no thread waits for
 
-    def run(self, spec):
+    def run_all(self, runs, spec=None, deadline=None):
+        if spec is not None:
+            self.shared, self.user = spec, marshal(spec.pop("user") or {})
+            runs[0]["deadline"] = deadline
         if self.function is not None and not self.imported.current():
             self.channel.send(done={}, outdated=True)
             return
+        self.run({**self.shared, **runs[0]})
+
+    def run(self, spec):
         began = now()
         warm, result, done, captured = True, None, {}, ""
         self.returned, self.spec = False, spec
@@ -103,8 +112,13 @@ class Worker:
             warm = False
         warm = warm and self.process.restore() and self.imported.keep(began)
         warm = self.capture.end(last=not warm) and warm
+        times = spec.get("began", 0), time_ns()
+        if warm and result is not None and not self.signals.received:
+            self.channel.send_result(result, *times)
+            return
         done["signaled"] = self.signals.received
-        self.channel.send(warm=warm, stderr=captured, done=done, raw=None if result is None else (b"result", result))
+        raw = None if result is None else (b"result", result)
+        self.channel.send(warm=warm, stderr=captured, began=times[0], ended=times[1], done=done, raw=raw)
 
     def failure(self, error, final):
         """Returns the outcome of an attempt that ends with an exception."""
@@ -135,10 +149,10 @@ class Worker:
 
     def call(self, spec):
         """Calls execute, and returns its result as JSON."""
-        user, data = User._of(spec.pop("user") or {}), spec.pop("data") or {}
+        user, data = User._of(unmarshal(self.user)), spec.pop("data") or {}
         valstorm.run._spec = spec
         if self.function is None:
-            self.function = Function(spec["function_name"], spec["function_version"], spec.pop("code", ""))
+            self.function = Function(spec["function_name"], spec["function_version"], self.shared.pop("code", ""))
         sys.argv = [self.function.name]
         self.calling = True
         if self.stop is not None:
@@ -152,12 +166,13 @@ class Worker:
             self.channel.send(loaded=time_ns())
         if self.function.idle:
             self.capture.warn("execute does nothing: code outside of it runs once for each process, not once for each run; put it inside execute")
+        spec["began"] = time_ns()
         value = copy_context().run(self.execute, user, **data)
         if hasattr(value, "__await__"):
             value = asyncio.run(self.steps.execute(value))
         self.process.disarm()
         self.returned = True
-        return outcome.encode(value)
+        return b"null" if value is None else outcome.encode(value)
 
     def warn_of_threads(self):
         """Warns if the run has left threads. Python waits for them at the end of a script, but here they

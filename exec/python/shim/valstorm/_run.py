@@ -93,7 +93,12 @@ class Run:
     @property
     def deadline(self):
         """When the run times out: an aware datetime in UTC, or None."""
-        return _time(self._spec.get("deadline"))
+        spec = self._spec
+        if "deadline" in spec or not spec.get("timeout_ms"):
+            return _time(spec.get("deadline"))
+        from datetime import datetime, timezone
+
+        return datetime.fromtimestamp(spec["began"] / 1e9 + spec["timeout_ms"] / 1e3, timezone.utc)
 
     @property
     def function(self):
