@@ -15,12 +15,26 @@ type attempt struct {
 	partition int
 	state     wire.AttemptState
 	received  time.Time
-	began     time.Time               // when it got a slot; zero while queued
 	cancel    context.CancelCauseFunc // set while running
+
+	reserved bool  // for a series, so it is queued but not in attempts.queue
+	cameBack bool  // a series has released it
+	stopped  error // why it was told to stop while it was reserved
 
 	report   report        // set once ended
 	sent     time.Time     // when the report was last sent
 	unstored *list.Element // its place in attempts.unstored, once ended
+}
+
+// stop ends the context of a running attempt. A reserved one may have begun in its worker, so it stops when its series reaches or
+// releases it. stop returns false for all others.
+func (a *attempt) stop(cause error) bool {
+	if a.state == wire.AttemptRunning {
+		a.cancel(cause)
+	} else if a.reserved && a.stopped == nil {
+		a.stopped = cause
+	}
+	return a.state == wire.AttemptRunning || a.reserved
 }
 
 // attempts holds all attempts on an executor.
@@ -52,14 +66,10 @@ func (s *attempts) head() *attempt {
 	return s.queue[0]
 }
 
-// begin marks the head as running and returns it. It returns nil if none is queued.
-func (s *attempts) begin(now time.Time) *attempt {
-	a := s.head()
-	if a != nil {
-		s.running++
-		a.state, a.began = wire.AttemptRunning, now
-	}
-	return a
+// begin marks a queued attempt as running.
+func (s *attempts) begin(a *attempt) {
+	s.running++
+	a.state = wire.AttemptRunning
 }
 
 // end marks an attempt as ended. The caller sends the report now.
@@ -92,12 +102,10 @@ func (s *attempts) forgetAll(cause error) {
 	}
 }
 
-// cancelRunning ends the contexts of all running attempts.
+// cancelRunning stops all attempts that run or are reserved.
 func (s *attempts) cancelRunning(cause error) {
 	for _, a := range s.byID {
-		if a.state == wire.AttemptRunning {
-			a.cancel(cause)
-		}
+		a.stop(cause)
 	}
 }
 

@@ -27,7 +27,9 @@ const (
 	repeatBytesMax = 4 << 20
 	repeatPause    = 50 * time.Millisecond
 	// heartbeatGap is the shortest time between two heartbeats when the window changes.
-	heartbeatGap = 2 * time.Millisecond
+	// It grows by heartbeatGapEach for each attempt, as a heartbeat lists them all.
+	heartbeatGap     = 2 * time.Millisecond
+	heartbeatGapEach = 200 * time.Microsecond
 	// windowEvery is how often the window is computed anew while runs come and go.
 	windowEvery = 5 * time.Millisecond
 	// killMax is how long a Runtime may take to stop a run after the run's context ended.

@@ -17,6 +17,16 @@ type report struct {
 	data      []byte
 }
 
+// batchOf joins reports into one message.
+func batchOf(reports []report) report {
+	data := make([]byte, 0, len(reports)*(len(reports[0].data)+16))
+	for _, r := range reports {
+		data = append(append(data, ','), r.data...)
+	}
+	data[0] = '['
+	return report{reports[0].partition, append(data, ']')}
+}
+
 // reporter writes the reports of an incarnation.
 type reporter struct {
 	name, incarnation string // of the executor

@@ -17,7 +17,8 @@ type Runtime interface {
 
 	// Run executes one attempt. It returns when everything that the attempt started has ended.
 	// It enforces the limits of the RunSpec. When ctx ends, it stops the attempt, with Kind
-	// Canceled. Kind is Lost if the runtime itself failed.
+	// Canceled. Kind is Lost if the runtime itself failed. A Runtime that uses Callbacks.Series
+	// returns the outcome of the last attempt.
 	Run(ctx context.Context, spec *wire.RunSpec, do Callbacks) wire.Outcome
 }
 
@@ -38,4 +39,18 @@ type Callbacks struct {
 	// Stopping is closed when the executor begins to stop. The attempt then begins no further step: it ends as HandedBack.
 	// It may be nil.
 	Stopping <-chan struct{}
+	// Series offers further attempts. It may be nil.
+	Series Series
+}
+
+// Series lets a Runtime execute queued attempts one after the other, within one call of Run.
+type Series interface {
+	// Reserve sets aside the next attempts of the queue, as far as they are like the present one: see wire.RunSpec.Like.
+	// If it returns any, the Runtime calls Release once, within some milliseconds, and Next for each that it has kept.
+	Reserve(most int) []*wire.RunSpec
+	// Next reports the present attempt. The first reserved one takes its place, with this context and these callbacks.
+	Next(wire.Outcome) (context.Context, Callbacks)
+	// Release gives back the last n reserved attempts, which must not have begun. Reports wait for this call, to share
+	// a message. Any goroutine may call it.
+	Release(n int)
 }

@@ -27,29 +27,8 @@ func (s *slots) serve(ctx context.Context) {
 		if a == nil {
 			return
 		}
-		s.execute(runCtx, a)
-	}
-}
-
-// execute runs an attempt and reports how it ended.
-func (s *slots) execute(ctx context.Context, a *attempt) {
-	r, cancel := a.run, a.cancel
-	defer cancel(nil)
-	out := s.conn.outputOf(r)
-	outcome := s.runtime.Run(ctx, &r.RunSpec, Callbacks{
-		Log: out.add, Unfinished: out.begin, Schedule: s.questions.ofRun(r), Step: s.questions.stepsOf(r), Stopping: s.stopping,
-	})
-	if outcome.Kind == wire.HandedBack {
-		out.keepInStream() // its event has no output
-	}
-	outcome.Logs, outcome.LogsTruncated = out.close()
-	if s.stoppedWithExecutor(ctx, &outcome) {
-		outcome.Kind = wire.Lost
-		outcome.Error = &wire.Error{Type: "ExecutorStopped", Message: errStopping.Error()}
-	}
-	report := s.reporter.report(r, outcome)
-	if s.work.finish(a, report, time.Now()) {
-		s.conn.sendReports(report)
+		began, series := time.Now(), &series{slots: s, life: ctx}
+		series.end(s.runtime.Run(runCtx, &a.run.RunSpec, series.begin(runCtx, a)), began)
 	}
 }
 

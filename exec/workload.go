@@ -96,14 +96,9 @@ func (w *workload) cancel(c *wire.Cancel, now time.Time) ([]report, error) {
 	if err := w.leader.hear(c.Stream, c.Incarnation, c.Epoch, now); err != nil {
 		return nil, err
 	}
-	if a := w.attempts.byID[wire.Attempt{Run: c.Run, Attempt: c.Attempt}]; a != nil {
-		switch a.state {
-		case wire.AttemptRunning:
-			a.cancel(errCanceled)
-		case wire.AttemptQueued:
-			return []report{w.endQueued(a, wire.Canceled, now)}, nil
-		case wire.AttemptEnded:
-		}
+	a := w.attempts.byID[wire.Attempt{Run: c.Run, Attempt: c.Attempt}]
+	if a != nil && !a.stop(errCanceled) && a.state == wire.AttemptQueued {
+		return []report{w.endQueued(a, wire.Canceled, now)}, nil
 	}
 	return nil, nil
 }
@@ -131,6 +126,13 @@ func (w *workload) hear(stream, incarnation string, epoch uint64, now time.Time)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.leader.hear(stream, incarnation, epoch, now)
+}
+
+// leaderReadsBatches says whether reports may share a message.
+func (w *workload) leaderReadsBatches() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.leader.batches
 }
 
 // introduce notes who leads; see leader.introduce. If the nodes have another stream, or an older copy, no leader can store
@@ -164,9 +166,10 @@ func (w *workload) next(ctx context.Context) (*attempt, context.Context) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for ctx.Err() == nil {
-		if a := w.attempts.begin(time.Now()); a != nil {
+		if a := w.attempts.head(); a != nil {
+			w.attempts.begin(a)
 			ctx, a.cancel = context.WithCancelCause(ctx)
-			w.window.lastStart = a.began
+			w.window.lastStart = time.Now()
 			return a, ctx
 		}
 		w.queued.Wait()
@@ -181,11 +184,11 @@ func (w *workload) release() {
 	w.queued.Broadcast()
 }
 
-// finish notes how a running attempt ended. It returns false if the attempt was forgotten with its stream.
-func (w *workload) finish(a *attempt, r report, now time.Time) bool {
+// finish notes how a running attempt ended, and how long it took. It returns false if the attempt was forgotten with its stream.
+func (w *workload) finish(a *attempt, r report, took time.Duration, now time.Time) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.window.addRun(now.Sub(a.began))
+	w.window.addRun(took)
 	if w.attempts.byID[a.id] != a {
 		return false
 	}
@@ -217,7 +220,7 @@ func (w *workload) setWindow(now time.Time) {
 		slots = 0
 	}
 	if w.window.resize(slots, w.attempts.running, now) {
-		w.timing.heartbeatBy(w.timing.lastHeartbeat.Add(heartbeatGap))
+		w.timing.heartbeatBy(w.timing.lastHeartbeat.Add(heartbeatGap + time.Duration(len(w.attempts.byID))*heartbeatGapEach))
 	}
 }
 

@@ -23,14 +23,18 @@ type request struct {
 	Scheduled *stepAnswer `json:"scheduled,omitzero"` // answers response.Schedule, Begin or Step
 }
 
-// requestFor returns the request that starts a run in the worker.
-func (w *worker) requestFor(spec *wire.RunSpec, deadline time.Time) request {
-	r := request{Runs: []wire.Own{spec.Own()}}
+// requestFor returns the request that starts a run, and further ones like it.
+func (w *worker) requestFor(c *call, further []*wire.RunSpec) request {
+	spec := c.spec
+	r := request{Runs: append(make([]wire.Own, 0, 1+len(further)), spec.Own())}
+	for _, next := range further {
+		r.Runs = append(r.Runs, next.Own())
+	}
 	if w.runs > 0 && spec.Like(&w.spec) {
 		return r
 	}
 	w.spec = spec.With(wire.Own{})
-	r.Spec, r.Deadline = new(w.spec), deadline
+	r.Spec, r.Deadline = new(w.spec), c.steps.limit.deadline
 	if w.runs == 0 {
 		r.Spec.Code = spec.Code
 	}
@@ -53,6 +57,7 @@ type response struct {
 	Began    int64         `json:"began"`    // with Done: when the function was called, in Unix nanoseconds; 0 if it was not
 	Ended    int64         `json:"ended"`    // with Done: when the run was over
 	Warm     bool          `json:"warm"`     // with Done: the worker can serve another run
+	Next     bool          `json:"next"`     // with Warm: it has taken a ticket, and begins the next run of its series
 	Stderr   string        `json:"stderr"`   // with Done: the last line that a failed program wrote to standard error, if the code has captured it
 	Outdated bool          `json:"outdated"` // with Done: the run has not begun, because modules that the worker has imported have changed
 }

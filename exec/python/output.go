@@ -21,13 +21,17 @@ type output struct {
 	captured map[string]*splitter // by stream: text that Python sends in messages
 	raw      [2]*splitter         // text that subprocesses write to the file descriptors 1 and 2
 	buf      [4096]byte
+	paused   bool // the raw pipes may hold text of a later run: see series
+	resumed  sync.Cond
 }
 
 func newOutput() *output {
-	return &output{
+	o := &output{
 		captured: map[string]*splitter{"stdout": {stream: "stdout"}, "stderr": {stream: "stderr"}, "log": {stream: "log"}},
 		raw:      [2]*splitter{{stream: "stdout"}, {stream: "stderr"}},
 	}
+	o.resumed.L = &o.mu
+	return o
 }
 
 func (o *output) splitters() []*splitter {
@@ -129,12 +133,23 @@ const ownWarning = "WARNING belfry: "
 // warn adds a warning of the runtime itself.
 func (o *output) warn(text string) { _ = o.take("log", ownWarning+text+"\n") }
 
-// readRaw reads once from a raw pipe without blocking, and adds the text. It returns the results of
-// syscall.Read. It holds the lock for both steps. So when a reader finds the pipe empty, all its text
-// has been added.
-func (o *output) readRaw(which int, fd uintptr) (int, error) {
+// pauseRaw keeps the followers of the raw pipes from reading, or lets them go on.
+func (o *output) pauseRaw(paused bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	o.paused = paused
+	o.resumed.Broadcast()
+}
+
+// readRaw reads once from a raw pipe without blocking, and adds the text. It returns the results of
+// syscall.Read. It holds the lock for both steps. So when a reader finds the pipe empty, all its text
+// has been added. A follower first waits for the end of a pause.
+func (o *output) readRaw(which int, fd uintptr, follower bool) (int, error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for follower && o.paused {
+		o.resumed.Wait()
+	}
 	n, err := syscall.Read(int(fd), o.buf[:])
 	if n > 0 && o.do.Log != nil {
 		o.write(o.raw[which], o.buf[:n])

@@ -12,16 +12,21 @@ import (
 type pipes struct {
 	requests  *os.File
 	responses *bufio.Reader
+	tickets   tickets
 	out       *output
 	raw       []*rawPipe     // stdout and stderr
 	files     []*os.File     // our ends of all pipes
 	reading   sync.WaitGroup // the readers of raw
 }
 
-// openPipes opens four pipes. It also returns the worker's ends: requests, responses, stdout, stderr. After an error, the
-// caller closes those that are open.
+// openPipes opens the pipes. It also returns the ends that only the worker keeps: requests, responses, stdout, stderr. After an
+// error, the caller closes those that are open.
 func openPipes() (p *pipes, childEnds []*os.File, err error) {
 	p = &pipes{out: newOutput()}
+	if p.tickets.read, p.tickets.write, err = os.Pipe(); err != nil {
+		return p, nil, err
+	}
+	p.files = []*os.File{p.tickets.read, p.tickets.write}
 	for i := range 4 {
 		r, w, err := os.Pipe()
 		if err != nil {
@@ -84,7 +89,7 @@ type rawPipe struct {
 func (p *rawPipe) follow() {
 	_ = p.conn.Read(func(fd uintptr) bool {
 		for {
-			n, err := p.out.readRaw(p.which, fd)
+			n, err := p.out.readRaw(p.which, fd, true)
 			switch {
 			case errors.Is(err, syscall.EINTR):
 			case errors.Is(err, syscall.EAGAIN):
@@ -101,7 +106,7 @@ func (p *rawPipe) follow() {
 func (p *rawPipe) drain() (empty bool) {
 	_ = p.conn.Control(func(fd uintptr) {
 		for left := pipeBytes; left > 0; {
-			n, err := p.out.readRaw(p.which, fd)
+			n, err := p.out.readRaw(p.which, fd, false)
 			if errors.Is(err, syscall.EINTR) {
 				continue
 			}

@@ -63,7 +63,7 @@ func newProcess(p *parent, work string, limits *workerLimits, cleanUp func()) (_
 	limits.Dir = dir
 	limits.Env["HOME"], limits.Env["TMPDIR"] = home, temporary
 	w := &process{dir: dir, pipes: pipes, forked: make(chan struct{}), ended: make(chan struct{}), freed: make(chan struct{}), cleanUp: cleanUp}
-	if err = p.fork(w, limits, childEnds); err != nil {
+	if err = p.fork(w, limits, append(childEnds[:4:4], pipes.tickets.read)); err != nil {
 		return nil, err
 	}
 	pipes.follow()

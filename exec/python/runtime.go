@@ -93,6 +93,19 @@ func open(cfg Config, python string, own resources) (*Runtime, error) {
 // Version returns the version of Python.
 func (r *Runtime) Version() string { return r.version }
 
+// call is an attempt, from the moment at which its timeout begins.
+type call struct {
+	ctx   context.Context // also ends with the timeout
+	spec  *wire.RunSpec
+	steps *steps
+	end   func() // frees the timer
+}
+
+func newCall(ctx context.Context, spec *wire.RunSpec, do exec.Callbacks) call {
+	ctx, limit, end := withTimeLimit(ctx, milliseconds(spec.TimeoutMS))
+	return call{ctx, spec, &steps{do: do, limit: limit, stored: len(spec.Steps), muted: len(spec.Steps) > 0, rehearsal: spec.Rehearsal != ""}, end}
+}
+
 // Run executes one attempt; see exec.Runtime. The timeout begins with the call, so it includes the
 // start of a worker and the loading of the code.
 func (r *Runtime) Run(ctx context.Context, spec *wire.RunSpec, do exec.Callbacks) wire.Outcome {
@@ -100,8 +113,8 @@ func (r *Runtime) Run(ctx context.Context, spec *wire.RunSpec, do exec.Callbacks
 		return lost(errClosed)
 	}
 	defer r.calls.open.Done()
-	ctx, limit, end := withTimeLimit(ctx, milliseconds(spec.TimeoutMS))
-	defer end()
+	c := newCall(ctx, spec, do)
+	defer func() { c.end() }()
 	r.pool.count(1)
 	defer r.pool.count(-1)
 	key, missing := r.keyOf(spec)
@@ -116,18 +129,19 @@ func (r *Runtime) Run(ctx context.Context, spec *wire.RunSpec, do exec.Callbacks
 		if w == nil {
 			newWorkers++
 			var err error
-			if w, err = r.starter.start(ctx, key); ctx.Err() != nil {
+			if w, err = r.starter.start(c.ctx, key); c.ctx.Err() != nil {
 				if w != nil {
 					w.proc.stop()
 				}
-				o := interruption(ctx, spec)
+				o := interruption(c.ctx, c.spec)
 				o.Finished = time.Now()
 				return o
 			} else if err != nil {
 				return lost(err)
 			}
 		}
-		o, reusable, err := w.run(ctx, spec, &steps{do: do, limit: limit, stored: len(spec.Steps), muted: len(spec.Steps) > 0, rehearsal: spec.Rehearsal != ""})
+		o, state, err := w.serve(&c, r.cfg.RunsMax)
+		reusable := state == workerIdle
 		if reusable && !spec.Fresh && w.runs < r.cfg.RunsMax && !w.grown() {
 			r.pool.put(w)
 		} else {

@@ -44,9 +44,11 @@ type worker struct {
 	mask      mask
 	stopMax   time.Duration // see Config.StopMax
 	runs      int
-	spec      wire.RunSpec // the last request.Spec
-	ready     bool         // it has sent its hello
-	loaded    time.Time    // when it had loaded the code of the function; zero before that
+	spec      wire.RunSpec  // the last request.Spec
+	meanRun   time.Duration // of its last runs, by its own clock; 0 if unknown
+	since     time.Time     // the present run has not begun before
+	ready     bool          // it has sent its hello
+	loaded    time.Time     // when it had loaded the code of the function; zero before that
 	idleSince time.Time
 	bytes     int64 // of memory that it keeps between its runs; 0 if unknown
 }
@@ -62,45 +64,80 @@ func (w *worker) grown() bool {
 	return w.runs != 1 && resident > max(grownBytes, w.key.memory/2)
 }
 
-// run executes an attempt. reusable says whether the worker can serve another one. After errStale and
-// errOutdated, the attempt has not begun, and another worker can execute it.
-func (w *worker) run(ctx context.Context, spec *wire.RunSpec, steps *steps) (_ wire.Outcome, reusable bool, _ error) {
-	if spec.CPULimitMS > 0 {
+// workerState is what a worker can do after a run.
+type workerState int
+
+const (
+	workerSpent  workerState = iota // it must be stopped
+	workerIdle                      // it waits for a request
+	workerGoesOn                    // it has begun the next run of its series
+)
+
+// run follows the present run of a series to its end. For the first one it sends the request. After errStale and errOutdated,
+// the attempt has not begun, and another worker can execute it.
+func (w *worker) run(c *call, s *series, start *request) (wire.Outcome, workerState, error) {
+	ctx, pipes := c.ctx, w.proc.pipes
+	if c.spec.CPULimitMS > 0 {
 		var unwatch func()
-		ctx, unwatch = w.watchProcessor(ctx, milliseconds(spec.CPULimitMS))
+		ctx, unwatch = w.watchProcessor(ctx, milliseconds(c.spec.CPULimitMS))
 		defer unwatch()
 	}
-	answered := make(chan struct{})
-	stopWatching := context.AfterFunc(ctx, func() { w.interrupt(context.Cause(ctx), answered) })
-	w.proc.pipes.out.begin(steps.callbacks(), w.mask)
-	start := w.requestFor(spec, steps.limit.deadline)
+	answered, place := make(chan struct{}), s.place
+	stopWatching := context.AfterFunc(ctx, func() { w.interrupt(context.Cause(ctx), s.takeBack() > place, answered) })
 	w.runs++
-	sent := time.Now()
-	if err := w.send(start); err != nil && ctx.Err() == nil && w.runs > 1 {
-		stopWatching()
-		w.proc.pipes.out.end()
-		return wire.Outcome{}, false, errStale
+	if start != nil {
+		w.since = time.Now()
+		if err := w.send(*start); err != nil && ctx.Err() == nil && w.runs > 1 {
+			stopWatching()
+			pipes.out.end()
+			return wire.Outcome{}, workerSpent, errStale
+		}
 	}
-	answer, err := w.await(ctx, steps)
+	answer, err := w.await(ctx, c.steps)
 	if err == nil && answer.Done == nil {
 		err = errors.New("an answer to another question")
 	}
 	close(answered)
-	drained := w.proc.pipes.drain()
+	state := workerSpent
+	if err != nil {
+		s.takeBack() // at once: the worker may live, and go on
+	}
+	if err == nil && answer.Next {
+		state = workerGoesOn
+	} else if pipes.drain() && err == nil && answer.Warm && pipes.responses.Buffered() == 0 {
+		state = workerIdle
+	}
 	if err == nil {
 		w.warnOfDone(answer.Done)
 	}
-	w.proc.pipes.out.end()
-	finished := time.Now()
-	interrupted := !stopWatching()
+	pipes.out.end()
+	started, finished := w.times(answer)
+	interrupted := !stopWatching() && state != workerGoesOn // such a run was over before
 	if answer.Outdated && w.runs > 1 {
-		return wire.Outcome{}, false, errOutdated
+		return wire.Outcome{}, workerSpent, errOutdated
 	}
 	var o wire.Outcome
+	if interrupted {
+		o, state = stopped(ctx, c.spec, answer, err), workerSpent
+		o.Steps = c.steps.failed()
+	} else {
+		o = w.outcome(c.steps, answer, err)
+	}
+	if o.Started, o.Finished = started, finished; started.IsZero() && o.Kind == wire.Completed { // the code ended itself while it was loaded
+		o.Started = finished
+	}
+	if o.Kind != wire.Lost {
+		o.Sandbox = string(w.key.level)
+	}
+	if o.Error != nil {
+		o.Error.Message, o.Error.Traceback = w.mask.errorText(o.Error.Message), w.mask.errorText(o.Error.Traceback)
+	}
+	return o, state, nil
+}
+
+// outcome is how a run has ended by itself: with this answer, or with an error in its place.
+func (w *worker) outcome(steps *steps, answer response, err error) (o wire.Outcome) {
 	switch {
-	case interrupted:
-		o = stopped(ctx, spec, answer, err)
-		o.Steps = steps.failed()
 	case err != nil:
 		o = w.crashed(err)
 		o.Steps = steps.failed()
@@ -111,17 +148,7 @@ func (w *worker) run(ctx context.Context, spec *wire.RunSpec, steps *steps) (_ w
 		o = bounded(answer.Done)
 		o.Steps = steps.raised(answer.Done.Steps, w.mask)
 	}
-	o.Started, o.Finished = w.started(sent), finished
-	if o.Started.IsZero() && o.Kind == wire.Completed { // the code ended itself while it was loaded
-		o.Started = finished
-	}
-	if o.Kind != wire.Lost {
-		o.Sandbox = string(w.key.level)
-	}
-	if o.Error != nil {
-		o.Error.Message, o.Error.Traceback = w.mask.errorText(o.Error.Message), w.mask.errorText(o.Error.Traceback)
-	}
-	return o, !interrupted && err == nil && answer.Warm && drained && w.proc.pipes.responses.Buffered() == 0, nil
+	return o
 }
 
 // explain puts the last line on standard error in front of Python's message if a program or a script has failed. That
@@ -142,13 +169,22 @@ func (w *worker) explain(answer response) {
 	}
 }
 
-// started returns when the worker called the function for a request that was sent at this time. It is
-// zero if the worker has not loaded the code.
-func (w *worker) started(sent time.Time) time.Time {
-	if !w.loaded.IsZero() && w.loaded.Before(sent) {
-		return sent
+// times returns when the present run has begun and ended, and adds it to the mean. started is zero if the worker has not loaded
+// the code. The times of the answer count only if they are possible, as code can forge them.
+func (w *worker) times(answer response) (started, finished time.Time) {
+	started, finished = w.loaded, time.Now()
+	if !started.IsZero() && started.Before(w.since) {
+		started = w.since
 	}
-	return w.loaded
+	if began, ended := time.Unix(0, answer.Began), time.Unix(0, answer.Ended); !started.IsZero() && !began.Before(started) && !ended.Before(began) && !finished.Before(ended) {
+		if started = began; answer.Next {
+			finished = ended
+		}
+		took := min(max(ended.Sub(began), time.Microsecond), seriesTime) // so that the mean recovers soon after one long run
+		w.meanRun = cmp.Or(w.meanRun, took) + (took-cmp.Or(w.meanRun, took))/4
+	}
+	w.since = finished
+	return started, finished
 }
 
 // signalEvery is how often the signal that ends a run is repeated. Python overlooks one that comes just before it blocks
@@ -156,8 +192,9 @@ func (w *worker) started(sent time.Time) time.Time {
 const signalEvery = 20 * time.Millisecond
 
 // interrupt stops a run. It asks the code to end with a signal, and kills it after Config.StopMax. A run that
-// has used its processor time is killed at once.
-func (w *worker) interrupt(cause error, answered <-chan struct{}) {
+// has used its processor time is killed at once. If the worker has passed the run, a signal would hit a later one.
+// Its answer is on the way then.
+func (w *worker) interrupt(cause error, passed bool, answered <-chan struct{}) {
 	if errors.Is(cause, errProcessor) {
 		w.proc.kill()
 		return
@@ -168,7 +205,9 @@ func (w *worker) interrupt(cause error, answered <-chan struct{}) {
 	}
 	grace := time.After(w.stopMax)
 	for {
-		w.proc.signal(signal)
+		if !passed {
+			w.proc.signal(signal)
+		}
 		select {
 		case <-answered:
 			return

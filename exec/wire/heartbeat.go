@@ -60,6 +60,7 @@ type Ask struct {
 	// Replaces is a higher epoch from the executor's Heartbeat. The leader has stored a commit since it heard of that one. A
 	// former leader cannot, so an older copy of the stream was restored.
 	Replaces uint64 `json:"replaces,omitzero"`
+	Batches  bool   `json:"batches,omitzero"` // as in Alive
 }
 
 // OneEpoch gives all partitions the same epoch. Executors of earlier releases know one for each partition, since those
@@ -89,4 +90,6 @@ type Alive struct {
 	Owner  string `json:"owner"` // the leader
 	Stream string `json:"stream"`
 	Epoch  uint64 `json:"epoch"`
+	// Batches says that the leader reads several Reports in one message.
+	Batches bool `json:"batches,omitzero"`
 }

@@ -3,6 +3,7 @@ package wire
 import (
 	"time"
 
+	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 )
 
@@ -19,6 +20,19 @@ type Report struct {
 	Subject     string    `json:"subject"`     // the run's id
 	Time        time.Time `json:"time"`
 	Data        Outcome   `json:"data"`
+}
+
+// Reports are those of one message: a Report alone, or a list in the batch format of CloudEvents. The subject of a list has the
+// partition of its first report.
+type Reports []Report
+
+// UnmarshalJSONFrom reads both forms.
+func (r *Reports) UnmarshalJSONFrom(d *jsontext.Decoder) error {
+	if d.PeekKind() == jsontext.KindBeginArray {
+		return json.UnmarshalDecode(d, (*[]Report)(r))
+	}
+	*r = make(Reports, 1)
+	return json.UnmarshalDecode(d, &(*r)[0])
 }
 
 // OutcomeKind says how an attempt ended.

@@ -99,6 +99,19 @@ func (r *Report) Check() error {
 	return errors.New("it does not say how the attempt ended")
 }
 
+// Check returns the first mistake in one of the reports, or nil.
+func (r *Reports) Check() error {
+	if len(*r) > OpenAttemptsMax {
+		return fmt.Errorf("it has %d reports, %d are allowed", len(*r), OpenAttemptsMax)
+	}
+	for n := range *r {
+		if err := (*r)[n].Check(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // Check returns the first mistake in a CallbackRequest, or nil. It does not check the item: the code gets an
 // answer about mistakes in it.
 func (s *CallbackRequest) Check() error {

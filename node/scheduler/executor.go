@@ -152,7 +152,7 @@ func (x *executors) greet() {
 		return
 	}
 	for name := range x.byName {
-		x.send(name, wire.VerbAlive, wire.Alive{Owner: x.cfg.Node, Stream: x.cfg.Stream, Epoch: x.epoch()})
+		x.send(name, wire.VerbAlive, wire.Alive{Owner: x.cfg.Node, Stream: x.cfg.Stream, Epoch: x.epoch(), Batches: true})
 	}
 }
 

@@ -75,6 +75,7 @@ func (d *dispatcher) ask(e *executor) {
 	e.question++
 	body, err := json.Marshal(wire.Ask{
 		Owner: d.cfg.Node, Stream: d.cfg.Stream, Incarnation: e.id.incarnation, Epochs: wire.OneEpoch(d.executors.epoch()), Replaces: e.later.replaced(),
+		Batches: true,
 	})
 	number, begun := e.question, time.Now()
 	d.loop.background(d.cfg.HeartbeatEvery, func(ctx context.Context) {

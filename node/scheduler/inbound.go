@@ -40,8 +40,12 @@ func (i *inbound) subscribe() error {
 				i.loop.post(func() { i.dispatcher.heartbeat(*h) })
 			}
 		}),
-		i.cfg.Prefix.ReportAll(): receive(i, "report", func(from string, r *wire.Report) {
-			i.loop.post(func() { i.attempts.report(from, r.Data) })
+		i.cfg.Prefix.ReportAll(): receive(i, "report", func(from string, reports *wire.Reports) {
+			i.loop.post(func() {
+				for n := range *reports {
+					i.attempts.report(from, (*reports)[n].Data)
+				}
+			})
 		}),
 		i.cfg.Prefix.ScheduleAll(): receive(i, "question", func(from string, q *wire.CallbackRequest) {
 			i.loop.post(func() { i.questions.ask(from, *q) })

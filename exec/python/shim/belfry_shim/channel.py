@@ -13,7 +13,7 @@
                        {"live": true}                     the stored steps are passed, so output counts again
                        {"checked": {"error": null or {"message", "line", "column"}}}
                        {"done": an Outcome of exec/wire, "warm": whether it can serve another run,
-                        "began", "ended": in nanoseconds,
+                        "began", "ended": in nanoseconds, "next": whether it begins the next of the runs now,
                         "stderr": the last line of a failed program, if the code has captured it}
                        {"done": {}, "outdated": true}     the run has not begun, as imported files have changed
 """
@@ -22,9 +22,14 @@ import json
 import mmap
 import os
 import threading
+from fcntl import ioctl
+from os import read
+from termios import FIONREAD
 
 MADV_WIPEONFORK = 18  # of Linux; the module mmap has no name for it
 LINE_MARKS = {"stdout": b"1", "stderr": b"2", "log": b"3"}
+_RESULT = b'{"warm":true,"next":%b,"began":%d,"ended":%d,"done":{"result":%b}}\n'
+_EMPTY = bytes(4)  # how FIONREAD says 0
 
 decode = json.JSONDecoder().decode  # kept here, as the code may replace functions of json
 
@@ -63,8 +68,9 @@ class Channel:
     """The worker's end of the channel. It is closed in forked children, so only the worker itself uses it.
     `send` may be called from any thread."""
 
-    def __init__(self, requests, responses):
-        self._fds = (requests, responses)
+    def __init__(self, requests, responses, tickets):
+        self._fds = (requests, responses, tickets)
+        os.set_blocking(tickets, False)
         self._requests = open(requests, "rb", closefd=False)
         self._ours = _unforked()
         self._lock = threading.RLock()
@@ -85,9 +91,18 @@ class Channel:
             text = b'%s,"%s":%s}}' % (text[:-2], *raw)
         self._write(text + b"\n")
 
-    def send_result(self, result, began, ended):
+    def send_result(self, result, began, ended, goes_on):
         """Is a faster `send` for the usual end of a run: it has a result, and the worker stays warm."""
-        self._write(b'{"warm":true,"began":%d,"ended":%d,"done":{"result":%b}}\n' % (began, ended, result))
+        self._write(_RESULT % (b"true" if goes_on else b"false", began, ended, result))
+
+    def take_ticket(self):
+        """Whether the next run of the request may begin: see series.go. It may not while output waits in the pipes 1 or 2."""
+        try:
+            if not self.open or not self._ours() or ioctl(1, FIONREAD, _EMPTY) != _EMPTY or ioctl(2, FIONREAD, _EMPTY) != _EMPTY:
+                return False
+            return bool(read(self._fds[2], 1))
+        except OSError:  # the runtime has taken the tickets back
+            return False
 
     def send_lines(self, stream, text):
         """Sends whole lines of output, in UTF-8."""

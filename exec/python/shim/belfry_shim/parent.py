@@ -27,7 +27,7 @@ from belfry_shim.hints import Hints
 from belfry_shim.killer import Killer
 
 MESSAGE_BYTES_MAX = 256 << 10
-DESCRIPTORS = 4
+DESCRIPTORS = 5
 # How long `sweep` waits until the killed descendants of a worker are dead, in seconds.
 SWEEP_MAX = 1.0
 # How long resource trackers of a dead worker may go on, and how long they may take to start, in seconds.
@@ -221,14 +221,14 @@ class Parent:
 
 def arrange(fds):
     """Gives the descriptors of a worker their final numbers, and closes all others. Requests get 3,
-    responses 4, and its output 1 and 2. Programs that it starts read an empty standard input."""
+    responses 4, tickets 5, and its output 1 and 2. Programs that it starts read an empty standard input."""
     spare = [os.dup2(fd, 100 + n, inheritable=False) for n, fd in enumerate(fds)]
     null = os.open("/dev/null", os.O_RDONLY)
     os.dup2(null, 0)
-    for fd, at, inherited in zip(spare, (3, 4, 1, 2), (False, False, True, True)):
+    for fd, at, inherited in zip(spare, (3, 4, 1, 2, 5), (False, False, True, True, False)):
         os.dup2(fd, at, inheritable=inherited)
-    os.closerange(5, 4096)
-    return 3, 4
+    os.closerange(6, 4096)
+    return 3, 4, 5
 
 
 def main(fd, config, hello):

@@ -82,9 +82,11 @@ class Worker:
         if self.function is not None and not self.imported.current():
             self.channel.send(done={}, outdated=True)
             return
-        self.run({**self.shared, **runs[0]})
+        while self.run({**self.shared, **runs.pop(0)}, more=bool(runs)):
+            pass
 
-    def run(self, spec):
+    def run(self, spec, more):
+        """Executes a run, and answers. If more runs follow, it returns whether the next one begins."""
         began = now()
         warm, result, done, captured = True, None, {}, ""
         self.returned, self.spec = False, spec
@@ -113,12 +115,15 @@ class Worker:
         warm = warm and self.process.restore() and self.imported.keep(began)
         warm = self.capture.end(last=not warm) and warm
         times = spec.get("began", 0), time_ns()
-        if warm and result is not None and not self.signals.received:
-            self.channel.send_result(result, *times)
-            return
+        calm = warm and not self.signals.received
+        goes_on = more and calm and self.imported.current() and self.channel.take_ticket()
+        if calm and result is not None:
+            self.channel.send_result(result, *times, goes_on)
+            return goes_on
         done["signaled"] = self.signals.received
         raw = None if result is None else (b"result", result)
-        self.channel.send(warm=warm, stderr=captured, began=times[0], ended=times[1], done=done, raw=raw)
+        self.channel.send(warm=warm, next=goes_on, stderr=captured, began=times[0], ended=times[1], done=done, raw=raw)
+        return goes_on
 
     def failure(self, error, final):
         """Returns the outcome of an attempt that ends with an exception."""
@@ -224,8 +229,8 @@ def children_left():
         return False
 
 
-def main(requests, responses, why, hints):
-    channel = Channel(requests, responses)
+def main(requests, responses, tickets, why, hints):
+    channel = Channel(requests, responses, tickets)
     channel.send(hello=why)
     if why:
         os._exit(1)
