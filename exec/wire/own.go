@@ -1,7 +1,8 @@
 package wire
 
 import (
-	"reflect"
+	"bytes"
+	"slices"
 	"time"
 
 	"github.com/go-json-experiment/json/jsontext"
@@ -38,9 +39,10 @@ func (s RunSpec) With(o Own) RunSpec {
 
 // Like says whether two attempts differ only in their own fields. It ignores the code, which the version names.
 func (s *RunSpec) Like(other *RunSpec) bool {
-	if s.Function != other.Function || s.UserID != other.UserID { // most that differ
-		return false
-	}
-	a, b := s.With(Own{}), other.With(Own{})
-	return reflect.DeepEqual(&a, &b)
+	return s.Function == other.Function && s.FunctionName == other.FunctionName && s.Version == other.Version &&
+		s.UserID == other.UserID && bytes.Equal(s.User, other.User) && s.Rule == other.Rule && s.AfterMS == other.AfterMS &&
+		s.TimeoutMS == other.TimeoutMS && s.MemoryLimit == other.MemoryLimit && s.CPULimitMS == other.CPULimitMS &&
+		s.ProcessLimit == other.ProcessLimit && s.FileLimit == other.FileLimit && s.FileSizeLimit == other.FileSizeLimit &&
+		s.OutputLimit == other.OutputLimit && s.Fresh == other.Fresh && s.Sandbox == other.Sandbox &&
+		slices.Equal(s.Env, other.Env) && s.Rehearsal == other.Rehearsal
 }

@@ -6,6 +6,7 @@ them is restored only after runs that have called them. If a change cannot be un
 """
 
 import _locale
+import _signal
 import _thread
 import asyncio
 import builtins
@@ -25,6 +26,8 @@ import threading
 import time
 import warnings
 from functools import partial, wraps
+from itertools import repeat
+from operator import is_
 from _signal import getsignal, set_wakeup_fd
 
 from belfry_shim.descriptors import Descriptors
@@ -34,7 +37,8 @@ threads = _thread._count  # returns the number of threads besides the main one
 # Functions whose effects can be undone.
 _RESTORED = (
     (os, ("chdir", "fchdir", "umask", "set_blocking")),
-    (signal, ("alarm", "setitimer", "pthread_sigmask")),
+    (signal, ("alarm", "setitimer", "pthread_sigmask", "set_wakeup_fd")),
+    (_signal, ("signal", "set_wakeup_fd")),  # signal.signal calls it
     (random, ("seed", "setstate")),
 )
 # Functions whose effects cannot be undone. After a run that calls one, the worker ends.
@@ -72,6 +76,7 @@ _NAMES = (
     (asyncio.events, ("_event_loop_policy",)),
     (threading, ("excepthook",)),
 )
+_OWNERS, _ATTRIBUTES = zip(*((of, name) for of, names in _NAMES for name in names))
 
 # The kernel dates changes of directories by a clock that advances in ticks. Two changes within this many
 # nanoseconds may have the same time.
@@ -123,7 +128,7 @@ class Process:
         """Remembers the state. If that fails, the worker ends after its first run."""
         try:
             self._state = _State(self._home, self._temporary, self._noted)
-            self._noted.clear()
+            self._noted &= {"set_wakeup_fd"}  # an event loop of the module has called it: the first run undoes that
             self._lasting.clear()
         except Exception:  # the module has replaced something that _State uses
             pass
@@ -154,8 +159,9 @@ class _State:
         self._timers = any(signal.getitimer(timer)[0] for timer in _TIMERS)
         self._signals = list(map(getsignal, _SIGNALS))
         self._settings = [get() for get in _READERS]
-        self._names = [(of, name, getattr(of, name, None)) for of, names in _NAMES for name in names]
-        self._lists = [(held, held[:]) for held in (sys.path, sys.meta_path, sys.path_hooks, warnings.filters, logging.root.handlers)]
+        self._names = list(map(getattr, _OWNERS, _ATTRIBUTES, repeat(None)))
+        self._lists = [sys.path, sys.meta_path, sys.path_hooks, warnings.filters, logging.root.handlers]
+        self._contents = [held[:] for held in self._lists]
         self._environ = dict(os.environ._data)
         self._loggers = _loggers()
         self._decimal = decimal.getcontext().copy()
@@ -173,21 +179,34 @@ class _State:
             self._undo(noted)
         elif self._random is not None:
             random.setstate(self._random)
-        set_wakeup_fd(-1)
+        if not self._unchanged():
+            self._put_back()
         if "faulthandler" in sys.modules:
             sys.modules["faulthandler"].cancel_dump_traceback_later()
-        if list(map(getsignal, _SIGNALS)) != self._signals:
-            for number, was in zip(_SIGNALS, self._signals):
-                if getsignal(number) != was:
-                    signal.signal(number, was)
-        if [get() for get in _READERS] != self._settings:
-            for (get, put), was in zip(_SETTINGS, self._settings):
-                if get() != was:
-                    put(was)
-        for of, name, was in self._names:
+        decimal.setcontext(self._decimal.copy())
+        if "numpy.random" in sys.modules:
+            sys.modules["numpy.random"].seed()
+        if self._loop is not None:
+            vars(asyncio.events._event_loop_policy._local).update(self._loop)
+            if self._loop.get("_loop") is not None and self._loop["_loop"].is_closed():
+                return False
+        return all(map(_Directory.restore, self._directories)) and self._descriptors.few_are_open()
+
+    def _unchanged(self):
+        """Whether `_put_back` has nothing to do, as after most runs."""
+        return (
+            all(map(is_, map(getattr, _OWNERS, _ATTRIBUTES, repeat(None)), self._names))
+            and ([get() for get in _READERS], self._lists, os.environ._data) == (self._settings, self._contents, self._environ)
+        )
+
+    def _put_back(self):
+        for (get, put), was in zip(_SETTINGS, self._settings):
+            if get() != was:
+                put(was)
+        for of, name, was in zip(_OWNERS, _ATTRIBUTES, self._names):
             if getattr(of, name, None) is not was:
                 setattr(of, name, was)
-        for held, was in self._lists:
+        for held, was in zip(self._lists, self._contents):
             if held != was:
                 if held is warnings.filters:
                     warnings.resetwarnings()  # makes the module forget what it has derived from the filters
@@ -198,14 +217,6 @@ class _State:
             for name, was in self._environ.items():
                 os.environ[os.fsdecode(name)] = os.fsdecode(was)
             time.tzset()
-        decimal.setcontext(self._decimal.copy())
-        if "numpy.random" in sys.modules:
-            sys.modules["numpy.random"].seed()
-        if self._loop is not None:
-            vars(asyncio.events._event_loop_policy._local).update(self._loop)
-            if self._loop.get("_loop") is not None and self._loop["_loop"].is_closed():
-                return False
-        return all([directory.restore() for directory in self._directories]) and self._descriptors.few_are_open()
 
     def _undo(self, noted):
         if "logging" in noted:
@@ -215,6 +226,10 @@ class _State:
         if "set_blocking" in noted:
             for fd in (1, 2):
                 os.set_blocking(fd, True)  # programs lose output if it is not
+        set_wakeup_fd(-1)
+        for number, was in zip(_SIGNALS, self._signals):
+            if getsignal(number) != was:
+                signal.signal(number, was)
         signal.pthread_sigmask(signal.SIG_SETMASK, self._mask)
         if self._random is not None:
             random.setstate(self._random)
