@@ -66,21 +66,22 @@ func connect(t testing.TB, srv *server.Server, user string) *nats.Conn {
 
 // harness is an executor under test, and the side of the nodes.
 type harness struct {
-	t          *testing.T
-	srv        *server.Server
-	execNC     *nats.Conn
-	nc         *nats.Conn // of the nodes
-	leader     string
-	epoch      uint64 // of the leader
-	exec       *exec.Executor
-	ignored    ignoredMessages
-	runtime    *fakeRuntime
-	messages   chan *nats.Msg   // messages of the executor that settle has not read yet
-	heartbeat  wire.Heartbeat   // the last one
-	reports    []wire.Report    // since the last takeReports
-	logs       [][]wire.LogLine // chunks of output in the log stream
-	live       []wire.LogLine   // the last lines that may still change
-	outputEnds int              // how often the log stream said that the output is complete
+	t              *testing.T
+	srv            *server.Server
+	execNC         *nats.Conn
+	nc             *nats.Conn // of the nodes
+	leader         string
+	epoch          uint64 // of the leader
+	exec           *exec.Executor
+	ignored        ignoredMessages
+	runtime        *fakeRuntime
+	messages       chan *nats.Msg   // messages of the executor that settle has not read yet
+	heartbeat      wire.Heartbeat   // the last one
+	reports        []wire.Report    // since the last takeReports
+	logs           [][]wire.LogLine // chunks of output in the log stream
+	live           []wire.LogLine   // the last lines that may still change
+	reportMessages int
+	outputEnds     int // how often the log stream said that the output is complete
 }
 
 const stream = "stream-1"
@@ -161,12 +162,13 @@ func (h *harness) receive(msg *nats.Msg) {
 		h.heartbeat = wire.Heartbeat{}
 		h.decode(msg.Data, &h.heartbeat)
 	default:
-		var r wire.Report
-		h.decode(msg.Data, &r)
-		if msg.Subject != wire.DefaultPrefix.ReportSubject(name, r.Data.Partition) {
-			h.t.Errorf("got a report of partition %d on the subject %s", r.Data.Partition, msg.Subject)
+		var all wire.Reports
+		h.decode(msg.Data, &all)
+		if msg.Subject != wire.DefaultPrefix.ReportSubject(name, all[0].Data.Partition) {
+			h.t.Errorf("got a report of partition %d on the subject %s", all[0].Data.Partition, msg.Subject)
 		}
-		h.reports = append(h.reports, r)
+		h.reports = append(h.reports, all...)
+		h.reportMessages++
 	}
 }
 

@@ -60,6 +60,13 @@ func (r *fakeRuntime) Run(ctx context.Context, spec *wire.RunSpec, callbacks exe
 	}
 }
 
+// ignoreCancel says whether the calls from now on go on when their context ends.
+func (r *fakeRuntime) ignoreCancel(ignores bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.ignoresCancel = ignores
+}
+
 // started returns the ids of the runs that have started, in order.
 func (r *fakeRuntime) started() []string {
 	r.mu.Lock()

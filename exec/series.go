@@ -14,12 +14,12 @@ const heldBytesMax = 64 << 10
 // series is the attempts that a slot executes in one call of Runtime.Run. It implements Series. Mostly it has only one.
 type series struct {
 	slots *slots
-	life  context.Context // of the slot
+	life  context.Context //nolint:containedctx // that of the slot, from which Next derives those of the attempts
 
 	// Only the slot's goroutine uses these.
 	present *attempt
 	run     *wire.Run
-	ctx     context.Context
+	ctx     context.Context //nolint:containedctx // Next replaces it with the attempt
 	cancel  context.CancelCauseFunc
 	out     *output
 	ended   int // how many attempts came before the present one

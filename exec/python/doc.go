@@ -7,6 +7,8 @@
 //	              (message.go)         │ belfry_shim/serve  │
 //	  output.go                        └────────────────────┘ fd 1, 2 ─▶ output of subprocesses
 //
+// Quick runs go to a worker in a series of up to 16: see series.go.
+//
 // A worker serves another run only after a valid answer. Otherwise it is killed with everything that it
 // has started. The sandboxes protect against accidents and curiosity, not against a hostile tenant.
 //

@@ -68,6 +68,7 @@ func (p *pipes) drain() bool {
 }
 
 func (p *pipes) close() {
+	p.out.pauseRaw(false) // else the followers would not end
 	closeAll(p.files)
 	p.reading.Wait()
 }

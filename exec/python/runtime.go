@@ -95,7 +95,7 @@ func (r *Runtime) Version() string { return r.version }
 
 // call is an attempt, from the moment at which its timeout begins.
 type call struct {
-	ctx   context.Context // also ends with the timeout
+	ctx   context.Context //nolint:containedctx // a series replaces it with the attempt; it also ends with the timeout
 	spec  *wire.RunSpec
 	steps *steps
 	end   func() // frees the timer

@@ -122,8 +122,12 @@ func (w *worker) serve(c *call, runsMax int) (wire.Outcome, workerState, error) 
 	}
 	if s.takeBack() > s.place {
 		w.proc.stop() // before the reports, so that nothing works beside a retry
+		left := lost(errAbandoned)
+		if state == workerGone { // it has only taken the ticket
+			left = wire.Outcome{Kind: wire.HandedBack}
+		}
 		for state = workerSpent; s.advance(c, o); {
-			o, err = lost(errAbandoned), nil
+			o, err = left, nil
 		}
 	}
 	return o, state, err

@@ -69,6 +69,7 @@ type workerState int
 
 const (
 	workerSpent  workerState = iota // it must be stopped
+	workerGone                      // it has ended before its answer, so it has begun no further run
 	workerIdle                      // it waits for a request
 	workerGoesOn                    // it has begun the next run of its series
 )
@@ -122,6 +123,9 @@ func (w *worker) run(c *call, s *series, start *request) (wire.Outcome, workerSt
 		o.Steps = c.steps.failed()
 	} else {
 		o = w.outcome(c.steps, answer, err)
+	}
+	if errors.Is(err, errGone) {
+		state = workerGone
 	}
 	if o.Started, o.Finished = started, finished; started.IsZero() && o.Kind == wire.Completed { // the code ended itself while it was loaded
 		o.Started = finished

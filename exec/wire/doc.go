@@ -5,7 +5,7 @@
 //	   │ belfry.announce.<executor>    Heartbeat: attempts, window, each second ───▶ │
 //	   │ ◀── belfry.exec.<executor>.ask      Ask: the epoch; answered by a Heartbeat │
 //	   │ ◀── belfry.exec.<executor>.demand   Alive: the leader lives, each second    │
-//	   │ ◀── belfry.run.<pool>.<executor>    Run: one attempt, named by a claim      │
+//	   │ ◀── belfry.run.<pool>.<executor>    Run: the attempts that a commit claims  │
 //	   │ belfry.result.<executor>.<partition>    Report, again until it is stored ─▶ │
 //	   │ ◀── belfry.exec.<executor>.stored   Stored: these reports are in the log    │
 //	   │ ◀── belfry.exec.<executor>.cancel   Cancel: stop this attempt               │

@@ -177,9 +177,12 @@ func (f *reportForger) rewrite(m *nats.Msg) *nats.Msg {
 	token := strings.Split(m.Subject, ".")
 	switch {
 	case strings.HasPrefix(m.Subject, "belfry.run."):
-		var r wire.Run
-		if json.Unmarshal(m.Data, &r) == nil && r.Attempt >= f.newest[r.Run].number {
-			f.newest[r.Run] = attempt{token[3], r.Incarnation, r.Attempt}
+		var message wire.Run
+		_ = json.Unmarshal(m.Data, &message) // the leader has written it
+		for _, r := range message.Split() {
+			if r.Attempt >= f.newest[r.Run].number {
+				f.newest[r.Run] = attempt{token[3], r.Incarnation, r.Attempt}
+			}
 		}
 	case strings.HasPrefix(m.Subject, "belfry.result."):
 		var r wire.Report

@@ -1,4 +1,4 @@
-"""The messages between the runtime and a worker: lines of JSON over two file descriptors.
+"""The messages between the runtime and a worker: lines of JSON over two file descriptors. A third has tickets.
 
     to the worker      {"runs": [an Own of exec/wire, …], "spec", "deadline"}     see request in message.go
                        {"check": {"name", "code"}}
