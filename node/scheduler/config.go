@@ -149,9 +149,9 @@ const (
 	// yieldFor is the pause between two commits of a leader whose context has ended. The next leader appends its election
 	// in such a pause, so it is longer than an append takes.
 	yieldFor = 100 * time.Millisecond
-	// resultsMax is how long a commit gathers results for which no caller waits. With 500 runs a second it halves the
-	// number of commits.
-	resultsMax = 2 * time.Millisecond
+	// resultsMax is how long a commit gathers results for which no caller waits. With 500 runs a second or more, they join the
+	// next claim and need no commit of their own.
+	resultsMax = 5 * time.Millisecond
 	// appendBackoffMax bounds the pause between two tries of an append: it may come on top of the
 	// election of a leader.
 	appendBackoffMax = 250 * time.Millisecond

@@ -26,7 +26,8 @@ type decider struct {
 	store       *store.Store // has the rows of the state that memory lacks
 	commits     commits
 	checkpoints checkpoints
-	ready       readyPools // jobs that are due: the state has handed them over
+	ready       readyPools    // jobs that are due: the state has handed them over
+	lastDue     eventlog.Time // of the last one of them
 	watchers    runWatchers
 	clock       clockWatch
 	leadership  *leadership
@@ -254,6 +255,7 @@ func (d *decider) takeDue() (left bool) {
 		if due == nil {
 			return false
 		}
+		d.lastDue = due.At
 		cutoff := d.state.Cluster().Cutoff
 		switch skips := cutoff.Seq != 0 && due.At <= cutoff.Time && cutoff.SkipsJob(d.state.Job(due.ID)); {
 		case !due.StartsCalls && !skips:

@@ -161,7 +161,7 @@ func (d *dispatcher) restart() {
 	d.attempts.drop()
 	d.decider.ready.putBack(d.decider.state)
 	for _, e := range d.executors.byName {
-		e.known, e.asking = false, false
+		e.known, e.asking, e.batch = false, false, batch{} // a panic may have left a batch
 	}
 	if !d.decider.decides() {
 		return

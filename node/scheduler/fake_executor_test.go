@@ -128,8 +128,14 @@ func (e *executor) ask(body []byte) {
 }
 
 func (e *executor) receive(body []byte) {
-	var r wire.Run
-	_ = json.Unmarshal(body, &r)
+	var message wire.Run
+	_ = json.Unmarshal(body, &message)
+	for _, r := range message.Split() {
+		e.accept(*r)
+	}
+}
+
+func (e *executor) accept(r wire.Run) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.drop != nil && e.drop(r) {

@@ -7,6 +7,9 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
+// denseWait is the time between two looks at what is due, while jobs become due every millisecond.
+const denseWait = 1500 * time.Microsecond
+
 // turns is what the loop does: a turn runs the functions that wait, starts what is due, and sends what was decided.
 type turns struct {
 	cfg        *Config
@@ -19,6 +22,7 @@ type turns struct {
 	hashes     *hashes
 
 	inbox, stream chan func() // those of the loop; nil while they may begin no turn
+	dueFrom       time.Time   // see takeDue
 }
 
 // run is the loop. Everything that changes the state happens in it. When ctx ends, it stores what is open, and returns.
@@ -86,10 +90,25 @@ func (t *turns) startDue(lacking bool) (more bool) {
 			t.dispatcher.claim()
 		}
 	}
-	for _, due := range []func(){t.dispatcher.attempts.cancelOrphans, d.readTriggers, func() { lacking = d.takeDue() || lacking }, claim} {
+	for _, due := range []func(){t.dispatcher.attempts.cancelOrphans, d.readTriggers, func() { lacking = t.takeDue() || lacking }, claim} {
 		more = d.share(due) || more
 	}
 	return more || lacking
+}
+
+// takeDue is decider.takeDue, with pauses while jobs become due every millisecond. Then they share a commit, which costs
+// several times as much as a run.
+func (t *turns) takeDue() (left bool) {
+	d, now := t.decider, time.Now()
+	if now.Before(t.dueFrom) {
+		return false
+	}
+	before := d.lastDue
+	left = d.takeDue()
+	if next, any := d.state.NextDue(); any && !left && d.lastDue != before && next > d.now() && next.Std().Sub(d.lastDue.Std()) <= time.Millisecond {
+		t.dueFrom = now.Add(denseWait)
+	}
+	return left
 }
 
 // noteSlow tells of a turn that has kept all callers waiting.
@@ -146,7 +165,7 @@ func (t *turns) setTimer(timer *time.Timer, more bool) {
 	}
 	if d.decides() && !d.overloaded() && !d.held() {
 		if due, any := d.state.NextDue(); any {
-			wake(now.Add(due.Std().Sub(t.cfg.Clock())))
+			wake(now.Add(max(due.Std().Sub(t.cfg.Clock()), t.dueFrom.Sub(now))))
 		}
 	}
 	if d.commits.sending == nil && len(d.commits.open) > 0 && !d.stale {
