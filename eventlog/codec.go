@@ -146,11 +146,18 @@ var ErrNewer = errors.New("use a later one")
 // Decode reads a commit. It ignores unknown fields. An unknown type is an ErrNewer: this version would get a wrong
 // state from the log.
 func Decode(commit []byte) ([]Event, error) {
-	raw, err := Split(commit)
+	var all []envelope
+	err := json.Unmarshal(commit, &all, lenient())
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("not a commit: %w", err)
 	}
-	return decodeAll(raw)
+	events := make([]Event, len(all))
+	for i := range all {
+		if events[i], err = all[i].event(); err != nil {
+			return nil, err
+		}
+	}
+	return events, nil
 }
 
 func decodeAll(raw []jsontext.Value) (events []Event, err error) {
@@ -197,6 +204,10 @@ func decodeEvent(raw jsontext.Value) (Event, error) {
 	if err := json.Unmarshal(raw, &w, lenient()); err != nil {
 		return Event{}, fmt.Errorf("not an event: %w", err)
 	}
+	return w.event()
+}
+
+func (w *envelope) event() (Event, error) {
 	data := newPayload(w.Type)
 	if data == nil {
 		return Event{}, fmt.Errorf("event %s has type %q, which this version of belfry does not know: %w", w.ID, w.Type, ErrNewer)

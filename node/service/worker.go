@@ -38,7 +38,9 @@ type workers struct {
 	mu     sync.Mutex
 	more   int // workers that may be started
 	closed bool
-	// turns are the callers with waiting calls, in order. Invariant: empty while a worker may be started.
+	// idle are the workers without a call. They stay, as a new goroutine would have to grow its stack again.
+	idle []chan call
+	// turns are the callers with waiting calls, in order. Invariant: empty while a worker is idle or may be started.
 	turns   []*waitingCalls
 	waiting map[string]*waitingCalls
 	bytes   int // of the calls that wait
@@ -63,6 +65,10 @@ func (w *workers) take(c call) {
 		w.mu.Unlock()
 		c.refuse(true)
 		return
+	case len(w.idle) > 0:
+		last := len(w.idle) - 1
+		w.idle[last] <- c
+		w.idle = w.idle[:last]
 	case w.more > 0:
 		w.more--
 		w.life.Go(func(context.Context) { w.work(c) })
@@ -121,27 +127,32 @@ func (w *workers) remove(turn, n int) call {
 	return c
 }
 
-// work carries out calls until none waits.
+// work carries out calls until the workers are closed.
 func (w *workers) work(c call) {
-	for more := true; more; c, more = w.next() {
+	inbox := make(chan call, 1)
+	for open := true; open; c, open = <-inbox {
 		c.do()
+		w.next(inbox)
 	}
 }
 
-// next returns the next call for a worker, or false to end it.
-func (w *workers) next() (call, bool) {
+// next gives a worker the next call, notes that it is idle, or ends it.
+func (w *workers) next(inbox chan call) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	if w.closed {
+		close(inbox)
+		return
+	}
 	if len(w.turns) == 0 {
-		w.more++
-		return call{}, false
+		w.idle = append(w.idle, inbox)
+		return
 	}
 	of := w.turns[0]
-	c := w.remove(0, 0)
+	inbox <- w.remove(0, 0)
 	if len(of.calls) > 0 {
 		w.turns = append(w.turns[1:], of)
 	}
-	return c, true
 }
 
 // busy says whether any call waits for a worker.
@@ -156,7 +167,10 @@ func (w *workers) close() {
 	w.mu.Lock()
 	w.closed = true
 	turns := w.turns
-	w.turns, w.waiting, w.bytes = nil, nil, 0
+	for _, inbox := range w.idle {
+		close(inbox)
+	}
+	w.turns, w.waiting, w.bytes, w.idle = nil, nil, 0, nil
 	w.mu.Unlock()
 	for _, of := range turns {
 		for _, c := range of.calls {

@@ -116,7 +116,7 @@ func TestAStopRefusesWaitingCalls(t *testing.T) {
 	})
 }
 
-func TestIdleWorkersEnd(t *testing.T) {
+func TestIdleWorkersTakeTheNextCallsAndEndWithClose(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestWorkers(4)
 		for range 3 {
@@ -126,13 +126,15 @@ func TestIdleWorkersEnd(t *testing.T) {
 			synctest.Wait()
 			w.finish(6)
 			synctest.Wait()
-			if w.more != 4 {
-				t.Errorf("%d workers may be started, want 4", w.more)
+			if len(w.idle) != 4 {
+				t.Errorf("%d workers are idle, want 4", len(w.idle))
 			}
 		}
 		if len(w.started) != 18 {
 			t.Errorf("%d calls were carried out, want 18", len(w.started))
 		}
+		w.close()
+		w.life.Stop()
 	})
 }
 
