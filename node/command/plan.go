@@ -89,8 +89,11 @@ func (p plan) settled(at eventlog.Time) eventlog.Time {
 		monthsBack    = 60                                              // how old the other database may be
 		differenceMax = eventlog.Time(2 * time.Hour / time.Millisecond) // by which clocks change
 	)
+	if p.zone == time.UTC {
+		return at
+	}
 	next := p.next(at - 1)
-	if next == at || next == 0 || p.zone == time.UTC {
+	if next == at || next == 0 {
 		return at
 	}
 	// The other database most likely has an offset that the zone had before.

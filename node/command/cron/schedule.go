@@ -58,6 +58,9 @@ func (s *Schedule) between(after, until time.Time) (first, last time.Time, count
 	if first.IsZero() || first.After(until) {
 		return time.Time{}, time.Time{}, 0
 	}
+	if until.Sub(first) < time.Second { // as for a trigger that fires on time: each search takes microseconds
+		return first, first.UTC(), 1
+	}
 	for at := first; !at.IsZero() && !at.After(until); at = s.spec.Next(last) {
 		midnight := at.Truncate(day)
 		if last = midnight.Add(day - time.Second); last.After(until) {
