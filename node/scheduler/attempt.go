@@ -111,6 +111,9 @@ func (t *attempts) stored(c *commit) {
 		}
 	}
 	for _, a := range c.ended {
+		if e := t.executors.of(a); e != nil {
+			e.hasEnded = true
+		}
 		a.endStored = true
 		close(a.over)
 	}

@@ -40,6 +40,7 @@ type executor struct {
 	sentCode     map[codeKey]struct{}
 	batch        batch                     // empty between two pieces of work of the loop
 	claims       []*attempt                // in their order
+	hasEnded     bool                      // see forgetEnded
 	failures     int                       // attempts that it gave back in a row, one for each backoff
 	backoffUntil time.Time                 // it gets no runs before
 	hung         map[wire.Attempt]*attempt // attempts that are closed, but still run there: they keep their slots
@@ -87,7 +88,10 @@ func (e *executor) oldestOpen(a *attempt) uint64 {
 
 // forgetEnded removes the attempts whose ends are stored from the open claims.
 func (e *executor) forgetEnded() {
-	e.claims = slices.DeleteFunc(e.claims, func(a *attempt) bool { return a.endStored })
+	if e.hasEnded { // else each commit would search the claims of all executors
+		e.claims = slices.DeleteFunc(e.claims, func(a *attempt) bool { return a.endStored })
+		e.hasEnded = false
+	}
 }
 
 // executors has those that send heartbeats to this node, and sends them messages.
