@@ -17,6 +17,8 @@ const (
 	EntityAutomation Entity = "automation"
 	EntityRule       Entity = "rule"
 	EntityHook       Entity = "hook"
+	EntityLimit      Entity = "limit"
+	EntityCalendar   Entity = "calendar"
 	EntityMessage    Entity = "message"
 	EntityRun        Entity = "run"
 	EntityNode       Entity = "node"
@@ -40,6 +42,8 @@ func Kinds() []Kind {
 		{EntityAutomation, PrefixAutomation, true},
 		{EntityRule, PrefixRule, true},
 		{EntityHook, PrefixHook, true},
+		{EntityLimit, PrefixLimit, true},
+		{EntityCalendar, PrefixCalendar, true},
 		{EntityTrigger, PrefixTrigger, false},
 		{EntityItem, PrefixItem, false},
 		{EntityRun, PrefixRun, false},
@@ -54,6 +58,8 @@ const (
 	PrefixAutomation = "aut_"
 	PrefixRule       = "rul_"
 	PrefixHook       = "hok_"
+	PrefixLimit      = "lim_"
+	PrefixCalendar   = "cal_"
 	PrefixMessage    = "msg_"
 	PrefixRun        = "run_"
 )
@@ -181,6 +187,18 @@ var eventTypes = []struct {
 	{"belfry.hook.created", empty[HookCreated]},
 	{"belfry.hook.updated", empty[Updated]},
 	{"belfry.hook.deleted", empty[Deleted]},
+	{"belfry.limit.created", empty[LimitCreated]},
+	{"belfry.limit.updated", empty[Updated]},
+	{"belfry.limit.paused", empty[LimitPaused]},
+	{"belfry.limit.resumed", empty[LimitResumed]},
+	{"belfry.limit.deleted", empty[Deleted]},
+	{"belfry.item.snoozed", empty[Snoozed]},
+	{"belfry.run.snoozed", empty[Snoozed]},
+	{"belfry.calendar.created", empty[CalendarCreated]},
+	{"belfry.calendar.updated", empty[Updated]},
+	{"belfry.calendar.deleted", empty[Deleted]},
+	{"belfry.trigger.backfill_started", empty[BackfillStarted]},
+	{"belfry.trigger.backfill_ended", empty[BackfillEnded]},
 }
 
 func empty[P any, T interface {

@@ -12,7 +12,8 @@ type ItemSpec struct {
 	Priority    int            `json:"priority"`
 	Retry       *Retry         `json:"retry"` // nil: the function's
 	Automation  Ref            `json:"automation,omitzero"`
-	Key         string         `json:"key,omitzero"` // the caller's own name for it: no other open item or run has it
+	StartWithin Duration       `json:"start_within,omitzero"` // after RunDateTime; later it is canceled as expired
+	Key         string         `json:"key,omitzero"`          // the caller's own name for it: no other open item or run has it
 
 	ScheduledBy string `json:"scheduled_by,omitzero"` // the run whose code created the item
 	Rule        RuleID `json:"rule,omitzero"`         // that made the item

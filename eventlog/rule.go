@@ -37,7 +37,10 @@ type RuleSpec struct {
 	CancelOn    []CancelOn      `json:"cancel_on"`
 	Again       Again           `json:"again"`
 	AtMostEvery Duration        `json:"at_most_every,omitzero"`
-	Active      Flag            `json:"active"`
+	// OneAtATime keeps an item from starting while another one of its key has begun and not ended.
+	OneAtATime  bool     `json:"one_at_a_time,omitzero"`
+	StartWithin Duration `json:"start_within,omitzero"` // of its items
+	Active      Flag     `json:"active"`
 }
 
 // Target is the id of the function or automation that the rule's items run.

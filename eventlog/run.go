@@ -47,6 +47,7 @@ type Claimed struct {
 	RunAttempt
 	Incarnation string `json:"incarnation"` // of the executor
 	Pool        string `json:"pool"`
+	Limited
 }
 
 // Canceled ends an item or a run. The attempt's fields are set if one was stopped.

@@ -9,6 +9,7 @@ type Overlap string
 const (
 	OverlapSkip  Overlap = "skip"
 	OverlapAllow Overlap = "allow"
+	OverlapQueue Overlap = "queue" // the newest waiting occurrence runs when the open run has ended
 )
 
 // CatchUp says what follows for missed occurrences.
@@ -18,6 +19,7 @@ type CatchUp string
 const (
 	CatchUpLatest CatchUp = "latest" // one run for all of them
 	CatchUpNone   CatchUp = "none"
+	CatchUpAll    CatchUp = "all" // a run for each, the oldest first
 )
 
 // TriggerSpec holds the fields of a trigger. Callers set all but Anchor and NextRun.
@@ -36,8 +38,12 @@ type TriggerSpec struct {
 	Jitter        Duration       `json:"jitter,omitzero"`
 	StartsAt      Time           `json:"starts_at,omitzero"`
 	EndsAt        Time           `json:"ends_at,omitzero"`
-	Retry         *Retry         `json:"retry"`  // nil: the function's
-	Anchor        Time           `json:"anchor"` // @every counts from here
+	Retry         *Retry         `json:"retry"`                 // nil: the function's
+	Priority      int            `json:"priority,omitzero"`     // of its runs
+	StartWithin   Duration       `json:"start_within,omitzero"` // likewise
+	Calendar      Ref            `json:"calendar,omitzero"`
+	OnClosed      OnClosed       `json:"on_closed,omitzero"` // set with Calendar
+	Anchor        Time           `json:"anchor"`             // @every counts from here
 	// NextRun is the first undecided occurrence. It is 0 if there is none, or while the
 	// trigger is paused. Every event that may change it states it, so that folding the log
 	// needs no cron expressions.
@@ -56,6 +62,7 @@ type TriggerCreated struct {
 
 // TriggerPaused ends the schedule until the trigger is resumed.
 type TriggerPaused struct {
+	Until  Time   `json:"until,omitzero"` // Belfry resumes it then
 	Reason string `json:"reason,omitzero"`
 }
 
@@ -90,6 +97,8 @@ type TriggerFired struct {
 	Data        jsontext.Value `json:"data,omitzero"`
 	RunningUser string         `json:"running_user"`
 	Retry       *Retry         `json:"retry,omitzero"`
+	Priority    int            `json:"priority,omitzero"`
+	StartWithin Duration       `json:"start_within,omitzero"` // counts from Due, or else from ScheduledFor
 	// Missed are the missed occurrences that this run replaces, including its own. It is
 	// absent for a run in time.
 	Missed  *Span `json:"missed,omitzero"`

@@ -121,6 +121,8 @@ func nextEventFault(job *Job, e *eventlog.Event, payload eventlog.Payload) strin
 		return endFault(job, d.RunAttempt)
 	case *eventlog.RetryScheduled:
 		return endFault(job, d.RunAttempt)
+	case *eventlog.Snoozed:
+		return endFault(job, d.RunAttempt)
 	case *eventlog.Suspended:
 		return endFault(job, d.RunAttempt)
 	case *eventlog.StepEnded:

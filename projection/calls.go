@@ -108,7 +108,7 @@ func (s *State) tellCaller(job *Job, e *eventlog.Event) {
 	} else {
 		calls.ended(by.Index, e)
 	}
-	if caller.Live.Due = never; calls.Open == 0 || calls.Asked.List != nil {
+	if caller.Live.Due = Never; calls.Open == 0 || calls.Asked.List != nil {
 		caller.Live.Due = e.Time
 	}
 	s.due.keep(caller)

@@ -152,6 +152,7 @@ func Open(rows Reader) (s *State, err error) {
 	s.readTriggers()
 	s.readOpenJobs()
 	s.listRules()
+	s.listLimits()
 	s.due.stored = earliest
 	return s, nil
 }

@@ -118,8 +118,9 @@ type LiveJob struct {
 // Execution is a job's run, with its attempts.
 type Execution struct {
 	Attempt     int    `cbor:"1,keyasint"`
-	Failures    int    `cbor:"2,keyasint,omitempty"` // attempts whose code failed
-	Losses      int    `cbor:"3,keyasint,omitempty"` // attempts whose executor was lost
+	Failures    int    `cbor:"2,keyasint,omitempty"`  // attempts whose code failed
+	Losses      int    `cbor:"3,keyasint,omitempty"`  // attempts whose executor was lost
+	Snoozes     int    `cbor:"15,keyasint,omitempty"` // in a row
 	Executor    string `cbor:"4,keyasint,omitempty"`
 	Incarnation string `cbor:"5,keyasint,omitempty"` // the executor's
 	Pool        string `cbor:"6,keyasint,omitempty"`
@@ -242,8 +243,12 @@ func (job *Job) apply(e *eventlog.Event, seq uint64) {
 		job.Status, job.Live.Due = Queued, max(d.RetryAt, job.Live.Due)
 		job.ended(d.Ended, &d.Error)
 		r := job.run()
-		r.RetryAt = d.RetryAt
-		r.Failures++
+		r.RetryAt, r.Failures, r.Snoozes = d.RetryAt, r.Failures+1, 0
+	case *eventlog.Snoozed:
+		job.Status, job.Live.Due = Queued, max(d.Until, job.Live.Due)
+		job.ended(d.Ended, nil)
+		r := job.run()
+		r.RetryAt, r.Snoozes = d.Until, r.Snoozes+1
 	case *eventlog.Suspended:
 		job.suspended(e, d)
 	case *eventlog.StepEnded:
@@ -295,8 +300,9 @@ func (job *Job) fired(e *eventlog.Event, d *eventlog.TriggerFired, seq uint64) {
 		Target: d.Function.ID + d.Automation.ID, Created: e.Time, RunDateTime: d.ScheduledFor,
 		Name: d.Name, Runner: cmp.Or(d.RunningUser, e.Actor), Seq: seq,
 		Live: &LiveJob{
-			Name: d.Name, ItemSpec: eventlog.ItemSpec{Data: d.Data, RunningUser: eventlog.UserID(d.RunningUser), Retry: d.Retry},
-			CreatedBy: e.Actor, ModifiedBy: e.Actor, Modified: e.Time, Due: max(d.ScheduledFor, d.Due), TimeZone: d.TimeZone, Manual: d.Manual, FiredBy: e.Revision,
+			ItemSpec: eventlog.ItemSpec{Data: d.Data, RunningUser: eventlog.UserID(d.RunningUser), Retry: d.Retry, Priority: d.Priority, StartWithin: d.StartWithin},
+			Name:     d.Name, CreatedBy: e.Actor, ModifiedBy: e.Actor, Modified: e.Time,
+			Due: max(d.ScheduledFor, d.Due), TimeZone: d.TimeZone, Manual: d.Manual, FiredBy: e.Revision,
 		},
 	}
 }

@@ -31,6 +31,7 @@ func (s *State) evolveJob(e *eventlog.Event, seq uint64) {
 		}
 	}
 	s.keepSteps(job, e)
+	s.keepGates(e)
 	s.countFailure(job)
 	s.tellCaller(job, e)
 	s.keepJob(job)

@@ -9,8 +9,8 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 )
 
-// never is when a run is due that waits without an end: the last moment that events can name.
-const never eventlog.Time = 253_402_300_799_999
+// Never is when a wait or a pause without an end is over: the last moment that events can name.
+const Never eventlog.Time = 253_402_300_799_999
 
 // Progress is how far a job has come with its steps and signals. The steps that have ended are rows of their own.
 type Progress struct {
@@ -59,7 +59,7 @@ func (job *Job) Waiting() *eventlog.Wait {
 }
 
 // WaitsWithoutEnd says that a job has no due time: only a signal or the end of its calls makes it due.
-func (job *Job) WaitsWithoutEnd() bool { return job.Waiting() != nil && job.Live.Due == never }
+func (job *Job) WaitsWithoutEnd() bool { return job.Waiting() != nil && job.Live.Due == Never }
 
 // Progress is a copy of the job's Progress. It is empty for a job without steps and signals.
 func (job *Job) Progress() Progress {
@@ -82,7 +82,7 @@ func (job *Job) suspended(e *eventlog.Event, d *eventlog.Suspended) {
 	job.ended(ended, nil)
 	l := job.progress()
 	l.Version, l.Wait, l.Since = d.FunctionVersion, new(d.Wait), e.Time
-	job.Status, job.Live.Due = Queued, cmp.Or(d.Wait.Until, never)
+	job.Status, job.Live.Due = Queued, cmp.Or(d.Wait.Until, Never)
 	if d.Calls != nil {
 		l.Calls = newCalls(d.Calls)
 		job.Live.Due = e.Time // to start them
@@ -100,7 +100,7 @@ func (job *Job) stepEnded(e *eventlog.Event, d *eventlog.StepEnded) {
 	if d.Replaces(l.Partial) {
 		l.Partial = nil
 	}
-	r.Failures, r.Losses, r.Error, r.RetryAt = 0, 0, nil, 0
+	r.Failures, r.Losses, r.Snoozes, r.Error, r.RetryAt = 0, 0, 0, nil, 0
 	if job.Status == Queued {
 		job.Live.Due = e.Time
 	} else {

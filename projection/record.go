@@ -40,6 +40,9 @@ type Automation = Definition[eventlog.AutomationSpec]
 // Hook is a URL at which webhooks become messages.
 type Hook = Definition[eventlog.Hook]
 
+// Calendar names the days on which triggers do not run.
+type Calendar = Definition[eventlog.CalendarSpec]
+
 // User calls Belfry, and functions run as a user.
 type User struct {
 	eventlog.Meta
@@ -124,6 +127,10 @@ func newRecord(entity eventlog.Entity) Record {
 		return new(Rule)
 	case eventlog.EntityHook:
 		return new(Hook)
+	case eventlog.EntityLimit:
+		return new(Limit)
+	case eventlog.EntityCalendar:
+		return new(Calendar)
 	case eventlog.EntityTrigger:
 		return new(Trigger)
 	default:

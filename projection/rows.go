@@ -64,6 +64,7 @@ const (
 	prefixEarlyCancel = "e" // rule, "/", key
 	prefixRequest     = "q" // generation, hash of the id
 	prefixMove        = "v" // sequence, item
+	prefixGate        = "g" // see gateKey
 
 	prefixDue   = "d" // index: due time and id of a queued job
 	prefixRetry = "w" // index: see retryTime

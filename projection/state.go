@@ -31,6 +31,7 @@ type State struct {
 	messages     *table[uint64]        // the commits of messages with an id of their sender
 	earlyCancels *table[eventlog.Time] // until when they hold
 	moves        *table[eventlog.Time] // the due times that items had before a commit
+	gates        *table[gateRow]
 
 	// The state derives these indexes from the tables.
 	due           dueIndex
@@ -39,6 +40,7 @@ type State struct {
 	totals        totals
 	open          openRuns
 	rules         ruleIndex
+	limitOf       map[string]*Limit // by function
 }
 
 // Deletion is what the next life of a deleted record goes on from.
@@ -80,6 +82,7 @@ func NewState() *State {
 	s.messages = newTable(b, prefixMessage, tableOptions[uint64]{})
 	s.earlyCancels = newTable(b, prefixEarlyCancel, tableOptions[eventlog.Time]{})
 	s.moves = newTable(b, prefixMove, tableOptions[eventlog.Time]{})
+	s.gates = newTable(b, prefixGate, tableOptions[gateRow]{})
 	return s
 }
 
@@ -138,6 +141,9 @@ func (s *State) Evolve(e *eventlog.Event, at At) {
 		}
 		if e.Entity == eventlog.EntityRule {
 			s.evolveRule(e, held)
+		}
+		if e.Entity == eventlog.EntityLimit {
+			s.evolveLimit(e)
 		}
 	}
 }

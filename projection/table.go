@@ -53,20 +53,31 @@ func newTable[V any](b *backing, prefix string, options tableOptions[V]) *table[
 }
 
 // get returns the value of a key, or zero. The value is read-only.
-func (t *table[V]) get(key string) (value V) {
-	switch r := t.byKey[key]; {
-	case r != nil:
+func (t *table[V]) get(key string) V {
+	if r := t.byKey[key]; r != nil {
 		return r.value
-	case t.resident || t.rows == nil || key == "":
-	case t.exclusive:
+	}
+	if t.exclusive && t.stores(key) {
 		return t.use(key).value
-	default:
+	}
+	return t.peek(key)
+}
+
+// peek is get for a row that is not needed again soon: it stays out of memory.
+func (t *table[V]) peek(key string) (value V) {
+	if r := t.byKey[key]; r != nil {
+		return r.value
+	}
+	if t.stores(key) {
 		if encoded := t.read(key); encoded != nil {
 			return t.decode(encoded)
 		}
 	}
 	return value
 }
+
+// stores says that the store may have a row that memory lacks.
+func (t *table[V]) stores(key string) bool { return !t.resident && t.rows != nil && key != "" }
 
 // edit returns the value of a key for a change in place, or zero.
 func (t *table[V]) edit(key string) V {

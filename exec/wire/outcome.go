@@ -60,6 +60,16 @@ const (
 	StoppedKilled = "killed" // the processes were killed
 )
 
+// Snooze says which other runs wait with one that has snoozed.
+type Snooze string
+
+// The kinds of snoozes.
+const (
+	SnoozeGroup Snooze = "group" // its group, else its limit, else its function
+	SnoozeLimit Snooze = "limit" // its limit, else its function
+	SnoozeRun   Snooze = "run"   // no others
+)
+
 // Outcome is how an attempt ended. The Runtime sets the fields from Kind on. The executor sets the
 // fields above.
 type Outcome struct {
@@ -92,6 +102,8 @@ type Outcome struct {
 	// RetryAfterMS is the delay before the next attempt that the code asked for. With 0, `retry`
 	// decides.
 	RetryAfterMS int64 `json:"retry_after_ms,omitzero"`
+	// Snooze is set if the code has raised Snooze. The outcome is Failed, so a leader of an earlier release takes it for a Retry.
+	Snooze Snooze `json:"snooze,omitzero"`
 	// Signaled says that the attempt's process got a signal to end from another program. A service
 	// manager sends such signals to all processes of a service.
 	Signaled bool `json:"signaled,omitzero"`

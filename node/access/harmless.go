@@ -30,12 +30,15 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[eventlog.StepWait](): "for timeout",
 
 		reflect.TypeFor[api.Trigger](): job + `description cron_schedule time_zone active overlap catch_up catch_up_window jitter
-			starts_at ends_at retry anchor next_run words note last_run decided_up_to`,
+			starts_at ends_at retry anchor next_run words note last_run decided_up_to priority start_within calendar on_closed
+			paused_until backfill`,
+		reflect.TypeFor[api.Backfill]():  "count first last started ended failed next run finished_date",
+		reflect.TypeFor[api.Calendar]():  meta + "description closed dates note",
 		reflect.TypeFor[api.LastRun]():   "id status scheduled_for",
 		reflect.TypeFor[api.Previewed](): "times words note",
 
 		reflect.TypeFor[api.Rule](): job + `description subject after cancel_on again at_most_every active matched created canceled
-			withheld failed open last_matched_date last_error_date`,
+			withheld failed open last_matched_date last_error_date one_at_a_time start_within`,
 		reflect.TypeFor[eventlog.CancelOn](): "subject holds",
 		reflect.TypeFor[api.Sent]():          "id repeated created canceled other error names",
 		reflect.TypeFor[api.SentMany]():      "results partial names",
@@ -44,10 +47,17 @@ func harmless() map[reflect.Type]string {
 
 		reflect.TypeFor[api.Hook](): meta + "description sender",
 
+		reflect.TypeFor[api.Limit](): meta + `description functions concurrency rate burst group_by group_concurrency group_rate
+			group_burst paused paused_groups use`,
+		reflect.TypeFor[api.LimitPaused](): "since until",
+		reflect.TypeFor[api.LimitUse]():    "running waiting groups unsorted snoozed_until done_at longest",
+		reflect.TypeFor[api.GroupUse]():    "running waiting held",
+		reflect.TypeFor[api.Held]():        "reason limit until",
+
 		reflect.TypeFor[api.Item](): job + `status run_date_time priority retry scheduled_by rule count led_by run waiting
-			started_date finished_date canceled_by`,
+			started_date finished_date canceled_by start_within held`,
 		reflect.TypeFor[api.Run](): job + `source scheduled_for status attempt manual function_version retry_of try rule called_by
-			called waiting has_steps executor started_date finished_date lateness_ms retry_at canceled_by sandbox stopped`,
+			called waiting has_steps executor started_date finished_date lateness_ms retry_at canceled_by sandbox stopped held`,
 		reflect.TypeFor[api.Source]():        "kind id",
 		reflect.TypeFor[api.Called]():        "runs failed",
 		reflect.TypeFor[eventlog.CalledBy](): "run index depth",

@@ -12,10 +12,12 @@ var leastRoles = byVerb(map[Role]string{
 	None: `user.token_create user.token_list user.token_delete user.link`,
 	Viewer: `
 		automation.get automation.list automation.count
+		calendar.get calendar.list calendar.count
 		cluster.status
 		function.get function.list function.count
 		hook.get hook.list hook.count
 		item.get item.list item.count
+		limit.get limit.list limit.count
 		rule.get rule.list rule.count
 		run.get run.list run.count run.timeline run.recent run.stats run.failures
 		trigger.get trigger.list trigger.count trigger.preview
@@ -24,9 +26,11 @@ var leastRoles = byVerb(map[Role]string{
 	Editor: `
 		audit.events audit.at audit.verify
 		automation.create automation.update automation.delete automation.run
+		calendar.create calendar.update calendar.delete
 		function.create function.update function.delete function.run function.versions function.templates
 		hook.create hook.update hook.delete hook.renew hook.deliveries
 		item.create item.create_many item.update item.update_many item.cancel item.cancel_many
+		limit.create limit.update limit.delete limit.pause limit.resume
 		message.unmatched
 		rule.create rule.update rule.delete rule.pause rule.resume rule.test rule.messages
 		run.logs run.cancel run.cancel_many run.skip run.retry run.retry_many run.resolve run.reopen

@@ -18,6 +18,7 @@ type Item struct {
 
 	Run      string          `json:"run,omitzero"`
 	Waiting  *Wait           `json:"waiting,omitzero"`
+	Held     *Held           `json:"held,omitzero"`
 	Started  eventlog.Time   `json:"started_date,omitzero"`
 	Finished eventlog.Time   `json:"finished_date,omitzero"`
 	Result   jsontext.Value  `json:"result,omitzero"`
@@ -49,6 +50,7 @@ type ItemInput struct {
 	RunningUser *RefInput      `json:"running_user,omitzero"`
 	Priority    *int           `json:"priority,omitzero"`
 	Retry       *RetryInput    `json:"retry,omitzero"`
+	StartWithin *string        `json:"start_within,omitzero"`
 	// Wait is a duration. The answer to a create comes when the item has ended, or when the
 	// wait is over.
 	Wait string `json:"wait,omitzero"`
@@ -159,6 +161,7 @@ func itemKind() Kind {
 		runningUserField(),
 		Field{Name: "priority", Means: "of the items that are due, those with the highest number run first", Help: "higher `NUMBER`s first among those that are due", Default: "0"},
 		retryField(),
+		startWithinField("an item"),
 		Field{
 			Name: "key", Means: "your own name for it, at most 500 characters: no other open item or run has it. It never changes",
 			Help: "your own `KEY` for it, such as lead/42/follow-up: no other open item or run has it",
@@ -169,6 +172,7 @@ func itemKind() Kind {
 		Field{Name: "led_by", Means: "the ids of the rules that led to it: they do not match its events"},
 		Field{Name: "run", Means: "the id of its run, when it has begun"},
 		Field{Name: "waiting", Means: "as of its run"},
+		heldField(),
 	)
 	return Kind{
 		Entity: eventlog.EntityItem, About: "one run of a function at one time",

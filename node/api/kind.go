@@ -38,7 +38,7 @@ type Column struct {
 
 // Kinds describes all kinds of records, and runs.
 func Kinds() []Kind {
-	return []Kind{functionKind(), triggerKind(), itemKind(), ruleKind(), hookKind(), automationKind(), userKind(), runKind()}
+	return []Kind{functionKind(), triggerKind(), itemKind(), ruleKind(), hookKind(), limitKind(), calendarKind(), automationKind(), userKind(), runKind()}
 }
 
 // KindOf describes the records of an entity.

@@ -44,6 +44,8 @@ type RuleInput struct {
 	CancelOn    []eventlog.CancelOn `json:"cancel_on,omitzero"`
 	Again       *string             `json:"again,omitzero"`
 	AtMostEvery *string             `json:"at_most_every,omitzero"`
+	OneAtATime  *bool               `json:"one_at_a_time,omitzero"`
+	StartWithin *string             `json:"start_within,omitzero"`
 	Active      *bool               `json:"active,omitzero"`
 }
 
@@ -156,6 +158,8 @@ func ruleFields() []Field {
 			Help: "`WHAT` to do while an item with the key waits: replace, keep or add (default: replace)",
 		},
 		{Name: "at_most_every", Means: "the least time between the starts of two items with the same key", Help: "start items with the same key at least this `DURATION` apart"},
+		{Name: "one_at_a_time", Means: "an item does not start while another one of its key has begun and not ended", Help: "start an item only when the earlier ones of its key have ended"},
+		startWithinField("an item"),
 		{Name: "active", Means: "`false` while it is paused", Help: "activate the rule; --active=false pauses it"},
 		{Name: "pause_reason"},
 		{Name: "matched", Means: "how many messages asked for an item"},

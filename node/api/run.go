@@ -35,6 +35,7 @@ type Run struct {
 	About           string             `json:"about,omitzero"`  // of a called run: the beginning of its data
 	Called          Called             `json:"called,omitzero"` // only in lists with TopLevel
 	Waiting         *Wait              `json:"waiting,omitzero"`
+	Held            *Held              `json:"held,omitzero"`
 	Signals         []string           `json:"signals,omitzero"`   // the names of those that it has not taken
 	Steps           []RunStep          `json:"steps,omitzero"`     // not in lists
 	HasSteps        bool               `json:"has_steps,omitzero"` // so each wait has ended an attempt
@@ -187,6 +188,7 @@ func runKind() Kind {
 			{Name: "about", Means: "of a called run: the first texts and numbers of its data, for people"},
 			{Name: "called", Means: "how many `runs` it has called, and how many of them `failed`; only in lists with `top_level`"},
 			{Name: "waiting", Means: "`step`, `kind`, `since`, `until`, `signals`, `by`, `calls` and `calls_left` of the step in which it waits"},
+			heldField(),
 			{Name: "signals", Means: "the names of the signals that it has got and not taken"},
 			{Name: "steps", Means: "its steps, each with `name`, `kind`, `status`, `attempt`, dates, `result`, `error` and `logs`; not in lists"},
 			{Name: "has_steps", Means: "it has steps, so `attempt` counts its waits too"},

@@ -14,9 +14,11 @@ type Trigger struct {
 	// Words is the schedule in English, such as "at 12:00 UTC on Fridays".
 	Words string `json:"words,omitzero"`
 	// Note says what may surprise about the schedule, as in Previewed.
-	Note        string   `json:"note,omitzero"`
-	LastRun     *LastRun `json:"last_run,omitzero"`
-	PauseReason string   `json:"pause_reason,omitzero"`
+	Note        string        `json:"note,omitzero"`
+	LastRun     *LastRun      `json:"last_run,omitzero"`
+	PauseReason string        `json:"pause_reason,omitzero"`
+	PausedUntil eventlog.Time `json:"paused_until,omitzero"`
+	Backfill    *Backfill     `json:"backfill,omitzero"`
 	// DecidedUpTo is the time up to which no occurrence is left to decide.
 	DecidedUpTo eventlog.Time `json:"decided_up_to,omitzero"`
 
@@ -44,6 +46,8 @@ type Pause struct {
 	ID         string  `json:"id,omitzero"`
 	IfRevision *uint64 `json:"if_revision,omitzero"`
 	Reason     string  `json:"reason,omitzero"`
+	// Until is only for the pause of a trigger: Belfry resumes it at this time. Without an offset it is local to the trigger.
+	Until string `json:"until,omitzero"`
 }
 
 // TriggerRun asks for a run of a trigger by hand, outside of its schedule. Wait is a duration: the
@@ -78,16 +82,22 @@ type TriggerInput struct {
 	StartsAt      *string        `json:"starts_at,omitzero"`
 	EndsAt        *string        `json:"ends_at,omitzero"`
 	Retry         *RetryInput    `json:"retry,omitzero"`
+	Priority      *int           `json:"priority,omitzero"`
+	StartWithin   *string        `json:"start_within,omitzero"`
+	Calendar      *RefInput      `json:"calendar,omitzero"`
+	OnClosed      *string        `json:"on_closed,omitzero"`
 }
 
 // Preview asks for the occurrences of a trigger, or of an expression in a time zone.
 type Preview struct {
-	ID           string `json:"id,omitzero"`
-	CronSchedule string `json:"cron_schedule,omitzero"`
-	TimeZone     string `json:"time_zone,omitzero"` // default: UTC, or that of the trigger
-	Count        *int   `json:"count,omitzero"`
-	From         string `json:"from,omitzero"` // only occurrences after this time; default: now
-	Strong       bool   `json:"strong,omitzero"`
+	ID           string    `json:"id,omitzero"`
+	CronSchedule string    `json:"cron_schedule,omitzero"`
+	TimeZone     string    `json:"time_zone,omitzero"` // default: UTC, or that of the trigger
+	Calendar     *RefInput `json:"calendar,omitzero"`  // default: none, or that of the trigger
+	OnClosed     string    `json:"on_closed,omitzero"`
+	Count        *int      `json:"count,omitzero"`
+	From         string    `json:"from,omitzero"` // only occurrences after this time; default: now
+	Strong       bool      `json:"strong,omitzero"`
 }
 
 // Previewed is the answer. It may have fewer times than the request asked for.
@@ -118,12 +128,18 @@ func triggerKind() Kind {
 		Field{Name: "starts_at", Means: "no occurrence before this time; without an offset, it is local in `time_zone`", Help: "no run before `TIME`, by the clocks of its zone; '' removes it"},
 		Field{Name: "ends_at", Means: "no occurrence after this time; as `starts_at`", Help: "no run after `TIME`, as --starts-at; '' removes it"},
 		retryField(),
+		Field{Name: "priority", Means: "of its runs, as of items", Help: "higher `NUMBER`s first among the runs that are due", Default: "0"},
+		startWithinField("a run"),
+		Field{Name: "calendar", Means: "a calendar, whose days are local in `time_zone`", Help: "leave out the closed days of this calendar, by `NAME_OR_ID`; '' removes it"},
+		Field{Name: "on_closed", Means: "`skip` or `next`: an occurrence on a closed day is left out, or moves to the next open day", Help: "`WHAT` to do on a closed day: skip or next (default: skip)"},
 		Field{Name: "anchor", Means: "`@every` counts from this time"},
 		Field{Name: "next_run", Means: "absent while it is paused"},
 		Field{Name: "words", Means: "the schedule in English"},
 		Field{Name: "note", Means: "what may surprise: how an unusual expression is read, and which of its times do not exist or come twice in the next year"},
 		Field{Name: "last_run", Means: "`id`, `status` and `scheduled_for` of the newest run"},
 		Field{Name: "pause_reason"},
+		Field{Name: "paused_until", Means: "when Belfry resumes it"},
+		Field{Name: "backfill", Means: "the progress of its last backfill"},
 		Field{Name: "decided_up_to", Means: "all occurrences up to this time ran, or were skipped"},
 	)
 	return Kind{

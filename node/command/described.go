@@ -69,6 +69,9 @@ func (b *Rulebook) describe(state *projection.State, e *eventlog.Event) jsontext
 		if e.Entity == eventlog.EntityHook {
 			d.Link = api.HookPath + e.Subject
 		}
+		if e.Entity == eventlog.EntityLimit || e.Entity == eventlog.EntityCalendar {
+			d.Link = "/" + string(e.Entity) + "s/" + e.Subject
+		}
 	}
 	d.payload(e.Data)
 	d.Recovered = d.Recovered && d.Status == projection.Completed.String()
@@ -142,6 +145,8 @@ func (d *described) payload(data eventlog.Payload) {
 	case *eventlog.RetryScheduled:
 		attempt(p.RunAttempt, projection.Queued)
 		d.Error = &p.Error
+	case *eventlog.Snoozed:
+		attempt(p.RunAttempt, projection.Queued)
 	case *eventlog.Suspended:
 		attempt(p.RunAttempt, projection.Queued)
 		d.Reason = p.Wait.Step
@@ -171,6 +176,12 @@ func (d *described) payload(data eventlog.Payload) {
 	case *eventlog.RulePaused:
 		d.Reason = p.Reason
 	case *eventlog.RuleResumed:
+		d.Reason = p.Reason
+	case *eventlog.LimitPaused:
+		d.Reason = p.Reason
+	case *eventlog.LimitResumed:
+		d.Reason = p.Reason
+	case *eventlog.BackfillEnded:
 		d.Reason = p.Reason
 	case *eventlog.Deleted:
 		if d.Name = p.Name; d.Trigger != nil || d.Function != nil {

@@ -60,6 +60,10 @@ func newDraft(entity eventlog.Entity) draft {
 		return newRuleDraft()
 	case eventlog.EntityHook:
 		return new(hookDraft)
+	case eventlog.EntityLimit:
+		return new(limitDraft)
+	case eventlog.EntityCalendar:
+		return new(calendarDraft)
 	case eventlog.EntityUser:
 		return new(userDraft)
 	default:

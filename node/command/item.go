@@ -62,7 +62,7 @@ func (i *itemDraft) check(by By, old draft) []error {
 		i.checkAfter(by.Now, old), i.checkKey(old),
 		must(i.Status == "" || i.Status == api.Queued, api.Invalid, "status", "a new item is Queued, not %s: leave status out", show(string(i.Status))),
 		must(i.RunDateTime != 0, api.Invalid, "run_date_time", "run_date_time is missing: write it like 2026-11-24T12:00:00Z, or give after, such as 1d"),
-		checkRange("priority", i.Priority, -api.PriorityMax, api.PriorityMax),
+		checkRange("priority", i.Priority, -api.PriorityMax, api.PriorityMax), checkStartWithin(i.StartWithin),
 		checkTarget(&i.Function, &i.Automation, was.Function, was.Automation),
 	}
 }

@@ -195,6 +195,7 @@ func (m *ruleMatch) makeItem(r *projection.Rule) error {
 	}
 	item.Function, item.Automation = record.Target(m.state, r.Target())
 	item.RunningUser, item.Rule, item.Count, item.LedBy = eventlog.UserID(r.Runner()), eventlog.RuleID(r.ID), 1, union(m.ledBy, r.ID)
+	item.StartWithin = r.StartWithin
 	if r.Again == eventlog.AgainReplace {
 		for _, job := range open {
 			if waits(job) && r.AtMostEvery > 0 { // a limit drops nothing
@@ -215,7 +216,7 @@ func (m *ruleMatch) keyOf(r *projection.Rule) (key string, err error) {
 	switch {
 	case r.Key != "":
 		key, err = m.key(r.Key)
-	case r.AtMostEvery > 0 || r.Again == eventlog.AgainKeep:
+	case r.AtMostEvery > 0 || r.OneAtATime || r.Again == eventlog.AgainKeep:
 		key = r.ID
 	}
 	for _, earlier := range m.effects {

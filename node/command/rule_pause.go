@@ -19,12 +19,12 @@ type ResumeRule PauseRule
 
 // NewPauseRule makes the command of a request.
 func NewPauseRule(by By, in api.Pause) (PauseRule, error) {
-	return PauseRule{by, in}, checkReason(in.Reason)
+	return PauseRule{by, in}, firstError(checkReason(in.Reason), refuseUntil(in.Until))
 }
 
 // NewResumeRule makes the command of a request.
 func NewResumeRule(by By, in api.Pause) (ResumeRule, error) {
-	return ResumeRule{by, in}, checkReason(in.Reason)
+	return ResumeRule{by, in}, firstError(checkReason(in.Reason), refuseUntil(in.Until))
 }
 
 // Target implements Command.

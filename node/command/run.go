@@ -79,6 +79,7 @@ type Reported struct {
 	// RetryAfterMS is how long the code wants to wait for the next attempt; 0 leaves that to the
 	// function's retry.
 	RetryAfterMS int64
+	Snooze       Snooze      // of EndedFailed
 	Wait         WaitRequest // of EndedWaiting
 	// Trying are the steps that were in progress when the attempt failed.
 	Trying []eventlog.RunStep
@@ -211,6 +212,9 @@ func (c FinishAttempt) ending(job *projection.Job, state *projection.State, noRe
 		c.Result, _ = eventlog.NormalizeJSON(c.Result) // it was decoded before
 		return &eventlog.Completed{RunAttempt: head, Ended: ended, Result: c.Result}
 	case EndedFailed:
+		if c.Snooze != NoSnooze && !noRetry && job.Live.Run.Snoozes < api.SnoozesMax {
+			return c.snoozed(job, state)
+		}
 		return c.failure(job, state, noRetry || c.Final, c.Error)
 	case EndedCanceled:
 		return &eventlog.Canceled{RunAttempt: head, Ended: ended, Reason: c.CancelReason}
@@ -242,17 +246,9 @@ func (c FinishAttempt) lost(job *projection.Job, state *projection.State, noRetr
 func (c FinishAttempt) failure(job *projection.Job, state *projection.State, noRetry bool, failed eventlog.Error) eventlog.Payload {
 	head, ended := attemptOf(job), c.ended(job)
 	failed = bounded(failed)
-	retry := eventlog.DefaultRetry()
-	if f := state.FunctionOf(job); f != nil {
-		retry = f.Retry
-	}
-	retry = job.Live.RetryOr(retry)
+	retry := retryOf(job, state)
 	if failures := job.Live.Run.Failures + 1; !noRetry && failures < retry.MaxAttempts {
-		wait := time.Duration(retry.Delay(failures)).Milliseconds()
-		if c.RetryAfterMS > 0 {
-			wait = min(c.RetryAfterMS, time.Duration(api.BackoffMax).Milliseconds())
-		}
-		return &eventlog.RetryScheduled{RunAttempt: head, Ended: ended, Error: failed, RetryAt: c.Now + eventlog.Time(wait)}
+		return &eventlog.RetryScheduled{RunAttempt: head, Ended: ended, Error: failed, RetryAt: c.nextTry(retry, failures)}
 	}
 	return &eventlog.Failed{RunAttempt: head, Ended: ended, Error: failed}
 }

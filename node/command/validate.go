@@ -85,6 +85,12 @@ func checkRange[T cmp.Ordered](field string, value, least, most T) error {
 	return nil
 }
 
+// checkStartWithin refuses a time so short that runs would expire on an idle Belfry. 0 is no bound.
+func checkStartWithin(d eventlog.Duration) error {
+	return must(d == 0 || d >= api.StartWithinMin && d <= api.StartWithinMax, api.Invalid, "start_within",
+		"%v is out of range: use %v to %s, or 0s for no bound", d, api.StartWithinMin, api.StartWithinMax.InDays())
+}
+
 // checkOneOf refuses a value that is not one of two.
 func checkOneOf[T ~string](field string, value, one, other T) error {
 	return must(value == one || value == other, api.Invalid, field, "%s is not a valid value: use %q or %q", show(string(value)), one, other)

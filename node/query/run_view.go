@@ -98,6 +98,8 @@ func (v *runView) endOf(ctx context.Context, attempt int) (*attemptEnd, error) {
 		switch d := v.life[n].Data.(type) {
 		case *eventlog.RetryScheduled:
 			head, ended, failure = d.RunAttempt, d.Ended, &d.Error
+		case *eventlog.Snoozed:
+			head, ended = d.RunAttempt, d.Ended
 		case *eventlog.Suspended:
 			head, ended = d.RunAttempt, d.Ended
 		case *eventlog.Completed:

@@ -39,6 +39,10 @@ func Of(r projection.Record, last projection.Status, names *projection.State) Re
 		return rule(r, names)
 	case *projection.Hook:
 		return &api.Hook{Meta: r.Meta, HookSpec: r.Spec.HookSpec, Sender: userRef(names, string(r.Spec.Sender))}
+	case *projection.Limit:
+		return limit(r, names)
+	case *projection.Calendar:
+		return &api.Calendar{Meta: r.Meta, CalendarSpec: r.Spec}
 	case *projection.Trigger:
 		return trigger(r, last, names)
 	default: // its fields are those of the API

@@ -81,6 +81,18 @@ func endingOf(k wire.OutcomeKind) command.Ending {
 	return command.EndedFailed
 }
 
+func snoozeOf(s wire.Snooze) command.Snooze {
+	switch s {
+	case wire.SnoozeGroup:
+		return command.SnoozeGroup
+	case wire.SnoozeLimit:
+		return command.SnoozeLimit
+	case wire.SnoozeRun:
+		return command.SnoozeRun
+	}
+	return command.NoSnooze
+}
+
 // Reported is the outcome of an attempt as command.FinishAttempt takes it.
 func Reported(o wire.Outcome) (command.Ending, command.Reported) {
 	r := command.Reported{
@@ -88,6 +100,7 @@ func Reported(o wire.Outcome) (command.Ending, command.Reported) {
 		Result: o.Result, Logs: linesOf(o.Logs), LogsTruncated: o.LogsTruncated,
 		Sandbox: eventlog.Sandbox(o.Sandbox), Stopped: eventlog.Stop(o.Stopped), Final: o.Final, RetryAfterMS: o.RetryAfterMS,
 	}
+	r.Snooze = snoozeOf(o.Snooze)
 	if r.Result == nil {
 		r.Result = []byte("null")
 	}

@@ -11,7 +11,7 @@ import (
 // withinLevel returns the events, or refuses them if some member cannot read one of their types yet.
 func (d *decider) withinLevel(events []eventlog.Event) ([]eventlog.Event, error) {
 	level, old := d.cfg.EventLevel()
-	tooNew := func(e eventlog.Event) bool { return e.Type().Level() > level }
+	tooNew := func(e eventlog.Event) bool { return e.Level() > level }
 	if level < eventlog.Schema() && slices.ContainsFunc(events, tooNew) { // outside of an upgrade, no event is looked at
 		return nil, errUpgradePending(old)
 	}

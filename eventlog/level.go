@@ -1,0 +1,37 @@
+package eventlog
+
+import "github.com/go-json-experiment/json"
+
+// policies are fields of older types of events. A leader from before limits would ignore them, and decide wrongly.
+type policies struct {
+	Overlap     Overlap  `json:"overlap"`
+	CatchUp     CatchUp  `json:"catch_up"`
+	StartWithin Duration `json:"start_within"`
+	OneAtATime  bool     `json:"one_at_a_time"`
+}
+
+func (p policies) used() bool {
+	return p.Overlap == OverlapQueue || p.CatchUp == CatchUpAll || p.StartWithin != 0 || p.OneAtATime
+}
+
+// Level is the lowest Schema that has the event's type, and its fields that decisions need.
+func (e *Event) Level() int {
+	var p policies
+	until := Time(0)
+	switch d := e.Data.(type) {
+	case *TriggerCreated:
+		p = policies{Overlap: d.Overlap, CatchUp: d.CatchUp, StartWithin: d.StartWithin}
+	case *TriggerPaused:
+		until = d.Until
+	case *ItemCreated:
+		p.StartWithin = d.StartWithin
+	case *RuleCreated:
+		p = policies{StartWithin: d.Spec.StartWithin, OneAtATime: d.Spec.OneAtATime}
+	case *Updated:
+		_ = json.Unmarshal(d.Changes, &p, lenient()) // a field that cannot be read is no policy
+	}
+	if until == 0 && !p.used() {
+		return e.Type().Level()
+	}
+	return Type("belfry.limit.created").Level()
+}

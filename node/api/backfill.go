@@ -1,0 +1,36 @@
+package api
+
+import "github.com/belfryhq/belfry/eventlog"
+
+// BackfillMax is the most occurrences of one backfill.
+const BackfillMax = 100_000
+
+// TriggerBackfill asks for a run for each occurrence of a trigger in a past time. From and To are inclusive. Without an
+// offset they are local to the trigger.
+type TriggerBackfill struct {
+	ID     string `json:"id,omitzero"`
+	From   string `json:"from,omitzero"`
+	To     string `json:"to,omitzero"`
+	DryRun bool   `json:"dry_run,omitzero"` // only count
+	Cancel bool   `json:"cancel,omitzero"`  // end the backfill that is under way, in place of From and To
+}
+
+// Backfilled is the answer: how many occurrences there are, and the first and the last of them.
+type Backfilled struct {
+	Count int           `json:"count"`
+	First eventlog.Time `json:"first,omitzero"`
+	Last  eventlog.Time `json:"last,omitzero"`
+}
+
+// Backfill is the progress of a trigger's last backfill.
+type Backfill struct {
+	Backfilled
+	Started int           `json:"started"`       // runs
+	Ended   int           `json:"ended"`         // of those
+	Failed  int           `json:"failed"`        // of those
+	Next    eventlog.Time `json:"next,omitzero"` // the occurrence that runs next
+	Run     string        `json:"run,omitzero"`  // its newest run
+	// Finished is when it has ended. Reason is set if that was before the last occurrence.
+	Finished eventlog.Time `json:"finished_date,omitzero"`
+	Reason   string        `json:"reason,omitzero"`
+}

@@ -1,0 +1,168 @@
+package api
+
+import (
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
+
+// Bounds of the fields of a limit, of snoozes and of start_within.
+const (
+	LimitFunctionsMax = 1000
+	LimitBoundMax     = 1_000_000 // a concurrency, the starts of a rate, a burst
+	RatePeriodMin     = eventlog.Duration(time.Second)
+	RatePeriodMax     = eventlog.Duration(366 * 24 * time.Hour)
+	LimitPausesMax    = 1000 // groups that are paused at one time
+	LimitGroupsShown  = 10
+	// SnoozesMax is how often a run may snooze in a row. The next snooze counts as a failure.
+	SnoozesMax     = 1000
+	StartWithinMin = eventlog.Duration(time.Second)
+	StartWithinMax = eventlog.Duration(366 * 24 * time.Hour)
+)
+
+// Limit bounds how many runs of some functions are under way, and how often they start.
+type Limit struct {
+	Meta
+	eventlog.LimitSpec
+	// Paused is the pause of the whole limit, and PausedGroups are those of its groups.
+	Paused       *LimitPaused  `json:"paused,omitzero"`
+	PausedGroups []LimitPaused `json:"paused_groups,omitzero"`
+	Use          *LimitUse     `json:"use,omitzero"` // only in the answers of get and list
+
+	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
+}
+
+// LimitPaused is a pause that has not ended.
+type LimitPaused struct {
+	Group  *string       `json:"group,omitzero"`
+	Since  eventlog.Time `json:"since"`
+	Until  eventlog.Time `json:"until,omitzero"`
+	Reason string        `json:"reason,omitzero"`
+}
+
+// LimitUse is what the runs of a limit do now.
+type LimitUse struct {
+	Running int `json:"running"`
+	Waiting int `json:"waiting"` // due runs that have not started
+	Groups  int `json:"groups"`  // that have such runs
+	// Unsorted is how many of the waiting runs the leader has yet to sort into groups.
+	Unsorted     int           `json:"unsorted,omitzero"`
+	SnoozedUntil eventlog.Time `json:"snoozed_until,omitzero"`
+	// DoneAt estimates when the bounds let the last waiting run start. It is absent if nothing waits, if no bound is in the
+	// way, and during a pause without an end.
+	DoneAt eventlog.Time `json:"done_at,omitzero"`
+	// Longest are the groups with the most waiting runs. Only get has them.
+	Longest []GroupUse `json:"longest,omitzero"`
+}
+
+// GroupUse is what the runs of a group do now.
+type GroupUse struct {
+	Group   string `json:"group"` // "" for the runs without the value
+	Running int    `json:"running"`
+	Waiting int    `json:"waiting"`
+	Held    *Held  `json:"held,omitzero"`
+}
+
+// LimitInput creates or updates a limit. Functions is given as a whole.
+type LimitInput struct {
+	ID               string     `json:"id,omitzero"`
+	IfRevision       *uint64    `json:"if_revision,omitzero"`
+	Name             *string    `json:"name,omitzero"`
+	Description      *string    `json:"description,omitzero"`
+	Functions        []RefInput `json:"functions,omitzero"`
+	Concurrency      *int       `json:"concurrency,omitzero"`
+	Rate             *string    `json:"rate,omitzero"`
+	Burst            *int       `json:"burst,omitzero"`
+	GroupBy          *string    `json:"group_by,omitzero"`
+	GroupConcurrency *int       `json:"group_concurrency,omitzero"`
+	GroupRate        *string    `json:"group_rate,omitzero"`
+	GroupBurst       *int       `json:"group_burst,omitzero"`
+}
+
+// LimitPause names the limit, or one of its groups, to pause or to resume.
+type LimitPause struct {
+	ID         string  `json:"id,omitzero"`
+	IfRevision *uint64 `json:"if_revision,omitzero"`
+	Group      *string `json:"group,omitzero"`
+	Until      string  `json:"until,omitzero"` // only for a pause: a time
+	Reason     string  `json:"reason,omitzero"`
+}
+
+// Held says why a run that is due does not start.
+type Held struct {
+	Reason HeldReason   `json:"reason"`
+	Limit  eventlog.Ref `json:"limit,omitzero"`
+	Group  *string      `json:"group,omitzero"` // if the limit has groups
+	// Until is when this reason ends, if that is known. Under a rate, another run may be the one that starts then.
+	Until eventlog.Time `json:"until,omitzero"`
+}
+
+// HeldReason is the cause of a Held.
+type HeldReason string
+
+// The reasons.
+const (
+	HeldConcurrency      HeldReason = "concurrency"
+	HeldRate             HeldReason = "rate"
+	HeldGroupConcurrency HeldReason = "group_concurrency"
+	HeldGroupRate        HeldReason = "group_rate"
+	HeldSnoozed          HeldReason = "snoozed"
+	HeldPaused           HeldReason = "paused" // its limit or its group; without a limit, its rule
+	HeldOneAtATime       HeldReason = "one_at_a_time"
+	HeldRestored         HeldReason = "restored" // Belfry is on hold after a restore
+	HeldSlots            HeldReason = "slots"    // it waits for its turn at the executors
+	HeldNoExecutor       HeldReason = "no_executor"
+)
+
+func heldField() Field {
+	return Field{Name: "held", Means: "why it is due and does not start: `reason`, `limit`, `group` and `until`; see [limits](../limits.md#why-does-my-run-not-start)"}
+}
+
+func startWithinField(of string) Field {
+	return Field{
+		Name: "start_within", Means: "a run that has not begun this long after its time is canceled as `expired`",
+		Help: "cancel " + of + " that has not begun this `DURATION` after its time; 0s removes it",
+	}
+}
+
+func limitKind() Kind {
+	return Kind{
+		Entity: eventlog.EntityLimit, About: "how many runs of some functions run at once, and how often they start",
+		Record: Limit{}, Input: LimitInput{}, Verbs: recordVerbs("pause", "resume"),
+		Create: `{"name":"x","functions":["x"]}`, CreateHelp: "bound the concurrency or the rate of functions",
+		Columns: []Column{
+			{"ID", []string{"id"}}, {"NAME", []string{"name"}}, {"FUNCTIONS", []string{"functions"}}, {"CONCURRENCY", []string{"concurrency"}},
+			{"RATE", []string{"rate"}}, {"GROUP BY", []string{"group_by"}}, {"USE", []string{"use"}}, {"PAUSED", []string{"paused"}},
+		},
+		Fields: []Field{
+			{Name: "name", Means: "unique", Help: "its `NAME`, which no other limit has"},
+			descriptionField(),
+			{
+				Name: "functions", Means: "the functions whose runs count together; a function is in at most one limit", Flag: "function",
+				Help: "a function, by `NAME_OR_ID`; repeat it for several", Example: `["hello"]`,
+			},
+			{Name: "concurrency", Means: "how many attempts may run at once", Help: "at most this `NUMBER` of runs at once"},
+			{Name: "rate", Means: "how many attempts may start in a period of `1s` or more, such as `100/1m`; they are evenly spaced", Help: "at most this `RATE` of starts, such as 10/1s or 100/1m"},
+			{Name: "burst", Means: "how many starts beyond `rate` may come at once after a quiet time", Help: "a `NUMBER` of starts beyond --rate that may come at once", Default: "0"},
+			{Name: "group_by", Means: "a path into `data` or `user`, such as `data.shop`; runs without the value share one group", Help: "the `PATH` of the value that puts runs into groups, such as data.shop or user.id"},
+			{Name: "group_concurrency", Means: "`concurrency` for each group", Help: "at most this `NUMBER` of runs at once in each group"},
+			{Name: "group_rate", Means: "`rate` for each group", Help: "at most this `RATE` of starts in each group"},
+			{Name: "group_burst", Means: "`burst` for each group", Help: "a `NUMBER` of starts beyond --group-rate that may come at once", Default: "0"},
+			{Name: "paused", Means: "`since`, `until` and `reason` while the whole limit is paused"},
+			{Name: "paused_groups", Means: "the same with `group`, for each group that is paused"},
+			{Name: "use", Means: "`running`, `waiting`, `groups`, `unsorted`, `snoozed_until` and `done_at`; in `get` also the `longest` groups"},
+		},
+		Examples: []string{
+			`belfry limit create --name "shop api" --function hello --rate 10/1s`,
+			"belfry limit create --name shops --function sync --function refund --concurrency 20 --group-by data.shop --group-concurrency 2",
+			`belfry limit get "shop api"`,
+			"belfry limit list",
+			"belfry limit count --name shop",
+			`belfry limit update "shop api" --rate 100/1m`,
+			`belfry limit delete "shop api"`,
+			`belfry limit pause "shop api" --until +2h --reason "their maintenance"`,
+			"belfry limit pause shops --group acme",
+			`belfry limit resume "shop api"`,
+		},
+	}
+}

@@ -1,0 +1,133 @@
+package projection
+
+import (
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
+
+// RateSlack is how early a start under a rate may come. Starts are spaced that much wider in each period. Without it, each
+// late timer would cost a start, and a rate of 1,000 a second would reach half.
+const RateSlack = 20 * time.Millisecond
+
+// ClockJump is by how many milliseconds a stored time must be ahead to count as that of a wrong clock. Such a time holds
+// nothing: else one claim by a clock that was a year ahead would stop a limit for that year.
+const ClockJump eventlog.Time = 60_000
+
+// Bound is what a limit allows, in all or in each group. A zero field bounds nothing.
+type Bound struct {
+	Concurrency int `cbor:"1,keyasint,omitempty"`
+	// Step is the time between two starts, and Slack how early one may come. Both are in microseconds.
+	Step  int64 `cbor:"2,keyasint,omitempty"`
+	Slack int64 `cbor:"3,keyasint,omitempty"`
+}
+
+// boundOf spaces starts so that no period has more than those of the rate and the burst.
+func boundOf(concurrency *int, rate eventlog.Rate, burst int) (b Bound) {
+	const slackMax = 1 << 60 // far from an overflow
+	if concurrency != nil {
+		b.Concurrency = *concurrency
+	}
+	if starts, period, err := rate.Parse(); err == nil && starts > 0 && period > 0 {
+		b.Step = ((time.Duration(period) + RateSlack).Microseconds() + int64(starts) - 1) / int64(starts)
+		b.Slack = RateSlack.Microseconds() + min(int64(burst), slackMax/b.Step)*b.Step
+	}
+	return b
+}
+
+// gateRow is what claims and snoozes have stored for a limit, a group, or a function without a limit.
+type gateRow struct {
+	Claimed      eventlog.Time `cbor:"1,keyasint,omitempty"` // the last claim under a rate
+	Next         int64         `cbor:"2,keyasint,omitempty"` // see eventlog.Limited
+	Snoozed      eventlog.Time `cbor:"3,keyasint,omitempty"`
+	SnoozedUntil eventlog.Time `cbor:"4,keyasint,omitempty"`
+}
+
+func gateKey(owner string, group *string) string {
+	if group == nil {
+		return owner
+	}
+	return owner + "/" + *group
+}
+
+// keepGates notes the times that an event of a job stores.
+func (s *State) keepGates(e *eventlog.Event) {
+	claim := func(key string, next int64) {
+		row := s.gates.get(key)
+		row.Claimed, row.Next = e.Time, next
+		s.gates.put(key, row)
+	}
+	switch d := e.Data.(type) {
+	case *eventlog.Claimed:
+		if d.NextStart != 0 {
+			claim(d.Limit, d.NextStart)
+		}
+		if d.GroupNextStart != 0 {
+			claim(gateKey(d.Limit, &d.Group), d.GroupNextStart)
+		}
+	case *eventlog.Snoozed:
+		key := gateKey(d.Holds, d.Group)
+		if row := s.gates.get(key); d.Holds != "" && (d.Until > row.SnoozedUntil || row.Snoozed > e.Time+ClockJump) {
+			row.Snoozed, row.SnoozedUntil = e.Time, d.Until
+			s.gates.put(key, row)
+		}
+	}
+}
+
+func (s *State) endSnooze(key string) {
+	if row := s.gates.get(key); row.Snoozed != 0 {
+		row.Snoozed, row.SnoozedUntil = 0, 0
+		s.gates.put(key, row)
+	}
+}
+
+// Gate says when the next run of a limit, a group, or a function without a limit may start. It knows no running attempts.
+type Gate struct {
+	Bound
+	// Paused and Snoozed are when these holds end; 0 without one.
+	Paused, Snoozed eventlog.Time
+	next            int64
+}
+
+// Gate reads the gate of a function, of a limit, or with a group that of this group.
+func (s *State) Gate(owner string, group *string, now eventlog.Time) (g Gate) {
+	row := s.gates.peek(gateKey(owner, group))
+	if row.SnoozedUntil > now && row.Snoozed <= now+ClockJump {
+		g.Snoozed = row.SnoozedUntil
+	}
+	l := s.Limit(owner)
+	if l == nil {
+		return g
+	}
+	if g.Bound = l.All; group != nil {
+		g.Bound = l.Each
+	}
+	if until := l.PauseOf(group).Until; until > now {
+		g.Paused = until
+	}
+	if g.Step > 0 && row.Claimed != 0 && row.Claimed <= now+ClockJump {
+		// Under an unchanged rate, Next is within these bounds. So they make a changed rate act at once.
+		earliest := micros(row.Claimed) + g.Step
+		g.next = min(max(row.Next, earliest), earliest+g.Slack)
+	}
+	return g
+}
+
+// RateOpens is from when the rate allows a start.
+func (g Gate) RateOpens() eventlog.Time { return eventlog.Time((max(g.next-g.Slack, 0) + 999) / 1000) }
+
+// Opens is from when no rate, pause or snooze is in the way.
+func (g Gate) Opens() eventlog.Time { return max(g.Paused, g.Snoozed, g.RateOpens()) }
+
+// Spaces says that the rate is in use: its last start was less than a step ago.
+func (g Gate) Spaces(now eventlog.Time) bool { return g.next > micros(now) }
+
+// NextStart is what a claim at this time stores: see eventlog.Limited. It is 0 without a rate.
+func (g Gate) NextStart(now eventlog.Time) int64 {
+	if g.Step == 0 {
+		return 0
+	}
+	return max(g.next, micros(now)) + g.Step
+}
+
+func micros(t eventlog.Time) int64 { return int64(t) * 1000 }

@@ -1,0 +1,104 @@
+package projection
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
+
+// Limit bounds how many runs of some functions are under way, and how often they start.
+type Limit struct {
+	eventlog.Meta
+	eventlog.LimitSpec
+	// All and Each are the bounds of the whole limit and of each group.
+	All  Bound `json:"-" cbor:"all"`
+	Each Bound `json:"-" cbor:"each"`
+	// Paused and PausedGroups may have pauses that have ended.
+	Paused       Pause            `json:"-" cbor:"paused"`
+	PausedGroups map[string]Pause `json:"-" cbor:"paused_groups,omitempty"`
+}
+
+// Pause is the pause of a limit or of a group. The zero Pause has ended.
+type Pause struct {
+	Since  eventlog.Time `cbor:"1,keyasint,omitempty"`
+	Until  eventlog.Time `cbor:"2,keyasint,omitempty"` // Never if it has no end
+	Reason string        `cbor:"3,keyasint,omitempty"`
+}
+
+// PauseOf returns the pause of a group, or of the whole limit for nil.
+func (l *Limit) PauseOf(group *string) Pause {
+	if group == nil {
+		return l.Paused
+	}
+	return l.PausedGroups[*group]
+}
+
+// HasRate says that the limit bounds how often runs start, in all or in each group.
+func (l *Limit) HasRate() bool { return l.All.Step > 0 || l.Each.Step > 0 }
+
+func (l *Limit) clone() Record { c := *l; return &c }
+
+func (l *Limit) refersTo(id string) string {
+	if slices.ContainsFunc(l.Functions, func(f eventlog.Ref) bool { return f.ID == id }) {
+		return "the limit"
+	}
+	return ""
+}
+
+func (l *Limit) apply(e *eventlog.Event) {
+	switch d := e.Data.(type) {
+	case *eventlog.LimitCreated:
+		l.Name, l.LimitSpec = d.Name, d.Spec
+	case *eventlog.Updated:
+		_ = d.Apply(l) // a field that cannot be read stays as it was: a fold never refuses
+	case *eventlog.LimitPaused:
+		p := Pause{Since: e.Time, Until: d.Until, Reason: d.Reason}
+		if p.Until == 0 {
+			p.Until = Never
+		}
+		l.setPause(d.Group, p, e.Time)
+	case *eventlog.LimitResumed:
+		l.setPause(d.Group, Pause{}, e.Time)
+	}
+	l.All, l.Each = boundOf(l.Concurrency, l.Rate, l.Burst), boundOf(l.GroupConcurrency, l.GroupRate, l.GroupBurst)
+}
+
+func (l *Limit) setPause(group *string, p Pause, now eventlog.Time) {
+	if group == nil {
+		l.Paused = p
+		return
+	}
+	paused := map[string]Pause{}
+	maps.Copy(paused, l.PausedGroups)
+	paused[*group] = p
+	maps.DeleteFunc(paused, func(_ string, p Pause) bool { return p.Until <= now })
+	l.PausedGroups = paused
+}
+
+// listLimits must follow each change of a limit, as that replaces its value.
+func (s *State) listLimits() {
+	s.limitOf = map[string]*Limit{}
+	for _, r := range s.Records(eventlog.EntityLimit) {
+		for _, f := range r.(*Limit).Functions {
+			s.limitOf[f.ID] = r.(*Limit)
+		}
+	}
+}
+
+// evolveLimit follows an event of a limit, which is folded already.
+func (s *State) evolveLimit(e *eventlog.Event) {
+	s.listLimits()
+	if d, ok := e.Data.(*eventlog.LimitResumed); ok {
+		s.endSnooze(gateKey(e.Subject, d.Group))
+	}
+}
+
+// Limit finds a limit by its id. It returns nil for an unknown id.
+func (s *State) Limit(id string) *Limit {
+	l, _ := s.Record(eventlog.EntityLimit, id, true).(*Limit)
+	return l
+}
+
+// LimitOf returns the limit that names a function, or nil.
+func (s *State) LimitOf(function string) *Limit { return s.limitOf[function] }
