@@ -43,6 +43,8 @@ func happened(e rehearsal.Entry) string {
 		return fmt.Sprintf("would schedule %q at %s%s", e.Name, until, data)
 	case rehearsal.Retries:
 		return "fails, next try at " + until + ": " + why(e.Error, "", "")
+	case rehearsal.Snoozes:
+		return "snoozes until " + until
 	case rehearsal.Waits:
 		switch {
 		case e.Kind == eventlog.StepCall:

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -97,6 +98,9 @@ func bounded(answer *wire.Outcome) wire.Outcome {
 				Message:   cut(answer.Error.Message, wire.MessageBytesMax),
 				Traceback: cut(answer.Error.Traceback, wire.TracebackBytesMax),
 			},
+		}
+		if slices.Contains([]wire.Snooze{wire.SnoozeGroup, wire.SnoozeLimit, wire.SnoozeRun}, answer.Snooze) {
+			o.Snooze = answer.Snooze
 		}
 	case answer.Wait != nil:
 		o = wire.Outcome{Kind: wire.Waiting, Wait: answer.Wait}

@@ -28,6 +28,7 @@ const (
 	lost       = "lost"
 	handedBack = "handed_back"
 	waiting    = "waiting"
+	snoozed    = "snoozed"
 )
 
 // runs counts the events of runs.
@@ -63,7 +64,7 @@ func newRuns() *runs {
 	}
 	r.all = []prometheus.Collector{r.ended, r.claims, r.attempts, r.skipped, r.appended, r.lateness, r.duration}
 	// Begin all series at 0. rate() would miss the first run if the series began with it, at 1.
-	for _, how := range []string{completed, failed, timedOut, canceled, lost, handedBack, waiting} {
+	for _, how := range []string{completed, failed, timedOut, canceled, lost, handedBack, waiting, snoozed} {
 		r.attempts.WithLabelValues(how)
 	}
 	for _, why := range eventlog.Skips() {
@@ -123,6 +124,8 @@ func (m *Metrics) Stored(state *projection.State, events []eventlog.Event, took 
 			r.attempt(failure(d.Error, d.Stopped), d.Ended)
 		case *eventlog.Suspended:
 			r.attempt(waiting, d.Ended)
+		case *eventlog.Snoozed:
+			r.attempt(snoozed, d.Ended)
 		case *eventlog.Completed:
 			r.attempt(completed, d.Ended)
 			r.run(state, id, completed, d.Ended)

@@ -80,6 +80,7 @@ func TestRunsAndAttemptsAreCounted(t *testing.T) {
 		&eventlog.Interrupted{Reason: eventlog.InterruptionLost},
 		&eventlog.RetryScheduled{Ended: late, Error: eventlog.Error{Type: "Timeout"}},
 		&eventlog.Suspended{Ended: late},
+		&eventlog.Snoozed{},
 		&eventlog.Failed{Ended: late, Error: eventlog.Error{Type: "Timeout", Traceback: "of the code's own error"}})
 	l.run("fun_f", &eventlog.Failed{Error: eventlog.Error{Type: "ExecutorLost"}})
 	for _, want := range []struct {
@@ -89,7 +90,8 @@ func TestRunsAndAttemptsAreCounted(t *testing.T) {
 	}{
 		{"belfry_runs_total", []string{"f", "failed"}, 2},
 		{"belfry_runs_total", []string{"f", "timed_out"}, 0},
-		{"belfry_claims_total", nil, 6},
+		{"belfry_claims_total", nil, 7},
+		{"belfry_attempts_ended_total", []string{"snoozed"}, 1},
 		{"belfry_attempts_ended_total", []string{"waiting"}, 1},
 		{"belfry_attempts_ended_total", []string{"handed_back"}, 1},
 		{"belfry_attempts_ended_total", []string{"lost"}, 2},

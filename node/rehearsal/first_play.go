@@ -226,6 +226,9 @@ func (p *firstPlay) note(r *run, e *eventlog.Event) {
 		p.tell(r, Entry{What: Ended, Step: d.Name, Kind: d.Kind, Name: d.Signal, Result: d.Result, Error: d.Error})
 	case *eventlog.RetryScheduled:
 		p.tell(r, Entry{What: Retries, Error: &d.Error, Until: new(p.report.since(d.RetryAt))})
+	case *eventlog.Snoozed:
+		p.tell(r, Entry{What: Snoozes, Until: new(p.report.since(d.Until))})
+		p.countWait(r)
 	case *eventlog.Suspended:
 		entry := Entry{What: Waits, Step: d.Wait.Step, Kind: d.Wait.Kind, Signals: d.Wait.Signals}
 		if d.Wait.Until != 0 {
@@ -233,8 +236,8 @@ func (p *firstPlay) note(r *run, e *eventlog.Event) {
 		}
 		if d.Calls != nil {
 			entry.Calls = len(d.Calls.List)
-		} else if r.waits++; r.waits > p.script.WaitsMax {
-			p.report.find(Endless, "%s has not ended after %d waits and %v", r.name(), p.script.WaitsMax, p.report.since(p.now).InDays())
+		} else {
+			p.countWait(r)
 		}
 		p.tell(r, entry)
 	case *eventlog.Completed:
@@ -250,6 +253,13 @@ func (p *firstPlay) note(r *run, e *eventlog.Event) {
 			p.report.Error = &d.Error
 			p.report.find(Failed, "the run has failed: %s: %s", d.Error.Type, d.Error.Message)
 		}
+	}
+}
+
+// countWait ends the play of a run that waits or snoozes too often.
+func (p *firstPlay) countWait(r *run) {
+	if r.waits++; r.waits > p.script.WaitsMax {
+		p.report.find(Endless, "%s has not ended after %d waits and %v", r.name(), p.script.WaitsMax, p.report.since(p.now).InDays())
 	}
 }
 

@@ -55,6 +55,11 @@ func TestVerdicts(t *testing.T) {
 			name: "each step has items of its own", want: `^passed: \[\]`,
 			lines: []string{`mail = lambda: valstorm.schedule("mail", after="1d").id`, `ann = step("ann", mail)`, "sleep(1)", `assert len({ann, step("bob", mail), mail()}) == 3`},
 		},
+		{
+			name: "a snooze is no try", want: `^passed: \[\]`,
+			lines: []string{"def ask():", `    if valstorm.run.attempt < 3: raise valstorm.Snooze(after="1h")`, `step("a", ask)`, `step("b", int)`},
+		},
+		{name: "a snooze is a wait", lines: []string{`raise valstorm.Snooze(after="1h")`}, script: rehearsal.Script{WaitsMax: 3}, want: `^endless: the run has not ended after 3 waits and 3h`},
 		{name: "a run has a link", lines: []string{`assert valstorm.run.link.endswith("/runs/" + valstorm.run.id)`}, want: `^passed: \[\]`},
 		{
 			name: "awaited steps may come in any order", want: `^passed: \[\]`,

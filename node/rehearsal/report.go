@@ -45,6 +45,7 @@ const (
 	Ended     Happening = "ended"     // a step, or without Entry.Step the run
 	Waits     Happening = "waits"     // for Entry.Signals, for Entry.Calls, or until Entry.Until
 	Retries   Happening = "retries"   // after Entry.Error, at Entry.Until
+	Snoozes   Happening = "snoozes"   // until Entry.Until
 	Signaled  Happening = "signaled"  // Entry.Name, with Entry.Result as its data
 	Scheduled Happening = "scheduled" // the item Entry.Name for Entry.Until, with Entry.Result as its data; it is not stored
 )

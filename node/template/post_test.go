@@ -43,8 +43,14 @@ func (f ready) attempt(t *testing.T, number int) wire.Outcome {
 	}, exec.Callbacks{Log: func(wire.LogLine) {}})
 }
 
+// earlier is the function as an executor without Snooze runs it.
+func (f ready) earlier() ready {
+	f.Code = strings.ReplaceAll(f.Code, "Snooze", "Lacking")
+	return f
+}
+
 // Slack takes one message a second. The test keeps the time, and starts each attempt when the code asked for it.
-func TestABurstPassesARateLimit(t *testing.T) {
+func TestABurstPassesARateLimitWithoutSnooze(t *testing.T) {
 	t.Parallel()
 	var now, free atomic.Int64 // in milliseconds
 	f := install(t, "slack", python.Config{Env: map[string]string{"SLACK_WEBHOOK_URL": serve(t, func(w http.ResponseWriter, _ *http.Request) {
@@ -54,7 +60,7 @@ func TestABurstPassesARateLimit(t *testing.T) {
 			return
 		}
 		free.Store(now.Load() + 1000)
-	})}})
+	})}}).earlier()
 	type message struct {
 		due      int64
 		attempts int
@@ -91,10 +97,13 @@ func TestTheWaitAfterARefusal(t *testing.T) {
 			attempt     int
 			least, most int64 // in seconds; 0 leaves it to the function's retry
 		}{
-			{429, "1", 1, 10, 20},
-			{429, "1", 3, 40, 80},
-			{429, "", 7, 600, 1200},
-			{429, "soon", 1, 10, 20},
+			{429, "7", 3, 7, 7},
+			{429, "0", 1, 1, 1},
+			{429, time.Now().Add(time.Hour).UTC().Format(http.TimeFormat), 1, 3000, 3600},
+			{429, "", 7, 0, 0},
+			{429, "soon", 1, 0, 0},
+			{503, "1", 3, 40, 80},
+			{503, "1", 7, 600, 1200},
 			{503, "300", 1, 300, 310},
 			{503, time.Now().Add(48 * time.Hour).UTC().Format(http.TimeFormat), 1, 47 * 3600, 48*3600 + 10},
 			{503, "", 1, 0, 0},
@@ -104,7 +113,7 @@ func TestTheWaitAfterARefusal(t *testing.T) {
 			header.Store(c.header)
 			o := f.attempt(t, c.attempt)
 			if o.Kind != wire.Failed || o.Final != (c.status == 302) || !strings.Contains(o.Error.Message, fmt.Sprint("answered ", c.status)) ||
-				o.RetryAfterMS < c.least*1000 || o.RetryAfterMS > c.most*1000 {
+				(o.Snooze == wire.SnoozeGroup) != (c.status == 429) || o.RetryAfterMS < c.least*1000 || o.RetryAfterMS > c.most*1000 {
 				t.Errorf("%s, %+v: it waits %d ms after %+v", name, c, o.RetryAfterMS, o.Error)
 			}
 		}

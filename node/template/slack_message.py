@@ -7,7 +7,7 @@ import re
 from datetime import datetime
 from email.utils import mktime_tz, parsedate_tz
 from http.client import HTTPException
-from typing import Any
+from typing import Any, Optional
 from urllib import request
 from urllib.parse import urlsplit
 
@@ -79,17 +79,23 @@ def post(variable: str, body: dict[str, Any]) -> None:
     for secret in re.findall(r"[\w%-]{8,}", f"{url.path}?{url.query}"):  # servers repeat the path in their errors
         said = said.replace(secret, "***")
     problem = f"the server of {variable} answered {answer.status} {answer.reason}: {' '.join(said.split())[:200]}"
+    asked = seconds_of(answer.getheader("Retry-After", "").strip())
+    if answer.status == 429 and hasattr(valstorm, "Snooze"):  # an executor of an earlier release lacks it
+        raise valstorm.Snooze(problem, after=asked)  # the other messages wait, too
     if answer.status in (408, 429) or answer.status >= 500:
-        asked = answer.getheader("Retry-After", "").strip()
-        raise valstorm.Retry(problem, after=delay(asked) if asked or answer.status == 429 else None)
+        raise valstorm.Retry(problem, after=delay(asked or 0) if asked or answer.status == 429 else None)
     if answer.status >= 300:
         raise valstorm.Fail(f"{problem}: check the address")
 
 
-def delay(retry_after: str) -> float:
-    """Seconds until a busy server gets the next attempt. Without a random part, all messages would return at once."""
-    asked = int(retry_after) if retry_after.isdecimal() else 0.0
+def seconds_of(retry_after: str) -> Optional[float]:
+    """Reads the header Retry-After, which has seconds or a date."""
     if date := parsedate_tz(retry_after):
-        asked = mktime_tz(date) - datetime.now().timestamp()
+        return max(mktime_tz(date) - datetime.now().timestamp(), 1)
+    return max(int(retry_after), 1) if retry_after.isdecimal() else None
+
+
+def delay(asked: float) -> float:
+    """Seconds until a busy server gets the next attempt. Without a random part, all messages would return at once."""
     backoff: float = min(10 * 2 ** ((valstorm.run.attempt or 1) - 1), 600)
     return max(asked, backoff) + random.uniform(0, backoff)

@@ -5,7 +5,7 @@ import os
 import sys
 
 from valstorm import run
-from valstorm._retry import Retry
+from valstorm._retry import Retry, Snooze
 
 # Texts in other errors that mean the same as a PermissionError.
 _DENIED = ("Permission denied", "Operation not permitted", "unable to open database file", "attempt to write a readonly database")
@@ -25,6 +25,8 @@ class Hints:
 
     def hint(self, error):
         """Returns what to do about an error, or ""."""
+        if isinstance(error, Snooze):
+            return ""
         if isinstance(error, Retry) and run.max_attempts and run.attempt >= run.max_attempts:
             return "this was the last attempt that `retry` allows, raise its max_attempts"
         number = error.errno if isinstance(error, OSError) else 0

@@ -10,7 +10,7 @@ from marshal import dumps as marshal, loads as unmarshal
 from time import time_ns
 
 import valstorm
-from valstorm._retry import Fail, Retry
+from valstorm._retry import Fail, Retry, Snooze
 from valstorm._steps import StepFailed
 from valstorm._stop import Canceled, TimedOut
 from valstorm.models import User
@@ -130,6 +130,7 @@ class Worker:
         return {
             "error": outcome.describe(error, self.function.filename, self.hints),
             "retry_after_ms": error._after_ms if isinstance(error, Retry) else 0,
+            "snooze": (error.hold or "run") if isinstance(error, Snooze) and not final else "",
             "final": final or isinstance(error, Fail),
         }
 

@@ -237,10 +237,12 @@ class Steps:
             return False  # an outer step waits for this one, and fails in its place
         failure = self.worker.failure(error, final=done)
         with self.lock:
-            if attempt.ending is None or attempt.ending == HANDED_BACK:
-                attempt.ending = {**failure, "steps": []}
+            # A failure goes before the snooze of another step, or else it would use none of its tries.
             first = attempt.ending
-            if "steps" in first and (failure["final"] or not first["final"]):  # else it keeps its tries
+            if first is None or first == HANDED_BACK or first.get("snooze") and not failure["snooze"]:
+                first = attempt.ending = {**failure, "steps": []}
+            keeps_tries = first.get("final") and not failure["final"] or failure["snooze"] and not first.get("snooze")
+            if "steps" in first and not keeps_tries:
                 first["steps"].append({**work.fields, "error": {**failure["error"], "traceback": ""}})
         raise Leave
 

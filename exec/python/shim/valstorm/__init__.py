@@ -4,12 +4,13 @@
     from valstorm import run          # the current run: run.id, run.attempt, …
     from valstorm import schedule     # schedules a run of a function
     from valstorm import Retry, Fail  # raise Retry to try again later, Fail to give up
+    from valstorm import Snooze       # raise it to come back later, without a failure
     from valstorm import step, sleep, wait_for, call, call_each, now  # work that lasts
     from valstorm import aio          # the same calls for await
 """
 
 from valstorm import aio  # noqa: F401
-from valstorm._retry import Fail, Retry  # noqa: F401
+from valstorm._retry import Fail, Retry, Snooze  # noqa: F401
 from valstorm._run import Run as _Run
 from valstorm._schedule import Scheduled, Scheduler as _Scheduler, ScheduleRefused  # noqa: F401
 from valstorm._steps import CallsFailed, Signal, StepFailed, call, call_each, now, sleep, step, wait_for  # noqa: F401
@@ -21,5 +22,6 @@ schedule = _scheduler.schedule
 
 # Without the calls of steps: "import *" in older code must not replace its time.sleep or subprocess.call.
 __all__ = [  # noqa: F822
-    "Canceled", "Fail", "Retry", "ScheduleRefused", "Scheduled", "Stopped", "TimedOut", "models", "run", "schedule",
+    "Canceled", "Fail", "Retry", "ScheduleRefused", "Scheduled", "Snooze", "Stopped", "TimedOut",
+    "models", "run", "schedule",
 ]

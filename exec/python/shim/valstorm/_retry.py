@@ -26,6 +26,27 @@ class Retry(Exception):
         self._after_ms = 0 if after is None else _milliseconds(after)
 
 
+class Snooze(Retry):
+    """Ends the attempt without a failure: the run comes back later, and uses none of its retries.
+
+        raise Snooze(after=response.headers.get("Retry-After"))
+
+    after: as in Retry. hold says which other runs wait as long. "group": those of the run's group, else of its
+    limit, else of its function. "limit": those of its limit, else of its function. None: no others.
+    After 1,000 snoozes in a row, the next one counts as a Retry.
+    """
+
+    def __init__(
+        self, message: object = "the code asks to come back later", *, after: object = None, hold: object = "group"
+    ) -> None:
+        if isinstance(message, (int, float)) or hasattr(message, "total_seconds"):
+            raise TypeError("the first argument of Snooze is a message: write Snooze(after=%r)" % (message,))
+        if hold not in ("group", "limit", None):
+            raise ValueError('hold must be "group", "limit" or None, not %.100r' % (hold,))
+        super().__init__(message, after=after)
+        self.hold = hold
+
+
 class Fail(Exception):
     """Ends the run as failed, whatever `retry` says: another attempt would not help."""
 
