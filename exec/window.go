@@ -6,13 +6,8 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 )
 
-const (
-	// backlogTime is how long the attempts beyond the slots keep these busy. It is longer than the leader takes
-	// to store a report and to send the next run.
-	backlogTime = 25 * time.Millisecond
-	// longRun caps the duration of a run in the mean, so that the mean recovers after long runs.
-	longRun = time.Second
-)
+// longRun caps the duration of a run in the mean, so that the mean recovers after long runs.
+const longRun = time.Second
 
 // window is how many attempts the leader may have open here: one for each slot, and a short backlog.
 type window struct {
@@ -43,10 +38,10 @@ func (w *window) resize(slots, running int, now time.Time) (changed bool) {
 	return max(w.size-w.announced, w.announced-w.size) >= max(1, w.announced/4)
 }
 
-// backlog estimates how many attempts end within backlogTime. If busy is longer than the mean run, it replaces the mean.
+// backlog estimates how many attempts end within wire.BacklogTime. If busy is longer than the mean run, it replaces the mean.
 func (w *window) backlog(slots int, busy time.Duration) int {
 	if w.meanRun == 0 {
 		return 0
 	}
-	return int(min(time.Duration(slots)*backlogTime/max(w.meanRun, busy), wire.WindowMax))
+	return int(min(time.Duration(slots)*wire.BacklogTime/max(w.meanRun, busy), wire.WindowMax))
 }

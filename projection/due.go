@@ -14,22 +14,32 @@ import (
 type Due struct {
 	ID, Target string
 	At         eventlog.Time
-	Priority   int
+	For        eventlog.Time // its scheduled_for: a retry or a resumed run is due later, and keeps its place by this
+	// Holder and Seat belong to the caller of TakeDue.
+	Holder   Holder
+	Seat     int32
+	Priority int32
 	// StartsCalls says that the job is due for its calls to be created, and not for an attempt.
 	StartsCalls bool
 	NeedsSteps  bool // its own, or kept ones
+	OfTrigger   bool
 	// Stale says that the job has had an event since. If it is still queued, the index has a new entry for it.
 	Stale bool
 
-	skippable bool   // see Job.skippable
-	rule      string // which may hold it
-	place     int    // in the heap, plus one; 0 when not in it
+	skippable bool    // see Job.skippable
+	rule      string  // which may hold it
+	expiry    *expiry // nil for most
+	place     int     // in the heap, plus one; 0 when not in it
 }
+
+// Holder keeps entries that TakeDue has returned. Evolve tells it when one becomes stale, so that its counts are exact.
+type Holder interface{ Drop(*Due) }
 
 func dueOf(job *Job) *Due {
 	return &Due{
-		ID: job.ID, Target: job.Target, At: job.Live.Due, Priority: job.Live.Priority,
-		StartsCalls: job.HasCallsToStart(), NeedsSteps: job.HasSteps() || job.Progress().Steps > 0, skippable: job.skippable(), rule: job.holdingRule(),
+		ID: job.ID, Target: job.Target, At: job.Live.Due, For: job.RunDateTime, Priority: int32(job.Live.Priority),
+		StartsCalls: job.HasCallsToStart(), NeedsSteps: job.HasSteps() || job.Progress().Steps > 0, OfTrigger: job.Kind == KindTrigger,
+		skippable: job.skippable(), rule: job.holdingRule(), expiry: expiryOf(job.ID, job.Expires()),
 	}
 }
 
@@ -39,23 +49,38 @@ func (d *Due) slot() *int         { return &d.place }
 func (d *Due) key() string        { return timeKey(prefixDue, d.At, d.ID) }
 
 func (d *Due) row() indexRow {
-	head := binary.AppendVarint([]byte{bits(d.StartsCalls, d.skippable, d.NeedsSteps)}, int64(d.Priority))
+	head, expires := []byte{bits(d.StartsCalls, d.skippable, d.NeedsSteps, d.OfTrigger)}, eventlog.Time(0)
+	if d.expiry != nil {
+		expires = d.expiry.at
+	}
+	for _, n := range [...]int64{int64(d.Priority), int64(d.At - d.For), int64(expires)} {
+		head = binary.AppendVarint(head, n)
+	}
 	return indexRow{d.key(), string(head) + d.Target + "/" + d.rule}
 }
 
 // parseDue is the inverse of Due.row.
 func parseDue(key, value []byte) *Due {
-	at := parseTimeKey(key[len(prefixDue):])
-	priority, size := binary.Varint(value[1:])
-	d := &Due{ID: at.ID, At: at.Time, Priority: int(priority), StartsCalls: bit(value[0], 0), skippable: bit(value[0], 1), NeedsSteps: bit(value[0], 2)}
-	d.Target, d.rule, _ = strings.Cut(unique.Make(string(value[1+size:])).Value(), "/") // a backlog shares these texts
+	at, flags, rest := parseTimeKey(key[len(prefixDue):]), value[0], value[1:]
+	number := func() int64 {
+		n, size := binary.Varint(rest)
+		rest = rest[size:]
+		return n
+	}
+	d := &Due{ID: at.ID, At: at.Time, StartsCalls: bit(flags, 0), skippable: bit(flags, 1), NeedsSteps: bit(flags, 2), OfTrigger: bit(flags, 3)}
+	d.Priority, d.For, d.expiry = int32(number()), d.At-eventlog.Time(number()), expiryOf(d.ID, eventlog.Time(number()))
+	d.Target, d.rule, _ = strings.Cut(unique.Make(string(rest)).Value(), "/") // a backlog shares these texts
 	return d
 }
 
 // dueIndex knows which jobs are due next. Memory has those that are due soon or not saved yet, the store has all others.
 type dueIndex struct {
 	byID map[string]*Due
-	heap dueHeap[*Due] // those of byID that TakeDue has not returned
+	// heap and ripe have those of byID that TakeDue has not returned. ripe also has stale ones: see ripen.
+	heap     dueHeap[*Due]
+	ripe     []*Due
+	streak   int              // how many in a row TakeDue has found in the heap
+	expiries dueHeap[*expiry] // of byID
 	// Invariant: each queued job whose index row sorts before loaded is in byID.
 	loaded string
 	// Invariant: no queued job that byID lacks is due before stored.
@@ -82,12 +107,35 @@ func (x *dueIndex) keep(job *Job) {
 func (x *dueIndex) add(d *Due) {
 	x.byID[d.ID] = d
 	x.heap.put(d)
+	if d.expiry != nil {
+		x.expiries.put(d.expiry)
+	}
 }
 
 func (x *dueIndex) drop(d *Due) {
 	d.Stale = true
 	x.heap.remove(d)
 	delete(x.byID, d.ID)
+	if d.expiry != nil {
+		x.expiries.remove(d.expiry)
+	}
+	if d.Holder != nil {
+		d.Holder.Drop(d)
+	}
+}
+
+// ripen moves all entries that are due out of the heap, in one pass and in no order. For a large backlog, that is many
+// times as fast as taking one after the other.
+func (x *dueIndex) ripen(now eventlog.Time) {
+	var later dueHeap[*Due]
+	for _, d := range x.heap {
+		if d.place = 0; d.At <= now {
+			x.ripe = append(x.ripe, d)
+		} else {
+			later.put(d)
+		}
+	}
+	x.heap, x.streak = later, 0
 }
 
 // release leaves a saved job to the store, unless it is due soon.
@@ -137,22 +185,41 @@ func (s *State) NextLoad() (at eventlog.Time, any bool) {
 	return s.due.stored - dueAhead, s.due.stored != latest
 }
 
-// NextDue is the earliest due time of a loaded job or an undecided occurrence; false if there
-// is none. It ignores what TakeDue or TakeOccurrence returned, until that has a new event.
+// NextDue is when TakeDue, TakeOccurrence or TakeExpired has the next thing; false if memory has nothing for them. It
+// ignores what they have returned, until that has a new event.
 func (s *State) NextDue() (at eventlog.Time, any bool) {
-	if len(s.due.heap) > 0 {
-		at, any = s.due.heap[0].At, true
+	at = min(s.due.heap.next(), s.schedules.next(), s.due.expiries.next())
+	if len(s.due.ripe) > 0 {
+		at = min(at, s.due.ripe[0].At)
 	}
-	if len(s.schedules) > 0 && (!any || s.schedules[0].NextRun < at) {
-		at, any = s.schedules[0].NextRun, true
+	if at == latest {
+		return 0, false
 	}
-	return at, any
+	return at, true
 }
 
-// TakeDue removes the earliest job that is due at now from the due index, or returns nil.
-// The job stays Queued, and the caller must claim it.
+// TakeDue removes a job that is due at now from the due index, or returns nil. The job stays Queued, and the caller must
+// claim it. The earliest comes first, unless thousands are due.
 func (s *State) TakeDue(now eventlog.Time) *Due {
-	d, _ := s.due.heap.take(now)
+	const streakMin, heapShare = 1000, 32 // so that a pass over the heap costs about as much as the streak before it
+	x := &s.due
+	if x.streak > streakMin+len(x.heap)/heapShare {
+		x.ripen(now)
+	}
+	for len(x.ripe) > 0 {
+		d := x.ripe[0]
+		if x.ripe[0], x.ripe = nil, x.ripe[1:]; len(x.ripe) == 0 {
+			x.ripe = nil
+		}
+		if !d.Stale && d.At <= now {
+			return d
+		}
+		s.PutBack(d) // if the clock went back
+	}
+	d, any := x.heap.take(now)
+	if x.streak++; !any {
+		x.streak = 0
+	}
 	return d
 }
 

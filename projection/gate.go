@@ -119,8 +119,10 @@ func (g Gate) RateOpens() eventlog.Time { return eventlog.Time((max(g.next-g.Sla
 // Opens is from when no rate, pause or snooze is in the way.
 func (g Gate) Opens() eventlog.Time { return max(g.Paused, g.Snoozed, g.RateOpens()) }
 
-// Spaces says that the rate is in use: its last start was less than a step ago.
-func (g Gate) Spaces(now eventlog.Time) bool { return g.next > micros(now) }
+// Holds says that the rate is in the way, or has just been: a backlog under a high rate finds the gate open half of the time.
+func (g Gate) Holds(now eventlog.Time) bool {
+	return g.next != 0 && g.RateOpens()+eventlog.Time(RateSlack.Milliseconds()) > now
+}
 
 // NextStart is what a claim at this time stores: see eventlog.Limited. It is 0 without a rate.
 func (g Gate) NextStart(now eventlog.Time) int64 {

@@ -71,6 +71,14 @@ func (d *dueHeap[T]) keep(t T, in bool) {
 	}
 }
 
+// next is the earliest time; latest for an empty heap.
+func (d dueHeap[T]) next() eventlog.Time {
+	if len(d) == 0 {
+		return latest
+	}
+	return d[0].due()
+}
+
 // take takes the earliest entry out if it is due at now.
 func (d *dueHeap[T]) take(now eventlog.Time) (t T, any bool) {
 	if len(*d) == 0 || (*d)[0].due() > now {

@@ -36,9 +36,9 @@ func (job *Job) skippable() bool {
 }
 
 // CountOverdue counts the jobs and the triggers that a resume at this time would skip. It is complete only during a hold: see
-// TakeDue.
+// TakeOccurrence.
 func (s *State) CountOverdue(at eventlog.Time) (jobs, triggers int) {
-	for _, d := range s.due.heap {
+	for _, d := range s.due.byID {
 		if d.At <= at && d.skippable {
 			jobs++
 		}

@@ -40,8 +40,9 @@ type family struct {
 }
 
 type keyedJob struct {
-	Key string `cbor:"1,keyasint"`
-	ID  string `cbor:"2,keyasint"`
+	Key   string `cbor:"1,keyasint"`
+	ID    string `cbor:"2,keyasint"`
+	Begun bool   `cbor:"3,keyasint,omitempty"` // only of a rule's item
 }
 
 type endedJob struct {
@@ -62,17 +63,17 @@ func (s *State) keepKey(job *Job) {
 	}
 	name := FamilyOf(job.Key)
 	f := s.families.get(name)
-	began := job.Rule != "" && job.FirstClaimed > f.Began
-	if began {
-		f.Began = job.FirstClaimed
-	}
 	at, there := slices.BinarySearchFunc(f.Open, job, func(a keyedJob, b *Job) int { return cmp.Or(cmp.Compare(a.Key, b.Key), cmp.Compare(a.ID, b.ID)) })
 	switch ended := job.Status.Final(); {
 	case there && ended:
 		f.Open = slices.Concat(f.Open[:at], f.Open[at+1:])
+		s.putBackHeld(s.rules.behindKey, name)
 	case !there && !ended:
-		f.Open = slices.Concat(f.Open[:at], []keyedJob{{job.Key, job.ID}}, f.Open[at:])
-	case !began:
+		f.Open = slices.Concat(f.Open[:at], []keyedJob{{Key: job.Key, ID: job.ID}}, f.Open[at:])
+	case there && job.Rule != "" && job.FirstClaimed != 0 && !f.Open[at].Begun:
+		f.Open, f.Began = slices.Clone(f.Open), max(f.Began, job.FirstClaimed)
+		f.Open[at].Begun = true
+	default:
 		return
 	}
 	s.families.put(name, f)

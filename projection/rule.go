@@ -63,10 +63,11 @@ func (r *Rule) apply(e *eventlog.Event) {
 
 // ruleIndex has what each message and each turn of the leader need of the rules.
 type ruleIndex struct {
-	all     []*Rule           // by creation
-	own     []*Rule           // those with a subject of Belfry's own events
-	reading []*Rule           // those with triggers left to read
-	held    map[string][]*Due // by rule: see Hold
+	all       []*Rule           // by creation
+	own       []*Rule           // those with a subject of Belfry's own events
+	reading   []*Rule           // those with triggers left to read
+	held      map[string][]*Due // by rule: see Hold
+	behindKey map[string][]*Due // by family: likewise
 }
 
 // listRules must follow each change of a rule, as that replaces its value.
@@ -92,11 +93,20 @@ func (s *State) listRules() {
 func (s *State) evolveRule(e *eventlog.Event, held bool) {
 	s.listRules()
 	if r := s.Rule(e.Subject); !r.holds() && held {
-		for _, d := range s.rules.held[e.Subject] {
-			s.PutBack(d)
-		}
-		delete(s.rules.held, e.Subject)
+		s.putBackHeld(s.rules.held, e.Subject)
 	}
+	if change, ok := e.Data.(*eventlog.Updated); ok && change.Has("one_at_a_time") || s.Rule(e.Subject) == nil {
+		for family := range s.rules.behindKey {
+			s.putBackHeld(s.rules.behindKey, family)
+		}
+	}
+}
+
+func (s *State) putBackHeld(held map[string][]*Due, by string) {
+	for _, d := range held[by] {
+		s.PutBack(d)
+	}
+	delete(held, by)
 }
 
 // Rule finds a rule by its id; nil if there is none.
@@ -134,11 +144,25 @@ func (job *Job) holdingRule() string {
 	return job.Rule
 }
 
-// Hold takes back a job of TakeDue if its rule keeps it from starting: see Rule.holds. It becomes due again when the rule
-// goes on.
+// Hold takes back a job of TakeDue if its rule keeps it from starting. It becomes due again when that cause has gone.
 func (s *State) Hold(d *Due) (held bool) {
-	if held = s.Rule(d.rule).holds(); held {
+	switch r := s.Rule(d.rule); {
+	case r.holds():
 		s.rules.held[d.rule] = append(s.rules.held[d.rule], d)
+	case r != nil && r.OneAtATime && s.WaitsForKey(s.Job(d.ID)):
+		family := FamilyOf(s.Job(d.ID).Key)
+		s.rules.behindKey[family] = append(s.rules.behindKey[family], d)
+	default:
+		return false
 	}
-	return held
+	return true
+}
+
+// WaitsForRule says that an item does not begin, as its rule is paused or reads the triggers.
+func (s *State) WaitsForRule(job *Job) bool { return s.Rule(job.holdingRule()).holds() }
+
+// WaitsForKey says that an item does not begin, as its rule has one_at_a_time and another item of its key is under way.
+func (s *State) WaitsForKey(job *Job) bool {
+	r := s.Rule(job.holdingRule())
+	return r != nil && r.OneAtATime && slices.ContainsFunc(s.families.get(FamilyOf(job.Key)).Open, func(open keyedJob) bool { return open.Begun })
 }

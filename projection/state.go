@@ -63,7 +63,7 @@ func NewState() *State {
 		backing: b, cluster: Cluster{Nodes: map[string]Node{}}, definitions: map[eventlog.Entity]*definitions{},
 		due:    dueIndex{byID: map[string]*Due{}, loaded: prefixDue, stored: latest},
 		totals: totals{byTarget: map[string]map[string]int{}, byRule: map[string]int{}},
-		rules:  ruleIndex{held: map[string][]*Due{}},
+		rules:  ruleIndex{held: map[string][]*Due{}, behindKey: map[string][]*Due{}},
 		open:   openRuns{byOwner: map[string]map[string]struct{}{}, orphans: map[string]struct{}{}},
 	}
 	for _, kind := range eventlog.Kinds() {

@@ -29,6 +29,9 @@ const (
 	RunBytesMax = 1 << 20
 	// WindowMax bounds a window, so that the loss of an executor interrupts few attempts.
 	WindowMax = 1024
+	// BacklogTime is how long the attempts beyond an executor's slots keep these busy. It is longer than the leader takes
+	// to store a report and to send the next run.
+	BacklogTime = 25 * time.Millisecond
 )
 
 // Timing of the wire.

@@ -51,7 +51,7 @@ type LimitUse struct {
 	// DoneAt estimates when the bounds let the last waiting run start. It is absent if nothing waits, if no bound is in the
 	// way, and during a pause without an end.
 	DoneAt eventlog.Time `json:"done_at,omitzero"`
-	// Longest are the groups with the most waiting runs. Only get has them.
+	// Longest are the groups with the most waiting runs.
 	Longest []GroupUse `json:"longest,omitzero"`
 }
 
@@ -150,7 +150,7 @@ func limitKind() Kind {
 			{Name: "group_burst", Means: "`burst` for each group", Help: "a `NUMBER` of starts beyond --group-rate that may come at once", Default: "0"},
 			{Name: "paused", Means: "`since`, `until` and `reason` while the whole limit is paused"},
 			{Name: "paused_groups", Means: "the same with `group`, for each group that is paused"},
-			{Name: "use", Means: "`running`, `waiting`, `groups`, `unsorted`, `snoozed_until` and `done_at`; in `get` also the `longest` groups"},
+			{Name: "use", Means: "`running`, `waiting`, `groups`, `unsorted`, `snoozed_until`, `done_at` and the `longest` groups; in `get` and `list`"},
 		},
 		Examples: []string{
 			`belfry limit create --name "shop api" --function hello --rate 10/1s`,

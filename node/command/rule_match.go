@@ -254,6 +254,10 @@ func (m *ruleMatch) countIn(r *projection.Rule, job *projection.Job) {
 func (m *ruleMatch) due(r *projection.Rule, key string, open []*projection.Job) eventlog.Time {
 	due := later(m.by.Now, r.After)
 	if r.AtMostEvery == 0 {
+		// Items of one millisecond would start in the order of their ids, which are hashes.
+		for r.OneAtATime && slices.ContainsFunc(open, func(job *projection.Job) bool { return job.RunDateTime == due }) {
+			due++
+		}
 		return due
 	}
 	last := m.state.FamilyBegan(key)

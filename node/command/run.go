@@ -28,13 +28,14 @@ const (
 )
 
 // ClaimJob opens the next attempt of a job on an executor. It changes nothing unless the job is
-// queued and due.
+// queued and due. The caller keeps the bounds of the job's limit: the claim only stores them.
 type ClaimJob struct {
 	By
 	ID          string
 	Executor    string
 	Incarnation string
 	Pool        string
+	Group       string // of the job, if its function has a limit with groups
 }
 
 // FinishAttempt ends the open attempt with its executor's report. It ignores reports of another
@@ -98,6 +99,9 @@ func (c ClaimJob) decide(state *projection.State) ([]eventlog.Event, error) {
 	if job == nil || job.Status != projection.Queued || job.Live.Due > c.Now || job.HasCallsToStart() {
 		return nil, nil
 	}
+	if expired := c.expire(state, job); expired != nil {
+		return expired, nil
+	}
 	attempt := 1
 	if job.Live.Run != nil {
 		attempt = job.Live.Run.Attempt + 1
@@ -106,13 +110,28 @@ func (c ClaimJob) decide(state *projection.State) ([]eventlog.Event, error) {
 	head.Attempt, head.Executor = attempt, c.Executor
 	s := c.stepsOf(job, 0)
 	s.wake()
-	s.add(&eventlog.Claimed{RunAttempt: head, Incarnation: c.Incarnation, Pool: c.Pool})
+	s.add(&eventlog.Claimed{RunAttempt: head, Incarnation: c.Incarnation, Pool: c.Pool, Limited: c.limited(state, job)})
 	if missing := missingReference(job.Target, job.Live.Runner(), state); missing != nil {
 		// There is nothing to run. The attempt opens and fails in one commit, so that the job's events
 		// still follow the rules of the log.
 		s.add(&eventlog.Failed{RunAttempt: head, Ended: eventlog.Ended{Finished: c.Now}, Error: *missing})
 	}
 	return s.events, nil
+}
+
+// limited is what the claim of a job stores for its limit.
+func (c ClaimJob) limited(state *projection.State, job *projection.Job) (stored eventlog.Limited) {
+	l := state.LimitOf(job.Target)
+	if l == nil {
+		return stored
+	}
+	if stored.Limit, stored.Group = l.ID, c.Group; l.All.Step > 0 {
+		stored.NextStart = state.Gate(l.ID, nil, c.Now).NextStart(c.Now)
+	}
+	if l.Each.Step > 0 {
+		stored.GroupNextStart = state.Gate(l.ID, &c.Group, c.Now).NextStart(c.Now)
+	}
+	return stored
 }
 
 // jobEvent is the next event of a job.

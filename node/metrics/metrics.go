@@ -161,6 +161,15 @@ func (m *Metrics) scheduler(s *scheduler.Scheduler, to chan<- prometheus.Metric)
 		gauge(slots, float64(p.Slots), name)
 		gauge(busy, float64(p.Busy), name)
 	}
+
+	running := describe("limit_running", "Attempts of a limit's functions that are under way. Only the leader has it.", "limit")
+	waiting := describe("limit_waiting", "Runs of a limit's functions that are due and have not started. Only the leader has it.", "limit")
+	groups := describe("limit_groups", "Groups of a limit with such runs. Only the leader has it.", "limit")
+	for name, use := range st.Limits {
+		gauge(running, float64(use.Running), name)
+		gauge(waiting, float64(use.Waiting), name)
+		gauge(groups, float64(use.Groups), name)
+	}
 }
 
 // stateMetrics shows waiting runs, the hold, the last backup, and the failures of rules. All nodes have the same.

@@ -25,9 +25,10 @@ func (rd *Reader) ListDefinitions(ctx context.Context, by Caller, entity eventlo
 	var records []record.Record
 	if err := rd.Read(ctx, by, func(st *projection.State) {
 		records = nil // a view may be called again
+		now := rd.present(st)
 		for _, r := range st.Records(entity) {
 			if len(records) <= p.limit && named(r.Header().Name) && (p.last.ID == "" || placeOf(r.Header()).Compare(p.last.Cursor) < 0) {
-				records = append(records, recordOf(r, st))
+				records = append(records, now.complete(recordOf(r, st)))
 			}
 		}
 	}); err != nil {

@@ -176,8 +176,9 @@ func (l *jobList) fill(ctx context.Context, v *snapshot, of ordered) error {
 func (l *jobList) write(ctx context.Context, v *snapshot) error {
 	records := make([]record.Record, len(l.jobs))
 	err := l.reader.Read(ctx, l.by, func(st *projection.State) {
+		now := l.reader.present(st)
 		for n, job := range l.jobs {
-			records[n] = l.show(job, st)
+			records[n] = now.complete(l.show(job, st))
 		}
 	})
 	for n := 0; err == nil && n < len(records); n++ {

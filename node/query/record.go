@@ -20,7 +20,7 @@ func (rd *Reader) Find(ctx context.Context, by Caller, entity eventlog.Entity, i
 		return nil, err
 	}
 	var rec record.Record
-	if err := rd.Read(ctx, by, func(st *projection.State) { rec = RecordIn(st, entity, id) }); err != nil {
+	if err := rd.Read(ctx, by, func(st *projection.State) { rec = rd.present(st).complete(RecordIn(st, entity, id)) }); err != nil {
 		return nil, err
 	}
 	if rec == nil {
@@ -65,7 +65,10 @@ func (rd *Reader) InWords(rec record.Record) record.Record {
 
 // Run returns the record of a run by its id.
 func (rd *Reader) Run(ctx context.Context, by Caller, id string) (run *api.Run, err error) {
-	err = rd.readRun(ctx, by, id, func(job *projection.Job, st *projection.State) { run = record.RunWithSteps(job, st) })
+	err = rd.readRun(ctx, by, id, func(job *projection.Job, st *projection.State) {
+		run = record.RunWithSteps(job, st)
+		rd.present(st).complete(run)
+	})
 	return run, err
 }
 

@@ -137,8 +137,12 @@ const (
 	turnStepsMax = 150_000
 	// eventSteps is about how many such steps an event takes. So a turn has room for 1,000 messages that each replace an item.
 	eventSteps = 40
-	// duePortion is how many due jobs a turn loads from the store, and moves to their pools: about a microsecond each.
+	// duePortion is how many due jobs a turn loads from the store: about a microsecond each.
 	duePortion = 5000
+	// takePortion is how many due jobs a turn moves to the queue. It is more than a turn loads, so that claims get their turn.
+	takePortion = 4 * duePortion
+	// loadWaitMax is how long claims wait for due jobs that are still in the store.
+	loadWaitMax = 100 * time.Millisecond
 	// slowTurn is the length from which a turn is logged and counted.
 	slowTurn = time.Second
 	// openBytesMax is how many bytes of open commits there may be, while the log is slow, before

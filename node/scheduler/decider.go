@@ -8,6 +8,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/scheduler/fair"
 	"github.com/belfryhq/belfry/node/store"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -26,7 +27,7 @@ type decider struct {
 	store       *store.Store // has the rows of the state that memory lacks
 	commits     commits
 	checkpoints checkpoints
-	ready       readyPools    // jobs that are due: the state has handed them over
+	ready       *fair.Queue   // jobs that are due: the state has handed them over
 	lastDue     eventlog.Time // of the last one of them
 	watchers    runWatchers
 	clock       clockWatch
@@ -44,9 +45,10 @@ type decider struct {
 }
 
 func newDecider(cfg *Config, stats *Stats, ids *idSource) *decider {
+	state := projection.NewState()
 	return &decider{
 		cfg: cfg, stats: stats, ids: ids, rulebook: &command.Rulebook{Site: cfg.Site},
-		state: projection.NewState(), checkpoints: checkpoints{changed: make(chan struct{})}, ready: readyPools{}, watchers: runWatchers{},
+		state: state, checkpoints: checkpoints{changed: make(chan struct{})}, ready: fair.New(state), watchers: runWatchers{},
 		clock: clockWatch{cfg: cfg, stats: stats}, leadership: newLeadership(cfg),
 	}
 }
@@ -184,9 +186,7 @@ func (d *decider) noteViolation(found error) {
 	}
 }
 
-// applied reacts to events that were just applied: it moves jobs to
-// the pool that their function names now. If a caller waits for one of them, the
-// commit is sent soon.
+// applied reacts to events that were just applied. If a caller waits for one of them, the commit is sent soon.
 func (d *decider) applied(events []eventlog.Event) {
 	d.clock.note(events)
 	if d.commits.filling != nil && d.watchers.wait(events) {
@@ -194,19 +194,12 @@ func (d *decider) applied(events []eventlog.Event) {
 	}
 	for n := range events {
 		e := &events[n]
+		d.ready.Applied(e)
 		switch change := e.Data.(type) {
-		case *eventlog.Updated:
-			if e.Entity == eventlog.EntityFunction && change.Has("pool") {
-				d.ready.reroute(d.state)
-			}
 		case *eventlog.ClusterResumed:
 			d.commits.filling = nil // see projection.Cutoff
 		case *eventlog.MessageSent:
 			d.logFailures(change)
-		case *eventlog.Deleted:
-			if e.Entity == eventlog.EntityFunction {
-				d.ready.reroute(d.state)
-			}
 		}
 	}
 }
@@ -224,7 +217,7 @@ func (d *decider) replace(next loadedState) {
 	d.commits.drop(state.Seq())
 	d.checkpoints.queue, d.checkpoints.cut = nil, next.saved
 	d.checkpoints.setSaved(next.saved)
-	d.ready = readyPools{} // it holds jobs of the old state
+	d.ready = fair.New(state) // the former one holds jobs of the old state
 	d.state, d.store, d.stale = state, next.store, false
 	d.stats.rebuilding.Store(false)
 	d.stats.LastSeq.Store(state.Seq())
@@ -235,42 +228,6 @@ func (d *decider) lost(c *commit) {
 	if c == d.commits.sending {
 		d.commits.sending, d.stale = nil, true
 	}
-}
-
-// takeDue fires the triggers that are due, and moves jobs that are due to their pools. It returns true if it has left some of
-// these jobs for the next turn.
-func (d *decider) takeDue() (left bool) {
-	at := d.now()
-	for !d.overloaded() {
-		t := d.state.TakeOccurrence(at)
-		if t == nil {
-			break
-		}
-		if !d.skipOverdue(t.ID) {
-			d.fire(t, at)
-		}
-	}
-	for range duePortion {
-		due := d.state.TakeDue(at)
-		if due == nil {
-			return false
-		}
-		d.lastDue = due.At
-		cutoff := d.state.Cluster().Cutoff
-		switch skips := cutoff.Seq != 0 && due.At <= cutoff.Time && cutoff.SkipsJob(d.state.Job(due.ID)); {
-		case !due.StartsCalls && !skips:
-			d.ready.add(d.state, due)
-		case d.overloaded():
-			d.state.PutBack(due)
-			return false
-		case d.skipOverdue(due.ID):
-		default: // its events make it due again, for the next ones
-			if _, err := d.decide(command.StartCalls{By: command.BySystem(at), ID: due.ID}); err != nil {
-				d.cfg.Logger.Error("the calls of a run could not start: please report this", "run", due.ID, "error", err)
-			}
-		}
-	}
-	return true
 }
 
 // fire has command.FireTrigger decide which due occurrences of a trigger run, and which are skipped.

@@ -1,17 +1,15 @@
 package scheduler
 
 import (
-	"container/heap"
+	"cmp"
 	"log/slog"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/logging"
-	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/node/scheduler/fair"
 )
 
 // dispatcher gives what is due to executors: it claims a job for an executor with a free
@@ -26,56 +24,8 @@ type dispatcher struct {
 
 	listeningSince time.Time // since when this node received heartbeats without a break
 	housekeptAt    time.Time // the last housekeeping
-}
-
-// claim gives what is due to executors that have room for it.
-func (d *dispatcher) claim() {
-	if d.decider.violation.Load() != nil {
-		return
-	}
-	at, now := d.decider.now(), time.Now() // by the configured clock, and for intervals
-	for _, queue := range d.decider.ready {
-		var waiting []*projection.Due // for other executors than those with free slots
-		for !d.decider.overloaded() {
-			r := queue.first(d.decider.state, at)
-			if r == nil {
-				break
-			}
-			e, avoided := d.executors.roomiest(queue.name, r.ID, needsOf(d.decider.state, r), now)
-			if avoided {
-				waiting = append(waiting, queue.take())
-				continue
-			}
-			if e == nil {
-				break
-			}
-			if r := queue.take(); !d.claimJob(r.ID, e, at) {
-				d.executors.avoid(r.ID, executorID{})
-				waiting = append(waiting, r)
-			}
-		}
-		for _, r := range waiting {
-			heap.Push(&queue.ready, r)
-		}
-	}
-}
-
-// claimJob gives a job to an executor. False means that the claim failed, and the job still
-// waits.
-func (d *dispatcher) claimJob(id string, e *executor, at eventlog.Time) bool {
-	n, err := d.decider.decide(command.ClaimJob{
-		By: command.BySystem(at), ID: id,
-		Executor: e.id.name, Incarnation: e.id.incarnation, Pool: e.pool,
-	})
-	if err != nil {
-		d.cfg.Logger.Error("a run could not start, and is tried again: please report this", "run", id, "error", err)
-		return false
-	}
-	if job := d.decider.state.Job(id); n > 0 && job.Status == projection.Processing {
-		d.attempts.begin(job)
-		e.open++
-	}
-	return true
+	// unserved says since when runs have waited in a pool without live executors.
+	unserved map[string]time.Time
 }
 
 // listen measures the silence of executors from now on. This node did not listen before, so their silence proves nothing.
@@ -121,7 +71,7 @@ func (d *dispatcher) housekeep() {
 // checkPools notes the pools in which runs wait and no executor is alive, once a second.
 func (d *dispatcher) checkPools(now time.Time) {
 	all := features{steps: true, approvers: true}
-	served, known := map[string]bool{noPool: true}, map[string]features{noPool: all}
+	served, known := map[string]bool{fair.NoPool: true}, map[string]features{fair.NoPool: all}
 	for _, e := range d.executors.byName {
 		if served[e.pool] = true; e.knows.cover(known[e.pool]) {
 			known[e.pool] = e.knows
@@ -129,19 +79,18 @@ func (d *dispatcher) checkPools(now time.Time) {
 	}
 	held := d.decider.held() || d.decider.violation.Load() != nil
 	var names []string
-	for name, p := range d.decider.ready {
-		if served[name] && known[name] != all && slices.ContainsFunc(p.ready, func(r *projection.Due) bool { return !r.Stale && !known[name].cover(needsOf(d.decider.state, r)) }) {
-			d.cfg.Logger.Warn("runs with steps wait, as the executors of their pool are of an earlier release: upgrade one", "pool", name)
+	unserved := map[string]time.Time{}
+	for name, waiting := range d.decider.ready.Pools() {
+		if served[name] && known[name] != all {
+			d.checkFeatures(name, known[name])
 		}
-		switch {
-		case served[name] || held || len(p.ready) == 0:
-			p.unserved = time.Time{}
-		case p.unserved.IsZero():
-			p.unserved = now
-		case now.Sub(p.unserved) > d.cfg.lostAfter():
-			names = append(names, name)
+		if !served[name] && !held && waiting > 0 {
+			if unserved[name] = cmp.Or(d.unserved[name], now); now.Sub(unserved[name]) > d.cfg.lostAfter() {
+				names = append(names, name)
+			}
 		}
 	}
+	d.unserved = unserved
 	slices.Sort(names)
 	pools := strings.Join(names, ", ")
 	before := d.stats.unserved.Load()
@@ -155,17 +104,28 @@ func (d *dispatcher) checkPools(now time.Time) {
 	}
 }
 
+// checkFeatures warns if runs of a pool need more than its executors know.
+func (d *dispatcher) checkFeatures(pool string, known features) {
+	for due := range d.decider.ready.Ready(pool) {
+		if !known.cover(needsOf(d.decider.state, due)) {
+			d.cfg.Logger.Warn("runs with steps wait, as the executors of their pool are of an earlier release: upgrade one", "pool", pool)
+			return
+		}
+	}
+}
+
 // restart begins anew after an election or a reload: if this node decides, it takes over all open attempts. Callers that
 // wait for the end of an attempt look again.
 func (d *dispatcher) restart() {
 	d.attempts.drop()
-	d.decider.ready.putBack(d.decider.state)
+	d.decider.ready.Clear()
 	for _, e := range d.executors.byName {
 		e.known, e.asking, e.batch = false, false, batch{} // a panic may have left a batch
 	}
 	if !d.decider.decides() {
 		return
 	}
+	d.decider.ready.TakeOver(d.decider.now())
 	d.attempts.takeOver()
 	for _, e := range d.executors.byName {
 		d.ask(e)

@@ -31,7 +31,7 @@
 //	decider      the state with its lock: it decides commands and applies events
 //	  commits      the open commits, in their order
 //	  checkpoints  changes of the state on their way into the store
-//	  readyPools   the jobs that are due, by pool
+//	  fair.Queue   the jobs that are due, and whose turn it is
 //	  runWatchers  callers that wait for events of a run
 //	  clockWatch   whether the clock is behind the log
 //	  leadership   whether this process was elected, and whether it hands over

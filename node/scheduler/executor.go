@@ -9,6 +9,7 @@ import (
 
 	"github.com/belfryhq/belfry/exec/logging"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/scheduler/fair"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -55,12 +56,17 @@ type codeKey struct {
 // code is sent twice.
 const codeKeysMax = 10_000
 
-// room is how many more attempts the executor may get.
-func (e *executor) room() int {
+// room is how many more attempts the executor may have when it gets a run. Its window follows from the runs that it has had,
+// so after quick ones it is wide. Slow runs must not fill that: all other functions would wait behind them.
+func (e *executor) room(next fair.Choice) int {
 	if !e.known {
 		return 0
 	}
-	return e.window - e.open - len(e.hung)
+	most := e.slots
+	if next.Known {
+		most += int(time.Duration(e.slots) * wire.BacklogTime / max(next.Takes, time.Microsecond))
+	}
+	return min(e.window, most) - e.open - len(e.hung)
 }
 
 // lacksCode says whether the executor was never sent this version of the code, and notes that it is
@@ -110,19 +116,19 @@ func (x *executors) of(a *attempt) *executor {
 	return nil
 }
 
-// noExecutor is the executor in the claim of a job of noPool.
+// noExecutor is the executor in the claim of a job of fair.NoPool.
 const noExecutor = "none"
 
 // roomiest is the executor of a pool with the most free slots, nil if there is none. Avoided says
 // that there are free slots, but only on executors that must not get this job yet, or that lack a feature which it needs.
-func (x *executors) roomiest(pool, job string, needs features, now time.Time) (best *executor, avoided bool) {
-	avoid, most := x.avoided[job], 0
-	if pool == noPool {
+func (x *executors) roomiest(pool string, next fair.Choice, needs features, now time.Time) (best *executor, avoided bool) {
+	avoid, most := x.avoided[next.ID], 0
+	if pool == fair.NoPool {
 		none := executorID{name: noExecutor}
 		return &executor{id: none}, avoid.covers(none, now)
 	}
 	for _, e := range x.byName {
-		room := e.room()
+		room := e.room(next)
 		switch {
 		case e.pool != pool, room <= 0, now.Before(e.backoffUntil):
 		case avoid.covers(e.id, now):

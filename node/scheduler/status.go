@@ -11,6 +11,7 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/retry"
+	"github.com/belfryhq/belfry/node/scheduler/fair"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -20,8 +21,10 @@ type Status struct {
 	// Pools are those that have live executors, or had something to run.
 	Pools     map[string]PoolStatus
 	Items     map[api.Status]int
-	Ready     int // items that are due and wait for a slot
-	OldestDue eventlog.Time
+	Ready     int           // runs that are due and wait only for a slot
+	OldestDue eventlog.Time // of those
+	// Limits has the use of each limit, by name. Only the leader knows it.
+	Limits map[string]api.LimitUse
 }
 
 // PoolStatus sums up the live executors of a pool.
@@ -39,8 +42,8 @@ func (s *Scheduler) Status(ctx context.Context) Status {
 
 func (d *dispatcher) status() Status {
 	st := Status{Items: map[api.Status]int{}, Pools: map[string]PoolStatus{}}
-	for name := range d.decider.ready {
-		if name != noPool {
+	for name := range d.decider.ready.Pools() {
+		if name != fair.NoPool {
 			st.Pools[name] = PoolStatus{}
 		}
 	}
@@ -57,14 +60,17 @@ func (d *dispatcher) status() Status {
 	for status := projection.Queued; status <= projection.Canceled; status++ {
 		st.Items[api.Status(status.String())] = d.decider.state.CountItems(status)
 	}
-	for _, p := range d.decider.ready {
-		for _, r := range p.ready {
-			if !r.Stale {
-				st.Ready++
-				if st.OldestDue == 0 || r.At < st.OldestDue {
-					st.OldestDue = r.At
-				}
+	for name := range d.decider.ready.Pools() {
+		for due := range d.decider.ready.Ready(name) {
+			if st.Ready++; st.OldestDue == 0 || due.At < st.OldestDue {
+				st.OldestDue = due.At
 			}
+		}
+	}
+	if d.decider.decides() {
+		st.Limits = map[string]api.LimitUse{}
+		for _, l := range d.decider.state.Records(eventlog.EntityLimit) {
+			st.Limits[l.Header().Name] = d.decider.ready.Count(l.Header().ID)
 		}
 	}
 	return st

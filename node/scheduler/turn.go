@@ -23,6 +23,7 @@ type turns struct {
 
 	inbox, stream chan func() // those of the loop; nil while they may begin no turn
 	dueFrom       time.Time   // see takeDue
+	loadBegan     time.Time   // see startDue
 }
 
 // run is the loop. Everything that changes the state happens in it. When ctx ends, it stores what is open, and returns.
@@ -81,26 +82,35 @@ func (t *turns) take(work func(), timer *time.Timer) {
 	t.committer.send()
 }
 
-// startDue starts what is due. Claims wait while memory or the pools lack due jobs, since one of those may have a higher
-// priority. It returns true if work is left.
-func (t *turns) startDue(lacking bool) (more bool) {
-	d := t.decider
+// startDue starts what is due. unloaded says that the store has further due jobs. It returns true if work is left.
+//
+// Claims wait while the queue lacks due jobs, since one of those may have a higher priority. They wait for the store only for
+// loadWaitMax: its jobs come in the order of their times, and a large backlog must not stop all others.
+func (t *turns) startDue(unloaded bool) (more bool) {
+	d, left := t.decider, false
+	if !unloaded {
+		t.loadBegan = time.Time{}
+	} else if t.loadBegan.IsZero() {
+		t.loadBegan = time.Now()
+	}
 	claim := func() {
-		if !lacking {
+		if !left && (!unloaded || time.Since(t.loadBegan) > loadWaitMax) {
+			more = d.ready.Sort() || more
 			t.dispatcher.claim()
 		}
 	}
-	for _, due := range []func(){t.dispatcher.attempts.cancelOrphans, d.readTriggers, func() { lacking = t.takeDue() || lacking }, claim} {
-		more = d.share(due) || more
+	for _, due := range []func(){t.dispatcher.attempts.cancelOrphans, d.readTriggers, d.expire, func() { left = t.takeDue() }, claim} {
+		usedUp := d.share(due)
+		more = more || usedUp
 	}
-	return more || lacking
+	return more || left || unloaded
 }
 
 // takeDue is decider.takeDue, with pauses while jobs become due every millisecond. Then they share a commit, which costs
 // several times as much as a run.
 func (t *turns) takeDue() (left bool) {
 	d, now := t.decider, time.Now()
-	if now.Before(t.dueFrom) {
+	if next, _ := d.state.NextDue(); now.Before(t.dueFrom) && next >= d.lastDue { // an older job was held, and goes first
 		return false
 	}
 	before := d.lastDue
@@ -166,6 +176,9 @@ func (t *turns) setTimer(timer *time.Timer, more bool) {
 	if d.decides() && !d.overloaded() && !d.held() {
 		if due, any := d.state.NextDue(); any {
 			wake(now.Add(max(due.Std().Sub(t.cfg.Clock()), t.dueFrom.Sub(now))))
+		}
+		if opens, any := d.ready.NextOpening(); any {
+			wake(now.Add(opens.Std().Sub(t.cfg.Clock())))
 		}
 	}
 	if d.commits.sending == nil && len(d.commits.open) > 0 && !d.stale {

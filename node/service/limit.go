@@ -1,8 +1,23 @@
 package service
 
-import "github.com/belfryhq/belfry/node/command"
+import (
+	"context"
 
-// limitVerbs returns the verbs that limits have besides those of all definitions.
-func limitVerbs(changer *changer) map[string]verb {
-	return map[string]verb{"pause": changes(changer, command.NewPauseLimit), "resume": changes(changer, command.NewResumeLimit)}
+	"github.com/belfryhq/belfry/node/command"
+)
+
+// limitVerbs returns the verbs in which limits differ from other definitions.
+func limitVerbs(h *records) map[string]verb {
+	onLeader := func(do verb) verb { // only the leader has the queue, and so the use of a limit
+		return func(ctx context.Context, r *request) (any, error) {
+			if err := h.scheduler.CheckLeader(); err != nil {
+				return nil, err
+			}
+			return do(ctx, r)
+		}
+	}
+	return map[string]verb{
+		"get": onLeader(decoded(h.reader, h.get)), "list": onLeader(decoded(h.reader, h.list)),
+		"pause": changes(h.changer, command.NewPauseLimit), "resume": changes(h.changer, command.NewResumeLimit),
+	}
 }

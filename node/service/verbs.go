@@ -45,7 +45,7 @@ func newVerbs(cfg Config, changer *changer, cluster *cluster, messages *messages
 		eventlog.EntityFunction:   (&functions{records: of[eventlog.EntityFunction], checker: checker, scheduler: sched, reader: reader, changer: changer}).verbs(),
 		eventlog.EntityAutomation: automationVerbs(of[eventlog.EntityAutomation]),
 		eventlog.EntityRule:       ruleVerbs(changer),
-		eventlog.EntityLimit:      limitVerbs(changer),
+		eventlog.EntityLimit:      limitVerbs(of[eventlog.EntityLimit]),
 		eventlog.EntityHook:       hooks.verbs(),
 	}
 	for _, kind := range eventlog.Kinds() {

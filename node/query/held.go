@@ -1,0 +1,129 @@
+package query
+
+import (
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/record"
+	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// present adds to records what no event says: why a run does not start, and how a limit is used. It lasts for one view.
+type present struct {
+	state *projection.State
+	live  scheduler.Live
+	now   eventlog.Time
+	// running counts the open attempts by limit, and then by group. It has a limit only after a record has needed that.
+	running map[string]map[string]int
+}
+
+func (rd *Reader) present(st *projection.State) *present {
+	live := rd.scheduler.Live()
+	return &present{state: st, live: live, now: live.Now()}
+}
+
+// complete returns its argument, which may be nil.
+func (p *present) complete(rec record.Record) record.Record {
+	switch r := rec.(type) {
+	case *api.Item:
+		r.Held = p.held(r.ID, r.Status)
+	case *api.Run:
+		r.Held = p.held(r.ID, r.Status)
+	case *api.Limit:
+		record.DropEndedPauses(r, p.now)
+		if r.Use = p.live.Use(r.ID); r.Use != nil {
+			for n, g := range r.Use.Longest {
+				if g.Waiting > 0 {
+					r.Use.Longest[n].Held = p.heldBy(p.state.Limit(r.ID), g.Group)
+				}
+			}
+		}
+	}
+	return rec
+}
+
+// held says why an item or a run does not start. It is nil unless that is due, or has snoozed.
+func (p *present) held(id string, shown api.Status) *api.Held {
+	if shown != api.Queued {
+		return nil
+	}
+	job := p.state.JobOf(id)
+	if job == nil || job.Status != projection.Queued || job.HasCallsToStart() {
+		return nil
+	}
+	if job.Live.Due > p.now {
+		if r := job.Live.Run; r != nil && r.Snoozes > 0 && r.RetryAt != 0 {
+			return &api.Held{Reason: api.HeldSnoozed, Until: job.Live.Due}
+		}
+		return nil
+	}
+	switch {
+	case p.state.Cluster().Held():
+		return &api.Held{Reason: api.HeldRestored}
+	case p.state.WaitsForRule(job):
+		return &api.Held{Reason: api.HeldPaused}
+	case p.state.WaitsForKey(job):
+		return &api.Held{Reason: api.HeldOneAtATime}
+	}
+	f := p.state.FunctionOf(job)
+	if f != nil && !p.live.Serves(f.Pool) {
+		return &api.Held{Reason: api.HeldNoExecutor}
+	}
+	if l := p.state.LimitOf(job.Target); l != nil {
+		return p.heldBy(l, p.state.GroupOf(l, job.ID))
+	}
+	if until := p.state.Gate(job.Target, nil, p.now).Snoozed; until != 0 {
+		return &api.Held{Reason: api.HeldSnoozed, Until: until}
+	}
+	return &api.Held{Reason: api.HeldSlots}
+}
+
+// heldBy says why the runs of a limit's group do not start. Of several reasons it names the one that is likely to last longest.
+func (p *present) heldBy(l *projection.Limit, group string) *api.Held {
+	held := &api.Held{Limit: eventlog.Ref{ID: l.ID, Name: l.Name}}
+	all, each := p.state.Gate(l.ID, nil, p.now), projection.Gate{}
+	if l.GroupBy != "" {
+		held.Group, each = &group, p.state.Gate(l.ID, &group, p.now)
+	}
+	switch {
+	case all.Paused != 0 || each.Paused != 0:
+		held.Reason, held.Until = api.HeldPaused, record.Until(max(all.Paused, each.Paused))
+	case all.Snoozed != 0 || each.Snoozed != 0:
+		held.Reason, held.Until = api.HeldSnoozed, max(all.Snoozed, each.Snoozed)
+	case each.Concurrency > 0 && p.runningIn(l)[group] >= each.Concurrency:
+		held.Reason = api.HeldGroupConcurrency
+	case all.Concurrency > 0 && sum(p.runningIn(l)) >= all.Concurrency:
+		held.Reason = api.HeldConcurrency
+	case each.Holds(p.now) && each.RateOpens() >= all.RateOpens():
+		held.Reason, held.Until = api.HeldGroupRate, max(each.RateOpens(), p.now)
+	case all.Holds(p.now):
+		held.Reason, held.Until = api.HeldRate, max(all.RateOpens(), p.now)
+	default:
+		held.Reason = api.HeldSlots
+	}
+	return held
+}
+
+// runningIn counts the open attempts of a limit, by group.
+func (p *present) runningIn(l *projection.Limit) map[string]int {
+	if p.running[l.ID] == nil {
+		byGroup := map[string]int{}
+		p.state.OpenClaims(func(job *projection.Job) {
+			if p.state.LimitOf(job.Target) == l {
+				byGroup[p.state.GroupOf(l, job.ID)]++
+			}
+		})
+		if p.running == nil {
+			p.running = map[string]map[string]int{}
+		}
+		p.running[l.ID] = byGroup
+	}
+	return p.running[l.ID]
+}
+
+func sum(counts map[string]int) (n int) {
+	for _, count := range counts {
+		n += count
+	}
+	return n
+}

@@ -1,0 +1,70 @@
+package scheduler
+
+import (
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/scheduler/fair"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// claim gives what is due to executors that have room for it. The pools take turns, so that none uses up the turn of the loop.
+func (d *dispatcher) claim() {
+	if d.decider.violation.Load() != nil {
+		return
+	}
+	queue, at, now := d.decider.ready, d.decider.advanceQueue(), time.Now() // by the configured clock, and for intervals
+	var pools []string
+	for name, waiting := range queue.Pools() {
+		if waiting > 0 {
+			pools = append(pools, name)
+		}
+	}
+	defer queue.Restore()
+	for len(pools) > 0 && !d.decider.overloaded() {
+		name := pools[0]
+		if pools = pools[1:]; d.claimNext(name, at, now) {
+			pools = append(pools, name)
+		}
+	}
+}
+
+// claimNext deals with the first run of a pool. It returns false if the pool can start nothing more now.
+func (d *dispatcher) claimNext(pool string, at eventlog.Time, now time.Time) bool {
+	queue := d.decider.ready
+	next, any := queue.First(pool)
+	if !any {
+		return false
+	}
+	e, avoided := d.executors.roomiest(pool, next, needsOf(d.decider.state, next.Due), now)
+	if e == nil {
+		if avoided { // other runs may go to the executors with free slots
+			queue.SetAside(next)
+		}
+		return avoided
+	}
+	var err error
+	queue.Start(next, func() { err = d.claimJob(next, e, at) })
+	if err != nil {
+		d.cfg.Logger.Error("a run could not start, and is tried again: please report this", "run", next.ID, "error", err)
+		d.executors.avoid(next.ID, executorID{})
+		queue.SetAside(next)
+	}
+	return true
+}
+
+// claimJob gives a job to an executor, or starts its calls.
+func (d *dispatcher) claimJob(next fair.Choice, e *executor, at eventlog.Time) error {
+	by := command.BySystem(at)
+	if next.StartsCalls { // its events make it due again, for the next ones
+		_, err := d.decider.decide(command.StartCalls{By: by, ID: next.ID})
+		return err
+	}
+	n, err := d.decider.decide(command.ClaimJob{By: by, ID: next.ID, Executor: e.id.name, Incarnation: e.id.incarnation, Pool: e.pool, Group: next.Group})
+	if job := d.decider.state.Job(next.ID); n > 0 && job.Status == projection.Processing {
+		d.attempts.begin(job)
+		e.open++
+	}
+	return err
+}

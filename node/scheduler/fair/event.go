@@ -1,0 +1,112 @@
+package fair
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
+
+// Applied follows an event that the state has folded. The state itself removes the runs that an event has changed: see
+// projection.Holder.
+func (q *Queue) Applied(e *eventlog.Event) {
+	if len(q.flows) == 0 {
+		return // a standby
+	}
+	now := max(q.now, e.Time)
+	switch e.Entity {
+	case eventlog.EntityItem, eventlog.EntityRun:
+		q.jobChanged(e, now)
+	case eventlog.EntityLimit:
+		q.limitChanged(e, now)
+	case eventlog.EntityFunction, eventlog.EntityAutomation:
+		_, deleted := e.Data.(*eventlog.Deleted)
+		if change, ok := e.Data.(*eventlog.Updated); deleted || ok && change.Has("pool") {
+			q.Advance(now, q.stalled)
+			q.rebuild(q.flows[q.ownerOf(e.Subject)])
+			q.rebuild(q.flows[callsOf(e.Subject)])
+		}
+	default:
+	}
+}
+
+func (q *Queue) jobChanged(e *eventlog.Event, now eventlog.Time) {
+	var ended eventlog.Ended
+	switch d := e.Data.(type) {
+	case *eventlog.Claimed:
+		if d.NextStart != 0 {
+			q.readGate(d.Limit, nil, now)
+		}
+		if d.GroupNextStart != 0 {
+			q.readGate(d.Limit, &d.Group, now)
+		}
+		return
+	case *eventlog.Snoozed:
+		q.readGate(d.Holds, d.Group, now)
+	case *eventlog.Completed:
+		ended = d.Ended
+	case *eventlog.Failed:
+		ended = d.Ended
+	case *eventlog.RetryScheduled:
+		ended = d.Ended
+	case *eventlog.Suspended:
+		ended = d.Ended
+	}
+	if leaf := q.running[e.Subject]; leaf != nil && ended.Started != 0 {
+		took := time.Duration(ended.Finished-ended.Started) * time.Millisecond
+		leaf.line.took.add(took, now)
+		leaf.gate.flow.took.add(took, now)
+	}
+	q.settle(e.Subject)
+}
+
+func (q *Queue) readGate(owner string, group *string, now eventlog.Time) {
+	switch f := q.flows[owner]; {
+	case f == nil:
+	case group == nil:
+		f.whole.read(now)
+	case f.groups[*group] != nil:
+		f.groups[*group].read(now)
+	}
+}
+
+func (q *Queue) limitChanged(e *eventlog.Event, now eventlog.Time) {
+	l, f := q.state.Limit(e.Subject), q.flows[e.Subject]
+	if f != nil && f.fits(l) {
+		f.limit = l
+		f.whole.read(now)
+		switch d := e.Data.(type) {
+		case *eventlog.LimitPaused:
+			q.readGate(f.id, d.Group, now)
+		case *eventlog.LimitResumed:
+			q.readGate(f.id, d.Group, now)
+		}
+		return
+	}
+	q.Advance(now, q.stalled)
+	if q.rebuild(f); l != nil {
+		for _, function := range l.Functions {
+			q.rebuild(q.flows[function.ID])
+		}
+	}
+}
+
+// flowsNow lists the flows, for a caller that replaces them.
+func (q *Queue) flowsNow() []*flow { return slices.Collect(maps.Values(q.flows)) }
+
+// rebuild dissolves a flow, which may be nil, and counts its open attempts anew. Its runs come again through Add.
+func (q *Queue) rebuild(f *flow) {
+	if f == nil {
+		return
+	}
+	f.dissolve()
+	if f.whole.running == 0 {
+		return
+	}
+	for id, leaf := range q.running {
+		if leaf.gate.flow == f {
+			q.adopt(q.state.Job(id))
+		}
+	}
+}

@@ -1,0 +1,136 @@
+package fair
+
+import (
+	"slices"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// flow has the runs of a limit, or those of a function or an automation without one.
+type flow struct {
+	queue  *Queue
+	id     string
+	limit  *projection.Limit // nil without one
+	whole  gate
+	groups map[string]*gate // those with runs; a flow without groups has one, named ""
+	lines  map[lineKey]*line
+	// unsorted are the runs whose group is not read yet. The first one leaves first, so no run overtakes one of its group.
+	unsorted seatHeap[*run]
+	took     mean
+}
+
+type lineKey struct {
+	target    string
+	ofTrigger bool
+}
+
+// line has a function's trigger runs, or its other runs.
+type line struct {
+	node
+	took mean
+}
+
+// mean is how long the last attempts took.
+type mean struct {
+	duration time.Duration
+	last     eventlog.Time // when the last one ended; 0 before the first
+}
+
+// add weighs the last eight attempts most.
+func (m *mean) add(d time.Duration, at eventlog.Time) {
+	if m.last == 0 {
+		m.duration = d
+	}
+	m.duration, m.last = m.duration+(d-m.duration)/8, at
+}
+
+func (f *flow) hasGroups() bool { return f.limit != nil && f.limit.GroupBy != "" }
+func (f *flow) hasRate() bool   { return f.limit != nil && f.limit.HasRate() }
+
+// fits says that the flow's tree is right for a changed limit, too.
+func (f *flow) fits(l *projection.Limit) bool {
+	was := f.limit
+	return l != nil && l.GroupBy == was.GroupBy && l.Each == was.Each && slices.Equal(l.Functions, was.Functions) && (l.All.Step > 0) == (was.All.Step > 0)
+}
+
+// groupOf reads the job, which may take a read of the store.
+func (f *flow) groupOf(job string) string {
+	if !f.hasGroups() {
+		return ""
+	}
+	return f.queue.state.GroupOf(f.limit, job)
+}
+
+// leaf finds or makes the leaf of a group in a line.
+func (f *flow) leaf(key lineKey, group string) *node {
+	q, byTurn := f.queue, f.limit != nil && f.limit.All.Step > 0
+	l := f.lines[key]
+	if l == nil {
+		l = &line{node: node{parent: f.whole.under(q.poolOf(key.target), false), byTurn: byTurn}}
+		f.lines[key] = l
+	}
+	g := f.groups[group]
+	if g == nil {
+		g = &gate{flow: f, group: group}
+		f.groups[group] = g
+		g.read(q.now)
+	}
+	leaf := g.under(&l.node, byTurn)
+	leaf.line = l
+	return leaf
+}
+
+// place puts a run into its group.
+func (f *flow) place(d *projection.Due, group string) {
+	key := lineKey{d.Target, d.OfTrigger}
+	if d.StartsCalls {
+		key = lineKey{}
+	}
+	leaf := f.leaf(key, group)
+	d.Holder = leaf
+	leaf.runs.keep((*run)(d), true)
+	leaf.count(1, 0)
+}
+
+// sort places some of the unsorted runs.
+func (f *flow) sort(most int) {
+	for ; most > 0 && len(f.unsorted) > 0; most-- {
+		d := (*projection.Due)(f.unsorted[0])
+		group := f.groupOf(d.ID)
+		f.Drop(d)
+		f.place(d, group)
+	}
+}
+
+// Drop implements projection.Holder for the unsorted runs.
+func (f *flow) Drop(d *projection.Due) {
+	f.unsorted.keep((*run)(d), false)
+	d.Holder = nil
+}
+
+// dissolve takes the flow out of the tree, and returns its runs to the state.
+func (f *flow) dissolve() {
+	q := f.queue
+	putBack := func(runs []*run) {
+		for _, r := range runs {
+			r.Holder, r.Seat = nil, 0
+			q.state.PutBack((*projection.Due)(r))
+		}
+	}
+	putBack(f.unsorted)
+	for _, g := range f.groups {
+		q.timers.keep(g, false)
+		for leaf := g.nodes; leaf != nil; leaf = leaf.sibling {
+			putBack(leaf.runs)
+		}
+	}
+	q.timers.keep(&f.whole, false)
+	for n := f.whole.nodes; n != nil; n = n.sibling {
+		n.parent.kids.keep(n, false)
+		n.parent.waiting, n.parent.running = n.parent.waiting-n.waiting, n.parent.running-n.running
+	}
+	delete(q.flows, f.id)
+	delete(q.limits, f.id)
+}

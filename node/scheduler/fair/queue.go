@@ -1,0 +1,239 @@
+package fair
+
+import (
+	"iter"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// NoPool is the pool of jobs that need no executor: they run an automation, start calls, or their function is gone. No real
+// pool has this name.
+const NoPool = ""
+
+const (
+	// sortMax is how many runs one call of Sort puts into their groups: about ten milliseconds with reads of the store.
+	sortMax = 500
+	// meanLasts is for how many milliseconds the duration of a line's attempts says something about its next one.
+	meanLasts = 2000
+)
+
+// Queue has the jobs that are due and have not started. It is not safe for concurrent use.
+type Queue struct {
+	state   *projection.State
+	pools   map[string]*node
+	flows   map[string]*flow // by the id of the limit, the function or the automation
+	limits  map[string]*flow // those of limits
+	running map[string]*node // the leaves of the open attempts, by job
+	timers  seatHeap[*gate]  // gates that have runs, and open later
+	aside   []Choice
+	turn    uint64
+	now     eventlog.Time
+	stalled bool // see Advance
+}
+
+// New makes an empty queue for the jobs of a state.
+func New(state *projection.State) *Queue {
+	return &Queue{state: state, pools: map[string]*node{}, flows: map[string]*flow{}, limits: map[string]*flow{}, running: map[string]*node{}}
+}
+
+// TakeOver counts the attempts that are open in the state. Call it once, when this node begins to decide.
+func (q *Queue) TakeOver(now eventlog.Time) {
+	q.now = now
+	q.state.OpenClaims(q.adopt)
+}
+
+// adopt counts an open attempt under the limit that its function has now.
+func (q *Queue) adopt(job *projection.Job) {
+	f := q.flowOf(job.Target)
+	leaf := f.leaf(lineKey{job.Target, job.Kind == projection.KindTrigger}, f.groupOf(job.ID))
+	q.running[job.ID] = leaf
+	leaf.count(0, 1)
+}
+
+// Clear returns all jobs to the state, and forgets the open attempts.
+func (q *Queue) Clear() {
+	for _, f := range q.flows {
+		f.dissolve()
+	}
+	clear(q.running)
+	clear(q.pools)
+}
+
+// poolOf is the pool that a function names now.
+func (q *Queue) poolOf(target string) *node {
+	name := NoPool
+	if f := q.state.FunctionByRef(target, true); f != nil {
+		name = f.Pool
+	}
+	if q.pools[name] == nil {
+		q.pools[name] = new(node)
+	}
+	return q.pools[name]
+}
+
+// ownerOf is the id of the flow of a function or an automation.
+func (q *Queue) ownerOf(target string) string {
+	if l := q.state.LimitOf(target); l != nil {
+		return l.ID
+	}
+	return target
+}
+
+func (q *Queue) flowOf(target string) *flow { return q.flow(q.ownerOf(target)) }
+
+func (q *Queue) flow(id string) *flow {
+	f := q.flows[id]
+	if f == nil {
+		f = &flow{queue: q, id: id, limit: q.state.Limit(id), groups: map[string]*gate{}, lines: map[lineKey]*line{}}
+		if q.flows[id], f.whole.flow = f, f; f.limit != nil {
+			q.limits[id] = f
+		}
+		f.whole.read(q.now)
+	}
+	return f
+}
+
+// callsOf is the id of the flow in which the runs of a function wait to start their calls. That is no attempt, so no gate holds it.
+func callsOf(target string) string { return "calls of " + target }
+
+// Advance sets the time of the calls that follow. stalled says that the log is slow: claims would then reach their
+// executors in a bunch, so nothing starts under a rate.
+func (q *Queue) Advance(now eventlog.Time, stalled bool) {
+	back := now < q.now
+	if q.now = now; back { // runs may no longer be due, and open gates may be closed
+		for _, f := range q.flowsNow() {
+			q.rebuild(f)
+		}
+	}
+	for len(q.timers) > 0 && q.timers[0].opens <= now {
+		q.timers[0].changed()
+	}
+	if stalled != q.stalled {
+		q.stalled = stalled
+		for _, f := range q.limits {
+			f.whole.changed()
+		}
+	}
+}
+
+// NextOpening is when the next gate with waiting runs opens; false if there is none.
+func (q *Queue) NextOpening() (at eventlog.Time, any bool) {
+	if len(q.timers) == 0 {
+		return 0, false
+	}
+	return q.timers[0].opens, true
+}
+
+// Add takes a job of projection.State.TakeDue.
+func (q *Queue) Add(d *projection.Due) {
+	if d.StartsCalls {
+		q.flow(callsOf(d.Target)).place(d, "")
+	} else if f := q.flowOf(d.Target); f.hasGroups() {
+		d.Holder = f
+		f.unsorted.keep((*run)(d), true)
+	} else {
+		f.place(d, "")
+	}
+}
+
+// Sort puts some of the added runs into their groups. Only then can they start. It returns true if more are left.
+func (q *Queue) Sort() (left bool) {
+	busy := 0
+	for _, f := range q.limits {
+		busy += min(len(f.unsorted), 1)
+	}
+	for _, f := range q.limits {
+		f.sort(sortMax/max(busy, 1) + 1)
+		left = left || len(f.unsorted) > 0
+	}
+	return left
+}
+
+// Pools visits the pools that have had runs, with the number of those that wait.
+func (q *Queue) Pools() iter.Seq2[string, int] {
+	return func(yield func(string, int) bool) {
+		for name, pool := range q.pools {
+			if !yield(name, int(pool.waiting)) {
+				return
+			}
+		}
+	}
+}
+
+// Ready visits the runs of a pool that wait only for a slot, in no order.
+func (q *Queue) Ready(pool string) iter.Seq[*projection.Due] {
+	return func(yield func(*projection.Due) bool) {
+		if root := q.pools[pool]; root != nil {
+			root.visit(yield)
+		}
+	}
+}
+
+// Choice is the run whose turn it is. It is valid until the next change of the queue or the state.
+type Choice struct {
+	*projection.Due
+	Group string
+	// Takes is how long the attempts of its line took of late. Known is false if that says nothing about this one.
+	Takes time.Duration
+	Known bool
+
+	leaf *node
+}
+
+// First returns the run that starts next in a pool; false if none may start now. Call Start or SetAside, or leave it.
+func (q *Queue) First(pool string) (_ Choice, any bool) {
+	for root := q.pools[pool]; root != nil && len(root.kids) > 0; {
+		leaf := root.kids[0].kids[0].kids[0]
+		// The lines of a bounded group take turns. Else the line with the fewest running attempts would get all its starts.
+		if each := leaf.gate.bound(); each != (projection.Bound{}) {
+			for other := leaf.gate.nodes; other != nil; other = other.sibling {
+				if other.place > 0 && other.parent.parent == leaf.parent.parent && other.ahead(leaf, each.Step > 0 || leaf.byTurn) {
+					leaf = other
+				}
+			}
+		}
+		d, took := (*projection.Due)(leaf.runs[0]), leaf.line.took
+		if !q.state.Hold(d) {
+			return Choice{d, leaf.gate.group, took.duration, took.last != 0 && (q.now-took.last < meanLasts || leaf.line.running > 0), leaf}, true
+		}
+		leaf.Drop(d)
+	}
+	return Choice{}, false
+}
+
+// Start takes a run out of the queue, counts it as running, and calls claim. If that opens no attempt, the count is taken back.
+func (q *Queue) Start(c Choice, claim func()) {
+	c.leaf.runs.keep((*run)(c.Due), false)
+	c.Holder, q.running[c.ID] = nil, c.leaf
+	c.leaf.count(-1, 1)
+	claim()
+	q.settle(c.ID)
+}
+
+// settle stops counting a job unless it has an open attempt.
+func (q *Queue) settle(job string) {
+	if leaf := q.running[job]; leaf != nil && q.state.Job(job).Status != projection.Processing {
+		delete(q.running, job)
+		leaf.count(0, -1)
+	}
+}
+
+// SetAside hides a run from First until Restore. It also takes one whose Start has opened no attempt.
+func (q *Queue) SetAside(c Choice) {
+	if c.Holder != nil {
+		c.leaf.Drop(c.Due)
+	}
+	q.aside = append(q.aside, c)
+}
+
+// Restore returns the runs that were set aside.
+func (q *Queue) Restore() {
+	for _, c := range q.aside {
+		if !c.Stale {
+			c.leaf.gate.flow.place(c.Due, c.Group)
+		}
+	}
+	q.aside = nil
+}

@@ -1,0 +1,35 @@
+package scheduler
+
+import (
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// Live is what a scheduler knows besides its state. Use it only within a View, which holds the lock.
+type Live struct{ dispatcher *dispatcher }
+
+// Live returns the scheduler's Live.
+func (s *Scheduler) Live() Live { return Live{s.dispatcher} }
+
+// Now is the time by the scheduler's clock.
+func (l Live) Now() eventlog.Time { return l.dispatcher.decider.now() }
+
+// Serves says that a pool has a live executor. All nodes hear the heartbeats.
+func (l Live) Serves(pool string) bool {
+	for _, e := range l.dispatcher.executors.byName {
+		if e.pool == pool && !e.draining && time.Since(e.seen) < l.dispatcher.cfg.lostAfter() {
+			return true
+		}
+	}
+	return false
+}
+
+// Use says what the runs of a limit do. Only the leader knows that: on another node it is nil.
+func (l Live) Use(limit string) *api.LimitUse {
+	if d := l.dispatcher.decider; d.decides() {
+		return new(d.ready.Use(limit, d.now()))
+	}
+	return nil
+}

@@ -1,0 +1,41 @@
+package projection
+
+import (
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
+
+// Expires is the last moment at which a job may begin; 0 if it has begun, or has no start_within.
+func (job *Job) Expires() eventlog.Time {
+	if job.FirstClaimed != 0 || job.Live.StartWithin == 0 {
+		return 0
+	}
+	return job.Live.Due + eventlog.Time(time.Duration(job.Live.StartWithin).Milliseconds())
+}
+
+// expiry is the entry of a queued job in the index of those that expire. It stays there while a limit or a rule holds the job.
+type expiry struct {
+	job   string
+	at    eventlog.Time // see Job.Expires
+	place int
+}
+
+func expiryOf(job string, at eventlog.Time) *expiry {
+	if at == 0 {
+		return nil
+	}
+	return &expiry{job: job, at: at}
+}
+
+func (e *expiry) due() eventlog.Time { return e.at + 1 }
+func (e *expiry) id() string         { return e.job }
+func (e *expiry) slot() *int         { return &e.place }
+
+// TakeExpired returns the id of a job that has not begun in time, or "". The caller must cancel it.
+func (s *State) TakeExpired(now eventlog.Time) string {
+	if e, any := s.due.expiries.take(now); any {
+		return e.job
+	}
+	return ""
+}
