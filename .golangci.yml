@@ -32,6 +32,10 @@ linters:
           deny:
             - pkg: github.com/urfave/cli
               desc: only cli knows how commands are typed
+            - pkg: github.com/arran4/golang-ical
+              desc: only cli reads iCalendar files
+            - pkg: github.com/teambition/rrule-go
+              desc: only cli reads iCalendar files
         consensus:
           files: ["$all", "!**/node/membership/**"]
           deny:

@@ -37,6 +37,8 @@ belfry item create --name greet --in 10s --function hello --data '{"to": "Ann"}'
 		itemVerbs(),
 		ruleVerbs(),
 		hookVerbs(),
+		limitVerbs(),
+		calendarVerbs(),
 		messageVerbs(),
 		automationVerbs(),
 		runVerbs(),

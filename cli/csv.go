@@ -15,7 +15,7 @@ import (
 
 // Columns of items: fields, of which data and retry hold JSON, and data.KEY for the argument KEY.
 const (
-	columns    = " name description run_date_time after key again time_zone function automation running_user priority status id data retry "
+	columns    = " name description run_date_time after key again time_zone function automation running_user priority status id data retry start_within "
 	dataColumn = "data."
 )
 

@@ -21,6 +21,8 @@ type entity[R any] struct {
 	keyOf func(R) string
 	// waitOf returns what an item or a run waits for, if it does. It is nil for other records.
 	waitOf func(R) *api.Wait
+	// heldOf returns why a due item or run does not start, if it is held. It is nil for other records.
+	heldOf func(R) *api.Held
 	// inWords returns texts that get shows in place of the JSON of some fields. Optional.
 	inWords func(R) map[string]string
 	// afterChange prints more about a record that a verb changed. Optional.

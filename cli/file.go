@@ -36,9 +36,17 @@ func checkSize(what string, size int, limit eventlog.Size) error {
 	return usagef("%s has %d KiB: Belfry takes at most %v", what, size>>10, limit)
 }
 
-// read reads a file as UTF-8; "-" is standard input. It refuses a file of most bytes or more, at once if it can see the
-// size.
+// read is readBytes for a text, which it returns as UTF-8.
 func (l *commandLine) read(path string, most int64, advice string) ([]byte, error) {
+	b, err := l.readBytes(path, most, advice)
+	if err != nil {
+		return nil, err
+	}
+	return toUTF8(path, b)
+}
+
+// readBytes reads a file; "-" is standard input. It refuses a file of most bytes or more, at once if it can see the size.
+func (l *commandLine) readBytes(path string, most int64, advice string) ([]byte, error) {
 	return untilInterrupted(l.flags.Context, func() ([]byte, error) {
 		in := l.in
 		if path != "-" {
@@ -58,10 +66,7 @@ func (l *commandLine) read(path string, most int64, advice string) ([]byte, erro
 		if err == nil && int64(len(b)) == most {
 			err = fmt.Errorf("%s has more than %d MB: %s", path, most/1e6, advice)
 		}
-		if err != nil {
-			return nil, err
-		}
-		return toUTF8(path, b)
+		return b, err
 	})
 }
 

@@ -29,6 +29,9 @@ func followRun(ctx context.Context, s *session, in api.RunLogsInput, print func(
 	}
 	seen, told := 0, 0 // the last attempt, and the last whose end was told
 	waits := waitNotes{term: s.term}
+	if in.After == api.FirstOutput { // the command has just made the run, and the first answer may take 10 s
+		waits.askHeld(ctx, s.conn, in.ID)
+	}
 	live := liveLine{term: s.term, hidden: s.line.json() || !s.term.isTerminal(s.term.out)}
 	defer live.erase()
 	err = c.FollowRun(ctx, in, func(logs api.RunLogs) error {
@@ -65,6 +68,9 @@ func followRun(ctx context.Context, s *session, in api.RunLogsInput, print func(
 		}
 		if !logs.More {
 			waits.see(in.ID, logs.Waiting)
+		}
+		if logs.Status == api.Queued && logs.Waiting == nil && len(logs.Lines) == 0 && !logs.Ended {
+			waits.askHeld(ctx, s.conn, in.ID)
 		}
 		noteMissing(s.term, logs)
 		live.show(logs.Live)

@@ -33,7 +33,7 @@ belfry item create-many items.json
 echo '[{"name": "greet", "run_date_time": "2099-12-24T18:00:00Z", "function": "hello"}]' | belfry item create-many -`,
 		notes: `FILE is CSV, a JSON array or JSON lines; - is standard input. The first line of CSV names the fields:
 name, run_date_time or after, and function, and if needed description, time_zone, key, again,
-automation, running_user, priority, retry and id.
+automation, running_user, priority, retry, start_within and id.
 A column data.KEY holds the argument KEY, as text. A column data holds arguments as JSON.
 
 Each item is stored or refused for itself. After a failure, or when you have corrected the file,

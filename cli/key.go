@@ -92,5 +92,8 @@ func (n entity[R]) columnsFor(records []R) []column[R] {
 	if n.waitOf != nil && slices.ContainsFunc(records, func(r R) bool { return n.waitOf(r) != nil }) {
 		after("STATUS", waitColumns(n.waitOf)...)
 	}
+	if n.heldOf != nil && slices.ContainsFunc(records, func(r R) bool { return n.heldOf(r) != nil }) {
+		after("STATUS", column[R]{"HELD", func(r R) string { return heldInShort(n.heldOf(r)) }})
+	}
 	return columns
 }

@@ -159,6 +159,12 @@ func cellOf[R any](names []string) func(R) string {
 
 // cell is a value as tables show it.
 func cell(field reflect.Value) string {
+	if field.Kind() == reflect.Pointer {
+		if field.IsNil() {
+			return ""
+		}
+		field = field.Elem()
+	}
 	switch v := field.Interface().(type) {
 	case eventlog.Time:
 		return formatTime(v)

@@ -9,6 +9,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 	"github.com/urfave/cli/v2"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 )
@@ -19,8 +20,24 @@ const pausedTogether = "all schedules were paused"
 func pauseTrigger(n entity[api.Trigger]) verb {
 	return oneOrAll(n, verb{
 		name: "pause", usage: "stop the schedule until it is resumed; runs that have started go on",
-		example: n.example("pause"),
+		example: n.example("pause"), flags: []cli.Flag{untilFlag("local to the trigger unless it has an offset")},
 	}, "every active schedule, until resume --all; items still run")
+}
+
+func untilFlag(zone string) cli.Flag {
+	return textFlag("until", "resume at `TIME`, "+zone+", or after a duration such as +2h")
+}
+
+// until reads the end of a pause. Other flags read 2h as two hours ago, so it asks for the sign.
+func (l *commandLine) until() (string, error) {
+	text := l.flags.String("until")
+	if _, err := eventlog.ParseDuration(text); err == nil && !strings.HasPrefix(text, "+") {
+		return "", usagef("--until %s is in the past: write +%s for that long from now", text, strings.TrimPrefix(text, "-"))
+	}
+	if text == "" && l.flags.IsSet("until") {
+		return "", usagef("--until is empty: give a time, or leave it out for a pause without an end")
+	}
+	return l.time("until"), nil
 }
 
 func resumeTrigger(n entity[api.Trigger]) verb {
@@ -33,13 +50,16 @@ func resumeTrigger(n entity[api.Trigger]) verb {
 // oneOrAll completes the verb that pauses, or resumes, one trigger or all of them.
 func oneOrAll(n entity[api.Trigger], v verb, all string) verb {
 	v.argument = "[NAME_OR_ID]"
-	v.flags = []cli.Flag{textFlag("reason", "`TEXT` for the history"), ifRevision(), boolFlag("all", all)}
+	v.flags = append(v.flags, textFlag("reason", "`TEXT` for the history"), ifRevision(), boolFlag("all", all))
 	v = n.recordVerb(v, func(ctx context.Context, s *session) (any, error) {
 		id, err := s.conn.id(ctx, n.name, s.line.arg())
-		return api.Pause{ID: id, Reason: s.line.flags.String("reason"), IfRevision: s.line.ifRevision()}, err
+		return api.Pause{ID: id, Reason: s.line.flags.String("reason"), IfRevision: s.line.ifRevision(), Until: s.line.time("until")}, err
 	})
 	one := v.do
 	v.do = func(ctx context.Context, s *session) error {
+		if _, err := s.line.until(); err != nil {
+			return err
+		}
 		switch all := s.line.flags.Bool("all"); {
 		case all == (s.line.arg() != ""):
 			return usagef("%s takes the name or id of a trigger, or --all: see belfry trigger %s --help", v.name, v.name)
@@ -130,5 +150,5 @@ func changeOne(ctx context.Context, s *session, id, verb string) (jsontext.Value
 	if verb == "pause" {
 		reason = strings.TrimSuffix(pausedTogether+": "+reason, ": ")
 	}
-	return c.Ask(ctx, "trigger", verb, api.Pause{ID: id, Reason: reason, IfRevision: s.line.ifRevision()})
+	return c.Ask(ctx, "trigger", verb, api.Pause{ID: id, Reason: reason, IfRevision: s.line.ifRevision(), Until: s.line.time("until")})
 }

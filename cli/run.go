@@ -119,6 +119,7 @@ func runEntity() entity[api.Run] {
 	}, nil)
 	n.hint, n.keyOf = moreOutput, func(r api.Run) string { return r.Key }
 	n.inWords, n.waitOf = runFields, func(r api.Run) *api.Wait { return r.Waiting }
+	n.heldOf = func(r api.Run) *api.Held { return r.Held }
 	return n
 }
 

@@ -118,7 +118,8 @@ func waitColumns[R any](waitOf func(R) *api.Wait) []column[R] {
 // waitNotes tells a person who waits for a run what the run waits for, once for each step.
 type waitNotes struct {
 	term *terminal
-	told string // the last step
+	told string         // the last step
+	held api.HeldReason // the last that was told
 }
 
 func (n *waitNotes) see(run string, w *api.Wait) {
@@ -142,7 +143,7 @@ func shellWord(word string) string {
 
 // runFields are the fields that run get shows in words.
 func runFields(r api.Run) map[string]string {
-	shown := waitField(r.Waiting)
+	shown := waitFields(r.Waiting, r.Held)
 	if shown["steps"] = stepsText(r); r.HasSteps {
 		shown["attempt"] = "see the steps"
 	}
@@ -152,11 +153,15 @@ func runFields(r api.Run) map[string]string {
 	return shown
 }
 
-func waitField(w *api.Wait) map[string]string {
-	if w == nil {
-		return map[string]string{}
+func waitFields(w *api.Wait, h *api.Held) map[string]string {
+	shown := map[string]string{}
+	if w != nil {
+		shown["waiting"] = waitInWords(w) + " (since " + formatTime(w.Since) + ")"
 	}
-	return map[string]string{"waiting": waitInWords(w) + " (since " + formatTime(w.Since) + ")"}
+	if h != nil {
+		shown["held"] = heldInWords(h)
+	}
+	return shown
 }
 
 // stepsText is a table of the steps of a run, with the output of each below it.
@@ -232,7 +237,7 @@ func alignAbove(rows, below [][]string) string {
 	return text.String()
 }
 
-// stepEventInShort is the data of an event about a step in a line of the audit; "" for other events.
+// stepEventInShort is the data of an event about a step or a snooze in a line of the audit; "" for other events.
 func stepEventInShort(e api.Event) string {
 	switch _, verb, _ := strings.Cut(strings.TrimPrefix(string(e.Type), "belfry."), "."); verb {
 	case "step_ended":
@@ -240,6 +245,10 @@ func stepEventInShort(e api.Event) string {
 			return d.Name + ": skipped"
 		} else if err == nil {
 			return d.Name + ": " + cmp.Or(resultText(d.Kind, d.Signal, d.Result, d.Error), "over")
+		}
+	case "snoozed":
+		if d, err := decode[eventlog.Snoozed](e.Data); err == nil {
+			return snoozeInShort(d)
 		}
 	case "suspended":
 		if d, err := decode[eventlog.Suspended](e.Data); err == nil {

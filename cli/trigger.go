@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -15,10 +16,11 @@ import (
 
 func triggerVerbs() verb {
 	n := triggerEntity()
+	n.kind.Examples = append(n.kind.Examples, "belfry trigger backfill 'Weekly Report' --from 30d --wait", "belfry trigger backfill 'Weekly Report' --cancel")
 	g := group("trigger", n.kind.About,
 		noteTwins(n.create(needsTarget("trigger"))),
 		n.get(), n.list(triggerFilterFlags(), triggerFilter), n.count(triggerFilterFlags(), triggerFilter), n.update(), n.delete(),
-		pauseTrigger(n), resumeTrigger(n),
+		pauseTrigger(n), resumeTrigger(n), backfillTrigger(n),
 		runNow("trigger", n.argument, "run it now, besides its schedule", n.example("run"),
 			[]cli.Flag{callData(), textFlag("overlap", "`WHAT` to do if another run of the trigger has not ended: skip fails, allow runs both (default: the trigger's)")},
 			func(ctx context.Context, s *session) (any, error) {
@@ -67,7 +69,8 @@ func triggerFilter(_ context.Context, s *session, page api.List) (any, error) {
 
 func triggerEntity() entity[api.Trigger] {
 	n := entityOf(eventlog.EntityTrigger, cells[api.Trigger]{
-		"ZONE": func(t api.Trigger) string { return cmp.Or(t.TimeZone, "UTC") }, // earlier releases have no zones
+		"ZONE":   func(t api.Trigger) string { return cmp.Or(t.TimeZone, "UTC") }, // earlier releases have no zones
+		"ACTIVE": func(t api.Trigger) string { return yesNo(bool(t.Active)) + untilTime(t.PausedUntil) },
 		"LAST": func(t api.Trigger) string {
 			if t.LastRun == nil {
 				return ""
@@ -76,6 +79,12 @@ func triggerEntity() entity[api.Trigger] {
 		},
 	}, nil)
 	n.afterChange = explainSchedule
+	n.inWords = func(t api.Trigger) map[string]string {
+		if t.Backfill == nil {
+			return nil
+		}
+		return map[string]string{"backfill": backfillInWords(t.Backfill)}
+	}
 	return n
 }
 
@@ -95,7 +104,7 @@ const nextShown = 3
 // explainSchedule prints a new schedule in words, with its next runs, so that people notice
 // mistakes. The trigger is already stored, so a failure is only a note.
 func explainSchedule(ctx context.Context, s *session, t api.Trigger) {
-	if !s.line.flags.IsSet("cron") && !s.line.flags.IsSet("time-zone") {
+	if !slices.ContainsFunc([]string{"cron", "time-zone", "calendar", "on-closed"}, s.line.flags.IsSet) {
 		return
 	}
 	count := nextShown
@@ -141,11 +150,14 @@ func previewTrigger(example string) verb {
 		flags: []cli.Flag{
 			textFlag("cron", "an `EXPRESSION`, as for create"),
 			textFlag("time-zone", "its `ZONE`, as for create"),
+			textFlag("calendar", "a calendar, by `NAME_OR_ID`, as for create"),
+			textFlag("on-closed", "`WHAT` to do on a closed day: skip or next"),
 			intFlag("count", "`N` times, up to 1000", strconv.Itoa(api.PreviewDefault)),
 			textFlag("from", "show times after `TIME`, or after a duration from now such as +30d (default: now)"),
 		},
 		do: func(ctx context.Context, s *session) error {
 			in := api.Preview{Count: s.line.number("count"), From: s.line.time("from"), TimeZone: s.line.flags.String("time-zone")}
+			in.Calendar, in.OnClosed = s.line.ref("calendar"), s.line.flags.String("on-closed")
 			switch {
 			case (s.line.arg() == "") == !s.line.flags.IsSet("cron"):
 				return usagef("preview takes the name or id of a trigger, or --cron: see belfry trigger preview --help")

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -36,15 +37,50 @@ type outcome struct {
 	Started eventlog.Time   `json:"started_date"`
 	Result  jsontext.Value  `json:"result"`
 	Error   *eventlog.Error `json:"error"`
+	Waiting *api.Wait       `json:"waiting"`
+	Held    *api.Held       `json:"held"`
+}
+
+// waitPause is the pause between two requests that wait for the end of a run.
+const waitPause = 200 * time.Millisecond
+
+// poll gets a record until it has ended, and returns it. It goes on through outages. request makes the nth request, from 0.
+func poll[R any](ctx context.Context, s *session, entity string, pause time.Duration, request func(n int) any, ended func(R) bool) (jsontext.Value, error) {
+	for n := 0; ; n++ {
+		raw, err := s.conn.ask(ctx, entity, "get", request(n))
+		if err == nil {
+			if record, err := decode[R](raw); err != nil || ended(record) {
+				return raw, err
+			}
+		} else if failed, ok := errors.AsType[*api.Error](err); !ok || failed.Outcome() == api.Rejected {
+			return nil, cmp.Or(context.Cause(ctx), err)
+		}
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return nil, context.Cause(ctx)
+		}
+	}
+}
+
+// watch waits for the end of an item or a run, and says what it waits for. The first request is short, so that note comes soon.
+func watch(ctx context.Context, s *session, entity, id, run string) (jsontext.Value, error) {
+	notes := waitNotes{term: s.term}
+	return poll(ctx, s, entity, waitPause, func(n int) any {
+		if n == 0 {
+			return api.GetEnded{Get: api.GetOf(entity, id), Wait: "1s"}
+		}
+		return api.GetEnded{Get: api.GetOf(entity, id), Wait: "10s"}
+	}, func(o outcome) bool {
+		notes.see(run, o.Waiting)
+		notes.seeHeld(o.Held)
+		return o.Status.Final()
+	})
 }
 
 // await waits until an item or a run has ended, then prints its output and its result, or the record as
 // JSON. If it did not complete, that is an error.
-func await(ctx context.Context, s *session, entity, id string, timeout time.Duration) error {
-	c, err := s.conn.client(ctx)
-	if err != nil {
-		return err
-	}
+func await(ctx context.Context, s *session, entity, id string, timeout time.Duration) (err error) {
 	waiting, stop := context.WithTimeoutCause(ctx, timeout, errWaitTimeout)
 	defer stop()
 	run := eventlog.PrefixRun + eventlog.Suffix(id)
@@ -53,8 +89,7 @@ func await(ctx context.Context, s *session, entity, id string, timeout time.Dura
 	}
 	var raw jsontext.Value
 	if err == nil {
-		waits := waitNotes{term: s.term}
-		raw, err = c.Watch(waiting, entity, id, func(w *api.Wait) { waits.see(run, w) })
+		raw, err = watch(waiting, s, entity, id, run)
 	}
 	switch {
 	case errors.Is(err, errWaitTimeout):

@@ -113,8 +113,10 @@ func isTestPackage(path string) bool {
 // strayLibraries finds libraries outside of the package that may use them.
 func strayLibraries(source *tree) (found []finding) {
 	allowed := map[string]string{
-		"github.com/urfave/cli":     "cli",
-		"github.com/hashicorp/raft": "node/membership",
+		"github.com/urfave/cli":          "cli",
+		"github.com/arran4/golang-ical":  "cli",
+		"github.com/teambition/rrule-go": "cli",
+		"github.com/hashicorp/raft":      "node/membership",
 	}
 	for _, f := range source.goFiles() {
 		if f.isTest() || f.isTesting() {
