@@ -5,6 +5,11 @@ type BackfillStarted struct {
 	Span
 }
 
+// BackfillStep is the part of a TriggerFired that moves a backfill on.
+type BackfillStep struct {
+	Next Time `json:"next,omitzero"` // absent after the last occurrence
+}
+
 // BackfillEnded says that a backfill starts no further runs.
 type BackfillEnded struct {
 	Reason string `json:"reason,omitzero"` // absent if all occurrences have had their run

@@ -199,6 +199,7 @@ var eventTypes = []struct {
 	{"belfry.calendar.deleted", empty[Deleted]},
 	{"belfry.trigger.backfill_started", empty[BackfillStarted]},
 	{"belfry.trigger.backfill_ended", empty[BackfillEnded]},
+	{"belfry.trigger.rescheduled", empty[TriggerRescheduled]},
 }
 
 func empty[P any, T interface {

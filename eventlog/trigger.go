@@ -22,6 +22,9 @@ const (
 	CatchUpAll    CatchUp = "all" // a run for each, the oldest first
 )
 
+// TriggerOpenRunsMax bounds the runs of one trigger that have not ended.
+const TriggerOpenRunsMax = 500
+
 // TriggerSpec holds the fields of a trigger. Callers set all but Anchor and NextRun.
 type TriggerSpec struct {
 	Description   string         `json:"description"`
@@ -42,7 +45,7 @@ type TriggerSpec struct {
 	Priority      int            `json:"priority,omitzero"`     // of its runs
 	StartWithin   Duration       `json:"start_within,omitzero"` // likewise
 	Calendar      Ref            `json:"calendar,omitzero"`
-	OnClosed      OnClosed       `json:"on_closed,omitzero"` // set with Calendar
+	OnClosed      OnClosed       `json:"on_closed,omitzero"` // set with Calendar; an Updated that empties it removes the calendar
 	Anchor        Time           `json:"anchor"`             // @every counts from here
 	// NextRun is the first undecided occurrence. It is 0 if there is none, or while the
 	// trigger is paused. Every event that may change it states it, so that folding the log
@@ -60,7 +63,7 @@ type TriggerCreated struct {
 	TriggerSpec
 }
 
-// TriggerPaused ends the schedule until the trigger is resumed.
+// TriggerPaused ends the schedule until the trigger is resumed. For a paused trigger it changes Until.
 type TriggerPaused struct {
 	Until  Time   `json:"until,omitzero"` // Belfry resumes it then
 	Reason string `json:"reason,omitzero"`
@@ -70,7 +73,13 @@ type TriggerPaused struct {
 // clock that was ahead, an Updated in the same commit sets decided_up_to back to that time.
 type TriggerResumed struct {
 	Reason  string `json:"reason,omitzero"`
+	Since   Time   `json:"since,omitzero"` // the Until of the pause, if that has ended it: occurrences count from then, inclusive
 	NextRun Time   `json:"next_run,omitzero"`
+}
+
+// TriggerRescheduled states the next run of an active trigger after its calendar has changed.
+type TriggerRescheduled struct {
+	NextRun Time `json:"next_run,omitzero"`
 }
 
 // Span is a series of occurrences. From is the first and To the last of them.
@@ -101,8 +110,13 @@ type TriggerFired struct {
 	StartWithin Duration       `json:"start_within,omitzero"` // counts from Due, or else from ScheduledFor
 	// Missed are the missed occurrences that this run replaces, including its own. It is
 	// absent for a run in time.
-	Missed  *Span `json:"missed,omitzero"`
-	NextRun Time  `json:"next_run,omitzero"`
+	Missed *Span `json:"missed,omitzero"`
+	// MovedFrom is the time on a closed day from which the calendar has moved the occurrence. It is absent if the day of
+	// ScheduledFor has that occurrence itself.
+	MovedFrom Time `json:"moved_from,omitzero"`
+	// Backfill is set for a run of a backfill. Such a run is Manual, and Due is the event's time.
+	Backfill *BackfillStep `json:"backfill,omitzero"`
+	NextRun  Time          `json:"next_run,omitzero"`
 }
 
 // TriggerSkipped says why occurrences got no run.
@@ -123,17 +137,19 @@ const (
 	SkipBacklog Skip = "backlog" // the trigger has too many open runs
 	SkipPaused  Skip = "paused"  // the trigger was paused before they were decided
 	SkipDeleted Skip = "deleted" // the trigger was deleted before they were decided
+	SkipChanged Skip = "changed" // they waited for a run, and an update changed the schedule
 	// SkipRestored: they were overdue after a restore. The operator chose to skip them, or changed the schedule during the hold.
 	SkipRestored Skip = "restored"
 )
 
 // Skips lists all reasons.
 func Skips() []Skip {
-	return []Skip{SkipOverlap, SkipMissed, SkipExpired, SkipBacklog, SkipPaused, SkipDeleted, SkipRestored}
+	return []Skip{SkipOverlap, SkipMissed, SkipExpired, SkipBacklog, SkipPaused, SkipDeleted, SkipRestored, SkipChanged}
 }
 
-func (*TriggerCreated) verb() string { return "created" }
-func (*TriggerPaused) verb() string  { return "paused" }
-func (*TriggerResumed) verb() string { return "resumed" }
-func (*TriggerFired) verb() string   { return "fired" }
-func (*TriggerSkipped) verb() string { return "skipped" }
+func (*TriggerCreated) verb() string     { return "created" }
+func (*TriggerPaused) verb() string      { return "paused" }
+func (*TriggerResumed) verb() string     { return "resumed" }
+func (*TriggerRescheduled) verb() string { return "rescheduled" }
+func (*TriggerFired) verb() string       { return "fired" }
+func (*TriggerSkipped) verb() string     { return "skipped" }

@@ -197,6 +197,9 @@ func triggerFault(t *Trigger, e *eventlog.Event) string {
 		if !d.Manual {
 			return decideFault(t, d.ScheduledFor)
 		}
+		if b := &t.Backfill; d.Backfill != nil && (b.Next == 0 || d.ScheduledFor < b.Next) {
+			return "C2: no backfill has that occurrence left"
+		}
 	case *eventlog.TriggerSkipped:
 		return decideFault(t, d.From)
 	case *eventlog.TriggerResumed:
@@ -204,7 +207,7 @@ func triggerFault(t *Trigger, e *eventlog.Event) string {
 			return "R1: it is active"
 		}
 	case *eventlog.TriggerPaused:
-		if !t.Active {
+		if !bool(t.Active) && d.Until == t.PausedUntil {
 			return "R1: it is paused"
 		}
 	}

@@ -149,8 +149,8 @@ func Open(rows Reader) (s *State, err error) {
 	s.deleted.readAll()
 	s.tallies.readAll()
 	s.readCounts()
-	s.readTriggers()
 	s.readOpenJobs()
+	s.readTriggers()
 	s.listRules()
 	s.listLimits()
 	s.due.stored = earliest

@@ -51,8 +51,8 @@ func (s *State) CountOverdue(at eventlog.Time) (jobs, triggers int) {
 			jobs++
 		}
 	}
-	for _, t := range s.schedules {
-		if t.NextRun <= at {
+	for _, t := range s.triggersByAge {
+		if t.NextRun != 0 && t.NextRun <= at {
 			triggers++
 		}
 	}

@@ -99,7 +99,7 @@ type LiveJob struct {
 	Run *Execution    `json:"run,omitempty"` // nil before the first claim
 	// TimeZone is that of the trigger whose run this is, or repeats; "" is UTC.
 	TimeZone string `json:"time_zone,omitempty"`
-	// FirstDue is when the first run was due that this one repeats; 0 if it repeats none.
+	// FirstDue is when the first run was due that this one repeats, or the time from which a calendar has moved it; else 0.
 	FirstDue eventlog.Time `json:"first_due,omitempty"`
 	// Manual marks a run of a trigger by hand.
 	Manual bool `json:"manual,omitempty"`
@@ -302,7 +302,7 @@ func (job *Job) fired(e *eventlog.Event, d *eventlog.TriggerFired, seq uint64) {
 		Live: &LiveJob{
 			ItemSpec: eventlog.ItemSpec{Data: d.Data, RunningUser: eventlog.UserID(d.RunningUser), Retry: d.Retry, Priority: d.Priority, StartWithin: d.StartWithin},
 			Name:     d.Name, CreatedBy: e.Actor, ModifiedBy: e.Actor, Modified: e.Time,
-			Due: max(d.ScheduledFor, d.Due), TimeZone: d.TimeZone, Manual: d.Manual, FiredBy: e.Revision,
+			Due: max(d.ScheduledFor, d.Due), TimeZone: d.TimeZone, FirstDue: d.MovedFrom, Manual: d.Manual, FiredBy: e.Revision,
 		},
 	}
 }
@@ -351,7 +351,15 @@ func (job *Job) ended(ended eventlog.Ended, failure *eventlog.Error) {
 
 // ClaimLateness is how many milliseconds after its time the job was last claimed. It stands for the
 // start of an attempt whose executor did not report one.
-func (job *Job) ClaimLateness() float64 { return float64(job.Live.Run.Claimed - job.RunDateTime) }
+func (job *Job) ClaimLateness() float64 { return float64(job.Live.Run.Claimed - job.LateFrom()) }
+
+// LateFrom is the time from which the job's lateness counts. The run of a backfill is not late for its past occurrence.
+func (job *Job) LateFrom() eventlog.Time {
+	if job.Live.Manual {
+		return job.Created
+	}
+	return job.RunDateTime
+}
 
 // run is the job's execution. The first claim creates it; another event does so only in a
 // damaged log, which Audit reports.

@@ -35,6 +35,7 @@ func (s *State) evolveJob(e *eventlog.Event, seq uint64) {
 	s.countFailure(job)
 	s.tellCaller(job, e)
 	s.keepJob(job)
+	s.wakeTrigger(job)
 }
 
 // addJob takes a new job. keepJob must follow.

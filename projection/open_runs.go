@@ -67,5 +67,8 @@ func (s *State) OpenRuns(trigger string) []string {
 	return slices.Sorted(maps.Keys(s.open.byOwner[trigger]))
 }
 
+// CountOpenRuns is the length of OpenRuns.
+func (s *State) CountOpenRuns(trigger string) int { return len(s.open.byOwner[trigger]) }
+
 // Orphans lists the ids of the open runs whose caller has ended, in order. The leader cancels them.
 func (s *State) Orphans() []string { return slices.Sorted(maps.Keys(s.open.orphans)) }

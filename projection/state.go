@@ -145,6 +145,9 @@ func (s *State) Evolve(e *eventlog.Event, at At) {
 		if e.Entity == eventlog.EntityLimit {
 			s.evolveLimit(e)
 		}
+		if e.Entity == eventlog.EntityCalendar {
+			s.evolveCalendar(e)
+		}
 	}
 }
 

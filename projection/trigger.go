@@ -11,7 +11,8 @@ import (
 type Trigger struct {
 	eventlog.Meta
 	eventlog.TriggerSpec
-	PauseReason string `json:"pause_reason"`
+	PauseReason string        `json:"pause_reason"`
+	PausedUntil eventlog.Time `json:"paused_until"` // 0 unless Belfry resumes it
 	// DecidedUpTo: every occurrence up to here has its outcome, or needs none. It goes back only
 	// when an Updated says so, after the clock was ahead.
 	DecidedUpTo eventlog.Time `json:"decided_up_to"`
@@ -27,14 +28,26 @@ type Trigger struct {
 	// RecoveredBy is the last run that has completed after failures.
 	RecoveredBy string `json:"recovered_by"`
 
-	place int // in the index of schedules, plus one; 0 when not in it
+	// Freed is when the last run ended for which occurrences had to wait.
+	Freed eventlog.Time `json:"freed"`
+	// RescheduleAfter is set from a change of the calendar until the TriggerRescheduled that follows. NextRun is stale
+	// meanwhile: the first occurrence after this time replaces it.
+	RescheduleAfter eventlog.Time `json:"reschedule_after"`
+	Backfill        Backfill      `json:"backfill"`
+
+	days  *Calendar     // the one that Calendar names
+	wake  eventlog.Time // when the leader has something to decide: see State.schedule
+	place int           // in the index of schedules, plus one; 0 when not in it
 }
 
 func (t *Trigger) clone() Record { c := t.Copy(); return &c }
 
-func (t *Trigger) due() eventlog.Time { return t.NextRun }
+func (t *Trigger) due() eventlog.Time { return t.wake }
 func (t *Trigger) id() string         { return t.ID }
 func (t *Trigger) slot() *int         { return &t.place }
+
+// Days returns the trigger's calendar, or nil. Its value never changes.
+func (t *Trigger) Days() *Calendar { return t.days }
 
 // Runner is the user that the trigger's runs run as.
 func (t *Trigger) Runner() string { return cmp.Or(string(t.RunningUser), t.CreatedBy) }
@@ -45,7 +58,7 @@ func (t *Trigger) Fired(job *Job) bool { return t != nil && job.Live.FiredBy > t
 // Copy is a copy that later events do not change.
 func (t *Trigger) Copy() Trigger {
 	c := *t
-	c.place = 0
+	c.wake, c.place = 0, 0
 	return c
 }
 
@@ -56,6 +69,18 @@ func (t *Trigger) apply(e *eventlog.Event) {
 		if !d.Manual {
 			t.decided(d.ScheduledFor, d.NextRun)
 		}
+		if d.Backfill != nil {
+			t.Backfill.fired(d)
+		}
+		return
+	case *eventlog.BackfillStarted:
+		t.Backfill = Backfill{Span: d.Span, Next: d.From}
+		return
+	case *eventlog.BackfillEnded:
+		t.Backfill.Next, t.Backfill.Finished, t.Backfill.Reason = 0, e.Time, d.Reason
+		return
+	case *eventlog.TriggerRescheduled:
+		t.NextRun, t.RescheduleAfter = d.NextRun, 0
 		return
 	case *eventlog.TriggerSkipped:
 		t.decided(d.To, d.NextRun)
@@ -70,10 +95,14 @@ func (t *Trigger) apply(e *eventlog.Event) {
 		}
 		t.DecidedUpTo = max(t.DecidedUpTo, e.Time)
 	case *eventlog.TriggerPaused:
-		t.Active, t.PauseReason, t.NextRun = false, d.Reason, 0
+		t.Active, t.PauseReason, t.PausedUntil, t.NextRun = false, d.Reason, d.Until, 0
 	case *eventlog.TriggerResumed:
-		t.Active, t.PauseReason, t.NextRun = true, "", d.NextRun
-		t.DecidedUpTo = max(t.DecidedUpTo, e.Time)
+		t.Active, t.PauseReason, t.PausedUntil, t.NextRun = true, "", 0, d.NextRun
+		if d.Since != 0 {
+			t.DecidedUpTo = max(t.DecidedUpTo, d.Since-1)
+		} else {
+			t.DecidedUpTo = max(t.DecidedUpTo, e.Time)
+		}
 	}
 	t.SetRevision = e.Revision
 }
@@ -100,6 +129,9 @@ func (t *Trigger) updated(d *eventlog.Updated) {
 		t.Function, t.Automation = eventlog.Ref{}, eventlog.Ref{}
 	}
 	_ = d.Apply(t) // a field that cannot be read stays as it was: a fold never refuses
+	if t.OnClosed == "" {
+		t.Calendar = eventlog.Ref{}
+	}
 }
 
 func (s *State) evolveTrigger(e *eventlog.Event, seq uint64) {
@@ -122,20 +154,21 @@ func (s *State) evolveTrigger(e *eventlog.Event, seq uint64) {
 	if !known {
 		s.triggersByAge = slices.Insert(s.triggersByAge, s.triggersByAge.search(t.created()), t)
 	}
-	s.schedules.keep(t, t.NextRun != 0)
 	if d, fired := e.Data.(*eventlog.TriggerFired); fired {
 		job := new(Job)
 		job.fired(e, d, seq)
 		s.addJob(job)
 		s.keepJob(job)
 	}
+	s.schedule(t)
 }
 
+// readTriggers needs the calendars and the open runs.
 func (s *State) readTriggers() {
 	s.triggers.readAll()
 	for _, t := range s.triggers.inMemory() {
 		s.triggersByAge = append(s.triggersByAge, t)
-		s.schedules.keep(t, t.NextRun != 0)
+		s.schedule(t)
 	}
 	slices.SortFunc(s.triggersByAge, func(a, b *Trigger) int { return a.created().Compare(b.created()) })
 }

@@ -32,10 +32,11 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.Trigger](): job + `description cron_schedule time_zone active overlap catch_up catch_up_window jitter
 			starts_at ends_at retry anchor next_run words note last_run decided_up_to priority start_within calendar on_closed
 			paused_until backfill`,
-		reflect.TypeFor[api.Backfill]():  "count first last started ended failed next run finished_date",
-		reflect.TypeFor[api.Calendar]():  meta + "description closed dates note",
-		reflect.TypeFor[api.LastRun]():   "id status scheduled_for",
-		reflect.TypeFor[api.Previewed](): "times words note",
+		reflect.TypeFor[api.Backfill]():   "count first last started ended failed next run finished_date",
+		reflect.TypeFor[api.Backfilled](): "count first last",
+		reflect.TypeFor[api.Calendar]():   meta + "description closed dates note",
+		reflect.TypeFor[api.LastRun]():    "id status scheduled_for",
+		reflect.TypeFor[api.Previewed]():  "times words note",
 
 		reflect.TypeFor[api.Rule](): job + `description subject after cancel_on again at_most_every active matched created canceled
 			withheld failed open last_matched_date last_error_date one_at_a_time start_within`,

@@ -34,7 +34,7 @@ var leastRoles = byVerb(map[Role]string{
 		message.unmatched
 		rule.create rule.update rule.delete rule.pause rule.resume rule.test rule.messages
 		run.logs run.cancel run.cancel_many run.skip run.retry run.retry_many run.resolve run.reopen
-		trigger.create trigger.update trigger.delete trigger.pause trigger.resume trigger.run`,
+		trigger.create trigger.update trigger.delete trigger.pause trigger.resume trigger.run trigger.backfill`,
 	Superuser: `
 		cluster.remove cluster.transfer cluster.resume cluster.backup cluster.record_backup
 		user.create user.update user.delete user.set_role`,

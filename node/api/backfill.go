@@ -6,7 +6,7 @@ import "github.com/belfryhq/belfry/eventlog"
 const BackfillMax = 100_000
 
 // TriggerBackfill asks for a run for each occurrence of a trigger in a past time. From and To are inclusive. Without an
-// offset they are local to the trigger.
+// offset they are local to the trigger. A date alone means that whole day. To defaults to now, and ends there at the latest.
 type TriggerBackfill struct {
 	ID     string `json:"id,omitzero"`
 	From   string `json:"from,omitzero"`

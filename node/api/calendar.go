@@ -2,6 +2,13 @@ package api
 
 import "github.com/belfryhq/belfry/eventlog"
 
+const (
+	// CalendarDatesMax bounds the dates of a calendar. A century of public holidays has about 1,500.
+	CalendarDatesMax = 10_000
+	// CalendarWarningDays is how long before its last date a calendar gets a note.
+	CalendarWarningDays = 60
+)
+
 // Calendar names the days on which triggers do not run.
 type Calendar struct {
 	Meta

@@ -52,7 +52,7 @@ const (
 const (
 	// TriggerOpenRunsMax bounds the runs of one trigger that have not ended. A pause cancels all
 	// that wait in one commit.
-	TriggerOpenRunsMax = 500
+	TriggerOpenRunsMax = eventlog.TriggerOpenRunsMax
 	// PreviewDefault and PreviewMax bound a preview, in occurrences.
 	PreviewDefault = 5
 	PreviewMax     = 1000

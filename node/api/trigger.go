@@ -121,8 +121,8 @@ func triggerKind() Kind {
 	fields = append(fields,
 		Field{Name: "active", Means: "`false` while it is paused", Help: "activate the schedule; --active=false pauses it"},
 		runningUserField(),
-		Field{Name: "overlap", Means: "`skip` or `allow`: whether a run starts while another one has not ended", Help: "`WHAT` to do while an earlier run has not ended: skip or allow (default: skip)"},
-		Field{Name: "catch_up", Means: "`latest` or `none`: what runs after an outage", Help: "`WHAT` to do after missed times: latest or none (default: latest)"},
+		Field{Name: "overlap", Means: "`skip`, `queue` or `allow`: while another run has not ended, an occurrence is skipped, waits, or runs", Help: "`WHAT` to do while an earlier run has not ended: skip, queue or allow (default: skip)"},
+		Field{Name: "catch_up", Means: "`latest`, `all` or `none`: what runs after an outage", Help: "`WHAT` to do after missed times: latest, all or none (default: latest)"},
 		Field{Name: "catch_up_window", Means: "how old an occurrence may be to be caught up; `1m` to `366d`", Help: "how long a missed time counts: a `DURATION` (default: 24h)"},
 		Field{Name: "jitter", Means: "delays each occurrence by a random time up to this; at most `1d`", Help: "spread the starts over a `DURATION`"},
 		Field{Name: "starts_at", Means: "no occurrence before this time; without an offset, it is local in `time_zone`", Help: "no run before `TIME`, by the clocks of its zone; '' removes it"},
@@ -144,7 +144,7 @@ func triggerKind() Kind {
 	)
 	return Kind{
 		Entity: eventlog.EntityTrigger, About: "cron schedules that run a function again and again",
-		Record: Trigger{}, Input: TriggerInput{}, Verbs: recordVerbs("pause", "resume", "run", "preview"),
+		Record: Trigger{}, Input: TriggerInput{}, Verbs: recordVerbs("pause", "resume", "run", "preview", "backfill"),
 		Create: `{"name":"x","cron_schedule":"@daily","function":"x"}`, CreateHelp: "run a function on a schedule",
 		Columns: []Column{
 			{"ID", []string{"id"}}, {"NAME", []string{"name"}}, {"SCHEDULE", []string{"cron_schedule"}}, {"ZONE", []string{"time_zone"}},
@@ -164,6 +164,7 @@ func triggerKind() Kind {
 			"belfry trigger resume 'Weekly Report'",
 			"belfry trigger resume --all",
 			"belfry trigger run 'Weekly Report' --wait",
+			"belfry trigger backfill 'Weekly Report' --from 2026-01-01 --to 2026-03-31 --dry-run",
 			"belfry trigger preview 'Weekly Report'",
 			"belfry trigger preview '*/15 * * * *' --count 3",
 			"belfry trigger preview '0 9 * * 1-5' --time-zone Europe/Berlin",

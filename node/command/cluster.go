@@ -76,8 +76,11 @@ func (c SkipOverdue) decide(state *projection.State) ([]eventlog.Event, error) {
 		return nil, nil
 	}
 	c.Now = max(c.Now, cutoff.Time) // after a failover, the clock may be a little behind that of the resume
-	s, p := series{by: c.By, t: t, revision: t.Revision}, planOf(t, c.Zones)
-	first, last, count := p.due(t, cutoff.Time)
+	s, p := newSeries(c.By, t), planOf(t, c.Zones)
+	first, last, count := p.due(s.t, cutoff.Time)
+	if count == 0 { // its calendar has closed these days since
+		return s.events, nil
+	}
 	s.add(&eventlog.TriggerSkipped{
 		Span: eventlog.Span{From: first, To: last, Count: count}, Reason: eventlog.SkipRestored, NextRun: p.next(max(cutoff.Time, p.settled(last))),
 	})

@@ -106,7 +106,7 @@ func (c Create) decide(state *projection.State) ([]eventlog.Event, error) {
 	}
 	switch record := record.(type) {
 	case *triggerDraft:
-		if err := record.schedule(c.By); err != nil {
+		if err := record.schedule(c.By, state); err != nil {
 			return nil, err
 		}
 	case *functionDraft:

@@ -10,6 +10,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command/cron"
+	"github.com/belfryhq/belfry/projection"
 )
 
 // LocalTime is ParseTime for a time in a zone. It only matters for a text without an offset. If the clocks of the zone
@@ -36,6 +37,22 @@ func timeIn(location *time.Location, field, text string) (at eventlog.Time, note
 	}
 	moment, note := cron.Moment(location, at.Std())
 	return eventlog.TimeOf(moment), cmp.Or(note, cron.ZoneNote(location.String())), nil
+}
+
+// The times of day that a date alone stands for.
+const startOfDay, endOfDay = "T00:00:00", "T23:59:59.999"
+
+// timeOf reads a time that is local to a trigger, unless it has an offset. A date alone gets the given time of day.
+func (z Zones) timeOf(t *projection.Trigger, field, text, timeOfDay string) (eventlog.Time, error) {
+	zone, err := z.Find("time_zone", t.TimeZone)
+	if err != nil {
+		return 0, err
+	}
+	if _, err := time.Parse(time.DateOnly, text); err == nil {
+		text += timeOfDay
+	}
+	at, _, err := timeIn(zone, field, text)
+	return at, err
 }
 
 // boundsInUTC replaces the local times in the request to create or to update a trigger. They are those of its time zone,

@@ -18,8 +18,8 @@ import (
 // than any delay of a running node.
 const missedAfter = eventlog.Time(10_000)
 
-// FireTrigger decides the due occurrences of a trigger. One at most becomes a run, the others are
-// skipped.
+// FireTrigger decides what is due for a trigger: its occurrences, the end of its pause, or else the next step of its
+// backfill. It creates one run at most. Its events make the trigger due again if more is left.
 //
 // It pauses a trigger whose function, automation or user was deleted. inUse refuses that while an
 // active trigger refers to them, but logs of earlier releases may have such triggers.
@@ -62,19 +62,28 @@ func (c FireTrigger) decide(state *projection.State) ([]eventlog.Event, error) {
 	if t == nil {
 		return nil, nil
 	}
-	s := series{by: c.By, t: t, revision: t.Revision}
+	s := newSeries(c.By, t)
 	reason := ""
 	if missing := missingReference(t.Target(), t.Runner(), state); missing != nil {
 		reason = missing.Message + ": update the trigger to refer to another, then resume it"
 	} else if _, err := c.Zones.Find("", t.TimeZone); err != nil {
 		reason = "the zone database of this node has no " + t.TimeZone + ": renew its package tzdata, or give the trigger another time_zone, then resume it"
 	}
-	if reason != "" && bool(t.Active) {
+	switch {
+	case !bool(t.Active):
+		s.endPause(reason)
+	case reason != "":
 		s.skipDue(eventlog.SkipPaused)
-		s.pause(state, reason)
-		return s.events, nil
+		s.pause(state, reason, 0)
+	case state.Waits(t):
+	case t.CatchUp == eventlog.CatchUpAll:
+		s.oldest(c.Run)
+	default:
+		s.occurrences(state, c.Run)
 	}
-	s.occurrences(state, c.Run)
+	if len(s.events) == 0 && state.BackfillGoesOn(t) {
+		s.backfill(c.Run)
+	}
 	return s.events, nil
 }
 
@@ -90,24 +99,26 @@ func (c RunTrigger) decide(state *projection.State) ([]eventlog.Event, error) {
 	if err := resolvable(t, state); err != nil {
 		return nil, err
 	}
-	fired := fire(t, c.Run, c.Now)
-	fired.Manual, fired.NextRun, fired.Overlap = true, t.NextRun, cmp.Or(c.Overlap, t.Overlap)
+	s, fired := newSeries(c.By, t), fire(t, c.Run, c.Now)
+	fired.Manual, fired.NextRun, fired.Overlap = true, s.t.NextRun, cmp.Or(c.Overlap, t.Overlap)
 	if c.Data != nil {
 		fired.Data = c.Data
 	}
 	switch open := state.OpenRuns(t.ID); {
-	case fired.Overlap == eventlog.OverlapSkip && len(open) > 0:
+	case fired.Overlap != eventlog.OverlapAllow && len(open) > 0:
 		return nil, api.Errorf(api.Conflict, "", "%s of this trigger has not ended: wait for it, cancel it, or set overlap to \"allow\" to run beside it", open[0])
 	case len(open) >= api.TriggerOpenRunsMax:
 		return nil, api.Errorf(api.Conflict, "", "%d runs of the trigger have not ended: wait for them, or cancel some", api.TriggerOpenRunsMax)
 	}
-	return []eventlog.Event{c.event(eventlog.EntityTrigger, t.ID, t.Revision+1, fired)}, nil
+	s.add(fired)
+	return s.events, nil
 }
 
 // fire makes the event that starts a run, with the present fields of the trigger.
 func fire(t *projection.Trigger, run string, at eventlog.Time) *eventlog.TriggerFired {
 	fired := &eventlog.TriggerFired{
 		Run: run, ScheduledFor: at, Overlap: t.Overlap, Name: t.Name, TimeZone: t.TimeZone, Data: t.Data, RunningUser: t.Runner(), Retry: t.Retry,
+		Priority: t.Priority, StartWithin: t.StartWithin,
 	}
 	fired.Function.ID, fired.Automation.ID = t.Function.ID, t.Automation.ID
 	return fired
@@ -119,6 +130,17 @@ type series struct {
 	t        *projection.Trigger
 	revision uint64
 	events   []eventlog.Event
+}
+
+// newSeries begins with the new next run, if the trigger's calendar has changed. Read NextRun from its t.
+func newSeries(by By, t *projection.Trigger) series {
+	s := series{by: by, t: t, revision: t.Revision}
+	if t.RescheduleAfter != 0 {
+		s.t = new(t.Copy())
+		s.t.NextRun = planOf(t, by.Zones).next(t.RescheduleAfter)
+		s.add(&eventlog.TriggerRescheduled{NextRun: s.t.NextRun})
+	}
+	return s
 }
 
 func (s *series) add(p eventlog.Payload) {
@@ -134,17 +156,17 @@ func (s *series) occurrences(state *projection.State, run string) {
 	if count == 0 {
 		return
 	}
-	late := now - last
+	late, waited := now-last, first <= t.Freed
 	next := p.next(max(now, p.settled(last)))
 	skip := func(from, to eventlog.Time, n int, why eventlog.Skip) {
 		s.add(&eventlog.TriggerSkipped{Span: eventlog.Span{From: from, To: to, Count: n}, Reason: why, NextRun: next})
 	}
-	open := len(state.OpenRuns(t.ID))
+	open := state.CountOpenRuns(t.ID)
 	switch {
 	case late > eventlog.Time(time.Duration(t.CatchUpWindow).Milliseconds()):
 		skip(first, last, count, eventlog.SkipExpired)
 		return
-	case t.CatchUp == eventlog.CatchUpNone && late > missedAfter:
+	case t.CatchUp == eventlog.CatchUpNone && now-max(last, t.Freed) > missedAfter:
 		skip(first, last, count, eventlog.SkipMissed)
 		return
 	case t.Overlap == eventlog.OverlapSkip && open > 0:
@@ -154,19 +176,44 @@ func (s *series) occurrences(state *projection.State, run string) {
 		skip(first, last, count, eventlog.SkipBacklog)
 		return
 	}
-	fired := fire(t, run, last)
-	if t.CatchUp == eventlog.CatchUpLatest && (count > 1 || late > missedAfter) {
+	fired, why := p.fire(t, run, last), eventlog.SkipMissed
+	if waited {
+		why = eventlog.SkipOverlap
+	} else if t.CatchUp == eventlog.CatchUpLatest && (count > 1 || late > missedAfter) {
 		fired.Missed = &eventlog.Span{From: first, To: last, Count: count}
 	}
 	if count > 1 {
 		_, to, _ := p.between(p.settled(first), last-1)
-		s.add(&eventlog.TriggerSkipped{Span: eventlog.Span{From: first, To: max(first, to), Count: count - 1}, Reason: eventlog.SkipMissed, NextRun: last})
-	}
-	if t.Jitter > 0 {
-		fired.Due = last + jitter(t, last)
+		s.add(&eventlog.TriggerSkipped{Span: eventlog.Span{From: first, To: max(first, to), Count: count - 1}, Reason: why, NextRun: last})
 	}
 	fired.NextRun = next
 	s.add(fired)
+}
+
+// oldest decides for catch_up "all". It skips the occurrences before the window, or else fires the first one. It never looks
+// at the others, so a backlog costs nothing.
+func (s *series) oldest(run string) {
+	t, p := s.t, planOf(s.t, s.by.Zones)
+	window := eventlog.Time(time.Duration(t.CatchUpWindow).Milliseconds())
+	if first, last, count := p.due(t, s.by.Now-window-1); count > 0 {
+		s.add(&eventlog.TriggerSkipped{Span: eventlog.Span{From: first, To: last, Count: count}, Reason: eventlog.SkipExpired, NextRun: p.next(p.settled(last))})
+	} else if t.NextRun != 0 && t.NextRun <= s.by.Now {
+		fired := p.fire(t, run, t.NextRun)
+		fired.NextRun = p.next(p.settled(t.NextRun))
+		s.add(fired)
+	}
+}
+
+// fire makes the event that starts the run of an occurrence.
+func (p plan) fire(t *projection.Trigger, run string, at eventlog.Time) *eventlog.TriggerFired {
+	fired := fire(t, run, at)
+	if t.Jitter > 0 {
+		fired.Due = at + jitter(t, at)
+	}
+	if p.days != nil {
+		fired.MovedFrom = p.days.movedFrom(at.Std())
+	}
+	return fired
 }
 
 // jitter is a delay that spreads the runs of triggers with the same time. It is always the same for
@@ -177,7 +224,7 @@ func jitter(t *projection.Trigger, at eventlog.Time) eventlog.Time {
 	return eventlog.Time(h.Sum64() % uint64(time.Duration(t.Jitter).Milliseconds()+1))
 }
 
-// skipDue skips the due occurrences of a trigger that is paused or deleted.
+// skipDue skips the due occurrences of a trigger that is paused, deleted or gets another schedule.
 func (s *series) skipDue(why eventlog.Skip) {
 	if first, last, count := planOf(s.t, s.by.Zones).due(s.t, s.by.Now); count > 0 {
 		s.add(&eventlog.TriggerSkipped{Span: eventlog.Span{From: first, To: last, Count: count}, Reason: why})
@@ -186,8 +233,8 @@ func (s *series) skipDue(why eventlog.Skip) {
 
 // pause ends the schedule, and cancels queued runs that were never claimed, so that no
 // occurrence starts afterwards.
-func (s *series) pause(state *projection.State, reason string) {
-	s.add(&eventlog.TriggerPaused{Reason: reason})
+func (s *series) pause(state *projection.State, reason string, until eventlog.Time) {
+	s.add(&eventlog.TriggerPaused{Until: until, Reason: reason})
 	s.cancel(state, "the trigger was paused", func(job *projection.Job) bool { return job.Live.Run == nil && !job.Live.Manual })
 }
 

@@ -14,10 +14,11 @@ type plan struct {
 	schedule             *cron.Schedule
 	anchor, starts, ends eventlog.Time // starts and ends are 0 if there is no bound
 	zone                 *time.Location
+	days                 *openDays // nil without a calendar
 }
 
-// newPlan makes a plan of a schedule that was checked before, or is from the log.
-func newPlan(t *eventlog.TriggerSpec, zones Zones) (plan, error) {
+// newPlan makes a plan of a schedule that was checked before, or is from the log. calendar may be nil.
+func newPlan(t *eventlog.TriggerSpec, calendar *projection.Calendar, zones Zones) (plan, error) {
 	schedule, wrong := cron.ParseStored(t.CronSchedule)
 	if wrong != nil {
 		return plan{}, InvalidCron(wrong)
@@ -29,12 +30,12 @@ func newPlan(t *eventlog.TriggerSpec, zones Zones) (plan, error) {
 	if err != nil {
 		return plan{}, err
 	}
-	return plan{schedule.In(zone), t.Anchor, t.StartsAt, t.EndsAt, zone}, nil
+	return plan{schedule: schedule.In(zone), anchor: t.Anchor, starts: t.StartsAt, ends: t.EndsAt, zone: zone}.on(calendar, t.OnClosed), nil
 }
 
 // planOf is the plan of a trigger in the log. It is the zero plan if this node lacks the trigger's zone.
 func planOf(t *projection.Trigger, zones Zones) plan {
-	p, _ := newPlan(&t.TriggerSpec, zones)
+	p, _ := newPlan(&t.TriggerSpec, t.Days(), zones)
 	return p
 }
 
@@ -43,7 +44,12 @@ func (p plan) next(after eventlog.Time) eventlog.Time {
 	if p.schedule == nil {
 		return 0
 	}
-	at := p.schedule.Next(p.anchor.Std(), max(after, p.starts-1).Std())
+	var at time.Time
+	if from := max(after, p.starts-1).Std(); p.days == nil {
+		at = p.schedule.Next(p.anchor.Std(), from)
+	} else {
+		at = p.days.next(p.anchor.Std(), from)
+	}
 	if at.IsZero() || at.Year() > 9999 || p.ends != 0 && eventlog.TimeOf(at) > p.ends {
 		return 0
 	}
@@ -61,6 +67,9 @@ func (p plan) between(after, until eventlog.Time) (first, last eventlog.Time, co
 	after = max(after, p.starts-1)
 	if after >= until {
 		return 0, 0, 0
+	}
+	if p.days != nil {
+		return p.days.between(p.anchor.Std(), after.Std(), until.Std())
 	}
 	from, to, count := p.schedule.Between(p.anchor.Std(), after.Std(), until.Std())
 	return eventlog.TimeOf(from), eventlog.TimeOf(to), count
@@ -132,5 +141,12 @@ func Steps(t *projection.Trigger, zones Zones, from, until eventlog.Time, step t
 		return
 	}
 	after := max(from, t.NextRun) - 1
-	p.schedule.Steps(p.anchor.Std(), after.Std(), until.Std(), step, func(first time.Time, count int) { add(eventlog.TimeOf(first), count) })
+	found := func(first time.Time, count int) { add(eventlog.TimeOf(first), count) }
+	if p.days == nil {
+		p.schedule.Steps(p.anchor.Std(), after.Std(), until.Std(), step, found)
+		return
+	}
+	for after, last := range p.days.parts(p.anchor.Std(), after.Std(), (until - 1).Std()) {
+		p.days.times.Steps(p.anchor.Std(), after, last.Add(time.Millisecond), step, found)
+	}
 }

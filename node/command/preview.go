@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"strings"
 	"time"
 
@@ -20,11 +21,18 @@ type Preview struct {
 	zones Zones
 	zone  string // if asked, in place of that of the trigger
 	asked bool
+	// calendar and onClosed replace those of the trigger, if they are given.
+	calendar *api.RefInput
+	onClosed eventlog.OnClosed
 }
 
-// NewPreview reads a request. If it names a trigger, call Of next.
+// NewPreview reads a request. If it names a trigger or a calendar, call Of next.
 func NewPreview(by By, in api.Preview) (*Preview, error) {
 	p := &Preview{from: by.Now, count: api.PreviewDefault, now: by.Now, zones: by.Zones, asked: in.TimeZone != ""}
+	p.calendar, p.onClosed = in.Calendar, eventlog.OnClosed(in.OnClosed)
+	if err := checkOnClosed(p.onClosed); err != nil {
+		return nil, err
+	}
 	switch {
 	case in.ID == "" && in.CronSchedule == "":
 		return nil, api.Errorf(api.Invalid, "cron_schedule", "cron_schedule is missing: give an expression, or the id of a trigger")
@@ -60,17 +68,35 @@ func NewPreview(by By, in api.Preview) (*Preview, error) {
 	return p, nil
 }
 
-// Of sets the trigger whose occurrences are listed. If the request names a time zone, they are those that the
-// trigger would have there.
-func (p *Preview) Of(t *projection.Trigger) {
-	spec := t.TriggerSpec
+// Of finds the calendar, and sets the trigger whose occurrences are listed; t is nil for an expression. If the request names
+// a time zone or a calendar, the occurrences are those that the trigger would have with these.
+func (p *Preview) Of(state *projection.State, t *projection.Trigger) error {
+	var spec eventlog.TriggerSpec
+	if t != nil {
+		spec = t.TriggerSpec
+	} else {
+		spec.CronSchedule = p.plan.schedule.String()
+	}
+	was := spec
+	if spec.OnClosed = cmp.Or(p.onClosed, spec.OnClosed); p.calendar != nil {
+		spec.Calendar = eventlog.Ref{Name: p.calendar.IDOrName}
+	}
+	if err := resolveCalendar(state, &spec, &was); err != nil {
+		return err
+	}
+	calendar := state.Calendar(spec.Calendar.ID)
+	if t == nil {
+		p.plan = p.plan.on(calendar, spec.OnClosed)
+		return nil
+	}
 	if p.asked {
 		spec.TimeZone = p.zone
 	}
 	if zone, err := p.zones.Find("time_zone", spec.TimeZone); err == nil && p.local != "" {
 		p.from, _, _ = timeIn(zone, "from", p.local) // it was read before
 	}
-	p.plan, _ = newPlan(&spec, p.zones)
+	p.plan, _ = newPlan(&spec, calendar, p.zones)
+	return nil
 }
 
 // Answer lists the occurrences, and describes the schedule in words. There may be fewer than asked
@@ -86,10 +112,10 @@ func (p *Preview) Answer() api.Previewed {
 
 // Describe returns a trigger's schedule in English, and a note about what may surprise: see api.Previewed. They
 // are "" if the schedule cannot be read.
-func Describe(t *eventlog.TriggerSpec, now eventlog.Time, zones Zones) (words, note string) {
-	p, err := newPlan(t, zones)
+func Describe(t *eventlog.TriggerSpec, calendar *projection.Calendar, now eventlog.Time, zones Zones) (words, note string) {
+	p, err := newPlan(t, calendar, zones)
 	if err != nil { // words need only the name of the zone
-		p, _ = newPlan(t, func(name string) *time.Location { return time.FixedZone(name, 0) })
+		p, _ = newPlan(t, calendar, func(name string) *time.Location { return time.FixedZone(name, 0) })
 	}
 	return p.describe(now)
 }
@@ -109,5 +135,14 @@ func (p plan) describe(now eventlog.Time) (words, note string) {
 	if from, until := max(now, p.starts-1), now.Std().AddDate(1, 0, 0); from.Std().Before(until) {
 		notes = append(notes, p.schedule.Changes(from.Std(), until)...)
 	}
-	return p.schedule.Words(), strings.Join(notes, "; ")
+	if words = p.schedule.Words(); p.days != nil {
+		words += p.days.words()
+		if p.ends == 0 && p.next(now) == 0 {
+			notes = append(notes, "all its times fall on closed days, so it never runs")
+		}
+		if note := CalendarNote(p.days.calendar.Name, p.days.calendar.Spec.Dates, now); note != "" {
+			notes = append(notes, note)
+		}
+	}
+	return words, strings.Join(notes, "; ")
 }

@@ -29,7 +29,7 @@ func TestTheNoteOfAnInterval(t *testing.T) {
 	} {
 		starts, _, _ := caller.Zones.LocalTime("", test.starts, test.zone)
 		spec := eventlog.TriggerSpec{CronSchedule: test.schedule, TimeZone: test.zone, StartsAt: starts, Anchor: starts}
-		if _, note := command.Describe(&spec, caller.Now, caller.Zones); note != test.want {
+		if _, note := command.Describe(&spec, nil, caller.Now, caller.Zones); note != test.want {
 			t.Errorf("%s in %q from %s: got the note %q, want %q", test.schedule, test.zone, test.starts, note, test.want)
 		}
 		preview, err := command.NewPreview(caller, api.Preview{CronSchedule: test.schedule, TimeZone: test.zone, From: test.starts})

@@ -26,7 +26,7 @@ func (c ResumeTrigger) Target() (eventlog.Entity, string) { return eventlog.Enti
 
 // NewResumeTrigger makes the command of a request.
 func NewResumeTrigger(by By, in api.Pause) (ResumeTrigger, error) {
-	return ResumeTrigger{By: by, ID: in.ID, IfRevision: in.IfRevision, Reason: in.Reason}, checkReason(in.Reason)
+	return ResumeTrigger{By: by, ID: in.ID, IfRevision: in.IfRevision, Reason: in.Reason}, firstError(checkReason(in.Reason), refuseUntil(in.Until))
 }
 
 func (c ResumeTrigger) asks(state *projection.State) access.Request {
@@ -44,7 +44,7 @@ func (c ResumeTrigger) decide(state *projection.State) ([]eventlog.Event, error)
 	if _, err := c.Zones.Find("time_zone", t.TimeZone); err != nil {
 		return nil, err
 	}
-	s := series{by: c.By, t: t, revision: t.Revision}
+	s := newSeries(c.By, t)
 	s.resume(state, t.TriggerSpec, c.Reason)
 	return s.events, nil
 }
@@ -55,7 +55,7 @@ func Stalled(t *projection.Trigger, now eventlog.Time, zones Zones) bool {
 	if !bool(t.Active) || !decidedAhead(t, now) {
 		return false
 	}
-	next := planFrom(t.TriggerSpec, now, zones).next(now)
+	next := planFrom(t.TriggerSpec, t.Days(), now, zones).next(now)
 	return next != 0 && (t.NextRun == 0 || next < t.NextRun)
 }
 
@@ -77,11 +77,11 @@ func decidedAhead(t *projection.Trigger, now eventlog.Time) bool {
 
 // planFrom is the plan of a trigger whose occurrences count from now on. An interval that was to
 // begin later, as the clock was ahead, begins now.
-func planFrom(t eventlog.TriggerSpec, now eventlog.Time, zones Zones) plan {
+func planFrom(t eventlog.TriggerSpec, calendar *projection.Calendar, now eventlog.Time, zones Zones) plan {
 	if t.StartsAt == 0 {
 		t.Anchor = min(t.Anchor, now)
 	}
-	p, _ := newPlan(&t, zones) // valid: it was read before
+	p, _ := newPlan(&t, calendar, zones) // valid: it was read before
 	return p
 }
 
@@ -95,23 +95,36 @@ type progress struct {
 // still to come, and count again. The events say so: a pause, which cancels what waits, an update of
 // decided_up_to, and the resumption. Earlier releases fold the same state from them.
 func (s *series) resume(state *projection.State, spec eventlog.TriggerSpec, reason string) {
-	t, now := s.t, s.by.Now
+	t, now, calendar := s.t, s.by.Now, state.Calendar(spec.Calendar.ID)
 	if !decidedAhead(t, now) {
 		from := max(now, t.DecidedUpTo)
-		s.add(&eventlog.TriggerResumed{Reason: reason, NextRun: planFrom(spec, from, s.by.Zones).next(from)})
+		s.add(&eventlog.TriggerResumed{Reason: reason, NextRun: planFrom(spec, calendar, from, s.by.Zones).next(from)})
 		return
 	}
 	const ahead = "the clock was ahead"
 	if t.Active {
-		s.pause(state, ahead)
+		s.pause(state, ahead, 0)
 	}
 	// These would wait until the clock has reached the time of their last event, and keep
 	// occurrences from running meanwhile.
 	s.cancel(state, ahead, func(job *projection.Job) bool {
 		return (job.Live.Run != nil || job.Live.Manual) && waitsAhead(job, now)
 	})
-	p := planFrom(spec, now, s.by.Zones)
+	p := planFrom(spec, calendar, now, s.by.Zones)
 	back, _ := eventlog.Changes(&progress{spec.Anchor, t.DecidedUpTo}, &progress{p.anchor, now}) // times can be written
 	s.add(back)
 	s.add(&eventlog.TriggerResumed{Reason: reason, NextRun: p.next(now)})
+}
+
+// endPause resumes a trigger whose pause is over. Occurrences count from the end of the pause, since this decision always
+// comes a little later. With an obstacle, the trigger stays paused for that reason.
+func (s *series) endPause(obstacle string) {
+	switch t := s.t; {
+	case t.PausedUntil == 0 || t.PausedUntil > s.by.Now:
+	case obstacle != "":
+		s.add(&eventlog.TriggerPaused{Reason: obstacle})
+	default:
+		next := planOf(t, s.by.Zones).next(max(t.PausedUntil-1, t.DecidedUpTo))
+		s.add(&eventlog.TriggerResumed{Reason: "the pause is over", Since: t.PausedUntil, NextRun: next})
+	}
 }

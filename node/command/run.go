@@ -283,7 +283,7 @@ func (c FinishAttempt) ended(job *projection.Job) eventlog.Ended {
 	case job.Live.Run.Lateness != nil:
 		ended.LatenessMS = *job.Live.Run.Lateness
 	case !started.IsZero():
-		late := started.Sub(job.RunDateTime.Std())
+		late := started.Sub(job.LateFrom().Std())
 		ended.LatenessMS = float64(late.Microseconds()) / 1000
 	case c.Ending != EndedHandedBack:
 		ended.LatenessMS = job.ClaimLateness()

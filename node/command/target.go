@@ -106,6 +106,9 @@ func inUse(state *projection.State, what, id string) error {
 	if t := activeTrigger(state, func(t *projection.Trigger) bool { return t.Target() == id }); t != nil {
 		return api.Errorf(api.InUse, "", "the active trigger %s (%s) refers to %s: pause or delete it, then delete this", show(t.Name), t.ID, what)
 	}
+	if users := state.TriggersOn(id); len(users) > 0 {
+		return api.Errorf(api.InUse, "", "the trigger %s (%s) uses %s: update or delete it, then delete this", show(users[0].Name), users[0].ID, what)
+	}
 	if by, part := state.Referrer(id); by != nil {
 		return api.Errorf(api.InUse, "", "%s %s refers to %s: update that, then delete this", part, show(by.Header().Name), what)
 	}

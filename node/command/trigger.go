@@ -28,7 +28,7 @@ func (t *triggerDraft) load(r projection.Record) { t.TriggerSpec = r.(*projectio
 
 func (t *triggerDraft) normalize(creator string) {
 	normalizeJob(&t.Function, &t.Automation, &t.Data, &t.RunningUser, creator)
-	t.Anchor, t.NextRun = 0, 0
+	t.Anchor, t.NextRun, t.Calendar.Name = 0, 0, ""
 }
 
 func (t *triggerDraft) created() eventlog.Payload {
@@ -43,8 +43,11 @@ func (t *triggerDraft) check(by By, old draft) []error {
 		t.checkSchedule(was.CronSchedule),
 		t.checkZone(by, was.TimeZone),
 		checkTarget(&t.Function, &t.Automation, was.Function, was.Automation),
-		checkOneOf("overlap", t.Overlap, eventlog.OverlapSkip, eventlog.OverlapAllow),
-		checkOneOf("catch_up", t.CatchUp, eventlog.CatchUpLatest, eventlog.CatchUpNone),
+		checkOneOfThree("overlap", t.Overlap, eventlog.OverlapSkip, eventlog.OverlapAllow, eventlog.OverlapQueue),
+		checkOneOfThree("catch_up", t.CatchUp, eventlog.CatchUpLatest, eventlog.CatchUpNone, eventlog.CatchUpAll),
+		checkOnClosed(t.OnClosed),
+		checkRange("priority", t.Priority, -api.PriorityMax, api.PriorityMax),
+		checkStartWithin(t.StartWithin),
 		checkRange("catch_up_window", t.CatchUpWindow, api.CatchUpWindowMin, api.CatchUpWindowMax),
 		checkRange("jitter", t.Jitter, 0, api.JitterMax),
 	}
@@ -79,13 +82,16 @@ func (t *triggerDraft) resolve(who runner, state *projection.State, old draft) e
 	if err := resolveTarget(state, &t.Function, &t.Automation, was.Function, was.Automation); err != nil {
 		return err
 	}
+	if err := resolveCalendar(state, &t.TriggerSpec, &was.TriggerSpec); err != nil {
+		return err
+	}
 	return who.resolve(state, &t.RunningUser, was.RunningUser)
 }
 
 // schedule derives what a new trigger needs to count its occurrences.
-func (t *triggerDraft) schedule(by By) error {
+func (t *triggerDraft) schedule(by By, state *projection.State) error {
 	t.Anchor = cmp.Or(t.StartsAt, by.Now)
-	p, err := newPlan(&t.TriggerSpec, by.Zones)
+	p, err := newPlan(&t.TriggerSpec, state.Calendar(t.Calendar.ID), by.Zones)
 	if err == nil && bool(t.Active) {
 		t.NextRun = p.next(by.Now)
 	}
@@ -98,6 +104,7 @@ type PauseTrigger struct {
 	ID         string
 	IfRevision *uint64
 	Reason     string
+	Until      string // as the caller wrote it; "": until somebody resumes it
 }
 
 // Target implements Command.
@@ -126,8 +133,8 @@ func (by By) wantsTrigger(state *projection.State, verb, id string) access.Reque
 	return by.wants(eventlog.EntityTrigger, verb, t.Runner())
 }
 
-// trigger updates a trigger. Due occurrences are decided first, by the old fields. During a hold they stay undecided,
-// unless the schedule changes: then they are skipped.
+// trigger updates a trigger. Due occurrences are decided first, by the old fields. Those that wait, for a run or
+// during a hold, stay undecided, unless the schedule changes: then they are skipped.
 func (c Update) trigger(state *projection.State) ([]eventlog.Event, error) {
 	t, err := findTrigger(state, c.ID, c.IfRevision)
 	if err != nil {
@@ -141,27 +148,32 @@ func (c Update) trigger(state *projection.State) ([]eventlog.Event, error) {
 	next := revised.(*triggerDraft)
 	active := next.Active
 	next.Active = t.Active // a pause and a resume are events of their own
-	held := state.Cluster().Held()
-	postponed := held && next.CronSchedule == old.CronSchedule && next.TimeZone == old.TimeZone && next.StartsAt == old.StartsAt && next.EndsAt == old.EndsAt
-	changed, err := c.reschedule(t, old, next, bool(t.Active && active), postponed)
+	s, held, same := newSeries(c.By, t), state.Cluster().Held(), next.hasTimesOf(old)
+	waits := held || state.Waits(t) || t.CatchUp == eventlog.CatchUpAll
+	changed, err := c.reschedule(state, s.t, old, next, bool(t.Active && active), waits && same)
 	if err != nil || changed == nil && active == t.Active {
 		return nil, err
 	}
-	s := series{by: c.By, t: t, revision: t.Revision}
 	switch {
 	case !bool(active):
 		s.skipDue(eventlog.SkipPaused)
-	case !held:
+	case !waits:
 		s.occurrences(state, c.Run)
-	case !postponed:
+	case same:
+	case held:
 		s.skipDue(eventlog.SkipRestored)
+	default:
+		s.skipDue(eventlog.SkipChanged)
+	}
+	if !same {
+		s.endBackfill("the schedule was changed")
 	}
 	if changed != nil {
 		s.add(changed)
 	}
 	switch {
 	case bool(t.Active && !active):
-		s.pause(state, "")
+		s.pause(state, "", 0)
 	case bool(!t.Active && active):
 		if next.Target() == t.Target() && next.RunningUser == t.RunningUser {
 			if err := resolvable(t, state); err != nil {
@@ -176,9 +188,15 @@ func (c Update) trigger(state *projection.State) ([]eventlog.Event, error) {
 	return s.events, nil
 }
 
+// hasTimesOf says that two drafts have the same occurrences.
+func (t *triggerDraft) hasTimesOf(other *triggerDraft) bool {
+	return t.CronSchedule == other.CronSchedule && t.TimeZone == other.TimeZone && t.StartsAt == other.StartsAt && t.EndsAt == other.EndsAt &&
+		t.Calendar.ID == other.Calendar.ID && t.OnClosed == other.OnClosed
+}
+
 // reschedule derives the anchor and, if the trigger stays active, the next occurrence, unless that is postponed. It
 // returns the event of the change, nil if nothing has changed.
-func (c Update) reschedule(t *projection.Trigger, old, next *triggerDraft, active, postponed bool) (eventlog.Payload, error) {
+func (c Update) reschedule(state *projection.State, t *projection.Trigger, old, next *triggerDraft, active, postponed bool) (eventlog.Payload, error) {
 	if next.CronSchedule != old.CronSchedule || next.StartsAt != old.StartsAt {
 		next.Anchor = cmp.Or(next.StartsAt, c.Now)
 	}
@@ -186,7 +204,7 @@ func (c Update) reschedule(t *projection.Trigger, old, next *triggerDraft, activ
 	if err != nil || changed == nil {
 		return nil, nil
 	}
-	p, refusal := newPlan(&next.TriggerSpec, c.Zones)
+	p, refusal := newPlan(&next.TriggerSpec, state.Calendar(next.Calendar.ID), c.Zones)
 	if refusal != nil {
 		return nil, refusal
 	}
@@ -203,22 +221,39 @@ func (c Update) reschedule(t *projection.Trigger, old, next *triggerDraft, activ
 
 // NewPauseTrigger makes the command of a request.
 func NewPauseTrigger(by By, in api.Pause) (PauseTrigger, error) {
-	return PauseTrigger{By: by, ID: in.ID, IfRevision: in.IfRevision, Reason: in.Reason}, checkReason(in.Reason)
+	return PauseTrigger{By: by, ID: in.ID, IfRevision: in.IfRevision, Reason: in.Reason, Until: in.Until}, checkReason(in.Reason)
 }
 
-func (c PauseTrigger) asks(*projection.State) access.Request {
+// asks treats a pause with an end like a resume: else it would let any editor resume the triggers of others.
+func (c PauseTrigger) asks(state *projection.State) access.Request {
+	if c.Until != "" {
+		return c.wantsTrigger(state, "pause", c.ID)
+	}
 	return c.wants(eventlog.EntityTrigger, "pause")
 }
 
 func (c PauseTrigger) decide(state *projection.State) ([]eventlog.Event, error) {
 	t, err := findTrigger(state, c.ID, c.IfRevision)
-	if err != nil || !bool(t.Active) {
+	if err != nil {
 		return nil, err
 	}
-	s := series{by: c.By, t: t, revision: t.Revision}
+	until, err := c.end(t)
+	if err != nil || !bool(t.Active) && until == t.PausedUntil {
+		return nil, err
+	}
+	s := newSeries(c.By, t)
 	s.skipDue(eventlog.SkipPaused)
-	s.pause(state, c.Reason)
+	s.pause(state, cmp.Or(c.Reason, t.PauseReason), until)
 	return s.events, nil
+}
+
+// end reads Until. It is 0 for a pause without an end.
+func (c PauseTrigger) end(t *projection.Trigger) (eventlog.Time, error) {
+	if c.Until == "" {
+		return 0, nil
+	}
+	until, err := c.Zones.timeOf(t, "until", c.Until, startOfDay)
+	return until, firstError(err, must(until > c.Now, api.InvalidTime, "until", "%v has passed: give a later time, or leave until out", until))
 }
 
 // resolvable checks that the trigger's references exist.
@@ -235,8 +270,9 @@ func (c Delete) trigger(state *projection.State) ([]eventlog.Event, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := series{by: c.By, t: t, revision: t.Revision}
+	s := newSeries(c.By, t)
 	s.skipDue(eventlog.SkipDeleted)
+	s.endBackfill("the trigger was deleted")
 	s.add(&eventlog.Deleted{Name: t.Name})
 	s.cancel(state, "the trigger was deleted", func(job *projection.Job) bool { return !job.HasSteps() })
 	return s.events, nil

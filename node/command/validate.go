@@ -96,6 +96,11 @@ func checkOneOf[T ~string](field string, value, one, other T) error {
 	return must(value == one || value == other, api.Invalid, field, "%s is not a valid value: use %q or %q", show(string(value)), one, other)
 }
 
+// checkOneOfThree refuses a value that is not one of three.
+func checkOneOfThree[T ~string](field string, value, one, second, third T) error {
+	return must(value == one || value == second || value == third, api.Invalid, field, "%s is not a valid value: use %q, %q or %q", show(string(value)), one, second, third)
+}
+
 // readOnly refuses a field that only Belfry sets.
 func readOnly[T comparable](field string, value, old T) error {
 	if value != old {

@@ -83,7 +83,7 @@ func TestAMissingZonePausesTheTrigger(t *testing.T) {
 	if d, ok := events[1].Data.(*eventlog.TriggerPaused); !ok || !strings.Contains(d.Reason, "has no Test/City: renew its package tzdata") {
 		t.Errorf("got %+v, want a pause with the reason", events[1].Data)
 	}
-	if words, _ := command.Describe(&s.Trigger(triggerID).TriggerSpec, hour, nil); words != "at 09:00 City time every day" {
+	if words, _ := command.Describe(&s.Trigger(triggerID).TriggerSpec, nil, hour, nil); words != "at 09:00 City time every day" {
 		t.Errorf("the schedule in words is %q, want it with the zone", words)
 	}
 	s.add(triggerID, &eventlog.TriggerPaused{})

@@ -52,13 +52,20 @@ func recordOf(r projection.Record, st *projection.State) record.Record {
 	return record.Of(r, last, st)
 }
 
-// InWords adds the words of its schedule to the record of a trigger. That takes some microseconds, so
-// call it without the state's lock.
+// InWords adds the words of its schedule to the record of a trigger, and its note to that of a calendar. Call it
+// without the state's lock.
 func (rd *Reader) InWords(rec record.Record) record.Record {
 	if t, ok := rec.(*api.Trigger); ok {
 		spec := t.TriggerSpec
 		spec.TimeZone = command.ReadZone(spec.TimeZone)
-		t.Words, t.Note = command.Describe(&spec, eventlog.TimeOf(time.Now()), rd.scheduler.Zone)
+		var calendar *projection.Calendar
+		if t.Calendar.ID != "" {
+			_ = rd.scheduler.Look(func(st *projection.State) { calendar = st.Calendar(t.Calendar.ID) }) // else the words lack it
+		}
+		t.Words, t.Note = command.Describe(&spec, calendar, eventlog.TimeOf(time.Now()), rd.scheduler.Zone)
+	}
+	if c, ok := rec.(*api.Calendar); ok {
+		c.Note = command.CalendarNote(c.Name, c.Dates, eventlog.TimeOf(time.Now()))
 	}
 	return rec
 }

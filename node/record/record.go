@@ -53,7 +53,15 @@ func Of(r projection.Record, last projection.Status, names *projection.State) Re
 func trigger(t *projection.Trigger, last projection.Status, names *projection.State) *api.Trigger {
 	r := &api.Trigger{
 		Meta: t.Meta, TriggerSpec: t.TriggerSpec, RunningUser: userRef(names, t.Runner()),
-		PauseReason: t.PauseReason, DecidedUpTo: t.DecidedUpTo,
+		PauseReason: t.PauseReason, PausedUntil: t.PausedUntil, DecidedUpTo: t.DecidedUpTo,
+	}
+	if c := names.Calendar(t.Calendar.ID); c != nil {
+		r.Calendar.Name = c.Name
+	}
+	if b := &t.Backfill; b.Count > 0 {
+		r.Backfill = &api.Backfill{
+			Backfilled: Backfilled(b.Span), Started: b.Started, Ended: b.Ended, Failed: b.Failed, Next: b.Next, Run: b.Run, Finished: b.Finished, Reason: b.Reason,
+		}
 	}
 	r.Function, r.Automation, r.Data = present(names, r.Function), present(names, r.Automation), orEmpty(r.Data)
 	r.TimeZone = cmp.Or(r.TimeZone, UTC)
@@ -61,6 +69,11 @@ func trigger(t *projection.Trigger, last projection.Status, names *projection.St
 		r.LastRun = &api.LastRun{ID: t.LastRun, Status: api.Status(last.String()), ScheduledFor: t.LastFor}
 	}
 	return r
+}
+
+// Backfilled is the occurrences of a backfill as the API shows them.
+func Backfilled(s eventlog.Span) api.Backfilled {
+	return api.Backfilled{Count: s.Count, First: s.From, Last: s.To}
 }
 
 func rule(of *projection.Rule, state *projection.State) *api.Rule {

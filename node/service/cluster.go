@@ -2,10 +2,12 @@ package service
 
 import (
 	"context"
+	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/login"
 	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/scheduler"
@@ -111,8 +113,9 @@ func (h *cluster) current(ctx context.Context) api.ClusterStatus {
 		Partial: busy != nil, Nodes: []api.NodeStatus{}, Executors: []api.ExecStatus{}, Items: st.Items,
 		Limits: api.ListLimits(wire.ResultBytesMax, wire.OutputBytesMax),
 	}
+	var notes []string
 	if busy == nil { // else the loop may hold the lock
-		_ = h.scheduler.Look(func(st *projection.State) { addRestores(st, &answer) }) // a defect is logged
+		_ = h.scheduler.Look(func(st *projection.State) { addRestores(st, &answer); notes = calendarNotes(st) }) // a defect is logged
 	}
 	size := 0
 	for n, e := range st.Executors { // executors choose their names, so the list may be long
@@ -138,6 +141,7 @@ func (h *cluster) current(ctx context.Context) api.ClusterStatus {
 		Replicas: info.Replicas, CurrentReplicas: info.Current, Leader: info.Leader,
 	}
 	h.addStatus(ctx, &answer)
+	answer.Notes = append(answer.Notes, notes...)
 	if h.logins != nil && !h.logins.Closed() {
 		answer.WithoutToken = h.peers.tokenless(ctx, h.logins.Tokenless(), answer.Nodes)
 	}
@@ -147,4 +151,15 @@ func (h *cluster) current(ctx context.Context) api.ClusterStatus {
 		}
 	}
 	return answer
+}
+
+// calendarNotes warns of the calendars in use whose dates run out.
+func calendarNotes(st *projection.State) (notes []string) {
+	for _, r := range st.Records(eventlog.EntityCalendar) {
+		c := r.(*projection.Calendar)
+		if note := command.CalendarNote(c.Name, c.Spec.Dates, eventlog.TimeOf(time.Now())); note != "" && len(st.TriggersOn(c.ID)) > 0 {
+			notes = append(notes, note)
+		}
+	}
+	return notes
 }

@@ -12,7 +12,7 @@ import (
 // themselves.
 func takesID(verb string) bool {
 	switch _, action := split(verb); action {
-	case "get", "update", "delete", "pause", "resume", "preview", "cancel", "retry", "versions", "logs", "test", "messages", "renew", "deliveries":
+	case "get", "update", "delete", "pause", "resume", "preview", "cancel", "retry", "versions", "logs", "test", "messages", "renew", "deliveries", "backfill":
 		return true
 	default:
 		return verb == "trigger.run"

@@ -1,12 +1,14 @@
 package service
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/query"
+	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -22,7 +24,7 @@ func (h *triggers) verbs() map[string]verb {
 		"create": h.records.create, "get": decoded(h.reader, h.records.get), "list": queries(h.reader, h.reader.ListTriggers), "count": queries(h.reader, h.reader.CountTriggers),
 		"update": h.update, "delete": changes(h.changer, h.records.newDelete),
 		"pause": changes(h.changer, command.NewPauseTrigger), "resume": changes(h.changer, command.NewResumeTrigger),
-		"run": decoded(h.reader, h.run), "preview": decoded(h.reader, h.preview),
+		"run": decoded(h.reader, h.run), "preview": decoded(h.reader, h.preview), "backfill": decoded(h.reader, h.backfill),
 	}
 }
 
@@ -52,19 +54,62 @@ func (h *triggers) preview(ctx context.Context, r *request, in api.Preview) (any
 	if err != nil {
 		return nil, err
 	}
-	if in.ID != "" {
-		found := false
-		if err := h.reader.Read(ctx, r.caller(), func(st *projection.State) {
-			if t := st.Trigger(in.ID); t != nil {
-				found = true
-				p.Of(t)
-			}
-		}); err != nil {
-			return nil, err
+	if in.ID == "" && in.Calendar == nil && in.OnClosed == "" {
+		return p.Answer(), nil
+	}
+	var refusal error
+	err = h.reader.Read(ctx, r.caller(), func(st *projection.State) {
+		if t := st.Trigger(in.ID); t != nil || in.ID == "" {
+			refusal = p.Of(st, t)
+		} else {
+			refusal = api.Errorf(api.NotFound, "id", "there is no trigger %q: see trigger.list", in.ID)
 		}
-		if !found {
-			return nil, api.Errorf(api.NotFound, "id", "there is no trigger %q: see trigger.list", in.ID)
-		}
+	})
+	if err = cmp.Or(err, refusal); err != nil {
+		return nil, err
 	}
 	return p.Answer(), nil
+}
+
+// backfill starts, counts or cancels the runs for a past time.
+func (h *triggers) backfill(ctx context.Context, r *request, in api.TriggerBackfill) (any, error) {
+	c, err := command.NewBackfillTrigger(h.changer.by(r), in)
+	if err != nil {
+		return nil, err
+	}
+	var t *projection.Trigger
+	see := func(st *projection.State) {
+		if t = st.Trigger(in.ID); t != nil {
+			t = new(t.Copy())
+		}
+	}
+	if in.DryRun {
+		if err := h.reader.Read(ctx, r.caller(), see); err != nil {
+			return nil, err
+		}
+		span, err := c.Occurrences(t)
+		return record.Backfilled(span), err
+	}
+	answer, past, err := h.changer.do(ctx, r, see, c)
+	switch {
+	case err != nil:
+		return nil, err
+	case len(past) > 0:
+		return h.backfilledBy(ctx, past)
+	case answer.Results[0].Err != nil:
+		return nil, answer.Results[0].Err
+	}
+	return record.Backfilled(t.Backfill.Span), nil
+}
+
+// backfilledBy answers a repeated trigger.backfill as the first one was answered.
+func (h *triggers) backfilledBy(ctx context.Context, past []pastEvent) (any, error) {
+	rec, err := h.changer.repeated(ctx, lastAbout(past, eventlog.EntityTrigger))
+	if err != nil {
+		return nil, err
+	}
+	if t, ok := rec.(*api.Trigger); ok && t.Backfill != nil {
+		return t.Backfill.Backfilled, nil
+	}
+	return nil, idReused(past[0])
 }

@@ -18,6 +18,19 @@ type Schedule struct {
 // String is the expression as it was written.
 func (s *Schedule) String() string { return s.text }
 
+// Interval is the duration of @every. It is 0 for a schedule with fields.
+func (s *Schedule) Interval() time.Duration { return s.every }
+
+// Daily returns the schedule that has the same times of day on every day. An interval stays as it is.
+func (s *Schedule) Daily() *Schedule {
+	if s.spec == nil {
+		return s
+	}
+	daily, _ := Parse("* * * * * *") // it is valid
+	daily.spec.Second, daily.spec.Minute, daily.spec.Hour = s.spec.Second, s.spec.Minute, s.spec.Hour
+	return daily.In(s.zone)
+}
+
 // Next is the first occurrence strictly after a moment, in UTC; the zero time
 // if there is none. Anchor counts for @every only: its occurrences are anchor +
 // n × duration, n from 1.

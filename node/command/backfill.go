@@ -1,0 +1,127 @@
+package command
+
+import (
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/access"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// BackfillTrigger starts a backfill, or cancels the one that is under way. FireTrigger creates its runs.
+type BackfillTrigger struct {
+	By
+	Request api.TriggerBackfill
+}
+
+// NewBackfillTrigger makes the command of a request.
+func NewBackfillTrigger(by By, in api.TriggerBackfill) (BackfillTrigger, error) {
+	return BackfillTrigger{by, in}, firstError(
+		must(!in.Cancel || in.From == "" && in.To == "" && !in.DryRun, api.Invalid, "cancel", "cancel ends the whole backfill: leave from, to and dry_run out"),
+		must(in.Cancel || in.From != "", api.Invalid, "from", "from is missing: give the first day or time, such as 2026-01-01"))
+}
+
+// Target implements Command.
+func (c BackfillTrigger) Target() (eventlog.Entity, string) {
+	return eventlog.EntityTrigger, c.Request.ID
+}
+
+// asks lets all who may pause a trigger cancel its backfill.
+func (c BackfillTrigger) asks(state *projection.State) access.Request {
+	if c.Request.Cancel {
+		return c.wants(eventlog.EntityTrigger, "backfill")
+	}
+	return c.wantsTrigger(state, "backfill", c.Request.ID)
+}
+
+func (c BackfillTrigger) decide(state *projection.State) ([]eventlog.Event, error) {
+	t, err := findTrigger(state, c.Request.ID, nil)
+	if err != nil {
+		return nil, err
+	}
+	s, b := newSeries(c.By, t), &t.Backfill
+	switch {
+	case c.Request.Cancel && !b.UnderWay():
+		return nil, nil
+	case c.Request.Cancel:
+		const reason = "the backfill was canceled"
+		s.endBackfill(reason)
+		s.cancel(state, reason, func(job *projection.Job) bool { return job.ID == b.Run && job.Live.Run == nil })
+		return s.events, nil
+	case b.UnderWay():
+		return nil, api.Errorf(api.Conflict, "", "a backfill is under way, with %d of %d runs started: wait for it, or cancel it", b.Started, b.Count)
+	case b.Open:
+		return nil, api.Errorf(api.Conflict, "", "%s of the last backfill has not ended: wait for it, or cancel it", b.Run)
+	case !bool(t.Active):
+		return nil, api.Errorf(api.IllegalTransition, "", "the trigger is paused, so a backfill would start no run: resume it first")
+	}
+	span, err := c.Occurrences(s.t)
+	if err != nil {
+		return nil, err
+	}
+	if span.Count == 0 {
+		return nil, api.Errorf(api.InvalidTime, "from", "the trigger has no past occurrence in this time: check from and to, and its starts_at, ends_at and calendar")
+	}
+	s.add(&eventlog.BackfillStarted{Span: span})
+	return s.events, nil
+}
+
+// Occurrences returns those that the request means. t is nil for an unknown trigger.
+func (c BackfillTrigger) Occurrences(t *projection.Trigger) (span eventlog.Span, err error) {
+	if t == nil {
+		return span, notFound(eventlog.EntityTrigger, c.Request.ID)
+	}
+	from, err := c.Zones.timeOf(t, "from", c.Request.From, startOfDay)
+	to := max(from, c.Now)
+	if err == nil && c.Request.To != "" {
+		to, err = c.Zones.timeOf(t, "to", c.Request.To, endOfDay)
+	}
+	if err = firstError(err, must(from <= to, api.InvalidTime, "to", "to is before from: choose a later one")); err != nil {
+		return span, err
+	}
+	if to = min(to, c.Now); t.NextRun != 0 {
+		to = min(to, t.NextRun-1) // the schedule itself runs the occurrences that wait
+	}
+	if first, last, count := planOf(t, c.Zones).backTo(from).between(from-1, to); count > 0 {
+		span = eventlog.Span{From: first, To: last, Count: count}
+	}
+	return span, must(span.Count <= api.BackfillMax, api.Invalid, "from", "this time has %d occurrences, and a backfill takes at most %d: choose a shorter time", span.Count, api.BackfillMax)
+}
+
+// backTo extends an interval to a time before its anchor, unless the trigger has a start.
+func (p plan) backTo(from eventlog.Time) plan {
+	if p.schedule != nil && p.schedule.Interval() > 0 && p.starts == 0 && from <= p.anchor {
+		every := eventlog.Time(p.schedule.Interval().Milliseconds())
+		p.anchor -= ((p.anchor-from)/every + 1) * every
+	}
+	return p
+}
+
+// backfill creates the next run of the backfill, or ends it.
+func (s *series) backfill(run string) {
+	b := &s.t.Backfill
+	p := planOf(s.t, s.by.Zones).backTo(b.From)
+	after := func(at eventlog.Time) eventlog.Time {
+		if next := p.next(at); next <= b.To {
+			return next
+		}
+		return 0
+	}
+	at := b.Next
+	if at != 0 {
+		at = after(at - 1) // the calendar may have closed that day since
+	}
+	if at == 0 {
+		s.endBackfill("")
+		return
+	}
+	fired := p.fire(s.t, run, at)
+	fired.Manual, fired.Due, fired.StartWithin, fired.Backfill = true, s.by.Now, 0, &eventlog.BackfillStep{Next: after(at)}
+	s.add(fired)
+}
+
+// endBackfill ends the backfill, if one is under way.
+func (s *series) endBackfill(reason string) {
+	if s.t.Backfill.UnderWay() {
+		s.add(&eventlog.BackfillEnded{Reason: reason})
+	}
+}

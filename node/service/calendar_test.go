@@ -1,0 +1,115 @@
+package service
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
+
+// withBank runs a test on Saturday, 1 January 2000, with the calendar "bank" and the trigger "report". The report is due on the
+// last day of each month, or on the next bank day.
+func withBank(t *testing.T, test func(*testing.T, *testCluster)) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newTestCluster(t, "a")
+		defer c.stop()
+		c.createFunction()
+		c.must("a", "calendar.create", "", `{"name":"bank","closed":["Sunday","SAT","sat"],"dates":["1999-12-31","1999-05-31","2000-01-03","1999-12-31"]}`)
+		c.must("a", "trigger.create", "", `{"name":"report","function":"hello","cron_schedule":"0 18 L * *","time_zone":"Europe/Berlin","calendar":"bank","on_closed":"next","priority":3,"start_within":"1h"}`)
+		test(t, c)
+		c.checkLog()
+	})
+}
+
+func TestCalendarsAndBackfillsAnswer(t *testing.T) {
+	const hourly = `{"name":"x","function":"hello","cron_schedule":"@hourly",`
+	withBank(t, func(t *testing.T, c *testCluster) {
+		for _, test := range []struct{ verb, body, want string }{
+			{"calendar.get", `{"name":"bank"}`, `"closed":["sat","sun"],"dates":["1999-05-31","1999-12-31","2000-01-03"]`},
+			{"calendar.get", `{"name":"bank"}`, `has no dates after 2000-01-03`},
+			{"calendar.create", `{"name":"x","closed":["so"]}`, `"so" is not a weekday`},
+			{"calendar.create", `{"name":"x","dates":["2000-02-30"]}`, `"2000-02-30" is not a date`},
+			{"calendar.update", `{"id":"bank","closed":["mon","tue","wed","thu","fri","sat","sun"]}`, "all weekdays are closed"},
+			{"calendar.delete", `{"id":"bank"}`, `the trigger "report"`},
+
+			{"cluster.status", `{}`, `has no dates after 2000-01-03`},
+			{"trigger.get", `{"name":"report"}`, `"next_run":"2000-01-04T17:00:00`},
+			{"trigger.get", `{"name":"report"}`, `or on the next open day of the calendar`},
+			{"trigger.get", `{"name":"report"}`, `has no dates after 2000-01-03`},
+			{"trigger.update", `{"id":"report","catch_up":"all"}`, "change one of them"},
+			{"trigger.update", `{"id":"report","cron_schedule":"@every 1h"}`, "no times of day to move"},
+			{"trigger.update", `{"id":"report","priority":1000000000000}`, "out of range"},
+			{"trigger.create", hourly + `"on_closed":"next"}`, "calendar is missing"},
+			{"trigger.create", hourly + `"calendar":"shop"}`, `there is no calendar "shop"`},
+			{"trigger.create", hourly + `"calendar":"bank","on_closed":"before"}`, "not a valid value"},
+
+			{"trigger.preview", `{"id":"report","from":"2000-04-01T00:00:00","count":1}`, `["2000-05-01T16:00:00`},
+			{"trigger.preview", `{"id":"report","from":"2000-04-01T00:00:00","count":1,"on_closed":"skip"}`, `["2000-05-31T16:00:00`},
+			{"trigger.preview", `{"id":"report","from":"2000-04-01T00:00:00","count":1,"calendar":""}`, `["2000-04-30T16:00:00`},
+			{"trigger.preview", `{"cron_schedule":"@daily","time_zone":"Asia/Tokyo","calendar":"bank","count":1}`, `["2000-01-03T15:00:00`},
+			{"trigger.preview", `{"cron_schedule":"0 9 * * sat","calendar":"bank"}`, "it never runs"},
+
+			{"trigger.create", hourly + `"calendar":"bank"}`, `"on_closed":"skip"`},
+			{"run.timeline", `{"trigger":"x","since":"2000-01-01T00:00:00Z","until":"2000-01-05T12:00:00Z"}`, `"due":36,`},
+			{"trigger.backfill", `{"id":"x","from":"1999-12-24","to":"1999-12-27","dry_run":true}`, `"count":48,`},
+			{"trigger.backfill", `{"id":"x","from":"1980-01-01"}`, "at most 100000"},
+			{"trigger.backfill", `{"id":"x","from":"1999-12-25","to":"1999-12-26"}`, "no past occurrence"},
+			{"trigger.backfill", `{"id":"x","from":"1999-12-25","to":"1999-12-01"}`, "to is before from"},
+			{"trigger.backfill", `{"id":"x"}`, "from is missing"},
+			{"trigger.update", `{"id":"x","calendar":null}`, `"next_run":"2000-01-01T01:00:00`},
+
+			{"trigger.pause", `{"id":"report","until":"1999-01-01"}`, "has passed"},
+			{"trigger.pause", `{"id":"report","until":"2000-02-01"}`, `"paused_until":"2000-01-31T23:00:00`},
+			{"trigger.backfill", `{"id":"report","from":"1999-01-01"}`, "resume it first"},
+			{"trigger.resume", `{"id":"report","until":"2000-02-01"}`, "leave it out"},
+		} {
+			answer, err := c.ask("a", test.verb, "", test.body)
+			if got := fmt.Sprint(string(answer), err); !strings.Contains(got, test.want) {
+				t.Errorf("%s %s answers %s, want %s", test.verb, test.body, got, test.want)
+			}
+		}
+	})
+}
+
+func TestAMonthlyReportIsBackfilledOnBankDays(t *testing.T) {
+	withBank(t, func(t *testing.T, c *testCluster) {
+		const request = `{"id":"report","from":"1999-01-01","to":"1999-12-31"}`
+		for range 2 { // the second one repeats the request
+			if answer, err := c.ask("a", "trigger.backfill", "once", request); err != nil || !strings.Contains(string(answer), `"count":11,`) {
+				t.Fatalf("the answer is %s, %v; want 11 runs, as December moves to this year", answer, err)
+			}
+		}
+		if _, err := c.ask("a", "trigger.backfill", "", request); err == nil {
+			t.Error("a second backfill starts beside the first")
+		}
+		for range 11 {
+			shortPause()
+			c.must("a", "run.cancel_many", "", `{"trigger":"report"}`)
+		}
+		time.Sleep(90 * time.Hour)
+		var got []string
+		c.eachCommit(func(m eventlog.Message) {
+			events, _ := eventlog.Decode(m.Body)
+			for _, e := range events {
+				if d, ok := e.Data.(*eventlog.TriggerFired); ok {
+					if got = append(got, d.ScheduledFor.Std().Format("Jan2")); d.MovedFrom != 0 {
+						got = append(got, d.MovedFrom.Std().Format("(Jan2)"))
+					}
+					if d.Priority != 3 || (d.StartWithin == 0) != (d.Backfill != nil) {
+						t.Errorf("%+v: want priority 3, and start_within outside of the backfill", d)
+					}
+				}
+			}
+		})
+		want := "Feb1 (Jan31) Mar1 (Feb28) Mar31 Apr30 Jun1 (May31) Jun30 Aug2 (Jul31) Aug31 Sep30 Nov1 (Oct31) Nov30 Jan4 (Dec31)"
+		if strings.Join(got, " ") != want {
+			t.Errorf("the runs are for %v, want %s", got, want)
+		}
+		if answer, _ := c.ask("a", "trigger.get", "", `{"name":"report"}`); !strings.Contains(string(answer), `"started":11,"ended":11,"failed":0`) {
+			t.Errorf("the trigger is %s, want 11 ended runs", answer)
+		}
+	})
+}

@@ -1,0 +1,36 @@
+package projection
+
+import "github.com/belfryhq/belfry/eventlog"
+
+// Backfill is the last backfill of a trigger. It is zero before the first one.
+type Backfill struct {
+	eventlog.Span
+	Next                   eventlog.Time // the first occurrence without a run; 0 if none is left
+	Started, Ended, Failed int           // runs
+	Run                    string        // the newest one
+	Open                   bool          // Run has not ended
+	Finished               eventlog.Time
+	Reason                 string // why it has ended early
+}
+
+// UnderWay says that the backfill has started and not ended.
+func (b *Backfill) UnderWay() bool { return b.Count > 0 && b.Finished == 0 }
+
+// fired also counts the earlier runs as ended, for a record that is folded without the events of its runs.
+func (b *Backfill) fired(d *eventlog.TriggerFired) {
+	b.Next, b.Run, b.Open = d.Backfill.Next, d.Run, true
+	b.Started, b.Ended = b.Started+1, b.Started
+}
+
+func (b *Backfill) ended(status Status) {
+	b.Open, b.Ended = false, b.Started
+	if status == Failed {
+		b.Failed++
+	}
+}
+
+// BackfillGoesOn says that the backfill of a trigger may start its next run now, or has only its end left.
+func (s *State) BackfillGoesOn(t *Trigger) bool {
+	b := &t.Backfill
+	return b.UnderWay() && !b.Open && (b.Next == 0 || bool(t.Active) && s.hasRoom(t))
+}
