@@ -50,6 +50,9 @@ func (c *calendar) occurrences(p plan, after, until time.Time) (all []time.Time)
 
 // day returns all occurrences of a day.
 func (c *calendar) day(p plan, begin time.Time) []time.Time {
+	if p.days != nil {
+		return c.openDay(p, begin)
+	}
 	key := p.expression + "\n" + p.zone + "\n" + timeText(begin)
 	if p.expression != "" && p.expression[0] == '@' {
 		key += "\n" + timeText(p.anchor)
@@ -71,7 +74,11 @@ func (c *calendar) next(p plan, after time.Time) time.Time {
 	if !p.starts.IsZero() {
 		after = later(after, p.starts.Add(-time.Nanosecond))
 	}
-	for begin := after.UTC().Truncate(day); begin.Before(after.Add(near)) && !begin.After(timeMax()); begin = begin.Add(day) {
+	reach := near
+	if p.days != nil { // only day knows closed days
+		reach = horizon
+	}
+	for begin := after.UTC().Truncate(day); begin.Before(after.Add(reach)) && !begin.After(timeMax()); begin = begin.Add(day) {
 		if !p.ends.IsZero() && begin.After(p.ends) {
 			return time.Time{}
 		}
@@ -82,6 +89,9 @@ func (c *calendar) next(p plan, after time.Time) time.Time {
 			}
 			return of[n]
 		}
+	}
+	if p.days != nil {
+		return time.Time{}
 	}
 	until := after.Add(horizon)
 	if !p.ends.IsZero() && until.After(p.ends) {

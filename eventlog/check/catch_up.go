@@ -15,12 +15,16 @@ func (s *schedules) judgeFired(t *Trigger, e *Event, r *Run) {
 	switch {
 	case late > t.Window:
 		s.findings.fail("C8", e.place(), "trigger %s at %d fires %s, %v late, its window is %v", t.ID, e.Seq, timeText(r.ScheduledFor), late, t.Window)
-	case t.CatchUp == "none" && (late > lateMax || e.Data.Missed != nil):
+	case t.CatchUp == "none" && (min(late, e.Time.Sub(t.freed)) > lateMax || e.Data.Missed != nil):
 		s.findings.fail("C8", e.place(), "trigger %s at %d fires %s, %v late, and catches up with none", t.ID, e.Seq, timeText(r.ScheduledFor), late)
+	case t.CatchUp == catchUpAll && e.Data.Missed != nil:
+		s.findings.fail("C8", e.place(), "trigger %s at %d fires one run for missed occurrences, and catches up with all", t.ID, e.Seq)
 	case t.CatchUp == "latest" && t.fired.Equal(e.Time):
 		s.findings.fail("C8", e.place(), "trigger %s at %d fires %s beside another occurrence, and catches up with the latest alone", t.ID, e.Seq, timeText(r.ScheduledFor))
 	}
-	t.fired = e.Time
+	if t.CatchUp != catchUpAll {
+		t.fired = e.Time
+	}
 	if e.Data.Missed == nil {
 		return
 	}

@@ -50,8 +50,10 @@
 //	    Finish judges up to the last outcome, AllDecided up to a moment.
 //	C3  Nothing is decided or claimed before its time. Lines: nothing starts before it. With
 //	    Lateness, nothing starts too late, apart from faults.
-//	C4  All outcomes and each next_run are occurrences by crontab, in the trigger's time zone.
-//	C5  A paused trigger has no claim of a first attempt, and no waiting run.
+//	C4  All outcomes and each next_run are occurrences by crontab, in the trigger's time zone
+//	    and under its calendar.
+//	C5  A paused trigger has no claim of a first attempt, and no waiting run. A pause with
+//	    an end lasts until then.
 //	    History: the same after an acknowledged pause that the log does not have.
 //	C6  A run has the target, data, user, retry, name and time zone of the trigger's current revision.
 //	    A claim has the item's current time. The code is the newest before the claim, up to the
@@ -62,9 +64,10 @@
 //	    AllResolved: no active trigger refers to a deleted record.
 //	    History: no claim after an acknowledged cancel or deletion that the log does not have.
 //	C8  The numbers of skipped and repeated occurrences are right, "latest" starts one run,
-//	    and none starts after its window.
-//	C9  With overlap "skip" one run is open, including runs by hand. With "queue" one runs
-//	    and one waits.
+//	    and none starts after its window. "all" skips none as missed. A backfill runs each of its
+//	    occurrences in order, or ends with a reason.
+//	C9  With overlap "skip" or "queue" one run is open, including runs by hand. Occurrences that
+//	    must wait are not skipped. A backfill has one open run, and lets live occurrences go first.
 //
 // Of runs, judged by Commit unless another function is named:
 //

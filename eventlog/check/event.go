@@ -80,11 +80,19 @@ type Facts struct {
 	Anchor        *time.Time      `json:"anchor"`
 	NextRun       *time.Time      `json:"next_run"`
 	DecidedUpTo   *time.Time      `json:"decided_up_to"`
+	Calendar      *Reference      `json:"calendar"`
+	OnClosed      *string         `json:"on_closed"`
+	Closed        *[]string       `json:"closed"` // of a calendar
+	Dates         *[]string       `json:"dates"`
+	Until         time.Time       `json:"until"` // of a pause
+	Since         time.Time       `json:"since"` // of a resume at that time
 
-	Due    time.Time `json:"due"`
-	Manual bool      `json:"manual"`
-	Missed *Span     `json:"missed"`
-	Span             // of skipped occurrences; of moved partitions, where From and To are nodes. Count is also that of an item
+	Due       time.Time     `json:"due"`
+	Manual    bool          `json:"manual"`
+	Missed    *Span         `json:"missed"`
+	MovedFrom time.Time     `json:"moved_from"`
+	Backfill  *BackfillStep `json:"backfill"`
+	Span                    // of skipped occurrences; of moved partitions, where From and To are nodes. Count is also that of an item
 
 	Key   *string  `json:"key"` // of a rule, a text with expressions
 	Rule  string   `json:"rule"`

@@ -9,9 +9,12 @@ func (s *schedules) fired(t *Trigger, e *Event) {
 	r := &Run{
 		Job: Job{
 			Kind: "run", ID: d.Run, Due: due, Status: queued,
-			partition: e.Partition, born: e.Seq, target: d.target(), run: d.Run, runner: runner(e),
+			partition: e.Partition, born: e.Seq, target: d.target(), run: d.Run, runner: runner(e), first: d.MovedFrom,
 		},
-		Trigger: t.ID, life: t, ScheduledFor: at, Manual: d.Manual, overlap: t.Overlap,
+		Trigger: t.ID, life: t, ScheduledFor: at, Manual: d.Manual,
+	}
+	if t.queues() || !at.After(t.freed) {
+		r.released = e.Time
 	}
 	if !s.jobs.add(r) {
 		s.findings.fail("C1", e.place(), "trigger %s at %d fires run %s a second time", t.ID, e.Seq, r.ID)
@@ -23,7 +26,9 @@ func (s *schedules) fired(t *Trigger, e *Event) {
 		s.findings.fail("R3", e.place(), "run %s is fired at %d with attempt %d", r.ID, e.Seq, d.Attempt)
 	}
 	s.judgeContent(t, e)
-	if d.Manual {
+	if d.Backfill != nil {
+		s.backfillFired(t, e, r)
+	} else if d.Manual {
 		t.ByHand++
 		if d.NextRun != nil {
 			t.expectNextRun(e)
@@ -37,8 +42,8 @@ func (s *schedules) fired(t *Trigger, e *Event) {
 	t.open = append(t.open, r)
 }
 
-// judgeOverlap judges C9 of a new run. With overlap "skip" no other is open, with "queue" one
-// may wait. The event says which rule applied. Events of earlier releases do not, and do not
+// judgeOverlap judges C9 of a new run. With overlap "skip" or "queue" no other is open.
+// The event says which rule applied. Events of earlier releases do not, and do not
 // count runs by hand.
 func (s *schedules) judgeOverlap(t *Trigger, e *Event) {
 	by, open := t.Overlap, t.hasOpenOccurrence()
@@ -50,17 +55,28 @@ func (s *schedules) judgeOverlap(t *Trigger, e *Event) {
 	} else if e.Data.Manual {
 		return
 	}
-	switch by {
-	case overlapSkip:
-		if open {
-			s.findings.fail("C9", e.place(), "trigger %s fires at %d while an earlier run has not ended", t.ID, e.Seq)
-		}
-	case overlapQueue:
-		for _, o := range t.openRuns() {
-			if !o.Manual && o.overlap == overlapQueue && len(o.Claims) == 0 {
-				s.findings.fail("C9", e.place(), "trigger %s fires at %d while run %s waits already", t.ID, e.Seq, o.ID)
-			}
-		}
+	if open && (by == overlapSkip || by == overlapQueue) {
+		s.findings.fail("C9", e.place(), "trigger %s fires at %d while an earlier run has not ended", t.ID, e.Seq)
+	}
+}
+
+// runEnded notes the end of a run for which occurrences may have waited.
+func (s *schedules) runEnded(r *Run, e *Event) {
+	if t := s.triggers[r.Trigger]; t.queues() || t.backfill.run == r {
+		t.freed = e.Time
+	}
+}
+
+// judgeOverlapSkip judges C9 of occurrences that are skipped for an overlap. A run is open and they may not wait, or they
+// have waited and a newer one is due.
+func (s *schedules) judgeOverlapSkip(t *Trigger, e *Event, o outcome) {
+	newer := e.Data.NextRun != nil && !e.Data.NextRun.After(e.Time)
+	switch {
+	case t.waits() || t.CatchUp == catchUpAll:
+		s.findings.fail("C9", e.place(), "trigger %s skips at %d for an overlap, and its occurrences must wait", t.ID, e.Seq)
+	case newer && !o.from.After(t.freed):
+	case t.Overlap != overlapSkip || len(t.openRuns()) == 0:
+		s.findings.fail("C9", e.place(), "trigger %s skips at %d for an overlap, and no earlier run is open", t.ID, e.Seq)
 	}
 }
 
@@ -70,12 +86,10 @@ func (s *schedules) skipped(t *Trigger, e *Event) {
 	s.recordOutcome(t, e, o)
 	switch why {
 	case "overlap":
-		if t.Overlap != overlapSkip && t.Overlap != overlapQueue || len(t.openRuns()) == 0 {
-			s.findings.fail("C9", e.place(), "trigger %s skips at %d for an overlap, and no earlier run is open", t.ID, e.Seq)
-		}
+		s.judgeOverlapSkip(t, e, o)
 	case "backlog":
-		if len(t.openRuns()) == 0 {
-			s.findings.fail("C9", e.place(), "trigger %s skips at %d for a backlog, and no run is open", t.ID, e.Seq)
+		if len(t.openRuns()) == 0 || t.queues() {
+			s.findings.fail("C9", e.place(), "trigger %s skips at %d for a backlog, and no run is open, or its occurrences must wait", t.ID, e.Seq)
 		}
 	case "missed":
 		o.catchUp = t.CatchUp
@@ -85,7 +99,7 @@ func (s *schedules) skipped(t *Trigger, e *Event) {
 			s.findings.fail("C8", e.place(), "trigger %s at %d skips %s as expired after %v, its window is %v", t.ID, e.Seq, timeText(o.to), late, t.Window)
 		}
 	case "restored": // hold judges it
-	case paused, deleted:
+	case paused, deleted, changed:
 		t.skippedFor = why
 	default:
 		s.findings.fail("C2", e.place(), "trigger %s skips at %d for %q, which is no reason", t.ID, e.Seq, why)

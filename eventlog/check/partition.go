@@ -48,7 +48,7 @@ func (v *Verdict) AllDecidedFor(from, until time.Time) {
 		}
 	}
 	for id, t := range v.Triggers {
-		if t.Status != active {
+		if t.Status != active || t.waits() {
 			continue
 		}
 		if next := v.schedules.next(t); !next.IsZero() && !next.After(until) {

@@ -12,8 +12,10 @@ func timeMax() time.Time { return time.Date(9999, 12, 31, 23, 59, 59, 999_999_99
 
 // plan is a schedule with its bounds.
 type plan struct {
-	expression, zone            string    // no zone: UTC
-	anchor, after, starts, ends time.Time // no bound: zero
+	expression, zone            string      // no zone: UTC
+	anchor, after, starts, ends time.Time   // no bound: zero
+	days                        *closedDays // nil without a calendar
+	moves                       bool        // on_closed is next
 }
 
 func later(a, b time.Time) time.Time {

@@ -12,9 +12,9 @@ type Run struct {
 	ScheduledFor time.Time
 	Manual       bool
 
-	try     bool     // rules do not see it
-	overlap string   // of its trigger, when it fired
-	life    *Trigger // its trigger, before any deletion; nil for a call
+	try      bool      // rules do not see it
+	released time.Time // when its occurrence was fired, if that may have waited for another run
+	life     *Trigger  // its trigger, before any deletion; nil for a call
 }
 
 func (j *jobs) run(e *Event) {
@@ -91,7 +91,7 @@ func (j *jobs) judgeRetry(l *Job, e *Event) {
 	}
 }
 
-// judgeStart judges a claim by the state of the trigger (C5, C7), and by its other runs (C9).
+// judgeStart judges a claim by the state of the trigger (C5, C7).
 func (j *jobs) judgeStart(r *Run, e *Event) {
 	switch t := r.life; {
 	case r.lasts(): // it goes on, whatever happens to its trigger
@@ -99,12 +99,6 @@ func (j *jobs) judgeStart(r *Run, e *Event) {
 		j.findings.fail("C7", e.place(), "run %s is claimed at %d, after trigger %s was deleted", r.ID, e.Seq, t.ID)
 	case t.Status == paused && !r.Manual && e.Data.Attempt == 1:
 		j.findings.fail("C5", e.place(), "run %s is claimed at %d, while trigger %s is paused", r.ID, e.Seq, t.ID)
-	case r.overlap == overlapQueue && !r.Manual:
-		for _, o := range t.openRuns() {
-			if o != r && o.overlap == overlapQueue && !o.Manual && (o.Status == processing || o.lasts()) {
-				j.findings.fail("C9", e.place(), "run %s of trigger %s is claimed at %d, while %s is at work", r.ID, t.ID, e.Seq, o.ID)
-			}
-		}
 	}
 }
 

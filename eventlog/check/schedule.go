@@ -1,6 +1,9 @@
 package check
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
 
 // schedules holds all triggers, and judges their occurrences.
 type schedules struct {
@@ -8,7 +11,8 @@ type schedules struct {
 	calendar *calendar
 	jobs     *jobs
 	triggers map[string]*Trigger
-	touched  []*Trigger // in this commit
+	closed   map[string]*closedDays // by the id of the calendar
+	touched  []*Trigger             // in this commit
 }
 
 // event judges and applies an event of a trigger. It returns whether the trigger counts occurrences again, because
@@ -35,6 +39,15 @@ func (s *schedules) event(e *Event) (rewound bool) {
 		s.findings.fail("C7", e.place(), "%s of trigger %s at %d, after it was deleted", e.Type, t.ID, e.Seq)
 		return false
 	}
+	if t.stale && e.verb != "rescheduled" {
+		s.findings.fail("C4", e.place(), "%s of trigger %s at %d, which has not stated its next run since its calendar changed", e.Type, t.ID, e.Seq)
+	}
+	t.stale = false
+	return s.apply(t, e)
+}
+
+// apply judges and applies an event of a trigger that exists.
+func (s *schedules) apply(t *Trigger, e *Event) (rewound bool) {
 	switch e.verb {
 	case "created":
 		s.changePlan(t, e)
@@ -52,7 +65,10 @@ func (s *schedules) event(e *Event) (rewound bool) {
 		}
 		t.expectNextRun(e)
 	case "paused":
-		s.judgeStatus(t, e, active)
+		if t.until.Equal(e.Data.Until) { // else it may change the end of a pause
+			s.judgeStatus(t, e, active)
+		}
+		t.until = e.Data.Until
 		s.judgeOccurrences(t, e.Time, e.Seq)
 		t.Pauses++
 		t.stop(paused)
@@ -65,12 +81,18 @@ func (s *schedules) event(e *Event) (rewound bool) {
 		t.Resumes++
 		t.rewound = false
 		t.resumed = append(t.resumed, e.Seq)
-		t.decided = later(e.Time, t.decided)
+		t.decided, t.until = later(s.resumedAfter(t, e), t.decided), time.Time{}
 		t.Status, t.found, t.plan.after = active, nil, t.decided
 		t.expectNextRun(e)
 	case "deleted":
 		s.judgeOccurrences(t, e.Time, e.Seq)
 		t.stop(deleted)
+	case "rescheduled":
+		t.expectNextRun(e)
+	case "backfill_started":
+		s.backfillStarted(t, e)
+	case "backfill_ended":
+		s.backfillEnded(t, e)
 	case "fired":
 		s.fired(t, e)
 	case "skipped":
@@ -79,6 +101,18 @@ func (s *schedules) event(e *Event) (rewound bool) {
 		s.findings.fail("R1", e.place(), "%s is no event of triggers (at %d)", e.Type, e.Seq)
 	}
 	return rewound
+}
+
+// resumedAfter returns the moment after which occurrences count again. It judges C5: Belfry ends a pause at its time.
+func (s *schedules) resumedAfter(t *Trigger, e *Event) time.Time {
+	since := e.Data.Since
+	if since.IsZero() {
+		return e.Time
+	}
+	if !since.Equal(t.until) || e.Time.Before(since) {
+		s.findings.fail("C5", e.place(), "trigger %s is resumed at %d, at %s, and its pause lasts until %s", t.ID, e.Seq, timeText(e.Time), timeText(t.until))
+	}
+	return since.Add(-time.Millisecond)
 }
 
 // judgeStatus judges R1: an event changes the status.
@@ -91,12 +125,16 @@ func (s *schedules) judgeStatus(t *Trigger, e *Event, status string) {
 // changePlan applies the schedule in an event. It first judges the occurrences of the old one.
 func (s *schedules) changePlan(t *Trigger, e *Event) {
 	d := &e.Data
-	if d.CronSchedule != nil || d.TimeZone != nil || d.StartsAt != nil || d.EndsAt != nil {
+	if d.CronSchedule != nil || d.TimeZone != nil || d.StartsAt != nil || d.EndsAt != nil || d.Calendar != nil || d.OnClosed != nil {
+		if t.skippedFor == changed {
+			t.skippedFor = ""
+		}
 		s.judgeOccurrences(t, e.Time, e.Seq)
 		p := t.plan
 		t.decided = later(e.Time, t.decided) // it never goes back, even if the clock does
 		p.after = t.decided
 		p.change(d)
+		s.changeCalendar(&p, e)
 		anew := e.verb == "created" || d.CronSchedule != nil
 		if anew && !p.anchor.Equal(e.Time) && !p.anchor.Equal(p.starts) {
 			s.findings.fail("C4", e.place(), "trigger %s at %d counts from %s, neither its start nor the event's time", t.ID, e.Seq, timeText(p.anchor))

@@ -13,8 +13,16 @@ const (
 	deleted = "deleted"
 )
 
-// Values of overlap that restrict runs.
+// changed is the reason for a skip before an update of the schedule.
+const changed = "changed"
+
+// openRunsMax is how many runs of a trigger may be open.
+const openRunsMax = 500
+
+// Values of overlap and of catch_up.
 const (
+	catchUpAll   = "all"
+	overlapAllow = "allow"
 	overlapSkip  = "skip"
 	overlapQueue = "queue"
 )
@@ -31,17 +39,21 @@ type Trigger struct {
 	Overlap, CatchUp string
 	Window, Jitter   time.Duration
 
-	target  string // what it runs
-	content content
-	fired   time.Time // the time of the last event that fired an occurrence
-	plan    plan
-	found   []outcome  // since plan.after
-	decided time.Time  // the latest occurrence with an outcome
-	last    time.Time  // the latest occurrence with an outcome, whatever the clock did
-	other   *time.Time // the next run, if it is by another database of time zones
-	leftOut int        // occurrences by another database
-	open    []*Run     // runs that may not have ended
-	resumed []uint64   // the sequences of its resumptions and of its creations after a deletion
+	target   string // what it runs
+	content  content
+	fired    time.Time // the time of the last event that fired an occurrence
+	plan     plan
+	found    []outcome  // since plan.after
+	decided  time.Time  // the latest occurrence with an outcome
+	last     time.Time  // the latest occurrence with an outcome, whatever the clock did
+	other    *time.Time // the next run, if it is by another database of time zones
+	leftOut  int        // occurrences by another database
+	open     []*Run     // runs that may not have ended
+	resumed  []uint64   // the sequences of its resumptions and of its creations after a deletion
+	freed    time.Time  // when the last run ended for which occurrences had to wait
+	until    time.Time  // the end of its pause
+	stale    bool       // its calendar has changed, and it has not stated its next run since
+	backfill backfill
 	// A trigger with the same id was created after this one. Its runs point to it still.
 	replaced bool
 
@@ -75,6 +87,17 @@ func (t *Trigger) openRuns() []*Run {
 	}
 	t.open = open
 	return open
+}
+
+// queues says that occurrences wait for any open run.
+func (t *Trigger) queues() bool { return t.Overlap == overlapQueue || t.CatchUp == catchUpAll }
+
+// waits says that occurrences stay undecided until a run ends.
+func (t *Trigger) waits() bool {
+	if t.Overlap == overlapAllow {
+		return t.queues() && len(t.openRuns()) >= openRunsMax
+	}
+	return t.queues() && len(t.openRuns()) > 0 || t.backfill.isOpen()
 }
 
 // hasOpenOccurrence says that a run of an occurrence has not ended.

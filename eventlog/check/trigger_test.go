@@ -55,6 +55,9 @@ func (b *logBuilder) sameCommit(kind, id string, seconds float64, data map[strin
 	if entity == "node" {
 		partition = -1
 	}
+	if entity == "calendar" {
+		partition = 0
+	}
 	b.commits[seq-1] = append(b.commits[seq-1], map[string]any{
 		"id": fmt.Sprint("c.", seq, ".", len(b.commits[seq-1])), "source": "/belfry/local", "type": "belfry." + kind,
 		"subject": id, "time": at(seconds), "entity": entity, "revision": b.revision[id], "prev": b.prev[id],

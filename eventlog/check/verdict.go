@@ -59,7 +59,7 @@ func New() *Verdict {
 	functions := &functions{findings: findings, byID: map[string]*function{}}
 	hold := &hold{findings: findings}
 	jobs := &jobs{findings: findings, functions: functions, steps: &steps{findings: findings, hold: hold}, items: map[string]*Item{}, runs: map[string]*Run{}}
-	schedules := &schedules{findings: findings, calendar: newCalendar(findings, settings, stream), jobs: jobs, triggers: map[string]*Trigger{}}
+	schedules := &schedules{findings: findings, calendar: newCalendar(findings, settings, stream), jobs: jobs, triggers: map[string]*Trigger{}, closed: map[string]*closedDays{}}
 	keys := &keys{findings: findings, open: map[string][]*Job{}, ran: map[string]bool{}}
 	rules := &rules{findings: findings, triggers: schedules.triggers, byID: map[string]*rule{}}
 	effects := &effects{findings: findings, jobs: jobs, keys: keys, rules: rules}
@@ -148,6 +148,8 @@ func (v *Verdict) event(e *Event) {
 		v.rules.event(e)
 	case "hook":
 		v.hooks.event(e)
+	case "calendar":
+		v.schedules.calendarEvent(e)
 	case "message":
 		v.hooks.judgeMessage(e, v.Findings)
 		v.messages.event(e)
@@ -180,6 +182,9 @@ func (v *Verdict) job(e *Event, effect *promise) (ledBy []string) {
 		return nil // jobs has reported it
 	}
 	l.changed = e.Seq
+	if r := v.jobs.runs[e.Subject]; r != nil && r.Trigger != "" && r.ended() {
+		v.schedules.runEnded(r, e)
+	}
 	v.keys.judge(l, e)
 	return v.effects.judge(l, was, e, effect)
 }

@@ -23,8 +23,9 @@ func (j *journal) judgeStartTimes() {
 		if r == nil || r.Trigger == "" || r.Manual {
 			continue
 		}
-		to := r.Due.Add(j.settings.Lateness)
-		to = to.Add(j.faults.delay(r.Due, to, j.last))
+		from := later(r.Due, r.released)
+		to := from.Add(j.settings.Lateness)
+		to = to.Add(j.faults.delay(from, to, j.last))
 		wins[r.Trigger] = append(wins[r.Trigger], window{r.Due.Add(-j.settings.Skew), to, r.Status == completed && !r.ranAutomation(), r})
 	}
 	starts, seen := map[string][]time.Time{}, map[string]bool{}

@@ -44,7 +44,7 @@ func (h draws) changeTrigger() makeCommand {
 	id := h.id(eventlog.PrefixTrigger, 4)
 	run := h.w.runOf(id)
 	pause := api.Pause{ID: id, IfRevision: revision, Reason: one(h, "reason", "", "holidays", "a\x00b")}
-	switch one(h, "verb", "create", "update", "pause", "resume", "delete", "run", "fire", "create") {
+	switch one(h, "verb", "create", "update", "pause", "resume", "delete", "run", "fire", "backfill", "create") {
 	case "create":
 		in := h.trigger(id)
 		if in.CronSchedule == nil {
@@ -59,7 +59,16 @@ func (h draws) changeTrigger() makeCommand {
 		return func() (command.Command, error) {
 			return made(command.NewUpdate(by, eventlog.EntityTrigger, command.ReadBody(request(in)), run))
 		}
+	case "backfill":
+		in := api.TriggerBackfill{ID: id, From: (h.w.now - one[eventlog.Time](h, "back", 20_000, 600_000, 7_200_000)).String()}
+		if h.seldom("cancel") {
+			in = api.TriggerBackfill{ID: id, Cancel: true}
+		}
+		return func() (command.Command, error) { return made(command.NewBackfillTrigger(by, in)) }
 	case "pause":
+		if rapid.Bool().Draw(h.T, "until is given") {
+			pause.Until = h.moment("until")
+		}
 		return func() (command.Command, error) { return made(command.NewPauseTrigger(by, pause)) }
 	case "resume":
 		return func() (command.Command, error) { return made(command.NewResumeTrigger(by, pause)) }
@@ -73,6 +82,31 @@ func (h draws) changeTrigger() makeCommand {
 	}
 	return h.fire(id)
 }
+
+// changeCalendar draws a command about the one calendar. Its dates are around today.
+func (h draws) changeCalendar() makeCommand {
+	by := h.by()
+	in := api.CalendarInput{ID: drawnCalendar, Closed: one(h, "closed", nil, []string{}, []string{"sat", "sun"}, []string{"mon", "wed", "fri"}), Dates: []string{}}
+	for _, days := range rapid.SliceOfN(rapid.IntRange(-2, 3), 0, 3).Draw(h.T, "dates") {
+		in.Dates = append(in.Dates, h.w.now.Std().AddDate(0, 0, days).Format(time.DateOnly))
+	}
+	switch {
+	case h.w.leader.twin.Calendar(drawnCalendar) == nil:
+		in.Name = new("bank")
+		return func() (command.Command, error) {
+			return made(command.NewCreate(by, eventlog.EntityCalendar, request(in), ""))
+		}
+	case h.seldom("delete"):
+		return func() (command.Command, error) {
+			return command.Delete{Entity: eventlog.EntityCalendar, By: by, ID: drawnCalendar}, nil
+		}
+	}
+	return func() (command.Command, error) {
+		return made(command.NewUpdate(by, eventlog.EntityCalendar, command.ReadBody(request(in)), ""))
+	}
+}
+
+const drawnCalendar = eventlog.PrefixCalendar + "0000000000000001"
 
 // fire returns a command that decides the next occurrence of a trigger.
 func (h draws) fire(id string) makeCommand {
@@ -95,6 +129,9 @@ func (h draws) trigger(id string) api.TriggerInput {
 	}
 	if rapid.Bool().Draw(h.T, "zone is given") {
 		in.TimeZone = new(h.zone())
+	}
+	if h.w.leader.twin.Calendar(drawnCalendar) != nil && rapid.Bool().Draw(h.T, "calendar is given") {
+		in.Calendar, in.OnClosed = &api.RefInput{IDOrName: one(h, "calendar", "bank", "bank", "")}, maybe(h, "on_closed", "skip", "next")
 	}
 	if h.seldom("jitter is given") {
 		in.Jitter = new(one(h, "jitter", "1s", "1m", "24h", "0s", "25h"))

@@ -74,7 +74,7 @@ func (h eventDraws) create() eventlog.Event {
 func (h eventDraws) ofTrigger() eventlog.Event {
 	var data eventlog.Payload = &eventlog.TriggerFired{Run: h.newID(eventlog.PrefixRun), ScheduledFor: h.now, Due: h.soon(), Function: h.target(), NextRun: h.now + 1000}
 	if h.state.Trigger(drawnTrigger) == nil {
-		data = &eventlog.TriggerCreated{Name: "t", TriggerSpec: eventlog.TriggerSpec{Function: h.target(), Data: jsontext.Value(`{}`), NextRun: h.now + 1000}}
+		data = &eventlog.TriggerCreated{Name: "t", TriggerSpec: eventlog.TriggerSpec{Active: true, Function: h.target(), Data: jsontext.Value(`{}`), NextRun: h.now + 1000}}
 	} else if h.seldom("deleted") {
 		data = &eventlog.Deleted{}
 	}

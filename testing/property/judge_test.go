@@ -133,7 +133,12 @@ func checkDueIndex(s *projection.State, jobs []*projection.Job, taken map[string
 	slices.SortFunc(want, order)
 	runs := len(want)
 	s.Triggers(func(t *projection.Trigger) bool {
-		if t.NextRun != 0 {
+		switch {
+		case t.RescheduleAfter != 0 || s.BackfillGoesOn(t):
+			add(1, t.ID)
+		case t.PausedUntil != 0:
+			add(t.PausedUntil, t.ID)
+		case t.NextRun != 0 && !s.Waits(t):
 			add(t.NextRun, t.ID)
 		}
 		return true
@@ -145,7 +150,7 @@ func checkDueIndex(s *projection.State, jobs []*projection.Job, taken map[string
 		got = append(got, entry{i.At, i.ID})
 	}
 	for t := s.TakeOccurrence(endOfTime); t != nil; t = s.TakeOccurrence(endOfTime) {
-		got = append(got, entry{t.NextRun, t.ID})
+		got = append(got, entry{t.Wakes(), t.ID})
 	}
 	if !slices.Equal(want, got) {
 		return fmt.Errorf("the due index returned %v, want %v", got, want)

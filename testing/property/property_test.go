@@ -42,6 +42,7 @@ func sequence(r rules) func(*rapid.T) {
 		t.Repeat(map[string]func(*rapid.T){
 			"change":     func(t *rapid.T) { p.do(t, draws{t, w}.change()) },
 			"item":       func(t *rapid.T) { p.do(t, draws{t, w}.changeItem()) },
+			"calendar":   func(t *rapid.T) { p.do(t, draws{t, w}.changeCalendar()) },
 			"trigger":    func(t *rapid.T) { p.do(t, draws{t, w}.changeTrigger()) },
 			"call":       func(t *rapid.T) { p.do(t, draws{t, w}.call()) },
 			"repeat":     func(t *rapid.T) { p.do(t, draws{t, w}.repeat()) },
@@ -135,14 +136,15 @@ func (p *play) finish(t *rapid.T) {
 }
 
 // due takes an occurrence and a job from the due index, and decides the one and claims the other. Both must succeed, and
-// the occurrence must no longer be due.
+// the occurrence must no longer be due, unless the trigger decides one thing at a time.
 func (p *play) due(t *rapid.T) {
 	s, h := p.w.leader.state, draws{t, p.w}
 	if trigger := s.TakeOccurrence(p.w.now); trigger != nil {
 		id := trigger.ID
-		p.checkTaken(t, id, trigger.NextRun)
+		p.checkTaken(t, id, trigger.Wakes())
+		inSteps := trigger.CatchUp == eventlog.CatchUpAll || !bool(trigger.Active) || s.Waits(trigger)
 		d := p.do(t, h.fire(id))
-		if after := s.Trigger(id); len(d.events) == 0 || after.NextRun != 0 && after.NextRun <= p.w.now {
+		if after := s.Trigger(id); len(d.events) == 0 || !inSteps && after.NextRun != 0 && after.NextRun <= p.w.now {
 			t.Fatalf("the occurrence of %s that is due at %v led to %d events, and the next one is at %v", id, p.w.now, len(d.events), after.NextRun)
 		}
 	}
@@ -178,6 +180,9 @@ func (p *play) again(t *rapid.T) {
 	c, _ := p.last()
 	if _, byHand := c.(command.RunTrigger); byHand {
 		t.Skip("each run by hand is a new run")
+	}
+	if _, fires := c.(command.FireTrigger); fires {
+		t.Skip("each decision may take a further occurrence")
 	}
 	p.repeat(t, c)
 	p.last = nil

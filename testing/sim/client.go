@@ -21,6 +21,7 @@ type client struct {
 
 	items     []string
 	triggers  []string
+	calendar  string
 	functions []string
 	runs      []string
 	rules     []string

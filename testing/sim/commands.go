@@ -40,6 +40,8 @@ func (c *client) act() {
 		c.cancelItems()
 	case dice < 67:
 		c.retryRuns()
+	case dice < 69:
+		c.changeCalendar()
 	case dice < 80:
 		c.changeTrigger()
 	case dice < 83:
@@ -92,11 +94,14 @@ func (c *client) createTrigger() {
 	active := !rng.oneIn(8)
 	in := api.TriggerInput{
 		Name: text("trigger"), CronSchedule: text(pick(rng, c.w.plan.crons)), Function: c.function(), Active: &active,
-		Overlap: text(pick(rng, []string{"skip", "allow"})), CatchUp: text(pick(rng, []string{"latest", "none"})),
+		Overlap: text(pick(rng, []string{"skip", "allow", "queue"})), CatchUp: text(pick(rng, []string{"latest", "none", "all"})),
 		Retry: c.retry(), TimeZone: text(pick(rng, c.w.plan.zones)),
 	}
 	if rng.oneIn(4) {
 		in.Jitter = text(2 * c.w.plan.scale)
+	}
+	if c.calendar != "" && rng.oneIn(2) {
+		in.Calendar = &api.RefInput{IDOrName: c.calendar, IsID: true}
 	}
 	id, ok := c.ask(command{verb: "trigger.create", entity: "trigger", in: in})
 	if ok {
@@ -151,9 +156,13 @@ func (c *client) changeTrigger() {
 	}
 	id := pick(rng, c.triggers)
 	x := command{entity: "trigger", id: id}
-	switch dice := rng.number(12); {
+	switch dice := rng.number(15); {
 	case dice < 3:
 		x.verb, x.in = "trigger.pause", api.Pause{ID: id}
+	case dice == 12:
+		x.verb, x.in = "trigger.pause", api.Pause{ID: id, Until: c.timeIn(rng.between(0, 20*c.w.plan.scale))}
+	case dice > 12:
+		x.verb, x.in = "trigger.backfill", api.TriggerBackfill{ID: id, From: c.timeIn(-rng.between(0, 20*c.w.plan.scale))}
 	case dice < 7:
 		x.verb, x.in = "trigger.resume", api.Pause{ID: id}
 	case dice < 10:
@@ -167,6 +176,23 @@ func (c *client) changeTrigger() {
 	}
 	if _, ok := c.ask(x); ok && x.verb == "trigger.delete" {
 		c.triggers = slices.DeleteFunc(c.triggers, func(t string) bool { return t == id })
+	}
+}
+
+func (c *client) timeIn(d time.Duration) string {
+	return time.Now().Add(d).UTC().Format(time.RFC3339Nano)
+}
+
+// changeCalendar creates the client's calendar, or closes today or tomorrow in it.
+func (c *client) changeCalendar() {
+	in := api.CalendarInput{ID: c.calendar, Dates: []string{time.Now().UTC().AddDate(0, 0, c.random.number(2)).Format(time.DateOnly)}}
+	if c.calendar != "" {
+		c.ask(command{verb: "calendar.update", entity: "calendar", id: c.calendar, in: in})
+		return
+	}
+	in.Name = text(c.w.nextName("calendar"))
+	if id, ok := c.ask(command{verb: "calendar.create", entity: "calendar", in: in}); ok {
+		c.calendar = id
 	}
 }
 

@@ -1,0 +1,130 @@
+package check
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"time"
+)
+
+// closedDays is one revision of a calendar record.
+type closedDays struct {
+	id              string
+	weekdays, dates []string
+	days            map[string][]time.Time // the results of openDay
+}
+
+// has says that a date, written as its midnight in UTC, is closed.
+func (c *closedDays) has(date time.Time) bool {
+	_, listed := slices.BinarySearch(c.dates, date.Format(time.DateOnly))
+	return listed || slices.Contains(c.weekdays, strings.ToLower(date.Format("Mon")))
+}
+
+// calendarEvent applies an event of a calendar record. A trigger's occurrences follow the new days from the event's time on,
+// or from the first one that waits.
+func (s *schedules) calendarEvent(e *Event) {
+	d, days := &e.Data, &closedDays{id: e.Subject, days: map[string][]time.Time{}}
+	if old := s.closed[e.Subject]; old != nil {
+		days.weekdays, days.dates = old.weekdays, old.dates
+	}
+	if d.Closed != nil {
+		days.weekdays = *d.Closed
+	}
+	if d.Dates != nil {
+		days.dates = slices.Sorted(slices.Values(*d.Dates))
+	}
+	if s.closed[e.Subject] = days; e.verb == "deleted" {
+		delete(s.closed, e.Subject)
+	}
+	for _, id := range slices.Sorted(maps.Keys(s.triggers)) {
+		switch t := s.triggers[id]; {
+		case t.Status == deleted || t.plan.days == nil || t.plan.days.id != e.Subject:
+		case e.verb == "deleted":
+			s.findings.fail("C7", e.place(), "calendar %s is deleted at %d, and trigger %s uses it", e.Subject, e.Seq, t.ID)
+		case d.Closed != nil || d.Dates != nil:
+			s.leaveDays(t, e)
+			t.plan.days = days
+		}
+	}
+}
+
+// leaveDays judges what a trigger has decided by the old days of its calendar.
+func (s *schedules) leaveDays(t *Trigger, e *Event) {
+	if t.Status != active || t.stale {
+		return
+	}
+	if t.next != nil { // of an earlier event in this commit
+		s.judgeNext(t, e.Seq)
+		t.next = nil
+	}
+	until := e.Time
+	if next := s.next(t); !next.IsZero() && !next.After(until) {
+		until = next.Add(-time.Millisecond)
+	}
+	s.judgeOccurrences(t, until, e.Seq)
+	t.stale = true
+}
+
+// changeCalendar applies the calendar in an event of a trigger.
+func (s *schedules) changeCalendar(p *plan, e *Event) {
+	d := &e.Data
+	if d.Calendar != nil {
+		if p.days = s.closed[d.Calendar.ID]; p.days == nil {
+			s.findings.fail("C7", e.place(), "trigger %s at %d uses the calendar %s, which does not exist", e.Subject, e.Seq, d.Calendar.ID)
+		}
+	}
+	if d.OnClosed != nil {
+		if p.moves = *d.OnClosed == "next"; *d.OnClosed == "" {
+			p.days = nil
+		}
+	}
+}
+
+// openDay is day for a plan with a calendar.
+func (c *calendar) openDay(p plan, begin time.Time) []time.Time {
+	days, times := p.days, p
+	if times.days = nil; p.moves {
+		times.expression = daily(p.expression)
+	}
+	key := strings.Join([]string{p.expression, times.expression, p.zone, timeText(p.anchor), timeText(begin)}, "\n")
+	all, known := days.days[key]
+	if known {
+		return all
+	}
+	var last time.Time
+	counts := false
+	for _, at := range c.day(times, begin) {
+		year, month, number := at.In(c.zone(p.zone)).Date()
+		if date := time.Date(year, month, number, 0, 0, 0, 0, time.UTC); !date.Equal(last) {
+			last, counts = date, !days.has(date) && (!p.moves || c.movesTo(p, date))
+		}
+		if counts {
+			all = append(all, at)
+		}
+	}
+	days.days[key] = all
+	return all
+}
+
+// movesTo says that the expression names an open date, or one of the closed dates just before it.
+func (c *calendar) movesTo(p plan, date time.Time) bool {
+	for len(c.day(plan{expression: p.expression}, date)) == 0 {
+		if date = date.Add(-day); !p.days.has(date) {
+			return false
+		}
+	}
+	return true
+}
+
+// daily returns the expression that has the same times on every day.
+func daily(expression string) string {
+	const dayFields = 3
+	fields := strings.Fields(expression)
+	switch {
+	case len(fields) > dayFields:
+		return strings.Join(fields[:len(fields)-dayFields], " ") + " * * *"
+	case strings.EqualFold(strings.TrimSpace(expression), "@hourly"):
+		return expression
+	}
+	return "@daily"
+}
