@@ -48,12 +48,8 @@ func backfill(ctx context.Context, s *session) (err error) {
 	case !wait:
 		return askAndPrint(ctx, s, "trigger", "backfill", in, func(b api.Backfilled) error { return printBackfilled(s, in, b) })
 	case ranged:
-		raw, err := s.conn.ask(ctx, "trigger", "backfill", in)
-		if err != nil {
+		if _, err := s.conn.ask(ctx, "trigger", "backfill", in); err != nil {
 			return err
-		}
-		if b, err := decode[api.Backfilled](raw); err != nil || b.Count == 0 { // the trigger may still show an earlier backfill
-			return printAnswer(s, raw, func(b api.Backfilled) error { return printBackfilled(s, in, b) })
 		}
 	}
 	return awaitBackfill(ctx, s, in.ID)
@@ -61,8 +57,8 @@ func backfill(ctx context.Context, s *session) (err error) {
 
 func printBackfilled(s *session, in api.TriggerBackfill, b api.Backfilled) error {
 	switch {
-	case in.Cancel:
-		return s.term.print("canceled the backfill\n")
+	case in.Cancel: // the answer is the same if it had ended before
+		return s.term.print("the backfill starts no more runs\n")
 	case b.Count == 0:
 		return s.term.print("no occurrences in that time\n")
 	case in.DryRun:
