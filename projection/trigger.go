@@ -12,7 +12,7 @@ type Trigger struct {
 	eventlog.Meta
 	eventlog.TriggerSpec
 	PauseReason string        `json:"pause_reason"`
-	PausedUntil eventlog.Time `json:"paused_until"` // 0 unless Belfry resumes it
+	PausedUntil eventlog.Time `json:"paused_until,omitzero"` // 0 unless Belfry resumes it
 	// DecidedUpTo: every occurrence up to here has its outcome, or needs none. It goes back only
 	// when an Updated says so, after the clock was ahead.
 	DecidedUpTo eventlog.Time `json:"decided_up_to"`
@@ -29,11 +29,11 @@ type Trigger struct {
 	RecoveredBy string `json:"recovered_by"`
 
 	// Freed is when the last run ended for which occurrences had to wait.
-	Freed eventlog.Time `json:"freed"`
+	Freed eventlog.Time `json:"freed,omitzero"`
 	// RescheduleAfter is set from a change of the calendar until the TriggerRescheduled that follows. NextRun is stale
 	// meanwhile: the first occurrence after this time replaces it.
-	RescheduleAfter eventlog.Time `json:"reschedule_after"`
-	Backfill        Backfill      `json:"backfill"`
+	RescheduleAfter eventlog.Time `json:"reschedule_after,omitzero"`
+	Backfill        Backfill      `json:"backfill,omitzero"`
 
 	days  *Calendar     // the one that Calendar names
 	wake  eventlog.Time // when the leader has something to decide: see State.schedule

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
-	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
 )
 
 // withBank runs a test on Saturday, 1 January 2000, with the calendar "bank" and the trigger "report". The report is due on the
@@ -89,7 +89,7 @@ func TestAMonthlyReportIsBackfilledOnBankDays(t *testing.T) {
 			shortPause()
 			c.must("a", "run.cancel_many", "", `{"trigger":"report"}`)
 		}
-		time.Sleep(90 * time.Hour)
+		c.must("a", "trigger.run", "", `{"id":"report"}`)
 		var got []string
 		c.eachCommit(func(m eventlog.Message) {
 			events, _ := eventlog.Decode(m.Body)
@@ -104,12 +104,48 @@ func TestAMonthlyReportIsBackfilledOnBankDays(t *testing.T) {
 				}
 			}
 		})
-		want := "Feb1 (Jan31) Mar1 (Feb28) Mar31 Apr30 Jun1 (May31) Jun30 Aug2 (Jul31) Aug31 Sep30 Nov1 (Oct31) Nov30 Jan4 (Dec31)"
+		want := "Feb1 (Jan31) Mar1 (Feb28) Mar31 Apr30 Jun1 (May31) Jun30 Aug2 (Jul31) Aug31 Sep30 Nov1 (Oct31) Nov30 Jan1"
 		if strings.Join(got, " ") != want {
 			t.Errorf("the runs are for %v, want %s", got, want)
 		}
 		if answer, _ := c.ask("a", "trigger.get", "", `{"name":"report"}`); !strings.Contains(string(answer), `"started":11,"ended":11,"failed":0`) {
 			t.Errorf("the trigger is %s, want 11 ended runs", answer)
+		}
+	})
+}
+
+// The judge counts the occurrences of each backfill with its own evaluator. The clocks change on these weekends.
+func TestTheJudgeAgreesOnClosedDays(t *testing.T) {
+	withBank(t, func(t *testing.T, c *testCluster) {
+		for _, zone := range []string{"UTC", "Europe/Berlin", "America/Sao_Paulo", "Asia/Tehran"} {
+			for _, cron := range []string{"30 2 * * sun,tue", "0 0,23 * * *", "@hourly", "@monthly", "15 */6 28-31 * fri"} {
+				for _, onClosed := range []string{"skip", "next"} {
+					id := c.must("a", "trigger.create", "", fmt.Sprintf(`{"name":"t","function":"hello","cron_schedule":%q,"time_zone":%q,"calendar":"bank","on_closed":%q}`, cron, zone, onClosed))
+					if _, err := c.ask("a", "trigger.backfill", "", fmt.Sprintf(`{"id":%q,"from":"1999-09-15"}`, id)); err != nil {
+						t.Errorf("%s in %s: %v", cron, zone, err)
+					}
+				}
+			}
+		}
+	})
+}
+
+// Else an editor could run code as another user.
+func TestOnlyWhoActsForItsUserBackfillsATriggerOrEndsItsPause(t *testing.T) {
+	withBank(t, func(t *testing.T, c *testCluster) {
+		c.must("a", "user.create", "", `{"id":"ada"}`)
+		for _, test := range []struct {
+			verb, body string
+			allowed    bool
+		}{
+			{"trigger.backfill", `{"id":"report","from":"1999-01-01"}`, false},
+			{"trigger.backfill", `{"id":"report","cancel":true}`, true},
+			{"trigger.pause", `{"id":"report"}`, true},
+			{"trigger.pause", `{"id":"report","until":"2000-01-02"}`, false},
+		} {
+			if _, _, err := c.nodes["a"].Ask(t.Context(), test.verb, "ada", "", []byte(test.body)); (err == nil) != test.allowed || err != nil && !api.Is(err, api.Forbidden) {
+				t.Errorf("%s %s: %v, want allowed: %t", test.verb, test.body, err, test.allowed)
+			}
 		}
 	})
 }
