@@ -8,8 +8,9 @@ type Values = Record<string, unknown>
 const derived = [
   "id", "created_date", "created_by", "modified_date", "modified_by", "revision", "seq", "version", "words", "next_run", "last_run", "anchor", "decided_up_to",
   "matched", "created", "canceled", "failed", "open", "last_matched_date", "last_error", "last_error_date", "led_by",
+  "held", "use", "paused", "paused_groups", "backfill", "note",
 ]
-const names: Record<string, string> = { cron_schedule: "schedule", run_date_time: "due", running_user: "runs as", on_executor_loss: "if its executor is lost", env: "variables", when: "condition" }
+const names: Record<string, string> = { cron_schedule: "schedule", run_date_time: "due", running_user: "runs as", on_executor_loss: "if its executor is lost", env: "variables", when: "condition", concurrency: "runs at once", group_concurrency: "runs at once in a group" }
 const longest = 80 // characters of a value
 
 const isObject = (value: unknown): value is Values => typeof value === "object" && value !== null && !Array.isArray(value)
@@ -19,7 +20,8 @@ function inWords(value: unknown): string {
   if (value === undefined || value === null || value === "") return "none"
   if (typeof value === "boolean") return value ? "yes" : "no"
   if (isObject(value) && value.id) return String(value.name ?? value.id)
-  const text = typeof value === "string" ? (isTime(value) ? moment(value, now.peek()) : value) : JSON.stringify(value)
+  const text = Array.isArray(value) && value.every(entry => typeof entry === "string" || entry?.id) ? value.map(inWords).join(", ") || "none"
+    : typeof value === "string" ? (isTime(value) ? moment(value, now.peek()) : value) : JSON.stringify(value)
   return text.length > longest ? text.slice(0, longest) + "…" : text
 }
 
@@ -34,6 +36,15 @@ function stepDifferences(before: Values[], after: Values[]): string[] {
   ]
 }
 
+/** The dates of a calendar are many, so only those that differ are named. */
+function dateDifferences(before: string[], after: string[]): string[] {
+  const only = (dates: string[], others: string[], verb: string) => {
+    const known = new Set(others), own = dates.filter(date => !known.has(date))
+    return own.length ? [`dates ${verb}: ${inWords(own)}`] : []
+  }
+  return [...only(after, before, "added"), ...only(before, after, "removed")]
+}
+
 /** Each field that differs, as "schedule: 0 12 * * 5 → 0 13 * * 5". */
 export function differences(before: object, after: object, within = ""): string[] {
   const old = before as Values, next = after as Values
@@ -42,6 +53,7 @@ export function differences(before: object, after: object, within = ""): string[
     if (!within && derived.includes(key) || JSON.stringify(was) === JSON.stringify(is)) return []
     if (!within && key === "code") return [`code: version ${old.version} → version ${next.version}`]
     if (!within && key === "steps" && Array.isArray(was) && Array.isArray(is)) return stepDifferences(was, is)
+    if (!within && key === "dates" && Array.isArray(was) && Array.isArray(is)) return dateDifferences(was, is)
     const name = within + (within ? key : names[key] ?? key.replaceAll("_", " "))
     if (isObject(was) && isObject(is) && !was.id && !is.id) return differences(was, is, name + " ")
     return [`${name}: ${inWords(was)} → ${inWords(is)}`]

@@ -1,12 +1,12 @@
 // Fields that the forms of schedules, scheduled items and rules share.
 import type { ComponentChildren } from "preact"
-import { useLayoutEffect, useRef } from "preact/hooks"
+import { useLayoutEffect, useRef, useState } from "preact/hooks"
 import { ask, askAll, failure, Question, type ApiError, type Data, type Func, type Meta, type Page, type Ref, type Retry } from "./api"
 import { differences } from "./differences"
 import { now, useAnswer } from "./live"
 import { Field, type Fields, json } from "./parts"
 import { place } from "./route"
-import { moment, relative } from "./time"
+import { fromInput, moment, relative } from "./time"
 import { cityOf, zone, zones } from "./zones"
 
 /** The options of a select. The chosen one is there from the start, even while the others load. */
@@ -19,7 +19,7 @@ export function NameField({ of, copy, error }: { of?: Meta; copy?: boolean; erro
   return <Field label="Name" name="name" error={error}><input name="name" autofocus autocomplete="off" defaultValue={of ? of.name + (copy ? " (copy)" : "") : ""} /></Field>
 }
 
-type Named = "function" | "automation" | "user" | "rule"
+type Named = "function" | "automation" | "user" | "rule" | "calendar"
 
 /** All records of a kind; undefined while they load, and without a kind. */
 const useRecords = <R extends Meta>(entity?: Named) => useAnswer<Page<R>>(entity + ".list", entity && {}, entity ? [entity] : [], askAll).value?.records
@@ -111,6 +111,37 @@ export function readRetry(fields: Fields): object | null {
   }
 }
 
+export function StartWithinField({ of, error }: { of?: { start_within?: string }; error?: ApiError }) {
+  return <Field label="Cancel if not started within" name="start_within" error={error} hint="Such as 15m or 2h after it is due. For work that is useless when it is late.">
+    <input name="start_within" autocomplete="off" placeholder="it waits as long as it takes" defaultValue={of?.start_within ?? ""} />
+  </Field>
+}
+
+export function PriorityField({ of, error }: { of?: { priority?: number }; error?: ApiError }) {
+  return <Field label="Priority" name="priority" error={error} hint="Of the runs that are due, those with a higher number start first.">
+    <input name="priority" type="number" placeholder="0" defaultValue={of?.priority ? String(of.priority) : ""} />
+  </Field>
+}
+
+/** When a pause ends by itself. */
+export const untilField = (error?: ApiError) =>
+  <Field label="Until" name="until" error={error} hint={`${cityOf(zone)} time. Leave it empty, and the pause lasts until somebody resumes it.`}><input name="until" type="datetime-local" /></Field>
+
+export const readUntil = ({ until }: Fields) => until ? { until: fromInput(until) } : {}
+
+/** Checkboxes that are one field of a form: the chosen values, with spaces between them. A draft keeps only texts. */
+export function useChosen(name: string, first: string[]) {
+  const [text, setText] = useState(first.join(" ")), input = useRef<HTMLInputElement>(null), chosen = text.split(" ").filter(Boolean)
+  const toggle = (value: string) => {
+    input.current!.value = (chosen.includes(value) ? chosen.filter(other => other !== value) : [...chosen, value]).join(" ")
+    input.current!.dispatchEvent(new Event("input", { bubbles: true }))
+  }
+  return {
+    field: <input ref={input} type="hidden" name={name} value={text} onInput={event => setText(event.currentTarget.value)} />,
+    box: (value: string) => ({ type: "checkbox" as const, checked: chosen.includes(value), onChange: () => toggle(value) }),
+  }
+}
+
 /** The rarer fields, folded away until one of them has an error, or gets back what was typed before. */
 export function More({ summary = "More", error, names, open, children }: { summary?: string; error?: ApiError; names: string[]; open?: boolean; children: ComponentChildren }) {
   const element = useRef<HTMLDetailsElement>(null)
@@ -133,7 +164,7 @@ export function changed(before: object, after: object): object {
  * Updates the record that a form was opened with. If others have changed it since, it says what, and asks
  * whether to go on.
  */
-export function useUpdate<R extends Meta>(entity: "trigger" | "item" | "function" | "rule" | "hook" | "automation", record?: R): (input: object) => Promise<R> {
+export function useUpdate<R extends Meta>(entity: "trigger" | "item" | "function" | "rule" | "hook" | "automation" | "limit" | "calendar", record?: R): (input: object) => Promise<R> {
   const seen = useRef(record)
   return async input => {
     for (;;) {

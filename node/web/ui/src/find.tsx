@@ -10,8 +10,10 @@ import { whereOf } from "./where"
 const places: [name: string, address: string, needs?: string][] = [
   ["New schedule", "/schedules?new=1", "trigger.create"], ["New function", "/functions?new=1", "function.create"], ["New scheduled item", "/items?new=1", "item.create"],
   ["New rule", "/rules?new=1", "rule.create"], ["New automation", "/automations?new=1", "automation.create"],
+  ["New limit", "/limits?new=1", "limit.create"], ["New calendar", "/calendars?new=1", "calendar.create"],
   ["Timeline", "/"], ["Schedules", "/schedules"], ["Scheduled items", "/items"], ["Rules", "/rules"], ["Hooks", "/hooks", "hook.list"], ["Runs", "/runs"], ["Failed runs", "/runs?status=Failed"],
   ["Waiting runs", "/runs?status=Waiting"], ["Functions", "/functions"], ["Automations", "/automations"], ["Audit", "/audit", "audit.events"], ["Cluster", "/cluster"], ["Users", "/users"],
+  ["Limits", "/limits"], ["Calendars", "/calendars"],
 ]
 const each = 6 // results of one kind
 
@@ -25,6 +27,8 @@ export function Find({ close }: { close: () => void }) {
     ["Function", useAnswer<Page<Meta>>("function.list", input)],
     ["Automation", useAnswer<Page<Meta>>("automation.list", input)],
     ["Rule", useAnswer<Page<Meta>>("rule.list", input)],
+    ["Limit", useAnswer<Page<Meta>>("limit.list", input)],
+    ["Calendar", useAnswer<Page<Meta>>("calendar.list", input)],
     ["Item", useAnswer<Page<Meta>>("item.list", input && { ...input, order: "due" })],
   ] as const
   const keyed = words && seesContents() ? { key: words.replace(/\*$/, "") + "*", limit: each } : undefined

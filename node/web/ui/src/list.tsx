@@ -8,7 +8,7 @@ import { dayAfter, fromInput, midnight, toInput } from "./time"
 import { usePage, whereOf } from "./where"
 
 export interface List<R> {
-  answer: { value?: Page<R>; sofar?: Page<R> }
+  answer: { value?: Page<R>; sofar?: Page<R>; reload(): void }
   value?: R[]
   error?: ApiError
   /** How many records came since. */
@@ -72,7 +72,7 @@ export function useSteady<R extends { id: string }>(list?: R[], max = Infinity) 
 interface Order { held: boolean; key: string; places: Map<string, number> }
 
 /** Sorts, but moves no row while the pointer or the focus is on the rows. */
-export function useOrder<R extends Meta>(list: R[], order: (row: R) => string | number, key: string) {
+export function useOrder<R extends { id: string; name: string }>(list: R[], order: (row: R) => string | number, key: string) {
   const [last] = useHere<Order>("order", { held: false, key: "", places: new Map() })
   const { held, places } = last
   const compare = (a: string | number, b: string | number) => a < b ? -1 : a > b ? 1 : 0

@@ -14,6 +14,8 @@ import { zone } from "./zones"
 import { Audit } from "./pages/audit"
 import { AutomationPage } from "./pages/automation"
 import { Automations } from "./pages/automations"
+import { CalendarPage } from "./pages/calendar"
+import { Calendars } from "./pages/calendars"
 import { Cluster, OnHold, useCluster } from "./pages/cluster"
 import { FunctionPage } from "./pages/function"
 import { Functions } from "./pages/functions"
@@ -21,6 +23,8 @@ import { HookPage } from "./pages/hook"
 import { Hooks } from "./pages/hooks"
 import { ItemPage } from "./pages/item"
 import { Items } from "./pages/items"
+import { LimitPage } from "./pages/limit"
+import { Limits } from "./pages/limits"
 import { Login, LoginAgain, logOut, NextTime } from "./pages/login"
 import { NoAccess } from "./pages/no-access"
 import { RulePage } from "./pages/rule"
@@ -38,6 +42,8 @@ interface Entry {
   list: ComponentType
   record?: ComponentType<{ id: string }>
   count?: string
+  /** The page that links to it, and stands for it in the navigation. */
+  under?: string
   /** The requests that a user must be allowed to see the page, and to see its forms. */
   reads: string
   writes?: string
@@ -47,11 +53,13 @@ interface Entry {
 const pages: Record<string, Entry> = {
   "": { title: "Timeline", list: Timeline, reads: "run.timeline" },
   schedules: { title: "Schedules", list: Schedules, record: SchedulePage, count: "trigger", reads: "trigger.list", writes: "trigger.create" },
+  calendars: { title: "Calendars", list: Calendars, record: CalendarPage, under: "schedules", reads: "calendar.list", writes: "calendar.create" },
   items: { title: "Scheduled items", list: Items, record: ItemPage, count: "item", reads: "item.list", writes: "item.create" },
   rules: { title: "Rules", list: Rules, record: RulePage, reads: "rule.list", writes: "rule.create" },
   hooks: { title: "Hooks", list: Hooks, record: HookPage, reads: "hook.list", writes: "hook.create" },
   runs: { title: "Runs", list: Runs, record: RunPage, reads: "run.list" },
   functions: { title: "Functions", list: Functions, record: FunctionPage, reads: "function.list", writes: "function.create" },
+  limits: { title: "Limits", list: Limits, record: LimitPage, under: "functions", reads: "limit.list", writes: "limit.create" },
   automations: { title: "Automations", list: Automations, record: AutomationPage, reads: "automation.list", writes: "automation.create" },
   audit: { title: "Audit", list: Audit, reads: "audit.events" },
   users: { title: "Users", list: Users, record: UserPage, reads: "user.roles" },
@@ -77,7 +85,7 @@ function Me() {
 function Nav({ current, cluster }: { current: string; cluster?: ClusterStatus }) {
   return <nav aria-label="Main">
     <a class="brand" href="/"><img src="/icon.svg" width="18" height="18" alt="" />Belfry</a>
-    {Object.entries(pages).filter(([, page]) => may(page.reads)).map(([path, page]) =>
+    {Object.entries(pages).filter(([, page]) => may(page.reads) && !page.under).map(([path, page]) =>
       <a key={path} href={"/" + path} aria-current={path === current ? "page" : undefined}>{page.title}{page.count && <Total of={page.count} />}</a>)}
     <Me />
     <footer>{may("cluster.status") && <><Nodes status={cluster} /><br /></>}Times in {zone.replaceAll("_", " ")}<br /><button class="link" type="button" onClick={() => { overlay.value = "keys" }}>Keys <kbd>?</kbd></button></footer>
@@ -116,7 +124,7 @@ function App() {
     document.querySelector("nav [aria-current]")?.scrollIntoView({ block: "nearest", inline: "center" }) // it may be out of sight on a narrow screen
   }, [first])
   return <>
-    <Nav current={first} cluster={cluster} />
+    <Nav current={page?.under ?? first} cluster={cluster} />
     <main>
       <Lost />
       {cluster?.hold && <OnHold hold={cluster.hold} />}

@@ -60,7 +60,7 @@ export function When({ at, away = true, seconds }: { at?: string; away?: boolean
 
 /** The address of a record by its id. */
 export function addressOf(id: string): string {
-  const folders: Record<string, string> = { fun: "functions", sts: "schedules", sci: "items", run: "runs", rul: "rules", hok: "hooks", aut: "automations" }
+  const folders: Record<string, string> = { fun: "functions", sts: "schedules", sci: "items", run: "runs", rul: "rules", hok: "hooks", aut: "automations", lim: "limits", cal: "calendars" }
   const folder = folders[id.split("_")[0]!]
   return folder ? `/${folder}/${id}` : ""
 }
@@ -292,6 +292,9 @@ export function tryRead<T>(read: (text: string) => T, text: string): T | undefin
 export function json(value: unknown): string {
   return JSON.stringify(value, null, 2) ?? ""
 }
+
+/** A note of the API as a sentence. */
+export const sentenceOf = (note: string) => note[0]!.toUpperCase() + note.slice(1) + "."
 
 /** "1 run", "1,208 runs". */
 export function count(n: number, noun: string): string {

@@ -40,6 +40,32 @@ export interface Automation extends Meta {
   hidden?: string[]
 }
 
+export interface Backfill {
+  count: number
+  first?: string
+  last?: string
+  started: number
+  ended: number
+  failed: number
+  next?: string
+  run?: string
+  finished_date?: string
+  reason?: string
+}
+
+export interface Calendar extends Meta {
+  /** for people, at most 10,000 characters */
+  description: string
+  /** closed weekdays, `mon` to `sun` */
+  closed: string[]
+  /** closed days, such as `2026-12-25` */
+  dates: string[]
+  /** a warning if the dates run out */
+  note?: string
+  /** the fields that [your role](#roles) may not see; absent if the record is whole */
+  hidden?: string[]
+}
+
 export interface CallFailure {
   index: number
   type: string
@@ -214,6 +240,20 @@ export interface FunctionVersions {
   next?: string
 }
 
+export interface GroupUse {
+  group: string
+  running: number
+  waiting: number
+  held?: Held
+}
+
+export interface Held {
+  reason: string
+  limit?: Ref
+  group?: string
+  until?: string
+}
+
 export interface Hold {
   since: string
   reason: string
@@ -276,6 +316,8 @@ export interface Item extends Meta {
   retry: Retry | null
   /** in place of `function` */
   automation?: Ref
+  /** a run that has not begun this long after its time is canceled as `expired` */
+  start_within?: string
   /** your own name for it, at most 500 characters: no other open item or run has it. It never changes */
   key?: string
   /** the run whose code created it */
@@ -292,6 +334,8 @@ export interface Item extends Meta {
   run?: string
   /** as of its run */
   waiting?: Wait
+  /** why it is due and does not start: `reason`, `limit`, `group` and `until`; see [limits](../limits.md#why-does-my-run-not-start) */
+  held?: Held
   started_date?: string
   finished_date?: string
   /** any JSON: what the function returned */
@@ -315,6 +359,52 @@ export interface LeftOut {
   line: number
   lines: number
   bytes: number
+}
+
+export interface Limit extends Meta {
+  /** for people, at most 10,000 characters */
+  description: string
+  /** the functions whose runs count together; a function is in at most one limit */
+  functions: Ref[]
+  /** how many attempts may run at once */
+  concurrency?: number
+  /** how many attempts may start in a period of `1s` or more, such as `100/1m`; they are evenly spaced */
+  rate?: string
+  /** how many starts beyond `rate` may come at once after a quiet time */
+  burst?: number
+  /** a path into `data` or `user`, such as `data.shop`; runs without the value share one group */
+  group_by?: string
+  /** `concurrency` for each group */
+  group_concurrency?: number
+  /** `rate` for each group */
+  group_rate?: string
+  /** `burst` for each group */
+  group_burst?: number
+  /** `since`, `until` and `reason` while the whole limit is paused */
+  paused?: LimitPaused
+  /** the same with `group`, for each group that is paused */
+  paused_groups?: LimitPaused[]
+  /** `running`, `waiting`, `groups`, `unsorted`, `snoozed_until`, `done_at` and the `longest` groups; in `get` and `list` */
+  use?: LimitUse
+  /** the fields that [your role](#roles) may not see; absent if the record is whole */
+  hidden?: string[]
+}
+
+export interface LimitPaused {
+  group?: string
+  since: string
+  until?: string
+  reason?: string
+}
+
+export interface LimitUse {
+  running: number
+  waiting: number
+  groups: number
+  unsorted?: number
+  snoozed_until?: string
+  done_at?: string
+  longest?: GroupUse[]
 }
 
 export interface Limits {
@@ -453,6 +543,10 @@ export interface Rule extends Meta {
   again: string
   /** the least time between the starts of two items with the same key */
   at_most_every?: string
+  /** an item does not start while another one of its key has begun and not ended */
+  one_at_a_time?: boolean
+  /** a run that has not begun this long after its time is canceled as `expired` */
+  start_within?: string
   /** `false` while it is paused */
   active: boolean
   /** the user as whom it runs; default: its creator. Only superusers may choose another user */
@@ -538,6 +632,8 @@ export interface Run extends Meta {
   called?: Called
   /** `step`, `kind`, `since`, `until`, `signals`, `by`, `calls` and `calls_left` of the step in which it waits */
   waiting?: Wait
+  /** why it is due and does not start: `reason`, `limit`, `group` and `until`; see [limits](../limits.md#why-does-my-run-not-start) */
+  held?: Held
   /** the names of the signals that it has got and not taken */
   signals?: string[]
   /** its steps, each with `name`, `kind`, `status`, `attempt`, dates, `result`, `error` and `logs`; not in lists */
@@ -683,6 +779,7 @@ export interface TestedItem {
   priority: number
   retry: Retry | null
   automation?: Ref
+  start_within?: string
   key?: string
   scheduled_by?: string
   rule?: string
@@ -773,9 +870,9 @@ export interface Trigger extends Meta {
   data: Record<string, unknown>
   /** `false` while it is paused */
   active: boolean
-  /** `skip` or `allow`: whether a run starts while another one has not ended */
+  /** `skip`, `queue` or `allow`: while another run has not ended, an occurrence is skipped, waits, or runs */
   overlap: string
-  /** `latest` or `none`: what runs after an outage */
+  /** `latest`, `all` or `none`: what runs after an outage */
   catch_up: string
   /** how old an occurrence may be to be caught up; `1m` to `366d` */
   catch_up_window: string
@@ -787,6 +884,14 @@ export interface Trigger extends Meta {
   ends_at?: string
   /** see [retry](#retry); default: the function's */
   retry: Retry | null
+  /** of its runs, as of items */
+  priority?: number
+  /** a run that has not begun this long after its time is canceled as `expired` */
+  start_within?: string
+  /** a calendar, whose days are local in `time_zone` */
+  calendar?: Ref
+  /** `skip` or `next`: an occurrence on a closed day is left out, or moves to the next open day */
+  on_closed?: string
   /** `@every` counts from this time */
   anchor: string
   /** absent while it is paused */
@@ -800,6 +905,10 @@ export interface Trigger extends Meta {
   /** `id`, `status` and `scheduled_for` of the newest run */
   last_run?: LastRun
   pause_reason?: string
+  /** when Belfry resumes it */
+  paused_until?: string
+  /** the progress of its last backfill */
+  backfill?: Backfill
   /** all occurrences up to this time ran, or were skipped */
   decided_up_to?: string
   /** the fields that [your role](#roles) may not see; absent if the record is whole */

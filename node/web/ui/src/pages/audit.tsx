@@ -10,7 +10,7 @@ import { Verify } from "./verify"
 
 const kinds = {
   "": "Any kind", function: "Functions", trigger: "Schedules", item: "Scheduled items", run: "Runs", rule: "Rules", hook: "Hooks", message: "Messages", user: "Users", automation: "Automations",
-  cluster: "Backups and restores", node: "Nodes", partitions: "Partitions",
+  limit: "Limits", calendar: "Calendars", cluster: "Backups and restores", node: "Nodes", partitions: "Partitions",
 }
 /** Stands for all actors. It is no id of a user. */
 const anybody = "*"

@@ -8,6 +8,7 @@ import { Action, Empty, ErrorNote, Hidden, say, useHeading } from "../parts"
 import { place, setQuery } from "../route"
 import { may } from "../session"
 import { CodeNote, keepNote } from "./code-note"
+import { LimitOf } from "./limits"
 import { Settings } from "./settings"
 import { Stats } from "./stats"
 import { SendTest, useTemplates } from "./templates"
@@ -35,7 +36,7 @@ function About({ f }: { f: Func }) {
     <div class="head"><h1>{f.name}</h1><span class="soft">version {f.version}</span></div>
     {f.description && <p>{f.description}</p>}
     <div class="sheet pad"><h2>Code</h2><Hidden /></div>
-    <Stats filter={{ function: f.id }} /><UsedBy f={f} referrers={referrers} />
+    <Stats filter={{ function: f.id }} /><LimitOf f={f} /><UsedBy f={f} referrers={referrers} />
   </>
 }
 
@@ -111,7 +112,7 @@ function Edit({ f, saved }: { f: Func; saved: (f: Func) => void }) {
       </div>
       <div>
         <SendTest f={f} templates={templates} save={draft && save} />
-        <Try f={f} unsaved={!!draft} save={save} failed={next => { if (!draft) setProblem(next) }} /><Stats filter={{ function: f.id }} /><UsedBy f={f} referrers={referrers} />
+        <Try f={f} unsaved={!!draft} save={save} failed={next => { if (!draft) setProblem(next) }} /><Stats filter={{ function: f.id }} /><LimitOf f={f} /><UsedBy f={f} referrers={referrers} />
       </div>
     </div>
   </>

@@ -19,6 +19,7 @@ function FunctionList() {
   return <>
     <div class="head">
       <h1>Functions</h1><span class="grow" />
+      <a class="text" href="/limits">Limits</a>
       <Search label="Name" />
       <Action needs="function.create" main shortcut="n" act={() => go("/functions?new=1")}>New function</Action>
     </div>

@@ -30,7 +30,12 @@ export const itself = "belfry"
 const skips: Record<string, string> = {
   overlap: "another run had not ended", missed: "they were missed", expired: "they were missed for too long",
   backlog: "too many runs had not ended", paused: "the schedule was paused", deleted: "the schedule was deleted",
-  restored: "it was overdue after a restore",
+  restored: "it was overdue after a restore", changed: "the schedule was changed while they waited",
+}
+
+/** Why something was canceled. Belfry's own reason "expired" is a code. */
+export function cancelReason({ canceled_by: by, cancel_reason: reason }: { canceled_by?: string; cancel_reason?: string }): string | undefined {
+  return by === itself && reason === "expired" ? "it did not start in time" : reason
 }
 
 /** What an event says, without its actor and record. An update says what was before. */
@@ -71,7 +76,8 @@ function sentence(event: Event): string {
   const d = event.data ?? {}
   const verb = event.type.split(".").pop()!
   const error = d.error ? `: ${d.error.type}: ${d.error.message}` : ""
-  const reason = d.reason ? `: ${d.reason}` : ""
+  const reason = d.reason ? `: ${d.reason}` : "", until = d.until ? ` until ${moment(d.until, now.peek())}` : ""
+  const group = d.group === undefined ? "" : d.group ? ` the group “${d.group}”` : " the group without a value"
   switch (verb) {
     case "created":
       if (event.entity === "run") return d.called_by ? `called by the step “${d.called_by.step}” of another run` : d.retry_of ? "an earlier run was repeated" + (d.steps ? `, with ${count(d.steps.length, "finished step")}` : "") : "started by hand"
@@ -82,6 +88,7 @@ function sentence(event: Event): string {
       return "changed " + Object.keys(d).filter(name => !["version", "next_run", "anchor"].includes(name)).join(", ").replaceAll("_", " ")
     case "claimed": return `an attempt started${d.executor ? " on " + d.executor : ""}`
     case "retry_scheduled": return `an attempt failed, the next begins ${moment(d.retry_at, now.peek(), true)}${error}`
+    case "snoozed": return `an attempt asked to wait${until}, which is no failure${d.holds ? `; the other runs of${group || (d.holds.startsWith("lim_") ? " its limit" : " its function")} wait, too` : ""}`
     case "interrupted": return d.reason === "handed_back" ? `handed back by ${d.executor}, for another executor` : `an attempt was lost with its executor ${d.executor}`
     case "step_ended": return stepEnded(d as RunStep) + error
     case "suspended": return "began to wait " + waitWords(d.waiting)
@@ -90,17 +97,22 @@ function sentence(event: Event): string {
     case "token_deleted": return "a token, a session or a link was deleted"
     case "signaled": return `got the signal “${d.name}”`
     case "cancel_requested": return `gets no further attempt${reason}`
-    case "fired": return d.manual ? "run by hand" : d.missed?.count > 1 ? `run once for ${d.missed.count} times that were missed` : "due, a run began"
+    case "fired": return d.backfill ? `a run of the backfill began, for ${moment(d.scheduled_for, now.peek())}` : d.manual ? "run by hand" : d.missed?.count > 1 ? `run once for ${d.missed.count} times that were missed` : "due, a run began"
     case "skipped": return `${d.count > 1 ? d.count + " runs" : "a run"} skipped: ${skips[d.reason] ?? d.reason}`
+    case "backfill_started": return `began a backfill of ${count(d.count, "run")}, for ${moment(d.from, now.peek())} to ${moment(d.to, now.peek())}`
+    case "backfill_ended": return d.reason ? `the backfill ended early${reason}` : "the backfill is done"
+    case "rescheduled": return `its calendar changed: it runs ${d.next_run ? "next " + moment(d.next_run, now.peek()) : "never again"}`
+    case "paused": return `paused${group}${until}${reason}`
+    case "canceled": return "canceled" + (d.reason ? `: ${cancelReason({ canceled_by: event.actor, cancel_reason: d.reason })}` : "")
     case "completed": // the dates are those of the last attempt, and each wait begins one
       return "completed" + (d.attempt === 1 && d.started_date && d.finished_date ? ` in ${span(+new Date(d.finished_date) - +new Date(d.started_date))}` : "")
     case "failed": return `failed${error}`
     case "read": return `looked at ${count(d.triggers?.length ?? 0, "existing schedule")}`
-    case "resumed": return d.overdue ? `ended the hold, and chose to ${d.overdue} what was overdue` : "resumed" + reason
+    case "resumed": return d.overdue ? `ended the hold, and chose to ${d.overdue} what was overdue` : "resumed" + group + reason
     case "opened": return `started, version ${d.version}`
     case "marked": return "confirmed that it can store, for a strong read"
     case "moved": return d.from ? `${d.partitions.length} moved from ${d.from} to ${d.to}` : `given to ${d.to}, as the event log began`
-    default: return verb.replaceAll("_", " ") + reason // deleted, paused, canceled
+    default: return verb.replaceAll("_", " ") + reason // deleted
   }
 }
 
@@ -111,7 +123,7 @@ function stepEnded({ name, kind, error, skipped, signal }: RunStep): string {
 }
 
 /** What happens to a run with steps, without its claims: each wait is followed by one, which would read as a retry. */
-export const verbsOfSteps = ["created", "updated", "step_ended", "suspended", "signaled", "cancel_requested", "retry_scheduled", "interrupted", "completed", "failed", "canceled"]
+export const verbsOfSteps = ["created", "updated", "step_ended", "suspended", "signaled", "cancel_requested", "retry_scheduled", "snoozed", "interrupted", "completed", "failed", "canceled"]
 
 const eventsMax = 50
 

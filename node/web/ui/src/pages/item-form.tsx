@@ -1,14 +1,14 @@
 // The form for a new item, or for one to change.
 import { useState } from "preact/hooks"
 import { ask, type Item } from "../api"
-import { changed, checkDue, DataField, draftOf, FunctionField, More, NameField, Options, readRetry, readTarget, RetryFields, useUpdate, UserField, ZoneField } from "../fields"
+import { changed, checkDue, DataField, draftOf, FunctionField, More, NameField, Options, PriorityField, readRetry, readTarget, RetryFields, StartWithinField, useUpdate, UserField, ZoneField } from "../fields"
 import { now } from "../live"
 import { Field, type Fields, Form, readData, say, useHeading } from "../parts"
 import { goBack, place, replace, setQuery } from "../route"
 import { fromInput, relative, toInput, utc } from "../time"
 import { zone } from "../zones"
 
-const rare = ["again", "description", "priority", "retry", "running_user"]
+const rare = ["again", "description", "priority", "start_within", "retry", "running_user"]
 const hour = 3_600_000
 
 /** What the form says, as the API takes it. null gives a field its default. */
@@ -16,7 +16,7 @@ function read(fields: Fields): object {
   return {
     name: fields.name, description: fields.description, run_date_time: fromInput(fields.run_date_time, fields.time_zone), data: readData(fields.data!),
     ...readTarget(fields), running_user: fields.running_user ? { id: fields.running_user } : null,
-    priority: fields.priority ? Number(fields.priority) : null, retry: readRetry(fields), ...(fields.key && { key: fields.key, again: fields.again }),
+    priority: fields.priority ? Number(fields.priority) : null, start_within: fields.start_within!.trim() || null, retry: readRetry(fields), ...(fields.key && { key: fields.key, again: fields.again }),
   }
 }
 
@@ -54,7 +54,7 @@ export function ItemForm({ item: latest, like }: { item?: Item; like?: Item }) {
       <More error={error} names={rare}>
         {!item && <Field label="If an item with that key is open" name="again" error={error}><select name="again"><Options of={{ refuse: "refuse this one", keep: "keep that one", replace: "replace that one" }} /></select></Field>}
         <Field label="Description" name="description" error={error}><input name="description" defaultValue={of?.description ?? ""} /></Field>
-        <Field label="Priority" name="priority" error={error} hint="Of the items that are due, those with a higher number run first."><input name="priority" type="number" placeholder="0" defaultValue={of?.priority ? String(of.priority) : ""} /></Field>
+        <div class="pair"><PriorityField of={of} error={error} /><StartWithinField of={of} error={error} /></div>
         <RetryFields retry={of?.retry} error={error} />
         <UserField of={of} error={error} />
       </More>

@@ -5,12 +5,14 @@ import { useAnswer } from "../live"
 import { Action, askFirst, count, Dialog, Empty, type Fields, Form, Hidden, hides, reasonField, RefLink, say, StatusMark, statusOf, useHeading, When } from "../parts"
 import { place, setQuery } from "../route"
 import { fromInput } from "../time"
-import { History, verbsOfSteps } from "./history"
+import { useHeld, WhyHeld } from "./held"
+import { cancelReason, History, verbsOfSteps } from "./history"
 import { ItemForm, TimeField } from "./item-form"
-import { Held, KeyLink } from "./origin"
+import { KeyLink, RulePaused } from "./origin"
 import { DataAndResult, Failed } from "./outcome"
 import { cancelWords, RunAgain } from "./run"
 import { Took } from "./runs"
+import { lengthInWords } from "./rule-words"
 import { retryWords } from "./schedule"
 import { Steps } from "./steps"
 import { Waiting } from "./waiting"
@@ -23,6 +25,7 @@ export function ItemPage({ id }: { id: string }) {
   const pending = item?.status === "Queued" && !item.waiting && !run?.steps
   const changes = pending && place.value.query.has("edit"), copies = place.value.query.has("copy")
   useHeading(changes || copies ? undefined : item?.name)
+  useHeld(answer, item && [item])
   if (!item) return <Empty answer={answer} what="such item" />
   if (changes || copies) return <ItemForm item={changes ? item : undefined} like={item} />
   const close = () => setOpen("")
@@ -30,7 +33,7 @@ export function ItemPage({ id }: { id: string }) {
     <div class="head">
       <StatusMark status={statusOf(item)} /><h1>{item.name}</h1><span class="grow" />
       {pending && <>
-        <Action needs="item.update" shortcut="r" act={() => askRun(item)}>Run now…</Action>
+        {!item.held && <Action needs="item.update" shortcut="r" act={() => askRun(item)}>Run now…</Action>}
         <Action needs="item.update" shortcut="m" act={() => setOpen("move")}>Move…</Action>
         <Action needs="item.update" shortcut="e" act={() => setQuery({ edit: "1" })}>Change</Action>
       </>}
@@ -38,7 +41,7 @@ export function ItemPage({ id }: { id: string }) {
       {item.run && item.finished_date && <Action needs="run.retry" shortcut="r" act={() => setOpen("again")}>Run again…</Action>}
       <Action needs="item.create" act={() => setQuery({ copy: "1" })}>Copy…</Action>
     </div>
-    {item.rule && pending && <Held by={item.rule} />}
+    {item.held ? <WhyHeld of={item} /> : item.rule && pending && <RulePaused by={item.rule} />}
     {item.description && <p>{item.description}</p>}
     {run && <Waiting run={run} />}
     <Failed of={item} />
@@ -99,7 +102,8 @@ function Settings({ item }: { item: Item }) {
     ["Stands for", item.count && count(item.count, "message")],
     ["Runs as", <RefLink to={item.running_user} />],
     ["Run", item.run && <><a class="text" href={"/runs/" + item.run}>{item.automation || item.waiting ? "Open the run" : "Output and attempts"}</a>{item.started_date && <> <small>{item.waiting ? "for" : "took"} <Took run={item} /></small></>}</>],
-    ["Canceled", item.status === "Canceled" && <>by {item.canceled_by}{item.cancel_reason && `: “${item.cancel_reason}”`}</>],
+    ["Canceled", item.status === "Canceled" && <>by {item.canceled_by}{item.cancel_reason && `: “${cancelReason(item)}”`}</>],
+    ["Must start within", item.start_within && lengthInWords(item.start_within)],
     ["Priority", item.priority || undefined],
     ["If it fails", item.retry && retryWords(item.retry)],
     ["Created", <><When at={item.created_date} away={false} /> by {item.created_by}</>],

@@ -7,6 +7,8 @@ import { go, place } from "../route"
 import { may, seesContents } from "../session"
 import { midnight } from "../time"
 import { Searched, searchLabel, usePage, whereOf } from "../where"
+import { HeldBriefly, useHeld } from "./held"
+import { cancelReason } from "./history"
 import { ItemForm } from "./item-form"
 import { CancelMany, MoveMany } from "./items-many"
 import { Origin } from "./origin"
@@ -35,6 +37,7 @@ function ItemList() {
   const { query } = place.value
   const answer = usePage<Item>("item.list", { ...filters, order: "due", cursor: query.get("cursor") ?? "", limit: 100 }, ["item"])
   const last = useLast(answer), page = answer.sofar ?? last, byData = !!whereOf(filters.name) // changes of all that match do not take where
+  useHeld(answer, byData ? [] : page?.records)
   const places = new Map(page?.records.map((item, n) => [item.id, n]))
   const rows = useOrder(page?.records ?? [], item => places.get(item.id)!, String(query))
   const selection = useSelection(rows.list, item => item.status === "Queued", true), { chosen } = selection
@@ -86,8 +89,9 @@ function Count({ filters }: { filters: Record<string, string> }) {
 }
 
 export function Says({ item }: { item: Item }) {
+  if (item.held) return <HeldBriefly held={item.held} />
   if (item.waiting) return <WaitingFor wait={item.waiting} />
   if (hides(item, "error") || hides(item, "result")) return <Hidden />
   if (item.error) return <span class="bad">{item.error.type}: {item.error.message}</span>
-  return <span class="soft">{item.cancel_reason ?? (item.result == null ? "" : JSON.stringify(item.result).slice(0, 80))}</span>
+  return <span class="soft">{cancelReason(item) ?? (item.result == null ? "" : JSON.stringify(item.result).slice(0, 80))}</span>
 }

@@ -17,8 +17,8 @@ export function KeyLink({ to, name }: { to: "items" | "runs"; name: string }) {
   return <a class="text mono" href={`/${to}?key=${encodeURIComponent(name)}`}>{name}</a>
 }
 
-/** Says why a queued item does not start, if its rule is paused. */
-export function Held({ by }: { by: Ref }) {
+/** Says that a queued item will not start, if its rule is paused. */
+export function RulePaused({ by }: { by: Ref }) {
   const rule = useAnswer<Rule>("rule.get", { id: by.id }, [by.id]).value
   return rule && !rule.active ? <p class="sheet pad note">It does not start while the rule <RefLink to={by} /> is paused.</p> : null
 }

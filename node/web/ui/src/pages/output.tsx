@@ -2,7 +2,9 @@ import { useEffect, useState } from "preact/hooks"
 import { plain } from "../ansi"
 import { type ApiError, ask, type Failure, type Line, type Run } from "../api"
 import { copy } from "../copy"
-import { count, ErrorNote, say } from "../parts"
+import { useAnswer } from "../live"
+import { count, ErrorNote, say, When } from "../parts"
+import type { Events } from "./history"
 import { Log } from "./log"
 import type { LeftOut, RunLogs } from "../records"
 
@@ -79,6 +81,7 @@ export function Output({ run }: { run: Run }) {
     </div>
     {missing && <p class="soft pad bare">Lost or no longer kept: {missing}.</p>}
     {error && <div class="pad bare"><ErrorNote error={error} /></div>}
+    {!failure && !whole && attempt > 0 && (attempt < run.attempt || run.status === "Queued") && <Snoozed run={run} attempt={attempt} />}
     {failure && !whole && attempt < run.attempt && <pre class="pad bare"><b class="bad">{failure.type}: {failure.message}</b>{failure.traceback && "\n" + failure.traceback}</pre>}
     {lines.length + live.length
       ? <Log key={whole || attempt} lines={lines} live={live} leftOut={printed.leftOut} missing={missing} follow={open && (!chosen || chosen === run.attempt)} />
@@ -103,4 +106,11 @@ function save(run: Run, { attempt, lines, live }: Printed): void {
   link.download = `${run.name.replace(/[^\p{L}\p{N}]+/gu, "-").slice(0, 60)}-${run.id}${run.steps?.length ? "" : "-attempt-" + attempt}.txt`
   link.click()
   setTimeout(() => URL.revokeObjectURL(link.href), 60_000)
+}
+
+/** Says so if an attempt has ended with a snooze. Only the events know that. */
+function Snoozed({ run, attempt }: { run: Run; attempt: number }) {
+  const id = run.source.kind === "item" ? run.source.id : run.id
+  const snooze = useAnswer<Events>("audit.events", { id, verbs: ["snoozed"], newest: true, limit: 1000 }, [id]).value?.events.find(event => event.data.attempt === attempt)
+  return snooze ? <p class="pad bare first last">This attempt asked to wait until <When at={snooze.data.until} away={false} seconds />. That is no failure.</p> : null
 }

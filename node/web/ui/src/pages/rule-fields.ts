@@ -14,6 +14,7 @@ export function fieldsOfRule(rule: Rule): Fields {
     subject: kind === "message" ? listOf(rule.subject).join(" ") : "", when: condition, function: (rule.function ?? rule.automation)?.id ?? "", after: rule.after ?? "",
     cancel_on: cancels.some(entry => entry.when || entry.key || entry.holds) ? json(cancels) : cancels.flatMap(entry => entry.subject).join(" "),
     key: rule.key ?? "", again: rule.again, at_most_every: rule.at_most_every ?? "", data: rule.data ? json(rule.data) : "",
+    one_at_a_time: rule.one_at_a_time ? "yes" : "",
   }
 }
 
@@ -41,5 +42,6 @@ export function readRule(fields: Fields, alarmKey: string) {
     data: fields.data!.trim() ? readData(fields.data!) : null, running_user: fields.running_user ? { id: fields.running_user } : null,
     cancel_on: [...readCancels(fields.cancel_on), ...canEndAlarm(happening.kind, key) ? [alarmEnds] : []],
     again: late ? "replace" : fields.again, at_most_every: !late && fields.at_most_every!.trim() || null,
+    one_at_a_time: !!fields.one_at_a_time, start_within: fields.start_within!.trim() || null,
   }
 }

@@ -2,7 +2,7 @@
 import type { TargetedEvent } from "preact"
 import { useEffect, useRef, useState } from "preact/hooks"
 import { ask, askAll, type ApiError, type Func, type Meta, type Page, Question, type Rule } from "../api"
-import { changed, draftOf, More, Options, TargetOptions, useTargets, useUpdate, UserField } from "../fields"
+import { changed, draftOf, More, Options, StartWithinField, TargetOptions, useTargets, useUpdate, UserField } from "../fields"
 import { happenings, newAlarmKey } from "../happenings"
 import { useAnswer } from "../live"
 import { count, Field, type Fields, fieldsOf, Form, say, useHeading } from "../parts"
@@ -82,7 +82,11 @@ export function RuleForm({ rule: latest, starter = "" }: { rule?: Rule; starter?
         <Field label="Unless this comes first" name="cancel_on" error={error} hint={<>Subjects such as <code>crm.lead.closed</code>, or <code>cancel_on</code> as JSON. Such a message cancels the items of its key.</>}><textarea {...lines("cancel_on")} /></Field>
         <Field label="Key" name="key" error={error} hint={late ? "Leave it empty, and each schedule gets an alarm of its own." : <>What an item is about, such as <code class="whole">{"lead/{{ event.id }}"}</code>. Give each rule keys of its own.</>}><input {...code("key")} /></Field>
         {!late && <Field label="If an item with that key waits" name="again" error={error}><select {...bind("again")} value={typed.again ?? "replace"}><Options of={agains} chosen={typed.again ?? "replace"} /></select></Field>}
-        <More error={error} names={["data", "description", "running_user"]}>
+        <More error={error} names={["one_at_a_time", "start_within", "data", "description", "running_user"]}>
+          <div class="pair">
+            <Field label="If an item with that key runs" name="one_at_a_time" error={error}><select {...bind("one_at_a_time")}><Options of={{ "": "the next one may start", yes: "the next one waits for it" }} chosen={typed.one_at_a_time} /></select></Field>
+            <StartWithinField of={rule} error={error} />
+          </div>
           <Field label="Data" name="data" error={error} hint="JSON, whose texts may have {{ expressions }}. Without it, the function gets the fields of the message."><textarea {...code("data")} rows={4} placeholder={'{"rows": "{{ event.result.rows }}"}'} /></Field>
           <Field label="Description" name="description" error={error}><input {...bind("description")} /></Field>
           <UserField of={rule} error={error} />

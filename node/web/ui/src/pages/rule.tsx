@@ -4,13 +4,14 @@ import { useAnswer } from "../live"
 import { Action, Empty, ErrorNote, Hidden, hides, json, RefLink, StatusMark, statusOf, useHeading, When } from "../parts"
 import { place, setQuery } from "../route"
 import { may } from "../session"
+import { useHeld } from "./held"
 import { History } from "./history"
 import { Says } from "./items"
 import { askDelete, askPause, askResume } from "./rule-actions"
 import { RuleForm } from "./rule-form"
 import { LastMessages, UnmatchedSubjects } from "./rule-messages"
 import { TryRule } from "./rule-try"
-import { agains, RuleWords } from "./rule-words"
+import { agains, lengthInWords, RuleWords } from "./rule-words"
 import { counted } from "./rules"
 
 const itemsShown = 20
@@ -61,6 +62,8 @@ function Settings({ rule: r }: { rule: Rule }) {
     ["Condition", hides(r, "when") ? <Hidden /> : r.when && <pre>{r.when}</pre>],
     ["Key", hides(r, "key") ? <Hidden /> : r.key && <pre>{r.key}</pre>],
     ["If an item waits", (r.key || r.at_most_every || r.again === "keep") && agains[r.again]],
+    ["If an item runs", r.one_at_a_time && "the next one of its key waits for it"],
+    ["Must start within", r.start_within && lengthInWords(r.start_within)],
     ["Canceled by", r.cancel_on.length > 0 && r.cancel_on.map(c => <pre>{[listOf(c.subject).join(" or "), c.when && `if ${c.when}`, c.key && `for the key ${c.key}`, c.holds && `holds ${c.holds}`].filter(Boolean).join(" ")}</pre>)],
     ["Data", hides(r, "data") ? <Hidden /> : r.data ? <pre>{json(r.data)}</pre> : "the fields of the message"],
     ["Runs as", <RefLink to={r.running_user} />],
@@ -70,6 +73,7 @@ function Settings({ rule: r }: { rule: Rule }) {
 
 function Made({ id }: { id: string }) {
   const answer = useAnswer<Page<Item>>("item.list", { rule: id, limit: itemsShown }, ["item"])
+  useHeld(answer, answer.value?.records)
   return <div class="sheet">
     {answer.value?.records.length
       ? <table>

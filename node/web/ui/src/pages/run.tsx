@@ -7,7 +7,8 @@ import { go } from "../route"
 import { may } from "../session"
 import { age, dayAndTime, relative, span } from "../time"
 import { Approvals } from "./approvals"
-import { History, verbsOfSteps } from "./history"
+import { useHeld, WhyHeld } from "./held"
+import { cancelReason, History, verbsOfSteps } from "./history"
 import { WhomToAsk } from "./no-access"
 import { KeyLink } from "./origin"
 import { DataAndResult, Failed } from "./outcome"
@@ -26,6 +27,7 @@ export function RunPage({ id }: { id: string }) {
   useHeading(run && headingOf(run))
   const refused = answer.error?.code === "forbidden"
   useReloading(answer, isLive() || refused || run?.finished_date ? 0 : askAgain)
+  useHeld(answer, run && isLive() ? [run] : [])
   if (refused) return <NotYours run={run} />
   if (!run) return <Empty answer={answer} what="such run" />
   const open = run.status === "Queued" || run.status === "Processing"
@@ -36,6 +38,7 @@ export function RunPage({ id }: { id: string }) {
       {!open && <Action needs="run.retry" shortcut="r" act={() => setAgain(true)}>Run again…</Action>}
       <Action act={async () => { await copy(location.href); say("The link is copied") }}>Copy link</Action>
     </div>
+    <WhyHeld of={run} />
     <Waiting run={run} />
     {may("run.list") && <Details run={run} open={open} />}
     {again && <RunAgain id={id} name={run.name} close={() => setAgain(false)} />}
@@ -97,8 +100,8 @@ function Story({ run }: { run: Run }) {
     {run.started_date && <>It {run.status === "Processing" ? "has run for" : run.waiting ? "has lasted" : "ran"} <Took run={run} />, started {late === undefined ? "" : `${span(Math.max(0, late))} after it was due, `}as <RefLink to={run.running_user} />{!run.steps && <>{run.executor && <> on <span class="mono">{run.executor}</span></>}, attempt {run.attempt}</>}. </>}
     {run.rule && <>The rule <RefLink to={run.rule} /> made it{messages > 1 && ` for ${count(messages, "message")}`}. </>}
     {run.key && <>Its key is <KeyLink to="runs" name={run.key} />. </>}
-    {run.retry_at && run.status === "Queued" && <>The next attempt begins <When at={run.retry_at} seconds />. </>}
-    {run.cancel_reason && <>Canceled by {run.canceled_by}: {run.cancel_reason}. </>}
+    {run.retry_at && run.status === "Queued" && !run.held && <>The next attempt begins <When at={run.retry_at} seconds />. </>}
+    {run.cancel_reason && <>Canceled by {run.canceled_by}: {cancelReason(run)}. </>}
     {run.retry_of && <>It repeats <a class="text" href={"/runs/" + run.retry_of}>an earlier run</a>.</>}
   </p>
 }

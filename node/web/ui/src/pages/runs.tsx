@@ -9,6 +9,8 @@ import { may, seesContents } from "../session"
 import { age, span } from "../time"
 import { Searched, searchLabel, whereOf } from "../where"
 import { useCalled } from "./called"
+import { HeldBriefly, useHeld } from "./held"
+import { cancelReason } from "./history"
 import { Origin } from "./origin"
 import { askRunAgain } from "./runs-again"
 import { WaitingFor } from "./waiting"
@@ -21,6 +23,7 @@ export function Runs() {
   const folded = !Object.keys(filters).length // a filter may select a called run without its caller
   const list = useList<Run>("run.list", folded ? { top_level: true } : filters, ["run", "item", "trigger"])
   const byData = !!whereOf(filters.name) // changes of all that match do not take where
+  useHeld(list.answer, byData ? [] : list.value)
   const status = filters.status ?? "Failed" // of the runs that can be run again here
   const selection = useSelection(list.value ?? [], run => run.status === status && ended.includes(status), true), { chosen } = selection
   return <>
@@ -116,9 +119,10 @@ export function Took({ run }: { run: { status: string; started_date?: string; fi
 /** The error of a run, or its result, in one line. */
 function Says({ run }: { run: Run }) {
   const cut = (text: string) => text.length > 80 ? text.slice(0, 80) + "…" : text
+  if (run.held) return <HeldBriefly held={run.held} />
   if (run.waiting) return <WaitingFor wait={run.waiting} />
   if (hides(run, "error") || hides(run, "result")) return <Hidden />
   if (run.error) return <span class="bad">{cut(`${run.error.type}: ${run.error.message}`)}</span>
-  if (run.cancel_reason) return <span class="soft">{cut(run.cancel_reason)}</span>
+  if (run.cancel_reason) return <span class="soft">{cut(cancelReason(run)!)}</span>
   return <span class="soft">{run.result == null ? "" : cut(JSON.stringify(run.result))}</span>
 }

@@ -1,6 +1,6 @@
 // What one can do with schedules, in the list and on the page of one.
 import { ask, each, type Run, type Trigger } from "../api"
-import { DataField } from "../fields"
+import { DataField, readUntil, untilField } from "../fields"
 import { Action, askFirst, count, type Fields, readData, reasonField, say } from "../parts"
 import { go, goBack } from "../route"
 
@@ -46,11 +46,11 @@ export function askRun(triggers: Trigger[]): void {
 }
 
 export function askPause(triggers: Trigger[]): void {
-  const pause = async ({ reason }: Fields) => {
-    await each(triggers.filter(t => t.active), t => ask("trigger.pause", { id: t.id, reason }), tell)
+  const pause = async (fields: Fields) => {
+    await each(triggers.filter(t => t.active), t => ask("trigger.pause", { id: t.id, reason: fields.reason, ...readUntil(fields) }), tell)
     say(`${named(triggers)} ${one(triggers) ? "is" : "are"} paused`)
   }
-  askFirst({ title: `Pause ${named(triggers)}?`, yes: "Pause", act: pause, fields: reasonField, says: "No run starts until somebody resumes it. What runs at this moment goes on." })
+  askFirst({ title: `Pause ${named(triggers)}?`, yes: "Pause", act: pause, fields: error => <>{reasonField(error)}{untilField(error)}</>, says: "No run starts during the pause. What runs at this moment goes on." })
 }
 
 /** Shows whether a schedule is active. A click pauses or resumes it. */

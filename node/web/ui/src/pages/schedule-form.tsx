@@ -1,9 +1,9 @@
 // The form for a new schedule, or for one to change.
 import { useEffect, useState } from "preact/hooks"
-import { ask, type ApiError, type Trigger } from "../api"
-import { changed, DataField, draftOf, FunctionField, More, NameField, Options, readRetry, readTarget, RetryFields, useUpdate, UserField, ZoneField } from "../fields"
+import { ask, type ApiError, type Ref, type Trigger } from "../api"
+import { changed, DataField, draftOf, FunctionField, More, NameField, Options, PriorityField, readRetry, readTarget, RetryFields, StartWithinField, useNames, useUpdate, UserField, ZoneField } from "../fields"
 import { now, useAnswer } from "../live"
-import { ErrorNote, Field, type Fields, Form, readData, say, useHeading } from "../parts"
+import { ErrorNote, Field, type Fields, Form, readData, say, sentenceOf, useHeading } from "../parts"
 import { goBack, place, replace, setQuery } from "../route"
 import { fromInput, momentIn, relative, toInput } from "../time"
 import { cronOf } from "../times-in-words"
@@ -11,7 +11,7 @@ import { changeBetween, cityOf, zone, zoneNamed } from "../zones"
 import { WhenField } from "./schedule-when"
 import type { Previewed } from "../records"
 
-const rare = ["description", "overlap", "catch_up", "catch_up_window", "jitter", "starts_at", "ends_at", "retry", "running_user"]
+const rare = ["description", "overlap", "catch_up", "catch_up_window", "jitter", "starts_at", "ends_at", "priority", "start_within", "retry", "running_user"]
 
 /** Other crons take the time zone in front of the expression. */
 const namesZone = (cron: string) => /^\s*(CRON_)?TZ=/i.test(cron)
@@ -33,6 +33,8 @@ function read(fields: Fields): object {
     ...readTarget(fields), running_user: fields.running_user ? { id: fields.running_user } : null,
     overlap: fields.overlap, catch_up: fields.catch_up, catch_up_window: fields.catch_up_window || null, jitter: fields.jitter || null,
     starts_at: fromInput(fields.starts_at, fields.time_zone), ends_at: fromInput(fields.ends_at, fields.time_zone), retry: readRetry(fields),
+    priority: fields.priority ? Number(fields.priority) : null, start_within: fields.start_within!.trim() || null,
+    calendar: fields.calendar ? { id: fields.calendar } : null, on_closed: fields.calendar ? fields.on_closed : null,
   }
 }
 
@@ -44,6 +46,7 @@ export function ScheduleForm({ trigger, like }: { trigger?: Trigger; like?: Trig
   const [cron, setCron] = useState(from?.cron_schedule ?? "0 9 * * *")
   const [of, setOf] = useState(from?.time_zone ?? zone)
   const [starts, setStarts] = useState(toInput(from?.starts_at, of)), [ends, setEnds] = useState(toInput(from?.ends_at, of))
+  const [days, setDays] = useState<Days>({ calendar: from?.calendar?.id ?? "", on_closed: from?.on_closed ?? "skip" })
   const title = t ? `Change ${t.name}` : from ? `Copy ${from.name}` : "New schedule"
   useHeading(title)
   const close = () => from ? setQuery({ edit: "", copy: "" }) : goBack("/schedules")
@@ -64,18 +67,20 @@ export function ScheduleForm({ trigger, like }: { trigger?: Trigger; like?: Trig
         <NameField of={from} copy={!t} error={error} />
         <WhenField cron={cron} typed={field => { takeZone(field); setCron(field.value) }} error={error} />
         <ZoneField chosen={of} choose={setOf} error={error} />
-        <Explained cron={cron} of={of} starts={fromInput(starts, of)} ends={fromInput(ends, of)} choose={setCron} />
+        <CalendarFields stored={from?.calendar} days={days} set={change => setDays(last => ({ ...last, ...change }))} error={error} />
+        <Explained cron={cron} of={of} days={days} starts={fromInput(starts, of)} ends={fromInput(ends, of)} choose={setCron} />
         <FunctionField of={from} error={error} />
         <DataField data={from?.data} error={error} />
         <More error={error} names={rare}>
           <Field label="Description" name="description" error={error}><input name="description" defaultValue={from?.description ?? ""} /></Field>
           <div class="pair">
-            <Field label="If the last run has not ended" name="overlap" error={error}><select name="overlap"><Options of={{ skip: "skip the next", allow: "run both" }} chosen={from?.overlap} /></select></Field>
-            <Field label="If runs were missed" name="catch_up" error={error}><select name="catch_up"><Options of={{ latest: "run once for them", none: "leave them out" }} chosen={from?.catch_up} /></select></Field>
+            <Field label="If the last run has not ended" name="overlap" error={error}><select name="overlap"><Options of={{ skip: "skip the next", queue: "the next waits for it", allow: "run both" }} chosen={from?.overlap} /></select></Field>
+            <Field label="If runs were missed" name="catch_up" error={error}><select name="catch_up"><Options of={{ latest: "run once for them", all: "run each of them", none: "leave them out" }} chosen={from?.catch_up} /></select></Field>
             <Field label="Catch up runs missed in the last" name="catch_up_window" error={error}><input name="catch_up_window" placeholder="24h" defaultValue={from?.catch_up_window ?? ""} /></Field>
             <Field label="Delay each by up to" name="jitter" error={error}><input name="jitter" placeholder="no delay" defaultValue={from?.jitter ?? ""} /></Field>
             <Field label="Not before" name="starts_at" error={error} hint={`${cityOf(of)} time`}><input name="starts_at" type="datetime-local" value={starts} onInput={event => setStarts(event.currentTarget.value)} /></Field>
             <Field label="Not after" name="ends_at" error={error} hint={`${cityOf(of)} time`}><input name="ends_at" type="datetime-local" value={ends} onInput={event => setEnds(event.currentTarget.value)} /></Field>
+            <PriorityField of={from} error={error} /><StartWithinField of={from} error={error} />
           </div>
           <RetryFields retry={from?.retry} error={error} />
           <UserField of={from} error={error} />
@@ -85,6 +90,19 @@ export function ScheduleForm({ trigger, like }: { trigger?: Trigger; like?: Trig
   </>
 }
 
+/** The id of a calendar, or "", and what becomes of a run on a closed day. */
+interface Days { calendar: string; on_closed: string }
+
+function CalendarFields({ stored, days, set, error }: { stored?: Ref; days: Days; set: (change: Partial<Days>) => void; error?: ApiError }) {
+  return <div class="pair">
+    <Field label="Calendar" name="calendar" error={error} hint={<>Weekends and holidays. <a class="text" href="/calendars?new=1">Make one</a></>}>
+      <select name="calendar" onInput={event => set({ calendar: event.currentTarget.value })}><Options of={{ "": "none", ...useNames("calendar", stored) }} chosen={days.calendar} /></select>
+    </Field>
+    {days.calendar && <Field label="On a closed day" name="on_closed" error={error}>
+      <select name="on_closed" onInput={event => set({ on_closed: event.currentTarget.value })}><Options of={{ skip: "leave the run out", next: "run on the next open day" }} chosen={days.on_closed} /></select>
+    </Field>}
+  </div>
+}
 
 /** The field "from" of a preview of a schedule that begins at some time: its first run may be just then. */
 export function fromStart(cron: string, starts?: string | null): { from?: string } {
@@ -93,20 +111,21 @@ export function fromStart(cron: string, starts?: string | null): { from?: string
 }
 
 /** What an expression means, and its next times, as the server reads it. */
-function Explained({ cron, of, starts, ends, choose }: { cron: string; of: string; starts: string | null; ends: string | null; choose: (cron: string) => void }) {
+function Explained({ cron, of, days, starts, ends, choose }: { cron: string; of: string; days: Days; starts: string | null; ends: string | null; choose: (cron: string) => void }) {
   const [asked, setAsked] = useState(cron)
   useEffect(() => {
     const timer = setTimeout(() => setAsked(cron), 200)
     return () => clearTimeout(timer)
   }, [cron])
-  const answer = useAnswer<Previewed>("trigger.preview", asked.trim() ? { cron_schedule: asked, ...(!namesZone(asked) && { time_zone: of }), count: 5, ...fromStart(asked, starts) } : undefined)
+  const closed = days.calendar && days
+  const answer = useAnswer<Previewed>("trigger.preview", asked.trim() ? { cron_schedule: asked, ...(!namesZone(asked) && { time_zone: of }), count: 5, ...closed, ...fromStart(asked, starts) } : undefined)
   const { value } = answer, times = value?.times.filter(at => !ends || +new Date(at) <= +new Date(ends))
   const last = times?.at(-1), change = last && changeBetween(of, "UTC", +new Date(last))
-  const later = useAnswer<Previewed>("trigger.preview", change && !/^\s*@every|TZ=/i.test(asked) ? { cron_schedule: asked, time_zone: of, count: 1, from: new Date(change).toISOString() } : undefined)
+  const later = useAnswer<Previewed>("trigger.preview", change && !/^\s*@every|TZ=/i.test(asked) ? { cron_schedule: asked, time_zone: of, ...closed, count: 1, from: new Date(change).toISOString() } : undefined)
   const after = later.value?.times.find(at => !ends || +new Date(at) <= +new Date(ends))
   const meant = cronOf(asked)
   return <div class="sheet pad beside" aria-live="polite"><h2>Next 5 runs</h2>
-    {value?.words && <p>{value.words[0]!.toUpperCase() + value.words.slice(1)}.</p>}
+    {value?.words && <p>{sentenceOf(value.words)}</p>}
     {meant ? <p>“{asked.trim()}” is <code>{meant}</code>. <button type="button" onClick={() => choose(meant)}>Use it</button></p>
       : asked.trim() ? <NextTimes answer={{ ...answer, value: value && { ...value, times: times! } }} of={of} /> : <p class="soft">They appear while you type when it runs.</p>}
     {after && <p>After clocks change: {momentIn(of, after, now.peek())} <small>{cityOf(of)} time</small></p>}
@@ -125,7 +144,7 @@ export function NextTimes({ answer, of }: { answer: { value?: Previewed; error?:
       <thead><tr>{columns.map(name => <th key={name}>{cityOf(name)}{name === zone && columns.length > 1 && " (you)"}</th>)}<th><span class="unseen">How far away</span></th></tr></thead>
       <tbody>{value.times.map(at => <tr key={at}>{columns.map(name => <td key={name}>{momentIn(name, at, now.value)}</td>)}<td class="num"><small>{relative(at, now.value)}</small></td></tr>)}</tbody>
     </table>
-    {value.note && <p class="soft">{value.note[0]!.toUpperCase() + value.note.slice(1)}.</p>}
+    {value.note && <p class="soft">{sentenceOf(value.note)}</p>}
     {!columns.includes("UTC") && <p><button type="button" class="link text" onClick={() => setInUTC(true)}>Show UTC</button></p>}
   </>
 }

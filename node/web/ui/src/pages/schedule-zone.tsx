@@ -81,7 +81,7 @@ function Next({ at, cron, of }: { at?: string; cron: string; of: string }) {
 }
 
 function Then({ trigger: t, cron, of, starts }: { trigger: Trigger; cron: string; of: string; starts?: string }) {
-  const which = cron.startsWith("@every") ? { id: t.id } : { cron_schedule: cron, ...fromStart(cron, starts) }
+  const which = cron.startsWith("@every") ? { id: t.id } : { cron_schedule: cron, calendar: t.calendar?.id, on_closed: t.on_closed, ...fromStart(cron, starts) }
   const answer = useAnswer<{ times: string[] }>("trigger.preview", { ...which, time_zone: of, count: 1 })
   return answer.value ? <Next at={answer.value.times[0]} cron={cron} of={of} /> : <>…</>
 }

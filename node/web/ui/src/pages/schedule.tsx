@@ -1,3 +1,4 @@
+import { useState } from "preact/hooks"
 import type { Page, Retry, Run, Trigger } from "../api"
 import { now, useAnswer } from "../live"
 import { Action, Empty, Hidden, hides, json, RefLink, useHeading, When } from "../parts"
@@ -5,9 +6,12 @@ import { place, setQuery } from "../route"
 import { may } from "../session"
 import { momentIn } from "../time"
 import { cityOf, zone } from "../zones"
+import { useHeld } from "./held"
 import { type Events, History } from "./history"
+import { lengthInWords } from "./rule-words"
 import { RunTable } from "./runs"
 import { askPause, askResume, askRun, Delete, resumable, RunWith, waits } from "./schedule-actions"
+import { BackfillDialog, BackfillProgress, backfills } from "./schedule-backfill"
 import { NextTimes, ScheduleForm } from "./schedule-form"
 import { askZone } from "./schedule-zone"
 import { Words } from "./schedules"
@@ -16,10 +20,11 @@ import { Stats } from "./stats"
 const runsShown = 20
 
 export function SchedulePage({ id }: { id: string }) {
-  const answer = useAnswer<Trigger>("trigger.get", { id }, [id])
+  const answer = useAnswer<Trigger>("trigger.get", { id }, [id, "run", "calendar"])
   const runs = useAnswer<Page<Run>>("run.list", { trigger: id, limit: runsShown }, [id, "run"])
-  const next = useAnswer<{ times: string[]; words?: string }>("trigger.preview", { id, count: 5 }, [id])
-  const t = answer.value
+  const next = useAnswer<{ times: string[]; words?: string }>("trigger.preview", { id, count: 5 }, [id, "calendar"])
+  const t = answer.value, [backfill, setBackfill] = useState(false)
+  useHeld(runs, runs.value?.records)
   const form = place.value.query.has("edit") || place.value.query.has("copy")
   useHeading(form ? undefined : t?.name)
   if (!t) return <Empty answer={answer} what="such schedule" />
@@ -32,6 +37,7 @@ export function SchedulePage({ id }: { id: string }) {
       {resumable(t) && <Action needs="trigger.resume" main shortcut={t.active ? undefined : "p"} act={() => askResume([t])}>Resume…</Action>}
       <Action needs="trigger.run" shortcut="r" act={() => askRun([t])}>Run now…</Action>
       <RunWith trigger={t} />
+      {t.active && !backfills(t) && <Action needs="trigger.backfill" act={() => setBackfill(true)}>Backfill…</Action>}
       <Action needs="trigger.update" shortcut="e" act={() => setQuery({ edit: "1" })}>Change</Action>
       <Action needs="trigger.create" act={() => setQuery({ copy: "1" })}>Copy…</Action>
       <Delete trigger={t} />
@@ -39,6 +45,8 @@ export function SchedulePage({ id }: { id: string }) {
     {!t.active && <Paused trigger={t} />}
     {waits(t) && <p class="sheet pad note">It does not run before <When at={t.decided_up_to} />, as the clock was ahead when it ran last. If the clock is right now, resume it.</p>}
     {t.description && <p>{t.description}</p>}
+    <BackfillProgress trigger={t} />
+    {backfill && <BackfillDialog trigger={t} close={() => setBackfill(false)} />}
     <div class="two">
       <div class="sheet pad"><h2>Settings</h2><Settings trigger={t} /></div>
       <div class="sheet pad"><h2>{t.active ? "Next 5 runs" : "Next 5 runs, if it were active"}</h2><NextTimes answer={next} of={t.time_zone} /></div>
@@ -47,7 +55,7 @@ export function SchedulePage({ id }: { id: string }) {
     <div class="head later"><h2>Last runs</h2><a class="text" href={"/runs?trigger=" + id}>All runs</a></div>
     <RunTable of="schedule" list={{ value: runs.value?.records, error: runs.error }} />
     <div class="two">
-      <div class="sheet pad"><h2>Who changed it</h2><History id={id} verbs={["created", "updated", "paused", "resumed", "deleted"]} /></div>
+      <div class="sheet pad"><h2>Who changed it</h2><History id={id} verbs={["created", "updated", "paused", "resumed", "deleted", "backfill_started", "backfill_ended"]} /></div>
       <div class="sheet pad"><h2>Runs that were skipped</h2><History id={id} verbs={["skipped"]} none="None." /></div>
     </div>
   </>
@@ -57,7 +65,7 @@ export function SchedulePage({ id }: { id: string }) {
 function Paused({ trigger: t }: { trigger: Trigger }) {
   const answer = useAnswer<Events>("audit.events", { id: t.id, verbs: ["paused"], newest: true, limit: 1 }, [t.id]), pause = answer.value?.events[0]
   const reason: unknown = t.pause_reason ?? pause?.data.reason
-  return <p class="sheet pad note">Paused{pause && <> by {pause.actor} <When at={pause.time} /></>}{reason ? `: “${String(reason)}”` : ""}. Nothing runs until it is resumed.</p>
+  return <p class="sheet pad note">Paused{pause && <> by {pause.actor} <When at={pause.time} /></>}{reason ? `: “${String(reason)}”` : ""}. Nothing runs until {t.paused_until ? <When at={t.paused_until} /> : "it is resumed"}.</p>
 }
 
 /** The first or the last time of a schedule, by the clocks that it follows. */
@@ -69,12 +77,15 @@ function Settings({ trigger: t }: { trigger: Trigger }) {
   const rows: [string, unknown][] = [
     ["When", <Words trigger={t} />],
     ["Time zone", <>{t.time_zone.replaceAll("_", " ")} {t.time_zone !== zone && may("trigger.update") && <button type="button" class="link text" onClick={() => askZone([t])}>Change to {cityOf(zone)}…</button>}</>],
+    ["Calendar", t.calendar?.id && <><RefLink to={t.calendar} />: a run on a closed day {t.on_closed === "next" ? "moves to the next open day" : "is left out"}</>],
     [t.automation?.id ? "Automation" : "Function", <RefLink to={t.function ?? t.automation} />],
     ["Runs as", <RefLink to={t.running_user} />],
     ["Data", hides(t, "data") ? <Hidden /> : Object.keys(t.data ?? {}).length ? <pre>{json(t.data)}</pre> : undefined],
-    ["If the last run has not ended", t.overlap === "allow" ? "both run" : "the next is skipped"],
-    ["If runs were missed", t.catch_up === "none" ? "they are left out" : `one run for all that were missed in the last ${t.catch_up_window}`],
+    ["If the last run has not ended", t.overlap === "allow" ? "both run" : t.overlap === "queue" ? "the next waits for it" : "the next is skipped"],
+    ["If runs were missed", t.catch_up === "none" ? "they are left out" : `${t.catch_up === "all" ? "a run for each that was" : "one run for all that were"} missed in the last ${t.catch_up_window}`],
     ["Delay", t.jitter && `up to ${t.jitter}`],
+    ["Must start within", t.start_within && lengthInWords(t.start_within)],
+    ["Priority", t.priority],
     ["Not before", t.starts_at && <Bound at={t.starts_at} of={t.time_zone} />],
     ["Not after", t.ends_at && <Bound at={t.ends_at} of={t.time_zone} />],
     ["If it fails", t.retry && retryWords(t.retry)],

@@ -8,8 +8,9 @@ import type { Event, Events } from "./history"
 import { Words } from "./schedules"
 
 /** The fields that callers set. The id, the revision and the next run go on from the log. */
-const fields = ["id", "name", "description", "cron_schedule", "time_zone", "data", "active", "overlap", "catch_up", "catch_up_window", "jitter", "starts_at", "ends_at", "retry"] as const
-const references = ["function", "automation", "running_user"] as const
+const fields = ["id", "name", "description", "cron_schedule", "time_zone", "data", "active", "overlap", "catch_up", "catch_up_window", "jitter", "starts_at", "ends_at", "retry",
+  "priority", "start_within", "on_closed"] as const
+const references = ["function", "automation", "running_user", "calendar"] as const
 
 /** The schedule as it was before it was deleted. */
 const before = (deletion: Event) => ({ id: deletion.subject, seq: deletion.seq - 1 })

@@ -8,7 +8,9 @@ import { go, place, setQuery, useHere } from "../route"
 import { may } from "../session"
 import { age, moment } from "../time"
 import { cityOf, zone } from "../zones"
+import { HeldBriefly, useHeld } from "./held"
 import { askPause, askResume, askRun, resumable, Switch } from "./schedule-actions"
+import { backfills } from "./schedule-backfill"
 import { ScheduleForm } from "./schedule-form"
 import { askZone } from "./schedule-zone"
 import { DeletedSchedules } from "./schedules-deleted"
@@ -62,6 +64,7 @@ function ScheduleList() {
       <h1>Schedules</h1>
       <span class="soft" role="status">{chosen.length ? `${chosen.length.toLocaleString("en")} selected` : answer.value && count(shown.list.length, "schedule") + (shown.list.some(elsewhere) ? `, next runs in ${cityOf(zone)} time` : "")}</span><span class="grow" />
       {query.has("function") && <button type="button" onClick={() => setQuery({ function: "" })}>Of one function <span aria-hidden="true">✕</span></button>}
+      {!chosen.length && <a class="text" href="/calendars">Calendars</a>}
       <Search label="Name, time, paused, failing…" />
       {chosen.length
         ? <>
@@ -107,7 +110,7 @@ function Rows({ triggers, selection, failing }: { triggers: Trigger[]; selection
     <td class="less"><RefLink to={t.function ?? t.automation} /></td>
     <td class={elsewhere(t) || !t.active ? "" : "less"}><Words trigger={t} /></td>
     <td class="less"><Strip runs={known.current[t.id] ?? []} /></td>
-    <td><Next trigger={t} last={known.current[t.id]?.[0]} /><LastWaits last={known.current[t.id]?.[0]} /></td>
+    <td><Next trigger={t} last={known.current[t.id]?.[0]} />{backfills(t) && <div><small>backfill: {t.backfill!.ended.toLocaleString("en")} of {count(t.backfill!.count, "run")}</small></div>}<LastWaits last={known.current[t.id]?.[0]} /></td>
     <td><Switch trigger={t} shortcut={keys ? "p" : undefined} /></td>
     <td class="less"><Action needs="trigger.run" label={`Run ${t.name} now`} shortcut={keys ? "r" : undefined} act={() => askRun([t])}>Run…</Action></td>
   </tr>)}</tbody>
@@ -119,16 +122,18 @@ export function Words({ trigger: t }: { trigger: { words?: string; cron_schedule
 }
 
 function Next({ trigger: t, last }: { trigger: Trigger; last?: Last }) {
-  if (last?.status === "Processing" && now.value - +new Date(last.scheduled_for) > 1000) return <a class="busy" href={"/runs/" + last.id}>running <small>{age(now.value - +new Date(last.scheduled_for))}</small></a>
-  if (!t.active) return <span class="soft">paused{t.pause_reason && <>: <small class="reason" title={t.pause_reason}>{t.pause_reason}</small></>}</span>
+  // The run of a backfill was due long before it began.
+  if (last?.status === "Processing" && last.id !== t.backfill?.run && now.value - +new Date(last.scheduled_for) > 1000) return <a class="busy" href={"/runs/" + last.id}>running <small>{age(now.value - +new Date(last.scheduled_for))}</small></a>
+  if (!t.active) return <span class="soft">paused{t.paused_until && <> until <When at={t.paused_until} away={false} /></>}{t.pause_reason && <>: <small class="reason" title={t.pause_reason}>{t.pause_reason}</small></>}</span>
   return t.next_run ? <When at={t.next_run} /> : <span class="soft">never again</span>
 }
 
 /** Says what the last run waits for. Most queued runs start at once, so it asks only about older ones. */
 function LastWaits({ last }: { last?: Last }) {
   const id = last?.status === "Queued" && now.value - +new Date(last.scheduled_for) > 1000 ? last.id : undefined
-  const wait = useAnswer<Run>("run.get", id ? { id } : undefined, id ? [id] : []).value?.waiting
-  return wait ? <div><a href={"/runs/" + id}><WaitingFor wait={wait} /></a></div> : null
+  const answer = useAnswer<Run>("run.get", id ? { id } : undefined, id ? [id] : []), { waiting: wait, held } = answer.value ?? {}
+  useHeld(answer, answer.value && [answer.value])
+  return held ? <div><HeldBriefly held={held} /></div> : wait ? <div><a href={"/runs/" + id}><WaitingFor wait={wait} /></a></div> : null
 }
 
 const colours: Record<Status, string> = { Queued: "soft", Processing: "busy", Completed: "", Failed: "bad", Canceled: "soft" }

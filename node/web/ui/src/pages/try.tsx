@@ -6,6 +6,7 @@ import type { Problem } from "../editor"
 import { useKept } from "../kept"
 import { useAnswer } from "../live"
 import { Action, json, readData, StatusMark, statusOf, When } from "../parts"
+import { HeldBriefly, useHeld } from "./held"
 import { Output } from "./output"
 import { Took } from "./runs"
 import { WaitingFor } from "./waiting"
@@ -49,7 +50,8 @@ export function Try({ f, unsaved, save, failed }: TryProps) {
 }
 
 function Tried({ id, failed }: { id: string; failed: (problem?: Problem) => void }) {
-  const run = useAnswer<Run>("run.get", { id }, [id, "run"]).value
+  const answer = useAnswer<Run>("run.get", { id }, [id, "run"]), run = answer.value
+  useHeld(answer, run && [run])
   useEffect(() => { if (run?.status === "Failed" && run.error) failed(problemOf(run.error)) }, [run?.status])
   if (!run) return null
   const open = run.status === "Queued" || run.status === "Processing"
@@ -58,6 +60,7 @@ function Tried({ id, failed }: { id: string; failed: (problem?: Problem) => void
       <StatusMark status={statusOf(run)} />{run.started_date && <Took run={run} />}<a class="text" href={"/runs/" + id}>Open the run</a>
       {open && <Action act={() => ask("run.cancel", { id, reason: "tried" })}>Cancel</Action>}
     </div>
+    {run.held && <div class="pad bare"><HeldBriefly held={run.held} /></div>}
     {run.waiting && <div class="pad bare"><WaitingFor wait={run.waiting} /></div>}
     {run.error && <pre class="pad bare"><b class="bad">{run.error.type}: {run.error.message}</b>{run.error.traceback && "\n" + run.error.traceback}</pre>}
     {run.status === "Completed" && <div class="pad bare"><h2>Result</h2><pre>{json(run.result ?? null)}</pre></div>}

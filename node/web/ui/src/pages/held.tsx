@@ -1,0 +1,67 @@
+// Why a run that is due does not start, in words.
+import { useEffect } from "preact/hooks"
+import type { Item, Ref, Run } from "../api"
+import { now } from "../live"
+import { RefLink, When } from "../parts"
+import type { Held } from "../records"
+import { moment } from "../time"
+
+/** The name of a group, which comes from the data of runs. It is undefined if the user's role hides it. */
+export function Group({ name }: { name?: string }) {
+  return name ? <>the group “<bdi>{name}</bdi>”</> : <>{name === undefined ? "its group" : "the group without a value"}</>
+}
+
+function Cause({ held: { reason, limit, group, until }, rule }: { held: Held; rule?: Ref }) {
+  const its = <>the limit <RefLink to={limit} /></>, end = until && <> until <When at={until} seconds /></>
+  switch (reason) {
+    case "concurrency": return <>{its} allows no more runs at once</>
+    case "rate": return <>{its} spreads the starts over time</>
+    case "group_concurrency": return <>{its} allows no more runs at once in <Group name={group} /></>
+    case "group_rate": return <>{its} spreads the starts in <Group name={group} /> over time</>
+    case "snoozed": return limit ? <>a run of {its} has asked to wait{end}</> : <>its function has asked to wait{end}</>
+    case "paused": return limit ? <>{its} is paused{group !== undefined && <> for <Group name={group} /></>}{end}</> : <>the rule <RefLink to={rule} /> is paused</>
+    case "one_at_a_time": return <>the rule <RefLink to={rule} /> runs one item of a key at a time, and another one has not ended</>
+    case "restored": return <>Belfry is on hold after a restore</>
+    case "no_executor": return <>no <a href="/cluster">executor</a> serves the pool of its function</>
+    default: return <>the <a href="/cluster">executors</a> are busy with other runs</>
+  }
+}
+
+/** On the page of an item or a run. */
+export function WhyHeld({ of: { held, rule } }: { of: Item | Run }) {
+  return held ? <p class="sheet pad words">It waits because <Cause held={held} rule={rule} />.</p> : null
+}
+
+const briefly: Record<string, string> = {
+  concurrency: "the limit is full", rate: "the starts are spread out", group_concurrency: "its group is full", group_rate: "the starts of its group are spread out",
+  snoozed: "asked to wait", paused: "paused", one_at_a_time: "another item of its key has not ended", restored: "on hold after a restore", no_executor: "no executor serves it", slots: "the executors are busy",
+}
+
+/** "paused until 14:00". */
+export function heldWords({ reason, until }: Held): string {
+  return (briefly[reason] ?? reason) + (until && !reason.endsWith("rate") ? ` until ${moment(until, now.peek(), false)}` : "") // under a rate, another run may start then
+}
+
+/** In a list. */
+export function HeldBriefly({ held }: { held: Held }) {
+  const limit = held.reason !== "slots" && held.limit
+  return <span class="soft waits" title={heldWords(held)}>{limit ? <a class="text" href={"/limits/" + limit.id}>{limit.name}</a> : held.reason === "paused" ? "its rule" : "waits"}: {heldWords(held)}</span>
+}
+
+const askAgain = 2000 // ms
+
+function dueAt(r: Item | Run): number {
+  if (r.status !== "Queued") return Infinity
+  const at = r.waiting ? r.waiting.until : "run_date_time" in r ? r.run_date_time : r.retry_at ?? r.scheduled_for
+  return r.held ? 0 : at ? +new Date(at) : Infinity
+}
+
+/** Asks again while one of the records is due and has not started: held comes and changes without an event. */
+export function useHeld({ reload }: { reload(): void }, records: (Item | Run)[] = []): void {
+  const first = Math.min(...records.map(dueAt))
+  useEffect(() => {
+    if (first === Infinity) return undefined
+    const timer = setInterval(() => { if (!document.hidden && first <= Date.now()) reload() }, askAgain)
+    return () => clearInterval(timer)
+  }, [reload, first])
+}

@@ -1,0 +1,137 @@
+import { type ApiError, ask } from "../api"
+import { readUntil, untilField } from "../fields"
+import { useOrder } from "../list"
+import { useAnswer, useReloading } from "../live"
+import { Action, askFirst, count, Empty, ErrorNote, Field, type Fields, Hidden, reasonField, say, useHeading, When } from "../parts"
+import type { Limit, LimitPaused } from "../records"
+import { goBack, place, setQuery } from "../route"
+import { may } from "../session"
+import { Group, heldWords } from "./held"
+import { History } from "./history"
+import { LimitForm } from "./limit-form"
+import { FunctionsOf, LimitWords, useEvery } from "./limits"
+
+export function LimitPage({ id }: { id: string }) {
+  const answer = useAnswer<Limit>("limit.get", { id }, [id])
+  const l = answer.value, form = place.value.query.has("edit"), gone = answer.error?.code === "not_found"
+  useHeading(form ? undefined : l?.name)
+  useReloading(answer, form || gone ? 0 : useEvery)
+  if (!l) return <Empty answer={answer} what="such limit" />
+  if (form) return <LimitForm limit={l} />
+  const snoozed = l.use?.snoozed_until
+  return <>
+    {gone && <ErrorNote error={answer.error} />}
+    <div class="head">
+      <h1>{l.name}</h1><a class="text" href="/limits">All limits</a><span class="grow" />
+      {!l.paused && <Action needs="limit.pause" shortcut="p" act={() => askPause(l)}>Pause…</Action>}
+      {(l.paused || snoozed) && <Action needs="limit.resume" main shortcut={l.paused && "p"} act={() => askResume(l)}>Resume…</Action>}
+      <Action needs="limit.update" shortcut="e" act={() => setQuery({ edit: "1" })}>Change</Action>
+      <Action needs="limit.delete" danger act={() => askDelete(l)}>Delete…</Action>
+    </div>
+    <p><LimitWords limit={l} /></p>
+    {l.description && <p class="soft words">{l.description}</p>}
+    {l.paused && <p class="sheet pad words">Paused <Pause of={l.paused} />. None of its runs starts meanwhile.</p>}
+    {snoozed && <p class="sheet pad">A run has asked to wait until <When at={snoozed} seconds />. None of its runs starts before then.</p>}
+    <div class="sheet pad"><h2>Now</h2><Use limit={l} /></div>
+    {l.group_by && <Groups limit={l} />}
+    <div class="sheet pad later"><h2>Who changed it</h2><History id={id} /></div>
+  </>
+}
+
+function Pause({ of: { until, reason } }: { of: LimitPaused }) {
+  return <>until {until ? <When at={until} away={false} /> : "somebody resumes it"}{reason && `: “${reason}”`}</>
+}
+
+/** "3 of 20", with a bar. */
+function Running({ now, max }: { now: number; max?: number }) {
+  return <>{now.toLocaleString("en")}{max && <> of {max.toLocaleString("en")} <progress aria-hidden="true" value={now} max={max} /></>}</>
+}
+
+function Use({ limit: l, limit: { use } }: { limit: Limit }) {
+  return <dl>
+    <dt>Functions</dt><dd><FunctionsOf limit={l} /></dd>
+    {use && <>
+      <dt>Running</dt><dd><Running now={use.running} max={l.concurrency} /></dd>
+      <dt>Waiting</dt><dd>{count(use.waiting, "run")}{!!use.unsorted && <small> Belfry is still sorting {use.unsorted.toLocaleString("en")} of them into groups.</small>}</dd>
+      {l.group_by && <><dt>Groups with runs</dt><dd>{use.groups.toLocaleString("en")}</dd></>}
+      {use.done_at && <><dt>The last one starts</dt><dd>about <When at={use.done_at} seconds={false} /></dd></>}
+    </>}
+  </dl>
+}
+
+function GroupName({ name }: { name?: string }) {
+  return name === undefined ? <Hidden /> : name ? <bdi>{name}</bdi> : <i class="soft">runs without a value</i>
+}
+
+function Groups({ limit: l }: { limit: Limit }) {
+  const longest = (l.use?.longest ?? []).map((g, n) => ({ ...g, n, id: g.group ?? String(n), name: "" })), paused = l.paused_groups ?? []
+  const rows = useOrder(longest, g => g.n, l.id)
+  const snoozed = (group?: string) => !l.use?.snoozed_until && longest.some(g => g.group === group && g.held?.reason === "snoozed")
+  const button = (group?: string) => paused.some(p => p.group === group) || snoozed(group)
+    ? <Action needs="limit.resume" label={`Resume the group ${group}`} shortcut="p" act={() => askResume(l, group)}>Resume…</Action>
+    : <Action needs="limit.pause" label={`Pause the group ${group}`} shortcut="p" act={() => askPause(l, group)}>Pause…</Action>
+  const actions = may("limit.pause") && <th><span class="unseen">Pause or resume</span></th>
+  return <>
+    <div class="head later"><h2>Groups with the most waiting runs</h2><span class="grow" /><Action needs="limit.pause" act={() => askPause(l, undefined, true)}>Pause a group…</Action></div>
+    <div class="sheet">
+      {longest.length
+        ? <table {...rows.hold}>
+          <thead><tr><th>Group</th><th>Running</th><th class="num">Waiting</th><th>Why they wait</th>{actions}</tr></thead>
+          <tbody>{rows.list.map(g => <tr key={g.id}>
+            <td><GroupName name={g.group} /></td>
+            <td class="whole" data-label="running"><Running now={g.running} max={l.group_concurrency} /></td>
+            <td class="num" data-label="waiting">{g.waiting.toLocaleString("en")}</td>
+            <td>{g.held && heldWords(g.held)}</td>
+            {actions && <td class="num">{button(g.group)}</td>}
+          </tr>)}</tbody>
+        </table>
+        : <p class="soft pad">No run waits.</p>}
+    </div>
+    {paused.length > 0 && <>
+      <div class="head later"><h2>Paused groups</h2></div>
+      <div class="sheet"><table>
+        <thead><tr><th>Group</th><th>Paused</th>{actions}</tr></thead>
+        <tbody>{paused.map(p => <tr key={p.group}><td><GroupName name={p.group} /></td><td><Pause of={p} /></td>{actions && <td class="num">{button(p.group)}</td>}</tr>)}</tbody>
+      </table></div>
+    </>}
+  </>
+}
+
+/** Pauses the whole limit, a group, or the group whose name the user types. */
+function askPause(l: Limit, group?: string, typed = false): void {
+  const pause = async (fields: Fields) => {
+    await ask("limit.pause", { id: l.id, group: fields.group ?? group, reason: fields.reason, ...readUntil(fields) })
+    say(`${typed || group !== undefined ? "The group" : l.name} is paused`)
+  }
+  const fields = (error?: ApiError) => <>
+    {typed && <Field label="Group" name="group" error={error} hint={<>The exact value of <code>{l.group_by}</code>.</>}><input name="group" required autofocus autocomplete="off" /></Field>}
+    {reasonField(error)}{untilField(error)}
+  </>
+  askFirst({
+    title: `Pause ${typed || group !== undefined ? "a group of " : ""}${l.name}?`, yes: "Pause", act: pause, fields,
+    says: <span class="words">The runs of {typed ? "that group" : group === undefined ? "its functions" : <Group name={group} />} wait, and start after the pause. What runs at this moment goes on.</span>,
+  })
+}
+
+function askResume(l: Limit, group?: string): void {
+  const resume = async () => {
+    await ask("limit.resume", { id: l.id, group })
+    say(`${group === undefined ? l.name : "The group"} goes on`)
+  }
+  askFirst({
+    title: `Resume ${group === undefined ? "" : "a group of "}${l.name}?`, yes: "Resume", act: resume,
+    says: <span class="words">The runs of {group === undefined ? "its functions" : <Group name={group} />} start again, within the bounds of the limit.</span>,
+  })
+}
+
+function askDelete({ id, name, use }: Limit): void {
+  const remove = async () => {
+    await ask("limit.delete", { id })
+    say(`${name} is deleted`)
+    goBack("/limits")
+  }
+  askFirst({
+    title: `Delete ${name}?`, yes: "Delete", no: "Keep it", danger: true, act: remove,
+    says: `Its bounds and pauses end at once. ${use?.waiting ? `Its ${count(use.waiting, "waiting run")} will start as fast as the executors allow.` : "Its functions stay."}`,
+  })
+}

@@ -1,0 +1,66 @@
+// A backfill: a run for each time of a schedule in the past.
+import { useState } from "preact/hooks"
+import { ask, type Trigger } from "../api"
+import { now, useAnswer } from "../live"
+import { Action, askFirst, count, Dialog, ErrorNote, Field, Form, say, When } from "../parts"
+import type { Backfill } from "../records"
+import { momentIn, toInput } from "../time"
+import { cityOf } from "../zones"
+
+type Times = Pick<Backfill, "count" | "first" | "last">
+
+/** "12 runs, for Sat 31 Jan, 09:00 to Thu 31 Dec, 09:00", by the clocks of the schedule. */
+function timesWords({ count: n, first, last }: Times, { time_zone: zone }: Trigger): string {
+  return `${count(n, "run")}, for ${[first!, ...n > 1 ? [last!] : []].map(at => momentIn(zone, at, now.peek())).join(" to ")}`
+}
+
+export const backfills = (t: Trigger) => !!t.backfill && !t.backfill.finished_date
+
+export function BackfillDialog({ trigger: t, close }: { trigger: Trigger; close: () => void }) {
+  const today = toInput(now.peek(), t.time_zone).slice(0, 10)
+  const [from, setFrom] = useState(""), [to, setTo] = useState(today)
+  const typed = from >= "1970" && to >= "1970" // while somebody types the year, it is 0002, 0020 and 0202
+  const counted = useAnswer<Times>("trigger.backfill", typed ? { id: t.id, from, to, dry_run: true } : undefined), n = counted.value?.count
+  const send = async () => {
+    await ask("trigger.backfill", { id: t.id, from, to })
+    say("The backfill has begun")
+    close()
+  }
+  return <Dialog title={`Backfill ${t.name}`} close={close}>
+    <p>It runs once for each of its times on these days, also for those that have run before. The runs go one after the other, and their effects are real.</p>
+    <Form send={send} submit={n ? `Start ${count(n, "run")}` : "Start"} close={close}>{error => <>
+      <div class="pair">
+        <Field label="First day" name="from" error={error} hint={`${cityOf(t.time_zone)} time`}><input name="from" type="date" required autofocus min="1970-01-01" value={from} onInput={event => setFrom(event.currentTarget.value)} /></Field>
+        <Field label="Last day" name="to" error={error}><input name="to" type="date" required value={to} onInput={event => setTo(event.currentTarget.value)} /></Field>
+      </div>
+      <p role="status">{n ? <b>{timesWords(counted.value!, t)}.</b> : n === 0 ? "It has no past time on these days." : !counted.error && <span class="soft">{typed ? "Counting…" : "Choose the days to see how many runs they have."}</span>}</p>
+      {counted.error?.message !== error?.message && <ErrorNote error={counted.error} />}
+    </>}</Form>
+  </Dialog>
+}
+
+const shownFor = 7 * 86_400_000 // ms after its end; the history has it for longer
+
+/** How far the last backfill is. */
+export function BackfillProgress({ trigger: t, trigger: { backfill: b } }: { trigger: Trigger }) {
+  if (!b || b.finished_date && now.peek() - +new Date(b.finished_date) > shownFor) return null
+  return <div class="sheet pad later">
+    <div class="head"><h2>{b.finished_date ? "Last backfill" : "Backfill"}</h2><span class="soft">{timesWords(b, t)}</span><span class="grow" />
+      {!b.finished_date && <Action needs="trigger.backfill" act={() => askCancel(t)}>Cancel the backfill…</Action>}
+    </div>
+    <p class="first last words">
+      {!b.finished_date && <><progress aria-hidden="true" value={b.ended} max={b.count} /> </>}
+      {b.ended.toLocaleString("en")} of {count(b.count, "run")} ended{b.failed > 0 && <>, <a class="bad text" href={`/runs?trigger=${t.id}&status=Failed`}>{b.failed.toLocaleString("en")} failed</a></>}.{" "}
+      {b.finished_date ? <>It {b.ended < b.count ? "stopped" : "finished"} <When at={b.finished_date} />{b.reason && `: ${b.reason}`}. </> : !t.active && "It waits while the schedule is paused. "}
+      {b.run && <a class="text" href={"/runs/" + b.run}>Its newest run</a>}
+    </p>
+  </div>
+}
+
+function askCancel({ id, name }: Trigger): void {
+  const cancel = async () => {
+    await ask("trigger.backfill", { id, cancel: true })
+    say("The backfill is canceled")
+  }
+  askFirst({ title: `Cancel the backfill of ${name}?`, yes: "Cancel the backfill", no: "Let it go on", act: cancel, says: "It starts no further runs. What runs at this moment goes on, and so does the schedule." })
+}
