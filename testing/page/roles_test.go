@@ -75,6 +75,10 @@ func TestAViewerSeesEveryPageWithoutErrorsOrForbiddenButtons(t *testing.T) {
 	waits := n.ask("automation.run", `{"id": "Drip", "data": {"a": "marker"}}`).ID
 	n.ask("run.signal", `{"id": "`+waits+`", "name": "seen", "data": {"note": "marker"}}`)
 	hook := n.ask("hook.create", `{"name": "shop", "subject": "shop"}`).ID
+	limit := n.ask("limit.create", `{"name": "Shops", "functions": ["fails"], "group_by": "data.shop"}`).ID
+	n.ask("limit.pause", `{"id": "Shops", "group": "marker", "reason": "marker"}`)
+	held := n.ask("item.create", `{"name": "Held", "function": "fails", "data": {"shop": "marker"}, "after": "0s"}`).ID
+	calendar := n.ask("calendar.create", `{"name": "Bank", "closed": ["sun"]}`).ID
 	u := visit(t, n.Process, "/")
 	seen := u.watchTraffic()
 	u.logIn("vera", token)
@@ -84,6 +88,7 @@ func TestAViewerSeesEveryPageWithoutErrorsOrForbiddenButtons(t *testing.T) {
 		{"/schedules", "Yearly"}, {"/schedules/" + trigger, hidden}, {"/schedules?new=1", hidden},
 		{"/items", "Later"}, {"/items/" + item.ID, hidden}, {"/items/" + queued, hidden}, {"/rules", "Follow up"}, {"/rules/" + rule, hidden},
 		{"/hooks", "shop"}, {"/hooks/" + hook, hidden},
+		{"/limits/" + limit, hidden}, {"/items/" + held, "the limit Shops is paused"}, {"/calendars/" + calendar, "Closed on Sundays"},
 		{"/functions", "fails"}, {"/functions/" + function, hidden}, {"/automations", "Drip"}, {"/automations/" + automation, hidden},
 		{"/audit", hidden}, {"/users", "superuser"}, {"/users/admin", hidden}, {"/cluster", "Executors"},
 	} {
