@@ -30,7 +30,7 @@ func TestHandedBackRunsAreRepeatedWithABackoff(t *testing.T) {
 		bad := h.startExecutor("bad", "i1", 4, endAs(wire.HandedBack))
 		defer bad.kill()
 		h.createFunction("hello", "code")
-		h.createItems(8, "hello")
+		h.createItems(4, "hello") // further ones would not be tried: these keep their places
 		time.Sleep(time.Minute)
 		for id, i := range h.judge().Items {
 			if n := len(i.Claims); n < 2 || n > 12 {
