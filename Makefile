@@ -137,6 +137,9 @@ bench: ## run the benchmarks of testing/bench
 kill9: ## kill a node (kill -9) during 5,000 items and 10,000 races of cancel and claim
 	KILL9_ITEMS=5000 KILL9_SECONDS=20 RACES=10000 $(GO) test -count=1 -run 'TestKill9|TestCancelRaces' -v -timeout 20m ./testing/cluster
 
+limits: ## bill 2,000 customers through an API with a rate, and kill the leader 20 times under a limit
+	LIMIT_CUSTOMERS=2000 LIMIT_KILLS=20 $(GO) test -count=1 -run 'TestBillingThrough|TestLimitsKill9' -parallel 1 -v -timeout 30m ./testing/cluster
+
 KILL9_MESSAGES ?= 100000
 messages: ## kill one node, and the leader of three, during KILL9_MESSAGES (100000) messages
 	KILL9_MESSAGES=$(KILL9_MESSAGES) $(GO) test -count=1 -run TestMessagesKill9 -parallel 1 -v -timeout 20m ./testing/cluster

@@ -26,6 +26,12 @@ func measureBurst(b *testing.B, leader *cluster.Process, items int, ahead time.D
 	b.Helper()
 	due := time.Now().Add(ahead)
 	createInBulk(b, leader.Conn(), items, due.UTC().Format(time.RFC3339Nano))
+	measureCompletion(b, leader, items, due)
+}
+
+// measureCompletion reports how fast items complete from the moment at which all are due.
+func measureCompletion(b *testing.B, leader *cluster.Process, items int, due time.Time) {
+	b.Helper()
 	if late := time.Since(due); late > 0 {
 		b.Fatalf("the last item was created %v after it was due", late)
 	}
