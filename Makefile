@@ -12,7 +12,7 @@ GOLANGCI_LINT_VERSION := 2.12.2
 GOLANGCI_LINT := bin/golangci-lint-$(GOLANGCI_LINT_VERSION)/bin/golangci-lint
 
 .DEFAULT_GOAL := help
-.PHONY: help build run cluster test check modules compat race race-packages race-simulated programs race-programs release sim-short chaos-short lint ui ui-built bench kill9 messages steps campaign triggers sim requests compare chaos faults grow backup sequences upgrade pythons
+.PHONY: help build run cluster test check modules compat race race-packages race-simulated programs race-programs release sim-short chaos-short lint ui ui-built bench kill9 limits messages steps campaign triggers sim requests compare chaos faults grow backup sequences upgrade pythons
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / {printf "  make %-8s %s\n", $$1, $$2}' $(MAKEFILE_LIST)

@@ -126,10 +126,16 @@ func (g Gate) Holds(now eventlog.Time) bool {
 
 // NextStart is what a claim at this time stores: see eventlog.Limited. It is 0 without a rate.
 func (g Gate) NextStart(now eventlog.Time) int64 {
-	if g.Step == 0 {
+	switch slack := RateSlack.Microseconds(); {
+	case g.Step == 0:
 		return 0
+	case g.next < micros(now) && g.Step > slack:
+		// After a quiet time, the next starts must not come early. The first period would have no margin for a slow call, and
+		// an API with the same rate would refuse one. Only a high rate needs the slack here, to make up for a late claim.
+		return micros(now) + slack + g.Step
+	default:
+		return max(g.next, micros(now)) + g.Step
 	}
-	return max(g.next, micros(now)) + g.Step
 }
 
 func micros(t eventlog.Time) int64 { return int64(t) * 1000 }

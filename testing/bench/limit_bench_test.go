@@ -50,12 +50,12 @@ func at(due time.Time, groups int) func(int) (string, time.Time) {
 // reportLateness reports how late the runs with a name have begun.
 func reportLateness(b *testing.B, p *cluster.Process, name string, want int) {
 	b.Helper()
-	page, err := p.Client(api.Admin).Runs().List(b.Context(), api.RunList{Name: name, Status: api.Completed, List: api.List{Limit: new(1000)}})
-	if err != nil || len(page.Items) < want {
-		b.Fatalf("%d runs of %s have ended, want %d: %v", len(page.Items), name, want, err)
+	page, err := p.Client(api.Admin).ListRuns(b.Context(), api.RunList{Name: name, Status: api.Completed, List: api.List{Limit: new(1000)}})
+	if err != nil || len(page.Records) < want {
+		b.Fatalf("%d runs of %s have ended, want %d: %v", len(page.Records), name, want, err)
 	}
 	var late []time.Duration
-	for _, run := range page.Items {
+	for _, run := range page.Records {
 		late = append(late, time.Duration(*run.LatenessMS*float64(time.Millisecond)))
 	}
 	report(b, name, late)
