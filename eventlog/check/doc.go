@@ -120,6 +120,16 @@
 //	S8  A wait that names users takes only a signal that one of them has sent. S4 holds among
 //	    their signals, and those of other users stay kept.
 //
+// Of limits, judged by Commit:
+//
+//	Q1  A function is in at most one limit. A claim names that limit, and the group of its data.
+//	Q2  No claim exceeds the concurrency of its limit or of its group.
+//	Q3  No period has more claims than the rate and the burst of the limit, or of a group. A
+//	    changed rate counts from its change.
+//	Q4  Nothing is claimed during the pause or the snooze of its limit, its group or its function.
+//	Q5  A run begins within its start_within. Belfry cancels it as expired only after that.
+//	Q6  With one_at_a_time, no item begins while another one of its key is under way.
+//
 // Of nodes:
 //
 //	P1  Hashes: a partition at a sequence is the same on all nodes.
@@ -148,6 +158,8 @@
 //	steps      the steps, waits, signals and calls of jobs
 //	schedules  triggers, with their occurrences by the calendar
 //	keys       the open items and runs with a key
+//	limits     the current revision of each limit, with its open attempts and last claims
+//	expiries   the start_within of the jobs that have not begun
 //	rules      the current revision of each rule
 //	messages   what rules can act on in the current commit
 //	effects    the events that have to follow the current message
@@ -169,6 +181,9 @@
 // The judge evaluates no expression: it does not know whether a condition holds, or which key and
 // data an item should get. A message that no rule acts on is not stored, so only its sender can miss it.
 // It compares neither the results of calls with that of their step, nor the steps of a run with its automation's list.
+//
+// It checks the group of a claim only if that is a short text in data which was stored under the
+// limit. It judges no turns, and no lateness of a function that has had a limit or a snooze.
 //
 // Events have no limits of slots. A log whose beginning was removed breaks L3. Times of
 // nodes are compared with times of functions (R6, C3) within Skew, or, if that is 0, until a

@@ -117,14 +117,22 @@ func (f *effects) judge(l *Job, was before, e *Event, p *promise) (ledBy []strin
 	if now.rule != nil && was.waits && !l.waits() {
 		if now.rule.waiting--; e.verb == "claimed" {
 			f.rules.judgeStart(l, e)
+			f.judgeOneAtATime(l, e)
 		}
 	}
 	return joined(ledBy, now.ledBy)
 }
 
-// isCancelOfRule says that Belfry itself cancels a queued item, which only rules and a resume do. Rules may have asked for it earlier.
+// judgeOneAtATime judges Q6 of the first claim of a rule's item.
+func (f *effects) judgeOneAtATime(l *Job, e *Event) {
+	if other := f.keys.underWay(l); other != nil {
+		f.findings.fail("Q6", e.place(), "item %s begins at %d while %s with the same key is under way; rule %s allows one at a time", l.ID, e.Seq, other.ID, l.Rule())
+	}
+}
+
+// isCancelOfRule says that Belfry itself cancels a queued item, which only rules, a resume and an expiry do. Rules may have asked for it earlier.
 func (f *effects) isCancelOfRule(l *Job, was before, e *Event) bool {
-	return len(f.rules.byID) > 0 && e.verb == "canceled" && l.Kind == "item" && was.queued && !was.overdue && e.Actor == system && !l.stopping && !f.succeedsStopped(l, e)
+	return len(f.rules.byID) > 0 && e.verb == "canceled" && l.Kind == "item" && was.queued && !was.overdue && e.Actor == system && !expires(e) && !l.stopping && !f.succeedsStopped(l, e)
 }
 
 // succeedsStopped says that this commit creates a job as the successor of a run that a rule has stopped. It may be canceled
@@ -187,10 +195,15 @@ func (f *effects) judgeItem(l *Job, e *Event, p *promise) {
 	same("name", e.Data.name(), r.name)
 	same("target", l.target, r.target)
 	same("user", l.runner, cmp.Or(r.user, r.creator))
+	same("start_within", durationOf(e.Data.StartWithin).String(), r.startWithin.String())
 	if r.keyed && l.Key() == "" {
 		f.findings.fail("M2", e.place(), "item %s at %d has no key, and rule %s gives one", l.ID, e.Seq, r.id)
 	}
-	if late := l.Due.Sub(p.of.time.Add(r.after)); late < 0 || late >= time.Millisecond && r.atMostEvery == 0 { // times are rounded up
+	slack := time.Millisecond
+	if r.oneAtATime { // each item of a key has its own millisecond
+		slack *= time.Duration(max(1, len(f.keys.open[familyOf(l.Key())])))
+	}
+	if late := l.Due.Sub(p.of.time.Add(r.after)); late < 0 || late >= slack && r.atMostEvery == 0 { // times are rounded up
 		f.findings.fail("M2", e.place(), "item %s at %d is due at %s, and rule %s says %s after %s", l.ID, e.Seq, timeText(l.Due), r.id, r.after, timeText(p.of.time))
 	}
 	for _, other := range f.keys.open[familyOf(l.Key())] {

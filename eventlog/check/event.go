@@ -84,7 +84,7 @@ type Facts struct {
 	OnClosed      *string         `json:"on_closed"`
 	Closed        *[]string       `json:"closed"` // of a calendar
 	Dates         *[]string       `json:"dates"`
-	Until         time.Time       `json:"until"` // of a pause
+	Until         time.Time       `json:"until"` // of a pause or a snooze
 	Since         time.Time       `json:"since"` // of a resume at that time
 
 	Due       time.Time     `json:"due"`
@@ -93,6 +93,8 @@ type Facts struct {
 	MovedFrom time.Time     `json:"moved_from"`
 	Backfill  *BackfillStep `json:"backfill"`
 	Span                    // of skipped occurrences; of moved partitions, where From and To are nodes. Count is also that of an item
+
+	LimitFacts
 
 	Key   *string  `json:"key"` // of a rule, a text with expressions
 	Rule  string   `json:"rule"`

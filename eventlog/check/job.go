@@ -88,6 +88,7 @@ type jobs struct {
 	findings  *Findings
 	functions *functions
 	steps     *steps
+	limits    *limits
 	items     map[string]*Item
 	runs      map[string]*Run // of triggers and calls
 }
@@ -138,6 +139,10 @@ func (j *jobs) judgeAttempt(l *Job, e *Event) {
 		if e.verb == "retry_scheduled" {
 			j.steps.retried = l
 		}
+	case "snoozed":
+		j.judgeEnd(l, e)
+		j.judgeBackoff(l, e)
+		l.Status, l.retry = queued, e.Data.Until
 	case "completed", "failed":
 		j.judgeEnd(l, e)
 		l.Status = completed

@@ -22,6 +22,19 @@ func familyOf(key string) string {
 	return key[:at]
 }
 
+// underWay returns the item behind which one_at_a_time keeps another one waiting, or nil.
+func (k *keys) underWay(l *Job) *Job {
+	if r := l.from().rule; r == nil || !r.oneAtATime {
+		return nil
+	}
+	for _, other := range k.open[familyOf(l.Key())] {
+		if other != l && other.Rule() != "" && len(other.Claims) > 0 {
+			return other
+		}
+	}
+	return nil
+}
+
 // judge judges K1 of an event that jobs has applied: no two open items or runs have the same key, and a key never changes.
 func (k *keys) judge(l *Job, e *Event) {
 	key := e.Data.Key

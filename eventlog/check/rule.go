@@ -26,6 +26,8 @@ type rule struct {
 	cancelOn                    []CancelOn
 	again                       string
 	after, atMostEvery          time.Duration
+	startWithin                 time.Duration
+	oneAtATime                  bool
 
 	waiting int                  // its items that are queued, and have never started
 	started map[string]*Job      // by family: the item that started last, while it has at_most_every
@@ -104,6 +106,10 @@ func (r *rule) change(d *Facts) {
 	if d.AtMostEvery != nil {
 		r.atMostEvery = durationOf(d.AtMostEvery)
 	}
+	if d.StartWithin != nil {
+		r.startWithin = durationOf(d.StartWithin)
+	}
+	r.oneAtATime = *cmp.Or(d.OneAtATime, &r.oneAtATime)
 	if d.CancelOn != nil {
 		r.cancelOn, r.mayCancel, r.mustCancel = d.CancelOn, nil, nil
 	}

@@ -43,6 +43,7 @@ type Verdict struct {
 	effects   *effects
 	faults    *faults
 	hold      *hold
+	expiries  *expiries
 
 	decided [partitions]time.Time // the last event of each partition
 	events  []Event               // of the current commit; reused
@@ -58,7 +59,7 @@ func New() *Verdict {
 	stream := &stream{findings: findings, seed: maphash.MakeSeed()}
 	functions := &functions{findings: findings, byID: map[string]*function{}}
 	hold := &hold{findings: findings}
-	jobs := &jobs{findings: findings, functions: functions, steps: &steps{findings: findings, hold: hold}, items: map[string]*Item{}, runs: map[string]*Run{}}
+	jobs := &jobs{findings: findings, functions: functions, steps: &steps{findings: findings, hold: hold}, limits: newLimits(findings), items: map[string]*Item{}, runs: map[string]*Run{}}
 	schedules := &schedules{findings: findings, calendar: newCalendar(findings, settings, stream), jobs: jobs, triggers: map[string]*Trigger{}, closed: map[string]*closedDays{}}
 	keys := &keys{findings: findings, open: map[string][]*Job{}, ran: map[string]bool{}}
 	rules := &rules{findings: findings, triggers: schedules.triggers, byID: map[string]*rule{}}
@@ -72,6 +73,7 @@ func New() *Verdict {
 		stream: stream, writers: newWriters(findings), requests: newRequests(findings), chains: newChains(findings),
 		functions: functions, jobs: jobs, schedules: schedules, faults: &faults{settings: settings},
 		keys: keys, rules: rules, messages: messages, hooks: hooks{}, effects: effects, hold: hold,
+		expiries: &expiries{findings: findings, within: map[*Job]time.Duration{}},
 	}
 }
 
@@ -154,6 +156,12 @@ func (v *Verdict) event(e *Event) {
 		v.hooks.judgeMessage(e, v.Findings)
 		v.messages.event(e)
 	}
+	l := v.jobs.get(e.Subject)
+	if e.verb == "fired" {
+		l = v.jobs.get(e.Data.Run)
+	}
+	v.jobs.limits.event(e, l)
+	v.expiries.event(e, l)
 	if r := v.jobs.runs[e.Subject]; e.Entity != "run" || r == nil || !r.try {
 		v.messages.offer(e, ledBy)
 	}

@@ -26,6 +26,9 @@ func (j *journal) judgeStartTimes() {
 		from := later(r.Due, r.released)
 		to := from.Add(j.settings.Lateness)
 		to = to.Add(j.faults.delay(from, to, j.last))
+		if j.jobs.limits.everHeld[r.target] {
+			to = to.AddDate(10_000, 0, 0)
+		}
 		wins[r.Trigger] = append(wins[r.Trigger], window{r.Due.Add(-j.settings.Skew), to, r.Status == completed && !r.ranAutomation(), r})
 	}
 	starts, seen := map[string][]time.Time{}, map[string]bool{}

@@ -19,7 +19,11 @@ func (c *client) work(n int, within time.Duration) {
 // act sends a random command.
 func (c *client) act() {
 	rng := c.random
-	switch dice := rng.number(100); {
+	switch dice := rng.number(110); {
+	case dice >= 107:
+		c.changeLimit()
+	case dice >= 100:
+		c.createLimited()
 	case dice < 12:
 		c.steer()
 	case dice < 26:
@@ -96,6 +100,9 @@ func (c *client) createTrigger() {
 		Name: text("trigger"), CronSchedule: text(pick(rng, c.w.plan.crons)), Function: c.function(), Active: &active,
 		Overlap: text(pick(rng, []string{"skip", "allow", "queue"})), CatchUp: text(pick(rng, []string{"latest", "none", "all"})),
 		Retry: c.retry(), TimeZone: text(pick(rng, c.w.plan.zones)),
+	}
+	if rng.oneIn(8) {
+		in.Function, in.StartWithin = &api.RefInput{IDOrName: limitedFunctions()[0]}, c.startWithin()
 	}
 	if rng.oneIn(4) {
 		in.Jitter = text(2 * c.w.plan.scale)

@@ -53,6 +53,12 @@ func TestControls(t *testing.T) {
 			func(*World) plantedFaults { return onLog(func(l eventlog.Log) eventlog.Log { return wrongDates{l} }) },
 			[]string{faultUnreliable}, []string{"P1", "L6"},
 		},
+		"a leader that lacks the times of a rate": {
+			func(*World) plantedFaults {
+				return onLog(func(l eventlog.Log) eventlog.Log { return timelessClaims{l} })
+			},
+			[]string{faultCrash, faultLeaderLive}, []string{"Q3"},
+		},
 		"runs that begin late": {
 			func(w *World) plantedFaults {
 				w.plan.timeout = 1000 * w.plan.scale // so that the leader does not end the runs before they begin
@@ -135,6 +141,15 @@ type wrongDates struct{ eventlog.Log }
 func (l wrongDates) Follow(ctx context.Context, seq uint64, deliver func(eventlog.Message) error) error {
 	return followChanged(ctx, l.Log, seq, deliver, func(body []byte) []byte {
 		return bytes.ReplaceAll(body, []byte(`"run_date_time":"2000-01-0`), []byte(`"run_date_time":"2000-02-0`))
+	})
+}
+
+// timelessClaims delivers claims without the times of their rates.
+type timelessClaims struct{ eventlog.Log }
+
+func (l timelessClaims) Follow(ctx context.Context, seq uint64, deliver func(eventlog.Message) error) error {
+	return followChanged(ctx, l.Log, seq, deliver, func(body []byte) []byte {
+		return bytes.ReplaceAll(body, []byte(`next_start_us"`), []byte(`unknown"`))
 	})
 }
 

@@ -211,6 +211,9 @@ func (r *runtime) run(ctx context.Context, spec *wire.RunSpec, do exec.Callbacks
 			ended.Final = true
 		}
 	}
+	if slices.Contains(limitedFunctions(), spec.FunctionName) && rng.oneIn(6) {
+		w.drawSnooze(&ended, rng)
+	}
 	return ended
 }
 

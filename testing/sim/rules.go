@@ -41,6 +41,7 @@ func (c *client) rule(onMessages bool) api.RuleInput {
 		in = api.RuleInput{
 			Subject: eventlog.Subjects{pick(rng, []string{"lead.created", "lead.*"})}, Key: text("lead/{{ event.id }}"), After: text(rng.between(0, 40*scale)),
 			Again: text(pick(rng, []string{"replace", "keep", "add"})), AtMostEvery: text(pick(rng, []time.Duration{0, 10 * scale})),
+			OneAtATime: new(rng.oneIn(2)), StartWithin: c.startWithin(),
 			CancelOn: []eventlog.CancelOn{{Subject: eventlog.Subjects{"lead.closed"}, Holds: pick(rng, []*eventlog.Duration{nil, new(eventlog.Duration), new(eventlog.Duration(5 * scale))})}},
 		}
 	}

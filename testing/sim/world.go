@@ -173,6 +173,12 @@ func (w *World) live() {
 		first.createFunction(name)
 	}
 	w.functions, w.flow = first.functions, first.createFlow()
+	for _, name := range limitedFunctions() {
+		first.createFunction(name)
+	}
+	for limit, created := first.drawLimit(), false; !created && !w.isOverdue(); {
+		created = first.askOfLimit("create", limit)
+	}
 	for n, c := range w.clients {
 		c.createRule(n == 0)
 	}
@@ -211,6 +217,7 @@ func (w *World) recover() {
 	time.Sleep((lateMax + 10) * w.plan.scale)
 	w.judgeProgress(healed)
 	w.resumeRules()
+	w.widenLimit()
 	w.deleteTriggers()
 	for range 200 { // some runs wait for several retries
 		if w.open() == 0 {
