@@ -138,13 +138,15 @@ const (
 	SkipPaused  Skip = "paused"  // the trigger was paused before they were decided
 	SkipDeleted Skip = "deleted" // the trigger was deleted before they were decided
 	SkipChanged Skip = "changed" // they waited for a run, and an update changed the schedule
+	// SkipRepeated: a change of the calendar has moved an occurrence that had had its run.
+	SkipRepeated Skip = "repeated"
 	// SkipRestored: they were overdue after a restore. The operator chose to skip them, or changed the schedule during the hold.
 	SkipRestored Skip = "restored"
 )
 
 // Skips lists all reasons.
 func Skips() []Skip {
-	return []Skip{SkipOverlap, SkipMissed, SkipExpired, SkipBacklog, SkipPaused, SkipDeleted, SkipRestored, SkipChanged}
+	return []Skip{SkipOverlap, SkipMissed, SkipExpired, SkipBacklog, SkipPaused, SkipDeleted, SkipRestored, SkipChanged, SkipRepeated}
 }
 
 func (*TriggerCreated) verb() string     { return "created" }

@@ -30,6 +30,8 @@ type Trigger struct {
 
 	// Freed is when the last run ended for which occurrences had to wait.
 	Freed eventlog.Time `json:"freed,omitzero"`
+	// Served is the latest time of the schedule that has had a run, as it was before a calendar moved it.
+	Served eventlog.Time `json:"served,omitzero"`
 	// RescheduleAfter is set from a change of the calendar until the TriggerRescheduled that follows. NextRun is stale
 	// meanwhile: the first occurrence after this time replaces it.
 	RescheduleAfter eventlog.Time `json:"reschedule_after,omitzero"`
@@ -68,6 +70,7 @@ func (t *Trigger) apply(e *eventlog.Event) {
 		t.LastRun, t.LastFor = d.Run, d.ScheduledFor
 		if !d.Manual {
 			t.decided(d.ScheduledFor, d.NextRun)
+			t.Served = max(t.Served, cmp.Or(d.MovedFrom, d.ScheduledFor))
 		}
 		if d.Backfill != nil {
 			t.Backfill.fired(d)
@@ -90,6 +93,7 @@ func (t *Trigger) apply(e *eventlog.Event) {
 		t.DecidedUpTo = e.Time
 	case *eventlog.Updated:
 		t.updated(d)
+		t.Served = min(t.Served, t.DecidedUpTo) // that goes back after the clock was ahead
 		if !d.Has("cron_schedule") {
 			break
 		}

@@ -28,8 +28,8 @@ func (g *validLog) addLimits() *ruleLog {
 	snoozed := at(31, "snoozed", "sci_c1")
 	snoozed.data["holds"], snoozed.data["until"] = "lim_1", iso(40)
 	at(32, "failed", "sci_a2")
-	at(40, "claimed", "sci_c1").data["attempt"] = 2
-	r.named["again"] = r.named["sci_c1 claimed"]
+	again := at(40, "claimed", "sci_c1")
+	again.data["attempt"], again.envelope["id"], r.named["again"] = 2, "again", again
 	at(41, "failed", "sci_c1").data["attempt"] = 2
 	r.now = 80.001
 	r.put("expiry", "item.canceled", "sci_d1", fields{"reason": "expired"})

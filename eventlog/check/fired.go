@@ -98,6 +98,10 @@ func (s *schedules) skipped(t *Trigger, e *Event) {
 		if late := e.Time.Sub(o.to); late <= t.Window {
 			s.findings.fail("C8", e.place(), "trigger %s at %d skips %s as expired after %v, its window is %v", t.ID, e.Seq, timeText(o.to), late, t.Window)
 		}
+	case "repeated":
+		if !t.plan.moves {
+			s.findings.fail("C2", e.place(), "trigger %s skips at %d what a calendar has moved, and its occurrences do not move", t.ID, e.Seq)
+		}
 	case "restored": // hold judges it
 	case paused, deleted, changed:
 		t.skippedFor = why

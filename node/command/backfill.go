@@ -78,13 +78,28 @@ func (c BackfillTrigger) Occurrences(t *projection.Trigger) (span eventlog.Span,
 	if err = firstError(err, must(from <= to, api.InvalidTime, "to", "to is before from: choose a later one")); err != nil {
 		return span, err
 	}
+	p := planOf(t, c.Zones).backTo(from)
+	from, to = p.behindMoved(from-1)+1, p.behindMoved(to)
 	if to = min(to, c.Now); t.NextRun != 0 {
 		to = min(to, t.NextRun-1) // the schedule itself runs the occurrences that wait
 	}
-	if first, last, count := planOf(t, c.Zones).backTo(from).between(from-1, to); count > 0 {
+	if first, last, count := p.between(from-1, to); count > 0 {
 		span = eventlog.Span{From: first, To: last, Count: count}
 	}
 	return span, must(span.Count <= api.BackfillMax, api.Invalid, "from", "this time has %d occurrences, and a backfill takes at most %d: choose a shorter time", span.Count, api.BackfillMax)
+}
+
+// behindMoved returns the last occurrence that the calendar has moved past a moment, or else that moment. So the report of
+// 31 December belongs to the backfill of its year, although it runs in January.
+func (p plan) behindMoved(moment eventlog.Time) eventlog.Time {
+	last := moment
+	for at := p.next(moment); p.days != nil && at != 0; at = p.next(at) {
+		if from := p.days.movedFrom(at.Std()); from == 0 || from > moment {
+			break
+		}
+		last = at
+	}
+	return last
 }
 
 // backTo extends an interval to a time before its anchor, unless the trigger has a start.

@@ -73,6 +73,30 @@ func (c *calendarDraft) checkDates() error {
 	return must(len(c.Dates) <= api.CalendarDatesMax, api.Invalid, "dates", "these are %d dates: give at most %d", len(c.Dates), api.CalendarDatesMax)
 }
 
+// keepsMoved refuses a change that opens a day which has passed, while an occurrence that has moved from it is yet to run.
+// That one would never run. It happens when the dates of a new year replace those of the old one.
+func (c *calendarDraft) keepsMoved(by By, state *projection.State, id string) error {
+	changed := &projection.Calendar{Spec: c.CalendarSpec}
+	for _, t := range state.TriggersOn(id) {
+		if t.OnClosed != eventlog.OnClosedNext || t.NextRun == 0 {
+			continue
+		}
+		was := planOf(t, by.Zones)
+		if was.days == nil { // this node lacks the zone
+			continue
+		}
+		from := was.days.movedFrom(t.NextRun.Std())
+		if from <= t.Served || from > by.Now {
+			continue
+		}
+		if at := was.on(changed, t.OnClosed).next(from - 1); at != 0 && at < t.NextRun && at <= by.Now {
+			return api.Errorf(api.Conflict, "dates", "the trigger %s runs at %v for %s, and would lose that run: keep the days between them closed until then, or pause it",
+				show(t.Name), t.NextRun, from.Std().In(was.zone).Format(time.DateOnly))
+		}
+	}
+	return nil
+}
+
 // CalendarNote warns when the dates of a calendar run out. Else it is "".
 func CalendarNote(name string, dates []string, now eventlog.Time) string {
 	if len(dates) == 0 || dates[len(dates)-1] > now.Std().AddDate(0, 0, api.CalendarWarningDays).Format(time.DateOnly) {

@@ -177,6 +177,10 @@ func (s *series) occurrences(state *projection.State, run string) {
 		return
 	}
 	fired, why := p.fire(t, run, last), eventlog.SkipMissed
+	if fired.MovedFrom != 0 && fired.MovedFrom <= t.Served {
+		skip(first, last, count, eventlog.SkipRepeated)
+		return
+	}
 	if waited {
 		why = eventlog.SkipOverlap
 	} else if t.CatchUp == eventlog.CatchUpLatest && (count > 1 || late > missedAfter) {

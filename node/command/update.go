@@ -155,6 +155,11 @@ func (c Update) definition(state *projection.State) ([]eventlog.Event, error) {
 			return nil, err
 		}
 	}
+	if calendar, ok := next.(*calendarDraft); ok {
+		if err := calendar.keepsMoved(c.By, state, m.ID); err != nil {
+			return nil, err
+		}
+	}
 	if u, ok := r.(*projection.User); ok && u.Superuser() && !next.(*userDraft).superuser() && state.Superusers() == 1 {
 		return nil, api.Errorf(api.Forbidden, projection.FieldSuperuser, "%s is the last superuser: make another one first", u.ID)
 	}

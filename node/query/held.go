@@ -53,7 +53,12 @@ func (p *present) held(id string, shown api.Status) *api.Held {
 	}
 	if job.Live.Due > p.now {
 		if r := job.Live.Run; r != nil && r.Snoozes > 0 && r.RetryAt != 0 {
-			return &api.Held{Reason: api.HeldSnoozed, Until: job.Live.Due}
+			held := &api.Held{}
+			if l := p.state.LimitOf(job.Target); l != nil {
+				held = p.heldBy(l, p.state.GroupOf(l, job.ID))
+			}
+			held.Reason, held.Until = api.HeldSnoozed, job.Live.Due
+			return held
 		}
 		return nil
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
@@ -33,6 +34,7 @@ func TestCalendarsAndBackfillsAnswer(t *testing.T) {
 			{"calendar.create", `{"name":"x","closed":["so"]}`, `"so" is not a weekday`},
 			{"calendar.create", `{"name":"x","dates":["2000-02-30"]}`, `"2000-02-30" is not a date`},
 			{"calendar.update", `{"id":"bank","closed":["mon","tue","wed","thu","fri","sat","sun"]}`, "all weekdays are closed"},
+			{"calendar.update", `{"id":"bank","dates":["2000-12-25"]}`, `runs at 2000-01-04T17:00:00.000Z for 1999-12-31, and would lose that run`},
 			{"calendar.delete", `{"id":"bank"}`, `the trigger "report"`},
 
 			{"cluster.status", `{}`, `has no dates after 2000-01-03`},
@@ -58,6 +60,7 @@ func TestCalendarsAndBackfillsAnswer(t *testing.T) {
 			{"trigger.backfill", `{"id":"x","from":"1980-01-01"}`, "at most 100000"},
 			{"trigger.backfill", `{"id":"x","from":"1999-12-25","to":"1999-12-26"}`, "no past occurrence"},
 			{"trigger.backfill", `{"id":"x","from":"1999-12-25","to":"1999-12-01"}`, "to is before from"},
+			{"trigger.backfill", `{"id":"report","from":"1999-02-01","to":"1999-07-31","dry_run":true}`, `"count":6,"first":"1999-03-01T17:00:00.000Z","last":"1999-08-02T16`},
 			{"trigger.backfill", `{"id":"x"}`, "from is missing"},
 			{"trigger.update", `{"id":"x","calendar":null}`, `"next_run":"2000-01-01T01:00:00`},
 
@@ -79,7 +82,7 @@ func TestAMonthlyReportIsBackfilledOnBankDays(t *testing.T) {
 		const request = `{"id":"report","from":"1999-01-01","to":"1999-12-31"}`
 		for range 2 { // the second one repeats the request
 			if answer, err := c.ask("a", "trigger.backfill", "once", request); err != nil || !strings.Contains(string(answer), `"count":11,`) {
-				t.Fatalf("the answer is %s, %v; want 11 runs, as December moves to this year", answer, err)
+				t.Fatalf("the answer is %s, %v; want 11 runs, as that of December is still to come", answer, err)
 			}
 		}
 		if _, err := c.ask("a", "trigger.backfill", "", request); err == nil {
@@ -110,6 +113,31 @@ func TestAMonthlyReportIsBackfilledOnBankDays(t *testing.T) {
 		}
 		if answer, _ := c.ask("a", "trigger.get", "", `{"name":"report"}`); !strings.Contains(string(answer), `"started":11,"ended":11,"failed":0`) {
 			t.Errorf("the trigger is %s, want 11 ended runs", answer)
+		}
+	})
+}
+
+func TestClosingADayDoesNotRepeatItsRun(t *testing.T) {
+	withBank(t, func(t *testing.T, c *testCluster) {
+		c.must("a", "calendar.create", "", `{"name":"shop"}`)
+		c.must("a", "trigger.create", "", `{"name":"twice","function":"hello","cron_schedule":"10,20 0 1 * *","overlap":"allow","calendar":"shop","on_closed":"next"}`)
+		time.Sleep(15 * time.Minute)
+		c.must("a", "calendar.update", "", `{"id":"shop","dates":["2000-01-01"]}`)
+		time.Sleep(25 * time.Hour)
+		var got []string
+		c.eachCommit(func(m eventlog.Message) {
+			events, _ := eventlog.Decode(m.Body)
+			for _, e := range events {
+				switch d := e.Data.(type) {
+				case *eventlog.TriggerFired:
+					got = append(got, d.ScheduledFor.Std().Format("Jan2 15:04"))
+				case *eventlog.TriggerSkipped:
+					got = append(got, string(d.Reason))
+				}
+			}
+		})
+		if want := "Jan1 00:10, repeated, Jan2 00:20"; strings.Join(got, ", ") != want {
+			t.Errorf("the outcomes are %q, want %s", got, want)
 		}
 	})
 }
