@@ -103,6 +103,8 @@ type LiveJob struct {
 	FirstDue eventlog.Time `json:"first_due,omitempty"`
 	// Manual marks a run of a trigger by hand.
 	Manual bool `json:"manual,omitempty"`
+	// Backfill marks a run of a backfill. It is Manual, too.
+	Backfill bool `json:"backfill,omitempty"`
 	// FiredBy is the trigger's revision that made the run.
 	FiredBy uint64 `json:"fired_by,omitempty"`
 	// Progress is nil for a job without steps and signals.
@@ -302,7 +304,7 @@ func (job *Job) fired(e *eventlog.Event, d *eventlog.TriggerFired, seq uint64) {
 		Live: &LiveJob{
 			ItemSpec: eventlog.ItemSpec{Data: d.Data, RunningUser: eventlog.UserID(d.RunningUser), Retry: d.Retry, Priority: d.Priority, StartWithin: d.StartWithin},
 			Name:     d.Name, CreatedBy: e.Actor, ModifiedBy: e.Actor, Modified: e.Time,
-			Due: max(d.ScheduledFor, d.Due), TimeZone: d.TimeZone, FirstDue: d.MovedFrom, Manual: d.Manual, FiredBy: e.Revision,
+			Due: max(d.ScheduledFor, d.Due), TimeZone: d.TimeZone, FirstDue: d.MovedFrom, Manual: d.Manual, Backfill: d.Backfill != nil, FiredBy: e.Revision,
 		},
 	}
 }
@@ -355,7 +357,7 @@ func (job *Job) ClaimLateness() float64 { return float64(job.Live.Run.Claimed - 
 
 // LateFrom is the time from which the job's lateness counts. The run of a backfill is not late for its past occurrence.
 func (job *Job) LateFrom() eventlog.Time {
-	if job.Live.Manual {
+	if job.Live.Backfill {
 		return job.Created
 	}
 	return job.RunDateTime

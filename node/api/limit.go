@@ -214,6 +214,28 @@ const (
 	EnvNameMax = 128
 )
 
+// Bounds of limits, of snoozes and of start_within.
+const (
+	// LimitFunctionsMax keeps a limit within one event.
+	LimitFunctionsMax = 1000
+	// LimitBoundMax bounds a concurrency, the starts of a rate and a burst: a larger number is probably a mistake.
+	LimitBoundMax = 1_000_000
+	// RatePeriodMin is the shortest period in which the delay between a claim and the start of its code hardly counts.
+	RatePeriodMin = eventlog.Duration(time.Second)
+	// RatePeriodMax is a year.
+	RatePeriodMax = eventlog.Duration(366 * 24 * time.Hour)
+	// LimitPausesMax bounds the paused groups of a limit, since its record lists them.
+	LimitPausesMax = 1000
+	// LimitGroupsShown is how many of its longest groups a limit lists.
+	LimitGroupsShown = 10
+	// SnoozesMax is how often a run may snooze in a row. The next snooze counts as a failure.
+	SnoozesMax = 1000
+	// StartWithinMin is longer than a run waits on an idle Belfry.
+	StartWithinMin = eventlog.Duration(time.Second)
+	// StartWithinMax is a year.
+	StartWithinMax = eventlog.Duration(366 * 24 * time.Hour)
+)
+
 // WaitTime returns how long Belfry may wait before it answers a request with this field wait. It is
 // 0 if Belfry rejects the value.
 func WaitTime(wait string) time.Duration {

@@ -1,24 +1,6 @@
 package api
 
-import (
-	"time"
-
-	"github.com/belfryhq/belfry/eventlog"
-)
-
-// Bounds of the fields of a limit, of snoozes and of start_within.
-const (
-	LimitFunctionsMax = 1000
-	LimitBoundMax     = 1_000_000 // a concurrency, the starts of a rate, a burst
-	RatePeriodMin     = eventlog.Duration(time.Second)
-	RatePeriodMax     = eventlog.Duration(366 * 24 * time.Hour)
-	LimitPausesMax    = 1000 // groups that are paused at one time
-	LimitGroupsShown  = 10
-	// SnoozesMax is how often a run may snooze in a row. The next snooze counts as a failure.
-	SnoozesMax     = 1000
-	StartWithinMin = eventlog.Duration(time.Second)
-	StartWithinMax = eventlog.Duration(366 * 24 * time.Hour)
-)
+import "github.com/belfryhq/belfry/eventlog"
 
 // Limit bounds how many runs of some functions are under way, and how often they start.
 type Limit struct {
@@ -49,7 +31,7 @@ type LimitUse struct {
 	Unsorted     int           `json:"unsorted,omitzero"`
 	SnoozedUntil eventlog.Time `json:"snoozed_until,omitzero"`
 	// DoneAt estimates when the bounds let the last waiting run start. It is absent if nothing waits, if no bound is in the
-	// way, and during a pause without an end.
+	// way, during a pause without an end, and under a concurrency until a run has ended.
 	DoneAt eventlog.Time `json:"done_at,omitzero"`
 	// Longest are the groups with the most waiting runs.
 	Longest []GroupUse `json:"longest,omitzero"`

@@ -22,6 +22,7 @@ type Run struct {
 	Status          Status             `json:"status"`
 	Attempt         int                `json:"attempt"`
 	Manual          bool               `json:"manual,omitzero"`   // run of a trigger by hand
+	Backfill        bool               `json:"backfill,omitzero"` // run of a backfill; it is Manual, too
 	Function        eventlog.Ref       `json:"function,omitzero"` // or Automation
 	Automation      eventlog.Ref       `json:"automation,omitzero"`
 	FunctionVersion int                `json:"function_version,omitzero"` // known when an attempt has ended
@@ -180,6 +181,7 @@ func runKind() Kind {
 			{Name: "source", Means: "`kind` and `id` of the item, trigger, function or automation that started it"},
 			{Name: "scheduled_for", Means: "when it was due"}, {Name: "status", Means: "see [statuses](#statuses)"},
 			{Name: "attempt", Means: "the last one, from 1; 0 before the first"}, {Name: "manual", Means: "true for a run of a trigger by hand"},
+			{Name: "backfill", Means: "true for a run of a backfill, which is `manual`, too"},
 			{Name: "function", Means: "or `automation`"}, {Name: "automation", Means: "or `function`"}, {Name: "function_version", Means: "known when an attempt has ended"},
 			{Name: "data", Means: "its input; `run.list` has it only if asked"}, {Name: "running_user", Means: "the user as whom it runs"},
 			{Name: "retry_of", Means: "the run that this one repeats"}, {Name: "try", Means: "somebody tried the function while writing it"},

@@ -46,6 +46,9 @@ func (f *flow) lastStart(b projection.Bound, from eventlog.Time, runs int) event
 		return 0
 	}
 	ms := float64(runs-1) * float64(b.Step) / 1000
+	if b.Concurrency > 0 && runs > b.Concurrency && f.took.last == 0 {
+		return projection.Never // unknown
+	}
 	if b.Concurrency > 0 {
 		ms = max(ms, float64(runs)/float64(b.Concurrency)*float64(f.took.duration)/float64(time.Millisecond))
 	}

@@ -92,7 +92,7 @@ function Story({ run }: { run: Run }) {
   const messages = useAnswer<Item>("item.get", run.rule && run.source.kind === "item" ? { id: run.source.id } : undefined).value?.count ?? 1
   return <p class="soft">
     <RefLink to={run.function ?? run.automation} />{run.function_version ? `, version ${run.function_version}` : ""}.{" "}
-    {run.source.kind === "trigger" && <>{run.manual ? "Started by hand from" : "Due by"} <a class="text" href={"/schedules/" + run.source.id}>its schedule</a>, </>}
+    {run.source.kind === "trigger" && <>{run.backfill ? "Started by a backfill of" : run.manual ? "Started by hand from" : "Due by"} <a class="text" href={"/schedules/" + run.source.id}>its schedule</a>, </>}
     {run.source.kind === "item" && <>From <a class="text" href={"/items/" + run.source.id}>a scheduled item</a>, due </>}
     {run.called_by && <>Called by {run.called_by.step ? `the step “${run.called_by.step}”` : "a step"} of <Caller id={run.called_by.run} />, </>}
     {run.source.kind === "call" && !run.called_by && <>{run.try ? "Tried" : "Started by hand"} </>}

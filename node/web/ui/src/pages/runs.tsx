@@ -100,7 +100,7 @@ function Row({ run, of, selection, nested }: { run: Run; of?: "schedule"; select
         </td>
         <td class="less"><RefLink to={run.function ?? run.automation} /></td>
       </>}
-      <td>{of ? <a href={"/runs/" + run.id} data-row><When at={run.scheduled_for} /></a> : <When at={run.scheduled_for} />}{of && run.manual && <small> by hand</small>}</td>
+      <td>{of ? <a href={"/runs/" + run.id} data-row><When at={run.scheduled_for} /></a> : <When at={run.scheduled_for} />}{of && run.manual && <small> {run.backfill ? "backfill" : "by hand"}</small>}</td>
       <td class="num" data-label={run.status === "Processing" || run.waiting ? "for" : "took"}><Took run={run} /></td>
       <td class="mono less says"><Says run={run} /></td>
     </tr>
