@@ -606,6 +606,8 @@ export interface Run extends Meta {
   attempt: number
   /** true for a run of a trigger by hand */
   manual?: boolean
+  /** true for a run of a backfill, which is `manual`, too */
+  backfill?: boolean
   /** or `automation` */
   function?: Ref
   /** or `function` */
