@@ -17,10 +17,10 @@ func (p policies) used() bool {
 // Level is the lowest Schema that has the event's type, and its fields that decisions need.
 func (e *Event) Level() int {
 	var p policies
-	until := Time(0)
+	until, priority := Time(0), false
 	switch d := e.Data.(type) {
 	case *TriggerCreated:
-		p = policies{Overlap: d.Overlap, CatchUp: d.CatchUp, StartWithin: d.StartWithin}
+		p, priority = policies{Overlap: d.Overlap, CatchUp: d.CatchUp, StartWithin: d.StartWithin}, d.Priority != 0
 	case *TriggerPaused:
 		until = d.Until
 	case *ItemCreated:
@@ -29,8 +29,9 @@ func (e *Event) Level() int {
 		p = policies{StartWithin: d.Spec.StartWithin, OneAtATime: d.Spec.OneAtATime}
 	case *Updated:
 		_ = json.Unmarshal(d.Changes, &p, lenient()) // a field that cannot be read is no policy
+		priority = e.Entity == EntityTrigger && d.Has("priority")
 	}
-	if until == 0 && !p.used() {
+	if until == 0 && !priority && !p.used() {
 		return e.Type().Level()
 	}
 	return Type("belfry.limit.created").Level()

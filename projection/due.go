@@ -1,6 +1,7 @@
 package projection
 
 import (
+	"cmp"
 	"encoding/binary"
 	"iter"
 	"math"
@@ -41,6 +42,17 @@ func dueOf(job *Job) *Due {
 		StartsCalls: job.HasCallsToStart(), NeedsSteps: job.HasSteps() || job.Progress().Steps > 0, OfTrigger: job.Kind == KindTrigger,
 		skippable: job.skippable(), rule: job.holdingRule(), expiry: expiryOf(job.ID, job.Expires()),
 	}
+}
+
+// Compare orders the jobs of one line: the highest priority first, then the oldest.
+func (d *Due) Compare(other *Due) int {
+	switch {
+	case d.Priority != other.Priority:
+		return cmp.Compare(other.Priority, d.Priority)
+	case d.For != other.For:
+		return cmp.Compare(d.For, other.For)
+	}
+	return strings.Compare(d.ID, other.ID)
 }
 
 func (d *Due) due() eventlog.Time { return d.At }

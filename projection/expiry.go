@@ -6,12 +6,17 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 )
 
-// Expires is the last moment at which a job may begin; 0 if it has begun, or has no start_within.
+// Expires is the last moment at which a job may begin; 0 if it has begun, or has no start_within. An attempt that was handed
+// back before its code started is no beginning.
 func (job *Job) Expires() eventlog.Time {
-	if job.FirstClaimed != 0 || job.Live.StartWithin == 0 {
+	switch l := job.Live; {
+	case l.Run != nil:
+		return l.Run.Expires
+	case l.StartWithin == 0:
 		return 0
+	default:
+		return l.Due + eventlog.Time(time.Duration(l.StartWithin).Milliseconds())
 	}
-	return job.Live.Due + eventlog.Time(time.Duration(job.Live.StartWithin).Milliseconds())
 }
 
 // expiry is the entry of a queued job in the index of those that expire. It stays there while a limit or a rule holds the job.

@@ -1,6 +1,10 @@
 package projection
 
-import "github.com/belfryhq/belfry/eventlog"
+import (
+	"cmp"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
 
 // Hold lasts from a restore until an operator resumes. It is zero at other times.
 type Hold struct {
@@ -25,7 +29,13 @@ func (c Cutoff) SkipsJob(job *Job) bool {
 
 // SkipsTrigger says that a trigger, which may be nil, has occurrences to skip.
 func (c Cutoff) SkipsTrigger(t *Trigger) bool {
-	return t != nil && t.Seq <= c.Seq && t.NextRun != 0 && t.NextRun <= c.Time
+	return t != nil && t.Seq <= c.Seq && t.overdue(c.Time)
+}
+
+// overdue says that an occurrence, or the end of a pause, has come by a time.
+func (t *Trigger) overdue(at eventlog.Time) bool {
+	next := cmp.Or(t.NextRun, t.PausedUntil)
+	return next != 0 && next <= at
 }
 
 // skippable says that a queued job counts as overdue after its time. A run that waits in a step never does, nor does one
@@ -35,8 +45,7 @@ func (job *Job) skippable() bool {
 	return job.Waiting() == nil && (r == nil || !job.HasSteps() || r.Failures+r.Losses > 0)
 }
 
-// CountOverdue counts the jobs and the triggers that a resume at this time would skip. It is complete only during a hold: see
-// TakeOccurrence.
+// CountOverdue counts the jobs and the triggers that a resume at this time would skip.
 func (s *State) CountOverdue(at eventlog.Time) (jobs, triggers int) {
 	for _, d := range s.due.byID {
 		if d.At <= at && d.skippable {
@@ -52,7 +61,7 @@ func (s *State) CountOverdue(at eventlog.Time) (jobs, triggers int) {
 		}
 	}
 	for _, t := range s.triggersByAge {
-		if t.NextRun != 0 && t.NextRun <= at {
+		if t.overdue(at) {
 			triggers++
 		}
 	}

@@ -131,6 +131,7 @@ type Execution struct {
 	Open     bool          `cbor:"8,keyasint,omitempty"`
 	Claimed  eventlog.Time `cbor:"9,keyasint,omitempty"`
 	RetryAt  eventlog.Time `cbor:"10,keyasint,omitempty"`
+	Expires  eventlog.Time `cbor:"16,keyasint,omitempty"` // see Job.Expires
 	Lateness *float64      `cbor:"11,keyasint,omitempty"` // milliseconds, of the first attempt that began
 
 	// Of the last attempt that ended.
@@ -236,7 +237,7 @@ func (job *Job) apply(e *eventlog.Event, seq uint64) {
 		r.Open = false
 		lost := d.Reason == eventlog.InterruptionLost
 		if lost {
-			r.Losses++
+			r.Losses, r.Expires = r.Losses+1, 0
 		}
 		if r.Lateness == nil && (lost || job.Progress().Last >= r.Claimed) { // an attempt that has stored a step had begun
 			r.Lateness = new(job.ClaimLateness())
@@ -334,7 +335,9 @@ func (job *Job) claimed(e *eventlog.Event, d *eventlog.Claimed, seq uint64) {
 	if job.FirstClaimed == 0 {
 		job.FirstClaimed = e.Time
 	}
+	expires := job.Expires()
 	r := job.run()
+	r.Expires = expires
 	r.Attempt, r.Open, r.Claimed, r.ClaimSeq = d.Attempt, true, e.Time, seq
 	r.Executor, r.Incarnation, r.Pool = d.Executor, d.Incarnation, d.Pool
 	r.RetryAt = 0
@@ -342,7 +345,7 @@ func (job *Job) claimed(e *eventlog.Event, d *eventlog.Claimed, seq uint64) {
 
 func (job *Job) ended(ended eventlog.Ended, failure *eventlog.Error) {
 	r := job.run()
-	r.Open, r.Ended, r.Error, r.RetryAt = false, ended, failure, 0
+	r.Open, r.Ended, r.Error, r.RetryAt, r.Expires = false, ended, failure, 0, 0
 	if ended.Started != 0 && ended.Finished != 0 {
 		job.Took = uint32(min(eventlog.Time(job.Took)+max(ended.Finished-ended.Started, 1), math.MaxUint32))
 	}

@@ -57,6 +57,7 @@ func (s *State) keepJob(job *Job) {
 	s.keepKey(job)
 	s.open.keep(job)
 	s.due.keep(job)
+	s.releaseKey(job)
 }
 
 // noteMove remembers the due time that an item had before a commit: see Snapshot.MovedSince.

@@ -39,6 +39,11 @@ type family struct {
 	Began eventlog.Time `cbor:"3,keyasint,omitempty"` // the latest first claim of a rule's item
 }
 
+// underWay says that a rule's item of the family has begun and not ended.
+func (f family) underWay() bool {
+	return slices.ContainsFunc(f.Open, func(open keyedJob) bool { return open.Begun })
+}
+
 type keyedJob struct {
 	Key   string `cbor:"1,keyasint"`
 	ID    string `cbor:"2,keyasint"`
@@ -67,7 +72,6 @@ func (s *State) keepKey(job *Job) {
 	switch ended := job.Status.Final(); {
 	case there && ended:
 		f.Open = slices.Concat(f.Open[:at], f.Open[at+1:])
-		s.putBackHeld(s.rules.behindKey, name)
 	case !there && !ended:
 		f.Open = slices.Concat(f.Open[:at], []keyedJob{{Key: job.Key, ID: job.ID}}, f.Open[at:])
 	case there && job.Rule != "" && job.FirstClaimed != 0 && !f.Open[at].Begun:

@@ -100,7 +100,7 @@ func (job *Job) stepEnded(e *eventlog.Event, d *eventlog.StepEnded) {
 	if d.Replaces(l.Partial) {
 		l.Partial = nil
 	}
-	r.Failures, r.Losses, r.Snoozes, r.Error, r.RetryAt = 0, 0, 0, nil, 0
+	r.Failures, r.Losses, r.Snoozes, r.Error, r.RetryAt, r.Expires = 0, 0, 0, nil, 0, 0
 	if job.Status == Queued {
 		job.Live.Due = e.Time
 	} else {

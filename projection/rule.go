@@ -149,9 +149,12 @@ func (s *State) Hold(d *Due) (held bool) {
 	switch r := s.Rule(d.rule); {
 	case r.holds():
 		s.rules.held[d.rule] = append(s.rules.held[d.rule], d)
-	case r != nil && r.OneAtATime && s.WaitsForKey(s.Job(d.ID)):
-		family := FamilyOf(s.Job(d.ID).Key)
-		s.rules.behindKey[family] = append(s.rules.behindKey[family], d)
+	case r != nil && r.OneAtATime:
+		job := s.jobs.peek(d.ID)
+		if !s.WaitsForKey(job) {
+			return false
+		}
+		s.rules.behindKey[FamilyOf(job.Key)] = append(s.rules.behindKey[FamilyOf(job.Key)], d)
 	default:
 		return false
 	}
@@ -164,5 +167,23 @@ func (s *State) WaitsForRule(job *Job) bool { return s.Rule(job.holdingRule()).h
 // WaitsForKey says that an item does not begin, as its rule has one_at_a_time and another item of its key is under way.
 func (s *State) WaitsForKey(job *Job) bool {
 	r := s.Rule(job.holdingRule())
-	return r != nil && r.OneAtATime && slices.ContainsFunc(s.families.get(FamilyOf(job.Key)).Open, func(open keyedJob) bool { return open.Begun })
+	return r != nil && r.OneAtATime && s.families.get(FamilyOf(job.Key)).underWay()
+}
+
+// releaseKey follows each event of a job. While no item of its key is under way, it returns the first one that waits for the
+// key. So if that one is canceled or moved, the next one follows.
+func (s *State) releaseKey(job *Job) {
+	name := FamilyOf(job.Key)
+	if len(s.rules.behindKey[name]) == 0 {
+		return
+	}
+	waiting := slices.DeleteFunc(s.rules.behindKey[name], func(d *Due) bool { return d.Stale })
+	if len(waiting) > 0 && !s.families.get(name).underWay() {
+		first := slices.MinFunc(waiting, (*Due).Compare)
+		waiting = slices.DeleteFunc(waiting, func(d *Due) bool { return d == first })
+		s.PutBack(first)
+	}
+	if s.rules.behindKey[name] = waiting; len(waiting) == 0 {
+		delete(s.rules.behindKey, name)
+	}
 }

@@ -142,6 +142,9 @@ func (s *State) Evolve(e *eventlog.Event, at At) {
 		if e.Entity == eventlog.EntityRule {
 			s.evolveRule(e, held)
 		}
+		if e.Entity == eventlog.EntityFunction { // nothing else could end the snooze of a function without a limit
+			s.endSnooze(e.Subject)
+		}
 		if e.Entity == eventlog.EntityLimit {
 			s.evolveLimit(e)
 		}

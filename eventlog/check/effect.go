@@ -207,7 +207,7 @@ func (f *effects) judgeItem(l *Job, e *Event, p *promise) {
 		f.findings.fail("M2", e.place(), "item %s at %d is due at %s, and rule %s says %s after %s", l.ID, e.Seq, timeText(l.Due), r.id, r.after, timeText(p.of.time))
 	}
 	for _, other := range f.keys.open[familyOf(l.Key())] {
-		if other != l && (r.again == againKeep && other.waits() || r.again == againReplace && other.Status == queued) {
+		if other != l && (r.again == againKeep && other.waits() || r.again == againReplace && (r.keyed || r.atMostEvery > 0) && other.Status == queued) {
 			f.findings.fail("M2", e.place(), "item %s is created at %d beside %s, which is queued with the same key; rule %s says %q", l.ID, e.Seq, other.ID, r.id, r.again)
 		}
 	}

@@ -25,7 +25,8 @@ func (x *expiries) event(e *Event, l *Job) {
 	case expires(e) && !late:
 		x.findings.fail("Q5", e.place(), "%s %s is canceled as expired at %d, and has begun or still may", l.Kind, l.ID, e.Seq)
 	}
-	if e.verb == "claimed" || l.ended() {
+	handedBack := e.verb == "interrupted" && e.Data.Reason == "handed_back"
+	if l.ended() || e.verb == "step_ended" || e.Data.Executor != "" && e.verb != "claimed" && !handedBack { // an attempt had begun
 		delete(x.within, l)
 	}
 }

@@ -88,6 +88,8 @@ func (s *limits) event(e *Event, l *Job) {
 	switch s.latest = later(s.latest, e.Time); {
 	case e.Entity == "limit":
 		s.change(e)
+	case e.Entity == "function":
+		delete(s.snoozed, holdKey{owner: e.Subject})
 	case e.Type == "belfry.user.updated": // it may move the user's open attempts to other groups
 		for l, g := range s.open {
 			if strings.HasPrefix(g.by, "user.") {

@@ -5,6 +5,9 @@ import "github.com/belfryhq/belfry/eventlog"
 // BackfillMax is the most occurrences of one backfill.
 const BackfillMax = 100_000
 
+// BackfillYearsMax is how far back a backfill may begin. Under a calendar, the leader looks at each day.
+const BackfillYearsMax = 50
+
 // TriggerBackfill asks for a run for each occurrence of a trigger in a past time. From and To are inclusive. Without an
 // offset they are local to the trigger. A date alone means that whole day. To defaults to now, and ends there at the latest.
 type TriggerBackfill struct {

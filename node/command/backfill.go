@@ -75,7 +75,8 @@ func (c BackfillTrigger) Occurrences(t *projection.Trigger) (span eventlog.Span,
 	if err == nil && c.Request.To != "" {
 		to, err = c.Zones.timeOf(t, "to", c.Request.To, endOfDay)
 	}
-	if err = firstError(err, must(from <= to, api.InvalidTime, "to", "to is before from: choose a later one")); err != nil {
+	if err = firstError(err, must(from <= to, api.InvalidTime, "to", "to is before from: choose a later one"),
+		must(from.Std().AddDate(api.BackfillYearsMax, 0, 0).After(c.Now.Std()), api.InvalidTime, "from", "from is more than %d years ago: check its year", api.BackfillYearsMax)); err != nil {
 		return span, err
 	}
 	p := planOf(t, c.Zones).backTo(from)

@@ -77,8 +77,9 @@ func (c SkipOverdue) decide(state *projection.State) ([]eventlog.Event, error) {
 	}
 	c.Now = max(c.Now, cutoff.Time) // after a failover, the clock may be a little behind that of the resume
 	s, p := newSeries(c.By, t), planOf(t, c.Zones)
+	s.endPause(obstacle(t, state, c.Zones))
 	first, last, count := p.due(s.t, cutoff.Time)
-	if count == 0 { // its calendar has closed these days since
+	if count == 0 { // its pause has covered them, or its calendar has closed these days since
 		return s.events, nil
 	}
 	s.add(&eventlog.TriggerSkipped{

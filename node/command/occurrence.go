@@ -63,12 +63,7 @@ func (c FireTrigger) decide(state *projection.State) ([]eventlog.Event, error) {
 		return nil, nil
 	}
 	s := newSeries(c.By, t)
-	reason := ""
-	if missing := missingReference(t.Target(), t.Runner(), state); missing != nil {
-		reason = missing.Message + ": update the trigger to refer to another, then resume it"
-	} else if _, err := c.Zones.Find("", t.TimeZone); err != nil {
-		reason = "the zone database of this node has no " + t.TimeZone + ": renew its package tzdata, or give the trigger another time_zone, then resume it"
-	}
+	reason := obstacle(t, state, c.Zones)
 	switch {
 	case !bool(t.Active):
 		s.endPause(reason)
@@ -85,6 +80,17 @@ func (c FireTrigger) decide(state *projection.State) ([]eventlog.Event, error) {
 		s.backfill(c.Run)
 	}
 	return s.events, nil
+}
+
+// obstacle says why a trigger cannot run; "" if it can.
+func obstacle(t *projection.Trigger, state *projection.State, zones Zones) string {
+	if missing := missingReference(t.Target(), t.Runner(), state); missing != nil {
+		return missing.Message + ": update the trigger to refer to another, then resume it"
+	}
+	if _, err := zones.Find("", t.TimeZone); err != nil {
+		return "the zone database of this node has no " + t.TimeZone + ": renew its package tzdata, or give the trigger another time_zone, then resume it"
+	}
+	return ""
 }
 
 func (c RunTrigger) asks(state *projection.State) access.Request {

@@ -126,5 +126,7 @@ func (s *series) endPause(obstacle string) {
 	default:
 		next := planOf(t, s.by.Zones).next(max(t.PausedUntil-1, t.DecidedUpTo))
 		s.add(&eventlog.TriggerResumed{Reason: "the pause is over", Since: t.PausedUntil, NextRun: next})
+		s.t = new(t.Copy())
+		s.t.Active, s.t.NextRun = true, next
 	}
 }

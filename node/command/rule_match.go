@@ -196,7 +196,7 @@ func (m *ruleMatch) makeItem(r *projection.Rule) error {
 	item.Function, item.Automation = record.Target(m.state, r.Target())
 	item.RunningUser, item.Rule, item.Count, item.LedBy = eventlog.UserID(r.Runner()), eventlog.RuleID(r.ID), 1, union(m.ledBy, r.ID)
 	item.StartWithin = r.StartWithin
-	if r.Again == eventlog.AgainReplace {
+	if r.Again == eventlog.AgainReplace && (r.Key != "" || r.AtMostEvery > 0) { // the key that one_at_a_time adds replaces nothing
 		for _, job := range open {
 			if waits(job) && r.AtMostEvery > 0 { // a limit drops nothing
 				item.Count, item.LedBy = item.Count+max(job.Live.Count, 1), union(item.LedBy, job.Live.LedBy...)

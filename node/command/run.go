@@ -28,7 +28,7 @@ const (
 )
 
 // ClaimJob opens the next attempt of a job on an executor. It changes nothing unless the job is
-// queued and due. The caller keeps the bounds of the job's limit: the claim only stores them.
+// queued and due, and cancels one that has expired. The caller keeps the bounds of the job's limit: the claim only stores them.
 type ClaimJob struct {
 	By
 	ID          string

@@ -23,7 +23,7 @@ const (
 func (c FinishAttempt) snoozed(job *projection.Job, state *projection.State) *eventlog.Snoozed {
 	e := &eventlog.Snoozed{RunAttempt: attemptOf(job), Ended: c.ended(job), Until: c.nextTry(retryOf(job, state), 1)}
 	switch l := state.LimitOf(job.Target); {
-	case c.Snooze == SnoozeRun:
+	case c.Snooze == SnoozeRun || job.Try: // a try must not stop the real runs
 	case l == nil:
 		e.Holds = job.Target
 	case l.GroupBy == "" || c.Snooze == SnoozeLimit:

@@ -37,12 +37,18 @@ func (d *dispatcher) claimNext(pool string, at eventlog.Time, now time.Time) boo
 	if !any {
 		return false
 	}
+	if d.decider.state.Hold(next.Due) {
+		queue.Remove(next)
+		d.decider.holds++
+		return true
+	}
 	e, avoided := d.executors.roomiest(pool, next, needsOf(d.decider.state, next.Due), now)
+	if avoided { // other runs may go to the executors with free slots
+		queue.SetAside(next)
+		return true
+	}
 	if e == nil {
-		if avoided { // other runs may go to the executors with free slots
-			queue.SetAside(next)
-		}
-		return avoided
+		return false
 	}
 	var err error
 	queue.Start(next, func() { err = d.claimJob(next, e, at) })

@@ -194,6 +194,32 @@ func TestASnoozeHoldsOtherRuns(t *testing.T) {
 	}
 }
 
+func TestAnUpdateOfAFunctionEndsItsSnooze(t *testing.T) {
+	withScheduler(t, func(t *testing.T, h *harness) {
+		h.serve(1, snoozeFirst("a0000", wire.SnoozeGroup, 24*time.Hour), "bill")
+		h.burst("bill", "a", 2)
+		time.Sleep(time.Minute)
+		h.updateFunction("bill", api.FunctionInput{Code: new("mended")})
+		time.Sleep(time.Second)
+		h.wantStatuses(map[string]projection.Status{"a0000": projection.Queued, "a0001": projection.Completed})
+		h.judge()
+	})
+}
+
+func TestALimitHoldsWhileTheClockIsALittleBehind(t *testing.T) {
+	withScheduler(t, func(t *testing.T, h *harness) {
+		h.serve(1, succeed(1100*time.Millisecond), "bill")
+		h.createLimit(`"functions":["bill"],"rate":"1/1s"`)
+		h.burst("bill", "a", 3)
+		time.Sleep(1050 * time.Millisecond)
+		h.clockOffset.Store(int64(-500 * time.Millisecond))
+		time.Sleep(5 * time.Second)
+		if got := h.claims("a"); len(got) != 3 || got.mostIn(time.Second) != 1 {
+			t.Errorf("the claims are %v, want three that are a second apart", got)
+		}
+	})
+}
+
 func TestAfterAThousandSnoozesARunFails(t *testing.T) {
 	withRareCheckpoints(t, func(t *testing.T, h *harness) {
 		h.serve(1, func(wire.Run) (wire.Outcome, time.Duration) { return snooze(wire.SnoozeRun, time.Millisecond), 0 }, "bill")

@@ -8,6 +8,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/projection"
 )
 
 func TestABurstDelaysNoOtherFunctionAndNoTrigger(t *testing.T) {
@@ -116,7 +117,7 @@ func TestItemsOfAKeyRunOneAtATimeInTheOrderOfTheirMessages(t *testing.T) {
 			return succeed(time.Second)(r)
 		}, "slack")
 		h.updateFunction("slack", api.FunctionInput{Retry: &api.RetryInput{MaxAttempts: new(2)}})
-		h.do(h.newRule("sync", `"subject":"sync","again":"add","one_at_a_time":true`))
+		h.do(h.newRule("sync", `"subject":"sync","one_at_a_time":true`))
 		for range 5 {
 			h.send("sync")
 		}
@@ -130,6 +131,40 @@ func TestItemsOfAKeyRunOneAtATimeInTheOrderOfTheirMessages(t *testing.T) {
 		}
 		if got, want := strings.Join(keys, ","), ",,~2,~2,~3,~3,~4,~4,~5,~5"; got != want {
 			t.Errorf("the attempts have the keys %s, want %s", got, want)
+		}
+		h.judge()
+	})
+}
+
+func TestTheNextItemOfAKeyFollowsOneThatIsMovedBeforeItStarts(t *testing.T) {
+	withScheduler(t, func(t *testing.T, h *harness) {
+		h.serve(8, succeed(time.Minute), "slack")
+		h.createLimit(`"functions":["slack"]`)
+		h.do(h.newRule("sync", `"subject":"sync","one_at_a_time":true`))
+		for range 3 {
+			h.send("sync")
+		}
+		time.Sleep(time.Second)
+		h.updateLimit(`"rate":"1/1h"`) // the first item had no rate
+		h.burst("slack", "a", 1)
+		time.Sleep(2 * time.Minute)
+		var second string
+		_ = h.Look(func(s *projection.State) { second = s.OpenKey("rul_sync~2").ID })
+		h.do(h.edit(eventlog.EntityItem, `{"id":"`+second+`","after":"1d"}`))
+		time.Sleep(time.Hour)
+		if got := h.claims(""); len(got) != 3 || h.job("sci_"+got[2].job).Key != "rul_sync~3" {
+			t.Errorf("the claims are %v, want the third item of the key last", got)
+		}
+	})
+}
+
+func TestARunThatWasOnlyHandedBackExpires(t *testing.T) {
+	withScheduler(t, func(t *testing.T, h *harness) {
+		h.serve(1, endAs(wire.HandedBack), "hello")
+		h.burst("hello", "a", 1, func(in *api.ItemInput) { in.StartWithin = new("30s") })
+		time.Sleep(31 * time.Second)
+		if job := h.job("sci_a0000"); job.Live.CancelReason != eventlog.ReasonExpired || job.Live.Run.Attempt < 2 {
+			t.Errorf("the item is %v after %d attempts, want expired after several", job.Status, job.Live.Run.Attempt)
 		}
 		h.judge()
 	})

@@ -34,6 +34,7 @@ type decider struct {
 	leadership  *leadership
 	clockWrong  bool   // see HoldClaims
 	diskFull    string // see SetDiskFull
+	holds       int    // how often a rule has kept a due job from starting: see steps
 	shareBegan  int    // see share
 	holdLogged  bool   // see logHold
 
@@ -75,7 +76,9 @@ func (d *decider) overloaded() bool {
 }
 
 // steps counts the work that the loop has done so far. It counts no time, so a turn ends at the same place on each machine.
-func (d *decider) steps() int { return d.rulebook.Steps() + int(d.stats.Events.Load())*eventSteps }
+func (d *decider) steps() int {
+	return d.rulebook.Steps() + (int(d.stats.Events.Load())+d.holds)*eventSteps
+}
 
 // share runs one kind of work with a share of the turn of its own, so that no kind starves the others. It says whether the
 // share was used up: then work may be left.

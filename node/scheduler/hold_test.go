@@ -112,6 +112,22 @@ func TestAHoldStartsNothingUntilTheResume(t *testing.T) {
 	})
 }
 
+func TestASkipCoversTheTimeSinceTheEndOfAPause(t *testing.T) {
+	withScheduler(t, func(t *testing.T, h *harness) {
+		h.createFunction("quick", "code")
+		h.do(h.newTrigger("tick", "*/10 * * * *", "quick"), command.PauseTrigger{By: h.by("admin"), ID: "sts_tick", Until: "2000-01-01T00:25:00Z"})
+		h.restore(65 * time.Minute)
+		defer h.Stop()
+		h.do(h.endHold(eventlog.OverdueSkip))
+		time.Sleep(6 * time.Minute)
+		ticks := h.triggerEvents("sts_tick")
+		if len(ticks.skipped) != 1 || ticks.skipped[0].Reason != eventlog.SkipRestored || ticks.skipped[0].Count != 4 || len(ticks.fired) != 1 || ticks.fired[0].Missed != nil {
+			t.Errorf("the trigger has skipped %+v and fired %+v, want 4 skipped for the restore, and then one in time", ticks.skipped, ticks.fired)
+		}
+		h.judge()
+	})
+}
+
 func TestASkipEndsOnlyWhatIsOverdue(t *testing.T) {
 	withHold(t, func(h *harness) {
 		h.signal("asking", "yes")

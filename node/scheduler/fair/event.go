@@ -21,9 +21,9 @@ func (q *Queue) Applied(e *eventlog.Event) {
 	case eventlog.EntityLimit:
 		q.limitChanged(e, now)
 	case eventlog.EntityFunction, eventlog.EntityAutomation:
-		_, deleted := e.Data.(*eventlog.Deleted)
-		if change, ok := e.Data.(*eventlog.Updated); deleted || ok && change.Has("pool") {
-			q.Advance(now, q.stalled)
+		q.readGate(e.Subject, nil, now)
+		if change, updated := e.Data.(*eventlog.Updated); !updated || change.Has("pool") {
+			q.catchUp(now)
 			q.rebuild(q.flows[q.ownerOf(e.Subject)])
 			q.rebuild(q.flows[callsOf(e.Subject)])
 		}
@@ -74,8 +74,13 @@ func (q *Queue) readGate(owner string, group *string, now eventlog.Time) {
 func (q *Queue) limitChanged(e *eventlog.Event, now eventlog.Time) {
 	l, f := q.state.Limit(e.Subject), q.flows[e.Subject]
 	if f != nil && f.fits(l) {
+		each := f.limit.Each
 		f.limit = l
-		f.whole.read(now)
+		if f.whole.read(now); l.Each != each {
+			for _, g := range f.groups {
+				g.read(now)
+			}
+		}
 		switch d := e.Data.(type) {
 		case *eventlog.LimitPaused:
 			q.readGate(f.id, d.Group, now)
@@ -84,11 +89,18 @@ func (q *Queue) limitChanged(e *eventlog.Event, now eventlog.Time) {
 		}
 		return
 	}
-	q.Advance(now, q.stalled)
+	q.catchUp(now)
 	if q.rebuild(f); l != nil {
 		for _, function := range l.Functions {
 			q.rebuild(q.flows[function.ID])
 		}
+	}
+}
+
+// catchUp takes the time of an event for the gates that a rebuild makes. The last Advance may be long ago.
+func (q *Queue) catchUp(now eventlog.Time) {
+	if now > q.now {
+		q.Advance(now, q.stalled)
 	}
 }
 

@@ -16,7 +16,7 @@ type flow struct {
 	whole  gate
 	groups map[string]*gate // those with runs; a flow without groups has one, named ""
 	lines  map[lineKey]*line
-	// unsorted are the runs whose group is not read yet. The first one leaves first, so no run overtakes one of its group.
+	// unsorted are the runs whose group is not read yet. The first one leaves first, so that a new run overtakes none of its group.
 	unsorted seatHeap[*run]
 	took     mean
 }
@@ -52,7 +52,7 @@ func (f *flow) hasRate() bool   { return f.limit != nil && f.limit.HasRate() }
 // fits says that the flow's tree is right for a changed limit, too.
 func (f *flow) fits(l *projection.Limit) bool {
 	was := f.limit
-	return l != nil && l.GroupBy == was.GroupBy && l.Each == was.Each && slices.Equal(l.Functions, was.Functions) && (l.All.Step > 0) == (was.All.Step > 0)
+	return l != nil && l.GroupBy == was.GroupBy && slices.Equal(l.Functions, was.Functions) && (l.All.Step > 0) == (was.All.Step > 0)
 }
 
 // groupOf reads the job, which may take a read of the store.

@@ -8,13 +8,7 @@ type run projection.Due
 func (r *run) seat() *int32 { return &r.Seat }
 
 func (r *run) before(other *run) bool {
-	switch {
-	case r.Priority != other.Priority:
-		return r.Priority > other.Priority
-	case r.For != other.For:
-		return r.For < other.For
-	}
-	return r.ID < other.ID
+	return (*projection.Due)(r).Compare((*projection.Due)(other)) < 0
 }
 
 // node is a pool, a flow within a pool, a line or a leaf.

@@ -17,6 +17,8 @@ const (
 	sortMax = 500
 	// meanLasts is for how many milliseconds the duration of a line's attempts says something about its next one.
 	meanLasts = 2000
+	// waitBack is for how many milliseconds the queue waits for a clock that has gone back. That is cheaper than filling it anew.
+	waitBack = 1000
 )
 
 // Queue has the jobs that are due and have not started. It is not safe for concurrent use.
@@ -31,6 +33,7 @@ type Queue struct {
 	turn    uint64
 	now     eventlog.Time
 	stalled bool // see Advance
+	behind  bool // the clock has gone back a little, and has not reached now again
 }
 
 // New makes an empty queue for the jobs of a state.
@@ -102,6 +105,9 @@ func callsOf(target string) string { return "calls of " + target }
 // executors in a bunch, so nothing starts under a rate.
 func (q *Queue) Advance(now eventlog.Time, stalled bool) {
 	back := now < q.now
+	if q.behind = back && q.now-now <= waitBack; q.behind {
+		return
+	}
 	if q.now = now; back { // runs may no longer be due, and open gates may be closed
 		for _, f := range q.flowsNow() {
 			q.rebuild(f)
@@ -120,6 +126,9 @@ func (q *Queue) Advance(now eventlog.Time, stalled bool) {
 
 // NextOpening is when the next gate with waiting runs opens; false if there is none.
 func (q *Queue) NextOpening() (at eventlog.Time, any bool) {
+	if q.behind {
+		return q.now, true
+	}
 	if len(q.timers) == 0 {
 		return 0, false
 	}
@@ -182,25 +191,31 @@ type Choice struct {
 	leaf *node
 }
 
-// First returns the run that starts next in a pool; false if none may start now. Call Start or SetAside, or leave it.
+// First returns the run that starts next in a pool; false if none may start now. Call Start, SetAside or Remove, or leave it.
 func (q *Queue) First(pool string) (_ Choice, any bool) {
-	for root := q.pools[pool]; root != nil && len(root.kids) > 0; {
-		leaf := root.kids[0].kids[0].kids[0]
-		// The lines of a bounded group take turns. Else the line with the fewest running attempts would get all its starts.
-		if each := leaf.gate.bound(); each != (projection.Bound{}) {
-			for other := leaf.gate.nodes; other != nil; other = other.sibling {
-				if other.place > 0 && other.parent.parent == leaf.parent.parent && other.ahead(leaf, each.Step > 0 || leaf.byTurn) {
-					leaf = other
-				}
+	root := q.pools[pool]
+	if root == nil || len(root.kids) == 0 || q.behind {
+		return Choice{}, false
+	}
+	leaf := root.kids[0].kids[0].kids[0]
+	// The lines of a bounded group take turns. Else the line with the fewest running attempts would get all its starts.
+	if each := leaf.gate.bound(); each != (projection.Bound{}) {
+		for other := leaf.gate.nodes; other != nil; other = other.sibling {
+			if other.place > 0 && other.parent.parent == leaf.parent.parent && other.ahead(leaf, each.Step > 0 || leaf.byTurn) {
+				leaf = other
 			}
 		}
-		d, took := (*projection.Due)(leaf.runs[0]), leaf.line.took
-		if !q.state.Hold(d) {
-			return Choice{d, leaf.gate.group, took.duration, took.last != 0 && (q.now-took.last < meanLasts || leaf.line.running > 0), leaf}, true
-		}
-		leaf.Drop(d)
 	}
-	return Choice{}, false
+	took := leaf.line.took
+	known := took.last != 0 && (q.now-took.last < meanLasts || leaf.line.running > 0)
+	return Choice{(*projection.Due)(leaf.runs[0]), leaf.gate.group, took.duration, known, leaf}, true
+}
+
+// Remove takes a run out of the queue.
+func (q *Queue) Remove(c Choice) {
+	if c.Holder != nil {
+		c.leaf.Drop(c.Due)
+	}
 }
 
 // Start takes a run out of the queue, counts it as running, and calls claim. If that opens no attempt, the count is taken back.
@@ -222,9 +237,7 @@ func (q *Queue) settle(job string) {
 
 // SetAside hides a run from First until Restore. It also takes one whose Start has opened no attempt.
 func (q *Queue) SetAside(c Choice) {
-	if c.Holder != nil {
-		c.leaf.Drop(c.Due)
-	}
+	q.Remove(c)
 	q.aside = append(q.aside, c)
 }
 
