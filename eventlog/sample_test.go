@@ -117,6 +117,8 @@ func samples() []eventlog.Event {
 		payloadOf{eventlog.EntityUser, &eventlog.TokenDeleted{Token: "2c26b46b68ff"}})
 	payloads = append(payloads, hookSamples()...)
 	payloads = append(payloads, payloadOf{eventlog.EntityUser, &eventlog.TokenDeleted{All: true}})
+	payloads = append(payloads, limitSamples(function, head, end)...)
+	payloads = append(payloads, calendarSamples(function)...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)
@@ -241,7 +243,8 @@ func sample(i int, p payloadOf) eventlog.Event {
 		eventlog.EntityAutomation: "aut_01jxs7e8000000000000000007", eventlog.EntityTrigger: "sts_01jxs7e8000000000000000010",
 		eventlog.EntityRun: "run_01jxs7e8000000000000000008", eventlog.EntityRule: "rul_01jxs7e8000000000000000011",
 		eventlog.EntityMessage: "msg_01jxs7e8000000000000000012", eventlog.EntityCluster: "01JXS7E8000000000000000014",
-		eventlog.EntityHook: "hok_01jxs7e8000000000000000015",
+		eventlog.EntityHook: "hok_01jxs7e8000000000000000015", eventlog.EntityLimit: "lim_01jxs7e8000000000000000016",
+		eventlog.EntityCalendar: "cal_01jxs7e8000000000000000017",
 	}[e.Entity]
 	e.Partition = eventlog.PartitionOf(e.Entity, e.Subject)
 	return e

@@ -1,0 +1,53 @@
+package eventlog_test
+
+import (
+	"testing"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
+
+// An older leader ignores fields that it does not know. So an event of an old type with such a field waits for the upgrade.
+func TestAnEventWithAPolicyHasTheLevelOfLimits(t *testing.T) {
+	const trigger, item, rule = eventlog.EntityTrigger, eventlog.EntityItem, eventlog.EntityRule
+	updated := func(changes string) eventlog.Payload { return &eventlog.Updated{Changes: jsontext.Value(changes)} }
+	created := func(spec eventlog.TriggerSpec) eventlog.Payload { return &eventlog.TriggerCreated{TriggerSpec: spec} }
+	limits := eventlog.Type("belfry.limit.created").Level()
+	if limits <= eventlog.BaseSchema {
+		t.Fatalf("limits have the level %d, want more than %d", limits, eventlog.BaseSchema)
+	}
+	for _, p := range []payloadOf{
+		{trigger, created(eventlog.TriggerSpec{Overlap: eventlog.OverlapQueue})},
+		{trigger, created(eventlog.TriggerSpec{CatchUp: eventlog.CatchUpAll})},
+		{trigger, created(eventlog.TriggerSpec{StartWithin: 1e9})},
+		{trigger, &eventlog.TriggerPaused{Until: later}},
+		{trigger, updated(`{"name":"x","overlap":"queue"}`)},
+		{trigger, updated(`{"catch_up":"all"}`)},
+		{item, &eventlog.ItemCreated{ItemSpec: eventlog.ItemSpec{StartWithin: 1e9}}},
+		{item, updated(`{"start_within":"1h"}`)},
+		{rule, &eventlog.RuleCreated{Spec: eventlog.RuleSpec{OneAtATime: true}}},
+		{rule, &eventlog.RuleCreated{Spec: eventlog.RuleSpec{StartWithin: 1e9}}},
+		{rule, updated(`{"one_at_a_time":true}`)},
+	} {
+		if e := sample(0, p); e.Level() != limits {
+			t.Errorf("%s %+v has the level %d, want %d", e.Type(), e.Data, e.Level(), limits)
+		}
+	}
+	for _, p := range []payloadOf{
+		{trigger, created(eventlog.TriggerSpec{Overlap: eventlog.OverlapAllow, CatchUp: eventlog.CatchUpLatest})},
+		{trigger, &eventlog.TriggerPaused{Reason: "holidays"}},
+		{trigger, updated(`{"overlap":"skip","catch_up":"none","start_within":"0s"}`)},
+		{trigger, &eventlog.BackfillStarted{}},
+		{item, &eventlog.ItemCreated{}},
+		{item, &eventlog.Snoozed{}},
+		{item, updated(`{"data":{"overlap":"queue"}}`)},
+		{item, updated(`{"start_within":[]}`)},
+		{rule, &eventlog.RuleCreated{}},
+		{rule, updated(`{"one_at_a_time":false}`)},
+	} {
+		if e := sample(0, p); e.Level() != e.Type().Level() {
+			t.Errorf("%s %+v has the level %d, want that of its type, %d", e.Type(), e.Data, e.Level(), e.Type().Level())
+		}
+	}
+}
