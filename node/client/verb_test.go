@@ -58,6 +58,9 @@ func verbs() map[string]struct {
 		"trigger.resume":  {func(x ctx, c c) error { return errorOf(c.ResumeTrigger(x, api.Pause{ID: "sts_1"})) }, `{"id":"sts_1"}`, true},
 		"trigger.run":     {func(x ctx, c c) error { return errorOf(c.RunTrigger(x, api.TriggerRun{ID: "sts_1"})) }, `{"id":"sts_1"}`, true},
 		"trigger.preview": {func(x ctx, c c) error { return errorOf(c.PreviewTrigger(x, api.Preview{CronSchedule: "@daily"})) }, `{"cron_schedule":"@daily"}`, false},
+		"trigger.backfill": {func(x ctx, c c) error {
+			return errorOf(c.BackfillTrigger(x, api.TriggerBackfill{ID: "sts_1", From: "2026-01-01"}))
+		}, `{"id":"sts_1","from":"2026-01-01"}`, true},
 
 		"rule.create": {func(x ctx, c c) error {
 			return errorOf(c.Rules().Create(x, api.RuleInput{Name: &name, Subject: []string{"a.b"}}))
@@ -84,6 +87,22 @@ func verbs() map[string]struct {
 		"hook.delete":     {func(x ctx, c c) error { return errorOf(c.Hooks().Delete(x, api.Delete{ID: "hok_1"})) }, `{"id":"hok_1"}`, true},
 		"hook.renew":      {func(x ctx, c c) error { return errorOf(c.RenewHook(x, api.HookRenew{ID: "hok_1"})) }, `{"id":"hok_1"}`, true},
 		"hook.deliveries": {func(x ctx, c c) error { return errorOf(c.HookDeliveries(x, api.HookDeliveriesInput{ID: "hok_1"})) }, `{"id":"hok_1"}`, false},
+
+		"limit.create": {func(x ctx, c c) error { return errorOf(c.Limits().Create(x, api.LimitInput{Name: &name})) }, `{"name":"hello"}`, true},
+		"limit.get":    {func(x ctx, c c) error { return errorOf(c.Limits().Get(x, "lim_1")) }, `{"id":"lim_1"}`, false},
+		"limit.count":  {func(x ctx, c c) error { return errorOf(c.Limits().Count(x, api.NamedList{})) }, `{}`, false},
+		"limit.list":   {func(x ctx, c c) error { return errorOf(c.Limits().List(x, api.NamedList{})) }, `{}`, false},
+		"limit.update": {func(x ctx, c c) error { return errorOf(c.Limits().Update(x, api.LimitInput{ID: "lim_1"})) }, `{"id":"lim_1"}`, true},
+		"limit.delete": {func(x ctx, c c) error { return errorOf(c.Limits().Delete(x, api.Delete{ID: "lim_1"})) }, `{"id":"lim_1"}`, true},
+		"limit.pause":  {func(x ctx, c c) error { return errorOf(c.PauseLimit(x, api.LimitPause{ID: "lim_1", Group: new("")})) }, `{"id":"lim_1","group":""}`, true},
+		"limit.resume": {func(x ctx, c c) error { return errorOf(c.ResumeLimit(x, api.LimitPause{ID: "lim_1"})) }, `{"id":"lim_1"}`, true},
+
+		"calendar.create": {func(x ctx, c c) error { return errorOf(c.Calendars().Create(x, api.CalendarInput{Name: &name})) }, `{"name":"hello"}`, true},
+		"calendar.get":    {func(x ctx, c c) error { return errorOf(c.Calendars().Get(x, "cal_1")) }, `{"id":"cal_1"}`, false},
+		"calendar.count":  {func(x ctx, c c) error { return errorOf(c.Calendars().Count(x, api.NamedList{})) }, `{}`, false},
+		"calendar.list":   {func(x ctx, c c) error { return errorOf(c.Calendars().List(x, api.NamedList{})) }, `{}`, false},
+		"calendar.update": {func(x ctx, c c) error { return errorOf(c.Calendars().Update(x, api.CalendarInput{ID: "cal_1"})) }, `{"id":"cal_1"}`, true},
+		"calendar.delete": {func(x ctx, c c) error { return errorOf(c.Calendars().Delete(x, api.Delete{ID: "cal_1"})) }, `{"id":"cal_1"}`, true},
 
 		"automation.create": {func(x ctx, c c) error {
 			return errorOf(c.Automations().Create(x, api.AutomationInput{Name: &name, Steps: []api.StepInput{{Name: &name, Function: ref}}}))
