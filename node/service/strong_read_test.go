@@ -24,6 +24,7 @@ func reads() map[string]string {
 		"automation.get": `"name":"welcome"`, "automation.list": ``, "automation.count": ``,
 		"rule.get": `"name":"follow up"`, "rule.list": ``, "rule.count": ``, "rule.messages": `"id":"rul_1234567890123456"`, "message.unmatched": ``,
 		"hook.get": `"name":"shop"`, "hook.list": ``, "hook.count": ``, "hook.deliveries": `"id":"hok_1234567890123456"`,
+		"limit.get": `"name":"shops"`, "limit.list": ``, "limit.count": ``, "calendar.get": `"name":"bank"`, "calendar.list": ``, "calendar.count": ``,
 		"trigger.get": `"name":"daily"`, "trigger.list": `"function":"hello"`, "trigger.count": `"function":"hello"`, "trigger.preview": `"id":"sts_1234567890123456"`,
 		"item.get": `"name":"one"`, "item.list": `"function":"hello"`, "item.count": `"function":"hello"`,
 		"run.get": `"name":"hello"`, "run.list": `"function":"hello"`, "run.count": `"function":"hello"`, "run.timeline": ``, "run.recent": `"triggers":["sts_1234567890123456"]`, "run.stats": ``, "run.failures": ``, "run.logs": `"name":"hello"`,
@@ -42,6 +43,8 @@ func newReadCluster(t *testing.T, ofB memlog.Faults) *testCluster {
 	c.must("a", "trigger.create", "", `{"id":"sts_1234567890123456","name":"daily","cron_schedule":"@daily","function":"hello"}`)
 	c.must("a", "rule.create", "", `{"id":"rul_1234567890123456","name":"follow up","subject":"lead.created","function":"hello"}`)
 	c.must("a", "hook.create", "", `{"id":"hok_1234567890123456","name":"shop","subject":"shop"}`)
+	c.must("a", "limit.create", "", `{"name":"shops","functions":["hello"],"concurrency":5}`)
+	c.must("a", "calendar.create", "", `{"name":"bank","closed":["sun"]}`)
 	c.must("a", "item.create", "", `{"name":"one",`+inAnHour+`}`)
 	c.must("a", "function.run", "", `{"id":"hello"}`)
 	return c
@@ -78,7 +81,7 @@ func TestAStandbyReadsWhatWasAcknowledged(t *testing.T) {
 // read to the leader, which appends one marker to the log, so that the answer is current (property P3 in
 // testing/README.md). A normal read appends nothing.
 func TestEveryReadCanBeStrong(t *testing.T) {
-	changes := map[string]bool{"create": true, "create_many": true, "update": true, "delete": true, "cancel": true, "cancel_many": true, "update_many": true, "pause": true, "resume": true, "run": true, "retry": true, "retry_many": true, "resolve": true, "reopen": true, "remove": true, "transfer": true, "record_backup": true, "send": true, "send_many": true, "signal": true, "skip": true}
+	changes := map[string]bool{"create": true, "create_many": true, "update": true, "delete": true, "cancel": true, "cancel_many": true, "update_many": true, "pause": true, "resume": true, "run": true, "retry": true, "retry_many": true, "resolve": true, "reopen": true, "remove": true, "transfer": true, "record_backup": true, "send": true, "send_many": true, "signal": true, "skip": true, "backfill": true}
 	changes["renew"], changes["token_create"], changes["token_delete"], changes["link"], changes["set_role"] = true, true, true, true, true
 	changes["backup"] = true // it reads the stream, and no state
 	changes["test"] = true   // rule.test stands for a change, and takes the fields of one
