@@ -62,6 +62,10 @@ func answers(s *projection.State, n *names, now eventlog.Time) (all []answer) {
 	for _, job := range n.records(s) {
 		add("job", job.ID, job.Copy(), idOf(s.Run(job.RunID())), idOf(s.JobOf(job.RunID())))
 		add("steps", job.ID, s.Steps(job), s.Journal(job))
+		add("holds", job.ID, s.WaitsForRule(job), s.WaitsForKey(job))
+		if l := s.LimitOf(job.Target); l != nil {
+			add("group", job.ID, l.ID, s.GroupOf(l, job.ID))
+		}
 	}
 	for _, key := range n.keys.sorted() {
 		add("key", key, idOf(s.OpenKey(key)), idOf(s.ByKey(key, projection.Queued)), idOf(s.ByKey(key, projection.Processing)), idsOf(s.OpenFamily(key)), s.FamilyBegan(key))
@@ -74,6 +78,12 @@ func answers(s *projection.State, n *names, now eventlog.Time) (all []answer) {
 	}
 	for _, id := range n.targets.sorted() {
 		add("open jobs", id, s.OpenJobs(id), s.Deletion(eventlog.EntityFunction, id))
+	}
+	for _, id := range append(n.targets.sorted(), drawnLimit) {
+		for _, group := range drawnGroups() {
+			gate := s.Gate(id, group, now)
+			add("gate", id, group, gate, gate.RateOpens(), gate.NextStart(now))
+		}
 	}
 	for _, id := range n.users.sorted() {
 		add("open jobs", id, s.OpenJobsOf(id), s.Deletion(eventlog.EntityUser, id))
@@ -98,7 +108,7 @@ func answers(s *projection.State, n *names, now eventlog.Time) (all []answer) {
 // definitions returns all records that are not jobs.
 func definitions(s *projection.State) []any {
 	all := []any{s.Cluster(), s.Rules()}
-	for _, entity := range []eventlog.Entity{eventlog.EntityFunction, eventlog.EntityUser, eventlog.EntityAutomation} {
+	for _, entity := range []eventlog.Entity{eventlog.EntityFunction, eventlog.EntityUser, eventlog.EntityAutomation, eventlog.EntityLimit, eventlog.EntityCalendar} {
 		all = append(all, s.Records(entity))
 	}
 	for c, done := (projection.Cursor{}), false; !done; {

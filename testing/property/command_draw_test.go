@@ -18,7 +18,7 @@ func (h draws) changeItem() makeCommand {
 	by := h.by()
 	in := api.ItemInput{
 		ID: h.id(eventlog.PrefixItem, 5), Name: h.name(), Data: h.data(), RunningUser: h.runner(), Retry: h.retry(),
-		Priority: maybe(h, "priority", 0, 5, -5, api.PriorityMax, api.PriorityMax+1), RunDateTime: new(h.moment("run_date_time")),
+		Priority: maybe(h, "priority", 0, 5, -5, api.PriorityMax, api.PriorityMax+1), RunDateTime: new(h.moment("run_date_time")), StartWithin: h.startWithin(),
 	}
 	in.Function, in.Automation = h.runnable()
 	switch one(h, "verb", "create", "update", "cancel", "create") {
@@ -122,7 +122,7 @@ func (h draws) trigger(id string) api.TriggerInput {
 	in := api.TriggerInput{
 		ID: id, Name: h.name(), Data: h.data(), RunningUser: h.runner(), Retry: h.retry(),
 		Active: maybe(h, "active", true, false), Overlap: maybe(h, "overlap", "allow", "skip", "queue"), CatchUp: maybe(h, "catch_up", "none", "latest", "all"),
-		CatchUpWindow: maybe(h, "window", "1m", "1h", "366d", "1s"),
+		CatchUpWindow: maybe(h, "window", "1m", "1h", "366d", "1s"), StartWithin: h.startWithin(), Priority: maybe(h, "priority", 0, 5),
 	}
 	if rapid.Bool().Draw(h.T, "cron is given") {
 		in.CronSchedule = new(h.cron())
@@ -198,16 +198,20 @@ func (h draws) job(condition func(projection.Job) bool) (id string) {
 	return rapid.SampledFrom(ids).Draw(h.T, "record")
 }
 
-// claim draws a claim of any item or run.
+// claim draws a claim of any item or run that no limit or snooze holds.
 func (h draws) claim() makeCommand {
 	id := h.job(func(projection.Job) bool { return true })
-	return h.claimOf(id)
+	group, admitted := h.w.admits(id)
+	if !admitted {
+		h.Skip("a limit or a snooze holds the job")
+	}
+	return h.claimOf(id, group)
 }
 
-func (h draws) claimOf(id string) makeCommand {
+func (h draws) claimOf(id, group string) makeCommand {
 	c := command.ClaimJob{
 		By: command.BySystem(h.w.now), ID: id, Executor: one(h, "executor", "e1", "e2"),
-		Incarnation: one(h, "incarnation", "i1", "i2"), Pool: "default",
+		Incarnation: one(h, "incarnation", "i1", "i2"), Pool: "default", Group: group,
 	}
 	return func() (command.Command, error) { return c, nil }
 }
@@ -234,9 +238,11 @@ func (h draws) finish() (build makeCommand, counts bool) {
 	f.Ending = one(h, "ending", command.EndedCompleted, command.EndedFailed, command.EndedLost, command.EndedHandedBack, command.EndedCanceled)
 	f.CancelReason = one(h, "reason", "", "stop")
 	report := h.report(h.w.versions[attempt{id, f.Attempt}])
+	snooze := one(h, "snooze", command.NoSnooze, command.SnoozeGroup, command.NoSnooze, command.SnoozeLimit, command.SnoozeRun)
 	return func() (command.Command, error) {
 		f := f
 		f.Reported = report()
+		f.Snooze = snooze
 		return f, nil
 	}, counts
 }

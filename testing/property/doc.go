@@ -16,7 +16,7 @@
 //   - Each index of a store equals a plain filter over all jobs.
 //
 // Both nodes cut, write and evict checkpoints at drawn moments. TestRandomEvents does the same with events in the place of
-// commands, so that each sequence has keys, rules, steps and calls.
+// commands, so that each sequence has keys, rules, limits, steps and calls.
 //
 // control_test.go plants faults into Decide, Evolve and the store. The checks must find each.
 //

@@ -52,10 +52,12 @@ func (h eventDraws) freeKey() string {
 	return ""
 }
 
-// create draws the first event of a job, or an event of a trigger, a rule or a message.
+// create draws the first event of a job, or an event of a trigger, a limit, a rule or a message.
 func (h eventDraws) create() eventlog.Event {
 	rule := one(h.draws, "rule", "rul_0000000000000001", "rul_0000000000000002")
-	switch one(h.draws, "what", "item", "item", "item", "trigger", "trigger", "rule", "message") {
+	switch one(h.draws, "what", "item", "item", "item", "trigger", "trigger", "rule", "message", "limit", "limit") {
+	case "limit":
+		return h.ofLimit()
 	case "trigger":
 		return h.ofTrigger()
 	case "rule":
@@ -67,12 +69,12 @@ func (h eventDraws) create() eventlog.Event {
 	}
 	return event(eventlog.EntityItem, h.newID(eventlog.PrefixItem), &eventlog.ItemCreated{Name: "k", ItemSpec: eventlog.ItemSpec{
 		RunDateTime: h.soon(), Function: h.target(), Data: jsontext.Value(`{}`), Priority: one(h.draws, "priority", 0, -5, 500), Key: h.freeKey(),
-		RunningUser: one[eventlog.UserID](h.draws, "runner", "", "ann"), Rule: eventlog.RuleID(one(h.draws, "of the rule", rule, "")),
+		RunningUser: one[eventlog.UserID](h.draws, "runner", "", "ann"), Rule: eventlog.RuleID(one(h.draws, "of the rule", rule, "")), StartWithin: h.startWithin(),
 	}})
 }
 
 func (h eventDraws) ofTrigger() eventlog.Event {
-	var data eventlog.Payload = &eventlog.TriggerFired{Run: h.newID(eventlog.PrefixRun), ScheduledFor: h.now, Due: h.soon(), Function: h.target(), NextRun: h.now + 1000}
+	var data eventlog.Payload = &eventlog.TriggerFired{Run: h.newID(eventlog.PrefixRun), ScheduledFor: h.now, Due: h.soon(), Function: h.target(), NextRun: h.now + 1000, StartWithin: h.startWithin()}
 	if h.state.Trigger(drawnTrigger) == nil {
 		data = &eventlog.TriggerCreated{Name: "t", TriggerSpec: eventlog.TriggerSpec{Active: true, Function: h.target(), Data: jsontext.Value(`{}`), NextRun: h.now + 1000}}
 	} else if h.seldom("deleted") {
@@ -84,7 +86,7 @@ func (h eventDraws) ofTrigger() eventlog.Event {
 func (h eventDraws) ofRule(id string) eventlog.Event {
 	switch r := h.state.Rule(id); {
 	case r == nil:
-		return event(eventlog.EntityRule, id, &eventlog.RuleCreated{Name: id, Spec: eventlog.RuleSpec{Subject: eventlog.Subjects{"s"}, Function: h.target()}})
+		return event(eventlog.EntityRule, id, &eventlog.RuleCreated{Name: id, Spec: eventlog.RuleSpec{Subject: eventlog.Subjects{"s"}, Function: h.target(), OneAtATime: one(h.draws, "one at a time", true, false)}})
 	case bool(r.Active):
 		return event(eventlog.EntityRule, id, &eventlog.RulePaused{})
 	}
@@ -107,10 +109,10 @@ func (h eventDraws) next(job *projection.Job) eventlog.Event {
 	case job.HasCallsToStart():
 		return h.newRun(&eventlog.RunCreated{CalledBy: &eventlog.CalledBy{Run: job.RunID(), Step: "s", Index: job.Progress().Calls.Next}})
 	case job.RunSince() == 0 && one(h.draws, "updated", false, true):
-		changes := one(h.draws, "changes", map[string]any{"run_date_time": h.soon()}, map[string]any{"function": h.target(), "priority": 7})
+		changes := one(h.draws, "changes", map[string]any{"run_date_time": h.soon()}, map[string]any{"function": h.target(), "priority": 7}, map[string]any{"start_within": h.startWithin()})
 		return eventOf(job, &eventlog.Updated{Changes: request(changes)})
 	}
-	return eventOf(job, &eventlog.Claimed{RunAttempt: attempt})
+	return eventOf(job, &eventlog.Claimed{RunAttempt: attempt, Limited: h.limited(job)})
 }
 
 func (h eventDraws) newRun(run *eventlog.RunCreated) eventlog.Event {
@@ -134,5 +136,6 @@ func (h eventDraws) ofAttempt(job *projection.Job, attempt eventlog.RunAttempt) 
 		&eventlog.RetryScheduled{RunAttempt: attempt, Ended: ended, RetryAt: h.soon()},
 		&eventlog.Suspended{RunAttempt: attempt, Ended: ended, Wait: eventlog.Wait{Step: "s", Until: one(h.draws, "until", h.soon(), 0)}},
 		&eventlog.Interrupted{RunAttempt: attempt, Reason: eventlog.InterruptionLost},
+		h.snoozed(job, attempt, ended),
 	)
 }

@@ -2,6 +2,7 @@ package property
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"testing"
 
@@ -75,6 +76,9 @@ func (w *twins) store(t *rapid.T) {
 	w.stored.step(t, w.now, func() { w.stored.checkpoint(w.memory.Seq(), w.memory.LastCommit) })
 }
 
+// address is that of an entry's expiry, which differs between states. checkDueIndex compares its time.
+var address = regexp.MustCompile(`0x[0-9a-f]+`)
+
 // due takes what is due from both states, and puts it back.
 func (w *twins) due(t *rapid.T) {
 	var taken [2][]*projection.Due
@@ -84,7 +88,7 @@ func (w *twins) due(t *rapid.T) {
 		seen[n] = []any{jobs, triggers}
 		loadDue(s, w.now)
 		for d := s.TakeDue(w.now); d != nil; d = s.TakeDue(w.now) {
-			taken[n], seen[n] = append(taken[n], d), append(seen[n], *d, s.Hold(d))
+			taken[n], seen[n] = append(taken[n], d), append(seen[n], address.ReplaceAllString(fmt.Sprintf("%+v", *d), "set"), s.Hold(d))
 		}
 		for _, d := range taken[n] {
 			s.PutBack(d)

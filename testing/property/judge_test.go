@@ -152,6 +152,18 @@ func checkDueIndex(s *projection.State, jobs []*projection.Job, taken map[string
 	for t := s.TakeOccurrence(endOfTime); t != nil; t = s.TakeOccurrence(endOfTime) {
 		got = append(got, entry{t.Wakes(), t.ID})
 	}
+	expiring := len(want)
+	for _, i := range jobs {
+		if i.Status == projection.Queued && i.Expires() != 0 { // also if it was taken
+			want = append(want, entry{i.Expires() + 1, i.ID})
+		}
+	}
+	slices.SortFunc(want[expiring:], order)
+	for at, any := s.NextDue(); any; at, any = s.NextDue() {
+		if got = append(got, entry{at, s.TakeExpired(at)}); got[len(got)-1].id == "" {
+			break
+		}
+	}
 	if !slices.Equal(want, got) {
 		return fmt.Errorf("the due index returned %v, want %v", got, want)
 	}

@@ -43,12 +43,14 @@ func sequence(r rules) func(*rapid.T) {
 			"change":     func(t *rapid.T) { p.do(t, draws{t, w}.change()) },
 			"item":       func(t *rapid.T) { p.do(t, draws{t, w}.changeItem()) },
 			"calendar":   func(t *rapid.T) { p.do(t, draws{t, w}.changeCalendar()) },
+			"limit":      func(t *rapid.T) { p.do(t, draws{t, w}.changeLimit()) },
 			"trigger":    func(t *rapid.T) { p.do(t, draws{t, w}.changeTrigger()) },
 			"call":       func(t *rapid.T) { p.do(t, draws{t, w}.call()) },
 			"repeat":     func(t *rapid.T) { p.do(t, draws{t, w}.repeat()) },
 			"claim":      func(t *rapid.T) { p.do(t, draws{t, w}.claim()) },
 			"finish":     p.finish,
 			"due":        p.due,
+			"expire":     p.expire,
 			"again":      p.again,
 			"redeploy":   p.redeploy,
 			"clock":      func(t *rapid.T) { draws{t, w}.clock() },
@@ -151,9 +153,26 @@ func (p *play) due(t *rapid.T) {
 	loadDue(s, p.w.now)
 	if item := s.TakeDue(p.w.now); item != nil {
 		id := item.ID
+		group, admitted := p.w.admits(id)
+		if !admitted {
+			s.PutBack(item)
+			return
+		}
 		p.checkTaken(t, id, item.At)
-		if d := p.do(t, h.claimOf(id)); len(d.events) == 0 {
+		if d := p.do(t, h.claimOf(id, group)); len(d.events) == 0 {
 			t.Fatalf("%s is due at %v, but cannot be claimed", id, p.w.now)
+		}
+	}
+}
+
+// expire cancels the jobs that have not begun in time. Each that the index returns must have expired.
+func (p *play) expire(t *rapid.T) {
+	s := p.w.leader.state
+	loadDue(s, p.w.now)
+	for id := s.TakeExpired(p.w.now); id != ""; id = s.TakeExpired(p.w.now) {
+		c := command.ExpireJob{By: command.BySystem(p.w.now), ID: id}
+		if d := p.do(t, func() (command.Command, error) { return c, nil }); len(d.events) == 0 {
+			t.Fatalf("%s has expired at %v, but cannot be canceled", id, p.w.now)
 		}
 	}
 }
