@@ -68,9 +68,11 @@ func packages() []entry {
 		},
 		{
 			// node/api: it has the errors. node/record: an executor gets the record of the user with a run.
-			path: "node/scheduler", imports: "node/access node/command node/retry node/store node/zone node/api node/record projection eventlog exec/wire exec/logging exec/lifecycle",
+			path: "node/scheduler", imports: "node/scheduler/fair node/access node/command node/retry node/store node/zone node/api node/record projection eventlog exec/wire exec/logging exec/lifecycle",
 			sentence: "the loop that decides, stores and dispatches",
 		},
+		// A package of its own, since it needs no log, no executors and no clock. node/api: it has the use of a limit.
+		{path: "node/scheduler/fair", imports: "projection eventlog node/api", pure: true, sentence: "chooses which due run starts next: turns and limits"},
 		{
 			// node/membership and node/scheduler: only their types and errors. It calls them through small interfaces, so that the
 			// simulation needs neither Raft nor NATS.

@@ -112,6 +112,18 @@ func (n *markedNode) addRuns() {
 	n.ids = strings.NewReplacer("$trigger", trigger, "$item", item, "$failed", failed, "$waiting", waiting)
 }
 
+// addLimits leaves an item and a run held in a paused group.
+func (n *markedNode) addLimits() {
+	create(n.t, n.Client(api.Admin), "limited", markedCode)
+	n.must("calendar.create", `{"name":"bank","closed":["sun"]}`)
+	n.must("limit.create", `{"name":"shops","functions":["limited"],"group_by":"data.shop","group_rate":"1/1h"}`)
+	n.must("limit.pause", `{"id":"shops","reason":"xyzzy"}`)
+	n.must("limit.pause", `{"id":"shops","group":"xyzzy","reason":"xyzzy"}`)
+	n.must("item.create", `{"name":"held","after":"0s","function":"limited","data":{"shop":"xyzzy"}}`)
+	n.must("function.run", `{"id":"limited","data":{"shop":"xyzzy"}}`)
+	n.until("limit.get", `{"name":"shops"}`, `"group":"xyzzy","running":0,"waiting":2`)
+}
+
 // markedRead is a request, and what the answer to a sender has. A viewer gets the same, or forbidden.
 type markedRead struct {
 	verb, body string
@@ -124,7 +136,7 @@ func markedReads() []markedRead {
 	return []markedRead{
 		{"function.get", `{"name":"marked"}`, `"hidden":["code","parameters"]`, marked},
 		{"function.list", `{}`, `"name":"marked"`, marked},
-		{"function.count", `{}`, `"count":1`, plain},
+		{"function.count", `{}`, `"count":2`, plain},
 		{"function.versions", `{"name":"marked"}`, forbidden, marked},
 		{"function.templates", `{}`, forbidden, plain},
 		{"automation.get", `{"name":"flow"}`, `"name":"second"`, marked},
@@ -143,6 +155,16 @@ func markedReads() []markedRead {
 		{"hook.list", `{}`, `"name":"shop"`, marked},
 		{"hook.count", `{}`, `"count":1`, plain},
 		{"hook.deliveries", `{"id":"shop"}`, forbidden, plain},
+		{"limit.get", `{"name":"shops"}`, `"hidden":["paused.reason","paused_groups.group","paused_groups.reason","use.longest.group","use.longest.held.group"]`, marked},
+		{"limit.list", `{}`, `"waiting":2`, marked},
+		{"limit.count", `{}`, `"count":1`, plain},
+		{"calendar.get", `{"name":"bank"}`, `"closed":["sun"]`, plain},
+		{"calendar.list", `{}`, `"name":"bank"`, plain},
+		{"calendar.count", `{}`, `"count":1`, plain},
+		{"item.get", `{"name":"held"}`, `"held.group"`, marked},
+		{"item.list", `{"function":"limited"}`, `"held":{"reason":"paused"`, marked},
+		{"run.get", `{"name":"limited"}`, `"held.group"`, marked},
+		{"run.list", `{"function":"limited"}`, `"held":{"reason":"paused"`, marked},
 		{"message.unmatched", `{}`, forbidden, marked},
 		{"user.get", `{"id":"editor"}`, `"hidden":["email"`, marked},
 		{"user.list", `{}`, `"id":"viewer"`, marked},
@@ -221,6 +243,7 @@ func TestOnlyEditorsSeeContents(t *testing.T) {
 	for changes.Scan() && !strings.Contains(changes.Text(), `"seq"`) { // from its first message on, it misses nothing
 	}
 	n.addRuns()
+	n.addLimits()
 
 	asked := map[string]bool{}
 	for _, r := range markedReads() {

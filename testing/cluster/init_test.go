@@ -48,6 +48,9 @@ func runSingleNode(t *testing.T, queued int, killed bool) *singleNode {
 	l.p.Start()
 	c := l.p.Client(api.Admin)
 	create(t, c, "journal", pastCode)
+	if _, err := c.Limits().Create(t.Context(), api.LimitInput{Name: new("bound"), Functions: []api.RefInput{{IDOrName: "journal"}}, Concurrency: new(4), Rate: new("100/1s")}); err != nil {
+		t.Fatal(err)
+	}
 	trigger, err := c.Triggers().Create(t.Context(), api.TriggerInput{
 		Name: new("each"), CronSchedule: new("* * * * * *"), Function: &api.RefInput{IDOrName: "journal"},
 		Data: []byte(fmt.Sprintf(`{"journal": %q}`, l.journal)),
@@ -127,6 +130,9 @@ func (l *singleNode) checkCluster(t *testing.T, m *cluster.Members) *check.Verdi
 			st.Items, st.Stream.Replicas, st.Stream.LastSeq, l.queued+1, l.stored, err)
 	}
 	checkLongOutput(t, c, l.printed.Run)
+	if _, err := c.Limits().Update(wait.Context(t), api.LimitInput{ID: "bound", Description: new("of the cluster")}); err != nil {
+		t.Errorf("the cluster cannot change the limit of the single node: %v", err)
+	}
 	for _, p := range m.Nodes {
 		if !bytes.Equal(readFile(t, filepath.Join(p.Dir, "executors.key")), l.key) {
 			t.Errorf("%s has another executors.key than the single node had", p.Name)

@@ -139,7 +139,7 @@ func (r *reads) record(entity string, one record) {
 
 // definitions compares the lists of all records except items and runs.
 func (r *reads) definitions() {
-	for _, entity := range []string{"automation", "function", "hook", "rule", "trigger", "user"} {
+	for _, entity := range []string{"automation", "calendar", "function", "hook", "limit", "rule", "trigger", "user"} {
 		filters := []fields{{}, {"name": "1"}, {"name": strings.ToUpper(entity)}}
 		if entity == "trigger" {
 			filters = append(filters, fields{"active": true}, fields{"active": false}, fields{"function": "hello"}, fields{"time_zone": "UTC"})

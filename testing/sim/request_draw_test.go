@@ -48,7 +48,7 @@ func (d *drawer) remember(entity, id string) {
 // id returns the id of a record. Now and then the record is of another kind or does not exist.
 func (d *drawer) id(entity string) string {
 	if d.random.oneIn(20) {
-		entity = pick(d.random, []string{"item", "run", "trigger", "function", "user", "automation", "rule"})
+		entity = pick(d.random, []string{"item", "run", "trigger", "function", "user", "automation", "rule", "limit", "calendar"})
 	}
 	if len(d.known[entity]) == 0 || d.random.oneIn(30) {
 		return pick(d.random, []string{"", "sci_0000000000000001", "run_0000000000000001", "nobody", "hello", "sts_x", "\x00", "é€𝄞"})
@@ -112,6 +112,9 @@ func (d *drawer) item() body {
 	if d.random.oneIn(4) {
 		in["priority"] = d.random.number(9) - 4
 	}
+	if d.random.oneIn(4) {
+		in["start_within"] = pick(d.random, []string{"1s", "1h"})
+	}
 	if d.random.oneIn(6) {
 		in["id"] = fmt.Sprintf("%s%016d", eventlog.PrefixItem, d.random.number(6))
 	}
@@ -145,6 +148,7 @@ func (d *drawer) rule() body {
 		"name": d.name("rule"), "function": "hello", "subject": "lead.*", "key": "lead/{{ event.id }}", "active": !d.random.oneIn(6),
 		"after": pick(d.random, []string{"0s", "5s", "1h"}), "again": pick(d.random, []string{"replace", "keep", "add"}),
 		"when": pick(d.random, []string{"", "", "event.id != 1"}), "cancel_on": []any{body{"subject": "lead.closed"}},
+		"one_at_a_time": d.random.oneIn(3), "start_within": pick(d.random, []string{"0s", "0s", "1s"}),
 	}
 	if d.random.oneIn(2) {
 		in["subject"] = pick(d.random, []string{"belfry.feed.*.*.failed", "belfry.feed.*.*.created", "belfry.feed.item.*.canceled", "belfry.feed.function.>"})
@@ -191,12 +195,19 @@ func (d *drawer) byKey(verb string, in body) body {
 }
 
 func (d *drawer) trigger() body {
-	return body{
+	in := body{
 		"name": d.name("trigger"), "function": d.function(), "data": d.data(), "active": !d.random.oneIn(4),
 		"cron_schedule": pick(d.random, []string{"* * * * *", "*/20 * * * * *", "@every 7s", "@every 2930d", "0 0 29 2 *", "0 0 L * *", "@yearly"}),
 		"overlap":       pick(d.random, []string{"skip", "allow", "queue"}), "catch_up": pick(d.random, []string{"latest", "all", "none"}),
 		"time_zone": pick(d.random, []string{"UTC", "", "Europe/Berlin", "Antarctica/Troll", "Pacific/Chatham"}),
 	}
+	if d.random.oneIn(3) {
+		in["priority"], in["start_within"] = d.random.number(3), pick(d.random, []string{"1s", "1h"})
+	}
+	if len(d.known["calendar"]) > 0 && d.random.oneIn(3) {
+		in["calendar"], in["on_closed"] = d.id("calendar"), pick(d.random, []string{"skip", "next"})
+	}
+	return in
 }
 
 // create returns the fields of a new record. Now and then it has the id of a former one, which may be deleted.
@@ -213,6 +224,12 @@ func (d *drawer) draw() (verb string, in body) {
 	entity, action, _ := strings.Cut(verb, ".")
 	if in = d.ofRules(verb); in == nil {
 		in = d.ofSteps(verb)
+	}
+	if in == nil {
+		in = d.ofLimits(verb)
+	}
+	if in == nil {
+		in = d.ofCalendars(verb)
 	}
 	switch {
 	case in != nil:
