@@ -56,3 +56,22 @@ func TestEachJobOfABacklogIsTakenOnce(t *testing.T) {
 		})
 	}
 }
+
+// The leader asks in each turn about the run that waits for a slot. If that loaded rows, it would write checkpoints without end.
+func TestHoldLeavesNothingToSave(t *testing.T) {
+	const rule = "rul_0000000000000001"
+	s := newStored(t)
+	s.add(
+		event(eventlog.EntityRule, rule, 1, 1000, &eventlog.RuleCreated{Name: "sync", Spec: eventlog.RuleSpec{Subject: eventlog.Subjects{"s"}, Active: true, OneAtATime: true}}),
+		event(eventlog.EntityItem, "sci_0000000000000001", 1, 1000, &eventlog.ItemCreated{ItemSpec: eventlog.ItemSpec{RunDateTime: 2000, Key: "k", Rule: rule}}))
+	s.restart()
+	s.SetExclusive(true)
+	s.LoadDue(2000, 10)
+	before := s.Unsaved()
+	if d := s.TakeDue(2000); d == nil || s.Hold(d) {
+		t.Fatalf("the item is not due, or is held: %+v", d)
+	}
+	if after := s.Unsaved(); after != before {
+		t.Errorf("the next checkpoint has grown from %+v to %+v", before, after)
+	}
+}

@@ -145,6 +145,8 @@ func (job *Job) holdingRule() string {
 }
 
 // Hold takes back a job of TakeDue if its rule keeps it from starting. It becomes due again when that cause has gone.
+//
+// It only peeks at rows. Each turn asks about the run that waits for a slot, and a loaded row would ask for another checkpoint.
 func (s *State) Hold(d *Due) (held bool) {
 	switch r := s.Rule(d.rule); {
 	case r.holds():
@@ -167,7 +169,7 @@ func (s *State) WaitsForRule(job *Job) bool { return s.Rule(job.holdingRule()).h
 // WaitsForKey says that an item does not begin, as its rule has one_at_a_time and another item of its key is under way.
 func (s *State) WaitsForKey(job *Job) bool {
 	r := s.Rule(job.holdingRule())
-	return r != nil && r.OneAtATime && s.families.get(FamilyOf(job.Key)).underWay()
+	return r != nil && r.OneAtATime && s.families.peek(FamilyOf(job.Key)).underWay()
 }
 
 // releaseKey follows each event of a job. While no item of its key is under way, it returns the first one that waits for the
