@@ -34,7 +34,7 @@ func TestLinksOfTheDesign(t *testing.T) {
 			t.Fatal(err)
 		}
 		receiver, function, isMethod := strings.Cut(name, ".")
-		pattern := `(?m)^func ` + name + `[\[(]`
+		pattern := `(?m)^(func|type) ` + name + `[\[( ]`
 		if isMethod {
 			pattern = `(?m)^func \(\w+ \*?` + receiver + `\) ` + function + `\(`
 		}
