@@ -1,6 +1,7 @@
 package access
 
 import (
+	"maps"
 	"reflect"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -15,7 +16,7 @@ func harmless() map[reflect.Type]string {
 		job  = meta + "function automation running_user "
 		sum  = "completed failed typical_ms slowest_ms "
 	)
-	return map[reflect.Type]string{
+	fields := map[reflect.Type]string{
 		reflect.TypeFor[eventlog.Ref]():   "id name",
 		reflect.TypeFor[eventlog.Retry](): "max_attempts backoff multiplier max_backoff",
 		reflect.TypeFor[api.Counted]():    "count next searched",
@@ -77,7 +78,14 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.TimelineRuns]():    "from count failed canceled run",
 		reflect.TypeFor[api.TimelineRunning](): "run name started_date",
 		reflect.TypeFor[api.TimelineStarts]():  "from count",
+	}
+	maps.Copy(fields, harmlessInStatus())
+	return fields
+}
 
+// harmlessInStatus is the part of harmless for cluster.status.
+func harmlessInStatus() map[reflect.Type]string {
+	return map[reflect.Type]string{
 		reflect.TypeFor[api.ClusterStatus](): `node partial problems notes leader nodes removed external_nats executors
 			more_executors stream items limits hold last_backup closed insecure without_token`,
 		reflect.TypeFor[api.Tokenless]():    "node door host name last connected",

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// All links in DESIGN.md lead to existing files, and to functions that these files have.
+// All links in DESIGN.md lead to existing files, and to functions or types that these files have.
 func TestLinksOfTheDesign(t *testing.T) {
 	const top = "../.."
 	text, err := os.ReadFile(filepath.Join(top, "DESIGN.md"))
