@@ -180,7 +180,7 @@ func (t *attempts) end(a *attempt, how command.Ending, what command.Reported) {
 			Message: "the steps, calls and errors with which the attempt has ended are too large to be stored together: make them smaller"}})
 		return
 	}
-	if api.Is(err, api.UpgradePending) && what.Snooze != command.NoSnooze { // a member of an earlier release knows only retries
+	if err != nil && what.Snooze != command.NoSnooze { // a member of an earlier release knows only retries
 		what.Snooze = command.NoSnooze
 		t.end(a, how, what)
 		return

@@ -28,5 +28,8 @@ func (s *Scheduler) CheckRelease() error {
 }
 
 func errUpgradePending(old []string) error {
+	if len(old) == 0 {
+		return api.Errorf(api.Unavailable, "", "the nodes are about to agree on their release: try again; nothing was stored")
+	}
 	return api.Errorf(api.UpgradePending, "", "the request needs a newer release on all nodes, and these are older or down: %s: upgrade and start them, or remove them; nothing was stored", strings.Join(old, ", "))
 }
