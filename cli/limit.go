@@ -141,7 +141,7 @@ func useInWords(u *api.LimitUse, grouped bool) string {
 	if grouped && len(u.Longest) > 0 {
 		rows := [][]string{{"LONGEST GROUPS", "RUNNING", "WAITING", "HELD"}}
 		for _, g := range u.Longest {
-			rows = append(rows, []string{groupName(&g.Group), strconv.Itoa(g.Running), strconv.Itoa(g.Waiting), cmp.Or(printable(heldInShort(g.Held)), "-")})
+			rows = append(rows, []string{groupName(g.Group), strconv.Itoa(g.Running), strconv.Itoa(g.Waiting), cmp.Or(printable(heldInShort(g.Held)), "-")})
 		}
 		lines = append(lines, "", align(rows))
 	}

@@ -69,7 +69,8 @@ type Limited struct {
 type Snoozed struct {
 	RunAttempt
 	Ended
-	Until Time `json:"until"`
+	Until  Time   `json:"until"`
+	Reason string `json:"reason,omitzero"` // the message of the code
 	// Holds is the id of the limit or the function whose other runs wait, too. With Group, only that group waits.
 	Holds string  `json:"holds,omitzero"`
 	Group *string `json:"group,omitzero"`

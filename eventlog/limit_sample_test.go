@@ -25,7 +25,7 @@ func limitSamples(function eventlog.Ref, head eventlog.RunAttempt, end eventlog.
 	for _, entity := range []eventlog.Entity{eventlog.EntityItem, eventlog.EntityRun} {
 		all = append(all,
 			payloadOf{entity, &eventlog.Claimed{RunAttempt: head, Incarnation: "01JXS7E8000000000000000003", Pool: "default", Limited: limited}},
-			payloadOf{entity, &eventlog.Snoozed{RunAttempt: head, Ended: end, Until: later, Holds: limit, Group: new("acme")}})
+			payloadOf{entity, &eventlog.Snoozed{RunAttempt: head, Ended: end, Until: later, Reason: "too many requests", Holds: limit, Group: new("acme")}})
 	}
 	return append(all,
 		payloadOf{eventlog.EntityItem, &eventlog.ItemCreated{Name: "remind", ItemSpec: eventlog.ItemSpec{RunDateTime: later, Function: function, StartWithin: hour}}},

@@ -34,6 +34,16 @@ func (l *Limit) PauseOf(group *string) Pause {
 	return l.PausedGroups[*group]
 }
 
+// CountPausedGroups counts the pauses of groups that have not ended.
+func (l *Limit) CountPausedGroups(now eventlog.Time) (n int) {
+	for _, p := range l.PausedGroups {
+		if p.Until > now {
+			n++
+		}
+	}
+	return n
+}
+
 // HasRate says that the limit bounds how often runs start, in all or in each group.
 func (l *Limit) HasRate() bool { return l.All.Step > 0 || l.Each.Step > 0 }
 
@@ -91,6 +101,11 @@ func (s *State) evolveLimit(e *eventlog.Event) {
 	s.listLimits()
 	if d, ok := e.Data.(*eventlog.LimitResumed); ok {
 		s.endSnooze(gateKey(e.Subject, d.Group))
+	}
+	if l := s.Limit(e.Subject); l != nil {
+		for _, f := range l.Functions { // else a snooze from before the limit would come back after it
+			s.endSnooze(f.ID)
+		}
 	}
 }
 

@@ -140,6 +140,7 @@ func (s *limits) change(e *Event) {
 				s.findings.fail("Q1", e.place(), "function %s is in two limits after %d", f.ID, e.Seq)
 			}
 			s.of[f.ID], s.everHeld[f.ID] = lim, true
+			delete(s.snoozed, holdKey{owner: f.ID})
 		}
 	}
 	s.recount()

@@ -9,7 +9,7 @@ type Limit struct {
 	// Paused is the pause of the whole limit, and PausedGroups are those of its groups.
 	Paused       *LimitPaused  `json:"paused,omitzero"`
 	PausedGroups []LimitPaused `json:"paused_groups,omitzero"`
-	Use          *LimitUse     `json:"use,omitzero"` // only in the answers of get and list
+	Use          *LimitUse     `json:"use,omitzero"` // only in the answers of get and list, and not during a hold
 
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }
@@ -39,10 +39,10 @@ type LimitUse struct {
 
 // GroupUse is what the runs of a group do now.
 type GroupUse struct {
-	Group   string `json:"group"` // "" for the runs without the value
-	Running int    `json:"running"`
-	Waiting int    `json:"waiting"`
-	Held    *Held  `json:"held,omitzero"`
+	Group   *string `json:"group,omitzero"` // "" for the runs without the value
+	Running int     `json:"running"`
+	Waiting int     `json:"waiting"`
+	Held    *Held   `json:"held,omitzero"`
 }
 
 // LimitInput creates or updates a limit. Functions is given as a whole.

@@ -147,6 +147,7 @@ func (d *described) payload(data eventlog.Payload) {
 		d.Error = &p.Error
 	case *eventlog.Snoozed:
 		attempt(p.RunAttempt, projection.Queued)
+		d.Reason = p.Reason
 	case *eventlog.Suspended:
 		attempt(p.RunAttempt, projection.Queued)
 		d.Reason = p.Wait.Step

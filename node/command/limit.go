@@ -77,6 +77,12 @@ func checkRate(field string, rate *eventlog.Rate) error {
 	}
 }
 
+// keepsPauses refuses another group_by while groups are paused. Their runs would start, as they would belong to other groups.
+func (l *limitDraft) keepsPauses(was *projection.Limit, now eventlog.Time) error {
+	return must(l.GroupBy == was.GroupBy || was.CountPausedGroups(now) == 0, api.Conflict, "group_by",
+		"groups of the limit are paused, and their runs would start: resume them first, and pause the whole limit meanwhile")
+}
+
 // resolve also checks the fields that need each other. check cannot: an update ignores errors about the fields that it leaves alone.
 func (l *limitDraft) resolve(_ runner, state *projection.State, old draft) error {
 	if err := firstError(
@@ -93,6 +99,9 @@ func (l *limitDraft) resolve(_ runner, state *projection.State, old draft) error
 			given.Name = "" // a stored reference has both
 		}
 		f, err := functionRef(state, "functions", given)
+		if err != nil && state.AutomationByRef(given.ID+given.Name, false) != nil {
+			return api.Errorf(api.Invalid, "functions", "%s is an automation: name the functions that it calls", show(given.ID+given.Name))
+		}
 		if err != nil {
 			return err
 		}

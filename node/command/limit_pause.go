@@ -62,12 +62,7 @@ func (c PauseLimit) decide(state *projection.State) ([]eventlog.Event, error) {
 		return nil, err
 	}
 	l := state.Limit(in.ID)
-	was, paused := l.PauseOf(in.Group), 0
-	for _, p := range l.PausedGroups {
-		if p.Until > c.Now {
-			paused++
-		}
-	}
+	was, paused := l.PauseOf(in.Group), l.CountPausedGroups(c.Now)
 	switch {
 	case c.until != 0 && c.until <= c.Now:
 		return nil, api.Errorf(api.InvalidTime, "until", "%v has passed: give a later time, or leave until out", c.until)

@@ -21,7 +21,7 @@ const (
 
 // snoozed is the event that ends an attempt whose code has raised Snooze.
 func (c FinishAttempt) snoozed(job *projection.Job, state *projection.State) *eventlog.Snoozed {
-	e := &eventlog.Snoozed{RunAttempt: attemptOf(job), Ended: c.ended(job), Until: c.nextTry(retryOf(job, state), 1)}
+	e := &eventlog.Snoozed{RunAttempt: attemptOf(job), Ended: c.ended(job), Until: c.nextTry(retryOf(job, state), 1), Reason: cut(c.Error.Message, api.ReasonLengthMax)}
 	switch l := state.LimitOf(job.Target); {
 	case c.Snooze == SnoozeRun || job.Try: // a try must not stop the real runs
 	case l == nil:

@@ -160,6 +160,11 @@ func (c Update) definition(state *projection.State) ([]eventlog.Event, error) {
 			return nil, err
 		}
 	}
+	if limit, ok := next.(*limitDraft); ok {
+		if err := limit.keepsPauses(state.Limit(m.ID), c.Now); err != nil {
+			return nil, err
+		}
+	}
 	if u, ok := r.(*projection.User); ok && u.Superuser() && !next.(*userDraft).superuser() && state.Superusers() == 1 {
 		return nil, api.Errorf(api.Forbidden, projection.FieldSuperuser, "%s is the last superuser: make another one first", u.ID)
 	}

@@ -34,7 +34,7 @@ func (p *present) complete(rec record.Record) record.Record {
 		if r.Use = p.live.Use(r.ID); r.Use != nil {
 			for n, g := range r.Use.Longest {
 				if g.Waiting > 0 {
-					r.Use.Longest[n].Held = p.heldBy(p.state.Limit(r.ID), g.Group)
+					r.Use.Longest[n].Held = p.heldBy(p.state.Limit(r.ID), *g.Group)
 				}
 			}
 		}
@@ -57,7 +57,10 @@ func (p *present) held(id string, shown api.Status) *api.Held {
 			if l := p.state.LimitOf(job.Target); l != nil {
 				held = p.heldBy(l, p.state.GroupOf(l, job.ID))
 			}
-			held.Reason, held.Until = api.HeldSnoozed, job.Live.Due
+			if held.Reason != api.HeldSnoozed { // it holds no others, or no longer
+				held = &api.Held{Reason: api.HeldSnoozed}
+			}
+			held.Until = max(held.Until, job.Live.Due)
 			return held
 		}
 		return nil

@@ -1,6 +1,7 @@
 package scheduler_test
 
 import (
+	"fmt"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -138,6 +139,44 @@ func TestAnItemThatChangesItsGroupStartsInTheNewOne(t *testing.T) {
 			t.Errorf("%s have started, and the use is %+v, want two runs in two groups and none that waits", got, use)
 		}
 	})
+}
+
+func TestWaitingRunsFollowTheirUserToAnotherGroup(t *testing.T) {
+	withScheduler(t, func(t *testing.T, h *harness) {
+		h.serve(8, succeed(time.Millisecond), "bill")
+		h.createLimit(`"functions":["bill"],"group_by":"user.organization_id"`)
+		h.do(command.PauseLimit{By: h.by("admin"), Request: api.LimitPause{ID: limitID, Group: new("a")}}, h.edit(eventlog.EntityUser, `{"id":"admin","organization_id":"a"}`))
+		h.burst("bill", "a", 1)
+		if err := decide(t, h.Scheduler, h.edit(eventlog.EntityLimit, `{"id":"lim_api","group_by":"user.id"}`)); !api.Is(err, api.Conflict) {
+			t.Errorf("another group_by during the pause of a group gives %v, want %s", err, api.Conflict)
+		}
+		time.Sleep(time.Second)
+		h.wantStatuses(map[string]projection.Status{"a0000": projection.Queued})
+		h.do(h.edit(eventlog.EntityUser, `{"id":"admin","organization_id":"b"}`))
+		time.Sleep(time.Second)
+		h.wantStatuses(map[string]projection.Status{"a0000": projection.Completed})
+		h.judge()
+	})
+}
+
+func TestALimitKnowsWhenItsBacklogIsDone(t *testing.T) {
+	for _, fields := range []string{`"rate":"5/1s"`, `"rate":"5/1s","group_rate":"1/1s"`, `"concurrency":3`, `"concurrency":5,"group_concurrency":1`} {
+		withRareCheckpoints(t, func(t *testing.T, h *harness) {
+			h.serve(50, succeed(time.Second), "bill")
+			h.createLimit(`"functions":["bill"],"group_by":"data.shop",` + fields)
+			for n := range 50 {
+				h.burst("bill", fmt.Sprint("small", n), 2)
+			}
+			h.burst("bill", "large", 20)
+			time.Sleep(2 * time.Second)
+			var use *api.LimitUse
+			_ = h.Look(func(*projection.State) { use = h.Live().Use(limitID) })
+			time.Sleep(time.Minute)
+			if all := h.claims(""); all[len(all)-1].from.Std().Sub(use.DoneAt.Std()).Abs() > 3*time.Second {
+				t.Errorf("%s: the last run started at %v, and the estimate was %v", fields, all[len(all)-1].from, use.DoneAt)
+			}
+		})
+	}
 }
 
 func TestAPauseHoldsALimitOrAGroup(t *testing.T) {

@@ -26,9 +26,10 @@ func (l Live) Serves(pool string) bool {
 	return false
 }
 
-// Use says what the runs of a limit do. Only the leader knows that: on another node it is nil.
+// Use says what the runs of a limit do. Only the leader knows that: on another node it is nil. So it is
+// while nothing may start, as the queue then lacks the runs that have become due.
 func (l Live) Use(limit string) *api.LimitUse {
-	if d := l.dispatcher.decider; d.decides() {
+	if d := l.dispatcher.decider; d.decides() && !d.held() {
 		return new(d.ready.Use(limit, d.now()))
 	}
 	return nil

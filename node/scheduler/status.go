@@ -67,7 +67,7 @@ func (d *dispatcher) status() Status {
 			}
 		}
 	}
-	if d.decider.decides() {
+	if d.decider.decides() && !d.decider.held() {
 		st.Limits = map[string]api.LimitUse{}
 		for _, l := range d.decider.state.Records(eventlog.EntityLimit) {
 			st.Limits[l.Header().Name] = d.decider.ready.Count(l.Header().ID)

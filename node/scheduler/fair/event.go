@@ -3,6 +3,7 @@ package fair
 import (
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -20,6 +21,8 @@ func (q *Queue) Applied(e *eventlog.Event) {
 		q.jobChanged(e, now)
 	case eventlog.EntityLimit:
 		q.limitChanged(e, now)
+	case eventlog.EntityUser:
+		q.userChanged(e, now)
 	case eventlog.EntityFunction, eventlog.EntityAutomation:
 		q.readGate(e.Subject, nil, now)
 		if change, updated := e.Data.(*eventlog.Updated); !updated || change.Has("pool") {
@@ -93,6 +96,21 @@ func (q *Queue) limitChanged(e *eventlog.Event, now eventlog.Time) {
 	if q.rebuild(f); l != nil {
 		for _, function := range l.Functions {
 			q.rebuild(q.flows[function.ID])
+		}
+	}
+}
+
+// userChanged reads the groups anew that follow from a changed field of a user.
+func (q *Queue) userChanged(e *eventlog.Event, now eventlog.Time) {
+	change, updated := e.Data.(*eventlog.UserUpdated)
+	if !updated {
+		return
+	}
+	q.catchUp(now)
+	for _, f := range slices.Collect(maps.Values(q.limits)) {
+		path, ofUser := strings.CutPrefix(f.limit.GroupBy, "user.")
+		if field, _, _ := strings.Cut(path, "."); ofUser && (change.Fields[field] != nil || field == "name" && change.Name != nil) {
+			q.rebuild(f)
 		}
 	}
 }

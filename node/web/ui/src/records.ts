@@ -241,7 +241,7 @@ export interface FunctionVersions {
 }
 
 export interface GroupUse {
-  group: string
+  group?: string
   running: number
   waiting: number
   held?: Held
