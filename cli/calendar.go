@@ -16,10 +16,10 @@ const icsFileMax = 50e6
 
 func calendarVerbs() verb {
 	n := entityOf(eventlog.EntityCalendar, cells[api.Calendar]{"DATES": datesInShort}, flags{
-		"closed": {textField("closed", "closed `WEEKDAYS`, such as sat,sun; '' for none").by(readWords)},
+		"closed": {listField("closed", "closed `WEEKDAYS`, such as sat,sun; '' for none")},
 		"dates": {
-			textField("dates", "closed `DATES`, such as 2026-12-25,2026-12-26; an update replaces them all").by(readWords),
-			textField("ics", "take the dates from the all-day events of this iCalendar `FILE`, besides --dates; - for standard input").as("dates").by(readICSFlag),
+			listField("dates", "closed `DATES`, such as 2026-12-25,2026-12-26; an update replaces them all"),
+			listField("ics", "take the dates from the all-day events of this iCalendar `FILE`, besides --dates; repeat it for more; - for standard input").as("dates").by(readICSFlag),
 		},
 	})
 	n.kind.Examples = append(n.kind.Examples, "belfry calendar create --name holidays --closed sat,sun --ics holidays.ics", "belfry calendar update holidays --ics holidays.ics")
@@ -29,15 +29,29 @@ func calendarVerbs() verb {
 	return records(n)
 }
 
-// readWords reads a list with commas or spaces between its words.
-func readWords(s *session, flag string) (any, error) { return wordsOf(s.line.flags.String(flag)), nil }
+// words reads a flag that may be repeated, each time with commas or spaces between its words.
+func (l *commandLine) words(flag string) []string {
+	return wordsOf(strings.Join(l.flags.StringSlice(flag), ","))
+}
 
 func wordsOf(text string) []string {
 	return strings.FieldsFunc(text, func(r rune) bool { return r == ',' || unicode.IsSpace(r) })
 }
 
 func readICSFlag(s *session, flag string) (any, error) {
-	path := s.line.flags.String(flag)
+	var all []string
+	for _, path := range s.line.flags.StringSlice(flag) {
+		dates, err := readICSFile(s, flag, path)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, dates...)
+	}
+	slices.Sort(all)
+	return append(slices.Compact(all), s.line.words("dates")...), nil
+}
+
+func readICSFile(s *session, flag, path string) ([]string, error) {
 	file, err := s.line.readBytes(path, icsFileMax, "export only the calendar of the closed days")
 	if err != nil {
 		return nil, usagef("--%s: %v", flag, err)
@@ -55,7 +69,7 @@ func readICSFlag(s *session, flag string) (any, error) {
 	if last := days.lastSingle.Format(time.DateOnly); !days.lastSingle.IsZero() && last[:4] < dates[len(dates)-1][:4] {
 		s.term.note("after %s the file has only events that repeat: read a newer file by then", last)
 	}
-	return slices.Concat(dates, wordsOf(s.line.flags.String("dates"))), nil
+	return dates, nil
 }
 
 func datesInShort(c api.Calendar) string {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
 	"github.com/urfave/cli/v2"
 
 	"github.com/belfryhq/belfry/node/api"
@@ -24,6 +25,11 @@ type severalFields map[string]any
 
 func textField(flag, usage string) fieldFlag {
 	return fieldFlag{Flag: textFlag(flag, usage), value: func(s *session, flag string) (any, error) { return s.line.flags.String(flag), nil }}
+}
+
+// listField may be repeated. Its value is the words of all its texts.
+func listField(flag, usage string) fieldFlag {
+	return fieldFlag{Flag: &cli.StringSliceFlag{Name: flag, Usage: usage}, value: func(s *session, flag string) (any, error) { return s.line.words(flag), nil }}
 }
 
 func numberField(flag, usage, byDefault string) fieldFlag {
@@ -83,6 +89,14 @@ func readFields(s *session, fields []fieldFlag) (map[string]any, error) {
 		}
 	}
 	return record, nil
+}
+
+// readRemovable reads a text. An empty one removes the field.
+func readRemovable(s *session, flag string) (any, error) {
+	if text := s.line.flags.String(flag); text != "" {
+		return text, nil
+	}
+	return jsontext.Value("null"), nil
 }
 
 // readRetry reads the flag --retry: a number of attempts, or the whole object.

@@ -121,6 +121,7 @@ func parseICS(file []byte) (events []icsEvent, _ error) {
 		case upper == "END:VCALENDAR":
 			ended++
 		case begun == ended || !icsProperty.MatchString(upper):
+		case strings.HasSuffix(upper, ":"): // Calendar Labs writes an empty RRULE in every event
 		case strings.HasPrefix(upper, "SUMMARY"):
 			_, name, _ := strings.Cut(string(line), ":")
 			return &ics.BaseProperty{IANAToken: "SUMMARY", Value: name}, nil

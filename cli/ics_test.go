@@ -50,6 +50,7 @@ func TestTheDaysOfAnICSFile(t *testing.T) {
 		{"folded lines", icsOf("SUMMARY:B\xc3 _\xbcro DTSTART;VALUE=DATE:2026 _1224"), "2026-12-24"},
 		{"LF, a BOM and lower case", "\ufeff" + strings.ToLower(strings.ReplaceAll(icsOf(day), "\r", "")), "2026-12-24"},
 		{"a space before a fold", icsOf(day + "RRULE:FREQ=DAILY;_ _COUNT=2"), "2026-12-24 2026-12-25"},
+		{"empty properties", icsOf(day + "RRULE: RDATE;VALUE=DATE: EXDATE: EXRULE: DURATION: DTEND;VALUE=DATE:_"), "2026-12-24"},
 		{"UTF-16", wide, "2026-12-24"},
 		{"Windows-1252 and a broken description", icsOf("DTSTART:20261224 DESCRIPTION:B\xfcro geschlossen"), "2026-12-24"},
 		{"two files in one", icsOf(day) + icsOf("DTSTART:20270101"), "2026-12-24 2027-01-01"},

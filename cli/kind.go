@@ -101,6 +101,8 @@ func flagOf(f api.Field, input any) fieldFlag {
 		flag = jsonField(flagName(f), f.Help)
 	case t == reflect.TypeFor[api.RetryInput]():
 		flag = flag.by(readRetry)
+	case f.Name == "start_within", f.Name == "jitter":
+		flag = flag.by(readRemovable)
 	case t.Kind() == reflect.Int:
 		flag = numberField(flagName(f), f.Help, f.Default)
 	case t.Kind() == reflect.Bool:

@@ -26,6 +26,8 @@ func limitVerbs() verb {
 		}},
 		"concurrency":       {textField("concurrency", "at most this `NUMBER` of runs at once; '' removes it").by(readBound)},
 		"group_concurrency": {textField("group-concurrency", "at most this `NUMBER` of runs at once in each group; '' removes it").by(readBound)},
+		"burst":             {textField("burst", "a `NUMBER` of starts beyond --rate that may come at once; '' removes it").by(readBound)},
+		"group_burst":       {textField("group-burst", "a `NUMBER` of starts beyond --group-rate that may come at once; '' removes it").by(readBound)},
 	})
 	n.inWords = limitFields
 	return records(n,

@@ -39,6 +39,9 @@ type outcome struct {
 	Error   *eventlog.Error `json:"error"`
 	Waiting *api.Wait       `json:"waiting"`
 	Held    *api.Held       `json:"held"`
+
+	CanceledBy   string `json:"canceled_by"`
+	CancelReason string `json:"cancel_reason"`
 }
 
 // waitPause is the pause between two requests that wait for the end of a run.
@@ -106,6 +109,8 @@ func await(ctx context.Context, s *session, entity, id string, timeout time.Dura
 	switch {
 	case err != nil || o.Status == api.Completed:
 		return err
+	case o.CanceledBy != "": // an error beside it is that of an earlier attempt
+		return fmt.Errorf("%s %s has ended %s %s: see belfry %s get %s", entity, id, o.Status, why(nil, o.CanceledBy, o.CancelReason), entity, id)
 	case o.Error != nil:
 		return fmt.Errorf("%s %s has ended %s: %s: %s: see belfry %s get %s", entity, id, o.Status, o.Error.Type, o.Error.Message, entity, id)
 	}
