@@ -13,7 +13,10 @@ const forms: [RegExp, year: number, month: number, day: number][] = [
   [new RegExp(`\\b${day} ${month},? (\\d{4})\\b(?!-)`, "gi"), 3, 2, 1],
   [new RegExp(`\\b${month} ${day},? (\\d{4})\\b(?!-)`, "gi"), 3, 1, 2],
 ]
-const dateOrRange = /(\d{4}-\d\d-\d\d)(?:\s*(?:to|until|through|-|–|—|\.\.)\s*(\d{4}-\d\d-\d\d))?/gi
+const anyDate = /(\d{4}-\d\d-\d\d)/
+const weekday = /\(?\b(mon|tues?|wed(nes)?|thu(rs?)?|fri|sat(ur)?|sun)(day)?\b[.,)]?/gi
+/** What may stand between two dates, besides weekdays. Another word may mean a range, as "bis" does. */
+const ofRange = /^\s*(to|until|through|-|–|—|\.\.)\s*$/i, ofList = /^[\s,;|"]*(and|&)?\s*$/i
 
 const two = (text: string) => String(months.indexOf(text.slice(0, 3).toLowerCase()) + 1 || text).padStart(2, "0")
 const exists = (date: string) => !isNaN(+new Date(date)) && dayAfter(date, 0) === date
@@ -21,10 +24,12 @@ const exists = (date: string) => !isNaN(+new Date(date)) && dayAfter(date, 0) ==
 function datesOfLine(line: string): string[] {
   const refuse = (why: string) => new ApiError("invalid", `“${line.slice(0, 60)}” ${why}.`, "dates")
   const plain = forms.reduce((text, [form, y, m, d]) => text.replace(form, (...at: string[]) => `${at[y]}-${two(at[m]!)}-${two(at[d]!)}`), line)
-  const found = [...plain.matchAll(dateOrRange)]
+  const parts = plain.split(anyDate), found = parts.filter((_, n) => n % 2), beside = parts.filter((_, n) => n % 2 === 0)
   // A number beside the dates may be a further day, as in "24, 25 December 2026".
-  if (!found.length || /\b\d+\b/.test(plain.replace(dateOrRange, ""))) throw refuse("is not clear: write each date like 2026-12-25, without other numbers")
-  return found.flatMap(([, first = "", last = first]) => {
+  if (!found.length || /\b\d+\b/.test(beside.join(" "))) throw refuse("is not clear: write each date like 2026-12-25, without other numbers")
+  return found.flatMap((last, n) => {
+    const between = n ? beside[n]!.replace(weekday, "") : "", range = ofRange.test(between), first = range ? found[n - 1]! : last
+    if (n && !range && (!ofList.test(between) || /\bbetween\b/i.test(line))) throw refuse("is not clear: join a range with “to”, or give each date a line")
     if (!exists(first) || !exists(last)) throw refuse("names a day that does not exist: correct it")
     const length = (+new Date(last) - +new Date(first)) / 86_400_000 + 1
     if (length < 1 || length > rangeMax) throw refuse("ends before it begins, or lasts more than a year: correct it")

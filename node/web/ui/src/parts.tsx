@@ -179,12 +179,16 @@ export type Fields = Record<string, string>
 
 export const fieldsOf = (form: HTMLFormElement): Fields => Object.fromEntries([...new FormData(form)].map(([name, value]) => [name, String(value)]))
 
-/** Names the fields of an error as the form does: “Not after” instead of ends_at. */
-function withLabels(error: ApiError, form: HTMLFormElement | null): ApiError {
-  error.message = error.message.replace(/\b[a-z]+(_[a-z]+)+\b/g, name => {
+/** The name of a field in a message, and the value after it. A name of one word may be plain English, so those are listed. */
+const fieldInMessage = /\b([a-z]+(?:_[a-z]+)+|burst|(?<!a )rate|^to|^from|from(?=:))\b(?: "(\w+)")?/g
+
+/** Names the fields and choices of an error as the form does: “Not after” instead of ends_at. */
+export function withLabels(error: ApiError, form?: HTMLFormElement | null): ApiError {
+  error.message = error.message.replace(fieldInMessage, (text, name: string, value?: string) => {
     const field = form?.elements.namedItem(name)
     const label = field instanceof HTMLElement && field.closest("label")?.firstChild?.textContent
-    return label ? `“${label}”` : name
+    const choice = field instanceof HTMLSelectElement && [...field.options].find(option => option.value === value)?.text
+    return !label ? text : choice ? `“${label}: ${choice}”` : text.replace(name, `“${label}”`)
   })
   return error
 }
@@ -291,6 +295,12 @@ export function tryRead<T>(read: (text: string) => T, text: string): T | undefin
 
 export function json(value: unknown): string {
   return JSON.stringify(value, null, 2) ?? ""
+}
+
+/** A name from the data of a run. It shows the spaces that HTML drops, and the characters that are unseen or turn the text around. */
+export function visible(name: string): string {
+  return name.replace(/^ +| +$| {2,}/g, spaces => "␣".repeat(spaces.length))
+    .replace(/(?! )[\p{C}\p{Z}]/gu, char => `‹U+${char.codePointAt(0)!.toString(16).toUpperCase().padStart(4, "0")}›`)
 }
 
 /** A note of the API as a sentence. */

@@ -1,9 +1,9 @@
 // The form for a new calendar, or for one to change.
 import { useState } from "preact/hooks"
-import { ask, type ApiError } from "../api"
+import { ask, type ApiError, failure } from "../api"
 import { dateWords, readDates } from "../dates"
 import { changed, draftOf, NameField, useChosen, useUpdate } from "../fields"
-import { count, ErrorNote, Field, type Fields, Form, say, tryRead, useHeading } from "../parts"
+import { count, ErrorNote, Field, type Fields, Form, say, useHeading } from "../parts"
 import type { Calendar } from "../records"
 import { goBack, replace, setQuery } from "../route"
 
@@ -44,9 +44,18 @@ function ClosedField({ first, error }: { first: string[]; error?: ApiError }) {
   </fieldset>
 }
 
+function tryDates(text: string): { dates?: string[]; wrong?: string } {
+  try {
+    return { dates: readDates(text) }
+  } catch (error) {
+    return { wrong: failure(error).message }
+  }
+}
+
 function DatesField({ first, error }: { first: string[]; error?: ApiError }) {
-  const [text, setText] = useState(first.join("\n")), dates = tryRead(readDates, text)
+  const [text, setText] = useState(first.join("\n")), { dates, wrong } = tryDates(text)
   return <Field label="Closed dates" name="dates" error={error} hint={<>
+    {wrong && wrong !== error?.message && <b class="bad words">{wrong} </b>}
     {!!dates?.length && <b>{count(dates.length, "date")}: {dateWords(dates[0]!)}{dates.length > 1 && ` ${dates.length > 2 ? "…" : "and"} ${dateWords(dates.at(-1)!)}`}. </b>}
     Type or paste them, such as 2026-12-25, 25.12.2026, 25 Dec 2026, or 2026-12-24 to 2026-12-31. Names beside them are left out.
   </>}><textarea name="dates" class="mono" rows={10} spellcheck={false} value={text} onInput={event => setText(event.currentTarget.value)} /></Field>

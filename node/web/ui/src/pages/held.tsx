@@ -2,13 +2,13 @@
 import { useEffect } from "preact/hooks"
 import type { Item, Ref, Run } from "../api"
 import { now } from "../live"
-import { RefLink, When } from "../parts"
+import { RefLink, visible, When } from "../parts"
 import type { Held } from "../records"
 import { moment } from "../time"
 
 /** The name of a group, which comes from the data of runs. It is undefined if the user's role hides it. */
 export function Group({ name }: { name?: string }) {
-  return name ? <>the group “<bdi>{name}</bdi>”</> : <>{name === undefined ? "its group" : "the group without a value"}</>
+  return name ? <>the group “<bdi>{visible(name)}</bdi>”</> : <>{name === undefined ? "its group" : "the group without a value"}</>
 }
 
 function Cause({ held: { reason, limit, group, until }, rule }: { held: Held; rule?: Ref }) {

@@ -3,7 +3,7 @@ import { useEffect, useState } from "preact/hooks"
 import { ask } from "../api"
 import { differences } from "../differences"
 import { now, useAnswer } from "../live"
-import { count, Empty } from "../parts"
+import { count, Empty, visible } from "../parts"
 import { moment, span, utc } from "../time"
 import { waitWords } from "./waiting"
 import type { Effect, RunStep } from "../records"
@@ -31,6 +31,7 @@ const skips: Record<string, string> = {
   overlap: "another run had not ended", missed: "they were missed", expired: "they were missed for too long",
   backlog: "too many runs had not ended", paused: "the schedule was paused", deleted: "the schedule was deleted",
   restored: "it was overdue after a restore", changed: "the schedule was changed while they waited",
+  repeated: "it had run already, before a change of the calendar moved it",
 }
 
 /** Why something was canceled. Belfry's own reason "expired" is a code. */
@@ -77,7 +78,7 @@ function sentence(event: Event): string {
   const verb = event.type.split(".").pop()!
   const error = d.error ? `: ${d.error.type}: ${d.error.message}` : ""
   const reason = d.reason ? `: ${d.reason}` : "", until = d.until ? ` until ${moment(d.until, now.peek())}` : ""
-  const group = d.group === undefined ? "" : d.group ? ` the group “${d.group}”` : " the group without a value"
+  const group = d.group === undefined ? "" : d.group ? ` the group “${visible(d.group)}”` : " the group without a value"
   switch (verb) {
     case "created":
       if (event.entity === "run") return d.called_by ? `called by the step “${d.called_by.step}” of another run` : d.retry_of ? "an earlier run was repeated" + (d.steps ? `, with ${count(d.steps.length, "finished step")}` : "") : "started by hand"
@@ -88,7 +89,7 @@ function sentence(event: Event): string {
       return "changed " + Object.keys(d).filter(name => !["version", "next_run", "anchor"].includes(name)).join(", ").replaceAll("_", " ")
     case "claimed": return `an attempt started${d.executor ? " on " + d.executor : ""}`
     case "retry_scheduled": return `an attempt failed, the next begins ${moment(d.retry_at, now.peek(), true)}${error}`
-    case "snoozed": return `an attempt asked to wait${until}, which is no failure${d.holds ? `; the other runs of${group || (d.holds.startsWith("lim_") ? " its limit" : " its function")} wait, too` : ""}`
+    case "snoozed": return `an attempt asked to wait${until}${d.reason ? ` (“${d.reason}”)` : ""}, which is no failure${d.holds ? `; the other runs of${group || (d.holds.startsWith("lim_") ? " its limit" : " its function")} wait, too` : ""}`
     case "interrupted": return d.reason === "handed_back" ? `handed back by ${d.executor}, for another executor` : `an attempt was lost with its executor ${d.executor}`
     case "step_ended": return stepEnded(d as RunStep) + error
     case "suspended": return "began to wait " + waitWords(d.waiting)

@@ -2,7 +2,7 @@ import { type ApiError, ask } from "../api"
 import { readUntil, untilField } from "../fields"
 import { useOrder } from "../list"
 import { useAnswer, useReloading } from "../live"
-import { Action, askFirst, count, Empty, ErrorNote, Field, type Fields, Hidden, reasonField, say, useHeading, When } from "../parts"
+import { Action, askFirst, count, Empty, ErrorNote, Field, type Fields, Hidden, reasonField, say, useHeading, visible, When } from "../parts"
 import type { Limit, LimitPaused } from "../records"
 import { goBack, place, setQuery } from "../route"
 import { may } from "../session"
@@ -60,16 +60,17 @@ function Use({ limit: l, limit: { use } }: { limit: Limit }) {
 }
 
 function GroupName({ name }: { name?: string }) {
-  return name === undefined ? <Hidden /> : name ? <bdi>{name}</bdi> : <i class="soft">runs without a value</i>
+  return name === undefined ? <Hidden /> : name ? <bdi>{visible(name)}</bdi> : <i class="soft">runs without a value</i>
 }
 
 function Groups({ limit: l }: { limit: Limit }) {
   const longest = (l.use?.longest ?? []).map((g, n) => ({ ...g, n, id: g.group ?? String(n), name: "" })), paused = l.paused_groups ?? []
   const rows = useOrder(longest, g => g.n, l.id)
   const snoozed = (group?: string) => !l.use?.snoozed_until && longest.some(g => g.group === group && g.held?.reason === "snoozed")
-  const button = (group?: string) => paused.some(p => p.group === group) || snoozed(group)
-    ? <Action needs="limit.resume" label={`Resume the group ${group}`} shortcut="p" act={() => askResume(l, group)}>Resume…</Action>
-    : <Action needs="limit.pause" label={`Pause the group ${group}`} shortcut="p" act={() => askPause(l, group)}>Pause…</Action>
+  // A hidden group has no button: a pause without its name would hold the whole limit.
+  const button = (group?: string) => group === undefined ? null : paused.some(p => p.group === group) || snoozed(group)
+    ? <Action needs="limit.resume" label={`Resume the group ${visible(group)}`} shortcut="p" act={() => askResume(l, group)}>Resume…</Action>
+    : <Action needs="limit.pause" label={`Pause the group ${visible(group)}`} shortcut="p" act={() => askPause(l, group)}>Pause…</Action>
   const actions = may("limit.pause") && <th><span class="unseen">Pause or resume</span></th>
   return <>
     <div class="head later"><h2>Groups with the most waiting runs</h2><span class="grow" /><Action needs="limit.pause" act={() => askPause(l, undefined, true)}>Pause a group…</Action></div>

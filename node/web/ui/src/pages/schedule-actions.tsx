@@ -1,8 +1,10 @@
 // What one can do with schedules, in the list and on the page of one.
 import { ask, each, type Run, type Trigger } from "../api"
 import { DataField, readUntil, untilField } from "../fields"
+import { now } from "../live"
 import { Action, askFirst, count, type Fields, readData, reasonField, say } from "../parts"
 import { go, goBack } from "../route"
+import { backfills } from "./schedule-backfill"
 
 const one = (triggers: Trigger[]) => triggers.length === 1
 const named = (triggers: Trigger[]) => one(triggers) ? triggers[0]!.name : count(triggers.length, "schedule")
@@ -13,6 +15,11 @@ const clockAheadMax = 10_000 // ms, as in node/command
 /** An active schedule waits if the clock was ahead when it ran last. */
 export const waits = (t: Trigger) => t.active && +new Date(t.decided_up_to ?? 0) > Date.now() + clockAheadMax
 export const resumable = (t: Trigger) => !t.active || waits(t)
+
+const lateMin = 3000 // ms: a run that is on time may take this long to show
+
+/** Whether times of a schedule are due and wait for a run to end. */
+export const behind = (t: Trigger) => t.active && (t.overlap === "queue" || t.catch_up === "all") && !!t.next_run && +new Date(t.next_run) < now.value - lateMin
 
 export async function resume(triggers: Trigger[]): Promise<void> {
   await each(triggers.filter(resumable), t => ask("trigger.resume", { id: t.id }), tell)
@@ -50,7 +57,10 @@ export function askPause(triggers: Trigger[]): void {
     await each(triggers.filter(t => t.active), t => ask("trigger.pause", { id: t.id, reason: fields.reason, ...readUntil(fields) }), tell)
     say(`${named(triggers)} ${one(triggers) ? "is" : "are"} paused`)
   }
-  askFirst({ title: `Pause ${named(triggers)}?`, yes: "Pause", act: pause, fields: error => <>{reasonField(error)}{untilField(error)}</>, says: "No run starts during the pause. What runs at this moment goes on." })
+  const says = "No new run is made during the pause. What runs at this moment goes on."
+    + (triggers.some(behind) ? " The times that wait for their turn are skipped." : "")
+    + (triggers.some(backfills) ? " A run of the backfill that is already queued still starts." : "")
+  askFirst({ title: `Pause ${named(triggers)}?`, yes: "Pause", act: pause, fields: error => <>{reasonField(error)}{untilField(error)}</>, says })
 }
 
 /** Shows whether a schedule is active. A click pauses or resumes it. */

@@ -1,8 +1,8 @@
 // A backfill: a run for each time of a schedule in the past.
-import { useState } from "preact/hooks"
+import { useRef, useState } from "preact/hooks"
 import { ask, type Trigger } from "../api"
 import { now, useAnswer } from "../live"
-import { Action, askFirst, count, Dialog, ErrorNote, Field, Form, say, When } from "../parts"
+import { Action, askFirst, count, Dialog, ErrorNote, Field, Form, say, When, withLabels } from "../parts"
 import type { Backfill } from "../records"
 import { momentIn, toInput } from "../time"
 import { cityOf } from "../zones"
@@ -21,6 +21,7 @@ export function BackfillDialog({ trigger: t, close }: { trigger: Trigger; close:
   const [from, setFrom] = useState(""), [to, setTo] = useState(today)
   const typed = from >= "1970" && to >= "1970" // while somebody types the year, it is 0002, 0020 and 0202
   const counted = useAnswer<Times>("trigger.backfill", typed ? { id: t.id, from, to, dry_run: true } : undefined), n = counted.value?.count
+  const status = useRef<HTMLParagraphElement>(null), refusal = counted.error && withLabels(counted.error, status.current?.closest("form"))
   const send = async () => {
     await ask("trigger.backfill", { id: t.id, from, to })
     say("The backfill has begun")
@@ -33,8 +34,8 @@ export function BackfillDialog({ trigger: t, close }: { trigger: Trigger; close:
         <Field label="First day" name="from" error={error} hint={`${cityOf(t.time_zone)} time`}><input name="from" type="date" required autofocus min="1970-01-01" value={from} onInput={event => setFrom(event.currentTarget.value)} /></Field>
         <Field label="Last day" name="to" error={error}><input name="to" type="date" required value={to} onInput={event => setTo(event.currentTarget.value)} /></Field>
       </div>
-      <p role="status">{n ? <b>{timesWords(counted.value!, t)}.</b> : n === 0 ? "It has no past time on these days." : !counted.error && <span class="soft">{typed ? "Counting…" : "Choose the days to see how many runs they have."}</span>}</p>
-      {counted.error?.message !== error?.message && <ErrorNote error={counted.error} />}
+      <p role="status" ref={status}>{n ? <b>{timesWords(counted.value!, t)}.</b> : n === 0 ? "It has no past time on these days." : !counted.error && <span class="soft">{typed ? "Counting…" : "Choose the days to see how many runs they have."}</span>}</p>
+      {refusal?.message !== error?.message && <ErrorNote error={refusal} />}
     </>}</Form>
   </Dialog>
 }

@@ -75,7 +75,7 @@ export function ScheduleForm({ trigger, like }: { trigger?: Trigger; like?: Trig
           <Field label="Description" name="description" error={error}><input name="description" defaultValue={from?.description ?? ""} /></Field>
           <div class="pair">
             <Field label="If the last run has not ended" name="overlap" error={error}><select name="overlap"><Options of={{ skip: "skip the next", queue: "the next waits for it", allow: "run both" }} chosen={from?.overlap} /></select></Field>
-            <Field label="If runs were missed" name="catch_up" error={error}><select name="catch_up"><Options of={{ latest: "run once for them", all: "run each of them", none: "leave them out" }} chosen={from?.catch_up} /></select></Field>
+            <Field label="If runs were missed" name="catch_up" error={error} hint="With “run each of them”, the next run waits and is never skipped for the last one."><select name="catch_up"><Options of={{ latest: "run once for them", all: "run each of them", none: "leave them out" }} chosen={from?.catch_up} /></select></Field>
             <Field label="Catch up runs missed in the last" name="catch_up_window" error={error}><input name="catch_up_window" placeholder="24h" defaultValue={from?.catch_up_window ?? ""} /></Field>
             <Field label="Delay each by up to" name="jitter" error={error}><input name="jitter" placeholder="no delay" defaultValue={from?.jitter ?? ""} /></Field>
             <Field label="Not before" name="starts_at" error={error} hint={`${cityOf(of)} time`}><input name="starts_at" type="datetime-local" value={starts} onInput={event => setStarts(event.currentTarget.value)} /></Field>

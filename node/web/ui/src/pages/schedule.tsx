@@ -10,7 +10,7 @@ import { useHeld } from "./held"
 import { type Events, History } from "./history"
 import { lengthInWords } from "./rule-words"
 import { RunTable } from "./runs"
-import { askPause, askResume, askRun, Delete, resumable, RunWith, waits } from "./schedule-actions"
+import { askPause, askResume, askRun, behind, Delete, resumable, RunWith, waits } from "./schedule-actions"
 import { BackfillDialog, BackfillProgress, backfills } from "./schedule-backfill"
 import { NextTimes, ScheduleForm } from "./schedule-form"
 import { askZone } from "./schedule-zone"
@@ -44,6 +44,7 @@ export function SchedulePage({ id }: { id: string }) {
     </div>
     {!t.active && <Paused trigger={t} />}
     {waits(t) && <p class="sheet pad note">It does not run before <When at={t.decided_up_to} />, as the clock was ahead when it ran last. If the clock is right now, resume it.</p>}
+    {behind(t) && <p class="sheet pad">It is behind: its times since <When at={t.next_run} /> wait for their turn.</p>}
     {t.description && <p>{t.description}</p>}
     <BackfillProgress trigger={t} />
     {backfill && <BackfillDialog trigger={t} close={() => setBackfill(false)} />}
@@ -81,7 +82,7 @@ function Settings({ trigger: t }: { trigger: Trigger }) {
     [t.automation?.id ? "Automation" : "Function", <RefLink to={t.function ?? t.automation} />],
     ["Runs as", <RefLink to={t.running_user} />],
     ["Data", hides(t, "data") ? <Hidden /> : Object.keys(t.data ?? {}).length ? <pre>{json(t.data)}</pre> : undefined],
-    ["If the last run has not ended", t.overlap === "allow" ? "both run" : t.overlap === "queue" ? "the next waits for it" : "the next is skipped"],
+    ["If the last run has not ended", t.overlap === "allow" ? "both run" : t.catch_up === "all" ? "the next ones wait, and each runs in its turn" : t.overlap === "queue" ? "the next waits for it" : "the next is skipped"],
     ["If runs were missed", t.catch_up === "none" ? "they are left out" : `${t.catch_up === "all" ? "a run for each that was" : "one run for all that were"} missed in the last ${t.catch_up_window}`],
     ["Delay", t.jitter && `up to ${t.jitter}`],
     ["Must start within", t.start_within && lengthInWords(t.start_within)],

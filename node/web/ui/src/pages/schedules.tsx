@@ -9,7 +9,7 @@ import { may } from "../session"
 import { age, moment } from "../time"
 import { cityOf, zone } from "../zones"
 import { HeldBriefly, useHeld } from "./held"
-import { askPause, askResume, askRun, resumable, Switch } from "./schedule-actions"
+import { askPause, askResume, askRun, behind, resumable, Switch } from "./schedule-actions"
 import { backfills } from "./schedule-backfill"
 import { ScheduleForm } from "./schedule-form"
 import { askZone } from "./schedule-zone"
@@ -125,7 +125,7 @@ function Next({ trigger: t, last }: { trigger: Trigger; last?: Last }) {
   // The run of a backfill was due long before it began.
   if (last?.status === "Processing" && last.id !== t.backfill?.run && now.value - +new Date(last.scheduled_for) > 1000) return <a class="busy" href={"/runs/" + last.id}>running <small>{age(now.value - +new Date(last.scheduled_for))}</small></a>
   if (!t.active) return <span class="soft">paused{t.paused_until && <> until <When at={t.paused_until} away={false} /></>}{t.pause_reason && <>: <small class="reason" title={t.pause_reason}>{t.pause_reason}</small></>}</span>
-  return t.next_run ? <When at={t.next_run} /> : <span class="soft">never again</span>
+  return t.next_run ? <>{behind(t) && "waits since "}<When at={t.next_run} /></> : <span class="soft">never again</span>
 }
 
 /** Says what the last run waits for. Most queued runs start at once, so it asks only about older ones. */
