@@ -98,9 +98,12 @@ func snoozeInShort(d eventlog.Snoozed) string {
 	text := "until " + formatTime(d.Until)
 	switch {
 	case d.Group != nil:
-		return text + ", with its group " + groupName(d.Group)
+		text += ", with its group " + groupName(d.Group)
 	case d.Holds != "":
-		return text + ", with the runs of " + d.Holds
+		text += ", with the runs of " + d.Holds
+	}
+	if d.Reason != "" {
+		text += ": " + printable(d.Reason)
 	}
 	return text
 }
