@@ -41,7 +41,7 @@ const rememberedFor = (10*60 - 10) * 1000
 
 // judge judges L2 by the log alone. No event is there twice, and one request id stands
 // for one request of a caller, whose events are in one commit. A request that cancels or moves
-// many items, or repeats many runs, may need several commits, but concerns each one once.
+// many items or runs, or repeats many runs, may need several commits, but concerns each one once.
 func (r *requests) judge(e *Event) {
 	id := maphash.String(r.seed, e.ID)
 	if _, twice := r.ids[id]; twice {
@@ -62,8 +62,10 @@ func (r *requests) judge(e *Event) {
 	if e.verb != "created" && e.verb != "sent" { // one request creates one record, or sends one message
 		part = r.hash(e.Type, e.Subject)
 	}
-	if e.Type == "belfry.item.canceled" || e.onlyMoves() { // one request changes many, in several commits
+	if e.verb == "canceled" || e.onlyMoves() { // one request changes many, in several commits
 		index = e.Subject
+	} else if e.verb == "cancel_requested" { // the same request cancels it later
+		index = e.verb + e.Subject
 	}
 	k := r.hash(e.Actor, e.Cause, index, e.CauseDigest)
 	if e.CauseDigest == "" && e.Cause[0] != generated {

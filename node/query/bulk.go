@@ -112,8 +112,8 @@ func (rd *Reader) LatestRetry(ctx context.Context, by Caller, of string) (*api.R
 }
 
 // OpenRuns finds the open runs that match a filter, and the items that have not begun, the oldest first. running are
-// the ids of the runs that are Processing. It leaves out what was created after createdBy, unless that is 0.
-func (rd *Reader) OpenRuns(ctx context.Context, by Caller, in api.CancelRuns, createdBy eventlog.Time) (found Found, running []string, _ error) {
+// the ids of the runs that are Processing. It leaves out the jobs that covers rejects.
+func (rd *Reader) OpenRuns(ctx context.Context, by Caller, in api.CancelRuns, covers func(*projection.Job) bool) (found Found, running []string, _ error) {
 	f, err := rd.selectRuns(ctx, by, in.RunList)
 	if err != nil {
 		return found, nil, err
@@ -124,11 +124,11 @@ func (rd *Reader) OpenRuns(ctx context.Context, by Caller, in api.CancelRuns, cr
 		items.runs = false
 		for _, kind := range []selection{items, runs.withoutItems()} {
 			part := v.find(kind, v.oldestFirst(kind), in.DryRun, func(job *projection.Job) bool {
-				old := createdBy == 0 || job.Created <= createdBy
-				if old && job.Status == projection.Processing {
+				covered := covers(job)
+				if covered && job.Status == projection.Processing {
 					running = append(running, job.RunID())
 				}
-				return old
+				return covered
 			})
 			found = Found{Count: found.Count + part.Count, First: append(found.First, part.First...)}
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/query"
+	"github.com/belfryhq/belfry/projection"
 )
 
 // cancelMany is a bulkChange that cancels the open runs that match a filter, and the items that have not begun.
@@ -19,7 +20,8 @@ type cancelMany struct {
 	// createdBy is the time of the request's last cancel if it is a repetition, else 0. A repetition spares what was created
 	// later. The sequence that other bulk changes use does not do here: each step of a run changes it.
 	createdBy eventlog.Time
-	running   []string // the runs that were Processing at the last look
+	running   []string        // the runs that were Processing at the last look
+	first     map[string]bool // what the first look has found; nil before it
 }
 
 func (h *runs) cancelMany(ctx context.Context, r *request, in api.CancelRuns) (any, error) {
@@ -38,7 +40,7 @@ func (h *runs) cancelMany(ctx context.Context, r *request, in api.CancelRuns) (a
 	matched, canceled, err := b.carryOut(ctx) // the queued ones first, or they would take the slots of the others
 	until, _ := ctx.Deadline()
 	if err == nil && !in.DryRun && canceled < matched && time.Until(until) > bulkRest {
-		if err = m.stopRunning(ctx, until.Add(-bulkRest)); err == nil {
+		if err = m.stopRunning(ctx, b.until, until.Add(-bulkRest)); err == nil {
 			matched, canceled, err = b.carryOut(ctx) // also what they have scheduled meanwhile
 		}
 	}
@@ -56,8 +58,8 @@ func checkCancelMany(in api.CancelRuns) error {
 }
 
 // stopRunning stops the runs that are Processing, and waits for their ends up to a time.
-func (m *cancelMany) stopRunning(ctx context.Context, until time.Time) error {
-	if _, err := m.selected(ctx, 0); err != nil || len(m.running) == 0 {
+func (m *cancelMany) stopRunning(ctx context.Context, covered uint64, until time.Time) error {
+	if _, err := m.selected(ctx, covered); err != nil || len(m.running) == 0 {
 		return err
 	}
 	ctx, cancel := context.WithDeadline(ctx, until)
@@ -68,9 +70,24 @@ func (m *cancelMany) stopRunning(ctx context.Context, until time.Time) error {
 }
 
 // selected lists the oldest first. So a run ends before its calls, and cannot go on because they have ended.
-func (m *cancelMany) selected(ctx context.Context, _ uint64) (found query.Found, err error) {
-	found, m.running, err = m.runs.reader.OpenRuns(ctx, m.r.caller(), m.in, m.createdBy)
+func (m *cancelMany) selected(ctx context.Context, until uint64) (found query.Found, err error) {
+	found, m.running, err = m.runs.reader.OpenRuns(ctx, m.r.caller(), m.in, func(job *projection.Job) bool { return m.covers(job, until) })
+	if m.first == nil {
+		m.first = make(map[string]bool, len(found.First))
+		for _, of := range found.First {
+			m.first[of.ID] = true
+		}
+	}
 	return found, err
+}
+
+// covers spares what came after the commit until, such as the next run of a backfill, which the cancel itself brings about.
+// It covers what runs schedule or call while they stop: a chain of runs would otherwise outlive its cancel.
+func (m *cancelMany) covers(job *projection.Job, until uint64) bool {
+	if job.Fired > until || m.createdBy != 0 && job.Created > m.createdBy {
+		return false
+	}
+	return m.first == nil || m.first[job.ID] || job.Seq <= until || job.Scheduled || job.Caller != ""
 }
 
 // changed counts the events of the request: one for each run.

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -56,5 +57,26 @@ func TestCancelingManyRunsStopsThoseThatAreProcessing(t *testing.T) {
 		}()
 		r.tell(`run.cancel_many {"key":"k","reason":"gone"} => {"matched":2,"canceled":2}`)
 		r.tell(`run.get {"id":"$r"} => {"status":"Canceled","canceled_by":"admin","cancel_reason":"gone"}`)
+	})
+}
+
+func TestCancelingManyRunsSparesTheNextRunOfABackfill(t *testing.T) {
+	withBank(t, func(t *testing.T, c *testCluster) {
+		c.must("a", "trigger.backfill", "", `{"id":"report","from":"1999-01-01"}`)
+		for range 2 { // the second one repeats the request
+			shortPause()
+			if answer, err := c.ask("a", "run.cancel_many", "once", `{"trigger":"report"}`); !strings.Contains(string(answer), `"matched":1,"canceled":1`) {
+				t.Errorf("the answer is %s, %v; want one canceled run", answer, err)
+			}
+		}
+	})
+}
+
+func TestTheJudgeAcceptsACancelOfRunsInSeveralCommits(t *testing.T) {
+	withBank(t, func(_ *testing.T, c *testCluster) {
+		for range bulkChunk + 1 {
+			c.must("a", "function.run", "", `{"id":"hello"}`)
+		}
+		c.must("a", "run.cancel_many", "once", `{"function":"hello"}`)
 	})
 }
