@@ -17,7 +17,7 @@ type Entry struct {
 // encodeEntry writes the fields one after the other. Decoding them as CBOR would make a scan ten times slower.
 func encodeEntry(job *Job) string {
 	var room [256]byte
-	b := append(room[:0], byte(job.Status), byte(job.Kind), bits(job.Scheduled, job.Try, job.Repeated, job.NamedByKey, job.Waiting() != nil))
+	b := append(room[:0], byte(job.Status), byte(job.Kind), bits(job.Scheduled, job.Try, job.Repeated, job.NamedByKey, job.Waiting() != nil, job.Backfill))
 	for _, n := range [...]int64{
 		int64(job.Created), int64(job.RunDateTime), int64(job.FirstClaimed), int64(job.Live.Due - job.RunDateTime), int64(job.Seq), int64(job.Fired),
 		int64(job.Batch), int64(job.Revision), int64(job.Failure), int64(job.Took), int64(job.Pinned()),
@@ -39,6 +39,7 @@ func (e *Entry) decode(b []byte) {
 	flags, all := b[2], string(b) // one copy for all texts
 	e.Status, e.Kind = Status(b[0]), Kind(b[1])
 	e.Scheduled, e.Try, e.Repeated, e.NamedByKey, e.Waits = bit(flags, 0), bit(flags, 1), bit(flags, 2), bit(flags, 3), bit(flags, 4)
+	e.Backfill = bit(flags, 5)
 	at := 3
 	number := func() int64 {
 		n, size := binary.Varint(b[at:])

@@ -56,6 +56,8 @@ type Job struct {
 	Scheduled bool `cbor:"14,keyasint,omitempty"`
 	// Try says that somebody tried the function while writing it: see RunCreated.Try.
 	Try bool `cbor:"20,keyasint,omitempty"`
+	// Backfill marks a run of a backfill. It is Manual, too.
+	Backfill bool `cbor:"33,keyasint,omitempty"`
 	// Repeated says that another run repeats this one.
 	Repeated bool `cbor:"32,keyasint,omitempty"`
 	// NamedByKey says that it was created with its key as its name. Such a name is content.
@@ -103,8 +105,6 @@ type LiveJob struct {
 	FirstDue eventlog.Time `json:"first_due,omitempty"`
 	// Manual marks a run of a trigger by hand.
 	Manual bool `json:"manual,omitempty"`
-	// Backfill marks a run of a backfill. It is Manual, too.
-	Backfill bool `json:"backfill,omitempty"`
 	// FiredBy is the trigger's revision that made the run.
 	FiredBy uint64 `json:"fired_by,omitempty"`
 	// Progress is nil for a job without steps and signals.
@@ -299,13 +299,13 @@ func (job *Job) specChanged(e *eventlog.Event) {
 // fired makes the run of a trigger. It has no event of its own yet.
 func (job *Job) fired(e *eventlog.Event, d *eventlog.TriggerFired, seq uint64) {
 	*job = Job{
-		ID: d.Run, Kind: KindTrigger, Trigger: e.Subject, Fired: seq,
+		ID: d.Run, Kind: KindTrigger, Trigger: e.Subject, Fired: seq, Backfill: d.Backfill != nil,
 		Target: d.Function.ID + d.Automation.ID, Created: e.Time, RunDateTime: d.ScheduledFor,
 		Name: d.Name, Runner: cmp.Or(d.RunningUser, e.Actor), Seq: seq,
 		Live: &LiveJob{
 			ItemSpec: eventlog.ItemSpec{Data: d.Data, RunningUser: eventlog.UserID(d.RunningUser), Retry: d.Retry, Priority: d.Priority, StartWithin: d.StartWithin},
 			Name:     d.Name, CreatedBy: e.Actor, ModifiedBy: e.Actor, Modified: e.Time,
-			Due: max(d.ScheduledFor, d.Due), TimeZone: d.TimeZone, FirstDue: d.MovedFrom, Manual: d.Manual, Backfill: d.Backfill != nil, FiredBy: e.Revision,
+			Due: max(d.ScheduledFor, d.Due), TimeZone: d.TimeZone, FirstDue: d.MovedFrom, Manual: d.Manual, FiredBy: e.Revision,
 		},
 	}
 }
@@ -360,7 +360,7 @@ func (job *Job) ClaimLateness() float64 { return float64(job.Live.Run.Claimed - 
 
 // LateFrom is the time from which the job's lateness counts. The run of a backfill is not late for its past occurrence.
 func (job *Job) LateFrom() eventlog.Time {
-	if job.Live.Backfill {
+	if job.Backfill {
 		return job.Created
 	}
 	return job.RunDateTime

@@ -114,7 +114,7 @@ func (t *Trigger) apply(e *eventlog.Event) {
 // countFailure tells the trigger of a run how the run has ended.
 func (s *State) countFailure(job *Job) {
 	switch t := s.Trigger(job.Trigger); {
-	case t == nil:
+	case t == nil, job.Backfill: // a past day says nothing about the health of the schedule
 	case job.Status == Failed:
 		s.triggers.edit(t.ID).FailuresInARow++
 	case job.Status == Completed && t.FailuresInARow > 0:

@@ -112,6 +112,9 @@ func (d *described) job(state *projection.State, job *projection.Job) {
 	if first.Trigger != "" {
 		d.trigger(state, first.Trigger, job.Name)
 	}
+	if first.Backfill {
+		d.FailuresInARow = 0
+	}
 }
 
 // trigger returns nil if the trigger was deleted. Then it has the given name.

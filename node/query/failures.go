@@ -163,7 +163,7 @@ func (rd *Reader) Resolved(ctx context.Context, by Caller, target string, stored
 // unresolved finds the runs since a time that have failed and still need attention: see is called for each, the newest
 // first. A failure is resolved
 //   - when a run that repeats it, or a later run of the same trigger, has completed. A later run that has failed and is
-//     resolved itself counts, too;
+//     resolved itself counts, too. Each run of a backfill has its own day, so it counts as no run of its trigger;
 //   - when a run that repeats it has failed, because that one needs attention in its place;
 //   - when somebody is done with it.
 //
@@ -177,18 +177,24 @@ func (v *snapshot) unresolved(f *runFilter, see func(*projection.Entry)) {
 			completed[scope] = projection.Cursor{}
 			r := projection.Range{Order: projection.RunsByStart, Scope: scope, Statuses: []projection.Status{projection.Completed}, From: projection.Cursor{Time: f.since}}
 			for e := range v.matching(runs, v.Scan(r)) {
-				completed[scope] = projection.RunsByStart.Place(&e.Job)
-				break
+				if !e.Backfill {
+					completed[scope] = projection.RunsByStart.Place(&e.Job)
+					break
+				}
 			}
 		}
 		return completed[scope].Compare(at) > 0
 	}
 	resolved, repeated := map[string]bool{}, map[string]bool{} // resolved has runs and triggers
 	for at, e := range v.newestFirst(runs.only(projection.Failed, projection.Canceled), projection.Cursor{}) {
+		trigger := e.Trigger
+		if e.Backfill {
+			trigger = ""
+		}
 		switch run := e.RunID(); {
 		case resolved[run], e.Repeated && !f.repeatedLater[run] && completedAfter(projection.OfRetry(run), at),
-			e.Trigger != "" && (resolved[e.Trigger] || completedAfter(projection.OfTrigger(e.Trigger), at)):
-			resolved[e.RetryOf], resolved[e.Trigger] = true, true
+			trigger != "" && (resolved[trigger] || completedAfter(projection.OfTrigger(trigger), at)):
+			resolved[e.RetryOf], resolved[trigger] = true, true
 		case e.Status == projection.Failed && !e.Try && e.Caller == "":
 			repeated[e.RetryOf] = true
 			if of := f.resolutions[e.Target]; of != nil && !repeated[run] && e.Seq > of.Of(e.Failure).UntilSeq {
