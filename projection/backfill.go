@@ -9,6 +9,7 @@ type Backfill struct {
 	Started, Ended, Failed int           // runs
 	Run                    string        // the newest one
 	Open                   bool          // Run has not ended
+	Stale                  bool          // the days of the calendar have changed, so Span and Next are wrong
 	Finished               eventlog.Time
 	Reason                 string // why it has ended early
 }
@@ -32,5 +33,5 @@ func (b *Backfill) ended(status Status) {
 // BackfillGoesOn says that the backfill of a trigger may start its next run now, or has only its end left.
 func (s *State) BackfillGoesOn(t *Trigger) bool {
 	b := &t.Backfill
-	return b.UnderWay() && !b.Open && (b.Next == 0 || bool(t.Active) && s.hasRoom(t))
+	return b.UnderWay() && (b.Stale || !b.Open && (b.Next == 0 || bool(t.Active) && s.hasRoom(t)))
 }

@@ -37,6 +37,9 @@ func (s *State) evolveCalendar(e *eventlog.Event) {
 			}
 			s.triggers.edit(t.ID).RescheduleAfter = max(after, t.DecidedUpTo)
 		}
+		if days && t.Backfill.Next != 0 {
+			s.triggers.edit(t.ID).Backfill.Stale = true
+		}
 		s.schedule(t)
 	}
 }

@@ -115,6 +115,10 @@ func (p plan) backTo(from eventlog.Time) plan {
 // backfill creates the next run of the backfill, or ends it.
 func (s *series) backfill(run string) {
 	b := &s.t.Backfill
+	if b.Stale {
+		s.endBackfill("the calendar was changed")
+		return
+	}
 	p := planOf(s.t, s.by.Zones).backTo(b.From)
 	after := func(at eventlog.Time) eventlog.Time {
 		if next := p.next(at); next <= b.To {
@@ -124,7 +128,7 @@ func (s *series) backfill(run string) {
 	}
 	at := b.Next
 	if at != 0 {
-		at = after(at - 1) // the calendar may have closed that day since
+		at = after(at - 1) // the zone database may have changed since
 	}
 	if at == 0 {
 		s.endBackfill("")
