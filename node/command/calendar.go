@@ -78,23 +78,31 @@ func (c *calendarDraft) checkDates() error {
 func (c *calendarDraft) keepsMoved(by By, state *projection.State, id string) error {
 	changed := &projection.Calendar{Spec: c.CalendarSpec}
 	for _, t := range state.TriggersOn(id) {
-		if t.OnClosed != eventlog.OnClosedNext || t.NextRun == 0 {
+		if t.OnClosed != eventlog.OnClosedNext {
 			continue
 		}
-		was := planOf(t, by.Zones)
-		if was.days == nil { // this node lacks the zone
-			continue
-		}
-		from := was.days.movedFrom(t.NextRun.Std())
-		if from <= t.Served || from > by.Now {
-			continue
-		}
-		if at := was.on(changed, t.OnClosed).next(from - 1); at != 0 && at < t.NextRun && at <= by.Now {
-			return api.Errorf(api.Conflict, "dates", "the trigger %s runs at %v for %s, and would lose that run: keep the days between them closed until then, or pause it",
-				show(t.Name), t.NextRun, from.Std().In(was.zone).Format(time.DateOnly))
+		if was := planOf(t, by.Zones); was.days != nil { // else this node lacks the zone
+			if err := keepsMoved(by, t, was.on(changed, t.OnClosed), "dates", "keep the days between them closed until then"); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
+}
+
+// keepsMoved refuses a plan that loses the trigger's next run, if that has moved from a time which has passed.
+func keepsMoved(by By, t *projection.Trigger, next plan, field, advice string) error {
+	was := planOf(t, by.Zones)
+	if was.days == nil || t.NextRun == 0 {
+		return nil
+	}
+	from := was.days.movedFrom(t.NextRun.Std())
+	if from == 0 || from <= t.Served || from > by.Now {
+		return nil
+	}
+	at, moves := next.next(from-1), next.days != nil && next.days.named != nil
+	return must(moves && (at == 0 || at >= t.NextRun || at > by.Now), api.Conflict, field, "the trigger %s runs at %v for %s, and would lose that run: %s, or pause it",
+		show(t.Name), t.NextRun, from.Std().In(was.zone).Format(time.DateOnly), advice)
 }
 
 // CalendarNote warns when the dates of a calendar run out. Else it is "".

@@ -208,6 +208,15 @@ func (c Update) reschedule(state *projection.State, t *projection.Trigger, old, 
 	if refusal != nil {
 		return nil, refusal
 	}
+	if active && t.NextRun > c.Now && (next.Calendar.ID != old.Calendar.ID || next.OnClosed != old.OnClosed) {
+		field := "calendar"
+		if next.Calendar.ID == old.Calendar.ID {
+			field = "on_closed"
+		}
+		if err := keepsMoved(c.By, t, p, field, "change "+field+" after that run"); err != nil {
+			return nil, err
+		}
+	}
 	before := *old
 	before.NextRun, next.NextRun = 0, 0 // so that the event has it even if it stays the same
 	if active && postponed {
