@@ -68,7 +68,7 @@ func printBackfilled(s *session, in api.TriggerBackfill, b api.Backfilled) error
 	return s.term.print("runs ", occurrences(b), "\n")
 }
 
-// awaitBackfill shows the progress of a trigger's backfill until it has ended. If a run failed or it ended early, that is an error.
+// awaitBackfill shows the progress of a trigger's backfill until it has ended. If a run failed or was canceled, or it ended early, that is an error.
 func awaitBackfill(ctx context.Context, s *session, id string) error {
 	var b *api.Backfill
 	raw, err := poll(ctx, s, "trigger", backfillPoll, func(int) any { return api.Get{ID: id} }, func(t api.Trigger) bool {
@@ -93,6 +93,8 @@ func awaitBackfill(ctx context.Context, s *session, id string) error {
 		return fmt.Errorf("the backfill has ended early: %s", b.Reason)
 	case b.Failed > 0:
 		return fmt.Errorf("%s failed: see belfry run list --trigger %s --status failed", countOf(b.Failed, "run"), name)
+	case b.Canceled > 0:
+		return fmt.Errorf("%s did not complete: see belfry run list --trigger %s --status canceled", countOf(b.Canceled, "run"), name)
 	}
 	return err
 }
@@ -102,7 +104,11 @@ func occurrences(b api.Backfilled) string {
 }
 
 func backfillCounts(b *api.Backfill) string {
-	return fmt.Sprintf("%d of %d ended, %d failed", b.Ended, b.Count, b.Failed)
+	counts := fmt.Sprintf("%d of %d ended, %d failed", b.Ended, b.Count, b.Failed)
+	if b.Canceled > 0 {
+		counts += fmt.Sprintf(", %d canceled", b.Canceled)
+	}
+	return counts
 }
 
 func backfillInWords(b *api.Backfill) string {

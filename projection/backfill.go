@@ -7,6 +7,7 @@ type Backfill struct {
 	eventlog.Span
 	Next                   eventlog.Time // the first occurrence without a run; 0 if none is left
 	Started, Ended, Failed int           // runs
+	Canceled               int           // runs
 	Run                    string        // the newest one
 	Open                   bool          // Run has not ended
 	Stale                  bool          // the days of the calendar have changed, so Span and Next are wrong
@@ -27,6 +28,9 @@ func (b *Backfill) ended(status Status) {
 	b.Open, b.Ended = false, b.Started
 	if status == Failed {
 		b.Failed++
+	}
+	if status == Canceled {
+		b.Canceled++
 	}
 }
 

@@ -33,7 +33,7 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.Trigger](): job + `description cron_schedule time_zone active overlap catch_up catch_up_window jitter
 			starts_at ends_at retry anchor next_run words note last_run decided_up_to priority start_within calendar on_closed
 			paused_until backfill`,
-		reflect.TypeFor[api.Backfill]():   "count first last started ended failed next run finished_date",
+		reflect.TypeFor[api.Backfill]():   "count first last started ended failed canceled next run finished_date",
 		reflect.TypeFor[api.Backfilled](): "count first last",
 		reflect.TypeFor[api.Calendar]():   meta + "description closed dates note",
 		reflect.TypeFor[api.LastRun]():    "id status scheduled_for",

@@ -28,11 +28,12 @@ type Backfilled struct {
 // Backfill is the progress of a trigger's last backfill.
 type Backfill struct {
 	Backfilled
-	Started int           `json:"started"`       // runs
-	Ended   int           `json:"ended"`         // of those
-	Failed  int           `json:"failed"`        // of those
-	Next    eventlog.Time `json:"next,omitzero"` // the occurrence that runs next
-	Run     string        `json:"run,omitzero"`  // its newest run
+	Started  int           `json:"started"`       // runs
+	Ended    int           `json:"ended"`         // of those
+	Failed   int           `json:"failed"`        // of those
+	Canceled int           `json:"canceled"`      // of those
+	Next     eventlog.Time `json:"next,omitzero"` // the occurrence that runs next
+	Run      string        `json:"run,omitzero"`  // its newest run
 	// Finished is when it has ended. Reason is set if that was before the last occurrence.
 	Finished eventlog.Time `json:"finished_date,omitzero"`
 	Reason   string        `json:"reason,omitzero"`

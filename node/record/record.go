@@ -60,7 +60,8 @@ func trigger(t *projection.Trigger, last projection.Status, names *projection.St
 	}
 	if b := &t.Backfill; b.Count > 0 {
 		r.Backfill = &api.Backfill{
-			Backfilled: Backfilled(b.Span), Started: b.Started, Ended: b.Ended, Failed: b.Failed, Next: b.Next, Run: b.Run, Finished: b.Finished, Reason: b.Reason,
+			Backfilled: Backfilled(b.Span), Started: b.Started, Ended: b.Ended, Failed: b.Failed, Canceled: b.Canceled,
+			Next: b.Next, Run: b.Run, Finished: b.Finished, Reason: b.Reason,
 		}
 	}
 	r.Function, r.Automation, r.Data = present(names, r.Function), present(names, r.Automation), orEmpty(r.Data)

@@ -115,7 +115,7 @@ func TestAMonthlyReportIsBackfilledOnBankDays(t *testing.T) {
 		if strings.Join(got, " ") != want {
 			t.Errorf("the runs are for %v, want %s", got, want)
 		}
-		if answer, _ := c.ask("a", "trigger.get", "", `{"name":"report"}`); !strings.Contains(string(answer), `"started":11,"ended":11,"failed":0`) {
+		if answer, _ := c.ask("a", "trigger.get", "", `{"name":"report"}`); !strings.Contains(string(answer), `"started":11,"ended":11,"failed":0,"canceled":11`) {
 			t.Errorf("the trigger is %s, want 11 ended runs", answer)
 		}
 	})
