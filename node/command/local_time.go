@@ -39,17 +39,23 @@ func timeIn(location *time.Location, field, text string) (at eventlog.Time, note
 	return eventlog.TimeOf(moment), cmp.Or(note, cron.ZoneNote(location.String())), nil
 }
 
-// The times of day that a date alone stands for.
-const startOfDay, endOfDay = "T00:00:00", "T23:59:59.999"
+// dayBound is the moment of its day that a date alone stands for.
+type dayBound bool
 
-// timeOf reads a time that is local to a trigger, unless it has an offset. A date alone gets the given time of day.
-func (z Zones) timeOf(t *projection.Trigger, field, text, timeOfDay string) (eventlog.Time, error) {
+const startOfDay, endOfDay dayBound = false, true
+
+// timeOf reads a time that is local to a trigger, unless it has an offset. A date alone stands for a bound of that day.
+func (z Zones) timeOf(t *projection.Trigger, field, text string, bound dayBound) (eventlog.Time, error) {
 	zone, err := z.Find("time_zone", t.TimeZone)
 	if err != nil {
 		return 0, err
 	}
-	if _, err := time.Parse(time.DateOnly, text); err == nil {
-		text += timeOfDay
+	if day, err := time.Parse(time.DateOnly, text); err == nil {
+		if bound == endOfDay { // 23:59 comes twice where clocks go back at midnight
+			next, _ := cron.Moment(zone, day.Add(oneDay))
+			return eventlog.TimeOf(next) - 1, nil
+		}
+		text += "T00:00:00"
 	}
 	at, _, err := timeIn(zone, field, text)
 	return at, err

@@ -65,6 +65,8 @@ func TestCalendarsAndBackfillsAnswer(t *testing.T) {
 			{"trigger.backfill", `{"id":"x","from":"1999-12-25","to":"1999-12-26"}`, "no past occurrence"},
 			{"trigger.backfill", `{"id":"x","from":"1999-12-25","to":"1999-12-01"}`, "to is before from"},
 			{"trigger.backfill", `{"id":"report","from":"1999-02-01","to":"1999-07-31","dry_run":true}`, `"count":6,"first":"1999-03-01T17:00:00.000Z","last":"1999-08-02T16`},
+			{"trigger.create", `{"name":"chile","function":"hello","cron_schedule":"0 * * * *","time_zone":"America/Santiago"}`, `"name":"chile"`},
+			{"trigger.backfill", `{"id":"chile","from":"1999-04-03","to":"1999-04-03","dry_run":true}`, `"count":25,`},
 			{"trigger.backfill", `{"id":"x"}`, "from is missing"},
 			{"trigger.update", `{"id":"x","calendar":null}`, `"next_run":"2000-01-01T01:00:00`},
 
