@@ -17,6 +17,8 @@ type Request struct {
 	Verb   string
 	// For are the users as whom something runs that the request starts or changes, or whose tokens it concerns.
 	For []string
+	// Field is set if only this field of the request makes it act for those users.
+	Field string
 	// AsApprover says that the request concerns only waits that name the caller. Such a request needs no role.
 	AsApprover bool
 }
@@ -36,6 +38,8 @@ func Check(state *projection.State, r Request) (*projection.User, error) {
 		return caller, nil
 	case r.Entity == eventlog.EntityUser:
 		return nil, api.Errorf(api.Forbidden, "", "only a superuser may do %s.%s for another user: ask one, or leave the id out", r.Entity, r.Verb)
+	case r.Field != "":
+		return nil, api.Errorf(api.Forbidden, r.Field, "it runs as %s, so only a superuser may give %s: ask one, or leave %[2]s out", r.For[n], r.Field)
 	}
 	return nil, api.Errorf(api.Forbidden, "", "it runs as %s, so only a superuser may do %s.%s: ask one, or ask as one", r.For[n], r.Entity, r.Verb)
 }

@@ -81,11 +81,15 @@ func (c BackfillTrigger) Occurrences(t *projection.Trigger) (span eventlog.Span,
 	}
 	p := planOf(t, c.Zones).backTo(from)
 	from, to = p.behindMoved(from-1)+1, p.behindMoved(to)
+	waiting := 0
 	if to = min(to, c.Now); t.NextRun != 0 {
+		_, _, waiting = p.between(max(from, t.NextRun)-1, to)
 		to = min(to, t.NextRun-1) // the schedule itself runs the occurrences that wait
 	}
 	if first, last, count := p.between(from-1, to); count > 0 {
 		span = eventlog.Span{From: first, To: last, Count: count}
+	} else if waiting > 0 {
+		return span, api.Errorf(api.InvalidTime, "from", "the occurrences of this time still wait, and the schedule itself will run or skip them: choose a time before %v", t.NextRun)
 	}
 	return span, must(span.Count <= api.BackfillMax, api.Invalid, "from", "this time has %d occurrences, and a backfill takes at most %d: choose a shorter time", span.Count, api.BackfillMax)
 }

@@ -67,6 +67,9 @@ func (c *calendarDraft) checkDates() error {
 		if _, err := time.Parse(time.DateOnly, dates[n]); err != nil {
 			return api.Errorf(api.Invalid, "dates", "%s is not a date: write it like 2026-12-25", show(text))
 		}
+		if dates[n] < "1970" {
+			return api.Errorf(api.Invalid, "dates", "%s is before 1970: check its year", show(text))
+		}
 	}
 	slices.Sort(dates)
 	c.Dates = slices.Compact(dates)

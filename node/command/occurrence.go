@@ -162,7 +162,8 @@ func (s *series) occurrences(state *projection.State, run string) {
 	if count == 0 {
 		return
 	}
-	late, waited := now-last, first <= t.Freed
+	late := now - last
+	waited := first <= t.Freed && now-t.Freed <= missedAfter // else an outage has followed the end of the run
 	next := p.next(max(now, p.settled(last)))
 	skip := func(from, to eventlog.Time, n int, why eventlog.Skip) {
 		s.add(&eventlog.TriggerSkipped{Span: eventlog.Span{From: from, To: to, Count: n}, Reason: why, NextRun: next})

@@ -236,7 +236,9 @@ func NewPauseTrigger(by By, in api.Pause) (PauseTrigger, error) {
 // asks treats a pause with an end like a resume: else it would let any editor resume the triggers of others.
 func (c PauseTrigger) asks(state *projection.State) access.Request {
 	if c.Until != "" {
-		return c.wantsTrigger(state, "pause", c.ID)
+		r := c.wantsTrigger(state, "pause", c.ID)
+		r.Field = "until"
+		return r
 	}
 	return c.wants(eventlog.EntityTrigger, "pause")
 }

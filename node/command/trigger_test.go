@@ -252,3 +252,16 @@ func TestALongCronErrorIsNotCut(t *testing.T) {
 		t.Errorf("got the error %v, want invalid_cron with the whole advice", err)
 	}
 }
+
+func TestOccurrencesOfAnOutageAfterTheEndOfARunAreMissed(t *testing.T) {
+	s := given(functionID, function(), triggerID, hourly(func(c *eventlog.TriggerCreated) {
+		c.Overlap, c.CatchUp = eventlog.OverlapQueue, eventlog.CatchUpNone
+	}), &eventlog.TriggerFired{Run: runID, Name: "t", Function: eventlog.Ref{ID: functionID}, NextRun: hour - 2*3_600_000}, runID, &eventlog.Canceled{})
+	events, err := command.Decide(s.State, fire(hour+3_600_000))
+	if err != nil || len(events) != 2 {
+		t.Fatalf("the decision is %v, %v; want a skip and a run", events, err)
+	}
+	if skipped, ok := events[0].Data.(*eventlog.TriggerSkipped); !ok || skipped.Reason != eventlog.SkipMissed {
+		t.Errorf("the first event is %+v, want a skip as missed", events[0].Data)
+	}
+}

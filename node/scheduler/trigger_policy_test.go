@@ -87,6 +87,7 @@ func TestTriggerPolicies(t *testing.T) {
 		{"queue runs the newest occurrence when the run ends", queue, "", 25 * s, 36 * s, nil, "10@10 overlap:20-20 30@35"},
 		{"an occurrence that has waited is not missed", queue + `,"catch_up":"none"`, "10,20 0 * * * *", 45 * s, 56 * s, nil, "10@10 20@55"},
 		{"an occurrence waits through a restart", queue, "", 15 * s, 26 * s, steps{21 * s: down(0)}, "10@10 20@25"},
+		{"queue misses the occurrences of an outage", queue + `,"catch_up":"none"`, "", s, 46 * s, steps{12 * s: down(33 * s)}, "10@10 missed:20-30 40@45"},
 		{"all runs each missed occurrence in turn", all, "", s, 39 * s, steps{s: down(34*s + s/2)}, "10@35 20@37 30@38"},
 		{"all with allow runs them at once", all + `,"overlap":"allow"`, "", s, 39 * s, steps{s: down(34 * s)}, "10@35 20@35 30@35"},
 		{"all keeps to its window", all + `,"catch_up_window":"1m"`, "", 9 * s, 86 * s, steps{s: down(84 * s)}, "expired:10-20 30@85"},

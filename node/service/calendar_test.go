@@ -33,6 +33,7 @@ func TestCalendarsAndBackfillsAnswer(t *testing.T) {
 			{"calendar.get", `{"name":"bank"}`, `has no dates after 2000-01-03`},
 			{"calendar.create", `{"name":"x","closed":["so"]}`, `"so" is not a weekday`},
 			{"calendar.create", `{"name":"x","dates":["2000-02-30"]}`, `"2000-02-30" is not a date`},
+			{"calendar.create", `{"name":"x","dates":["0226-12-25"]}`, `"0226-12-25" is before 1970`},
 			{"calendar.update", `{"id":"bank","closed":["mon","tue","wed","thu","fri","sat","sun"]}`, "all weekdays are closed"},
 			{"calendar.update", `{"id":"bank","dates":["2000-12-25"]}`, `runs at 2000-01-04T17:00:00.000Z for 1999-12-31, and would lose that run`},
 			{"calendar.delete", `{"id":"bank"}`, `the trigger "report"`},
@@ -180,6 +181,19 @@ func TestOnlyWhoActsForItsUserBackfillsATriggerOrEndsItsPause(t *testing.T) {
 			if _, _, err := c.nodes["a"].Ask(t.Context(), test.verb, "ada", "", []byte(test.body)); (err == nil) != test.allowed || err != nil && !api.Is(err, api.Forbidden) {
 				t.Errorf("%s %s: %v, want allowed: %t", test.verb, test.body, err, test.allowed)
 			}
+		}
+		if _, _, err := c.nodes["a"].Ask(t.Context(), "trigger.pause", "ada", "", []byte(`{"id":"report","until":"2000-01-02"}`)); api.FieldOf(err) != "until" {
+			t.Errorf("the error is %v, want that it names until", err)
+		}
+	})
+}
+
+func TestABackfillLeavesWaitingOccurrencesToTheSchedule(t *testing.T) {
+	withBank(t, func(t *testing.T, c *testCluster) {
+		c.must("a", "trigger.create", "", `{"name":"slow","function":"hello","cron_schedule":"* * * * * *","catch_up":"all"}`)
+		time.Sleep(5 * time.Second)
+		if _, err := c.ask("a", "trigger.backfill", "", `{"id":"slow","from":"2000-01-01T00:00:03"}`); !strings.Contains(fmt.Sprint(err), "the schedule itself") {
+			t.Errorf("the error is %v, want that the schedule runs them", err)
 		}
 	})
 }
