@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/projection"
 )
 
 // A failed run is unresolved until its repetition, or a later run of its trigger, has completed.
@@ -67,5 +68,35 @@ func TestAFailureIsResolvedByALaterSuccess(t *testing.T) {
 		if !maps.Equal(found, want) {
 			t.Errorf("the unresolved runs are %v, want %v", found, want)
 		}
+	})
+}
+
+func TestTheRunsOfABackfillStandApartFromTheirTrigger(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newTestCluster(t, "a")
+		defer c.stop()
+		function := c.createFunction()
+		time.Sleep(2 * time.Hour)
+		trigger := c.must("a", "trigger.create", "", `{"name":"t","cron_schedule":"@yearly","function":"hello"}`)
+		backfill := func(minutes int, end eventlog.Payload) {
+			at, run := eventlog.TimeOf(time.Now())-eventlog.Time(minutes*60_000), fmt.Sprintf("run_FILL%022d", minutes)
+			d := &eventlog.TriggerFired{Run: run, ScheduledFor: at, Function: eventlog.Ref{ID: function}, Manual: true, Backfill: &eventlog.BackfillStep{}}
+			c.fold("a", eventlog.EntityTrigger, trigger, trigger, at, d)
+			c.fold("a", eventlog.EntityRun, run, trigger, at+1, &eventlog.Claimed{})
+			c.fold("a", eventlog.EntityRun, run, trigger, at+2, end)
+		}
+		backfill(50, &eventlog.Failed{})
+		c.pastRun(trigger, function, 49, &eventlog.Completed{})
+		c.pastRun(trigger, function, 48, &eventlog.Failed{})
+		backfill(47, &eventlog.Failed{})
+		backfill(46, &eventlog.Completed{})
+		if answer, err := c.ask("a", "run.count", "", `{"unresolved":true}`); string(answer) != `{"count":3}` {
+			t.Errorf("run.count answers %s, %v, want 3", answer, err)
+		}
+		_ = c.nodes["a"].cfg.Scheduler.Look(func(st *projection.State) {
+			if got := st.Trigger(trigger); got.FailuresInARow != 1 || got.RecoveredBy != "" {
+				t.Errorf("the trigger is %+v, want one failure in a row and no recovery", got)
+			}
+		})
 	})
 }
