@@ -47,6 +47,7 @@ export interface Backfill {
   started: number
   ended: number
   failed: number
+  canceled: number
   next?: string
   run?: string
   finished_date?: string
