@@ -51,7 +51,7 @@ export function BackfillProgress({ trigger: t, trigger: { backfill: b } }: { tri
     </div>
     <p class="first last words">
       {!b.finished_date && <><progress aria-hidden="true" value={b.ended} max={b.count} /> </>}
-      {b.ended.toLocaleString("en")} of {count(b.count, "run")} ended{b.failed > 0 && <>, <a class="bad text" href={`/runs?trigger=${t.id}&status=Failed`}>{b.failed.toLocaleString("en")} failed</a></>}.{" "}
+      {b.ended.toLocaleString("en")} of {count(b.count, "run")} ended{b.failed > 0 && <>, <a class="bad text" href={`/runs?trigger=${t.id}&status=Failed`}>{b.failed.toLocaleString("en")} failed</a></>}{b.canceled > 0 && `, ${b.canceled.toLocaleString("en")} canceled`}.{" "}
       {b.finished_date ? <>It {b.ended < b.count ? "stopped" : "finished"} <When at={b.finished_date} />{b.reason && `: ${b.reason}`}. </> : !t.active && "It waits while the schedule is paused. "}
       {b.run && <a class="text" href={"/runs/" + b.run}>Its newest run</a>}
     </p>
