@@ -37,7 +37,9 @@ func createAll(b *testing.B, nc *nats.Conn, name, function string, count int, en
 		items = append(items, fmt.Sprintf(`{"name":%q,"function":%q,"run_date_time":%q,"data":{"target_email":"someone@example.com","shop":%q,"note":"%0100d"}}`,
 			name, function, due.UTC().Format(time.RFC3339Nano), shop, n))
 		if len(items) == api.ManyMax || n == count-1 {
-			mustAsk(b, nc, "item.create_many", `{"items":[`+strings.Join(items, ",")+`]}`, "results")
+			if err := request(nc, "item.create_many", `{"items":[`+strings.Join(items, ",")+`]}`); err != nil {
+				b.Fatalf("item %d: %v", n, err)
+			}
 			items = nil
 		}
 	}
