@@ -103,7 +103,7 @@ func heldField() Field {
 func startWithinField(of string) Field {
 	return Field{
 		Name: "start_within", Means: "a run that has not begun this long after its time is canceled as `expired`",
-		Help: "cancel " + of + " that has not begun this `DURATION` after its time; 0s removes it",
+		Help: "cancel " + of + " that has not begun this `DURATION` after its time; '' removes it",
 	}
 }
 
