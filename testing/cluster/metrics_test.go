@@ -130,8 +130,15 @@ func TestMetricsCountWhatRan(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	must[api.Limit](t)(c.Limits().Create(t.Context(), api.LimitInput{Name: new("api"), Functions: []api.RefInput{{IDOrName: "good"}}, GroupBy: new("user.id")}))
+	must[api.Limit](t)(c.PauseLimit(t.Context(), api.LimitPause{ID: "api"}))
+	must[api.Run](t)(c.RunFunction(t.Context(), api.Call{ID: "good"}))
+
 	now := scrape(t, p)
 	for series, want := range map[string]float64{
+		`belfry_limit_running{limit="api"}`:                     0,
+		`belfry_limit_waiting{limit="api"}`:                     1,
+		`belfry_limit_groups{limit="api"}`:                      1,
 		`belfry_rule_failures_total{rule="broken"}`:             1,
 		`belfry_waiting_runs`:                                   0,
 		`belfry_runs_total{function="good",status="completed"}`: 3,
