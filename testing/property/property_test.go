@@ -200,11 +200,16 @@ func (p *play) again(t *rapid.T) {
 	if _, byHand := c.(command.RunTrigger); byHand {
 		t.Skip("each run by hand is a new run")
 	}
-	if _, fires := c.(command.FireTrigger); fires {
-		t.Skip("each decision may take a further occurrence")
+	if fire, ok := c.(command.FireTrigger); !ok || !decidesInParts(p.w.leader.state.Trigger(fire.ID)) {
+		p.repeat(t, c)
 	}
-	p.repeat(t, c)
 	p.last = nil
+}
+
+// decidesInParts says that a further decision may rightly store more: it takes one occurrence of catch_up all or of a
+// backfill, or those that follow the end of a pause.
+func decidesInParts(t *projection.Trigger) bool {
+	return t != nil && (t.CatchUp == eventlog.CatchUpAll || t.Backfill.UnderWay() || t.ModifiedBy == eventlog.System)
 }
 
 func (p *play) repeat(t *rapid.T, c command.Command) {
