@@ -30,7 +30,7 @@ func (s *schedules) backfillPlan(t *Trigger, from time.Time) plan {
 	return p
 }
 
-// backfillNext returns the first occurrence of the backfill from a moment on; zero if there is none.
+// backfillNext returns the first occurrence of the backfill from a moment on. After the last one it returns zero.
 func (s *schedules) backfillNext(t *Trigger, from time.Time) time.Time {
 	if from.IsZero() {
 		return from

@@ -39,7 +39,7 @@ type Trigger struct {
 	Overlap, CatchUp string
 	Window, Jitter   time.Duration
 
-	target   string // what it runs
+	target   string // the id of its function or automation
 	content  content
 	fired    time.Time // the time of the last event that fired an occurrence
 	plan     plan

@@ -59,12 +59,12 @@ func (o *openDays) before(day time.Time) time.Time {
 	return start.Add(-time.Millisecond)
 }
 
-// firstNamed is the first day from this one on that the schedule names; the zero time if there is none.
+// firstNamed is the first day from this one on that the schedule names. After the last one it is zero.
 func (o *openDays) firstNamed(day time.Time) time.Time {
 	return o.named.Next(time.Time{}, day.Add(-time.Second)).Truncate(oneDay)
 }
 
-// firstDay is the first day from this one on whose times count; the zero time if there is none.
+// firstDay is the first day from this one on whose times count. After the last one it is zero.
 func (o *openDays) firstDay(day time.Time) time.Time {
 	if o.named != nil {
 		for o.closed(day.Add(-oneDay)) {

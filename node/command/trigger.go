@@ -104,7 +104,7 @@ type PauseTrigger struct {
 	ID         string
 	IfRevision *uint64
 	Reason     string
-	Until      string // as the caller wrote it; "": until somebody resumes it
+	Until      string // as the caller wrote it; "" for a pause without an end
 }
 
 // Target implements Command.

@@ -21,7 +21,7 @@ type cancelMany struct {
 	// later. The sequence that other bulk changes use does not do here: each step of a run changes it.
 	createdBy eventlog.Time
 	running   []string        // the runs that were Processing at the last look
-	first     map[string]bool // what the first look has found; nil before it
+	first     map[string]bool // the ids that the first look has found; nil before it
 }
 
 func (h *runs) cancelMany(ctx context.Context, r *request, in api.CancelRuns) (any, error) {

@@ -124,7 +124,7 @@ func (q *Queue) Advance(now eventlog.Time, stalled bool) {
 	}
 }
 
-// NextOpening is when the next gate with waiting runs opens; false if there is none.
+// NextOpening is when the next gate with waiting runs opens. It returns false if no run waits for a time.
 func (q *Queue) NextOpening() (at eventlog.Time, any bool) {
 	if q.behind {
 		return q.now, true

@@ -110,7 +110,7 @@ function askPause(l: Limit, group?: string, typed = false): void {
   </>
   askFirst({
     title: `Pause ${typed || group !== undefined ? "a group of " : ""}${l.name}?`, yes: "Pause", act: pause, fields,
-    says: <span class="words">The runs of {typed ? "that group" : group === undefined ? "its functions" : <Group name={group} />} wait, and start after the pause. What runs at this moment goes on.</span>,
+    says: <span class="words">The runs of {typed ? "that group" : group === undefined ? "its functions" : <Group name={group} />} wait, and start after the pause. Runs that have started go on.</span>,
   })
 }
 

@@ -57,7 +57,7 @@ export function askPause(triggers: Trigger[]): void {
     await each(triggers.filter(t => t.active), t => ask("trigger.pause", { id: t.id, reason: fields.reason, ...readUntil(fields) }), tell)
     say(`${named(triggers)} ${one(triggers) ? "is" : "are"} paused`)
   }
-  const says = "No new run is made during the pause. What runs at this moment goes on."
+  const says = "No new run is made during the pause. Runs that have started go on."
     + (triggers.some(behind) ? " The times that wait for their turn are skipped." : "")
     + (triggers.some(backfills) ? " A run of the backfill that is already queued still starts." : "")
   askFirst({ title: `Pause ${named(triggers)}?`, yes: "Pause", act: pause, fields: error => <>{reasonField(error)}{untilField(error)}</>, says })

@@ -63,5 +63,5 @@ function askCancel({ id, name }: Trigger): void {
     await ask("trigger.backfill", { id, cancel: true })
     say("The backfill is canceled")
   }
-  askFirst({ title: `Cancel the backfill of ${name}?`, yes: "Cancel the backfill", no: "Let it go on", act: cancel, says: "It starts no further runs. What runs at this moment goes on, and so does the schedule." })
+  askFirst({ title: `Cancel the backfill of ${name}?`, yes: "Cancel the backfill", no: "Let it go on", act: cancel, says: "It starts no further runs. A run that has started goes on, and so does the schedule." })
 }
