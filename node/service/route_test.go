@@ -196,6 +196,7 @@ func answersOf(t *testing.T, node string) (answers []string) {
 			}
 			shortPause() // so that each request has its own time, forwarded or not
 			c.heartbeat()
+			synctest.Wait() // until the nodes have heard it: a queued run says whether its pool has an executor
 			answer, err := c.ask(node, example.verb, example.id, body)
 			text := string(answer)
 			if err != nil {
