@@ -153,7 +153,7 @@ func previewTrigger(example string) verb {
 			textFlag("calendar", "a calendar, by `NAME_OR_ID`, as for create"),
 			textFlag("on-closed", "`WHAT` to do on a closed day: skip or next"),
 			intFlag("count", "`N` times, up to 1000", strconv.Itoa(api.PreviewDefault)),
-			textFlag("from", "show times after `TIME`, or after a duration from now such as +30d (default: now)"),
+			textFlag("from", "show times after `TIME`, from a date on, or after a duration from now such as +30d (default: now)"),
 		},
 		do: func(ctx context.Context, s *session) error {
 			in := api.Preview{Count: s.line.number("count"), From: s.line.time("from"), TimeZone: s.line.flags.String("time-zone")}

@@ -96,7 +96,7 @@ type Preview struct {
 	Calendar     *RefInput `json:"calendar,omitzero"`  // default: none, or that of the trigger
 	OnClosed     string    `json:"on_closed,omitzero"`
 	Count        *int      `json:"count,omitzero"`
-	From         string    `json:"from,omitzero"` // only occurrences after this time; default: now
+	From         string    `json:"from,omitzero"` // only occurrences after this time, or from this date on; default: now
 	Strong       bool      `json:"strong,omitzero"`
 }
 

@@ -53,8 +53,9 @@ func NewPreview(by By, in api.Preview) (*Preview, error) {
 	if err != nil {
 		return nil, err
 	}
+	start := p.from
 	if p.local = in.From; p.local != "" {
-		if p.from, _, err = timeIn(zone, "from", p.local); err != nil {
+		if start, p.from, err = previewFrom(zone, p.local); err != nil {
 			return nil, err
 		}
 	}
@@ -63,9 +64,20 @@ func NewPreview(by By, in api.Preview) (*Preview, error) {
 		if wrong != nil {
 			return nil, InvalidCron(wrong)
 		}
-		p.plan = plan{schedule: schedule.In(zone), anchor: p.from, zone: zone}
+		p.plan = plan{schedule: schedule.In(zone), anchor: start, zone: zone}
 	}
 	return p, nil
+}
+
+// previewFrom reads when an interval starts, and after which time a preview begins. They differ for a date alone, which
+// includes that whole day, as in a backfill.
+func previewFrom(zone *time.Location, text string) (start, after eventlog.Time, err error) {
+	if day, err := time.Parse(time.DateOnly, text); err == nil {
+		midnight, _ := cron.Moment(zone, day)
+		return eventlog.TimeOf(midnight), eventlog.TimeOf(midnight) - 1, nil
+	}
+	start, _, err = timeIn(zone, "from", text)
+	return start, start, err
 }
 
 // Of finds the calendar, and sets the trigger whose occurrences are listed; t is nil for an expression. If the request names
@@ -93,7 +105,7 @@ func (p *Preview) Of(state *projection.State, t *projection.Trigger) error {
 		spec.TimeZone = p.zone
 	}
 	if zone, err := p.zones.Find("time_zone", spec.TimeZone); err == nil && p.local != "" {
-		p.from, _, _ = timeIn(zone, "from", p.local) // it was read before
+		_, p.from, _ = previewFrom(zone, p.local) // it was read before
 	}
 	p.plan, _ = newPlan(&spec, calendar, p.zones)
 	return nil

@@ -42,6 +42,24 @@ func TestTheNoteOfAnInterval(t *testing.T) {
 	}
 }
 
+func TestAPreviewFromADateHasThatWholeDay(t *testing.T) {
+	caller := by("admin")
+	caller.Zones = new(zone.Database).Load
+	for _, test := range []struct{ schedule, from, want string }{
+		{"0 0 * * *", "2027-03-01", "2027-02-28T23:00:00.000Z"},
+		{"0 0 * * *", "2027-03-01 00:00", "2027-03-01T23:00:00.000Z"},
+		{"@every 1h", "2027-03-01", "2027-03-01T00:00:00.000Z"},
+	} {
+		preview, err := command.NewPreview(caller, api.Preview{CronSchedule: test.schedule, TimeZone: "Europe/Berlin", From: test.from})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if first := preview.Answer().Times[0].String(); first != test.want {
+			t.Errorf("%s from %s: the first time is %s, want %s", test.schedule, test.from, first, test.want)
+		}
+	}
+}
+
 // Earlier releases and the judge read the stored schedule, so it has no words.
 func TestAnIntervalInWordsIsStoredShort(t *testing.T) {
 	c, err := command.NewCreate(by("admin"), eventlog.EntityTrigger, []byte(`{"name": "t", "function": "f", "cron_schedule": "@every 1 day and 4 hours"}`), triggerID)
