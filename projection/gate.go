@@ -39,6 +39,7 @@ func boundOf(concurrency *int, rate eventlog.Rate, burst int) (b Bound) {
 type gateRow struct {
 	Claimed      eventlog.Time `cbor:"1,keyasint,omitempty"` // the last claim under a rate
 	Next         int64         `cbor:"2,keyasint,omitempty"` // see eventlog.Limited
+	Step         int64         `cbor:"5,keyasint,omitempty"` // of the Bound at that claim
 	Snoozed      eventlog.Time `cbor:"3,keyasint,omitempty"`
 	SnoozedUntil eventlog.Time `cbor:"4,keyasint,omitempty"`
 }
@@ -52,25 +53,32 @@ func gateKey(owner string, group *string) string {
 
 // keepGates notes the times that an event of a job stores.
 func (s *State) keepGates(e *eventlog.Event) {
-	claim := func(key string, next int64) {
+	claim := func(limit string, group *string, next int64) {
+		key := gateKey(limit, group)
 		row := s.gates.get(key)
-		row.Claimed, row.Next = e.Time, next
+		row.Claimed, row.Next, row.Step = e.Time, next, s.Limit(limit).boundOf(group).Step
 		s.gates.put(key, row)
 	}
 	switch d := e.Data.(type) {
 	case *eventlog.Claimed:
 		if d.NextStart != 0 {
-			claim(d.Limit, d.NextStart)
+			claim(d.Limit, nil, d.NextStart)
 		}
 		if d.GroupNextStart != 0 {
-			claim(gateKey(d.Limit, &d.Group), d.GroupNextStart)
+			claim(d.Limit, &d.Group, d.GroupNextStart)
 		}
 	case *eventlog.Snoozed:
-		key := gateKey(d.Holds, d.Group)
-		if row := s.gates.get(key); d.Holds != "" && (d.Until > row.SnoozedUntil || row.Snoozed > e.Time+ClockJump) {
-			row.Snoozed, row.SnoozedUntil = e.Time, d.Until
-			s.gates.put(key, row)
+		if d.Holds != "" {
+			s.snooze(gateKey(d.Holds, d.Group), e.Time, d.Until)
 		}
+	}
+}
+
+// snooze holds a gate until a time, unless an earlier snooze holds it longer.
+func (s *State) snooze(key string, now, until eventlog.Time) {
+	if row := s.gates.get(key); until > row.SnoozedUntil || row.Snoozed > now+ClockJump {
+		row.Snoozed, row.SnoozedUntil = now, until
+		s.gates.put(key, row)
 	}
 }
 
@@ -99,18 +107,24 @@ func (s *State) Gate(owner string, group *string, now eventlog.Time) (g Gate) {
 	if l == nil {
 		return g
 	}
-	if g.Bound = l.All; group != nil {
-		g.Bound = l.Each
-	}
+	g.Bound = l.boundOf(group)
 	if until := l.PauseOf(group).Until; until > now {
 		g.Paused = until
 	}
 	if g.Step > 0 && row.Claimed != 0 && row.Claimed <= now+ClockJump {
-		// Under an unchanged rate, Next is within these bounds. So they make a changed rate act at once.
-		earliest := micros(row.Claimed) + g.Step
-		g.next = min(max(row.Next, earliest), earliest+g.Slack)
+		g.next = row.nextUnder(g.Bound)
 	}
 	return g
+}
+
+// nextUnder is Next under a bound that may have changed since the claim. A new rate acts at once, and the part of the burst
+// that was used stays used: else each lower rate would start another burst.
+func (r gateRow) nextUnder(b Bound) int64 {
+	ahead := r.Next - micros(r.Claimed)
+	if r.Step != 0 && r.Step != b.Step {
+		ahead = int64(min(float64(ahead)/float64(r.Step)*float64(b.Step), float64(b.Step+b.Slack)))
+	}
+	return micros(r.Claimed) + min(max(ahead, b.Step), b.Step+b.Slack)
 }
 
 // RateOpens is from when the rate allows a start.

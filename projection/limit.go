@@ -34,6 +34,17 @@ func (l *Limit) PauseOf(group *string) Pause {
 	return l.PausedGroups[*group]
 }
 
+// boundOf returns the bound of a group, or of the whole limit for nil. A limit that is nil has none.
+func (l *Limit) boundOf(group *string) Bound {
+	switch {
+	case l == nil:
+		return Bound{}
+	case group == nil:
+		return l.All
+	}
+	return l.Each
+}
+
 // CountPausedGroups counts the pauses of groups that have not ended.
 func (l *Limit) CountPausedGroups(now eventlog.Time) (n int) {
 	for _, p := range l.PausedGroups {
@@ -103,7 +114,10 @@ func (s *State) evolveLimit(e *eventlog.Event) {
 		s.endSnooze(gateKey(e.Subject, d.Group))
 	}
 	if l := s.Limit(e.Subject); l != nil {
-		for _, f := range l.Functions { // else a snooze from before the limit would come back after it
+		for _, f := range l.Functions { // a function's snooze passes to its new limit: the server still says "not now"
+			if until := s.Gate(f.ID, nil, e.Time).Snoozed; until != 0 {
+				s.snooze(l.ID, e.Time, until)
+			}
 			s.endSnooze(f.ID)
 		}
 	}

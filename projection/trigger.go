@@ -16,7 +16,7 @@ type Trigger struct {
 	// DecidedUpTo: every occurrence up to here has its outcome, or needs none. It goes back only
 	// when an Updated says so, after the clock was ahead.
 	DecidedUpTo eventlog.Time `json:"decided_up_to"`
-	// LastRun is the newest run, by schedule or by hand, and LastFor its time.
+	// LastRun is the newest run, by schedule or by hand but not of a backfill, and LastFor its time.
 	LastRun string        `json:"last_run"`
 	LastFor eventlog.Time `json:"last_for"`
 	// SetRevision is that of the last event that changed a field callers set.
@@ -67,13 +67,14 @@ func (t *Trigger) Copy() Trigger {
 func (t *Trigger) apply(e *eventlog.Event) {
 	switch d := e.Data.(type) {
 	case *eventlog.TriggerFired:
+		if d.Backfill != nil { // a past day must not hide how the last occurrence went
+			t.Backfill.fired(d)
+			return
+		}
 		t.LastRun, t.LastFor = d.Run, d.ScheduledFor
 		if !d.Manual {
 			t.decided(d.ScheduledFor, d.NextRun)
 			t.Served = max(t.Served, cmp.Or(d.MovedFrom, d.ScheduledFor))
-		}
-		if d.Backfill != nil {
-			t.Backfill.fired(d)
 		}
 		return
 	case *eventlog.BackfillStarted:

@@ -78,6 +78,13 @@ func limitControls() (all []control) {
 			g.named["sci_a2 failed"].data = g.named["sci_a2 failed"].data.with(fields{"holds": "lim_1", "until": iso(41), "group": nil})
 			g.put("gone", "item.canceled", "sci_a2", fields{}).envelope["actor"] = "admin"
 		}},
+		{"Q4", "a claim during a snooze that the limit has taken over from its function", func(g *ruleLog) {
+			g.named["sci_a2 failed"].kind = "item.snoozed"
+			g.named["sci_a2 failed"].data = g.named["sci_a2 failed"].data.with(fields{"holds": functionRef["id"], "until": iso(41), "group": nil})
+			g.put("gone", "item.canceled", "sci_a2", fields{}).envelope["actor"] = "admin"
+			g.now = 33
+			g.moveAfter(g.put("change", "limit.updated", "lim_1", fields{"functions": []any{functionRef}}), g.named["sci_a2 failed"])
+		}},
 		{"C3", "a claim before the end of the run's own snooze", func(g *ruleLog) {
 			g.named["sci_c1 snoozed"].data["holds"], g.named["again"].at = "", 39.999
 		}},

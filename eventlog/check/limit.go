@@ -140,7 +140,11 @@ func (s *limits) change(e *Event) {
 				s.findings.fail("Q1", e.place(), "function %s is in two limits after %d", f.ID, e.Seq)
 			}
 			s.of[f.ID], s.everHeld[f.ID] = lim, true
-			delete(s.snoozed, holdKey{owner: f.ID})
+			own, all := holdKey{owner: f.ID}, holdKey{owner: lim.id}
+			if held := s.snoozed[own]; held.until.After(later(e.Time, s.snoozed[all].until)) {
+				s.snoozed[all] = held
+			}
+			delete(s.snoozed, own)
 		}
 	}
 	s.recount()

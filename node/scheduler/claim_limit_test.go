@@ -179,6 +179,42 @@ func TestALimitKnowsWhenItsBacklogIsDone(t *testing.T) {
 	}
 }
 
+func TestTheEndOfABacklogAllowsForTheRateAfterAGroupsPause(t *testing.T) {
+	withScheduler(t, func(t *testing.T, h *harness) {
+		h.serve(8, succeed(time.Millisecond), "bill")
+		h.createLimit(`"functions":["bill"],"group_by":"data.shop","rate":"1/1s"`)
+		pause, _ := command.NewPauseLimit(h.by("admin"), api.LimitPause{ID: limitID, Group: new("a"), Until: (eventlog.TimeOf(time.Now()) + 30_000).String()})
+		h.do(pause)
+		h.burst("bill", "a", 20)
+		time.Sleep(time.Second)
+		var use *api.LimitUse
+		_ = h.Look(func(*projection.State) { use = h.Live().Use(limitID) })
+		time.Sleep(time.Minute)
+		if all := h.claims(""); all[len(all)-1].from.Std().Sub(use.DoneAt.Std()).Abs() > time.Second {
+			t.Errorf("the last run started at %v, and the estimate was %v", all[len(all)-1].from, use.DoneAt)
+		}
+	})
+}
+
+func TestALowerRateStartsNoFurtherBurst(t *testing.T) {
+	for _, of := range []string{"", "group_"} {
+		withScheduler(t, func(t *testing.T, h *harness) {
+			h.serve(8, succeed(time.Millisecond), "bill")
+			h.createLimit(`"functions":["bill"],"group_by":"data.shop","` + of + `rate":"60/1h","` + of + `burst":50`)
+			h.burst("bill", "a", 150)
+			for _, rate := range []string{"30/1h", "6/1h", "1/1d"} {
+				time.Sleep(time.Second)
+				h.do(h.edit(eventlog.EntityLimit, `{"id":"lim_api","`+of+`rate":"`+rate+`"}`))
+			}
+			time.Sleep(time.Minute)
+			if got := len(h.claims("")); got != 51 {
+				t.Errorf("%d runs have started under a falling %srate, want the first and the burst of 50", got, of)
+			}
+			h.judge()
+		})
+	}
+}
+
 func TestAPauseHoldsALimitOrAGroup(t *testing.T) {
 	withScheduler(t, func(t *testing.T, h *harness) {
 		h.serve(8, succeed(time.Millisecond), "bill")

@@ -99,6 +99,9 @@ func TestAMonthlyReportIsBackfilledOnBankDays(t *testing.T) {
 			shortPause()
 			c.must("a", "run.cancel_many", "", `{"trigger":"report"}`)
 		}
+		if answer, _ := c.ask("a", "trigger.get", "", `{"name":"report"}`); strings.Contains(string(answer), "last_run") {
+			t.Errorf("the trigger is %s, want no run of the backfill as its last one", answer)
+		}
 		c.must("a", "trigger.run", "", `{"id":"report"}`)
 		var got []string
 		c.eachCommit(func(m eventlog.Message) {

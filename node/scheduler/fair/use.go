@@ -33,7 +33,7 @@ func (q *Queue) Use(limit string, now eventlog.Time) api.LimitUse {
 	if f.hasGroups() {
 		for _, g := range f.groups {
 			if lengths[int(g.waiting)]++; g.waiting > 0 {
-				done = max(done, max(from, g.opens)+f.lasts(f.limit.Each, int(g.waiting)))
+				done = max(done, max(from, g.opens)+max(f.lasts(f.limit.All, int(g.waiting)), f.lasts(f.limit.Each, int(g.waiting))))
 			}
 			use.Longest = withGroup(use.Longest, api.GroupUse{Group: &g.group, Running: int(g.running), Waiting: int(g.waiting)})
 		}
