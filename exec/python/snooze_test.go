@@ -20,7 +20,9 @@ func TestSnooze(t *testing.T) {
 		{`"not ready", hold=None`, "Snooze: not ready", 0, wire.SnoozeRun},
 		{`30`, "TypeError: the first argument of Snooze is a message: write Snooze(after=30)", 0, ""},
 		{`hold="function"`, `ValueError: hold must be "group", "limit" or None, not 'function'`, 0, ""},
-		{`after="soon"`, `ValueError: after must be seconds or a duration such as "90s", "1h30m" or "3d", not 'soon'`, 0, ""},
+		{`"429", after="120, 120"`, "Snooze: 429 (after='120, 120' is no delay, so the backoff counts)", 0, wire.SnoozeGroup},
+		{`"429", after=""`, "Snooze: 429 (after='' is no delay, so the backoff counts)", 0, wire.SnoozeGroup},
+		{`after=[1]`, `TypeError: after must be a timedelta, seconds or a duration such as "90s", not list`, 0, ""},
 	} {
 		j := jobFor("import valstorm\nraise valstorm.Snooze(" + c.arguments + ")")
 		j.Attempt, j.MaxAttempts = 1, 1

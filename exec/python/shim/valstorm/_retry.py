@@ -43,6 +43,11 @@ class Snooze(Retry):
             raise TypeError("the first argument of Snooze is a message: write Snooze(after=%r)" % (message,))
         if hold not in ("group", "limit", None):
             raise ValueError('hold must be "group", "limit" or None, not %.100r' % (hold,))
+        if isinstance(after, str):
+            try:
+                _seconds(after)
+            except ValueError:  # a server wrote the header, and an error here would fail each run that it refuses
+                message, after = "%s (after=%.100r is no delay, so the backoff counts)" % (message, after), None
         super().__init__(message, after=after)
         self.hold = hold
 
