@@ -110,3 +110,20 @@ func TestMoveSchedulesToAnotherTimeZone(t *testing.T) {
 		}
 	}
 }
+
+// The closed days of a calendar are local to the schedule, so its runs keep their moments only if they stay on their days.
+func TestAScheduleWithACalendarMovesToNoOtherDay(t *testing.T) {
+	p, c := startNode(t)
+	createGreets(t, c)
+	must(c.Ask(patient(t), "calendar", "create", map[string]any{"name": "bank", "closed": []string{"sat", "sun"}}))(t)
+	var inputs []api.TriggerInput
+	for _, cron := range []string{"0 9 * * *", "0 20 * * *"} {
+		inputs = append(inputs, api.TriggerInput{Name: &cron, CronSchedule: &cron, TimeZone: new("America/New_York"), Calendar: &api.RefInput{IDOrName: "bank"}})
+	}
+	createTriggers(t, c, inputs)
+	u := visit(t, p, "/schedules")
+	u.sees("2 schedules, next runs in Berlin time")
+	u.click("Select all")
+	u.click("Change time zone…")
+	u.sees("1 of 2 schedules stays as it is")
+}

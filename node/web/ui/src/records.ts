@@ -905,7 +905,7 @@ export interface Trigger extends Meta {
   words?: string
   /** what may surprise: how an unusual expression is read, and which of its times do not exist or come twice in the next year */
   note?: string
-  /** `id`, `status` and `scheduled_for` of the newest run */
+  /** `id`, `status` and `scheduled_for` of the newest run, except those of backfills */
   last_run?: LastRun
   pause_reason?: string
   /** when Belfry resumes it */

@@ -21,8 +21,8 @@ function daysLater(date: string, month: string, weekday: string, days: number): 
   return dates?.every(d => inEach(d) && inEach(d + days)) ? `${listOf(dates.map(d => d + days))} ${month} *` : undefined
 }
 
-/** The expression with all times some minutes later; undefined if no expression means that. */
-export function shifted(cron: string, minutes: number): string | undefined {
+/** The expression with all times some minutes later; undefined if no expression means that. A calendar cannot be moved, so with one all times must stay on their days. */
+export function shifted(cron: string, minutes: number, calendar?: object): string | undefined {
   if (!minutes || cron.startsWith("@every")) return cron
   const plain = macros[cron.toLowerCase()] ?? cron.trim(), fields = plain.split(/\s+/)
   const seconds = fields.length === 6 ? fields.shift() + " " : ""
@@ -32,6 +32,7 @@ export function shifted(cron: string, minutes: number): string | undefined {
   const clock = times.map(time => (time + 2 * minutesADay) % minutesADay)
   const newMinutes = sorted(clock.map(time => time % 60)), newHours = sorted(clock.map(time => Math.floor(time / 60)))
   if (newMinutes.length * newHours.length !== times.length) return undefined // such as 9:30 and 10:00
+  if (calendar && times.some((time, n) => time !== clock[n])) return undefined
   let on: string | undefined = `${date} ${month} ${weekday}`
   if (on !== "* * *") {
     const [days, others] = sorted(times.map(time => Math.floor(time / minutesADay)))

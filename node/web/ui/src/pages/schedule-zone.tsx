@@ -22,7 +22,7 @@ function bounds(t: Trigger, to: string, keep: string): Pick<Trigger, "starts_at"
 /** The expression in another zone: as it is written, or one that means the same moments. undefined if no expression does. */
 function inZone(t: Trigger, to: string, keep: string): string | undefined {
   if (keep !== "moments") return t.cron_schedule
-  return shifted(t.cron_schedule, (aheadOfUTC(to, nextOf(t)) - aheadOfUTC(t.time_zone, nextOf(t))) / 60_000)
+  return shifted(t.cron_schedule, (aheadOfUTC(to, nextOf(t)) - aheadOfUTC(t.time_zone, nextOf(t))) / 60_000, t.calendar)
 }
 
 const tell = (left: number) => say(`${count(left, "schedule")} to go…`)
