@@ -67,7 +67,7 @@ func (c PauseLimit) decide(state *projection.State) ([]eventlog.Event, error) {
 	case c.until != 0 && c.until <= c.Now:
 		return nil, api.Errorf(api.InvalidTime, "until", "%v has passed: give a later time, or leave until out", c.until)
 	case in.Group != nil && l.GroupBy == "":
-		return nil, api.Errorf(api.Invalid, "group", "the limit %s has no groups: leave group out, or give it a group_by", show(l.Name))
+		return nil, noGroups(l)
 	case in.Group != nil && was.Until <= c.Now && paused >= api.LimitPausesMax:
 		return nil, api.Errorf(api.Conflict, "group", "%d groups are paused, the most at one time: resume some, or pause the whole limit", paused)
 	case was.Until == cmp.Or(c.until, projection.Never):
@@ -79,8 +79,18 @@ func (c PauseLimit) decide(state *projection.State) ([]eventlog.Event, error) {
 func (c ResumeLimit) decide(state *projection.State) ([]eventlog.Event, error) {
 	in := c.Request
 	l, err := findDefinition(state, eventlog.EntityLimit, in.ID, in.IfRevision)
-	if gate := state.Gate(in.ID, in.Group, c.Now); err != nil || gate.Paused == 0 && gate.Snoozed == 0 {
+	if err != nil {
 		return nil, err
 	}
+	if l := state.Limit(in.ID); in.Group != nil && l.GroupBy == "" {
+		return nil, noGroups(l)
+	}
+	if gate := state.Gate(in.ID, in.Group, c.Now); gate.Paused == 0 && gate.Snoozed == 0 {
+		return nil, nil
+	}
 	return []eventlog.Event{c.event(eventlog.EntityLimit, in.ID, l.Header().Revision+1, &eventlog.LimitResumed{Group: in.Group, Reason: in.Reason})}, nil
+}
+
+func noGroups(l *projection.Limit) error {
+	return api.Errorf(api.Invalid, "group", "the limit %s has no groups: leave group out, or give it a group_by", show(l.Name))
 }

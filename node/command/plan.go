@@ -130,17 +130,26 @@ func (p plan) offset(at time.Time) eventlog.Time {
 	return eventlog.Time(seconds) * 1000
 }
 
+// NextOccurrence is a trigger's next run. During a pause with an end, it is the first occurrence after that pause.
+func NextOccurrence(t *projection.Trigger, zones Zones) eventlog.Time {
+	if t.PausedUntil == 0 {
+		return t.NextRun
+	}
+	return planOf(t, zones).next(max(t.PausedUntil-1, t.DecidedUpTo))
+}
+
 // Steps counts the future occurrences of a trigger from one moment on and before another, as
-// cron.Schedule.Steps does. A paused trigger has none.
+// cron.Schedule.Steps does. A paused trigger has only those after the end of its pause.
 func Steps(t *projection.Trigger, zones Zones, from, until eventlog.Time, step time.Duration, add func(first eventlog.Time, count int)) {
 	p := planOf(t, zones)
 	if p.ends != 0 {
 		until = min(until, p.ends+1)
 	}
-	if p.schedule == nil || t.NextRun == 0 || t.NextRun >= until {
+	next := NextOccurrence(t, zones)
+	if p.schedule == nil || next == 0 || next >= until {
 		return
 	}
-	after := max(from, t.NextRun) - 1
+	after := max(from, next) - 1
 	found := func(first time.Time, count int) { add(eventlog.TimeOf(first), count) }
 	if p.days == nil {
 		p.schedule.Steps(p.anchor.Std(), after.Std(), until.Std(), step, found)

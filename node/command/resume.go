@@ -124,7 +124,7 @@ func (s *series) endPause(obstacle string) {
 	case obstacle != "":
 		s.add(&eventlog.TriggerPaused{Reason: obstacle})
 	default:
-		next := planOf(t, s.by.Zones).next(max(t.PausedUntil-1, t.DecidedUpTo))
+		next := NextOccurrence(t, s.by.Zones)
 		s.add(&eventlog.TriggerResumed{Reason: "the pause is over", Since: t.PausedUntil, NextRun: next})
 		s.t = new(t.Copy())
 		s.t.Active, s.t.NextRun = true, next

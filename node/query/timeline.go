@@ -45,14 +45,14 @@ func (rd *Reader) Timeline(ctx context.Context, by Caller, in api.Timeline) (any
 		return nil, err
 	}
 	active, err := scanTriggers(ctx, rd, by, projection.Cursor{}, math.MaxInt, func(of *projection.Trigger) bool {
-		return of.NextRun != 0 && (trigger == "" || trigger == of.ID) && (runs.target == "" || runs.target == of.Target())
+		return (of.NextRun != 0 || of.PausedUntil != 0) && (trigger == "" || trigger == of.ID) && (runs.target == "" || runs.target == of.Target())
 	}, func(of *projection.Trigger, _ *projection.State) projection.Trigger { return of.Copy() })
 	if err != nil {
 		return nil, err
 	}
 	for _, of := range active { // without the state's lock
 		row := t.row(of.ID)
-		row.Next = of.NextRun
+		row.Next = command.NextOccurrence(&of, rd.scheduler.Zone)
 		command.Steps(&of, rd.scheduler.Zone, t.begin(), t.Until, time.Duration(t.StepMS)*time.Millisecond, func(first eventlog.Time, count int) { t.due(row, first, count) })
 	}
 	if err := rd.query(ctx, by, func(v *snapshot) {

@@ -64,10 +64,16 @@ func heldCases() []heldCase {
 		{"the rate is used", `"rate":"1/1h"`, busy, "rate shops 01:00"},
 		{"the rate of the group is used", grouped + `,"rate":"1/1h","group_rate":"1/2h"`, busy, "group_rate shops acme 02:00"},
 		{"the limit is paused", `"concurrency":1`, asks("limit.pause", `{"id":"shops"}`), "paused shops"},
+		{"the limit is paused with all its groups", grouped, asks("limit.pause", `{"id":"shops"}`), "paused shops"},
 		{"the group is paused", grouped, asks("limit.pause", `{"id":"shops","group":"acme","until":"2000-01-01T03:00:00Z"}`), "paused shops acme 03:00"},
 		{"the group of the user is paused", `"group_by":"user.id"`, asks("limit.pause", `{"id":"shops","group":"admin"}`), "paused shops admin"},
 		{"another run of the function has snoozed", "", snoozes(command.SnoozeGroup), "snoozed 01:00"},
-		{"another run of the limit has snoozed", grouped, snoozes(command.SnoozeLimit), "snoozed shops acme 01:00"},
+		{"another run of the limit has snoozed", grouped, snoozes(command.SnoozeLimit), "snoozed shops 01:00"},
+		{"another run of the group has snoozed", grouped, snoozes(command.SnoozeGroup), "snoozed shops acme 01:00"},
+		{"another run has snoozed before the function got its limit", "", func(c *testCluster) {
+			c.snooze(command.SnoozeGroup)
+			c.must("a", "limit.create", "", `{"name":"shops","functions":["hello"],`+grouped+`}`)
+		}, "snoozed shops 01:00"},
 		{"another run has snoozed alone", "", snoozes(command.SnoozeRun), "slots"},
 		{"a restore holds all", "", func(c *testCluster) { c.restore(time.Now()) }, "restored"},
 	}

@@ -104,6 +104,7 @@ func TestRequestsThatContradictALimitAreRefused(t *testing.T) {
 			{"limit.pause", `{"id":"shops","group":"` + strings.Repeat("x", 201) + `"}`, api.Invalid, "group", "more than 200 bytes"},
 			{"limit.pause", `{"id":"shops","reason":"` + strings.Repeat("x", api.ReasonLengthMax+1) + `"}`, api.Invalid, "reason", ""},
 			{"limit.pause", `{"id":"plain","group":"acme"}`, api.Invalid, "group", "has no groups"},
+			{"limit.resume", `{"id":"plain","group":"acme"}`, api.Invalid, "group", "has no groups"},
 			{"limit.resume", `{"id":"none"}`, api.NotFound, "id", `"none"`},
 			{"limit.resume", `{"id":"shops","until":"2001-01-01T00:00:00Z"}`, api.Invalid, "until", "leave it out"},
 		} {

@@ -145,3 +145,14 @@ func TestRecentAnswersTheLastRunsOfEachTrigger(t *testing.T) {
 		}
 	})
 }
+
+func TestTheTimelineHasTheRunsAfterAPauseWithAnEnd(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newTestCluster(t, "a")
+		defer c.stop()
+		c.createFunction()
+		c.must("a", "trigger.create", "", `{"name":"hourly","cron_schedule":"0 * * * *","function":"hello"}`)
+		c.must("a", "trigger.pause", "", `{"id":"hourly","until":"2000-01-01T03:00:00Z"}`)
+		c.wantPart("a", "run.timeline", `{"until":"2000-01-01T05:30:00Z"}`, `"due":3,"busiest":{"from":"2000-01-01T03:00:00.000Z"`)
+	})
+}
