@@ -15,6 +15,8 @@ import (
 // backfillPoll is how often --wait asks for the progress.
 const backfillPoll = 500 * time.Millisecond
 
+var errNoBackfill = errors.New("the trigger has no backfill: start one with --from")
+
 func backfillTrigger(n entity[api.Trigger]) verb {
 	return verb{
 		name: "backfill", usage: "run the occurrences of a past time, oldest first, one at a time", argument: n.argument, example: n.example("backfill"),
@@ -44,6 +46,12 @@ func backfill(ctx context.Context, s *session) (err error) {
 	if in.ID, err = s.conn.id(ctx, "trigger", s.line.arg()); err != nil {
 		return err
 	}
+	if in.Cancel { // the answer to a cancel does not say whether the trigger was the right one
+		raw, _ := s.conn.ask(ctx, "trigger", "get", api.Get{ID: in.ID, Strong: true})
+		if t, err := decode[api.Trigger](raw); err == nil && t.Backfill == nil {
+			return errNoBackfill
+		}
+	}
 	switch {
 	case !wait:
 		return askAndPrint(ctx, s, "trigger", "backfill", in, func(b api.Backfilled) error { return printBackfilled(s, in, b) })
@@ -71,8 +79,13 @@ func printBackfilled(s *session, in api.TriggerBackfill, b api.Backfilled) error
 // awaitBackfill shows the progress of a trigger's backfill until it has ended. If a run failed or was canceled, or it ended early, that is an error.
 func awaitBackfill(ctx context.Context, s *session, id string) error {
 	var b *api.Backfill
+	notes := waitNotes{term: s.term}
 	raw, err := poll(ctx, s, "trigger", backfillPoll, func(int) any { return api.Get{ID: id} }, func(t api.Trigger) bool {
-		if b = t.Backfill; b != nil {
+		stands := b != nil && t.Backfill != nil && *b == *t.Backfill
+		if b = t.Backfill; stands {
+			notes.seeBackfill(ctx, s.conn, t)
+		}
+		if b != nil {
 			s.term.progress("%s", backfillCounts(b))
 		}
 		return b == nil || b.Finished != 0
@@ -85,7 +98,7 @@ func awaitBackfill(ctx context.Context, s *session, id string) error {
 	case err != nil:
 		return err
 	case b == nil:
-		return errors.New("the trigger has no backfill: start one with --from")
+		return errNoBackfill
 	}
 	err = printAnswer(s, raw, func(api.Trigger) error { return s.term.print(backfillInWords(b), "\n") })
 	switch {
@@ -97,6 +110,17 @@ func awaitBackfill(ctx context.Context, s *session, id string) error {
 		return fmt.Errorf("%s did not complete: see belfry run list --trigger %s --status canceled", countOf(b.Canceled, "run"), name)
 	}
 	return err
+}
+
+// seeBackfill says why a backfill has made no progress.
+func (n *waitNotes) seeBackfill(ctx context.Context, conn *connection, t api.Trigger) {
+	switch b := t.Backfill; {
+	case b.Started > b.Ended:
+		n.askHeld(ctx, conn, b.Run)
+	case !bool(t.Active) && n.held != api.HeldPaused:
+		n.held = api.HeldPaused
+		n.term.note("the backfill waits, as its trigger is paused")
+	}
 }
 
 func occurrences(b api.Backfilled) string {

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -106,7 +107,10 @@ func testCall(ctx context.Context, s *session, call api.Call) (api.Call, error) 
 func stopFailedTest(ctx context.Context, s *session, run string, timeout time.Duration) error {
 	waiting, stop := context.WithTimeout(ctx, timeout)
 	defer stop()
-	first, err := followRun(waiting, s, api.RunLogsInput{ID: run, Attempt: new(1)}, func(eventlog.LogLine) error { return nil })
+	first, err := followRun(waiting, s, api.RunLogsInput{ID: run, Attempt: new(1), After: api.FirstOutput}, func(eventlog.LogLine) error { return nil })
+	if errors.Is(err, context.DeadlineExceeded) {
+		return fmt.Errorf("the test has not ended within %v: see belfry run get %s", timeout, run)
+	}
 	if err != nil {
 		return fmt.Errorf("the test has not ended: see belfry run get %s: %w", run, err)
 	}

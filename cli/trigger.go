@@ -123,6 +123,8 @@ func explainSchedule(ctx context.Context, s *session, t api.Trigger) {
 		times[n] = formatTime(at)
 	}
 	switch {
+	case len(times) == 0 && t.Calendar.ID != "":
+		s.term.note("it never runs: check its calendar, --on-closed, --starts-at and --ends-at")
 	case len(times) == 0:
 		s.term.note("it never runs: check --starts-at and --ends-at")
 	case !bool(t.Active):
