@@ -1,6 +1,8 @@
 package query
 
 import (
+	"slices"
+
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/record"
@@ -34,7 +36,7 @@ func (p *present) complete(rec record.Record) record.Record {
 		if r.Use = p.live.Use(r.ID); r.Use != nil {
 			for n, g := range r.Use.Longest {
 				if g.Waiting > 0 {
-					r.Use.Longest[n].Held = p.heldBy(p.state.Limit(r.ID), *g.Group)
+					r.Use.Longest[n].Held = p.heldGroup(p.state.Limit(r.ID), *g.Group)
 				}
 			}
 		}
@@ -84,6 +86,19 @@ func (p *present) held(id string, shown api.Status) *api.Held {
 		return &api.Held{Reason: api.HeldSnoozed, Until: until}
 	}
 	return &api.Held{Reason: api.HeldSlots}
+}
+
+// heldGroup says why the waiting runs of a group do not start, whichever function they have.
+func (p *present) heldGroup(l *projection.Limit, group string) *api.Held {
+	held := p.heldBy(l, group)
+	served := slices.ContainsFunc(l.Functions, func(ref eventlog.Ref) bool {
+		f := p.state.FunctionByRef(ref.ID, true)
+		return f != nil && p.live.Serves(f.Pool)
+	})
+	if held.Reason == api.HeldSlots && !served {
+		held.Reason = api.HeldNoExecutor
+	}
+	return held
 }
 
 // heldBy says why the runs of a limit's group do not start. Of several reasons it names the one that is likely to last longest.

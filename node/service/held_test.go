@@ -175,3 +175,14 @@ func TestHeldNamesWhatARuleDoes(t *testing.T) {
 		c.wantHeld("item", items[0].ID, "paused")
 	})
 }
+
+func TestAGroupOfALimitSaysThatNoExecutorHasItsPool(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		c.must("a", "limit.create", "", `{"name":"shops","functions":["hello"],"group_by":"data.shop"}`)
+		c.dueItem()
+		c.wantPart("a", "limit.get", `{"name":"shops"}`, `"held":{"reason":"slots"`)
+		c.must("a", "function.update", "", `{"id":"hello","pool":"gpu"}`)
+		shortPause()
+		c.wantPart("a", "limit.get", `{"name":"shops"}`, `"held":{"reason":"no_executor"`)
+	})
+}
