@@ -2,6 +2,7 @@ package sim
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -84,7 +85,8 @@ func (c *client) once(p *process, x command, request string) check.Op {
 	defer cancel()
 	answer, cause, refused := p.service.Ask(ctx, x.verb, api.Admin, request, body)
 	op.Returned, op.Outcome, op.Cause = time.Now(), outcomeOf(refused), cause
-	if api.Is(refused, api.Invalid) {
+	// A client cannot know whether the limit has groups just now, as others change it.
+	if e, ok := errors.AsType[*api.Error](refused); ok && e.Code == api.Invalid && e.Field != "group" {
 		c.w.fail("%s %s: %v", x.verb, body, refused)
 	}
 	if op.Outcome == check.Acknowledged {
