@@ -230,6 +230,8 @@ const (
 	LimitGroupsShown = 10
 	// SnoozesMax is how often a run may snooze in a row. The next snooze counts as a failure.
 	SnoozesMax = 1000
+	// SnoozeAgainMin is how long the second and each further snooze in a row lasts at least.
+	SnoozeAgainMin = time.Second
 	// StartWithinMin is longer than a run waits on an idle Belfry.
 	StartWithinMin = eventlog.Duration(time.Second)
 	// StartWithinMax is a year.

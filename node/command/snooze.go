@@ -22,6 +22,9 @@ const (
 // snoozed is the event that ends an attempt whose code has raised Snooze.
 func (c FinishAttempt) snoozed(job *projection.Job, state *projection.State) *eventlog.Snoozed {
 	e := &eventlog.Snoozed{RunAttempt: attemptOf(job), Ended: c.ended(job), Until: c.nextTry(retryOf(job, state), 1), Reason: cut(c.Error.Message, api.ReasonLengthMax)}
+	if job.Live.Run.Snoozes > 0 { // else "Retry-After: 0" would make hundreds of calls a second
+		e.Until = max(e.Until, c.Now+eventlog.Time(api.SnoozeAgainMin.Milliseconds()))
+	}
 	switch l := state.LimitOf(job.Target); {
 	case c.Snooze == SnoozeRun || job.Try: // a try must not stop the real runs
 	case l == nil:

@@ -299,7 +299,11 @@ func TestAfterAThousandSnoozesARunFails(t *testing.T) {
 	withRareCheckpoints(t, func(t *testing.T, h *harness) {
 		h.serve(1, func(wire.Run) (wire.Outcome, time.Duration) { return snooze(wire.SnoozeRun, time.Millisecond), 0 }, "bill")
 		h.burst("bill", "a", 1)
-		time.Sleep(time.Minute)
+		time.Sleep(10*time.Second + 500*time.Millisecond)
+		if got := h.job("sci_a0000").Live.Run.Attempt; got != 12 {
+			t.Errorf("%d attempts in ten seconds, want two at once and then one a second", got)
+		}
+		time.Sleep(api.SnoozesMax * api.SnoozeAgainMin)
 		if job := h.job("sci_a0000"); job.Status != projection.Failed || job.Live.Run.Attempt != api.SnoozesMax+1 {
 			t.Errorf("the item is %v after %d attempts, want Failed after %d", job.Status, job.Live.Run.Attempt, api.SnoozesMax+1)
 		}
