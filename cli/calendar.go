@@ -67,7 +67,7 @@ func readICSFile(s *session, flag, path string) ([]string, error) {
 	}
 	// Belfry warns when the last date is near. Repetitions hide that the listed days, such as Easter, end earlier.
 	if last := days.lastSingle.Format(time.DateOnly); !days.lastSingle.IsZero() && last[:4] < dates[len(dates)-1][:4] {
-		s.term.note("after %s the file has only events that repeat: read a newer file by then", last)
+		s.term.note("after %s the file has only events that repeat: days that move, such as Easter, may be missing", last)
 	}
 	return dates, nil
 }

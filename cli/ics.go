@@ -24,7 +24,7 @@ type closedDays struct {
 	days        map[string]bool
 	timed       int       // events that have a time of day
 	outside     bool      // events have days outside of the span
-	lastSingle  time.Time // the last day of an event that does not repeat
+	lastSingle  time.Time // the last day of an event that does not repeat, also before the span
 }
 
 func (c *closedDays) dates() []string { return slices.Sorted(maps.Keys(c.days)) }
@@ -89,9 +89,9 @@ func (c *closedDays) add(e icsEvent, replaced []string) error {
 		c.outside = c.outside || start.Before(c.first) || end.After(c.last)
 		for next = latest(next, start, c.first); !next.After(end) && !next.After(c.last); next = next.AddDate(0, 0, 1) {
 			c.days[next.Format(time.DateOnly)] = true
-			if e.value("RRULE") == "" {
-				c.lastSingle = latest(c.lastSingle, next)
-			}
+		}
+		if e.value("RRULE") == "" && !start.After(c.last) {
+			c.lastSingle = latest(c.lastSingle, end)
 		}
 	}
 	return nil

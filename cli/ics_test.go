@@ -77,3 +77,11 @@ func TestTheDaysOfAnICSFile(t *testing.T) {
 		}
 	}
 }
+
+// The warning that only repeating events are left needs this date most when it is long ago.
+func TestTheLastSingleEventOfAnICSFileMayBeOld(t *testing.T) {
+	days, err := readICS([]byte(icsOf("DTSTART;VALUE=DATE:20030418", "DTSTART;VALUE=DATE:20021225 RRULE:FREQ=YEARLY")), 2026)
+	if err != nil || days.lastSingle.Year() != 2003 {
+		t.Errorf("got %+v and the error %v, want a last single event in 2003", days, err)
+	}
+}
