@@ -34,7 +34,7 @@ export function Attention() {
     {rules.length > shownMax && <p><a class="text" href="/rules">All rules</a></p>}
     {paused.value?.records.map(t => <div class="line" key={t.id}>
       <a href={"/schedules/" + t.id} data-row>{t.name}</a><small><When at={t.modified_date} away={false} seconds={false} /></small>
-      <small>paused by {t.modified_by}{t.pause_reason && `: “${t.pause_reason}”`}</small>
+      <small>paused by {t.modified_by}{t.paused_until && <> until <When at={t.paused_until} away={false} /></>}{t.pause_reason && `: “${t.pause_reason}”`}</small>
       <Action needs="trigger.resume" act={() => askResume([t])}>Resume…</Action>
     </div>)}
     {paused.value?.next && <p><a class="text" href="/schedules?name=paused">All paused schedules</a></p>}
