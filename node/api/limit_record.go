@@ -74,7 +74,7 @@ type LimitPause struct {
 type Held struct {
 	Reason HeldReason   `json:"reason"`
 	Limit  eventlog.Ref `json:"limit,omitzero"`
-	Group  *string      `json:"group,omitzero"` // if the limit has groups, unless a pause or a snooze holds them all
+	Group  *string      `json:"group,omitzero"` // if the limit has groups, unless a longer pause or snooze holds them all
 	// Until is when this reason ends, if that is known. Under a rate, another run may be the one that starts then.
 	Until eventlog.Time `json:"until,omitzero"`
 }

@@ -111,12 +111,12 @@ func (p *present) heldBy(l *projection.Limit, group string) *api.Held {
 	switch {
 	case all.Paused != 0 || each.Paused != 0:
 		held.Reason, held.Until = api.HeldPaused, record.Until(max(all.Paused, each.Paused))
-		if all.Paused >= each.Paused {
+		if all.Paused > each.Paused {
 			held.Group = nil // a resume of the group would not help
 		}
 	case all.Snoozed != 0 || each.Snoozed != 0:
 		held.Reason, held.Until = api.HeldSnoozed, max(all.Snoozed, each.Snoozed)
-		if all.Snoozed >= each.Snoozed {
+		if all.Snoozed > each.Snoozed {
 			held.Group = nil
 		}
 	case each.Concurrency > 0 && p.runningIn(l)[group] >= each.Concurrency:
