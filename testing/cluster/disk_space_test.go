@@ -82,12 +82,17 @@ func TestSingleNodeRecoversFromAFullDisk(t *testing.T) {
 	}
 
 	fillExcept(t, disk, 8)
-	wait.Until(t, "the node says that the disk is full", func() bool {
-		status, body := readyz(t, p)
-		return status == http.StatusServiceUnavailable && strings.Contains(body, "disk full")
+	users := 0
+	wait.Until(t, "a create fails", func() bool { // the scheduler learns of a measurement later than /readyz does
+		users++
+		_, err = c.Users().Create(t.Context(), api.UserInput{ID: fmt.Sprint("during", users)})
+		return err != nil
 	})
-	if _, err := c.Users().Create(t.Context(), api.UserInput{ID: "during"}); !full(err) {
+	if !full(err) {
 		t.Errorf("a create on a full disk: got %v, want the error disk full", err)
+	}
+	if status, body := readyz(t, p); status != http.StatusServiceUnavailable || !strings.Contains(body, "disk full") {
+		t.Errorf("/readyz answers %d %s, want 503 and disk full", status, body)
 	}
 	if u, err := c.Users().Get(t.Context(), "before"); err != nil || u.ID != "before" {
 		t.Errorf("a read on a full disk: %+v, %v", u, err)
