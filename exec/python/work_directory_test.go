@@ -1,10 +1,14 @@
 package python
 
 import (
+	"errors"
+	"fmt"
 	"log/slog"
+	"net"
 	"os"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
@@ -73,24 +77,29 @@ func TestUsersAreHeldUntilTheParentHasEnded(t *testing.T) {
 		_ = r.Close()
 		t.Skip("workers have no users of their own, unless one is root")
 	}
+	// Other processes lock and free blocks meanwhile, so a search for a free block does not show when this one is free.
+	// A connection to the lock does: it ends when the last holder closes the lock.
+	name := fmt.Sprintf("@belfry-users-%d", (r.resources.users.first-usersFirst)/usersBlock)
 	if err := r.resources.users.lock.Close(); err != nil { // as the end of our process does
 		t.Fatal(err)
 	}
-	block := func() int {
-		u, err := newUsers()
-		if err != nil {
-			t.Fatal(err)
-		}
-		u.close()
-		return u.first
+	lock, err := net.Dial("unix", name)
+	if err != nil {
+		t.Fatalf("the users of a parent process that is still alive are not locked: %v", err)
 	}
-	if next := block(); next == r.resources.users.first {
+	defer func() { _ = lock.Close() }()
+	next, err := newUsers()
+	if err != nil {
+		t.Fatal(err)
+	}
+	next.close()
+	if next.first == r.resources.users.first {
 		t.Error("another runtime got the users of a parent process that is still alive")
 	}
 	r.starter.parents.current.close()
-	<-r.starter.parents.current.ended
-	wait.Until(t, "the users are free again, after the end of the parent process and of other tests that may have them for a while", func() bool {
-		return block() == r.resources.users.first
-	})
+	_ = lock.SetReadDeadline(time.Now().Add(wait.Timeout))
+	if _, err := lock.Read(make([]byte, 1)); errors.Is(err, os.ErrDeadlineExceeded) {
+		t.Error("the users are still locked after the end of the parent process")
+	}
 	_ = r.Close()
 }
