@@ -65,7 +65,7 @@ func (c *Cluster) command(ctx context.Context, cmd command) (result, error) {
 	unknown := false
 	member, cancel := c.WhileMember(ctx)
 	defer cancel()
-	for {
+	for again := false; ; again = true {
 		r, err := c.raft.apply(ctx, cmd)
 		if c.port == nil || len(c.raft.servers()) == 0 {
 			return r, err
@@ -73,7 +73,9 @@ func (c *Cluster) command(ctx context.Context, cmd command) (result, error) {
 		if errors.Is(err, ErrNotLeader) {
 			r, err = c.forward(ctx, cmd)
 		}
-		if !errors.Is(err, ErrNotLeader) && !errors.Is(err, ErrUnknownOutcome) {
+		// If ctx has ended since the last try, the error must still say what the earlier tries may have done.
+		ended := again && ctx.Err() != nil && errors.Is(err, context.Cause(ctx))
+		if !ended && !errors.Is(err, ErrNotLeader) && !errors.Is(err, ErrUnknownOutcome) {
 			return r, err
 		}
 		unknown = unknown || errors.Is(err, ErrUnknownOutcome)
