@@ -431,9 +431,12 @@ func TestStepDownHandsLeadershipOver(t *testing.T) {
 func leaderSince(t *testing.T, node *nats.Conn, stream string) time.Time {
 	t.Helper()
 	var info server.StreamInfo
-	if err := json.Unmarshal(requestUntilAnswered(t, node, "$JS.API.STREAM.INFO."+stream).Data, &info); err != nil || info.Cluster == nil || info.Cluster.LeaderSince == nil {
-		t.Fatalf("got stream info %+v, error %v, want one with a leader", info, err)
-	}
+	wait.Until(t, "the leader of the stream answers", func() bool { // for a new stream, a follower may answer first
+		if err := json.Unmarshal(requestUntilAnswered(t, node, "$JS.API.STREAM.INFO."+stream).Data, &info); err != nil {
+			t.Fatal(err)
+		}
+		return info.Cluster != nil && info.Cluster.LeaderSince != nil
+	})
 	return *info.Cluster.LeaderSince
 }
 

@@ -75,7 +75,7 @@ func TestACopyDoesNotReplaceARunningMember(t *testing.T) {
 // If a copy was started while the original could not be reached, the original ends when it reaches the leader.
 func TestAReplacedMemberEnds(t *testing.T) {
 	t.Parallel()
-	s := newSetup(t, 3)
+	s := newSetup(t, 3).withLongHeartbeat()
 	s.start("n1", "n2", "n3")
 	s.kill("n2")
 	copied := s.copyOf("n2")

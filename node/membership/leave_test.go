@@ -15,7 +15,7 @@ import (
 // The first node of a cluster learns that it was removed, although the others could not reach it.
 func TestTheFirstNodeLearnsOfItsRemoval(t *testing.T) {
 	t.Parallel()
-	s := newSetup(t, 1)
+	s := newSetup(t, 1).withLongHeartbeat()
 	s.start("n1")
 	s.expect = 0
 	for _, name := range []string{"n2", "n3"} {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	ports "github.com/belfryhq/belfry/testing/port"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -49,17 +50,13 @@ func TestGarbageAndSilentConnectionsDoNotDisturbRaft(t *testing.T) {
 func TestMembersCallTheAdvertisedHost(t *testing.T) {
 	t.Parallel()
 	s := newSetup(t, 3)
-	for name, cfg := range s.cfgs {
-		_, port, err := net.SplitHostPort(cfg.Addr)
-		noError(t, err)
-		cfg.Addr, cfg.Advertise, cfg.listener = "0.0.0.0:"+port, "127.0.9.1", nil
-		noError(t, s.cfgs[name].listener.Close())
-		s.cfgs[name] = cfg
-	}
 	s.join = nil
-	for name := range s.cfgs {
-		_, port, err := net.SplitHostPort(s.cfgs[name].Addr)
+	for name, cfg := range s.cfgs {
+		_, port, err := net.SplitHostPort(ports.Free(t, 1)[0]) // the port of the listener is only free on its own host
 		noError(t, err)
+		noError(t, cfg.listener.Close())
+		cfg.Addr, cfg.Advertise, cfg.listener = "0.0.0.0:"+port, "127.0.9.1", nil
+		s.cfgs[name] = cfg
 		s.join = append(s.join, "127.0.9.1:"+port)
 	}
 	s.start("n1", "n2", "n3")
