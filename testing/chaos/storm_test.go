@@ -167,7 +167,7 @@ func (s *storm) waitEnded() {
 	cluster.WaitRuns(s.t, s.node, 0)
 	for {
 		st, err := s.nemesis.client.ClusterStatus(ctx)
-		if err == nil && st.Items[api.Queued]+st.Items[api.Processing] == 0 {
+		if err == nil && !st.Partial && st.Items[api.Queued]+st.Items[api.Processing] == 0 {
 			return
 		}
 		if ctx.Err() != nil {

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/belfryhq/belfry/testing/wait"
 )
 
 // Disk is a small ext4 file system on a loop device. It can be filled, and its power can be
@@ -133,7 +135,7 @@ func (d *Disk) Cut(all ...*Process) error {
 
 // waitStopped returns when all threads of a process are stopped.
 func waitStopped(pid int) error {
-	for range 1000 {
+	for end := time.Now().Add(wait.Timeout); time.Now().Before(end); {
 		tasks, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/stat", pid))
 		if err != nil || len(tasks) == 0 {
 			return fmt.Errorf("threads of %d: %v, %w", pid, tasks, err)
@@ -143,7 +145,7 @@ func waitStopped(pid int) error {
 		}
 		time.Sleep(time.Millisecond)
 	}
-	return fmt.Errorf("process %d still runs a second after SIGSTOP", pid)
+	return fmt.Errorf("process %d still runs %s after SIGSTOP", pid, wait.Timeout)
 }
 
 // isRunning reports whether a thread is not stopped. A thread inside the kernel counts as stopped: it stops before it

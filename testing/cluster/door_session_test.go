@@ -45,9 +45,7 @@ func withCookie(c *http.Cookie, headers ...string) []string {
 func TestALinkGivesOneSession(t *testing.T) {
 	t.Parallel()
 	d := startClosed(t, "--no-exec")
-	if want := "belfry user link admin --data " + d.Dir; !strings.Contains(d.Stderr(), want) {
-		t.Errorf("the first start does not say %q:\n%s", want, d.Stderr())
-	}
+	waitLogged(t, d.Process, "belfry user link admin --data "+d.Dir)
 	token := d.user("ada", "viewer")
 	page, secret, _ := strings.Cut(d.do("user.link", `{"id":"ada"}`)["url"], "#")
 	cookie := d.logIn(`{"link":"` + secret + `"}`)

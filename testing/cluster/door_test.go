@@ -201,9 +201,7 @@ func TestRequestsWithoutAValidTokenAreRefused(t *testing.T) {
 		}
 	})
 	d.wantRefusals(api.Unauthorized, 4*len(cases))
-	if !strings.Contains(d.Stderr(), "refused a caller") {
-		t.Errorf("the node has logged no refusal:\n%s", d.Stderr())
-	}
+	waitLogged(t, d.Process, "refused a caller")
 	if a := d.send("POST /api/user/token_list", "{}", basic("ada", ada)...); a.status != http.StatusOK {
 		t.Errorf("ada's good token: got %d %s", a.status, a.body)
 	}

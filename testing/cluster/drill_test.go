@@ -98,7 +98,7 @@ func TestTheDrillOfTheManual(t *testing.T) {
 	load.stop()
 	load.ended.Wait()
 	waitEnded(t, c)
-	st := must[api.ClusterStatus](t)(c.ClusterStatus(wait.Context(t)))
+	st := wholeStatus(t, c)
 	if st.Hold != nil || st.LastBackup == 0 || len(st.Nodes) != 3 || st.Items[api.Completed] != load.made+1 {
 		t.Errorf("the live cluster has the status %+v, want no hold, a backup, three nodes and %d completed items", st, load.made+1)
 	}

@@ -252,8 +252,8 @@ func TestAClusterOfNATSHoldsThreeReplicas(t *testing.T) {
 		}
 	}
 	p.Start()
-	if st, err := p.Status(t.Context()); err != nil || st.Stream.Replicas != 3 {
-		t.Errorf("the stream is %+v, want 3 replicas: %v", st.Stream, err)
+	if st := wholeStatus(t, p.Client(api.Admin)); st.Stream.Replicas != 3 {
+		t.Errorf("the stream is %+v, want 3 replicas", st.Stream)
 	}
 }
 

@@ -124,10 +124,9 @@ func (l *singleNode) checkCluster(t *testing.T, m *cluster.Members) *check.Verdi
 		return err == nil && st.Items[api.Completed] == l.soon+1
 	})
 	l.request(t, c)
-	st, err := c.ClusterStatus(wait.Context(t))
-	if err != nil || st.Items[api.Queued] != l.queued+1 || st.Stream.Replicas != 3 || st.Stream.LastSeq < l.stored {
-		t.Errorf("the cluster has the items %v, %d replicas and the last sequence %d; want %d Queued, 3 replicas and at least %d: %v",
-			st.Items, st.Stream.Replicas, st.Stream.LastSeq, l.queued+1, l.stored, err)
+	if st := wholeStatus(t, c); st.Items[api.Queued] != l.queued+1 || st.Stream.Replicas != 3 || st.Stream.LastSeq < l.stored {
+		t.Errorf("the cluster has the items %v, %d replicas and the last sequence %d; want %d Queued, 3 replicas and at least %d",
+			st.Items, st.Stream.Replicas, st.Stream.LastSeq, l.queued+1, l.stored)
 	}
 	checkLongOutput(t, c, l.printed.Run)
 	if _, err := c.Limits().Update(wait.Context(t), api.LimitInput{ID: "bound", Description: new("of the cluster")}); err != nil {

@@ -138,7 +138,7 @@ func waitEnded(t testing.TB, c *client.Client) {
 	t.Helper()
 	for ctx := wait.Context(t); ; {
 		st, err := c.ClusterStatus(ctx) // may be unavailable for a while after a fault
-		if err == nil && st.Items[api.Queued]+st.Items[api.Processing] == 0 {
+		if err == nil && !st.Partial && st.Items[api.Queued]+st.Items[api.Processing] == 0 {
 			return
 		}
 		select {

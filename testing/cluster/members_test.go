@@ -33,6 +33,16 @@ func waitSettled(t *testing.T, m *cluster.Members, nodes int) {
 	})
 }
 
+// wholeStatus returns a status that is not partial. A partial one lacks the parts that a busy node did not get in time.
+func wholeStatus(t *testing.T, c *client.Client) (st api.ClusterStatus) {
+	t.Helper()
+	wait.Until(t, "the status is whole", func() bool {
+		st = must[api.ClusterStatus](t)(c.ClusterStatus(wait.Context(t)))
+		return !st.Partial
+	})
+	return st
+}
+
 // Nodes with the same flags form one cluster. Each of them answers requests, also after one was stopped.
 func TestNodesFormACluster(t *testing.T) {
 	t.Parallel()

@@ -80,7 +80,8 @@ func TestMetricsCountWhatRan(t *testing.T) {
 	create(t, c, "good", "def execute(current_user, **kwargs):\n    return 1\n")
 	create(t, c, "bad", "class Timeout(Exception): pass\ndef execute(current_user, **kwargs):\n    raise Timeout('of the code')\n")
 	create(t, c, "long", "import time\ndef execute(current_user, **kwargs):\n    print('begun')\n    time.sleep(60)\n")
-	if _, err := c.Functions().Update(t.Context(), api.FunctionInput{ID: create(t, c, "slow", "import time\ndef execute(current_user, **kwargs):\n    time.sleep(60)\n").ID, Timeout: new("1s")}); err != nil {
+	// The start of Python counts towards the timeout, and an attempt that ends before its code begins has no duration.
+	if _, err := c.Functions().Update(t.Context(), api.FunctionInput{ID: create(t, c, "slow", "import time\ndef execute(current_user, **kwargs):\n    time.sleep(60)\n").ID, Timeout: new("5s")}); err != nil {
 		t.Fatal(err)
 	}
 	if got := scrape(t, p).value(`belfry_runs_total{function="bad",status="failed"}`); got != 0 {

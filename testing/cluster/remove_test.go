@@ -140,9 +140,8 @@ func TestGrowAndShrink(t *testing.T) {
 	if message, want := leaving.StartError(2), "removed"; !strings.Contains(message, want) {
 		t.Errorf("a second start of the removed node fails with %s, want %q", message, want)
 	}
-	st, err := c.ClusterStatus(t.Context())
-	if err != nil || st.Stream.Replicas != 3 || fmt.Sprint(st.Removed) != "["+leaving.Name+"]" {
-		t.Errorf("the status is %+v, want 3 replicas and %s as removed: %v", st, leaving.Name, err)
+	if st := wholeStatus(t, c); st.Stream.Replicas != 3 || fmt.Sprint(st.Removed) != "["+leaving.Name+"]" {
+		t.Errorf("the status is %+v, want 3 replicas and %s as removed", st, leaving.Name)
 	}
 	t.Logf("the removed node refused to start after %v", time.Since(begun))
 	v := l.judge(t, m)
@@ -152,6 +151,18 @@ func TestGrowAndShrink(t *testing.T) {
 // If the leader is killed just after it has begun to remove a node, the next leader completes the removal.
 func TestNextLeaderCompletesARemoval(t *testing.T) {
 	setting.Long(t)
+	for range 3 {
+		if killDuringRemoval(t) {
+			return
+		}
+	}
+	t.Error("inconclusive: in three clusters, the removal had passed the streams when the leader was killed")
+}
+
+// killDuringRemoval returns false if the kill came too late. A leader takes the steps of a removal once a second, and
+// that may be just before the kill.
+func killDuringRemoval(t *testing.T) (inTime bool) {
+	t.Helper()
 	m := cluster.NewMembers(t, 3, "--no-exec")
 	m.Start()
 	m.AddTo("--no-exec").Start()
@@ -171,13 +182,19 @@ func TestNextLeaderCompletesARemoval(t *testing.T) {
 		st, err := c.ClusterStatus(t.Context())
 		return err == nil && st.Leader != "" && st.Leader != oldLeader.Name
 	})
+	removed := false
 	wait.Until(t, "the status says what the removal waits for", func() bool {
 		st, err := c.ClusterStatus(t.Context())
-		return err == nil && slices.ContainsFunc(st.Problems, func(problem string) bool {
+		removed = slices.Contains(st.Removed, leaving.Name)
+		return removed || err == nil && slices.ContainsFunc(st.Problems, func(problem string) bool {
 			return strings.Contains(problem, "the removal of "+leaving.Name+" waits for ")
 		})
 	})
-	if answer, err := c.RemoveNode(t.Context(), leaving.Name); err != nil || answer.Step != api.StepStreams || answer.WaitsFor == "" {
+	answer, err := c.RemoveNode(t.Context(), leaving.Name)
+	if removed || answer.Step == api.StepMembers {
+		return false
+	}
+	if err != nil || answer.Step != api.StepStreams || answer.WaitsFor == "" {
 		t.Errorf("the repeated removal is answered %+v, want the step %s and what it waits for: %v", answer, api.StepStreams, err)
 	}
 	oldLeader.Start() // the streams need three nodes
@@ -188,6 +205,7 @@ func TestNextLeaderCompletesARemoval(t *testing.T) {
 	}
 	waitSettled(t, m, 3)
 	cluster.Report(t, cluster.Judge(t, m.Conn()))
+	return true
 }
 
 // Nodes that joined replace nodes that founded the cluster, two at a time. Then such a node leads the event stream, and

@@ -22,7 +22,7 @@ import (
 // checkHeld checks that status and /readyz say that a Belfry holds.
 func checkHeld(t *testing.T, p *cluster.Process, reason string) {
 	t.Helper()
-	if st := must[api.ClusterStatus](t)(p.Client(api.Admin).ClusterStatus(wait.Context(t))); st.Hold == nil || st.Hold.Reason != reason {
+	if st := wholeStatus(t, p.Client(api.Admin)); st.Hold == nil || st.Hold.Reason != reason {
 		t.Errorf("the status has the hold %+v, want one with the reason %s", st.Hold, reason)
 	}
 	wait.Until(t, "/readyz says that it holds", func() bool {
@@ -101,7 +101,7 @@ func TestBackupAndRestoreSurviveKills(t *testing.T) {
 	checkHeld(t, restored, "backup")
 	checkBegins(t, cluster.Commits(t, restored.Conn()), acknowledged)
 	cluster.Judge(t, restored.Conn())
-	if st := must[api.ClusterStatus](t)(restored.Client(api.Admin).ClusterStatus(wait.Context(t))); st.Items[api.Queued] != items {
+	if st := wholeStatus(t, restored.Client(api.Admin)); st.Items[api.Queued] != items {
 		t.Errorf("the restored node has the items %v, want %d Queued", st.Items, items)
 	}
 
@@ -231,7 +231,7 @@ func TestAdoptionOfTheStreamsOnAnExternalNATS(t *testing.T) {
 	waitEnded(t, c)
 	heir.Kill()
 	heir.Start() // with the same flags
-	if st := must[api.ClusterStatus](t)(c.ClusterStatus(wait.Context(t))); st.Hold != nil || cluster.Journal(t, journal)[itemID(1)] != 1 {
+	if st := wholeStatus(t, c); st.Hold != nil || cluster.Journal(t, journal)[itemID(1)] != 1 {
 		t.Errorf("after a restart the hold is %+v and the items are %v; want no hold, and one run", st.Hold, st.Items)
 	}
 	cluster.Judge(t, heir.Conn())

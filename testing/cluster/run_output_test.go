@@ -62,6 +62,7 @@ func followRun(t *testing.T, c *client.Client, run string) (lines []receivedLine
 // longest request, which shows how busy the machine is.
 func createRepeatedly(t *testing.T, c *client.Client) (longest func() time.Duration) {
 	t.Helper()
+	const pause = 50 * time.Millisecond
 	var most atomic.Int64
 	ctx, cancel := context.WithCancel(context.Background())
 	var calling sync.WaitGroup
@@ -72,8 +73,8 @@ func createRepeatedly(t *testing.T, c *client.Client) (longest func() time.Durat
 			_, _ = c.Items().Create(ctx, api.ItemInput{ // only the time matters
 				Name: new("beside"), RunDateTime: new("2100-01-01T00:00:00Z"), Function: &api.RefInput{IDOrName: "talk"},
 			})
-			most.Store(max(most.Load(), int64(time.Since(begun))))
-			sleep(ctx, 50*time.Millisecond)
+			sleep(ctx, pause) // it takes longer, too, if this process gets no processor
+			most.Store(max(most.Load(), int64(time.Since(begun)-pause)))
 		}
 	})
 	return func() time.Duration { return time.Duration(most.Load()) }

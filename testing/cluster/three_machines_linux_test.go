@@ -96,7 +96,7 @@ func (m *machines) run(machine, line, input string) (out string) {
 		cmd, errs := m.command(machine, line), new(logged.Log)
 		cmd.Stdin, cmd.Stderr = strings.NewReader(input), errs
 		raw, err := cmd.Output()
-		if out = string(raw); err != nil && !regexp.MustCompile("unavailable|not in order").MatchString(errs.String()) {
+		if out = string(raw); err != nil && !regexp.MustCompile("unavailable|not in order|error: 503").MatchString(errs.String()) {
 			m.t.Fatalf("%s$ %s: %v: %s%s", machine, line, err, out, errs)
 		}
 		return err == nil

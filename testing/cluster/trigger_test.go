@@ -76,7 +76,7 @@ func TestTriggersKill9(t *testing.T) {
 	c := p.Client(api.Admin)
 	create(t, c, "journal", runJournalCode)
 	journal := filepath.Join(t.TempDir(), "journal")
-	takes := []float64{1.3, 0.3, 0, 0, 0} // seconds: some runs overlap with the next occurrence, some run when the node is killed
+	takes := []float64{1.9, 0.3, 0, 0, 0} // seconds: some runs overlap with the next occurrence, some run when the node is killed
 	var ids []string
 	for k := range n {
 		x, err := c.Triggers().Create(wait.Context(t), everySecond(fmt.Sprint("each second ", k), journal, takes[k%len(takes)]))
