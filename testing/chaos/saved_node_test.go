@@ -49,7 +49,7 @@ func newSavedNode(t *testing.T) *savedNode {
 		nc := p.Conn()
 		defer nc.Close()
 		if from == "" {
-			mustAnswer(t, nc, "function.create", `{"id":"fun_f","name":"f","code":"def execute(current_user, **kwargs): pass"}`)
+			mustAnswer(t, nc, "function.create", `{"id":"fun_0000000000000001","name":"f","code":"def execute(current_user, **kwargs): pass"}`)
 		}
 		createItems(t, nc, name, items)
 		return p
