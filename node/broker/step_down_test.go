@@ -83,7 +83,7 @@ func TestStepDownOfASingleServerDoesNothing(t *testing.T) {
 	}
 }
 
-// StepDown waits for another server to take over, and ends with its context if there is none.
+// StepDown waits for another server to take over. If all others have stopped, it returns when its context ends.
 func TestStepDownEndsWithItsContext(t *testing.T) {
 	setting.Long(t)
 	brokers := threeBrokers(t, credential.Secret{})
