@@ -77,6 +77,9 @@ func marshalPayload(p Payload) ([]byte, error) {
 	if _, ok := p.(sparse); ok {
 		return marshal(p, json.OmitZeroStructFields(true))
 	}
+	if _, ok := p.(*HistoryRestated); ok { // it repeats each byte that an earlier release has stored
+		return marshal(p, lenient(), jsontext.PreserveRawStrings(true))
+	}
 	return marshal(p)
 }
 

@@ -24,6 +24,7 @@ const (
 	EntityNode       Entity = "node"
 	EntityPartitions Entity = "partitions"
 	EntityCluster    Entity = "cluster"
+	EntityHistory    Entity = "history"
 )
 
 // Kind describes how the log keeps a kind of record. node/api describes what callers may do with it.
@@ -67,7 +68,7 @@ const (
 // Partitions is the number of partitions. It never changes, because ids hash to them.
 const Partitions = 64
 
-// NoPartition stands in the events of nodes, of partitions and of the cluster.
+// NoPartition stands in the events of nodes, of partitions, of the cluster and of its history.
 const NoPartition = -1
 
 // DefinitionPartition holds all definitions: see Kind.
@@ -79,7 +80,7 @@ func PartitionOf(entity Entity, id string) int {
 	switch entity {
 	case EntityItem, EntityTrigger, EntityRun, EntityMessage:
 		return HashPartition(Suffix(id))
-	case EntityNode, EntityPartitions, EntityCluster:
+	case EntityNode, EntityPartitions, EntityCluster, EntityHistory:
 		return NoPartition
 	default:
 		return DefinitionPartition
@@ -200,6 +201,14 @@ var eventTypes = []struct {
 	{"belfry.trigger.backfill_started", empty[BackfillStarted]},
 	{"belfry.trigger.backfill_ended", empty[BackfillEnded]},
 	{"belfry.trigger.rescheduled", empty[TriggerRescheduled]},
+	{"belfry.history.sealed", empty[HistorySealed]},
+	{"belfry.history.begun", empty[HistoryBegun]},
+	{"belfry.history.restated", empty[HistoryRestated]},
+	{"belfry.history.padded", empty[HistoryPadded]},
+	{"belfry.history.cut", empty[HistoryCut]},
+	{"belfry.history.cleared", empty[HistoryCleared]},
+	{"belfry.history.limited", empty[HistoryLimited]},
+	{"belfry.history.erasure_requested", empty[HistoryErasureRequested]},
 }
 
 func empty[P any, T interface {

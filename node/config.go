@@ -59,6 +59,9 @@ type Config struct {
 	// With a longer one, the machine can sleep longer, but the node notices a lost executor later: after
 	// five intervals. Runs always start on time. Defaults to 1 s.
 	Idle time.Duration
+	// CutGrace is how much history each cut leaves. With less than the default of ten minutes, a request that is repeated
+	// after a cut may be carried out twice.
+	CutGrace time.Duration
 	// Python is the interpreter of the node's own executor. Defaults to python3.
 	Python string
 	// Sandbox is the level of the sandbox in which functions run: none, process, restricted or isolated.

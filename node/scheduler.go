@@ -19,6 +19,9 @@ import (
 	"github.com/belfryhq/belfry/node/store"
 )
 
+// padBytes is more than a file of the event stream holds.
+const padBytes = 9_000_000
+
 func (n *Node) startScheduler(ctx context.Context, stream membership.Stream) (err error) {
 	live := feed.PublisherConfig{Prefix: n.cfg.Prefix, Publish: n.conn.Publish, Logger: n.cfg.Logger}
 	if n.broker != nil {
@@ -31,6 +34,7 @@ func (n *Node) startScheduler(ctx context.Context, stream membership.Stream) (er
 		Node: n.cfg.name(), Process: n.process, Version: n.cfg.Version,
 		Prefix: wire.Prefix(n.cfg.Prefix), Log: n.events.cached, Alone: n.cfg.Cluster == nil, Stream: stream.ID, LowWater: stream.LowWater, Bus: broker.Messenger{Conn: n.conn},
 		Feed: publisher.Offer, Stored: n.metrics.Stored, UsersChanged: n.logins.UsersChanged, Store: store.OnDisk(n.dir.Join(datadir.StoreDir)), Housekeeping: n.cfg.Idle, HeartbeatEvery: n.cfg.Idle, Site: n.site(), Logger: n.cfg.Logger,
+		Purge: n.events.log.Purge, CutGrace: n.cfg.CutGrace, PadBytes: padBytes,
 	}
 	if n.cfg.Cluster == nil { // a cluster stores the last sequence in Raft: see checks.raiseLowWater
 		acked, err := n.dir.OpenAckedSeq(n.cfg.Logger)

@@ -62,7 +62,7 @@ func (s *State) clusterFault(e *eventlog.Event, at At) string {
 	switch leader := s.cluster.Leader; {
 	case e.Entity == eventlog.EntityPartitions: // of an earlier release
 		return ""
-	case e.Entity == eventlog.EntityNode && e.Subject != at.Node:
+	case e.Entity == eventlog.EntityNode && e.Subject != at.Node, e.Entity == eventlog.EntityHistory && leader.Node != at.Node:
 		return "L7: another node wrote it"
 	case marks && leader.Process != "" && marked.Process != leader.Process:
 		return fmt.Sprintf("L7: process %s marks the log, and %s decides", marked.Process, leader.Process)

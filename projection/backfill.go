@@ -5,14 +5,16 @@ import "github.com/belfryhq/belfry/eventlog"
 // Backfill is the last backfill of a trigger. It is zero before the first one.
 type Backfill struct {
 	eventlog.Span
-	Next                   eventlog.Time // the first occurrence without a run; 0 if none is left
-	Started, Ended, Failed int           // runs
-	Canceled               int           // runs
-	Run                    string        // the newest one
-	Open                   bool          // Run has not ended
-	Stale                  bool          // the days of the calendar have changed, so Span and Next are wrong
-	Finished               eventlog.Time
-	Reason                 string // why it has ended early
+	Next     eventlog.Time `json:"next"`     // the first occurrence without a run; 0 if none is left
+	Started  int           `json:"started"`  // runs
+	Ended    int           `json:"ended"`    // runs
+	Failed   int           `json:"failed"`   // runs
+	Canceled int           `json:"canceled"` // runs
+	Run      string        `json:"run"`      // the newest one
+	Open     bool          `json:"open"`     // Run has not ended
+	Stale    bool          `json:"stale"`    // the days of the calendar have changed, so Span and Next are wrong
+	Finished eventlog.Time `json:"finished"`
+	Reason   string        `json:"reason"` // why it has ended early
 }
 
 // UnderWay says that the backfill has started and not ended.

@@ -13,13 +13,13 @@ import (
 // their results, and becomes due with the last one.
 type Calls struct {
 	// Asked loses its List when all calls are started.
-	Asked    eventlog.Calls         `cbor:"1,keyasint"`
-	Next     int                    `cbor:"2,keyasint,omitempty"` // the index of the first one that is left to start
-	Open     int                    `cbor:"3,keyasint,omitempty"` // how many are started, and have not ended
-	Results  []jsontext.Value       `cbor:"4,keyasint"`           // one for each call; nil until it has completed
-	Failures []eventlog.CallFailure `cbor:"5,keyasint,omitempty"` // in the order of their ends
+	Asked    eventlog.Calls         `json:"asked" cbor:"1,keyasint"`
+	Next     int                    `json:"next" cbor:"2,keyasint,omitempty"`     // the index of the first one that is left to start
+	Open     int                    `json:"open" cbor:"3,keyasint,omitempty"`     // how many are started, and have not ended
+	Results  []jsontext.Value       `json:"results" cbor:"4,keyasint"`            // one for each call; null until it has completed
+	Failures []eventlog.CallFailure `json:"failures" cbor:"5,keyasint,omitempty"` // in the order of their ends
 	// Bytes counts results and failures, also those beyond CallBytesMax, which are not kept.
-	Bytes int `cbor:"6,keyasint,omitempty"`
+	Bytes int `json:"bytes" cbor:"6,keyasint,omitempty"`
 }
 
 const (
@@ -32,7 +32,9 @@ const (
 func newCalls(asked *eventlog.Calls) *Calls {
 	c := &Calls{Asked: *asked, Results: make([]jsontext.Value, len(asked.List))}
 	for n, call := range asked.List {
-		c.Results[n], c.Bytes = call.Result, c.Bytes+len(call.Result)
+		if c.Results[n], c.Bytes = call.Result, c.Bytes+len(call.Result); call.Result == nil {
+			c.Results[n] = jsontext.Value("null")
+		}
 	}
 	c.advance(0)
 	return c

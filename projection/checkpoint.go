@@ -2,6 +2,7 @@ package projection
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"slices"
@@ -26,17 +27,27 @@ type Load struct{ Rows, Bytes, Events int }
 
 // head is the row that says which state the store has.
 type head struct {
-	Seq        uint64     `cbor:"1,keyasint"`
-	Commit     string     `cbor:"2,keyasint"` // the id of the commit at Seq
-	Sum        uint64     `cbor:"3,keyasint"` // of the hashes of the other rows
-	Cluster    Cluster    `cbor:"4,keyasint"`
-	Generation generation `cbor:"5,keyasint"`
-	Highest    highestIDs `cbor:"6,keyasint"`
+	Seq     uint64  `cbor:"1,keyasint"`
+	Commit  string  `cbor:"2,keyasint"` // the id of the commit at Seq
+	Sum     uint64  `cbor:"3,keyasint"` // of the hashes of the other rows
+	Cluster Cluster `cbor:"4,keyasint"`
+	History History `cbor:"5,keyasint"`
+	Local   local   `cbor:"6,keyasint"`
+}
+
+// hash is that of the whole state.
+func (h head) hash() uint64 {
+	h.Local = local{}
+	encoded, err := encoding.Marshal(h)
+	check(err)
+	return hashRow(keyHead, encoded)
 }
 
 type change struct {
 	prefix, key string
 	value       any // nil deletes the row
+	stated      uint64
+	hasStated   bool
 	index       func() []indexRow
 	stored      *storedRow
 	unhashed    bool
@@ -51,7 +62,7 @@ func (s *State) Checkpoint(seq uint64, commit string) *Checkpoint {
 	b := s.backing
 	c := &Checkpoint{
 		Seq: seq, Load: b.load, saved: &s.saved, changes: make([]change, 0, b.load.Rows),
-		head: head{Seq: seq, Commit: commit, Cluster: s.cluster.copy(), Generation: s.generation, Highest: s.highest},
+		head: head{Seq: seq, Commit: commit, Cluster: s.cluster.copy(), History: s.history, Local: s.local},
 	}
 	for _, t := range b.tables {
 		t.cut(c)
@@ -71,7 +82,9 @@ func (c *Checkpoint) Write(to Writer) (hash uint64, err error) {
 		if next.value == nil {
 			to.Delete([]byte(key))
 		} else {
-			value.Reset()
+			if value.Reset(); next.hasStated {
+				value.Write(binary.AppendUvarint(value.AvailableBuffer(), next.stated))
+			}
 			if err := encoding.MarshalToBuffer(next.value, &value); err != nil {
 				return 0, fmt.Errorf("encode the row %q: %w", key, err)
 			}
@@ -86,14 +99,14 @@ func (c *Checkpoint) Write(to Writer) (hash uint64, err error) {
 			writeIndex(to, was.index, next.stored.index)
 		}
 	}
-	if n := c.head.Generation.Number; n != c.saved.Generation.Number {
+	if n := c.head.Local.Generation.Number; n != c.saved.Local.Generation.Number {
 		to.DeleteRange([]byte(prefixRequest), []byte(prefixRequest+numberKey(n-1)))
 	}
 	encoded, err := encoding.Marshal(c.head)
 	to.Set([]byte(keyHead), encoded)
 	to.Set([]byte(keyForm), []byte(Form()))
 	*c.saved, c.changes = c.head, nil
-	return hashRow(keyHead, encoded), err
+	return c.head.hash(), err
 }
 
 // writeIndex replaces the index rows of a job.
@@ -142,13 +155,14 @@ func Open(rows Reader) (s *State, err error) {
 	}
 	s.saved = readHead(rows)
 	s.seq, s.LastCommit, s.cluster = s.saved.Seq, s.saved.Commit, s.saved.Cluster.copy()
-	s.generation, s.highest = s.saved.Generation, s.saved.Highest
+	s.history, s.local = s.saved.History, s.saved.Local
 	for _, d := range s.definitions {
 		d.readAll()
 	}
 	s.deleted.readAll()
 	s.tallies.readAll()
 	s.readCounts()
+	s.pins.readAll()
 	s.readOpenJobs()
 	s.readTriggers()
 	s.listRules()

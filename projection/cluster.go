@@ -8,27 +8,27 @@ import (
 
 // Cluster is the state of the nodes, as the log has it.
 type Cluster struct {
-	Stream string          `cbor:"2,keyasint"` // incarnation, from the first message or the last restore; "" before
-	Leader Leader          `cbor:"3,keyasint"`
-	Nodes  map[string]Node `cbor:"4,keyasint"` // by name
-	Hold   Hold            `cbor:"5,keyasint"`
+	Stream string          `json:"stream" cbor:"2,keyasint"` // incarnation, from the first message or the last restore; "" before
+	Leader Leader          `json:"leader" cbor:"3,keyasint"`
+	Nodes  map[string]Node `json:"nodes" cbor:"4,keyasint"` // by name
+	Hold   Hold            `json:"hold" cbor:"5,keyasint"`
 	// LastBackup is when the last backup was made; 0 if there was none.
-	LastBackup eventlog.Time `cbor:"6,keyasint"`
-	Cutoff     Cutoff        `cbor:"7,keyasint"`
+	LastBackup eventlog.Time `json:"last_backup" cbor:"6,keyasint"`
+	Cutoff     Cutoff        `json:"cutoff" cbor:"7,keyasint"`
 }
 
 // Leader is the process that decides. It is zero in the part of a log where each node decided for some partitions,
 // and from a restore to the next election.
 type Leader struct {
-	Node    string `cbor:"1,keyasint"`
-	Process string `cbor:"2,keyasint"`
-	Seq     uint64 `cbor:"3,keyasint"` // of its election
+	Node    string `json:"node" cbor:"1,keyasint"`
+	Process string `json:"process" cbor:"2,keyasint"`
+	Seq     uint64 `json:"seq" cbor:"3,keyasint"` // of its election
 }
 
 // Node is the last event about a node.
 type Node struct {
-	Revision uint64 `cbor:"1,keyasint"`
-	Seq      uint64 `cbor:"2,keyasint"`
+	Revision uint64 `json:"revision" cbor:"1,keyasint"`
+	Seq      uint64 `json:"seq" cbor:"2,keyasint"`
 }
 
 func (c *Cluster) copy() Cluster {

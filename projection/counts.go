@@ -10,8 +10,8 @@ import (
 // Copies of a job share it, so an event replaces it.
 type Counts struct {
 	// Before has, for each series of such events, the commit of the event before it. They ascend.
-	Before   []uint64 `cbor:"1,keyasint"`
-	Revision uint32   `cbor:"2,keyasint"` // of the last such event
+	Before   []uint64 `json:"before" cbor:"1,keyasint"`
+	Revision uint32   `json:"revision" cbor:"2,keyasint"` // of the last such event
 }
 
 // noteCount is called before an event is applied to a job.

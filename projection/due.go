@@ -164,7 +164,7 @@ func (s *State) storedDue() iter.Seq2[*Due, bool] {
 		for key, value := range scan(s.backing.rows, s.due.loaded, after(prefixDue)) {
 			d := parseDue(key, value)
 			newer := s.jobs.byKey[d.ID]
-			if !yield(d, s.due.byID[d.ID] == nil && (newer == nil || newer.value.Status == Queued)) {
+			if !yield(d, s.due.byID[d.ID] == nil && (newer == nil || newer.exists && newer.value.Status == Queued)) {
 				return
 			}
 		}

@@ -12,7 +12,7 @@ import (
 )
 
 // rowsVersion must grow when Evolve, a key or an index row changes, and the fields of the rows stay the same.
-const rowsVersion = 13
+const rowsVersion = 14
 
 // Form identifies the format of this release's rows: a hash of their fields and of rowsVersion. Do not compare or open
 // stores of another form; fold the log instead.
@@ -23,7 +23,7 @@ var form = sync.OnceValue(hashForm)
 func hashForm() string {
 	h := sha256.New()
 	_, _ = fmt.Fprintln(h, rowsVersion) // a hash never refuses
-	for _, row := range []any{head{}, Job{}, Step{}, Trigger{}, Deletion{}, ruleTally{}, family{}, gateRow{}} {
+	for _, row := range []any{head{}, Job{}, Step{}, Trigger{}, Deletion{}, ruleTally{}, family{}, gateRow{}, Version{}, Scheduled{}} {
 		describe(h, reflect.TypeOf(row), map[reflect.Type]bool{})
 	}
 	for _, kind := range eventlog.Kinds() {

@@ -1,6 +1,7 @@
 package projection
 
 import (
+	"strings"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -16,10 +17,10 @@ const ClockJump eventlog.Time = 60_000
 
 // Bound is what a limit allows, in all or in each group. A zero field bounds nothing.
 type Bound struct {
-	Concurrency int `cbor:"1,keyasint,omitempty"`
+	Concurrency int `json:"concurrency" cbor:"1,keyasint,omitempty"`
 	// Step is the time between two starts, and Slack how early one may come. Both are in microseconds.
-	Step  int64 `cbor:"2,keyasint,omitempty"`
-	Slack int64 `cbor:"3,keyasint,omitempty"`
+	Step  int64 `json:"step" cbor:"2,keyasint,omitempty"`
+	Slack int64 `json:"slack" cbor:"3,keyasint,omitempty"`
 }
 
 // boundOf spaces starts so that no period has more than those of the rate and the burst.
@@ -37,11 +38,11 @@ func boundOf(concurrency *int, rate eventlog.Rate, burst int) (b Bound) {
 
 // gateRow is what claims and snoozes have stored for a limit, a group, or a function without a limit.
 type gateRow struct {
-	Claimed      eventlog.Time `cbor:"1,keyasint,omitempty"` // the last claim under a rate
-	Next         int64         `cbor:"2,keyasint,omitempty"` // see eventlog.Limited
-	Step         int64         `cbor:"5,keyasint,omitempty"` // of the Bound at that claim
-	Snoozed      eventlog.Time `cbor:"3,keyasint,omitempty"`
-	SnoozedUntil eventlog.Time `cbor:"4,keyasint,omitempty"`
+	Claimed      eventlog.Time `json:"claimed" cbor:"1,keyasint,omitempty"` // the last claim under a rate
+	Next         int64         `json:"next" cbor:"2,keyasint,omitempty"`    // see eventlog.Limited
+	Step         int64         `json:"step" cbor:"5,keyasint,omitempty"`    // of the Bound at that claim
+	Snoozed      eventlog.Time `json:"snoozed" cbor:"3,keyasint,omitempty"`
+	SnoozedUntil eventlog.Time `json:"snoozed_until" cbor:"4,keyasint,omitempty"`
 }
 
 func gateKey(owner string, group *string) string {
@@ -115,6 +116,17 @@ func (s *State) Gate(owner string, group *string, now eventlog.Time) (g Gate) {
 		g.next = row.nextUnder(g.Bound)
 	}
 	return g
+}
+
+// holdsGate says that a row may still delay a start.
+func (s *State) holdsGate(key string, _ gateRow, at sweepPoint) bool {
+	var group *string
+	owner, name, grouped := strings.Cut(key, "/")
+	if grouped {
+		group = &name
+	}
+	g := s.Gate(owner, group, at.now)
+	return g.Snoozed != 0 || g.next > micros(at.now)
 }
 
 // nextUnder is Next under a bound that may have changed since the claim. A new rate acts at once, and the part of the burst

@@ -35,13 +35,16 @@ type totals struct {
 
 // count changes the count of a group.
 func (s *State) count(g Group, by int) {
-	key := g.key()
-	if n := s.counts.get(key) + by; n != 0 {
-		s.counts.put(key, n)
-	} else {
-		s.counts.delete(key)
-	}
+	addToRow(s.counts, g.key(), by)
 	s.totals.add(g, by)
+}
+
+func addToRow(counts *table[int], key string, by int) {
+	if n := counts.get(key) + by; n != 0 {
+		counts.put(key, n)
+	} else {
+		counts.delete(key)
+	}
 }
 
 func (s *State) readCounts() {

@@ -8,8 +8,8 @@ import (
 
 // Hold lasts from a restore until an operator resumes. It is zero at other times.
 type Hold struct {
-	Since  eventlog.Time `cbor:"1,keyasint"`
-	Reason string        `cbor:"2,keyasint"` // of the restore
+	Since  eventlog.Time `json:"since" cbor:"1,keyasint"`
+	Reason string        `json:"reason" cbor:"2,keyasint"` // of the restore
 }
 
 // Held says that the leader starts nothing, as an operator has yet to resume after a restore.
@@ -18,8 +18,8 @@ func (c *Cluster) Held() bool { return c.Hold != Hold{} }
 // Cutoff is the last resume that skips overdue work; zero if there was none. It needs no end: a skip is an event, and an
 // event takes its job or trigger past Seq. So work that callers add later runs, whatever its time.
 type Cutoff struct {
-	Time eventlog.Time `cbor:"1,keyasint"`
-	Seq  uint64        `cbor:"2,keyasint"` // Invariant: the resume is the last event of its commit
+	Time eventlog.Time `json:"time" cbor:"1,keyasint"`
+	Seq  uint64        `json:"seq" cbor:"2,keyasint"` // Invariant: the resume is the last event of its commit
 }
 
 // SkipsJob says that a job, which may be nil, must be canceled instead of claimed.

@@ -2,6 +2,7 @@ package projection
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"slices"
 
@@ -28,6 +29,19 @@ func (s Status) String() string {
 	return [...]string{"Queued", "Processing", "Completed", "Failed", "Canceled"}[s]
 }
 
+// MarshalText writes the status as String does.
+func (s Status) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
+
+// UnmarshalText reads what MarshalText writes.
+func (s *Status) UnmarshalText(text []byte) error {
+	for *s = range Status(statuses) {
+		if s.String() == string(text) {
+			return nil
+		}
+	}
+	return fmt.Errorf("%q is not a status", text)
+}
+
 // Final says that the status never changes again.
 func (s Status) Final() bool { return s >= Completed }
 
@@ -43,47 +57,47 @@ const (
 
 // Job is whatever runs once: a scheduled item, or the run of a trigger or a call.
 type Job struct {
-	ID           string        `cbor:"1,keyasint"`
-	Target       string        `cbor:"2,keyasint"` // id of a function or an automation
-	Created      eventlog.Time `cbor:"3,keyasint"`
-	RunDateTime  eventlog.Time `cbor:"4,keyasint"`
-	FirstClaimed eventlog.Time `cbor:"5,keyasint,omitempty"`
-	Seq          uint64        `cbor:"6,keyasint"` // of the commit with the last event
-	Revision     uint32        `cbor:"7,keyasint"`
-	Status       Status        `cbor:"9,keyasint"`
-	Kind         Kind          `cbor:"11,keyasint,omitempty"`
+	ID           string        `json:"id" cbor:"1,keyasint"`
+	Target       string        `json:"target" cbor:"2,keyasint"` // id of a function or an automation
+	Created      eventlog.Time `json:"created" cbor:"3,keyasint"`
+	RunDateTime  eventlog.Time `json:"run_date_time" cbor:"4,keyasint"`
+	FirstClaimed eventlog.Time `json:"first_claimed" cbor:"5,keyasint,omitempty"`
+	Seq          uint64        `json:"seq" cbor:"6,keyasint"` // of the commit with the last event
+	Revision     uint32        `json:"revision" cbor:"7,keyasint"`
+	Status       Status        `json:"status" cbor:"9,keyasint"`
+	Kind         Kind          `json:"kind" cbor:"11,keyasint,omitempty"`
 	// Scheduled says that the code of a run created it: see ItemSpec.ScheduledBy.
-	Scheduled bool `cbor:"14,keyasint,omitempty"`
+	Scheduled bool `json:"scheduled" cbor:"14,keyasint,omitempty"`
 	// Try says that somebody tried the function while writing it: see RunCreated.Try.
-	Try bool `cbor:"20,keyasint,omitempty"`
+	Try bool `json:"try" cbor:"20,keyasint,omitempty"`
 	// Backfill marks a run of a backfill. It is Manual, too.
-	Backfill bool `cbor:"33,keyasint,omitempty"`
+	Backfill bool `json:"backfill" cbor:"33,keyasint,omitempty"`
 	// Repeated says that another run repeats this one.
-	Repeated bool `cbor:"32,keyasint,omitempty"`
+	Repeated bool `json:"repeated" cbor:"32,keyasint,omitempty"`
 	// NamedByKey says that it was created with its key as its name. Such a name is content.
-	NamedByKey bool `cbor:"31,keyasint,omitempty"`
+	NamedByKey bool `json:"named_by_key" cbor:"31,keyasint,omitempty"`
 	// Failure is the same for runs that failed with the same error, and 0 for all others.
-	Failure uint32 `cbor:"21,keyasint,omitempty"`
+	Failure uint32 `json:"failure" cbor:"21,keyasint,omitempty"`
 	// Took is how many milliseconds the last attempt took that has ended, at least 1. It is 0 if the code did not start,
 	// or its executor was lost. For a run with steps, it is the sum of the attempts.
-	Took   uint32 `cbor:"22,keyasint,omitempty"`
-	Name   string `cbor:"17,keyasint"`
-	Runner string `cbor:"18,keyasint"` // id of the user that it runs as
-	Key    string `cbor:"23,keyasint,omitempty"`
-	Rule   string `cbor:"24,keyasint,omitempty"` // id of the rule that made it
-	Caller string `cbor:"25,keyasint,omitempty"` // id of the run whose step has started it
+	Took   uint32 `json:"took" cbor:"22,keyasint,omitempty"`
+	Name   string `json:"name" cbor:"17,keyasint"`
+	Runner string `json:"runner" cbor:"18,keyasint"` // id of the user that it runs as
+	Key    string `json:"key" cbor:"23,keyasint,omitempty"`
+	Rule   string `json:"rule" cbor:"24,keyasint,omitempty"`   // id of the rule that made it
+	Caller string `json:"caller" cbor:"25,keyasint,omitempty"` // id of the run whose step has started it
 	// Trigger and Fired are of a trigger's run: the trigger's id, and the
 	// sequence of the commit with its TriggerFired.
-	Trigger string `cbor:"12,keyasint,omitempty"`
-	Fired   uint64 `cbor:"13,keyasint,omitempty"`
+	Trigger string `json:"trigger" cbor:"12,keyasint,omitempty"`
+	Fired   uint64 `json:"fired" cbor:"13,keyasint,omitempty"`
 	// Live is nil only in an Entry.
-	Live *LiveJob `cbor:"10,keyasint,omitempty"`
+	Live *LiveJob `json:"live" cbor:"10,keyasint,omitempty"`
 	// RetryOf is the run that this one repeats; "" if it repeats none.
-	RetryOf string `cbor:"16,keyasint,omitempty"`
+	RetryOf string `json:"retry_of" cbor:"16,keyasint,omitempty"`
 	// Batch identifies the request that made a run with RetryOf: see BatchOf.
-	Batch uint64 `cbor:"19,keyasint,omitempty"`
+	Batch uint64 `json:"batch" cbor:"19,keyasint,omitempty"`
 	// Counts is nil unless a rule has counted further messages in the item.
-	Counts *Counts `cbor:"30,keyasint,omitempty"`
+	Counts *Counts `json:"counts" cbor:"30,keyasint,omitempty"`
 }
 
 // LiveJob has the fields of a job that indexes lack. The references of its spec are empty:
@@ -108,36 +122,39 @@ type LiveJob struct {
 	// FiredBy is the trigger's revision that made the run.
 	FiredBy uint64 `json:"fired_by,omitempty"`
 	// Progress is nil for a job without steps and signals.
-	Progress *Progress          `json:"-" cbor:"progress,omitempty"`
-	CalledBy *eventlog.CalledBy `json:"-" cbor:"called_by,omitempty"`
-	Timeout  eventlog.Duration  `json:"-" cbor:"timeout,omitempty"` // 0: the function's
+	Progress *Progress          `json:"progress" cbor:"progress,omitempty"`
+	CalledBy *eventlog.CalledBy `json:"called_by" cbor:"called_by,omitempty"`
+	Timeout  eventlog.Duration  `json:"timeout" cbor:"timeout,omitempty"` // 0: the function's
 	// Stopping is the reason of a CancelRequested; "" if there was none.
-	Stopping string `json:"-" cbor:"stopping,omitempty"`
+	Stopping string `json:"stopping" cbor:"stopping,omitempty"`
 	// CancelReason is why it was canceled.
-	CancelReason string `json:"-" cbor:"cancel_reason,omitempty"`
+	CancelReason string `json:"cancel_reason" cbor:"cancel_reason,omitempty"`
 }
 
 // Execution is a job's run, with its attempts.
 type Execution struct {
-	Attempt     int    `cbor:"1,keyasint"`
-	Failures    int    `cbor:"2,keyasint,omitempty"`  // attempts whose code failed
-	Losses      int    `cbor:"3,keyasint,omitempty"`  // attempts whose executor was lost
-	Snoozes     int    `cbor:"15,keyasint,omitempty"` // in a row
-	Executor    string `cbor:"4,keyasint,omitempty"`
-	Incarnation string `cbor:"5,keyasint,omitempty"` // the executor's
-	Pool        string `cbor:"6,keyasint,omitempty"`
-	ClaimSeq    uint64 `cbor:"7,keyasint,omitempty"` // of the last claim
+	Attempt     int    `json:"attempt" cbor:"1,keyasint"`
+	Failures    int    `json:"failures" cbor:"2,keyasint,omitempty"` // attempts whose code failed
+	Losses      int    `json:"losses" cbor:"3,keyasint,omitempty"`   // attempts whose executor was lost
+	Snoozes     int    `json:"snoozes" cbor:"15,keyasint,omitempty"` // in a row
+	Executor    string `json:"executor" cbor:"4,keyasint,omitempty"`
+	Incarnation string `json:"incarnation" cbor:"5,keyasint,omitempty"` // the executor's
+	Pool        string `json:"pool" cbor:"6,keyasint,omitempty"`
+	ClaimSeq    uint64 `json:"claim_seq" cbor:"7,keyasint,omitempty"` // of the last claim
+	// Version and Timeout are those of the function or the automation at the last claim.
+	Version int               `json:"version" cbor:"17,keyasint,omitempty"`
+	Timeout eventlog.Duration `json:"timeout" cbor:"18,keyasint,omitempty"`
 	// Open says that the last attempt has not ended.
-	Open     bool          `cbor:"8,keyasint,omitempty"`
-	Claimed  eventlog.Time `cbor:"9,keyasint,omitempty"`
-	RetryAt  eventlog.Time `cbor:"10,keyasint,omitempty"`
-	Expires  eventlog.Time `cbor:"16,keyasint,omitempty"` // see Job.Expires
-	Lateness *float64      `cbor:"11,keyasint,omitempty"` // milliseconds, of the first attempt that began
+	Open     bool          `json:"open" cbor:"8,keyasint,omitempty"`
+	Claimed  eventlog.Time `json:"claimed" cbor:"9,keyasint,omitempty"`
+	RetryAt  eventlog.Time `json:"retry_at" cbor:"10,keyasint,omitempty"`
+	Expires  eventlog.Time `json:"expires" cbor:"16,keyasint,omitempty"`  // see Job.Expires
+	Lateness *float64      `json:"lateness" cbor:"11,keyasint,omitempty"` // milliseconds, of the first attempt that began
 
 	// Of the last attempt that ended.
-	Ended  eventlog.Ended  `cbor:"12,keyasint,omitempty"`
-	Error  *eventlog.Error `cbor:"13,keyasint,omitempty"`
-	Result jsontext.Value  `cbor:"14,keyasint,omitempty"`
+	Ended  eventlog.Ended  `json:"ended" cbor:"12,keyasint,omitempty"`
+	Error  *eventlog.Error `json:"error" cbor:"13,keyasint,omitempty"`
+	Result jsontext.Value  `json:"result" cbor:"14,keyasint,omitempty"`
 }
 
 // RunID is the id of the job's run.

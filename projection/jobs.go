@@ -18,10 +18,18 @@ func (s *State) evolveJob(e *eventlog.Event, seq uint64) {
 		}
 		job.apply(e, seq)
 		s.addJob(job)
+		if of := s.Run(job.RetryOf); of != nil {
+			s.jobs.edit(of.ID).Repeated = true
+		}
 	} else {
 		job = s.jobs.edit(job.ID)
-		was, due := groupOf(job), job.RunDateTime
+		was, due, pinned := groupOf(job), job.RunDateTime, job.pin()
+		begins := job.beginsKey()
 		job.apply(e, seq)
+		if _, claimed := e.Data.(*eventlog.Claimed); claimed {
+			s.noteClaim(job, begins)
+		}
+		s.movePin(pinned, job.pin())
 		if now := groupOf(job); now != was {
 			s.count(was, -1)
 			s.count(now, 1)
@@ -31,6 +39,7 @@ func (s *State) evolveJob(e *eventlog.Event, seq uint64) {
 		}
 	}
 	s.keepSteps(job, e)
+	s.keepScheduled(e)
 	s.keepGates(e)
 	s.countFailure(job)
 	s.tellCaller(job, e)
@@ -38,18 +47,44 @@ func (s *State) evolveJob(e *eventlog.Event, seq uint64) {
 	s.wakeTrigger(job)
 }
 
+// noteClaim keeps what holds for an attempt, also if its function changes meanwhile.
+func (s *State) noteClaim(job *Job, beginsKey bool) {
+	if name := FamilyOf(job.Key); beginsKey {
+		s.keysBegan.put(name, max(s.keysBegan.get(name), job.FirstClaimed))
+	}
+	r, target := job.run(), s.Target(job)
+	r.Version, r.Timeout = versionOf(target).Version, 0
+	if f, ok := target.(*Function); ok {
+		r.Timeout = f.Timeout
+	}
+}
+
+// adoptJob takes a restated job.
+func (s *State) adoptJob(id string, job *Job) {
+	if old := s.jobs.get(id); old != nil {
+		s.count(groupOf(old), -1)
+		s.movePin(old.pin(), pin{})
+	}
+	s.addJob(job)
+	s.movePin(pin{}, job.pin())
+	s.keepJob(job)
+}
+
+// forgetJob follows the deletion of a job that has ended with history.
+func (s *State) forgetJob(job *Job) {
+	s.count(groupOf(job), -1)
+	s.forgetKey(job)
+}
+
 // addJob takes a new job. keepJob must follow.
 func (s *State) addJob(job *Job) {
-	if highest := s.highest.like(job.ID); job.ID > *highest {
+	if highest := s.local.Highest.like(job.ID); job.ID > *highest {
 		*highest = job.ID
 		s.jobs.insert(job.ID, job)
 	} else {
 		s.jobs.put(job.ID, job)
 	}
 	s.count(groupOf(job), 1)
-	if of := s.Run(job.RetryOf); of != nil {
-		s.jobs.edit(of.ID).Repeated = true
-	}
 }
 
 // keepJob notes a job after an event, in the indexes that decisions read.
@@ -76,7 +111,7 @@ func (s *State) releaseJob(job *Job) bool {
 // Job finds a job by its id, or returns nil. The job is read-only; Copy it to keep it. Later events may change it or
 // not, so find it again after them.
 func (s *State) Job(id string) *Job {
-	if id > *s.highest.like(id) {
+	if id > *s.local.Highest.like(id) {
 		return nil
 	}
 	return s.jobs.get(id)
@@ -128,7 +163,7 @@ func (s *State) OpenClaims(f func(*Job)) {
 func (s *State) jobsAmong(stored []string, match func(*Job) bool) (jobs []*Job) {
 	found := map[string]*Job{}
 	for _, id := range stored {
-		if job := s.Job(id); match(job) {
+		if job := s.Job(id); job != nil && match(job) {
 			found[id] = job
 		}
 	}

@@ -34,9 +34,8 @@ func namedByKey(name, key string) bool {
 
 // family is the row of a key. Decisions read it with one look-up, which an index could not answer. An event replaces it.
 type family struct {
-	Open  []keyedJob    `cbor:"1,keyasint,omitempty"` // of the key and its numbered ones, in the order of keys
-	Ended endedJob      `cbor:"2,keyasint,omitzero"`  // the newest of them
-	Began eventlog.Time `cbor:"3,keyasint,omitempty"` // the latest first claim of a rule's item
+	Open  []keyedJob `cbor:"1,keyasint,omitempty"` // of the key and its numbered ones, in the order of keys
+	Ended endedJob   `cbor:"2,keyasint,omitzero"`  // the newest of them
 }
 
 // underWay says that a rule's item of the family has begun and not ended.
@@ -69,13 +68,13 @@ func (s *State) keepKey(job *Job) {
 	name := FamilyOf(job.Key)
 	f := s.families.get(name)
 	at, there := slices.BinarySearchFunc(f.Open, job, func(a keyedJob, b *Job) int { return cmp.Or(cmp.Compare(a.Key, b.Key), cmp.Compare(a.ID, b.ID)) })
-	switch ended := job.Status.Final(); {
+	switch ended, begun := job.Status.Final(), job.Rule != "" && job.FirstClaimed != 0; {
 	case there && ended:
 		f.Open = slices.Concat(f.Open[:at], f.Open[at+1:])
 	case !there && !ended:
-		f.Open = slices.Concat(f.Open[:at], []keyedJob{{Key: job.Key, ID: job.ID}}, f.Open[at:])
-	case there && job.Rule != "" && job.FirstClaimed != 0 && !f.Open[at].Begun:
-		f.Open, f.Began = slices.Clone(f.Open), max(f.Began, job.FirstClaimed)
+		f.Open = slices.Concat(f.Open[:at], []keyedJob{{job.Key, job.ID, begun}}, f.Open[at:])
+	case there && begun && !f.Open[at].Begun:
+		f.Open = slices.Clone(f.Open)
 		f.Open[at].Begun = true
 	default:
 		return
@@ -83,12 +82,34 @@ func (s *State) keepKey(job *Job) {
 	s.families.put(name, f)
 	if ended := (endedJob{job.Created, job.Seq, job.ID}); job.Status.Final() {
 		for _, key := range []string{name, job.Key} {
-			if f = s.families.get(key); ended.newer(f.Ended) {
+			// A job that ended before the last mark always yields, as a fold from that mark never knows it.
+			if f = s.families.get(key); ended.newer(f.Ended) || f.Ended.Seq < s.history.LastMark().Seq {
 				f.Ended = ended
 				s.families.put(key, f)
 			}
 		}
 	}
+}
+
+// forgetKey follows the deletion of a job that has ended with history.
+func (s *State) forgetKey(job *Job) {
+	for _, key := range []string{FamilyOf(job.Key), job.Key} {
+		switch f := s.families.get(key); {
+		case f.Ended.ID != job.ID:
+		case len(f.Open) == 0:
+			s.families.delete(key)
+		default:
+			s.families.put(key, family{Open: f.Open})
+		}
+	}
+}
+
+// beginsKey says that the next claim is the first one of a rule's item with a key.
+func (job *Job) beginsKey() bool { return job.Rule != "" && job.Key != "" && job.FirstClaimed == 0 }
+
+// delaysKey says that the at_most_every of some rule still counts from a time.
+func (s *State) delaysKey(_ string, began eventlog.Time, at sweepPoint) bool {
+	return slices.ContainsFunc(s.Rules(), func(r *Rule) bool { return eventlog.Duration(at.now.Std().Sub(began.Std())) < r.AtMostEvery })
 }
 
 // OpenKey finds the open item or run with a key; nil if the key is free.
@@ -122,4 +143,4 @@ func (s *State) OpenFamily(key string) (jobs []*Job) {
 }
 
 // FamilyBegan is when the latest item of a rule began that had a key or one of its numbered ones; 0 if none has.
-func (s *State) FamilyBegan(key string) eventlog.Time { return s.families.get(key).Began }
+func (s *State) FamilyBegan(key string) eventlog.Time { return s.keysBegan.get(key) }

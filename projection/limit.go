@@ -12,18 +12,18 @@ type Limit struct {
 	eventlog.Meta
 	eventlog.LimitSpec
 	// All and Each are the bounds of the whole limit and of each group.
-	All  Bound `json:"-" cbor:"all"`
-	Each Bound `json:"-" cbor:"each"`
+	All  Bound `json:"all" cbor:"all"`
+	Each Bound `json:"each" cbor:"each"`
 	// Paused and PausedGroups may have pauses that have ended.
-	Paused       Pause            `json:"-" cbor:"paused"`
-	PausedGroups map[string]Pause `json:"-" cbor:"paused_groups,omitempty"`
+	Paused       Pause            `json:"paused" cbor:"paused"`
+	PausedGroups map[string]Pause `json:"paused_groups" cbor:"paused_groups,omitempty"`
 }
 
 // Pause is the pause of a limit or of a group. The zero Pause has ended.
 type Pause struct {
-	Since  eventlog.Time `cbor:"1,keyasint,omitempty"`
-	Until  eventlog.Time `cbor:"2,keyasint,omitempty"` // Never if it has no end
-	Reason string        `cbor:"3,keyasint,omitempty"`
+	Since  eventlog.Time `json:"since" cbor:"1,keyasint,omitempty"`
+	Until  eventlog.Time `json:"until" cbor:"2,keyasint,omitempty"` // Never if it has no end
+	Reason string        `json:"reason" cbor:"3,keyasint,omitempty"`
 }
 
 // PauseOf returns the pause of a group, or of the whole limit for nil.

@@ -16,22 +16,22 @@ const RecentMessagesMax = 20
 
 // ruleTally is what a rule has done. It is not part of the rule's record, whose chain of events would grow with each message.
 type ruleTally struct {
-	Tally  Tally    `cbor:"1,keyasint"`
-	Recent []uint64 `cbor:"2,keyasint"` // the last commits with a message on which it has acted, the newest first. An event replaces the list
+	Tally  Tally    `json:"tally" cbor:"1,keyasint"`
+	Recent []uint64 `json:"recent" cbor:"2,keyasint"` // the last commits with a message on which it has acted, the newest first. An event replaces the list
 	// FailedIn is the partition of the message with Tally.LastError. Of the errors of one millisecond, the lowest partition's is shown.
-	FailedIn int `cbor:"3,keyasint"`
+	FailedIn int `json:"failed_in" cbor:"3,keyasint"`
 }
 
 // Tally counts what a rule has done.
 type Tally struct {
-	Matched     int           `cbor:"1,keyasint"`
-	Created     int           `cbor:"2,keyasint"`
-	Canceled    int           `cbor:"3,keyasint"`
-	Failed      int           `cbor:"4,keyasint"`
-	LastMatched eventlog.Time `cbor:"5,keyasint"`
-	LastFailed  eventlog.Time `cbor:"6,keyasint"`
-	LastError   string        `cbor:"7,keyasint"`
-	Withheld    int           `cbor:"8,keyasint,omitempty"`
+	Matched     int           `json:"matched" cbor:"1,keyasint"`
+	Created     int           `json:"created" cbor:"2,keyasint"`
+	Canceled    int           `json:"canceled" cbor:"3,keyasint"`
+	Failed      int           `json:"failed" cbor:"4,keyasint"`
+	LastMatched eventlog.Time `json:"last_matched" cbor:"5,keyasint"`
+	LastFailed  eventlog.Time `json:"last_failed" cbor:"6,keyasint"`
+	LastError   string        `json:"last_error" cbor:"7,keyasint"`
+	Withheld    int           `json:"withheld" cbor:"8,keyasint,omitempty"`
 }
 
 func (s *State) evolveMessage(e *eventlog.Event, seq uint64) {

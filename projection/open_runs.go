@@ -52,6 +52,11 @@ func (s *State) readOpenJobs() {
 			s.jobs.admit(id, s.jobs.read(id))
 		}
 	}
+	s.findOrphans()
+}
+
+func (s *State) findOrphans() {
+	clear(s.open.orphans)
 	for owner, runs := range s.open.byOwner {
 		if strings.HasPrefix(owner, eventlog.PrefixRun) && hasEnded(s.Run(owner)) {
 			maps.Copy(s.open.orphans, runs)

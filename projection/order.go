@@ -9,8 +9,8 @@ import (
 
 // Cursor is a place in an order.
 type Cursor struct {
-	Time eventlog.Time
-	ID   string
+	Time eventlog.Time `json:"time"`
+	ID   string        `json:"id"`
 }
 
 // Compare orders cursors by time, and then by id.

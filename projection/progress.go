@@ -15,20 +15,20 @@ const Never eventlog.Time = 253_402_300_799_999
 // Progress is how far a job has come with its steps and signals. The steps that have ended are rows of their own.
 type Progress struct {
 	// Version is that of the code, or the automation's revision, with which the run goes on; 0 before it has stored a step.
-	Version int           `cbor:"1,keyasint,omitempty"`
-	Steps   int           `cbor:"2,keyasint,omitempty"` // how many have ended
-	Bytes   int           `cbor:"3,keyasint,omitempty"` // their sizes
-	Last    eventlog.Time `cbor:"4,keyasint,omitempty"` // when the last one ended
+	Version int           `json:"version" cbor:"1,keyasint,omitempty"`
+	Steps   int           `json:"steps" cbor:"2,keyasint,omitempty"` // how many have ended
+	Bytes   int           `json:"bytes" cbor:"3,keyasint,omitempty"` // their sizes
+	Last    eventlog.Time `json:"last" cbor:"4,keyasint,omitempty"`  // when the last one ended
 	// LastError is set if the last one has failed as it was stored. Its executor may ask again.
-	LastError *eventlog.Error `cbor:"9,keyasint,omitempty"`
+	LastError *eventlog.Error `json:"last_error" cbor:"9,keyasint,omitempty"`
 	// Wait is set from the end of an attempt in a wait, at Since, until the end of that step.
-	Wait  *eventlog.Wait `cbor:"5,keyasint,omitempty"`
-	Since eventlog.Time  `cbor:"6,keyasint,omitempty"`
-	Calls *Calls         `cbor:"7,keyasint,omitempty"` // of Wait
+	Wait  *eventlog.Wait `json:"wait" cbor:"5,keyasint,omitempty"`
+	Since eventlog.Time  `json:"since" cbor:"6,keyasint,omitempty"`
+	Calls *Calls         `json:"calls" cbor:"7,keyasint,omitempty"` // of Wait
 	// Signals wait for a step that takes them, the oldest first. An event replaces the list.
-	Signals []Signal `cbor:"8,keyasint,omitempty"`
+	Signals []Signal `json:"signals" cbor:"8,keyasint,omitempty"`
 	// Partial is that of the run's eventlog.Journal.
-	Partial *eventlog.Partial `cbor:"10,keyasint,omitempty"`
+	Partial *eventlog.Partial `json:"partial" cbor:"10,keyasint,omitempty"`
 }
 
 // Signal is a signal as code gets it.

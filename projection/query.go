@@ -71,11 +71,13 @@ func (s *State) FunctionByRef(ref string, idOnly bool) *Function {
 func (s *State) FunctionOf(job *Job) *Function { return s.FunctionByRef(job.Target, true) }
 
 // Target returns the function or the automation of a job; nil if it was deleted.
-func (s *State) Target(job *Job) Record {
-	if f := s.FunctionOf(job); f != nil {
+func (s *State) Target(job *Job) Record { return s.target(job.Target) }
+
+func (s *State) target(id string) Record {
+	if f := s.FunctionByRef(id, true); f != nil {
 		return f
 	}
-	return s.Record(eventlog.EntityAutomation, job.Target, true)
+	return s.Record(eventlog.EntityAutomation, id, true)
 }
 
 // UsesSteps says that an id is that of an automation, or of a function whose newest code uses steps.

@@ -21,10 +21,13 @@ type Function struct {
 	eventlog.Meta
 	eventlog.FunctionSpec
 	Resolutions
+	// VersionDate and VersionBy say when and by whom its code was last changed.
+	VersionDate eventlog.Time `json:"version_date"`
+	VersionBy   string        `json:"version_by"`
 	// UsesSteps says that its code needs an executor that knows steps.
-	UsesSteps bool `json:"-" cbor:"uses_steps,omitempty"`
+	UsesSteps bool `json:"uses_steps" cbor:"uses_steps,omitempty"`
 	// NamesApprovers says that it also needs one that knows the argument by of wait_for.
-	NamesApprovers bool `json:"-" cbor:"names_approvers,omitempty"`
+	NamesApprovers bool `json:"names_approvers" cbor:"names_approvers,omitempty"`
 }
 
 // Definition is a record with a unique name that has only the fields of S, and no logic of its own.
@@ -47,9 +50,9 @@ type Calendar = Definition[eventlog.CalendarSpec]
 type User struct {
 	eventlog.Meta
 	Fields eventlog.UserFields `json:"fields"`
-	Role   eventlog.Role       `json:"-" cbor:"role,omitempty"`   // "" stands for editor
-	Tokens []Token             `json:"-" cbor:"tokens,omitempty"` // oldest first; some may have expired
-	Made   TokenCount          `json:"-" cbor:"made"`
+	Role   eventlog.Role       `json:"role" cbor:"role,omitempty"`     // "" stands for editor
+	Tokens []Token             `json:"tokens" cbor:"tokens,omitempty"` // oldest first; some may have expired
+	Made   TokenCount          `json:"made" cbor:"made"`
 }
 
 // FieldSuperuser is the user field that Belfry itself reads.
@@ -66,11 +69,15 @@ func (d *Definition[S]) clone() Record { c := *d; return &c }
 func (u *User) clone() Record          { c := *u; return &c }
 
 func (f *Function) apply(e *eventlog.Event) {
+	version := f.Version
 	switch d := e.Data.(type) {
 	case *eventlog.FunctionCreated:
 		f.Name, f.FunctionSpec = d.Name, d.WithDefaults()
 	case *eventlog.Updated:
 		_ = d.Apply(f) // a field that cannot be read stays as it was: a fold never refuses
+	}
+	if f.Version != version {
+		f.VersionDate, f.VersionBy = e.Time, e.Actor
 	}
 	f.UsesSteps = usesSteps(f.Code)
 	f.NamesApprovers = f.UsesSteps && namesApprovers(f.Code)
@@ -189,9 +196,27 @@ type definitions struct {
 	byName map[string]string // name → id
 }
 
-func newDefinitions(b *backing, entity eventlog.Entity) *definitions {
+func newDefinitions(b *backing, entity eventlog.Entity, adopt func(eventlog.Entity, Record)) *definitions {
 	options := tableOptions[Record]{resident: true, blank: func() Record { return newRecord(entity) }}
-	return &definitions{newTable(b, prefixDefinition+entityKey(entity, ""), options), map[string]string{}}
+	life := lifeOptions[Record]{kind: string(entity), open: always[Record], adopt: func(_ string, r Record) { adopt(entity, r) }}
+	return &definitions{newTable(b, prefixDefinition+entityKey(entity, ""), options, life), map[string]string{}}
+}
+
+// adoptDefinition takes a restated definition.
+func (s *State) adoptDefinition(entity eventlog.Entity, r Record) {
+	d, h := s.definitions[entity], r.Header()
+	d.byID.put(h.ID, r)
+	d.byName[h.Name] = h.ID
+	switch r.(type) {
+	case *Rule:
+		s.listRules()
+	case *Limit:
+		s.listLimits()
+	case *Calendar:
+		for _, t := range s.TriggersOn(h.ID) {
+			s.schedule(t)
+		}
+	}
 }
 
 func (d *definitions) readAll() {

@@ -35,7 +35,7 @@ func requestKey(generation uint64, id string) string {
 // rememberRequest notes the commit of an event under its request's id. The answer to a repeated request is read from there.
 func (s *State) rememberRequest(e *eventlog.Event, seq uint64) {
 	const length = eventlog.Time(RequestMemory / time.Millisecond)
-	switch g := &s.generation; {
+	switch g := &s.local.Generation; {
 	case e.Time > g.Began+length:
 		*g = generation{g.Number + 1, e.Time}
 	case e.Time < g.Began-length: // the clock was ahead
@@ -44,7 +44,7 @@ func (s *State) rememberRequest(e *eventlog.Event, seq uint64) {
 	if !eventlog.Remembered(e.Cause) {
 		return
 	}
-	key := requestKey(s.generation.Number, e.Cause)
+	key := requestKey(s.local.Generation.Number, e.Cause)
 	if seqs := s.requests.get(key); len(seqs) == 0 || seqs[len(seqs)-1] != seq {
 		s.requests.put(key, append(seqs, seq))
 	}
@@ -53,6 +53,6 @@ func (s *State) rememberRequest(e *eventlog.Event, seq uint64) {
 // Request lists the commits with events of requests under this id, in the order of the log, for
 // any caller. Some may belong to another id with the same hash, or be older than RequestMemory.
 func (s *State) Request(id string) []uint64 {
-	n := s.generation.Number
+	n := s.local.Generation.Number
 	return slices.Compact(slices.Concat(s.requests.get(requestKey(n-1, id)), s.requests.get(requestKey(n, id))))
 }

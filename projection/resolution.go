@@ -19,9 +19,9 @@ type Resolution struct {
 // Resolutions are part of a function or an automation.
 type Resolutions struct {
 	// Resolved has one entry for each failure, the latest at the end.
-	Resolved []Resolution `json:"-" cbor:"resolutions,omitempty"`
+	Resolved []Resolution `json:"resolved" cbor:"resolutions,omitempty"`
 	// SetRevision is that of the last event that changed a field callers set.
-	SetRevision uint64 `json:"-" cbor:"set_revision"`
+	SetRevision uint64 `json:"set_revision" cbor:"set_revision"`
 }
 
 // runnable is a *Function or an *Automation.

@@ -55,16 +55,20 @@ const (
 	prefixDeletion   = "X" // entity, "/", id
 	prefixTally      = "R" // rule
 	prefixCount      = "N" // see Group.key
+	prefixPin        = "P" // see pin.key
 	prefixOpen       = "O" // index: id of a job that runs, or that a trigger or a caller waits for
 
 	prefixJob         = "j" // id
-	prefixStep        = "s" // job, "/", number
+	prefixStep        = "s" // see numberedKey
 	prefixFamily      = "f" // key
 	prefixMessage     = "m" // id
 	prefixEarlyCancel = "e" // rule, "/", key
 	prefixRequest     = "q" // generation, hash of the id
 	prefixMove        = "v" // sequence, item
 	prefixGate        = "g" // see gateKey
+	prefixVersion     = "c" // see numberedKey
+	prefixScheduled   = "i" // item
+	prefixKeyBegan    = "b" // key
 
 	prefixDue   = "d" // index: due time and id of a queued job
 	prefixRetry = "w" // index: see retryTime

@@ -19,16 +19,16 @@ func NewSnapshot(rows Reader) *Snapshot { return &Snapshot{rows} }
 func (v *Snapshot) Seq() uint64 { return readHead(v.rows).Seq }
 
 // Hash is that of the state as of Seq: see Checkpoint.Write.
-func (v *Snapshot) Hash() uint64 {
-	encoded, err := v.rows.Get([]byte(keyHead))
-	check(err)
-	return hashRow(keyHead, encoded)
-}
+func (v *Snapshot) Hash() uint64 { return readHead(v.rows).hash() }
+
+// History is as of Seq.
+func (v *Snapshot) History() History { return readHead(v.rows).History }
 
 // Job reads the whole record of a job. It returns nil for an unknown id.
 func (v *Snapshot) Job(id string) (job *Job) {
 	encoded, err := v.rows.Get([]byte(prefixJob + id))
 	if err == nil && encoded != nil {
+		_, encoded = splitStated(encoded)
 		err = decoding.Unmarshal(encoded, &job)
 	}
 	check(err)
@@ -134,6 +134,7 @@ func (v *Snapshot) MovedSince(seq uint64, most int) (moved map[string]eventlog.T
 		id := string(key[len(prefixMove)+numberBytes:])
 		if _, again := moved[id]; !again {
 			var from eventlog.Time
+			_, value = splitStated(value)
 			check(decoding.Unmarshal(value, &from))
 			moved[id] = from
 		}

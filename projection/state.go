@@ -10,8 +10,8 @@ type State struct {
 	LastCommit string
 	seq        uint64
 	cluster    Cluster
-	generation generation
-	highest    highestIDs
+	history    History
+	local      local
 
 	backing *backing
 	saved   head // only Checkpoint.Write uses it
@@ -22,6 +22,7 @@ type State struct {
 	deleted     *table[Deletion] // the records that are deleted now. A create with the same id brings one back
 	tallies     *table[*ruleTally]
 	counts      *table[int] // by Group
+	pins        *table[int] // open jobs, by the version that they need
 
 	// Tables of which memory has the rows in use.
 	jobs         *table[*Job]
@@ -32,6 +33,9 @@ type State struct {
 	earlyCancels *table[eventlog.Time] // until when they hold
 	moves        *table[eventlog.Time] // the due times that items had before a commit
 	gates        *table[gateRow]
+	versions     *table[Version] // those that were replaced
+	scheduled    *table[Scheduled]
+	keysBegan    *table[eventlog.Time] // by family: the latest first claim of a rule's item
 
 	// The state derives these indexes from the tables.
 	due           dueIndex
@@ -45,9 +49,11 @@ type State struct {
 
 // Deletion is what the next life of a deleted record goes on from.
 type Deletion struct {
-	Seq      uint64 `cbor:"1,keyasint"` // of its commit
-	Revision uint64 `cbor:"2,keyasint"`
-	Version  int    `cbor:"3,keyasint,omitempty"` // of a function's code
+	Seq      uint64 `json:"seq" cbor:"1,keyasint"` // of its commit
+	Revision uint64 `json:"revision" cbor:"2,keyasint"`
+	Version  int    `json:"version" cbor:"3,keyasint,omitempty"` // of a function's code
+	Name     string `json:"name" cbor:"4,keyasint"`
+	Stated   uint64 `json:"stated" cbor:"5,keyasint"` // see State.Stated
 }
 
 // At is where in the stream an event stands.
@@ -66,23 +72,7 @@ func NewState() *State {
 		rules:  ruleIndex{held: map[string][]*Due{}, behindKey: map[string][]*Due{}},
 		open:   openRuns{byOwner: map[string]map[string]struct{}{}, orphans: map[string]struct{}{}},
 	}
-	for _, kind := range eventlog.Kinds() {
-		if kind.Definition {
-			s.definitions[kind.Entity] = newDefinitions(b, kind.Entity)
-		}
-	}
-	s.triggers = newTable(b, prefixTrigger, tableOptions[*Trigger]{resident: true, copy: func(t *Trigger) *Trigger { return new(t.Copy()) }})
-	s.deleted = newTable(b, prefixDeletion, tableOptions[Deletion]{resident: true})
-	s.tallies = newTable(b, prefixTally, tableOptions[*ruleTally]{resident: true, copy: func(t *ruleTally) *ruleTally { return new(*t) }})
-	s.counts = newTable(b, prefixCount, tableOptions[int]{resident: true})
-	s.jobs = newTable(b, prefixJob, tableOptions[*Job]{copy: func(job *Job) *Job { return new(job.Copy()) }, index: indexOf, release: s.releaseJob})
-	s.steps = newTable(b, prefixStep, tableOptions[Step]{})
-	s.families = newTable(b, prefixFamily, tableOptions[family]{})
-	s.requests = newTable(b, prefixRequest, tableOptions[[]uint64]{unhashed: true}) // they are deleted by range
-	s.messages = newTable(b, prefixMessage, tableOptions[uint64]{})
-	s.earlyCancels = newTable(b, prefixEarlyCancel, tableOptions[eventlog.Time]{})
-	s.moves = newTable(b, prefixMove, tableOptions[eventlog.Time]{})
-	s.gates = newTable(b, prefixGate, tableOptions[gateRow]{})
+	s.addTables()
 	return s
 }
 
@@ -91,21 +81,30 @@ func NewState() *State {
 func (s *State) SetExclusive(exclusive bool) { s.backing.exclusive = exclusive }
 
 // Fold evolves by the next stored commit. It returns the commit's events, and the first of Audit's objections.
+//
+// If the log lacks its beginning, the fold begins at the first mark: see Complete.
 func (s *State) Fold(m eventlog.Message) (events []eventlog.Event, objection, err error) {
 	events, err = eventlog.Decode(m.Body)
 	if err != nil {
 		return nil, nil, err
 	}
+	if s.local.Incomplete = s.local.Incomplete || s.seq == 0 && m.Seq > 1; s.local.Incomplete && len(s.history.Marks) == 0 {
+		if begins, err := s.beginsAt(events); !begins || err != nil {
+			s.Advance(m.Seq, m.ID)
+			return nil, nil, err
+		}
+	}
 	defer s.SetExclusive(s.backing.exclusive)
 	s.SetExclusive(true)
 	at := At{Seq: m.Seq, Node: m.Node}
 	for n := range events {
-		if objection == nil {
+		if objection == nil && s.Complete() {
 			objection = s.Audit(&events[n], at)
 		}
 		s.Evolve(&events[n], at)
 	}
 	s.NoteBytes(len(m.Body))
+	s.Digest(m.Seq, m.Body, events)
 	s.Advance(m.Seq, m.ID)
 	return events, objection, nil
 }
@@ -122,10 +121,15 @@ func (s *State) Seq() uint64 { return s.seq }
 // Evolve folds one event. It accepts every event, because a stored event has happened.
 func (s *State) Evolve(e *eventlog.Event, at At) {
 	s.backing.load.Events++
+	if s.backing.seq = at.Seq; s.history.First.Time == 0 {
+		s.history.First.Time, s.history.Sealed = e.Time, e.Time
+	}
 	s.rememberRequest(e, at.Seq)
 	switch e.Entity {
 	case eventlog.EntityNode, eventlog.EntityCluster, eventlog.EntityPartitions:
 		s.cluster.evolve(e, at)
+	case eventlog.EntityHistory:
+		s.evolveHistory(e, at.Seq)
 	case eventlog.EntityItem, eventlog.EntityRun:
 		s.evolveJob(e, at.Seq)
 	case eventlog.EntityTrigger:
@@ -137,7 +141,9 @@ func (s *State) Evolve(e *eventlog.Event, at At) {
 		held := s.Rule(e.Subject).holds()
 		s.noteDeletion(e, at.Seq)
 		if d := s.definitions[e.Entity]; d != nil {
+			before := d.find(e.Subject, true)
 			d.evolve(e, at.Seq)
+			s.keepVersion(e.Subject, before, d.find(e.Subject, true))
 		}
 		if e.Entity == eventlog.EntityRule {
 			s.evolveRule(e, held)
@@ -160,11 +166,12 @@ func entityKey(entity eventlog.Entity, id string) string { return string(entity)
 // noteDeletion notes that an event deletes a record, or brings it back.
 func (s *State) noteDeletion(e *eventlog.Event, seq uint64) {
 	key := entityKey(e.Entity, e.Subject)
-	if _, deleted := e.Data.(*eventlog.Deleted); !deleted {
+	deleted, is := e.Data.(*eventlog.Deleted)
+	if !is {
 		s.deleted.delete(key)
 		return
 	}
-	d := Deletion{Seq: seq, Revision: e.Revision}
+	d := Deletion{Seq: seq, Revision: e.Revision, Name: deleted.Name, Stated: s.Stated(e.Entity, e.Subject)}
 	if f, ok := s.Find(e.Entity, e.Subject).(*Function); ok {
 		d.Version = f.Version
 	}
@@ -188,7 +195,7 @@ func (s *State) lastOf(e *eventlog.Event) (seq, revision uint64) {
 			return job.Seq, uint64(job.Revision)
 		}
 	case eventlog.EntityPartitions: // of earlier releases, which Audit does not check
-	case eventlog.EntityCluster: // each event has a subject of its own
+	case eventlog.EntityCluster, eventlog.EntityHistory: // their events are not linked
 	default:
 		if r := s.Find(e.Entity, e.Subject); r != nil {
 			return r.Header().Seq, r.Header().Revision

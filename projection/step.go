@@ -2,6 +2,8 @@ package projection
 
 import (
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
 )
@@ -12,37 +14,43 @@ type Step struct {
 	eventlog.RunStep
 }
 
-func stepKey(job string, number int) string { return job + "/" + numberKey(uint64(number)) }
+// keepsStep says that the job of a step outlasts a cut.
+func (s *State) keepsStep(key string, _ Step, at sweepPoint) bool {
+	id, _, _ := strings.Cut(key, "/")
+	job := s.jobs.peek(id)
+	return job != nil && (!job.Status.Final() || job.Seq >= at.mark)
+}
 
 // keepSteps makes a row of each step that an event brings.
 func (s *State) keepSteps(job *Job, e *eventlog.Event) {
 	switch d := e.Data.(type) {
 	case *eventlog.RunCreated:
 		for n, kept := range d.Steps {
-			s.steps.insert(stepKey(job.ID, n+1), Step{RunStep: kept})
+			s.steps.insert(numberedKey(job.ID, n+1), Step{RunStep: kept})
 		}
 	case *eventlog.StepEnded:
-		s.steps.insert(stepKey(job.ID, d.Number), Step{d.Attempt, d.RunStep})
+		s.steps.insert(numberedKey(job.ID, d.Number), Step{d.Attempt, d.RunStep})
 	}
 }
 
 // Steps lists the steps that a job has ended, in their order. Their contents are read-only.
 func (s *State) Steps(job *Job) []Step {
-	count := job.Progress().Steps
-	steps := make([]Step, 0, count)
-	saved := count // steps never change, and the unsaved ones are the last
-	for saved > 0 && s.steps.byKey[stepKey(job.ID, saved)] != nil {
-		saved--
-	}
-	if saved > 0 {
-		for _, encoded := range scan(s.backing.rows, prefixStep+stepKey(job.ID, 1), prefixStep+stepKey(job.ID, saved+1)) {
-			steps = append(steps, s.steps.decode(encoded))
+	steps := make([]Step, job.Progress().Steps)
+	stored := false
+	for n := range steps {
+		r := s.steps.byKey[numberedKey(job.ID, n+1)]
+		if stored = stored || r == nil; r != nil {
+			steps[n] = r.value
 		}
 	}
-	for n := saved + 1; n <= count; n++ {
-		steps = append(steps, s.steps.get(stepKey(job.ID, n)))
+	if stored { // steps never change, so memory and the store agree on those that both have
+		prefix := prefixStep + job.ID + "/"
+		for key, encoded := range scan(s.backing.rows, prefix, prefixStep+numberedKey(job.ID, len(steps)+1)) {
+			n, _ := strconv.Atoi(string(key[len(prefix):]))
+			steps[n-1] = s.steps.decode(encoded)
+		}
 	}
-	return slices.Clip(steps)
+	return slices.DeleteFunc(steps, func(step Step) bool { return step.Kind == "" && step.Name == "" }) // a cut is clearing its run
 }
 
 // Journal has what the next attempt of a job needs to go on.

@@ -1,6 +1,9 @@
 package projection
 
-import "iter"
+import (
+	"encoding/binary"
+	"iter"
+)
 
 // backing is what the tables of a state share.
 type backing struct {
@@ -8,7 +11,9 @@ type backing struct {
 	exclusive bool   // see State.SetExclusive
 	epoch     uint64 // the number of the next checkpoint, from 1
 	load      Load   // of that checkpoint
+	seq       uint64 // the commit of the event that is being folded
 	tables    []interface{ cut(*Checkpoint) }
+	stated    []statedTable // those of them that have a kind
 }
 
 // table has the rows of one kind. Memory has those that were used since the last checkpoint that the store has; a row in
@@ -16,6 +21,7 @@ type backing struct {
 type table[V any] struct {
 	*backing
 	tableOptions[V]
+	lifeOptions[V]
 	prefix  string
 	byKey   map[string]*row[V]
 	touched []*row[V] // in this epoch
@@ -35,6 +41,7 @@ type row[V any] struct {
 	key     string
 	value   V
 	exists  bool
+	stated  uint64 // the commit with its last statement: see statedTable
 	changed bool   // in its epoch
 	epoch   uint64 // in which it was last used
 	stored  storedRow
@@ -46,9 +53,11 @@ type storedRow struct {
 	index []indexRow
 }
 
-func newTable[V any](b *backing, prefix string, options tableOptions[V]) *table[V] {
-	t := &table[V]{backing: b, tableOptions: options, prefix: prefix, byKey: map[string]*row[V]{}}
-	b.tables = append(b.tables, t)
+func newTable[V any](b *backing, prefix string, options tableOptions[V], life lifeOptions[V]) *table[V] {
+	t := &table[V]{backing: b, tableOptions: options, lifeOptions: life, prefix: prefix, byKey: map[string]*row[V]{}}
+	if b.tables = append(b.tables, t); life.kind != "" {
+		b.stated = append(b.stated, t)
+	}
 	return t
 }
 
@@ -88,6 +97,9 @@ func (t *table[V]) edit(key string) V {
 
 func (t *table[V]) put(key string, value V) {
 	r := t.use(key)
+	if !r.exists {
+		r.stated = t.seq
+	}
 	r.value, r.exists, r.changed = value, true, true
 }
 
@@ -139,6 +151,7 @@ func (t *table[V]) use(key string) *row[V] {
 func (t *table[V]) admit(key string, encoded []byte) *row[V] {
 	r := &row[V]{key: key}
 	if encoded != nil {
+		r.stated, _ = t.split(encoded)
 		r.value, r.exists, r.stored.hash = t.decode(encoded), true, hashRow(t.prefix+key, encoded)
 		if t.index != nil {
 			r.stored.index = t.index(r.value)
@@ -162,7 +175,25 @@ func (t *table[V]) read(key string) []byte {
 	return encoded
 }
 
-func (t *table[V]) decode(encoded []byte) (value V) {
+// split takes the commit of the last statement off a stored row, if its table has a kind.
+func (t *table[V]) split(encoded []byte) (stated uint64, value []byte) {
+	if t.kind == "" {
+		return 0, encoded
+	}
+	return splitStated(encoded)
+}
+
+func splitStated(encoded []byte) (stated uint64, value []byte) {
+	stated, size := binary.Uvarint(encoded)
+	return stated, encoded[max(size, 0):]
+}
+
+func (t *table[V]) decode(encoded []byte) V {
+	_, value := t.split(encoded)
+	return t.decodeValue(value)
+}
+
+func (t *table[V]) decodeValue(encoded []byte) (value V) {
 	if t.blank != nil {
 		value = t.blank()
 	}
@@ -181,6 +212,7 @@ func (t *table[V]) cut(c *Checkpoint) {
 		r.changed = false
 		value, next := r.value, change{prefix: t.prefix, key: r.key, stored: &r.stored, unhashed: t.unhashed}
 		if r.exists {
+			next.stated, next.hasStated = r.stated, t.kind != ""
 			if t.copy != nil {
 				value = t.copy(value)
 			}

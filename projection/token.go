@@ -10,8 +10,8 @@ import (
 // Token is a token of a user.
 type Token struct {
 	eventlog.TokenCreated
-	Created   eventlog.Time
-	CreatedBy string
+	Created   eventlog.Time `json:"created"`
+	CreatedBy string        `json:"created_by"`
 }
 
 // Token finds a token that is valid at a time by its hash. The user may be nil. The time of the comparison tells nothing
@@ -30,8 +30,8 @@ func (u *User) Token(hash string, now eventlog.Time) (Token, bool) {
 
 // TokenCount counts the tokens that a user has got in the hour of the last one.
 type TokenCount struct {
-	Hour  int64 // since 1970
-	Count int
+	Hour  int64 `json:"hour"` // since 1970
+	Count int   `json:"count"`
 }
 
 func hourOf(t eventlog.Time) int64 { return int64(t) / time.Hour.Milliseconds() }

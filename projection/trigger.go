@@ -19,6 +19,8 @@ type Trigger struct {
 	// LastRun is the newest run, by schedule or by hand but not of a backfill, and LastFor its time.
 	LastRun string        `json:"last_run"`
 	LastFor eventlog.Time `json:"last_for"`
+	// LastStatus is how LastRun has ended, and Queued until then. The run may end with history.
+	LastStatus Status `json:"last_status"`
 	// SetRevision is that of the last event that changed a field callers set.
 	SetRevision uint64 `json:"set_revision"`
 	// Born is the revision of its creation: 1, or more if it was deleted before.
@@ -71,7 +73,7 @@ func (t *Trigger) apply(e *eventlog.Event) {
 			t.Backfill.fired(d)
 			return
 		}
-		t.LastRun, t.LastFor = d.Run, d.ScheduledFor
+		t.LastRun, t.LastFor, t.LastStatus = d.Run, d.ScheduledFor, Queued
 		if !d.Manual {
 			t.decided(d.ScheduledFor, d.NextRun)
 			t.Served = max(t.Served, cmp.Or(d.MovedFrom, d.ScheduledFor))
@@ -114,7 +116,11 @@ func (t *Trigger) apply(e *eventlog.Event) {
 
 // countFailure tells the trigger of a run how the run has ended.
 func (s *State) countFailure(job *Job) {
-	switch t := s.Trigger(job.Trigger); {
+	t := s.Trigger(job.Trigger)
+	if t != nil && t.LastRun == job.ID && job.Status.Final() {
+		s.triggers.edit(t.ID).LastStatus = job.Status
+	}
+	switch {
 	case t == nil, job.Backfill: // a past day says nothing about the health of the schedule
 	case job.Status == Failed:
 		s.triggers.edit(t.ID).FailuresInARow++
@@ -165,6 +171,19 @@ func (s *State) evolveTrigger(e *eventlog.Event, seq uint64) {
 		s.addJob(job)
 		s.keepJob(job)
 	}
+	s.schedule(t)
+}
+
+// adoptTrigger takes a restated trigger.
+func (s *State) adoptTrigger(id string, restated *Trigger) {
+	t := s.triggers.edit(id)
+	if t == nil {
+		t = restated
+		s.triggers.put(id, t)
+		s.triggersByAge = slices.Insert(s.triggersByAge, s.triggersByAge.search(t.created()), t)
+	}
+	s.schedules.remove(t)
+	*t = *restated
 	s.schedule(t)
 }
 

@@ -27,7 +27,7 @@ func Partition(id string) int {
 // partitionOf returns the partition that an event must name.
 func partitionOf(e *Event) int {
 	switch e.Entity {
-	case "node", "partitions", "cluster":
+	case "node", "partitions", "cluster", "history":
 		return -1
 	case "item", "trigger", "run", "message":
 		return Partition(e.Subject)

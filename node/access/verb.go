@@ -37,6 +37,7 @@ var leastRoles = byVerb(map[Role]string{
 		trigger.create trigger.update trigger.delete trigger.pause trigger.resume trigger.run trigger.backfill`,
 	Superuser: `
 		cluster.remove cluster.transfer cluster.resume cluster.backup cluster.record_backup
+		history.set history.cut
 		user.create user.update user.delete user.set_role`,
 })
 

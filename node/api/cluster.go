@@ -28,6 +28,7 @@ type ClusterStatus struct {
 	// long.
 	MoreExecutors int            `json:"more_executors,omitzero"`
 	Stream        StreamStatus   `json:"stream"`
+	History       HistoryStatus  `json:"history,omitzero"`
 	Items         map[Status]int `json:"items"`
 	Limits        Limits         `json:"limits"`
 	// Hold is set from a restore until cluster.resume.

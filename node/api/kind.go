@@ -56,6 +56,7 @@ func Verbs() map[string][]string {
 	verbs := map[string][]string{
 		"cluster": {"status", "remove", "transfer", "resume", "backup", "record_backup"},
 		"audit":   {"events", "at", "verify"},
+		"history": {"set", "cut"},
 		"message": {"send", "send_many", "unmatched"},
 	}
 	for _, kind := range Kinds() {

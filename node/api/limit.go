@@ -14,6 +14,9 @@ const (
 	// RequestBytesMax is the limit of NATS, which closes the connection of a caller that sends
 	// more.
 	RequestBytesMax = 1 << 20
+	// KeepMin and KeepBytesMin are the lowest limits of history. Below them, a slip of a unit would delete nearly all of it.
+	KeepMin      = eventlog.Duration(time.Hour)
+	KeepBytesMin = eventlog.Size(1 << 20)
 	// DataBytesMax bounds the data of an item: it travels with
 	// each attempt and lives in an event.
 	DataBytesMax = 256 << 10

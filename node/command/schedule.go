@@ -84,9 +84,9 @@ func (c ScheduleItem) decide(state *projection.State) ([]eventlog.Event, error) 
 		return nil, api.Errorf(api.IllegalTransition, "", "attempt %d of %s is not running on this executor", c.Attempt, show(c.Run))
 	}
 	c.item.ID = c.ItemID(state, job)
-	if there := state.Job(c.item.ID); there != nil && there.Scheduled {
+	if state.Scheduled(c.item.ID).Run != "" {
 		return nil, nil // an earlier attempt created it, or this one before
-	} else if there != nil { // a caller has created an item with this id
+	} else if state.Job(c.item.ID) != nil { // a caller has created an item with this id
 		return nil, api.Errorf(api.AlreadyExists, "name", "the id that the item would get, %s, is taken: give the item another name", show(c.item.ID))
 	}
 	c.item.User = job.Live.Runner()
@@ -120,8 +120,8 @@ func (c ScheduleItem) ItemID(state *projection.State, job *projection.Job) strin
 	ofStep := ScheduledID(c.Run, job.FirstClaimed, c.step+"\x00"+c.item.Name()) // no name has this character
 	// Up to the release d5bd543, items of steps had ids without the step. Such an item that is younger than the last stored
 	// step comes from an earlier try of this one.
-	old := state.Job(ofRun)
-	if old != nil && old.Scheduled && old.Created > job.Progress().Last && !c.alsoOutside && state.Job(ofStep) == nil {
+	old := state.Scheduled(ofRun)
+	if old.Created > job.Progress().Last && !c.alsoOutside && state.Scheduled(ofStep).Run == "" {
 		return ofRun
 	}
 	return ofStep

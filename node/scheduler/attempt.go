@@ -24,13 +24,9 @@ type attempt struct {
 	function *projection.Function
 	user     *projection.User
 
-	// automation is set if the leader carries the attempt out itself: see attempts.load.
+	// automation is set if the leader carries the attempt out itself: see attempts.carryOut.
 	automation *projection.Automation
-	loading    bool
 	steps      int // how many its run had when since was set
-
-	claimed *projection.Function // see claimedFunction
-	reading bool                 // claimedFunction is reading the log
 
 	sent       time.Time // when it was last sent, or known to have arrived; zero: never
 	sends      int
@@ -70,6 +66,24 @@ func (a *attempt) resolve(state *projection.State) bool {
 	return true
 }
 
+// terms are what held for the function of an attempt at its claim.
+type terms struct {
+	version int
+	timeout eventlog.Duration
+}
+
+// claimedTerms does not rely on the executor. The state has them also if a former leader made the claim.
+func (t *attempts) claimedTerms(a *attempt) terms {
+	if a.function != nil {
+		return terms{a.function.Version, a.function.Timeout}
+	}
+	job := t.decider.state.Job(a.job)
+	if job == nil || job.Live.Run.Timeout == 0 { // of an automation
+		return terms{timeout: api.TimeoutMax}
+	}
+	return terms{job.Live.Run.Version, job.Live.Run.Timeout}
+}
+
 // attempts has the open ones. It sends them to their executors, and decides how each one ended.
 type attempts struct {
 	cfg       *Config
@@ -77,7 +91,6 @@ type attempts struct {
 	loop      *loop
 	decider   *decider
 	executors *executors
-	versions  *versions
 	open      map[string]*attempt       // by run
 	cancels   map[string]*cancelRequest // by run
 	lastUser  lastUser
@@ -102,7 +115,7 @@ func (t *attempts) stored(c *commit) {
 		switch e := t.executors.of(a); {
 		case a.ended || t.open[a.run] != a: // it ended meanwhile
 		case a.automation != nil:
-			t.load(a)
+			t.carryOut(a)
 		case e != nil:
 			e.claims = append(e.claims, a)
 			if t.sendable(e, a, false) {
@@ -159,7 +172,7 @@ func (t *attempts) takeOver() {
 		if t.decider.state.Cluster().Held() {
 			t.end(a, command.EndedLost, command.Reported{})
 		} else if a.automation != nil {
-			t.load(a)
+			t.carryOut(a)
 		}
 	}
 }

@@ -21,7 +21,8 @@ func (h *harness) join(name string, faults memlog.Faults) *scheduler.Scheduler {
 	h.t.Helper()
 	h.processes++
 	s := scheduler.New(scheduler.Config{
-		Node: name, Process: fmt.Sprint(name, h.processes), Version: "test",
+		Purge: h.log.Purge,
+		Node:  name, Process: fmt.Sprint(name, h.processes), Version: "test",
 		Log: h.log.With(faults), Stream: streamID, Bus: h.bus, Clock: h.clock,
 		Store: h.store, SaveRows: h.saveRows, AuditEvery: h.auditEvery, Logger: h.logger,
 	})

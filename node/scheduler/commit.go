@@ -1,6 +1,7 @@
 package scheduler
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"sync/atomic"
@@ -26,6 +27,8 @@ type commit struct {
 	events  []eventlog.Event
 	encoded []eventlog.Encoded
 	prev    []uint64
+	padding int               // spaces at its end
+	closed  []byte            // its body, once the state has digested it
 	first   map[entity]uint64 // prev of the entity's next event in this commit
 
 	// What the dispatcher does when the commit is stored.
@@ -70,12 +73,14 @@ func (c *commit) add(e *eventlog.Event, encoded eventlog.Encoded, before uint64)
 	if e.Former != 0 {
 		c.first[of] = 0 // prev links the events of one life
 	}
-	c.size += encoded.Size()
+	c.padding += eventlog.Padding(e)
+	c.size += encoded.Size() + eventlog.Padding(e)
 }
 
 // body is the commit as it is stored.
 func (c *commit) body() []byte {
-	return eventlog.AppendCommit(make([]byte, 0, c.size+2), c.encoded, c.prev)
+	body := eventlog.AppendCommit(make([]byte, 0, c.size+2), c.encoded, c.prev)
+	return append(body, bytes.Repeat([]byte{' '}, c.padding)...)
 }
 
 var (

@@ -33,6 +33,7 @@ func (w *committer) send() {
 		return
 	}
 	if c := w.decider.commits.next(time.Now()); c != nil {
+		w.decider.digest()
 		w.sealed <- sealed{c, w.decider.commits.folded}
 	}
 }
@@ -44,8 +45,7 @@ func (w *committer) run(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case m := <-w.sealed:
-			c, begun := m.c, time.Now()
-			body := c.body()
+			c, body, begun := m.c, m.c.closed, time.Now()
 			err := w.store(ctx, m.after, c.id, body)
 			switch {
 			case errors.Is(err, errTaken) && !w.cfg.Alone:

@@ -3,6 +3,7 @@ package scheduler
 import (
 	"context"
 	"log/slog"
+	"math"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -62,6 +63,17 @@ type Config struct {
 	Store store.Dir
 	// SaveRows is after how many used rows they go to the store. Defaults to 4,000: the loop copies them in a few milliseconds.
 	SaveRows int
+	// Purge removes the messages before a sequence from the stream. After an error it is called again. If it is nil, a cut
+	// leaves them there.
+	Purge func(ctx context.Context, before uint64) error
+	// CutGrace is how much history each cut leaves. Defaults to projection.RequestMemory.
+	CutGrace time.Duration
+	// PadBytes is how much padding fills the stream's last file before a mark. Defaults to none.
+	PadBytes int
+	// Room returns how many bytes a sweep may write while the disk is full. It must be fast. Defaults to no limit.
+	Room func() int64
+	// Doubt returns the highest projection.State.Doubt of the other members, and whose it is. It must be fast. Defaults to 0.
+	Doubt func() (seq uint64, node string)
 	// AuditEvery is after how many messages nodes compare their states. Defaults to 4,096.
 	AuditEvery uint64
 	// Housekeeping is how often the scheduler looks for lost executors, jumps of the clock and
@@ -87,6 +99,15 @@ func (c Config) WithDefaults() Config {
 	}
 	if c.SaveRows == 0 {
 		c.SaveRows = 4000
+	}
+	if c.CutGrace == 0 {
+		c.CutGrace = projection.RequestMemory
+	}
+	if c.Room == nil {
+		c.Room = func() int64 { return math.MaxInt64 }
+	}
+	if c.Doubt == nil {
+		c.Doubt = func() (uint64, string) { return 0, "" }
 	}
 	if c.AuditEvery == 0 {
 		c.AuditEvery = 4096

@@ -116,6 +116,9 @@ func (d *decider) gather(events []eventlog.Event) error {
 	if len(events) == 0 {
 		return nil
 	}
+	if err := d.restate(d.state.Restatements(events)); err != nil {
+		return err
+	}
 	c := d.commits.filling
 	if c == nil {
 		d.cutForAudit()
@@ -141,6 +144,30 @@ func (d *decider) gather(events []eventlog.Event) error {
 		d.react(&events[0], reactions)
 	}
 	return nil
+}
+
+// restate adds restatements to the open commits. Unlike the events of a command, they need not share one.
+func (d *decider) restate(all []*eventlog.HistoryRestated) error {
+	if len(all) == 0 {
+		return nil
+	}
+	events := command.Restating(d.now(), all)
+	for n := range events {
+		if err := d.gather(events[n : n+1]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// digest writes the bodies of the commits that take no more events, and adds them to the seal.
+func (d *decider) digest() {
+	for _, c := range d.commits.open {
+		if c.closed == nil && c != d.commits.filling {
+			c.closed = c.body()
+			d.state.Digest(c.seq, c.closed, c.events)
+		}
+	}
 }
 
 // encode gives events the ids that they have at the end of a commit, and writes them.

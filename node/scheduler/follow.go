@@ -43,11 +43,27 @@ func (f *follower) run(ctx context.Context) {
 		case ctx.Err() != nil:
 		case errors.Is(err, eventlog.ErrDamaged):
 			f.loop.fail(err)
+		case errors.Is(err, eventlog.ErrNotFound):
+			f.missed(ctx, from)
+			from = max(from, f.stats.LastSeq.Load()+1)
 		default:
 			f.cfg.Logger.Warn("the event log cannot be followed: trying again", "from", from, "error", err)
 		}
 		return false, nil
 	})
+}
+
+// missed has the store built anew, since a cut has purged a message that this node has not folded.
+func (f *follower) missed(ctx context.Context, seq uint64) {
+	rebuild := func() {
+		if f.decider.commits.folded < seq {
+			f.decider.store.Fail(errBehindCut)
+		}
+	}
+	select {
+	case f.loop.stream <- rebuild:
+	case <-ctx.Done():
+	}
 }
 
 // take brings one message to the loop, and returns when it is folded.

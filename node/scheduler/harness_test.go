@@ -90,7 +90,7 @@ func (h *harness) bootOn(log eventlog.Log) *scheduler.Scheduler {
 		Node: "local", Process: string(rune('A' + h.processes)), Version: "test",
 		Log: log, Alone: true, Stream: streamID, Bus: h.bus, Store: h.store, SaveRows: h.saveRows,
 		Clock:  h.clock,
-		Logger: h.logger, EventLevel: h.eventLevel,
+		Logger: h.logger, EventLevel: h.eventLevel, Purge: h.log.Purge,
 	})
 	if err := s.Start(h.t.Context()); err != nil {
 		h.t.Fatal(err)
@@ -174,7 +174,7 @@ func (h *harness) commits() []check.Commit {
 	}
 	var all []check.Commit
 	done := errors.New("done")
-	err = h.log.Follow(h.t.Context(), 1, func(m eventlog.Message) error {
+	err = h.log.Follow(h.t.Context(), info.FirstSeq, func(m eventlog.Message) error {
 		all = append(all, check.Commit{Seq: m.Seq, Subject: eventlog.DefaultPrefix.Subject(m.Node), Body: m.Body})
 		if m.Seq == info.LastSeq {
 			return done

@@ -31,16 +31,13 @@ func (t *attempts) closeOverdue(now time.Time) {
 			t.closeHung(a, command.EndedCanceled, command.Reported{})
 			continue
 		}
-		f := t.claimedFunction(a)
-		if f == nil {
-			continue
-		}
-		timeout := t.decider.state.Job(a.job).Live.TimeoutOr(f.Timeout)
+		claimed := t.claimedTerms(a)
+		timeout := t.decider.state.Job(a.job).Live.TimeoutOr(claimed.timeout)
 		if open <= max(0, time.Duration(timeout)-a.openBefore)+grace {
 			continue
 		}
 		t.closeHung(a, command.EndedFailed, command.Reported{
-			FunctionVersion: f.Version,
+			FunctionVersion: claimed.version,
 			Error: eventlog.Error{Type: command.ErrorTimeout, Message: fmt.Sprintf(
 				"no result within %s, and executor %s did not stop the run: restart that executor", timeout, a.executor.name)},
 		})

@@ -44,15 +44,36 @@ type loader struct {
 	stats       *Stats
 	fold        func(*projection.State, eventlog.Message) ([]eventlog.Event, error)
 	storeFailed func() // for the stores that it opens
+	first       uint64 // of the log
 	from        uint64 // where the fold began
 }
 
 // load folds the log up to a sequence. The error is one of the log; after it, load can go on.
-func (l *loader) load(ctx context.Context, last uint64) error {
+func (l *loader) load(ctx context.Context, first, last uint64) error {
+	l.first = first
+	err := l.loadAnyhow(ctx, last)
+	if errors.Is(err, eventlog.ErrNotFound) {
+		if info, failed := l.cfg.Log.Info(ctx); failed == nil && info.FirstSeq > first { // it was purged meanwhile
+			return l.load(ctx, info.FirstSeq, max(last, info.LastSeq))
+		}
+	}
+	if err == nil && first > 1 && (!l.state.Complete() || first > l.state.History().Cleared) {
+		return fmt.Errorf("%w: it begins at sequence %d, and no cut has removed the events before that: restore its files or a backup", eventlog.ErrDamaged, first)
+	}
+	return err
+}
+
+// errBehindCut says that a state cannot be continued.
+var errBehindCut = errors.New("history was cut after its last message")
+
+// loadAnyhow tries the store, then an empty one, and then memory.
+func (l *loader) loadAnyhow(ctx context.Context, last uint64) error {
 	err := l.loadFrom(ctx, l.cfg.Store, last)
 	if unusable(err) && !store.DiskFull(err) {
 		if errors.Is(err, projection.ErrOtherForm) {
 			l.cfg.Logger.Info("another release wrote the store: reading the whole event log instead, once")
+		} else if errors.Is(err, errBehindCut) {
+			l.cfg.Logger.Info("history was cut while this node was behind: reading the whole event log")
 		} else {
 			l.cfg.Logger.Warn("the store cannot be used: reading the whole event log instead", "error", err)
 		}
@@ -109,9 +130,9 @@ func (l *loader) loadFrom(ctx context.Context, dir store.Dir, last uint64) (err 
 			return err
 		}
 		if state.Seq() == 0 && last > 1 {
-			l.cfg.Logger.InfoContext(logging.State(storeTopic), "the store is empty: building it from the event log", "messages", last)
+			l.cfg.Logger.InfoContext(logging.State(storeTopic), "the store is empty: building it from the event log", "messages", last+1-l.first)
 		}
-		l.state, l.saved, l.from = state, state.Seq(), state.Seq()
+		l.state, l.saved, l.from = state, state.Seq(), max(state.Seq(), l.first-1)
 	}
 	return l.foldTo(ctx, last)
 }
@@ -123,6 +144,9 @@ func (l *loader) checkHistory(ctx context.Context, state *projection.State, last
 	if seq == 0 {
 		return nil
 	}
+	if seq < l.first {
+		return asUnusable(errBehindCut)
+	}
 	if seq > last {
 		return asUnusable(fmt.Errorf("it has message %d, and the event log ends at %d", seq, last))
 	}
@@ -131,8 +155,12 @@ func (l *loader) checkHistory(ctx context.Context, state *projection.State, last
 		if m, err = l.cfg.Log.Get(ctx, seq); err == nil || l.cfg.Alone || errors.Is(err, eventlog.ErrDamaged) {
 			return true, err
 		}
-		return false, nil
+		info, _ := l.cfg.Log.Info(ctx) // without an answer, Get is repeated
+		return info.FirstSeq > seq, nil
 	})
+	if err == nil && m.Seq == 0 {
+		return eventlog.ErrNotFound
+	}
 	if err == nil && (m.ID != state.LastCommit || m.ID == "") {
 		return asUnusable(fmt.Errorf("it is of another copy of this directory, with another message %d", seq))
 	}
@@ -147,9 +175,12 @@ func (l *loader) foldTo(ctx context.Context, last uint64) error {
 	if l.state.Seq() >= last {
 		return nil
 	}
+	if seq := l.state.Seq(); seq != 0 && seq+1 < l.first {
+		return asUnusable(errBehindCut)
+	}
 	reported := time.Now()
 	var unread error
-	err := l.cfg.Log.Follow(ctx, l.state.Seq()+1, func(m eventlog.Message) error {
+	err := l.cfg.Log.Follow(ctx, max(l.state.Seq()+1, l.first), func(m eventlog.Message) error {
 		if unread = l.take(m); unread != nil || m.Seq >= last {
 			return errFolded
 		}

@@ -17,16 +17,18 @@ func (d *decider) react(first *eventlog.Event, reactions []command.React) {
 		if len(events) == 0 {
 			continue
 		}
-		encoded, size, err := d.encode(c, events)
+		all := append(command.Restating(d.now(), d.state.Restatements(events)), events...)
+		encoded, size, err := d.encode(c, all)
 		if err != nil || c.size+size > eventlog.CommitWithRulesBytesMax-command.NoRoomBytesMax {
 			noRoom.Add(events)
 			continue
 		}
-		reactions = append(reactions, command.Reactions(d.state, d.rulebook, events, reactions[0].LedBy)...)
-		d.add(c, events, encoded)
+		reactions = append(reactions, command.Reactions(d.state, d.rulebook, all, reactions[0].LedBy)...)
+		d.add(c, all, encoded)
 	}
 	if len(noRoom) > 0 {
 		events := []eventlog.Event{noRoom.Event(first)}
+		events = append(command.Restating(d.now(), d.state.Restatements(events)), events...)
 		encoded, _, _ := d.encode(c, events) // it has only ids and a constant text
 		d.add(c, events, encoded)
 	}

@@ -22,7 +22,7 @@ func (f *follower) readLog(ctx context.Context) error {
 		return err
 	}
 	l := f.newLoader(nil)
-	if err = l.load(ctx, info.LastSeq); err == nil {
+	if err = l.load(ctx, info.FirstSeq, info.LastSeq); err == nil {
 		err = f.checkStreamID(l.state)
 	}
 	if err != nil {
@@ -85,7 +85,7 @@ func (f *follower) reload() {
 		err := retry.Until(ctx, followAgainAfter, func() (bool, error) {
 			info, err := f.cfg.Log.Info(ctx)
 			if err == nil {
-				err = l.load(ctx, max(info.LastSeq, least))
+				err = l.load(ctx, info.FirstSeq, max(info.LastSeq, least))
 			}
 			if errors.Is(err, eventlog.ErrDamaged) {
 				return true, err

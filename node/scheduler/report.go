@@ -35,12 +35,8 @@ func (t *attempts) report(executor string, o wire.Outcome) {
 		}
 		return
 	default:
-		f := t.claimedFunction(a)
-		if f == nil {
-			return // the executor sends the report again
-		}
 		how, what := Reported(o)
-		what.FunctionVersion = f.Version
+		what.FunctionVersion = t.claimedTerms(a).version
 		t.end(a, how, what)
 		switch o.Kind {
 		case wire.HandedBack, wire.Lost:

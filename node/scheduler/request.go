@@ -145,6 +145,8 @@ func (q *requests) checkDisk(c command.Command) error {
 	switch c := c.(type) {
 	case command.CancelJob, command.PauseTrigger, command.PauseRule, command.Delete:
 		return nil // they need little, and less is stored afterwards
+	case command.LimitHistory, command.EraseHistory:
+		return nil // they make room
 	case command.DeleteToken, command.SetRole:
 		return nil // operators must be able to lock others out
 	case command.Login:

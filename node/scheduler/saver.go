@@ -50,8 +50,9 @@ func (d *decider) lastDecided() (seq uint64, id string) {
 // cut takes a checkpoint. The next event begins another commit, so the checkpoint has a prefix of the log.
 func (d *decider) cut() {
 	begun := time.Now()
-	c := d.state.Checkpoint(d.lastDecided())
 	d.commits.filling = nil
+	d.digest()
+	c := d.state.Checkpoint(d.lastDecided())
 	d.checkpoints.queue, d.checkpoints.cut, d.checkpoints.cutAt = append(d.checkpoints.queue, c), c.Seq, begun
 	d.stats.stalled(time.Since(begun))
 }

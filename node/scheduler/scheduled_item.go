@@ -39,11 +39,7 @@ func (q *questions) ask(executor string, ask wire.CallbackRequest) {
 	}
 	a, version := q.attempts.open[ask.Run], 0
 	if ask.Step != nil && a != nil {
-		f := q.attempts.claimedFunction(a)
-		if f == nil {
-			return // the executor asks again
-		}
-		version = f.Version
+		version = q.attempts.claimedTerms(a).version
 	}
 	select {
 	case q.answering <- struct{}{}:
@@ -80,7 +76,11 @@ func (q *questions) answer(ctx context.Context, executor string, ask wire.Callba
 		if run == nil || failed != nil {
 			return
 		}
-		job := state.Job(c.ItemID(state, run))
+		id := c.ItemID(state, run)
+		job := state.Job(id)
+		if gone := state.Scheduled(id); job == nil && gone.Run != "" {
+			job = &projection.Job{ID: id, RunDateTime: gone.RunDateTime} // it has ended with history
+		}
 		if job == nil && !full {
 			job = state.ByKey(ask.Item.Key, projection.Queued) // it stands for the new item, or the command has failed
 		}

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/projection"
 )
 
 // Scheduler follows the event log, and decides while its node leads the cluster.
@@ -42,8 +41,7 @@ func New(config Config) *Scheduler {
 	s.executors = &executors{cfg: cfg, decider: s.decider, byName: map[string]*executor{}, avoided: map[string]avoidance{}}
 	s.attempts = &attempts{
 		cfg: cfg, stats: stats, loop: loop, decider: s.decider, executors: s.executors,
-		versions: &versions{cfg: cfg, loop: loop, decider: s.decider, log: eventlog.NewCached(cfg.Log), pinned: map[codeKey]projection.Record{}},
-		open:     map[string]*attempt{}, cancels: map[string]*cancelRequest{},
+		open: map[string]*attempt{}, cancels: map[string]*cancelRequest{},
 	}
 	s.dispatcher = &dispatcher{cfg: cfg, stats: stats, loop: loop, decider: s.decider, executors: s.executors, attempts: s.attempts}
 	hashes := &hashes{cfg: cfg, loop: loop, decider: s.decider, comparisons: map[uint64]*comparison{}}
@@ -56,6 +54,7 @@ func New(config Config) *Scheduler {
 	s.turns = &turns{
 		cfg: cfg, loop: loop, decider: s.decider, dispatcher: s.dispatcher,
 		committer: s.committer, follower: s.follower, saver: s.saver, hashes: hashes,
+		historian: &historian{cfg: cfg, stats: stats, loop: loop, decider: s.decider},
 	}
 	questions := &questions{
 		cfg: cfg, loop: loop, decider: s.decider, executors: s.executors, attempts: s.attempts,

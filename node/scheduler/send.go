@@ -63,8 +63,9 @@ func (t *attempts) sendable(e *executor, a *attempt, again bool) bool {
 func (t *attempts) pack(e *executor, a *attempt, withCode bool) {
 	job := t.decider.state.Job(a.job)
 	if job.HasSteps() && job.Pinned() != a.function.Version {
-		t.load(a)
-		return
+		pinned, old := *a.function, t.decider.state.Version(job.Target, job.Pinned()) // the settings are those of today
+		pinned.Version, pinned.Code = old.Version, old.Code
+		a.function = &pinned
 	}
 	a.sent = time.Now()
 	a.sends++

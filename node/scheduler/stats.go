@@ -19,6 +19,7 @@ type Stats struct {
 	unknownSince                 atomic.Int64           // Unix milliseconds; 0: every outcome is known
 	logAnswered                  atomic.Int64           // Unix milliseconds: when the stream was last asked and answered
 	unserved                     atomic.Pointer[string] // pools in which runs wait and no executor is alive
+	history                      atomic.Pointer[error]  // see Scheduler.CheckHistory
 	clock                        atomic.Pointer[clockBehind]
 }
 

@@ -17,7 +17,8 @@ func (noRows) DeleteRange(_, _ []byte) {}
 func (h *harness) fold(state *projection.State, last uint64) *projection.State {
 	h.t.Helper()
 	for state.Seq() < last {
-		m, err := h.log.Get(h.t.Context(), state.Seq()+1)
+		info, _ := h.log.Info(h.t.Context()) // it fails only by an injected fault
+		m, err := h.log.Get(h.t.Context(), max(state.Seq()+1, info.FirstSeq))
 		if err != nil {
 			h.t.Fatal(err)
 		}

@@ -20,6 +20,7 @@ type turns struct {
 	follower   *follower
 	saver      *saver
 	hashes     *hashes
+	historian  *historian
 
 	inbox, stream chan func() // those of the loop; nil while they may begin no turn
 	dueFrom       time.Time   // see takeDue
@@ -78,6 +79,7 @@ func (t *turns) take(work func(), timer *time.Timer) {
 	if d.decides() && !d.commits.draining && !d.held() {
 		more = t.startDue(more)
 	}
+	t.historian.step()
 	t.saver.step() // first, since a commit that it cuts off must not wait for a later turn
 	t.committer.send()
 }
@@ -184,6 +186,7 @@ func (t *turns) setTimer(timer *time.Timer, more bool) {
 	if d.commits.sending == nil && len(d.commits.open) > 0 && !d.stale {
 		wake(d.commits.gathersUntil())
 	}
+	wake(t.historian.nextWake())
 	if more {
 		wake(now)
 	}
@@ -203,6 +206,7 @@ func (t *turns) housekeep() {
 	t.decider.checkClock()
 	t.decider.logHold()
 	t.hashes.compare()
+	t.historian.look()
 }
 
 // storeRest stores the open commits when the loop ends. It gives up after stopAppendMax.

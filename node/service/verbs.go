@@ -69,6 +69,7 @@ func newVerbs(cfg Config, changer *changer, cluster *cluster, messages *messages
 	add(entityAudit, newVerifications(cfg, reader, waits, life).verbs())
 	add(access.Cluster, cluster.verbs())
 	add(access.Cluster, map[string]verb{"backup": backupVerb(reader, cfg.Backup)})
+	add(eventlog.EntityHistory, (&history{scheduler: sched, changer: changer}).verbs())
 	add(access.Cluster, (&restores{scheduler: sched, reader: reader, changer: changer}).verbs())
 	return table
 }

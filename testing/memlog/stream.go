@@ -2,18 +2,20 @@ package memlog
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"sync"
 
 	"github.com/belfryhq/belfry/eventlog"
 )
 
-// stream holds the messages. Its first sequence is always 1.
+// stream holds the messages.
 type stream struct {
 	mu sync.Mutex
 	// messages by sequence, the first at index 0. A message with Seq 0 was dropped.
 	messages []eventlog.Message
 	holes    uint64 // dropped messages
+	purged   uint64 // how many of the first messages are gone
 	bytes    uint64
 	// grown is closed and replaced when anything changes.
 	grown chan struct{}
@@ -62,7 +64,7 @@ func (s *stream) info() eventlog.Info {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	n := uint64(len(s.messages))
-	return eventlog.Info{FirstSeq: 1, LastSeq: n, Messages: n - s.holes, Deleted: s.holes, Bytes: s.bytes, Replicas: 1, Heard: 1}
+	return eventlog.Info{FirstSeq: s.purged + 1, LastSeq: n, Messages: n - s.purged - s.holes, Deleted: s.holes, Bytes: s.bytes, Replicas: 1, Heard: 1}
 }
 
 // wait returns the message at seq. If it is not stored yet, it returns a channel that is closed at the next change. It
@@ -73,6 +75,9 @@ func (s *stream) wait(seq, delivered uint64) (eventlog.Message, <-chan struct{},
 	last := uint64(len(s.messages))
 	if last < delivered {
 		return eventlog.Message{}, nil, fmt.Errorf("%w: it ends at sequence %d, but %d was delivered", eventlog.ErrDamaged, last, delivered)
+	}
+	if seq <= s.purged {
+		return eventlog.Message{}, nil, fmt.Errorf("%w: sequence %d was purged", eventlog.ErrNotFound, seq)
 	}
 	if seq > last {
 		return eventlog.Message{}, s.grown, nil
@@ -98,6 +103,19 @@ func (l *Log) Truncate(seq uint64) {
 		s.messages = s.messages[:i]
 	}
 	s.changed()
+}
+
+// Purge removes the messages before a sequence.
+func (l *Log) Purge(_ context.Context, before uint64) error {
+	s := l.stream
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for s.purged+1 < before && s.purged < uint64(len(s.messages)) {
+		s.remove(s.purged + 1)
+		s.purged, s.holes = s.purged+1, s.holes-1
+	}
+	s.changed()
+	return nil
 }
 
 // Drop makes the message at seq unreadable, as a flipped bit does.

@@ -1,0 +1,47 @@
+package api
+
+import "github.com/belfryhq/belfry/eventlog"
+
+// HistorySet is the request of history.set. An absent field stays, and zero removes its limit.
+type HistorySet struct {
+	Keep      *eventlog.Duration `json:"keep,omitzero"`
+	KeepBytes *eventlog.Size     `json:"keep_bytes,omitzero"`
+}
+
+// HistoryLimits is the answer of history.set.
+type HistoryLimits struct {
+	eventlog.HistoryLimits
+}
+
+// HistoryErasing is the answer of history.cut. The leader carries the erasure out by itself.
+type HistoryErasing struct {
+	// Seq is the commit of the request: see Erasure.
+	Seq uint64 `json:"seq"`
+}
+
+// HistoryStatus says how much history Belfry has.
+type HistoryStatus struct {
+	// FirstSeq and Since say where history begins. FirstSeq is 1 before the first cut.
+	FirstSeq uint64        `json:"first_seq"`
+	Since    eventlog.Time `json:"since"`
+	// Bytes count against KeepBytes. DiskBytes are those of the answering node's data directory.
+	Bytes     int64 `json:"bytes"`
+	DiskBytes int64 `json:"disk_bytes"`
+	eventlog.HistoryLimits
+	// LimitedBy is the reason of the last cut: keep, keep_bytes or erasure. It is absent before the first one.
+	LimitedBy string `json:"limited_by,omitzero"`
+	// DiskFull is when the answering node's disk will be full at today's rate. It is absent if the limits prevent that.
+	DiskFull eventlog.Time `json:"disk_full,omitzero"`
+	// Erasure is the last one that was requested.
+	Erasure *Erasure `json:"erasure,omitzero"`
+}
+
+// Erasure is how far an erasure has come.
+type Erasure struct {
+	Seq uint64 `json:"seq"` // of its request
+	// CutAt is when history will be cut. It is absent afterwards.
+	CutAt eventlog.Time `json:"cut_at,omitzero"`
+	// Done and Pending name the members whose files no longer have the erased history, and the others.
+	Done    []string `json:"done"`
+	Pending []string `json:"pending"`
+}

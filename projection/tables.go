@@ -1,0 +1,43 @@
+package projection
+
+import "github.com/belfryhq/belfry/eventlog"
+
+// addTables makes all tables. A cut forgets their rows in this order: a job goes after its steps, since its id is free again.
+func (s *State) addTables() {
+	b := s.backing
+	for _, kind := range eventlog.Kinds() {
+		if kind.Definition {
+			s.definitions[kind.Entity] = newDefinitions(b, kind.Entity, s.adoptDefinition)
+		}
+	}
+	s.triggers = newTable(b, prefixTrigger, tableOptions[*Trigger]{resident: true, copy: func(t *Trigger) *Trigger { return new(t.Copy()) }},
+		lifeOptions[*Trigger]{kind: string(eventlog.EntityTrigger), open: always[*Trigger], adopt: s.adoptTrigger})
+	s.deleted = newTable(b, prefixDeletion, tableOptions[Deletion]{resident: true}, lifeOptions[Deletion]{kind: eventlog.RestatedDeletion})
+	s.tallies = newTable(b, prefixTally, tableOptions[*ruleTally]{resident: true, copy: func(t *ruleTally) *ruleTally { return new(*t) }},
+		lifeOptions[*ruleTally]{kind: eventlog.RestatedTally, alive: func(rule string, _ *ruleTally, _ sweepPoint) bool { return s.Rule(rule) != nil }})
+	s.versions = newTable(b, prefixVersion, tableOptions[Version]{}, lifeOptions[Version]{kind: eventlog.RestatedVersion, alive: s.isPinned})
+	s.steps = newTable(b, prefixStep, tableOptions[Step]{}, lifeOptions[Step]{kind: eventlog.RestatedStep, alive: s.keepsStep})
+	s.scheduled = newTable(b, prefixScheduled, tableOptions[Scheduled]{}, lifeOptions[Scheduled]{
+		kind: eventlog.RestatedScheduled, alive: func(_ string, item Scheduled, _ sweepPoint) bool { return !hasEnded(s.Run(item.Run)) },
+	})
+	s.jobs = newTable(b, prefixJob, tableOptions[*Job]{copy: func(job *Job) *Job { return new(job.Copy()) }, index: indexOf, release: s.releaseJob},
+		lifeOptions[*Job]{
+			kind: eventlog.RestatedJob, alive: func(_ string, job *Job, _ sweepPoint) bool { return !hasEnded(job) },
+			open: func(job *Job) bool { return !hasEnded(job) }, adopt: s.adoptJob, forgotten: s.forgetJob,
+		})
+	s.earlyCancels = newTable(b, prefixEarlyCancel, tableOptions[eventlog.Time]{}, lifeOptions[eventlog.Time]{
+		kind: eventlog.RestatedEarlyCancel, alive: func(_ string, until eventlog.Time, at sweepPoint) bool { return until >= at.now },
+	})
+	s.keysBegan = newTable(b, prefixKeyBegan, tableOptions[eventlog.Time]{}, lifeOptions[eventlog.Time]{kind: eventlog.RestatedKeyBegan, alive: s.delaysKey})
+	s.gates = newTable(b, prefixGate, tableOptions[gateRow]{}, lifeOptions[gateRow]{kind: eventlog.RestatedGate, alive: s.holdsGate})
+
+	// These end with history.
+	s.messages = newTable(b, prefixMessage, tableOptions[uint64]{}, lifeOptions[uint64]{kind: "message", alive: never[uint64]})
+	s.moves = newTable(b, prefixMove, tableOptions[eventlog.Time]{}, lifeOptions[eventlog.Time]{kind: "move", alive: never[eventlog.Time]})
+
+	// These follow from other rows, or end by themselves.
+	s.counts = newTable(b, prefixCount, tableOptions[int]{resident: true}, lifeOptions[int]{})
+	s.pins = newTable(b, prefixPin, tableOptions[int]{resident: true}, lifeOptions[int]{})
+	s.families = newTable(b, prefixFamily, tableOptions[family]{}, lifeOptions[family]{})
+	s.requests = newTable(b, prefixRequest, tableOptions[[]uint64]{unhashed: true}, lifeOptions[[]uint64]{}) // they are deleted by range
+}
