@@ -69,6 +69,10 @@ type messages struct {
 func (m *messages) offer(e *Event, ledBy []string) {
 	switch e.Entity {
 	case "message", "node", "partitions":
+	case "history":
+		if !slices.Contains([]string{"begun", "restated", "padded", "cleared"}, e.verb) {
+			m.offerAs(feedSubject(e.Entity, e.Subject, e.verb), e, nil, nil)
+		}
 	case "rule":
 		for _, id := range e.Data.Triggers {
 			m.offerAs(feedSubject("trigger", id, "created"), e, ledBy, m.rules.byID[e.Subject])

@@ -131,6 +131,10 @@ func (v *Verdict) event(e *Event) {
 	v.writers.judge(e)
 	v.Openings, v.Markers = v.writers.openings, v.writers.markers
 	v.requests.judge(e)
+	if e.Entity == "history" { // its subject may be a record, whose chain it is no part of
+		v.messages.offer(e, nil)
+		return
+	}
 	v.hold.judge(e, v.jobs.get(e.Subject))
 	entity := v.chains.judge(e)
 	effect := v.effects.take(e)
