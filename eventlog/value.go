@@ -176,12 +176,12 @@ func sizeUnits() []struct {
 		suffix string
 		factor int64
 	}{
-		{"GiB", 1 << 30}, {"MiB", 1 << 20}, {"KiB", 1 << 10},
-		{"GB", 1e9}, {"MB", 1e6}, {"KB", 1e3}, {"B", 1},
+		{"GiB", 1 << 30}, {"MiB", 1 << 20}, {"KiB", 1 << 10}, // String writes only these, which all releases read
+		{"TiB", 1 << 40}, {"TB", 1e12}, {"GB", 1e9}, {"MB", 1e6}, {"KB", 1e3}, {"B", 1},
 	}
 }
 
-// ParseSize reads a number of bytes with a unit (512MiB, 1GB) or without.
+// ParseSize reads a number of bytes with a unit (512MiB, 1GB, 1.5TiB) or without. It rounds to whole bytes.
 func ParseSize(s string) (Size, error) {
 	number, factor := s, int64(1)
 	for _, u := range sizeUnits() {
@@ -190,11 +190,13 @@ func ParseSize(s string) (Size, error) {
 			break
 		}
 	}
-	n, err := strconv.ParseInt(number, 10, 64)
-	if err != nil || n < 0 || n > (1<<62)/factor {
+	whole, digits, dotted := strings.Cut(number, ".")
+	n, err := strconv.ParseUint(strings.TrimPrefix(whole, "+"), 10, 63)
+	if err != nil || int64(n) > (1<<62)/factor || dotted && (factor == 1 || digits == "" || strings.Trim(digits, "0123456789") != "") {
 		return 0, fmt.Errorf("%q is not a size such as 512MiB", s)
 	}
-	return Size(n * factor), nil
+	fraction, _ := strconv.ParseFloat("0."+digits, 64) // only digits
+	return Size(int64(n)*factor + int64(fraction*float64(factor)+0.5)), nil
 }
 
 func (s Size) String() string {

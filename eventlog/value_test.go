@@ -58,13 +58,14 @@ func TestSizesAreReadAndWritten(t *testing.T) {
 	}{
 		"512MiB": {512 << 20, "512MiB"}, "1GiB": {1 << 30, "1GiB"}, "1024MiB": {1 << 30, "1GiB"}, "1GB": {1e9, "1000000000B"}, "1KB": {1000, "1000B"},
 		"3KiB": {3072, "3KiB"}, "1025": {1025, "1025B"}, "7B": {7, "7B"}, "0": {0, "0B"}, "64 MiB": {64 << 20, "64MiB"}, "2MB": {2e6, "2000000B"}, "4096B": {4096, "4KiB"},
+		"1.5TiB": {3 << 39, "1536GiB"}, "2TB": {2e12, "1953125000KiB"}, "50 GB": {5e10, "48828125KiB"}, "0.29KB": {290, "290B"},
 	} {
 		got, err := eventlog.ParseSize(in)
 		if err != nil || int64(got) != want.bytes || got.String() != want.written {
 			t.Errorf("%s is %s (%d), %v, want %s", in, got, got, err, want.written)
 		}
 	}
-	for _, in := range []string{"", "MiB", "-1", "-1MiB", "1.5GiB", "1mib", "1M", "1TiB", "9999999999GiB", "9223372036854775808", "x", "1 2B"} {
+	for _, in := range []string{"", "MiB", "-1", "-1MiB", "1.5", "1.5B", "1.GiB", "1,5GiB", "-0.5GiB", "1.5e3GiB", "1.2.3GiB", "1mib", "1M", "1PiB", "9999999999GiB", "9223372036854775808", "x", "1 2B"} {
 		if got, err := eventlog.ParseSize(in); err == nil || !strings.Contains(err.Error(), "512MiB") {
 			t.Errorf("%q was read as %s, error %v; want an error with an example", in, got, err)
 		}
