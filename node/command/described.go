@@ -35,6 +35,7 @@ type described struct {
 	FailuresInARow int             `json:"failures_in_a_row"`
 	Recovered      bool            `json:"recovered"`
 	CalledBy       *caller         `json:"called_by"`
+	Seal           string          `json:"seal"`
 	Link           string          `json:"link"`
 }
 
@@ -56,6 +57,8 @@ func (b *Rulebook) describe(state *projection.State, e *eventlog.Event) jsontext
 			d.Name = t.Name
 			d.target(state, t.Target())
 		}
+	case eventlog.EntityHistory:
+		d.Link = "/cluster"
 	default:
 		if r := state.Find(e.Entity, e.Subject); r != nil {
 			d.Name = r.Header().Name
@@ -186,6 +189,10 @@ func (d *described) payload(data eventlog.Payload) {
 	case *eventlog.LimitResumed:
 		d.Reason = p.Reason
 	case *eventlog.BackfillEnded:
+		d.Reason = p.Reason
+	case *eventlog.HistorySealed:
+		d.Seal = p.Seal.String()
+	case *eventlog.HistoryCut:
 		d.Reason = p.Reason
 	case *eventlog.Deleted:
 		if d.Name = p.Name; d.Trigger != nil || d.Function != nil {

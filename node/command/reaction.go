@@ -39,7 +39,7 @@ func Reactions(state *projection.State, book *Rulebook, events []eventlog.Event,
 			effects = d.Effects
 			all = append(all, failureReactions(state, book, e, ledBy)...)
 		}
-		if len(state.RulesOfEvents()) == 0 || !eventlog.HasFeed(e.Entity) || e.Type().Upkeep() || !awaited(state, subjectOf(e)) || ofATry(state, e) {
+		if len(state.RulesOfEvents()) == 0 || !seenByRules(e.Type()) || !awaited(state, subjectOf(e)) || ofATry(state, e) {
 			continue
 		}
 		r := React{Book: book, Event: e, LedBy: union(ledBy, ledByOf(state, e)...)}

@@ -60,6 +60,8 @@ func checkPatterns(field string, patterns eventlog.Subjects) error {
 	return nil
 }
 
+func seenByRules(t eventlog.Type) bool { return eventlog.HasFeed(t.Entity()) && !t.Upkeep() }
+
 // checkOwnPattern refuses a pattern that no event of Belfry can match: its rule would stay silent for ever.
 func checkOwnPattern(field, pattern string, words []string) error {
 	const entityAt, idAt = 2, 3
@@ -70,14 +72,17 @@ func checkOwnPattern(field, pattern string, words []string) error {
 	var verbs []string
 	for _, t := range append(eventlog.Types(), typeRuleFailed) {
 		switch entity := t.Entity(); {
-		case !eventlog.HasFeed(entity):
+		case !seenByRules(t):
 		case !eventlog.MatchSubject(pattern, eventlog.FeedSubject(entity, id, t.Verb())):
 			if len(words) > entityAt && words[entityAt] == string(entity) {
 				verbs = append(verbs, t.Verb())
 			}
-		case id == "*" || id == ">" || strings.HasPrefix(id, api.Prefix(string(entity))) && (entity != eventlog.EntityUser || words[entityAt] != "*"):
+		case id == "*" || id == ">" || entity != eventlog.EntityHistory && strings.HasPrefix(id, api.Prefix(string(entity))) && (entity != eventlog.EntityUser || words[entityAt] != "*"):
 			return nil
 		}
+	}
+	if id != "*" && id != ">" && words[entityAt] == string(eventlog.EntityHistory) {
+		return api.Errorf(api.Invalid, field, "no event has the subject %s: write it like belfry.feed.history.*.sealed", show(pattern))
 	}
 	if id != "*" && id != ">" && !strings.Contains(id, "_") {
 		return api.Errorf(api.Invalid, field, "no event has the subject %s: its fourth word is an id or *, so select names in when, such as event.trigger.name == 'backup'", show(pattern))

@@ -102,7 +102,7 @@ func (t Trial) message(state *projection.State, book *Rulebook, rule *projection
 	if sent, ok := t.Past.Data.(*eventlog.MessageSent); ok && sent.Event == "" {
 		return message{subject: sent.Subject, data: sent.Data}, nil
 	}
-	if !eventlog.HasFeed(t.Past.Entity) {
+	if !seenByRules(t.Past.Type()) {
 		return message{}, api.Errorf(api.Invalid, "place", "rules do not see %s: name a caller's message, or an event of an item, a run or a trigger", t.Past.Type())
 	}
 	if ofATry(state, t.Past) {

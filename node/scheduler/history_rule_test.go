@@ -1,0 +1,73 @@
+package scheduler_test
+
+import (
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/testing/memlog"
+)
+
+// The rule of node/history.md works as printed: each day it sends the newest seal, which is that of the log.
+func TestTheManualsRuleSendsASealEachDay(t *testing.T) {
+	manual, err := os.ReadFile("../history.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var fields []string // one for each flag
+	for _, flag := range regexp.MustCompile(`--(\S+) ('.*?'|\S+)`).FindAllStringSubmatch(regexp.MustCompile(`belfry rule create .*`).FindString(string(manual)), -1) {
+		value := strings.Trim(flag[2], "'")
+		if flag[1] != "data" {
+			value = `"` + value + `"`
+		}
+		fields = append(fields, `"`+strings.ReplaceAll(flag[1], "-", "_")+`":`+value)
+	}
+	withRules(t, false, func(h *harness, e *executor) {
+		h.createFunction("email", "code")
+		rule, err := command.NewCreate(h.by("admin"), eventlog.EntityRule, []byte("{"+strings.Join(fields, ",")+"}"), ruleID("seal"))
+		if err != nil {
+			h.t.Fatal(err)
+		}
+		h.do(rule)
+		time.Sleep(26 * time.Hour)
+
+		var seal eventlog.Seal
+		var texts []string // for each seal that the log has stored
+		for _, c := range h.commits() {
+			if strings.Contains(string(c.Body), `"type":"belfry.history.sealed"`) {
+				texts = append(texts, `{"text":"Seal of Belfry: `+seal.String()+`"}`)
+			}
+			seal = seal.Next(c.Seq, c.Body)
+		}
+		told := e.told()
+		if len(told) != 2 {
+			h.t.Fatalf("got %d mails, want 2", len(told))
+		}
+		if first, second := slices.Index(texts, string(told[0].Data)), slices.Index(texts, string(told[1].Data)); first < 0 || second-first < 23 {
+			h.t.Errorf("the mails are %s and %s, the seals %d and %d of the log; want two that are a day apart", told[0].Data, told[1].Data, first, second)
+		}
+	})
+}
+
+func TestHistoryIsNotShortenedWhileAMemberIsOlder(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := newHarness(t, memlog.Faults{})
+		h.eventLevel = func() (int, []string) { return eventlog.Type("belfry.history.sealed").Level() - 1, []string{"n3"} }
+		h.boot()
+		defer h.Stop()
+		for _, c := range []command.Command{
+			command.LimitHistory{By: h.by("admin"), ID: h.NewID(""), Keep: new(api.KeepMin)}, command.EraseHistory{By: h.by("admin"), ID: h.NewID("")},
+		} {
+			if err := decide(t, h.Scheduler, c); !api.Is(err, api.UpgradePending) {
+				t.Errorf("%T: got error %v, want %s", c, err, api.UpgradePending)
+			}
+		}
+	})
+}
