@@ -6,11 +6,32 @@ import "github.com/belfryhq/belfry/eventlog"
 type HistorySet struct {
 	Keep      *eventlog.Duration `json:"keep,omitzero"`
 	KeepBytes *eventlog.Size     `json:"keep_bytes,omitzero"`
+	DryRun    bool               `json:"dry_run,omitzero"` // only answer
 }
 
 // HistoryLimits is the answer of history.set.
 type HistoryLimits struct {
 	eventlog.HistoryLimits
+	// Since and Bytes are of the history that Belfry has now.
+	Since eventlog.Time `json:"since"`
+	Bytes int64         `json:"bytes"`
+	// NextCut is absent without limits, and while history has no mark after its beginning.
+	NextCut *NextCut `json:"next_cut,omitzero"`
+	// Unchanged says that the limits of a DryRun are set already.
+	Unchanged bool `json:"unchanged,omitzero"`
+}
+
+// NextCut is what the limits of history remove next.
+type NextCut struct {
+	// Before is where history then begins. About Bytes go, before compression.
+	Before eventlog.Time `json:"before"`
+	Bytes  int64         `json:"bytes"`
+	// At is when the cut is due. KeepBytes may bring it earlier. It is absent if the cut only waits for history to exceed KeepBytes.
+	At eventlog.Time `json:"at,omitzero"`
+	// Soon says that history is beyond a limit, so that the cut comes within ten minutes.
+	Soon bool `json:"soon,omitzero"`
+	// All says that all history so far goes, since the log has no earlier mark that would do.
+	All bool `json:"all,omitzero"`
 }
 
 // HistoryErasing is the answer of history.cut. The leader carries the erasure out by itself.

@@ -34,6 +34,7 @@ func samples() []any {
 		api.Calendar{}, api.CalendarInput{}, api.TriggerBackfill{}, api.Backfill{}, api.Backfilled{},
 		api.Rule{}, api.RuleInput{}, api.RuleTest{}, api.RuleTested{}, api.TestedItem{}, api.FailedRule{}, api.RuleMessagesInput{}, api.RuleMessages{}, api.RuleMessage{},
 		api.UnmatchedSubject{}, api.Parameter{}, api.Called{}, api.UnmatchedInput{}, api.Unmatched{},
+		api.HistorySet{}, api.HistoryLimits{}, api.NextCut{}, api.HistoryErasing{}, api.HistoryStatus{}, api.Erasure{},
 		api.WaitInput{}, api.RunStep{}, api.Wait{}, api.Signal{}, api.Skip{},
 		api.Stats{}, api.StatsView{}, api.StatsStep{}, api.StatsSum{},
 		api.Timeline{}, api.TimelineView{}, api.TimelineRow{}, api.TimelineRuns{}, api.TimelineRunning{}, api.TimelineStarts{},

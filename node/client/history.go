@@ -6,7 +6,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
-// SetHistory changes how much history Belfry keeps.
+// SetHistory changes how much history Belfry keeps, and says what goes next. With DryRun it only says so.
 func (c *Client) SetHistory(ctx context.Context, in api.HistorySet) (api.HistoryLimits, error) {
 	return call[api.HistoryLimits](ctx, c, "history", "set", in)
 }

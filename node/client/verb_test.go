@@ -175,6 +175,8 @@ func verbs() map[string]struct {
 		"cluster.remove":        {func(x ctx, c c) error { return errorOf(c.RemoveNode(x, "n4")) }, `{"name":"n4"}`, true},
 		"cluster.record_backup": {func(x ctx, c c) error { return c.RecordBackup(x, api.RecordBackup{Seq: 7, Bytes: 9}) }, `{"seq":7,"bytes":9}`, true},
 		"cluster.resume":        {func(x ctx, c c) error { return errorOf(c.ResumeCluster(x, api.ClusterResume{Overdue: "skip"})) }, `{"overdue":"skip"}`, true},
+		"history.set":           {func(x ctx, c c) error { return errorOf(c.SetHistory(x, api.HistorySet{Keep: new(api.KeepMin)})) }, `{"keep":"1h"}`, true},
+		"history.cut":           {func(x ctx, c c) error { return errorOf(c.CutHistory(x)) }, `{}`, true},
 		"cluster.transfer":      {func(x ctx, c c) error { return errorOf(c.TransferLead(x, "n2")) }, `{"to":"n2"}`, true},
 		"audit.events":          {func(x ctx, c c) error { return errorOf(c.AuditEvents(x, api.AuditEvents{Entity: "item"})) }, `{"entity":"item"}`, false},
 		"audit.at":              {func(x ctx, c c) error { return errorOf(c.AuditAt(x, api.AuditAt{ID: "sts_1", Seq: 7})) }, `{"id":"sts_1","seq":7}`, false},

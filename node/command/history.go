@@ -18,6 +18,14 @@ type LimitHistory struct {
 	KeepBytes *eventlog.Size
 }
 
+// DecodeHistorySet reads a request of history.set.
+func DecodeHistorySet(body []byte) (in api.HistorySet, err error) {
+	if err := decode(body, &in, callerValues); err != nil {
+		return in, err
+	}
+	return in, must(in.Keep != nil || in.KeepBytes != nil, api.Invalid, "keep", `a limit is missing: give keep, such as "90d", or keep_bytes, such as "50GiB"; "0" removes one`)
+}
+
 // Target implements Command.
 func (c LimitHistory) Target() (eventlog.Entity, string) { return eventlog.EntityHistory, c.ID }
 

@@ -16,21 +16,36 @@ type history struct {
 }
 
 func (h *history) verbs() map[string]verb {
-	return map[string]verb{"set": decoded(h.changer.reader, h.set), "cut": decoded(h.changer.reader, h.cut)}
+	return map[string]verb{"set": h.set, "cut": decoded(h.changer.reader, h.cut)}
 }
 
-func (h *history) set(ctx context.Context, r *request, in api.HistorySet) (any, error) {
-	var limits api.HistoryLimits
-	view := func(st *projection.State) { limits.HistoryLimits = st.History().Limits }
-	answer, past, err := h.changer.do(ctx, r, view, command.LimitHistory{By: h.changer.by(r), ID: h.scheduler.NewID(""), Keep: in.Keep, KeepBytes: in.KeepBytes})
+func (h *history) set(ctx context.Context, r *request) (any, error) {
+	in, err := command.DecodeHistorySet(r.body.JSON)
+	if err != nil {
+		return nil, err
+	}
+	c := command.LimitHistory{By: h.changer.by(r), ID: h.scheduler.NewID(""), Keep: in.Keep, KeepBytes: in.KeepBytes}
+	var seen projection.History
+	see := func(st *projection.State) { seen = *st.History() }
+	if in.DryRun {
+		if err := h.changer.reader.Read(ctx, r.caller(), see); err != nil {
+			return nil, err
+		}
+		limits, err := c.Limits(seen.Limits)
+		preview := command.PreviewHistory(seen, limits, c.Now, h.scheduler.CutGrace())
+		preview.Unchanged = limits == seen.Limits
+		return preview, err
+	}
+	answer, past, err := h.changer.do(ctx, r, see, c)
 	switch {
 	case err != nil:
 		return nil, err
 	case len(past) > 0:
-		err = h.scheduler.Read(ctx, view)
-		return limits, err
+		err = h.scheduler.Read(ctx, see)
+	default:
+		err = answer.Results[0].Err
 	}
-	return limits, answer.Results[0].Err
+	return command.PreviewHistory(seen, seen.Limits, c.Now, h.scheduler.CutGrace()), err
 }
 
 func (h *history) cut(ctx context.Context, r *request, _ struct{}) (any, error) {

@@ -171,10 +171,15 @@ var exampleRequests = []struct{ name, verb, id, body string }{
 	{"", "audit.events", "", `{"limit":3}`},
 	{"", "audit.at", "", `{"id":"$t","seq":1}`},
 	{"", "audit.verify", "", `{"wait":"1m"}`},
+	{"", "history.set", "", `{"keep":"90d","dry_run":true}`},
+	{"", "history.set", "", `{"keep":"1s"}`},
+	{"", "history.set", "", `{"keep_bytes":"50GiB"}`},
+	{"", "history.cut", "hc", `{}`},
+	{"", "history.cut", "hc", `{}`},
 }
 
 var (
-	sizes = regexp.MustCompile(`"bytes":[0-9]+,`)
+	sizes = regexp.MustCompile(`"(disk_)?bytes":[0-9]+`)
 	ulids = regexp.MustCompile(`[0-9A-HJKMNP-TV-Z]{26}`)
 	// tokenRandoms are tokens and their ids.
 	tokenRandoms = regexp.MustCompile(`belfry_ann_\w+|"id":"[0-9a-f]{12}"`)

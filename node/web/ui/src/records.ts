@@ -112,6 +112,7 @@ export interface ClusterStatus {
   executors: ExecStatus[]
   more_executors?: number
   stream: StreamStatus
+  history?: HistoryStatus
   items: Record<string, number>
   limits: Limits
   hold?: Hold
@@ -129,6 +130,13 @@ export interface Effect {
   error?: string
   until?: string
   times?: number
+}
+
+export interface Erasure {
+  seq: number
+  cut_at?: string
+  done: string[]
+  pending: string[]
 }
 
 export interface Error {
@@ -253,6 +261,18 @@ export interface Held {
   limit?: Ref
   group?: string
   until?: string
+}
+
+export interface HistoryStatus {
+  first_seq: number
+  since: string
+  bytes: number
+  disk_bytes: number
+  keep?: string
+  keep_bytes?: string
+  limited_by?: string
+  disk_full?: string
+  erasure?: Erasure
 }
 
 export interface Hold {
