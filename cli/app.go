@@ -48,6 +48,7 @@ belfry item create --name greet --in 10s --function hello --data '{"to": "Ann"}'
 		clusterVerbs(),
 		backupVerb(),
 		auditVerbs(),
+		historyVerbs(),
 		completionVerb(),
 	) {
 		app.Commands = append(app.Commands, v.command(t))

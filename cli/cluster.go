@@ -80,6 +80,7 @@ func statusText(status api.ClusterStatus, now time.Time) string {
 	if stream.MetaLeader != "" {
 		rows = append(rows, []string{"", "meta leader", truncate(stream.MetaLeader, cellWidthMax)})
 	}
+	rows = append(rows, historyRows(status.History, now)...)
 	rows = append(rows, restoreRows(status, now)...)
 	rows = append(rows, tokenlessRows(status.WithoutToken, now)...)
 	head := "items"

@@ -43,11 +43,7 @@ func joinVerb() verb {
 		name: "join", usage: "print the command that adds a node to the cluster",
 		example: "belfry cluster join",
 		do: func(ctx context.Context, s *session) error {
-			raw, err := s.conn.ask(ctx, "cluster", "status", struct{}{})
-			if err != nil {
-				return err
-			}
-			status, err := decode[api.ClusterStatus](raw)
+			status, err := askStatus(ctx, s)
 			if err != nil {
 				return err
 			}

@@ -1,0 +1,205 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// keepAll is the value of a flag that removes its limit.
+const keepAll = "all"
+
+func historyVerbs() verb {
+	v := group("history", "how much of the past Belfry keeps; limit it, or erase it", verb{
+		name: "show", usage: "show where history begins, its size and limits, and when the disk will be full",
+		example: "belfry history show", do: showHistory,
+	}, verb{
+		name: "set", usage: "limit history by age or by size; what is beyond a limit is deleted",
+		notes: `Without limits, Belfry keeps everything. A limit that you leave out stays as it is.
+Ended runs and old events go. Functions, triggers, rules, users, and all that waits or runs stay.
+Belfry cuts only at marks, which it sets once it has a limit. So all older history goes in one piece.`,
+		example: "belfry history set --keep 90d --keep-bytes 50GiB --dry-run\nbelfry history set --keep 90d\nbelfry history set --keep all --keep-bytes all",
+		flags: []cli.Flag{
+			textFlag("keep", "delete what is older than this `DURATION`, at least 1h; all removes the limit"),
+			textFlag("keep-bytes", "delete the oldest history beyond this `SIZE` before compression, at least 1MiB; all removes the limit"),
+			boolFlag("dry-run", "only show what would go, and when"),
+			boolFlag("yes", "do not ask for confirmation if history goes at once", "y"),
+		},
+		do: setHistory,
+	}, eraseVerb())
+	v.do = showHistory
+	return v
+}
+
+func showHistory(ctx context.Context, s *session) error {
+	status, err := askStatus(ctx, s)
+	switch {
+	case err != nil:
+		return err
+	case status.History.FirstSeq == 0:
+		return fmt.Errorf("node %s does not tell its history: it is starting, or runs an earlier release; see belfry cluster status", status.Node)
+	case s.line.json():
+		return s.term.printAsJSON(status.History)
+	}
+	return s.term.print(align(historyRows(status.History, s.term.now())))
+}
+
+func askStatus(ctx context.Context, s *session) (api.ClusterStatus, error) {
+	raw, err := s.conn.ask(ctx, "cluster", "status", struct{}{})
+	if err != nil {
+		return api.ClusterStatus{}, err
+	}
+	return decode[api.ClusterStatus](raw)
+}
+
+// historyRows are the rows of cluster status about history. An earlier release sends none.
+func historyRows(h api.HistoryStatus, now time.Time) [][]string {
+	if h.FirstSeq == 0 {
+		return nil
+	}
+	begins := formatTime(h.Since) + ", never cut"
+	if h.LimitedBy != "" {
+		begins = fmt.Sprintf("%s, at sequence %d, cut by %s", formatTime(h.Since), h.FirstSeq, strings.ReplaceAll(h.LimitedBy, "_", "-"))
+	}
+	rows := [][]string{
+		{"history", "begins", begins},
+		{"", "size", formatBytes(h.Bytes) + " before compression"},
+		{"", "data directory", formatBytes(h.DiskBytes)},
+		{"", "keeps", limitsInWords(h.HistoryLimits)},
+	}
+	if h.DiskFull != 0 {
+		rows = append(rows, []string{"", "disk full", fmt.Sprintf("in %s at today's rate, on %s: limit history with belfry history set",
+			formatSpan(max(0, h.DiskFull.Std().Sub(now))), h.DiskFull.Std().Format(time.DateOnly))})
+	}
+	if h.Erasure != nil {
+		rows = append(rows, []string{"", "last erasure", erasureInWords(h.Erasure, now)})
+	}
+	return rows
+}
+
+func limitsInWords(l eventlog.HistoryLimits) string {
+	switch size := formatBytes(int64(l.KeepBytes)); {
+	case l.Keep != 0 && l.KeepBytes != 0:
+		return l.Keep.InDays() + ", and at most " + size
+	case l.Keep != 0:
+		return l.Keep.InDays()
+	case l.KeepBytes != 0:
+		return "at most " + size
+	}
+	return "everything"
+}
+
+// formatBytes rounds a size for people.
+func formatBytes(bytes int64) string {
+	size, units := float64(bytes), []string{"B", "KiB", "MiB", "GiB", "TiB"}
+	for size >= 1024 && len(units) > 1 {
+		size, units = size/1024, units[1:]
+	}
+	return strings.TrimSuffix(strconv.FormatFloat(size, 'f', 1, 64), ".0") + " " + units[0]
+}
+
+// limitFlag reads --keep or --keep-bytes. It is nil if the flag is absent.
+func limitFlag[T any](l *commandLine, name string, parse func(string) (T, error)) (*T, error) {
+	var limit T
+	switch text := l.flags.String(name); {
+	case !l.flags.IsSet(name):
+		return nil, nil //nolint:nilnil // the limit stays
+	case strings.EqualFold(text, keepAll):
+		return &limit, nil
+	default:
+		limit, err := parse(text)
+		if err != nil {
+			return nil, usagef("--%s: %v; %s removes the limit", name, err, keepAll)
+		}
+		return &limit, nil
+	}
+}
+
+func setHistory(ctx context.Context, s *session) (err error) {
+	in := api.HistorySet{DryRun: s.line.flags.Bool("dry-run")}
+	if in.Keep, err = limitFlag(s.line, "keep", eventlog.ParseDuration); err != nil {
+		return err
+	}
+	if in.KeepBytes, err = limitFlag(s.line, "keep-bytes", eventlog.ParseSize); err != nil {
+		return err
+	}
+	if in.Keep == nil && in.KeepBytes == nil {
+		return usagef("set needs a limit: give --keep 90d, --keep-bytes 50GiB, or both")
+	}
+	if !in.DryRun && !s.line.flags.Bool("yes") {
+		if err := confirmLimits(ctx, s, in); err != nil {
+			return err
+		}
+	}
+	return askAndPrint(ctx, s, "history", "set", in, func(l api.HistoryLimits) error {
+		return s.term.print(strings.Join(previewLines(l, in.DryRun), "\n"), "\n")
+	})
+}
+
+// confirmLimits asks first if new limits delete history at once.
+func confirmLimits(ctx context.Context, s *session, in api.HistorySet) error {
+	in.DryRun = true
+	raw, err := s.conn.ask(ctx, "history", "set", in)
+	if err != nil {
+		return err
+	}
+	preview, err := decode[api.HistoryLimits](raw)
+	if err != nil || preview.Unchanged || preview.NextCut == nil || !preview.NextCut.Soon {
+		return err
+	}
+	return confirmLoss(ctx, s.term, previewLines(preview, true), "delete this history?")
+}
+
+// confirmLoss needs a yes. Unlike other changes, a script does not get it for free: only a backup brings history back.
+func confirmLoss(ctx context.Context, term *terminal, warnings []string, question string) error {
+	for _, line := range warnings {
+		term.note("%s", line)
+	}
+	if !term.isTerminal(term.in) {
+		return usagef("this deletes history and cannot be undone: add --yes to go on; nothing was changed")
+	}
+	if !term.confirm(ctx, question) {
+		return errors.New("nothing was changed")
+	}
+	return nil
+}
+
+// previewLines say what limits remove, and when.
+func previewLines(l api.HistoryLimits, dry bool) []string {
+	keeps := "Belfry keeps "
+	if dry {
+		keeps = "Belfry would keep "
+	}
+	lines := []string{fmt.Sprintf("%s%s; it has %s of history, since %s", keeps, limitsInWords(l.HistoryLimits), formatBytes(l.Bytes), formatTime(l.Since))}
+	cut := l.NextCut
+	if cut == nil {
+		return append(lines, "nothing goes now")
+	}
+	what := fmt.Sprintf("the history before %s, about %s", formatTime(cut.Before), formatBytes(cut.Bytes))
+	if cut.All {
+		what = "ALL history from before now, about " + formatBytes(cut.Bytes)
+	}
+	beyond := "when history exceeds " + formatBytes(int64(l.KeepBytes))
+	switch {
+	case cut.Soon:
+		lines = append(lines, "within ten minutes, a cut removes "+what)
+	case l.KeepBytes == 0:
+		lines = append(lines, fmt.Sprintf("nothing is freed until %s: then a cut removes %s", formatTime(cut.At), what))
+	case l.Keep == 0:
+		lines = append(lines, fmt.Sprintf("nothing goes now; %s, a cut removes %s", beyond, what))
+	default:
+		lines = append(lines, fmt.Sprintf("nothing goes now; at %s, or earlier %s, a cut removes %s", formatTime(cut.At), beyond, what))
+	}
+	if cut.All {
+		lines = append(lines, "it goes in one piece, because Belfry cuts only at marks, and sets the next one now")
+	}
+	return lines
+}

@@ -1,0 +1,82 @@
+package cli
+
+import (
+	"bytes"
+	"context"
+	"strings"
+	"testing"
+	"time"
+)
+
+// A command that deletes history asks first. Each of its requests gets the next reply, and the last reply is repeated.
+func TestCommandsThatDeleteHistory(t *testing.T) {
+	const (
+		limits = `"since":"2025-01-01T00:00:00Z","bytes":64424509440,"next_cut":{"before":"2026-11-24T12:00:00Z","bytes":64424509440,"all":true`
+		soon   = `{"keep_bytes":"50GiB",` + limits + `,"at":"2026-11-24T12:10:00Z","soon":true}`
+		set    = "history set --keep-bytes 50GiB"
+		asked  = `{"seq":9}`
+		down   = `{"error":{"code":"timeout","message":"no answer"}}`
+	)
+	erasure := func(fields string) string { return `{"history":{"first_seq":1,"erasure":{` + fields + `}}}` }
+	for _, test := range []struct {
+		name, command, typed string
+		replies              []string
+		requests, status     int
+		says                 []string
+	}{
+		{"no keeps the limits", set, "n\n", []string{soon + "}"}, 1, exitFailed, []string{"within ten minutes, a cut removes ALL history from before now, about 60 GiB", "[y/N]", "nothing was changed"}},
+		{"yes sets them", set, "y\n", []string{soon + "}"}, 2, 0, []string{"[y/N]", "Belfry keeps at most 50 GiB"}},
+		{"a script needs --yes", set, "", []string{soon + "}"}, 1, exitUsage, []string{"ALL history", "add --yes"}},
+		{"a script may repeat the limits", set, "", []string{soon + `,"unchanged":true}`}, 2, 0, nil},
+		{"a limit that is exceeded later warns", "history set --keep-bytes 2TB", "", []string{`{"keep_bytes":"2TB",` + limits + "}}"}, 2, 0, []string{"when history exceeds 1.8 TiB, a cut removes ALL history from before now"}},
+		{"no erases nothing", "history cut --now", "\n", nil, 0, exitFailed, []string{"everybody's history", "nothing was changed"}},
+		{"an erasure waits for each member", "history cut --now", "yes\n", []string{
+			asked, erasure(`"seq":4,"done":["n1","n2"]`), erasure(`"seq":9,"cut_at":"2026-11-24T12:10:00Z"`), down, erasure(`"seq":9,"done":["n2"],"pending":["n1"]`), erasure(`"seq":9,"done":["n1","n2"]`),
+		}, 6, 0, []string{"waits ten minutes", "history is cut in 10m", "n2 is done", "still in the files of n1", "n1 is done", "erased on all members"}},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			b, replies := startBelfry(t), make(chan string, len(test.replies))
+			for _, reply := range test.replies {
+				replies <- reply
+			}
+			b.onRequest = func(string, []byte) string {
+				select {
+				case reply := <-replies:
+					return reply
+				default:
+					return test.replies[len(test.replies)-1]
+				}
+			}
+			var shown bytes.Buffer
+			term := &terminal{
+				in: strings.NewReader(test.typed), out: &shown, errs: &shown, isTerminal: func(any) bool { return test.typed != "" },
+				now: func() time.Time { return time.Date(2026, 11, 24, 12, 0, 0, 0, time.UTC) },
+			}
+			status := term.report(term.run(t.Context(), words("belfry "+test.command)))
+			if requests := b.takeRequests(); status != test.status || len(requests) != test.requests {
+				t.Errorf("got status %d after %q, want %d after %d requests: %s", status, requests, test.status, test.requests, &shown)
+			}
+			rest, found := shown.String(), false
+			for _, text := range test.says {
+				if _, rest, found = strings.Cut(rest, text); !found {
+					t.Fatalf("%q is missing, or too early, in %q", text, &shown)
+				}
+			}
+		})
+	}
+}
+
+func TestAnInterruptedErasureGoesOn(t *testing.T) {
+	b := startBelfry(t)
+	ctx, cancel := context.WithCancel(t.Context())
+	b.beforeReply = func(verb string) {
+		if verb == "cluster.status" {
+			cancel()
+		}
+	}
+	var out, errs bytes.Buffer
+	status := Main(ctx, words("belfry history cut --now --yes"), nil, &out, &errs)
+	if status != exitFailed || out.Len() > 0 || !strings.Contains(errs.String(), "interrupted, but the erasure goes on") {
+		t.Errorf("got status %d, output %q, standard error %q, want that the erasure goes on", status, &out, &errs)
+	}
+}
