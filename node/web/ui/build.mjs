@@ -4,8 +4,7 @@ import { copyFileSync, readdirSync, rmSync } from "node:fs"
 
 const dist = "../dist/"
 for (const file of readdirSync(dist)) rmSync(dist + file)
-await build({
-  entryPoints: { app: "src/main.tsx", editor: "src/editor.ts", style: "src/style.css" },
+const common = {
   outdir: dist,
   bundle: true,
   minify: true,
@@ -14,5 +13,13 @@ await build({
   external: ["/editor.js"],
   legalComments: "none",
   logLevel: "warning",
+}
+await build({ ...common, entryPoints: { editor: "src/editor.ts", style: "src/style.css" } })
+await build({
+  ...common,
+  entryPoints: { app: "src/main.tsx" },
+  // The automatic runtime repeats "children:" in each element, which costs 2 kB after compression.
+  tsconfigRaw: { compilerOptions: { jsx: "react", jsxFactory: "createElement", jsxFragmentFactory: "Fragment" } },
+  inject: ["preact"],
 })
 for (const file of ["index.html", "icon.svg"]) copyFileSync("src/" + file, dist + file)

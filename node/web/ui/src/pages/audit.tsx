@@ -6,11 +6,12 @@ import { useAnswer, useLast } from "../live"
 import { Action, addressOf, Empty, ErrorNote, json, When } from "../parts"
 import { go, place, setQuery, withQuery } from "../route"
 import { type Event, type Events, itself, Said } from "./history"
+import { HistoryBegins } from "./retention"
 import { Verify } from "./verify"
 
 const kinds = {
   "": "Any kind", function: "Functions", trigger: "Schedules", item: "Scheduled items", run: "Runs", rule: "Rules", hook: "Hooks", message: "Messages", user: "Users", automation: "Automations",
-  limit: "Limits", calendar: "Calendars", cluster: "Backups and restores", node: "Nodes", partitions: "Partitions",
+  limit: "Limits", calendar: "Calendars", history: "History", cluster: "Backups and restores", node: "Nodes", partitions: "Partitions",
 }
 /** Stands for all actors. It is no id of a user. */
 const anybody = "*"
@@ -55,13 +56,14 @@ export function Audit() {
       <Choice name="actor" label="By" options={{ ...(id ? { "": "By anybody" } : { "": "By people", [anybody]: "By anybody" }), ...users, [itself]: "Belfry itself" }} />
       <PastChoice />
     </div>
+    <HistoryBegins />
     {newer && <p><Action act={answer.reload}>Show what happened since</Action></p>}
     <ErrorNote error={answer.value && answer.error} />
     <div class="sheet">
       {events.length
         ? <table>
           <thead><tr><th>When</th>{!id && <th>Record</th>}<th>What happened</th><th>By</th><th><span class="unseen">Details</span></th></tr></thead>
-          <tbody>{events.map(event => <Row key={event.id} event={event} name={id ? undefined : event.entity === "message" ? event.data.subject : names[event.subject] ?? event.subject} />)}</tbody>
+          <tbody>{events.map(event => <Row key={event.id} event={event} name={id ? undefined : event.entity === "message" ? event.data.subject : names[event.subject] ?? (event.entity === "history" && !addressOf(event.subject) ? "" : event.subject)} />)}</tbody>
         </table>
         : <Empty answer={answer} what="events">{next ? "Nothing fits in the latest part of the log." : "No event fits."}</Empty>}
     </div>
@@ -104,7 +106,7 @@ function Row({ event, name }: { event: Event; name?: string }) {
   return <>
     <tr>
       <td><When at={event.time} seconds away={false} /></td>
-      {name !== undefined && <td><a href={"/audit?id=" + event.subject}>{name}</a> <small>{event.entity === "trigger" ? "schedule" : event.entity}</small></td>}
+      {name !== undefined && <td>{name && <a href={"/audit?id=" + event.subject}>{name}</a>} <small>{event.entity === "trigger" ? "schedule" : event.entity}</small></td>}
       <td><Said event={event} />{run && <>. <a class="text" href={"/runs/" + run}>Open the run</a></>}</td>
       <td class="whole">{event.actor === itself ? <span class="soft">Belfry</span> : event.actor}</td>
       <td class="num"><button type="button" class="link soft" data-row={event.id} aria-expanded={open} onClick={() => setOpen(!open)}>Details</button></td>
@@ -115,7 +117,7 @@ function Row({ event, name }: { event: Event; name?: string }) {
 
 /** The event as it is stored, and the record right after it. */
 function Details({ event }: { event: Event }) {
-  const isRecord = !["cluster", "node", "partitions", "message"].includes(event.entity)
+  const isRecord = !["cluster", "history", "node", "partitions", "message"].includes(event.entity)
   const then = useAnswer<object>("audit.at", isRecord ? { id: event.subject, seq: event.seq } : undefined)
   return <div class="two first">
     <div><h2>The event</h2><pre>{json(event)}</pre></div>

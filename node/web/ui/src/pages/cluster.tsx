@@ -1,8 +1,10 @@
+import { useEffect } from "preact/hooks"
 import { ask } from "../api"
 import { now, useAnswer, useReloading } from "../live"
 import { Action, askFirst, count, Empty, ErrorNote, say, When } from "../parts"
 import type { ClusterStatus, Hold, Tokenless } from "../records"
 import { age } from "../time"
+import { cutAt, Retention, size } from "./retention"
 
 const askAgain = 5000 // ms
 
@@ -10,13 +12,9 @@ const askAgain = 5000 // ms
 export function useCluster() {
   const answer = useAnswer<ClusterStatus>("cluster.status", {}, ["node", "partitions", "cluster"])
   useReloading(answer, askAgain)
+  const history = answer.value?.history
+  useEffect(() => { if (history) cutAt.value = history.limited_by ? history.since : "" }, [history])
   return answer
-}
-
-const size = (bytes: number) => {
-  const units = ["bytes", "KiB", "MiB", "GiB", "TiB"]
-  const n = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, bytes)) / 10))
-  return `${(bytes / 1024 ** n).toLocaleString("en", { maximumFractionDigits: 1 })} ${units[n]}`
 }
 
 function Alive({ alive }: { alive: boolean }) {
@@ -93,6 +91,7 @@ export function Cluster() {
       : <p class="pad">No executor is there, so nothing runs. Start one with <code>belfry exec</code>.</p>}</div>
     {!!status.more_executors && <p class="soft">And {count(status.more_executors, "more executor")}.</p>}
     {!!status.without_token?.length && <WithoutToken callers={status.without_token} />}
+    {status.history && <Retention history={status.history} />}
     <div class="two">
       <div class="sheet pad"><h2>Event log</h2><dl>
         <dt>Commits</dt><dd>{status.stream.messages.toLocaleString("en")}</dd>

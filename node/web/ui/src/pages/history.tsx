@@ -5,6 +5,7 @@ import { differences } from "../differences"
 import { now, useAnswer } from "../live"
 import { count, Empty, visible } from "../parts"
 import { moment, span, utc } from "../time"
+import { historyEvent } from "./retention"
 import { waitWords } from "./waiting"
 import type { Effect, RunStep } from "../records"
 
@@ -79,6 +80,7 @@ function sentence(event: Event): string {
   const error = d.error ? `: ${d.error.type}: ${d.error.message}` : ""
   const reason = d.reason ? `: ${d.reason}` : "", until = d.until ? ` until ${moment(d.until, now.peek())}` : ""
   const group = d.group === undefined ? "" : d.group ? ` the group “${visible(d.group)}”` : " the group without a value"
+  if (event.entity === "history") return historyEvent(verb, d as never) ?? verb
   switch (verb) {
     case "created":
       if (event.entity === "run") return d.called_by ? `called by the step “${d.called_by.step}” of another run` : d.retry_of ? "an earlier run was repeated" + (d.steps ? `, with ${count(d.steps.length, "finished step")}` : "") : "started by hand"

@@ -13,6 +13,7 @@ import { ItemForm } from "./item-form"
 import { CancelMany, MoveMany } from "./items-many"
 import { Origin } from "./origin"
 import { WaitingFor } from "./waiting"
+import { HistoryBegins } from "./retention"
 
 export function Items() {
   return place.value.query.has("new") ? <ItemForm /> : <ItemList />
@@ -60,6 +61,7 @@ function ItemList() {
       <Choice name="due" label="Due" options={dueOptions} />
       {query.get("due") === "between" && <><Bound name="due_after" label="from" /><Bound name="due_before" label="to" end /></>}
     </div>
+    {filters.status !== "Queued" && <HistoryBegins />}
     <div class="sheet">
       {rows.list.length
         ? <table {...rows.hold}>

@@ -12,6 +12,7 @@ import { useCalled } from "./called"
 import { HeldBriefly, useHeld } from "./held"
 import { cancelReason } from "./history"
 import { Origin } from "./origin"
+import { HistoryBegins } from "./retention"
 import { askRunAgain } from "./runs-again"
 import { WaitingFor } from "./waiting"
 
@@ -43,6 +44,7 @@ export function Runs() {
       <PastChoice />
       <Source of="trigger" /><Source of="item" /><Source of="run" name="called_by" /><Only name="untriggered">Scheduled items, runs by hand</Only><Only name="in_stats">Without canceled runs, repetitions and tries</Only><Only name="failure">Failed alike</Only><Only name="batch">Run again together</Only>
     </div>
+    <HistoryBegins />
     <NewRows list={list} noun="run" />
     <RunTable list={list} selection={may("run.retry_many") ? selection : undefined} none={list.answer.sofar ? "Searching…" : filters.name || filters.key ? "No run fits." : undefined} />
     <Pages list={list} />

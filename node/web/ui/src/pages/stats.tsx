@@ -3,6 +3,7 @@ import { now, useAnswer } from "../live"
 import { count, Empty } from "../parts"
 import { dayAndTime, moment, span } from "../time"
 import type { StatsStep, StatsView } from "../records"
+import { HistoryBegins } from "./retention"
 
 const days = 30, day = 86_400_000
 
@@ -20,6 +21,7 @@ export function Stats({ filter }: { filter: { trigger?: string; function?: strin
   return <div class="sheet pad later stats">
     <div>
       <h2>Last {days} days</h2>
+      <HistoryBegins from={firstDay()} />
       {stats?.steps.length
         ? <>
           <p><Rate of={stats} runs={runs(stats.since, stats.until)} />. {stats.slowest_run && took(stats)}</p>

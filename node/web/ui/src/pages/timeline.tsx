@@ -7,6 +7,7 @@ import { go, place, setQuery } from "../route"
 import { moment, timeOfDay } from "../time"
 import { Approvals } from "./approvals"
 import { Attention } from "./attention"
+import { HistoryBegins } from "./retention"
 import { RunningNow } from "./running"
 import type { TimelineView } from "../records"
 import { Chart } from "./timeline-chart"
@@ -33,6 +34,7 @@ export function Timeline() {
       <Action needs="trigger.create" main shortcut="n" act={() => go("/schedules?new=1")}>New schedule</Action>
     </div>
     {shown && <Summary timeline={shown} hours={hours} />}
+    <HistoryBegins from={input.since} />
     <Approvals />
     <div class="two first"><Attention /><RunningNow /></div>
     <div class="later">{shown ? <Chart timeline={shown} /> : <Empty answer={answer} what="runs" />}</div>

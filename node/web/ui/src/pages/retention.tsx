@@ -1,0 +1,50 @@
+// How much history Belfry keeps, and where it begins.
+import { signal } from "@preact/signals"
+import { now } from "../live"
+import { When } from "../parts"
+import type { HistoryStatus } from "../records"
+import { moment } from "../time"
+import { lengthInWords } from "./rule-words"
+
+/** Where history begins, once it was cut. useCluster keeps it up to date. */
+export const cutAt = signal("")
+
+/** Says where history begins, if a view reaches further back. Without from, the view has all times. */
+export function HistoryBegins({ from = "" }: { from?: string }) {
+  return cutAt.value > from ? <p class="soft">History begins <When at={cutAt.value} away={false} />. What had ended before is deleted.</p> : null
+}
+
+export const size = (bytes: number) => {
+  const units = ["bytes", "KiB", "MiB", "GiB", "TiB"]
+  const n = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, bytes)) / 10))
+  return `${(bytes / 1024 ** n).toLocaleString("en", { maximumFractionDigits: 1 })} ${units[n]}`
+}
+
+/** "90 days, and at most 50 GiB". */
+export function limitsInWords({ keep, keep_bytes: bytes }: { keep?: string; keep_bytes?: string }): string {
+  const most = bytes && "at most " + size(parseInt(bytes) * 1024 ** ["B", "KiB", "MiB", "GiB"].indexOf(bytes.replace(/\d+/, "")))
+  return [keep && lengthInWords(keep), most].filter(Boolean).join(", and ") || "everything"
+}
+
+/** What an event of history says. */
+export function historyEvent(verb: string, d: { since: string; reason: string; seal: string; kind: string; keep?: string }): string | undefined {
+  return {
+    limited: "set to keep " + limitsInWords(d), sealed: "sealed: " + d.seal, erasure_requested: "asked to erase all history so far",
+    cut: d.since && `cut by ${d.reason}: history begins ${moment(d.since, now.peek())}`, begun: "set a mark, where a later cut can begin",
+    restated: `copied this ${d.kind} unchanged, so that it outlasts a cut`, padded: "filled a file up, so that a cut can delete it", cleared: "forgot what had ended before the cut",
+  }[verb]
+}
+
+export function Retention({ history: h }: { history: HistoryStatus }) {
+  const erasure = h.erasure
+  return <div class="sheet pad later"><h2>History</h2>
+    <dl>
+      <dt>Begins</dt><dd><When at={h.since} />{!h.limited_by && ", never cut"}</dd>
+      <dt>Size</dt><dd>{size(h.bytes)}; the data directory has {size(h.disk_bytes)}</dd>
+      <dt>Keeps</dt><dd>{limitsInWords(h)}</dd>
+      {h.disk_full && <><dt>Disk full</dt><dd><When at={h.disk_full} />, at today's rate</dd></>}
+      {erasure && <><dt>Last erasure</dt><dd>{erasure.cut_at ? <>cuts <When at={erasure.cut_at} /></> : erasure.pending.length ? "waits for " + erasure.pending.join(", ") : "done on all members"}</dd></>}
+    </dl>
+    <p><small>To limit history, run <code>belfry history set --keep 90d</code>.</small></p>
+  </div>
+}
