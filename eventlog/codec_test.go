@@ -82,6 +82,7 @@ func TestUnknownFieldsAreIgnored(t *testing.T) {
 		}
 		commit := string(encode(t, e))
 		extended := strings.Replace(commit, `"data":{`, `"later":{"a":[1,{}]},"laterstill":"x","data":{"later":{"a":[1,{}]},"later_still":null,`, 1)
+		extended = strings.Replace(extended, `null,}`, `null}`, 1) // a type without fields
 		if extended == commit {
 			t.Fatalf("there is no data to add fields to: %s", commit)
 		}

@@ -78,6 +78,12 @@ func draw(t *rapid.T, v reflect.Value, name string) {
 	case eventlog.Size:
 		v.SetInt(rapid.Int64Range(0, 1<<62).Draw(t, name))
 		return
+	case eventlog.Seal:
+		v.Set(reflect.ValueOf(eventlog.Seal{}.Next(rapid.Uint64Max(1<<63-1).Draw(t, name), nil)))
+		return
+	case []byte:
+		v.SetBytes(rapid.SliceOf(rapid.Byte()).Draw(t, name))
+		return
 	case jsontext.Value:
 		v.SetBytes([]byte(drawJSON(t, 3)))
 		return

@@ -119,6 +119,7 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, payloadOf{eventlog.EntityUser, &eventlog.TokenDeleted{All: true}})
 	payloads = append(payloads, limitSamples(function, head, end)...)
 	payloads = append(payloads, calendarSamples(function)...)
+	payloads = append(payloads, cutSamples()...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

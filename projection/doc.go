@@ -10,6 +10,7 @@
 //
 // A Job is whatever runs once: an item, or the run of a trigger or a call. Each job is a row with its whole record.
 // rows.go lists all kinds of rows, table.go moves them between memory and the store, and index.go has the indexes.
+// statement.go says how rows outlast a cut of the log.
 //
 // # Concurrency
 //

@@ -119,14 +119,14 @@ func (s *State) Gate(owner string, group *string, now eventlog.Time) (g Gate) {
 }
 
 // holdsGate says that a row may still delay a start.
-func (s *State) holdsGate(key string, _ gateRow, at sweepPoint) bool {
+func (s *State) holdsGate(key string, _ gateRow, now eventlog.Time) bool {
 	var group *string
 	owner, name, grouped := strings.Cut(key, "/")
 	if grouped {
 		group = &name
 	}
-	g := s.Gate(owner, group, at.now)
-	return g.Snoozed != 0 || g.next > micros(at.now)
+	g := s.Gate(owner, group, now)
+	return g.Snoozed != 0 || g.next > micros(now)
 }
 
 // nextUnder is Next under a bound that may have changed since the claim. A new rate acts at once, and the part of the burst

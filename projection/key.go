@@ -107,9 +107,13 @@ func (s *State) forgetKey(job *Job) {
 // beginsKey says that the next claim is the first one of a rule's item with a key.
 func (job *Job) beginsKey() bool { return job.Rule != "" && job.Key != "" && job.FirstClaimed == 0 }
 
-// delaysKey says that the at_most_every of some rule still counts from a time.
-func (s *State) delaysKey(_ string, began eventlog.Time, at sweepPoint) bool {
-	return slices.ContainsFunc(s.Rules(), func(r *Rule) bool { return eventlog.Duration(at.now.Std().Sub(began.Std())) < r.AtMostEvery })
+// delaysKey says that an at_most_every still counts from a time, in a rule that can have the key. Keys may be personal data,
+// so those of other rules end with history.
+func (s *State) delaysKey(key string, began, now eventlog.Time) bool {
+	return slices.ContainsFunc(s.Rules(), func(r *Rule) bool {
+		constant, _, _ := strings.Cut(cmp.Or(r.Key, r.ID), "{{")
+		return eventlog.Duration(now.Std().Sub(began.Std())) < r.AtMostEvery && strings.HasPrefix(key, strings.TrimSpace(constant))
+	})
 }
 
 // OpenKey finds the open item or run with a key; nil if the key is free.

@@ -24,7 +24,7 @@ type statedTable interface {
 	restate(key string) *eventlog.HistoryRestated
 	take(d *eventlog.HistoryRestated) (agrees bool)
 	portion(from string, before uint64, most int) (old []string, next string, visited int)
-	lives(key string, at sweepPoint) bool
+	lives(key string, now eventlog.Time) bool
 	forget(key string) (wasOpen bool)
 }
 
@@ -33,7 +33,7 @@ type lifeOptions[V any] struct {
 	kind string // of its HistoryRestated; "" if the rows follow from others
 	// alive says that a sweep restates the row. Invariant: a row that is not alive never becomes so, unless Restatements
 	// names it. Defaults to all rows.
-	alive func(key string, value V, at sweepPoint) bool
+	alive func(key string, value V, now eventlog.Time) bool
 	// open says that forgetting the row would lose work. It guards against a faulty sweep.
 	open func(V) bool
 	// adopt puts a restated value into the table and its indexes. Defaults to put.
@@ -42,8 +42,8 @@ type lifeOptions[V any] struct {
 	forgotten func(V)
 }
 
-func never[V any](string, V, sweepPoint) bool { return false }
-func always[V any](V) bool                    { return true }
+func never[V any](string, V, eventlog.Time) bool { return false }
+func always[V any](V) bool                       { return true }
 
 // rowJSON keeps the difference between nil and empty, and each byte of what callers have stored.
 var rowJSON = json.JoinOptions(json.Deterministic(true), json.OmitZeroStructFields(true),
@@ -148,8 +148,8 @@ func (t *table[V]) portion(from string, before uint64, most int) (old []string, 
 	return old, next, len(found)
 }
 
-func (t *table[V]) lives(key string, at sweepPoint) bool {
-	return t.alive == nil || t.alive(key, t.peek(key), at)
+func (t *table[V]) lives(key string, now eventlog.Time) bool {
+	return t.alive == nil || t.alive(key, t.peek(key), now)
 }
 
 func (t *table[V]) forget(key string) (wasOpen bool) {

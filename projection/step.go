@@ -14,11 +14,11 @@ type Step struct {
 	eventlog.RunStep
 }
 
-// keepsStep says that the job of a step outlasts a cut.
-func (s *State) keepsStep(key string, _ Step, at sweepPoint) bool {
+// ofOpenJob says that a sweep restates a step. If it restated that of a job that has ended, the step's result would outlast
+// the job.
+func (s *State) ofOpenJob(key string, _ Step, _ eventlog.Time) bool {
 	id, _, _ := strings.Cut(key, "/")
-	job := s.jobs.peek(id)
-	return job != nil && (!job.Status.Final() || job.Seq >= at.mark)
+	return !hasEnded(s.jobs.peek(id))
 }
 
 // keepSteps makes a row of each step that an event brings.
@@ -33,7 +33,8 @@ func (s *State) keepSteps(job *Job, e *eventlog.Event) {
 	}
 }
 
-// Steps lists the steps that a job has ended, in their order. Their contents are read-only.
+// Steps lists the steps that a job has ended, in their order. Their contents are read-only. Once the job has ended, its
+// first steps may end with history before it does.
 func (s *State) Steps(job *Job) []Step {
 	steps := make([]Step, job.Progress().Steps)
 	stored := false
@@ -50,7 +51,7 @@ func (s *State) Steps(job *Job) []Step {
 			steps[n-1] = s.steps.decode(encoded)
 		}
 	}
-	return slices.DeleteFunc(steps, func(step Step) bool { return step.Kind == "" && step.Name == "" }) // a cut is clearing its run
+	return slices.DeleteFunc(steps, func(step Step) bool { return step.Kind == "" && step.Name == "" })
 }
 
 // Journal has what the next attempt of a job needs to go on.

@@ -15,12 +15,6 @@ const (
 	sweepBytes = 96 << 10
 )
 
-// sweepPoint is what decides whether a row is alive.
-type sweepPoint struct {
-	mark uint64
-	now  eventlog.Time
-}
-
 // Sweep returns a portion of what is alive and was last stated before a mark. When the log has all portions, it is complete
 // from that mark on. Events may come between portions. It changes nothing.
 func (s *State) Sweep(from Position, mark uint64, now eventlog.Time) (portion []*eventlog.HistoryRestated, next Position, done bool) {
@@ -29,7 +23,7 @@ func (s *State) Sweep(from Position, mark uint64, now eventlog.Time) (portion []
 		if size > sweepBytes {
 			return false
 		}
-		if t.lives(key, sweepPoint{mark, now}) {
+		if t.lives(key, now) {
 			d := t.restate(key)
 			portion, size = append(portion, d), size+SizeOf(d)
 		}

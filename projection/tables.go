@@ -14,19 +14,19 @@ func (s *State) addTables() {
 		lifeOptions[*Trigger]{kind: string(eventlog.EntityTrigger), open: always[*Trigger], adopt: s.adoptTrigger})
 	s.deleted = newTable(b, prefixDeletion, tableOptions[Deletion]{resident: true}, lifeOptions[Deletion]{kind: eventlog.RestatedDeletion})
 	s.tallies = newTable(b, prefixTally, tableOptions[*ruleTally]{resident: true, copy: func(t *ruleTally) *ruleTally { return new(*t) }},
-		lifeOptions[*ruleTally]{kind: eventlog.RestatedTally, alive: func(rule string, _ *ruleTally, _ sweepPoint) bool { return s.Rule(rule) != nil }})
+		lifeOptions[*ruleTally]{kind: eventlog.RestatedTally, alive: func(rule string, _ *ruleTally, _ eventlog.Time) bool { return s.Rule(rule) != nil }})
 	s.versions = newTable(b, prefixVersion, tableOptions[Version]{}, lifeOptions[Version]{kind: eventlog.RestatedVersion, alive: s.isPinned})
-	s.steps = newTable(b, prefixStep, tableOptions[Step]{}, lifeOptions[Step]{kind: eventlog.RestatedStep, alive: s.keepsStep})
+	s.steps = newTable(b, prefixStep, tableOptions[Step]{}, lifeOptions[Step]{kind: eventlog.RestatedStep, alive: s.ofOpenJob})
 	s.scheduled = newTable(b, prefixScheduled, tableOptions[Scheduled]{}, lifeOptions[Scheduled]{
-		kind: eventlog.RestatedScheduled, alive: func(_ string, item Scheduled, _ sweepPoint) bool { return !hasEnded(s.Run(item.Run)) },
+		kind: eventlog.RestatedScheduled, alive: func(_ string, item Scheduled, _ eventlog.Time) bool { return !hasEnded(s.Run(item.Run)) },
 	})
 	s.jobs = newTable(b, prefixJob, tableOptions[*Job]{copy: func(job *Job) *Job { return new(job.Copy()) }, index: indexOf, release: s.releaseJob},
 		lifeOptions[*Job]{
-			kind: eventlog.RestatedJob, alive: func(_ string, job *Job, _ sweepPoint) bool { return !hasEnded(job) },
+			kind: eventlog.RestatedJob, alive: func(_ string, job *Job, _ eventlog.Time) bool { return !hasEnded(job) },
 			open: func(job *Job) bool { return !hasEnded(job) }, adopt: s.adoptJob, forgotten: s.forgetJob,
 		})
 	s.earlyCancels = newTable(b, prefixEarlyCancel, tableOptions[eventlog.Time]{}, lifeOptions[eventlog.Time]{
-		kind: eventlog.RestatedEarlyCancel, alive: func(_ string, until eventlog.Time, at sweepPoint) bool { return until >= at.now },
+		kind: eventlog.RestatedEarlyCancel, alive: func(_ string, until eventlog.Time, now eventlog.Time) bool { return until >= now },
 	})
 	s.keysBegan = newTable(b, prefixKeyBegan, tableOptions[eventlog.Time]{}, lifeOptions[eventlog.Time]{kind: eventlog.RestatedKeyBegan, alive: s.delaysKey})
 	s.gates = newTable(b, prefixGate, tableOptions[gateRow]{}, lifeOptions[gateRow]{kind: eventlog.RestatedGate, alive: s.holdsGate})

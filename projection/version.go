@@ -91,6 +91,6 @@ func (s *State) movePin(from, to pin) {
 	}
 }
 
-func (s *State) isPinned(key string, v Version, _ sweepPoint) bool {
+func (s *State) isPinned(key string, v Version, _ eventlog.Time) bool {
 	return s.pins.get(pin{key[:len(key)-len(numberedKey("", 0))], v.Version}.key()) > 0
 }

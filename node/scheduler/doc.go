@@ -40,6 +40,7 @@
 //	attempts     the open attempts: how they are sent, canceled and ended
 //	dispatcher   which executor gets a job, which attempts it has, and whether it is lost
 //	hashes       comparisons of the state with that of other nodes
+//	historian    seals, marks and cuts the log
 //	saver        writes checkpoints to the store
 //	loader       makes a state of the store and the rest of the log
 //	follower     reads the log, and does what waits for a message to be stored

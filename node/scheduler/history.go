@@ -40,9 +40,9 @@ type historian struct {
 type sweep struct {
 	cut  eventlog.HistoryCut
 	next projection.Position
-	// measures says that this pass only sums up its bytes, since the disk is full.
-	measures bool
-	bytes    int64
+	// While the disk is full, a first pass only sums up the bytes, until they are known to fit.
+	measures, fits bool
+	bytes          int64
 }
 
 // look has the next turn look for work.
@@ -133,9 +133,12 @@ func (k *historian) sweepOn(r command.Retention) bool {
 		return k.report(nil)
 	}
 	if k.sweep == nil || k.sweep.cut.FirstSeq > mark.Seq { // the limits may have changed
-		k.sweep = &sweep{cut: eventlog.HistoryCut{FirstSeq: mark.Seq, Since: mark.Time, Reason: reason}, measures: d.diskFull != ""}
+		k.sweep = &sweep{cut: eventlog.HistoryCut{FirstSeq: mark.Seq, Since: mark.Time, Reason: reason}}
 	}
 	w := k.sweep
+	if d.diskFull != "" && !w.measures && !w.fits {
+		w.measures, w.next = true, projection.Position{}
+	}
 	if err := k.checkDoubt(w.cut.FirstSeq); err != nil {
 		k.sweep = nil
 		return k.report(err)
@@ -170,7 +173,7 @@ func (k *historian) measure(portion []*eventlog.HistoryRestated, done bool) bool
 		return k.report(fmt.Errorf("history cannot be cut: Belfry must first write %d MiB of what is still open, and the disk has %d MiB: free some space",
 			w.bytes>>20+1, max(room, 0)>>20))
 	}
-	w.measures, w.next = false, projection.Position{}
+	w.measures, w.fits, w.next = false, true, projection.Position{}
 	return true
 }
 

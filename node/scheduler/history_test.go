@@ -71,7 +71,7 @@ func (h *harness) rebuild() {
 }
 
 // withHistory is withPlayer, with a store that lasts through restarts.
-func withHistory(t *testing.T, test func(*harness, *player)) {
+func withHistory(t *testing.T, test func(*testing.T, *harness, *player)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t, memlog.Faults{})
@@ -80,12 +80,12 @@ func withHistory(t *testing.T, test func(*harness, *player)) {
 		defer func() { h.Stop() }()
 		p := newPlayer(h)
 		p.start("local", "i1")
-		test(h, p)
+		test(t, h, p)
 	})
 }
 
 func TestAWaitingRunGoesOnInItsOldCodeAfterACut(t *testing.T) {
-	withHistory(t, func(h *harness, p *player) {
+	withHistory(t, func(t *testing.T, h *harness, p *player) {
 		h.begin("valstorm.step a\nvalstorm.wait_for go\nvalstorm.step b")
 		h.createFunction("short", "1s")
 		h.do(h.newItem("ended", "short", 0))
@@ -110,7 +110,7 @@ func TestAWaitingRunGoesOnInItsOldCodeAfterACut(t *testing.T) {
 }
 
 func TestALargeRunIsRestatedInParts(t *testing.T) {
-	withHistory(t, func(h *harness, _ *player) {
+	withHistory(t, func(t *testing.T, h *harness, _ *player) {
 		h.begin("valstorm.wait_for go", func(in *api.ItemInput) { in.Data = []byte(`{"a":"` + strings.Repeat("x", 250_000) + `"}`) })
 		time.Sleep(time.Minute)
 		for n := range 3 {
@@ -133,7 +133,7 @@ func TestALargeRunIsRestatedInParts(t *testing.T) {
 }
 
 func TestKeepLeavesBetweenFourAndSixQuarters(t *testing.T) {
-	withHistory(t, func(h *harness, _ *player) {
+	withHistory(t, func(t *testing.T, h *harness, _ *player) {
 		h.limitHistory(time.Hour, 0)
 		time.Sleep(90 * time.Minute)
 		for range 12 {
@@ -146,7 +146,7 @@ func TestKeepLeavesBetweenFourAndSixQuarters(t *testing.T) {
 }
 
 func TestAClockThatJumpsAheadDeletesNothing(t *testing.T) {
-	withHistory(t, func(h *harness, _ *player) {
+	withHistory(t, func(t *testing.T, h *harness, _ *player) {
 		h.limitHistory(10*time.Hour, 0)
 		time.Sleep(2 * time.Hour) // more than a tenth of keep since the start
 		h.clockOffset.Store(int64(365 * 24 * time.Hour))
@@ -160,7 +160,7 @@ func TestAClockThatJumpsAheadDeletesNothing(t *testing.T) {
 }
 
 func TestRestartsDoNotKeepAnAgeFromCutting(t *testing.T) {
-	withHistory(t, func(h *harness, _ *player) {
+	withHistory(t, func(t *testing.T, h *harness, _ *player) {
 		h.limitHistory(time.Hour, 0)
 		for range 24 {
 			time.Sleep(4 * time.Minute) // less than a tenth of keep
@@ -174,7 +174,7 @@ func TestRestartsDoNotKeepAnAgeFromCutting(t *testing.T) {
 }
 
 func TestRestatementsDoNotCountTowardsTheNextCut(t *testing.T) {
-	withHistory(t, func(h *harness, _ *player) {
+	withHistory(t, func(t *testing.T, h *harness, _ *player) {
 		h.createFunction("f", "1s")
 		for n := range 20 {
 			h.do(h.newItem(fmt.Sprint("later", n), "f", 1000*time.Hour, func(in *api.ItemInput) { in.Data = []byte(`{"a":"` + strings.Repeat("x", 200_000) + `"}`) }))
@@ -196,7 +196,7 @@ func TestRestatementsDoNotCountTowardsTheNextCut(t *testing.T) {
 func TestALogThatHasLostItsBeginningIsRefused(t *testing.T) {
 	for name, keepsStore := range map[string]bool{"with the store": true, "without it": false} {
 		t.Run(name, func(t *testing.T) {
-			withHistory(t, func(h *harness, _ *player) {
+			withHistory(t, func(t *testing.T, h *harness, _ *player) {
 				h.createFunction("f", "1s")
 				h.limitHistory(time.Hour, 0)
 				time.Sleep(time.Minute)
