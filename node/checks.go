@@ -18,6 +18,9 @@ import (
 // disk was full and has room again.
 const reopenAfter = 3 * time.Second
 
+// measureIdles is after how many intervals of Config.Idle the node measures its data directory.
+const measureIdles = 10
+
 // checks look at the parts of a node that has started. They call fail if it cannot go on.
 type checks struct {
 	cfg       Config

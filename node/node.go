@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/nats-io/nats.go"
 	"github.com/oklog/ulid/v2"
@@ -20,6 +21,7 @@ import (
 	"github.com/belfryhq/belfry/node/datadir"
 	"github.com/belfryhq/belfry/node/disk"
 	"github.com/belfryhq/belfry/node/health"
+	"github.com/belfryhq/belfry/node/leader"
 	"github.com/belfryhq/belfry/node/login"
 	"github.com/belfryhq/belfry/node/membership"
 	"github.com/belfryhq/belfry/node/metrics"
@@ -55,7 +57,8 @@ type Node struct {
 	storage   *health.Storage
 	events    *eventStream
 	scheduler *scheduler.Scheduler
-	candidate *candidate // nil in a single node
+	candidate *candidate                    // nil in a single node
+	keeper    atomic.Pointer[leader.Keeper] // the candidate's
 	health    *health.Monitor
 	service   *service.Service
 
@@ -215,7 +218,14 @@ func (n *Node) newEventStream() *eventStream {
 
 // watchHealth creates what tells callers and the other members how this node is.
 func (n *Node) watchHealth() {
-	local := health.NewLocal(n.storage, n.disk, n.scheduler)
+	var growing []string
+	if n.broker != nil {
+		growing = []string{broker.StreamDir(n.dir.Store(), n.cfg.streams()[0]), n.dir.Join(datadir.StoreDir)}
+	}
+	forecast := health.NewForecast(n.dir.Path, n.disk, growing...)
+	n.metrics.ObserveDisk(forecast.Bytes, forecast.Left)
+	n.life.Go(func(ctx context.Context) { forecast.Run(ctx, n.scheduler, measureIdles*n.cfg.Idle) })
+	local := health.NewLocal(n.storage, n.disk, n.scheduler, forecast, func() uint64 { return 0 })
 	cfg := health.Config{Phase: n.phase, Local: local, Members: n.members}
 	if n.broker != nil {
 		cfg.Servers = n.broker.Peers
@@ -223,6 +233,7 @@ func (n *Node) watchHealth() {
 	if n.cfg.Cluster != nil {
 		n.candidate = n.newCandidate(local)
 		cfg.Keeper = n.candidate.keeper
+		n.keeper.Store(cfg.Keeper)
 	}
 	n.health = health.New(cfg)
 }

@@ -34,7 +34,7 @@ func (n *Node) startScheduler(ctx context.Context, stream membership.Stream) (er
 		Node: n.cfg.name(), Process: n.process, Version: n.cfg.Version,
 		Prefix: wire.Prefix(n.cfg.Prefix), Log: n.events.cached, Alone: n.cfg.Cluster == nil, Stream: stream.ID, LowWater: stream.LowWater, Bus: broker.Messenger{Conn: n.conn},
 		Feed: publisher.Offer, Stored: n.metrics.Stored, UsersChanged: n.logins.UsersChanged, Store: store.OnDisk(n.dir.Join(datadir.StoreDir)), Housekeeping: n.cfg.Idle, HeartbeatEvery: n.cfg.Idle, Site: n.site(), Logger: n.cfg.Logger,
-		Purge: n.events.log.Purge, CutGrace: n.cfg.CutGrace, PadBytes: padBytes,
+		Purge: n.events.log.Purge, CutGrace: n.cfg.CutGrace, PadBytes: padBytes, Room: n.disk.Spare,
 	}
 	if n.cfg.Cluster == nil { // a cluster stores the last sequence in Raft: see checks.raiseLowWater
 		acked, err := n.dir.OpenAckedSeq(n.cfg.Logger)
@@ -44,7 +44,7 @@ func (n *Node) startScheduler(ctx context.Context, stream membership.Stream) (er
 		n.onStop(acked.Close)
 		cfg.Acknowledged = acked.Raise
 	} else {
-		cfg.EventLevel = n.members.EventLevel
+		cfg.EventLevel, cfg.Doubt = n.members.EventLevel, n.doubt
 	}
 	n.scheduler = scheduler.New(cfg)
 	n.onStop(n.scheduler.Stop) // also if its start fails
@@ -59,6 +59,14 @@ func (n *Node) startScheduler(ctx context.Context, stream membership.Stream) (er
 		return err
 	}
 	return n.dir.Update(func(i *datadir.Identity) { i.Served = true })
+}
+
+// doubt is scheduler.Config.Doubt. The scheduler starts before the node hears the others.
+func (n *Node) doubt() (seq uint64, node string) {
+	if keeper := n.keeper.Load(); keeper != nil {
+		return keeper.Doubt()
+	}
+	return 0, ""
 }
 
 // startOutput starts the stream that keeps the output of functions.

@@ -51,7 +51,8 @@ type HistoryStatus struct {
 	eventlog.HistoryLimits
 	// LimitedBy is the reason of the last cut: keep, keep_bytes or erasure. It is absent before the first one.
 	LimitedBy string `json:"limited_by,omitzero"`
-	// DiskFull is when the answering node's disk will be full at today's rate. It is absent if the limits prevent that.
+	// DiskFull is when the answering node's disk will be full at today's rate. It is absent if the limits prevent that,
+	// in the first six hours after a start, and with an external NATS.
 	DiskFull eventlog.Time `json:"disk_full,omitzero"`
 	// Erasure is the last one that was requested.
 	Erasure *Erasure `json:"erasure,omitzero"`
@@ -65,4 +66,6 @@ type Erasure struct {
 	// Done and Pending name the members whose files no longer have the erased history, and the others.
 	Done    []string `json:"done"`
 	Pending []string `json:"pending"`
+	// Unchecked says that the streams are on an external NATS. Belfry purges them, but cannot see the files of its servers.
+	Unchecked bool `json:"unchecked,omitzero"`
 }

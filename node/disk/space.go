@@ -76,6 +76,13 @@ func (s *Space) note(total, free int64) (changed bool) {
 // Free returns how many bytes are free, and the size of the reserve.
 func (s *Space) Free() (free, reserve int64) { return s.free.Load(), s.reserve.Load() }
 
+// Spare is how many bytes of events a cut of history may write, although the disk is full. The store takes about as many
+// again, and a quarter of the reserve stays for the results of runs.
+func (s *Space) Spare() int64 {
+	free, reserve := s.Free()
+	return (free - reserve/4) / 2
+}
+
 // Full says that only the reserve is left, so new work must be refused.
 func (s *Space) Full() bool { return s.full.Load() }
 
@@ -84,7 +91,7 @@ func (s *Space) Err() error {
 	free, reserve := s.Free()
 	switch {
 	case s.Full():
-		return fmt.Errorf("disk full: the disk of %s has %d MiB left, which are kept for the results of runs: make room, and the node goes on by itself", s.dir, free>>20)
+		return fmt.Errorf("disk full: the disk of %s has %d MiB left, which are kept for the results of runs: make room, or limit history with \"belfry history set\", and the node goes on by itself", s.dir, free>>20)
 	case s.low.Load():
 		return fmt.Errorf("the disk of %s is almost full: %d MiB are left, and below %d MiB nothing new is stored: make room", s.dir, free>>20, reserve>>20)
 	}

@@ -15,12 +15,14 @@ type Local struct {
 	storage   *Storage
 	disk      *disk.Space
 	scheduler *scheduler.Scheduler
+	forecast  *Forecast
+	erased    func() uint64
 	tzdata    string // at the start: zones that are loaded stay as they are
 }
 
-// NewLocal returns the health of a node with these parts.
-func NewLocal(storage *Storage, space *disk.Space, sched *scheduler.Scheduler) *Local {
-	return &Local{storage: storage, disk: space, scheduler: sched, tzdata: zone.Version()}
+// NewLocal returns the health of a node with these parts. For erased, see leader.Condition.
+func NewLocal(storage *Storage, space *disk.Space, sched *scheduler.Scheduler, forecast *Forecast, erased func() uint64) *Local {
+	return &Local{storage: storage, disk: space, scheduler: sched, forecast: forecast, erased: erased, tzdata: zone.Version()}
 }
 
 // Sound is an error when this node should not lead.
@@ -36,7 +38,7 @@ func (l *Local) Sound() error {
 
 // Condition is what the other members are told of this node.
 func (l *Local) Condition(stream string) leader.Condition {
-	c := leader.Condition{Problem: strings.Join(l.problems(), "; "), TZData: l.tzdata}
+	c := leader.Condition{Problem: strings.Join(l.problems(), "; "), TZData: l.tzdata, Erased: l.erased(), Doubt: l.scheduler.Stats().Doubt.Load()}
 	if l.storage.streams != nil && l.disk.Full() {
 		held, err := l.storage.streams.Replica(stream)
 		c.Full = err == nil && held.Exists
@@ -46,7 +48,10 @@ func (l *Local) Condition(stream string) leader.Condition {
 
 // problems lists what is wrong, even if the node can go on.
 func (l *Local) problems() (all []string) {
-	for _, err := range []error{cmp.Or(l.Sound(), l.disk.Err()), l.scheduler.CheckClock(), l.scheduler.Unserved(), l.scheduler.CheckStore()} {
+	for _, err := range []error{
+		cmp.Or(l.Sound(), l.disk.Err(), l.forecast.within(problemWithin)),
+		l.scheduler.CheckClock(), l.scheduler.Unserved(), l.scheduler.CheckStore(), l.scheduler.CheckHistory(),
+	} {
 		if err != nil {
 			all = append(all, err.Error())
 		}

@@ -16,6 +16,10 @@ type Condition struct {
 	Full bool `json:"full,omitzero"`
 	// TZData is the release of the node's database of time zones.
 	TZData string `json:"tzdata,omitzero"`
+	// Erased is the request of the last erasure that the node has completed in its files.
+	Erased uint64 `json:"erased,omitzero"`
+	// Doubt is the node's projection.State.Doubt.
+	Doubt uint64 `json:"doubt,omitzero"`
 }
 
 type heartbeat struct {

@@ -90,3 +90,13 @@ func (k *Keeper) Err() error {
 
 // Status returns what this node knows now.
 func (k *Keeper) Status() Status { return k.nodes.status() }
+
+// Doubt returns the highest Condition.Doubt of all nodes, and whose it is.
+func (k *Keeper) Doubt() (seq uint64, node string) {
+	for _, n := range k.Status().Nodes {
+		if n.Doubt > seq {
+			seq, node = n.Doubt, n.Name
+		}
+	}
+	return seq, node
+}

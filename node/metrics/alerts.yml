@@ -50,6 +50,13 @@ groups:
         annotations:
           summary: The disk of {{ $labels.instance }} has only {{ $value | humanize1024 }}B left.
           action: Make room. When only the reserve is left, the node stores nothing new.
+      - alert: BelfryDiskFills
+        expr: belfry_disk_full_in_seconds < 14 * 86400
+        for: 1h
+        labels: {severity: ticket}
+        annotations:
+          summary: At today's rate the disk of {{ $labels.instance }} is full in {{ $value | humanizeDuration }}.
+          action: Limit history with "belfry history set", or make room.
       - alert: BelfryRunsFail
         expr: sum by (function, status) (increase(belfry_runs_total{status=~"failed|timed_out"}[10m])) > 0
         labels: {severity: ticket}

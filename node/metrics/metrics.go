@@ -1,7 +1,9 @@
 package metrics
 
 import (
+	"cmp"
 	"context"
+	"math"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -96,6 +98,14 @@ func (m *Metrics) Observe(s *scheduler.Scheduler) {
 	m.MustRegister(collectorFunc(func(to chan<- prometheus.Metric) { m.scheduler(s, to) }))
 }
 
+// ObserveDisk adds the size of the data directory, and how long the disk lasts. left is 0 without a forecast.
+func (m *Metrics) ObserveDisk(bytes func() int64, left func() time.Duration) {
+	m.gauge("disk_used_bytes", "Size of the data directory.", func() float64 { return float64(bytes()) })
+	m.gauge("disk_full_in_seconds", "How long the disk lasts at today's rate; +Inf without a forecast.", func() float64 {
+		return cmp.Or(left().Seconds(), math.Inf(1))
+	})
+}
+
 func (m *Metrics) counter(name, help string, value func() uint64) {
 	m.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Namespace: namespace, Name: name, Help: help}, func() float64 { return float64(value()) }))
 }
@@ -172,13 +182,17 @@ func (m *Metrics) scheduler(s *scheduler.Scheduler, to chan<- prometheus.Metric)
 	}
 }
 
-// stateMetrics shows waiting runs, the hold, the last backup, and the failures of rules. All nodes have the same.
+// stateMetrics shows waiting runs, the hold, the last backup, history, and the failures of rules. All nodes have the same.
 func stateMetrics(st *projection.State) []prometheus.Metric {
 	waiting := describe("waiting_runs", "Runs that wait in a step: for a time, a signal or their calls.")
 	failures := describe("rule_failures_total", "Messages and events on which a rule could not act, since its creation.", "rule")
 	held := describe("held", "1 from a restore until belfry cluster resume: nothing starts. Else 0.")
 	backup := describe("last_backup_timestamp_seconds", "When the last backup was made, in Unix time; 0 if there was none.")
+	kept := describe("history_bytes", "Size of history, as keep_bytes counts it.")
+	since := describe("history_since_timestamp_seconds", "When history begins, in Unix time.")
 	all := []prometheus.Metric{
+		prometheus.MustNewConstMetric(kept, prometheus.GaugeValue, float64(st.History().Kept())),
+		prometheus.MustNewConstMetric(since, prometheus.GaugeValue, float64(st.History().First.Time)/1000),
 		prometheus.MustNewConstMetric(waiting, prometheus.GaugeValue, float64(st.CountWaiting())),
 		prometheus.MustNewConstMetric(held, prometheus.GaugeValue, number(st.Cluster().Held())),
 		prometheus.MustNewConstMetric(backup, prometheus.GaugeValue, float64(st.Cluster().LastBackup)/1000),

@@ -63,6 +63,7 @@ func (k *historian) nextWake() time.Time {
 // step does a portion of work, if one is due. Each turn calls it.
 func (k *historian) step() {
 	d, began := k.decider, time.Now()
+	k.stats.Doubt.Store(d.state.Doubt())
 	if k.term != d.leadership.kept {
 		k.term, k.noted, k.waitsFor, k.sweep = d.leadership.kept, began, 0, nil
 	}

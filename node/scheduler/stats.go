@@ -11,6 +11,7 @@ type Stats struct {
 	Refusals, Sent, VoidReports  atomic.Uint64
 	LastSeq, Messages, Bytes     atomic.Uint64
 	SlowTurns                    atomic.Uint64
+	Doubt                        atomic.Uint64 // see projection.State.Doubt
 	Replicas                     atomic.Int64
 	StallMaxNanos, Stalls        atomic.Int64 // of the loop, by checkpoints
 	TurnMaxNanos                 atomic.Int64

@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -115,7 +116,10 @@ func (h *cluster) current(ctx context.Context) api.ClusterStatus {
 	}
 	var notes []string
 	if busy == nil { // else the loop may hold the lock
-		_ = h.scheduler.Look(func(st *projection.State) { addRestores(st, &answer); notes = calendarNotes(st) }) // a defect is logged
+		_ = h.scheduler.Look(func(st *projection.State) { // a defect is logged
+			addRestores(st, &answer)
+			answer.History, notes = historyStatus(st.History(), h.scheduler.CutGrace()), calendarNotes(st)
+		})
 	}
 	size := 0
 	for n, e := range st.Executors { // executors choose their names, so the list may be long
@@ -162,4 +166,21 @@ func calendarNotes(st *projection.State) (notes []string) {
 		}
 	}
 	return notes
+}
+
+// historyStatus has what the log says of its history. The node adds its disk, and the members that have erased.
+func historyStatus(h *projection.History, grace time.Duration) api.HistoryStatus {
+	st := api.HistoryStatus{FirstSeq: max(h.First.Seq, 1), Since: h.First.Time, Bytes: h.Kept(), HistoryLimits: h.Limits, LimitedBy: h.CutBy}
+	if h.Asked == 0 {
+		return st
+	}
+	st.Erasure = &api.Erasure{Seq: h.Asked}
+	if h.Erased < h.Asked {
+		marked := time.Now() // the mark follows the request within seconds
+		if n := slices.IndexFunc(h.Marks, func(m projection.Mark) bool { return m.Seq > h.Asked }); n >= 0 {
+			marked = h.Marks[n].Time.Std()
+		}
+		st.Erasure.CutAt = eventlog.TimeOf(marked.Add(grace))
+	}
+	return st
 }

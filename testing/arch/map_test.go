@@ -101,7 +101,7 @@ func packages() []entry {
 		// node/scheduler: only its pure functions, which translate between executors and commands.
 		{path: "node/rehearsal", imports: "exec exec/wire node/api node/command node/scheduler projection eventlog", sentence: "plays a function in fake time, without a node"},
 		{path: "node/replica", imports: "eventlog eventlog/blocks node/broker node/datadir node/membership node/retry", sentence: "whether a member may use its copy of the event stream"},
-		{path: "node/health", imports: "node/api node/broker node/disk node/leader node/membership node/replica node/retry node/scheduler node/zone", sentence: "the health of a node and its cluster, and what to do about problems"},
+		{path: "node/health", imports: "eventlog projection node/api node/broker node/disk node/leader node/membership node/replica node/retry node/scheduler node/zone", sentence: "the health of a node and its cluster, and what to do about problems"},
 		{path: "node/admin", imports: "eventlog eventlog/jetstream exec/logging node/api node/broker node/leader node/membership node/replica node/retry node/scheduler", sentence: "removes nodes from the cluster, and transfers leadership"},
 		{
 			// eventlog/blocks, node/broker, node/datadir and node/membership: it reads the files of a stopped node.

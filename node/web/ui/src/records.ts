@@ -137,6 +137,7 @@ export interface Erasure {
   cut_at?: string
   done: string[]
   pending: string[]
+  unchecked?: boolean
 }
 
 export interface Error {
