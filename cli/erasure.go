@@ -64,6 +64,8 @@ func eraseHistory(ctx context.Context, s *session) error {
 		return fmt.Errorf("%w; the erasure goes on: belfry history shows its progress", err)
 	case s.line.json():
 		return s.term.printAsJSON(erasure)
+	case erasure.Unchecked:
+		return s.term.print("history is erased on all members; the files of your NATS servers may still have it, and backups do\n")
 	}
 	return s.term.print("history is erased on all members; backups and copies of data directories still have it\n")
 }
@@ -114,6 +116,8 @@ func erasureInWords(e *api.Erasure, now time.Time) string {
 		return "history is being cut"
 	case len(e.Pending) > 0:
 		return "history is cut; still in the files of " + strings.Join(e.Pending, ", ")
+	case e.Unchecked:
+		return "done on all members; Belfry cannot check the files of your NATS servers"
 	}
 	return "done on all members"
 }

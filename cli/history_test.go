@@ -29,10 +29,11 @@ func TestCommandsThatDeleteHistory(t *testing.T) {
 		{"a script needs --yes", set, "", []string{soon + "}"}, 1, exitUsage, []string{"ALL history", "add --yes"}},
 		{"a script may repeat the limits", set, "", []string{soon + `,"unchanged":true}`}, 2, 0, nil},
 		{"a limit that is exceeded later warns", "history set --keep-bytes 2TB", "", []string{`{"keep_bytes":"2TB",` + limits + "}}"}, 2, 0, []string{"when history exceeds 1.8 TiB, a cut removes ALL history from before now"}},
-		{"no erases nothing", "history cut --now", "\n", nil, 0, exitFailed, []string{"everybody's history", "nothing was changed"}},
+		{"no erases nothing", "history cut --now", "\n", []string{down}, 0, exitFailed, []string{"everybody's history", "nothing was changed"}},
 		{"an erasure waits for each member", "history cut --now", "yes\n", []string{
 			asked, erasure(`"seq":4,"done":["n1","n2"]`), erasure(`"seq":9,"cut_at":"2026-11-24T12:10:00Z"`), down, erasure(`"seq":9,"done":["n2"],"pending":["n1"]`), erasure(`"seq":9,"done":["n1","n2"]`),
 		}, 6, 0, []string{"waits ten minutes", "history is cut in 10m", "n2 is done", "still in the files of n1", "n1 is done", "erased on all members"}},
+		{"an external NATS may keep the bytes", "history cut --now --yes", "", []string{asked, erasure(`"seq":9,"done":["n1"],"unchecked":true`)}, 2, 0, []string{"your NATS servers may still have it"}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			b, replies := startBelfry(t), make(chan string, len(test.replies))
