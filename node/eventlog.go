@@ -158,7 +158,7 @@ func (s *eventStream) find(ctx context.Context, stream membership.Stream) (err e
 	if err != nil {
 		return err
 	}
-	if err := checkLog(ctx, s.log, stream.LowWater); err != nil {
+	if err := s.log.Integrity(ctx, stream.LowWater); err != nil { // the scheduler checks where it begins
 		return fmt.Errorf("%w (they are in %s)", err, s.place())
 	}
 	if s.external == nil {
@@ -167,19 +167,6 @@ func (s *eventStream) find(ctx context.Context, stream membership.Stream) (err e
 	info, err := s.log.Info(ctx)
 	if err == nil && info.Replicas < s.cfg.Replicas { // nothing else checks this
 		return fmt.Errorf("%w: stream %s has %d replicas and should have %d: give it those (nats stream edit), or say --nats-replicas %d", eventstream.ErrSettings, s.cfg.Prefix.Stream(), info.Replicas, s.cfg.Replicas, info.Replicas)
-	}
-	return err
-}
-
-// checkLog checks that the stream has all messages from the first one up to its low-water mark. If a server has
-// lost the first file, it begins with the second one and reports no error.
-func checkLog(ctx context.Context, log *eventstream.Log, lowWater uint64) error {
-	if err := log.Integrity(ctx, lowWater); err != nil {
-		return err
-	}
-	info, err := log.Info(ctx)
-	if err == nil && info.FirstSeq > 1 {
-		return fmt.Errorf("%w: it begins at sequence %d, and the events before that are lost: restore its files or a backup", eventlog.ErrDamaged, info.FirstSeq)
 	}
 	return err
 }

@@ -26,7 +26,9 @@ type Report struct {
 	// FirstSeq and LastSeq are of the messages that can be read one after the
 	// other, up to the first fault; both are 0 if there are none.
 	FirstSeq, LastSeq uint64
-	// First is the content of the message of FirstSeq, without its headers.
+	// Cleared is the mark of the last cut that is complete. It is 0 without one, and while the files begin at sequence 1.
+	Cleared uint64
+	// First is the content of the message of FirstSeq, without its headers; after a cut, that of Cleared.
 	First []byte
 	// Last is that of the message of LastSeq.
 	Last []byte
@@ -76,11 +78,11 @@ func Check(ctx context.Context, dir string) (Report, error) {
 	if fault := CheckSettings(dir); fault != nil {
 		return Report{Fault: fault}, nil
 	}
-	return readMessages(ctx, dir)
+	return readMessages(ctx, dir, true)
 }
 
-// readMessages is Check without the stream's settings. A server does not need those of a Raft log.
-func readMessages(ctx context.Context, dir string) (Report, error) {
+// readMessages is Check without the stream's settings. A server does not need those of a Raft log, which has no cuts either.
+func readMessages(ctx context.Context, dir string, findCuts bool) (Report, error) {
 	if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
 		return Report{}, err
 	}
@@ -89,6 +91,10 @@ func readMessages(ctx context.Context, dir string) (Report, error) {
 	if fault != nil {
 		return Report{Fault: fault}, nil
 	}
+	if findCuts && len(numbers) > 0 {
+		first, _ := firstOf(filepath.Join(folder, blockName(numbers[0]))) // readBlock finds the same fault
+		findCuts = first != 1
+	}
 	found := make([]block, len(numbers))
 	var readers sync.WaitGroup
 	next := make(chan int)
@@ -96,7 +102,7 @@ func readMessages(ctx context.Context, dir string) (Report, error) {
 		readers.Go(func() {
 			var l loader
 			for i := range next {
-				found[i] = readBlock(dir, folder, numbers[i], &l)
+				found[i] = readBlock(dir, folder, numbers[i], findCuts, &l)
 			}
 		})
 	}
@@ -112,7 +118,7 @@ func readMessages(ctx context.Context, dir string) (Report, error) {
 		return Report{}, context.Cause(ctx)
 	}
 	report := join(found)
-	report.First = report.body(dir, found, report.FirstSeq)
+	report.First = report.body(dir, found, max(report.FirstSeq, report.Cleared))
 	report.Last = report.body(dir, found, report.LastSeq)
 	report.Index = indexOf(dir, found, report)
 	return report, nil
@@ -174,13 +180,14 @@ type block struct {
 	file         string
 	size         int
 	first, last  uint64 // sequences without a gap; both are 0 without messages
+	cleared      uint64
 	summary      summary
 	hasTombstone bool
 	fault        *Fault
 }
 
 // readBlock reads a block up to its first fault.
-func readBlock(dir, folder string, number int, l *loader) (b block) {
+func readBlock(dir, folder string, number int, findCuts bool, l *loader) (b block) {
 	b = block{number: number, file: filepath.Join(folder, blockName(number))}
 	c, err := l.load(b.file)
 	if err != nil {
@@ -213,6 +220,9 @@ func readBlock(dir, folder string, number int, l *loader) (b block) {
 		default:
 			b.first, b.last = cmp.Or(b.first, r.Seq), r.Seq
 			b.summary.add(r, c.records[at:at+r.Size])
+			if findCuts {
+				b.cleared = max(b.cleared, ClearedBy(r.Body))
+			}
 		}
 		at += r.Size
 	}
@@ -229,7 +239,7 @@ func join(all []block) Report {
 		switch {
 		case b.first == 0 || r.LastSeq == 0 || b.first == r.LastSeq+1: // a server that removes blocks leaves gaps in their numbers
 			r.FirstSeq, r.LastSeq = cmp.Or(r.FirstSeq, b.first), max(r.LastSeq, b.last)
-			r.Fault = b.fault
+			r.Cleared, r.Fault = max(r.Cleared, b.cleared), b.fault
 		case b.number != all[i-1].number+1:
 			missing := filepath.Join(filepath.Dir(b.file), blockName(all[i-1].number+1))
 			r.Fault = &Fault{File: missing, Err: fs.ErrNotExist}

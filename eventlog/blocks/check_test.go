@@ -267,7 +267,7 @@ func TestCheckKeepsNoMessages(t *testing.T) {
 	}
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
-	r, err := readMessages(t.Context(), dir)
+	r, err := readMessages(t.Context(), dir, false)
 	runtime.ReadMemStats(&after)
 	if err != nil || r.Fault != nil || r.LastSeq != count {
 		t.Fatalf("got %d messages, and then %v, %v; want %d", r.LastSeq, r.Fault, err, count)

@@ -1,6 +1,7 @@
 package blocks
 
 import (
+	"bufio"
 	"bytes"
 	"encoding/binary"
 	"errors"
@@ -88,25 +89,32 @@ func packedParts(file []byte) (packed, sum []byte, plainBytes int, err error) {
 	return file[begin:end], file[end:], int(size), nil
 }
 
-// firstOf is the sequence with which a block begins; 0 if it is empty.
+// firstOf is the sequence of the first message of a block; 0 if it has none.
 func firstOf(name string) (uint64, error) {
 	f, err := os.Open(name)
 	if err != nil {
 		return 0, reason(err)
 	}
 	defer func() { _ = f.Close() }() // nothing was written
-	head := make([]byte, headSize)
-	if _, err := f.ReadAt(head, 0); err != nil {
-		return 0, nil //nolint:nilerr // it is empty, or its first record is being written
-	}
-	if bytes.HasPrefix(head, []byte(packedHead)) {
+	records := bufio.NewReader(f)
+	head, _ := records.Peek(headSize) // a shorter file has no message
+	packed := bytes.HasPrefix(head, []byte(packedHead))
+	if packed {
 		_, n := binary.Uvarint(head[len(packedHead):])
-		if _, err := f.Seek(int64(len(packedHead)+n), io.SeekStart); err != nil {
-			return 0, reason(err)
-		}
-		if _, err := io.ReadFull(s2.NewReader(f), head); err != nil {
+		_, _ = records.Discard(len(packedHead) + n) // it was peeked
+		records = bufio.NewReader(s2.NewReader(records))
+	}
+	for {
+		head, err := records.Peek(headSize)
+		switch {
+		case err == nil && binary.LittleEndian.Uint64(head[4:])&tombstone == 0:
+			return binary.LittleEndian.Uint64(head[4:]) &^ erased, nil
+		case err == nil:
+			_, _ = records.Discard(headSize + hashSize) // the next Peek fails, too
+		case packed && !errors.Is(err, io.EOF):
 			return 0, fmt.Errorf("the compressed block is damaged: %w", err)
+		default:
+			return 0, nil // the next record may be being written
 		}
 	}
-	return binary.LittleEndian.Uint64(head[4:]) &^ (erased | tombstone), nil
 }

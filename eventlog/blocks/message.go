@@ -4,33 +4,28 @@ import (
 	"cmp"
 	"io/fs"
 	"path/filepath"
-	"sort"
+	"slices"
 )
 
 // Message returns the content of one message of the stream in dir, without its headers.
-// A server may run on dir, as long as it deletes nothing. The error is fs.ErrNotExist if
-// there is no such message.
+// A server may run on dir. The error is fs.ErrNotExist if the files lack the message. They may still have
+// one that is purged.
 func Message(dir string, seq uint64) ([]byte, error) {
 	folder := messagesOf(dir)
 	numbers, fault := list(folder)
 	if fault != nil {
 		return nil, fault
 	}
-	after := sort.Search(len(numbers), func(n int) bool {
-		file := filepath.Join(folder, blockName(numbers[n]))
-		first, err := firstOf(file)
-		if err != nil {
-			fault = &Fault{File: file, Err: err}
+	for _, number := range slices.Backward(numbers) { // members ask for new messages
+		file := filepath.Join(folder, blockName(number))
+		switch first, err := firstOf(file); {
+		case err != nil:
+			return nil, &Fault{File: file, Err: err}
+		case first != 0 && first <= seq:
+			return messageIn(dir, folder, number, seq)
 		}
-		return first == 0 || first > seq // only the newest block may be empty
-	})
-	switch {
-	case fault != nil:
-		return nil, fault
-	case after == 0:
-		return nil, fs.ErrNotExist
 	}
-	return messageIn(dir, folder, numbers[after-1], seq)
+	return nil, fs.ErrNotExist
 }
 
 func messageIn(dir, folder string, number int, seq uint64) ([]byte, error) {

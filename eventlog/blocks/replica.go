@@ -39,7 +39,7 @@ func ReadReplica(ctx context.Context, dir, group string) (result Replica, err er
 	var lastEntry []byte
 	if group != "" {
 		dir := filepath.Join(groupsOf(dir), group)
-		log, err := readMessages(ctx, dir)
+		log, err := readMessages(ctx, dir, false)
 		if errors.Is(err, fs.ErrNotExist) {
 			return result, &Fault{File: dir, Err: fs.ErrNotExist}
 		}
@@ -71,8 +71,8 @@ func ReadReplica(ctx context.Context, dir, group string) (result Replica, err er
 	if err != nil {
 		return result, err
 	}
-	if found.FirstSeq > 1 {
-		return result, &Fault{File: filepath.Join(dir, "msgs"), Err: fmt.Errorf("the files before sequence %d are missing", found.FirstSeq)}
+	if err := checkBeginning(ctx, dir, found); err != nil {
+		return result, err
 	}
 	result.LastSeq = found.LastSeq
 	if len(found.Last) > 0 && bytes.Contains(lastEntry, found.Last) {

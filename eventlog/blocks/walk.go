@@ -71,8 +71,8 @@ func Log(ctx context.Context, dir string, visit func(Stored) error) error {
 	if err != nil {
 		return err
 	}
-	if found.FirstSeq > 1 {
-		return &Fault{File: filepath.Join(dir, "msgs"), Err: fmt.Errorf("the files before sequence %d are missing", found.FirstSeq)}
+	if err := checkBeginning(ctx, dir, found); err != nil {
+		return err
 	}
 	err = Salvage(ctx, dir, func(m Stored) error {
 		if m.Seq > found.LastSeq {
@@ -80,10 +80,21 @@ func Log(ctx context.Context, dir string, visit func(Stored) error) error {
 		}
 		return visit(m)
 	})
-	last := found.LastSeq
+	if err != nil {
+		return err
+	}
+	last, err := unsynced(ctx, dir, found.LastSeq, visit)
+	if err == nil && found.Fault != nil && !found.Fault.Last && (last == found.LastSeq || !inLastBlock(found.Fault)) {
+		return found.Fault
+	}
+	return err
+}
+
+// unsynced calls visit for the messages after last that the log of a Raft group has, and returns the last sequence then.
+func unsynced(ctx context.Context, dir string, last uint64, visit func(Stored) error) (_ uint64, err error) {
 	groups, unlisted := os.ReadDir(groupsOf(dir))
 	if unlisted != nil && !errors.Is(unlisted, fs.ErrNotExist) { // a single server has none
-		return unlisted
+		return last, unlisted
 	}
 	for _, group := range groups {
 		err = cmp.Or(err, Salvage(ctx, filepath.Join(groupsOf(dir), group.Name()), func(entry Stored) error {
@@ -100,10 +111,7 @@ func Log(ctx context.Context, dir string, visit func(Stored) error) error {
 			return nil
 		}))
 	}
-	if err == nil && found.Fault != nil && !found.Fault.Last && (last == found.LastSeq || !inLastBlock(found.Fault)) {
-		return found.Fault
-	}
-	return err
+	return last, err
 }
 
 // An entry of a group's log has a head, and then proposals: length 4 | type 1 | operation 1 | its content. A message is:

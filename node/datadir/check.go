@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/go-json-experiment/json"
+
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/eventlog/blocks"
 	"github.com/belfryhq/belfry/exec/credential"
@@ -134,7 +136,8 @@ func (s *streams) compare(found blocks.Report, stream membership.Stream, acked u
 		s.log.Warn("the last write to the event stream was interrupted; nothing that was acknowledged is lost", "file", fault.File, "seq", fault.FromSeq)
 	case fault != nil:
 		return Explain(fault, s.dir.Path)
-	case found.FirstSeq > 1:
+	}
+	if found.LostBeginning() {
 		return fmt.Errorf("%w: %s begins at sequence %d, the files before it are missing: %s", eventlog.ErrDamaged, messages, found.FirstSeq, restore("them"))
 	}
 	if found.LastSeq < acked {
@@ -147,11 +150,26 @@ func (s *streams) compare(found blocks.Report, stream membership.Stream, acked u
 	if err != nil {
 		return fmt.Errorf("%w: the first message of %s cannot be read (%w): use the version of belfry that wrote it", eventlog.ErrDamaged, s.events, err)
 	}
-	if made := eventlog.StreamOf(&first[0]); made != "" && made != stream.ID && s.dir.Identity.Origin == "" { // a restore gives it another id
+	if made := streamOf(&first[0]); made != "" && made != stream.ID && s.dir.Identity.Origin == "" { // a restore gives it another id
 		return fmt.Errorf("%w: %s has event stream %s, but %s belongs to %s: restore both from the same copy of the data directory",
 			eventlog.ErrDamaged, s.dir.Store(), made, s.dir.Join(raftDir), stream.ID)
 	}
 	return nil
+}
+
+// streamOf returns the id that the first event of a stream gives it, or that a mark repeats.
+func streamOf(e *eventlog.Event) string {
+	mark, is := e.Data.(*eventlog.HistoryBegun)
+	if !is {
+		return eventlog.StreamOf(e)
+	}
+	var state struct {
+		Cluster struct {
+			Stream string `json:"stream"`
+		} `json:"cluster"`
+	}
+	_ = json.Unmarshal(mark.State, &state) // the scheduler refuses a mark that cannot be read
+	return state.Cluster.Stream
 }
 
 // checkAccess returns an error if the NATS server could not open a file, because it would then delete

@@ -16,7 +16,7 @@ func packages() []entry {
 		{path: "eventlog", pure: true, sentence: "the types of events, and their encoding"},
 		{path: "eventlog/jetstream", imports: "eventlog", sentence: "the event log on JetStream"},
 		// A package of its own, since it reads files while no server runs, and knows no events.
-		{path: "eventlog/blocks", sentence: "checks the files of a JetStream stream for damage"},
+		{path: "eventlog/blocks", imports: "eventlog", sentence: "checks the files of a JetStream stream for damage"},
 		// The judge imports nothing of the product, so that it does not share its mistakes.
 		{path: "eventlog/check", imports: "eventlog/check/crontab", sentence: "the judge: checks an event log for broken promises"},
 		{path: "eventlog/check/crontab", sentence: "the judge's own evaluator of cron expressions"},
