@@ -96,8 +96,8 @@ func (c *Checkpoint) Write(to Writer) (hash uint64, err error) {
 		}
 		if next.index != nil {
 			next.stored.index = next.index()
-			writeIndex(to, was.index, next.stored.index)
 		}
+		writeIndex(to, was.index, next.stored.index)
 	}
 	if n := c.head.Local.Generation.Number; n != c.saved.Local.Generation.Number {
 		to.DeleteRange([]byte(prefixRequest), []byte(prefixRequest+numberKey(n-1)))
