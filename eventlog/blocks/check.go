@@ -102,7 +102,7 @@ func readMessages(ctx context.Context, dir string, findCuts bool) (Report, error
 		readers.Go(func() {
 			var l loader
 			for i := range next {
-				found[i] = readBlock(dir, folder, numbers[i], findCuts, &l)
+				found[i] = readBlock(dir, folder, numbers[i], 0, findCuts, &l)
 			}
 		})
 	}
@@ -176,18 +176,18 @@ func blockName(n int) string { return fmt.Sprintf("%d.blk", n) }
 
 // block is what one file holds.
 type block struct {
-	number       int
-	file         string
-	size         int
-	first, last  uint64 // sequences without a gap; both are 0 without messages
-	cleared      uint64
-	summary      summary
-	hasTombstone bool
-	fault        *Fault
+	number      int
+	file        string
+	size        int
+	first, last uint64 // sequences without a gap; both are 0 without messages
+	cleared     uint64
+	summary     summary
+	tombstones  []uint64 // the sequences of messages that are deleted, but may still be in a file
+	fault       *Fault
 }
 
-// readBlock reads a block up to its first fault.
-func readBlock(dir, folder string, number int, findCuts bool, l *loader) (b block) {
+// readBlock reads a block up to its first fault. It leaves out the messages before from.
+func readBlock(dir, folder string, number int, from uint64, findCuts bool, l *loader) (b block) {
 	b = block{number: number, file: filepath.Join(folder, blockName(number))}
 	c, err := l.load(b.file)
 	if err != nil {
@@ -210,21 +210,23 @@ func readBlock(dir, folder string, number int, findCuts bool, l *loader) (b bloc
 			b.fault.Last = !c.packed && at+nextRecord(c.records[at:], b.last, hash) == len(c.records)
 			return b
 		case r.Seq&tombstone != 0:
-			b.hasTombstone = true
+			b.tombstones = append(b.tombstones, r.Seq&^tombstone)
 		case r.Seq&erased != 0:
 			b.fault = fault(at, fmt.Errorf("the message of sequence %d was deleted", r.Seq&^erased))
 			return b
+		case r.Seq < from:
 		case b.last != 0 && r.Seq != b.last+1:
 			b.fault = fault(at, fmt.Errorf("sequence %d follows %d", r.Seq, b.last))
 			return b
 		default:
 			b.first, b.last = cmp.Or(b.first, r.Seq), r.Seq
-			b.summary.add(r, c.records[at:at+r.Size])
+			b.summary.add(r)
 			if findCuts {
 				b.cleared = max(b.cleared, ClearedBy(r.Body))
 			}
 		}
 		at += r.Size
+		b.summary.lastSum = [hashSize]byte(c.records[at-hashSize : at])
 	}
 	if c.damage != nil {
 		b.fault = fault(0, c.damage)

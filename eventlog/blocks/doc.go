@@ -20,6 +20,10 @@
 // subject, headers and message, under a key made of the stream's and the block's
 // name.
 //
+// A purge removes whole blocks. It writes the block with the new first message anew if that frees more than half of it. Otherwise
+// it appends a tombstone for each purged message there: a record without content, whose sequence has a flag. So the files may
+// begin before the stream does.
+//
 // If the stream's settings say so, the server compresses each block that is full. Plain
 // blocks stay as they are, so a stream may have both kinds:
 //

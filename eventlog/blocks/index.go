@@ -35,22 +35,38 @@ type summary struct {
 	lastSum             [hashSize]byte    // the checksum of the last record
 }
 
-// add counts a message. record is all its bytes in the block.
-func (s *summary) add(m Stored, record []byte) {
+// add counts a message.
+func (s *summary) add(m Stored) {
 	if s.subjects == nil {
 		s.firstTime, s.subjects = m.Time, map[string]uint64{}
 	}
-	s.bytes += uint64(len(record))
+	s.bytes += uint64(m.Size)
 	s.lastTime = m.Time
 	s.subjects[string(m.Subject)]++
-	s.lastSum = [hashSize]byte(record[len(record)-hashSize:])
 }
 
-// indexOf returns the index of a whole stream that has only ever grown. For other streams it returns the zero Index, because
-// the server does more than count when it reads those: it cuts records, applies tombstones and removes empty blocks.
+// indexOf returns the index of a whole stream that has only grown, or lost its beginning. For other streams it returns the zero
+// Index, because the server does more than count when it reads those: it cuts records, notes gaps and removes empty blocks.
 func indexOf(dir string, all []block, found Report) Index {
-	needsServer := func(b block) bool { return b.first == 0 || b.hasTombstone }
-	if server.VERSION != indexedServer || found.Fault != nil || found.FirstSeq != 1 || slices.ContainsFunc(all, needsServer) {
+	if server.VERSION != indexedServer || found.Fault != nil || found.LastSeq == 0 || found.LostBeginning() {
+		return Index{}
+	}
+	var deleted []uint64
+	for _, b := range all {
+		deleted = append(deleted, b.tombstones...)
+	}
+	slices.Sort(deleted)
+	first := found.FirstSeq
+	for _, seq := range deleted {
+		if seq > first {
+			return Index{}
+		}
+		first = max(first, seq+1)
+	}
+	if first > found.FirstSeq {
+		all[0] = readBlock(dir, filepath.Dir(all[0].file), all[0].number, first, false, new(loader))
+	}
+	if slices.ContainsFunc(all, func(b block) bool { return b.first == 0 || b.fault != nil }) {
 		return Index{}
 	}
 	return Index{dir: dir, blocks: all}
