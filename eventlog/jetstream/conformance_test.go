@@ -12,3 +12,8 @@ func TestConformance(t *testing.T) {
 		return create(t, startServer(t, t.TempDir()), Config{})
 	})
 }
+
+func TestPurge(t *testing.T) {
+	log := create(t, startServer(t, t.TempDir()), Config{})
+	conformance.Purge(t, log, log.Purge)
+}

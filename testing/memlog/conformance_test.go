@@ -11,3 +11,8 @@ import (
 func TestConformance(t *testing.T) {
 	conformance.Log(t, func(*testing.T) eventlog.Log { return memlog.New(memlog.Faults{}) })
 }
+
+func TestPurge(t *testing.T) {
+	log := memlog.New(memlog.Faults{})
+	conformance.Purge(t, log, log.Purge)
+}

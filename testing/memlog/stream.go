@@ -3,6 +3,7 @@ package memlog
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 
@@ -110,7 +111,10 @@ func (l *Log) Purge(_ context.Context, before uint64) error {
 	s := l.stream
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for s.purged+1 < before && s.purged < uint64(len(s.messages)) {
+	if before > max(uint64(len(s.messages)), 1) {
+		return errors.New("a purge must leave the last message")
+	}
+	for s.purged+1 < before {
 		s.remove(s.purged + 1)
 		s.purged, s.holes = s.purged+1, s.holes-1
 	}
