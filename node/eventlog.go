@@ -12,6 +12,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	eventstream "github.com/belfryhq/belfry/eventlog/jetstream"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/backup"
 	"github.com/belfryhq/belfry/node/broker"
 	"github.com/belfryhq/belfry/node/datadir"
 	"github.com/belfryhq/belfry/node/membership"
@@ -98,6 +99,9 @@ func (s *eventStream) create(ctx context.Context, identity string) error {
 	}
 	cfg := s.cfg
 	cfg.Compress, cfg.Identity = s.mayCompress(), identity
+	if identity != "" {
+		cfg.FirstSeq = s.node.Restore.Manifest.FirstSeq
+	}
 	begun := time.Now()
 	return s.waits.retry(ctx, "create the event stream", func() error {
 		err := eventstream.Create(ctx, s.conn, cfg)
@@ -108,7 +112,7 @@ func (s *eventStream) create(ctx context.Context, identity string) error {
 	})
 }
 
-// createOwn creates an event stream with an identity. The error says if another one has its name.
+// createOwn creates the event stream of a restore, with an identity. The error says if another one has its name.
 func (s *eventStream) createOwn(ctx context.Context, identity string) error {
 	if err := s.create(ctx, identity); err != nil {
 		return err
@@ -169,6 +173,14 @@ func (s *eventStream) find(ctx context.Context, stream membership.Stream) (err e
 		return fmt.Errorf("%w: stream %s has %d replicas and should have %d: give it those (nats stream edit), or say --nats-replicas %d", eventstream.ErrSettings, s.cfg.Prefix.Stream(), info.Replicas, s.cfg.Replicas, info.Replicas)
 	}
 	return err
+}
+
+// purge removes the messages before a sequence, unless a backup needs them.
+func (s *eventStream) purge(ctx context.Context, before uint64) error {
+	if err := backup.CheckIdle(ctx, s.conn, s.node.Prefix); err != nil {
+		return err
+	}
+	return s.log.Purge(ctx, before)
 }
 
 // mayCompress says whether the NATS server may compress the event stream. Members of a cluster would lose events after a

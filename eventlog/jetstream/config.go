@@ -21,6 +21,8 @@ type Config struct {
 	// Identity tells the stream that Create makes from all others of its name: see Log.Identity. Defaults to the time of its
 	// creation.
 	Identity string
+	// FirstSeq is the first sequence of the stream that Create makes for a restore, with an Identity. Defaults to 1.
+	FirstSeq uint64
 	// AppendTimeout bounds one try of Append; then its outcome is unknown.
 	// Defaults to 2s.
 	AppendTimeout time.Duration

@@ -208,6 +208,7 @@ func settings(cfg Config) js.StreamConfig {
 		MaxMsgSize:        -1,
 		Duplicates:        duplicates,
 		Replicas:          cfg.Replicas,
+		FirstSeq:          cfg.FirstSeq,
 		DenyDelete:        true,
 		Metadata:          metadata,
 	}
@@ -233,7 +234,7 @@ func trust(c js.StreamConfig, prefix eventlog.Prefix) error {
 	must(c.MaxMsgsPerSubject <= 0, "max_msgs_per_subject is %d and must be -1", c.MaxMsgsPerSubject)
 	must(c.MaxMsgSize <= 0, "max_msg_size is %d and must be -1", c.MaxMsgSize)
 	must(c.Duplicates == duplicates, "duplicate_window is %s and must be %s", c.Duplicates, duplicates)
-	must(c.FirstSeq <= 1, "first_seq is %d and must be 1", c.FirstSeq)
+	must(c.FirstSeq <= 1 || c.Metadata[identityKey] != "", "first_seq is %d and must be 1", c.FirstSeq)
 	must(c.DenyDelete, "deny_delete is off and must be on")
 	must(!c.NoAck, "no_ack is on and must be off")
 	must(!c.Sealed, "sealed is on and must be off")

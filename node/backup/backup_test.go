@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
@@ -154,6 +155,24 @@ func TestAnInterruptedFillGoesOnUnderAnotherPrefix(t *testing.T) {
 	}
 	to.has(to.events, messages)
 	to.has(to.output, messages)
+}
+
+func TestAPurgeWaitsForABackupUntilThatEnds(t *testing.T) {
+	s := newStreams(t, "belfry", 3)
+	sender := backup.NewSender(backup.SenderConfig{Node: s.nc, Callers: s.nc, Prefix: "belfry", Logger: slog.New(slog.DiscardHandler)})
+	defer sender.Stop()
+	chunks := must[*nats.Subscription](t)(s.nc.SubscribeSync(nats.NewInbox()))
+	if err := sender.Send(api.Admin, api.Backup{Stream: api.BackupEvents, To: chunks.Subject}); err != nil {
+		t.Fatal(err)
+	}
+	must[*nats.Msg](t)(chunks.NextMsgWithContext(wait.Context(t))) // the caller asks for no more
+	if err := backup.CheckIdle(wait.Context(t), s.nc, "belfry"); !errors.Is(err, backup.ErrRunning) {
+		t.Errorf("during the backup: got %v, want %v", err, backup.ErrRunning)
+	}
+	sender.Stop()
+	if err := backup.CheckIdle(wait.Context(t), s.nc, "belfry"); err != nil {
+		t.Errorf("after the backup: %v", err)
+	}
 }
 
 // This sends the requests of "nats stream restore".

@@ -24,7 +24,8 @@ const (
 
 // Fill publishes the messages of api.BackupEvents or api.BackupOutput to the stream of that kind and of prefix. The stream
 // must be empty, or have only what an earlier Fill has stored: it goes on from there. Each message expects the one before, so
-// a stream never has a gap or a message twice. Events keep their sequences. progress gets the messages that are stored.
+// a stream never has a gap or a message twice. Events keep their sequences, so their stream must be made with
+// Manifest.FirstSeq. progress gets the messages that are stored.
 func (f *File) Fill(ctx context.Context, nc *nats.Conn, prefix, kind string, progress func(done, total uint64)) error {
 	js, err := jetstream.New(nc, jetstream.WithPublishAsyncTimeout(ackTimeout))
 	if err != nil {
@@ -38,12 +39,16 @@ func (f *File) Fill(ctx context.Context, nc *nats.Conn, prefix, kind string, pro
 		return err
 	}
 	stored, read := stream.CachedInfo().State.LastSeq, uint64(0)
+	before := uint64(0) // the sequence before the first one
+	if kind == api.BackupEvents {
+		before = max(f.Manifest.FirstSeq, 1) - 1
+	}
 	var open window
 	_, err = readMessages(f.part(streamName(f.Manifest.Prefix, kind)+messagesFile), func(all state, m message) error {
-		if read++; read <= stored {
+		if read++; before+read <= stored {
 			return nil
 		}
-		again, err := m.published(prefix, kind, read-1)
+		again, err := m.published(prefix, kind, before+read-1)
 		if err != nil {
 			return err
 		}

@@ -6,8 +6,11 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
-// format is the format of the backups that this release writes. It reads all lower ones, too.
-const format = 1
+// The formats of backups. A release that knows only the first would restore a cut log with other sequences.
+const (
+	formatWhole = 1
+	formatCut   = 2
+)
 
 // Names in a backup.
 const (
@@ -27,6 +30,8 @@ type Manifest struct {
 	// Stream is the id of the event stream, and LastSeq its last sequence.
 	Stream  string `json:"stream"`
 	LastSeq uint64 `json:"last_seq"`
+	// FirstSeq is the first sequence of a log that a cut has purged, else 0.
+	FirstSeq uint64 `json:"first_seq,omitzero"`
 	// Closed says that the Belfry had a cluster key, so its restore needs one. The key itself is in no backup.
 	Closed bool `json:"closed,omitzero"`
 }

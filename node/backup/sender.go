@@ -99,6 +99,13 @@ func (s *Sender) send(ctx context.Context, user string, in api.Backup) (saved ap
 	defer next.Unsubscribe() //nolint:errcheck // it fails only when the connection is closed
 	to := bufio.NewWriterSize(&chunks{ctx: ctx, conn: s.cfg.Callers, to: in.To, next: next}, chunkBytes)
 	name := streamName(s.cfg.Prefix, in.Stream)
+	if in.Stream == api.BackupEvents {
+		end, err := announce(s.cfg.Node, s.cfg.Prefix)
+		if err != nil {
+			return saved, err
+		}
+		defer end()
+	}
 	saved.ID, saved.Closed = s.cfg.Stream, s.cfg.Closed
 	if all, own := s.ownCopy(ctx, in.Stream); own {
 		saved.Settings, err = saveFiles(ctx, broker.StreamDir(s.cfg.Store, name), all, to)
@@ -121,7 +128,7 @@ func (s *Sender) ownCopy(ctx context.Context, kind string) (all state, own bool)
 // saveFiles reads the event stream from the files of a running server. The server itself would take new memory for each
 // block, and the collections of that delay runs.
 func saveFiles(ctx context.Context, dir string, all state, to io.Writer) (settings []byte, err error) {
-	last, tries, due := uint64(0), 0, time.Now()
+	last, tries, due := all.FirstSeq-1, 0, time.Now()
 	err = writeMessages(to, all, func(visit func(blocks.Stored) error) error {
 		return retry.Until(ctx, writtenPause, func() (bool, error) { // a replica writes the newest messages a moment later
 			tries++

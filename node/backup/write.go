@@ -17,6 +17,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/eventlog/blocks"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -60,10 +61,10 @@ func WriteFile(ctx context.Context, cfg Config, path string) (Written, error) {
 	return written, nil
 }
 
-// Write writes a backup. It writes nothing before it has found all events, from the first one on. Tar needs the size of each
+// Write writes a backup. It writes nothing before it has found all events, from the first one or a cut on. Tar needs the size of each
 // file first, so the streams wait in spoolDir until then; "" is the system's folder for temporary files.
 func Write(ctx context.Context, cfg Config, to io.Writer, spoolDir string) (Written, error) {
-	manifest := Manifest{Format: format, Version: cfg.Version, Time: eventlog.TimeOf(time.Now()), Prefix: cfg.Prefix}
+	manifest := Manifest{Format: formatWhole, Version: cfg.Version, Time: eventlog.TimeOf(time.Now()), Prefix: cfg.Prefix}
 	var parts []part
 	for _, kind := range []string{api.BackupEvents, api.BackupOutput} {
 		messages, err := newSpool(spoolDir)
@@ -77,6 +78,9 @@ func Write(ctx context.Context, cfg Config, to io.Writer, spoolDir string) (Writ
 		}
 		if kind == api.BackupEvents {
 			manifest.Stream, manifest.LastSeq, manifest.Closed = saved.ID, all.LastSeq, saved.Closed
+			if all.FirstSeq > 1 {
+				manifest.Format, manifest.FirstSeq = formatCut, all.FirstSeq
+			}
 		}
 		name := streamName(cfg.Prefix, kind)
 		parts = append(parts, part{name + settingsFile, bytes.NewReader(saved.Settings)}, part{name + messagesFile, messages})
@@ -100,10 +104,13 @@ func save(ctx context.Context, cfg Config, kind string, to io.Writer) (saved api
 		_ = pipe.CloseWithError(err) // it never fails
 		sent <- err
 	}()
-	var last, done uint64
+	var last, done, cleared uint64
 	all, err = readMessages(from, func(all state, m message) error {
-		if kind == api.BackupEvents && m.seq != last+1 { // a server skips what it cannot read, without an error
-			return errMissing(last + 1)
+		if next := max(last+1, all.FirstSeq); kind == api.BackupEvents && m.seq != next { // a server skips what it cannot read, without an error
+			return errMissing(next)
+		}
+		if kind == api.BackupEvents && all.FirstSeq > max(cleared, 1) {
+			cleared = blocks.ClearedBy(m.body)
 		}
 		last, done = m.seq, done+uint64(len(m.subject)+len(m.header)+len(m.body))
 		if cfg.Progress != nil {
@@ -115,7 +122,10 @@ func save(ctx context.Context, cfg Config, kind string, to io.Writer) (saved api
 		_, err = io.Copy(io.Discard, from)
 	}
 	if err == nil && kind == api.BackupEvents && last < max(all.LastSeq, 1) {
-		err = errMissing(last + 1)
+		err = errMissing(max(last+1, all.FirstSeq))
+	}
+	if err == nil && kind == api.BackupEvents && all.FirstSeq > max(cleared, 1) { // no node would start on it
+		err = errMissing(all.FirstSeq - 1)
 	}
 	_ = from.CloseWithError(err)
 	err = cmp.Or(<-sent, err)
@@ -123,7 +133,7 @@ func save(ctx context.Context, cfg Config, kind string, to io.Writer) (saved api
 }
 
 func errMissing(seq uint64) error {
-	return fmt.Errorf("%w: the message of sequence %d is missing: restart the nodes one by one, so that each checks its files", eventlog.ErrDamaged, seq)
+	return fmt.Errorf("%w: the message of sequence %d is missing: try again, and if it stays so, restart the nodes one by one, so that each checks its files", eventlog.ErrDamaged, seq)
 }
 
 // part is a file of a backup.
