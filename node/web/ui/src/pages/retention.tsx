@@ -26,12 +26,11 @@ export function limitsInWords({ keep, keep_bytes: bytes }: { keep?: string; keep
   return [keep && lengthInWords(keep), most].filter(Boolean).join(", and ") || "everything"
 }
 
-/** What an event of history says. */
-export function historyEvent(verb: string, d: { since: string; reason: string; seal: string; kind: string; keep?: string }): string | undefined {
+/** What an event of history says. The audit leaves out those of upkeep. */
+export function historyEvent(verb: string, d: { since: string; reason: string; seal: string; keep?: string }): string | undefined {
   return {
     limited: "set to keep " + limitsInWords(d), sealed: "sealed: " + d.seal, erasure_requested: "asked to erase all history so far",
-    cut: d.since && `cut by ${d.reason}: history begins ${moment(d.since, now.peek())}`, begun: "set a mark, where a later cut can begin",
-    restated: `copied this ${d.kind} unchanged, so that it outlasts a cut`, padded: "filled a file up, so that a cut can delete it", cleared: "forgot what had ended before the cut",
+    cut: d.since && `cut by ${d.reason}: history begins ${moment(d.since, now.peek())}`,
   }[verb]
 }
 

@@ -48,7 +48,7 @@ function took({ completed, failed, typical_ms, slowest_ms, slowest_run }: StatsV
 const height = 44, least = 3
 
 /** A bar for each day, or for each shorter step of a young schedule: as high as its runs took long, and as red as they failed. A click opens them. */
-function Chart({ stats: { steps, step_ms, since, until, failed }, runs }: { stats: StatsView; runs: (since: string, until: string) => string }) {
+function Chart({ stats: { steps, step_ms, until, failed }, runs }: { stats: StatsView; runs: (since: string, until: string) => string }) {
   const slots = step_ms < day ? 32 : days // the last one is now
   const highest = Math.max(...steps.map(step => step.typical_ms)), last = +new Date(until)
   const place = (step: StatsStep) => Math.max(0, slots - 1 - Math.floor((last - +new Date(step.from)) / step_ms))
@@ -68,6 +68,6 @@ function Chart({ stats: { steps, step_ms, since, until, failed }, runs }: { stat
         </a>
       })}
     </svg>
-    <small class="ends"><span>{named(step_ms < day ? last - (slots - 1) * step_ms : +new Date(since))}</span><span>{step_ms < day ? "now" : "today"}</span></small>
+    <small class="ends"><span>{named(step_ms < day ? last - (slots - 1) * step_ms : +new Date(firstDay()))}</span><span>{step_ms < day ? "now" : "today"}</span></small>
   </figure>
 }

@@ -7,7 +7,7 @@ import { go, place, setQuery } from "../route"
 import { moment, timeOfDay } from "../time"
 import { Approvals } from "./approvals"
 import { Attention } from "./attention"
-import { HistoryBegins } from "./retention"
+import { cutAt, HistoryBegins } from "./retention"
 import { RunningNow } from "./running"
 import type { TimelineView } from "../records"
 import { Chart } from "./timeline-chart"
@@ -49,5 +49,6 @@ function Summary({ timeline: t, hours }: { timeline: TimelineView; hours: number
   const due = !t.due ? "Nothing is due" : <>{items && t.due === t.due_items ? items : count(t.due, "run")} {t.due === 1 ? "is" : "are"} due</>
   const begin = t.busiest ? Math.floor(+new Date(t.busiest.from) / t.step_ms) * t.step_ms : 0
   const busiest = t.busiest && t.busiest.count > 1 ? `; the busiest time is ${moment(begin, now.peek())} to ${timeOfDay(begin + t.step_ms)}, with ${t.busiest.count.toLocaleString("en")}` : ""
-  return <p class="soft">{past} in the last {range}. {due} in the next{items && t.due > t.due_items && <>, {items} among them</>}{busiest}.</p>
+  const cut = cutAt.value > t.since
+  return <p class="soft">{past} {cut ? "since history begins" : "in the last " + range}. {due} in the next{cut && " " + range}{items && t.due > t.due_items && <>, {items} among them</>}{busiest}.</p>
 }
