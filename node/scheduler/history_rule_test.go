@@ -56,6 +56,26 @@ func TestTheManualsRuleSendsASealEachDay(t *testing.T) {
 	})
 }
 
+func TestRulesSeeWhoShortensHistory(t *testing.T) {
+	withScheduler(t, func(_ *testing.T, h *harness) {
+		e := h.startExecutor("local", "i1", 4, succeed(time.Second))
+		defer e.kill()
+		h.createFunction("slack", "code")
+		h.do(h.newRule("all", `"subject":"belfry.feed.history.>","when":"event.seal == ''","again":"add","data":{"a":"{{event.type}} {{event.actor}} {{event.reason}}"}`))
+		h.limitHistory(1000*time.Hour, 0)
+		h.do(command.EraseHistory{By: h.by("admin"), ID: h.NewID("")})
+		time.Sleep(11 * time.Minute)
+		var got []string
+		for _, r := range e.told() {
+			got = append(got, string(r.Data))
+		}
+		want := []string{`{"a":"belfry.history.limited admin "}`, `{"a":"belfry.history.erasure_requested admin "}`, `{"a":"belfry.history.cut belfry erasure"}`}
+		if slices.Sort(got); !slices.Equal(got, slices.Sorted(slices.Values(want))) {
+			h.t.Errorf("the rule saw %s, want %s", got, want)
+		}
+	})
+}
+
 func TestHistoryIsNotShortenedWhileAMemberIsOlder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t, memlog.Faults{})
