@@ -59,6 +59,7 @@ type Node struct {
 	scheduler *scheduler.Scheduler
 	candidate *candidate                    // nil in a single node
 	keeper    atomic.Pointer[leader.Keeper] // the candidate's
+	erased    atomic.Uint64                 // see reclaim.Config
 	health    *health.Monitor
 	service   *service.Service
 
@@ -225,7 +226,7 @@ func (n *Node) watchHealth() {
 	forecast := health.NewForecast(n.dir.Path, n.disk, growing...)
 	n.metrics.ObserveDisk(forecast.Bytes, forecast.Left)
 	n.life.Go(func(ctx context.Context) { forecast.Run(ctx, n.scheduler, measureIdles*n.cfg.Idle) })
-	local := health.NewLocal(n.storage, n.disk, n.scheduler, forecast, func() uint64 { return 0 })
+	local := health.NewLocal(n.storage, n.disk, n.scheduler, forecast, n.erased.Load)
 	cfg := health.Config{Phase: n.phase, Local: local, Members: n.members}
 	if n.broker != nil {
 		cfg.Servers = n.broker.Peers

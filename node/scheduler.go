@@ -14,6 +14,7 @@ import (
 	"github.com/belfryhq/belfry/node/judge"
 	"github.com/belfryhq/belfry/node/membership"
 	"github.com/belfryhq/belfry/node/output"
+	"github.com/belfryhq/belfry/node/reclaim"
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/node/service"
 	"github.com/belfryhq/belfry/node/store"
@@ -86,11 +87,24 @@ func (n *Node) startOutput(ctx context.Context) (*output.Stream, error) {
 	return kept, nil
 }
 
+// startReclaimer starts what removes history that was cut from the node's files.
+func (n *Node) startReclaimer(outputs *output.Stream) {
+	cfg := reclaim.Config{
+		Node: n.cfg.name(), Dir: n.dir, Scheduler: n.scheduler, Log: n.events.log, Output: outputs,
+		EventStream: n.cfg.streams()[0], OutputStream: n.cfg.streams()[1], Erased: &n.erased, Every: n.cfg.Idle, Logger: n.cfg.Logger,
+	}
+	if n.broker != nil {
+		cfg.Streams = n.broker.Streams
+	}
+	n.life.Go(reclaim.New(cfg).Run)
+}
+
 func (n *Node) startService(ctx context.Context) error {
 	outputs, err := n.startOutput(ctx)
 	if err != nil {
 		return err
 	}
+	n.startReclaimer(outputs)
 	callers, err := n.nats.ServiceConn("api")
 	if err != nil {
 		return err

@@ -22,6 +22,8 @@ const (
 	IdentityFile = "belfry.json"
 	// StoreDir has the store with the state.
 	StoreDir = "state"
+	// ReclaimedFile has the last cut and the last erasure that the node has removed from its files.
+	ReclaimedFile = "reclaimed"
 	// SnapshotFile has the state of an earlier release.
 	SnapshotFile = "snapshot"
 	raftDir      = "raft"

@@ -7,6 +7,7 @@
 //	nats/         the streams: events, and the output of functions
 //	reached       the last acknowledged sequence of the event stream; only in a single node
 //	state/        the store with the state, so that a start reads only newer events
+//	reclaimed     the last cut and the last erasure that the node has removed from its files
 //	cluster.key   closes the Belfry: see node/clusterkey
 //	certificate.pem  Belfry's own certificate, for programs that verify the node
 //	executors.key the secret that admits executors

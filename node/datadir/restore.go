@@ -17,7 +17,7 @@ import (
 const Former = "before-cluster"
 
 // nodeFiles hold the events of a node, and what it knows of them.
-var nodeFiles = []string{natsDir, raftDir, ackedFile, StoreDir, SnapshotFile}
+var nodeFiles = []string{natsDir, raftDir, ackedFile, StoreDir, SnapshotFile, ReclaimedFile}
 
 // checkOldInit returns an error if "belfry cluster init" of an earlier release has not finished in the directory.
 func (d *Dir) checkOldInit() error {

@@ -48,6 +48,7 @@ type Config struct {
 // Stream keeps the output of functions.
 type Stream struct {
 	cfg       Config
+	js        jetstream.JetStream
 	ready     chan struct{} // closed when stream is set
 	stream    jetstream.Stream
 	followers followers
@@ -62,7 +63,7 @@ var errNotReady = errors.New("the output of runs is not kept yet: see the node's
 // Start makes the stream, or brings its limits up to date. The node works without it, so Start
 // returns after 10 s at the latest, and goes on trying until Stop.
 func Start(ctx context.Context, js jetstream.JetStream, cfg Config) *Stream {
-	s := &Stream{cfg: cfg, ready: make(chan struct{}), life: lifecycle.New()}
+	s := &Stream{cfg: cfg, js: js, ready: make(chan struct{}), life: lifecycle.New()}
 	s.followers.waiting = make(map[string][]chan struct{})
 	s.startConsumer = sync.OnceFunc(func() { s.life.Go(s.consume) })
 	s.life.Go(func(ctx context.Context) { s.open(ctx, js) })
@@ -110,12 +111,13 @@ func (s *Stream) open(ctx context.Context, js jetstream.JetStream) {
 
 // put creates the stream, or updates it.
 func (s *Stream) put(ctx context.Context, js jetstream.JetStream, cfg jetstream.StreamConfig) (jetstream.Stream, error) {
-	if s.cfg.KeepReplicas {
-		if found, err := js.Stream(ctx, cfg.Name); err == nil {
+	if found, err := js.Stream(ctx, cfg.Name); err == nil {
+		cfg.Metadata = found.CachedInfo().Config.Metadata // see erasedKey
+		if s.cfg.KeepReplicas {
 			cfg.Replicas = found.CachedInfo().Config.Replicas
-		} else if !errors.Is(err, jetstream.ErrStreamNotFound) {
-			return nil, err
 		}
+	} else if !errors.Is(err, jetstream.ErrStreamNotFound) {
+		return nil, err
 	}
 	return js.CreateOrUpdateStream(ctx, cfg)
 }

@@ -1,6 +1,7 @@
 package scheduler
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"sync"
@@ -156,4 +157,15 @@ func (s *Scheduler) Query(ctx context.Context, f func(*projection.Snapshot) erro
 		return storeFailed(from, failure)
 	}
 	return err
+}
+
+// RewriteStore returns when the store's files have nothing that the state had forgotten before the call. It may take minutes.
+func (s *Scheduler) RewriteStore(ctx context.Context) error {
+	if err := cmp.Or(s.CheckStore(), s.Query(ctx, func(*projection.Snapshot) error { return nil })); err != nil {
+		return err
+	}
+	s.decider.mu.RLock()
+	saved := s.decider.store
+	s.decider.mu.RUnlock()
+	return saved.Rewrite(ctx)
 }

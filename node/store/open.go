@@ -66,6 +66,7 @@ func (d Dir) Open(logger *slog.Logger, failed func()) (s *Store, err error) {
 		FS: vfs.OnDiskFull(d.FS, s.waitForRoom), Logger: pebbleLog{s}, FormatMajorVersion: pebble.FormatTableFormatV6, DisableWAL: true, ReadOnly: d.ReadOnly,
 		CacheSize: int64(memory), MemTableSize: uint64(memory / memTablesMax), MemTableStopWritesThreshold: memTablesMax,
 		L0CompactionThreshold: 8, L0StopWritesThreshold: 1000, FlushSplitBytes: 1 << 20,
+		MaxManifestFileSize: 1, // for Rewrite; pebble still waits for as many changes as it has tables
 		EventListener: &pebble.EventListener{
 			WriteStallBegin: func(pebble.WriteStallBeginInfo) { s.stalled.Store(true) },
 			WriteStallEnd:   func() { s.stalled.Store(false) },

@@ -22,7 +22,7 @@ func packages() []entry {
 		{path: "eventlog/check/crontab", sentence: "the judge's own evaluator of cron expressions"},
 		{path: "projection", imports: "eventlog", pure: true, sentence: "the state that follows from the events: records, indexes and counts"},
 		// A package of its own, so that only one place knows pebble, and projection stays pure.
-		{path: "node/store", imports: "projection exec/logging", sentence: "keeps the rows of the state on disk"},
+		{path: "node/store", imports: "projection exec/logging node/retry", sentence: "keeps the rows of the state on disk"},
 
 		// A package of its own, since changes and reads both ask it. node/api: it has the errors.
 		{path: "node/access", imports: "projection eventlog node/api", pure: true, sentence: "decides what callers may do"},
@@ -101,6 +101,7 @@ func packages() []entry {
 		// node/scheduler: only its pure functions, which translate between executors and commands.
 		{path: "node/rehearsal", imports: "exec exec/wire node/api node/command node/scheduler projection eventlog", sentence: "plays a function in fake time, without a node"},
 		{path: "node/replica", imports: "eventlog eventlog/blocks node/broker node/datadir node/membership node/retry", sentence: "whether a member may use its copy of the event stream"},
+		{path: "node/reclaim", imports: "eventlog projection node/broker node/datadir node/output node/retry node/scheduler", sentence: "removes history that was cut from a node's files"},
 		{path: "node/health", imports: "eventlog projection node/api node/broker node/disk node/leader node/membership node/replica node/retry node/scheduler node/zone", sentence: "the health of a node and its cluster, and what to do about problems"},
 		{path: "node/admin", imports: "eventlog eventlog/jetstream exec/logging node/api node/broker node/leader node/membership node/replica node/retry node/scheduler", sentence: "removes nodes from the cluster, and transfers leadership"},
 		{

@@ -1,0 +1,82 @@
+package output
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sort"
+	"time"
+
+	"github.com/nats-io/nats.go/jetstream"
+)
+
+// erasedKey is where the stream's settings note the last erasure: its mark, and the last sequence of output before it.
+const erasedKey, erasedForm = "belfry_erased", "%d %d"
+
+// Erase removes all output, once for the mark of an erasure. Only a purge of everything removes the bytes from the files, too.
+func (s *Stream) Erase(ctx context.Context, mark uint64) error {
+	stream, err := s.find(ctx)
+	if err != nil {
+		return err
+	}
+	info := stream.CachedInfo()
+	if done, _ := erasureOf(info); done == mark {
+		return nil
+	}
+	if err := stream.Purge(ctx); err != nil {
+		return err
+	}
+	cfg := info.Config
+	cfg.Metadata = map[string]string{erasedKey: fmt.Sprintf(erasedForm, mark, info.State.LastSeq)}
+	_, err = s.js.UpdateStream(ctx, cfg)
+	return err
+}
+
+// Purge removes all output.
+func (s *Stream) Purge(ctx context.Context) error {
+	stream, err := s.find(ctx)
+	if err != nil {
+		return err
+	}
+	return stream.Purge(ctx)
+}
+
+// Erased returns the mark of the last Erase on any node, and up to which sequence that has removed the output.
+func (s *Stream) Erased(ctx context.Context) (mark, last uint64, err error) {
+	stream, err := s.find(ctx)
+	if err == nil {
+		mark, last = erasureOf(stream.CachedInfo())
+	}
+	return mark, last, err
+}
+
+func erasureOf(info *jetstream.StreamInfo) (mark, last uint64) {
+	_, _ = fmt.Sscanf(info.Config.Metadata[erasedKey], erasedForm, &mark, &last) // both are 0 before the first one
+	return mark, last
+}
+
+// Expire removes the output that was stored before a time.
+func (s *Stream) Expire(ctx context.Context, before time.Time) error {
+	stream, err := s.find(ctx)
+	if err != nil {
+		return err
+	}
+	state := stream.CachedInfo().State
+	if state.Msgs == 0 || !state.FirstTime.Before(before) {
+		return nil
+	}
+	old := sort.Search(int(state.LastSeq+1-state.FirstSeq), func(n int) bool {
+		m, failed := stream.GetMsg(ctx, state.FirstSeq+uint64(n), jetstream.WithGetMsgSubject(s.cfg.Prefix.LogsAll())) // or the next one
+		err = errors.Join(err, failed)
+		return failed != nil || !m.Time.Before(before)
+	})
+	if err != nil || old == 0 {
+		return err
+	}
+	return stream.Purge(ctx, jetstream.WithPurgeSequence(state.FirstSeq+uint64(old)))
+}
+
+// find returns the stream with its present settings and state.
+func (s *Stream) find(ctx context.Context) (jetstream.Stream, error) {
+	return s.js.Stream(ctx, s.cfg.Prefix.LogsStream())
+}

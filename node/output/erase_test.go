@@ -1,0 +1,50 @@
+package output
+
+import (
+	"fmt"
+	"testing"
+	"time"
+)
+
+func wantMessages(t *testing.T, o *Stream, want uint64) {
+	t.Helper()
+	stream, err := o.find(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := stream.CachedInfo().State.Msgs; got != want {
+		t.Errorf("the stream has %d messages, want %d", got, want)
+	}
+}
+
+// Another node, or this one after a start, does not repeat the purge of an erasure.
+func TestEraseRemovesOutputOnceForEachMark(t *testing.T) {
+	first, store := startStream(t)
+	for _, step := range []struct{ mark, left, upTo uint64 }{{mark: 7, upTo: 1}, {mark: 7, left: 1, upTo: 1}, {mark: 9, upTo: 3}} {
+		store("e", "[]")
+		next := startOn(t, first.js)
+		if err := next.Erase(t.Context(), step.mark); err != nil {
+			t.Fatal(err)
+		}
+		wantMessages(t, first, step.left)
+		if mark, upTo, err := first.Erased(t.Context()); err != nil || mark != step.mark || upTo != step.upTo {
+			t.Errorf("the last erasure has mark %d and sequence %d, want %+v: %v", mark, upTo, step, err)
+		}
+	}
+}
+
+func TestExpireRemovesOnlyOlderOutput(t *testing.T) {
+	o, store := startStream(t)
+	var before []time.Time // each message
+	for n := range 5 {
+		before = append(before, time.Now())
+		store(fmt.Sprint("e", n), "[]")
+	}
+	before = append(before, time.Now())
+	for _, n := range []uint64{0, 1, 4, 5} {
+		if err := o.Expire(t.Context(), before[n]); err != nil {
+			t.Fatal(err)
+		}
+		wantMessages(t, o, 5-n)
+	}
+}

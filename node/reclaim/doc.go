@@ -1,0 +1,11 @@
+// Package reclaim removes history that was cut from a node's files.
+//
+// The scheduler cuts the log and purges its stream. That leaves bytes in other places:
+//
+//	after each cut     the store writes its files again
+//	under keep         the leader removes output that is older than both keep and history
+//	for an erasure     the leader purges all output, at the erasure's mark
+//	                   each node empties its Raft logs of both streams, and checks the first blocks of all four
+//
+// Each step may be repeated. A node notes a completed erasure in a file, so one that was down does its part when it starts.
+package reclaim

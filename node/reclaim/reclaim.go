@@ -1,0 +1,193 @@
+package reclaim
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"sync/atomic"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/broker"
+	"github.com/belfryhq/belfry/node/datadir"
+	"github.com/belfryhq/belfry/node/output"
+	"github.com/belfryhq/belfry/node/retry"
+	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/projection"
+)
+
+const (
+	// requestMax bounds one step that asks NATS.
+	requestMax = 5 * time.Second
+	// expireEvery is how often the leader looks for old output between cuts.
+	expireEvery = time.Minute
+	// warnAfter is for how long the steps may fail before the log says why. Most wait only for another member.
+	warnAfter = time.Minute
+)
+
+// Config has the parts of a node that hold history.
+type Config struct {
+	Node      string
+	Dir       *datadir.Dir
+	Scheduler *scheduler.Scheduler
+	Log       eventlog.Log
+	Output    *output.Stream
+	// Streams is nil with an external NATS.
+	Streams                   *broker.Streams
+	EventStream, OutputStream string
+	// Erased gets the request of the last erasure that is complete in this node's files.
+	Erased *atomic.Uint64
+	// Every is how often the node looks for work.
+	Every  time.Duration
+	Logger *slog.Logger
+}
+
+// Reclaimer does one node's part.
+type Reclaimer struct {
+	cfg          Config
+	rewritten    uint64 // the cut after which the store was written again
+	outputErased uint64 // the mark for which the output is known to be purged
+	expiredCut   uint64
+	expired      time.Time
+	raftLogs     map[raftLog]broker.Replica
+}
+
+// raftLog is a stream's Raft log at the time of an erasure.
+type raftLog struct {
+	group   string
+	erasure uint64
+}
+
+// New returns the Reclaimer of a node whose scheduler has started.
+func New(cfg Config) *Reclaimer {
+	r := &Reclaimer{cfg: cfg, raftLogs: map[raftLog]broker.Replica{}}
+	var erased uint64
+	noted, _ := os.ReadFile(cfg.Dir.Join(datadir.ReclaimedFile)) // without it, the node does its part again
+	_, _ = fmt.Sscan(string(noted), &r.rewritten, &erased)
+	cfg.Erased.Store(erased)
+	return r
+}
+
+// Run works until ctx ends.
+func (r *Reclaimer) Run(ctx context.Context) {
+	quiet := time.Now()
+	for retry.Sleep(ctx, r.cfg.Every) {
+		if err := r.runOnce(ctx); err == nil {
+			quiet = time.Now()
+		} else if ctx.Err() == nil && time.Since(quiet) > warnAfter {
+			r.cfg.Logger.Warn("this node's files still have history that was cut: trying again", "error", err)
+			quiet = time.Now().Add(10 * warnAfter)
+		}
+	}
+}
+
+func (r *Reclaimer) runOnce(ctx context.Context) error {
+	var h projection.History
+	var held bool
+	if err := r.cfg.Scheduler.Look(func(st *projection.State) { h, held = *st.History(), st.Cluster().Held() }); err != nil {
+		return err
+	}
+	var ofOutput error
+	if r.cfg.Scheduler.Leader() == r.cfg.Node {
+		ofOutput = r.removeOutput(ctx, h, held)
+	}
+	if r.rewritten != h.Cleared {
+		if err := r.cfg.Scheduler.RewriteStore(ctx); err != nil {
+			return err
+		}
+		r.rewritten = h.Cleared
+		_ = r.note(r.cfg.Erased.Load()) // else the next start writes the store once more
+	}
+	if r.cfg.Erased.Load() == h.Asked || h.Erased < h.Asked || h.Cleared < h.Erased {
+		return ofOutput
+	}
+	if err := r.finishErasure(ctx, h); err != nil {
+		return cmp.Or(ofOutput, err)
+	}
+	r.cfg.Erased.Store(h.Asked)
+	r.cfg.Logger.Info("the erasure is complete on this node", "seq", h.Asked)
+	return nil
+}
+
+func (r *Reclaimer) note(erased uint64) error {
+	return r.cfg.Dir.Replace(datadir.ReclaimedFile, fmt.Appendln(nil, r.rewritten, erased))
+}
+
+// removeOutput purges at an erasure's mark, not at its cut: runs that begin in between stay, and keep their output.
+func (r *Reclaimer) removeOutput(ctx context.Context, h projection.History, held bool) error {
+	ctx, cancel := context.WithTimeout(ctx, requestMax)
+	defer cancel()
+	mark := h.Erased
+	for _, m := range h.Marks {
+		if m.Erases {
+			mark = m.Seq
+		}
+	}
+	if mark != r.outputErased {
+		if err := r.cfg.Output.Erase(ctx, mark); err != nil {
+			return err
+		}
+		r.outputErased = mark
+	}
+	if h.Limits.Keep == 0 || held || h.First.Seq == 0 || r.expiredCut == h.First.Seq && time.Since(r.expired) < expireEvery {
+		return nil
+	}
+	// The stream's own age limit would follow a clock that jumps ahead. The beginning of history does not.
+	before := min(h.First.Time, eventlog.TimeOf(time.Now().Add(-time.Duration(h.Limits.Keep))))
+	r.expiredCut, r.expired = h.First.Seq, time.Now()
+	return r.cfg.Output.Expire(ctx, before.Std())
+}
+
+// finishErasure is an error while the streams still have something from before the request.
+func (r *Reclaimer) finishErasure(ctx context.Context, h projection.History) error {
+	ctx, cancel := context.WithTimeout(ctx, requestMax)
+	defer cancel()
+	events, err := r.cfg.Log.Info(ctx)
+	if err != nil {
+		return err
+	}
+	mark, printed, err := r.cfg.Output.Erased(ctx)
+	if err != nil {
+		return err
+	}
+	if events.FirstSeq < h.Erased || mark < h.Erased {
+		return errors.New("the leader has not purged the streams yet")
+	}
+	if r.cfg.Streams != nil {
+		if err := r.cleanFiles(ctx, h.Asked, printed); err != nil {
+			return err
+		}
+	}
+	if err := os.RemoveAll(r.cfg.Dir.Join(datadir.SnapshotFile)); err != nil {
+		return err
+	}
+	return r.note(h.Asked)
+}
+
+// cleanFiles is an error while this node's copies of the streams, or their Raft logs, have erased events or output.
+func (r *Reclaimer) cleanFiles(ctx context.Context, erasure, printed uint64) error {
+	err := r.cfg.Streams.CheckPurged(ctx, r.cfg.OutputStream, printed)
+	if errors.Is(err, broker.ErrResidue) { // in a cluster, output that was on its way has outlived the purge, and so has its block
+		return cmp.Or(r.cfg.Output.Purge(ctx), err)
+	}
+	if err = cmp.Or(err, r.cfg.Streams.CheckPurged(ctx, r.cfg.EventStream, erasure)); err != nil {
+		return err
+	}
+	return cmp.Or(r.purgeRaftLog(ctx, r.cfg.EventStream, erasure), r.purgeRaftLog(ctx, r.cfg.OutputStream, erasure))
+}
+
+// purgeRaftLog removes the entries that a stream's Raft log had at the first call. The copy is purged, so later ones are newer.
+func (r *Reclaimer) purgeRaftLog(ctx context.Context, stream string, erasure uint64) error {
+	replica, err := r.cfg.Streams.Replica(stream)
+	if err != nil || replica.Group == "" {
+		return err
+	}
+	log := raftLog{replica.Group, erasure}
+	if r.raftLogs[log].Held == 0 {
+		r.raftLogs[log] = replica
+	}
+	return r.cfg.Streams.PurgeRaftLog(ctx, stream, r.raftLogs[log])
+}
