@@ -93,11 +93,17 @@ func (k *historian) work() bool {
 		r.Limits = eventlog.HistoryLimits{}
 	}
 	k.purge(h.Cleared)
-	switch markDue, padded := r.MarkDue(); {
+	markDue, padded := r.MarkDue()
+	padding := k.cfg.PadBytes - h.Padded
+	cramped := markDue && padded && d.diskFull != "" && int64(padding) > max(k.cfg.Room(), 0) // it would use up the reserve
+	if _, reason := r.NextCut(); cramped && reason == "" && h.Cleared == h.First.Seq {
+		return k.report(fmt.Errorf("history cannot be cut: Belfry must first write %d MiB of padding, and the disk is too full: free some space", padding>>20+1))
+	}
+	switch markDue = markDue && !cramped; { // a cut at an earlier mark may make room
 	case r.SealDue() && !held:
 		k.beginCommit()
 		k.add(&eventlog.HistorySealed{Seal: h.Seal, Uptime: r.Uptime})
-	case markDue && padded && h.Padded < k.cfg.PadBytes:
+	case markDue && padded && padding > 0:
 		k.beginCommit()
 		k.add(&eventlog.HistoryPadded{Bytes: padBytes})
 		k.beginCommit()
