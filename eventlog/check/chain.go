@@ -12,6 +12,7 @@ type key struct{ entity, subject string }
 type chain struct {
 	revision, seq, prev uint64
 	gone                uint64 // the sequence of its deletion, or 0
+	stated              uint64 // the sequence of its creation or its last restatement
 	partition           int
 	steps               []step // by revision - 1
 }

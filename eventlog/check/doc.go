@@ -30,7 +30,8 @@
 //	    that one has ended, and both have the same function and user, or the caller.
 //	    History: each request id in the log was sent, and not refused each time. A refused
 //	    create is not there.
-//	L3  Sequences are 1, 2, 3 …, and each commit is readable and has events.
+//	L3  Sequences are 1, 2, 3 …, and each commit is readable and has events. Finish: the log
+//	    begins later only up to the mark of a cleared cut.
 //	    Replica: the same on each node.
 //	L4  Replica: each sequence has the same subject and bytes (by a hash of 64 bits), and the
 //	    replica is not longer than the log.
@@ -130,6 +131,14 @@
 //	Q5  A run begins within its start_within. Belfry cancels it as expired only after that.
 //	Q6  With one_at_a_time, no item begins while another one of its key is under way.
 //
+// Of history, judged by Commit:
+//
+//	H1  Each seal and each mark has the running hash of the commits before it.
+//	H2  A restated record has the revision, sequence and version of its events. A job also has
+//	    their status, target, key, time, attempt and number of steps. Each names its former statement.
+//	H3  After a mark, a record is restated before its first event, and code before its first claim.
+//	    A cut names a mark. All records, deletions, open jobs and their steps are stated since then.
+//
 // Of nodes:
 //
 //	P1  Hashes: a partition at a sequence is the same on all nodes.
@@ -163,9 +172,24 @@
 //	rules      the current revision of each rule
 //	messages   what rules can act on in the current commit
 //	effects    the events that have to follow the current message
+//	seal       the running hash
+//	statements the marks, and what is restated since
+//	past       what stands for the events that a log has lost
 //
 // History and Lines then compare the parts with what clients and functions saw. Findings has the
 // violations of all.
+//
+// # A log without its beginning
+//
+// The judge begins at the first mark, and takes its seal and its leader on trust. It adopts older records from their
+// restatements. Newer records get all properties but those of rules, M1 to M6 and Q6: the log restates a rule only long
+// after the rule has acted. These get fewer, besides L3, L6, L7, R1 and H1 to H3:
+//
+//	an older job, and one that it has scheduled, called or given its steps   C1, R2, R3, R4, R8, K1
+//	an older trigger                                                         L2, C1 to C5, C7, R3
+//	a trigger that is older and has a calendar, or has an older calendar     no others
+//
+// History, Lines and the functions that judge a quiet log need the whole log.
 //
 // # Time zones
 //
@@ -185,7 +209,7 @@
 // It checks the group of a claim only if that is a short text in data which was stored under the
 // limit. It judges no turns, and no lateness of a function that has had a limit or a snooze.
 //
-// Events have no limits of slots. A log whose beginning was removed breaks L3. Times of
+// Events have no limits of slots. Times of
 // nodes are compared with times of functions (R6, C3) within Skew, or, if that is 0, until a
 // fault changes the clock of the node.
 //

@@ -95,6 +95,7 @@ type Facts struct {
 	Span                    // of skipped occurrences; of moved partitions, where From and To are nodes. Count is also that of an item
 
 	LimitFacts
+	HistoryFacts
 
 	Key   *string  `json:"key"` // of a rule, a text with expressions
 	Rule  string   `json:"rule"`

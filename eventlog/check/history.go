@@ -16,6 +16,7 @@ type history struct {
 	jobs     *jobs
 	triggers map[string]*Trigger
 	faults   *faults
+	cut      uint64 // where history begins after the last cut
 
 	ops     []Op
 	asked   map[string]time.Time // cause → when it was first asked
@@ -42,7 +43,7 @@ func (v *Verdict) History(ops []Op) {
 	}
 	h := &history{
 		findings: v.Findings, settings: v.Settings, stream: v.stream, chains: v.chains, requests: v.requests,
-		jobs: v.jobs, triggers: v.Triggers, faults: v.faults, ops: ops, asked: asked, creates: creates,
+		jobs: v.jobs, triggers: v.Triggers, faults: v.faults, cut: v.past.cut, ops: ops, asked: asked, creates: creates,
 	}
 	for n := range ops {
 		h.judgeStored(&ops[n])

@@ -29,6 +29,7 @@ type Job struct {
 	partition   int
 	born, ends  uint64    // the sequences of its creation and its end; ends is 0 while it is open
 	changed     uint64    // the sequence of its last event
+	stated      uint64    // the sequence of its creation or its last restatement
 	target, run string    // the function or automation, and the id of its run after the first claim
 	runner      string    // the user it runs as
 	scheduledBy string    // the run whose code has scheduled it

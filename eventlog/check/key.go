@@ -11,6 +11,8 @@ type keys struct {
 	open     map[string][]*Job // by family
 	// ran says of each family with jobs that have ended whether all of them had started.
 	ran map[string]bool
+	// ended has the sequence of the last such end. A cut after it lets nodes forget the family.
+	ended map[string]uint64
 }
 
 // familyOf returns a key without its number: backup for backup~2.
@@ -56,7 +58,7 @@ func (k *keys) judge(l *Job, e *Event) {
 	}
 	family := familyOf(l.Key())
 	all, known := k.ran[family]
-	k.ran[family] = (all || !known) && len(l.Claims) > 0
+	k.ran[family], k.ended[family] = (all || !known) && len(l.Claims) > 0, e.Seq
 	if k.open[family] = slices.DeleteFunc(k.open[family], func(other *Job) bool { return other == l }); len(k.open[family]) == 0 {
 		delete(k.open, family)
 	}

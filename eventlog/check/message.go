@@ -56,8 +56,9 @@ type messages struct {
 	rules    *rules
 	effects  *effects
 	seed     maphash.Seed
-	named    map[uint64]struct{} // hashes of the subjects and ids that senders gave
-	latest   time.Time           // of all messages
+	past     *past
+	named    map[uint64]uint64 // the sequences of messages, by a hash of the subject and the id that the sender gave
+	latest   time.Time         // of all messages
 
 	// Of the current commit:
 	feed   map[feedKey]*heard
@@ -171,10 +172,10 @@ func (m *messages) heardIn(e *Event) *heard {
 	}
 	if d.ID != "" {
 		id := maphash.String(m.seed, subject+" "+d.ID)
-		if _, twice := m.named[id]; twice {
+		if seq, twice := m.named[id]; twice && seq >= m.past.cut {
 			m.findings.fail("M3", e.place(), "%s at %d has the id %q of an earlier one", h.what, e.Seq, d.ID)
 		}
-		m.named[id] = struct{}{}
+		m.named[id] = e.Seq
 	}
 	m.expect(h)
 	return h
@@ -207,7 +208,7 @@ func (m *messages) judgeEffect(e *Event, h *heard, r *rule, x *Effect) {
 	case didRemember:
 		end := e.Time.Add(defaultHolds)
 		if allowed = !own; !x.Until.IsZero() {
-			end, allowed = x.Until, allowed && x.Until.After(e.Time) && !m.effects.keys.ran[x.Key]
+			end, allowed = x.Until, allowed && x.Until.After(e.Time) && (!m.effects.keys.ran[x.Key] || m.effects.keys.ended[x.Key] < m.past.cut)
 		}
 		allowed = allowed && r.mayHold(h.subject, end.Sub(e.Time))
 		r.remember(x.Key, end)

@@ -54,13 +54,19 @@ func (h *history) judgeReadsOf(ops []*Op) {
 		if !o.Read {
 			continue
 		}
-		gone := o.Revision == 0 && c != nil && c.gone != 0
+		gone := o.Revision == 0 && (c != nil && c.gone != 0 || h.endedWithHistory(o.ID))
 		if highest != nil && o.Revision < highest.Revision && !gone && !h.mayBeStale(o) {
 			h.findings.fail("P3", h.placeOf(highest), "%s, asked at %s, told of revision %d, when at %s revision %d had been told to %s",
 				o, timeText(o.Invoked), o.Revision, timeText(highest.Returned), highest.Revision, highest.Client)
 		}
 		h.judgeRead(o, c, made)
 	}
+}
+
+// endedWithHistory says that a cut has removed an item or a run.
+func (h *history) endedWithHistory(id string) bool {
+	l := h.jobs.get(id)
+	return l != nil && l.ended() && l.ends < h.cut
 }
 
 // mayBeStale says that a plain read may be outdated, because of a split of the network.

@@ -1,9 +1,13 @@
 package check
 
 // Replica judges the log of one node. It has the same messages as the judged log (L4) and no
-// gap (L3). It may end earlier, but not later, so read the judged log last.
+// gap (L3). It may end earlier, but not later, so read the judged log last. It may begin anywhere
+// up to the last cleared cut.
 func (v *Verdict) Replica(node string, commits []Commit) {
 	next := uint64(1)
+	if len(commits) > 0 && commits[0].Seq <= v.past.cleared {
+		next = max(commits[0].Seq, 1)
+	}
 	for _, c := range commits {
 		at := place{seq: c.Seq, partition: -1}
 		if c.Seq != next {

@@ -6,14 +6,18 @@ import "hash/maphash"
 type stream struct {
 	findings *Findings
 	seed     maphash.Seed
-	sums     []uint64 // by sequence - 1; 0 for a missing message
+	lost     uint64   // the messages before the first one
+	sums     []uint64 // by sequence - lost - 1; 0 for a missing message
 }
 
 // end is the last sequence.
-func (s *stream) end() uint64 { return uint64(len(s.sums)) }
+func (s *stream) end() uint64 { return s.lost + uint64(len(s.sums)) }
 
 // add judges L3 of the next message. It returns false if the message is not a new one.
 func (s *stream) add(c Commit) bool {
+	if s.end() == 0 && c.Seq > 1 { // see past.judgeBeginning
+		s.lost = c.Seq - 1
+	}
 	if want := s.end() + 1; c.Seq != want {
 		s.findings.fail("L3", place{seq: c.Seq, partition: -1}, "sequence %d follows %d", c.Seq, want-1)
 		if c.Seq < want {
@@ -23,14 +27,17 @@ func (s *stream) add(c Commit) bool {
 	for s.end() < c.Seq {
 		s.sums = append(s.sums, 0)
 	}
-	s.sums[c.Seq-1] = s.sum(c)
+	s.sums[c.Seq-s.lost-1] = s.sum(c)
 	return true
 }
 
 // differs returns whether the log has another message at the sequence of c. It is false for a missing
 // message, which add has reported.
 func (s *stream) differs(c Commit) bool {
-	kept := s.sums[c.Seq-1]
+	if c.Seq <= s.lost {
+		return false
+	}
+	kept := s.sums[c.Seq-s.lost-1]
 	return kept != 0 && kept != s.sum(c)
 }
 

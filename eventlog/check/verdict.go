@@ -29,21 +29,24 @@ type Verdict struct {
 	// Last is the time of the last event.
 	Last time.Time
 
-	stream    *stream
-	writers   *writers
-	requests  *requests
-	chains    *chains
-	functions *functions
-	jobs      *jobs
-	schedules *schedules
-	keys      *keys
-	rules     *rules
-	messages  *messages
-	hooks     hooks
-	effects   *effects
-	faults    *faults
-	hold      *hold
-	expiries  *expiries
+	stream     *stream
+	writers    *writers
+	requests   *requests
+	chains     *chains
+	functions  *functions
+	jobs       *jobs
+	schedules  *schedules
+	keys       *keys
+	rules      *rules
+	messages   *messages
+	hooks      hooks
+	effects    *effects
+	faults     *faults
+	hold       *hold
+	expiries   *expiries
+	seal       *seal
+	statements *statements
+	past       *past
 
 	decided [partitions]time.Time // the last event of each partition
 	events  []Event               // of the current commit; reused
@@ -61,19 +64,29 @@ func New() *Verdict {
 	hold := &hold{findings: findings}
 	jobs := &jobs{findings: findings, functions: functions, steps: &steps{findings: findings, hold: hold}, limits: newLimits(findings), items: map[string]*Item{}, runs: map[string]*Run{}}
 	schedules := &schedules{findings: findings, calendar: newCalendar(findings, settings, stream), jobs: jobs, triggers: map[string]*Trigger{}, closed: map[string]*closedDays{}}
-	keys := &keys{findings: findings, open: map[string][]*Job{}, ran: map[string]bool{}}
+	keys := &keys{findings: findings, open: map[string][]*Job{}, ran: map[string]bool{}, ended: map[string]uint64{}}
 	rules := &rules{findings: findings, triggers: schedules.triggers, byID: map[string]*rule{}}
 	effects := &effects{findings: findings, jobs: jobs, keys: keys, rules: rules}
+	chains, writers := newChains(findings), newWriters(findings)
+	past := &past{
+		stream: stream, chains: chains, writers: writers, hold: hold, functions: functions, jobs: jobs, keys: keys, schedules: schedules,
+		judged: map[string][]string{},
+	}
+	findings.excuses = past.excuses
 	messages := &messages{
-		findings: findings, rules: rules, effects: effects, seed: maphash.MakeSeed(),
-		named: map[uint64]struct{}{}, feed: map[feedKey]*heard{}, noRoom: map[*rule]int{},
+		findings: findings, rules: rules, effects: effects, past: past, seed: maphash.MakeSeed(),
+		named: map[uint64]uint64{}, feed: map[feedKey]*heard{}, noRoom: map[*rule]int{},
 	}
 	return &Verdict{
 		Settings: settings, Findings: findings, Items: jobs.items, Triggers: schedules.triggers, Runs: jobs.runs,
-		stream: stream, writers: newWriters(findings), requests: newRequests(findings), chains: newChains(findings),
+		stream: stream, writers: writers, requests: newRequests(findings), chains: chains,
 		functions: functions, jobs: jobs, schedules: schedules, faults: &faults{settings: settings},
 		keys: keys, rules: rules, messages: messages, hooks: hooks{}, effects: effects, hold: hold,
 		expiries: &expiries{findings: findings, within: map[*Job]time.Duration{}},
+		seal:     &seal{findings: findings}, past: past,
+		statements: &statements{
+			findings: findings, chains: chains, jobs: jobs, functions: functions, triggers: schedules.triggers, past: past, others: map[key]uint64{},
+		},
 	}
 }
 
@@ -87,9 +100,10 @@ func Log(commits []Commit) *Verdict {
 	return v
 }
 
-// Finish judges the occurrences up to the last one with an outcome (C2, C4, C8). AllDecided,
+// Finish judges the occurrences up to the last one with an outcome (C2, C4, C8), and where the log begins (L3). AllDecided,
 // AllEnded and Owned judge more, for a log that no longer grows.
 func (v *Verdict) Finish() {
+	v.past.judgeBeginning(v.Findings)
 	for _, id := range slices.Sorted(maps.Keys(v.Triggers)) {
 		t := v.Triggers[id]
 		v.schedules.judgeOccurrences(t, t.decided, v.stream.end()) // later ones may be decided in a commit to come
@@ -102,6 +116,7 @@ func (v *Verdict) Commit(c Commit) {
 		return
 	}
 	v.Commits++
+	defer v.seal.add(c)
 	clear(v.events)
 	v.events = v.events[:0]
 	if err := json.Unmarshal(c.Body, &v.events); err != nil {
@@ -116,6 +131,13 @@ func (v *Verdict) Commit(c Commit) {
 		e := &v.events[n]
 		e.Seq, e.node = c.Seq, node
 		_, e.verb, _ = strings.Cut(strings.TrimPrefix(e.Type, "belfry."), ".")
+		if v.past.awaitsMark() {
+			if e.Type != "belfry.history.begun" {
+				return
+			}
+			v.past.begin(e)
+			v.seal.adopt(e)
+		}
 		v.event(e)
 	}
 	v.schedules.judgeCommit(c.Seq)
@@ -132,8 +154,11 @@ func (v *Verdict) event(e *Event) {
 	v.Openings, v.Markers = v.writers.openings, v.writers.markers
 	v.requests.judge(e)
 	if e.Entity == "history" { // its subject may be a record, whose chain it is no part of
-		v.messages.offer(e, nil)
+		v.history(e)
 		return
+	}
+	if v.statements.release(e); v.past.isLost() {
+		v.past.meet(e)
 	}
 	v.hold.judge(e, v.jobs.get(e.Subject))
 	entity := v.chains.judge(e)
@@ -150,15 +175,10 @@ func (v *Verdict) event(e *Event) {
 		v.functions.event(e)
 	case "automation":
 		v.functions.automation(e)
-	case "rule":
-		v.rules.event(e)
-	case "hook":
-		v.hooks.event(e)
 	case "calendar":
 		v.schedules.calendarEvent(e)
-	case "message":
-		v.hooks.judgeMessage(e, v.Findings)
-		v.messages.event(e)
+	case "rule", "hook", "message":
+		v.ofRules(e)
 	}
 	l := v.jobs.get(e.Subject)
 	if e.verb == "fired" {
@@ -166,6 +186,7 @@ func (v *Verdict) event(e *Event) {
 	}
 	v.jobs.limits.event(e, l)
 	v.expiries.event(e, l)
+	v.statements.judgeChange(e, entity, l)
 	if r := v.jobs.runs[e.Subject]; e.Entity != "run" || r == nil || !r.try {
 		v.messages.offer(e, ledBy)
 	}
@@ -175,6 +196,29 @@ func (v *Verdict) event(e *Event) {
 	}
 	if e.Partition >= 0 && e.Partition < partitions && e.Time.After(v.decided[e.Partition]) {
 		v.decided[e.Partition] = e.Time
+	}
+}
+
+// history judges an event of the entity history.
+func (v *Verdict) history(e *Event) {
+	if e.verb == "sealed" || e.verb == "begun" {
+		v.seal.judge(e)
+	}
+	v.statements.event(e)
+	v.messages.offer(e, nil)
+}
+
+// ofRules judges an event of a rule, a hook or a message. See Judged for a log without its beginning.
+func (v *Verdict) ofRules(e *Event) {
+	switch {
+	case v.past.isLost():
+	case e.Entity == "rule":
+		v.rules.event(e)
+	case e.Entity == "hook":
+		v.hooks.event(e)
+	default:
+		v.hooks.judgeMessage(e, v.Findings)
+		v.messages.event(e)
 	}
 }
 
@@ -197,7 +241,9 @@ func (v *Verdict) job(e *Event, effect *promise) (ledBy []string) {
 	if r := v.jobs.runs[e.Subject]; r != nil && r.Trigger != "" && r.ended() {
 		v.schedules.runEnded(r, e)
 	}
-	v.keys.judge(l, e)
+	if v.keys.judge(l, e); v.past.isLost() {
+		return nil
+	}
 	return v.effects.judge(l, was, e, effect)
 }
 

@@ -42,10 +42,15 @@ type Findings struct {
 
 	recent ring
 	first  *Report
+	// excuses says that events which the log has lost may explain a violation.
+	excuses func(property, subject string) bool
 }
 
 // fail records a violation.
 func (f *Findings) fail(property string, at place, format string, args ...any) {
+	if f.excuses != nil && f.excuses(property, at.subject) {
+		return
+	}
 	f.Note(Violation{Property: property, Text: fmt.Sprintf(format, args...), Seq: at.seq, Subject: at.subject, Partition: at.partition})
 }
 
