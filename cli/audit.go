@@ -16,7 +16,7 @@ import (
 )
 
 func auditVerbs() verb {
-	return group("audit", "the events: everything that has happened", auditEvents(), auditTail(), auditAt(), auditVerify())
+	return group("audit", "the events: everything that has happened", auditEvents(), auditTail(), auditAt(), auditVerify(), auditSeal())
 }
 
 func auditFlags() []cli.Flag {

@@ -15,18 +15,48 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
+func auditSeal() verb {
+	return verb{
+		name: "seal", usage: "print the running hash of the log, for a later audit verify --seal",
+		example: "belfry audit seal",
+		do: func(ctx context.Context, s *session) error {
+			c, err := s.conn.client(ctx)
+			if err != nil {
+				return err
+			}
+			seal, err := c.AuditSeal(ctx)
+			switch {
+			case err != nil:
+				return err
+			case s.line.json():
+				return s.term.printJSON(fmt.Appendf(nil, `{"seal":%q}`, seal))
+			}
+			return s.term.print(printable(seal) + "\n")
+		},
+	}
+}
+
 func auditVerify() verb {
 	return verb{
 		name: "verify", usage: "check the whole log against Belfry's guarantees",
 		example: "belfry audit verify",
-		flags:   []cli.Flag{textFlag("id", "continue with the verification `ID`, or show its result")},
+		flags: []cli.Flag{
+			textFlag("id", "continue with the verification `ID`, or show its result"),
+			textFlag("seal", "also check that the log is unchanged up to `SEQ:HASH`, which audit seal has printed"),
+		},
 		do: func(ctx context.Context, s *session) error {
 			c, err := s.conn.client(ctx)
 			if err != nil {
 				return err
 			}
 			id := s.line.flags.String("id")
-			verdict, err := c.VerifyAudit(ctx, id, func(v api.AuditVerdict) {
+			verify, of := c.VerifyAudit, id
+			if s.line.flags.IsSet("seal") {
+				if verify, of = c.VerifySeal, s.line.flags.String("seal"); id != "" {
+					return api.Errorf(api.Invalid, "seal", "--seal begins a new verification: leave out --id")
+				}
+			}
+			verdict, err := verify(ctx, of, func(v api.AuditVerdict) {
 				if id = v.ID; !s.line.json() {
 					s.term.note("%d of %d commits, %d events, %d violations", v.Checked, v.LastSeq, v.Events, v.ViolationCount)
 				}
@@ -80,6 +110,9 @@ func verdictText(v api.AuditVerdict) string {
 		[]string{"state", fmt.Sprintf("%d of %d sections compared", v.Compared, v.Sections)},
 		[]string{"violations", strconv.Itoa(v.ViolationCount)},
 	)
+	if v.Seal != "" {
+		rows = append(rows, []string{"seal", printable(v.Seal)})
+	}
 	for _, note := range v.Notes {
 		rows = append(rows, []string{"note", printable(note)})
 	}
@@ -132,6 +165,9 @@ func verdictError(v api.AuditVerdict) error {
 	}
 	if !slices.ContainsFunc(v.Violations, func(x api.Violation) bool { return x.Property != "P1" }) && len(v.Violations) > 0 {
 		return fmt.Errorf("the log is correct, but this node's state differs from it: restart the node and verify again; report it with this output")
+	}
+	if slices.ContainsFunc(v.Violations, func(x api.Violation) bool { return x.Property == "H1" }) {
+		return fmt.Errorf("the log differs from a seal: copy the data directory, and compare its events with those of a backup")
 	}
 	first := uint64(0)
 	for _, x := range v.Violations {

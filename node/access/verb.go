@@ -24,7 +24,7 @@ var leastRoles = byVerb(map[Role]string{
 		user.get user.list user.count user.roles`,
 	Sender: `message.send message.send_many run.signal`,
 	Editor: `
-		audit.events audit.at audit.verify
+		audit.events audit.at audit.verify audit.seal
 		automation.create automation.update automation.delete automation.run
 		calendar.create calendar.update calendar.delete
 		function.create function.update function.delete function.run function.versions function.templates

@@ -55,7 +55,7 @@ func KindOf(entity eventlog.Entity) Kind {
 func Verbs() map[string][]string {
 	verbs := map[string][]string{
 		"cluster": {"status", "remove", "transfer", "resume", "backup", "record_backup"},
-		"audit":   {"events", "at", "verify"},
+		"audit":   {"events", "at", "verify", "seal"},
 		"history": {"set", "cut"},
 		"message": {"send", "send_many", "unmatched"},
 	}

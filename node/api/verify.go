@@ -2,11 +2,22 @@ package api
 
 // AuditVerify asks a node to check the whole log. With the ID of an earlier answer, it asks how far
 // that check is. Wait is a duration: the answer comes when the check has ended, or when the wait is
-// over.
+// over. With a Seal from audit.seal, it also checks that the log up to that seal is unchanged.
 type AuditVerify struct {
 	ID     string `json:"id,omitzero"`
+	Seal   string `json:"seal,omitzero"`
 	Wait   string `json:"wait,omitzero"`
 	Strong bool   `json:"strong,omitzero"`
+}
+
+// AuditSeal asks for the seal of the log.
+type AuditSeal struct {
+	Strong bool `json:"strong,omitzero"`
+}
+
+// Seal is the running hash of all stored commits, as SEQ:HASH.
+type Seal struct {
+	Seal string `json:"seal"`
 }
 
 // States of a verification.
@@ -34,6 +45,8 @@ type AuditVerdict struct {
 	Items    map[string]int `json:"items,omitzero"`
 	Runs     map[string]int `json:"runs,omitzero"`
 	Triggers map[string]int `json:"triggers,omitzero"`
+	// Seal is that of the request. A log that differs from it has a violation of H1.
+	Seal string `json:"seal,omitzero"`
 	// Properties are the codes of the properties that were checked.
 	Properties []string `json:"properties,omitzero"`
 	// The node's state has as many parts as Sections says. Compared is how many of them were

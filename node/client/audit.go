@@ -27,7 +27,26 @@ const verifyWait = "1s"
 // verification. It calls progress, which is optional, about once a second. Violations are not an error:
 // see Status. If ctx ends, the verification goes on.
 func (c *Client) VerifyAudit(ctx context.Context, id string, progress func(api.AuditVerdict)) (api.AuditVerdict, error) {
-	for in := (api.AuditVerify{ID: id, Wait: verifyWait}); ; {
+	return c.verify(ctx, api.AuditVerify{ID: id}, progress)
+}
+
+// AuditSeal returns the running hash of the log, as SEQ:HASH. Keep it where Belfry's operators cannot change it.
+func (c *Client) AuditSeal(ctx context.Context) (string, error) {
+	answer, err := call[api.Seal](ctx, c, "audit", "seal", api.AuditSeal{})
+	return answer.Seal, err
+}
+
+// VerifySeal is VerifyAudit, and also checks that the log up to a seal is unchanged. For a seal from before history begins,
+// the error is not_found.
+func (c *Client) VerifySeal(ctx context.Context, seal string, progress func(api.AuditVerdict)) (api.AuditVerdict, error) {
+	if seal == "" { // the node would check none
+		return api.AuditVerdict{}, api.Errorf(api.Invalid, "seal", "the seal is empty: give one that audit.seal has returned")
+	}
+	return c.verify(ctx, api.AuditVerify{Seal: seal}, progress)
+}
+
+func (c *Client) verify(ctx context.Context, in api.AuditVerify, progress func(api.AuditVerdict)) (api.AuditVerdict, error) {
+	for in.Wait = verifyWait; ; {
 		verdict, err := call[api.AuditVerdict](ctx, c, "audit", "verify", in)
 		if err != nil || verdict.Status != api.VerifyRunning {
 			return verdict, err
@@ -35,7 +54,7 @@ func (c *Client) VerifyAudit(ctx context.Context, id string, progress func(api.A
 		if progress != nil {
 			progress(verdict)
 		}
-		in.ID = verdict.ID
+		in.ID, in.Seal = verdict.ID, ""
 		if ctx.Err() != nil {
 			return verdict, context.Cause(ctx)
 		}

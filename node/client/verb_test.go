@@ -180,6 +180,7 @@ func verbs() map[string]struct {
 		"cluster.transfer":      {func(x ctx, c c) error { return errorOf(c.TransferLead(x, "n2")) }, `{"to":"n2"}`, true},
 		"audit.events":          {func(x ctx, c c) error { return errorOf(c.AuditEvents(x, api.AuditEvents{Entity: "item"})) }, `{"entity":"item"}`, false},
 		"audit.at":              {func(x ctx, c c) error { return errorOf(c.AuditAt(x, api.AuditAt{ID: "sts_1", Seq: 7})) }, `{"id":"sts_1","seq":7}`, false},
+		"audit.seal":            {func(x ctx, c c) error { return errorOf(c.AuditSeal(x)) }, `{}`, false},
 		"audit.verify":          {func(x ctx, c c) error { return errorOf(c.VerifyAudit(x, "ver_1", nil)) }, `{"id":"ver_1","wait":"1s"}`, false},
 	}
 }

@@ -14,7 +14,9 @@ func TestForecastOfTheDisk(t *testing.T) {
 	const hourly, room = 1 << 20, 240 << 20 // ten days
 	begin := time.Now()
 	steady := func(hour int64) int64 { return hour * hourly }
-	keep := func(d time.Duration) eventlog.HistoryLimits { return eventlog.HistoryLimits{Keep: eventlog.Duration(d)} }
+	keep := func(d time.Duration) eventlog.HistoryLimits {
+		return eventlog.HistoryLimits{Keep: eventlog.Duration(d)}
+	}
 	for _, c := range []struct {
 		name   string
 		hours  int64

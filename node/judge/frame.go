@@ -18,6 +18,7 @@ type frame struct {
 
 type begin struct {
 	First, Target uint64 // the sequences to judge
+	Seal          string // see Scope
 }
 
 // report is what the process answers, in JSON.

@@ -47,6 +47,8 @@ type pass struct {
 	fold            *projection.State // nil after an event that cannot be folded
 	store           *store.Store      // of fold
 	compared        int
+	seal            eventlog.Seal // of begin
+	sealed          bool          // the log had that seal
 }
 
 // Serve judges the log that it reads from in, and writes the verdict to out. It fails if in ends before the log, as it
@@ -108,6 +110,7 @@ func (p *pass) take(f *frame) {
 	switch {
 	case f.Begin != nil:
 		p.begin = *f.Begin
+		_ = p.seal.UnmarshalText([]byte(p.Seal)) // it may be empty
 	case f.Message != nil:
 		p.message(*f.Message)
 	case f.Sample != nil:
@@ -116,6 +119,21 @@ func (p *pass) take(f *frame) {
 		p.violation("L3", p.checked+1, "%s", f.Damage)
 	case f.End:
 		p.judge.Finish()
+		p.judgeSeal()
+		if p.fold != nil && p.fold.Doubt() != 0 {
+			p.violation("H2", p.fold.Doubt(), "commit %d restates or forgets something, and differs from the events before it", p.fold.Doubt())
+		}
+	}
+}
+
+// judgeSeal judges the seal that the caller has kept.
+func (p *pass) judgeSeal() {
+	switch {
+	case p.Seal == "" || p.sealed:
+	case p.seal.Seq > p.checked:
+		p.violation("H1", p.checked, "the seal is of sequence %d, and the log ends at %d: it was shortened, or the seal is of another log", p.seal.Seq, p.checked)
+	default:
+		p.violation("H1", p.seal.Seq, "the log up to sequence %d differs from the seal: it was changed, or the seal is of another log", p.seal.Seq)
 	}
 }
 
@@ -123,6 +141,7 @@ func (p *pass) message(m eventlog.Message) {
 	if m.Seq <= p.Target {
 		p.judge.Commit(check.Commit{Seq: m.Seq, Subject: eventlog.DefaultPrefix.Subject(m.Node), Body: m.Body})
 		p.checked = m.Seq
+		p.sealed = p.sealed || m.Seq == p.seal.Seq && p.judge.Seal() == p.Seal
 	}
 	if p.fold != nil {
 		_, _, err := p.fold.Fold(m)
@@ -139,7 +158,7 @@ func (p *pass) message(m eventlog.Message) {
 
 // compare compares a sample with the fold. It skips an empty one: the node had none in time.
 func (p *pass) compare(s scheduler.Sample) {
-	if p.fold == nil || s.Seq != p.folded {
+	if p.fold == nil || !p.fold.Complete() || s.Seq != p.folded {
 		return
 	}
 	if hash, err := p.store.SaveAll(p.fold); err != nil || hash != s.Hash {
@@ -157,7 +176,7 @@ func (p *pass) violation(property string, seq uint64, format string, args ...any
 func (p *pass) progress() api.AuditVerdict {
 	return api.AuditVerdict{
 		Checked: p.checked, FirstSeq: p.First, LastSeq: p.Target, Commits: p.judge.Commits, Events: p.judge.Events,
-		Compared: p.compared, Sections: 1, ViolationCount: p.violations(),
+		Compared: p.compared, Sections: 1, ViolationCount: p.violations(), Seal: p.Seal,
 	}
 }
 
@@ -176,7 +195,7 @@ func (p *pass) answer() api.AuditVerdict {
 	for _, t := range p.judge.Triggers {
 		a.Triggers[t.Status]++
 	}
-	a.Properties = append(check.Properties(), "P1")
+	a.Properties = append(p.judge.Judged(), "P1")
 	a.Status, a.Violations = api.VerifyClean, []api.Violation{}
 	all := slices.Clone(p.judge.Violations)
 	slices.SortStableFunc(all, func(a, b check.Violation) int { return cmp.Compare(a.Seq-1, b.Seq-1) }) // 0 last
@@ -187,6 +206,10 @@ func (p *pass) answer() api.AuditVerdict {
 	}
 	if first := p.judge.First(aroundMax); first != nil {
 		a.Around = &api.Around{Before: shortLines(first.Before), At: shortLines(first.At), After: shortLines(first.After)}
+	}
+	if mark, since, older := p.judge.Beginning(); mark != 0 {
+		a.Notes = append(a.Notes, fmt.Sprintf("history was cut, so the check begins at sequence %d, at %s; the work of rules was not judged, and %d records that depend on earlier events only in part",
+			mark, since.UTC().Format(time.RFC3339), older))
 	}
 	if occurrences, triggers := p.judge.LeftOut(); occurrences > 0 {
 		a.Notes = append(a.Notes, leftOut(occurrences, triggers))

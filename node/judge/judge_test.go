@@ -84,7 +84,7 @@ func ignore(api.AuditVerdict) {}
 // verify judges a log inside this process.
 func verify(t *testing.T, log eventlog.Log, node judge.Sampler, target uint64) api.AuditVerdict {
 	t.Helper()
-	v, err := judge.Config{}.Verify(t.Context(), log, node, target, ignore)
+	v, err := judge.Config{}.Verify(t.Context(), log, node, judge.Scope{Target: target}, ignore)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -154,7 +154,7 @@ func TestAnUnreadableLogHasNoVerdict(t *testing.T) {
 	log := memlog.New(memlog.Faults{})
 	s := startScheduler(t, log, 5, "")
 	faulty := log.With(memlog.Faults{BeforeRead: func() error { return unreadable }})
-	if v, err := (judge.Config{}).Verify(t.Context(), faulty, s, s.LastSeq(), ignore); !errors.Is(err, unreadable) {
+	if v, err := (judge.Config{}).Verify(t.Context(), faulty, s, judge.Scope{Target: s.LastSeq()}, ignore); !errors.Is(err, unreadable) {
 		t.Errorf("the verdict is %+v, error %v, want %v", v, err, unreadable)
 	}
 }
@@ -186,7 +186,7 @@ func TestAProcessOfItsOwnGivesTheSameVerdict(t *testing.T) {
 	log := memlog.New(memlog.Faults{})
 	s := startScheduler(t, log, 20, "")
 	want := verify(t, log, wrongHash{s}, s.LastSeq())
-	got, err := judge.Config{Command: process(t)}.Verify(t.Context(), log, wrongHash{s}, s.LastSeq(), ignore)
+	got, err := judge.Config{Command: process(t)}.Verify(t.Context(), log, wrongHash{s}, judge.Scope{Target: s.LastSeq()}, ignore)
 	if err != nil || inJSON(t, got) != inJSON(t, want) || want.Compared != want.Sections || want.Commits < 20 {
 		t.Errorf("the verdict is %+v, error %v, want %+v", got, err, want)
 	}
@@ -198,13 +198,13 @@ func TestTheLimitOfMemoryEndsAVerification(t *testing.T) {
 	log := memlog.New(memlog.Faults{})
 	s := startScheduler(t, log, 300, strings.Repeat("x", 60_000))
 	c := judge.Config{Command: process(t), Memory: 12 << 20}
-	v, err := c.Verify(t.Context(), log, s, s.LastSeq(), ignore)
+	v, err := c.Verify(t.Context(), log, s, judge.Scope{Target: s.LastSeq()}, ignore)
 	full, ok := errors.AsType[*judge.FullError](err)
 	if !ok || full.Memory != c.Memory || full.Checked == 0 || full.Checked >= s.LastSeq() {
 		t.Errorf("the verdict is %+v, error %v, want that 12 MiB are not enough", v, err)
 	}
 	c.Command = shell("kill -9 $$")
-	if v, err := c.Verify(t.Context(), log, s, s.LastSeq(), ignore); !errors.As(err, &full) {
+	if v, err := c.Verify(t.Context(), log, s, judge.Scope{Target: s.LastSeq()}, ignore); !errors.As(err, &full) {
 		t.Errorf("after a kill, the verdict is %+v, error %v, want a FullError", v, err)
 	}
 }
@@ -212,7 +212,7 @@ func TestTheLimitOfMemoryEndsAVerification(t *testing.T) {
 func TestACrashedProcessTellsWhatItPrinted(t *testing.T) {
 	log := memlog.New(memlog.Faults{})
 	s := startScheduler(t, log, 1, "")
-	v, err := judge.Config{Command: shell("echo a stack >&2; exit 2")}.Verify(t.Context(), log, s, s.LastSeq(), ignore)
+	v, err := judge.Config{Command: shell("echo a stack >&2; exit 2")}.Verify(t.Context(), log, s, judge.Scope{Target: s.LastSeq()}, ignore)
 	if crash, ok := errors.AsType[*judge.CrashError](err); !ok || crash.Output != "a stack\n" {
 		t.Errorf("the verdict is %+v, error %v, want a CrashError with the output", v, err)
 	}
@@ -224,7 +224,7 @@ func TestTheProcessEndsWithItsCaller(t *testing.T) {
 	s := startScheduler(t, log, 1, "")
 	ctx, cancel := context.WithCancel(t.Context())
 	hanging := shell(`echo '{"verdict":{}}'; exec sleep 600`)
-	if v, err := (judge.Config{Command: hanging}).Verify(ctx, log, s, s.LastSeq(), func(api.AuditVerdict) { cancel() }); !errors.Is(err, context.Canceled) {
+	if v, err := (judge.Config{Command: hanging}).Verify(ctx, log, s, judge.Scope{Target: s.LastSeq()}, func(api.AuditVerdict) { cancel() }); !errors.Is(err, context.Canceled) {
 		t.Errorf("the verdict is %+v, error %v, want %v", v, err, context.Canceled)
 	}
 }

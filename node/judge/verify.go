@@ -3,6 +3,7 @@ package judge
 import (
 	"context"
 	"encoding/gob"
+	"errors"
 	"fmt"
 	"io"
 	"os/exec"
@@ -19,6 +20,14 @@ import (
 // Sampler returns a hash of the node's state. It is a scheduler.
 type Sampler interface {
 	Sample(ctx context.Context) (scheduler.Sample, error)
+}
+
+// Scope says what to judge.
+type Scope struct {
+	// Target is the last sequence. A log without its beginning is judged up to its end, where its last cut is.
+	Target uint64
+	// Seal is one that the log must have, or nil.
+	Seal *eventlog.Seal
 }
 
 // Config says how a node has its log judged.
@@ -50,9 +59,20 @@ func (e *CrashError) Error() string {
 	return fmt.Sprintf("the process that judges the event log has ended: %v", e.Err)
 }
 
-// Verify judges the log up to the sequence target, and compares the node's state with it. It calls progress with the
+// triesMax bounds how often Verify begins, since purges remove what it has yet to read.
+const triesMax = 3
+
+// Verify judges the log, and compares the node's state with it. It calls progress with the
 // counts so far, a few times a second. The error is a FullError, a CrashError, that of the log, or the cause of ctx.
-func (c Config) Verify(ctx context.Context, log eventlog.Log, node Sampler, target uint64, progress func(api.AuditVerdict)) (api.AuditVerdict, error) {
+func (c Config) Verify(ctx context.Context, log eventlog.Log, node Sampler, scope Scope, progress func(api.AuditVerdict)) (api.AuditVerdict, error) {
+	for try := 1; ; try++ {
+		if verdict, err := c.verify(ctx, log, node, scope, progress); !errors.Is(err, errPurged) || try == triesMax {
+			return verdict, err
+		}
+	}
+}
+
+func (c Config) verify(ctx context.Context, log eventlog.Log, node Sampler, scope Scope, progress func(api.AuditVerdict)) (api.AuditVerdict, error) {
 	if c.Memory == 0 {
 		c.Memory = machine.Memory() / 4
 	}
@@ -67,8 +87,8 @@ func (c Config) Verify(ctx context.Context, log eventlog.Log, node Sampler, targ
 		received <- receive(p.out, progress)
 		stop() // the process reads no more
 	}()
-	r := &reader{log: log, node: node, target: target, to: gob.NewEncoder(p.in)}
-	err = r.read(reading)
+	r := &reader{log: log, node: node, target: scope.Target, to: gob.NewEncoder(p.in)}
+	err = r.read(reading, scope.Seal)
 	ended := r.cut || reading.Err() != nil // before the log
 	_ = p.in.Close()
 	last, exit := <-received, p.end()
@@ -80,7 +100,7 @@ func (c Config) Verify(ctx context.Context, log eventlog.Log, node Sampler, targ
 	case err != nil && !ended:
 		return last.Verdict, err
 	case last.Full || exit.killed:
-		return last.Verdict, &FullError{Memory: c.Memory, Checked: last.Verdict.Checked, Last: target}
+		return last.Verdict, &FullError{Memory: c.Memory, Checked: last.Verdict.Checked, Last: r.target}
 	}
 	return last.Verdict, &CrashError{Err: exit.err, Output: exit.output}
 }

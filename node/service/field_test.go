@@ -22,7 +22,7 @@ func TestNoFieldIsCalledUnknownForItsValue(t *testing.T) {
 			"item.cancel": api.Cancel{}, "run.cancel": api.Cancel{}, "function.run": api.Call{}, "run.retry": api.Call{}, "trigger.run": api.TriggerRun{},
 			"trigger.preview": api.Preview{}, "user.list": api.NamedList{}, "trigger.list": api.TriggerList{}, "item.list": api.ItemList{}, "run.list": api.RunList{},
 			"item.cancel_many": api.CancelMany{}, "item.update_many": api.UpdateMany{}, "run.retry_many": api.RetryMany{}, "run.cancel_many": api.CancelRuns{}, "run.timeline": api.Timeline{}, "run.recent": api.Recent{}, "run.stats": api.Stats{},
-			"audit.events": api.AuditEvents{}, "audit.at": api.AuditAt{}, "audit.verify": api.AuditVerify{},
+			"audit.events": api.AuditEvents{}, "audit.at": api.AuditAt{}, "audit.verify": api.AuditVerify{}, "audit.seal": api.AuditSeal{},
 		} {
 			if _, err := c.ask("a", verb, "", `{"wait":5}`); takesWait(verb) && (err == nil || api.AsError(err).Message != "wait must be a string, not number") {
 				t.Errorf("%s with the wait 5: error %v, want one about its type", verb, err)

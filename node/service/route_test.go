@@ -170,6 +170,7 @@ var exampleRequests = []struct{ name, verb, id, body string }{
 	{"", "cluster.backup", "", `{"stream":"none"}`},
 	{"", "audit.events", "", `{"limit":3}`},
 	{"", "audit.at", "", `{"id":"$t","seq":1}`},
+	{"", "audit.seal", "", `{}`},
 	{"", "audit.verify", "", `{"wait":"1m"}`},
 	{"", "history.set", "", `{"keep":"90d","dry_run":true}`},
 	{"", "history.set", "", `{"keep":"1s"}`},

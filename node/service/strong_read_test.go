@@ -29,7 +29,7 @@ func reads() map[string]string {
 		"item.get": `"name":"one"`, "item.list": `"function":"hello"`, "item.count": `"function":"hello"`,
 		"run.get": `"name":"hello"`, "run.list": `"function":"hello"`, "run.count": `"function":"hello"`, "run.timeline": ``, "run.recent": `"triggers":["sts_1234567890123456"]`, "run.stats": ``, "run.failures": ``, "run.logs": `"name":"hello"`,
 		"cluster.status": ``,
-		"audit.events":   `"entity":"function"`, "audit.at": `"id":"sts_1234567890123456","seq":99`, "audit.verify": ``,
+		"audit.events":   `"entity":"function"`, "audit.at": `"id":"sts_1234567890123456","seq":99`, "audit.verify": ``, "audit.seal": ``,
 	}
 }
 

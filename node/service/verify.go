@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"reflect"
 	"slices"
 	"sync"
 	"time"
@@ -47,15 +48,16 @@ func newVerifications(cfg Config, reader *query.Reader, waits *waitSlots, life *
 }
 
 func (h *verifications) verbs() map[string]verb {
-	return map[string]verb{"verify": decoded(h.reader, h.verify)}
+	return map[string]verb{"verify": decoded(h.reader, h.verify), "seal": decoded(h.reader, h.seal)}
 }
 
 // verification is one check of the whole log. The mutex of verifications guards all fields except
-// id and done.
+// id, seal and done.
 type verification struct {
 	id     string
-	done   chan struct{} // closed when it has ended
-	target uint64        // the last sequence; rises until it has begun
+	seal   *eventlog.Seal // to check, or nil
+	done   chan struct{}  // closed when it has ended
+	target uint64         // the last sequence; rises until it has begun
 	begun  time.Time
 	ended  time.Time
 	answer api.AuditVerdict
@@ -71,7 +73,11 @@ func (h *verifications) verify(ctx context.Context, r *request, in api.AuditVeri
 	if err := h.reader.CatchUp(ctx, r.caller()); err != nil {
 		return nil, err
 	}
-	v, err := h.find(in.ID)
+	seal, err := h.sealToCheck(ctx, in)
+	if err != nil {
+		return nil, err
+	}
+	v, err := h.find(in.ID, seal)
 	if err != nil {
 		return nil, err
 	}
@@ -105,8 +111,8 @@ func (v *verification) over() bool {
 }
 
 // find returns the verification with an id. Without an id, it returns one that covers the
-// current log: the running one, the waiting one, or a new one.
-func (h *verifications) find(id string) (*verification, error) {
+// current log and checks the same seal: the running one, the waiting one, or a new one.
+func (h *verifications) find(id string, seal *eventlog.Seal) (*verification, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if id != "" {
@@ -117,7 +123,8 @@ func (h *verifications) find(id string) (*verification, error) {
 		return h.all[n], nil
 	}
 	last := h.scheduler.LastSeq()
-	if n := len(h.all); n > 0 && h.all[n-1].ended.IsZero() {
+	n := len(h.all)
+	if n > 0 && h.all[n-1].ended.IsZero() && reflect.DeepEqual(h.all[n-1].seal, seal) {
 		v := h.all[n-1]
 		if v.begun.IsZero() {
 			v.target = max(v.target, last)
@@ -126,7 +133,10 @@ func (h *verifications) find(id string) (*verification, error) {
 			return v, nil
 		}
 	}
-	v := &verification{id: verificationPrefix + ulid.Make().String(), done: make(chan struct{}), target: last}
+	if n > 1 && h.all[n-2].ended.IsZero() && h.all[n-1].ended.IsZero() {
+		return nil, api.Errorf(api.Unavailable, "", "one verification runs, and one with another seal waits: ask again when %s has ended", h.all[n-2].id)
+	}
+	v := &verification{seal: seal, id: verificationPrefix + ulid.Make().String(), done: make(chan struct{}), target: last}
 	h.all = append(h.all[max(0, len(h.all)+1-verificationsMax):], v) // the last two may not have ended
 	h.life.Go(func(ctx context.Context) { h.run(ctx, v) })
 	return v, nil
@@ -164,12 +174,15 @@ func (h *verifications) run(ctx context.Context, v *verification) {
 	var verdict api.AuditVerdict
 	var err error
 	_, defect := recoverPanic(h.logger, &request{verb: "audit.verify", stored: new(bool)}, func() (any, error) {
-		verdict, err = h.judge.Verify(ctx, h.log, h.scheduler, target, func(counts api.AuditVerdict) {
+		verdict, err = h.judge.Verify(ctx, h.log, h.scheduler, judge.Scope{Target: target, Seal: v.seal}, func(counts api.AuditVerdict) {
 			h.mu.Lock()
 			defer h.mu.Unlock()
 			v.answer = counts
 		})
-		return nil, nil
+		if err != nil || verdict.Status != api.VerifyBroken {
+			return nil, nil
+		}
+		return nil, h.checkKept(ctx, v.seal) // a cut may have come since the request
 	})
 	h.mu.Lock()
 	defer h.mu.Unlock()

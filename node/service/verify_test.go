@@ -212,7 +212,7 @@ func TestANodeStopsDuringAVerification(t *testing.T) {
 		s, stop := startAlone(t, log, slowReads(), "A")
 		createUsers(t, s, "u", 50)
 		all := newVerifications(s.cfg, s.changer.reader, s.waits, s.life)
-		first, err := all.find("")
+		first, err := all.find("", nil)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -195,6 +195,7 @@ func markedReads() []markedRead {
 		{"run.stats", `{}`, `"slowest_run"`, plain},
 		{"audit.events", `{}`, forbidden, marked},
 		{"audit.at", `{"id":"$item","seq":9999}`, forbidden, marked},
+		{"audit.seal", `{}`, forbidden, plain},
 		{"audit.verify", `{}`, forbidden, plain},
 		{"cluster.status", `{}`, `"alive":true`, plain},
 		{"cluster.backup", `{}`, forbidden, plain},

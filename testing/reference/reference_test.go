@@ -137,7 +137,7 @@ func requests() string {
 		{"`list` `count`", api.List{}}, {"`function.list` `rule.list` `hook.list` `limit.list` `calendar.list` `automation.list` `user.list`, besides", api.NamedList{}}, {"`trigger.list`, besides", api.TriggerList{}}, {"`item.list`, besides", api.ItemList{}}, {"`item.list`, besides, `item.cancel_many` and `update_many`", api.ItemFilter{}}, {"`item.cancel_many`, besides", api.CancelMany{}}, {"`item.update_many`, besides", api.UpdateMany{}}, {"its `set`", api.ItemMove{}},
 		{"`run.list`, besides, and `run.cancel_many` and `retry_many` without `where` and `data`", api.RunList{}}, {"`run.cancel_many`, besides", api.CancelRuns{}}, {"`run.retry_many`, besides", api.RetryMany{}}, {"`run.timeline`", api.Timeline{}}, {"`run.recent`", api.Recent{}}, {"`run.stats`", api.Stats{}}, {"`run.failures`", api.Failures{}}, {"`run.resolve` `run.reopen`", api.Resolve{}},
 		{"`run.signal`", api.Signal{}}, {"`run.skip`", api.Skip{}}, {"`audit.events`", api.AuditEvents{}}, {"`audit.at`", api.AuditAt{}},
-		{"`history.set`", api.HistorySet{}}, {"`audit.verify`", api.AuditVerify{}},
+		{"`history.set`", api.HistorySet{}}, {"`audit.verify`", api.AuditVerify{}}, {"`audit.seal`", api.AuditSeal{}},
 	} {
 		var list []string
 		for _, f := range fieldsOf(r.request, true) {

@@ -19,6 +19,7 @@ export interface AuditVerdict {
   items?: Record<string, number>
   runs?: Record<string, number>
   triggers?: Record<string, number>
+  seal?: string
   properties?: string[]
   compared: number
   sections: number
