@@ -51,6 +51,7 @@ func auditEvents() verb {
 			textFlag("actor", "caused by this `USER`, an id"),
 			boolFlag("by-users", "without what Belfry did by itself, such as the runs of schedules"),
 			textFlag("verbs", "of these kinds, such as `created,paused`"),
+			boolFlag("upkeep", "with the events that only keep a cut log complete, such as restated"),
 			boolFlag("newest", "the newest first"),
 			intFlag("limit", "at most `N` events on a page, up to 1000", "100"),
 			boolFlag("all", "all pages")),
@@ -63,7 +64,7 @@ func auditEvents() verb {
 			if verbs := s.line.flags.String("verbs"); verbs != "" {
 				in.Verbs = strings.Split(verbs, ",")
 			}
-			in.Limit = s.line.number("limit")
+			in.Limit, in.Upkeep = s.line.number("limit"), s.line.flags.Bool("upkeep")
 			for shown := 0; ; {
 				raw, err := s.conn.ask(ctx, "audit", "events", in)
 				if err != nil {
@@ -78,7 +79,9 @@ func auditEvents() verb {
 						return err
 					}
 				}
-				shown += len(page.Events)
+				if shown += len(page.Events); page.HistorySince != 0 {
+					s.term.note("history begins at %s: earlier events are gone", formatTime(page.HistorySince))
+				}
 				switch {
 				case page.Next == "" || page.Next == in.After:
 					if shown == 0 {

@@ -210,6 +210,7 @@ func (n entity[R]) count(flags []cli.Flag, build buildList) verb {
 				return err
 			}
 			return printAnswer(s, raw, func(found api.Counted) error {
+				defer s.term.noteHistory(found.HistorySince)
 				return s.term.print(strconv.Itoa(found.Count), "\n")
 			})
 		},

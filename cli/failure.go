@@ -37,6 +37,7 @@ func runFailures() verb {
 		do: func(ctx context.Context, s *session) error {
 			in := api.Failures{Since: s.line.time("since"), Limit: s.line.number("limit")}
 			return askAndPrint(ctx, s, "run", "failures", in, func(view api.FailuresView) error {
+				defer s.term.noteHistory(view.HistorySince)
 				for _, r := range view.Rules {
 					s.term.note("the rule %q has failed on %s, last at %s: %s", r.Rule.Name, countOf(r.Count, "message"), formatTime(r.Last), orHidden(printable(r.Error), "error", r.Hidden))
 				}

@@ -68,6 +68,7 @@ func functionVersions(takes, example string) verb {
 			if s.line.json() {
 				return s.term.printAsJSON(answer)
 			}
+			defer s.term.noteHistory(answer.HistorySince)
 			return s.term.print(table(columns, answer.Versions, true))
 		},
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -37,6 +38,9 @@ func (p *pages[R]) add(raw jsontext.Value) (next string, err error) {
 		p.incomplete = page.Incomplete
 		p.term.note("the list is incomplete: %s", p.incomplete)
 	}
+	if page.Next == "" {
+		defer p.term.noteHistory(page.HistorySince)
+	}
 	if p.json {
 		return page.Next, p.join(page)
 	}
@@ -63,6 +67,13 @@ func (p *pages[R]) add(raw jsontext.Value) (next string, err error) {
 	return page.Next, err
 }
 
+// noteHistory says that an answer lacks what was before a time. It says nothing for 0.
+func (t *terminal) noteHistory(since eventlog.Time) {
+	if since != 0 {
+		t.note("history begins at %s: what had ended before is gone", formatTime(since))
+	}
+}
+
 // join writes a page as a part of one large page.
 func (p *pages[R]) join(page api.Page[jsontext.Value]) error {
 	var b bytes.Buffer
@@ -82,6 +93,9 @@ func (p *pages[R]) join(page api.Page[jsontext.Value]) error {
 			text, _ := jsontext.AppendQuote(nil, p.incomplete) // it was JSON before
 			b.WriteString(",\"incomplete\":")
 			b.Write(text)
+		}
+		if page.HistorySince != 0 {
+			b.WriteString(`,"history_since":"` + page.HistorySince.String() + `"`)
 		}
 		b.WriteString("}\n")
 	}

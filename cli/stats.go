@@ -31,6 +31,7 @@ func runStats() verb {
 		do: func(ctx context.Context, s *session) error {
 			in := api.Stats{Trigger: s.line.flags.String("trigger"), Function: s.line.ref("function"), Since: s.line.time("since")}
 			return askAndPrint(ctx, s, "run", "stats", in, func(view api.StatsView) error {
+				defer s.term.noteHistory(view.HistorySince)
 				all := view.Completed + view.Failed
 				if all == 0 {
 					s.term.note("no run has ended since %s", formatTime(view.Since))

@@ -40,6 +40,7 @@ func runTimeline() verb {
 			return askAndPrint(ctx, s, "run", "timeline", api.Timeline{
 				Since: s.line.time("since"), Until: s.line.time("until"), Rows: s.line.number("rows"), Trigger: s.line.flags.String("trigger"), Function: s.line.ref("function"),
 			}, func(view api.TimelineView) error {
+				defer s.term.noteHistory(view.HistorySince)
 				var err error
 				if len(view.Rows) > 0 {
 					err = s.term.print(table(columns, view.Rows, true))
@@ -75,6 +76,7 @@ func recentRuns() verb {
 			}
 			in := api.Recent{Triggers: []string{id}, Limit: s.line.number("limit")}
 			return askAndPrint(ctx, s, "run", "recent", in, func(answer api.RecentRuns) error {
+				defer s.term.noteHistory(answer.HistorySince)
 				if len(answer.Recent[id]) == 0 {
 					s.term.note("no runs")
 					return nil

@@ -88,7 +88,7 @@ func (build buildList) count(ctx context.Context, s *session, entity string) (js
 		if err != nil {
 			return nil, err
 		}
-		if whole = (api.Counted{Count: whole.Count + part.Count, Searched: whole.Searched + part.Searched, Next: part.Next}); whole.Next == "" {
+		if whole = (api.Counted{Count: whole.Count + part.Count, Searched: whole.Searched + part.Searched, Next: part.Next, HistorySince: part.HistorySince}); whole.Next == "" {
 			return json.Marshal(whole)
 		}
 		s.term.progress("searched %d %ss, found %d", whole.Searched, entity, whole.Count)

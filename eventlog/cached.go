@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"sync/atomic"
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
@@ -19,7 +20,8 @@ type Cached struct {
 	Log
 	commits   memory[uint64, map[string][]jsontext.Value] // by sequence and subject
 	histories memory[walk, history]
-	reading   sync.Map // by sequence: a channel that is closed when the read of that commit ends
+	reading   sync.Map      // by sequence: a channel that is closed when the read of that commit ends
+	first     atomic.Uint64 // see BeginAt
 }
 
 // NewCached adds a cache to a log, unless it has one.
@@ -30,7 +32,15 @@ func NewCached(log Log) *Cached {
 	return &Cached{Log: log}
 }
 
-// EventsOf reads the events about one entity from the commit at seq.
+// BeginAt says where history begins. After a cut, the cache forgets what it has read.
+func (c *Cached) BeginAt(seq uint64) {
+	if c.first.Swap(seq) != seq {
+		c.commits.clear()
+		c.histories.clear()
+	}
+}
+
+// EventsOf reads the events with a subject from the commit at seq.
 func EventsOf(ctx context.Context, log Log, seq uint64, subject string) ([]Event, error) {
 	events, _, err := NewCached(log).eventsOf(ctx, seq, subject)
 	return events, err
@@ -51,6 +61,9 @@ func (c *Cached) eventsOf(ctx context.Context, seq uint64, subject string) (_ []
 // commit returns the events of a commit by subject. Readers that miss it at the same moment share one read. If that fails,
 // perhaps only because its context has ended, the next of them reads.
 func (c *Cached) commit(ctx context.Context, seq uint64) (map[string][]jsontext.Value, error) {
+	if seq < c.first.Load() {
+		return nil, ErrNotFound
+	}
 	for {
 		if commit := c.commits.get(seq); commit != nil {
 			return commit, nil
@@ -97,6 +110,12 @@ func (m *memory[K, V]) get(key K) V {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.values[key]
+}
+
+func (m *memory[K, V]) clear() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.values, m.sizes, m.bytes = nil, nil, 0
 }
 
 func (m *memory[K, V]) put(key K, value V, bytes int) {

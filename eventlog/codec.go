@@ -179,7 +179,8 @@ func DecodeOf(commit []byte, subject string) ([]Event, error) {
 	if err != nil {
 		return nil, err
 	}
-	return decodeAll(events[subject])
+	found, err := decodeAll(events[subject])
+	return slices.DeleteFunc(found, isRestatement), err
 }
 
 // DecodeCaused reads those events of a commit that have a cause.

@@ -7,16 +7,20 @@ import (
 	"slices"
 )
 
-// History reads all events of one entity from the log, oldest first, each with the sequence of its commit. It
+// History reads all events of one entity from a whole log, oldest first, each with the sequence of its commit. It
 // begins with the entity's last event, in the commit at seq, and follows prev and former.
 func History(ctx context.Context, log Log, subject string, seq uint64) ([]Event, []uint64, error) {
-	return walk{subject: subject}.back(ctx, log, seq, nil)
+	return Life{Subject: subject, Last: seq}.Read(ctx, log)
 }
 
-// HistoryOfItem is History without most events that only count a message: of each series it reads the last one, which has
-// the sum. beforeCounts are the commits of the events that these series follow, in ascending order.
-func HistoryOfItem(ctx context.Context, log Log, subject string, seq uint64, beforeCounts []uint64) ([]Event, []uint64, error) {
-	return walk{subject: subject, skipsCounts: len(beforeCounts) > 0}.back(ctx, log, seq, beforeCounts)
+// Life says where the log has the events of an entity.
+type Life struct {
+	Subject string
+	Last    uint64 // the commit with its last event; 0 without one
+	First   uint64 // the commit at which history begins; 0 in a whole log
+	// BeforeCounts lets Read skip most events that only count a message: of each series it reads the last one, which has
+	// the sum. They are the commits of the events that these series follow, in ascending order.
+	BeforeCounts []uint64
 }
 
 // OnlyCounts says that an event of an item changes nothing but its count of messages.
@@ -28,6 +32,7 @@ func (e *Event) OnlyCounts() bool {
 // walk is a way to read the history of an entity.
 type walk struct {
 	subject     string
+	first       uint64
 	skipsCounts bool
 }
 
@@ -41,12 +46,14 @@ type history struct {
 // longHistory is the number of events from which a Cached remembers a history, and later reads only what is new.
 const longHistory = 32
 
-// back reads from the commit at seq back to the beginning.
-func (w walk) back(ctx context.Context, log Log, seq uint64, beforeCounts []uint64) ([]Event, []uint64, error) {
-	cache := NewCached(log)
+// Read returns the events from First on, oldest first, each with the sequence of its commit. If the entity is older,
+// they follow the state that Restatement finds.
+func (l Life) Read(ctx context.Context, log Log) ([]Event, []uint64, error) {
+	cache, seq := NewCached(log), l.Last
+	w := walk{l.Subject, max(l.First, 1), len(l.BeforeCounts) > 0}
 	known := cache.histories.get(w)
 	var read history // newest commit first; within a commit, latest first
-	for seq != 0 {
+	for seq >= w.first {
 		if n := len(known.seqs); n > 0 && known.seqs[n-1] == seq {
 			break
 		}
@@ -54,7 +61,7 @@ func (w walk) back(ctx context.Context, log Log, seq uint64, beforeCounts []uint
 		if err != nil {
 			return nil, nil, fmt.Errorf("read the history of %s at sequence %d: %w", w.subject, seq, err)
 		}
-		if len(found) == 0 {
+		if found = slices.DeleteFunc(found, isRestatement); len(found) == 0 {
 			return nil, nil, damaged("commit %d should hold an event of %s and does not", seq, w.subject)
 		}
 		for n := len(found) - 1; n >= 0; n-- {
@@ -64,9 +71,9 @@ func (w walk) back(ctx context.Context, log Log, seq uint64, beforeCounts []uint
 		if found[0].Before() >= seq {
 			return nil, nil, damaged("event %s names %d as the commit before it", found[0].ID, found[0].Before())
 		}
-		seq = w.next(found, seq, beforeCounts)
+		seq = w.next(found, seq, l.BeforeCounts)
 	}
-	if seq == 0 {
+	if seq < w.first {
 		known = history{}
 	}
 	slices.Reverse(read.events)

@@ -58,6 +58,9 @@ func (h History) LastMark() Mark {
 	return h.Marks[len(h.Marks)-1]
 }
 
+// Ended says that a job had ended before history begins. Answers must lack it, though its row goes a little later.
+func (m Mark) Ended(job *Job) bool { return job.Status.Final() && job.Seq < m.Seq }
+
 // Kept is how many bytes count against the limit.
 func (h History) Kept() int64 { return h.Bytes - h.First.Bytes }
 

@@ -217,9 +217,12 @@ func (job *Job) Copy() Job {
 }
 
 // JobFromLog folds the events of one job, oldest first, into its record as it was then.
-// seqs are the sequences of their commits. A trigger's run begins with its TriggerFired.
+// seqs are the sequences of their commits. A trigger's run begins with its TriggerFired. See also Base.
 func JobFromLog(events []eventlog.Event, seqs []uint64) Job {
 	var job Job
+	if _, base := Base(events); base != nil {
+		job, events, seqs = *base, events[1:], seqs[1:]
+	}
 	for n := range events {
 		if d, ok := events[n].Data.(*eventlog.TriggerFired); ok {
 			job.fired(&events[n], d, seqs[n])

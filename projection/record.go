@@ -168,7 +168,7 @@ func fold(r Record, e *eventlog.Event, seq uint64) {
 }
 
 // RecordFromLog folds the events of one record, oldest first, each with the sequence of
-// its commit. It returns nil if the last one is its deletion.
+// its commit. It returns nil if the last one is its deletion. See also Base.
 func RecordFromLog(events []eventlog.Event, seqs []uint64) Record {
 	begin := 0 // of the last life
 	for n := range events {
@@ -179,8 +179,10 @@ func RecordFromLog(events []eventlog.Event, seqs []uint64) Record {
 	if begin == len(events) {
 		return nil
 	}
-	r := newRecord(events[begin].Entity)
-	if r == nil {
+	r, _ := Base(events[begin:])
+	if r != nil {
+		begin++
+	} else if r = newRecord(events[begin].Entity); r == nil {
 		return nil
 	}
 	for n := begin; n < len(events); n++ {

@@ -19,7 +19,7 @@ func harmless() map[reflect.Type]string {
 	fields := map[reflect.Type]string{
 		reflect.TypeFor[eventlog.Ref]():   "id name",
 		reflect.TypeFor[eventlog.Retry](): "max_attempts backoff multiplier max_backoff",
-		reflect.TypeFor[api.Counted]():    "count next searched",
+		reflect.TypeFor[api.Counted]():    "count next searched history_since",
 
 		reflect.TypeFor[api.User]():  meta + "first_name last_name is_superuser",
 		reflect.TypeFor[api.Roles](): "roles",
@@ -65,15 +65,15 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[eventlog.CalledBy](): "run index depth",
 		reflect.TypeFor[api.Wait]():          "kind since until by calls calls_left",
 
-		reflect.TypeFor[api.FailuresView]():    "failures more since resolved rules",
+		reflect.TypeFor[api.FailuresView]():    "failures more since resolved rules history_since",
 		reflect.TypeFor[api.Failure]():         "run function automation count first last has_steps triggers resolved_by resolved_date",
 		reflect.TypeFor[api.ResolvedFailure](): "run function automation resolved_by resolved_date",
 		reflect.TypeFor[api.FailedRule]():      "rule count last",
 
-		reflect.TypeFor[api.RecentRuns]():      "recent",
-		reflect.TypeFor[api.StatsView]():       sum + "since until slowest_run step_ms steps",
+		reflect.TypeFor[api.RecentRuns]():      "recent history_since",
+		reflect.TypeFor[api.StatsView]():       sum + "since until slowest_run step_ms steps history_since",
 		reflect.TypeFor[api.StatsStep]():       sum + "from",
-		reflect.TypeFor[api.TimelineView]():    "now since until step_ms rows more runs due_items ended failed running due busiest",
+		reflect.TypeFor[api.TimelineView]():    "now since until step_ms rows more runs due_items ended failed running due busiest history_since",
 		reflect.TypeFor[api.TimelineRow]():     "trigger function automation past running waiting future next",
 		reflect.TypeFor[api.TimelineRuns]():    "from count failed canceled run",
 		reflect.TypeFor[api.TimelineRunning](): "run name started_date",

@@ -2,6 +2,8 @@ package api
 
 import (
 	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
 )
 
 // AuditEvents asks for single events, in the order of the log. The page begins after the place in After:
@@ -14,14 +16,16 @@ type AuditEvents struct {
 	// ByUsers leaves out what Belfry did by itself, such as the runs of schedules.
 	ByUsers bool `json:"by_users,omitzero"`
 	// Verbs are the last words of the types to show, such as "paused"; none means all.
-	Verbs  []string `json:"verbs,omitzero"`
-	Newest bool     `json:"newest,omitzero"`
-	Names  bool     `json:"names,omitzero"` // answer with Names, too
-	Since  string   `json:"since,omitzero"`
-	Until  string   `json:"until,omitzero"`
-	After  string   `json:"after,omitzero"`
-	Limit  *int     `json:"limit,omitzero"`
-	Strong bool     `json:"strong,omitzero"`
+	Verbs []string `json:"verbs,omitzero"`
+	// Upkeep includes the events that only keep a cut log complete, such as restated. Verbs may name them, too.
+	Upkeep bool   `json:"upkeep,omitzero"`
+	Newest bool   `json:"newest,omitzero"`
+	Names  bool   `json:"names,omitzero"` // answer with Names, too
+	Since  string `json:"since,omitzero"`
+	Until  string `json:"until,omitzero"`
+	After  string `json:"after,omitzero"`
+	Limit  *int   `json:"limit,omitzero"`
+	Strong bool   `json:"strong,omitzero"`
 }
 
 // AuditPage is the answer. Each of its events is the JSON of an Event. Next is "" when the log has no
@@ -29,9 +33,14 @@ type AuditEvents struct {
 type AuditPage struct {
 	Events []jsontext.Value `json:"events"`
 	Next   string           `json:"next"`
+	// LastSeq is on the last page in the order of the log, once that has a mark. It is the last commit that was searched. A
+	// follower goes on after it, so that a cut of events that it has skipped does not concern it.
+	LastSeq uint64 `json:"last_seq,omitzero"`
 	// Names are those of the records that the events are about, and of the functions and automations
 	// that they name, by id. Deleted records have their last name.
 	Names map[string]string `json:"names,omitzero"`
+	// HistorySince is when history begins. It is set only if a cut may have shortened this answer.
+	HistorySince eventlog.Time `json:"history_since,omitzero"`
 }
 
 // AuditAt asks for a record as it was at a time, or right after the commit with a sequence. The

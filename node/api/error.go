@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"reflect"
 	"strings"
+
+	"github.com/belfryhq/belfry/eventlog"
 )
 
 // Code is a kind of error. Programs rely on codes; messages may change.
@@ -159,6 +161,16 @@ func Errorf(code Code, field, format string, args ...any) *Error {
 // AfterEnd is the error for a reader of events whose place is beyond the end of the log.
 func AfterEnd(after, last uint64) *Error {
 	return Errorf(Invalid, "after", "the log ends at %d, before %d: it was restored from a backup, so read the records anew", last, after)
+}
+
+// BeforeHistory is the error of a request for what has ended with history. what is a sentence's subject with its verb.
+func BeforeHistory(field, what string, since eventlog.Time, advice string) *Error {
+	return Errorf(NotFound, field, "%s gone, as history begins at %s: %s", what, since, advice)
+}
+
+// BeforeFirst is the error for a reader who would miss the events between its place and the beginning of history.
+func BeforeFirst(after, first uint64, since eventlog.Time) *Error {
+	return BeforeHistory("after", fmt.Sprintf("events after %d are", after), since, fmt.Sprintf("read the records anew, or go on after %d", first-1))
 }
 
 // Short returns the error with a message of at most that many characters.

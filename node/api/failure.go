@@ -18,6 +18,8 @@ type FailuresView struct {
 	Resolved []ResolvedFailure `json:"resolved"`
 	// Rules are those that have failed on a message since then, and since their last change.
 	Rules []FailedRule `json:"rules,omitzero"`
+	// HistorySince is when history begins. It is set only if a cut may have shortened this answer.
+	HistorySince eventlog.Time `json:"history_since,omitzero"`
 }
 
 // FailedRule is a rule that could not act on a message.

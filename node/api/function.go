@@ -38,6 +38,8 @@ type FunctionVersion struct {
 type FunctionVersions struct {
 	Versions []FunctionVersion `json:"versions"`
 	Next     string            `json:"next,omitzero"`
+	// HistorySince is when history begins. It is set only if a cut may have shortened this answer.
+	HistorySince eventlog.Time `json:"history_since,omitzero"`
 }
 
 // FunctionInput creates or updates a function. A create needs Name and Code, an update ID.

@@ -37,4 +37,6 @@ type Page[R any] struct {
 	Incomplete string `json:"incomplete,omitzero"`
 	// Searched is how many records a list with Where has looked at for this page.
 	Searched int `json:"searched,omitzero"`
+	// HistorySince is when history begins. It is set only if a cut may have shortened this answer.
+	HistorySince eventlog.Time `json:"history_since,omitzero"`
 }

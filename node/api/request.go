@@ -1,5 +1,7 @@
 package api
 
+import "github.com/belfryhq/belfry/eventlog"
+
 // Get names one record. Strong makes the read linearizable without conditions.
 type Get struct {
 	ID     string `json:"id,omitzero"`
@@ -48,6 +50,8 @@ type Counted struct {
 	// The Go client does that itself.
 	Next     string `json:"next,omitzero"`
 	Searched int    `json:"searched,omitzero"` // as in Page
+	// HistorySince is when history begins. It is set only if a cut may have shortened this answer.
+	HistorySince eventlog.Time `json:"history_since,omitzero"`
 }
 
 // RetryInput is a retry. Absent fields have the defaults of eventlog.DefaultRetry.

@@ -90,6 +90,8 @@ type RuleMessagesInput struct {
 // RuleMessages is the answer: the last 20 messages and events on which the rule has acted, the newest first.
 type RuleMessages struct {
 	Messages []RuleMessage `json:"messages"`
+	// HistorySince is when history begins. It is set only if a cut may have shortened this answer.
+	HistorySince eventlog.Time `json:"history_since,omitzero"`
 }
 
 // RuleMessage is one of them, with what this rule did.

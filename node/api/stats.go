@@ -20,6 +20,8 @@ type StatsView struct {
 	StepMS     int64  `json:"step_ms"`
 	// Steps are those with runs, the earliest first.
 	Steps []StatsStep `json:"steps"`
+	// HistorySince is when history begins. It is set only if a cut may have shortened this answer.
+	HistorySince eventlog.Time `json:"history_since,omitzero"`
 }
 
 // StatsStep sums up the runs that were created in a step.

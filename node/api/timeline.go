@@ -31,6 +31,8 @@ type TimelineView struct {
 	Running  int             `json:"running"`
 	Due      int             `json:"due"`
 	Busiest  *TimelineStarts `json:"busiest,omitzero"` // the step with the most starts
+	// HistorySince is when history begins. It is set only if a cut may have shortened this answer.
+	HistorySince eventlog.Time `json:"history_since,omitzero"`
 }
 
 // TimelineRow is a trigger, or a function or an automation with its items and calls.
@@ -77,4 +79,6 @@ type Recent struct {
 // RecentRuns is the answer: for each trigger its runs, newest first.
 type RecentRuns struct {
 	Recent map[string][]LastRun `json:"recent"`
+	// HistorySince is when history begins. It is set only if a cut may have shortened this answer.
+	HistorySince eventlog.Time `json:"history_since,omitzero"`
 }

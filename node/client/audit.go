@@ -7,6 +7,7 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -71,6 +72,9 @@ func (c *Client) FollowAudit(ctx context.Context, in api.AuditEvents, each func(
 		if err != nil && temporary(err) == nil {
 			return err
 		}
+		if page.HistorySince != 0 {
+			return api.BeforeHistory("since", "events of that time are", page.HistorySince, "follow from then on")
+		}
 		for _, event := range page.Events {
 			if err := each(event); err != nil {
 				return err
@@ -96,6 +100,9 @@ func placeAfter(page api.AuditPage, after string) (string, error) {
 		return page.Next, nil
 	}
 	if len(page.Events) == 0 {
+		if place, _ := eventlog.ParsePlace(after); page.LastSeq > place.Seq { // a member may lag behind the place
+			return strconv.FormatUint(page.LastSeq, 10), nil
+		}
 		return after, nil
 	}
 	var last struct {

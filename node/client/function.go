@@ -16,7 +16,7 @@ func (c *Client) FunctionVersions(ctx context.Context, idOrName string) (api.Fun
 		if err != nil {
 			return all, err
 		}
-		all.Versions = append(all.Versions, page.Versions...)
+		all.Versions, all.HistorySince = append(all.Versions, page.Versions...), max(all.HistorySince, page.HistorySince)
 		if in.Cursor = page.Next; in.Cursor == "" {
 			return all, nil
 		}

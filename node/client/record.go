@@ -67,6 +67,7 @@ func (r Records[In, Filter, R]) Count(ctx context.Context, filter Filter) (api.C
 			return api.Counted{}, err
 		}
 		if whole.Count, whole.Searched = whole.Count+part.Count, whole.Searched+part.Searched; part.Next == "" {
+			whole.HistorySince = part.HistorySince
 			return whole, nil
 		}
 		switch list := any(&filter).(type) { // only these have Where

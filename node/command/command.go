@@ -34,6 +34,17 @@ func BySystem(now eventlog.Time) By {
 	return By{User: eventlog.System, Now: now, CauseIndex: -1}
 }
 
+// Refused keeps the place of a record among the commands of a bulk change. It stores nothing.
+type Refused struct {
+	By
+	Err error
+}
+
+// Target implements Command.
+func (Refused) Target() (eventlog.Entity, string) { return eventlog.EntityRun, "" }
+
+func (c Refused) decide(*projection.State) ([]eventlog.Event, error) { return nil, c.Err }
+
 // asked is a command of a caller. Other commands come from Belfry itself.
 type asked interface {
 	// asks says what the caller wants, for access.Check.

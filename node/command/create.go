@@ -135,12 +135,18 @@ func (c Create) Function() *eventlog.FunctionSpec {
 func (c Create) Name() string { return c.record.common().Name }
 
 // Repeats says whether the record with the command's id has the content of the command, or had it when it was
-// created. life has the record's events, from the one that created it. If not, differs names the fields that the
+// created. life has the record's events, from the one that created it or from a projection.Base. If not, differs names the fields that the
 // record has otherwise now, as far as they are known.
 func (c Create) Repeats(life []eventlog.Event, state *projection.State) (same bool, differs []string) {
 	user := c.caller(state)
 	if user == nil || life[0].Entity != c.Entity {
 		return false, nil
+	}
+	created, creator := life[0].Time, life[0].Actor
+	if r, job := projection.Base(life); r != nil {
+		created, creator = r.Header().CreatedDate, r.Header().CreatedBy
+	} else if job != nil {
+		created, creator = job.Created, job.Live.CreatedBy
 	}
 	asked := c.record.copy()
 	if err := asked.resolve(runner{caller: user}, state, nil); err != nil {
@@ -148,13 +154,13 @@ func (c Create) Repeats(life []eventlog.Event, state *projection.State) (same bo
 		return false, []string{field} // it refers to a record that does not exist
 	}
 	if item, ok := asked.(*itemDraft); ok {
-		asked = item.askedAt(life[0].Time)
+		asked = item.askedAt(created)
 	}
 	asked.common().ID = ""
 	asked.normalize(c.User)
 	for _, events := range [][]eventlog.Event{life[:1], life} {
 		was := draftFromLog(events)
-		was.normalize(life[0].Actor)
+		was.normalize(creator)
 		difference, unwritable := changes(was, asked)
 		if unwritable != nil {
 			return false, nil

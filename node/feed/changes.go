@@ -50,7 +50,11 @@ func (f *Feed) summarize(ctx context.Context, r *ring[Change]) {
 		}
 		err := retry.Until(ctx, followPause, func() (bool, error) {
 			var err error
-			commits, err = reader.Read(ctx)
+			if commits, err = reader.Read(ctx); errors.Is(err, ErrCut) { // each Watcher misses a change
+				reader.next = reader.ring.next()
+				r.skipTo(r.next() + 1)
+				return true, nil
+			}
 			return err == nil, nil
 		})
 		if err != nil {

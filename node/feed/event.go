@@ -11,6 +11,7 @@ import (
 
 // Event is a stored event.
 type Event struct {
+	Index  int // in its commit
 	Entity string
 	ID     string // of the record
 	Verb   string // what happened, in the past tense
@@ -24,14 +25,14 @@ type Commit struct {
 	Events []Event
 }
 
-// split reads a commit without the data of its events.
+// split reads a commit without the data of its events. It leaves out those of upkeep.
 func split(seq uint64, body []byte) (Commit, error) {
 	c := Commit{Seq: seq}
 	raws, err := eventlog.Split(body)
 	if err != nil {
 		return c, fmt.Errorf("message %d: %w", seq, err)
 	}
-	c.Events = make([]Event, len(raws))
+	c.Events = make([]Event, 0, len(raws))
 	for n, raw := range raws {
 		var head struct {
 			Subject string `json:"subject"`
@@ -41,7 +42,10 @@ func split(seq uint64, body []byte) (Commit, error) {
 		if err := json.Unmarshal(raw, &head, jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true)); err != nil {
 			return c, fmt.Errorf("message %d: not an event: %w", seq, err)
 		}
-		c.Events[n] = Event{Entity: head.Entity, ID: head.Subject, Verb: eventlog.Type(head.Type).Verb(), JSON: eventlog.Locate(raw, eventlog.Place{Seq: seq, Index: n})}
+		if eventlog.Type(head.Type).Upkeep() {
+			continue
+		}
+		c.Events = append(c.Events, Event{Index: n, Entity: head.Entity, ID: head.Subject, Verb: eventlog.Type(head.Type).Verb(), JSON: eventlog.Locate(raw, eventlog.Place{Seq: seq, Index: n})})
 	}
 	return c, nil
 }

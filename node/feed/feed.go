@@ -2,6 +2,7 @@ package feed
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"time"
 
@@ -25,7 +26,9 @@ type Config struct {
 	Log eventlog.Log
 	// LastSeq is the last sequence that this node knows to be stored.
 	LastSeq func() uint64
-	Logger  *slog.Logger
+	// Beginning returns the commit at which history begins, and its time; 0 before the first cut. Optional.
+	Beginning func() (uint64, eventlog.Time)
+	Logger    *slog.Logger
 }
 
 // Feed reads the event log once for all listeners. It is safe for concurrent use.
@@ -38,6 +41,9 @@ type Feed struct {
 
 // New makes a Feed that does nothing until somebody listens.
 func New(cfg Config) *Feed {
+	if cfg.Beginning == nil {
+		cfg.Beginning = func() (uint64, eventlog.Time) { return 0, 0 }
+	}
 	f := &Feed{cfg: cfg, life: lifecycle.New()}
 	f.recent.life, f.recent.fill = f.life, f.read
 	f.recent.start = func() *ring[Commit] { return newRing[Commit](cfg.LastSeq()+1, recentBytesMax) }
@@ -58,6 +64,12 @@ func (f *Feed) Span(ctx context.Context) (first, last uint64, err error) {
 	return info.FirstSeq, info.LastSeq, err
 }
 
+// Beginning is Config.Beginning.
+func (f *Feed) Beginning() (uint64, eventlog.Time) { return f.cfg.Beginning() }
+
+// ErrCut is the error of a Reader whose next commit has ended with history. It does not go on.
+var ErrCut = errors.New("the next commit has ended with history")
+
 // read adds the commits of the log to the ring.
 func (f *Feed) read(ctx context.Context, r *ring[Commit]) {
 	_ = retry.Until(ctx, followPause, func() (bool, error) { // it ends with ctx
@@ -69,7 +81,9 @@ func (f *Feed) read(ctx context.Context, r *ring[Commit]) {
 			r.add(c, len(m.Body)+commitOverhead)
 			return nil
 		})
-		if ctx.Err() == nil {
+		if first, _ := f.Beginning(); first > r.next() { // the readers that have missed commits get ErrCut
+			r.skipTo(first)
+		} else if ctx.Err() == nil {
 			f.cfg.Logger.Warn("live events are late, as the event log cannot be followed: trying again", "from", r.next(), "error", err)
 		}
 		return false, nil
@@ -101,11 +115,14 @@ func (f *Feed) ReadNew() *Reader {
 // Seq is the sequence up to which everything was read.
 func (r *Reader) Seq() uint64 { return r.next - 1 }
 
-// Read waits for the next commit, and returns it with those that follow already. The error is that of the log, or the cause of ctx.
-// The Reader may be used after an error.
+// Read waits for the next commit, and returns it with those that follow already. The error is ErrCut, that of the log, or the
+// cause of ctx. The Reader may be used after an error.
 func (r *Reader) Read(ctx context.Context) ([]Commit, error) {
 	commits, err := r.ring.from(ctx, r.next)
 	if err == nil && commits == nil { // the ring does not have it any more
+		if first, _ := r.feed.Beginning(); r.next < first {
+			return nil, ErrCut
+		}
 		var m eventlog.Message
 		if m, err = r.feed.cfg.Log.Get(ctx, r.next); err == nil {
 			commits = make([]Commit, 1)

@@ -86,7 +86,7 @@ func (p *Publisher) publish(s stored) {
 	for n := range s.events {
 		e := &s.events[n]
 		subject := p.cfg.Prefix + ".feed." + string(e.Entity) + "." + e.Subject + "." + e.Type().Verb()
-		if p.cfg.HasListener != nil && !p.cfg.HasListener(subject) {
+		if e.Type().Upkeep() || p.cfg.HasListener != nil && !p.cfg.HasListener(subject) {
 			continue
 		}
 		var err error

@@ -43,6 +43,15 @@ func (r *ring[T]) add(value T, bytes int) {
 	r.more = make(chan struct{})
 }
 
+// skipTo drops all values. The next one gets a higher number.
+func (r *ring[T]) skipTo(number uint64) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.first, r.values, r.bytes = number, nil, 0
+	close(r.more)
+	r.more = make(chan struct{})
+}
+
 // next is the number of the value that comes next.
 func (r *ring[T]) next() uint64 {
 	r.mu.Lock()

@@ -18,6 +18,7 @@ func (rd *Reader) At(ctx context.Context, by Caller, in api.AuditAt) (any, error
 	}
 	last, id := uint64(0), in.ID
 	var job projection.Job // of a trigger's run, whose first event is one of the trigger
+	var b beginning
 	err = rd.Read(ctx, by, func(st *projection.State) {
 		id, job = in.ID, projection.Job{} // a view may be called again
 		if run := st.Run(id); run != nil {
@@ -26,7 +27,7 @@ func (rd *Reader) At(ctx context.Context, by Caller, in api.AuditAt) (any, error
 		if found := st.Job(id); found != nil {
 			job = *found
 		}
-		last = lastOf(st, id)
+		last, b = lastOf(st, id), beginningOf(st)
 	})
 	if err != nil {
 		return nil, err
@@ -36,8 +37,17 @@ func (rd *Reader) At(ctx context.Context, by Caller, in api.AuditAt) (any, error
 	switch {
 	case job.Kind == projection.KindTrigger:
 		events, seqs, err = rd.HistoryOfJob(ctx, &job)
-	case last != 0:
-		events, seqs, err = rd.History(ctx, id, last)
+	case last != 0: // with all events that count messages
+		events, seqs, err = rd.HistoryOfJob(ctx, &projection.Job{ID: id, Seq: last, Revision: 1})
+	case b.Seq != 0:
+		err = api.Errorf(api.NotFound, "id", "there is no record %q%s: see audit.events", in.ID, b.orEnded(eventlog.EntityItem))
+	}
+	if b = rd.beginning(); b.Seq != 0 && !until(&eventlog.Event{Time: b.Time}, b.Seq) { // also if a cut came meanwhile
+		field := "time"
+		if in.Seq != 0 {
+			field = "seq"
+		}
+		return nil, b.gone(field, "the records of that time are")
 	}
 	if err != nil {
 		return nil, err
@@ -60,26 +70,29 @@ func (f timeFilter) cut(events []eventlog.Event, seqs []uint64) ([]eventlog.Even
 	return events[:n], seqs[:n]
 }
 
-// statusAt returns the status of a trigger's run at a time.
-func (rd *Reader) statusAt(ctx context.Context, run string, until timeFilter) (projection.Status, error) {
-	if run == "" {
+// statusAt returns the status of a trigger's last run at a time.
+func (rd *Reader) statusAt(ctx context.Context, t *projection.Trigger, until timeFilter) (projection.Status, error) {
+	if t.LastRun == "" {
 		return projection.Queued, nil
 	}
 	var job projection.Job
 	err := rd.scheduler.Read(ctx, func(st *projection.State) {
 		job = projection.Job{}
-		if found := st.Job(run); found != nil {
+		if found := st.Job(t.LastRun); found != nil {
 			job = *found
 		}
 	})
 	if err != nil {
 		return 0, err
 	}
-	events, seqs, err := rd.HistoryOfJob(ctx, &job)
-	if err != nil {
-		return 0, err
+	if job.ID == "" { // it has ended with history, before the trigger was restated
+		return t.LastStatus, nil
 	}
-	return projection.JobFromLog(until.cut(events, seqs)).Status, nil
+	events, seqs, err := rd.HistoryOfJob(ctx, &job)
+	if api.Is(err, api.NotFound) {
+		return t.LastStatus, nil
+	}
+	return projection.JobFromLog(until.cut(events, seqs)).Status, err
 }
 
 func newTimeFilter(in api.AuditAt) (timeFilter, error) {
@@ -127,7 +140,7 @@ func (rd *Reader) foldAt(ctx context.Context, in api.AuditAt, events []eventlog.
 	last := projection.Queued
 	if t, ok := then.(*projection.Trigger); ok {
 		var err error
-		if last, err = rd.statusAt(ctx, t.LastRun, until); err != nil {
+		if last, err = rd.statusAt(ctx, t, until); err != nil {
 			return nil, err
 		}
 	}

@@ -18,18 +18,29 @@ func (rd *Reader) Events(ctx context.Context, by Caller, in api.AuditEvents) (an
 	if err != nil {
 		return nil, err
 	}
-	last := uint64(0) // the commit with the last event of the one entity asked for
+	last, marked := uint64(0), false // last is the commit with the last event of the one entity asked for
+	var known uint64
 	err = rd.Read(ctx, by, func(st *projection.State) {
 		if job := st.Run(s.filter.id); job != nil {
 			s.filter.id = job.ID // the events of an item's run are the item's
 		}
-		last = lastOf(st, s.filter.id)
+		last, known, marked = lastOf(st, s.filter.id), st.Seq(), st.History().LastMark().Seq != 0
 	})
 	if err != nil {
 		return nil, err
 	}
-	if err := s.run(ctx, last); err != nil {
+	if s.filter.upkeep && marked { // no event of the record links to its restatements
+		last = 0
+	}
+	fresh := *s
+	if err := rd.uncut(ctx, func(b beginning) error {
+		*s = fresh
+		return s.runFrom(ctx, b, last)
+	}); err != nil {
 		return nil, err
+	}
+	if marked && !s.newest && s.answer.Next == "" && s.filter.to == 0 {
+		s.answer.LastSeq = known
 	}
 	if in.Names {
 		s.answer.Names, err = rd.namesIn(ctx, by, s.answer.Events)
@@ -63,8 +74,7 @@ func (rd *Reader) newEventSearch(in api.AuditEvents) (*eventSearch, error) {
 	return s, nil
 }
 
-// namesIn returns the names of the records in events, by id. The state has those of live records, the log
-// those of all others.
+// namesIn returns the names of the records in events, by id.
 func (rd *Reader) namesIn(ctx context.Context, by Caller, events []jsontext.Value) (map[string]string, error) {
 	names, ids := map[string]string{}, map[string]eventlog.Entity{}
 	for _, event := range events {
@@ -85,29 +95,16 @@ func (rd *Reader) namesIn(ctx context.Context, by Caller, events []jsontext.Valu
 		ids[e.Data.Function.ID], ids[e.Data.Automation.ID] = eventlog.EntityFunction, eventlog.EntityAutomation
 	}
 	delete(ids, "") // the references that are not set
-	deleted := map[string]uint64{}
 	err := rd.Read(ctx, by, func(st *projection.State) {
 		for id, entity := range ids {
 			if job := st.Job(id); job != nil {
 				names[id] = job.Name
 			} else if found := st.Find(entity, id); found != nil {
 				names[id] = found.Header().Name
-			} else if last := lastOf(st, id); last != 0 {
-				deleted[id] = last
+			} else if deleted := st.Deletion(entity, id); deleted.Seq != 0 {
+				names[id] = deleted.Name
 			}
 		}
 	})
-	if err != nil {
-		return nil, err
-	}
-	for id, last := range deleted {
-		life, seqs, err := rd.History(ctx, id, last)
-		if err != nil {
-			return nil, err
-		}
-		if was := projection.RecordFromLog(life[:len(life)-1], seqs); was != nil {
-			names[id] = was.Header().Name
-		}
-	}
-	return names, nil
+	return names, err
 }

@@ -13,12 +13,13 @@ import (
 type eventFilter struct {
 	entity, id, actor string
 	byUsers           bool // without what Belfry did by itself
+	upkeep            bool // with the events of upkeep
 	verbs             []string
 	from, to          eventlog.Time // to is exclusive
 }
 
 func newEventFilter(in api.AuditEvents) (f eventFilter, err error) {
-	f = eventFilter{entity: in.Entity, id: in.ID, actor: in.Actor, byUsers: in.ByUsers, verbs: in.Verbs}
+	f = eventFilter{entity: in.Entity, id: in.ID, actor: in.Actor, byUsers: in.ByUsers, verbs: in.Verbs, upkeep: in.Upkeep}
 	if f.from, f.to, err = timeRange("since", in.Since, "until", in.Until); err != nil {
 		return f, err
 	}
@@ -26,9 +27,10 @@ func newEventFilter(in api.AuditEvents) (f eventFilter, err error) {
 		return f, err
 	}
 	if in.Entity != "" && !eventlog.Entity(in.Entity).Known() {
-		return f, api.Errorf(api.Invalid, "entity", "there are no events of %q: use %s", in.Entity, kindList(eventlog.EntityMessage, eventlog.EntityCluster, eventlog.EntityNode, eventlog.EntityPartitions))
+		return f, api.Errorf(api.Invalid, "entity", "there are no events of %q: use %s", in.Entity, kindList(eventlog.EntityMessage, eventlog.EntityCluster, eventlog.EntityHistory, eventlog.EntityNode, eventlog.EntityPartitions))
 	}
 	for _, verb := range in.Verbs {
+		f.upkeep = f.upkeep || eventlog.Type("belfry.history."+verb).Upkeep()
 		if !eventlog.KnownVerb(verb) {
 			return f, api.Errorf(api.Invalid, "verbs", "there are no events of the kind %q: use the last word of their type, such as created, updated or paused", verb)
 		}
@@ -49,7 +51,7 @@ func (f *eventFilter) matches(e *eventHead) bool {
 	return (f.entity == "" || e.Entity == f.entity) && (f.id == "" || e.Subject == f.id) &&
 		(f.actor == "" || e.Actor == f.actor) && (!f.byUsers || e.Actor != eventlog.System) &&
 		(len(f.verbs) == 0 || slices.Contains(f.verbs, e.Type.Verb())) &&
-		e.Time >= f.from && (f.to == 0 || e.Time < f.to)
+		(f.upkeep || !e.Type.Upkeep()) && e.Time >= f.from && (f.to == 0 || e.Time < f.to)
 }
 
 // kindList lists the kinds of records, and others, for an error.

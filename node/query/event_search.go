@@ -2,7 +2,6 @@ package query
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"strconv"
 
@@ -27,8 +26,31 @@ type eventSearch struct {
 	seq         uint64         // the commit to go on with
 	index       int            // the first event of it to show, in the order of the answer
 	first, last uint64         // the commits to search
+	resumes     bool           // the request has a place
+	begins      beginning
+	whole       bool // the record that was asked for was created after the beginning
 	bytes       int
 	answer      api.AuditPage
+}
+
+// runFrom fills the answer with what history has, and says so if the request reaches further back.
+func (s *eventSearch) runFrom(ctx context.Context, b beginning, last uint64) error {
+	s.begins = b
+	since := b.shortens(s.filter.from)
+	if s.filter.to != 0 && b.shortens(s.filter.to-1) != 0 {
+		return b.gone("until", "the events of that time are")
+	}
+	behind := !s.newest && s.seq < b.Seq
+	if err := s.run(ctx, last); err != nil || since == 0 || s.whole {
+		return err
+	}
+	switch {
+	case behind && s.resumes:
+		return api.BeforeFirst(s.after, b.Seq, b.Time)
+	case behind, s.newest && s.answer.Next == "":
+		s.answer.HistorySince = since
+	}
+	return nil
 }
 
 // run fills the answer. last is the last commit of the one entity that was asked for; 0 if it is unknown, or for all.
@@ -51,12 +73,6 @@ func (s *eventSearch) run(ctx context.Context, last uint64) error {
 			break
 		}
 		m, err := s.reader.log.Get(ctx, s.seq)
-		if errors.Is(err, eventlog.ErrNotFound) {
-			if err := s.checkMissing(ctx, s.seq); err != nil {
-				return err
-			}
-			continue
-		}
 		if err != nil {
 			return LogError(err)
 		}
@@ -82,25 +98,13 @@ func (s *eventSearch) checkAfter(ctx context.Context) error {
 	return nil
 }
 
-// checkMissing returns nil if a message is missing because old messages were deleted. Otherwise the
-// leader of the stream has an outdated copy, and the result is an error.
-func (s *eventSearch) checkMissing(ctx context.Context, seq uint64) error {
-	info, err := s.reader.log.Info(ctx)
-	if err == nil && seq >= info.FirstSeq {
-		err = eventlog.ErrNotFound
-	}
+// life reads the commits of one record, the oldest first.
+func (s *eventSearch) life(ctx context.Context, last uint64) error {
+	events, seqs, err := eventlog.Life{Subject: s.filter.id, Last: last, First: s.begins.Seq}.Read(ctx, s.reader.log)
 	if err != nil {
 		return LogError(err)
 	}
-	return nil
-}
-
-// life reads the commits of one record, the oldest first.
-func (s *eventSearch) life(ctx context.Context, last uint64) error {
-	_, seqs, err := s.reader.History(ctx, s.filter.id, last)
-	if err != nil {
-		return err
-	}
+	s.whole = len(events) > 0 && events[0].Revision == 1
 	for _, seq := range slices.Compact(seqs) {
 		if seq < s.seq {
 			continue // an earlier page showed it
@@ -122,12 +126,12 @@ func (s *eventSearch) life(ctx context.Context, last uint64) error {
 // latest reads the commits of one record, the newest first: each event points to the one
 // before. It ends when the page is full, so a record with many events costs no more than others.
 func (s *eventSearch) latest(ctx context.Context, last uint64) error {
-	if s.seq < last {
+	if s.seq < last && s.seq >= s.begins.Seq {
 		if _, events, err := s.eventsAt(ctx, s.seq, s.filter.id); err == nil && len(events) > 0 {
 			last = s.seq // the page before ended here
 		}
 	}
-	for steps := 0; last != 0; steps++ {
+	for steps := 0; last >= max(s.begins.Seq, 1); steps++ {
 		m, events, err := s.eventsAt(ctx, last, s.filter.id)
 		if err == nil && len(events) == 0 {
 			err = eventlog.ErrDamaged
@@ -149,6 +153,7 @@ func (s *eventSearch) latest(ctx context.Context, last uint64) error {
 		}
 		last = events[0].Before()
 	}
+	s.whole = last == 0
 	return nil
 }
 
@@ -164,7 +169,7 @@ func (s *eventSearch) eventsAt(ctx context.Context, seq uint64, id string) (even
 
 // goOn begins the page after a place.
 func (s *eventSearch) goOn(place eventlog.Place, text string) {
-	s.seq = place.Seq
+	s.seq, s.resumes = place.Seq, true
 	if !s.newest {
 		s.after = place.Seq
 	}
@@ -194,7 +199,7 @@ const clocksApart = 1000
 // narrow finds the commits that the time range may concern. The clocks of nodes differ, so times go back a little from
 // one commit to the next, and it includes some more at both ends.
 func (s *eventSearch) narrow(ctx context.Context) error {
-	s.first, s.last = 1, s.reader.scheduler.LastSeq()
+	s.first, s.last = max(s.begins.Seq, 1), s.reader.scheduler.LastSeq()
 	var err error
 	if s.filter.from != 0 {
 		if s.first, err = s.firstSince(ctx, s.filter.from-clocksApart, s.last); err != nil {
@@ -220,17 +225,10 @@ func (s *eventSearch) narrow(ctx context.Context) error {
 // firstSince finds the first commit with events since a time by binary search, up to the last commit. It
 // returns the sequence after that if there is none.
 func (s *eventSearch) firstSince(ctx context.Context, from eventlog.Time, last uint64) (uint64, error) {
-	low, high := uint64(1), last+1
+	low, high := s.first, last+1
 	for low < high {
 		middle := low + (high-low)/2
 		m, err := s.reader.log.Get(ctx, middle)
-		if errors.Is(err, eventlog.ErrNotFound) {
-			if err := s.checkMissing(ctx, middle); err != nil {
-				return 0, err
-			}
-			low = middle + 1
-			continue
-		}
 		if err != nil {
 			return 0, LogError(err)
 		}

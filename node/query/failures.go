@@ -68,7 +68,7 @@ func (rd *Reader) Failures(ctx context.Context, by Caller, in api.Failures) (any
 	}); err != nil {
 		return nil, err
 	}
-	view := api.FailuresView{Since: since, More: len(found) - len(shown), Failures: []api.Failure{}}
+	view := api.FailuresView{Since: since, More: len(found) - len(shown), Failures: []api.Failure{}, HistorySince: rd.beginning().shortens(since)}
 	err = rd.scheduler.Look(func(st *projection.State) {
 		view.Resolved, view.Rules = resolvedFailures(st, since, found), failedRules(st, since)
 		for _, of := range shown {

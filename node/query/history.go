@@ -4,9 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strconv"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
@@ -21,15 +18,6 @@ func LogError(err error) error {
 
 // Log returns the log with the cache of the node.
 func (rd *Reader) Log() eventlog.Log { return rd.log }
-
-// History is eventlog.History with an error for callers.
-func (rd *Reader) History(ctx context.Context, id string, last uint64) ([]eventlog.Event, []uint64, error) {
-	events, seqs, err := eventlog.History(ctx, rd.log, id, last)
-	if err != nil {
-		return nil, nil, LogError(err)
-	}
-	return events, seqs, nil
-}
 
 // HistoryUpTo reads the events of a record up to the commit at seq, which has one with this revision.
 func (rd *Reader) HistoryUpTo(ctx context.Context, id string, revision, seq uint64) ([]eventlog.Event, []uint64, error) {
@@ -65,27 +53,114 @@ func (rd *Reader) RecordAfter(ctx context.Context, last eventlog.Event, seq uint
 	return rd.InWords(rec), err
 }
 
-// HistoryOfJob reads the events of an item or a run. The first event of a trigger's run is the
-// trigger.fired that created it. Of the events that only count messages, most are left out.
+// HistoryOfJob reads the events of an item or a run. The first event of a trigger's run is the trigger.fired that created it.
+// Of the events that only count messages, most are left out. A life that is older than history begins with a
+// projection.Base. The error is not_found if the job has ended before.
 func (rd *Reader) HistoryOfJob(ctx context.Context, job *projection.Job) (events []eventlog.Event, seqs []uint64, err error) {
+	err = rd.uncut(ctx, func(b beginning) (err error) {
+		events, seqs, err = rd.readLife(ctx, b, job)
+		return err
+	})
+	return events, seqs, err
+}
+
+func (rd *Reader) readLife(ctx context.Context, b beginning, job *projection.Job) ([]eventlog.Event, []uint64, error) {
+	life := eventlog.Life{Subject: job.ID, First: b.Seq, BeforeCounts: cmp.Or(job.Counts, new(projection.Counts)).Before}
 	if job.Revision > 0 {
-		if events, seqs, err = eventlog.HistoryOfItem(ctx, rd.log, job.ID, job.Seq, cmp.Or(job.Counts, new(projection.Counts)).Before); err != nil {
-			return nil, nil, LogError(err)
-		}
+		life.Last = job.Seq
 	}
-	if job.Kind != projection.KindTrigger {
+	events, seqs, err := life.Read(ctx, rd.log)
+	var first eventlog.Event
+	var seq uint64
+	switch {
+	case err != nil:
+		return nil, nil, LogError(err)
+	case job.Kind == projection.KindTrigger && job.Fired >= b.Seq:
+		first, err = rd.firingOf(ctx, job)
+		seq = job.Fired
+	case b.Seq == 0, len(events) > 0 && events[0].Creates():
 		return events, seqs, nil
+	default:
+		first, err = rd.baseOf(ctx, b, life, events, seqs)
 	}
-	made, failure := eventlog.EventsOf(ctx, rd.log, job.Fired, job.Trigger)
-	if failure != nil {
-		return nil, nil, LogError(failure)
+	if err != nil {
+		return nil, nil, err
 	}
-	for n := range made {
-		if d, ok := made[n].Data.(*eventlog.TriggerFired); ok && d.Run == job.ID {
-			return append(made[n:n+1:n+1], events...), append([]uint64{job.Fired}, seqs...), nil
+	return append([]eventlog.Event{first}, events...), append([]uint64{seq}, seqs...), nil
+}
+
+// firingOf reads the event that has created the run of a trigger.
+func (rd *Reader) firingOf(ctx context.Context, job *projection.Job) (eventlog.Event, error) {
+	made, err := eventlog.EventsOf(ctx, rd.log, job.Fired, job.Trigger)
+	if err != nil {
+		return eventlog.Event{}, LogError(err)
+	}
+	for _, e := range made {
+		if d, ok := e.Data.(*eventlog.TriggerFired); ok && d.Run == job.ID {
+			return e, nil
 		}
 	}
-	return nil, nil, api.Errorf(api.Internal, "", "commit %d does not contain the creation of run %s: verify the log with audit.verify", job.Fired, job.ID)
+	return eventlog.Event{}, api.Errorf(api.Internal, "", "commit %d does not contain the creation of run %s: verify the log with audit.verify", job.Fired, job.ID)
+}
+
+// baseOf reads the state that the kept events of a record follow.
+func (rd *Reader) baseOf(ctx context.Context, b beginning, life eventlog.Life, events []eventlog.Event, seqs []uint64) (eventlog.Event, error) {
+	base := eventlog.Event{Subject: life.Subject}
+	var stated, oldest uint64
+	if len(events) > 0 {
+		base.Entity, oldest = events[0].Entity, seqs[0]
+	}
+	if err := rd.scheduler.Look(func(st *projection.State) {
+		base.Entity = cmp.Or(base.Entity, entityOf(st, life.Subject))
+		stated = st.Stated(base.Entity, life.Subject)
+	}); err != nil {
+		return base, err
+	}
+	kind := string(base.Entity)
+	if base.Entity == eventlog.EntityItem || base.Entity == eventlog.EntityRun {
+		kind = eventlog.RestatedJob
+	}
+	d, err := life.Restatement(ctx, rd.log, kind, stated, oldest)
+	if err == nil && d == nil {
+		return base, b.gone("id", "the past of "+life.Subject+" is")
+	}
+	if err == nil {
+		_, _, err = projection.FromRestated(d)
+	}
+	if base.Data = d; err != nil {
+		return base, LogError(err)
+	}
+	return base, nil
+}
+
+// entityOf returns the entity of a job or a record that is not deleted; "" for an unknown id.
+func entityOf(st *projection.State, id string) eventlog.Entity {
+	if job := st.Job(id); job != nil && job.Kind == projection.KindItem {
+		return eventlog.EntityItem
+	} else if job != nil {
+		return eventlog.EntityRun
+	}
+	for _, kind := range eventlog.Kinds() {
+		if st.Find(kind.Entity, id) != nil {
+			return kind.Entity
+		}
+	}
+	return ""
+}
+
+// Journal returns the steps of a run that has ended. since is the beginning of history if the run is older: Failed may then
+// lack its marks.
+func (rd *Reader) Journal(ctx context.Context, job *projection.Job) (journal eventlog.Journal, since eventlog.Time, err error) {
+	life, _, err := rd.HistoryOfJob(ctx, job)
+	if _, base := projection.Base(life); err != nil || base == nil {
+		return eventlog.JournalOf(life), 0, err
+	}
+	var b beginning
+	err = rd.scheduler.Look(func(st *projection.State) { b, journal = beginningOf(st), st.Journal(job) })
+	if journal.Failed = eventlog.JournalOf(life).Failed; err == nil && b.Ended(job) {
+		err = b.gone("id", "the steps of "+job.RunID()+" are")
+	}
+	return journal, b.Time, err
 }
 
 // lastOf returns the sequence of the last commit of a record, or 0 if it is unknown. Then the whole
@@ -105,50 +180,4 @@ func lastOf(st *projection.State, id string) uint64 {
 		}
 	}
 	return 0
-}
-
-// Versions reads a page of the versions of a function's code from the log.
-func (rd *Reader) Versions(ctx context.Context, by Caller, in api.VersionsInput) (any, error) {
-	after := 0
-	if in.Cursor != "" {
-		var err error
-		if after, err = strconv.Atoi(in.Cursor); err != nil {
-			return nil, api.Errorf(api.Invalid, "cursor", "the cursor is not valid: pass the next of the page before, or begin without one")
-		}
-	}
-	f, err := rd.Find(ctx, by, eventlog.EntityFunction, api.Get{ID: in.ID, Name: in.Name})
-	if err != nil {
-		return nil, err
-	}
-	events, _, err := rd.History(ctx, f.Header().ID, f.Header().Seq)
-	if err != nil {
-		return nil, err
-	}
-	answer, size := api.FunctionVersions{Versions: []api.FunctionVersion{}}, 0
-	for n := range events {
-		v := api.FunctionVersion{ModifiedDate: events[n].Time, ModifiedBy: events[n].Actor}
-		switch d := events[n].Data.(type) {
-		case *eventlog.FunctionCreated:
-			v.Version, v.Code = d.Version, d.Code
-		case *eventlog.Updated:
-			var changed eventlog.FunctionSpec
-			if err := d.Apply(&changed); err != nil {
-				return nil, LogError(err)
-			}
-			v.Version, v.Code = changed.Version, changed.Code
-		}
-		if v.Version <= after { // or the update did not change the code
-			continue
-		}
-		raw, err := json.Marshal(v)
-		if err != nil {
-			return nil, api.Errorf(api.Internal, "", "the answer cannot be written: %v", err)
-		}
-		if size += len(raw); size > api.PageBytesMax && len(answer.Versions) > 0 {
-			answer.Next = strconv.Itoa(answer.Versions[len(answer.Versions)-1].Version)
-			break
-		}
-		answer.Versions = append(answer.Versions, v)
-	}
-	return answer, nil
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
@@ -27,14 +28,16 @@ func (rd *Reader) ListItems(ctx context.Context, by Caller, in api.ItemList) (Pa
 	}
 	l.show = func(job *projection.Job, st *projection.State) record.Record { return record.Item(job, st) }
 	if in.Order == "" {
-		return l.read(ctx, func(v *snapshot) ordered { return v.newestFirst(s, l.page.last.Cursor) })
+		return l.read(ctx, s, func(v *snapshot) ordered { return v.newestFirst(s, l.page.last.Cursor) })
 	}
 	last := &l.page.last
 	early, complete := last.began == 0 && last.ID != "", true
-	answer, err := l.read(ctx, func(v *snapshot) ordered {
+	answer, err := l.read(ctx, s, func(v *snapshot) ordered {
 		last.began = cmp.Or(last.began, v.Seq())
 		d := dueOrder{v: v, after: *last}
-		d.moved, complete = v.MovedSince(last.began, movesMax)
+		kept := max(last.began+1, v.begins.Seq) - 1 // earlier moves have ended with history, and so may their items
+		d.moved, complete = v.MovedSince(kept, movesMax)
+		complete = complete && kept == last.began
 		return d.of(s)
 	})
 	if early || !complete {
@@ -61,7 +64,7 @@ func (rd *Reader) ListRuns(ctx context.Context, by Caller, in api.RunList) (Page
 		}
 		return run
 	}
-	return l.read(ctx, func(v *snapshot) ordered { return v.newestFirst(f.in(v), l.page.last.Cursor) })
+	return l.read(ctx, f.all, func(v *snapshot) ordered { return v.newestFirst(f.in(v), l.page.last.Cursor) })
 }
 
 // countCalled adds to the record of a run how many runs it has called.
@@ -99,7 +102,10 @@ func (rd *Reader) countJobs(ctx context.Context, by Caller, from string, where *
 		return answer, err
 	}
 	if len(search.where) == 0 {
-		err = rd.query(ctx, by, func(v *snapshot) { answer.Count = v.count(of(v)) })
+		err = rd.query(ctx, by, func(v *snapshot) {
+			s := of(v)
+			answer.Count, answer.HistorySince = v.count(s), v.historySince(s)
+		})
 		return answer, err
 	}
 	after, err := parseCursor(from)
@@ -107,7 +113,9 @@ func (rd *Reader) countJobs(ctx context.Context, by Caller, from string, where *
 		return answer, err
 	}
 	err = rd.query(ctx, by, func(v *snapshot) {
-		for range search.jobs(v, v.newestFirst(of(v), after.Cursor)) {
+		s := of(v)
+		answer.HistorySince = v.historySince(s)
+		for range search.jobs(v, v.newestFirst(s, after.Cursor)) {
 			answer.Count++
 		}
 	})
@@ -142,11 +150,12 @@ func (rd *Reader) newJobList(ctx context.Context, by Caller, in api.List, where 
 }
 
 // read makes the page from a snapshot.
-func (l *jobList) read(ctx context.Context, of func(*snapshot) ordered) (Page, error) {
+func (l *jobList) read(ctx context.Context, s selection, of func(*snapshot) ordered) (Page, error) {
 	var unwritten error
-	err := l.reader.query(ctx, l.by, func(v *snapshot) { unwritten = l.fill(ctx, v, of(v)) })
+	var since eventlog.Time
+	err := l.reader.query(ctx, l.by, func(v *snapshot) { unwritten, since = l.fill(ctx, v, of(v)), v.historySince(s) })
 	answer := l.page.answer()
-	answer.Searched = l.search.searched
+	answer.Searched, answer.HistorySince = l.search.searched, since
 	return answer, cmp.Or(err, unwritten)
 }
 

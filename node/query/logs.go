@@ -205,6 +205,20 @@ func (f *LogReader) Read(ctx context.Context) (api.RunLogs, error) {
 		return answer, nil
 	}
 	p := &logPage{answer: &answer, at: f.from, waits: f.waits}
+	switch gone, err := run.attemptsGone(ctx); {
+	case err != nil:
+		return api.RunLogs{}, err
+	case attempt > gone:
+	case f.one != 0:
+		return api.RunLogs{}, run.begins.gone("attempt", fmt.Sprintf("the output of attempt %d is", attempt))
+	default:
+		answer.Miss(fmt.Sprintf("everything up to attempt %d, as history begins at %s", gone, run.begins.Time))
+		if attempt, p.at = gone+1, (OutputPlace{}); attempt > run.attempts {
+			f.over, answer.Attempt, answer.Truncated, answer.Ended, answer.Next = true, gone, true, run.final, formatPlace(attempt, p.at)
+			return answer, nil
+		}
+		answer.Attempt = attempt
+	}
 	ended, err := f.fill(ctx, p, run, attempt)
 	for err == nil && f.over && run.hasSteps && f.one == 0 && attempt < run.attempts { // its attempts have one output
 		attempt, p.at = attempt+1, OutputPlace{}

@@ -48,7 +48,7 @@ func (rd *Reader) IDByName(ctx context.Context, by Caller, field string, entity 
 	case err != nil:
 		return "", err
 	case len(found) == 0:
-		return "", api.Errorf(api.NotFound, field, "there is no %s named %q: see %s.list", entity, name, entity)
+		return "", api.Errorf(api.NotFound, field, "there is no %s named %q%s: see %s.list", entity, name, rd.beginning().orEnded(entity), entity)
 	case len(found) == 1:
 		return found[0], nil
 	}
@@ -87,7 +87,7 @@ func (rd *Reader) IDByKey(ctx context.Context, by Caller, entity eventlog.Entity
 	}
 	err := rd.Read(ctx, by, func(st *projection.State) {
 		job = projection.Job{} // a view may be called again
-		if found := st.ByKey(key, prefer); found != nil {
+		if found := beginningOf(st).kept(st.ByKey(key, prefer)); found != nil {
 			job = *found
 		}
 	})
@@ -99,7 +99,7 @@ func (rd *Reader) IDByKey(ctx context.Context, by Caller, entity eventlog.Entity
 	case job.ID == "" && strings.HasSuffix(key, "*"):
 		return "", api.Errorf(api.Invalid, "key", "%q stands for many keys: give a whole one, or use %s.list or %[2]s.cancel_many", key, entity)
 	case job.ID == "":
-		return "", api.Errorf(api.NotFound, "key", "there is no %s with the key %q: see %s.list", entity, key, entity)
+		return "", api.Errorf(api.NotFound, "key", "there is no %s with the key %q%s: see %s.list", entity, key, rd.beginning().orEnded(entity), entity)
 	case entity == eventlog.EntityRun:
 		return job.RunID(), nil
 	case job.Kind != projection.KindItem:
@@ -122,7 +122,7 @@ func (rd *Reader) filterID(ctx context.Context, by Caller, entity eventlog.Entit
 	if err := rd.Read(ctx, by, func(st *projection.State) { known = lastOf(st, get.ID) != 0 }); err != nil || known {
 		return get.ID, err
 	}
-	return "", api.Errorf(api.NotFound, string(entity), "there is no %s %q: see %s.list", entity, get.ID, entity)
+	return "", api.Errorf(api.NotFound, string(entity), "there is no %s %q%s: see %s.list", entity, get.ID, rd.beginning().orEnded(entity), entity)
 }
 
 // NameInPlaceOfKey implements access.Names. It gives the name of the function or the automation.

@@ -38,11 +38,16 @@ func (rd *Reader) Recent(ctx context.Context, by Caller, in api.Recent) (any, er
 		for _, id := range in.Triggers {
 			runs := []api.LastRun{}
 			for e := range v.Scan(projection.Range{Order: projection.RunsByStart, Scope: projection.OfTrigger(id)}) {
+				if v.begins.Ended(&e.Job) {
+					continue
+				}
 				if runs = append(runs, api.LastRun{ID: e.ID, Status: api.Status(e.Status.String()), ScheduledFor: e.RunDateTime}); len(runs) == limit {
 					break
 				}
 			}
-			answer.Recent[id] = runs
+			if answer.Recent[id] = runs; len(runs) < limit {
+				answer.HistorySince = v.begins.shortens(0)
+			}
 		}
 	})
 	return answer, err

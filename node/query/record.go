@@ -20,11 +20,15 @@ func (rd *Reader) Find(ctx context.Context, by Caller, entity eventlog.Entity, i
 		return nil, err
 	}
 	var rec record.Record
-	if err := rd.Read(ctx, by, func(st *projection.State) { rec = rd.present(st).complete(RecordIn(st, entity, id)) }); err != nil {
+	if err := rd.Read(ctx, by, func(st *projection.State) {
+		if rec = nil; entity != eventlog.EntityItem || beginningOf(st).kept(st.Job(id)) != nil {
+			rec = rd.present(st).complete(RecordIn(st, entity, id))
+		}
+	}); err != nil {
 		return nil, err
 	}
 	if rec == nil {
-		return nil, api.Errorf(api.NotFound, "", "there is no %s with the id %q: see %s.list, or give a name as \"name\"", entity, cmp.Or(in.ID, in.Name), entity)
+		return nil, api.Errorf(api.NotFound, "", "there is no %s with the id %q%s: see %s.list, or give a name as \"name\"", entity, cmp.Or(in.ID, in.Name), rd.beginning().orEnded(entity), entity)
 	}
 	return rd.InWords(rec), nil
 }
@@ -90,19 +94,20 @@ func (rd *Reader) readRun(ctx context.Context, by Caller, id string, see func(*p
 	var missing error
 	err := rd.Read(ctx, by, func(st *projection.State) {
 		missing = nil // a view may be called again
-		if job := st.Run(id); job != nil {
+		if job := beginningOf(st).kept(st.Run(id)); job != nil {
 			see(job, st)
 		} else {
-			missing = errNoRun(st, id)
+			missing = ErrNoRun(st, id)
 		}
 	})
 	return cmp.Or(err, missing)
 }
 
-// errNoRun is the error for a run that the state lacks. A caller who has named an item by its key does not know the run's id.
-func errNoRun(st *projection.State, run string) error {
-	if item := st.Job(eventlog.ItemOfRun(run)); item != nil && strings.HasPrefix(run, eventlog.PrefixRun) {
+// ErrNoRun is the error for a run that the state lacks. A caller who has named an item by its key does not know the run's id.
+func ErrNoRun(st *projection.State, run string) error {
+	b := beginningOf(st)
+	if item := b.kept(st.Job(eventlog.ItemOfRun(run))); item != nil && strings.HasPrefix(run, eventlog.PrefixRun) {
 		return api.Errorf(api.NotFound, "", "there is no run, as the item %s is %s and has not begun: see item.get", item.ID, item.Status)
 	}
-	return api.Errorf(api.NotFound, "", "there is no run %q: see run.list", run)
+	return api.Errorf(api.NotFound, "", "there is no run %q%s: see run.list", run, b.orEnded(eventlog.EntityRun))
 }

@@ -24,6 +24,9 @@ func (rd *Reader) TestRule(ctx context.Context, by Caller, author command.By, in
 		var life []eventlog.Event
 		if life, err = rd.lifeOf(ctx, by, in.Run); err == nil {
 			trial.Past = cmp.Or(trial.Past, &life[len(life)-1])
+			if trial.Past.Type().Upkeep() {
+				return nil, rd.beginning().gone("run", "the events of "+in.Run+" are")
+			}
 			trial.LedBy = projection.JobFromLog(life, make([]uint64, len(life))).Live.LedBy
 		}
 	}
@@ -48,11 +51,14 @@ func (rd *Reader) eventAt(ctx context.Context, by Caller, text string) (*eventlo
 	}
 	var events []eventlog.Event
 	if place.Seq > 0 && place.Seq <= last {
-		m, err := rd.log.Get(ctx, place.Seq)
-		if err == nil {
-			events, err = eventlog.Decode(m.Body)
-		}
+		m, kept, err := rd.Commit(ctx, place.Seq)
 		if err != nil {
+			return nil, err
+		}
+		if !kept {
+			return nil, rd.beginning().gone("place", "the event at "+text+" is")
+		}
+		if events, err = eventlog.Decode(m.Body); err != nil {
 			return nil, LogError(err)
 		}
 	}
@@ -70,7 +76,7 @@ func (rd *Reader) lifeOf(ctx context.Context, by Caller, id string) ([]eventlog.
 		return nil, err
 	}
 	if job.ID == "" {
-		return nil, api.Errorf(api.NotFound, "run", "there is no run or item with the id %q: see run.list", id)
+		return nil, api.Errorf(api.NotFound, "run", "there is no run or item with the id %q%s: see run.list", id, rd.beginning().orEnded(eventlog.EntityRun))
 	}
 	life, _, err := rd.HistoryOfJob(ctx, &job)
 	return life, err
@@ -94,10 +100,15 @@ func (rd *Reader) RuleMessages(ctx context.Context, by Caller, in api.RuleMessag
 		return nil, api.Errorf(api.NotFound, "id", "there is no rule with the id %q: see rule.list", in.ID)
 	}
 	var all []api.RuleMessage
+	var since eventlog.Time
 	for ; len(seqs) > 0 && len(all) < projection.RecentMessagesMax; seqs = seqs[1:] {
-		m, err := rd.log.Get(ctx, seqs[0])
+		m, kept, err := rd.Commit(ctx, seqs[0])
 		if err != nil {
-			return nil, LogError(err)
+			return nil, err
+		}
+		if !kept {
+			since = rd.beginning().Time
+			break
 		}
 		events, err := eventlog.Decode(m.Body)
 		if err != nil {
@@ -110,7 +121,7 @@ func (rd *Reader) RuleMessages(ctx context.Context, by Caller, in api.RuleMessag
 			}
 		}
 	}
-	return api.RuleMessages{Messages: all[:min(len(all), projection.RecentMessagesMax)]}, nil
+	return api.RuleMessages{Messages: all[:min(len(all), projection.RecentMessagesMax)], HistorySince: since}, nil
 }
 
 // ruleMessageOf returns a message with the effects of one rule. For other events it has none.

@@ -20,6 +20,7 @@ type runView struct {
 	attempts int              // that have begun
 	open     bool             // the last of them has not ended
 	life     []eventlog.Event // nil until it is read
+	begins   beginning
 }
 
 // viewRun reads a run's state.
@@ -31,10 +32,10 @@ func (rd *Reader) viewRun(ctx context.Context, by Caller, in api.RunLogsInput) (
 		if id, of := strings.CutPrefix(in.ID, eventlog.PrefixRun); job == nil && of && in.Wait != "" {
 			job = st.Job(eventlog.PrefixItem + id) // the item's run may begin soon
 		}
-		if job != nil {
+		if v.begins = beginningOf(st); v.begins.kept(job) != nil {
 			missing, v.job = nil, job.Copy()
 		} else {
-			missing = errNoRun(st, in.ID)
+			missing = ErrNoRun(st, in.ID)
 		}
 	})
 	if err = cmp.Or(err, missing); err != nil {
@@ -56,12 +57,39 @@ func (v *runView) executor(ctx context.Context, attempt int) (string, error) {
 	if err := v.readLife(ctx); err != nil {
 		return "", err
 	}
+	if base := v.base(); base != nil && base.Attempt == attempt {
+		return base.Executor, nil
+	}
 	for n := range v.life {
 		if d, ok := v.life[n].Data.(*eventlog.Claimed); ok && d.Attempt == attempt {
 			return d.Executor, nil
 		}
 	}
 	return "", nil
+}
+
+// base returns the run as it was when history begins; nil if it had no attempt then. Call it after readLife.
+func (v *runView) base() *projection.Execution {
+	if _, job := projection.Base(v.life); job != nil {
+		return job.Live.Run
+	}
+	return nil
+}
+
+// attemptsGone returns how many attempts have ended before history begins. Their output has ended with it.
+func (v *runView) attemptsGone(ctx context.Context) (int, error) {
+	if v.begins.Seq == 0 || v.attempts == 0 || v.attempts == 1 && v.job.Live.Run.ClaimSeq >= v.begins.Seq {
+		return 0, nil
+	}
+	err := v.readLife(ctx)
+	base := v.base()
+	switch {
+	case base == nil:
+		return 0, err
+	case base.Open:
+		return base.Attempt - 1, nil
+	}
+	return base.Attempt, nil
 }
 
 func (v *runView) readLife(ctx context.Context) (err error) {

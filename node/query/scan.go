@@ -31,10 +31,12 @@ type (
 // snapshot reads selections from a fixed view of all jobs.
 type snapshot struct {
 	*projection.Snapshot
-	counts  map[projection.Group]int // nil until groups has read them
-	done    <-chan struct{}
-	read    int  // entries
-	expired bool // a scan has ended early, so the answer is not complete
+	counts   map[projection.Group]int // nil until groups has read them
+	begins   beginning
+	clearing bool // the store still has jobs that have ended before history
+	done     <-chan struct{}
+	read     int  // entries
+	expired  bool // a scan has ended early, so the answer is not complete
 }
 
 // query calls f with a snapshot. It fails if the caller may not ask for the verb, or if ctx ends during a scan.
@@ -43,7 +45,8 @@ func (rd *Reader) query(ctx context.Context, by Caller, f func(*snapshot)) error
 		if err := rd.Check(by); err != nil {
 			return err
 		}
-		v := &snapshot{Snapshot: of, done: ctx.Done()}
+		h := of.History()
+		v := &snapshot{Snapshot: of, begins: beginning{h.First}, clearing: h.Cleared != h.First.Seq, done: ctx.Done()}
 		if f(v); !v.expired {
 			return nil
 		}
@@ -51,11 +54,19 @@ func (rd *Reader) query(ctx context.Context, by Caller, f func(*snapshot)) error
 	})
 }
 
+// historySince is that of an answer about a selection.
+func (v *snapshot) historySince(s selection) eventlog.Time {
+	if !s.hasEnded() {
+		return 0
+	}
+	return v.begins.shortens(s.started.from)
+}
+
 // matching leaves out the entries that are not selected.
 func (v *snapshot) matching(s selection, all entries) entries {
 	return func(yield func(*projection.Entry) bool) {
 		for e := range all {
-			if v.isLate() || s.has(e) && (s.approver == "" || access.IsApprover(s.approver, v.Job(e.ID))) && !yield(e) {
+			if v.isLate() || s.has(e) && !v.begins.Ended(&e.Job) && (s.approver == "" || access.IsApprover(s.approver, v.Job(e.ID))) && !yield(e) {
 				return
 			}
 		}
@@ -183,7 +194,7 @@ func (v *snapshot) all(s selection) entries {
 
 // count counts a selection. It reads no entry if the kept counts tell.
 func (v *snapshot) count(s selection) (n int) {
-	if s.isCounted() {
+	if s.isCounted() && !(v.clearing && s.hasEnded()) {
 		_, n = v.plan(s)
 		return n
 	}

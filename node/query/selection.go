@@ -48,6 +48,9 @@ func (s *selection) hasStatus(status projection.Status) bool {
 	return s.statuses == nil || slices.Contains(s.statuses, status)
 }
 
+// hasEnded reports whether jobs that have ended may be selected.
+func (s *selection) hasEnded() bool { return !s.waits && slices.ContainsFunc(ended(), s.hasStatus) }
+
 func (s selection) withoutItems() selection {
 	s.noItems = true
 	return s

@@ -26,7 +26,11 @@ func (rd *Reader) Stats(ctx context.Context, by Caller, in api.Stats) (any, erro
 	if err != nil {
 		return nil, err
 	}
-	err = rd.query(ctx, by, func(v *snapshot) { v.addStats(&view, s.inStats().startedIn(period{from: view.Since})) })
+	err = rd.query(ctx, by, func(v *snapshot) {
+		view.HistorySince = v.begins.shortens(view.Since)
+		view.Since = max(view.Since, view.HistorySince) // of earlier runs only the long ones are left
+		v.addStats(&view, s.inStats().startedIn(period{from: view.Since}))
+	})
 	return view, err
 }
 

@@ -60,6 +60,7 @@ func (rd *Reader) Timeline(ctx context.Context, by Caller, in api.Timeline) (any
 			t.addItems(v, selection{target: runs.target}.only(projection.Queued))
 		}
 		t.addRuns(v, runs)
+		t.HistorySince = v.begins.shortens(t.Since)
 	}); err != nil {
 		return nil, err
 	}

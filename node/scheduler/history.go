@@ -235,3 +235,9 @@ func (s *Scheduler) CheckHistory() error {
 
 // CutGrace is how much history each cut leaves.
 func (s *Scheduler) CutGrace() time.Duration { return s.cfg.CutGrace }
+
+// Beginning returns the commit at which history begins, and its time, as far as this node knows. The commit is 0 before the first cut.
+func (s *Scheduler) Beginning() (seq uint64, since eventlog.Time) {
+	_ = s.Look(func(st *projection.State) { seq, since = st.History().First.Seq, st.History().First.Time }) // after a defect, the node stops
+	return seq, since
+}

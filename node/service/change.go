@@ -103,7 +103,9 @@ func (ch *changer) outcome(ctx context.Context, c command.Command, v view, err e
 	}
 	head := rec.Header()
 	events, _, unread := ch.reader.HistoryUpTo(ctx, v.id, head.Revision, head.Seq)
-	if unread != nil {
+	if api.Is(unread, api.NotFound) { // a cut is clearing the item
+		return nil, err
+	} else if unread != nil {
 		return nil, unread
 	}
 	first := len(events) - 1

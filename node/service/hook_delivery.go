@@ -104,7 +104,10 @@ func (h *hooks) listDeliveries(ctx context.Context, r *request, in api.HookDeliv
 	if _, err := h.reader.Find(ctx, r.caller(), eventlog.EntityHook, api.Get{ID: in.ID}); err != nil {
 		return nil, err
 	}
-	return api.HookDeliveries{Deliveries: h.recent.of(in.ID)}, nil
+	var first projection.Mark
+	err := h.scheduler.Look(func(st *projection.State) { first = st.History().First })
+	kept := slices.DeleteFunc(h.recent.of(in.ID), func(d api.HookDelivery) bool { return first.Seq != 0 && d.Time < first.Time })
+	return api.HookDeliveries{Deliveries: kept}, err
 }
 
 // deliveries remembers the last deliveries of each hook. The log has only those on which a rule has acted.

@@ -94,7 +94,9 @@ func (c *itemChange) selected(ctx context.Context, until uint64) (query.Found, e
 	})
 	for _, job := range later { // only the log knows whether it existed before
 		events, seqs, err := rd.HistoryUpTo(ctx, job.ID, uint64(job.Revision), job.Seq)
-		if err != nil {
+		if api.Is(err, api.NotFound) { // it has ended with history
+			continue
+		} else if err != nil {
 			return found, err
 		}
 		if seqs[0] <= until && !slices.ContainsFunc(events, func(e eventlog.Event) bool { return e.Cause == c.r.cause }) {

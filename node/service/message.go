@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -131,9 +132,13 @@ func (h *messages) settle(ctx context.Context, commands []command.Command, answe
 		existing, repeated := errors.AsType[*command.ExistingError](outcome.Err)
 		switch {
 		case repeated:
-			first, err := eventlog.EventsOf(ctx, h.reader.Log(), existing.Seq, existing.ID)
+			first, kept, err := h.reader.EventsOf(ctx, existing.Seq, existing.ID)
+			if err == nil && !kept { // a cut is clearing its id
+				*result = api.Sent{ID: existing.ID, Repeated: true}
+				continue
+			}
 			if err != nil || len(first) == 0 {
-				return query.LogError(err)
+				return cmp.Or(err, query.LogError(eventlog.ErrDamaged))
 			}
 			if result.Error = api.AsError(c.CheckRepeats(first[0].Data.(*eventlog.MessageSent))); result.Error == nil {
 				*result = sentOf(&first[0])

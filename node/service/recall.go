@@ -23,9 +23,12 @@ func (ch *changer) readPast(ctx context.Context, r *request, commits ...uint64) 
 	var all []pastEvent
 	oldest := eventlog.TimeOf(time.Now().Add(-projection.RequestMemory))
 	for _, seq := range commits {
-		m, err := ch.reader.Log().Get(ctx, seq)
+		m, kept, err := ch.reader.Commit(ctx, seq)
 		if err != nil {
-			return nil, query.LogError(err)
+			return nil, err
+		}
+		if !kept { // it is older than RequestMemory, which each cut leaves
+			continue
 		}
 		events, err := eventlog.DecodeCaused(m.Body, r.id)
 		if err != nil {

@@ -97,10 +97,16 @@ func (m *retryMany) commands(ctx context.Context, chunk []query.Selected) ([]com
 		var job projection.Job // it has ended, so it does not change
 		var version int
 		if err := m.runs.scheduler.Look(func(st *projection.State) {
-			job = st.Job(of.ID).Copy()
-			version = command.VersionOf(st.Target(&job))
+			if found := st.Job(of.ID); found != nil && !st.History().First.Ended(found) {
+				job = found.Copy()
+				version = command.VersionOf(st.Target(&job))
+			}
 		}); err != nil {
 			return nil, err
+		}
+		if job.ID == "" {
+			commands = append(commands, command.Refused{By: m.runs.changer.by(m.r), Err: api.Errorf(api.NotFound, "", "%s has ended with history", of.ID)})
+			continue
 		}
 		by := m.runs.changer.by(m.r)
 		by.CauseIndex = indexOf(job.ID)

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"strconv"
 
@@ -35,17 +36,27 @@ func (h *runs) steer(ctx context.Context, r *request, c command.Command, id stri
 // steered answers with a run that a command has found. That of an item may not have begun.
 func (h *runs) steered(ctx context.Context, r *request, id string) (any, error) {
 	var run *api.Run
-	err := h.reader.Read(ctx, r.caller(), func(st *projection.State) { run = record.RunWithSteps(st.JobOf(id), st) })
-	return run, err
+	var missing error
+	err := h.reader.Read(ctx, r.caller(), func(st *projection.State) {
+		if job := st.JobOf(id); job != nil {
+			run, missing = record.RunWithSteps(job, st), nil
+		} else {
+			missing = query.ErrNoRun(st, id)
+		}
+	})
+	return run, cmp.Or(err, missing)
 }
 
 // keepSteps gives a run that repeats another one the steps that this has finished.
 func (h *runs) keepSteps(ctx context.Context, c *command.Call, of *projection.Job) (err error) {
-	var life []eventlog.Event
+	var journal eventlog.Journal
+	var since eventlog.Time
 	if of.Live.Progress != nil {
-		life, _, err = h.reader.HistoryOfJob(ctx, of)
+		journal, since, err = h.reader.Journal(ctx, of)
 	}
-	c.KeepSteps(of, eventlog.JournalOf(life))
+	if c.KeepSteps(of, journal); err == nil && since != 0 && c.New.Partial != nil && len(c.New.Partial.Marks) == 0 { // completed calls would run again
+		return api.BeforeHistory("keep_steps", "the data of the calls of "+of.RunID()+" is", since, "run it again without keep_steps")
+	}
 	return err
 }
 

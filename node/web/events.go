@@ -43,7 +43,7 @@ func (s *Server) events(w http.ResponseWriter, r *http.Request) {
 	}
 	opened := s.session.Load()
 	if opened != nil && resumes {
-		if err := checkPlace(r.Context(), opened.Feed, after.Seq); err != nil {
+		if err := checkPlace(r.Context(), opened.Feed, after); err != nil {
 			refuse(w, err)
 			return
 		}
@@ -150,8 +150,16 @@ func resumeAfter(r *http.Request) (after eventlog.Place, resumes bool, _ *api.Er
 	return after, true, nil
 }
 
-// checkPlace returns an error if the log does not hold everything after a sequence. If the log does not answer, the stream waits for it.
-func checkPlace(ctx context.Context, f *feed.Feed, after uint64) *api.Error {
+// checkPlace returns an error if the log does not hold everything after a place. If the log does not answer, the stream waits for it.
+func checkPlace(ctx context.Context, f *feed.Feed, place eventlog.Place) *api.Error {
+	next := place.Seq
+	if place.Index == eventlog.WholeCommit {
+		next++
+	}
+	if first, since := f.Beginning(); max(next, 1) < first {
+		return api.BeforeFirst(place.Seq, first, since)
+	}
+	after := place.Seq
 	ctx, cancel := context.WithTimeout(ctx, infoTimeout)
 	defer cancel()
 	first, last, err := f.Span(ctx)
@@ -277,7 +285,7 @@ func (s *stream) message(seq uint64, data []byte) { s.write("id: %d\ndata: %s\n\
 func (s *stream) commit(c feed.Commit, want filter) {
 	last := -1
 	for n, e := range c.Events {
-		at := eventlog.Place{Seq: c.Seq, Index: n}
+		at := eventlog.Place{Seq: c.Seq, Index: e.Index}
 		switch {
 		case !want.fits(e, at):
 			continue
