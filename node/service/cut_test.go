@@ -69,12 +69,12 @@ func TestACutChangesNoAnswerAboutWhatIsKept(t *testing.T) {
 			r.tell(fmt.Sprintf(`run.signal {"id":"$r","name":"s%d","data":{"a":"%s"}}`, n, strings.Repeat("y", 60_000)))
 		}
 		r.tellAll(`
-			item.create {"id":"sci_idle","name":"idle",` + nextYear + `}
-			item.create {"id":"sci_moved","name":"moved",` + nextYear + `}
-			function.create {"id":"fun_twice","name":"twice","code":"pass"}
-			function.create {"id":"fun_late","name":"late","code":"pass"}
-			function.create {"id":"fun_early","name":"early","code":"pass"}
-			function.delete {"id":"fun_early"}
+			item.create {"id":"sci_000000000000000idle","name":"idle",` + nextYear + `}
+			item.create {"id":"sci_000000000000000moved","name":"moved",` + nextYear + `}
+			function.create {"id":"fun_000000000000000twice","name":"twice","code":"pass"}
+			function.create {"id":"fun_000000000000000late","name":"late","code":"pass"}
+			function.create {"id":"fun_000000000000000early","name":"early","code":"pass"}
+			function.delete {"id":"fun_000000000000000early"}
 			user.create {"id":"bob"}`)
 		trigger := r.must("a", "trigger.create", "", `{"name":"t","function":"hello","cron_schedule":"0 0 1 6 *"}`)
 		r.must("a", "run.cancel", "", `{"id":"`+r.must("a", "trigger.run", "", `{"id":"t"}`)+`"}`)
@@ -83,15 +83,15 @@ func TestACutChangesNoAnswerAboutWhatIsKept(t *testing.T) {
 		mark := r.mark()
 		r.completeRun()
 		r.tellAll(`
-			item.update {"id":"sci_moved","name":"moved on"}
-			function.update {"id":"fun_twice","description":"first life"}
-			function.delete {"id":"fun_twice"}
-			function.create {"id":"fun_twice","name":"twice","code":"pass # 2"}
-			function.delete {"id":"fun_late"}
+			item.update {"id":"sci_000000000000000moved","name":"moved on"}
+			function.update {"id":"fun_000000000000000twice","description":"first life"}
+			function.delete {"id":"fun_000000000000000twice"}
+			function.create {"id":"fun_000000000000000twice","name":"twice","code":"pass # 2"}
+			function.delete {"id":"fun_000000000000000late"}
 			trigger.update {"id":"t","description":"later"}
-			item.create {"id":"sci_new","name":"new",` + nextYear + `}`)
+			item.create {"id":"sci_000000000000000new","name":"new",` + nextYear + `}`)
 		var requests []string
-		for _, id := range []string{r.id, fired, trigger, "sci_idle", "sci_moved", "sci_new", "fun_twice", "fun_late", "bob"} {
+		for _, id := range []string{r.id, fired, trigger, "sci_000000000000000idle", "sci_000000000000000moved", "sci_000000000000000new", "fun_000000000000000twice", "fun_000000000000000late", "bob"} {
 			for seq := mark.Seq; seq <= r.lastSeq(); seq++ {
 				requests = append(requests, fmt.Sprintf(`audit.at {"id":%q,"seq":%d}`, id, seq))
 			}
@@ -99,8 +99,8 @@ func TestACutChangesNoAnswerAboutWhatIsKept(t *testing.T) {
 				fmt.Sprintf(`audit.events {"id":%q,"since":%q,"names":true}`, id, mark.Time),
 				fmt.Sprintf(`audit.events {"id":%q,"since":%q,"newest":true}`, id, mark.Time))
 		}
-		requests = append(requests, `item.list {"status":"Queued"}`, `item.get {"id":"sci_idle"}`, `trigger.get {"name":"t"}`, `function.list {}`,
-			`run.get {"id":"`+r.id+`"}`, `run.logs {"id":"`+r.id+`"}`, `function.versions {"name":"hello"}`, `audit.events {"id":"sci_new"}`)
+		requests = append(requests, `item.list {"status":"Queued"}`, `item.get {"id":"sci_000000000000000idle"}`, `trigger.get {"name":"t"}`, `function.list {}`,
+			`run.get {"id":"`+r.id+`"}`, `run.logs {"id":"`+r.id+`"}`, `function.versions {"name":"hello"}`, `audit.events {"id":"sci_000000000000000new"}`)
 		lastSeq := regexp.MustCompile(`,"last_seq":\d+`)
 		answer := func(node, request string) string {
 			verb, body, _ := strings.Cut(request, " ")
@@ -129,25 +129,25 @@ func TestAnswersNameTheBeginningOfHistory(t *testing.T) {
 		r.completeRun()
 		r.tellAll(`
 			user.create {"id":"vic"}
-			item.create#first {"id":"sci_open","name":"open",` + nextYear + `}
-			item.create {"id":"sci_ended","name":"ended","key":"k",` + nextYear + `}
-			item.cancel {"id":"sci_ended"}
+			item.create#first {"id":"sci_000000000000000open","name":"open",` + nextYear + `}
+			item.create {"id":"sci_000000000000000ended","name":"ended","key":"k",` + nextYear + `}
+			item.cancel {"id":"sci_000000000000000ended"}
 			function.update {"id":"hello","code":"pass # 2"}`)
 		r.setRole("vic", "viewer")
 		rule := r.must("a", "rule.create", "", `{"name":"r","subject":"lead.new","function":"hello","after":"30d"}`)
 		trigger := r.must("a", "trigger.create", "", `{"name":"t","function":"hello","cron_schedule":"0 0 1 6 *"}`)
 		r.tell(`message.send {"subject":"lead.new","id":"m1"}`)
 		mark := r.mark()
-		r.tell(`audit.at {"id":"sci_open","seq":` + fmt.Sprint(mark.Seq-1) + `} => {"name":"open"}`)
+		r.tell(`audit.at {"id":"sci_000000000000000open","seq":` + fmt.Sprint(mark.Seq-1) + `} => {"name":"open"}`)
 		r.cut()
 		since := mark.Time.String()
 		for _, request := range []string{
-			`run.get {"id":"` + r.id + `"}`, `run.logs {"id":"` + r.id + `"}`, `run.retry {"id":"` + r.id + `"}`, `run.list {"item":"sci_ended"}`,
-			`item.get {"id":"sci_ended"}`, `item.get {"name":"ended"}`, `item.get {"key":"k"}`,
-			fmt.Sprintf(`audit.at {"id":"sci_open","seq":%d}`, mark.Seq-1), fmt.Sprintf(`audit.at {"id":"sci_open","time":%q}`, mark.Time-1),
-			fmt.Sprintf(`audit.at {"id":"sci_ended","seq":%d}`, mark.Seq), fmt.Sprintf(`audit.events {"after":"%d"}`, mark.Seq-2),
-			`audit.events {"after":"2","id":"sci_open"}`, fmt.Sprintf(`audit.events {"until":%q}`, since),
-			`rule.test {"id":"` + rule + `","place":"2.00000"}`, `rule.test {"id":"` + rule + `","run":"sci_open"}`,
+			`run.get {"id":"` + r.id + `"}`, `run.logs {"id":"` + r.id + `"}`, `run.retry {"id":"` + r.id + `"}`, `run.list {"item":"sci_000000000000000ended"}`,
+			`item.get {"id":"sci_000000000000000ended"}`, `item.get {"name":"ended"}`, `item.get {"key":"k"}`,
+			fmt.Sprintf(`audit.at {"id":"sci_000000000000000open","seq":%d}`, mark.Seq-1), fmt.Sprintf(`audit.at {"id":"sci_000000000000000open","time":%q}`, mark.Time-1),
+			fmt.Sprintf(`audit.at {"id":"sci_000000000000000ended","seq":%d}`, mark.Seq), fmt.Sprintf(`audit.events {"after":"%d"}`, mark.Seq-2),
+			`audit.events {"after":"2","id":"sci_000000000000000open"}`, fmt.Sprintf(`audit.events {"until":%q}`, since),
+			`rule.test {"id":"` + rule + `","place":"2.00000"}`, `rule.test {"id":"` + rule + `","run":"sci_000000000000000open"}`,
 		} {
 			verb, body, _ := strings.Cut(request, " ")
 			if _, err := r.ask("b", verb, "", body); !api.Is(err, api.NotFound) || !strings.Contains(err.Error(), since) {
@@ -170,13 +170,13 @@ func TestAnswersNameTheBeginningOfHistory(t *testing.T) {
 			audit.events {"since":"1999-01-01T00:00:00Z"} => {CUT}
 			audit.events {"newest":true} => {CUT}
 			audit.events {"after":"FIRST-1"} => {"history_since":null}
-			audit.events {"id":"sci_open"} => {"events":[],CUT}
-			audit.events {"id":"sci_open","newest":true} => {"events":[],CUT}
-			audit.events {"id":"sci_open","upkeep":true} => {"events":[{"type":"belfry.history.restated"}]}
+			audit.events {"id":"sci_000000000000000open"} => {"events":[],CUT}
+			audit.events {"id":"sci_000000000000000open","newest":true} => {"events":[],CUT}
+			audit.events {"id":"sci_000000000000000open","upkeep":true} => {"events":[{"type":"belfry.history.restated"}]}
 			audit.events {"verbs":["begun"]} => {"events":[{"type":"belfry.history.begun"}]}
 			vic:audit.events {"upkeep":true} => forbidden
-			item.create#first {"id":"sci_open","name":"open",` + nextYear + `} => ={"revision":1}
-			item.create {"id":"sci_open","name":"other",` + nextYear + `} => already_exists id
+			item.create#first {"id":"sci_000000000000000open","name":"open",` + nextYear + `} => ={"revision":1}
+			item.create {"id":"sci_000000000000000open","name":"other",` + nextYear + `} => already_exists id
 			message.send {"subject":"lead.new","id":"m1"} => {"repeated":null}`))
 	})
 }
@@ -222,7 +222,7 @@ func TestKeepStepsIsRefusedWithoutTheDataOfCalls(t *testing.T) {
 func TestVersionsComeInPagesWithoutGaps(t *testing.T) {
 	withRunByHand(t, func(r *byHand) {
 		const versions = 40
-		for _, id := range []string{"fun_a", "fun_b"} {
+		for _, id := range []string{"fun_000000000000000a", "fun_000000000000000b"} {
 			r.must("a", "function.create", "", fmt.Sprintf(`{"id":%q,"name":%[1]q,"code":"pass"}`, id))
 			for n := 2; n <= versions; n++ {
 				r.must("a", "function.update", "", fmt.Sprintf(`{"id":%q,"code":"# %d %s"}`, id, n, strings.Repeat("x", 30_000)))
@@ -230,7 +230,7 @@ func TestVersionsComeInPagesWithoutGaps(t *testing.T) {
 		}
 		seen, pages := 0, 0
 		for page := (api.FunctionVersions{}); pages == 0 || page.Next != ""; pages++ {
-			answer, err := r.ask("a", "function.versions", "", `{"id":"fun_a","cursor":"`+page.Next+`"}`)
+			answer, err := r.ask("a", "function.versions", "", `{"id":"fun_000000000000000a","cursor":"`+page.Next+`"}`)
 			if page = (api.FunctionVersions{}); err != nil || json.Unmarshal(answer, &page) != nil {
 				t.Fatal(err)
 			}
