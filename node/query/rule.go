@@ -24,7 +24,7 @@ func (rd *Reader) TestRule(ctx context.Context, by Caller, author command.By, in
 		var life []eventlog.Event
 		if life, err = rd.lifeOf(ctx, by, in.Run); err == nil {
 			trial.Past = cmp.Or(trial.Past, &life[len(life)-1])
-			if trial.Past.Type().Upkeep() {
+			if _, onlyBase := trial.Past.Data.(*eventlog.HistoryRestated); onlyBase {
 				return nil, rd.beginning().gone("run", "the events of "+in.Run+" are")
 			}
 			trial.LedBy = projection.JobFromLog(life, make([]uint64, len(life))).Live.LedBy

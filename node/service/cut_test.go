@@ -113,10 +113,11 @@ func TestACutChangesNoAnswerAboutWhatIsKept(t *testing.T) {
 			before[request] = answer("a", request)
 		}
 		r.cut()
+		short := strings.NewReplacer(strings.Repeat("x", 100), "", strings.Repeat("y", 100), "")
 		for _, request := range requests {
 			for _, node := range []string{"a", "b"} {
 				if got := answer(node, request); got != before[request] {
-					t.Errorf("%s at %s\ngot  %.900s\nwant %.900s", request, node, got, before[request])
+					t.Errorf("%s at %s\ngot  %s\nwant %s", request, node, short.Replace(got), short.Replace(before[request]))
 				}
 			}
 		}
