@@ -55,6 +55,8 @@ type Run struct {
 	Stopped         eventlog.Stop      `json:"stopped,omitzero"`        // of a run that was stopped or ran out of time
 
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
+	// HistorySince is when history begins. It is set if Steps lacks the first ones, which a cut has removed.
+	HistorySince eventlog.Time `json:"history_since,omitzero"`
 }
 
 // Called counts the runs that the steps of a run have started.
@@ -197,6 +199,7 @@ func runKind() Kind {
 			{Name: "executor", Means: "of the last attempt"}, {Name: "lateness_ms", Means: "how late the first attempt began"}, {Name: "retry_at", Means: "when the next attempt begins"},
 			{Name: "logs", Means: "objects with `time`, `stream` and `text`: the first 4 KiB of output"}, {Name: "logs_truncated", Means: "`run.logs` has more"},
 			{Name: "sandbox", Means: "level in which the last attempt ran"}, {Name: "stopped", Means: "`asked` or `killed`: how a canceled or timed-out run ended"},
+			{Name: "history_since", Means: "when history begins, if a cut has removed the first `steps` of a run that has ended"},
 		}, endFields()...),
 		Examples: []string{
 			"belfry run list --trigger 'Weekly Report'",

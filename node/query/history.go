@@ -148,7 +148,7 @@ func entityOf(st *projection.State, id string) eventlog.Entity {
 	return ""
 }
 
-// Journal returns the steps of a run that has ended. since is the beginning of history if the run is older: Failed may then
+// Journal returns the steps of a run that has ended. It fails if one is gone. since is the beginning of history if the run is older: Failed may then
 // lack its marks.
 func (rd *Reader) Journal(ctx context.Context, job *projection.Job) (journal eventlog.Journal, since eventlog.Time, err error) {
 	life, _, err := rd.HistoryOfJob(ctx, job)
@@ -157,8 +157,8 @@ func (rd *Reader) Journal(ctx context.Context, job *projection.Job) (journal eve
 	}
 	var b beginning
 	err = rd.scheduler.Look(func(st *projection.State) { b, journal = beginningOf(st), st.Journal(job) })
-	if journal.Failed = eventlog.JournalOf(life).Failed; err == nil && b.Ended(job) {
-		err = b.gone("id", "the steps of "+job.RunID()+" are")
+	if journal.Failed = eventlog.JournalOf(life).Failed; err == nil && len(journal.Steps) < job.Progress().Steps {
+		err = api.BeforeHistory("keep_steps", "the first steps of "+job.RunID()+" are", b.Time, "run it again without keep_steps")
 	}
 	return journal, b.Time, err
 }

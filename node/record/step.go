@@ -34,7 +34,10 @@ const stepDetailsMax = 64 << 10
 func RunWithSteps(job *projection.Job, state *projection.State) *api.Run {
 	run := Run(job, state)
 	if job.Live.Progress != nil {
-		run.Steps = Steps(job, state.Steps(job))
+		ended := state.Steps(job)
+		if run.Steps = Steps(job, ended); len(ended) < job.Progress().Steps {
+			run.HistorySince = state.History().First.Time
+		}
 	}
 	return run
 }

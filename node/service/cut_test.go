@@ -100,7 +100,7 @@ func TestACutChangesNoAnswerAboutWhatIsKept(t *testing.T) {
 				fmt.Sprintf(`audit.events {"id":%q,"since":%q,"newest":true}`, id, mark.Time))
 		}
 		requests = append(requests, `item.list {"status":"Queued"}`, `item.get {"id":"sci_000000000000000idle"}`, `trigger.get {"name":"t"}`, `function.list {}`,
-			`run.get {"id":"`+r.id+`"}`, `run.logs {"id":"`+r.id+`"}`, `function.versions {"name":"hello"}`, `audit.events {"id":"sci_000000000000000new"}`)
+			`run.get {"id":"`+fired+`"}`, `run.logs {"id":"`+r.id+`"}`, `function.versions {"name":"hello"}`, `audit.events {"id":"sci_000000000000000new"}`)
 		lastSeq := regexp.MustCompile(`,"last_seq":\d+`)
 		answer := func(node, request string) string {
 			verb, body, _ := strings.Cut(request, " ")
@@ -198,6 +198,20 @@ func TestARunThatIsOlderThanHistoryKeepsItsSteps(t *testing.T) {
 		r.tell(`run.logs {"id":"$r"} => {"lines":[{"text":"late"}],"ended":true,"missing":"everything up to attempt 1…"}`)
 		r.tell(`run.logs {"id":"$r","attempt":1} => not_found attempt`)
 		r.tell(`run.retry {"id":"$r","keep_steps":true} => {"steps":[{"name":"1"},{"name":"2"}]}`)
+	})
+}
+
+func TestARunThatHasEndedSaysThatItsFirstStepsAreGone(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.claim()
+		_ = r.store(1)
+		r.mark()
+		_ = r.store(1)
+		r.end(command.EndedFailed, command.Reported{Final: true, Error: eventlog.Error{Type: "KeyError"}})
+		r.tell(`run.get {"id":"$r"} => {"steps":[{"name":"1"},{"name":"2"}],"history_since":null}`)
+		r.cut()
+		r.tell(`run.get {"id":"$r"} => {"steps":[{"name":"2"}],"history_since":"2000…"}`)
+		r.tell(`run.retry {"id":"$r","keep_steps":true} => not_found keep_steps`)
 	})
 }
 
