@@ -187,6 +187,7 @@ export interface FailuresView {
   since: string
   resolved: ResolvedFailure[]
   rules?: FailedRule[]
+  history_since?: string
 }
 
 export interface Function extends Meta {
@@ -249,6 +250,7 @@ export interface FunctionVersion {
 export interface FunctionVersions {
   versions: FunctionVersion[]
   next?: string
+  history_since?: string
 }
 
 export interface GroupUse {
@@ -606,6 +608,7 @@ export interface RuleMessage {
 
 export interface RuleMessages {
   messages: RuleMessage[]
+  history_since?: string
 }
 
 export interface RuleTested {
@@ -690,6 +693,8 @@ export interface Run extends Meta {
   stopped?: string
   /** the fields that [your role](#roles) may not see; absent if the record is whole */
   hidden?: string[]
+  /** when history begins, if a cut has removed the first `steps` of a run that has ended */
+  history_since?: string
 }
 
 export interface RunLogs {
@@ -760,6 +765,7 @@ export interface StatsView {
   slowest_run?: string
   step_ms: number
   steps: StatsStep[]
+  history_since?: string
 }
 
 export interface Step {
@@ -856,6 +862,7 @@ export interface TimelineView {
   running: number
   due: number
   busiest?: TimelineStarts
+  history_since?: string
 }
 
 export interface TokenInfo {
