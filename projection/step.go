@@ -44,11 +44,12 @@ func (s *State) Steps(job *Job) []Step {
 			steps[n] = r.value
 		}
 	}
-	if stored { // steps never change, so memory and the store agree on those that both have
+	if stored {
 		prefix := prefixStep + job.ID + "/"
 		for key, encoded := range scan(s.backing.rows, prefix, prefixStep+numberedKey(job.ID, len(steps)+1)) {
-			n, _ := strconv.Atoi(string(key[len(prefix):]))
-			steps[n-1] = s.steps.decode(encoded)
+			if n, _ := strconv.Atoi(string(key[len(prefix):])); s.steps.byKey[numberedKey(job.ID, n)] == nil { // else a cut may have deleted it
+				steps[n-1] = s.steps.decode(encoded)
+			}
 		}
 	}
 	return slices.DeleteFunc(steps, func(step Step) bool { return step.Kind == "" && step.Name == "" })
