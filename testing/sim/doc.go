@@ -30,6 +30,11 @@
 // and how little memory its store has, so that decisions read files. The nemesis loses a store, puts back an earlier one or
 // that of another node, lets a read fail, and changes a bit. A changed bit stays until the node finds it.
 //
+// # Cuts
+//
+// In half of the worlds, a client limits and erases history. The world keeps what is purged. The judge gets the whole log,
+// and logs that begin at a cut. Each of these must fold to the same state as the whole one.
+//
 // # Time
 //
 // The unit of time is a second, as in the product, or a minute, so that schedules run for days. The seed chooses it.

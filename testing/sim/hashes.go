@@ -27,6 +27,11 @@ func (w *World) hashes() []check.Hash {
 			w.fail("node %s does not run, although all faults have ended", n.name)
 			continue
 		}
+		_ = p.Read(context.Background(), func(s *projection.State) { // the query below reports a failure
+			if s.Doubt() != 0 {
+				w.fail("commit %d differs from the state of node %s", s.Doubt(), n.name)
+			}
+		})
 		hash := check.Hash{Node: n.name}
 		refused := p.Query(context.Background(), hashInto(&hash))
 		if refused != nil && p.disk.changed.Load() { // the node may have found the bit only now
@@ -73,6 +78,9 @@ func foldInto(to *store.Store, messages []eventlog.Message) error {
 		if _, _, err := s.Fold(m); err != nil {
 			return err
 		}
+	}
+	if s.Doubt() != 0 {
+		return fmt.Errorf("commit %d differs from the state", s.Doubt())
 	}
 	_, err = to.SaveAll(s)
 	return err

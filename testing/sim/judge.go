@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -12,21 +13,27 @@ import (
 )
 
 // commits returns the log in the form that the judge reads.
-func (w *World) commits() (all []check.Commit) {
-	for _, m := range w.messages() {
+func (w *World) commits() []check.Commit { return commitsOf(w.messages()) }
+
+func commitsOf(messages []eventlog.Message) (all []check.Commit) {
+	for _, m := range messages {
 		all = append(all, check.Commit{Seq: m.Seq, Subject: eventlog.DefaultPrefix.Subject(m.Node), Body: m.Body})
 	}
 	return all
 }
 
-func (w *World) messages() (all []eventlog.Message) {
+// messages returns the whole log, including what was purged.
+func (w *World) messages() []eventlog.Message {
+	w.purging.Lock()
+	defer w.purging.Unlock()
+	all := slices.Clone(w.purged)
 	info, err := w.store.Info(context.Background())
 	if err != nil {
 		w.fail("%v", err)
 		return nil
 	}
 	done := errors.New("done")
-	err = w.store.Follow(context.Background(), 1, func(m eventlog.Message) error {
+	err = w.store.Follow(context.Background(), info.FirstSeq, func(m eventlog.Message) error {
 		all = append(all, m)
 		if m.Seq == info.LastSeq {
 			return done
@@ -105,7 +112,7 @@ func (w *World) judge() *check.Verdict {
 	v.Owned(living...)
 	v.AllEnded()
 	v.AllResolved()
-	v.Hashes(hashes)
+	v.Hashes(append(hashes, w.judgeCuts(v)...))
 	return v
 }
 

@@ -80,6 +80,7 @@ func (n *node) startProcess() *process {
 		Bus: bus, Store: p.disk.dir(w.plan.storeMemory), SaveRows: w.plan.saveRows,
 		Housekeeping: w.plan.scale, HeartbeatEvery: w.plan.scale,
 		AuditEvery: 8, Clock: n.clock, Logger: w.logger(n.name),
+		CutGrace: w.plan.cutGrace, Purge: func(ctx context.Context, before uint64) error { return w.purge(ctx, c, before) },
 	})
 	w.raft.join(p, bus)
 	ctx, cancel := context.WithDeadline(context.Background(), w.end())

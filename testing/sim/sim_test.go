@@ -47,6 +47,7 @@ func judgeSeed(t *testing.T, seed uint64, all *tally) {
 			w.output = &output
 		}
 		w.moveToChange()
+		w.planCuts()
 	})
 	all.add(w, v)
 	for _, failure := range w.failures {
@@ -79,6 +80,7 @@ type tally struct {
 	steps, calls                     int           // steps that have ended; runs that steps have called
 	keepers                          int           // worlds with the product's keepers
 	elections, transfers             int           // leaders that have decided, and orderly changes of the leader
+	cuts, purged                     int           // cuts that were cleared, and the messages that they have removed
 	lived                            time.Duration // simulated time
 	faults                           map[string]int
 }
@@ -106,6 +108,7 @@ func (a *tally) add(w *World, v *check.Verdict) {
 			a.keyed++
 		}
 	}
+	a.cuts, a.purged = a.cuts+w.cuts, a.purged+len(w.purged)
 	a.elections += v.Openings
 	a.transfers += w.raft.transfers
 	if w.plan.keepers {
@@ -114,8 +117,8 @@ func (a *tally) add(w *World, v *check.Verdict) {
 }
 
 func (a *tally) String() string {
-	s := fmt.Sprintf("%d worlds, %.0f simulated hours, %d operations, %d events, %d lines in journals, %d items of rules, %d with keys, %d steps, %d calls, %d worlds with keepers, %d elections, %d orderly transfers; faults:\n",
-		a.worlds, a.lived.Hours(), a.operations, a.events, a.runs, a.ofRules, a.keyed, a.steps, a.calls, a.keepers, a.elections, a.transfers)
+	s := fmt.Sprintf("%d worlds, %.0f simulated hours, %d operations, %d events, %d lines in journals, %d items of rules, %d with keys, %d steps, %d calls, %d worlds with keepers, %d elections, %d orderly transfers, %d cuts, %d purged messages; faults:\n",
+		a.worlds, a.lived.Hours(), a.operations, a.events, a.runs, a.ofRules, a.keyed, a.steps, a.calls, a.keepers, a.elections, a.transfers, a.cuts, a.purged)
 	for _, kind := range slices.Sorted(maps.Keys(a.faults)) {
 		s += fmt.Sprintf("  %7d  %s\n", a.faults[kind], kind)
 	}

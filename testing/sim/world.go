@@ -34,6 +34,10 @@ type World struct {
 	hosts   []*host
 	clients []*client
 
+	purging sync.Mutex
+	purged  []eventlog.Message // the beginning that store has lost
+	cuts    int                // that the judge has found
+
 	functions []string
 	flow      string // the id of the automation
 	history   history.History
@@ -56,9 +60,11 @@ type plan struct {
 	saveRows       int // few, so that most rows leave memory soon
 	storeMemory    int // in bytes; little, so that stores write files and read them
 	crons, zones   []string
-	kinds          []string // of faults that the nemesis throws
-	long           bool     // every run takes some units of time
-	keepers        bool     // the product's keepers watch the leader and the clocks
+	kinds          []string      // of faults that the nemesis throws
+	long           bool          // every run takes some units of time
+	keepers        bool          // the product's keepers watch the leader and the clocks
+	cuts           bool          // a client limits and erases history
+	cutGrace       time.Duration // 0: that of the product
 }
 
 // plantedFaults are errors of the product that negative controls plant. The zero value plants none.
@@ -188,6 +194,9 @@ func (w *World) live() {
 	load.Go(func() { w.nemesis(w.plan.length) })
 	for _, c := range w.clients {
 		load.Go(func() { c.work(w.plan.commands, w.plan.length) })
+	}
+	if w.plan.cuts {
+		load.Go(w.shortenHistory)
 	}
 	load.Wait()
 	w.recover()
