@@ -30,8 +30,12 @@ type history struct {
 func (v *Verdict) History(ops []Op) {
 	v.ops += len(ops)
 	asked, creates := map[string]time.Time{}, map[string]int{}
+	ops = slices.Clone(ops)
 	for n := range ops {
 		o := &ops[n]
+		if v.statements.reused[o.ID] { // the id no longer says which record the answer means
+			o.ID, o.Revision = "", 0
+		}
 		if o.cause() != "" {
 			if at, known := asked[o.cause()]; !known || o.Invoked.Before(at) {
 				asked[o.cause()] = o.Invoked

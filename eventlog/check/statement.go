@@ -74,9 +74,10 @@ type statements struct {
 	triggers  map[string]*Trigger
 	past      *past
 
-	marks  []uint64       // from the last cut on
-	parts  []byte         // of a restatement
-	others map[key]uint64 // the last restatements of steps and deletions
+	marks  []uint64        // from the last cut on
+	parts  []byte          // of a restatement
+	others map[key]uint64  // the last restatements of steps and deletions
+	reused map[string]bool // the ids that a cut has freed, and an event has taken again
 }
 
 func (s *statements) lastMark() uint64 {
@@ -271,6 +272,7 @@ func (s *statements) appendLost(lost []string, l *Job, first uint64) []string {
 func (s *statements) release(e *Event) {
 	if k := (key{e.Entity, e.Subject}); e.verb == "sent" && s.chains.byKey[k] != nil && s.chains.byKey[k].seq < s.past.cut {
 		delete(s.chains.byKey, k)
+		s.reused[e.Subject] = true
 	}
 	id := e.Subject
 	if e.verb == "fired" {
@@ -279,6 +281,7 @@ func (s *statements) release(e *Event) {
 		return
 	}
 	if l := s.jobs.get(id); l != nil && l.ended() && l.ends < s.past.cut {
+		s.reused[l.ID] = true
 		delete(s.jobs.items, l.ID)
 		delete(s.jobs.runs, l.ID)
 		delete(s.chains.byKey, key{l.Kind, l.ID})

@@ -86,6 +86,7 @@ func New() *Verdict {
 		seal:     &seal{findings: findings}, past: past,
 		statements: &statements{
 			findings: findings, chains: chains, jobs: jobs, functions: functions, triggers: schedules.triggers, past: past, others: map[key]uint64{},
+			reused: map[string]bool{},
 		},
 	}
 }
