@@ -3,11 +3,11 @@ package client
 import (
 	"context"
 	"strconv"
+	"strings"
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -100,7 +100,8 @@ func placeAfter(page api.AuditPage, after string) (string, error) {
 		return page.Next, nil
 	}
 	if len(page.Events) == 0 {
-		if place, _ := eventlog.ParsePlace(after); page.LastSeq > place.Seq { // a member may lag behind the place
+		commit, _, _ := strings.Cut(after, ".")
+		if seq, _ := strconv.ParseUint(commit, 10, 64); page.LastSeq > seq { // a member may lag behind the place
 			return strconv.FormatUint(page.LastSeq, 10), nil
 		}
 		return after, nil
