@@ -44,8 +44,8 @@ func TestASealFindsOneChangedByte(t *testing.T) {
 	t.Parallel()
 	p := cluster.New(t)
 	p.Start()
-	create(t, p.Client(api.Admin), "pay", "print('pay 1000')")
-	create(t, p.Client(api.Admin), "later", "pass")
+	create(t, p.Client(api.Admin), "pay", "def execute(current_user, **kwargs):\n    print('pay 1000')\n")
+	create(t, p.Client(api.Admin), "later", runJournalCode)
 	seal, _, _ := p.Belfry("audit", "seal")
 	verify := func(when string, wantStatus int, want string, args ...string) {
 		t.Helper()
