@@ -77,6 +77,8 @@ type HistoryCut struct {
 	Since    Time     `json:"since"`     // likewise
 	Reason   string   `json:"reason"`
 	Uptime   Duration `json:"uptime"` // see HistorySealed
+	// By is the user who has set the limits, or requested the erasure. The cut may remove that event.
+	By string `json:"by,omitzero"`
 }
 
 // The reasons of a HistoryCut.

@@ -19,6 +19,7 @@ func cutSamples() (all []payloadOf) {
 		&eventlog.HistoryCleared{FirstSeq: 8, Done: true},
 		&eventlog.HistoryLimited{HistoryLimits: eventlog.HistoryLimits{Keep: 3600e9, KeepBytes: 1 << 30}},
 		&eventlog.HistoryErasureRequested{},
+		&eventlog.HistoryCut{FirstSeq: 9, Since: later, Reason: eventlog.CutByErasure, Uptime: 7300e9, By: "ada"},
 	} {
 		all = append(all, payloadOf{eventlog.EntityHistory, p})
 	}

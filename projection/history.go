@@ -11,6 +11,9 @@ import (
 // History is what the log says of its own past: limits, marks, cuts and its seal.
 type History struct {
 	Limits eventlog.HistoryLimits `json:"limits"`
+	// LimitedBy has set the limits, and AskedBy has requested the last erasure.
+	LimitedBy string `json:"limited_by"`
+	AskedBy   string `json:"asked_by"`
 	// First is the mark at which history begins. Before the first cut it has only the time of the first event.
 	First Mark `json:"first"`
 	// CutBy is the reason of the last cut.
@@ -126,7 +129,7 @@ func (s *State) evolveHistory(e *eventlog.Event, seq uint64) {
 	h := &s.history
 	switch d := e.Data.(type) {
 	case *eventlog.HistoryLimited:
-		h.Limits, h.AgeCutDue = d.HistoryLimits, 0
+		h.Limits, h.LimitedBy, h.AgeCutDue = d.HistoryLimits, e.Actor, 0
 		h.ripen(e.Time, true)
 	case *eventlog.HistorySealed:
 		h.Sealed, h.Uptime = e.Time, d.Uptime
@@ -137,7 +140,7 @@ func (s *State) evolveHistory(e *eventlog.Event, seq uint64) {
 	case *eventlog.HistoryRestated:
 		s.evolveRestated(d, seq)
 	case *eventlog.HistoryErasureRequested:
-		h.Asked, h.Erasing, h.Padded = seq, true, 0
+		h.Asked, h.AskedBy, h.Erasing, h.Padded = seq, e.Actor, true, 0
 	case *eventlog.HistoryPadded:
 		h.Padded += d.Bytes
 	case *eventlog.HistoryCut:

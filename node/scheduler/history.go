@@ -160,9 +160,11 @@ func (k *historian) sweepOn(r command.Retention) bool {
 		return false
 	}
 	if done && k.checkDoubt(w.cut.FirstSeq) == nil {
-		w.cut.Uptime, k.sweep = r.Uptime, nil
+		if w.cut.Uptime, w.cut.By, k.sweep = r.Uptime, r.LimitedBy, nil; w.cut.Reason == eventlog.CutByErasure {
+			w.cut.By = r.AskedBy
+		}
 		k.add(&w.cut)
-		k.cfg.Logger.Info("history is cut", "since", w.cut.Since, "first_seq", w.cut.FirstSeq, "reason", w.cut.Reason)
+		k.cfg.Logger.Info("history is cut", "since", w.cut.Since, "first_seq", w.cut.FirstSeq, "reason", w.cut.Reason, "by", w.cut.By)
 	}
 	return true
 }

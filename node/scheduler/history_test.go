@@ -3,12 +3,14 @@ package scheduler_test
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/eventlog/check"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/scheduler"
@@ -95,6 +97,9 @@ func TestAWaitingRunGoesOnInItsOldCodeAfterACut(t *testing.T) {
 		h.rebuild()
 		if h.has("ended") {
 			t.Error("the item that had ended is still there")
+		}
+		if !slices.ContainsFunc(h.commits(), func(c check.Commit) bool { return strings.Contains(string(c.Body), `"by":"admin"}`) }) {
+			t.Error("the log does not say who has erased it")
 		}
 		h.signal("one", "go")
 		h.after(time.Minute, "Completed: a Completed, wait 2 Completed, b Completed")
