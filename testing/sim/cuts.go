@@ -7,6 +7,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/eventlog/check"
+	"github.com/belfryhq/belfry/node/api"
 )
 
 // shortGrace is the grace of cuts in worlds that last some minutes. It outlasts the retries of a client.
@@ -77,6 +78,16 @@ func (w *World) cutLogs(whole []eventlog.Message) (logs [][]eventlog.Message) {
 	return logs
 }
 
+// judgeOldSeal checks that a seal from before the cut is refused. A violation would accuse a sound log.
+func (w *World) judgeOldSeal(seal eventlog.Seal) {
+	if p := w.nodes[0].process(); p != nil {
+		_, _, err := p.service.Ask(context.Background(), "audit.verify", api.Admin, "", fmt.Appendf(nil, `{"seal":"%s"}`, seal))
+		if !api.Is(err, api.NotFound) {
+			w.fail("audit.verify with a seal from before the cut returns the error %v, want not_found", err)
+		}
+	}
+}
+
 // judgeCuts judges logs without their beginnings. It returns the hashes of their states, and those of the whole log at the
 // same sequences. The last log is the one that the nodes have.
 func (w *World) judgeCuts(v *check.Verdict) (hashes []check.Hash) {
@@ -84,6 +95,7 @@ func (w *World) judgeCuts(v *check.Verdict) (hashes []check.Hash) {
 	logs := w.cutLogs(whole)
 	if len(w.purged) > 0 {
 		logs = append(logs, whole[len(w.purged):])
+		w.judgeOldSeal(eventlog.Seal{}.Next(1, whole[0].Body))
 	}
 	for _, log := range logs {
 		name, last := fmt.Sprintf("the log from %d", log[0].Seq), log[len(log)-1].Seq
