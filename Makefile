@@ -12,7 +12,7 @@ GOLANGCI_LINT_VERSION := 2.12.2
 GOLANGCI_LINT := bin/golangci-lint-$(GOLANGCI_LINT_VERSION)/bin/golangci-lint
 
 .DEFAULT_GOAL := help
-.PHONY: help build run cluster test check modules compat race race-packages race-simulated programs race-programs release sim-short chaos-short lint ui ui-built bench kill9 limits messages steps campaign triggers sim requests compare chaos faults grow backup sequences upgrade pythons
+.PHONY: help build run cluster test check modules compat race race-packages race-simulated programs race-programs release sim-short chaos-short lint ui ui-built bench kill9 cuts limits messages steps campaign triggers sim requests compare chaos faults grow backup sequences upgrade pythons
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / {printf "  make %-8s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -198,6 +198,9 @@ FAULTS_TIMES ?= 3
 FAULTS_RATE ?= 200
 faults: ## measure the delay that each kind of failure causes, FAULTS_TIMES (3) times each
 	FAULTS="$(FAULTS)" FAULTS_TIMES=$(FAULTS_TIMES) FAULTS_RATE=$(FAULTS_RATE) FAULTS_AFTER=8 $(GO) test -count=1 -run TestFaultsByRole -v -timeout 0 ./testing/cluster
+
+cuts: ## kill -9 at each step of CUTS (5) cuts of history, alone and in a cluster, and cut the logs of all releases
+	CUTS=$(or $(CUTS),5) $(GO) test -count=1 -run TestCuts -v -timeout 0 ./testing/cluster
 
 # After 4,200 messages the nodes have compared their states. make check upgrades from the last two releases, with fewer.
 UPGRADE_FROM ?= e03f9a2 1c2c33a d5bd543
