@@ -29,6 +29,8 @@ type History struct {
 	Asked   uint64 `json:"asked"`
 	Erasing bool   `json:"erasing"`
 	Erased  uint64 `json:"erased"`
+	// Erasure is the last mark that has followed such a request.
+	Erasure Mark `json:"erasure"`
 	// Padded counts the bytes of padding since the last mark, or that request.
 	Padded int `json:"padded"`
 
@@ -137,6 +139,10 @@ func (s *State) evolveHistory(e *eventlog.Event, seq uint64) {
 	case *eventlog.HistoryBegun:
 		h.Marks = append(slices.Clip(h.Marks), Mark{Seq: seq, Time: e.Time, Bytes: h.Bytes, Erases: d.Erases})
 		h.Uptime, h.Erasing, h.Padded, s.local.Parts = d.Uptime, false, 0, nil
+		if d.Erases {
+			h.Erasure = h.LastMark()
+		}
+		s.dropEndedPauses(e.Time)
 	case *eventlog.HistoryRestated:
 		s.evolveRestated(d, seq)
 	case *eventlog.HistoryErasureRequested:

@@ -50,7 +50,7 @@ func (s *State) evolveJob(e *eventlog.Event, seq uint64) {
 // noteClaim keeps what holds for an attempt, also if its function changes meanwhile.
 func (s *State) noteClaim(job *Job, beginsKey bool) {
 	if name := FamilyOf(job.Key); beginsKey {
-		s.keysBegan.put(name, max(s.keysBegan.get(name), job.FirstClaimed))
+		s.keysBegan.put(name, keyBegan{max(s.FamilyBegan(name), job.FirstClaimed), job.Rule})
 	}
 	r, target := job.run(), s.Target(job)
 	r.Version, r.Timeout = versionOf(target).Version, 0

@@ -107,13 +107,17 @@ func (s *State) forgetKey(job *Job) {
 // beginsKey says that the next claim is the first one of a rule's item with a key.
 func (job *Job) beginsKey() bool { return job.Rule != "" && job.Key != "" && job.FirstClaimed == 0 }
 
-// delaysKey says that an at_most_every still counts from a time, in a rule that can have the key. Keys may be personal data,
-// so those of other rules end with history.
-func (s *State) delaysKey(key string, began, now eventlog.Time) bool {
-	return slices.ContainsFunc(s.Rules(), func(r *Rule) bool {
-		constant, _, _ := strings.Cut(cmp.Or(r.Key, r.ID), "{{")
-		return eventlog.Duration(now.Std().Sub(began.Std())) < r.AtMostEvery && strings.HasPrefix(key, strings.TrimSpace(constant))
-	})
+// keyBegan is the latest first claim of a rule's item in a family.
+type keyBegan struct {
+	Time eventlog.Time `json:"time"`
+	Rule string        `json:"rule"`
+}
+
+// delaysKey says that the at_most_every of its rule still counts from a claim. Keys may be personal data, so all others end
+// with history.
+func (s *State) delaysKey(_ string, began keyBegan, now eventlog.Time) bool {
+	r := s.Rule(began.Rule)
+	return r != nil && eventlog.Duration(now.Std().Sub(began.Time.Std())) < r.AtMostEvery
 }
 
 // OpenKey finds the open item or run with a key; nil if the key is free.
@@ -147,4 +151,4 @@ func (s *State) OpenFamily(key string) (jobs []*Job) {
 }
 
 // FamilyBegan is when the latest item of a rule began that had a key or one of its numbered ones; 0 if none has.
-func (s *State) FamilyBegan(key string) eventlog.Time { return s.keysBegan.get(key) }
+func (s *State) FamilyBegan(key string) eventlog.Time { return s.keysBegan.get(key).Time }

@@ -97,6 +97,19 @@ func (l *Limit) setPause(group *string, p Pause, now eventlog.Time) {
 	l.PausedGroups = paused
 }
 
+// dropEndedPauses follows a mark. The name of a group may be personal data, and must not outlast its pause in restatements.
+func (s *State) dropEndedPauses(now eventlog.Time) {
+	limits := s.definitions[eventlog.EntityLimit].byID
+	for id, r := range limits.inMemory() {
+		if l := *r.(*Limit); l.CountPausedGroups(now) < len(l.PausedGroups) {
+			l.PausedGroups = maps.Clone(l.PausedGroups)
+			maps.DeleteFunc(l.PausedGroups, func(_ string, p Pause) bool { return p.Until <= now })
+			limits.put(id, &l)
+		}
+	}
+	s.listLimits()
+}
+
 // listLimits must follow each change of a limit, as that replaces its value.
 func (s *State) listLimits() {
 	s.limitOf = map[string]*Limit{}

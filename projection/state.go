@@ -35,7 +35,7 @@ type State struct {
 	gates        *table[gateRow]
 	versions     *table[Version] // those that were replaced
 	scheduled    *table[Scheduled]
-	keysBegan    *table[eventlog.Time] // by family: the latest first claim of a rule's item
+	keysBegan    *table[keyBegan] // by family
 
 	// The state derives these indexes from the tables.
 	due           dueIndex

@@ -92,14 +92,17 @@ func (t *table[V]) state(value V) jsontext.Value {
 // take folds a restatement. It compares a row that it has. It adopts one of another release instead, so that the state does
 // not depend on where a fold began.
 func (t *table[V]) take(d *eventlog.HistoryRestated) (agrees bool) {
-	r := t.use(d.Key)
-	if agrees = true; r.exists && d.Form == Form() {
-		agrees = bytes.Equal(t.state(r.value), d.State)
-	} else if value, err := t.fromJSON(d.State); err != nil {
+	value, err := t.fromJSON(d.State) // also for a row that it has: a later fold must be able to read it
+	if err != nil {
 		return false
-	} else if t.adopt != nil {
+	}
+	r := t.use(d.Key)
+	switch agrees = true; {
+	case r.exists && d.Form == Form():
+		agrees = bytes.Equal(t.state(r.value), d.State)
+	case t.adopt != nil:
 		t.adopt(d.Key, value)
-	} else {
+	default:
 		t.put(d.Key, value)
 	}
 	r.stated, r.changed = t.seq, true
@@ -122,13 +125,19 @@ func (t *table[V]) portion(from string, before uint64, most int) (old []string, 
 		stated uint64
 	}
 	var found []entry
-	for key, encoded := range scan(t.rows, t.prefix+from, after(t.prefix)) {
-		if key := string(key[len(t.prefix):]); t.byKey[key] == nil {
+	for stored, encoded := range scan(t.rows, t.prefix+from, after(t.prefix)) {
+		key := string(stored[len(t.prefix):])
+		r := t.byKey[key]
+		if r != nil && !r.exists {
+			continue
+		}
+		if visited++; visited > most {
+			next = key
+			break
+		}
+		if r == nil {
 			stated, _ := t.split(encoded)
-			if found = append(found, entry{key, stated}); len(found) > most {
-				next = key
-				break
-			}
+			found = append(found, entry{key, stated})
 		}
 	}
 	for key, r := range t.byKey {

@@ -45,6 +45,7 @@ func TestRestatementsKeepTheirFields(t *testing.T) {
 	rows := map[string]any{
 		"mark": markState{}, "trigger": Trigger{}, eventlog.RestatedJob: Job{}, eventlog.RestatedStep: Step{}, eventlog.RestatedScheduled: Scheduled{},
 		eventlog.RestatedVersion: Version{}, eventlog.RestatedDeletion: Deletion{}, eventlog.RestatedTally: ruleTally{}, eventlog.RestatedGate: gateRow{},
+		eventlog.RestatedKeyBegan: keyBegan{},
 	}
 	for entity := range NewState().definitions {
 		rows[string(entity)] = newRecord(entity)

@@ -28,7 +28,7 @@ func (s *State) addTables() {
 	s.earlyCancels = newTable(b, prefixEarlyCancel, tableOptions[eventlog.Time]{}, lifeOptions[eventlog.Time]{
 		kind: eventlog.RestatedEarlyCancel, alive: func(_ string, until eventlog.Time, now eventlog.Time) bool { return until >= now },
 	})
-	s.keysBegan = newTable(b, prefixKeyBegan, tableOptions[eventlog.Time]{}, lifeOptions[eventlog.Time]{kind: eventlog.RestatedKeyBegan, alive: s.delaysKey})
+	s.keysBegan = newTable(b, prefixKeyBegan, tableOptions[keyBegan]{}, lifeOptions[keyBegan]{kind: eventlog.RestatedKeyBegan, alive: s.delaysKey})
 	s.gates = newTable(b, prefixGate, tableOptions[gateRow]{}, lifeOptions[gateRow]{kind: eventlog.RestatedGate, alive: s.holdsGate})
 
 	// These end with history.

@@ -136,7 +136,8 @@ func (r Retention) MarkDue() (due, padded bool) {
 // NextCut returns the mark at which history should begin now, and why. The reason is "" if no cut is due.
 func (r Retention) NextCut() (at projection.Mark, reason string) {
 	for n, m := range r.Marks {
-		if m.Seq <= r.First.Seq || r.age(m.Time) < eventlog.Duration(r.Grace) {
+		// An erasure must not wait for the time of a clock that was ahead.
+		if age, grace := r.age(m.Time), eventlog.Duration(r.Grace); m.Seq <= r.First.Seq || age < grace && (!m.Erases || age > -grace) {
 			continue
 		}
 		before := r.First // history would begin here without this mark

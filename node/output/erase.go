@@ -14,17 +14,22 @@ import (
 const erasedKey, erasedForm = "belfry_erased", "%d %d"
 
 // Erase removes all output, once for the mark of an erasure. Only a purge of everything removes the bytes from the files, too.
-func (s *Stream) Erase(ctx context.Context, mark uint64) error {
+// A stream that has never been erased and is newer than restoredAfter comes from a later backup: it keeps its output.
+func (s *Stream) Erase(ctx context.Context, mark uint64, restoredAfter time.Time) error {
 	stream, err := s.find(ctx)
 	if err != nil {
 		return err
 	}
 	info := stream.CachedInfo()
-	if done, _ := erasureOf(info); done == mark {
+	switch done, _ := erasureOf(info); {
+	case done == mark:
 		return nil
-	}
-	if err := stream.Purge(ctx); err != nil {
-		return err
+	case done == 0 && info.Created.After(restoredAfter):
+		info.State.LastSeq = 0
+	default:
+		if err := stream.Purge(ctx); err != nil {
+			return err
+		}
 	}
 	cfg := info.Config
 	cfg.Metadata = map[string]string{erasedKey: fmt.Sprintf(erasedForm, mark, info.State.LastSeq)}

@@ -23,13 +23,25 @@ func TestEraseRemovesOutputOnceForEachMark(t *testing.T) {
 	for _, step := range []struct{ mark, left, upTo uint64 }{{mark: 7, upTo: 1}, {mark: 7, left: 1, upTo: 1}, {mark: 9, upTo: 3}} {
 		store("e", "[]")
 		next := startOn(t, first.js)
-		if err := next.Erase(t.Context(), step.mark); err != nil {
+		if err := next.Erase(t.Context(), step.mark, time.Now()); err != nil {
 			t.Fatal(err)
 		}
 		wantMessages(t, first, step.left)
 		if mark, upTo, err := first.Erased(t.Context()); err != nil || mark != step.mark || upTo != step.upTo {
 			t.Errorf("the last erasure has mark %d and sequence %d, want %+v: %v", mark, upTo, step, err)
 		}
+	}
+}
+
+func TestARestoredStreamKeepsItsOutputAfterAnOldErasure(t *testing.T) {
+	o, store := startStream(t)
+	store("e", "[]")
+	if err := o.Erase(t.Context(), 7, time.Now().Add(-time.Hour)); err != nil {
+		t.Fatal(err)
+	}
+	wantMessages(t, o, 1)
+	if mark, upTo, err := o.Erased(t.Context()); err != nil || mark != 7 || upTo != 0 {
+		t.Errorf("the last erasure has mark %d and sequence %d, want 7 and 0: %v", mark, upTo, err)
 	}
 }
 

@@ -2,8 +2,7 @@
 //
 // The scheduler cuts the log and purges its stream. That leaves bytes in other places:
 //
-//	after each cut     the store writes its files again
-//	under keep         the leader removes output that is older than both keep and history
+//	after each cut     the store writes its files again, and the leader removes output that is older than history
 //	for an erasure     the leader purges all output, at the erasure's mark
 //	                   each node empties its Raft logs of both streams, and checks the first blocks of all four
 //

@@ -22,8 +22,6 @@ import (
 const (
 	// requestMax bounds one step that asks NATS.
 	requestMax = 5 * time.Second
-	// expireEvery is how often the leader looks for old output between cuts.
-	expireEvery = time.Minute
 	// warnAfter is for how long the steps may fail before the log says why. Most wait only for another member.
 	warnAfter = time.Minute
 )
@@ -51,7 +49,6 @@ type Reclaimer struct {
 	rewritten    uint64 // the cut after which the store was written again
 	outputErased uint64 // the mark for which the output is known to be purged
 	expiredCut   uint64
-	expired      time.Time
 	raftLogs     map[raftLog]broker.Replica
 }
 
@@ -120,25 +117,26 @@ func (r *Reclaimer) note(erased uint64) error {
 func (r *Reclaimer) removeOutput(ctx context.Context, h projection.History, held bool) error {
 	ctx, cancel := context.WithTimeout(ctx, requestMax)
 	defer cancel()
-	mark := h.Erased
-	for _, m := range h.Marks {
-		if m.Erases {
-			mark = m.Seq
+	if mark := h.Erasure; mark.Seq != r.outputErased {
+		restoredAfter := mark.Time
+		if h.Erased < mark.Seq { // it is under way, so no clock may spare the output
+			restoredAfter = projection.Never
 		}
-	}
-	if mark != r.outputErased {
-		if err := r.cfg.Output.Erase(ctx, mark); err != nil {
+		if err := r.cfg.Output.Erase(ctx, mark.Seq, restoredAfter.Std()); err != nil {
 			return err
 		}
-		r.outputErased = mark
+		r.outputErased = mark.Seq
 	}
-	if h.Limits.Keep == 0 || held || h.First.Seq == 0 || r.expiredCut == h.First.Seq && time.Since(r.expired) < expireEvery {
+	if held || h.First.Seq == r.expiredCut {
 		return nil
 	}
-	// The stream's own age limit would follow a clock that jumps ahead. The beginning of history does not.
-	before := min(h.First.Time, eventlog.TimeOf(time.Now().Add(-time.Duration(h.Limits.Keep))))
-	r.expiredCut, r.expired = h.First.Seq, time.Now()
-	return r.cfg.Output.Expire(ctx, before.Std())
+	// The stream's own age limit would follow a clock that jumps ahead. The beginning of history does not. And the id of a
+	// run that has ended with history is free again: its next run must not show this output.
+	err := r.cfg.Output.Expire(ctx, h.First.Time.Std())
+	if err == nil {
+		r.expiredCut = h.First.Seq
+	}
+	return err
 }
 
 // finishErasure is an error while the streams still have something from before the request.
@@ -153,7 +151,7 @@ func (r *Reclaimer) finishErasure(ctx context.Context, h projection.History) err
 	if err != nil {
 		return err
 	}
-	if events.FirstSeq < h.Erased || mark < h.Erased {
+	if events.FirstSeq < h.Erased || mark < h.Asked {
 		return errors.New("the leader has not purged the streams yet")
 	}
 	if r.cfg.Streams != nil {

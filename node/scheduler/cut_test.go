@@ -21,7 +21,7 @@ import (
 
 // make cuts runs it with 100,000 items, 1,000 runs and 100 cuts.
 func TestWhatIsAliveSurvivesManyCuts(t *testing.T) {
-	items, runs, cuts := setting.Number(t, "CUT_ITEMS", 1000), setting.Number(t, "CUT_RUNS", 20), setting.Number(t, "CUTS", 7)
+	items, runs, cuts := setting.Number(t, "CUT_ITEMS", 1000), setting.Number(t, "CUT_RUNS", 20), setting.Number(t, "CUT_TIMES", 7)
 	withHistory(t, func(t *testing.T, h *harness, p *player) {
 		h.saveRows = 0
 		h.rebuild()
@@ -262,6 +262,26 @@ func TestNoStepOutlastsItsRun(t *testing.T) {
 		for _, c := range h.commits() {
 			if bytes.Contains(c.Body, []byte(`"name":"secret"`)) {
 				t.Errorf("commit %d has the step of a run that had ended before the erasure", c.Seq)
+			}
+		}
+	})
+}
+
+func TestAnErasureLeavesNoKeyOrGroupThatHoldsNothing(t *testing.T) {
+	withRules(t, false, func(h *harness, _ *executor) {
+		h.createLimit(`"functions":["ok"],"group_by":"data.shop","group_concurrency":1`)
+		h.do(h.newRule("once", `"subject":"a","key":"customer/secret"`), h.newRule("rarely", `"subject":"b","key":"{{ event.id }}","at_most_every":"24h"`))
+		pause, err := command.NewPauseLimit(h.by("admin"), api.LimitPause{ID: limitID, Group: new("secret"), Until: time.Now().Add(time.Second).Format(time.RFC3339)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		h.do(pause)
+		h.send("a")
+		time.Sleep(time.Minute)
+		h.erase()
+		for _, c := range h.commits() {
+			if bytes.Contains(c.Body, []byte("secret")) {
+				t.Errorf("commit %d has the key or the group: %s", c.Seq, c.Body)
 			}
 		}
 	})

@@ -14,6 +14,9 @@ import (
 const (
 	// padBytes is the padding of one commit.
 	padBytes = 450_000
+	// doubtIntervals is for how many intervals of Config.Housekeeping a cut waits after its sweep. Other members compare the
+	// sweep with their states meanwhile, and tell of a difference with their heartbeats.
+	doubtIntervals = 2
 	// purgeMax bounds one try to purge the stream.
 	purgeMax = time.Minute
 )
@@ -38,8 +41,9 @@ type historian struct {
 
 // sweep restates what is alive, before a cut.
 type sweep struct {
-	cut  eventlog.HistoryCut
-	next projection.Position
+	cut   eventlog.HistoryCut
+	next  projection.Position
+	ended time.Time // when its last portion was decided
 	// While the disk is full, a first pass only sums up the bytes, until they are known to fit.
 	measures, fits bool
 	bytes          int64
@@ -159,7 +163,16 @@ func (k *historian) sweepOn(r command.Retention) bool {
 		k.sweep = nil
 		return false
 	}
-	if done && k.checkDoubt(w.cut.FirstSeq) == nil {
+	if !done {
+		return true
+	}
+	if w.ended.IsZero() {
+		w.ended = time.Now()
+	}
+	if !k.cfg.Alone && time.Since(w.ended) < doubtIntervals*k.cfg.Housekeeping {
+		return false
+	}
+	if k.checkDoubt(w.cut.FirstSeq) == nil {
 		if w.cut.Uptime, w.cut.By, k.sweep = r.Uptime, r.LimitedBy, nil; w.cut.Reason == eventlog.CutByErasure {
 			w.cut.By = r.AskedBy
 		}

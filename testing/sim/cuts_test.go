@@ -16,7 +16,9 @@ import (
 func logWithCuts(t *testing.T) (commits []check.Commit, purged int) {
 	t.Helper()
 	for seed := uint64(1); seed <= worldsMax; seed++ {
-		w, v := run(t, seed, func(w *World) { w.plan.cuts, w.plan.cutGrace, w.plan.kinds = true, time.Millisecond, []string{faultExecKill} })
+		w, v := run(t, seed, func(w *World) {
+			w.plan.cuts, w.plan.cutGrace, w.plan.kinds = true, time.Millisecond, []string{faultExecKill}
+		})
 		if len(v.Violations) > 0 {
 			t.Fatal(v.Report(""))
 		}
