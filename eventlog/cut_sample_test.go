@@ -23,5 +23,5 @@ func cutSamples() (all []payloadOf) {
 	} {
 		all = append(all, payloadOf{eventlog.EntityHistory, p})
 	}
-	return all
+	return append(all, payloadOf{eventlog.EntityRun, &eventlog.RunCreated{Run: "run_2", ScheduledFor: noon, RetryOf: "run_1", FirstTrigger: "sts_1"}})
 }

@@ -17,11 +17,12 @@ type RunCreated struct {
 	RetryOf      string         `json:"retry_of,omitzero"` // the run that this one repeats
 	// FirstScheduledFor is when RetryOf was due. If that repeats a run, too, it is when the first one was.
 	FirstScheduledFor Time     `json:"first_scheduled_for,omitzero"`
-	TimeZone          string   `json:"time_zone,omitzero"` // of the trigger of RetryOf
-	Try               bool     `json:"try,omitzero"`       // somebody tried the function while writing it
-	Key               string   `json:"key,omitzero"`       // as of an item
-	Count             int      `json:"count,omitzero"`     // that of RetryOf
-	LedBy             []string `json:"led_by,omitzero"`    // likewise
+	TimeZone          string   `json:"time_zone,omitzero"`     // of the trigger of RetryOf
+	FirstTrigger      string   `json:"first_trigger,omitzero"` // likewise its id, since RetryOf may end with history
+	Try               bool     `json:"try,omitzero"`           // somebody tried the function while writing it
+	Key               string   `json:"key,omitzero"`           // as of an item
+	Count             int      `json:"count,omitzero"`         // that of RetryOf
+	LedBy             []string `json:"led_by,omitzero"`        // likewise
 	// Rule and FirstKey are those of RetryOf. Only its code sees them, so that it does the same again.
 	Rule     RuleID `json:"rule,omitzero"`
 	FirstKey string `json:"first_key,omitzero"`

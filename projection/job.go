@@ -117,6 +117,8 @@ type LiveJob struct {
 	TimeZone string `json:"time_zone,omitempty"`
 	// FirstDue is when the first run was due that this one repeats, or the time from which a calendar has moved it; else 0.
 	FirstDue eventlog.Time `json:"first_due,omitempty"`
+	// FirstTrigger is the trigger whose run this one repeats. Runs of earlier releases lack it.
+	FirstTrigger string `json:"first_trigger,omitempty"`
 	// Manual marks a run of a trigger by hand.
 	Manual bool `json:"manual,omitempty"`
 	// FiredBy is the trigger's revision that made the run.
@@ -337,6 +339,7 @@ func (job *Job) called(e *eventlog.Event, d *eventlog.RunCreated) {
 	l := job.Live
 	l.Name, l.Data, l.CreatedBy, l.RunningUser = d.Name, d.Data, e.Actor, eventlog.UserID(d.RunningUser)
 	l.Due, l.Retry, l.TimeZone, l.FirstDue = d.ScheduledFor, d.Retry, d.TimeZone, d.FirstScheduledFor
+	l.FirstTrigger = d.FirstTrigger
 	job.Key, l.Key, l.Rule, l.Count, l.LedBy = d.Key, cmp.Or(d.Key, d.FirstKey), d.Rule, d.Count, d.LedBy
 	job.RetryOf, job.Try, job.Runner, job.NamedByKey = d.RetryOf, d.Try, l.Runner(), namedByKey(d.Name, l.Key)
 	if l.CalledBy, l.Timeout = d.CalledBy, d.Timeout; d.CalledBy != nil {

@@ -112,8 +112,8 @@ func (d *described) job(state *projection.State, job *projection.Job) {
 	for first.RetryOf != "" && state.Run(first.RetryOf) != nil { // a backup has succeeded also if somebody had to repeat it
 		first = state.Run(first.RetryOf)
 	}
-	if first.Trigger != "" {
-		d.trigger(state, first.Trigger, job.Name)
+	if trigger := cmp.Or(first.Trigger, job.Live.FirstTrigger); trigger != "" {
+		d.trigger(state, trigger, job.Name)
 	}
 	if first.Backfill {
 		d.FailuresInARow = 0

@@ -42,8 +42,8 @@ func (c LimitHistory) Limits(old eventlog.HistoryLimits) (eventlog.HistoryLimits
 		old.KeepBytes = *c.KeepBytes
 	}
 	switch {
-	case old.Keep != 0 && (old.Keep < api.KeepMin || old.Keep > afterMax):
-		return old, api.Errorf(api.Invalid, "keep", "keep is %s: use %s to 100 years", old.Keep.InDays(), api.KeepMin)
+	case old.Keep != 0 && old.Keep < api.KeepMin:
+		return old, api.Errorf(api.Invalid, "keep", "keep is %s: use at least %s", old.Keep.InDays(), api.KeepMin)
 	case old.KeepBytes != 0 && old.KeepBytes < api.KeepBytesMin:
 		return old, api.Errorf(api.Invalid, "keep_bytes", "keep_bytes is %s: use at least %s", old.KeepBytes, api.KeepBytesMin)
 	}

@@ -194,7 +194,7 @@ func (v *snapshot) all(s selection) entries {
 
 // count counts a selection. It reads no entry if the kept counts tell.
 func (v *snapshot) count(s selection) (n int) {
-	if s.isCounted() && !(v.clearing && s.hasEnded()) {
+	if s.isCounted() && (!v.clearing || !s.hasEnded()) {
 		_, n = v.plan(s)
 		return n
 	}

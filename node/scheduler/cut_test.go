@@ -270,8 +270,8 @@ func TestNoStepOutlastsItsRun(t *testing.T) {
 func TestAnErasureLeavesNoKeyOrGroupThatHoldsNothing(t *testing.T) {
 	withRules(t, false, func(h *harness, _ *executor) {
 		h.createLimit(`"functions":["ok"],"group_by":"data.shop","group_concurrency":1`)
-		h.do(h.newRule("once", `"subject":"a","key":"customer/secret"`), h.newRule("rarely", `"subject":"b","key":"{{ event.id }}","at_most_every":"24h"`))
-		pause, err := command.NewPauseLimit(h.by("admin"), api.LimitPause{ID: limitID, Group: new("secret"), Until: time.Now().Add(time.Second).Format(time.RFC3339)})
+		h.do(h.newRule("once", `"subject":"a","key":"customer/ann"`), h.newRule("rarely", `"subject":"b","key":"{{ event.id }}","at_most_every":"24h"`))
+		pause, err := command.NewPauseLimit(h.by("admin"), api.LimitPause{ID: limitID, Group: new("customer/bob"), Until: time.Now().Add(time.Second).Format(time.RFC3339)})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -280,7 +280,7 @@ func TestAnErasureLeavesNoKeyOrGroupThatHoldsNothing(t *testing.T) {
 		time.Sleep(time.Minute)
 		h.erase()
 		for _, c := range h.commits() {
-			if bytes.Contains(c.Body, []byte("secret")) {
+			if bytes.Contains(c.Body, []byte("customer/")) {
 				t.Errorf("commit %d has the key or the group: %s", c.Seq, c.Body)
 			}
 		}

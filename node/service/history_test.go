@@ -47,8 +47,8 @@ func TestLimitsOfHistoryAreRead(t *testing.T) {
 		for _, wrong := range []struct{ body, field, says string }{
 			{`{}`, "keep", "a limit is missing"},
 			{`{"keep":null,"dry_run":true}`, "keep", "a limit is missing"},
-			{`{"keep":"59m"}`, "keep", "use 1h to 100 years"},
-			{`{"keep":"-5h","dry_run":true}`, "keep", "use 1h to 100 years"},
+			{`{"keep":"59m"}`, "keep", "use at least 1h"},
+			{`{"keep":"-5h","dry_run":true}`, "keep", "use at least 1h"},
 			{`{"keep":"90"}`, "keep", "write it like"},
 			{`{"keep":"-1d"}`, "keep", "write it like"},
 			{`{"keep":90}`, "keep", "must be a string"},

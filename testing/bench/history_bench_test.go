@@ -25,8 +25,8 @@ func statusOf(b *testing.B, p *cluster.Process) api.ClusterStatus {
 }
 
 // BenchmarkHistory has a node do 200 runs a second for BENCH_MINUTES, under a limit of bytes. Between two cuts it takes the
-// highest size of the data directory, and the median of the memory. Soon after each cut it times a start after kill -9.
-// It reports how far each of the three varies from the second cut on.
+// highest size of the data directory, and the median of the memory. Soon after each cut it copies the directory as a kill
+// would leave it, and at the end it times starts on these copies. It reports how far the three vary after the second cut.
 func BenchmarkHistory(b *testing.B) {
 	const rate, keepBytes, settled = 200, 256 << 20, 20 * time.Second
 	useDefaultCollector(b)
@@ -38,9 +38,9 @@ func BenchmarkHistory(b *testing.B) {
 		var disks, memories, starts, memory []float64
 		var disk float64
 		var cutAt time.Time
+		var copies []string
 		nc, begin, first, items := p.Conn(), time.Now(), uint64(1), make([]string, rate)
-		seconds := 60 * setting.Number(b, "BENCH_MINUTES", 30)
-		for second := range seconds {
+		for second := range 60 * setting.Number(b, "BENCH_MINUTES", 30) {
 			now := begin.Add(time.Duration(second) * time.Second)
 			time.Sleep(time.Until(now)) // real processes, real time
 			for n := range items {
@@ -52,30 +52,46 @@ func BenchmarkHistory(b *testing.B) {
 			status := statusOf(b, p)
 			disk, memory = max(disk, float64(status.History.DiskBytes)/(1<<20)), append(memory, memoryOf(b, p, resident))
 			if status.History.FirstSeq != first {
-				slices.Sort(memory)
-				disks, memories = append(disks, disk), append(memories, memory[len(memory)/2])
+				disks, memories = append(disks, disk), append(memories, median(memory))
+				b.Logf("cut %d after %d s: before it %.1f MiB of disk and %.1f MiB of memory; items %v", len(disks), second, disk, median(memory), status.Items)
 				first, cutAt, disk, memory = status.History.FirstSeq, time.Now(), 0, nil
 			}
-			if len(starts) < len(disks) && time.Since(cutAt) > settled {
-				nc.Close()
-				p.Kill()
-				p.Start()
-				nc, starts = p.Conn(), append(starts, p.Startup.Seconds())
-				n := len(starts) - 1
-				b.Logf("cut %d after %v: before it %.0f MiB of disk and %.0f MiB of memory; a start takes %.2f s; items %v",
-					n+1, cutAt.Sub(begin).Round(time.Second), disks[n], memories[n], starts[n], status.Items)
+			if len(copies) < len(disks) && time.Since(cutAt) > settled {
+				copies = append(copies, b.TempDir())
+				p.Freeze()
+				cluster.Copy(b, copies[len(copies)-1], p.Dir)
+				p.Thaw()
 			}
 		}
-		if len(starts) < 5 {
-			b.Fatalf("history was cut %d times, want 5 at least: give it more minutes", len(starts))
+		if p.Kill(); len(copies) < 5 {
+			b.Fatalf("history was cut %d times, want 5 at least: give it more minutes", len(copies))
 		}
-		for name, figures := range map[string][]float64{"disk": disks[1:], "memory": memories[1:], "start": starts[1:]} {
+		for _, dir := range copies {
+			starts = append(starts, startOn(b, dir))
+		}
+		b.Logf("the starts take %.2f s", starts)
+		for name, figures := range map[string][]float64{"disk": disks[2:], "memory": memories[2:], "start": starts[1:]} {
 			b.ReportMetric(100*(slices.Max(figures)/slices.Min(figures)-1), name+"-spread-%")
 		}
-		p.Kill()
 	}
 	b.ReportMetric(0, "ns/op")
 }
+
+// startOn returns the median of some starts on copies of a data directory, in seconds.
+func startOn(b *testing.B, dir string) float64 {
+	b.Helper()
+	var took []float64
+	for range 5 {
+		p := cluster.New(b)
+		cluster.Copy(b, p.Dir, dir)
+		p.Start()
+		took = append(took, p.Startup.Seconds())
+		p.Kill()
+	}
+	return median(took)
+}
+
+func median(figures []float64) float64 { return slices.Sorted(slices.Values(figures))[len(figures)/2] }
 
 // BenchmarkSweep measures single creates while the leader restates 100,000 items, and before that.
 func BenchmarkSweep(b *testing.B) {
