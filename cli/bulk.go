@@ -10,6 +10,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 	"github.com/nats-io/nuid"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 )
@@ -144,18 +145,20 @@ type bulk struct {
 
 // bulkAnswer is the answer to any of the requests.
 type bulkAnswer struct {
-	Matched       int    `json:"matched"`
-	Canceled      int    `json:"canceled"`
-	Updated       int    `json:"updated"`
-	Retried       int    `json:"retried"`
-	Repeated      int    `json:"repeated"`
-	Deleted       int    `json:"deleted"`
-	Settled       int    `json:"settled"`
-	Done          int    `json:"done"`
-	Left          int    `json:"left"`
-	RepeatedBatch string `json:"repeated_batch"`
-	Batch         string `json:"batch"`
-	Seq           uint64 `json:"seq"` // of a dry run
+	Matched       int           `json:"matched"`
+	Canceled      int           `json:"canceled"`
+	Updated       int           `json:"updated"`
+	Retried       int           `json:"retried"`
+	Repeated      int           `json:"repeated"`
+	Deleted       int           `json:"deleted"`
+	Settled       int           `json:"settled"`
+	Done          int           `json:"done"`
+	StepsGone     int           `json:"steps_gone"`
+	HistorySince  eventlog.Time `json:"history_since"`
+	Left          int           `json:"left"`
+	RepeatedBatch string        `json:"repeated_batch"`
+	Batch         string        `json:"batch"`
+	Seq           uint64        `json:"seq"` // of a dry run
 	raw           jsontext.Value
 }
 
@@ -168,6 +171,9 @@ func noteLeftOut(term *terminal, a bulkAnswer) {
 	}
 	if a.Done > 0 {
 		term.note("%s left out: completed in the newest code, so --keep-steps leaves nothing to do", countOf(a.Done, "run"))
+	}
+	if a.StepsGone > 0 {
+		term.note("%s left out: a cut of history has removed what --keep-steps needs; without it, all their steps run again", countOf(a.StepsGone, "run"))
 	}
 	if a.Repeated > 0 {
 		see := ""
@@ -183,6 +189,7 @@ func noteLeftOut(term *terminal, a bulkAnswer) {
 	if a.Deleted > 0 {
 		term.note("%s left out: their function or user was deleted", countOf(a.Deleted, "run"))
 	}
+	term.noteHistory(a.HistorySince)
 }
 
 // changeMany asks a person first, then changes the items or runs.

@@ -25,7 +25,8 @@ func historyVerbs() verb {
 		name: "set", usage: "limit history by age or by size; what is beyond a limit is deleted",
 		notes: `Without limits, Belfry keeps everything. A limit that you leave out stays as it is.
 Ended runs and old events go. Functions, triggers, rules, users, and all that waits or runs stay.
-Belfry cuts only at marks, which it sets once it has a limit. So all older history goes in one piece.`,
+Belfry cuts only at marks, which it sets once it has a limit. So all older history goes in one piece.
+A Belfry on hold cuts nothing by its limits: the cut that it announces waits for belfry cluster resume.`,
 		example: "belfry history set --keep 90d --keep-bytes 50GiB --dry-run\nbelfry history set --keep 90d\nbelfry history set --keep all --keep-bytes all",
 		flags: []cli.Flag{
 			textFlag("keep", "delete what is older than this `DURATION`, at least 1h; all removes the limit"),
@@ -107,7 +108,7 @@ func formatBytes(bytes int64) string {
 }
 
 // limitFlag reads --keep or --keep-bytes. It is nil if the flag is absent.
-func limitFlag[T any](l *commandLine, name string, parse func(string) (T, error)) (*T, error) {
+func limitFlag[T comparable](l *commandLine, name string, parse func(string) (T, error)) (*T, error) {
 	var limit T
 	switch text := l.flags.String(name); {
 	case !l.flags.IsSet(name):
@@ -115,7 +116,11 @@ func limitFlag[T any](l *commandLine, name string, parse func(string) (T, error)
 	case strings.EqualFold(text, keepAll):
 		return &limit, nil
 	default:
+		none := limit
 		limit, err := parse(text)
+		if err == nil && limit == none { // the API would take it for no limit
+			err = errors.New("0 is too small")
+		}
 		if err != nil {
 			return nil, usagef("--%s: %v; %s removes the limit", name, err, keepAll)
 		}
@@ -180,6 +185,9 @@ func previewLines(l api.HistoryLimits, dry bool) []string {
 	}
 	lines := []string{fmt.Sprintf("%s%s; it has %s of history, since %s", keeps, limitsInWords(l.HistoryLimits), formatBytes(l.Bytes), formatTime(l.Since))}
 	cut := l.NextCut
+	if cut == nil && l.HistoryLimits != (eventlog.HistoryLimits{}) {
+		return append(lines, "nothing goes now; the next cut is known when Belfry has set its next mark")
+	}
 	if cut == nil {
 		return append(lines, "nothing goes now")
 	}

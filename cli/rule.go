@@ -150,6 +150,7 @@ func getRule(n entity[api.Rule]) verb {
 			}
 			in := api.ItemList{List: api.List{Limit: new(madeShown)}, ItemFilter: api.ItemFilter{Rule: &api.RefInput{IDOrName: r.ID}}}
 			return askAndPrint(ctx, s, "item", "list", in, func(made api.Page[api.Item]) error {
+				defer s.term.noteHistory(made.HistorySince)
 				err := s.term.print("\n", table(itemEntity().columnsFor(made.Records), made.Records, true))
 				if made.Next != "" {
 					s.term.note("it has made more: see belfry item list --rule %s", r.ID)
@@ -182,6 +183,7 @@ func ruleMessages(n entity[api.Rule]) verb {
 		name: "messages", usage: "list the last messages of one rule, with what it did or withheld", argument: n.argument, example: n.example("messages"),
 		do: func(ctx context.Context, s *session) error {
 			return askAndPrint(ctx, s, "rule", "messages", api.RuleMessagesInput{ID: s.line.arg()}, func(last api.RuleMessages) error {
+				defer s.term.noteHistory(last.HistorySince)
 				return s.term.print(table(columns, last.Messages, true))
 			})
 		},

@@ -125,6 +125,9 @@ func runEntity() entity[api.Run] {
 
 // moreOutput says where to read all output if the record has only its beginning.
 func moreOutput(r api.Run) string {
+	if r.HistorySince != 0 {
+		return "history begins at " + formatTime(r.HistorySince) + ": earlier steps or output of this run may be gone"
+	}
 	if !r.LogsTruncated && !slices.ContainsFunc(r.Steps, hasMoreOutput) {
 		return ""
 	}
@@ -233,7 +236,11 @@ func printLogs(ctx context.Context, s *session, in api.RunLogsInput, print func(
 		s.term.note("the run waits %s", waitInWords(logs.Waiting))
 	}
 	if logs.Attempt > 1 && in.Attempt == nil && !logs.HasSteps {
-		s.term.note("this is the output of attempt %d: --attempt 1 shows that of the first", logs.Attempt)
+		others := "--attempt 1 shows that of the first"
+		if logs.HistorySince != 0 {
+			others = "that of attempts before " + formatTime(logs.HistorySince) + " is gone, as history begins there"
+		}
+		s.term.note("this is the output of attempt %d: %s", logs.Attempt, others)
 	}
 	return logs, nil
 }
@@ -256,6 +263,8 @@ func noteFailure(term *terminal, logs api.RunLogs) {
 // noteMissing says which output is missing.
 func noteMissing(term *terminal, logs api.RunLogs) {
 	switch {
+	case logs.Missing != "" && logs.HistorySince != 0:
+		term.note("the output lacks %s: the run is older than history, which begins at %s", logs.Missing, formatTime(logs.HistorySince))
 	case logs.Missing != "":
 		term.note("the output of attempt %d lacks %s: a node has failed meanwhile, or the output is too old (long output is kept for 7 days, or until newer output needs the room)", logs.Attempt, logs.Missing)
 	case logs.Truncated && logs.LeftOut == nil: // a node of an earlier release does not say what is missing

@@ -31,10 +31,12 @@ func runStats() verb {
 		do: func(ctx context.Context, s *session) error {
 			in := api.Stats{Trigger: s.line.flags.String("trigger"), Function: s.line.ref("function"), Since: s.line.time("since")}
 			return askAndPrint(ctx, s, "run", "stats", in, func(view api.StatsView) error {
-				defer s.term.noteHistory(view.HistorySince)
+				if view.HistorySince != 0 {
+					defer s.term.note("history begins at %s: runs that were created before do not count", formatTime(view.HistorySince))
+				}
 				all := view.Completed + view.Failed
 				if all == 0 {
-					s.term.note("no run has ended since %s", formatTime(view.Since))
+					s.term.note("no run that was created since %s has ended", formatTime(view.Since))
 					return nil
 				}
 				err := s.term.print(table(columns, view.Steps, true))

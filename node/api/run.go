@@ -55,7 +55,7 @@ type Run struct {
 	Stopped         eventlog.Stop      `json:"stopped,omitzero"`        // of a run that was stopped or ran out of time
 
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
-	// HistorySince is when history begins. It is set if Steps lacks the first ones, which a cut has removed.
+	// HistorySince is when history begins. It is set if a cut has removed the first Steps, or may have removed Logs.
 	HistorySince eventlog.Time `json:"history_since,omitzero"`
 }
 
@@ -163,6 +163,10 @@ type RetriedMany struct {
 	Settled int `json:"settled,omitzero"`
 	// Done counts completed runs that are left out because KeepSteps leaves them nothing to do. A DryRun has them in Matched.
 	Done int `json:"done,omitzero"`
+	// StepsGone counts runs that KeepSteps leaves out, as a cut has removed their first steps or the data of their calls.
+	StepsGone int `json:"steps_gone,omitzero"`
+	// HistorySince is when history begins. It is set only if a cut may have shortened this answer.
+	HistorySince eventlog.Time `json:"history_since,omitzero"`
 	// RepeatedBatch is the Batch of the latest run that repeats one of the Repeated.
 	RepeatedBatch string `json:"repeated_batch,omitzero"`
 	// Batch selects the new runs in RunList. It is "" with DryRun.
@@ -190,7 +194,7 @@ func runKind() Kind {
 			{Name: "key", Means: "that of its item, or of the call"}, {Name: "rule", Means: "the rule that made its item"},
 			{Name: "called_by", Means: "`run`, `step` and `index` of the call that started it"},
 			{Name: "about", Means: "of a called run: the first texts and numbers of its data, for people"},
-			{Name: "called", Means: "how many `runs` it has called, and how many of them `failed`; only in lists with `top_level`"},
+			{Name: "called", Means: "how many `runs` it has called, and how many of them `failed`; only in lists with `top_level`, and without those that a cut has removed"},
 			{Name: "waiting", Means: "`step`, `kind`, `since`, `until`, `signals`, `by`, `calls` and `calls_left` of the step in which it waits"},
 			heldField(),
 			{Name: "signals", Means: "the names of the signals that it has got and not taken"},
@@ -199,7 +203,7 @@ func runKind() Kind {
 			{Name: "executor", Means: "of the last attempt"}, {Name: "lateness_ms", Means: "how late the first attempt began"}, {Name: "retry_at", Means: "when the next attempt begins"},
 			{Name: "logs", Means: "objects with `time`, `stream` and `text`: the first 4 KiB of output"}, {Name: "logs_truncated", Means: "`run.logs` has more"},
 			{Name: "sandbox", Means: "level in which the last attempt ran"}, {Name: "stopped", Means: "`asked` or `killed`: how a canceled or timed-out run ended"},
-			{Name: "history_since", Means: "when history begins, if a cut has removed the first `steps` of a run that has ended"},
+			{Name: "history_since", Means: "when history begins, if a cut has removed the first `steps` of a run that has ended, or may have removed its `logs`"},
 		}, endFields()...),
 		Examples: []string{
 			"belfry run list --trigger 'Weekly Report'",

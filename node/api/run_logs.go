@@ -14,6 +14,8 @@ type RunLogs struct {
 	Truncated bool `json:"truncated"`
 	// Missing names the lines that were lost or are no longer kept, such as "lines 3 to 7".
 	Missing string `json:"missing,omitzero"`
+	// HistorySince is when history begins. It is set if the run is older, and lines or earlier attempts are missing.
+	HistorySince eventlog.Time `json:"history_since,omitzero"`
 	// LeftOut says which part of a long output is not kept: neither its beginning nor its end.
 	LeftOut *LeftOut `json:"left_out,omitzero"`
 	// Live are the lines that may still change, such as a progress bar. They follow Lines. Each answer
@@ -54,6 +56,7 @@ func (l *RunLogs) Append(next RunLogs) {
 		l.Miss(next.Missing)
 	}
 	next.Lines, next.Missing = append(l.Lines, next.Lines...), l.Missing
+	next.HistorySince = max(next.HistorySince, l.HistorySince)
 	next.Truncated = next.Missing != "" || next.LeftOut != nil
 	*l = next
 }

@@ -65,15 +65,12 @@ func (c *Client) verify(ctx context.Context, in api.AuditVerify, progress func(a
 // FollowAudit calls each with every event that matches in, in the order of the log, then polls for new
 // ones. An event is the JSON of an [api.Event]. To go on later, store the Place of each event that you have
 // handled, and pass the last one as in.After. FollowAudit survives outages. It returns the error of each, an error
-// of Belfry, or the cause of ctx.
+// of Belfry, or the cause of ctx. Without a place, it begins with the oldest event that history has.
 func (c *Client) FollowAudit(ctx context.Context, in api.AuditEvents, each func(jsontext.Value) error) error {
 	for {
 		page, err := c.AuditEvents(ctx, in)
 		if err != nil && temporary(err) == nil {
 			return err
-		}
-		if page.HistorySince != 0 {
-			return api.BeforeHistory("since", "events of that time are", page.HistorySince, "follow from then on")
 		}
 		for _, event := range page.Events {
 			if err := each(event); err != nil {

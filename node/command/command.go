@@ -91,6 +91,22 @@ func checkRevision(ifRevision *uint64, setAt, current uint64) error {
 	return nil
 }
 
+// OrEnded completes the message that an item or a run is unknown. first is where history begins.
+func OrEnded(first projection.Mark) string {
+	if first.Seq == 0 {
+		return ""
+	}
+	return ", or it has ended before history begins at " + first.Time.String()
+}
+
+// noJob is notFound for an item or a run, which a cut may have removed.
+func noJob(state *projection.State, entity eventlog.Entity, id string) error {
+	if id == "" {
+		return notFound(entity, id)
+	}
+	return api.Errorf(api.NotFound, "", "there is no %s with the id %s%s: see %s.list", entity, show(id), OrEnded(state.History().First), entity)
+}
+
 // notFound is the error for an id without a record.
 func notFound(entity eventlog.Entity, id string) error {
 	if id == "" {

@@ -142,7 +142,7 @@ func NewUpdateItem(by By, request Body) (Command, error) {
 func (c Update) item(state *projection.State) ([]eventlog.Event, error) {
 	job := state.Job(c.ID)
 	if job == nil || job.Kind != projection.KindItem {
-		return nil, notFound(eventlog.EntityItem, c.ID)
+		return nil, noJob(state, eventlog.EntityItem, c.ID)
 	}
 	if job.Status.Final() {
 		return nil, api.Errorf(api.IllegalTransition, "", "the item is %s, and that is final: create a new one", job.Status)
@@ -186,7 +186,7 @@ func (c CancelJob) asks(*projection.State) access.Request {
 func (c CancelJob) decide(state *projection.State) ([]eventlog.Event, error) {
 	job := state.Job(c.ID)
 	if job == nil {
-		return nil, notFound(eventlog.EntityItem, c.ID)
+		return nil, noJob(state, eventlog.EntityItem, c.ID)
 	}
 	if !job.Status.Final() {
 		if err := checkRevision(c.IfRevision, uint64(job.Live.SetRevision), uint64(job.Revision)); err != nil {

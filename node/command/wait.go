@@ -131,7 +131,7 @@ func (s *steps) wake() {
 func openJob(state *projection.State, id string) (*projection.Job, error) {
 	switch job := state.JobOf(id); {
 	case job == nil:
-		return nil, notFound(eventlog.EntityRun, id)
+		return nil, noJob(state, eventlog.EntityRun, id)
 	case job.Status.Final():
 		return nil, api.Errorf(api.IllegalTransition, "", "the run is %s, and that is final", job.Status)
 	default:

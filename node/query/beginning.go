@@ -2,10 +2,10 @@ package query
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -46,10 +46,10 @@ func (b beginning) gone(field, what string) error {
 
 // orEnded completes the message that an item or a run is unknown.
 func (b beginning) orEnded(entity eventlog.Entity) string {
-	if b.Seq == 0 || entity != eventlog.EntityItem && entity != eventlog.EntityRun {
+	if entity != eventlog.EntityItem && entity != eventlog.EntityRun {
 		return ""
 	}
-	return fmt.Sprintf(", or it has ended before history begins at %s", b.Time)
+	return command.OrEnded(b.Mark)
 }
 
 // uncut calls read until no cut has overtaken it. A purge makes the reads of a member fail that has not folded the cut yet.

@@ -177,6 +177,7 @@ func (rd *Reader) Repeatable(ctx context.Context, by Caller, in api.RetryMany, u
 				found.Add(&e.Job)
 			}
 		}
+		left.HistorySince = v.historySince(f.in(v))
 		if latest := v.latestRetry(lastRepeated); latest != nil {
 			left.RepeatedBatch = FormatBatch(latest.Batch)
 		}

@@ -26,7 +26,7 @@ type eventSearch struct {
 	seq         uint64         // the commit to go on with
 	index       int            // the first event of it to show, in the order of the answer
 	first, last uint64         // the commits to search
-	resumes     bool           // the request has a place
+	resumes     bool           // the request has a place other than 0, which is wherever history begins
 	begins      beginning
 	whole       bool // the record that was asked for was created after the beginning
 	bytes       int
@@ -169,7 +169,7 @@ func (s *eventSearch) eventsAt(ctx context.Context, seq uint64, id string) (even
 
 // goOn begins the page after a place.
 func (s *eventSearch) goOn(place eventlog.Place, text string) {
-	s.seq, s.resumes = place.Seq, true
+	s.seq, s.resumes = place.Seq, place.Seq != 0
 	if !s.newest {
 		s.after = place.Seq
 	}

@@ -66,10 +66,16 @@ func (rd *Reader) GetRun(ctx context.Context, by Caller, in api.Get) (*api.Run, 
 		return nil, err
 	}
 	run, err := rd.Run(ctx, by, id)
-	if err == nil {
-		rd.addOutput(ctx, run)
+	if err != nil {
+		return nil, err
 	}
-	return run, err
+	printed := run.Waiting != nil && (len(run.Logs) > 0 || run.LogsTruncated) // as its executor has reported
+	rd.addOutput(ctx, run)
+	if len(run.Logs) == 0 && run.Attempt > 0 && run.Status != api.Completed && run.Status != api.Failed {
+		run.LogsTruncated = run.LogsTruncated || printed
+		run.HistorySince = max(run.HistorySince, rd.beginning().shortens(run.CreatedDate))
+	}
+	return run, nil
 }
 
 // addOutput adds the beginning of the output of the last attempt if the record lacks it: the attempt is open, its
@@ -205,14 +211,18 @@ func (f *LogReader) Read(ctx context.Context) (api.RunLogs, error) {
 		return answer, nil
 	}
 	p := &logPage{answer: &answer, at: f.from, waits: f.waits}
-	switch gone, err := run.attemptsGone(ctx); {
+	gone, err := run.attemptsGone(ctx)
+	if gone > 0 {
+		answer.HistorySince = run.begins.Time
+	}
+	switch {
 	case err != nil:
 		return api.RunLogs{}, err
 	case attempt > gone:
 	case f.one != 0:
 		return api.RunLogs{}, run.begins.gone("attempt", fmt.Sprintf("the output of attempt %d is", attempt))
 	default:
-		answer.Miss(fmt.Sprintf("everything up to attempt %d, as history begins at %s", gone, run.begins.Time))
+		answer.Miss(fmt.Sprintf("everything up to the end of attempt %d", gone))
 		if attempt, p.at = gone+1, (OutputPlace{}); attempt > run.attempts {
 			f.over, answer.Attempt, answer.Truncated, answer.Ended, answer.Next = true, gone, true, run.final, formatPlace(attempt, p.at)
 			return answer, nil
@@ -230,6 +240,9 @@ func (f *LogReader) Read(ctx context.Context) (api.RunLogs, error) {
 	}
 	if f.over {
 		answer.Error = ended.failure
+	}
+	if answer.Missing != "" {
+		answer.HistorySince = max(answer.HistorySince, run.begins.shortens(run.job.RunSince()))
 	}
 	answer.More = p.full
 	answer.Truncated = answer.Missing != "" || answer.LeftOut != nil || answer.More && !f.parts

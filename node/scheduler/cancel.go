@@ -90,7 +90,7 @@ func (t *attempts) cancel(request cancelRequest, run string) (over <-chan struct
 	case run == "":
 		return nil, Result{Err: api.Errorf(api.Invalid, "id", "id is missing: see run.list")}
 	case job == nil || job.RunID() != run:
-		return nil, Result{Err: api.Errorf(api.NotFound, "", "there is no run %q: see run.list", run)}
+		return nil, Result{Err: api.Errorf(api.NotFound, "", "there is no run %q%s: see run.list", run, command.OrEnded(t.decider.state.History().First))}
 	}
 	a := t.open[run]
 	if job.Status != projection.Processing || a == nil {

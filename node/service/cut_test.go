@@ -138,12 +138,14 @@ func TestAnswersNameTheBeginningOfHistory(t *testing.T) {
 		rule := r.must("a", "rule.create", "", `{"name":"r","subject":"lead.new","function":"hello","after":"30d"}`)
 		trigger := r.must("a", "trigger.create", "", `{"name":"t","function":"hello","cron_schedule":"0 0 1 6 *"}`)
 		r.tell(`message.send {"subject":"lead.new","id":"m1"}`)
+		r.tell(`message.send {"subject":"crm.ann"}`)
 		mark := r.mark()
 		r.tell(`audit.at {"id":"sci_000000000000000open","seq":` + fmt.Sprint(mark.Seq-1) + `} => {"name":"open"}`)
 		r.cut()
 		since := mark.Time.String()
 		for _, request := range []string{
 			`run.get {"id":"` + r.id + `"}`, `run.logs {"id":"` + r.id + `"}`, `run.retry {"id":"` + r.id + `"}`, `run.list {"item":"sci_000000000000000ended"}`,
+			`run.cancel {"id":"` + r.id + `"}`, `run.skip {"id":"` + r.id + `"}`, `item.update {"id":"sci_000000000000000ended","name":"x"}`,
 			`item.get {"id":"sci_000000000000000ended"}`, `item.get {"name":"ended"}`, `item.get {"key":"k"}`,
 			fmt.Sprintf(`audit.at {"id":"sci_000000000000000open","seq":%d}`, mark.Seq-1), fmt.Sprintf(`audit.at {"id":"sci_000000000000000open","time":%q}`, mark.Time-1),
 			fmt.Sprintf(`audit.at {"id":"sci_000000000000000ended","seq":%d}`, mark.Seq), fmt.Sprintf(`audit.events {"after":"%d"}`, mark.Seq-2),
@@ -170,6 +172,9 @@ func TestAnswersNameTheBeginningOfHistory(t *testing.T) {
 			audit.events {} => {"events":[{"type":"belfry.history.cut"}],CUT}
 			audit.events {"since":"1999-01-01T00:00:00Z"} => {CUT}
 			audit.events {"newest":true} => {CUT}
+			audit.events {"after":"0"} => {"events":[{"type":"belfry.history.cut"}],CUT}
+			run.retry_many {"function":"hello","dry_run":true} => {"matched":0,CUT}
+			message.unmatched {} => {"subjects":[]}
 			audit.events {"after":"FIRST-1"} => {"history_since":null}
 			audit.events {"id":"sci_000000000000000open"} => {"events":[],CUT}
 			audit.events {"id":"sci_000000000000000open","newest":true} => {"events":[],CUT}
@@ -192,10 +197,11 @@ func TestARunThatIsOlderThanHistoryKeepsItsSteps(t *testing.T) {
 		r.mark()
 		r.cut()
 		r.tell(`function.versions {"name":"hello"} => {"versions":[{"version":1},{"version":3}],"history_since":"2000…"}`)
-		r.tell(`run.logs {"id":"$r"} => {"lines":[],"truncated":true,"missing":"everything up to attempt 1, as history begins at 2000…"}`)
+		r.tell(`run.logs {"id":"$r"} => {"lines":[],"truncated":true,"missing":"everything up to the end of attempt 1","history_since":"2000…"}`)
+		r.tell(`run.get {"id":"$r"} => {"logs":[],"history_since":"2000…"}`)
 		r.claim()
 		r.end(command.EndedFailed, command.Reported{Final: true, Error: eventlog.Error{Type: "KeyError"}}, "late")
-		r.tell(`run.logs {"id":"$r"} => {"lines":[{"text":"late"}],"ended":true,"missing":"everything up to attempt 1…"}`)
+		r.tell(`run.logs {"id":"$r"} => {"lines":[{"text":"late"}],"ended":true,"missing":"everything up to the end of attempt 1"}`)
 		r.tell(`run.logs {"id":"$r","attempt":1} => not_found attempt`)
 		r.tell(`run.retry {"id":"$r","keep_steps":true} => {"steps":[{"name":"1"},{"name":"2"}]}`)
 	})
@@ -212,6 +218,31 @@ func TestARunThatHasEndedSaysThatItsFirstStepsAreGone(t *testing.T) {
 		r.cut()
 		r.tell(`run.get {"id":"$r"} => {"steps":[{"name":"2"}],"history_since":"2000…"}`)
 		r.tell(`run.retry {"id":"$r","keep_steps":true} => not_found keep_steps`)
+		r.id, r.attempt = r.must("a", "function.run", "", `{"id":"hello"}`), 0
+		r.claim()
+		r.end(command.EndedFailed, command.Reported{Final: true, Error: eventlog.Error{Type: "KeyError"}})
+		r.tell(`run.retry_many {"function":"hello","keep_steps":true,"dry_run":true} => {"matched":1,"steps_gone":1}`)
+		r.tell(`run.retry_many {"function":"hello","keep_steps":true} => {"matched":1,"retried":1,"steps_gone":1}`)
+	})
+}
+
+func TestARepeatedRequestOutlastsTheRunThatItNames(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.claim()
+		r.end(command.EndedFailed, command.Reported{Final: true, Error: eventlog.Error{Type: "KeyError"}})
+		r.mark()
+		time.Sleep(time.Minute) // so the ids still count after the cut
+		body := `{"id":"` + r.id + `"}`
+		r.tell(`run.resolve#done {"id":"$r"}`)
+		r.tell(`run.reopen#undone {"id":"$r"}`)
+		again := r.must("a", "run.retry", "again", body)
+		r.cut()
+		r.tell(`run.get {"id":"$r"} => not_found`)
+		r.tell(`run.resolve#done {"id":"$r"} => ={"run":"` + r.id + `"}`)
+		r.tell(`run.reopen#undone {"id":"$r"} => ={"run":"` + r.id + `"}`)
+		if got := r.must("b", "run.retry", "again", body); got != again {
+			t.Errorf("got %s, want %s", got, again)
+		}
 	})
 }
 
@@ -230,6 +261,7 @@ func TestKeepStepsIsRefusedWithoutTheDataOfCalls(t *testing.T) {
 		r.end(command.EndedFailed, command.Reported{Final: true, Error: eventlog.Error{Type: "CallFailed"}})
 		r.cut()
 		r.tell(`run.retry {"id":"$r","keep_steps":true} => not_found keep_steps`)
+		r.tell(`run.retry_many {"ids":["$r"],"keep_steps":true} => {"matched":0,"steps_gone":1}`)
 		r.tell(`run.retry {"id":"$r"} => {"status":"Queued"}`)
 	})
 }

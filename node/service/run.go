@@ -50,6 +50,14 @@ func (h *runs) retry(ctx context.Context, r *request, in api.Call) (any, error) 
 	if in.ID == "" {
 		return nil, api.Errorf(api.Invalid, "id", "id is missing: give the id of the run to repeat")
 	}
+	past, err := h.changer.past(ctx, r) // first, as a cut may have removed the old run since
+	if err != nil {
+		return nil, err
+	}
+	if run := runMadeBy(past); run != "" {
+		*r.stored = true
+		return h.reader.Run(ctx, r.caller(), run)
+	}
 	job, err := h.reader.JobOfRun(ctx, r.caller(), in.ID)
 	if err != nil {
 		return nil, err
@@ -78,6 +86,16 @@ func (h *runs) resolves(done bool) verb {
 	return decoded(h.reader, func(ctx context.Context, r *request, in api.Resolve) (any, error) {
 		if in.ID == "" {
 			return nil, api.Errorf(api.Invalid, "id", "id is missing: give the id of a run that failed, see run.failures")
+		}
+		past, err := h.changer.past(ctx, r) // first, as a cut may have removed the run since
+		if err != nil {
+			return nil, err
+		}
+		for _, p := range past {
+			if d, ok := p.event.Data.(*eventlog.Updated); ok && d.Has(eventlog.FieldResolved) {
+				*r.stored = true
+				return h.reader.Resolved(ctx, r.caller(), p.event.Subject, d.Resolution())
+			}
 		}
 		job, err := h.reader.FailedRun(ctx, r.caller(), "id", in.ID)
 		if err != nil {

@@ -3,8 +3,10 @@ package service
 import (
 	"context"
 	"hash/fnv"
+	"slices"
 	"time"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/query"
@@ -85,7 +87,45 @@ func (m *retryMany) changed(ctx context.Context) (int, error) {
 // selected lists the runs to repeat, the oldest first. It counts those that are left out.
 func (m *retryMany) selected(ctx context.Context, until uint64) (found query.Found, err error) {
 	found, m.found, err = m.runs.reader.Repeatable(ctx, m.r.caller(), m.in, until, m.batch())
+	if err != nil || !m.in.KeepSteps {
+		return found, err
+	}
+	var first projection.Mark
+	if err := m.runs.scheduler.Look(func(st *projection.State) { first = st.History().First }); err != nil || first.Seq == 0 {
+		return found, err
+	}
+	found.First = slices.DeleteFunc(found.First, func(of query.Selected) bool {
+		gone := false
+		if err == nil && of.Created <= first.Time {
+			gone, err = m.lacksSteps(ctx, of.ID)
+		}
+		if gone {
+			found.Count, m.found.StepsGone = found.Count-1, m.found.StepsGone+1
+		}
+		return gone
+	})
 	return found, err
+}
+
+// lacksSteps reports whether a cut has removed what keep_steps needs of a run. It reads the log only if calls of it have failed.
+func (m *retryMany) lacksSteps(ctx context.Context, id string) (bool, error) {
+	var job projection.Job
+	var journal eventlog.Journal
+	if err := m.runs.scheduler.Look(func(st *projection.State) {
+		if found := st.Job(id); found != nil && found.Live.Progress != nil {
+			job, journal = found.Copy(), st.Journal(found)
+		}
+	}); err != nil || job.ID == "" {
+		return false, err
+	}
+	if lacks := len(journal.Steps) < job.Progress().Steps; lacks || command.KeptSteps(journal).Partial == nil {
+		return lacks, nil
+	}
+	err := m.runs.keepSteps(ctx, new(command.Call), &job)
+	if api.Is(err, api.NotFound) {
+		return true, nil
+	}
+	return false, err
 }
 
 // commands makes the commands that repeat the first runs of a chunk. It stops in time to store them: with keep_steps it reads
@@ -113,6 +153,10 @@ func (m *retryMany) commands(ctx context.Context, chunk []query.Selected) ([]com
 		c, err := command.NewRetry(by, api.Call{Once: true}, &job, m.runs.changer.newRunID(job.ID))
 		if err == nil && m.in.KeepSteps {
 			err = m.runs.keepSteps(ctx, &c, &job)
+		}
+		if api.Is(err, api.NotFound) { // a cut came after the selection
+			commands = append(commands, command.Refused{By: by, Err: api.AsError(err)})
+			continue
 		}
 		if err != nil {
 			return nil, err

@@ -39,10 +39,15 @@ func (h *messages) listUnmatched(ctx context.Context, r *request, _ api.Unmatche
 		return nil, err
 	}
 	var rules []*projection.Rule
-	if err := h.reader.Read(ctx, r.caller(), func(st *projection.State) { rules = st.Rules() }); err != nil {
+	var first projection.Mark
+	if err := h.reader.Read(ctx, r.caller(), func(st *projection.State) { rules, first = st.Rules(), st.History().First }); err != nil {
 		return nil, err
 	}
-	subjects := h.unmatched.since(eventlog.TimeOf(time.Now().Add(-api.UnmatchedFor)))
+	oldest := eventlog.TimeOf(time.Now().Add(-api.UnmatchedFor))
+	if first.Seq != 0 { // a subject may be what an erasure was for
+		oldest = max(oldest, first.Time)
+	}
+	subjects := h.unmatched.since(oldest)
 	for n, s := range subjects {
 		if at := slices.IndexFunc(rules, func(r *projection.Rule) bool { return r.Subscribes(s.Subject) }); at >= 0 {
 			subjects[n].Rule = eventlog.Ref{ID: rules[at].ID, Name: rules[at].Name}

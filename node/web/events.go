@@ -43,6 +43,9 @@ func (s *Server) events(w http.ResponseWriter, r *http.Request) {
 	}
 	opened := s.session.Load()
 	if opened != nil && resumes {
+		if first, _ := opened.Feed.Beginning(); after.Seq == 0 && first > 1 { // 0 is wherever history begins
+			after = eventlog.Place{Seq: first - 1, Index: eventlog.WholeCommit}
+		}
 		if err := checkPlace(r.Context(), opened.Feed, after); err != nil {
 			refuse(w, err)
 			return

@@ -35,6 +35,16 @@ func TestAStreamBeginsWithTheNextEvent(t *testing.T) {
 	}
 }
 
+func TestPlaceZeroIsWhereHistoryBegins(t *testing.T) {
+	p := start(t)
+	p.store("sci_1")
+	p.store("sci_2")
+	p.first.Store(2)
+	if got := p.listen("/api/events?after=0&places=true").subjects(1); got[0] != "sci_2" {
+		t.Errorf("the first event is of %v, want sci_2", got)
+	}
+}
+
 // A browser that reconnects gets all events that it has missed.
 func TestAReconnectedReaderMissesNoEvent(t *testing.T) {
 	p := start(t)

@@ -17,6 +17,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/feed"
 	"github.com/belfryhq/belfry/node/login"
@@ -31,9 +32,12 @@ type testServer struct {
 	t     *testing.T
 	log   *memlog.Log
 	last  atomic.Uint64
+	first atomic.Uint64 // where history begins
 	nats  *server.Server
 	reply func(*nats.Msg) // answers a request to the API
 }
+
+func (p *testServer) beginning() (uint64, eventlog.Time) { return p.first.Load(), 0 }
 
 // start starts a server for the time of the test. Its API answers with the subject, the id and the body of the
 // request.
@@ -66,7 +70,7 @@ func startWith(t *testing.T, heartbeat time.Duration) *testServer {
 	t.Cleanup(p.Stop)
 	p.Open(web.API{
 		Callers: natstest.Connect(t, p.nats),
-		Feed:    feed.New(feed.Config{Log: p.log, LastSeq: p.last.Load, Logger: slog.New(slog.DiscardHandler)}),
+		Feed:    feed.New(feed.Config{Log: p.log, LastSeq: p.last.Load, Beginning: p.beginning, Logger: slog.New(slog.DiscardHandler)}),
 	})
 	return p
 }

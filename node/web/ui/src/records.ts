@@ -522,6 +522,8 @@ export interface RetriedMany {
   deleted: number
   settled?: number
   done?: number
+  steps_gone?: number
+  history_since?: string
   repeated_batch?: string
   batch?: string
   seq?: number
@@ -656,7 +658,7 @@ export interface Run extends Meta {
   called_by?: CalledBy
   /** of a called run: the first texts and numbers of its data, for people */
   about?: string
-  /** how many `runs` it has called, and how many of them `failed`; only in lists with `top_level` */
+  /** how many `runs` it has called, and how many of them `failed`; only in lists with `top_level`, and without those that a cut has removed */
   called?: Called
   /** `step`, `kind`, `since`, `until`, `signals`, `by`, `calls` and `calls_left` of the step in which it waits */
   waiting?: Wait
@@ -693,7 +695,7 @@ export interface Run extends Meta {
   stopped?: string
   /** the fields that [your role](#roles) may not see; absent if the record is whole */
   hidden?: string[]
-  /** when history begins, if a cut has removed the first `steps` of a run that has ended */
+  /** when history begins, if a cut has removed the first `steps` of a run that has ended, or may have removed its `logs` */
   history_since?: string
 }
 
@@ -701,6 +703,7 @@ export interface RunLogs {
   lines: LogLine[]
   truncated: boolean
   missing?: string
+  history_since?: string
   left_out?: LeftOut
   live?: LogLine[]
   more: boolean

@@ -5,7 +5,7 @@ import { differences } from "../differences"
 import { now, useAnswer } from "../live"
 import { count, Empty, visible } from "../parts"
 import { moment, span, utc } from "../time"
-import { historyEvent } from "./retention"
+import { HistoryBegins, historyEvent } from "./retention"
 import { waitWords } from "./waiting"
 import type { Effect, RunStep } from "../records"
 
@@ -23,7 +23,7 @@ export interface Event {
 }
 
 /** Events, the newest first, with the names of their records by id. */
-export interface Events { events: Event[]; next: string; names: Record<string, string> }
+export interface Events { events: Event[]; next: string; names: Record<string, string>; history_since?: string }
 
 /** The actor of what Belfry does by itself. */
 export const itself = "belfry"
@@ -133,8 +133,10 @@ const eventsMax = 50
 /** The life of a record, the latest at the end: all of it, or the events with these verbs. */
 export function History({ id, verbs, none }: { id: string; verbs?: string[]; none?: string }) {
   const answer = useAnswer<Events>("audit.events", { id, verbs, newest: true, limit: eventsMax }, [id])
-  if (!answer.value?.events.length) return <Empty answer={answer} what="events">{none}</Empty>
+  const cut = answer.value?.history_since && <HistoryBegins />
+  if (!answer.value?.events.length) return <>{cut}<Empty answer={answer} what={cut ? "events since then" : "events"}>{none}</Empty></>
   return <>
+    {cut}
     {answer.value.next && <p><a class="text" href={"/audit?id=" + id}>What was before</a></p>}
     <dl>{answer.value.events.toReversed().map(event => <>
       <dt class="mono" title={utc(event.time)}>{moment(event.time, now.peek(), true)}</dt>

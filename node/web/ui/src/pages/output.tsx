@@ -6,6 +6,7 @@ import { useAnswer } from "../live"
 import { count, ErrorNote, say, When } from "../parts"
 import type { Events } from "./history"
 import { Log } from "./log"
+import { HistoryBegins } from "./retention"
 import type { LeftOut, RunLogs } from "../records"
 
 interface Printed {
@@ -15,6 +16,8 @@ interface Printed {
   live: Line[]
   leftOut?: LeftOut
   missing?: string
+  /** Where history begins, if the run is older and lacks output. */
+  cut?: string
   /** Why the attempt failed. */
   failure?: Failure
   error?: ApiError
@@ -49,9 +52,9 @@ function usePrinted(id: string, attempt: number, whole: boolean): Printed {
   return printed
 }
 
-function join(last: Printed, { attempt, lines, live = [], left_out, missing, error }: RunLogs): Printed {
+function join(last: Printed, { attempt, lines, live = [], left_out, missing, history_since, error }: RunLogs): Printed {
   return {
-    attempt, live, failure: error,
+    attempt, live, failure: error, cut: history_since ?? last.cut,
     lines: lines.length ? [...last.lines, ...lines] : last.lines,
     leftOut: left_out ? { ...left_out, line: last.lines.length + left_out.line } : last.leftOut,
     missing: [last.missing, missing].filter(Boolean).join(", "),
@@ -80,12 +83,13 @@ export function Output({ run }: { run: Run }) {
       {lines.length + live.length > 0 && <CopyAndDownload copy={copyLines} download={() => save(run, printed)} />}
     </div>
     {missing && <p class="soft pad bare">Lost or no longer kept: {missing}.</p>}
+    {missing && printed.cut && <div class="pad bare"><HistoryBegins /></div>}
     {error && <div class="pad bare"><ErrorNote error={error} /></div>}
     {!failure && !whole && attempt > 0 && (attempt < run.attempt || run.status === "Queued") && <Snoozed run={run} attempt={attempt} />}
     {failure && !whole && attempt < run.attempt && <pre class="pad bare"><b class="bad">{failure.type}: {failure.message}</b>{failure.traceback && "\n" + failure.traceback}</pre>}
     {lines.length + live.length
       ? <Log key={whole || attempt} lines={lines} live={live} leftOut={printed.leftOut} missing={missing} follow={open && (!chosen || chosen === run.attempt)} />
-      : <p class="soft pad">{chosen && chosen < run.attempt ? "It printed nothing." : run.status === "Processing" || whole && open ? "Nothing yet." : run.status === "Queued" && !run.attempt ? "It has not started." : "It printed nothing."}</p>}
+      : !missing && <p class="soft pad">{chosen && chosen < run.attempt ? "It printed nothing." : run.status === "Processing" || whole && open ? "Nothing yet." : run.status === "Queued" && !run.attempt ? "It has not started." : "It printed nothing."}</p>}
   </>
 }
 

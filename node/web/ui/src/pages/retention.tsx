@@ -44,6 +44,6 @@ export function Retention({ history: h }: { history: HistoryStatus }) {
       {h.disk_full && <><dt>Disk full</dt><dd><When at={h.disk_full} />, at today's rate</dd></>}
       {erasure && <><dt>Last erasure</dt><dd>{erasure.cut_at ? <>cuts <When at={erasure.cut_at} /></> : erasure.pending.length ? "waits for " + erasure.pending.join(", ") : "done on all members" + (erasure.unchecked ? "; the files of your NATS servers are not checked" : "")}</dd></>}
     </dl>
-    <p><small>To limit history, run <code>belfry history set --keep 90d</code>.</small></p>
+    <p><small>To {h.keep || h.keep_bytes ? "change the limits, run a command such as" : "limit history, run"} <code>belfry history set --keep 90d</code>.</small></p>
   </div>
 }

@@ -3,10 +3,13 @@ import { useAnswer, useReloading } from "../live"
 import { Empty, RefLink, When } from "../parts"
 import type { RuleMessages, Unmatched } from "../records"
 import { Does } from "./history"
+import { HistoryBegins } from "./retention"
 
 export function LastMessages({ id }: { id: string }) {
   const answer = useAnswer<RuleMessages>("rule.messages", { id }, ["message"])
+  const cut = answer.value?.history_since
   return <div class="sheet">
+    {cut && <div class="pad bare"><HistoryBegins /></div>}
     {answer.value?.messages.length
       ? <table>
         <thead><tr><th>When</th><th>Message</th><th>The rule</th></tr></thead>
@@ -16,7 +19,7 @@ export function LastMessages({ id }: { id: string }) {
           <td>{m.more && <div>canceled {m.more} more</div>}{m.effects.map(e => <div class={e.did === "failed" ? "bad" : ""}><Does effect={e} /></div>)}</td>
         </tr>)}</tbody>
       </table>
-      : <Empty answer={answer} what="messages yet" />}
+      : <Empty answer={answer} what={cut ? "messages since then" : "messages yet"} />}
   </div>
 }
 

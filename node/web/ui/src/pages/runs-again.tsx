@@ -10,11 +10,12 @@ import type { RetriedMany } from "../records"
 interface Which { status?: string; ids?: string[]; [filter: string]: unknown }
 
 /** What is left out, and who has run it again already. */
-function LeftOut({ of: { repeated, deleted, settled = 0, repeated_batch: batch } }: { of: RetriedMany }) {
+function LeftOut({ of: { repeated, deleted, settled = 0, steps_gone: gone = 0, repeated_batch: batch } }: { of: RetriedMany }) {
   const latest = useAnswer<Page<Run>>("run.list", batch ? { batch, limit: 1 } : undefined).value?.records[0]
   return <>
     {repeated > 0 && <p class="soft">{count(repeated, "run")} {repeated === 1 ? "is" : "are"} left out: {latest?.created_by ?? "somebody"} has run {repeated === 1 ? "it" : "them"} again already.</p>}
     {settled > 0 && <p class="soft">{count(settled, "run")} {settled === 1 ? "is" : "are"} left out: a later run has completed, somebody is done with the failure, or it was a try or the call of a step. Select runs to repeat them all the same.</p>}
+    {gone > 0 && <p class="soft">{count(gone, "run")} {gone === 1 ? "is" : "are"} left out: the first steps are older than history, and cannot be kept.</p>}
     {deleted > 0 && <p class="soft">{count(deleted, "run")} {deleted === 1 ? "is" : "are"} left out: the function or the user was deleted.</p>}
   </>
 }
@@ -23,7 +24,7 @@ const show = (batch?: string) => () => go("/runs?batch=" + batch)
 
 /** Says that others were faster, and offers to show their runs. */
 function sayNone(found: RetriedMany, status: string): void {
-  if (!found.repeated) throw new ApiError("invalid", `There is no ${status} run to run again${found.deleted ? ": the function or the user was deleted" : ""}.`)
+  if (!found.repeated) throw new ApiError("invalid", `There is no ${status} run to run again${found.deleted ? ": the function or the user was deleted" : found.steps_gone ? ": the first steps are older than history, and cannot be kept" : ""}.`)
   askFirst({ title: "Nothing is left to run again", says: <LeftOut of={found} />, yes: "Show the new runs", no: "Close", act: show(found.repeated_batch) })
 }
 
@@ -33,7 +34,7 @@ function sayNone(found: RetriedMany, status: string): void {
  */
 export async function askRunAgain(which: Which, done?: () => void, what?: ComponentChildren): Promise<void> {
   const status = (which.status ?? "Failed").toLowerCase()
-  const found = await ask<RetriedMany>("run.retry_many", { ...which, dry_run: true })
+  const found = await ask<RetriedMany>("run.retry_many", { ...which, dry_run: true, keep_steps: status === "failed" })
   if (!found.matched) return sayNone(found, status)
   const filtered = Object.keys(which).some(name => name !== "status")
   const act = async () => {

@@ -27,7 +27,7 @@ export function Stats({ filter }: { filter: { trigger?: string; function?: strin
           <p><Rate of={stats} runs={runs(stats.since, stats.until)} />. {stats.slowest_run && took(stats)}</p>
           <p><small>Canceled runs, repetitions and tries do not count.</small></p>
         </>
-        : <Empty answer={answer} what="runs">No run has ended in this time.</Empty>}
+        : <Empty answer={answer} what="runs">No run of this time has ended.</Empty>}
     </div>
     {stats && stats.steps.length > 0 && <Chart stats={stats} runs={runs} />}
   </div>
