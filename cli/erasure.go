@@ -38,6 +38,7 @@ func eraseHistory(ctx context.Context, s *session) error {
 	if !s.line.flags.Bool("yes") {
 		warnings := []string{
 			"this erases everybody's history: all ended runs with their data, results and output, and all events so far",
+			"afterwards the ids of ended items and of messages are free: an import or a delivery that is repeated runs again",
 			"functions, triggers, rules, users, and all that waits or runs stay; backups are not changed",
 		}
 		if err := confirmLoss(ctx, s.term, warnings, "erase all history?"); err != nil {

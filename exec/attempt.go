@@ -13,6 +13,7 @@ type attempt struct {
 	id        wire.Attempt
 	run       *wire.Run // nil once ended
 	partition int
+	claimSeq  uint64
 	state     wire.AttemptState
 	received  time.Time
 	cancel    context.CancelCauseFunc // set while running
@@ -47,7 +48,7 @@ type attempts struct {
 
 func (s *attempts) add(r *wire.Run, now time.Time) {
 	a := &attempt{
-		id: wire.Attempt{Run: r.Run, Attempt: r.Attempt}, run: r, partition: r.Partition,
+		id: wire.Attempt{Run: r.Run, Attempt: r.Attempt}, run: r, partition: r.Partition, claimSeq: r.ClaimSeq,
 		state: wire.AttemptQueued, received: now,
 	}
 	s.byID[a.id] = a

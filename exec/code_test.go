@@ -34,7 +34,7 @@ func TestTheCodeCacheIsBounded(t *testing.T) {
 func TestStoredAttemptsAreRemembered(t *testing.T) {
 	var f fence
 	for i := range 3 * storedMax {
-		f.remember(wire.Attempt{Run: "r", Attempt: i})
+		f.remember(storedClaim{Attempt: wire.Attempt{Run: "r", Attempt: i}})
 		for _, last := range []int{i, max(0, i-storedMax+1)} {
 			r := wire.Run{RunSpec: wire.RunSpec{Run: "r", Attempt: last}}
 			if err := f.admit(&r); !errors.Is(err, errStored) {
@@ -44,5 +44,19 @@ func TestStoredAttemptsAreRemembered(t *testing.T) {
 	}
 	if n := len(f.stored) + len(f.olderStored); n > 2*storedMax {
 		t.Errorf("got %d remembered attempts, want at most %d", n, 2*storedMax)
+	}
+}
+
+// After a cut of history, a caller may create an item with the same id again.
+func TestALaterClaimWithTheSameIDIsNoCopy(t *testing.T) {
+	var f fence
+	run := wire.Run{ClaimSeq: 7, RunSpec: wire.RunSpec{Run: "r", Attempt: 1}}
+	f.remember(storedClaim{wire.Attempt{Run: run.Run, Attempt: run.Attempt}, run.ClaimSeq})
+	if f.admit(&run) == nil {
+		t.Error("a copy of the stored attempt is admitted")
+	}
+	run.ClaimSeq = 900
+	if err := f.admit(&run); err != nil {
+		t.Errorf("the new attempt is refused: %v", err)
 	}
 }

@@ -23,8 +23,14 @@ var (
 type fence struct {
 	// oldestOpen is the oldest open claim on this executor. It never decreases.
 	oldestOpen uint64
-	// stored are attempts whose reports were stored. When it is full, it replaces olderStored.
-	stored, olderStored map[wire.Attempt]bool
+	// stored has the claims of attempts whose reports were stored. When it is full, it replaces olderStored.
+	stored, olderStored map[storedClaim]bool
+}
+
+// storedClaim includes the claim's commit, since the id of a run is free again when that has ended with history.
+type storedClaim struct {
+	wire.Attempt
+	seq uint64
 }
 
 // admit returns nil if a run is new. Otherwise it returns why to ignore the run.
@@ -33,16 +39,16 @@ func (f *fence) admit(r *wire.Run) error {
 	if r.ClaimSeq < f.oldestOpen {
 		return errLateCopy
 	}
-	if id := (wire.Attempt{Run: r.Run, Attempt: r.Attempt}); f.stored[id] || f.olderStored[id] {
+	if id := (storedClaim{wire.Attempt{Run: r.Run, Attempt: r.Attempt}, r.ClaimSeq}); f.stored[id] || f.olderStored[id] {
 		return errStored
 	}
 	return nil
 }
 
 // remember notes that the report of an attempt was stored.
-func (f *fence) remember(id wire.Attempt) {
+func (f *fence) remember(id storedClaim) {
 	if f.stored == nil || len(f.stored) >= storedMax {
-		f.olderStored, f.stored = f.stored, map[wire.Attempt]bool{}
+		f.olderStored, f.stored = f.stored, map[storedClaim]bool{}
 	}
 	f.stored[id] = true
 }

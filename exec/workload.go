@@ -114,7 +114,7 @@ func (w *workload) stored(m *wire.Stored, now time.Time) error {
 		// Only Cancel ends an attempt that is queued or running.
 		if a := w.attempts.byID[id]; a != nil && a.state == wire.AttemptEnded {
 			w.attempts.forget(a)
-			w.fence.remember(id)
+			w.fence.remember(storedClaim{id, a.claimSeq})
 		}
 	}
 	signal(w.changed)

@@ -141,6 +141,7 @@ func (s *State) evolveHistory(e *eventlog.Event, seq uint64) {
 		h.Uptime, h.Erasing, h.Padded, s.local.Parts = d.Uptime, false, 0, nil
 		if d.Erases {
 			h.Erasure = h.LastMark()
+			s.eraseResolutions()
 		}
 		s.dropEndedPauses(e.Time)
 	case *eventlog.HistoryRestated:
@@ -151,6 +152,7 @@ func (s *State) evolveHistory(e *eventlog.Event, seq uint64) {
 		h.Padded += d.Bytes
 	case *eventlog.HistoryCut:
 		h.cut(d)
+		s.dropResolutions(d.FirstSeq)
 	case *eventlog.HistoryCleared:
 		for s.clear(seq); d.Done && !s.HasCleared(); { // only the portions of another release leave a rest
 			s.clear(seq)

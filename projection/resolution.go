@@ -46,6 +46,37 @@ func (r *Resolutions) apply(e *eventlog.Event) bool {
 	return true
 }
 
+// editResolutions changes those of all functions and automations. edit gets a copy of a list.
+func (s *State) editResolutions(edit func([]Resolution) []Resolution) {
+	for _, entity := range []eventlog.Entity{eventlog.EntityFunction, eventlog.EntityAutomation} {
+		records := s.definitions[entity].byID
+		for id, r := range records.inMemory() {
+			if old := ResolutionsOf(r).Resolved; len(old) > 0 {
+				r = r.clone()
+				ResolutionsOf(r).Resolved = edit(slices.Clone(old))
+				records.put(id, r)
+			}
+		}
+	}
+}
+
+// dropResolutions follows a cut: the runs that they cover have ended with history.
+func (s *State) dropResolutions(first uint64) {
+	s.editResolutions(func(list []Resolution) []Resolution {
+		return slices.DeleteFunc(list, func(r Resolution) bool { return r.UntilSeq < first })
+	})
+}
+
+// eraseResolutions follows the mark of an erasure. The sweep would carry their errors, which may quote data, over that mark.
+func (s *State) eraseResolutions() {
+	s.editResolutions(func(list []Resolution) []Resolution {
+		for n := range list {
+			list[n].Error = ""
+		}
+		return list
+	})
+}
+
 // Of returns what somebody has said of a failure; zero if nobody has.
 func (r *Resolutions) Of(failure uint32) Resolution {
 	for _, said := range r.Resolved {

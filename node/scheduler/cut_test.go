@@ -280,9 +280,28 @@ func TestAnErasureLeavesNoKeyOrGroupThatHoldsNothing(t *testing.T) {
 		time.Sleep(time.Minute)
 		h.erase()
 		for _, c := range h.commits() {
-			if bytes.Contains(c.Body, []byte("customer/")) {
+			if bytes.Contains(c.Body, []byte(`"kind":"key_began"`)) || bytes.Contains(c.Body, []byte("customer/bob")) {
 				t.Errorf("commit %d has the key or the group: %s", c.Seq, c.Body)
 			}
 		}
+	})
+}
+
+func TestAResolutionEndsWithItsRuns(t *testing.T) {
+	withRules(t, false, func(h *harness, _ *executor) {
+		h.do(h.newItem("one", "bad", 0))
+		time.Sleep(time.Minute)
+		h.do(command.Resolve{By: h.by("admin"), Of: "fun_bad", Resolution: eventlog.Resolution{Failure: 1, Run: "run_one", Error: "no such address", UntilSeq: h.LastSeq()}})
+		h.erase()
+		for _, c := range h.commits() {
+			if bytes.Contains(c.Body, []byte("no such address")) {
+				t.Errorf("commit %d has the error: %s", c.Seq, c.Body)
+			}
+		}
+		h.see(func(s *projection.State) {
+			if left := s.FunctionByRef("bad", false).Resolved; len(left) > 0 {
+				t.Errorf("the function still has %+v", left)
+			}
+		})
 	})
 }

@@ -216,6 +216,7 @@ func answersOf(t *testing.T, node string) (answers []string) {
 			}
 			text = sizes.ReplaceAllString(strings.ReplaceAll(text, "~~", "~"), "") // the ids of forwarded requests are longer
 			text = hookRandoms.ReplaceAllString(text, "$1")
+			text = sealHashes.ReplaceAllString(text, "") // the two logs have other ids
 			text = tokenRandoms.ReplaceAllString(text, "")
 			text = ulids.ReplaceAllStringFunc(text, func(id string) string {
 				if numbers[id] == "" {
@@ -229,6 +230,8 @@ func answersOf(t *testing.T, node string) (answers []string) {
 	})
 	return answers
 }
+
+var sealHashes = regexp.MustCompile(`:[0-9a-f]{64}`)
 
 // A standby gives the same answer as the leader, for every verb.
 func TestAnyNodeGivesTheSameAnswer(t *testing.T) {

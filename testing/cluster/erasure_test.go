@@ -120,6 +120,7 @@ func wantOutput(t *testing.T, p *cluster.Process, of markedRun) {
 }
 
 func TestHistoryLeavesTheFiles(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	program := cluster.QuickCuts(t)
 	for name, test := range map[string]func(*testing.T, string){

@@ -68,6 +68,7 @@ func (w *twins) commit(t *rapid.T) {
 	}
 	m.Body = eventlog.AppendCommit(nil, all, make([]uint64, len(all)))
 	w.log = append(w.log, m)
+	w.memory.Digest(m.Seq, m.Body, nil)
 	w.memory.Advance(m.Seq, m.ID)
 	must(t, read(w.stored.state, w.log[m.Seq-1:], rules{silent: true}))
 }

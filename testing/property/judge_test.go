@@ -212,6 +212,9 @@ func readBack(jobs []*projection.Job, log []eventlog.Message) error {
 		}
 		was := projection.JobFromLog(events, seqs)
 		was.Repeated = i.Repeated // the event of another run sets it
+		if r := was.Live.Run; r != nil && i.Live.Run != nil { // these come from the events of its function
+			r.Version, r.Timeout = i.Live.Run.Version, i.Live.Run.Timeout
+		}
 		x, errX := cbor.Marshal(was)
 		y, errY := cbor.Marshal(i)
 		if errX != nil || errY != nil || !bytes.Equal(x, y) {

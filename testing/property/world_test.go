@@ -253,8 +253,10 @@ func (w *world) store() bool {
 	}
 	w.append(l.name, c)
 	l.inLog++
-	l.state.Advance(c.seq, c.id)
-	l.twin.Advance(c.seq, c.id)
+	for _, s := range []*projection.State{l.state, l.twin} {
+		s.Digest(c.seq, w.log[c.seq-1].Body, nil)
+		s.Advance(c.seq, c.id)
+	}
 	return true
 }
 
