@@ -103,8 +103,22 @@ func (w *world) cut() {
 	if len(l.commits) > 0 {
 		commit = l.commits[len(l.commits)-1].id
 	}
-	l.checkpoint(w.seqOfOpen(), commit)
+	seq := w.seqOfOpen()
 	l.open = nil
+	w.digest()
+	l.checkpoint(seq, commit)
+}
+
+// digest adds the leader's closed commits to its seal, also those that the log still lacks.
+func (w *world) digest() {
+	l := w.leader
+	for n, c := range l.commits[l.inLog:] {
+		if seq := uint64(len(w.log) + n + 1); c != l.open && seq > l.state.History().Seal.Seq {
+			body := eventlog.AppendCommit(nil, c.encoded, c.prev)
+			l.state.Digest(seq, body, nil)
+			l.twin.Digest(seq, body, nil)
+		}
+	}
 }
 
 // partitionOf returns the partition of an item, a run or a trigger.
@@ -251,12 +265,11 @@ func (w *world) store() bool {
 	if c == l.open {
 		l.open = nil
 	}
+	w.digest()
 	w.append(l.name, c)
 	l.inLog++
-	for _, s := range []*projection.State{l.state, l.twin} {
-		s.Digest(c.seq, w.log[c.seq-1].Body, nil)
-		s.Advance(c.seq, c.id)
-	}
+	l.state.Advance(c.seq, c.id)
+	l.twin.Advance(c.seq, c.id)
 	return true
 }
 

@@ -304,7 +304,9 @@ func (d *drawer) draw() (verb string, in body) {
 		in = body{"seq": 1 + d.random.number(200), "bytes": 4096}
 	case verb == "cluster.resume":
 		in = body{"overdue": pick(d.random, []string{"run", "skip"})}
-	case entity == "cluster", verb == "audit.verify", verb == "audit.seal", verb == "user.roles", verb == "function.templates", verb == "message.unmatched":
+	case verb == "history.set":
+		in = body{"keep": "90d"}
+	case entity == "cluster", verb == "history.cut", verb == "audit.verify", verb == "audit.seal", verb == "user.roles", verb == "function.templates", verb == "message.unmatched":
 		in = body{}
 	default:
 		in = body{"id": d.id(entity)}
