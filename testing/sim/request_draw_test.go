@@ -30,6 +30,9 @@ type drawer struct {
 func newDrawer(rng *random) *drawer {
 	d := &drawer{random: rng, known: map[string][]string{}}
 	for entity, verbs := range api.Verbs() {
+		if entity == string(eventlog.EntityHistory) {
+			continue // the callers compare answers with the whole past; the worlds of TestSeeds cut history
+		}
 		for _, verb := range verbs {
 			d.verbs = append(d.verbs, entity+"."+verb)
 		}
@@ -304,9 +307,7 @@ func (d *drawer) draw() (verb string, in body) {
 		in = body{"seq": 1 + d.random.number(200), "bytes": 4096}
 	case verb == "cluster.resume":
 		in = body{"overdue": pick(d.random, []string{"run", "skip"})}
-	case verb == "history.set":
-		in = body{"keep": "90d"}
-	case entity == "cluster", verb == "history.cut", verb == "audit.verify", verb == "audit.seal", verb == "user.roles", verb == "function.templates", verb == "message.unmatched":
+	case entity == "cluster", verb == "audit.verify", verb == "audit.seal", verb == "user.roles", verb == "function.templates", verb == "message.unmatched":
 		in = body{}
 	default:
 		in = body{"id": d.id(entity)}
