@@ -21,6 +21,7 @@ import (
 
 // make cuts runs it with 100,000 items, 1,000 runs and 100 cuts.
 func TestWhatIsAliveSurvivesManyCuts(t *testing.T) {
+	setting.Long(t)
 	items, runs, cuts := setting.Number(t, "CUT_ITEMS", 1000), setting.Number(t, "CUT_RUNS", 20), setting.Number(t, "CUT_TIMES", 7)
 	withHistory(t, func(t *testing.T, h *harness, p *player) {
 		h.saveRows = 0

@@ -13,10 +13,12 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // The rule of node/history.md works as printed: each day it sends the newest seal, which is that of the log.
 func TestTheManualsRuleSendsASealEachDay(t *testing.T) {
+	setting.Long(t)
 	manual, err := os.ReadFile("../history.md")
 	if err != nil {
 		t.Fatal(err)

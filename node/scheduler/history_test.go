@@ -17,6 +17,7 @@ import (
 	"github.com/belfryhq/belfry/node/store"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 func (h *harness) limitHistory(keep time.Duration, bytes eventlog.Size) {
@@ -138,6 +139,7 @@ func TestALargeRunIsRestatedInParts(t *testing.T) {
 }
 
 func TestKeepLeavesBetweenFourAndSixQuarters(t *testing.T) {
+	setting.Long(t)
 	withHistory(t, func(t *testing.T, h *harness, _ *player) {
 		h.limitHistory(time.Hour, 0)
 		time.Sleep(90 * time.Minute)
@@ -151,6 +153,7 @@ func TestKeepLeavesBetweenFourAndSixQuarters(t *testing.T) {
 }
 
 func TestAClockThatJumpsAheadDeletesNothing(t *testing.T) {
+	setting.Long(t)
 	withHistory(t, func(t *testing.T, h *harness, _ *player) {
 		h.limitHistory(10*time.Hour, 0)
 		time.Sleep(2 * time.Hour) // more than a tenth of keep since the start
@@ -165,6 +168,7 @@ func TestAClockThatJumpsAheadDeletesNothing(t *testing.T) {
 }
 
 func TestRestartsDoNotKeepAnAgeFromCutting(t *testing.T) {
+	setting.Long(t)
 	withHistory(t, func(t *testing.T, h *harness, _ *player) {
 		h.limitHistory(time.Hour, 0)
 		for range 24 {
