@@ -4,7 +4,11 @@ import (
 	"bytes"
 	"encoding/hex"
 	"errors"
+	"os"
 	"path/filepath"
+	"time"
+
+	"github.com/go-json-experiment/json/jsontext"
 )
 
 // Names of the settings of a stream and of their checksum.
@@ -20,7 +24,7 @@ func CheckSettings(dir string) *Fault {
 	return fault
 }
 
-// FinishSettings completes the change that turns compression on, if a crash has interrupted it. Call it before a server
+// FinishSettings completes a change that turns compression on or notes an erasure, if a crash has interrupted it. Call it before a server
 // opens the stream, and after Check.
 func FinishSettings(dir string) error {
 	sum, fault := unfinished(dir)
@@ -30,7 +34,7 @@ func FinishSettings(dir string) error {
 	return replace(filepath.Join(dir, sumFile), []byte(sum))
 }
 
-// unfinished returns the right checksum if that of the stream in dir is still the one before compression was turned on.
+// unfinished returns the right checksum if that of the stream in dir is still the one from before such a change.
 // The server writes the settings first. It returns "" if the checksum is right.
 func unfinished(dir string) (sum string, _ *Fault) {
 	var content [2][]byte
@@ -53,5 +57,18 @@ func unfinished(dir string) (sum string, _ *Fault) {
 	case sumOf(bytes.Replace(settings, []byte(`"compression":"s2"`), []byte(`"compression":"none"`), 1)):
 		return sum, nil
 	}
+	// The note of the erasure before is unknown, so only the times of the files tell a crash from damage.
+	if bytes.Contains(settings, []byte(`"belfry_erased":`)) && jsontext.Value(settings).IsValid() && written(dir, settingsFile).After(written(dir, sumFile)) {
+		return sum, nil
+	}
 	return "", &Fault{File: filepath.Join(dir, settingsFile), Err: errors.New("the file does not match its checksum in meta.sum")}
+}
+
+// written is when a file was last changed; zero if it has just gone.
+func written(dir, name string) time.Time {
+	info, err := os.Stat(filepath.Join(dir, name))
+	if err != nil {
+		return time.Time{}
+	}
+	return info.ModTime()
 }

@@ -211,7 +211,7 @@ func readBack(jobs []*projection.Job, log []eventlog.Message) error {
 			events, seqs = append(commit[fired:fired+1:fired+1], events...), append([]uint64{i.Fired}, seqs...)
 		}
 		was := projection.JobFromLog(events, seqs)
-		was.Repeated = i.Repeated // the event of another run sets it
+		was.Repeated = i.Repeated                             // the event of another run sets it
 		if r := was.Live.Run; r != nil && i.Live.Run != nil { // these come from the events of its function
 			r.Version, r.Timeout = i.Live.Run.Version, i.Live.Run.Timeout
 		}
