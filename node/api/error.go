@@ -163,7 +163,7 @@ func AfterEnd(after, last uint64) *Error {
 	return Errorf(Invalid, "after", "the log ends at %d, before %d: it was restored from a backup, so read the records anew", last, after)
 }
 
-// BeforeHistory is the error of a request for what has ended with history. what is a sentence's subject with its verb.
+// BeforeHistory returns the error for something that a cut has removed. The argument what begins the message: "the steps are".
 func BeforeHistory(field, what string, since eventlog.Time, advice string) *Error {
 	return Errorf(NotFound, field, "%s gone, as history begins at %s: %s", what, since, advice)
 }
