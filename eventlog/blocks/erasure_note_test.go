@@ -11,7 +11,7 @@ import (
 func TestAKillAfterTheNoteOfAnErasureIsNoDamage(t *testing.T) {
 	for later, damaged := range map[string]bool{settingsFile: false, sumFile: true} {
 		dir := t.TempDir()
-		for name, content := range map[string]string{settingsFile: `{"metadata":{"belfry_erased":"73 0"}}`, sumFile: "0123456789abcdef"} {
+		for name, content := range map[string]string{settingsFile: `{"description":"erased at mark 73, up to 0"}`, sumFile: "0123456789abcdef"} {
 			if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600); err != nil {
 				t.Fatal(err)
 			}

@@ -58,7 +58,7 @@ func unfinished(dir string) (sum string, _ *Fault) {
 		return sum, nil
 	}
 	// The note of the erasure before is unknown, so only the times of the files tell a crash from damage.
-	if bytes.Contains(settings, []byte(`"belfry_erased":`)) && jsontext.Value(settings).IsValid() && written(dir, settingsFile).After(written(dir, sumFile)) {
+	if bytes.Contains(settings, []byte(`"description":"erased at `)) && jsontext.Value(settings).IsValid() && written(dir, settingsFile).After(written(dir, sumFile)) {
 		return sum, nil
 	}
 	return "", &Fault{File: filepath.Join(dir, settingsFile), Err: errors.New("the file does not match its checksum in meta.sum")}

@@ -10,8 +10,9 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// erasedKey is where the stream's settings note the last erasure: its mark, and the last sequence of output before it.
-const erasedKey, erasedForm = "belfry_erased", "%d %d"
+// erasedForm is the stream's description after an erasure: its mark, and the last sequence of output before it. NATS 2.9
+// has no metadata.
+const erasedForm = "erased at mark %d, up to %d"
 
 // Erase removes all output, once for the mark of an erasure. Only a purge of everything removes the bytes from the files, too.
 // A stream that has never been erased and is newer than restoredAfter comes from a later backup: it keeps its output.
@@ -32,7 +33,7 @@ func (s *Stream) Erase(ctx context.Context, mark uint64, restoredAfter time.Time
 		}
 	}
 	cfg := info.Config
-	cfg.Metadata = map[string]string{erasedKey: fmt.Sprintf(erasedForm, mark, info.State.LastSeq)}
+	cfg.Description = fmt.Sprintf(erasedForm, mark, info.State.LastSeq)
 	_, err = s.js.UpdateStream(ctx, cfg)
 	return err
 }
@@ -56,7 +57,7 @@ func (s *Stream) Erased(ctx context.Context) (mark, last uint64, err error) {
 }
 
 func erasureOf(info *jetstream.StreamInfo) (mark, last uint64) {
-	_, _ = fmt.Sscanf(info.Config.Metadata[erasedKey], erasedForm, &mark, &last) // both are 0 before the first one
+	_, _ = fmt.Sscanf(info.Config.Description, erasedForm, &mark, &last) // both are 0 before the first one
 	return mark, last
 }
 

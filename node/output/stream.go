@@ -112,7 +112,7 @@ func (s *Stream) open(ctx context.Context, js jetstream.JetStream) {
 // put creates the stream, or updates it.
 func (s *Stream) put(ctx context.Context, js jetstream.JetStream, cfg jetstream.StreamConfig) (jetstream.Stream, error) {
 	if found, err := js.Stream(ctx, cfg.Name); err == nil {
-		cfg.Metadata = found.CachedInfo().Config.Metadata // see erasedKey
+		cfg.Description = found.CachedInfo().Config.Description // see erasedForm
 		if s.cfg.KeepReplicas {
 			cfg.Replicas = found.CachedInfo().Config.Replicas
 		}
