@@ -56,6 +56,9 @@ func TestOnlyAClearedCutExplainsAMissingBeginning(t *testing.T) {
 		if !test.lost && found.First[0] != 'a'+mark-1 {
 			t.Errorf("%s: the first message is %.1q, want that of the mark", name, found.First)
 		}
+		if _, err := Message(dir, 1); !errors.Is(err, ErrPurged) {
+			t.Errorf("%s: message 1 has the error %v, want %v", name, err, ErrPurged)
+		}
 		_, ofReplica := ReadReplica(t.Context(), dir, "")
 		ofBackup := Log(t.Context(), dir, func(Stored) error { return nil })
 		if (ofReplica != nil) != test.lost || (ofBackup != nil) != test.lost {

@@ -2,13 +2,17 @@ package blocks
 
 import (
 	"cmp"
+	"fmt"
 	"io/fs"
 	"path/filepath"
 	"slices"
 )
 
+// ErrPurged says that the files begin after a message.
+var ErrPurged = fmt.Errorf("%w: it is before the first message", fs.ErrNotExist)
+
 // Message returns the content of one message of the stream in dir, without its headers.
-// A server may run on dir. The error is fs.ErrNotExist if the files lack the message. They may still have
+// A server may run on dir. The error is fs.ErrNotExist if the files lack the message, or ErrPurged. They may still have
 // one that is purged.
 func Message(dir string, seq uint64) ([]byte, error) {
 	folder := messagesOf(dir)
@@ -16,6 +20,7 @@ func Message(dir string, seq uint64) ([]byte, error) {
 	if fault != nil {
 		return nil, fault
 	}
+	missing := fs.ErrNotExist
 	for _, number := range slices.Backward(numbers) { // members ask for new messages
 		file := filepath.Join(folder, blockName(number))
 		switch first, err := firstOf(file); {
@@ -23,9 +28,11 @@ func Message(dir string, seq uint64) ([]byte, error) {
 			return nil, &Fault{File: file, Err: err}
 		case first != 0 && first <= seq:
 			return messageIn(dir, folder, number, seq)
+		case first > 1:
+			missing = ErrPurged
 		}
 	}
-	return nil, fs.ErrNotExist
+	return nil, missing
 }
 
 func messageIn(dir, folder string, number int, seq uint64) ([]byte, error) {

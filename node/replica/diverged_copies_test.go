@@ -21,9 +21,18 @@ func TestDivergedCopiesAreFound(t *testing.T) {
 		{"one member does not answer", map[string]string{"n2": "i"}, 1, ""},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			if same, others := compareIDs(at, test.named, own); same != test.same || strings.Join(others, " ") != test.others {
+			if _, same, others := compareIDs(at, test.named, own); same != test.same || strings.Join(others, " ") != test.others {
 				t.Errorf("got %d members with the same history and %v with another, want %d and [%s]", same, others, test.same, test.others)
 			}
 		})
+	}
+}
+
+// Else a member whose history begins after the others' copies would advise to wait for itself.
+func TestACopyFromBeforeACutIsNotWaitedFor(t *testing.T) {
+	own := func(seq uint64) string { return map[uint64]string{7: purged, 9: "i"}[seq] }
+	at := map[string]uint64{"n1": 7, "n2": 9, "n3": 9}
+	if asked, same, others := compareIDs(at, map[string]string{"n1": "g", "n2": purged, "n3": "i"}, own); asked != 1 || same != 1 || others != nil {
+		t.Errorf("got %d of %d members with the same history and %v with another, want only n3 to count", same, asked, others)
 	}
 }

@@ -12,4 +12,7 @@
 //	      └──▶ otherwise the server may start
 //
 // After a copy was moved aside, the server fills a new one from the others. Nothing is deleted.
+//
+// A copy that ends before the others' history begins has no event to compare. Its server starts, and replaces it. If it were
+// moved aside, each member that is down through an erasure would keep the erased data.
 package replica

@@ -79,8 +79,7 @@ func (r *Replica) askHistory(ctx context.Context, members *membership.Cluster, l
 			at[name] = min(c.Last, last)
 		}
 	}
-	h.asked = len(at)
-	h.same, h.differ = compareIDs(at, members.Events(ctx, at), r.Event)
+	h.asked, h.same, h.differ = compareIDs(at, members.Events(ctx, at), r.Event)
 	return h
 }
 
@@ -148,16 +147,20 @@ func (h history) older() (newest string, older []string) {
 }
 
 // compareIDs returns how many members have the same event as this one, and which members have another
-// one. at has the sequence to compare for each member, and events the id of its event there.
-func compareIDs(at map[string]uint64, events map[string]string, own func(seq uint64) string) (same int, others []string) {
+// one. at has the sequence to compare for each member, and events the id of its event there. A member does not count as
+// asked if one copy ends before the other begins: then only their Raft logs tell which is older.
+func compareIDs(at map[string]uint64, events map[string]string, own func(seq uint64) string) (asked, same int, others []string) {
+	asked = len(at)
 	for _, name := range slices.Sorted(maps.Keys(events)) {
-		switch own(at[name]) {
-		case "":
-		case events[name]:
+		switch id := own(at[name]); {
+		case id == purged || events[name] == purged:
+			asked--
+		case id == "":
+		case id == events[name]:
 			same++
 		default:
 			others = append(others, name)
 		}
 	}
-	return same, others
+	return asked, same, others
 }

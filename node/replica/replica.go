@@ -104,10 +104,15 @@ func (r *Replica) Check() error {
 	return fmt.Errorf("%w: this node's copy lacks events before sequence %d: start the node again, so that it gets a new copy from the others", eventlog.ErrDamaged, running.LastSeq)
 }
 
-// Event returns an id of the event that this copy has at a sequence, or "" if it has none.
+// purged stands for the id of an event that a cut has removed.
+const purged = "purged"
+
+// Event returns an id of the event that this copy has at a sequence, or "" if it has none yet.
 func (r *Replica) Event(seq uint64) string {
 	body, err := blocks.Message(broker.StreamDir(r.cfg.Dir.Store(), r.cfg.Stream), seq)
-	if err != nil {
+	if errors.Is(err, blocks.ErrPurged) {
+		return purged
+	} else if err != nil {
 		return ""
 	}
 	sum := sha256.Sum256(body)
