@@ -58,7 +58,10 @@ func (b *Rulebook) describe(state *projection.State, e *eventlog.Event) jsontext
 			d.target(state, t.Target())
 		}
 	case eventlog.EntityHistory:
-		d.Link = "/cluster"
+		d.Name, d.Link = "history", "/cluster"
+		if e.Actor != eventlog.System { // the ready functions show the reason, and not the actor
+			d.Reason = "by " + e.Actor
+		}
 	default:
 		if r := state.Find(e.Entity, e.Subject); r != nil {
 			d.Name = r.Header().Name

@@ -71,10 +71,11 @@ func TestRulesSeeWhoShortensHistory(t *testing.T) {
 		for _, r := range e.told() {
 			got = append(got, string(r.Data))
 		}
-		want := []string{`{"a":"belfry.history.limited admin "}`, `{"a":"belfry.history.erasure_requested admin "}`, `{"a":"belfry.history.cut belfry erasure"}`}
+		want := []string{`{"a":"belfry.history.limited admin by admin"}`, `{"a":"belfry.history.erasure_requested admin by admin"}`, `{"a":"belfry.history.cut belfry erasure"}`}
 		if slices.Sort(got); !slices.Equal(got, slices.Sorted(slices.Values(want))) {
 			h.t.Errorf("the rule saw %s, want %s", got, want)
 		}
+		h.judge()
 	})
 }
 
