@@ -197,6 +197,8 @@ func previewLines(l api.HistoryLimits, dry bool) []string {
 	}
 	beyond := "when history exceeds " + formatBytes(int64(l.KeepBytes))
 	switch {
+	case cut.Soon && l.Held:
+		lines = append(lines, "Belfry is on hold, so nothing goes now; after belfry cluster resume, a cut removes "+what)
 	case cut.Soon:
 		lines = append(lines, "within ten minutes, a cut removes "+what)
 	case l.KeepBytes == 0:

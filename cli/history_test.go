@@ -28,6 +28,7 @@ func TestCommandsThatDeleteHistory(t *testing.T) {
 		{"yes sets them", set, "y\n", []string{soon + "}"}, 2, 0, []string{"[y/N]", "Belfry keeps at most 50 GiB"}},
 		{"a script needs --yes", set, "", []string{soon + "}"}, 1, exitUsage, []string{"ALL history", "add --yes"}},
 		{"a script may repeat the limits", set, "", []string{soon + `,"unchanged":true}`}, 2, 0, nil},
+		{"a hold delays the cut", set + " --dry-run", "", []string{soon + `,"held":true}`}, 1, 0, []string{"nothing goes now; after belfry cluster resume, a cut removes ALL"}},
 		{"a limit that is exceeded later warns", "history set --keep-bytes 2TB", "", []string{`{"keep_bytes":"2TB",` + limits + "}}"}, 2, 0, []string{"when history exceeds 1.8 TiB, a cut removes ALL history from before now"}},
 		{"no erases nothing", "history cut --now", "\n", []string{down}, 0, exitFailed, []string{"everybody's history", "nothing was changed"}},
 		{"an erasure waits for each member", "history cut --now", "yes\n", []string{

@@ -70,7 +70,7 @@ func (p *pages[R]) add(raw jsontext.Value) (next string, err error) {
 // noteHistory says that an answer lacks what was before a time. It says nothing for 0.
 func (t *terminal) noteHistory(since eventlog.Time) {
 	if since != 0 {
-		t.note("history begins at %s: what had ended before is gone", formatTime(since))
+		t.note("history begins at %s: runs and items that ended before then are gone", formatTime(since))
 	}
 }
 

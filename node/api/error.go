@@ -168,6 +168,9 @@ func BeforeHistory(field, what string, since eventlog.Time, advice string) *Erro
 	return Errorf(NotFound, field, "%s gone, as history begins at %s: %s", what, since, advice)
 }
 
+// StepsRunAgain is the advice for a run whose steps cannot be kept.
+const StepsRunAgain = "a retry without keep_steps does all finished steps again, so first check that this does no harm"
+
 // BeforeFirst is the error for a reader who would miss the events between its place and the beginning of history.
 func BeforeFirst(after, first uint64, since eventlog.Time) *Error {
 	return BeforeHistory("after", fmt.Sprintf("events after %d are", after), since, fmt.Sprintf("read the records anew, or go on after %d", first-1))

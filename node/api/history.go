@@ -19,6 +19,8 @@ type HistoryLimits struct {
 	NextCut *NextCut `json:"next_cut,omitzero"`
 	// Unchanged says that the limits of a DryRun are set already.
 	Unchanged bool `json:"unchanged,omitzero"`
+	// Held says that Belfry is on hold, so that the limits cut nothing before cluster.resume.
+	Held bool `json:"held,omitzero"`
 }
 
 // NextCut is what the limits of history remove next.

@@ -158,7 +158,7 @@ func (rd *Reader) Journal(ctx context.Context, job *projection.Job) (journal eve
 	var b beginning
 	err = rd.scheduler.Look(func(st *projection.State) { b, journal = beginningOf(st), st.Journal(job) })
 	if journal.Failed = eventlog.JournalOf(life).Failed; err == nil && len(journal.Steps) < job.Progress().Steps {
-		err = api.BeforeHistory("keep_steps", "the first steps of "+job.RunID()+" are", b.Time, "run it again without keep_steps")
+		err = api.BeforeHistory("keep_steps", "the first steps of "+job.RunID()+" are", b.Time, api.StepsRunAgain)
 	}
 	return journal, b.Time, err
 }

@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/scheduler"
@@ -26,15 +27,19 @@ func (h *history) set(ctx context.Context, r *request) (any, error) {
 	}
 	c := command.LimitHistory{By: h.changer.by(r), ID: h.scheduler.NewID(""), Keep: in.Keep, KeepBytes: in.KeepBytes}
 	var seen projection.History
-	see := func(st *projection.State) { seen = *st.History() }
+	var held bool
+	see := func(st *projection.State) { seen, held = *st.History(), st.Cluster().Held() }
+	preview := func(limits eventlog.HistoryLimits) api.HistoryLimits {
+		answer := command.PreviewHistory(seen, limits, c.Now, h.scheduler.CutGrace())
+		answer.Unchanged, answer.Held = in.DryRun && limits == seen.Limits, held
+		return answer
+	}
 	if in.DryRun {
 		if err := h.changer.reader.Read(ctx, r.caller(), see); err != nil {
 			return nil, err
 		}
 		limits, err := c.Limits(seen.Limits)
-		preview := command.PreviewHistory(seen, limits, c.Now, h.scheduler.CutGrace())
-		preview.Unchanged = limits == seen.Limits
-		return preview, err
+		return preview(limits), err
 	}
 	answer, past, err := h.changer.do(ctx, r, see, c)
 	switch {
@@ -45,7 +50,7 @@ func (h *history) set(ctx context.Context, r *request) (any, error) {
 	default:
 		err = answer.Results[0].Err
 	}
-	return command.PreviewHistory(seen, seen.Limits, c.Now, h.scheduler.CutGrace()), err
+	return preview(seen.Limits), err
 }
 
 func (h *history) cut(ctx context.Context, r *request, _ struct{}) (any, error) {

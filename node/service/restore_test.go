@@ -41,6 +41,9 @@ func TestAHoldExplainsItselfUntilItsResume(t *testing.T) {
 				t.Errorf("%s with wait: %v, want a refusal that names the command", verb, err)
 			}
 		}
+		if !c.setHistory(`{"keep":"90d","dry_run":true}`).Held {
+			t.Error("the preview of history.set lacks the hold")
+		}
 		if status := c.nodes["a"].Status(t.Context()); status.Hold == nil || status.Hold.Runs != 1 || status.LastBackup != eventlog.TimeOf(backup) {
 			t.Errorf("the status has the hold %+v and the backup %v, want one overdue run and %v", status.Hold, status.LastBackup, backup)
 		}

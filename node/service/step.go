@@ -55,7 +55,7 @@ func (h *runs) keepSteps(ctx context.Context, c *command.Call, of *projection.Jo
 		journal, since, err = h.reader.Journal(ctx, of)
 	}
 	if c.KeepSteps(of, journal); err == nil && since != 0 && c.New.Partial != nil && len(c.New.Partial.Marks) == 0 { // completed calls would run again
-		return api.BeforeHistory("keep_steps", "the data of the calls of "+of.RunID()+" is", since, "run it again without keep_steps")
+		return api.BeforeHistory("keep_steps", "the data of the calls of "+of.RunID()+" is", since, api.StepsRunAgain)
 	}
 	return err
 }

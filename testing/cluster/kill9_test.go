@@ -128,6 +128,9 @@ func createWithRetry(t testing.TB, c *client.Client, n int, due time.Time, journ
 		if err == nil {
 			return true
 		}
+		if t.Failed() { // the nodes may be gone
+			return false
+		}
 	}
 	t.Errorf("item %d was never acknowledged: %v", n, err)
 	return false

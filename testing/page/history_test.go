@@ -1,10 +1,13 @@
 package page_test
 
 import (
+	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/testing/cluster"
 	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
@@ -23,10 +26,12 @@ func TestThePageSaysWhereHistoryBegins(t *testing.T) {
 	u := visit(t, p, "/cluster")
 	u.sees("never cut", "everything", "belfry history set")
 
+	loseFirstStep(t, p, c)
+
 	must(c.CutHistory(patient(t)))(t)
 	for _, page := range []string{"Timeline", "Runs", "Audit"} {
 		u.click(page)
-		u.sees("What had ended before is deleted")
+		u.sees("runs that ended before then, are deleted")
 	}
 	must(c.SetHistory(patient(t), api.HistorySet{Keep: new(90 * 24 * api.KeepMin), KeepBytes: new(eventlog.Size(3 << 39))}))(t)
 	u.click("Cluster")
@@ -43,4 +48,29 @@ func TestThePageSaysWhereHistoryBegins(t *testing.T) {
 		return api.Is(gone, api.NotFound)
 	})
 	visit(t, p, "/runs/"+run.ID).sees(api.AsError(gone).Message)
+}
+
+// loseFirstStep cuts history at a mark between the first step of a run and its failure.
+func loseFirstStep(t *testing.T, p *cluster.Process, c *client.Client) {
+	const code = "import valstorm\ndef execute(current_user, **kwargs):\n    valstorm.step('charge', lambda: 1)\n    valstorm.wait_for('go')\n    1 / 0\n"
+	write := func(first int) { // more than half of the limit
+		for n := first; n < first+3; n++ {
+			must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("order" + strconv.Itoa(n)), Code: new(code + "#" + strings.Repeat("x", 200_000))}))(t)
+		}
+	}
+	write(0)
+	id := must(c.RunFunction(patient(t), api.Call{ID: "order0"}))(t).ID
+	run := func() api.Run { return must(c.GetRun(patient(t), id))(t) }
+	wait.Until(t, "the run waits", func() bool { return run().Waiting != nil })
+	must(c.SetHistory(patient(t), api.HistorySet{KeepBytes: new(api.KeepBytesMin)}))(t)
+	wait.Until(t, "the log has a mark", func() bool {
+		return len(must(c.AuditEvents(patient(t), api.AuditEvents{Verbs: []string{"begun"}}))(t).Events) > 0
+	})
+	must(c.SignalRun(patient(t), api.Signal{ID: id, Name: "go"}))(t)
+	wait.Until(t, "the run has failed", func() bool { return run().Status == api.Failed })
+	write(3)
+	wait.Until(t, "its first step is gone", func() bool { return run().HistorySince != 0 })
+	u := visit(t, p, "/runs/"+id)
+	u.sees("It has done steps before history begins, which are missing here")
+	u.screenshot("steps gone")
 }

@@ -11,7 +11,7 @@ export const cutAt = signal("")
 
 /** Says where history begins, if a view reaches further back. Without from, the view has all times. */
 export function HistoryBegins({ from = "" }: { from?: string }) {
-  return cutAt.value > from ? <p class="soft">History begins <When at={cutAt.value} away={false} />. What had ended before is deleted.</p> : null
+  return cutAt.value > from ? <p class="soft">History begins <When at={cutAt.value} away={false} />. Earlier events, and runs that ended before then, are deleted.</p> : null
 }
 
 export const size = (bytes: number) => {

@@ -25,7 +25,8 @@ export function Steps({ run }: { run: Run }) {
   const linked = useAnswer<Page<Run>>("run.list", steps.some(step => step.kind === "call") ? { called_by: run.id, limit: callsLinked } : undefined, ["run"]).value?.records
   const allCalls = useAnswer<{ count: number }>("run.count", steps.some(calls) ? { called_by: run.id } : undefined, ["run"]).value?.count ?? 0
   if (hides(run, "steps")) return <p>Its steps are <Hidden />.</p>
-  if (!steps.length) return null
+  const lost = run.finished_date && run.history_since && run.has_steps && <p class="bad later">It has done steps before history begins, which {run.status === "Canceled" ? "may be" : "are"} missing here.</p>
+  if (!steps.length) return lost || null
   const words = query.toLowerCase().split(/\s+/), axis = axisOf(run), failed = steps.filter(step => step.error).length
   const found = steps.map((step, n) => ({ step, number: n + 1 })).filter(({ step }) => words.every(word => `${step.name} ${step.status}`.toLowerCase().includes(word)))
   const shown = found.map(({ step }, n) => n < first || n >= found.length - lastShown || !!step.error)
@@ -41,6 +42,7 @@ export function Steps({ run }: { run: Run }) {
       <h2>Steps</h2><span class="soft">{count(steps.length, "step")}{failed > 0 && `, ${failed} failed`}</span><span class="grow" />
       {steps.length > firstShown + lastShown && <input type="search" placeholder="Name, failed, skipped…" aria-label="Search the steps" value={query} onInput={event => setQuery(event.currentTarget.value)} />}
     </div>
+    {lost}
     <div class="sheet">
       {found.length
         ? <table class="steps">
