@@ -183,15 +183,18 @@ func (c *cuts) kills() {
 				c.t.Fatal(err)
 			}
 		}
-		purged := c.ask()
-		for _, step := range steps {
+		purged, revived := c.ask(), 0
+		for n, step := range steps {
 			wait.Until(c.t, "a node is killed at the step "+step, func() bool {
-				c.revive()
+				revived += c.revive()
 				_, err := os.Stat(file(step))
-				return err != nil
+				return err != nil && revived > n // the file goes a moment before the process
 			})
 		}
-		wait.Until(c.t, "the stream is purged", func() bool { c.revive(); return purged() })
+		wait.Until(c.t, "the stream is purged", purged)
+		if revived += c.revive(); revived != len(steps) {
+			c.t.Fatalf("%d nodes have ended, want one for each of %d steps", revived, len(steps))
+		}
 	}
 	stop()
 	caller.Wait()
@@ -205,7 +208,7 @@ func (c *cuts) kills() {
 }
 
 // revive starts the nodes that a trap has killed. The next trap may kill one before it is ready.
-func (c *cuts) revive() {
+func (c *cuts) revive() (revived int) {
 	for _, p := range c.nodes {
 		if p.Runs() {
 			continue
@@ -217,7 +220,9 @@ func (c *cuts) revive() {
 		if err := p.Begin(); err != nil {
 			c.t.Fatal(err)
 		}
+		revived++
 	}
+	return revived
 }
 
 // finish wants that the work of leaveWork ends well.
