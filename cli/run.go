@@ -266,7 +266,7 @@ func noteMissing(term *terminal, logs api.RunLogs) {
 	case logs.Missing != "" && logs.HistorySince != 0:
 		term.note("the output lacks %s: the run is older than history, which begins at %s", logs.Missing, formatTime(logs.HistorySince))
 	case logs.Missing != "":
-		term.note("the output of attempt %d lacks %s: a node has failed meanwhile, or the output is too old (long output is kept for 7 days, or until newer output needs the room)", logs.Attempt, logs.Missing)
+		term.note("the output of attempt %d lacks %s: a node has failed meanwhile, history is being erased, or the output is too old (long output is kept for 7 days, or until newer output needs the room)", logs.Attempt, logs.Missing)
 	case logs.Truncated && logs.LeftOut == nil: // a node of an earlier release does not say what is missing
 		term.note("this is not the whole output: belfry run logs --follow shows all that is kept")
 	}

@@ -42,7 +42,7 @@ func auditVerify() verb {
 		example: "belfry audit verify",
 		flags: []cli.Flag{
 			textFlag("id", "continue with the verification `ID`, or show its result"),
-			textFlag("seal", "also check that the log is unchanged up to `SEQ:HASH`, which audit seal has printed"),
+			&cli.StringSliceFlag{Name: "seal", Usage: "also check that the log is unchanged up to `SEQ:HASH`, which audit seal has printed"},
 		},
 		do: func(ctx context.Context, s *session) error {
 			c, err := s.conn.client(ctx)
@@ -51,10 +51,13 @@ func auditVerify() verb {
 			}
 			id := s.line.flags.String("id")
 			verify, of := c.VerifyAudit, id
-			if s.line.flags.IsSet("seal") {
-				if verify, of = c.VerifySeal, s.line.flags.String("seal"); id != "" {
-					return api.Errorf(api.Invalid, "seal", "--seal begins a new verification: leave out --id")
-				}
+			switch seals := s.line.flags.StringSlice("seal"); {
+			case len(seals) > 1:
+				return api.Errorf(api.Invalid, "seal", "a verification checks one seal: give a command for each")
+			case len(seals) == 1 && id != "":
+				return api.Errorf(api.Invalid, "seal", "--seal begins a new verification: leave out --id")
+			case len(seals) == 1:
+				verify, of = c.VerifySeal, seals[0]
 			}
 			verdict, err := verify(ctx, of, func(v api.AuditVerdict) {
 				if id = v.ID; !s.line.json() {
