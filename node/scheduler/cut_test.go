@@ -48,6 +48,9 @@ func TestWhatIsAliveSurvivesManyCuts(t *testing.T) {
 		h.limitHistory(time.Hour, 0)
 		sent := 0
 		for made, first := 0, h.firstSeq(); made < cuts; sent++ {
+			if sent > 20+5*made {
+				t.Fatalf("no cut comes after %d: %v", made, h.CheckHistory())
+			}
 			h.send("lead.created")
 			if time.Sleep(5 * time.Minute); h.firstSeq() != first {
 				made, first = made+1, h.firstSeq()

@@ -92,5 +92,10 @@ func TestHistoryIsNotShortenedWhileAMemberIsOlder(t *testing.T) {
 				t.Errorf("%T: got error %v, want %s", c, err, api.UpgradePending)
 			}
 		}
+		h.createFunction("f", "1s")
+		time.Sleep(61 * time.Minute)
+		if sealed := h.history().Uptime; sealed != 0 {
+			t.Errorf("after %s the leader has stored a seal, which the older member cannot read", sealed)
+		}
 	})
 }

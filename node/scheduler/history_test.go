@@ -167,6 +167,37 @@ func TestAClockThatJumpsAheadDeletesNothing(t *testing.T) {
 	})
 }
 
+func TestLimitsCutNothingOnHoldOrByAWrongClock(t *testing.T) {
+	for name, hold := range map[string]func(*harness) (end func()){
+		"after a restore": func(h *harness) func() {
+			h.restore(0)
+			return func() { h.do(h.endHold(eventlog.OverdueRun)) }
+		},
+		"while the cluster doubts the leader's clock": func(h *harness) func() {
+			h.HoldClaims(true)
+			return func() { h.HoldClaims(false) }
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withHistory(t, func(t *testing.T, h *harness, _ *player) {
+				for n := range 6 {
+					h.createFunction(fmt.Sprint("f", n), strings.Repeat("x", 200_000))
+				}
+				h.limitHistory(0, api.KeepBytesMin)
+				time.Sleep(time.Minute)
+				end := hold(h)
+				if time.Sleep(15 * time.Minute); h.firstSeq() != 1 {
+					t.Fatalf("history was cut: %+v", h.history().First)
+				}
+				end()
+				if time.Sleep(time.Minute); h.firstSeq() == 1 {
+					t.Error("the cut has not come after the hold")
+				}
+			})
+		})
+	}
+}
+
 func TestRestartsDoNotKeepAnAgeFromCutting(t *testing.T) {
 	setting.Long(t)
 	withHistory(t, func(t *testing.T, h *harness, _ *player) {

@@ -124,6 +124,29 @@ func TestACutChangesNoAnswerAboutWhatIsKept(t *testing.T) {
 	})
 }
 
+func TestAnswersLackWhatIsCutBeforeItsRowsGo(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.tellAll(`
+			item.create {"id":"sci_000000000000000ended","name":"ended","key":"k",` + nextYear + `}
+			item.cancel {"id":"sci_000000000000000ended"}`)
+		mark := r.mark()
+		r.until(func(projection.History) bool {
+			return time.Since(mark.Time.Std()) > projection.RequestMemory-2*time.Second
+		})
+		for end := time.Now().Add(time.Minute); r.history().First.Seq == 0 && time.Now().Before(end); {
+			time.Sleep(500 * time.Microsecond) // the leader rests for a millisecond after the cut
+		}
+		for _, body := range []string{`{"id":"sci_000000000000000ended"}`, `{"key":"k"}`} {
+			if got, err := r.ask("a", "item.get", "", body); !api.Is(err, api.NotFound) {
+				t.Errorf("item.get %s gives %s, %v; want not_found", body, got, err)
+			}
+		}
+		if r.history().Cleared == mark.Seq {
+			t.Error("the rows had gone before the requests")
+		}
+	})
+}
+
 func TestAnswersNameTheBeginningOfHistory(t *testing.T) {
 	withRunByHand(t, func(r *byHand) {
 		r.claim()
