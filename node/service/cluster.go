@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -146,6 +147,10 @@ func (h *cluster) current(ctx context.Context) api.ClusterStatus {
 	}
 	h.addStatus(ctx, &answer)
 	answer.Notes = append(answer.Notes, notes...)
+	if known := answer.History.FirstSeq; known != 0 && info.FirstSeq > known && h.lacksCut(ctx, info.FirstSeq) {
+		answer.Problems = slices.Insert(answer.Problems, 0, fmt.Sprintf("another program has purged the event stream up to sequence %d, so no node can start on it: "+
+			"keep the nodes running, and write their state into the log again with belfry history cut --now; or restore a backup", info.FirstSeq-1))
+	}
 	if h.logins != nil && !h.logins.Closed() {
 		answer.WithoutToken = h.peers.tokenless(ctx, h.logins.Tokenless(), answer.Nodes)
 	}
@@ -155,6 +160,14 @@ func (h *cluster) current(ctx context.Context) api.ClusterStatus {
 		}
 	}
 	return answer
+}
+
+// lacksCut reports whether no cut explains that the stream begins at first. This node may not have folded the last one yet.
+func (h *cluster) lacksCut(ctx context.Context, first uint64) (lacks bool) {
+	ctx, cancel := context.WithTimeout(ctx, partTimeout)
+	defer cancel()
+	err := h.scheduler.Read(ctx, func(st *projection.State) { lacks = first > st.History().First.Seq })
+	return err == nil && lacks
 }
 
 // calendarNotes warns of the calendars in use whose dates run out.

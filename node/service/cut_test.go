@@ -13,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/testing/memlog"
 )
 
 func (c *testCluster) history() (h projection.History) {
@@ -144,6 +145,31 @@ func TestAnswersLackWhatIsCutBeforeItsRowsGo(t *testing.T) {
 		if r.history().Cleared == mark.Seq {
 			t.Error("the rows had gone before the requests")
 		}
+	})
+}
+
+func TestTheStatusTellsOfAPurgeByAnotherProgram(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		wantProblem := func(want bool) {
+			t.Helper()
+			for _, node := range []string{"a", "b"} {
+				if got, err := r.ask(node, "cluster.status", "", `{}`); err != nil || strings.Contains(string(got), "another program has purged") != want {
+					t.Errorf("the status of %s is %s, %v; want the problem: %v", node, got, err, want)
+				}
+			}
+		}
+		r.tell(`item.create {"id":"sci_000000000000000open","name":"open",` + nextYear + `}`)
+		wantProblem(false)
+		shortPause()
+		if err := r.log.Purge(t.Context(), r.lastSeq()); err != nil {
+			t.Fatal(err)
+		}
+		wantProblem(true)
+		r.mark()
+		r.cut()
+		wantProblem(false)
+		r.start("c", memlog.Faults{})
+		r.must("c", "item.get", "", `{"id":"sci_000000000000000open"}`)
 	})
 }
 
