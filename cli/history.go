@@ -67,8 +67,8 @@ func historyRows(h api.HistoryStatus, now time.Time) [][]string {
 		return nil
 	}
 	begins := formatTime(h.Since) + ", never cut"
-	if h.LimitedBy != "" {
-		begins = fmt.Sprintf("%s, at sequence %d, cut by %s", formatTime(h.Since), h.FirstSeq, strings.ReplaceAll(h.LimitedBy, "_", "-"))
+	if h.LimitedBy != "" { // with its fraction, since audit at refuses an earlier time
+		begins = fmt.Sprintf("%s, at sequence %d, cut by %s", h.Since, h.FirstSeq, strings.ReplaceAll(h.LimitedBy, "_", "-"))
 	}
 	rows := [][]string{
 		{"history", "begins", begins},
@@ -208,7 +208,10 @@ func previewLines(l api.HistoryLimits, dry bool) []string {
 	default:
 		lines = append(lines, fmt.Sprintf("nothing goes now; at %s, or earlier %s, a cut removes %s", formatTime(cut.At), beyond, what))
 	}
-	if cut.All {
+	switch {
+	case cut.All && cut.Soon:
+		lines = append(lines, "all of it goes, because Belfry cuts only at marks, and sets the next one now; history before an earlier mark may go at once")
+	case cut.All:
 		lines = append(lines, "it goes in one piece, because Belfry cuts only at marks, and sets the next one now")
 	}
 	return lines
