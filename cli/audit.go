@@ -39,7 +39,11 @@ func auditID(ctx context.Context, s *session, idOrName string) (string, error) {
 	if api.Prefix(entity) == "" || idOrName == "" {
 		return idOrName, nil
 	}
-	return s.conn.id(ctx, entity, idOrName)
+	id, err := s.conn.id(ctx, entity, idOrName)
+	if api.Is(err, api.NotFound) && entity != string(eventlog.EntityItem) && entity != string(eventlog.EntityRun) {
+		return "", fmt.Errorf("%w; a deleted one needs its id: see belfry audit events --entity %s --verbs deleted", err, entity)
+	}
+	return id, err
 }
 
 func auditEvents() verb {

@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -9,86 +10,96 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
+	"github.com/belfryhq/belfry/node/disk"
 	"github.com/belfryhq/belfry/testing/cluster"
 	"github.com/belfryhq/belfry/testing/setting"
 )
 
-func statusOf(b *testing.B, p *cluster.Process) api.ClusterStatus {
+func statusOf(b *testing.B, c *client.Client) api.ClusterStatus {
 	b.Helper()
-	nc := p.Conn()
-	defer nc.Close()
-	status, err := client.New(nc, api.Admin).ClusterStatus(b.Context())
+	status, err := c.ClusterStatus(b.Context())
 	if err != nil {
 		b.Fatal(err)
 	}
 	return status
 }
 
-// BenchmarkHistory has a node do 200 runs a second for BENCH_MINUTES, under a limit of bytes. Between two cuts it takes the
-// highest size of the data directory, and the median of the memory. Soon after each cut it copies the directory as a kill
-// would leave it, and at the end it times starts on these copies. It reports how far the three vary after the second cut.
+// BenchmarkHistory has a node do 200 runs a second for BENCH_MINUTES, under a limit of bytes. It measures the data directory
+// and the memory ten times a second, and takes their medians and peaks from one cut to the next. Soon after each cut it copies
+// the directory as a kill would leave it, and at the end it times starts on these copies. It reports how far all vary after the
+// second cut.
 func BenchmarkHistory(b *testing.B) {
-	const rate, keepBytes, settled = 200, 256 << 20, 20 * time.Second
+	const rate, keepBytes, settled, looks = 200, 256 << 20, 20 * time.Second, 10
 	useDefaultCollector(b)
 	for b.Loop() {
 		p := startWithFunction(b)
-		if _, err := p.Client(api.Admin).SetHistory(b.Context(), api.HistorySet{KeepBytes: new(eventlog.Size(keepBytes))}); err != nil {
+		nc, c := p.Conn(), p.Client(api.Admin)
+		if _, err := c.SetHistory(b.Context(), api.HistorySet{KeepBytes: new(eventlog.Size(keepBytes))}); err != nil {
 			b.Fatal(err)
 		}
-		var disks, memories, starts, memory []float64
-		var disk float64
+		figures := map[string][]float64{}
+		var disks, memories []float64
 		var cutAt time.Time
 		var copies []string
-		nc, begin, first, items := p.Conn(), time.Now(), uint64(1), make([]string, rate)
+		begin, first, cuts, items := time.Now(), uint64(1), 0, make([]string, rate)
 		for second := range 60 * setting.Number(b, "BENCH_MINUTES", 30) {
 			now := begin.Add(time.Duration(second) * time.Second)
-			time.Sleep(time.Until(now)) // real processes, real time
 			for n := range items {
 				items[n] = item(second*rate+n, now.Add(time.Second+time.Duration(n)*time.Second/rate).UTC().Format(time.RFC3339Nano))
 			}
 			if err := request(nc, "item.create_many", `{"items":[`+strings.Join(items, ",")+`]}`); err != nil {
 				b.Fatal(err)
 			}
-			status := statusOf(b, p)
-			disk, memory = max(disk, float64(status.History.DiskBytes)/(1<<20)), append(memory, memoryOf(b, p, resident))
-			if status.History.FirstSeq != first {
-				disks, memories = append(disks, disk), append(memories, median(memory))
-				b.Logf("cut %d after %d s: before it %.1f MiB of disk and %.1f MiB of memory; items %v", len(disks), second, disk, median(memory), status.Items)
-				first, cutAt, disk, memory = status.History.FirstSeq, time.Now(), 0, nil
+			for look := range time.Duration(looks) {
+				disks, memories = append(disks, float64(disk.Usage(p.Dir))/(1<<20)), append(memories, memoryOf(b, p, resident))
+				time.Sleep(time.Until(now.Add((look + 1) * time.Second / looks))) // real processes, real time
 			}
-			if len(copies) < len(disks) && time.Since(cutAt) > settled {
+			if status := statusOf(b, c); status.History.FirstSeq != first {
+				if cuts++; cuts > 2 {
+					for name, all := range map[string][]float64{"disk": disks, "memory": memories} {
+						figures[name], figures[name+"-peak"] = append(figures[name], median(all)), append(figures[name+"-peak"], slices.Max(all))
+					}
+				}
+				b.Logf("cut %d after %d s; items %v", cuts, second, status.Items)
+				first, cutAt, disks, memories = status.History.FirstSeq, time.Now(), nil, nil
+			}
+			if len(copies) < cuts-1 && time.Since(cutAt) > settled {
 				copies = append(copies, b.TempDir())
 				p.Freeze()
 				cluster.Copy(b, copies[len(copies)-1], p.Dir)
 				p.Thaw()
 			}
 		}
-		if p.Kill(); len(copies) < 5 {
-			b.Fatalf("history was cut %d times, want 5 at least: give it more minutes", len(copies))
+		if p.Kill(); cuts < 5 {
+			b.Fatalf("history was cut %d times, want 5 at least: give it more minutes", cuts)
 		}
-		for _, dir := range copies {
-			starts = append(starts, startOn(b, dir))
-		}
-		b.Logf("the starts take %.2f s", starts)
-		for name, figures := range map[string][]float64{"disk": disks[2:], "memory": memories[2:], "start": starts[1:]} {
-			b.ReportMetric(100*(slices.Max(figures)/slices.Min(figures)-1), name+"-spread-%")
+		figures["start"] = startsOn(b, copies)
+		for _, name := range slices.Sorted(maps.Keys(figures)) {
+			b.Logf("%s: %.2f", name, figures[name])
+			b.ReportMetric(100*(slices.Max(figures[name])/slices.Min(figures[name])-1), name+"-spread-%")
 		}
 	}
 	b.ReportMetric(0, "ns/op")
 }
 
-// startOn returns the median of some starts on copies of a data directory, in seconds.
-func startOn(b *testing.B, dir string) float64 {
+// startsOn returns for each data directory the median of some starts on its copies, in seconds. The directories take turns,
+// since the speed of the machine varies.
+func startsOn(b *testing.B, dirs []string) (medians []float64) {
 	b.Helper()
-	var took []float64
-	for range 5 {
-		p := cluster.New(b)
-		cluster.Copy(b, p.Dir, dir)
-		p.Start()
-		took = append(took, p.Startup.Seconds())
-		p.Kill()
+	took := make([][]float64, len(dirs))
+	for range 7 {
+		for n, dir := range dirs {
+			p := cluster.New(b)
+			cluster.Copy(b, p.Dir, dir)
+			p.Start()
+			took[n] = append(took[n], p.Startup.Seconds())
+			p.Kill()
+		}
 	}
-	return median(took)
+	for _, all := range took {
+		medians = append(medians, median(all))
+	}
+	return medians
 }
 
 func median(figures []float64) float64 { return slices.Sorted(slices.Values(figures))[len(figures)/2] }
@@ -123,7 +134,7 @@ func BenchmarkSweep(b *testing.B) {
 			b.Fatal(err)
 		}
 		began = time.Now()
-		report(b, "sweep", createUntil(func() bool { return statusOf(b, p).History.FirstSeq > 1 }))
+		report(b, "sweep", createUntil(func() bool { return statusOf(b, c).History.FirstSeq > 1 }))
 		b.ReportMetric(time.Since(began).Seconds(), "until-cut-s")
 		p.Kill()
 	}
