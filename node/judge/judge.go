@@ -208,7 +208,7 @@ func (p *pass) answer() api.AuditVerdict {
 		a.Around = &api.Around{Before: shortLines(first.Before), At: shortLines(first.At), After: shortLines(first.After)}
 	}
 	if mark, since, older := p.judge.Beginning(); mark != 0 {
-		a.Notes = append(a.Notes, fmt.Sprintf("history was cut, so the check begins at sequence %d, at %s; the work of rules was not judged, and %d records that depend on earlier events only in part",
+		a.Notes = append(a.Notes, fmt.Sprintf("history was cut, so the check begins at sequence %d, at %s; the work of rules, if any, was not judged, and %d older records were judged only in part",
 			mark, since.UTC().Format(time.RFC3339), older))
 	}
 	if occurrences, triggers := p.judge.LeftOut(); occurrences > 0 {

@@ -29,6 +29,10 @@ func TestThePageSaysWhereHistoryBegins(t *testing.T) {
 	loseFirstStep(t, p, c)
 
 	must(c.CutHistory(patient(t)))(t)
+	wait.Until(t, "the erasure has cut", func() bool {
+		erasure := must(c.ClusterStatus(patient(t)))(t).History.Erasure
+		return erasure != nil && erasure.CutAt == 0
+	})
 	for _, page := range []string{"Timeline", "Runs", "Audit"} {
 		u.click(page)
 		u.sees("runs that ended before then, are deleted")
@@ -38,8 +42,9 @@ func TestThePageSaysWhereHistoryBegins(t *testing.T) {
 	u.sees("90 days, and at most 1.5 TiB", "Last erasure")
 	u.screenshot("cluster")
 
-	u = visit(t, p, "/audit?actor=*")
-	u.sees("set to keep 90 days", "cut by erasure: history begins")
+	u.click("Audit")
+	u.click("See why")
+	u.sees("set to keep 90 days", "cut by erasure, as admin asked: history begins")
 	u.screenshot("audit")
 
 	var gone error
@@ -47,7 +52,11 @@ func TestThePageSaysWhereHistoryBegins(t *testing.T) {
 		_, gone = c.GetRun(patient(t), run.ID)
 		return api.Is(gone, api.NotFound)
 	})
-	visit(t, p, "/runs/"+run.ID).sees(api.AsError(gone).Message)
+	u = visit(t, p, "/runs/"+run.ID)
+	u.sees(strings.TrimSuffix(api.AsError(gone).Message, ": see run.list"))
+	if strings.Contains(u.text(), "run.list") {
+		t.Error("the page sends its reader to an operation of the API")
+	}
 }
 
 // loseFirstStep cuts history at a mark between the first step of a run and its failure.

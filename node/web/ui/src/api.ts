@@ -131,7 +131,8 @@ async function send<T>(name: string, input: object, id: string, signal?: AbortSi
 /** The error that an answer stands for. */
 export function errorOf(status: number, text: string): ApiError {
   const { code = "internal", message = `the node answered with status ${status}`, field = "" } = errorIn(text) ?? {}
-  return new ApiError(code, message, field)
+  // People on the page cannot call the operation that some messages name.
+  return new ApiError(code, message.replace(/: see [a-z]+\.list(, or give a name as "name")?$/, ""), field)
 }
 
 /** The error of an answer; undefined if a proxy has written it. */

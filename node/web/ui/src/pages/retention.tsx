@@ -3,6 +3,7 @@ import { signal } from "@preact/signals"
 import { now } from "../live"
 import { When } from "../parts"
 import type { HistoryStatus } from "../records"
+import { may } from "../session"
 import { moment } from "../time"
 import { lengthInWords } from "./rule-words"
 
@@ -11,7 +12,8 @@ export const cutAt = signal("")
 
 /** Says where history begins, if a view reaches further back. Without from, the view has all times. */
 export function HistoryBegins({ from = "" }: { from?: string }) {
-  return cutAt.value > from ? <p class="soft">History begins <When at={cutAt.value} away={false} />. Earlier events, and runs that ended before then, are deleted.</p> : null
+  return cutAt.value > from ? <p class="soft">History begins <When at={cutAt.value} away={false} />. Earlier events, and runs that ended before then, are deleted.{" "}
+    {may("audit.events") && <a class="text" href="/audit?entity=history&actor=*">See why</a>}</p> : null
 }
 
 export const size = (bytes: number) => {
@@ -27,10 +29,10 @@ export function limitsInWords({ keep, keep_bytes: bytes }: { keep?: string; keep
 }
 
 /** What an event of history says. The audit leaves out those of upkeep. */
-export function historyEvent(verb: string, d: { since: string; reason: string; seal: string; keep?: string }): string | undefined {
+export function historyEvent(verb: string, d: { since: string; reason: string; seal: string; keep?: string; by?: string }): string | undefined {
   return {
     limited: "set to keep " + limitsInWords(d), sealed: "sealed: " + d.seal, erasure_requested: "asked to erase all history so far",
-    cut: d.since && `cut by ${d.reason}: history begins ${moment(d.since, now.peek())}`,
+    cut: d.since && `cut by ${d.reason}${d.by ? `, as ${d.by} asked` : ""}: history begins ${moment(d.since, now.peek())}`,
   }[verb]
 }
 
