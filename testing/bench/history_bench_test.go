@@ -2,6 +2,7 @@ package bench
 
 import (
 	"maps"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -25,11 +26,11 @@ func statusOf(b *testing.B, c *client.Client) api.ClusterStatus {
 }
 
 // BenchmarkHistory has a node do 200 runs a second for BENCH_MINUTES, under a limit of bytes. It measures the data directory
-// and the memory ten times a second, and takes their medians and peaks from one cut to the next. Soon after each cut it copies
-// the directory as a kill would leave it, and at the end it times starts on these copies. It reports how far all vary after the
-// second cut.
+// and the memory ten times a second. It also copies the directory as a kill would leave it, at several moments, and at the end
+// times starts on these copies. It takes the medians and peaks from one cut to the next, and reports how far they vary after
+// the second cut.
 func BenchmarkHistory(b *testing.B) {
-	const rate, keepBytes, settled, looks = 200, 256 << 20, 20 * time.Second, 10
+	const rate, keepBytes, looks, copyEvery = 200, 256 << 20, 10, 23
 	useDefaultCollector(b)
 	for b.Loop() {
 		p := startWithFunction(b)
@@ -38,9 +39,12 @@ func BenchmarkHistory(b *testing.B) {
 			b.Fatal(err)
 		}
 		figures := map[string][]float64{}
+		note := func(name string, all []float64) {
+			figures[name], figures[name+"-peak"] = append(figures[name], median(all)), append(figures[name+"-peak"], slices.Max(all))
+		}
 		var disks, memories []float64
-		var cutAt time.Time
 		var copies []string
+		var copiesAtCut []int
 		begin, first, cuts, items := time.Now(), uint64(1), 0, make([]string, rate)
 		for second := range 60 * setting.Number(b, "BENCH_MINUTES", 30) {
 			now := begin.Add(time.Duration(second) * time.Second)
@@ -56,14 +60,14 @@ func BenchmarkHistory(b *testing.B) {
 			}
 			if status := statusOf(b, c); status.History.FirstSeq != first {
 				if cuts++; cuts > 2 {
-					for name, all := range map[string][]float64{"disk": disks, "memory": memories} {
-						figures[name], figures[name+"-peak"] = append(figures[name], median(all)), append(figures[name+"-peak"], slices.Max(all))
-					}
+					note("disk", disks)
+					note("memory", memories)
+					copiesAtCut = append(copiesAtCut, len(copies))
 				}
 				b.Logf("cut %d after %d s; items %v", cuts, second, status.Items)
-				first, cutAt, disks, memories = status.History.FirstSeq, time.Now(), nil, nil
+				first, disks, memories = status.History.FirstSeq, nil, nil
 			}
-			if len(copies) < cuts-1 && time.Since(cutAt) > settled {
+			if cuts >= 2 && second%copyEvery == 0 {
 				copies = append(copies, b.TempDir())
 				p.Freeze()
 				cluster.Copy(b, copies[len(copies)-1], p.Dir)
@@ -73,7 +77,11 @@ func BenchmarkHistory(b *testing.B) {
 		if p.Kill(); cuts < 5 {
 			b.Fatalf("history was cut %d times, want 5 at least: give it more minutes", cuts)
 		}
-		figures["start"] = startsOn(b, copies)
+		starts, from := startsOn(b, copies), 0
+		for _, to := range copiesAtCut {
+			note("start", starts[from:to])
+			from = to
+		}
 		for _, name := range slices.Sorted(maps.Keys(figures)) {
 			b.Logf("%s: %.2f", name, figures[name])
 			b.ReportMetric(100*(slices.Max(figures[name])/slices.Min(figures[name])-1), name+"-spread-%")
@@ -87,13 +95,14 @@ func BenchmarkHistory(b *testing.B) {
 func startsOn(b *testing.B, dirs []string) (medians []float64) {
 	b.Helper()
 	took := make([][]float64, len(dirs))
-	for range 7 {
+	for range 3 {
 		for n, dir := range dirs {
 			p := cluster.New(b)
 			cluster.Copy(b, p.Dir, dir)
 			p.Start()
 			took[n] = append(took[n], p.Startup.Seconds())
 			p.Kill()
+			_ = os.RemoveAll(p.Dir) // else the copies take gigabytes until the end
 		}
 	}
 	for _, all := range took {
