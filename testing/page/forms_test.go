@@ -92,3 +92,24 @@ func TestTheScheduleFilterOfRunsCanBeRemoved(t *testing.T) {
 	u.sees("1 run")
 	u.screenshot("all")
 }
+
+// A screen reader speaks when the corner's text changes, so the second "Saved" must change it, too.
+func TestEachSaveIsAnnouncedOnce(t *testing.T) {
+	p, c := startNode(t)
+	createGreets(t, c)
+	rule := createRule(t, c, `{"name": "Paid", "function": "greets", "subject": "orders.paid"}`)
+	u := visit(t, p, "/rules/"+rule.ID)
+	for _, name := range []string{"First", "Second"} {
+		u.click("Change")
+		u.fill("Name", name)
+		var early bool
+		if u.evaluate(call("heard", "Saved"), &early); early {
+			t.Fatalf("got an announcement before %q was saved", name)
+		}
+		u.click("Save")
+		u.hears("Saved")
+		if got := must(c.Rules().Get(patient(t), rule.ID))(t).Name; got != name {
+			t.Errorf("got the name %q at the announcement, want %q", got, name)
+		}
+	}
+}

@@ -87,10 +87,13 @@ window.user = (() => {
   }
 
   // Messages in the corner of the page vanish after some seconds, so they are kept until a test has heard them.
+  // Only a change of the corner counts: a message that is still shown must not answer for the next action.
   const messages = []
+  let shown
   new MutationObserver(() => {
     const message = document.querySelector(".said")?.textContent
-    if (message && message !== messages.at(-1)) messages.push(message)
+    if (message && message !== shown) messages.push(message)
+    shown = message
   }).observe(document, { childList: true, characterData: true, subtree: true })
   /** Returns whether the page has said something, and forgets what it had said until then. */
   const heard = text => {

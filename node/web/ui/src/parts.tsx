@@ -13,7 +13,7 @@ export const said = signal("")
 let silence = 0
 
 export function say(text: string): void {
-  said.value = text
+  said.value = text === said.peek() ? text + "\u00a0" : text // screen readers repeat a message only if it differs
   clearTimeout(silence)
   silence = window.setTimeout(() => { said.value = "" }, 5000)
 }
