@@ -79,6 +79,9 @@ func BenchmarkHistory(b *testing.B) {
 		}
 		starts, from := startsOn(b, copies), 0
 		for _, to := range copiesAtCut {
+			if from == to {
+				b.Fatalf("two cuts came within %d s, so no start was timed between them: copy more often", copyEvery)
+			}
 			note("start", starts[from:to])
 			from = to
 		}
