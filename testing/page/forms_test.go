@@ -94,11 +94,14 @@ func TestTheScheduleFilterOfRunsCanBeRemoved(t *testing.T) {
 }
 
 // A screen reader speaks when the corner's text changes, so the second "Saved" must change it, too.
-func TestEachSaveIsAnnouncedOnce(t *testing.T) {
+// The second form opens before the page has read the rule again, as on a slow network.
+func TestTwoSavesInARow(t *testing.T) {
 	p, c := startNode(t)
 	createGreets(t, c)
 	rule := createRule(t, c, `{"name": "Paid", "function": "greets", "subject": "orders.paid"}`)
 	u := visit(t, p, "/rules/"+rule.ID)
+	u.find("control", "Change")
+	u.evaluate(`void (window.fetch = (fetch => (url, init) => url.endsWith("/rule/get") ? new Promise(() => {}) : fetch(url, init))(fetch))`, nil)
 	for _, name := range []string{"First", "Second"} {
 		u.click("Change")
 		u.fill("Name", name)

@@ -3,7 +3,7 @@ import type { ComponentChildren } from "preact"
 import { useLayoutEffect, useRef, useState } from "preact/hooks"
 import { ask, askAll, failure, Question, type ApiError, type Data, type Func, type Meta, type Page, type Ref, type Retry } from "./api"
 import { differences } from "./differences"
-import { now, useAnswer } from "./live"
+import { now, saved, useAnswer } from "./live"
 import { Field, type Fields, json } from "./parts"
 import { place } from "./route"
 import { fromInput, moment, relative } from "./time"
@@ -170,7 +170,9 @@ export function useUpdate<R extends Meta>(entity: "trigger" | "item" | "function
     for (;;) {
       const { id, revision } = seen.current!
       try {
-        return seen.current = await ask<R>(entity + ".update", { ...input, id, if_revision: revision })
+        seen.current = await ask<R>(entity + ".update", { ...input, id, if_revision: revision })
+        saved.value = { by: entity + ".get", record: seen.current }
+        return seen.current
       } catch (error) {
         if (failure(error).code !== "conflict") throw error
         const latest = await ask<R>(entity + ".get", { id })

@@ -1,7 +1,7 @@
 // What changes at Belfry, as it happens. One connection a tab, and none while the tab is hidden.
 import { signal } from "@preact/signals"
 import { useEffect, useRef, useState } from "preact/hooks"
-import { ApiError, ask, failure, known } from "./api"
+import { ApiError, ask, failure, known, type Meta } from "./api"
 import { place } from "./route"
 import { loadSession, loggedOut, may } from "./session"
 
@@ -12,6 +12,9 @@ interface Changes { seq: number; entities?: Record<string, { count: number; ids:
 export const lostSince = signal(0)
 /** The time, once a second. */
 export const now = signal(Date.now())
+
+/** The record that a form has saved last, and the request that reads it. Else the next form could begin with the old one. */
+export const saved = signal<{ by: string; record: Meta }>()
 
 const reconnectAfter = 1000 // ms
 const listeners = new Set<(changes?: Changes, hurry?: boolean) => void>()
@@ -136,6 +139,8 @@ export function useAnswer<T>(name: string, input: object | undefined, watched: s
     }
   }, [key])
   if (refused) return { error: hidden, reload: state.reload }
+  const shown = state.key === key ? state.value as Meta | undefined : undefined, own = name.endsWith(".get") ? saved.value : undefined
+  if (own?.by === name && own.record.id === shown?.id && own.record.revision > shown.revision) return { ...state, value: own.record as T }
   return state.key === key ? state : { value: key ? place.value.kept.get(key) as T | undefined : undefined, reload: state.reload }
 }
 
