@@ -68,11 +68,12 @@ func NewSender(cfg SenderConfig) *Sender {
 // Stop ends all backups that are being sent.
 func (s *Sender) Stop() { s.life.Stop() }
 
-// Send begins to send a stream, and returns at once.
+// Send begins to send a stream. It first waits for a slot as long as a caller that has died can keep one: a client's retries
+// end sooner.
 func (s *Sender) Send(user string, in api.Backup) error {
 	select {
 	case s.slots <- struct{}{}:
-	default:
+	case <-time.After(chunkTimeout):
 		return api.Errorf(api.Unavailable, "", "this node sends %d backups already: try again when one has ended", sendsMax)
 	}
 	s.life.Go(func(ctx context.Context) {

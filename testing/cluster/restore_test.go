@@ -45,14 +45,16 @@ func checkBegins(t *testing.T, log, with []check.Commit) {
 // killAfter runs a command of the program, and kills it some time after its start.
 func killAfter(t *testing.T, later time.Duration, args ...string) (finished bool) {
 	t.Helper()
+	var message strings.Builder
 	cmd := exec.Command(cluster.Binary(t), args...)
+	cmd.Stderr = &message
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
 	defer time.AfterFunc(later, func() { _ = cmd.Process.Kill() }).Stop() // real processes, real time
 	err := cmd.Wait()
 	if cmd.ProcessState.ExitCode() > 0 {
-		t.Fatalf("belfry %v has failed by itself: %v", args, err)
+		t.Fatalf("belfry %v has failed by itself: %v: %s", args, err, &message)
 	}
 	return err == nil
 }
@@ -112,6 +114,27 @@ func TestBackupAndRestoreSurviveKills(t *testing.T) {
 	if _, err := os.Stat(dir); err == nil {
 		t.Error("the restore of a cut file has made the directory")
 	}
+}
+
+// A node sends two backups at a time, and notices only after some seconds that their callers have died.
+func TestABackupFollowsTwoThatWereKilled(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+	p := start(cluster.New(t))
+	c, nc := p.Client(api.Admin), p.Conn()
+	for range 2 {
+		inbox := nc.NewInbox()
+		if _, err := nc.SubscribeSync(inbox); err != nil { // it takes the first chunk, and asks for no more
+			t.Fatal(err)
+		}
+		if err := nc.Flush(); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := c.Ask(wait.Context(t), "cluster", "backup", api.Backup{Stream: api.BackupEvents, To: inbox}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	mustRun(t, p, "backup", filepath.Join(t.TempDir(), "belfry.tar"))
 }
 
 // All three members lose their power, and two their disks. The stream's files of the third have lost their end, as they are
