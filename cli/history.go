@@ -152,11 +152,11 @@ func setHistory(ctx context.Context, s *session) (err error) {
 // confirmLimits asks first if new limits delete history at once.
 func confirmLimits(ctx context.Context, s *session, in api.HistorySet) error {
 	in.DryRun = true
-	raw, err := s.conn.ask(ctx, "history", "set", in)
+	c, err := s.conn.client(ctx)
 	if err != nil {
 		return err
 	}
-	preview, err := decode[api.HistoryLimits](raw)
+	preview, err := c.SetHistory(ctx, in) // --request-id belongs to the change, which may be a repetition
 	if err != nil || preview.Unchanged || preview.NextCut == nil || !preview.NextCut.Soon {
 		return err
 	}

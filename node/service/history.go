@@ -35,7 +35,7 @@ func (h *history) set(ctx context.Context, r *request) (any, error) {
 		return answer
 	}
 	if in.DryRun {
-		if err := h.changer.reader.Read(ctx, r.caller(), see); err != nil {
+		if err := h.changer.dryRun(ctx, r, see); err != nil {
 			return nil, err
 		}
 		limits, err := c.Limits(seen.Limits)

@@ -52,6 +52,15 @@ func (ch *changer) past(ctx context.Context, r *request) ([]pastEvent, error) {
 	return ch.readPast(ctx, r, commits...)
 }
 
+// dryRun shows the state to a request that changes nothing. Its id must not be that of another request all the same.
+func (ch *changer) dryRun(ctx context.Context, r *request, see func(*projection.State)) error {
+	if err := ch.reader.Read(ctx, r.caller(), see); err != nil {
+		return err
+	}
+	_, err := ch.past(ctx, r)
+	return err
+}
+
 // commitsOf returns the commits that have the id of a request.
 func (ch *changer) commitsOf(ctx context.Context, r *request) (commits []uint64, err error) {
 	if r.once() {

@@ -113,6 +113,31 @@ func TestARequestIDIsUsedForOneRequest(t *testing.T) {
 	})
 }
 
+func TestADryRunWithAUsedRequestIDIsAConflict(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newTestCluster(t, "a")
+		defer c.stop()
+		c.createFunction()
+		trigger := c.must("a", "trigger.create", "used", `{"name":"t","cron_schedule":"0 0 1 1 *","function":"hello"}`)
+		for verb, fields := range map[string]string{
+			"trigger.backfill": `"id":"` + trigger + `","from":"1998-01-01"`,
+			"history.set":      `"keep":"90d"`,
+			"item.cancel_many": `"function":"hello"`,
+			"item.update_many": `"function":"hello","set":{"by":"1h"}`,
+			"run.cancel_many":  `"function":"hello"`,
+			"run.retry_many":   `"function":"hello","status":"Failed"`,
+		} {
+			body := `{"dry_run":true,` + fields + `}`
+			if _, err := c.ask("a", verb, "new", body); err != nil {
+				t.Errorf("%s with a new id: %v", verb, err)
+			}
+			if _, err := c.ask("a", verb, "used", body); !api.Is(err, api.Conflict) {
+				t.Errorf("%s with a used id: error %v, want %s", verb, err, api.Conflict)
+			}
+		}
+	})
+}
+
 // A node that lags behind the log is elected. It knows the request ids that the former leader has seen.
 func TestTheNextLeaderKnowsAUsedRequestID(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -84,7 +84,7 @@ func (h *triggers) backfill(ctx context.Context, r *request, in api.TriggerBackf
 		}
 	}
 	if in.DryRun {
-		if err := h.reader.Read(ctx, r.caller(), see); err != nil {
+		if err := h.changer.dryRun(ctx, r, see); err != nil {
 			return nil, err
 		}
 		span, err := c.Occurrences(t)
