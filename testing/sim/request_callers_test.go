@@ -160,6 +160,35 @@ func (c *callers) countEvents() map[origin]int {
 	return events
 }
 
+// createdAfterLastCancel looks at the runs of a request's newest events. It returns one that was created after the request's
+// event before them, or "".
+func (c *callers) createdAfterLastCancel(of origin, newest int) string {
+	created := map[string]eventlog.Time{}
+	var cancels []eventlog.Event
+	for _, m := range c.w.messages() {
+		events, _ := eventlog.Decode(m.Body) // countEvents reports an error
+		for _, e := range events {
+			id := e.Subject
+			if fired, ok := e.Data.(*eventlog.TriggerFired); ok {
+				id = fired.Run
+			}
+			if _, known := created[id]; !known {
+				created[id] = e.Time
+			}
+			if (origin{e.Actor, e.Cause}) == of {
+				cancels = append(cancels, e)
+			}
+		}
+	}
+	earlier := len(cancels) - newest
+	for _, e := range cancels[earlier:] {
+		if created[e.Subject] > cancels[earlier-1].Time {
+			return e.Subject
+		}
+	}
+	return ""
+}
+
 // judge checks the answers to requests that were sent at the same time. Each user sent one request, and maybe
 // repetitions of it. The map says how many events each request has stored.
 func (c *callers) judge(batch []*sentRequest, events map[origin]int) {
@@ -191,6 +220,10 @@ func (c *callers) judge(batch []*sentRequest, events map[origin]int) {
 			c.errorf(a, "the request succeeded, although its id belongs to another request:\n    %s", first)
 		case !a.writes() && stored > 0 && first == nil:
 			c.errorf(a, "the request only reads, but stored %d events", stored)
+		case first != nil && a.verb == "run.cancel_many" && stored > 0: // it goes on, such as with a run that has begun to wait
+			if id := c.createdAfterLastCancel(key, stored); id != "" {
+				c.errorf(a, "the repetition canceled %s, which was created after the last cancel of\n    %s", id, first)
+			}
 		case first != nil && a.writes() && (first.id != a.id || stored > 0 && a.verb != "item.create_many" && a.verb != "message.send_many"):
 			c.errorf(a, "the repetition was carried out again and stored %d events; the first request was\n    %s", stored, first)
 		case first == nil && stored == 0 && a.creates():

@@ -83,7 +83,7 @@ const lastRequests = 12
 // and invalid, to one node or to three, and repeat some of them. These rules must hold:
 //
 //   - A successful change is stored, and a refused one stores nothing.
-//   - A repetition gets the same answer and changes nothing.
+//   - A repetition gets the same answer and changes nothing. That of run.cancel_many goes on, but spares newer runs.
 //   - A request id belongs to one request of a user.
 //   - run.stats sums up the runs that run.list shows.
 //   - No request ends a process, and the judge finds no error in the log.
