@@ -29,6 +29,9 @@ const (
 	sendsMax = 2
 	// chunkTimeout is how long a caller may take to ask for the next chunk. The NATS server waits as long.
 	chunkTimeout = 5 * time.Second
+	// slotWait is how long a request waits for a slot. With a client's retries, that outlasts a caller that has died. It is
+	// short, since a client that times out repeats its request, and would then get the stream twice.
+	slotWait = time.Second
 	// chunkBytes is below the 1 MB of a message.
 	chunkBytes = 256 << 10
 	// bytesPerSecond bounds the reading of events. At full speed, node and caller would each keep a processor from runs.
@@ -68,12 +71,11 @@ func NewSender(cfg SenderConfig) *Sender {
 // Stop ends all backups that are being sent.
 func (s *Sender) Stop() { s.life.Stop() }
 
-// Send begins to send a stream. It first waits for a slot as long as a caller that has died can keep one: a client's retries
-// end sooner.
+// Send begins to send a stream, and returns within slotWait.
 func (s *Sender) Send(user string, in api.Backup) error {
 	select {
 	case s.slots <- struct{}{}:
-	case <-time.After(chunkTimeout):
+	case <-time.After(slotWait):
 		return api.Errorf(api.Unavailable, "", "this node sends %d backups already: try again when one has ended", sendsMax)
 	}
 	s.life.Go(func(ctx context.Context) {
