@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 )
 
-//go:embed shim/*.py shim/belfry_shim/*.py shim/valstorm/*.py
+//go:embed shim/*.py shim/belfry_shim/*.py shim/valstorm/*.py shim/valstorm/*/*.py
 var shim embed.FS
 
 // unpackShim writes the shim below dir and returns the path of its main file. Every user may read it,

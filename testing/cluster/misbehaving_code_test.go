@@ -74,7 +74,7 @@ func misbehaviors() map[string]misbehavior {
 		"closes all descriptors":                {body: "import os; os.closerange(0, 1000)", kind: "WorkerCrashed", message: ""},
 		"writes to the protocol's descriptor":   {body: "import os; os.write(4, b'x' * 100)", kind: "WorkerCrashed", message: "it sent"},
 		"replaces functions of json":            {body: "import json; json.dumps = json.loads = json.JSONEncoder = None; 1 / 0", kind: "ZeroDivisionError", message: "division by zero"},
-		"replaces functions of the shim":        {body: "import belfry_shim.outcome as o; o.encode = None; raise ValueError('still told')", kind: "ValueError", message: "still told"},
+		"replaces functions of the shim":        {body: "import valstorm._json as o; o.encode = None; raise ValueError('still told')", kind: "ValueError", message: "still told"},
 		"replaces functions of builtins":        {body: "import builtins; builtins.len = builtins.str = None; 1 / 0", kind: "*", message: ""},
 		"calls sys.exit":                        {body: "import sys; sys.exit(3)", kind: "SystemExit", message: "3"},
 		"calls os._exit":                        {body: "import os; os._exit(3)", kind: "WorkerCrashed", message: "exit status 3"},

@@ -10,12 +10,8 @@ user             the name of a worker's user
 serve            a worker: one run or check after the other
 channel          the messages between the runtime and a worker
 function         the code of a function: loaded once, called for each run
-steps            the steps of a run: replayed, stored, and waits that end the attempt
-within           the step within which code runs, also in threads
-loops            the event loop of async steps
 enclosed         would the code notice an exception?
-inputs           what a step is given, for a rehearsal
-outcome          a result as JSON, an exception as type, message, traceback
+outcome          an exception as type, message, traceback
 hints            what to do about errors that come from limits and sandboxes
 capture          print and logging as messages
 restore          undoes what a run has changed in the process
@@ -26,6 +22,7 @@ limits           the memory limit of a run
 check            does code compile and define execute(current_user, **kwargs)?
 unrepeatable     clocks and random numbers outside of steps, and a wrong or missing await
 
-These modules use only the standard library. The code that a worker runs may change anything in the
-process, such as sys.stdout, the clock or the working directory, so they do not rely on such things.
+These modules use only the standard library and valstorm, which imports none of them.
+The code that a worker runs may change anything in the process,
+such as sys.stdout, the clock or the working directory, so they do not rely on such things.
 """

@@ -18,7 +18,6 @@
                        {"done": {}, "outdated": true}     the run has not begun, as imported files have changed
 """
 
-import json
 import mmap
 import os
 import threading
@@ -26,29 +25,12 @@ from fcntl import ioctl
 from os import read
 from termios import FIONREAD
 
+from valstorm._json import compact, decode
+
 MADV_WIPEONFORK = 18  # of Linux; the module mmap has no name for it
 LINE_MARKS = {"stdout": b"1", "stderr": b"2", "log": b"3"}
 _RESULT = b'{"warm":true,"next":%b,"began":%d,"ended":%d,"done":{"result":%b}}\n'
 _EMPTY = bytes(4)  # how FIONREAD says 0
-
-decode = json.JSONDecoder().decode  # kept here, as the code may replace functions of json
-
-
-def _encoder():
-    """Returns a function that turns a value into compact JSON text. json.JSONEncoder makes a new C
-    encoder for each value; this function keeps one, which is faster. It does not notice values that
-    contain themselves."""
-    slow = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"))
-    try:
-        parts = json.encoder.c_make_encoder(
-            None, slow.default, json.encoder.encode_basestring, None, ":", ",", False, False, False
-        )
-    except TypeError:  # another Python than CPython, or a later one
-        return slow.encode
-    return lambda value: "".join(parts(value, 0))
-
-
-encode = _encoder()
 
 
 def _unforked():
@@ -86,7 +68,7 @@ class Channel:
 
     def send(self, raw=None, **message):
         """Sends a message. raw adds a field to the last value in it: a pair of a name and JSON, in bytes."""
-        text = encode(message).encode("utf-8", "backslashreplace")
+        text = compact(message).encode("utf-8", "backslashreplace")
         if raw is not None:
             text = b'%s,"%s":%s}}' % (text[:-2], *raw)
         self._write(text + b"\n")

@@ -11,13 +11,11 @@
 
 from valstorm import aio  # noqa: F401
 from valstorm._retry import Fail, Retry, Snooze  # noqa: F401
-from valstorm._run import Run as _Run
-from valstorm._schedule import Scheduled, Scheduler as _Scheduler, ScheduleRefused  # noqa: F401
+from valstorm._run import run  # noqa: F401
+from valstorm._schedule import Scheduled, ScheduleRefused, scheduler as _scheduler  # noqa: F401
 from valstorm._steps import CallsFailed, Signal, StepFailed, call, call_each, now, sleep, step, wait_for  # noqa: F401
 from valstorm._stop import Canceled, Stopped, TimedOut  # noqa: F401
 
-run = _Run()
-_scheduler = _Scheduler()
 schedule = _scheduler.schedule
 
 # Without the calls of steps: "import *" in older code must not replace its time.sleep or subprocess.call.

@@ -137,6 +137,9 @@ class Run:
         return "Run(id=%r, attempt=%r, function=%r)" % (self.id, self.attempt, self.function)
 
 
+run = Run()
+
+
 def _time(text):
     """Reads a time in UTC such as 2026-03-01T12:00:00.25Z."""
     if text is None:

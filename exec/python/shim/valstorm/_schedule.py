@@ -2,6 +2,8 @@
 
 from math import ceil
 
+from valstorm._run import run
+
 AFTER_MAX = 100 * 365 * 24 * 3600  # seconds; the node has the same limit
 NAME_MAX = 200  # characters; likewise
 
@@ -119,11 +121,12 @@ class Scheduler:
     def _of_this_run(self):
         """Returns the names that this run has used. They prevent a mistake: if code schedules a function
         twice without names, the second item would count as the first, and never be stored."""
-        from valstorm import run
-
         if self._run != (run.id, run.attempt):
             self._run, self._names = (run.id, run.attempt), {}
         return self._names
+
+
+scheduler = Scheduler()
 
 
 def _shortened(key: str) -> str:

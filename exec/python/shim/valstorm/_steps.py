@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from datetime import datetime, timedelta
     from typing import Any, Callable, Iterable
 
-    from belfry_shim.steps import Steps
+    from valstorm._replay.steps import Steps
 
 CALLS_MAX = 1000  # the node has the same limits
 NAME_MAX = 200

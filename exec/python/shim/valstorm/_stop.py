@@ -12,3 +12,8 @@ class TimedOut(Stopped):
 
 class Canceled(Stopped):
     """the run was canceled"""
+
+
+def exits_well(error: object) -> bool:
+    """Whether the error comes from sys.exit() or sys.exit(0), which mean success."""
+    return isinstance(error, SystemExit) and (error.code is None or isinstance(error.code, int) and error.code == 0)

@@ -7,8 +7,8 @@ Other tasks than that of execute may have steps, each with a name of its own. On
 
 from __future__ import annotations
 
-import valstorm
 from valstorm import _steps
+from valstorm._schedule import Scheduled, scheduler
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -54,9 +54,9 @@ async def now() -> datetime:
     return _steps.now()
 
 
-async def schedule(function: str | dict[str, str], **item: Any) -> valstorm.Scheduled:
+async def schedule(function: str | dict[str, str], **item: Any) -> Scheduled:
     """As valstorm.schedule."""
-    scheduled: valstorm.Scheduled = valstorm.schedule(function, **item)
+    scheduled: Scheduled = scheduler.schedule(function, **item)
     return scheduled
 
 

@@ -3,29 +3,49 @@
 from __future__ import annotations
 
 import asyncio
-import os
 import sys
 import threading
+from contextvars import ContextVar
 
-from valstorm._stop import Canceled
-
-from belfry_shim import channel, outcome
-from belfry_shim.enclosed import enclosed
-from belfry_shim.inputs import inputs
-from belfry_shim.loops import Loops
-from belfry_shim.within import follow_threads, within
+from valstorm._json import Value, decode, encode
+from valstorm._replay.inputs import inputs
+from valstorm._replay.loops import Loops
+from valstorm._replay.within import follow_threads
+from valstorm._stop import Canceled, exits_well
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from typing import Any, Awaitable, Callable, NoReturn
-
-    from belfry_shim.serve import Worker
+    from typing import Any, Awaitable, Callable, NoReturn, Protocol
 
     Message = dict[str, Any]
 
+    class Worker(Protocol):
+        """What Steps needs of the caller of execute."""
+
+        spec: Message  # of the attempt: a RunSpec of exec/wire
+        stop: type[BaseException] | None  # the exception for a run that was told to end
+        calling: bool  # a signal may raise that exception now
+
+        def check_steps(self) -> None:
+            """Raises unless the caller may use steps now."""
+
+        def question(self, **message: Any) -> Message:
+            """Says that a step begins, or stores it. Returns the answer."""
+
+        def failure(self, error: Any, final: bool) -> Message:
+            """Returns the outcome of an attempt that ends with an exception."""
+
+        def unmute(self) -> None:
+            """The stored steps are passed, so output counts again."""
+
+        def leave(self, ending: Any) -> None:
+            """The attempt is over, and no step is in progress. If this returns, the code gets Leave."""
+
 STEPS_MAX = 1000  # the node has the same limits
-CALLS = outcome.Value("calls", 480 << 10, TypeError, ValueError, "pass ids, and let the function read the rest")
+CALLS = Value("calls", 480 << 10, TypeError, ValueError, "pass ids, and let the function read the rest")
 HANDED_BACK = {"kind": "handed_back"}  # the end of an attempt whose executor is being stopped
+
+within: ContextVar[Work | None] = ContextVar("within", default=None)  # the step within which code runs
 
 
 class Leave(BaseException):
@@ -143,7 +163,7 @@ class Steps:
         try:
             wait["name"], stored = self._find(attempt, name, wait["kind"], True)
             if not stored:
-                self._end(attempt, {"wait": channel.decode(outcome.encode(wait, CALLS).decode())})  # as it is now
+                self._end(attempt, {"wait": decode(encode(wait, CALLS).decode())})  # as it is now
             results = stored.get("result")
             if stored["kind"] == "call_each" and results is not None and len(results) != len(wait["calls"]):
                 now = "gives it %d data in place of %d" % (len(wait["calls"]), len(results))
@@ -171,7 +191,7 @@ class Steps:
         with self.lock:
             if self.attempt is None:
                 self.attempt = Attempt(self.worker.spec)
-                follow_threads()
+                follow_threads(within)
             return self.attempt
 
     def _find(self, attempt: Attempt, name: str, kind: str, main: bool) -> tuple[str, Message | None]:
@@ -221,10 +241,10 @@ class Steps:
     def finish(self, work: Work, error: BaseException | None) -> bool:
         """Stores the result of a step. If it has failed, the attempt ends: the leader decides on another try. Returns
         False if the error must reach the code."""
-        done = error is None or outcome.exits_well(error)
+        done = error is None or exits_well(error)
         if done:
             try:
-                result = outcome.encode(work.value)
+                result = encode(work.value)
             except BaseException as flaw:
                 error = flaw
             else:
@@ -254,7 +274,7 @@ class Steps:
         work.stored = answer["step"]
         self.worker.spec["deadline"] = answer.get("deadline")
         if "error" not in work.stored:
-            work.stored["result"] = channel.decode(result.decode())
+            work.stored["result"] = decode(result.decode())
         if not work.fields["thread"]:
             work.attempt.now = work.stored["finished"]
 
@@ -286,11 +306,7 @@ class Steps:
                 outer = outer.outer
             self.lock.notify_all()
             self.lock.wait_for(lambda: not attempt.working)
-            if enclosed() or threading.active_count() > 1:
-                try:
-                    self.worker.last_words(attempt.ending)
-                finally:
-                    os._exit(0)
+            self.worker.leave(attempt.ending)
         raise Leave
 
 

@@ -1,0 +1,136 @@
+"""The JSON of results, and of other values that code passes to Belfry."""
+
+from __future__ import annotations
+
+import json
+import types
+from math import isfinite
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any, Callable
+
+DEPTH_MAX = 500
+
+_SCALARS = frozenset((str, int, bool, type(None)))
+_ALLOWED = "use strings, numbers, booleans, None, lists and objects with string keys"
+
+decode = json.JSONDecoder().decode  # kept here, as the code may replace functions of json
+
+
+def _encoder() -> Callable[[Any], str]:
+    """Returns a function that turns a value into compact JSON text. json.JSONEncoder makes a new C
+    encoder for each value; this function keeps one, which is faster. It does not notice values that
+    contain themselves."""
+    slow = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"))
+    module: Any = json.encoder  # its published types lack these names
+    try:
+        parts = module.c_make_encoder(None, slow.default, module.encode_basestring, None, ":", ",", False, False, False)
+    except TypeError:  # another Python than CPython, or a later one
+        return slow.encode
+    return lambda value: "".join(parts(value, 0))
+
+
+compact = _encoder()
+
+
+class OwnError(Exception):
+    """An error that Belfry raises, not the code. It is shown without a traceback."""
+
+
+class ResultNotJSON(OwnError):
+    """The return value cannot be written as JSON."""
+
+
+class ResultTooLarge(OwnError):
+    """The JSON of the return value is too large."""
+
+
+class Value:
+    """A kind of value that code passes to Belfry as JSON: its name and size limit, and which errors are
+    raised for it."""
+
+    def __init__(
+        self, name: str, bytes_max: int, not_json: type[Exception], too_large: type[Exception], less: str
+    ) -> None:
+        self.name = name
+        self.bytes_max = bytes_max
+        self.not_json = not_json
+        self.too_large = too_large
+        self.less = less
+
+
+RESULT = Value("result", 256 << 10, ResultNotJSON, ResultTooLarge, "return less")
+ITEM = Value("name", 16 << 10, TypeError, ValueError, "shorten it")
+DATA = Value("data", 256 << 10, TypeError, ValueError, "store it elsewhere and pass a reference")
+
+
+def encode(value: object, of: Value = RESULT) -> bytes:
+    """Returns a value as JSON, in bytes.
+
+    It is stricter than json.dumps: it rejects NaN, infinity, and text that is not Unicode. It also
+    rejects keys that are not strings. json.dumps converts them, so two keys could become the same.
+    """
+    try:
+        _check(value, 0)
+        data = compact(value).encode()
+    except _Flaw as flaw:
+        raise of.not_json("%s%s: %s; %s" % (of.name, "".join(reversed(flaw.path)), flaw.why, _ALLOWED)) from None
+    except UnicodeEncodeError:
+        raise of.not_json("the %s holds text with a lone surrogate, which is not Unicode" % of.name) from None
+    except RecursionError:
+        raise of.not_json("the %s is nested too deeply" % of.name) from None
+    except (TypeError, ValueError) as err:
+        raise of.not_json("%s; %s" % (err, _ALLOWED)) from None
+    if len(data) > of.bytes_max:
+        size = "%d bytes of JSON; %d are allowed" % (len(data), of.bytes_max)
+        raise of.too_large("the %s is %s: %s" % (of.name, size, of.less))
+    return data
+
+
+class _Flaw(Exception):
+    def __init__(self, why: str) -> None:
+        super().__init__(why)
+        self.why = why
+        self.path: list[str] = []
+
+
+def _check(value: object, depth: int) -> None:
+    kind = type(value)
+    if kind in _SCALARS:
+        return
+    if depth > DEPTH_MAX:
+        raise _Flaw("nested deeper than %d levels, or holds itself" % DEPTH_MAX)
+    if isinstance(value, dict):
+        for key, item in value.items():
+            if not isinstance(key, str):
+                raise _Flaw("a key is %s, not a string" % _a(key))
+            try:
+                _check(item, depth + 1)
+            except _Flaw as flaw:
+                _at(flaw, ".%s" % key if key.isidentifier() else "[%s]" % json.dumps(key))
+                raise
+    elif isinstance(value, (list, tuple)):
+        for index, item in enumerate(value):
+            try:
+                _check(item, depth + 1)
+            except _Flaw as flaw:
+                _at(flaw, "[%d]" % index)
+                raise
+    elif isinstance(value, float):
+        if not isfinite(value):
+            raise _Flaw("%r is not JSON" % float(value))
+    elif isinstance(value, (types.GeneratorType, types.AsyncGeneratorType)):
+        raise _Flaw("a generator is not JSON, and its body did not run: return a list of what it would yield")
+    elif not isinstance(value, (str, int)):
+        raise _Flaw("%s is not JSON" % _a(value))
+
+
+def _at(flaw: _Flaw, step: str) -> None:
+    if len(flaw.path) < 20:
+        flaw.path.append(step[:100])
+
+
+def _a(value: object) -> str:
+    name = type(value).__name__
+    return ("an " if name[:1].lower() in "aeiou" else "a ") + name
