@@ -120,6 +120,9 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, limitSamples(function, head, end)...)
 	payloads = append(payloads, calendarSamples(function)...)
 	payloads = append(payloads, cutSamples()...)
+	payloads = append(payloads, payloadOf{eventlog.EntityFunction, &eventlog.FunctionCreated{Name: "report", FunctionSpec: eventlog.FunctionSpec{
+		Code: "c", Version: 1, Files: map[string]string{"shop/texts.py": "t", "shop/__init__.py": ""}, Lock: "l",
+	}}})
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

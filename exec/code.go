@@ -1,30 +1,44 @@
 package exec
 
+import "github.com/belfryhq/belfry/exec/wire"
+
 // codeKey names one version of a function.
 type codeKey struct {
 	function string
 	version  int
 }
 
-// codeCache keeps the code of functions, so that the leader sends it only once. When the cache is full, it
-// is emptied, and the leader sends missing code again.
+// content is what a version consists of.
+type content struct {
+	code  string
+	files wire.Files
+	lock  string
+}
+
+func contentOf(s *wire.RunSpec) content { return content{s.Code, s.Files, s.Lock} }
+
+func (c content) bytes() int { return len(c.code) + len(c.files) + len(c.lock) }
+
+// codeCache keeps the code of functions with their files and locks, so that the leader sends them only once. When the
+// cache is full, it is emptied, and the leader sends missing code again.
 type codeCache struct {
-	code  map[codeKey]string
+	code  map[codeKey]content
 	bytes int
 }
 
-// complete returns the code of a run. If the run came with its code, complete adds that to the cache.
-// Otherwise it looks the code up, and returns "" if it is missing.
-func (c *codeCache) complete(function string, version int, code string) string {
-	key := codeKey{function, version}
-	known := c.code[key]
-	if code == "" || code == known {
-		return known
+// complete gives a run its code, its files and its lock, and says whether it has them. If the run came with them, complete
+// adds them to the cache.
+func (c *codeCache) complete(s *wire.RunSpec) bool {
+	key := codeKey{s.Function, s.Version}
+	known, sent := c.code[key], contentOf(s)
+	if sent.code == "" || sent == known {
+		s.Code, s.Files, s.Lock = known.code, known.files, known.lock
+		return s.Code != ""
 	}
-	c.bytes += len(code) - len(known)
+	c.bytes += sent.bytes() - known.bytes()
 	if c.code == nil || len(c.code) >= codesMax || c.bytes > codeBytesMax {
-		c.code, c.bytes = map[codeKey]string{}, len(code)
+		c.code, c.bytes = map[codeKey]content{}, sent.bytes()
 	}
-	c.code[key] = code
-	return code
+	c.code[key] = sent
+	return true
 }

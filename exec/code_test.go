@@ -10,21 +10,28 @@ import (
 
 func TestCodeIsCachedByVersion(t *testing.T) {
 	var c codeCache
-	if got := c.complete("f", 1, ""); got != "" {
+	if got := completed(&c, 1, content{}); got != (content{}) {
 		t.Errorf("got %q from an empty cache, want nothing", got)
 	}
-	for _, code := range []string{"old", "new"} { // a restored stream may have other code for a version
-		if c.complete("f", 1, code) != code || c.complete("f", 1, "") != code || c.complete("f", 2, "") != "" {
-			t.Errorf("the cache does not return %q for its version alone", code)
+	// A restored stream may have other code, files or another lock for a version.
+	for _, sent := range []content{{code: "old"}, {code: "new"}, {code: "new", files: `{"a.py":""}`}, {code: "new", files: `{"a.py":""}`, lock: "a==1"}} {
+		if completed(&c, 1, sent) != sent || completed(&c, 1, content{}) != sent || completed(&c, 2, content{}) != (content{}) {
+			t.Errorf("the cache does not return %q for its version alone", sent)
 		}
 	}
+}
+
+func completed(c *codeCache, version int, sent content) content {
+	spec := wire.RunSpec{Function: "f", Version: version, Code: sent.code, Files: sent.files, Lock: sent.lock}
+	c.complete(&spec)
+	return contentOf(&spec)
 }
 
 func TestTheCodeCacheIsBounded(t *testing.T) {
 	for name, code := range map[string]string{"small functions": "x", "large functions": strings.Repeat("x", wire.CodeBytesMax)} {
 		var c codeCache
 		for v := range 2 * codesMax {
-			if c.complete("f", v, code) != code || len(c.code) > codesMax || c.bytes > codeBytesMax || c.bytes != len(c.code)*len(code) {
+			if completed(&c, v, content{code: code}).code != code || len(c.code) > codesMax || c.bytes > codeBytesMax || c.bytes != len(c.code)*len(code) {
 				t.Fatalf("%s: got %d bytes of %d functions, want them within the limits", name, c.bytes, len(c.code))
 			}
 		}

@@ -18,7 +18,7 @@ func (w *workload) reserve(like *wire.RunSpec, most int) (reserved []*attempt) {
 	defer w.mu.Unlock()
 	for a := w.attempts.head(); a != nil && len(reserved) < most; a = w.attempts.head() {
 		// One that came back would else wait behind a slow run again and again.
-		if a.cameBack || len(a.run.Data) > reservedBytesMax || len(a.run.Steps) > 0 || !a.run.Like(like) || a.run.Code != like.Code {
+		if a.cameBack || len(a.run.Data) > reservedBytesMax || len(a.run.Steps) > 0 || !a.run.Like(like) || contentOf(&a.run.RunSpec) != contentOf(like) {
 			break
 		}
 		a.reserved, w.attempts.queue = true, w.attempts.queue[1:]

@@ -75,6 +75,9 @@ func (f *Function) apply(e *eventlog.Event) {
 		f.Name, f.FunctionSpec = d.Name, d.WithDefaults()
 	case *eventlog.Updated:
 		_ = d.Apply(f) // a field that cannot be read stays as it was: a fold never refuses
+		if len(f.Files) == 0 {
+			f.Files = nil // an update removes them with an empty object
+		}
 	}
 	if f.Version != version {
 		f.VersionDate, f.VersionBy = e.Time, e.Actor

@@ -9,11 +9,13 @@ import (
 
 // Version is a version of a function's code, or a revision of an automation.
 type Version struct {
-	Version    int           `json:"version"`
-	Code       string        `json:"code"`
-	Date       eventlog.Time `json:"date"`
-	By         string        `json:"by"`
-	Automation *Automation   `json:"automation"`
+	Version    int               `json:"version"`
+	Code       string            `json:"code"`
+	Date       eventlog.Time     `json:"date"`
+	By         string            `json:"by"`
+	Automation *Automation       `json:"automation"`
+	Files      map[string]string `json:"files,omitzero"`
+	Lock       string            `json:"lock,omitzero"`
 }
 
 // numberedKey orders the rows of one owner by their numbers.
@@ -23,7 +25,7 @@ func numberedKey(owner string, number int) string { return fmt.Sprintf("%s/%010d
 func versionOf(r Record) Version {
 	switch r := r.(type) {
 	case *Function:
-		return Version{Version: r.Version, Code: r.Code, Date: r.VersionDate, By: r.VersionBy}
+		return Version{Version: r.Version, Code: r.Code, Files: r.Files, Lock: r.Lock, Date: r.VersionDate, By: r.VersionBy}
 	case *Automation:
 		return Version{Version: int(r.Revision), Automation: r}
 	}

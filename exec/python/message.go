@@ -15,7 +15,7 @@ import (
 // request is a message to a worker: one line of JSON with Runs, Check or Scheduled.
 type request struct {
 	Runs []wire.Own `json:"runs,omitzero"`
-	// Spec has the other fields of Runs, unless the worker has them from an earlier request. Only the first one has the code.
+	// Spec has the other fields of Runs, unless the worker has them from an earlier request. Only the first one has the code and the files.
 	Spec *wire.RunSpec `json:"spec,omitzero"`
 	// Deadline is that of the first run, and comes with Spec. The worker computes the others.
 	Deadline  time.Time   `json:"deadline,omitzero"`
@@ -36,7 +36,7 @@ func (w *worker) requestFor(c *call, further []*wire.RunSpec) request {
 	w.spec = spec.With(wire.Own{})
 	r.Spec, r.Deadline = new(w.spec), c.steps.limit.deadline
 	if w.runs == 0 {
-		r.Spec.Code = spec.Code
+		r.Spec.Code, r.Spec.Files = spec.Code, spec.Files
 	}
 	return r
 }

@@ -30,14 +30,15 @@ func (s *RunSpec) Own() Own {
 	return Own{s.Run, s.Attempt, s.Source, s.ScheduledFor, s.FirstScheduledFor, s.TimeZone, s.Key, s.Link, s.Count, s.MaxAttempts, s.Data, s.Steps}
 }
 
-// With returns an attempt that is like s, with these own fields and without code.
+// With returns an attempt that is like s, with these own fields and without code, files and lock.
 func (s RunSpec) With(o Own) RunSpec {
 	s.Run, s.Attempt, s.Source, s.ScheduledFor, s.FirstScheduledFor, s.TimeZone = o.Run, o.Attempt, o.Source, o.ScheduledFor, o.FirstScheduledFor, o.TimeZone
-	s.Key, s.Link, s.Count, s.MaxAttempts, s.Data, s.Steps, s.Code = o.Key, o.Link, o.Count, o.MaxAttempts, o.Data, o.Steps, ""
+	s.Key, s.Link, s.Count, s.MaxAttempts, s.Data, s.Steps = o.Key, o.Link, o.Count, o.MaxAttempts, o.Data, o.Steps
+	s.Code, s.Files, s.Lock = "", "", ""
 	return s
 }
 
-// Like says whether two attempts differ only in their own fields. It ignores the code, which the version names.
+// Like says whether two attempts differ only in their own fields. It ignores code, files and lock, which the version names.
 func (s *RunSpec) Like(other *RunSpec) bool {
 	return s.Function == other.Function && s.FunctionName == other.FunctionName && s.Version == other.Version &&
 		s.UserID == other.UserID && bytes.Equal(s.User, other.User) && s.Rule == other.Rule && s.AfterMS == other.AfterMS &&

@@ -64,7 +64,7 @@ func (t *attempts) pack(e *executor, a *attempt, withCode bool) {
 	job := t.decider.state.Job(a.job)
 	if job.HasSteps() && job.Pinned() != a.function.Version {
 		pinned, old := *a.function, t.decider.state.Version(job.Target, job.Pinned()) // the settings are those of today
-		pinned.Version, pinned.Code = old.Version, old.Code
+		pinned.Version, pinned.Code, pinned.Files, pinned.Lock = old.Version, old.Code, old.Files, old.Lock
 		a.function = &pinned
 	}
 	a.sent = time.Now()
@@ -77,7 +77,7 @@ func (t *attempts) pack(e *executor, a *attempt, withCode bool) {
 	spec := specOf(t.decider.state, job, a.function, a.user.ID, user)
 	spec.Link = t.cfg.Site + "/runs/" + a.run
 	if e.lacksCode(a.function) || withCode {
-		spec.Code = a.function.Code
+		spec.Code, spec.Files, spec.Lock = a.function.Code, wire.FilesOf(a.function.Files), a.function.Lock
 	}
 	bytes := bytesInBatch(&spec)
 	if !e.batches || e.batch.bytes+bytes > batchBytesMax {
@@ -117,7 +117,7 @@ func (t *attempts) publish(e *executor) {
 	body, err := json.Marshal(&b.message)
 	if len(body) > wire.RunBytesMax && len(b.attempts) == 1 {
 		t.end(first, command.EndedFailed, command.Reported{FunctionVersion: first.function.Version, Error: eventlog.Error{Type: errorRunTooLarge, Message: fmt.Sprintf(
-			"the code, the data, the steps and the user together have %d bytes, and %d can be sent: make them smaller", len(body), wire.RunBytesMax)}})
+			"the code with its files and lock, the data, the steps and the user together have %d bytes, and %d can be sent: make them smaller", len(body), wire.RunBytesMax)}})
 		return
 	}
 	if err == nil {

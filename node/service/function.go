@@ -63,7 +63,7 @@ func (h *functions) update(ctx context.Context, r *request) (any, error) {
 		}
 		next := f.FunctionSpec
 		_ = eventlog.Merge(&next, c.Fields.JSON, nil) // the decision returns the error
-		if name, pool = f.Name, next.Pool; next.Code != f.Code {
+		if name, pool = f.Name, next.Pool; !next.SameVersion(f.FunctionSpec) {
 			code = &next.Code
 		}
 	}); err != nil {

@@ -195,7 +195,7 @@ export interface Function extends Meta {
   description: string
   /** Python with `execute(current_user, **kwargs)`, at most 256 KiB */
   code: string
-  /** of the code, from 1 */
+  /** of code, files and lock, from 1 */
   version: number
   /** for each attempt; at most `7d` */
   timeout: string
@@ -223,6 +223,10 @@ export interface Function extends Meta {
   output_limit: string
   /** names of the executor's environment variables that the code gets */
   env: string[]
+  /** modules and data beside the code: an object from path to text; absent without files */
+  files?: Record<string, string>
+  /** the packages that the code needs, as a requirements text with hashes; absent without packages */
+  lock?: string
   /** warnings, one to a line: modules that the Python of the pool lacks, clocks and random numbers outside of steps, and waiting runs that keep the old code; only in the answer to new code */
   note?: string
   /** of `execute`, each with `name` and `required`; absent if it has none, or is decorated or imported */
@@ -245,6 +249,8 @@ export interface FunctionVersion {
   code: string
   modified_date: string
   modified_by: string
+  files?: Record<string, string>
+  lock?: string
 }
 
 export interface FunctionVersions {
