@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/urfave/cli/v2"
+
+	"github.com/belfryhq/belfry/node/client"
 )
 
 // verb is a command. Others may follow it: those of an entity, or belfry exec check.
@@ -62,7 +64,7 @@ func (v verb) command(t *terminal) *cli.Command {
 		}
 		s := newSession(flags, t)
 		defer s.conn.close()
-		return v.do(flags.Context, s)
+		return v.do(client.WithProgress(flags.Context, func(message string) { t.note("%s", message) }), s)
 	}
 	return c
 }

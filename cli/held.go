@@ -68,6 +68,11 @@ func heldInWords(h *api.Held) string {
 		return "Belfry is on hold after a restore: see belfry cluster resume --help"
 	case api.HeldSlots:
 		return "it waits for its turn at the executors"
+	case api.HeldPreparing:
+		if h.Error != "" {
+			return "the executors cannot install its packages, and try again: " + printable(h.Error)
+		}
+		return "the executors install its packages"
 	case api.HeldNoExecutor:
 		return "no executor can run it: see belfry cluster status"
 	}

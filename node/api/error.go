@@ -31,6 +31,10 @@ const (
 	TooLarge          Code = "too_large"
 	// UpgradePending: the request needs a release that some nodes of the cluster lack; nothing was stored.
 	UpgradePending Code = "upgrade_pending"
+	// PackagesUnavailable: the dependencies of a function cannot be resolved; nothing was stored.
+	PackagesUnavailable Code = "packages_unavailable"
+	// Resolving: an executor still resolves the dependencies of a function; repeat the request; nothing was stored.
+	Resolving Code = "resolving"
 	// Unavailable: try again; nothing was stored.
 	Unavailable Code = "unavailable"
 	// Timeout: the outcome is unknown; repeat the request with the same id.
@@ -58,8 +62,10 @@ var codes = []struct {
 	{InUse, 409},
 	{IllegalTransition, 409},
 	{UpgradePending, 409},
+	{PackagesUnavailable, 409},
 	{TooLarge, 413},
 	{Internal, 500},
+	{Resolving, 503},
 	{Unavailable, 503},
 	{Timeout, 504},
 }
@@ -112,7 +118,7 @@ const (
 // Outcome follows from the code.
 func (e *Error) Outcome() Outcome {
 	switch e.Code {
-	case Unavailable:
+	case Unavailable, Resolving:
 		return NotStored
 	case Timeout:
 		return Unknown

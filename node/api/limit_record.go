@@ -77,6 +77,8 @@ type Held struct {
 	Group  *string      `json:"group,omitzero"` // if the limit has groups, unless a longer pause or snooze holds them all
 	// Until is when this reason ends, if that is known. Under a rate, another run may be the one that starts then.
 	Until eventlog.Time `json:"until,omitzero"`
+	// Error says why the last try to install the packages has failed.
+	Error string `json:"error,omitzero"`
 }
 
 // HeldReason is the cause of a Held.
@@ -94,10 +96,11 @@ const (
 	HeldRestored         HeldReason = "restored" // Belfry is on hold after a restore
 	HeldSlots            HeldReason = "slots"    // it waits for its turn at the executors
 	HeldNoExecutor       HeldReason = "no_executor"
+	HeldPreparing        HeldReason = "preparing" // the executors install the packages of its function
 )
 
 func heldField() Field {
-	return Field{Name: "held", Means: "why it is due and does not start: `reason`, `limit`, `group` and `until`; see [limits](../limits.md#why-does-my-run-not-start)"}
+	return Field{Name: "held", Means: "why it is due and does not start: `reason`, `limit`, `group`, `until` and `error`; see [limits](../limits.md#why-does-my-run-not-start)"}
 }
 
 func startWithinField(of string) Field {

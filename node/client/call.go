@@ -32,6 +32,10 @@ const (
 	// repeatMax is how long a write may be repeated that may have been carried out. Belfry remembers
 	// its id for ten minutes.
 	repeatMax = 9 * time.Minute
+	// resolvingMax is how long a request is repeated after api.Resolving. An executor gives up earlier.
+	resolvingMax = 6 * time.Minute
+	// progressEvery is how often the caller hears of that.
+	progressEvery = 10 * time.Second
 )
 
 // call sends a request and decodes the answer.
@@ -49,13 +53,29 @@ func call[Rep any](ctx context.Context, c *Client, entity, verb string, req any)
 
 // Ask sends req as JSON to a verb and returns the answer as Belfry sent it. It also works for entities
 // and fields that this version does not know. Errors of Belfry are an *api.Error. If ctx is canceled,
-// the error is its cause.
+// the error is its cause. It repeats the request while the answer is api.Resolving: see WithProgress.
 func (c *Client) Ask(ctx context.Context, entity, verb string, req any) (jsontext.Value, error) {
 	body, err := json.Marshal(req, lenient(), json.Deterministic(true))
 	if err != nil {
 		return nil, fmt.Errorf("the request %s.%s cannot be written as JSON: %w", entity, verb, err)
 	}
-	return c.Forward(ctx, "", entity, verb, body)
+	var told time.Time
+	for started := time.Now(); ; {
+		answer, err := c.Forward(ctx, "", entity, verb, body)
+		if !api.Is(err, api.Resolving) || time.Since(started) > resolvingMax {
+			return answer, err
+		}
+		if tell, ok := ctx.Value(progressKey{}).(func(string)); ok && time.Since(told) > progressEvery {
+			told = time.Now()
+			tell(api.AsError(err).Message)
+		}
+		if !sleep(ctx, firstRetry) {
+			if errors.Is(ctx.Err(), context.Canceled) {
+				err = context.Cause(ctx)
+			}
+			return nil, err
+		}
+	}
 }
 
 // Forward sends the JSON that another caller wrote to a verb, as it is, and returns the answer as
@@ -114,12 +134,12 @@ func (c *Client) sendWithRetries(ctx context.Context, q outgoing) (jsontext.Valu
 			return nil, api.Errorf(api.Unauthorized, "", "%s; %s may have been carried out before, with the request id %s", refused.Message, q.name, q.id)
 		}
 		apiErr := temporary(err)
-		if apiErr == nil {
+		if apiErr == nil || apiErr.Code == api.Resolving && unknown == 0 { // the caller may want to show that
 			return answer, err
 		}
 		if apiErr.Code == api.Timeout {
 			unknown++
-		} else {
+		} else if apiErr.Code != api.Resolving {
 			unavailable++
 		}
 		leaderless := unavailable > 0 && time.Since(started) > leaderlessMax+q.wait
@@ -129,7 +149,7 @@ func (c *Client) sendWithRetries(ctx context.Context, q outgoing) (jsontext.Valu
 			if errors.Is(ctx.Err(), context.Canceled) {
 				return nil, context.Cause(ctx)
 			}
-			if unknown > 0 && apiErr.Code == api.Unavailable {
+			if unknown > 0 && apiErr.Code != api.Timeout {
 				apiErr = q.unknownOutcome("an earlier attempt was not answered")
 			}
 			return nil, apiErr

@@ -14,6 +14,13 @@ func WithRequestID(ctx context.Context, id string) context.Context {
 	return context.WithValue(ctx, requestIDKey{}, id)
 }
 
+type progressKey struct{}
+
+// WithProgress makes a request call tell every ten seconds while Belfry resolves the dependencies of a function.
+func WithProgress(ctx context.Context, tell func(message string)) context.Context {
+	return context.WithValue(ctx, progressKey{}, tell)
+}
+
 func requestID(ctx context.Context) string {
 	if id, ok := ctx.Value(requestIDKey{}).(string); ok && id != "" {
 		return id

@@ -271,6 +271,7 @@ export interface Held {
   limit?: Ref
   group?: string
   until?: string
+  error?: string
 }
 
 export interface HistoryStatus {
@@ -365,7 +366,7 @@ export interface Item extends Meta {
   run?: string
   /** as of its run */
   waiting?: Wait
-  /** why it is due and does not start: `reason`, `limit`, `group` and `until`; see [limits](../limits.md#why-does-my-run-not-start) */
+  /** why it is due and does not start: `reason`, `limit`, `group`, `until` and `error`; see [limits](../limits.md#why-does-my-run-not-start) */
   held?: Held
   started_date?: string
   finished_date?: string
@@ -668,7 +669,7 @@ export interface Run extends Meta {
   called?: Called
   /** `step`, `kind`, `since`, `until`, `signals`, `by`, `calls` and `calls_left` of the step in which it waits */
   waiting?: Wait
-  /** why it is due and does not start: `reason`, `limit`, `group` and `until`; see [limits](../limits.md#why-does-my-run-not-start) */
+  /** why it is due and does not start: `reason`, `limit`, `group`, `until` and `error`; see [limits](../limits.md#why-does-my-run-not-start) */
   held?: Held
   /** the names of the signals that it has got and not taken */
   signals?: string[]
