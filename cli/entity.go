@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"slices"
 	"strconv"
 
 	"github.com/go-json-experiment/json/jsontext"
@@ -125,9 +126,13 @@ func (n entity[R]) idFlag() cli.Flag {
 // update is the command that changes the fields whose flags are given.
 func (n entity[R]) update() verb {
 	v := verb{name: "update", usage: "change fields of one " + n.name, argument: n.argument, example: n.example("update")}
-	v.flags = append(flagsOf(n.fields), ifRevision())
+	fields := n.fields
+	if slices.Contains(api.Ownable(), n.kind.Entity) {
+		fields = append(slices.Clip(fields), disownField())
+	}
+	v.flags = append(flagsOf(fields), ifRevision())
 	return n.recordVerb(v, func(ctx context.Context, s *session) (any, error) {
-		record, err := readFields(s, n.fields)
+		record, err := readFields(s, fields)
 		if err != nil {
 			return nil, err
 		}

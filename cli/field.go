@@ -111,3 +111,13 @@ func readRetry(s *session, flag string) (any, error) {
 	}
 	return in, nil
 }
+
+// disownField takes a record out of its project.
+func disownField() fieldFlag {
+	return boolField("disown", "take it out of the project that owns it, so that another one can adopt it").as("applied").by(func(s *session, flag string) (any, error) {
+		if !s.line.flags.Bool(flag) {
+			return nil, nil //nolint:nilnil // the field is left out
+		}
+		return jsontext.Value("null"), nil
+	})
+}

@@ -8,9 +8,11 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/exec/ansi"
+	"github.com/belfryhq/belfry/node/api"
 )
 
 // valueWidth bounds a value that is printed beside its key. Longer values are printed below.
@@ -27,6 +29,10 @@ func (t *terminal) printRecordWith(raw jsontext.Value, inWords map[string]string
 		return err
 	}
 	for n, f := range fields {
+		var owner api.Applied
+		if f.name == "applied" && json.Unmarshal(f.value, &owner, json.RejectUnknownMembers(true)) == nil { // hashes tell people nothing
+			fields[n].value = api.JSON("from " + owner.File + " of the project " + owner.Project)
+		}
 		if text, ok := inWords[f.name]; ok {
 			fields[n].value, _ = jsontext.AppendQuote(nil, text) // invalid UTF-8 is replaced
 		}

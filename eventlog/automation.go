@@ -50,6 +50,8 @@ type StepWait struct {
 type AutomationSpec struct {
 	Description string `json:"description"`
 	Steps       []Step `json:"steps"`
+
+	Applied *Applied `json:"applied,omitzero" cbor:"applied,omitempty"` // nil unless a project owns it
 }
 
 // RefersTo returns the part that refers to a record, such as "step greet of"; "" if none does.

@@ -5,6 +5,8 @@ type CalendarSpec struct {
 	Description string   `json:"description"`
 	Closed      []string `json:"closed"` // weekdays, such as sat, from Monday on
 	Dates       []string `json:"dates"`  // closed days, such as 2026-12-25, in order
+
+	Applied *Applied `json:"applied,omitzero" cbor:"applied,omitempty"` // nil unless a project owns it
 }
 
 // CalendarCreated holds the whole calendar.

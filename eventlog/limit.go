@@ -18,6 +18,8 @@ type LimitSpec struct {
 	GroupConcurrency *int   `json:"group_concurrency,omitzero"`
 	GroupRate        Rate   `json:"group_rate,omitzero"`
 	GroupBurst       int    `json:"group_burst,omitzero"`
+
+	Applied *Applied `json:"applied,omitzero" cbor:"applied,omitempty"` // nil unless a project owns it
 }
 
 // Rate is a number of starts in a period, such as 100/1m. "" bounds nothing.

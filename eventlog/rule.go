@@ -41,6 +41,8 @@ type RuleSpec struct {
 	OneAtATime  bool     `json:"one_at_a_time,omitzero"`
 	StartWithin Duration `json:"start_within,omitzero"` // of its items
 	Active      Flag     `json:"active"`
+
+	Applied *Applied `json:"applied,omitzero" cbor:"applied,omitempty"` // nil unless a project owns it
 }
 
 // Target is the id of the function or automation that the rule's items run.

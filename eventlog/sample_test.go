@@ -123,6 +123,10 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, payloadOf{eventlog.EntityFunction, &eventlog.FunctionCreated{Name: "report", FunctionSpec: eventlog.FunctionSpec{
 		Code: "c", Version: 1, Files: map[string]string{"shop/texts.py": "t", "shop/__init__.py": ""}, Lock: "l",
 	}}})
+	applied := &eventlog.Applied{Project: "shop", File: "report.py", Sent: map[string]string{"name": "01"}, Stored: map[string]string{"name": "02"}}
+	payloads = append(payloads,
+		payloadOf{eventlog.EntityFunction, &eventlog.FunctionCreated{Name: "report", FunctionSpec: eventlog.FunctionSpec{Code: "c", Version: 1, Applied: applied}}},
+		payloadOf{eventlog.EntityTrigger, &eventlog.TriggerCreated{Name: "report", TriggerSpec: eventlog.TriggerSpec{CronSchedule: "@daily", Applied: applied}}})
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

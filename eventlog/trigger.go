@@ -51,6 +51,8 @@ type TriggerSpec struct {
 	// trigger is paused. Every event that may change it states it, so that folding the log
 	// needs no cron expressions.
 	NextRun Time `json:"next_run,omitzero"`
+
+	Applied *Applied `json:"applied,omitzero" cbor:"applied,omitempty"` // nil unless a project owns it
 }
 
 // Target is the id of the function or automation that the trigger runs.

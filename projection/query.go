@@ -48,7 +48,10 @@ func (s *State) Triggers(f func(*Trigger) bool) {
 // Record finds a function, a user or an automation by its id or, unless idOnly, its unique
 // name; nil if there is none. Its value never changes: updates replace it.
 func (s *State) Record(entity eventlog.Entity, ref string, idOnly bool) Record {
-	return s.definitions[entity].find(ref, idOnly)
+	if r := s.definitions[entity].find(ref, idOnly); r != nil {
+		return r
+	}
+	return s.assume(entity, ref)
 }
 
 // Find finds a function, a user, an automation or a trigger by its id; nil if there is none.

@@ -45,6 +45,8 @@ type State struct {
 	open          openRuns
 	rules         ruleIndex
 	limitOf       map[string]*Limit // by function
+
+	assumed map[string]bool // only in a view of Assuming
 }
 
 // Deletion is what the next life of a deleted record goes on from.

@@ -12,34 +12,36 @@ import (
 // missing here counts as content, and so do all fields of a missing type.
 func harmless() map[reflect.Type]string {
 	const (
-		meta = "id name created_date modified_date created_by modified_by revision seq "
-		job  = meta + "function automation running_user "
-		sum  = "completed failed typical_ms slowest_ms "
+		meta  = "id name created_date modified_date created_by modified_by revision seq "
+		owned = "applied changed_by_hand "
+		job   = meta + "function automation running_user "
+		sum   = "completed failed typical_ms slowest_ms "
 	)
 	fields := map[reflect.Type]string{
-		reflect.TypeFor[eventlog.Ref]():   "id name",
-		reflect.TypeFor[eventlog.Retry](): "max_attempts backoff multiplier max_backoff",
-		reflect.TypeFor[api.Counted]():    "count next searched history_since",
+		reflect.TypeFor[eventlog.Ref]():     "id name",
+		reflect.TypeFor[eventlog.Retry]():   "max_attempts backoff multiplier max_backoff",
+		reflect.TypeFor[eventlog.Applied](): "project file", // a hash would give a short value away
+		reflect.TypeFor[api.Counted]():      "count next searched history_since",
 
 		reflect.TypeFor[api.User]():  meta + "first_name last_name is_superuser",
 		reflect.TypeFor[api.Roles](): "roles",
 
-		reflect.TypeFor[api.Function](): meta + `description version timeout memory_limit retry on_executor_loss pool isolation
+		reflect.TypeFor[api.Function](): meta + owned + `description version timeout memory_limit retry on_executor_loss pool isolation
 			sandbox cpu_limit process_limit file_limit file_size_limit output_limit`,
-		reflect.TypeFor[api.Automation]():    meta + "description steps",
+		reflect.TypeFor[api.Automation]():    meta + owned + "description steps",
 		reflect.TypeFor[eventlog.Step]():     "name function automation continue_on_error retry timeout wait",
 		reflect.TypeFor[eventlog.StepWait](): "for timeout",
 
-		reflect.TypeFor[api.Trigger](): job + `description cron_schedule time_zone active overlap catch_up catch_up_window jitter
+		reflect.TypeFor[api.Trigger](): job + owned + `description cron_schedule time_zone active overlap catch_up catch_up_window jitter
 			starts_at ends_at retry anchor next_run words note last_run decided_up_to priority start_within calendar on_closed
 			paused_until backfill`,
 		reflect.TypeFor[api.Backfill]():   "count first last started ended failed canceled next run finished_date",
 		reflect.TypeFor[api.Backfilled](): "count first last",
-		reflect.TypeFor[api.Calendar]():   meta + "description closed dates note",
+		reflect.TypeFor[api.Calendar]():   meta + owned + "description closed dates note",
 		reflect.TypeFor[api.LastRun]():    "id status scheduled_for",
 		reflect.TypeFor[api.Previewed]():  "times words note",
 
-		reflect.TypeFor[api.Rule](): job + `description subject after cancel_on again at_most_every active matched created canceled
+		reflect.TypeFor[api.Rule](): job + owned + `description subject after cancel_on again at_most_every active matched created canceled
 			withheld failed open last_matched_date last_error_date one_at_a_time start_within`,
 		reflect.TypeFor[eventlog.CancelOn](): "subject holds",
 		reflect.TypeFor[api.Sent]():          "id repeated created canceled other error names",
@@ -49,7 +51,7 @@ func harmless() map[reflect.Type]string {
 
 		reflect.TypeFor[api.Hook](): meta + "description sender",
 
-		reflect.TypeFor[api.Limit](): meta + `description functions concurrency rate burst group_by group_concurrency group_rate
+		reflect.TypeFor[api.Limit](): meta + owned + `description functions concurrency rate burst group_by group_concurrency group_rate
 			group_burst paused paused_groups use`,
 		reflect.TypeFor[api.LimitPaused](): "since until",
 		reflect.TypeFor[api.LimitUse]():    "running waiting groups unsorted snoozed_until done_at longest",

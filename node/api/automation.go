@@ -10,6 +10,7 @@ import (
 type Automation struct {
 	Meta
 	eventlog.AutomationSpec
+	Edits
 	// Note has a line for each step whose data lacks a required parameter, and one if waiting runs keep the old steps.
 	// Only the answer to a create or an update has it.
 	Note string `json:"note,omitzero"`
@@ -24,6 +25,7 @@ type AutomationInput struct {
 	Name        *string     `json:"name,omitzero"`
 	Description *string     `json:"description,omitzero"`
 	Steps       []StepInput `json:"steps,omitzero"`
+	Options
 }
 
 // StepInput is a step as callers write it.

@@ -13,6 +13,7 @@ const (
 type Calendar struct {
 	Meta
 	eventlog.CalendarSpec
+	Edits
 	// Note warns if the dates run out.
 	Note string `json:"note,omitzero"`
 
@@ -27,6 +28,7 @@ type CalendarInput struct {
 	Description *string  `json:"description,omitzero"`
 	Closed      []string `json:"closed,omitzero"`
 	Dates       []string `json:"dates,omitzero"`
+	Options
 }
 
 func calendarKind() Kind {

@@ -31,7 +31,7 @@ func samples() []any {
 		api.FunctionTemplate{}, api.FunctionTemplates{}, api.TemplatesInput{}, api.Message{}, api.Messages{}, api.Sent{}, api.SentMany{},
 		api.Hook{}, api.HookInput{}, api.HookRenew{}, api.HookDeliveriesInput{}, api.HookDeliveries{}, api.HookDelivery{}, api.HookAnswer{}, api.HookPost{},
 		api.Limit{}, api.LimitInput{}, api.LimitPause{}, api.LimitPaused{}, api.LimitUse{}, api.GroupUse{}, api.Held{},
-		api.Calendar{}, api.CalendarInput{}, api.TriggerBackfill{}, api.Backfill{}, api.Backfilled{},
+		api.Options{}, api.Edits{}, api.Calendar{}, api.CalendarInput{}, api.TriggerBackfill{}, api.Backfill{}, api.Backfilled{},
 		api.Rule{}, api.RuleInput{}, api.RuleTest{}, api.RuleTested{}, api.TestedItem{}, api.FailedRule{}, api.RuleMessagesInput{}, api.RuleMessages{}, api.RuleMessage{},
 		api.UnmatchedSubject{}, api.Parameter{}, api.Called{}, api.UnmatchedInput{}, api.Unmatched{},
 		api.HistorySet{}, api.HistoryLimits{}, api.NextCut{}, api.HistoryErasing{}, api.HistoryStatus{}, api.Erasure{},

@@ -1,6 +1,10 @@
 package api
 
-import "github.com/belfryhq/belfry/eventlog"
+import (
+	"slices"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
 
 // Kind describes a kind of record. What treats all kinds alike follows from it: the verbs of the service, the command line with
 // its completion, the tables of the reference, and the types of the web page. eventlog.Kind says how the log keeps them.
@@ -38,7 +42,13 @@ type Column struct {
 
 // Kinds describes all kinds of records, and runs.
 func Kinds() []Kind {
-	return []Kind{functionKind(), triggerKind(), itemKind(), ruleKind(), hookKind(), limitKind(), calendarKind(), automationKind(), userKind(), runKind()}
+	kinds := []Kind{functionKind(), triggerKind(), itemKind(), ruleKind(), hookKind(), limitKind(), calendarKind(), automationKind(), userKind(), runKind()}
+	for n, kind := range kinds {
+		if slices.Contains(Ownable(), kind.Entity) {
+			kinds[n].Fields = append(kind.Fields, appliedFields()...)
+		}
+	}
+	return kinds
 }
 
 // KindOf describes the records of an entity.

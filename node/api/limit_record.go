@@ -6,6 +6,7 @@ import "github.com/belfryhq/belfry/eventlog"
 type Limit struct {
 	Meta
 	eventlog.LimitSpec
+	Edits
 	// Paused is the pause of the whole limit, and PausedGroups are those of its groups.
 	Paused       *LimitPaused  `json:"paused,omitzero"`
 	PausedGroups []LimitPaused `json:"paused_groups,omitzero"`
@@ -59,6 +60,7 @@ type LimitInput struct {
 	GroupConcurrency *int       `json:"group_concurrency,omitzero"`
 	GroupRate        *string    `json:"group_rate,omitzero"`
 	GroupBurst       *int       `json:"group_burst,omitzero"`
+	Options
 }
 
 // LimitPause names the limit, or one of its groups, to pause or to resume.

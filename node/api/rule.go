@@ -10,6 +10,7 @@ import (
 type Rule struct {
 	Meta
 	eventlog.RuleSpec
+	Edits
 	RunningUser eventlog.Ref `json:"running_user"`
 	PauseReason string       `json:"pause_reason,omitzero"`
 
@@ -47,6 +48,7 @@ type RuleInput struct {
 	OneAtATime  *bool               `json:"one_at_a_time,omitzero"`
 	StartWithin *string             `json:"start_within,omitzero"`
 	Active      *bool               `json:"active,omitzero"`
+	Options
 }
 
 // RuleTest tries a rule without storing anything. It names a stored rule by ID, or has the fields of one. It brings a

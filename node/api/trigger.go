@@ -10,6 +10,7 @@ import (
 type Trigger struct {
 	Meta
 	eventlog.TriggerSpec
+	Edits
 	RunningUser eventlog.Ref `json:"running_user"`
 	// Words is the schedule in English, such as "at 12:00 UTC on Fridays".
 	Words string `json:"words,omitzero"`
@@ -86,6 +87,7 @@ type TriggerInput struct {
 	StartWithin   *string        `json:"start_within,omitzero"`
 	Calendar      *RefInput      `json:"calendar,omitzero"`
 	OnClosed      *string        `json:"on_closed,omitzero"`
+	Options
 }
 
 // Preview asks for the occurrences of a trigger, or of an expression in a time zone.

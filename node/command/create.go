@@ -56,7 +56,7 @@ func NewCreateOf(by By, entity eventlog.Entity, request Body, id string) (Create
 		c.ID = h.ID
 	}
 	if entity != eventlog.EntityUser {
-		if err := firstError(checkName(h.Name), checkGiven(entity, request), checkDescription(request)); err != nil {
+		if err := firstError(checkName(h.Name), checkGiven(entity, request), checkDescription(request), checkApplied(entity, request)); err != nil {
 			return c, err
 		}
 	}

@@ -57,9 +57,10 @@ func recordOf(r projection.Record, st *projection.State) record.Record {
 	return record.Of(r, last, st)
 }
 
-// InWords adds the words of its schedule to the record of a trigger, and its note to that of a calendar. Call it
-// without the state's lock.
+// InWords adds the words of its schedule to the record of a trigger, its note to that of a calendar, and the fields
+// that were changed by hand. Call it without the state's lock.
 func (rd *Reader) InWords(rec record.Record) record.Record {
+	api.MarkEdits(rec)
 	if t, ok := rec.(*api.Trigger); ok {
 		spec := t.TriggerSpec
 		spec.TimeZone = command.ReadZone(spec.TimeZone)

@@ -65,6 +65,9 @@ func (v *view) see(st *projection.State) { v.rec = query.RecordIn(st, v.entity, 
 
 // change decides a command for one record, and answers with the record.
 func (ch *changer) change(ctx context.Context, r *request, c command.Command) (any, error) {
+	if r.dryRun {
+		return ch.try(ctx, r, c)
+	}
 	var v view
 	v.entity, v.id = c.Target()
 	answer, past, err := ch.do(ctx, r, v.see, c)

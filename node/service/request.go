@@ -25,6 +25,8 @@ type request struct {
 	election   uint64 // of a forwarded request: see scheduler.Request.Election
 	stored     *bool  // whether a part of the request is stored, or may be
 	asApprover bool   // its reads need no role: see approvals
+	dryRun     bool   // it stores nothing: see withDryRun
+	assume     []string
 	// hook is set if the request sends the message of a delivery.
 	hook *projection.Hook
 }

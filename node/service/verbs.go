@@ -26,6 +26,9 @@ func newVerbs(cfg Config, changer *changer, cluster *cluster, messages *messages
 			if table[name] != nil {
 				panic("two handlers carry out " + name) // a test finds it
 			}
+			if takesDryRun(entity, action) {
+				do = withDryRun(do)
+			}
 			if takesID(name) {
 				do = changer.byName(entity, do)
 			}

@@ -2,6 +2,13 @@
 
 export type Status = "Queued" | "Processing" | "Completed" | "Failed" | "Canceled"
 
+export interface Applied {
+  project: string
+  file: string
+  sent?: Record<string, string>
+  stored?: Record<string, string>
+}
+
 export interface Around {
   before?: string[]
   at?: string[]
@@ -35,6 +42,8 @@ export interface Automation extends Meta {
   description: string
   /** 1 to 100 objects with `name`; one of `function`, `automation` and `wait`; and `data`, `each`, `retry`, `timeout`, `when`, `continue_on_error` */
   steps: Step[]
+  /** `project` and `file` that [own it](../../cli/projects.md), and hashes of its fields; `null` sets it free */
+  applied?: Applied
   /** warnings, one to a line: required parameters of a step's function that its data lacks, and waiting runs that keep the old steps; only in the answer to a create or an update */
   note?: string
   /** the fields that [your role](#roles) may not see; absent if the record is whole */
@@ -62,6 +71,8 @@ export interface Calendar extends Meta {
   closed: string[]
   /** closed days, such as `2026-12-25` */
   dates: string[]
+  /** `project` and `file` that [own it](../../cli/projects.md), and hashes of its fields; `null` sets it free */
+  applied?: Applied
   /** a warning if the dates run out */
   note?: string
   /** the fields that [your role](#roles) may not see; absent if the record is whole */
@@ -227,6 +238,8 @@ export interface Function extends Meta {
   files?: Record<string, string>
   /** the packages that the code needs, as a requirements text with hashes; absent without packages */
   lock?: string
+  /** `project` and `file` that [own it](../../cli/projects.md), and hashes of its fields; `null` sets it free */
+  applied?: Applied
   /** warnings, one to a line: modules that the Python of the pool lacks, clocks and random numbers outside of steps, and waiting runs that keep the old code; only in the answer to new code */
   note?: string
   /** of `execute`, each with `name` and `required`; absent if it has none, or is decorated or imported */
@@ -412,6 +425,8 @@ export interface Limit extends Meta {
   group_rate?: string
   /** `burst` for each group */
   group_burst?: number
+  /** `project` and `file` that [own it](../../cli/projects.md), and hashes of its fields; `null` sets it free */
+  applied?: Applied
   /** `since`, `until` and `reason` while the whole limit is paused */
   paused?: LimitPaused
   /** the same with `group`, for each group that is paused */
@@ -583,6 +598,8 @@ export interface Rule extends Meta {
   start_within?: string
   /** `false` while it is paused */
   active: boolean
+  /** `project` and `file` that [own it](../../cli/projects.md), and hashes of its fields; `null` sets it free */
+  applied?: Applied
   /** the user as whom it runs; default: its creator. Only superusers may choose another user */
   running_user: Ref
   pause_reason?: string
@@ -938,6 +955,8 @@ export interface Trigger extends Meta {
   anchor: string
   /** absent while it is paused */
   next_run?: string
+  /** `project` and `file` that [own it](../../cli/projects.md), and hashes of its fields; `null` sets it free */
+  applied?: Applied
   /** the user as whom it runs; default: its creator. Only superusers may choose another user */
   running_user: Ref
   /** the schedule in English */

@@ -1,0 +1,11 @@
+package eventlog
+
+// Applied says which file of a project owns a record, and what belfry apply last did to it. No decision reads it.
+type Applied struct {
+	Project string `json:"project"`
+	File    string `json:"file"` // below the project's directory, with slashes
+	// Sent has a hash of each field of the file, and Stored a hash of each field of the record that is not empty. Both are
+	// needed, since Belfry rewrites values: 90s becomes 1m30s.
+	Sent   map[string]string `json:"sent,omitzero"`
+	Stored map[string]string `json:"stored,omitzero"`
+}

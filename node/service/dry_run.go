@@ -1,0 +1,76 @@
+package service
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/record"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// takesDryRun says whether a verb takes the fields dry_run and assume of api.Options.
+func takesDryRun(entity eventlog.Entity, action string) bool {
+	return slices.Contains(api.Ownable(), entity) && (action == "create" || action == "update" || action == "delete")
+}
+
+// withDryRun moves dry_run and assume from the body into a copy of the request.
+func withDryRun(do verb) verb {
+	return func(ctx context.Context, r *request) (any, error) {
+		if !r.body.Has("dry_run") && !r.body.Has("assume") {
+			return do(ctx, r)
+		}
+		var given struct {
+			DryRun jsontext.Value `json:"dry_run,omitzero"`
+			Assume jsontext.Value `json:"assume,omitzero"`
+		}
+		_ = json.Unmarshal(r.body.JSON, &given) // the body has fields, so it is an object
+		options, err := command.Decode[api.Options](api.JSON(given))
+		if err != nil {
+			return nil, err
+		}
+		if options.Assume != nil && !options.DryRun {
+			return nil, api.Errorf(api.Invalid, "assume", "only a dry run can assume records: add dry_run, or create them first")
+		}
+		dry := *r
+		dry.dryRun, dry.assume, dry.body = options.DryRun, *cmp.Or(options.Assume, new([]string)), r.body.With(nil, "dry_run", "assume")
+		return do(ctx, &dry)
+	}
+}
+
+// try decides a command for one record, and answers with the record as it would be. It stores nothing.
+func (ch *changer) try(ctx context.Context, r *request, c command.Command) (any, error) {
+	entity, id := c.Target()
+	var rec record.Record
+	var refusal error
+	err := ch.dryRun(ctx, r, func(st *projection.State) {
+		st = st.Assuming(r.assume)
+		var events []eventlog.Event
+		if events, refusal = command.Decide(st, c); refusal != nil {
+			return
+		}
+		if after := st.After(entity, id, events); after != nil {
+			rec = record.Of(after, lastStatus(after), st)
+		}
+	})
+	switch {
+	case err != nil || refusal != nil:
+		return nil, cmp.Or(err, refusal)
+	case rec == nil:
+		return api.Deleted{ID: id, Deleted: true}, nil
+	}
+	return ch.reader.InWords(rec), nil
+}
+
+func lastStatus(r projection.Record) projection.Status {
+	if t, ok := r.(*projection.Trigger); ok {
+		return t.LastStatus
+	}
+	return projection.Queued
+}
