@@ -64,6 +64,8 @@ func heldInWords(h *api.Held) string {
 		return "a pause holds " + group + untilTime(h.Until)
 	case api.HeldOneAtATime:
 		return "an earlier item of its key has not ended"
+	case api.HeldOldExecutor:
+		return "the executors of its pool are too old for its steps, files or packages: upgrade one"
 	case api.HeldRestored:
 		return "Belfry is on hold after a restore: see belfry cluster resume --help"
 	case api.HeldSlots:

@@ -249,15 +249,25 @@ func (e Entity) Known() bool {
 }
 
 // Schema is the level of the events that this release knows. A release with a higher level may write events that this one
-// cannot read. A reader ignores unknown fields, so a field without which a leader would decide wrongly needs a new type.
-func Schema() int { return len(eventTypes) }
+// cannot read. A reader ignores unknown fields, so a field without which a leader would decide wrongly needs a new type,
+// or a case in Event.Level.
+func Schema() int { return len(eventTypes) + 1 }
+
+// LevelProjects is the Schema that added the fields of projects. It is the one level without a type of its own.
+const LevelProjects = 81
 
 // BaseSchema is the level that a cluster always writes. It writes a later type once all its members read that. Do not raise
 // BaseSchema for a new type: clusters would need a full stop for the upgrade.
 const BaseSchema = 59
 
 // Level is the lowest Schema that has the type.
-func (t Type) Level() int { return slices.Index(Types(), t) + 1 }
+func (t Type) Level() int {
+	level := slices.Index(Types(), t) + 1
+	if level >= LevelProjects {
+		level++
+	}
+	return level
+}
 
 // Types lists every type of event, in the order in which they were introduced.
 func Types() []Type {

@@ -14,8 +14,23 @@ func (p policies) used() bool {
 	return p.Overlap == OverlapQueue || p.CatchUp == CatchUpAll || p.StartWithin != 0 || p.OneAtATime
 }
 
+// ofProjects says whether an event has fields of projects. A node from before them would run a function without its
+// files, and lose the fields in a cut of history.
+func (e *Event) ofProjects() bool {
+	switch d := e.Data.(type) {
+	case *FunctionCreated:
+		return len(d.Files) > 0 || d.Lock != ""
+	case *Updated:
+		return d.Has("files") || d.Has("lock")
+	}
+	return false
+}
+
 // Level is the lowest Schema that has the event's type, and its fields that decisions need.
 func (e *Event) Level() int {
+	if e.ofProjects() {
+		return LevelProjects
+	}
 	var p policies
 	until, priority := Time(0), false
 	switch d := e.Data.(type) {

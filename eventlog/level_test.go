@@ -51,3 +51,21 @@ func TestAnEventWithAPolicyHasTheLevelOfLimits(t *testing.T) {
 		}
 	}
 }
+
+func TestFilesAndLocksNeedTheLevelOfProjects(t *testing.T) {
+	for _, c := range []struct {
+		data  eventlog.Payload
+		newer bool
+	}{
+		{&eventlog.FunctionCreated{FunctionSpec: eventlog.FunctionSpec{Files: map[string]string{"a.py": ""}}}, true},
+		{&eventlog.FunctionCreated{FunctionSpec: eventlog.FunctionSpec{Lock: "a==1"}}, true},
+		{&eventlog.Updated{Changes: []byte(`{"files":{"a.py":""},"version":2}`)}, true},
+		{&eventlog.Updated{Changes: []byte(`{"lock":"a==1","version":2}`)}, true},
+		{&eventlog.FunctionCreated{FunctionSpec: eventlog.FunctionSpec{Code: "files"}}, false},
+		{&eventlog.Updated{Changes: []byte(`{"code":"lock","version":2}`)}, false},
+	} {
+		if e := sample(0, payloadOf{eventlog.EntityFunction, c.data}); (e.Level() == eventlog.LevelProjects) != c.newer {
+			t.Errorf("%+v has the level %d", c.data, e.Level())
+		}
+	}
+}

@@ -34,7 +34,7 @@ func (k *checks) begin(msg *nats.Msg, c *wire.Check) {
 		defer func() { <-k.places }()
 		ctx, cancel := context.WithTimeoutCause(ctx, k.max, errCheckTime)
 		defer cancel()
-		answer, err := k.runtime.Check(ctx, c.Name, c.Code)
+		answer, err := k.runtime.Check(ctx, *c)
 		if err != nil {
 			answer.Unavailable = err.Error()
 		}

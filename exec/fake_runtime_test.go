@@ -30,8 +30,8 @@ type call struct {
 
 func (r *fakeRuntime) Version() string { return "3.99" }
 
-func (r *fakeRuntime) Check(ctx context.Context, _, code string) (wire.Checked, error) {
-	codeError, err := r.onCheck(ctx, code)
+func (r *fakeRuntime) Check(ctx context.Context, c wire.Check) (wire.Checked, error) {
+	codeError, err := r.onCheck(ctx, c.Code)
 	return wire.Checked{Error: codeError}, err
 }
 

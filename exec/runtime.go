@@ -13,7 +13,7 @@ type Runtime interface {
 
 	// Check finds out whether code compiles and defines the function that a run calls, and which
 	// modules it lacks. It executes nothing of the code. The error says why the check failed.
-	Check(ctx context.Context, name, code string) (wire.Checked, error)
+	Check(ctx context.Context, c wire.Check) (wire.Checked, error)
 
 	// Run executes one attempt. It returns when everything that the attempt started has ended.
 	// It enforces the limits of the RunSpec. When ctx ends, it stops the attempt, with Kind

@@ -69,7 +69,7 @@ func (d *Definition[S]) clone() Record { c := *d; return &c }
 func (u *User) clone() Record          { c := *u; return &c }
 
 func (f *Function) apply(e *eventlog.Event) {
-	version := f.Version
+	before := f.FunctionSpec
 	switch d := e.Data.(type) {
 	case *eventlog.FunctionCreated:
 		f.Name, f.FunctionSpec = d.Name, d.WithDefaults()
@@ -79,11 +79,13 @@ func (f *Function) apply(e *eventlog.Event) {
 			f.Files = nil // an update removes them with an empty object
 		}
 	}
-	if f.Version != version {
+	if f.Version != before.Version {
 		f.VersionDate, f.VersionBy = e.Time, e.Actor
 	}
-	f.UsesSteps = usesSteps(f.Code)
-	f.NamesApprovers = f.UsesSteps && namesApprovers(f.Code)
+	if !f.SameVersion(before) {
+		f.UsesSteps = f.anyModule(usesSteps)
+		f.NamesApprovers = f.UsesSteps && f.anyModule(namesApprovers)
+	}
 }
 
 // refersTo returns the part of the record that refers to another one; "" if none does.

@@ -16,6 +16,16 @@ var (
 	waitWithBy      = regexp.MustCompile(`\bwait_for\(([^()]|\(([^()]|\([^()]*\))*\))*\bby\s*=`)
 )
 
+// anyModule says whether the code, or one of the modules beside it, has a property.
+func (f *Function) anyModule(has func(code string) bool) bool {
+	for path, text := range f.Files {
+		if strings.HasSuffix(path, ".py") && has(text) {
+			return true
+		}
+	}
+	return has(f.Code)
+}
+
 // usesSteps says whether code seems to use steps. It reads the text, since the executor that has checked the code may know no
 // steps. If it errs, a run waits for a newer executor, or fails on an older one before its first step.
 func usesSteps(code string) bool {
@@ -38,5 +48,5 @@ func usesSteps(code string) bool {
 // namesApprovers says whether code seems to give wait_for the argument by. If it misses one, the call raises a TypeError on an
 // older executor, so the run never waits without its approvers.
 func namesApprovers(code string) bool {
-	return waitWithBy.MatchString(comment.ReplaceAllString(code, ""))
+	return strings.Contains(code, "wait_for") && waitWithBy.MatchString(comment.ReplaceAllString(code, ""))
 }

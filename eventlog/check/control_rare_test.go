@@ -119,6 +119,10 @@ func rareRuns() []control {
 		{"C6", "a skipped code version", func(g *validLog) {
 			g.add("A", "function.updated", "fun_1", 9.1, fields{"code": "d", "version": 3})
 		}},
+		{"C6", "other files in the same version", func(g *validLog) {
+			g.add("A", "function.updated", "fun_1", 9.1, fields{"files": fields{"a.py": ""}})
+		}},
+		{"C6", "another lock in the same version", func(g *validLog) { g.add("A", "function.updated", "fun_1", 9.1, fields{"lock": ""}) }},
 		{"C6", "a new life whose code versions begin anew", func(g *validLog) {
 			g.addLives()
 			g.find("function.created", 1).data["version"] = 1

@@ -132,8 +132,20 @@ type Facts struct {
 	Overdue    string          `json:"overdue"`
 	Process    string          `json:"process"`
 	Version    json.RawMessage `json:"version"` // of a function a number, of a node a name
+	Code       Given           `json:"code"`
+	Files      Given           `json:"files"`
+	Lock       Given           `json:"lock"`
 	// Resolved is set if somebody is done with a failure of a function.
 	Resolved json.RawMessage `json:"resolved"`
+}
+
+// Given says that an event has a field. It does not keep the value, which may be large.
+type Given bool
+
+// UnmarshalJSON takes any value.
+func (g *Given) UnmarshalJSON([]byte) error {
+	*g = true
+	return nil
 }
 
 // Reference names another entity.

@@ -33,7 +33,10 @@ func (f *functions) event(e *Event) {
 		f.findings.fail("R1", e.place(), "%s at %d resolves the failures of function %s up to %d, which are still to come", e.Type, e.Seq, e.Subject, until)
 	}
 	next := e.Data.version()
-	if next == 0 { // its code is the same
+	if next == 0 {
+		if d := e.Data; d.Code || d.Files || d.Lock {
+			f.findings.fail("C6", e.place(), "function %s gets other code, files or another lock at %d, and keeps version %d", e.Subject, e.Seq, known.version)
+		}
 		return
 	}
 	if next != known.version+1 {

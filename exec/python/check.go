@@ -9,9 +9,9 @@ import (
 )
 
 // Check parses code in a new process, without executing it. Only one check is in progress at a time.
-func (r *Runtime) Check(ctx context.Context, name, code string) (wire.Checked, error) {
-	if len(code) > wire.CodeBytesMax {
-		return flaw(fmt.Sprintf("the code has %d bytes; %d are allowed: move data out of it", len(code), wire.CodeBytesMax)), nil
+func (r *Runtime) Check(ctx context.Context, c wire.Check) (wire.Checked, error) {
+	if len(c.Code) > wire.CodeBytesMax {
+		return flaw(fmt.Sprintf("the code has %d bytes; %d are allowed: move data out of it", len(c.Code), wire.CodeBytesMax)), nil
 	}
 	if !r.calls.begin() {
 		return wire.Checked{}, errClosed
@@ -33,7 +33,7 @@ func (r *Runtime) Check(ctx context.Context, name, code string) (wire.Checked, e
 	limited, unwatch := w.watchProcessor(ctx, checkMax)
 	defer unwatch()
 	defer context.AfterFunc(limited, w.proc.kill)()
-	_ = w.send(request{Check: &wire.Check{Name: name, Code: code}}) // if the worker is gone, await returns a better error
+	_ = w.send(request{Check: &c}) // if the worker is gone, await returns a better error
 	answer, err := w.await(limited, new(steps))
 	switch {
 	case err == nil && answer.Checked != nil:

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/exec/python"
+	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/testing/setting"
 )
 
@@ -64,7 +65,7 @@ func TestCheck(t *testing.T) {
 		"too much code":                              {good + strings.Repeat("#", 256<<10), "262144 are allowed", 0, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			checked, err := r.Check(t.Context(), "f", c.code)
+			checked, err := r.Check(t.Context(), wire.Check{Name: "f", Code: c.code})
 			flaw := checked.Error
 			if err != nil {
 				t.Fatal(err)
@@ -85,10 +86,10 @@ func TestCheck(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := r.Check(ctx, "f", good); err == nil {
+	if _, err := r.Check(ctx, wire.Check{Name: "f", Code: good}); err == nil {
 		t.Error("got an answer though the context was canceled")
 	}
-	if checked, err := r.Check(t.Context(), "f", good); checked.Error != nil || err != nil {
+	if checked, err := r.Check(t.Context(), wire.Check{Name: "f", Code: good}); checked.Error != nil || err != nil {
 		t.Errorf("got %v, %v for valid code after all other checks", checked, err)
 	}
 }
@@ -107,7 +108,7 @@ func TestMissingModulesAreNamed(t *testing.T) {
 		{"import typing\nif typing.TYPE_CHECKING:\n    import nowhere\n", nil},
 	} {
 		for _, code := range []string{c.code + "def execute(current_user, **kwargs): pass\n", execute(c.code)} {
-			got, err := r.Check(t.Context(), "f", code)
+			got, err := r.Check(t.Context(), wire.Check{Name: "f", Code: code})
 			if err != nil || got.Error != nil || !slices.Equal(got.Missing, c.want) || !filepath.IsAbs(got.Python) {
 				t.Errorf("%q: got %+v, want missing modules %v and the path of Python: %v", code, got, c.want, err)
 			}
@@ -120,7 +121,7 @@ func TestAKilledCheckDoesNotBlameTheCode(t *testing.T) {
 	setting.Long(t)
 	r := open(t, python.Config{})
 	long := "def execute(current_user, **kwargs):\n" + strings.Repeat("    x = [1, 2, 3]\n", 12_000)
-	if _, err := r.Check(t.Context(), "f", "def execute(current_user, **kwargs): pass"); err != nil {
+	if _, err := r.Check(t.Context(), wire.Check{Name: "f", Code: "def execute(current_user, **kwargs): pass"}); err != nil {
 		t.Fatal(err)
 	}
 	if len(children()) == 0 {
@@ -134,7 +135,7 @@ func TestAKilledCheckDoesNotBlameTheCode(t *testing.T) {
 				_ = syscall.Kill(pid, syscall.SIGKILL)
 			}
 		})
-		checked, err := r.Check(t.Context(), "f", long)
+		checked, err := r.Check(t.Context(), wire.Check{Name: "f", Code: long})
 		killing.Wait()
 		if checked.Error != nil {
 			t.Fatalf("got an error in the code: %s", checked.Error.Message)

@@ -155,7 +155,7 @@ func TestCloseKillsEverything(t *testing.T) {
 	if kind := r.Run(t.Context(), &hung.RunSpec, discardOutput).Kind; kind != wire.Lost {
 		t.Errorf("got outcome %s of a run after Close, want lost", kind)
 	}
-	if _, err := r.Check(t.Context(), "f", "x"); err == nil {
+	if _, err := r.Check(t.Context(), wire.Check{Name: "f", Code: "x"}); err == nil {
 		t.Error("got an answer to a check after Close")
 	}
 }

@@ -1,10 +1,17 @@
 package wire
 
+import (
+	"cmp"
+	"strconv"
+)
+
 // Check asks whether code compiles and defines execute(current_user, **kwargs). The executor does not
 // run the code.
 type Check struct {
 	Name string `json:"name"` // of the function, for error messages
 	Code string `json:"code"`
+	// Files must compile, too, if they end in .py.
+	Files Files `json:"files,omitzero"`
 }
 
 // Checked answers a Check. Error is nil if the code is valid.
@@ -22,6 +29,15 @@ type Checked struct {
 // CodeError says where code is wrong. Line and Column count from 1; 0 is unknown.
 type CodeError struct {
 	Message string `json:"message"`
+	File    string `json:"file,omitzero"` // one of Files; "" for the code
 	Line    int    `json:"line"`
 	Column  int    `json:"column"`
+}
+
+// Place names the file and the line. code stands for a file if the error is in the code.
+func (e *CodeError) Place(code string) string {
+	if e.Line == 0 {
+		return cmp.Or(e.File, code)
+	}
+	return cmp.Or(e.File, code) + ", line " + strconv.Itoa(e.Line)
 }

@@ -22,6 +22,12 @@ const (
 	DataBytesMax = 256 << 10
 	// CodeBytesMax bounds a function's source, for the same reason.
 	CodeBytesMax = 256 << 10
+	// VersionBytesMax bounds the JSON of a function's code, files and lock together, if it has more than code. The rest of
+	// eventlog.EventBytesMax is for its other fields.
+	VersionBytesMax = 440 << 10
+	// FilesMax bounds the files of a function: each new worker writes them. PathBytesMax is the longest name on most file systems.
+	FilesMax     = 1000
+	PathBytesMax = 255
 	// UserBytesMax bounds a user's record: it travels with every run.
 	UserBytesMax = 64 << 10
 	// NameLengthMax bounds names, in characters.

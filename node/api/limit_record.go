@@ -95,8 +95,9 @@ const (
 	HeldSnoozed          HeldReason = "snoozed"
 	HeldPaused           HeldReason = "paused" // its limit or its group; without a limit, its rule
 	HeldOneAtATime       HeldReason = "one_at_a_time"
-	HeldRestored         HeldReason = "restored" // Belfry is on hold after a restore
-	HeldSlots            HeldReason = "slots"    // it waits for its turn at the executors
+	HeldOldExecutor      HeldReason = "old_executor" // those of its pool do not know its steps, files or lock
+	HeldRestored         HeldReason = "restored"     // Belfry is on hold after a restore
+	HeldSlots            HeldReason = "slots"        // it waits for its turn at the executors
 	HeldNoExecutor       HeldReason = "no_executor"
 	HeldPreparing        HeldReason = "preparing" // the executors install the packages of its function
 )

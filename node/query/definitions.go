@@ -111,7 +111,11 @@ func scanTriggers[T any](ctx context.Context, rd *Reader, by Caller, after proje
 
 func (rd *Reader) pageOf(p *page, records []record.Record) (Page, error) {
 	for _, rec := range records {
-		if err := p.add(rd.InWords(rec), placeOf(rec.Header())); err != nil {
+		rec = rd.InWords(rec)
+		if f, ok := rec.(*api.Function); ok {
+			f.Files, f.Lock = nil, "" // a hundred functions may include the same folder, and would need a page each
+		}
+		if err := p.add(rec, placeOf(rec.Header())); err != nil {
 			return Page{}, err
 		}
 	}

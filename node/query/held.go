@@ -79,6 +79,9 @@ func (p *present) held(id string, shown api.Status) *api.Held {
 	if f != nil && !p.live.Serves(f.Pool) {
 		return &api.Held{Reason: api.HeldNoExecutor}
 	}
+	if f != nil && p.live.TooOld(f.Pool, job, p.state) {
+		return &api.Held{Reason: api.HeldOldExecutor}
+	}
 	if l := p.state.LimitOf(job.Target); l != nil {
 		return p.heldBy(l, p.state.GroupOf(l, job.ID))
 	}

@@ -103,7 +103,8 @@ func broken(ctx context.Context, outcome wire.Outcome) error {
 func (a *attempt) spec(f *projection.Function) (wire.RunSpec, error) {
 	state := a.play.state
 	spec, err := scheduler.SpecOf(state, a.job, f, state.UserByRef(a.job.Runner, true))
-	spec.Code, spec.Rehearsal, spec.Link = f.Code, wire.RehearsalReal, site+"/runs/"+spec.Run
+	spec.Code, spec.Files = f.Code, wire.FilesOf(f.Files)
+	spec.Rehearsal, spec.Link = wire.RehearsalReal, site+"/runs/"+spec.Run
 	return spec, err
 }
 

@@ -17,6 +17,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec"
+	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -43,6 +44,7 @@ type Script struct {
 // Function has code, or a Result that each call gives at once.
 type Function struct {
 	Name, Code string
+	Files      map[string]string
 	Result     jsontext.Value
 }
 
@@ -98,14 +100,12 @@ func check(ctx context.Context, runtime exec.Runtime, f Function) (warnings []st
 	if f.Result != nil {
 		return nil, nil
 	}
-	checked, err := runtime.Check(ctx, f.Name, f.Code)
+	checked, err := runtime.Check(ctx, wire.Check{Name: f.Name, Code: f.Code, Files: wire.FilesOf(f.Files)})
 	switch flaw := checked.Error; {
 	case err != nil:
 		return nil, fmt.Errorf("checking %s: %w", f.Name, err)
-	case flaw != nil && flaw.Line > 0:
-		return nil, fmt.Errorf("%s, line %d: %s", f.Name, flaw.Line, flaw.Message)
 	case flaw != nil:
-		return nil, fmt.Errorf("%s: %s", f.Name, flaw.Message)
+		return nil, fmt.Errorf("%s: %s", flaw.Place(f.Name), flaw.Message)
 	case len(checked.Missing) > 0:
 		warnings = append(warnings, fmt.Sprintf("%s: %s does not find %s: install what is missing", f.Name, checked.Python, strings.Join(checked.Missing, ", ")))
 	}

@@ -3,7 +3,7 @@ package scheduler
 import "github.com/belfryhq/belfry/projection"
 
 // features are what code may use, and executors of earlier releases lack. An executor with a later one has the earlier ones.
-type features struct{ steps, approvers bool }
+type features struct{ steps, approvers, files bool }
 
 // needsOf returns the features that an executor needs for a job.
 func needsOf(state *projection.State, due *projection.Due) features {
@@ -11,9 +11,16 @@ func needsOf(state *projection.State, due *projection.Due) features {
 	if f == nil {
 		return features{}
 	}
-	return features{steps: f.UsesSteps || due.NeedsSteps, approvers: f.NamesApprovers}
+	files, lock := f.Files, f.Lock
+	if due.NeedsSteps {
+		if job := state.Job(due.ID); job != nil && job.HasSteps() { // it goes on with its own version
+			pinned := state.Version(f.ID, job.Pinned())
+			files, lock = pinned.Files, pinned.Lock
+		}
+	}
+	return features{steps: f.UsesSteps || due.NeedsSteps, approvers: f.NamesApprovers, files: len(files) > 0 || lock != ""}
 }
 
 func (f features) cover(needs features) bool {
-	return (f.steps || !needs.steps) && (f.approvers || !needs.approvers)
+	return (f.steps || !needs.steps) && (f.approvers || !needs.approvers) && (f.files || !needs.files)
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/projection"
 )
 
 // Live is what a scheduler knows besides its state. Use it only within a View, which holds the lock.
@@ -24,6 +25,17 @@ func (l Live) Serves(pool string) bool {
 		}
 	}
 	return false
+}
+
+// TooOld says that all live executors of a pool are of an earlier release than a job needs.
+func (l Live) TooOld(pool string, job *projection.Job, state *projection.State) bool {
+	needs := needsOf(state, &projection.Due{ID: job.ID, Target: job.Target, NeedsSteps: job.HasSteps() || job.Progress().Steps > 0})
+	for _, e := range l.dispatcher.executors.byName {
+		if e.pool == pool && !e.draining && time.Since(e.seen) < l.dispatcher.cfg.lostAfter() && e.knows.cover(needs) {
+			return false
+		}
+	}
+	return true
 }
 
 // Use says what the runs of a limit do. Only the leader knows that: on another node it is nil. So it is

@@ -226,6 +226,30 @@ func TestAnExecutorThatKnowsNoApproversGetsNoCodeWithThem(t *testing.T) {
 	})
 }
 
+func TestAnExecutorThatKnowsNoFilesGetsNoVersionWithThem(t *testing.T) {
+	for name, in := range map[string]api.FunctionInput{"files": {Files: &map[string]string{"a.py": ""}}, "a lock": {Lock: new(lockOfA)}} {
+		t.Run(name, func(t *testing.T) {
+			withPlayer(t, func(h *harness, p *player, _ *executor) {
+				knowsFiles := func(e *executor) { e.changeHeartbeat = func(h *wire.Heartbeat) { h.Steps, h.Approvers, h.Files = true, true, true } }
+				h.createFunction("f", "valstorm.step a\nvalstorm.sleep 1m")
+				h.updateFunction("f", in)
+				h.do(h.newItem("one", "f", time.Second))
+				h.after(10*time.Second, "Queued:")
+
+				e := p.start("new", "i1", knowsFiles)
+				h.after(5*time.Second, "Queued: a Completed, wait 2 Waiting")
+				e.kill()
+				h.updateFunction("f", api.FunctionInput{Files: &map[string]string{}, Lock: new("")}) // but the run keeps them
+				h.after(2*time.Minute, "Queued: a Completed, wait 2 Waiting")
+				p.start("new", "i2", knowsFiles)
+				h.after(5*time.Second, "Completed: a Completed, wait 2 Completed")
+			})
+		})
+	}
+}
+
+const lockOfA = "a==1 --hash=sha256:0000000000000000000000000000000000000000000000000000000000000000\n"
+
 func TestARunWithStepsOutlivesItsTrigger(t *testing.T) {
 	withPlayer(t, func(h *harness, p *player, _ *executor) {
 		h.createFunction("f", "valstorm.step a\nvalstorm.sleep 1m\nvalstorm.step b raises 1")

@@ -4,13 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/go-json-experiment/json"
 	"github.com/nats-io/nats.go"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/scheduler"
 )
 
@@ -22,7 +25,11 @@ type codeChecker struct {
 }
 
 // check has an executor of the function's pool check the code. The note says what may keep valid code from working.
-func (c *codeChecker) check(ctx context.Context, name, pool, code string) (note string, _ error) {
+func (c *codeChecker) check(ctx context.Context, name string, f *eventlog.FunctionSpec) (note string, _ error) {
+	if err := command.CheckFiles(f); err != nil { // the decision does so, too, but the check must fit a message
+		return "", err
+	}
+	pool := f.Pool
 	st, busy := schedulerStatus(ctx, c.scheduler)
 	if busy != nil {
 		return "", busy
@@ -31,7 +38,12 @@ func (c *codeChecker) check(ctx context.Context, name, pool, code string) (note 
 	if len(executors) == 0 {
 		return "", api.Errorf(api.Unavailable, "pool", "no executor of pool %q is alive to check the code: start one, or choose another pool", pool)
 	}
-	body, err := json.Marshal(wire.Check{Name: name, Code: code})
+	if len(f.Files) > 0 || f.Lock != "" {
+		if executors = slices.DeleteFunc(executors, func(name string) bool { return !st.KnowsFiles[name] }); len(executors) == 0 {
+			return "", api.Errorf(api.Unavailable, "pool", "the executors of pool %q are too old for files and packages: upgrade one, or choose another pool", pool)
+		}
+	}
+	body, err := json.Marshal(wire.Check{Name: name, Code: f.Code, Files: wire.FilesOf(f.Files)})
 	if err != nil {
 		return "", api.Errorf(api.Invalid, "code", "the code cannot be sent: %v", err)
 	}
@@ -56,6 +68,8 @@ func (c *codeChecker) check(ctx context.Context, name, pool, code string) (note 
 		return "", api.Errorf(api.Unavailable, "code", "executor %s could not check the code: %s; try again", executor, checked.Unavailable)
 	case checked.Error == nil:
 		return noteOn(checked, pool), nil
+	case checked.Error.File != "":
+		return "", api.Errorf(api.InvalidCode, "files", "%s: %s", checked.Error.Place(name), checked.Error.Message)
 	case checked.Error.Line == 0:
 		return "", api.Errorf(api.InvalidCode, "code", "%s", checked.Error.Message)
 	}

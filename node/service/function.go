@@ -42,7 +42,7 @@ func (h *functions) create(ctx context.Context, r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return h.withCode(ctx, r, c, c.Name(), c.Function().Pool, &c.Function().Code)
+	return h.withCode(ctx, r, c, c.Name(), c.Function())
 }
 
 func (h *functions) update(ctx context.Context, r *request) (any, error) {
@@ -54,8 +54,8 @@ func (h *functions) update(ctx context.Context, r *request) (any, error) {
 		return nil, err
 	}
 	// The check runs on the pool that the function will have.
-	var name, pool string
-	var code *string
+	var name string
+	var changed *eventlog.FunctionSpec // nil unless it is a new version
 	if err := h.scheduler.Read(ctx, func(st *projection.State) {
 		f := st.FunctionByRef(c.ID, true)
 		if f == nil {
@@ -63,29 +63,29 @@ func (h *functions) update(ctx context.Context, r *request) (any, error) {
 		}
 		next := f.FunctionSpec
 		_ = eventlog.Merge(&next, c.Fields.JSON, nil) // the decision returns the error
-		if name, pool = f.Name, next.Pool; !next.SameVersion(f.FunctionSpec) {
-			code = &next.Code
+		if name = f.Name; !next.SameVersion(f.FunctionSpec) {
+			changed = &next
 		}
 	}); err != nil {
 		return nil, err
 	}
-	answer, err := h.withCode(ctx, r, c, name, pool, code)
-	if f, ok := answer.(*api.Function); ok && code != nil {
+	answer, err := h.withCode(ctx, r, c, name, changed)
+	if f, ok := answer.(*api.Function); ok && changed != nil {
 		f.Note = strings.TrimSpace(f.Note + "\n" + oldCodeNote(ctx, h.reader, r, f.ID, f.Version))
 	}
 	return answer, err
 }
 
-// withCode checks the code, if any, on its pool, then decides the command. It does not check the code of a
+// withCode checks a new version, if any, on its pool, then decides the command. It does not check the code of a
 // repeated request again.
-func (h *functions) withCode(ctx context.Context, r *request, c command.Command, name, pool string, code *string) (any, error) {
+func (h *functions) withCode(ctx context.Context, r *request, c command.Command, name string, version *eventlog.FunctionSpec) (any, error) {
 	past, err := h.changer.past(ctx, r)
 	if err != nil {
 		return nil, err
 	}
 	var note string
-	if code != nil && len(past) == 0 {
-		if note, err = h.checker.check(ctx, name, pool, *code); err != nil {
+	if version != nil && len(past) == 0 {
+		if note, err = h.checker.check(ctx, name, version); err != nil {
 			return nil, err
 		}
 	}

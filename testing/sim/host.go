@@ -152,7 +152,7 @@ func (b *incarnationBus) Publish(subject string, data []byte) error {
 func (*runtime) Version() string { return "3.99" }
 
 // Check implements exec.Runtime.
-func (*runtime) Check(context.Context, string, string) (wire.Checked, error) {
+func (*runtime) Check(context.Context, wire.Check) (wire.Checked, error) {
 	return wire.Checked{}, nil
 }
 

@@ -301,7 +301,7 @@ type fakePython struct {
 func (*fakePython) Version() string { return "3.99" }
 
 // Check implements exec.Runtime.
-func (*fakePython) Check(context.Context, string, string) (wire.Checked, error) {
+func (*fakePython) Check(context.Context, wire.Check) (wire.Checked, error) {
 	return wire.Checked{}, nil
 }
 

@@ -9,6 +9,7 @@ user             the name of a worker's user
 
 serve            a worker: one run or check after the other
 channel          the messages between the runtime and a worker
+files            the files of a function: written, imported, the same for each run
 function         the code of a function: loaded once, called for each run
 enclosed         would the code notice an exception?
 outcome          an exception as type, message, traceback
@@ -20,6 +21,7 @@ imported         notices when imported files change
 service_signals  SIGTERM and others, which must not end a run
 limits           the memory limit of a run
 check            does code compile and define execute(current_user, **kwargs)?
+modules          the files that code imports
 unrepeatable     clocks and random numbers outside of steps, and a wrong or missing await
 
 These modules use only the standard library and valstorm, which imports none of them.

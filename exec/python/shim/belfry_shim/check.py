@@ -5,27 +5,21 @@ import sys
 import warnings
 from importlib.util import find_spec
 
+from belfry_shim.modules import reached
+
 WRITE = "write def execute(current_user, **kwargs): at the top level"
 
 
-def check(name, code):
-    """Returns None if the code is valid, else a dict with message, line and column."""
-    code = code.removeprefix("\ufeff")  # a byte order mark
-    nul = code.find("\0")
-    if nul >= 0:
-        line = code.count("\n", 0, nul) + 1
-        return _flaw("the code holds a NUL byte; remove it", line, nul - code.rfind("\n", 0, nul))
-    try:
-        with warnings.catch_warnings():
-            warnings.simplefilter("ignore")
-            tree = ast.parse(code, name)
-            compile(code, name, "exec", dont_inherit=True)
-    except SyntaxError as err:
-        return _flaw(err.msg or "invalid syntax", err.lineno, err.offset)
-    except (RecursionError, MemoryError):
-        return _flaw("the code is nested too deeply for Python's parser", 0, 0)
-    except (ValueError, OverflowError) as err:
-        return _flaw(str(err), 0, 0)
+def check(name, code, files=None):
+    """Returns None if the code and the modules among its files are valid, else a dict with message, line and column, and
+    with file unless the flaw is in the code."""
+    for path, text in sorted((files or {}).items()):
+        flaw = _parse(path, text)[1] if path.endswith(".py") else None
+        if flaw:
+            return {**flaw, "file": path}
+    tree, flaw = _parse(name, code)
+    if flaw:
+        return flaw
     found = list(_executes(tree.body))
     if not found:
         return _flaw("there is no function execute; %s and put your code inside it, indented" % WRITE, 0, 0)
@@ -42,15 +36,37 @@ def check(name, code):
     return None
 
 
-def missing(code):
-    """Returns the modules that valid code imports and Python does not find. Executes nothing of them.
+def _parse(name, code):
+    """Returns the tree of code that compiles, or else its flaw."""
+    code = code.removeprefix("\ufeff")  # a byte order mark
+    nul = code.find("\0")
+    if nul >= 0:
+        line = code.count("\n", 0, nul) + 1
+        return None, _flaw("the code holds a NUL byte; remove it", line, nul - code.rfind("\n", 0, nul))
+    try:
+        with warnings.catch_warnings():
+            warnings.simplefilter("ignore")
+            tree = ast.parse(code, name)
+            compile(code, name, "exec", dont_inherit=True)
+    except SyntaxError as err:
+        return None, _flaw(err.msg or "invalid syntax", err.lineno, err.offset)
+    except (RecursionError, MemoryError):
+        return None, _flaw("the code is nested too deeply for Python's parser", 0, 0)
+    except (ValueError, OverflowError) as err:
+        return None, _flaw(str(err), 0, 0)
+    return tree, None
+
+
+def missing(code, files=None):
+    """Returns the modules that valid code and its files import and Python does not find. Executes nothing of them.
 
     The code may do without a module that it imports inside of try or if, and may find others if it changes
     sys.path."""
-    tree = ast.parse(code.removeprefix("\ufeff"))
-    if any(isinstance(node, ast.Attribute) and node.attr == "path" and isinstance(node.value, ast.Name) and node.value.id == "sys" for node in ast.walk(tree)):
+    trees = [tree for _, tree in reached(code, files or {}).values()]
+    own = {path.partition("/")[0].removesuffix(".py") for path in files or () if "/" in path or path.endswith(".py")}
+    if any(isinstance(node, ast.Attribute) and node.attr == "path" and isinstance(node.value, ast.Name) and node.value.id == "sys" for tree in trees for node in ast.walk(tree)):
         return []
-    names, waiting = set(), [tree]
+    names, waiting = set(), trees
     while waiting:
         node = waiting.pop()
         if isinstance(node, ast.Import):
@@ -59,7 +75,7 @@ def missing(code):
             names.add(node.module)
         elif not isinstance(node, (ast.Try, ast.If)):
             waiting.extend(ast.iter_child_nodes(node))
-    return sorted(name for name in {name.partition(".")[0] for name in names} if not _found(name))
+    return sorted(name for name in {name.partition(".")[0] for name in names} - own if not _found(name))
 
 
 def _found(name):

@@ -5,6 +5,8 @@ from __future__ import annotations
 
 import ast
 
+from belfry_shim.modules import MAIN, reached
+
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Iterable, Iterator
@@ -26,33 +28,43 @@ OUTPUT = {"print", "debug", "info", "warning", "error", "exception", "critical"}
 FUNCTIONS = (ast.FunctionDef, ast.AsyncFunctionDef)
 
 
-def unrepeatable(code: str) -> list[str]:
-    """Returns warnings about valid code, in the order of its lines. Code without steps may read clocks."""
-    if "valstorm" not in code:
+def unrepeatable(code: str, files: dict[str, str] | None = None) -> list[str]:
+    """Returns warnings about valid code and the files that it imports, in the order of their lines. Code without steps may
+    read clocks."""
+    if not any("valstorm" in text for text in (code, *(files or {}).values())):
         return []
-    tree = ast.parse(code.removeprefix("\ufeff"))
-    imported = _imported(tree)
-    names = {node: _name(node.func, imported) for node in ast.walk(tree) if isinstance(node, ast.Call)}
-    found = set(_awaits(tree, names))
+    modules = reached(code, files or {})
+    names: dict[ast.Call, str] = {}
+    paths: dict[ast.Call, str] = {}
+    found: set[tuple[str, int, str]] = set()
+    for path, tree in modules.values():
+        imported = _imported(tree)
+        for node in ast.walk(tree):
+            if isinstance(node, ast.Call):
+                names[node], paths[node] = _name(node.func, imported), path
+        found.update((path, *warning) for warning in _awaits(tree, names))
     if STEPS.isdisjoint(names.values()):
         return _lines(found)
     seeded = "random.seed" in names.values()
-    for call in _outside_of_steps(tree, names):
+    for call in _outside_of_steps({name: tree for name, (_, tree) in modules.items()}, names):
         name, advice = names[call], ""
         if name in CLOCKS or name in CLOCKS_WITHOUT_ARGUMENTS and not call.args:
             advice = "use valstorm.now()"
         elif name in RANDOM or name.startswith("secrets.") or name.startswith("random.") and not seeded:
             advice = "" if name in NOT_RANDOM else "put it into valstorm.step"
         elif name in ("asyncio.as_completed", "concurrent.futures.as_completed"):
-            found.add((call.lineno, "as_completed() gives another order each time the run goes on: "
-                                    "use the order of the list, as gather() and map() do"))
+            found.add((paths[call], call.lineno,
+                       "as_completed() gives another order each time the run goes on: "
+                       "use the order of the list, as gather() and map() do"))
         if advice:
             short = ".".join(name.split(".")[-2:])
-            found.add((call.lineno, "%s() gives another value each time the run goes on: %s" % (short, advice)))
+            found.add((paths[call], call.lineno,
+                       "%s() gives another value each time the run goes on: %s" % (short, advice)))
     for call, name in names.items():
         if name == "time.sleep" and call.args and _number(call.args[0]) >= LONG_SLEEP:
-            found.add((call.lineno, "time.sleep() keeps a process, and counts for the timeout: "
-                                    "use valstorm.sleep() outside of steps"))
+            found.add((paths[call], call.lineno,
+                       "time.sleep() keeps a process, and counts for the timeout: "
+                       "use valstorm.sleep() outside of steps"))
     return _lines(found)
 
 
@@ -66,8 +78,8 @@ def _awaits(tree: ast.Module, names: dict[ast.Call, str]) -> Iterator[tuple[int,
                 yield node.lineno, "%s() does nothing without await: write await before it" % name
 
 
-def _lines(found: set[tuple[int, str]]) -> list[str]:
-    warnings = ["line %d: %s" % warning for warning in sorted(found)]
+def _lines(found: set[tuple[str, int, str]]) -> list[str]:
+    warnings = ["%sline %d: %s" % (path and path + ", ", line, text) for path, line, text in sorted(found)]
     if len(warnings) > WARNINGS_MAX:
         warnings[WARNINGS_MAX:] = ["and %d more" % (len(warnings) - WARNINGS_MAX)]
     return warnings
@@ -98,20 +110,24 @@ def _name(node: ast.expr, imported: dict[str, str]) -> str:
     return imported[node.id] + path if isinstance(node, ast.Name) and node.id in imported else ""
 
 
-def _outside_of_steps(tree: ast.Module, names: dict[ast.Call, str]) -> Iterator[ast.Call]:
-    """Yields the calls of the module, of execute, of functions that have steps, and of all that these call by name.
+def _outside_of_steps(trees: dict[str, ast.Module], names: dict[ast.Call, str]) -> Iterator[ast.Call]:
+    """Yields the calls of the modules, of execute, of functions that have steps, and of all that these call by name.
     A function that is only passed on, as to valstorm.step, is not among them."""
-    defined: dict[str, list[list[ast.stmt]]] = {}
-    waiting = [tree.body]
-    for node in ast.walk(tree):
-        if isinstance(node, FUNCTIONS):
-            defined.setdefault(node.name, []).append(node.body)
-            if node.name == "execute" or any(names[call] in STEPS for call in _calls(node.body)):
-                waiting.append(node.body)
+    defined: dict[str, list[tuple[str, list[ast.stmt]]]] = {}  # by full name: the module and the body
+    waiting = [(module, tree.body) for module, tree in trees.items()]
+    executes = (MAIN + ".execute", _imported(trees[MAIN]).get("execute"))
+    for module, tree in trees.items():
+        for node in ast.walk(tree):
+            if isinstance(node, FUNCTIONS):
+                name = "%s.%s" % (module, node.name)
+                defined.setdefault(name, []).append((module, node.body))
+                if name in executes or any(names[call] in STEPS for call in _calls(node.body)):
+                    waiting.append((module, node.body))
     while waiting:
-        for call in _calls(waiting.pop()):
+        module, body = waiting.pop()
+        for call in _calls(body):
             yield call
-            bodies = defined.pop(call.func.id, []) if isinstance(call.func, ast.Name) else []
+            bodies = defined.pop("%s.%s" % (module, getattr(call.func, "id", "")), []) or defined.pop(names[call], [])
             if len(bodies) == 1:
                 waiting += bodies
 

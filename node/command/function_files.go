@@ -1,0 +1,84 @@
+package command
+
+import (
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/go-json-experiment/json"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// CheckFiles refuses files that some executor could not write or import, and a version that is too large for its event.
+func CheckFiles(f *eventlog.FunctionSpec) error {
+	if len(f.Files) == 0 && f.Lock == "" {
+		return nil
+	}
+	if len(f.Files) > api.FilesMax {
+		return api.Errorf(api.TooLarge, "files", "the function has %d files, more than %d: include only those that it needs", len(f.Files), api.FilesMax)
+	}
+	standard := strings.Fields(standardModules)
+	taken := map[string]string{} // files, and folders with a final slash, by their paths in lower case
+	for _, file := range slices.Sorted(maps.Keys(f.Files)) {
+		if err := checkPath(file, standard); err != nil {
+			return err
+		}
+		for at, name := file, file; at != "."; at, name = path.Dir(at), path.Dir(at)+"/" {
+			key := strings.ToLower(at)
+			switch other := taken[key]; {
+			case other == "" || other == name:
+				taken[key] = name
+			case strings.TrimSuffix(other, "/") == at:
+				return api.Errorf(api.Invalid, "files", "%s is both a file and a folder: rename one of them", show(at))
+			default:
+				return api.Errorf(api.Invalid, "files", "%s and %s differ only in case, so some file systems confuse them: rename one", show(other), show(name))
+			}
+		}
+	}
+	stored, _ := json.Marshal([]any{f.Code, f.Files, f.Lock}) // the request was valid UTF-8
+	field := "files"
+	if len(f.Files) == 0 {
+		field = "lock"
+	}
+	return must(len(stored) <= api.VersionBytesMax, api.TooLarge, field,
+		"code, files and lock have %d bytes as JSON, more than %d: include fewer files, or move them into a package", len(stored), api.VersionBytesMax)
+}
+
+func checkPath(file string, standard []string) error {
+	top, _, _ := strings.Cut(file, "/")
+	module := strings.TrimSuffix(top, ".py")
+	switch {
+	case !fs.ValidPath(file) || file == "." || strings.ContainsAny(file, `\:`) || strings.ContainsFunc(file, unicode.IsControl):
+		return api.Errorf(api.Invalid, "files", `%s is not a path within the project: write it like "shop/texts.py", without "..", a colon or a slash in front`, show(file))
+	case len(file) > api.PathBytesMax:
+		return api.Errorf(api.Invalid, "files", "the path %s has %d bytes, more than %d: shorten it", show(file), len(file), api.PathBytesMax)
+	case slices.Contains([]string{"valstorm", "belfry_shim", "belfry_function"}, strings.ToLower(module)):
+		return api.Errorf(api.Invalid, "files", "%s has the name of Belfry's module %s: rename it", show(file), strings.ToLower(module))
+	case strings.HasSuffix(file, ".py") && slices.Contains(standard, module): // a folder of data hides nothing
+		return api.Errorf(api.Invalid, "files", "%s would hide Python's module %s: rename it, or move it into a package of your own", show(file), module)
+	}
+	return nil
+}
+
+// standardModules are the public names in sys.stdlib_module_names of Python 3.10 to 3.14. A worker has imported many of
+// them before the code, so a file of such a name would work in one process and not in another.
+const standardModules = `__future__ __main__ _thread abc aifc annotationlib antigravity argparse array ast asynchat asyncio asyncore atexit audioop
+base64 bdb binascii binhex bisect builtins bz2 cProfile calendar cgi cgitb chunk cmath cmd code codecs codeop collections
+colorsys compileall compression concurrent configparser contextlib contextvars copy copyreg crypt csv ctypes curses
+dataclasses datetime dbm decimal difflib dis distutils doctest email encodings ensurepip enum errno faulthandler fcntl
+filecmp fileinput fnmatch fractions ftplib functools gc genericpath getopt getpass gettext glob graphlib grp gzip hashlib
+heapq hmac html http idlelib imaplib imghdr imp importlib inspect io ipaddress itertools json keyword lib2to3 linecache
+locale logging lzma mailbox mailcap marshal math mimetypes mmap modulefinder msilib msvcrt multiprocessing netrc nis nntplib
+nt ntpath nturl2path numbers opcode operator optparse os ossaudiodev pathlib pdb pickle pickletools pipes pkgutil platform
+plistlib poplib posix posixpath pprint profile pstats pty pwd py_compile pyclbr pydoc pydoc_data pyexpat queue quopri random
+re readline reprlib resource rlcompleter runpy sched secrets select selectors shelve shlex shutil signal site smtpd smtplib
+sndhdr socket socketserver spwd sqlite3 sre_compile sre_constants sre_parse ssl stat statistics string stringprep struct
+subprocess sunau symtable sys sysconfig syslog tabnanny tarfile telnetlib tempfile termios textwrap this threading time
+timeit tkinter token tokenize tomllib trace traceback tracemalloc tty turtle turtledemo types typing unicodedata unittest
+urllib uu uuid venv warnings wave weakref webbrowser winreg winsound wsgiref xdrlib xml xmlrpc zipapp zipfile zipimport zlib
+zoneinfo`
