@@ -19,9 +19,19 @@ func (p policies) used() bool {
 func (e *Event) ofProjects() bool {
 	switch d := e.Data.(type) {
 	case *FunctionCreated:
-		return len(d.Files) > 0 || d.Lock != ""
+		return len(d.Files) > 0 || d.Lock != "" || d.Applied != nil
+	case *TriggerCreated:
+		return d.Applied != nil
+	case *RuleCreated:
+		return d.Spec.Applied != nil
+	case *LimitCreated:
+		return d.Spec.Applied != nil
+	case *CalendarCreated:
+		return d.Spec.Applied != nil
+	case *AutomationCreated:
+		return d.Spec.Applied != nil
 	case *Updated:
-		return d.Has("files") || d.Has("lock")
+		return d.Has("files") || d.Has("lock") || d.Has("applied")
 	}
 	return false
 }

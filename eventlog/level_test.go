@@ -52,7 +52,8 @@ func TestAnEventWithAPolicyHasTheLevelOfLimits(t *testing.T) {
 	}
 }
 
-func TestFilesAndLocksNeedTheLevelOfProjects(t *testing.T) {
+func TestFilesLocksAndOwnersNeedTheLevelOfProjects(t *testing.T) {
+	owner := &eventlog.Applied{Project: "shop"}
 	for _, c := range []struct {
 		data  eventlog.Payload
 		newer bool
@@ -61,6 +62,13 @@ func TestFilesAndLocksNeedTheLevelOfProjects(t *testing.T) {
 		{&eventlog.FunctionCreated{FunctionSpec: eventlog.FunctionSpec{Lock: "a==1"}}, true},
 		{&eventlog.Updated{Changes: []byte(`{"files":{"a.py":""},"version":2}`)}, true},
 		{&eventlog.Updated{Changes: []byte(`{"lock":"a==1","version":2}`)}, true},
+		{&eventlog.FunctionCreated{FunctionSpec: eventlog.FunctionSpec{Applied: owner}}, true},
+		{&eventlog.TriggerCreated{TriggerSpec: eventlog.TriggerSpec{Applied: owner}}, true},
+		{&eventlog.RuleCreated{Spec: eventlog.RuleSpec{Applied: owner}}, true},
+		{&eventlog.LimitCreated{Spec: eventlog.LimitSpec{Applied: owner}}, true},
+		{&eventlog.CalendarCreated{Spec: eventlog.CalendarSpec{Applied: owner}}, true},
+		{&eventlog.AutomationCreated{Spec: eventlog.AutomationSpec{Applied: owner}}, true},
+		{&eventlog.Updated{Changes: []byte(`{"applied":{"project":"shop"}}`)}, true},
 		{&eventlog.FunctionCreated{FunctionSpec: eventlog.FunctionSpec{Code: "files"}}, false},
 		{&eventlog.Updated{Changes: []byte(`{"code":"lock","version":2}`)}, false},
 	} {

@@ -234,9 +234,9 @@ export interface Function extends Meta {
   output_limit: string
   /** names of the executor's environment variables that the code gets */
   env: string[]
-  /** modules and data beside the code: an object from path to text; absent without files */
+  /** modules and data beside the code: an object from path to text, see [files](#files); absent if empty, and in lists */
   files?: Record<string, string>
-  /** the packages that the code needs, as a requirements text with hashes; absent without packages */
+  /** the packages that the code needs, as a requirements text with hashes; absent if empty, and in lists */
   lock?: string
   /** `project` and `file` that [own it](../../cli/projects.md), and hashes of its fields; `null` sets it free */
   applied?: Applied
