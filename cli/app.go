@@ -42,6 +42,8 @@ belfry item create --name greet --in 10s --function hello --data '{"to": "Ann"}'
 		messageVerbs(),
 		automationVerbs(),
 		runVerbs(),
+		applyVerb(),
+		exportVerb(),
 		userVerbs(),
 		loginVerb(),
 		logoutVerb(),

@@ -1,0 +1,191 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/aymanbagabas/go-udiff"
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+	"github.com/urfave/cli/v2"
+
+	"github.com/belfryhq/belfry/cli/project"
+	"github.com/belfryhq/belfry/exec/ansi"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// faultsShownMax keeps one mistake that many files share from filling the screen.
+const faultsShownMax = 50
+
+func applyVerb() verb {
+	return verb{
+		name: "apply", usage: "make Belfry agree with the files of a project", argument: "DIR",
+		notes: `DIR holds belfry.toml, with project = "NAME" and tables such as [[trigger]]. A .py file with [tool.belfry] is a function.
+Apply checks everything first, and stores nothing if a file has a fault. If it is interrupted, run it again.
+Changes that people made by hand stay, unless the file has changed the same field: then apply refuses. A pause always stays.`,
+		example: "belfry apply . --dry-run\nbelfry apply .\nbelfry apply . --prune",
+		flags: []cli.Flag{
+			boolFlag("dry-run", "only check, and show the differences"),
+			boolFlag("prune", "delete the project's records that are gone from the files"),
+			boolFlag("overwrite", "let the files win over changes that were made by hand, except over a pause"),
+		},
+		do: apply,
+	}
+}
+
+func apply(ctx context.Context, s *session) error {
+	p, err := project.Open(s.line.arg(), toUTF8)
+	if err != nil {
+		return s.reportFaults(err, "nothing was stored")
+	}
+	belfry, err := s.conn.client(ctx)
+	if err != nil {
+		return err
+	}
+	options := project.Options{
+		DryRun: s.line.flags.Bool("dry-run"), Prune: s.line.flags.Bool("prune"), Overwrite: s.line.flags.Bool("overwrite"),
+		Progress: func(doing string, done, all int) { s.term.progress("%s %d of %d", doing, done, all) },
+	}
+	result, err := p.Apply(ctx, belfry, options)
+	s.term.endProgress()
+	switch {
+	case err == nil && s.line.json():
+		return s.term.printAsJSON(result)
+	case err == nil:
+		return s.term.printChanges(result, options.DryRun, summary(result, options.DryRun))
+	case !slices.ContainsFunc(result.Changes, func(c *project.Change) bool { return c.Action != project.Keep }):
+		return s.reportFaults(err, "nothing was stored")
+	case !s.line.json():
+		_ = s.term.printChanges(result, false, "") // the error that follows matters more
+	}
+	const unfinished = "only a part was stored; run apply again to finish it"
+	if _, faulty := errors.AsType[project.Faults](err); !faulty {
+		s.term.note(unfinished)
+	}
+	return s.reportFaults(err, unfinished)
+}
+
+// reportFaults prints a line for each fault in the files of the project that the command line names. It passes other errors on.
+func (s *session) reportFaults(err error, consequence string) error {
+	faults, ok := errors.AsType[project.Faults](err)
+	if !ok {
+		return err
+	}
+	if s.line.json() {
+		_ = s.term.printAsJSON(map[string]any{"faults": faults}) // they follow as text
+	}
+	for _, fault := range faults[:min(len(faults), faultsShownMax)] {
+		s.term.note("%v", fault)
+	}
+	return fmt.Errorf("%s: %s", countOf(len(faults), "fault"), consequence)
+}
+
+func summary(result project.Result, dryRun bool) string {
+	counts := map[project.Action]int{project.Keep: result.Unchanged}
+	for _, c := range result.Changes {
+		counts[c.Action]++
+	}
+	var parts []string
+	for _, action := range []project.Action{project.Create, project.Adopt, project.Update, project.Delete, project.Keep} {
+		if counts[action] > 0 {
+			parts = append(parts, fmt.Sprintf("%d %s", counts[action], strings.Replace(actionInWords(action, dryRun), "kept", "unchanged", 1)))
+		}
+	}
+	if len(parts) == 0 {
+		parts = []string{"no records; a .py file needs [tool.belfry] to be a function"}
+	}
+	if dryRun {
+		return "project " + result.Project + ", dry run: " + strings.Join(parts, ", ") + "\n"
+	}
+	return "project " + result.Project + ": " + strings.Join(parts, ", ") + "\n"
+}
+
+func actionInWords(action project.Action, dryRun bool) string {
+	switch {
+	case action == project.Keep:
+		return "kept"
+	case dryRun:
+		return "to " + string(action)
+	}
+	return strings.TrimSuffix(string(action), "e") + "ed"
+}
+
+// printChanges prints a line for each record, and for a dry run the differences.
+func (t *terminal) printChanges(result project.Result, dryRun bool, last string) error {
+	var b strings.Builder
+	detail := func(text string) {
+		for line := range strings.Lines(text) {
+			b.WriteString(strings.TrimRight("    "+ansi.Plain(strings.TrimRight(line, "\r\n")), " ") + "\n")
+		}
+	}
+	for _, c := range result.Changes {
+		fmt.Fprintf(&b, "%s %s %q (%s)", actionInWords(c.Action, dryRun), c.Kind, c.Name, printable(c.File))
+		var names []string
+		for _, d := range c.Fields {
+			names = append(names, d.Name)
+		}
+		if !dryRun && c.Action != project.Create && len(names) > 0 {
+			b.WriteString(": " + strings.Join(names, ", "))
+		}
+		b.WriteString("\n")
+		for _, d := range c.Fields {
+			if dryRun {
+				detail(showDifference(d, c.Action == project.Create))
+			}
+		}
+		if len(c.Kept) > 0 {
+			detail("changed by hand, and kept: " + strings.Join(c.Kept, ", ") + "; belfry export brings that into the file")
+		}
+		if c.Paused {
+			detail("paused by hand, and stays paused")
+		}
+		for line := range strings.Lines(c.Note) {
+			detail("note: " + line)
+		}
+	}
+	return t.print(b.String(), last)
+}
+
+// showDifference shows how a field changes. The texts of a new function are only counted: git shows them.
+func showDifference(d project.Difference, created bool) string {
+	from, to := textsOf(d.Name, d.From), textsOf(d.Name, d.To)
+	switch {
+	case created && len(to) > 0:
+		return fmt.Sprintf("%s: %s", d.Name, countOf(strings.Count(strings.Join(slices.Collect(maps.Values(to)), ""), "\n"), "line"))
+	case created:
+		return fmt.Sprintf("%s: %s", d.Name, d.To)
+	case len(from)+len(to) == 0:
+		return fmt.Sprintf("%s: %s -> %s", d.Name, orNone(d.From), orNone(d.To))
+	}
+	both := maps.Clone(from)
+	maps.Copy(both, to)
+	var b strings.Builder
+	for _, name := range slices.Sorted(maps.Keys(both)) {
+		b.WriteString(udiff.Unified(name+" in Belfry", name+" in the project", from[name], to[name]))
+	}
+	return b.String()
+}
+
+// textsOf returns the texts of a field that is compared line by line, by their names. It is empty for other fields.
+func textsOf(field string, value jsontext.Value) map[string]string {
+	texts := map[string]string{}
+	switch {
+	case value == nil:
+	case field == "files":
+		_ = json.Unmarshal(value, &texts) // Belfry has written it
+	case field == "code" || field == "lock":
+		_ = json.Unmarshal(api.JSON(api.Fields{field: value}), &texts)
+	}
+	return texts
+}
+
+func orNone(value jsontext.Value) string {
+	if value == nil {
+		return "none"
+	}
+	return string(value)
+}

@@ -1,0 +1,175 @@
+package project
+
+import (
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// addition writes records that the files lack. A function's code stays as it is, so that an apply gives the same fields: one
+// without a block gets a table in the manifest.
+type addition struct {
+	*exporter
+	waiting map[string]bool // the ids of the records that are not written yet
+	taken   map[string]bool // files of functions, in lower case: some disks ignore it
+	tables  strings.Builder
+}
+
+func (x *exporter) add(added []*record) {
+	a := &addition{exporter: x, waiting: map[string]bool{}, taken: map[string]bool{}}
+	for _, f := range x.pairing.project.Functions() {
+		a.taken[strings.ToLower(f.File)] = true
+	}
+	for _, r := range added {
+		a.waiting[r.ID] = true
+	}
+	for _, r := range added {
+		if r.entity == eventlog.EntityFunction {
+			a.function(r)
+		} else if a.waiting[r.ID] {
+			a.table(r, nil)
+		}
+	}
+	if a.tables.Len() > 0 {
+		text, _ := x.tree.read(manifest) // it was read before
+		x.tree.edits[manifest] = strings.TrimRight(text, "\n") + "\n" + a.tables.String()
+	}
+}
+
+// table writes a record for the manifest, with further keys.
+func (a *addition) table(r *record, further api.Fields) {
+	fields := a.asText(r)
+	maps.DeleteFunc(fields, func(name string, _ jsontext.Value) bool { return isVersion(name) })
+	maps.Copy(fields, further)
+	fields["id"] = a.neededID(r)
+	fmt.Fprintf(&a.tables, "\n[[%s]]\n", r.entity)
+	for _, key := range slices.Concat(api.Settable(r.entity)[:1], ownKeys(r.entity, false), api.Settable(r.entity)[1:]) {
+		if fields[key] != nil {
+			a.tables.WriteString(keyLine(key, fields[key]) + "\n")
+		}
+	}
+}
+
+// neededID is the id of a trigger that shares its name, or else nil.
+func (a *addition) neededID(r *record) jsontext.Value {
+	if len(a.records.byName[named{r.entity, r.Name}]) < 2 {
+		return nil
+	}
+	if other := a.pairing.byName[named{r.entity, r.Name}]; other != nil {
+		a.set(other.entry, "id", api.JSON(other.id))
+	}
+	return api.JSON(r.ID)
+}
+
+func (a *addition) function(r *record) {
+	code, files := withLF(textOf(r.fields["code"])), a.filesOf(r)
+	file, include := a.place(r, code, files)
+	a.tree.edits[file], a.taken[strings.ToLower(file)] = code, true
+	if lock := textOf(r.fields["lock"]); lock != "" {
+		a.tree.edits[strings.TrimSuffix(file, ".py")+".lock"] = lock
+	}
+	entries := a.entriesOf(file)
+	if len(entries) == 0 {
+		a.table(r, api.Fields{"file": api.JSON(file), "include": listOrNil(include)})
+		return
+	}
+	if !maps.Equal(entries[0].function.Files, files) {
+		a.set(entries[0], "include", listOrNil(include))
+	}
+	a.agree(entries[0], r)
+	// The function's name is the default of the others. The last comes first, so that a removal leaves the paths of the rest.
+	for _, e := range slices.Backward(a.entriesOf(file)[1:]) {
+		same := a.records.byName[named{e.entity, e.name}]
+		n := slices.IndexFunc(same, func(r *record) bool { return a.waiting[r.ID] && (e.givenID == "" || e.givenID == r.ID) })
+		if n < 0 {
+			a.set(e, "", nil)
+			continue
+		}
+		delete(a.waiting, same[n].ID)
+		a.agree(e, same[n])
+		if id := a.neededID(same[n]); id != nil {
+			a.set(e, "id", id)
+		}
+	}
+}
+
+// entriesOf reads a function's block. Export finds its faults later, unless its edits mend them.
+func (a *addition) entriesOf(file string) []*entry {
+	p := newProject(a.tree)
+	p.readSource(file)
+	return p.entries
+}
+
+// agree edits the keys of an entry that would give other fields than the record has.
+func (a *addition) agree(e *entry, r *record) {
+	sent, now, written := essentials(a.pairing.resolve(e)), r.fields.Hashes(), essentials(inFile(r))
+	a.setKeys(e, r, slices.DeleteFunc(api.Settable(r.entity), func(field string) bool {
+		asApplied := r.Applied != nil && sent[field] == r.Applied.Sent[field] && now[field] == r.Applied.Stored[field]
+		return asApplied || sent[field] == written[field]
+	}))
+}
+
+// place chooses the file of a function, and writes what it includes. A function whose files differ from those that are there gets a
+// folder of its own.
+func (a *addition) place(r *record, code string, files map[string]string) (file string, include []string) {
+	byTop := map[string]map[string]string{}
+	for name, text := range files {
+		top, _, _ := strings.Cut(name, "/")
+		if byTop[top] == nil {
+			byTop[top] = map[string]string{}
+		}
+		byTop[top][name] = withLF(text)
+	}
+	stem := slug(r.Name, "function")
+	candidates := []string{stem + ".py"}
+	if r.Applied != nil && writable(r.Applied.File) && path.Ext(r.Applied.File) == ".py" {
+		candidates = []string{r.Applied.File}
+	}
+	for n := 1; ; n++ {
+		for _, file := range candidates {
+			if a.fits(file, code, byTop) {
+				return file, slices.Sorted(maps.Keys(byTop))
+			}
+		}
+		if dir := fmt.Sprintf("%s_%d", stem, n); !a.tree.has(dir) {
+			candidates = []string{dir + "/" + stem + ".py", dir + "/" + dir + ".py"}
+		} else {
+			candidates = nil
+		}
+	}
+}
+
+// fits says whether a function can be this file. If so, it writes the files that the function includes, by their top folders.
+func (a *addition) fits(file, code string, byTop map[string]map[string]string) bool {
+	old, unread := a.tree.read(file)
+	if a.taken[strings.ToLower(file)] || a.tree.has(file) && (unread != nil || old != code) || a.tree.has(strings.TrimSuffix(file, ".py")+".lock") {
+		return false
+	}
+	dir, writes := path.Dir(file), map[string]string{}
+	for top, files := range byTop {
+		base, found := a.tree.find(dir, top)
+		if found && maps.Equal(newProject(a.tree).gather(base, top), files) {
+			continue
+		}
+		if found && base == dir {
+			return false
+		} else if found {
+			base = dir
+		}
+		for name, text := range files {
+			writes[path.Join(base, name)] = text
+		}
+	}
+	if text, clashes := writes[file]; clashes && text != code {
+		return false
+	}
+	maps.Copy(a.tree.edits, writes)
+	return true
+}

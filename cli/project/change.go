@@ -1,0 +1,162 @@
+package project
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// Action is what apply does with a record.
+type Action string
+
+// The actions. Keep writes nothing: the record differs from its file only by changes that were made by hand.
+const (
+	Create Action = "create"
+	Update Action = "update"
+	Adopt  Action = "adopt"
+	Delete Action = "delete"
+	Keep   Action = "keep"
+)
+
+// Change is what apply does with one record.
+type Change struct {
+	Action Action          `json:"action"`
+	Kind   eventlog.Entity `json:"kind"`
+	Name   string          `json:"name"`
+	ID     string          `json:"id"`
+	File   string          `json:"file"`
+	Fields []Difference    `json:"fields,omitzero"`
+	Kept   []string        `json:"kept,omitzero"`   // fields that stay as a person has set them
+	Paused bool            `json:"paused,omitzero"` // a person has paused it, and it stays so
+	Note   string          `json:"note,omitzero"`   // of Belfry
+
+	pair      *pair   // nil for Delete
+	before    *record // nil for Create
+	after     *record // the answer of the dry run; nil for Delete and Keep
+	request   api.Fields
+	contested []string // fields of the request that must leave the record as it is
+}
+
+// Difference is a field that changes. From and To are absent where it is empty.
+type Difference struct {
+	Name string         `json:"name"`
+	From jsontext.Value `json:"from,omitzero"`
+	To   jsontext.Value `json:"to,omitzero"`
+}
+
+func isPaused(fields api.Fields) bool { return fields["active"].Kind() == jsontext.KindFalse }
+
+// pausedByHand says that the record is paused, and that no apply has paused it.
+func (r *record) pausedByHand() bool {
+	return isPaused(r.fields) && (r.Applied == nil || r.Applied.Stored["active"] != hashOf(false) || r.PauseReason != "" || r.PausedUntil != 0)
+}
+
+// compare says what to do for a pair, by the table in the manual. It returns nil if file and record agree.
+func (x *pair) compare(project string, overwrite bool) *Change {
+	c := &Change{Action: Create, Kind: x.entity, Name: x.name, ID: x.id, File: x.file(), pair: x, before: x.record, request: maps.Clone(x.wanted)}
+	c.request["id"] = api.JSON(x.id)
+	r := x.record
+	if r == nil {
+		return c
+	}
+	c.request["if_revision"] = api.JSON(r.Revision)
+	last, adopts := cmp.Or(r.Applied, new(api.Applied)), r.Applied == nil
+	sent, now := essentials(x.wanted), r.fields.Hashes()
+	writes := last.Project != project || last.File != c.File
+	for _, field := range api.Settable(x.entity) {
+		inFile, byHand := sent[field] != last.Sent[field], !adopts && now[field] != last.Stored[field]
+		if field == "code" && essentials(r.fields)[field] == sent[field] { // a person has edited only the block, which has no effect there
+			byHand = false
+		}
+		writes = writes || inFile
+		switch {
+		case field == "lock" && x.wanted[field] == nil: // Belfry keeps the lock that it has made
+		case field == "active" && r.pausedByHand() && !isPaused(x.wanted):
+			c.Paused = true
+			delete(c.request, field)
+		case byHand && !inFile && !overwrite:
+			c.Kept = append(c.Kept, field)
+			delete(c.request, field)
+		default:
+			if (byHand || adopts) && !overwrite {
+				c.contested = append(c.contested, field)
+			}
+			writes = writes || byHand || field == "code" && textOf(x.wanted[field]) != textOf(r.fields[field])
+			if c.request[field] == nil {
+				c.request[field] = reset(field)
+			}
+		}
+	}
+	switch {
+	case adopts:
+		c.Action = Adopt
+	case writes:
+		c.Action = Update
+	case c.Paused || len(c.Kept) > 0:
+		c.Action = Keep
+	default:
+		return nil
+	}
+	return c
+}
+
+// reset is the value that gives a field its default.
+func reset(field string) jsontext.Value {
+	if field == "active" { // Belfry refuses null here
+		return api.JSON(true)
+	}
+	return api.JSON(nil)
+}
+
+// conflict says that the dry run would undo a change that was made by hand.
+func (c *Change) conflict() (fault Fault, found bool) {
+	if len(c.contested) == 0 {
+		return fault, false
+	}
+	before, after := essentials(c.before.fields), essentials(c.after.fields)
+	differ := slices.DeleteFunc(slices.Clone(c.contested), func(field string) bool { return before[field] == after[field] })
+	switch list := strings.Join(differ, ", "); {
+	case len(differ) == 0:
+		return fault, false
+	case c.Action == Adopt:
+		return c.pair.fault(differ[0], api.Conflict, "%v exists without a project, and differs in %s: make the file equal, or let it win with --overwrite", c.before, list), true
+	default:
+		return c.pair.fault(differ[0], api.Conflict, "%s of %v was changed both here and by hand: see the difference with --overwrite --dry-run, then let the file win with --overwrite, or take the change with belfry export --overwrite", list, c.before), true
+	}
+}
+
+// settle completes the request and the differences after the dry run.
+func (c *Change) settle(m *pairing) {
+	after := c.after.fields.Hashes()
+	stored := maps.Clone(after)
+	for _, field := range c.Kept { // it stays marked as changed by hand
+		if stored[field] = c.before.Applied.Stored[field]; stored[field] == "" {
+			delete(stored, field)
+		}
+	}
+	if c.Paused {
+		stored["active"] = hashOf(true)
+	}
+	c.request["applied"] = api.JSON(api.Applied{Project: m.project.Name, File: c.File, Sent: essentials(c.pair.wanted), Stored: stored})
+	if lock := c.after.fields["lock"]; lock != nil { // the index may have newer versions by now
+		c.request["lock"] = lock
+	}
+	from, to := api.Fields{}, m.withNames(c.after.fields)
+	before := map[string]string{}
+	if c.before != nil {
+		from, before = m.withNames(c.before.fields), c.before.fields.Hashes()
+	}
+	for _, field := range api.Settable(c.Kind) {
+		isDefault := c.Action == Create && (field == "name" || c.request[field] == nil)
+		if before[field] != after[field] && !isDefault {
+			c.Fields = append(c.Fields, Difference{field, from[field], to[field]})
+		}
+	}
+	c.Note = c.after.Note
+}

@@ -1,0 +1,130 @@
+package project
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// entry is a record as the files describe it.
+type entry struct {
+	entity   eventlog.Entity
+	name     string
+	was      string     // its former name, or ""
+	givenID  string     // only triggers have one, and only if they need it
+	fields   api.Fields // with references as they are written
+	doc      *document
+	path     string    // of its table in doc
+	function *Function // nil for other kinds
+}
+
+func (e *entry) String() string { return describe(e.entity, e.name) }
+
+func describe(entity eventlog.Entity, name string) string {
+	return fmt.Sprintf("the %s %q", entity, name)
+}
+
+// file is the one that owns the record.
+func (e *entry) file() string {
+	if e.function != nil {
+		return e.function.File
+	}
+	return e.doc.file
+}
+
+// fault is one of a field, or of the whole entry if field is "".
+func (e *entry) fault(field string, code api.Code, format string, args ...any) Fault {
+	switch {
+	case e.function != nil && field == "code":
+		return faultf(e.function.File, 0, code, format, args...)
+	case e.function != nil && field == "lock" && e.function.Lock != "":
+		return faultf(e.function.LockFile, 0, code, format, args...)
+	case strings.HasPrefix(field, "files"):
+		field = "include"
+	}
+	return faultf(e.doc.file, e.doc.line(join(e.path, field)), code, format, args...)
+}
+
+// ownKeys are those of a table that are no fields of the API.
+func ownKeys(entity eventlog.Entity, inBlock bool) []string {
+	switch {
+	case entity == eventlog.EntityFunction && inBlock:
+		return []string{"was", "include", "trigger", "rule"}
+	case entity == eventlog.EntityFunction:
+		return []string{"was", "include", "file"}
+	case entity == eventlog.EntityTrigger:
+		return []string{"was", "id"}
+	}
+	return []string{"was"}
+}
+
+// isVersion says whether a field is part of a function's version. Those come from files, not from keys.
+func isVersion(field string) bool { return field == "code" || field == "files" || field == "lock" }
+
+// readEntry reads the table of a record. name is its default.
+func (p *Project) readEntry(entity eventlog.Entity, doc *document, path string, table map[string]any, name string) *entry {
+	e := &entry{entity: entity, doc: doc, path: path, fields: api.Fields{}}
+	own, settable := ownKeys(entity, doc.file != manifest), slices.DeleteFunc(api.Settable(entity), isVersion)
+	for key, value := range table {
+		switch {
+		case slices.Contains(own, key):
+		case !slices.Contains(settable, key):
+			p.faults = append(p.faults, e.fault(key, api.Invalid, "there is no key %q for %ss: use %s", key, entity, strings.Join(slices.Concat(settable, own), ", ")))
+		default:
+			if e.fields[key] = doc.appendJSON(nil, join(path, key), value); !e.fields[key].IsValid() {
+				p.faults = append(p.faults, e.fault(key, api.Invalid, "%s holds nan or inf, which JSON lacks: write a number or a text", key))
+			}
+		}
+	}
+	e.fields = withData(e.fields, func(data jsontext.Value) jsontext.Value {
+		if text := jsontext.Value(textOf(data)); text.Kind() == jsontext.KindBeginObject && text.Compact() == nil {
+			return text
+		}
+		return data // Belfry says what is wrong with another text
+	})
+	e.name, e.was, e.givenID = cmp.Or(p.text(e, table, "name"), name), p.text(e, table, "was"), p.text(e, table, "id")
+	if e.fields["name"] = api.JSON(e.name); e.name == "" && table["name"] == nil {
+		p.faults = append(p.faults, e.fault("", api.Invalid, `name is missing: add name = "…" to the %s`, entity))
+	}
+	p.entries = append(p.entries, e)
+	return e
+}
+
+// text reads a key that is absent, or has a text.
+func (p *Project) text(e *entry, table map[string]any, key string) string {
+	text, _ := table[key].(string)
+	if text == "" && table[key] != nil {
+		p.faults = append(p.faults, e.fault(key, api.Invalid, `%s must be a text that is not empty: write %s = "…"`, key, key))
+	}
+	return text
+}
+
+// textOf is the text in a value; "" for other kinds.
+func textOf(value jsontext.Value) (text string) {
+	_ = json.Unmarshal(value, &text)
+	return text
+}
+
+// withData returns a copy in which change has rewritten the data of the record, and that of each step.
+func withData(fields api.Fields, change func(jsontext.Value) jsontext.Value) api.Fields {
+	fields = maps.Clone(fields)
+	if fields["data"] != nil {
+		fields["data"] = change(fields["data"])
+	}
+	var steps []api.Fields
+	if json.Unmarshal(fields["steps"], &steps) == nil {
+		for n := range steps {
+			steps[n] = withData(steps[n], change)
+		}
+		fields["steps"] = api.JSON(steps)
+	}
+	return fields
+}

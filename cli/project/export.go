@@ -1,0 +1,277 @@
+package project
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
+)
+
+// ExportOptions say what an export writes.
+type ExportOptions struct {
+	Project   string // the name of a new project, which leaves out the records of others; "" takes all
+	All       bool   // it also adds the records without a project to one that exists
+	Overwrite bool   // changes by hand win over those of the files
+}
+
+// Exported is what an export has done.
+type Exported struct {
+	Project string   `json:"project"`
+	Files   []string `json:"files"` // those that it has written
+	Notes   []string `json:"notes,omitzero"`
+}
+
+// exporter edits a tree.
+type exporter struct {
+	tree    *tree
+	records *records
+	pairing *pairing
+	notes   []string
+	faults  Faults
+}
+
+// Export writes the changes that were made by hand into the project in a directory. If the directory has no project, it writes
+// a new one. It writes nothing unless the result is a valid project.
+func Export(ctx context.Context, belfry Belfry, dir string, decode Decode, options ExportOptions) (Exported, error) {
+	rs, err := readRecords(ctx, belfry)
+	if err != nil {
+		return Exported{}, err
+	}
+	if options.Project != "" && !projectName.MatchString(options.Project) {
+		return Exported{}, fmt.Errorf("%q cannot be the name of a project: %s", options.Project, nameAdvice)
+	}
+	if err := os.MkdirAll(dir, 0o777); err != nil {
+		return Exported{}, fmt.Errorf("%s cannot be made: %w: choose another directory", dir, reason(err))
+	}
+	t, err := openTree(dir, decode)
+	if err != nil {
+		return Exported{}, err
+	}
+	defer t.close()
+	fresh := !t.has(manifest)
+	if fresh {
+		t.edits[manifest] = keyLine("project", api.JSON(cmp.Or(options.Project, nameFor(dir, rs)))) + "\n"
+	}
+	p, err := read(t)
+	switch {
+	case err != nil:
+		return Exported{}, err
+	case fresh && len(p.entries) > 0:
+		return Exported{}, fmt.Errorf("%s has functions, but no %s: create that file, or choose an empty directory", dir, manifest)
+	case cmp.Or(options.Project, p.Name) != p.Name:
+		return Exported{}, fmt.Errorf("%s has the project %s: leave --project out, or choose an empty directory", dir, p.Name)
+	}
+	x := &exporter{tree: t, records: rs, pairing: newPairing(p, rs)}
+	for _, pair := range x.pairing.pairs {
+		if pair.record != nil && p.owns(pair.record) {
+			x.takeEdits(pair, options.Overwrite)
+		} else if pair.record == nil {
+			x.notes = append(x.notes, fmt.Sprintf("Belfry lacks %v of %s: apply creates it, unless you take it out", pair.entry, pair.file()))
+		}
+	}
+	x.add(x.lacking(p, fresh, options))
+	if err := x.faults.orNil(); err != nil {
+		return Exported{}, err
+	}
+	if _, err := read(t); err != nil {
+		return Exported{}, err
+	}
+	files, err := t.save()
+	return Exported{p.Name, files, x.notes}, err
+}
+
+var notInName = regexp.MustCompile(`[^A-Za-z0-9_]+`)
+
+// slug makes a name for a file or a project.
+func slug(name, otherwise string) string {
+	const bytesMax = 60
+	name = strings.Trim(notInName.ReplaceAllString(name, "_"), "_")
+	return cmp.Or(name[:min(len(name), bytesMax)], otherwise)
+}
+
+// nameFor names a new project: as the only one that Belfry has, or else after its directory.
+func nameFor(dir string, rs *records) string {
+	projects := map[string]bool{}
+	for _, r := range rs.all {
+		if r.Applied != nil {
+			projects[r.Applied.Project] = true
+		}
+	}
+	if names := slices.Collect(maps.Keys(projects)); len(names) == 1 && projectName.MatchString(names[0]) {
+		return names[0]
+	}
+	dir, _ = filepath.Abs(dir) // else it is named as it was given
+	if name := filepath.Base(dir); projectName.MatchString(name) {
+		return name
+	}
+	return slug(filepath.Base(dir), "project")
+}
+
+// lacking returns the records that the export adds to the files.
+func (x *exporter) lacking(p *Project, fresh bool, options ExportOptions) (added []*record) {
+	free := 0
+	for _, r := range x.records.all {
+		switch {
+		case x.pairing.byID[r.ID] != nil:
+		case fresh && (options.Project == "" || r.Applied == nil || p.owns(r)), options.All && r.Applied == nil:
+			added = append(added, r)
+		case r.Applied == nil:
+			free++
+		}
+	}
+	if free > 0 {
+		x.notes = append(x.notes, fmt.Sprintf("records without a project are left out (%d): --all adds them", free))
+	}
+	return added
+}
+
+// inFile returns the fields of a record as a file has them: without defaults, and with references by id.
+func inFile(r *record) api.Fields {
+	defaults := api.SettableOf(r.entity, api.JSON(command.Defaults(r.entity)))
+	fields := maps.Clone(r.fields)
+	maps.DeleteFunc(fields, func(name string, value jsontext.Value) bool { return string(value) == string(defaults[name]) })
+	var steps []api.Fields
+	if json.Unmarshal(fields["steps"], &steps) == nil {
+		for _, step := range steps {
+			maps.DeleteFunc(step, func(_ string, value jsontext.Value) bool { return string(value) == "{}" || string(value) == "false" })
+			var wait api.Fields
+			if json.Unmarshal(step["wait"], &wait) == nil && wait["for_expression"] != nil {
+				step["wait"] = api.JSON(api.Fields{"for": wait["for_expression"]})
+			}
+		}
+		fields["steps"] = api.JSON(steps)
+	}
+	if fields["running_user"] != nil {
+		fields["running_user"] = api.JSON(idOf(fields["running_user"]))
+	}
+	return fields
+}
+
+// asText returns inFile as people write it.
+func (x *exporter) asText(r *record) api.Fields {
+	fields := withData(x.pairing.withNames(inFile(r)), func(data jsontext.Value) jsontext.Value {
+		if !fitsTOML(data) {
+			return api.JSON(string(data))
+		}
+		return data
+	})
+	var steps []api.Fields
+	if json.Unmarshal(fields["steps"], &steps) == nil {
+		list := make([]jsontext.Value, len(steps))
+		for n, step := range steps { // the name comes first
+			name := step["name"]
+			delete(step, "name")
+			list[n] = slices.Concat([]byte(`{"name":`), name, []byte(","), api.JSON(step)[1:])
+		}
+		fields["steps"] = api.JSON(list)
+	}
+	return fields
+}
+
+// takeEdits writes the fields of a record that were changed by hand.
+func (x *exporter) takeEdits(p *pair, overwrite bool) {
+	r := p.record
+	now, sent, written := r.fields.Hashes(), essentials(p.wanted), essentials(inFile(r))
+	var edited []string
+	for _, field := range api.Settable(r.entity) {
+		switch {
+		case now[field] == r.Applied.Stored[field], sent[field] == written[field]:
+		case field == "active" && isPaused(r.fields):
+			x.notes = append(x.notes, fmt.Sprintf("%v is paused by hand: write active = false if it should be paused everywhere", r))
+		case sent[field] != r.Applied.Sent[field] && !overwrite:
+			x.faults = append(x.faults, p.fault(field, api.Conflict, "%s of %v was changed both here and by hand: commit the file, then let the change by hand win with --overwrite", field, r))
+		default:
+			edited = append(edited, field)
+		}
+	}
+	if p.function != nil {
+		x.takeVersion(p, edited)
+	}
+	x.setKeys(p.entry, r, edited)
+	if slices.Contains(edited, "name") { // other Belfrys still have the old one, and so may the references in the files
+		x.set(p.entry, "was", api.JSON(p.name))
+	}
+}
+
+// takeVersion writes the edited ones of a function's code, files and lock.
+func (x *exporter) takeVersion(p *pair, edited []string) {
+	f, fields := p.function, p.record.fields
+	if slices.Contains(edited, "code") {
+		current, _ := x.tree.read(f.File) // it was read before
+		code, packages := withBlockOf(current, withLF(textOf(fields["code"])))
+		x.tree.edits[f.File] = code
+		for _, key := range slices.Sorted(maps.Keys(packages)) {
+			x.set(&entry{doc: p.doc}, key, packages[key])
+		}
+	}
+	if slices.Contains(edited, "lock") {
+		x.tree.edits[f.LockFile] = textOf(fields["lock"])
+	}
+	if slices.Contains(edited, "files") {
+		files := x.filesOf(p.record)
+		for name, text := range files {
+			x.tree.edits[f.pathOf(name, name)] = text
+		}
+		if !slices.Equal(slices.Sorted(maps.Keys(files)), slices.Sorted(maps.Keys(f.Files))) {
+			x.set(p.entry, "include", listOrNil(slices.Sorted(maps.Keys(files))))
+		}
+	}
+}
+
+// filesOf returns the files of a function. Any editor can choose their names, so none may land in .git or replace the manifest.
+func (x *exporter) filesOf(r *record) (files map[string]string) {
+	_ = json.Unmarshal(r.fields["files"], &files) // absent if it has none
+	for name := range files {
+		if !writable(name) {
+			x.faults = append(x.faults, faultf(name, 0, api.Invalid, "%v has this file, which a project cannot include: take it out of the function's files", r))
+		}
+	}
+	return files
+}
+
+func writable(file string) bool {
+	return filepath.IsLocal(file) && !strings.Contains(file, `\`) && path.Base(file) != manifest && !slices.ContainsFunc(strings.Split(file, "/"), leftOut)
+}
+
+func listOrNil(texts []string) jsontext.Value {
+	if len(texts) == 0 {
+		return nil
+	}
+	return api.JSON(texts)
+}
+
+// setKeys gives fields of an entry the values that a record has.
+func (x *exporter) setKeys(e *entry, r *record, names []string) {
+	if len(names) == 0 {
+		return
+	}
+	fields := x.asText(r)
+	for _, name := range names {
+		if !isVersion(name) {
+			x.set(e, name, fields[name])
+		}
+	}
+	if slices.Contains(names, "time_zone") && r.entity == eventlog.EntityTrigger { // the file may have them as local times
+		x.set(e, "starts_at", fields["starts_at"])
+		x.set(e, "ends_at", fields["ends_at"])
+	}
+}
+
+func (x *exporter) set(e *entry, key string, value jsontext.Value) {
+	if err := x.tree.set(e.doc.file, e.path, key, value); err != nil {
+		x.faults.add(e.doc.file, err)
+	}
+}

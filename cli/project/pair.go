@@ -1,0 +1,147 @@
+package project
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// pair is an entry of the files with its record in Belfry.
+type pair struct {
+	*entry
+	id     string
+	record *record    // nil if Belfry lacks it
+	wanted api.Fields // those of the entry, with references by id
+}
+
+// pairing says which record belongs to which entry.
+type pairing struct {
+	project *Project
+	records *records
+	pairs   []*pair
+	byID    map[string]*pair
+	byName  map[named]*pair // also by former names
+	faults  Faults
+}
+
+// owns says whether a record belongs to the project.
+func (p *Project) owns(r *record) bool {
+	return r.Applied != nil && (r.Applied.Project == p.Name || r.Applied.Project == p.was)
+}
+
+func newPairing(p *Project, rs *records) *pairing {
+	m := &pairing{project: p, records: rs, byID: map[string]*pair{}, byName: map[named]*pair{}}
+	for _, e := range p.entries {
+		x := &pair{entry: e}
+		m.pairs, m.byName[named{e.entity, e.name}], m.byName[named{e.entity, cmp.Or(e.was, e.name)}] = append(m.pairs, x), x, x
+		if e.givenID != "" {
+			m.bind(x, e.givenID)
+		}
+	}
+	asApplied := map[named][]*record{} // by the hash of the name in the file: a person may have renamed the record since
+	for _, r := range rs.all {
+		if p.owns(r) {
+			key := named{r.entity, r.Applied.Sent["name"]}
+			asApplied[key] = append(asApplied[key], r)
+		}
+	}
+	for _, candidates := range []func(*entry) []*record{
+		func(e *entry) []*record { return asApplied[named{e.entity, hashOf(e.name)}] },
+		func(e *entry) []*record { return asApplied[named{e.entity, hashOf(e.was)}] },
+		func(e *entry) []*record { return rs.byName[named{e.entity, e.name}] },
+		func(e *entry) []*record { return rs.byName[named{e.entity, e.was}] },
+	} {
+		for _, x := range m.pairs {
+			if x.id == "" {
+				m.choose(x, candidates(x.entry))
+			}
+		}
+	}
+	for _, x := range m.pairs {
+		for n := 0; x.id == ""; n++ {
+			if id := deriveID(p.Name, x.entry, n); rs.byID[id] == nil { // else a renamed record has it
+				m.bind(x, id)
+			}
+		}
+	}
+	for _, x := range m.pairs {
+		x.wanted = m.resolve(x.entry)
+	}
+	return m
+}
+
+func hashOf(value any) string { return api.Fields{"": api.JSON(value)}.Hashes()[""] }
+
+// deriveID gives two applies at once the same id for a new record, so that Belfry makes it once.
+func deriveID(project string, e *entry, counter int) string {
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q %s %q %d", project, e.entity, e.name, counter))
+	return fmt.Sprintf("%s%x", api.Prefix(string(e.entity)), sum[:13])
+}
+
+// choose pairs an entry with the candidate that is still free, if there is one.
+func (m *pairing) choose(x *pair, candidates []*record) {
+	free := slices.DeleteFunc(slices.Clone(candidates), func(r *record) bool { return m.byID[r.ID] != nil })
+	if len(free) > 1 {
+		m.faults = append(m.faults, x.fault("name", api.Ambiguous, `%d triggers have this name: delete the spare ones, or choose one with id = %q`, len(free), free[0].ID))
+	}
+	if len(free) > 0 {
+		m.bind(x, free[0].ID)
+	}
+}
+
+func (m *pairing) bind(x *pair, id string) {
+	x.id, m.byID[id] = id, x
+	r := m.records.byID[id]
+	if r == nil || r.entity != x.entity {
+		return
+	}
+	if x.record = r; r.Applied != nil && !m.project.owns(r) {
+		m.faults = append(m.faults, x.fault("name", api.Conflict, "%v belongs to %s of the project %s: choose another name, or set it free with belfry %s update %s --disown",
+			r, r.Applied.File, r.Applied.Project, r.entity, r.ID))
+	}
+}
+
+// gone says that the project owns a record, and its files no longer have it.
+func (m *pairing) gone(r *record) bool { return m.project.owns(r) && m.byID[r.ID] == nil }
+
+// resolve returns the fields of an entry with ids in place of names. Belfry finds the users.
+func (m *pairing) resolve(e *entry) api.Fields {
+	return e.fields.Refs(func(to eventlog.Entity, value jsontext.Value, path string) jsontext.Value {
+		var ref api.RefInput
+		if to == eventlog.EntityUser || json.Unmarshal(value, &ref) != nil || ref.IDOrName == "" {
+			return value // Belfry says what is wrong with it
+		}
+		if x := m.byName[named{to, ref.IDOrName}]; x != nil {
+			return refTo(x.id)
+		}
+		r := m.records.byID[ref.IDOrName]
+		if same := m.records.byName[named{to, ref.IDOrName}]; len(same) > 0 {
+			r = same[0]
+		}
+		if r == nil || r.entity != to || m.gone(r) {
+			m.faults = append(m.faults, e.fault(path, api.NotFound, "the files have no %s %q: correct the name, or add its file", to, ref.IDOrName))
+			return value
+		}
+		return refTo(r.ID)
+	})
+}
+
+// withNames returns fields with names in place of ids, as people write them.
+func (m *pairing) withNames(fields api.Fields) api.Fields {
+	return fields.Refs(func(_ eventlog.Entity, ref jsontext.Value, _ string) jsontext.Value {
+		id := idOf(ref)
+		if x := m.byID[id]; x != nil {
+			return api.JSON(x.name)
+		} else if r := m.records.byID[id]; r != nil {
+			return api.JSON(r.Name)
+		}
+		return api.JSON(id)
+	})
+}

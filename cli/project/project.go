@@ -1,0 +1,133 @@
+package project
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// manifest is the file that makes a directory a project.
+const manifest = "belfry.toml"
+
+var projectName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$`)
+
+const nameAdvice = "use up to 64 letters, digits, dots, dashes and underscores"
+
+// Project is what the files of a directory describe.
+type Project struct {
+	Name    string
+	was     string // its former name, or ""
+	entries []*entry
+
+	// These serve only while it is read.
+	tree     *tree
+	included map[string]map[string]string // the files of each included path
+	faults   Faults
+}
+
+// Open reads the project in a directory. What is wrong in its files comes as Faults.
+func Open(dir string, decode Decode) (*Project, error) {
+	t, err := openTree(dir, decode)
+	if err != nil {
+		return nil, err
+	}
+	defer t.close()
+	if !t.has(manifest) {
+		return nil, fmt.Errorf(`%s has no %s: create it with the line project = "NAME", or let belfry export write it`, dir, manifest)
+	}
+	return read(t)
+}
+
+func newProject(t *tree) *Project { return &Project{tree: t, included: map[string]map[string]string{}} }
+
+func read(t *tree) (*Project, error) {
+	p := newProject(t)
+	p.readManifest()
+	sources, err := t.sources()
+	if err != nil {
+		return nil, fmt.Errorf("the project cannot be read: %w", err)
+	}
+	for _, file := range sources {
+		p.readSource(file)
+	}
+	p.checkNames()
+	return p, p.faults.orNil()
+}
+
+func (p *Project) readManifest() {
+	text, err := p.tree.read(manifest)
+	var doc *document
+	if err == nil {
+		doc, err = parse(manifest, text, 1)
+	}
+	if err != nil {
+		p.faults.add(manifest, err)
+		return
+	}
+	top := &entry{doc: doc}
+	if p.Name, _ = doc.values["project"].(string); !projectName.MatchString(p.Name) {
+		p.faults = append(p.faults, top.fault("project", api.Invalid, `the project needs a name: write project = "NAME" above all tables, and %s`, nameAdvice))
+	}
+	p.was = p.text(top, doc.values, "was")
+	for _, key := range doc.keys("", doc.values) {
+		entity := eventlog.Entity(key)
+		switch {
+		case key == "project" || key == "was":
+		case !slices.Contains(api.Ownable(), entity):
+			p.faults = append(p.faults, top.fault(key, api.Invalid, "a project has no %q: use [[trigger]], [[rule]], [[limit]], [[calendar]], [[automation]] or [[function]]", key))
+		default:
+			p.eachTable(doc, key, doc.values[key], func(path string, table map[string]any) {
+				if entity == eventlog.EntityFunction {
+					p.readNamedFunction(doc, path, table)
+				} else {
+					p.readEntry(entity, doc, path, table, "")
+				}
+			})
+		}
+	}
+}
+
+// eachTable reads a list of tables, which may be absent.
+func (p *Project) eachTable(doc *document, path string, value any, read func(path string, table map[string]any)) {
+	list, valid := value.([]any)
+	for n, element := range list {
+		table, is := element.(map[string]any)
+		if valid = valid && is; is {
+			read(join(path, strconv.Itoa(n)), table)
+		}
+	}
+	if !valid && value != nil {
+		p.faults = append(p.faults, faultf(doc.file, doc.line(path), api.Invalid, "%s is not a list of tables: write [[%s]] above each one", path, path))
+	}
+}
+
+// named tells records and entries apart.
+type named struct {
+	entity eventlog.Entity
+	name   string
+}
+
+// checkNames makes sure that each name, former name and id stands for one entry.
+func (p *Project) checkNames() {
+	seen := map[named]*entry{}
+	claim := func(e *entry, key, name, advice string) {
+		other := seen[named{e.entity, name}]
+		if other != nil && other != e && (key != "name" || e.givenID == "" || other.givenID == "") {
+			at := other.fault("", "", "")
+			p.faults = append(p.faults, e.fault(key, api.AlreadyExists, "the %s in %s:%d has %q too: %s", e.entity, at.File, at.Line, name, advice))
+		} else if name != "" {
+			seen[named{e.entity, name}] = e
+		}
+	}
+	for _, e := range p.entries {
+		claim(e, "name", e.name, "give each a name of its own")
+	}
+	for _, e := range p.entries {
+		claim(e, "was", e.was, "apply the new name first, take out was, and then use the old name again")
+		claim(e, "id", e.givenID, "give each an id of its own")
+	}
+}

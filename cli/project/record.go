@@ -1,0 +1,109 @@
+package project
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// Belfry answers requests. Its errors are an *api.Error. Several goroutines ask at once.
+type Belfry interface {
+	Ask(ctx context.Context, entity, verb string, request any) (jsontext.Value, error)
+}
+
+// record is one that Belfry has, or would have after a dry run.
+type record struct {
+	api.Meta
+	Applied     *api.Applied  `json:"applied"`
+	PauseReason string        `json:"pause_reason"`
+	PausedUntil eventlog.Time `json:"paused_until"`
+	Note        string        `json:"note"`
+	Hidden      []string      `json:"hidden"`
+
+	entity eventlog.Entity
+	fields api.Fields // of api.SettableOf
+}
+
+func (r *record) String() string { return describe(r.entity, r.Name) }
+
+func decodeRecord(entity eventlog.Entity, raw jsontext.Value) (*record, error) {
+	r := &record{entity: entity, fields: api.SettableOf(entity, raw)}
+	if err := json.Unmarshal(raw, r); err != nil {
+		return nil, fmt.Errorf("a %s cannot be read: %w: use the same version of belfry as the server", entity, err)
+	}
+	if len(r.Hidden) > 0 {
+		return nil, api.Errorf(api.Forbidden, "", "your role may not see all of %v: ask a superuser for the role editor", r)
+	}
+	return r, nil
+}
+
+// records are all of a Belfry that a project may own.
+type records struct {
+	all    []*record // by kind, the oldest first
+	byID   map[string]*record
+	byName map[named][]*record
+}
+
+func readRecords(ctx context.Context, belfry Belfry) (*records, error) {
+	rs := &records{byID: map[string]*record{}, byName: map[named][]*record{}}
+	for _, entity := range api.Ownable() {
+		var listed []jsontext.Value
+		for in := (api.List{Limit: new(api.PageMax), Strong: true}); ; {
+			var page api.Page[jsontext.Value]
+			raw, err := belfry.Ask(ctx, string(entity), "list", in)
+			if err == nil {
+				err = json.Unmarshal(raw, &page)
+			}
+			if err != nil {
+				return nil, err
+			}
+			if listed, in.Cursor = append(listed, page.Records...), page.Next; page.Next == "" {
+				break
+			}
+		}
+		for n := len(listed) - 1; n >= 0; n-- {
+			r, err := decodeRecord(entity, listed[n])
+			if err != nil {
+				return nil, err
+			}
+			rs.all, rs.byID[r.ID] = append(rs.all, r), r
+			rs.byName[named{entity, r.Name}] = append(rs.byName[named{entity, r.Name}], r)
+		}
+	}
+	return rs, nil
+}
+
+// fingerprint differs between two readings if a record was changed between them. A trigger that only fires does not count.
+func (rs *records) fingerprint() string {
+	var b strings.Builder
+	for _, r := range rs.all {
+		fmt.Fprintln(&b, r.ID, int64(r.ModifiedDate))
+	}
+	return b.String()
+}
+
+// idOf is the id in a reference that is written as an object.
+func idOf(ref jsontext.Value) string {
+	var in api.RefInput
+	_ = json.Unmarshal(ref, &in) // Belfry or refTo has written it
+	return in.IDOrName
+}
+
+func refTo(id string) jsontext.Value { return api.JSON(api.RefInput{IDOrName: id, IsID: true}) }
+
+// targets lists the ids of the functions, automations and calendars to which fields refer.
+func targets(fields api.Fields) (ids []string) {
+	fields.Refs(func(to eventlog.Entity, ref jsontext.Value, _ string) jsontext.Value {
+		if to != eventlog.EntityUser {
+			ids = append(ids, idOf(ref))
+		}
+		return ref
+	})
+	return ids
+}
