@@ -1,5 +1,7 @@
+import ast
 import unittest
 from datetime import datetime, timezone
+from pathlib import Path
 
 import valstorm
 from valstorm.models import User
@@ -56,3 +58,21 @@ class Runs(unittest.TestCase):
         self.assertEqual((run.source.kind, run.source.id), ("trigger", "sts_1"))
         self.assertEqual((run.trigger, run.item), ("sts_1", None))
         self.assertIn("run_1", repr(run))
+
+
+def public_names(body, with_imports):
+    for node in body:
+        if isinstance(node, (ast.ClassDef, ast.FunctionDef)) and not node.name.startswith("_"):
+            yield node.name
+            if isinstance(node, ast.ClassDef):
+                yield from (node.name + "." + name for name in public_names(node.body, False))
+        elif isinstance(node, ast.ImportFrom) and with_imports:
+            yield from (alias.name for alias in node.names)
+
+
+class Stubs(unittest.TestCase):
+    def test_they_have_all_public_names(self):
+        for stub in Path(valstorm.__file__).parent.glob("*.pyi"):
+            bodies = (ast.parse(path.read_bytes()).body for path in (stub, stub.with_suffix(".py")))
+            typed, real = (set(public_names(body, stub.stem == "__init__")) for body in bodies)
+            self.assertEqual(real - typed, set(), stub.name)

@@ -76,7 +76,7 @@ class Scheduler:
         Raises ScheduleRefused if the item cannot be stored.
         """
         if self._ask is None:
-            raise RuntimeError("only the code of a run can schedule")
+            raise RuntimeError("only the code of a run can schedule: in a test, run it with valstorm.testing.play()")
         if isinstance(function, dict):
             shown = function.get("id")
         else:

@@ -17,7 +17,11 @@ if TYPE_CHECKING:
     from datetime import datetime, timedelta
     from typing import Any, Callable, Iterable
 
+    from typing_extensions import ParamSpec
+
     from valstorm._replay.steps import Steps
+
+    P = ParamSpec("P")
 
 CALLS_MAX = 1000  # the node has the same limits
 NAME_MAX = 200
@@ -80,7 +84,7 @@ class Signal:
         return "Signal(name=%r, data=%r, user=%r)" % (self.name, self.data, self.user)
 
 
-def step(name: str, function: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Any:
+def step(name: str, function: Callable[P, Any], /, *args: P.args, **kwargs: P.kwargs) -> Any:
     """Calls function(*args, **kwargs) once in the life of the run. Returns its result as JSON gives it back.
 
         order = valstorm.step("pay", charge, card, amount=100)
@@ -155,7 +159,7 @@ def _calls(kind: str, function: str, each: list[dict[str, Any] | None], name: st
 
 def _running() -> Steps:
     if _steps is None:
-        raise RuntimeError("only the code of a run has steps: try it with belfry function rehearse")
+        raise RuntimeError("only the code of a run has steps: in a test, run it with valstorm.testing.play()")
     return _steps
 
 

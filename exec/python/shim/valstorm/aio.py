@@ -15,8 +15,12 @@ if TYPE_CHECKING:
     from datetime import datetime, timedelta
     from typing import Any, Callable, Iterable
 
+    from typing_extensions import ParamSpec
 
-async def step(name: str, function: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Any:
+    P = ParamSpec("P")
+
+
+async def step(name: str, function: Callable[P, Any], /, *args: P.args, **kwargs: P.kwargs) -> Any:
     """As valstorm.step. Other tasks go on while the function awaits."""
     name = _steps._step_name(name, function)
     return _steps._result(await _steps._running().work_in_task(name, function, *args, **kwargs))

@@ -103,6 +103,7 @@ class Steps:
 
     def __init__(self, worker: Worker) -> None:
         self.worker = worker
+        self.thread = threading.get_ident()  # the main thread of the run: it calls execute
         self.lock = threading.Condition()
         self.attempt: Attempt | None = None  # None until the code uses steps
         self.task: asyncio.Task[Any] | None = None  # that of an async execute
@@ -124,7 +125,7 @@ class Steps:
         """Returns the step as it is stored. If it is not stored yet, it does it first."""
         attempt = self._begin()
         try:
-            work, do = self._start(attempt, name, _in_main_thread(), function, args, kwargs)
+            work, do = self._start(attempt, name, self._in_main_thread(), function, args, kwargs)
             if not work.stored:
                 with work:
                     value = do()
@@ -158,7 +159,7 @@ class Steps:
     def wait(self, name: str, wait: Message) -> Message:
         """Returns the step as it is stored. If it is not stored yet, it ends the attempt."""
         attempt = self._begin()
-        if not _in_main_thread():
+        if not self._in_main_thread():
             raise RuntimeError("only the main thread can wait: call %s there" % wait["kind"])
         try:
             wait["name"], stored = self._find(attempt, name, wait["kind"], True)
@@ -185,6 +186,9 @@ class Steps:
         if attempt.ending is None and returned and left:
             return _final("ReplayDiffers", _differs(left, "returns"))
         return attempt.ending
+
+    def _in_main_thread(self) -> bool:
+        return threading.get_ident() == self.thread
 
     def _begin(self) -> Attempt:
         self.worker.check_steps()
@@ -323,10 +327,6 @@ async def _other_tasks(attempt: Attempt) -> None:
     thread = threading.get_ident()
     while ends := [work.ended for work in attempt.working.copy() if work.ended and work.thread == thread]:
         await ends[0].wait()
-
-
-def _in_main_thread() -> bool:
-    return threading.current_thread() is threading.main_thread()
 
 
 def _unique(names: dict[str, int], name: str, main: bool) -> str:

@@ -1,0 +1,64 @@
+"""Plays a function in a test, without a Belfry and without waiting. exec/sdk.md is the manual.
+
+    played = play("campaign.py", {"email": "ann@example.com"}, signals=["replied"])
+    assert list(played.steps) == ["hello", "wait for replied"]
+"""
+
+from __future__ import annotations
+
+import asyncio
+import os
+from collections.abc import Iterable, Mapping
+from concurrent.futures import ThreadPoolExecutor
+from contextvars import copy_context
+from datetime import datetime, timezone
+from types import ModuleType
+from typing import Any, Callable
+
+from valstorm.models import User
+from valstorm.testing._code import Code
+from valstorm.testing._leader import Leader
+from valstorm.testing._played import Item, Played, PlayFailed, Send, Step
+from valstorm.testing._worker import Worker
+
+__all__ = ["Item", "PlayFailed", "Played", "Send", "Step", "play"]
+
+
+def play(
+    function: ModuleType | Callable[..., Any] | str | os.PathLike[str],
+    data: Mapping[str, Any] | None = None,
+    *,
+    user: User | str = "admin",
+    signals: Iterable[str | Send] = (),
+    results: Mapping[str, Any] | None = None,
+    max_attempts: int = 1,
+    key: str | None = None,
+    start: datetime | None = None,
+) -> Played:
+    """Plays one run to its end, and replays it after each step, as after a crash. Its steps really run.
+
+    function: a module, its execute, or the path of its file. A file is loaded anew for each replay.
+    data: the keyword arguments of execute.
+    user: its current_user, or that user's id.
+    signals: what the run is sent: names, or a Send for a signal with data, a user or a time.
+    results: by the name of a function, what each call of it gives: a value, an exception, or a function of the data.
+    max_attempts: as in the function's `retry`.
+    key: that of the run.
+    start: when the fake time starts. Defaults to now.
+
+    Raises PlayFailed if a replay goes another way, or if the run cannot end.
+    """
+    __tracebackhide__ = True  # pytest shows the line of the test
+    if isinstance(signals, (str, Send)):
+        raise TypeError("signals must be a list: write signals=[%r]" % (signals,))
+    if not isinstance(data, (Mapping, type(None))):
+        raise TypeError("data must be a dict of arguments, not %s" % type(data).__name__)
+    user = User(id=user) if isinstance(user, str) else user
+    sent = [Send(signal) if isinstance(signal, str) else signal for signal in signals]
+    leader = Leader(start or datetime.now(timezone.utc), user.id, sent, results or {}, max_attempts)
+    worker = Worker(Code(function), dict(data or {}), user, key, leader)
+    if asyncio._get_running_loop() is None:
+        return worker.play()
+    with ThreadPoolExecutor(1) as pool:  # an async test: its loop occupies this thread
+        context = copy_context()
+        return pool.submit(lambda: context.run(worker.play)).result()

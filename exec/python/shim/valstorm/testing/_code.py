@@ -1,0 +1,54 @@
+"""The code that a test plays: a module, an execute, or a file."""
+
+from __future__ import annotations
+
+import codecs
+import os
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from types import CodeType, ModuleType
+from typing import Any, Callable
+
+MODULE = "belfry_function"  # as in a worker
+
+
+class Code:
+    def __init__(self, function: ModuleType | Callable[..., Any] | str | os.PathLike[str]) -> None:
+        self.function = function
+        self.compiled: CodeType | None = None
+        if isinstance(function, (str, os.PathLike)):
+            self.path = Path(function).resolve()
+            self.name, source = self.path.stem, self.path.read_bytes()
+            wide = source.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
+            self.compiled = compile(source.decode("utf-16") if wide else source, self.path, "exec", dont_inherit=True)
+        else:
+            module = function.__name__ if isinstance(function, ModuleType) else getattr(function, "__module__", "")
+            self.name = module.rpartition(".")[2]
+
+    @contextmanager
+    def loaded(self) -> Iterator[Callable[..., Any]]:
+        """Gives execute. A file runs anew, as in a new process, and can import the helpers of its project."""
+        if self.compiled is None:
+            yield self.function if callable(self.function) else _execute(self.function)
+            return
+        folders = self.path.parents
+        project = str(next((folder for folder in folders if (folder / "belfry.toml").exists()), folders[0]))
+        module = sys.modules[MODULE] = ModuleType(MODULE)
+        module.__file__ = str(self.path)
+        sys.path.insert(0, project)
+        try:
+            exec(self.compiled, vars(module))
+            yield _execute(module)
+        finally:
+            sys.modules.pop(MODULE, None)
+            if project in sys.path:
+                sys.path.remove(project)
+
+
+def _execute(module: object) -> Callable[..., Any]:
+    execute: Callable[..., Any] | None = getattr(module, "execute", None)
+    if execute is None or not callable(execute):
+        raise TypeError("%.200r lacks execute: write def execute(current_user, **kwargs): in it" % (module,))
+    return execute

@@ -1,0 +1,168 @@
+"""Stands in for a worker: calls execute for each attempt, with the same Steps as a real one."""
+
+from __future__ import annotations
+
+import asyncio
+import threading
+from collections.abc import Iterator
+from contextlib import contextmanager
+from contextvars import copy_context
+from copy import deepcopy
+from typing import Any
+
+from valstorm import _steps
+from valstorm._json import DATA, compact, decode, encode
+from valstorm._replay.steps import HANDED_BACK, Leave, Steps
+from valstorm._retry import Fail, Retry, Snooze
+from valstorm._run import run
+from valstorm._schedule import scheduler
+from valstorm._stop import Stopped, exits_well
+from valstorm.models import User
+from valstorm.testing._code import Code
+from valstorm.testing._leader import Leader, Message
+from valstorm.testing._played import Played, PlayFailed
+
+ADVICE = "put clocks and random numbers into steps, and use what a step returns, not what it changes"
+
+_playing = threading.RLock()  # valstorm has one current run
+
+
+class Worker:
+    def __init__(self, code: Code, data: Message, user: User, key: str | None, leader: Leader) -> None:
+        self.code, self.data, self.user, self.key, self.leader = code, encode(data, DATA), user, key, leader
+        self.stopped: dict[str, str] = {}  # the point at which the last attempt was stopped: see _stops
+        self.fatal: BaseException | None = None  # ends the play, whatever the code catches
+        self.asking = threading.Lock()
+        # Of one attempt:
+        self.spec: Message = {}
+        self.steps = Steps(self)
+        self.loaded = self.worked = self.calling = False
+        self.stop: type[BaseException] | None = None
+
+    def play(self) -> Played:
+        """Stops the run before each step, and before a wait or an end that follows a step. The replay must come to
+        the same point."""
+        __tracebackhide__ = True
+        leader = self.leader
+        while True:
+            ending = self._attempt()
+            error = ending.get("error", {})
+            if (self.worked or self.stopped) and (point := _point(ending)):
+                ending = HANDED_BACK if self._stops({"the code": point}) else ending
+            elif self.stopped and "is" in error and "steps" not in ending:
+                self._stops({"the code": "raises %r" % error["is"]})
+            if self.fatal:
+                raise self.fatal from error.get("is") if isinstance(self.fatal, PlayFailed) else self.fatal.__cause__
+            if "wait" in ending:
+                leader.wait(ending["wait"])
+            elif "result" in ending:
+                leader.played._result = decode(ending["result"])
+                return leader.played
+            elif error and "is" not in error:  # Steps has ended the run
+                raise PlayFailed("%s: %s" % (error["type"], error["message"]))
+            elif error and not leader.failed(ending):
+                leader.played.error = failure = error["is"]
+                if isinstance(failure, _steps.StepFailed) and failure.step in leader.played.steps:
+                    failure.__cause__ = leader.played.steps[failure.step].error  # it has the traceback of the step
+                return leader.played
+
+    def _stops(self, point: dict[str, str]) -> bool:
+        """The code has come to a point, which its parts describe. Returns False if a replay has come there again."""
+        before, self.stopped = self.stopped, {} if self.stopped else point
+        for part in before:
+            if point.get(part) != before[part]:
+                differs = "%s %.200s, and after a replay it %.200s" % (part, before[part], point.get(part, "is gone"))
+                self.fatal = PlayFailed("ReplayDiffers: %s: %s" % (differs, ADVICE))
+                return True
+        return not before
+
+    def _attempt(self) -> Message:
+        """Calls execute once. Returns how that has ended: with a result, an error or a wait, or handed back."""
+        self.spec = {**self.leader.spec(), "function_name": self.code.name, "key": self.key, "rehearsal": "real"}
+        self.steps, self.loaded, self.worked = Steps(self), False, False
+        with self._current(), self.code.loaded() as execute:
+            self.loaded, returned = True, False
+            try:
+                value = copy_context().run(execute, deepcopy(self.user), **decode(self.data.decode()))
+                if hasattr(value, "__await__"):
+                    value = asyncio.run(self.steps.execute(value))
+                returned = True
+                ending = {"result": encode(value).decode()}
+            except BaseException as error:
+                final = returned or isinstance(error, _steps.StepFailed)
+                ending = {"result": "null"} if exits_well(error) else self.failure(error, final)
+            return self.steps.end("result" in ending) or ending
+
+    @contextmanager
+    def _current(self) -> Iterator[None]:
+        """Makes this attempt the current run of valstorm."""
+        with _playing:
+            before = run._spec, _steps._steps, dict(vars(scheduler))
+            run._spec, _steps._steps = self.spec, self.steps
+            vars(scheduler).update(_ask=self._schedule, _step=self.steps.step_name, _run=None)
+            try:
+                yield
+            finally:
+                run._spec, _steps._steps = before[:2]
+                vars(scheduler).update(before[2])
+
+    def _schedule(self, item: Message, data: Message | None) -> Message:
+        if self._over() and not self.steps.step_name():
+            raise Leave  # from a finally, which a real worker would not have run
+        data = None if data is None else decode(encode(data, DATA).decode())
+        with self.asking:
+            try:
+                return self.leader.schedule(item, data)
+            except PlayFailed as error:
+                self.fatal = error
+                raise
+
+    def _over(self) -> bool:
+        return self.steps.attempt is not None and self.steps.attempt.ending is not None
+
+    # What Steps needs:
+
+    def check_steps(self) -> None:
+        if not self.loaded:
+            raise RuntimeError("steps and waits belong inside execute: code outside of it runs once for each process")
+
+    def question(self, **message: Any) -> Message:
+        with self.asking:
+            if "step" in message:
+                self.worked = True
+                step = {**message["step"], "kind": "step"}
+                return {"step": self.leader.store(step, decode(message["raw"][1].decode()))}
+            begin = message["begin"]
+            if begin["thread"]:  # its thread may wait for the step of another one
+                return {}
+            point = {"the code": 'comes to step "%s"' % begin["name"]}
+            for name, value in begin["inputs"].items():
+                if not name.startswith("global "):  # that may be a cache, or belong to the test
+                    point['%s of step "%s"' % (name, begin["name"])] = "is " + value
+            return {"stopping": self._stops(point)}
+
+    def failure(self, error: Any, final: bool) -> Message:
+        ours = (Exception, SystemExit, asyncio.CancelledError, Stopped, Leave)
+        if isinstance(error, KeyboardInterrupt) or not isinstance(error, ours) and not self._over():
+            self.fatal = error  # such as pytest.fail
+        return {
+            "error": {"is": error},
+            "retry_after_ms": error._after_ms if isinstance(error, Retry) else 0,
+            "snooze": isinstance(error, Snooze) and not final,
+            "final": final or isinstance(error, Fail),
+        }
+
+    def unmute(self) -> None:
+        pass
+
+    def leave(self, ending: Any) -> None:
+        """Returns, as the process of a test must not end. So finally and with run, unlike in a real worker."""
+
+
+def _point(ending: Message) -> str:
+    """Describes a result or a wait, and gives "" for other endings."""
+    if "wait" in ending:
+        wait = ending["wait"]
+        rest = {name: value for name, value in wait.items() if name not in ("kind", "name")}
+        return 'comes to %s "%s" with %s' % (wait["kind"], wait["name"], compact(rest))
+    return "returns " + ending["result"] if "result" in ending else ""
