@@ -1,5 +1,7 @@
 import ast
 import graphlib
+import subprocess
+import sys
 import unittest
 from pathlib import Path
 
@@ -32,3 +34,9 @@ class Imports(unittest.TestCase):
         for module, used in imports().items():
             if module.startswith("valstorm"):
                 self.assertEqual([name for name in used if name.startswith("belfry_shim")], [], module)
+
+    def test_a_worker_starts_without_client_and_testing(self):
+        code = "import sys, belfry_shim.parent; print(*sys.modules)"
+        loaded = subprocess.check_output([sys.executable, "-B", "-c", code], cwd=SHIM, text=True).split()
+        self.assertIn("valstorm", loaded)
+        self.assertEqual({"valstorm.client", "valstorm.testing"} & set(loaded), set())

@@ -1,0 +1,227 @@
+"""The clients against servers that answer as a test says. testing/cluster tries them with real nodes."""
+
+import asyncio
+import json
+import os
+import pickle
+import socket
+import threading
+import traceback
+import unittest
+from datetime import datetime, timedelta
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from unittest.mock import patch
+
+from valstorm.client import AsyncClient, BelfryError, Client
+
+TOKEN = "belfry_ada_s3cret"
+DROP, SILENT = b"", object()
+
+
+def reply(body, status=200, more=""):
+    body = body if isinstance(body, str) else json.dumps(body)
+    return ("HTTP/1.1 %d X\r\n%sContent-Length: %d\r\n\r\n%s" % (status, more, len(body), body)).encode()
+
+
+def refusal(code, status=503, message="no"):
+    return reply({"error": {"code": code, "message": message, "field": "f"}}, status)
+
+
+class Handler(BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+
+    def do_POST(self):
+        self.body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        self.server.got.append((self.path, self.headers, self.body, self.client_address))
+        answers = self.server.answers
+        answer = answers.pop(0) if len(answers) > 1 else answers[0]
+        if answer is SILENT:
+            self.rfile.read()
+        else:
+            self.wfile.write(answer)
+        self.close_connection = answer is SILENT or not answer.endswith((b"}", b"\r\n\r\n"))
+
+
+class Blocking(unittest.TestCase):
+    kind = Client
+
+    def finish(self, answer):
+        return answer
+
+    def collect(self, records):
+        return list(records)
+
+    def setUp(self):
+        others = {name: value for name, value in os.environ.items() if not name.startswith("BELFRY_")}
+        hurried = patch("valstorm.client._session.PAUSE_FIRST", 0.001)
+        for patched in (patch.dict(os.environ, others, clear=True), hurried):
+            patched.start()
+            self.addCleanup(patched.stop)
+
+    def serve(self, *answers):
+        """The last answer is given again and again."""
+        server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
+        server.answers, server.got, server.url = list(answers), [], "http://127.0.0.1:%d" % server.server_port
+        threading.Thread(target=server.serve_forever, args=[0.005]).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        return server
+
+    def client(self, *address, **options):
+        client = self.kind(*address, **options)
+        self.addCleanup(client.close)
+        return client
+
+    def refused(self, code, request):
+        with self.assertRaises(BelfryError) as raised:
+            self.finish(request())
+        error = raised.exception
+        self.assertEqual(error.code, code, error)
+        self.assertNotIn(TOKEN, repr(error) + "".join(traceback.format_exception(type(error), error, None)))
+        return error
+
+    def test_a_verb_is_a_method(self):
+        server = self.serve(reply({"id": "x"}))
+        os.environ.update(BELFRY_HTTP=server.url + "/behind/", BELFRY_TOKEN=TOKEN + "\n", BELFRY_USER="ada")
+        client = self.client()
+        fields = {"try_": True, "at": datetime(2030, 1, 2), "after": timedelta(seconds=1.5), "name": "é", "a_": None}
+        self.assertEqual(self.finish(client.function.run("f", request_id="mine", **fields)), {"id": "x"})
+        path, headers, body, _ = server.got[0]
+        self.assertEqual(path, "/behind/api/function/run")
+        self.assertEqual(body, {
+            "id": "f", "try": True, "at": "2030-01-02T00:00:00", "after": "1500ms", "name": "é", "a_": None,
+        })
+        sent = [headers[name] for name in ("Authorization", "Belfry-User", "Belfry-Request-Id")]
+        self.assertEqual(sent, ["Bearer " + TOKEN, "ada", "mine"])
+        self.assertNotIn(TOKEN, repr(client) + repr(vars(client)) + repr(client.item) + repr(client.item.get))
+
+    def test_a_request_is_repeated_with_its_id_and_the_next_has_another(self):
+        failures = DROP, reply({"n": 0})[:-2], refusal("unavailable"), refusal("timeout", 504), reply("<html>", 502)
+        server = self.serve(*failures, refusal("resolving"), reply({"n": 1}))
+        client = self.client(server.url)
+        self.assertEqual([self.finish(client.item.create()) for _ in range(2)], [{"n": 1}] * 2)
+        ids = [headers["Belfry-Request-Id"] for _, headers, _, _ in server.got]
+        self.assertEqual((len(ids), len(set(ids[:-1])), len(set(ids))), (8, 1, 2))
+        self.assertEqual(server.got[-1][3], server.got[-2][3], "the connection is used again")
+
+    def test_a_silent_node_and_a_dead_one_are_passed_over(self):
+        with socket.socket() as dead:
+            dead.bind(("127.0.0.1", 0))
+            addresses = [self.serve(SILENT).url, "http://127.0.0.1:%d" % dead.getsockname()[1]]
+            client = self.client([*addresses, self.serve(reply({})).url], timeout=0.2)
+            self.assertEqual(self.finish(client.item.create()), {})
+            self.refused("unavailable", self.client(addresses[1], retry_for=0).item.create)
+
+    def test_an_unknown_outcome_is_never_unavailable(self):
+        self.refused("unavailable", self.client(self.serve(refusal("unavailable")).url, retry_for=0.05).item.create)
+        server = self.serve(DROP, refusal("unavailable"))
+        error = self.refused("timeout", self.client(server.url, retry_for=0.2).item.create)
+        self.assertEqual(error.request_id, server.got[0][1]["Belfry-Request-Id"])
+
+    def test_a_refusal_is_not_repeated_and_hides_the_token(self):
+        server = self.serve(refusal("not_found", 404, "no " + TOKEN))
+        error = pickle.loads(pickle.dumps(self.refused("not_found", self.client(server.url, token=TOKEN).item.get)))
+        self.assertEqual((str(error), error.field, len(server.got)), ("not_found: no [token]", "f", 1))
+
+    def test_other_servers_are_named_and_redirects_not_followed(self):
+        elsewhere = self.serve(reply({}))
+        moved = reply("", 307, "Location: %s/api/item/get\r\n" % elsewhere.url)
+        for answer, text in ((moved, "redirects"), (b"INFO {}\r\n", "HTTP"), (reply("<p>"), "not as Belfry")):
+            error = self.refused("invalid", self.client(self.serve(answer).url, token=TOKEN).item.get)
+            self.assertIn(text, error.message)
+        self.assertEqual(elsewhere.got, [])
+
+    def test_each_form_of_a_body_is_read(self):
+        chunked = b'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3;x\r\n{"a\r\n4\r\n":1}\r\n0\r\n\r\n'
+        for answer in (chunked, b"HTTP/1.1 100 Go\r\n\r\n" + reply({"a": 1}), b'HTTP/1.0 200 OK\r\n\r\n{"a":1} '):
+            self.assertEqual(self.finish(self.client(self.serve(answer).url, retry_for=0).item.get()), {"a": 1})
+
+    def test_bad_settings_and_requests_send_nothing(self):
+        server = self.serve(reply({}))
+        for address, options in (
+            (TOKEN, {}), ("http://ada:%s@127.0.0.1" % TOKEN, {}), ("http://a:b", {}), ([], {}), ("http://a..b", {}),
+            (server.url, {"token": TOKEN + "\nX: y"}), (server.url, {"fingerprint": "ab" * 32}),
+            (server.url, {"timeout": "5s"}), (server.url, {"retry_for": 600}), ("https://a.invalid", {"ca_file": "/"}),
+            ("http://belfry.invalid", {"token": TOKEN}),
+        ):
+            self.refused("invalid", lambda: self.fail(self.kind(address, **options)))
+        self.kind("http://belfry.invalid", token=TOKEN, allow_unencrypted=True)
+        os.environ["BELFRY_NATS"] = "nats://belfry.invalid"
+        self.refused("invalid", lambda: self.fail(self.kind()))
+        client = self.client(server.url)
+        for fields in ({"data": {1}}, {"data": float("nan")}, {"request_id": "a\r\nb"}, {"request_id": ""}):
+            self.refused("invalid", lambda: client.item.create(**fields))
+        self.refused("invalid", lambda: client.ask("item.get HTTP/1.1"))
+        self.refused("invalid", lambda: client.wait({"id": "fun_1"}))
+        self.refused("invalid", lambda: self.collect(client.each("item.cancel_many")))
+        self.assertEqual(server.got, [])
+
+    def test_pages_may_be_empty_and_counts_come_in_parts(self):
+        last = {"records": [2], "count": 2, "incomplete": "x"}
+        pages = {"records": [1], "next": "a", "count": 1}, {"next": "b"}, last
+        server = self.serve(*map(reply, pages * 2))
+        client = self.client(server.url)
+        with self.assertWarnsRegex(UserWarning, "run.list: x"):
+            self.assertEqual(self.collect(client.each("run.list", limit=1)), [1, 2])
+        self.assertEqual(server.got[2][2], {"limit": 1, "cursor": "b"})
+        self.assertEqual(self.finish(client.run.count())["count"], 3)
+
+    def test_wait_asks_until_the_end_or_the_timeout(self):
+        client = self.client(self.serve(reply({"status": "Queued"}), DROP, reply({"status": "Failed"})).url)
+        self.assertEqual(self.finish(client.wait("sci_1")), {"status": "Failed"})
+        self.refused("timeout", lambda: self.client(self.serve(reply({"status": "Queued"})).url).wait("run_1", 0))
+
+    def test_a_forked_process_or_another_loop_has_its_own_connection(self):
+        server = self.serve(reply({}))
+        client = self.client(server.url, retry_for=0)
+        self.finish(client.item.get())
+        with patch("os.getpid", return_value=0):
+            answer = client.item.get()
+            if self.kind is AsyncClient:
+                asyncio.run(answer)
+        self.assertNotEqual(server.got[0][3], server.got[1][3])
+
+
+class Async(Blocking):
+    kind = AsyncClient
+
+    def setUp(self):
+        super().setUp()
+        self.loop = asyncio.new_event_loop()
+        self.addCleanup(self.loop.close)
+        self.addCleanup(lambda: self.finish(asyncio.sleep(0)))  # lets connections close
+
+    def finish(self, answer):
+        return self.loop.run_until_complete(answer)
+
+    def collect(self, records):
+        async def collect():
+            return [record async for record in records]
+
+        return self.finish(collect())
+
+    def test_a_canceled_request_leaves_its_connection_to_no_other(self):
+        server = self.serve(SILENT, reply({"n": 2}))
+        client = self.client(server.url, retry_for=0)
+
+        async def cancel():
+            task = asyncio.ensure_future(client.item.get())
+            while not server.got:
+                await asyncio.sleep(0.001)
+            while not task.done():
+                task.cancel()
+                await asyncio.sleep(0)
+            return await client.item.get()
+
+        self.assertEqual(self.finish(cancel()), {"n": 2})
+
+    def test_a_large_gather_has_few_connections(self):
+        server = self.serve(reply({}))
+        client = self.client(server.url)
+
+        async def gather():
+            await asyncio.gather(*(client.item.get() for _ in range(30)))
+
+        with patch("valstorm.client._network.TURNS_MAX", 2):
+            self.finish(gather())
+        self.assertEqual(len({request[3] for request in server.got}), 2)

@@ -1,0 +1,154 @@
+"""Clients of Belfry's API over HTTP. exec/sdk.md is the manual, and node/api/README.md has the verbs.
+
+    belfry = Client("https://belfry.example.com:8420", token=token)
+    run = belfry.wait(belfry.function.run("Report", data={"week": 12}))
+    for failed in belfry.each("run.list", status="Failed"):
+        print(failed["id"])
+
+Both clients run the same coroutines of _session. Those of Client never suspend, as its network blocks.
+"""
+
+from __future__ import annotations
+
+from collections.abc import AsyncIterator, Coroutine, Iterator, Sequence
+from typing import Any, Callable, Generic, Protocol, TypeVar
+
+from valstorm.client._error import BelfryError
+from valstorm.client._network import AsyncNetwork, BlockingNetwork, Network
+from valstorm.client._session import Record, Session
+from valstorm.client._settings import Settings
+
+__all__ = ["AsyncClient", "BelfryError", "Client"]
+
+T = TypeVar("T")
+Answer = TypeVar("Answer", covariant=True)
+
+
+class Verb(Protocol[Answer]):
+    def __call__(self, id: str | None = None, **fields: Any) -> Answer:
+        """Sends the request. The keywords are its fields."""
+
+
+class Entity(Generic[T]):
+    """Has each verb of an entity as a method. Belfry knows the verbs, so those of later releases work, too."""
+
+    def __init__(self, name: str, ask: Callable[..., T]) -> None:
+        if name.startswith("_"):  # copy and pickle look for such names
+            raise AttributeError(name)
+        self._name, self._ask = name, ask
+
+    def __getattr__(self, verb: str) -> Verb[T]:
+        if verb.startswith("_"):
+            raise AttributeError(verb)
+
+        def ask(id: str | None = None, **fields: Any) -> T:
+            return self._ask(self._name + "." + verb, **fields, **({} if id is None else {"id": id}))
+
+        return ask
+
+
+class _Client:
+    _network: Callable[[], Network]
+
+    def __init__(
+        self,
+        address: str | Sequence[str] | None = None,
+        *,
+        token: str | None = None,
+        user: str | None = None,
+        fingerprint: str | None = None,
+        ca_file: str | None = None,
+        allow_unencrypted: bool | None = None,
+        timeout: float = 15,
+        retry_for: float = 60,
+    ) -> None:
+        """Connects at the first request.
+
+        address: the URL of a node's HTTP port, or several. Defaults to BELFRY_HTTP, else http://127.0.0.1:8420.
+        token, user, fingerprint, allow_unencrypted: default to BELFRY_TOKEN and so on, as on the command line.
+        ca_file: the certificates to trust, in place of those of the system.
+        timeout: the seconds that one try may take, besides the request's `wait`.
+        retry_for: for how many seconds a request is repeated, besides its `wait`. At most 540.
+        """
+        settings = Settings(address, token, user, fingerprint, ca_file, allow_unencrypted, timeout, retry_for)
+        self._session = Session(settings, type(self)._network())
+
+    def __repr__(self) -> str:
+        return "%s(%r)" % (type(self).__name__, ",".join(node.url for node in self._session.settings.nodes))
+
+    def close(self) -> None:
+        """Closes the idle connections. A later request opens a new one."""
+        self._session.close()
+
+
+class Client(_Client):
+    """`client.item.create(name=…)` sends item.create, and returns the answer. Threads may share a client."""
+
+    _network = BlockingNetwork
+
+    def __getattr__(self, entity: str) -> Entity[Record]:
+        return Entity(entity, self.ask)
+
+    def __enter__(self) -> Client:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def ask(self, verb: str, /, **fields: Any) -> Record:
+        """Sends a request such as "item.create", and repeats it with the same id until Belfry does or refuses it.
+        `request_id` gives it an id of your own. Raises BelfryError."""
+        return _finish(self._session.ask(verb, fields))
+
+    def each(self, verb: str, /, **fields: Any) -> Iterator[Record]:
+        """Yields the records of all pages of a list such as "run.list", of "function.versions" or of "audit.events"."""
+        request: Record | None = fields
+        while request is not None:
+            records, request = _finish(self._session.page(verb, request))
+            yield from records
+
+    def wait(self, run: Record | str, timeout: float | None = None) -> Record:
+        """Returns a run or an item when it has ended, also if it has failed. Takes its record or its id. After
+        `timeout` seconds it raises a BelfryError with the code "timeout"."""
+        return _finish(self._session.wait(run, timeout))
+
+
+class AsyncClient(_Client):
+    """As Client, for await. Tasks may share a client, and none waits behind another one's `wait`."""
+
+    _network = AsyncNetwork
+
+    def __getattr__(self, entity: str) -> Entity[Coroutine[Any, Any, Record]]:
+        return Entity(entity, self.ask)
+
+    async def __aenter__(self) -> AsyncClient:
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        self.close()
+
+    async def ask(self, verb: str, /, **fields: Any) -> Record:
+        """As Client.ask."""
+        return await self._session.ask(verb, fields)
+
+    async def each(self, verb: str, /, **fields: Any) -> AsyncIterator[Record]:
+        """As Client.each."""
+        request: Record | None = fields
+        while request is not None:
+            records, request = await self._session.page(verb, request)
+            for record in records:
+                yield record
+
+    async def wait(self, run: Record | str, timeout: float | None = None) -> Record:
+        """As Client.wait."""
+        return await self._session.wait(run, timeout)
+
+
+def _finish(coroutine: Coroutine[Any, Any, T]) -> T:
+    """Runs a coroutine that never suspends."""
+    try:
+        coroutine.send(None)
+    except StopIteration as end:
+        value: T = end.value
+        return value
+    raise AssertionError("a blocking request has suspended")

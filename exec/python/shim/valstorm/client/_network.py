@@ -1,0 +1,125 @@
+"""All that differs between the two clients: blocking sockets, or the streams of asyncio."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import socket
+import ssl
+import time
+from contextlib import AsyncExitStack, suppress
+from typing import Any, AsyncContextManager, Awaitable, Protocol, TypeVar
+
+T = TypeVar("T")
+
+READ_BYTES = 1 << 16
+TURNS_MAX = 64  # requests of an AsyncClient at a time, besides waits: a large gather must not use up all files
+
+
+class Stream(Protocol):
+    """A connection. A deadline is a time.monotonic(). All failures are an OSError."""
+
+    async def send(self, data: bytes, deadline: float) -> None: ...
+
+    async def receive(self, deadline: float) -> bytes:
+        """Returns some bytes, or b"" at the end."""
+
+    def certificate(self) -> bytes: ...
+
+    def close(self) -> None: ...
+
+
+class Network(Protocol):
+    async def connect(self, host: str, port: int, tls: ssl.SSLContext | None, deadline: float) -> Stream: ...
+
+    async def sleep(self, seconds: float) -> None: ...
+
+    def turn(self) -> AsyncContextManager[Any]:
+        """Is held during a request that does not wait."""
+
+    def owner(self) -> object:
+        """A stream may be used again only while this stays the same."""
+
+
+class BlockingNetwork:
+    async def connect(self, host: str, port: int, tls: ssl.SSLContext | None, deadline: float) -> Stream:
+        plain = socket.create_connection((host, port), _left(deadline))
+        plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        return BlockingStream(tls.wrap_socket(plain, server_hostname=host) if tls else plain)
+
+    async def sleep(self, seconds: float) -> None:
+        time.sleep(seconds)
+
+    def turn(self) -> AsyncContextManager[Any]:
+        return AsyncExitStack()  # each request has a thread, so their number is bounded already
+
+    def owner(self) -> object:
+        return os.getpid()  # a forked process would read its parent's answers
+
+
+class BlockingStream:
+    def __init__(self, connected: Any) -> None:
+        self.socket = connected
+
+    async def send(self, data: bytes, deadline: float) -> None:
+        self.socket.settimeout(_left(deadline))
+        self.socket.sendall(data)
+
+    async def receive(self, deadline: float) -> bytes:
+        self.socket.settimeout(_left(deadline))
+        return bytes(self.socket.recv(READ_BYTES))
+
+    def certificate(self) -> bytes:
+        return bytes(self.socket.getpeercert(True))
+
+    def close(self) -> None:
+        self.socket.close()
+
+
+class AsyncNetwork:
+    def __init__(self) -> None:
+        self.turns: tuple[object, asyncio.Semaphore] | None = None  # a semaphore belongs to one loop
+
+    async def connect(self, host: str, port: int, tls: ssl.SSLContext | None, deadline: float) -> Stream:
+        return AsyncStream(*await _until(deadline, asyncio.open_connection(host, port, ssl=tls)))
+
+    async def sleep(self, seconds: float) -> None:
+        await asyncio.sleep(seconds)
+
+    def turn(self) -> AsyncContextManager[Any]:
+        turns = self.turns
+        if turns is None or turns[0] != self.owner():
+            turns = self.turns = self.owner(), asyncio.Semaphore(TURNS_MAX)
+        return turns[1]
+
+    def owner(self) -> object:
+        return asyncio.get_running_loop()
+
+
+class AsyncStream:
+    def __init__(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        self.reader, self.writer = reader, writer
+
+    async def send(self, data: bytes, deadline: float) -> None:
+        self.writer.write(data)  # the loop sends the rest while receive waits
+
+    async def receive(self, deadline: float) -> bytes:
+        return await _until(deadline, self.reader.read(READ_BYTES))
+
+    def certificate(self) -> bytes:
+        return bytes(self.writer.get_extra_info("ssl_object").getpeercert(True))
+
+    def close(self) -> None:
+        with suppress(RuntimeError):  # its loop is closed
+            self.writer.transport.abort()
+
+
+async def _until(deadline: float, work: Awaitable[T]) -> T:
+    try:
+        return await asyncio.wait_for(work, _left(deadline))
+    except asyncio.TimeoutError:  # before Python 3.11, that is no OSError
+        raise TimeoutError("timed out") from None
+
+
+def _left(deadline: float) -> float:
+    return max(deadline - time.monotonic(), 0.001)  # 0 would turn a socket non-blocking

@@ -1,0 +1,217 @@
+"""What both clients do: repeat a request with its id, go from node to node, read pages, and wait for runs."""
+
+from __future__ import annotations
+
+import json
+import keyword
+import random
+import re
+import ssl
+import uuid
+import warnings
+from contextlib import suppress
+from datetime import date, timedelta
+from math import inf
+from time import monotonic
+from typing import Any
+
+from valstorm._retry import _seconds
+from valstorm.client._error import BelfryError
+from valstorm.client._http import Connection, NotHTTP
+from valstorm.client._network import TURNS_MAX, Network
+from valstorm.client._settings import REPEAT_MAX, Node, Settings, header
+
+Record = dict[str, Any]
+
+# In seconds:
+CONNECT_MAX = 5  # then the next node is tried
+PAUSE_FIRST, PAUSE_MAX = 0.05, 2  # between two tries; it doubles
+WAIT_MAX = 600  # Belfry answers a request with `wait` by then
+RESOLVING_MAX = 360  # an executor gives up earlier on the dependencies of a function
+WAIT_EACH = 30  # of one request of Session.wait; proxies end longer ones
+
+ENDED = ("Completed", "Failed", "Canceled")
+# For the verbs that have pages, besides list: the field with the records, and the field that takes `next`.
+PAGES = {"audit.events": ("events", "after"), "function.versions": ("versions", "cursor")}
+
+
+class Request:
+    """A request as it is sent each time."""
+
+    def __init__(self, verb: str, fields: Record) -> None:
+        if not re.fullmatch(r"[a-z0-9_]+\.[a-z0-9_]+", verb):
+            raise BelfryError("invalid", 'a request is named like "item.create", not %.100r' % verb)
+        fields = {name[:-1] if name.endswith("_") and keyword.iskeyword(name[:-1]) else name: value
+                  for name, value in fields.items()}
+        own = fields.pop("request_id", None)
+        self.verb, self.id = verb, uuid.uuid4().hex if own is None else header("request_id", own).strip()
+        if not self.id:
+            raise BelfryError("invalid", "request_id is empty: give one, or leave it out", "request_id")
+        try:
+            self.body = json.dumps(fields, ensure_ascii=False, allow_nan=False, default=_text).encode()
+        except (TypeError, ValueError, RecursionError) as error:
+            raise BelfryError("invalid", "%s cannot be written as JSON: %s" % (verb, error)) from None
+        self.wait = _wait(fields.get("wait"))
+
+
+class Session:
+    """Any number of threads or tasks may use it at once: each request has a connection of its own."""
+
+    def __init__(self, settings: Settings, network: Network) -> None:
+        self.settings, self.network = settings, network
+        self.node = settings.nodes[0]  # gets the requests until it fails
+        self.idle: list[tuple[object, Node, Connection]] = []  # each with Network.owner
+
+    def close(self) -> None:
+        with suppress(IndexError):
+            while True:
+                self.idle.pop()[2].stream.close()
+
+    async def ask(self, verb: str, fields: Record) -> Record:
+        answer = await self._repeat(Request(verb, fields))
+        while verb.endswith(".count") and answer.get("next"):  # a count with `where` comes in parts
+            more = await self._repeat(Request(verb, {**fields, "cursor": answer["next"]}))
+            answer = {**more, **{name: answer.get(name, 0) + more.get(name, 0) for name in ("count", "searched")}}
+        return answer
+
+    async def page(self, verb: str, fields: Record) -> tuple[list[Record], Record | None]:
+        """Returns the records of a page, and the request for the next one, if there is one."""
+        if verb not in PAGES and not verb.endswith(".list"):
+            raise BelfryError("invalid", 'each takes a list such as "run.list", not %.100r: use ask' % verb)
+        records, cursor = PAGES.get(verb, ("records", "cursor"))
+        answer = await self.ask(verb, fields)
+        if answer.get("incomplete"):
+            warnings.warn("%s: %s" % (verb, answer["incomplete"]))
+        return answer.get(records) or [], {**fields, cursor: answer["next"]} if answer.get("next") else None
+
+    async def wait(self, run: Record | str, timeout: float | None) -> Record:
+        id = run.get("id") if isinstance(run, dict) else run
+        if not isinstance(id, str) or not id.startswith(("run_", "sci_")):
+            raise BelfryError("invalid", "wait takes a run, an item or its id, not %.100r" % (id,), "id")
+        verb = "run.get" if id.startswith("run_") else "item.get"
+        end = inf if timeout is None else monotonic() + timeout
+        while True:
+            wait = min(WAIT_EACH, max(end - monotonic(), 0.001))
+            record = await self._repeat(Request(verb, {"id": id, "wait": timedelta(seconds=wait)}), end)
+            if record["status"] in ENDED:
+                return record
+            if monotonic() >= end:
+                raise BelfryError("timeout", "%s is still %s after %s s: wait again" % (id, record["status"], timeout))
+
+    async def _repeat(self, request: Request, end: float = inf) -> Record:
+        """Sends a request until Belfry does or refuses it. No try but the first begins after `end`."""
+        began = monotonic()
+        end = min(end, began + min(self.settings.retry_for + request.wait, REPEAT_MAX))
+        pause, unknown = PAUSE_FIRST, False
+        while True:
+            node = self.node
+            try:
+                if request.wait:
+                    return await self._try(node, request)
+                async with self.network.turn():
+                    return await self._try(node, request, end if unknown else inf)
+            except BelfryError as error:
+                code, message, field = error.code, error.message, error.field
+            if code == "resolving" and monotonic() < began + RESOLVING_MAX:  # Belfry works on it, so that is no failure
+                end = min(monotonic() + self.settings.retry_for, began + REPEAT_MAX)
+                await self.network.sleep(PAUSE_FIRST)
+                continue
+            if code not in ("timeout", "unavailable"):
+                break
+            unknown = unknown or code == "timeout"
+            nodes = self.settings.nodes
+            if self.node is node:
+                self.node = nodes[(nodes.index(node) + 1) % len(nodes)]
+            self.close()  # after a restart of the node, each idle connection would cost a try
+            await self.network.sleep(max(0, min(pause * random.uniform(0.5, 1.5), end - monotonic())))
+            if monotonic() >= end:
+                code = "timeout" if unknown else code  # "unavailable" promises that nothing was stored
+                break
+            pause = min(2 * pause, PAUSE_MAX)
+        if unknown and code in ("timeout", "unauthorized"):
+            message += "; %s may have been carried out, with the request id %s" % (request.verb, request.id)
+        if self.settings.token:  # an answer may quote it
+            message, field = (text.replace(self.settings.token, "[token]") for text in (message, field))
+        raise BelfryError(code, message, field, request.id)  # outside of the except: its frames hold the token
+
+    async def _try(self, node: Node, request: Request, end: float = inf) -> Record:
+        if monotonic() > end:  # it has waited that long for its turn
+            raise BelfryError("timeout", "too many requests wait for %s" % node.url)
+        settings, connection = self.settings, await self._connection(node)
+        headers = {
+            "Host": node.authority, "User-Agent": "valstorm", "Content-Type": "application/json",
+            "Belfry-Request-Id": request.id, "Belfry-User": settings.user,
+            "Authorization": settings.token and "Bearer " + settings.token,
+        }
+        path, deadline = node.path + "/api/" + request.verb.replace(".", "/"), monotonic() + settings.timeout
+        try:
+            status, body = await connection.post(path, headers, request.body, deadline + request.wait)
+        except OSError as error:
+            raise BelfryError("timeout", "%s has not answered (%s)" % (node.url, error)) from None
+        except NotHTTP:
+            raise BelfryError("invalid", "%s does not speak HTTP: give a node's --http-addr" % node.url) from None
+        finally:
+            if connection.reusable and len(self.idle) < TURNS_MAX:
+                self.idle.append((self.network.owner(), node, connection))
+            else:
+                connection.stream.close()
+        return _answer(node, status, body)
+
+    async def _connection(self, node: Node) -> Connection:
+        with suppress(IndexError):
+            while True:
+                owner, peer, connection = self.idle.pop()
+                if (owner, peer) == (self.network.owner(), node):
+                    return connection
+                connection.stream.close()
+        settings = self.settings
+        deadline = monotonic() + min(settings.timeout, CONNECT_MAX)
+        try:
+            stream = await self.network.connect(node.host, node.port, settings.tls if node.tls else None, deadline)
+        except ssl.SSLCertVerificationError as error:
+            message = "the certificate of %s is not trusted (%s): give the fingerprint that the node prints, or ca_file"
+            raise BelfryError("invalid", message % (node.url, error.verify_message), "fingerprint") from None
+        except OSError as error:
+            if getattr(error, "reason", "") in ("WRONG_VERSION_NUMBER", "RECORD_LAYER_FAILURE"):
+                raise BelfryError("invalid", "%s does not encrypt: check the address" % node.url, "address") from None
+            message = "%s cannot be reached (%s): start Belfry, or check the address"
+            raise BelfryError("unavailable", message % (node.url, error)) from None
+        if settings.fingerprint and not settings.trusts(stream.certificate()):
+            stream.close()
+            message = "the certificate of %s has another fingerprint: copy it from the log of the node's start"
+            raise BelfryError("invalid", message % node.url, "fingerprint")
+        return Connection(stream)
+
+
+def _answer(node: Node, status: int, body: bytes) -> Record:
+    try:
+        answer = json.loads(body)
+        if status == 200 and isinstance(answer, dict):
+            return answer
+        error = answer["error"]
+        raise BelfryError(str(error["code"]), str(error["message"]), str(error.get("field", "")))
+    except (ValueError, TypeError, KeyError):
+        pass  # a proxy has answered, or another server
+    if status >= 500 or status in (408, 429):
+        raise BelfryError("timeout", "%s answers with the status %d" % (node.url, status))
+    if 300 <= status < 400:
+        raise BelfryError("invalid", "%s redirects, which this client does not follow: give the final URL" % node.url)
+    advice = "write https://" if b"HTTPS" in body[:500] else "give a node's --http-addr"
+    raise BelfryError("invalid", "%s answers with the status %d, and not as Belfry: %s" % (node.url, status, advice))
+
+
+def _text(value: object) -> str:
+    if isinstance(value, date):
+        return value.isoformat()
+    if isinstance(value, timedelta):
+        return "%dms" % -(-value // timedelta(milliseconds=1))
+    raise TypeError("it holds a value of the type %s" % type(value).__name__)
+
+
+def _wait(wait: object) -> float:
+    """For how many seconds Belfry may hold the answer back."""
+    try:
+        seconds = _seconds(wait if isinstance(wait, str) else _text(wait)) if wait else 0
+    except (TypeError, ValueError):  # Belfry reads more forms, such as "2 minutes"
+        return WAIT_MAX
+    return max(0, min(seconds, WAIT_MAX))
