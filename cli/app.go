@@ -51,6 +51,7 @@ belfry item create --name greet --in 10s --function hello --data '{"to": "Ann"}'
 		backupVerb(),
 		auditVerbs(),
 		historyVerbs(),
+		sdkVerb(),
 		completionVerb(),
 	) {
 		app.Commands = append(app.Commands, v.command(t))

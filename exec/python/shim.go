@@ -1,29 +1,27 @@
 package python
 
 import (
-	"embed"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
-)
 
-//go:embed shim/*.py shim/belfry_shim/*.py shim/valstorm/*.py shim/valstorm/*/*.py
-var shim embed.FS
+	"github.com/belfryhq/belfry/exec/python/shim"
+)
 
 // unpackShim writes the shim below dir and returns the path of its main file. Every user may read it,
 // because workers may have users of their own.
 func unpackShim(dir string) (string, error) {
-	err := fs.WalkDir(shim, "shim", func(path string, entry fs.DirEntry, err error) error {
+	err := fs.WalkDir(shim.Files, ".", func(path string, entry fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
-		target := filepath.Join(dir, filepath.FromSlash(path))
+		target := filepath.Join(dir, "shim", filepath.FromSlash(path))
 		if entry.IsDir() {
 			return errors.Join(os.MkdirAll(target, 0o755), os.Chmod(target, 0o755)) // our umask may have removed rights
 		}
-		text, err := shim.ReadFile(path)
+		text, err := shim.Files.ReadFile(path)
 		if err != nil {
 			return err
 		}

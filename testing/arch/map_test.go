@@ -128,7 +128,9 @@ func packages() []entry {
 		{path: "exec/wire", sentence: "the messages of executors"},
 		{path: "exec", imports: "exec/lifecycle exec/wire", sentence: "an executor: receives runs, executes them and reports the results"},
 		// exec/wire: it has the types of results, errors and output.
-		{path: "exec/python", imports: "exec exec/wire exec/ansi exec/machine", sentence: "runs functions in Python"},
+		{path: "exec/python", imports: "exec exec/wire exec/python/shim exec/ansi exec/machine", sentence: "runs functions in Python"},
+		// A package of its own, since the command line writes the wheel on Windows, too.
+		{path: "exec/python/shim", sentence: "the Python files of workers, and the wheel valstorm"},
 		{path: "exec/workflows", imports: everything, sentence: "examples of functions with steps, and their tests"},
 
 		// A package of its own, since cli needs it, too.
@@ -151,7 +153,7 @@ func packages() []entry {
 		// node is for belfry up, exec/process for belfry exec, node/judge for the process that judges. eventlog: it reads and prints times and durations.
 		// node/command: only the defaults of records, which an export leaves out.
 		{path: "cli/project", imports: "eventlog exec/script node/api node/command", sentence: "makes a Belfry agree with a directory of files, and the files with a Belfry"},
-		{path: "cli", imports: "cli/project node node/backup node/clusterkey node/datadir node/judge node/zone node/api node/client node/command node/rehearsal exec exec/wire exec/python exec/process exec/address exec/credential exec/ansi eventlog exec/logging", sentence: "the belfry command"},
+		{path: "cli", imports: "cli/project node node/backup node/clusterkey node/datadir node/judge node/zone node/api node/client node/command node/rehearsal exec exec/wire exec/python exec/python/shim exec/process exec/address exec/credential exec/ansi eventlog exec/logging", sentence: "the belfry command"},
 		{path: "cli/belfry", imports: "cli", sentence: "main"},
 
 		{path: "testing/arch", sentence: "tests of the architecture"},

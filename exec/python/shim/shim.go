@@ -1,0 +1,14 @@
+// Package shim holds the Python files that workers run, and makes the wheel valstorm of them.
+package shim
+
+import "embed"
+
+// Files has worker.py, and the packages belfry_shim and valstorm. The patterns leave out tests and Python's caches.
+//
+//go:embed worker.py belfry_shim/*.py valstorm/*.py valstorm/*/*.py valstorm/*.pyi valstorm/py.typed
+var Files embed.FS
+
+// license is a copy of the repository's, since Go embeds nothing from above a package.
+//
+//go:embed LICENSE
+var license []byte

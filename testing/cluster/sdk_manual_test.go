@@ -1,0 +1,52 @@
+package cluster_test
+
+import (
+	"os/exec"
+	"regexp"
+	"testing"
+
+	"github.com/belfryhq/belfry/testing/cluster"
+)
+
+// mistakes has one wrong use of valstorm in each of its lines 4 to 9.
+const mistakes = `import valstorm
+from valstorm.client import Client
+from campaign import send_mail
+valstorm.step("mail", send_mail, "ann", 5)
+valstorm.schedule("mail", aftr="1d")
+valstorm.Snooze(hold="all")
+number: int = valstorm.run.id
+valstorm.wait_for("yes").data
+text: str = Client().item.get("sci_1")
+`
+
+// The examples of exec/sdk.md work as printed, with the wheel installed.
+func TestTheManualOfTheWheel(t *testing.T) {
+	t.Parallel()
+	r, manual := newManualReader(t), readManual(t, "../../exec/sdk.md")
+	for _, m := range regexp.MustCompile("(?s)Save \\w+ as `([^`]+)`:\n\n```\\w+\n(.*?)```").FindAllStringSubmatch(manual, -1) {
+		r.save(m[1], m[2])
+	}
+	r.save("mistakes.py", mistakes)
+	r.types(`python3 -m venv --without-pip env && python3 -m zipfile -e "$(belfry sdk wheels)" env/lib/python*/site-packages`, "")
+	const python = "BELFRY_HTTP=http://127.0.0.1:8420 env/bin/python " // types puts in the node's address
+	r.types(python+"service.py", "^Completed 42\norder/7\nnot_found\n$")
+	r.types(python+"async_service.py", `^\[0, 2, 4\]\n4\n$`)
+
+	with := func(name string, tools []string, command, want string) {
+		t.Run(name, func(t *testing.T) {
+			for _, tool := range tools {
+				if _, err := exec.LookPath(tool); err != nil {
+					cluster.Missing(t, err)
+				}
+			}
+			(&manualReader{t: t, p: r.p, dir: r.dir}).types(command, want)
+		})
+	}
+	install := regexp.MustCompile("(?m)^pip install .*").FindString(manual) + " --no-index --target "
+	with("pip installs it for pytest", []string{"pip", "pytest"}, install+"by-pip && PYTHONPATH=by-pip pytest test_campaign.py", " 3 passed ")
+	with("uv installs it", []string{"uv"}, "uv "+install+"by-uv --no-cache --python env/bin/python && cd by-uv && ../env/bin/python -c 'import valstorm.testing'", "")
+	with("mypy finds the mistakes and no others", []string{"mypy"},
+		"! mypy --strict --python-executable env/bin/python campaign.py service.py async_service.py mistakes.py >found; grep error: found | cut -d: -f1,2 | xargs",
+		"^mistakes.py:4 mistakes.py:5 mistakes.py:6 mistakes.py:7 mistakes.py:8 mistakes.py:9\n$")
+}
