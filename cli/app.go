@@ -48,6 +48,7 @@ belfry item create --name greet --in 10s --function hello --data '{"to": "Ann"}'
 		loginVerb(),
 		logoutVerb(),
 		clusterVerbs(),
+		importVerbs(),
 		backupVerb(),
 		auditVerbs(),
 		historyVerbs(),
