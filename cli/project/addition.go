@@ -109,9 +109,9 @@ func (a *addition) entriesOf(file string) []*entry {
 
 // agree edits the keys of an entry that would give other fields than the record has.
 func (a *addition) agree(e *entry, r *record) {
-	sent, now, written := essentials(a.pairing.resolve(e)), r.fields.Hashes(), essentials(inFile(r))
+	sent, written := essentials(a.pairing.resolve(e)), essentials(inFile(r))
 	a.setKeys(e, r, slices.DeleteFunc(api.Settable(r.entity), func(field string) bool {
-		asApplied := r.Applied != nil && sent[field] == r.Applied.Sent[field] && now[field] == r.Applied.Stored[field]
+		asApplied := r.Applied != nil && sent[field] == r.Applied.Sent[field] && !r.changedByHand(field)
 		return asApplied || sent[field] == written[field]
 	}))
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
-var tableInComment = regexp.MustCompile(`(?m)^[ \t]*#[ \t]*\[tool\.belfry\][ \t]*$`)
+var tableInComment = regexp.MustCompile(`(?m)^[ \t]*#[ \t]*(\[\[?tool\.belfry[.a-z]*\]\]?)[ \t]*$`)
 
 // blockOf returns the block of a function's file; nil for another file.
 func blockOf(file, code string) (*document, error) {
@@ -22,8 +22,8 @@ func blockOf(file, code string) (*document, error) {
 	if block.Belfry {
 		return parse(file, block.TOML, block.Line)
 	}
-	if at := tableInComment.FindStringIndex(code); at != nil { // else a slip would make apply ignore the function, or prune it
-		return nil, faultf(file, 1+strings.Count(code[:at[0]], "\n"), api.Invalid, "[%s] stands outside of the block: put it between the lines %q and %q", blockTable, script.Opening, script.Closing)
+	if at := tableInComment.FindStringSubmatchIndex(code); at != nil { // else a slip would make apply ignore the function, or prune it
+		return nil, faultf(file, 1+strings.Count(code[:at[0]], "\n"), api.Invalid, "%s stands outside of the block: put it between the lines %q and %q", code[at[2]:at[3]], script.Opening, script.Closing)
 	}
 	return nil, nil //nolint:nilnil // most files have no block
 }

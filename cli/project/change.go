@@ -67,11 +67,11 @@ func (x *pair) compare(project string, overwrite bool) *Change {
 	}
 	c.request["if_revision"] = api.JSON(r.Revision)
 	last, adopts := cmp.Or(r.Applied, new(api.Applied)), r.Applied == nil
-	sent, now := essentials(x.wanted), r.fields.Hashes()
+	sent := essentials(x.wanted)
 	writes := last.Project != project || last.File != c.File
 	for _, field := range api.Settable(x.entity) {
-		inFile, byHand := sent[field] != last.Sent[field], !adopts && now[field] != last.Stored[field]
-		if field == "code" && essentials(r.fields)[field] == sent[field] { // a person has edited only the block, which has no effect there
+		inFile, byHand := sent[field] != last.Sent[field], r.changedByHand(field)
+		if byHand && field == "code" && essentials(r.fields)[field] == sent[field] { // a person has edited only the block, which has no effect there
 			byHand = false
 		}
 		writes = writes || inFile

@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"context"
 	"maps"
-	"regexp"
-	"strconv"
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
@@ -28,6 +26,9 @@ func (c *Change) verb() string {
 func (c *Change) try(ctx context.Context, belfry Belfry, m *pairing) error {
 	if c.Action == Delete {
 		return c.tryDelete(ctx, belfry)
+	}
+	if err := c.before.complete(ctx, belfry); err != nil { // if it has changed since the list, if_revision fails
+		return c.refusal(err)
 	}
 	var assumed []string
 	request := c.request.Refs(func(to eventlog.Entity, ref jsontext.Value, _ string) jsontext.Value {
@@ -97,9 +98,6 @@ func (c *Change) checkIdle(ctx context.Context, belfry Belfry) error {
 	return nil
 }
 
-// placeInCode is how an error of code ends. The first group has the name of an included file.
-var placeInCode = regexp.MustCompile(` \((?:(.+), )?line (\d+)(?:, column \d+)?\)$`)
-
 // refusal turns an error of Belfry into a Fault, if it concerns the record.
 func (c *Change) refusal(err error) error {
 	if err == nil {
@@ -119,9 +117,8 @@ func (c *Change) refusal(err error) error {
 		return faultf(c.File, 0, wrong.Code, "%v cannot be deleted: %s", c.before, wrong.Message)
 	}
 	fault := c.pair.fault(wrong.Field, wrong.Code, "%s", wrong.Error()[len(wrong.Code)+len(": "):])
-	if at := placeInCode.FindStringSubmatch(wrong.Message); at != nil && c.pair.function != nil {
-		fault.File, fault.Message = c.pair.function.pathOf(at[1], fault.File), wrong.Message[:len(wrong.Message)-len(at[0])]
-		fault.Line, _ = strconv.Atoi(at[2]) // digits
+	if f := c.pair.function; f != nil && wrong.Line > 0 {
+		fault.File, fault.Line, fault.Message = f.pathOf(wrong.File, f.File), wrong.Line, wrong.Message
 	}
 	return fault
 }

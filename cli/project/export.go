@@ -53,6 +53,11 @@ func Export(ctx context.Context, belfry Belfry, dir string, decode Decode, optio
 	if options.Project != "" && !projectName.MatchString(options.Project) {
 		return Exported{}, fmt.Errorf("%q cannot be the name of a project: %s", options.Project, nameAdvice)
 	}
+	for _, r := range rs.all {
+		if err := r.complete(ctx, belfry); err != nil {
+			return Exported{}, err
+		}
+	}
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return Exported{}, fmt.Errorf("%s cannot be made: %w: choose another directory", dir, reason(err))
 	}
@@ -184,11 +189,11 @@ func (x *exporter) asText(r *record) api.Fields {
 // takeEdits writes the fields of a record that were changed by hand.
 func (x *exporter) takeEdits(p *pair, overwrite bool) {
 	r := p.record
-	now, sent, written := r.fields.Hashes(), essentials(p.wanted), essentials(inFile(r))
+	sent, written := essentials(p.wanted), essentials(inFile(r))
 	var edited []string
 	for _, field := range api.Settable(r.entity) {
 		switch {
-		case now[field] == r.Applied.Stored[field], sent[field] == written[field]:
+		case !r.changedByHand(field), sent[field] == written[field]:
 		case field == "active" && isPaused(r.fields):
 			x.notes = append(x.notes, fmt.Sprintf("%v is paused by hand: write active = false if it should be paused everywhere", r))
 		case sent[field] != r.Applied.Sent[field] && !overwrite:

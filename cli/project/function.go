@@ -84,8 +84,9 @@ func dirOf(file string) string {
 func (p *Project) readSource(file string) {
 	code, err := p.tree.read(file)
 	if err != nil {
-		if raw, unread := p.tree.bytes(file); unread != nil || bytes.Contains(bytes.ReplaceAll(raw, []byte{0}, nil), []byte(blockTable)) {
-			p.faults.add(file, err) // else it is a file of others
+		raw, unread := p.tree.bytes(file)
+		if unread != nil && !errors.Is(unread, fs.ErrNotExist) || bytes.Contains(bytes.ReplaceAll(raw, []byte{0}, nil), []byte(blockTable)) {
+			p.faults.add(file, err) // else it is a file of others, or a link to nothing
 		}
 		return
 	}

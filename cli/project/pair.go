@@ -127,6 +127,8 @@ func (m *pairing) resolve(e *entry) api.Fields {
 		}
 		if r == nil || r.entity != to || m.gone(r) {
 			m.faults = append(m.faults, e.fault(path, api.NotFound, "the files have no %s %q: correct the name, or add its file", to, ref.IDOrName))
+		}
+		if r == nil {
 			return value
 		}
 		return refTo(r.ID)

@@ -3,6 +3,7 @@ package project
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/go-json-experiment/json"
@@ -20,6 +21,7 @@ type Belfry interface {
 // record is one that Belfry has, or would have after a dry run.
 type record struct {
 	api.Meta
+	api.Edits
 	Applied     *api.Applied  `json:"applied"`
 	PauseReason string        `json:"pause_reason"`
 	PausedUntil eventlog.Time `json:"paused_until"`
@@ -42,6 +44,24 @@ func decodeRecord(entity eventlog.Entity, raw jsontext.Value) (*record, error) {
 	}
 	return r, nil
 }
+
+// complete reads a function anew, since lists leave out its files and its lock.
+func (r *record) complete(ctx context.Context, belfry Belfry) error {
+	if r == nil || r.entity != eventlog.EntityFunction {
+		return nil
+	}
+	raw, err := belfry.Ask(ctx, string(r.entity), "get", api.Get{ID: r.ID})
+	if err != nil {
+		return err
+	}
+	whole, err := decodeRecord(r.entity, raw)
+	if err == nil {
+		*r = *whole
+	}
+	return err
+}
+
+func (r *record) changedByHand(field string) bool { return slices.Contains(r.ChangedByHand, field) }
 
 // records are all of a Belfry that a project may own.
 type records struct {

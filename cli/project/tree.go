@@ -12,12 +12,8 @@ import (
 	"strings"
 )
 
-const (
-	// fileBytesMax is far above what Belfry takes. It keeps a dump in an included folder out of memory.
-	fileBytesMax = 16 << 20
-	// depthMax ends a walk through links that lead in a circle.
-	depthMax = 40
-)
+// fileBytesMax is far above what Belfry takes. It keeps a dump in an included folder out of memory.
+const fileBytesMax = 16 << 20
 
 // Decode converts the bytes of a file, as its editor has saved them, to UTF-8.
 type Decode func(path string, content []byte) ([]byte, error)
@@ -99,30 +95,30 @@ func (t *tree) editsIn(name string) (files []string) {
 // list returns the files at and below a name, without hidden ones and bytecode. enter chooses the folders below it.
 func (t *tree) list(name string, enter func(dir string) bool) ([]string, error) {
 	files := t.editsIn(name)
-	var walk func(name string, depth int) error
-	walk = func(name string, depth int) error {
+	var walk func(name string, above []fs.FileInfo) error
+	walk = func(name string, above []fs.FileInfo) error {
 		info, err := t.root.Stat(name)
 		if err != nil || !info.IsDir() {
-			if depth > 0 || !errors.Is(err, fs.ErrNotExist) || len(files) == 0 {
+			if len(above) > 0 || !errors.Is(err, fs.ErrNotExist) || len(files) == 0 {
 				files = append(files, name) // reading it says what is wrong
 			}
 			return nil
 		}
-		if depth > 0 && !enter(name) {
+		if len(above) > 0 && !enter(name) {
 			return nil
 		}
-		if depth > depthMax {
-			return fmt.Errorf("%s lies too deep: remove the link that leads in a circle", name)
+		if slices.ContainsFunc(above, func(other fs.FileInfo) bool { return os.SameFile(info, other) }) {
+			return fmt.Errorf("%s is a link that leads in a circle: remove it", name)
 		}
 		entries, err := fs.ReadDir(t.root.FS(), name)
 		for _, e := range entries {
 			if err == nil && !leftOut(e.Name()) {
-				err = walk(path.Join(name, e.Name()), depth+1)
+				err = walk(path.Join(name, e.Name()), append(above, info))
 			}
 		}
 		return err
 	}
-	err := walk(name, 0)
+	err := walk(name, nil)
 	slices.Sort(files)
 	return slices.Compact(files), err
 }

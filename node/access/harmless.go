@@ -47,7 +47,7 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.Sent]():          "id repeated created canceled other error names",
 		reflect.TypeFor[api.SentMany]():      "results partial names",
 		reflect.TypeFor[eventlog.Effect]():   "rule did item run_date_time until times",
-		reflect.TypeFor[api.Error]():         "code message field", // about the sender's own message
+		reflect.TypeFor[api.Error]():         "code message field line file", // about the sender's own message
 
 		reflect.TypeFor[api.Hook](): meta + "description sender",
 

@@ -68,12 +68,20 @@ func (c *codeChecker) check(ctx context.Context, name string, f *eventlog.Functi
 		return "", api.Errorf(api.Unavailable, "code", "executor %s could not check the code: %s; try again", executor, checked.Unavailable)
 	case checked.Error == nil:
 		return noteOn(checked, pool), nil
-	case checked.Error.File != "":
-		return "", api.Errorf(api.InvalidCode, "files", "%s: %s", checked.Error.Place(name), checked.Error.Message)
-	case checked.Error.Line == 0:
-		return "", api.Errorf(api.InvalidCode, "code", "%s", checked.Error.Message)
 	}
-	return "", api.Errorf(api.InvalidCode, "code", "%s (line %d, column %d)", checked.Error.Message, checked.Error.Line, checked.Error.Column)
+	return "", invalidCode(name, checked.Error)
+}
+
+// invalidCode is the refusal of a version that does not compile.
+func invalidCode(function string, flaw *wire.CodeError) error {
+	err := api.Errorf(api.InvalidCode, "code", "%s (line %d, column %d)", flaw.Message, flaw.Line, flaw.Column)
+	if flaw.File != "" {
+		err = api.Errorf(api.InvalidCode, "files", "%s: %s", flaw.Place(function), flaw.Message)
+	} else if flaw.Line == 0 {
+		err = api.Errorf(api.InvalidCode, "code", "%s", flaw.Message)
+	}
+	err.File, err.Line = flaw.File, flaw.Line
+	return err
 }
 
 // noteOn says what may keep valid code from working, with a line for each matter.

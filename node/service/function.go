@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -62,7 +63,8 @@ func (h *functions) update(ctx context.Context, r *request) (any, error) {
 			return // the decision returns the error
 		}
 		next := f.FunctionSpec
-		_ = eventlog.Merge(&next, c.Fields.JSON, nil) // the decision returns the error
+		_ = eventlog.Merge(&next, c.Fields.JSON, nil)  // the decision returns the error
+		next.Pool = cmp.Or(next.Pool, api.DefaultPool) // null resets it
 		if name = f.Name; !next.SameVersion(f.FunctionSpec) {
 			changed = &next
 		}
