@@ -1,0 +1,114 @@
+package packages
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"syscall"
+	"time"
+
+	"github.com/belfryhq/belfry/exec/lock"
+)
+
+// turnEvery is how often a build asks whether another executor has finished the same one. flock cannot wait with a context.
+const turnEvery = 100 * time.Millisecond
+
+// Build makes the environment of a lock, unless it exists. If it fails or is killed, the environment does not exist.
+func (in *Installer) Build(ctx context.Context, text string) error {
+	l, err := lock.Parse(text)
+	if err != nil {
+		return err
+	}
+	if !l.Serves(in.version) {
+		return fmt.Errorf("the lock is for Python %s and later, and the executor has %s: lower requires-python, or give the executor a later Python", l.Python, in.version)
+	}
+	target := in.pathOf(l)
+	key := filepath.Base(target)
+	turn, err := in.awaitTurn(ctx, key)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = turn.Close() }() // it is empty
+	if _, err := os.Stat(target); err == nil {
+		return nil
+	}
+	killed, _ := fs.Glob(os.DirFS(in.tmp()), key+"-*")
+	for _, name := range killed {
+		_ = os.RemoveAll(filepath.Join(in.tmp(), name)) // else Sweep removes it
+	}
+	dir, err := in.scratch(key)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = os.RemoveAll(dir) }() // else Sweep removes it
+	if err := os.WriteFile(filepath.Join(dir, "lock.txt"), []byte(l.Pins()), 0o600); err != nil {
+		return err
+	}
+	// With the index down, uv fails in spite of its cache, unless it is offline.
+	env, err := in.install(ctx, dir, "cached", "--offline")
+	if err != nil {
+		env, err = in.install(ctx, dir, "fetched")
+	}
+	if err != nil {
+		return err
+	}
+	// Workers cannot write bytecode. uv's own --compile-bytecode would run .pth files. Many packages have files that do not compile.
+	_ = in.run(ctx, dir, nil, in.python, "-I", "-S", "-m", "compileall", "-qq", "-s", env, "-p", target, filepath.Join(env, "lib"))
+	if err := errors.Join(context.Cause(ctx), openToAll(env), flush(turn)); err != nil {
+		return err
+	}
+	return os.Rename(env, target)
+}
+
+// install fills a new environment below dir. uv starts the Python of an environment, which would run the .pth files of an earlier try.
+func (in *Installer) install(ctx context.Context, dir, name string, options ...string) (env string, _ error) {
+	env = filepath.Join(dir, name)
+	if err := in.run(ctx, dir, nil, in.uv, "venv", "--quiet", "--offline", "--no-project", "--relocatable", "--python", in.python, env); err != nil {
+		return "", err
+	}
+	return env, in.fetch(ctx, dir, append([]string{"pip", "sync", "lock.txt", "--quiet", "--require-hashes", "--python", env}, options...)...)
+}
+
+// pathOf is the directory of the environment of a lock. Locks with the same pins share it.
+func (in *Installer) pathOf(l lock.Lock) string {
+	sum := sha256.Sum256([]byte(in.python + "\n" + in.version + "\n" + l.Pins()))
+	return filepath.Join(in.environments(), hex.EncodeToString(sum[:12]))
+}
+
+// awaitTurn waits until no other build of a key is in progress. Closing the file ends the turn.
+func (in *Installer) awaitTurn(ctx context.Context, key string) (*os.File, error) {
+	if err := in.prepare(); err != nil {
+		return nil, err
+	}
+	f, err := os.Create(filepath.Join(in.tmp(), key+".lock"))
+	if err != nil {
+		return nil, err
+	}
+	for errors.Is(syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB), syscall.EWOULDBLOCK) {
+		select {
+		case <-time.After(turnEvery):
+		case <-ctx.Done():
+			return nil, errors.Join(context.Cause(ctx), f.Close())
+		}
+	}
+	return f, nil
+}
+
+// openToAll lets all users read a directory, whatever our umask is, and lets only us change it. Workers may have users of their own.
+func openToAll(dir string) error {
+	return filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.Type() == fs.ModeSymlink {
+			return err
+		}
+		info, err := entry.Info()
+		if err != nil {
+			return err
+		}
+		return os.Chmod(path, 0o644|info.Mode()>>6&1*0o111)
+	})
+}

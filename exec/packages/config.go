@@ -1,0 +1,80 @@
+// Package packages resolves the dependencies of functions, and installs them, with uv.
+//
+// No code of a package runs here. uv takes only wheels, from checked text, and never sees an environment that has packages.
+// The cache may be shared by executors of one user:
+//
+//	environments/KEY  a virtual environment for one lock and one Python; complete, and never changed
+//	tmp/              builds in progress, and their locks
+//	uv/               uv's own cache
+package packages
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+// Config says where packages come from, and where they are kept.
+type Config struct {
+	// Index is the URL of a package index, or a directory with wheels. Defaults to PyPI.
+	Index string
+	// Password is that of the user in Index.
+	Password string
+	// Cache is the directory for environments. Defaults to /var/cache/belfry for root, and else to belfry in the user's cache.
+	Cache string
+	// UV is the program: a path, or a name to look up in PATH and beside Python. Defaults to "uv".
+	UV string
+}
+
+// WithDefaults returns c with its empty fields set.
+func (c Config) WithDefaults() Config {
+	c.UV = cmp.Or(c.UV, "uv")
+	c.Cache = cmp.Or(c.Cache, os.Getenv("CACHE_DIRECTORY")) // of a systemd service
+	if c.Cache == "" {
+		base, err := os.UserCacheDir()
+		if err != nil || os.Geteuid() == 0 { // the workers of root have other users, and cannot enter its home
+			base = "/var/cache"
+		}
+		c.Cache = filepath.Join(base, "belfry")
+	}
+	return c
+}
+
+// Validate returns the first mistake in c. It never repeats Index, which may hold a password.
+func (c Config) Validate() error {
+	_, err := c.index()
+	return err
+}
+
+// index is how uv learns of the index.
+type index struct{ args, env []string }
+
+func (c Config) index() (index, error) {
+	u, err := url.Parse(c.Index)
+	if c.Password != "" && (err != nil || u.User == nil) {
+		return index{}, errors.New("--package-password-file needs a user: write --package-index like https://USER@example.com/simple")
+	}
+	if c.Index == "" {
+		return index{}, nil
+	}
+	if info, err := os.Stat(c.Index); err == nil && info.IsDir() {
+		dir, err := filepath.Abs(c.Index)
+		return index{args: []string{"--no-index", "--find-links", (&url.URL{Scheme: "file", Path: dir}).String()}}, err
+	}
+	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || strings.ContainsAny(c.Index, "?# ") {
+		return index{}, errors.New("--package-index is neither a directory nor the URL of an index: write it like https://example.com/simple, or create the directory")
+	}
+	var env []string
+	if u.User != nil {
+		if _, given := u.User.Password(); given || c.Password == "" {
+			return index{}, fmt.Errorf("the password of --package-index belongs into a file, as all users can read command lines: write --package-index %s://USER@%s%s --package-password-file FILE", u.Scheme, u.Host, u.Path)
+		}
+		// Not in the URL, which uv writes into messages and files.
+		env, u.User = []string{"UV_INDEX_BELFRY_USERNAME=" + u.User.Username(), "UV_INDEX_BELFRY_PASSWORD=" + c.Password}, nil
+	}
+	return index{args: []string{"--default-index", "belfry=" + u.String()}, env: env}, nil
+}

@@ -1,0 +1,142 @@
+package packages
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/belfryhq/belfry/exec/lock"
+	"github.com/belfryhq/belfry/exec/wire"
+)
+
+// ErrNoUV says that this machine lacks uv.
+var ErrNoUV = errors.New("packages need uv, which is not in PATH: install it, such as with pip install uv")
+
+// errorBytesMax bounds what an error repeats of uv's output.
+const errorBytesMax = 480
+
+// Installer resolves and installs packages for one Python. It is safe for concurrent use.
+type Installer struct {
+	uv       string // "" if there is no such program
+	python   string
+	version  string // of python
+	index    index
+	password string
+	cache    string
+}
+
+// New makes an Installer for the path and the version of a Python. It creates no files.
+func New(cfg Config, python, version string) (*Installer, error) {
+	cfg = cfg.WithDefaults()
+	index, err := cfg.index()
+	if err != nil {
+		return nil, err
+	}
+	in := &Installer{python: python, version: version, index: index, password: cfg.Password}
+	for _, name := range []string{filepath.Join(filepath.Dir(python), cfg.UV), cfg.UV} {
+		if path, err := exec.LookPath(name); err == nil {
+			in.uv, _ = filepath.Abs(path) // it fails like the next call
+		}
+	}
+	in.cache, err = filepath.Abs(cfg.Cache)
+	return in, err
+}
+
+// Works says whether uv was found.
+func (in *Installer) Works() bool { return in.uv != "" }
+
+// Cache is the absolute path of Config.Cache.
+func (in *Installer) Cache() string { return in.cache }
+
+// Resolve returns a lock that holds on all systems.
+func (in *Installer) Resolve(ctx context.Context, r wire.Resolve) (string, error) {
+	if err := lock.CheckRequirements(r.Dependencies); err != nil {
+		return "", err
+	}
+	dir, err := in.scratch("resolve")
+	if err != nil {
+		return "", err
+	}
+	defer func() { _ = os.RemoveAll(dir) }() // else Sweep removes it
+	// uv prefers the versions in its output. With their hashes it would also keep those, and miss wheels that were added.
+	old, _ := lock.Parse(r.Prefer)
+	output := filepath.Join(dir, "lock.txt")
+	if err := errors.Join(os.WriteFile(output, []byte(old.Versions()), 0o600), os.WriteFile(filepath.Join(dir, "dependencies.in"), []byte(strings.Join(r.Dependencies, "\n")), 0o600)); err != nil {
+		return "", err
+	}
+	err = in.fetch(ctx, dir, "pip", "compile", "dependencies.in", "--output-file", output, "--universal", "--generate-hashes", "--refresh",
+		"--python", in.python, "--python-version", r.Python)
+	if err != nil {
+		return "", err
+	}
+	text, err := os.ReadFile(output)
+	if err != nil {
+		return "", err
+	}
+	made, err := lock.Parse(string(text))
+	if err != nil {
+		return "", fmt.Errorf("uv has written a lock that Belfry does not accept: %w", err)
+	}
+	made.Python, made.From = r.Python, r.Dependencies
+	return made.String(), nil
+}
+
+// fetch is run for a command of uv that uses the index.
+func (in *Installer) fetch(ctx context.Context, dir string, args ...string) error {
+	// Building a source distribution would run its code.
+	return in.run(ctx, dir, in.index.env, in.uv, slices.Concat(args, in.index.args, []string{"--only-binary", ":all:"})...)
+}
+
+// run runs uv or Python in a directory. The error has their output in one line.
+func (in *Installer) run(ctx context.Context, dir string, env []string, program string, args ...string) error {
+	cmd := exec.CommandContext(ctx, program, args...)
+	cmd.Dir, cmd.WaitDelay, cmd.SysProcAttr = dir, time.Second, endsWithUs()
+	cmd.Env = append([]string{
+		"HOME=" + dir, "TMPDIR=" + dir, "LANG=C.UTF-8", "NO_COLOR=1", "UV_CACHE_DIR=" + filepath.Join(in.cache, "uv"),
+		"UV_NO_CONFIG=1", "UV_PYTHON_DOWNLOADS=never", "UV_NO_PROGRESS=1", "UV_NO_WRAP=1", "UV_SYSTEM_CERTS=1",
+	}, env...)
+	for _, name := range strings.Fields("PATH SSL_CERT_FILE SSL_CERT_DIR HTTP_PROXY HTTPS_PROXY ALL_PROXY NO_PROXY http_proxy https_proxy all_proxy no_proxy") {
+		if value := os.Getenv(name); value != "" {
+			cmd.Env = append(cmd.Env, name+"="+value)
+		}
+	}
+	var printed bytes.Buffer
+	cmd.Stderr = &printed
+	runtime.LockOSThread() // the child ends with the thread that has started it
+	defer runtime.UnlockOSThread()
+	switch err := cmd.Run(); {
+	case err == nil:
+		return nil
+	case ctx.Err() != nil:
+		return context.Cause(ctx)
+	case printed.Len() == 0:
+		return fmt.Errorf("%s: %w", filepath.Base(program), err)
+	}
+	return errors.New(in.oneLine(printed.String()))
+}
+
+// oneLine turns uv's report into a message.
+func (in *Installer) oneLine(report string) string {
+	if in.password != "" {
+		report = strings.ReplaceAll(report, in.password, "***")
+	}
+	var words []string
+	for line := range strings.Lines(report) {
+		if !strings.HasPrefix(line, "warning:") && !strings.HasPrefix(line, "Using ") && !strings.HasPrefix(line, "Resolved ") {
+			words = append(words, strings.Fields(strings.TrimPrefix(strings.TrimLeft(line, " ×╰├│─▶"), "error:"))...)
+		}
+	}
+	text := strings.Join(words, " ")
+	if len(text) > errorBytesMax { // the cause stands at the end
+		text = text[:errorBytesMax/2] + " … " + text[len(text)-errorBytesMax/2:]
+	}
+	return strings.ToValidUTF8(text, "")
+}
