@@ -30,7 +30,7 @@ func execVerb() verb {
 			&cli.StringFlag{Name: "data", Usage: "the node's data `DIR`, where the credentials are", Value: "./belfry-data"},
 			boolFlag("external", "--nats is a NATS of your own, so --credentials is not used; implied by --nats-creds, or a user in --nats"),
 			logLevel(), logFormat(),
-		}, sandboxPathFlags()...),
+		}, append(sandboxPathFlags(), packageFlags()...)...),
 		do: func(ctx context.Context, s *session) error {
 			flags := s.line.flags
 			log, closeLog, err := openLog(flags, s.term.errs)
@@ -71,7 +71,10 @@ func execVerb() verb {
 			if cfg.Credentials == "" {
 				cfg.Credentials = filepath.Join(flags.String("data"), executor.CredentialsFile)
 			}
-			if cfg.Python.Read, cfg.Python.Write, err = sandboxPaths(flags, cfg.Credentials, cfg.Creds, flags.String("env-file"), flags.String("secrets-file")); err != nil {
+			if cfg.Python.Read, cfg.Python.Write, err = sandboxPaths(flags, cfg.Credentials, cfg.Creds, flags.String("env-file"), flags.String("secrets-file"), flags.String(packagePasswordFlag)); err != nil {
+				return err
+			}
+			if cfg.Python.Packages, err = packageConfig(flags); err != nil {
 				return err
 			}
 			p, err := executor.New(cfg)

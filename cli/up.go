@@ -76,7 +76,7 @@ func addressFlags() []cli.Flag {
 		boolFlag("no-exec", "start no executor in this process; see belfry exec"),
 		envFile(), secretsFile(), grace(), verifyMemory(),
 		logLevel(), logFormat(),
-	}, append(sandboxPathFlags(), oidcFlags()...)...)
+	}, slices.Concat(sandboxPathFlags(), packageFlags(), oidcFlags())...)
 }
 
 // nodeConfig reads the flags of a node. member is nil for belfry up.
@@ -94,7 +94,11 @@ func nodeConfig(line *commandLine, log *slog.Logger, command, dir string, member
 	if err != nil {
 		return node.Config{}, err
 	}
-	read, write, err := sandboxPaths(flags, dir, flags.String("env-file"), flags.String("secrets-file"), flags.String("nats-creds"), flags.String("oidc-secret-file"), flags.String("tls-key"))
+	read, write, err := sandboxPaths(flags, dir, flags.String("env-file"), flags.String("secrets-file"), flags.String("nats-creds"), flags.String("oidc-secret-file"), flags.String("tls-key"), flags.String(packagePasswordFlag))
+	if err != nil {
+		return node.Config{}, err
+	}
+	packages, err := packageConfig(flags)
 	if err != nil {
 		return node.Config{}, err
 	}
@@ -123,7 +127,7 @@ func nodeConfig(line *commandLine, log *slog.Logger, command, dir string, member
 		TLSCert: flags.String("tls-cert"), TLSKey: flags.String("tls-key"),
 		Judge: judgeCommand, VerifyMemory: memory,
 		FunctionEnv: env, FunctionSecrets: secrets,
-		Read: read, Write: write,
+		Read: read, Write: write, Packages: packages,
 	}
 	if err := cfg.WithDefaults().Validate(); err != nil {
 		return cfg, usagef("%v: see belfry %s --help", err, command)

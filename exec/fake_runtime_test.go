@@ -19,6 +19,7 @@ type fakeRuntime struct {
 	onCheck       func(ctx context.Context, code string) (*wire.CodeError, error)
 	ignoresCancel bool // runs go on when they are canceled
 	discardsCalls bool // keeps no calls, for benchmarks
+	packages      fakePackages
 }
 
 // call is one call of fakeRuntime.Run.

@@ -20,6 +20,7 @@ type receiver struct {
 	work           *workload
 	questions      *questions
 	checks         *checks
+	resolutions    *resolutions
 	reporter       reporter
 	heartbeatEvery time.Duration // see Config.HeartbeatEvery
 
@@ -66,6 +67,8 @@ func (r *receiver) handle(msg *nats.Msg) error {
 		return decode(msg, func(m *wire.NameTaken) error { return r.onNameTaken(m, now) })
 	case wire.VerbCheck:
 		return decode(msg, func(m *wire.Check) error { r.checks.begin(msg, m); return nil })
+	case wire.VerbResolve:
+		return decode(msg, func(m *wire.Resolve) error { r.resolutions.begin(msg, m); return nil })
 	}
 	return errMalformed
 }

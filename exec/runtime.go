@@ -22,6 +22,21 @@ type Runtime interface {
 	Run(ctx context.Context, spec *wire.RunSpec, do Callbacks) wire.Outcome
 }
 
+// WithPackages is a Runtime whose functions may have packages. If those of a run are missing, Run returns an outcome with Preparing.
+type WithPackages interface{ Packages() Packages }
+
+// Packages resolves and installs packages; exec/packages implements it. Its methods are called concurrently. Errors have one line.
+type Packages interface {
+	// Works says whether this machine has the tools. Otherwise the other methods say what is missing.
+	Works() bool
+	// Resolve returns a lock.
+	Resolve(ctx context.Context, r wire.Resolve) (string, error)
+	// Build installs the packages of a lock, unless they are there.
+	Build(ctx context.Context, lock string) error
+	// Sweep removes packages that were not used for long.
+	Sweep(ctx context.Context) error
+}
+
 // Callbacks tell the executor what the code of an attempt prints, schedules and does. The Runtime must
 // not call them after Run has returned.
 type Callbacks struct {

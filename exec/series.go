@@ -44,7 +44,9 @@ func (s *series) begin(ctx context.Context, a *attempt) Callbacks {
 // report completes the outcome of the present attempt, and returns its report.
 func (s *series) report(o wire.Outcome) report {
 	defer s.cancel(nil)
-	if o.Kind == wire.HandedBack {
+	if o.Preparing {
+		o = s.slots.work.preparing.prepare(&s.run.RunSpec, o)
+	} else if o.Kind == wire.HandedBack {
 		s.out.keepInStream() // its event has no output
 	}
 	o.Logs, o.LogsTruncated = s.out.close()

@@ -43,14 +43,24 @@ func start(ctx context.Context, cfg Config, bus Bus, runtime Runtime) (*session,
 		return nil, err
 	}
 	life, reporter := lifecycle.New(), reporter{name: cfg.Name, incarnation: incarnation, log: log}
-	work := newWorkload(cfg, reporter, runtime.Version())
+	var packages Packages
+	if with, ok := runtime.(WithPackages); ok {
+		packages = with.Packages()
+	}
+	preparing := &preparations{
+		packages: packages, log: log, life: life, places: make(chan struct{}, buildsMax),
+		byLock: map[string]*preparation{}, versions: map[codeKey]*preparation{},
+	}
+	work := newWorkload(cfg, reporter, runtime.Version(), preparing)
+	preparing.changed = work.announce
 	questions := &questions{conn: conn, incarnation: incarnation, repeatEvery: cfg.ReportEvery, open: map[uint64]chan wire.CallbackResult{}}
 	s := &session{
 		log: log, life: life, conn: conn, work: work, grace: cfg.Grace, reportMax: cfg.FlushMax,
 		receiver: &receiver{
 			log: log, conn: conn, work: work, questions: questions, reporter: reporter, heartbeatEvery: cfg.HeartbeatEvery,
-			checks: &checks{runtime: runtime, conn: conn, life: life, max: cfg.CheckMax, places: make(chan struct{}, checksMax)},
-			joined: make(chan struct{}), nameTaken: make(chan struct{}),
+			checks:      &checks{runtime: runtime, conn: conn, life: life, max: cfg.CheckMax, places: make(chan struct{}, checksMax)},
+			resolutions: &resolutions{packages: packages, conn: conn, life: life, places: make(chan struct{}, resolvesMax), byRequest: map[string]*resolution{}},
+			joined:      make(chan struct{}), nameTaken: make(chan struct{}),
 		},
 		slots: &slots{
 			runtime: runtime, conn: conn, work: work, questions: questions, reporter: reporter,
@@ -59,6 +69,9 @@ func start(ctx context.Context, cfg Config, bus Bus, runtime Runtime) (*session,
 	}
 	life.Go(s.receiver.receive)
 	life.Go(s.keepTime)
+	if work.self.Packages {
+		life.Go(preparing.sweep)
+	}
 	for range cfg.Slots {
 		life.Go(s.slots.serve)
 	}

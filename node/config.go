@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"time"
 
+	"github.com/belfryhq/belfry/exec/packages"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/backup"
 	"github.com/belfryhq/belfry/node/broker"
@@ -73,6 +74,8 @@ type Config struct {
 	// Read and Write are absolute paths of files and directories that functions may use besides their own.
 	// Functions can read those in Read, and also change those in Write. Default to none.
 	Read, Write []string
+	// Packages says where the node's own executor gets the packages of functions, and where it keeps them.
+	Packages packages.Config
 	// Slots is how many runs the node's own executor runs at a time. The default depends on the machine
 	// (see exec.Config).
 	Slots int

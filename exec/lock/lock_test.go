@@ -98,8 +98,8 @@ func TestALockFitsTheDependenciesThatItWasMadeFor(t *testing.T) {
 }
 
 func TestLowestPython(t *testing.T) {
-	for requires, want := range map[string]string{">=3.8": "3.9", ">=3.11.4": "3.11", "==3.12.*": "3.12", "~=3.13": "3.13", "==3.12.1": "3.12", "<3": ""} {
-		if got := lock.LowestPython(requires); got != want {
+	for requires, want := range map[string]string{">=3.8": "3.9", ">=3.11.4": "3.11", "==3.12.*": "3.12", "~=3.13": "3.13", "": "3.13"} {
+		if got := lock.LowestPython(requires, []string{"3.14.0", "3.13.1"}); got != want {
 			t.Errorf("%s: got %q, want %q", requires, got, want)
 		}
 	}

@@ -120,13 +120,16 @@ func compare(a, b []int, width int) int {
 	return slices.Compare(slices.Concat(a, zeros)[:width], slices.Concat(b, zeros)[:width])
 }
 
-// LowestPython is the first Python, such as "3.11", that Belfry supports and requires-python allows. It is "" if that allows none.
-func LowestPython(requires string) string {
-	for minor := 9; minor < 100; minor++ {
+// LowestPython is the first Python, such as "3.11", that a lock must serve. That is the first one that requires-python allows.
+// Without requires-python it is the lowest of those present, so that packages need not support older ones.
+func LowestPython(requires string, present []string) string {
+	const first, last = 9, 99 // minor versions
+	for minor := first; minor < last; minor++ {
 		python := "3." + strconv.Itoa(minor)
-		if Allows(requires, python) || Allows(requires, python+".99") || strings.Contains(requires, python+".") && strings.Contains(requires, "==") {
+		isPresent := slices.ContainsFunc(present, func(version string) bool { return strings.HasPrefix(version, python+".") })
+		if isPresent || requires != "" && (Allows(requires, python) || Allows(requires, python+".99")) {
 			return python
 		}
 	}
-	return ""
+	return "3." + strconv.Itoa(first)
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/exec/machine"
+	"github.com/belfryhq/belfry/exec/packages"
 )
 
 // Limits and times of the runtime, each with its reason.
@@ -78,6 +79,8 @@ type Config struct {
 	// Env and Secrets are variables for functions. Each function gets those that its RunSpec names.
 	// The values of Secrets are masked in output and errors.
 	Env, Secrets map[string]string
+	// Packages says where the packages of functions come from, and where they are kept.
+	Packages packages.Config
 	// Logger gets warnings, such as that a worker ended by itself. Defaults to slog.Default().
 	Logger *slog.Logger
 }
@@ -137,5 +140,5 @@ func (c Config) Validate() error {
 	case c.Sandbox != "" && c.Sandbox.rank() < 0:
 		return fmt.Errorf("python: there is no sandbox %q: use none, process, restricted or isolated", c.Sandbox)
 	}
-	return nil
+	return c.Packages.Validate()
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"syscall"
 
@@ -130,6 +131,16 @@ func checkPaths(cfg Config, ownUsers bool) error {
 		}
 		if ownUsers && !groupMay(info, need) {
 			return cannotWrite(path, usersGroup)
+		}
+	}
+	return nil
+}
+
+// checkCache returns an error if workers with users of their own cannot reach the environments in a directory.
+func checkCache(dir string) error {
+	for at := dir; at != filepath.Dir(at); at = filepath.Dir(at) {
+		if info, err := os.Stat(at); err == nil && !groupMay(info, unix.X_OK) {
+			return fmt.Errorf("functions cannot enter %s to read their packages: run chmod a+x on it, or name another directory with --package-cache", at)
 		}
 	}
 	return nil

@@ -104,6 +104,8 @@ type Outcome struct {
 	RetryAfterMS int64 `json:"retry_after_ms,omitzero"`
 	// Snooze is set if the code has raised Snooze. The outcome is Failed, so a leader of an earlier release takes it for a Retry.
 	Snooze Snooze `json:"snooze,omitzero"`
+	// Preparing says that the attempt is HandedBack because the executor has yet to install its packages.
+	Preparing bool `json:"preparing,omitzero"`
 	// Signaled says that the attempt's process got a signal to end from another program. A service
 	// manager sends such signals to all processes of a service.
 	Signaled bool `json:"signaled,omitzero"`

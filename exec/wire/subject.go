@@ -12,6 +12,7 @@ const (
 	VerbStored    = "stored"
 	VerbCancel    = "cancel"
 	VerbCheck     = "check"
+	VerbResolve   = "resolve"
 	VerbNameTaken = "taken"
 	VerbScheduled = "scheduled"
 )

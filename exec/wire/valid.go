@@ -3,6 +3,7 @@ package wire
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode"
 )
@@ -70,6 +71,8 @@ func (a *Heartbeat) Check() error {
 		return fmt.Errorf("it has windows for %d nodes, %d are allowed", len(a.Windows), NodesMax)
 	case len(a.Attempts) > OpenAttemptsMax:
 		return fmt.Errorf("it holds %d attempts, %d are allowed", len(a.Attempts), OpenAttemptsMax)
+	case len(a.Preparing) > PreparingMax || slices.ContainsFunc(a.Preparing, func(p Preparing) bool { return len(p.Error) > PreparingErrorMax }):
+		return fmt.Errorf("it prepares more than %d versions, or has an error of more than %d bytes", PreparingMax, PreparingErrorMax)
 	}
 	for n := range a.Attempts {
 		if err := checkAttempt(a.Attempts[n].Run, a.Attempts[n].Attempt); err != nil {

@@ -73,6 +73,23 @@ func TestAnUnavailableRequestIsRepeatedWithItsID(t *testing.T) {
 	})
 }
 
+func TestARequestIsRepeatedWithProgressWhileDependenciesAreResolved(t *testing.T) {
+	inBubble(t, func(n int, _ *nats.Msg) *nats.Msg {
+		if n < 150 {
+			return failure("resolving", "503", `{"error":{"code":"resolving","message":"still at it"}}`)
+		}
+		return success(`{"id":"fun_1"}`)
+	}, func(t *testing.T, b *belfry) {
+		c := b.client()
+		defer c.Close()
+		var told []string
+		f, err := c.Functions().Create(client.WithProgress(t.Context(), func(message string) { told = append(told, message) }), api.FunctionInput{})
+		if err != nil || f.ID != "fun_1" || !slices.Equal(told, []string{"still at it", "still at it"}) {
+			t.Errorf("got %s, %v and the progress %q, want fun_1, and two messages in 15 s", f.ID, err, told)
+		}
+	})
+}
+
 func TestTheClientStopsRepeatingAnUnavailableRequest(t *testing.T) {
 	inBubble(t, func(int, *nats.Msg) *nats.Msg {
 		return failure("unavailable", "503", `{"error":{"code":"unavailable","message":"no leader"}}`)

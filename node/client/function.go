@@ -28,6 +28,11 @@ func (c *Client) FunctionTemplates(ctx context.Context) (api.FunctionTemplates, 
 	return call[api.FunctionTemplates](ctx, c, "function", "templates", struct{}{})
 }
 
+// LockFunction resolves the dependencies of code, and stores nothing.
+func (c *Client) LockFunction(ctx context.Context, in api.LockInput) (api.Locked, error) {
+	return call[api.Locked](ctx, c, "function", "lock", in)
+}
+
 // RunFunction runs a function now. With in.Wait it answers when the run has ended, or when the wait
 // is over.
 func (c *Client) RunFunction(ctx context.Context, in api.Call) (api.Run, error) {

@@ -32,7 +32,7 @@ func requestID(ctx context.Context) string {
 // does no harm.
 func IsRead(verb string) bool {
 	switch verb {
-	case "get", "list", "count", "timeline", "recent", "stats", "failures", "versions", "logs", "status", "events", "at", "verify", "seal", "preview", "test", "templates",
+	case "get", "list", "count", "timeline", "recent", "stats", "failures", "versions", "logs", "status", "events", "at", "verify", "seal", "preview", "test", "templates", "lock",
 		"messages", "unmatched", "deliveries", "backup", "token_list", "roles":
 		return true
 	}

@@ -13,8 +13,11 @@ ARG COMMIT
 RUN CGO_ENABLED=0 go build -trimpath -ldflags "-X github.com/belfryhq/belfry/cli.commit=${COMMIT}" -o /belfry ./cli/belfry
 
 FROM python:3.13-slim
+# uv installs the packages of functions. Its makers publish this wheel.
+RUN pip install --no-cache-dir --only-binary :all: uv==0.12.21
+ENV CACHE_DIRECTORY=/var/cache/belfry
 COPY --from=build /belfry /usr/local/bin/belfry
-RUN useradd --uid 10001 --user-group --no-create-home --home-dir /data belfry && install -d -o belfry -g belfry -m 0700 /data
+RUN useradd --uid 10001 --user-group --no-create-home --home-dir /data belfry && install -d -o belfry -g belfry -m 0700 /data /var/cache/belfry
 # By number, so that Kubernetes can see that it is not root.
 USER 10001:10001
 VOLUME /data

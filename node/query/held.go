@@ -82,6 +82,9 @@ func (p *present) held(id string, shown api.Status) *api.Held {
 	if f != nil && p.live.TooOld(f.Pool, job, p.state) {
 		return &api.Held{Reason: api.HeldOldExecutor}
 	}
+	if held := p.live.HeldByPackages(f, job); held != nil {
+		return held
+	}
 	if l := p.state.LimitOf(job.Target); l != nil {
 		return p.heldBy(l, p.state.GroupOf(l, job.ID))
 	}

@@ -42,7 +42,12 @@ func (d *dispatcher) claimNext(pool string, at eventlog.Time, now time.Time) boo
 		d.decider.holds++
 		return true
 	}
-	e, avoided := d.executors.roomiest(pool, next, needsOf(d.decider.state, next.Due), now)
+	passedOver, current := d.executors.unprepared(next.Due)
+	e, avoided := d.executors.roomiest(pool, next, needsOf(d.decider.state, next.Due), passedOver, now)
+	if avoided && current && len(passedOver) > 0 { // a large backlog may wait for packages, and would make each turn long
+		queue.SetLineAside(next)
+		return true
+	}
 	if avoided { // other runs may go to the executors with free slots
 		queue.SetAside(next)
 		return true

@@ -92,7 +92,7 @@ func packages() []entry {
 			sentence: "answers reads: records, lists, counts, overviews, output and the audit",
 		},
 		{
-			path: "node/service", imports: "node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/wire",
+			path: "node/service", imports: "node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
 			sentence: "takes requests, forwards them to the leader, and carries out changes",
 		},
 		{
@@ -128,9 +128,12 @@ func packages() []entry {
 		{path: "exec/wire", sentence: "the messages of executors"},
 		{path: "exec", imports: "exec/lifecycle exec/wire", sentence: "an executor: receives runs, executes them and reports the results"},
 		// exec/wire: it has the types of results, errors and output.
-		{path: "exec/python", imports: "exec exec/wire exec/python/shim exec/ansi exec/machine", sentence: "runs functions in Python"},
+		{path: "exec/python", imports: "exec exec/wire exec/python/shim exec/ansi exec/machine exec/packages", sentence: "runs functions in Python"},
 		// A package of its own, since the command line writes the wheel on Windows, too.
 		{path: "exec/python/shim", sentence: "the Python files of workers, and the wheel valstorm"},
+		{path: "exec/packages", imports: "exec/lock exec/wire", sentence: "resolves and installs the packages of functions, with uv"},
+		// A package of its own, since nodes check locks, too, and must not know uv.
+		{path: "exec/lock", pure: true, sentence: "checks the dependencies of functions, and their locks"},
 		{path: "exec/workflows", imports: everything, sentence: "examples of functions with steps, and their tests"},
 
 		// A package of its own, since cli needs it, too.
@@ -153,7 +156,7 @@ func packages() []entry {
 		// node is for belfry up, exec/process for belfry exec, node/judge for the process that judges. eventlog: it reads and prints times and durations.
 		// node/command: only the defaults of records, which an export leaves out.
 		{path: "cli/project", imports: "eventlog exec/script node/api node/command", sentence: "makes a Belfry agree with a directory of files, and the files with a Belfry"},
-		{path: "cli", imports: "cli/crontab cli/project node node/backup node/clusterkey node/datadir node/judge node/zone node/api node/client node/command node/rehearsal exec exec/wire exec/python exec/python/shim exec/process exec/address exec/credential exec/ansi eventlog exec/logging", sentence: "the belfry command"},
+		{path: "cli", imports: "cli/crontab cli/project node node/backup node/clusterkey node/datadir node/judge node/zone node/api node/client node/command node/rehearsal exec exec/wire exec/python exec/python/shim exec/process exec/lock exec/packages exec/script exec/address exec/credential exec/ansi eventlog exec/logging", sentence: "the belfry command"},
 		{path: "cli/crontab", imports: "node/api node/command/cron", pure: true, sentence: "turns a crontab into the files of a project"},
 		{path: "cli/belfry", imports: "cli", sentence: "main"},
 
@@ -164,6 +167,7 @@ func packages() []entry {
 		{path: "testing/sequence", imports: everything, sentence: "random changes, restarts, restores and upgrades of a real cluster"},
 		{path: "testing/wait", sentence: "waits until a condition holds"},
 		{path: "testing/setting", sentence: "settings of tests, such as how long they run"},
+		{path: "testing/wheels", sentence: "small Python packages and an index, for tests"},
 		{path: "testing/port", sentence: "free ports for the servers of tests"},
 		{path: "testing/history", imports: everything, sentence: "records the requests of clients and their answers, for the judge"},
 		{path: "testing/logged", sentence: "keeps log lines for tests"},

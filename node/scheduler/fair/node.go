@@ -27,6 +27,7 @@ type node struct {
 	running, waiting int32
 	// byTurn says that it shares a rate with its siblings, and not slots. There, "fewest running" would starve long runs.
 	byTurn bool
+	aside  bool // see Queue.SetLineAside
 }
 
 func (n *node) seat() *int32 { return &n.place }
@@ -52,7 +53,7 @@ func (n *node) refresh() {
 		case len(n.kids) > 0:
 			n.priority = n.kids[0].priority
 		}
-		n.parent.kids.keep(n, len(n.runs)+len(n.kids) > 0 && (n.gate == nil || n.gate.open()))
+		n.parent.kids.keep(n, len(n.runs)+len(n.kids) > 0 && !n.aside && (n.gate == nil || n.gate.open()))
 	}
 }
 

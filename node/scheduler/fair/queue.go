@@ -23,17 +23,18 @@ const (
 
 // Queue has the jobs that are due and have not started. It is not safe for concurrent use.
 type Queue struct {
-	state   *projection.State
-	pools   map[string]*node
-	flows   map[string]*flow // by the id of the limit, the function or the automation
-	limits  map[string]*flow // those of limits
-	running map[string]*node // the leaves of the open attempts, by job
-	timers  seatHeap[*gate]  // gates that have runs, and open later
-	aside   []Choice
-	turn    uint64
-	now     eventlog.Time
-	stalled bool // see Advance
-	behind  bool // the clock has gone back a little, and has not reached now again
+	state      *projection.State
+	pools      map[string]*node
+	flows      map[string]*flow // by the id of the limit, the function or the automation
+	limits     map[string]*flow // those of limits
+	running    map[string]*node // the leaves of the open attempts, by job
+	timers     seatHeap[*gate]  // gates that have runs, and open later
+	aside      []Choice
+	linesAside []*node
+	turn       uint64
+	now        eventlog.Time
+	stalled    bool // see Advance
+	behind     bool // the clock has gone back a little, and has not reached now again
 }
 
 // New makes an empty queue for the jobs of a state.
@@ -201,7 +202,7 @@ func (q *Queue) First(pool string) (_ Choice, any bool) {
 	// The lines of a bounded group take turns. Else the line with the fewest running attempts would get all its starts.
 	if each := leaf.gate.bound(); each != (projection.Bound{}) {
 		for other := leaf.gate.nodes; other != nil; other = other.sibling {
-			if other.place > 0 && other.parent.parent == leaf.parent.parent && other.ahead(leaf, each.Step > 0 || leaf.byTurn) {
+			if other.place > 0 && !other.parent.aside && other.parent.parent == leaf.parent.parent && other.ahead(leaf, each.Step > 0 || leaf.byTurn) {
 				leaf = other
 			}
 		}
@@ -241,6 +242,13 @@ func (q *Queue) SetAside(c Choice) {
 	q.aside = append(q.aside, c)
 }
 
+// SetLineAside is SetAside for a run and all others of its line. It takes the same time for any number of them.
+func (q *Queue) SetLineAside(c Choice) {
+	line := c.leaf.parent
+	line.aside, q.linesAside = true, append(q.linesAside, line)
+	line.refresh()
+}
+
 // Restore returns the runs that were set aside.
 func (q *Queue) Restore() {
 	for _, c := range q.aside {
@@ -248,5 +256,9 @@ func (q *Queue) Restore() {
 			c.leaf.gate.flow.place(c.Due, c.Group)
 		}
 	}
-	q.aside = nil
+	for _, line := range q.linesAside {
+		line.aside = false
+		line.refresh()
+	}
+	q.aside, q.linesAside = nil, nil
 }

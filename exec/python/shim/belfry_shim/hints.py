@@ -13,7 +13,7 @@ _CHAIN_MAX = 10
 
 
 class Hints:
-    def __init__(self, processes, files, level="none", directory="/", writable=(), file_size=0, readable=()):
+    def __init__(self, processes, files, level="none", directory="/", writable=(), file_size=0, readable=(), packages=""):
         self.processes = processes
         self.files = files
         self.file_size = file_size
@@ -22,6 +22,7 @@ class Hints:
         self._isolated = level == "isolated"
         self._writable = (directory, *writable)
         self._readable = readable
+        self._packages = packages
 
     def hint(self, error):
         """Returns what to do about an error, or ""."""
@@ -29,6 +30,8 @@ class Hints:
             return ""
         if isinstance(error, Retry) and run.max_attempts and run.attempt >= run.max_attempts:
             return "this was the last attempt that `retry` allows, raise its max_attempts"
+        if self._packages and isinstance(error, ModuleNotFoundError):
+            return "a function with dependencies has only those packages: add this one to its dependencies"
         number = error.errno if isinstance(error, OSError) else 0
         if number == errno.EAGAIN and isinstance(error, BlockingIOError) or (
             isinstance(error, RuntimeError) and str(error).startswith("can't start new thread")

@@ -1,0 +1,95 @@
+package scheduler_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/projection"
+)
+
+const locked = eventlog.PrefixFunction + "locked"
+
+func (h *harness) createLocked() {
+	h.t.Helper()
+	c, err := command.NewCreate(h.by("admin"), eventlog.EntityFunction, request(api.FunctionInput{Name: new("locked"), Code: new("code"), Lock: new("# a lock")}), locked)
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	h.do(c)
+}
+
+// announces sets what an executor says about packages.
+func announces(uv bool, preparing ...wire.Preparing) func(*executor) {
+	return func(e *executor) {
+		e.mu.Lock()
+		defer e.mu.Unlock()
+		e.changeHeartbeat = func(beat *wire.Heartbeat) {
+			beat.Steps, beat.Approvers, beat.Files, beat.Packages, beat.Preparing = true, true, true, uv, preparing
+		}
+	}
+}
+
+func TestAnExecutorThatPreparesIsPassedOverForThatVersionOnly(t *testing.T) {
+	withScheduler(t, func(t *testing.T, h *harness) {
+		ready := false // time passes between its uses
+		e := h.startExecutor("e", "i1", 1, func(r wire.Run) (wire.Outcome, time.Duration) {
+			if r.Function == locked && !ready {
+				return wire.Outcome{Kind: wire.HandedBack, Preparing: true}, 0
+			}
+			return succeed(0)(r)
+		}, announces(true))
+		defer e.kill()
+		h.createLocked()
+		h.createFunction("hello", "code")
+		h.createItems(50, "locked")
+		h.do(h.newItem("other", "hello", 0))
+		time.Sleep(50 * time.Millisecond) // before a heartbeat, and before the end of a backoff
+		if got := h.status(eventlog.PrefixItem + "other"); got != projection.Completed || len(e.runs()) != 2 {
+			t.Errorf("the other function is %s after %d runs, want that it follows one that was handed back", got, len(e.runs()))
+		}
+		announces(true, wire.Preparing{Function: locked, Version: 1})(e)
+		if time.Sleep(time.Minute); len(e.runs()) != 2 {
+			t.Errorf("the executor got %d runs while it prepared", len(e.runs())-2)
+		}
+		ready = true
+		announces(true, wire.Preparing{Function: locked, Version: 2})(e)
+		time.Sleep(2 * wire.HeartbeatEvery)
+		if got := h.status(eventlog.PrefixItem + "0000000000000049"); got != projection.Completed {
+			t.Errorf("the last run is %s, want completed", got)
+		}
+		h.judge()
+	})
+}
+
+func TestWhichExecutorGetsARunWithPackages(t *testing.T) {
+	preparing, failing := announces(true, wire.Preparing{Function: locked, Version: 1}), announces(true, wire.Preparing{Function: locked, Version: 1, Failing: true})
+	for name, c := range map[string]struct {
+		large, small func(*executor)
+		want         [2]int // the runs of the large and of the small executor
+	}{
+		"one without uv gets none":                     {announces(false), announces(true), [2]int{0, 3}},
+		"one that prepares gets none":                  {preparing, announces(true), [2]int{0, 3}},
+		"one that fails gets none beside a ready one":  {failing, announces(true), [2]int{0, 3}},
+		"one that fails gets none while another tries": {failing, preparing, [2]int{0, 0}},
+		"one that fails gets them if no other can":     {failing, announces(false), [2]int{3, 0}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withScheduler(t, func(t *testing.T, h *harness) {
+				large, small := h.startExecutor("large", "i1", 8, succeed(time.Second), c.large), h.startExecutor("small", "i1", 1, succeed(time.Second), c.small)
+				defer large.kill()
+				defer small.kill()
+				time.Sleep(time.Second)
+				h.createLocked()
+				h.createItems(3, "locked")
+				time.Sleep(10 * time.Second)
+				if got := [2]int{len(large.runs()), len(small.runs())}; got != c.want {
+					t.Errorf("the executors got %v runs, want %v", got, c.want)
+				}
+			})
+		})
+	}
+}
