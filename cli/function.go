@@ -14,6 +14,12 @@ import (
 func functionVerbs() verb {
 	n := entityOf[api.Function](eventlog.EntityFunction, nil, flags{
 		"code": {textField("file", "the `FILE` with the code; - for standard input").as("code").by(func(s *session, flag string) (any, error) { return s.line.file(flag) })},
+		"lock": {textField("lock", "the `FILE` with the exact versions of its packages; '' for the newest ones (default: Belfry keeps or makes one)").by(func(s *session, flag string) (any, error) {
+			if s.line.flags.String(flag) == "" {
+				return "", nil
+			}
+			return s.line.file(flag)
+		})},
 		"env": {{
 			Flag:  &cli.StringSliceFlag{Name: "env", Usage: "`NAME` of a variable of the executor that the code gets; repeat it for more; '' for none"},
 			value: func(s *session, flag string) (any, error) { return envNames(s.line.flags.StringSlice(flag)), nil },

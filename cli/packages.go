@@ -3,11 +3,18 @@
 package cli
 
 import (
+	"context"
+	"fmt"
 	"strings"
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/belfryhq/belfry/exec/lock"
 	"github.com/belfryhq/belfry/exec/packages"
+	"github.com/belfryhq/belfry/exec/python"
+	"github.com/belfryhq/belfry/exec/script"
+	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/rehearsal"
 )
 
 const packagePasswordFlag = "package-password-file"
@@ -37,4 +44,40 @@ func packageConfig(flags *cli.Context) (cfg packages.Config, _ error) {
 		return cfg, usagef("%v", err)
 	}
 	return cfg, nil
+}
+
+// installFor installs the packages of the functions in a rehearsal, and gives a lock to those that need one.
+func installFor(ctx context.Context, term *terminal, runtime *python.Runtime, all *rehearsal.Script) error {
+	functions := []*rehearsal.Function{&all.Function}
+	for n := range all.Called {
+		functions = append(functions, &all.Called[n])
+	}
+	for _, f := range functions {
+		if err := install(ctx, term, runtime, f); err != nil {
+			return fmt.Errorf("%s: %w", f.Name, err)
+		}
+	}
+	return nil
+}
+
+func install(ctx context.Context, term *terminal, runtime *python.Runtime, f *rehearsal.Function) error {
+	block, err := script.Parse(f.Code)
+	if err != nil || f.Lock == "" && (!block.Belfry || len(block.Dependencies) == 0) {
+		return err
+	}
+	term.note("installing the packages of %s", f.Name)
+	if f.Lock == "" {
+		lowest := lock.LowestPython(block.RequiresPython, []string{runtime.Version()})
+		if f.Lock, err = runtime.Packages().Resolve(ctx, wire.Resolve{Dependencies: block.Dependencies, Python: lowest}); err != nil {
+			return err
+		}
+	}
+	l, err := lock.Parse(f.Lock)
+	if err == nil {
+		err = l.Fits(block.Dependencies)
+	}
+	if err != nil {
+		return err
+	}
+	return runtime.Packages().Build(ctx, f.Lock)
 }

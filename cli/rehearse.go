@@ -44,7 +44,7 @@ The status is 1 if the plays differ, if the run fails, or if it would wait for e
 			intFlag("max-waits", "give up on a run after `N` waits", fmt.Sprint(rehearsal.DefaultWaitsMax)),
 			&cli.StringSliceFlag{Name: "env", Usage: "`NAME` of a variable that the code gets; repeat it for more", DefaultText: "all in the files"},
 			envFile(), secretsFile(), pythonProgram(), sandboxLevel(),
-		}, sandboxPathFlags()...),
+		}, append(sandboxPathFlags(), packageFlags()...)...),
 		do: rehearse,
 	}
 }
@@ -68,6 +68,9 @@ func rehearse(ctx context.Context, s *session) error {
 		return err
 	}
 	defer func() { _ = runtime.Close() }() // at worst, a temporary directory stays
+	if err := installFor(ctx, s.term, runtime, &script); err != nil {
+		return err
+	}
 	report, err := rehearsal.Play(ctx, rehearsal.Runtimes{First: runtime, Second: runtime}, script)
 	if errors.Is(err, context.Canceled) {
 		err = errors.New("interrupted")
@@ -89,7 +92,10 @@ func rehearsalPython(s *session) (cfg python.Config, err error) {
 	if cfg.Env, cfg.Secrets, err = functionEnv(flags, cfg.Logger); err != nil {
 		return cfg, err
 	}
-	cfg.Read, cfg.Write, err = sandboxPaths(flags, flags.String("env-file"), flags.String("secrets-file"))
+	if cfg.Packages, err = packageConfig(flags); err != nil {
+		return cfg, err
+	}
+	cfg.Read, cfg.Write, err = sandboxPaths(flags, flags.String("env-file"), flags.String("secrets-file"), flags.String(packagePasswordFlag))
 	return cfg, err
 }
 

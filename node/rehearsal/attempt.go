@@ -103,7 +103,7 @@ func broken(ctx context.Context, outcome wire.Outcome) error {
 func (a *attempt) spec(f *projection.Function) (wire.RunSpec, error) {
 	state := a.play.state
 	spec, err := scheduler.SpecOf(state, a.job, f, state.UserByRef(a.job.Runner, true))
-	spec.Code, spec.Files = f.Code, wire.FilesOf(f.Files)
+	spec.Code, spec.Files, spec.Lock = f.Code, wire.FilesOf(f.Files), f.Lock
 	spec.Rehearsal, spec.Link = wire.RehearsalReal, site+"/runs/"+spec.Run
 	return spec, err
 }

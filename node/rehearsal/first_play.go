@@ -102,7 +102,7 @@ func (p *firstPlay) send(signal command.SignalRun) error {
 
 func (p *firstPlay) create(by command.By, f Function, id string) error {
 	in := p.script.Settings
-	in.Name, in.Files, in.Code = &f.Name, &f.Files, new(cmp.Or(f.Code, "# it has a fixed result"))
+	in.Name, in.Files, in.Lock, in.Code = &f.Name, &f.Files, &f.Lock, new(cmp.Or(f.Code, "# it has a fixed result"))
 	request, err := json.Marshal(in)
 	if err != nil {
 		return err

@@ -45,6 +45,7 @@ type Script struct {
 type Function struct {
 	Name, Code string
 	Files      map[string]string
+	Lock       string // the runtimes must have its packages
 	Result     jsontext.Value
 }
 
@@ -106,7 +107,7 @@ func check(ctx context.Context, runtime exec.Runtime, f Function) (warnings []st
 		return nil, fmt.Errorf("checking %s: %w", f.Name, err)
 	case flaw != nil:
 		return nil, fmt.Errorf("%s: %s", flaw.Place(f.Name), flaw.Message)
-	case len(checked.Missing) > 0:
+	case len(checked.Missing) > 0 && f.Lock == "":
 		warnings = append(warnings, fmt.Sprintf("%s: %s does not find %s: install what is missing", f.Name, checked.Python, strings.Join(checked.Missing, ", ")))
 	}
 	for _, warning := range checked.Warnings {

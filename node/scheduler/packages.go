@@ -36,13 +36,20 @@ type readiness struct {
 // readinessFor finds the executors that lack the packages of a version. One that has failed for long gets the runs, and fails
 // them, only if all others have failed, too.
 func (x *executors) readinessFor(f *projection.Function, version int) (r readiness) {
+	lock := f.Lock
+	if version != f.Version {
+		lock = x.decider.state.Version(f.ID, version).Lock
+	}
+	if lock == "" {
+		return readiness{served: true}
+	}
 	var failing []*executor
 	for _, e := range x.byName {
 		all := e.preparing[f.ID]
 		n := slices.IndexFunc(all, func(p wire.Preparing) bool { return p.Version == version })
 		switch {
 		case e.pool != f.Pool:
-		case !e.packages && f.Lock != "" && version == f.Version: // for an older version, it hands the first attempt back
+		case !e.packages:
 			r.lacking = append(r.lacking, e)
 		case n >= 0 && all[n].Failing:
 			failing = append(failing, e)
@@ -63,31 +70,14 @@ func (x *executors) readinessFor(f *projection.Function, version int) (r readine
 // unprepared returns the executors that lack the packages of a due job. current says that the job runs the newest version.
 func (x *executors) unprepared(due *projection.Due) (_ []*executor, current bool) {
 	f := x.decider.state.FunctionByRef(due.Target, true)
-	if f == nil || due.StartsCalls || f.Lock == "" && !due.NeedsSteps {
+	if f == nil || f.Lock == "" && !due.NeedsSteps {
 		return nil, true
 	}
 	version := f.Version
-	if due.NeedsSteps && x.anyPrepares(f.ID) { // reading the job may take a read of the store
-		version = versionOf(f, x.decider.state.Job(due.ID))
+	if due.NeedsSteps { // reading the job may take a read of the store
+		version = cmp.Or(x.decider.state.Job(due.ID).Pinned(), version)
 	}
 	return x.readinessFor(f, version).lacking, version == f.Version
-}
-
-func (x *executors) anyPrepares(function string) bool {
-	for _, e := range x.byName {
-		if len(e.preparing[function]) > 0 {
-			return true
-		}
-	}
-	return false
-}
-
-// versionOf is the version in which a job runs next.
-func versionOf(f *projection.Function, job *projection.Job) int {
-	if job.HasSteps() {
-		return job.Pinned()
-	}
-	return f.Version
 }
 
 // HeldByPackages says why a due job waits if no executor has its packages. Otherwise it is nil. f may be nil.
@@ -95,7 +85,7 @@ func (l Live) HeldByPackages(f *projection.Function, job *projection.Job) *api.H
 	if f == nil {
 		return nil
 	}
-	r := l.dispatcher.executors.readinessFor(f, versionOf(f, job))
+	r := l.dispatcher.executors.readinessFor(f, cmp.Or(job.Pinned(), f.Version))
 	switch {
 	case r.served:
 		return nil

@@ -48,7 +48,7 @@ func TestAnExecutorThatPreparesIsPassedOverForThatVersionOnly(t *testing.T) {
 		h.createItems(50, "locked")
 		h.do(h.newItem("other", "hello", 0))
 		time.Sleep(50 * time.Millisecond) // before a heartbeat, and before the end of a backoff
-		if got := h.status(eventlog.PrefixItem + "other"); got != projection.Completed || len(e.runs()) != 2 {
+		if got := h.status("other"); got != projection.Completed || len(e.runs()) != 2 {
 			t.Errorf("the other function is %s after %d runs, want that it follows one that was handed back", got, len(e.runs()))
 		}
 		announces(true, wire.Preparing{Function: locked, Version: 1})(e)
@@ -58,7 +58,7 @@ func TestAnExecutorThatPreparesIsPassedOverForThatVersionOnly(t *testing.T) {
 		ready = true
 		announces(true, wire.Preparing{Function: locked, Version: 2})(e)
 		time.Sleep(2 * wire.HeartbeatEvery)
-		if got := h.status(eventlog.PrefixItem + "0000000000000049"); got != projection.Completed {
+		if got := h.status("0000000000000049"); got != projection.Completed {
 			t.Errorf("the last run is %s, want completed", got)
 		}
 		h.judge()

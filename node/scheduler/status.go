@@ -20,6 +20,8 @@ type Status struct {
 	Executors []api.ExecStatus
 	// KnowsFiles says, by name, whether an executor knows the files and the lock of a function.
 	KnowsFiles map[string]bool
+	// HasUV says, by name, whether an executor can install packages.
+	HasUV map[string]bool
 	// Pools are those that have live executors, or had something to run.
 	Pools     map[string]PoolStatus
 	Items     map[api.Status]int
@@ -43,7 +45,7 @@ func (s *Scheduler) Status(ctx context.Context) Status {
 }
 
 func (d *dispatcher) status() Status {
-	st := Status{Items: map[api.Status]int{}, Pools: map[string]PoolStatus{}, KnowsFiles: map[string]bool{}}
+	st := Status{Items: map[api.Status]int{}, Pools: map[string]PoolStatus{}, KnowsFiles: map[string]bool{}, HasUV: map[string]bool{}}
 	for name := range d.decider.ready.Pools() {
 		if name != fair.NoPool {
 			st.Pools[name] = PoolStatus{}
@@ -51,7 +53,7 @@ func (d *dispatcher) status() Status {
 	}
 	for _, e := range d.executors.byName {
 		alive := time.Since(e.seen) < d.cfg.lostAfter()
-		st.KnowsFiles[e.id.name] = e.knows.files
+		st.KnowsFiles[e.id.name], st.HasUV[e.id.name] = e.knows.files, e.packages
 		st.Executors = append(st.Executors, api.ExecStatus{
 			Name: e.id.name, Pool: e.pool, Slots: e.slots, Busy: e.busy, Python: e.python, Alive: alive,
 		})

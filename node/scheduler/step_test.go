@@ -230,7 +230,9 @@ func TestAnExecutorThatKnowsNoFilesGetsNoVersionWithThem(t *testing.T) {
 	for name, in := range map[string]api.FunctionInput{"files": {Files: &map[string]string{"a.py": ""}}, "a lock": {Lock: new(lockOfA)}} {
 		t.Run(name, func(t *testing.T) {
 			withPlayer(t, func(h *harness, p *player, _ *executor) {
-				knowsFiles := func(e *executor) { e.changeHeartbeat = func(h *wire.Heartbeat) { h.Steps, h.Approvers, h.Files = true, true, true } }
+				knowsFiles := func(e *executor) {
+					e.changeHeartbeat = func(h *wire.Heartbeat) { h.Steps, h.Approvers, h.Files = true, true, true }
+				}
 				h.createFunction("f", "valstorm.step a\nvalstorm.sleep 1m")
 				h.updateFunction("f", in)
 				h.do(h.newItem("one", "f", time.Second))

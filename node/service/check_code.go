@@ -30,33 +30,15 @@ func (c *codeChecker) check(ctx context.Context, name string, f *eventlog.Functi
 		return "", err
 	}
 	pool := f.Pool
-	st, busy := schedulerStatus(ctx, c.scheduler)
-	if busy != nil {
-		return "", busy
-	}
-	executors := st.In(pool)
-	if len(executors) == 0 {
-		return "", api.Errorf(api.Unavailable, "pool", "no executor of pool %q is alive to check the code: start one, or choose another pool", pool)
-	}
-	if len(f.Files) > 0 || f.Lock != "" {
-		if executors = slices.DeleteFunc(executors, func(name string) bool { return !st.KnowsFiles[name] }); len(executors) == 0 {
-			return "", api.Errorf(api.Unavailable, "pool", "the executors of pool %q are too old for files and packages: upgrade one, or choose another pool", pool)
-		}
+	_, executors, err := c.executorsOf(ctx, pool, len(f.Files) > 0 || f.Lock != "")
+	if err != nil {
+		return "", err
 	}
 	body, err := json.Marshal(wire.Check{Name: name, Code: f.Code, Files: wire.FilesOf(f.Files)})
 	if err != nil {
 		return "", api.Errorf(api.Invalid, "code", "the code cannot be sent: %v", err)
 	}
-	var executor string
-	var reply *nats.Msg
-	for _, executor = range executors {
-		question := nats.NewMsg(c.prefix.ExecSubject(executor, wire.VerbCheck))
-		question.Data = body
-		reply, err = c.conn.RequestMsgWithContext(ctx, question)
-		if !errors.Is(err, nats.ErrNoResponders) { // else it has just ended
-			break
-		}
-	}
+	executor, reply, err := c.ask(ctx, executors, wire.VerbCheck, body)
 	if err != nil {
 		return "", api.Errorf(api.Unavailable, "code", "executor %s did not check the code in time: try again", executor)
 	}
@@ -67,6 +49,9 @@ func (c *codeChecker) check(ctx context.Context, name string, f *eventlog.Functi
 	case checked.Unavailable != "":
 		return "", api.Errorf(api.Unavailable, "code", "executor %s could not check the code: %s; try again", executor, checked.Unavailable)
 	case checked.Error == nil:
+		if f.Lock != "" { // only its installed packages would tell which modules it has
+			checked.Missing = nil
+		}
 		return noteOn(checked, pool), nil
 	}
 	return "", invalidCode(name, checked.Error)
@@ -82,6 +67,34 @@ func invalidCode(function string, flaw *wire.CodeError) error {
 	}
 	err.File, err.Line = flaw.File, flaw.Line
 	return err
+}
+
+// executorsOf returns the live executors of a pool, at least one. With files, they know the files and the lock of a function.
+func (c *codeChecker) executorsOf(ctx context.Context, pool string, files bool) (st scheduler.Status, executors []string, _ error) {
+	st, busy := schedulerStatus(ctx, c.scheduler)
+	if busy != nil {
+		return st, nil, busy
+	}
+	if executors = st.In(pool); len(executors) == 0 {
+		return st, nil, api.Errorf(api.Unavailable, "pool", "no executor of pool %q is alive to check the code: start one, or choose another pool", pool)
+	}
+	if executors = slices.DeleteFunc(executors, func(name string) bool { return files && !st.KnowsFiles[name] }); len(executors) == 0 {
+		return st, nil, api.Errorf(api.Unavailable, "pool", "the executors of pool %q are too old for files and packages: upgrade one, or choose another pool", pool)
+	}
+	return st, executors, nil
+}
+
+// ask sends a question to the first of the executors that still listens.
+func (c *codeChecker) ask(ctx context.Context, executors []string, verb string, body []byte) (executor string, reply *nats.Msg, err error) {
+	for _, executor = range executors {
+		question := nats.NewMsg(c.prefix.ExecSubject(executor, verb))
+		question.Data = body
+		reply, err = c.conn.RequestMsgWithContext(ctx, question)
+		if !errors.Is(err, nats.ErrNoResponders) { // else it has just ended
+			break
+		}
+	}
+	return executor, reply, err
 }
 
 // noteOn says what may keep valid code from working, with a line for each matter.

@@ -26,7 +26,7 @@ type functions struct {
 func (h *functions) verbs() map[string]verb {
 	return map[string]verb{
 		"create": h.create, "update": h.update, "versions": queries(h.reader, h.reader.Versions), "run": decoded(h.reader, h.records.run),
-		"templates": decoded(h.reader, h.templates),
+		"templates": decoded(h.reader, h.templates), "lock": decoded(h.reader, h.lock),
 	}
 }
 
@@ -36,14 +36,17 @@ func (h *functions) templates(ctx context.Context, r *request, _ api.TemplatesIn
 }
 
 func (h *functions) create(ctx context.Context, r *request) (any, error) {
-	c, err := command.NewCreateOf(h.changer.by(r), eventlog.EntityFunction, r.body, h.scheduler.NewID(eventlog.PrefixFunction))
+	id := h.scheduler.NewID(eventlog.PrefixFunction)
+	c, err := command.NewCreateOf(h.changer.by(r), eventlog.EntityFunction, r.body, id)
 	if err == nil {
 		err = h.scheduler.CheckLeader() // it has the code checked
 	}
 	if err != nil {
 		return nil, err
 	}
-	return h.withCode(ctx, r, c, c.Name(), c.Function())
+	return h.withCode(ctx, r, c.Name(), new(eventlog.FunctionSpec), c.Function(), func(body command.Body) (command.Command, error) {
+		return command.NewCreateOf(h.changer.by(r), eventlog.EntityFunction, body, id)
+	})
 }
 
 func (h *functions) update(ctx context.Context, r *request) (any, error) {
@@ -56,6 +59,7 @@ func (h *functions) update(ctx context.Context, r *request) (any, error) {
 	}
 	// The check runs on the pool that the function will have.
 	var name string
+	var old eventlog.FunctionSpec
 	var changed *eventlog.FunctionSpec // nil unless it is a new version
 	if err := h.scheduler.Read(ctx, func(st *projection.State) {
 		f := st.FunctionByRef(c.ID, true)
@@ -65,35 +69,49 @@ func (h *functions) update(ctx context.Context, r *request) (any, error) {
 		next := f.FunctionSpec
 		_ = eventlog.Merge(&next, c.Fields.JSON, nil)  // the decision returns the error
 		next.Pool = cmp.Or(next.Pool, api.DefaultPool) // null resets it
-		if name = f.Name; !next.SameVersion(f.FunctionSpec) {
+		if name, old = f.Name, f.FunctionSpec; !next.SameVersion(f.FunctionSpec) {
 			changed = &next
 		}
 	}); err != nil {
 		return nil, err
 	}
-	answer, err := h.withCode(ctx, r, c, name, changed)
+	answer, err := h.withCode(ctx, r, name, &old, changed, func(body command.Body) (command.Command, error) {
+		return command.NewUpdate(h.changer.by(r), eventlog.EntityFunction, body, "")
+	})
 	if f, ok := answer.(*api.Function); ok && changed != nil {
 		f.Note = strings.TrimSpace(f.Note + "\n" + oldCodeNote(ctx, h.reader, r, f.ID, f.Version))
 	}
 	return answer, err
 }
 
-// withCode checks a new version, if any, on its pool, then decides the command. It does not check the code of a
-// repeated request again.
-func (h *functions) withCode(ctx context.Context, r *request, c command.Command, name string, version *eventlog.FunctionSpec) (any, error) {
+// withCode locks and checks a new version, if any, on its pool. Then it decides the command that read makes of the request with
+// that lock. It does not check the code of a repeated request again.
+func (h *functions) withCode(ctx context.Context, r *request, name string, old, version *eventlog.FunctionSpec, read func(command.Body) (command.Command, error)) (any, error) {
 	past, err := h.changer.past(ctx, r)
 	if err != nil {
 		return nil, err
 	}
-	var note string
+	var note, lockNote string
+	body := r.body
 	if version != nil && len(past) == 0 {
+		if version.Lock, lockNote, err = h.checker.lockOf(ctx, name, old, version, body.Has("lock")); err != nil {
+			return nil, err
+		}
+		// Also an unchanged lock: another update may store other code and its lock meanwhile.
+		if version.Lock != "" || old.Lock != "" {
+			body = body.With(map[string]string{"lock": version.Lock})
+		}
 		if note, err = h.checker.check(ctx, name, version); err != nil {
 			return nil, err
 		}
 	}
+	c, err := read(body)
+	if err != nil {
+		return nil, err
+	}
 	answer, err := h.changer.change(ctx, r, c)
 	if f, ok := answer.(*api.Function); ok {
-		f.Note = note
+		f.Note = strings.TrimSpace(lockNote + "\n" + note)
 	}
 	return answer, err
 }

@@ -76,17 +76,14 @@ func (c *codeChecker) checkLock(ctx context.Context, f *eventlog.FunctionSpec, b
 
 // installers returns the live executors of a pool that have uv, and a Python that the block allows. There is at least one.
 func (c *codeChecker) installers(ctx context.Context, pool string, block script.Block) (all []api.ExecStatus, _ error) {
-	st, busy := schedulerStatus(ctx, c.scheduler)
-	if busy != nil {
-		return nil, busy
+	st, live, err := c.executorsOf(ctx, pool, true)
+	if err != nil {
+		return nil, err
 	}
-	none := api.Errorf(api.Unavailable, "pool", "no executor of pool %q is alive to resolve the dependencies: start one, or choose another pool", pool)
-	if len(st.In(pool)) > 0 {
-		none = api.Errorf(api.PackagesUnavailable, "code", "packages need uv, and no executor of pool %q has it in its PATH: install uv there, and restart the executor", pool)
-	}
+	none := api.Errorf(api.PackagesUnavailable, "", "packages need uv, and no executor of pool %q has it in its PATH: install uv there, and restart the executor", pool)
 	for _, e := range st.Executors {
 		switch {
-		case e.Pool != pool || !e.Alive || !st.HasUV[e.Name]:
+		case !slices.Contains(live, e.Name) || !st.HasUV[e.Name]:
 		case lock.Allows(block.RequiresPython, e.Python):
 			all = append(all, e)
 		default:

@@ -39,7 +39,7 @@ func storeCode(t testing.TB, c *client.Client, name, code string) api.Function {
 // callFunction starts a run. With a result, it waits for the end and compares.
 func callFunction(t testing.TB, c *client.Client, name, result string) api.Run {
 	t.Helper()
-	in := api.Call{Name: name}
+	in := api.Call{ID: name}
 	if result != "" {
 		in.Wait = "1m"
 	}
@@ -53,7 +53,7 @@ func callFunction(t testing.TB, c *client.Client, name, result string) api.Run {
 func awaitRun(t testing.TB, c *client.Client, id, what string, holds func(api.Run) bool) {
 	t.Helper()
 	wait.Until(t, what, func() bool {
-		run, err := c.Runs().Get(wait.Context(t), id)
+		run, err := c.GetRun(wait.Context(t), id)
 		return err == nil && holds(run)
 	})
 }
