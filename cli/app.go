@@ -43,6 +43,7 @@ belfry item create --name greet --in 10s --function hello --data '{"to": "Ann"}'
 		automationVerbs(),
 		runVerbs(),
 		applyVerb(),
+		lockVerb(),
 		exportVerb(),
 		userVerbs(),
 		loginVerb(),

@@ -71,6 +71,9 @@ func TestEveryVerbHasACommand(t *testing.T) {
 			if entity == "cluster" && strings.HasSuffix(verb, "backup") {
 				continue // belfry backup sends both
 			}
+			if entity == "function" && verb == "lock" {
+				continue // belfry lock sends it
+			}
 			group := app.Command(entity)
 			if rest, ok := strings.CutPrefix(verb, "token_"); ok {
 				group, verb = group.Command("token"), rest

@@ -70,7 +70,7 @@ func Parse(text string) (l Lock, _ error) {
 		if whole := strings.Join(strings.Fields(entry.String()), " "); whole != "" {
 			p, err := parsePin(whole)
 			if err != nil {
-				return Lock{}, fmt.Errorf("line %d of the lock %w: make the lock with belfry lock", first, err)
+				return Lock{}, fmt.Errorf("line %d of the lock %w: repair it, or make a new lock with belfry lock --upgrade", first, err)
 			}
 			l.pins = append(l.pins, p)
 		}

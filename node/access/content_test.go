@@ -19,7 +19,7 @@ func TestEachFieldIsHarmlessOrContent(t *testing.T) {
 		"Failure": "id name error", "ResolvedFailure": "id error", "FailedRule": "error",
 		"User": "email organization_id organization_name permissions",
 		"Hook": "subject subject_from id_from signature secret url note",
-		"Held": "group", "GroupUse": "group", "LimitPaused": "group reason", "Backfill": "reason", "Applied": "sent stored",
+		"Held": "group error", "GroupUse": "group", "LimitPaused": "group reason", "Backfill": "reason", "Applied": "sent stored",
 	}
 	for of, declared := range harmless() {
 		var all []string

@@ -130,6 +130,9 @@ func (h *functions) lock(ctx context.Context, r *request, in api.LockInput) (any
 	if err != nil || len(block.Dependencies) == 0 {
 		return api.Locked{}, err
 	}
+	if _, err := lock.Parse(in.Prefer); err != nil { // such as after a merge conflict: all versions would change silently
+		return nil, api.Errorf(api.Invalid, "prefer", "%v", err)
+	}
 	text, err := h.checker.resolve(ctx, cmp.Or(in.Name, "the code"), cmp.Or(in.Pool, api.DefaultPool), block, in.Prefer)
 	return api.Locked{Lock: text}, err
 }

@@ -151,6 +151,7 @@ var exampleRequests = []struct{ name, verb, id, body string }{
 	{"", "trigger.backfill", "bf", `{"id":"$t","from":"1997-01-01"}`},
 	{"", "trigger.backfill", "bf", `{"id":"$t","from":"1997-01-01"}`},
 	{"", "trigger.backfill", "", `{"id":"$t","cancel":true}`},
+	{"", "function.lock", "", `{"code":"x"}`},
 	{"", "function.templates", "", `{}`},
 	{"", "function.delete", "", `{"id":"$f"}`},
 	{"", "trigger.delete", "", `{"id":"$t"}`},

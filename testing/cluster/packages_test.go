@@ -158,6 +158,41 @@ func TestSlowAndFailingIndexesHoldOnlyTheRunsThatNeedThem(t *testing.T) {
 	awaitRun(t, c, run.ID, "the executor with the packages does the work", func(r api.Run) bool { return r.Status == api.Completed && r.Executor == "a" })
 }
 
+func TestAProjectKeepsItsLocksInFiles(t *testing.T) {
+	t.Parallel()
+	index, dir := greetIndex(t), t.TempDir()
+	flags := []string{"--package-index", index.Dir, "--package-cache", wheels.Cache(t)}
+	p := start(cluster.New(t, flags...))
+	write := func(name, text string) {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	want := func(part string, status int, args ...string) {
+		t.Helper()
+		out, errs, got := p.Belfry(args...)
+		lock, _ := os.ReadFile(filepath.Join(dir, "hello.lock"))
+		if all := out + errs + string(lock); got != status || !strings.Contains(all, part) {
+			t.Errorf("belfry %s ends with %d and\n%s\nwant %d and %q", args, got, all, status, part)
+		}
+	}
+	write("belfry.toml", `project = "shop"`)
+	write("hello.py", wheels.Block("greet<2")+greetVersion)
+	want("greet==1", 0, "lock", dir)
+	write("hello.py", wheels.Block("greet", "other")+greetVersion)
+	want("run belfry lock", 1, "apply", dir)
+	want("greet==1", 0, "lock", dir)
+	want("unchanged", 0, "lock", dir)
+	want("hello", 0, "apply", dir)
+	want(`"1"`, 0, "function", "run", "hello", "--wait")
+	want(`"1"`, 0, append([]string{"function", "rehearse", filepath.Join(dir, "hello.py")}, flags...)...)
+	write("hello.lock", "<<<<<<< HEAD\n")
+	want("line 1 of the lock", 1, "lock", dir)
+	want("greet==2", 0, "lock", dir, "--upgrade")
+	write("hello.py", wheels.Block()+returnsOne)
+	want("removed", 0, "lock", dir)
+}
+
 func TestWithoutUVOnlyPackagesAreRefused(t *testing.T) {
 	t.Parallel()
 	dir, p := t.TempDir(), cluster.New(t, "--package-index", t.TempDir(), "--package-cache", wheels.Cache(t))

@@ -307,7 +307,7 @@ func (d *drawer) draw() (verb string, in body) {
 		in = body{"seq": 1 + d.random.number(200), "bytes": 4096}
 	case verb == "cluster.resume":
 		in = body{"overdue": pick(d.random, []string{"run", "skip"})}
-	case entity == "cluster", verb == "audit.verify", verb == "audit.seal", verb == "user.roles", verb == "function.templates", verb == "message.unmatched":
+	case entity == "cluster", verb == "audit.verify", verb == "audit.seal", verb == "user.roles", verb == "function.templates", verb == "function.lock", verb == "message.unmatched":
 		in = body{}
 	default:
 		in = body{"id": d.id(entity)}

@@ -1,0 +1,100 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"os"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/belfryhq/belfry/cli/project"
+	"github.com/belfryhq/belfry/exec/lock"
+	"github.com/belfryhq/belfry/exec/script"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+func lockVerb() verb {
+	return verb{
+		name: "lock", usage: "write the exact versions of the packages beside each function of a project", argument: "DIR",
+		notes: `The lock of report.py is report.lock. Keep it in git: then every Belfry installs the same versions.
+An executor of the function's pool resolves the dependencies. Belfry stores nothing before belfry apply.`,
+		example: "belfry lock .\nbelfry lock . --upgrade",
+		flags:   []cli.Flag{boolFlag("upgrade", "take the newest versions, in place of those in the lock files")},
+		do:      lockProject,
+	}
+}
+
+// lockFile is what belfry lock does to a file.
+type lockFile struct {
+	File   string `json:"file"`
+	Action string `json:"action"` // written, unchanged or removed
+	text   string
+}
+
+func lockProject(ctx context.Context, s *session) error {
+	p, err := project.Open(s.line.arg(), toUTF8)
+	if err != nil {
+		return s.reportFaults(err, "no lock was written")
+	}
+	files, err := resolveLocks(ctx, s, p.Functions())
+	if s.term.endProgress(); err != nil {
+		return err
+	}
+	dir, err := os.OpenRoot(s.line.arg()) // a link must not lead out of the project
+	if err != nil {
+		return err
+	}
+	defer func() { _ = dir.Close() }() // it has no data of its own
+	var rows [][]string
+	for _, f := range files {
+		switch f.Action {
+		case "written":
+			err = dir.WriteFile(f.File, []byte(f.text), 0o666)
+		case "removed":
+			err = dir.Remove(f.File)
+		}
+		if err != nil {
+			return fmt.Errorf("%s cannot be changed: %w", f.File, err)
+		}
+		rows = append(rows, []string{f.Action, printable(f.File)})
+	}
+	switch {
+	case s.line.json():
+		return s.term.printAsJSON(map[string]any{"locks": files})
+	case len(files) == 0:
+		s.term.note("no function has dependencies, so none needs a lock")
+		return nil
+	}
+	return s.term.print(align(rows))
+}
+
+// resolveLocks says what the lock file of each function should hold.
+func resolveLocks(ctx context.Context, s *session, functions []project.Function) (files []lockFile, _ error) {
+	for n, f := range functions {
+		if block, _ := script.Parse(f.Code); len(block.Dependencies) == 0 { // Open has checked it
+			if old, _ := lock.Parse(f.Lock); len(old.From) > 0 && block.Belfry { // one of another tool may be meant
+				files = append(files, lockFile{File: f.LockFile, Action: "removed"})
+			}
+			continue
+		}
+		belfry, err := s.conn.client(ctx)
+		if err != nil {
+			return nil, err
+		}
+		s.term.progress("resolving %d of %d", n+1, len(functions))
+		in := api.LockInput{Code: f.Code, Name: f.Name, Pool: f.Pool}
+		if !s.line.flags.Bool("upgrade") {
+			in.Prefer = f.Lock
+		}
+		locked, err := belfry.LockFunction(ctx, in)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", f.File, err)
+		}
+		action := "written"
+		if locked.Lock == f.Lock {
+			action = "unchanged"
+		}
+		files = append(files, lockFile{f.LockFile, action, locked.Lock})
+	}
+	return files, nil
+}
