@@ -16,6 +16,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/node/api"
@@ -141,7 +142,13 @@ func readFunction(line *commandLine, name, path string) (rehearsal.Function, err
 	if err != nil {
 		return rehearsal.Function{}, usagef("%v", err)
 	}
-	return rehearsal.Function{Name: name, Code: string(code)}, nil
+	var f project.Function
+	if path != "-" {
+		if f, _, err = project.ReadFunction(path, toUTF8); err != nil {
+			return rehearsal.Function{}, usagef("%v", err)
+		}
+	}
+	return rehearsal.Function{Name: name, Code: string(code), Files: f.Files, Lock: f.Lock}, nil
 }
 
 func readCalled(line *commandLine) (called []rehearsal.Function, _ error) {
