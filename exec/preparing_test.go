@@ -72,15 +72,15 @@ func TestALockIsBuiltOnceAndListedAsPreparingUntilThen(t *testing.T) {
 		first, second := h.runWithLock("a", 1, 1, wire.HandedBack), h.runWithLock("b", 2, 2, wire.HandedBack)
 		h.sleep(20*time.Second - time.Millisecond)
 		if !first.Preparing || !second.Preparing || len(h.heartbeat.Preparing) != 2 || h.heartbeat.Busy != 0 {
-			t.Errorf("got the heartbeat %+v, want two versions that are prepared outside of the slot", h.heartbeat)
+			h.t.Errorf("got the heartbeat %+v, want two versions that are prepared outside of the slot", h.heartbeat)
 		}
 		h.sleep(2 * time.Millisecond)
 		if len(h.heartbeat.Preparing) != 0 || h.runtime.packages.builds.Load() != 1 {
-			t.Errorf("after %d builds it still lists %v, want one build and a heartbeat at once", h.runtime.packages.builds.Load(), h.heartbeat.Preparing)
+			h.t.Errorf("after %d builds it still lists %v, want one build and a heartbeat at once", h.runtime.packages.builds.Load(), h.heartbeat.Preparing)
 		}
 		h.runWithLock("c", 3, 1, wire.Completed)
 		if h.runtime.packages.sweeps.Load() != 1 {
-			t.Error("the executor has not looked for unused packages")
+			h.t.Error("the executor has not looked for unused packages")
 		}
 	})
 }
@@ -92,12 +92,12 @@ func TestRunsFailAfterTenMinutesOfFailedBuildsUntilOneSucceeds(t *testing.T) {
 		h.sleep(9 * time.Minute)
 		h.runWithLock("b", 2, 1, wire.HandedBack)
 		if got := h.heartbeat.Preparing; len(got) != 1 || got[0].Failing || got[0].Error != "the index is down" {
-			t.Errorf("it lists %+v, want the error of the last try", got)
+			h.t.Errorf("it lists %+v, want the error of the last try", got)
 		}
 		h.sleep(2 * time.Minute)
 		got := h.runWithLock("c", 3, 1, wire.Failed).Error
 		if want := (wire.Error{Type: "PackagesUnavailable", Message: "the packages cannot be installed: the index is down"}); *got != want || !h.heartbeat.Preparing[0].Failing {
-			t.Errorf("got %+v and %+v, want %+v", got, h.heartbeat.Preparing, want)
+			h.t.Errorf("got %+v and %+v, want %+v", got, h.heartbeat.Preparing, want)
 		}
 		h.runtime.packages.down.Store(false)
 		h.sleep(time.Minute)
@@ -111,7 +111,7 @@ func TestFailingBuildsEndAnHourAfterTheLastRun(t *testing.T) {
 		h.runWithLock("a", 1, 1, wire.HandedBack)
 		h.sleep(62 * time.Minute)
 		if len(h.heartbeat.Preparing) != 0 {
-			t.Errorf("it still lists %+v", h.heartbeat.Preparing)
+			h.t.Errorf("it still lists %+v", h.heartbeat.Preparing)
 		}
 	})
 }
@@ -120,9 +120,11 @@ func TestAResolutionOutlastsItsRequests(t *testing.T) {
 	inBubble(t, exec.Config{Slots: 1}, func(h *harness) {
 		ask := func() (answer wire.Resolved) {
 			body, _ := json.Marshal(wire.Resolve{Dependencies: []string{"greet"}})
-			reply, err := h.nc.Request(wire.DefaultPrefix.ExecSubject(name, wire.VerbResolve), body, 2*time.Second)
+			ctx, cancel := context.WithTimeout(h.t.Context(), 2*time.Second)
+			defer cancel()
+			reply, err := h.nc.RequestWithContext(ctx, wire.DefaultPrefix.ExecSubject(name, wire.VerbResolve), body)
 			if err != nil {
-				t.Fatal(err)
+				h.t.Fatal(err)
 			}
 			h.decode(reply.Data, &answer)
 			return answer
@@ -130,10 +132,10 @@ func TestAResolutionOutlastsItsRequests(t *testing.T) {
 		got := []wire.Resolved{ask(), ask()}
 		h.sleep(30 * time.Second)
 		if got = append(got, ask()); !slices.Equal(got, []wire.Resolved{{Pending: true}, {Pending: true}, {Lock: "a lock"}}) || h.runtime.packages.resolves.Load() != 1 {
-			t.Errorf("got %+v from %d resolutions, want the lock of one", got, h.runtime.packages.resolves.Load())
+			h.t.Errorf("got %+v from %d resolutions, want the lock of one", got, h.runtime.packages.resolves.Load())
 		}
 		if !ask().Pending {
-			t.Error("a later caller gets the old result")
+			h.t.Error("a later caller gets the old result")
 		}
 	})
 }

@@ -1,6 +1,7 @@
 package packages
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -9,14 +10,19 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"sync"
 	"syscall"
 	"time"
 
 	"github.com/belfryhq/belfry/exec/lock"
 )
 
-// turnEvery is how often a build asks whether another executor has finished the same one. flock cannot wait with a context.
-const turnEvery = 100 * time.Millisecond
+const (
+	// turnEvery is how often a build asks whether another executor has finished the same one. flock cannot wait with a context.
+	turnEvery = 100 * time.Millisecond
+	// syncsMax is how many files are written to the disk at once, so that they share commits of the file system.
+	syncsMax = 32
+)
 
 // Build makes the environment of a lock, unless it exists. If it fails or is killed, the environment does not exist.
 func (in *Installer) Build(ctx context.Context, text string) error {
@@ -59,7 +65,7 @@ func (in *Installer) Build(ctx context.Context, text string) error {
 	}
 	// Workers cannot write bytecode. uv's own --compile-bytecode would run .pth files. Many packages have files that do not compile.
 	_ = in.run(ctx, dir, nil, in.python, "-I", "-S", "-m", "compileall", "-qq", "-s", env, "-p", target, filepath.Join(env, "lib"))
-	if err := errors.Join(context.Cause(ctx), openToAll(env), flush(turn)); err != nil {
+	if err := seal(ctx, env); err != nil {
 		return err
 	}
 	return os.Rename(env, target)
@@ -99,16 +105,42 @@ func (in *Installer) awaitTurn(ctx context.Context, key string) (*os.File, error
 	return f, nil
 }
 
-// openToAll lets all users read a directory, whatever our umask is, and lets only us change it. Workers may have users of their own.
-func openToAll(dir string) error {
-	return filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.Type() == fs.ModeSymlink {
-			return err
+// seal prepares a new environment for its rename. Afterwards all users can read it, whatever our umask is, since workers may
+// have users of their own. And it is on the disk: after a loss of power, an environment with empty files would count as complete.
+func seal(ctx context.Context, dir string) error {
+	paths, errs := make(chan string), make([]error, syncsMax)
+	var syncs sync.WaitGroup
+	for n := range errs {
+		syncs.Go(func() {
+			for path := range paths {
+				errs[n] = cmp.Or(errs[n], sealFile(path))
+			}
+		})
+	}
+	err := filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
+		if err == nil && entry.Type() != fs.ModeSymlink {
+			paths <- path
 		}
-		info, err := entry.Info()
-		if err != nil {
-			return err
-		}
-		return os.Chmod(path, 0o644|info.Mode()>>6&1*0o111)
+		return cmp.Or(err, context.Cause(ctx))
 	})
+	close(paths)
+	syncs.Wait()
+	return cmp.Or(err, cmp.Or(errs...))
+}
+
+func sealFile(path string) error {
+	f, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = f.Close() }() // it was not written
+	info, err := f.Stat()
+	if err != nil {
+		return err
+	}
+	mode := fs.FileMode(0o644)
+	if info.Mode()&0o100 != 0 {
+		mode = 0o755
+	}
+	return cmp.Or(f.Chmod(mode), f.Sync())
 }

@@ -2,11 +2,6 @@
 
 package packages
 
-import (
-	"os"
-	"syscall"
-)
+import "syscall"
 
 func endsWithUs() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }
-
-func flush(*os.File) error { return syscall.Sync() }
