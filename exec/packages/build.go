@@ -40,8 +40,10 @@ func (in *Installer) Build(ctx context.Context, text string) error {
 		return err
 	}
 	defer func() { _ = turn.Close() }() // it is empty
-	if _, err := os.Stat(target); err == nil {
-		return nil
+	if found, err := os.Open(target); err == nil {
+		return found.Close()
+	} else if !errors.Is(err, fs.ErrNotExist) { // Open fails in the same way, so success would only bring the next attempt back
+		return err
 	}
 	killed, _ := fs.Glob(os.DirFS(in.tmp()), key+"-*")
 	for _, name := range killed {

@@ -49,13 +49,17 @@ func (c *codeChecker) lockOf(ctx context.Context, name string, old, next *eventl
 // blockOf reads the block of code, and checks its dependencies if they are to be installed.
 func blockOf(code string, installs bool) (script.Block, error) {
 	block, err := script.Parse(code)
-	if err != nil {
-		return block, api.Errorf(api.InvalidCode, "code", "%v", err)
+	if err == nil && (installs || block.Belfry) {
+		if wrong := lock.CheckRequirements(block.Dependencies); wrong != nil {
+			err = &script.Error{Line: block.LineOf("dependencies"), Message: wrong.Error()}
+		}
 	}
-	if err := lock.CheckRequirements(block.Dependencies); err != nil && (installs || block.Belfry) {
-		return block, api.Errorf(api.InvalidCode, "code", "%v (line %d)", err, block.LineOf("dependencies"))
+	if flaw, ok := errors.AsType[*script.Error](err); ok {
+		refusal := api.Errorf(api.InvalidCode, "code", "%v", err)
+		refusal.Line = flaw.Line
+		return block, refusal
 	}
-	return block, nil
+	return block, err
 }
 
 // checkLock refuses a given lock that cannot serve the code, or no executor of its pool.
