@@ -19,8 +19,8 @@ import (
 )
 
 const (
-	greetVersion = "import greet\ndef execute(current_user, **kwargs):\n    return greet.VERSION\n"
-	returnsOne   = "def execute(current_user, **kwargs):\n    return 1\n"
+	greetVersion   = "import greet\ndef execute(current_user, **kwargs):\n    return greet.VERSION\n"
+	withoutImports = "def execute(current_user, **kwargs):\n    return 1\n"
 )
 
 func greetIndex(t testing.TB) *wheels.Index {
@@ -125,7 +125,7 @@ func TestSlowAndFailingIndexesHoldOnlyTheRunsThatNeedThem(t *testing.T) {
 		return p.Executor(name, "--slots", "1", "--package-index", index.URL, "--package-cache", wheels.Cache(t))
 	}
 	a, c := start(executor("a")), p.Client("admin")
-	storeCode(t, c, "plain", returnsOne)
+	storeCode(t, c, "plain", withoutImports)
 
 	_, release := index.Hold("/simple/")
 	in := api.FunctionInput{Name: new("greet"), Code: new(wheels.Block("greet") + greetVersion)}
@@ -189,7 +189,7 @@ func TestAProjectKeepsItsLocksInFiles(t *testing.T) {
 	write("hello.lock", "<<<<<<< HEAD\n")
 	want("line 1 of the lock", 1, "lock", dir)
 	want("greet==2", 0, "lock", dir, "--upgrade")
-	write("hello.py", wheels.Block()+returnsOne)
+	write("hello.py", wheels.Block()+withoutImports)
 	want("removed", 0, "lock", dir)
 }
 
@@ -200,13 +200,13 @@ func TestWithoutUVOnlyPackagesAreRefused(t *testing.T) {
 	p.Program = filepath.Join(dir, "belfry")
 	cluster.WriteProgram(t, p.Program, fmt.Sprintf("#!/bin/sh\npython3 -m venv --without-pip %[1]s/venv && PATH=%[1]s/venv/bin exec %[2]s \"$@\"\n", dir, cluster.Binary(t)))
 	c := start(p).Client("admin")
-	for _, in := range []api.FunctionInput{{Code: new(wheels.Block("greet") + returnsOne)}, {Code: new(returnsOne), Lock: new("greet==1 --hash=sha256:" + strings.Repeat("0", 64))}} {
+	for _, in := range []api.FunctionInput{{Code: new(wheels.Block("greet") + withoutImports)}, {Code: new(withoutImports), Lock: new("greet==1 --hash=sha256:" + strings.Repeat("0", 64))}} {
 		in.Name = new("greet")
 		if _, err := c.Functions().Create(wait.Context(t), in); !api.Is(err, api.PackagesUnavailable) || !strings.Contains(err.Error(), "install uv") {
 			t.Errorf("got %v, want advice about uv", err)
 		}
 	}
-	storeCode(t, c, "plain", wheels.Block()+returnsOne)
+	storeCode(t, c, "plain", wheels.Block()+withoutImports)
 	callFunction(t, c, "plain", "1")
 }
 
@@ -214,7 +214,7 @@ func TestWithoutUVOnlyPackagesAreRefused(t *testing.T) {
 func BenchmarkStartsDuringADownload(b *testing.B) {
 	index := greetIndex(b)
 	c := start(cluster.New(b, "--slots", "1", "--package-index", index.URL, "--package-cache", wheels.Cache(b))).Client("admin")
-	storeCode(b, c, "plain", returnsOne)
+	storeCode(b, c, "plain", withoutImports)
 	storeCode(b, c, "greet", wheels.Block("greet")+greetVersion)
 	reached, release := index.Hold(".whl")
 	item := api.ItemInput{Name: new("waits"), RunDateTime: new(time.Now().UTC().Format(time.RFC3339)), Function: &api.RefInput{IDOrName: "greet"}}
