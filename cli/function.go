@@ -25,6 +25,7 @@ func functionVerbs() verb {
 			value: func(s *session, flag string) (any, error) { return envNames(s.line.flags.StringSlice(flag)), nil },
 		}},
 	})
+	n.inWords = filesInWords
 	n.afterChange = func(_ context.Context, s *session, f api.Function) {
 		noteWarnings(s, f.Note)
 		noteTemplate(s, f)
@@ -55,12 +56,10 @@ func functionVersions(takes, example string) verb {
 		{"VERSION", func(v api.FunctionVersion) string { return strconv.Itoa(v.Version) }},
 		{"MODIFIED", func(v api.FunctionVersion) string { return formatTime(v.ModifiedDate) }},
 		{"BY", func(v api.FunctionVersion) string { return v.ModifiedBy }},
-		{"LINES", func(v api.FunctionVersion) string {
-			return strconv.Itoa(strings.Count(strings.TrimRight(v.Code, "\n"), "\n") + 1)
-		}},
+		{"LINES", func(v api.FunctionVersion) string { return strconv.Itoa(linesOf(v.Code)) }},
 	}
 	return verb{
-		name: "versions", usage: "list all versions of the code of one function; -o json shows the code", argument: takes,
+		name: "versions", usage: "list all versions of the code of one function; -o json shows the code, the files and the lock", argument: takes,
 		example: example,
 		do: func(ctx context.Context, s *session) error {
 			c, err := s.conn.client(ctx)
@@ -75,7 +74,7 @@ func functionVersions(takes, example string) verb {
 				return s.term.printAsJSON(answer)
 			}
 			defer s.term.noteHistory(answer.HistorySince)
-			return s.term.print(table(columns, answer.Versions, true))
+			return s.term.print(table(append(columns, changedColumn(answer.Versions)...), answer.Versions, true))
 		},
 	}
 }

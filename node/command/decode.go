@@ -119,7 +119,7 @@ var callerValues = json.WithUnmarshalers(json.JoinUnmarshalers(
 	json.UnmarshalFromFunc(keepDefault[int]), json.UnmarshalFromFunc(keepDefault[float64]),
 	json.UnmarshalFromFunc(readWhole), json.UnmarshalFromFunc(readTime), json.UnmarshalFromFunc(readDuration), json.UnmarshalFromFunc(readSize),
 	json.UnmarshalFromFunc(readRef), json.UnmarshalFromFunc(readUser), json.UnmarshalFromFunc(readData), json.UnmarshalFromFunc(readRetry),
-	json.UnmarshalFromFunc(readWait),
+	json.UnmarshalFromFunc(readWait), json.UnmarshalFromFunc(readTexts),
 ))
 
 // keepDefault skips null, which would else set a number within retry to 0.

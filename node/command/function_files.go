@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
@@ -47,6 +48,22 @@ func CheckFiles(f *eventlog.FunctionSpec) error {
 	}
 	return must(len(stored) <= api.VersionBytesMax, api.TooLarge, field,
 		"code, files and lock have %d bytes as JSON, more than %d: include fewer files, or move them into a package", len(stored), api.VersionBytesMax)
+}
+
+// readTexts reads an object of texts. It refuses null, which a caller may send to remove one file, and would get an empty one.
+func readTexts(d *jsontext.Decoder, to *map[string]string) error {
+	var texts map[string]*string
+	if err := json.UnmarshalDecode(d, &texts); err != nil || texts == nil {
+		return err
+	}
+	*to = make(map[string]string, len(texts))
+	for _, name := range slices.Sorted(maps.Keys(texts)) {
+		if texts[name] == nil {
+			return api.Errorf(api.Invalid, pathOf(d.StackPointer().AppendToken(name)), "%s is null: give a text, or leave it out", show(name))
+		}
+		(*to)[name] = *texts[name]
+	}
+	return nil
 }
 
 func checkPath(file string, standard []string) error {

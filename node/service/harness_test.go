@@ -27,6 +27,7 @@ import (
 // network replaces NATS. It connects the nodes of a test with each other, and with one executor that accepts
 // all code and runs nothing.
 type network struct {
+	earlier     atomic.Bool // the executor is of a release that knows no files
 	mu          sync.Mutex
 	handlers    map[string]func(*nats.Msg) // of forwarded requests, such as "belfry.node.a."
 	replies     map[string]chan *nats.Msg
@@ -61,7 +62,7 @@ func (w *network) Subscribe(subject string, handle func(string, []byte)) (func()
 
 // heartbeat sends a heartbeat of the executor to all nodes.
 func (w *network) heartbeat() {
-	body, _ := json.Marshal(wire.Heartbeat{Version: wire.Version, Name: "x1", Incarnation: "i1", Pool: "default", Slots: 1})
+	body, _ := json.Marshal(wire.Heartbeat{Version: wire.Version, Name: "x1", Incarnation: "i1", Pool: "default", Slots: 1, Files: !w.earlier.Load()})
 	w.mu.Lock()
 	handlers := w.onHeartbeat
 	w.mu.Unlock()

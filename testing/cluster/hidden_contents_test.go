@@ -83,7 +83,7 @@ func (n *markedNode) addDefinitions() {
 		n.must("user.create", `{"id":"`+role+`","email":"xyzzy","permissions":["xyzzy"],"xyzzy":1,"hidden":"xyzzy"}`)
 		n.must("user.set_role", `{"id":"`+role+`","role":"`+role+`"}`)
 	}
-	create(n.t, n.Client(api.Admin), "marked", markedCode)
+	n.must("function.update", `{"id":"`+create(n.t, n.Client(api.Admin), "marked", markedCode).ID+`","files":{"xyzzy.py":"# xyzzy"}}`)
 	n.must("automation.create", `{"name":"flow","steps":[
 		{"name":"first","function":"marked","data":{"a":"xyzzy"},"when":"data.xyzzy == 1","each":"data.xyzzy"},
 		{"name":"second","wait":{"signal":["xyzzy"]}}, {"name":"third","wait":{"until":"{{ data.xyzzy }}"}}]}`)
@@ -134,7 +134,7 @@ type markedRead struct {
 func markedReads() []markedRead {
 	const forbidden, marked, plain = "forbidden:", true, false
 	return []markedRead{
-		{"function.get", `{"name":"marked"}`, `"hidden":["code","parameters"]`, marked},
+		{"function.get", `{"name":"marked"}`, `"hidden":["code","files","parameters"]`, marked},
 		{"function.list", `{}`, `"name":"marked"`, marked},
 		{"function.count", `{}`, `"count":2`, plain},
 		{"function.versions", `{"name":"marked"}`, forbidden, marked},
