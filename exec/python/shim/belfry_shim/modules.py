@@ -8,8 +8,8 @@ MAIN = ""  # the name and the path of the function's own code
 
 
 def reached(code: str, files: dict[str, str]) -> dict[str, tuple[str, ast.Module]]:
-    """Returns the path and the tree of valid code and of the files that it imports, directly or not, by the names of their
-    modules. Relative imports are absolute in these trees. Other files may serve other functions, and get no notes."""
+    """Returns the path and the tree of valid code and of the files that it imports, directly or not, by module name.
+    Relative imports are absolute in these trees. Other files may serve other functions, and get no notes."""
     found: dict[str, tuple[str, ast.Module]] = {}
     waiting = [MAIN]
     while waiting:
@@ -30,7 +30,8 @@ def reached(code: str, files: dict[str, str]) -> dict[str, tuple[str, ast.Module
                     package = path.split("/")[:-node.level]
                     node.module, node.level = ".".join(package + [node.module] if node.module else package), 0
                 if node.level == 0:
-                    waiting += (part for alias in node.names for part in _with_packages("%s.%s" % (node.module, alias.name)))
+                    for alias in node.names:
+                        waiting += _with_packages("%s.%s" % (node.module, alias.name))
     return found
 
 

@@ -29,8 +29,8 @@ FUNCTIONS = (ast.FunctionDef, ast.AsyncFunctionDef)
 
 
 def unrepeatable(code: str, files: dict[str, str] | None = None) -> list[str]:
-    """Returns warnings about valid code and the files that it imports, in the order of their lines. Code without steps may
-    read clocks."""
+    """Returns warnings about valid code and the files that it imports, in the order of their lines. Code without
+    steps may read clocks."""
     if not any("valstorm" in text for text in (code, *(files or {}).values())):
         return []
     modules = reached(code, files or {})
