@@ -1,0 +1,6 @@
+import valstorm
+
+
+def pay(parts: int) -> float:
+    valstorm.sleep("1d")
+    return 12 / parts
