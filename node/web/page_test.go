@@ -66,3 +66,15 @@ func TestFilesOfThePageAreCompressedAndRevalidated(t *testing.T) {
 		}
 	}
 }
+
+// Each visitor loads these files. Only the pages of functions load the editor.
+func TestThePageStaysSmall(t *testing.T) {
+	const budget = 100 << 10
+	p, sent := start(t), 0
+	for _, path := range []string{"/", "/app.js", "/style.css", "/icon.svg"} {
+		sent += len(text(t, p.request(http.MethodGet, path, "", "Accept-Encoding", "gzip")))
+	}
+	if sent > budget {
+		t.Errorf("the page has %d bytes after compression, more than %d: simplify it", sent, budget)
+	}
+}

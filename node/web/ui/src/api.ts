@@ -1,5 +1,6 @@
 // The API: the same requests and answers as over NATS. node/api/README.md describes them.
 
+import { signal } from "@preact/signals"
 import type { Trigger as Answer } from "./records"
 import { loadSession, loggedOut } from "./session"
 
@@ -44,6 +45,9 @@ export function parseJSON(text: string): unknown {
 
 const tries = 3
 
+/** Whether a request waits for the packages of a function. */
+export const resolving = signal(false)
+
 /** An id for a request that is sent several times. */
 export function requestId(): string {
   return crypto.getRandomValues(new Uint32Array(4)).reduce((text, n) => text + n.toString(36).padStart(7, "0"), "")
@@ -51,16 +55,24 @@ export function requestId(): string {
 
 /**
  * Sends a request, such as ask("trigger.pause", {id}). A change that got no answer, or whose outcome is
- * unknown, is sent again under the same id, so it is never done twice.
+ * unknown, is sent again under the same id, so it is never done twice. So is one whose packages an executor still resolves:
+ * the executor gives up after some minutes.
  */
 export async function ask<T>(name: string, input: object, signal?: AbortSignal, id = requestId()): Promise<T> {
-  for (let n = 1; ; n++) {
-    try {
-      return await send<T>(name, input, id, signal)
-    } catch (error) {
-      if (!(error instanceof ApiError) || !["offline", "timeout"].includes(error.code) || n === tries) throw error
-      await new Promise(resolve => setTimeout(resolve, 300 * n))
+  let waits = false
+  try {
+    for (let failed = 0; ;) {
+      try {
+        return await send<T>(name, input, id, signal)
+      } catch (error) {
+        const { code } = failure(error)
+        if (code === "resolving") resolving.value = waits = true
+        else if (!["offline", "timeout"].includes(code) || ++failed === tries) throw error
+        await new Promise(resolve => setTimeout(resolve, 300 * (failed || 1)))
+      }
     }
+  } finally {
+    if (waits) resolving.value = false
   }
 }
 

@@ -8,9 +8,10 @@ type Values = Record<string, unknown>
 const derived = [
   "id", "created_date", "created_by", "modified_date", "modified_by", "revision", "seq", "version", "words", "next_run", "last_run", "anchor", "decided_up_to",
   "matched", "created", "canceled", "failed", "open", "last_matched_date", "last_error", "last_error_date", "led_by",
-  "held", "use", "paused", "paused_groups", "backfill", "note",
+  "held", "use", "paused", "paused_groups", "backfill", "note", "applied", "changed_by_hand",
 ]
-const names: Record<string, string> = { cron_schedule: "schedule", run_date_time: "due", running_user: "runs as", on_executor_loss: "if its executor is lost", env: "variables", when: "condition", concurrency: "runs at once", group_concurrency: "runs at once in a group" }
+const names: Record<string, string> = { cron_schedule: "schedule", run_date_time: "due", running_user: "runs as", on_executor_loss: "if its executor is lost", env: "variables", lock: "packages", when: "condition", concurrency: "runs at once", group_concurrency: "runs at once in a group" }
+export const fieldName = (key: string) => names[key] ?? key.replaceAll("_", " ")
 const longest = 80 // characters of a value
 
 const isObject = (value: unknown): value is Values => typeof value === "object" && value !== null && !Array.isArray(value)
@@ -36,11 +37,14 @@ function stepDifferences(before: Values[], after: Values[]): string[] {
   ]
 }
 
-/** The dates of a calendar are many, so only those that differ are named. */
-function dateDifferences(before: string[], after: string[]): string[] {
-  const only = (dates: string[], others: string[], verb: string) => {
-    const known = new Set(others), own = dates.filter(date => !known.has(date))
-    return own.length ? [`dates ${verb}: ${inWords(own)}`] : []
+/** The packages of a lock, each as "requests 2.32.3". */
+export const packagesIn = (lock = "") => [...lock.matchAll(/^(\w[^\s=]*) *==+ *([^\s;]+)/gm)].map(([, name, version]) => `${name} ${version}`)
+
+/** Dates and packages are many, so only those that differ are named. */
+function listDifferences(name: string, before: string[], after: string[]): string[] {
+  const only = (entries: string[], others: string[], verb: string) => {
+    const known = new Set(others), own = entries.filter(entry => !known.has(entry))
+    return own.length ? [`${name} ${verb}: ${inWords(own)}`] : []
   }
   return [...only(after, before, "added"), ...only(before, after, "removed")]
 }
@@ -53,8 +57,13 @@ export function differences(before: object, after: object, within = ""): string[
     if (!within && derived.includes(key) || JSON.stringify(was) === JSON.stringify(is)) return []
     if (!within && key === "code") return [`code: version ${old.version} → version ${next.version}`]
     if (!within && key === "steps" && Array.isArray(was) && Array.isArray(is)) return stepDifferences(was, is)
-    if (!within && key === "dates" && Array.isArray(was) && Array.isArray(is)) return dateDifferences(was, is)
-    const name = within + (within ? key : names[key] ?? key.replaceAll("_", " "))
+    if (!within && key === "dates" && Array.isArray(was) && Array.isArray(is)) return listDifferences(key, was, is)
+    if (!within && key === "lock") return listDifferences("packages", packagesIn(was as string), packagesIn(is as string))
+    if (!within && key === "files") {
+      const paths = Object.keys({ ...was as Values, ...is as Values }).filter(path => (was as Values)?.[path] !== (is as Values)?.[path])
+      return paths.length ? ["files: " + inWords(paths)] : [] // the order of keys may differ
+    }
+    const name = within + (within ? key : fieldName(key))
     if (isObject(was) && isObject(is) && !was.id && !is.id) return differences(was, is, name + " ")
     return [`${name}: ${inWords(was)} → ${inWords(is)}`]
   })

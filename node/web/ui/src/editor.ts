@@ -71,6 +71,8 @@ interface Options {
  */
 export function edit(within: HTMLElement, { text, label, before, readOnly, changed }: Options): Editor {
   const root = within.shadowRoot ?? within.attachShadow({ mode: "open" })
+  // The editor has only line feeds. A file from Windows keeps its line ends, or git would show each line as changed.
+  const textOf = (state: EditorState) => state.doc.sliceString(0, undefined, text.includes("\r\n") ? "\r\n" : "\n")
   const view = new EditorView({
     root,
     parent: root,
@@ -83,15 +85,15 @@ export function edit(within: HTMLElement, { text, label, before, readOnly, chang
         keymap.of([{ key: "Tab", run: acceptCompletion }, indentWithTab]), Prec.highest(keymap.of([{ key: "Mod-Enter", run: () => true }])), // the page's
         EditorView.contentAttributes.of({ "aria-label": label }),
         EditorState.readOnly.of(!!readOnly),
-        EditorView.updateListener.of(update => { if (update.docChanged) changed?.(update.state.doc.toString()) }),
+        EditorView.updateListener.of(update => { if (update.docChanged) changed?.(textOf(update.state)) }),
         readOnly ? [] : lintGutter(),
         before === undefined ? [] : unifiedMergeView({ original: before, mergeControls: false, collapseUnchanged: {} }),
       ],
     }),
   })
   return {
-    text: () => view.state.doc.toString(),
-    setText: next => view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert: next } }),
+    text: () => textOf(view.state),
+    setText: next => view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert: text = next } }),
     mark: problem => {
       if (!problem) return view.dispatch(setDiagnostics(view.state, []))
       const line = view.state.doc.line(Math.min(problem.line, view.state.doc.lines))

@@ -4,7 +4,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks"
 import { ask, askAll, failure, Question, type ApiError, type Data, type Func, type Meta, type Page, type Ref, type Retry } from "./api"
 import { differences } from "./differences"
 import { now, saved, useAnswer } from "./live"
-import { Field, type Fields, json } from "./parts"
+import { Field, type Fields, InputField, json } from "./parts"
 import { place } from "./route"
 import { fromInput, moment, relative } from "./time"
 import { cityOf, zone, zones } from "./zones"
@@ -16,7 +16,7 @@ export function Options({ of, chosen = "" }: { of: Record<string, string>; chose
 
 /** The name of a schedule or item. A copy gets one of its own, so that lists tell the two apart. */
 export function NameField({ of, copy, error }: { of?: Meta; copy?: boolean; error?: ApiError }) {
-  return <Field label="Name" name="name" error={error}><input name="name" autofocus autocomplete="off" defaultValue={of ? of.name + (copy ? " (copy)" : "") : ""} /></Field>
+  return <InputField label="Name" name="name" error={error} autofocus autocomplete="off" defaultValue={of ? of.name + (copy ? " (copy)" : "") : ""} />
 }
 
 type Named = "function" | "automation" | "user" | "rule" | "calendar"
@@ -94,10 +94,10 @@ export function UserField({ of, error }: { of?: Runnable; error?: ApiError }) {
 
 export function RetryFields({ retry, error }: { retry?: Retry | null; error?: ApiError }) {
   return <div class="pair">
-    <Field label="Attempts, if it fails" name="retry" error={error}><input name="retry" type="number" min="1" placeholder="as the function says" defaultValue={retry ? String(retry.max_attempts) : ""} /></Field>
-    <Field label="Wait before the second" name="backoff"><input name="backoff" placeholder="10s" defaultValue={retry?.backoff ?? ""} /></Field>
-    <Field label="Multiply the wait by" name="multiplier"><input name="multiplier" type="number" min="1" step="any" placeholder="2" defaultValue={retry ? String(retry.multiplier) : ""} /></Field>
-    <Field label="Wait at most" name="max_backoff"><input name="max_backoff" placeholder="10m" defaultValue={retry?.max_backoff ?? ""} /></Field>
+    <InputField label="Attempts, if it fails" name="retry" error={error} type="number" min="1" placeholder="as the function says" defaultValue={retry ? String(retry.max_attempts) : ""} />
+    <InputField label="Wait before the second" name="backoff" placeholder="10s" defaultValue={retry?.backoff ?? ""} />
+    <InputField label="Multiply the wait by" name="multiplier" type="number" min="1" step="any" placeholder="2" defaultValue={retry ? String(retry.multiplier) : ""} />
+    <InputField label="Wait at most" name="max_backoff" placeholder="10m" defaultValue={retry?.max_backoff ?? ""} />
   </div>
 }
 
@@ -112,20 +112,16 @@ export function readRetry(fields: Fields): object | null {
 }
 
 export function StartWithinField({ of, error }: { of?: { start_within?: string }; error?: ApiError }) {
-  return <Field label="Cancel if not started within" name="start_within" error={error} hint="Such as 15m or 2h after it is due. For work that is useless when it is late.">
-    <input name="start_within" autocomplete="off" placeholder="it waits as long as it takes" defaultValue={of?.start_within ?? ""} />
-  </Field>
+  return <InputField label="Cancel if not started within" name="start_within" error={error} hint="Such as 15m or 2h after it is due. For work that is useless when it is late." autocomplete="off" placeholder="it waits as long as it takes" defaultValue={of?.start_within ?? ""} />
 }
 
 export function PriorityField({ of, error }: { of?: { priority?: number }; error?: ApiError }) {
-  return <Field label="Priority" name="priority" error={error} hint="Of the runs that are due, those with a higher number start first.">
-    <input name="priority" type="number" placeholder="0" defaultValue={of?.priority ? String(of.priority) : ""} />
-  </Field>
+  return <InputField label="Priority" name="priority" error={error} hint="Of the runs that are due, those with a higher number start first." type="number" placeholder="0" defaultValue={of?.priority ? String(of.priority) : ""} />
 }
 
 /** When a pause ends by itself. */
 export const untilField = (error?: ApiError) =>
-  <Field label="Until" name="until" error={error} hint={`${cityOf(zone)} time. Leave it empty, and the pause lasts until somebody resumes it.`}><input name="until" type="datetime-local" /></Field>
+  <InputField label="Until" name="until" error={error} hint={`${cityOf(zone)} time. Leave it empty, and the pause lasts until somebody resumes it.`} type="datetime-local" />
 
 export const readUntil = ({ until }: Fields) => until ? { until: fromInput(until) } : {}
 
@@ -160,6 +156,9 @@ export function changed(before: object, after: object): object {
   return Object.fromEntries(Object.entries(after).filter(([name, value]) => JSON.stringify(value) !== JSON.stringify(old[name])))
 }
 
+/** No form changes these. */
+const noVersion = { code: "", files: {}, lock: "" }
+
 /**
  * Updates the record that a form was opened with. If others have changed it since, it says what, and asks
  * whether to go on.
@@ -177,7 +176,7 @@ export function useUpdate<R extends Meta>(entity: "trigger" | "item" | "function
         if (failure(error).code !== "conflict") throw error
         const latest = await ask<R>(entity + ".get", { id })
         if (latest.revision === revision) throw error
-        const others = differences({ ...seen.current, code: "" }, { ...latest, code: "" }) // no form changes the code
+        const others = differences({ ...seen.current, ...noVersion }, { ...latest, ...noVersion })
         seen.current = latest
         if (others.length) throw new Question(`Not saved: others have changed it since you opened it (${others.join("; ")}). If you save now, what you changed replaces theirs, and the rest stays.`, "Save mine")
       }

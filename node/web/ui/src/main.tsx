@@ -1,6 +1,7 @@
 // The page: the navigation, and one of the pages beside it.
 import { render, type ComponentType } from "preact"
 import { useEffect } from "preact/hooks"
+import { resolving } from "./api"
 import { Find } from "./find"
 import { keys, overlay } from "./keys"
 import { connect, isLive, lostSince, now, onChange, refresh, useAnswer } from "./live"
@@ -132,7 +133,7 @@ function App() {
       <Content page={page} id={id} />
       <p class="clocks soft">Times in {zone.replaceAll("_", " ")}</p>
     </main>
-    <p class="said" role="status" aria-live="polite">{said}</p>
+    <p class="said" role="status" aria-live="polite">{resolving.value ? "Resolving the packages, which may take minutes. Keep this tab open." : said}</p>
     {overlay.value === "keys" && <Dialog title="Keys" close={() => { overlay.value = "" }}>
       <dl>{keys.map(([key, does]) => <><dt><kbd>{key}</kbd></dt><dd>{does}</dd></>)}</dl>
     </Dialog>}

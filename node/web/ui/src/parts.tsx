@@ -1,10 +1,12 @@
 // What all pages are built from.
 import { signal } from "@preact/signals"
-import type { ComponentChildren, TargetedEvent } from "preact"
+import type { ComponentChildren, JSX, TargetedEvent } from "preact"
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks"
-import { ApiError, failure, parseJSON, Question, type Ref, type Status } from "./api"
+import { ApiError, ask, failure, type Meta, parseJSON, Question, type Ref, type Status } from "./api"
 import { keepForm } from "./kept"
 import { lostSince, now, refresh } from "./live"
+import { type Owned, Owner } from "./owner"
+import { goBack, setQuery } from "./route"
 import { may } from "./session"
 import { moment, relative, utc } from "./time"
 
@@ -122,6 +124,9 @@ export function Action({ act, needs, children, main, danger, shortcut, label, di
   </span>
 }
 
+/** Opens the form of the record on this page. */
+export const Change = ({ entity }: { entity: string }) => <Action needs={entity + ".update"} shortcut="e" act={() => setQuery({ edit: "1" })}>Change</Action>
+
 /** A native dialog, open while it is rendered. */
 export function Dialog({ title, close, children }: { title: string; close: () => void; children: ComponentChildren }) {
   const element = useRef<HTMLDialogElement>(null)
@@ -160,6 +165,16 @@ export function askFirst(question: Asked): void {
   asked.value = question
 }
 
+/** Asks, deletes a record, and goes back to its list. */
+export function askToDelete(entity: string, { id, name }: Meta, says: ComponentChildren): void {
+  const act = async () => {
+    await ask(entity + ".delete", { id })
+    say(`${name} is deleted`)
+    goBack("/" + addressOf(id).split("/")[1])
+  }
+  askFirst({ title: `Delete ${name}?`, yes: "Delete", no: "Keep it", danger: true, act, says })
+}
+
 /** The dialog of askFirst. */
 export function AskedFirst() {
   const of = asked.value
@@ -173,7 +188,7 @@ export function AskedFirst() {
 
 /** Why somebody pauses or cancels something. */
 export const reasonField = (error?: ApiError) =>
-  <Field label="Reason" name="reason" error={error} hint="Others see it. You can leave it empty."><input name="reason" autofocus autocomplete="off" /></Field>
+  <InputField label="Reason" name="reason" error={error} hint="Others see it. You can leave it empty." autofocus autocomplete="off" />
 
 export type Fields = Record<string, string>
 
@@ -207,12 +222,14 @@ interface FormProps {
   danger?: boolean
   /** Keeps what was typed under this key until it is sent or given up. */
   draft?: string
+  /** The record that it changes, which a file may own. */
+  of?: Owned
   children: (error?: ApiError) => ComponentChildren
   /** Further buttons. */
   more?: ComponentChildren
 }
 
-export function Form({ send, submit, close, keep = "Cancel", danger, draft, children, more }: FormProps) {
+export function Form({ send, submit, close, keep = "Cancel", danger, draft, of, children, more }: FormProps) {
   const [state, setState] = useState<{ busy?: boolean; error?: ApiError }>({})
   const form = useRef<HTMLFormElement>(null)
   const before = useRef<Fields>({})
@@ -224,6 +241,9 @@ export function Form({ send, submit, close, keep = "Cancel", danger, draft, chil
     form.current!.querySelector<HTMLElement>("[autofocus]")?.focus()
     return draft ? keepForm(form.current!, draft) : undefined
   }, [draft])
+  useLayoutEffect(() => {
+    for (const field of form.current!.querySelectorAll(".field")) field.classList.toggle("by-hand", !!of?.changed_by_hand?.some(name => field.querySelector(`[name=${name}]`)))
+  }, [of])
   const drop = () => draft && sessionStorage.removeItem(draft)
   const onSubmit = async (event: TargetedEvent<HTMLFormElement>) => {
     event.preventDefault()
@@ -249,6 +269,7 @@ export function Form({ send, submit, close, keep = "Cancel", danger, draft, chil
     if (question?.field && (event.target as HTMLInputElement).name === question.field) setState({})
   }
   return <form ref={form} onSubmit={onSubmit} onInput={onInput}>
+    <Owner of={of} form />
     {restored && <div class="field buttons"><span>Not saved yet: this is what you typed before.</span><button type="button" onClick={() => { drop(); location.reload() }}>Start anew</button></div>}
     {children(state.error)}
     {!placed && <ErrorNote error={state.error} />}
@@ -269,6 +290,11 @@ interface FieldProps {
 export function Field({ label, name, error, hint, children }: FieldProps) {
   const mine = error && error.field.split(/[.[]/)[0] === name ? error : undefined
   return <div class="field"><label>{label}{children}</label>{hint && <small>{hint}</small>}<ErrorNote error={mine} /></div>
+}
+
+/** A Field with one input of its name. */
+export function InputField({ label, name, error, hint, ...input }: Omit<FieldProps, "children"> & JSX.IntrinsicElements["input"]) {
+  return <Field label={label} name={name} error={error} hint={hint}><input name={name} {...input} /></Field>
 }
 
 /** Reads the JSON object that somebody typed as data. */

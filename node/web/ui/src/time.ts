@@ -99,6 +99,9 @@ export function toInput(at?: At, name = zone): string {
   return clock.slice(0, clock.endsWith(":00") ? 16 : 19)
 }
 
+/** The step of such an input. With that of a minute, the browser refuses to send a form whose time has seconds. */
+export const stepOf = (value: string) => value.length > 16 ? 1 : 60
+
 /** The date that is some days after another one, both as an input of the type date has them. */
 export function dayAfter(date: string, days = 1): string {
   return new Date(+new Date(date) + days * 86_400_000).toISOString().slice(0, 10)

@@ -4,7 +4,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks"
 import { type ApiError, ask, type Automation, failure, Question } from "../api"
 import { changed, draftOf, More, Options, TargetOptions, type Targets, useTargets, useUpdate } from "../fields"
 import { useKept } from "../kept"
-import { Field, Form, say, useHeading } from "../parts"
+import { Field, Form, InputField, say, useHeading } from "../parts"
 import { goBack, replace, setQuery } from "../route"
 import { StepData } from "./automation-data"
 import { atStep, doings, draftOfStep, nameIn, newStep, readStep, type StepDraft } from "./automation-fields"
@@ -66,10 +66,10 @@ export function AutomationForm({ automation: latest }: { automation?: Automation
     <div class="head"><h1>{title}</h1></div>
     {automation && <p class="soft">Runs that have started keep their steps.</p>}
     <div class="two wide">
-      <div class="sheet pad"><Form send={send} submit={automation ? "Save" : "Create"} close={close}>{error => <>
+      <div class="sheet pad"><Form send={send} of={automation} submit={automation ? "Save" : "Create"} close={close}>{error => <>
         {restored && <div class="field buttons"><span>Not saved yet: this is what you typed before.</span><button type="button" onClick={() => { keep(undefined); setRestored(false) }}>Start anew</button></div>}
-        <Field label="Name" name="name" error={error}><input name="name" autofocus autocomplete="off" value={draft.name} onInput={event => keep({ ...draft, name: event.currentTarget.value })} /></Field>
-        <Field label="Description" name="description" error={error}><input name="description" autocomplete="off" value={draft.description} onInput={event => keep({ ...draft, description: event.currentTarget.value })} /></Field>
+        <InputField label="Name" name="name" error={error} autofocus autocomplete="off" value={draft.name} onInput={event => keep({ ...draft, name: event.currentTarget.value })} />
+        <InputField label="Description" name="description" error={error} autocomplete="off" value={draft.description} onInput={event => keep({ ...draft, description: event.currentTarget.value })} />
         {steps.map((step, n) => <StepFields key={step.id} step={step} number={n + 1} targets={targets} error={error} change={next => setSteps(steps.with(n, next))}>
           <button type="button" name={nameIn(step, "up")} aria-label={`Move step ${n + 1} up`} disabled={!n} onClick={() => move(n, -1)}>↑</button>
           <button type="button" name={nameIn(step, "down")} aria-label={`Move step ${n + 1} down`} disabled={n === steps.length - 1} onClick={() => move(n, 1)}>↓</button>

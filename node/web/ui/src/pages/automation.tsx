@@ -1,8 +1,9 @@
 import { ask, type Automation, type Page, type Run } from "../api"
 import { DataField } from "../fields"
 import { useAnswer } from "../live"
-import { Action, askFirst, Empty, ErrorNote, Field, type Fields, Hidden, readData, RefLink, say, useHeading } from "../parts"
-import { go, goBack, place, setQuery } from "../route"
+import { Owner } from "../owner"
+import { Action, askFirst, askToDelete, Change, Empty, ErrorNote, type Fields, Hidden, InputField, readData, RefLink, useHeading } from "../parts"
+import { go, place } from "../route"
 import { AutomationForm } from "./automation-form"
 import { CodeNote } from "./code-note"
 import { History } from "./history"
@@ -26,9 +27,10 @@ export function AutomationPage({ id }: { id: string }) {
     <div class="head">
       <h1>{a.name}</h1><span class="grow" />
       <Action needs="automation.run" main shortcut="r" act={() => askRun(a)}>Run…</Action>
-      <Action needs="automation.update" shortcut="e" act={() => setQuery({ edit: "1" })}>Change</Action>
-      <Action needs="automation.delete" danger act={() => askDelete(a)}>Delete…</Action>
+      <Change entity="automation" />
+      <Action needs="automation.delete" danger act={() => askToDelete("automation", a, "Its runs stay in the lists. This works only if nothing uses it and none of its runs is open.")}>Delete…</Action>
     </div>
+    <Owner of={a} />
     <CodeNote f={{ ...a, version: a.revision }} />
     {a.description && <p>{a.description}</p>}
     <div class="two wide plan">
@@ -63,16 +65,7 @@ function askRun(a: Automation): void {
     title: `Run ${a.name}?`, yes: "Run", act: run,
     fields: error => <>
       <DataField error={error} />
-      <Field label="Key" name="key" error={error} hint="Your own name for the run, by which others signal it. You can leave it empty."><input name="key" class="mono" autocomplete="off" spellcheck={false} /></Field>
+      <InputField label="Key" name="key" error={error} hint="Your own name for the run, by which others signal it. You can leave it empty." class="mono" autocomplete="off" spellcheck={false} />
     </>,
   })
-}
-
-function askDelete(a: Automation): void {
-  const remove = async () => {
-    await ask("automation.delete", { id: a.id })
-    say(`${a.name} is deleted`)
-    goBack("/automations")
-  }
-  askFirst({ title: `Delete ${a.name}?`, yes: "Delete", no: "Keep it", danger: true, act: remove, says: "Its runs stay in the lists. This works only if nothing uses it and none of its runs is open." })
 }

@@ -3,7 +3,7 @@ import { useState } from "preact/hooks"
 import { ask, type ApiError, failure } from "../api"
 import { dateWords, readDates } from "../dates"
 import { changed, draftOf, NameField, useChosen, useUpdate } from "../fields"
-import { count, ErrorNote, Field, type Fields, Form, say, useHeading } from "../parts"
+import { count, ErrorNote, Field, type Fields, Form, InputField, say, useHeading } from "../parts"
 import type { Calendar } from "../records"
 import { goBack, replace, setQuery } from "../route"
 
@@ -26,12 +26,12 @@ export function CalendarForm({ calendar: latest }: { calendar?: Calendar }) {
   }
   return <>
     <div class="head"><h1>{title}</h1></div>
-    <div class="sheet pad narrow"><Form send={send} submit={calendar ? "Save" : "Create"} close={close} draft={calendar ? draftOf(calendar) : "new calendar"}>{error => <>
+    <div class="sheet pad narrow"><Form send={send} of={calendar} submit={calendar ? "Save" : "Create"} close={close} draft={calendar ? draftOf(calendar) : "new calendar"}>{error => <>
       <NameField of={calendar} error={error} />
       <ClosedField first={calendar?.closed ?? ["sat", "sun"]} error={error} />
       <DatesField first={calendar?.dates ?? []} error={error} />
       <p class="soft words">For an .ics file from Google, Outlook or Apple, use the command line: <code>belfry calendar {calendar ? "update NAME" : "create --name NAME"} --ics FILE</code></p>
-      <Field label="Description" name="description" error={error}><input name="description" defaultValue={calendar?.description ?? ""} /></Field>
+      <InputField label="Description" name="description" error={error} defaultValue={calendar?.description ?? ""} />
     </>}</Form></div>
   </>
 }

@@ -1,9 +1,10 @@
-import { ask, askAll, type Page, type Trigger } from "../api"
+import { askAll, type Page, type Trigger } from "../api"
 import { dateWords } from "../dates"
 import { now, useAnswer } from "../live"
-import { Action, askFirst, count, Empty, ErrorNote, say, sentenceOf, useHeading, When } from "../parts"
+import { Owner } from "../owner"
+import { Action, askToDelete, Change, count, Empty, ErrorNote, sentenceOf, useHeading, When } from "../parts"
 import type { Calendar } from "../records"
-import { goBack, place, setQuery } from "../route"
+import { place } from "../route"
 import { toInput } from "../time"
 import { CalendarForm } from "./calendar-form"
 import { closedWords } from "./calendars"
@@ -21,9 +22,10 @@ export function CalendarPage({ id }: { id: string }) {
     {answer.error?.code === "not_found" && <ErrorNote error={answer.error} />}
     <div class="head">
       <h1>{c.name}</h1><a class="text" href="/calendars">All calendars</a><span class="grow" />
-      <Action needs="calendar.update" shortcut="e" act={() => setQuery({ edit: "1" })}>Change</Action>
-      <Action needs="calendar.delete" danger act={() => askDelete(c)}>Delete…</Action>
+      <Change entity="calendar" />
+      <Action needs="calendar.delete" danger act={() => askToDelete("calendar", c, "This works only if no schedule follows it.")}>Delete…</Action>
     </div>
+    <Owner of={c} />
     <p>{closedWords(c)} Each schedule reads the days in its own time zone.</p>
     {c.description && <p class="soft words">{c.description}</p>}
     {c.note && <p class="sheet pad warning words">{sentenceOf(c.note)}</p>}
@@ -45,13 +47,4 @@ function Followers({ id }: { id: string }) {
     {triggers.map(t => <div class="line" key={t.id}><a href={"/schedules/" + t.id} data-row>{t.name}</a><small>{t.active ? <When at={t.next_run} /> : "paused"}</small></div>)}
     {!triggers.length && <Empty answer={answer} what="">None yet. Choose the calendar in the form of a schedule.</Empty>}
   </div>
-}
-
-function askDelete({ id, name }: Calendar): void {
-  const remove = async () => {
-    await ask("calendar.delete", { id })
-    say(`${name} is deleted`)
-    goBack("/calendars")
-  }
-  askFirst({ title: `Delete ${name}?`, yes: "Delete", no: "Keep it", danger: true, act: remove, says: "This works only if no schedule follows it." })
 }

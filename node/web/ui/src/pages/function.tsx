@@ -4,10 +4,12 @@ import { Code, problemOf } from "../code"
 import type { Problem } from "../editor"
 import { useKept } from "../kept"
 import { useAnswer } from "../live"
+import { Owner } from "../owner"
 import { Action, Empty, ErrorNote, Hidden, say, useHeading } from "../parts"
 import { place, setQuery } from "../route"
 import { may } from "../session"
 import { CodeNote, keepNote } from "./code-note"
+import { FilesAndPackages } from "./files"
 import { LimitOf } from "./limits"
 import { Settings } from "./settings"
 import { Stats } from "./stats"
@@ -34,6 +36,7 @@ function About({ f }: { f: Func }) {
   const referrers = useReferrers()
   return <>
     <div class="head"><h1>{f.name}</h1><span class="soft">version {f.version}</span></div>
+    <Owner of={f} />
     {f.description && <p>{f.description}</p>}
     <div class="sheet pad"><h2>Code</h2><Hidden /></div>
     <Stats filter={{ function: f.id }} /><LimitOf f={f} /><UsedBy f={f} referrers={referrers} />
@@ -93,6 +96,7 @@ function Edit({ f, saved }: { f: Func; saved: (f: Func) => void }) {
       <Action act={() => setQuery({ version: String(f.version) })}>Versions</Action>
       <Action main shortcut="Ctrl s" act={() => save()}>Save the code <kbd>Ctrl S</kbd></Action>
     </div>
+    <Owner of={f} form />
     {f.description && <p class="soft">{f.description}</p>}
     <div class="two wide">
       <div>
@@ -107,7 +111,8 @@ function Edit({ f, saved }: { f: Func; saved: (f: Func) => void }) {
             {conflict && <Action act={() => save(true)}>Save mine as version {f.version + 1}</Action>}
             <Action act={discard}>Discard</Action>
           </div>
-          : <p><small>The next run uses what you save. Esc, then Tab leaves the editor.</small></p>}
+          : <p><small>The next run uses what you save.{f.applied && " Only belfry apply reads [tool.belfry]: change settings and schedules in their forms."} Esc, then Tab leaves the editor.</small></p>}
+        <FilesAndPackages of={f} />
         <Settings f={f} saved={saved} />
       </div>
       <div>

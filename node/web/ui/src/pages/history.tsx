@@ -52,7 +52,8 @@ export function Said({ event }: { event: Event }) {
     return () => abort.abort()
   }, [event.id])
   if (event.entity === "message") return <>{(event.data.effects as Effect[]).map((effect, n) => <>{n > 0 && "; "}<Did effect={effect} /></>)}</>
-  return <>{changes.length ? "changed " + changes.join("; ") : sentence(event)}</>
+  const applied = event.data?.applied, said = changes.length ? "changed " + changes.join("; ") : sentence(event)
+  return <>{applied?.file ? `applied ${applied.file} of ${applied.project}${said && ": "}` : updated && applied !== undefined && `left its project${said && ": "}`}{said}</>
 }
 
 /** What a rule did with a message. */
@@ -88,7 +89,7 @@ function sentence(event: Event): string {
       return (event.revision > 1 ? "brought back" : d.rule ? "created by a rule" : "created") + (d.run_date_time ? `, due ${moment(d.run_date_time, now.peek())}` : d.cron_schedule ? `: ${d.cron_schedule}` : "")
     case "updated":
       if (d.resolved && event.entity !== "user") return d.resolved.until_seq ? `is done with “${d.resolved.error}”` : `says that “${d.resolved.error}” needs attention again`
-      return "changed " + Object.keys(d).filter(name => !["version", "next_run", "anchor"].includes(name)).join(", ").replaceAll("_", " ")
+      return Object.keys(d).filter(name => !["version", "next_run", "anchor", "applied"].includes(name)).join(", ").replaceAll("_", " ").replace(/^./, "changed $&")
     case "claimed": return `an attempt started${d.executor ? " on " + d.executor : ""}`
     case "retry_scheduled": return `an attempt failed, the next begins ${moment(d.retry_at, now.peek(), true)}${error}`
     case "snoozed": return `an attempt asked to wait${until}${d.reason ? ` (“${d.reason}”)` : ""}, which is no failure${d.holds ? `; the other runs of${group || (d.holds.startsWith("lim_") ? " its limit" : " its function")} wait, too` : ""}`

@@ -2,9 +2,9 @@ import { useEffect } from "preact/hooks"
 import { ask } from "../api"
 import { copy } from "../copy"
 import { useAnswer, useReloading } from "../live"
-import { Action, askFirst, Empty, Hidden, RefLink, say, useHeading, When } from "../parts"
+import { Action, askFirst, askToDelete, Change, Empty, Hidden, RefLink, say, useHeading, When } from "../parts"
 import type { Hook, HookDeliveries, HookDelivery } from "../records"
-import { goBack, place, setQuery } from "../route"
+import { place } from "../route"
 import { may } from "../session"
 import { Does } from "./history"
 import { HookForm, lastAnswer, signatures } from "./hook-form"
@@ -21,9 +21,9 @@ export function HookPage({ id }: { id: string }) {
   return <>
     <div class="head">
       <h1>{h.name}</h1><span class="grow" />
-      <Action needs="hook.update" shortcut="e" act={() => setQuery({ edit: "1" })}>Change</Action>
+      <Change entity="hook" />
       <Action needs="hook.renew" act={() => askRenew(h)}>New URL…</Action>
-      <Action needs="hook.delete" danger act={() => askDelete(h)}>Delete…</Action>
+      <Action needs="hook.delete" danger act={() => askToDelete("hook", h, "Its URL ends at once. The items that its messages have made stay.")}>Delete…</Action>
     </div>
     {h.description && <p class="soft">{h.description}</p>}
     {url && <div class="sheet pad">
@@ -47,15 +47,6 @@ function askRenew({ id, name }: Hook): void {
     title: `Give ${name} a new URL?`, yes: "Make a new URL", act: async () => { lastAnswer.value = await ask<Hook>("hook.renew", { id }) },
     says: "The old URL ends at once, so deliveries fail until the vendor has the new one. Its messages are then sent as you.",
   })
-}
-
-function askDelete({ id, name }: Hook): void {
-  const remove = async () => {
-    await ask("hook.delete", { id })
-    say(`${name} is deleted`)
-    goBack("/hooks")
-  }
-  askFirst({ title: `Delete ${name}?`, yes: "Delete", no: "Keep it", danger: true, act: remove, says: "Its URL ends at once. The items that its messages have made stay." })
 }
 
 const deliveriesEvery = 3000 // ms; a refused or unmatched delivery stores nothing, so no change tells of it

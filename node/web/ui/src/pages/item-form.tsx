@@ -3,9 +3,9 @@ import { useState } from "preact/hooks"
 import { ask, type Item } from "../api"
 import { changed, checkDue, DataField, draftOf, FunctionField, More, NameField, Options, PriorityField, readRetry, readTarget, RetryFields, StartWithinField, useUpdate, UserField, ZoneField } from "../fields"
 import { now } from "../live"
-import { Field, type Fields, Form, readData, say, useHeading } from "../parts"
+import { Field, type Fields, Form, InputField, readData, say, useHeading } from "../parts"
 import { goBack, place, replace, setQuery } from "../route"
-import { fromInput, relative, toInput, utc } from "../time"
+import { fromInput, relative, stepOf, toInput, utc } from "../time"
 import { zone } from "../zones"
 
 const rare = ["again", "description", "priority", "start_within", "retry", "running_user"]
@@ -48,12 +48,10 @@ export function ItemForm({ item: latest, like }: { item?: Item; like?: Item }) {
       <FunctionField of={of} error={error} />
       <TimeField at={item?.run_date_time ?? planned} error={error} />
       <DataField data={of?.data} error={error} />
-      {!item && <Field label="Key" name="key" error={error} hint="Your own name for it, such as lead/42/follow-up. No other open item or run has it. You can leave it empty.">
-        <input name="key" class="mono" autocomplete="off" spellcheck={false} defaultValue={like?.finished_date && !like.rule ? like.key?.replace(/~\d+$/, "") : ""} />
-      </Field>}
+      {!item && <InputField label="Key" name="key" error={error} hint="Your own name for it, such as lead/42/follow-up. No other open item or run has it. You can leave it empty." class="mono" autocomplete="off" spellcheck={false} defaultValue={like?.finished_date && !like.rule ? like.key?.replace(/~\d+$/, "") : ""} />}
       <More error={error} names={rare}>
         {!item && <Field label="If an item with that key is open" name="again" error={error}><select name="again"><Options of={{ refuse: "refuse this one", keep: "keep that one", replace: "replace that one" }} /></select></Field>}
-        <Field label="Description" name="description" error={error}><input name="description" defaultValue={of?.description ?? ""} /></Field>
+        <InputField label="Description" name="description" error={error} defaultValue={of?.description ?? ""} />
         <div class="pair"><PriorityField of={of} error={error} /><StartWithinField of={of} error={error} /></div>
         <RetryFields retry={of?.retry} error={error} />
         <UserField of={of} error={error} />
@@ -71,7 +69,7 @@ export function TimeField({ at, error, autofocus }: { at?: string; error?: impor
       {shown !== time && <b>Clocks skip {time.slice(11)} on that day: it runs at {shown.slice(11)}. </b>}
       {utc(iso)}, {+new Date(iso) < now.value ? "which has passed: it runs at once" : relative(iso, now.value)}
     </>}>
-      <input name="run_date_time" type="datetime-local" autofocus={autofocus} value={time} onInput={event => setTime(event.currentTarget.value)} />
+      <input name="run_date_time" type="datetime-local" step={stepOf(time)} autofocus={autofocus} value={time} onInput={event => setTime(event.currentTarget.value)} />
     </Field>
     <ZoneField chosen={of} choose={setOf} error={error} />
   </div>

@@ -2,7 +2,7 @@ import { useState } from "preact/hooks"
 import { ask, type Item, type Run } from "../api"
 import { checkDue, useUpdate } from "../fields"
 import { useAnswer } from "../live"
-import { Action, askFirst, count, Dialog, Empty, type Fields, Form, Hidden, hides, reasonField, RefLink, say, StatusMark, statusOf, useHeading, When } from "../parts"
+import { Action, askFirst, Change, count, Dialog, Empty, type Fields, Form, Hidden, hides, reasonField, RefLink, say, StatusMark, statusOf, useHeading, When } from "../parts"
 import { place, setQuery } from "../route"
 import { fromInput } from "../time"
 import { useHeld, WhyHeld } from "./held"
@@ -35,7 +35,7 @@ export function ItemPage({ id }: { id: string }) {
       {pending && <>
         {!item.held && <Action needs="item.update" shortcut="r" act={() => askRun(item)}>Run now…</Action>}
         <Action needs="item.update" shortcut="m" act={() => setOpen("move")}>Move…</Action>
-        <Action needs="item.update" shortcut="e" act={() => setQuery({ edit: "1" })}>Change</Action>
+        <Change entity="item" />
       </>}
       {(item.status === "Queued" || item.status === "Processing") && <Action needs="item.cancel" shortcut="c" act={() => askCancel(item)}>Cancel…</Action>}
       {item.run && item.finished_date && <Action needs="run.retry" shortcut="r" act={() => setOpen("again")}>Run again…</Action>}

@@ -3,7 +3,7 @@ import { useState } from "preact/hooks"
 import { ApiError, ask, Question, requestId, type Item } from "../api"
 import { checkDue, useNames } from "../fields"
 import { now, useAnswer } from "../live"
-import { count, Dialog, ErrorNote, Field, type Fields, Form, say } from "../parts"
+import { count, Dialog, ErrorNote, Field, type Fields, Form, InputField, say } from "../parts"
 import { fromInput, lengthOf, moment } from "../time"
 import { zone } from "../zones"
 
@@ -72,7 +72,7 @@ export function CancelMany(props: ManyProps) {
   return <Dialog title={`Cancel ${which}`} close={close}>
     {note}
     {!!matched && <Form send={send} submit={`Cancel ${count(matched, "item")}`} close={close} keep="Keep them">{error =>
-      <Field label="Reason" name="reason" error={error} hint="Others see it. You can leave it empty."><input name="reason" autofocus autocomplete="off" /></Field>}</Form>}
+      <InputField label="Reason" name="reason" error={error} hint="Others see it. You can leave it empty." autofocus autocomplete="off" />}</Form>}
   </Dialog>
 }
 

@@ -3,7 +3,7 @@ import { useState } from "preact/hooks"
 import { ask, askAll, type ApiError, type Page } from "../api"
 import { changed, draftOf, More, NameField, useChosen, useNames, useUpdate } from "../fields"
 import { useAnswer } from "../live"
-import { ErrorNote, Field, type Fields, Form, say, useHeading } from "../parts"
+import { ErrorNote, Field, type Fields, Form, InputField, say, useHeading } from "../parts"
 import type { Limit } from "../records"
 import { goBack, place, replace, setQuery } from "../route"
 
@@ -38,17 +38,15 @@ export function LimitForm({ limit: latest }: { limit?: Limit }) {
   }
   return <>
     <div class="head"><h1>{title}</h1></div>
-    <div class="sheet pad narrow"><Form send={send} submit={limit ? "Save" : "Create"} close={close} draft={limit ? draftOf(limit) : "new limit " + asked}>{error => <>
+    <div class="sheet pad narrow"><Form send={send} of={limit} submit={limit ? "Save" : "Create"} close={close} draft={limit ? draftOf(limit) : "new limit " + asked}>{error => <>
       <NameField of={limit} error={error} />
       <FunctionsField limit={limit} first={limit?.functions.map(f => f.id!) ?? (asked ? [asked] : [])} error={error} />
       <Bounds limit={limit} of="" error={error} />
       <More summary="For each customer, shop or other group" error={error} open={!!limit?.group_by} names={["group_by", "group_concurrency", "group_rate", "group_burst"]}>
-        <Field label="Group by" name="group_by" error={error} hint={<>A field of the data, such as <code>data.shop</code>, or <code>user.id</code>. Runs with the same value form a group, and groups take turns.</>}>
-          <input name="group_by" class="mono" autocomplete="off" spellcheck={false} defaultValue={limit?.group_by ?? ""} />
-        </Field>
+        <InputField label="Group by" name="group_by" error={error} hint={<>A field of the data, such as <code>data.shop</code>, or <code>user.id</code>. Runs with the same value form a group, and groups take turns.</>} class="mono" autocomplete="off" spellcheck={false} defaultValue={limit?.group_by ?? ""} />
         <Bounds limit={limit} of="group_" error={error} />
       </More>
-      <Field label="Description" name="description" error={error}><input name="description" defaultValue={limit?.description ?? ""} /></Field>
+      <InputField label="Description" name="description" error={error} defaultValue={limit?.description ?? ""} />
     </>}</Form></div>
   </>
 }

@@ -2,9 +2,10 @@ import { type ApiError, ask } from "../api"
 import { readUntil, untilField } from "../fields"
 import { useOrder } from "../list"
 import { useAnswer, useReloading } from "../live"
-import { Action, askFirst, count, Empty, ErrorNote, Field, type Fields, Hidden, reasonField, say, useHeading, visible, When } from "../parts"
+import { Owner } from "../owner"
+import { Action, askFirst, askToDelete, Change, count, Empty, ErrorNote, type Fields, Hidden, InputField, reasonField, say, useHeading, visible, When } from "../parts"
 import type { Limit, LimitPaused } from "../records"
-import { goBack, place, setQuery } from "../route"
+import { place } from "../route"
 import { may } from "../session"
 import { Group, heldWords } from "./held"
 import { History } from "./history"
@@ -25,9 +26,10 @@ export function LimitPage({ id }: { id: string }) {
       <h1>{l.name}</h1><a class="text" href="/limits">All limits</a><span class="grow" />
       {!l.paused && <Action needs="limit.pause" shortcut="p" act={() => askPause(l)}>Pause…</Action>}
       {(l.paused || snoozed) && <Action needs="limit.resume" main shortcut={l.paused && "p"} act={() => askResume(l)}>Resume…</Action>}
-      <Action needs="limit.update" shortcut="e" act={() => setQuery({ edit: "1" })}>Change</Action>
+      <Change entity="limit" />
       <Action needs="limit.delete" danger act={() => askDelete(l)}>Delete…</Action>
     </div>
+    <Owner of={l} />
     <p><LimitWords limit={l} /></p>
     {l.description && <p class="soft words">{l.description}</p>}
     {l.paused && <p class="sheet pad words">Paused <Pause of={l.paused} />. None of its runs starts meanwhile.</p>}
@@ -105,7 +107,7 @@ function askPause(l: Limit, group?: string, typed = false): void {
     say(`${typed || group !== undefined ? "The group" : l.name} is paused`)
   }
   const fields = (error?: ApiError) => <>
-    {typed && <Field label="Group" name="group" error={error} hint={<>The exact value of <code>{l.group_by}</code>.</>}><input name="group" required autofocus autocomplete="off" /></Field>}
+    {typed && <InputField label="Group" name="group" error={error} hint={<>The exact value of <code>{l.group_by}</code>.</>} required autofocus autocomplete="off" />}
     {reasonField(error)}{untilField(error)}
   </>
   askFirst({
@@ -125,14 +127,7 @@ function askResume(l: Limit, group?: string): void {
   })
 }
 
-function askDelete({ id, name, use }: Limit): void {
-  const remove = async () => {
-    await ask("limit.delete", { id })
-    say(`${name} is deleted`)
-    goBack("/limits")
-  }
-  askFirst({
-    title: `Delete ${name}?`, yes: "Delete", no: "Keep it", danger: true, act: remove,
-    says: `Its bounds and pauses end at once. ${use?.waiting ? `Its ${count(use.waiting, "waiting run")} will start as fast as the executors allow.` : "Its functions stay."}`,
-  })
+function askDelete(limit: Limit): void {
+  const { use } = limit
+  askToDelete("limit", limit, `Its bounds and pauses end at once. ${use?.waiting ? `Its ${count(use.waiting, "waiting run")} will start as fast as the executors allow.` : "Its functions stay."}`)
 }

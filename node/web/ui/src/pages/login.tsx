@@ -3,7 +3,7 @@ import { signal } from "@preact/signals"
 import type { ComponentChildren } from "preact"
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks"
 import { ApiError, errorOf, failure } from "../api"
-import { Action, Field, type Fields, Form } from "../parts"
+import { Action, type Fields, Form, InputField } from "../parts"
 import type { Session } from "../records"
 import { go, place, replace } from "../route"
 import { loggedOut, session, setSession } from "../session"
@@ -72,8 +72,8 @@ function TokenLogin() {
     {failed && <p class="error" role="alert">{failed}</p>}
     {oidc && <p><Action main act={() => location.assign("/oidc/login?next=" + encodeURIComponent(wanted()))}>Log in with your organization</Action></p>}
     <Form send={send} submit="Log in">{error => <>
-      <Field label="Name" name="user" error={error}><input name="user" autocomplete="username" autocapitalize="none" spellcheck={false} required autofocus={!oidc} defaultValue={user} /></Field>
-      <Field label="Token" name="token" error={error}><input name="token" type="password" autocomplete="current-password" required /></Field>
+      <InputField label="Name" name="user" error={error} autocomplete="username" autocapitalize="none" spellcheck={false} required autofocus={!oidc} defaultValue={user} />
+      <InputField label="Token" name="token" error={error} type="password" autocomplete="current-password" required />
     </>}</Form>
     <p class="soft">No token? Ask a superuser for a login link. On the node’s machine, <code>belfry user link NAME --data DIR</code> makes one.</p>
   </>

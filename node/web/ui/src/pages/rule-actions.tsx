@@ -1,7 +1,6 @@
 // What one can do with a rule, in the list and on its page. Each question says what becomes of the rule's items.
 import { ask, type Rule } from "../api"
-import { askFirst, count, type Fields, reasonField, say } from "../parts"
-import { goBack } from "../route"
+import { askFirst, askToDelete, count, type Fields, reasonField, say } from "../parts"
 
 const queued = async (rule: Rule, filters?: object) => (await ask<{ count: number }>("item.count", { rule: rule.id, status: "Queued", ...filters })).count
 
@@ -28,13 +27,5 @@ export async function askResume(rule: Rule): Promise<void> {
 
 export async function askDelete(rule: Rule): Promise<void> {
   const n = await queued(rule)
-  const remove = async () => {
-    await ask("rule.delete", { id: rule.id })
-    say(`${rule.name} is deleted`)
-    goBack("/rules")
-  }
-  askFirst({
-    title: `Delete ${rule.name}?`, yes: "Delete", no: "Keep it", danger: true, act: remove,
-    says: `${n ? `This cancels its ${count(n, "queued item")}, unless ${n === 1 ? "it has" : "they have"} begun.` : "It has no queued items."} What has begun goes on, also if it waits. What has run stays in the lists.`,
-  })
+  askToDelete("rule", rule, `${n ? `This cancels its ${count(n, "queued item")}, unless ${n === 1 ? "it has" : "they have"} begun.` : "It has no queued items."} What has begun goes on, also if it waits. What has run stays in the lists.`)
 }

@@ -64,7 +64,7 @@ export function RuleForm({ rule: latest, starter = "" }: { rule?: Rule; starter?
     <div class="head"><h1>{title}</h1></div>
     {!!latest?.open && <p class="soft">A change leaves <a href={`/items?rule=${latest.id}&status=Queued`}>its {count(latest.open, "open item")}</a> alone. Cancel those that no longer apply.</p>}
     <div class="two wide">
-      <div class="sheet pad" ref={element}><Form send={send} submit={rule ? "Save" : "Create"} close={close} draft={rule ? draftOf(rule) : "new rule " + starter}>{error => <>
+      <div class="sheet pad" ref={element}><Form send={send} of={rule} submit={rule ? "Save" : "Create"} close={close} draft={rule ? draftOf(rule) : "new rule " + starter}>{error => <>
         <Field label="Name" name="name" error={error}><input {...bind("name")} autofocus /></Field>
         <Field label="When" name="happens"><select {...bind("happens")}><Options of={happenings} chosen={typed.happens} /></select></Field>
         {happening.kind === "message"

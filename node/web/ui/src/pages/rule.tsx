@@ -1,8 +1,9 @@
 import type { Item, Page, Rule } from "../api"
 import { happeningOf, listOf } from "../happenings"
 import { useAnswer } from "../live"
-import { Action, Empty, ErrorNote, Hidden, hides, json, RefLink, StatusMark, statusOf, useHeading, When } from "../parts"
-import { place, setQuery } from "../route"
+import { Owner } from "../owner"
+import { Action, Change, Empty, ErrorNote, Hidden, hides, json, RefLink, StatusMark, statusOf, useHeading, When } from "../parts"
+import { place } from "../route"
 import { may } from "../session"
 import { useHeld } from "./held"
 import { History } from "./history"
@@ -27,9 +28,10 @@ export function RulePage({ id }: { id: string }) {
     <div class="head">
       <h1>{r.name}</h1><span class="grow" />
       {r.active ? <Action needs="rule.pause" shortcut="p" act={() => askPause(r)}>Pause…</Action> : <Action needs="rule.resume" main shortcut="p" act={() => askResume(r)}>Resume…</Action>}
-      <Action needs="rule.update" shortcut="e" act={() => setQuery({ edit: "1" })}>Change</Action>
+      <Change entity="rule" />
       <Action needs="rule.delete" danger act={() => askDelete(r)}>Delete…</Action>
     </div>
+    <Owner of={r} />
     <p><RuleWords rule={r} /></p>
     {r.description && <p class="soft">{r.description}</p>}
     {!r.active && <p class="sheet pad note">Paused{r.pause_reason && `: “${r.pause_reason}”`}. It makes no items, and its queued items wait until it is resumed.</p>}

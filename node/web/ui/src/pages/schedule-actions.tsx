@@ -2,8 +2,8 @@
 import { ask, each, type Run, type Trigger } from "../api"
 import { DataField, readUntil, untilField } from "../fields"
 import { now } from "../live"
-import { Action, askFirst, count, type Fields, readData, reasonField, say } from "../parts"
-import { go, goBack } from "../route"
+import { Action, askFirst, askToDelete, count, type Fields, readData, reasonField, say } from "../parts"
+import { go } from "../route"
 import { backfills } from "./schedule-backfill"
 
 const one = (triggers: Trigger[]) => triggers.length === 1
@@ -82,10 +82,5 @@ export function RunWith({ trigger: t }: { trigger: Trigger }) {
 }
 
 export function Delete({ trigger: t }: { trigger: Trigger }) {
-  const remove = async () => {
-    await ask("trigger.delete", { id: t.id })
-    say(`${t.name} is deleted`)
-    goBack("/schedules")
-  }
-  return <Action needs="trigger.delete" danger act={() => askFirst({ title: `Delete ${t.name}?`, yes: "Delete", no: "Keep it", danger: true, act: remove, says: "It will not run again. What has run stays in the list of runs, and the schedule can be brought back." })}>Delete…</Action>
+  return <Action needs="trigger.delete" danger act={() => askToDelete("trigger", t, "It will not run again. What has run stays in the list of runs, and the schedule can be brought back.")}>Delete…</Action>
 }

@@ -2,7 +2,7 @@
 import { useRef, useState } from "preact/hooks"
 import { ask, type Trigger } from "../api"
 import { now, useAnswer } from "../live"
-import { Action, askFirst, count, Dialog, ErrorNote, Field, Form, say, When, withLabels } from "../parts"
+import { Action, askFirst, count, Dialog, ErrorNote, Form, InputField, say, When, withLabels } from "../parts"
 import type { Backfill } from "../records"
 import { momentIn, toInput } from "../time"
 import { cityOf } from "../zones"
@@ -31,8 +31,8 @@ export function BackfillDialog({ trigger: t, close }: { trigger: Trigger; close:
     <p>It runs once for each of its times on these days, also for those that have run before. The runs go one after the other, and their effects are real.</p>
     <Form send={send} submit={n ? `Start ${count(n, "run")}` : "Start"} close={close}>{error => <>
       <div class="pair">
-        <Field label="First day" name="from" error={error} hint={`${cityOf(t.time_zone)} time`}><input name="from" type="date" required autofocus min="1970-01-01" value={from} onInput={event => setFrom(event.currentTarget.value)} /></Field>
-        <Field label="Last day" name="to" error={error}><input name="to" type="date" required value={to} onInput={event => setTo(event.currentTarget.value)} /></Field>
+        <InputField label="First day" name="from" error={error} hint={`${cityOf(t.time_zone)} time`} type="date" required autofocus min="1970-01-01" value={from} onInput={event => setFrom(event.currentTarget.value)} />
+        <InputField label="Last day" name="to" error={error} type="date" required value={to} onInput={event => setTo(event.currentTarget.value)} />
       </div>
       <p role="status" ref={status}>{n ? <b>{timesWords(counted.value!, t)}.</b> : n === 0 ? "It has no past time on these days." : !counted.error && <span class="soft">{typed ? "Counting…" : "Choose the days to see how many runs they have."}</span>}</p>
       {refusal?.message !== error?.message && <ErrorNote error={refusal} />}

@@ -3,9 +3,9 @@ import { useEffect, useState } from "preact/hooks"
 import { ask, type ApiError, type Ref, type Trigger } from "../api"
 import { changed, DataField, draftOf, FunctionField, More, NameField, Options, PriorityField, readRetry, readTarget, RetryFields, StartWithinField, useNames, useUpdate, UserField, ZoneField } from "../fields"
 import { now, useAnswer } from "../live"
-import { ErrorNote, Field, type Fields, Form, readData, say, sentenceOf, useHeading } from "../parts"
+import { ErrorNote, Field, type Fields, Form, InputField, readData, say, sentenceOf, useHeading } from "../parts"
 import { goBack, place, replace, setQuery } from "../route"
-import { fromInput, momentIn, relative, toInput } from "../time"
+import { fromInput, momentIn, relative, stepOf, toInput } from "../time"
 import { cronOf } from "../times-in-words"
 import { changeBetween, cityOf, zone, zoneNamed } from "../zones"
 import { WhenField } from "./schedule-when"
@@ -63,7 +63,7 @@ export function ScheduleForm({ trigger, like }: { trigger?: Trigger; like?: Trig
   return <>
     <div class="head"><h1>{title}</h1></div>
     <div class="two wide">
-      <div class="sheet pad"><Form send={send} submit={t ? "Save" : "Create"} close={close} draft={t ? draftOf(t) : from ? "like " + from.id : "new schedule " + place.value.query.get("function")}>{error => <>
+      <div class="sheet pad"><Form send={send} of={t} submit={t ? "Save" : "Create"} close={close} draft={t ? draftOf(t) : from ? "like " + from.id : "new schedule " + place.value.query.get("function")}>{error => <>
         <NameField of={from} copy={!t} error={error} />
         <WhenField cron={cron} typed={field => { takeZone(field); setCron(field.value) }} error={error} />
         <ZoneField chosen={of} choose={setOf} error={error} />
@@ -72,14 +72,14 @@ export function ScheduleForm({ trigger, like }: { trigger?: Trigger; like?: Trig
         <FunctionField of={from} error={error} />
         <DataField data={from?.data} error={error} />
         <More error={error} names={rare}>
-          <Field label="Description" name="description" error={error}><input name="description" defaultValue={from?.description ?? ""} /></Field>
+          <InputField label="Description" name="description" error={error} defaultValue={from?.description ?? ""} />
           <div class="pair">
             <Field label="If the last run has not ended" name="overlap" error={error}><select name="overlap"><Options of={{ skip: "skip the next", queue: "the next waits for it", allow: "run both" }} chosen={from?.overlap} /></select></Field>
             <Field label="If runs were missed" name="catch_up" error={error} hint="With “run each of them”, the next run waits and is never skipped for the last one."><select name="catch_up"><Options of={{ latest: "run once for them", all: "run each of them", none: "leave them out" }} chosen={from?.catch_up} /></select></Field>
-            <Field label="Catch up runs missed in the last" name="catch_up_window" error={error}><input name="catch_up_window" placeholder="24h" defaultValue={from?.catch_up_window ?? ""} /></Field>
-            <Field label="Delay each by up to" name="jitter" error={error}><input name="jitter" placeholder="no delay" defaultValue={from?.jitter ?? ""} /></Field>
-            <Field label="Not before" name="starts_at" error={error} hint={`${cityOf(of)} time`}><input name="starts_at" type="datetime-local" value={starts} onInput={event => setStarts(event.currentTarget.value)} /></Field>
-            <Field label="Not after" name="ends_at" error={error} hint={`${cityOf(of)} time`}><input name="ends_at" type="datetime-local" value={ends} onInput={event => setEnds(event.currentTarget.value)} /></Field>
+            <InputField label="Catch up runs missed in the last" name="catch_up_window" error={error} placeholder="24h" defaultValue={from?.catch_up_window ?? ""} />
+            <InputField label="Delay each by up to" name="jitter" error={error} placeholder="no delay" defaultValue={from?.jitter ?? ""} />
+            <InputField label="Not before" name="starts_at" error={error} hint={`${cityOf(of)} time`} type="datetime-local" step={stepOf(starts)} value={starts} onInput={event => setStarts(event.currentTarget.value)} />
+            <InputField label="Not after" name="ends_at" error={error} hint={`${cityOf(of)} time`} type="datetime-local" step={stepOf(ends)} value={ends} onInput={event => setEnds(event.currentTarget.value)} />
             <PriorityField of={from} error={error} /><StartWithinField of={from} error={error} />
           </div>
           <RetryFields retry={from?.retry} error={error} />

@@ -1,7 +1,8 @@
 import { useState } from "preact/hooks"
 import type { Page, Retry, Run, Trigger } from "../api"
 import { now, useAnswer } from "../live"
-import { Action, Empty, Hidden, hides, json, RefLink, useHeading, When } from "../parts"
+import { Owner } from "../owner"
+import { Action, Change, Empty, Hidden, hides, json, RefLink, useHeading, When } from "../parts"
 import { place, setQuery } from "../route"
 import { may } from "../session"
 import { momentIn } from "../time"
@@ -38,10 +39,11 @@ export function SchedulePage({ id }: { id: string }) {
       <Action needs="trigger.run" shortcut="r" act={() => askRun([t])}>Run now…</Action>
       <RunWith trigger={t} />
       {t.active && !backfills(t) && <Action needs="trigger.backfill" act={() => setBackfill(true)}>Backfill…</Action>}
-      <Action needs="trigger.update" shortcut="e" act={() => setQuery({ edit: "1" })}>Change</Action>
+      <Change entity="trigger" />
       <Action needs="trigger.create" act={() => setQuery({ copy: "1" })}>Copy…</Action>
       <Delete trigger={t} />
     </div>
+    <Owner of={t} />
     {!t.active && <Paused trigger={t} />}
     {waits(t) && <p class="sheet pad note">It does not run before <When at={t.decided_up_to} />, as the clock was ahead when it ran last. If the clock is right now, resume it.</p>}
     {behind(t) && <p class="sheet pad">It is behind: its times since <When at={t.next_run} /> wait for their turn.</p>}

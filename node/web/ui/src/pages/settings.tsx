@@ -1,9 +1,8 @@
 // The settings of a function: its name, and how its code runs.
 import { useState } from "preact/hooks"
-import { ask, type ApiError, type Func } from "../api"
+import type { ApiError, Func } from "../api"
 import { useUpdate } from "../fields"
-import { Action, askFirst, count, Field, type Fields, Form, say } from "../parts"
-import { goBack } from "../route"
+import { Action, askToDelete, count, Field, type Fields, Form, InputField, say } from "../parts"
 
 /** The settings as text, as the form has them. */
 function valuesOf(f: Func): Fields {
@@ -39,18 +38,9 @@ export function Settings({ f, saved }: { f: Func; saved: (f: Func) => void }) {
     <details open={open} onToggle={event => setOpen(event.currentTarget.open)}>
       <summary>Settings <small>{f.timeout} at most, {f.memory_limit}, {count(f.retry.max_attempts, "attempt")}, pool {f.pool}</small></summary>
       {open && <SettingsForm f={f} saved={saved} />}
-      <p class="buttons"><Action danger act={() => askDelete(f)}>Delete {f.name}…</Action></p>
+      <p class="buttons"><Action danger act={() => askToDelete("function", f, "Its versions and runs stay in the audit. This works only if no active schedule and no open item uses it.")}>Delete {f.name}…</Action></p>
     </details>
   </div>
-}
-
-function askDelete(f: Func): void {
-  const remove = async () => {
-    await ask("function.delete", { id: f.id })
-    say(`${f.name} is deleted`)
-    goBack("/functions")
-  }
-  askFirst({ title: `Delete ${f.name}?`, yes: "Delete", no: "Keep it", danger: true, act: remove, says: "Its versions and runs stay in the audit. This works only if no active schedule and no open item uses it." })
 }
 
 /** Changes the fields that differ from what was shown. */
@@ -67,12 +57,12 @@ function SettingsForm({ f, saved }: { f: Func; saved: (f: Func) => void }) {
     say("The settings are saved. They count from the next run on.")
   }
   const text = (name: string, label: string, error?: ApiError, hint?: string) =>
-    <Field label={label} name={name} error={error} hint={hint}><input name={name} defaultValue={values[name]} /></Field>
+    <InputField label={label} name={name} error={error} hint={hint} defaultValue={values[name]} />
   const choice = (name: string, label: string, error: ApiError | undefined, options: Record<string, string>) =>
     <Field label={label} name={name} error={error}><select name={name}>
       {Object.entries(options).map(([value, says]) => <option key={value} value={value} selected={value === values[name]}>{says}</option>)}
     </select></Field>
-  return <Form send={send} submit="Save the settings" draft={draftOf(shown)}>{error => <div class="fields">
+  return <Form send={send} of={shown} submit="Save the settings" draft={draftOf(shown)}>{error => <div class="fields">
     {text("name", "Name", error)}
     {text("description", "Description", error)}
     {text("timeout", "Time limit", error, "Such as 90s, 5m or 1h30m.")}

@@ -4,7 +4,7 @@ import { ApiError, ask, failure, parseJSON, type Run } from "../api"
 import { DataView, isObject } from "../data"
 import { More } from "../fields"
 import { now } from "../live"
-import { Action, askFirst, Field, type Fields, say, When } from "../parts"
+import { Action, askFirst, type Fields, InputField, say, When } from "../parts"
 import { me, session } from "../session"
 import { moment } from "../time"
 import type { RunStep, Wait } from "../records"
@@ -78,11 +78,9 @@ function askSignal(run: Run, wait: Wait, name: string): void {
     title: `Send “${name}” to ${run.name}?`, yes: `Send “${name}”`, danger: no.test(name), act: send,
     says: <div class="waiting"><p>You answer the step “{wait.step}”.</p><Subject run={run} /></div>,
     fields: error => <>
-      <Field label="Note" name="note" error={error} hint={session.value?.user ? `The answer is recorded under your name, ${me()}.` : "The answer is recorded under the page’s user, not your name. Add your name here if it matters."}><input name="note" autofocus autocomplete="off" /></Field>
+      <InputField label="Note" name="note" error={error} hint={session.value?.user ? `The answer is recorded under your name, ${me()}.` : "The answer is recorded under the page’s user, not your name. Add your name here if it matters."} autofocus autocomplete="off" />
       <More error={error} names={["data"]}>
-        <Field label="Data" name="data" error={error} hint={<>JSON that the run gets with the signal. The note is its field <code>note</code>.</>}>
-          <input name="data" class="mono" autocomplete="off" spellcheck={false} placeholder={'{"amount": 20}'} />
-        </Field>
+        <InputField label="Data" name="data" error={error} hint={<>JSON that the run gets with the signal. The note is its field <code>note</code>.</>} class="mono" autocomplete="off" spellcheck={false} placeholder={'{"amount": 20}'} />
       </More>
     </>,
   })

@@ -2,7 +2,7 @@
 import { useState } from "preact/hooks"
 import { ask, type Func, type Run } from "../api"
 import { useAnswer } from "../live"
-import { Action, askFirst, Field, type Fields, say, StatusMark, When } from "../parts"
+import { Action, askFirst, type Fields, InputField, say, StatusMark, When } from "../parts"
 import type { FunctionTemplate as Template } from "../records"
 
 export type { Template }
@@ -35,7 +35,7 @@ export function askCopy(template: Template, made: (f: Func) => void): void {
   askFirst({
     title: `New function: ${titleOf(template)}`, yes: "Create the function", act: create,
     says: <><p>{template.description}.</p><p><Needs template={template} /> You can change its code later.</p></>,
-    fields: error => <Field label="Name of the function" name="name" error={error}><input name="name" autofocus autocomplete="off" defaultValue={template.name} /></Field>,
+    fields: error => <InputField label="Name of the function" name="name" error={error} autofocus autocomplete="off" defaultValue={template.name} />,
   })
 }
 

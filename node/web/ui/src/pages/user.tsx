@@ -2,7 +2,7 @@
 import { ask } from "../api"
 import { Options } from "../fields"
 import { useAnswer } from "../live"
-import { Action, askFirst, Empty, Field, type Fields, say, useHeading, When } from "../parts"
+import { Action, askFirst, Empty, Field, type Fields, InputField, say, useHeading, When } from "../parts"
 import type { Link, NewTokenInfo, TokenInfo, Tokens, User } from "../records"
 import { may, me, session } from "../session"
 import { logOut } from "./login"
@@ -73,7 +73,7 @@ function askToken(id: string): void {
   askFirst({
     title: `New token for ${id}`, yes: "Make the token", act: create,
     fields: error => <>
-      <Field label="What it is for" name="name" error={error}><input name="name" required autofocus autocomplete="off" defaultValue={id === me() ? "password manager" : ""} /></Field>
+      <InputField label="What it is for" name="name" error={error} required autofocus autocomplete="off" defaultValue={id === me() ? "password manager" : ""} />
       <Field label="It ends" name="expires" error={error}><select name="expires"><Options of={lifetimes} /></select></Field>
     </>,
   })

@@ -4,7 +4,7 @@ import { ApiError, ask, askAll, type Page } from "../api"
 import { Options } from "../fields"
 import { Search } from "../list"
 import { useAnswer } from "../live"
-import { Action, count, Dialog, Empty, Field, type Fields, Form } from "../parts"
+import { Action, count, Dialog, Empty, Field, type Fields, Form, InputField } from "../parts"
 import type { Link, Roles, User } from "../records"
 import { place } from "../route"
 import { session } from "../session"
@@ -90,8 +90,8 @@ function Invite({ close }: { close: () => void }) {
   }
   return <Dialog title="Invite a person" close={close}>
     <Form send={send} submit="Make the link" close={close}>{error => <>
-      <Field label="Name" name="id" error={error} hint="The person logs in with it. Lower-case letters, digits, _ and -."><input name="id" required autofocus autocomplete="off" autocapitalize="none" spellcheck={false} /></Field>
-      <Field label="E-mail" name="email" error={error} hint="Belfry sends no mail: you pass the link on. You can leave it empty."><input name="email" type="email" autocomplete="off" /></Field>
+      <InputField label="Name" name="id" error={error} hint="The person logs in with it. Lower-case letters, digits, _ and -." required autofocus autocomplete="off" autocapitalize="none" spellcheck={false} />
+      <InputField label="E-mail" name="email" error={error} hint="Belfry sends no mail: you pass the link on. You can leave it empty." type="email" autocomplete="off" />
       <RoleField error={error} />
     </>}</Form>
   </Dialog>

@@ -3,7 +3,7 @@ import { useState } from "preact/hooks"
 import { ApiError, ask, askAll, type Automation, each, type Meta, type Page, type Rule, type Trigger } from "../api"
 import { Options } from "../fields"
 import { useAnswer } from "../live"
-import { Action, addressOf, count, Dialog, Empty, Field, type Fields, Form, say, When } from "../parts"
+import { Action, addressOf, count, Dialog, Empty, Field, type Fields, Form, InputField, say, When } from "../parts"
 import { may } from "../session"
 import { untilDone } from "./items-many"
 import { resume } from "./schedule-actions"
@@ -91,7 +91,7 @@ function PauseAll({ f, rules, items, close }: { f: Meta; rules: boolean; items: 
     <p>{active ? `${count(active, "active schedule")}. ` : active === 0 && "No schedule of it is active. "}What runs at this moment goes on.{rules && " Its rules go on, too: pause each on its own page."}</p>
     <Form send={send} submit="Pause all" close={close}>{error => <>
       {items > 0 && <Field label={`Its ${count(items, "queued item")}`} name="items"><select name="items"><Options of={holds} /></select></Field>}
-      <Field label="Reason" name="reason" error={error} hint="Others see it beside each schedule. You can leave it empty."><input name="reason" autofocus autocomplete="off" /></Field>
+      <InputField label="Reason" name="reason" error={error} hint="Others see it beside each schedule. You can leave it empty." autofocus autocomplete="off" />
     </>}</Form>
   </Dialog>
 }

@@ -5,6 +5,7 @@ import { useAnswer } from "../live"
 import { Action, Empty, say, When } from "../parts"
 import { place, setQuery } from "../route"
 import type { FunctionVersion, FunctionVersions } from "../records"
+import { type Beside, FilesAndPackages } from "./files"
 
 /** All pages of the versions, the newest first. */
 async function allVersions(name: string, input: object, signal: AbortSignal): Promise<FunctionVersion[]> {
@@ -17,13 +18,17 @@ async function allVersions(name: string, input: object, signal: AbortSignal): Pr
   }
 }
 
+type Content = Beside & { code: string }
+
+const same = (a: Content, b: Content) => a.code === b.code && a.lock === b.lock && Object.keys({ ...a.files, ...b.files }).every(path => a.files?.[path] === b.files?.[path])
+
 export function Versions({ f, saved }: { f: Func; saved: (f: Func) => void }) {
   const answer = useAnswer<FunctionVersion[]>("function.versions", { id: f.id }, [f.id], allVersions)
   const query = place.value.query
   const shown = answer.value?.find(v => v.version === Number(query.get("version"))) ?? answer.value?.[0]
   const before = answer.value?.find(v => v.version === (Number(query.get("with")) || shown!.version - 1))
   const bringBack = async () => {
-    const next = await ask<Func>("function.update", { id: f.id, code: shown!.code, if_revision: f.revision })
+    const next = await ask<Func>("function.update", { id: f.id, code: shown!.code, files: shown!.files ?? {}, lock: shown!.lock ?? "", if_revision: f.revision })
     saved(next)
     setQuery({ version: "", with: "" })
     say(`Version ${shown!.version} is back, as version ${next.version}`)
@@ -31,18 +36,19 @@ export function Versions({ f, saved }: { f: Func; saved: (f: Func) => void }) {
   return <>
     <div class="head">
       <h1>{f.name}</h1><span class="soft">versions</span><span class="grow" />
-      {shown && shown.code !== f.code && <Action act={bringBack}>Bring back version {shown.version}</Action>}
+      {shown && !same(shown, f) && <Action act={bringBack}>Bring back version {shown.version}</Action>}
       <Action main act={() => setQuery({ version: "", with: "" })}>Back to the code</Action>
     </div>
-    {!shown ? <Empty answer={answer} what="versions" /> : <div class="two wide">
+    {!shown ? <Empty answer={answer} what="versions" /> : <div class="two wide versions">
       <div>
         <p class="buttons">Version {shown.version}{before && before !== shown ? ", compared with" : ""}
           {answer.value!.length > 1 && <select class="short" aria-label="Compare with" value={before?.version ?? ""} onChange={event => setQuery({ with: event.currentTarget.value })}>
             {!before && <option value="">nothing</option>}
             {answer.value!.filter(v => v !== shown).map(v => <option key={v.version} value={v.version}>version {v.version}</option>)}
           </select>}
-          {before?.code === shown.code && <span class="soft">They are the same.</span>}</p>
+          {before && same(before, shown) && <span class="soft">They are the same.</span>}</p>
         <Code key={`${shown.version} ${before?.version}`} text={shown.code} before={before?.code} readOnly label={`Code of version ${shown.version}`} />
+        <FilesAndPackages of={shown} before={before} />
       </div>
       <div class="sheet pad"><h2>Versions</h2>
         {answer.value!.map(v => <div class="line" key={v.version}>
