@@ -63,7 +63,7 @@ func (c Config) index() (index, error) {
 	var env []string
 	if u.User != nil {
 		if _, given := u.User.Password(); given || c.Password == "" {
-			return index{}, fmt.Errorf("the password of --package-index belongs into a file, as all users can read command lines: write --package-index %s://USER@%s%s --package-password-file FILE", u.Scheme, u.Host, u.Path)
+			return index{}, fmt.Errorf("the password of --package-index belongs in a file, as all users can read command lines: write --package-index %s://USER@%s%s --package-password-file FILE", u.Scheme, u.Host, u.Path)
 		}
 		// Not in the URL, which uv writes into messages and files.
 		env, u.User = []string{"UV_INDEX_BELFRY_USERNAME=" + u.User.Username(), "UV_INDEX_BELFRY_PASSWORD=" + c.Password}, nil

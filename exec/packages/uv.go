@@ -134,7 +134,7 @@ func (in *Installer) oneLine(report string) string {
 			words = append(words, strings.Fields(strings.TrimPrefix(strings.TrimLeft(line, " ×╰├│─▶"), "error:"))...)
 		}
 	}
-	text := strings.Join(words, " ")
+	text := strings.ReplaceAll(strings.Join(words, " "), " cause:", ":")
 	if len(text) > errorBytesMax { // the cause stands at the end
 		text = text[:errorBytesMax/2] + " … " + text[len(text)-errorBytesMax/2:]
 	}

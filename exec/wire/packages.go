@@ -3,8 +3,9 @@ package wire
 import "time"
 
 const (
-	// PreparingMax bounds the versions that a heartbeat lists as Preparing, PreparingErrorMax the bytes of each error.
-	PreparingMax      = 1000
+	// PreparingMax bounds the versions that a heartbeat lists as Preparing.
+	PreparingMax = 1000
+	// PreparingErrorMax bounds the error of each, in bytes.
 	PreparingErrorMax = 500
 	// ResolveWait is how long an executor waits for the end of a Resolve before it answers Pending. A node that forwards the
 	// request waits three seconds.
