@@ -231,7 +231,7 @@ func TestAnExecutorThatKnowsNoFilesGetsNoVersionWithThem(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			withPlayer(t, func(h *harness, p *player, _ *executor) {
 				knowsFiles := func(e *executor) {
-					e.changeHeartbeat = func(h *wire.Heartbeat) { h.Steps, h.Approvers, h.Files = true, true, true }
+					e.changeHeartbeat = func(h *wire.Heartbeat) { h.Steps, h.Approvers, h.Files, h.Packages = true, true, true, true }
 				}
 				h.createFunction("f", "valstorm.step a\nvalstorm.sleep 1m")
 				h.updateFunction("f", in)
