@@ -212,10 +212,17 @@ func TestTwoAppliesAtOnceMakeNothingTwice(t *testing.T) {
 	t.Parallel()
 	const jobs = 5
 	r := newRepo(t, start(cluster.New(t)), manyJobs(jobs))
-	for _, schedule := range []string{"0 3 1 1 *", "0 4 1 1 *"} {
-		for name, text := range manyJobs(jobs) {
-			r.write(name, strings.Replace(text, "0 3 1 1 *", schedule, 1))
-		}
+	for _, round := range []struct {
+		change   func()
+		triggers int
+	}{
+		{func() {}, jobs},
+		{func() { r.edit("jobs/job0.py", "0 3", "0 4") }, jobs},
+		{func() { // no unique name of a new function keeps the two apart
+			r.write("belfry.toml", "project = 'many'\n[[trigger]]\nname = 'more'\nfunction = 'job0'\ncron_schedule = '@yearly'")
+		}, jobs + 1},
+	} {
+		round.change()
 		var planned, ended sync.WaitGroup
 		planned.Add(2)
 		for range 2 {
@@ -228,10 +235,10 @@ func TestTwoAppliesAtOnceMakeNothingTwice(t *testing.T) {
 			})
 		}
 		ended.Wait()
-		if n := len(r.list("trigger")); n != jobs {
-			t.Fatalf("%d triggers, want %d", n, jobs)
+		if n := len(r.list("trigger")); n != round.triggers {
+			t.Fatalf("%d triggers, want %d", n, round.triggers)
 		}
-		r.run(0, "apply .", "many: 10 unchanged")
+		r.run(0, "apply .", fmt.Sprintf("many: %d unchanged", jobs+round.triggers))
 	}
 }
 
