@@ -3,7 +3,9 @@ package project
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"maps"
+	"strings"
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
@@ -105,7 +107,8 @@ func (c *Change) refusal(err error) error {
 	}
 	wrong := api.AsError(err)
 	switch wrong.Code {
-	case api.Invalid, api.InvalidCron, api.InvalidTime, api.InvalidCode, api.Forbidden, api.NotFound, api.AlreadyExists, api.Conflict, api.InUse, api.TooLarge:
+	case api.Invalid, api.InvalidCron, api.InvalidTime, api.InvalidCode, api.Forbidden, api.NotFound, api.AlreadyExists, api.Conflict, api.InUse, api.TooLarge,
+		api.PackagesUnavailable:
 	case api.Unavailable:
 		if wrong.Field != "pool" {
 			return err
@@ -118,7 +121,7 @@ func (c *Change) refusal(err error) error {
 	}
 	fault := c.pair.fault(wrong.Field, wrong.Code, "%s", wrong.Error()[len(wrong.Code)+len(": "):])
 	if f := c.pair.function; f != nil && wrong.Line > 0 {
-		fault.File, fault.Line, fault.Message = f.pathOf(wrong.File, f.File), wrong.Line, wrong.Message
+		fault.File, fault.Line, fault.Message = f.pathOf(wrong.File, f.File), wrong.Line, strings.TrimPrefix(wrong.Message, fmt.Sprintf("%s, line %d: ", wrong.File, wrong.Line))
 	}
 	return fault
 }

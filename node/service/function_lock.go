@@ -120,7 +120,9 @@ func (c *codeChecker) resolve(ctx context.Context, name, pool string, block scri
 	case resolved.Pending:
 		return "", api.Errorf(api.Resolving, "", "executor %s is still resolving the dependencies of %s", executor, name)
 	case resolved.Error != "":
-		return "", api.Errorf(api.PackagesUnavailable, "code", "executor %s cannot resolve the dependencies: %v", executor, errors.New(resolved.Error)) // an error may be longer than a text
+		refusal := api.Errorf(api.PackagesUnavailable, "code", "executor %s cannot resolve the dependencies: %v", executor, errors.New(resolved.Error)) // an error may be longer than a text
+		refusal.Line = block.LineOf("dependencies")
+		return "", refusal
 	}
 	return resolved.Lock, nil
 }
