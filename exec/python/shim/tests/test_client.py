@@ -95,6 +95,20 @@ class Blocking(unittest.TestCase):
         self.assertEqual(sent, ["Bearer " + TOKEN, "ada", "mine"])
         self.assertNotIn(TOKEN, repr(client) + repr(vars(client)) + repr(client.item) + repr(client.item.get))
 
+    def test_each_time_may_be_a_timedelta(self):
+        server, second = self.serve(reply({"status": "Running"})), timedelta(seconds=1)
+        client = self.client(server.url, timeout=60 * second, retry_for=60 * second)
+        self.refused("timeout", lambda: client.wait("run_1", timeout=second / 100))
+        self.assertEqual(self.refused("invalid", lambda: client.wait("run_1", timeout="5m")).field, "timeout")
+
+    def test_fields_that_are_no_keywords_are_refused_with_advice(self):
+        server = self.serve(reply({}))
+        client = self.client(server.url)
+        for values in (("f", {"n": 1}), ({"name": "f"},)):
+            with self.assertRaisesRegex(TypeError, "^function.run takes an id, and its other fields as keywords"):
+                client.function.run(*values)
+        self.assertEqual(server.got, [])
+
     def test_a_request_is_repeated_with_its_id_and_the_next_has_another(self):
         failures = DROP, reply({"n": 0})[:-2], refusal("unavailable"), refusal("timeout", 504), reply("<html>", 502)
         server = self.serve(*failures, refusal("resolving"), reply({"n": 1}))

@@ -11,12 +11,13 @@ Both clients run the same coroutines of _session. Those of Client never suspend,
 from __future__ import annotations
 
 from collections.abc import AsyncIterator, Coroutine, Iterator, Sequence
+from datetime import timedelta
 from typing import Any, Callable, Generic, Protocol, TypeVar
 
 from valstorm.client._error import BelfryError
 from valstorm.client._network import AsyncNetwork, BlockingNetwork, Network
 from valstorm.client._session import Record, Session
-from valstorm.client._settings import Settings
+from valstorm.client._settings import Settings, seconds
 
 __all__ = ["AsyncClient", "BelfryError", "Client"]
 
@@ -41,7 +42,10 @@ class Entity(Generic[T]):
         if verb.startswith("_"):
             raise AttributeError(verb)
 
-        def ask(id: str | None = None, **fields: Any) -> T:
+        def ask(id: str | None = None, *more: object, **fields: Any) -> T:
+            if more or isinstance(id, dict):
+                advice = "write data={…} for the data of a run, or **fields for a dict of fields"
+                raise TypeError("%s.%s takes an id, and its other fields as keywords: %s" % (self._name, verb, advice))
             return self._ask(self._name + "." + verb, **fields, **({} if id is None else {"id": id}))
 
         return ask
@@ -59,8 +63,8 @@ class _Client:
         fingerprint: str | None = None,
         ca_file: str | None = None,
         allow_unencrypted: bool | None = None,
-        timeout: float = 15,
-        retry_for: float = 60,
+        timeout: float | timedelta = 15,
+        retry_for: float | timedelta = 60,
     ) -> None:
         """Connects at the first request.
 
@@ -70,6 +74,7 @@ class _Client:
         timeout: the seconds that one try may take, besides the request's `wait`.
         retry_for: for how many seconds a request is repeated, besides its `wait`. At most 540.
         """
+        timeout, retry_for = seconds("timeout", timeout), seconds("retry_for", retry_for)
         settings = Settings(address, token, user, fingerprint, ca_file, allow_unencrypted, timeout, retry_for)
         self._session = Session(settings, type(self)._network())
 
@@ -107,7 +112,7 @@ class Client(_Client):
             records, request = _finish(self._session.page(verb, request))
             yield from records
 
-    def wait(self, run: Record | str, timeout: float | None = None) -> Record:
+    def wait(self, run: Record | str, timeout: float | timedelta | None = None) -> Record:
         """Returns a run or an item when it has ended, also if it has failed. Takes its record or its id. After
         `timeout` seconds it raises a BelfryError with the code "timeout"."""
         return _finish(self._session.wait(run, timeout))
@@ -139,7 +144,7 @@ class AsyncClient(_Client):
             for record in records:
                 yield record
 
-    async def wait(self, run: Record | str, timeout: float | None = None) -> Record:
+    async def wait(self, run: Record | str, timeout: float | timedelta | None = None) -> Record:
         """As Client.wait."""
         return await self._session.wait(run, timeout)
 

@@ -19,7 +19,7 @@ from valstorm._retry import _seconds
 from valstorm.client._error import BelfryError
 from valstorm.client._http import Connection, NotHTTP
 from valstorm.client._network import TURNS_MAX, Network
-from valstorm.client._settings import REPEAT_MAX, Node, Settings, header
+from valstorm.client._settings import REPEAT_MAX, Node, Settings, header, seconds
 
 Record = dict[str, Any]
 
@@ -84,12 +84,13 @@ class Session:
             warnings.warn("%s: %s" % (verb, answer["incomplete"]))
         return answer.get(records) or [], {**fields, cursor: answer["next"]} if answer.get("next") else None
 
-    async def wait(self, run: Record | str, timeout: float | None) -> Record:
+    async def wait(self, run: Record | str, timeout: float | timedelta | None) -> Record:
         id = run.get("id") if isinstance(run, dict) else run
         if not isinstance(id, str) or not id.startswith(("run_", "sci_")):
             raise BelfryError("invalid", "wait takes a run, an item or its id, not %.100r" % (id,), "id")
         verb = "run.get" if id.startswith("run_") else "item.get"
-        end = inf if timeout is None else monotonic() + timeout
+        timeout = inf if timeout is None else seconds("timeout", timeout)
+        end = monotonic() + timeout
         while True:
             wait = min(WAIT_EACH, max(end - monotonic(), 0.001))
             record = await self._repeat(Request(verb, {"id": id, "wait": timedelta(seconds=wait)}), end)
@@ -211,7 +212,7 @@ def _text(value: object) -> str:
 def _wait(wait: object) -> float:
     """For how many seconds Belfry may hold the answer back."""
     try:
-        seconds = _seconds(wait if isinstance(wait, str) else _text(wait)) if wait else 0
+        asked = _seconds(wait if isinstance(wait, str) else _text(wait)) if wait else 0
     except (TypeError, ValueError):  # Belfry reads more forms, such as "2 minutes"
         return WAIT_MAX
-    return max(0, min(seconds, WAIT_MAX))
+    return max(0, min(asked, WAIT_MAX))

@@ -8,6 +8,7 @@ import os
 import re
 import ssl
 from collections.abc import Sequence
+from datetime import timedelta
 from urllib.parse import urlsplit
 
 from valstorm.client._error import BelfryError
@@ -51,9 +52,9 @@ class Settings:
         self.user = header("user", _given(user, "BELFRY_USER"))
         self.fingerprint = _fingerprint(_given(fingerprint, "BELFRY_FINGERPRINT"))
         self.timeout, self.retry_for = timeout, retry_for
-        if not isinstance(timeout, (int, float)) or not 0 < timeout <= REPEAT_MAX:
+        if not 0 < timeout <= REPEAT_MAX:
             raise BelfryError("invalid", "timeout must be seconds above 0, at most %d" % REPEAT_MAX, "timeout")
-        if not isinstance(retry_for, (int, float)) or not 0 <= retry_for <= REPEAT_MAX:
+        if not 0 <= retry_for <= REPEAT_MAX:
             raise BelfryError("invalid", "retry_for must be 0 to %d seconds" % REPEAT_MAX, "retry_for")
         if allow_unencrypted is None:
             allow_unencrypted = _given(None, "BELFRY_ALLOW_UNENCRYPTED").lower() in ("1", "t", "true")
@@ -77,6 +78,14 @@ def header(field: str, value: object) -> str:
     """Returns a value that is safe in a header. The error does not show it."""
     if not isinstance(value, str) or not re.fullmatch("[ -~]*", value):
         raise BelfryError("invalid", "%s must be one line of ASCII text" % field, field)
+    return value
+
+
+def seconds(field: str, value: object) -> float:
+    if isinstance(value, timedelta):
+        return value.total_seconds()
+    if not isinstance(value, (int, float)) or value != value:  # nan
+        raise BelfryError("invalid", "%s must be seconds or a timedelta, not %.100r" % (field, value), field)
     return value
 
 
