@@ -11,6 +11,8 @@ from pathlib import Path
 from types import CodeType, ModuleType
 from typing import Any, Callable
 
+from valstorm.testing._helpers import Helpers
+
 MODULE = "belfry_function"  # as in a worker
 
 
@@ -23,28 +25,25 @@ class Code:
             self.name, source = self.path.stem, self.path.read_bytes()
             wide = source.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
             self.compiled = compile(source.decode("utf-16") if wide else source, self.path, "exec", dont_inherit=True)
+            self.helpers = Helpers(self.path)
         else:
             module = function.__name__ if isinstance(function, ModuleType) else getattr(function, "__module__", "")
             self.name = module.rpartition(".")[2]
 
     @contextmanager
     def loaded(self) -> Iterator[Callable[..., Any]]:
-        """Gives execute. A file runs anew, as in a new process, and can import the helpers of its project."""
+        """Gives execute. A file and its helpers run anew, as in a new process."""
         if self.compiled is None:
             yield self.function if callable(self.function) else _execute(self.function)
             return
-        folders = self.path.parents
-        project = str(next((folder for folder in folders if (folder / "belfry.toml").exists()), folders[0]))
         module = sys.modules[MODULE] = ModuleType(MODULE)
         module.__file__ = str(self.path)
-        sys.path.insert(0, project)
         try:
-            exec(self.compiled, vars(module))
-            yield _execute(module)
+            with self.helpers.importable():
+                exec(self.compiled, vars(module))
+                yield _execute(module)
         finally:
             sys.modules.pop(MODULE, None)
-            if project in sys.path:
-                sys.path.remove(project)
 
 
 def _execute(module: object) -> Callable[..., Any]:

@@ -1,0 +1,80 @@
+"""play and the modules that a function includes."""
+
+from __future__ import annotations
+
+import importlib
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+from unittest.mock import Mock, patch
+
+from valstorm.testing import play
+
+STATE = """
+TOKEN, SEEN = None, []
+def fetch(): return "real"
+def login():
+    global TOKEN
+    TOKEN = fetch()
+    SEEN.append(1)
+def use(): return TOKEN, SEEN
+"""
+LOGIN = """
+import valstorm
+from shop import state
+def execute(_):
+    valstorm.step("login", state.login)
+    valstorm.sleep("1d")
+    return valstorm.step("use", state.use)
+"""
+
+
+def block(include: str) -> str:
+    return "# /// script\n# [tool.belfry]\n# include = %s\n# ///\n" % include.replace("\n", "\n# ")
+
+
+class Helpers(unittest.TestCase):
+    def save(self, files: dict[str, str], encoding: str = "utf-8") -> Path:
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        for name, text in {"belfry.toml": "", **files}.items():
+            path = Path(folder.name, name)
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_bytes(text.replace("\n", "\r\n").encode(encoding if name == "belfry.toml" else "utf-8"))
+        return Path(folder.name)
+
+    def test_a_helper_loses_its_globals(self) -> None:
+        for package in ({}, {"shop/__init__.py": ""}):
+            project = self.save({"jobs/a.py": block('["shop"]') + LOGIN, "shop/state.py": STATE, **package})
+            self.assertEqual(play(project / "jobs/a.py").result, [None, []])
+            self.assertNotIn("shop", sys.modules)
+
+    def test_a_helper_that_the_test_has_imported_keeps_its_mocks_and_loses_assignments(self) -> None:
+        project = self.save({"jobs/a.py": block('["shop"]') + LOGIN, "shop/state.py": STATE})
+        with patch.dict(sys.modules), patch.object(sys, "path", [str(project), *sys.path]):
+            state, fetch = importlib.import_module("shop.state"), Mock(return_value="fake")
+            with patch.object(state, "fetch", fetch):
+                self.assertIsNone(play(project / "jobs/a.py").result[0])
+            self.assertEqual(fetch.call_count, 1)
+            self.assertIs(sys.modules["shop.state"], state)
+
+    def test_each_function_gets_the_nearest_helper_that_it_includes(self) -> None:
+        code = "import util\ndef execute(_): return util.WHERE\n"
+        project = self.save({
+            "belfry.toml": '[[function]]\nfile = "named/c.py"\ninclude = ["util.py"]\n',
+            "jobs/a.py": block('["./util.py"]') + code,
+            "jobs/deep/b.py": block("[\n  # see [1]\n  'util.py',\n]") + code,
+            "named/c.py": code,
+            "other/util.py": block('["util"]') + code,
+            "jobs/util.py": "WHERE = 'jobs'", "named/util.py": "WHERE = 'named'", "util/__init__.py": "WHERE = 'top'",
+        }, "utf-16")
+        found = [play(project / name).result for name in ("jobs/a.py", "jobs/deep/b.py", "named/c.py", "other/util.py")]
+        self.assertEqual(found, ["jobs", "jobs", "named", "top"])
+
+    def test_other_files_do_not_hide_a_library(self) -> None:
+        code = block('["util"]') + "import colorsys\ndef execute(_): return colorsys.rgb_to_hsv(0, 0, 0)\n"
+        project = self.save({"jobs/colorsys.py": code, "jobs/util.py": "", "colorsys.py": ""})
+        with patch.dict(sys.modules):
+            sys.modules.pop("colorsys", None)
+            self.assertEqual(play(project / "jobs/colorsys.py").result, [0, 0, 0])
