@@ -105,6 +105,7 @@ func (a *attempt) spec(f *projection.Function) (wire.RunSpec, error) {
 	spec, err := scheduler.SpecOf(state, a.job, f, state.UserByRef(a.job.Runner, true))
 	spec.Code, spec.Files, spec.Lock = f.Code, wire.FilesOf(f.Files), f.Lock
 	spec.Rehearsal, spec.Link = wire.RehearsalReal, site+"/runs/"+spec.Run
+	spec.Fresh = spec.Fresh || len(spec.Steps) > 0 // a warm process would keep the globals that those steps have set
 	return spec, err
 }
 

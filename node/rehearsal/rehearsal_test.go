@@ -115,6 +115,31 @@ func TestVerdicts(t *testing.T) {
 	}
 }
 
+func TestGlobalsOfHelpers(t *testing.T) {
+	t.Parallel()
+	runtimes := start(t, python.Config{})
+	const state = "TOKEN = None\ndef login():\n    global TOKEN\n    TOKEN = 't'\ndef use(): return TOKEN.upper()\n" +
+		"def cached():\n    seen = []\n    return lambda: seen.append(1)\nask = cached()\n"
+	const warned = `^passed: \[steps use the global variable shop.state.TOKEN,`
+	for _, c := range []struct{ name, then, want string }{
+		{"a wait loses them", `sleep("1d"); step("use", state.use)`, `^failed: .*AttributeError`},
+		{"a step uses one", `step("use", state.use)`, warned},
+		{"a step reads one through its package", `step("use", lambda: shop.state.TOKEN)`, warned},
+		{"a step calls a helper that uses one", `step("use", lambda: state.use())`, warned},
+		{"a closure of a helper may be a cache", `step("a", state.ask); step("b", state.ask)`, `^passed: .*shop.state.seen`},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			f := code("f", "import shop.state; from shop import state", `step("login", state.login)`, c.then)
+			f.Files = map[string]string{"shop/state.py": state}
+			report, err := rehearsal.Play(t.Context(), runtimes, rehearsal.Script{Function: f})
+			if got := fmt.Sprintf("%s: %s%v", report.Verdict, report.Problem, report.Warnings); err != nil || !regexp.MustCompile(c.want).MatchString(got) {
+				t.Errorf("got %s, error %v\nwant %s", got, err, c.want)
+			}
+		})
+	}
+}
+
 func TestStepsAndCalledFunctionsHaveTheirEffectsOnce(t *testing.T) {
 	t.Parallel()
 	dir, err := os.MkdirTemp("", "effects") // workers may have other users, who cannot enter a TempDir

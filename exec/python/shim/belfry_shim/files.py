@@ -31,6 +31,8 @@ class Files:
             setattr(os, name, Noted(self._noted, name, getattr(os, name)))
 
         class Loader(SourceFileLoader):
+            loads_helpers = True  # a rehearsal compares their globals: see valstorm._replay.inputs
+
             def get_code(self, fullname: str) -> CodeType:
                 """Compiles under the path within the project, which tracebacks, warnings and logging then show."""
                 path = os.path.relpath(self.path, directory)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from types import CodeType, FunctionType
+from types import CodeType, FunctionType, ModuleType
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -23,7 +23,9 @@ def inputs(function: Callable[..., Any], args: tuple[Any, ...], kwargs: dict[str
     waiting, seen = [function], set()
     while waiting:
         used = waiting.pop()
-        if not isinstance(used, FunctionType) or used in seen or used.__globals__.get("execute") is None:
+        if not isinstance(used, FunctionType) or used in seen:
+            continue
+        if not _of_helper(used.__globals__) and used.__globals__.get("execute") is None:
             continue  # what libraries keep is their own matter
         seen.add(used)
         for name, value in _variables(used).items():
@@ -33,18 +35,33 @@ def inputs(function: Callable[..., Any], args: tuple[Any, ...], kwargs: dict[str
     return dict(list(texts.items())[:INPUTS_MAX])
 
 
+def _of_helper(names: dict[str, Any]) -> bool:
+    """Whether these are the globals of one of the function's files."""
+    return hasattr(names.get("__loader__"), "loads_helpers")
+
+
 def _variables(function: FunctionType) -> dict[str, Any]:
-    found = {}
+    own, found = function.__globals__, {}
+    # A closure of a helper counts as global: it may be the cache of a decorator.
+    helper = "global %s." % own.get("__name__") if _of_helper(own) else ""
     for name, cell in zip(function.__code__.co_freevars, function.__closure__ or ()):
         try:
-            found["variable " + name] = cell.cell_contents
+            found[(helper or "variable ") + name] = cell.cell_contents
         except ValueError:  # it has no value yet
             pass
     codes = [function.__code__]
     for code in codes:
         codes += [inner for inner in code.co_consts if isinstance(inner, CodeType)]
-        found.update(("global " + name, function.__globals__[name]) for name in code.co_names
-                     if name in function.__globals__)
+    names = [name for code in codes for name in code.co_names]
+    found.update(((helper or "global ") + name, own[name]) for name in names if name in own)
+    modules = [value for value in found.values() if isinstance(value, ModuleType)]
+    for module in modules:  # as in shop.state.TOKEN
+        held = vars(module)
+        for name in filter(held.__contains__, names):
+            if isinstance(held[name], ModuleType):
+                modules += [] if held[name] in modules else [held[name]]
+            elif _of_helper(held):
+                found["global %s.%s" % (module.__name__, name)] = held[name]
     return found
 
 
