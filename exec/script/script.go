@@ -22,6 +22,8 @@ type Block struct {
 	RequiresPython string
 	// Belfry says that the block has the table tool.belfry. Without it the block is only a comment.
 	Belfry bool
+	// Settings says that this table has keys. Only belfry apply reads them.
+	Settings bool
 	// TOML is the content without the signs of comments. Its first line is line Line of the file, counted from 1.
 	TOML string
 	Line int
@@ -93,7 +95,8 @@ func (b *Block) read() *Error {
 		return &Error{b.Line + line - 1, "the block is not TOML: " + strings.TrimPrefix(err.Error(), "toml: ")}
 	}
 	tool, _ := all["tool"].(map[string]any)
-	_, b.Belfry = tool["belfry"]
+	settings, _ := tool["belfry"].(map[string]any)
+	b.Belfry, b.Settings = tool["belfry"] != nil, len(settings) > 0
 	var text bool
 	if b.RequiresPython, text = all["requires-python"].(string); !text && all["requires-python"] != nil {
 		return &Error{b.LineOf("requires-python"), `requires-python is not a text: write it like ">=3.11"`}

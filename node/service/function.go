@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/script"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/query"
@@ -60,6 +61,7 @@ func (h *functions) update(ctx context.Context, r *request) (any, error) {
 	// The check runs on the pool that the function will have.
 	var name string
 	var old eventlog.FunctionSpec
+	var revision uint64
 	var changed *eventlog.FunctionSpec // nil unless it is a new version
 	if err := h.scheduler.Read(ctx, func(st *projection.State) {
 		f := st.FunctionByRef(c.ID, true)
@@ -69,14 +71,18 @@ func (h *functions) update(ctx context.Context, r *request) (any, error) {
 		next := f.FunctionSpec
 		_ = eventlog.Merge(&next, c.Fields.JSON, nil)  // the decision returns the error
 		next.Pool = cmp.Or(next.Pool, api.DefaultPool) // null resets it
-		if name, old = f.Name, f.FunctionSpec; !next.SameVersion(f.FunctionSpec) {
+		if name, old, revision = f.Name, f.FunctionSpec, f.Revision; !next.SameVersion(f.FunctionSpec) {
 			changed = &next
 		}
 	}); err != nil {
 		return nil, err
 	}
 	answer, err := h.withCode(ctx, r, name, &old, changed, func(body command.Body) (command.Command, error) {
-		return command.NewUpdate(h.changer.by(r), eventlog.EntityFunction, body, "")
+		c, err := command.NewUpdate(h.changer.by(r), eventlog.EntityFunction, body, "")
+		if changed != nil && !body.Has("code") { // its lock fits the code that was read, and another update may replace that
+			c.IfRevision = cmp.Or(c.IfRevision, &revision)
+		}
+		return c, err
 	})
 	if f, ok := answer.(*api.Function); ok && changed != nil {
 		f.Note = strings.TrimSpace(f.Note + "\n" + oldCodeNote(ctx, h.reader, r, f.ID, f.Version))
@@ -112,6 +118,18 @@ func (h *functions) withCode(ctx context.Context, r *request, name string, old, 
 	answer, err := h.changer.change(ctx, r, c)
 	if f, ok := answer.(*api.Function); ok {
 		f.Note = strings.TrimSpace(lockNote + "\n" + note)
+		if version != nil && !body.Has("applied") && changesSettings(old.Code, version.Code) {
+			f.Note = strings.TrimSpace(f.Note + "\nthe keys below [tool.belfry] have no effect here: only belfry apply reads them, from the file of a project")
+		}
 	}
 	return answer, err
+}
+
+// changesSettings says that new code has other keys for belfry apply than the old code.
+func changesSettings(old, next string) bool {
+	was, _ := script.Parse(old) // both were checked
+	is, _ := script.Parse(next)
+	_, before, _ := strings.Cut(was.TOML, "tool.belfry")
+	_, after, _ := strings.Cut(is.TOML, "tool.belfry")
+	return is.Settings && before != after
 }
