@@ -154,8 +154,10 @@ func (t *terminal) printChanges(result project.Result, dryRun bool, last string)
 func showDifference(d project.Difference, created bool) string {
 	from, to := textsOf(d.Name, d.From), textsOf(d.Name, d.To)
 	switch {
+	case created && d.Name == "files":
+		return "files: " + strings.Join(slices.Sorted(maps.Keys(to)), ", ")
 	case created && len(to) > 0:
-		return fmt.Sprintf("%s: %s", d.Name, countOf(strings.Count(strings.Join(slices.Collect(maps.Values(to)), ""), "\n"), "line"))
+		return fmt.Sprintf("%s: %s", d.Name, countOf(strings.Count(to[d.Name], "\n"), "line"))
 	case created:
 		return fmt.Sprintf("%s: %s", d.Name, d.To)
 	case len(from)+len(to) == 0:

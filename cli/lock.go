@@ -8,7 +8,6 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/belfryhq/belfry/cli/project"
-	"github.com/belfryhq/belfry/exec/lock"
 	"github.com/belfryhq/belfry/exec/script"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -72,7 +71,7 @@ func lockProject(ctx context.Context, s *session) error {
 func resolveLocks(ctx context.Context, s *session, functions []project.Function) (files []lockFile, _ error) {
 	for n, f := range functions {
 		if block, _ := script.Parse(f.Code); len(block.Dependencies) == 0 { // Open has checked it
-			if old, _ := lock.Parse(f.Lock); len(old.From) > 0 && block.Belfry { // one of another tool may be meant
+			if f.StaleLock() {
 				files = append(files, lockFile{File: f.LockFile, Action: "removed"})
 			}
 			continue

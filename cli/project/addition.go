@@ -89,6 +89,7 @@ func (a *addition) function(r *record) {
 		same := a.records.byName[named{e.entity, e.name}]
 		n := slices.IndexFunc(same, func(r *record) bool { return a.waiting[r.ID] && (e.givenID == "" || e.givenID == r.ID) })
 		if n < 0 {
+			a.notef("%s declares %v, which Belfry lacks: it is taken out", file, e)
 			a.set(e, "", nil)
 			continue
 		}

@@ -90,6 +90,11 @@ func (a *applier) result() Result {
 
 func (a *applier) attempt(ctx context.Context, rs *records) error {
 	m := newPairing(a.project, rs)
+	for _, f := range a.project.Functions() {
+		if f.StaleLock() {
+			m.faults = append(m.faults, faultf(f.LockFile, 0, api.Invalid, "%s names no dependencies any more: run belfry lock, which removes this file", f.File))
+		}
+	}
 	if err := m.faults.orNil(); err != nil {
 		return err
 	}
@@ -105,6 +110,9 @@ func (a *applier) attempt(ctx context.Context, rs *records) error {
 	for _, r := range rs.all {
 		if m.gone(r) && a.options.Prune {
 			changes = append(changes, deletion(r))
+			if !a.options.Overwrite {
+				faults = append(faults, lostByDeletion(r, m)...)
+			}
 		} else if m.gone(r) {
 			faults = append(faults, faultf(r.Applied.File, 0, api.Conflict, `%v is gone from the files: delete it with --prune; if it has a new name, add was = %q there`, r, r.Name))
 		}
@@ -118,7 +126,11 @@ func (a *applier) attempt(ctx context.Context, rs *records) error {
 		return err
 	}
 	if a.kept = kept; a.options.DryRun {
-		a.done = changes
+		for _, c := range changes {
+			if a.done = append(a.done, c); c.after != nil {
+				c.warn(c.after.Note)
+			}
+		}
 		return nil
 	}
 	for _, wave := range waves {
@@ -130,20 +142,24 @@ func (a *applier) attempt(ctx context.Context, rs *records) error {
 	return nil
 }
 
-func deletion(r *record) *Change {
-	return &Change{
-		Action: Delete, Kind: r.entity, Name: r.Name, ID: r.ID, File: r.Applied.File, before: r,
-		request: api.Fields{"id": api.JSON(r.ID), "if_revision": api.JSON(r.Revision)},
-	}
-}
-
 func (a *applier) write(ctx context.Context, c *Change) error {
+	if c.endsTimedPause { // first, since the next apply would not know of it after the update
+		answer, err := a.belfry.Ask(ctx, string(c.Kind), "pause", api.Pause{ID: c.ID, IfRevision: &c.before.Revision})
+		if err != nil {
+			return c.refusal(err)
+		}
+		paused, err := decodeRecord(c.Kind, answer)
+		if err != nil {
+			return err
+		}
+		c.request["if_revision"] = api.JSON(paused.Revision)
+	}
 	answer, err := a.belfry.Ask(ctx, string(c.Kind), c.verb(), c.request)
 	if err != nil {
 		return c.refusal(err)
 	}
 	if written, err := decodeRecord(c.Kind, answer); err == nil { // it is stored, with or without a note
-		c.Note = written.Note
+		c.warn(written.Note)
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()

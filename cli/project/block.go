@@ -44,7 +44,7 @@ func essentials(fields api.Fields) map[string]string {
 	if fields["code"] != nil {
 		before, _, after, block := split(withLF(textOf(fields["code"])))
 		fields = maps.Clone(fields)
-		fields["code"] = api.JSON([]any{strings.TrimSpace(before + strings.TrimLeft(after, "\n")), block.Dependencies, block.RequiresPython})
+		fields["code"] = api.JSON([]any{strings.TrimSpace(before + strings.TrimLeft(after, "\n")), block.Dependencies, block.RequiresPython, block.Belfry && len(block.Dependencies) > 0})
 	}
 	return fields.Hashes()
 }

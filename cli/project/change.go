@@ -2,6 +2,7 @@ package project
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -34,13 +35,15 @@ type Change struct {
 	Fields []Difference    `json:"fields,omitzero"`
 	Kept   []string        `json:"kept,omitzero"`   // fields that stay as a person has set them
 	Paused bool            `json:"paused,omitzero"` // a person has paused it, and it stays so
-	Note   string          `json:"note,omitzero"`   // of Belfry
+	Note   string          `json:"note,omitzero"`   // a line for each matter
 
 	pair      *pair   // nil for Delete
 	before    *record // nil for Create
 	after     *record // the answer of the dry run; nil for Delete and Keep
 	request   api.Fields
 	contested []string // fields of the request that must leave the record as it is
+	// endsTimedPause says that the file now pauses a trigger which Belfry would resume by itself.
+	endsTimedPause bool
 }
 
 // Difference is a field that changes. From and To are absent where it is empty.
@@ -73,10 +76,16 @@ func (x *pair) compare(project string, overwrite bool) *Change {
 		inFile, byHand := sent[field] != last.Sent[field], r.changedByHand(field)
 		if byHand && field == "code" && essentials(r.fields)[field] == sent[field] { // a person has edited only the block, which has no effect there
 			byHand = false
+			c.warn("its block was edited by hand, which has no effect: the file's block replaces it")
 		}
 		writes = writes || inFile
 		switch {
-		case field == "lock" && x.wanted[field] == nil: // Belfry keeps the lock that it has made
+		case field == "lock" && x.wanted[field] == nil && (last.Sent[field] == "" || x.function.hasPackages()): // Belfry makes or keeps one
+			if inFile {
+				c.warn(x.function.LockFile + " is gone: this Belfry keeps its versions, and a new one takes the newest; run belfry lock")
+			}
+		case field == "running_user" && cmp.Or(textOf(x.wanted[field]), r.CreatedBy) == idOf(r.fields[field]) && !byHand:
+			delete(c.request, field) // Belfry would refuse a user who is deleted
 		case field == "active" && r.pausedByHand() && !isPaused(x.wanted):
 			c.Paused = true
 			delete(c.request, field)
@@ -87,6 +96,7 @@ func (x *pair) compare(project string, overwrite bool) *Change {
 			if (byHand || adopts) && !overwrite {
 				c.contested = append(c.contested, field)
 			}
+			c.endsTimedPause = c.endsTimedPause || field == "active" && inFile && isPaused(x.wanted) && r.PausedUntil != 0
 			writes = writes || byHand || field == "code" && textOf(x.wanted[field]) != textOf(r.fields[field])
 			if c.request[field] == nil {
 				c.request[field] = reset(field)
@@ -158,5 +168,9 @@ func (c *Change) settle(m *pairing) {
 			c.Fields = append(c.Fields, Difference{field, from[field], to[field]})
 		}
 	}
-	c.Note = c.after.Note
+	if c.before != nil && c.before.Name != c.after.Name && (c.Kind == eventlog.EntityFunction || c.Kind == eventlog.EntityAutomation) {
+		c.warn(fmt.Sprintf("code that still calls or schedules %q fails, also in runs that wait", c.before.Name))
+	}
 }
+
+func (c *Change) warn(line string) { c.Note = strings.TrimSpace(c.Note + "\n" + line) }

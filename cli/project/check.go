@@ -4,10 +4,9 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"maps"
+	"slices"
 	"strings"
 
-	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -66,40 +65,6 @@ func (c *Change) try(ctx context.Context, belfry Belfry, m *pairing) error {
 	return nil
 }
 
-// tryDelete checks what inWaves cannot know: open runs, and the caller's rights.
-func (c *Change) tryDelete(ctx context.Context, belfry Belfry) error {
-	if c.Kind == eventlog.EntityFunction || c.Kind == eventlog.EntityAutomation {
-		return c.checkIdle(ctx, belfry)
-	}
-	request := maps.Clone(c.request)
-	request["dry_run"] = api.JSON(true)
-	_, err := belfry.Ask(ctx, string(c.Kind), c.verb(), request)
-	if c.Kind == eventlog.EntityCalendar && api.Is(err, api.InUse) { // by triggers, which may change first
-		return nil
-	}
-	return c.refusal(err)
-}
-
-func (c *Change) checkIdle(ctx context.Context, belfry Belfry) error {
-	for _, of := range []eventlog.Entity{eventlog.EntityItem, eventlog.EntityRun} {
-		for _, status := range []api.Status{api.Queued, api.Processing} {
-			var open api.Counted
-			raw, err := belfry.Ask(ctx, string(of), "count", api.Fields{"function": refTo(c.ID), "status": api.JSON(status)})
-			if err == nil {
-				err = json.Unmarshal(raw, &open)
-			}
-			if err != nil {
-				return c.refusal(err)
-			}
-			if open.Count > 0 {
-				return faultf(c.File, 0, api.InUse, "%v is gone from the files, but has open %ss: let them end, or cancel them; see belfry %s list --function %s --status %s",
-					c.before, of, of, c.ID, status)
-			}
-		}
-	}
-	return nil
-}
-
 // refusal turns an error of Belfry into a Fault, if it concerns the record.
 func (c *Change) refusal(err error) error {
 	if err == nil {
@@ -118,6 +83,12 @@ func (c *Change) refusal(err error) error {
 	}
 	if c.pair == nil {
 		return faultf(c.File, 0, wrong.Code, "%v cannot be deleted: %s", c.before, wrong.Message)
+	}
+	if wrong.Field == "lock" && slices.Contains(c.Kept, "code") {
+		return c.pair.fault("lock", api.Conflict, "it does not fit the code, which was changed by hand: take that with belfry export --overwrite, or let the files win with --overwrite")
+	}
+	if wrong.Code == api.Forbidden {
+		return c.pair.fault(wrong.Field, wrong.Code, "%s; a team deploys with the token of a superuser", wrong.Message)
 	}
 	fault := c.pair.fault(wrong.Field, wrong.Code, "%s", wrong.Error()[len(wrong.Code)+len(": "):])
 	if f := c.pair.function; f != nil && wrong.Line > 0 {

@@ -84,7 +84,7 @@ func Export(ctx context.Context, belfry Belfry, dir string, decode Decode, optio
 		if pair.record != nil && p.owns(pair.record) {
 			x.takeEdits(pair, options.Overwrite)
 		} else if pair.record == nil {
-			x.notes = append(x.notes, fmt.Sprintf("Belfry lacks %v of %s: apply creates it, unless you take it out", pair.entry, pair.file()))
+			x.notef("Belfry lacks %v of %s: apply creates it, unless you take it out", pair.entry, pair.file())
 		}
 	}
 	x.add(x.lacking(p, fresh, options))
@@ -127,21 +127,48 @@ func nameFor(dir string, rs *records) string {
 
 // lacking returns the records that the export adds to the files.
 func (x *exporter) lacking(p *Project, fresh bool, options ExportOptions) (added []*record) {
-	free := 0
+	free, foreign := 0, 0
 	for _, r := range x.records.all {
 		switch {
 		case x.pairing.byID[r.ID] != nil:
 		case fresh && (options.Project == "" || r.Applied == nil || p.owns(r)), options.All && r.Applied == nil:
-			added = append(added, r)
+			if added = append(added, r); r.Applied != nil && !p.owns(r) {
+				foreign++
+			}
+			x.notePause(r, fresh)
 		case r.Applied == nil:
 			free++
+		case p.owns(r) && len(r.ChangedByHand) > 0:
+			x.notef("%v was changed by hand, but the files lack it: it came from %s", r, r.Applied.File)
 		}
 	}
+	if foreign > 0 {
+		x.notef("records of other projects are in it (%d), so this Belfry refuses its apply: --project leaves them out", foreign)
+	}
 	if free > 0 {
-		x.notes = append(x.notes, fmt.Sprintf("records without a project are left out (%d): --all adds them", free))
+		x.notef("records without a project are left out (%d): --all adds them", free)
 	}
 	return added
 }
+
+// notePause says how the pause of a new entry differs from that of its record. A project that exists may serve other Belfrys, so it
+// gets neither the pause nor the creator as running_user.
+func (x *exporter) notePause(r *record, fresh bool) {
+	if !fresh && r.fields["running_user"] != nil && idOf(r.fields["running_user"]) == r.CreatedBy {
+		delete(r.fields, "running_user")
+	}
+	switch {
+	case r.Paused != nil || r.PausedGroups != nil:
+		x.notef("%v has pauses, which files cannot hold: on another Belfry, pause it after the apply", r)
+	case !fresh && isPaused(r.fields):
+		x.notef(pausedByHandNote, r)
+		delete(r.fields, "active")
+	case r.PausedUntil != 0:
+		x.notef("%v is paused until %v, and its file has active = false: another Belfry does not resume it", r, r.PausedUntil)
+	}
+}
+
+const pausedByHandNote = "%v is paused by hand: write active = false if it should be paused everywhere"
 
 // inFile returns the fields of a record as a file has them: without defaults, and with references by id.
 func inFile(r *record) api.Fields {
@@ -195,7 +222,7 @@ func (x *exporter) takeEdits(p *pair, overwrite bool) {
 		switch {
 		case !r.changedByHand(field), sent[field] == written[field]:
 		case field == "active" && isPaused(r.fields):
-			x.notes = append(x.notes, fmt.Sprintf("%v is paused by hand: write active = false if it should be paused everywhere", r))
+			x.notef(pausedByHandNote, r)
 		case sent[field] != r.Applied.Sent[field] && !overwrite:
 			x.faults = append(x.faults, p.fault(field, api.Conflict, "%s of %v was changed both here and by hand: commit the file, then let the change by hand win with --overwrite", field, r))
 		default:
@@ -211,29 +238,40 @@ func (x *exporter) takeEdits(p *pair, overwrite bool) {
 	}
 }
 
-// takeVersion writes the edited ones of a function's code, files and lock.
+// takeVersion writes a function's code and its lock, if they were edited.
 func (x *exporter) takeVersion(p *pair, edited []string) {
 	f, fields := p.function, p.record.fields
 	if slices.Contains(edited, "code") {
-		current, _ := x.tree.read(f.File) // it was read before
-		code, packages := withBlockOf(current, withLF(textOf(fields["code"])))
-		x.tree.edits[f.File] = code
-		for _, key := range slices.Sorted(maps.Keys(packages)) {
-			x.set(&entry{doc: p.doc}, key, packages[key])
-		}
+		x.takeCode(p, withLF(textOf(fields["code"])))
 	}
-	if slices.Contains(edited, "lock") {
-		x.tree.edits[f.LockFile] = textOf(fields["lock"])
+	if lock := textOf(fields["lock"]); slices.Contains(edited, "lock") && lock != f.Lock {
+		x.tree.edits[f.LockFile] = lock
 	}
-	if slices.Contains(edited, "files") {
-		files := x.filesOf(p.record)
-		for name, text := range files {
-			x.tree.edits[f.pathOf(name, name)] = text
-		}
-		if !slices.Equal(slices.Sorted(maps.Keys(files)), slices.Sorted(maps.Keys(f.Files))) {
-			x.set(p.entry, "include", listOrNil(slices.Sorted(maps.Keys(files))))
-		}
+	if slices.Contains(edited, "files") { // other functions may include them, too
+		x.notef("the files of %v were changed by hand, and are left out: see belfry function get %s -o json", p.record, p.id)
 	}
+}
+
+func (x *exporter) takeCode(p *pair, code string) {
+	f := p.function
+	if p.doc.file == manifest {
+		if _, _, _, block := split(code); block.Settings {
+			x.notef("the code of %v is left out, since it has keys below [tool.belfry]: take them out in Belfry, and export again", p.record)
+		} else {
+			x.tree.edits[f.File] = code
+		}
+		return
+	}
+	current, _ := x.tree.read(f.File) // it was read before
+	code, packages := withBlockOf(current, code)
+	x.tree.edits[f.File] = code
+	for _, key := range slices.Sorted(maps.Keys(packages)) {
+		x.set(&entry{doc: p.doc}, key, packages[key])
+	}
+}
+
+func (x *exporter) notef(format string, args ...any) {
+	x.notes = append(x.notes, fmt.Sprintf(format, args...))
 }
 
 // filesOf returns the files of a function. Any editor can choose their names, so none may land in .git or replace the manifest.

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/lock"
 	"github.com/belfryhq/belfry/exec/script"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -55,16 +56,16 @@ func ReadFunction(file string, decode Decode) (_ Function, found bool, _ error) 
 	defer t.close()
 	file = filepath.ToSlash(strings.TrimLeft(file[len(dir):], string(filepath.Separator)))
 	p := newProject(t)
-	if p.readSource(file); len(p.entries)+len(p.faults) == 0 && t.has(manifest) {
+	isIt := func(f Function) bool { return f.File == file }
+	if t.has(manifest) {
 		p.readManifest()
-		if !slices.ContainsFunc(p.Functions(), func(f Function) bool { return f.File == file }) {
-			return Function{}, false, nil
-		}
 	}
-	for _, f := range p.Functions() {
-		if f.File == file {
-			return f, true, p.faults.orNil()
-		}
+	if !slices.ContainsFunc(p.Functions(), isIt) {
+		p = newProject(t)
+		p.readSource(file)
+	}
+	if n := slices.IndexFunc(p.Functions(), isIt); n >= 0 {
+		return p.Functions()[n], true, p.faults.orNil()
 	}
 	return Function{}, false, p.faults.orNil()
 }
@@ -129,8 +130,8 @@ func (p *Project) readNamedFunction(doc *document, at string, table map[string]a
 	code, err := p.tree.read(file)
 	if given == "" {
 		err = errors.New(`it is missing: write file = "report.py"`)
-	} else if block, _ := script.Parse(code); block.Belfry {
-		err = errors.New("it has [tool.belfry], so it is a function already: move these keys there")
+	} else if block, _ := script.Parse(code); block.Settings {
+		err = errors.New("it has keys below [tool.belfry], so it is a function already: keep the keys in one place")
 	}
 	if err != nil {
 		p.faults.add(manifest, faultf(manifest, doc.line(join(at, "file")), api.Invalid, "file %q: %v", given, err))
@@ -215,6 +216,9 @@ func (p *Project) gather(base, name string) map[string]string {
 	for _, file := range files {
 		text, err := p.tree.read(file)
 		if err != nil {
+			if _, undecoded := errors.AsType[encodingError](err); undecoded && path.Ext(file) != ".py" { // only Python can name its encoding
+				err = errors.New("it is not UTF-8")
+			}
 			p.faults.add(file, faultf(file, 0, api.Invalid, "%v; included files are text within the project", err))
 		}
 		if size += len(text); size > api.RequestBytesMax {
@@ -232,4 +236,17 @@ func (f *Function) pathOf(file, other string) string {
 		return path.Join(base, file)
 	}
 	return other
+}
+
+// hasPackages says whether Belfry resolves dependencies of the code by itself.
+func (f *Function) hasPackages() bool {
+	block, _ := script.Parse(f.Code) // it was read before
+	return block.Belfry && len(block.Dependencies) > 0
+}
+
+// StaleLock says that Belfry has made the lock for dependencies which the code no longer names. One of another tool may be meant.
+func (f *Function) StaleLock() bool {
+	block, _ := script.Parse(f.Code) // it was read before
+	made, _ := lock.Parse(f.Lock)    // Belfry says what is wrong with it
+	return block.Belfry && len(block.Dependencies) == 0 && len(made.From) > 0
 }

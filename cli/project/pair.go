@@ -41,7 +41,7 @@ func newPairing(p *Project, rs *records) *pairing {
 	for _, e := range p.entries {
 		x := &pair{entry: e}
 		m.pairs, m.byName[named{e.entity, e.name}], m.byName[named{e.entity, cmp.Or(e.was, e.name)}] = append(m.pairs, x), x, x
-		if e.givenID != "" {
+		if rs.byID[e.givenID] != nil {
 			m.bind(x, e.givenID)
 		}
 	}
@@ -53,10 +53,19 @@ func newPairing(p *Project, rs *records) *pairing {
 		}
 	}
 	for _, candidates := range []func(*entry) []*record{
+		func(e *entry) []*record { // of triggers that share a name, that of the same file
+			return slices.DeleteFunc(slices.Clone(asApplied[named{e.entity, hashOf(e.name)}]), func(r *record) bool { return r.Applied.File != e.file() })
+		},
 		func(e *entry) []*record { return asApplied[named{e.entity, hashOf(e.name)}] },
 		func(e *entry) []*record { return asApplied[named{e.entity, hashOf(e.was)}] },
 		func(e *entry) []*record { return rs.byName[named{e.entity, e.name}] },
 		func(e *entry) []*record { return rs.byName[named{e.entity, e.was}] },
+		func(e *entry) []*record { // a rollback over a rename: the record was created under this name
+			if r := rs.byID[deriveID(p.Name, e, 0)]; r != nil && p.owns(r) {
+				return []*record{r}
+			}
+			return nil
+		},
 	} {
 		for _, x := range m.pairs {
 			if x.id == "" {
@@ -66,13 +75,16 @@ func newPairing(p *Project, rs *records) *pairing {
 	}
 	for _, x := range m.pairs {
 		for n := 0; x.id == ""; n++ {
-			if id := deriveID(p.Name, x.entry, n); rs.byID[id] == nil { // else a renamed record has it
+			if id := cmp.Or(x.givenID, deriveID(p.Name, x.entry, n)); rs.byID[id] == nil { // else a renamed record has it
 				m.bind(x, id)
 			}
 		}
 	}
 	for _, x := range m.pairs {
 		x.wanted = m.resolve(x.entry)
+		if slices.ContainsFunc(asApplied[named{x.entity, hashOf(x.was)}], m.gone) {
+			m.faults = append(m.faults, x.fault("was", api.AlreadyExists, "both %q and %q exist: delete the one that should go, or take out was", x.name, x.was))
+		}
 	}
 	return m
 }
@@ -87,7 +99,7 @@ func deriveID(project string, e *entry, counter int) string {
 
 // choose pairs an entry with the candidate that is still free, if there is one.
 func (m *pairing) choose(x *pair, candidates []*record) {
-	free := slices.DeleteFunc(slices.Clone(candidates), func(r *record) bool { return m.byID[r.ID] != nil })
+	free := slices.DeleteFunc(slices.Clone(candidates), func(r *record) bool { return m.byID[r.ID] != nil || x.givenID != "" && !m.project.owns(r) })
 	if len(free) > 1 {
 		m.faults = append(m.faults, x.fault("name", api.Ambiguous, `%d triggers have this name: delete the spare ones, or choose one with id = %q`, len(free), free[0].ID))
 	}
@@ -103,8 +115,8 @@ func (m *pairing) bind(x *pair, id string) {
 		return
 	}
 	if x.record = r; r.Applied != nil && !m.project.owns(r) {
-		m.faults = append(m.faults, x.fault("name", api.Conflict, "%v belongs to %s of the project %s: choose another name, or set it free with belfry %s update %s --disown",
-			r, r.Applied.File, r.Applied.Project, r.entity, r.ID))
+		m.faults = append(m.faults, x.fault("name", api.Conflict, "%v belongs to %s of the project %s: choose another name, or set it free with belfry %s update %s --disown; if that project is this one, write was = %[3]q in %[6]s",
+			r, r.Applied.File, r.Applied.Project, r.entity, r.ID, manifest))
 	}
 }
 

@@ -2,6 +2,7 @@ package project
 
 import (
 	"fmt"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -37,6 +38,10 @@ func Open(dir string, decode Decode) (*Project, error) {
 	}
 	defer t.close()
 	if !t.has(manifest) {
+		inside, _ := filepath.Abs(filepath.Join(dir, manifest)) // else no project is found above
+		if above := dirOf(inside); above != filepath.Dir(inside) {
+			return nil, fmt.Errorf("%s is only a part of a project: name %s, which holds %s", dir, above, manifest)
+		}
 		return nil, fmt.Errorf(`%s has no %s: create it with the line project = "NAME", or let belfry export write it`, dir, manifest)
 	}
 	return read(t)
@@ -51,8 +56,14 @@ func read(t *tree) (*Project, error) {
 	if err != nil {
 		return nil, fmt.Errorf("the project cannot be read: %w", err)
 	}
+	named := map[string]bool{}
+	for _, f := range p.Functions() {
+		named[f.File] = true
+	}
 	for _, file := range sources {
-		p.readSource(file)
+		if !named[file] {
+			p.readSource(file)
+		}
 	}
 	p.checkNames()
 	return p, p.faults.orNil()

@@ -22,11 +22,14 @@ type Belfry interface {
 type record struct {
 	api.Meta
 	api.Edits
-	Applied     *api.Applied  `json:"applied"`
-	PauseReason string        `json:"pause_reason"`
-	PausedUntil eventlog.Time `json:"paused_until"`
-	Note        string        `json:"note"`
-	Hidden      []string      `json:"hidden"`
+	Applied      *api.Applied   `json:"applied"`
+	PauseReason  string         `json:"pause_reason"`
+	PausedUntil  eventlog.Time  `json:"paused_until"`
+	Paused       jsontext.Value `json:"paused"` // of a limit
+	PausedGroups jsontext.Value `json:"paused_groups"`
+	Open         int            `json:"open"` // the items of a rule
+	Note         string         `json:"note"`
+	Hidden       []string       `json:"hidden"`
 
 	entity eventlog.Entity
 	fields api.Fields // of api.SettableOf

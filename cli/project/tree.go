@@ -63,11 +63,17 @@ func (t *tree) read(file string) (string, error) {
 		return text, nil
 	}
 	content, err := t.bytes(file)
-	if err == nil {
-		content, err = t.decode("it", content)
+	if err != nil {
+		return "", err
 	}
-	return withLF(string(content)), err
+	if content, err = t.decode("it", content); err != nil {
+		return "", encodingError{err}
+	}
+	return withLF(string(content)), nil
 }
+
+// encodingError is one of Decode.
+type encodingError struct{ error }
 
 func withLF(text string) string {
 	text = strings.ReplaceAll(text, "\r\n", "\n")
@@ -147,6 +153,10 @@ func (t *tree) save() (written []string, _ error) {
 		text := t.edits[file]
 		delete(t.edits, file)
 		if old, err := t.read(file); err == nil && old == text {
+			continue
+		}
+		if text == "" && path.Ext(file) == ".lock" && t.root.Remove(file) == nil { // the function has no packages any more
+			written = append(written, file)
 			continue
 		}
 		if old, _ := t.bytes(file); bytes.Contains(old, []byte("\r\n")) {

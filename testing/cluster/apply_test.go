@@ -18,6 +18,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/cluster"
 	"github.com/belfryhq/belfry/testing/setting"
+	"github.com/belfryhq/belfry/testing/wheels"
 )
 
 func TestTheManualsProjectRuns(t *testing.T) {
@@ -271,4 +272,62 @@ func TestAChangeByHandDuringAnApplyIsKept(t *testing.T) {
 	}
 	r.has("trigger", "nightly", "active", "false")
 	r.has("trigger", "nightly", "cron_schedule", `"0 4 1 1 *"`)
+}
+
+func TestAFileEndsAPauseThatHasAnEnd(t *testing.T) {
+	setting.Long(t)
+	r := nightly(t)
+	r.run(0, "trigger pause nightly --until +1h --reason night")
+	r.edit("report.py", "# cron", "# active = false\n# cron")
+	r.run(0, "apply .")
+	r.has("trigger", "nightly", "paused_until", "null")
+	r.has("trigger", "nightly", "pause_reason", `"night"`)
+}
+
+func TestPruneLosesNothingThatWasDoneByHand(t *testing.T) {
+	setting.Long(t)
+	r := nightly(t)
+	id, first := r.field("trigger", "nightly", "id"), r.read("report.py")
+	r.run(0, "trigger pause nightly")
+	r.edit("report.py", `"nightly"`, `"yearly"`)
+	r.refuses("apply . --prune", `add was = "nightly"`)
+	r.edit("report.py", "# cron", "# was = \"nightly\"\n# cron")
+	r.run(0, "apply .")
+	r.write("report.py", first) // a rollback
+	r.run(0, "apply .", "stays paused")
+	r.has("trigger", "nightly", "id", id)
+
+	r.write("a.py", inBlock("[[tool.belfry.rule]]", `subject = "a.b"`, `after = "1h"`))
+	r.write("b.py", inBlock(""))
+	r.run(0, "apply .")
+	r.run(0, "message send a.b")
+	r.write("a.py", inBlock(""))
+	r.refuses("apply . --prune", `the rule "a" is gone from the files, but has open items`)
+	r.run(0, "rule delete a")
+	r.write("b.py", "")
+	r.write("a.py", inBlock(`was = "b"`))
+	r.refuses("apply . --prune", `both "a" and "b" exist`)
+	r.write("a.py", inBlock(""))
+	r.run(0, "apply . --prune", "1 deleted")
+
+	r.run(0, "limit update mail --concurrency 5")
+	r.write("belfry.toml", `project = "shop"`)
+	r.write("report.py", inBlock(""))
+	r.refuses("apply . --prune", "its concurrency was changed by hand")
+	r.run(0, "apply . --prune --overwrite", "2 deleted", "was paused by hand")
+}
+
+func TestALockGoesWithItsFile(t *testing.T) {
+	setting.Long(t)
+	wheels.NeedUV(t)
+	r := nightly(t)
+	r.write("report.lock", "# Locked by Belfry for Python 3.9 and later, from:\n#   greet\ngreet==1 --hash=sha256:"+strings.Repeat("0", 64)+"\n")
+	r.refuses("apply .", "report.lock: invalid: report.py names no dependencies")
+	r.edit("report.py", "# [tool.belfry]", "# dependencies = ['greet']\n# [tool.belfry]")
+	r.run(0, "apply .", "lock")
+	r.edit("report.py", "# dependencies = ['greet']\n", "")
+	r.run(0, "lock .", "removed")
+	if r.run(0, "apply ."); strings.Contains(r.run(0, "function get report -o json"), "greet") {
+		t.Error("the function still has its lock")
+	}
 }

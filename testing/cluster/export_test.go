@@ -134,3 +134,46 @@ func TestExportWritesNoHiddenFile(t *testing.T) {
 		t.Errorf("the directory has %v", entries)
 	}
 }
+
+func TestExportOfAllLeavesOtherBelfrysAlone(t *testing.T) {
+	setting.Long(t)
+	r := nightly(t)
+	other := &repo{t, start(cluster.New(t)), r.dir}
+	r.run(0, "trigger create --name spare --cron @yearly --function report")
+	r.run(0, "export . --all")
+	r.run(0, "apply .")
+	other.run(0, "apply .")
+	id := other.field("trigger", "spare", "id")
+	r.run(0, "trigger pause spare")
+	r.ask("trigger.create", `{"name": "spare", "cron_schedule": "@monthly", "function": "report", "active": false}`)
+	r.run(0, "export . --all", "paused by hand")
+	if text := r.read("belfry.toml"); strings.Contains(text, "active") || strings.Contains(text, "running_user") {
+		t.Errorf("belfry.toml is\n%s", text)
+	}
+	other.run(0, "apply .", "1 created, 4 unchanged")
+	other.run(0, "trigger get "+strings.Trim(id, `"`), "@yearly")
+	r.run(0, "apply .", "1 adopted")
+}
+
+func TestExportSaysWhatFilesCannotHold(t *testing.T) {
+	setting.Long(t)
+	r := nightly(t)
+	r.run(0, "limit pause mail")
+	r.run(0, "user create --id gone --name Gone")
+	r.ask("trigger.create", `{"name": "orphan", "cron_schedule": "@yearly", "function": "report", "running_user": "gone", "active": false}`)
+	r.run(0, "user delete gone")
+	r.run(0, "trigger pause nightly --until +1h")
+	r.ask("function.create", `{"name": "plain", "code": `+string(api.JSON(returnsOne))+`}`)
+	fresh := newRepo(t, r.p, nil)
+	fresh.run(0, "export .", `"mail" has pauses`, `"nightly" is paused until`)
+	fresh.run(0, "apply .", "2 adopted")
+
+	fresh.write("notes.txt", "mine")
+	fresh.ask("function.update", `{"id": "plain", "files": {"notes.txt": "theirs"}, "code": `+string(api.JSON(inBlock("")+"# fixed\n"))+`}`)
+	if fresh.run(0, "export .", "wrote plain.py", "are left out"); fresh.read("notes.txt") != "mine" {
+		t.Error("export has replaced a file that is not the function's")
+	}
+	fresh.run(0, "apply .", "kept: files")
+	fresh.write("edited.txt", inBlock(`timeout = "1s"`))
+	fresh.run(0, "function update plain --file "+filepath.Join(fresh.dir, "edited.txt"), "only belfry apply reads them")
+}
