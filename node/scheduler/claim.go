@@ -9,6 +9,10 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
+// passedMax is how many runs of a function one turn passes over, because the free executors lack their packages or features.
+// Those behind them may have another version. But each costs reads of the store, and a whole backlog may wait.
+const passedMax = 16
+
 // claim gives what is due to executors that have room for it. The pools take turns, so that none uses up the turn of the loop.
 func (d *dispatcher) claim() {
 	if d.decider.violation.Load() != nil {
@@ -22,16 +26,17 @@ func (d *dispatcher) claim() {
 		}
 	}
 	defer queue.Restore()
+	passed := map[string]int{} // by function
 	for len(pools) > 0 && !d.decider.overloaded() {
 		name := pools[0]
-		if pools = pools[1:]; d.claimNext(name, at, now) {
+		if pools = pools[1:]; d.claimNext(name, passed, at, now) {
 			pools = append(pools, name)
 		}
 	}
 }
 
 // claimNext deals with the first run of a pool. It returns false if the pool can start nothing more now.
-func (d *dispatcher) claimNext(pool string, at eventlog.Time, now time.Time) bool {
+func (d *dispatcher) claimNext(pool string, passed map[string]int, at eventlog.Time, now time.Time) bool {
 	queue := d.decider.ready
 	next, any := queue.First(pool)
 	if !any {
@@ -42,14 +47,17 @@ func (d *dispatcher) claimNext(pool string, at eventlog.Time, now time.Time) boo
 		d.decider.holds++
 		return true
 	}
-	passedOver, current := d.executors.unprepared(next.Due)
-	e, avoided := d.executors.roomiest(pool, next, needsOf(d.decider.state, next.Due), passedOver, now)
-	if avoided && current && len(passedOver) > 0 { // a large backlog may wait for packages, and would make each turn long
-		queue.SetLineAside(next)
-		return true
-	}
+	d.stats.Examined.Add(1)
+	e, avoided := d.executors.roomiest(pool, next, needsOf(d.decider.state, next.Due), d.executors.unprepared(next.Due), now)
 	if avoided { // other runs may go to the executors with free slots
-		queue.SetAside(next)
+		if _, alone := d.executors.avoided[next.ID]; !alone { // else it says nothing about the others
+			passed[next.Target]++
+		}
+		if passed[next.Target] > passedMax {
+			queue.SetLineAside(next)
+		} else {
+			queue.SetAside(next)
+		}
 		return true
 	}
 	if e == nil {

@@ -67,17 +67,17 @@ func (x *executors) readinessFor(f *projection.Function, version int) (r readine
 	return r
 }
 
-// unprepared returns the executors that lack the packages of a due job. current says that the job runs the newest version.
-func (x *executors) unprepared(due *projection.Due) (_ []*executor, current bool) {
+// unprepared returns the executors that lack the packages of a due job.
+func (x *executors) unprepared(due *projection.Due) []*executor {
 	f := x.decider.state.FunctionByRef(due.Target, true)
 	if f == nil || f.Lock == "" && !due.NeedsSteps {
-		return nil, true
+		return nil
 	}
 	version := f.Version
 	if due.NeedsSteps { // reading the job may take a read of the store
 		version = cmp.Or(x.decider.state.Job(due.ID).Pinned(), version)
 	}
-	return x.readinessFor(f, version).lacking, version == f.Version
+	return x.readinessFor(f, version).lacking
 }
 
 // HeldByPackages says why a due job waits if no executor has its packages. Otherwise it is nil. f may be nil.

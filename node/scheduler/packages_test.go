@@ -93,3 +93,64 @@ func TestWhichExecutorGetsARunWithPackages(t *testing.T) {
 		})
 	}
 }
+
+func TestABacklogThatNoExecutorTakesMakesNoTurnLonger(t *testing.T) {
+	for name, c := range map[string]struct {
+		version api.FunctionInput
+		other   func(*executor)
+	}{
+		"it prepares their version":   {api.FunctionInput{Lock: new(lockOfA)}, announces(true, wire.Preparing{Function: eventlog.PrefixFunction + "f", Version: 2})},
+		"it has no uv":                {api.FunctionInput{Lock: new(lockOfA)}, announces(false)},
+		"it is too old for the files": {api.FunctionInput{Files: &map[string]string{"a.py": ""}}, func(*executor) {}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			examined := func(runs int) (n uint64) {
+				withRareCheckpoints(t, func(_ *testing.T, h *harness) {
+					p := newPlayer(h)
+					first := p.start("first", "i1", announces(true))
+					h.createFunction("f", "valstorm.sleep 1m")
+					h.updateFunction("f", c.version)
+					h.createItems(runs, "f")
+					time.Sleep(30 * time.Second)
+					first.kill()
+					h.updateFunction("f", api.FunctionInput{Code: new("1s")})
+					p.start("other", "i1", c.other)
+					time.Sleep(time.Minute)
+					n = h.examinedIn(10 * time.Second)
+				})
+				return n
+			}
+			if few, many := examined(30), examined(150); few == 0 || many > 2*few {
+				t.Errorf("the leader has examined %d runs for a small backlog, and %d for five times as many", few, many)
+			}
+		})
+	}
+}
+
+func TestABacklogForABusyOldExecutorMakesNoTurnLonger(t *testing.T) {
+	withScheduler(t, func(t *testing.T, h *harness) {
+		defer h.startExecutor("old", "i1", 1, succeed(time.Hour)).kill()
+		h.createFunction("f", "code")
+		h.createItems(400, "f")
+		if n := h.examinedIn(10 * time.Second); n == 0 || n > 2000 {
+			t.Errorf("the leader has examined %d runs in ten seconds, want a part of the 400 in each", n)
+		}
+	})
+}
+
+func (h *harness) examinedIn(d time.Duration) uint64 {
+	before := h.Stats().Examined.Load()
+	time.Sleep(d)
+	return h.Stats().Examined.Load() - before
+}
+
+func TestAWokenRunPassesRunsThatWaitForOtherPackages(t *testing.T) {
+	withPlayer(t, func(h *harness, p *player, _ *executor) {
+		p.start("new", "i1", announces(true, wire.Preparing{Function: eventlog.PrefixFunction + "f", Version: 2}))
+		h.begin("valstorm.sleep 1m")
+		h.after(10*time.Second, "Queued: wait 1 Waiting")
+		h.updateFunction("f", api.FunctionInput{Lock: new(lockOfA)})
+		h.createItems(3, "f", func(in *api.ItemInput) { in.Priority = new(1) })
+		h.after(time.Minute, "Completed: wait 1 Completed")
+	})
+}

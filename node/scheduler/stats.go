@@ -10,6 +10,7 @@ type Stats struct {
 	Events, Commits, CommitBytes atomic.Uint64
 	Refusals, Sent, VoidReports  atomic.Uint64
 	LastSeq, Messages, Bytes     atomic.Uint64
+	Examined                     atomic.Uint64 // due runs that were compared with the executors
 	SlowTurns                    atomic.Uint64
 	Doubt                        atomic.Uint64 // see projection.State.Doubt
 	Replicas                     atomic.Int64
