@@ -13,6 +13,8 @@ import (
 )
 
 const (
+	// ownFolder keeps Sweep from the files of others, since Config.Cache may be a home directory, or /var.
+	ownFolder = "belfry-packages"
 	// UnusedMax is how long an environment is kept without a run.
 	UnusedMax = 30 * 24 * time.Hour
 	// scratchMax is how long the files of a killed build are kept. No build lasts as long.

@@ -159,6 +159,26 @@ func TestEnvironmentsGoAfterThirtyDaysWithoutUse(t *testing.T) {
 	}
 }
 
+func TestASweepLeavesOtherFilesInTheCacheAlone(t *testing.T) {
+	t.Parallel()
+	cache, old := wheels.Cache(t), time.Now().Add(-packages.UnusedMax-time.Hour)
+	theirs := []string{cache + "/tmp/notes", cache + "/environments/prod", cache + "/uv/bin"}
+	for _, dir := range theirs {
+		must(t, os.MkdirAll(dir, 0o755))
+		must(t, os.Chtimes(dir, time.Time{}, old))
+	}
+	in := installer(t, packages.Config{Index: wheels.New(t, greet).Dir, Cache: cache})
+	lock := resolve(t, in, "", "greet")
+	must(t, in.Build(t.Context(), lock))
+	must(t, os.Chtimes(built(t, in, lock), time.Time{}, old)) // so uv cleans its cache, too
+	must(t, in.Sweep(t.Context()))
+	for _, dir := range theirs {
+		if _, err := os.Stat(dir); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
 func TestAllUsersCanReadAnEnvironmentWhateverTheUmask(t *testing.T) {
 	in := installer(t, packages.Config{Index: wheels.New(t, greet).Dir, Cache: wheels.Cache(t)})
 	defer syscall.Umask(syscall.Umask(0o077))

@@ -46,14 +46,14 @@ func New(cfg Config, python, version string) (*Installer, error) {
 			in.uv, _ = filepath.Abs(path) // it fails like the next call
 		}
 	}
-	in.cache, err = filepath.Abs(cfg.Cache)
+	in.cache, err = filepath.Abs(filepath.Join(cfg.Cache, ownFolder))
 	return in, err
 }
 
 // Works says whether uv was found.
 func (in *Installer) Works() bool { return in.uv != "" }
 
-// Cache is the absolute path of Config.Cache.
+// Cache is the absolute path of the folder in Config.Cache that has all files.
 func (in *Installer) Cache() string { return in.cache }
 
 // Resolve returns a lock that holds on all systems.
