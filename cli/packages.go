@@ -48,11 +48,7 @@ func packageConfig(flags *cli.Context) (cfg packages.Config, _ error) {
 
 // installFor installs the packages of the functions in a rehearsal, and gives a lock to those that need one.
 func installFor(ctx context.Context, term *terminal, runtime *python.Runtime, all *rehearsal.Script) error {
-	functions := []*rehearsal.Function{&all.Function}
-	for n := range all.Called {
-		functions = append(functions, &all.Called[n])
-	}
-	for _, f := range functions {
+	for _, f := range functionsOf(all) {
 		if err := install(ctx, term, runtime, f); err != nil {
 			return fmt.Errorf("%s: %w", f.Name, err)
 		}

@@ -32,6 +32,7 @@ belfry function rehearse approval.py --data @request.json --signal 'approved@2h=
 belfry function rehearse pipeline.py --function extract=extract.py --result 'load={"rows": 3}'`,
 		notes: `It plays the function twice. The first play runs each step, and jumps over waits. The second play stops the
 code after each step, and lets it go on in a new process. It runs only the code outside of steps.
+A function of a project has the settings of its files, except pool and sandbox. Flags go before them.
 The status is 1 if the plays differ, if the run fails, or if it would wait for ever.`,
 		flags: append([]cli.Flag{
 			callData(),
@@ -43,7 +44,7 @@ The status is 1 if the plays differ, if the run fails, or if it would wait for e
 			textFlag("retry", "as of function create, for all functions: a `NUMBER` of attempts, or JSON"),
 			textFlag("timeout", "as of function create, for all functions: a `DURATION` of real time (default: 5m)"),
 			intFlag("max-waits", "give up on a run after `N` waits", fmt.Sprint(rehearsal.DefaultWaitsMax)),
-			&cli.StringSliceFlag{Name: "env", Usage: "`NAME` of a variable that the code gets; repeat it for more", DefaultText: "all in the files"},
+			&cli.StringSliceFlag{Name: "env", Usage: "`NAME` of a variable that the code gets; repeat it for more", DefaultText: "those that a project names, else all in the files"},
 			envFile(), secretsFile(), pythonProgram(), sandboxLevel(),
 		}, append(sandboxPathFlags(), packageFlags()...)...),
 		do: rehearse,
@@ -59,11 +60,13 @@ func rehearse(ctx context.Context, s *session) error {
 	if err != nil {
 		return err
 	}
-	env := envNames(s.line.flags.StringSlice("env"))
-	if !s.line.flags.IsSet("env") {
-		env = slices.AppendSeq(slices.Collect(maps.Keys(cfg.Env)), maps.Keys(cfg.Secrets))
+	// A function of a project gets only the variables that it names. Other files cannot name any, so they get all.
+	all := api.Fields{"env": api.JSON(slices.AppendSeq(slices.Collect(maps.Keys(cfg.Env)), maps.Keys(cfg.Secrets)))}
+	for _, f := range functionsOf(&script) {
+		if f.Settings == nil {
+			f.Settings = all
+		}
 	}
-	script.Settings.Env = &env
 	runtime, err := python.New(cfg)
 	if err != nil {
 		return err
@@ -121,6 +124,9 @@ func readScript(s *session) (script rehearsal.Script, err error) {
 		}
 		script.Settings.Retry = new(retry.(api.RetryInput))
 	}
+	if flags.IsSet("env") {
+		script.Settings.Env = new(envNames(flags.StringSlice("env")))
+	}
 	if script.Data, err = s.line.data("data"); err != nil {
 		return script, err
 	}
@@ -130,13 +136,22 @@ func readScript(s *session) (script rehearsal.Script, err error) {
 	if script.Called, err = readCalled(s.line); err != nil {
 		return script, err
 	}
-	script.Function, err = readFunction(s.line, strings.TrimSuffix(filepath.Base(path), ".py"), path)
+	script.Function, err = readFunction(s.line, "", path)
 	if slices.ContainsFunc(script.Called, func(f rehearsal.Function) bool { return f.Name == script.Function.Name }) {
 		script.Function.Name += ".py" // calls of its name go to the other one
 	}
 	return script, err
 }
 
+func functionsOf(script *rehearsal.Script) []*rehearsal.Function {
+	functions := []*rehearsal.Function{&script.Function}
+	for n := range script.Called {
+		functions = append(functions, &script.Called[n])
+	}
+	return functions
+}
+
+// readFunction reads a file, and what its project says of it. name defaults to that of the project, or of the file.
 func readFunction(line *commandLine, name, path string) (rehearsal.Function, error) {
 	code, err := line.read(path, valueFileMax, fmt.Sprintf("Belfry takes at most %v", api.CodeBytesMax))
 	if err != nil {
@@ -148,7 +163,11 @@ func readFunction(line *commandLine, name, path string) (rehearsal.Function, err
 			return rehearsal.Function{}, usagef("%v", err)
 		}
 	}
-	return rehearsal.Function{Name: name, Code: string(code), Files: f.Files, Lock: f.Lock}, nil
+	// These two choose among the executors of a Belfry, and a rehearsal has only this machine.
+	delete(f.Fields, "pool")
+	delete(f.Fields, "sandbox")
+	name = cmp.Or(name, f.Name, strings.TrimSuffix(filepath.Base(path), ".py"))
+	return rehearsal.Function{Name: name, Code: string(code), Files: f.Files, Lock: f.Lock, Settings: f.Fields}, nil
 }
 
 func readCalled(line *commandLine) (called []rehearsal.Function, _ error) {

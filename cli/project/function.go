@@ -27,6 +27,7 @@ type Function struct {
 	File, LockFile string // the latter need not exist
 	Code, Lock     string
 	Files          map[string]string
+	Fields         api.Fields // all that the files say of the function, such as its timeout
 
 	bases map[string]string // the folder in which each of Files was found
 }
@@ -144,7 +145,7 @@ func (p *Project) readFunction(doc *document, at string, table map[string]any, f
 	stem := strings.TrimSuffix(file, ".py")
 	e := p.readEntry(eventlog.EntityFunction, doc, at, table, path.Base(stem))
 	f := &Function{Name: e.name, Pool: textOf(e.fields["pool"]), File: file, LockFile: stem + ".lock", Code: code, Files: map[string]string{}, bases: map[string]string{}}
-	e.function, e.fields["code"] = f, api.JSON(code)
+	e.function, f.Fields, e.fields["code"] = f, e.fields, api.JSON(code)
 	names, valid := table["include"].([]any)
 	for _, name := range names {
 		text, is := name.(string)

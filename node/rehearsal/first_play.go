@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -107,7 +108,14 @@ func (p *firstPlay) create(by command.By, f Function, id string) error {
 	if err != nil {
 		return err
 	}
-	create, err := command.NewCreate(by, eventlog.EntityFunction, request, id)
+	var given api.Fields
+	if err := json.Unmarshal(request, &given); err != nil {
+		return err
+	}
+	fields := api.Fields{}
+	maps.Copy(fields, f.Settings)
+	maps.Copy(fields, given)
+	create, err := command.NewCreate(by, eventlog.EntityFunction, api.JSON(fields), id)
 	if err != nil {
 		return err
 	}

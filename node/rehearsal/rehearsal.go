@@ -31,7 +31,7 @@ type Script struct {
 	Key      string     // of the run; optional
 	Called   []Function // those that the code may call
 	Signals  []Signal   // for the run of Function
-	// Settings are those of all functions, such as retry and env. Defaults to those of function.create.
+	// Settings are those of all functions, such as retry and env. They go before those of a Function.
 	Settings api.FunctionInput
 	// User is the id of current_user. Defaults to api.Admin.
 	User string
@@ -47,6 +47,7 @@ type Function struct {
 	Files      map[string]string
 	Lock       string // the runtimes must have its packages
 	Result     jsontext.Value
+	Settings   api.Fields // as in function.create, and with its defaults
 }
 
 // Signal comes some time after the start.
