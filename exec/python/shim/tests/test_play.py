@@ -183,6 +183,7 @@ class Files(unittest.TestCase):
 
     def test_a_file_is_read_as_editors_save_it_and_finds_its_helpers(self):
         code = "import valstorm, played_helper\ndef execute(_): return 'é', played_helper.WORD, valstorm.run.function\n"
+        code = '# /// script\n# [tool.belfry]\n# include = ["played_helper"]\n# ///\n' + code
         before = list(sys.path)
         for encoding in ("utf-8", "utf-8-sig", "utf-16"):
             self.assertEqual(play(self.save(code, encoding)).result, ["é", "helper", "report"])

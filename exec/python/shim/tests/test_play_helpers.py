@@ -72,6 +72,20 @@ class Helpers(unittest.TestCase):
         found = [play(project / name).result for name in ("jobs/a.py", "jobs/deep/b.py", "named/c.py", "other/util.py")]
         self.assertEqual(found, ["jobs", "jobs", "named", "top"])
 
+    def test_two_projects_have_their_own_helpers_also_if_the_test_has_imported_one(self) -> None:
+        code = block('["lib"]') + "from lib.names import NAME\ndef execute(_): return NAME\n"
+        for package in ({}, {"lib/__init__.py": ""}):
+            a, b = (self.save({"job.py": code, "lib/names.py": "NAME = %r" % name, **package}) for name in "ab")
+            with patch.dict(sys.modules), patch.object(sys, "path", [str(a), *sys.path]):
+                names = importlib.import_module("lib.names")
+                self.assertEqual([play(project / "job.py").result for project in (a, b, a)], ["a", "b", "a"])
+                self.assertIs(sys.modules["lib.names"], names)
+
+    def test_a_helper_that_include_lacks_is_missing_as_in_a_run(self) -> None:
+        project = self.save({"a.py": block("[]") + LOGIN, "shop/state.py": STATE})
+        with patch.dict(sys.modules), self.assertRaisesRegex(ModuleNotFoundError, "shop"):
+            play(project / "a.py")
+
     def test_other_files_do_not_hide_a_library(self) -> None:
         code = block('["util"]') + "import colorsys\ndef execute(_): return colorsys.rgb_to_hsv(0, 0, 0)\n"
         project = self.save({"jobs/colorsys.py": code, "jobs/util.py": "", "colorsys.py": ""})

@@ -23,9 +23,8 @@ class Helpers:
     def __init__(self, path: Path) -> None:
         folders = list(path.parents)
         depth = next((n for n, folder in enumerate(folders) if (folder / MANIFEST).exists()), 0)
-        self.project = folders[depth]
         self.bases: dict[str, list[str]] = {}  # by the name of a top module, the folders that have it
-        for name in _included(path, self.project):
+        for name in _included(path, folders[depth]):
             found = [f for ending in ("", ".py") for f in folders[:depth + 1] if (f / (name + ending)).exists()]
             if found:
                 self.bases.setdefault(name.split("/")[0].removesuffix(".py"), []).append(str(found[0]))
@@ -38,14 +37,13 @@ class Helpers:
     def importable(self) -> Iterator[None]:
         """Forgets the helpers afterwards. Those that the test has imported only get their globals back: a new copy
         would lack the test's mocks, and would really send the mail."""
+        hidden = {name: sys.modules.pop(name) for top in self.bases if self._taken(top) for name in _below(top)}
         kept = {name: dict(vars(module)) for name, module in self._loaded().items()}
         sys.meta_path.insert(0, self)
-        added = str(self.project) not in sys.path
-        if added:
-            sys.path.append(str(self.project))
         try:
             yield
         finally:
+            sys.meta_path.remove(self)
             for name, module in self._loaded().items():
                 if name in kept:
                     for new in vars(module).keys() - kept[name].keys():
@@ -53,21 +51,31 @@ class Helpers:
                     vars(module).update(kept[name])
                 else:
                     del sys.modules[name]
-            sys.meta_path.remove(self)
-            if added and str(self.project) in sys.path:
-                sys.path.remove(str(self.project))
+            sys.modules.update(hidden)
+
+    def _taken(self, top: str) -> bool:
+        """Whether the test has imported another module with the name of a helper, such as that of another project."""
+        return top in sys.modules and not self._own(_spec(top)) and self._own(self.find_spec(top))
 
     def _loaded(self) -> dict[str, ModuleType]:
-        found = {}
-        for name, module in sys.modules.copy().items():
-            top = name.partition(".")[0]
-            if top in self.bases:
-                file = getattr(module, "__file__", None)
-                places = [Path(place).resolve() for place in ([file] if file else getattr(module, "__path__", []))]
-                own = [Path(base, top + ending).resolve() for base in self.bases[top] for ending in ("", ".py")]
-                if any(place.is_relative_to(root) for place in places for root in own):
-                    found[name] = module
-        return found
+        return {name: sys.modules[name] for top in self.bases for name in _below(top) if self._own(_spec(name))}
+
+    def _own(self, spec: ModuleSpec | None) -> bool:
+        if spec is None:
+            return False
+        top = spec.name.partition(".")[0]
+        roots = [Path(base, top + ending).resolve() for base in self.bases.get(top, ()) for ending in ("", ".py")]
+        places = [spec.origin] if spec.origin else spec.submodule_search_locations or []
+        return any(Path(place).resolve().is_relative_to(root) for place in places for root in roots)
+
+
+def _spec(name: str) -> ModuleSpec | None:
+    return getattr(sys.modules[name], "__spec__", None)
+
+
+def _below(top: str) -> list[str]:
+    """The names of a module and of its submodules, as far as they are imported."""
+    return [name for name in list(sys.modules) if name.startswith(top) and name.partition(".")[0] == top]
 
 
 def _included(path: Path, project: Path) -> list[str]:
