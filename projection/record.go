@@ -28,6 +28,9 @@ type Function struct {
 	UsesSteps bool `json:"uses_steps" cbor:"uses_steps,omitempty"`
 	// NamesApprovers says that it also needs one that knows the argument by of wait_for.
 	NamesApprovers bool `json:"names_approvers" cbor:"names_approvers,omitempty"`
+	// HadFiles says that this version or an earlier one has files or a lock. Without it, a turn need not read the versions of
+	// waiting runs: rows that it reads lead to a checkpoint, and that to the next turn.
+	HadFiles bool `json:"had_files" cbor:"had_files,omitempty"`
 }
 
 // Definition is a record with a unique name that has only the fields of S, and no logic of its own.
@@ -83,6 +86,7 @@ func (f *Function) apply(e *eventlog.Event) {
 		f.VersionDate, f.VersionBy = e.Time, e.Actor
 	}
 	if !f.SameVersion(before) {
+		f.HadFiles = f.HadFiles || len(f.Files) > 0 || f.Lock != ""
 		f.UsesSteps = f.anyModule(usesSteps)
 		f.NamesApprovers = f.UsesSteps && f.anyModule(namesApprovers)
 	}

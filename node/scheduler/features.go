@@ -12,7 +12,7 @@ func needsOf(state *projection.State, due *projection.Due) features {
 		return features{}
 	}
 	files, lock := f.Files, f.Lock
-	if due.NeedsSteps {
+	if due.NeedsSteps && f.HadFiles {
 		if job := state.Job(due.ID); job != nil && job.HasSteps() { // it goes on with its own version
 			pinned := state.Version(f.ID, job.Pinned())
 			files, lock = pinned.Files, pinned.Lock

@@ -70,7 +70,7 @@ func (x *executors) readinessFor(f *projection.Function, version int) (r readine
 // unprepared returns the executors that lack the packages of a due job.
 func (x *executors) unprepared(due *projection.Due) []*executor {
 	f := x.decider.state.FunctionByRef(due.Target, true)
-	if f == nil || f.Lock == "" && !due.NeedsSteps {
+	if f == nil || !f.HadFiles || f.Lock == "" && !due.NeedsSteps {
 		return nil
 	}
 	version := f.Version
