@@ -104,6 +104,13 @@ func TestATracebackShowsFilesAsTheProjectNamesThem(t *testing.T) {
 	}
 }
 
+func TestATracebackMayBeginInAFile(t *testing.T) {
+	j := withFiles(t, "from main import execute\n", map[string]string{"main.py": execute("1 // 0")})
+	if trace := failed(t, open(t, python.Config{}), j, "ZeroDivisionError").Traceback; !strings.Contains(trace, "last):\n  File \"main.py\", line 2") {
+		t.Errorf("got\n%s", trace)
+	}
+}
+
 func TestTheCheckKnowsFiles(t *testing.T) {
 	const clock = "time.time() gives another value each time the run goes on: use valstorm.now()"
 	r := open(t, python.Config{})

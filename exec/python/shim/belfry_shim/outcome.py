@@ -54,12 +54,17 @@ def _traceback(error, filename):
     if isinstance(error, OwnError):
         return ""
     own = error.__traceback__
-    while own is not None and own.tb_frame.f_code.co_filename != filename:
+    while own is not None and not _is_own(own.tb_frame.f_code.co_filename, filename):
         own = own.tb_next
     shown = traceback.TracebackException(type(error), error, own, limit=-TRACEBACK_FRAMES_MAX)
     while len(shown.stack) > 1 and shown.stack[-1].filename.startswith(_OURS):
         del shown.stack[-1]  # hides frames of the shim
     return "".join(shown.format()).rstrip("\n")
+
+
+def _is_own(path, filename):
+    """Whether a frame is of the function's code, or of one of its files. Only those have relative paths."""
+    return path == filename or not path.startswith(("/", "<"))
 
 
 def _try(make):
