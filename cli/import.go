@@ -15,6 +15,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/belfryhq/belfry/cli/crontab"
+	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/zone"
@@ -80,7 +81,8 @@ func importCrontab(_ context.Context, s *session) error {
 	return printImport(s.term, dir, imported)
 }
 
-// pythonFiles returns the texts of the Python files in a directory. A file that cannot be read still has its name.
+// pythonFiles returns the texts of the Python files in a directory. A file that cannot be read still has its name, and so has
+// each record of the project: a new file must not take it.
 func pythonFiles(dir string) map[string]string {
 	texts := map[string]string{}
 	entries, _ := os.ReadDir(dir) // it may be missing
@@ -88,6 +90,11 @@ func pythonFiles(dir string) map[string]string {
 		if strings.HasSuffix(entry.Name(), ".py") {
 			text, _ := os.ReadFile(filepath.Join(dir, entry.Name()))
 			texts[entry.Name()] = string(text)
+		}
+	}
+	if p, err := project.Open(dir, toUTF8); err == nil { // else apply will name its faults
+		for _, name := range p.Names() {
+			texts[name+".py"] += ""
 		}
 	}
 	return texts

@@ -66,3 +66,17 @@ func TestImportWritesNothingAfterAFault(t *testing.T) {
 		}
 	}
 }
+
+func TestASecondCrontabTakesNothingOfTheProject(t *testing.T) {
+	dir := t.TempDir()
+	manifest := "project = 'x'\n[[trigger]]\nname = 'sync'\nfunction = 'backup'\n"
+	if err := os.WriteFile(filepath.Join(dir, "belfry.toml"), []byte(manifest), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	importInto(t, dir, "SITE=a\nDB_PASSWORD=a\n@daily backup.sh\n", "--time-zone", "UTC")
+	_, output := importInto(t, dir, "SITE=b\nDB_PASSWORD=b\n@daily backup.sh\n@daily sync\n", "--time-zone", "UTC")
+	got := textsIn(t, dir)
+	if !strings.Contains(got["backup-2.py"], `"SITE": "b"`) || got["sync-2.py"] == "" || strings.Count(output, "read DB_PASSWORD, too") != 1 {
+		t.Errorf("files %q, output:\n%s", got, output)
+	}
+}

@@ -79,10 +79,13 @@ func nameOf(command string) string {
 
 // noteExisting reserves the names of the project's files. Some disks ignore their case.
 func (r *reader) noteExisting() {
-	r.imported = map[string][]string{}
+	r.imported, r.secretsInUse = map[string][]string{}, map[string]bool{}
 	for _, file := range slices.Sorted(maps.Keys(r.Existing)) {
 		name, origin := strings.TrimSuffix(file, ".py"), originComment.FindString(r.Existing[file])
 		r.files[strings.ToLower(name)] = 1
+		for _, found := range readsSecret.FindAllStringSubmatch(r.Existing[file], -1) {
+			r.secretsInUse[found[1]] = true
+		}
 		r.imported[origin] = append(r.imported[origin], name)
 	}
 }

@@ -53,7 +53,9 @@ var originComment = regexp.MustCompile(`# Imported from a crontab \(\w+\)\.`)
 
 // origin is the comment by which a later import recognizes the file of a line, also after edits.
 func (l line) origin() string {
-	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %q", l.Schedule, strings.TrimSpace(l.command.String()), strings.TrimSpace(l.input.String()))) // without the secrets
+	variables := maps.Clone(l.variables)
+	delete(variables, "TZ")                                                                                                                                  // it follows from the machine
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %q %q", l.Schedule, strings.TrimSpace(l.command.String()), strings.TrimSpace(l.input.String()), variables)) // without the secrets
 	return fmt.Sprintf("# Imported from a crontab (%x).", sum[:4])
 }
 

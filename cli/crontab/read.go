@@ -72,6 +72,7 @@ type reader struct {
 	files         numbering
 	imported      map[string][]string // the names of existing functions, by their origin
 	secrets       numbering
+	secretsInUse  map[string]bool // by existing files
 	users         map[string]bool
 	paths         map[string]bool // true if a command writes there
 }
@@ -179,6 +180,7 @@ func (r *reader) job(written, comment string) error {
 	r.name(&l)
 	r.nameSecrets(l.name+"_SECRET", l.command, l.input)
 	r.inspect(l)
+	r.warnOfSharedSecrets(l)
 	if l.Code, err = l.code(); err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package crontab
 
 import (
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -51,8 +52,9 @@ var (
 		regexp.MustCompile(`\b(gh[pousr]_\w{20,}|glpat-[\w-]{20,}|xox[a-z]-[\w-]{10,}|[sr]k_live_\w{10,}|AKIA[A-Z0-9]{16})`),
 	}
 	// elsewhere matches a value that only says where the password is: a variable, a command, a file or the next option.
-	elsewhere = regexp.MustCompile("^\"?(?:\\$(?:[({]|$)|\\$[A-Za-z_]+\\w*\"?$|`)|^[\"']?(?:~?/[\\w.-]+/[\\w./-]+[\"']?$|--[a-z]|[\"']$)")
-	notInName = regexp.MustCompile(`[^A-Z0-9]+`)
+	elsewhere   = regexp.MustCompile("^\"?(?:\\$(?:[({]|$)|\\$[A-Za-z_]+\\w*\"?$|`)|^[\"']?(?:~?/[\\w.-]+/[\\w./-]+[\"']?$|--[a-z]|[\"']$)")
+	readsSecret = regexp.MustCompile(`os\.environ\["(\w+)"\]`)
+	notInName   = regexp.MustCompile(`[^A-Z0-9]+`)
 	// reserved matches names that the env of a function may not have.
 	reserved = regexp.MustCompile(`^(?:\d|PYTHON|LD_|(?:PATH|HOME|TMPDIR|LANG|TZ)$)`)
 )
@@ -99,6 +101,16 @@ func (r *reader) nameSecrets(name string, texts ...text) {
 				r.warn("the text after %q looks like a password, so the file leaves it out: set %s to it in the executor's --secrets-file",
 					string(before[max(0, len(before)-16):]), t[n].variable)
 			}
+		}
+	}
+}
+
+// warnOfSharedSecrets notices a new file that reads a variable of an earlier import. The files do not tell whether the passwords are equal.
+func (r *reader) warnOfSharedSecrets(l line) {
+	for _, name := range slices.Sorted(maps.Keys(l.variables)) {
+		if p := l.variables[name][0]; !l.Exists && p.secret && r.secretsInUse[p.variable] {
+			r.warn("older files of the project read %s, too: if their password is another one, give it a new name in the new files", p.variable)
+			delete(r.secretsInUse, p.variable)
 		}
 	}
 }

@@ -116,6 +116,16 @@ func (p *Project) eachTable(doc *document, path string, value any, read func(pat
 	}
 }
 
+// Names lists those of the functions and the triggers.
+func (p *Project) Names() (names []string) {
+	for _, e := range p.entries {
+		if e.entity == eventlog.EntityFunction || e.entity == eventlog.EntityTrigger {
+			names = append(names, e.name)
+		}
+	}
+	return names
+}
+
 // named tells records and entries apart.
 type named struct {
 	entity eventlog.Entity
