@@ -14,7 +14,7 @@ const names: Record<string, string> = { cron_schedule: "schedule", run_date_time
 export const fieldName = (key: string) => names[key] ?? key.replaceAll("_", " ")
 const longest = 80 // characters of a value
 
-const isObject = (value: unknown): value is Values => typeof value === "object" && value !== null && !Array.isArray(value)
+const isObject = (value: unknown): value is Values => typeof value === "object" && value !== null && !Array.isArray(value) && !("rawJSON" in value)
 const isTime = (text: string) => /^\d{4}-\d\d-\d\dT[\d:.]+Z$/.test(text)
 
 function inWords(value: unknown): string {
