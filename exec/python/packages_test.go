@@ -81,8 +81,14 @@ func TestAFunctionWithALockHasOnlyThosePackages(t *testing.T) {
 	j := job(t, execute("import theirs"))
 	completed(t, r, j, new(any))
 	j.Lock = installed(t, r, "greet")
-	if got := failed(t, r, j, "ModuleNotFoundError").Message; !strings.Contains(got, "'theirs'") || !strings.Contains(got, "add this one to its dependencies") {
+	if got := failed(t, r, j, "ModuleNotFoundError").Message; !strings.Contains(got, "'theirs'") || !strings.Contains(got, "`include`, or a package to `dependencies`") {
 		t.Errorf("got %q, want advice about the module", got)
+	}
+	for _, locked := range []bool{false, true} {
+		checked, err := r.Check(t.Context(), wire.Check{Code: execute("import theirs, sqlite3, valstorm"), Locked: locked})
+		if got := strings.Join(checked.Missing, " "); err != nil || got != map[bool]string{true: "theirs"}[locked] {
+			t.Errorf("with a lock: %t, the check misses %q, %v", locked, got, err)
+		}
 	}
 }
 

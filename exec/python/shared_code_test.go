@@ -120,6 +120,7 @@ func TestTheCheckKnowsFiles(t *testing.T) {
 		want  string
 	}{
 		"own modules are not missing": {"import shop.more.prices, worker\n" + execute("pass"), shop(), "[] []"},
+		"a file that is gone":         {"import shop.more, shop.text\n" + execute("pass"), shop(), "[shop.text] []"},
 		"a syntax error":              {execute("pass"), map[string]string{"a/b.py": "x = 1\ndef (", "a/c.txt": "("}, "a/b.py, line 2"},
 		"only imported files may miss a module": {"from a import b\n" + execute("pass"), map[string]string{
 			"a/b.py": "from . import c", "a/c.py": "import nowhere", "a/test_b.py": "import unused",

@@ -12,6 +12,8 @@ type Check struct {
 	Code string `json:"code"`
 	// Files must compile, too, if they end in .py.
 	Files Files `json:"files,omitzero"`
+	// Locked says that the code has a lock. It then lacks the packages of the executor's Python.
+	Locked bool `json:"locked,omitzero"`
 }
 
 // Checked answers a Check. Error is nil if the code is valid.

@@ -17,6 +17,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec"
+	"github.com/belfryhq/belfry/exec/lock"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -102,14 +103,16 @@ func check(ctx context.Context, runtime exec.Runtime, f Function) (warnings []st
 	if f.Result != nil {
 		return nil, nil
 	}
-	checked, err := runtime.Check(ctx, wire.Check{Name: f.Name, Code: f.Code, Files: wire.FilesOf(f.Files)})
+	checked, err := runtime.Check(ctx, wire.Check{Name: f.Name, Code: f.Code, Files: wire.FilesOf(f.Files), Locked: f.Lock != ""})
 	switch flaw := checked.Error; {
 	case err != nil:
 		return nil, fmt.Errorf("checking %s: %w", f.Name, err)
 	case flaw != nil:
 		return nil, fmt.Errorf("%s: %s", flaw.Place(f.Name), flaw.Message)
-	case len(checked.Missing) > 0 && f.Lock == "":
-		warnings = append(warnings, fmt.Sprintf("%s: %s does not find %s: install what is missing", f.Name, checked.Python, strings.Join(checked.Missing, ", ")))
+	case f.Lock != "":
+		checked.Warnings = append(lock.Notes(f.Lock, checked.Missing), checked.Warnings...)
+	case len(checked.Missing) > 0:
+		warnings = append(warnings, fmt.Sprintf("%s: %s does not find %s: install what is missing; %s", f.Name, checked.Python, strings.Join(checked.Missing, ", "), lock.OwnModules))
 	}
 	for _, warning := range checked.Warnings {
 		warnings = append(warnings, f.Name+", "+warning)

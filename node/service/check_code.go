@@ -11,6 +11,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/lock"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
@@ -34,7 +35,7 @@ func (c *codeChecker) check(ctx context.Context, name string, f *eventlog.Functi
 	if err != nil {
 		return "", err
 	}
-	body, err := json.Marshal(wire.Check{Name: name, Code: f.Code, Files: wire.FilesOf(f.Files)})
+	body, err := json.Marshal(wire.Check{Name: name, Code: f.Code, Files: wire.FilesOf(f.Files), Locked: f.Lock != ""})
 	if err != nil {
 		return "", api.Errorf(api.Invalid, "code", "the code cannot be sent: %v", err)
 	}
@@ -49,10 +50,7 @@ func (c *codeChecker) check(ctx context.Context, name string, f *eventlog.Functi
 	case checked.Unavailable != "":
 		return "", api.Errorf(api.Unavailable, "code", "executor %s could not check the code: %s; try again", executor, checked.Unavailable)
 	case checked.Error == nil:
-		if f.Lock != "" { // only its installed packages would tell which modules it has
-			checked.Missing = nil
-		}
-		return noteOn(checked, pool), nil
+		return noteOn(checked, f), nil
 	}
 	return "", invalidCode(name, checked.Error)
 }
@@ -98,10 +96,13 @@ func (c *codeChecker) ask(ctx context.Context, executors []string, verb string, 
 }
 
 // noteOn says what may keep valid code from working, with a line for each matter.
-func noteOn(checked wire.Checked, pool string) string {
+func noteOn(checked wire.Checked, f *eventlog.FunctionSpec) string {
 	var lines []string
-	if len(checked.Missing) > 0 {
-		lines = append(lines, fmt.Sprintf("the Python of pool %s does not find %s: install what is missing for %s, or runs may fail", pool, strings.Join(checked.Missing, ", "), checked.Python))
+	if f.Lock != "" {
+		lines = lock.Notes(f.Lock, checked.Missing)
+	} else if len(checked.Missing) > 0 {
+		lines = append(lines, fmt.Sprintf("the Python of pool %s does not find %s: install what is missing for %s, or runs may fail; %s",
+			f.Pool, strings.Join(checked.Missing, ", "), checked.Python, lock.OwnModules))
 	}
 	return strings.Join(append(lines, checked.Warnings...), "\n")
 }

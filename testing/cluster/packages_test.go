@@ -91,6 +91,7 @@ func TestALockFollowsTheDependenciesOfItsFunction(t *testing.T) {
 		{"an unknown package is refused", api.FunctionInput{Code: code("gret")}, true, "packages_unavailable: code: executor local cannot resolve"},
 		{"a later Python is refused", api.FunctionInput{Code: new(strings.Replace(*code("greet"), "# dep", "# requires-python = '>=3.98'\n# dep", 1))}, false, "requires Python >=3.98"},
 		{"a given lock is used", api.FunctionInput{Code: code("greet<2"), Lock: &first}, false, first},
+		{"a missing module is noted", api.FunctionInput{Code: new(*code("greet<2") + "\nimport shop")}, false, "note: no package of the lock is named like shop:"},
 		{"a mere comment removes it", api.FunctionInput{Code: new(strings.Replace(*code("greet<2"), "# [tool.belfry]\n", "", 1))}, false, "lock: note: Belfry does not install"},
 		{"code without a block takes any", api.FunctionInput{Code: new(greetVersion), Lock: &first}, false, first + "note: ."},
 		{"the table brings it back", api.FunctionInput{Code: code("greet")}, true, "greet==1"},

@@ -75,7 +75,9 @@ def missing(code, files=None):
             names.add(node.module)
         elif not isinstance(node, (ast.Try, ast.If)):
             waiting.extend(ast.iter_child_nodes(node))
-    return sorted(name for name in {name.partition(".")[0] for name in names} - own if not _found(name))
+    stems = [path.removesuffix(".py").replace("/", ".") + "." for path in files or ()]
+    gone = [name for name in names if name.partition(".")[0] in own and not any(stem.startswith(name + ".") for stem in stems)]
+    return sorted(gone + [name for name in {name.partition(".")[0] for name in names} - own if not _found(name)])
 
 
 def _found(name):

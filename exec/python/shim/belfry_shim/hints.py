@@ -31,7 +31,7 @@ class Hints:
         if isinstance(error, Retry) and run.max_attempts and run.attempt >= run.max_attempts:
             return "this was the last attempt that `retry` allows, raise its max_attempts"
         if self._packages and isinstance(error, ModuleNotFoundError):
-            return "a function with dependencies has only those packages: add this one to its dependencies"
+            return "add your own module to `include`, or a package to `dependencies`: the function has no others"
         number = error.errno if isinstance(error, OSError) else 0
         if number == errno.EAGAIN and isinstance(error, BlockingIOError) or (
             isinstance(error, RuntimeError) and str(error).startswith("can't start new thread")
