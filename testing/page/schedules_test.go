@@ -265,3 +265,15 @@ func TestBringBackADeletedSchedule(t *testing.T) {
 	u.sees("there is no function")
 	u.screenshot("orphan")
 }
+
+func TestTheTimelineNamesTheUserWhoPausedAndNotALaterOne(t *testing.T) {
+	n := startClosed(t)
+	n.ask("function.create", `{"name": "f", "code": "def execute(current_user, **kwargs): pass"}`)
+	id := n.ask("trigger.create", `{"name": "Yearly", "cron_schedule": "@yearly", "function": "f"}`).ID
+	ada := closedNode{n.Process, t, n.addUser("ada", "editor")}
+	ada.ask("trigger.pause", `{"id": "`+id+`", "reason": "broken"}`)
+	n.ask("trigger.update", `{"id": "`+id+`", "cron_schedule": "@monthly"}`)
+	u := visit(t, n.Process, "/")
+	u.logIn("ada", ada.token)
+	u.sees("paused by ada: “broken”")
+}

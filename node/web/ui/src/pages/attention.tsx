@@ -4,6 +4,7 @@ import { ask, askAll, type Page, type Rule, type Trigger } from "../api"
 import { useSteady } from "../list"
 import { useAnswer } from "../live"
 import { Action, count, Empty, Hidden, hides, say, When } from "../parts"
+import { usePause } from "./history"
 import { RunAgain } from "./run"
 import { askRunAgain } from "./runs-again"
 import { askResume } from "./schedule-actions"
@@ -32,16 +33,21 @@ export function Attention() {
       <small class="bad why" title={r.last_error}>The rule made no item: {r.last_error ?? <Hidden />}</small>
     </div>)}
     {rules.length > shownMax && <p><a class="text" href="/rules">All rules</a></p>}
-    {paused.value?.records.map(t => <div class="line" key={t.id}>
-      <a href={"/schedules/" + t.id} data-row>{t.name}</a><small><When at={t.modified_date} away={false} seconds={false} /></small>
-      <small>paused by {t.modified_by}{t.paused_until && <> until <When at={t.paused_until} away={false} /></>}{t.pause_reason && `: “${t.pause_reason}”`}</small>
-      <Action needs="trigger.resume" act={() => askResume([t])}>Resume…</Action>
-    </div>)}
+    {paused.value?.records.map(t => <PausedLine key={t.id} of={t} />)}
     {paused.value?.next && <p><a class="text" href="/schedules?name=paused">All paused schedules</a></p>}
     {!failures.listed.size && !rules.length && !paused.value?.records.length && <Empty answer={answer.value ? paused : answer} what="">Nothing. All is well.</Empty>}
     {done.rows.length > 0 && <details class="later"><summary>{count(done.listed.size, "failure")} done</summary>
       {done.rows.map(of => <ResolvedLine key={of.id} of={of} over={!done.listed.has(of.id)} />)}</details>}
     {again && <RunAgain id={again.run} name={again.name} close={() => setAgain(undefined)} />}
+  </div>
+}
+
+function PausedLine({ of: t }: { of: Trigger }) {
+  const pause = usePause(t) ?? (t.modified_date === t.created_date ? { actor: t.created_by, time: t.created_date } : undefined) // it was created paused
+  return <div class="line">
+    <a href={"/schedules/" + t.id} data-row>{t.name}</a><small>{pause && <When at={pause.time} away={false} seconds={false} />}</small>
+    <small>paused{pause && ` by ${pause.actor}`}{t.paused_until && <> until <When at={t.paused_until} away={false} /></>}{t.pause_reason && `: “${t.pause_reason}”`}</small>
+    <Action needs="trigger.resume" act={() => askResume([t])}>Resume…</Action>
   </div>
 }
 

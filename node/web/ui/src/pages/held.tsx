@@ -24,7 +24,7 @@ function Cause({ held: { reason, limit, group, until, error }, rule }: { held: H
     case "restored": return <>Belfry is on hold after a restore</>
     case "preparing": return <>the executors install the packages of its function{error && `. The last try has failed: ${error}`}</>
     case "old_executor": return <>the <a href="/cluster">executors</a> of its pool are too old for its steps, files or packages</>
-    case "no_executor": return <>no <a href="/cluster">executor</a> serves the pool of its function</>
+    case "no_executor": return error ?? <>no <a href="/cluster">executor</a> serves the pool of its function</>
     default: return <>the <a href="/cluster">executors</a> are busy with other runs</>
   }
 }

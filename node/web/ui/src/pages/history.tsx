@@ -145,3 +145,6 @@ export function History({ id, verbs, none }: { id: string; verbs?: string[]; non
     </>)}</dl>
   </>
 }
+
+/** The event of a schedule's pause. Another user may have changed the schedule since, or deleted it and brought it back. */
+export const usePause = ({ id }: { id: string }) => useAnswer<Events>("audit.events", { id, verbs: ["paused"], newest: true, limit: 1 }, [id]).value?.events[0]

@@ -8,7 +8,7 @@ import { may } from "../session"
 import { momentIn } from "../time"
 import { cityOf, zone } from "../zones"
 import { useHeld } from "./held"
-import { type Events, History } from "./history"
+import { History, usePause } from "./history"
 import { lengthInWords } from "./rule-words"
 import { RunTable } from "./runs"
 import { askPause, askResume, askRun, behind, Delete, resumable, RunWith, waits } from "./schedule-actions"
@@ -64,9 +64,8 @@ export function SchedulePage({ id }: { id: string }) {
   </>
 }
 
-/** Who paused it, also if somebody has changed it since, or deleted it and brought it back. */
 function Paused({ trigger: t }: { trigger: Trigger }) {
-  const answer = useAnswer<Events>("audit.events", { id: t.id, verbs: ["paused"], newest: true, limit: 1 }, [t.id]), pause = answer.value?.events[0]
+  const pause = usePause(t)
   const reason: unknown = t.pause_reason ?? pause?.data.reason
   return <p class="sheet pad note">Paused{pause && <> by {pause.actor} <When at={pause.time} /></>}{reason ? `: “${String(reason)}”` : ""}. Nothing runs until {t.paused_until ? <When at={t.paused_until} /> : "it is resumed"}.</p>
 }
