@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strconv"
@@ -76,15 +77,15 @@ func heldInWords(h *api.Held) string {
 		}
 		return "the executors install its packages"
 	case api.HeldNoExecutor:
-		return "no executor can run it: see belfry cluster status"
+		return cmp.Or(printable(h.Error), "no executor can run it: see belfry cluster status")
 	}
 	return string(h.Reason) // of a later release
 }
 
-// seeHeld says why the run does not start, once until the reason changes.
+// seeHeld says why the run does not start, once until the reason changes, or gets an error.
 func (n *waitNotes) seeHeld(h *api.Held) {
-	if h != nil && h.Reason != n.held {
-		n.held = h.Reason
+	if h != nil && (h.Reason != n.held || h.Error != "" && !n.failed) {
+		n.held, n.failed = h.Reason, h.Error != ""
 		n.term.note("the run does not start yet: %s", heldInWords(h))
 	}
 }

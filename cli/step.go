@@ -117,9 +117,10 @@ func waitColumns[R any](waitOf func(R) *api.Wait) []column[R] {
 
 // waitNotes tells a person who waits for a run what the run waits for, once for each step.
 type waitNotes struct {
-	term *terminal
-	told string         // the last step
-	held api.HeldReason // the last that was told
+	term   *terminal
+	told   string         // the last step
+	held   api.HeldReason // the last that was told
+	failed bool           // it was told with an error
 }
 
 func (n *waitNotes) see(run string, w *api.Wait) {

@@ -62,7 +62,11 @@ func (c Config) index() (index, error) {
 	}
 	var env []string
 	if u.User != nil {
-		if _, given := u.User.Password(); given || c.Password == "" {
+		_, given := u.User.Password()
+		if !given && c.Password == "" {
+			return index{}, errors.New("the user in --package-index needs a password: add --package-password-file FILE")
+		}
+		if given {
 			return index{}, fmt.Errorf("the password of --package-index belongs in a file, as all users can read command lines: write --package-index %s://USER@%s%s --package-password-file FILE", u.Scheme, u.Host, u.Path)
 		}
 		// Not in the URL, which uv writes into messages and files.

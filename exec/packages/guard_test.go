@@ -126,3 +126,9 @@ func TestThePasswordIsInNoLockErrorFileOrCommandLine(t *testing.T) {
 		}
 	}
 }
+
+func TestAUserWithoutAPasswordIsToldOfItsFile(t *testing.T) {
+	if err := (packages.Config{Index: "https://ada@example.com/simple"}).Validate(); err == nil || !strings.Contains(err.Error(), "add --package-password-file") {
+		t.Errorf("got %v, want advice about the missing flag", err)
+	}
+}

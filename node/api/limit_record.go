@@ -79,7 +79,7 @@ type Held struct {
 	Group  *string      `json:"group,omitzero"` // if the limit has groups, unless a longer pause or snooze holds them all
 	// Until is when this reason ends, if that is known. Under a rate, another run may be the one that starts then.
 	Until eventlog.Time `json:"until,omitzero"`
-	// Error says why the last try to install the packages has failed.
+	// Error says why the packages cannot be installed.
 	Error string `json:"error,omitzero"`
 }
 

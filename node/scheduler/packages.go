@@ -90,7 +90,7 @@ func (l Live) HeldByPackages(f *projection.Function, job *projection.Job) *api.H
 	case r.served:
 		return nil
 	case len(r.preparing) == 0:
-		return &api.Held{Reason: api.HeldNoExecutor}
+		return &api.Held{Reason: api.HeldNoExecutor, Error: "its packages need uv, and no live executor of its pool has it: install uv there, and restart the executor"}
 	}
 	return &api.Held{Reason: api.HeldPreparing, Error: slices.MaxFunc(r.preparing, func(a, b wire.Preparing) int { return cmp.Compare(a.Error, b.Error) }).Error}
 }

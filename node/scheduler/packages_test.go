@@ -1,6 +1,7 @@
 package scheduler_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -152,5 +153,21 @@ func TestAWokenRunPassesRunsThatWaitForOtherPackages(t *testing.T) {
 		h.updateFunction("f", api.FunctionInput{Lock: new(lockOfA)})
 		h.createItems(3, "f", func(in *api.ItemInput) { in.Priority = new(1) })
 		h.after(time.Minute, "Completed: wait 1 Completed")
+	})
+}
+
+func TestARunThatWaitsForUVSaysSo(t *testing.T) {
+	withScheduler(t, func(t *testing.T, h *harness) {
+		defer h.startExecutor("e", "i1", 1, succeed(0), announces(false)).kill()
+		h.createLocked()
+		h.do(h.newItem("one", "locked", 0))
+		time.Sleep(time.Second)
+		var held *api.Held
+		err := h.Read(t.Context(), func(s *projection.State) {
+			held = h.Live().HeldByPackages(s.FunctionByRef(locked, false), s.Job(eventlog.PrefixItem+"one"))
+		})
+		if err != nil || held == nil || held.Reason != api.HeldNoExecutor || !strings.Contains(held.Error, "install uv") {
+			t.Errorf("got %+v, %v, want advice about uv", held, err)
+		}
 	})
 }

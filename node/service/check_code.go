@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
+	"time"
 
 	"github.com/go-json-experiment/json"
 	"github.com/nats-io/nats.go"
@@ -23,6 +25,9 @@ type codeChecker struct {
 	scheduler *scheduler.Scheduler
 	conn      Nodes
 	prefix    wire.Prefix
+
+	mu       sync.Mutex
+	failedAt map[string]time.Time // by executor: its last resolution that has failed
 }
 
 // check has an executor of the function's pool check the code. The note says what may keep valid code from working.

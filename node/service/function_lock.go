@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/go-json-experiment/json"
 
@@ -101,6 +102,7 @@ func (c *codeChecker) installers(ctx context.Context, pool string, block script.
 }
 
 // resolve has an executor make a lock. It asks the same one each time, since that one goes on after the answer api.Resolving.
+// One that has failed is asked last, so that its wrong index or password does not block the pool.
 func (c *codeChecker) resolve(ctx context.Context, name, pool string, block script.Block, prefer string) (string, error) {
 	all, err := c.installers(ctx, pool, block)
 	if err != nil {
@@ -110,6 +112,9 @@ func (c *codeChecker) resolve(ctx context.Context, name, pool string, block scri
 	for _, e := range all {
 		executors, pythons = append(executors, e.Name), append(pythons, e.Python)
 	}
+	c.mu.Lock()
+	slices.SortStableFunc(executors, func(a, b string) int { return c.failedAt[a].Compare(c.failedAt[b]) })
+	c.mu.Unlock()
 	question := wire.Resolve{Dependencies: block.Dependencies, Python: lock.LowestPython(block.RequiresPython, pythons), Prefer: prefer}
 	body, _ := json.Marshal(question) // its texts are valid
 	executor, reply, err := c.ask(ctx, executors, wire.VerbResolve, body)
@@ -120,6 +125,9 @@ func (c *codeChecker) resolve(ctx context.Context, name, pool string, block scri
 	case resolved.Pending:
 		return "", api.Errorf(api.Resolving, "", "executor %s is still resolving the dependencies of %s", executor, name)
 	case resolved.Error != "":
+		c.mu.Lock()
+		c.failedAt[executor] = time.Now()
+		c.mu.Unlock()
 		refusal := api.Errorf(api.PackagesUnavailable, "code", "executor %s cannot resolve the dependencies: %v", executor, errors.New(resolved.Error)) // an error may be longer than a text
 		refusal.Line = block.LineOf("dependencies")
 		return "", refusal

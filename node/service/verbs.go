@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"maps"
+	"time"
 
 	"github.com/go-json-experiment/json/jsontext"
 
@@ -43,7 +44,7 @@ func newVerbs(cfg Config, changer *changer, cluster *cluster, messages *messages
 	for _, kind := range eventlog.Kinds() {
 		of[kind.Entity] = &records{kind: kind, scheduler: sched, reader: reader, changer: changer}
 	}
-	checker := &codeChecker{scheduler: sched, conn: cfg.Node, prefix: cfg.Prefix}
+	checker := &codeChecker{scheduler: sched, conn: cfg.Node, prefix: cfg.Prefix, failedAt: map[string]time.Time{}}
 	special := map[eventlog.Entity]map[string]verb{ // what differs from other definitions
 		eventlog.EntityFunction:   (&functions{records: of[eventlog.EntityFunction], checker: checker, scheduler: sched, reader: reader, changer: changer}).verbs(),
 		eventlog.EntityAutomation: automationVerbs(of[eventlog.EntityAutomation]),

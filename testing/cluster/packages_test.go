@@ -159,6 +159,19 @@ func TestSlowAndFailingIndexesHoldOnlyTheRunsThatNeedThem(t *testing.T) {
 	awaitRun(t, c, run.ID, "the executor with the packages does the work", func(r api.Run) bool { return r.Status == api.Completed && r.Executor == "a" })
 }
 
+func TestAnExecutorThatCannotResolveIsAskedLast(t *testing.T) {
+	t.Parallel()
+	p := nodeWithoutExecutor(t)
+	start(p.Executor("a", "--package-index", t.TempDir(), "--package-cache", wheels.Cache(t)))
+	start(p.Executor("b", "--package-index", greetIndex(t).Dir, "--package-cache", wheels.Cache(t)))
+	c, code := p.Client("admin"), wheels.Block("greet")+greetVersion
+	if _, err := c.Functions().Create(wait.Context(t), api.FunctionInput{Name: new("first"), Code: &code}); err == nil || !strings.Contains(err.Error(), "executor a cannot") {
+		t.Errorf("got %v, want the error of executor a", err)
+	}
+	storeCode(t, c, "second", code)
+	storeCode(t, c, "third", code)
+}
+
 func TestAProjectKeepsItsLocksInFiles(t *testing.T) {
 	t.Parallel()
 	index, dir := greetIndex(t), t.TempDir()
