@@ -101,7 +101,8 @@ func packages() []entry {
 			sentence: "the messages of callers: requests, replies and errors",
 		},
 		// node/scheduler: only its pure functions, which translate between executors and commands.
-		{path: "node/rehearsal", imports: "exec exec/wire node/api node/command node/scheduler projection eventlog", sentence: "plays a function in fake time, without a node"},
+		// exec/lock: it gives the same notes about missing modules as a node.
+		{path: "node/rehearsal", imports: "exec exec/lock exec/wire node/api node/command node/scheduler projection eventlog", sentence: "plays a function in fake time, without a node"},
 		{path: "node/replica", imports: "eventlog eventlog/blocks node/broker node/datadir node/membership node/retry", sentence: "whether a member may use its copy of the event stream"},
 		{path: "node/reclaim", imports: "eventlog projection node/broker node/datadir node/output node/retry node/scheduler", sentence: "removes history that was cut from a node's files"},
 		{path: "node/health", imports: "eventlog projection node/api node/broker node/disk node/leader node/membership node/replica node/retry node/scheduler node/zone", sentence: "the health of a node and its cluster, and what to do about problems"},
