@@ -30,7 +30,7 @@ func export(ctx context.Context, s *session) error {
 		return err
 	}
 	flags := s.line.flags
-	options := project.ExportOptions{Project: flags.String("project"), All: flags.Bool("all"), Overwrite: flags.Bool("overwrite")}
+	options := project.ExportOptions{User: belfry.User(), Project: flags.String("project"), All: flags.Bool("all"), Overwrite: flags.Bool("overwrite")}
 	done, err := project.Export(ctx, belfry, s.line.arg(), toUTF8, options)
 	switch {
 	case err != nil:

@@ -127,6 +127,9 @@ func samples() []eventlog.Event {
 	payloads = append(payloads,
 		payloadOf{eventlog.EntityFunction, &eventlog.FunctionCreated{Name: "report", FunctionSpec: eventlog.FunctionSpec{Code: "c", Version: 1, Applied: applied}}},
 		payloadOf{eventlog.EntityTrigger, &eventlog.TriggerCreated{Name: "report", TriggerSpec: eventlog.TriggerSpec{CronSchedule: "@daily", Applied: applied}}})
+	payloads = append(payloads, payloadOf{eventlog.EntityTrigger, &eventlog.TriggerCreated{Name: "renamed", TriggerSpec: eventlog.TriggerSpec{
+		CronSchedule: "@daily", Applied: &eventlog.Applied{Project: "shop", File: "report.py", Was: []string{"report"}},
+	}}})
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
 )
 
 // addition writes records that the files lack. A function's code stays as it is, so that an apply gives the same fields: one
@@ -113,6 +114,9 @@ func (a *addition) agree(e *entry, r *record) {
 	sent, written := essentials(a.pairing.resolve(e)), essentials(inFile(r))
 	a.setKeys(e, r, slices.DeleteFunc(api.Settable(r.entity), func(field string) bool {
 		asApplied := r.Applied != nil && sent[field] == r.Applied.Sent[field] && !r.changedByHand(field)
+		if field == "running_user" && sent[field] == "" {
+			return a.runsAsExporter(r)
+		}
 		return asApplied || sent[field] == written[field]
 	}))
 }
@@ -129,6 +133,9 @@ func (a *addition) place(r *record, code string, files map[string]string) (file 
 		byTop[top][name] = withLF(text)
 	}
 	stem := slug(r.Name, "function")
+	if command.CheckFiles(&eventlog.FunctionSpec{Files: map[string]string{stem + ".py": ""}}) != nil { // json.py would break Python in the directory
+		stem += "_function"
+	}
 	candidates := []string{stem + ".py"}
 	if r.Applied != nil && writable(r.Applied.File) && path.Ext(r.Applied.File) == ".py" {
 		candidates = []string{r.Applied.File}

@@ -75,8 +75,9 @@ func (x *pair) compare(project string, overwrite bool) *Change {
 	for _, field := range api.Settable(x.entity) {
 		inFile, byHand := sent[field] != last.Sent[field], r.changedByHand(field)
 		if byHand && field == "code" && essentials(r.fields)[field] == sent[field] { // a person has edited only the block, which has no effect there
-			byHand = false
-			c.warn("its block was edited by hand, which has no effect: the file's block replaces it")
+			if byHand = false; !inFile {
+				c.warn("its block was edited by hand, which has no effect: the file's block replaces it")
+			}
 		}
 		writes = writes || inFile
 		switch {
@@ -136,6 +137,8 @@ func (c *Change) conflict() (fault Fault, found bool) {
 		return fault, false
 	case c.Action == Adopt:
 		return c.pair.fault(differ[0], api.Conflict, "%v exists without a project, and differs in %s: make the file equal, or let it win with --overwrite", c.before, list), true
+	case slices.Contains(differ, "files"):
+		return c.pair.fault("files", api.Conflict, "the files of %v were changed both here and by hand: bring back the version of the last apply on its page, or let all files win with --overwrite", c.before), true
 	default:
 		return c.pair.fault(differ[0], api.Conflict, "%s of %v was changed both here and by hand: see the difference with --overwrite --dry-run, then let the file win with --overwrite, or take the change with belfry export --overwrite", list, c.before), true
 	}
@@ -153,7 +156,7 @@ func (c *Change) settle(m *pairing) {
 	if c.Paused {
 		stored["active"] = hashOf(true)
 	}
-	c.request["applied"] = api.JSON(api.Applied{Project: m.project.Name, File: c.File, Sent: essentials(c.pair.wanted), Stored: stored})
+	c.request["applied"] = api.JSON(api.Applied{Project: m.project.Name, File: c.File, Was: c.formerNames(), Sent: essentials(c.pair.wanted), Stored: stored})
 	if lock := c.after.fields["lock"]; lock != nil { // the index may have newer versions by now
 		c.request["lock"] = lock
 	}
@@ -171,6 +174,21 @@ func (c *Change) settle(m *pairing) {
 	if c.before != nil && c.before.Name != c.after.Name && (c.Kind == eventlog.EntityFunction || c.Kind == eventlog.EntityAutomation) {
 		c.warn(fmt.Sprintf("code that still calls or schedules %q fails, also in runs that wait", c.before.Name))
 	}
+}
+
+// formerNames adds the name that the change takes away to the earlier ones.
+func (c *Change) formerNames() (names []string) {
+	if c.before == nil {
+		return nil
+	}
+	if c.before.Applied != nil {
+		names = c.before.Applied.Was
+	}
+	if c.pair.was != "" || c.before.Name != c.after.Name {
+		names = append(slices.Clip(names), cmp.Or(c.pair.was, c.before.Name))
+	}
+	names = slices.Compact(slices.Clone(names))
+	return names[max(0, len(names)-api.FormerNamesMax):]
 }
 
 func (c *Change) warn(line string) { c.Note = strings.TrimSpace(c.Note + "\n" + line) }

@@ -12,13 +12,16 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
+// stopped says that a person has paused the record, or a part of a limit.
+func (r *record) stopped() bool { return r.pausedByHand() || r.Paused != nil || r.PausedGroups != nil }
+
 // deletion is the change for a record that is gone from the files.
 func deletion(r *record) *Change {
 	c := &Change{
 		Action: Delete, Kind: r.entity, Name: r.Name, ID: r.ID, File: r.Applied.File, before: r,
 		request: api.Fields{"id": api.JSON(r.ID), "if_revision": api.JSON(r.Revision)},
 	}
-	if r.pausedByHand() {
+	if r.stopped() {
 		c.warn("it was paused by hand; if it comes back, it is active")
 	}
 	return c
@@ -30,14 +33,14 @@ func lostByDeletion(r *record, m *pairing) Faults {
 		return Faults{faultf(r.Applied.File, 0, api.Conflict, "%v is gone from the files, and its %s was changed by hand: look at it with belfry %s get %s, then add --overwrite",
 			r, strings.Join(edited, ", "), r.entity, r.ID)}
 	}
-	if !r.pausedByHand() {
+	if !r.stopped() {
 		return nil
 	}
 	for _, x := range m.pairs {
 		alike := func(field string) bool {
 			return x.wanted[field] != nil && string(x.wanted[field]) == string(r.fields[field])
 		}
-		if x.record == nil && x.entity == r.entity && !isPaused(x.wanted) && slices.ContainsFunc([]string{"function", "automation", "cron_schedule", "subject"}, alike) {
+		if x.record == nil && x.entity == r.entity && !isPaused(x.wanted) && slices.ContainsFunc([]string{"function", "automation", "cron_schedule", "subject", "functions"}, alike) {
 			return Faults{x.fault("", api.Conflict, "%v would be active, and looks like %v, which is paused by hand and gone from the files: add was = %q, or --overwrite", x.entry, r, r.Name)}
 		}
 	}

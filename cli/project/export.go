@@ -3,6 +3,7 @@ package project
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -22,6 +23,7 @@ import (
 
 // ExportOptions say what an export writes.
 type ExportOptions struct {
+	User      string // who exports. Records that run as this user need no running_user
 	Project   string // the name of a new project, which leaves out the records of others; "" takes all
 	All       bool   // it also adds the records without a project to one that exists
 	Overwrite bool   // changes by hand win over those of the files
@@ -39,6 +41,7 @@ type exporter struct {
 	tree    *tree
 	records *records
 	pairing *pairing
+	user    string
 	notes   []string
 	faults  Faults
 }
@@ -79,11 +82,13 @@ func Export(ctx context.Context, belfry Belfry, dir string, decode Decode, optio
 	case cmp.Or(options.Project, p.Name) != p.Name:
 		return Exported{}, fmt.Errorf("%s has the project %s: leave --project out, or choose an empty directory", dir, p.Name)
 	}
-	x := &exporter{tree: t, records: rs, pairing: newPairing(p, rs)}
+	x := &exporter{tree: t, records: rs, pairing: newPairing(p, rs), user: options.User}
 	for _, pair := range x.pairing.pairs {
 		if pair.record != nil && p.owns(pair.record) {
 			x.takeEdits(pair, options.Overwrite)
-		} else if pair.record == nil {
+		} else if pair.record != nil {
+			x.notef("%v is in %s, but Belfry's is not of this project, and is left out: see belfry apply --dry-run", pair.entry, pair.file())
+		} else {
 			x.notef("Belfry lacks %v of %s: apply creates it, unless you take it out", pair.entry, pair.file())
 		}
 	}
@@ -91,8 +96,8 @@ func Export(ctx context.Context, belfry Belfry, dir string, decode Decode, optio
 	if err := x.faults.orNil(); err != nil {
 		return Exported{}, err
 	}
-	if _, err := read(t); err != nil {
-		return Exported{}, err
+	if _, err := read(t); err != nil { // no Faults, since the lines are those of files that are not written
+		return Exported{}, errors.New("nothing was written, since the edited files would have a fault: " + err.Error())
 	}
 	files, err := t.save()
 	return Exported{p.Name, files, x.notes}, err
@@ -152,9 +157,9 @@ func (x *exporter) lacking(p *Project, fresh bool, options ExportOptions) (added
 }
 
 // notePause says how the pause of a new entry differs from that of its record. A project that exists may serve other Belfrys, so it
-// gets neither the pause nor the creator as running_user.
+// gets neither the pause nor the exporting user as running_user.
 func (x *exporter) notePause(r *record, fresh bool) {
-	if !fresh && r.fields["running_user"] != nil && idOf(r.fields["running_user"]) == r.CreatedBy {
+	if !fresh && x.runsAsExporter(r) {
 		delete(r.fields, "running_user")
 	}
 	switch {
@@ -166,6 +171,11 @@ func (x *exporter) notePause(r *record, fresh bool) {
 	case r.PausedUntil != 0:
 		x.notef("%v is paused until %v, and its file has active = false: another Belfry does not resume it", r, r.PausedUntil)
 	}
+}
+
+// runsAsExporter says that an apply by the same user gives the record its running_user without a key, here and elsewhere.
+func (x *exporter) runsAsExporter(r *record) bool {
+	return r.CreatedBy == x.user && idOf(r.fields["running_user"]) == x.user
 }
 
 const pausedByHandNote = "%v is paused by hand: write active = false if it should be paused everywhere"
@@ -234,7 +244,9 @@ func (x *exporter) takeEdits(p *pair, overwrite bool) {
 	}
 	x.setKeys(p.entry, r, edited)
 	if slices.Contains(edited, "name") { // other Belfrys still have the old one, and so may the references in the files
-		x.set(p.entry, "was", api.JSON(p.name))
+		if x.set(p.entry, "was", api.JSON(p.name)); p.was != "" {
+			x.notef("%v had was = %q: apply the last commit to each Belfry that still has that name", p.entry, p.was)
+		}
 	}
 }
 

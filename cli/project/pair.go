@@ -46,8 +46,12 @@ func newPairing(p *Project, rs *records) *pairing {
 		}
 	}
 	asApplied := map[named][]*record{} // by the hash of the name in the file: a person may have renamed the record since
+	formerly := map[named][]*record{}
 	for _, r := range rs.all {
 		if p.owns(r) {
+			for _, name := range r.Applied.Was {
+				formerly[named{r.entity, name}] = []*record{r} // the youngest
+			}
 			key := named{r.entity, r.Applied.Sent["name"]}
 			asApplied[key] = append(asApplied[key], r)
 		}
@@ -60,12 +64,7 @@ func newPairing(p *Project, rs *records) *pairing {
 		func(e *entry) []*record { return asApplied[named{e.entity, hashOf(e.was)}] },
 		func(e *entry) []*record { return rs.byName[named{e.entity, e.name}] },
 		func(e *entry) []*record { return rs.byName[named{e.entity, e.was}] },
-		func(e *entry) []*record { // a rollback over a rename: the record was created under this name
-			if r := rs.byID[deriveID(p.Name, e, 0)]; r != nil && p.owns(r) {
-				return []*record{r}
-			}
-			return nil
-		},
+		func(e *entry) []*record { return formerly[named{e.entity, e.name}] }, // a rollback over a rename
 	} {
 		for _, x := range m.pairs {
 			if x.id == "" {

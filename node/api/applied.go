@@ -16,6 +16,9 @@ import (
 // Applied says which file of a project owns a record.
 type Applied = eventlog.Applied
 
+// FormerNamesMax bounds Applied.Was. A rollback hardly goes over more renames.
+const FormerNamesMax = 10
+
 // Ownable lists the kinds of records that a project may own. Each refers only to those before it, and to its own kind.
 func Ownable() []eventlog.Entity {
 	return []eventlog.Entity{

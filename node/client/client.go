@@ -94,3 +94,6 @@ func checkUser(id string) error {
 	}
 	return api.Errorf(api.Invalid, "user", "%q is not a user id: use lower-case letters, digits, - and _, at most 63", id)
 }
+
+// User is the id of the calling user.
+func (c *Client) User() string { return c.user }

@@ -26,6 +26,11 @@ func checkApplied(entity eventlog.Entity, request Body) error {
 			}
 		}
 	}
+	for n, name := range a.Was {
+		if err := firstError(checkRange("applied.was", n+1, 1, api.FormerNamesMax), checkText("applied.was", name, 1, api.NameLengthMax)); err != nil {
+			return err
+		}
+	}
 	return firstError(checkText("applied.project", a.Project, 1, api.NameLengthMax), checkText("applied.file", a.File, 1, pathLengthMax),
 		must(fs.ValidPath(a.File), api.Invalid, "applied.file", "%s is not a path within a project: write it like jobs/report.py", show(a.File)))
 }

@@ -293,9 +293,18 @@ func TestPruneLosesNothingThatWasDoneByHand(t *testing.T) {
 	r.refuses("apply . --prune", `add was = "nightly"`)
 	r.edit("report.py", "# cron", "# was = \"nightly\"\n# cron")
 	r.run(0, "apply .")
-	r.write("report.py", first) // a rollback
-	r.run(0, "apply .", "stays paused")
+	second := r.read("report.py")
+	r.write("report.py", strings.NewReplacer("nightly", "yearly", "yearly", "third").Replace(second))
+	r.run(0, "apply .")
+	for _, rollback := range []string{second, first} {
+		r.write("report.py", rollback)
+		r.run(0, "apply .", "stays paused")
+	}
 	r.has("trigger", "nightly", "id", id)
+	r.run(0, "limit pause mail")
+	r.edit("belfry.toml", `"mail"`, `"post"`)
+	r.refuses("apply . --prune", `add was = "mail"`)
+	r.edit("belfry.toml", `"post"`, `"mail"`)
 
 	r.write("a.py", inBlock("[[tool.belfry.rule]]", `subject = "a.b"`, `after = "1h"`))
 	r.write("b.py", inBlock(""))

@@ -47,7 +47,9 @@ func TestExportBringsAFixBackIntoTheFiles(t *testing.T) {
 		}
 	}
 	for _, to := range []*repo{r, staging} {
-		to.run(0, "apply .", "3 updated")
+		if out := to.run(0, "apply .", "3 updated"); strings.Contains(out, "note:") {
+			t.Errorf("apply warns:\n%s", out)
+		}
 		to.has("function", "report", "changed_by_hand", "null")
 		to.has("limit", "post", "concurrency", "5")
 		to.run(0, "function run report --wait", "2")
@@ -167,6 +169,12 @@ func TestExportSaysWhatFilesCannotHold(t *testing.T) {
 	fresh := newRepo(t, r.p, nil)
 	fresh.run(0, "export .", `"mail" has pauses`, `"nightly" is paused until`)
 	fresh.run(0, "apply .", "2 adopted")
+	r.run(0, "user create --id ann --name Ann")
+	r.ask("function.create", `{"name": "json", "code": `+string(api.JSON(returnsOne))+`}`)
+	ofAnn := newRepo(t, r.p, nil)
+	if ofAnn.run(0, "--user ann export .", "json_function.py"); !strings.Contains(ofAnn.read("report.py"), `running_user = "admin"`) {
+		t.Errorf("an apply by ann would change who runs the trigger:\n%s", ofAnn.read("report.py"))
+	}
 
 	fresh.write("notes.txt", "mine")
 	fresh.ask("function.update", `{"id": "plain", "files": {"notes.txt": "theirs"}, "code": `+string(api.JSON(inBlock("")+"# fixed\n"))+`}`)

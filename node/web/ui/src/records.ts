@@ -5,6 +5,7 @@ export type Status = "Queued" | "Processing" | "Completed" | "Failed" | "Cancele
 export interface Applied {
   project: string
   file: string
+  was?: string[]
   sent?: Record<string, string>
   stored?: Record<string, string>
 }
