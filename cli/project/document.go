@@ -34,7 +34,7 @@ type statement struct {
 	path        string
 	table       string // the path of the header above a key; that of a header is its own
 	first, last int    // lines of the file
-	comment     string // what follows a value in its line
+	comment     string // the rest of the line after a value
 }
 
 func parse(file, text string, first int) (*document, error) {

@@ -30,7 +30,7 @@ type Project struct {
 	faults   Faults
 }
 
-// Open reads the project in a directory. What is wrong in its files comes as Faults.
+// Open reads the project in a directory. It returns the mistakes in its files as Faults.
 func Open(dir string, decode Decode) (*Project, error) {
 	t, err := openTree(dir, decode)
 	if err != nil {
