@@ -94,6 +94,8 @@ type Outcome struct {
 	Steps []Step `json:"steps,omitzero"`
 	// Sandbox is the level in which the attempt ran; "" if it never began.
 	Sandbox string `json:"sandbox,omitzero"`
+	// ColdStart is nil if a warm worker served the attempt.
+	ColdStart *ColdStart `json:"cold_start,omitzero"`
 	// Stopped is set if Belfry stopped the attempt: StoppedAsked or StoppedKilled.
 	Stopped string `json:"stopped,omitzero"`
 	// Final says that a failed attempt must not be retried, whatever `retry` says. Either the code
