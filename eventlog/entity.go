@@ -251,10 +251,17 @@ func (e Entity) Known() bool {
 // Schema is the level of the events that this release knows. A release with a higher level may write events that this one
 // cannot read. A reader ignores unknown fields, so a field without which a leader would decide wrongly needs a new type,
 // or a case in Event.Level.
-func Schema() int { return len(eventTypes) + 1 }
+func Schema() int { return len(eventTypes) + levelsOfFields }
 
-// LevelProjects is the Schema that added the fields of projects. It is the one level without a type of its own.
+// LevelProjects is the Schema that added the fields of projects.
 const LevelProjects = 81
+
+const (
+	// levelSharing is the Schema that added the isolation "shared" and the slots of a function.
+	levelSharing = 82
+	// levelsOfFields counts the levels without a type of their own: LevelProjects and levelSharing.
+	levelsOfFields = 2
+)
 
 // BaseSchema is the level that a cluster always writes. It writes a later type once all its members read that. Do not raise
 // BaseSchema for a new type: clusters would need a full stop for the upgrade.
@@ -264,7 +271,7 @@ const BaseSchema = 59
 func (t Type) Level() int {
 	level := slices.Index(Types(), t) + 1
 	if level >= LevelProjects {
-		level++
+		level += levelsOfFields
 	}
 	return level
 }

@@ -36,8 +36,29 @@ func (e *Event) ofProjects() bool {
 	return false
 }
 
+// ofSharing says whether an event makes a function shared, or sets its slots. A leader from before these settings would
+// refuse every update of a shared function, and lose the slots in a cut of history.
+func (e *Event) ofSharing() bool {
+	if e.Entity != EntityFunction {
+		return false
+	}
+
+	var f FunctionSpec
+	switch d := e.Data.(type) {
+	case *FunctionCreated:
+		f = d.FunctionSpec
+	case *Updated:
+		_ = json.Unmarshal(d.Changes, &f, lenient()) // a field that cannot be read sets nothing
+	}
+
+	return f.Isolation == IsolationShared || f.Slots != 0
+}
+
 // Level is the lowest Schema that has the event's type, and its fields that decisions need.
 func (e *Event) Level() int {
+	if e.ofSharing() {
+		return levelSharing
+	}
 	if e.ofProjects() {
 		return LevelProjects
 	}

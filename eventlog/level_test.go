@@ -77,3 +77,23 @@ func TestFilesLocksAndOwnersNeedTheLevelOfProjects(t *testing.T) {
 		}
 	}
 }
+
+const levelSharing = 82
+
+func TestSharedIsolationAndSlotsNeedTheirOwnLevel(t *testing.T) {
+	for _, c := range []struct {
+		data  eventlog.Payload
+		newer bool
+	}{
+		{&eventlog.FunctionCreated{FunctionSpec: eventlog.FunctionSpec{Isolation: eventlog.IsolationShared}}, true},
+		{&eventlog.FunctionCreated{FunctionSpec: eventlog.FunctionSpec{Slots: 200, Lock: "a==1"}}, true},
+		{&eventlog.Updated{Changes: []byte(`{"name":"f","isolation":"shared"}`)}, true},
+		{&eventlog.Updated{Changes: []byte(`{"slots":200}`)}, true},
+		{&eventlog.FunctionCreated{FunctionSpec: eventlog.FunctionSpec{Isolation: eventlog.IsolationFresh}}, false},
+		{&eventlog.Updated{Changes: []byte(`{"isolation":"warm","description":"shared"}`)}, false},
+	} {
+		if e := sample(0, payloadOf{eventlog.EntityFunction, c.data}); (e.Level() == levelSharing) != c.newer {
+			t.Errorf("%+v has the level %d", c.data, e.Level())
+		}
+	}
+}

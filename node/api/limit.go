@@ -207,6 +207,8 @@ const (
 	CPULimitMin = eventlog.Duration(100 * time.Millisecond)
 	// ProcessLimitMax is how many processes of one run a machine can still schedule.
 	ProcessLimitMax = 4096
+	// SlotsMax bounds the slots of a function. An executor has at most 1,024, and other functions need some.
+	SlotsMax = 1000
 	// FileLimitMin is what Python and Belfry's pipes need themselves.
 	FileLimitMin = 16
 	// FileLimitMax is more than code needs that closes its files.

@@ -24,8 +24,12 @@ func TestBoundsOfFunctionLimits(t *testing.T) {
 	list := func(names ...string) *[]string { return &names }
 	for field, c := range map[string]struct{ valid, invalid []api.FunctionInput }{
 		"isolation": {
-			[]api.FunctionInput{{Isolation: new("warm")}, {Isolation: new("fresh")}},
+			[]api.FunctionInput{{Isolation: new("warm")}, {Isolation: new("shared")}, {Isolation: new("fresh")}},
 			[]api.FunctionInput{{Isolation: new("")}, {Isolation: new("Fresh")}, {Isolation: new("cold")}},
+		},
+		"slots": {
+			[]api.FunctionInput{{Slots: new(0)}, {Slots: new(1)}, {Slots: new(1000)}},
+			[]api.FunctionInput{{Slots: new(-1)}, {Slots: new(1001)}},
 		},
 		"sandbox": {
 			[]api.FunctionInput{{Sandbox: new("")}, {Sandbox: new("none")}, {Sandbox: new("process")}, {Sandbox: new("restricted")}, {Sandbox: new("isolated")}},

@@ -25,7 +25,7 @@ func specOf(state *projection.State, job *projection.Job, f *projection.Function
 		Function: f.ID, FunctionName: f.Name, Version: f.Version,
 		User: user, UserID: userID, Data: job.Live.Data,
 		TimeoutMS: time.Duration(job.Live.TimeoutOr(f.Timeout)).Milliseconds(), MaxAttempts: lastAttempt(job, f), MemoryLimit: int64(f.MemoryLimit),
-		Fresh: f.Isolation == eventlog.IsolationFresh, Sandbox: string(f.Sandbox),
+		Fresh: f.Isolation == eventlog.IsolationFresh, Shared: f.Isolation == eventlog.IsolationShared, Slots: f.Slots, Sandbox: string(f.Sandbox),
 		CPULimitMS:   time.Duration(f.CPULimit).Milliseconds(),
 		ProcessLimit: f.ProcessLimit, FileLimit: f.FileLimit, FileSizeLimit: int64(f.FileSizeLimit), OutputLimit: int64(f.OutputLimit), Env: f.Env,
 	}

@@ -97,7 +97,7 @@ func TestAnExportGivesTheSameFields(t *testing.T) {
 	code := string(api.JSON(returnsOne))
 	for _, request := range []string{
 		`function.create {"name": "Send ../ it", "code": ` + code + `, "env": ["A"], "description": "a\n\"b\" \\ '\u007f", "files": {"lib/a.py": "A = 1", "lib/b.txt": ""}}`,
-		`function.create {"name": "send it", "code": ` + code + `, "isolation": "fresh", "files": {"lib/a.py": "A = 2"}}`,
+		`function.create {"name": "send it", "code": ` + code + `, "isolation": "shared", "slots": 200, "files": {"lib/a.py": "A = 2"}}`,
 		`function.create {"name": "报告", "code": ` + string(api.JSON("# /// script\n# dependencies = [\"only-a-comment\"]\n# ///\n"+returnsOne)) + `}`,
 		`calendar.create {"name": "office", "closed": ["sun"], "dates": ["2099-12-25"]}`,
 		`automation.create {"name": "flow", "steps": [{"name": "a", "function": "report", "data": {"x": null}, "continue_on_error": true, "retry": {"max_attempts": 2}},

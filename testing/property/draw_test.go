@@ -178,7 +178,7 @@ func (h draws) changeFunction(by command.By) makeCommand {
 		Description: maybe(h, "description", "", "long", strings.Repeat("x", api.DescriptionLengthMax+1)),
 		Timeout:     maybe(h, "timeout", "5s", "1ms", "7d", "0s", "8d", "1e9h"), MemoryLimit: maybe(h, "memory", "512MiB", "16MiB", "17000001B", "1"),
 		OnExecutorLoss: maybe(h, "loss", "retry", "fail", "ignore"), Pool: maybe(h, "pool", "default", "gpu", "", "A B"),
-		Isolation: maybe(h, "isolation", "warm", "fresh", ""), Sandbox: maybe(h, "sandbox", "", "isolated", "jail"),
+		Isolation: maybe(h, "isolation", "warm", "fresh", "shared", ""), Slots: maybe(h, "slots", 0, 200, -1), Sandbox: maybe(h, "sandbox", "", "isolated", "jail"),
 		CPULimit: maybe(h, "cpu", "0s", "100ms", "7d", "1ms"), FileSizeLimit: maybe(h, "file size", "0B", "1GiB", "1KiB"), OutputLimit: maybe(h, "output", "1KiB", "1MiB", "1GiB"),
 		ProcessLimit: maybe(h, "processes", 1, 64, 4096, 0), FileLimit: maybe(h, "files", 16, 256, 65536, 1),
 		Env: maybe(h, "env", []string{}, []string{"KEY"}, []string{"A", "B"}, []string{"PATH"}),

@@ -211,7 +211,7 @@ export interface Function extends Meta {
   version: number
   /** for each attempt; at most `7d` */
   timeout: string
-  /** at least `16MiB` */
+  /** resident memory of all processes of a run; at least `16MiB` */
   memory_limit: string
   /** see [retry](#retry) */
   retry: Retry
@@ -219,7 +219,7 @@ export interface Function extends Meta {
   on_executor_loss: string
   /** name of the executors that may run it */
   pool: string
-  /** `warm`, or `fresh` for a new process each time */
+  /** `warm` reuses a process for one version and user, `shared` also across users and shared functions, `fresh` never */
   isolation: string
   /** `none`, `process`, `restricted` or `isolated`: the lowest level that it accepts; `""` for the executor's default */
   sandbox: string
@@ -235,6 +235,8 @@ export interface Function extends Meta {
   output_limit: string
   /** names of the executor's environment variables that the code gets */
   env: string[]
+  /** most runs at once on each executor with automatic slots, up to 1000; absent or 0 for the executor's base slots */
+  slots?: number
   /** modules and data beside the code: an object from path to text, see [files](#files); absent if empty, and in lists */
   files?: Record<string, string>
   /** the packages that the code needs, as a requirements text with hashes; absent if empty, and in lists */

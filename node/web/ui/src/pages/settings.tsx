@@ -9,7 +9,7 @@ function valuesOf(f: Func): Fields {
   return {
     name: f.name, description: f.description ?? "", timeout: f.timeout, memory_limit: f.memory_limit, pool: f.pool,
     max_attempts: String(f.retry.max_attempts), backoff: f.retry.backoff, multiplier: String(f.retry.multiplier), max_backoff: f.retry.max_backoff,
-    on_executor_loss: f.on_executor_loss, isolation: f.isolation, sandbox: f.sandbox, cpu_limit: f.cpu_limit,
+    on_executor_loss: f.on_executor_loss, isolation: f.isolation, slots: String(f.slots ?? 0), sandbox: f.sandbox, cpu_limit: f.cpu_limit,
     process_limit: String(f.process_limit), file_limit: String(f.file_limit), file_size_limit: f.file_size_limit, output_limit: f.output_limit, env: (f.env ?? []).join(" "),
   }
 }
@@ -18,7 +18,7 @@ function valuesOf(f: Func): Fields {
 const draftOf = (f: Func) => `settings of ${f.id} ${JSON.stringify(valuesOf(f))}`
 
 const ofRetry = ["max_attempts", "backoff", "multiplier", "max_backoff"]
-const numbers = ["max_attempts", "multiplier", "process_limit", "file_limit"]
+const numbers = ["max_attempts", "multiplier", "slots", "process_limit", "file_limit"]
 
 /** The request that changes what differs. */
 function changes(was: Fields, is: Fields): object {
@@ -66,14 +66,15 @@ function SettingsForm({ f, saved }: { f: Func; saved: (f: Func) => void }) {
     {text("name", "Name", error)}
     {text("description", "Description", error)}
     {text("timeout", "Time limit", error, "Such as 90s, 5m or 1h30m.")}
-    {text("memory_limit", "Memory", error, "Such as 512MiB.")}
+    {text("memory_limit", "Memory", error, "Resident memory of all processes of a run, such as 512MiB.")}
     {text("max_attempts", "Attempts", error, "1: a failed run is not tried again.")}
     {text("backoff", "Wait before the second attempt", error)}
     {text("multiplier", "Each further wait is longer by", error)}
     {text("max_backoff", "Longest wait", error)}
     {choice("on_executor_loss", "If its executor is lost", error, { retry: "Run it again", fail: "Let the run fail" })}
     {text("pool", "Pool of executors", error)}
-    {choice("isolation", "Process", error, { warm: "Shared by runs of this version", fresh: "A new one for each run" })}
+    {choice("isolation", "Process", error, { warm: "warm: reused for one version and user", shared: "shared: reused across functions and users", fresh: "fresh: a new one for each run" })}
+    {text("slots", "Slots", error, "Runs at once on each executor. 0: the executor's base slots.")}
     {choice("sandbox", "Sandbox", error, { "": "The executor's own", none: "none", process: "process or stricter", restricted: "restricted or stricter", isolated: "isolated" })}
     {text("cpu_limit", "Processor time", error, "0s: no limit.")}
     {text("process_limit", "Processes and threads", error)}
