@@ -44,9 +44,9 @@ func TestTheManualOfTheWheel(t *testing.T) {
 		})
 	}
 	install := regexp.MustCompile("(?m)^pip install .*").FindString(manual) + " --no-index --target "
-	with("pip installs it for pytest", []string{"pip", "pytest"}, install+"by-pip && PYTHONPATH=by-pip pytest test_campaign.py", " 3 passed ")
+	with("pip installs it for pytest", []string{"pip", "pytest"}, install+"by-pip && PYTHONPATH=by-pip pytest test_campaign.py test_views.py", " 4 passed ")
 	with("uv installs it", []string{"uv"}, "uv "+install+"by-uv --no-cache --python env/bin/python && cd by-uv && ../env/bin/python -c 'import valstorm.testing'", "")
 	with("mypy finds the mistakes and no others", []string{"mypy"},
-		"! mypy --strict --python-executable env/bin/python campaign.py service.py async_service.py mistakes.py >found; grep error: found | cut -d: -f1,2 | xargs",
+		"! mypy --strict --python-executable env/bin/python campaign.py views.py service.py async_service.py mistakes.py >found; grep error: found | cut -d: -f1,2 | xargs",
 		"^mistakes.py:4 mistakes.py:5 mistakes.py:6 mistakes.py:7 mistakes.py:8 mistakes.py:9\n$")
 }

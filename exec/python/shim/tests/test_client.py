@@ -13,6 +13,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from unittest.mock import patch
 
 from valstorm.client import AsyncClient, BelfryError, Client
+from valstorm.testing import Enqueued, FakeAsyncClient, FakeClient
 
 TOKEN = "belfry_ada_s3cret"
 DROP, SILENT = b"", object()
@@ -44,6 +45,7 @@ class Handler(BaseHTTPRequestHandler):
 
 class Blocking(unittest.TestCase):
     kind = Client
+    fake = FakeClient
 
     def finish(self, answer):
         return answer
@@ -195,9 +197,70 @@ class Blocking(unittest.TestCase):
                 asyncio.run(answer)
         self.assertNotEqual(server.got[0][3], server.got[1][3])
 
+    def test_every_keyword_of_enqueue_is_data(self):
+        server = self.serve(reply({"id": "sci_1"}))
+        data = dict.fromkeys(("name", "function", "timeout", "self", "data", "request_id", "from_", "wait"), "x")
+
+        self.assertEqual(self.finish(self.client(server.url).enqueue("mail", **data)), {"id": "sci_1"})
+
+        self.assertEqual(server.got[0][2], {"name": "mail", "function": "mail", "after": "0ms", "data": data})
+
+    def test_enqueue_gives_up_on_a_server_that_never_answers(self):
+        with socket.create_server(("127.0.0.1", 0)) as silent:
+            for scheme, code in (("http", "timeout"), ("https", "unavailable")):
+                address = "%s://127.0.0.1:%d" % (scheme, silent.getsockname()[1])
+                client = self.client(address, timeout=540, retry_for=540, enqueue_timeout=1)
+
+                error = self.refused(code, lambda: client.enqueue("mail"))
+
+                self.assertEqual(error.may_be_stored, code == "timeout")
+
+    def test_enqueue_gives_up_on_a_dns_lookup(self):
+        ended = threading.Event()
+        self.addCleanup(ended.set)
+        client = self.client(self.serve(SILENT).url.replace("127.0.0.1", "localhost"), enqueue_timeout=0.1)
+
+        with patch("socket.getaddrinfo", lambda *_: ended.wait() and []):
+            error = self.refused("unavailable", lambda: client.enqueue("mail"))
+
+        self.assertIn("the item was not stored", str(error))
+
+    def test_enqueue_has_time_for_the_node_after_a_silent_one(self):
+        client = self.client([self.serve(SILENT).url, self.serve(reply({})).url])
+        self.assertEqual(self.finish(client.enqueue("mail")), {})
+
+    def test_a_connection_that_a_stopped_node_has_closed_leaves_no_doubt(self):
+        server = self.serve(reply("{} "), refusal("unavailable"))
+        closed = threading.Event()
+        server.close_request = lambda request: (request.close(), closed.set())
+        client = self.client(server.url, retry_for=0)
+        self.finish(client.enqueue("mail"))
+        closed.wait()
+        if self.kind is AsyncClient:
+            self.finish(asyncio.sleep(0.001))  # the loop reads the end
+
+        self.assertFalse(self.refused("unavailable", lambda: client.enqueue("mail")).may_be_stored)
+
+    def test_the_fake_client_records_what_the_function_would_get(self):
+        os.environ["BELFRY_HTTP"] = "not an address"
+        fake = self.fake()
+
+        item = self.finish(fake.enqueue("mail", to=("ann",)))
+        self.finish(fake.schedule("mail", after="1h", key="k", user="ada"))
+        fake.error = BelfryError("timeout", "no answer")
+
+        self.assertTrue(self.refused("timeout", lambda: fake.enqueue("mail")).may_be_stored)
+        self.assertEqual(item["status"], "Queued")
+        self.assertEqual(fake.enqueued, [
+            Enqueued("mail", {"to": ["ann"]}), Enqueued("mail", {}, after=timedelta(hours=1), key="k", user="ada"),
+        ])
+        with self.assertRaisesRegex(NotImplementedError, "item.cancel"):
+            self.finish(fake.item.cancel(key="k"))
+
 
 class Async(Blocking):
     kind = AsyncClient
+    fake = FakeAsyncClient
 
     def setUp(self):
         super().setUp()
@@ -228,6 +291,11 @@ class Async(Blocking):
             return await client.item.get()
 
         self.assertEqual(self.finish(cancel()), {"n": 2})
+
+    def test_enqueue_gives_up_while_it_waits_for_its_turn(self):
+        client = self.client(self.serve(reply({})).url, enqueue_timeout=0.05)
+        with patch("valstorm.client._network.TURNS_MAX", 0):
+            self.assertFalse(self.refused("unavailable", lambda: client.enqueue("mail")).may_be_stored)
 
     def test_a_large_gather_has_few_connections(self):
         server = self.serve(reply({}))

@@ -1,6 +1,7 @@
 """Clients of Belfry's API over HTTP. exec/sdk.md is the manual, and node/api/README.md has the verbs.
 
     belfry = Client("https://belfry.example.com:8420", token=token)
+    belfry.enqueue("send_mail", to="ann@example.com")
     run = belfry.wait(belfry.function.run("Report", data={"week": 12}))
     for failed in belfry.each("run.list", status="Failed"):
         print(failed["id"])
@@ -11,12 +12,14 @@ Both clients run the same coroutines of _session. Those of Client never suspend,
 from __future__ import annotations
 
 from collections.abc import AsyncIterator, Coroutine, Iterator, Sequence
-from datetime import timedelta
+from datetime import datetime, timedelta
 from typing import Any, Callable, Generic, Protocol, TypeVar
 
 from valstorm.client._error import BelfryError
+from valstorm.client._item import item_request
 from valstorm.client._network import AsyncNetwork, BlockingNetwork, Network
-from valstorm.client._session import Record, Session
+from valstorm.client._request import Record
+from valstorm.client._session import Session
 from valstorm.client._settings import Settings, seconds
 
 __all__ = ["AsyncClient", "BelfryError", "Client"]
@@ -65,6 +68,7 @@ class _Client:
         allow_unencrypted: bool | None = None,
         timeout: float | timedelta = 15,
         retry_for: float | timedelta = 60,
+        enqueue_timeout: float | timedelta = 5,
     ) -> None:
         """Connects at the first request.
 
@@ -73,9 +77,13 @@ class _Client:
         ca_file: the certificates to trust, in place of those of the system.
         timeout: the seconds that one try may take, besides the request's `wait`.
         retry_for: for how many seconds a request is repeated, besides its `wait`. At most 540.
+        enqueue_timeout: the seconds after which enqueue and schedule give up, with all their tries.
         """
         timeout, retry_for = seconds("timeout", timeout), seconds("retry_for", retry_for)
-        settings = Settings(address, token, user, fingerprint, ca_file, allow_unencrypted, timeout, retry_for)
+        settings = Settings(
+            address, token, user, fingerprint, ca_file, allow_unencrypted, timeout, retry_for,
+            seconds("enqueue_timeout", enqueue_timeout),
+        )
         self._session = Session(settings, type(self)._network())
 
     def __repr__(self) -> str:
@@ -99,6 +107,30 @@ class Client(_Client):
 
     def __exit__(self, *_: object) -> None:
         self.close()
+
+    def enqueue(self, function: str, /, **data: Any) -> Record:
+        """Stores an item that is due now, and returns it. Every keyword is an argument of the function.
+
+        Gives up after 5 s by default. The BelfryError then says in `may_be_stored` whether the function may run."""
+        return self.schedule(function, data)
+
+    def schedule(
+        self, function: str, data: Record | None = None, *, after: str | float | timedelta | None = None,
+        at: datetime | str | None = None, key: str | None = None, again: str | None = None, user: str | None = None,
+        priority: int | None = None, request_id: str | None = None,
+    ) -> Record:
+        """As enqueue, with options.
+
+        after: a delay, as seconds, a timedelta or a duration such as "3d". at: a time, in UTC unless it has a zone.
+        key: your own name for the item. again: "refuse", "keep" or "replace", if an open item has that key.
+        user: the id of the user as whom the function runs. priority: higher numbers run first.
+        request_id: that of an error with `may_be_stored`, so that this retry stores no second item.
+        """
+        request = item_request(
+            function, data, after=after, at=at, key=key, again=again, user=user, priority=priority,
+            request_id=request_id,
+        )
+        return _finish(self._session.enqueue(request))
 
     def ask(self, verb: str, /, **fields: Any) -> Record:
         """Sends a request such as "item.create", and repeats it with the same id until Belfry does or refuses it.
@@ -131,6 +163,22 @@ class AsyncClient(_Client):
 
     async def __aexit__(self, *_: object) -> None:
         self.close()
+
+    async def enqueue(self, function: str, /, **data: Any) -> Record:
+        """As Client.enqueue."""
+        return await self.schedule(function, data)
+
+    async def schedule(
+        self, function: str, data: Record | None = None, *, after: str | float | timedelta | None = None,
+        at: datetime | str | None = None, key: str | None = None, again: str | None = None, user: str | None = None,
+        priority: int | None = None, request_id: str | None = None,
+    ) -> Record:
+        """As Client.schedule."""
+        request = item_request(
+            function, data, after=after, at=at, key=key, again=again, user=user, priority=priority,
+            request_id=request_id,
+        )
+        return await self._session.enqueue(request)
 
     async def ask(self, verb: str, /, **fields: Any) -> Record:
         """As Client.ask."""

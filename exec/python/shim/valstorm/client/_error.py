@@ -4,7 +4,8 @@
 class BelfryError(Exception):
     """A request has failed. `code` is an error code of the API, such as "not_found", and `field` names the wrong field.
 
-    After "timeout" the outcome is unknown: send the request again with `request_id=error.request_id`."""
+    If `may_be_stored` is true, as after "timeout", the outcome is unknown: send the request again with
+    `request_id=error.request_id`."""
 
     def __init__(self, code: str, message: str, field: str = "", request_id: str = "") -> None:
         super().__init__(code, message, field, request_id)
@@ -12,6 +13,7 @@ class BelfryError(Exception):
         self.message = message
         self.field = field
         self.request_id = request_id
+        self.may_be_stored = code == "timeout"
 
     def __str__(self) -> str:
         return "%s: %s" % (self.code, self.message)

@@ -6,8 +6,12 @@ import asyncio
 import os
 import socket
 import ssl
+import threading
 import time
-from contextlib import AsyncExitStack, suppress
+from collections.abc import AsyncIterator
+from concurrent import futures
+from contextlib import AsyncExitStack, asynccontextmanager, suppress
+from math import inf
 from typing import Any, AsyncContextManager, Awaitable, Protocol, TypeVar
 
 T = TypeVar("T")
@@ -24,6 +28,9 @@ class Stream(Protocol):
     async def receive(self, deadline: float) -> bytes:
         """Returns some bytes, or b"" at the end."""
 
+    def is_open(self) -> bool:
+        """Whether the peer has kept an idle connection. A request on a closed one would have an unknown outcome."""
+
     def certificate(self) -> bytes: ...
 
     def close(self) -> None: ...
@@ -32,10 +39,13 @@ class Stream(Protocol):
 class Network(Protocol):
     async def connect(self, host: str, port: int, tls: ssl.SSLContext | None, deadline: float) -> Stream: ...
 
+    async def connect_by(self, host: str, port: int, tls: ssl.SSLContext | None, deadline: float) -> Stream:
+        """As connect, but the deadline covers the DNS lookup, all addresses and the handshake together."""
+
     async def sleep(self, seconds: float) -> None: ...
 
-    def turn(self) -> AsyncContextManager[Any]:
-        """Is held during a request that does not wait."""
+    def turn(self, deadline: float) -> AsyncContextManager[Any]:
+        """Is held during a request that does not wait. Raises TimeoutError at the deadline."""
 
     def owner(self) -> object:
         """A stream may be used again only while this stays the same."""
@@ -43,18 +53,46 @@ class Network(Protocol):
 
 class BlockingNetwork:
     async def connect(self, host: str, port: int, tls: ssl.SSLContext | None, deadline: float) -> Stream:
-        plain = socket.create_connection((host, port), _left(deadline))
-        plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        return BlockingStream(tls.wrap_socket(plain, server_hostname=host) if tls else plain)
+        return _open(host, port, tls, _left(deadline))
+
+    async def connect_by(self, host: str, port: int, tls: ssl.SSLContext | None, deadline: float) -> Stream:
+        opened: futures.Future[Stream] = futures.Future()
+
+        def connect() -> None:
+            try:
+                opened.set_result(_open(host, port, tls, _left(deadline) / 2))  # leaves time for a second address
+            except Exception as error:
+                opened.set_exception(error)
+
+        def discard(late: futures.Future[Stream]) -> None:
+            if not late.exception():
+                late.result().close()
+
+        try:
+            threading.Thread(target=connect, daemon=True).start()  # getaddrinfo has no timeout
+        except RuntimeError:  # Python is exiting, or the process may have no more threads
+            connect()
+
+        try:
+            return opened.result(_left(deadline))
+        except futures.TimeoutError:
+            opened.add_done_callback(discard)
+            raise TimeoutError("timed out") from None
 
     async def sleep(self, seconds: float) -> None:
         time.sleep(seconds)
 
-    def turn(self) -> AsyncContextManager[Any]:
+    def turn(self, deadline: float) -> AsyncContextManager[Any]:
         return AsyncExitStack()  # each request has a thread, so their number is bounded already
 
     def owner(self) -> object:
         return os.getpid()  # a forked process would read its parent's answers
+
+
+def _open(host: str, port: int, tls: ssl.SSLContext | None, timeout: float) -> Stream:
+    plain = socket.create_connection((host, port), timeout)
+    plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+    return BlockingStream(tls.wrap_socket(plain, server_hostname=host) if tls else plain)
 
 
 class BlockingStream:
@@ -68,6 +106,14 @@ class BlockingStream:
     async def receive(self, deadline: float) -> bytes:
         self.socket.settimeout(_left(deadline))
         return bytes(self.socket.recv(READ_BYTES))
+
+    def is_open(self) -> bool:
+        try:
+            self.socket.settimeout(0)
+            self.socket.recv(1)
+        except OSError as error:
+            return isinstance(error, (BlockingIOError, ssl.SSLWantReadError))
+        return False
 
     def certificate(self) -> bytes:
         return bytes(self.socket.getpeercert(True))
@@ -83,14 +129,28 @@ class AsyncNetwork:
     async def connect(self, host: str, port: int, tls: ssl.SSLContext | None, deadline: float) -> Stream:
         return AsyncStream(*await _until(deadline, asyncio.open_connection(host, port, ssl=tls)))
 
+    async def connect_by(self, host: str, port: int, tls: ssl.SSLContext | None, deadline: float) -> Stream:
+        return await self.connect(host, port, tls, deadline)
+
     async def sleep(self, seconds: float) -> None:
         await asyncio.sleep(seconds)
 
-    def turn(self) -> AsyncContextManager[Any]:
+    @asynccontextmanager
+    async def turn(self, deadline: float) -> AsyncIterator[None]:
         turns = self.turns
         if turns is None or turns[0] != self.owner():
             turns = self.turns = self.owner(), asyncio.Semaphore(TURNS_MAX)
-        return turns[1]
+
+        semaphore = turns[1]
+        if deadline == inf:
+            await semaphore.acquire()
+        else:
+            await _until(deadline, semaphore.acquire())
+
+        try:
+            yield
+        finally:
+            semaphore.release()
 
     def owner(self) -> object:
         return asyncio.get_running_loop()
@@ -99,6 +159,7 @@ class AsyncNetwork:
 class AsyncStream:
     def __init__(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         self.reader, self.writer = reader, writer
+        self.loop = asyncio.get_running_loop()
 
     async def send(self, data: bytes, deadline: float) -> None:
         self.writer.write(data)  # the loop sends the rest while receive waits
@@ -106,12 +167,18 @@ class AsyncStream:
     async def receive(self, deadline: float) -> bytes:
         return await _until(deadline, self.reader.read(READ_BYTES))
 
+    def is_open(self) -> bool:
+        return not self.reader.at_eof() and not self.writer.is_closing()
+
     def certificate(self) -> bytes:
         return bytes(self.writer.get_extra_info("ssl_object").getpeercert(True))
 
     def close(self) -> None:
         with suppress(RuntimeError):  # its loop is closed
-            self.writer.transport.abort()
+            if self.loop.is_running() and self.loop is not asyncio._get_running_loop():  # in another thread
+                self.loop.call_soon_threadsafe(self.writer.transport.abort)
+            else:
+                self.writer.transport.abort()
 
 
 async def _until(deadline: float, work: Awaitable[T]) -> T:

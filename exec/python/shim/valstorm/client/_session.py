@@ -3,55 +3,29 @@
 from __future__ import annotations
 
 import json
-import keyword
 import random
-import re
 import ssl
-import uuid
 import warnings
 from contextlib import suppress
-from datetime import date, timedelta
+from datetime import timedelta
 from math import inf
 from time import monotonic
-from typing import Any
 
-from valstorm._retry import _seconds
 from valstorm.client._error import BelfryError
 from valstorm.client._http import Connection, NotHTTP
 from valstorm.client._network import TURNS_MAX, Network
-from valstorm.client._settings import REPEAT_MAX, Node, Settings, header, seconds
-
-Record = dict[str, Any]
+from valstorm.client._request import Record, Request
+from valstorm.client._settings import REPEAT_MAX, Node, Settings, seconds
 
 # In seconds:
 CONNECT_MAX = 5  # then the next node is tried
 PAUSE_FIRST, PAUSE_MAX = 0.05, 2  # between two tries; it doubles
-WAIT_MAX = 600  # Belfry answers a request with `wait` by then
 RESOLVING_MAX = 360  # an executor gives up earlier on the dependencies of a function
 WAIT_EACH = 30  # of one request of Session.wait; proxies end longer ones
 
 ENDED = ("Completed", "Failed", "Canceled")
 # For the verbs that have pages, besides list: the field with the records, and the field that takes `next`.
 PAGES = {"audit.events": ("events", "after"), "function.versions": ("versions", "cursor")}
-
-
-class Request:
-    """A request as it is sent each time."""
-
-    def __init__(self, verb: str, fields: Record) -> None:
-        if not re.fullmatch(r"[a-z0-9_]+\.[a-z0-9_]+", verb):
-            raise BelfryError("invalid", 'a request is named like "item.create", not %.100r' % verb)
-        fields = {name[:-1] if name.endswith("_") and keyword.iskeyword(name[:-1]) else name: value
-                  for name, value in fields.items()}
-        own = fields.pop("request_id", None)
-        self.verb, self.id = verb, uuid.uuid4().hex if own is None else header("request_id", own).strip()
-        if not self.id:
-            raise BelfryError("invalid", "request_id is empty: give one, or leave it out", "request_id")
-        try:
-            self.body = json.dumps(fields, ensure_ascii=False, allow_nan=False, default=_text).encode()
-        except (TypeError, ValueError, RecursionError) as error:
-            raise BelfryError("invalid", "%s cannot be written as JSON: %s" % (verb, error)) from None
-        self.wait = _wait(fields.get("wait"))
 
 
 class Session:
@@ -73,6 +47,15 @@ class Session:
             more = await self._repeat(Request(verb, {**fields, "cursor": answer["next"]}))
             answer = {**more, **{name: answer.get(name, 0) + more.get(name, 0) for name in ("count", "searched")}}
         return answer
+
+    async def enqueue(self, request: Request) -> Record:
+        request.deadline = monotonic() + self.settings.enqueue_timeout
+        try:
+            return await self._repeat(request, request.deadline)
+        except BelfryError as error:
+            if error.code == "unavailable":
+                error.message += "; the item was not stored"
+            raise
 
     async def page(self, verb: str, fields: Record) -> tuple[list[Record], Record | None]:
         """Returns the records of a page, and the request for the next one, if there is one."""
@@ -109,10 +92,14 @@ class Session:
             try:
                 if request.wait:
                     return await self._try(node, request)
-                async with self.network.turn():
+                async with self.network.turn(request.deadline):
                     return await self._try(node, request, end if unknown else inf)
             except BelfryError as error:
                 code, message, field = error.code, error.message, error.field
+            except TimeoutError:  # of the turn
+                code = "unavailable"
+                message = "too many requests wait for %s" % node.url
+                field = ""
             if code == "resolving" and monotonic() < began + RESOLVING_MAX:  # Belfry works on it, so that is no failure
                 end = min(monotonic() + self.settings.retry_for, began + REPEAT_MAX)
                 await self.network.sleep(PAUSE_FIRST)
@@ -133,12 +120,21 @@ class Session:
             message += "; %s may have been carried out, with the request id %s" % (request.verb, request.id)
         if self.settings.token:  # an answer may quote it
             message, field = (text.replace(self.settings.token, "[token]") for text in (message, field))
-        raise BelfryError(code, message, field, request.id)  # outside of the except: its frames hold the token
+
+        failure = BelfryError(code, message, field, request.id)
+        failure.may_be_stored = unknown
+        raise failure  # outside of the except: its frames hold the token
 
     async def _try(self, node: Node, request: Request, end: float = inf) -> Record:
         if monotonic() > end:  # it has waited that long for its turn
             raise BelfryError("timeout", "too many requests wait for %s" % node.url)
-        settings, connection = self.settings, await self._connection(node)
+
+        settings = self.settings
+        limit = request.deadline
+        if limit < inf and len(settings.nodes) > 1:  # a silent node must leave time for the next one
+            limit = min(limit, monotonic() + settings.enqueue_timeout / 2)
+
+        connection = await self._connection(node, limit)
         headers = {
             "Host": node.authority, "User-Agent": "valstorm", "Content-Type": "application/json",
             "Belfry-Request-Id": request.id, "Belfry-User": settings.user,
@@ -146,7 +142,7 @@ class Session:
         }
         path, deadline = node.path + "/api/" + request.verb.replace(".", "/"), monotonic() + settings.timeout
         try:
-            status, body = await connection.post(path, headers, request.body, deadline + request.wait)
+            status, body = await connection.post(path, headers, request.body, min(deadline + request.wait, limit))
         except OSError as error:
             raise BelfryError("timeout", "%s has not answered (%s)" % (node.url, error)) from None
         except NotHTTP:
@@ -158,17 +154,18 @@ class Session:
                 connection.stream.close()
         return _answer(node, status, body)
 
-    async def _connection(self, node: Node) -> Connection:
+    async def _connection(self, node: Node, limit: float) -> Connection:
         with suppress(IndexError):
             while True:
                 owner, peer, connection = self.idle.pop()
-                if (owner, peer) == (self.network.owner(), node):
+                if (owner, peer) == (self.network.owner(), node) and connection.stream.is_open():
                     return connection
                 connection.stream.close()
         settings = self.settings
         deadline = monotonic() + min(settings.timeout, CONNECT_MAX)
+        connect = self.network.connect if limit == inf else self.network.connect_by
         try:
-            stream = await self.network.connect(node.host, node.port, settings.tls if node.tls else None, deadline)
+            stream = await connect(node.host, node.port, settings.tls if node.tls else None, min(deadline, limit))
         except ssl.SSLCertVerificationError as error:
             message = "the certificate of %s is not trusted (%s): give the fingerprint that the node prints, or ca_file"
             raise BelfryError("invalid", message % (node.url, error.verify_message), "fingerprint") from None
@@ -199,20 +196,3 @@ def _answer(node: Node, status: int, body: bytes) -> Record:
         raise BelfryError("invalid", "%s redirects, which this client does not follow: give the final URL" % node.url)
     advice = "write https://" if b"HTTPS" in body[:500] else "give a node's --http-addr"
     raise BelfryError("invalid", "%s answers with the status %d, and not as Belfry: %s" % (node.url, status, advice))
-
-
-def _text(value: object) -> str:
-    if isinstance(value, date):
-        return value.isoformat()
-    if isinstance(value, timedelta):
-        return "%dms" % -(-value // timedelta(milliseconds=1))
-    raise TypeError("it holds a value of the type %s" % type(value).__name__)
-
-
-def _wait(wait: object) -> float:
-    """For how many seconds Belfry may hold the answer back."""
-    try:
-        asked = _seconds(wait if isinstance(wait, str) else _text(wait)) if wait else 0
-    except (TypeError, ValueError):  # Belfry reads more forms, such as "2 minutes"
-        return WAIT_MAX
-    return max(0, min(asked, WAIT_MAX))

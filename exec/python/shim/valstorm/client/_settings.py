@@ -45,13 +45,17 @@ class Settings:
 
     def __init__(
         self, address: str | Sequence[str] | None, token: str | None, user: str | None, fingerprint: str | None,
-        ca_file: str | None, allow_unencrypted: bool | None, timeout: float, retry_for: float,
+        ca_file: str | None, allow_unencrypted: bool | None, timeout: float, retry_for: float, enqueue_timeout: float,
     ) -> None:
         self.nodes = _nodes(address)
         self.token = header("token", _given(token, "BELFRY_TOKEN"))
         self.user = header("user", _given(user, "BELFRY_USER"))
         self.fingerprint = _fingerprint(_given(fingerprint, "BELFRY_FINGERPRINT"))
         self.timeout, self.retry_for = timeout, retry_for
+        self.enqueue_timeout = enqueue_timeout
+        if not 0 < enqueue_timeout <= REPEAT_MAX:
+            message = "enqueue_timeout must be seconds above 0, at most %d" % REPEAT_MAX
+            raise BelfryError("invalid", message, "enqueue_timeout")
         if not 0 < timeout <= REPEAT_MAX:
             raise BelfryError("invalid", "timeout must be seconds above 0, at most %d" % REPEAT_MAX, "timeout")
         if not 0 <= retry_for <= REPEAT_MAX:

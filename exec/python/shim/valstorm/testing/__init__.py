@@ -2,6 +2,8 @@
 
     played = play("campaign.py", {"email": "ann@example.com"}, signals=["replied"])
     assert list(played.steps) == ["hello", "wait for replied"]
+
+FakeClient stands in for a client in the tests of a service.
 """
 
 from __future__ import annotations
@@ -16,12 +18,13 @@ from types import ModuleType
 from typing import Any, Callable
 
 from valstorm.models import User
+from valstorm.testing._client import Enqueued, FakeAsyncClient, FakeClient
 from valstorm.testing._code import Code
 from valstorm.testing._leader import Leader
 from valstorm.testing._played import Item, Played, PlayFailed, Send, Step
 from valstorm.testing._worker import Worker
 
-__all__ = ["Item", "PlayFailed", "Played", "Send", "Step", "play"]
+__all__ = ["Enqueued", "FakeAsyncClient", "FakeClient", "Item", "PlayFailed", "Played", "Send", "Step", "play"]
 
 
 def play(

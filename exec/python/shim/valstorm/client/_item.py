@@ -1,0 +1,72 @@
+"""The request of enqueue and schedule. Its data is checked here, so the fake client refuses the same as a real one."""
+
+from __future__ import annotations
+
+import json
+from datetime import datetime, timedelta
+from typing import Any
+
+from valstorm._json import DATA, compact
+from valstorm._schedule import _duration
+from valstorm.client._error import BelfryError
+from valstorm.client._request import Record, Request
+
+DEPTH_MAX = 100  # of data; the node has the same limit
+
+
+def item_request(
+    function: str, data: Record | None, *, after: str | float | timedelta | None, at: datetime | str | None,
+    key: str | None, again: str | None, user: str | None, priority: int | None, request_id: str | None,
+) -> Request:
+    if not isinstance(function, str) or not function:
+        raise BelfryError("invalid", 'name the function like "send_mail", not %.100r' % (function,), "function")
+    if after is not None and at is not None:
+        raise BelfryError("invalid", "at and after are both given: keep one", "after")
+
+    try:
+        delay = _duration(after or 0) if at is None else None
+    except (TypeError, ValueError) as error:
+        raise BelfryError("invalid", str(error), "after") from None
+
+    fields = {
+        "name": function, "function": function, "data": data, "after": delay, "run_date_time": at, "key": key,
+        "again": again, "running_user": user, "priority": priority, "request_id": request_id,
+    }
+    request = Request("item.create", {name: value for name, value in fields.items() if value is not None})
+
+    sent = json.loads(request.body, object_pairs_hook=_unique)
+    _check_data(sent.get("data", {}))
+    for name in ("run_date_time", "key", "again", "running_user"):
+        if not isinstance(sent.get(name, ""), str):
+            raise BelfryError("invalid", "%s must be a string, not %.100r" % (name, sent[name]), name)
+    return request
+
+
+def _unique(members: list[tuple[str, Any]]) -> Record:
+    unique = dict(members)
+    if len(unique) < len(members):
+        raise BelfryError("invalid", 'two keys are equal in JSON, such as 1 and "1": use strings as keys', "data")
+    return unique
+
+
+def _check_data(data: object) -> None:
+    if not isinstance(data, dict):
+        raise BelfryError("invalid", "data must be a dict of the function's keyword arguments", "data")
+    if "current_user" in data:
+        message = "current_user is the function's first argument: choose another key"
+        raise BelfryError("invalid", message, "data.current_user")
+    if _deeper_than(DEPTH_MAX, data):
+        raise BelfryError("invalid", "data is nested more than %d deep: flatten it" % DEPTH_MAX, "data")
+
+    size = len(compact(data).encode())
+    if size > DATA.bytes_max:
+        message = "data has %d bytes, more than %d: %s" % (size, DATA.bytes_max, DATA.less)
+        raise BelfryError("too_large", message, "data")
+
+
+def _deeper_than(levels: int, value: object) -> bool:
+    if not isinstance(value, (dict, list)):
+        return False
+
+    parts = value.values() if isinstance(value, dict) else value
+    return levels == 0 or any(_deeper_than(levels - 1, part) for part in parts)

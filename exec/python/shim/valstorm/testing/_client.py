@@ -1,0 +1,81 @@
+"""Clients that record what a view enqueues, and send nothing."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import dataclass
+from datetime import datetime, timedelta, timezone
+from typing import Any
+
+from valstorm.client import AsyncClient, BelfryError, Client
+from valstorm.client._request import Record, Request
+from valstorm.client._session import Session
+from valstorm.testing._leader import _length, _moment, _text
+from valstorm.testing._played import PlayFailed
+
+
+@dataclass(frozen=True)
+class Enqueued:
+    """One call of enqueue or schedule. `data` is what the function would get."""
+
+    function: str
+    data: dict[str, Any]
+    after: timedelta | None = None
+    at: datetime | None = None
+    key: str | None = None
+    again: str | None = None
+    user: str | None = None
+    priority: int | None = None
+
+
+class _Fake:
+    def __init__(self, *, error: BelfryError | None = None) -> None:
+        """error: what each enqueue raises, as in an outage."""
+        self.enqueued: list[Enqueued] = []
+        self.error = error
+        self._session: Session = _Recorder(self)
+
+    def __repr__(self) -> str:
+        return "%s(enqueued=%r)" % (type(self).__name__, self.enqueued)
+
+
+class FakeClient(_Fake, Client):
+    """Stands in for a Client. enqueue and schedule append to `enqueued`, and no function runs."""
+
+
+class FakeAsyncClient(_Fake, AsyncClient):
+    """As FakeClient, for an AsyncClient."""
+
+
+class _Recorder(Session):
+    """A session without settings and without a network."""
+
+    def __init__(self, fake: _Fake) -> None:
+        self.fake = fake
+
+    def close(self) -> None:
+        pass
+
+    async def enqueue(self, request: Request) -> Record:
+        sent = json.loads(request.body)
+        try:
+            after = _length(sent.get("after", "0s"))
+            at = _moment(sent["run_date_time"]) if "run_date_time" in sent else None
+        except PlayFailed as error:
+            raise BelfryError("invalid", str(error), "after" if "after" in sent else "run_date_time") from None
+
+        if self.fake.error:
+            raise self.fake.error
+
+        item = Enqueued(
+            sent["function"], sent.get("data", {}), after=after or None, at=at, key=sent.get("key"),
+            again=sent.get("again"), user=sent.get("running_user"), priority=sent.get("priority"),
+        )
+        self.fake.enqueued.append(item)
+
+        record = {name: sent[name] for name in ("name", "data", "key", "priority") if name in sent}
+        due = at or datetime.now(timezone.utc) + after
+        return {**record, "id": "sci_%026d" % len(self.fake.enqueued), "status": "Queued", "run_date_time": _text(due)}
+
+    async def _repeat(self, request: Request, end: float = 0) -> Record:
+        raise NotImplementedError("a fake client has only enqueue and schedule: use a Mock for %s" % request.verb)
