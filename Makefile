@@ -12,7 +12,7 @@ GOLANGCI_LINT_VERSION := 2.12.2
 GOLANGCI_LINT := bin/golangci-lint-$(GOLANGCI_LINT_VERSION)/bin/golangci-lint
 
 .DEFAULT_GOAL := help
-.PHONY: help build run cluster test check modules compat race race-packages race-simulated programs race-programs release sim-short chaos-short lint ui ui-built bench kill9 cuts limits messages steps campaign triggers sim requests compare chaos faults grow backup sequences upgrade pythons
+.PHONY: help build run cluster test check modules compat race race-packages race-simulated programs race-programs release sim-short chaos-short lint ui ui-built bench kill9 cuts limits messages steps campaign triggers sim requests compare chaos faults grow backup sequences upgrade pythons libraries
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / {printf "  make %-8s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -43,7 +43,7 @@ test: ## run the tests in a few minutes; long ones are left out
 
 # What CI runs. Go remembers that the tests of make test have passed. Tests of real processes often wait, so the checks
 # of BESIDE use the processors meanwhile. race-simulated also compiles most of what the later checks with the race detector need.
-CHECKS := modules test programs race-packages race-programs chaos-short
+CHECKS := modules test programs libraries race-packages race-programs chaos-short
 BESIDE := race-simulated lint sim-short
 check: ui-built ## run everything that CI runs
 	@MAKE="$(MAKE)" .ci/check "$(CHECKS)" "$(BESIDE)"
@@ -80,11 +80,11 @@ all-but = $$($(GO) list ./... | grep -vxF "$$($(GO) list $(1))")
 
 # It skips only the tests that simulate months.
 race: ## run the tests with the race detector, RACE_TIMES (1) times
-	$(RACE) -skip '^(TestAYear|TestLeapDays|TestLongOutages)$$' $(call all-but,$(PROGRAMS))
+	$(RACE) -skip '^(TestAYear|TestLeapDays|TestLongOutages)$$' $(call all-but,$(PROGRAMS) ./testing/libraries)
 	$(LONG) -race -p 1 -parallel 4 $(PROGRAMS)
 
 race-packages:
-	$(RACE) -skip $(BULKY) $(call all-but,$(PROGRAMS) $(UNRACED) $(SIMULATED) $(SEQUENTIAL))
+	$(RACE) -skip $(BULKY) $(call all-but,$(PROGRAMS) $(UNRACED) $(SIMULATED) $(SEQUENTIAL) ./testing/libraries)
 
 race-simulated:
 	$(RACE) -short $(SIMULATED)
@@ -95,6 +95,16 @@ programs:
 
 race-programs:
 	$(LONG) -race -parallel 4 -run $(RACED) ./testing/cluster
+
+libraries: ## run functions with real Python libraries; needs micromamba, PostgreSQL and Redis
+	@if command -v micromamba >/dev/null; then $(MAKE) -s bin/libraries/environment.yml; \
+	else .ci/missing micromamba "install micromamba"; fi
+	$(LONG) -parallel 4 ./testing/libraries
+
+bin/libraries/environment.yml: testing/libraries/environment.yml
+	rm -rf $(@D)
+	micromamba create -qy -p "$(abspath $(@D))" --override-channels -c conda-forge -f $<
+	cp $< $@
 
 sim-short: # 50 simulated clusters, and the calendar up to the first change of the clocks
 	WHOLE_DAYS=100 $(LONG) $(SIMULATED)

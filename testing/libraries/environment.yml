@@ -1,0 +1,40 @@
+# The Python of this suite, from conda-forge. make libraries installs it in bin/libraries.
+# Versions are pinned, so that a library's new release arrives in a change of its own.
+dependencies:
+  - python=3.13
+  - aiohttp=3.14
+  - asyncpg=0.31
+  - boto3=1.43
+  - cryptography=50.0
+  - django=6.0
+  - grpcio=1.80
+  - httpx=0.28
+  - jinja2=3.1
+  - joblib=1.6
+  - loguru=0.7
+  - lxml=6.1
+  - matplotlib-base=3.11
+  - numpy=2.5
+  - openpyxl=3.1
+  - opentelemetry-exporter-otlp-proto-http=1.40
+  - opentelemetry-sdk=1.40
+  - pandas=2.3
+  - peewee=4.0
+  - pillow=12.3
+  - polars=1.44
+  - prometheus_client=0.26
+  - psycopg=3.2
+  - psycopg-pool=3.3
+  - psycopg2=2.9
+  - pydantic=2.13
+  - python-duckdb=1.5
+  - redis-py=7.4
+  - reportlab=5.0
+  - requests=2.34
+  - scikit-learn=1.9
+  - scipy=1.18
+  - sentry-sdk=2.55
+  - sqlalchemy=2.1
+  - structlog=25.5
+  - tqdm=4.70
+  - xlsxwriter=3.2
