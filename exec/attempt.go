@@ -17,6 +17,7 @@ type attempt struct {
 	state     wire.AttemptState
 	received  time.Time
 	cancel    context.CancelCauseFunc // set while running
+	slot      *slot                   // set once running
 
 	reserved bool  // for a series, so it is queued but not in attempts.queue
 	cameBack bool  // a series has released it

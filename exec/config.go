@@ -46,8 +46,8 @@ type Config struct {
 	Name string
 	// Pool that the executor takes runs of. Defaults to "default".
 	Pool string
-	// Slots is how many runs can execute at the same time. Defaults to the number of
-	// processors, at least 4.
+	// Slots is how many runs can execute at the same time. Defaults to automatic slots: the number of
+	// processors, at least 4, and more while runs are long. WithDefaults sets that base number.
 	Slots int
 	// Grace is how long Stop lets runs go on before it stops them. Defaults to 5s.
 	Grace time.Duration
@@ -73,7 +73,13 @@ type Config struct {
 	CheckMax time.Duration
 	// Logger defaults to slog.Default().
 	Logger *slog.Logger
+
+	defaultSlots int   // what WithDefaults has put into Slots
+	gauge        gauge // tests replace the machine
 }
+
+// automatic says that the caller has not chosen Slots. Call it after WithDefaults.
+func (c Config) automatic() bool { return c.Slots == c.defaultSlots }
 
 // WithDefaults returns c with its empty fields set.
 func (c Config) WithDefaults() Config {
@@ -82,6 +88,7 @@ func (c Config) WithDefaults() Config {
 	}
 	if c.Slots == 0 {
 		c.Slots = max(4, runtime.NumCPU())
+		c.defaultSlots = c.Slots
 	}
 	for _, d := range []struct {
 		value    *time.Duration

@@ -14,7 +14,7 @@
 // never arrived.
 //
 // The leader has a window: how many attempts it may have open here. It covers the slots and a short
-// backlog; see window.go.
+// backlog; see window.go. With automatic slots, scaler.go decides how many there are, and occupancy.go which run may take one.
 //
 // An Executor is safe for concurrent use. Between Start and Stop it has a session, with a connection to the bus, a
 // receiver and slots. They share the workload, whose lock guards all attempts. The goroutines are receive, keepTime, one for

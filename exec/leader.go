@@ -39,7 +39,7 @@ func (l *leader) hear(stream, incarnation string, epoch uint64, now time.Time) e
 type introduction struct {
 	name, stream    string
 	epoch, replaces uint64 // see wire.Ask
-	batches         bool
+	batches, shares bool
 }
 
 // introduce notes who leads. Once the leader is silent, the executor follows that of another stream, or of a restored older

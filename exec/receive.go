@@ -55,7 +55,7 @@ func (r *receiver) handle(msg *nats.Msg) error {
 		return decode(msg, func(m *wire.Stored) error { return r.work.stored(m, now) })
 	case wire.VerbAlive:
 		return decode(msg, func(m *wire.Alive) error {
-			return r.work.introduce(introduction{name: m.Owner, stream: m.Stream, epoch: m.Epoch, batches: m.Batches}, now)
+			return r.work.introduce(introduction{name: m.Owner, stream: m.Stream, epoch: m.Epoch, batches: m.Batches, shares: m.Shares}, now)
 		})
 	case wire.VerbAsk:
 		return decode(msg, func(m *wire.Ask) error { return r.onAsk(msg, m, now) })
@@ -110,7 +110,7 @@ func (r *receiver) onAsk(msg *nats.Msg, m *wire.Ask, now time.Time) error {
 		epoch = max(epoch, n)
 	}
 	if epoch > 0 {
-		if err := r.work.introduce(introduction{m.Owner, m.Stream, epoch, m.Replaces, m.Batches}, now); err != nil {
+		if err := r.work.introduce(introduction{m.Owner, m.Stream, epoch, m.Replaces, m.Batches, m.Shares}, now); err != nil {
 			return err
 		}
 	}

@@ -41,7 +41,7 @@ func (w *workload) unreserve(attempts []*attempt, now time.Time) (reports []repo
 		default:
 			w.attempts.queue = slices.Insert(w.attempts.queue, 0, a)
 			w.timing.wakeBy(a.received.Add(w.cfg.HandBackAfter))
-			w.queued.Signal()
+			w.wakeFor(a.run)
 		}
 	}
 	return reports
@@ -62,6 +62,7 @@ func (w *workload) finishAndBegin(ctx context.Context, a *attempt, r report, nex
 	if next.reserved = false; next.state == wire.AttemptQueued {
 		w.attempts.begin(next)
 	}
-	w.window.lastStart = now
+	next.slot = a.slot
+	w.occupancy.begin(next.slot, now)
 	return ctx, counts
 }

@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -30,6 +31,7 @@ type session struct {
 	work      *workload
 	receiver  *receiver
 	slots     *slots
+	gauge     gauge
 	grace     time.Duration // see Config.Grace
 	reportMax time.Duration // see Config.FlushMax
 }
@@ -56,6 +58,7 @@ func start(ctx context.Context, cfg Config, bus Bus, runtime Runtime) (*session,
 	questions := &questions{conn: conn, incarnation: incarnation, repeatEvery: cfg.ReportEvery, open: map[uint64]chan wire.CallbackResult{}}
 	s := &session{
 		log: log, life: life, conn: conn, work: work, grace: cfg.Grace, reportMax: cfg.FlushMax,
+		gauge: cmp.Or[gauge](cfg.gauge, &hostGauge{}),
 		receiver: &receiver{
 			log: log, conn: conn, work: work, questions: questions, reporter: reporter, heartbeatEvery: cfg.HeartbeatEvery,
 			checks:      &checks{runtime: runtime, conn: conn, life: life, max: cfg.CheckMax, places: make(chan struct{}, checksMax)},
@@ -63,7 +66,7 @@ func start(ctx context.Context, cfg Config, bus Bus, runtime Runtime) (*session,
 			joined:      make(chan struct{}), nameTaken: make(chan struct{}),
 		},
 		slots: &slots{
-			runtime: runtime, conn: conn, work: work, questions: questions, reporter: reporter,
+			runtime: runtime, conn: conn, work: work, questions: questions, reporter: reporter, life: life,
 			stopping: make(chan struct{}), stoppingAround: cfg.Stopping,
 		},
 	}
@@ -72,14 +75,12 @@ func start(ctx context.Context, cfg Config, bus Bus, runtime Runtime) (*session,
 	if work.self.Packages {
 		life.Go(preparing.sweep)
 	}
-	for range cfg.Slots {
-		life.Go(s.slots.serve)
-	}
-	log.Info("this executor has started", "pool", cfg.Pool, "slots", cfg.Slots)
+	s.slots.add()
+	log.Info("this executor has started", "pool", cfg.Pool, "slots", cfg.Slots, "automatic_slots", cfg.automatic())
 	return s, nil
 }
 
-// keepTime sends heartbeats, repeats reports and hands back attempts when they are due.
+// keepTime scales the slots, sends heartbeats, repeats reports and hands back attempts when they are due.
 func (s *session) keepTime(ctx context.Context) {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
@@ -95,6 +96,10 @@ func (s *session) keepTime(ctx context.Context) {
 			s.work.reconnected()
 		case <-ctx.Done():
 			return
+		}
+
+		if now := time.Now(); s.work.scaleIsDue(now) {
+			s.work.scale(s.gauge.read(), now)
 		}
 		timer.Reset(time.Until(s.sendDue(time.Now())))
 	}

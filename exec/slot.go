@@ -3,8 +3,10 @@ package exec
 import (
 	"context"
 	"errors"
+	"sync/atomic"
 	"time"
 
+	"github.com/belfryhq/belfry/exec/lifecycle"
 	"github.com/belfryhq/belfry/exec/wire"
 )
 
@@ -15,20 +17,35 @@ type slots struct {
 	work      *workload
 	questions *questions
 	reporter  reporter
+	life      *lifecycle.Life
+	idle      atomic.Int32 // goroutines of serve without a run
 
 	stopping       chan struct{}   // closed when the executor begins to stop
 	stoppingAround <-chan struct{} // see Config.Stopping
 }
 
-// serve is one slot: it executes one run after the other.
+// add starts a goroutine that serves.
+func (s *slots) add() {
+	s.idle.Add(1)
+	s.life.Go(s.serve)
+}
+
+// serve executes one run after the other. The last idle goroutine starts another, since the workload may add a slot at any time.
 func (s *slots) serve(ctx context.Context) {
 	for {
 		a, runCtx := s.work.next(ctx)
 		if a == nil {
 			return
 		}
+
+		idle := s.idle.Add(-1)
+		if idle == 0 {
+			s.add()
+		}
+
 		began, series := time.Now(), &series{slots: s, life: ctx}
 		series.end(s.runtime.Run(runCtx, &a.run.RunSpec, series.begin(runCtx, a)), began)
+		s.idle.Add(1)
 	}
 }
 

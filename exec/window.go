@@ -9,12 +9,12 @@ import (
 // longRun caps the duration of a run in the mean, so that the mean recovers after long runs.
 const longRun = time.Second
 
-// window is how many attempts the leader may have open here: one for each slot, and a short backlog.
+// window is how many attempts the leader may have open here: one for each slot, and a short backlog. Automatic slots
+// beyond the base come on top of it.
 type window struct {
 	size      int
 	announced int           // in the last heartbeat
 	set       time.Time     // when size was computed
-	lastStart time.Time     // when a slot last took a run
 	meanRun   time.Duration // how long a run occupies a slot; 0 before the first run
 }
 
@@ -28,12 +28,8 @@ func (w *window) addRun(d time.Duration) {
 }
 
 // resize computes the size. It says whether the size has changed by a quarter or more since it was announced. An
-// executor that takes no more runs has 0 slots.
-func (w *window) resize(slots, running int, now time.Time) (changed bool) {
-	busy := time.Duration(0) // how long all slots have been busy with the same runs
-	if running >= slots {
-		busy = now.Sub(w.lastStart)
-	}
+// executor that takes no more runs has 0 slots. busy is how long all slots have been busy with the same runs.
+func (w *window) resize(slots int, busy time.Duration, now time.Time) (changed bool) {
 	w.size, w.set = min(slots+w.backlog(slots, busy), wire.WindowMax), now
 	return max(w.size-w.announced, w.announced-w.size) >= max(1, w.announced/4)
 }

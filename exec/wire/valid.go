@@ -79,7 +79,7 @@ func (a *Heartbeat) Check() error {
 			return err
 		}
 	}
-	return nil
+	return a.Auto.check()
 }
 
 // Check returns the first mistake in a report, or nil. It accepts results, errors and output of any

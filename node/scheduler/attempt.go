@@ -15,6 +15,7 @@ import (
 // attempt is an open claim.
 type attempt struct {
 	job, run  string // ids; the same for a run of a trigger or a call
+	target    string // the id of its function or automation
 	n         int
 	partition int
 	executor  executorID
@@ -41,7 +42,7 @@ type attempt struct {
 func newAttempt(job *projection.Job) *attempt {
 	r := job.Live.Run
 	return &attempt{
-		job: job.ID, run: job.RunID(), n: r.Attempt,
+		job: job.ID, run: job.RunID(), target: job.Target, n: r.Attempt,
 		partition: eventlog.PartitionOf(eventlog.EntityItem, job.ID),
 		executor:  executorID{r.Executor, r.Incarnation},
 		since:     time.Now(), steps: job.Progress().Steps, over: make(chan struct{}),
@@ -210,6 +211,7 @@ func (t *attempts) end(a *attempt, how command.Ending, what command.Reported) {
 	delete(t.cancels, a.run)
 	if e := t.executors.of(a); e != nil && e.known {
 		e.open--
+		e.shares.remove(a.target, how != command.EndedHandedBack && how != command.EndedCanceled)
 	}
 	c := t.decider.commits.last()
 	c.ended = append(c.ended, a)

@@ -1,6 +1,7 @@
 package scheduler
 
 import (
+	"slices"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -12,6 +13,12 @@ import (
 // passedMax is how many runs of a function one turn passes over, because the free executors lack their packages or features.
 // Those behind them may have another version. But each costs reads of the store, and a whole backlog may wait.
 const passedMax = 16
+
+// round is what one call of claim has learned.
+type round struct {
+	passed map[string]int  // by function: see passedMax
+	full   map[string]bool // by pool: only spare and dedicated slots may be left
+}
 
 // claim gives what is due to executors that have room for it. The pools take turns, so that none uses up the turn of the loop.
 func (d *dispatcher) claim() {
@@ -26,19 +33,43 @@ func (d *dispatcher) claim() {
 		}
 	}
 	defer queue.Restore()
-	passed := map[string]int{} // by function
+
+	for _, e := range d.executors.byName {
+		e.awaited = false
+	}
+
+	r := round{passed: map[string]int{}, full: map[string]bool{}}
 	for len(pools) > 0 && !d.decider.overloaded() {
 		name := pools[0]
-		if pools = pools[1:]; d.claimNext(name, passed, at, now) {
+		pools = pools[1:]
+
+		hasMore := d.claimNext(name, r, at, now)
+		if hasMore {
 			pools = append(pools, name)
 		}
 	}
 }
 
+// first returns the run of a pool to deal with next.
+func (d *dispatcher) first(pool string, r round, now time.Time) (_ fair.Choice, found bool) {
+	if !r.full[pool] {
+		return d.decider.ready.First(pool)
+	}
+
+	automatic := d.executors.automatic(pool)
+	if len(automatic) == 0 {
+		return fair.Choice{}, false
+	}
+
+	return d.decider.ready.FirstBypass(pool, func(next fair.Choice) bool {
+		return slices.ContainsFunc(automatic, func(e *executor) bool { return e.room(next, now) > 0 })
+	})
+}
+
 // claimNext deals with the first run of a pool. It returns false if the pool can start nothing more now.
-func (d *dispatcher) claimNext(pool string, passed map[string]int, at eventlog.Time, now time.Time) bool {
+func (d *dispatcher) claimNext(pool string, r round, at eventlog.Time, now time.Time) bool {
 	queue := d.decider.ready
-	next, any := queue.First(pool)
+	next, any := d.first(pool, r, now)
 	if !any {
 		return false
 	}
@@ -51,9 +82,9 @@ func (d *dispatcher) claimNext(pool string, passed map[string]int, at eventlog.T
 	e, avoided := d.executors.roomiest(pool, next, needsOf(d.decider.state, next.Due), d.executors.unprepared(next.Due), now)
 	if avoided { // other runs may go to the executors with free slots
 		if _, alone := d.executors.avoided[next.ID]; !alone { // else it says nothing about the others
-			passed[next.Target]++
+			r.passed[next.Target]++
 		}
-		if passed[next.Target] > passedMax {
+		if r.passed[next.Target] > passedMax {
 			queue.SetLineAside(next)
 		} else {
 			queue.SetAside(next)
@@ -61,10 +92,14 @@ func (d *dispatcher) claimNext(pool string, passed map[string]int, at eventlog.T
 		return true
 	}
 	if e == nil {
-		return false
+		r.full[pool] = d.executors.await(pool, next)
+		if !r.full[pool] {
+			queue.SetLineAside(next)
+		}
+		return true
 	}
 	var err error
-	queue.Start(next, func() { err = d.claimJob(next, e, at) })
+	queue.Start(next, func() { err = d.claimJob(next, e, at, now) })
 	if err != nil {
 		d.cfg.Logger.Error("a run could not start, and is tried again: please report this", "run", next.ID, "error", err)
 		d.executors.avoid(next.ID, executorID{})
@@ -74,7 +109,7 @@ func (d *dispatcher) claimNext(pool string, passed map[string]int, at eventlog.T
 }
 
 // claimJob gives a job to an executor, or starts its calls.
-func (d *dispatcher) claimJob(next fair.Choice, e *executor, at eventlog.Time) error {
+func (d *dispatcher) claimJob(next fair.Choice, e *executor, at eventlog.Time, now time.Time) error {
 	by := command.BySystem(at)
 	if next.StartsCalls { // its events make it due again, for the next ones
 		_, err := d.decider.decide(command.StartCalls{By: by, ID: next.ID})
@@ -84,6 +119,7 @@ func (d *dispatcher) claimJob(next fair.Choice, e *executor, at eventlog.Time) e
 	if job := d.decider.state.Job(next.ID); n > 0 && job.Status == projection.Processing {
 		d.attempts.begin(job)
 		e.open++
+		e.shares.add(next.Target, next.Slots, now)
 	}
 	return err
 }

@@ -127,7 +127,7 @@ func packages() []entry {
 		},
 
 		{path: "exec/wire", sentence: "the messages of executors"},
-		{path: "exec", imports: "exec/lifecycle exec/wire", sentence: "an executor: receives runs, executes them and reports the results"},
+		{path: "exec", imports: "exec/internal/resources exec/lifecycle exec/wire", sentence: "an executor: receives runs, executes them and reports the results"},
 		// exec/wire: it has the types of results, errors and output.
 		{path: "exec/python", imports: "exec exec/wire exec/python/shim exec/ansi exec/machine exec/packages", sentence: "runs functions in Python"},
 		// A package of its own, since the command line writes the wheel on Windows, too.
@@ -140,7 +140,8 @@ func packages() []entry {
 		// A package of its own, since cli needs it, too.
 		{path: "exec/ansi", pure: true, sentence: "what a terminal shows of a line of output"},
 		// A package of its own, since both the judge and warm workers take a part of the memory.
-		{path: "exec/machine", sentence: "what this process may use of its machine"},
+		{path: "exec/internal/resources", sentence: "measures free memory and processor time"},
+		{path: "exec/machine", imports: "exec/internal/resources", sentence: "what this process may use of its machine"},
 		// A package of its own, since nodes and executors log in the same way.
 		{path: "exec/logging", sentence: "log lines for operators"},
 		// A package of its own, since the parts of nodes and those of executors stop in the same way.

@@ -25,7 +25,7 @@ func (q *Queue) Applied(e *eventlog.Event) {
 		q.userChanged(e, now)
 	case eventlog.EntityFunction, eventlog.EntityAutomation:
 		q.readGate(e.Subject, nil, now)
-		if change, updated := e.Data.(*eventlog.Updated); !updated || change.Has("pool") {
+		if change, updated := e.Data.(*eventlog.Updated); !updated || change.Has("pool") || change.Has("slots") {
 			q.catchUp(now)
 			q.rebuild(q.flows[q.ownerOf(e.Subject)])
 			q.rebuild(q.flows[callsOf(e.Subject)])

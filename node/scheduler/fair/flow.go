@@ -29,7 +29,9 @@ type lineKey struct {
 // line has a function's trigger runs, or its other runs.
 type line struct {
 	node
-	took mean
+	took      mean
+	ofTrigger bool
+	slots     int // the setting of its function
 }
 
 // mean is how long the last attempts took.
@@ -68,7 +70,10 @@ func (f *flow) leaf(key lineKey, group string) *node {
 	q, byTurn := f.queue, f.limit != nil && f.limit.All.Step > 0
 	l := f.lines[key]
 	if l == nil {
-		l = &line{node: node{parent: f.whole.under(q.poolOf(key.target), false), byTurn: byTurn}}
+		l = &line{node: node{parent: f.whole.under(q.poolOf(key.target), false), byTurn: byTurn}, ofTrigger: key.ofTrigger}
+		if function := q.state.FunctionByRef(key.target, true); function != nil {
+			l.slots = function.Slots
+		}
 		f.lines[key] = l
 	}
 	g := f.groups[group]
@@ -92,6 +97,9 @@ func (f *flow) place(d *projection.Due, group string) {
 	d.Holder = leaf
 	leaf.runs.keep((*run)(d), true)
 	leaf.count(1, 0)
+	if leaf.line.mayBypass() {
+		f.queue.bypassing[leaf.line] = struct{}{}
+	}
 }
 
 // sort places some of the unsorted runs.
@@ -130,6 +138,9 @@ func (f *flow) dissolve() {
 	for n := f.whole.nodes; n != nil; n = n.sibling {
 		n.parent.kids.keep(n, false)
 		n.parent.waiting, n.parent.running = n.parent.waiting-n.waiting, n.parent.running-n.running
+	}
+	for _, l := range f.lines {
+		delete(q.bypassing, l)
 	}
 	delete(q.flows, f.id)
 	delete(q.limits, f.id)

@@ -25,10 +25,11 @@ const (
 type Queue struct {
 	state      *projection.State
 	pools      map[string]*node
-	flows      map[string]*flow // by the id of the limit, the function or the automation
-	limits     map[string]*flow // those of limits
-	running    map[string]*node // the leaves of the open attempts, by job
-	timers     seatHeap[*gate]  // gates that have runs, and open later
+	flows      map[string]*flow   // by the id of the limit, the function or the automation
+	limits     map[string]*flow   // those of limits
+	running    map[string]*node   // the leaves of the open attempts, by job
+	timers     seatHeap[*gate]    // gates that have runs, and open later
+	bypassing  map[*line]struct{} // the lines of FirstBypass; some may have no runs any more
 	aside      []Choice
 	linesAside []*node
 	turn       uint64
@@ -39,7 +40,10 @@ type Queue struct {
 
 // New makes an empty queue for the jobs of a state.
 func New(state *projection.State) *Queue {
-	return &Queue{state: state, pools: map[string]*node{}, flows: map[string]*flow{}, limits: map[string]*flow{}, running: map[string]*node{}}
+	return &Queue{
+		state: state, pools: map[string]*node{}, flows: map[string]*flow{}, limits: map[string]*flow{}, running: map[string]*node{},
+		bypassing: map[*line]struct{}{},
+	}
 }
 
 // TakeOver counts the attempts that are open in the state. Call it once, when this node begins to decide.
@@ -188,6 +192,10 @@ type Choice struct {
 	// Takes is how long the attempts of its line took of late. Known is false if that says nothing about this one.
 	Takes time.Duration
 	Known bool
+	// Measured says that Takes is from earlier attempts, however long ago.
+	Measured bool
+	// Slots is the setting of its function.
+	Slots int
 
 	leaf *node
 }
@@ -198,7 +206,12 @@ func (q *Queue) First(pool string) (_ Choice, any bool) {
 	if root == nil || len(root.kids) == 0 || q.behind {
 		return Choice{}, false
 	}
-	leaf := root.kids[0].kids[0].kids[0]
+	return q.choice(firstLeaf(root.kids[0])), true
+}
+
+// firstLeaf is the leaf whose turn it is below the node of a flow.
+func firstLeaf(flow *node) *node {
+	leaf := flow.kids[0].kids[0]
 	// The lines of a bounded group take turns. Else the line with the fewest running attempts would get all its starts.
 	if each := leaf.gate.bound(); each != (projection.Bound{}) {
 		for other := leaf.gate.nodes; other != nil; other = other.sibling {
@@ -207,9 +220,17 @@ func (q *Queue) First(pool string) (_ Choice, any bool) {
 			}
 		}
 	}
+	return leaf
+}
+
+// choice is the first run of a leaf.
+func (q *Queue) choice(leaf *node) Choice {
 	took := leaf.line.took
 	known := took.last != 0 && (q.now-took.last < meanLasts || leaf.line.running > 0)
-	return Choice{(*projection.Due)(leaf.runs[0]), leaf.gate.group, took.duration, known, leaf}, true
+	return Choice{
+		Due: (*projection.Due)(leaf.runs[0]), Group: leaf.gate.group,
+		Takes: took.duration, Known: known, Measured: took.last != 0, Slots: leaf.line.slots, leaf: leaf,
+	}
 }
 
 // Remove takes a run out of the queue.

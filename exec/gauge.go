@@ -1,0 +1,28 @@
+package exec
+
+import (
+	"os"
+
+	"github.com/belfryhq/belfry/exec/internal/resources"
+)
+
+// reading is the state of the machine.
+type reading struct {
+	memory    resources.Memory
+	saturated bool // the processors were busy since the reading before
+}
+
+// gauge measures the machine. One goroutine uses it.
+type gauge interface{ read() reading }
+
+// hostGauge measures the machine or container of this process.
+type hostGauge struct{ last resources.Processors }
+
+func (g *hostGauge) read() reading {
+	root := os.DirFS("/")
+
+	before := g.last
+	g.last = resources.ReadProcessors(root)
+
+	return reading{memory: resources.ReadMemory(root), saturated: g.last.SaturatedSince(before)}
+}

@@ -1,0 +1,79 @@
+package resources_test
+
+import (
+	"testing"
+	"testing/fstest"
+
+	"github.com/belfryhq/belfry/exec/internal/resources"
+)
+
+type files map[string]string
+
+func (f files) root() fstest.MapFS {
+	root := fstest.MapFS{}
+	for name, text := range f {
+		root[name] = &fstest.MapFile{Data: []byte(text + "\n")}
+	}
+	return root
+}
+
+func TestTheTightestLimitCountsAndPageCacheIsAvailable(t *testing.T) {
+	for name, c := range map[string]struct {
+		given            files
+		total, available int64
+	}{
+		"no cgroup":              {files{}, 100 << 10, 60 << 10},
+		"cgroup v2 has no limit": {files{"proc/self/cgroup": "0::/", "sys/fs/cgroup/memory.max": "max"}, 100 << 10, 60 << 10},
+		"cgroup v1 has no limit": {
+			files{"proc/self/cgroup": "4:memory:/", "sys/fs/cgroup/memory/memory.limit_in_bytes": "9223372036854771712"}, 100 << 10, 60 << 10,
+		},
+		"a parent in cgroup v2 is nearly full": {files{
+			"proc/self/cgroup":             "0::/a/b",
+			"sys/fs/cgroup/a/b/memory.max": "1000", "sys/fs/cgroup/a/b/memory.current": "100",
+			"sys/fs/cgroup/a/memory.max": "2000", "sys/fs/cgroup/a/memory.current": "1900",
+			"sys/fs/cgroup/a/memory.stat": "file 900\nshmem 600\ninactive_file 200\nactive_file 100",
+		}, 1000, 400},
+		"a container has its cgroup v1 at the root": {files{
+			"proc/self/cgroup":                           "5:cpu,cpuacct:/docker/x\n4:memory:/docker/x\n0::/",
+			"sys/fs/cgroup/memory/memory.limit_in_bytes": "1000", "sys/fs/cgroup/memory/memory.usage_in_bytes": "1000",
+			"sys/fs/cgroup/memory/memory.stat": "inactive_file 1\ntotal_inactive_file 500\ntotal_active_file 200",
+		}, 1000, 700},
+	} {
+		c.given["proc/meminfo"] = "MemTotal: 100 kB\nMemFree: 1 kB\nMemAvailable: 60 kB"
+
+		want := resources.Memory{Total: c.total, Available: c.available, Measured: true}
+		if got := resources.ReadMemory(c.given.root()); got != want {
+			t.Errorf("%s: got %+v, want %+v", name, got, want)
+		}
+	}
+}
+
+func TestAMachineWithoutCountersGetsCautiousValues(t *testing.T) {
+	root := files{}.root()
+
+	if m := resources.ReadMemory(root); m.Measured || m.Total != 4<<30 {
+		t.Errorf("got %+v, want 4 GiB, not measured", m)
+	}
+	if p := resources.ReadProcessors(root); !p.SaturatedSince(p) {
+		t.Error("the processors count as idle")
+	}
+}
+
+func TestSaturationFollowsAffinityAndQuota(t *testing.T) {
+	// The first processor computes, the second waits for a disk, and the third is idle.
+	const stat = "cpu 9 0 1 10 10 0 0 0 0 0\ncpu0 9 0 1 0 0 0 0 0 0 0\ncpu1 0 0 0 0 10 0 0 0 0 0\ncpu2 0 0 0 10 0 0 0 0 0 0\nintr 5"
+
+	for _, c := range []struct {
+		allowed, throttled string
+		want               bool
+	}{{"0-2", "0", false}, {"0,2", "0", false}, {"0-1", "0", true}, {"0-2", "1", true}} {
+		root := files{
+			"proc/stat": stat, "proc/self/status": "Cpus_allowed_list:\t" + c.allowed,
+			"proc/self/cgroup": "3:cpu,cpuacct:/", "sys/fs/cgroup/cpu/cpu.stat": "nr_throttled " + c.throttled,
+		}.root()
+
+		if got := resources.ReadProcessors(root).SaturatedSince(resources.Processors{}); got != c.want {
+			t.Errorf("%+v: got %v", c, got)
+		}
+	}
+}
