@@ -10,7 +10,8 @@ import (
 func identifying(key string) bool {
 	switch key {
 	case "node", "executor", "addr", "step", "verb", "rule", "hook", "fingerprint",
-		"do": // advice: an operator must not act on an outdated one
+		"printed", // by a background thread of a function
+		"do":      // advice: an operator must not act on an outdated one
 		return true
 	}
 	return false

@@ -25,7 +25,7 @@ func (r *Runtime) Check(ctx context.Context, c wire.Check) (wire.Checked, error)
 	if ctx.Err() != nil {
 		return wire.Checked{}, context.Cause(ctx)
 	}
-	w, err := r.starter.start(ctx, workerKey{level: r.sandboxes.level})
+	w, err := r.starter.start(ctx, workerKey{level: r.sandboxes.level, processes: processesStandard, files: filesStandard, variables: new(variables)})
 	if err != nil {
 		return wire.Checked{}, err
 	}

@@ -24,15 +24,14 @@ const (
 	// idleMax is how many warm workers can wait, however little memory they take. Each has open files in
 	// this process.
 	idleMax = 256
-	// sharedMax is how many workers there can be, busy ones included, before idle ones end, if all have the same user.
-	// The kernel counts the processes of a user, so the limit of each function counts all workers that started later.
-	sharedMax = processesStandard * 3 / 4
 	// forkedBytes is what a worker shares with the process that forked it. The kernel counts it for both.
 	forkedBytes = 10 << 20
-	// After each grownEvery runs, a worker is stopped if it has more than grownBytes of memory. No
-	// run uses this memory any more, so it is a leak.
-	grownEvery = 64
-	grownBytes = 256 << 20
+	// A worker's memory is measured after each grownEvery runs, and after a run that takes grownAfter. The worker is retired
+	// if it has leaked half of what its limit left after loading, at least grownBytesMin. Without a limit, that is grownBytes.
+	grownEvery    = 64
+	grownAfter    = 20 * time.Millisecond
+	grownBytes    = 256 << 20
+	grownBytesMin = 4 << 20
 	// exitMax is how long a process may take to exit after it has closed its pipe.
 	exitMax = time.Second
 	// reapMax is how long a run waits for its killed process to end.
@@ -60,6 +59,9 @@ type Config struct {
 	// IdleBytes is how much memory warm workers can take together if there are more than Idle. A worker
 	// takes about 4 MB, and what its code keeps. Defaults to an eighth of the machine's memory.
 	IdleBytes int64
+	// IdleConnected is how many idle workers may keep a connection to a server, such as a database. Defaults to twice the
+	// number of processors, at least 8.
+	IdleConnected *int
 	// IdleFor is how long a worker is kept without a run. Defaults to 5m.
 	IdleFor time.Duration
 	// RunsMax is how many runs a worker serves. Defaults to 10,000.
@@ -76,12 +78,15 @@ type Config struct {
 	StartMax time.Duration
 	// StopMax is how long code may take to end after it was asked to. Then it is killed. Defaults to 1s.
 	StopMax time.Duration
+	// ExitMax is how long a worker may take for sys.excepthook, threads and atexit handlers. Then it is killed. Defaults to 5s.
+	ExitMax time.Duration
 	// Env and Secrets are variables for functions. Each function gets those that its RunSpec names.
 	// The values of Secrets are masked in output and errors.
 	Env, Secrets map[string]string
 	// Packages says where the packages of functions come from, and where they are kept.
 	Packages packages.Config
-	// Logger gets warnings, such as that a worker ended by itself. Defaults to slog.Default().
+	// Logger gets warnings, such as that a worker ended by itself, and the output that belongs to no run.
+	// Defaults to slog.Default().
 	Logger *slog.Logger
 }
 
@@ -104,6 +109,9 @@ func (c Config) WithDefaults() Config {
 	if c.IdleBytes == 0 {
 		c.IdleBytes = machine.Memory() / 8
 	}
+	if c.IdleConnected == nil {
+		c.IdleConnected = new(2 * max(4, runtime.NumCPU()))
+	}
 	if c.IdleFor == 0 {
 		c.IdleFor = 5 * time.Minute
 	}
@@ -115,6 +123,9 @@ func (c Config) WithDefaults() Config {
 	}
 	if c.StopMax == 0 {
 		c.StopMax = time.Second
+	}
+	if c.ExitMax == 0 {
+		c.ExitMax = 5 * time.Second
 	}
 	if c.Logger == nil {
 		c.Logger = slog.Default()
@@ -129,6 +140,10 @@ func (c Config) Validate() error {
 		return errors.New("python: idle must not be negative: give 1 or more, or 0 for the default")
 	case c.IdleBytes < 0:
 		return errors.New("python: memory of idle workers must not be negative: give 1 or more, or 0 for the default")
+	case c.IdleConnected != nil && *c.IdleConnected < 0:
+		return errors.New("python: idle workers with a connection must not be negative: give 0 or more")
+	case c.ExitMax < 0:
+		return errors.New("python: exit time must not be negative: give a duration, or 0 for the default")
 	case c.IdleFor < 0:
 		return errors.New("python: idle time must not be negative: give a duration, or 0 for the default")
 	case c.StartMax < 0:

@@ -40,7 +40,7 @@ func runAlongside(t *testing.T, r *python.Runtime) (stop func() int) {
 
 // Code may write its answer to the worker's channel itself. The answer is limited all the same.
 func TestAForgedResultIsLimited(t *testing.T) {
-	r := open(t, python.Config{})
+	r := open(t, python.Config{ExitMax: time.Millisecond})
 	j := job(t, execute("import os\nf = b'{\"done\":{\"result\":\"' + b'x' * 300_000 + b'\"}}\\n'\n"+
 		"while f: f = f[os.write(4, f):]\nimport time; time.sleep(1000)"))
 	j.TimeoutMS = 30000
@@ -204,12 +204,12 @@ func TestTimeOutsAreNotPutOff(t *testing.T) {
 func TestMemoryLimit(t *testing.T) {
 	setting.Long(t)
 	r := open(t, python.Config{})
-	j := job(t, execute("x = bytearray(kwargs['n']); return len(x)"))
+	j := job(t, execute("import time\nx = bytearray(kwargs['n'])\ntime.sleep(kwargs.get('keep', 0))\nreturn len(x)"))
 	j.MemoryLimit = 64 << 20
 	var n int
 	j.Data = jsontext.Value(`{"n":50000000}`)
 	completed(t, r, j, &n)
-	j.Data = jsontext.Value(`{"n":70000000}`)
+	j.Data = jsontext.Value(`{"n":70000000,"keep":1000}`)
 	failed(t, r, j, "MemoryLimitExceeded")
 	j.Data = jsontext.Value(`{"n":50000000}`)
 	completed(t, r, j, &n)

@@ -15,7 +15,8 @@ import (
 // request is a message to a worker: one line of JSON with Runs, Check or Scheduled.
 type request struct {
 	Runs []wire.Own `json:"runs,omitzero"`
-	// Spec has the other fields of Runs, unless the worker has them from an earlier request. Only the first one has the code and the files.
+	// Spec has the other fields of Runs, unless the worker has them from an earlier request. The code of each function comes
+	// once, and so do the files.
 	Spec *wire.RunSpec `json:"spec,omitzero"`
 	// Deadline is that of the first run, and comes with Spec. The worker computes the others.
 	Deadline  time.Time   `json:"deadline,omitzero"`
@@ -36,7 +37,14 @@ func (w *worker) requestFor(c *call, further []*wire.RunSpec) request {
 	w.spec = spec.With(wire.Own{})
 	r.Spec, r.Deadline = new(w.spec), c.steps.limit.deadline
 	if w.runs == 0 {
-		r.Spec.Code, r.Spec.Files = spec.Code, spec.Files
+		r.Spec.Files = spec.Files
+	}
+
+	if _, has := w.functions[spec.Function]; !has {
+		r.Spec.Code = spec.Code
+		w.functions[spec.Function] = revisionOf(spec)
+		w.loaded = time.Time{}
+		w.loadedIn = w.runs + 1
 	}
 	return r
 }
@@ -44,22 +52,24 @@ func (w *worker) requestFor(c *call, further []*wire.RunSpec) request {
 // response is a message of a worker: one line of JSON, or of output; see lineStreams. The worker sends
 // Hello, Loaded, output, questions, and finally Checked or Done.
 type response struct {
-	Hello    *string       `json:"hello"`  // why the worker could not enter its sandbox, or ""
-	Loaded   int64         `json:"loaded"` // when the code of the function was loaded, in Unix nanoseconds
-	Log      string        `json:"log"`    // text that was printed on Stream
-	Stream   string        `json:"stream"`
-	Schedule *wire.Item    `json:"schedule"` // an item that the code wants to schedule; the worker waits for the answer
-	Begin    *wire.Step    `json:"begin"`    // a step that is in progress from now on; the worker waits for the answer
-	Step     *wire.Step    `json:"step"`     // one that is done; the worker waits for the answer
-	Live     bool          `json:"live"`     // the code has passed its stored steps, so its output is new from here on
-	Checked  *wire.Checked `json:"checked"`
-	Done     *wire.Outcome `json:"done"`
-	Began    int64         `json:"began"`    // with Done: when the function was called, in Unix nanoseconds; 0 if it was not
-	Ended    int64         `json:"ended"`    // with Done: when the run was over
-	Warm     bool          `json:"warm"`     // with Done: the worker can serve another run
-	Next     bool          `json:"next"`     // with Warm: it has taken a ticket, and begins the next run of its series
-	Stderr   string        `json:"stderr"`   // with Done: the last line that a failed program wrote to standard error, if the code has captured it
-	Outdated bool          `json:"outdated"` // with Done: the run has not begun, because modules that the worker has imported have changed
+	Hello     *string         `json:"hello"`  // why the worker could not enter its sandbox, or ""
+	Loaded    int64           `json:"loaded"` // when the code of the function was loaded, in Unix nanoseconds
+	Log       string          `json:"log"`    // text that was printed on Stream
+	Stream    string          `json:"stream"`
+	Schedule  *wire.Item      `json:"schedule"` // an item that the code wants to schedule; the worker waits for the answer
+	Begin     *wire.Step      `json:"begin"`    // a step that is in progress from now on; the worker waits for the answer
+	Step      *wire.Step      `json:"step"`     // one that is done; the worker waits for the answer
+	Live      bool            `json:"live"`     // the code has passed its stored steps, so its output is new from here on
+	Checked   *wire.Checked   `json:"checked"`
+	Done      *wire.Outcome   `json:"done"`
+	Began     int64           `json:"began"`     // with Done: when the function was called, in Unix nanoseconds; 0 if it was not
+	Ended     int64           `json:"ended"`     // with Done: when the run was over
+	Warm      bool            `json:"warm"`      // with Done: the worker can serve another run
+	Retired   wire.ColdReason `json:"retired"`   // without Warm: why not
+	Connected bool            `json:"connected"` // with Warm: it keeps a connection to a server
+	Next      bool            `json:"next"`      // with Warm: it has taken a ticket, and begins the next run of its series
+	Stderr    string          `json:"stderr"`    // with Done: the last line that a failed program wrote to standard error, if the code has captured it
+	Outdated  bool            `json:"outdated"`  // with Done: the run has not begun, and needs another worker
 }
 
 var (

@@ -23,6 +23,8 @@ const (
 	errorSandbox      = "SandboxUnavailable"
 	errorEnv          = "VariableMissing"
 	errorProcessor    = "CPULimitExceeded"
+	errorMemory       = "MemoryLimitExceeded"
+	errorProcesses    = "ProcessLimitExceeded"
 	errorTypeBytesMax = 200
 )
 
@@ -66,21 +68,29 @@ func interruption(ctx context.Context, spec *wire.RunSpec) wire.Outcome {
 		o.Kind = wire.TimedOut
 		return o
 	case errors.Is(cause, errProcessor):
-		return failed(errorProcessor, fmt.Sprintf("the run used more than the %s of processor time that it may", milliseconds(spec.CPULimitMS)))
+		return failed(errorProcessor, fmt.Sprintf("the run used more than the %s of processor time that it may: raise the function's cpu_limit", milliseconds(spec.CPULimitMS)))
 	}
 	return wire.Outcome{Kind: wire.Canceled}
 }
 
 // crashed stops the worker, and returns the outcome of a run that it did not answer.
 func (w *worker) crashed(err error) wire.Outcome {
-	how, _ := w.proc.exit()
+	how, killed := w.proc.exit()
+	if limit := w.watchdog.exceeded.Load(); limit != nil {
+		return failed(limit.Type, limit.Message)
+	}
+
 	switch {
 	case errors.Is(err, errSandbox), !w.ready && errors.Is(err, errGone):
 		return lost(fmt.Errorf("%w: %s", err, how))
 	case !errors.Is(err, errGone):
 		how = "it sent " + err.Error()
+	case killed:
+		how += ": see whether the machine or the container ran out of memory"
 	}
+
 	o := failed(errorCrashed, "the Python process ended during the run: "+how)
+	w.key.nameLimit(o.Error, w.proc.pipes.out.lastOfPrograms())
 	o.Signaled = w.proc.terminated()
 	return o
 }

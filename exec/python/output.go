@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
+	"log/slog"
 	"sync"
 	"syscall"
 	"time"
@@ -12,21 +13,27 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 )
 
-// output divides everything that the current run of a worker prints into lines. It drops text that
-// comes between runs.
+// rawBackground is the raw pipe to which Python writes the output that belongs to no run.
+const rawBackground = 2
+
+// output divides everything that the current run of a worker prints into lines. Other text goes to the executor's log.
 type output struct {
-	mu       sync.Mutex
-	do       exec.Callbacks       // Log is nil between runs
-	run      int                  // counts the runs, so that no reader gets lines of the next one
-	captured map[string]*splitter // by stream: text that Python sends in messages
-	raw      [2]*splitter         // text that subprocesses write to the file descriptors 1 and 2
-	buf      [4096]byte
-	paused   bool // the raw pipes may hold text of a later run: see series
-	resumed  sync.Cond
+	mu         sync.Mutex
+	do         exec.Callbacks       // Log is nil between runs
+	run        int                  // counts the runs, so that no reader gets lines of the next one
+	captured   map[string]*splitter // by stream: text that Python sends in messages
+	raw        [2]*splitter         // text that subprocesses write to the file descriptors 1 and 2
+	background splitter             // text that belongs to no run
+	log        *slog.Logger
+	function   string // the name of the function that ran last
+	buf        [4096]byte
+	paused     bool // the raw pipes may hold text of a later run: see series
+	resumed    sync.Cond
 }
 
-func newOutput() *output {
+func newOutput(log *slog.Logger) *output {
 	o := &output{
+		log:      log,
 		captured: map[string]*splitter{"stdout": {stream: "stdout"}, "stderr": {stream: "stderr"}, "log": {stream: "log"}},
 		raw:      [2]*splitter{{stream: "stdout"}, {stream: "stderr"}},
 	}
@@ -38,17 +45,19 @@ func (o *output) splitters() []*splitter {
 	return []*splitter{o.captured["stdout"], o.captured["stderr"], o.captured["log"], o.raw[0], o.raw[1]}
 }
 
-func (o *output) begin(do exec.Callbacks, secrets mask) {
+func (o *output) begin(function string, do exec.Callbacks, secrets mask) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.do = do
 	o.run++
+	o.function = function
+	o.background.secrets = secrets
 	for _, s := range o.splitters() {
 		s.secrets, s.last = secrets, ""
 	}
 }
 
-// lastOfPrograms returns the last line that a program of the run wrote to standard error. Call it after end.
+// lastOfPrograms returns the last line that a program of the run wrote to standard error. Call it after flush.
 func (o *output) lastOfPrograms() string {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -56,7 +65,7 @@ func (o *output) lastOfPrograms() string {
 }
 
 // lastError returns the last line that the run wrote to standard error. Without one, it returns the last warning or
-// error that the run logged, or else what its programs wrote. The three arrive in any order. Call it after end.
+// error that the run logged, or else what its programs wrote. The three arrive in any order. Call it after flush.
 func (o *output) lastError() string {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -72,7 +81,7 @@ func (o *output) flush() {
 	}
 }
 
-// end sends unfinished lines, and drops all further text.
+// end sends unfinished lines. Further text belongs to no run.
 func (o *output) end() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -82,8 +91,25 @@ func (o *output) end() {
 	o.do = exec.Callbacks{}
 }
 
-// write adds text of the current run to a stream.
+func (o *output) flushBackground() {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.background.flush(o.logBackground)
+}
+
+func (o *output) logBackground(line wire.LogLine) {
+	if line.Text != "" {
+		o.log.Info("a Python worker printed outside of a run", "function", o.function, "printed", line.Text)
+	}
+}
+
+// write adds text to a stream of the current run, if there is one.
 func (o *output) write(s *splitter, text []byte) {
+	if o.do.Log == nil || s == &o.background {
+		o.background.write(time.Now(), text, o.logBackground)
+		return
+	}
+
 	if len(s.rest) == 0 && len(text) > 0 && text[0] == '\n' {
 		for _, other := range o.splitters() { // on a terminal, an empty line ends the progress bar of another stream
 			if other != s && bytes.IndexByte(other.rest, '\r') >= 0 {
@@ -121,9 +147,7 @@ func (o *output) take(stream, text string) error {
 	if s == nil {
 		return errors.New("output of an unknown stream")
 	}
-	if o.do.Log != nil {
-		o.write(s, []byte(text))
-	}
+	o.write(s, []byte(text))
 	return nil
 }
 
@@ -147,12 +171,18 @@ func (o *output) pauseRaw(paused bool) {
 func (o *output) readRaw(which int, fd uintptr, follower bool) (int, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	for follower && o.paused {
-		o.resumed.Wait()
+
+	stream := &o.background
+	if which != rawBackground {
+		stream = o.raw[which]
+		for follower && o.paused {
+			o.resumed.Wait()
+		}
 	}
+
 	n, err := syscall.Read(int(fd), o.buf[:])
-	if n > 0 && o.do.Log != nil {
-		o.write(o.raw[which], o.buf[:n])
+	if n > 0 {
+		o.write(stream, o.buf[:n])
 	}
 	return n, err
 }

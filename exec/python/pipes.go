@@ -3,6 +3,7 @@ package python
 import (
 	"bufio"
 	"errors"
+	"log/slog"
 	"os"
 	"sync"
 	"syscall"
@@ -14,20 +15,20 @@ type pipes struct {
 	responses *bufio.Reader
 	tickets   tickets
 	out       *output
-	raw       []*rawPipe     // stdout and stderr
+	raw       []*rawPipe     // stdout, stderr and rawBackground
 	files     []*os.File     // our ends of all pipes
 	reading   sync.WaitGroup // the readers of raw
 }
 
-// openPipes opens the pipes. It also returns the ends that only the worker keeps: requests, responses, stdout, stderr. After an
-// error, the caller closes those that are open.
-func openPipes() (p *pipes, childEnds []*os.File, err error) {
-	p = &pipes{out: newOutput()}
+// openPipes opens the pipes. It also returns the ends that only the worker keeps: requests, responses, stdout, stderr,
+// background output. After an error, the caller closes those that are open.
+func openPipes(log *slog.Logger) (p *pipes, childEnds []*os.File, err error) {
+	p = &pipes{out: newOutput(log)}
 	if p.tickets.read, p.tickets.write, err = os.Pipe(); err != nil {
 		return p, nil, err
 	}
 	p.files = []*os.File{p.tickets.read, p.tickets.write}
-	for i := range 4 {
+	for i := range 5 {
 		r, w, err := os.Pipe()
 		if err != nil {
 			return p, childEnds, err
@@ -61,7 +62,7 @@ func (p *pipes) follow() {
 // drain reads what subprocesses have printed so far. It returns false if there may be more.
 func (p *pipes) drain() bool {
 	empty := true
-	for _, pipe := range p.raw {
+	for _, pipe := range p.raw[:rawBackground] {
 		empty = pipe.drain() && empty
 	}
 	return empty
@@ -69,8 +70,10 @@ func (p *pipes) drain() bool {
 
 func (p *pipes) close() {
 	p.out.pauseRaw(false) // else the followers would not end
+	p.raw[rawBackground].drain()
 	closeAll(p.files)
 	p.reading.Wait()
+	p.out.flushBackground()
 }
 
 func closeAll(files []*os.File) {

@@ -3,112 +3,207 @@ package python
 import (
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
+
+	"github.com/belfryhq/belfry/exec/wire"
 )
 
-// pool keeps warm workers between their runs. It stops workers that were idle for ttl. If they are too many, it stops
-// the one that was idle the longest. min workers can always wait, and up to idleMax if they take at most bytesMax
-// together. With fewer workers than functions that run all the time, most runs would start a worker.
+// connectedGrace is how long a worker with a connection may wait beyond the cap, unless a new worker starts. A
+// function with 200 slots would otherwise lose most of its workers in the moment between two runs.
+const connectedGrace = time.Second
+
+// pool keeps warm workers between their runs, and retires them. If too many wait, it retires the one that was idle the
+// longest. min workers can always wait, and up to idleMax if they take at most bytesMax together. With fewer workers than
+// functions that run all the time, most runs would start a worker.
 type pool struct {
-	min      int
-	bytesMax int64
-	ttl      time.Duration
-	// shared says that all workers have the same user: see sharedMax.
-	shared bool
+	min          int
+	bytesMax     int64
+	connectedMax int // see Config.IdleConnected
+	ttl          time.Duration
+	census       *census
+	variables    atomic.Pointer[variables] // workers with earlier ones may not wait
+	exiting      sync.WaitGroup            // retired workers; added to with mu held, and not after close
 
-	mu    sync.Mutex
-	idle  []*worker   // the longest idle one first
-	bytes int64       // of all idle workers
-	busy  int         // runs that have or start a worker
-	timer *time.Timer // set while any worker is idle
+	mu        sync.Mutex
+	idle      []*worker // the longest idle one first
+	bytes     int64     // of all idle workers
+	connected int       // idle workers with a connection
+	timer     *time.Timer
+	wake      time.Time // when the timer calls expire; zero if it is not set
+	closed    bool
 }
 
-// count adds to the number of runs that have or start a worker. If that leaves less room for idle ones, some end.
-func (p *pool) count(runs int) {
-	p.mu.Lock()
-	p.busy += runs
-	surplus := p.surplus()
-	p.mu.Unlock()
-	stopAll(surplus)
+func newPool(cfg Config) *pool {
+	p := &pool{min: cfg.Idle, bytesMax: cfg.IdleBytes, connectedMax: *cfg.IdleConnected, ttl: cfg.IdleFor, census: newCensus()}
+	p.variables.Store(&variables{cfg.Env, cfg.Secrets})
+	return p
 }
 
-// take removes a worker with this key from the pool and returns it. It returns nil if there is none.
-func (p *pool) take(key workerKey) *worker {
+// take removes a worker for a run from the pool and returns it, or nil. It prefers one that has loaded the function.
+func (p *pool) take(key workerKey, spec *wire.RunSpec) *worker {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
+	var chosen *worker
 	for i, w := range slices.Backward(p.idle) {
-		if w.key == key {
-			p.remove(i, i+1)
-			return w
+		if w.key != key {
+			continue
+		}
+
+		loaded, has := w.functions[spec.Function]
+		switch {
+		case has && loaded == revisionOf(spec):
+			return p.remove(i)
+		case has && loaded.version <= spec.Version: // the old version may have left signal receivers or metrics
+			p.retireIdle(i, wire.ColdChanged)
+		case !has && chosen == nil:
+			chosen = w
 		}
 	}
-	return nil
+
+	if chosen == nil {
+		return nil
+	}
+	return p.remove(slices.Index(p.idle, chosen))
 }
 
-// put adds a worker after its run.
-func (p *pool) put(w *worker) {
-	w.idleSince = time.Now()
+// put adds a worker after its run, or retires it if it is worn.
+func (p *pool) put(w *worker, worn bool) {
 	p.mu.Lock()
-	p.idle = append(p.idle, w)
-	p.bytes += w.bytes
-	if p.timer == nil {
-		p.timer = time.AfterFunc(p.ttl, p.expire)
+	if p.closed {
+		p.mu.Unlock()
+		w.exit()
+		return
 	}
-	surplus := p.surplus()
-	p.mu.Unlock()
-	stopAll(surplus)
+	defer p.mu.Unlock()
+
+	switch {
+	case worn:
+		p.retire(w, wire.ColdRecycled)
+	case w.key.variables != p.variables.Load():
+		p.retire(w, wire.ColdReload)
+	case w.connected && p.connectedMax == 0:
+		p.retire(w, wire.ColdConnections)
+	default:
+		p.add(w)
+	}
+
+	for len(p.idle) > p.min && (len(p.idle) > idleMax || p.bytes > p.bytesMax) {
+		p.retireIdle(0, wire.ColdEvicted)
+	}
+	p.schedule()
 }
 
-// surplus removes the workers that may not wait any longer. The caller holds the lock, and stops them.
-func (p *pool) surplus() (removed []*worker) {
-	for n := len(p.idle); n > p.min && (n > idleMax || p.bytes > p.bytesMax || p.shared && n+p.busy > sharedMax); n-- {
-		removed = append(removed, p.remove(0, 1)...)
-	}
-	return removed
-}
+// admit counts a new worker, and returns why it is needed. The worker may connect, so the grace of others ends.
+func (p *pool) admit(w *worker) wire.ColdReason {
+	reason := p.census.add(w.key)
 
-func stopAll(workers []*worker) {
-	for _, w := range workers {
-		w.proc.stop()
-	}
-}
-
-// remove takes workers out of the pool. The caller holds the lock.
-func (p *pool) remove(from, to int) []*worker {
-	removed := slices.Clone(p.idle[from:to])
-	for _, w := range removed {
-		p.bytes -= w.bytes
-	}
-	p.idle = slices.Delete(p.idle, from, to)
-	return removed
-}
-
-// expire stops the workers that were idle for ttl, and sets the timer for the next one.
-func (p *pool) expire() {
-	p.mu.Lock()
-	n := 0
-	for n < len(p.idle) && time.Since(p.idle[n].idleSince) >= p.ttl {
-		n++
-	}
-	expired := p.remove(0, n)
-	if len(p.idle) > 0 {
-		p.timer.Reset(p.ttl - time.Since(p.idle[0].idleSince))
-	} else {
-		p.timer = nil
-	}
-	p.mu.Unlock()
-	stopAll(expired)
-}
-
-// close stops all idle workers. Do not call put afterwards.
-func (p *pool) close() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	for p.connected > p.connectedMax {
+		p.retireIdle(p.oldestConnected(), wire.ColdConnections)
+	}
+	return reason
+}
+
+// reload retires the idle workers now, and the busy ones after their runs.
+func (p *pool) reload(next *variables) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	p.variables.Store(next)
+	for len(p.idle) > 0 {
+		p.retireIdle(0, wire.ColdReload)
+	}
+}
+
+// close retires all idle workers, and waits until all retired ones have exited.
+func (p *pool) close() {
+	p.mu.Lock()
+	p.closed = true
 	if p.timer != nil {
 		p.timer.Stop()
 	}
-	for _, w := range p.idle {
-		w.proc.stop()
+	for len(p.idle) > 0 {
+		p.retireIdle(0, wire.ColdIdle)
 	}
-	p.idle, p.bytes = nil, 0
+	p.mu.Unlock()
+
+	p.exiting.Wait()
+}
+
+// expire retires the workers that have waited for too long.
+func (p *pool) expire() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	for len(p.idle) > 0 {
+		i, at, reason := p.nextToExpire()
+		if time.Now().Before(at) {
+			break
+		}
+		p.retireIdle(i, reason)
+	}
+
+	p.wake = time.Time{}
+	p.schedule()
+}
+
+// The callers of the following methods hold the lock.
+
+// schedule sets the timer, unless it fires early enough.
+func (p *pool) schedule() {
+	if len(p.idle) == 0 {
+		return
+	}
+	_, at, _ := p.nextToExpire()
+	if !p.wake.IsZero() && !at.Before(p.wake) {
+		return
+	}
+
+	if p.timer != nil {
+		p.timer.Stop()
+	}
+	p.wake = at
+	p.timer = time.AfterFunc(time.Until(at), p.expire)
+}
+
+func (p *pool) nextToExpire() (i int, at time.Time, reason wire.ColdReason) {
+	if p.connected > p.connectedMax {
+		i = p.oldestConnected()
+		return i, p.idle[i].idleSince.Add(connectedGrace), wire.ColdConnections
+	}
+	return 0, p.idle[0].idleSince.Add(p.ttl), wire.ColdIdle
+}
+
+func (p *pool) oldestConnected() int {
+	return slices.IndexFunc(p.idle, func(w *worker) bool { return w.connected })
+}
+
+func (p *pool) add(w *worker) {
+	w.idleSince = time.Now()
+	p.idle = append(p.idle, w)
+	p.bytes += w.bytes
+	if w.connected {
+		p.connected++
+	}
+}
+
+func (p *pool) remove(i int) *worker {
+	w := p.idle[i]
+	p.idle = slices.Delete(p.idle, i, i+1)
+	p.bytes -= w.bytes
+	if w.connected {
+		p.connected--
+	}
+	return w
+}
+
+func (p *pool) retireIdle(i int, reason wire.ColdReason) { p.retire(p.remove(i), reason) }
+
+// retire lets a worker exit in the background, so that its exit handlers delay no run.
+func (p *pool) retire(w *worker, reason wire.ColdReason) {
+	p.census.remove(w.key, reason)
+	p.exiting.Go(w.exit)
 }

@@ -15,15 +15,13 @@ import (
 func TestWarmWorkersAreReused(t *testing.T) {
 	r := open(t, python.Config{})
 	j := job(t, "import os\ncount = 0\ndef execute(current_user, **kwargs):\n    global count\n    count += 1\n"+
-		"    if kwargs.get('fail'): raise ValueError\n    return [os.getpid(), count, current_user.name]\n")
+		"    return [os.getpid(), count, current_user.name]\n")
 	var a, b []any
 	completed(t, r, j, &a)
-	j.Data = jsontext.Value(`{"fail":true}`)
-	failed(t, r, j, "ValueError")
 	j.Data, j.User = nil, jsontext.Value(`{"id":"ada","name":"Ada King"}`)
 	completed(t, r, j, &b)
-	if a[0] != b[0] || b[1] != 3.0 {
-		t.Errorf("got %v, then %v, want the same worker in its third run", a, b)
+	if a[0] != b[0] || b[1] != 2.0 {
+		t.Errorf("got %v, then %v, want the same worker in its second run", a, b)
 	}
 	if b[2] != "Ada King" {
 		t.Errorf("got the user %v, want Ada King", b[2])

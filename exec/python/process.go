@@ -3,6 +3,7 @@ package python
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"sync"
@@ -27,13 +28,13 @@ type process struct {
 	once    sync.Once
 }
 
-// newProcess asks the parent to fork a worker. The output is dropped until the first run begins.
-func newProcess(p *parent, work string, limits *workerLimits, cleanUp func()) (_ *process, err error) {
+// newProcess asks the parent to fork a worker. log gets the output that belongs to no run.
+func newProcess(p *parent, work string, limits *workerLimits, log *slog.Logger, cleanUp func()) (_ *process, err error) {
 	dir, err := os.MkdirTemp(work, workerPrefix)
 	if err != nil {
 		return nil, fmt.Errorf("python: no directory for a worker: %w", err)
 	}
-	pipes, childEnds, err := openPipes()
+	pipes, childEnds, err := openPipes(log)
 	defer func() {
 		closeAll(childEnds)
 		if err != nil {
@@ -54,7 +55,7 @@ func newProcess(p *parent, work string, limits *workerLimits, cleanUp func()) (_
 				return nil, fmt.Errorf("python: a worker's directory cannot be given to the worker's user: %w", err)
 			}
 		}
-		for _, output := range childEnds[2:] { // so that code can open /dev/stdout and /dev/stderr
+		for _, output := range childEnds[2:4] { // so that code can open /dev/stdout and /dev/stderr
 			if err = output.Chown(*limits.UID, usersGroup); err != nil {
 				return nil, fmt.Errorf("python: a worker's output cannot be given to the worker's user: %w", err)
 			}
@@ -63,7 +64,7 @@ func newProcess(p *parent, work string, limits *workerLimits, cleanUp func()) (_
 	limits.Dir = dir
 	limits.Env["HOME"], limits.Env["TMPDIR"] = home, temporary
 	w := &process{dir: dir, pipes: pipes, forked: make(chan struct{}), ended: make(chan struct{}), freed: make(chan struct{}), cleanUp: cleanUp}
-	if err = p.fork(w, limits, append(childEnds[:4:4], pipes.tickets.read)); err != nil {
+	if err = p.fork(w, limits, append(childEnds[:5:5], pipes.tickets.read)); err != nil {
 		return nil, err
 	}
 	pipes.follow()

@@ -97,7 +97,7 @@ func (s *series) advance(c *call, o wire.Outcome) bool {
 	ctx, do := s.queue.Next(o)
 	*c = newCall(ctx, s.further[s.place], do)
 	s.place++
-	s.worker.proc.pipes.out.begin(c.steps.callbacks(), s.worker.mask)
+	s.worker.proc.pipes.out.begin(c.spec.FunctionName, c.steps.callbacks(), s.worker.mask)
 	s.resumeRaw()
 	return true
 }
@@ -111,7 +111,13 @@ func (s *series) resumeRaw() {
 
 // serve executes the run of c, and those that its series adds. Then c is the last of them, and the results are those of run.
 func (w *worker) serve(c *call, runsMax int) (wire.Outcome, workerState, error) {
-	w.proc.pipes.out.begin(c.steps.callbacks(), w.mask)
+	w.watchdog.runBegins()
+	defer w.watchdog.runEnds()
+
+	if c.spec.Function != w.spec.Function {
+		w.meanRun = 0
+	}
+	w.proc.pipes.out.begin(c.spec.FunctionName, c.steps.callbacks(), w.mask)
 	s := w.newSeries(c, runsMax)
 	if s.timer != nil {
 		defer s.timer.Stop()

@@ -19,7 +19,8 @@ const (
 	ColdFailure     ColdReason = "failure"     // an exception, a timeout, a cancel or a crash retired the last worker
 	ColdWait        ColdReason = "wait"        // the last worker ended at a wait inside try or with
 	ColdLeftovers   ColdReason = "leftovers"   // a run left processes, threads or open files, or changed its process for good
-	ColdChanged     ColdReason = "changed"     // an imported file has changed
+	ColdSetup       ColdReason = "setup"       // a run set variables or log handlers on which an imported module may rely
+	ColdChanged     ColdReason = "changed"     // an imported file, or another function of a shared worker, has changed
 	ColdReload      ColdReason = "reload"      // the executor was reloaded
 	ColdIdle        ColdReason = "idle"        // the last worker was idle for too long
 	ColdEvicted     ColdReason = "evicted"     // idle workers took too much memory

@@ -83,7 +83,7 @@ func misbehaviors() map[string]misbehavior {
 		"returns a datetime":                    {body: "import datetime; return {'rows': [{'when': datetime.datetime.now()}]}", kind: "ResultNotJSON", message: "result.rows[0].when"},
 		"returns 100,000 nested lists":          {body: "a = []\nfor _ in range(100000): a = [a]\nreturn a", kind: "ResultNotJSON", message: "nested"},
 		"recurses without end":                  {body: "f = lambda: f()\nf()", kind: "RecursionError", message: ""},
-		"uses too much memory":                  {body: "x = bytearray(1 << 30)", kind: "MemoryLimitExceeded", message: "536870912 bytes"},
+		"uses too much memory":                  {body: "import time; x = bytearray(1 << 30); time.sleep(1000)", kind: "MemoryLimitExceeded", message: "536870912 bytes"},
 		"raises an error with a lone surrogate": {body: "raise ValueError('\\ud800')", kind: "ValueError", message: `\ud800`},
 		"raises an error with 20 MB of text":    {body: "raise ValueError('é' * 10_000_000)", kind: "ValueError", message: "bytes cut"},
 		"raises an error whose __str__ raises":  {body: "class E(Exception):\n    def __str__(self): raise KeyError\nraise E", kind: "E", message: "no readable message"},

@@ -13,13 +13,23 @@ files            the files of a function: written, imported, the same for each r
 function         the code of a function: loaded once, called for each run
 enclosed         would the code notice an exception?
 outcome          an exception as type, message, traceback
-hints            what to do about errors that come from limits and sandboxes
+hints            what to do about errors that come from sandboxes
 capture          print and logging as messages
 restore          undoes what a run has changed in the process
-descriptors      notices files that a run has left open
+settings         a snapshot of environment, hooks, search paths and logging
+library_setup    keeps what imported modules have changed
+importing        notices imports
+origin           whose code is this: the function's, a library's or Python's?
+threads          which threads may outlive a run
+event_loop       the event loop that all runs of a worker share
+django_support   closes Django's stale connections
+spawned          valstorm.run in children of multiprocessing
+shutdown         sys.excepthook, threads and exit handlers at the end of a worker
+heap             finds objects through the garbage collector
+descriptors      notices files and connections that a run has left open
 imported         notices when imported files change
 service_signals  SIGTERM and others, which must not end a run
-limits           the memory limit of a run
+limits           backstops for the limits of memory and processes
 check            does code compile and define execute(current_user, **kwargs)?
 modules          the files that code imports
 unrepeatable     clocks and random numbers outside of steps, and a wrong or missing await

@@ -22,6 +22,7 @@ import sys
 from typing import Any
 from weakref import ref
 
+from belfry_shim import heap
 from belfry_shim.native import Native
 
 # With more objects that the garbage collector has not seen yet, it looks at them, so that the next search is short.
@@ -47,31 +48,28 @@ class Buffers:
 
     def flush(self, last: bool) -> bool:
         """Flushes everything. last says that the worker ends. Returns whether nothing is left."""
-        young = gc.get_objects(0)
+        young = heap.types(0)
         flushed = True
-        many = len(young) > YOUNG_MAX or not self._harmless.issuperset(map(type, young))
+        many = len(young) > YOUNG_MAX or not self._harmless.issuperset(young)
         if many:
-            self._search(young)
+            self._search(set(young), 0)
         if last or self.suspected or self._writers:
-            self._search(gc.get_objects())
+            self._search(set(heap.types()), None)
             self.suspected = False
             flushed = self._flush_writers()
         if many:
-            del young
             gc.collect(0)  # only now: it may close a file before it flushes the buffer around it
         if "logging.handlers" in sys.modules:
             self._flush_handlers()
         self._native.flush()
         return flushed
 
-    def _search(self, objects: list[Any]) -> None:
-        """Adds the file objects that lead to the output."""
-        kinds = set(map(type, objects))
-        files = {kind for kind in kinds if io.IOBase.__base__ in kind.__mro__}
+    def _search(self, kinds: set[type], generation: int | None) -> None:
+        """Adds the file objects that lead to the output. kinds are the types of all objects in the generation."""
+        files = heap.file_types(kinds)
         if not self._harmless:
             self._harmless = kinds - files
-        if files:
-            self._writers.update(ref(found) for found in objects if type(found) in files and self._leads(found))
+        self._writers.update(ref(found) for found in heap.instances(files, generation) if self._leads(found))
 
     def _leads(self, stream: Any) -> bool:
         """Whether text that is written to the stream is output of the run."""

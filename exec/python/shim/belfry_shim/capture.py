@@ -17,10 +17,11 @@ PART_LENGTH_MAX = 32 << 10
 
 
 class Output:
-    """The output of the current run. It drops text between runs."""
+    """The output of the current run. Text between runs, and that of background threads, goes to the executor's log."""
 
-    def __init__(self, channel):
+    def __init__(self, channel, in_background=lambda: False):
         self.channel = channel
+        self._in_background = in_background
         self.wrapped = False  # a stream was put around one of ours, and may hold text
         self._open = False  # a run goes on
         self._lock = threading.RLock()
@@ -42,7 +43,8 @@ class Output:
                 pass
             return
         with self._lock:
-            if not self._open:
+            if not self._open or self._in_background():
+                self.channel.send_background(text)
                 return
             if text.endswith(b"\n") and len(text) <= PART_LENGTH_MAX:
                 self.channel.send_lines(stream, text)
@@ -160,8 +162,8 @@ def _prints(handler):
 class Capture:
     """Installs the streams and the log handler, and gives each run its output."""
 
-    def __init__(self, channel):
-        self._output = Output(channel)
+    def __init__(self, channel, in_background):
+        self._output = Output(channel, in_background)
         self.stdout = Stream(self._output, "stdout", 1)
         self.stderr = Stream(self._output, "stderr", 2)
         self._own = (self.stdout, self.stderr)
@@ -183,8 +185,15 @@ class Capture:
     def warn(self, text):
         self._output.send("log", 2, b"WARNING belfry: %s\n" % text.encode())
 
-    def end(self, last):
-        """Flushes everything that the run has written, and drops all later text. last says that the worker ends.
+    def end(self, background):
+        """Ends the output of the run. background says that threads stay."""
+        if background and not self.stdout.write_through:
+            for stream in self._own:  # else a run would flush the unfinished line of a thread as its own
+                io.TextIOWrapper.reconfigure(stream, write_through=True)
+        self._output.end()
+
+    def flush(self, last):
+        """Flushes everything that the run has written. last says that the worker ends.
         Returns False if it must end, as text may be left that would appear in the next run."""
         try:
             if (sys.stdout, sys.stderr) != self._own or (sys.__stdout__, sys.__stderr__) != self._own:
@@ -199,7 +208,6 @@ class Capture:
             if stream.__dict__ != self._attributes:  # such as a `write` that adds a prefix
                 stream.__dict__.clear()
                 stream.__dict__.update(self._attributes)
-        self._output.end()
         return flushed
 
     def _flush_replaced(self):

@@ -1,4 +1,5 @@
-"""The messages between the runtime and a worker: lines of JSON over two file descriptors. A third has tickets.
+"""The messages between the runtime and a worker: lines of JSON over two file descriptors. A third has tickets, and a
+fourth takes the output that belongs to no run.
 
     to the worker      {"runs": [an Own of exec/wire, …], "spec", "deadline"}     see request in message.go
                        {"check": {"name", "code"}}
@@ -13,9 +14,12 @@
                        {"live": true}                     the stored steps are passed, so output counts again
                        {"checked": {"error": null or {"message", "line", "column"}}}
                        {"done": an Outcome of exec/wire, "warm": whether it can serve another run,
+                        "retired": why not, "connected": whether it keeps a connection to a server,
                         "began", "ended": in nanoseconds, "next": whether it begins the next of the runs now,
                         "stderr": the last line of a failed program, if the code has captured it}
-                       {"done": {}, "outdated": true}     the run has not begun, as imported files have changed
+                       {"done": {}, "outdated": true, "retired"}    the run has not begun, and needs another worker
+
+After an answer without "warm", or when the runtime closes the channel, the worker exits. Until then it may send output.
 """
 
 import mmap
@@ -29,7 +33,8 @@ from valstorm._json import compact, decode
 
 MADV_WIPEONFORK = 18  # of Linux; the module mmap has no name for it
 LINE_MARKS = {"stdout": b"1", "stderr": b"2", "log": b"3"}
-_RESULT = b'{"warm":true,"next":%b,"began":%d,"ended":%d,"done":{"result":%b}}\n'
+_RESULT = b'{"warm":true,"next":%b,"connected":%b,"began":%d,"ended":%d,"done":{"result":%b}}\n'
+_JSON = (b"false", b"true")
 _EMPTY = bytes(4)  # how FIONREAD says 0
 
 
@@ -50,8 +55,8 @@ class Channel:
     """The worker's end of the channel. It is closed in forked children, so only the worker itself uses it.
     `send` may be called from any thread."""
 
-    def __init__(self, requests, responses, tickets):
-        self._fds = (requests, responses, tickets)
+    def __init__(self, requests, responses, tickets, background):
+        self._fds = (requests, responses, tickets, background)
         os.set_blocking(tickets, False)
         self._requests = open(requests, "rb", closefd=False)
         self._ours = _unforked()
@@ -73,9 +78,9 @@ class Channel:
             text = b'%s,"%s":%s}}' % (text[:-2], *raw)
         self._write(text + b"\n")
 
-    def send_result(self, result, began, ended, goes_on):
+    def send_result(self, result, began, ended, goes_on, connected):
         """Is a faster `send` for the usual end of a run: it has a result, and the worker stays warm."""
-        self._write(_RESULT % (b"true" if goes_on else b"false", began, ended, result))
+        self._write(_RESULT % (_JSON[goes_on], _JSON[connected], began, ended, result))
 
     def take_ticket(self):
         """Whether the next run of the request may begin: see series.go. It may not while output waits in the pipes 1 or 2."""
@@ -92,6 +97,18 @@ class Channel:
         if text.find(b"\n") < len(text) - 1:
             text = text[:-1].replace(b"\n", b"\n" + mark) + b"\n"
         self._write(mark + text)
+
+    def send_background(self, text):
+        """Sends output to the executor's log. The runtime reads this pipe between runs, too."""
+        try:
+            while text:
+                text = text[os.write(self._fds[3], text):]
+        except OSError:
+            pass  # the code has closed the descriptor
+
+    def is_ours(self):
+        """Whether this process is the worker, and not a fork of it."""
+        return self.open and bool(self._ours())
 
     def _write(self, line):
         """Writes one or more lines. The process ends if it cannot write, as nothing else is left to do. It also ends if

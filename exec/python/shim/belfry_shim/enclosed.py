@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import gc
 import sys
 from opcode import opmap
 from types import CodeType, FrameType, GeneratorType
 
+from belfry_shim import heap
 from belfry_shim.outcome import _OURS
 
 # Before Python 3.11, these begin a try or a with.
@@ -29,8 +29,8 @@ def enclosed() -> bool:
 def _generator_handles() -> bool:
     """Whether a generator has yielded within a try or a with. It is on no stack, and Python closes it when the loop
     over it is left."""
-    for found in gc.get_objects():
-        if type(found) is GeneratorType and found.gi_frame and _handles(found.gi_code, found.gi_frame.f_lasti):
+    for found in heap.instances({GeneratorType}):
+        if found.gi_frame and _handles(found.gi_code, found.gi_frame.f_lasti):
             return True
     return False
 

@@ -21,6 +21,8 @@ class Files:
     """Writes texts below a directory, read-only, and lets Python import them before all other modules."""
 
     def __init__(self, directory: str, texts: dict[str, str]) -> None:
+        self._directory = directory
+        self._texts = texts
         self._paths = _write(directory, texts)
         # Modes do not bind root, and a run may change them. Otherwise only a program that a run starts can change the
         # files, so a look now and then is enough, and quick runs do not pay for each file.
@@ -49,6 +51,12 @@ class Files:
         sys.path_hooks.insert(0, finder)
         sys.path.insert(0, directory)
 
+    def add(self, name: str, text: str) -> None:
+        """Adds a file at the top level."""
+        os.chmod(self._directory, 0o755)
+        self._texts[name] = text
+        self._paths |= _write(self._directory, {name: text})
+
     def intact(self) -> bool:
         """Whether the files are as they were written."""
         at = monotonic()
@@ -64,7 +72,7 @@ class Files:
         return same
 
 
-def _write(directory: str, texts: dict[str, str]) -> list[str]:
+def _write(directory: str, texts: dict[str, str]) -> set[str]:
     """Returns the paths of all files and folders."""
     paths = [os.path.join(directory, name) for name in texts]
     for folder in {os.path.dirname(path) for path in paths}:
@@ -78,4 +86,4 @@ def _write(directory: str, texts: dict[str, str]) -> list[str]:
         os.chmod(folder, 0o555)
     for path in paths:
         os.utime(path, (DATE, DATE))
-    return paths
+    return set(paths)

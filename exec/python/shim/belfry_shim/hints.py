@@ -1,4 +1,4 @@
-"""Adds advice to errors that may come from the limits or the sandbox of a run."""
+"""Adds advice to errors that may come from the sandbox of a run. limit_errors.go names its limits."""
 
 import errno
 import os
@@ -13,11 +13,7 @@ _CHAIN_MAX = 10
 
 
 class Hints:
-    def __init__(self, processes, files, level="none", directory="/", writable=(), file_size=0, readable=(), packages=""):
-        self.processes = processes
-        self.files = files
-        self.file_size = file_size
-        self.memory = 0
+    def __init__(self, level="none", directory="/", writable=(), readable=(), packages=""):
         self._restricted = level in ("restricted", "isolated")
         self._isolated = level == "isolated"
         self._writable = (directory, *writable)
@@ -32,15 +28,6 @@ class Hints:
             return "this was the last attempt that `retry` allows, raise its max_attempts"
         if self._packages and isinstance(error, ModuleNotFoundError):
             return "add your own module to `include`, or a package to `dependencies`: the function has no others"
-        number = error.errno if isinstance(error, OSError) else 0
-        if number == errno.EAGAIN and isinstance(error, BlockingIOError) or (
-            isinstance(error, RuntimeError) and str(error).startswith("can't start new thread")
-        ):
-            return "a run may have %d processes and threads" % self.processes
-        if number in (errno.EMFILE, errno.ENFILE):
-            return "a run may have %d files open" % self.files
-        if number == errno.EFBIG and self.file_size:
-            return "the function's file_size_limit is %d bytes" % self.file_size
         causes = list(_chain(error))
         for cause in causes:
             if isinstance(cause, KeyError) and _of_environ(cause):

@@ -71,4 +71,9 @@ class Native:
 def _function(library: ctypes.CDLL, name: str, of: str | None) -> Callable[[], object]:
     function = library[name]
     function.argtypes, function.restype = (ctypes.c_void_p,), None
-    return partial(function, None if of is None else ctypes.addressof(ctypes.c_char.in_dll(library, of)))
+    if of is None:
+        return partial(function, None)
+
+    # Before GCC 13, a stream is all zeros until a library that includes <iostream> constructs it. A flush would crash.
+    stream = ctypes.c_void_p.in_dll(library, of)
+    return lambda: stream.value and function(ctypes.addressof(stream))

@@ -22,7 +22,7 @@ def describe(error, filename, hints):
     if message is None:
         message = "the exception has no readable message"
     if isinstance(error, MemoryError):
-        kind, message = "MemoryLimitExceeded", "the run needs more memory than its %d bytes" % hints.memory
+        kind = "MemoryLimitExceeded"  # the runtime words the message
     hint = _try(lambda: hints.hint(error))
     if hint:
         message = "%s: %s" % (message, hint)

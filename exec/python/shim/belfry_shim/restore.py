@@ -3,36 +3,26 @@
 `keep` remembers the state of the process once the module of the function has loaded. `restore` restores
 it after each run. Functions such as os.chdir are wrapped to note their calls, so that the state behind
 them is restored only after runs that have called them. If a change cannot be undone, the worker ends.
+library_setup.py adds the changes that imports make later.
 """
 
-import _locale
 import _signal
 import _thread
-import asyncio
-import builtins
 import decimal
-import gc
-import locale
 import logging
 import os
 import random
 import resource
 import shutil
 import signal
-import socket
 import sys
-import tempfile
-import threading
 import time
-import warnings
-from functools import partial, wraps
-from itertools import repeat
-from operator import is_
-from _signal import getsignal, set_wakeup_fd
+from functools import wraps
+from typing import Any
+from _signal import set_wakeup_fd
 
 from belfry_shim.descriptors import Descriptors
-
-threads = _thread._count  # returns the number of threads besides the main one
+from belfry_shim.settings import Settings
 
 # Functions whose effects can be undone.
 _RESTORED = (
@@ -48,35 +38,6 @@ _LASTING = (
     (_thread, ("start_new_thread", "start_new")),  # returns before the thread is counted
 )
 _TIMERS = (signal.ITIMER_REAL, signal.ITIMER_VIRTUAL, signal.ITIMER_PROF)
-_SIGNALS = sorted(signal.valid_signals())[:31]
-
-# Settings of the interpreter: for each, the function that reads it and the one that sets it.
-_SETTINGS = (
-    (socket.getdefaulttimeout, socket.setdefaulttimeout),
-    (partial(_locale.setlocale, locale.LC_ALL, None), partial(locale.setlocale, locale.LC_ALL)),
-    (partial(getattr, logging.root.manager, "disable"), logging.disable),
-    (gc.isenabled, lambda was: gc.enable() if was else gc.disable()),
-    (gc.get_threshold, lambda was: gc.set_threshold(*was)),
-    (sys.getrecursionlimit, sys.setrecursionlimit),
-    (sys.getswitchinterval, sys.setswitchinterval),
-    (sys.gettrace, sys.settrace),
-    (sys.getprofile, sys.setprofile),
-)
-_READERS = tuple(get for get, _ in _SETTINGS)
-
-# Attributes that code may replace.
-_NAMES = (
-    (sys, ("stdin", "path", "meta_path", "path_hooks", "excepthook", "displayhook", "dont_write_bytecode")),
-    (os, ("environ",)),
-    (tempfile, ("tempdir",)),
-    (warnings, ("filters", "showwarning")),
-    (logging, ("_logRecordFactory", "_warnings_showwarning")),
-    (logging.root, ("level", "handlers")),
-    (builtins, ("print", "open", "input")),
-    (asyncio.events, ("_event_loop_policy",)),
-    (threading, ("excepthook",)),
-)
-_OWNERS, _ATTRIBUTES = zip(*((of, name) for of, names in _NAMES for name in names))
 
 # The kernel dates changes of directories by a clock that advances in ticks. Two changes within this many
 # nanoseconds may have the same time.
@@ -106,12 +67,13 @@ class Noted:
 class Process:
     """Notes which functions the code calls, and restores the process after each run."""
 
+    state: Any = None  # set by keep
+
     def __init__(self):
         self._noted = set()  # names of the functions in _RESTORED that the run has called
         self._lasting = set()  # the same for _LASTING
         self._home = os.getcwd()  # the working directory in which runs begin
         self._temporary = os.environ["TMPDIR"]
-        self._state = None  # set by keep
         for functions, notes in ((_RESTORED, self._noted), (_LASTING, self._lasting)):
             for module, names in functions:
                 for name in names:
@@ -124,10 +86,15 @@ class Process:
             for name in names:
                 setattr(kind, name, _noted_method(self._noted, getattr(kind, name)))
 
+    def seed(self):
+        """Returns the state of `random` if the module that has just loaded has seeded it, or None."""
+        return random.getstate() if self._noted & {"seed", "setstate"} else None
+
     def keep(self):
-        """Remembers the state. If that fails, the worker ends after its first run."""
+        """Remembers the state. If that fails, the worker ends after this run."""
+        self.state = None
         try:
-            self._state = _State(self._home, self._temporary, self._noted)
+            self.state = _State(self._home, self._temporary)
             self._noted &= {"set_wakeup_fd"}  # an event loop of the module has called it: the first run undoes that
             self._lasting.clear()
         except Exception:  # the module has replaced something that _State uses
@@ -140,36 +107,25 @@ class Process:
                 signal.setitimer(timer, 0)
 
     def restore(self):
-        """Restores the state. Returns False if that is not possible. Never raises."""
-        try:
-            return self._state is not None and not threads() and not self._lasting and self._state.restore(self._noted)
-        except BaseException:  # the code has replaced something that _State uses
-            return False
+        """Restores the state. Returns False if that is not possible."""
+        return self.state is not None and not self._lasting and self.state.restore(self._noted)
 
 
 class _State:
     """The state of the process once the module of the function has loaded."""
 
-    def __init__(self, home, temporary, noted):
-        self._random = random.getstate() if noted & {"seed", "setstate"} else None
+    def __init__(self, home, temporary):
         self._dir = os.getcwd()
         self._umask = os.umask(0o077)
         os.umask(self._umask)
         self._mask = signal.pthread_sigmask(signal.SIG_BLOCK, ())
         self._timers = any(signal.getitimer(timer)[0] for timer in _TIMERS)
-        self._signals = list(map(getsignal, _SIGNALS))
-        self._settings = [get() for get in _READERS]
-        self._names = list(map(getattr, _OWNERS, _ATTRIBUTES, repeat(None)))
-        self._lists = [sys.path, sys.meta_path, sys.path_hooks, warnings.filters, logging.root.handlers]
-        self._contents = [held[:] for held in self._lists]
-        self._environ = dict(os.environ._data)
-        self._loggers = _loggers()
+        self.settings = Settings()
         self._decimal = decimal.getcontext().copy()
-        self._loop = _loop()
         # Includes directories that the module has made. Relative paths are faster.
         path_of = os.path.relpath if self._dir == home else str
-        self._directories = [_Directory(path_of(at), at) for top in (home, temporary) for at, _, _ in os.walk(top)]
-        self._descriptors = Descriptors()
+        self.directories = [_Directory(path_of(at), at) for top in (home, temporary) for at, _, _ in os.walk(top)]
+        self.descriptors = Descriptors()
 
     def restore(self, noted):
         """Restores the state after a run that has called the noted functions. Returns False if that is not possible."""
@@ -177,63 +133,26 @@ class _State:
             return False
         if noted:
             self._undo(noted)
-        elif self._random is not None:
-            random.setstate(self._random)
-        if not self._unchanged():
-            self._put_back()
+        self.settings.restore()
         if "faulthandler" in sys.modules:
             sys.modules["faulthandler"].cancel_dump_traceback_later()
         decimal.setcontext(self._decimal.copy())
         if "numpy.random" in sys.modules:
             sys.modules["numpy.random"].seed()
-        if self._loop is not None:
-            vars(asyncio.events._event_loop_policy._local).update(self._loop)
-            if self._loop.get("_loop") is not None and self._loop["_loop"].is_closed():
-                return False
-        return all(map(_Directory.restore, self._directories)) and self._descriptors.few_are_open()
-
-    def _unchanged(self):
-        """Whether `_put_back` has nothing to do, as after most runs."""
-        return (
-            all(map(is_, map(getattr, _OWNERS, _ATTRIBUTES, repeat(None)), self._names))
-            and ([get() for get in _READERS], self._lists, os.environ._data) == (self._settings, self._contents, self._environ)
-        )
-
-    def _put_back(self):
-        for (get, put), was in zip(_SETTINGS, self._settings):
-            if get() != was:
-                put(was)
-        for of, name, was in zip(_OWNERS, _ATTRIBUTES, self._names):
-            if getattr(of, name, None) is not was:
-                setattr(of, name, was)
-        for held, was in zip(self._lists, self._contents):
-            if held != was:
-                if held is warnings.filters:
-                    warnings.resetwarnings()  # makes the module forget what it has derived from the filters
-                held[:] = was
-        if os.environ._data != self._environ:  # _data is a dict, so comparing it is fast
-            for name in list(os.environ):
-                del os.environ[name]
-            for name, was in self._environ.items():
-                os.environ[os.fsdecode(name)] = os.fsdecode(was)
-            time.tzset()
+        return all(map(_Directory.restore, self.directories)) and self.descriptors.few_are_open()
 
     def _undo(self, noted):
         if "logging" in noted:
-            _configure(_loggers(), self._loggers)
+            self.settings.restore_logging()
         os.chdir(self._dir)
         os.umask(self._umask)
         if "set_blocking" in noted:
             for fd in (1, 2):
                 os.set_blocking(fd, True)  # programs lose output if it is not
         set_wakeup_fd(-1)
-        for number, was in zip(_SIGNALS, self._signals):
-            if getsignal(number) != was:
-                signal.signal(number, was)
+        self.settings.restore_signals()
         signal.pthread_sigmask(signal.SIG_SETMASK, self._mask)
-        if self._random is not None:
-            random.setstate(self._random)
-        elif "seed" in noted or "setstate" in noted:
+        if "seed" in noted or "setstate" in noted:
             random.seed()
         noted.clear()
 
@@ -243,8 +162,8 @@ class _Directory:
 
     def __init__(self, here, path):
         self._here = here  # its path from the working directory in which runs begin
-        self._path = path
-        self._files = set(os.listdir(path))
+        self.path = path
+        self.files = set(os.listdir(path))
         self._mode = os.stat(path).st_mode
         self._changed = None
 
@@ -252,20 +171,20 @@ class _Directory:
         """Removes the files that the run has added. Returns False if it has removed any."""
         now = os.stat(self._here)
         if now.st_mode != self._mode:
-            os.chmod(self._path, self._mode)
+            os.chmod(self.path, self._mode)
         if now.st_mtime_ns == self._changed:
             return True
-        found = set(os.listdir(self._path))
-        for name in found - self._files:
-            path = os.path.join(self._path, name)
+        found = set(os.listdir(self.path))
+        for name in found - self.files:
+            path = os.path.join(self.path, name)
             if os.path.isdir(path) and not os.path.islink(path):
                 shutil.rmtree(path)
             else:
                 os.unlink(path)
         _forget_temporary()
-        changed = os.stat(self._path).st_mtime_ns
+        changed = os.stat(self.path).st_mtime_ns
         self._changed = changed if changed < time.time_ns() - _TICK else None
-        return found >= self._files
+        return found >= self.files
 
 
 def _forget_temporary():
@@ -273,7 +192,10 @@ def _forget_temporary():
     process = sys.modules.get("multiprocessing.process")
     config = getattr(process and process.current_process(), "_config", {})
     if not os.path.isdir(config.get("tempdir") or "."):
-        del config["tempdir"]
+        removed = config.pop("tempdir")
+        for finalizer in list(sys.modules["multiprocessing.util"]._finalizer_registry.values()):
+            if any(argument is removed for argument in finalizer._args):  # it would fail at the exit
+                finalizer.cancel()
 
 
 def _noted_method(notes, method):
@@ -283,39 +205,3 @@ def _noted_method(notes, method):
         return method(self, *args, **kwargs)
 
     return noted
-
-
-def _loop():
-    """Returns asyncio's record of the current event loop, in case the module has made one for its runs."""
-    policy = getattr(asyncio.events, "_event_loop_policy", None)
-    return None if policy is None else dict(vars(policy._local))
-
-
-def _loggers():
-    """Returns the configuration of each logger, by name."""
-    found = {None: _logger(logging.root)}
-    for name, logger in logging.root.manager.loggerDict.items():
-        if isinstance(logger, logging.Logger):
-            found[name] = _logger(logger)
-    return found
-
-
-def _logger(logger):
-    handlers = [(handler, handler.level, handler.formatter, handler.filters[:]) for handler in logger.handlers]
-    return logger.level, logger.propagate, logger.disabled, handlers, logger.filters[:]
-
-
-def _configure(found, loggers):
-    """Restores the configuration of loggers. Loggers that the run has created are reset."""
-    for name, now in found.items():
-        # Libraries give their loggers a NullHandler, which stays.
-        nothing = [handler for handler in now[3] if isinstance(handler[0], logging.NullHandler)]
-        was = loggers.get(name, (logging.NOTSET, True, False, nothing, []))
-        if now == was:
-            continue
-        logger = logging.getLogger(name)
-        level, logger.propagate, logger.disabled, handlers, logger.filters[:] = was
-        logger.setLevel(level)
-        logger.handlers[:] = [handler for handler, _, _, _ in handlers]
-        for handler, level, formatter, filters in handlers:
-            handler.level, handler.formatter, handler.filters[:] = level, formatter, filters

@@ -20,7 +20,7 @@ import stat
 import struct
 import sys
 
-from belfry_shim import mounts, paths, user
+from belfry_shim import limits, mounts, paths, user
 from belfry_shim.libc import ctypes, libc as _libc, reason
 
 LEVELS = ("none", "process", "restricted", "isolated")
@@ -95,6 +95,7 @@ class Sandbox:
         """Puts this process into a level, which it cannot leave. Raises OSError if that fails."""
         rank = LEVELS.index(level)
         os.setsid()
+        limits.prefer_for_oom_kill()
         if rank > 1:
             self._mount(level, dir, uid, env.get("HOME"))
         os.chdir(env.get("HOME", dir))
@@ -114,8 +115,8 @@ class Sandbox:
         if rank > 1 and uid is not None:
             self._become(uid)
         if uid is None:
-            processes += _processes_of(os.getuid())
-        resource.setrlimit(resource.RLIMIT_NPROC, (processes, processes))
+            processes += _processes_of(os.getuid()) + limits.OTHER_PROCESSES
+        limits.lower(resource.RLIMIT_NPROC, processes)
         _tie_to_parent()
         _prctl(PR_SET_NO_NEW_PRIVS, 1)
         if rank > 1:

@@ -16,6 +16,9 @@ class Sink:
     def send_lines(self, stream, text):
         self.sent.append((stream, text.decode()))
 
+    def send_background(self, text):
+        self.sent.append(("background", text.decode()))
+
     def text(self):
         return "".join(text for _, text in self.sent)
 
@@ -44,10 +47,10 @@ class Streams(unittest.TestCase):
         self.assertEqual(self.sink.text(), text)
         self.assertEqual(len(self.sink.sent), 4)
 
-    def test_between_runs_nothing_is_sent(self):
+    def test_text_between_runs_belongs_to_no_run(self):
         self.output.end()
         print("a", file=self.stream)
-        self.assertEqual(self.sink.sent, [])
+        self.assertEqual(self.sink.sent, [("background", "a\n")])
 
     def test_only_text_is_written(self):
         with self.assertRaises(TypeError):

@@ -10,7 +10,7 @@ class Messages(unittest.TestCase):
     def setUp(self):
         requests, self.to_worker = os.pipe()
         self.from_worker, responses = os.pipe()
-        self.channel = Channel(requests, responses, os.pipe()[0])
+        self.channel = Channel(requests, responses, os.pipe()[0], os.pipe()[1])
 
     def test_they_arrive_one_by_one_or_together(self):
         os.write(self.to_worker, b'{"a":1}\n')

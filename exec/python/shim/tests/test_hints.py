@@ -19,7 +19,7 @@ def caused(error, by):
 
 class AHint(unittest.TestCase):
     def hint(self, error, level="restricted"):
-        return Hints(64, 256, level, "/var/runs/w1", ("/srv/out",), readable=("/srv/shared",)).hint(error)
+        return Hints(level, "/var/runs/w1", ("/srv/out",), readable=("/srv/shared",)).hint(error)
 
     def test_it_names_the_directory_that_can_be_allowed(self):
         for error in (

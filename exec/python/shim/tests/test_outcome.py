@@ -16,7 +16,7 @@ def raised(function, *args):
 
 
 def described(error, filename):
-    return outcome.describe(error, filename, Hints(64, 256))
+    return outcome.describe(error, filename, Hints())
 
 
 class Encode(unittest.TestCase):

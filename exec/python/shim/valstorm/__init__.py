@@ -7,9 +7,11 @@
     from valstorm import Snooze       # raise it to come back later, without a failure
     from valstorm import step, sleep, wait_for, call, call_each, now  # work that lasts
     from valstorm import aio          # the same calls for await
+    from valstorm import before_run, after_run  # hooks around each attempt
 """
 
 from valstorm import aio  # noqa: F401
+from valstorm._hooks import after_run, before_run  # noqa: F401
 from valstorm._retry import Fail, Retry, Snooze  # noqa: F401
 from valstorm._run import run  # noqa: F401
 from valstorm._schedule import Scheduled, ScheduleRefused, scheduler as _scheduler  # noqa: F401

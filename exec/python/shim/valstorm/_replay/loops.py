@@ -14,15 +14,24 @@ from valstorm._stop import Stopped
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from types import FrameType
-    from typing import Any, Awaitable
+    from typing import Any, Awaitable, Callable
 
 
 class Loops:
     """The steps of an attempt share one loop, since a client belongs to the loop in which it has connected. Only steps
-    that threads do at the same time get further ones."""
+    that threads do at the same time get further ones. A worker passes `make` and `end` to keep them for later runs."""
 
-    def __init__(self) -> None:
+    def __init__(
+        self,
+        make: Callable[[], asyncio.AbstractEventLoop] | None = None,
+        end: Callable[[asyncio.AbstractEventLoop], None] | None = None,
+    ) -> None:
         self.all: list[tuple[asyncio.AbstractEventLoop, threading.Lock]] = []
+        self._make = make or asyncio.new_event_loop
+        self._end = end or _close
+
+    def add(self) -> None:
+        self.all.append((self._make(), threading.Lock()))
 
     def finish(self, value: Awaitable[Any]) -> Any:
         """Awaits a value. Within an async execute, this thread's loop stands still, so another thread does that."""
@@ -39,18 +48,23 @@ class Loops:
         """Ends the tasks that steps have left, as asyncio.run does. Never raises."""
         for loop, busy in self.all:
             if busy.acquire(blocking=False):
-                _close(loop)
+                self._end(loop)
+                busy.release()
+
+    def _acquire(self) -> tuple[asyncio.AbstractEventLoop, threading.Lock]:
+        """Takes the first free loop. The code may have closed one, or run it itself."""
+        while True:
+            for loop, busy in self.all:
+                if not loop.is_closed() and not loop.is_running() and busy.acquire(blocking=False):
+                    return loop, busy
+            self.add()
 
     def _run(self, value: Awaitable[Any]) -> Any:
-        free = next((entry for entry in self.all if entry[1].acquire(blocking=False)), None)
-        loop, busy = free or (asyncio.new_event_loop(), threading.Lock())
-        if not free:
-            busy.acquire()
-            self.all.append((loop, busy))
+        loop, busy = self._acquire()
         try:
             return loop.run_until_complete(value)
         except Stopped:  # it has interrupted the loop, and the step's code must hear of it
-            _close(loop)
+            self._end(loop)
             raise
         finally:
             busy.release()

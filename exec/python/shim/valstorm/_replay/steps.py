@@ -64,7 +64,6 @@ class Attempt:
         self.names: dict[str, int] = {}
         self.working: set[Work] = set()
         self.ending: Message | None = None
-        self.loops = Loops()
 
     def next_stored(self) -> Message | None:
         """The step of the main thread that comes next."""
@@ -101,8 +100,9 @@ class Work:
 class Steps:
     """Serves the calls of valstorm._steps, from any thread. A run without steps costs nothing here."""
 
-    def __init__(self, worker: Worker) -> None:
+    def __init__(self, worker: Worker, loops: Loops | None = None) -> None:
         self.worker = worker
+        self.loops = loops or Loops()
         self.thread = threading.get_ident()  # the main thread of the run: it calls execute
         self.lock = threading.Condition()
         self.attempt: Attempt | None = None  # None until the code uses steps
@@ -129,7 +129,7 @@ class Steps:
             if not work.stored:
                 with work:
                     value = do()
-                    work.value = attempt.loops.finish(value) if hasattr(value, "__await__") else value
+                    work.value = self.loops.finish(value) if hasattr(value, "__await__") else value
             return work.stored
         except Leave:
             self._leave(attempt)
@@ -176,7 +176,7 @@ class Steps:
     def end(self, returned: bool) -> Message | None:
         """Forgets the attempt. Returns how it ends, if that is not by the code's own result or exception."""
         if self.attempt is not None:
-            self.attempt.loops.close()
+            self.loops.close()
         attempt, self.attempt, self.task = self.attempt, None, None
         if attempt is None and returned and "steps" in self.worker.spec:
             attempt = Attempt(self.worker.spec)

@@ -1,0 +1,87 @@
+"""Functions that a worker calls before and after each attempt."""
+
+from __future__ import annotations
+
+import sys
+import traceback
+from typing import Any, Awaitable, Callable, NamedTuple, TypeVar
+
+Hook = TypeVar("Hook", bound=Callable[[], object])
+
+FUNCTION_MODULE = "belfry_function"  # the name of a function's module begins with this
+
+
+class Registration(NamedTuple):
+    when: str  # "before" or "after"
+    hook: Callable[[], Any]
+    module: str  # the function's module that registered the hook; "" if an imported module did
+
+
+registered: list[Registration] = []
+
+
+def before_run(hook: Hook) -> Hook:
+    """Calls `hook()` before each attempt. An exception fails the attempt, and execute is not called."""
+    _register("before", hook)
+    return hook
+
+
+def after_run(hook: Hook) -> Hook:
+    """Calls `hook()` after each attempt, like a `finally` around execute. The last registered hook runs first."""
+    _register("after", hook)
+    return hook
+
+
+def _register(when: str, hook: Callable[[], object]) -> None:
+    if not callable(hook):
+        raise TypeError("%s_run needs a function, not %s: pass it without calling it" % (when, type(hook).__name__))
+
+    caller = str(sys._getframe(2).f_globals.get("__name__"))
+    registration = Registration(when, hook, caller if caller.startswith(FUNCTION_MODULE) else "")
+    if registration not in registered:
+        registered.append(registration)
+
+
+class Hooks:
+    """Calls the hooks around one attempt. `module` is the name of the function's module; `finish` awaits a value."""
+
+    def __init__(self, module: str, finish: Callable[[Awaitable[Any]], Any]) -> None:
+        self._module = module
+        self._finish = finish
+        self._earlier = len(registered)
+        self._ended = False
+
+    def before(self) -> None:
+        for hook in self._hooks("before") if registered else ():
+            self._call(hook)
+
+    def after(self, returned: bool) -> list[Exception]:
+        """Calls all hooks, once. If execute has returned, it raises the first exception of a hook. Otherwise the
+        attempt keeps its own ending, and the exceptions are printed and returned."""
+        if self._ended or not registered:
+            return []
+        self._ended = True
+
+        errors = []
+        for hook in reversed(self._hooks("after")):
+            try:
+                self._call(hook)
+            except Exception as error:
+                if errors or not returned:
+                    traceback.print_exc(chain=False)
+                errors.append(error)
+
+        # The next call of execute registers its hooks again.
+        registered[self._earlier:] = [new for new in registered[self._earlier:] if not new.module]
+
+        if errors and returned:
+            raise errors[0]
+        return errors
+
+    def _hooks(self, when: str) -> list[Callable[[], Any]]:
+        return [found.hook for found in registered if found.when == when and found.module in ("", self._module)]
+
+    def _call(self, hook: Callable[[], Any]) -> None:
+        value = hook()
+        if hasattr(value, "__await__"):
+            self._finish(value)

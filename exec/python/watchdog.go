@@ -1,0 +1,95 @@
+package python
+
+import (
+	"sync/atomic"
+	"time"
+
+	"github.com/belfryhq/belfry/exec/wire"
+)
+
+const (
+	// growthPerMS is about how fast a process can fill memory, in bytes. The next look comes before it could pass its limit.
+	growthPerMS = 2 << 20
+	// lookMin and lookMax bound the pause between two looks at a busy worker.
+	lookMin = 10 * time.Millisecond
+	lookMax = 250 * time.Millisecond
+	// lookIdle is the pause for an idle worker, in which only background threads work.
+	lookIdle = 5 * time.Second
+)
+
+// watchdog kills a worker whose processes together exceed memory_limit or process_limit. Control groups would need rights that
+// most executors do not have, and the kernel's limits count other things: reserved memory, and all processes of a user.
+type watchdog struct {
+	proc      *process
+	memory    int64 // 0: no limit
+	processes int   // 0: no limit, or the kernel enforces it
+
+	busy     atomic.Bool
+	woken    chan struct{}              // gets a value when a run begins
+	exceeded atomic.Pointer[wire.Error] // set before the kill
+}
+
+// startWatchdog watches a process until it has ended.
+func startWatchdog(proc *process, memory int64, processes int) *watchdog {
+	d := &watchdog{proc: proc, memory: memory, processes: processes, woken: make(chan struct{}, 1)}
+	if memory > 0 || processes > 0 {
+		go d.watch()
+	}
+	return d
+}
+
+func (d *watchdog) runBegins() {
+	d.busy.Store(true)
+	select {
+	case d.woken <- struct{}{}:
+	default:
+	}
+}
+
+func (d *watchdog) runEnds() { d.busy.Store(false) }
+
+func (d *watchdog) watch() {
+	pause := d.pauseAt(0)
+	for d.wait(pause) {
+		tree := treeOf(d.proc.id(), d.processes)
+		used := tree.resident
+		pause = d.pauseAt(used)
+
+		if d.memory > 0 && used > d.memory {
+			began := time.Now()
+			used = tree.proportional()
+			pause = max(d.pauseAt(used), 10*time.Since(began)) // that walks all their pages
+		}
+
+		switch {
+		case d.processes > 0 && tree.threads > d.processes:
+			d.kill(errorProcesses, processLimitText(d.processes))
+		case d.memory > 0 && used > d.memory:
+			d.kill(errorMemory, memoryLimitText(d.memory))
+		}
+	}
+}
+
+// wait returns when the next look is due. It returns false once the process has ended.
+func (d *watchdog) wait(pause time.Duration) bool {
+	if !d.busy.Load() {
+		select {
+		case <-d.woken:
+		case <-d.proc.ended:
+		case <-time.After(lookIdle):
+		}
+	}
+	return !within(pause, d.proc.ended)
+}
+
+func (d *watchdog) pauseAt(used int64) time.Duration {
+	if d.memory == 0 {
+		return lookMax
+	}
+	return min(max(milliseconds((d.memory-used)/growthPerMS), lookMin), lookMax)
+}
+
+func (d *watchdog) kill(kind, message string) {
+	d.exceeded.CompareAndSwap(nil, &wire.Error{Type: kind, Message: message})
+	d.proc.kill()
+}
