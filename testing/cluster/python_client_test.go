@@ -104,3 +104,9 @@ func TestPythonClientsCheckTheCertificate(t *testing.T) {
 	cmd.Env = append(cmd.Env, "BELFRY_HTTP=https://"+p.HTTP, "BELFRY_TOKEN="+p.Token(api.Admin))
 	prints(t, cmd, "admin admin admin admin invalid invalid invalid invalid unauthorized unauthorized invalid invalid ")
 }
+
+func TestOneClientEnqueuesFromThreadsAndForkedProcesses(t *testing.T) {
+	t.Parallel()
+	p := start(cluster.New(t))
+	prints(t, withWheel(t, p, "testdata/enqueue.py"), "['admin', {'name': 1}]\n['ada', {}]\n[True, True, True] 62\n1\n")
+}
