@@ -25,6 +25,7 @@ func applyVerb() verb {
 	return verb{
 		name: "apply", usage: "make Belfry agree with the files of a project", argument: "DIR",
 		notes: `DIR holds belfry.toml, with project = "NAME" and tables such as [[trigger]]. A .py file with [tool.belfry] is a function.
+In belfry.toml, [defaults] has settings for all functions, source_root names the folder of your packages, and exclude leaves files out.
 Apply checks everything first, and stores nothing if a file has a fault. If it is interrupted, run it again.
 Changes that people made by hand stay, unless the file has changed the same field: then apply refuses. A pause always stays.`,
 		example: "belfry apply . --dry-run\nbelfry apply .\nbelfry apply . --prune",
@@ -42,6 +43,8 @@ func apply(ctx context.Context, s *session) error {
 	if err != nil {
 		return s.reportFaults(err, "nothing was stored")
 	}
+	warnOfIgnored(s.term, p.IgnoredByGit(ctx))
+
 	belfry, err := s.conn.client(ctx)
 	if err != nil {
 		return err
@@ -67,6 +70,20 @@ func apply(ctx context.Context, s *session) error {
 		s.term.note(unfinished)
 	}
 	return s.reportFaults(err, unfinished)
+}
+
+// warnOfIgnored names the files that git ignores, since the log keeps each version of a function.
+func warnOfIgnored(term *terminal, files []string) {
+	const shownMax = 10
+	if len(files) == 0 {
+		return
+	}
+
+	names := strings.Join(files[:min(len(files), shownMax)], ", ")
+	if len(files) > shownMax {
+		names += fmt.Sprintf(" and %d more", len(files)-shownMax)
+	}
+	term.note("warning: apply uploads files that git ignores: %s; add them to exclude in belfry.toml if they hold secrets", printable(names))
 }
 
 // reportFaults prints a line for each fault in the files of the project that the command line names. It passes other errors on.

@@ -15,7 +15,7 @@ import (
 func lockVerb() verb {
 	return verb{
 		name: "lock", usage: "write the exact versions of the packages beside each function of a project", argument: "DIR",
-		notes: `The lock of report.py is report.lock. Keep it in git: then every Belfry installs the same versions.
+		notes: `The lock of report.py is report.lock, and that of [defaults] is belfry.lock. Keep them in git: then every Belfry installs the same versions.
 An executor of the function's pool resolves the dependencies. Belfry stores nothing before belfry apply.`,
 		example: "belfry lock .\nbelfry lock . --upgrade",
 		flags:   []cli.Flag{boolFlag("upgrade", "take the newest versions, in place of those in the lock files")},
@@ -35,7 +35,7 @@ func lockProject(ctx context.Context, s *session) error {
 	if err != nil {
 		return s.reportFaults(err, "no lock was written")
 	}
-	files, err := resolveLocks(ctx, s, p.Functions())
+	files, err := resolveLocks(ctx, s, p.Lockable())
 	if s.term.endProgress(); err != nil {
 		return err
 	}

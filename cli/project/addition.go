@@ -1,6 +1,7 @@
 package project
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"path"
@@ -10,6 +11,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/script"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 )
@@ -31,9 +33,18 @@ func (x *exporter) add(added []*record) {
 	for _, r := range added {
 		a.waiting[r.ID] = true
 	}
+
+	// Functions may include each other's files. So all are placed before an edit makes those differ from the records.
+	placed := map[string]placement{}
 	for _, r := range added {
 		if r.entity == eventlog.EntityFunction {
-			a.function(r)
+			placed[r.ID] = a.reserve(r)
+		}
+	}
+
+	for _, r := range added {
+		if r.entity == eventlog.EntityFunction {
+			a.function(r, placed[r.ID])
 		} else if a.waiting[r.ID] {
 			a.table(r, nil)
 		}
@@ -69,20 +80,55 @@ func (a *addition) neededID(r *record) jsontext.Value {
 	return api.JSON(r.ID)
 }
 
-func (a *addition) function(r *record) {
-	code, files := withLF(textOf(r.fields["code"])), a.filesOf(r)
-	file, include := a.place(r, code, files)
-	a.tree.edits[file], a.taken[strings.ToLower(file)] = code, true
+// placement says where a function is written, and what it includes.
+type placement struct {
+	file    string
+	files   map[string]string
+	include jsontext.Value // the value of that key; nil if the function needs none
+}
+
+// reserve chooses the file of a function, and keeps other functions from taking it.
+func (a *addition) reserve(r *record) placement {
+	files := a.filesOf(r)
+	code := withLF(cmp.Or(files[ownFile(r, files)], textOf(r.fields["code"])))
+	file, names := a.place(r, code, files)
+	a.tree.edits[file] = code
+	a.taken[strings.ToLower(file)] = true
+
+	if a.settings.include != nil { // an empty list overrides the default, too
+		return placement{file, files, api.JSON(names)}
+	}
+	return placement{file, files, listOrNil(names)}
+}
+
+// ownFile is the path of a function among its files, if it lies within a package that it includes; else "".
+func ownFile(r *record, files map[string]string) string {
+	if r.Applied == nil {
+		return ""
+	}
+
+	for name := r.Applied.File; name != ""; _, name, _ = strings.Cut(name, "/") {
+		if block, _ := script.Parse(files[name]); block.Belfry {
+			return name
+		}
+	}
+	return ""
+}
+
+func (a *addition) function(r *record, at placement) {
+	file := at.file
+	a.tree.edits[file] = withLF(textOf(r.fields["code"]))
+	a.noteDefaultPackages(r)
 	if lock := textOf(r.fields["lock"]); lock != "" {
 		a.tree.edits[strings.TrimSuffix(file, ".py")+".lock"] = lock
 	}
 	entries := a.entriesOf(file)
 	if len(entries) == 0 {
-		a.table(r, api.Fields{"file": api.JSON(file), "include": listOrNil(include)})
+		a.table(r, api.Fields{"file": api.JSON(file), "include": at.include})
 		return
 	}
-	if !maps.Equal(entries[0].function.Files, files) {
-		a.set(entries[0], "include", listOrNil(include))
+	if !maps.Equal(entries[0].function.Files, at.files) {
+		a.set(entries[0], "include", at.include)
 	}
 	a.agree(entries[0], r)
 	// The function's name is the default of the others. The last comes first, so that a removal leaves the paths of the rest.
@@ -104,7 +150,7 @@ func (a *addition) function(r *record) {
 
 // entriesOf reads a function's block. Export finds its faults later, unless its edits mend them.
 func (a *addition) entriesOf(file string) []*entry {
-	p := newProject(a.tree)
+	p := newProject(a.tree, a.settings)
 	p.readSource(file)
 	return p.entries
 }
@@ -138,7 +184,7 @@ func (a *addition) place(r *record, code string, files map[string]string) (file 
 	}
 	candidates := []string{stem + ".py"}
 	if r.Applied != nil && writable(r.Applied.File) && path.Ext(r.Applied.File) == ".py" {
-		candidates = []string{r.Applied.File}
+		candidates = []string{cmp.Or(ownFile(r, files), r.Applied.File)}
 	}
 	for n := 1; ; n++ {
 		for _, file := range candidates {
@@ -162,11 +208,12 @@ func (a *addition) fits(file, code string, byTop map[string]map[string]string) b
 	}
 	dir, writes := path.Dir(file), map[string]string{}
 	for top, files := range byTop {
-		base, found := a.tree.find(dir, top)
-		if found && maps.Equal(newProject(a.tree).gather(base, top), files) {
+		p := newProject(a.tree, a.settings)
+		base, found := p.locate(top, file)
+		if found && maps.Equal(p.gather(base, top), files) {
 			continue
 		}
-		if found && base == dir {
+		if found && (base == dir || dir == ".") { // at the top, it would hide the source root from other functions
 			return false
 		} else if found {
 			base = dir

@@ -90,6 +90,7 @@ func (a *applier) result() Result {
 
 func (a *applier) attempt(ctx context.Context, rs *records) error {
 	m := newPairing(a.project, rs)
+	m.faults = append(m.faults, a.project.unlocked...)
 	for _, f := range a.project.Functions() {
 		if f.StaleLock() {
 			m.faults = append(m.faults, faultf(f.LockFile, 0, api.Invalid, "%s names no dependencies any more: run belfry lock, which removes this file", f.File))

@@ -87,6 +87,9 @@ func (c *Change) refusal(err error) error {
 	if wrong.Field == "lock" && slices.Contains(c.Kept, "code") {
 		return c.pair.fault("lock", api.Conflict, "it does not fit the code, which was changed by hand: take that with belfry export --overwrite, or let the files win with --overwrite")
 	}
+	if wrong.Code == api.TooLarge && wrong.Field == "files" {
+		return c.pair.fault("files", wrong.Code, "code, included files and lock have more than %d KiB together: %s", api.VersionBytesMax>>10, tooLargeAdvice)
+	}
 	if wrong.Code == api.Forbidden {
 		return c.pair.fault(wrong.Field, wrong.Code, "%s; a team deploys with the token of a superuser", wrong.Message)
 	}

@@ -149,3 +149,15 @@ func fitsTOML(value jsontext.Value) bool {
 		return !slices.ContainsFunc(elements(value), func(part jsontext.Value) bool { return !fitsTOML(part) })
 	}
 }
+
+// emptyLike is the empty value of the same kind. It stands in for null, which TOML lacks.
+func emptyLike(value jsontext.Value) jsontext.Value {
+	switch value.Kind() {
+	case jsontext.KindBeginArray:
+		return jsontext.Value("[]")
+	case jsontext.KindNumber:
+		return jsontext.Value("0")
+	default:
+		return jsontext.Value(`""`)
+	}
+}

@@ -24,6 +24,10 @@ type entry struct {
 	doc      *document
 	path     string    // of its table in doc
 	function *Function // nil for other kinds
+
+	// Of a function:
+	settings  *settings
+	inherited []string // the keys that it has from the defaults
 }
 
 func (e *entry) String() string { return describe(e.entity, e.name) }
@@ -45,10 +49,17 @@ func (e *entry) fault(field string, code api.Code, format string, args ...any) F
 	switch {
 	case e.function != nil && field == "code":
 		return faultf(e.function.File, 0, code, format, args...)
+	case field == "lock" && slices.Contains(e.inherited, field):
+		return faultf(defaultLockFile, 0, code, format, args...)
 	case e.function != nil && field == "lock" && e.function.Lock != "":
 		return faultf(e.function.LockFile, 0, code, format, args...)
 	case strings.HasPrefix(field, "files"):
 		field = "include"
+	}
+
+	key, _, _ := strings.Cut(field, ".")
+	if slices.Contains(e.inherited, key) {
+		return e.settings.fault(join(defaultsTable, field), code, format, args...)
 	}
 	return faultf(e.doc.file, e.doc.line(join(e.path, field)), code, format, args...)
 }
@@ -105,6 +116,21 @@ func (p *Project) text(e *entry, table map[string]any, key string) string {
 		p.faults = append(p.faults, e.fault(key, api.Invalid, `%s must be a text that is not empty: write %s = "…"`, key, key))
 	}
 	return text
+}
+
+// texts reads a key that is absent, or has a list of texts.
+func (p *Project) texts(e *entry, table map[string]any, key, example string) (texts []string) {
+	list, isList := table[key].([]any)
+	for _, element := range list {
+		if text, isText := element.(string); isText {
+			texts = append(texts, text)
+		}
+	}
+
+	if table[key] != nil && (!isList || len(texts) < len(list)) {
+		p.faults = append(p.faults, e.fault(key, api.Invalid, "%s is not a list of texts: write %s = %s", key, key, example))
+	}
+	return texts
 }
 
 // textOf is the text in a value; "" for other kinds.

@@ -38,12 +38,13 @@ type Exported struct {
 
 // exporter edits a tree.
 type exporter struct {
-	tree    *tree
-	records *records
-	pairing *pairing
-	user    string
-	notes   []string
-	faults  Faults
+	tree     *tree
+	settings *settings
+	records  *records
+	pairing  *pairing
+	user     string
+	notes    []string
+	faults   Faults
 }
 
 // Export writes the changes that were made by hand into the project in a directory. If the directory has no project, it writes
@@ -82,7 +83,7 @@ func Export(ctx context.Context, belfry Belfry, dir string, decode Decode, optio
 	case cmp.Or(options.Project, p.Name) != p.Name:
 		return Exported{}, fmt.Errorf("%s has the project %s: leave --project out, or choose an empty directory", dir, p.Name)
 	}
-	x := &exporter{tree: t, records: rs, pairing: newPairing(p, rs), user: options.User}
+	x := &exporter{tree: t, settings: p.settings, records: rs, pairing: newPairing(p, rs), user: options.User}
 	for _, pair := range x.pairing.pairs {
 		if pair.record != nil && p.owns(pair.record) {
 			x.takeEdits(pair, options.Overwrite)
@@ -204,6 +205,10 @@ func inFile(r *record) api.Fields {
 
 // asText returns inFile as people write it.
 func (x *exporter) asText(r *record) api.Fields {
+	if r.entity == eventlog.EntityFunction {
+		return x.settings.overrides(inFile(r), r)
+	}
+
 	fields := withData(x.pairing.withNames(inFile(r)), func(data jsontext.Value) jsontext.Value {
 		if !fitsTOML(data) {
 			return api.JSON(string(data))
@@ -257,10 +262,20 @@ func (x *exporter) takeVersion(p *pair, edited []string) {
 		x.takeCode(p, withLF(textOf(fields["code"])))
 	}
 	if lock := textOf(fields["lock"]); slices.Contains(edited, "lock") && lock != f.Lock {
-		x.tree.edits[f.LockFile] = lock
+		if lock != "" || x.tree.has(f.LockFile) {
+			x.tree.edits[f.LockFile] = lock
+		}
+		x.noteDefaultPackages(p.record)
 	}
 	if slices.Contains(edited, "files") { // other functions may include them, too
 		x.notef("the files of %v were changed by hand, and are left out: see belfry function get %s -o json", p.record, p.id)
+	}
+}
+
+// noteDefaultPackages says that the files give packages to a function which has none in Belfry.
+func (x *exporter) noteDefaultPackages(r *record) {
+	if r.fields["lock"] == nil && x.settings.givesPackagesTo(textOf(r.fields["code"])) {
+		x.notef("%v has no packages, and its file gets those of [defaults]: write dependencies = [] in its block to keep it without", r)
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"errors"
 	"io/fs"
-	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -13,7 +12,6 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/exec/lock"
 	"github.com/belfryhq/belfry/exec/script"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -42,8 +40,8 @@ func (p *Project) Functions() (functions []Function) {
 	return functions
 }
 
-// ReadFunction reads one function with what it includes, and ignores the other files of its project. A file outside of a project
-// includes from its own folder. found is false for a file that is no function of a project.
+// ReadFunction reads one function with its defaults and what it includes, and ignores the other files of its project. A file outside of
+// a project includes from its own folder. found is false for a file that is no function of a project.
 func ReadFunction(file string, decode Decode) (_ Function, found bool, _ error) {
 	file, err := filepath.Abs(file)
 	if err != nil {
@@ -56,17 +54,20 @@ func ReadFunction(file string, decode Decode) (_ Function, found bool, _ error) 
 	}
 	defer t.close()
 	file = filepath.ToSlash(strings.TrimLeft(file[len(dir):], string(filepath.Separator)))
-	p := newProject(t)
+	p := newProject(t, new(settings))
 	isIt := func(f Function) bool { return f.File == file }
 	if t.has(manifest) {
 		p.readManifest()
 	}
+	ofSettings := slices.Clone(p.faults)
+
+	p.readTables()
 	if !slices.ContainsFunc(p.Functions(), isIt) {
-		p = newProject(t)
+		p = newProject(t, p.settings)
 		p.readSource(file)
 	}
 	if n := slices.IndexFunc(p.Functions(), isIt); n >= 0 {
-		return p.Functions()[n], true, p.faults.orNil()
+		return p.Functions()[n], true, slices.Concat(ofSettings, p.faults, p.unlocked).orNil()
 	}
 	return Function{}, false, p.faults.orNil()
 }
@@ -127,7 +128,7 @@ func (p *Project) readSource(file string) {
 // readNamedFunction reads a function of the manifest.
 func (p *Project) readNamedFunction(doc *document, at string, table map[string]any) {
 	given, _ := table["file"].(string)
-	file := path.Clean(strings.ReplaceAll(given, `\`, "/"))
+	file := cleanPath(given)
 	code, err := p.tree.read(file)
 	if given == "" {
 		err = errors.New(`it is missing: write file = "report.py"`)
@@ -144,91 +145,14 @@ func (p *Project) readNamedFunction(doc *document, at string, table map[string]a
 func (p *Project) readFunction(doc *document, at string, table map[string]any, file, code string) *entry {
 	stem := strings.TrimSuffix(file, ".py")
 	e := p.readEntry(eventlog.EntityFunction, doc, at, table, path.Base(stem))
+	p.settings.inherit(e)
+
 	f := &Function{Name: e.name, Pool: textOf(e.fields["pool"]), File: file, LockFile: stem + ".lock", Code: code, Files: map[string]string{}, bases: map[string]string{}}
 	e.function, f.Fields, e.fields["code"] = f, e.fields, api.JSON(code)
-	names, valid := table["include"].([]any)
-	for _, name := range names {
-		text, is := name.(string)
-		if valid = valid && is; is {
-			p.include(e, text)
-		}
-	}
-	if !valid && table["include"] != nil {
-		p.faults = append(p.faults, e.fault("include", api.Invalid, `include is not a list of texts: write include = ["shop", "texts.py"]`))
-	}
-	if len(f.Files) > 0 {
-		e.fields["files"] = api.JSON(f.Files)
-	}
-	if _, err := p.tree.root.Lstat(f.LockFile); err == nil || p.tree.edits[f.LockFile] != "" {
-		if f.Lock, err = p.tree.read(f.LockFile); err != nil {
-			p.faults.add(f.LockFile, err)
-		}
-	}
-	if f.Lock != "" {
-		e.fields["lock"] = api.JSON(f.Lock)
-	}
+
+	p.readIncluded(e, table)
+	p.readLock(e)
 	return e
-}
-
-// include adds a file or a folder to a function.
-func (p *Project) include(e *entry, given string) {
-	name := path.Clean(strings.ReplaceAll(given, `\`, "/"))
-	if !fs.ValidPath(name) || name == "." || slices.ContainsFunc(strings.Split(name, "/"), leftOut) {
-		p.faults = append(p.faults, e.fault("include", api.Invalid, `%q cannot be included: name a folder or a file that is not hidden, without ".."; the folders above are searched, too`, given))
-		return
-	}
-	base, found := p.tree.find(path.Dir(e.function.File), name)
-	if !found {
-		name += ".py"
-		base, found = p.tree.find(path.Dir(e.function.File), name)
-	}
-	if !found {
-		p.faults = append(p.faults, e.fault("include", api.NotFound, "there is no %q beside %s or in the project's folders above it: correct include", given, e.function.File))
-		return
-	}
-	key := base + "\x00" + name
-	if p.included[key] == nil {
-		p.included[key] = p.gather(base, name)
-	}
-	maps.Copy(e.function.Files, p.included[key])
-	for file := range p.included[key] {
-		e.function.bases[file] = base
-	}
-}
-
-// find returns the nearest folder, from dir upwards, that has a name.
-func (t *tree) find(dir, name string) (base string, found bool) {
-	for ; !t.has(path.Join(dir, name)); dir = path.Dir(dir) {
-		if dir == "." {
-			return dir, false
-		}
-	}
-	return dir, true
-}
-
-// gather reads the files at and below a name, by their paths from base.
-func (p *Project) gather(base, name string) map[string]string {
-	texts, size := map[string]string{}, 0
-	files, err := p.tree.list(path.Join(base, name), func(string) bool { return true })
-	if err != nil {
-		p.faults.add(path.Join(base, name), err)
-		return texts
-	}
-	for _, file := range files {
-		text, err := p.tree.read(file)
-		if err != nil {
-			if _, undecoded := errors.AsType[encodingError](err); undecoded && path.Ext(file) != ".py" { // only Python can name its encoding
-				err = errors.New("it is not UTF-8")
-			}
-			p.faults.add(file, faultf(file, 0, api.Invalid, "%v; included files are text within the project", err))
-		}
-		if size += len(text); size > api.RequestBytesMax {
-			p.faults.add(file, faultf(path.Join(base, name), 0, api.TooLarge, "it has more than %d KiB: include less, or make a package of it", api.RequestBytesMax>>10))
-			break
-		}
-		texts[strings.TrimPrefix(file, base+"/")] = text
-	}
-	return texts
 }
 
 // pathOf is the path in the project of one of Files, or else other.
@@ -237,17 +161,4 @@ func (f *Function) pathOf(file, other string) string {
 		return path.Join(base, file)
 	}
 	return other
-}
-
-// hasPackages says whether Belfry resolves dependencies of the code by itself.
-func (f *Function) hasPackages() bool {
-	block, _ := script.Parse(f.Code) // it was read before
-	return block.Belfry && len(block.Dependencies) > 0
-}
-
-// StaleLock says that Belfry has made the lock for dependencies which the code no longer names. One of another tool may be meant.
-func (f *Function) StaleLock() bool {
-	block, _ := script.Parse(f.Code) // it was read before
-	made, _ := lock.Parse(f.Lock)    // Belfry says what is wrong with it
-	return block.Belfry && len(block.Dependencies) == 0 && len(made.From) > 0
 }

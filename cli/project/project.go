@@ -24,6 +24,10 @@ type Project struct {
 	was     string // its former name, or ""
 	entries []*entry
 
+	dir      string
+	settings *settings
+	unlocked Faults // why functions lack the default lock. They stop an apply, but not belfry lock
+
 	// These serve only while it is read.
 	tree     *tree
 	included map[string]map[string]string // the files of each included path
@@ -47,12 +51,15 @@ func Open(dir string, decode Decode) (*Project, error) {
 	return read(t)
 }
 
-func newProject(t *tree) *Project { return &Project{tree: t, included: map[string]map[string]string{}} }
+func newProject(t *tree, s *settings) *Project {
+	return &Project{dir: t.root.Name(), settings: s, tree: t, included: map[string]map[string]string{}}
+}
 
 func read(t *tree) (*Project, error) {
-	p := newProject(t)
+	p := newProject(t, new(settings))
 	p.readManifest()
-	sources, err := t.sources()
+	p.readTables()
+	sources, err := t.sources(p.settings.excludes)
 	if err != nil {
 		return nil, fmt.Errorf("the project cannot be read: %w", err)
 	}
@@ -69,6 +76,7 @@ func read(t *tree) (*Project, error) {
 	return p, p.faults.orNil()
 }
 
+// readManifest parses the manifest, and reads its settings.
 func (p *Project) readManifest() {
 	text, err := p.tree.read(manifest)
 	var doc *document
@@ -79,6 +87,16 @@ func (p *Project) readManifest() {
 		p.faults.add(manifest, err)
 		return
 	}
+	p.readSettings(doc)
+}
+
+// readTables reads the name and the records of the manifest, if it was parsed.
+func (p *Project) readTables() {
+	doc := p.settings.doc
+	if doc == nil {
+		return
+	}
+
 	top := &entry{doc: doc}
 	if p.Name, _ = doc.values["project"].(string); !projectName.MatchString(p.Name) {
 		p.faults = append(p.faults, top.fault("project", api.Invalid, `the project needs a name: write project = "NAME" above all tables, and %s`, nameAdvice))
@@ -87,9 +105,9 @@ func (p *Project) readManifest() {
 	for _, key := range doc.keys("", doc.values) {
 		entity := eventlog.Entity(key)
 		switch {
-		case key == "project" || key == "was":
+		case slices.Contains([]string{"project", "was", sourceRootKey, excludeKey, defaultsTable}, key):
 		case !slices.Contains(api.Ownable(), entity):
-			p.faults = append(p.faults, top.fault(key, api.Invalid, "a project has no %q: use [[trigger]], [[rule]], [[limit]], [[calendar]], [[automation]] or [[function]]", key))
+			p.faults = append(p.faults, top.fault(key, api.Invalid, "a project has no %q: use source_root, exclude, [defaults], [[trigger]], [[rule]], [[limit]], [[calendar]], [[automation]] or [[function]]", key))
 		default:
 			p.eachTable(doc, key, doc.values[key], func(path string, table map[string]any) {
 				if entity == eventlog.EntityFunction {

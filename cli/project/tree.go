@@ -135,16 +135,16 @@ func leftOut(name string) bool {
 }
 
 // sources lists the Python files that may be functions.
-func (t *tree) sources() ([]string, error) {
+func (t *tree) sources(excluded func(name string) bool) ([]string, error) {
 	files, err := t.list(".", func(dir string) bool {
 		link, err := t.root.Lstat(dir)
-		return err == nil && link.IsDir() && path.Base(dir) != "node_modules" &&
+		return err == nil && link.IsDir() && path.Base(dir) != "node_modules" && !excluded(dir) &&
 			!slices.ContainsFunc([]string{manifest, "pyvenv.cfg", "conda-meta"}, func(mark string) bool {
 				_, err := t.root.Lstat(path.Join(dir, mark))
 				return err == nil
 			})
 	})
-	return slices.DeleteFunc(files, func(file string) bool { return path.Ext(file) != ".py" }), err
+	return slices.DeleteFunc(files, func(file string) bool { return path.Ext(file) != ".py" || excluded(file) }), err
 }
 
 // save writes the edits that change a file, and returns their paths. A file keeps its line endings.

@@ -92,3 +92,31 @@ class Helpers(unittest.TestCase):
         with patch.dict(sys.modules):
             sys.modules.pop("colorsys", None)
             self.assertEqual(play(project / "jobs/colorsys.py").result, [0, 0, 0])
+
+    def test_a_default_include_comes_from_the_source_root_unless_the_function_has_its_own(self) -> None:
+        code = "import shop\ndef execute(_): return shop.WHERE\n"
+        for defaults in (
+            '[defaults] # all\ndescription = """\ninclude = ["x"]\n"""\nslots = 2\n"include" = [\n"shop", # ]\n]',
+            "defaults = { retry = { max_attempts = 3 }, include = ['shop'] }",
+            "defaults.include = ['shop']\n[[trigger]]\nstarts_at = 2099-01-01 09:00:00\ndata.include = ['x']",
+        ):
+            project = self.save({
+                "belfry.toml": "source_root = './src/'\n" + defaults,
+                "src/shop.py": "WHERE = 'src'", "jobs/shop.py": "WHERE = 'jobs'",
+                "jobs/a.py": "# /// script\n# [tool.belfry]\n# ///\n" + code,
+                "jobs/b.py": block("['shop']") + code, "c.py": block("['shop']") + code, "d.py": block("[]") + code,
+            })
+
+            found = [play(project / name).result for name in ("jobs/a.py", "jobs/b.py", "c.py")]
+
+            self.assertEqual(found, ["src", "jobs", "src"])
+            self.assertRaises(ModuleNotFoundError, play, project / "d.py")
+
+    def test_an_excluded_module_is_missing_as_in_a_run(self) -> None:
+        excluding = ("tests", "tests/", "t_*.py", "shop/a", "src\\shop", "/shop/*/tests", "shop/**/t_?.py", "t_[!y].py")
+        for pattern in (*excluding, "test", "/tests", "./tests", "a/tests", "shop/*.py"):
+            project = self.save({
+                "belfry.toml": "source_root = 'src'\nexclude = ['%s']" % pattern, "src/shop/a/tests/t_x.py": "",
+                "a.py": block("['shop']") + "def execute(_): import shop.a.tests.t_x",
+            })
+            self.assertEqual("leaves it out" in str(play(project / "a.py").error), pattern in excluding, pattern)

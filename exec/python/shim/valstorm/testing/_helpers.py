@@ -2,36 +2,32 @@
 
 from __future__ import annotations
 
-import codecs
-import re
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from importlib.machinery import ModuleSpec, PathFinder
-from pathlib import Path, PurePosixPath
+from pathlib import Path
 from types import ModuleType
 
-MANIFEST = "belfry.toml"
-
-# Python reads TOML only from 3.11 on. Apply checks the files, so it is enough here to find the one list.
-_BLOCK = re.compile(r"(?m)^# /// script\s*\n((?:#.*\n)+?)# ///")
-_PART = re.compile(r"""#.*\n|"([^"\n]*)"|'([^'\n]*)'""")
-_INCLUDE = re.compile(r"""(?m)^[^#\n]*?\binclude["']?\s*=\s*\[((?:[\s,]|%s)*)\]""" % _PART.pattern)
+from valstorm.testing._project import Project
 
 
 class Helpers:
     def __init__(self, path: Path) -> None:
-        folders = list(path.parents)
-        depth = next((n for n, folder in enumerate(folders) if (folder / MANIFEST).exists()), 0)
+        self.project = Project(path)
         self.bases: dict[str, list[str]] = {}  # by the name of a top module, the folders that have it
-        for name in _included(path, folders[depth]):
-            found = [f for ending in ("", ".py") for f in folders[:depth + 1] if (f / (name + ending)).exists()]
-            if found:
-                self.bases.setdefault(name.split("/")[0].removesuffix(".py"), []).append(str(found[0]))
+        for name, folder in self.project.included():
+            self.bases.setdefault(name.split("/")[0].removesuffix(".py"), []).append(str(folder))
 
-    def find_spec(self, name: str, path: object = None, target: object = None) -> ModuleSpec | None:
+    def find_spec(self, name: str, path: Sequence[str] | None = None, target: object = None) -> ModuleSpec | None:
         """Puts only what is included before all other modules: the job stripe.py must not hide the package stripe."""
-        return PathFinder.find_spec(name, self.bases[name] + sys.path) if name in self.bases else None
+        if name in self.bases:
+            return PathFinder.find_spec(name, self.bases[name] + sys.path)
+
+        spec = PathFinder.find_spec(name, path) if name.partition(".")[0] in self.bases else None
+        if spec and spec.origin and self.project.excludes(Path(spec.origin)):
+            raise ModuleNotFoundError("No module named %r: exclude in belfry.toml leaves it out" % name, name=name)
+        return None
 
     @contextmanager
     def importable(self) -> Iterator[None]:
@@ -76,25 +72,3 @@ def _spec(name: str) -> ModuleSpec | None:
 def _below(top: str) -> list[str]:
     """The names of a module and of its submodules, as far as they are imported."""
     return [name for name in list(sys.modules) if name.startswith(top) and name.partition(".")[0] == top]
-
-
-def _included(path: Path, project: Path) -> list[str]:
-    """The names in the `include` of a function: that of its block, or that of its table in the manifest."""
-    block = _BLOCK.search(_read(path))
-    tables = [re.sub(r"(?m)^#", "", block[1])] if block else []
-    if (project / MANIFEST).exists():
-        file = path.relative_to(project).as_posix()
-        tables += [table for table in re.split(r"(?m)^\s*\[\[", _read(project / MANIFEST)) if file in _paths(table)]
-    lists = [_INCLUDE.search(table) for table in tables]
-    return [name for found in lists if found for name in _paths(found[1])]
-
-
-def _paths(toml: str) -> list[str]:
-    texts = [double or single for double, single in _PART.findall(toml)]
-    return [str(PurePosixPath(text.replace("\\", "/"))) for text in texts if text]
-
-
-def _read(path: Path) -> str:
-    raw = path.read_bytes()
-    wide = raw.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-    return raw.decode("utf-16" if wide else "utf-8-sig", "replace")
