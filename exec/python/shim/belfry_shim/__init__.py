@@ -33,6 +33,7 @@ limits           backstops for the limits of memory and processes
 check            does code compile and define execute(current_user, **kwargs)?
 modules          the files that code imports
 unrepeatable     clocks and random numbers outside of steps, and a wrong or missing await
+transactions     database transactions around steps and waits
 
 These modules use only the standard library and valstorm, which imports none of them.
 The code that a worker runs may change anything in the process,

@@ -1,11 +1,12 @@
-"""Finds clocks, random numbers and as_completed outside of steps, and a wrong or missing await. It executes nothing of
-the code, and in doubt it says nothing."""
+"""Finds clocks, random numbers and as_completed outside of steps, steps inside transactions, and a wrong or missing
+await. It executes nothing of the code, and in doubt it says nothing."""
 
 from __future__ import annotations
 
 import ast
 
 from belfry_shim.modules import MAIN, reached
+from belfry_shim.transactions import WARNING, Transactions
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -45,8 +46,14 @@ def unrepeatable(code: str, files: dict[str, str] | None = None) -> list[str]:
         found.update((path, *warning) for warning in _awaits(tree, names))
     if STEPS.isdisjoint(names.values()):
         return _lines(found)
+
+    trees = {name: tree for name, (_, tree) in modules.items()}
+    transactions = Transactions(trees, names, STEPS)
+    for module, (path, tree) in modules.items():
+        found.update((path, line, WARNING) for line in transactions.around_steps(module, _imported(tree)))
+
     seeded = "random.seed" in names.values()
-    for call in _outside_of_steps({name: tree for name, (_, tree) in modules.items()}, names):
+    for call in _outside_of_steps(trees, names):
         name, advice = names[call], ""
         if name in CLOCKS or name in CLOCKS_WITHOUT_ARGUMENTS and not call.args:
             advice = "use valstorm.now()"

@@ -65,3 +65,46 @@ class Unrepeatable(unittest.TestCase):
 
     def test_many_warnings_are_counted(self) -> None:
         self.assertEqual(unrepeatable(HEAD + "pass" + "\n    dt.now()" * 8)[5:], ["and 3 more"])
+
+
+class Transactions(unittest.TestCase):
+    HEAD = """import psycopg, sqlite3, valstorm; from django.db import transaction; from django.db.transaction import \\
+    atomic as tx; from sqlalchemy.orm import Session
+def inner(): valstorm.step('a', f)
+def outer(): outer() or inner()
+async def execute(current_user, **data):
+    """
+
+    def test_steps_and_waits_within_a_transaction_are_named(self) -> None:
+        for code in (
+            "with transaction.atomic(): valstorm.step('a', f); valstorm.step('b', f)",
+            "with open('x'), tx(using='b'): valstorm.sleep(1)",
+            "with engine.begin() as c: outer()",
+            "with session.begin_nested(): print(valstorm.call('f'))",
+            "async with db().transaction(): await valstorm.aio.wait_for('a')",
+            "with psycopg.connect('') as c: inner()",
+            "with Session(engine) as s: inner(); s.commit()",
+            "with c: inner()\nc = sqlite3.connect('')",
+            "@transaction.atomic\n    def g(): inner()",
+            "@tx(durable=True)\n    def g(): inner()",
+        ):
+            with self.subTest(code):
+                (warning,) = unrepeatable(self.HEAD + code)
+                self.assertRegex(warning, "^line 6: .* open the transaction inside one step")
+
+    def test_steps_are_found_in_included_files(self) -> None:
+        code = "from shop import pay\ndef execute(u, **k):\n    with db.atomic(): pay()"
+        self.assertTrue(unrepeatable(code, {"shop.py": "import valstorm\ndef pay(): valstorm.step('a', f)"}))
+
+    def test_a_transaction_within_a_step_gets_no_warning(self) -> None:
+        for code in (
+            "@tx\n    def g(): save()\n    valstorm.step('a', g)",
+            "with tx(): save()\n    inner()",
+            "with tx(): later = lambda: inner()",
+            "with sentry.start_transaction(), open('x'): inner()",
+            "with psycopg.connect('', autocommit=True): inner()",
+            "with psycopg.connect('') as c: valstorm.step('a', g, c)\ndef g(c): c.commit()",
+            "with psycopg.connect('') as c: valstorm.step('a', g, c)\ndef g(c):\n with c.transaction(): save()",
+        ):
+            with self.subTest(code):
+                self.assertEqual(unrepeatable(self.HEAD + code), [])
