@@ -40,11 +40,22 @@ func TestResultsOfAllTypes(t *testing.T) {
 	}
 }
 
+func TestAResultGetsItsJSONForm(t *testing.T) {
+	r := open(t, python.Config{})
+	j := job(t, execute("import datetime, decimal\nreturn [decimal.Decimal('1.50'), datetime.datetime(2030, 1, 2)]"))
+
+	outcome, _ := run(t, r, j)
+
+	if want := `["1.50","2030-01-02T00:00:00"]`; string(outcome.Result) != want {
+		t.Errorf("got %s, want %s: %+v", outcome.Result, want, outcome.Error)
+	}
+}
+
 func TestResultsThatAreNotJSON(t *testing.T) {
 	r, jobFor := open(t, python.Config{}), warmJobs(t)
 	for name, c := range map[string]struct{ body, want string }{
 		"an object":                {`return {"a": [0, object()]}`, "result.a[1]: an object is not JSON"},
-		"a date":                   {`import datetime; return {"when at": datetime.datetime.now()}`, `result["when at"]: a datetime is not JSON`},
+		"a complex number":         {`return {"when at": 1j}`, `result["when at"]: a complex is not JSON`},
 		"a set":                    {`return {1, 2}`, "result: a set is not JSON"},
 		"bytes":                    {`return b"x"`, "result: a bytes is not JSON"},
 		"not a number":             {`return [float("nan")]`, "result[0]: nan is not JSON"},
@@ -72,16 +83,16 @@ func TestResultsThatAreNotJSON(t *testing.T) {
 func TestOnlyAResultThatCannotBeStoredIsFinal(t *testing.T) {
 	r, jobFor := open(t, python.Config{}), warmJobs(t)
 	for body, final := range map[string]bool{
-		`import decimal; return decimal.Decimal("1.5")`:                              true,
-		`return float("nan")`:                                                        true,
-		`import datetime; return datetime.datetime.now()`:                            true,
-		`return "x" * 300_000`:                                                       true,
+		`return {1.5}`:         true,
+		`return float("nan")`:  true,
+		`return object()`:      true,
+		`return "x" * 300_000`: true,
 		"class D(dict):\n    def items(self): return [('a', 1)] * 2\nreturn D(a=1)":  true,
 		"class D(dict):\n    def items(self): raise SystemExit('no')\nreturn D(a=1)": true,
 		"class D(dict):\n    def items(self): raise MemoryError\nreturn D(a=1)":      true,
-		`raise ValueError("no")`:                                                     false,
-		`import json; return json.dumps(object())`:                                   false,
-		`class ResultNotJSON(Exception): pass` + "\nraise ResultNotJSON":             false,
+		`raise ValueError("no")`:                                         false,
+		`import json; return json.dumps(object())`:                       false,
+		`class ResultNotJSON(Exception): pass` + "\nraise ResultNotJSON": false,
 	} {
 		if outcome, _ := run(t, r, jobFor(body)); outcome.Kind != wire.Failed || outcome.Final != final {
 			t.Errorf("%s: got outcome %s, final %t, want failed, final %t: %+v", body, outcome.Kind, outcome.Final, final, outcome.Error)

@@ -80,7 +80,7 @@ func misbehaviors() map[string]misbehavior {
 		"calls os._exit":                        {body: "import os; os._exit(3)", kind: "WorkerCrashed", message: "exit status 3"},
 		"segfaults":                             {body: "import ctypes; ctypes.string_at(0)", kind: "WorkerCrashed", message: "segmentation fault"},
 		"returns 50 MB":                         {body: "return 'x' * 50_000_000", kind: "ResultTooLarge", message: "262144 are allowed"},
-		"returns a datetime":                    {body: "import datetime; return {'rows': [{'when': datetime.datetime.now()}]}", kind: "ResultNotJSON", message: "result.rows[0].when"},
+		"returns an object":                     {body: "return {'rows': [{'when': object()}]}", kind: "ResultNotJSON", message: "result.rows[0].when"},
 		"returns 100,000 nested lists":          {body: "a = []\nfor _ in range(100000): a = [a]\nreturn a", kind: "ResultNotJSON", message: "nested"},
 		"recurses without end":                  {body: "f = lambda: f()\nf()", kind: "RecursionError", message: ""},
 		"uses too much memory":                  {body: "import time; x = bytearray(1 << 30); time.sleep(1000)", kind: "MemoryLimitExceeded", message: "536870912 bytes"},

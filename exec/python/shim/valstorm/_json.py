@@ -6,6 +6,8 @@ import json
 import types
 from math import isfinite
 
+from valstorm._forms import json_form
+
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any, Callable
@@ -66,13 +68,17 @@ DATA = Value("data", 256 << 10, TypeError, ValueError, "store it elsewhere and p
 
 
 def encode(value: object, of: Value = RESULT) -> bytes:
-    """Returns a value as JSON, in bytes.
+    """Returns a value as JSON, in bytes. Parts such as a UUID get the forms of valstorm._forms.
 
     It is stricter than json.dumps: it rejects NaN, infinity, and text that is not Unicode. It also
     rejects keys that are not strings. json.dumps converts them, so two keys could become the same.
     """
     try:
-        _check(value, 0)
+        try:
+            _check(value, 0)
+        except _OtherType:  # only then, so that plain values are not copied
+            value = _with_forms(value, 0)
+            _check(value, 0)
         data = compact(value).encode()
     except _Flaw as flaw:
         raise of.not_json("%s%s: %s; %s" % (of.name, "".join(reversed(flaw.path)), flaw.why, _ALLOWED)) from None
@@ -93,6 +99,25 @@ class _Flaw(Exception):
         super().__init__(why)
         self.why = why
         self.path: list[str] = []
+
+
+class _OtherType(_Flaw):
+    """A part has a type that JSON lacks."""
+
+
+def _with_forms(value: object, depth: int) -> object:
+    """Returns a copy in which each part that has a JSON form is replaced by it."""
+    if value is None or isinstance(value, (str, int, float)):
+        return value
+    if depth > DEPTH_MAX:
+        raise RecursionError
+    if isinstance(value, dict):
+        return {key: _with_forms(item, depth + 1) for key, item in value.items()}
+    if isinstance(value, (list, tuple)):
+        return [_with_forms(item, depth + 1) for item in value]
+
+    form = json_form(value)
+    return value if form is value else _with_forms(form, depth + 1)
 
 
 def _check(value: object, depth: int) -> None:
@@ -123,7 +148,7 @@ def _check(value: object, depth: int) -> None:
     elif isinstance(value, (types.GeneratorType, types.AsyncGeneratorType)):
         raise _Flaw("a generator is not JSON, and its body did not run: return a list of what it would yield")
     elif not isinstance(value, (str, int)):
-        raise _Flaw("%s is not JSON" % _a(value))
+        raise _OtherType("%s is not JSON" % _a(value))
 
 
 def _at(flaw: _Flaw, step: str) -> None:

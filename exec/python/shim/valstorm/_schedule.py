@@ -2,6 +2,7 @@
 
 from math import ceil
 
+from valstorm._local_time import warn_if_local
 from valstorm._run import run
 
 AFTER_MAX = 100 * 365 * 24 * 3600  # seconds; the node has the same limit
@@ -141,6 +142,7 @@ def _time(at):
         return at
     if not hasattr(at, "isoformat") or not hasattr(at, "hour"):
         raise TypeError("at must be a datetime or a string, not %s" % type(at).__name__)
+    warn_if_local("at", at)
     return at.isoformat()
 
 

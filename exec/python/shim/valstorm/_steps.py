@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 from math import ceil
 
+from valstorm._local_time import warn_if_local
 from valstorm._retry import _PART, _seconds
 from valstorm._run import _time
 
@@ -207,6 +208,7 @@ def _approvers(by: Iterable[str]) -> list[str]:
 def _end(time: Any) -> dict[str, str]:
     """When a wait ends. A time that has passed, or a negative duration, means at once."""
     if hasattr(time, "isoformat") and hasattr(time, "date"):
+        warn_if_local("the end of the wait", time)
         return {"at": time.isoformat()}
     if isinstance(time, str):
         if not re.fullmatch("(%s)+" % _PART, time.strip(), re.ASCII):

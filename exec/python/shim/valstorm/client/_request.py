@@ -6,10 +6,12 @@ import json
 import keyword
 import re
 import uuid
-from datetime import date, timedelta
+from datetime import datetime, timedelta
 from math import inf
 from typing import Any
 
+from valstorm._forms import json_form
+from valstorm._local_time import warn_if_local
 from valstorm._retry import _seconds
 from valstorm.client._error import BelfryError
 from valstorm.client._settings import header
@@ -32,25 +34,41 @@ class Request:
         if not self.id:
             raise BelfryError("invalid", "request_id is empty: give one, or leave it out", "request_id")
         try:
-            self.body = json.dumps(fields, ensure_ascii=False, allow_nan=False, default=_text).encode()
+            self.body = json.dumps(fields, ensure_ascii=False, allow_nan=False, default=_form).encode()
         except (TypeError, ValueError, RecursionError) as error:
             raise BelfryError("invalid", "%s cannot be written as JSON: %s" % (verb, error)) from None
+        _warn_of_local_times("", fields)
+
         self.wait = _wait(fields.get("wait"))
         self.deadline = inf  # a time.monotonic() at which even a try in progress ends
 
 
-def _text(value: object) -> str:
-    if isinstance(value, date):
-        return value.isoformat()
-    if isinstance(value, timedelta):
+def _warn_of_local_times(name: str, value: object) -> None:
+    """Looks at the times that Belfry reads. Those within data only pass through."""
+    if isinstance(value, datetime):
+        warn_if_local(name, value)
+    elif isinstance(value, (list, tuple)):
+        for element in value:
+            _warn_of_local_times(name, element)
+    elif isinstance(value, dict) and name not in ("data", "where") and not value.get("time_zone"):
+        for field, inner in value.items():
+            _warn_of_local_times(field, inner)
+
+
+def _form(value: object) -> Any:
+    if isinstance(value, timedelta):  # the API takes whole milliseconds
         return "%dms" % -(-value // timedelta(milliseconds=1))
-    raise TypeError("it holds a value of the type %s" % type(value).__name__)
+
+    form = json_form(value)
+    if form is value:
+        raise TypeError("it holds a value of the type %s" % type(value).__name__)
+    return form
 
 
 def _wait(wait: object) -> float:
     """For how many seconds Belfry may hold the answer back."""
     try:
-        asked = _seconds(wait if isinstance(wait, str) else _text(wait)) if wait else 0
+        asked = _seconds(wait if isinstance(wait, str) else _form(wait)) if wait else 0
     except (TypeError, ValueError):  # Belfry reads more forms, such as "2 minutes"
         return WAIT_MAX
     return max(0, min(asked, WAIT_MAX))

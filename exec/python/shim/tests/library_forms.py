@@ -1,0 +1,43 @@
+"""The JSON forms of numpy, pydantic and Django. It needs them, so the suite of real libraries runs it."""
+
+import unittest
+from datetime import date
+from decimal import Decimal
+from uuid import UUID
+
+import numpy
+import pydantic
+from django.utils.text import format_lazy
+
+from tests.test_json_forms import ID, assert_form
+from valstorm._json import ResultNotJSON, encode
+
+try:
+    import pydantic.v1 as pydantic_1
+except ImportError:
+    pydantic_1 = pydantic
+
+
+class LibraryForms(unittest.TestCase):
+    def test_numpy(self) -> None:
+        assert_form([numpy.int64(2**63 - 1), numpy.bool_(True), numpy.float32(0.5)], [2**63 - 1, True, 0.5])
+        assert_form([numpy.eye(2), numpy.array(["a"]), numpy.array(3)], [[[1.0, 0.0], [0.0, 1.0]], ["a"], 3])
+        assert_form(numpy.datetime64("2030-01-02T00:00:00.000000001"), "2030-01-02T00:00:00.000000001")
+        assert_form(numpy.array(["2030-01-02"], "datetime64[D]"), ["2030-01-02"])
+
+    def test_numpy_values_that_would_lose_something_are_refused(self) -> None:
+        for value in (numpy.array([numpy.nan]), numpy.timedelta64(1, "ns"), numpy.complex64(1), numpy.longdouble(1)):
+            self.assertRaisesRegex(ResultNotJSON, "is not JSON", encode, value)
+
+    def test_a_pydantic_model_can_be_made_again_of_its_form(self) -> None:
+        form = {"orderId": ID, "prices": {"7": "12345678901234567890.10"}, "day": "2030-01-02"}
+        for version in (pydantic, pydantic_1):
+            class Order(version.BaseModel):
+                id: UUID = version.Field(alias="orderId")
+                prices: dict[int, Decimal]
+                day: date
+
+            assert_form(Order(**form), form)
+
+    def test_a_lazy_string_of_django(self) -> None:
+        assert_form(format_lazy("Dear {}", "Ann"), "Dear Ann")

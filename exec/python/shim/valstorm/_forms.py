@@ -1,0 +1,71 @@
+"""The JSON forms of values such as a UUID or a pydantic model. It knows classes by name, so it imports no library."""
+
+from __future__ import annotations
+
+from json import loads
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any, Callable
+
+
+def json_form(value: Any) -> Any:
+    """Returns the form of a value that is not JSON, or the value itself if it has none. The parts of a form may need
+    their forms, too."""
+    for kind in type(value).__mro__:
+        convert = _FORMS.get((str(kind.__module__).partition(".")[0], kind.__name__))
+        if convert:
+            return convert(value)
+
+    if hasattr(type(value), "__dataclass_fields__"):
+        from dataclasses import fields
+
+        return {field.name: getattr(value, field.name) for field in fields(value)}
+    return value
+
+
+def _duration(value: Any) -> str:
+    """Writes milliseconds, as the API does, with all their digits."""
+    microseconds = (value.days * 86400 + value.seconds) * 10**6 + value.microseconds
+    nanoseconds = microseconds * 1000 + getattr(value, "nanoseconds", 0)  # pandas has them
+    digits = "%d.%06d" % divmod(abs(nanoseconds), 10**6)
+    return "%s%sms" % ("-" if nanoseconds < 0 else "", digits.rstrip("0").rstrip("."))
+
+
+def _numpy(value: Any) -> Any:
+    if value.dtype.kind == "M":  # tolist gives a bare number for times in nanoseconds
+        return value.astype(str).tolist()
+    if value.dtype.kind in "biufUTO" and value.dtype.char != "g":  # a float cannot hold a long double
+        return value.tolist()
+    return value
+
+
+def _pydantic(model: Any) -> Any:
+    """Uses aliases, as the model needs them to read its form."""
+    if hasattr(type(model), "__pydantic_serializer__"):
+        return model.model_dump(mode="json", by_alias=True)
+
+    from decimal import Decimal
+
+    def encode(part: object) -> Any:  # pydantic 1 would round a Decimal to a float
+        return str(part) if isinstance(part, Decimal) else model.__json_encoder__(part)
+
+    return loads(model.json(by_alias=True, encoder=encode))
+
+
+# By the top package and the name of a class.
+_FORMS: dict[tuple[str, str], Callable[[Any], Any]] = {
+    ("datetime", "date"): lambda value: value.isoformat(),
+    ("datetime", "time"): lambda value: value.isoformat(),
+    ("datetime", "timedelta"): _duration,
+    ("decimal", "Decimal"): str,
+    ("django", "Promise"): str,
+    ("enum", "Enum"): lambda member: member.value,
+    ("fractions", "Fraction"): str,
+    ("ipaddress", "_IPAddressBase"): str,
+    ("numpy", "generic"): _numpy,
+    ("numpy", "ndarray"): _numpy,
+    ("pathlib", "PurePath"): str,
+    ("pydantic", "BaseModel"): _pydantic,
+    ("uuid", "UUID"): str,
+}
