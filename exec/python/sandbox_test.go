@@ -239,20 +239,19 @@ func TestWorkersAreRetiredAfterRunsMax(t *testing.T) {
 	}
 }
 
-// Every 64 runs, a worker that keeps too much memory is retired.
+// A worker that has leaked memory is retired within 64 runs. What the top level has loaded is no leak.
 func TestGrownWorkersAreRetired(t *testing.T) {
 	setting.Long(t)
 	r := open(t, python.Config{})
 	for name, c := range map[string]struct {
-		keeps   int
-		retired bool
-	}{"little memory": {1 << 20, false}, "much memory": {300 << 20, true}} {
-		j := job(t, fmt.Sprintf("import os\nkept = b'x' * %d\n", c.keeps)+execute("return os.getpid()"))
+		loads, leaks int
+		retired      bool
+	}{"a small leak": {0, 1 << 20, false}, "a large leak": {0, 300 << 20, true}, "a large model": {300 << 20, 0, false}} {
+		j := job(t, fmt.Sprintf("import os\nkept = [b'x' * %d]\n", c.loads)+execute("kept.append(b'x' * kwargs.get('leak', 0))\nreturn os.getpid()"))
 		first := pidOf(t, r, j)
-		for range 63 {
-			if pid := pidOf(t, r, j); pid != first {
-				t.Fatalf("%s: the worker was retired too early", name)
-			}
+		pidOf(t, r, j.with(fmt.Sprintf(`{"leak":%d}`, c.leaks)))
+		for range 62 {
+			pidOf(t, r, j)
 		}
 		if now := pidOf(t, r, j); (now != first) != c.retired {
 			t.Errorf("%s: got worker %d after 64 runs, was %d, want it retired: %t", name, now, first, c.retired)

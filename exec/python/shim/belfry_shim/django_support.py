@@ -9,7 +9,7 @@ from typing import Any, ContextManager
 
 def keep_setup(django: Any, lasting: ContextManager[None]) -> None:
     """Lets the effects of django.setup() last, like those of an import. It sets the time zone only once."""
-    setup = getattr(django, "setup", None)
+    setup: Any = getattr(django, "setup", None)
     if setup is None:
         return
 

@@ -62,7 +62,7 @@ class Hooks:
             return []
         self._ended = True
 
-        errors = []
+        errors: list[Exception] = []
         for hook in reversed(self._hooks("after")):
             try:
                 self._call(hook)

@@ -1,0 +1,57 @@
+package python_test
+
+import (
+	"testing"
+
+	"github.com/belfryhq/belfry/exec/python"
+	"github.com/belfryhq/belfry/exec/wire"
+)
+
+// asyncClient connects at its first use, and then depends on its loop and on a task in it.
+const asyncClient = `import asyncio
+requests = server = None
+async def serve():
+    while True: (await requests.get()).set_result('pong')
+async def ping():
+    global requests, server
+    if requests is None:
+        requests = asyncio.Queue()
+        server = asyncio.create_task(serve())
+    assert not server.done() and server.get_loop() is asyncio.get_running_loop()
+    answer = asyncio.Future()
+    await requests.put(answer)
+    return await answer
+`
+
+func TestAGlobalAsyncClientWorksInEachRun(t *testing.T) {
+	r := open(t, python.Config{Sandbox: python.LevelProcess})
+	for name, code := range map[string]string{
+		"in an async execute":         "async " + execute("return await lib.ping()"),
+		"with asyncio.run":            execute("return asyncio.run(lib.ping())"),
+		"in a step":                   execute("return step('a', lib.ping)"),
+		"in a step that blocks":       "async " + execute("return step('a', lib.ping)"),
+		"connected at the top level":  "asyncio.run(lib.ping())\nasync " + execute("return await lib.ping()"),
+		"in the loop of the module":   "loop = asyncio.new_event_loop()\nasyncio.set_event_loop(loop)\nloop.run_until_complete(lib.ping())\nasync " + execute("return await lib.ping()"),
+		"beside a thread of the loop": "async " + execute("await asyncio.to_thread(int)\nreturn await lib.ping()"),
+	} {
+		t.Run(name, func(t *testing.T) {
+			head := library(t, asyncClient) + "import asyncio, lib\n"
+			for _, cold := range []wire.ColdReason{wire.ColdFirst, "", ""} {
+				if got := coldReason(newLasting(t, r, head+code).want(`completed "pong"`)); got != cold {
+					t.Errorf("got the cold start %q, want %q", got, cold)
+				}
+			}
+		})
+	}
+}
+
+func TestTheTasksAndTimersOfARunEndWithIt(t *testing.T) {
+	r := open(t, python.Config{})
+	j := job(t, "import asyncio\nleft = []\nasync "+execute(`if not left:
+    left.append(asyncio.create_task(asyncio.sleep(999)))
+    left.append(asyncio.get_running_loop().call_later(999, lambda: print('late')))
+return [work.cancelled() for work in left]`))
+
+	wantRun(t, r, j, "[false,false]", wire.ColdFirst)
+	wantRun(t, r, j, "[true,true]", "")
+}

@@ -1,0 +1,117 @@
+package python_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/exec/python"
+	"github.com/belfryhq/belfry/exec/wire"
+)
+
+// sharedJob returns an attempt of a shared function. All of them have the module app.
+func sharedJob(t *testing.T, name, user, code string) *testRun {
+	j := withFiles(t, code, map[string]string{"app.py": "import valstorm\nruns = []\nvalstorm.before_run(lambda: runs.append(1))\nnames = set()\n"})
+	j.Shared = true
+	j.Function = "fun_" + name
+	j.FunctionName = name
+	j.UserID = user
+	j.User = jsontext.Value(fmt.Sprintf(`{"id":%q}`, user))
+	return j
+}
+
+func TestSharedFunctionsHaveTheirOwnModulesAndCommonImports(t *testing.T) {
+	code := "import app, pickle, valstorm\nown = []\nvalstorm.before_run(lambda: own.append(1))\nclass Order: pass\n" +
+		execute("pickle.dumps(Order())\nprint(valstorm.run.function)\nreturn [current_user.id, len(own), len(app.runs)]")
+
+	inEachLevel(t, func(t *testing.T, r *python.Runtime) {
+		wantRun(t, r, sharedJob(t, "a b", "ann", code), `["ann",1,1]`, wire.ColdFirst)
+		wantRun(t, r, sharedJob(t, "a-b", "bob", code), `["bob",1,2]`, wire.ColdFirst)
+		if output := wantRun(t, r, sharedJob(t, "a b", "cem", code), `["cem",2,3]`, ""); output != "stdout|a b\n" {
+			t.Errorf("got the output %q", output)
+		}
+
+		spawns := "import multiprocessing as m\ndef own(): return 7\n" + execute("with m.get_context('spawn').Pool(1) as p: return p.apply(own)")
+		wantRun(t, r, sharedJob(t, "c", "ann", spawns), "7", wire.ColdFirst)
+	})
+}
+
+func TestWhatKeepsSharedFunctionsApart(t *testing.T) {
+	r := open(t, python.Config{Env: map[string]string{"A": "1", "B": "2"}})
+	first := sharedJob(t, "first", "ann", getpid)
+	first.Env = []string{"A", "B"}
+	pid := pidOf(t, r, first)
+
+	for name, c := range map[string]struct {
+		change func(*testRun)
+		shares bool
+	}{
+		"timeout":            {func(j *testRun) { j.TimeoutMS++ }, true},
+		"order of variables": {func(j *testRun) { j.Env = []string{"B", "A"} }, true},
+		"variables":          {func(j *testRun) { j.Env = []string{"A"} }, false},
+		"files":              {func(j *testRun) { j.Files = "" }, false},
+		"memory":             {func(j *testRun) { j.MemoryLimit++ }, false},
+		"isolation":          {func(j *testRun) { j.Shared = false }, false},
+	} {
+		j := *first
+		j.Function = name
+		c.change(&j)
+		if shares := pidOf(t, r, &j) == pid; shares != c.shares {
+			t.Errorf("another %s: the worker is shared: %t, want %t", name, shares, c.shares)
+		}
+	}
+}
+
+func TestASharedWorkerHasOneVersionOfAFunction(t *testing.T) {
+	r := open(t, python.Config{})
+	version := func(n int) *testRun {
+		j := sharedJob(t, "a", "ann", fmt.Sprintf("import app\napp.names.add(%d)\n", n)+execute("return list(app.names)"))
+		j.Version = n
+		return j
+	}
+
+	wantRun(t, r, version(1), "[1]", wire.ColdFirst)
+	wantRun(t, r, version(2), "[2]", wire.ColdChanged)
+	wantRun(t, r, version(1), "[1]", wire.ColdBusy) // a run that has waited
+	wantRun(t, r, version(2), "[2]", "")
+}
+
+func TestAFunctionThatCannotLoadBesideAnotherGetsANewWorker(t *testing.T) {
+	r := open(t, python.Config{})
+	code := "import app\nassert not app.names, 'duplicate metric'\napp.names.add('sent')\n" + execute("return 1")
+
+	wantRun(t, r, sharedJob(t, "a", "ann", code), "1", wire.ColdFirst)
+	if output := wantRun(t, r, sharedJob(t, "b", "ann", code), "1", wire.ColdFailure); !strings.Contains(output, "duplicate metric") {
+		t.Errorf("got the output %q, want a warning", output)
+	}
+	failed(t, r, sharedJob(t, "c", "ann", "1 / 0\n"+getpid), "ZeroDivisionError")
+}
+
+func TestTheSeedOfASharedFunctionIsItsOwn(t *testing.T) {
+	r := open(t, python.Config{})
+	draw := func(name, top string) (n float64) {
+		completed(t, r, sharedJob(t, name, "ann", "import random\n"+top+execute("return random.random()")), &n)
+		return n
+	}
+
+	seeded := draw("a", "random.seed(1)\n")
+	token := draw("b", "")
+	if draw("a", "random.seed(1)\n") != seeded || draw("b", "") == token {
+		t.Error("want the same number only from the function with the seed")
+	}
+}
+
+func TestEachRunOfASharedWorkerHasItsOwnTimeout(t *testing.T) {
+	r := open(t, python.Config{})
+	quick := sharedJob(t, "quick", "ann", execute("return 1"))
+	slow := sharedJob(t, "slow", "bob", execute("import time; time.sleep(999)"))
+	slow.TimeoutMS = 100
+
+	wantRun(t, r, quick, "1", wire.ColdFirst)
+	if o, _ := run(t, r, slow); o.Kind != wire.TimedOut || o.Error.Message != "no result within 100ms" {
+		t.Errorf("got %s: %+v", o.Kind, o.Error)
+	}
+	wantRun(t, r, quick, "1", wire.ColdFailure)
+}

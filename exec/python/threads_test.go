@@ -1,0 +1,86 @@
+package python_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/belfryhq/belfry/exec/python"
+	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/testing/logged"
+	"github.com/belfryhq/belfry/testing/wait"
+)
+
+// sender is a library that starts a thread at its first use. Like Sentry, it also wraps Thread.start.
+const sender = `import functools, queue, threading
+start = threading.Thread.start
+threading.Thread.start = lambda self: start(self)
+jobs = queue.Queue()
+def work():
+    while True:
+        try: jobs.get()()
+        except RuntimeError as error: print(error)
+        jobs.task_done()
+@functools.cache
+def begin(): threading.Thread(target=work, daemon=True).start()
+def send(*call, **options):
+    begin()
+    jobs.put(functools.partial(*call, **options))
+    jobs.join()
+`
+
+func TestABackgroundThreadBelongsToNoLaterRun(t *testing.T) {
+	log, logger := logged.New()
+	r := open(t, python.Config{Sandbox: python.LevelProcess, Logger: logger, Secrets: map[string]string{"TOKEN": "hunter2"}})
+	j := job(t, library(t, sender)+"import lib, valstorm\n"+execute(`lib.send(print, 'hunter2', end='')
+print('own')
+lib.send(print)
+if kwargs: lib.send(valstorm.schedule, 'f', after=1)`))
+	j.Env = []string{"TOKEN"}
+
+	first := wantRun(t, r, j, "null", wire.ColdFirst)
+	second := wantRun(t, r, j.with(`{"schedule":true}`), "null", "")
+
+	if !strings.Contains(first, "***") || second != "stdout|own\n" {
+		t.Errorf("got the outputs %q and %q, want the thread's text only in the first", first, second)
+	}
+	wait.Until(t, "the executor's log has the thread's output", func() bool {
+		return len(log.With("printed=***")) == 1 && len(log.With("the run that started this code has ended")) == 1
+	})
+}
+
+func TestWhichThreadsKeepTheWorkerWarm(t *testing.T) {
+	r := open(t, python.Config{Sandbox: python.LevelProcess})
+	const pool = "from concurrent.futures import ThreadPoolExecutor\npool = ThreadPoolExecutor(1)\n"
+	const listener = "import logging.handlers as h, logging, queue\nrecords = queue.Queue()\nlogging.root.handlers = [h.QueueHandler(records)]\n" +
+		"h.QueueListener(records, logging.StreamHandler(sys.stdout)).start()\n"
+
+	for name, c := range map[string]struct {
+		top, body string
+		cold      wire.ColdReason
+	}{
+		"an idle pool":       {pool, "pool.submit(print, 'work').result()", ""},
+		"a writer of logs":   {listener, "logging.info('work')", ""},
+		"a busy pool":        {pool, "print('work')\ne = threading.Event()\npool.submit(e.wait)\nthreading._register_atexit(e.set)", wire.ColdLeftovers},
+		"the function's own": {"", "print('work')\nthreading.Thread(target=time.sleep, args=(999,), daemon=True).start()", wire.ColdLeftovers},
+		"a library's that runs the function's code": {
+			"", "print('work')\ne = threading.Event()\nlib.begin()\nlib.jobs.put(lambda: [e.set(), time.sleep(999)])\ne.wait()", wire.ColdLeftovers},
+		"too many of a library": {"", "print('work')\nfor _ in range(50): lib.begin.__wrapped__()", wire.ColdLeftovers},
+	} {
+		t.Run(name, func(t *testing.T) {
+			j := job(t, library(t, sender)+"import lib, threading, time\n"+c.top+execute(c.body))
+			for _, cold := range []wire.ColdReason{wire.ColdFirst, c.cold} {
+				if output := wantRun(t, r, j, "null", cold); output != "stdout|work\n" {
+					t.Errorf("got the output %q", output)
+				}
+			}
+		})
+	}
+}
+
+func TestAWaitKeepsAWorkerWithABackgroundThread(t *testing.T) {
+	r := open(t, python.Config{Sandbox: python.LevelProcess})
+	l := newLasting(t, r, library(t, sender)+"import lib\n"+execute("lib.send(int)\nfirst = step('pid', os.getpid)\nsleep(1)\nreturn first == os.getpid()"))
+	if got := l.finish(); got != "waiting sleep | completed true" {
+		t.Error(got)
+	}
+}
