@@ -74,7 +74,8 @@ for name in names:
     belfry.function.create(name=name, code=open("order.py").read(), env=["DATABASE_URL"])
 
 runs = [belfry.function.run(name, data={"n": n, "fail": False}) for name in names for n in range(%d)]
-for run in map(belfry.wait, runs):
+for run in runs:
+    run = belfry.wait(run, timeout=120)
     assert run["status"] == "Completed", run
 `, functions, slots))
 	u.types(installSDK + " && python burst.py")

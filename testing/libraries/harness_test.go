@@ -56,7 +56,7 @@ func job(t *testing.T, library string) string {
 
 // asFunction adds an execute to a job. It returns the job's value and the id of its process.
 func asFunction(code string) string {
-	const execute = "\nimport os\n%sdef execute(current_user, n, fail):\n    return {'Value': %swork(n, fail), 'PID': os.getpid()}\n"
+	const execute = "\nimport os\n%sdef execute(current_user, n, fail, **kwargs):\n    return {'Value': %swork(n, fail), 'PID': os.getpid()}\n"
 	if strings.Contains(code, "async def work") {
 		return code + fmt.Sprintf(execute, "async ", "await ")
 	}

@@ -179,6 +179,6 @@ func (v vendors) expect(t *testing.T, want ...string) {
 
 	slices.Sort(want)
 	if !slices.Equal(got, want) {
-		t.Errorf("the mocks have received %q, want %q", got, want)
+		t.Fatalf("the mocks have received %q, want %q", got, want)
 	}
 }

@@ -49,7 +49,7 @@ func (u *user) save(name, text string) {
 }
 
 func (u *user) shell(commands string) *exec.Cmd {
-	cmd := exec.CommandContext(u.t.Context(), "bash", "-ec", commands)
+	cmd := exec.Command("bash", "-ec", commands)
 	cmd.Dir = u.dir
 	cmd.Env = u.env
 	return cmd
@@ -59,4 +59,10 @@ func (u *user) shell(commands string) *exec.Cmd {
 func (u *user) types(commands string) string {
 	u.t.Helper()
 	return output(u.t, u.shell(commands))
+}
+
+// server is a shell whose last command replaces it, so that signals reach that command.
+func (u *user) server(commands string) *exec.Cmd {
+	last := strings.LastIndex(commands, "\n") + 1
+	return u.shell(commands[:last] + "exec " + commands[last:])
 }

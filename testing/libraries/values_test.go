@@ -19,7 +19,7 @@ def values():
     line = Line(id=uuid.UUID(int=7), price="12345678901234567890.10")
     return [line.id, line.price, numpy.int64(2**62 + 1), line]
 
-def execute(current_user, data):
+def execute(current_user, data, **kwargs):
     stored = valstorm.step("values", values)
     at_first = valstorm.step("describe", repr, stored)
     valstorm.sleep("1s")
@@ -31,7 +31,7 @@ from values import values
 
 belfry = Client()
 belfry.function.create(name="values", code=open("values.py").read())
-run = belfry.wait(belfry.function.run("values", data={"data": values()}))
+run = belfry.wait(belfry.function.run("values", data={"data": values()}), timeout=120)
 
 line = {"id": "00000000-0000-0000-0000-000000000007", "price": "12345678901234567890.10"}
 want = [line["id"], line["price"], 2**62 + 1, line]
