@@ -53,8 +53,8 @@ func strayFile(name string, content []byte) (found []finding) {
 // mayBeBinary allows pictures, the declarations of releases, and old logs as test data.
 func mayBeBinary(name string) bool {
 	switch path.Ext(name) {
-	case ".png", ".ico", ".woff2", ".export":
+	case ".png", ".ico", ".woff2":
 		return true
 	}
-	return strings.HasPrefix(name, "testing/golden/")
+	return strings.HasPrefix(name, "testing/golden/") || path.Base(name) == "declarations.txtar.gz"
 }

@@ -11,6 +11,8 @@ import (
 
 var record = flag.String("record", "", "write what the present code offers to testdata, as the release with this `name`")
 
+const moduleDir = "../.."
+
 // releases lists the releases whose users keep their programs.
 func releases(t *testing.T) []string {
 	listings, err := filepath.Glob(filepath.Join("testdata", "*", linesFile))
@@ -30,14 +32,19 @@ func TestNothingThatAReleaseOfferedIsGone(t *testing.T) {
 		now.write(t, filepath.Join("testdata", *record))
 		return
 	}
+
+	lastBreaking := read(t, filepath.Join("testdata", lastBreakingRelease))
 	for _, release := range releases(t) {
 		t.Run(release, func(t *testing.T) {
+			old := read(t, filepath.Join("testdata", release))
+			checkNoNewEntry(t, release, lastBreaking.packages.breaks(old.packages))
+
 			list := allowed()[release]
 			used := make([]bool, len(list))
-			for _, gone := range now.missing(t, read(t, filepath.Join("testdata", release))) {
+			for _, gone := range withoutKnownBreaks(t, release, now.missing(t, old)) {
 				n := slices.IndexFunc(list, func(a exception) bool { return regexp.MustCompile("^(?:" + a.what + ")$").MatchString(gone) })
 				if n < 0 {
-					t.Errorf("%s\n\trelease %s had it: keep it, deprecated if need be, or add it with the reason to allowed in testing/compat/allowed_test.go", gone, release)
+					t.Errorf("%s\n\trelease %s had it: keep it, deprecated if need be", gone, release)
 					continue
 				}
 				used[n] = true
@@ -59,7 +66,7 @@ type offer struct {
 }
 
 func offered(t *testing.T) offer {
-	return offer{load(t), slices.Concat(commands(t), verbs(), pythonNames(t))}
+	return offer{declarationsOf(t, moduleDir).importable(t), slices.Concat(commands(t), verbs(), pythonNames(t))}
 }
 
 // missing lists what old offers and the present code lacks.
@@ -69,7 +76,7 @@ func (now offer) missing(t *testing.T, old offer) (gone []string) {
 			gone = append(gone, line)
 		}
 	}
-	return slices.Concat(gone, now.packages.missing(old.packages))
+	return slices.Concat(gone, now.packages.breaks(old.packages), now.packages.missingFields(old.packages))
 }
 
 const linesFile = "offer.txt"
@@ -78,7 +85,7 @@ func (now offer) write(t *testing.T, dir string) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		t.Fatal(err)
 	}
-	now.packages.write(t, dir)
+	declarationsOf(t, moduleDir).write(t, dir)
 	if err := os.WriteFile(filepath.Join(dir, linesFile), joined(now.lines), 0o644); err != nil {
 		t.Fatal(err)
 	}
@@ -89,5 +96,5 @@ func read(t *testing.T, dir string) offer {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return offer{readPackages(t, dir), split(text)}
+	return offer{readDeclarations(t, dir).importable(t), split(text)}
 }

@@ -1,86 +1,45 @@
 package compat_test
 
 import (
-	"bytes"
-	"go/token"
 	"go/types"
+	"maps"
 	"os"
-	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
-	"testing"
 
 	"golang.org/x/exp/apidiff"
-	"golang.org/x/tools/go/gcexportdata"
-	gopackages "golang.org/x/tools/go/packages"
 )
 
-// packages are those for Go programs, by the last element of their path.
+// packages are those that other modules can import, by their path below the module.
 type packages map[string]*types.Package
 
 const module = "github.com/belfryhq/belfry/"
 
-func paths() []string { return []string{module + "node/api", module + "node/client"} }
-
-func load(t *testing.T) packages {
-	loaded, err := gopackages.Load(&gopackages.Config{Mode: gopackages.NeedName | gopackages.NeedTypes}, paths()...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	all := packages{}
-	for _, p := range loaded {
-		if len(p.Errors) > 0 {
-			t.Fatal(p.Errors)
-		}
-		all[p.Name] = p.Types
-	}
-	return all
-}
-
-// write writes the export data of each package, which tells its exported declarations.
-func (all packages) write(t *testing.T, dir string) {
-	for name, p := range all {
-		var data bytes.Buffer
-		if err := gcexportdata.Write(&data, token.NewFileSet(), p); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(filepath.Join(dir, name+".export"), data.Bytes(), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-}
-
-func readPackages(t *testing.T, dir string) packages {
-	all := packages{}
-	for _, path := range paths() {
-		name := filepath.Base(path)
-		data, err := os.ReadFile(filepath.Join(dir, name+".export"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if all[name], err = gcexportdata.Read(bytes.NewReader(data), token.NewFileSet(), map[string]*types.Package{}, path); err != nil {
-			t.Fatal(err)
-		}
-	}
-	return all
-}
-
-// missing lists what breaks Go programs, and the fields that requests and answers lack.
-func (all packages) missing(old packages) (gone []string) {
+// breaks lists the changes since old that break Go programs.
+func (all packages) breaks(old packages) (found []string) {
 	stdout := os.Stdout
 	defer func() { os.Stdout = stdout }()
 	os.Stdout = nil // apidiff prints notes for its own developers
-	for _, path := range paths() {
-		name := filepath.Base(path)
-		for _, change := range apidiff.Changes(old[name], all[name]).Changes {
+
+	for _, path := range slices.Sorted(maps.Keys(old)) {
+		if all[path] == nil {
+			found = append(found, "Go "+path+": removed")
+			continue
+		}
+		for _, change := range apidiff.Changes(old[path], all[path]).Changes {
 			if !change.Compatible {
-				gone = append(gone, "Go "+name+"."+strings.ReplaceAll(change.Message, module, ""))
+				found = append(found, "Go "+path+"."+strings.ReplaceAll(change.Message, module, ""))
 			}
 		}
 	}
-	now := wireFields(all["api"])
-	for _, field := range wireFields(old["api"]) {
+	return found
+}
+
+// missingFields lists the fields that requests and responses had in old, and no longer have.
+func (all packages) missingFields(old packages) (gone []string) {
+	now := wireFields(all["node/api"])
+	for _, field := range wireFields(old["node/api"]) {
 		if !slices.Contains(now, field) {
 			gone = append(gone, field)
 		}

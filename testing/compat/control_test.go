@@ -1,0 +1,55 @@
+package compat_test
+
+import (
+	"os"
+	"slices"
+	"testing"
+	"testing/fstest"
+)
+
+// loadSources loads a module that has one package for each path, with the given declarations.
+func loadSources(t *testing.T, sources map[string]string) declarations {
+	files := fstest.MapFS{"go.mod": {Data: []byte("module github.com/belfryhq/belfry\n")}}
+	for path, source := range sources {
+		files[path+"/p.go"] = &fstest.MapFile{Data: []byte("package p\n" + source)}
+	}
+
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, files); err != nil {
+		t.Fatal(err)
+	}
+	return declarationsOf(t, dir)
+}
+
+func TestEachKindOfBreakIsFound(t *testing.T) {
+	recorded := t.TempDir()
+	loadSources(t, map[string]string{
+		"extended":          "type T struct{ A int }",
+		"field":             "type T struct{ A, B int }",
+		"interface":         "type I interface{ A() }",
+		"name":              "func F() {}",
+		"node/internal/own": "func F() {}",
+		"package":           "func F() {}",
+		"signature":         "func F() {}",
+	}).write(t, recorded)
+	now := loadSources(t, map[string]string{
+		"extended":  "type T struct{ A, B int }; func (T) M() {}",
+		"field":     "type T struct{ A int }",
+		"interface": "type I interface{ A(); B() }",
+		"name":      "func G() {}",
+		"signature": "func F(...int) {}",
+	})
+
+	got := now.importable(t).breaks(readDeclarations(t, recorded).importable(t))
+
+	want := []string{
+		"Go field.T.B: removed",
+		"Go interface.I.B: added",
+		"Go name.F: removed",
+		"Go package: removed",
+		"Go signature.F: changed from func() to func(...int)",
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("the breaks are %q, want %q", got, want)
+	}
+}
