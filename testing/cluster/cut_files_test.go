@@ -126,7 +126,7 @@ func (c *cuts) external() {
 
 // ofRelease opens the directories of a former release whole, limits and cuts their history, and finishes their work.
 func (c *cuts) ofRelease(from string, nodes int) {
-	c.waits.steps = from == releaseOfSteps
+	c.waits.steps = hasSteps(from)
 	c.begin(nodes, cluster.Release(c.t, from))
 	before := cluster.Commits(c.t, c.nodes[0].Conn())
 	c.stopAll()

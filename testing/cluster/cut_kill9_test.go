@@ -84,7 +84,7 @@ func TestCuts(t *testing.T) {
 		parts["kills in a cluster"] = func(c *cuts) { c.begin(3, program); c.kills(); c.absentMember(); c.backups(); c.lostFile() }
 		parts["a single node becomes a cluster"] = func(c *cuts) { c.begin(1, program); c.cut(); c.initCluster() }
 		parts["an external NATS"] = (*cuts).external
-		for _, from := range []string{firstRelease, releaseOfCluster, releaseOfSteps} {
+		for _, from := range []string{firstRelease, releaseOfCluster, releaseOfSteps, releaseOfBackups} {
 			parts["a single node of "+from] = func(c *cuts) { c.ofRelease(from, 1) }
 			parts["a cluster of "+from] = func(c *cuts) { c.ofRelease(from, 3) }
 		}

@@ -19,11 +19,15 @@ func TestAClusterStartsWithoutItsFounders(t *testing.T) {
 
 // The directories of such a cluster start, too, if a former release wrote them.
 func TestUpgradesWithoutTheFounders(t *testing.T) {
-	if !strings.Contains(os.Getenv("UPGRADE_FROM"), releaseOfSteps) {
-		t.Skip("make upgrade runs this test")
-	}
 	t.Parallel()
-	restartWithoutFounders(t, cluster.Release(t, releaseOfSteps))
+	for _, from := range []string{releaseOfSteps, releaseOfBackups} {
+		t.Run("from "+from, func(t *testing.T) {
+			if !strings.Contains(os.Getenv("UPGRADE_FROM"), from) {
+				t.Skip("make upgrade runs this test")
+			}
+			restartWithoutFounders(t, cluster.Release(t, from))
+		})
+	}
 }
 
 // restartWithoutFounders replaces the founders one by one, while the nodes run a program; "" is the present one. Then it

@@ -24,18 +24,26 @@ import (
 // The releases.
 const (
 	firstRelease     = "e03f9a2"
-	releaseOfCluster = "1c2c33a" // the first with executors of their own
-	releaseOfSteps   = "d5bd543" // the first with rules and steps
+	releaseOfCluster = "1c2c33a"  // the first with executors of their own
+	releaseOfSteps   = "d5bd543"  // the first with rules and steps
+	releaseOfBackups = "dc8552f8" // the first with backups and rolling upgrades
 )
+
+// hasSteps says whether a commit has rules and steps. A commit that is no release counts as newer than all releases.
+func hasSteps(commit string) bool { return commit != firstRelease && commit != releaseOfCluster }
+
+// hasFormat3 says whether a commit has the data format 3, and with it backups and rolling upgrades.
+func hasFormat3(commit string) bool { return hasSteps(commit) && commit != releaseOfSteps }
 
 // upgradeCallers create items at the same time.
 const upgradeCallers = 4
 
-// Clusters and single nodes of former releases can be upgraded, and lose nothing. Former programs refuse what was upgraded.
+// Clusters and single nodes of former releases can be upgraded, and lose nothing. Programs with an older data format
+// refuse what was upgraded.
 func TestUpgrades(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
-	for from := range strings.FieldsSeq(cmp.Or(os.Getenv("UPGRADE_FROM"), releaseOfCluster+" "+releaseOfSteps)) {
+	for from := range strings.FieldsSeq(cmp.Or(os.Getenv("UPGRADE_FROM"), releaseOfSteps+" "+releaseOfBackups)) {
 		t.Run("from "+from, func(t *testing.T) {
 			t.Parallel()
 			u := newUpgrade(t, from)
@@ -43,7 +51,12 @@ func TestUpgrades(t *testing.T) {
 				u.keepExecutor()
 			}
 			u.beginWaits(u.m.Nodes[0])
-			u.allTogether()
+			if u.format3 {
+				u.restoreCluster(u.backUp(u.m.Nodes[0]))
+				u.oneByOne()
+			} else {
+				u.allTogether()
+			}
 			u.endWaits(u.m.Nodes[1])
 			u.check()
 			u.single()
@@ -57,6 +70,7 @@ type upgrade struct {
 	m       *cluster.Members
 	before  string // the program of the former release
 	steps   bool   // it has rules and steps
+	format3 bool   // see hasFormat3
 	created atomic.Int64
 	// executor is one of the former release, or nil.
 	executor *cluster.Process
@@ -64,7 +78,7 @@ type upgrade struct {
 
 func newUpgrade(t *testing.T, from string) *upgrade {
 	t.Helper()
-	u := &upgrade{t: t, before: cluster.Release(t, from), steps: from != firstRelease && from != releaseOfCluster, m: cluster.NewMembers(t, 3)}
+	u := &upgrade{t: t, before: cluster.Release(t, from), steps: hasSteps(from), format3: hasFormat3(from), m: cluster.NewMembers(t, 3)}
 	for _, p := range u.m.Nodes {
 		p.Program = u.before
 	}
@@ -132,6 +146,40 @@ func (u *upgrade) keepExecutor() {
 	mustRun(u.t, u.m.Nodes[0], "function", "create", "--name", "kept", "--pool", "old", "--file", tempFile(u.t, "kept.py", "def execute(current_user, **kwargs):\n    return 1\n"))
 }
 
+// oneByOne upgrades node by node under load. Each release leads nodes of the other one, and one node goes back once.
+func (u *upgrade) oneByOne() {
+	u.t.Helper()
+	const present = "" // the program of this checkout
+	first := u.m.Nodes[0]
+	last := u.m.Nodes[2]
+
+	moveLeadTo(u.t, u.m, last)
+	u.restartUnderLoad(first, present)
+
+	moveLeadTo(u.t, u.m, first)
+	u.restartUnderLoad(u.m.Nodes[1], present)
+	mustRun(u.t, last, "audit", "verify")
+
+	u.restartUnderLoad(first, u.before)
+	u.restartUnderLoad(first, present)
+	u.restartUnderLoad(last, present)
+}
+
+// restartUnderLoad stops a node and starts it with a program, while callers create items.
+func (u *upgrade) restartUnderLoad(p *cluster.Process, program string) {
+	u.t.Helper()
+	endLoad := u.load()
+	defer endLoad()
+
+	if err := p.Stop(); err != nil {
+		u.t.Fatal(err)
+	}
+	u.checkLog(p)
+
+	p.Program = program
+	p.Start()
+}
+
 // allTogether tries to upgrade one node. That refuses to start, so allTogether does what its message says. It makes no
 // copies, since it needs none.
 func (u *upgrade) allTogether() {
@@ -190,12 +238,17 @@ func (u *upgrade) single() {
 	mustRun(u.t, p, "trigger", "create", "--name", "each second", "--cron", "* * * * * *", "--function", "f")
 	mustRun(u.t, p, "item", "create", "--name", "a", "--at", time.Now().Add(time.Second).UTC().Format(time.RFC3339Nano), "--function", "f") // former nodes refuse --in
 	u.beginWaits(p)
+	if u.format3 {
+		u.restoreSingle(u.backUp(p))
+	}
 	if err := p.Stop(); err != nil {
 		u.t.Fatal(err)
 	}
 	p.Program = ""
 	p.Start()
-	u.isRefused(p)
+	if !u.format3 {
+		u.isRefused(p)
+	}
 	u.endWaits(p)
 	client := p.Client(api.Admin)
 	wait.Until(u.t, "the item has run", func() bool {
