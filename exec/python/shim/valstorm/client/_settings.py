@@ -45,7 +45,8 @@ class Settings:
 
     def __init__(
         self, address: str | Sequence[str] | None, token: str | None, user: str | None, fingerprint: str | None,
-        ca_file: str | None, allow_unencrypted: bool | None, timeout: float, retry_for: float, enqueue_timeout: float,
+        ca_file: str | None, allow_unencrypted: bool | None, timeout: float, retry_for: float,
+        enqueue_timeout: float = 5,
     ) -> None:
         self.nodes = _nodes(address)
         self.token = header("token", _given(token, "BELFRY_TOKEN"))
