@@ -3,12 +3,20 @@
 import importlib
 import inspect
 import pkgutil
+import sys
+import typing
 
 import valstorm
 
 
 def public(thing):
     return [name for name in dir(thing) if not name.startswith("_") and not hasattr(BaseException, name)]
+
+
+def is_foreign(name, thing):
+    """Whether a module only imports the name from the standard library, where it differs between versions of Python."""
+    libraries = [module for path, module in sys.modules.items() if not path.startswith(("valstorm", "belfry_shim"))]
+    return any(getattr(library, "__dict__", {}).get(name, library) is thing for library in libraries)
 
 
 def show_call(path, function):
@@ -30,7 +38,7 @@ for found in pkgutil.iter_modules(valstorm.__path__, "valstorm."):
 for module in modules:
     for name in public(module):
         thing = getattr(module, name)
-        if inspect.ismodule(thing):
+        if inspect.ismodule(thing) or isinstance(thing, typing.TypeVar) or is_foreign(name, thing):
             continue
         path = module.__name__ + "." + name
         print(path)
