@@ -68,7 +68,11 @@ func itemEntity() entity[api.Item] {
 	n.keyOf = func(i api.Item) string { return i.Key }
 	n.waitOf = func(i api.Item) *api.Wait { return i.Waiting }
 	n.heldOf = func(i api.Item) *api.Held { return i.Held }
-	n.inWords = func(i api.Item) map[string]string { return waitFields(i.Waiting, i.Held) }
+	n.inWords = func(i api.Item) map[string]string {
+		shown := waitFields(i.Waiting, i.Held)
+		shown["cold_start"] = coldStartInWords(i.ColdStart)
+		return shown
+	}
 	n.hint = func(i api.Item) string {
 		if i.Waiting == nil {
 			return ""

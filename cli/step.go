@@ -145,6 +145,7 @@ func shellWord(word string) string {
 // runFields are the fields that run get shows in words.
 func runFields(r api.Run) map[string]string {
 	shown := waitFields(r.Waiting, r.Held)
+	shown["cold_start"] = coldStartInWords(r.ColdStart)
 	if shown["steps"] = stepsText(r); r.HasSteps {
 		shown["attempt"] = "see the steps"
 	}

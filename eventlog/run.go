@@ -76,6 +76,14 @@ type Ended struct {
 	LogsTruncated   bool      `json:"logs_truncated,omitzero"`
 	Sandbox         Sandbox   `json:"sandbox,omitzero"` // in which it ran
 	Stopped         Stop      `json:"stopped,omitzero"` // if it was canceled or timed out
+
+	ColdStart *ColdStart `json:"cold_start,omitzero" cbor:"cold_start,omitempty"` // nil if a warm worker served it
+}
+
+// ColdStart says that a new worker had to load the function before an attempt could start.
+type ColdStart struct {
+	Reason string `json:"reason"` // why no warm worker could serve it, such as "first"; later releases may add reasons
+	LoadMS int64  `json:"load_ms"`
 }
 
 // Stop says how a canceled or timed-out attempt ended.

@@ -130,6 +130,7 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, payloadOf{eventlog.EntityTrigger, &eventlog.TriggerCreated{Name: "renamed", TriggerSpec: eventlog.TriggerSpec{
 		CronSchedule: "@daily", Applied: &eventlog.Applied{Project: "shop", File: "report.py", Was: []string{"report"}},
 	}}})
+	payloads = append(payloads, coldStartSamples()...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)
@@ -333,4 +334,18 @@ func wantEvents(t testing.TB, got, want []eventlog.Event) {
 			t.Errorf("event %d:\n got %+v\n     %+v\nwant %+v\n     %+v", i, got[i], got[i].Data, want[i], want[i].Data)
 		}
 	}
+}
+
+// coldStartSamples are the ends of attempts that needed a new worker.
+func coldStartSamples() (payloads []payloadOf) {
+	end := eventlog.Ended{ColdStart: &eventlog.ColdStart{Reason: "first", LoadMS: 412}}
+	for _, entity := range []eventlog.Entity{eventlog.EntityItem, eventlog.EntityRun} {
+		for _, data := range []eventlog.Payload{
+			&eventlog.Completed{Ended: end, Result: jsontext.Value(`1`)}, &eventlog.Failed{Ended: end}, &eventlog.Canceled{Ended: end},
+			&eventlog.RetryScheduled{Ended: end}, &eventlog.Suspended{Ended: end}, &eventlog.Snoozed{Ended: end},
+		} {
+			payloads = append(payloads, payloadOf{entity, data})
+		}
+	}
+	return payloads
 }

@@ -27,7 +27,7 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.Roles](): "roles",
 
 		reflect.TypeFor[api.Function](): meta + owned + `description version timeout memory_limit retry on_executor_loss pool isolation
-			slots sandbox cpu_limit process_limit file_limit file_size_limit output_limit`,
+			slots sandbox cpu_limit process_limit file_limit file_size_limit output_limit advice`,
 		reflect.TypeFor[api.Automation]():    meta + owned + "description steps",
 		reflect.TypeFor[eventlog.Step]():     "name function automation continue_on_error retry timeout wait",
 		reflect.TypeFor[eventlog.StepWait](): "for timeout",
@@ -59,10 +59,11 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.Held]():        "reason limit until",
 
 		reflect.TypeFor[api.Item](): job + `status run_date_time priority retry scheduled_by rule count led_by run waiting
-			started_date finished_date canceled_by start_within held`,
+			started_date finished_date canceled_by start_within held cold_start`,
 		reflect.TypeFor[api.Run](): job + `source scheduled_for status attempt manual backfill function_version retry_of try rule called_by
-			called waiting has_steps executor started_date finished_date lateness_ms retry_at canceled_by sandbox stopped held history_since`,
+			called waiting has_steps executor started_date finished_date lateness_ms retry_at canceled_by sandbox stopped held cold_start history_since`,
 		reflect.TypeFor[api.Source]():        "kind id",
+		reflect.TypeFor[api.ColdStart]():     "reason load_ms words",
 		reflect.TypeFor[api.Called]():        "runs failed",
 		reflect.TypeFor[eventlog.CalledBy](): "run index depth",
 		reflect.TypeFor[api.Wait]():          "kind since until by calls calls_left",

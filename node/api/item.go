@@ -16,13 +16,14 @@ type Item struct {
 	RunningUser eventlog.Ref `json:"running_user"`
 	Rule        eventlog.Ref `json:"rule,omitzero"` // that made it
 
-	Run      string          `json:"run,omitzero"`
-	Waiting  *Wait           `json:"waiting,omitzero"`
-	Held     *Held           `json:"held,omitzero"`
-	Started  eventlog.Time   `json:"started_date,omitzero"`
-	Finished eventlog.Time   `json:"finished_date,omitzero"`
-	Result   jsontext.Value  `json:"result,omitzero"`
-	Error    *eventlog.Error `json:"error,omitzero"`
+	Run       string          `json:"run,omitzero"`
+	Waiting   *Wait           `json:"waiting,omitzero"`
+	Held      *Held           `json:"held,omitzero"`
+	Started   eventlog.Time   `json:"started_date,omitzero"`
+	Finished  eventlog.Time   `json:"finished_date,omitzero"`
+	ColdStart *ColdStart      `json:"cold_start,omitzero"`
+	Result    jsontext.Value  `json:"result,omitzero"`
+	Error     *eventlog.Error `json:"error,omitzero"`
 
 	CanceledBy   string `json:"canceled_by,omitzero"`
 	CancelReason string `json:"cancel_reason,omitzero"`
@@ -207,5 +208,6 @@ func endFields() []Field {
 	return []Field{
 		{Name: "started_date"}, {Name: "finished_date"}, {Name: "result", Means: "any JSON: what the function returned"},
 		{Name: "error", Means: "`type`, `message` and `traceback` of a failure"}, {Name: "canceled_by", Means: "the id of a user"}, {Name: "cancel_reason"},
+		{Name: "cold_start", Means: "`load_ms`, `reason` and `words`, if the last attempt needed a new worker: see [cold starts](#cold-starts)"},
 	}
 }

@@ -44,6 +44,7 @@ type Run struct {
 	Started         eventlog.Time      `json:"started_date,omitzero"`
 	Finished        eventlog.Time      `json:"finished_date,omitzero"`
 	LatenessMS      *float64           `json:"lateness_ms,omitzero"`
+	ColdStart       *ColdStart         `json:"cold_start,omitzero"`
 	RetryAt         eventlog.Time      `json:"retry_at,omitzero"`
 	Result          jsontext.Value     `json:"result,omitzero"`
 	Error           *eventlog.Error    `json:"error,omitzero"`
@@ -57,6 +58,12 @@ type Run struct {
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 	// HistorySince is when history begins. It is set if a cut has removed the first Steps, or may have removed Logs.
 	HistorySince eventlog.Time `json:"history_since,omitzero"`
+}
+
+// ColdStart says that a new worker had to load the function for the last attempt.
+type ColdStart struct {
+	eventlog.ColdStart
+	Words string `json:"words"` // the reason and its remedy, for people
 }
 
 // Called counts the runs that the steps of a run have started.

@@ -74,6 +74,7 @@ type Reported struct {
 	LogsTruncated     bool
 	Sandbox           eventlog.Sandbox
 	Stopped           eventlog.Stop
+	ColdStart         *eventlog.ColdStart
 	// Final rules out a retry: the code asked for that, or it did its work and only the result
 	// cannot be stored.
 	Final bool
@@ -278,6 +279,7 @@ func (c FinishAttempt) ended(job *projection.Job) eventlog.Ended {
 		FunctionVersion: c.FunctionVersion,
 		Started:         eventlog.TimeOf(started), Finished: eventlog.TimeOf(finished),
 		Logs: c.Logs, LogsTruncated: c.LogsTruncated,
+		ColdStart: boundedColdStart(c.ColdStart, int64(c.Now-job.Live.Run.Claimed)),
 	}
 	switch {
 	case job.Live.Run.Lateness != nil:

@@ -9,6 +9,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/internal/coldstart"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -18,6 +19,9 @@ const functionsMax = 100
 
 // otherFunctions is the label of all others, and of automations.
 const otherFunctions = "other"
+
+// otherReasons is the label of the cold starts whose reason this release does not know. So executors cannot add series.
+const otherReasons = "other"
 
 // Ends of attempts and of runs, as labels.
 const (
@@ -37,6 +41,8 @@ type runs struct {
 	ended, attempts, skipped     *prometheus.CounterVec
 	claims                       prometheus.Counter
 	appended, lateness, duration prometheus.Histogram
+	coldStarts                   *prometheus.CounterVec
+	load                         prometheus.Histogram
 
 	mu        sync.Mutex
 	functions map[string]bool // the labels of ended
@@ -60,9 +66,12 @@ func newRuns() *runs {
 			.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10, 30, 60, 300, 3600),
 		duration: histogram("attempt_duration_seconds", "Time that the code of an attempt ran.",
 			.005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10, 30, 60, 300, 900, 3600),
+		coldStarts: counters("cold_starts_total", "Attempts that needed a new worker, by reason. Counted when the attempt ends.", "reason"),
+		load: histogram("cold_start_seconds", "Time that a new worker took to start and to load the function.",
+			.005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10, 30, 60),
 		functions: map[string]bool{},
 	}
-	r.all = []prometheus.Collector{r.ended, r.claims, r.attempts, r.skipped, r.appended, r.lateness, r.duration}
+	r.all = []prometheus.Collector{r.ended, r.claims, r.attempts, r.skipped, r.appended, r.lateness, r.duration, r.coldStarts, r.load}
 	// Begin all series at 0. rate() would miss the first run if the series began with it, at 1.
 	for _, how := range []string{completed, failed, timedOut, canceled, lost, handedBack, waiting, snoozed} {
 		r.attempts.WithLabelValues(how)
@@ -70,6 +79,10 @@ func newRuns() *runs {
 	for _, why := range eventlog.Skips() {
 		r.skipped.WithLabelValues(string(why))
 	}
+	for _, reason := range coldstart.Reasons() {
+		r.coldStarts.WithLabelValues(string(reason))
+	}
+	r.coldStarts.WithLabelValues(otherReasons)
 	r.label(nil)
 	return r
 }
@@ -150,6 +163,19 @@ func (r *runs) attempt(how string, ended eventlog.Ended) {
 	if ended.Started != 0 {
 		r.duration.Observe(max(0, ended.Finished.Std().Sub(ended.Started.Std()).Seconds()))
 	}
+	if ended.ColdStart != nil {
+		r.coldStart(ended.ColdStart)
+	}
+}
+
+func (r *runs) coldStart(cold *eventlog.ColdStart) {
+	label := otherReasons
+	if coldstart.Known(cold.Reason) {
+		label = cold.Reason
+	}
+
+	r.coldStarts.WithLabelValues(label).Inc()
+	r.load.Observe(float64(cold.LoadMS) / 1000)
 }
 
 func (r *runs) run(state *projection.State, id, status string, ended eventlog.Ended) {

@@ -138,3 +138,22 @@ func BenchmarkStored(b *testing.B) {
 		l.Stored(l.state, end, time.Millisecond)
 	}
 }
+
+func TestColdStartsAreCountedByKnownReasons(t *testing.T) {
+	cold := func(reason string) eventlog.Ended {
+		return eventlog.Ended{ColdStart: &eventlog.ColdStart{Reason: reason, LoadMS: 300}}
+	}
+	l := newTestLog()
+	l.run("fun_1", &eventlog.RetryScheduled{Ended: cold("first")}, &eventlog.Completed{Ended: cold("failure")})
+	l.run("fun_1", &eventlog.Completed{Ended: cold("new_moon")})
+	l.run("fun_1", &eventlog.Completed{})
+
+	for reason, want := range map[string]float64{"first": 1, "failure": 1, "other": 1, "user": 0, "new_moon": -1} {
+		if got := l.value(t, "belfry_cold_starts_total", reason); got != want {
+			t.Errorf("%s: got %v, want %v", reason, got, want)
+		}
+	}
+	if got := l.value(t, "belfry_cold_start_seconds"); got != 3 {
+		t.Errorf("%v loads are timed, want 3", got)
+	}
+}

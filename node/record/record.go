@@ -11,6 +11,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/coldstart"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -157,6 +158,7 @@ func Item(job *projection.Job, names *projection.State) *api.Item {
 	if l.Run != nil {
 		r.Run, r.Started = eventlog.RunOfItem(job.ID), started(job, l.Run)
 		r.Result, r.Error, r.Waiting = l.Run.Result, l.Run.Error, Waiting(job)
+		r.ColdStart = coldStart(l.Run)
 	}
 	r.CanceledBy, r.CancelReason = canceled(job)
 	return r
@@ -207,6 +209,15 @@ func finished(job *projection.Job) eventlog.Time {
 	return job.Live.Run.Ended.Finished
 }
 
+// coldStart is that of the last attempt. It is nil while an attempt is open, as Ended is then about the one before.
+func coldStart(r *projection.Execution) *api.ColdStart {
+	cold := r.Ended.ColdStart
+	if cold == nil || r.Open {
+		return nil
+	}
+	return &api.ColdStart{ColdStart: *cold, Words: coldstart.Words(cold.Reason)}
+}
+
 // SourceOf says what caused a run: an item, a trigger or a call.
 func SourceOf(job *projection.Job) api.Source {
 	switch job.Kind {
@@ -234,7 +245,7 @@ func Run(job *projection.Job, names *projection.State) *api.Run {
 		Result: run.Result, Error: run.Error,
 		Logs: append([]eventlog.LogLine{}, run.Ended.Logs...), LogsTruncated: run.Ended.LogsTruncated,
 		CalledBy: l.CalledBy, About: about(l), Waiting: Waiting(job), Signals: keptSignals(job), HasSteps: job.HasSteps(),
-		Sandbox: run.Ended.Sandbox, Stopped: run.Ended.Stopped,
+		Sandbox: run.Ended.Sandbox, Stopped: run.Ended.Stopped, ColdStart: coldStart(run),
 	}
 	r.ID, r.CreatedDate = job.RunID(), job.RunSince()
 	r.Function, r.Automation = Target(names, job.Target)

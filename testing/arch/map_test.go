@@ -40,13 +40,14 @@ func packages() []entry {
 		{path: "node/command/expression", pure: true, sentence: "evaluates the conditions and templates of rules"},
 		{
 			// A package of its own, since service and scheduler both need it and may not import each other.
-			path: "node/record", imports: "projection eventlog node/api", pure: true,
+			path: "node/record", imports: "node/internal/coldstart projection eventlog node/api", pure: true,
 			sentence: "turns the state into the records that callers and functions get",
 		},
 		// A package of its own, since node/command is pure and loading reads files.
 		{path: "node/zone", sentence: "loads time zones"},
 		// A package of its own, since it embeds Python files.
 		{path: "node/template", imports: "node/api", sentence: "the ready functions that send messages to people"},
+		{path: "node/internal/coldstart", imports: "exec/wire", pure: true, sentence: "explains the reasons of cold starts"},
 		// A package of its own, since the node, its data directory and cli all need it.
 		{path: "node/clusterkey", sentence: "the key that closes a Belfry, and the certificates that follow from it"},
 		// A package of its own, so that only one place knows how vendors sign and encode.
@@ -88,7 +89,7 @@ func packages() []entry {
 		},
 		{
 			// node/command: it reads times and zones as changes do, and tries rules.
-			path: "node/query", imports: "node/access node/api node/command node/record node/scheduler projection eventlog exec/wire",
+			path: "node/query", imports: "node/internal/coldstart node/access node/api node/command node/record node/scheduler projection eventlog exec/wire",
 			sentence: "answers reads: records, lists, counts, overviews, output and the audit",
 		},
 		{
@@ -116,7 +117,7 @@ func packages() []entry {
 		{path: "node/output", imports: "eventlog exec/lifecycle exec/wire node/query node/retry", sentence: "the stream that keeps the output of functions"},
 		{path: "node/client", imports: "node/api exec/address exec/credential", sentence: "the Go client, for other services and for cli"},
 		// projection, eventlog: it counts the stored events. node/command: it has the names of errors.
-		{path: "node/metrics", imports: "node/api node/command node/scheduler projection eventlog", sentence: "metrics for Prometheus"},
+		{path: "node/metrics", imports: "node/internal/coldstart node/api node/command node/scheduler projection eventlog", sentence: "metrics for Prometheus"},
 		{path: "node/feed", imports: "eventlog exec/lifecycle node/retry", sentence: "sends stored events to live subscribers"},
 		{path: "node/login", imports: "eventlog exec/address exec/lifecycle node/access node/api node/command node/scheduler projection", sentence: "whose token a caller has shown"},
 		{path: "node/web", imports: "projection node/access node/command node/login eventlog exec/lifecycle node/api node/client node/feed", sentence: "HTTP: health, metrics, the API, live events and the page"},

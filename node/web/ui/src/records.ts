@@ -134,6 +134,12 @@ export interface ClusterStatus {
   hidden?: string[]
 }
 
+export interface ColdStart {
+  reason: string
+  load_ms: number
+  words: string
+}
+
 export interface Effect {
   rule: string
   did: string
@@ -247,6 +253,8 @@ export interface Function extends Meta {
   note?: string
   /** of `execute`, each with `name` and `required`; absent if it has none, or is decorated or imported */
   parameters?: Parameter[]
+  /** suggests the isolation `shared` if [cold starts](#cold-starts) dominate its time; only in `function.get` */
+  advice?: string
   /** the fields that [your role](#roles) may not see; absent if the record is whole */
   hidden?: string[]
 }
@@ -386,6 +394,8 @@ export interface Item extends Meta {
   held?: Held
   started_date?: string
   finished_date?: string
+  /** `load_ms`, `reason` and `words`, if the last attempt needed a new worker: see [cold starts](#cold-starts) */
+  cold_start?: ColdStart
   /** any JSON: what the function returned */
   result?: unknown
   /** `type`, `message` and `traceback` of a failure */
@@ -703,6 +713,8 @@ export interface Run extends Meta {
   finished_date?: string
   /** how late the first attempt began */
   lateness_ms?: number
+  /** `load_ms`, `reason` and `words`, if the last attempt needed a new worker: see [cold starts](#cold-starts) */
+  cold_start?: ColdStart
   /** when the next attempt begins */
   retry_at?: string
   /** any JSON: what the function returned */

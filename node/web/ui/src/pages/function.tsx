@@ -9,6 +9,7 @@ import { Action, Empty, ErrorNote, Hidden, say, useHeading } from "../parts"
 import { place, setQuery } from "../route"
 import { may } from "../session"
 import { CodeNote, keepNote } from "./code-note"
+import { Advice } from "./cold-start"
 import { FilesAndPackages } from "./files"
 import { LimitOf } from "./limits"
 import { Settings } from "./settings"
@@ -38,6 +39,7 @@ function About({ f }: { f: Func }) {
     <div class="head"><h1>{f.name}</h1><span class="soft">version {f.version}</span></div>
     <Owner of={f} />
     {f.description && <p>{f.description}</p>}
+    <Advice f={f} />
     <div class="sheet pad"><h2>Code</h2><Hidden /></div>
     <Stats filter={{ function: f.id }} /><LimitOf f={f} /><UsedBy f={f} referrers={referrers} />
   </>
@@ -103,6 +105,7 @@ function Edit({ f, saved }: { f: Func; saved: (f: Func) => void }) {
         {conflict && <p class="error" role="alert">Not saved: {f.modified_by} has saved version {f.version} since you began with version {draft.version}. {compared ? `Red is what ${f.modified_by} has saved, green is yours.` : "Look at the changes first."}</p>}
         <ErrorNote error={error} />
         <CodeNote f={f} />
+        <Advice f={f} />
         <Code text={draft?.code ?? f.code} before={compared ? f.code : undefined} label={`Code of ${f.name}`} problem={problem} changed={change} />
         {draft
           ? <div class="buttons later">

@@ -7,6 +7,7 @@ import { go } from "../route"
 import { may } from "../session"
 import { age, dayAndTime, relative, span } from "../time"
 import { Approvals } from "./approvals"
+import { ColdStart } from "./cold-start"
 import { useHeld, WhyHeld } from "./held"
 import { cancelReason, History, verbsOfSteps } from "./history"
 import { WhomToAsk } from "./no-access"
@@ -60,6 +61,7 @@ function NotYours({ run }: { run?: Run }) {
 function Details({ run, open }: { run: Run; open: boolean }) {
   return <>
     <Story run={run} />
+    <ColdStart run={run} />
     {!open && <Repetitions run={run} />}
     <Failed of={run} />
     <Steps run={run} />

@@ -1,0 +1,45 @@
+// Package coldstart explains the reasons of cold starts.
+package coldstart
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/belfryhq/belfry/exec/wire"
+)
+
+// words has the cause of each reason, and its remedy if there is one.
+var words = map[wire.ColdReason]string{
+	wire.ColdFirst:       "no worker had loaded this version with these settings yet: later runs reuse this worker",
+	wire.ColdUser:        `the warm workers belonged to other users: isolation = "shared" lets users share workers`,
+	wire.ColdBusy:        "the warm workers were busy with other runs: later runs reuse this worker, too",
+	wire.ColdFresh:       `the function asks for a new worker for each run: isolation = "warm" reuses workers`,
+	wire.ColdFailure:     "an exception, a timeout, a cancel or a crash retired the last worker: catch the exceptions that you expect",
+	wire.ColdWait:        "the last worker ended at a wait inside try or with: move the wait out of that block",
+	wire.ColdLeftovers:   "an earlier run left processes, threads or open files behind, or changed its process: clean up before execute returns",
+	wire.ColdChanged:     "an imported file had changed: later runs reuse this worker",
+	wire.ColdReload:      "the executor was reloaded: later runs reuse this worker",
+	wire.ColdIdle:        "the last worker was idle for too long: import less at the top level if the delay matters",
+	wire.ColdEvicted:     `idle workers took too much memory: give the executor more memory, or use fewer workers with isolation = "shared"`,
+	wire.ColdConnections: `too many idle workers held a connection: raise --idle-workers, or use fewer workers with isolation = "shared"`,
+	wire.ColdRecycled:    "the last worker had served its number of runs, or had grown too large: look for a memory leak if this is frequent",
+}
+
+// Reasons lists the reasons that this release knows.
+func Reasons() []wire.ColdReason { return slices.Sorted(maps.Keys(words)) }
+
+// Known reports whether a reason is one of Reasons. Executors of later releases may report others.
+func Known(reason string) bool { return words[wire.ColdReason(reason)] != "" }
+
+// Words explains a reason to people.
+func Words(reason string) string {
+	if !Known(reason) {
+		return "this node does not know the executor's reason: run the same release on both"
+	}
+	return words[wire.ColdReason(reason)]
+}
+
+// CuredBySharing reports whether a reason follows from having workers for each function and user.
+func CuredBySharing(reason string) bool {
+	return slices.Contains([]wire.ColdReason{wire.ColdUser, wire.ColdEvicted, wire.ColdConnections}, wire.ColdReason(reason))
+}

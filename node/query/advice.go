@@ -1,0 +1,89 @@
+package query
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/coldstart"
+	"github.com/belfryhq/belfry/projection"
+)
+
+const (
+	// adviceRuns is how many of a function's newest runs are read, however long its history is.
+	adviceRuns = 20
+	// adviceColdStartsMin is how many of them must have started cold. One or two are no pattern.
+	adviceColdStartsMin = 3
+	// adviceLoadMSMin is the mean load time below which sharing is not worth the weaker isolation.
+	adviceLoadMSMin = 20
+	// adviceTimeout bounds the wait for the store. The function's record comes from memory, and must not depend on it.
+	adviceTimeout = 500 * time.Millisecond
+)
+
+// Function answers function.get: the record, with advice from the function's newest runs.
+func (rd *Reader) Function(ctx context.Context, by Caller, in api.Get) (any, error) {
+	found, err := rd.Find(ctx, by, eventlog.EntityFunction, in)
+	if f, ok := found.(*api.Function); ok && f.Isolation == eventlog.IsolationWarm {
+		f.Advice = rd.advice(ctx, by, f)
+	}
+	return found, err
+}
+
+func (rd *Reader) advice(ctx context.Context, by Caller, f *api.Function) string {
+	ctx, cancel := context.WithTimeout(ctx, adviceTimeout)
+	defer cancel()
+
+	var spent timeSpent
+	if rd.query(ctx, by, func(v *snapshot) { spent = v.timeSpentBy(f) }) != nil {
+		return ""
+	}
+	if spent.curable < adviceColdStartsMin || spent.curableMS < spent.curable*adviceLoadMSMin || 2*spent.curableMS <= spent.totalMS {
+		return ""
+	}
+
+	return fmt.Sprintf(`avoidable cold starts took %d%% of the time of its last %d runs: set isolation = "shared" if it may share a process with other users and functions`,
+		100*spent.curableMS/spent.totalMS, spent.runs)
+}
+
+// timeSpent sums up how long runs have loaded and run.
+type timeSpent struct {
+	runs, totalMS      int64
+	curable, curableMS int64 // the cold starts that shared workers would avoid
+}
+
+// timeSpentBy sums up the newest runs of a function's present version.
+func (v *snapshot) timeSpentBy(f *api.Function) (spent timeSpent) {
+	newest := projection.Range{
+		Order: projection.RunsByStart, Scope: projection.OfTarget(f.ID), Statuses: []projection.Status{projection.Completed, projection.Failed},
+	}
+
+	read := 0
+	for e := range v.Scan(newest) {
+		run := v.Job(e.ID).Live.Run
+		if run != nil && run.Ended.FunctionVersion == f.Version && !v.begins.Ended(&e.Job) {
+			spent.add(int64(e.Took), run.Ended.ColdStart)
+		}
+
+		read++
+		if read == adviceRuns {
+			break
+		}
+	}
+	return spent
+}
+
+func (t *timeSpent) add(tookMS int64, cold *eventlog.ColdStart) {
+	t.runs++
+	t.totalMS += tookMS
+	if cold == nil {
+		return
+	}
+
+	t.totalMS += cold.LoadMS
+	if coldstart.CuredBySharing(cold.Reason) {
+		t.curable++
+		t.curableMS += cold.LoadMS
+	}
+}
