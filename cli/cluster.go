@@ -39,7 +39,7 @@ func clusterVerbs() verb {
 			}
 			return err
 		},
-	}, clusterKeyVerb(), initVerb(), joinVerb(), removeVerb(), transferVerb(), resumeVerb())
+	}, clusterKeyVerb(), initVerb(), joinVerb(), removeVerb(), transferVerb(), resumeVerb(), reloadVerb())
 }
 
 // insecureLine warns of --insecure, in red on a terminal. It is no problem for --check, because the operator has chosen it.

@@ -30,14 +30,18 @@ func secretsFile() cli.Flag {
 // functionEnv reads the variables for functions, plain ones and secrets. Without a secrets
 // file, all variables are secrets, because --env-file may hold some.
 func functionEnv(flags *cli.Context, log *slog.Logger) (plain, secrets map[string]string, err error) {
-	if flags.String("secrets-file") == "" {
-		secrets, err = variables("env-file", flags.String("env-file"), true, log)
+	return readVariables(flags.String("env-file"), flags.String("secrets-file"), log)
+}
+
+func readVariables(envPath, secretsPath string, log *slog.Logger) (plain, secrets map[string]string, err error) {
+	if secretsPath == "" {
+		secrets, err = variables("env-file", envPath, true, log)
 		return nil, secrets, err
 	}
-	if secrets, err = variables("secrets-file", flags.String("secrets-file"), true, log); err != nil {
+	if secrets, err = variables("secrets-file", secretsPath, true, log); err != nil {
 		return nil, nil, err
 	}
-	if plain, err = variables("env-file", flags.String("env-file"), false, log); err != nil {
+	if plain, err = variables("env-file", envPath, false, log); err != nil {
 		return nil, nil, err
 	}
 	for _, name := range slices.Sorted(maps.Keys(secrets)) {

@@ -32,6 +32,7 @@ func execVerb() verb {
 			logLevel(), logFormat(),
 		}, append(sandboxPathFlags(), packageFlags()...)...),
 		do: func(ctx context.Context, s *session) error {
+			hangups := catchHangups()
 			flags := s.line.flags
 			log, closeLog, err := openLog(flags, s.term.errs)
 			if err != nil {
@@ -66,7 +67,8 @@ func execVerb() verb {
 					Env:     env,
 					Secrets: secrets,
 				},
-				Logger: log,
+				ReadVariables: rereadVariables(flags, log),
+				Logger:        log,
 			}
 			if cfg.Credentials == "" {
 				cfg.Credentials = filepath.Join(flags.String("data"), executor.CredentialsFile)
@@ -81,7 +83,7 @@ func execVerb() verb {
 			if err != nil {
 				return usagef("%v: see belfry exec --help", err)
 			}
-			return serve(ctx, s.term.out, log, p, stopTimeout+grace)
+			return serve(ctx, s.term.out, log, p, stopTimeout+grace, hangups)
 		},
 		verbs: []verb{checkVerb()},
 	}

@@ -157,6 +157,7 @@ func (s *fakeServer) Start(context.Context) error {
 	return s.startErr
 }
 func (s *fakeServer) Ready() string         { return "nats://127.0.0.1:4222 http://127.0.0.1:8420" }
+func (s *fakeServer) Reload() error         { return nil }
 func (s *fakeServer) Done() <-chan struct{} { return s.ended }
 func (s *fakeServer) Err() error            { return s.endErr }
 func (s *fakeServer) Stop(ctx context.Context) error {
@@ -202,7 +203,7 @@ func TestUp(t *testing.T) {
 			}
 			var out, errs bytes.Buffer
 			term := &terminal{out: &out, errs: &errs}
-			status := term.report(serve(ctx, &out, slog.New(slog.DiscardHandler), &test.server, stopTimeout))
+			status := term.report(serve(ctx, &out, slog.New(slog.DiscardHandler), &test.server, stopTimeout, nil))
 			if status != test.status || out.String() != test.out || errs.String() != test.errs {
 				t.Errorf("got status %d, output %q, standard error %q, want %d, %q, %q", status, &out, &errs, test.status, test.out, test.errs)
 			}

@@ -32,6 +32,7 @@ belfry node --name n1 --data /var/lib/belfry --bootstrap-expect 1 --nats nats://
 		),
 		required: []string{"name"},
 		do: func(ctx context.Context, s *session) error {
+			hangups := catchHangups()
 			member := readMember(s.line.flags)
 			var err error
 			if member.External, err = readExternal(s.line.flags); err != nil {
@@ -48,7 +49,7 @@ belfry node --name n1 --data /var/lib/belfry --bootstrap-expect 1 --nats nats://
 						return usagef("%v; a node that was restored already starts without --restore", err)
 					}
 				}
-				return runNode(ctx, s.term.out, cfg)
+				return runNode(ctx, s.term.out, cfg, hangups)
 			})
 		},
 	}
@@ -84,6 +85,7 @@ func initVerb() verb {
 		}, addressFlags()...), memberFlags()...),
 		required: []string{"from", "name", "join", "bootstrap-expect"},
 		do: func(ctx context.Context, s *session) error {
+			hangups := catchHangups()
 			return withLog(s, func(log *slog.Logger) error {
 				cfg, err := nodeConfig(s.line, log, "cluster init", s.line.flags.String("from"), readMember(s.line.flags))
 				if err != nil {
@@ -97,7 +99,7 @@ func initVerb() verb {
 				} else if err != nil {
 					return err
 				}
-				return runNode(ctx, s.term.out, cfg)
+				return runNode(ctx, s.term.out, cfg, hangups)
 			})
 		},
 	}

@@ -87,7 +87,7 @@ func noteTemplate(s *session, f api.Function) {
 		return
 	}
 	if len(f.Env) > 0 {
-		s.term.note("it needs %s in the --secrets-file of its executor, which reads the file when it starts", strings.Join(f.Env, ", "))
+		s.term.note("it needs %s in the --secrets-file of its executor, which reads the file when it starts, and at belfry cluster reload", strings.Join(f.Env, ", "))
 	}
 	s.term.note("send a test message with: belfry function run %q --test", f.Name)
 }

@@ -9,6 +9,7 @@ import (
 	"io"
 	"io/fs"
 	"log/slog"
+	"os"
 	"slices"
 	"syscall"
 	"time"
@@ -27,6 +28,7 @@ const stopTimeout = 30 * time.Second
 type server interface {
 	Start(context.Context) error
 	Ready() string
+	Reload() error
 	Done() <-chan struct{}
 	Err() error
 	Stop(context.Context) error
@@ -41,13 +43,14 @@ func upVerb() verb {
 		example: "belfry up --data /var/lib/belfry",
 		flags:   append(serverFlags(), boolFlag("hold", "run nothing until belfry cluster resume: for an older copy of a data directory")),
 		do: func(ctx context.Context, s *session) error {
+			hangups := catchHangups()
 			return withLog(s, func(log *slog.Logger) error {
 				cfg, err := nodeConfig(s.line, log, "up", s.line.flags.String("data"), nil)
 				if err != nil {
 					return err
 				}
 				cfg.Hold = s.line.flags.Bool("hold")
-				return runNode(ctx, s.term.out, cfg)
+				return runNode(ctx, s.term.out, cfg, hangups)
 			})
 		},
 	}
@@ -126,7 +129,7 @@ func nodeConfig(line *commandLine, log *slog.Logger, command, dir string, member
 		Login: flags.Bool("login"), Insecure: flags.Bool("insecure"), OIDC: oidc,
 		TLSCert: flags.String("tls-cert"), TLSKey: flags.String("tls-key"),
 		Judge: judgeCommand, VerifyMemory: memory,
-		FunctionEnv: env, FunctionSecrets: secrets,
+		FunctionEnv: env, FunctionSecrets: secrets, ReadVariables: rereadVariables(flags, log),
 		Read: read, Write: write, Packages: packages,
 	}
 	if err := cfg.WithDefaults().Validate(); err != nil {
@@ -136,7 +139,7 @@ func nodeConfig(line *commandLine, log *slog.Logger, command, dir string, member
 }
 
 // runNode runs a node until ctx ends.
-func runNode(ctx context.Context, out io.Writer, cfg node.Config) error {
+func runNode(ctx context.Context, out io.Writer, cfg node.Config, hangups <-chan os.Signal) error {
 	n, err := node.New(cfg)
 	if err != nil {
 		return usagef("%v", err)
@@ -144,12 +147,16 @@ func runNode(ctx context.Context, out io.Writer, cfg node.Config) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go releaseMemory(ctx)
-	return serve(ctx, out, cfg.Logger, n, stopTimeout+cfg.Grace)
+	return serve(ctx, out, cfg.Logger, n, stopTimeout+cfg.Grace, hangups)
 }
 
 // serve runs a server until ctx ends or it stops by itself. It prints "ready …" when the
 // server is ready. timeout bounds a clean stop.
-func serve(ctx context.Context, out io.Writer, log *slog.Logger, n server, timeout time.Duration) error {
+func serve(ctx context.Context, out io.Writer, log *slog.Logger, n server, timeout time.Duration, hangups <-chan os.Signal) error {
+	reloading, stopReloading := context.WithCancel(ctx)
+	defer stopReloading()
+	go reloadOn(reloading, hangups, n)
+
 	stop := func() error {
 		stopping, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
 		defer cancel()

@@ -71,6 +71,8 @@ type Config struct {
 	Stopping <-chan struct{}
 	// CheckMax is how long a Check may take, including the wait for other checks. Defaults to 10s.
 	CheckMax time.Duration
+	// Variables are reloaded when a node asks for it. Defaults to nil: the executor refuses reloads.
+	Variables *Variables
 	// Logger defaults to slog.Default().
 	Logger *slog.Logger
 

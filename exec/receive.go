@@ -21,6 +21,7 @@ type receiver struct {
 	questions      *questions
 	checks         *checks
 	resolutions    *resolutions
+	reloads        *reloads
 	reporter       reporter
 	heartbeatEvery time.Duration // see Config.HeartbeatEvery
 
@@ -69,6 +70,9 @@ func (r *receiver) handle(msg *nats.Msg) error {
 		return decode(msg, func(m *wire.Check) error { r.checks.begin(msg, m); return nil })
 	case wire.VerbResolve:
 		return decode(msg, func(m *wire.Resolve) error { r.resolutions.begin(msg, m); return nil })
+	case wire.VerbReload:
+		r.reloads.begin(msg)
+		return nil
 	}
 	return errMalformed
 }

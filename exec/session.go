@@ -63,6 +63,7 @@ func start(ctx context.Context, cfg Config, bus Bus, runtime Runtime) (*session,
 			log: log, conn: conn, work: work, questions: questions, reporter: reporter, heartbeatEvery: cfg.HeartbeatEvery,
 			checks:      &checks{runtime: runtime, conn: conn, life: life, max: cfg.CheckMax, places: make(chan struct{}, checksMax)},
 			resolutions: &resolutions{packages: packages, conn: conn, life: life, places: make(chan struct{}, resolvesMax), byRequest: map[string]*resolution{}},
+			reloads:     &reloads{variables: cfg.Variables, conn: conn, life: life, places: make(chan struct{}, reloadsMax)},
 			joined:      make(chan struct{}), nameTaken: make(chan struct{}),
 		},
 		slots: &slots{

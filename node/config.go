@@ -71,6 +71,8 @@ type Config struct {
 	// FunctionEnv and FunctionSecrets are variables that functions can ask for by name. The values of
 	// secrets are masked in the output of functions. Hooks check signatures with secrets, also with NoExec.
 	FunctionEnv, FunctionSecrets map[string]string
+	// ReadVariables gives a reload new values for FunctionEnv and FunctionSecrets. Defaults to keeping them.
+	ReadVariables func() (env, secrets map[string]string, err error)
 	// Read and Write are absolute paths of files and directories that functions may use besides their own.
 	// Functions can read those in Read, and also change those in Write. Default to none.
 	Read, Write []string

@@ -30,6 +30,7 @@ func (n *Node) startPython() (exec.Runtime, error) {
 	if err != nil {
 		return nil, err
 	}
+	n.variables.OnReload(runtime.Reload)
 	n.cfg.Logger.Info("functions run in a sandbox", "sandbox", string(runtime.Level()), "python", runtime.Version())
 	n.onStop(func() {
 		if err := runtime.Close(); err != nil {
@@ -61,6 +62,7 @@ func (n *Node) startOwnExecutor(ctx context.Context, runtime exec.Runtime) error
 	}
 	executor, err := exec.New(exec.Config{
 		Prefix: wire.Prefix(n.cfg.Prefix), Name: n.cfg.name(), Slots: n.cfg.Slots, Grace: n.cfg.Grace, NoGrace: n.cfg.NoGrace, HeartbeatEvery: n.cfg.Idle, LeaderSilence: leaderIdles * n.cfg.Idle, Stopping: n.life.Done(), Logger: n.cfg.Logger,
+		Variables: n.variables,
 	}, conn, runtime)
 	if err != nil {
 		return err

@@ -14,6 +14,7 @@ import (
 	"github.com/oklog/ulid/v2"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec"
 	"github.com/belfryhq/belfry/exec/lifecycle"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/broker"
@@ -41,6 +42,7 @@ type Node struct {
 	phase     *health.Phase
 	waits     waits
 	metrics   *metrics.Metrics
+	variables *exec.Variables
 	dir       *datadir.Dir
 	key       clusterkey.Key // zero in an open Belfry
 	logins    *login.Gate
@@ -80,6 +82,7 @@ func New(cfg Config) (*Node, error) {
 	}
 	n.waits = waits{single: cfg.Cluster == nil, phase: n.phase, log: cfg.Logger}
 	n.metrics = n.newMetrics()
+	n.variables = exec.NewVariables(cfg.FunctionEnv, cfg.FunctionSecrets, cfg.ReadVariables, cfg.Logger)
 	return n, cfg.Validate()
 }
 
@@ -303,6 +306,10 @@ func (n *Node) Status(ctx context.Context) api.ClusterStatus {
 	}
 	return n.phase.Status()
 }
+
+// Reload rereads the variables and retires the warm workers, without interrupting a run. It logs its outcome. After an
+// error nothing has changed. Any goroutine may call it, also during Start.
+func (n *Node) Reload() error { return n.variables.Reload() }
 
 // Ready returns the text of the line "ready …": the addresses at which callers reach the node.
 func (n *Node) Ready() string {

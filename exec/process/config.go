@@ -33,6 +33,8 @@ type Config struct {
 	Executor exec.Config
 	// Python configures the runtime.
 	Python python.Config
+	// ReadVariables gives a reload new values for Python.Env and Python.Secrets. Defaults to keeping them.
+	ReadVariables exec.ReadVariables
 	// Logger is used by the process, the executor and the runtime. Defaults to slog.Default().
 	Logger *slog.Logger
 }

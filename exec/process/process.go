@@ -26,6 +26,7 @@ type Process struct {
 // New makes a process. It does nothing until Start.
 func New(cfg Config) (*Process, error) {
 	cfg = cfg.WithDefaults()
+	cfg.Executor.Variables = exec.NewVariables(cfg.Python.Env, cfg.Python.Secrets, cfg.ReadVariables, cfg.Logger)
 	return &Process{cfg: cfg, life: lifecycle.New()}, cfg.Validate()
 }
 
@@ -42,6 +43,7 @@ func (p *Process) Start(ctx context.Context) error {
 		return err
 	}
 	p.onStop(func(context.Context) error { return runtime.Close() })
+	p.cfg.Executor.Variables.OnReload(runtime.Reload)
 
 	// 2. Connect. The node may start later.
 	nc, err := connect(ctx, p.cfg, credentials)
@@ -100,6 +102,10 @@ func join(ctx context.Context, executor *exec.Executor, cfg Config) error {
 func nameTaken(name string) error {
 	return fmt.Errorf("another executor named %s is alive: choose another name with --name, or stop that one", name)
 }
+
+// Reload rereads the variables and retires the warm workers, without interrupting a run. It logs its outcome. After an
+// error nothing has changed. Any goroutine may call it, also during Start.
+func (p *Process) Reload() error { return p.cfg.Executor.Variables.Reload() }
 
 // Ready returns the text of the line "ready …". Call it after Start.
 func (p *Process) Ready() string { return p.ready }

@@ -12,6 +12,7 @@
 //	   │ belfry.schedule.<executor>.<partition>  CallbackRequest: item or step ────▶ │
 //	   │ ◀── belfry.exec.<executor>.scheduled    CallbackReply: stored, or an error  │
 //	   │ ◀── belfry.exec.<executor>.check    Check: does this code compile?          │
+//	   │ ◀── belfry.exec.<executor>.reload   answered with Reloaded                  │
 //	   │ ◀── belfry.exec.<executor>.taken    NameTaken: another executor has it      │
 //
 // The epoch grows with each election: it is the sequence of that event. Messages to an executor carry the epoch. The

@@ -13,6 +13,7 @@ const (
 	VerbCancel    = "cancel"
 	VerbCheck     = "check"
 	VerbResolve   = "resolve"
+	VerbReload    = "reload"
 	VerbNameTaken = "taken"
 	VerbScheduled = "scheduled"
 )

@@ -36,7 +36,7 @@ var leastRoles = byVerb(map[Role]string{
 		run.logs run.cancel run.cancel_many run.skip run.retry run.retry_many run.resolve run.reopen
 		trigger.create trigger.update trigger.delete trigger.pause trigger.resume trigger.run trigger.backfill`,
 	Superuser: `
-		cluster.remove cluster.transfer cluster.resume cluster.backup cluster.record_backup
+		cluster.remove cluster.transfer cluster.resume cluster.reload cluster.backup cluster.record_backup
 		history.set history.cut
 		user.create user.update user.delete user.set_role`,
 })

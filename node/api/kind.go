@@ -64,7 +64,7 @@ func KindOf(entity eventlog.Entity) Kind {
 // Verbs lists the verbs of each entity that this version answers.
 func Verbs() map[string][]string {
 	verbs := map[string][]string{
-		"cluster": {"status", "remove", "transfer", "resume", "backup", "record_backup"},
+		"cluster": {"status", "remove", "transfer", "resume", "reload", "backup", "record_backup"},
 		"audit":   {"events", "at", "verify", "seal"},
 		"history": {"set", "cut"},
 		"message": {"send", "send_many", "unmatched"},

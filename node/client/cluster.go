@@ -34,3 +34,9 @@ func (c *Client) RecordBackup(ctx context.Context, backup api.RecordBackup) erro
 func (c *Client) ResumeCluster(ctx context.Context, in api.ClusterResume) (api.Resumed, error) {
 	return call[api.Resumed](ctx, c, "cluster", "resume", in)
 }
+
+// ReloadCluster has all executors and nodes reread their variables, and retires the warm workers. It interrupts no run. The
+// error is nil also if some have not reloaded: check Complete.
+func (c *Client) ReloadCluster(ctx context.Context) (api.Reloaded, error) {
+	return call[api.Reloaded](ctx, c, "cluster", "reload", struct{}{})
+}

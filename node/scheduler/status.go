@@ -22,6 +22,10 @@ type Status struct {
 	KnowsFiles map[string]bool
 	// HasUV says, by name, whether an executor can install packages.
 	HasUV map[string]bool
+	// CanReload says, by name, whether an executor answers a request to reload.
+	CanReload map[string]bool
+	// Draining says, by name, whether an executor is stopping, or has just stopped.
+	Draining map[string]bool
 	// Pools are those that have live executors, or had something to run.
 	Pools     map[string]PoolStatus
 	Items     map[api.Status]int
@@ -45,7 +49,10 @@ func (s *Scheduler) Status(ctx context.Context) Status {
 }
 
 func (d *dispatcher) status() Status {
-	st := Status{Items: map[api.Status]int{}, Pools: map[string]PoolStatus{}, KnowsFiles: map[string]bool{}, HasUV: map[string]bool{}}
+	st := Status{
+		Items: map[api.Status]int{}, Pools: map[string]PoolStatus{}, KnowsFiles: map[string]bool{}, HasUV: map[string]bool{},
+		CanReload: map[string]bool{}, Draining: map[string]bool{},
+	}
 	for name := range d.decider.ready.Pools() {
 		if name != fair.NoPool {
 			st.Pools[name] = PoolStatus{}
@@ -54,6 +61,8 @@ func (d *dispatcher) status() Status {
 	for _, e := range d.executors.byName {
 		alive := time.Since(e.seen) < d.cfg.lostAfter()
 		st.KnowsFiles[e.id.name], st.HasUV[e.id.name] = e.knows.files, e.packages
+		st.CanReload[e.id.name] = e.reloads
+		st.Draining[e.id.name] = e.draining
 		st.Executors = append(st.Executors, api.ExecStatus{
 			Name: e.id.name, Pool: e.pool, Slots: e.slots, Busy: e.busy, Python: e.python, Alive: alive,
 		})

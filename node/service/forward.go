@@ -63,6 +63,8 @@ func forwardTimeout(verb string) time.Duration {
 		return 3 * time.Second // the code is checked, and a Python may have to start first
 	case verb == "cluster.transfer": // a repetition would transfer again
 		return deadline
+	case verb == "cluster.reload", verb == verbReread: // they wait for reloadTimeout
+		return deadline
 	case isBulk(verb), verb == "message.send_many": // an earlier attempt could store what the answer calls left over
 		return deadline
 	}

@@ -22,13 +22,13 @@ type hooks struct {
 	reader    *query.Reader
 	changer   *changer
 	messages  *messages
-	secrets   map[string]string
+	secrets   SecretSource
 	logger    *slog.Logger
 	recent    deliveries
 }
 
 func newHooks(cfg Config, messages *messages) *hooks {
-	return &hooks{scheduler: cfg.Scheduler, reader: messages.reader, changer: messages.changer, messages: messages, secrets: cfg.Secrets, logger: cfg.Logger}
+	return &hooks{scheduler: cfg.Scheduler, reader: messages.reader, changer: messages.changer, messages: messages, secrets: cfg.secretSource(), logger: cfg.Logger}
 }
 
 func (h *hooks) verbs() map[string]verb {
@@ -82,13 +82,14 @@ func (h *hooks) change(ctx context.Context, r *request, c command.Command, rando
 
 // key returns the key that checks a hook's signatures. It is empty for a hook without signatures.
 func (h *hooks) key(spec eventlog.HookSpec) ([]byte, error) {
-	key := hook.Key(spec.Signature, h.secrets[spec.Secret])
+	secret := h.secrets.Secret(spec.Secret)
+	key := hook.Key(spec.Signature, secret)
 	switch {
 	case spec.Signature == "" || len(key) > 0:
-	case h.secrets[spec.Secret] != "":
-		return nil, fmt.Errorf("the secret %s is not whsec_ and base64, so the leader refuses deliveries: correct it in the --secrets-file of all nodes, and restart them", spec.Secret)
+	case secret != "":
+		return nil, fmt.Errorf("the secret %s is not whsec_ and base64, so the leader refuses deliveries: correct it in the --secrets-file of all nodes, and run belfry cluster reload", spec.Secret)
 	default:
-		return nil, fmt.Errorf("the leader has no valid secret %s, so it refuses deliveries: add it to the --secrets-file of all nodes, and restart them", spec.Secret)
+		return nil, fmt.Errorf("the leader has no valid secret %s, so it refuses deliveries: add it to the --secrets-file of all nodes, and run belfry cluster reload", spec.Secret)
 	}
 	return key, nil
 }

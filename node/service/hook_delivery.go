@@ -57,7 +57,7 @@ func (h *hooks) accept(to *projection.Hook, post api.HookPost) (api.Message, err
 	}
 	key, err := h.key(to.Spec.HookSpec)
 	if err != nil {
-		h.logger.Warn("a hook refuses deliveries, as its secret is missing or invalid: add it to --secrets-file, and restart this node", "hook", to.Name, "secret_name", to.Spec.Secret)
+		h.logger.Warn("a hook refuses deliveries, as its secret is missing or invalid: add it to --secrets-file, and run belfry cluster reload", "hook", to.Name, "secret_name", to.Spec.Secret)
 		return api.Message{}, api.Errorf(api.Unavailable, "", "%v", err)
 	}
 	if to.Spec.Signature != "" {

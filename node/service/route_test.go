@@ -167,6 +167,7 @@ var exampleRequests = []struct{ name, verb, id, body string }{
 	{"", "cluster.remove", "", `{"node":"c"}`},
 	{"", "cluster.transfer", "", `{"to":"b"}`},
 	{"", "cluster.resume", "", `{"overdue":"run"}`},
+	{"", "cluster.reload", "", `{}`},
 	{"", "cluster.record_backup", "b1", `{"seq":1,"bytes":9}`},
 	{"", "cluster.backup", "", `{"stream":"none"}`},
 	{"", "audit.events", "", `{"limit":3}`},

@@ -61,6 +61,8 @@ type Config struct {
 	Judge   judge.Config // how audit.verify judges the log
 	// Secrets are those of the node, by name. Hooks check signatures with them.
 	Secrets map[string]string
+	// SecretSource takes the place of Secrets, and cluster.reload has it reread them; optional.
+	SecretSource SecretSource
 	// Backup begins to send a stream to a caller.
 	Backup func(user string, in api.Backup) error
 	// HasListener reports whether a client still waits for a reply. It is nil on an external

@@ -85,6 +85,7 @@ func TestEveryReadCanBeStrong(t *testing.T) {
 	changes["renew"], changes["token_create"], changes["token_delete"], changes["link"], changes["set_role"] = true, true, true, true, true
 	changes["set"], changes["cut"] = true, true
 	changes["backup"] = true // it reads the stream, and no state
+	changes["reload"] = true // it changes executors, and no state
 	changes["test"] = true   // rule.test stands for a change, and takes the fields of one
 	for entity, verbs := range api.Verbs() {
 		for _, verb := range verbs {

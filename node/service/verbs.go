@@ -75,6 +75,9 @@ func newVerbs(cfg Config, changer *changer, cluster *cluster, messages *messages
 	add(access.Cluster, map[string]verb{"backup": backupVerb(reader, cfg.Backup)})
 	add(eventlog.EntityHistory, (&history{scheduler: sched, changer: changer}).verbs())
 	add(access.Cluster, (&restores{scheduler: sched, reader: reader, changer: changer}).verbs())
+
+	reloads := &reloads{reader: reader, scheduler: sched, peers: cluster.peers, secrets: cfg.secretSource(), addStatus: cfg.Status}
+	add(access.Cluster, map[string]verb{"reload": decoded(reader, reloads.reload)})
 	return table
 }
 
@@ -84,6 +87,7 @@ func doorVerbs(cfg Config, changer *changer, hooks *hooks) map[string]verb {
 		"hook.deliver":  hooks.deliver,
 		"session.begin": decoded(changer.reader, (&tokens{scheduler: cfg.Scheduler, changer: changer}).beginSession),
 		verbTokenless:   func(context.Context, *request) (any, error) { return cfg.Logins.Tokenless(), nil },
+		verbReread:      func(context.Context, *request) (any, error) { return reread(cfg.secretSource()), nil },
 	}
 }
 

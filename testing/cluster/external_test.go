@@ -289,6 +289,7 @@ func TestAccountsOfTheGuide(t *testing.T) {
 	code := tempFile(t, "f.py", "def execute(current_user, **kwargs):\n    for n in range(500):\n        print('line', n, 'of more than travels with a result')\n    return 'done'\n")
 	mustRun(t, &caller, "user", "create", "--id", "ada", "--name", "Ada")
 	mustRun(t, &caller, "function", "create", "--name", "f", "--file", code)
+	wantReload(t, &caller, 0, "executor e1 reloaded", "node n1 reloaded")
 	out := mustRun(t, &caller, "item", "create", "--name", "one", "--in", "0s", "--function", "f", "--wait")
 	if !strings.Contains(out, "line 499") || !strings.Contains(out, "done") {
 		t.Errorf("item create --wait prints %s, want all output and the result", out)

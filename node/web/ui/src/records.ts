@@ -540,6 +540,18 @@ export interface Ref {
   name?: string
 }
 
+export interface ReloadResult {
+  name: string
+  status: string
+  error?: string
+}
+
+export interface Reloaded {
+  complete: boolean
+  executors: ReloadResult[]
+  nodes: ReloadResult[]
+}
+
 export interface ResolvedFailure {
   id: string
   run: string

@@ -4,6 +4,7 @@ import { now, useAnswer, useReloading } from "../live"
 import { Action, askFirst, count, Empty, ErrorNote, say, When } from "../parts"
 import type { ClusterStatus, Hold, Tokenless } from "../records"
 import { age } from "../time"
+import { ExecutorsHead } from "./reload"
 import { cutAt, Retention, size } from "./retention"
 
 const askAgain = 5000 // ms
@@ -79,7 +80,7 @@ export function Cluster() {
         </span></td>}
       </tr>)}</tbody>
     </table></div>
-    <h2 class="later">Executors</h2>
+    <ExecutorsHead />
     <div class="sheet">{status.executors.length
       ? <table>
         <thead><tr><th>Name</th><th>State</th><th>Pool</th><th>Busy</th><th>Python</th></tr></thead>

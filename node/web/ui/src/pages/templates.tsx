@@ -76,7 +76,7 @@ function Outcome({ id, env }: { id: string; env: string[] }) {
     {run.error?.type === "VariableMissing" && <>
       <p><b>The executor lacks a secret.</b> On its machine, put this into a file that only you can read, such as <code>secrets.env</code>:</p>
       <pre>{env.map(name => name + "=…").join("\n")}</pre>
-      <p>Restart <code>belfry up</code>, <code>belfry node</code> or <code>belfry exec</code> with <code class="whole">--secrets-file secrets.env</code>. Then send the test again.</p>
+      <p>Restart <code>belfry up</code>, <code>belfry node</code> or <code>belfry exec</code> with <code class="whole">--secrets-file secrets.env</code>. If it has that flag already, <code>belfry cluster reload</code> is enough. Then send the test again.</p>
     </>}
   </>
 }

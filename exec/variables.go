@@ -1,0 +1,86 @@
+package exec
+
+import (
+	"log/slog"
+	"sync"
+	"sync/atomic"
+)
+
+// ReadVariables reads the variables for functions again. Logs and callers see its error, so that must not quote a value.
+type ReadVariables func() (env, secrets map[string]string, err error)
+
+// Variables are the variables for functions, which a reload replaces. They are safe for concurrent use.
+type Variables struct {
+	read    ReadVariables
+	log     *slog.Logger
+	current atomic.Pointer[variableValues] // Secret does not wait for a slow file
+
+	mu     sync.Mutex // one reload at a time, so that older values never replace newer ones
+	apply  func(env, secrets map[string]string)
+	missed bool // a reload came before OnReload
+}
+
+type variableValues struct{ env, secrets map[string]string }
+
+// NewVariables begins with the given values. If read is nil, a reload keeps them.
+func NewVariables(env, secrets map[string]string, read ReadVariables, log *slog.Logger) *Variables {
+	v := &Variables{read: read, log: log}
+	v.current.Store(&variableValues{env, secrets})
+	return v
+}
+
+// OnReload sets the function that gives a runtime new values and retires its workers. If a reload came while the runtime
+// started, OnReload calls apply at once.
+func (v *Variables) OnReload(apply func(env, secrets map[string]string)) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+
+	v.apply = apply
+	if v.missed {
+		values := v.current.Load()
+		apply(values.env, values.secrets)
+	}
+}
+
+// Secret returns the present value of a secret, or "".
+func (v *Variables) Secret(name string) string { return v.current.Load().secrets[name] }
+
+// Reread renews the values for Secret, and leaves the runtime alone. After an error the old values stay.
+func (v *Variables) Reread() error {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	return v.reread()
+}
+
+// Reload rereads the values, passes them to the runtime, and logs the outcome. After an error nothing has changed.
+func (v *Variables) Reload() error {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+
+	if err := v.reread(); err != nil {
+		v.log.Error("the reload has failed, so the old variables and workers stay: fix the cause, and reload again", "error", err)
+		return err
+	}
+
+	values := v.current.Load()
+	if v.apply == nil {
+		v.missed = true
+	} else {
+		v.apply(values.env, values.secrets)
+	}
+	v.log.Info("reloaded", "variables", len(values.env)+len(values.secrets))
+	return nil
+}
+
+func (v *Variables) reread() error {
+	if v.read == nil {
+		return nil
+	}
+
+	env, secrets, err := v.read()
+	if err != nil {
+		return err
+	}
+	v.current.Store(&variableValues{env, secrets})
+	return nil
+}

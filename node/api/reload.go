@@ -1,0 +1,28 @@
+package api
+
+// Reloaded is the answer of cluster.reload. Executors reread their variables and retire their warm workers. Nodes reread
+// the secrets with which hooks check signatures.
+type Reloaded struct {
+	// Complete says that all executors and nodes have reloaded.
+	Complete  bool           `json:"complete"`
+	Executors []ReloadResult `json:"executors"`
+	Nodes     []ReloadResult `json:"nodes"`
+}
+
+// ReloadResult says whether one executor or node has reloaded.
+type ReloadResult struct {
+	Name   string       `json:"name"`
+	Status ReloadStatus `json:"status"`
+	Error  string       `json:"error,omitzero"` // the cause and its remedy, unless the status is ReloadDone
+}
+
+// ReloadStatus is the outcome of a reload.
+type ReloadStatus string
+
+// The outcomes.
+const (
+	ReloadDone        ReloadStatus = "reloaded"
+	ReloadFailed      ReloadStatus = "failed"      // nothing has changed
+	ReloadNoAnswer    ReloadStatus = "no_answer"   // it may have reloaded
+	ReloadUnsupported ReloadStatus = "unsupported" // it runs an earlier release
+)

@@ -1,0 +1,157 @@
+package service
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/go-json-experiment/json"
+	"github.com/nats-io/nats.go"
+
+	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/query"
+	"github.com/belfryhq/belfry/node/scheduler"
+)
+
+const (
+	// verbReread asks one node to reread its secrets. The answer is a wire.Reloaded.
+	verbReread = "node.reread"
+	// reloadTimeout is how long executors and nodes have to answer. It leaves time to tell the caller which did not.
+	reloadTimeout = deadline * 3 / 4
+	// reloadErrorMax bounds the error of an executor, in characters.
+	reloadErrorMax = 400
+)
+
+// SecretSource has secrets that can change while the node runs. Its methods are called concurrently.
+type SecretSource interface {
+	// Secret returns the present value, or "".
+	Secret(name string) string
+	// Reread renews the values. After an error the old ones stay.
+	Reread() error
+}
+
+// fixedSecrets are Config.Secrets.
+type fixedSecrets map[string]string
+
+func (s fixedSecrets) Secret(name string) string { return s[name] }
+func (s fixedSecrets) Reread() error             { return nil }
+
+func (c *Config) secretSource() SecretSource {
+	if c.SecretSource == nil {
+		return fixedSecrets(c.Secrets)
+	}
+	return c.SecretSource
+}
+
+// reloads carries out cluster.reload. Any node can: all hear the heartbeats of executors, and a reload stores nothing.
+type reloads struct {
+	reader    *query.Reader
+	scheduler *scheduler.Scheduler
+	peers     *peers
+	secrets   SecretSource
+	addStatus func(context.Context, *api.ClusterStatus)
+}
+
+func (h *reloads) reload(ctx context.Context, r *request, _ struct{}) (any, error) {
+	if err := h.reader.CatchUp(ctx, r.caller()); err != nil {
+		return nil, err
+	}
+	if h.scheduler.WaitHeartbeats(ctx) != nil { // else a node that has just started would miss executors
+		return nil, api.Errorf(api.Unavailable, "", "this node does not know all executors yet: try again")
+	}
+	st, err := schedulerStatus(ctx, h.scheduler)
+	if err != nil {
+		return nil, err
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, reloadTimeout)
+	defer cancel()
+
+	var answer api.Reloaded
+	var asked sync.WaitGroup
+	asked.Go(func() { answer.Executors = h.reloadExecutors(ctx, st) })
+	answer.Nodes = h.reloadNodes(ctx)
+	asked.Wait()
+
+	answer.Complete = !slices.ContainsFunc(slices.Concat(answer.Executors, answer.Nodes), func(r api.ReloadResult) bool { return r.Status != api.ReloadDone })
+	h.peers.logger.Info("a user has asked for a reload", "user", r.user, "complete", answer.Complete)
+	return answer, nil
+}
+
+func (h *reloads) reloadExecutors(ctx context.Context, st scheduler.Status) []api.ReloadResult {
+	executors := slices.DeleteFunc(st.Executors, func(e api.ExecStatus) bool { return st.Draining[e.Name] }) // they start no more runs
+	return reloadEach(executors, func(e api.ExecStatus) api.ReloadResult {
+		if !st.CanReload[e.Name] {
+			return reloadUnsupported(e.Name)
+		}
+
+		reply, err := h.peers.conn.RequestMsgWithContext(ctx, nats.NewMsg(h.peers.prefix.ExecSubject(e.Name, wire.VerbReload)))
+		if err != nil {
+			return reloadUnanswered(e.Name)
+		}
+		return decodeReloaded(e.Name, reply.Data)
+	})
+}
+
+func (h *reloads) reloadNodes(ctx context.Context) []api.ReloadResult {
+	var members api.ClusterStatus
+	h.addStatus(ctx, &members)
+
+	return reloadEach(members.Nodes, func(node api.NodeStatus) api.ReloadResult {
+		if h.peers.name == "" || node.Name == h.peers.name {
+			return reloadResult(node.Name, reread(h.secrets))
+		}
+
+		reply, err := h.peers.forward(ctx, ctx, &request{verb: verbReread}, node.Name, 0)
+		switch {
+		case api.Is(err, api.UpgradePending):
+			return reloadUnsupported(node.Name)
+		case err != nil:
+			return reloadUnanswered(node.Name)
+		}
+		return decodeReloaded(node.Name, reply)
+	})
+}
+
+// reloadEach reloads all at the same time, so that a silent one takes no time from the others.
+func reloadEach[T any](all []T, reload func(T) api.ReloadResult) []api.ReloadResult {
+	results := make([]api.ReloadResult, len(all))
+	var asked sync.WaitGroup
+	for n, one := range all {
+		asked.Go(func() { results[n] = reload(one) })
+	}
+	asked.Wait()
+	return results
+}
+
+func reread(secrets SecretSource) wire.Reloaded {
+	if err := secrets.Reread(); err != nil {
+		return wire.Reloaded{Error: err.Error()}
+	}
+	return wire.Reloaded{}
+}
+
+func decodeReloaded(name string, reply []byte) api.ReloadResult {
+	var answer wire.Reloaded
+	if json.Unmarshal(reply, &answer) != nil {
+		return reloadUnanswered(name)
+	}
+	return reloadResult(name, answer)
+}
+
+func reloadResult(name string, answer wire.Reloaded) api.ReloadResult {
+	if answer.Error != "" {
+		return api.ReloadResult{Name: name, Status: api.ReloadFailed, Error: fmt.Sprintf("%.*s; it keeps its old values", reloadErrorMax, answer.Error)}
+	}
+	return api.ReloadResult{Name: name, Status: api.ReloadDone}
+}
+
+func reloadUnanswered(name string) api.ReloadResult {
+	return api.ReloadResult{Name: name, Status: api.ReloadNoAnswer, Error: "it did not answer: check that it runs, and reload again"}
+}
+
+func reloadUnsupported(name string) api.ReloadResult {
+	return api.ReloadResult{Name: name, Status: api.ReloadUnsupported, Error: "it runs an earlier release, which cannot reload: upgrade or restart it"}
+}

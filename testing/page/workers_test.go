@@ -1,0 +1,39 @@
+package page_test
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/belfryhq/belfry/node/api"
+)
+
+func TestThePageExplainsColdStartsAndReloads(t *testing.T) {
+	p, c := startNode(t)
+	code := "import time\ntime.sleep(0.2)\n\ndef execute(current_user, **kwargs):\n    return 1\n"
+	f := must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("report"), Code: &code}))(t)
+	var run api.Run
+	for _, id := range []string{"ann", "bob", "cat", "dan", "eve", "fay", "gus", "hal"} {
+		if _, errs, status := p.Belfry("user", "create", "--id", id, "--name", id); status != 0 {
+			t.Fatal(errs)
+		}
+		run = must(p.Client(id).RunFunction(patient(t), api.Call{ID: f.ID, Wait: "1m"}))(t)
+	}
+
+	u := visit(t, p, "/runs/"+run.ID)
+	u.sees("Cold start:", "The warm workers belonged to other users")
+	u.screenshot("run")
+	u.click("report")
+	u.sees("Avoidable cold starts took", `isolation = "shared"`)
+	u.screenshot("function")
+
+	missing := filepath.Join(t.TempDir(), "secrets")
+	os.WriteFile(missing, nil, 0o600)
+	p.Executor("x1", "--secrets-file", missing).Start()
+	os.Remove(missing)
+	u.click("Cluster")
+	u.click("Reload…")
+	u.click("Reload them")
+	u.sees("The reload is incomplete", "Executor x1: --secrets-file", ": reloaded")
+	u.screenshot("cluster")
+}
