@@ -24,7 +24,7 @@ func execVerb() verb {
 		flags: append([]cli.Flag{
 			&cli.StringFlag{Name: "name", Usage: "`NAME` of the executor; no other may have it", DefaultText: "the host's"},
 			&cli.StringFlag{Name: "pool", Usage: "`POOL` whose functions it runs", Value: "default"},
-			slots(), pythonProgram(), sandboxLevel(), envFile(), secretsFile(),
+			slots(), idleWorkers(), pythonProgram(), sandboxLevel(), envFile(), secretsFile(),
 			grace(),
 			&cli.StringFlag{Name: "credentials", Usage: "`FILE` with the secret of the node's executors", EnvVars: []string{"BELFRY_EXEC_CREDENTIALS"}, DefaultText: "executors.key in --data"},
 			&cli.StringFlag{Name: "data", Usage: "the node's data `DIR`, where the credentials are", Value: "./belfry-data"},
@@ -76,6 +76,10 @@ func execVerb() verb {
 			if cfg.Python.Read, cfg.Python.Write, err = sandboxPaths(flags, cfg.Credentials, cfg.Creds, flags.String("env-file"), flags.String("secrets-file"), flags.String(packagePasswordFlag)); err != nil {
 				return err
 			}
+			cfg.Python.IdleConnected, err = readIdleWorkers(s.line)
+			if err != nil {
+				return err
+			}
 			if cfg.Python.Packages, err = packageConfig(flags); err != nil {
 				return err
 			}
@@ -95,6 +99,23 @@ func grace() cli.Flag {
 
 func slots() cli.Flag {
 	return intFlag("slots", "run `N` functions at a time; 0 chooses a number for this machine", "0")
+}
+
+func idleWorkers() cli.Flag {
+	return intFlag("idle-workers", "let at most `N` idle workers hold a connection, such as to a database; 0 for none", "twice the base number of --slots")
+}
+
+// readIdleWorkers returns python.Config.IdleConnected. Its own default fits automatic slots.
+func readIdleWorkers(line *commandLine) (*int, error) {
+	most := line.number("idle-workers")
+	if most != nil && *most < 0 {
+		return nil, usagef("--idle-workers %d is negative: use 0 or more", *most)
+	}
+
+	if slots := line.flags.Int("slots"); most == nil && slots > 0 {
+		return new(2 * slots), nil
+	}
+	return most, nil
 }
 
 func pythonProgram() cli.Flag {

@@ -75,7 +75,7 @@ func addressFlags() []cli.Flag {
 		boolFlag("insecure", "stay open and unencrypted on addresses that other machines can reach; everyone who connects may then do everything"),
 		textFlag("tls-cert", "PEM `FILE` with the certificate for addresses that others can reach; it is read again when it changes (default: Belfry's own)"),
 		textFlag("tls-key", "PEM `FILE` with the private key of --tls-cert"),
-		pythonProgram(), sandboxLevel(), slots(),
+		pythonProgram(), sandboxLevel(), slots(), idleWorkers(),
 		boolFlag("no-exec", "start no executor in this process; see belfry exec"),
 		envFile(), secretsFile(), grace(), verifyMemory(),
 		logLevel(), logFormat(),
@@ -109,6 +109,10 @@ func nodeConfig(line *commandLine, log *slog.Logger, command, dir string, member
 	if err != nil {
 		return node.Config{}, err
 	}
+	idle, err := readIdleWorkers(line)
+	if err != nil {
+		return node.Config{}, err
+	}
 	cfg := node.Config{
 		DataDir:   dir,
 		Prefix:    flags.String("prefix"),
@@ -130,7 +134,7 @@ func nodeConfig(line *commandLine, log *slog.Logger, command, dir string, member
 		TLSCert: flags.String("tls-cert"), TLSKey: flags.String("tls-key"),
 		Judge: judgeCommand, VerifyMemory: memory,
 		FunctionEnv: env, FunctionSecrets: secrets, ReadVariables: rereadVariables(flags, log),
-		Read: read, Write: write, Packages: packages,
+		Read: read, Write: write, Packages: packages, IdleConnected: idle,
 	}
 	if err := cfg.WithDefaults().Validate(); err != nil {
 		return cfg, usagef("%v: see belfry %s --help", err, command)

@@ -81,6 +81,8 @@ type Config struct {
 	// Slots is how many runs the node's own executor runs at a time. The default depends on the machine
 	// (see exec.Config).
 	Slots int
+	// IdleConnected is how many idle workers of that executor may hold a connection. Defaults to that of python.Config.
+	IdleConnected *int
 	// Grace is how long Stop waits for the runs of that executor. With NoGrace it does not wait. Runs that
 	// take longer start again on another node, or when this one starts again. Defaults to 5 s.
 	Grace   time.Duration

@@ -26,6 +26,7 @@ func (n *Node) startPython() (exec.Runtime, error) {
 	runtime, err := python.New(python.Config{
 		Python: n.cfg.Python, Sandbox: python.Level(n.cfg.Sandbox), Env: n.cfg.FunctionEnv, Secrets: n.cfg.FunctionSecrets,
 		Read: n.cfg.Read, Write: n.cfg.Write, Packages: n.cfg.Packages, Dir: n.dir.Join("python"), Logger: n.cfg.Logger,
+		IdleConnected: n.cfg.IdleConnected,
 	})
 	if err != nil {
 		return nil, err
