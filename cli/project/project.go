@@ -58,6 +58,10 @@ func newProject(t *tree, s *settings) *Project {
 func read(t *tree) (*Project, error) {
 	p := newProject(t, new(settings))
 	p.readManifest()
+	if p.settings.doc == nil { // without exclude and source_root, the other files would have false faults
+		return p, p.faults.orNil()
+	}
+
 	p.readTables()
 	sources, err := t.sources(p.settings.excludes)
 	if err != nil {
