@@ -1,8 +1,10 @@
-"""The JSON forms of numpy, pydantic and Django. It needs them, so the suite of real libraries runs it."""
+"""Tests that need numpy, pydantic and Django. testing/libraries runs them."""
 
+import tempfile
 import unittest
 from datetime import date
 from decimal import Decimal
+from pathlib import Path
 from uuid import UUID
 
 import numpy
@@ -11,6 +13,7 @@ from django.utils.text import format_lazy
 
 from tests.test_json_forms import ID, assert_form
 from valstorm._json import ResultNotJSON, encode
+from valstorm.testing import play
 
 try:
     import pydantic.v1 as pydantic_1
@@ -41,3 +44,34 @@ class LibraryForms(unittest.TestCase):
 
     def test_a_lazy_string_of_django(self) -> None:
         assert_form(format_lazy("Dear {}", "Ann"), "Dear Ann")
+
+
+DJANGO_PROJECT = {
+    "belfry.toml": "source_root = 'src'\n[defaults]\ninclude = ['shop']",
+    "src/shop/__init__.py": "",
+    "src/shop/settings.py": "INSTALLED_APPS = ['shop']",
+    "src/shop/models.py": "from django.db import models\nclass Order(models.Model): pass",
+    "src/shop/late.py": "from shop.models import Order",
+    "job.py": """
+import os, django.apps, valstorm
+os.environ["DJANGO_SETTINGS_MODULE"] = "shop.settings"
+django.setup()
+registered = django.apps.apps.get_model("shop.Order")
+
+def execute(current_user):
+    valstorm.sleep(1)
+    import shop.late
+    valstorm.sleep(1)
+    return shop.late.Order is registered
+""",
+}
+
+
+class Play(unittest.TestCase):
+    def test_a_replay_keeps_the_models_that_django_has_registered(self) -> None:
+        with tempfile.TemporaryDirectory() as folder:
+            Path(folder, "src/shop").mkdir(parents=True)
+            for name, text in DJANGO_PROJECT.items():
+                Path(folder, name).write_text(text)
+
+            self.assertIs(play(Path(folder, "job.py")).result, True)

@@ -15,6 +15,7 @@ class Registration(NamedTuple):
     when: str  # "before" or "after"
     hook: Callable[[], Any]
     module: str  # the function's module that registered the hook; "" if an imported module did
+    caller: str  # the module that registered the hook, whichever it is; for valstorm.testing
 
 
 registered: list[Registration] = []
@@ -37,7 +38,7 @@ def _register(when: str, hook: Callable[[], object]) -> None:
         raise TypeError("%s_run needs a function, not %s: pass it without calling it" % (when, type(hook).__name__))
 
     caller = str(sys._getframe(2).f_globals.get("__name__"))
-    registration = Registration(when, hook, caller if caller.startswith(FUNCTION_MODULE) else "")
+    registration = Registration(when, hook, caller if caller.startswith(FUNCTION_MODULE) else "", caller)
     if registration not in registered:
         registered.append(registration)
 
@@ -79,7 +80,8 @@ class Hooks:
         return errors
 
     def _hooks(self, when: str) -> list[Callable[[], Any]]:
-        return [found.hook for found in registered if found.when == when and found.module in ("", self._module)]
+        hooks = [found.hook for found in registered if found.when == when and found.module in ("", self._module)]
+        return [hook for n, hook in enumerate(hooks) if hook not in hooks[:n]]  # two modules may register the same
 
     def _call(self, hook: Callable[[], Any]) -> None:
         value = hook()

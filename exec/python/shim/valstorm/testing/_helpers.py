@@ -40,14 +40,26 @@ class Helpers:
             yield
         finally:
             sys.meta_path.remove(self)
-            for name, module in self._loaded().items():
-                if name in kept:
-                    for new in vars(module).keys() - kept[name].keys():
-                        del vars(module)[new]
-                    vars(module).update(kept[name])
-                else:
-                    del sys.modules[name]
+            self._reset(kept)
             sys.modules.update(hidden)
+
+    def _reset(self, kept: dict[str, dict[str, object]]) -> None:
+        """kept has the earlier globals of the helpers that were imported before the attempt."""
+        if not self._has_django_app():
+            for name in self._loaded().keys() - kept.keys():
+                del sys.modules[name]
+
+        for name in kept.keys() & sys.modules.keys():
+            variables = vars(sys.modules[name])
+            for new in variables.keys() - kept[name].keys():
+                if "%s.%s" % (name, new) not in sys.modules:
+                    del variables[new]
+            variables.update(kept[name])
+
+    def _has_django_app(self) -> bool:
+        """Django registers models and signal receivers once in a process, so their modules must stay imported."""
+        registry = getattr(sys.modules.get("django.apps"), "apps", None)
+        return any(app.name.partition(".")[0] in self.bases for app in getattr(registry, "app_configs", {}).values())
 
     def _taken(self, top: str) -> bool:
         """Whether the test has imported another module with the name of a helper, such as that of another project."""

@@ -5,20 +5,23 @@ from __future__ import annotations
 import asyncio
 import threading
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from contextvars import copy_context
 from copy import deepcopy
-from typing import Any
+from typing import Any, Callable
 
 from valstorm import _steps
+from valstorm._hooks import Hooks
 from valstorm._json import DATA, compact, decode, encode
+from valstorm._replay.loops import Loops
 from valstorm._replay.steps import HANDED_BACK, Leave, Steps
 from valstorm._retry import Fail, Retry, Snooze
 from valstorm._run import run
 from valstorm._schedule import scheduler
 from valstorm._stop import Stopped, exits_well
 from valstorm.models import User
-from valstorm.testing._code import Code
+from valstorm.testing._attempt_hooks import AttemptHooks
+from valstorm.testing._code import MODULE, Code
 from valstorm.testing._leader import Leader, Message
 from valstorm.testing._played import Played, PlayFailed
 
@@ -80,18 +83,32 @@ class Worker:
         """Calls execute once. Returns how that has ended: with a result, an error or a wait, or handed back."""
         self.spec = {**self.leader.spec(), "function_name": self.code.name, "key": self.key, "rehearsal": "real"}
         self.steps, self.loaded, self.worked = Steps(self), False, False
-        with self._current(), self.code.loaded() as execute:
+        with self._current(), AttemptHooks() as hooks, self.code.loaded() as execute, hooks.of(execute):
             self.loaded, returned = True, False
             try:
-                value = copy_context().run(execute, deepcopy(self.user), **decode(self.data.decode()))
-                if hasattr(value, "__await__"):
-                    value = asyncio.run(self.steps.execute(value))
+                value = copy_context().run(self._call, execute)
                 returned = True
                 ending = {"result": encode(value).decode()}
             except BaseException as error:
                 final = returned or isinstance(error, _steps.StepFailed)
                 ending = {"result": "null"} if exits_well(error) else self.failure(error, final)
             return self.steps.end("result" in ending) or ending
+
+    def _call(self, execute: Callable[..., Any]) -> Any:
+        """Calls execute between its hooks, with one event loop for all."""
+        with closing(Loops()) as loops:
+            hooks = Hooks(MODULE, loops.finish)
+            try:
+                hooks.before()
+                value = execute(deepcopy(self.user), **decode(self.data.decode()))
+                if hasattr(value, "__await__"):
+                    value = loops.finish(self.steps.execute(value))
+            except BaseException as error:
+                hooks.after(returned=exits_well(error))
+                raise
+
+            hooks.after(returned=True)
+            return value
 
     @contextmanager
     def _current(self) -> Iterator[None]:

@@ -1,0 +1,17 @@
+package libraries_test
+
+import (
+	"os/exec"
+	"testing"
+)
+
+func TestTheSDKWorksWithNumpyPydanticAndDjango(t *testing.T) {
+	begin(t)
+	cmd := exec.CommandContext(t.Context(), interpreter(t), "-B", "-m", "unittest", "tests.with_libraries")
+	cmd.Dir = "../../exec/python/shim"
+
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Errorf("%v\n%s", err, out)
+	}
+}
