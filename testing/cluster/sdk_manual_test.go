@@ -44,7 +44,7 @@ func TestTheManualOfTheWheel(t *testing.T) {
 		})
 	}
 	install := regexp.MustCompile("(?m)^pip install .*").FindString(manual) + " --no-index --target "
-	with("pip installs it for pytest", []string{"pip", "pytest"}, install+"by-pip && PYTHONPATH=by-pip pytest test_campaign.py test_views.py", " 4 passed ")
+	with("pip installs it for pytest", []string{"pip", "pytest"}, install+"by-pip && BELFRY_HTTP=http://127.0.0.1:8420 PYTHONPATH=by-pip pytest test_campaign.py test_views.py", " 4 passed ")
 	with("uv installs it", []string{"uv"}, "uv "+install+"by-uv --no-cache --python env/bin/python && cd by-uv && ../env/bin/python -c 'import valstorm.testing'", "")
 	with("mypy finds the mistakes and no others", []string{"mypy"},
 		"! mypy --strict --python-executable env/bin/python campaign.py views.py service.py async_service.py mistakes.py >found; grep error: found | cut -d: -f1,2 | xargs",
