@@ -51,6 +51,7 @@ check: ui-built ## run everything that CI runs
 modules: ## check go.mod and go.sum
 	$(GO) mod verify
 	$(GO) mod tidy -diff
+	$(GO) -C testing/bench/burst mod tidy -diff
 
 compat: ## check that nothing is gone that a release offered
 	$(GO) test -count=1 ./testing/compat
@@ -130,6 +131,7 @@ lint: ## check format, the linters of .golangci.yml with vet, and those of new P
 	@if $(MAKE) --no-print-directory $(GOLANGCI_LINT); then $(GOLANGCI_LINT) run; \
 	else .ci/missing golangci-lint "mend what kept go install from building it" && $(GO) vet ./...; fi
 	@.ci/lint-new
+	GOOS=linux $(GO) vet -C testing/bench/burst .
 
 ui: ## build the web page from node/web/ui; needs Node and npm
 	cd node/web/ui && npm ci --no-audit --no-fund && npm run build

@@ -184,6 +184,7 @@ func packages() []entry {
 		{path: "testing/page", imports: everything, sentence: "tests of the web page in a real browser"},
 		{path: "testing/chaos", imports: everything, sentence: "faults of processes, disks and networks"},
 		{path: "testing/bench", imports: everything, sentence: "benchmarks"},
+		{path: "testing/bench/burst", sentence: "compares Belfry with River; a module of its own"},
 		{path: "testing/golden", imports: everything, sentence: "logs of earlier releases"},
 	}
 }

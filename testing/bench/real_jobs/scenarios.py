@@ -1,0 +1,103 @@
+"""The jobs, and how many of them each scenario runs."""
+
+from __future__ import annotations
+
+import math
+from dataclasses import dataclass, replace
+
+BODY = """\
+import time
+import requests
+{imports}
+
+def execute(current_user, phase, number, **data):
+    {before}
+    requests.get("http://MOCK/run/" + phase, timeout=900).raise_for_status()
+    {after}
+"""
+
+DJANGO = """\
+import django
+from django.conf import settings
+from django.core import mail
+from django.db import models
+if not settings.configured:
+    settings.configure(INSTALLED_APPS=["django.contrib.contenttypes", "django.contrib.auth"])
+    django.setup()
+from django.contrib.auth.models import User
+from django.template import Context, Engine
+"""
+
+SENTRY = """\
+import sentry_sdk
+sentry_sdk.init("http://key@MOCK/1")
+"""
+
+
+@dataclass(frozen=True)
+class Scenario:
+    about: str
+
+    imports: str = ""  # code at the top level
+    before: str = "pass"  # code of each run, before its request to the mock
+    after: str = "pass"
+
+    functions: int = 1
+    users: int = 1
+    shared: bool = False  # Belfry's isolation
+    slots: int = 0  # the function's slots and Celery's concurrency; 0 keeps their defaults
+    wait: float = 0  # seconds until the mock responds to a warm job
+
+    cold_jobs: int = 0
+    warm_up_jobs: int = 0  # not measured
+    warm_jobs: int = 0
+    sentry_jobs: int = 0  # half of them succeed, half fail, and each causes one event
+    long_jobs: int = 0  # a scenario with long jobs measures a schedule beside them, and nothing else
+    ticks: int = 0  # seconds of that schedule
+
+    def code(self, mock_address: str) -> str:
+        return BODY.format(imports=self.imports, before=self.before, after=self.after).replace("MOCK", mock_address)
+
+    def scaled(self, size: float, length: float) -> Scenario:
+        return replace(
+            self,
+            slots=math.ceil(self.slots * size),
+            cold_jobs=math.ceil(self.cold_jobs * size),
+            warm_up_jobs=math.ceil(self.warm_up_jobs * size),
+            warm_jobs=math.ceil(self.warm_jobs * size * length),
+            ticks=math.ceil(self.ticks * length),
+        )
+
+
+SCENARIOS = {
+    "W1": Scenario("200 jobs at once that wait 1 s", slots=200, wait=1, cold_jobs=200, warm_jobs=800),
+    "W2": Scenario(
+        "Django, 100 users, `shared`",
+        imports=DJANGO,
+        before='Engine().from_string("Hello {{ user }}").render(Context({"user": User(username="ann")}))',
+        users=100, shared=True, cold_jobs=100, warm_jobs=1000,
+    ),
+    "W3": Scenario(
+        "40 functions with Django and pandas, `shared`",
+        imports=DJANGO + "import pandas",
+        before='pandas.DataFrame({"a": [1, 1, 2], "b": [3, 4, 5]}).groupby("a").sum()',
+        functions=40, shared=True, cold_jobs=40, warm_up_jobs=200, warm_jobs=800,
+    ),
+    "W4": Scenario(
+        "Sentry, defaults",
+        imports=SENTRY,
+        before='if phase != "failing": sentry_sdk.capture_message(f"{phase} {number}")',
+        after='if phase == "failing": raise ValueError(f"{phase} {number}")',
+        cold_jobs=40, warm_jobs=400, sentry_jobs=20,
+    ),
+    "W5-sleeping": Scenario(
+        "a schedule beside six long jobs",
+        after='if phase == "long": time.sleep(600)',
+        functions=2, long_jobs=6, ticks=5,
+    ),
+    "W5-computing": Scenario(
+        "a schedule beside six long jobs",
+        after='while phase == "long": pass',
+        functions=2, long_jobs=6, ticks=5,
+    ),
+}
