@@ -90,6 +90,9 @@ func playTogether(t *testing.T, w workers, scripts *scripts) {
 			t.Run(library, func(t *testing.T) {
 				f := w.function(library, job(t, library))
 				f.spec.Shared = true
+				// All libraries together take 440 MiB and 32 threads on two cores, and their thread pools grow with the cores.
+				f.spec.MemoryLimit = 2 << 30
+				f.spec.ProcessLimit = 1024
 
 				got := f.run(t, in)
 				expectAsScript(t, in, got, scripts.results(t, library)[i])
