@@ -8,10 +8,6 @@ import (
 	"github.com/belfryhq/belfry/node/scheduler/fair"
 )
 
-// shortTrigger bounds the runs of a trigger that may take an executor's last spare slot. It allows for a cold start on a
-// busy machine.
-const shortTrigger = 2 * time.Second
-
 // shares counts the open attempts of an executor by function. An executor with automatic slots counts in the same way, in
 // exec/occupancy.go, so it can start what the leader claims.
 type shares struct {
@@ -97,10 +93,10 @@ func (s *shares) free(next fair.Choice) int {
 	switch {
 	case s.isDedicated(next):
 		free = s.offer.Dedicated - s.dedicated
-	case next.OfTrigger && next.Measured && next.Takes < shortTrigger:
+	case next.OfTrigger && next.Short:
 		free += s.offer.Spare
 	case next.OfTrigger:
-		free += s.offer.Spare / 2
+		free += s.offer.Spare / 2 // the rest is kept for short runs
 	}
 	return min(free, s.left(next))
 }

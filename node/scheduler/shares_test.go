@@ -106,13 +106,15 @@ func TestFixedSlotsIgnoreThoseOfAFunction(t *testing.T) {
 func TestDozensOfFunctionsWithLongRunsLeaveAScheduleItsSpareSlot(t *testing.T) {
 	withRareCheckpoints(t, func(t *testing.T, h *harness) {
 		h.serveAuto(wire.AutoSlots{Common: 4, Spare: 2}, 4, byName, "quick")
-		h.do(h.newTrigger("tick", "@every 1s", "quick"))
 		for n := range 30 {
 			name := fmt.Sprint("long", n)
 			h.createFunction(name, "code")
 			h.burst(name, name, 2, urgent)
-			h.do(h.newTrigger(name, "@every 3s", name))
+			h.do(h.newTrigger(name, "@every 1m", name))
 		}
+		time.Sleep(time.Minute + time.Second)
+
+		h.do(h.newTrigger("tick", "@every 1s", "quick"))
 		time.Sleep(10500 * time.Millisecond)
 
 		if got := h.triggerEvents("sts_tick"); len(got.fired) != 10 || len(got.skipped) > 0 {

@@ -31,7 +31,8 @@ type line struct {
 	node
 	took      mean
 	ofTrigger bool
-	slots     int // the setting of its function
+	slots     int  // the setting of its function
+	frequent  bool // see frequentEvery
 }
 
 // mean is how long the last attempts took.
@@ -97,9 +98,7 @@ func (f *flow) place(d *projection.Due, group string) {
 	d.Holder = leaf
 	leaf.runs.keep((*run)(d), true)
 	leaf.count(1, 0)
-	if leaf.line.mayBypass() {
-		f.queue.bypassing[leaf.line] = struct{}{}
-	}
+	f.queue.noteBypass(leaf.line, d)
 }
 
 // sort places some of the unsorted runs.

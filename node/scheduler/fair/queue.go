@@ -192,8 +192,8 @@ type Choice struct {
 	// Takes is how long the attempts of its line took of late. Known is false if that says nothing about this one.
 	Takes time.Duration
 	Known bool
-	// Measured says that Takes is from earlier attempts, however long ago.
-	Measured bool
+	// Short says that the run is expected to end within a few seconds.
+	Short bool
 	// Slots is the setting of its function.
 	Slots int
 
@@ -229,7 +229,7 @@ func (q *Queue) choice(leaf *node) Choice {
 	known := took.last != 0 && (q.now-took.last < meanLasts || leaf.line.running > 0)
 	return Choice{
 		Due: (*projection.Due)(leaf.runs[0]), Group: leaf.gate.group,
-		Takes: took.duration, Known: known, Measured: took.last != 0, Slots: leaf.line.slots, leaf: leaf,
+		Takes: took.duration, Known: known, Short: leaf.line.short(), Slots: leaf.line.slots, leaf: leaf,
 	}
 }
 
