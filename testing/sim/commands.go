@@ -61,6 +61,7 @@ func (c *client) act() {
 func (c *client) createFunction(name string) {
 	x := command{verb: "function.create", entity: "function", in: api.FunctionInput{
 		Name: &name, Code: text("code"), Timeout: text(c.w.plan.timeout.String()), OnExecutorLoss: text(pick(c.random, []string{"retry", "retry", "fail"})),
+		Slots: new(200 * (len(c.functions) % 2)),
 	}}
 	id, ok := c.ask(x)
 	for !ok && !c.w.isOverdue() {

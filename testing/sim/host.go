@@ -35,8 +35,14 @@ func (h *host) start() {
 	c := h.w.newCondition(h.name)
 	scale := h.w.plan.scale
 	bus := &incarnationBus{Bus: h.w.net.endpoint(c)}
+
+	slots := h.w.plan.slots
+	if h.w.plan.autoSlots {
+		slots = 0
+	}
+
 	e, err := exec.NewOn(exec.Config{
-		Name: h.name, Slots: h.w.plan.slots, Grace: scale, FlushMax: scale,
+		Name: h.name, Slots: slots, Grace: scale, FlushMax: scale,
 		HeartbeatEvery: scale, ReportEvery: scale / 2, HandBackAfter: scale, LeaderSilence: 5 * scale,
 		Logger: h.w.logger(h.name),
 	}, bus, &runtime{h, bus})

@@ -56,9 +56,10 @@ type plan struct {
 	timeout        time.Duration // of functions; longer than any run takes
 	nodes, hosts   int
 	slots, clients int
-	commands       int // of each client
-	saveRows       int // few, so that most rows leave memory soon
-	storeMemory    int // in bytes; little, so that stores write files and read them
+	autoSlots      bool // replaces slots; the executors then measure the real machine
+	commands       int  // of each client
+	saveRows       int  // few, so that most rows leave memory soon
+	storeMemory    int  // in bytes; little, so that stores write files and read them
 	crons, zones   []string
 	kinds          []string      // of faults that the nemesis throws
 	long           bool          // every run takes some units of time
@@ -94,6 +95,7 @@ func planOf(rng *random) plan {
 		p.scale, p.length = time.Minute, 54*time.Hour
 		p.crons = []string{"*/30 * * * *", "15 */2 * * *", "0 8 * * 1", "0 0 1 * *", "@hourly", "30 4 * * 6,0", "@every 50m", "*/30 0-4 * * *"}
 	}
+	p.autoSlots = p.slots == 4 && p.scale == time.Second // their intervals do not follow the scale
 	p.timeout = 50 * p.scale
 	return p
 }
