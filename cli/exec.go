@@ -98,7 +98,7 @@ func grace() cli.Flag {
 }
 
 func slots() cli.Flag {
-	return intFlag("slots", "run `N` functions at a time; 0 chooses a number for this machine", "0")
+	return intFlag("slots", "execute at most `N` runs at a time; 0 fits this machine, and adds slots beside long runs", "0")
 }
 
 func idleWorkers() cli.Flag {

@@ -70,7 +70,7 @@ func heldInWords(h *api.Held) string {
 	case api.HeldRestored:
 		return "Belfry is on hold after a restore: see belfry cluster resume --help"
 	case api.HeldSlots:
-		return "it waits for its turn at the executors"
+		return "the executors are busy, or its function uses all its slots: see belfry cluster status"
 	case api.HeldPreparing:
 		if h.Error != "" {
 			return "the executors cannot install its packages, and try again: " + printable(h.Error)

@@ -78,7 +78,7 @@ type Config struct {
 	Read, Write []string
 	// Packages says where the node's own executor gets the packages of functions, and where it keeps them.
 	Packages packages.Config
-	// Slots is how many runs the node's own executor runs at a time. The default depends on the machine
+	// Slots is how many runs the node's own executor runs at a time. Defaults to automatic slots
 	// (see exec.Config).
 	Slots int
 	// IdleConnected is how many idle workers of that executor may hold a connection. Defaults to that of python.Config.

@@ -97,7 +97,7 @@ const (
 	HeldOneAtATime       HeldReason = "one_at_a_time"
 	HeldOldExecutor      HeldReason = "old_executor" // those of its pool do not know its steps, files or lock
 	HeldRestored         HeldReason = "restored"     // Belfry is on hold after a restore
-	HeldSlots            HeldReason = "slots"        // it waits for its turn at the executors
+	HeldSlots            HeldReason = "slots"        // it waits for its turn at the executors, or its function uses all its slots
 	HeldNoExecutor       HeldReason = "no_executor"
 	HeldPreparing        HeldReason = "preparing" // the executors install the packages of its function
 )
