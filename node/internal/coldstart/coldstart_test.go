@@ -1,0 +1,23 @@
+package coldstart_test
+
+import (
+	"os"
+	"regexp"
+	"testing"
+
+	"github.com/belfryhq/belfry/node/internal/coldstart"
+)
+
+func TestEachReasonOfExecutorsHasWords(t *testing.T) {
+	source, err := os.ReadFile("../../../exec/wire/cold_start.go")
+	declared := regexp.MustCompile(`ColdReason = "(\w+)"`).FindAllStringSubmatch(string(source), -1)
+	if len(declared) == 0 {
+		t.Fatalf("no reasons were found: %v", err)
+	}
+
+	for _, reason := range declared {
+		if !coldstart.Known(reason[1]) {
+			t.Errorf("the reason %s has no words: add them, and list it in node/api/README.md", reason[1])
+		}
+	}
+}
