@@ -130,7 +130,8 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, payloadOf{eventlog.EntityTrigger, &eventlog.TriggerCreated{Name: "renamed", TriggerSpec: eventlog.TriggerSpec{
 		CronSchedule: "@daily", Applied: &eventlog.Applied{Project: "shop", File: "report.py", Was: []string{"report"}},
 	}}})
-	payloads = append(payloads, coldStartSamples()...)
+	payloads = append(payloads, coldStartSamples(head)...)
+	payloads = append(payloads, payloadOf{eventlog.EntityFunction, &eventlog.FunctionCreated{Name: "fetch", FunctionSpec: eventlog.FunctionSpec{Code: "c", Version: 1, Slots: 200}}})
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)
@@ -337,12 +338,16 @@ func wantEvents(t testing.TB, got, want []eventlog.Event) {
 }
 
 // coldStartSamples are the ends of attempts that needed a new worker.
-func coldStartSamples() (payloads []payloadOf) {
+func coldStartSamples(head eventlog.RunAttempt) (payloads []payloadOf) {
 	end := eventlog.Ended{ColdStart: &eventlog.ColdStart{Reason: "first", LoadMS: 412}}
 	for _, entity := range []eventlog.Entity{eventlog.EntityItem, eventlog.EntityRun} {
 		for _, data := range []eventlog.Payload{
-			&eventlog.Completed{Ended: end, Result: jsontext.Value(`1`)}, &eventlog.Failed{Ended: end}, &eventlog.Canceled{Ended: end},
-			&eventlog.RetryScheduled{Ended: end}, &eventlog.Suspended{Ended: end}, &eventlog.Snoozed{Ended: end},
+			&eventlog.Completed{RunAttempt: head, Ended: end, Result: jsontext.Value(`1`)},
+			&eventlog.Failed{RunAttempt: head, Ended: end},
+			&eventlog.Canceled{RunAttempt: head, Ended: end},
+			&eventlog.RetryScheduled{RunAttempt: head, Ended: end},
+			&eventlog.Suspended{RunAttempt: head, Ended: end},
+			&eventlog.Snoozed{RunAttempt: head, Ended: end},
 		} {
 			payloads = append(payloads, payloadOf{entity, data})
 		}
