@@ -18,6 +18,7 @@ type Variables struct {
 	mu     sync.Mutex // one reload at a time, so that older values never replace newer ones
 	apply  func(env, secrets map[string]string)
 	missed bool // a reload came before OnReload
+	count  int  // of reloads
 }
 
 type variableValues struct{ env, secrets map[string]string }
@@ -57,8 +58,9 @@ func (v *Variables) Reload() error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 
+	v.count++
 	if err := v.reread(); err != nil {
-		v.log.Error("the reload has failed, so the old variables and workers stay: fix the cause, and reload again", "error", err)
+		v.log.Error("the reload has failed, so the old variables and workers stay: fix the cause, and reload again", "reload", v.count, "error", err)
 		return err
 	}
 
@@ -68,7 +70,7 @@ func (v *Variables) Reload() error {
 	} else {
 		v.apply(values.env, values.secrets)
 	}
-	v.log.Info("reloaded", "variables", len(values.env)+len(values.secrets))
+	v.log.Info("reloaded", "reload", v.count, "variables", len(values.env)+len(values.secrets))
 	return nil
 }
 

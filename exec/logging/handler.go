@@ -11,6 +11,7 @@ func identifying(key string) bool {
 	switch key {
 	case "node", "executor", "addr", "step", "verb", "rule", "hook", "fingerprint",
 		"printed", // by a background thread of a function
+		"reload",  // its number: the log is the only answer to a SIGHUP
 		"do":      // advice: an operator must not act on an outdated one
 		return true
 	}

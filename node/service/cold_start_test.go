@@ -57,7 +57,7 @@ func TestARunShowsItsColdStartWithinBounds(t *testing.T) {
 
 				got := getAsViewer[api.Run](r, "run.get", r.id).ColdStart
 				if got == nil || got.Reason != c.reason || got.LoadMS != c.loadMS || !strings.Contains(got.Words, c.words) {
-					r.t.Errorf("got %.80v, want %s, %d ms and %q", got, c.reason, c.loadMS, c.words)
+					r.t.Errorf("got %+v, want %s, %d ms and %q", got, c.reason, c.loadMS, c.words)
 				}
 			})
 		})

@@ -122,6 +122,7 @@ func TestAReloadRenewsVariablesAndInterruptsNoRun(t *testing.T) {
 	writeSecrets(t, secrets, "TOKEN=third-value")
 	wantReload(t, p, 0, "executor x1 reloaded")
 	wantTokens("third-value", "reload")
+	waitLogged(t, executor, "reload=3", "reload=4")
 }
 
 func TestAHangupDuringTheStartIsAReload(t *testing.T) {
