@@ -11,6 +11,10 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 )
 
+// useLoop runs the current event loop. Python 3.14 creates none by itself.
+const useLoop = "import asyncio\ntry: asyncio.get_event_loop()\nexcept RuntimeError: asyncio.set_event_loop(asyncio.new_event_loop())\n" +
+	"return asyncio.get_event_loop().run_until_complete(asyncio.sleep(0, 1))"
+
 // A run does not see what an earlier run of its function has changed in the process. Some changes cost the worker.
 func TestARunSeesNoChangesOfEarlierRuns(t *testing.T) {
 	r := open(t, python.Config{})
@@ -42,8 +46,8 @@ func TestARunSeesNoChangesOfEarlierRuns(t *testing.T) {
 		"recursion limit":               {read: "import sys; return sys.getrecursionlimit()", change: "import sys; sys.setrecursionlimit(100)"},
 		"warnings":                      {read: "import warnings; warnings.warn('x'); return 1", change: "import warnings; warnings.simplefilter('error')"},
 		"decimal context":               {read: "import decimal; return str(decimal.Decimal(1) / 3)", change: "import decimal; decimal.getcontext().prec = 3"},
-		"event loop":                    {read: "import asyncio; asyncio.get_event_loop().run_until_complete(asyncio.sleep(0)); return 1", change: "import asyncio; asyncio.run(asyncio.sleep(0))"},
-		"closed event loop":             {read: "import asyncio; asyncio.get_event_loop().run_until_complete(asyncio.sleep(0)); return 1", change: "import asyncio; asyncio.get_event_loop().close()", retired: true},
+		"event loop":                    {read: useLoop, change: "import asyncio; asyncio.run(asyncio.sleep(0))"},
+		"closed event loop":             {read: useLoop, change: "import asyncio; asyncio.get_event_loop().close()", retired: true},
 		"streams of sys":                {read: "import sys; return [sys.stdout.name, sys.stderr.name, sys.stdin.name]", change: "import sys; sys.stdin = sys.stdout = sys.stderr = None"},
 		"standard output":               {read: "import os, stat; return stat.S_ISFIFO(os.fstat(1).st_mode)", change: "import os; os.dup2(os.open('/dev/null', 1), 1)", retired: true},
 		"temporary files":               {read: "import os; return os.listdir()", change: "import os, tempfile; open('x', 'w').close(); os.makedirs('a/b'); tempfile.mkdtemp()"},

@@ -169,7 +169,10 @@ class _Directory:
 
     def restore(self):
         """Removes the files that the run has added. Returns False if it has removed any."""
-        now = os.stat(self._here)
+        try:
+            now = os.stat(self._here)
+        except PermissionError:  # the run has changed the mode of the working directory
+            now = os.stat(self.path)
         if now.st_mode != self._mode:
             os.chmod(self.path, self._mode)
         if now.st_mtime_ns == self._changed:
