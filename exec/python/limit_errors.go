@@ -42,7 +42,7 @@ func (k workerKey) nameLimit(e *wire.Error, stderr string) {
 	case k.fileSize > 0 && says("file too large", "file size limit exceeded", "sigxfsz"):
 		limit = fmt.Sprintf("the function's file_size_limit is %d bytes", k.fileSize)
 	case says("can't start new thread", "cannot fork", "rlimit_nproc", "pthread_create", "thread creation failed"),
-		says("resource temporarily unavailable") && says("fork", "spawn", "popen", "what():"): // a busy lock has this error, too
+		says("resource temporarily unavailable") && says("fork", "spawn", "popen", "what():", "kind: wouldblock"): // a busy lock has this error, too
 		limit = processLimitText(k.processes)
 	default:
 		return

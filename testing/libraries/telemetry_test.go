@@ -39,3 +39,28 @@ func TestAllTelemetryArrives(t *testing.T) {
 		})
 	}
 }
+
+func TestASentryEventHasNothingOfEarlierRuns(t *testing.T) {
+	begin(t)
+	const code = `import sentry_sdk
+events = []
+sentry_sdk.init(before_send=lambda event, hint: events.append(event))
+sentry_sdk.set_tag("app", "shop")
+
+def work(n, fail):
+    if n == 1:
+        sentry_sdk.set_user({"id": "ann"})
+    sentry_sdk.add_breadcrumb(message="work")
+    sentry_sdk.capture_message("done")
+    return [events[-1].get("user"), events[-1]["tags"], len(events[-1]["breadcrumbs"]["values"])]
+`
+	f := startWorkers(t, interpreter(t), startVendors(t).variables()).function("scope", code)
+
+	first := f.run(t, input{n: 1})
+	second := f.run(t, input{n: 2})
+
+	expectSameWorker(t, first, second)
+	if got := fmt.Sprint(first.Value, second.Value); got != "[map[id:ann] map[app:shop] 1] [<nil> map[app:shop] 1]" {
+		t.Errorf("user, tags and breadcrumbs of two runs: %s", got)
+	}
+}

@@ -34,8 +34,8 @@ from valstorm._json import compact, decode
 MADV_WIPEONFORK = 18  # of Linux; the module mmap has no name for it
 LINE_MARKS = {"stdout": b"1", "stderr": b"2", "log": b"3"}
 _RESULT = b'{"warm":true,"next":%b,"connected":%b,"began":%d,"ended":%d,"done":{"result":%b}}\n'
+_ZERO = bytes(4)
 _JSON = (b"false", b"true")
-_EMPTY = bytes(4)  # how FIONREAD says 0
 
 
 def _unforked():
@@ -61,6 +61,7 @@ class Channel:
         self._requests = open(requests, "rb", closefd=False)
         self._ours = _unforked()
         self._lock = threading.RLock()
+        self._unread = bytearray(4)  # FIONREAD writes a number here, which is faster than returning it
         self.open = True
         for fd in self._fds:
             os.set_inheritable(fd, False)
@@ -85,8 +86,10 @@ class Channel:
     def take_ticket(self):
         """Whether the next run of the request may begin: see series.go. It may not while output waits in the pipes 1 or 2."""
         try:
-            if not self.open or not self._ours() or ioctl(1, FIONREAD, _EMPTY) != _EMPTY or ioctl(2, FIONREAD, _EMPTY) != _EMPTY:
-                return False
+            for fd in (1, 2):
+                ioctl(fd, FIONREAD, self._unread)
+                if self._unread != _ZERO:
+                    return False
             return bool(read(self._fds[2], 1))
         except OSError:  # the runtime has taken the tickets back
             return False

@@ -17,6 +17,8 @@ from belfry_shim import origin
 # If more tasks of libraries are left, a library probably leaks one in each run, and the worker ends.
 TASKS_MAX = 256
 
+_NO_LOOP = {"_loop": None, "_set_called": False}
+
 
 class EventLoop:
     """Serves an async execute, asyncio.run and async steps. Steps get further loops while this one is busy."""
@@ -27,6 +29,7 @@ class EventLoop:
 
         asyncio.set_event_loop(None)  # creates the policy, which then counts as a setting that runs must not change
         _set_current(None)
+        self._record = _record()
         self._replace_asyncio_run()
 
     def run(self, value: Awaitable[Any]) -> Any:
@@ -38,6 +41,8 @@ class EventLoop:
 
     def end_run(self) -> bool:
         """Makes the worker's loop the current one again. Returns False if the worker must end."""
+        if not self.loops.all and vars(self._record) == _NO_LOOP:  # as after most runs
+            return True
         if not self.loops.all and _current() is None:
             _set_current(None)
             return True

@@ -6,6 +6,7 @@ SystemError if it continued while the list of all objects refers to that tuple.
 
 from __future__ import annotations
 
+import _thread
 import gc
 import io
 from itertools import chain, compress, tee
@@ -14,7 +15,7 @@ from typing import Any, Iterator
 
 def types(generation: int | None = None) -> list[type]:
     """The type of each object."""
-    return list(map(type, _objects(generation)))
+    return list(map(type, _objects(generation) if _thread._count() else gc.get_objects(generation)))
 
 
 def instances(kinds: set[type], generation: int | None = None) -> list[Any]:

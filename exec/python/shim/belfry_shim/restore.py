@@ -139,7 +139,10 @@ class _State:
         decimal.setcontext(self._decimal.copy())
         if "numpy.random" in sys.modules:
             sys.modules["numpy.random"].seed()
-        return all(map(_Directory.restore, self.directories)) and self.descriptors.few_are_open()
+        for directory in self.directories:
+            if not directory.restore():
+                return False
+        return self.descriptors.few_are_open()
 
     def _undo(self, noted):
         if "logging" in noted:
@@ -161,7 +164,7 @@ class _Directory:
     """A directory in which each run finds the same files."""
 
     def __init__(self, here, path):
-        self._here = here  # its path from the working directory in which runs begin
+        self._here = os.fsencode(here)  # its path from the working directory in which runs begin
         self.path = path
         self.files = set(os.listdir(path))
         self._mode = os.stat(path).st_mode

@@ -18,7 +18,6 @@ import time
 import warnings
 from _signal import getsignal
 from functools import partial
-from itertools import repeat
 from operator import is_
 from typing import Any, Callable
 
@@ -54,7 +53,7 @@ _NAMES = (
 )
 _OWNERS = tuple(owner for owner, names in _NAMES for _ in names)
 _ATTRIBUTES = tuple(name for _, names in _NAMES for name in names)
-_attribute: Callable[[object, str, None], object] = getattr
+_NAMESPACES = tuple(map(vars, _OWNERS))  # faster than getattr
 
 _PATH = 0  # places in the result of _lists
 _WARNINGS = 1
@@ -66,7 +65,7 @@ class Settings:
     def __init__(self) -> None:
         self.environ = dict(environ)
         self._options = [get() for get in _READERS]
-        self._names = list(map(_attribute, _OWNERS, _ATTRIBUTES, repeat(None)))
+        self._names = list(map(dict.get, _NAMESPACES, _ATTRIBUTES))
         self._lists = [held[:] for held in _lists()]
         self._signals = list(map(getsignal, _SIGNALS))
         self._loggers = _loggers()
@@ -98,7 +97,7 @@ class Settings:
 
     def restore(self) -> None:
         """Restores all but logging and signal handlers, which take long to compare."""
-        if not all(map(is_, map(_attribute, _OWNERS, _ATTRIBUTES, repeat(None)), self._names)):
+        if not all(map(is_, map(dict.get, _NAMESPACES, _ATTRIBUTES), self._names)):
             self._restore_names()
 
         if [get() for get in _READERS] != self._options:

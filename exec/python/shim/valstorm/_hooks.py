@@ -44,7 +44,7 @@ def _register(when: str, hook: Callable[[], object]) -> None:
 
 
 class Hooks:
-    """Calls the hooks around one attempt. `module` is the name of the function's module; `finish` awaits a value."""
+    """Calls the hooks around attempts. `module` is the name of the function's module; `finish` awaits a value."""
 
     def __init__(self, module: str, finish: Callable[[Awaitable[Any]], Any]) -> None:
         self._module = module
@@ -53,6 +53,9 @@ class Hooks:
         self._ended = False
 
     def before(self) -> None:
+        self._earlier = len(registered)
+        self._ended = False
+
         for hook in self._hooks("before") if registered else ():
             self._call(hook)
 
