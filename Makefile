@@ -215,7 +215,7 @@ cuts: ## kill -9 at each step of CUTS (5) cuts of history, alone and in a cluste
 	CUTS=$(or $(CUTS),5) $(GO) test -count=1 -run TestCuts -v -timeout 0 ./testing/cluster
 	CUT_ITEMS=100000 CUT_RUNS=1000 CUT_TIMES=100 $(GO) test -count=1 -run SurvivesManyCuts -v -timeout 0 ./node/scheduler
 
-# After 4,200 messages the nodes have compared their states. make check upgrades from the last two releases, with fewer.
+# After 4,200 messages the nodes have compared their states. make check upgrades from the last three releases, with fewer.
 UPGRADE_FROM ?= e03f9a2 1c2c33a d5bd543 dc8552f8
 UPGRADE_MESSAGES ?= 4200
 ROLLING_RATE ?= 50

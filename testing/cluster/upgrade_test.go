@@ -43,7 +43,7 @@ const upgradeCallers = 4
 func TestUpgrades(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
-	for from := range strings.FieldsSeq(cmp.Or(os.Getenv("UPGRADE_FROM"), releaseOfSteps+" "+releaseOfBackups)) {
+	for from := range strings.FieldsSeq(cmp.Or(os.Getenv("UPGRADE_FROM"), releaseOfCluster+" "+releaseOfSteps+" "+releaseOfBackups)) {
 		t.Run("from "+from, func(t *testing.T) {
 			t.Parallel()
 			u := newUpgrade(t, from)
