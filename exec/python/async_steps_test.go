@@ -31,6 +31,9 @@ func TestAsyncStepsShareALoopAndSeeTheContext(t *testing.T) {
 		"a task of a step lasts until the attempt ends": {
 			asyncHead + "async def idle():\n    try: await asyncio.sleep(60)\n    finally: print('ended')\nasync def begin(): loops.append(asyncio.create_task(idle()))\n" +
 				execute("step('a', begin)\nstep('b', print, 'b')"), "b | ended | completed null"},
+		"also across asyncio.run": {
+			asyncHead + "async def begin(): loops.append(asyncio.create_task(asyncio.sleep(600)))\n" +
+				execute("step('a', begin)\nasyncio.run(asyncio.sleep(0))\nreturn loops[0].done()"), "completed false"},
 		"threads await at the same time": {
 			asyncHead + "import threading, concurrent.futures\nboth = threading.Barrier(2)\nasync def meet(): both.wait()\n" +
 				execute("with concurrent.futures.ThreadPoolExecutor(2) as pool: return list(pool.map(lambda n: step(n, meet), 'ab'))"), "completed [null,null]"},

@@ -49,9 +49,44 @@ func TestTheTasksAndTimersOfARunEndWithIt(t *testing.T) {
 	r := open(t, python.Config{})
 	j := job(t, "import asyncio\nleft = []\nasync "+execute(`if not left:
     left.append(asyncio.create_task(asyncio.sleep(999)))
-    left.append(asyncio.get_running_loop().call_later(999, lambda: print('late')))
+    left.append(asyncio.get_running_loop().call_later(999, asyncio.get_running_loop().stop))
 return [work.cancelled() for work in left]`))
 
 	wantRun(t, r, j, "[false,false]", wire.ColdFirst)
 	wantRun(t, r, j, "[true,true]", "")
+}
+
+func TestAsyncioRunEndsAsInAScript(t *testing.T) {
+	r := open(t, python.Config{})
+	const head = `import asyncio, concurrent.futures, time
+done, kept = [], []
+async def rows():
+    try: yield
+    finally: done.append('generator')
+async def main():
+    loop = asyncio.get_running_loop()
+    `
+	for name, c := range map[string]struct{ main, want string }{
+		"it waits for the default executor": {"loop.run_in_executor(None, lambda: done.append(time.sleep(0.05)))", "[null]"},
+		"it closes generators":              {"kept.append(rows()); await kept[-1].asend(None)", `["generator"]`},
+		"settings of the loop end with it": {
+			"done.extend([loop.get_debug(), loop.get_exception_handler(), await asyncio.to_thread(int)])\n    loop.set_debug(True)\n" +
+				"    loop.set_exception_handler(print)\n    with concurrent.futures.ThreadPoolExecutor() as pool: loop.set_default_executor(pool)",
+			"[false,null,0]"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			j := job(t, head+c.main+"\n"+execute("done.clear()\nasyncio.run(main())\nreturn list(done)"))
+			wantRun(t, r, j, c.want, wire.ColdFirst)
+			wantRun(t, r, j, c.want, "")
+		})
+	}
+}
+
+func TestATaskOfTheTopLevelStays(t *testing.T) {
+	r := open(t, python.Config{})
+	j := job(t, "import asyncio\nloop = asyncio.new_event_loop()\nasyncio.set_event_loop(loop)\ntask = loop.create_task(asyncio.sleep(999))\n"+
+		execute("return loop.run_until_complete(asyncio.sleep(0, task.done()))"))
+
+	wantRun(t, r, j, "false", wire.ColdFirst)
+	wantRun(t, r, j, "false", "")
 }

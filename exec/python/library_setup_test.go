@@ -35,6 +35,8 @@ func TestTheSecondRunSeesWhatTheFirstSaw(t *testing.T) {
 		"the run and an import change the same": {handler, handler + "\nimport lib\nreturn len(logging.getLogger('lib').handlers)", "2", wire.ColdSetup},
 		"a library sets a variable once":        {once + zone, "import lib\nlib.setup()\nreturn time.localtime(0).tm_hour", "5", wire.ColdSetup},
 		"a library adds a log handler once":     {once + handler, "import lib\nlib.setup()\nreturn len(logging.getLogger('lib').handlers)", "1", wire.ColdSetup},
+		"an import registers a hook":            {"import valstorm; valstorm.after_run(int)", "import lib", "null", ""},
+		"a library registers a hook":            {"import valstorm\ndef audit(): valstorm.after_run(lambda: 0)", "import lib\nlib.audit()", "null", wire.ColdSetup},
 		"a library sets sys.excepthook once":    {once + "sys.excepthook = lambda *_: 0", "import lib\nlib.setup()\nreturn sys.excepthook.__module__", `"lib"`, ""},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -57,7 +57,7 @@ func (p *pool) take(key workerKey, spec *wire.RunSpec) *worker {
 			return p.remove(i)
 		case has && loaded.version <= spec.Version: // the old version may have left signal receivers or metrics
 			p.retireIdle(i, wire.ColdChanged)
-		case !has && chosen == nil:
+		case !has && chosen == nil && w.hasRoom():
 			chosen = w
 		}
 	}

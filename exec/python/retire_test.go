@@ -32,6 +32,20 @@ func TestNoRunInheritsTheTransactionOfAFailedOne(t *testing.T) {
 	}
 }
 
+func TestNoRunInheritsTheTransactionOfOneThatWaits(t *testing.T) {
+	r := openForSteps(t)
+	for name, begin := range map[string]string{
+		"SQLite":   "db = sqlite3.connect(':memory:')\ndb.execute('begin')\n",
+		"a server": "server = socket.create_server(('127.0.0.1', 0))\ndb = socket.create_connection(server.getsockname())\n",
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLasting(t, r, "import socket, sqlite3\n"+begin+execute("if not kwargs: sleep(1)"))
+			l.want("waiting sleep")
+			wantRun(t, r, l.with(`{"commit":true}`), "null", wire.ColdWait)
+		})
+	}
+}
+
 const exitHandlers = `import atexit, contextvars, sys, threading, time
 who = contextvars.ContextVar('who', default='-')
 sys.excepthook = lambda kind, error, trace: print('hook', kind.__name__, trace.tb_frame.f_code.co_name, who.get())

@@ -89,6 +89,19 @@ func TestAFunctionThatCannotLoadBesideAnotherGetsANewWorker(t *testing.T) {
 	failed(t, r, sharedJob(t, "c", "ann", "1 / 0\n"+getpid), "ZeroDivisionError")
 }
 
+func TestAHalfFullSharedWorkerTakesNoFurtherFunction(t *testing.T) {
+	r := open(t, python.Config{})
+	worker := func(name string) int {
+		j := sharedJob(t, name, "ann", "model = b'x' * (80 << 20)\n"+getpid)
+		j.MemoryLimit = 128 << 20
+		return pidOf(t, r, j)
+	}
+
+	if worker("a") == worker("b") {
+		t.Error("one worker has loaded more than its limit")
+	}
+}
+
 func TestTheSeedOfASharedFunctionIsItsOwn(t *testing.T) {
 	r := open(t, python.Config{})
 	draw := func(name, top string) (n float64) {

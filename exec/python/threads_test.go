@@ -84,3 +84,11 @@ func TestAWaitKeepsAWorkerWithABackgroundThread(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+// gevent's monkey patch replaces get_ident, and gives the main thread its new number.
+func TestTheMainThreadWaitsUnderAnotherNumber(t *testing.T) {
+	tellSteps(t, map[string]stepStory{"patched": {
+		"import threading\nthreading._active[1] = threading.current_thread()\nthreading.get_ident = lambda: 1\n" + execute("sleep(1)"),
+		"waiting sleep | completed null",
+	}})
+}

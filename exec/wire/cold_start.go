@@ -17,7 +17,7 @@ const (
 	ColdBusy        ColdReason = "busy"        // its workers were busy with other runs
 	ColdFresh       ColdReason = "fresh"       // the function has the isolation "fresh"
 	ColdFailure     ColdReason = "failure"     // an exception, a timeout, a cancel or a crash retired the last worker
-	ColdWait        ColdReason = "wait"        // the last worker ended at a wait inside try or with
+	ColdWait        ColdReason = "wait"        // the last worker ended at a wait inside try or with, or with an open connection
 	ColdLeftovers   ColdReason = "leftovers"   // a run left processes, threads or open files, or changed its process for good
 	ColdSetup       ColdReason = "setup"       // a run set variables or log handlers on which an imported module may rely
 	ColdChanged     ColdReason = "changed"     // an imported file, or another function of a shared worker, has changed

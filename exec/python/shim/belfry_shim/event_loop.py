@@ -17,6 +17,7 @@ from belfry_shim import origin
 # If more tasks of libraries are left, a library probably leaks one in each run, and the worker ends.
 TASKS_MAX = 256
 
+_SETTINGS = ("_default_executor", "_executor_shutdown_called", "_exception_handler", "_task_factory", "_debug")
 _NO_LOOP = {"_loop": None, "_set_called": False}
 
 
@@ -24,8 +25,10 @@ class EventLoop:
     """Serves an async execute, asyncio.run and async steps. Steps get further loops while this one is busy."""
 
     def __init__(self) -> None:
-        self.loops = Loops(make=self._make, end=self._cancel_leftovers)
-        self._of_libraries: WeakSet[asyncio.Task[Any]] = WeakSet()
+        self.loops = Loops(make=self._make, end=self._end)
+        self._staying: WeakSet[asyncio.Task[Any]] = WeakSet()  # tasks of libraries and of the top level
+        self._timers: WeakSet[asyncio.TimerHandle] = WeakSet()  # that the function has set
+        self._settings: dict[AbstractEventLoop, dict[str, Any]] = {}  # with which each run finds a loop
 
         asyncio.set_event_loop(None)  # creates the policy, which then counts as a setting that runs must not change
         _set_current(None)
@@ -38,6 +41,16 @@ class EventLoop:
             return self.loops.finish(value)
         finally:
             self.loops.close()
+
+    def keep(self) -> None:
+        """Lets the tasks and settings stay that the top level of a function has given its loop."""
+        if not self.loops.all and _current() is not None:
+            self.loops.add()
+
+        self._timers.clear()
+        for loop, _ in self.loops.all:
+            self._staying.update(asyncio.all_tasks(loop))
+            self._settings[loop] = _settings_of(loop)
 
     def end_run(self) -> bool:
         """Makes the worker's loop the current one again. Returns False if the worker must end."""
@@ -53,7 +66,7 @@ class EventLoop:
         _set_current(self.loops.all[0][0])
 
         closed = any(loop.is_closed() for loop, _ in self.loops.all)
-        return not closed and sum(not task.done() for task in self._of_libraries) <= TASKS_MAX
+        return not closed and sum(not task.done() for task in self._staying) <= TASKS_MAX
 
     def _make(self) -> AbstractEventLoop:
         """The first loop is the code's own, if it has set one."""
@@ -62,36 +75,64 @@ class EventLoop:
         if first:
             _set_current(loop)
 
-        self._of_libraries.update(task for task in asyncio.all_tasks(loop) if _runs_library(task))
+        self._staying.update(task for task in asyncio.all_tasks(loop) if _runs_library(task))
         if loop.get_task_factory() is None:
             loop.set_task_factory(self._create_task)
+        if isinstance(loop, asyncio.BaseEventLoop):
+            self._note_timers(loop)
+
+        self._settings[loop] = _settings_of(loop)
         return loop
 
     def _create_task(self, loop: AbstractEventLoop, coroutine: Any, **options: Any) -> asyncio.Task[Any]:
         task: asyncio.Task[Any] = asyncio.Task(coroutine, loop=loop, **options)
         if _runs_library(task) and origin.is_library(origin.caller(coroutine)):
-            self._of_libraries.add(task)
+            self._staying.add(task)
         return task
 
-    def _cancel_leftovers(self, loop: AbstractEventLoop) -> None:
-        """Cancels the tasks and timers of the function, which would otherwise continue in a later run. Never raises."""
+    def _note_timers(self, loop: AbstractEventLoop) -> None:
+        call_at = loop.call_at  # call_later calls it
+
+        def noted(*args: Any, **kwargs: Any) -> asyncio.TimerHandle:
+            timer = call_at(*args, **kwargs)
+            if asyncio.current_task(loop) not in self._staying and not origin.is_library(origin.caller()):
+                self._timers.add(timer)
+            return timer
+
+        setattr(loop, "call_at", noted)
+
+    def _has_step_tasks(self) -> bool:
+        """Whether an earlier step has left a task, which must last until the attempt ends."""
+        return any(asyncio.all_tasks(loop).difference(self._staying) for loop, _ in self.loops.all)
+
+    def _end(self, loop: AbstractEventLoop) -> None:
+        """Ends the function's work in a loop, as asyncio.run does. It would otherwise continue in a later run."""
         if loop.is_closed() or loop.is_running():
             return
 
+        settings = self._settings[loop]
         try:
-            if getattr(loop, "_ready", True):  # such as the cleanup of an async generator
-                loop.run_until_complete(asyncio.sleep(0))
-
-            while left := asyncio.all_tasks(loop).difference(self._of_libraries):
-                for task in left:
-                    task.cancel()
-                loop.run_until_complete(asyncio.gather(*left, return_exceptions=True))
+            self._cancel_tasks(loop)
+            _close_generators(loop)
+            if getattr(loop, "_default_executor", None) is not settings.get("_default_executor"):
+                loop.run_until_complete(loop.shutdown_default_executor())
         except BaseException:  # of a task, or a signal
             loop.close()  # so the worker ends
 
         for timer in getattr(loop, "_scheduled", ()):
-            if not _calls_library(timer):
+            if timer in self._timers:
                 timer.cancel()
+        for name, value in settings.items():
+            setattr(loop, name, value)
+
+    def _cancel_tasks(self, loop: AbstractEventLoop) -> None:
+        if getattr(loop, "_ready", True):  # such as the cleanup of an async generator
+            loop.run_until_complete(asyncio.sleep(0))
+
+        while left := asyncio.all_tasks(loop).difference(self._staying):
+            for task in left:
+                task.cancel()
+            loop.run_until_complete(asyncio.gather(*left, return_exceptions=True))
 
     def _replace_asyncio_run(self) -> None:
         original = asyncio.run
@@ -100,22 +141,26 @@ class EventLoop:
         @wraps(original)
         def run(main: Any, **options: Any) -> Any:
             usual = asyncio.iscoroutine(main) and not any(options.values()) and asyncio._get_running_loop() is None
-            if usual and (os.getpid(), threading.get_ident()) == main_thread:
+            if usual and (os.getpid(), threading.get_ident()) == main_thread and not self._has_step_tasks():
                 return self.run(main)
             return original(main, **options)
 
         setattr(asyncio, "run", run)
 
 
+def _settings_of(loop: AbstractEventLoop) -> dict[str, Any]:
+    return {name: getattr(loop, name) for name in _SETTINGS if hasattr(loop, name)}
+
+
+def _close_generators(loop: AbstractEventLoop) -> None:
+    for generator in list(getattr(loop, "_asyncgens", ())):
+        if generator.ag_frame is not None and origin.is_own(generator.ag_frame):
+            loop.run_until_complete(generator.aclose())
+
+
 def _runs_library(task: asyncio.Task[Any]) -> bool:
     frame = getattr(task.get_coro(), "cr_frame", None)
     return frame is None or origin.is_library(frame)
-
-
-def _calls_library(timer: Any) -> bool:
-    callback = getattr(timer._callback, "func", timer._callback)  # looks into a partial
-    code = getattr(callback, "__code__", None)
-    return code is None or code.co_filename.startswith("/")
 
 
 def _current() -> AbstractEventLoop | None:

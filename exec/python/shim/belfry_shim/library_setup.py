@@ -4,7 +4,7 @@
     made by an import, or by django.setup()                          stays
     sys.path, from which a package was then imported                 stays
     a variable, under which a package was then imported              the worker ends
-    a variable or a log handler, by a function of an imported module the worker ends
+    a variable, log handler or hook, by a call of an imported module the worker ends
     anything else                                                    is undone: see restore.py
 
 Where the worker ends, the change may be meant for the process or for one customer. A new process is right for both.
@@ -19,6 +19,8 @@ from contextvars import ContextVar, copy_context
 from functools import wraps
 from threading import get_ident
 from typing import Any
+
+from valstorm._hooks import registered
 
 from belfry_shim import django_support, origin, spawned
 from belfry_shim.importing import watch_imports
@@ -43,6 +45,7 @@ class LibrarySetup:
         self._separable = True
         self._variables: set[bytes] = set()  # on which an imported module may rely
         self._handlers: list[tuple[logging.Logger, logging.Handler]] = []  # the same
+        self._hooks = 0  # how many hooks may stay
         self._context: dict[ContextVar[Any], Any] = {}  # values that imports have set
 
         watch_imports(self, self._imported)
@@ -53,10 +56,13 @@ class LibrarySetup:
 
     def begin_run(self) -> None:
         self._watching = self._process.state is not None
+        self._hooks = len(registered)
 
     def end_run(self) -> bool:
         """Returns False if the worker must end. Call it outside of the run's context, before Process.restore."""
         self._watching = False
+        if len(registered) > self._hooks:
+            return False
         if not (self._variables or self._handlers or self._context):
             return self._separable
 
@@ -112,6 +118,7 @@ class LibrarySetup:
         if not state.settings.adopt(before.settings, after.settings):
             self._separable = False
 
+        self._hooks += after.hooks - before.hooks
         for directory, old, new in zip(state.directories, before.files, after.files):
             directory.files |= new - old
 
@@ -159,4 +166,5 @@ class _Snapshot:
     def __init__(self, process: Process) -> None:
         self.settings = Settings()
         self.files = [set(os.listdir(directory.path)) for directory in process.state.directories]
+        self.hooks = len(registered)
         self.context = copy_context()

@@ -103,7 +103,7 @@ class Steps:
     def __init__(self, worker: Worker, loops: Loops | None = None) -> None:
         self.worker = worker
         self.loops = loops or Loops()
-        self.thread = threading.get_ident()  # the main thread of the run: it calls execute
+        self.thread = threading.current_thread()  # it calls execute; not its number, which gevent changes
         self.lock = threading.Condition()
         self.attempt: Attempt | None = None  # None until the code uses steps
         self.task: asyncio.Task[Any] | None = None  # that of an async execute
@@ -188,7 +188,7 @@ class Steps:
         return attempt.ending
 
     def _in_main_thread(self) -> bool:
-        return threading.get_ident() == self.thread
+        return threading.current_thread() is self.thread
 
     def _begin(self) -> Attempt:
         self.worker.check_steps()
