@@ -48,10 +48,10 @@ func (o *occupancy) admits(r *wire.Run, limit wire.AutoSlots) bool {
 	}
 
 	free := limit.Common - o.common()
-	switch {
-	case o.isDedicated(r):
+	if o.isDedicated(r) {
 		free = limit.Dedicated - o.dedicated
-	case isScheduled(r):
+	}
+	if isScheduled(r) {
 		free += limit.Spare
 	}
 	if free <= 0 || len(o.busy) >= wire.WindowMax {

@@ -85,7 +85,9 @@ func (s *scaler) scale(o *occupancy, r reading, now time.Time) {
 	next.Dedicated = max(o.base, min(affordable, wire.WindowMax-spareSlots-next.Common))
 
 	// Spare slots may use half of the reserve, since the other slots may have taken all the rest.
-	if common, spare := o.long(now); common+spare > 0 && free > -reserved/2 {
+	common, spare := o.long(now)
+	needed := common+spare > 0 || o.dedicated >= next.Dedicated
+	if needed && free > -reserved/2 {
 		next.Spare = spareSlots
 	}
 

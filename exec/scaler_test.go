@@ -222,3 +222,18 @@ func TestALeaderOfAnEarlierReleaseGetsOnlyTheBaseSlots(t *testing.T) {
 		h.wantOffer(4, 0)
 	})
 }
+
+func TestATriggerStartsBesideFullDedicatedSlots(t *testing.T) {
+	withAutoSlots(t, func(h *harness, machine *exec.FakeMachine) {
+		machine.AvailableMiB.Store(reservedMiB)
+		h.sleep(3 * time.Second)
+		h.sendMany("fetch", 4, 200)
+		h.sleep(noticed)
+
+		tick := h.run("tick", 100)
+		tick.Source.Kind = "trigger"
+		tick.Slots = 8
+		h.send(tick)
+		h.wantStarts(5)
+	})
+}

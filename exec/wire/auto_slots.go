@@ -15,7 +15,7 @@ type AutoSlots struct {
 	Base int `json:"base"`
 	// Common are the base slots and those that long runs have added. They serve functions with a share up to Base.
 	Common int `json:"common"`
-	// Spare is by how many runs triggers may exceed Common.
+	// Spare is by how many runs triggers may exceed Common or Dedicated.
 	Spare int `json:"spare,omitzero"`
 	// Dedicated slots serve the functions with a share above Base.
 	Dedicated int `json:"dedicated"`

@@ -90,9 +90,11 @@ func (s *shares) left(next fair.Choice) int {
 // free counts the slots in which a run could start at once.
 func (s *shares) free(next fair.Choice) int {
 	free := s.offer.Common - s.common
-	switch {
-	case s.isDedicated(next):
+	if s.isDedicated(next) {
 		free = s.offer.Dedicated - s.dedicated
+	}
+
+	switch {
 	case next.OfTrigger && next.Short:
 		free += s.offer.Spare
 	case next.OfTrigger:

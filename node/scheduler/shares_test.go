@@ -196,3 +196,32 @@ func TestATurnDoesNotVisitEveryFunctionThatWaits(t *testing.T) {
 		}
 	})
 }
+
+func TestAScheduleGetsASpareSlot(t *testing.T) {
+	for name, given := range map[string]func(*harness){
+		"within a limit that has room": func(h *harness) {
+			h.createLimit(`"functions":["long2","quick"],"concurrency":100`)
+		},
+		"beside full dedicated slots": func(h *harness) {
+			h.updateFunction("long1", api.FunctionInput{Slots: new(200)})
+			h.updateFunction("quick", api.FunctionInput{Slots: new(8)})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withRareCheckpoints(t, func(t *testing.T, h *harness) {
+				h.serveAuto(wire.AutoSlots{Common: 4, Spare: 2, Dedicated: 4}, 4, byName, "quick", "long1", "long2")
+				given(h)
+				h.burst("long1", "long1", 6)
+				h.burst("long2", "long2", 6, urgent)
+
+				h.do(h.newTrigger("tick", "@every 1s", "quick"))
+				time.Sleep(10500 * time.Millisecond)
+
+				if got := h.triggerEvents("sts_tick"); len(got.fired) != 10 || len(got.skipped) > 0 {
+					t.Errorf("the trigger fired %d times and skipped %d, want 10 and 0", len(got.fired), len(got.skipped))
+				}
+				h.judge()
+			})
+		})
+	}
+}

@@ -52,9 +52,10 @@ func (q *Queue) FirstBypass(pool string, fits func(Choice) bool) (first Choice, 
 			continue
 		}
 
-		// A run must not use up its limit ahead of the run whose turn it is there.
+		// A run must not use up its limit ahead of the run whose turn it is there. A trigger may use the rate, which returns.
 		leaf := l.kids[0]
-		if leaf.gate.flow.limit != nil {
+		harmless := l.ofTrigger && leaf.gate.hasRoomForTwo() && leaf.gate.flow.whole.hasRoomForTwo()
+		if leaf.gate.flow.limit != nil && !harmless {
 			leaf = firstLeaf(l.parent)
 		}
 

@@ -40,6 +40,12 @@ func (g *gate) open() bool {
 	return !q.stalled || !g.isWhole() || !g.flow.hasRate()
 }
 
+// hasRoomForTwo says whether the concurrency allows another run after the next one.
+func (g *gate) hasRoomForTwo() bool {
+	most := g.bound().Concurrency
+	return most == 0 || int(g.running)+2 <= most
+}
+
 // read takes the times of the gate from the state.
 func (g *gate) read(now eventlog.Time) {
 	switch f := g.flow; {
