@@ -51,24 +51,33 @@ func (d *watchdog) runEnds() { d.busy.Store(false) }
 func (d *watchdog) watch() {
 	pause := d.pauseAt(0)
 	for d.wait(pause) {
-		tree := treeOf(d.proc.id(), d.processes)
-		used := tree.resident
-		pause = d.pauseAt(used)
-
-		if d.memory > 0 && used > d.memory {
-			began := time.Now()
-			used = tree.proportional()
-			pause = max(d.pauseAt(used), 10*time.Since(began)) // that walks all their pages
+		began := time.Now()
+		used, threads := d.measure()
+		if d.tooMuch(used) { // shared pages count twice if processes start or end during a measurement
+			used, threads = d.measure()
 		}
 
 		switch {
-		case d.processes > 0 && tree.threads > d.processes:
+		case d.processes > 0 && threads > d.processes:
 			d.kill(errorProcesses, processLimitText(d.processes))
-		case d.memory > 0 && used > d.memory:
+		case d.tooMuch(used):
 			d.kill(errorMemory, memoryLimitText(d.memory))
 		}
+
+		// Large process pools take long to measure.
+		pause = max(d.pauseAt(used), min(10*time.Since(began), lookMax))
 	}
 }
+
+func (d *watchdog) measure() (bytes int64, threads int) {
+	tree := treeOf(d.proc.id(), d.processes)
+	if d.tooMuch(tree.resident) { // only then, since it walks all their pages
+		return tree.proportional(), tree.threads
+	}
+	return tree.resident, tree.threads
+}
+
+func (d *watchdog) tooMuch(bytes int64) bool { return d.memory > 0 && bytes > d.memory }
 
 // wait returns when the next look is due. It returns false once the process has ended.
 func (d *watchdog) wait(pause time.Duration) bool {
