@@ -31,66 +31,69 @@ func execVerb() verb {
 			boolFlag("external", "--nats is a NATS of your own, so --credentials is not used; implied by --nats-creds, or a user in --nats"),
 			logLevel(), logFormat(),
 		}, append(sandboxPathFlags(), packageFlags()...)...),
-		do: func(ctx context.Context, s *session) error {
-			hangups := catchHangups()
-			flags := s.line.flags
-			log, closeLog, err := openLog(flags, s.term.errs)
-			if err != nil {
-				return err
-			}
-			defer closeLog()
-			env, secrets, err := functionEnv(flags, log)
-			if err != nil {
-				return err
-			}
-			grace, err := s.line.duration("grace")
-			if err != nil {
-				return err
-			}
-			cfg := executor.Config{
-				URL:         flags.String("nats"),
-				Creds:       flags.String("nats-creds"),
-				External:    flags.Bool("external"),
-				Credentials: flags.String("credentials"),
-				Fingerprint: flags.String("fingerprint"),
-				Executor: exec.Config{
-					Prefix:  wire.Prefix(flags.String("prefix")),
-					Name:    flags.String("name"),
-					Pool:    flags.String("pool"),
-					Slots:   flags.Int("slots"),
-					Grace:   grace,
-					NoGrace: grace == 0,
-				},
-				Python: python.Config{
-					Python:  flags.String("python"),
-					Sandbox: python.Level(flags.String("sandbox")),
-					Env:     env,
-					Secrets: secrets,
-				},
-				ReadVariables: rereadVariables(flags, log),
-				Logger:        log,
-			}
-			if cfg.Credentials == "" {
-				cfg.Credentials = filepath.Join(flags.String("data"), executor.CredentialsFile)
-			}
-			if cfg.Python.Read, cfg.Python.Write, err = sandboxPaths(flags, cfg.Credentials, cfg.Creds, flags.String("env-file"), flags.String("secrets-file"), flags.String(packagePasswordFlag)); err != nil {
-				return err
-			}
-			cfg.Python.IdleConnected, err = readIdleWorkers(s.line)
-			if err != nil {
-				return err
-			}
-			if cfg.Python.Packages, err = packageConfig(flags); err != nil {
-				return err
-			}
-			p, err := executor.New(cfg)
-			if err != nil {
-				return usagef("%v: see belfry exec --help", err)
-			}
-			return serve(ctx, s.term.out, log, p, stopTimeout+grace, hangups)
-		},
+		do:    runExecutor,
 		verbs: []verb{checkVerb()},
 	}
+}
+
+// runExecutor runs an executor until it is interrupted.
+func runExecutor(ctx context.Context, s *session) error {
+	hangups := catchHangups()
+	flags := s.line.flags
+	log, closeLog, err := openLog(flags, s.term.errs)
+	if err != nil {
+		return err
+	}
+	defer closeLog()
+	env, secrets, err := functionEnv(flags, log)
+	if err != nil {
+		return err
+	}
+	grace, err := s.line.duration("grace")
+	if err != nil {
+		return err
+	}
+	cfg := executor.Config{
+		URL:         flags.String("nats"),
+		Creds:       flags.String("nats-creds"),
+		External:    flags.Bool("external"),
+		Credentials: flags.String("credentials"),
+		Fingerprint: flags.String("fingerprint"),
+		Executor: exec.Config{
+			Prefix:  wire.Prefix(flags.String("prefix")),
+			Name:    flags.String("name"),
+			Pool:    flags.String("pool"),
+			Slots:   flags.Int("slots"),
+			Grace:   grace,
+			NoGrace: grace == 0,
+		},
+		Python: python.Config{
+			Python:  flags.String("python"),
+			Sandbox: python.Level(flags.String("sandbox")),
+			Env:     env,
+			Secrets: secrets,
+		},
+		ReadVariables: rereadVariables(flags, log),
+		Logger:        log,
+	}
+	if cfg.Credentials == "" {
+		cfg.Credentials = filepath.Join(flags.String("data"), executor.CredentialsFile)
+	}
+	if cfg.Python.Read, cfg.Python.Write, err = sandboxPaths(flags, cfg.Credentials, cfg.Creds, flags.String("env-file"), flags.String("secrets-file"), flags.String(packagePasswordFlag)); err != nil {
+		return err
+	}
+	cfg.Python.IdleConnected, err = readIdleWorkers(s.line)
+	if err != nil {
+		return err
+	}
+	if cfg.Python.Packages, err = packageConfig(flags); err != nil {
+		return err
+	}
+	p, err := executor.New(cfg)
+	if err != nil {
+		return usagef("%v: see belfry exec --help", err)
+	}
+	return serve(ctx, s.term.out, log, p, stopTimeout+grace, hangups)
 }
 
 func grace() cli.Flag {

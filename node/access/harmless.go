@@ -15,7 +15,6 @@ func harmless() map[reflect.Type]string {
 		meta  = "id name created_date modified_date created_by modified_by revision seq "
 		owned = "applied changed_by_hand "
 		job   = meta + "function automation running_user "
-		sum   = "completed failed typical_ms slowest_ms "
 	)
 	fields := map[reflect.Type]string{
 		reflect.TypeFor[eventlog.Ref]():     "id name",
@@ -72,7 +71,16 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.Failure]():         "run function automation count first last has_steps triggers resolved_by resolved_date",
 		reflect.TypeFor[api.ResolvedFailure](): "run function automation resolved_by resolved_date",
 		reflect.TypeFor[api.FailedRule]():      "rule count last",
+	}
+	maps.Copy(fields, harmlessInStatistics())
+	maps.Copy(fields, harmlessInStatus())
+	return fields
+}
 
+// harmlessInStatistics is the part of harmless for statistics and the timeline.
+func harmlessInStatistics() map[reflect.Type]string {
+	const sum = "completed failed typical_ms slowest_ms "
+	return map[reflect.Type]string{
 		reflect.TypeFor[api.RecentRuns]():      "recent history_since",
 		reflect.TypeFor[api.StatsView]():       sum + "since until slowest_run step_ms steps history_since",
 		reflect.TypeFor[api.StatsStep]():       sum + "from",
@@ -82,8 +90,6 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.TimelineRunning](): "run name started_date",
 		reflect.TypeFor[api.TimelineStarts]():  "from count",
 	}
-	maps.Copy(fields, harmlessInStatus())
-	return fields
 }
 
 // harmlessInStatus is the part of harmless for cluster.status.

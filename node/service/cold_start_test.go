@@ -72,7 +72,7 @@ func TestSharingIsSuggestedWhenItWouldSaveMostTime(t *testing.T) {
 
 	for name, c := range map[string]struct {
 		starts []*wire.ColdStart
-		runMS  time.Duration
+		runMS  int
 		update string
 		want   string
 	}{
@@ -93,7 +93,7 @@ func TestSharingIsSuggestedWhenItWouldSaveMostTime(t *testing.T) {
 				r.addViewer()
 				for _, start := range c.starts {
 					next := &byHand{testCluster: r.testCluster, id: r.must("a", "function.run", "", `{"id":"hello"}`)}
-					next.complete(start, 300*time.Millisecond, c.runMS*time.Millisecond)
+					next.complete(start, 300*time.Millisecond, time.Duration(c.runMS)*time.Millisecond)
 				}
 				if c.update != "" {
 					r.must("a", "function.update", "", `{"id":"hello",`+c.update+`}`)
