@@ -2,6 +2,7 @@ package python
 
 import (
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/belfryhq/belfry/exec/wire"
@@ -60,6 +61,7 @@ func (d *watchdog) watch() {
 		switch {
 		case d.processes > 0 && threads > d.processes:
 			d.kill(errorProcesses, processLimitText(d.processes))
+			_ = syscall.Kill(-d.proc.id(), syscall.SIGKILL) // all at once: a fork loop is faster than the parent's sweep
 		case d.tooMuch(used):
 			d.kill(errorMemory, memoryLimitText(d.memory))
 		}

@@ -107,6 +107,34 @@ func TestWithoutRootEachRunHasItsOwnProcessLimit(t *testing.T) {
 	}
 }
 
+func TestWithoutRootAForkLoopEndsWithItsRun(t *testing.T) {
+	setting.Long(t)
+	if os.Geteuid() == 0 {
+		rerunWithoutRoot(t)
+		return
+	}
+
+	// The loop bounds its own time and size, in case it survives.
+	j := job(t, execute(`import contextlib, os, resource, signal, time
+from belfry_shim.sandbox import _processes_of
+print(os.getpid())
+resource.setrlimit(resource.RLIMIT_NPROC, (_processes_of(os.getuid()) + 100,) * 2)
+signal.signal(signal.SIGTERM, signal.SIG_IGN)
+until = time.monotonic() + 20
+while time.monotonic() < until:
+    with contextlib.suppress(OSError): os.fork()`))
+	j.ProcessLimit = 8
+	_, lines := run(t, open(t, python.Config{}), j)
+
+	var group int
+	if len(lines) == 0 || unmarshal([]byte(lines[0].Text), &group) != nil {
+		t.Fatalf("got the output %q, want a process id", outputText(lines))
+	}
+	if err := syscall.Kill(-group, syscall.SIGKILL); !errors.Is(err, syscall.ESRCH) {
+		t.Errorf("processes outlived the run: %v", err)
+	}
+}
+
 // rerunWithoutRoot runs the present test as an ordinary user, with the system's Python.
 func rerunWithoutRoot(t *testing.T) {
 	dir, err := os.MkdirTemp("", "belfry-user-")
