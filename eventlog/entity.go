@@ -256,11 +256,14 @@ func Schema() int { return len(eventTypes) + levelsOfFields }
 // LevelProjects is the Schema that added the fields of projects.
 const LevelProjects = 81
 
+// LevelRuns is the Schema that added fields about the start, the order and the context of runs.
+const LevelRuns = 83
+
 const (
 	// levelSharing is the Schema that added the isolation "shared" and the slots of a function.
 	levelSharing = 82
-	// levelsOfFields counts the levels without a type of their own: LevelProjects and levelSharing.
-	levelsOfFields = 2
+	// levelsOfFields counts the levels without a type of their own: LevelProjects, levelSharing and LevelRuns.
+	levelsOfFields = 3
 )
 
 // BaseSchema is the level that a cluster always writes. It writes a later type once all its members read that. Do not raise
