@@ -14,9 +14,15 @@ import (
 type Change struct{ File, Old, New string }
 
 // BuildChanged builds belfry with changed sources, and returns the path of the program. The files on disk stay as they are.
-// Each change needs a file of its own. Call it from a package in testing.
+// Each change needs a file of its own.
 func BuildChanged(t testing.TB, changes ...Change) string {
 	t.Helper()
+	module, err := exec.Command("go", "env", "GOMOD").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	root := filepath.Dir(string(module))
+
 	dir := t.TempDir()
 	write := func(name, content string) string {
 		path := filepath.Join(dir, name)
@@ -27,7 +33,7 @@ func BuildChanged(t testing.TB, changes ...Change) string {
 	}
 	replace := map[string]string{}
 	for n, c := range changes {
-		path := filepath.Join("..", "..", c.File)
+		path := filepath.Join(root, c.File)
 		raw, err := os.ReadFile(path)
 		if err != nil || strings.Count(string(raw), c.Old) != 1 {
 			t.Fatalf("%s must have the text %q once: %v", c.File, c.Old, err)
@@ -39,7 +45,7 @@ func BuildChanged(t testing.TB, changes ...Change) string {
 		t.Fatal(err)
 	}
 	program := filepath.Join(dir, "belfry")
-	if out, err := exec.Command("go", "build", "-overlay", write("overlay.json", string(overlay)), "-o", program, "../../cli/belfry").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", "-overlay", write("overlay.json", string(overlay)), "-o", program, filepath.Join(root, "cli", "belfry")).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
 	return program
