@@ -56,6 +56,9 @@ func (e *Event) ofSharing() bool {
 
 // Level is the lowest Schema that has the event's type, and its fields that decisions need.
 func (e *Event) Level() int {
+	if d, ok := e.Data.(*Interrupted); ok && d.Unstarted {
+		return LevelRuns
+	}
 	if e.ofSharing() {
 		return levelSharing
 	}

@@ -41,7 +41,12 @@ type RunAttempt struct {
 	Attempt      int    `json:"attempt,omitzero"`
 	ScheduledFor Time   `json:"scheduled_for,omitzero"`
 	Executor     string `json:"executor,omitzero"`
+	// UnstartedClaims counts the claims before this event that were handed back unstarted. Attempt counts all claims.
+	UnstartedClaims int `json:"unstarted_claims,omitzero"`
 }
+
+// Attempts is the attempt number that code and users see.
+func (a RunAttempt) Attempts() int { return a.Attempt - a.UnstartedClaims }
 
 // Claimed begins an attempt and names the executor that runs it.
 type Claimed struct {
@@ -113,6 +118,12 @@ type Error struct {
 type Interrupted struct {
 	RunAttempt
 	Reason Interruption `json:"reason"`
+	// Unstarted says that the code never began. The run is then as it was before the claim.
+	Unstarted bool `json:"unstarted,omitzero"`
+	// Recalled says that the leader has asked for the hand-back, as after a pause or a snooze.
+	Recalled bool `json:"recalled,omitzero"`
+	// Limited is set if the claim's start under a rate is refunded. It has the next starts without that claim.
+	Limited
 }
 
 // Interruption is why an attempt was interrupted.

@@ -132,6 +132,7 @@ func samples() []eventlog.Event {
 	}}})
 	payloads = append(payloads, coldStartSamples(head)...)
 	payloads = append(payloads, payloadOf{eventlog.EntityFunction, &eventlog.FunctionCreated{Name: "fetch", FunctionSpec: eventlog.FunctionSpec{Code: "c", Version: 1, Slots: 200}}})
+	payloads = append(payloads, handBackSamples(head)...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

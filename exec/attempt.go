@@ -23,6 +23,9 @@ type attempt struct {
 	cameBack bool  // a series has released it
 	stopped  error // why it was told to stop while it was reserved
 
+	recalled bool         // it is handed back instead of started
+	snoozes  *snoozeScope // set if its code has snoozed: see workload.snooze
+
 	report   report        // set once ended
 	sent     time.Time     // when the report was last sent
 	unstored *list.Element // its place in attempts.unstored, once ended
@@ -44,13 +47,14 @@ type attempts struct {
 	byID     map[wire.Attempt]*attempt
 	queue    []*attempt // in the order of arrival; some may have ended since
 	running  int
-	unstored list.List // of *attempt that ended, sorted by when the report was last sent, oldest first
+	snoozed  map[snoozeScope]int // counts the attempts with snoozes
+	unstored list.List           // of *attempt that ended, sorted by when the report was last sent, oldest first
 }
 
 func (s *attempts) add(r *wire.Run, now time.Time) {
 	a := &attempt{
 		id: wire.Attempt{Run: r.Run, Attempt: r.Attempt}, run: r, partition: r.Partition, claimSeq: r.ClaimSeq,
-		state: wire.AttemptQueued, received: now,
+		state: wire.AttemptQueued, received: now, recalled: r.Recalled,
 	}
 	s.byID[a.id] = a
 	s.queue = append(s.queue, a)
@@ -94,6 +98,7 @@ func (s *attempts) forget(a *attempt) {
 	}
 	a.state = wire.AttemptEnded
 	delete(s.byID, a.id)
+	s.endSnooze(a)
 }
 
 // forgetAll stops and forgets all attempts.

@@ -41,7 +41,7 @@ func (w *workload) dequeue() *attempt {
 
 	queue := w.attempts.queue
 	n := slices.IndexFunc(queue, func(a *attempt) bool {
-		return a.state == wire.AttemptQueued && w.occupancy.admits(a.run, w.scaler.limit)
+		return a.state == wire.AttemptQueued && w.occupancy.admits(a.run, w.scaler.limit) && !w.attempts.blocked(a)
 	})
 	if n < 0 {
 		return nil

@@ -62,6 +62,8 @@ func (r *receiver) handle(msg *nats.Msg) error {
 		return decode(msg, func(m *wire.Ask) error { return r.onAsk(msg, m, now) })
 	case wire.VerbCancel:
 		return decode(msg, func(m *wire.Cancel) error { return r.onCancel(m, now) })
+	case wire.VerbRecall:
+		return decode(msg, func(m *wire.Recall) error { return r.onRecall(m, now) })
 	case wire.VerbScheduled:
 		return decode(msg, func(m *wire.CallbackReply) error { return r.onCallbackReply(m, now) })
 	case wire.VerbNameTaken:
@@ -99,6 +101,12 @@ func (r *receiver) onRun(m *wire.Run, now time.Time) (ignored error) {
 
 func (r *receiver) onCancel(m *wire.Cancel, now time.Time) error {
 	reports, err := r.work.cancel(m, now)
+	r.conn.sendReports(reports...)
+	return err
+}
+
+func (r *receiver) onRecall(m *wire.Recall, now time.Time) error {
+	reports, err := r.work.recall(m, now)
 	r.conn.sendReports(reports...)
 	return err
 }

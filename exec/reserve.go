@@ -18,7 +18,7 @@ func (w *workload) reserve(like *wire.RunSpec, most int) (reserved []*attempt) {
 	defer w.mu.Unlock()
 	for a := w.attempts.head(); a != nil && len(reserved) < most; a = w.attempts.head() {
 		// One that came back would else wait behind a slow run again and again.
-		if a.cameBack || len(a.run.Data) > reservedBytesMax || len(a.run.Steps) > 0 || !a.run.Like(like) || contentOf(&a.run.RunSpec) != contentOf(like) {
+		if a.cameBack || w.attempts.blocked(a) || len(a.run.Data) > reservedBytesMax || len(a.run.Steps) > 0 || !a.run.Like(like) || contentOf(&a.run.RunSpec) != contentOf(like) {
 			break
 		}
 		a.reserved, w.attempts.queue = true, w.attempts.queue[1:]
@@ -36,7 +36,7 @@ func (w *workload) unreserve(attempts []*attempt, now time.Time) (reports []repo
 		case a.state != wire.AttemptQueued: // forgotten with its stream
 		case errors.Is(a.stopped, errCanceled):
 			reports = append(reports, w.endQueued(a, wire.Canceled, now))
-		case w.draining:
+		case w.draining || a.recalled:
 			reports = append(reports, w.endQueued(a, wire.HandedBack, now))
 		default:
 			w.attempts.queue = slices.Insert(w.attempts.queue, 0, a)

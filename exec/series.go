@@ -44,6 +44,7 @@ func (s *series) begin(ctx context.Context, a *attempt) Callbacks {
 // report completes the outcome of the present attempt, and returns its report.
 func (s *series) report(o wire.Outcome) report {
 	defer s.cancel(nil)
+	s.slots.work.snooze(s.present, o.Snooze)
 	if o.Preparing {
 		o = s.slots.work.preparing.prepare(&s.run.RunSpec, o)
 	} else if o.Kind == wire.HandedBack {

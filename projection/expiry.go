@@ -10,7 +10,7 @@ import (
 // back before its code started is no beginning.
 func (job *Job) Expires() eventlog.Time {
 	switch l := job.Live; {
-	case l.Run != nil:
+	case job.FirstClaimed != 0:
 		return l.Run.Expires
 	case l.StartWithin == 0:
 		return 0
@@ -18,6 +18,9 @@ func (job *Job) Expires() eventlog.Time {
 		return l.Due + eventlog.Time(time.Duration(l.StartWithin).Milliseconds())
 	}
 }
+
+// Expires says that the job must begin within its start_within.
+func (d *Due) Expires() bool { return d.expiry != nil }
 
 // expiry is the entry of a queued job in the index of those that expire. It stays there while a limit or a rule holds the job.
 type expiry struct {

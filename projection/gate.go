@@ -136,7 +136,10 @@ func (r gateRow) nextUnder(b Bound) int64 {
 	if r.Step != 0 && r.Step != b.Step {
 		ahead = int64(min(float64(ahead)/float64(r.Step)*float64(b.Step), float64(b.Step+b.Slack)))
 	}
-	return micros(r.Claimed) + min(max(ahead, b.Step), b.Step+b.Slack)
+	if refunded := r.Next-micros(r.Claimed) < r.Step; !refunded {
+		ahead = max(ahead, b.Step)
+	}
+	return micros(r.Claimed) + min(ahead, b.Step+b.Slack)
 }
 
 // RateOpens is from when the rate allows a start.

@@ -100,7 +100,7 @@ func indexOf(job *Job) []indexRow {
 
 // retryTime is the earlier of the last event and the due time of a job that waits for a further attempt; else 0.
 func retryTime(job *Job) eventlog.Time {
-	if job.Status != Queued || job.Live.Run == nil || job.WaitsWithoutEnd() {
+	if job.Status != Queued || job.FirstClaimed == 0 || job.WaitsWithoutEnd() {
 		return 0
 	}
 	return min(job.Live.Modified, job.Live.Due)

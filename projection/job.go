@@ -61,8 +61,8 @@ type Job struct {
 	Target       string        `json:"target" cbor:"2,keyasint"` // id of a function or an automation
 	Created      eventlog.Time `json:"created" cbor:"3,keyasint"`
 	RunDateTime  eventlog.Time `json:"run_date_time" cbor:"4,keyasint"`
-	FirstClaimed eventlog.Time `json:"first_claimed" cbor:"5,keyasint,omitempty"`
-	Seq          uint64        `json:"seq" cbor:"6,keyasint"` // of the commit with the last event
+	FirstClaimed eventlog.Time `json:"first_claimed" cbor:"5,keyasint,omitempty"` // 0 unless its code may have begun
+	Seq          uint64        `json:"seq" cbor:"6,keyasint"`                     // of the commit with the last event
 	Revision     uint32        `json:"revision" cbor:"7,keyasint"`
 	Status       Status        `json:"status" cbor:"9,keyasint"`
 	Kind         Kind          `json:"kind" cbor:"11,keyasint,omitempty"`
@@ -135,7 +135,7 @@ type LiveJob struct {
 
 // Execution is a job's run, with its attempts.
 type Execution struct {
-	Attempt     int    `json:"attempt" cbor:"1,keyasint"`
+	Attempt     int    `json:"attempt" cbor:"1,keyasint"`            // the number of the last claim: see Attempts
 	Failures    int    `json:"failures" cbor:"2,keyasint,omitempty"` // attempts whose code failed
 	Losses      int    `json:"losses" cbor:"3,keyasint,omitempty"`   // attempts whose executor was lost
 	Snoozes     int    `json:"snoozes" cbor:"15,keyasint,omitempty"` // in a row
@@ -152,6 +152,10 @@ type Execution struct {
 	RetryAt  eventlog.Time `json:"retry_at" cbor:"10,keyasint,omitempty"`
 	Expires  eventlog.Time `json:"expires" cbor:"16,keyasint,omitempty"`  // see Job.Expires
 	Lateness *float64      `json:"lateness" cbor:"11,keyasint,omitempty"` // milliseconds, of the first attempt that began
+
+	// UnstartedClaims counts the claims that were handed back before their code began.
+	UnstartedClaims int        `json:"unstarted_claims" cbor:"40,keyasint,omitempty"`
+	Undo            *ClaimUndo `json:"undo" cbor:"41,keyasint,omitempty"` // of the open claim
 
 	// Of the last attempt that ended.
 	Ended  eventlog.Ended  `json:"ended" cbor:"12,keyasint,omitempty"`
@@ -252,18 +256,9 @@ func (job *Job) apply(e *eventlog.Event, seq uint64) {
 		job.specChanged(e)
 	case *eventlog.Claimed:
 		job.claimed(e, d, seq)
-	// If the clock went back, the job is still not due earlier than before.
 	case *eventlog.Interrupted:
-		job.Status, job.Live.Due = Queued, max(e.Time, job.Live.Due)
-		r := job.run()
-		r.Open = false
-		lost := d.Reason == eventlog.InterruptionLost
-		if lost {
-			r.Losses, r.Expires = r.Losses+1, 0
-		}
-		if r.Lateness == nil && (lost || job.Progress().Last >= r.Claimed) { // an attempt that has stored a step had begun
-			r.Lateness = new(job.ClaimLateness())
-		}
+		job.interrupted(e, d)
+	// If the clock went back, the job is still not due earlier than before.
 	case *eventlog.RetryScheduled:
 		job.Status, job.Live.Due = Queued, max(d.RetryAt, job.Live.Due)
 		job.ended(d.Ended, &d.Error)
@@ -352,13 +347,15 @@ func (job *Job) called(e *eventlog.Event, d *eventlog.RunCreated) {
 }
 
 func (job *Job) claimed(e *eventlog.Event, d *eventlog.Claimed, seq uint64) {
+	expires := job.Expires()
+	job.saveAttempt()
+
 	if job.Status = Processing; !job.HasSteps() {
 		job.Took = 0
 	}
 	if job.FirstClaimed == 0 {
 		job.FirstClaimed = e.Time
 	}
-	expires := job.Expires()
 	r := job.run()
 	r.Expires = expires
 	r.Attempt, r.Open, r.Claimed, r.ClaimSeq = d.Attempt, true, e.Time, seq
@@ -366,9 +363,32 @@ func (job *Job) claimed(e *eventlog.Event, d *eventlog.Claimed, seq uint64) {
 	r.RetryAt = 0
 }
 
+func (job *Job) interrupted(e *eventlog.Event, d *eventlog.Interrupted) {
+	if d.Unstarted {
+		job.undoClaim()
+		return
+	}
+
+	job.Status = Queued
+	job.Live.Due = max(e.Time, job.Live.Due) // the clock may have gone back
+	r := job.run()
+	r.Open = false
+	r.Undo = nil
+
+	lost := d.Reason == eventlog.InterruptionLost
+	if lost {
+		r.Losses++
+		r.Expires = 0
+	}
+	if r.Lateness == nil && (lost || job.Progress().Last >= r.Claimed) { // an attempt that has stored a step had begun
+		r.Lateness = new(job.ClaimLateness())
+	}
+}
+
 func (job *Job) ended(ended eventlog.Ended, failure *eventlog.Error) {
 	r := job.run()
 	r.Open, r.Ended, r.Error, r.RetryAt, r.Expires = false, ended, failure, 0, 0
+	r.Undo = nil
 	if ended.Started != 0 && ended.Finished != 0 {
 		job.Took = uint32(min(eventlog.Time(job.Took)+max(ended.Finished-ended.Started, 1), math.MaxUint32))
 	}

@@ -25,8 +25,12 @@ func (s *State) evolveJob(e *eventlog.Event, seq uint64) {
 		job = s.jobs.edit(job.ID)
 		was, due, pinned := groupOf(job), job.RunDateTime, job.pin()
 		begins := job.beginsKey()
+		if d, ok := e.Data.(*eventlog.Interrupted); ok && d.Unstarted {
+			s.undoRateAndKey(job, d)
+		}
 		job.apply(e, seq)
-		if _, claimed := e.Data.(*eventlog.Claimed); claimed {
+		if d, claimed := e.Data.(*eventlog.Claimed); claimed {
+			s.saveRateAndKey(job, d, begins)
 			s.noteClaim(job, begins)
 		}
 		s.movePin(pinned, job.pin())
@@ -50,7 +54,7 @@ func (s *State) evolveJob(e *eventlog.Event, seq uint64) {
 // noteClaim keeps what holds for an attempt, also if its function changes meanwhile.
 func (s *State) noteClaim(job *Job, beginsKey bool) {
 	if name := FamilyOf(job.Key); beginsKey {
-		s.keysBegan.put(name, keyBegan{max(s.FamilyBegan(name), job.FirstClaimed), job.Rule})
+		s.keysBegan.put(name, keyBegan{max(s.FamilyBegan(name), job.FirstClaimed), job.Rule, job.ID})
 	}
 	r, target := job.run(), s.Target(job)
 	r.Version, r.Timeout = versionOf(target).Version, 0

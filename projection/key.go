@@ -73,9 +73,9 @@ func (s *State) keepKey(job *Job) {
 		f.Open = slices.Concat(f.Open[:at], f.Open[at+1:])
 	case !there && !ended:
 		f.Open = slices.Concat(f.Open[:at], []keyedJob{{job.Key, job.ID, begun}}, f.Open[at:])
-	case there && begun && !f.Open[at].Begun:
+	case there && begun != f.Open[at].Begun:
 		f.Open = slices.Clone(f.Open)
-		f.Open[at].Begun = true
+		f.Open[at].Begun = begun
 	default:
 		return
 	}
@@ -111,6 +111,7 @@ func (job *Job) beginsKey() bool { return job.Rule != "" && job.Key != "" && job
 type keyBegan struct {
 	Time eventlog.Time `json:"time"`
 	Rule string        `json:"rule"`
+	Job  string        `json:"job"` // "" in a row that an earlier release has restated
 }
 
 // delaysKey says that the at_most_every of its rule still counts from a claim. Keys may be personal data, so all others end

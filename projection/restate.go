@@ -63,6 +63,8 @@ func (s *State) reads(e *eventlog.Event, need func(statedTable, string)) {
 			need(s.gates, gateKey(d.Limit, nil))
 			need(s.gates, gateKey(d.Limit, &d.Group))
 		}
+	case *eventlog.Interrupted:
+		s.readsOfHandBack(s.Job(e.Subject), d, need)
 	case *eventlog.Snoozed:
 		need(s.gates, gateKey(d.Holds, d.Group))
 	case *eventlog.MessageSent:

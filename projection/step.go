@@ -29,7 +29,7 @@ func (s *State) keepSteps(job *Job, e *eventlog.Event) {
 			s.steps.insert(numberedKey(job.ID, n+1), Step{RunStep: kept})
 		}
 	case *eventlog.StepEnded:
-		s.steps.insert(numberedKey(job.ID, d.Number), Step{d.Attempt, d.RunStep})
+		s.steps.insert(numberedKey(job.ID, d.Number), Step{d.Attempts(), d.RunStep})
 	}
 }
 

@@ -29,6 +29,12 @@ func runControls() []control {
 			g.find("item.completed", 0).data["attempt"] = 3
 			g.lines[1].Attempt = 3
 		}},
+		{"R3", "a claim that discounts an attempt which had begun", func(g *validLog) { g.find("item.claimed", 1).data["unstarted_claims"] = 1 }},
+		{"R3", "a lost attempt that counts as unstarted", func(g *validLog) { g.undoSecondClaim("executor_lost") }},
+		{"R6", "code that ran in an unstarted claim", func(g *validLog) {
+			g.undoSecondClaim("handed_back")
+			g.lines = append(g.lines, g.lines[1])
+		}},
 		{"R4", "a second end", func(g *validLog) { g.add("A", "item.failed", itemID, 9.1, attemptOf(itemRun, 2, 2)) }},
 		{"R5", "a hundred interruptions in a second", func(g *validLog) {
 			last := g.find("item.claimed", 1)
@@ -44,6 +50,14 @@ func runControls() []control {
 			g.remove(g.find("item.completed", 0))
 		}},
 	}
+}
+
+// undoSecondClaim ends the item's second claim as unstarted, and lets a third one complete.
+func (g *validLog) undoSecondClaim(reason string) {
+	undone := g.add("A", "item.interrupted", itemID, 2.061, attemptOf(itemRun, 2, 2).with(fields{"reason": reason, "unstarted": true}))
+	g.moveAfter(undone, g.find("item.claimed", 1))
+	g.moveAfter(g.add("A", "item.claimed", itemID, 2.062, claimOf(itemRun, 2, 3).with(fields{"unstarted_claims": 1})), undone)
+	g.find("item.completed", 0).data["attempt"] = 3
 }
 
 // journalControls are errors that the journal of the functions reveals.

@@ -76,9 +76,10 @@
 //	R2  The end of an attempt has the run, attempt, executor and incarnation of the claim.
 //	    Lines: the same for the journal, and a completed attempt ended there before its
 //	    result was stored. An election names the stream of the first commit, or of the last restore.
-//	R3  Attempts are 1, 2, 3 …
+//	R3  Attempts are 1, 2, 3 … A claim that is handed back as unstarted has stored no step and no
+//	    item, and later claims count it. For C5, C7, M2, M5, M6, Q3, Q6 and R6, it was never made.
 //	R4  Nothing follows the end.
-//	R5  No run is interrupted more than a hundred times within a minute.
+//	R5  No run is interrupted more than a hundred times within a minute, unless the leader recalls it.
 //	R6  Lines: each line has a claim and begins after it, each attempt has one line, and each
 //	    completed run of a function has one. Journal: the same by counts alone.
 //	R8  AllEnded: each item and run has exactly one end.
@@ -87,7 +88,8 @@
 //
 //	K1  No two open items or runs have the same key, and a key never changes.
 //	M1  The events after a message are those that its effects name, with their key, time and
-//	    count. No other event is the work of a rule.
+//	    count. No other event is the work of a rule. Only the commit of a hand-back may also merge two
+//	    items of a key, with the sum of their counts.
 //	M2  The current revision of the rule allows each effect: by its subjects, its status, again
 //	    and a cancel that came early. That holds as long as the rule says, and never after an item
 //	    that has run. A new item has the rule's name, target, user and delay.

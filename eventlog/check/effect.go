@@ -19,6 +19,7 @@ type effects struct {
 	jobs     *jobs
 	keys     *keys
 	rules    *rules
+	handBack handBack
 
 	// Of the current message:
 	promised []promise // in the order of their events
@@ -55,7 +56,7 @@ func (f *effects) expect(h *heard, r *rule, x Effect) {
 // hasRun says that the item of an effect has its key, and has started and ended.
 func (f *effects) hasRun(x *Effect) bool {
 	l := f.jobs.get(x.Item)
-	return l != nil && familyOf(l.Key()) == x.Key && len(l.Claims) > 0 && l.ended()
+	return l != nil && familyOf(l.Key()) == x.Key && l.begun() && l.ended()
 }
 
 // take returns the effect that an event carries out; nil if there is none. Any other event ends the current message.
@@ -97,6 +98,12 @@ func (f *effects) judge(l *Job, was before, e *Event, p *promise) (ledBy []strin
 	case p != nil:
 		ledBy = joined(p.of.ledBy, p.rule.self)
 		f.judgePromised(l, was, e, p, ledBy)
+	case undoesClaim(e) && l.waits():
+		f.waitAgain(l, e)
+	case f.handBack.causes(l, e):
+		ledBy = l.from().ledBy // rules see the item as it was before
+		f.judgeMerge(l, e)
+		return ledBy
 	case d.Rule != "" && d.Rule != f.jobs.get(d.RetryOf).from().firstRule() || e.verb == "updated" && d.Count != 0 || e.verb == "cancel_requested" || f.isCancelOfRule(l, was, e):
 		f.findings.fail("M1", e.place(), "%s of %s at %d is the work of a rule, and no message before it has that effect", e.Type, l.ID, e.Seq)
 		return d.LedBy

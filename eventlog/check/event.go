@@ -48,6 +48,9 @@ type Event struct {
 type Facts struct {
 	Run               string    `json:"run"`
 	Attempt           int       `json:"attempt"`
+	UnstartedClaims   int       `json:"unstarted_claims"`
+	Unstarted         bool      `json:"unstarted"`
+	Recalled          bool      `json:"recalled"`
 	ScheduledFor      time.Time `json:"scheduled_for"`
 	Executor          string    `json:"executor"`
 	Incarnation       string    `json:"incarnation"`

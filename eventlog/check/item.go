@@ -59,6 +59,7 @@ func (j *jobs) judgeScheduled(i *Item, e *Event) {
 	}
 	i.scheduledBy = by
 	run, name := j.get(by), e.Data.name()
+	run.noteWork()
 	if step := e.Data.ScheduledIn; step != "" {
 		name = step + "\x00" + name
 	}
@@ -70,7 +71,7 @@ func (j *jobs) judgeScheduled(i *Item, e *Event) {
 	case e.Actor != run.runner || i.runner != run.runner:
 		j.findings.fail("L2", e.place(), "item %s at %d is created by %s to run as %s; run %s, which scheduled it, runs as %s", e.Subject, e.Seq, e.Actor, i.runner, by, run.runner)
 	default:
-		if id := scheduledID(by, run.Claims[0].At, name); e.Subject != id {
+		if id := scheduledID(by, run.began(), name); e.Subject != id {
 			j.findings.fail("L2", e.place(), "item %s at %d is scheduled by run %s as %q, which makes it %s", e.Subject, e.Seq, by, name, id)
 		}
 	}

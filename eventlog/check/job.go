@@ -35,6 +35,7 @@ type Job struct {
 	scheduledBy string    // the run whose code has scheduled it
 	open        bool      // it has an open claim
 	stopping    bool      // a rule has ruled out another attempt
+	unstarted   int       // claims that were undone
 	interrupted int       // attempts in a row that ended without a result
 	retry       time.Time // the earliest time of the next attempt
 	first       time.Time // when the first run was due that this one repeats; zero if it repeats none
@@ -50,6 +51,9 @@ type Claim struct {
 	Seq                        uint64
 
 	automation bool // the leader carries it out, so it writes no line
+	unstarted  bool // it was handed back before its code began
+	worked     bool // its code has stored a step or an item
+	number     int  // of the attempt, as its code sees it
 	node       string
 	due        time.Time
 	target     string
@@ -123,6 +127,7 @@ func (j *jobs) judgeAttempt(l *Job, e *Event) {
 		j.steps.judgeClaim(l, e)
 		l.Status = processing
 	case "step_ended":
+		l.noteWork()
 		j.steps.ended(l, e)
 	case "signaled":
 		j.steps.signaled(l, j.get(l.scheduledBy), e)
@@ -134,6 +139,9 @@ func (j *jobs) judgeAttempt(l *Job, e *Event) {
 		j.steps.suspended(l, e)
 		l.Status, l.retry = queued, time.Time{}
 	case "interrupted", "retry_scheduled":
+		if undoesClaim(e) {
+			j.undoClaim(l, e)
+		}
 		j.judgeEnd(l, e)
 		j.judgeBackoff(l, e)
 		l.Status, l.retry = queued, e.Data.RetryAt
@@ -169,7 +177,7 @@ const interruptedMax = 100
 
 // judgeBackoff judges R5: a run that executors hand back is not repeated without a pause.
 func (j *jobs) judgeBackoff(l *Job, e *Event) {
-	if l.interrupted++; e.verb != "interrupted" {
+	if l.interrupted++; e.verb != "interrupted" || e.Data.Recalled {
 		l.interrupted = 0
 	}
 	first := len(l.Claims) - 1 - interruptedMax
@@ -192,6 +200,7 @@ func (j *jobs) newClaim(l *Job, e *Event) Claim {
 	c := Claim{
 		Run: e.Data.Run, Executor: e.Data.Executor, Incarnation: e.Data.Incarnation,
 		Attempt: e.Data.Attempt, At: e.Time, Seq: e.Seq, node: e.node, target: l.target, due: l.Due,
+		number: e.Data.Attempt - l.unstarted,
 	}
 	if l.lasts() {
 		c.due = time.Time{} // its waits say when it goes on, also if the clock was set back before its first time
@@ -213,6 +222,8 @@ func (j *jobs) judgeClaim(l *Job, e *Event) {
 		j.findings.fail("C1", e.place(), "attempt %d of %s %s is claimed at %d a second time", c.Attempt, l.Kind, l.ID, e.Seq)
 	case c.Attempt != len(l.Claims)+1:
 		j.findings.fail("R3", e.place(), "%s %s has attempt %d after %d", l.Kind, l.ID, c.Attempt, len(l.Claims))
+	case e.Data.UnstartedClaims != l.unstarted:
+		j.findings.fail("R3", e.place(), "the claim of %s %s at %d counts %d unstarted claims, the log has %d", l.Kind, l.ID, e.Seq, e.Data.UnstartedClaims, l.unstarted)
 	}
 	switch at := e.Data.ScheduledFor; {
 	case l.Kind == "item" && !at.IsZero() && !at.Equal(l.Due):

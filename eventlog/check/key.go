@@ -30,7 +30,7 @@ func (k *keys) underWay(l *Job) *Job {
 		return nil
 	}
 	for _, other := range k.open[familyOf(l.Key())] {
-		if other != l && other.Rule() != "" && len(other.Claims) > 0 {
+		if other != l && other.Rule() != "" && other.begun() {
 			return other
 		}
 	}
@@ -58,7 +58,7 @@ func (k *keys) judge(l *Job, e *Event) {
 	}
 	family := familyOf(l.Key())
 	all, known := k.ran[family]
-	k.ran[family], k.ended[family] = (all || !known) && len(l.Claims) > 0, e.Seq
+	k.ran[family], k.ended[family] = (all || !known) && l.begun(), e.Seq
 	if k.open[family] = slices.DeleteFunc(k.open[family], func(other *Job) bool { return other == l }); len(k.open[family]) == 0 {
 		delete(k.open, family)
 	}

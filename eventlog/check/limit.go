@@ -64,6 +64,7 @@ type limits struct {
 	snoozed  map[holdKey]snooze
 	open     map[*Job]grouped // the open attempts; by is "" if the group is unknown
 	expected map[*Job]grouped // the open jobs whose data the judge has seen under a limit
+	charged  map[*Job]charge  // the open attempts under a limit
 	// everHeld are the functions whose runs may have been late for a limit or a snooze.
 	everHeld map[string]bool
 	latest   time.Time // of all events since the clock last jumped back
@@ -72,7 +73,7 @@ type limits struct {
 func newLimits(findings *Findings) *limits {
 	return &limits{
 		findings: findings, byID: map[string]*limit{}, of: map[string]*limit{}, paused: map[holdKey]time.Time{}, snoozed: map[holdKey]snooze{},
-		open: map[*Job]grouped{}, expected: map[*Job]grouped{}, everHeld: map[string]bool{},
+		open: map[*Job]grouped{}, expected: map[*Job]grouped{}, charged: map[*Job]charge{}, everHeld: map[string]bool{},
 	}
 }
 
@@ -174,6 +175,10 @@ func (s *limits) job(e *Event, l *Job) {
 	if g, was := s.open[l]; was && !l.open {
 		s.count(l, g, -1)
 		delete(s.open, l)
+		if undoesClaim(e) {
+			s.refund(l)
+		}
+		delete(s.charged, l)
 	}
 	switch {
 	case l.ended():
@@ -210,6 +215,7 @@ func (s *limits) judgeClaim(e *Event, l *Job, lim *limit) {
 		s.findings.fail("Q1", e.place(), "the claim of %s at %d names the limit %q and the group %q, and its function and data say %q and %q", l.ID, e.Seq, e.Data.Limit, g.group, lim.id, want.group)
 	}
 	s.open[l] = g
+	s.charged[l] = charge{lim, g.group}
 	s.count(l, g, 1)
 	lim.all.judge(s.findings, e, "limit "+lim.id, "", lim.open)
 	if s.judgeHolds(e, holdKey{owner: lim.id}); lim.groupBy != "" {

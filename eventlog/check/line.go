@@ -129,14 +129,19 @@ func (j *journal) judgeCompletion(l *Job, c *Claim) {
 // ranAutomation says that the last attempt was of an automation, which writes no line.
 func (l *Job) ranAutomation() bool { return len(l.Claims) > 0 && l.Claims[len(l.Claims)-1].automation }
 
-// claimOf returns the claim of a line; nil if there is none.
-func (l *Job) claimOf(x *Line) *Claim {
+// claimOf returns the claim of a line; nil if there is none. An executor of an earlier release tells code the number of the
+// claim in place of that of the attempt.
+func (l *Job) claimOf(x *Line) (byClaim *Claim) {
 	for n := range l.Claims {
-		if c := &l.Claims[n]; c.Attempt == x.Attempt && (x.Run == "" || x.Run == c.Run) {
+		switch c := &l.Claims[n]; {
+		case c.unstarted || x.Run != "" && x.Run != c.Run:
+		case c.number == x.Attempt:
 			return c
+		case c.Attempt == x.Attempt:
+			byClaim = c
 		}
 	}
-	return nil
+	return byClaim
 }
 
 // Journal judges R6 by counts alone. It takes the number of lines by item, or by run of a

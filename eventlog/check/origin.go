@@ -16,6 +16,8 @@ type origin struct {
 	ledBy []string
 	// spacing is how long after the last start with its key it may start. It is 0 after a caller has moved the item.
 	spacing time.Duration
+	// startedBefore is the item of its key that had started last when this one was claimed.
+	startedBefore *Job
 }
 
 func (l *Job) ensureOrigin() *origin {
@@ -53,7 +55,7 @@ func (l *Job) Rule() string {
 }
 
 // waits says that a job is an item that has never started.
-func (l *Job) waits() bool { return l.Kind == "item" && l.Status == queued && len(l.Claims) == 0 }
+func (l *Job) waits() bool { return l.Kind == "item" && l.Status == queued && !l.begun() }
 
 // held says that an item must wait for its rule, which is paused or reads the triggers.
 func (l *Job) held() bool {

@@ -153,8 +153,10 @@ func (p *past) adoptJob(e *Event, id string, r *restatement) {
 	}
 	_, suffix, _ := strings.Cut(id, "_")
 	job.run = "run_" + suffix
+	job.unstarted = r.Live.Run.Unstarted
 	for n := range job.Claims { // only the time of the first one and the executor of the last one are read
 		job.Claims[n] = Claim{Run: job.run, Executor: r.Live.Run.Executor, Incarnation: r.Live.Run.Incarnation, Attempt: n + 1, At: r.FirstClaimed}
+		job.Claims[n].unstarted = n < job.unstarted
 	}
 	var l *Job
 	if id == job.run {

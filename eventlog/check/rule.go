@@ -180,11 +180,12 @@ func (s *rules) judgeStart(l *Job, e *Event) {
 		s.findings.fail("M6", e.place(), "item %s is claimed at %d, while its rule %s is paused", l.ID, e.Seq, r.id)
 	}
 	// An item that is newer than this one was made under another revision of the rule, or a caller has moved it.
-	if last, spacing := r.started[family], l.origin.spacing; spacing > 0 && last != nil && last.born <= l.born && e.Time.Sub(last.Claims[0].At) < spacing {
+	if last, spacing := r.started[family], l.origin.spacing; spacing > 0 && last != nil && last != l && last.born <= l.born && e.Time.Sub(last.began()) < spacing {
 		s.findings.fail("M5", e.place(), "item %s is claimed at %d, %s after item %s with the same key; rule %s allows one every %s",
-			l.ID, e.Seq, e.Time.Sub(last.Claims[0].At), last.ID, r.id, spacing)
+			l.ID, e.Seq, e.Time.Sub(last.began()), last.ID, r.id, spacing)
 	}
 	if r.atMostEvery > 0 {
+		l.origin.startedBefore = r.started[family]
 		r.started[family] = l
 	}
 }

@@ -97,7 +97,7 @@ func (j *jobs) judgeStart(r *Run, e *Event) {
 	case r.lasts(): // it goes on, whatever happens to its trigger
 	case t.Status == deleted || t.replaced:
 		j.findings.fail("C7", e.place(), "run %s is claimed at %d, after trigger %s was deleted", r.ID, e.Seq, t.ID)
-	case t.Status == paused && !r.Manual && e.Data.Attempt == 1:
+	case t.Status == paused && !r.Manual && !r.begun():
 		j.findings.fail("C5", e.place(), "run %s is claimed at %d, while trigger %s is paused", r.ID, e.Seq, t.ID)
 	}
 }
@@ -109,7 +109,7 @@ func (s *schedules) judgeWaiting(t *Trigger, seq uint64) {
 		case r.Status != queued || r.lasts():
 		case t.Status == deleted:
 			s.findings.fail("C7", t.place(seq), "run %s still waits after trigger %s was deleted at %d", r.ID, t.ID, seq)
-		case !r.Manual && len(r.Claims) == 0:
+		case !r.Manual && !r.begun():
 			s.findings.fail("C5", t.place(seq), "run %s still waits after trigger %s was paused at %d", r.ID, t.ID, seq)
 		}
 	}

@@ -41,6 +41,7 @@ type restatement struct {
 	Live         struct {
 		Run struct {
 			Attempt     int    `json:"attempt"`
+			Unstarted   int    `json:"unstarted_claims"`
 			Executor    string `json:"executor"`
 			Incarnation string `json:"incarnation"`
 			Open        bool   `json:"open"`
@@ -165,6 +166,7 @@ func (s *statements) compareJob(l *Job, r *restatement, same func(field string, 
 	same("target", r.Target, l.target)
 	same("key", r.Key, l.Key())
 	same("attempt", r.Live.Run.Attempt, len(l.Claims))
+	same("unstarted claims", r.Live.Run.Unstarted, l.unstarted)
 	same("open attempt", r.Live.Run.Open, l.open)
 	if l.Kind == "item" {
 		same("time", timeText(r.RunDateTime), timeText(l.Due))

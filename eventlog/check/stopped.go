@@ -52,7 +52,7 @@ func (h *history) judgeNoRuns(o *Op, property string) {
 // resumed.
 func (h *history) judgeNoClaims(o *Op, property string, l *Job) {
 	for _, c := range l.Claims {
-		if !c.At.After(o.Returned.Add(h.settings.Skew)) || property == "C5" && c.Attempt != 1 || h.faults.hasWrongClock(c.node, o.Returned) {
+		if !c.At.After(o.Returned.Add(h.settings.Skew)) || property == "C5" && c.number != 1 || h.faults.hasWrongClock(c.node, o.Returned) {
 			continue
 		}
 		if t := h.triggers[o.ID]; t != nil && t.resumedBetween(o.Seq, c.Seq) {

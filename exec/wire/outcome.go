@@ -45,8 +45,8 @@ const (
 	TimedOut  OutcomeKind = "timed_out" // Error is set
 	Canceled  OutcomeKind = "canceled"  // stopped by Cancel
 	Waiting   OutcomeKind = "waiting"   // the code waits in a step; Wait is set
-	// HandedBack means that the attempt has waited too long for a slot, or that its executor stops and has ended it between
-	// two steps. No work was broken off.
+	// HandedBack means that the attempt never began (see Outcome.Unstarted), or that its executor stops and has ended it
+	// between two steps. No work was broken off.
 	HandedBack OutcomeKind = "handed_back"
 	// CodeMissing means that the executor lacks this version of the code. The attempt stays open.
 	CodeMissing OutcomeKind = "code_missing"
@@ -111,6 +111,12 @@ type Outcome struct {
 	// Signaled says that the attempt's process got a signal to end from another program. A service
 	// manager sends such signals to all processes of a service.
 	Signaled bool `json:"signaled,omitzero"`
+}
+
+// Unstarted says that the attempt is handed back, and none of its code has run. Code that runs while it is loaded has a
+// Sandbox and no Started.
+func (o *Outcome) Unstarted() bool {
+	return o.Kind == HandedBack && o.Started.IsZero() && o.Sandbox == ""
 }
 
 // Error is why an attempt failed.

@@ -23,17 +23,21 @@ type Own struct {
 	MaxAttempts       int            `json:"max_attempts,omitzero"`
 	Data              jsontext.Value `json:"data"`
 	Steps             []Step         `json:"steps,omitzero"`
+	UnstartedClaims   int            `json:"unstarted_claims,omitzero"`
+	Group             string         `json:"group,omitzero"`
 }
 
 // Own returns what the attempt has of its own.
 func (s *RunSpec) Own() Own {
-	return Own{s.Run, s.Attempt, s.Source, s.ScheduledFor, s.FirstScheduledFor, s.TimeZone, s.Key, s.Link, s.Count, s.MaxAttempts, s.Data, s.Steps}
+	return Own{s.Run, s.Attempt, s.Source, s.ScheduledFor, s.FirstScheduledFor, s.TimeZone, s.Key, s.Link, s.Count, s.MaxAttempts, s.Data, s.Steps, s.UnstartedClaims, s.Group}
 }
 
 // With returns an attempt that is like s, with these own fields and without code, files and lock.
 func (s RunSpec) With(o Own) RunSpec {
 	s.Run, s.Attempt, s.Source, s.ScheduledFor, s.FirstScheduledFor, s.TimeZone = o.Run, o.Attempt, o.Source, o.ScheduledFor, o.FirstScheduledFor, o.TimeZone
 	s.Key, s.Link, s.Count, s.MaxAttempts, s.Data, s.Steps = o.Key, o.Link, o.Count, o.MaxAttempts, o.Data, o.Steps
+	s.UnstartedClaims = o.UnstartedClaims
+	s.Group = o.Group
 	s.Code, s.Files, s.Lock = "", "", ""
 	return s
 }
@@ -45,5 +49,6 @@ func (s *RunSpec) Like(other *RunSpec) bool {
 		s.TimeoutMS == other.TimeoutMS && s.MemoryLimit == other.MemoryLimit && s.CPULimitMS == other.CPULimitMS &&
 		s.ProcessLimit == other.ProcessLimit && s.FileLimit == other.FileLimit && s.FileSizeLimit == other.FileSizeLimit &&
 		s.OutputLimit == other.OutputLimit && s.Fresh == other.Fresh && s.Sandbox == other.Sandbox &&
-		slices.Equal(s.Env, other.Env) && s.Rehearsal == other.Rehearsal && s.Shared == other.Shared && s.Slots == other.Slots
+		slices.Equal(s.Env, other.Env) && s.Rehearsal == other.Rehearsal && s.Shared == other.Shared && s.Slots == other.Slots &&
+		s.Limit == other.Limit && s.Recalled == other.Recalled
 }

@@ -11,6 +11,7 @@ const (
 	VerbAlive     = "demand"
 	VerbStored    = "stored"
 	VerbCancel    = "cancel"
+	VerbRecall    = "recall"
 	VerbCheck     = "check"
 	VerbResolve   = "resolve"
 	VerbReload    = "reload"

@@ -43,9 +43,8 @@ func (c BackfillTrigger) decide(state *projection.State) ([]eventlog.Event, erro
 	case c.Request.Cancel && !b.UnderWay():
 		return nil, nil
 	case c.Request.Cancel:
-		const reason = "the backfill was canceled"
-		s.endBackfill(reason)
-		s.cancel(state, reason, func(job *projection.Job) bool { return job.ID == b.Run && job.Live.Run == nil })
+		s.endBackfill(reasonBackfillCanceled)
+		s.cancel(state, reasonBackfillCanceled, func(job *projection.Job) bool { return job.ID == b.Run && job.FirstClaimed == 0 })
 		return s.events, nil
 	case b.UnderWay():
 		return nil, api.Errorf(api.Conflict, "", "a backfill is under way, with %d of %d runs started: wait for it, or cancel it", b.Started, b.Count)

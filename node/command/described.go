@@ -143,7 +143,7 @@ func (d *described) target(state *projection.State, id string) {
 // payload adds what the event itself says. That includes the status: rule.test describes past events, too.
 func (d *described) payload(data eventlog.Payload) {
 	attempt := func(of eventlog.RunAttempt, status projection.Status) {
-		d.Attempt, d.Status = of.Attempt, status.String()
+		d.Attempt, d.Status = of.Attempts(), status.String()
 	}
 	switch p := data.(type) {
 	case *eventlog.Claimed:
@@ -161,7 +161,7 @@ func (d *described) payload(data eventlog.Payload) {
 		attempt(p.RunAttempt, projection.Queued)
 		d.Reason = p.Wait.Step
 	case *eventlog.StepEnded:
-		d.Attempt, d.Reason, d.Error = p.Attempt, p.Name, p.Error
+		d.Attempt, d.Reason, d.Error = p.Attempts(), p.Name, p.Error
 	case *eventlog.CancelRequested:
 		d.Reason = p.Reason
 	case *eventlog.Signaled:

@@ -138,7 +138,7 @@ func NewUpdateItem(by By, request Body) (Command, error) {
 	}
 }
 
-// item updates an item that was not yet claimed.
+// item updates an item whose code has not begun.
 func (c Update) item(state *projection.State) ([]eventlog.Event, error) {
 	job := state.Job(c.ID)
 	if job == nil || job.Kind != projection.KindItem {

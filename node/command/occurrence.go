@@ -242,11 +242,11 @@ func (s *series) skipDue(why eventlog.Skip) {
 	}
 }
 
-// pause ends the schedule, and cancels queued runs that were never claimed, so that no
+// pause ends the schedule, and cancels queued runs that have not begun, so that no
 // occurrence starts afterwards.
 func (s *series) pause(state *projection.State, reason string, until eventlog.Time) {
 	s.add(&eventlog.TriggerPaused{Until: until, Reason: reason})
-	s.cancel(state, "the trigger was paused", func(job *projection.Job) bool { return job.Live.Run == nil && !job.Live.Manual })
+	s.cancel(state, reasonTriggerPaused, func(job *projection.Job) bool { return job.FirstClaimed == 0 && !job.Live.Manual })
 }
 
 // cancel cancels those queued runs of the trigger for which chosen returns true.

@@ -62,7 +62,7 @@ func Stalled(t *projection.Trigger, now eventlog.Time, zones Zones) bool {
 // RetryStalled says that a run waits too long for its next attempt, as the clock was ahead when the last
 // one ended.
 func RetryStalled(job *projection.Job, now eventlog.Time) bool {
-	return job.Status == projection.Queued && job.Live.Run != nil && !job.WaitsWithoutEnd() && waitsAhead(job, now)
+	return job.Status == projection.Queued && job.FirstClaimed != 0 && !job.WaitsWithoutEnd() && waitsAhead(job, now)
 }
 
 // waitsAhead says that the clock was ahead at a job's last event, and that it waits for such a time.
@@ -108,7 +108,7 @@ func (s *series) resume(state *projection.State, spec eventlog.TriggerSpec, reas
 	// These would wait until the clock has reached the time of their last event, and keep
 	// occurrences from running meanwhile.
 	s.cancel(state, ahead, func(job *projection.Job) bool {
-		return (job.Live.Run != nil || job.Live.Manual) && waitsAhead(job, now)
+		return (job.FirstClaimed != 0 || job.Live.Manual) && waitsAhead(job, now)
 	})
 	p := planFrom(spec, calendar, now, s.by.Zones)
 	back, _ := eventlog.Changes(&progress{spec.Anchor, t.DecidedUpTo}, &progress{p.anchor, now}) // times can be written

@@ -162,7 +162,7 @@ func (c Delete) rule(state *projection.State) ([]eventlog.Event, error) {
 	s.add(&eventlog.Deleted{Name: r.Name})
 	for _, job := range state.ItemsOf(r.ID) {
 		if job.Status == projection.Queued && !job.HasSteps() {
-			s.events = append(s.events, c.cancelEvent(job, "the rule was deleted"))
+			s.events = append(s.events, c.cancelEvent(job, reasonRuleDeleted))
 		}
 	}
 	return s.events, nil

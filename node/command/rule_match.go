@@ -202,7 +202,7 @@ func (m *ruleMatch) makeItem(r *projection.Rule) error {
 				item.Count, item.LedBy = item.Count+max(job.Live.Count, 1), union(item.LedBy, job.Live.LedBy...)
 			}
 		}
-		m.cancel(r, key, eventlog.DidReplace, "replaced by "+id)
+		m.cancel(r, key, eventlog.DidReplace, reasonReplacedBy+id)
 		open = m.open(key)
 	}
 	item.Key, item.RunDateTime = numbered(key, open), m.due(r, key, open)

@@ -49,6 +49,7 @@ type FinishAttempt struct {
 	Ending      Ending
 	Reported
 	CancelReason string
+	Recalled     bool // the leader has asked for the hand-back
 }
 
 // Ending is how an attempt ended.
@@ -59,7 +60,7 @@ const (
 	EndedCompleted  Ending = iota
 	EndedFailed            // it raised, or ran out of time: the function's retry applies
 	EndedCanceled          // a user canceled it
-	EndedHandedBack        // it never started, and does not count as a failure
+	EndedHandedBack        // before its code began, or between two steps: it is no failure
 	EndedLost              // its executor is gone: on_executor_loss applies
 	EndedWaiting           // in a step that waits
 )
@@ -75,6 +76,8 @@ type Reported struct {
 	Sandbox           eventlog.Sandbox
 	Stopped           eventlog.Stop
 	ColdStart         *eventlog.ColdStart
+	// Unstarted says of EndedHandedBack that the code never began. Set it only from eventlog.LevelRuns on.
+	Unstarted bool
 	// Final rules out a retry: the code asked for that, or it did its work and only the result
 	// cannot be stored.
 	Final bool
@@ -164,6 +167,7 @@ func attemptOf(job *projection.Job) eventlog.RunAttempt {
 	head := eventlog.RunAttempt{Run: job.RunID(), ScheduledFor: job.RunDateTime}
 	if r := job.Live.Run; r != nil {
 		head.Attempt, head.Executor = r.Attempt, r.Executor
+		head.UnstartedClaims = r.UnstartedClaims
 	}
 	return head
 }
@@ -173,6 +177,10 @@ func (c FinishAttempt) decide(state *projection.State) ([]eventlog.Event, error)
 	if job == nil || !openOn(job, c.Attempt, c.Executor, c.Incarnation) {
 		return nil, nil
 	}
+	if c.Ending == EndedHandedBack && c.Unstarted {
+		return c.handBack(state, job), nil
+	}
+
 	s := c.stepsOf(job, c.FunctionVersion)
 	c.FunctionVersion = s.version
 	c.finish(s, state)
@@ -199,8 +207,7 @@ func (c FinishAttempt) finish(s *steps, state *projection.State) {
 		}
 		return
 	}
-	noRetry := job.Trigger != "" && !state.Trigger(job.Trigger).Fired(job) && !job.HasSteps() // a run with steps goes on
-	end := c.ending(job, state, noRetry)
+	end := c.ending(job, state, endsWithTrigger(state, job))
 	if failed, ok := end.(*eventlog.Failed); ok && c.Ending == EndedFailed && len(c.Trying) > 0 && s.full(len(c.Trying)) == nil {
 		s.failForGood(failed, c.Trying)
 	} else {
@@ -240,7 +247,7 @@ func (c FinishAttempt) ending(job *projection.Job, state *projection.State, noRe
 		return &eventlog.Canceled{RunAttempt: head, Ended: ended, Reason: c.CancelReason}
 	case EndedHandedBack:
 		if noRetry {
-			return &eventlog.Canceled{RunAttempt: head, Ended: ended, Reason: "the trigger was deleted"}
+			return &eventlog.Canceled{RunAttempt: head, Ended: ended, Reason: reasonTriggerDeleted}
 		}
 		return &eventlog.Interrupted{RunAttempt: head, Reason: eventlog.InterruptionHandedBack}
 	default: // EndedLost

@@ -285,6 +285,6 @@ func (c Delete) trigger(state *projection.State) ([]eventlog.Event, error) {
 	s.skipDue(eventlog.SkipDeleted)
 	s.endBackfill("the trigger was deleted")
 	s.add(&eventlog.Deleted{Name: t.Name})
-	s.cancel(state, "the trigger was deleted", func(job *projection.Job) bool { return !job.HasSteps() })
+	s.cancel(state, reasonTriggerDeleted, func(job *projection.Job) bool { return !job.HasSteps() })
 	return s.events, nil
 }

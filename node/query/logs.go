@@ -31,7 +31,7 @@ type Output interface {
 // because any executor can publish output for any run.
 type Printed struct {
 	Run      string
-	Attempt  int
+	Attempt  int // the number of the claim
 	Executor string
 }
 
@@ -70,7 +70,7 @@ func (rd *Reader) GetRun(ctx context.Context, by Caller, in api.Get) (*api.Run, 
 		return nil, err
 	}
 	printed := run.Waiting != nil && (len(run.Logs) > 0 || run.LogsTruncated) // as its executor has reported
-	rd.addOutput(ctx, run)
+	rd.addOutput(ctx, by, run)
 	if len(run.Logs) == 0 && run.Attempt > 0 && run.Status != api.Completed && run.Status != api.Failed {
 		run.LogsTruncated = run.LogsTruncated || printed
 		run.HistorySince = max(run.HistorySince, rd.beginning().shortens(run.CreatedDate))
@@ -80,7 +80,7 @@ func (rd *Reader) GetRun(ctx context.Context, by Caller, in api.Get) (*api.Run, 
 
 // addOutput adds the beginning of the output of the last attempt if the record lacks it: the attempt is open, its
 // executor was lost before it reported, or the first line was too long for the report.
-func (rd *Reader) addOutput(ctx context.Context, run *api.Run) {
+func (rd *Reader) addOutput(ctx context.Context, by Caller, run *api.Run) {
 	open := run.Status == api.Processing
 	interrupted := run.RetryAt == 0 && (run.Status == api.Queued || run.Status == api.Canceled && run.Stopped == "")
 	if open || interrupted {
@@ -91,9 +91,26 @@ func (rd *Reader) addOutput(ctx context.Context, run *api.Run) {
 	if rd.output == nil || run.Executor == "" {
 		return
 	}
+
+	err := rd.readOutput(ctx, by, run)
+	if err != nil && !api.Is(err, api.NotFound) { // the run may have been handed back meanwhile
+		rd.logger.Warn("the output of a run cannot be read: run.get answers without it", "run", run.ID, "error", err)
+	}
+}
+
+// readOutput adds the first stored lines of the last attempt to a run.
+func (rd *Reader) readOutput(ctx context.Context, by Caller, run *api.Run) error {
+	view, err := rd.viewRun(ctx, by, api.RunLogsInput{ID: run.ID})
+	if err != nil {
+		return err
+	}
+	of, err := view.printed(ctx, run.Attempt)
+	if err != nil || of.Executor == "" {
+		return err
+	}
+
 	size := 0
-	of := Printed{Run: run.ID, Attempt: run.Attempt, Executor: run.Executor}
-	_, _, err := rd.output.Read(ctx, of, OutputPlace{}, func(l wire.LogLine) bool {
+	_, _, err = rd.output.Read(ctx, of, OutputPlace{}, func(l wire.LogLine) bool {
 		number, line := l.N, logLine(l)
 		size += len(line.Text) + runLineCost
 		fits := size <= runOutputMax && number == len(run.Logs)+1
@@ -106,9 +123,7 @@ func (rd *Reader) addOutput(ctx context.Context, run *api.Run) {
 		run.LogsTruncated = run.LogsTruncated || !fits
 		return fits
 	})
-	if err != nil {
-		rd.logger.Warn("the output of a run cannot be read: run.get answers without it", "run", run.ID, "error", err)
-	}
+	return err
 }
 
 // LogReader reads the output of a run for one request.
@@ -261,11 +276,11 @@ func (f *LogReader) fill(ctx context.Context, p *logPage, run *runView, attempt 
 	if err != nil {
 		return nil, err
 	}
-	executor, err := run.executor(ctx, attempt)
+	of, err := run.printed(ctx, attempt)
 	if err != nil {
 		return nil, err
 	}
-	whole := p.fill(ctx, f.reader, Printed{f.in.ID, attempt, executor}, ended)
+	whole := p.fill(ctx, f.reader, of, ended)
 	f.over, f.late, f.changed = ended != nil && whole, p.late, p.changed
 	return ended, nil
 }

@@ -43,29 +43,32 @@ func (rd *Reader) viewRun(ctx context.Context, by Caller, in api.RunLogsInput) (
 	}
 	v.status, v.final = api.Status(v.job.Status.String()), v.job.Status.Final()
 	if run := v.job.Live.Run; run != nil {
-		v.attempts, v.open = run.Attempt, run.Open && !v.final
+		v.attempts, v.open = run.Attempts(), run.Open && !v.final
 	}
 	v.hasSteps = v.job.HasSteps()
 	return v, nil
 }
 
-// executor returns the executor in the claim of an attempt.
-func (v *runView) executor(ctx context.Context, attempt int) (string, error) {
-	if attempt == v.attempts {
-		return v.job.Live.Run.Executor, nil
+// printed identifies the output of an attempt, which is stored under the number and the executor of its claim.
+func (v *runView) printed(ctx context.Context, attempt int) (Printed, error) {
+	id := v.job.RunID()
+	if run := v.job.Live.Run; attempt == v.attempts && (v.open || run.UnstartedClaims == 0) {
+		return Printed{id, run.Attempt, run.Executor}, nil
 	}
 	if err := v.readLife(ctx); err != nil {
-		return "", err
+		return Printed{}, err
 	}
-	if base := v.base(); base != nil && base.Attempt == attempt {
-		return base.Executor, nil
+
+	of := Printed{Run: id, Attempt: attempt}
+	if base := v.base(); base != nil && base.Attempts() == attempt {
+		of = Printed{id, base.Attempt, base.Executor}
 	}
-	for n := range v.life {
-		if d, ok := v.life[n].Data.(*eventlog.Claimed); ok && d.Attempt == attempt {
-			return d.Executor, nil
+	for n := range v.life { // the last one counts: those before it were handed back unstarted
+		if d, ok := v.life[n].Data.(*eventlog.Claimed); ok && d.Attempts() == attempt {
+			of = Printed{id, d.Attempt, d.Executor}
 		}
 	}
-	return "", nil
+	return of, nil
 }
 
 // base returns the run as it was when history begins; nil if it had no attempt then. Call it after readLife.
@@ -87,9 +90,9 @@ func (v *runView) attemptsGone(ctx context.Context) (int, error) {
 	case base == nil:
 		return 0, err
 	case base.Open:
-		return base.Attempt - 1, nil
+		return base.Attempts() - 1, nil
 	}
-	return base.Attempt, nil
+	return base.Attempts(), nil
 }
 
 func (v *runView) readLife(ctx context.Context) (err error) {
@@ -139,7 +142,7 @@ func (v *runView) endOf(ctx context.Context, attempt int) (*attemptEnd, error) {
 		default:
 			continue
 		}
-		if head.Attempt == attempt {
+		if head.Attempts() == attempt {
 			reported := ended.Sandbox != "" || len(ended.Logs) > 0 || ended.LogsTruncated
 			return &attemptEnd{ended, v.life[n].Time, reported, failure}, nil
 		}

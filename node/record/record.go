@@ -155,7 +155,7 @@ func Item(job *projection.Job, names *projection.State) *api.Item {
 	r := &api.Item{Meta: meta(job), Status: api.Status(job.Status.String()), ItemSpec: l.ItemSpec, RunningUser: userRef(names, l.Runner())}
 	r.Function, r.Automation = Target(names, job.Target)
 	r.Data, r.Finished, r.Rule = orEmpty(l.Data), finished(job), ruleOf(job, names)
-	if l.Run != nil {
+	if job.FirstClaimed != 0 {
 		r.Run, r.Started = eventlog.RunOfItem(job.ID), started(job, l.Run)
 		r.Result, r.Error, r.Waiting = l.Run.Result, l.Run.Error, Waiting(job)
 		r.ColdStart = coldStart(l.Run)
@@ -238,7 +238,7 @@ func Run(job *projection.Job, names *projection.State) *api.Run {
 	}
 	r := &api.Run{
 		Meta: meta(job), Source: SourceOf(job), Manual: l.Manual, Backfill: job.Backfill,
-		ScheduledFor: job.RunDateTime, Status: api.Status(job.Status.String()), Attempt: run.Attempt,
+		ScheduledFor: job.RunDateTime, Status: api.Status(job.Status.String()), Attempt: run.Attempts(),
 		FunctionVersion: cmp.Or(job.Pinned(), run.Ended.FunctionVersion), Data: orEmpty(l.Data),
 		RunningUser: userRef(names, l.Runner()), RetryOf: job.RetryOf, Try: job.Try, Key: job.Key, Rule: ruleOf(job, names), Executor: run.Executor,
 		Started: started(job, run), Finished: finished(job), LatenessMS: run.Lateness, RetryAt: run.RetryAt,

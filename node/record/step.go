@@ -65,7 +65,7 @@ func Steps(job *projection.Job, ended []projection.Step) (steps []api.RunStep) {
 	if have.Wait == nil {
 		return steps
 	}
-	wait := api.RunStep{Status: api.Waiting, Attempt: job.Live.Run.Attempt, RunStep: eventlog.RunStep{Name: have.Wait.Step, Kind: have.Wait.Kind, Started: have.Since}}
+	wait := api.RunStep{Status: api.Waiting, Attempt: job.Live.Run.Attempts(), RunStep: eventlog.RunStep{Name: have.Wait.Step, Kind: have.Wait.Kind, Started: have.Since}}
 	if job.Status == projection.Canceled {
 		wait.Status, wait.Finished = api.Canceled, job.Live.Modified
 	}

@@ -36,6 +36,7 @@ type attempt struct {
 	openBefore time.Duration // how long it had been open by then
 	ended      bool          // its end is decided
 	endStored  bool
+	recalled   bool          // see attempts.recall
 	over       chan struct{} // closed when its end is stored, or another node decides
 }
 
@@ -115,6 +116,8 @@ func (t *attempts) stored(c *commit) {
 		a.claimSeq = c.seq
 		switch e := t.executors.of(a); {
 		case a.ended || t.open[a.run] != a: // it ended meanwhile
+		case a.recalled && t.decider.decides():
+			t.end(a, command.EndedHandedBack, command.Reported{Unstarted: true})
 		case a.automation != nil:
 			t.carryOut(a)
 		case e != nil:
@@ -181,13 +184,15 @@ func (t *attempts) takeOver() {
 // end decides the events for the end of an open attempt.
 func (t *attempts) end(a *attempt, how command.Ending, what command.Reported) {
 	by, reason := command.BySystem(t.decider.now()), ""
-	if c := t.cancels[a.run]; c != nil && (how == command.EndedCanceled || how == command.EndedLost || how == command.EndedWaiting) {
+	if c := t.cancels[a.run]; c != nil && (how == command.EndedCanceled || how == command.EndedLost || how == command.EndedWaiting || how == command.EndedHandedBack) {
 		by, reason, how = c.by, c.reason, command.EndedCanceled
 		by.Now = t.decider.now()
 	}
+	what.Unstarted = what.Unstarted && t.undoesClaims()
+
 	n, err := t.decider.decide(command.FinishAttempt{
 		By: by, ID: a.job, Attempt: a.n, Executor: a.executor.name, Incarnation: a.executor.incarnation,
-		Ending: how, Reported: what, CancelReason: reason,
+		Ending: how, Reported: what, CancelReason: reason, Recalled: a.recalled,
 	})
 	if api.Is(err, api.TooLarge) && what.Error.Type != errorRunTooLarge { // else the attempt would stay open
 		t.end(a, command.EndedFailed, command.Reported{FunctionVersion: what.FunctionVersion, Final: true, Error: eventlog.Error{Type: errorRunTooLarge,

@@ -62,6 +62,7 @@ func (d *dispatcher) first(pool string, r round, now time.Time) (_ fair.Choice, 
 	}
 
 	return d.decider.ready.FirstBypass(pool, func(next fair.Choice) bool {
+		next = d.limitPrefetch(next)
 		return slices.ContainsFunc(automatic, func(e *executor) bool { return e.room(next, now) > 0 })
 	})
 }
@@ -79,6 +80,7 @@ func (d *dispatcher) claimNext(pool string, r round, at eventlog.Time, now time.
 		return true
 	}
 	d.stats.Examined.Add(1)
+	next = d.limitPrefetch(next)
 	e, avoided := d.executors.roomiest(pool, next, needsOf(d.decider.state, next.Due), d.executors.unprepared(next.Due), now)
 	if avoided { // other runs may go to the executors with free slots
 		if _, alone := d.executors.avoided[next.ID]; !alone { // else it says nothing about the others

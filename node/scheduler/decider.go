@@ -37,6 +37,7 @@ type decider struct {
 	holds       int    // how often a rule has kept a due job from starting: see steps
 	shareBegan  int    // see share
 	holdLogged  bool   // see logHold
+	recallDue   bool   // see attempts.recall
 
 	// stale: another node was elected, a defect damaged the state, or the store has failed.
 	// The open commits can never be stored. Nothing is decided until the log is read again.
@@ -225,6 +226,7 @@ func (d *decider) applied(events []eventlog.Event) {
 	for n := range events {
 		e := &events[n]
 		d.ready.Applied(e)
+		d.recallDue = d.recallDue || mayStopClaims(e)
 		switch change := e.Data.(type) {
 		case *eventlog.ClusterResumed:
 			d.commits.filling = nil // see projection.Cutoff

@@ -161,6 +161,9 @@ func (e *executor) work(r wire.Run, key wire.Attempt, run func(wire.Run) (wire.O
 	outcome.Stream, outcome.Incarnation, outcome.Partition = r.Stream, e.incarnation, r.Partition
 	outcome.Run, outcome.Attempt, outcome.FunctionVersion = r.Run, r.Attempt, r.Version
 	outcome.Started, outcome.Finished = started, time.Now()
+	if outcome.Kind == wire.HandedBack {
+		outcome.Started = time.Time{}
+	}
 	e.end(key, outcome)
 }
 

@@ -45,11 +45,11 @@ func (t *attempts) send(e *executor, a *attempt, again bool) {
 func (t *attempts) sendable(e *executor, a *attempt, again bool) bool {
 	switch {
 	case !a.resolve(t.decider.state):
-		t.end(a, command.EndedHandedBack, command.Reported{})
+		t.end(a, command.EndedHandedBack, command.Reported{Unstarted: true})
 		return false
 	case again && a.sends >= sendsMax:
 		t.cfg.Logger.Warn("an executor does not take a run: restart it", "executor", e.id.name, "run", a.run, "attempt", a.n)
-		t.end(a, command.EndedHandedBack, command.Reported{})
+		t.end(a, command.EndedHandedBack, command.Reported{}) // not Unstarted: a copy may still arrive
 		t.executors.backOff(a)
 		return false
 	case again:
@@ -76,6 +76,14 @@ func (t *attempts) pack(e *executor, a *attempt, withCode bool) {
 	}
 	spec := specOf(t.decider.state, job, a.function, a.user.ID, user)
 	spec.Link = t.cfg.Site + "/runs/" + a.run
+	if l := t.decider.state.LimitOf(job.Target); l != nil {
+		spec.Limit = l.ID
+		spec.Group = t.decider.state.GroupOf(l, job.ID)
+	}
+	if withCode { // it is sent again, so a recall may have missed it
+		a.recalled = t.mustNotStart(a)
+		spec.Recalled = a.recalled
+	}
 	if e.lacksCode(a.function) || withCode {
 		spec.Code, spec.Files, spec.Lock = a.function.Code, wire.FilesOf(a.function.Files), a.function.Lock
 	}
@@ -100,7 +108,7 @@ func bytesInBatch(s *wire.RunSpec) int {
 	if s.Code != "" || len(s.Steps) > 0 {
 		return batchBytesMax
 	}
-	bytes := len(s.Data) + len(s.User) + specBytes
+	bytes := len(s.Data) + len(s.User) + len(s.Group) + specBytes
 	for _, name := range s.Env {
 		bytes += len(name)
 	}

@@ -32,6 +32,7 @@ func specOf(state *projection.State, job *projection.Job, f *projection.Function
 	if r := state.Rule(string(job.Live.Rule)); r != nil {
 		spec.Rule, spec.AfterMS = r.Name, time.Duration(r.After).Milliseconds()
 	}
+	spec.UnstartedClaims = job.Live.Run.UnstartedClaims
 	if spec.Data == nil {
 		spec.Data = []byte("{}")
 	}

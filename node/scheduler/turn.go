@@ -79,6 +79,9 @@ func (t *turns) take(work func(), timer *time.Timer) {
 	if d.decides() && !d.commits.draining && !d.held() {
 		more = t.startDue(more)
 	}
+	if d.decides() {
+		t.dispatcher.attempts.recall()
+	}
 	t.historian.step()
 	t.saver.step() // first, since a commit that it cuts off must not wait for a later turn
 	t.committer.send()

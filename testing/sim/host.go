@@ -186,7 +186,7 @@ func (r *runtime) run(ctx context.Context, spec *wire.RunSpec, do exec.Callbacks
 		id = spec.Run
 	}
 	line := w.journal.Begin(check.Line{
-		ID: id, Run: spec.Run, Attempt: spec.Attempt, Start: time.Now(),
+		ID: id, Run: spec.Run, Attempt: spec.Attempt - spec.UnstartedClaims, Start: time.Now(),
 		Executor: r.h.name, Incarnation: r.bus.incarnation.Load().(string),
 	})
 	began, rng := time.Now(), w.randomOf(fmt.Sprint(spec.Run, spec.Attempt))

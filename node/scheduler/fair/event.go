@@ -45,6 +45,9 @@ func (q *Queue) jobChanged(e *eventlog.Event, now eventlog.Time) {
 			q.readGate(d.Limit, &d.Group, now)
 		}
 		return
+	case *eventlog.Interrupted: // it may refund a start
+		q.readGate(d.Limit, nil, now)
+		q.readGate(d.Limit, &d.Group, now)
 	case *eventlog.Snoozed:
 		q.readGate(d.Holds, d.Group, now)
 	case *eventlog.Completed:

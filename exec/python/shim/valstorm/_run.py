@@ -1,6 +1,12 @@
 """The current run, for its code."""
 
 
+def _attempt_number(spec: dict, field: str) -> "int | None":
+    """The leader numbers all claims. A claim that was handed back before the code began is no attempt."""
+    claim = spec.get(field)
+    return claim and claim - spec.get("unstarted_claims", 0)
+
+
 class Source:
     """What has started a run: `kind` is "item", "trigger" or "call", `id` is its id."""
 
@@ -41,13 +47,13 @@ class Run:
     @property
     def attempt(self):
         """The number of this attempt, from 1."""
-        return self._spec.get("attempt")
+        return _attempt_number(self._spec, "attempt")
 
     @property
     def max_attempts(self):
         """The number of the last attempt that `retry` allows. If that attempt raises, the run has failed.
         None if the node has an older version that does not send it."""
-        return self._spec.get("max_attempts")
+        return _attempt_number(self._spec, "max_attempts")
 
     @property
     def scheduled_for(self):
