@@ -138,11 +138,11 @@ func (j *journal) judgeSteps(l *Job, c *Claim, x *Line) {
 		stored, has := l.made().steps[ran.Name]
 		here := stepOfAttempt{c, ran.Name}
 		switch j.began[here]++; {
-		case has && stored.attempt < x.Attempt:
+		case has && stored.attempt < c.Attempt:
 			j.findings.fail("S7", l.place(c.Seq), "step %q of %s %s ran in attempt %d, after its end was stored at %d", ran.Name, l.Kind, l.ID, x.Attempt, stored.seq)
 		case j.began[here] > 1:
 			j.findings.fail("S7", l.place(c.Seq), "step %q of %s %s ran twice in attempt %d", ran.Name, l.Kind, l.ID, x.Attempt)
-		case ran.Stored && (!has || stored.attempt != x.Attempt):
+		case ran.Stored && (!has || stored.attempt != c.Attempt):
 			j.findings.fail("L1", l.place(max(c.Seq, stored.seq)), "attempt %d of %s %s was told that its step %q is stored, and the log does not have it", x.Attempt, l.Kind, l.ID, ran.Name)
 		}
 	}

@@ -214,6 +214,7 @@ func readBack(jobs []*projection.Job, log []eventlog.Message) error {
 		was.Repeated = i.Repeated                             // the event of another run sets it
 		if r := was.Live.Run; r != nil && i.Live.Run != nil { // these come from the events of its function
 			r.Version, r.Timeout = i.Live.Run.Version, i.Live.Run.Timeout
+			r.Undo = i.Live.Run.Undo // and this from those of its limit and its key
 		}
 		x, errX := cbor.Marshal(was)
 		y, errY := cbor.Marshal(i)
