@@ -127,7 +127,7 @@ belfry run retry-many --ids run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE,run_01KAQ3V9M2Z8Y4T6R
 			}
 			return changeMany(ctx, s, in.HasFilter(), bulk{
 				entity: "run", name: "retry-many", verb: "retry", done: "retried", filters: "--function or --since", all: "failed run, give --status Failed",
-				missed:  "the others were repeated or lost their function meanwhile",
+				missed:  "the others were repeated or lost their function meanwhile, or the queue of their key is full: retry those later",
 				request: func(dryRun bool, counted uint64) any { in.DryRun, in.Seq = dryRun, counted; return in },
 			})
 		},

@@ -64,7 +64,7 @@ func heldInWords(h *api.Held) string {
 		}
 		return "a pause holds " + group + untilTime(h.Until)
 	case api.HeldOneAtATime:
-		return "an earlier item of its key has not ended"
+		return "it is queued behind " + cmp.Or(h.Behind, "an earlier item") + ", since its key runs one at a time"
 	case api.HeldOldExecutor:
 		return "the executors of its pool are too old for its steps, files or packages: upgrade one"
 	case api.HeldRestored:

@@ -38,7 +38,7 @@ belfry message send shop.order.paid --data @order.json --id delivery-4711`,
 		notes: "The status is 0 also if no rule matches, or if a rule fails: the message was taken.",
 		flags: []cli.Flag{
 			textFlag("data", "what has happened, a `JSON` object; @FILE reads a file"),
-			textFlag("id", "your own `ID` of the message: with the same subject and id, a repetition does nothing, as long as history is kept"),
+			textFlag("id", "your own `ID` of the message: with the same subject and id, a repetition does nothing, as long as history is kept or its item is open"),
 		},
 		do: func(ctx context.Context, s *session) error {
 			data, err := s.line.value("data", api.MessageBytesMax, `{"id": 42}`)

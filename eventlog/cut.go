@@ -60,6 +60,9 @@ const (
 	RestatedEarlyCancel = "early_cancel" // rule/key
 	RestatedKeyBegan    = "key_began"    // the key of a rule's items
 	RestatedGate        = "gate"         // limit, limit/group, or function
+
+	RestatedMessage      = "message"       // the id of a message with an open item
+	RestatedMessageItems = "message_items" // likewise
 )
 
 // HistoryErasureRequested asks for a cut of all history so far, and for its removal from all files.

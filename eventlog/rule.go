@@ -37,7 +37,7 @@ type RuleSpec struct {
 	CancelOn    []CancelOn      `json:"cancel_on"`
 	Again       Again           `json:"again"`
 	AtMostEvery Duration        `json:"at_most_every,omitzero"`
-	// OneAtATime keeps an item from starting while another one of its key has begun and not ended.
+	// OneAtATime makes each key a FIFO queue: an item starts when the earlier ones and their calls have ended.
 	OneAtATime  bool     `json:"one_at_a_time,omitzero"`
 	StartWithin Duration `json:"start_within,omitzero"` // of its items
 	Active      Flag     `json:"active"`

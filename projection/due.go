@@ -20,6 +20,7 @@ type Due struct {
 	Holder   Holder
 	Seat     int32
 	Priority int32
+	Request  uint32 // see Job.Request
 	// StartsCalls says that the job is due for its calls to be created, and not for an attempt.
 	StartsCalls bool
 	NeedsSteps  bool // its own, or kept ones
@@ -28,6 +29,8 @@ type Due struct {
 	Stale bool
 
 	skippable bool    // see Job.skippable
+	mayQueue  bool    // see Job.mayQueue
+	arrival   uint64  // see Job.Arrival
 	rule      string  // which may hold it
 	expiry    *expiry // nil for most
 	place     int     // in the heap, plus one; 0 when not in it
@@ -41,16 +44,19 @@ func dueOf(job *Job) *Due {
 		ID: job.ID, Target: job.Target, At: job.Live.Due, For: job.RunDateTime, Priority: int32(job.Live.Priority),
 		StartsCalls: job.HasCallsToStart(), NeedsSteps: job.HasSteps() || job.Progress().Steps > 0, OfTrigger: job.Kind == KindTrigger,
 		skippable: job.skippable(), rule: job.holdingRule(), expiry: expiryOf(job.ID, job.Expires()),
+		Request: job.Request, mayQueue: job.mayQueue(), arrival: job.Arrival,
 	}
 }
 
-// Compare orders the jobs of one line: the highest priority first, then the oldest.
+// Compare orders the jobs of one line: the highest priority first, then the oldest, then the first to arrive.
 func (d *Due) Compare(other *Due) int {
 	switch {
 	case d.Priority != other.Priority:
 		return cmp.Compare(other.Priority, d.Priority)
 	case d.For != other.For:
 		return cmp.Compare(d.For, other.For)
+	case d.arrival != other.arrival:
+		return cmp.Compare(d.arrival, other.arrival)
 	}
 	return strings.Compare(d.ID, other.ID)
 }
@@ -58,14 +64,17 @@ func (d *Due) Compare(other *Due) int {
 func (d *Due) due() eventlog.Time { return d.At }
 func (d *Due) id() string         { return d.ID }
 func (d *Due) slot() *int         { return &d.place }
-func (d *Due) key() string        { return timeKey(prefixDue, d.At, d.ID) }
+func (d *Due) rank() uint64       { return d.arrival }
+
+// key has the arrival, because claims may begin while LoadDue has read only a part of a backlog.
+func (d *Due) key() string { return timeKey(prefixDue, d.At, numberKey(d.arrival)) + d.ID }
 
 func (d *Due) row() indexRow {
-	head, expires := []byte{bits(d.StartsCalls, d.skippable, d.NeedsSteps, d.OfTrigger)}, eventlog.Time(0)
+	head, expires := []byte{bits(d.StartsCalls, d.skippable, d.NeedsSteps, d.OfTrigger, d.mayQueue)}, eventlog.Time(0)
 	if d.expiry != nil {
 		expires = d.expiry.at
 	}
-	for _, n := range [...]int64{int64(d.Priority), int64(d.At - d.For), int64(expires)} {
+	for _, n := range [...]int64{int64(d.Priority), int64(d.At - d.For), int64(expires), int64(d.Request)} {
 		head = binary.AppendVarint(head, n)
 	}
 	return indexRow{d.key(), string(head) + d.Target + "/" + d.rule}
@@ -73,14 +82,18 @@ func (d *Due) row() indexRow {
 
 // parseDue is the inverse of Due.row.
 func parseDue(key, value []byte) *Due {
-	at, flags, rest := parseTimeKey(key[len(prefixDue):]), value[0], value[1:]
+	const arrivalAt = len(prefixDue) + numberBytes
+	at, flags, rest := parseTimeKey(key[len(prefixDue):arrivalAt]), value[0], value[1:]
 	number := func() int64 {
 		n, size := binary.Varint(rest)
 		rest = rest[size:]
 		return n
 	}
-	d := &Due{ID: at.ID, At: at.Time, StartsCalls: bit(flags, 0), skippable: bit(flags, 1), NeedsSteps: bit(flags, 2), OfTrigger: bit(flags, 3)}
+	d := &Due{ID: string(key[arrivalAt+numberBytes:]), At: at.Time, StartsCalls: bit(flags, 0), skippable: bit(flags, 1), NeedsSteps: bit(flags, 2), OfTrigger: bit(flags, 3)}
 	d.Priority, d.For, d.expiry = int32(number()), d.At-eventlog.Time(number()), expiryOf(d.ID, eventlog.Time(number()))
+	d.Request = uint32(number())
+	d.mayQueue = bit(flags, 4)
+	d.arrival = binary.BigEndian.Uint64(key[arrivalAt:])
 	d.Target, d.rule, _ = strings.Cut(unique.Make(string(rest)).Value(), "/") // a backlog shares these texts
 	return d
 }

@@ -38,6 +38,7 @@ func expiryOf(job string, at eventlog.Time) *expiry {
 
 func (e *expiry) due() eventlog.Time { return e.at + 1 }
 func (e *expiry) id() string         { return e.job }
+func (e *expiry) rank() uint64       { return 0 }
 func (e *expiry) slot() *int         { return &e.place }
 
 // TakeExpired returns the id of a job that has not begun in time, or "". The caller must cancel it.

@@ -9,6 +9,7 @@ import (
 // timed is something that is due at a time: a queued job, or an active trigger.
 type timed interface {
 	due() eventlog.Time
+	rank() uint64 // orders those of one time, before the id does
 	id() string
 	slot() *int // its place in the index, plus one; 0 when not in it
 }
@@ -20,6 +21,9 @@ func (d dueHeap[T]) Len() int { return len(d) }
 
 func (d dueHeap[T]) Less(a, b int) bool {
 	if x, y := d[a].due(), d[b].due(); x != y {
+		return x < y
+	}
+	if x, y := d[a].rank(), d[b].rank(); x != y {
 		return x < y
 	}
 	return d[a].id() < d[b].id()

@@ -96,6 +96,10 @@ type Job struct {
 	RetryOf string `json:"retry_of" cbor:"16,keyasint,omitempty"`
 	// Batch identifies the request that made a run with RetryOf: see BatchOf.
 	Batch uint64 `json:"batch" cbor:"19,keyasint,omitempty"`
+	// Arrival grows with the position of the job's creation in the log. Request is the same for the jobs of one request of
+	// many. Both are 0 for the run of a trigger, in a row that an earlier release has restated, in an Entry, and from JobFromLog.
+	Arrival uint64 `json:"arrival" cbor:"45,keyasint,omitempty"`
+	Request uint32 `json:"request" cbor:"46,keyasint,omitempty"`
 	// Counts is nil unless a rule has counted further messages in the item.
 	Counts *Counts `json:"counts" cbor:"30,keyasint,omitempty"`
 }

@@ -17,6 +17,7 @@ func (s *State) evolveJob(e *eventlog.Event, seq uint64) {
 			job.Kind = KindCall
 		}
 		job.apply(e, seq)
+		s.arrivals.stamp(job, e, seq)
 		s.addJob(job)
 		if of := s.Run(job.RetryOf); of != nil {
 			s.jobs.edit(of.ID).Repeated = true
@@ -96,7 +97,7 @@ func (s *State) keepJob(job *Job) {
 	s.keepKey(job)
 	s.open.keep(job)
 	s.due.keep(job)
-	s.releaseKey(job)
+	s.keepQueue(job)
 }
 
 // noteMove remembers the due time that an item had before a commit: see Snapshot.MovedSince.

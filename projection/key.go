@@ -34,19 +34,27 @@ func namedByKey(name, key string) bool {
 
 // family is the row of a key. Decisions read it with one look-up, which an index could not answer. An event replaces it.
 type family struct {
-	Open  []keyedJob `cbor:"1,keyasint,omitempty"` // of the key and its numbered ones, in the order of keys
+	Open  []KeyedJob `cbor:"1,keyasint,omitempty"` // of the key and its numbered ones, in the order of keys
 	Ended endedJob   `cbor:"2,keyasint,omitzero"`  // the newest of them
 }
 
-// underWay says that a rule's item of the family has begun and not ended.
-func (f family) underWay() bool {
-	return slices.ContainsFunc(f.Open, func(open keyedJob) bool { return open.Begun })
+// KeyedJob is what the row of a key has of an open job. So a decision about a long queue reads one row.
+type KeyedJob struct {
+	Key         string        `cbor:"1,keyasint"`
+	ID          string        `cbor:"2,keyasint"`
+	Begun       bool          `cbor:"3,keyasint,omitempty"`
+	Arrival     uint64        `cbor:"45,keyasint,omitempty"`
+	RunDateTime eventlog.Time `cbor:"46,keyasint"`
+	Rule        string        `cbor:"47,keyasint,omitempty"` // that has made it, or the item of which it is a rerun
+	Rerun       bool          `cbor:"48,keyasint,omitempty"`
+	Item        bool          `cbor:"49,keyasint,omitempty"`
 }
 
-type keyedJob struct {
-	Key   string `cbor:"1,keyasint"`
-	ID    string `cbor:"2,keyasint"`
-	Begun bool   `cbor:"3,keyasint,omitempty"` // only of a rule's item
+func keyedOf(job *Job) KeyedJob {
+	return KeyedJob{
+		Key: job.Key, ID: job.ID, Begun: job.FirstClaimed != 0, Arrival: job.Arrival, RunDateTime: job.RunDateTime,
+		Rule: string(job.Live.Rule), Rerun: job.RetryOf != "", Item: job.Kind == KindItem,
+	}
 }
 
 type endedJob struct {
@@ -67,15 +75,15 @@ func (s *State) keepKey(job *Job) {
 	}
 	name := FamilyOf(job.Key)
 	f := s.families.get(name)
-	at, there := slices.BinarySearchFunc(f.Open, job, func(a keyedJob, b *Job) int { return cmp.Or(cmp.Compare(a.Key, b.Key), cmp.Compare(a.ID, b.ID)) })
-	switch ended, begun := job.Status.Final(), job.Rule != "" && job.FirstClaimed != 0; {
+	at, there := slices.BinarySearchFunc(f.Open, job, func(a KeyedJob, b *Job) int { return cmp.Or(cmp.Compare(a.Key, b.Key), cmp.Compare(a.ID, b.ID)) })
+	switch ended, entry := job.Status.Final(), keyedOf(job); {
 	case there && ended:
 		f.Open = slices.Concat(f.Open[:at], f.Open[at+1:])
 	case !there && !ended:
-		f.Open = slices.Concat(f.Open[:at], []keyedJob{{job.Key, job.ID, begun}}, f.Open[at:])
-	case there && begun != f.Open[at].Begun:
+		f.Open = slices.Concat(f.Open[:at], []KeyedJob{entry}, f.Open[at:])
+	case there && f.Open[at] != entry:
 		f.Open = slices.Clone(f.Open)
-		f.Open[at].Begun = begun
+		f.Open[at] = entry
 	default:
 		return
 	}
@@ -150,6 +158,9 @@ func (s *State) OpenFamily(key string) (jobs []*Job) {
 	}
 	return jobs
 }
+
+// KeyedJobs is OpenFamily without reading the jobs. The list is read-only.
+func (s *State) KeyedJobs(key string) []KeyedJob { return s.families.get(key).Open }
 
 // FamilyBegan is when the latest item of a rule began that had a key or one of its numbered ones; 0 if none has.
 func (s *State) FamilyBegan(key string) eventlog.Time { return s.keysBegan.get(key).Time }

@@ -39,8 +39,10 @@ func (s *State) evolveMessage(e *eventlog.Event, seq uint64) {
 	if !ok {
 		return
 	}
+	s.arrivals.noteMessage(e, seq)
 	if sent.ID != "" {
 		s.messages.put(e.Subject, seq)
+		s.keepMessageItems(e.Subject, sent.Effects)
 	}
 	for _, effect := range sent.Effects {
 		t := s.tallies.edit(effect.Rule)
@@ -60,6 +62,25 @@ func (s *State) evolveMessage(e *eventlog.Event, seq uint64) {
 			s.earlyCancels.put(key, max(s.earlyCancels.get(key), until))
 		}
 	}
+}
+
+// keepMessageItems notes the items of a message. While one of them is open, pruning keeps the id of the message.
+func (s *State) keepMessageItems(id string, effects []eventlog.Effect) {
+	var items []string
+	for _, effect := range effects {
+		if effect.Did == eventlog.DidCreate || effect.Did == eventlog.DidKeep {
+			items = append(items, effect.Item)
+		}
+	}
+
+	s.messageItems.delete(id) // a cut that has freed the id may not have reached this row, and would forget it
+	if len(items) > 0 {
+		s.messageItems.put(id, items)
+	}
+}
+
+func (s *State) anyOpen(jobs []string) bool {
+	return slices.ContainsFunc(jobs, func(id string) bool { return !hasEnded(s.jobs.peek(id)) })
 }
 
 func (t *Tally) count(effect eventlog.Effect, at eventlog.Time) {

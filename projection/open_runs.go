@@ -60,6 +60,7 @@ func (s *State) findOrphans() {
 	for owner, runs := range s.open.byOwner {
 		if strings.HasPrefix(owner, eventlog.PrefixRun) && hasEnded(s.Run(owner)) {
 			maps.Copy(s.open.orphans, runs)
+			s.keepDraining(owner)
 		}
 	}
 }

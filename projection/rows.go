@@ -62,6 +62,7 @@ const (
 	prefixStep        = "s" // see numberedKey
 	prefixFamily      = "f" // key
 	prefixMessage     = "m" // id
+	prefixMessageItem = "n" // message
 	prefixEarlyCancel = "e" // rule, "/", key
 	prefixRequest     = "q" // generation, hash of the id
 	prefixMove        = "v" // sequence, item
@@ -70,7 +71,7 @@ const (
 	prefixScheduled   = "i" // item
 	prefixKeyBegan    = "b" // key
 
-	prefixDue   = "d" // index: due time and id of a queued job
+	prefixDue   = "d" // index: due time, arrival and id of a queued job
 	prefixRetry = "w" // index: see retryTime
 	prefixKey   = "k" // index: key, 0, id
 	prefixList  = "l" // index: see listPrefix

@@ -2,6 +2,7 @@ package projection
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -63,17 +64,18 @@ func (r *Rule) apply(e *eventlog.Event) {
 
 // ruleIndex has what each message and each turn of the leader need of the rules.
 type ruleIndex struct {
-	all       []*Rule           // by creation
-	own       []*Rule           // those with a subject of Belfry's own events
-	reading   []*Rule           // those with triggers left to read
-	held      map[string][]*Due // by rule: see Hold
-	behindKey map[string][]*Due // by family: likewise
+	all        []*Rule           // by creation
+	own        []*Rule           // those with a subject of Belfry's own events
+	reading    []*Rule           // those with triggers left to read
+	held       map[string][]*Due // by rule: see Hold
+	oneAtATime map[string]bool   // the ids of those with one_at_a_time
 }
 
 // listRules must follow each change of a rule, as that replaces its value.
 func (s *State) listRules() {
 	x := &s.rules
 	x.all, x.own, x.reading = nil, nil, nil
+	oneAtATime := map[string]bool{}
 	own := func(patterns eventlog.Subjects) bool {
 		return slices.ContainsFunc(patterns, func(p string) bool { return strings.HasPrefix(p, eventlog.OwnPrefix) })
 	}
@@ -86,6 +88,16 @@ func (s *State) listRules() {
 		if r.Unread != (Cursor{}) {
 			x.reading = append(x.reading, r)
 		}
+		if r.OneAtATime {
+			oneAtATime[r.ID] = true
+		}
+	}
+
+	if !maps.Equal(oneAtATime, x.oneAtATime) {
+		x.oneAtATime = oneAtATime
+		for name := range s.queues.blocked {
+			s.advanceQueue(name)
+		}
 	}
 }
 
@@ -93,20 +105,11 @@ func (s *State) listRules() {
 func (s *State) evolveRule(e *eventlog.Event, held bool) {
 	s.listRules()
 	if r := s.Rule(e.Subject); !r.holds() && held {
-		s.putBackHeld(s.rules.held, e.Subject)
-	}
-	if change, ok := e.Data.(*eventlog.Updated); ok && change.Has("one_at_a_time") || s.Rule(e.Subject) == nil {
-		for family := range s.rules.behindKey {
-			s.putBackHeld(s.rules.behindKey, family)
+		for _, d := range s.rules.held[e.Subject] {
+			s.PutBack(d)
 		}
+		delete(s.rules.held, e.Subject)
 	}
-}
-
-func (s *State) putBackHeld(held map[string][]*Due, by string) {
-	for _, d := range held[by] {
-		s.PutBack(d)
-	}
-	delete(held, by)
 }
 
 // Rule finds a rule by its id; nil if there is none.
@@ -144,48 +147,16 @@ func (job *Job) holdingRule() string {
 	return job.Rule
 }
 
-// Hold takes back a job of TakeDue if its rule keeps it from starting. It becomes due again when that cause has gone.
+// Hold takes back a job of TakeDue if its rule or its key keeps it from starting. It becomes due again when that cause has gone.
 //
 // It only peeks at rows. Each turn asks about the run that waits for a slot, and a loaded row would ask for another checkpoint.
 func (s *State) Hold(d *Due) (held bool) {
-	switch r := s.Rule(d.rule); {
-	case r.holds():
+	if s.Rule(d.rule).holds() {
 		s.rules.held[d.rule] = append(s.rules.held[d.rule], d)
-	case r != nil && r.OneAtATime:
-		job := s.jobs.peek(d.ID)
-		if !s.WaitsForKey(job) {
-			return false
-		}
-		s.rules.behindKey[FamilyOf(job.Key)] = append(s.rules.behindKey[FamilyOf(job.Key)], d)
-	default:
-		return false
+		return true
 	}
-	return true
+	return s.holdBehindKey(d)
 }
 
 // WaitsForRule says that an item does not begin, as its rule is paused or reads the triggers.
 func (s *State) WaitsForRule(job *Job) bool { return s.Rule(job.holdingRule()).holds() }
-
-// WaitsForKey says that an item does not begin, as its rule has one_at_a_time and another item of its key is under way.
-func (s *State) WaitsForKey(job *Job) bool {
-	r := s.Rule(job.holdingRule())
-	return r != nil && r.OneAtATime && s.families.peek(FamilyOf(job.Key)).underWay()
-}
-
-// releaseKey follows each event of a job. While no item of its key is under way, it returns the first one that waits for the
-// key. So if that one is canceled or moved, the next one follows.
-func (s *State) releaseKey(job *Job) {
-	name := FamilyOf(job.Key)
-	if len(s.rules.behindKey[name]) == 0 {
-		return
-	}
-	waiting := slices.DeleteFunc(s.rules.behindKey[name], func(d *Due) bool { return d.Stale })
-	if len(waiting) > 0 && !s.families.get(name).underWay() {
-		first := slices.MinFunc(waiting, (*Due).Compare)
-		waiting = slices.DeleteFunc(waiting, func(d *Due) bool { return d == first })
-		s.PutBack(first)
-	}
-	if s.rules.behindKey[name] = waiting; len(waiting) == 0 {
-		delete(s.rules.behindKey, name)
-	}
-}

@@ -12,6 +12,7 @@ type State struct {
 	cluster    Cluster
 	history    History
 	local      local
+	arrivals   arrivals
 
 	backing *backing
 	saved   head // only Checkpoint.Write uses it
@@ -30,6 +31,7 @@ type State struct {
 	families     *table[family]
 	requests     *table[[]uint64]      // the commits with a request's events
 	messages     *table[uint64]        // the commits of messages with an id of their sender
+	messageItems *table[[]string]      // the items that these messages have made, or are counted in
 	earlyCancels *table[eventlog.Time] // until when they hold
 	moves        *table[eventlog.Time] // the due times that items had before a commit
 	gates        *table[gateRow]
@@ -44,6 +46,7 @@ type State struct {
 	totals        totals
 	open          openRuns
 	rules         ruleIndex
+	queues        keyQueues
 	limitOf       map[string]*Limit // by function
 
 	assumed map[string]bool // only in a view of Assuming
@@ -71,7 +74,8 @@ func NewState() *State {
 		backing: b, cluster: Cluster{Nodes: map[string]Node{}}, definitions: map[eventlog.Entity]*definitions{},
 		due:    dueIndex{byID: map[string]*Due{}, loaded: prefixDue, stored: latest},
 		totals: totals{byTarget: map[string]map[string]int{}, byRule: map[string]int{}},
-		rules:  ruleIndex{held: map[string][]*Due{}, behindKey: map[string][]*Due{}},
+		rules:  ruleIndex{held: map[string][]*Due{}},
+		queues: keyQueues{blocked: map[string]*blockedJobs{}, draining: map[string]map[string]string{}, drains: map[string]string{}},
 		open:   openRuns{byOwner: map[string]map[string]struct{}{}, orphans: map[string]struct{}{}},
 	}
 	s.addTables()

@@ -45,7 +45,7 @@ func TestRestatementsKeepTheirFields(t *testing.T) {
 	rows := map[string]any{
 		"mark": markState{}, "trigger": Trigger{}, eventlog.RestatedJob: Job{}, eventlog.RestatedStep: Step{}, eventlog.RestatedScheduled: Scheduled{},
 		eventlog.RestatedVersion: Version{}, eventlog.RestatedDeletion: Deletion{}, eventlog.RestatedTally: ruleTally{}, eventlog.RestatedGate: gateRow{},
-		eventlog.RestatedKeyBegan: keyBegan{},
+		eventlog.RestatedKeyBegan: keyBegan{}, eventlog.RestatedMessage: uint64(0), eventlog.RestatedMessageItems: []string{},
 	}
 	for entity := range NewState().definitions {
 		rows[string(entity)] = newRecord(entity)

@@ -30,10 +30,15 @@ func (s *State) addTables() {
 	})
 	s.keysBegan = newTable(b, prefixKeyBegan, tableOptions[keyBegan]{}, lifeOptions[keyBegan]{kind: eventlog.RestatedKeyBegan, alive: s.delaysKey})
 	s.gates = newTable(b, prefixGate, tableOptions[gateRow]{}, lifeOptions[gateRow]{kind: eventlog.RestatedGate, alive: s.holdsGate})
-
-	// These end with history.
-	s.messages = newTable(b, prefixMessage, tableOptions[uint64]{}, lifeOptions[uint64]{kind: "message", alive: never[uint64]})
+	s.messages = newTable(b, prefixMessage, tableOptions[uint64]{}, lifeOptions[uint64]{
+		kind: eventlog.RestatedMessage, alive: func(id string, _ uint64, _ eventlog.Time) bool { return s.anyOpen(s.messageItems.peek(id)) },
+	})
 	s.moves = newTable(b, prefixMove, tableOptions[eventlog.Time]{}, lifeOptions[eventlog.Time]{kind: "move", alive: never[eventlog.Time]})
+
+	// Earlier releases lack this table. It comes last, so that they forget all other rows in the same portions.
+	s.messageItems = newTable(b, prefixMessageItem, tableOptions[[]string]{}, lifeOptions[[]string]{
+		kind: eventlog.RestatedMessageItems, alive: func(_ string, items []string, _ eventlog.Time) bool { return s.anyOpen(items) },
+	})
 
 	// These follow from other rows, or end by themselves.
 	s.counts = newTable(b, prefixCount, tableOptions[int]{resident: true}, lifeOptions[int]{})

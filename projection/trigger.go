@@ -48,6 +48,7 @@ func (t *Trigger) clone() Record { c := t.Copy(); return &c }
 
 func (t *Trigger) due() eventlog.Time { return t.wake }
 func (t *Trigger) id() string         { return t.ID }
+func (t *Trigger) rank() uint64       { return 0 }
 func (t *Trigger) slot() *int         { return &t.place }
 
 // Days returns the trigger's calendar, or nil. Its value never changes.

@@ -135,6 +135,9 @@ func hearingControls() []ruleControl {
 			g.named["late"].data["effects"] = []fields{g.effect("late", 0), g.effect("late", 0)}
 		}},
 		{"M3", "an id of a sender that counts twice", set("second", "id", "first")},
+		{"M3", "a message whose id has outlasted a cut", func(g *ruleLog) {
+			g.moveAfter(g.put("kept", "history.restated", "msg_second", fields{"kind": "message", "key": "msg_second", "state": 1}), g.named["rul_if"])
+		}},
 		{"M3", "a message with a subject of Belfry and no event", set("counted", "event", "")},
 		{"L2", "a message with two events", func(g *ruleLog) { g.named["bad"].id = "msg_late" }},
 		{"L2", "a request that sends its message twice", func(g *ruleLog) {

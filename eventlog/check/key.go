@@ -37,6 +37,16 @@ func (k *keys) underWay(l *Job) *Job {
 	return nil
 }
 
+// mayQueue says that one_at_a_time may keep a job waiting behind another one of its key.
+func (k *keys) mayQueue(l *Job, rules *rules) bool {
+	family := k.open[familyOf(l.Key())]
+	queues := slices.ContainsFunc(family, func(job *Job) bool {
+		r := rules.byID[job.from().firstRule()]
+		return r != nil && r.oneAtATime
+	})
+	return queues && len(family) > 1
+}
+
 // judge judges K1 of an event that jobs has applied: no two open items or runs have the same key, and a key never changes.
 func (k *keys) judge(l *Job, e *Event) {
 	key := e.Data.Key

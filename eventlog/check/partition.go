@@ -43,7 +43,7 @@ func (v *Verdict) AllDecidedFor(from, until time.Time) {
 	}
 	waits := [partitions]string{}
 	for id, l := range v.jobs.all {
-		if l.Status == queued && !l.held() && !v.jobs.limits.everHeld[l.target] && v.keys.underWay(l) == nil && !l.sleeps(until) && !later(l.Due, l.retry).After(until) {
+		if l.Status == queued && !l.held() && !v.jobs.limits.everHeld[l.target] && !v.keys.mayQueue(l, v.rules) && !l.sleeps(until) && !later(l.Due, l.retry).After(until) {
 			waits[l.partition] = max(waits[l.partition], id)
 		}
 	}

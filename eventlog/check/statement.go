@@ -58,6 +58,7 @@ const (
 	restatedJob      = "job"
 	restatedStep     = "step"
 	restatedDeletion = "deletion"
+	restatedMessage  = "message"
 )
 
 // isRecord says that the log restates an entity under its own name.
@@ -77,7 +78,7 @@ type statements struct {
 
 	marks  []uint64        // from the last cut on
 	parts  []byte          // of a restatement
-	others map[key]uint64  // the last restatements of steps and deletions
+	others map[key]uint64  // the last restatements of steps, deletions and messages
 	reused map[string]bool // the ids that a cut has freed, and an event has taken again
 }
 
@@ -125,7 +126,7 @@ func (s *statements) join(d *Facts) (state []byte, whole bool) {
 // restated judges H2.
 func (s *statements) restated(e *Event, state []byte) {
 	kind, id := e.Data.Kind, *cmp.Or(e.Data.Key, new(string))
-	if kind == restatedStep || kind == restatedDeletion {
+	if kind == restatedStep || kind == restatedDeletion || kind == restatedMessage {
 		s.others[key{kind, id}] = e.Seq
 	}
 	if kind != restatedJob && !isRecord(kind) {
@@ -272,6 +273,9 @@ func (s *statements) appendLost(lost []string, l *Job, first uint64) []string {
 
 // release forgets a job or a message that has ended with history, when an event gives its id to a new one.
 func (s *statements) release(e *Event) {
+	if e.verb == "sent" && s.others[key{restatedMessage, e.Subject}] != 0 {
+		s.findings.fail("M3", e.place(), "message %s is sent again at %d, although history has kept its id", e.Subject, e.Seq)
+	}
 	if k := (key{e.Entity, e.Subject}); e.verb == "sent" && s.chains.byKey[k] != nil && s.chains.byKey[k].seq < s.past.cut {
 		delete(s.chains.byKey, k)
 		s.reused[e.Subject] = true

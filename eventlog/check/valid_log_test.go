@@ -300,7 +300,7 @@ func (g *validLog) render() (commits []Commit) {
 		deleted[k] = strings.HasSuffix(e.kind, ".deleted")
 		revision[k]++
 		e.seq, e.revision = seq, revision[k]
-		partition := map[string]int{"user": 0, "function": 0, "automation": 0, "rule": 0, "hook": 0, "limit": 0, "node": -1, "partitions": -1, "cluster": -1}
+		partition := map[string]int{"user": 0, "function": 0, "automation": 0, "rule": 0, "hook": 0, "limit": 0, "node": -1, "partitions": -1, "cluster": -1, "history": -1}
 		place, fixed := partition[entity]
 		if !fixed {
 			place = Partition(e.id)

@@ -55,7 +55,7 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.LimitPaused](): "since until",
 		reflect.TypeFor[api.LimitUse]():    "running waiting groups unsorted snoozed_until done_at longest",
 		reflect.TypeFor[api.GroupUse]():    "running waiting held",
-		reflect.TypeFor[api.Held]():        "reason limit until",
+		reflect.TypeFor[api.Held]():        "reason limit until behind",
 
 		reflect.TypeFor[api.Item](): job + `status run_date_time priority retry scheduled_by rule count led_by run waiting
 			started_date finished_date canceled_by start_within held cold_start`,

@@ -81,6 +81,8 @@ type Held struct {
 	Until eventlog.Time `json:"until,omitzero"`
 	// Error says why the packages cannot be installed.
 	Error string `json:"error,omitzero"`
+	// Behind is the id of the item or the run for which one_at_a_time waits. If that has ended, its calls have not.
+	Behind string `json:"behind,omitzero"`
 }
 
 // HeldReason is the cause of a Held.
@@ -103,7 +105,7 @@ const (
 )
 
 func heldField() Field {
-	return Field{Name: "held", Means: "why it is due and does not start: `reason`, `limit`, `group`, `until` and `error`; see [limits](../limits.md#why-does-my-run-not-start)"}
+	return Field{Name: "held", Means: "why it is due and does not start: `reason`, `limit`, `group`, `until`, `behind` and `error`; see [limits](../limits.md#why-does-my-run-not-start)"}
 }
 
 func startWithinField(of string) Field {

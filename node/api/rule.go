@@ -162,7 +162,7 @@ func ruleFields() []Field {
 			Help: "`WHAT` to do while an item with the key waits: replace, keep or add (default: replace)",
 		},
 		{Name: "at_most_every", Means: "the least time between the starts of two items with the same key", Help: "start items with the same key at least this `DURATION` apart"},
-		{Name: "one_at_a_time", Means: "an item does not start while another one of its key has begun and not ended", Help: "start an item only when the earlier ones of its key have ended"},
+		{Name: "one_at_a_time", Means: "each key is a FIFO queue: an item starts when the earlier ones and their calls have ended", Help: "start an item only when the earlier ones of its key have ended"},
 		startWithinField("an item"),
 		{Name: "active", Means: "`false` while it is paused", Help: "activate the rule; --active=false pauses it"},
 		{Name: "pause_reason"},

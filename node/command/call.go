@@ -113,11 +113,14 @@ func (c Call) decide(state *projection.State) ([]eventlog.Event, error) {
 	}
 	created.Run, created.ScheduledFor = c.Run, c.Now
 	created.Name = cmp.Or(created.Name, created.Function.Name+created.Automation.Name)
-	if created.RetryOf != "" && state.UsesSteps(created.Function.ID+created.Automation.ID) { // the first run may have failed before its steps
-		created.Key = projection.FamilyOf(created.FirstKey)
-	}
-	if created.RetryOf != "" && len(state.OpenFamily(created.Key)) > 0 {
-		created.Key = ""
+	if created.RetryOf != "" {
+		key, err := keyOfRerun(state, &created)
+		if err != nil {
+			return nil, err
+		}
+
+		created.Key = key
+		return []eventlog.Event{c.event(eventlog.EntityRun, c.Run, 1, &created)}, nil
 	}
 	events, _, err := c.freeKey(state, keyed{id: c.Run, key: created.Key, again: c.Again, differs: func(open *projection.Job) []string {
 		asked := draftOfItem(open)

@@ -55,7 +55,7 @@ func (s *state) add(id string, p eventlog.Payload) {
 	entity := eventlog.EntityUser
 	for prefix, of := range map[string]eventlog.Entity{
 		eventlog.PrefixFunction: eventlog.EntityFunction, eventlog.PrefixItem: eventlog.EntityItem, eventlog.PrefixTrigger: eventlog.EntityTrigger,
-		eventlog.PrefixAutomation: eventlog.EntityAutomation, eventlog.PrefixRun: eventlog.EntityRun,
+		eventlog.PrefixAutomation: eventlog.EntityAutomation, eventlog.PrefixRun: eventlog.EntityRun, eventlog.PrefixRule: eventlog.EntityRule,
 	} {
 		if strings.HasPrefix(id, prefix) {
 			entity = of

@@ -56,13 +56,13 @@ type keyed struct {
 // freeKey returns the events that free the key of a new job, and the key that it gets. The error is an *ExistingError if an
 // open job stands for the new one.
 func (by By) freeKey(state *projection.State, next keyed) (events []eventlog.Event, key string, err error) {
-	var stay []*projection.Job
+	var stay []projection.KeyedJob
 	family := state.OpenFamily(next.key)
 	passesOn := slices.ContainsFunc(family, func(job *projection.Job) bool { return job.RunID() == next.scheduledBy })
 	for _, open := range family {
 		switch {
 		case passesOn && open.Status == projection.Processing: // the run that schedules its successor; its predecessor may still run, too
-			stay = append(stay, open)
+			stay = append(stay, projection.KeyedJob{Key: open.Key})
 		case next.again != eventlog.AgainReplace:
 			return nil, "", next.taken(open)
 		case open.Status != projection.Queued:
@@ -86,7 +86,7 @@ func (k keyed) taken(open *projection.Job) error {
 }
 
 // numbered returns the key, or if that is taken the first free one with a number.
-func numbered(key string, open []*projection.Job) string {
+func numbered(key string, open []projection.KeyedJob) string {
 	if len(open) == 0 {
 		return key
 	}

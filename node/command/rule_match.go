@@ -128,7 +128,7 @@ func (m *ruleMatch) cancels(r *projection.Rule) (matches bool) {
 		switch {
 		case err != nil:
 			m.fail(r, err)
-		case len(m.state.OpenFamily(key)) > 0:
+		case len(m.state.KeyedJobs(key)) > 0:
 			m.cancel(r, key, eventlog.DidCancel, "rule "+show(r.Name)+": "+m.subject)
 		case !m.own: // events of Belfry are never out of order
 			m.effects = append(m.effects, m.miss(r, c, key))
@@ -149,14 +149,19 @@ func (m *ruleMatch) miss(r *projection.Rule, c eventlog.CancelOn, key string) ev
 	return effect
 }
 
-// open lists the open jobs of a key, without those that this message has canceled.
-func (m *ruleMatch) open(key string) []*projection.Job {
-	return slices.DeleteFunc(m.state.OpenFamily(key), func(job *projection.Job) bool { return slices.Contains(m.canceled, job.ID) })
+// open lists the open jobs of a key, without those that this message has canceled. The list is read-only.
+func (m *ruleMatch) open(key string) []projection.KeyedJob {
+	open := m.state.KeyedJobs(key)
+	if len(m.canceled) == 0 {
+		return open
+	}
+	return slices.DeleteFunc(slices.Clone(open), func(job projection.KeyedJob) bool { return slices.Contains(m.canceled, job.ID) })
 }
 
 // cancel cancels the queued jobs of a key. Those that are Processing get no further attempt.
 func (m *ruleMatch) cancel(r *projection.Rule, key string, did eventlog.Did, reason string) {
-	for _, job := range m.open(key) {
+	for _, open := range m.open(key) {
+		job := m.state.Job(open.ID)
 		effect := eventlog.Effect{Rule: r.ID, Did: did, Key: job.Key, Item: job.ID, Due: job.RunDateTime}
 		switch {
 		case job.Status == projection.Queued:
@@ -181,9 +186,9 @@ func (m *ruleMatch) makeItem(r *projection.Rule) error {
 		return nil
 	}
 	open := m.open(key)
-	waits := func(job *projection.Job) bool { return job.Kind == projection.KindItem && job.FirstClaimed == 0 }
+	waits := func(job projection.KeyedJob) bool { return job.Item && !job.Begun }
 	if n := slices.IndexFunc(open, waits); n >= 0 && r.Again == eventlog.AgainKeep {
-		m.countIn(r, open[n])
+		m.countIn(r, m.state.Job(open[n].ID))
 		return nil
 	}
 	item, id := &eventlog.ItemCreated{Name: r.Name}, derivedID(eventlog.PrefixItem, m.by.Now, m.id, r.ID)
@@ -199,7 +204,9 @@ func (m *ruleMatch) makeItem(r *projection.Rule) error {
 	if r.Again == eventlog.AgainReplace && (r.Key != "" || r.AtMostEvery > 0) { // the key that one_at_a_time adds replaces nothing
 		for _, job := range open {
 			if waits(job) && r.AtMostEvery > 0 { // a limit drops nothing
-				item.Count, item.LedBy = item.Count+max(job.Live.Count, 1), union(item.LedBy, job.Live.LedBy...)
+				replaced := m.state.Job(job.ID).Live
+				item.Count += max(replaced.Count, 1)
+				item.LedBy = union(item.LedBy, replaced.LedBy...)
 			}
 		}
 		m.cancel(r, key, eventlog.DidReplace, reasonReplacedBy+id)
@@ -251,12 +258,11 @@ func (m *ruleMatch) countIn(r *projection.Rule, job *projection.Job) {
 }
 
 // due is when a new item is due. open are the other jobs of its key.
-func (m *ruleMatch) due(r *projection.Rule, key string, open []*projection.Job) eventlog.Time {
+func (m *ruleMatch) due(r *projection.Rule, key string, open []projection.KeyedJob) eventlog.Time {
 	due := later(m.by.Now, r.After)
 	if r.AtMostEvery == 0 {
-		// Items of one millisecond would start in the order of their ids, which are hashes.
-		for r.OneAtATime && slices.ContainsFunc(open, func(job *projection.Job) bool { return job.RunDateTime == due }) {
-			due++
+		if r.OneAtATime {
+			return freeMillisecond(due, open)
 		}
 		return due
 	}
@@ -268,6 +274,18 @@ func (m *ruleMatch) due(r *projection.Rule, key string, open []*projection.Job) 
 		return due
 	}
 	return max(due, later(last, r.AtMostEvery))
+}
+
+// freeMillisecond returns the first time from due on that no open job of a key has. Earlier releases order a queue by these
+// times alone, and may lead during an upgrade.
+func freeMillisecond(due eventlog.Time, open []projection.KeyedJob) eventlog.Time {
+	taken := make([]bool, len(open)+1)
+	for _, job := range open {
+		if offset := job.RunDateTime - due; offset >= 0 && offset < eventlog.Time(len(taken)) {
+			taken[offset] = true
+		}
+	}
+	return due + eventlog.Time(slices.Index(taken, false))
 }
 
 func later(at eventlog.Time, by eventlog.Duration) eventlog.Time {

@@ -103,7 +103,7 @@ func (c ScheduleItem) decide(state *projection.State) ([]eventlog.Event, error) 
 	for _, e := range events {
 		if created, ok := e.Data.(*eventlog.ItemCreated); ok {
 			if created.ScheduledIn = c.step; stopped {
-				created.Key = numbered(key, state.OpenFamily(key))
+				created.Key = numbered(key, state.KeyedJobs(key))
 				events = append(events, BySystem(c.Now).event(eventlog.EntityItem, e.Subject, e.Revision+1, &eventlog.Canceled{Reason: job.Live.Stopping}))
 			}
 		}

@@ -167,9 +167,14 @@ func spelled(name string, known []string, otherwise string) string {
 // passSignalsOn adds to the events that end a job those that give its kept signals to its successor: the open item that its
 // code has scheduled under its key. The events must fit one commit, so the newest of very many signals end with the job.
 func (by By) passSignalsOn(state *projection.State, job *projection.Job, ending []eventlog.Event) []eventlog.Event {
-	signals, family := job.Progress().Signals, state.OpenFamily(projection.FamilyOf(job.Key))
+	signals := job.Progress().Signals
+	if len(signals) == 0 {
+		return ending
+	}
+
+	family := state.OpenFamily(projection.FamilyOf(job.Key))
 	n := slices.IndexFunc(family, func(other *projection.Job) bool { return other.Live.ScheduledBy == job.RunID() })
-	if n < 0 || len(signals) == 0 {
+	if n < 0 {
 		return ending
 	}
 	room := eventlog.EventBytesMax - storedSize(ending)

@@ -17,6 +17,8 @@ type present struct {
 	now   eventlog.Time
 	// running counts the open attempts by limit, and then by group. It has a limit only after a record has needed that.
 	running map[string]map[string]int
+	// turns has the job for which the others of a key wait. So a list reads the row of a long queue once.
+	turns map[string]string
 }
 
 func (rd *Reader) present(st *projection.State) *present {
@@ -72,8 +74,9 @@ func (p *present) held(id string, shown api.Status) *api.Held {
 		return &api.Held{Reason: api.HeldRestored}
 	case p.state.WaitsForRule(job):
 		return &api.Held{Reason: api.HeldPaused}
-	case p.state.WaitsForKey(job):
-		return &api.Held{Reason: api.HeldOneAtATime}
+	}
+	if behind := p.queuedBehind(job); behind != "" {
+		return &api.Held{Reason: api.HeldOneAtATime, Behind: behind}
 	}
 	f := p.state.FunctionOf(job)
 	if f != nil && !p.live.Serves(f.Pool) {
@@ -92,6 +95,25 @@ func (p *present) held(id string, shown api.Status) *api.Held {
 		return &api.Held{Reason: api.HeldSnoozed, Until: until}
 	}
 	return &api.Held{Reason: api.HeldSlots}
+}
+
+// queuedBehind is State.QueuedBehind with a cache.
+func (p *present) queuedBehind(job *projection.Job) string {
+	key := projection.FamilyOf(job.Key)
+	if turn := p.turns[key]; turn != "" && turn != job.ID && job.FirstClaimed == 0 {
+		return turn
+	}
+
+	turn := p.state.QueuedBehind(job)
+	if turn == "" {
+		return ""
+	}
+
+	if p.turns == nil {
+		p.turns = map[string]string{}
+	}
+	p.turns[key] = turn
+	return turn
 }
 
 // heldGroup says why the waiting runs of a group do not start, whichever function they have.

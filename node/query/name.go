@@ -78,7 +78,8 @@ func (rd *Reader) jobsNamed(ctx context.Context, by Caller, entity eventlog.Enti
 	return ids, err
 }
 
-// IDByKey returns the id of the open item or run with a key, or else of the newest one that had it.
+// IDByKey returns the id of the open item or run with a key, or else of the newest one that had it. With one_at_a_time,
+// that is the head of the key's queue.
 func (rd *Reader) IDByKey(ctx context.Context, by Caller, entity eventlog.Entity, key string) (string, error) {
 	var job projection.Job
 	prefer := projection.Queued
@@ -87,7 +88,9 @@ func (rd *Reader) IDByKey(ctx context.Context, by Caller, entity eventlog.Entity
 	}
 	err := rd.Read(ctx, by, func(st *projection.State) {
 		job = projection.Job{} // a view may be called again
-		if found := beginningOf(st).kept(st.ByKey(key, prefer)); found != nil {
+		if head := st.QueueHead(key); head != nil {
+			job = *head
+		} else if found := beginningOf(st).kept(st.ByKey(key, prefer)); found != nil {
 			job = *found
 		}
 	})

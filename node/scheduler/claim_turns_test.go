@@ -136,7 +136,7 @@ func TestItemsOfAKeyRunOneAtATimeInTheOrderOfTheirMessages(t *testing.T) {
 	})
 }
 
-func TestTheNextItemOfAKeyFollowsOneThatIsMovedBeforeItStarts(t *testing.T) {
+func TestAMovedItemKeepsItsPlaceInTheQueueOfItsKey(t *testing.T) {
 	withScheduler(t, func(t *testing.T, h *harness) {
 		h.serve(8, succeed(time.Minute), "slack")
 		h.createLimit(`"functions":["slack"]`)
@@ -150,9 +150,9 @@ func TestTheNextItemOfAKeyFollowsOneThatIsMovedBeforeItStarts(t *testing.T) {
 		time.Sleep(2 * time.Minute)
 		var second string
 		_ = h.Look(func(s *projection.State) { second = s.OpenKey("rul_sync~2").ID })
-		h.do(h.edit(eventlog.EntityItem, `{"id":"`+second+`","after":"1d"}`))
-		time.Sleep(time.Hour)
-		if got := h.claims(""); len(got) != 3 || h.job("sci_"+got[2].job).Key != "rul_sync~3" {
+		h.do(h.edit(eventlog.EntityItem, `{"id":"`+second+`","after":"90m"}`))
+		time.Sleep(3 * time.Hour)
+		if got := h.claims(""); len(got) != 4 || h.job("sci_"+got[3].job).Key != "rul_sync~3" {
 			t.Errorf("the claims are %v, want the third item of the key last", got)
 		}
 	})

@@ -232,7 +232,7 @@ func TestAnswersNameTheBeginningOfHistory(t *testing.T) {
 			vic:audit.events {"upkeep":true} => forbidden
 			item.create#first {"id":"sci_000000000000000open","name":"open",` + nextYear + `} => ={"revision":1}
 			item.create {"id":"sci_000000000000000open","name":"other",` + nextYear + `} => already_exists id
-			message.send {"subject":"lead.new","id":"m1"} => {"repeated":null}`))
+			message.send {"subject":"lead.new","id":"m1"} => {"repeated":true,"created":[]}`))
 	})
 }
 

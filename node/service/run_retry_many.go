@@ -26,6 +26,7 @@ type retryMany struct {
 	runs  *runs
 	r     *request
 	in    api.RetryMany
+	room  command.RerunRoom
 	found api.RetriedMany // Repeated and Deleted are of the last look
 }
 
@@ -33,7 +34,7 @@ func (h *runs) retryMany(ctx context.Context, r *request, in api.RetryMany) (any
 	if err := checkRetryMany(in); err != nil {
 		return nil, err
 	}
-	m := &retryMany{runs: h, r: r, in: in}
+	m := &retryMany{runs: h, r: r, in: in, room: command.RerunRoom{}}
 	b := bulk{changer: h.changer, r: r, of: m, dryRun: in.DryRun, until: in.Seq}
 	matched, changed, err := b.carryOut(ctx)
 	if err != nil {
@@ -163,12 +164,24 @@ func (m *retryMany) commands(ctx context.Context, chunk []query.Selected) ([]com
 		}
 		if commands = append(commands, c); c.DoneIn != 0 && c.DoneIn == version { // the command refuses it
 			m.found.Done++
+		} else {
+			commands[len(commands)-1] = m.unlessQueueIsFull(c, &job)
 		}
 		if size += job.Size() + job.Progress().Bytes; size > retryBytes || time.Now().After(lastStart(ctx)) {
 			break
 		}
 	}
 	return commands, nil
+}
+
+// unlessQueueIsFull returns the rerun of a job, or its refusal.
+func (m *retryMany) unlessQueueIsFull(rerun command.Call, of *projection.Job) command.Command {
+	var full error
+	_ = m.runs.scheduler.Look(func(st *projection.State) { full = m.room.Reserve(st, of) }) // the command checks the room, too
+	if full != nil {
+		return command.Refused{By: rerun.By, Err: full}
+	}
+	return rerun
 }
 
 // indexOf returns a number that stands for a run in a request of many. A position would change from one attempt of the

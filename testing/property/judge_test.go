@@ -130,7 +130,13 @@ func checkDueIndex(s *projection.State, jobs []*projection.Job, taken map[string
 		}
 	}
 	order := func(a, b entry) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.id, b.id)) }
-	slices.SortFunc(want, order)
+	arrival := map[string]uint64{}
+	for _, job := range jobs {
+		arrival[job.ID] = job.Arrival
+	}
+	slices.SortFunc(want, func(a, b entry) int {
+		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(arrival[a.id], arrival[b.id]), order(a, b))
+	})
 	runs := len(want)
 	s.Triggers(func(t *projection.Trigger) bool {
 		switch {
@@ -211,6 +217,8 @@ func readBack(jobs []*projection.Job, log []eventlog.Message) error {
 			events, seqs = append(commit[fired:fired+1:fired+1], events...), append([]uint64{i.Fired}, seqs...)
 		}
 		was := projection.JobFromLog(events, seqs)
+		was.Arrival = i.Arrival // these follow from the other events of its commit
+		was.Request = i.Request
 		was.Repeated = i.Repeated                             // the event of another run sets it
 		if r := was.Live.Run; r != nil && i.Live.Run != nil { // these come from the events of its function
 			r.Version, r.Timeout = i.Live.Run.Version, i.Live.Run.Timeout

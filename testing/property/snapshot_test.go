@@ -120,6 +120,8 @@ func sameEntries(entries iter.Seq[*projection.Entry], jobs []*projection.Job) er
 	for _, job := range jobs {
 		e := projection.Entry{Job: *job, Due: job.Live.Due, Waits: job.Waiting() != nil, Pinned: job.Pinned()}
 		e.Live, e.Counts = nil, nil
+		e.Arrival = 0
+		e.Request = 0
 		want = append(want, e)
 	}
 	if !slices.Equal(got, want) {

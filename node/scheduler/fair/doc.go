@@ -7,7 +7,7 @@
 //	  flow   a limit, or a function without one     its gate: concurrency, rate, pause, snooze
 //	    line   a function's items, or its trigger runs
 //	      leaf   a group of the limit               the group's gate
-//	        runs   by priority, then by scheduled_for
+//	        runs   by priority, then by scheduled_for, then by arrival
 //
 // On each level the highest priority goes first, then the fewest running attempts, then the longest wait for a turn.
 //

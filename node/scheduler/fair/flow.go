@@ -18,6 +18,7 @@ type flow struct {
 	lines  map[lineKey]*line
 	// unsorted are the runs whose group is not read yet. The first one leaves first, so that a new run overtakes none of its group.
 	unsorted seatHeap[*run]
+	requests map[requestInLeaf]int // how many runs wait; empty unless ordersRequests
 	took     mean
 }
 
@@ -96,7 +97,7 @@ func (f *flow) place(d *projection.Due, group string) {
 	}
 	leaf := f.leaf(key, group)
 	d.Holder = leaf
-	leaf.runs.keep((*run)(d), true)
+	leaf.keepRun(d, true)
 	leaf.count(1, 0)
 	f.queue.noteBypass(leaf.line, d)
 }

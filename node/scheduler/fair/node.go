@@ -53,7 +53,7 @@ func (n *node) refresh() {
 		case len(n.kids) > 0:
 			n.priority = n.kids[0].priority
 		}
-		n.parent.kids.keep(n, len(n.runs)+len(n.kids) > 0 && !n.aside && (n.gate == nil || n.gate.open()))
+		n.parent.kids.keep(n, len(n.runs)+len(n.kids) > 0 && !n.aside && (n.gate == nil || n.gate.open()) && !n.yields())
 	}
 }
 
@@ -74,6 +74,9 @@ func (n *node) count(waiting, running int32) {
 	n.gate.count(waiting, running)
 	n.gate.flow.whole.count(waiting, running)
 	n.refresh()
+	if waiting != 0 && len(n.gate.flow.requests) > 0 {
+		n.gate.changed() // the other leaves may begin or cease to yield
+	}
 	if n.waiting == 0 && n.running == 0 {
 		n.gate.release(n)
 	}
@@ -81,7 +84,7 @@ func (n *node) count(waiting, running int32) {
 
 // Drop implements projection.Holder for a leaf.
 func (n *node) Drop(d *projection.Due) {
-	n.runs.keep((*run)(d), false)
+	n.keepRun(d, false)
 	d.Holder = nil
 	n.count(-1, 0)
 }

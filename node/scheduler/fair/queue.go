@@ -94,7 +94,7 @@ func (q *Queue) flowOf(target string) *flow { return q.flow(q.ownerOf(target)) }
 func (q *Queue) flow(id string) *flow {
 	f := q.flows[id]
 	if f == nil {
-		f = &flow{queue: q, id: id, limit: q.state.Limit(id), groups: map[string]*gate{}, lines: map[lineKey]*line{}}
+		f = &flow{queue: q, id: id, limit: q.state.Limit(id), groups: map[string]*gate{}, lines: map[lineKey]*line{}, requests: map[requestInLeaf]int{}}
 		if q.flows[id], f.whole.flow = f, f; f.limit != nil {
 			q.limits[id] = f
 		}
@@ -242,7 +242,7 @@ func (q *Queue) Remove(c Choice) {
 
 // Start takes a run out of the queue, counts it as running, and calls claim. If that opens no attempt, the count is taken back.
 func (q *Queue) Start(c Choice, claim func()) {
-	c.leaf.runs.keep((*run)(c.Due), false)
+	c.leaf.keepRun(c.Due, false)
 	c.Holder, q.running[c.ID] = nil, c.leaf
 	c.leaf.count(-1, 1)
 	claim()

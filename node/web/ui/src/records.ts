@@ -296,6 +296,7 @@ export interface Held {
   group?: string
   until?: string
   error?: string
+  behind?: string
 }
 
 export interface HistoryStatus {
@@ -390,7 +391,7 @@ export interface Item extends Meta {
   run?: string
   /** as of its run */
   waiting?: Wait
-  /** why it is due and does not start: `reason`, `limit`, `group`, `until` and `error`; see [limits](../limits.md#why-does-my-run-not-start) */
+  /** why it is due and does not start: `reason`, `limit`, `group`, `until`, `behind` and `error`; see [limits](../limits.md#why-does-my-run-not-start) */
   held?: Held
   started_date?: string
   finished_date?: string
@@ -617,7 +618,7 @@ export interface Rule extends Meta {
   again: string
   /** the least time between the starts of two items with the same key */
   at_most_every?: string
-  /** an item does not start while another one of its key has begun and not ended */
+  /** each key is a FIFO queue: an item starts when the earlier ones and their calls have ended */
   one_at_a_time?: boolean
   /** a run that has not begun this long after its time is canceled as `expired` */
   start_within?: string
@@ -711,7 +712,7 @@ export interface Run extends Meta {
   called?: Called
   /** `step`, `kind`, `since`, `until`, `signals`, `by`, `calls` and `calls_left` of the step in which it waits */
   waiting?: Wait
-  /** why it is due and does not start: `reason`, `limit`, `group`, `until` and `error`; see [limits](../limits.md#why-does-my-run-not-start) */
+  /** why it is due and does not start: `reason`, `limit`, `group`, `until`, `behind` and `error`; see [limits](../limits.md#why-does-my-run-not-start) */
   held?: Held
   /** the names of the signals that it has got and not taken */
   signals?: string[]

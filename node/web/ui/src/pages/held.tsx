@@ -11,7 +11,7 @@ export function Group({ name }: { name?: string }) {
   return name ? <>the group “<bdi>{visible(name)}</bdi>”</> : <>{name === undefined ? "its group" : "the group without a value"}</>
 }
 
-function Cause({ held: { reason, limit, group, until, error }, rule }: { held: Held; rule?: Ref }) {
+function Cause({ held: { reason, limit, group, until, error, behind }, rule }: { held: Held; rule?: Ref }) {
   const its = <>the limit <RefLink to={limit} /></>, end = until && <> until <When at={until} seconds /></>
   switch (reason) {
     case "concurrency": return <>{its} allows no more runs at once</>
@@ -20,7 +20,7 @@ function Cause({ held: { reason, limit, group, until, error }, rule }: { held: H
     case "group_rate": return <>{its} spreads the starts in <Group name={group} /> over time</>
     case "snoozed": return limit ? <>a run of {its} has asked to wait{end}</> : <>its function has asked to wait{end}</>
     case "paused": return limit ? <>{its} is paused{group !== undefined && <> for <Group name={group} /></>}{end}</> : <>the rule <RefLink to={rule} /> is paused</>
-    case "one_at_a_time": return <>the rule <RefLink to={rule} /> runs one item of a key at a time, and another one has not ended</>
+    case "one_at_a_time": return <>its key runs one at a time, and {behind ? <a href={(behind.startsWith("run_") ? "/runs/" : "/items/") + behind}>an earlier run</a> : "an earlier run"} or one of its calls has not ended</>
     case "restored": return <>Belfry is on hold after a restore</>
     case "preparing": return <>the executors install the packages of its function{error && `. The last try has failed: ${error}`}</>
     case "old_executor": return <>the <a href="/cluster">executors</a> of its pool are too old for its steps, files or packages</>

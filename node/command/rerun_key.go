@@ -1,0 +1,62 @@
+package command
+
+import (
+	"cmp"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// queuedRerunsMax bounds the reruns in the queue of one key. The rest of the queue is for messages, which a full queue drops.
+const queuedRerunsMax = api.RuleCancelsMax / 2
+
+// keyOfRerun returns the key that a rerun gets, which is free. With one_at_a_time, that key puts it at the end of the queue.
+func keyOfRerun(state *projection.State, rerun *eventlog.RunCreated) (string, error) {
+	key := projection.FamilyOf(cmp.Or(rerun.Key, rerun.FirstKey))
+	open := state.KeyedJobs(key)
+	if state.JoinsQueue(key, string(rerun.Rule)) {
+		return numbered(key, open), checkRoom(roomForReruns(open))
+	}
+
+	// Signals come by key. The first run may have failed before its steps.
+	takesSignals := rerun.Key != "" || state.UsesSteps(rerun.Function.ID+rerun.Automation.ID)
+	if !takesSignals || len(open) > 0 {
+		return "", nil
+	}
+	return key, nil
+}
+
+func roomForReruns(queue []projection.KeyedJob) int {
+	room := queuedRerunsMax
+	for _, job := range queue {
+		if job.Rerun {
+			room--
+		}
+	}
+	return min(room, api.RuleCancelsMax-len(queue))
+}
+
+func checkRoom(room int) error {
+	return must(room > 0, api.TooLarge, "",
+		"the queue of the run's key is full, with %d runs or %d reruns: retry it when some have ended", api.RuleCancelsMax, queuedRerunsMax)
+}
+
+// RerunRoom has the room that is left for a bulk rerun in the queue of each key. It ignores room that becomes free during the
+// request. Otherwise a later rerun would take that room, and overtake those that were refused.
+type RerunRoom map[string]int
+
+// Reserve takes the room for the rerun of a job, or returns an error if the queue of its key is full.
+func (r RerunRoom) Reserve(state *projection.State, of *projection.Job) error {
+	key := projection.FamilyOf(of.Live.Key)
+	room, known := r[key]
+	if !known {
+		if !state.JoinsQueue(key, string(of.Live.Rule)) {
+			return nil
+		}
+		room = roomForReruns(state.KeyedJobs(key))
+	}
+
+	r[key] = room - 1
+	return checkRoom(room)
+}

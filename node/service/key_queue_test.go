@@ -1,0 +1,84 @@
+package service
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/go-json-experiment/json"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
+)
+
+// createQueueRule creates a rule for the queue of the key k. Its name is its subject.
+func (c *testCluster) createQueueRule(name string) {
+	c.must("a", "rule.create", "", fmt.Sprintf(`{"name":%q,"subject":%[1]q,"key":"k","again":"add","one_at_a_time":true,"function":"hello"}`, name))
+}
+
+// enqueue sends messages in one request, and returns the ids of their items.
+func (c *testCluster) enqueue(subjects ...string) (items []string) {
+	c.t.Helper()
+	var sent api.SentMany
+	answer, err := c.ask("a", "message.send_many", "", `{"messages":[{"subject":"`+strings.Join(subjects, `"},{"subject":"`)+`"}]}`)
+	if err != nil || json.Unmarshal(answer, &sent) != nil {
+		c.t.Fatalf("send_many answers %s, %v", answer, err)
+	}
+
+	for _, result := range sent.Results {
+		items = append(items, result.Created[0].Item)
+	}
+	shortPause()
+	return items
+}
+
+func TestAKeyAddressesTheHeadOfItsQueue(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		c.createQueueRule("a")
+		queue := c.enqueue(slices.Repeat([]string{"a"}, 11)...)
+
+		for range 13 { // new items reuse the numbers
+			head := queue[0]
+			c.wantPart("b", "item.get", `{"key":"k"}`, `"id":"`+head)
+			c.wantPart("a", "run.signal", `{"key":"k","name":"approved"}`, eventlog.Suffix(head))
+			c.wantPart("a", "run.cancel", `{"key":"k"}`, eventlog.Suffix(head))
+			queue = append(queue[1:], c.enqueue("a")...)
+		}
+	})
+}
+
+func TestHeldNamesThePausedHeadOfAQueue(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		c.createQueueRule("a")
+		c.createQueueRule("b")
+		queue := c.enqueue("b", "a", "a")
+		c.must("a", "rule.pause", "", `{"id":"b"}`)
+
+		c.wantHeld("item", queue[0], "paused")
+		c.wantHeld("item", queue[1], "one_at_a_time")
+		c.wantPart("b", "item.get", `{"id":"`+queue[2]+`"}`, `"behind":"`+queue[0])
+	})
+}
+
+func TestABulkRerunQueuesInOrderAndLeavesRoomForMessages(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		c.createQueueRule("a")
+		failed := c.enqueue(slices.Repeat([]string{"a"}, 251)...)
+		for _, item := range failed {
+			c.finish(item, command.FinishAttempt{Ending: command.EndedFailed, Reported: command.Reported{Final: true}})
+			time.Sleep(time.Millisecond)
+		}
+
+		c.wantPart("a", "run.retry_many", `{"status":"Failed"}`, `"retried":250`)
+		c.wantRefusal("run.retry", `{"id":"`+eventlog.RunOfItem(failed[250])+`"}`, api.TooLarge, "", "is full")
+		last := c.enqueue("a")[0]
+
+		for _, item := range failed[:250] {
+			c.wantPart("a", "run.cancel", `{"key":"k"}`, `"retry_of":"`+eventlog.RunOfItem(item))
+		}
+		c.wantPart("a", "item.get", `{"key":"k"}`, `"id":"`+last)
+	})
+}

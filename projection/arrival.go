@@ -1,0 +1,49 @@
+package projection
+
+import (
+	"github.com/cespare/xxhash/v2"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
+
+// arrivalBits is the room in Job.Arrival for a job's position in its commit. A commit has a few thousand events at most.
+const arrivalBits = 16
+
+// arrivals numbers new jobs in the order of the log. Ids and times cannot do that: callers choose ids, and clocks go back.
+// It needs no row, because a fold and a checkpoint both begin with a whole commit.
+type arrivals struct {
+	last uint64
+	// message is the request of the last message. The items of a message follow it, and their events name no request.
+	message uint32
+}
+
+// stamp sets Arrival and Request of the job that an event creates.
+func (a *arrivals) stamp(job *Job, e *eventlog.Event, seq uint64) {
+	a.enter(seq)
+	a.last++
+
+	job.Arrival = a.last
+	job.Request = requestOf(e)
+	if job.Rule != "" {
+		job.Request = a.message
+	}
+}
+
+func (a *arrivals) noteMessage(e *eventlog.Event, seq uint64) {
+	a.enter(seq)
+	a.message = requestOf(e)
+}
+
+// enter forgets the earlier commits.
+func (a *arrivals) enter(seq uint64) {
+	if first := seq << arrivalBits; a.last < first {
+		*a = arrivals{last: first}
+	}
+}
+
+func requestOf(e *eventlog.Event) uint32 {
+	if e.CauseIndex < 0 || e.Cause == "" {
+		return 0
+	}
+	return uint32(xxhash.Sum64String(e.Cause)) | 1
+}

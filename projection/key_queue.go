@@ -1,0 +1,229 @@
+package projection
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+)
+
+// A family is a FIFO queue while one of its jobs comes from a rule with one_at_a_time. Only the head of a queue may begin.
+
+// keyQueues has what the leader needs to start the next job of a queue. Its maps are by family, unless they say otherwise.
+type keyQueues struct {
+	// blocked has the due jobs that Hold has taken back.
+	blocked map[string]*blockedJobs
+	// draining has the runs that have ended while their calls are open, each with the rule of the job that had the key.
+	draining map[string]map[string]string
+	// drains is the family of each of these runs.
+	drains map[string]string
+}
+
+type blockedJobs struct {
+	// turn saves Hold from reading the family for each job. Invariant: it equals State.turnOf.
+	turn string
+	byID map[string]*Due
+}
+
+// head returns the id of the job that has begun, or else of the first one to arrive. It is "" without open jobs.
+func (f family) head() string {
+	// A job that an earlier release has restated has no Arrival. Those releases keep the order in the due times.
+	byArrival := !slices.ContainsFunc(f.Open, func(job KeyedJob) bool { return job.Arrival == 0 })
+
+	// The item of a caller, or a successor, may be due next week. It takes its turn by that time.
+	var arrived, timed *KeyedJob
+	for n := range f.Open {
+		if job := &f.Open[n]; job.Rule != "" || job.Rerun {
+			arrived = firstOf(arrived, job, byArrival)
+		} else {
+			timed = firstOf(timed, job, false)
+		}
+	}
+
+	return cmp.Or(firstOf(arrived, timed, false), new(KeyedJob)).ID
+}
+
+// firstOf returns the job that stands before the other one. Each may be nil.
+func firstOf(a, b *KeyedJob, byArrival bool) *KeyedJob {
+	var inOrder bool
+	switch {
+	case a == nil || b == nil:
+		inOrder = a != nil
+	case a.Begun != b.Begun:
+		inOrder = a.Begun
+	case !byArrival && a.RunDateTime != b.RunDateTime:
+		inOrder = a.RunDateTime < b.RunDateTime
+	default:
+		inOrder = cmp.Or(cmp.Compare(a.Arrival, b.Arrival), cmp.Compare(a.ID, b.ID)) < 0
+	}
+
+	if inOrder {
+		return a
+	}
+	return b
+}
+
+func (s *State) isQueue(name string, f family) bool {
+	for _, rule := range s.queues.draining[name] {
+		if s.rules.oneAtATime[rule] {
+			return true
+		}
+	}
+	return slices.ContainsFunc(f.Open, func(job KeyedJob) bool { return s.rules.oneAtATime[job.Rule] })
+}
+
+// turnOf returns the id of the job for which all others of a family wait: the head, or before it a run whose calls have
+// outlasted it. It is "" unless the family is a queue.
+func (s *State) turnOf(name string) string {
+	f := s.families.peek(name)
+	switch runs := s.queues.draining[name]; {
+	case !s.isQueue(name, f):
+		return ""
+	case len(runs) > 0:
+		return slices.Min(slices.Collect(maps.Keys(runs)))
+	}
+	return f.head()
+}
+
+// JoinsQueue says whether a new job with a key and a rule would be in a queue. The rule may be "".
+func (s *State) JoinsQueue(key, rule string) bool {
+	return key != "" && (s.rules.oneAtATime[rule] || s.isQueue(key, s.families.get(key)))
+}
+
+// QueueHead returns the open job at the head of a key's queue. It is nil if the key is no queue, or has a number.
+func (s *State) QueueHead(key string) *Job {
+	f := s.families.get(key)
+	if !s.isQueue(key, f) {
+		return nil
+	}
+	return s.Job(f.head())
+}
+
+// mayQueue says that a job has a key and has not begun.
+func (job *Job) mayQueue() bool { return job.Key != "" && job.FirstClaimed == 0 }
+
+// QueuedBehind returns the id of the item or the run for which a job waits in the queue of its key; "" if there is none.
+func (s *State) QueuedBehind(job *Job) string {
+	if !job.mayQueue() || len(s.rules.oneAtATime) == 0 {
+		return ""
+	}
+
+	var turn string
+	name := FamilyOf(job.Key)
+	if blocked := s.queues.blocked[name]; blocked != nil {
+		turn = blocked.turn
+	} else {
+		turn = s.turnOf(name)
+	}
+
+	if turn == job.ID {
+		return ""
+	}
+	return turn
+}
+
+// WaitsForKey says that a job does not begin because of one_at_a_time: see QueuedBehind.
+func (s *State) WaitsForKey(job *Job) bool { return s.QueuedBehind(job) != "" }
+
+// holdBehindKey is the part of Hold for queues.
+func (s *State) holdBehindKey(d *Due) (held bool) {
+	if !d.mayQueue || len(s.rules.oneAtATime) == 0 { // it saves a read
+		return false
+	}
+
+	job := s.jobs.peek(d.ID)
+	turn := s.QueuedBehind(job)
+	if turn == "" {
+		return false
+	}
+
+	name := FamilyOf(job.Key)
+	if s.queues.blocked[name] == nil {
+		s.queues.blocked[name] = &blockedJobs{turn: turn, byID: map[string]*Due{}}
+	}
+	s.queues.blocked[name].byID[d.ID] = d
+	return true
+}
+
+// keepQueue follows each event of a job, after keepKey and openRuns.keep.
+func (s *State) keepQueue(job *Job) {
+	if job.Status.Final() && job.HasSteps() {
+		s.keepDraining(job.RunID())
+	}
+	if job.Caller != "" {
+		s.keepDraining(job.Caller)
+	}
+
+	if job.Key == "" {
+		return
+	}
+
+	name := FamilyOf(job.Key)
+	if blocked := s.queues.blocked[name]; blocked != nil {
+		delete(blocked.byID, job.ID) // the entry is stale
+	}
+	s.advanceQueue(name)
+}
+
+// advanceQueue returns the blocked jobs of a family that may begin now to the due index.
+func (s *State) advanceQueue(name string) {
+	blocked := s.queues.blocked[name]
+	if blocked == nil {
+		return
+	}
+
+	blocked.turn = s.turnOf(name)
+	if blocked.turn == "" {
+		for _, d := range blocked.byID {
+			s.PutBack(d)
+		}
+		clear(blocked.byID)
+	}
+
+	if head := blocked.byID[blocked.turn]; head != nil {
+		s.PutBack(head)
+		delete(blocked.byID, head.ID)
+	}
+
+	if len(blocked.byID) == 0 {
+		delete(s.queues.blocked, name)
+	}
+}
+
+// keepDraining notes whether a run has ended while its calls are open. These block the key of the topmost caller.
+func (s *State) keepDraining(run string) {
+	q := &s.queues
+	name, noted := q.drains[run]
+
+	switch hasCalls := len(s.open.byOwner[run]) > 0; {
+	case noted && !hasCalls:
+		delete(q.drains, run)
+		delete(q.draining[name], run)
+		if len(q.draining[name]) == 0 {
+			delete(q.draining, name)
+		}
+		s.advanceQueue(name)
+
+	case !noted && hasCalls && hasEnded(s.Run(run)):
+		top := s.topCaller(run)
+		if top == nil || top.Key == "" {
+			return
+		}
+
+		name = FamilyOf(top.Key)
+		if q.draining[name] == nil {
+			q.draining[name] = map[string]string{}
+		}
+		q.draining[name][run] = string(top.Live.Rule)
+		q.drains[run] = name
+		s.advanceQueue(name)
+	}
+}
+
+// topCaller follows the callers of a run to the one without a caller. It returns nil if one of them was pruned.
+func (s *State) topCaller(run string) *Job {
+	job := s.Run(run)
+	for job != nil && job.Caller != "" {
+		job = s.Run(job.Caller)
+	}
+	return job
+}
