@@ -30,7 +30,8 @@ func functionVerbs() verb {
 		noteWarnings(s, f.Note)
 		noteTemplate(s, f)
 	}
-	g := records(n, functionVersions(n.argument, n.example("versions")), runFunction(n.argument, n.example("run")), rehearseVerb(), functionTemplates(n.example("templates")))
+	g := records(n, functionVersions(n.argument, n.example("versions")), runFunction(n.argument, n.example("run")), rehearseVerb(), functionTemplates(n.example("templates")),
+		pauseOrResume(n, "resume", "end the snooze of a function without a limit, so that its other runs start"))
 	g.verbs[0] = createFunction(n)
 	return g
 }

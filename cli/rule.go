@@ -20,8 +20,8 @@ func ruleVerbs() verb {
 	remove.usage += ", and cancel its items that have not begun"
 	return group("rule", n.kind.About,
 		n.create(needsTarget("rule")), getRule(n), n.list([]cli.Flag{nameFilter()}, byName), n.count([]cli.Flag{nameFilter()}, byName), n.update(), remove,
-		pauseRule(n, "pause", "stop the rule: it makes no items, and its items wait until it is resumed"),
-		pauseRule(n, "resume", "continue the rule; its items that became due meanwhile start now"),
+		pauseOrResume(n, "pause", "stop the rule: it makes no items, and its items wait until it is resumed"),
+		pauseOrResume(n, "resume", "continue the rule; its items that became due meanwhile start now"),
 		testRule(n), ruleMessages(n),
 	)
 }
@@ -162,8 +162,8 @@ func getRule(n entity[api.Rule]) verb {
 	return v
 }
 
-// pauseRule is the command that pauses, or resumes, a rule.
-func pauseRule(n entity[api.Rule], name, usage string) verb {
+// pauseOrResume is the command that pauses, or resumes, a rule.
+func pauseOrResume[R any](n entity[R], name, usage string) verb {
 	v := verb{name: name, usage: usage, argument: n.argument, example: n.example(name), flags: []cli.Flag{textFlag("reason", "`TEXT` for the history"), ifRevision()}}
 	return n.recordVerb(v, func(ctx context.Context, s *session) (any, error) {
 		id, err := s.conn.id(ctx, n.name, s.line.arg())

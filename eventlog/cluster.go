@@ -23,6 +23,8 @@ type ClusterResumed struct {
 	// Runs counts the items and runs that are overdue, and Triggers the triggers with overdue occurrences.
 	Runs     int `json:"overdue_runs,omitzero"`
 	Triggers int `json:"overdue_triggers,omitzero"`
+	// HoldSince is the time of the restore. A skip leaves out the work that has arrived during that hold. It is 0 before LevelRuns.
+	HoldSince Time `json:"hold_since,omitzero"`
 }
 
 // Overdue says what happens to the work that is due at the time of a ClusterResumed.

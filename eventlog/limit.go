@@ -76,7 +76,13 @@ type Snoozed struct {
 	// Holds is the id of the limit or the function whose other runs wait, too. With Group, only that group waits.
 	Holds string  `json:"holds,omitzero"`
 	Group *string `json:"group,omitzero"`
+	// HoldsRevision is the revision of Holds. It is 0 before LevelRuns. Such a snooze ends with any update of its function,
+	// and outlasts the grouping of its limit.
+	HoldsRevision uint64 `json:"holds_revision,omitzero"`
 }
+
+// FieldResumed is the only field of the Updated that ends the snooze of a function. Its value is an object with a reason.
+const FieldResumed = "resumed"
 
 // ReasonExpired is the reason of the cancel of a run that has not begun within its start_within.
 const ReasonExpired = "expired"

@@ -15,10 +15,12 @@ type RunCreated struct {
 	RunningUser  string         `json:"running_user"`
 	Retry        *Retry         `json:"retry,omitzero"`    // absent: the function's
 	RetryOf      string         `json:"retry_of,omitzero"` // the run that this one repeats
-	// FirstScheduledFor is when RetryOf was due. If that repeats a run, too, it is when the first one was.
+	// FirstScheduledFor is when the work was first due. The run inherits it from RetryOf or from its caller, with TimeZone
+	// and Priority.
 	FirstScheduledFor Time     `json:"first_scheduled_for,omitzero"`
-	TimeZone          string   `json:"time_zone,omitzero"`     // of the trigger of RetryOf
-	FirstTrigger      string   `json:"first_trigger,omitzero"` // likewise its id, since RetryOf may end with history
+	TimeZone          string   `json:"time_zone,omitzero"`
+	Priority          int      `json:"priority,omitzero"`
+	FirstTrigger      string   `json:"first_trigger,omitzero"` // the trigger of RetryOf, since that run may end with history
 	Try               bool     `json:"try,omitzero"`           // somebody tried the function while writing it
 	Key               string   `json:"key,omitzero"`           // as of an item
 	Count             int      `json:"count,omitzero"`         // that of RetryOf

@@ -133,6 +133,13 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, coldStartSamples(head)...)
 	payloads = append(payloads, payloadOf{eventlog.EntityFunction, &eventlog.FunctionCreated{Name: "fetch", FunctionSpec: eventlog.FunctionSpec{Code: "c", Version: 1, Slots: 200}}})
 	payloads = append(payloads, handBackSamples(head)...)
+	payloads = append(payloads,
+		payloadOf{eventlog.EntityRun, &eventlog.RunCreated{Run: "run_10", Name: "urgent", Priority: 7}},
+		payloadOf{eventlog.EntityRun, &eventlog.Suspended{PlainKey: true}},
+		payloadOf{eventlog.EntityItem, &eventlog.Suspended{PlainKey: true}},
+		payloadOf{eventlog.EntityRun, &eventlog.Snoozed{Until: later, Holds: "lim_01", HoldsRevision: 2}},
+		payloadOf{eventlog.EntityItem, &eventlog.Snoozed{Until: later, Holds: "lim_01", HoldsRevision: 2}},
+		payloadOf{eventlog.EntityCluster, &eventlog.ClusterResumed{Overdue: eventlog.OverdueSkip, HoldSince: noon}})
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

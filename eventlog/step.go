@@ -109,6 +109,9 @@ type Suspended struct {
 	Ended
 	Wait  Wait   `json:"waiting"`
 	Calls *Calls `json:"calls,omitzero"` // of StepCall and StepCallEach
+	// PlainKey says that the expressions of an automation's run see run.key as Python does. In a run that began under an
+	// earlier release, the key keeps its number.
+	PlainKey bool `json:"plain_key,omitzero"`
 }
 
 // Calls are the runs that a step starts. Each is created by a RunCreated that follows, in their order.

@@ -50,7 +50,7 @@ func (c *Cluster) evolve(e *eventlog.Event, at At) {
 	case *eventlog.ClusterResumed:
 		c.Hold = Hold{}
 		if d.Overdue == eventlog.OverdueSkip {
-			c.Cutoff = Cutoff{Time: e.Time, Seq: at.Seq}
+			c.Cutoff = Cutoff{Time: e.Time, Seq: at.Seq, HoldSince: d.HoldSince}
 		}
 	case *eventlog.ClusterBackedUp:
 		c.LastBackup = e.Time

@@ -34,6 +34,8 @@ type Due struct {
 	rule      string  // which may hold it
 	expiry    *expiry // nil for most
 	place     int     // in the heap, plus one; 0 when not in it
+
+	arrivedInHold eventlog.Time // see LiveJob.ArrivedInHold
 }
 
 // Holder keeps entries that TakeDue has returned. Evolve tells it when one becomes stale, so that its counts are exact.
@@ -45,6 +47,7 @@ func dueOf(job *Job) *Due {
 		StartsCalls: job.HasCallsToStart(), NeedsSteps: job.HasSteps() || job.Progress().Steps > 0, OfTrigger: job.Kind == KindTrigger,
 		skippable: job.skippable(), rule: job.holdingRule(), expiry: expiryOf(job.ID, job.Expires()),
 		Request: job.Request, mayQueue: job.mayQueue(), arrival: job.Arrival,
+		arrivedInHold: job.Live.ArrivedInHold,
 	}
 }
 
@@ -74,7 +77,7 @@ func (d *Due) row() indexRow {
 	if d.expiry != nil {
 		expires = d.expiry.at
 	}
-	for _, n := range [...]int64{int64(d.Priority), int64(d.At - d.For), int64(expires), int64(d.Request)} {
+	for _, n := range [...]int64{int64(d.Priority), int64(d.At - d.For), int64(expires), int64(d.Request), int64(d.arrivedInHold)} {
 		head = binary.AppendVarint(head, n)
 	}
 	return indexRow{d.key(), string(head) + d.Target + "/" + d.rule}
@@ -94,6 +97,7 @@ func parseDue(key, value []byte) *Due {
 	d.Request = uint32(number())
 	d.mayQueue = bit(flags, 4)
 	d.arrival = binary.BigEndian.Uint64(key[arrivalAt:])
+	d.arrivedInHold = eventlog.Time(number())
 	d.Target, d.rule, _ = strings.Cut(unique.Make(string(rest)).Value(), "/") // a backlog shares these texts
 	return d
 }

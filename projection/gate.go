@@ -43,6 +43,8 @@ type gateRow struct {
 	Step         int64         `json:"step" cbor:"5,keyasint,omitempty"`    // of the Bound at that claim
 	Snoozed      eventlog.Time `json:"snoozed" cbor:"3,keyasint,omitempty"`
 	SnoozedUntil eventlog.Time `json:"snoozed_until" cbor:"4,keyasint,omitempty"`
+	// SnoozedRevision is the HoldsRevision of the last snooze.
+	SnoozedRevision uint64 `json:"snoozed_revision" cbor:"50,keyasint,omitempty"`
 }
 
 func gateKey(owner string, group *string) string {
@@ -70,23 +72,8 @@ func (s *State) keepGates(e *eventlog.Event) {
 		}
 	case *eventlog.Snoozed:
 		if d.Holds != "" {
-			s.snooze(gateKey(d.Holds, d.Group), e.Time, d.Until)
+			s.snooze(d, e.Time)
 		}
-	}
-}
-
-// snooze holds a gate until a time, unless an earlier snooze holds it longer.
-func (s *State) snooze(key string, now, until eventlog.Time) {
-	if row := s.gates.get(key); until > row.SnoozedUntil || row.Snoozed > now+ClockJump {
-		row.Snoozed, row.SnoozedUntil = now, until
-		s.gates.put(key, row)
-	}
-}
-
-func (s *State) endSnooze(key string) {
-	if row := s.gates.get(key); row.Snoozed != 0 {
-		row.Snoozed, row.SnoozedUntil = 0, 0
-		s.gates.put(key, row)
 	}
 }
 
@@ -101,10 +88,8 @@ type Gate struct {
 // Gate reads the gate of a function, of a limit, or with a group that of this group.
 func (s *State) Gate(owner string, group *string, now eventlog.Time) (g Gate) {
 	row := s.gates.peek(gateKey(owner, group))
-	if row.SnoozedUntil > now && row.Snoozed <= now+ClockJump {
-		g.Snoozed = row.SnoozedUntil
-	}
 	l := s.Limit(owner)
+	g.Snoozed = row.snoozedUntil(l, group, now)
 	if l == nil {
 		return g
 	}

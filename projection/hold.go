@@ -20,11 +20,35 @@ func (c *Cluster) Held() bool { return c.Hold != Hold{} }
 type Cutoff struct {
 	Time eventlog.Time `json:"time" cbor:"1,keyasint"`
 	Seq  uint64        `json:"seq" cbor:"2,keyasint"` // Invariant: the resume is the last event of its commit
+	// HoldSince names the hold that the resume has ended: see LiveJob.ArrivedInHold.
+	HoldSince eventlog.Time `json:"hold_since" cbor:"50,keyasint,omitempty"`
 }
 
 // SkipsJob says that a job, which may be nil, must be canceled instead of claimed.
 func (c Cutoff) SkipsJob(job *Job) bool {
-	return job != nil && job.Seq <= c.Seq && job.Status == Queued && job.Live.Due <= c.Time && job.skippable()
+	return job != nil && job.Seq <= c.Seq && job.Status == Queued && c.covers(dueOf(job))
+}
+
+// covers says that a queued job is overdue, and may have run before the restore.
+func (c Cutoff) covers(d *Due) bool {
+	isNew := d.arrivedInHold != 0 && d.arrivedInHold == c.HoldSince
+	return d.At <= c.Time && d.skippable && !isNew
+}
+
+// noteArrival follows an event of a job. It marks work that the backup of a restore cannot contain.
+func (s *State) noteArrival(job *Job, e *eventlog.Event) {
+	if !s.cluster.Held() {
+		return
+	}
+
+	switch d := e.Data.(type) {
+	case *eventlog.ItemCreated, *eventlog.RunCreated, *eventlog.TriggerFired:
+		job.Live.ArrivedInHold = s.cluster.Hold.Since
+	case *eventlog.Updated:
+		if d.Has("count") { // the item stands for a new message, too
+			job.Live.ArrivedInHold = s.cluster.Hold.Since
+		}
+	}
 }
 
 // SkipsTrigger says that a trigger, which may be nil, has occurrences to skip.
@@ -39,16 +63,16 @@ func (t *Trigger) overdue(at eventlog.Time) bool {
 }
 
 // skippable says that a queued job counts as overdue after its time. A run that waits in a step never does, nor does one
-// that has just ended a step and has had no failure or loss since.
+// that has just ended a step.
 func (job *Job) skippable() bool {
-	r := job.Live.Run
-	return job.Waiting() == nil && (r == nil || !job.HasSteps() || r.Failures+r.Losses > 0)
+	return job.WaitsForRetry() || job.Waiting() == nil && !job.HasSteps()
 }
 
 // CountOverdue counts the jobs and the triggers that a resume at this time would skip.
 func (s *State) CountOverdue(at eventlog.Time) (jobs, triggers int) {
+	cutoff := Cutoff{Time: at, HoldSince: s.cluster.Hold.Since}
 	for _, d := range s.due.byID {
-		if d.At <= at && d.skippable {
+		if cutoff.covers(d) {
 			jobs++
 		}
 	}
@@ -56,7 +80,7 @@ func (s *State) CountOverdue(at eventlog.Time) (jobs, triggers int) {
 		if d.At > at {
 			break
 		}
-		if missing && d.skippable {
+		if missing && cutoff.covers(d) {
 			jobs++
 		}
 	}

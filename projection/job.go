@@ -117,9 +117,9 @@ type LiveJob struct {
 	// Due is when the next attempt may begin.
 	Due eventlog.Time `json:"due"`
 	Run *Execution    `json:"run,omitempty"` // nil before the first claim
-	// TimeZone is that of the trigger whose run this is, or repeats; "" is UTC.
+	// TimeZone is that of the trigger whose work this is; "" is UTC.
 	TimeZone string `json:"time_zone,omitempty"`
-	// FirstDue is when the first run was due that this one repeats, or the time from which a calendar has moved it; else 0.
+	// FirstDue is when the work of a rerun or a call was first due, or the time from which a calendar has moved it; else 0.
 	FirstDue eventlog.Time `json:"first_due,omitempty"`
 	// FirstTrigger is the trigger whose run this one repeats. Runs of earlier releases lack it.
 	FirstTrigger string `json:"first_trigger,omitempty"`
@@ -135,6 +135,8 @@ type LiveJob struct {
 	Stopping string `json:"stopping" cbor:"stopping,omitempty"`
 	// CancelReason is why it was canceled.
 	CancelReason string `json:"cancel_reason" cbor:"cancel_reason,omitempty"`
+	// ArrivedInHold is the Hold.Since of the last hold during which the job was created or counted a message; else 0.
+	ArrivedInHold eventlog.Time `json:"arrived_in_hold" cbor:"arrived_in_hold,omitempty"`
 }
 
 // Execution is a job's run, with its attempts.
@@ -339,6 +341,7 @@ func (job *Job) called(e *eventlog.Event, d *eventlog.RunCreated) {
 	l.Name, l.Data, l.CreatedBy, l.RunningUser = d.Name, d.Data, e.Actor, eventlog.UserID(d.RunningUser)
 	l.Due, l.Retry, l.TimeZone, l.FirstDue = d.ScheduledFor, d.Retry, d.TimeZone, d.FirstScheduledFor
 	l.FirstTrigger = d.FirstTrigger
+	l.Priority = d.Priority
 	job.Key, l.Key, l.Rule, l.Count, l.LedBy = d.Key, cmp.Or(d.Key, d.FirstKey), d.Rule, d.Count, d.LedBy
 	job.RetryOf, job.Try, job.Runner, job.NamedByKey = d.RetryOf, d.Try, l.Runner(), namedByKey(d.Name, l.Key)
 	if l.CalledBy, l.Timeout = d.CalledBy, d.Timeout; d.CalledBy != nil {

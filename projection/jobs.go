@@ -46,6 +46,7 @@ func (s *State) evolveJob(e *eventlog.Event, seq uint64) {
 	s.keepSteps(job, e)
 	s.keepScheduled(e)
 	s.keepGates(e)
+	s.noteArrival(job, e)
 	s.countFailure(job)
 	s.tellCaller(job, e)
 	s.keepJob(job)

@@ -17,6 +17,8 @@ type Limit struct {
 	// Paused and PausedGroups may have pauses that have ended.
 	Paused       Pause            `json:"paused" cbor:"paused"`
 	PausedGroups map[string]Pause `json:"paused_groups" cbor:"paused_groups,omitempty"`
+	// GroupingRevision is that of the creation, or of the last change of GroupBy.
+	GroupingRevision uint64 `json:"grouping_revision" cbor:"grouping_revision,omitempty"`
 }
 
 // Pause is the pause of a limit or of a group. The zero Pause has ended.
@@ -71,8 +73,12 @@ func (l *Limit) apply(e *eventlog.Event) {
 	switch d := e.Data.(type) {
 	case *eventlog.LimitCreated:
 		l.Name, l.LimitSpec = d.Name, d.Spec
+		l.GroupingRevision = e.Revision
 	case *eventlog.Updated:
 		_ = d.Apply(l) // a field that cannot be read stays as it was: a fold never refuses
+		if d.Has("group_by") {
+			l.GroupingRevision = e.Revision
+		}
 	case *eventlog.LimitPaused:
 		p := Pause{Since: e.Time, Until: d.Until, Reason: d.Reason}
 		if p.Until == 0 {
@@ -123,13 +129,11 @@ func (s *State) listLimits() {
 // evolveLimit follows an event of a limit, which is folded already.
 func (s *State) evolveLimit(e *eventlog.Event) {
 	s.listLimits()
-	if d, ok := e.Data.(*eventlog.LimitResumed); ok {
-		s.endSnooze(gateKey(e.Subject, d.Group))
-	}
+	s.endSnoozeBy(e)
 	if l := s.Limit(e.Subject); l != nil {
 		for _, f := range l.Functions { // a function's snooze passes to its new limit: the server still says "not now"
 			if until := s.Gate(f.ID, nil, e.Time).Snoozed; until != 0 {
-				s.snooze(l.ID, e.Time, until)
+				s.snooze(&eventlog.Snoozed{Holds: l.ID, Until: until}, e.Time)
 			}
 			s.endSnooze(f.ID)
 		}

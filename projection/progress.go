@@ -29,6 +29,8 @@ type Progress struct {
 	Signals []Signal `json:"signals" cbor:"8,keyasint,omitempty"`
 	// Partial is that of the run's eventlog.Journal.
 	Partial *eventlog.Partial `json:"partial" cbor:"10,keyasint,omitempty"`
+	// PlainKey is that of the last eventlog.Suspended.
+	PlainKey bool `json:"plain_key" cbor:"50,keyasint,omitempty"`
 }
 
 // Signal is a signal as code gets it.
@@ -82,6 +84,7 @@ func (job *Job) suspended(e *eventlog.Event, d *eventlog.Suspended) {
 	job.ended(ended, nil)
 	l := job.progress()
 	l.Version, l.Wait, l.Since = d.FunctionVersion, new(d.Wait), e.Time
+	l.PlainKey = d.PlainKey
 	job.Status, job.Live.Due = Queued, cmp.Or(d.Wait.Until, Never)
 	if d.Calls != nil {
 		l.Calls = newCalls(d.Calls)

@@ -67,6 +67,7 @@ func (s *State) reads(e *eventlog.Event, need func(statedTable, string)) {
 		s.readsOfHandBack(s.Job(e.Subject), d, need)
 	case *eventlog.Snoozed:
 		need(s.gates, gateKey(d.Holds, d.Group))
+		need(s.tableOf(eventlog.EntityLimit), d.Holds)
 	case *eventlog.MessageSent:
 		for _, effect := range d.Effects {
 			if need(s.tallies, effect.Rule); effect.Did == eventlog.DidRemember {

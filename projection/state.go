@@ -154,8 +154,8 @@ func (s *State) Evolve(e *eventlog.Event, at At) {
 		if e.Entity == eventlog.EntityRule {
 			s.evolveRule(e, held)
 		}
-		if e.Entity == eventlog.EntityFunction { // nothing else could end the snooze of a function without a limit
-			s.endSnooze(e.Subject)
+		if e.Entity == eventlog.EntityFunction {
+			s.endSnoozeBy(e)
 		}
 		if e.Entity == eventlog.EntityLimit {
 			s.evolveLimit(e)

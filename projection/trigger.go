@@ -169,6 +169,7 @@ func (s *State) evolveTrigger(e *eventlog.Event, seq uint64) {
 	if d, fired := e.Data.(*eventlog.TriggerFired); fired {
 		job := new(Job)
 		job.fired(e, d, seq)
+		s.noteArrival(job, e)
 		s.addJob(job)
 		s.keepJob(job)
 	}

@@ -33,6 +33,11 @@ func holdControls() []control {
 		{"B2", "an occurrence that fires during a hold", func(g *validLog) { restoreBefore(g, g.find("trigger.fired", 4)) }},
 		{"B2", "a result from before the restore", func(g *validLog) { restoreBefore(g, g.find("run.completed", 4)) }},
 		{"B2", "a claim of what a resume has skipped", func(g *validLog) { g.addHold(); g.addResume("skip"); g.runHeldItem() }},
+		{"B2", "a claim of old work after a skip that leaves out new work", func(g *validLog) {
+			g.addHold()
+			g.add("A", "cluster.resumed", "two", 23, fields{"overdue": "skip", "hold_since": iso(21)})
+			g.runHeldItem()
+		}},
 		{"B2", "a resume without a restore", func(g *validLog) { g.addResume("run") }},
 		{"B2", "an occurrence that is skipped for a restore that never was", func(g *validLog) {
 			g.moveAfter(g.add("B", "trigger.skipped", "sts_1", 8, fields{"from": iso(8), "to": iso(8), "count": 1, "reason": "restored", "next_run": iso(9)}), g.find("run.completed", 4))

@@ -85,6 +85,14 @@ func limitControls() (all []control) {
 			g.now = 33
 			g.moveAfter(g.put("change", "limit.updated", "lim_1", fields{"functions": []any{functionRef}}), g.named["sci_a2 failed"])
 		}},
+		{"Q4", "a claim during the snooze of a function that was updated", func(g *ruleLog) {
+			snoozed := g.named["sci_a2 failed"]
+			snoozed.kind = "item.snoozed"
+			snoozed.data = snoozed.data.with(fields{"holds": functionRef["id"], "holds_revision": 1, "until": iso(100), "group": nil})
+			g.put("gone", "item.canceled", "sci_a2", fields{}).envelope["actor"] = "admin"
+			g.now = 33
+			g.moveAfter(g.put("change", "function.updated", functionRef["id"].(string), fields{"description": "d"}), snoozed)
+		}},
 		{"C3", "a claim before the end of the run's own snooze", func(g *ruleLog) {
 			g.named["sci_c1 snoozed"].data["holds"], g.named["again"].at = "", 39.999
 		}},

@@ -89,7 +89,7 @@
 //	K1  No two open items or runs have the same key, and a key never changes.
 //	M1  The events after a message are those that its effects name, with their key, time and
 //	    count. No other event is the work of a rule. Only the commit of a hand-back may also merge two
-//	    items of a key, with the sum of their counts.
+//	    items of a key, with the sum of their counts. A stopped run may pass its count on as it is canceled.
 //	M2  The current revision of the rule allows each effect: by its subjects, its status, again
 //	    and a cancel that came early. That holds as long as the rule says, and never after an item
 //	    that has run. A new item has the rule's name, target, user and delay.
@@ -153,7 +153,7 @@
 //	B1  Restored, then Lines: what had ended before a backup is not claimed, fired or run
 //	    again after it was restored.
 //	B2  From a restore to its resume nothing is claimed or completed, no occurrence fires, and only a caller's change
-//	    skips one. After "skip", no item or run without steps is claimed that was overdue then.
+//	    skips one. After "skip", no item or run without steps is claimed that was overdue then, unless it arrived during the hold.
 //
 // # Parts
 //

@@ -21,9 +21,12 @@ type effects struct {
 	rules    *rules
 	handBack handBack
 
+	stopped *Job // that a rule had stopped, if the last event of a job has canceled it
+
 	// Of the current message:
 	promised []promise // in the order of their events
 	replaced []*Job    // items that waited, and that the next new item replaces
+	begun    []*Job    // likewise, jobs that had begun
 	created  []*Job
 	canceled []promise // the effects of cancel_on that are carried out
 }
@@ -83,6 +86,7 @@ func (f *effects) judgeMessage() {
 		}
 	}
 	f.promised, f.replaced, f.created, f.canceled = nil, nil, nil, nil
+	f.begun = nil
 }
 
 // before is what the judge knew of a job before an event.
@@ -94,6 +98,12 @@ type before struct {
 // judge judges an event that jobs and keys have applied. p is its effect, or nil. It returns the rules that led to the event.
 func (f *effects) judge(l *Job, was before, e *Event, p *promise) (ledBy []string) {
 	d := &e.Data
+	stopped := f.stopped
+	f.stopped = nil
+	if l.stopping && e.verb == "canceled" {
+		f.stopped = l
+	}
+
 	switch {
 	case p != nil:
 		ledBy = joined(p.of.ledBy, p.rule.self)
@@ -104,12 +114,15 @@ func (f *effects) judge(l *Job, was before, e *Event, p *promise) (ledBy []strin
 		ledBy = l.from().ledBy // rules see the item as it was before
 		f.judgeMerge(l, e)
 		return ledBy
+	case e.verb == "updated" && takesCountOf(l, stopped, e):
+		l.ensureOrigin().count = d.Count
 	case d.Rule != "" && d.Rule != f.jobs.get(d.RetryOf).from().firstRule() || e.verb == "updated" && d.Count != 0 || e.verb == "cancel_requested" || f.isCancelOfRule(l, was, e):
 		f.findings.fail("M1", e.place(), "%s of %s at %d is the work of a rule, and no message before it has that effect", e.Type, l.ID, e.Seq)
 		return d.LedBy
 	case e.verb == "created":
 		if d.Rule != "" {
 			l.ensureOrigin().repeatsRule = d.Rule
+			l.origin.count = d.Count
 		}
 		if inherited := f.jobs.get(d.parent()).from().ledBy; inherited != nil {
 			l.ensureOrigin().ledBy = inherited
@@ -128,6 +141,14 @@ func (f *effects) judge(l *Job, was before, e *Event, p *promise) (ledBy []strin
 		}
 	}
 	return joined(ledBy, now.ledBy)
+}
+
+// takesCountOf says that an update adds the messages of a stopped job, which may be nil, to an item of its key that waits.
+func takesCountOf(l, stopped *Job, e *Event) bool {
+	if stopped == nil || stopped.ends != e.Seq || !l.waits() || familyOf(l.Key()) != familyOf(stopped.Key()) {
+		return false
+	}
+	return e.Data.Count == l.from().count+stopped.from().count
 }
 
 // judgeOneAtATime judges Q6 of the first claim of a rule's item.
@@ -165,6 +186,8 @@ func (f *effects) judgePromised(l *Job, was before, e *Event, p *promise, ledBy 
 	case didReplace:
 		if was.waits && p.rule.atMostEvery > 0 { // a limit drops nothing
 			f.replaced = append(f.replaced, l)
+		} else if p.rule.atMostEvery > 0 {
+			f.begun = append(f.begun, l)
 		}
 		return
 	case didKeep:
@@ -178,6 +201,13 @@ func (f *effects) judgePromised(l *Job, was before, e *Event, p *promise, ledBy 
 		for _, old := range f.replaced {
 			o.count, o.ledBy = o.count+max(old.origin.count, 1), joined(o.ledBy, old.origin.ledBy)
 		}
+		for _, old := range f.begun { // it counts only if it waited for a retry, and never under an earlier release
+			if count := o.count + max(old.origin.count, 1); count <= e.Data.Count {
+				o.count = count
+				o.ledBy = joined(o.ledBy, old.origin.ledBy)
+			}
+		}
+		f.begun = nil
 		if p.rule.again == againKeep || p.rule.again == againReplace {
 			o.spacing = p.rule.atMostEvery
 		}

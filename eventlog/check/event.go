@@ -64,6 +64,7 @@ type Facts struct {
 	Try               bool      `json:"try"`
 	RetryOf           string    `json:"retry_of"`
 	FirstScheduledFor time.Time `json:"first_scheduled_for"`
+	Priority          *int      `json:"priority"`
 
 	Name          *string         `json:"name"`
 	Function      *Reference      `json:"function"`
@@ -133,6 +134,7 @@ type Facts struct {
 	Partitions []int           `json:"partitions"`
 	Stream     string          `json:"stream"`
 	Overdue    string          `json:"overdue"`
+	HoldSince  time.Time       `json:"hold_since"`
 	Process    string          `json:"process"`
 	Version    json.RawMessage `json:"version"` // of a function a number, of a node a name
 	Code       Given           `json:"code"`

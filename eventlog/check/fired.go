@@ -9,7 +9,7 @@ func (s *schedules) fired(t *Trigger, e *Event) {
 	r := &Run{
 		Job: Job{
 			Kind: "run", ID: d.Run, Due: due, Status: queued,
-			partition: e.Partition, born: e.Seq, target: d.target(), run: d.Run, runner: runner(e), first: d.MovedFrom,
+			partition: e.Partition, born: e.Seq, target: d.target(), run: d.Run, runner: runner(e), first: d.MovedFrom, priority: d.priorityOr(0),
 		},
 		Trigger: t.ID, life: t, ScheduledFor: at, Manual: d.Manual,
 	}

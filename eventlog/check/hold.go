@@ -9,20 +9,28 @@ type hold struct {
 	// skipSeq and skipTime are those of the last resume that skips what is overdue.
 	skipSeq  uint64
 	skipTime time.Time
+	// arrived has the ids of the work that is new since the last restore. spared has those that the last skip leaves out.
+	arrived, spared map[string]bool
 }
 
 // judge judges an event before it is applied. l is its item or run, or nil before the creation.
 func (h *hold) judge(e *Event, l *Job) {
 	own := e.Actor == system
+	h.noteArrival(e)
 	switch {
 	case e.Type == "belfry.cluster.restored":
 		h.since = e.Seq
+		h.arrived = map[string]bool{}
 	case e.Type == "belfry.cluster.resumed":
 		if h.since == 0 {
 			h.findings.fail("B2", e.place(), "%s at %d follows no restore", e.Type, e.Seq)
 		}
 		if h.since = 0; e.Data.Overdue == "skip" {
 			h.skipSeq, h.skipTime = e.Seq, e.Time
+			h.spared = h.arrived
+			if e.Data.HoldSince.IsZero() { // earlier releases skip new work, too
+				h.spared = nil
+			}
 		}
 	case h.since != 0 && (e.verb == "claimed" || e.verb == "completed" || e.verb == "fired" && !e.Data.Manual || e.verb == "skipped" && own):
 		h.findings.fail("B2", e.place(), "%s of %s at %d, during the hold that began at %d", e.Type, e.Subject, e.Seq, h.since)
@@ -33,8 +41,21 @@ func (h *hold) judge(e *Event, l *Job) {
 	}
 }
 
+// noteArrival notes an item or a run that is created during a hold, or counts a message.
+func (h *hold) noteArrival(e *Event) {
+	switch {
+	case h.since == 0:
+	case e.verb == "fired":
+		h.arrived[e.Data.Run] = true
+	case e.verb == "created", e.verb == "updated" && e.Data.Count != 0:
+		h.arrived[e.Subject] = true
+	}
+}
+
 // skips says that a resume may skip an item or a run, as that has had no event since.
-func (h *hold) skips(l *Job) bool { return l != nil && max(l.born, l.changed) <= h.skipSeq }
+func (h *hold) skips(l *Job) bool {
+	return l != nil && max(l.born, l.changed) <= h.skipSeq && !h.spared[l.ID]
+}
 
 // isOverdue says that a resume may skip an item or a run, and that it was due by then.
 func (h *hold) isOverdue(l *Job) bool { return h.skips(l) && !later(l.Due, l.retry).After(h.skipTime) }

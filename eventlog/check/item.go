@@ -20,7 +20,7 @@ func (j *jobs) item(e *Event) {
 		}
 		i := &Item{Job{
 			Kind: "item", ID: e.Subject, Due: e.Data.RunDateTime, Status: queued,
-			partition: e.Partition, born: e.Seq, target: e.Data.target(), runner: runner(e),
+			partition: e.Partition, born: e.Seq, target: e.Data.target(), runner: runner(e), priority: e.Data.priorityOr(0),
 		}}
 		j.judgeScheduled(i, e)
 		j.items[e.Subject] = i
@@ -39,6 +39,7 @@ func (j *jobs) item(e *Event) {
 	} else {
 		j.judgeStatus(&i.Job, e, queued)
 	}
+	i.priority = e.Data.priorityOr(i.priority)
 	if e.Data.RunningUser != nil {
 		i.runner = *e.Data.RunningUser
 	}

@@ -38,7 +38,8 @@ type Job struct {
 	unstarted   int       // claims that were undone
 	interrupted int       // attempts in a row that ended without a result
 	retry       time.Time // the earliest time of the next attempt
-	first       time.Time // when the first run was due that this one repeats; zero if it repeats none
+	first       time.Time // when its work was first due; zero if that is its own time
+	priority    int
 	origin      *origin   // nil without a key, and if no rule led to it
 	progress    *progress // nil without steps, signals and a caller
 }

@@ -2,6 +2,7 @@ package check
 
 import (
 	"encoding/json"
+	"maps"
 	"strings"
 	"time"
 )
@@ -23,6 +24,9 @@ type LimitFacts struct {
 	Limit string  `json:"limit"` // of a claim
 	Group *string `json:"group"` // of a claim, a pause or a snooze
 	Holds string  `json:"holds"` // of a snooze
+
+	HoldsRevision uint64          `json:"holds_revision"` // likewise; earlier releases leave it out
+	Resumed       json.RawMessage `json:"resumed"`        // of the update that resumes a function
 
 	StartWithin *string `json:"start_within"`
 	OneAtATime  *bool   `json:"one_at_a_time"`
@@ -50,7 +54,10 @@ func holdKeyOf(owner string, group *string) holdKey {
 	return holdKey{owner, *group, true}
 }
 
-type snooze struct{ since, until time.Time }
+type snooze struct {
+	since, until    time.Time
+	outlastsUpdates bool // of its function
+}
 
 // grouped is the group of a job by one path.
 type grouped struct{ by, group string }
@@ -90,7 +97,9 @@ func (s *limits) event(e *Event, l *Job) {
 	case e.Entity == "limit":
 		s.change(e)
 	case e.Entity == "function":
-		delete(s.snoozed, holdKey{owner: e.Subject})
+		if key := (holdKey{owner: e.Subject}); e.verb == "deleted" || e.Data.Resumed != nil || !s.snoozed[key].outlastsUpdates {
+			delete(s.snoozed, key)
+		}
 	case e.Type == "belfry.user.updated": // it may move the user's open attempts to other groups
 		for l, g := range s.open {
 			if strings.HasPrefix(g.by, "user.") {
@@ -119,6 +128,7 @@ func (s *limits) change(e *Event) {
 		delete(s.snoozed, key)
 	case "deleted":
 		delete(s.byID, lim.id)
+		maps.DeleteFunc(s.snoozed, func(key holdKey, _ snooze) bool { return key.owner == lim.id })
 		for key := range s.paused {
 			if key.owner == lim.id {
 				delete(s.paused, key)
@@ -129,6 +139,7 @@ func (s *limits) change(e *Event) {
 		lim.each.change(d.GroupConcurrency, d.GroupRate, d.GroupBurst)
 		if d.GroupBy != nil {
 			lim.groupBy, lim.each.claims = *d.GroupBy, nil
+			maps.DeleteFunc(s.snoozed, func(key holdKey, _ snooze) bool { return key.owner == lim.id && key.ofGroup })
 		}
 		if d.Functions != nil {
 			lim.functions = d.Functions
@@ -188,7 +199,7 @@ func (s *limits) job(e *Event, l *Job) {
 	case e.verb == "snoozed" && d.Holds != "":
 		key := holdKeyOf(d.Holds, d.Group)
 		if s.everHeld[l.target] = true; d.Until.After(s.snoozed[key].until) {
-			s.snoozed[key] = snooze{e.Time, d.Until}
+			s.snoozed[key] = snooze{e.Time, d.Until, d.HoldsRevision != 0}
 		}
 	case d.Data != nil && (e.verb == "created" || e.verb == "updated"):
 		if delete(s.expected, l); lim != nil {

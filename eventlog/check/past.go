@@ -66,6 +66,7 @@ func (p *past) begin(mark *Event) {
 	c := state.Cluster
 	if p.mark, p.since = mark.Seq, mark.Time; !c.Hold.Since.IsZero() {
 		p.hold.since = mark.Seq
+		p.hold.arrived = map[string]bool{}
 	}
 	p.writers.streamName, p.writers.leader = c.Stream, c.Leader.Node
 	p.writers.processes[c.Leader.Node] = process{name: c.Leader.Process, since: c.Leader.Seq}

@@ -27,11 +27,13 @@ func (j *jobs) run(e *Event) {
 		r := &Run{Job: Job{
 			Kind: "run", ID: e.Subject, Due: at, Status: queued,
 			partition: e.Partition, born: e.Seq, target: e.Data.target(), run: e.Subject, runner: runner(e),
+			first: e.Data.FirstScheduledFor, priority: e.Data.priorityOr(0),
 		}, ScheduledFor: at, try: e.Data.Try}
 		j.judgeRetry(&r.Job, e)
 		j.steps.keep(&r.Job, j.get(e.Data.RetryOf), e)
 		if by := e.Data.CalledBy; by != nil {
 			j.steps.called(&r.Job, j.get(by.Run), e)
+			j.judgeContext("S6", &r.Job, j.get(by.Run), e)
 		}
 		j.runs[e.Subject] = r
 		return
@@ -70,15 +72,7 @@ func (j *jobs) judgeRetry(l *Job, e *Event) {
 	if of == "" {
 		return
 	}
-	before, first := j.get(of), e.Data.FirstScheduledFor
-	switch r := j.runs[of]; {
-	case before != nil && !before.first.IsZero():
-		l.first = before.first
-	case r != nil:
-		l.first = r.ScheduledFor
-	case before != nil:
-		l.first = before.Due
-	}
+	before := j.get(of)
 	switch {
 	case before == nil || before.run != of || !before.ended():
 		j.findings.fail("L2", e.place(), "run %s at %d repeats run %s, which has not ended", l.ID, e.Seq, of)
@@ -86,8 +80,8 @@ func (j *jobs) judgeRetry(l *Job, e *Event) {
 		j.findings.fail("L2", e.place(), "run %s at %d repeats run %s and runs %s, that ran %s", l.ID, e.Seq, of, l.target, before.target)
 	case l.runner != e.Actor && l.runner != before.runner:
 		j.findings.fail("L2", e.place(), "run %s at %d repeats run %s for %s and runs as %s, that ran as %s", l.ID, e.Seq, of, e.Actor, l.runner, before.runner)
-	case !first.IsZero() && !first.Equal(l.first): // earlier releases leave it out
-		j.findings.fail("L2", e.place(), "run %s at %d repeats run %s and says that the first was due %s, it was %s", l.ID, e.Seq, of, timeText(first), timeText(l.first))
+	default:
+		j.judgeContext("L2", l, before, e)
 	}
 }
 

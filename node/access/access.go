@@ -21,6 +21,8 @@ type Request struct {
 	Field string
 	// AsApprover says that the request concerns only waits that name the caller. Such a request needs no role.
 	AsApprover bool
+	// ByCode says that the code of an open attempt asks, as its user. It needs no role, since an editor has chosen that code.
+	ByCode bool
 }
 
 // Check returns the caller, or why they may not do it.
@@ -29,7 +31,7 @@ func Check(state *projection.State, r Request) (*projection.User, error) {
 	if caller == nil {
 		return nil, api.Errorf(api.UnknownUser, "", "there is no user %q: create it first, or ask as another", r.User)
 	}
-	if !r.AsApprover && !May(caller, string(r.Entity)+"."+r.Verb) {
+	if !r.AsApprover && !r.ByCode && !May(caller, string(r.Entity)+"."+r.Verb) {
 		return nil, errRole(caller, string(r.Entity)+"."+r.Verb)
 	}
 	n := slices.IndexFunc(r.For, func(user string) bool { return !ActsFor(caller, user) })

@@ -27,7 +27,7 @@ var leastRoles = byVerb(map[Role]string{
 		audit.events audit.at audit.verify audit.seal
 		automation.create automation.update automation.delete automation.run
 		calendar.create calendar.update calendar.delete
-		function.create function.update function.delete function.run function.versions function.templates function.lock
+		function.create function.update function.delete function.run function.versions function.templates function.lock function.resume
 		hook.create hook.update hook.delete hook.renew hook.deliveries
 		item.create item.create_many item.update item.update_many item.cancel item.cancel_many
 		limit.create limit.update limit.delete limit.pause limit.resume

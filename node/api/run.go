@@ -21,6 +21,7 @@ type Run struct {
 	ScheduledFor    eventlog.Time      `json:"scheduled_for"`
 	Status          Status             `json:"status"`
 	Attempt         int                `json:"attempt"`
+	Priority        int                `json:"priority,omitzero"`
 	Manual          bool               `json:"manual,omitzero"`   // run of a trigger by hand
 	Backfill        bool               `json:"backfill,omitzero"` // run of a backfill; it is Manual, too
 	Function        eventlog.Ref       `json:"function,omitzero"` // or Automation
@@ -199,6 +200,7 @@ func runKind() Kind {
 			{Name: "data", Means: "its input; `run.list` has it only if asked"}, {Name: "running_user", Means: "the user as whom it runs"},
 			{Name: "retry_of", Means: "the run that this one repeats"}, {Name: "try", Means: "somebody tried the function while writing it"},
 			{Name: "key", Means: "that of its item, or of the call"}, {Name: "rule", Means: "the rule that made its item"},
+			{Name: "priority", Means: "that of its item, its trigger, its caller or the run that it reruns; absent if 0"},
 			{Name: "called_by", Means: "`run`, `step` and `index` of the call that started it"},
 			{Name: "about", Means: "of a called run: the first texts and numbers of its data, for people"},
 			{Name: "called", Means: "how many `runs` it has called, and how many of them `failed`; only in lists with `top_level`, and without those that a cut has removed"},

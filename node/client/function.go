@@ -43,3 +43,8 @@ func (c *Client) RunFunction(ctx context.Context, in api.Call) (api.Run, error) 
 func (c *Client) RunAutomation(ctx context.Context, in api.Call) (api.Run, error) {
 	return call[api.Run](ctx, c, "automation", "run", in)
 }
+
+// ResumeFunction ends the snooze of a function without a limit, so that its other runs start.
+func (c *Client) ResumeFunction(ctx context.Context, in api.Pause) (api.Function, error) {
+	return call[api.Function](ctx, c, "function", "resume", in)
+}

@@ -3,14 +3,18 @@ package command
 import (
 	"cmp"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command/expression"
+	"github.com/belfryhq/belfry/node/internal/runcontext"
 	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -23,6 +27,7 @@ type AutomationRun struct {
 	Journal    eventlog.Journal
 	Site       string // as in Rulebook
 	Zones      Zones
+	Rule       *projection.Rule // of the job; nil without one
 }
 
 // ErrorReplayDiffers is the type of the error of a run whose code comes to another step than it has stored.
@@ -81,7 +86,28 @@ func valueOf(value any) any {
 
 // runFields are those of the variable run.
 func runFields() []string {
-	return []string{"id", "name", "key", "source", "scheduled_for", "count", "link"}
+	return append(slices.Sorted(maps.Keys(runcontext.Fields(&wire.RunSpec{}))), "name")
+}
+
+// variable is the variable run: the fields of Python's valstorm.run, and the run's name.
+func (r AutomationRun) variable() map[string]any {
+	job, a := &r.Job, r.Automation
+	spec := wire.RunSpec{Function: job.Target, FunctionName: a.Name, Version: int(a.Revision), Link: r.Site + "/runs/" + job.RunID()}
+	runcontext.Describe(&spec, job, r.Rule)
+	spec.MaxAttempts = spec.Attempt // only the calls of an automation are retried
+
+	run := runcontext.Fields(&spec)
+	run["name"] = job.Name
+	if !seesPlainKey(job) {
+		run["key"] = job.Key
+	}
+
+	return run
+}
+
+// seesPlainKey is eventlog.Suspended.PlainKey of a job. All steps of a run must see the same key, also through an upgrade.
+func seesPlainKey(job *projection.Job) bool {
+	return strings.HasPrefix(job.Target, eventlog.PrefixAutomation) && (!job.HasSteps() || job.Progress().PlainKey)
 }
 
 func (r AutomationRun) scope() *expression.Scope {
@@ -89,10 +115,7 @@ func (r AutomationRun) scope() *expression.Scope {
 	user, _ := record.UserJSON(r.User) // if it cannot be written, expressions find no user
 	scope := expression.NewScope("", nil)
 	scope.Data, scope.User, scope.Steps = expression.Value(jsontext.Value(cmp.Or(string(job.Live.Data), "{}"))), expression.Value(user), map[string]any{}
-	scope.Run = valueOf(map[string]any{
-		"id": job.RunID(), "name": job.Name, "key": job.Key, "source": record.SourceOf(job), "scheduled_for": job.RunDateTime, "count": max(job.Live.Count, 1),
-		"link": r.Site + "/runs/" + job.RunID(),
-	})
+	scope.Run = valueOf(r.variable())
 	return scope
 }
 

@@ -6,6 +6,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/runcontext"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -64,8 +65,9 @@ func NewRetry(by By, in api.Call, of *projection.Job, run string) (Call, error) 
 	c.New = eventlog.RunCreated{
 		Name: of.Live.Name, Data: of.Live.Data, RunningUser: of.Live.Runner(), Retry: of.Live.Retry, RetryOf: of.RunID(), Try: of.Try || in.Try,
 		FirstTrigger: cmp.Or(of.Trigger, of.Live.FirstTrigger),
-		TimeZone:     of.Live.TimeZone, FirstScheduledFor: cmp.Or(of.Live.FirstDue, of.RunDateTime), Timeout: of.Live.Timeout, Rule: of.Live.Rule, FirstKey: of.Live.Key, Count: of.Live.Count, LedBy: of.Live.LedBy,
+		Timeout:      of.Live.Timeout, Rule: of.Live.Rule, FirstKey: of.Live.Key, Count: of.Live.Count,
 	}
+	runcontext.Inherit(&c.New, of)
 	if of.Live.Progress != nil { // signals come by key
 		c.New.Key = projection.FamilyOf(of.Live.Key)
 	}

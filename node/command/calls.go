@@ -10,6 +10,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/runcontext"
 	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -86,12 +87,14 @@ func (c StartCalls) decide(state *projection.State) (events []eventlog.Event, _ 
 			continue
 		}
 		id := calledID(state, caller.RunID(), have, n)
-		events = append(events, c.event(eventlog.EntityRun, id, 1, &eventlog.RunCreated{
+		call := &eventlog.RunCreated{
 			Run: id, ScheduledFor: c.Now, Name: asked.Function.Name + asked.Automation.Name, Function: asked.Function, Automation: asked.Automation,
 			Data: asked.List[n].Data, RunningUser: caller.Runner, Retry: asked.Retry, Timeout: asked.Timeout, Try: caller.Try,
-			TimeZone: caller.Live.TimeZone, LedBy: caller.Live.LedBy,
 			CalledBy: &eventlog.CalledBy{Run: caller.RunID(), Step: have.Wait.Step, Index: n, Depth: depthOf(caller) + 1},
-		}))
+		}
+		runcontext.Inherit(call, caller)
+
+		events = append(events, c.event(eventlog.EntityRun, id, 1, call))
 		size += len(asked.List[n].Data) + len(have.Wait.Step) + len(caller.Live.LedBy)*len(id)
 	}
 	return events, nil

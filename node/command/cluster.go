@@ -52,7 +52,7 @@ func (c ResumeCluster) decide(state *projection.State) ([]eventlog.Event, error)
 	if !state.Cluster().Held() {
 		return nil, api.Errorf(api.IllegalTransition, "", "Belfry is not on hold, so there is nothing to resume: see cluster.status")
 	}
-	resumed := &eventlog.ClusterResumed{Overdue: c.Overdue}
+	resumed := &eventlog.ClusterResumed{Overdue: c.Overdue, HoldSince: state.Cluster().Hold.Since}
 	resumed.Runs, resumed.Triggers = state.CountOverdue(c.Now)
 	return []eventlog.Event{c.event(eventlog.EntityCluster, c.ID, 1, resumed)}, nil
 }

@@ -80,6 +80,8 @@ func (c FinishAttempt) handBack(state *projection.State, job *projection.Job) []
 	h.add(job, canceled)
 	if waitsUnderKey {
 		h.updateSuccessor(strings.HasPrefix(reason, reasonReplacedBy))
+	} else {
+		h.events = append(h.events, c.passCountOn(state, job)...)
 	}
 	return c.passSignalsOn(state, job, h.events)
 }

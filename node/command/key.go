@@ -68,7 +68,7 @@ func (by By) freeKey(state *projection.State, next keyed) (events []eventlog.Eve
 		case open.Status != projection.Queued:
 			return nil, "", api.Errorf(api.IllegalTransition, "key", "%s has the key %s and is Processing: wait for its end, or stop it with run.cancel", open.RunID(), show(next.key))
 		default:
-			events = append(events, by.cancelEvent(open, "replaced by "+next.id))
+			events = append(events, by.cancelEvent(open, reasonReplacedBy+next.id))
 		}
 	}
 	return events, numbered(next.key, stay), nil

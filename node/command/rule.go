@@ -150,7 +150,7 @@ func (c Update) rule(state *projection.State) ([]eventlog.Event, error) {
 	return s.events, nil
 }
 
-// rule deletes a rule, and cancels its queued items.
+// rule deletes a rule, and cancels its items that have not begun.
 func (c Delete) rule(state *projection.State) ([]eventlog.Event, error) {
 	r, s, err := c.findRule(state, c.ID, c.IfRevision)
 	if err != nil {
@@ -161,7 +161,7 @@ func (c Delete) rule(state *projection.State) ([]eventlog.Event, error) {
 	}
 	s.add(&eventlog.Deleted{Name: r.Name})
 	for _, job := range state.ItemsOf(r.ID) {
-		if job.Status == projection.Queued && !job.HasSteps() {
+		if job.Status == projection.Queued && !job.HasSteps() && !job.WaitsForRetry() {
 			s.events = append(s.events, c.cancelEvent(job, reasonRuleDeleted))
 		}
 	}

@@ -203,7 +203,7 @@ func (m *ruleMatch) makeItem(r *projection.Rule) error {
 	item.StartWithin = r.StartWithin
 	if r.Again == eventlog.AgainReplace && (r.Key != "" || r.AtMostEvery > 0) { // the key that one_at_a_time adds replaces nothing
 		for _, job := range open {
-			if waits(job) && r.AtMostEvery > 0 { // a limit drops nothing
+			if r.AtMostEvery > 0 && (waits(job) || m.state.Job(job.ID).WaitsForRetry()) { // a limit drops nothing
 				replaced := m.state.Job(job.ID).Live
 				item.Count += max(replaced.Count, 1)
 				item.LedBy = union(item.LedBy, replaced.LedBy...)

@@ -186,6 +186,7 @@ func (c FinishAttempt) decide(state *projection.State) ([]eventlog.Event, error)
 	c.finish(s, state)
 	if job.Live.Stopping != "" && !s.endsJob() {
 		s.add(cancelOf(job, job.Live.Stopping))
+		return c.passSignalsOn(state, job, append(s.events, c.passCountOn(state, job)...)), nil
 	}
 	if s.endsJob() {
 		return c.passSignalsOn(state, job, s.events), nil

@@ -10,6 +10,7 @@ import (
 	"github.com/oklog/ulid/v2"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -99,7 +100,7 @@ func (c ScheduleItem) decide(state *projection.State) ([]eventlog.Event, error) 
 	if stopped {
 		item.Key = ""
 	}
-	events, err := Decide(state, c.item)
+	events, err := Decide(state, createByCode{c.item})
 	for _, e := range events {
 		if created, ok := e.Data.(*eventlog.ItemCreated); ok {
 			if created.ScheduledIn = c.step; stopped {
@@ -109,6 +110,15 @@ func (c ScheduleItem) decide(state *projection.State) ([]eventlog.Event, error) 
 		}
 	}
 	return events, err
+}
+
+// createByCode is the Create of valstorm.schedule. Like valstorm.call, it works for a user with any role.
+type createByCode struct{ Create }
+
+func (c createByCode) asks(state *projection.State) access.Request {
+	request := c.Create.asks(state)
+	request.ByCode = true
+	return request
 }
 
 // ItemID is the id that the item has, or will get. job is the run that schedules it.

@@ -29,10 +29,15 @@ func (c FinishAttempt) snoozed(job *projection.Job, state *projection.State) *ev
 	case c.Snooze == SnoozeRun || job.Try: // a try must not stop the real runs
 	case l == nil:
 		e.Holds = job.Target
+		if f := state.FunctionOf(job); f != nil {
+			e.HoldsRevision = f.Revision
+		}
 	case l.GroupBy == "" || c.Snooze == SnoozeLimit:
 		e.Holds = l.ID
+		e.HoldsRevision = l.Revision
 	default:
 		e.Holds, e.Group = l.ID, new(state.GroupOf(l, job.ID))
+		e.HoldsRevision = l.Revision
 	}
 	return e
 }

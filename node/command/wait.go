@@ -30,6 +30,7 @@ type WaitRequest struct {
 // the code gets the error when it goes on.
 func (s *steps) suspend(state *projection.State, ended eventlog.Ended, in WaitRequest) {
 	suspended := &eventlog.Suspended{RunAttempt: attemptOf(s.job), Ended: ended, Wait: eventlog.Wait{Step: cut(in.Name, stepNameMax), Kind: in.Kind}}
+	suspended.PlainKey = seesPlainKey(s.job)
 	var err error
 	switch in.Kind {
 	case eventlog.StepSleep, eventlog.StepWaitFor:

@@ -237,7 +237,7 @@ func Run(job *projection.Job, names *projection.State) *api.Run {
 		run = new(projection.Execution)
 	}
 	r := &api.Run{
-		Meta: meta(job), Source: SourceOf(job), Manual: l.Manual, Backfill: job.Backfill,
+		Meta: meta(job), Source: SourceOf(job), Manual: l.Manual, Backfill: job.Backfill, Priority: l.Priority,
 		ScheduledFor: job.RunDateTime, Status: api.Status(job.Status.String()), Attempt: run.Attempts(),
 		FunctionVersion: cmp.Or(job.Pinned(), run.Ended.FunctionVersion), Data: orEmpty(l.Data),
 		RunningUser: userRef(names, l.Runner()), RetryOf: job.RetryOf, Try: job.Try, Key: job.Key, Rule: ruleOf(job, names), Executor: run.Executor,

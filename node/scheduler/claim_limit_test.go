@@ -269,12 +269,12 @@ func TestASnoozeHoldsOtherRuns(t *testing.T) {
 	}
 }
 
-func TestAnUpdateOfAFunctionEndsItsSnooze(t *testing.T) {
+func TestAResumeOfAFunctionEndsItsSnooze(t *testing.T) {
 	withScheduler(t, func(t *testing.T, h *harness) {
 		h.serve(1, snoozeFirst("a0000", wire.SnoozeGroup, 24*time.Hour), "bill")
 		h.burst("bill", "a", 2)
 		time.Sleep(time.Minute)
-		h.updateFunction("bill", api.FunctionInput{Code: new("mended")})
+		h.do(command.ResumeFunction{By: h.by("admin"), Request: api.Pause{ID: "fun_bill"}})
 		time.Sleep(time.Second)
 		h.wantStatuses(map[string]projection.Status{"a0000": projection.Queued, "a0001": projection.Completed})
 		h.judge()

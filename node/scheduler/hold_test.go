@@ -270,3 +270,35 @@ func TestANodeOfTheFormerLifeStops(t *testing.T) {
 		})
 	}
 }
+
+func TestASkipLeavesWhatArrivedAfterTheRestore(t *testing.T) {
+	withRules(t, false, func(h *harness, e *executor) {
+		h.do(h.newRule("each", `"subject":"order"`), h.newRule("digest", `"subject":"note","again":"keep","after":"1m"`), h.newTrigger("tick", "@yearly", "ok"))
+		h.send("note")
+		h.do(h.newItem("old", "ok", time.Minute))
+		h.restore(2 * time.Minute)
+		h.do(h.newItem("between", "ok", 0)) // it is in the backup of the second restore
+		h.restore(time.Minute)
+		defer h.Stop()
+
+		h.send("order")
+		h.send("note")
+		h.do(h.newItem("new", "ok", 0), command.RunTrigger{By: h.by("admin"), ID: "sts_tick", Run: h.NewRunID(eventlog.PartitionOf(eventlog.EntityTrigger, "sts_tick"))})
+		h.restart(time.Second)
+		defer h.Stop()
+
+		var overdue int
+		err := h.Read(h.t.Context(), func(s *projection.State) { overdue, _ = s.CountOverdue(eventlog.TimeOf(time.Now())) })
+		if err != nil || overdue != 2 {
+			t.Errorf("%d runs count as overdue, want 2; error %v", overdue, err)
+		}
+
+		h.do(h.endHold(eventlog.OverdueSkip))
+		time.Sleep(time.Minute)
+
+		h.wantStatuses(map[string]projection.Status{"old": projection.Canceled, "between": projection.Canceled, "new": projection.Completed})
+		if got := len(e.runs()); got != 4 {
+			t.Errorf("%d runs have started, want those of the two messages, the item and the trigger", got)
+		}
+	})
+}

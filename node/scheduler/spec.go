@@ -7,6 +7,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/internal/runcontext"
 	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -19,9 +20,6 @@ func SpecOf(state *projection.State, job *projection.Job, f *projection.Function
 
 func specOf(state *projection.State, job *projection.Job, f *projection.Function, userID string, user jsontext.Value) wire.RunSpec {
 	spec := wire.RunSpec{
-		Run: job.RunID(), Attempt: job.Live.Run.Attempt, Source: wire.Source(record.SourceOf(job)),
-		ScheduledFor: job.RunDateTime.Std(), FirstScheduledFor: job.Live.FirstDue.Std(), TimeZone: job.Live.TimeZone,
-		Key: projection.FamilyOf(job.Live.Key), Count: job.Live.Count,
 		Function: f.ID, FunctionName: f.Name, Version: f.Version,
 		User: user, UserID: userID, Data: job.Live.Data,
 		TimeoutMS: time.Duration(job.Live.TimeoutOr(f.Timeout)).Milliseconds(), MaxAttempts: lastAttempt(job, f), MemoryLimit: int64(f.MemoryLimit),
@@ -29,10 +27,7 @@ func specOf(state *projection.State, job *projection.Job, f *projection.Function
 		CPULimitMS:   time.Duration(f.CPULimit).Milliseconds(),
 		ProcessLimit: f.ProcessLimit, FileLimit: f.FileLimit, FileSizeLimit: int64(f.FileSizeLimit), OutputLimit: int64(f.OutputLimit), Env: f.Env,
 	}
-	if r := state.Rule(string(job.Live.Rule)); r != nil {
-		spec.Rule, spec.AfterMS = r.Name, time.Duration(r.After).Milliseconds()
-	}
-	spec.UnstartedClaims = job.Live.Run.UnstartedClaims
+	runcontext.Describe(&spec, job, state.Rule(string(job.Live.Rule)))
 	if spec.Data == nil {
 		spec.Data = []byte("{}")
 	}

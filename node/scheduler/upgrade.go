@@ -15,7 +15,22 @@ func (d *decider) withinLevel(events []eventlog.Event) ([]eventlog.Event, error)
 	if level < eventlog.Schema() && slices.ContainsFunc(events, tooNew) { // outside of an upgrade, no event is looked at
 		return nil, errUpgradePending(old)
 	}
+	if level < eventlog.LevelRuns {
+		dropNewFields(events)
+	}
 	return events, nil
+}
+
+// dropNewFields keeps the old behaviour where an old member would ignore a field, and so disagree about which runs may start.
+func dropNewFields(events []eventlog.Event) {
+	for n := range events {
+		switch d := events[n].Data.(type) {
+		case *eventlog.Snoozed:
+			d.HoldsRevision = 0
+		case *eventlog.ClusterResumed:
+			d.HoldSince = 0
+		}
+	}
 }
 
 // CheckRelease returns upgrade_pending if another member runs a release with newer events than this node does. That

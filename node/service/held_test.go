@@ -186,3 +186,19 @@ func TestAGroupOfALimitSaysThatNoExecutorHasItsPool(t *testing.T) {
 		c.wantPart("a", "limit.get", `{"name":"shops"}`, `"held":{"reason":"no_executor"`)
 	})
 }
+
+func TestAResumeEndsTheSnoozeOfAFunction(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		c.tellLine(`function.resume {"id":"hello"} => ={"name":"hello"}`, nil)
+		own := c.snooze(command.SnoozeGroup)
+		other := c.dueItem()
+
+		c.tellLine(`function.resume {"id":"hello","until":"2001-01-01T00:00:00Z"} => invalid until`, nil)
+		c.tellLine(`function.resume {"id":"hello","reason":"more quota"} => {"version":1}`, nil)
+		c.wantHeld("item", own, "snoozed 01:00")
+		c.wantHeld("item", other, "slots")
+
+		c.must("a", "limit.create", "", `{"name":"shops","functions":["hello"]}`)
+		c.tellLine(`function.resume {"id":"hello"} => conflict id`, nil)
+	})
+}

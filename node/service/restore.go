@@ -38,7 +38,7 @@ func (h *restores) resume(ctx context.Context, r *request, in api.ClusterResume)
 	if !ok {
 		return nil, idReused(pastEvent{event: *e})
 	}
-	return api.Resumed(*resumed), nil
+	return api.Resumed{Overdue: resumed.Overdue, Runs: resumed.Runs, Triggers: resumed.Triggers}, nil
 }
 
 // do decides a command, and returns its event. For a repeated request that is the event of the first time.

@@ -34,8 +34,8 @@ func TestAHoldExplainsItselfUntilItsResume(t *testing.T) {
 		function := c.createFunction()
 		c.must("a", "user.create", "", `{"id":"ann"}`)
 		backup := time.Now().Add(-time.Hour)
-		c.restore(backup)
 		run := c.must("a", "function.run", "", `{"id":"`+function+`"}`)
+		c.restore(backup)
 		for verb, id := range map[string]string{"function.run": function, "run.get": run, "run.logs": run} {
 			if _, err := c.ask("a", verb, "", `{"id":"`+id+`","wait":"30s"}`); !api.Is(err, api.IllegalTransition) || !strings.Contains(err.Error(), "cluster resume") {
 				t.Errorf("%s with wait: %v, want a refusal that names the command", verb, err)

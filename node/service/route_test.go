@@ -31,6 +31,7 @@ var exampleRequests = []struct{ name, verb, id, body string }{
 	{"", "function.update", "", `{"id":"$f","code":"pass # 2"}`},
 	{"", "function.update", "", `{"id":"$f","if_revision":9,"code":"x"}`},
 	{"", "function.versions", "", `{"id":"$f"}`},
+	{"", "function.resume", "", `{"id":"$f"}`},
 	{"", "function.get", "", `{"name":"hello"}`},
 	{"", "function.list", "", `{}`},
 	{"", "function.count", "", `{}`},

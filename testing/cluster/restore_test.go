@@ -177,13 +177,13 @@ func TestOneSurvivorFoundsANewCluster(t *testing.T) {
 }
 
 // heldItem creates an item that is due, and checks that a hold keeps it from running. It returns its journal.
-func heldItem(t *testing.T, c *client.Client) (journal string) {
+func heldItem(t *testing.T, c *client.Client, overdue int) (journal string) {
 	t.Helper()
 	journal = filepath.Join(t.TempDir(), "journal")
 	createWithRetry(t, c, 1, time.Now().Add(-time.Minute), journal)
-	wait.Until(t, "the hold counts the item, although an executor is free", func() bool {
+	wait.Until(t, "the hold counts only older items, and an executor is free", func() bool {
 		st, err := c.ClusterStatus(t.Context())
-		return err == nil && st.Hold != nil && st.Hold.Runs == 1 && len(st.Executors) > 0
+		return err == nil && st.Hold != nil && st.Hold.Runs == overdue && st.Items[api.Queued] == overdue+1 && len(st.Executors) > 0
 	})
 	return journal
 }
@@ -195,20 +195,22 @@ func TestACopiedDirectoryIsHeld(t *testing.T) {
 	if message := p.StartError(2); !strings.Contains(message, "there is nothing to hold") {
 		t.Errorf("without a node, --hold says %s", message)
 	}
-	p.Args = nil
+	p.Args = []string{"--no-exec"}
 	p.Start()
 	c := p.Client(api.Admin)
 	create(t, c, "journal", journalCode)
 	mustRun(t, p, "rule", "create", "--name", "any", "--subject", "a.b", "--function", "journal") // the judge must not take a skip for its work
+	skipped := filepath.Join(t.TempDir(), "journal")
+	createWithRetry(t, c, 2, time.Now().Add(-time.Minute), skipped)
 	p.Kill()
 	p.Args = []string{"--hold"}
 	p.Start()
 	checkHeld(t, p, "copy")
-	journal := heldItem(t, c)
+	journal := heldItem(t, c, 1)
 	mustRun(t, p, "cluster", "resume", "--overdue", "skip")
 	waitEnded(t, c)
-	if v := cluster.Judge(t, p.Conn()); v.Counts()["Canceled"] != 1 || len(cluster.Journal(t, journal)) > 0 {
-		t.Errorf("the items ended as %v, want one Canceled that never ran", v.Counts())
+	if v := cluster.Judge(t, p.Conn()); v.Counts()["Canceled"] != 1 || len(cluster.Journal(t, skipped)) > 0 || len(cluster.Journal(t, journal)) != 1 {
+		t.Errorf("the items ended as %v, want the old one Canceled without a run, and the new one run", v.Counts())
 	}
 }
 
@@ -249,7 +251,7 @@ func TestAdoptionOfTheStreamsOnAnExternalNATS(t *testing.T) {
 	refused(node(), "--adopt")
 	heir.Start()
 	checkHeld(t, heir, "adopted")
-	journal := heldItem(t, c)
+	journal := heldItem(t, c, 0)
 	mustRun(t, heir, "cluster", "resume", "--overdue", "run")
 	waitEnded(t, c)
 	heir.Kill()

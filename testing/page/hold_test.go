@@ -11,13 +11,13 @@ import (
 func TestThePageSaysThatBelfryIsOnHold(t *testing.T) {
 	p, c := startNode(t)
 	createGreets(t, c)
+	must(c.Ask(patient(t), "function", "update", map[string]string{"id": "greets", "pool": "unserved"}))(t)
+	must(c.RunFunction(patient(t), api.Call{ID: "greets", Data: []byte(`{"name": "Ann"}`)}))(t)
 	if err := p.Stop(); err != nil {
 		t.Fatal(err)
 	}
 	p.Args = append(p.Args, "--hold")
 	p.Start()
-	c = p.Client(api.Admin)
-	must(c.RunFunction(patient(t), api.Call{ID: "greets", Data: []byte(`{"name": "Ann"}`)}))(t)
 	u := visit(t, p, "/runs")
 	u.sees("Belfry is on hold after a restore", "Overdue: 1 run and 0 schedules", "Queued")
 	u.screenshot("runs")

@@ -131,7 +131,7 @@ func requests() string {
 		request any
 	}{
 		{"`get`", api.Get{}}, {"`item.get` `run.get`, besides", api.GetEnded{}}, {"`function.versions`", api.VersionsInput{}}, {"`run.logs`", api.RunLogsInput{}}, {"`delete`", api.Delete{}},
-		{"`item.create_many`", api.ItemsInput{}}, {"`item.cancel` `run.cancel`", api.Cancel{}}, {"`pause` `resume` of triggers and rules", api.Pause{}},
+		{"`item.create_many`", api.ItemsInput{}}, {"`item.cancel` `run.cancel`", api.Cancel{}}, {"`pause` `resume` of triggers and rules, `function.resume`", api.Pause{}},
 		{"`limit.pause` `limit.resume`", api.LimitPause{}}, {"`trigger.backfill`", api.TriggerBackfill{}},
 		{"`hook.renew`", api.HookRenew{}}, {"`hook.deliveries`", api.HookDeliveriesInput{}},
 		{"`function.lock`", api.LockInput{}}, {"`message.send`", api.Message{}}, {"`message.send_many`", api.Messages{}}, {"`rule.test`, besides the fields of a rule", api.RuleTest{}}, {"`rule.messages`", api.RuleMessagesInput{}}, {"`message.unmatched`", api.UnmatchedInput{}}, {"`function.templates`", api.TemplatesInput{}},

@@ -32,7 +32,15 @@ func needed(n ast.Node) ast.Node {
 	if added(n, callNeed) != nil {
 		return n
 	}
-	return neededAs(n, false)
+	return neededAs(keyAsString(n), false)
+}
+
+// keyAsString lets a null run.key count as "" in an operand. Stored automations test for a key with run.key != "".
+func keyAsString(n ast.Node) ast.Node {
+	if source(unpaid(n)) != "run.key" {
+		return n
+	}
+	return &ast.BinaryNode{Operator: "??", Left: n, Right: &ast.StringNode{}}
 }
 
 func neededAs(n ast.Node, list bool) ast.Node {

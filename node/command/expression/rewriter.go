@@ -106,6 +106,10 @@ func (r *rewriter) binary(n *ast.BinaryNode) ast.Node {
 			return n
 		}
 	}
+
+	n.Left = keyAsString(n.Left)
+	n.Right = keyAsString(n.Right)
+
 	switch n.Operator {
 	case "==":
 		return call(callEqual, n.Left, n.Right)

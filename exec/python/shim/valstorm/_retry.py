@@ -7,6 +7,7 @@ from time import time
 AFTER_MAX = 30 * 24 * 3600  # seconds; the node has the same limit
 
 _UNITS = {"w": 7 * 24 * 3600, "d": 24 * 3600, "h": 3600, "m": 60, "s": 1, "ms": 1e-3, "us": 1e-6, "µs": 1e-6, "ns": 1e-9}
+_NUMBER = r"\d+(\.\d+)?"
 _PART = r"(\d+(?:\.\d*)?|\.\d+)(ms|us|µs|ns|[wdhms])"
 
 
@@ -15,8 +16,9 @@ class Retry(Exception):
 
         raise Retry(after=response.headers.get("Retry-After"))
 
-    after: a timedelta, seconds, a duration such as "90s", "1h30m" or "3d", or the value of a header
-    Retry-After. At most 30 days. If it is None, the function's `retry` sets the delay. `retry` also sets
+    after: a timedelta, seconds, a duration such as "90s", "1h30m" or "3d", a Unix time, or the value of a
+    header such as Retry-After or X-RateLimit-Reset. At most 30 days.
+    If it is None, the function's `retry` sets the delay. `retry` also sets
     the number of attempts: if the last one raises Retry, the run has failed.
     """
 
@@ -58,7 +60,12 @@ class Fail(Exception):
 
 def _milliseconds(after):
     """Returns at least 1, which means at once. 0 would mean that the code has not set a delay."""
-    if isinstance(after, str):
+    if isinstance(after, str) and re.fullmatch(_NUMBER, after.strip(), re.ASCII):
+        after = float(after)
+
+    if isinstance(after, (int, float)):
+        after = _delay(after)
+    elif isinstance(after, str):
         after = _seconds(after)
     elif hasattr(after, "total_seconds"):
         after = after.total_seconds()
@@ -69,9 +76,17 @@ def _milliseconds(after):
     return max(1, ceil(1000 * min(max(after, 0), AFTER_MAX)))
 
 
+def _delay(number: float) -> float:
+    """Returns the seconds until a Unix time of the years 2001 to 2286. Any other number is a delay already."""
+    for per_second in (1, 1e3, 1e6, 1e9):
+        if 1e9 * per_second <= number < 1e10 * per_second:
+            return number / per_second - time()
+    return number
+
+
 def _seconds(text):
     text = text.strip()
-    if re.fullmatch(r"\d+(\.\d+)?", text, re.ASCII):  # as in the header Retry-After
+    if re.fullmatch(_NUMBER, text, re.ASCII):  # as in the header Retry-After
         return float(text)
     if re.fullmatch("(%s)+" % _PART, text, re.ASCII):
         return sum(float(number) * _UNITS[unit] for number, unit in re.findall(_PART, text, re.ASCII))

@@ -62,13 +62,13 @@ class Run:
 
     @property
     def first_scheduled_for(self):
-        """When the work was due first: an aware datetime in UTC. If the run repeats another one, by `run retry` or on the
-        page, this is when that one was due. Otherwise it is `scheduled_for`."""
+        """When the work was due first: an aware datetime in UTC. A rerun and a called run inherit it.
+        Otherwise it is `scheduled_for`."""
         return _time(self._spec.get("first_scheduled_for")) or self.scheduled_for
 
     @property
     def time_zone(self) -> "str | None":
-        """The time zone of the trigger that has started the run, such as "Europe/Berlin". It is "UTC" for other runs."""
+        """The time zone of the trigger whose work this is, such as "Europe/Berlin". It is "UTC" for other runs."""
         return self._spec.get("time_zone", "UTC") if self._spec else None
 
     @property

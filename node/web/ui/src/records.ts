@@ -682,6 +682,8 @@ export interface Run extends Meta {
   status: Status
   /** the last one, from 1; 0 before the first */
   attempt: number
+  /** that of its item, its trigger, its caller or the run that it reruns; absent if 0 */
+  priority?: number
   /** true for a run of a trigger by hand */
   manual?: boolean
   /** true for a run of a backfill, which is `manual`, too */

@@ -140,7 +140,7 @@ function StepFields({ step, number, targets, error, change, children }: StepProp
 const variables = [
   ["data.email", "a field of the run's data"], ["steps.reply.result", "the result of an earlier step; of a wait, its signal or nil"],
   ["steps.reply.result == 'approved'", "whether that signal came"], ["steps.reply.result?.data?.note", "the note of its sender"], ["steps.hello.status", "Completed, Failed or Skipped"], ["steps.hello.error", "why it failed"],
-  ["steps['first mail']", "a step with spaces in its name"], ["item", "the element, in a step with “For each of”"], ["user.name", "the user as whom it runs"], ["run.link", "the page of the run, where people approve it"], ["run.key", "also id, name and scheduled_for"],
+  ["steps['first mail']", "a step with spaces in its name"], ["item", "the element, in a step with “For each of”"], ["user.name", "the user as whom it runs"], ["run.link", "the page of the run, where people approve it"], ["run.key", "also id, name, first_scheduled_for and time_zone"],
 ]
 
 function Variables() {

@@ -1,8 +1,8 @@
 // Why a run that is due does not start, in words.
 import { useEffect } from "preact/hooks"
-import type { Item, Ref, Run } from "../api"
+import { ask, type Item, type Ref, type Run } from "../api"
 import { now } from "../live"
-import { RefLink, visible, When } from "../parts"
+import { Action, askFirst, RefLink, say, visible, When } from "../parts"
 import type { Held } from "../records"
 import { moment } from "../time"
 
@@ -29,9 +29,25 @@ function Cause({ held: { reason, limit, group, until, error, behind }, rule }: {
   }
 }
 
+function askResume(f: Ref): void {
+  const resume = async () => {
+    await ask("function.resume", { id: f.id })
+    say(`${f.name} is resumed`)
+  }
+  askFirst({ title: `Resume ${f.name}?`, yes: "Resume", act: resume, says: "Its waiting runs start now. A run that has snoozed keeps its own time." })
+}
+
 /** On the page of an item or a run. */
-export function WhyHeld({ of: { held, rule } }: { of: Item | Run }) {
-  return held ? <p class="sheet pad words">It waits because <Cause held={held} rule={rule} />.</p> : null
+export function WhyHeld({ of }: { of: Item | Run }) {
+  const { held, rule, function: f } = of
+  if (!held) return null
+
+  const hasBegun = "run_date_time" in of ? of.run : of.attempt > 0 // then the snooze may be its own
+  const canResume = held.reason === "snoozed" && !held.limit && !hasBegun
+  return <p class="sheet pad words">
+    It waits because <Cause held={held} rule={rule} />.
+    {canResume && f && <> <Action needs="function.resume" act={() => askResume(f)}>Resume the function…</Action></>}
+  </p>
 }
 
 const briefly: Record<string, string> = {

@@ -1,0 +1,48 @@
+package command
+
+import (
+	"github.com/go-json-experiment/json"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/access"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// ResumeFunction ends the snooze of a function without a limit.
+type ResumeFunction struct {
+	By
+	Request api.Pause
+}
+
+// NewResumeFunction makes the command of a request.
+func NewResumeFunction(by By, in api.Pause) (ResumeFunction, error) {
+	return ResumeFunction{by, in}, firstError(checkReason(in.Reason), refuseUntil(in.Until))
+}
+
+// Target implements Command.
+func (c ResumeFunction) Target() (eventlog.Entity, string) {
+	return eventlog.EntityFunction, c.Request.ID
+}
+
+func (c ResumeFunction) asks(*projection.State) access.Request {
+	return c.wants(eventlog.EntityFunction, "resume")
+}
+
+func (c ResumeFunction) decide(state *projection.State) ([]eventlog.Event, error) {
+	in := c.Request
+	f, err := findDefinition(state, eventlog.EntityFunction, in.ID, in.IfRevision)
+	if err != nil {
+		return nil, err
+	}
+
+	if l := state.LimitOf(in.ID); l != nil {
+		return nil, api.Errorf(api.Conflict, "id", "the function's snoozes belong to its limit %s: resume that limit, or one of its groups", show(l.Name))
+	}
+	if state.Gate(in.ID, nil, c.Now).Snoozed == 0 {
+		return nil, nil
+	}
+
+	resumed, _ := json.Marshal(map[string]map[string]string{eventlog.FieldResumed: {"reason": in.Reason}}) // it was read from JSON
+	return []eventlog.Event{c.event(eventlog.EntityFunction, in.ID, f.Header().Revision+1, &eventlog.Updated{Changes: resumed})}, nil
+}

@@ -1,0 +1,70 @@
+package runcontext
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/record"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// Inherit gives a new run the context of the run that calls it, or that it reruns.
+func Inherit(run *eventlog.RunCreated, from *projection.Job) {
+	run.FirstScheduledFor = cmp.Or(from.Live.FirstDue, from.RunDateTime)
+	run.TimeZone = from.Live.TimeZone
+	run.Priority = from.Live.Priority
+	run.LedBy = from.Live.LedBy
+}
+
+// Describe sets the fields of an open attempt that functions and automations share. rule is the job's rule, or nil.
+func Describe(spec *wire.RunSpec, job *projection.Job, rule *projection.Rule) {
+	spec.Run = job.RunID()
+	spec.Attempt = job.Live.Run.Attempt
+	spec.UnstartedClaims = job.Live.Run.UnstartedClaims
+	spec.Source = wire.Source(record.SourceOf(job))
+	spec.ScheduledFor = job.RunDateTime.Std()
+	spec.FirstScheduledFor = job.Live.FirstDue.Std()
+	spec.TimeZone = job.Live.TimeZone
+	spec.Key = projection.FamilyOf(job.Live.Key)
+	spec.Count = job.Live.Count
+
+	if rule != nil {
+		spec.Rule = rule.Name
+		spec.AfterMS = time.Duration(rule.After).Milliseconds()
+	}
+}
+
+// Fields returns what Python's valstorm.run reads from an attempt without a timeout, for expressions.
+func Fields(spec *wire.RunSpec) map[string]any {
+	sourceID := map[string]any{spec.Source.Kind: spec.Source.ID}
+
+	return map[string]any{
+		"id":                  spec.Run,
+		"attempt":             spec.Attempt - spec.UnstartedClaims,
+		"max_attempts":        spec.MaxAttempts - spec.UnstartedClaims,
+		"scheduled_for":       eventlog.TimeOf(spec.ScheduledFor),
+		"first_scheduled_for": cmp.Or(eventlog.TimeOf(spec.FirstScheduledFor), eventlog.TimeOf(spec.ScheduledFor)),
+		"time_zone":           cmp.Or(spec.TimeZone, record.UTC),
+		"deadline":            nil,
+		"link":                spec.Link,
+		"key":                 nilIfEmpty(spec.Key),
+		"rule":                nilIfEmpty(spec.Rule),
+		"after":               float64(spec.AfterMS) / 1000,
+		"count":               max(spec.Count, 1),
+		"function":            spec.FunctionName,
+		"function_id":         spec.Function,
+		"function_version":    spec.Version,
+		"source":              spec.Source,
+		"trigger":             sourceID["trigger"],
+		"item":                sourceID["item"],
+	}
+}
+
+func nilIfEmpty(text string) any {
+	if text == "" {
+		return nil
+	}
+	return text
+}

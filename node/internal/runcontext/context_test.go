@@ -1,0 +1,73 @@
+package runcontext_test
+
+import (
+	"bytes"
+	"os/exec"
+	"reflect"
+	"testing"
+	"time"
+
+	"github.com/go-json-experiment/json"
+
+	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/internal/runcontext"
+)
+
+// printRun reads a RunSpec, and prints all public fields of valstorm.run.
+const printRun = `
+import json, sys
+from valstorm import run
+def plain(value):
+    if hasattr(value, "kind"):
+        return {"kind": value.kind, "id": value.id}
+    return value.isoformat(timespec="milliseconds").replace("+00:00", "Z")
+run._spec = json.load(sys.stdin)
+json.dump({name: getattr(run, name) for name in dir(run) if name[0] != "_"}, sys.stdout, default=plain)
+`
+
+func TestExpressionsSeeTheSameRunAsPython(t *testing.T) {
+	due := time.Date(2025, 6, 1, 3, 0, 0, 250e6, time.UTC)
+
+	for kind, spec := range map[string]wire.RunSpec{
+		"call":    {},
+		"trigger": {FirstScheduledFor: due.AddDate(0, 0, -1), TimeZone: "Europe/Berlin"},
+		"item":    {Key: "lead/7", Rule: "follow up", AfterMS: 1500, Count: 5, UnstartedClaims: 1},
+	} {
+		t.Run(kind, func(t *testing.T) {
+			decode(t, []byte(`{"run":"run_1","attempt":2,"max_attempts":3,"link":"/runs/run_1","function":"fun_1","function_name":"f","function_version":4}`), &spec)
+			spec.Source = wire.Source{Kind: kind, ID: "id_1"}
+			spec.ScheduledFor = due
+
+			python := exec.CommandContext(t.Context(), "python3", "-B", "-c", printRun)
+			python.Dir = "../../../exec/python/shim"
+			python.Stdin = bytes.NewReader(encode(t, spec))
+			printed, err := python.CombinedOutput()
+			if err != nil {
+				t.Fatalf("%v: %s", err, printed)
+			}
+
+			var got, want map[string]any
+			decode(t, printed, &want)
+			decode(t, encode(t, runcontext.Fields(&spec)), &got)
+			if !reflect.DeepEqual(got, want) {
+				t.Errorf("expressions see\n%v\nand Python sees\n%v", got, want)
+			}
+		})
+	}
+}
+
+func encode(t *testing.T, value any) []byte {
+	t.Helper()
+	encoded, err := json.Marshal(value)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return encoded
+}
+
+func decode(t *testing.T, encoded []byte, into any) {
+	t.Helper()
+	if err := json.Unmarshal(encoded, into); err != nil {
+		t.Fatal(err)
+	}
+}
