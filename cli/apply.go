@@ -33,6 +33,7 @@ Changes that people made by hand stay, unless the file has changed the same fiel
 			boolFlag("dry-run", "only check, and show the differences"),
 			boolFlag("prune", "delete the project's records that are gone from the files"),
 			boolFlag("overwrite", "let the files win over changes that were made by hand, except over a pause"),
+			boolFlag("release-paused", "allow changes that take a function out of a paused limit, so that its runs start"),
 		},
 		do: apply,
 	}
@@ -51,7 +52,8 @@ func apply(ctx context.Context, s *session) error {
 	}
 	options := project.Options{
 		DryRun: s.line.flags.Bool("dry-run"), Prune: s.line.flags.Bool("prune"), Overwrite: s.line.flags.Bool("overwrite"),
-		Progress: func(doing string, done, all int) { s.term.progress("%s %d of %d", doing, done, all) },
+		ReleasePaused: s.line.flags.Bool("release-paused"),
+		Progress:      func(doing string, done, all int) { s.term.progress("%s %d of %d", doing, done, all) },
 	}
 	result, err := p.Apply(ctx, belfry, options)
 	s.term.endProgress()

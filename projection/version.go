@@ -1,6 +1,7 @@
 package projection
 
 import (
+	"encoding/binary"
 	"fmt"
 	"slices"
 
@@ -79,6 +80,12 @@ type pin struct {
 
 // key needs no order, and is faster than numberedKey: each run makes it twice.
 func (p pin) key() string { return p.target + numberKey(uint64(p.version)) }
+
+// parsePin is the inverse of pin.key.
+func parsePin(key string) pin {
+	at := len(key) - numberBytes
+	return pin{key[:at], int(binary.BigEndian.Uint64([]byte(key[at:])))}
+}
 
 // movePin counts the jobs that need each version.
 func (s *State) movePin(from, to pin) {

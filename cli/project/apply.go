@@ -22,6 +22,8 @@ type Options struct {
 	DryRun    bool // it only checks
 	Prune     bool // it deletes records that are gone from the files
 	Overwrite bool // the files win over changes that were made by hand, except over a pause
+	// ReleasePaused allows changes that take a function out of the pause of a limit.
+	ReleasePaused bool
 	// Progress is called after each request, by one goroutine at a time. It may be nil.
 	Progress func(doing string, done, all int)
 }
@@ -120,6 +122,9 @@ func (a *applier) attempt(ctx context.Context, rs *records) error {
 	}
 	refused, err := a.each(ctx, "checking", changes, func(c *Change) error { return c.try(ctx, a.belfry, m) })
 	if err = cmp.Or(err, append(faults, refused...).orNil()); err != nil {
+		return err
+	}
+	if err := checkPauses(changes, rs, a.options.ReleasePaused).orNil(); err != nil {
 		return err
 	}
 	waves, err := inWaves(changes, rs)

@@ -49,8 +49,11 @@ func lostByDeletion(r *record, m *pairing) Faults {
 
 // tryDelete checks what inWaves cannot know: open runs, and the caller's rights.
 func (c *Change) tryDelete(ctx context.Context, belfry Belfry) error {
-	if c.Kind == eventlog.EntityFunction || c.Kind == eventlog.EntityAutomation {
-		return c.checkIdle(ctx, belfry)
+	runnable := c.Kind == eventlog.EntityFunction || c.Kind == eventlog.EntityAutomation
+	if runnable {
+		if err := c.checkIdle(ctx, belfry); err != nil {
+			return err
+		}
 	}
 	if c.before.Open > 0 { // Belfry would cancel them
 		return faultf(c.File, 0, api.InUse, "%v is gone from the files, but has open items: pause it, and let them end or cancel them; see belfry item list --rule %s", c.before, c.ID)
@@ -58,7 +61,7 @@ func (c *Change) tryDelete(ctx context.Context, belfry Belfry) error {
 	request := maps.Clone(c.request)
 	request["dry_run"] = api.JSON(true)
 	_, err := belfry.Ask(ctx, string(c.Kind), c.verb(), request)
-	if c.Kind == eventlog.EntityCalendar && api.Is(err, api.InUse) { // by triggers, which may change first
+	if api.Is(err, api.InUse) && api.FieldOf(err) == "" && (runnable || c.Kind == eventlog.EntityCalendar) { // by records, which may change first
 		return nil
 	}
 	return c.refusal(err)

@@ -103,6 +103,10 @@ func inUse(state *projection.State, what, id string) error {
 	if open > 0 {
 		return api.Errorf(api.InUse, "", "%d open items or runs refer to %s: cancel them or let them end, then delete it", open, what)
 	}
+	if callers := state.PendingCallers(id); len(callers) > 0 { // the field tells apply that no update of a record helps
+		return api.Errorf(api.InUse, "id", "open runs of the automation %s will still call %s: keep it until they have ended, or cancel them",
+			show(state.AutomationByRef(callers[0], true).Name), what)
+	}
 	if t := activeTrigger(state, func(t *projection.Trigger) bool { return t.Target() == id }); t != nil {
 		return api.Errorf(api.InUse, "", "the active trigger %s (%s) refers to %s: pause or delete it, then delete this", show(t.Name), t.ID, what)
 	}
