@@ -12,9 +12,11 @@ type Backfill struct {
 	Canceled int           `json:"canceled"` // runs
 	Run      string        `json:"run"`      // the newest one
 	Open     bool          `json:"open"`     // Run has not ended
-	Stale    bool          `json:"stale"`    // the days of the calendar have changed, so Span and Next are wrong
+	Stale    bool          `json:"stale"`    // the days of the calendar have changed since Run, so Span and Next may be wrong
 	Finished eventlog.Time `json:"finished"`
 	Reason   string        `json:"reason"` // why it has ended early
+	Latest   eventlog.Time `json:"latest"` // the occurrence of Run
+	Rest     eventlog.Time `json:"rest"`   // what Next was at the end
 }
 
 // UnderWay says that the backfill has started and not ended.
@@ -24,6 +26,8 @@ func (b *Backfill) UnderWay() bool { return b.Count > 0 && b.Finished == 0 }
 func (b *Backfill) fired(d *eventlog.TriggerFired) {
 	b.Next, b.Run, b.Open = d.Backfill.Next, d.Run, true
 	b.Started, b.Ended = b.Started+1, b.Started
+	b.Latest = d.ScheduledFor
+	b.Stale = false
 }
 
 func (b *Backfill) ended(status Status) {
@@ -39,5 +43,5 @@ func (b *Backfill) ended(status Status) {
 // BackfillGoesOn says that the backfill of a trigger may start its next run now, or has only its end left.
 func (s *State) BackfillGoesOn(t *Trigger) bool {
 	b := &t.Backfill
-	return b.UnderWay() && (b.Stale || !b.Open && (b.Next == 0 || bool(t.Active) && s.hasRoom(t)))
+	return b.UnderWay() && !b.Open && (b.Next == 0 || bool(t.Active) && s.hasRoom(t))
 }

@@ -38,6 +38,8 @@ type Trigger struct {
 	// meanwhile: the first occurrence after this time replaces it.
 	RescheduleAfter eventlog.Time `json:"reschedule_after,omitzero"`
 	Backfill        Backfill      `json:"backfill,omitzero"`
+	Skips           Skips         `json:"skips,omitzero"`
+	Expired         Expired       `json:"expired,omitzero"`
 
 	days  *Calendar     // the one that Calendar names
 	wake  eventlog.Time // when the leader has something to decide: see State.schedule
@@ -68,6 +70,8 @@ func (t *Trigger) Copy() Trigger {
 }
 
 func (t *Trigger) apply(e *eventlog.Event) {
+	t.noteSkips(e)
+
 	switch d := e.Data.(type) {
 	case *eventlog.TriggerFired:
 		if d.Backfill != nil { // a past day must not hide how the last occurrence went
@@ -84,6 +88,7 @@ func (t *Trigger) apply(e *eventlog.Event) {
 		t.Backfill = Backfill{Span: d.Span, Next: d.From}
 		return
 	case *eventlog.BackfillEnded:
+		t.Backfill.Rest = t.Backfill.Next
 		t.Backfill.Next, t.Backfill.Finished, t.Backfill.Reason = 0, e.Time, d.Reason
 		return
 	case *eventlog.TriggerRescheduled:

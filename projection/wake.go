@@ -1,12 +1,16 @@
 package projection
 
-import "github.com/belfryhq/belfry/eventlog"
+import (
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
 
 // atOnce is a time that has passed on every clock.
 const atOnce eventlog.Time = 1
 
-// schedule gives a trigger its place in the index of schedules. A trigger whose occurrences wait is not in it, so waiting
-// costs nothing. Invariant: command.FireTrigger has an event for each trigger that is due there.
+// schedule gives a trigger its place in the index of schedules. A trigger whose occurrences wait is due when the first
+// of them expires. Invariant: command.FireTrigger has an event for each trigger that is due there.
 func (s *State) schedule(t *Trigger) {
 	t.days = s.Calendar(t.Calendar.ID)
 	switch {
@@ -14,8 +18,8 @@ func (s *State) schedule(t *Trigger) {
 		t.wake = atOnce
 	case !bool(t.Active):
 		t.wake = t.PausedUntil
-	case s.Waits(t):
-		t.wake = 0
+	case s.Waits(t) && t.NextRun != 0:
+		t.wake = t.NextRun + eventlog.Time(time.Duration(t.CatchUpWindow).Milliseconds()) + 1
 	default:
 		t.wake = t.NextRun
 	}
@@ -30,7 +34,7 @@ func (t *Trigger) queues() bool {
 	return t.Overlap == eventlog.OverlapQueue || t.CatchUp == eventlog.CatchUpAll
 }
 
-// Waits says that the occurrences of a trigger stay undecided until one of its runs ends.
+// Waits says that the occurrences of a trigger stay undecided until one of its runs ends, or they expire.
 func (s *State) Waits(t *Trigger) bool {
 	return (t.queues() || t.Backfill.Open && t.Overlap != eventlog.OverlapAllow) && !s.hasRoom(t)
 }

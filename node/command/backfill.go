@@ -118,10 +118,6 @@ func (p plan) backTo(from eventlog.Time) plan {
 // backfill creates the next run of the backfill, or ends it.
 func (s *series) backfill(run string) {
 	b := &s.t.Backfill
-	if b.Stale {
-		s.endBackfill("the calendar was changed")
-		return
-	}
 	p := planOf(s.t, s.by.Zones).backTo(b.From)
 	after := func(at eventlog.Time) eventlog.Time {
 		if next := p.next(at); next <= b.To {

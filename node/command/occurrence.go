@@ -71,10 +71,14 @@ func (c FireTrigger) decide(state *projection.State) ([]eventlog.Event, error) {
 		s.skipDue(eventlog.SkipPaused)
 		s.pause(state, reason, 0)
 	case state.Waits(t):
+		s.skipExpired()
 	case t.CatchUp == eventlog.CatchUpAll:
 		s.oldest(c.Run)
 	default:
 		s.occurrences(state, c.Run)
+	}
+	if t.RescheduleAfter != 0 || state.BackfillGoesOn(t) {
+		s.followCalendar()
 	}
 	if len(s.events) == 0 && state.BackfillGoesOn(t) {
 		s.backfill(c.Run)
@@ -204,15 +208,34 @@ func (s *series) occurrences(state *projection.State, run string) {
 // oldest decides for catch_up "all". It skips the occurrences before the window, or else fires the first one. It never looks
 // at the others, so a backlog costs nothing.
 func (s *series) oldest(run string) {
-	t, p := s.t, planOf(s.t, s.by.Zones)
-	window := eventlog.Time(time.Duration(t.CatchUpWindow).Milliseconds())
-	if first, last, count := p.due(t, s.by.Now-window-1); count > 0 {
-		s.add(&eventlog.TriggerSkipped{Span: eventlog.Span{From: first, To: last, Count: count}, Reason: eventlog.SkipExpired, NextRun: p.next(p.settled(last))})
-	} else if t.NextRun != 0 && t.NextRun <= s.by.Now {
-		fired := p.fire(t, run, t.NextRun)
-		fired.NextRun = p.next(p.settled(t.NextRun))
-		s.add(fired)
+	t := s.t
+	skipped := s.skipExpired()
+	if skipped || t.NextRun == 0 || t.NextRun > s.by.Now {
+		return
 	}
+
+	p := planOf(t, s.by.Zones)
+	fired := p.fire(t, run, t.NextRun)
+	fired.NextRun = p.next(p.settled(t.NextRun))
+	s.add(fired)
+}
+
+// skipExpired skips the occurrences that are older than catch_up_window. It reports whether there were any.
+func (s *series) skipExpired() bool {
+	p := planOf(s.t, s.by.Zones)
+	window := eventlog.Time(time.Duration(s.t.CatchUpWindow).Milliseconds())
+
+	first, last, count := p.due(s.t, s.by.Now-window-1)
+	if count > 0 {
+		s.add(&eventlog.TriggerSkipped{Span: eventlog.Span{From: first, To: last, Count: count}, Reason: eventlog.SkipExpired, NextRun: p.next(p.settled(last))})
+	}
+	return count > 0
+}
+
+// CountDue counts the occurrences of a trigger that are due and have neither fired nor been skipped.
+func CountDue(t *projection.Trigger, zones Zones, now eventlog.Time) int {
+	_, _, count := planOf(t, zones).due(t, now)
+	return count
 }
 
 // fire makes the event that starts the run of an occurrence.

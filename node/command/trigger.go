@@ -166,7 +166,7 @@ func (c Update) trigger(state *projection.State) ([]eventlog.Event, error) {
 		s.skipDue(eventlog.SkipChanged)
 	}
 	if !same {
-		s.endBackfill("the schedule was changed")
+		s.followSchedule(state, &next.TriggerSpec)
 	}
 	if changed != nil {
 		s.add(changed)

@@ -111,8 +111,13 @@ func TestTriggerPolicies(t *testing.T) {
 		{"an interval is backfilled before its anchor", "", "@every 20s", s, 9 * s, steps{s: backfill}, "backfill_started -20@1 backfill_ended"},
 		{"a calendar closes today and opens it again", bank, "", s, 41 * s, steps{15 * s: days(`"sat"`), 35 * s: days(``)}, "10@10 rescheduled rescheduled 40@40"},
 		{"a trigger loses its calendar", bank, "", s, 21 * s, steps{s: days(`"sat"`), 15 * s: update(`"calendar":""`)}, "rescheduled updated 20@20"},
-		{"a change of the calendar ends a backfill", bank, "", 2 * s, 9 * s, steps{s: backfill, 2 * s: days(`"mon"`)}, "backfill_started -30@1 rescheduled backfill_ended"},
-		{"it does so during a pause", bank, "", 3 * s, 9 * s, steps{s: backfill, 2 * s: pause(""), 3 * s: days(`"mon"`)}, "backfill_started -30@1 paused backfill_ended"},
+		{"closing its day ends a backfill", bank, "", 2 * s, 9 * s, steps{s: backfill, 2 * s: days(`"fri"`)}, "backfill_started -30@1 rescheduled backfill_ended"},
+		{
+			"it does so after a pause", bank, "", 3 * s, 9 * s, steps{s: backfill, 2 * s: pause("2000-01-01T00:00:08"), 3 * s: days(`"fri"`)},
+			"backfill_started -30@1 paused resumed backfill_ended",
+		},
+		{"closing another day does not", bank, "", 2 * s, 9 * s, steps{s: backfill, 2 * s: days(`"mon"`)}, "backfill_started -30@1 rescheduled -20@3 -10@5 backfill_ended"},
+		{"waiting occurrences expire", queue + `,"catch_up_window":"1m"`, "", 85 * s, 91 * s, nil, "10@10 expired:20-20 expired:30-30"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/fxamacker/cbor/v2"
 	"pgregory.net/rapid"
@@ -146,6 +147,8 @@ func checkDueIndex(s *projection.State, jobs []*projection.Job, taken map[string
 			add(t.PausedUntil, t.ID)
 		case t.NextRun != 0 && !s.Waits(t):
 			add(t.NextRun, t.ID)
+		case t.NextRun != 0: // when it expires
+			add(t.NextRun+eventlog.Time(time.Duration(t.CatchUpWindow).Milliseconds())+1, t.ID)
 		}
 		return true
 	})
