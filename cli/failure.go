@@ -28,20 +28,24 @@ func runFailures() verb {
 		{"ERROR", func(f api.Failure) string { return orHidden(why(&f.Error, "", ""), "error", f.Hidden) }},
 	}
 	return verb{
-		name: "failures", usage: "show what has failed and needs attention, by function and error",
-		example: "belfry run failures\nbelfry run failures --since 12h",
+		name: "failures", usage: "show what needs attention: failed runs, and work that is not being done",
+		example: "belfry run failures\nbelfry run failures --since 12h --overdue-after 30s",
 		flags: []cli.Flag{
 			textFlag("since", "runs created since `TIME`, or a duration ago such as 12h (default: 7d)"),
+			textFlag("overdue-after", "list blocked work that is late by this `DURATION` (default: 5m)"),
 			intFlag("limit", "at most `N` failures, up to 100", "100"),
 		},
 		do: func(ctx context.Context, s *session) error {
-			in := api.Failures{Since: s.line.time("since"), Limit: s.line.number("limit")}
+			in := api.Failures{Since: s.line.time("since"), Limit: s.line.number("limit"), OverdueAfter: s.line.flags.String("overdue-after")}
 			return askAndPrint(ctx, s, "run", "failures", in, func(view api.FailuresView) error {
 				defer s.term.noteHistory(view.HistorySince)
 				for _, r := range view.Rules {
 					s.term.note("the rule %q has failed on %s, last at %s: %s", r.Rule.Name, countOf(r.Count, "message"), formatTime(r.Last), orHidden(printable(r.Error), "error", r.Hidden))
 				}
-				if len(view.Failures)+len(view.Rules) == 0 {
+				if err := s.term.print(attentionText(view)); err != nil {
+					return err
+				}
+				if len(view.Failures)+len(view.Rules)+len(view.Attention) == 0 {
 					s.term.note("nothing needs attention")
 				}
 				if len(view.Failures) == 0 {
@@ -75,11 +79,15 @@ func resolveFailure(name, usage, takes string, said func(api.ResolvedFailure) st
 	return verb{
 		name: name, usage: usage, argument: takes, example: "belfry run " + name + " run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE",
 		do: func(ctx context.Context, s *session) error {
-			id, key, err := s.named(ctx, "run")
-			if err != nil {
-				return err
+			in := api.Resolve{ID: s.line.arg()}
+			if !strings.HasPrefix(in.ID, api.AttentionPrefix) {
+				var err error
+				in.ID, in.Key, err = s.named(ctx, "run")
+				if err != nil {
+					return err
+				}
 			}
-			return askAndPrint(ctx, s, "run", name, api.Resolve{ID: id, Key: key}, func(f api.ResolvedFailure) error {
+			return askAndPrint(ctx, s, "run", name, in, func(f api.ResolvedFailure) error {
 				return s.term.print(said(f), "\n")
 			})
 		},

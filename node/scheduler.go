@@ -133,6 +133,7 @@ func (n *Node) startService(ctx context.Context) error {
 		return err
 	}
 	n.onStop(n.service.Stop)
+	n.metrics.ObserveAttention(n.service.Attention)
 	defer n.logins.Open(n.scheduler) // last, so that a caller who gets in finds a service
 	if n.broker == nil {
 		return nil // an external NATS sends a request to any node

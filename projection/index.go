@@ -95,7 +95,7 @@ func indexOf(job *Job) []indexRow {
 	if job.Status == Processing || job.Status == Queued && job.owner() != "" {
 		rows = append(rows, indexRow{prefixOpen + job.ID, string(rune(job.Status)) + job.owner()})
 	}
-	return rows
+	return appendAttentionRow(rows, job, entry)
 }
 
 // retryTime is the earlier of the last event and the due time of a job that waits for a further attempt; else 0.

@@ -2,6 +2,7 @@ package projection
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
 )
@@ -60,10 +61,11 @@ func (s *State) editResolutions(edit func([]Resolution) []Resolution) {
 	}
 }
 
-// dropResolutions follows a cut: the runs that they cover have ended with history.
+// dropResolutions follows a cut: the runs that they cover have ended with history. A resolution that names a trigger
+// in place of a run stays, as the trigger keeps what it dismisses.
 func (s *State) dropResolutions(first uint64) {
 	s.editResolutions(func(list []Resolution) []Resolution {
-		return slices.DeleteFunc(list, func(r Resolution) bool { return r.UntilSeq < first })
+		return slices.DeleteFunc(list, func(r Resolution) bool { return r.UntilSeq < first && !strings.Contains(r.Run, eventlog.PrefixTrigger) })
 	})
 }
 

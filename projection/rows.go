@@ -75,6 +75,9 @@ const (
 	prefixRetry = "w" // index: see retryTime
 	prefixKey   = "k" // index: key, 0, id
 	prefixList  = "l" // index: see listPrefix
+
+	prefixExpired = "x" // index: target, 0, the time at which a job expired, id
+	prefixSnoozed = "z" // index: the time of a snoozed job's last progress, id
 )
 
 // timeKey appends a time and an id, so that keys sort as cursors do.

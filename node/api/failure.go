@@ -7,6 +7,8 @@ type Failures struct {
 	Since  string `json:"since,omitzero"` // runs created since then; default: FailuresDefault ago
 	Limit  *int   `json:"limit,omitzero"` // at most so many; default: FailuresMax
 	Strong bool   `json:"strong,omitzero"`
+	// OverdueAfter is how late blocked work must be to need attention, such as "30s"; default: OverdueAfterDefault.
+	OverdueAfter string `json:"overdue_after,omitzero"`
 }
 
 // FailuresView is the answer, the latest failure first.
@@ -20,6 +22,9 @@ type FailuresView struct {
 	Rules []FailedRule `json:"rules,omitzero"`
 	// HistorySince is when history begins. It is set only if a cut may have shortened this answer.
 	HistorySince eventlog.Time `json:"history_since,omitzero"`
+	// Attention is the work that is not being done. MoreAttention counts the entries beyond the limit.
+	Attention     []Attention `json:"attention"`
+	MoreAttention int         `json:"more_attention,omitzero"`
 }
 
 // FailedRule is a rule that could not act on a message.
@@ -70,6 +75,7 @@ type ResolvedFailure struct {
 }
 
 // Resolve names a failure by one of its runs. run.resolve covers the runs that failed until that one, run.reopen all.
+// ID may also be that of an Attention.
 type Resolve struct {
 	ID  string `json:"id,omitzero"`
 	Key string `json:"key,omitzero"` // in place of ID

@@ -69,3 +69,10 @@ groups:
         annotations:
           summary: The rule {{ $labels.rule }} could not act on a message.
           action: Run "belfry rule messages NAME". It shows the messages with their errors.
+      - alert: BelfryWorkNotDone
+        expr: max by (kind) (belfry_attention) > 0
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $value }} runs or occurrences need attention: {{ $labels.kind }}."
+          action: Run "belfry run failures". It names each cause and its remedy.

@@ -69,6 +69,9 @@ func (rd *Reader) Failures(ctx context.Context, by Caller, in api.Failures) (any
 		return nil, err
 	}
 	view := api.FailuresView{Since: since, More: len(found) - len(shown), Failures: []api.Failure{}, HistorySince: rd.beginning().shortens(since)}
+	if err := rd.addAttention(ctx, in, limit, &view); err != nil {
+		return nil, err
+	}
 	err = rd.scheduler.Look(func(st *projection.State) {
 		view.Resolved, view.Rules = resolvedFailures(st, since, found), failedRules(st, since)
 		for _, of := range shown {
@@ -150,6 +153,7 @@ func showResolved(st *projection.State, target string, said projection.Resolutio
 
 // Resolved shows a resolution that was just stored. If the failure has a later one, it shows that.
 func (rd *Reader) Resolved(ctx context.Context, by Caller, target string, stored eventlog.Resolution) (now api.ResolvedFailure, err error) {
+	rd.lastSurvey.Store(nil) // it may have the entry that was dismissed
 	err = rd.Read(ctx, by, func(st *projection.State) {
 		said := projection.Resolution{Resolution: stored}
 		if of := resolutions(st)[target]; of != nil && of.Of(stored.Failure).UntilSeq > 0 {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"log/slog"
 	"strings"
+	"sync/atomic"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/access"
@@ -19,6 +20,8 @@ type Reader struct {
 	log       *eventlog.Cached
 	output    Output
 	logger    *slog.Logger
+
+	lastSurvey atomic.Pointer[costlySurvey]
 }
 
 // NewReader makes the reader of a node. output is optional.

@@ -97,6 +97,9 @@ func (h *runs) resolves(done bool) verb {
 				return h.reader.Resolved(ctx, r.caller(), p.event.Subject, d.Resolution())
 			}
 		}
+		if strings.HasPrefix(in.ID, api.AttentionPrefix) {
+			return h.dismiss(ctx, r, in.ID, done)
+		}
 		job, err := h.reader.FailedRun(ctx, r.caller(), "id", in.ID)
 		if err != nil {
 			return nil, err

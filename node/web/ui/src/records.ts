@@ -16,6 +16,27 @@ export interface Around {
   after?: string[]
 }
 
+export interface Attention {
+  id?: string
+  kind: string
+  reason: string
+  function?: Ref
+  automation?: Ref
+  trigger?: Ref
+  rule?: Ref
+  limit?: Ref
+  group?: string
+  blocked_by?: string
+  count: number
+  estimated?: boolean
+  since: string
+  until?: string
+  message: string
+  detail?: string
+  remedy: string
+  hidden?: string[]
+}
+
 export interface AuditVerdict {
   id: string
   status: string
@@ -206,6 +227,8 @@ export interface FailuresView {
   resolved: ResolvedFailure[]
   rules?: FailedRule[]
   history_since?: string
+  attention: Attention[]
+  more_attention?: number
 }
 
 export interface Function extends Meta {

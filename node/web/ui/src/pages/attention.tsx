@@ -1,33 +1,37 @@
-// What needs attention: failures, each with all its runs, rules that fail, and paused schedules.
+// What needs attention: failures, each with all its runs, work that is not being done, rules that fail, and paused schedules.
 import { useState } from "preact/hooks"
 import { ask, askAll, type Page, type Rule, type Trigger } from "../api"
 import { useSteady } from "../list"
-import { useAnswer } from "../live"
+import { useAnswer, useReloading } from "../live"
 import { Action, count, Empty, Hidden, hides, say, When } from "../parts"
 import { usePause } from "./history"
 import { RunAgain } from "./run"
 import { askRunAgain } from "./runs-again"
 import { askResume } from "./schedule-actions"
+import { Undone } from "./undone"
 import type { Failure, FailuresView, ResolvedFailure } from "../records"
 
 const shownMax = 8
+const askAgain = 15_000 // ms; work becomes overdue without an event
 const ruleErrorShown = 24 * 60 * 60 * 1000 // ms
 
 /** A change of the rule after its error may have mended it. */
 const fails = (r: Rule) => !!r.last_error_date && r.last_error_date >= r.modified_date && Date.now() - Date.parse(r.last_error_date) < ruleErrorShown
 
 export function Attention() {
-  const answer = useAnswer<FailuresView>("run.failures", {}, ["run", "item", "trigger", "function"])
+  const answer = useAnswer<FailuresView>("run.failures", {}, ["run", "item", "trigger", "function", "automation", "limit", "rule"])
+  useReloading(answer, askAgain)
   const paused = useAnswer<Page<Trigger>>("trigger.list", { active: false, limit: shownMax }, ["trigger"])
   const rules = useAnswer<Page<Rule>>("rule.list", {}, ["rule", "message"], askAll).value?.records.filter(fails) ?? []
   const [again, setAgain] = useState<Failure>()
-  const { more = 0, resolved } = answer.value ?? {}
+  const { more = 0, resolved, attention = [], more_attention = 0 } = answer.value ?? {}
   const failures = useSteady(answer.value?.failures, shownMax), done = useSteady(resolved)
   const isOpen = (of: Failure) => failures.listed.has(of.id) || more > 0 && !done.listed.has(of.id) // more may have pushed it off the list
   return <div class="sheet pad"><h2>Needs attention</h2>
     {failures.rows.map(of => isOpen(of) ? <FailedLine key={of.id} of={of} again={() => setAgain(of)} /> : <OverLine key={of.id} of={of} by={resolved?.find(one => one.id === of.id)?.resolved_by} />)}
     {failures.more > 0 && <p><button type="button" class="link text" onClick={failures.showAll}>Show {failures.more} more</button></p>}
     {!failures.more && more > 0 && <p class="soft">{count(more, "older failure")} will follow when some of these are done.</p>}
+    <Undone entries={attention} more={more_attention} />
     {rules.slice(0, shownMax).map(r => <div class="line" key={r.id}>
       <a href={"/rules/" + r.id} data-row>{r.name}</a><small><When at={r.last_error_date} away={false} seconds={false} /></small>
       <small class="bad why" title={r.last_error}>The rule made no item: {r.last_error ?? <Hidden />}</small>
@@ -35,7 +39,7 @@ export function Attention() {
     {rules.length > shownMax && <p><a class="text" href="/rules">All rules</a></p>}
     {paused.value?.records.map(t => <PausedLine key={t.id} of={t} />)}
     {paused.value?.next && <p><a class="text" href="/schedules?name=paused">All paused schedules</a></p>}
-    {!failures.listed.size && !rules.length && !paused.value?.records.length && <Empty answer={answer.value ? paused : answer} what="">Nothing. All is well.</Empty>}
+    {!failures.listed.size && !attention.length && !rules.length && !paused.value?.records.length && <Empty answer={answer.value ? paused : answer} what="">Nothing. All is well.</Empty>}
     {done.rows.length > 0 && <details class="later"><summary>{count(done.listed.size, "failure")} done</summary>
       {done.rows.map(of => <ResolvedLine key={of.id} of={of} over={!done.listed.has(of.id)} />)}</details>}
     {again && <RunAgain id={again.run} name={again.name} close={() => setAgain(undefined)} />}
@@ -90,8 +94,9 @@ function OverLine({ of, by }: { of: Failure; by?: string }) {
 }
 
 function ResolvedLine({ of, over }: { of: ResolvedFailure; over: boolean }) {
+  const target = of.automation ? "/automations/" + of.automation.id : "/functions/" + of.function?.id
   return <div class="line">
-    <a href={"/runs/" + of.run}>{(of.function ?? of.automation)?.name}</a><small>{of.resolved_by}, <When at={of.resolved_date} away={false} seconds={false} /></small>
+    <a href={of.run.startsWith("run_") ? "/runs/" + of.run : target}>{(of.function ?? of.automation)?.name}</a><small>{of.resolved_by}, <When at={of.resolved_date} away={false} seconds={false} /></small>
     <small class="mono why">{of.error || <Hidden />}</small>
     <Action needs="run.reopen" disabled={over} act={() => ask("run.reopen", { id: of.run })}>Show again</Action>
   </div>

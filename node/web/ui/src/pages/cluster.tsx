@@ -63,7 +63,7 @@ export function Cluster() {
     {status.insecure && <Insecure />}
     {status.problems?.length
       ? <div class="sheet pad failed" role="alert"><h2>What is wrong</h2><ul>{status.problems.map(problem => <li key={problem} class="problem"><span class="bad" aria-hidden="true">✕ </span>{problem}</li>)}</ul></div>
-      : !status.insecure && <p><span class="ok">✓ All is well.</span> {several && `${count(status.nodes.length, "node")} share the work.`}</p>}
+      : !status.insecure && <p><span class="ok">✓ All is well with the {several ? "nodes" : "node"}.</span> {several && `${count(status.nodes.length, "node")} share the work.`}</p>}
     <h2 class="later">Nodes</h2>
     <div class="sheet"><table>
       <thead><tr><th>Name</th><th>State</th><th>Role</th><th class="num">Partitions</th><th>Version</th><th>Addresses</th>{several && <th><span class="unseen">Actions</span></th>}</tr></thead>

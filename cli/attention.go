@@ -1,0 +1,34 @@
+package cli
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// attentionText shows the work that is not being done, one paragraph for each entry.
+func attentionText(view api.FailuresView) string {
+	var paragraphs []string
+	for _, a := range view.Attention {
+		text := printable(fmt.Sprintf("%s since %s: %s", a.Kind, formatTime(a.Since), a.Message)) + "\n"
+		if a.Detail != "" {
+			text += "  detail:  " + printable(a.Detail) + "\n"
+		}
+		if a.Remedy != "" {
+			text += "  remedy:  " + printable(a.Remedy) + "\n"
+		}
+		if a.Remedy != "" && a.ID != "" {
+			text += "  dismiss: belfry run resolve " + a.ID + "\n"
+		}
+		paragraphs = append(paragraphs, text)
+	}
+
+	if view.MoreAttention > 0 {
+		paragraphs = append(paragraphs, fmt.Sprintf("and %d more: solve these first\n", view.MoreAttention))
+	}
+	if len(view.Failures) > 0 { // a blank line before their table
+		paragraphs = append(paragraphs, "")
+	}
+	return strings.Join(paragraphs, "\n")
+}

@@ -1,0 +1,59 @@
+package api
+
+import (
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
+
+// OverdueAfterDefault is how late blocked work must be to need attention. A restart or a deploy takes less time.
+const OverdueAfterDefault = 5 * time.Minute
+
+// AttentionPrefix begins the ID of an Attention.
+const AttentionPrefix = "att_"
+
+// AttentionKind says in which way work is not being done. Later releases may add kinds.
+type AttentionKind string
+
+// The kinds.
+const (
+	AttentionOverdue       AttentionKind = "overdue"        // due runs are blocked
+	AttentionBehind        AttentionKind = "behind"         // occurrences of a trigger wait
+	AttentionSkipping      AttentionKind = "skipping"       // a trigger keeps skipping occurrences
+	AttentionExpired       AttentionKind = "expired"        // runs or occurrences were dropped for being late
+	AttentionBackfillEnded AttentionKind = "backfill_ended" // a change has ended a backfill early
+)
+
+// AttentionKinds lists the kinds in the order of a response: blocked runs come first, since they often cause the others.
+func AttentionKinds() []AttentionKind {
+	return []AttentionKind{AttentionOverdue, AttentionBehind, AttentionSkipping, AttentionExpired, AttentionBackfillEnded}
+}
+
+// Attention is work that is not being done, with its cause and its remedy.
+type Attention struct {
+	// ID is set if the entry is about the past. run.resolve then dismisses it, and run.reopen takes that back.
+	ID     string        `json:"id,omitzero"`
+	Kind   AttentionKind `json:"kind"`
+	Reason string        `json:"reason"` // for AttentionOverdue, a HeldReason
+
+	Function   eventlog.Ref `json:"function,omitzero"` // or Automation
+	Automation eventlog.Ref `json:"automation,omitzero"`
+	Trigger    eventlog.Ref `json:"trigger,omitzero"`
+	Rule       eventlog.Ref `json:"rule,omitzero"`
+	Limit      eventlog.Ref `json:"limit,omitzero"`
+	Group      *string      `json:"group,omitzero"` // of Limit
+	// BlockedBy is the id of the item or the run for which the oldest work waits.
+	BlockedBy string `json:"blocked_by,omitzero"`
+
+	Count     int           `json:"count"`              // of runs or occurrences
+	Estimated bool          `json:"estimated,omitzero"` // Count follows from a sample of a large backlog
+	Since     eventlog.Time `json:"since"`
+	Until     eventlog.Time `json:"until,omitzero"` // when a pause or a snooze ends
+
+	// Message is one line for people. Viewers see it, so it must not quote contents: these belong in Detail.
+	Message string `json:"message"`
+	Detail  string `json:"detail,omitzero"`
+	Remedy  string `json:"remedy"` // a line for a POSIX shell
+
+	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
+}

@@ -1,0 +1,145 @@
+package query
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/projection"
+)
+
+const (
+	inRecoveryMode  = "Belfry is in recovery mode after a restore"
+	endRecoveryMode = "belfry cluster resume --overdue run"
+	// detailMax bounds the Detail of an entry in bytes, so that a response fits one message.
+	detailMax = 1000
+)
+
+// causeOf returns the part of an entry that says what blocks a job, and what helps. It returns nil for a job that is nil,
+// is not due, or only waits for its turn.
+func (s *survey) causeOf(p *present, job *projection.Job) *api.Attention {
+	if job == nil {
+		return nil
+	}
+
+	held := p.held(job.ID, api.Queued)
+	switch {
+	case held == nil && job.HasCallsToStart() && p.state.Cluster().Held():
+		return explainHeld(p, job, &api.Held{Reason: api.HeldRestored})
+	case held != nil && held.Reason == api.HeldOneAtATime:
+		return s.causeAtKey(p, job, p.state.JobOf(held.Behind))
+	}
+	return explainHeld(p, job, held)
+}
+
+// explainHeld is causeOf for all reasons but a key. held may be nil.
+func explainHeld(p *present, job *projection.Job, held *api.Held) *api.Attention {
+	if held == nil {
+		return nil
+	}
+
+	a := &api.Attention{
+		Reason: string(held.Reason), Limit: held.Limit, Group: held.Group, Until: held.Until,
+		Detail: strings.ToValidUTF8(held.Error[:min(len(held.Error), detailMax)], ""),
+	}
+
+	switch held.Reason {
+	case api.HeldConcurrency, api.HeldGroupConcurrency, api.HeldRate, api.HeldGroupRate, api.HeldSlots, api.HeldOneAtATime:
+		return nil
+	case api.HeldRestored:
+		a.Message = inRecoveryMode
+		a.Remedy = endRecoveryMode
+	case api.HeldNoExecutor, api.HeldOldExecutor:
+		pool := p.state.FunctionOf(job).Pool
+		a.Message = fmt.Sprintf("the pool %q has no executor", pool)
+		if p.live.Serves(pool) {
+			a.Message += " that supports the function's steps, files or packages"
+		}
+		a.Remedy = "belfry exec --pool " + pool
+	case api.HeldPreparing:
+		a.Message = "no executor has installed the function's packages; check their access to the package index, or start another one"
+		a.Remedy = "belfry exec --pool " + p.state.FunctionOf(job).Pool
+	case api.HeldPaused, api.HeldSnoozed:
+		explainPauseOrSnooze(p, job, a)
+	}
+
+	if held.Until != 0 {
+		a.Message += " until " + held.Until.String()
+	}
+	return a
+}
+
+func explainPauseOrSnooze(p *present, job *projection.Job, a *api.Attention) {
+	switch {
+	case a.Group != nil:
+		a.Message = fmt.Sprintf("a group of the limit %q is %s", a.Limit.Name, a.Reason)
+		a.Remedy = "belfry limit resume " + a.Limit.ID + " --group=" + shellQuote(*a.Group)
+	case a.Limit.ID != "":
+		a.Message = fmt.Sprintf("the limit %q is %s", a.Limit.Name, a.Reason)
+		a.Remedy = "belfry limit resume " + a.Limit.ID
+	case a.Reason == string(api.HeldPaused):
+		a.Rule = ruleRef(p.state, job.Rule)
+		a.Message = fmt.Sprintf("the rule %q is paused", a.Rule.Name)
+		a.Remedy = "belfry rule resume " + a.Rule.ID
+	case p.state.Gate(job.Target, nil, p.now).Snoozed != 0:
+		// Only a limit can be resumed. A new one takes over the function's snooze.
+		a.Message = "the function is snoozed"
+		a.Remedy = fmt.Sprintf("belfry limit create --name %[1]s --function %[2]s --concurrency 1 && belfry limit resume %[1]s && belfry limit delete %[1]s",
+			"end-snooze", job.Target)
+	default:
+		a.Message = job.RunID() + " has snoozed"
+		a.Remedy = fmt.Sprintf("belfry run cancel %[1]s && belfry run retry %[1]s", job.RunID())
+		if job.HasSteps() {
+			a.Remedy += " --keep-steps"
+		}
+	}
+}
+
+// causeAtKey is causeOf for a job that waits for its key. The queue of a key drains unless its head is blocked, began long
+// ago, or is not due yet.
+func (s *survey) causeAtKey(p *present, job, head *projection.Job) *api.Attention {
+	if head == nil {
+		return nil
+	}
+	if calls := p.state.OpenRuns(head.RunID()); head.Status.Final() && len(calls) > 0 { // these have outlasted it
+		head = p.state.Job(calls[0])
+	}
+
+	a, blocked := waitingFor(p, head)
+	stuck := head.FirstClaimed <= s.overdue
+	if head.FirstClaimed == 0 {
+		stuck = head.Live.Due > p.now
+	}
+	if !blocked && !stuck {
+		return nil
+	}
+
+	a.Reason = string(api.HeldOneAtATime)
+	a.Rule = ruleRef(p.state, job.Rule)
+	a.Message = "a key runs one at a time, and " + a.Message
+	return &a
+}
+
+// waitingFor returns the part of an entry about the open job for which other work waits.
+func waitingFor(p *present, job *projection.Job) (a api.Attention, blocked bool) {
+	a.BlockedBy = job.ID
+
+	if cause := explainHeld(p, job, p.held(job.ID, api.Queued)); cause != nil {
+		a.Message = job.RunID() + " cannot start, because " + cause.Message
+		a.Detail = cause.Detail
+		a.Remedy = cause.Remedy
+		return a, true
+	}
+
+	a.Message = job.RunID() + " has not ended"
+	if job.Waiting() != nil {
+		a.Message = job.RunID() + " waits in a step"
+	} else if job.Live.Due > p.now {
+		a.Message = job.RunID() + " is not due until " + job.Live.Due.String()
+	}
+	a.Remedy = "belfry run cancel " + job.RunID()
+	return a, false
+}
+
+// shellQuote makes one word of a string. A group comes from the data of a run, and users paste remedies into a shell.
+func shellQuote(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }

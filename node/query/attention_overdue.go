@@ -1,0 +1,168 @@
+package query
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/record"
+	"github.com/belfryhq/belfry/projection"
+)
+
+const (
+	// exactMax is how many overdue runs a survey examines one by one. Each takes a few reads of the store.
+	exactMax = 5000
+	// Beyond exactMax, a sample stands for at most 1/sampleShare of the runs before it, and 1/classShare of those in its
+	// class. So a million runs take 2,600 more samples, and a small class is still counted exactly.
+	sampleShare, classShare = 500, 10
+)
+
+// class is what the index rows of some overdue runs have in common.
+type class struct {
+	target, rule          string
+	keyed, steps, snoozed bool
+}
+
+// sample stands for consecutive overdue runs of one class.
+type sample struct {
+	first, last string // ids; last replaces first if that has left the queue since the snapshot
+	since       eventlog.Time
+	count       int
+	mixed       bool // the runs may wait for different reasons
+}
+
+// sampler bounds how many runs of a backlog are read. A class whose runs all wait for the same reason needs one sample.
+type sampler struct {
+	grouped map[string]bool // the functions whose limit has groups
+	queues  bool            // some rule has one_at_a_time
+	classes map[class]*sampled
+	samples []*sample
+	mixed   int // runs in mixed samples
+}
+
+// sampled is the progress within one class.
+type sampled struct {
+	newest *sample
+	runs   int
+}
+
+func newSampler(st *projection.State) *sampler {
+	s := &sampler{grouped: map[string]bool{}, classes: map[class]*sampled{}}
+	for _, r := range st.Records(eventlog.EntityLimit) {
+		l := r.(*projection.Limit)
+		for _, f := range l.Functions {
+			s.grouped[f.ID] = l.GroupBy != ""
+		}
+	}
+	for _, r := range st.Rules() {
+		s.queues = s.queues || r.OneAtATime
+	}
+	return s
+}
+
+// add takes the runs of a class from the oldest to the newest.
+func (s *sampler) add(c class, id string, since eventlog.Time) {
+	of := s.classes[c]
+	if of == nil {
+		of = new(sampled)
+		s.classes[c] = of
+	}
+
+	if of.newest == nil || s.isFull(of) {
+		// Runs with steps keep their version, and so their packages.
+		of.newest = &sample{first: id, since: since, mixed: c.steps || c.snoozed || s.grouped[c.target] || c.keyed && s.queues}
+		s.samples = append(s.samples, of.newest)
+	}
+
+	of.runs++
+	of.newest.count++
+	of.newest.last = id
+	if of.newest.mixed {
+		s.mixed++
+	}
+}
+
+func (s *sampler) isFull(of *sampled) bool {
+	return of.newest.mixed && (s.mixed < exactMax || of.newest.count >= min(s.mixed/sampleShare, of.runs/classShare))
+}
+
+// findOverdue lists the overdue runs that are blocked, by function and cause.
+func (s *survey) findOverdue(ctx context.Context) error {
+	var runs *sampler
+	if err := s.reader.scheduler.Look(func(st *projection.State) { runs = newSampler(st) }); err != nil {
+		return err
+	}
+	if err := s.scan(ctx, func(v *snapshot) { s.sampleOverdue(v, runs) }); err != nil {
+		return err
+	}
+
+	entries := map[overdueKey]*api.Attention{}
+	err := inPortions(ctx, s.reader, runs.samples, func(p *present, of *sample) { s.countBlocked(p, of, entries) })
+
+	for _, a := range entries {
+		a.Message = fmt.Sprintf("%s of %q cannot start: %s", plural(a.Count, "run"), a.Function.Name+a.Automation.Name, a.Message)
+		if a.Estimated {
+			a.Message = "about " + a.Message
+		}
+		s.found = append(s.found, *a)
+	}
+	return err
+}
+
+func (s *survey) sampleOverdue(v *snapshot, runs *sampler) {
+	for d := range v.DueBy(s.overdue) {
+		if v.isLate() {
+			return
+		}
+
+		rule, keyed := d.MayWaitFor()
+		runs.add(class{target: d.Target, rule: rule, keyed: keyed, steps: d.NeedsSteps || d.StartsCalls}, d.ID, d.At)
+	}
+
+	for since, e := range v.SnoozedBy(s.overdue) {
+		if v.isLate() {
+			return
+		}
+		if e.Due > s.overdue { // else DueBy has visited it
+			runs.add(class{target: e.Target, snoozed: true}, e.ID, since)
+		}
+	}
+}
+
+// overdueKey tells the entries of overdue runs apart.
+type overdueKey struct {
+	target, reason, rule, limit, group string
+	grouped                            bool
+}
+
+// countBlocked adds a sample to its entry, if its runs are blocked.
+func (s *survey) countBlocked(p *present, of *sample, entries map[overdueKey]*api.Attention) {
+	job := p.state.Job(of.first)
+	if job == nil || job.Status != projection.Queued {
+		job = p.state.Job(of.last)
+	}
+
+	cause := s.causeOf(p, job)
+	if cause == nil {
+		return
+	}
+
+	key := overdueKey{target: job.Target, reason: cause.Reason, rule: cause.Rule.ID, limit: cause.Limit.ID, grouped: cause.Group != nil}
+	if key.grouped {
+		key.group = *cause.Group
+	}
+
+	a := entries[key]
+	if a == nil {
+		a = cause
+		a.Kind = api.AttentionOverdue
+		a.Function, a.Automation = record.Target(p.state, job.Target)
+		a.Since = of.since
+		entries[key] = a
+	}
+
+	a.Count += of.count
+	a.Since = min(a.Since, of.since)
+	a.Estimated = a.Estimated || of.mixed && of.count > 1
+}

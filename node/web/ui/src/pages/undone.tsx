@@ -1,0 +1,52 @@
+// Work that is not being done: each entry with its cause and its remedy.
+import { useState } from "preact/hooks"
+import { ask } from "../api"
+import { copy } from "../copy"
+import { Action, say, When } from "../parts"
+import type { Attention } from "../records"
+
+const shownMax = 5
+
+/** The record to look at first. */
+function linkOf(of: Attention): string {
+  if (of.trigger) return "/schedules/" + of.trigger.id
+  if (of.limit) return "/limits/" + of.limit.id
+  if (of.rule) return "/rules/" + of.rule.id
+  return of.automation ? "/automations/" + of.automation.id : "/functions/" + of.function?.id
+}
+
+/** more counts the entries that the response has left out. */
+export function Undone({ entries, more }: { entries: Attention[]; more: number }) {
+  const [all, setAll] = useState(false)
+  const shown = all ? entries : entries.slice(0, shownMax)
+  const rest = entries.length - shown.length
+
+  return <>
+    {shown.map((of, n) => <UndoneLine key={of.id ?? n} of={of} />)}
+    {rest > 0 && <p><button type="button" class="link text" onClick={() => setAll(true)}>Show {rest} more</button></p>}
+    {!rest && more > 0 && <p class="soft">{more} more will follow when some of these are solved.</p>}
+  </>
+}
+
+function UndoneLine({ of }: { of: Attention }) {
+  const name = (of.trigger ?? of.function ?? of.automation)?.name
+  const copyRemedy = async () => {
+    await copy(of.remedy)
+    say("Copied the command")
+  }
+  const dismiss = async () => {
+    await ask("run.resolve", { id: of.id })
+    say(`Done with ${name}, until it happens again`)
+  }
+
+  return <div class="line undone">
+    <a href={linkOf(of)} data-row>{name}</a><small>since <When at={of.since} away={false} seconds={false} /></small>
+    <small class="bad why" title={of.detail}>{of.message}{of.detail && `: ${of.detail}`}</small>
+    {of.remedy && <small class="mono">{of.remedy}</small>}
+    <span class="buttons">
+      {of.remedy && <Action label={`Copy the command for ${name}`} act={copyRemedy}>Copy the command</Action>}
+      {of.id && <Action needs="run.resolve" label={`Done with it: ${name}`} act={dismiss}>Done with it</Action>}
+      {of.blocked_by && <a class="text" href={(of.blocked_by.startsWith("run_") ? "/runs/" : "/items/") + of.blocked_by}>Show the blocking run</a>}
+    </span>
+  </div>
+}

@@ -1,0 +1,64 @@
+package projection
+
+import (
+	"iter"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
+
+// appendAttentionRow adds the index row of a job that has expired, or waits for the end of its own snooze.
+func appendAttentionRow(rows []indexRow, job *Job, entry string) []indexRow {
+	l := job.Live
+
+	switch {
+	case job.Status == Canceled && l.CancelReason == eventlog.ReasonExpired && l.ModifiedBy == eventlog.System && !job.Repeated:
+		return append(rows, indexRow{timeKey(expiredPrefix(job.Target), l.Modified, job.ID), entry})
+	case job.Status == Queued && l.Run != nil && l.Run.Snoozes > 0 && l.Run.RetryAt != 0:
+		// Each snooze moves the due time. The run has been late since its last progress.
+		since := max(job.LateFrom(), job.Progress().Last)
+		return append(rows, indexRow{timeKey(prefixSnoozed, since, job.ID), entry})
+	}
+
+	return rows
+}
+
+func expiredPrefix(target string) string { return prefixExpired + target + "\x00" }
+
+// ExpiredSince visits the jobs of a function or an automation that missed their start_within and were not rerun, each with
+// the time at which it expired. The earliest comes first. It reuses the entry.
+func (v *Snapshot) ExpiredSince(target string, since eventlog.Time) iter.Seq2[eventlog.Time, *Entry] {
+	return v.entriesBetween(expiredPrefix(target), since, Never)
+}
+
+// SnoozedBy visits the queued jobs whose last attempt has snoozed and that have made no progress after a time, each with the
+// time of its last progress. The earliest comes first. It reuses the entry.
+func (v *Snapshot) SnoozedBy(at eventlog.Time) iter.Seq2[eventlog.Time, *Entry] {
+	return v.entriesBetween(prefixSnoozed, earliest, at)
+}
+
+// entriesBetween reads an index by time. Both bounds are inclusive.
+func (v *Snapshot) entriesBetween(prefix string, from, to eventlog.Time) iter.Seq2[eventlog.Time, *Entry] {
+	return func(yield func(eventlog.Time, *Entry) bool) {
+		entry := new(Entry)
+		for key, value := range scan(v.rows, timeKey(prefix, from, ""), timeKey(prefix, to+1, "")) {
+			entry.decode(value)
+			if !yield(parseTimeKey(key[len(prefix):]).Time, entry) {
+				return
+			}
+		}
+	}
+}
+
+// DueBy visits the queued jobs that were due at a time, the earliest first.
+func (v *Snapshot) DueBy(at eventlog.Time) iter.Seq[*Due] {
+	return func(yield func(*Due) bool) {
+		for key, value := range scan(v.rows, prefixDue, timeKey(prefixDue, at+1, "")) {
+			if !yield(parseDue(key, value)) {
+				return
+			}
+		}
+	}
+}
+
+// MayWaitFor returns the id of the rule whose pause would block the job, and whether the queue of a key may block it.
+func (d *Due) MayWaitFor() (rule string, key bool) { return d.rule, d.mayQueue }

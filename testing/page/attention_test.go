@@ -1,0 +1,32 @@
+package page_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/go-json-experiment/json/jsontext"
+)
+
+func TestTheOverviewShowsWorkThatIsNotBeingDone(t *testing.T) {
+	p, c := startNode(t)
+	createGreets(t, c)
+	ask := func(entity, verb, body string) { must(c.Ask(patient(t), entity, verb, jsontext.Value(body)))(t) }
+
+	ask("limit", "create", `{"name":"shop api","functions":["greets"],"concurrency":1}`)
+	ask("limit", "pause", `{"id":"shop api"}`)
+	ask("item", "create", `{"name":"late","function":"greets","run_date_time":"2020-01-01T00:00:00Z","data":{"name":"Ann"}}`)
+	ask("item", "create", `{"name":"code","function":"greets","after":"0s","start_within":"1s","data":{"name":"Ann"}}`)
+	ask("trigger", "create", `{"name":"Sync","function":"greets","cron_schedule":"@every 1s","data":{"name":"Ann"}}`)
+
+	u := visit(t, p, "/")
+	u.sees(`the limit "shop api" is paused`, "belfry limit resume", `"Sync" has skipped`, "missed start_within")
+	u.screenshots("entries")
+	if strings.Contains(u.text(), "All is well") {
+		t.Error("the overview says that all is well")
+	}
+
+	u.click("Done with it")
+	ask("trigger", "delete", `{"id":"Sync"}`)
+	ask("limit", "resume", `{"id":"shop api"}`)
+	u.sees("Nothing. All is well.")
+}
