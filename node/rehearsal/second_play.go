@@ -18,7 +18,7 @@ import (
 // errorReplay is the type of the error with which Python ends a run that comes to another step than before.
 const errorReplay = "ReplayDiffers"
 
-const advice = "use what steps return, in the order of their list (not as_completed), and put clocks, random numbers and what the code reads into steps"
+const advice = "use what steps return, and put clocks, random numbers and what the code reads into steps"
 
 // secondPlay lets the code of a run go on after each of its steps, and stops it at the next one.
 type secondPlay struct {

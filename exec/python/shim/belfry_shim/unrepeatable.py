@@ -1,4 +1,4 @@
-"""Finds clocks, random numbers and as_completed outside of steps, steps inside transactions, and a wrong or missing
+"""Finds clocks and random numbers outside of steps, steps inside transactions, and a wrong or missing
 await. It executes nothing of the code, and in doubt it says nothing."""
 
 from __future__ import annotations
@@ -59,10 +59,6 @@ def unrepeatable(code: str, files: dict[str, str] | None = None) -> list[str]:
             advice = "use valstorm.now()"
         elif name in RANDOM or name.startswith("secrets.") or name.startswith("random.") and not seeded:
             advice = "" if name in NOT_RANDOM else "put it into valstorm.step"
-        elif name in ("asyncio.as_completed", "concurrent.futures.as_completed"):
-            found.add((paths[call], call.lineno,
-                       "as_completed() gives another order each time the run goes on: "
-                       "use the order of the list, as gather() and map() do"))
         if advice:
             short = ".".join(name.split(".")[-2:])
             found.add((paths[call], call.lineno,

@@ -20,8 +20,6 @@ class Unrepeatable(unittest.TestCase):
             "valstorm.step('a', str, helper())": "line 2: random.random()",
             "pass\nSTART = time.time()": "line 6: time.time()",
             "pass\nclass A:\n def go(self): valstorm.sleep(random.random())": "line 7: random.random()",
-            "import asyncio; x = [f for f in asyncio.as_completed(data)]": "line 5: as_completed() gives another order",
-            "from concurrent.futures import as_completed as done; x = done(data)": "line 5: as_completed()",
             "time.sleep(24 * 3600)": "line 5: time.sleep() keeps a process",
         }.items():
             with self.subTest(code):
@@ -35,7 +33,7 @@ class Unrepeatable(unittest.TestCase):
             "valstorm.step('a', lambda: helper() + time.time())",
             "def inner(): return helper()\n    valstorm.step('a', inner)",
             "print(dt.now())",
-            "import asyncio; valstorm.step('a', lambda: list(asyncio.as_completed(data)))",
+            "import asyncio; x = list(asyncio.as_completed(data))",
             "x = random.Random(42).random()",
             "random.seed(valstorm.run.id); x = random.random()",
             "x = time.gmtime(0), data.time(), valstorm.now().time()",

@@ -1,7 +1,14 @@
 """Replays the steps of a run: in a worker, and in valstorm.testing.
 
-steps   the steps of a run: replayed, stored, and waits that end the attempt
-within  the step within which code runs, also in threads
-loops   the event loop of async steps
-inputs  what a step is given, for a rehearsal
+steps       the steps of a run: replayed, stored, and waits that end the attempt
+within      the step within which code runs, also in threads
+loops       the event loop of async steps
+inputs      what a step is given, for a rehearsal
+
+order       the turns in which the steps of threads and tasks return
+activity    whether other threads still work
+pause       waiting, for threads and tasks alike
+completion  as_completed and wait, in the order of the journal
+watch       which futures these report
+jobs        the steps behind each future
 """

@@ -9,13 +9,18 @@ from contextvars import ContextVar
 
 from valstorm._json import Value, decode, encode
 from valstorm._replay.inputs import inputs
+from valstorm._replay.jobs import current_jobs
 from valstorm._replay.loops import Loops
+from valstorm._replay.order import Order, Patience
+from valstorm._replay.pause import SLOW_POLL, Pause
 from valstorm._replay.within import follow_threads
-from valstorm._stop import Canceled, exits_well
+from valstorm._stop import Canceled, Stopped, exits_well
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any, Awaitable, Callable, NoReturn, Protocol
+
+    from valstorm._replay.pause import Pauses
 
     Message = dict[str, Any]
 
@@ -42,6 +47,8 @@ if TYPE_CHECKING:
             """The attempt is over, and no step is in progress. If this returns, the code gets Leave."""
 
 STEPS_MAX = 1000  # the node has the same limits
+TIMEOUTS_MAX = 20  # the timeouts of wait and as_completed that a run stores; a polling loop would use up its steps
+TIMEOUT_STEP = "timeout of futures "  # begins their names
 CALLS = Value("calls", 480 << 10, TypeError, ValueError, "pass ids, and let the function read the rest")
 HANDED_BACK = {"kind": "handed_back"}  # the end of an attempt whose executor is being stopped
 
@@ -55,7 +62,7 @@ class Leave(BaseException):
 class Attempt:
     """The steps of one attempt. Steps.lock guards it."""
 
-    def __init__(self, spec: Message) -> None:
+    def __init__(self, spec: Message, main: threading.Thread) -> None:
         stored = spec.get("steps", ())
         self.stored = {step["name"]: step for step in stored}  # not yet handed out, in their order
         self.count = len(stored)  # with those of this attempt
@@ -64,6 +71,12 @@ class Attempt:
         self.names: dict[str, int] = {}
         self.working: set[Work] = set()
         self.ending: Message | None = None
+
+        self.order = Order(stored, main)
+        self.storing = threading.Lock()  # so that `order` gets the steps as the journal does
+        self.patience = Patience()  # of wait and as_completed
+        self.main_steps = 0  # that the code has come to
+        self.timed_waits = 0  # for futures, since the last of these
 
     def next_stored(self) -> Message | None:
         """The step of the main thread that comes next."""
@@ -85,15 +98,23 @@ class Work:
         self.outer = within.get()
         self.ended: asyncio.Event | None = None  # of a step that is awaited
         self.value: Any = None
+        self.jobs = current_jobs()
 
     def __enter__(self) -> None:
         within.set(self)
+        if not asyncio._get_running_loop():  # else the thread runs other tasks meanwhile
+            self.attempt.order.in_step.add(threading.current_thread())
+        for job in self.jobs:
+            job.steps.add(self)
 
     def __exit__(self, _: object, error: BaseException | None, __: object) -> bool:
         within.set(self.outer)
         try:
             return self.steps.finish(self, error)
         finally:
+            self.attempt.order.in_step.discard(threading.current_thread())
+            for job in self.jobs:
+                job.steps.discard(self)
             self.steps.idle(self)
 
 
@@ -130,6 +151,7 @@ class Steps:
                 with work:
                     value = do()
                     work.value = self.loops.finish(value) if hasattr(value, "__await__") else value
+            self._take_turn(attempt, work.name)
             return work.stored
         except Leave:
             self._leave(attempt)
@@ -143,6 +165,8 @@ class Steps:
                 with work:
                     work.ended, value = asyncio.Event(), do()
                     work.value = await value if hasattr(value, "__await__") else value
+            pause = Pause(asyncio.get_running_loop())
+            await pause.suspend(self._turn(attempt, work.name, pause))
             return work.stored
         except Leave:
             await _other_tasks(attempt)
@@ -153,7 +177,18 @@ class Steps:
         attempt = self._begin()
         if asyncio.current_task() is not self.task:
             raise RuntimeError("only the task of an async execute can wait: await it there, or use call_each")
-        if not attempt.outer():  # else the wait is refused
+        if attempt.outer():  # the wait is refused
+            return
+
+        pause = Pause(asyncio.get_running_loop())
+        with self.lock:
+            stored = attempt.next_stored()
+        if stored:
+            await pause.suspend(self._turn(attempt, stored["name"], pause))
+
+        await _other_tasks(attempt)
+        while not stored and any(other.loop is pause.loop for other in attempt.order.waiting.copy().values()):
+            await pause.suspend(seconds for seconds in [SLOW_POLL])  # after its turn, a task may begin a step
             await _other_tasks(attempt)
 
     def wait(self, name: str, wait: Message) -> Message:
@@ -169,9 +204,70 @@ class Steps:
             if stored["kind"] == "call_each" and results is not None and len(results) != len(wait["calls"]):
                 now = "gives it %d data in place of %d" % (len(wait["calls"]), len(results))
                 self._fail(attempt, "ReplayDiffers", _differs(stored, now))
+            self._take_turn(attempt, wait["name"])
             return stored
         except Leave:
             self._leave(attempt)
+
+    def replayed_attempt(self) -> Attempt | None:
+        """The attempt, if a replay would run the caller's code again."""
+        try:
+            attempt = self._begin()
+        except (RuntimeError, Stopped):
+            return None
+        return None if attempt.outer() else attempt
+
+    def name_timeout(self, attempt: Attempt) -> str:
+        """Names the step for the timeout of a wait for a future. It is "" unless execute itself waits."""
+        in_other_task = self.task and asyncio._get_running_loop() and asyncio.current_task() is not self.task
+        if in_other_task or not self._in_main_thread():
+            return ""
+
+        attempt.timed_waits += 1
+        return "%s%d.%d" % (TIMEOUT_STEP, attempt.main_steps + 1, attempt.timed_waits)
+
+    def store_timeout(self, attempt: Attempt, name: str) -> bool:
+        """Gives a timeout a place among the steps, so that a replay knows which came too late. Returns whether it has
+        one. It is stored as the step of a thread, which workers of earlier releases pass over."""
+        journal = attempt.order.numbers.copy()
+        if name not in journal:
+            with self.lock:
+                is_new = attempt.ending is None and not attempt.next_stored()
+            has_room = sum(step.startswith(TIMEOUT_STEP) for step in journal) < TIMEOUTS_MAX
+            if not (name and attempt.order.parallel and is_new and has_room):
+                return False
+
+        try:
+            work, _ = self._start(attempt, name, False, lambda: None, (), {})
+            if not work.stored:
+                with work:
+                    pass
+            return True
+        except Leave:
+            return False  # the next step ends the attempt
+
+    def _take_turn(self, attempt: Attempt, name: str) -> None:
+        if not attempt.order.parallel or asyncio._get_running_loop():  # it must not block the tasks before it
+            attempt.order.returned(attempt.order.numbers[name])
+            self._credit_jobs(attempt, name)
+            return
+
+        pause = Pause()
+        pause.block(self._turn(attempt, name, pause))
+
+    def _turn(self, attempt: Attempt, name: str, pause: Pause) -> Pauses:
+        self._credit_jobs(attempt, name)
+        yield from attempt.order.turn(attempt.order.numbers[name], pause)
+
+    def _credit_jobs(self, attempt: Attempt, name: str) -> None:
+        """Makes a step the last one of the caller's jobs."""
+        number = attempt.order.numbers[name]
+        for job in current_jobs():
+            job.last = max(job.last, number)
+            if number < job.overtaken:
+                now = "comes to it after it has taken the result of a later step"
+                self._fail(attempt, "ReplayDiffers", _differs({"kind": "step", "name": name}, now))
+            job.overtaken = 0
 
     def end(self, returned: bool) -> Message | None:
         """Forgets the attempt. Returns how it ends, if that is not by the code's own result or exception."""
@@ -179,7 +275,7 @@ class Steps:
             self.loops.close()
         attempt, self.attempt, self.task = self.attempt, None, None
         if attempt is None and returned and "steps" in self.worker.spec:
-            attempt = Attempt(self.worker.spec)
+            attempt = Attempt(self.worker.spec, self.thread)
         if attempt is None:
             return None
         left = attempt.next_stored()
@@ -194,7 +290,7 @@ class Steps:
         self.worker.check_steps()
         with self.lock:
             if self.attempt is None:
-                self.attempt = Attempt(self.worker.spec)
+                self.attempt = Attempt(self.worker.spec, self.thread)
                 follow_threads(within)
             return self.attempt
 
@@ -213,6 +309,11 @@ class Steps:
             if not differs and stored:
                 del attempt.stored[name]
             attempt.count += not stored
+            if main:
+                attempt.main_steps += 1
+                attempt.timed_waits = 0
+            else:
+                attempt.order.parallel = True
             if attempt.muted and not (stored and attempt.stored):
                 attempt.muted = False
                 self.worker.unmute()
@@ -272,9 +373,11 @@ class Steps:
 
     def _store(self, work: Work, result: bytes) -> None:
         flush()
-        answer = self.worker.question(step=work.fields, raw=(b"result", result))
-        if "error" in answer:
-            self._fail(work.attempt, "StepRefused", answer["error"]["message"])
+        with work.attempt.storing:
+            answer = self.worker.question(step=work.fields, raw=(b"result", result))
+            if "error" in answer:
+                self._fail(work.attempt, "StepRefused", answer["error"]["message"])
+            work.attempt.order.add(work.name, not work.fields["thread"])
         work.stored = answer["step"]
         self.worker.spec["deadline"] = answer.get("deadline")
         if "error" not in work.stored:
@@ -346,6 +449,5 @@ def _final(kind: str, message: str) -> Message:
 
 
 def _differs(stored: Message, now: str) -> str:
-    advice = ("put clocks, random numbers and what it reads into steps, take results in the order of their list "
-              "(gather or map, not as_completed), and change no steps that a repetition keeps")
+    advice = "put clocks, random numbers and what it reads into steps, and change no steps that a rerun keeps"
     return 'the run had %s "%s" here, and now the code %s: %s' % (stored["kind"], stored["name"], now, advice)

@@ -13,6 +13,7 @@ from typing import Any, Callable
 from valstorm import _steps
 from valstorm._hooks import Hooks
 from valstorm._json import DATA, compact, decode, encode
+from valstorm._replay import completion
 from valstorm._replay.loops import Loops
 from valstorm._replay.steps import HANDED_BACK, Leave, Steps
 from valstorm._retry import Fail, Retry, Snooze
@@ -46,6 +47,7 @@ class Worker:
         """Stops the run before each step, and before a wait or an end that follows a step. The replay must come to
         the same point."""
         __tracebackhide__ = True
+        completion.install()
         leader = self.leader
         while True:
             ending = self._attempt()
@@ -84,6 +86,7 @@ class Worker:
         self.spec = {**self.leader.spec(), "function_name": self.code.name, "key": self.key, "rehearsal": "real"}
         self.steps, self.loaded, self.worked = Steps(self), False, False
         with self._current(), AttemptHooks() as hooks, self.code.loaded() as execute, hooks.of(execute):
+            completion.replace_in(getattr(execute, "__globals__", {}))  # a test imports it before the play
             self.loaded, returned = True, False
             try:
                 value = copy_context().run(self._call, execute)

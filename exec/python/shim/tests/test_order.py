@@ -1,0 +1,257 @@
+"""Steps in threads and tasks. Each test runs code once, and replays it with the journal of that attempt."""
+
+import asyncio
+import os
+import queue
+import random
+import threading
+import time
+import unittest
+from concurrent import futures
+from concurrent.futures import FIRST_COMPLETED, ThreadPoolExecutor
+from unittest.mock import patch
+
+from valstorm import aio, sleep, step
+from valstorm.testing import PlayFailed, play
+
+ROUNDS = int(os.environ.get("ORDER_ROUNDS", "1"))
+NAMES = "abcdefgh"
+
+
+def quote(name):
+    time.sleep(random.choice((0, 0, 0.001, 0.005)))
+    return name
+
+
+async def async_quote(name):
+    await asyncio.sleep(random.choice((0, 0, 0.001, 0.005)))
+    return name
+
+
+def ask(name):
+    return step(name, quote, name)
+
+
+def submit(pool, job=ask):
+    return [pool.submit(job, name) for name in NAMES]
+
+
+def tasks():
+    return [asyncio.ensure_future(aio.step(name, async_quote, name)) for name in NAMES]
+
+
+def results(done):
+    return [future.result() for future in done]
+
+
+class Replays(unittest.TestCase):
+    def setUp(self):
+        patience = patch("valstorm._replay.order.PATIENCE", 3600)  # so a deadlock that is not detected hangs
+        patience.start()
+        self.addCleanup(patience.stop)
+
+    def same(self, decide):
+        """Returns what the code has decided, which must be the same in all attempts."""
+        def execute(_):
+            with ThreadPoolExecutor(size) as pool:
+                decided.append(decide(pool))
+            sleep(1)
+
+        async def async_execute(_):
+            decided.append(await decide())
+            await aio.sleep(1)
+
+        for _ in range(ROUNDS):
+            decided = []
+            size = random.choice((3, 8))
+            play(async_execute if asyncio.iscoroutinefunction(decide) else execute).result
+            self.assertGreater(len(decided), 1)
+            self.assertEqual(decided, decided[:1] * len(decided))
+        return decided[0]
+
+
+class Threads(Replays):
+    def test_as_completed(self):
+        self.same(lambda pool: results(futures.as_completed(submit(pool))))
+
+    def test_as_completed_of_futures_that_are_done(self):
+        self.same(lambda pool: results(futures.as_completed(set(futures.wait(submit(pool)).done))))
+
+    def test_as_completed_with_work_around_the_steps(self):
+        self.same(lambda pool: results(futures.as_completed(submit(pool, lambda name: quote(ask(quote(name)))))))
+
+    def test_as_completed_with_steps_of_the_main_thread(self):
+        self.same(lambda pool: [ask("use " + done.result()) for done in futures.as_completed(submit(pool))])
+
+    def test_first_completed(self):
+        self.same(lambda pool: results(futures.wait(submit(pool), return_when=FIRST_COMPLETED).done))
+
+    def test_a_list(self):
+        def decide(pool):
+            ended = []
+            results(submit(pool, lambda name: ended.append(ask(quote(name)))))
+            return ended
+
+        self.same(decide)
+
+    def test_callbacks(self):
+        def decide(pool):
+            ended = queue.Queue()
+            for future in submit(pool):
+                future.add_done_callback(ended.put)
+            return results(ended.get() for _ in NAMES)
+
+        self.same(decide)
+
+    def test_plain_threads(self):
+        def decide(_):
+            ended = queue.Queue()
+            for name in NAMES:
+                threading.Thread(target=lambda name: ended.put(ask(name)), args=name, daemon=True).start()
+            return [ended.get() for _ in NAMES]
+
+        self.same(decide)
+
+    def test_a_step_after_the_timeout_stays_late(self):
+        def decide(pool):
+            over = threading.Event()
+            fast = pool.submit(ask, "fast")
+            fast.result()
+            done, _ = futures.wait([pool.submit(step, "slow", over.wait), fast], timeout=0.05)
+            over.set()
+            return results(done)
+
+        self.assertEqual(self.same(decide), ["fast"])
+
+    def test_polling_stores_few_timeouts(self):
+        def execute(_):
+            over = threading.Event()
+            with ThreadPoolExecutor() as pool:
+                pool.submit(ask, "fast").result()
+                slow = pool.submit(step, "slow", over.wait)
+                for _ in range(1100):
+                    futures.wait([slow], timeout=0)
+                over.set()
+            return slow.result()
+
+        self.assertIs(play(execute).result, True)
+
+    def test_locks_in_another_order(self):
+        for lock in (threading.Lock(), threading.Semaphore(2)):
+            def job(name):
+                quote(name)
+                with lock:
+                    return ask(name)
+
+            self.same(lambda pool: results(futures.as_completed(submit(pool, job))))
+
+    def test_a_smaller_pool_in_another_order(self):
+        def decide(_):
+            with ThreadPoolExecutor(random.choice((1, 2, 8))) as pool:
+                return sorted(pool.map(ask, random.sample(NAMES, len(NAMES))))
+
+        self.same(decide)
+
+    def test_steps_within_a_finished_step(self):
+        def decide(pool):
+            step("outer", lambda: list(pool.map(ask, "xyz")))
+            return results(futures.as_completed(submit(pool)))
+
+        self.same(decide)
+
+    def test_a_winner_that_comes_too_late_fails_the_run(self):
+        attempts = []
+
+        def execute(_):
+            attempts.append(1)
+            decided = threading.Event()
+            late = "second" if len(attempts) == 1 else "first"
+
+            def job(name):
+                if name == late:
+                    decided.wait()
+                return ask(name)
+
+            with ThreadPoolExecutor(2) as pool:
+                next(futures.as_completed([pool.submit(job, "first"), pool.submit(job, "second")]))
+                decided.set()
+            sleep(1)
+
+        with self.assertRaisesRegex(PlayFailed, 'ReplayDiffers: the run had step "first"'):
+            play(execute)
+
+
+class Tasks(Replays):
+    def test_as_completed(self):
+        async def decide():
+            return [await first for first in asyncio.as_completed([aio.step(n, async_quote, n) for n in NAMES])]
+
+        self.same(decide)
+
+    def test_as_completed_of_tasks_that_are_done(self):
+        async def decide():
+            done, _ = await asyncio.wait(tasks())
+            return results(done), [await first for first in asyncio.as_completed(set(done))]
+
+        self.same(decide)
+
+    def test_first_completed(self):
+        async def decide():
+            done, _ = await asyncio.wait(tasks(), return_when=FIRST_COMPLETED)
+            return results(done)
+
+        self.same(decide)
+
+    def test_the_losers_are_canceled(self):
+        async def decide():
+            slow = asyncio.ensure_future(aio.step("slow", asyncio.sleep, 3600))
+            done, _ = await asyncio.wait([slow, *tasks()], return_when=FIRST_COMPLETED)
+            slow.cancel()
+            await asyncio.gather(slow, return_exceptions=True)
+            return done.pop().result()
+
+        self.same(decide)
+
+    def test_a_list_of_tasks_and_threads(self):
+        async def decide():
+            async def job(name):
+                ended.append(await aio.step(name, async_quote, name))
+                ended.append(await asyncio.to_thread(ask, name.upper()))
+
+            ended = []
+            await asyncio.gather(*map(job, NAMES[:4]))
+            return ended
+
+        self.same(decide)
+
+    def test_a_semaphore_in_another_order(self):
+        async def decide():
+            async def job(name):
+                async with two:
+                    return await aio.step(name, async_quote, name)
+
+            two = asyncio.Semaphore(2)
+            return [await first for first in asyncio.as_completed(map(job, random.sample(NAMES, len(NAMES))))]
+
+        self.same(decide)
+
+    def test_a_task_blocks_the_loop_for_the_step_of_a_thread(self):
+        async def decide():
+            async def blocking():
+                with ThreadPoolExecutor() as pool:
+                    return pool.submit(ask, "thread").result()
+
+            return await asyncio.gather(aio.step("task", int), blocking())
+
+        self.same(decide)
+
+    def test_a_step_after_the_timeout_stays_late(self):
+        async def decide():
+            over = asyncio.Event()
+            try:
+                return await next(asyncio.as_completed([aio.step("slow", over.wait)], timeout=0.01))
+            except asyncio.TimeoutError:
+                over.set()
+                return "late"
+
+        self.assertEqual(self.same(decide), "late")
