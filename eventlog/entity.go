@@ -209,6 +209,8 @@ var eventTypes = []struct {
 	{"belfry.history.cleared", empty[HistoryCleared]},
 	{"belfry.history.limited", empty[HistoryLimited]},
 	{"belfry.history.erasure_requested", empty[HistoryErasureRequested]},
+	{"belfry.item.schedule_answered", empty[ScheduleAnswered]},
+	{"belfry.run.schedule_answered", empty[ScheduleAnswered]},
 }
 
 func empty[P any, T interface {
@@ -258,6 +260,9 @@ const LevelProjects = 81
 
 // LevelRuns is the Schema that added fields about the start, the order and the context of runs.
 const LevelRuns = 83
+
+// LevelKeptWork is the Schema that added ScheduleAnswered, and the calls and answers that a RunCreated keeps.
+const LevelKeptWork = 85
 
 const (
 	// levelSharing is the Schema that added the isolation "shared" and the slots of a function.

@@ -33,6 +33,12 @@ type RunCreated struct {
 	Partial  *Partial  `json:"partial,omitzero"`
 	CalledBy *CalledBy `json:"called_by,omitzero"`
 	Timeout  Duration  `json:"timeout,omitzero"` // absent: the function's
+
+	// KeptCalls and Answers are kept like Steps. From LevelKeptWork on, KeptCalls stands in place of Partial.
+	KeptCalls []KeptCalls      `json:"kept_calls,omitzero"`
+	Answers   []ScheduleAnswer `json:"answers,omitzero"`
+	// Continues is the run from which a called run keeps all these: see Call.Run.
+	Continues string `json:"continues,omitzero"`
 }
 
 // Items and runs share the events below.

@@ -27,7 +27,7 @@ const (
 type RunStep struct {
 	Name     string         `json:"name"` // unique within the run
 	Kind     StepKind       `json:"kind"`
-	Thread   bool           `json:"thread,omitzero"` // not of the main thread, so its place in the order means nothing
+	Thread   bool           `json:"thread,omitzero"` // not of the main thread, so the code may come to it at any time
 	Tries    int            `json:"tries,omitzero"`  // of StepWork
 	Started  Time           `json:"started_date,omitzero"`
 	Finished Time           `json:"finished_date,omitzero"`
@@ -127,7 +127,16 @@ type Calls struct {
 type Call struct {
 	Data   jsontext.Value `json:"data,omitzero"`
 	Result jsontext.Value `json:"result,omitzero"`
-	Kept   string         `json:"mark,omitzero"` // with a Result: the Mark of its data
+	Kept   string         `json:"mark,omitzero"` // in place of Data: its Mark
+	// Run has done this call for the run that this one repeats, without a result. The new run keeps its finished work.
+	Run string `json:"run,omitzero" cbor:"run,omitempty"`
+}
+
+// KeptCalls are the calls of a step that has failed or was canceled, as a rerun keeps them. Each has its mark, and a Result
+// or a Run if it was started.
+type KeptCalls struct {
+	Step string `json:"step"`
+	List []Call `json:"list"`
 }
 
 // Mark is a short text that is the same for calls with the same data.
@@ -135,7 +144,11 @@ func (c Call) Mark() string {
 	if c.Result != nil {
 		return c.Kept
 	}
-	sum := sha256.Sum256(c.Data)
+	return shortHash(c.Data)
+}
+
+func shortHash(data []byte) string {
+	sum := sha256.Sum256(data)
 	return base64.RawURLEncoding.EncodeToString(sum[:9])
 }
 

@@ -37,3 +37,23 @@ func stepSamples(function eventlog.Ref, head eventlog.RunAttempt, end eventlog.E
 			{Name: "reply", Data: jsontext.Value(`{}`), Wait: &eventlog.StepWait{Signal: []string{"yes", "no"}, Timeout: hour}},
 		}}}})
 }
+
+// keptWorkSamples are the answers of valstorm.schedule, and the calls that a rerun keeps.
+func keptWorkSamples(head eventlog.RunAttempt) []payloadOf {
+	head.UnstartedClaims = 1
+	answer := eventlog.ScheduleAnswer{
+		Step: "s", Name: "n", Item: "sci_01", RunDateTime: head.ScheduledFor,
+		Refusal: &eventlog.ScheduleRefusal{Request: "r", Steps: 1, Code: "not_found", Message: "m", Field: "function"},
+	}
+	calls := []eventlog.Call{{Data: jsontext.Value(`{}`), Run: "run_08"}, {Result: jsontext.Value(`1`), Kept: "a"}}
+
+	return []payloadOf{
+		{eventlog.EntityItem, &eventlog.ScheduleAnswered{RunAttempt: head, Answer: answer}},
+		{eventlog.EntityRun, &eventlog.ScheduleAnswered{RunAttempt: head, Answer: answer}},
+		{eventlog.EntityItem, &eventlog.Suspended{Calls: &eventlog.Calls{List: calls}}},
+		{eventlog.EntityRun, &eventlog.Suspended{Calls: &eventlog.Calls{List: calls}}},
+		{eventlog.EntityRun, &eventlog.RunCreated{
+			Run: "run_09", Continues: "run_07", KeptCalls: []eventlog.KeptCalls{{Step: "bill", List: calls}}, Answers: []eventlog.ScheduleAnswer{answer},
+		}},
+	}
+}

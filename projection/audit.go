@@ -127,7 +127,7 @@ func nextEventFault(job *Job, e *eventlog.Event, payload eventlog.Payload) strin
 		return endFault(job, d.RunAttempt)
 	case *eventlog.StepEnded:
 		return stepFault(job, d)
-	case *eventlog.CancelRequested:
+	case *eventlog.CancelRequested, *eventlog.ScheduleAnswered:
 		return mustBe(job, Processing)
 	case *eventlog.Completed:
 		return endFault(job, d.RunAttempt)

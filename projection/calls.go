@@ -20,6 +20,10 @@ type Calls struct {
 	Failures []eventlog.CallFailure `json:"failures" cbor:"5,keyasint,omitempty"` // in the order of their ends
 	// Bytes counts results and failures, also those beyond CallBytesMax, which are not kept.
 	Bytes int `json:"bytes" cbor:"6,keyasint,omitempty"`
+
+	// Marks and Runs have an entry for each call, for a rerun: see Kept. Rows that an earlier release has restated have none.
+	Marks []string `json:"marks" cbor:"55,keyasint,omitempty"`
+	Runs  []string `json:"runs" cbor:"56,keyasint,omitempty"`
 }
 
 const (
@@ -32,6 +36,9 @@ const (
 func newCalls(asked *eventlog.Calls) *Calls {
 	c := &Calls{Asked: *asked, Results: make([]jsontext.Value, len(asked.List))}
 	for n, call := range asked.List {
+		c.Marks = append(c.Marks, call.Mark())
+		c.Runs = append(c.Runs, call.Run)
+
 		if c.Results[n], c.Bytes = call.Result, c.Bytes+len(call.Result); call.Result == nil {
 			c.Results[n] = jsontext.Value("null")
 		}
@@ -58,6 +65,7 @@ func (c *Calls) ended(index int, e *eventlog.Event) {
 	case *eventlog.Completed:
 		if c.Bytes += len(d.Result); c.Bytes <= CallBytesMax {
 			c.Results[index] = d.Result
+			c.setRun(index, "")
 		}
 		return
 	case *eventlog.Failed:
@@ -106,6 +114,7 @@ func (s *State) tellCaller(job *Job, e *eventlog.Event) {
 	calls := caller.Live.Progress.Calls
 	if e.Creates() {
 		calls.Open++
+		calls.setRun(by.Index, job.ID)
 		calls.advance(by.Index + 1)
 	} else {
 		calls.ended(by.Index, e)

@@ -137,6 +137,8 @@ type LiveJob struct {
 	CancelReason string `json:"cancel_reason" cbor:"cancel_reason,omitempty"`
 	// ArrivedInHold is the Hold.Since of the last hold during which the job was created or counted a message; else 0.
 	ArrivedInHold eventlog.Time `json:"arrived_in_hold" cbor:"arrived_in_hold,omitempty"`
+	// Answers are those of valstorm.schedule, outside of finished steps. An event replaces the list.
+	Answers []eventlog.ScheduleAnswer `json:"answers" cbor:"answers,omitempty"`
 }
 
 // Execution is a job's run, with its attempts.
@@ -221,6 +223,7 @@ func (job *Job) Copy() Job {
 			if live.Progress = new(*live.Progress); live.Progress.Calls != nil {
 				live.Progress.Calls = new(*live.Progress.Calls)
 				live.Progress.Calls.Results = slices.Clone(live.Progress.Calls.Results)
+				live.Progress.Calls.Runs = slices.Clone(live.Progress.Calls.Runs)
 			}
 		}
 		c.Live = &live
@@ -250,6 +253,7 @@ func (job *Job) apply(e *eventlog.Event, seq uint64) {
 		job.Live = new(LiveJob)
 	}
 	job.noteCount(e)
+	job.applyToAnswers(e)
 	job.Seq, job.Revision = seq, uint32(e.Revision)
 	job.Live.Modified, job.Live.ModifiedBy = e.Time, e.Actor
 	switch d := e.Data.(type) {

@@ -31,6 +31,10 @@ type Progress struct {
 	Partial *eventlog.Partial `json:"partial" cbor:"10,keyasint,omitempty"`
 	// PlainKey is that of the last eventlog.Suspended.
 	PlainKey bool `json:"plain_key" cbor:"50,keyasint,omitempty"`
+	// KeptCalls are of the run that this one repeats, until this one has ended the same step. An event replaces the list.
+	KeptCalls []eventlog.KeptCalls `json:"kept_calls" cbor:"55,keyasint,omitempty"`
+	// FailedCalls are those of the main thread's last step, if that has failed.
+	FailedCalls *eventlog.KeptCalls `json:"failed_calls" cbor:"56,keyasint,omitempty"`
 }
 
 // Signal is a signal as code gets it.
@@ -99,6 +103,7 @@ func (job *Job) stepEnded(e *eventlog.Event, d *eventlog.StepEnded) {
 	if n := slices.IndexFunc(l.Signals, func(s Signal) bool { return s.Name == d.Signal && (l.Wait == nil || l.Wait.Admits(s.User)) }); n >= 0 {
 		l.Signals = slices.Concat(l.Signals[:n], l.Signals[n+1:])
 	}
+	l.endCalls(&d.RunStep)
 	l.Wait, l.Since, l.Calls, l.LastError = nil, 0, nil, nil
 	if d.Replaces(l.Partial) {
 		l.Partial = nil
@@ -121,11 +126,12 @@ func (job *Job) signaled(e *eventlog.Event, d *eventlog.Signaled) {
 
 // countKeptSteps counts the steps that a new run keeps of the one that it repeats.
 func (job *Job) countKeptSteps(d *eventlog.RunCreated) {
-	if len(d.Steps) == 0 && d.Partial == nil {
+	if len(d.Steps) == 0 && d.Partial == nil && len(d.KeptCalls) == 0 {
 		return
 	}
 	l := job.progress()
 	l.Partial = d.Partial
+	l.KeptCalls = d.KeptCalls
 	for n := range d.Steps {
 		l.Steps, l.Bytes = l.Steps+1, l.Bytes+d.Steps[n].Size()
 	}

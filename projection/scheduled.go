@@ -19,7 +19,16 @@ func (s *State) Scheduled(item string) Scheduled {
 }
 
 func (s *State) keepScheduled(e *eventlog.Event) {
-	if d, ok := e.Data.(*eventlog.ItemCreated); ok && d.ScheduledBy != "" {
-		s.scheduled.put(e.Subject, Scheduled{d.ScheduledBy, e.Time, d.RunDateTime})
+	d, ok := e.Data.(*eventlog.ItemCreated)
+	if !ok || d.ScheduledBy == "" {
+		return
+	}
+
+	s.scheduled.put(e.Subject, Scheduled{d.ScheduledBy, e.Time, d.RunDateTime})
+
+	if run := s.Run(d.ScheduledBy); !hasEnded(run) {
+		s.jobs.edit(run.ID).addAnswer(eventlog.ScheduleAnswer{
+			Step: eventlog.AnswerHash(d.ScheduledIn), Name: eventlog.AnswerHash(d.Name), Item: e.Subject, RunDateTime: d.RunDateTime,
+		})
 	}
 }

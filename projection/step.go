@@ -14,11 +14,47 @@ type Step struct {
 	eventlog.RunStep
 }
 
-// ofOpenJob says that a sweep restates a step. If it restated that of a job that has ended, the step's result would outlast
-// the job.
-func (s *State) ofOpenJob(key string, _ Step, _ eventlog.Time) bool {
+// mayRestateStep says that a sweep restates a step. The copy must not outlast the job, so the job is open or has ended since
+// the last mark.
+func (s *State) mayRestateStep(key string, _ Step, _ eventlog.Time) bool {
 	id, _, _ := strings.Cut(key, "/")
-	return !hasEnded(s.jobs.peek(id))
+	job := s.jobs.peek(id)
+	return job != nil && !s.history.LastMark().Ended(job)
+}
+
+// JournalRestatements returns the steps from before the last mark, of the jobs that some events end. With them, the end of a
+// job and all its steps follow the same mark. So a cut keeps all of them, or none.
+func (s *State) JournalRestatements(events []eventlog.Event) (all []*eventlog.HistoryRestated) {
+	mark := s.history.LastMark().Seq
+	if mark == 0 {
+		return nil
+	}
+
+	for n := range events {
+		switch events[n].Data.(type) {
+		case *eventlog.Completed, *eventlog.Failed, *eventlog.Canceled:
+		default:
+			continue
+		}
+
+		job := s.Job(events[n].Subject)
+		if job == nil { // the same events create it
+			continue
+		}
+
+		for step := range job.Progress().Steps {
+			key := numberedKey(job.ID, step+1)
+			if stated := s.steps.statedAt(key); stated != 0 && stated < mark {
+				all = append(all, s.steps.restate(key))
+			}
+		}
+	}
+	return all
+}
+
+// HasJournal is false if a cut has removed the first steps of a job. Jobs that ended under an earlier release may lose them.
+func (s *State) HasJournal(job *Job) bool {
+	return job.Progress().Steps == 0 || s.steps.statedAt(numberedKey(job.ID, 1)) != 0
 }
 
 // keepSteps makes a row of each step that an event brings.
@@ -33,8 +69,7 @@ func (s *State) keepSteps(job *Job, e *eventlog.Event) {
 	}
 }
 
-// Steps lists the steps that a job has ended, in their order. Their contents are read-only. Once the job has ended, its
-// first steps may end with history before it does.
+// Steps lists the steps that a job has ended, in their order. Their contents are read-only. See also HasJournal.
 func (s *State) Steps(job *Job) []Step {
 	steps := make([]Step, job.Progress().Steps)
 	stored := false

@@ -16,7 +16,7 @@ func (s *State) addTables() {
 	s.tallies = newTable(b, prefixTally, tableOptions[*ruleTally]{resident: true, copy: func(t *ruleTally) *ruleTally { return new(*t) }},
 		lifeOptions[*ruleTally]{kind: eventlog.RestatedTally, alive: func(rule string, _ *ruleTally, _ eventlog.Time) bool { return s.Rule(rule) != nil }})
 	s.versions = newTable(b, prefixVersion, tableOptions[Version]{}, lifeOptions[Version]{kind: eventlog.RestatedVersion, alive: s.isPinned})
-	s.steps = newTable(b, prefixStep, tableOptions[Step]{}, lifeOptions[Step]{kind: eventlog.RestatedStep, alive: s.ofOpenJob})
+	s.steps = newTable(b, prefixStep, tableOptions[Step]{}, lifeOptions[Step]{kind: eventlog.RestatedStep, alive: s.mayRestateStep})
 	s.scheduled = newTable(b, prefixScheduled, tableOptions[Scheduled]{}, lifeOptions[Scheduled]{
 		kind: eventlog.RestatedScheduled, alive: func(_ string, item Scheduled, _ eventlog.Time) bool { return !hasEnded(s.Run(item.Run)) },
 	})

@@ -116,6 +116,8 @@ func callControls() []stepControl {
 		{"S6", "a call with a wrong depth", by("depth", 2)},
 		{"S6", "a call for another day", setIn("second call", "first_scheduled_for", iso(1))},
 		{"S6", "a call with another priority", setIn("second call", "priority", 3)},
+		{"S6", "a call continues a run that has completed", setIn("orphan", "continues", firstCall)},
+		{"R2", "an answer of schedule to another attempt", setIn("answer", "attempt", 2)},
 		{"S6", "a call as another user", setIn("second call", "running_user", "bob")},
 		{"S6", "a call of another function", setIn("second call", "function", functionRef)},
 		{"S6", "a call with other data", setIn("second call", "data", fields{"n": 0})},

@@ -117,7 +117,8 @@
 //	S5  The version of the code stays from the first step or wait on.
 //	S6  The calls of a step are created once each, with its target, data and user. The step
 //	    ends after all of them, and fails if one has. Belfry cancels a call only after its
-//	    caller has ended. AllResolved: no such call is still queued.
+//	    caller has ended. AllResolved: no such call is still queued. A call continues only a
+//	    failed or canceled run of its target.
 //	S7  Lines: no step runs again after its end was stored, or twice in an attempt. A step
 //	    with a result ran in the attempt that has stored it.
 //	S8  A wait that names users takes only a signal that one of them has sent. S4 holds among

@@ -119,17 +119,18 @@ type Facts struct {
 	Hook    string   `json:"hook"`  // at which a message arrived
 	Effects []Effect `json:"effects"`
 
-	Number   int             `json:"number"` // of a step
-	Kind     string          `json:"kind"`
-	Signal   string          `json:"signal"`
-	Skipped  bool            `json:"skipped"`
-	Result   json.RawMessage `json:"result"`
-	Error    *struct{}       `json:"error"`
-	PassedOn *PassedOn       `json:"passed_on"`
-	Waiting  *Wait           `json:"waiting"`
-	Calls    *Calls          `json:"calls"`
-	CalledBy *CalledBy       `json:"called_by"`
-	Steps    json.RawMessage `json:"steps"` // that a repeated run keeps; of an automation, its list
+	Number    int             `json:"number"` // of a step
+	Kind      string          `json:"kind"`
+	Signal    string          `json:"signal"`
+	Skipped   bool            `json:"skipped"`
+	Result    json.RawMessage `json:"result"`
+	Error     *struct{}       `json:"error"`
+	PassedOn  *PassedOn       `json:"passed_on"`
+	Waiting   *Wait           `json:"waiting"`
+	Calls     *Calls          `json:"calls"`
+	Continues string          `json:"continues"`
+	CalledBy  *CalledBy       `json:"called_by"`
+	Steps     json.RawMessage `json:"steps"` // that a repeated run keeps; of an automation, its list
 
 	Partitions []int           `json:"partitions"`
 	Stream     string          `json:"stream"`

@@ -130,6 +130,8 @@ func (j *jobs) judgeAttempt(l *Job, e *Event) {
 	case "step_ended":
 		l.noteWork()
 		j.steps.ended(l, e)
+	case "schedule_answered":
+		j.judgeAnswered(l, e)
 	case "signaled":
 		j.steps.signaled(l, j.get(l.scheduledBy), e)
 	case "cancel_requested":

@@ -91,6 +91,9 @@ func (p *past) meet(e *Event) {
 	if e.verb != "created" || d.parent() == "" {
 		return
 	}
+	if d.Continues != "" && (p.jobs.get(d.Continues) == nil || p.precedes(d.Continues)) {
+		p.judged[e.Subject] = ofOldJobs()
+	}
 	// The children of such a child are judged in full, unless they keep its steps.
 	if parent := p.jobs.get(d.parent()); parent == nil || parent.born < p.mark || d.RetryOf != "" && p.precedes(parent.ID) {
 		p.judged[e.Subject] = ofOldJobs()

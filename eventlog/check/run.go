@@ -30,7 +30,7 @@ func (j *jobs) run(e *Event) {
 			first: e.Data.FirstScheduledFor, priority: e.Data.priorityOr(0),
 		}, ScheduledFor: at, try: e.Data.Try}
 		j.judgeRetry(&r.Job, e)
-		j.steps.keep(&r.Job, j.get(e.Data.RetryOf), e)
+		j.judgeKept(&r.Job, e)
 		if by := e.Data.CalledBy; by != nil {
 			j.steps.called(&r.Job, j.get(by.Run), e)
 			j.judgeContext("S6", &r.Job, j.get(by.Run), e)

@@ -74,6 +74,7 @@ func (g *validLog) addSteps() *stepLog {
 func (g *stepLog) addWork() {
 	g.create(lastingRun, "created", nil)
 	g.claim(lastingRun, "claim", StepLine{"one", true}, StepLine{"two", false})
+	g.of(lastingRun, "answer", "schedule_answered", nil)
 	g.end(lastingRun, "one", kindStep, nil)
 	g.put("new code", "function.updated", "fun_s", fields{"version": 2})
 	g.of(lastingRun, "last try", "retry_scheduled", fields{"function_version": 1, "retry_at": iso(g.now)})
@@ -128,6 +129,7 @@ func (g *stepLog) addCalls() {
 	g.claim(lastingRun, "claim after each")
 	g.suspend("last", "call", nil).data["calls"] = fields{"function": fields{"id": "fun_s"}, "list": list[:1]}
 	call(runID(14), "orphan", "last", 0)
+	g.named["orphan"].data["continues"] = secondCall
 	g.of(lastingRun, "canceled", "canceled", nil).envelope["actor"] = "bob"
 	g.of(runID(14), "orphan canceled", "canceled", nil)
 

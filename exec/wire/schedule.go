@@ -31,6 +31,8 @@ type Item struct {
 	Step string `json:"step,omitzero"`
 	// AlsoOutside says that the attempt has scheduled an item of this Name outside of steps, too.
 	AlsoOutside bool `json:"also_outside,omitzero"`
+	// Try is 1, and one more after each refusal of this item in the attempt. Executors up to the release dc8552f8 send 0.
+	Try int `json:"try,omitzero"`
 }
 
 // Identity is the same for two items of a run if they mean the same item.

@@ -37,10 +37,8 @@ func resolveCalls(state *projection.State, caller *projection.Job, in WaitReques
 		}
 		calls.List[n] = eventlog.Call{Data: data}
 	}
-	if partial := caller.Progress().Partial; partial != nil && partial.Name == in.Name {
-		if err := keepResults(partial, calls.List); err != nil {
-			return nil, err
-		}
+	if err := keepCalls(state, caller, in.Name, &calls); err != nil {
+		return nil, err
 	}
 	size := 0
 	for _, call := range calls.List {
@@ -86,6 +84,13 @@ func (c StartCalls) decide(state *projection.State) (events []eventlog.Event, _ 
 		if asked.List[n].Result != nil {
 			continue
 		}
+
+		before := state.Run(asked.List[n].Run)
+		size += keptBytes(before)
+		if len(events) > 0 && size >= startBytesMax { // kept work may need a whole commit
+			break
+		}
+
 		id := calledID(state, caller.RunID(), have, n)
 		call := &eventlog.RunCreated{
 			Run: id, ScheduledFor: c.Now, Name: asked.Function.Name + asked.Automation.Name, Function: asked.Function, Automation: asked.Automation,
@@ -93,6 +98,7 @@ func (c StartCalls) decide(state *projection.State) (events []eventlog.Event, _ 
 			CalledBy: &eventlog.CalledBy{Run: caller.RunID(), Step: have.Wait.Step, Index: n, Depth: depthOf(caller) + 1},
 		}
 		runcontext.Inherit(call, caller)
+		continueCall(state, call, before)
 
 		events = append(events, c.event(eventlog.EntityRun, id, 1, call))
 		size += len(asked.List[n].Data) + len(have.Wait.Step) + len(caller.Live.LedBy)*len(id)

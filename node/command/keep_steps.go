@@ -3,11 +3,7 @@ package command
 import (
 	"bytes"
 	"cmp"
-	"fmt"
 	"slices"
-
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/projection"
@@ -37,8 +33,10 @@ func VersionOf(r projection.Record) int {
 
 // KeptSteps returns what a run keeps of the one that it repeats: all steps but those that failed at its end. A failure before
 // other steps was handled by the code, which may have undone something. So that one stays.
-func KeptSteps(of eventlog.Journal) (kept eventlog.Journal) {
-	atEnd := true
+func KeptSteps(of eventlog.Journal) (kept eventlog.Journal) { return keptSteps(of, true) }
+
+// keptSteps keeps all failures unless the last step of the journal is atEnd of the run.
+func keptSteps(of eventlog.Journal, atEnd bool) (kept eventlog.Journal) {
 	for n := len(of.Steps) - 1; n >= 0; n-- {
 		step := of.Steps[n]
 		if step.Logs = nil; step.Error != nil { // all steps must fit one event; the old run has their output and tracebacks
@@ -60,34 +58,4 @@ func KeptSteps(of eventlog.Journal) (kept eventlog.Journal) {
 	slices.Reverse(kept.Steps)
 	kept.Partial = cmp.Or(kept.Partial, of.Partial)
 	return kept
-}
-
-// keepResults gives calls the results that they had in the run that this one repeats. It knows them by their data, as the list
-// may have changed. If a completed call is gone and another is new, the new one may be the same work: so it refuses.
-func keepResults(partial *eventlog.Partial, calls []eventlog.Call) error {
-	var results []jsontext.Value
-	_ = json.Unmarshal(partial.Result, &results) // calledStep has written it
-	failed := map[int]bool{}
-	for _, f := range partial.Failures {
-		failed[f.Index] = true
-	}
-	known, done, left := map[string]bool{}, map[string][]jsontext.Value{}, 0
-	for n, mark := range partial.Marks[:min(len(partial.Marks), len(results))] {
-		if known[mark] = true; !failed[n] {
-			done[mark], left = append(done[mark], orNull(results[n])), left+1
-		}
-	}
-	added := false
-	for n, call := range calls {
-		mark := call.Mark()
-		if added = added || !known[mark]; len(done[mark]) > 0 {
-			calls[n] = eventlog.Call{Result: done[mark][0], Kept: mark}
-			done[mark], left = done[mark][1:], left-1
-		}
-	}
-	if left > 0 && added {
-		return fmt.Errorf("%d of the calls that had completed may come with other data now, and would run twice: "+
-			"give them the same data, or run it again without keep_steps", left)
-	}
-	return nil
 }

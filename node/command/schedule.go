@@ -27,6 +27,10 @@ type ScheduleItem struct {
 	Attempt     int
 	Executor    string
 	Incarnation string
+
+	// StoresAnswer also stores an answer that creates no item. It needs eventlog.LevelKeptWork.
+	StoresAnswer bool
+	request      string // see eventlog.ScheduleRefusal; "" if the executor does not count its tries
 }
 
 // RunningAttempt is the attempt whose code schedules an item.
@@ -43,12 +47,17 @@ type ItemRequest struct {
 	Function, Data  []byte // JSON
 	Step            string // within which the name counts; "" outside of steps
 	AlsoOutside     bool   // the attempt has used the name outside of steps, too
+	Try             int    // 1, and one more after each refusal of the name in this attempt; 0 if unknown
 }
 
 // NewScheduleItem makes the command. The item gets its id when the command is decided.
 func NewScheduleItem(now eventlog.Time, by RunningAttempt, in ItemRequest) (ScheduleItem, error) {
 	c := ScheduleItem{Run: by.Run, Attempt: by.Attempt, Executor: by.Executor, Incarnation: by.Incarnation, step: cut(in.Step, stepNameMax), alsoOutside: in.AlsoOutside}
 	c.By = By{Now: now, CauseIndex: -1}
+	if in.Try > 0 { // without the time and the data, which may come from a clock
+		c.request = eventlog.AnswerHash(fmt.Sprintf("%d %q %q %q", in.Try, in.Function, in.Key, in.Again))
+	}
+
 	switch {
 	case in.At == "" && in.After == "":
 		return c, api.Errorf(api.InvalidTime, "at", "at and after are empty: give one of them")
@@ -84,6 +93,18 @@ func (c ScheduleItem) decide(state *projection.State) ([]eventlog.Event, error) 
 	if job == nil || !openOn(job, c.Attempt, c.Executor, c.Incarnation) {
 		return nil, api.Errorf(api.IllegalTransition, "", "attempt %d of %s is not running on this executor", c.Attempt, show(c.Run))
 	}
+	if c.Answer(job) != nil {
+		return nil, nil
+	}
+
+	events, err := c.create(state, job)
+	if len(events) > 0 || !c.StoresAnswer {
+		return events, err
+	}
+	return c.storeAnswer(state, job, err)
+}
+
+func (c ScheduleItem) create(state *projection.State, job *projection.Job) ([]eventlog.Event, error) {
 	c.item.ID = c.ItemID(state, job)
 	if state.Scheduled(c.item.ID).Run != "" {
 		return nil, nil // an earlier attempt created it, or this one before

@@ -117,7 +117,7 @@ func (d *decider) gather(events []eventlog.Event) error {
 	if len(events) == 0 {
 		return nil
 	}
-	if err := d.restate(d.state.Restatements(events)); err != nil {
+	if err := d.restate(append(d.state.Restatements(events), d.state.JournalRestatements(events)...)); err != nil {
 		return err
 	}
 	c := d.commits.filling
@@ -142,7 +142,11 @@ func (d *decider) gather(events []eventlog.Event) error {
 	reactions := command.Reactions(d.state, d.rulebook, events, nil)
 	d.add(c, events, encoded)
 	if len(reactions) > 0 {
+		own := len(c.events)
 		d.react(&events[0], reactions)
+
+		// The steps of a run that a rule cancels may not fit the commit of the reactions, so they follow it.
+		_ = d.restate(d.state.JournalRestatements(c.events[own:])) // a step always fits an event
 	}
 	return nil
 }

@@ -60,6 +60,7 @@ func (q *questions) ask(executor string, ask wire.CallbackRequest) {
 func ItemOf(i wire.Item) command.ItemRequest {
 	return command.ItemRequest{
 		Name: i.Name, At: i.At, After: i.After, Key: i.Key, Again: i.Again, Function: i.Function, Data: i.Data, Step: i.Step, AlsoOutside: i.AlsoOutside,
+		Try: i.Try,
 	}
 }
 
@@ -70,10 +71,18 @@ func (q *questions) answer(ctx context.Context, executor string, ask wire.Callba
 	c, failed := command.NewScheduleItem(q.decider.now(), command.RunningAttempt{
 		Run: ask.Run, Attempt: ask.Attempt, Executor: executor, Incarnation: ask.Incarnation,
 	}, ItemOf(ask.Item))
+
+	level, _ := q.cfg.EventLevel()
+	c.StoresAnswer = level >= eventlog.LevelKeptWork
+
 	request := Request{View: func(state *projection.State) {
 		reply.Epoch = state.Cluster().Leader.Seq
 		run := state.Run(ask.Run)
 		if run == nil || failed != nil {
+			return
+		}
+		if stored := c.Answer(run); stored != nil {
+			reply.Answer = resultOf(stored)
 			return
 		}
 		id := c.ItemID(state, run)
@@ -99,7 +108,7 @@ func (q *questions) answer(ctx context.Context, executor string, ask wire.Callba
 		if _, exists := errors.AsType[*command.ExistingError](o.Err); !exists {
 			failed = o.Err
 		}
-		if o.Events > 0 {
+		if o.Events > 0 && reply.Answer.Error == nil {
 			q.loop.post(func() {
 				if a := q.attempts.open[ask.Run]; a != nil {
 					a.items++
@@ -107,7 +116,7 @@ func (q *questions) answer(ctx context.Context, executor string, ask wire.Callba
 			})
 		}
 	}
-	if failed == nil && full && reply.Answer.ID == "" {
+	if failed == nil && full && reply.Answer.ID == "" && reply.Answer.Error == nil {
 		failed = api.Errorf(api.TooLarge, "", "a run may schedule %d items: schedule one that schedules the rest", wire.ScheduleMax)
 	}
 	if failed != nil {
@@ -118,4 +127,11 @@ func (q *questions) answer(ctx context.Context, executor string, ask wire.Callba
 		reply.Answer = wire.CallbackResult{Error: &wire.CallbackError{Code: string(refused.Code), Message: refused.Message, Field: refused.Field}}
 	}
 	return true
+}
+
+func resultOf(a *eventlog.ScheduleAnswer) wire.CallbackResult {
+	if r := a.Refusal; r != nil {
+		return wire.CallbackResult{Error: &wire.CallbackError{Code: r.Code, Message: r.Message, Field: r.Field}}
+	}
+	return wire.CallbackResult{ID: a.Item, RunDateTime: a.RunDateTime.Std().Format(eventlog.TimeLayout)}
 }

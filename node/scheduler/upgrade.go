@@ -33,6 +33,12 @@ func dropNewFields(events []eventlog.Event) {
 	}
 }
 
+// Writes says whether all members read the events of a level.
+func (s *Scheduler) Writes(level int) bool {
+	agreed, _ := s.decider.cfg.EventLevel()
+	return agreed >= level
+}
+
 // CheckRelease returns upgrade_pending if another member runs a release with newer events than this node does. That
 // release may have verbs that this node lacks.
 func (s *Scheduler) CheckRelease() error {

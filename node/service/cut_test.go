@@ -256,25 +256,6 @@ func TestARunThatIsOlderThanHistoryKeepsItsSteps(t *testing.T) {
 	})
 }
 
-func TestARunThatHasEndedSaysThatItsFirstStepsAreGone(t *testing.T) {
-	withRunByHand(t, func(r *byHand) {
-		r.claim()
-		_ = r.store(1)
-		r.mark()
-		_ = r.store(1)
-		r.end(command.EndedFailed, command.Reported{Final: true, Error: eventlog.Error{Type: "KeyError"}})
-		r.tell(`run.get {"id":"$r"} => {"steps":[{"name":"1"},{"name":"2"}],"history_since":null}`)
-		r.cut()
-		r.tell(`run.get {"id":"$r"} => {"steps":[{"name":"2"}],"history_since":"2000…"}`)
-		r.tell(`run.retry {"id":"$r","keep_steps":true} => not_found keep_steps`)
-		r.id, r.attempt = r.must("a", "function.run", "", `{"id":"hello"}`), 0
-		r.claim()
-		r.end(command.EndedFailed, command.Reported{Final: true, Error: eventlog.Error{Type: "KeyError"}})
-		r.tell(`run.retry_many {"function":"hello","keep_steps":true,"dry_run":true} => {"matched":1,"steps_gone":1}`)
-		r.tell(`run.retry_many {"function":"hello","keep_steps":true} => {"matched":1,"retried":1,"steps_gone":1}`)
-	})
-}
-
 func TestARepeatedRequestOutlastsTheRunThatItNames(t *testing.T) {
 	withRunByHand(t, func(r *byHand) {
 		r.claim()
@@ -292,26 +273,6 @@ func TestARepeatedRequestOutlastsTheRunThatItNames(t *testing.T) {
 		if got := r.must("b", "run.retry", "again", body); got != again {
 			t.Errorf("got %s, want %s", got, again)
 		}
-	})
-}
-
-func TestKeepStepsIsRefusedWithoutTheDataOfCalls(t *testing.T) {
-	withRunByHand(t, func(r *byHand) {
-		r.claim()
-		r.call("hello", 2, `{}`)
-		calls := r.called()
-		r.mark()
-		calls[0].claim()
-		calls[0].completeRun()
-		calls[1].claim()
-		calls[1].end(command.EndedFailed, command.Reported{Final: true, Error: eventlog.Error{Type: "KeyError"}})
-		shortPause()
-		r.claim()
-		r.end(command.EndedFailed, command.Reported{Final: true, Error: eventlog.Error{Type: "CallFailed"}})
-		r.cut()
-		r.tell(`run.retry {"id":"$r","keep_steps":true} => not_found keep_steps`)
-		r.tell(`run.retry_many {"ids":["$r"],"keep_steps":true} => {"matched":0,"steps_gone":1}`)
-		r.tell(`run.retry {"id":"$r"} => {"status":"Queued"}`)
 	})
 }
 

@@ -123,8 +123,8 @@ func (m *retryMany) lacksSteps(ctx context.Context, id string) (bool, error) {
 		return lacks, nil
 	}
 	err := m.runs.keepSteps(ctx, new(command.Call), &job)
-	if api.Is(err, api.NotFound) {
-		return true, nil
+	if api.Is(err, api.NotFound) || api.Is(err, api.IllegalTransition) {
+		return api.Is(err, api.NotFound), nil
 	}
 	return false, err
 }
@@ -155,7 +155,7 @@ func (m *retryMany) commands(ctx context.Context, chunk []query.Selected) ([]com
 		if err == nil && m.in.KeepSteps {
 			err = m.runs.keepSteps(ctx, &c, &job)
 		}
-		if api.Is(err, api.NotFound) { // a cut came after the selection
+		if api.Is(err, api.NotFound) || api.Is(err, api.IllegalTransition) { // a cut came after the selection, or a call is being rerun
 			commands = append(commands, command.Refused{By: by, Err: api.AsError(err)})
 			continue
 		}

@@ -47,17 +47,48 @@ func (h *runs) steered(ctx context.Context, r *request, id string) (any, error) 
 	return run, cmp.Or(err, missing)
 }
 
-// keepSteps gives a run that repeats another one the steps that this has finished.
+// keepSteps gives a run that repeats another one the work that this has finished.
 func (h *runs) keepSteps(ctx context.Context, c *command.Call, of *projection.Job) (err error) {
 	var journal eventlog.Journal
 	var since eventlog.Time
 	if of.Live.Progress != nil {
 		journal, since, err = h.reader.Journal(ctx, of)
 	}
+	if err == nil && h.scheduler.Writes(eventlog.LevelKeptWork) {
+		return h.keepWork(ctx, c, of, journal)
+	}
+
 	if c.KeepSteps(of, journal); err == nil && since != 0 && c.New.Partial != nil && len(c.New.Partial.Marks) == 0 { // completed calls would run again
 		return api.BeforeHistory("keep_steps", "the data of the calls of "+of.RunID()+" is", since, api.StepsRunAgain)
 	}
 	return err
+}
+
+// keepWork first waits for the calls of a canceled run to stop, since they may still complete.
+func (h *runs) keepWork(ctx context.Context, c *command.Call, of *projection.Job, journal eventlog.Journal) error {
+	ctx, cancel := context.WithDeadline(ctx, lastStart(ctx))
+	defer cancel()
+
+	for waited := ""; ; {
+		var open string
+		var refusal error
+		err := h.scheduler.Look(func(st *projection.State) {
+			open = st.StoppingCall(of.RunID())
+			if open == "" {
+				refusal = c.KeepWork(st, of, journal)
+			}
+		})
+		if err != nil || open == "" {
+			return cmp.Or(err, refusal)
+		}
+
+		if ctx.Err() != nil || open == waited {
+			return api.Errorf(api.Unavailable, "", "%s has called %s, which was told to stop and has not ended yet: try again", of.RunID(), open)
+		}
+
+		h.scheduler.WaitRun(ctx, open)
+		waited = open
+	}
 }
 
 // oldCodeNote says how many waiting runs keep an earlier version of a function or an automation; "" if none does.

@@ -56,6 +56,7 @@ class Scheduler:
         self._step = str  # a function that returns the name of the caller's step, or ""
         self._run = None  # id and attempt of the run that _names belongs to
         self._names = {}  # by step and name of its items: True if the code gave the name, False if it is the function's
+        self._refusals = {}  # how many, by step and name. So the leader can replay each refusal at its place
 
     def schedule(self, function, *, at=None, after=None, data=None, name=None, key=None, again=None):
         """Schedules one run of a function, with the user of this run. Returns when the item is stored.
@@ -69,7 +70,7 @@ class Scheduler:
         data: a dict of JSON, the keyword arguments of the run.
         name: the name of the item. Defaults to the key, or else the name of the function. Within a step, a name
         stands for one item, and so it does outside of steps. If the code schedules it again, for example in its
-        next attempt, the stored item stays as it is.
+        next attempt, it gets the same answer, and the stored item stays as it is.
         key: your own name for the item, such as "lead/42/follow-up". No other open item has it.
         again: what happens while one has it: "refuse" (the default) unless it has the same content, "keep"
         that one, or "replace" it.
@@ -104,6 +105,7 @@ class Scheduler:
         if isinstance(function, dict):
             function = {"id": shown}
         item = {"name": name, "function": function, "key": key or "", "again": again or ""}
+        item["try"] = self._refusals.get((step, name), 0) + 1
         if step:
             item.update(step=step, also_outside=("", name) in names)
         if at is not None:
@@ -115,6 +117,7 @@ class Scheduler:
         answer = self._ask(item, data)
         error = answer.get("error")
         if error:
+            self._refusals[step, name] = item["try"]
             raise ScheduleRefused(error["code"], error["message"], error.get("field", ""))
         names[step, name] = given
         return Scheduled(answer["id"], name, answer["run_date_time"])
@@ -124,6 +127,7 @@ class Scheduler:
         twice without names, the second item would count as the first, and never be stored."""
         if self._run != (run.id, run.attempt):
             self._run, self._names = (run.id, run.attempt), {}
+            self._refusals = {}
         return self._names
 
 

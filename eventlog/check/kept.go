@@ -1,0 +1,24 @@
+package check
+
+// judgeKept judges what a new run keeps of another one. A rerun keeps steps of the run that it repeats. A called run keeps
+// those of the run that it continues, which has the same target and has ended without a result (S6).
+func (j *jobs) judgeKept(l *Job, e *Event) {
+	id := e.Data.Continues
+	if id == "" {
+		j.steps.keep(l, j.get(e.Data.RetryOf), e)
+		return
+	}
+
+	before := j.get(id)
+	if before == nil || !before.ended() || before.Status == completed || before.target != l.target {
+		j.findings.fail("S6", e.place(), "run %s at %d continues %s, which is not a failed or canceled run of its target", l.ID, e.Seq, id)
+	}
+	j.steps.keep(l, before, e)
+}
+
+// judgeAnswered judges R2: only the open attempt gets an answer of valstorm.schedule.
+func (j *jobs) judgeAnswered(l *Job, e *Event) {
+	if !l.open || e.Data.Attempt != l.Claims[len(l.Claims)-1].Attempt {
+		j.findings.fail("R2", e.place(), "%s of %s %s at %d is of attempt %d, which is not open", e.Type, l.Kind, l.ID, e.Seq, e.Data.Attempt)
+	}
+}

@@ -1,0 +1,180 @@
+package command
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// keptCallsOf returns what a run has kept of the calls of the run that it repeats. Earlier releases store that as a Partial.
+func keptCallsOf(have projection.Progress) []eventlog.KeptCalls {
+	if have.Partial == nil {
+		return have.KeptCalls
+	}
+	return append(slices.Clip(have.KeptCalls), *callsOfPartial(have.Partial))
+}
+
+func callsOfPartial(partial *eventlog.Partial) *eventlog.KeptCalls {
+	var results []jsontext.Value
+	_ = json.Unmarshal(partial.Result, &results) // calledStep has written it
+
+	failed := map[int]bool{}
+	for _, f := range partial.Failures {
+		failed[f.Index] = true
+	}
+
+	kept := &eventlog.KeptCalls{Step: partial.Name}
+	for n, mark := range partial.Marks[:min(len(partial.Marks), len(results))] {
+		call := eventlog.Call{Kept: mark}
+		if !failed[n] {
+			call.Result = orNull(results[n])
+		}
+		kept.List = append(kept.List, call)
+	}
+	return kept
+}
+
+// callsOfRuns reads the calls of a step from the called runs, for a caller that an earlier release has restated. It returns
+// nil unless it finds all that were started.
+func callsOfRuns(state *projection.State, caller *projection.Job, step string, started int) *eventlog.KeptCalls {
+	kept := &eventlog.KeptCalls{Step: step}
+	for _, job := range state.CalledBy(caller.RunID()) {
+		if job.Live.CalledBy.Step == step {
+			kept.List = append(kept.List, eventlog.Call{Kept: eventlog.Call{Data: job.Live.Data}.Mark(), Run: job.ID})
+		}
+	}
+
+	if len(kept.List) < started {
+		return nil
+	}
+	return kept
+}
+
+// updateCalls returns kept calls with what has become of their runs. A run may complete after its caller has ended, and a user
+// may rerun it by itself. The result of such a run counts as that of the call.
+func updateCalls(state *projection.State, calls []eventlog.Call) ([]eventlog.Call, error) {
+	calls = slices.Clone(calls)
+	reruns := state.Reruns()
+
+	size := 0
+	for _, call := range calls {
+		size += len(call.Result)
+	}
+
+	for n, call := range calls {
+		if call.Run == "" {
+			continue
+		}
+
+		job := lastRunOf(state, reruns, call.Run)
+		switch {
+		case job == nil: // history has lost it
+		case !job.Status.Final():
+			return nil, api.Errorf(api.IllegalTransition, "keep_steps",
+				"%s does the work of a call and is %s: wait until it has ended, or cancel it, then retry its caller", job.ID, job.Status)
+		case job.Status == projection.Completed && size+len(job.Live.Run.Result) <= projection.CallBytesMax:
+			calls[n] = eventlog.Call{Kept: call.Kept, Result: orNull(job.Live.Run.Result)}
+			size += len(job.Live.Run.Result)
+		default:
+			calls[n].Run = job.ID
+		}
+	}
+	return calls, nil
+}
+
+// lastRunOf chooses among a run and all its reruns: the last completed one, else an open one, else the last one.
+func lastRunOf(state *projection.State, reruns func(string) []*projection.Job, run string) *projection.Job {
+	rank := func(job *projection.Job) int {
+		switch {
+		case job == nil:
+			return 0
+		case job.Status == projection.Completed:
+			return 3
+		case !job.Status.Final():
+			return 2
+		}
+		return 1
+	}
+
+	last := state.Run(run)
+	for _, rerun := range reruns(run) {
+		job := lastRunOf(state, reruns, rerun.ID)
+		if rank(job) > rank(last) || rank(job) == rank(last) && job.Seq >= last.Seq {
+			last = job
+		}
+	}
+	return last
+}
+
+// keepCalls gives the calls of a step the results that they had in the run that the caller repeats. The other calls get the
+// runs whose finished work they keep.
+func keepCalls(state *projection.State, caller *projection.Job, step string, calls *eventlog.Calls) error {
+	all := keptCallsOf(caller.Progress())
+	n := slices.IndexFunc(all, func(k eventlog.KeptCalls) bool { return k.Step == step })
+	if n < 0 {
+		return nil
+	}
+
+	kept, err := updateCalls(state, all[n].List)
+	if err != nil {
+		return err
+	}
+	if err := matchCalls(kept, calls.List); err != nil {
+		return err
+	}
+
+	for n, call := range calls.List {
+		switch job := state.Run(call.Run); {
+		case job == nil || job.Target != calls.Function.ID+calls.Automation.ID:
+			calls.List[n].Run = ""
+		case job.Status == projection.Completed:
+			return fmt.Errorf("call %d has completed as %s, and the results are too large to keep: give the step another name to run all its calls again", n, job.ID)
+		case len(call.Data)+keptBytes(job) > keptBytesMax || !state.HasJournal(job):
+			return fmt.Errorf("the finished steps of call %d are too large or too old to keep: retry %s by itself, then retry its caller", n, job.ID)
+		}
+	}
+	return nil
+}
+
+// matchCalls knows calls by their data, as the list may have changed. If a completed call is gone and another is new, the new
+// one may be the same work: so it refuses.
+func matchCalls(kept, calls []eventlog.Call) error {
+	completed := map[string][]eventlog.Call{}
+	unfinished := map[string][]eventlog.Call{}
+	left := 0
+	for _, call := range kept {
+		if call.Result == nil {
+			unfinished[call.Kept] = append(unfinished[call.Kept], call)
+		} else {
+			completed[call.Kept] = append(completed[call.Kept], call)
+			left++
+		}
+	}
+
+	added := false
+	for n, call := range calls {
+		switch mark := call.Mark(); {
+		case len(completed[mark]) > 0:
+			calls[n] = completed[mark][0]
+			completed[mark] = completed[mark][1:]
+			left--
+		case len(unfinished[mark]) > 0:
+			calls[n].Run = unfinished[mark][0].Run
+			unfinished[mark] = unfinished[mark][1:]
+		case completed[mark] == nil && unfinished[mark] == nil:
+			added = true
+		}
+	}
+
+	if left > 0 && added {
+		return fmt.Errorf("%d of the calls that had completed may come with other data now, and would run twice: "+
+			"give them the same data, or run it again without keep_steps", left)
+	}
+	return nil
+}

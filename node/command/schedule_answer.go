@@ -1,0 +1,53 @@
+package command
+
+import (
+	"errors"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// Answer returns the stored answer to the request, or nil. job is the run that asks.
+func (c ScheduleItem) Answer(job *projection.Job) (found *eventlog.ScheduleAnswer) {
+	asked := c.blankAnswer()
+
+	for n := range job.Live.Answers {
+		switch a := &job.Live.Answers[n]; {
+		case a.Step != asked.Step || a.Name != asked.Name:
+		case a.Refusal == nil:
+			found = a
+		case a.Refusal.Request == c.request: // the item of this name came from a later request
+			return a
+		}
+	}
+	return found
+}
+
+func (c ScheduleItem) blankAnswer() eventlog.ScheduleAnswer {
+	return eventlog.ScheduleAnswer{Step: eventlog.AnswerHash(c.step), Name: eventlog.AnswerHash(c.item.Name())}
+}
+
+// storeAnswer stores the outcome of a request that created no item. That outcome depends on the state, so a later attempt
+// could get another one.
+func (c ScheduleItem) storeAnswer(state *projection.State, job *projection.Job, outcome error) ([]eventlog.Event, error) {
+	answer := c.blankAnswer()
+
+	switch existing, exists := errors.AsType[*ExistingError](outcome); {
+	case outcome == nil: // an earlier release has created the item
+		answer.Item = c.ItemID(state, job)
+		answer.RunDateTime = state.Scheduled(answer.Item).RunDateTime
+	case exists:
+		answer.Item = existing.ID
+		answer.RunDateTime = state.Job(existing.ID).RunDateTime
+	case c.request == "" || api.OutcomeOf(outcome) != api.Rejected:
+		return nil, outcome
+	default:
+		refused := api.AsError(outcome)
+		answer.Refusal = &eventlog.ScheduleRefusal{
+			Request: c.request, Steps: job.Progress().Steps, Code: string(refused.Code), Message: cut(refused.Message, stepMessageMax), Field: refused.Field,
+		}
+	}
+
+	return []eventlog.Event{BySystem(c.Now).jobEvent(job, &eventlog.ScheduleAnswered{RunAttempt: attemptOf(job), Answer: answer})}, nil
+}

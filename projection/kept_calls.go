@@ -1,0 +1,127 @@
+package projection
+
+import (
+	"slices"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
+
+// Kept returns what a rerun keeps of the calls of a step. It is nil if an earlier release has restated them without marks.
+func (c *Calls) Kept(step string) *eventlog.KeptCalls {
+	if len(c.Marks) != len(c.Results) {
+		return nil
+	}
+
+	kept := &eventlog.KeptCalls{Step: step}
+	for n, mark := range c.Marks {
+		call := eventlog.Call{Kept: mark, Run: c.Runs[n]}
+
+		isLeftToStart := n >= c.Next && n < len(c.Asked.List) && c.Asked.List[n].Result == nil
+		if call.Run == "" && !isLeftToStart {
+			call.Result = c.Results[n]
+		}
+
+		kept.List = append(kept.List, call)
+	}
+	return kept
+}
+
+// setRun notes the run of a call; "" once Results has its result.
+func (c *Calls) setRun(index int, run string) {
+	if index < len(c.Runs) {
+		c.Runs[index] = run
+	}
+}
+
+// endCalls keeps the calls of a step that has failed, until the code handles the failure with another step.
+func (l *Progress) endCalls(step *eventlog.RunStep) {
+	if !step.Thread {
+		l.FailedCalls = nil
+	}
+	if l.Calls == nil {
+		return
+	}
+
+	l.KeptCalls = slices.DeleteFunc(slices.Clone(l.KeptCalls), func(k eventlog.KeptCalls) bool { return k.Step == step.Name })
+	if step.Error != nil {
+		l.FailedCalls = l.Calls.Kept(step.Name)
+	}
+}
+
+// CalledBy lists the runs that the steps of a run have called, as far as history has them.
+func (s *State) CalledBy(run string) []*Job {
+	return s.jobsAmong(s.storedRuns(OfCaller(run)), func(job *Job) bool { return job.Caller == run })
+}
+
+// Reruns returns a function that lists the reruns of a run, also of one that history has lost. It visits the jobs in memory
+// only once, so it is valid until the next event.
+func (s *State) Reruns() func(run string) []*Job {
+	var unsaved map[string][]string
+
+	return func(run string) (reruns []*Job) {
+		if job := s.Run(run); job != nil && !job.Repeated {
+			return nil
+		}
+
+		if unsaved == nil {
+			unsaved = map[string][]string{}
+			for id, job := range s.jobs.inMemory() {
+				if job.RetryOf != "" {
+					unsaved[job.RetryOf] = append(unsaved[job.RetryOf], id)
+				}
+			}
+		}
+
+		ids := append(s.storedRuns(OfRetry(run)), unsaved[run]...)
+		slices.Sort(ids)
+		for _, id := range slices.Compact(ids) {
+			if job := s.Job(id); job != nil {
+				reruns = append(reruns, job)
+			}
+		}
+		return reruns
+	}
+}
+
+// storedRuns lists the ids that an index of the store has. Each status is read on its own. So a checkpoint may move a row in
+// between, but then memory has that job.
+func (s *State) storedRuns(scope Scope) (ids []string) {
+	for status := range Status(statuses) {
+		prefix := listPrefix(RunsByStart, scope, status)
+		for key := range scan(s.backing.rows, prefix, after(prefix)) {
+			ids = append(ids, parseTimeKey(key[len(prefix):]).ID)
+		}
+	}
+	return ids
+}
+
+// StoppingCall returns the id of an open run that an ended run has called, directly or through others; "" if all have ended.
+func (s *State) StoppingCall(run string) string {
+	seen := map[string]bool{} // orphans of the same caller
+	for id := range s.open.orphans {
+		if seen[id] {
+			continue
+		}
+
+		caller := s.Job(id).Caller
+		if s.descendsFrom(caller, run) {
+			return id
+		}
+
+		for sibling := range s.open.byOwner[caller] {
+			seen[sibling] = true
+		}
+	}
+	return ""
+}
+
+func (s *State) descendsFrom(run, ancestor string) bool {
+	for run != ancestor {
+		job := s.Run(run)
+		if job == nil {
+			return false
+		}
+		run = job.Caller
+	}
+	return true
+}
