@@ -159,7 +159,8 @@ func (j *journal) judgeWork(l *Job) {
 	steps := l.made().steps
 	for _, name := range slices.Sorted(maps.Keys(steps)) {
 		step := steps[name]
-		if c := l.claimOf(&Line{Attempt: step.attempt}); step.worked && c != nil && j.began[stepOfAttempt{c, name}] == 0 {
+		n := slices.IndexFunc(l.Claims, func(c Claim) bool { return c.Attempt == step.attempt })
+		if step.worked && n >= 0 && j.began[stepOfAttempt{&l.Claims[n], name}] == 0 {
 			j.findings.fail("S7", l.place(step.seq), "step %q of %s %s has a result at %d, and did not run in attempt %d", name, l.Kind, l.ID, step.seq, step.attempt)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/record"
+	"github.com/belfryhq/belfry/projection"
 )
 
 // Output stores the output of attempts.
@@ -65,12 +66,19 @@ func (rd *Reader) GetRun(ctx context.Context, by Caller, in api.Get) (*api.Run, 
 	if err != nil {
 		return nil, err
 	}
-	run, err := rd.Run(ctx, by, id)
+
+	var run *api.Run
+	var view *runView
+	err = rd.readRun(ctx, by, id, func(job *projection.Job, st *projection.State) {
+		run = record.RunWithSteps(job, st)
+		rd.present(st).complete(run)
+		view = rd.viewOf(job, st)
+	})
 	if err != nil {
 		return nil, err
 	}
 	printed := run.Waiting != nil && (len(run.Logs) > 0 || run.LogsTruncated) // as its executor has reported
-	rd.addOutput(ctx, by, run)
+	rd.addOutput(ctx, run, view)
 	if len(run.Logs) == 0 && run.Attempt > 0 && run.Status != api.Completed && run.Status != api.Failed {
 		run.LogsTruncated = run.LogsTruncated || printed
 		run.HistorySince = max(run.HistorySince, rd.beginning().shortens(run.CreatedDate))
@@ -80,7 +88,7 @@ func (rd *Reader) GetRun(ctx context.Context, by Caller, in api.Get) (*api.Run, 
 
 // addOutput adds the beginning of the output of the last attempt if the record lacks it: the attempt is open, its
 // executor was lost before it reported, or the first line was too long for the report.
-func (rd *Reader) addOutput(ctx context.Context, by Caller, run *api.Run) {
+func (rd *Reader) addOutput(ctx context.Context, run *api.Run, view *runView) {
 	open := run.Status == api.Processing
 	interrupted := run.RetryAt == 0 && (run.Status == api.Queued || run.Status == api.Canceled && run.Stopped == "")
 	if open || interrupted {
@@ -92,20 +100,16 @@ func (rd *Reader) addOutput(ctx context.Context, by Caller, run *api.Run) {
 		return
 	}
 
-	err := rd.readOutput(ctx, by, run)
-	if err != nil && !api.Is(err, api.NotFound) { // the run may have been handed back meanwhile
+	err := rd.readOutput(ctx, run, view)
+	if err != nil {
 		rd.logger.Warn("the output of a run cannot be read: run.get answers without it", "run", run.ID, "error", err)
 	}
 }
 
 // readOutput adds the first stored lines of the last attempt to a run.
-func (rd *Reader) readOutput(ctx context.Context, by Caller, run *api.Run) error {
-	view, err := rd.viewRun(ctx, by, api.RunLogsInput{ID: run.ID})
-	if err != nil {
-		return err
-	}
+func (rd *Reader) readOutput(ctx context.Context, run *api.Run, view *runView) error {
 	of, err := view.printed(ctx, run.Attempt)
-	if err != nil || of.Executor == "" {
+	if err != nil || of.Executor == "" { // its claim may be pruned
 		return err
 	}
 

@@ -12,6 +12,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/projection"
 )
 
 // fakeOutput is an Output that has stored some lines of one attempt.
@@ -184,12 +185,16 @@ func TestRunGetShowsTheOutputOfTheLastAttempt(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			reader := &Reader{output: c.stored, logger: slog.New(slog.DiscardHandler)}
 			c.run.Executor = "e1"
-			reader.addOutput(t.Context(), &c.run)
+			reader.addOutput(t.Context(), &c.run, viewOnExecutor())
 			if len(c.run.Logs) != c.lines || c.run.LogsTruncated != c.truncated {
 				t.Errorf("got %d lines, truncated %t, want %d, %t", len(c.run.Logs), c.run.LogsTruncated, c.lines, c.truncated)
 			}
 		})
 	}
+}
+
+func viewOnExecutor() *runView {
+	return &runView{job: projection.Job{Live: &projection.LiveJob{Run: &projection.Execution{Executor: "e1"}}}}
 }
 
 // longLine is an Output with one line, which is longer than run.get shows.
@@ -206,7 +211,7 @@ func TestRunGetCutsALongFirstLine(t *testing.T) {
 		"of a running run": {Status: api.Processing, Executor: "e1"},
 		"of an ended run":  {Status: api.Completed, Executor: "e1", LogsTruncated: true},
 	} {
-		reader.addOutput(t.Context(), &run)
+		reader.addOutput(t.Context(), &run, viewOnExecutor())
 		if len(run.Logs) != 1 || !run.LogsTruncated {
 			t.Errorf("the output %s has %d lines, truncated %t, want 1, true", name, len(run.Logs), run.LogsTruncated)
 		} else if text := run.Logs[0].Text; strings.Trim(text, "é") != "…" || len(text) < runOutputMax-100 || len(text) > runOutputMax {

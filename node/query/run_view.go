@@ -25,15 +25,16 @@ type runView struct {
 
 // viewRun reads a run's state.
 func (rd *Reader) viewRun(ctx context.Context, by Caller, in api.RunLogsInput) (*runView, error) {
-	v := &runView{reader: rd}
+	var v *runView
 	var missing error
 	err := rd.Read(ctx, by, func(st *projection.State) {
 		job := st.Run(in.ID)
 		if id, of := strings.CutPrefix(in.ID, eventlog.PrefixRun); job == nil && of && in.Wait != "" {
 			job = st.Job(eventlog.PrefixItem + id) // the item's run may begin soon
 		}
-		if v.begins = beginningOf(st); v.begins.kept(job) != nil {
-			missing, v.job = nil, job.Copy()
+		if beginningOf(st).kept(job) != nil {
+			missing = nil
+			v = rd.viewOf(job, st)
 		} else {
 			missing = ErrNoRun(st, in.ID)
 		}
@@ -41,12 +42,17 @@ func (rd *Reader) viewRun(ctx context.Context, by Caller, in api.RunLogsInput) (
 	if err = cmp.Or(err, missing); err != nil {
 		return nil, err
 	}
+	return v, nil
+}
+
+func (rd *Reader) viewOf(job *projection.Job, st *projection.State) *runView {
+	v := &runView{reader: rd, job: job.Copy(), begins: beginningOf(st)}
 	v.status, v.final = api.Status(v.job.Status.String()), v.job.Status.Final()
 	if run := v.job.Live.Run; run != nil {
 		v.attempts, v.open = run.Attempts(), run.Open && !v.final
 	}
 	v.hasSteps = v.job.HasSteps()
-	return v, nil
+	return v
 }
 
 // printed identifies the output of an attempt, which is stored under the number and the executor of its claim.
