@@ -9,6 +9,7 @@
 //	   │ belfry.result.<executor>.<partition>    Report, again until it is stored ─▶ │
 //	   │ ◀── belfry.exec.<executor>.stored   Stored: these reports are in the log    │
 //	   │ ◀── belfry.exec.<executor>.cancel   Cancel: stop this attempt               │
+//	   │ ◀── belfry.exec.<executor>.recall   Recall: hand back what has not begun    │
 //	   │ belfry.schedule.<executor>.<partition>  CallbackRequest: item or step ────▶ │
 //	   │ ◀── belfry.exec.<executor>.scheduled    CallbackReply: stored, or an error  │
 //	   │ ◀── belfry.exec.<executor>.check    Check: does this code compile?          │

@@ -257,6 +257,32 @@ func TestARetryThatWasHandedBackIsAsBeforeItsClaim(t *testing.T) {
 	})
 }
 
+func TestARunAfterAWaitIsRecalledAndKeepsItsSteps(t *testing.T) {
+	withPrefetcher(t, func(h *harness, p *prefetcher) {
+		announces(true)(p.executor)
+		h.createLimit(`"functions":["slack"]`)
+		p.set(func() {
+			p.outcome = wire.Outcome{Kind: wire.Waiting, Wait: &wire.Wait{Name: "nap", Kind: "sleep", After: "10s"}}
+		})
+		p.release()
+		h.do(h.newItem("a", "slack", 0))
+		p.set(func() {
+			p.busy = true
+			p.outcome = wire.Outcome{Kind: wire.Completed}
+		})
+		time.Sleep(20 * time.Second)
+
+		h.do(command.PauseLimit{By: h.by("admin"), Request: api.LimitPause{ID: limitID}})
+		p.set(func() { p.busy = false })
+		h.do(command.ResumeLimit{By: h.by("admin"), Request: api.LimitPause{ID: limitID}})
+
+		p.wantStarted(h, "attempt 1 count 0", "attempt 2 count 0")
+		if sent := p.runs()["run_a"]; len(sent) != 3 || len(sent[2].Steps) != 1 {
+			h.t.Errorf("got the claims %+v, want a third with the sleep", sent)
+		}
+	})
+}
+
 func TestAHandBackRefundsItsStartUnderARate(t *testing.T) {
 	for limit, starts := range map[string]int{
 		`"rate":"1/1d"`:                              1,

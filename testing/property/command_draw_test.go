@@ -243,6 +243,7 @@ func (h draws) finish() (build makeCommand, counts bool) {
 		f := f
 		f.Reported = report()
 		f.Snooze = snooze
+		f.Unstarted = f.Started.IsZero()
 		return f, nil
 	}, counts
 }

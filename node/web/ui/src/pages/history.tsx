@@ -94,7 +94,7 @@ function sentence(event: Event): string {
     case "claimed": return `an attempt started${d.executor ? " on " + d.executor : ""}`
     case "retry_scheduled": return `an attempt failed, the next begins ${moment(d.retry_at, now.peek(), true)}${error}`
     case "snoozed": return `an attempt asked to wait${until}${d.reason ? ` (“${d.reason}”)` : ""}, which is no failure${d.holds ? `; the other runs of${group || (d.holds.startsWith("lim_") ? " its limit" : " its function")} wait, too` : ""}`
-    case "interrupted": return d.reason === "handed_back" ? `handed back by ${d.executor}, for another executor` : `an attempt was lost with its executor ${d.executor}`
+    case "interrupted": return d.reason === "handed_back" ? `handed back by ${d.executor}${d.unstarted ? " before its code began, so it counts as no attempt" : ", for another executor"}` : `an attempt was lost with its executor ${d.executor}`
     case "step_ended": return stepEnded(d as RunStep) + error
     case "suspended": return "began to wait " + waitWords(d.waiting)
     case "role_set": return `got the role ${d.role}`
@@ -110,7 +110,7 @@ function sentence(event: Event): string {
     case "paused": return `paused${group}${until}${reason}`
     case "canceled": return "canceled" + (d.reason ? `: ${cancelReason({ canceled_by: event.actor, cancel_reason: d.reason })}` : "")
     case "completed": // the dates are those of the last attempt, and each wait begins one
-      return "completed" + (d.attempt === 1 && d.started_date && d.finished_date ? ` in ${span(+new Date(d.finished_date) - +new Date(d.started_date))}` : "")
+      return "completed" + (d.attempt - (d.unstarted_claims ?? 0) === 1 && d.started_date && d.finished_date ? ` in ${span(+new Date(d.finished_date) - +new Date(d.started_date))}` : "")
     case "failed": return `failed${error}`
     case "read": return `looked at ${count(d.triggers?.length ?? 0, "existing schedule")}`
     case "resumed": return d.overdue ? `ended the hold, and chose to ${d.overdue} what was overdue` : "resumed" + group + reason
