@@ -153,7 +153,7 @@ func TestCancelManyNeedsAValidFilter(t *testing.T) {
 		for body, want := range map[string]string{
 			``:                              "needs a filter",
 			`{"reason":"all"}`:              "needs a filter",
-			`{"name":""}`:                   "needs a filter",
+			`{"name":""}`:                   "name is empty",
 			`{"status":"Completed"}`:        "only Queued items",
 			`{"function":"none"}`:           `there is no function "none"`,
 			`{"due_before":"soon"}`:         "due_before",

@@ -36,7 +36,7 @@ func newVerbs(cfg Config, changer *changer, cluster *cluster, messages *messages
 			if takesKey(name) {
 				do = changer.byKey(entity, do)
 			}
-			table[name] = changer.byRole(name, do)
+			table[name] = changer.byRole(name, refusingEmptyFilters(name, do))
 		}
 	}
 

@@ -14,6 +14,7 @@ from valstorm._forms import json_form
 from valstorm._local_time import warn_if_local
 from valstorm._retry import _seconds
 from valstorm.client._error import BelfryError
+from valstorm.client._filters import refuse_empty_filters
 from valstorm.client._settings import header
 
 Record = dict[str, Any]
@@ -37,6 +38,7 @@ class Request:
             self.body = json.dumps(fields, ensure_ascii=False, allow_nan=False, default=_form).encode()
         except (TypeError, ValueError, RecursionError) as error:
             raise BelfryError("invalid", "%s cannot be written as JSON: %s" % (verb, error)) from None
+        refuse_empty_filters(verb, fields)
         _warn_of_local_times("", fields)
 
         self.wait = _wait(fields.get("wait"))

@@ -1,0 +1,36 @@
+"""Refuses empty filters before a request is sent. Nodes of earlier releases take them as no filter."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from valstorm.client._error import BelfryError
+
+BULK = ("item.cancel_many", "item.update_many", "run.cancel_many", "run.retry_many")
+OPTIONS = ("reason", "set", "dry_run", "keep_steps", "strong", "limit", "cursor", "data")
+
+
+def refuse_empty_filters(verb: str, fields: dict[str, Any]) -> None:
+    for name in fields:
+        if _widens(verb, fields, name):
+            message = "%s is empty: give a value, or leave the field out; nothing was changed" % name
+            raise BelfryError("invalid", message, name)
+
+
+def _widens(verb: str, fields: dict[str, Any], name: str) -> bool:
+    value = fields[name]
+    if verb in BULK:
+        return name not in OPTIONS and _is_empty(value)
+    if verb in ("limit.pause", "limit.resume"):  # "" is the group of the runs without a value
+        return name == "group" and value is None
+    if verb == "user.token_delete":
+        return name == "id" and bool(fields.get("all")) and _is_empty(value)
+    return verb == "trigger.backfill" and name == "to" and _is_empty(value)
+
+
+def _is_empty(value: object) -> bool:
+    if isinstance(value, str):
+        return not value.strip()
+    if isinstance(value, (list, tuple)):  # ids=[] selects nothing
+        return any(_is_empty(element) for element in value)
+    return value is None or value == {}

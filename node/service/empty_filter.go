@@ -1,0 +1,66 @@
+package service
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/go-json-experiment/json"
+
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// refusingEmptyFilters makes a verb refuse a filter without a value, as from a variable that is not set. After decoding,
+// such a filter looks like none, and the verb would change more than its caller meant.
+func refusingEmptyFilters(name string, do verb) verb {
+	widens := wideningOf(name)
+	if widens == nil {
+		return do
+	}
+
+	return func(ctx context.Context, r *request) (any, error) {
+		var fields map[string]any
+		_ = json.Unmarshal(r.body.JSON, &fields) // the verb reports a malformed request
+
+		for _, field := range slices.Sorted(maps.Keys(fields)) {
+			if widens(fields, field) {
+				return nil, api.Errorf(api.Invalid, field, "%.50s is empty: give a value, or leave the field out; nothing was changed", field)
+			}
+		}
+		return do(ctx, r)
+	}
+}
+
+// wideningOf returns the test for the empty filters of a verb. It is nil if no filter narrows what the verb changes.
+func wideningOf(name string) func(fields map[string]any, field string) bool {
+	switch {
+	case isBulk(name): // it names the options, so that a new filter is safe by default
+		options := []string{"reason", "set", "dry_run", "keep_steps", "strong", "limit", "cursor", "data"}
+		return func(fields map[string]any, field string) bool {
+			return !slices.Contains(options, field) && isEmpty(fields[field])
+		}
+	case name == "limit.pause", name == "limit.resume": // "" is the group of the runs without a value
+		return func(fields map[string]any, field string) bool { return field == "group" && fields[field] == nil }
+	case name == "trigger.backfill":
+		return func(fields map[string]any, field string) bool { return field == "to" && isEmpty(fields[field]) }
+	case name == "user.token_delete":
+		return func(fields map[string]any, field string) bool {
+			return field == "id" && fields["all"] == true && isEmpty(fields[field])
+		}
+	}
+	return nil
+}
+
+// isEmpty is false for a list without elements: "ids": [] selects nothing, and Go clients rely on that.
+func isEmpty(value any) bool {
+	switch value := value.(type) {
+	case string:
+		return strings.TrimSpace(value) == ""
+	case []any:
+		return slices.ContainsFunc(value, isEmpty)
+	case map[string]any:
+		return len(value) == 0
+	}
+	return value == nil
+}

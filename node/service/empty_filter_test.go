@@ -1,0 +1,73 @@
+package service
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/belfryhq/belfry/node/api"
+)
+
+func TestEveryBulkChangeRefusesEveryEmptyFilter(t *testing.T) {
+	requests := map[string]any{
+		"item.cancel_many": api.CancelMany{}, "item.update_many": api.UpdateMany{}, "run.cancel_many": api.CancelRuns{}, "run.retry_many": api.RetryMany{},
+	}
+	for _, kind := range api.Kinds() {
+		for _, action := range kind.Verbs {
+			name := string(kind.Entity) + "." + action
+			if strings.HasSuffix(name, "_many") && action != "create_many" && action != "send_many" && requests[name] == nil {
+				t.Errorf("add %s to this test", name)
+			}
+		}
+	}
+
+	withRunByHand(t, func(r *byHand) {
+		r.tell(`item.create {"name":"a b",` + inAnHour + `}`)
+
+		for verb, request := range requests {
+			for _, f := range reflect.VisibleFields(reflect.TypeOf(request)) {
+				name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+				if f.Anonymous || slices.Contains(strings.Fields("reason dry_run keep_steps set strong limit cursor data"), name) {
+					continue
+				}
+
+				others := `"function":"hello"`
+				if name == "function" {
+					others = `"running_user":"admin"`
+				}
+				if verb == "item.update_many" {
+					others += `,"set":{"by":"1h"}`
+				}
+
+				for _, empty := range []string{`""`, `" \t"`, `null`, `[]`, `{}`, `[""]`, `[null]`} {
+					want := "invalid " + name
+					if name == "ids" && empty == `[]` {
+						want = `={"matched":0}`
+					}
+					r.tell(fmt.Sprintf(`%s {%s,%q:%s} => %s`, verb, others, name, empty, want))
+				}
+			}
+		}
+	})
+}
+
+func TestAnEmptyValueWidensNoChange(t *testing.T) {
+	tell(t, map[string]story{
+		"a group": `
+			limit.create {"name":"l","functions":["hello"],"group_by":"data.a","group_concurrency":1}
+			limit.pause {"id":"l","group":null} => invalid group
+			limit.resume {"id":"l","group":null} => invalid group
+			limit.pause {"id":"l","group":""} => {"paused":null,"paused_groups":[{"group":""}]}`,
+		"a backfill": `
+			trigger.create {"name":"t","function":"hello","cron_schedule":"@daily"}
+			trigger.backfill {"id":"t","from":"1999-12-01","to":""} => invalid to
+			trigger.backfill {"id":"t","from":"1999-12-01","to":null} => invalid to`,
+		"tokens":     `user.token_delete {"id":"","all":true} => invalid id`,
+		"a failure":  `run.resolve {"id":"","key":""} => invalid id`,
+		"an erasure": `history.cut {"key":""} => invalid key`,
+		"zero":       `run.cancel_many {"batch":"0"} => invalid batch`,
+		"an option":  `item.cancel_many {"function":"hello","reason":""} => {"matched":0}`,
+	})
+}
