@@ -9,20 +9,24 @@ import (
 // Entry is what an index row says of a job: all that filters and overviews read. Live and Counts of its Job are nil.
 type Entry struct {
 	Job
-	Due    eventlog.Time // as in LiveJob
-	Waits  bool          // in a step
-	Pinned int           // see Job.Pinned
+	Due      eventlog.Time // as in LiveJob
+	Modified eventlog.Time // likewise, but only if the job has ended
+	Waits    bool          // in a step
+	Pinned   int           // see Job.Pinned
 }
 
 // encodeEntry writes the fields one after the other. Decoding them as CBOR would make a scan ten times slower.
 func encodeEntry(job *Job) string {
 	var room [256]byte
-	b := append(room[:0], byte(job.Status), byte(job.Kind), bits(job.Scheduled, job.Try, job.Repeated, job.NamedByKey, job.Waiting() != nil, job.Backfill))
+	b := append(room[:0], byte(job.Status), byte(job.Kind), bits(job.Scheduled, job.Try, job.Repeated, job.NamedByKey, job.Waiting() != nil, job.Backfill, job.CatchUpAll))
 	for _, n := range [...]int64{
 		int64(job.Created), int64(job.RunDateTime), int64(job.FirstClaimed), int64(job.Live.Due - job.RunDateTime), int64(job.Seq), int64(job.Fired),
 		int64(job.Batch), int64(job.Revision), int64(job.Failure), int64(job.Took), int64(job.Pinned()),
 	} {
 		b = binary.AppendVarint(b, n)
+	}
+	if job.Status.Final() {
+		b = binary.AppendVarint(b, int64(job.Live.Modified-job.RunSince()))
 	}
 	for _, text := range job.texts() {
 		b = append(binary.AppendVarint(b, int64(len(*text))), *text...)
@@ -40,6 +44,7 @@ func (e *Entry) decode(b []byte) {
 	e.Status, e.Kind = Status(b[0]), Kind(b[1])
 	e.Scheduled, e.Try, e.Repeated, e.NamedByKey, e.Waits = bit(flags, 0), bit(flags, 1), bit(flags, 2), bit(flags, 3), bit(flags, 4)
 	e.Backfill = bit(flags, 5)
+	e.CatchUpAll = bit(flags, 6)
 	at := 3
 	number := func() int64 {
 		n, size := binary.Varint(b[at:])
@@ -49,6 +54,10 @@ func (e *Entry) decode(b []byte) {
 	e.Created, e.RunDateTime, e.FirstClaimed = eventlog.Time(number()), eventlog.Time(number()), eventlog.Time(number())
 	e.Due, e.Seq, e.Fired, e.Batch = e.RunDateTime+eventlog.Time(number()), uint64(number()), uint64(number()), uint64(number())
 	e.Revision, e.Failure, e.Took, e.Pinned = uint32(number()), uint32(number()), uint32(number()), int(number())
+	e.Modified = 0
+	if e.Status.Final() {
+		e.Modified = e.RunSince() + eventlog.Time(number())
+	}
 	for _, text := range e.texts() {
 		size := int(number())
 		*text, at = all[at:at+size], at+size

@@ -83,6 +83,9 @@ func indexOf(job *Job) []indexRow {
 	list(RunsByStart, OfCaller(job.Caller), job.Caller != "")
 	list(RunsByStart, OfRetry(job.RetryOf), job.RetryOf != "")
 	list(RunsByStart, OfBatch(job.Batch), job.Batch != 0)
+	for class, duration := range longRuns() {
+		list(RunsByStart, ofLongRuns(class), run && job.End().Time-job.RunSince() > duration)
+	}
 	if job.Key != "" {
 		rows = append(rows, indexRow{prefixKey + job.Key + "\x00" + job.ID, entry})
 	}

@@ -72,6 +72,8 @@ type Job struct {
 	Try bool `json:"try" cbor:"20,keyasint,omitempty"`
 	// Backfill marks a run of a backfill. It is Manual, too.
 	Backfill bool `json:"backfill" cbor:"33,keyasint,omitempty"`
+	// CatchUpAll marks an occurrence of a trigger with catch_up all. Later occurrences do not resolve its failure.
+	CatchUpAll bool `json:"catch_up_all" cbor:"60,keyasint,omitempty"`
 	// Repeated says that another run repeats this one.
 	Repeated bool `json:"repeated" cbor:"32,keyasint,omitempty"`
 	// NamedByKey says that it was created with its key as its name. Such a name is content.

@@ -25,8 +25,9 @@ type Trigger struct {
 	SetRevision uint64 `json:"set_revision"`
 	// Born is the revision of its creation: 1, or more if it was deleted before.
 	Born uint64 `json:"born"`
-	// FailuresInARow counts the runs that have failed since one has completed.
+	// FailuresInARow counts the runs that have failed since the last recovery: a completed run that began after LastFailure.
 	FailuresInARow int `json:"failures_in_a_row"`
+	LastFailure    End `json:"last_failure,omitzero"`
 	// RecoveredBy is the last run that has completed after failures.
 	RecoveredBy string `json:"recovered_by"`
 
@@ -129,8 +130,10 @@ func (s *State) countFailure(job *Job) {
 	switch {
 	case t == nil, job.Backfill: // a past day says nothing about the health of the schedule
 	case job.Status == Failed:
-		s.triggers.edit(t.ID).FailuresInARow++
-	case job.Status == Completed && t.FailuresInARow > 0:
+		t = s.triggers.edit(t.ID)
+		t.FailuresInARow++
+		t.LastFailure = job.End()
+	case job.Status == Completed && t.FailuresInARow > 0 && job.BeganAfter(t.LastFailure):
 		t = s.triggers.edit(t.ID)
 		t.FailuresInARow, t.RecoveredBy = 0, job.ID
 	}
@@ -175,6 +178,7 @@ func (s *State) evolveTrigger(e *eventlog.Event, seq uint64) {
 		job := new(Job)
 		job.fired(e, d, seq)
 		s.noteArrival(job, e)
+		job.CatchUpAll = t.CatchUp == eventlog.CatchUpAll && !d.Manual
 		s.addJob(job)
 		s.keepJob(job)
 	}

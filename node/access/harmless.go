@@ -85,7 +85,7 @@ func harmlessInStatistics() map[reflect.Type]string {
 		reflect.TypeFor[api.RecentRuns]():      "recent history_since",
 		reflect.TypeFor[api.StatsView]():       sum + "since until slowest_run step_ms steps history_since",
 		reflect.TypeFor[api.StatsStep]():       sum + "from",
-		reflect.TypeFor[api.TimelineView]():    "now since until step_ms rows more runs due_items ended failed running due busiest history_since",
+		reflect.TypeFor[api.TimelineView]():    "now since until step_ms rows more runs due_items ended failed older running due busiest history_since",
 		reflect.TypeFor[api.TimelineRow]():     "trigger function automation past running waiting future next",
 		reflect.TypeFor[api.TimelineRuns]():    "from count failed canceled run",
 		reflect.TypeFor[api.TimelineRunning](): "run name started_date",

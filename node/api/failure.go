@@ -4,7 +4,7 @@ import "github.com/belfryhq/belfry/eventlog"
 
 // Failures asks what has failed and needs attention.
 type Failures struct {
-	Since  string `json:"since,omitzero"` // runs created since then; default: FailuresDefault ago
+	Since  string `json:"since,omitzero"` // runs that failed since then; default: FailuresDefault ago
 	Limit  *int   `json:"limit,omitzero"` // at most so many; default: FailuresMax
 	Strong bool   `json:"strong,omitzero"`
 	// OverdueAfter is how late blocked work must be to need attention, such as "30s"; default: OverdueAfterDefault.

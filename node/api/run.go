@@ -105,11 +105,14 @@ type RunList struct {
 	RunningUser *RefInput `json:"running_user,omitzero"`
 	Since       string    `json:"since,omitzero"`
 	Until       string    `json:"until,omitzero"`
-	// Unresolved selects failed runs that still need attention: no run that repeats the failed one,
-	// and no later run of the same trigger, has completed.
+	// EndedSince and EndedUntil bound the end of a run, as Since and Until bound its creation. They select no open run.
+	EndedSince string `json:"ended_since,omitzero"`
+	EndedUntil string `json:"ended_until,omitzero"`
+	// Unresolved selects failed runs that still need attention: no rerun has completed, and no run of the same trigger
+	// that began after the failure.
 	Unresolved bool `json:"unresolved,omitzero"`
 	// Failure is the id of a failed run. It selects the unresolved runs that failed with the same function and the same
-	// error. Without Since, it looks back for FailuresDefault.
+	// error. Without Since and EndedSince, it selects those that failed within FailuresDefault.
 	Failure  string `json:"failure,omitzero"`
 	CalledBy string `json:"called_by,omitzero"` // selects the runs that steps of the one with this id have started
 	Waiting  bool   `json:"waiting,omitzero"`   // selects the runs that wait in a step
@@ -169,6 +172,8 @@ type RetriedMany struct {
 	// Settled counts failed runs that are left out because they need no attention: a later run has completed, somebody is
 	// done with them, or they were tries.
 	Settled int `json:"settled,omitzero"`
+	// Called counts further runs that are left out because a step has called them, and their caller may call them again.
+	Called int `json:"called,omitzero"`
 	// Done counts completed runs that are left out because KeepSteps leaves them nothing to do. A DryRun has them in Matched.
 	Done int `json:"done,omitzero"`
 	// StepsGone counts runs that KeepSteps leaves out, as a cut has removed their first steps or the data of their calls.
@@ -224,7 +229,7 @@ func runKind() Kind {
 			"belfry run signal --key expense/7 approved --step manager",
 			"belfry run skip run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE",
 			"belfry run skip --key campaign/ann --step 'wait for replied'",
-			"belfry run count --status Failed --since 12h",
+			"belfry run count --status Failed --ended-since 12h",
 			"belfry run get run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE",
 			`belfry run cancel run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE --reason "wrong list"`,
 		},

@@ -7,7 +7,7 @@ import "github.com/belfryhq/belfry/eventlog"
 type Stats struct {
 	Trigger  string    `json:"trigger,omitzero"` // only its runs, by id or name
 	Function *RefInput `json:"function,omitzero"`
-	Since    string    `json:"since,omitzero"` // runs created since then; default: StatsDefault days, which begin at midnight UTC
+	Since    string    `json:"since,omitzero"` // runs that ended since then; default: StatsDefault days, which begin at midnight UTC
 	Strong   bool      `json:"strong,omitzero"`
 }
 
@@ -24,7 +24,7 @@ type StatsView struct {
 	HistorySince eventlog.Time `json:"history_since,omitzero"`
 }
 
-// StatsStep sums up the runs that were created in a step.
+// StatsStep sums up the runs that ended in a step.
 type StatsStep struct {
 	From eventlog.Time `json:"from"` // when the step begins: a multiple of StepMS after Since
 	StatsSum

@@ -28,6 +28,7 @@ type TimelineView struct {
 	DueItems int             `json:"due_items"` // queued, and due before Until
 	Ended    int             `json:"ended"`
 	Failed   int             `json:"failed"`
+	Older    int             `json:"older,omitzero"` // of Failed, those created before Since
 	Running  int             `json:"running"`
 	Due      int             `json:"due"`
 	Busiest  *TimelineStarts `json:"busiest,omitzero"` // the step with the most starts
@@ -47,7 +48,7 @@ type TimelineRow struct {
 	Next       eventlog.Time     `json:"next,omitzero"` // the next start, which may be after Until
 }
 
-// TimelineRuns are the runs that were created in a step and have ended.
+// TimelineRuns are the runs that failed in a step, and the other ended runs that were created in it.
 type TimelineRuns struct {
 	From     eventlog.Time `json:"from"` // the first of them
 	Count    int           `json:"count"`

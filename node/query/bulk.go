@@ -140,7 +140,7 @@ func (rd *Reader) OpenRuns(ctx context.Context, by Caller, in api.CancelRuns, co
 
 // Repeatable finds the runs that a run.retry_many repeats, the oldest first, as of the commit until. left counts those that
 // it leaves out, except the runs that its own batch repeats. A run must still need attention, unless the request
-// names a status or the run itself.
+// names a status or the run itself. No filter selects a run that its caller may call again.
 func (rd *Reader) Repeatable(ctx context.Context, by Caller, in api.RetryMany, until, batch uint64) (found Found, left api.RetriedMany, _ error) {
 	exact := in.Status != "" || in.IDs != nil
 	in.Status = cmp.Or(in.Status, api.Failed)
@@ -164,7 +164,9 @@ func (rd *Reader) Repeatable(ctx context.Context, by Caller, in api.RetryMany, u
 		if !exact {
 			v.unresolved(f, func(e *projection.Entry) { needed[e.ID] = true })
 		}
-		for _, e := range v.oldestFirst(f.in(v)) {
+		selected := f.in(v)
+		callers := &callers{v: v, selected: selected, until: until, known: map[string]bool{}}
+		for _, e := range v.oldestFirst(selected) {
 			switch {
 			case e.Seq > until, f.repeatedLater[e.RunID()]:
 			case e.Repeated:
@@ -173,11 +175,13 @@ func (rd *Reader) Repeatable(ctx context.Context, by Caller, in api.RetryMany, u
 				left.Deleted++
 			case !exact && !needed[e.ID]:
 				left.Settled++
+			case callers.own(&e.Job):
+				left.Called++
 			default:
 				found.Add(&e.Job)
 			}
 		}
-		left.HistorySince = v.historySince(f.in(v))
+		left.HistorySince = v.historySince(selected)
 		if latest := v.latestRetry(lastRepeated); latest != nil {
 			left.RepeatedBatch = FormatBatch(latest.Batch)
 		}

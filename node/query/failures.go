@@ -46,7 +46,7 @@ func (rd *Reader) Failures(ctx context.Context, by Caller, in api.Failures) (any
 	if in.Since == "" {
 		since = eventlog.TimeOf(time.Now().Add(-api.FailuresDefault))
 	}
-	filter := &runFilter{since: since}
+	filter := &runFilter{all: selection{runs: true}.endedIn(period{from: since})}
 	if err := rd.Read(ctx, by, func(st *projection.State) { filter.resolutions = resolutions(st) }); err != nil {
 		return nil, err
 	}
@@ -162,50 +162,6 @@ func (rd *Reader) Resolved(ctx context.Context, by Caller, target string, stored
 		now = showResolved(st, target, said)
 	})
 	return now, err
-}
-
-// unresolved finds the runs since a time that have failed and still need attention: see is called for each, the newest
-// first. A failure is resolved
-//   - when a run that repeats it, or a later run of the same trigger, has completed. A later run that has failed and is
-//     resolved itself counts, too. Each run of a backfill has its own day, so it counts as no run of its trigger;
-//   - when a run that repeats it has failed, because that one needs attention in its place;
-//   - when somebody is done with it.
-//
-// Tries and runs of deleted functions need no attention. Nor does a run that a step has called: its caller handles the
-// failure, or fails in its place.
-func (v *snapshot) unresolved(f *runFilter, see func(*projection.Entry)) {
-	runs := selection{runs: true}.startedIn(period{from: f.since}).that(func(e *projection.Entry) bool { return f.upTo == 0 || e.Seq <= f.upTo })
-	completed := map[projection.Scope]projection.Cursor{} // the place of the newest completed run
-	completedAfter := func(scope projection.Scope, at projection.Cursor) bool {
-		if _, known := completed[scope]; !known {
-			completed[scope] = projection.Cursor{}
-			r := projection.Range{Order: projection.RunsByStart, Scope: scope, Statuses: []projection.Status{projection.Completed}, From: projection.Cursor{Time: f.since}}
-			for e := range v.matching(runs, v.Scan(r)) {
-				if !e.Backfill {
-					completed[scope] = projection.RunsByStart.Place(&e.Job)
-					break
-				}
-			}
-		}
-		return completed[scope].Compare(at) > 0
-	}
-	resolved, repeated := map[string]bool{}, map[string]bool{} // resolved has runs and triggers
-	for at, e := range v.newestFirst(runs.only(projection.Failed, projection.Canceled), projection.Cursor{}) {
-		trigger := e.Trigger
-		if e.Backfill {
-			trigger = ""
-		}
-		switch run := e.RunID(); {
-		case resolved[run], e.Repeated && !f.repeatedLater[run] && completedAfter(projection.OfRetry(run), at),
-			trigger != "" && (resolved[trigger] || completedAfter(projection.OfTrigger(trigger), at)):
-			resolved[e.RetryOf], resolved[trigger] = true, true
-		case e.Status == projection.Failed && !e.Try && e.Caller == "":
-			repeated[e.RetryOf] = true
-			if of := f.resolutions[e.Target]; of != nil && !repeated[run] && e.Seq > of.Of(e.Failure).UntilSeq {
-				see(e)
-			}
-		}
-	}
 }
 
 // resolutions returns what people have said of the failures of each function and automation, by its id.

@@ -79,9 +79,8 @@ func (rd *Reader) selectJobs(ctx context.Context, by Caller, in api.ItemFilter) 
 // runFilter is the checked filter of a list of runs.
 type runFilter struct {
 	all selection
-	// unresolved selects only failed runs that need attention. A snapshot finds them, from a time on.
+	// unresolved selects only failed runs that need attention. A snapshot finds them.
 	unresolved  bool
-	since       eventlog.Time
 	resolutions map[string]*projection.Resolutions
 	// A bulk change must find the same runs until it is done. So unresolved ignores what ended after the commit upTo,
 	// unless that is 0, and does not look for repetitions of the runs that the change itself has repeated.
@@ -109,6 +108,10 @@ func (rd *Reader) selectRuns(ctx context.Context, by Caller, in api.RunList) (*r
 	if err != nil {
 		return nil, err
 	}
+	var end period
+	if end.from, end.to, err = timeRange("ended_since", in.EndedSince, "ended_until", in.EndedUntil); err != nil {
+		return nil, err
+	}
 	if s, err = rd.withOrigin(ctx, by, s, in); err != nil {
 		return nil, err
 	}
@@ -122,14 +125,15 @@ func (rd *Reader) selectRuns(ctx context.Context, by Caller, in api.RunList) (*r
 			return nil, err
 		}
 		s = s.that(func(e *projection.Entry) bool { return e.Failure == like.Failure && e.Target == like.Target })
-		if in.Unresolved = true; in.Since == "" {
-			from = eventlog.TimeOf(time.Now().Add(-api.FailuresDefault))
+		in.Unresolved = true
+		if in.Since == "" && in.EndedSince == "" {
+			end.from = eventlog.TimeOf(time.Now().Add(-api.FailuresDefault))
 		}
 	}
 	if from != 0 || to != 0 {
 		s = s.startedIn(period{from, to})
 	}
-	f := &runFilter{all: s, unresolved: in.Unresolved, since: from}
+	f := &runFilter{all: s.endedIn(end), unresolved: in.Unresolved}
 	if f.unresolved {
 		err = rd.Read(ctx, by, func(st *projection.State) { f.resolutions = resolutions(st) })
 	}
@@ -182,7 +186,7 @@ func parseBatch(text string) (uint64, error) {
 		return 0, nil
 	}
 	batch, err := strconv.ParseUint(text, 36, 64)
-	if err != nil {
+	if err != nil || batch == 0 { // 0 would select all runs
 		return 0, api.Errorf(api.Invalid, "batch", "%q is not a batch: give the one that run.retry_many answered", text)
 	}
 	return batch, nil

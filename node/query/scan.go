@@ -59,7 +59,7 @@ func (v *snapshot) historySince(s selection) eventlog.Time {
 	if !s.hasEnded() {
 		return 0
 	}
-	return v.begins.shortens(s.started.from)
+	return v.begins.shortens(max(s.started.from, s.ended.from))
 }
 
 // matching leaves out the entries that are not selected.
@@ -119,6 +119,19 @@ func (v *snapshot) plan(s selection) (r projection.Range, most int) {
 	return r, most
 }
 
+// scanPlan reads the range of a plan. It skips most runs that ended too early for the selection.
+func (v *snapshot) scanPlan(s selection, plan projection.Range) entries {
+	return func(yield func(*projection.Entry) bool) {
+		for _, part := range plan.EndedSince(s.ended.from) {
+			for e := range v.Scan(part) {
+				if !yield(e) {
+					return
+				}
+			}
+		}
+	}
+}
+
 // byDue returns the range of a plan in the order of due times.
 func byDue(s selection, plan projection.Range) projection.Range {
 	return projection.Range{Order: projection.ItemsByDue, Statuses: plan.Statuses, From: projection.Cursor{Time: s.due.from}, To: projection.Cursor{Time: s.due.to}}
@@ -158,7 +171,7 @@ func (v *snapshot) withIDs(ids []string) entries {
 }
 
 func entryOf(job *projection.Job) *projection.Entry {
-	return &projection.Entry{Job: *job, Due: job.Live.Due, Waits: job.Waiting() != nil, Pinned: job.Pinned()}
+	return &projection.Entry{Job: *job, Due: job.Live.Due, Modified: job.End().Time, Waits: job.Waiting() != nil, Pinned: job.Pinned()}
 }
 
 // withKey finds the jobs whose keys may fit a pattern. For lead/1 it skips lead/10 and all keys that follow it.
@@ -189,7 +202,7 @@ func (v *snapshot) all(s selection) entries {
 		return v.matching(s, few)
 	}
 	r.Ascending = true // the store reads faster forward
-	return v.matching(s, v.Scan(r))
+	return v.matching(s, v.scanPlan(s, r))
 }
 
 // count counts a selection. It reads no entry if the kept counts tell.
@@ -238,7 +251,7 @@ func (v *snapshot) inOrder(s selection, before projection.Cursor, ascending bool
 		if most == 0 {
 			return
 		}
-		source := v.Scan(r)
+		source := v.scanPlan(s, r)
 		if few, ok := v.collect(s, v.shortcut(s, r, most)); ok {
 			if sortBy(few, place); !ascending {
 				slices.Reverse(few)

@@ -21,10 +21,10 @@ type selection struct {
 	approver string // only whole rows name the approvers
 
 	// These fields tell where the jobs are. Invariant: tests reject each job that lies elsewhere.
-	ids          []string          // of items or runs; nil for all
-	key          string            // as in api.ItemFilter
-	scope        *projection.Scope // of runs: their trigger, caller, batch, or the run that they repeat
-	due, started period
+	ids                 []string          // of items or runs; nil for all
+	key                 string            // as in api.ItemFilter
+	scope               *projection.Scope // of runs: their trigger, caller, batch, or the run that they repeat
+	due, started, ended period
 }
 
 // period is a range of time. from is inclusive, to exclusive, and 0 is no bound.
@@ -95,6 +95,16 @@ func (s selection) startedIn(p period) selection {
 		}
 		return p.has(e.Created)
 	})
+}
+
+// endedIn bounds the end of runs. With a bound, it selects no open run.
+func (s selection) endedIn(p period) selection {
+	if p == (period{}) {
+		return s
+	}
+
+	s.ended = p
+	return s.only(ended()...).that(func(e *projection.Entry) bool { return p.has(e.End().Time) })
 }
 
 // hasGroup reports whether the jobs of a group may be selected. No item lies in a scope.

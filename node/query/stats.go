@@ -28,8 +28,8 @@ func (rd *Reader) Stats(ctx context.Context, by Caller, in api.Stats) (any, erro
 	}
 	err = rd.query(ctx, by, func(v *snapshot) {
 		view.HistorySince = v.begins.shortens(view.Since)
-		view.Since = max(view.Since, view.HistorySince) // of earlier runs only the long ones are left
-		v.addStats(&view, s.inStats().startedIn(period{from: view.Since}))
+		view.Since = max(view.Since, view.HistorySince)
+		v.addStats(&view, s.inStats().endedIn(period{from: view.Since}))
 	})
 	return view, err
 }
@@ -52,19 +52,19 @@ func (s selection) inStats() selection {
 	return s.only(projection.Completed, projection.Failed).that(func(e *projection.Entry) bool { return !e.Try && e.RetryOf == "" })
 }
 
-// addStats adds the sums of runs, step by step.
+// addStats adds the sums of runs, each in the step of its end.
 func (v *snapshot) addStats(view *api.StatsView, s selection) {
-	newest := first(v.newestFirst(s, projection.Cursor{}))
-	if newest == nil {
+	earliest := v.earliestEnd(s)
+	if earliest == 0 {
 		return
 	}
-	view.Until = max(view.Until, newest.RunSince()+1) // so that run.list until then has them all, also if the clock of another node is ahead
+	view.StepMS = stepOf(view.Until.Std().Sub(earliest.Std()), api.StatsStepsMax).Milliseconds()
+
 	all, steps := tally{took: map[uint32]int{}}, map[eventlog.Time]*tally{}
-	for at, e := range v.oldestFirst(s) {
-		if view.StepMS == 0 {
-			view.StepMS = stepOf(view.Until.Std().Sub(at.Time.Std()), api.StatsStepsMax).Milliseconds()
-		}
-		begin := at.Time - (at.Time-view.Since)%eventlog.Time(view.StepMS)
+	for _, e := range v.oldestFirst(s) {
+		end := e.End().Time
+		view.Until = max(view.Until, end+1) // so that run.list until then has them all, also if the clock of another node is ahead
+		begin := end - (end-view.Since)%eventlog.Time(view.StepMS)
 		if steps[begin] == nil {
 			steps[begin] = &tally{took: map[uint32]int{}}
 		}
@@ -77,6 +77,19 @@ func (v *snapshot) addStats(view *api.StatsView, s selection) {
 		view.Steps = append(view.Steps, api.StatsStep{From: begin, StatsSum: steps[begin].sum()})
 	}
 	view.StatsSum = all.sum()
+}
+
+// earliestEnd returns 0 if the selection is empty.
+func (v *snapshot) earliestEnd(s selection) (earliest eventlog.Time) {
+	for start, e := range v.oldestFirst(s) {
+		if earliest == 0 || e.End().Time < earliest {
+			earliest = e.End().Time
+		}
+		if start.Time >= earliest {
+			break
+		}
+	}
+	return earliest
 }
 
 // tally counts runs by their milliseconds. So the median is exact, and memory does not grow with the runs.

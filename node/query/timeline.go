@@ -206,12 +206,16 @@ func (t *timeline) addItems(v *snapshot, queued selection) {
 }
 
 // addRuns adds all open runs, and the ended ones in the timeline. It skips queued runs of items, as addItems has counted them.
+// A failed run stands at its end, and other runs at their creation.
 func (t *timeline) addRuns(v *snapshot, runs selection) {
 	shown := period{t.Since, t.Until}
 	for _, part := range []selection{runs.only(open()...), runs.only(ended()...).startedIn(shown)} {
 		for at, e := range v.newestFirst(part, projection.Cursor{}) {
 			if shown.has(at.Time) {
 				t.Runs++
+			}
+			if e.Status == projection.Failed {
+				continue
 			}
 			switch row := t.row(cmp.Or(e.Trigger, e.Target)); {
 			case e.Status.Final():
@@ -228,13 +232,23 @@ func (t *timeline) addRuns(v *snapshot, runs selection) {
 			}
 		}
 	}
+
+	for _, e := range v.newestFirst(runs.only(projection.Failed).endedIn(shown), projection.Cursor{}) {
+		t.addEnded(t.row(cmp.Or(e.Trigger, e.Target)), &e.Job, e.End().Time)
+		if e.RunSince() < t.Since {
+			t.Older++
+		}
+	}
 }
 
+// addEnded keeps the latest step first in row.Past.
 func (t *timeline) addEnded(row *timelineRow, job *projection.Job, at eventlog.Time) {
-	if n := len(row.Past); n == 0 || row.Past[n-1].From/t.step != at/t.step {
-		row.Past = append(row.Past, api.TimelineRuns{})
+	n, found := slices.BinarySearchFunc(row.Past, at/t.step, func(in api.TimelineRuns, step eventlog.Time) int { return cmp.Compare(step, in.From/t.step) })
+	if !found {
+		row.Past = slices.Insert(row.Past, n, api.TimelineRuns{From: at})
 	}
-	in := &row.Past[len(row.Past)-1]
+
+	in := &row.Past[n]
 	failed := job.Status == projection.Failed
 	switch {
 	case in.Count == 0, failed && in.Failed == 0:
@@ -242,7 +256,7 @@ func (t *timeline) addEnded(row *timelineRow, job *projection.Job, at eventlog.T
 	case in.Failed == 0:
 		in.Run = ""
 	}
-	in.From = at
+	in.From = min(in.From, at)
 	in.Count++
 	t.Ended++
 	if failed {

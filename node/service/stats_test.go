@@ -81,7 +81,7 @@ func (c *testCluster) checkListed(body string, answer []byte) {
 	}
 	of, _, _ := strings.Cut(strings.TrimSuffix(body, "}"), `,"since"`)
 	for status, want := range map[string]int{"": stats.Completed + stats.Failed, "Failed": stats.Failed} {
-		filter := fmt.Sprintf(`%s,"in_stats":true,"status":%q,"since":%q,"until":%q}`, of, status, stats.Since, stats.Until)
+		filter := fmt.Sprintf(`%s,"in_stats":true,"status":%q,"ended_since":%q,"ended_until":%q}`, of, status, stats.Since, stats.Until)
 		if counted, err := c.ask("a", "run.count", "", filter); err != nil || string(counted) != fmt.Sprintf(`{"count":%d}`, want) {
 			c.t.Errorf("run.count %s answers %s, %v, want %d", filter, counted, err, want)
 		}

@@ -1,0 +1,45 @@
+package query
+
+import "github.com/belfryhq/belfry/projection"
+
+// callers tells a bulk rerun which runs it must leave to the runs that called them.
+type callers struct {
+	v        *snapshot
+	selected selection       // by the bulk rerun
+	until    uint64          // the last commit that the bulk rerun covers
+	known    map[string]bool // the results of mayCallAgain
+}
+
+// own reports whether a caller, at any depth, may do the work of a run again. A rerun has the callers of its original.
+func (c *callers) own(job *projection.Job) bool {
+	for job != nil && job.Caller == "" && job.RetryOf != "" {
+		job = c.find(job.RetryOf)
+	}
+	if job == nil || job.Caller == "" {
+		return false
+	}
+
+	owns, known := c.known[job.Caller]
+	if !known {
+		owns = c.mayCallAgain(c.find(job.Caller))
+		c.known[job.Caller] = owns
+	}
+	return owns
+}
+
+// mayCallAgain is false only for a completed caller without a rerun. A failed caller counts even outside the filter, since
+// the next request may rerun it. A pruned caller may have been rerun.
+func (c *callers) mayCallAgain(caller *projection.Job) bool {
+	if caller == nil || caller.Status != projection.Completed || caller.Seq > c.until {
+		return true
+	}
+	return caller.Repeated || c.selected.has(entryOf(caller)) || c.own(caller)
+}
+
+// find returns nil for a pruned run.
+func (c *callers) find(run string) *projection.Job {
+	for e := range c.v.withIDs([]string{run}) {
+		return c.v.begins.kept(&e.Job)
+	}
+	return nil
+}
