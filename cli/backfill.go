@@ -19,7 +19,7 @@ var errNoBackfill = errors.New("the trigger has no backfill: start one with --fr
 
 func backfillTrigger(n entity[api.Trigger]) verb {
 	return verb{
-		name: "backfill", usage: "run the occurrences of a past time, oldest first, one at a time", argument: n.argument, example: n.example("backfill"),
+		name: "backfill", changesMany: true, usage: "run the occurrences of a past time, oldest first, one at a time", argument: n.argument, example: n.example("backfill"),
 		notes: "Times without an offset are local to the trigger. Both ends are inclusive.",
 		flags: []cli.Flag{
 			textFlag("from", "the first `TIME` or date, or a duration ago such as 30d"),

@@ -18,7 +18,7 @@ import (
 // cancelItems is item cancel-many.
 func cancelItems() verb {
 	return verb{
-		name: "cancel-many", usage: "cancel all queued items that match a filter",
+		name: "cancel-many", changesMany: true, usage: "cancel all queued items that match a filter",
 		example: `belfry item cancel-many --function hello --due-before +1d --dry-run
 belfry item cancel-many --name "christmas mail" --reason "wrong list"
 belfry item cancel-many --key 'lead/42/*'`,
@@ -42,7 +42,7 @@ belfry item cancel-many --key 'lead/42/*'`,
 // moveItems is item update-many.
 func moveItems() verb {
 	return verb{
-		name: "update-many", usage: "move all queued items that match a filter to another time",
+		name: "update-many", changesMany: true, usage: "move all queued items that match a filter to another time",
 		example: `belfry item update-many --function hello --by 1h --dry-run
 belfry item update-many --name "christmas mail" --at 2099-12-23T18:00:00Z`,
 		flags: append(itemFilterFlags()[1:],
@@ -78,7 +78,7 @@ belfry item update-many --name "christmas mail" --at 2099-12-23T18:00:00Z`,
 // cancelRuns is run cancel-many.
 func cancelRuns() verb {
 	return verb{
-		name: "cancel-many", usage: "cancel all open runs that match a filter, and the items that have not begun",
+		name: "cancel-many", changesMany: true, usage: "cancel all open runs that match a filter, and the items that have not begun",
 		example: `belfry run cancel-many --key 'cust/1/*' --reason unsubscribed
 belfry run cancel-many --function campaign --waiting --dry-run`,
 		flags: append(runFilterFlags()[1:],
@@ -105,8 +105,8 @@ belfry run cancel-many --function campaign --waiting --dry-run`,
 // retryRuns is run retry-many.
 func retryRuns() verb {
 	return verb{
-		name: "retry-many", usage: "repeat the failed runs that match a filter and need attention, each with its own input, as new runs",
-		example: `belfry run retry-many --since 12h --dry-run
+		name: "retry-many", changesMany: true, usage: "repeat the failed runs that match a filter and need attention, each with its own input, as new runs",
+		example: `belfry run retry-many --ended-since 12h --dry-run
 belfry run retry-many --function mail --since 2d
 belfry run retry-many --ids run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE,run_01KAQ3V9M2Z8Y4T6R1W5X7C0DF`,
 		flags: append(runFilterFlags()[1:],
@@ -152,6 +152,7 @@ type bulkAnswer struct {
 	Repeated      int           `json:"repeated"`
 	Deleted       int           `json:"deleted"`
 	Settled       int           `json:"settled"`
+	Called        int           `json:"called"`
 	Done          int           `json:"done"`
 	StepsGone     int           `json:"steps_gone"`
 	HistorySince  eventlog.Time `json:"history_since"`
@@ -186,6 +187,9 @@ func noteLeftOut(term *terminal, a bulkAnswer) {
 	if a.Settled > 0 {
 		term.note("%s left out, see --status: a later run has completed, somebody is done with the failure, or it was a try or the call of a step", countOf(a.Settled, "run"))
 	}
+	if a.Called > 0 {
+		term.note("%s left out: the caller may make the same call again; rerun the caller with --keep-steps, or one call with belfry run retry", countOf(a.Called, "called run"))
+	}
 	if a.Deleted > 0 {
 		term.note("%s left out: their function or user was deleted", countOf(a.Deleted, "run"))
 	}
@@ -194,9 +198,6 @@ func noteLeftOut(term *terminal, a bulkAnswer) {
 
 // changeMany asks a person first, then changes the items or runs.
 func changeMany(ctx context.Context, s *session, filtered bool, b bulk) error {
-	if err := s.line.refuseEmpty(); err != nil {
-		return err
-	}
 	if !filtered {
 		return usagef("%s needs a filter, such as %s: to %s every %s", b.name, b.filters, b.verb, b.all)
 	}

@@ -23,6 +23,8 @@ type verb struct {
 	verbs    []verb
 	// severalArguments leaves it to do to check them.
 	severalArguments bool
+	// changesMany says that its flags select what it changes: see refuseEmptyFilters.
+	changesMany bool
 }
 
 // group is the command of an entity.
@@ -86,6 +88,9 @@ func (v verb) check(c *cli.Context) error {
 		if !c.IsSet(flag) {
 			return usagef("%s needs --%s: %s", v.name, flag, see)
 		}
+	}
+	if v.changesMany {
+		return refuseEmptyFilters(c)
 	}
 	return nil
 }

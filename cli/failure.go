@@ -31,7 +31,7 @@ func runFailures() verb {
 		name: "failures", usage: "show what needs attention: failed runs, and work that is not being done",
 		example: "belfry run failures\nbelfry run failures --since 12h --overdue-after 30s",
 		flags: []cli.Flag{
-			textFlag("since", "runs created since `TIME`, or a duration ago such as 12h (default: 7d)"),
+			textFlag("since", "runs that failed since `TIME`, or a duration ago such as 12h (default: 7d)"),
 			textFlag("overdue-after", "list blocked work that is late by this `DURATION` (default: 5m)"),
 			intFlag("limit", "at most `N` failures, up to 100", "100"),
 		},
@@ -60,7 +60,7 @@ func runFailures() verb {
 					keep = " --keep-steps"
 				}
 				if s.line.flags.IsSet("since") {
-					since = " --since " + s.line.flags.String("since")
+					since = " --ended-since " + s.line.flags.String("since")
 				}
 				s.term.note("to see the runs of the first failure: belfry run list --failure %s%s", last, since)
 				if len(view.Failures[0].Hidden) > 0 { // the caller's role may change nothing

@@ -68,12 +68,11 @@ func keyFilterFlag() cli.Flag {
 	return textFlag("key", "with this `KEY`; 'lead/42/*' selects all keys that begin so")
 }
 
-// refuseEmpty refuses an empty filter such as --key, as from a variable that is not set. Belfry would take it as no filter,
-// and change all that the other filters select.
+// refuseEmpty refuses an empty --key and the like in a list or a create. Belfry would take the flag as absent.
 func (l *commandLine) refuseEmpty() error {
 	for _, flag := range []string{"key", "rule", "called-by", "approver"} {
 		if l.flags.IsSet(flag) && l.flags.String(flag) == "" {
-			return usagef("--%s is empty: give one, or leave the flag out", flag)
+			return emptyFlag(flag)
 		}
 	}
 	return nil

@@ -54,6 +54,8 @@ func runFilterFlags() []cli.Flag {
 		textFlag("rule", "whose item the rule `NAME_OR_ID` has made"),
 		textFlag("since", "created since `TIME`, or a duration ago such as 12h"),
 		textFlag("until", "created before `TIME`, or a duration ago such as 12h"),
+		textFlag("ended-since", "that ended since `TIME`, or a duration ago such as 12h"),
+		textFlag("ended-until", "that ended before `TIME`, or a duration ago such as 12h"),
 		boolFlag("waiting", "that wait in a step: for a time, a signal or calls"),
 		textFlag("approver", "whose present wait names the user `ID` in by"),
 		textFlag("called-by", "that steps of the run `NAME_OR_ID` have started"),
@@ -61,7 +63,7 @@ func runFilterFlags() []cli.Flag {
 		boolFlag("in-stats", "that run stats counts: no canceled runs, repetitions and tries"),
 		textFlag("retry-of", "that repeat the run `ID`"),
 		textFlag("batch", "that one retry-many started: the `BATCH` that it printed"),
-		boolFlag("unresolved", "that failed, if no repetition and no later run of the trigger has completed"),
+		boolFlag("unresolved", "that failed and still need attention"),
 		textFlag("failure", "that need attention and failed with the same function and error as the run `ID`"),
 	}
 }
@@ -78,6 +80,7 @@ func runFilter(ctx context.Context, s *session, page api.List) (api.RunList, err
 	in := api.RunList{
 		List: page, Name: s.line.flags.String("name"), Status: s.line.status(), Function: s.line.ref("function"), RunningUser: s.line.ref("running-user"),
 		Since: s.line.time("since"), Until: s.line.time("until"), Untriggered: s.line.flags.Bool("untriggered"), InStats: s.line.flags.Bool("in-stats"), RetryOf: s.line.flags.String("retry-of"), Batch: s.line.flags.String("batch"),
+		EndedSince: s.line.time("ended-since"), EndedUntil: s.line.time("ended-until"),
 		Unresolved: s.line.flags.Bool("unresolved"), Failure: s.line.flags.String("failure"), Data: s.line.flags.Bool("data"),
 		Key: s.line.key(), Rule: s.line.ref("rule"), Waiting: s.line.flags.Bool("waiting"), Approver: s.line.flags.String("approver"),
 	}

@@ -26,7 +26,7 @@ func runStats() verb {
 		flags: []cli.Flag{
 			textFlag("trigger", "of the trigger `NAME_OR_ID`"),
 			textFlag("function", "of the function `NAME_OR_ID`"),
-			textFlag("since", "runs created since `TIME`, or a duration ago such as 12h (default: 30 days)"),
+			textFlag("since", "runs that ended since `TIME`, or a duration ago such as 12h (default: 30 days)"),
 		},
 		do: func(ctx context.Context, s *session) error {
 			in := api.Stats{Trigger: s.line.flags.String("trigger"), Function: s.line.ref("function"), Since: s.line.time("since")}

@@ -1,0 +1,47 @@
+package cli
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/urfave/cli/v2"
+)
+
+func TestEveryBulkCommandRefusesEveryEmptyFilter(t *testing.T) {
+	b := startBelfry(t)
+	tried := 0
+
+	walk(new(terminal).app().Commands, nil, func(c *cli.Command, path []string) {
+		switch {
+		case c.Name == "backfill":
+			path = append(path, "report", "--from", "30d")
+		case c.Name == "update-many":
+			path = append(path, "--function", "mail", "--by", "1h")
+		case strings.HasSuffix(c.Name, "-many") && c.ArgsUsage == "": // the others create what a file has
+			path = append(path, "--function", "mail")
+		default:
+			return
+		}
+
+		for _, flag := range c.Flags {
+			name := flag.Names()[0]
+			if !takesValue(flag) || slices.Contains([]string{"reason", "at", "by", "time-zone"}, name) {
+				continue
+			}
+
+			for _, empty := range []string{"", " \t"} {
+				tried++
+				args := slices.Concat(path, []string{"--" + name, empty})
+				status, _, errs := run(t, args...)
+				if requests := b.takeRequests(); status != exitUsage || !strings.Contains(errs, "--"+name+" is empty") || len(requests) > 0 {
+					t.Errorf("%q: got status %d, %q and the requests %q", args, status, errs, requests)
+				}
+			}
+		}
+	})
+
+	if tried < 100 {
+		t.Errorf("the test has tried only %d command lines", tried)
+	}
+}
