@@ -32,15 +32,27 @@ export class Question extends ApiError {
   }
 }
 
-const longNumber = /\d{16}|\d[eE]|\.\d{9}/
+const numbers = /(?:^|[:,[])\s*(-?\d[\d.eE+-]*)(?=\s*(?:[,\]}]|$))/g // also some within strings, which only costs time
 const rawJSON = (JSON as { rawJSON?: (text: string) => unknown }).rawJSON // browsers have had it since 2023 to 2025
 
-/** Reads JSON. A number that JavaScript would change, such as a long id, stays as it was written. */
+/** Reads JSON. A number that JavaScript would change, such as 20.0 or a long id, stays as it was written. */
 export function parseJSON(text: string): unknown {
-  if (!rawJSON || !longNumber.test(text)) return JSON.parse(text)
+  const exact = [...text.matchAll(numbers)].every(([, number]) => String(Number(number)) === number)
+  if (!rawJSON || exact) return JSON.parse(text)
+
   const keep = (_: string, value: unknown, at?: { source?: string }) =>
     typeof value === "number" && at?.source && String(value) !== at.source ? rawJSON(at.source) : value
   return JSON.parse(text, keep)
+}
+
+/** Refuses a bulk change with an empty filter. A name of one space would select almost everything. */
+function refuseEmptyFilters(name: string, input: object): void {
+  if (!/\.(cancel|update|retry)_many$/.test(name)) return
+
+  for (const [field, value] of Object.entries(input)) {
+    const empty = value === undefined || value === null || typeof value === "string" && !value.trim()
+    if (empty && field !== "reason") throw new ApiError("invalid", `The filter “${field}” is blank: type a value, or clear it.`)
+  }
 }
 
 const tries = 3
@@ -59,6 +71,8 @@ export function requestId(): string {
  * the executor gives up after some minutes.
  */
 export async function ask<T>(name: string, input: object, signal?: AbortSignal, id = requestId()): Promise<T> {
+  refuseEmptyFilters(name, input)
+
   let waits = false
   try {
     for (let failed = 0; ;) {

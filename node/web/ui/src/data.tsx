@@ -3,7 +3,7 @@ import type { ComponentChildren } from "preact"
 
 const elementsMax = 50 // of a list; the page of the run has all data as JSON
 
-/** Whether it has fields. A long number is an object, too: see parseJSON. */
+/** Whether it has fields. A number such as 20.0 is an object, too: see parseJSON. */
 export const isObject = (value: unknown): value is Record<string, unknown> => JSON.stringify(value)?.[0] === "{"
 
 /** An object as names and values, a list as lines, and a text without quotes. */

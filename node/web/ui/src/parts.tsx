@@ -3,6 +3,7 @@ import { signal } from "@preact/signals"
 import type { ComponentChildren, JSX, TargetedEvent } from "preact"
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks"
 import { ApiError, ask, failure, type Meta, parseJSON, Question, type Ref, type Status } from "./api"
+import { isObject } from "./data"
 import { keepForm } from "./kept"
 import { lostSince, now, refresh } from "./live"
 import { type Owned, Owner } from "./owner"
@@ -306,8 +307,8 @@ export function readData(text: string, field = "data"): Record<string, unknown> 
   } catch (error) {
     throw new ApiError("invalid", `this is not JSON (${(error as Error).message}): write it as {"name": "value"}`, field)
   }
-  if (typeof data !== "object" || data === null || Array.isArray(data)) throw new ApiError("invalid", `data is an object: write it as {"name": "value"}`, field)
-  return data as Record<string, unknown>
+  if (!isObject(data)) throw new ApiError("invalid", `data is an object: write it as {"name": "value"}`, field)
+  return data
 }
 
 /** Undefined while somebody is in the middle of the JSON. */

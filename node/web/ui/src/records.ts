@@ -592,6 +592,7 @@ export interface RetriedMany {
   repeated: number
   deleted: number
   settled?: number
+  called?: number
   done?: number
   steps_gone?: number
   history_since?: string
@@ -939,6 +940,7 @@ export interface TimelineView {
   due_items: number
   ended: number
   failed: number
+  older?: number
   running: number
   due: number
   busiest?: TimelineStarts

@@ -16,6 +16,9 @@ export function may(verb: string): boolean {
 /** The id of the user. Without a login, the node takes the page for admin. */
 export const me = () => session.value?.user ?? "admin"
 
+/** Whether a rerun keeps the user of the earlier run. Otherwise it runs as the user of the page. */
+export const actsForOthers = () => may("user.set_role")
+
 /** Whether the user's role shows code, data, keys, results and error texts. */
 export const seesContents = () => may("audit.events")
 

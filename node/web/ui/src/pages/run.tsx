@@ -4,7 +4,7 @@ import { copy } from "../copy"
 import { isLive, now, refresh, useAnswer, useReloading } from "../live"
 import { Action, askFirst, count, Dialog, Empty, Field, type Fields, Form, Hidden, json, readData, reasonField, RefLink, say, StatusMark, statusOf, tryRead, useHeading, When } from "../parts"
 import { go } from "../route"
-import { may } from "../session"
+import { actsForOthers, may, me } from "../session"
 import { age, dayAndTime, relative, span } from "../time"
 import { Approvals } from "./approvals"
 import { ColdStart } from "./cold-start"
@@ -125,14 +125,19 @@ async function askOnceMore(id: string, refused: ApiError): Promise<Question> {
   return new Question(says, "Run it once more")
 }
 
+/** As whom a rerun runs, in words. */
+function rerunUser({ running_user: { id } }: Run): string {
+  return id === me() || actsForOthers() ? `the same user (${id})` : `you (${me()}), not as ${id}`
+}
+
 /** Runs the same function again, with other data if wanted. */
 export function RunAgain({ id, name, close }: { id: string; name: string; close: () => void }) {
   const answer = useAnswer<Run>("run.get", { id })
   const [differs, setDiffers] = useState(false), [chosen, setChosen] = useState<string>()
   const keep = chosen ?? (differs ? "" : "on") // an approval holds only for the data that its sender saw
   const compare = (text: string) => setDiffers(json(tryRead(readData, text)) !== json(answer.value!.data ?? {}))
-  const send = async (fields: Fields, _: Fields, sure: boolean) => {
-    const data = readData(fields.data!)
+  const send = async (fields: Fields, before: Fields, sure: boolean) => {
+    const data = fields.data === before.data ? undefined : readData(fields.data!) // without data, the node copies it byte for byte
     const next = await ask<Run>("run.retry", { id, data, once: !sure, ...(fields.keep_steps && { keep_steps: true }) }).catch(async error => { throw failure(error).field === "once" ? await askOnceMore(id, failure(error)) : error })
     say("It runs again")
     close()
@@ -140,7 +145,7 @@ export function RunAgain({ id, name, close }: { id: string; name: string; close:
   }
   return <Dialog title={`Run ${name} again`} close={close}>
     {answer.value ? <Form send={send} submit="Run" close={close}>{error => <>
-      <Field label="Data" name="data" error={error} hint="This is the data of the earlier run. The newest code runs as the same user, and its effects are real."><textarea name="data" class="mono" rows={8} onInput={event => compare(event.currentTarget.value)}>{json(answer.value!.data ?? {})}</textarea></Field>
+      <Field label="Data" name="data" error={error} hint={`This is the data of the earlier run. The newest code runs as ${rerunUser(answer.value!)}, and its effects are real.`}><textarea name="data" class="mono" rows={8} onInput={event => compare(event.currentTarget.value)}>{json(answer.value!.data ?? {})}</textarea></Field>
       {answer.value!.status === "Failed" && answer.value!.steps && <Field label="Its steps" name="keep_steps" error={error} hint={differs && (keep
         ? <b class="bad" role="alert">You have changed the data. The kept steps do not run again: their approvals, answers and results are those for the earlier data.</b>
         : "You have changed the data, so all steps run again, and people are asked again.")}>

@@ -18,7 +18,7 @@ import { WaitingFor } from "./waiting"
 
 export function Runs() {
   const filters: { name?: string; status?: string; [filter: string]: unknown } = {
-    ...filtersOf("name", "key", "rule", "status", "function", "running_user", "trigger", "item", "failure", "batch", "called_by"), ...pastFilter(), ...flag("untriggered"), ...flag("in_stats"),
+    ...filtersOf("name", "key", "rule", "status", "function", "running_user", "trigger", "item", "failure", "batch", "called_by"), ...timeFilter(), ...flag("untriggered"), ...flag("in_stats"),
     ...(place.value.query.get("status") === "Waiting" && { status: "Queued", waiting: true }),
   }
   const folded = !Object.keys(filters).length // a filter may select a called run without its caller
@@ -32,7 +32,7 @@ export function Runs() {
       <h1>Runs</h1>{chosen.length ? <Selected of={selection} /> : byData ? <Searched answer={list.answer} /> : <Count filters={filters} />}<span class="grow" />
       {chosen.length > 0
         ? <><Action needs="run.retry_many" shortcut="r" act={() => askRunAgain({ status, ids: chosen.map(run => run.id) }, selection.clear)}>Run again…</Action><button type="button" onClick={selection.clear}>Clear</button></>
-        : ended.includes(status) && !byData && !!list.value?.length && <Action needs="run.retry_many" shortcut="r" act={() => askRunAgain({ ...filters, status })}>Run all {status.toLowerCase()} again…</Action>}
+        : ended.includes(status) && !byData && !!list.value?.length && <Action needs="run.retry_many" shortcut="r" act={() => askRunAgain(allOf(filters))}>Run all {status.toLowerCase()} again…</Action>}
     </div>
     <div class="head">
       <Search label={searchLabel()} />
@@ -41,7 +41,7 @@ export function Runs() {
       <RefChoice of="function" />
       <RefChoice of="rule" />
       <RefChoice of="user" />
-      <PastChoice />
+      <PastChoice />{byEnd() && place.value.query.has("range") && <small>by their end</small>}
       <Source of="trigger" /><Source of="item" /><Source of="run" name="called_by" /><Only name="untriggered">Scheduled items, runs by hand</Only><Only name="in_stats">Without canceled runs, repetitions and tries</Only><Only name="failure">Failed alike</Only><Only name="batch">Run again together</Only>
     </div>
     <HistoryBegins />
@@ -49,6 +49,22 @@ export function Runs() {
     <RunTable list={list} selection={may("run.retry_many") ? selection : undefined} none={list.answer.sofar ? "Searching…" : filters.name || filters.key ? "No run fits." : undefined} />
     <Pages list={list} />
   </>
+}
+
+/** Failures and statistics count a run when it ends. */
+function byEnd(): boolean {
+  const { query } = place.value
+  return query.get("status") === "Failed" || query.has("failure") || query.has("in_stats")
+}
+
+function timeFilter(): Record<string, string> {
+  return Object.fromEntries(Object.entries(pastFilter()).map(([bound, time]) => [byEnd() ? "ended_" + bound : bound, time]))
+}
+
+/** The filters of "Run all … again". With the status Failed, the node would also rerun tries and resolved failures. */
+function allOf({ status = "Failed", ...filters }: { status?: string }) {
+  if (status !== "Failed") return { ...filters, status }
+  return Object.keys(filters).length ? filters : { top_level: true }
 }
 
 /** A filter of the address that is on or off. */

@@ -2,7 +2,7 @@
 import { ask, each, type Run, type Trigger } from "../api"
 import { DataField, readUntil, untilField } from "../fields"
 import { now } from "../live"
-import { Action, askFirst, askToDelete, count, type Fields, readData, reasonField, say } from "../parts"
+import { Action, askFirst, askToDelete, count, type Fields, json, readData, reasonField, say } from "../parts"
 import { go } from "../route"
 import { backfills } from "./schedule-backfill"
 
@@ -71,7 +71,8 @@ export function Switch({ trigger: t, shortcut }: { trigger: Trigger; shortcut?: 
 /** Runs a schedule now with other data, once. */
 export function RunWith({ trigger: t }: { trigger: Trigger }) {
   const run = async ({ data, overlap }: Fields) => {
-    const run = await ask<Run>("trigger.run", { id: t.id, data: readData(data!), ...(overlap && { overlap }) })
+    const edited = data !== json(t.data) // without data, the node copies it byte for byte
+    const run = await ask<Run>("trigger.run", { id: t.id, ...(edited && { data: readData(data!) }), ...(overlap && { overlap }) })
     go("/runs/" + run.id)
   }
   const fields = (error?: import("../api").ApiError) => <>

@@ -20,10 +20,10 @@ export function BackfillDialog({ trigger: t, close }: { trigger: Trigger; close:
   const today = toInput(now.peek(), t.time_zone).slice(0, 10)
   const [from, setFrom] = useState(""), [to, setTo] = useState(today)
   const typed = from >= "1970" && to >= "1970" // while somebody types the year, it is 0002, 0020 and 0202
-  const counted = useAnswer<Times>("trigger.backfill", typed ? { id: t.id, from, to, dry_run: true } : undefined), n = counted.value?.count
+  const counted = useAnswer<Times>("trigger.backfill", typed ? { id: t.id, from, ...(to && { to }), dry_run: true } : undefined), n = counted.value?.count
   const status = useRef<HTMLParagraphElement>(null), refusal = counted.error && withLabels(counted.error, status.current?.closest("form"))
   const send = async () => {
-    await ask("trigger.backfill", { id: t.id, from, to })
+    await ask("trigger.backfill", { id: t.id, from, ...(to && { to }) })
     say("The backfill has begun")
     close()
   }

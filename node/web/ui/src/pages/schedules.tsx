@@ -4,6 +4,7 @@ import { runsOn } from "../cron-fields"
 import { filtersOf, Search, SelectBox, type Selection, useOrder, useSelection } from "../list"
 import { now, useAnswer } from "../live"
 import { Action, count, Empty, RefLink, When } from "../parts"
+import type { FailuresView } from "../records"
 import { go, place, setQuery, useHere } from "../route"
 import { may } from "../session"
 import { age, moment } from "../time"
@@ -40,11 +41,14 @@ const matches = (t: Trigger, failing: boolean, words: string[]) => {
   return words.every(word => text.includes(word) || runsOn(t.cron_schedule, word))
 }
 
-/** Tells whether the last run of a schedule that has ended failed. A run that goes on changes nothing. */
+/** Tells whether the last run of a schedule that has ended failed, or an earlier one needs attention. A run that goes on changes nothing. */
 function useFailing(triggers: Trigger[]): (t: Trigger) => boolean {
   const { current: failing } = useRef(new Map<string, boolean>())
   triggers.forEach(({ id, last_run: run }) => { if (run && run.status !== "Queued" && run.status !== "Processing") failing.set(id, run.status === "Failed") })
-  return t => !!failing.get(t.id)
+
+  const failures = useAnswer<FailuresView>("run.failures", {}, ["run", "function"]).value?.failures ?? []
+  const unresolved = new Set(failures.flatMap(of => of.triggers.map(t => t.id)))
+  return t => !!failing.get(t.id) || unresolved.has(t.id)
 }
 
 function ScheduleList() {

@@ -44,7 +44,8 @@ export function Timeline() {
 function Summary({ timeline: t, hours }: { timeline: TimelineView; hours: number }) {
   const range = spans[String(hours)] ?? `${hours} h`
   const runs = `/runs?range=between&since=${t.since}&until=${t.until}`, all = <a class="text" href={runs}>{count(t.runs, "run")}</a>
-  const past = !t.runs ? "Nothing ran" : t.failed ? <><a class="text" href={runs + "&status=Failed"}>{t.failed.toLocaleString("en")}</a> of {all} failed</> : <>{all} and no failure</>
+  const failed = <a class="text" href={runs + "&status=Failed"}>{t.failed.toLocaleString("en")}</a>
+  const past = t.older ? <>{all} began and {failed} failed</> : !t.runs ? "Nothing ran" : t.failed ? <>{failed} of {all} failed</> : <>{all} and no failure</>
   const items = t.due_items > 0 && <a class="text" href={`/items?status=Queued&due=between&due_before=${t.until}`}>{count(t.due_items, "scheduled item")}</a>
   const due = !t.due ? "Nothing is due" : <>{items && t.due === t.due_items ? items : count(t.due, "run")} {t.due === 1 ? "is" : "are"} due</>
   const begin = t.busiest ? Math.floor(+new Date(t.busiest.from) / t.step_ms) * t.step_ms : 0
