@@ -30,12 +30,11 @@ type Due struct {
 
 	skippable bool    // see Job.skippable
 	mayQueue  bool    // see Job.mayQueue
+	hold      uint32  // the low bits of LiveJob.ArrivedInHold, which tell holds apart and keep a Due at 128 bytes
 	arrival   uint64  // see Job.Arrival
 	rule      string  // which may hold it
 	expiry    *expiry // nil for most
 	place     int     // in the heap, plus one; 0 when not in it
-
-	arrivedInHold eventlog.Time // see LiveJob.ArrivedInHold
 }
 
 // Holder keeps entries that TakeDue has returned. Evolve tells it when one becomes stale, so that its counts are exact.
@@ -47,7 +46,7 @@ func dueOf(job *Job) *Due {
 		StartsCalls: job.HasCallsToStart(), NeedsSteps: job.HasSteps() || job.Progress().Steps > 0, OfTrigger: job.Kind == KindTrigger,
 		skippable: job.skippable(), rule: job.holdingRule(), expiry: expiryOf(job.ID, job.Expires()),
 		Request: job.Request, mayQueue: job.mayQueue(), arrival: job.Arrival,
-		arrivedInHold: job.Live.ArrivedInHold,
+		hold: uint32(job.Live.ArrivedInHold),
 	}
 }
 
@@ -77,7 +76,7 @@ func (d *Due) row() indexRow {
 	if d.expiry != nil {
 		expires = d.expiry.at
 	}
-	for _, n := range [...]int64{int64(d.Priority), int64(d.At - d.For), int64(expires), int64(d.Request), int64(d.arrivedInHold)} {
+	for _, n := range [...]int64{int64(d.Priority), int64(d.At - d.For), int64(expires), int64(d.Request), int64(d.hold)} {
 		head = binary.AppendVarint(head, n)
 	}
 	return indexRow{d.key(), string(head) + d.Target + "/" + d.rule}
@@ -97,7 +96,7 @@ func parseDue(key, value []byte) *Due {
 	d.Request = uint32(number())
 	d.mayQueue = bit(flags, 4)
 	d.arrival = binary.BigEndian.Uint64(key[arrivalAt:])
-	d.arrivedInHold = eventlog.Time(number())
+	d.hold = uint32(number())
 	d.Target, d.rule, _ = strings.Cut(unique.Make(string(rest)).Value(), "/") // a backlog shares these texts
 	return d
 }

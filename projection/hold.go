@@ -31,7 +31,7 @@ func (c Cutoff) SkipsJob(job *Job) bool {
 
 // covers says that a queued job is overdue, and may have run before the restore.
 func (c Cutoff) covers(d *Due) bool {
-	isNew := d.arrivedInHold != 0 && d.arrivedInHold == c.HoldSince
+	isNew := d.hold != 0 && d.hold == uint32(c.HoldSince)
 	return d.At <= c.Time && d.skippable && !isNew
 }
 

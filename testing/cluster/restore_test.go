@@ -195,11 +195,14 @@ func TestACopiedDirectoryIsHeld(t *testing.T) {
 	if message := p.StartError(2); !strings.Contains(message, "there is nothing to hold") {
 		t.Errorf("without a node, --hold says %s", message)
 	}
-	p.Args = []string{"--no-exec"}
+	p.Args = nil
 	p.Start()
 	c := p.Client(api.Admin)
 	create(t, c, "journal", journalCode)
 	mustRun(t, p, "rule", "create", "--name", "any", "--subject", "a.b", "--function", "journal") // the judge must not take a skip for its work
+	p.Kill()
+	p.Args = []string{"--no-exec"}
+	p.Start()
 	skipped := filepath.Join(t.TempDir(), "journal")
 	createWithRetry(t, c, 2, time.Now().Add(-time.Minute), skipped)
 	p.Kill()
