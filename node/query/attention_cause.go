@@ -11,6 +11,8 @@ import (
 const (
 	inRecoveryMode  = "Belfry is in recovery mode after a restore"
 	endRecoveryMode = "belfry cluster resume --overdue run"
+	// startExecutor gives a name, since another executor on that machine may have the default one.
+	startExecutor = "belfry exec --name executor-$$ --pool "
 	// detailMax bounds the Detail of an entry in bytes, so that a response fits one message.
 	detailMax = 1000
 )
@@ -55,10 +57,10 @@ func explainHeld(p *present, job *projection.Job, held *api.Held) *api.Attention
 		if p.live.Serves(pool) {
 			a.Message += " that supports the function's steps, files or packages"
 		}
-		a.Remedy = "belfry exec --pool " + pool
+		a.Remedy = startExecutor + pool
 	case api.HeldPreparing:
 		a.Message = "no executor has installed the function's packages; check their access to the package index, or start another one"
-		a.Remedy = "belfry exec --pool " + p.state.FunctionOf(job).Pool
+		a.Remedy = startExecutor + p.state.FunctionOf(job).Pool
 	case api.HeldPaused, api.HeldSnoozed:
 		explainPauseOrSnooze(p, job, a)
 	}
@@ -82,10 +84,8 @@ func explainPauseOrSnooze(p *present, job *projection.Job, a *api.Attention) {
 		a.Message = fmt.Sprintf("the rule %q is paused", a.Rule.Name)
 		a.Remedy = "belfry rule resume " + a.Rule.ID
 	case p.state.Gate(job.Target, nil, p.now).Snoozed != 0:
-		// Only a limit can be resumed. A new one takes over the function's snooze.
 		a.Message = "the function is snoozed"
-		a.Remedy = fmt.Sprintf("belfry limit create --name %[1]s --function %[2]s --concurrency 1 && belfry limit resume %[1]s && belfry limit delete %[1]s",
-			"end-snooze", job.Target)
+		a.Remedy = "belfry function resume " + job.Target
 	default:
 		a.Message = job.RunID() + " has snoozed"
 		a.Remedy = fmt.Sprintf("belfry run cancel %[1]s && belfry run retry %[1]s", job.RunID())

@@ -3,6 +3,7 @@ package effects_test
 import (
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -25,11 +26,15 @@ func (n *node) awaitAttention(function, words string) (found api.Attention) {
 	return found
 }
 
+func (n *node) shellEnv() []string {
+	return append(os.Environ(), "PROGRAM="+n.process.Program, "BELFRY_NATS="+n.process.URL)
+}
+
 // paste runs a line in a shell, as a user would.
 func (n *node) paste(line string) string {
 	n.t.Helper()
 	cmd := exec.CommandContext(wait.Context(n.t), "sh", "-c", `belfry() { "$PROGRAM" "$@"; }; `+line)
-	cmd.Env = append(os.Environ(), "PROGRAM="+n.process.Program, "BELFRY_NATS="+n.process.URL)
+	cmd.Env = n.shellEnv()
 
 	out, err := cmd.CombinedOutput()
 	if err != nil {
@@ -91,8 +96,9 @@ func TestTheRemedyOfOverdueRunsStartsThem(t *testing.T) {
 	n.paste("belfry run resolve " + expired.ID)
 
 	run := n.item("gpu", "executor")
-	executor := exec.Command(n.process.Program, strings.Fields(n.awaitAttention("gpu", "no executor").Remedy)[1:]...)
-	executor.Env = append(os.Environ(), "BELFRY_NATS="+n.process.URL)
+	executor := exec.Command("sh", "-c", `belfry() { exec "$PROGRAM" "$@"; }; `+n.awaitAttention("gpu", "no executor").Remedy)
+	executor.Env = append(n.shellEnv(), "BELFRY_EXEC_CREDENTIALS="+filepath.Join(n.process.Dir, "executors.key"))
+	executor.Stderr = t.Output()
 	n.must(executor.Start())
 	defer executor.Wait()
 	defer executor.Process.Signal(os.Interrupt)

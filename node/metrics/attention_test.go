@@ -1,0 +1,34 @@
+package metrics
+
+import (
+	"context"
+	"maps"
+	"testing"
+
+	"github.com/belfryhq/belfry/node/api"
+)
+
+func TestAttentionIsSummedByKind(t *testing.T) {
+	m := New(Config{Ready: func() error { return nil }, Members: func() []api.NodeStatus { return nil }})
+	m.ObserveAttention(func(context.Context) ([]api.Attention, error) {
+		return []api.Attention{{Kind: api.AttentionOverdue, Count: 2}, {Kind: api.AttentionOverdue, Count: 3}, {Kind: api.AttentionExpired, Count: 1}}, nil
+	})
+
+	families, err := m.Gather()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	got := map[string]float64{}
+	for _, family := range families {
+		for _, series := range family.GetMetric() {
+			if family.GetName() == "belfry_attention" {
+				got[series.GetLabel()[0].GetValue()] = series.GetGauge().GetValue()
+			}
+		}
+	}
+
+	if want := map[string]float64{"overdue": 5, "behind": 0, "skipping": 0, "expired": 1, "backfill_ended": 0}; !maps.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
