@@ -10,7 +10,7 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
-func (r *byHand) raise() {
+func (r *byHand) failForGood() {
 	r.t.Helper()
 	r.end(command.EndedFailed, command.Reported{Final: true, Error: eventlog.Error{Type: "KeyError"}})
 }
@@ -71,7 +71,7 @@ func TestStatsCountRunsThatEndAfterPruning(t *testing.T) {
 		r.mark()
 		r.cut()
 		r.claim()
-		r.raise()
+		r.failForGood()
 
 		r.tell(`run.stats {} => {"failed":1}`)
 		r.tell(`run.failures {} => {"failures":[{"run":"$r"}]}`)
@@ -96,7 +96,7 @@ func TestOnlyARunThatBeganAfterAFailureResolvesIt(t *testing.T) {
 				if endsFirst {
 					overlapping.succeed()
 				}
-				failing.raise()
+				failing.failForGood()
 				if !endsFirst {
 					overlapping.succeed()
 				}
@@ -116,8 +116,8 @@ func TestResolveDoesNotCoverAnOlderRunThatFailsLater(t *testing.T) {
 	withRunByHand(t, func(r *byHand) {
 		r.claim()
 		younger := r.startBy("function.run", `{"id":"hello"}`)
-		younger.raise()
-		r.raise()
+		younger.failForGood()
+		r.failForGood()
 
 		younger.tell(`run.resolve {"id":"$r"}`)
 		r.tell(`run.failures {} => {"failures":[{"run":"$r","count":1}]}`)
@@ -134,7 +134,7 @@ func TestWithCatchUpAllEachOccurrenceIsItsOwnWork(t *testing.T) {
 			return run
 		}
 		first := next()
-		first.raise()
+		first.failForGood()
 		next().succeed()
 
 		first.tellAll(`

@@ -17,7 +17,7 @@ func TestABulkRerunLeavesACalledRunToItsCaller(t *testing.T) {
 	for name, then := range map[string]func(order, charge *byHand){
 		"the caller is open": func(_, charge *byHand) { charge.tell(leftOut) },
 		"the caller has failed": func(order, charge *byHand) {
-			order.raise()
+			order.failForGood()
 			charge.tell(leftOut)
 			order.tell(`run.retry_many#1 {"status":"Failed"} => {"retried":1,"called":1}`)
 			order.tell(`run.retry_many#1 {"status":"Failed"} => ={"retried":1,"called":1}`)
@@ -30,8 +30,8 @@ func TestABulkRerunLeavesACalledRunToItsCaller(t *testing.T) {
 			charge.tell(leftOut)
 		},
 		"a rerun of the called run has failed": func(order, charge *byHand) {
-			order.raise()
-			order.startBy("run.retry", `{"id":"`+charge.id+`"}`).raise()
+			order.failForGood()
+			order.startBy("run.retry", `{"id":"`+charge.id+`"}`).failForGood()
 			order.tell(`run.retry_many {"function":"hello"} => {"retried":1,"called":1}`)
 		},
 		"only callers that have completed leave the call free": func(order, charge *byHand) {
@@ -44,7 +44,7 @@ func TestABulkRerunLeavesACalledRunToItsCaller(t *testing.T) {
 				order.claim()
 				payment := order.callOne()
 				charge := payment.callOne()
-				charge.raise()
+				charge.failForGood()
 				payment.claim()
 				payment.succeed()
 				order.claim()
