@@ -113,6 +113,9 @@ func (f *effects) judge(l *Job, was before, e *Event, p *promise) (ledBy []strin
 	case f.handBack.causes(l, e):
 		ledBy = l.from().ledBy // rules see the item as it was before
 		f.judgeMerge(l, e)
+		if r := l.from().rule; r != nil && was.waits && !l.waits() {
+			r.waiting--
+		}
 		return ledBy
 	case e.verb == "updated" && takesCountOf(l, stopped, e):
 		l.ensureOrigin().count = d.Count
