@@ -1,6 +1,7 @@
 // Builds the page into ../dist, which is committed and embedded in the program.
 import { build } from "esbuild"
-import { copyFileSync, readdirSync, rmSync } from "node:fs"
+import { copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { minify } from "terser"
 
 const dist = "../dist/"
 for (const file of readdirSync(dist)) rmSync(dist + file)
@@ -22,4 +23,9 @@ await build({
   tsconfigRaw: { compilerOptions: { jsx: "react", jsxFactory: "createElement", jsxFragmentFactory: "Fragment" } },
   inject: ["preact"],
 })
+
+// The names that terser chooses compress better than those of esbuild. It rewrites no logic.
+const { code } = await minify(readFileSync(dist + "app.js", "utf8"), { module: true, compress: false })
+writeFileSync(dist + "app.js", code)
+
 for (const file of ["index.html", "icon.svg"]) copyFileSync("src/" + file, dist + file)
