@@ -12,7 +12,7 @@ GOLANGCI_LINT_VERSION := 2.12.2
 GOLANGCI_LINT := bin/golangci-lint-$(GOLANGCI_LINT_VERSION)/bin/golangci-lint
 
 .DEFAULT_GOAL := help
-.PHONY: help build run cluster test check modules compat race race-packages race-simulated programs race-programs release sim-short chaos-short lint ui ui-built bench kill9 cuts limits messages steps campaign triggers sim requests compare chaos faults grow backup sequences upgrade pythons libraries
+.PHONY: help build run cluster test check modules compat race race-packages race-simulated programs race-programs release sim-short chaos-short lint ui ui-built bench kill9 cuts limits messages steps campaign triggers sim requests compare chaos faults grow backup sequences upgrade pythons libraries effects
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / {printf "  make %-8s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -43,7 +43,7 @@ test: ## run the tests in a few minutes; long ones are left out
 
 # What CI runs. Go remembers that the tests of make test have passed. Tests of real processes often wait, so the checks
 # of BESIDE use the processors meanwhile. race-simulated also compiles most of what the later checks with the race detector need.
-CHECKS := modules test programs libraries race-packages race-programs chaos-short
+CHECKS := modules test programs effects libraries race-packages race-programs chaos-short
 BESIDE := race-simulated lint sim-short
 check: ui-built ## run everything that CI runs
 	@MAKE="$(MAKE)" .ci/check "$(CHECKS)" "$(BESIDE)"
@@ -58,7 +58,7 @@ compat: ## check that nothing is gone that a release offered
 
 # The race detector makes tests several times slower, so make check leaves it out where it finds little:
 # The tests of PROGRAMS drive the built program. That has it only for the kills and failovers of RACED.
-PROGRAMS := ./testing/cluster ./testing/sequence ./testing/page ./testing/chaos
+PROGRAMS := ./testing/internal/effects ./testing/cluster ./testing/sequence ./testing/page ./testing/chaos
 RACED := '^Test(Kill9|StepsKill9OfTheLeader|MessagesKill9OfTheLeader|TriggersKill9|RetryManySurvivesAKill|RunOfAKilledExecutorIsRepeated|ANodeRestartsWhileAnExecutorRuns|StoppedLeaderHandsOverFirst|DeadNodeIsReportedAndRemoved|MembersRestart)$$'
 # UNRACED have few goroutines, and take several times as long with it. They run beside the programs.
 UNRACED := ./cli ./eventlog/blocks ./node/judge
@@ -96,6 +96,12 @@ programs:
 
 race-programs:
 	$(LONG) -race -parallel 4 -run $(RACED) ./testing/cluster
+
+# The default takes about a minute.
+EFFECTS_SEEDS ?= 32
+EFFECTS_SEED ?= 1
+effects: ## combine features on real nodes, and check what the functions did: EFFECTS_SEEDS (32) seeds from EFFECTS_SEED (1) on
+	EFFECTS_SEEDS=$(EFFECTS_SEEDS) EFFECTS_SEED=$(EFFECTS_SEED) $(LONG) -parallel 8 ./testing/internal/effects
 
 libraries: ## run functions with real Python libraries; needs micromamba, PostgreSQL and Redis
 	@if command -v micromamba >/dev/null; then $(MAKE) -s bin/libraries/environment.yml; \
