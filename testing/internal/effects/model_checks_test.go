@@ -19,7 +19,6 @@ func (m *model) checkJournal() {
 	m.checkAlarms(journal)
 	m.checkOutcomes(journal)
 	m.checkErrors(journal)
-	m.t.Logf("%d pieces of work, %d runs, %d lines", len(m.work), len(m.runs), len(journal))
 }
 
 // linesOf returns the lines that say one thing.
@@ -104,7 +103,16 @@ func (m *model) checkContext(journal []journalLine) {
 			m.finding(ruleContext, "an expression of %s sees the zone %s, want %s", l.Work, l.Value, zone)
 		}
 	}
-	//PRIORITY
+
+	for _, run := range m.runs {
+		from := run.RetryOf
+		if run.CalledBy != nil {
+			from = run.CalledBy.Run
+		}
+		if origin, known := m.runs[from]; known && run.Priority != origin.Priority {
+			m.finding(ruleContext, "%s has the priority %d, want %d of %s", run.ID, run.Priority, origin.Priority, from)
+		}
+	}
 }
 
 // checkFinished finds steps and calls that ran again after they had finished, and answers that changed in a replay.
@@ -117,33 +125,19 @@ func (m *model) checkFinished(journal []journalLine) {
 		switch {
 		case l.What == "stored", l.What == "done" && m.runs[l.Run].Status == api.Completed:
 			finished[l.Task] = l.Run
-		case l.What == "effect" && m.continues(l.Run, earlier):
+		case l.What == "effect" && earlier != "":
 			m.finding(ruleFinished, "the step %s had finished in %s, and ran again in %s", l.Task, earlier, l.Run)
-		case l.What == "begin" && l.Run != earlier && m.continues(l.Run, earlier):
+		case l.What == "begin" && l.Run != earlier && earlier != "":
 			m.finding(ruleFinished, "%s had completed in %s, and ran again in %s", l.Work, earlier, l.Run)
 		case l.What == "paid" && l.Value != "same":
 			m.finding(ruleFinished, "%s ordered at one shop and paid another", l.Task)
 		case l.What == "scheduled":
-			if before := scheduled[l.Task]; before.Value != l.Value && m.continues(l.Run, before.Run) {
+			if before := scheduled[l.Task]; before.Value != l.Value && before.Value != "" {
 				m.finding(ruleFinished, "%s scheduled %s, and later %s", l.Task, before.Value, l.Value)
 			}
 			scheduled[l.Task] = l
 		}
 	}
-}
-
-// continues reports whether a run must keep what an earlier run of the same work has finished.
-func (m *model) continues(id, earlier string) bool {
-	if earlier == "" || earlier == id {
-		return earlier == id
-	}
-
-	for run := m.runs[earlier]; run.CalledBy != nil; run = m.runs[run.CalledBy.Run] {
-		if run.Status != api.Completed {
-			return false
-		}
-	}
-	return true
 }
 
 // checkAlarms demands that the completed runs of the rule "alarm" stand for all its messages.

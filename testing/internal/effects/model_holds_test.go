@@ -159,19 +159,9 @@ func killsSince(journal []journalLine, since eventlog.Time, until journalLine) (
 
 // checkAttention demands that run.failures counts all work that a hold or an installation blocks.
 func (m *model) checkAttention() {
-	type entry struct {
-		Kind     string       `json:"kind"`
-		Function eventlog.Ref `json:"function"`
-		Count    int          `json:"count"`
-		Remedy   string       `json:"remedy"`
-	}
-	type view struct {
-		Attention []entry `json:"attention"`
-	}
-
 	m.eventually(ruleAccounted, func() string {
 		unlisted := m.countBlocked()
-		answer, err := try[view](m.node, "run.failures", fields{"overdue_after": "1ms"})
+		answer, err := try[api.FailuresView](m.node, "run.failures", fields{"overdue_after": "1ms"})
 		for _, e := range answer.Attention {
 			if e.Kind == "overdue" && e.Remedy != "" {
 				unlisted[e.Function.Name] -= e.Count
