@@ -58,6 +58,13 @@ def blocks(thread: threading.Thread) -> bool:
     return frame is None or _waits(frame, timed=True)
 
 
+def at_locks() -> list[threading.Thread]:
+    """The other threads that are acquiring a lock or a semaphore of the code."""
+    frames = sys._current_frames()
+    frames.pop(threading.get_ident(), None)
+    return [thread for thread in threading.enumerate() if thread.ident in frames and _acquires(frames[thread.ident])]
+
+
 def has_ready(loop: asyncio.AbstractEventLoop | None) -> bool:
     return bool(getattr(loop, "_ready", None))
 
@@ -105,6 +112,14 @@ def _is_stuck(thread: threading.Thread, timeouts: bool) -> bool:
     if loop:
         return _loop_is_stuck(loop, timeouts)
     return _waits(frame, timed=not timeouts) or _enters_with(frame)
+
+
+def _acquires(frame: FrameType) -> bool:
+    if frame.f_back and frame.f_back.f_code is threading.Semaphore.acquire.__code__:
+        return True
+
+    module = frame.f_globals.get("__name__", "")
+    return _enters_with(frame) and not module.startswith(("valstorm", "belfry_shim"))
 
 
 def _enters_with(frame: FrameType) -> bool:

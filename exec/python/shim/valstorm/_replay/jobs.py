@@ -8,6 +8,8 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import wraps
 from weakref import WeakKeyDictionary
 
+from valstorm import _steps
+
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any, Callable
@@ -79,3 +81,7 @@ def _call(job: Job, function: Callable[..., Any], /, *args: Any, **kwargs: Any) 
         return function(*args, **kwargs)
     finally:
         _thread.job = None
+
+        attempt = _steps._steps.attempt if _steps._steps else None
+        if attempt and job.last:
+            attempt.order.yield_locks()

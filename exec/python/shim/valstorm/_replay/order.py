@@ -56,6 +56,7 @@ class Order:
         self._last = main  # had the last turn
         self._moved = time.monotonic()  # when a step last came or returned
         self._patience = Patience()
+        self._yielding: set[threading.Thread] = set()  # see yield_locks
 
         for step in stored:
             self.add(step["name"], not step.get("thread"))
@@ -97,6 +98,23 @@ class Order:
         for pause in firsts.values():
             pause.wake()
 
+    def yield_locks(self) -> None:
+        """Call it between two jobs of a thread. Python's locks are unfair: the thread could pass those that wait for
+        the lock that it has just released. A replay would then come to the steps in another order."""
+        thread = threading.current_thread()
+        still = activity.Stillness()
+        until = time.process_time() + REACTION_CPU
+
+        self._yielding.add(thread)
+        try:
+            while time.process_time() < until:
+                woken = [other for other in activity.at_locks() if not activity.rests(other)]
+                if not woken or still.look(woken):
+                    break
+                time.sleep(POLL / 4)
+        finally:
+            self._yielding.discard(thread)
+
     def _earlier_steps(self, number: int, pause: Pause) -> Pauses:
         """The code may never come to an earlier step: it may lie within a finished step, or behind a lock that the
         caller holds. The first of the waiting threads, and of each loop's tasks, watches for that."""
@@ -137,6 +155,10 @@ class Order:
         still = activity.Stillness()
         until = time.process_time() + REACTION_CPU
         while time.process_time() < until:
+            if self._yielding:
+                yield POLL
+                continue
+
             threads = {self._last, self.main} - {pause.thread} - self.in_step
             busy = [thread for thread in threads if not activity.rests(thread)]
             if not busy or still.look(busy):
