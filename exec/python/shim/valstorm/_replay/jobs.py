@@ -8,11 +8,11 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import wraps
 from weakref import WeakKeyDictionary
 
-from valstorm import _steps
-
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any, Callable
+
+    from valstorm._replay.order import Order
 
 _jobs: WeakKeyDictionary[Any, Job] = WeakKeyDictionary()  # by future
 _thread = threading.local()  # `job` is what a thread of a pool is doing
@@ -24,6 +24,7 @@ class Job:
     def __init__(self, parent: Job | None = None) -> None:
         self.parent = parent
         self.last = 0  # the number of its last step that is stored
+        self.order: Order | None = None  # of that step
         self.steps: set[object] = set()  # in progress; they will follow all that are stored
         self.reported = False  # a wait has returned it as done
         self.overtaken = 0  # the `last` of a job that was reported before it, although steps were missing
@@ -81,7 +82,5 @@ def _call(job: Job, function: Callable[..., Any], /, *args: Any, **kwargs: Any) 
         return function(*args, **kwargs)
     finally:
         _thread.job = None
-
-        attempt = _steps._steps.attempt if _steps._steps else None
-        if attempt and job.last:
-            attempt.order.yield_locks()
+        if job.order:
+            job.order.yield_locks()

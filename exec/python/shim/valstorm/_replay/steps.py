@@ -264,6 +264,7 @@ class Steps:
         number = attempt.order.numbers[name]
         for job in current_jobs():
             job.last = max(job.last, number)
+            job.order = attempt.order
             if number < job.overtaken:
                 now = "comes to it after it has taken the result of a later step"
                 self._fail(attempt, "ReplayDiffers", _differs({"kind": "step", "name": name}, now))
