@@ -31,6 +31,7 @@ type ScheduleItem struct {
 	// StoresAnswer also stores an answer that creates no item. It needs eventlog.LevelKeptWork.
 	StoresAnswer bool
 	request      string // see eventlog.ScheduleRefusal; "" if the executor does not count its tries
+	terms        string // see ItemRequest.terms
 }
 
 // RunningAttempt is the attempt whose code schedules an item.
@@ -54,6 +55,7 @@ type ItemRequest struct {
 func NewScheduleItem(now eventlog.Time, by RunningAttempt, in ItemRequest) (ScheduleItem, error) {
 	c := ScheduleItem{Run: by.Run, Attempt: by.Attempt, Executor: by.Executor, Incarnation: by.Incarnation, step: cut(in.Step, stepNameMax), alsoOutside: in.AlsoOutside}
 	c.By = By{Now: now, CauseIndex: -1}
+	c.terms = in.terms()
 	if in.Try > 0 { // without the time and the data, which may come from a clock
 		c.request = eventlog.AnswerHash(fmt.Sprintf("%d %q %q %q", in.Try, in.Function, in.Key, in.Again))
 	}

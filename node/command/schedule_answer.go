@@ -1,27 +1,43 @@
 package command
 
 import (
+	"cmp"
 	"errors"
+	"fmt"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
 )
 
-// Answer returns the stored answer to the request, or nil. job is the run that asks.
-func (c ScheduleItem) Answer(job *projection.Job) (found *eventlog.ScheduleAnswer) {
+// Answer returns the stored answer to the request, or nil. job is the run that asks. A name is free until a request creates its
+// item, so the answers that created none go first.
+func (c ScheduleItem) Answer(job *projection.Job) *eventlog.ScheduleAnswer {
 	asked := c.blankAnswer()
 
+	var existing, created *eventlog.ScheduleAnswer
 	for n := range job.Live.Answers {
 		switch a := &job.Live.Answers[n]; {
-		case a.Step != asked.Step || a.Name != asked.Name:
+		case a.Step != asked.Step:
+		case a.Name == c.terms:
+			existing = a
+		case a.Name != asked.Name:
 		case a.Refusal == nil:
-			found = a
-		case a.Refusal.Request == c.request: // the item of this name came from a later request
+			created = a
+		case a.Refusal.Request == c.request:
 			return a
 		}
 	}
-	return found
+	return cmp.Or(existing, created)
+}
+
+// terms is a hash of the name, and of the fields that let an open item stand for the new one. It is the Name of that answer.
+func (in ItemRequest) terms() string {
+	terms := fmt.Sprintf("\x00%q %q %q", in.Name, in.Key, in.Again) // no name has the first character
+	if eventlog.Again(in.Again) != eventlog.AgainKeep {
+		terms += fmt.Sprintf(" %q %q %q %s", in.Function, in.At, in.After, in.Data)
+	}
+	return eventlog.AnswerHash(terms)
 }
 
 func (c ScheduleItem) blankAnswer() eventlog.ScheduleAnswer {
@@ -38,6 +54,7 @@ func (c ScheduleItem) storeAnswer(state *projection.State, job *projection.Job, 
 		answer.Item = c.ItemID(state, job)
 		answer.RunDateTime = state.Scheduled(answer.Item).RunDateTime
 	case exists:
+		answer.Name = c.terms
 		answer.Item = existing.ID
 		answer.RunDateTime = state.Job(existing.ID).RunDateTime
 	case c.request == "" || api.OutcomeOf(outcome) != api.Rejected:
