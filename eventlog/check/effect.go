@@ -110,6 +110,8 @@ func (f *effects) judge(l *Job, was before, e *Event, p *promise) (ledBy []strin
 		f.judgePromised(l, was, e, p, ledBy)
 	case undoesClaim(e) && l.waits():
 		f.waitAgain(l, e)
+	case f.handBack.causes(l, e) && e.verb == "canceled":
+		f.handBack.canceled = l
 	case f.handBack.causes(l, e):
 		ledBy = l.from().ledBy // rules see the item as it was before
 		f.judgeMerge(l, e)

@@ -100,12 +100,8 @@ func (f *effects) waitAgain(l *Job, e *Event) {
 	}
 }
 
-// judgeMerge judges M1 of an event that follows from a hand-back: no message is lost or counted twice.
+// judgeMerge judges M1 of an update that follows from a hand-back: no message is lost or counted twice.
 func (f *effects) judgeMerge(l *Job, e *Event) {
-	if e.verb == "canceled" {
-		f.handBack.canceled = l
-		return
-	}
 	if e.Data.Count == 0 {
 		return
 	}
@@ -113,7 +109,9 @@ func (f *effects) judgeMerge(l *Job, e *Event) {
 	o := l.ensureOrigin()
 	if dropped := f.handBack.canceled; dropped != nil {
 		o.count = max(o.count, 1) + max(dropped.from().count, 1)
-		o.ledBy = joined(o.ledBy, dropped.from().ledBy)
+		if e.Data.LedBy != nil {
+			o.ledBy = joined(o.ledBy, dropped.from().ledBy)
+		}
 		f.handBack.canceled = nil
 	}
 	if e.Data.Count != o.count {
