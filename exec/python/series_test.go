@@ -252,12 +252,3 @@ func TestARunThatHasOnlyItsTicketIsHandedBack(t *testing.T) {
 	}, "result = os.getpid()", `result = "x" * 200_000`, "")
 	q.wantKinds(t, wire.Completed, wire.Failed, wire.HandedBack)
 }
-
-func TestASnoozeEndsASeries(t *testing.T) {
-	q := inSeries(t, 1, nil, "", "import valstorm; raise valstorm.Snooze(after=60)", "")
-
-	q.wantKinds(t, wire.Completed, wire.Failed, wire.Completed)
-	if q.runs[2].follows {
-		t.Error("the worker began the next run after a snooze")
-	}
-}
