@@ -49,16 +49,38 @@ func (v *Snapshot) entriesBetween(prefix string, from, to eventlog.Time) iter.Se
 	}
 }
 
-// DueBy visits the queued jobs that were due at a time, the earliest first.
-func (v *Snapshot) DueBy(at eventlog.Time) iter.Seq[*Due] {
-	return func(yield func(*Due) bool) {
+// DueClass is what the index says about the possible reasons for which a due job waits.
+type DueClass struct {
+	Target string
+	Rule   string // whose pause would block the job
+	Keyed  bool   // the queue of a key may block it
+	Steps  bool   // it continues after a step
+}
+
+// DueBy visits the queued jobs that were due at a time, the earliest first. It yields their due times and ids.
+func (v *Snapshot) DueBy(at eventlog.Time) iter.Seq2[Cursor, DueClass] {
+	const (
+		idAt      = len(prefixDue) + 2*numberBytes // see Due.key
+		parsedMax = 1000                           // rows; those of a backlog are mostly equal, and parsing dominates a scan
+	)
+
+	return func(yield func(Cursor, DueClass) bool) {
+		parsed := map[string]DueClass{}
 		for key, value := range scan(v.rows, prefixDue, timeKey(prefixDue, at+1, "")) {
-			if !yield(parseDue(key, value)) {
+			class, known := parsed[string(value)]
+			if !known {
+				if len(parsed) == parsedMax {
+					clear(parsed)
+				}
+				d := parseDue(key, value)
+				class = DueClass{Target: d.Target, Rule: d.rule, Keyed: d.mayQueue, Steps: d.NeedsSteps || d.StartsCalls}
+				parsed[string(value)] = class
+			}
+
+			due := parseTimeKey(key[len(prefixDue):][:numberBytes]).Time
+			if !yield(Cursor{due, string(key[idAt:])}, class) {
 				return
 			}
 		}
 	}
 }
-
-// MayWaitFor returns the id of the rule whose pause would block the job, and whether the queue of a key may block it.
-func (d *Due) MayWaitFor() (rule string, key bool) { return d.rule, d.mayQueue }

@@ -2,6 +2,7 @@ package metrics
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -10,31 +11,72 @@ import (
 )
 
 // attentionTimeout bounds the search for work that needs attention, which reads the index of a backlog.
-const attentionTimeout = 5 * time.Second
+const attentionTimeout = 30 * time.Second
+
+// attention counts the work that is not being done. A search may outlast its scrape, and then serves the next one. Otherwise
+// the metric would vanish just when a busy node has a large backlog.
+type attention struct {
+	list      func(context.Context) ([]api.Attention, error)
+	searching atomic.Bool
+	counts    atomic.Pointer[map[api.AttentionKind]int] // nil unless the last search has succeeded
+}
 
 // ObserveAttention adds the work that is not being done. While list fails, a scrape shows nothing rather than zeros.
 func (m *Metrics) ObserveAttention(list func(context.Context) ([]api.Attention, error)) {
-	desc := describe("attention", "Runs and occurrences that are not being done, as belfry run failures lists them.", "kind")
-
+	a := &attention{list: list}
 	m.MustRegister(collectorFunc(func(to chan<- prometheus.Metric) {
-		if m.cfg.Ready() != nil { // list would wait for the event stream
-			return
-		}
-
-		ctx, cancel := context.WithTimeout(context.Background(), attentionTimeout)
-		defer cancel()
-
-		entries, err := list(ctx)
-		if err != nil {
-			return
-		}
-
-		counts := map[api.AttentionKind]int{}
-		for _, a := range entries {
-			counts[a.Kind] += a.Count
-		}
-		for _, kind := range api.AttentionKinds() {
-			to <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, float64(counts[kind]), string(kind))
+		if m.cfg.Ready() == nil { // else list would wait for the event stream
+			a.refresh()
+			a.collect(to)
 		}
 	}))
+}
+
+// refresh starts a search, unless one is under way, and waits briefly for it.
+func (a *attention) refresh() {
+	underWay := a.searching.Swap(true)
+	if underWay {
+		return
+	}
+
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		defer a.searching.Store(false)
+		a.search()
+	}()
+
+	select {
+	case <-done:
+	case <-time.After(2 * scrapeTimeout):
+	}
+}
+
+func (a *attention) search() {
+	ctx, cancel := context.WithTimeout(context.Background(), attentionTimeout)
+	defer cancel()
+
+	entries, err := a.list(ctx)
+	if err != nil {
+		a.counts.Store(nil)
+		return
+	}
+
+	counts := map[api.AttentionKind]int{}
+	for _, entry := range entries {
+		counts[entry.Kind] += entry.Count
+	}
+	a.counts.Store(&counts)
+}
+
+func (a *attention) collect(to chan<- prometheus.Metric) {
+	counts := a.counts.Load()
+	if counts == nil {
+		return
+	}
+
+	desc := describe("attention", "Runs and occurrences that are not being done, as belfry run failures lists them.", "kind")
+	for _, kind := range api.AttentionKinds() {
+		to <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, float64((*counts)[kind]), string(kind))
+	}
 }

@@ -111,13 +111,11 @@ func (s *survey) findOverdue(ctx context.Context) error {
 }
 
 func (s *survey) sampleOverdue(v *snapshot, runs *sampler) {
-	for d := range v.DueBy(s.overdue) {
+	for due, of := range v.DueBy(s.overdue) {
 		if v.isLate() {
 			return
 		}
-
-		rule, keyed := d.MayWaitFor()
-		runs.add(class{target: d.Target, rule: rule, keyed: keyed, steps: d.NeedsSteps || d.StartsCalls}, d.ID, d.At)
+		runs.add(class{target: of.Target, rule: of.Rule, keyed: of.Keyed, steps: of.Steps}, due.ID, due.Time)
 	}
 
 	for since, e := range v.SnoozedBy(s.overdue) {
