@@ -323,7 +323,7 @@ func TestPruneLosesNothingThatWasDoneByHand(t *testing.T) {
 	r.write("belfry.toml", `project = "shop"`)
 	r.write("report.py", inBlock(""))
 	r.refuses("apply . --prune", "its concurrency was changed by hand")
-	r.run(0, "apply . --prune --overwrite", "2 deleted", "was paused by hand")
+	r.run(0, "apply . --prune --overwrite --release-paused", "2 deleted", "was paused by hand")
 }
 
 func TestALockGoesWithItsFile(t *testing.T) {
