@@ -160,6 +160,11 @@ func Open(rows Reader) (s *State, err error) {
 		d.readAll()
 	}
 	s.deleted.readAll()
+	for key, d := range s.deleted.inMemory() {
+		if d.OneAtATime {
+			s.rules.noteDeleted(key)
+		}
+	}
 	s.tallies.readAll()
 	s.readCounts()
 	s.pins.readAll()

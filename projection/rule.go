@@ -68,14 +68,19 @@ type ruleIndex struct {
 	own        []*Rule           // those with a subject of Belfry's own events
 	reading    []*Rule           // those with triggers left to read
 	held       map[string][]*Due // by rule: see Hold
-	oneAtATime map[string]bool   // the ids of those with one_at_a_time
+	oneAtATime map[string]bool   // the ids of those with one_at_a_time, also of deleted ones
+}
+
+// noteDeleted takes the key of a Deletion with OneAtATime.
+func (x *ruleIndex) noteDeleted(key string) {
+	x.oneAtATime[strings.TrimPrefix(key, entityKey(eventlog.EntityRule, ""))] = true
 }
 
 // listRules must follow each change of a rule, as that replaces its value.
 func (s *State) listRules() {
 	x := &s.rules
 	x.all, x.own, x.reading = nil, nil, nil
-	oneAtATime := map[string]bool{}
+	oneAtATime := maps.Clone(x.oneAtATime)
 	own := func(patterns eventlog.Subjects) bool {
 		return slices.ContainsFunc(patterns, func(p string) bool { return strings.HasPrefix(p, eventlog.OwnPrefix) })
 	}
@@ -90,6 +95,8 @@ func (s *State) listRules() {
 		}
 		if r.OneAtATime {
 			oneAtATime[r.ID] = true
+		} else {
+			delete(oneAtATime, r.ID)
 		}
 	}
 

@@ -59,6 +59,8 @@ type Deletion struct {
 	Version  int    `json:"version" cbor:"3,keyasint,omitempty"` // of a function's code
 	Name     string `json:"name" cbor:"4,keyasint"`
 	Stated   uint64 `json:"stated" cbor:"5,keyasint"` // see State.Stated
+	// OneAtATime is that of a rule. Its runs that have begun, and their reruns, stay in their queues.
+	OneAtATime bool `json:"one_at_a_time" cbor:"6,keyasint,omitempty"`
 }
 
 // At is where in the stream an event stands.
@@ -74,7 +76,7 @@ func NewState() *State {
 		backing: b, cluster: Cluster{Nodes: map[string]Node{}}, definitions: map[eventlog.Entity]*definitions{},
 		due:    dueIndex{byID: map[string]*Due{}, loaded: prefixDue, stored: latest},
 		totals: totals{byTarget: map[string]map[string]int{}, byRule: map[string]int{}},
-		rules:  ruleIndex{held: map[string][]*Due{}},
+		rules:  ruleIndex{held: map[string][]*Due{}, oneAtATime: map[string]bool{}},
 		queues: keyQueues{blocked: map[string]*blockedJobs{}, draining: map[string]map[string]string{}, drains: map[string]string{}},
 		open:   openRuns{byOwner: map[string]map[string]struct{}{}, orphans: map[string]struct{}{}},
 	}
@@ -178,10 +180,20 @@ func (s *State) noteDeletion(e *eventlog.Event, seq uint64) {
 		return
 	}
 	d := Deletion{Seq: seq, Revision: e.Revision, Name: deleted.Name, Stated: s.Stated(e.Entity, e.Subject)}
-	if f, ok := s.Find(e.Entity, e.Subject).(*Function); ok {
-		d.Version = f.Version
+	switch r := s.Find(e.Entity, e.Subject).(type) {
+	case *Function:
+		d.Version = r.Version
+	case *Rule:
+		d.OneAtATime = r.OneAtATime
 	}
+	s.putDeletion(key, d)
+}
+
+func (s *State) putDeletion(key string, d Deletion) {
 	s.deleted.put(key, d)
+	if d.OneAtATime {
+		s.rules.noteDeleted(key)
+	}
 }
 
 // SeqOf is the sequence of the commit with the entity's last event, which may be its deletion; 0 before its first event.

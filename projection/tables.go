@@ -12,7 +12,7 @@ func (s *State) addTables() {
 	}
 	s.triggers = newTable(b, prefixTrigger, tableOptions[*Trigger]{resident: true, copy: func(t *Trigger) *Trigger { return new(t.Copy()) }},
 		lifeOptions[*Trigger]{kind: string(eventlog.EntityTrigger), open: always[*Trigger], adopt: s.adoptTrigger})
-	s.deleted = newTable(b, prefixDeletion, tableOptions[Deletion]{resident: true}, lifeOptions[Deletion]{kind: eventlog.RestatedDeletion})
+	s.deleted = newTable(b, prefixDeletion, tableOptions[Deletion]{resident: true}, lifeOptions[Deletion]{kind: eventlog.RestatedDeletion, adopt: s.putDeletion})
 	s.tallies = newTable(b, prefixTally, tableOptions[*ruleTally]{resident: true, copy: func(t *ruleTally) *ruleTally { return new(*t) }},
 		lifeOptions[*ruleTally]{kind: eventlog.RestatedTally, alive: func(rule string, _ *ruleTally, _ eventlog.Time) bool { return s.Rule(rule) != nil }})
 	s.versions = newTable(b, prefixVersion, tableOptions[Version]{}, lifeOptions[Version]{kind: eventlog.RestatedVersion, alive: s.isPinned})

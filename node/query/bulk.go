@@ -26,12 +26,15 @@ type Selected struct {
 	ID           string
 	Created, Due eventlog.Time // Due is its run_date_time
 	Revision     uint64
+
+	since eventlog.Time // see Job.RunSince
+	seq   uint64        // of its last event
 }
 
 // Add counts a job, and lists it unless the list is full.
 func (f *Found) Add(job *projection.Job) {
 	if f.Count++; len(f.First) < foundMax {
-		f.First = append(f.First, Selected{ID: job.ID, Created: job.Created, Due: job.RunDateTime, Revision: uint64(job.Revision)})
+		f.First = append(f.First, Selected{ID: job.ID, Created: job.Created, Due: job.RunDateTime, Revision: uint64(job.Revision), since: job.RunSince(), seq: job.Seq})
 	}
 }
 
@@ -181,6 +184,10 @@ func (rd *Reader) Repeatable(ctx context.Context, by Caller, in api.RetryMany, u
 				found.Add(&e.Job)
 			}
 		}
+
+		// The reruns of one request have the same time. Their ends tell their order in the queue of a key.
+		slices.SortStableFunc(found.First, func(a, b Selected) int { return cmp.Or(cmp.Compare(a.since, b.since), cmp.Compare(a.seq, b.seq)) })
+
 		left.HistorySince = v.historySince(selected)
 		if latest := v.latestRetry(lastRepeated); latest != nil {
 			left.RepeatedBatch = FormatBatch(latest.Batch)

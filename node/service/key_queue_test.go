@@ -82,3 +82,46 @@ func TestABulkRerunQueuesInOrderAndLeavesRoomForMessages(t *testing.T) {
 		c.wantPart("a", "item.get", `{"key":"k"}`, `"id":"`+last)
 	})
 }
+
+// failHeads fails the first runs of the queue, and returns them in that order.
+func (c *testCluster) failHeads(count int) (runs []api.Run) {
+	c.t.Helper()
+	for range count {
+		var head api.Run
+		answer, err := c.ask("a", "run.get", "", `{"key":"k"}`)
+		if err != nil || json.Unmarshal(answer, &head) != nil {
+			c.t.Fatalf("run.get answers %s, %v", answer, err)
+		}
+
+		c.finish(head.ID, command.FinishAttempt{Ending: command.EndedFailed, Reported: command.Reported{Final: true}})
+		runs = append(runs, head)
+	}
+	return runs
+}
+
+func TestEachBulkRerunKeepsTheOrderOfAQueue(t *testing.T) {
+	for _, deletesRule := range []bool{false, true} {
+		withAStandby(t, func(c *testCluster) {
+			c.createQueueRule("a")
+			var order []string
+			for _, item := range c.enqueue(slices.Repeat([]string{"a"}, 12)...) {
+				c.finish(item, command.FinishAttempt{Ending: command.EndedFailed, Reported: command.Reported{Final: true}})
+				order = append(order, eventlog.RunOfItem(item))
+				time.Sleep(time.Millisecond)
+			}
+			if deletesRule {
+				c.must("a", "rule.delete", "", `{"id":"a"}`)
+			}
+
+			for round := range 3 { // the reruns of one request have the same time, and random ids
+				c.wantPart("a", "run.retry_many", `{"status":"Failed"}`, `"retried":12`)
+				for n, rerun := range c.failHeads(len(order)) {
+					if rerun.RetryOf != order[n] {
+						c.t.Fatalf("rule deleted: %v, round %d: place %d has the rerun of %q, want %s", deletesRule, round, n, rerun.RetryOf, order[n])
+					}
+					order[n] = rerun.ID
+				}
+			}
+		})
+	}
+}

@@ -1,6 +1,7 @@
 package effects_test
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -122,7 +123,16 @@ func (m *model) rerunAll() {
 		return
 	}
 
-	for _, rerun := range m.listRuns(fields{"batch": answer.Batch}) {
+	// The rerun of the oldest run comes first.
+	m.listRuns(fields{"status": api.Failed})
+	reruns := m.listRuns(fields{"batch": answer.Batch})
+	slices.SortFunc(reruns, func(a, b api.Run) int {
+		a = m.runs[a.RetryOf]
+		b = m.runs[b.RetryOf]
+		return cmp.Or(cmp.Compare(a.CreatedDate, b.CreatedDate), cmp.Compare(a.Seq, b.Seq))
+	})
+
+	for _, rerun := range reruns {
 		m.acceptRerun(rerun)
 	}
 }
