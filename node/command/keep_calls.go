@@ -131,6 +131,8 @@ func keepCalls(state *projection.State, caller *projection.Job, step string, cal
 
 	for n, call := range calls.List {
 		switch job := state.Run(call.Run); {
+		case job == nil && call.Run != "" && state.UsesSteps(calls.Function.ID+calls.Automation.ID):
+			return fmt.Errorf("retention has removed %s with the finished steps of call %d: leave that call out, or change its data to run it from its beginning", call.Run, n)
 		case job == nil || job.Target != calls.Function.ID+calls.Automation.ID:
 			calls.List[n].Run = ""
 		case job.Status == projection.Completed:

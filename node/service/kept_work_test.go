@@ -183,6 +183,27 @@ func TestCompletedCallsOutlastTheirPrunedRuns(t *testing.T) {
 	})
 }
 
+func TestTheStepsOfAPrunedCallDoNotRunAgain(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		calls := r.startCalls("each", "ab", "ab")
+		calls['a'].claim()
+		_ = calls['a'].store(1)
+		calls['a'].raise(eventlog.Error{Type: "KeyError"})
+		r.mark()
+		calls['b'].returns("2")
+		r.raises()
+		r.cut()
+		r.tell(`function.update {"id":"hello","code":"from valstorm import step"}`)
+
+		r = r.rerunWithSteps()
+		r.startCalls("each", "ab", "")
+		r.wantSteps(`[{"error":{"type":"InvalidStep"}}]`)
+		r.raise(eventlog.Error{Type: "StepFailed"})
+
+		r.rerunWithSteps().startCalls("each", "Ab", "A")
+	})
+}
+
 func TestPruningKeepsAndRemovesARunWithAllItsSteps(t *testing.T) {
 	for name, end := range map[string]func(*byHand){
 		"it fails":          (*byHand).raises,

@@ -188,11 +188,14 @@ func (m *model) lastRunOf(w *modelWork) api.Run {
 	return last
 }
 
-// checkErrors demands that each failure follows from a plan or a kill.
+// checkErrors demands that each failure follows from a plan, a kill or pruning.
 func (m *model) checkErrors(journal []journalLine) {
 	causes := []string{"as planned"}
 	if len(linesOf(journal, "killed")) > 0 {
 		causes = append(causes, "was lost")
+	}
+	if m.pruning == pruned {
+		causes = append(causes, "retention has removed")
 	}
 
 	for _, run := range m.runs {
