@@ -27,7 +27,7 @@ func samples() []any {
 		api.Get{}, api.GetEnded{}, api.Item{}, api.ItemFilter{}, api.ItemInput{}, api.ItemList{}, api.ItemMove{}, api.ItemResult{}, api.ItemResults{}, api.ItemsInput{},
 		api.UpdateMany{}, api.UpdatedMany{}, api.List{}, api.NamedList{}, api.Page[api.Item]{}, api.Pause{}, api.Preview{}, api.Previewed{}, api.RefInput{}, api.RetryInput{},
 		api.Run{}, api.RunList{}, api.RunLogs{}, api.LeftOut{}, api.RunLogsInput{}, api.LastRun{}, api.Recent{}, api.RecentRuns{}, api.Source{},
-		api.Failures{}, api.FailuresView{}, api.Failure{}, api.ResolvedFailure{}, api.Resolve{}, api.CancelRuns{}, api.RetryMany{}, api.RetriedMany{},
+		api.Failures{}, api.FailuresView{}, api.Failure{}, api.Attention{}, api.ResolvedFailure{}, api.Resolve{}, api.CancelRuns{}, api.RetryMany{}, api.RetriedMany{},
 		api.FunctionTemplate{}, api.FunctionTemplates{}, api.TemplatesInput{}, api.LockInput{}, api.Locked{}, api.Message{}, api.Messages{}, api.Sent{}, api.SentMany{},
 		api.Hook{}, api.HookInput{}, api.HookRenew{}, api.HookDeliveriesInput{}, api.HookDeliveries{}, api.HookDelivery{}, api.HookAnswer{}, api.HookPost{},
 		api.Limit{}, api.LimitInput{}, api.LimitPause{}, api.LimitPaused{}, api.LimitUse{}, api.GroupUse{}, api.Held{},

@@ -54,8 +54,8 @@ func TestFormsKeepNumbersAsTheyAreWritten(t *testing.T) {
 	u.logIn("admin", n.token)
 
 	for typed, want := range map[string]string{
-		"":                                   "got [20.0, -0.0]",
-		`{"amount": 21.0, "zero": 0}`:        "got [21.0, 0]",
+		"":                            "got [20.0, -0.0]",
+		`{"amount": 21.0, "zero": 0}`: "got [21.0, 0]",
 		`{"amount": 12345678901234567891, "zero": 1e2}`: "got [12345678901234567891, 100.0]",
 	} {
 		u.run(chromedp.Navigate("http://" + n.HTTP + "/schedules/" + trigger))

@@ -118,7 +118,7 @@ func sameEntries(entries iter.Seq[*projection.Entry], jobs []*projection.Job) er
 		got = append(got, *e)
 	}
 	for _, job := range jobs {
-		e := projection.Entry{Job: *job, Due: job.Live.Due, Waits: job.Waiting() != nil, Pinned: job.Pinned()}
+		e := projection.Entry{Job: *job, Due: job.Live.Due, Modified: job.End().Time, Waits: job.Waiting() != nil, Pinned: job.Pinned()}
 		e.Live, e.Counts = nil, nil
 		e.Arrival = 0
 		e.Request = 0
