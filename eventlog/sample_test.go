@@ -141,6 +141,7 @@ func samples() []eventlog.Event {
 		payloadOf{eventlog.EntityItem, &eventlog.Snoozed{Until: later, Holds: "lim_01", HoldsRevision: 2}},
 		payloadOf{eventlog.EntityCluster, &eventlog.ClusterResumed{Overdue: eventlog.OverdueSkip, HoldSince: noon}})
 	payloads = append(payloads, keptWorkSamples(head)...)
+	payloads = append(payloads, fingerprintSamples(head)...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -41,6 +41,8 @@ type RunStep struct {
 	// Condition is the false condition of a skipped step with its values, as one line for people.
 	Condition string    `json:"condition,omitzero"`
 	Logs      []LogLine `json:"logs,omitzero"` // the beginning of its output
+	// Fingerprint is a checksum of what the step was given, for replays. Only runs with steps in threads have it.
+	Fingerprint int64 `json:"fingerprint,omitzero" cbor:"fingerprint,omitempty"`
 }
 
 // Size is about how many bytes the step takes in the message that lets its run go on.
@@ -121,6 +123,8 @@ type Calls struct {
 	Retry      *Retry   `json:"retry,omitzero"`
 	Timeout    Duration `json:"timeout,omitzero"`
 	List       []Call   `json:"list"`
+
+	Fingerprint int64 `json:"fingerprint,omitzero" cbor:"fingerprint,omitempty"` // for the RunStep
 }
 
 // Call is one of Calls. It has Data, or the Result that it gave in the run that this one repeats: then it does not run.

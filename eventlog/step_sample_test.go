@@ -57,3 +57,14 @@ func keptWorkSamples(head eventlog.RunAttempt) []payloadOf {
 		}},
 	}
 }
+
+func fingerprintSamples(head eventlog.RunAttempt) (all []payloadOf) {
+	step := eventlog.RunStep{Name: "order", Kind: eventlog.StepCall, Fingerprint: 7}
+	calls := &eventlog.Calls{List: []eventlog.Call{}, Fingerprint: 7}
+	for _, entity := range []eventlog.Entity{eventlog.EntityItem, eventlog.EntityRun} {
+		all = append(all,
+			payloadOf{entity, &eventlog.Suspended{RunAttempt: head, Calls: calls}},
+			payloadOf{entity, &eventlog.StepEnded{RunAttempt: head, Number: 1, RunStep: step}})
+	}
+	return append(all, payloadOf{eventlog.EntityRun, &eventlog.RunCreated{Run: head.Run, Steps: []eventlog.RunStep{step}}})
+}

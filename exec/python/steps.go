@@ -113,7 +113,7 @@ func (s *steps) log(line wire.LogLine) {
 
 // begin notes a step in progress.
 func (s *steps) begin(step wire.Step) {
-	step = wire.Step{Name: cut(step.Name, wire.MessageBytesMax), Thread: step.Thread, Started: time.Now(), Inputs: step.Inputs}
+	step = wire.Step{Name: cut(step.Name, wire.MessageBytesMax), Thread: step.Thread, Started: time.Now(), Inputs: step.Inputs, Fingerprint: step.Fingerprint}
 	if !s.rehearsal {
 		step.Inputs = nil // forged
 	}

@@ -28,6 +28,8 @@ type Step struct {
 	// Inputs describe what the step is given, by names such as "argument 1", "variable total" or "global CACHE". Only a
 	// Rehearsal has them.
 	Inputs map[string]string `json:"inputs,omitzero"`
+	// Fingerprint is a checksum of what the step was given, for replays. Only runs with steps in threads have it.
+	Fingerprint int64 `json:"fingerprint,omitzero"`
 }
 
 // Rehearsal has the steps of an attempt report their Inputs.
@@ -60,6 +62,8 @@ type Wait struct {
 	// Function is the id or the name of the function or automation to call, once for each of Calls.
 	Function string `json:"function,omitzero"`
 	Calls    []Call `json:"calls,omitzero"`
+
+	Fingerprint int64 `json:"fingerprint,omitzero"` // of Calls, as in Step
 }
 
 // Approval has the signals of a Wait, and the ids of the users who may send them.

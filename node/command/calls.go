@@ -119,7 +119,10 @@ func calledID(state *projection.State, caller string, have projection.Progress, 
 
 // calledStep gives a step the outcome of its calls, which have all ended.
 func calledStep(step eventlog.RunStep, calls *projection.Calls) eventlog.RunStep {
-	switch step.Result = nil; {
+	step.Result = nil
+	step.Fingerprint = calls.Asked.Fingerprint
+
+	switch {
 	case calls.Bytes > projection.CallBytesMax:
 		step.Error = resultsTooLarge(calls.Bytes)
 	case step.Kind == eventlog.StepCall && len(calls.Failures) > 0:

@@ -103,7 +103,7 @@ func keptBytes(job *projection.Job) int {
 		return 0
 	}
 
-	const stepBytes, callBytes = 170, 80 // in JSON, beside names and results
+	const stepBytes, callBytes = 195, 80 // in JSON, beside names and results
 	have := job.Progress()
 
 	rest, _ := json.Marshal([]any{job.Live.Answers, keptCallsOf(have), have.FailedCalls}) // they were read from JSON

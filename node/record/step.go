@@ -45,6 +45,7 @@ func RunWithSteps(job *projection.Job, state *projection.State) *api.Run {
 // Steps lists the steps of a job that have ended, and then its wait.
 func Steps(job *projection.Job, ended []projection.Step) (steps []api.RunStep) {
 	for _, step := range ended {
+		step.Fingerprint = 0 // only replays need it
 		steps = append(steps, api.RunStep{Status: StatusOf(&step.RunStep), Attempt: step.Attempt, RunStep: step.RunStep})
 	}
 	for n, size := len(steps)-1, 0; n >= 0; n-- {

@@ -46,7 +46,10 @@ func StoredStep(name string, have projection.Progress) *wire.Step {
 
 // StepOf is a step of an executor as the log has it.
 func StepOf(s wire.Step) eventlog.RunStep {
-	return eventlog.RunStep{Name: s.Name, Thread: s.Thread, Started: eventlog.TimeOf(s.Started), Result: s.Result, Error: (*eventlog.Error)(s.Error), Logs: linesOf(s.Logs)}
+	return eventlog.RunStep{
+		Name: s.Name, Thread: s.Thread, Started: eventlog.TimeOf(s.Started), Fingerprint: s.Fingerprint,
+		Result: s.Result, Error: (*eventlog.Error)(s.Error), Logs: linesOf(s.Logs),
+	}
 }
 
 func linesOf(lines []wire.LogLine) (all []eventlog.LogLine) {
@@ -62,6 +65,7 @@ func waitOf(w *wire.Wait) command.WaitRequest {
 		wait.Signals, wait.By = w.Approval.Signals, w.Approval.By
 	}
 	wait.Calls.Function.Name = w.Function
+	wait.Calls.Fingerprint = w.Fingerprint
 	for _, call := range w.Calls {
 		wait.Calls.List = append(wait.Calls.List, eventlog.Call{Data: call.Data})
 	}
@@ -72,7 +76,7 @@ func waitOf(w *wire.Wait) command.WaitRequest {
 func addSteps(spec *wire.RunSpec, steps []projection.Step) {
 	for n := range steps {
 		s := &steps[n]
-		step := wire.Step{Name: s.Name, Kind: string(s.Kind), Thread: s.Thread, Finished: s.Finished.Std(), Result: s.Result}
+		step := wire.Step{Name: s.Name, Kind: string(s.Kind), Thread: s.Thread, Finished: s.Finished.Std(), Result: s.Result, Fingerprint: s.Fingerprint}
 		if s.Error != nil {
 			step.Error = &wire.Error{Type: s.Error.Type, Message: s.Error.Message}
 		}

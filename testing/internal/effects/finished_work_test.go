@@ -84,3 +84,35 @@ if n % 2 and not flag(f"again {n // 4}"):
 		t.Errorf("billed %s", billed)
 	}
 }
+
+// After the wait, the code comes to its steps in another order, as it may behind a lock. No replay can give the list its first order.
+func TestARunNeverCompletesWithTwoOrdersOfItsThreads(t *testing.T) {
+	n := startNode(t)
+	n.function("shop", "return n")
+	n.function("buy", `
+from concurrent.futures import ThreadPoolExecutor
+quotes = []
+with ThreadPoolExecutor(1) as pool:
+    for shop in "ab" if valstorm.run.attempt == 1 else "ba":
+        pool.submit(lambda shop: quotes.append(valstorm.step(shop, str, shop)), shop)
+winner = min(quotes) if n == "any order" else quotes[0]
+if n == "call":
+    ordered = valstorm.call("shop", {"n": winner})
+elif n == "closure":
+    ordered = valstorm.step("order", lambda: winner)
+else:
+    ordered = valstorm.step("order", str, winner)
+valstorm.sleep(0)
+valstorm.step("pay", note, f"{n}: ordered at {ordered}, paid {winner}")`)
+
+	for _, use := range []string{"argument", "closure", "call"} {
+		if run := n.awaitEnd(n.item("buy", use)); run.Error == nil || run.Error.Type != "ReplayDiffers" {
+			t.Errorf("%s: the run is %s with %+v, want ReplayDiffers", use, run.Status, run.Error)
+		}
+	}
+
+	n.awaitEnd(n.item("buy", "any order"))
+	if notes := n.notes(); len(notes) != 1 || notes[0] != "any order: ordered at a, paid a" {
+		t.Errorf("the payments are %q", notes)
+	}
+}

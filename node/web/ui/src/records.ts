@@ -810,6 +810,7 @@ export interface RunStep {
   skipped?: boolean
   condition?: string
   logs?: LogLine[]
+  fingerprint?: number
 }
 
 export interface Session {

@@ -6,6 +6,7 @@ loops       the event loop of async steps
 inputs      what a step is given, for a rehearsal
 
 order       the turns in which the steps of threads and tasks return
+fingerprint what a step is given, for a replay that cannot keep these turns
 activity    whether other threads still work
 pause       waiting, for threads and tasks alike
 completion  as_completed and wait, in the order of the journal

@@ -50,6 +50,7 @@ class Order:
         self.in_step: set[threading.Thread] = set()  # these run the function of a step, so they act on no result
         self.waiting: dict[int, Pause] = {}  # for their turns
         self.skipped: set[int] = set()  # the code did not come to them in their turns, and has not since
+        self.broken = False  # the code has come to one of these after all
 
         self._lock = threading.Lock()
         self._left: dict[int, bool] = {}  # the steps that have yet to return, in order; True for those of `main`
@@ -67,6 +68,9 @@ class Order:
             self.numbers[name] = len(self.numbers) + 1
             self._left[self.numbers[name]] = main
             self.parallel = self.parallel or not main
+
+    def has_skipped(self) -> bool:
+        return self.broken or bool(self.skipped)
 
     def awaits_thread(self) -> bool:
         """Whether steps wait for their turns, and the next turn is not that of the main thread."""
@@ -90,6 +94,7 @@ class Order:
         with self._lock:
             self._last = threading.current_thread()
             self._moved = time.monotonic()
+            self.broken = self.broken or number in self.skipped
             self.skipped.discard(number)
             self.waiting.pop(number, None)
             self._left.pop(number, None)

@@ -8,6 +8,7 @@ import threading
 from contextvars import ContextVar
 
 from valstorm._json import Value, decode, encode
+from valstorm._replay.fingerprint import fingerprint
 from valstorm._replay.inputs import inputs
 from valstorm._replay.jobs import current_jobs
 from valstorm._replay.loops import Loops
@@ -77,6 +78,7 @@ class Attempt:
         self.patience = Patience()  # of wait and as_completed
         self.main_steps = 0  # that the code has come to
         self.timed_waits = 0  # for futures, since the last of these
+        self.changed: Message | None = None  # a stored step that is given other values than when it ran
 
     def next_stored(self) -> Message | None:
         """The step of the main thread that comes next."""
@@ -198,6 +200,7 @@ class Steps:
             raise RuntimeError("only the main thread can wait: call %s there" % wait["kind"])
         try:
             wait["name"], stored = self._find(attempt, name, wait["kind"], True)
+            self._compare(attempt, wait, stored, wait.get("calls"))
             if not stored:
                 self._end(attempt, {"wait": decode(encode(wait, CALLS).decode())})  # as it is now
             results = stored.get("result")
@@ -270,6 +273,20 @@ class Steps:
                 self._fail(attempt, "ReplayDiffers", _differs({"kind": "step", "name": name}, now))
             job.overtaken = 0
 
+    def _compare(self, attempt: Attempt, fields: Message, stored: Message | None, given: Any) -> None:
+        """Adds the fingerprint to the fields of a step. Another order alone is harmless, and so is another value alone,
+        such as the path of a temporary file. Both together mean that the run would mix the results of two orders."""
+        if not attempt.order.parallel:
+            return
+
+        fields["fingerprint"] = fingerprint(given)
+        if stored and attempt.order.has_skipped() and stored.get("fingerprint") not in (None, fields["fingerprint"]):
+            attempt.changed = attempt.changed or stored
+
+        mixed = _mixed(attempt)
+        if mixed:
+            self._end(attempt, mixed)
+
     def end(self, returned: bool) -> Message | None:
         """Forgets the attempt. Returns how it ends, if that is not by the code's own result or exception."""
         if self.attempt is not None:
@@ -282,7 +299,7 @@ class Steps:
         left = attempt.next_stored()
         if attempt.ending is None and returned and left:
             return _final("ReplayDiffers", _differs(left, "returns"))
-        return attempt.ending
+        return attempt.ending or _mixed(attempt)
 
     def _in_main_thread(self) -> bool:
         return threading.current_thread() is self.thread
@@ -332,6 +349,8 @@ class Steps:
         """Begins a step, unless it is stored. Returns it, and what it has to call."""
         name, stored = self._find(attempt, name, "step", main)
         work, rehearsal = Work(self, attempt, name, main, stored), self.worker.spec.get("rehearsal")
+        # The variables of a thread's function may change while it runs.
+        self._compare(attempt, work.fields, stored, (args, kwargs, main and function))
         if not stored:
             begin = {**work.fields, "inputs": inputs(function, args, kwargs)} if rehearsal else work.fields
             with self.lock:
@@ -447,6 +466,15 @@ def _unique(names: dict[str, int], name: str, main: bool) -> str:
 
 def _final(kind: str, message: str) -> Message:
     return {"error": {"type": kind, "message": message}, "final": True}
+
+
+def _mixed(attempt: Attempt) -> Message | None:
+    """The end of an attempt in which another order of steps has changed what a finished step is given."""
+    if not (attempt.changed and attempt.order.broken):
+        return None
+
+    fault = 'threads came to their steps in another order, and %(kind)s "%(name)s" now gets other values'
+    return _final("ReplayDiffers", fault % attempt.changed + ": take locks inside of steps, or sort the results")
 
 
 def _differs(stored: Message, now: str) -> str:
