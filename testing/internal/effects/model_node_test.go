@@ -23,7 +23,7 @@ const (
 func (m *model) prune() {
 	switch m.pruning {
 	case unmarked:
-		for range 6 {
+		for range 22 { // more than all later events, so that pruning stops at this mark
 			filler := m.node.item("c", strings.Repeat("x", 200_000), fields{"after": "1d"})
 			m.node.do("item.update", fields{"id": eventlog.ItemOfRun(filler), "data": fields{}})
 			m.node.do("run.cancel", fields{"id": filler})
@@ -34,7 +34,7 @@ func (m *model) prune() {
 	case marked:
 		m.listJobs(fields{})
 		m.verifyLog()
-		m.do("history.set", fields{"keep_bytes": "1MiB"})
+		m.do("history.set", fields{"keep_bytes": "4MiB"})
 		m.awaitEvent("cleared", "done:true")
 		m.do("history.set", fields{"keep_bytes": "0"})
 		m.pruning = pruned

@@ -129,7 +129,9 @@ func (m *model) drawRules() {
 		m.create("rule", name, merged(rule, m.drawTarget()))
 	}
 
-	m.create("rule", "alarm", fields{"subject": "alarm", "function": "c", "key": "alarm", "again": pick(m, "keep", "replace"), "at_most_every": "1s"})
+	// A replaced attempt passes its count on only to an item that has not begun. one_at_a_time makes that item wait.
+	again := pick(m, fields{"again": "keep"}, fields{"again": "replace", "one_at_a_time": true})
+	m.create("rule", "alarm", merged(again, fields{"subject": "alarm", "function": "c", "key": "alarm", "at_most_every": "1s"}))
 }
 
 // drawTriggers creates "daily", which runs by hand and in backfills, and "tick", which runs by the clock.
