@@ -186,6 +186,7 @@ func noteLeftOut(term *terminal, a bulkAnswer) {
 	}
 	if a.Settled > 0 {
 		term.note("%s left out, see --status: a later run has completed, somebody is done with the failure, or it was a try or the call of a step", countOf(a.Settled, "run"))
+		term.note("to rerun the failed calls of a step, rerun their caller with --keep-steps")
 	}
 	if a.Called > 0 {
 		term.note("%s left out: the caller may make the same call again; rerun the caller with --keep-steps, or one call with belfry run retry", countOf(a.Called, "called run"))

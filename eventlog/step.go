@@ -139,8 +139,10 @@ type Call struct {
 // KeptCalls are the calls of a step that has failed or was canceled, as a rerun keeps them. Each has its mark, and a Result
 // or a Run if it was started.
 type KeptCalls struct {
-	Step string `json:"step"`
+	Step string `json:"step"` // "" for calls that their step has left out
 	List []Call `json:"list"`
+	// Target is the id of their function or automation. It is "" for the calls of a Partial.
+	Target string `json:"target,omitzero"`
 }
 
 // Mark is a short text that is the same for calls with the same data.

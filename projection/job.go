@@ -133,6 +133,8 @@ type LiveJob struct {
 	Progress *Progress          `json:"progress" cbor:"progress,omitempty"`
 	CalledBy *eventlog.CalledBy `json:"called_by" cbor:"called_by,omitempty"`
 	Timeout  eventlog.Duration  `json:"timeout" cbor:"timeout,omitempty"` // 0: the function's
+	// Continues is that of the run's eventlog.RunCreated.
+	Continues string `json:"continues,omitzero" cbor:"continues,omitempty"`
 	// Stopping is the reason of a CancelRequested; "" if there was none.
 	Stopping string `json:"stopping" cbor:"stopping,omitempty"`
 	// CancelReason is why it was canceled.
@@ -352,6 +354,7 @@ func (job *Job) called(e *eventlog.Event, d *eventlog.RunCreated) {
 	job.RetryOf, job.Try, job.Runner, job.NamedByKey = d.RetryOf, d.Try, l.Runner(), namedByKey(d.Name, l.Key)
 	if l.CalledBy, l.Timeout = d.CalledBy, d.Timeout; d.CalledBy != nil {
 		job.Caller = d.CalledBy.Run
+		l.Continues = d.Continues
 	}
 	job.countKeptSteps(d)
 	if d.RetryOf != "" {

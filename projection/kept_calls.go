@@ -12,7 +12,7 @@ func (c *Calls) Kept(step string) *eventlog.KeptCalls {
 		return nil
 	}
 
-	kept := &eventlog.KeptCalls{Step: step}
+	kept := &eventlog.KeptCalls{Step: step, Target: c.Asked.Function.ID + c.Asked.Automation.ID}
 	for n, mark := range c.Marks {
 		call := eventlog.Call{Kept: mark, Run: c.Runs[n]}
 
@@ -24,6 +24,55 @@ func (c *Calls) Kept(step string) *eventlog.KeptCalls {
 		kept.List = append(kept.List, call)
 	}
 	return kept
+}
+
+// TakeCalls finds a kept call for each call of a step, or else the zero Call. A kept call fits if it has the same data, and the
+// same target or step. Each counts once, completed ones first. rest is kept without the taken calls.
+func TakeCalls(kept []eventlog.KeptCalls, step string, asked *eventlog.Calls) (taken []eventlog.Call, rest []eventlog.KeptCalls) {
+	wanted := map[string][]int{}
+	for n, call := range asked.List {
+		mark := call.Mark()
+		wanted[mark] = append(wanted[mark], n)
+	}
+
+	taken = make([]eventlog.Call, len(asked.List))
+	rest = slices.Clone(kept)
+	for _, completed := range []bool{true, false} {
+		for n, calls := range rest {
+			if calls.Step != step && calls.Target != asked.Function.ID+asked.Automation.ID {
+				continue
+			}
+
+			rest[n].List = nil
+			for _, call := range calls.List {
+				if places := wanted[call.Kept]; len(places) > 0 && (call.Result != nil) == completed {
+					taken[places[0]] = call
+					wanted[call.Kept] = places[1:]
+				} else {
+					rest[n].List = append(rest[n].List, call)
+				}
+			}
+		}
+	}
+	return taken, rest
+}
+
+// dropTakenCalls leaves the kept calls that later steps may take.
+func (l *Progress) dropTakenCalls(step string, asked *eventlog.Calls) {
+	if len(l.KeptCalls) == 0 {
+		return
+	}
+
+	_, rest := TakeCalls(l.KeptCalls, step, asked)
+	l.KeptCalls = nil
+	for _, calls := range rest {
+		if calls.Step == step { // the step has other calls now
+			calls.Step = ""
+		}
+		if len(calls.List) > 0 {
+			l.KeptCalls = append(l.KeptCalls, calls)
+		}
+	}
 }
 
 // setRun notes the run of a call; "" once Results has its result.
@@ -38,12 +87,7 @@ func (l *Progress) endCalls(step *eventlog.RunStep) {
 	if !step.Thread {
 		l.FailedCalls = nil
 	}
-	if l.Calls == nil {
-		return
-	}
-
-	l.KeptCalls = slices.DeleteFunc(slices.Clone(l.KeptCalls), func(k eventlog.KeptCalls) bool { return k.Step == step.Name })
-	if step.Error != nil {
+	if l.Calls != nil && step.Error != nil {
 		l.FailedCalls = l.Calls.Kept(step.Name)
 	}
 }

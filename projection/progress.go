@@ -31,7 +31,7 @@ type Progress struct {
 	Partial *eventlog.Partial `json:"partial" cbor:"10,keyasint,omitempty"`
 	// PlainKey is that of the last eventlog.Suspended.
 	PlainKey bool `json:"plain_key" cbor:"50,keyasint,omitempty"`
-	// KeptCalls are of the run that this one repeats, until this one has ended the same step. An event replaces the list.
+	// KeptCalls are of the run that this one repeats, until this one makes the same calls. An event replaces the list.
 	KeptCalls []eventlog.KeptCalls `json:"kept_calls" cbor:"55,keyasint,omitempty"`
 	// FailedCalls are those of the main thread's last step, if that has failed.
 	FailedCalls *eventlog.KeptCalls `json:"failed_calls" cbor:"56,keyasint,omitempty"`
@@ -92,6 +92,7 @@ func (job *Job) suspended(e *eventlog.Event, d *eventlog.Suspended) {
 	job.Status, job.Live.Due = Queued, cmp.Or(d.Wait.Until, Never)
 	if d.Calls != nil {
 		l.Calls = newCalls(d.Calls)
+		l.dropTakenCalls(d.Wait.Step, d.Calls)
 		job.Live.Due = e.Time // to start them
 	}
 }

@@ -24,6 +24,8 @@ type Call struct {
 	Again eventlog.Again
 	// DoneIn is the version of the code in which the kept steps leave nothing to do; 0 if they leave something: see KeepSteps.
 	DoneIn int
+	// OnlyLatest refuses the rerun as CheckLatest does.
+	OnlyLatest bool
 }
 
 // Target implements Command.
@@ -55,7 +57,7 @@ func NewCall(by By, in api.Call, of eventlog.Entity, run string) (Call, error) {
 // NewRetry makes the command of a request to repeat a run, whose whole record is of. The
 // request's data replaces that of the run.
 func NewRetry(by By, in api.Call, of *projection.Job, run string) (Call, error) {
-	c := Call{By: by, Run: run, Once: in.Once}
+	c := Call{By: by, Run: run, Once: in.Once, OnlyLatest: in.KeepSteps}
 	if in.Again != "" {
 		return c, api.Errorf(api.Invalid, "again", "run.retry does not take again: leave it out")
 	}
@@ -94,6 +96,12 @@ func (c Call) decide(state *projection.State) ([]eventlog.Event, error) {
 	if of := state.Run(c.New.RetryOf); c.Once && of != nil && of.Repeated {
 		return nil, nil
 	}
+	if c.OnlyLatest {
+		if err := CheckLatest(state, c.New.RetryOf); err != nil {
+			return nil, err
+		}
+	}
+
 	created := c.New
 	if err := resolveTarget(state, &created.Function, &created.Automation, eventlog.Ref{}, eventlog.Ref{}); err != nil {
 		if created.RetryOf != "" {

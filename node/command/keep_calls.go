@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -20,9 +21,13 @@ func keptCallsOf(have projection.Progress) []eventlog.KeptCalls {
 	return append(slices.Clip(have.KeptCalls), *callsOfPartial(have.Partial))
 }
 
-func callsOfPartial(partial *eventlog.Partial) *eventlog.KeptCalls {
-	var results []jsontext.Value
+func resultsOf(partial *eventlog.Partial) (results []jsontext.Value) {
 	_ = json.Unmarshal(partial.Result, &results) // calledStep has written it
+	return results
+}
+
+func callsOfPartial(partial *eventlog.Partial) *eventlog.KeptCalls {
+	results := resultsOf(partial)
 
 	failed := map[int]bool{}
 	for _, f := range partial.Failures {
@@ -46,6 +51,7 @@ func callsOfRuns(state *projection.State, caller *projection.Job, step string, s
 	kept := &eventlog.KeptCalls{Step: step}
 	for _, job := range state.CalledBy(caller.RunID()) {
 		if job.Live.CalledBy.Step == step {
+			kept.Target = job.Target
 			kept.List = append(kept.List, eventlog.Call{Kept: eventlog.Call{Data: job.Live.Data}.Mark(), Run: job.ID})
 		}
 	}
@@ -72,7 +78,7 @@ func updateCalls(state *projection.State, calls []eventlog.Call) ([]eventlog.Cal
 			continue
 		}
 
-		job := lastRunOf(state, reruns, call.Run)
+		job := runOfCall(state, reruns, call.Run)
 		switch {
 		case job == nil: // history has lost it
 		case !job.Status.Final():
@@ -88,24 +94,43 @@ func updateCalls(state *projection.State, calls []eventlog.Call) ([]eventlog.Cal
 	return calls, nil
 }
 
+// runOfCall is lastRunOf with the runs that did the same call for earlier callers. A user may have rerun any of them.
+func runOfCall(state *projection.State, reruns func(string) []*projection.Job, run string) *projection.Job {
+	best := lastRunOf(state, reruns, run)
+
+	for job := state.Run(run); job != nil; job = state.Run(run) {
+		run = cmp.Or(job.Live.Continues, job.RetryOf)
+		if run == "" {
+			break
+		}
+
+		other := lastRunOf(state, reruns, run)
+		if rankOfRun(other) > rankOfRun(best) ||
+			rankOfRun(other) == rankOfRun(best) && other.Seq > best.Seq && other.Progress().Steps >= best.Progress().Steps {
+			best = other
+		}
+	}
+	return best
+}
+
+func rankOfRun(job *projection.Job) int {
+	switch {
+	case job == nil:
+		return 0
+	case job.Status == projection.Completed:
+		return 3
+	case !job.Status.Final():
+		return 2
+	}
+	return 1
+}
+
 // lastRunOf chooses among a run and all its reruns: the last completed one, else an open one, else the last one.
 func lastRunOf(state *projection.State, reruns func(string) []*projection.Job, run string) *projection.Job {
-	rank := func(job *projection.Job) int {
-		switch {
-		case job == nil:
-			return 0
-		case job.Status == projection.Completed:
-			return 3
-		case !job.Status.Final():
-			return 2
-		}
-		return 1
-	}
-
 	last := state.Run(run)
 	for _, rerun := range reruns(run) {
 		job := lastRunOf(state, reruns, rerun.ID)
-		if rank(job) > rank(last) || rank(job) == rank(last) && job.Seq >= last.Seq {
+		if rankOfRun(job) > rankOfRun(last) || rankOfRun(job) == rankOfRun(last) && job.Seq >= last.Seq {
 			last = job
 		}
 	}
@@ -116,27 +141,35 @@ func lastRunOf(state *projection.State, reruns func(string) []*projection.Job, r
 // runs whose finished work they keep.
 func keepCalls(state *projection.State, caller *projection.Job, step string, calls *eventlog.Calls) error {
 	all := keptCallsOf(caller.Progress())
-	n := slices.IndexFunc(all, func(k eventlog.KeptCalls) bool { return k.Step == step })
-	if n < 0 {
+	if len(all) == 0 {
 		return nil
 	}
 
-	kept, err := updateCalls(state, all[n].List)
+	taken, rest := projection.TakeCalls(all, step, calls)
+	if hasNewData(calls.List, taken) {
+		if err := checkNoneLeft(state, rest, step); err != nil {
+			return err
+		}
+	}
+
+	taken, err := updateCalls(state, taken)
 	if err != nil {
 		return err
 	}
-	if err := matchCalls(kept, calls.List); err != nil {
-		return err
-	}
 
-	for n, call := range calls.List {
+	for n, call := range taken {
+		if call.Result == nil {
+			call = eventlog.Call{Data: calls.List[n].Data, Run: call.Run}
+		}
+		calls.List[n] = call
+
 		switch job := state.Run(call.Run); {
 		case job == nil && call.Run != "" && state.UsesSteps(calls.Function.ID+calls.Automation.ID):
 			return fmt.Errorf("retention has removed %s with the finished steps of call %d: leave that call out, or change its data to run it from its beginning", call.Run, n)
 		case job == nil || job.Target != calls.Function.ID+calls.Automation.ID:
 			calls.List[n].Run = ""
 		case job.Status == projection.Completed:
-			return fmt.Errorf("call %d has completed as %s, and the results are too large to keep: give the step another name to run all its calls again", n, job.ID)
+			return fmt.Errorf("call %d has completed as %s, and the results are too large to keep: retry that run by itself with a smaller result, or its caller without keep_steps", n, job.ID)
 		case len(call.Data)+keptBytes(job) > keptBytesMax || !state.HasJournal(job):
 			return fmt.Errorf("the finished steps of call %d are too large or too old to keep: retry %s by itself, then retry its caller", n, job.ID)
 		}
@@ -144,39 +177,38 @@ func keepCalls(state *projection.State, caller *projection.Job, step string, cal
 	return nil
 }
 
-// matchCalls knows calls by their data, as the list may have changed. If a completed call is gone and another is new, the new
-// one may be the same work: so it refuses.
-func matchCalls(kept, calls []eventlog.Call) error {
-	completed := map[string][]eventlog.Call{}
-	unfinished := map[string][]eventlog.Call{}
-	left := 0
-	for _, call := range kept {
-		if call.Result == nil {
-			unfinished[call.Kept] = append(unfinished[call.Kept], call)
-		} else {
-			completed[call.Kept] = append(completed[call.Kept], call)
-			left++
-		}
+func hasNewData(calls, taken []eventlog.Call) bool {
+	known := map[string]bool{}
+	for _, call := range taken {
+		known[call.Kept] = true
+	}
+	return slices.ContainsFunc(calls, func(call eventlog.Call) bool { return !known[call.Mark()] })
+}
+
+// checkNoneLeft refuses a step with new data that leaves out one of its completed calls. The new call may be the same work.
+func checkNoneLeft(state *projection.State, rest []eventlog.KeptCalls, step string) error {
+	n := slices.IndexFunc(rest, func(k eventlog.KeptCalls) bool { return k.Step == step })
+	if n < 0 {
+		return nil
 	}
 
-	added := false
-	for n, call := range calls {
-		switch mark := call.Mark(); {
-		case len(completed[mark]) > 0:
-			calls[n] = completed[mark][0]
-			completed[mark] = completed[mark][1:]
-			left--
-		case len(unfinished[mark]) > 0:
-			calls[n].Run = unfinished[mark][0].Run
-			unfinished[mark] = unfinished[mark][1:]
-		case completed[mark] == nil && unfinished[mark] == nil:
-			added = true
-		}
+	calls, err := updateCalls(state, rest[n].List)
+	if err != nil {
+		return err
 	}
 
-	if left > 0 && added {
+	if left := countResults(calls); left > 0 {
 		return fmt.Errorf("%d of the calls that had completed may come with other data now, and would run twice: "+
 			"give them the same data, or run it again without keep_steps", left)
 	}
 	return nil
+}
+
+func countResults(calls []eventlog.Call) (count int) {
+	for _, call := range calls {
+		if call.Result != nil {
+			count++
+		}
+	}
+	return count
 }

@@ -2,7 +2,6 @@ package command
 
 import (
 	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
@@ -72,9 +71,7 @@ func lastCalls(state *projection.State, of *projection.Job, failed *eventlog.Par
 	case len(failed.Marks) > 0:
 		calls = callsOfPartial(failed)
 	default:
-		var results []jsontext.Value
-		_ = json.Unmarshal(failed.Result, &results) // calledStep has written it
-		calls = callsOfRuns(state, of, failed.Name, len(results))
+		calls = callsOfRuns(state, of, failed.Name, len(resultsOf(failed)))
 	}
 	return calls, calls != nil
 }

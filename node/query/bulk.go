@@ -27,14 +27,19 @@ type Selected struct {
 	Created, Due eventlog.Time // Due is its run_date_time
 	Revision     uint64
 
-	since eventlog.Time // see Job.RunSince
-	seq   uint64        // of its last event
+	// A bulk rerun sorts by these: see sortByOriginal.
+	retryOf string
+	since   eventlog.Time // see Job.RunSince
+	seq     uint64        // of its last event
 }
 
 // Add counts a job, and lists it unless the list is full.
 func (f *Found) Add(job *projection.Job) {
 	if f.Count++; len(f.First) < foundMax {
-		f.First = append(f.First, Selected{ID: job.ID, Created: job.Created, Due: job.RunDateTime, Revision: uint64(job.Revision), since: job.RunSince(), seq: job.Seq})
+		f.First = append(f.First, Selected{
+			ID: job.ID, Created: job.Created, Due: job.RunDateTime, Revision: uint64(job.Revision),
+			retryOf: job.RetryOf, since: job.RunSince(), seq: job.Seq,
+		})
 	}
 }
 
@@ -141,7 +146,7 @@ func (rd *Reader) OpenRuns(ctx context.Context, by Caller, in api.CancelRuns, co
 	return found, running, err
 }
 
-// Repeatable finds the runs that a run.retry_many repeats, the oldest first, as of the commit until. left counts those that
+// Repeatable finds the runs that a run.retry_many repeats, in the order of their originals, as of the commit until. left counts those that
 // it leaves out, except the runs that its own batch repeats. A run must still need attention, unless the request
 // names a status or the run itself. No filter selects a run that its caller may call again.
 func (rd *Reader) Repeatable(ctx context.Context, by Caller, in api.RetryMany, until, batch uint64) (found Found, left api.RetriedMany, _ error) {
@@ -185,8 +190,7 @@ func (rd *Reader) Repeatable(ctx context.Context, by Caller, in api.RetryMany, u
 			}
 		}
 
-		// The reruns of one request have the same time. Their ends tell their order in the queue of a key.
-		slices.SortStableFunc(found.First, func(a, b Selected) int { return cmp.Or(cmp.Compare(a.since, b.since), cmp.Compare(a.seq, b.seq)) })
+		v.sortByOriginal(found.First)
 
 		left.HistorySince = v.historySince(selected)
 		if latest := v.latestRetry(lastRepeated); latest != nil {
@@ -194,6 +198,26 @@ func (rd *Reader) Repeatable(ctx context.Context, by Caller, in api.RetryMany, u
 		}
 	})
 	return found, left, err
+}
+
+// sortByOriginal gives a rerun the place of its first original. Runs with the same time go by their ends, which tell their order
+// in the queue of a key.
+func (v *snapshot) sortByOriginal(runs []Selected) {
+	for n := range runs {
+		for run := &runs[n]; run.retryOf != ""; {
+			original := v.keptRun(run.retryOf)
+			if original == nil { // it has ended before all runs that history has
+				run.since = 0
+				break
+			}
+
+			run.retryOf = original.RetryOf
+			run.since = original.RunSince()
+			run.seq = original.Seq
+		}
+	}
+
+	slices.SortStableFunc(runs, func(a, b Selected) int { return cmp.Or(cmp.Compare(a.since, b.since), cmp.Compare(a.seq, b.seq)) })
 }
 
 func (v *snapshot) latestRetry(of string) *projection.Entry {

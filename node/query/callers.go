@@ -13,7 +13,7 @@ type callers struct {
 // own reports whether a caller, at any depth, may do the work of a run again. A rerun has the callers of its original.
 func (c *callers) own(job *projection.Job) bool {
 	for job != nil && job.Caller == "" && job.RetryOf != "" {
-		job = c.find(job.RetryOf)
+		job = c.v.keptRun(job.RetryOf)
 	}
 	if job == nil || job.Caller == "" {
 		return false
@@ -21,7 +21,7 @@ func (c *callers) own(job *projection.Job) bool {
 
 	owns, known := c.known[job.Caller]
 	if !known {
-		owns = c.mayCallAgain(c.find(job.Caller))
+		owns = c.mayCallAgain(c.v.keptRun(job.Caller))
 		c.known[job.Caller] = owns
 	}
 	return owns
@@ -36,10 +36,10 @@ func (c *callers) mayCallAgain(caller *projection.Job) bool {
 	return caller.Repeated || c.selected.has(entryOf(caller)) || c.own(caller)
 }
 
-// find returns nil for a pruned run.
-func (c *callers) find(run string) *projection.Job {
-	for e := range c.v.withIDs([]string{run}) {
-		return c.v.begins.kept(&e.Job)
+// keptRun returns nil for a pruned run.
+func (v *snapshot) keptRun(run string) *projection.Job {
+	for e := range v.withIDs([]string{run}) {
+		return v.begins.kept(&e.Job)
 	}
 	return nil
 }

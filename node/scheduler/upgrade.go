@@ -33,10 +33,12 @@ func dropNewFields(events []eventlog.Event) {
 	}
 }
 
-// Writes says whether all members read the events of a level.
-func (s *Scheduler) Writes(level int) bool {
-	agreed, _ := s.decider.cfg.EventLevel()
-	return agreed >= level
+// CheckLevel returns upgrade_pending unless all members read the events of a level.
+func (s *Scheduler) CheckLevel(level int) error {
+	if agreed, old := s.decider.cfg.EventLevel(); agreed < level {
+		return errUpgradePending(old)
+	}
+	return nil
 }
 
 // CheckRelease returns upgrade_pending if another member runs a release with newer events than this node does. That

@@ -149,6 +149,8 @@ type testCluster struct {
 	leader *Service
 	depose func()      // ends the work of the leader
 	folded atomic.Bool // fold has changed the state, and no commit has followed
+
+	hasOldMember atomic.Bool
 }
 
 // newTestCluster starts nodes. The first one leads.
@@ -174,6 +176,12 @@ func (c *testCluster) startOn(name string, log eventlog.Log) {
 	logger := slog.New(slog.DiscardHandler)
 	sched := scheduler.New(scheduler.Config{
 		Node: name, Process: name + "1", Version: "test", Log: log, Stream: "01STREAM", Bus: c.network, Logger: logger, Purge: c.log.Purge,
+		EventLevel: func() (int, []string) {
+			if c.hasOldMember.Load() {
+				return eventlog.LevelRuns - 1, []string{"b"}
+			}
+			return eventlog.Schema(), nil
+		},
 	})
 	if err := sched.Start(c.t.Context()); err != nil {
 		c.t.Fatal(err)

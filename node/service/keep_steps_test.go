@@ -28,6 +28,7 @@ func TestKeepStepsStartsNoRunThatHasNothingToDo(t *testing.T) {
 				r.tell(`run.retry {"id":"$r","keep_steps":true} => illegal_transition keep_steps`)
 				r.tell(`run.retry_many {"status":"Completed","keep_steps":true} => ={"matched":0,"retried":0,"done":1}`)
 				r.tell(`run.retry {"id":"$r","keep_steps":true,"data":{"more":true}} => {"status":"Queued"}`)
+				r.tell(`run.cancel_many {"function":"hello"}`)
 				r.tell(`function.update {"id":"hello","code":"pass # mended"}`)
 				r.tell(`run.retry {"id":"$r","keep_steps":true} => {"status":"Queued"}`)
 			})

@@ -334,6 +334,7 @@ func TestCallsOfEarlierReleasesAreKept(t *testing.T) {
 
 		rerun, _ := retry(keepWork, "run_1")
 		rerun.startCalls("each", "ab", "b")
+		rerun.tell(`run.cancel {"id":"$r"}`)
 
 		rerun, _ = retry(func(c *command.Call, _ *projection.State, _ *projection.Job) error {
 			mark := eventlog.Call{Data: jsontext.Value(`{"of":"a"}`)}.Mark()

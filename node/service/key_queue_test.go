@@ -121,6 +121,9 @@ func TestEachBulkRerunKeepsTheOrderOfAQueue(t *testing.T) {
 					}
 					order[n] = rerun.ID
 				}
+
+				c.must("a", "run.retry", "", `{"id":"`+order[round]+`"}`) // it keeps its place
+				order[round] = c.failHeads(1)[0].ID
 			}
 		})
 	}

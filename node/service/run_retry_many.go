@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"hash/fnv"
 	"slices"
@@ -92,12 +93,12 @@ func (m *retryMany) selected(ctx context.Context, until uint64) (found query.Fou
 		return found, err
 	}
 	var first projection.Mark
-	if err := m.runs.scheduler.Look(func(st *projection.State) { first = st.History().First }); err != nil || first.Seq == 0 {
+	if err := m.runs.scheduler.Look(func(st *projection.State) { first = st.History().First }); err != nil {
 		return found, err
 	}
 	found.First = slices.DeleteFunc(found.First, func(of query.Selected) bool {
 		gone := false
-		if err == nil && of.Created <= first.Time {
+		if err == nil && first.Seq != 0 && of.Created <= first.Time {
 			gone, err = m.lacksSteps(ctx, of.ID)
 		}
 		if gone {
@@ -105,7 +106,40 @@ func (m *retryMany) selected(ctx context.Context, until uint64) (found query.Fou
 		}
 		return gone
 	})
-	return found, err
+	if err != nil {
+		return found, err
+	}
+	return found, m.checkLevel(found.First)
+}
+
+// checkLevel refuses the whole request if one run must wait for an upgrade. Leaving that run out would reorder its queue.
+func (m *retryMany) checkLevel(selected []query.Selected) error {
+	pending := m.runs.scheduler.CheckLevel(eventlog.LevelKeptWork)
+	if pending == nil {
+		return nil
+	}
+
+	for _, of := range selected {
+		var mustWait bool
+		err := m.runs.scheduler.Look(func(st *projection.State) {
+			job := st.Job(of.ID)
+			mustWait = job != nil && command.NeedsKeepWork(st, job)
+		})
+		if err != nil || mustWait {
+			return cmp.Or(err, pending)
+		}
+	}
+	return nil
+}
+
+// keepSteps calls CheckLatest in a turn of its own. For a whole chunk of commands, that would take too long.
+func (m *retryMany) keepSteps(ctx context.Context, c *command.Call, of *projection.Job) error {
+	var refusal error
+	err := m.runs.scheduler.Look(func(st *projection.State) { refusal = command.CheckLatest(st, of.RunID()) })
+	if err != nil || refusal != nil {
+		return cmp.Or(err, refusal)
+	}
+	return m.runs.keepSteps(ctx, c, of)
 }
 
 // lacksSteps reports whether a cut has removed what keep_steps needs of a run. It reads the log only if calls of it have failed.
@@ -153,9 +187,9 @@ func (m *retryMany) commands(ctx context.Context, chunk []query.Selected) ([]com
 		by.CauseIndex = indexOf(job.ID)
 		c, err := command.NewRetry(by, api.Call{Once: true}, &job, m.runs.changer.newRunID(job.ID))
 		if err == nil && m.in.KeepSteps {
-			err = m.runs.keepSteps(ctx, &c, &job)
+			err = m.keepSteps(ctx, &c, &job)
 		}
-		if api.Is(err, api.NotFound) || api.Is(err, api.IllegalTransition) { // a cut came after the selection, or a call is being rerun
+		if api.Is(err, api.NotFound) || api.Is(err, api.IllegalTransition) { // a cut came after the selection, or another rerun does the work
 			commands = append(commands, command.Refused{By: by, Err: api.AsError(err)})
 			continue
 		}

@@ -54,18 +54,30 @@ func (h *runs) keepSteps(ctx context.Context, c *command.Call, of *projection.Jo
 	if of.Live.Progress != nil {
 		journal, since, err = h.reader.Journal(ctx, of)
 	}
-	if err == nil && h.scheduler.Writes(eventlog.LevelKeptWork) {
-		return h.keepWork(ctx, c, of, journal)
+	if err != nil {
+		return err
 	}
 
-	if c.KeepSteps(of, journal); err == nil && since != 0 && c.New.Partial != nil && len(c.New.Partial.Marks) == 0 { // completed calls would run again
+	pending := h.scheduler.CheckLevel(eventlog.LevelKeptWork)
+	if pending == nil {
+		return h.afterCalls(ctx, of, func(st *projection.State) error { return c.KeepWork(st, of, journal) })
+	}
+
+	c.KeepSteps(of, journal)
+	if since != 0 && c.New.Partial != nil && len(c.New.Partial.Marks) == 0 { // completed calls would run again
 		return api.BeforeHistory("keep_steps", "the data of the calls of "+of.RunID()+" is", since, api.StepsRunAgain)
 	}
-	return err
+
+	return h.afterCalls(ctx, of, func(st *projection.State) error {
+		if command.NeedsKeepWork(st, of) {
+			return pending
+		}
+		return nil
+	})
 }
 
-// keepWork first waits for the calls of a canceled run to stop, since they may still complete.
-func (h *runs) keepWork(ctx context.Context, c *command.Call, of *projection.Job, journal eventlog.Journal) error {
+// afterCalls waits for the calls of a canceled run to stop, since they may still complete. Then it calls look.
+func (h *runs) afterCalls(ctx context.Context, of *projection.Job, look func(*projection.State) error) error {
 	ctx, cancel := context.WithDeadline(ctx, lastStart(ctx))
 	defer cancel()
 
@@ -75,7 +87,7 @@ func (h *runs) keepWork(ctx context.Context, c *command.Call, of *projection.Job
 		err := h.scheduler.Look(func(st *projection.State) {
 			open = st.StoppingCall(of.RunID())
 			if open == "" {
-				refusal = c.KeepWork(st, of, journal)
+				refusal = look(st)
 			}
 		})
 		if err != nil || open == "" {

@@ -232,6 +232,7 @@ func TestKeepStepsDropsOnlyTheFailureAtTheEnd(t *testing.T) {
 		shortPause() // runs of the same millisecond have no order
 		r.tell(`run.retry_many {"function":"hello","keep_steps":true} => {"retried":1}`)
 		r.tell(`run.get {"id":"` + r.newest() + `"} => {"retry_of":"$r","steps":[{"name":"1"},{"name":"2","result":"x"}]}`)
+		r.tell(`run.cancel {"id":"` + r.newest() + `"}`)
 		r.tell(`run.retry {"id":"$r","keep_steps":true} => {"steps":[{"name":"1","status":"Failed"},{"name":"2","result":"x"}]}`)
 		r.tell(`run.retry {"id":"$r"} => {"steps":null}`)
 	})

@@ -123,18 +123,40 @@ func (m *model) rerunAll() {
 		return
 	}
 
-	// The rerun of the oldest run comes first.
+	byKey := map[string][]api.Run{}
 	m.listRuns(fields{"status": api.Failed})
-	reruns := m.listRuns(fields{"batch": answer.Batch})
+	for _, rerun := range m.listRuns(fields{"batch": answer.Batch}) {
+		if key := m.workOf(rerun).key; key != "" {
+			byKey[key] = append(byKey[key], rerun)
+		}
+	}
+
+	for _, reruns := range byKey {
+		for _, rerun := range m.inQueueOrder(reruns) {
+			m.acceptRerun(rerun)
+		}
+	}
+}
+
+// inQueueOrder sorts the reruns of a key by their first originals. If one of those is pruned, the result contains every order.
+func (m *model) inQueueOrder(reruns []api.Run) []api.Run {
+	originals := map[string]api.Run{}
+	for _, rerun := range reruns {
+		for id := rerun.RetryOf; id != ""; id = originals[rerun.ID].RetryOf {
+			original, err := try[api.Run](m.node, "run.get", fields{"id": id})
+			if err != nil {
+				return slices.Repeat(reruns, len(reruns))
+			}
+			originals[rerun.ID] = original
+		}
+	}
+
 	slices.SortFunc(reruns, func(a, b api.Run) int {
-		a = m.runs[a.RetryOf]
-		b = m.runs[b.RetryOf]
+		a = originals[a.ID]
+		b = originals[b.ID]
 		return cmp.Or(cmp.Compare(a.CreatedDate, b.CreatedDate), cmp.Compare(a.Seq, b.Seq))
 	})
-
-	for _, rerun := range reruns {
-		m.acceptRerun(rerun)
-	}
+	return reruns
 }
 
 func (m *model) acceptRerun(rerun api.Run) {

@@ -1,0 +1,130 @@
+package command
+
+import (
+	"bytes"
+	"slices"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// CheckLatest refuses to keep the steps of a run if another rerun is open, or has finished work since. That work would be done twice.
+func CheckLatest(state *projection.State, run string) error {
+	of := state.Run(run)
+	if of == nil {
+		return nil
+	}
+
+	var ahead *projection.Job
+	for _, job := range relatedReruns(state, of) {
+		switch {
+		case !job.Status.Final():
+			return api.Errorf(api.IllegalTransition, "keep_steps",
+				"the rerun %s does the same work and is %s: wait until it has ended, and retry that run if it fails", job.ID, job.Status)
+		case job.Seq > of.Seq && (ahead == nil || job.Seq > ahead.Seq) && hasFinishedWork(state, job):
+			ahead = job
+		}
+	}
+
+	if ahead == nil {
+		return nil
+	}
+	return api.Errorf(api.IllegalTransition, "keep_steps",
+		"the rerun %s has finished more of the work and is %s: retry that run instead, or leave keep_steps out to do all steps again", ahead.ID, ahead.Status)
+}
+
+// relatedReruns lists the reruns of a run at any depth, and those of its originals that have the same data.
+func relatedReruns(state *projection.State, of *projection.Job) (related []*projection.Job) {
+	first := of.RunID()
+	for job := of; job != nil && job.RetryOf != ""; job = state.Run(first) {
+		first = job.RetryOf
+	}
+
+	reruns := state.Reruns()
+	descends := map[string]bool{of.RunID(): true}
+	for queue := reruns(first); len(queue) > 0; queue = queue[1:] {
+		job := queue[0]
+		queue = append(queue, reruns(job.ID)...)
+
+		if descends[job.RetryOf] {
+			descends[job.ID] = true
+		}
+		if descends[job.ID] || bytes.Equal(job.Live.Data, of.Live.Data) {
+			related = append(related, job)
+		}
+	}
+	return related
+}
+
+// hasFinishedWork reports whether a run or its calls have finished more than they have kept. An open run may still do so.
+func hasFinishedWork(state *projection.State, job *projection.Job) bool {
+	if job.Status == projection.Completed || !job.Status.Final() {
+		return true
+	}
+
+	isOwnStep := func(step projection.Step) bool { return step.Attempt != 0 && step.Error == nil }
+	isOwnItem := func(a eventlog.ScheduleAnswer) bool { return state.Scheduled(a.Item).Run == job.RunID() }
+	steps := state.Steps(job)
+	if slices.ContainsFunc(steps, isOwnStep) || slices.ContainsFunc(job.Live.Answers, isOwnItem) {
+		return true
+	}
+
+	isCall := func(step projection.Step) bool {
+		return step.Kind == eventlog.StepCall || step.Kind == eventlog.StepCallEach
+	}
+	if job.Progress().Calls == nil && !slices.ContainsFunc(steps, isCall) { // it saves a search
+		return false
+	}
+	return slices.ContainsFunc(state.CalledBy(job.RunID()), func(call *projection.Job) bool { return hasFinishedWork(state, call) })
+}
+
+// NeedsKeepWork reports whether a rerun with KeepSteps alone would repeat finished work of a run.
+func NeedsKeepWork(state *projection.State, of *projection.Job) bool {
+	journal := state.Journal(of)
+	kept := KeptSteps(journal)
+
+	var all eventlog.RunCreated
+	err := keepWork(state, &all, of, journal)
+	if err != nil || schedulesAgain(of, kept.Steps) {
+		return true
+	}
+
+	reruns := state.Reruns()
+	for _, calls := range all.KeptCalls {
+		results := 0
+		if kept.Partial != nil && kept.Partial.Name == calls.Step {
+			results = len(resultsOf(kept.Partial)) - len(kept.Partial.Failures)
+		}
+
+		finished := countResults(calls.List)
+		for _, call := range calls.List {
+			if call.Run != "" && callHasWork(state, reruns, call.Run, calls.Target) {
+				finished++
+			}
+		}
+
+		if finished > results {
+			return true
+		}
+	}
+	return false
+}
+
+// callHasWork is hasFinishedWork for a called run and its reruns. A pruned run may have finished steps.
+func callHasWork(state *projection.State, reruns func(string) []*projection.Job, run, target string) bool {
+	job := state.Run(run)
+	if job == nil && state.UsesSteps(target) || job != nil && hasFinishedWork(state, job) {
+		return true
+	}
+	return slices.ContainsFunc(reruns(run), func(rerun *projection.Job) bool { return callHasWork(state, reruns, rerun.ID, target) })
+}
+
+// schedulesAgain reports whether a run has scheduled an item outside of the steps that its rerun keeps.
+func schedulesAgain(of *projection.Job, kept []eventlog.RunStep) bool {
+	replayed := map[string]bool{}
+	for _, step := range kept {
+		replayed[eventlog.AnswerHash(step.Name)] = true
+	}
+	return slices.ContainsFunc(of.Live.Answers, func(a eventlog.ScheduleAnswer) bool { return a.Item != "" && !replayed[a.Step] })
+}

@@ -1,0 +1,182 @@
+package service
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+func (r *byHand) finishesAStep() {
+	r.claim()
+	_ = r.store(1)
+	r.raise(eventlog.Error{Type: "KeyError"})
+}
+
+func (r *byHand) schedulesAnItem() {
+	r.claim()
+	r.scheduled("mine", "", 1)
+	r.raise(eventlog.Error{Type: "KeyError"})
+}
+
+func (r *byHand) completesACall() {
+	r.startCalls("each", "ab", "ab")['a'].returns("1")
+	r.tell(`run.cancel {"id":"$r"}`)
+	shortPause()
+}
+
+// failsInACall returns the called run, which end has ended.
+func (r *byHand) failsInACall(end func(*byHand)) *byHand {
+	call := r.startCalls("one", "a", "a")['a']
+	end(call)
+	r.raises()
+	return call
+}
+
+func TestKeepStepsNamesTheRerunThatIsAhead(t *testing.T) {
+	for name, advance := range map[string]func(*byHand){
+		"it is open":       func(*byHand) {},
+		"it has completed": func(r *byHand) { r.returns("1") },
+		"a step":           (*byHand).finishesAStep,
+		"a call":           (*byHand).completesACall,
+		"an item":          (*byHand).schedulesAnItem,
+		"a step of a call": func(r *byHand) { r.failsInACall((*byHand).finishesAStep) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			withRunByHand(t, func(r *byHand) {
+				r.raises()
+				sibling := r.rerunWithSteps()
+				sibling.failsInACall((*byHand).raises)
+
+				request := `{"id":"` + r.id + `","keep_steps":true}`
+				ahead := r.must("a", "run.retry", "same", request)
+				advance(&byHand{testCluster: r.testCluster, id: ahead})
+
+				if _, err := r.ask("a", "run.retry", "", request); err == nil || !api.Is(err, api.IllegalTransition) || !strings.Contains(err.Error(), ahead) {
+					t.Errorf("got %v, want a refusal that names %s", err, ahead)
+				}
+				if got := r.must("a", "run.retry", "same", request); got != ahead {
+					t.Errorf("the duplicate gets %s, want %s", got, ahead)
+				}
+
+				sibling.tell(`run.retry {"id":"$r","keep_steps":true} => illegal_transition keep_steps`)
+				sibling.tell(`run.retry_many {"ids":["$r"],"keep_steps":true} => {"retried":0}`)
+				r.tell(`run.retry {"id":"$r"} => {"status":"Queued"}`)
+			})
+		})
+	}
+}
+
+func TestKeepStepsWaitsForAnUpgradeRatherThanRepeatWork(t *testing.T) {
+	for name, work := range map[string]func(*byHand){
+		"a call of a canceled run": (*byHand).completesACall,
+		"an item":                  (*byHand).schedulesAnItem,
+		"a step of a call":         func(r *byHand) { r.failsInACall((*byHand).finishesAStep) },
+		"a call of a call":         func(r *byHand) { r.failsInACall((*byHand).completesACall) },
+		"the rerun of a call":      func(r *byHand) { r.failsInACall((*byHand).raises).rerunWithSteps().returns("1") },
+	} {
+		t.Run(name, func(t *testing.T) {
+			withRunByHand(t, func(r *byHand) {
+				r.hasOldMember.Store(true)
+				work(r)
+				r.tell(`run.retry {"id":"$r","keep_steps":true} => upgrade_pending`)
+
+				status := "Failed"
+				if strings.Contains(name, "canceled") {
+					status = "Canceled"
+				}
+				r.tell(`run.retry_many {"status":"` + status + `","keep_steps":true} => upgrade_pending`)
+
+				r.hasOldMember.Store(false)
+				r.rerunWithSteps()
+			})
+		})
+	}
+}
+
+func TestKeepStepsWorksBesideAnOldMember(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.hasOldMember.Store(true)
+		r.finishesAStep()
+
+		r = r.rerunWithSteps()
+		r.startCalls("each", "ab", "ab")
+
+		r = r.takeAlong()
+		calls := r.startCalls("each", "ab", "ab")
+		calls['a'].returns("1")
+		calls['b'].raises()
+		r.raises()
+
+		r = r.rerunWithSteps().takeAlong()
+		r.startCalls("each", "ab", "b")
+		r.takeAlong().startCalls("each", "ab", "b")
+	})
+}
+
+func TestTheRerunOfAnEarlierCallersCallCounts(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		first := r.failsInACall((*byHand).raises)
+		for range 2 {
+			r = r.rerunWithSteps()
+			r.failsInACall((*byHand).raises)
+		}
+
+		alone := first.rerunWithSteps()
+		r.tell(`run.retry {"id":"$r","keep_steps":true} => illegal_transition keep_steps`)
+		alone.returns("1")
+
+		r = r.rerunWithSteps()
+		r.startCalls("one", "a", "")
+		r.wantSteps(`[{"result":1}]`)
+	})
+}
+
+func TestAKeptCallCountsOnceInAnyStep(t *testing.T) {
+	for _, first := range []string{"each", "renamed"} {
+		withRunByHand(t, func(r *byHand) {
+			calls := r.startCalls("each", "abc", "abc")
+			calls['a'].returns("1")
+			calls['b'].raises()
+			calls['c'].returns("3")
+			r.raises()
+
+			r = r.rerunWithSteps()
+			r.startCalls(first, "a", "")
+			r.startCalls("second", "b", "b")
+
+			r = r.takeAlong()
+			r.startCalls("second", "b", "b")['b'].returns("2")
+			r.startCalls("third", "c", "")
+			r.startCalls("again", "a", "a")['a'].returns("4")
+			r.wantSteps(`[{"result":1},{"result":2},{"result":3},{"result":4}]`)
+		})
+	}
+}
+
+func TestAKeptCallDoesNotCountForAnotherFunction(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.completesACall()
+		r.tell(`function.update {"id":"hello","name":"former"}`)
+		r.tell(`function.create {"name":"hello","code":"pass"}`)
+
+		r.rerunWithSteps().startCalls("other", "ab", "ab")
+	})
+}
+
+func TestABulkRerunCountsRunsWhoseStepsAreGone(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.hasOldMember.Store(true) // so the rerun needs the data of the calls from the log
+
+		calls := r.startCalls("each", "ab", "ab")
+		r.mark()
+		calls['a'].returns("1")
+		calls['b'].raises()
+		r.raises()
+		r.cut()
+
+		r.tell(`run.retry {"id":"$r","keep_steps":true} => not_found keep_steps`)
+		r.tell(`run.retry_many {"ids":["$r"],"keep_steps":true} => {"matched":0,"steps_gone":1}`)
+	})
+}
