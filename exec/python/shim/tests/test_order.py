@@ -3,12 +3,12 @@
 import asyncio
 import os
 import queue
-import random
 import threading
 import time
 import unittest
 from concurrent import futures
 from concurrent.futures import FIRST_COMPLETED, ThreadPoolExecutor
+from random import Random
 from unittest.mock import patch
 
 from valstorm import aio, sleep, step
@@ -16,6 +16,8 @@ from valstorm.testing import PlayFailed, play
 
 ROUNDS = int(os.environ.get("ORDER_ROUNDS", "1"))
 NAMES = "abcdefgh"
+
+random = Random(0)
 
 
 def quote(name):
@@ -46,9 +48,22 @@ def results(done):
 
 class Replays(unittest.TestCase):
     def setUp(self):
-        patience = patch("valstorm._replay.order.PATIENCE", 3600)  # so a deadlock that is not detected hangs
-        patience.start()
-        self.addCleanup(patience.stop)
+        # A busy machine must not reach these limits. A deadlock that is not detected fails the test after a minute.
+        self.patch("valstorm._replay.order.REACTION_CPU", 60)
+        self.patch("valstorm._replay.order.Patience.is_over", self.is_stalled)
+        self.stalled = False
+
+    def tearDown(self):
+        self.assertFalse(self.stalled, "a replay has waited for a step that could not come")
+
+    def is_stalled(self, since):
+        self.stalled = self.stalled or time.monotonic() - since > 60
+        return self.stalled
+
+    def patch(self, name, value):
+        patcher = patch(name, value)
+        patcher.start()
+        self.addCleanup(patcher.stop)
 
     def same(self, decide):
         """Returns what the code has decided, which must be the same in all attempts."""
@@ -61,7 +76,8 @@ class Replays(unittest.TestCase):
             decided.append(await decide())
             await aio.sleep(1)
 
-        for _ in range(ROUNDS):
+        for seed in range(ROUNDS):
+            random.seed("%s %d" % (self.id(), seed))
             decided = []
             size = random.choice((3, 8))
             play(async_execute if asyncio.iscoroutinefunction(decide) else execute).result
@@ -144,6 +160,31 @@ class Threads(Replays):
                     return ask(name)
 
             self.same(lambda pool: results(futures.as_completed(submit(pool, job))))
+
+    def test_locks_with_timeouts_in_another_order(self):
+        lock = threading.Lock()
+        connections = queue.Queue()
+        connections.put(1)
+
+        for take, give in (
+            (lambda: lock.acquire(timeout=3600), lock.release),
+            (lambda: connections.get(timeout=3600), lambda: connections.put(1)),
+        ):
+            def job(name, taken):
+                take()
+                taken.set()
+                ask(name)
+                give()
+
+            def decide(pool):
+                names.reverse()
+                taken = threading.Event()
+                for name in names:
+                    pool.submit(job, name, taken)
+                    taken.wait()
+
+            names = ["a", "b"]
+            self.same(decide)
 
     def test_a_smaller_pool_in_another_order(self):
         def decide(_):
@@ -248,8 +289,10 @@ class Tasks(Replays):
     def test_a_step_after_the_timeout_stays_late(self):
         async def decide():
             over = asyncio.Event()
+            slow = asyncio.ensure_future(aio.step("slow", over.wait))
+            await asyncio.sleep(0)  # the step begins before the timeout does
             try:
-                return await next(asyncio.as_completed([aio.step("slow", over.wait)], timeout=0.01))
+                return await next(asyncio.as_completed([slow], timeout=0.01))
             except asyncio.TimeoutError:
                 over.set()
                 return "late"

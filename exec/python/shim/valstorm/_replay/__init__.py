@@ -11,5 +11,5 @@ activity    whether other threads still work
 pause       waiting, for threads and tasks alike
 completion  as_completed and wait, in the order of the journal
 watch       which futures these report
-jobs        the steps behind each future
+jobs        the steps behind each future, and whether a timeout has passed them
 """

@@ -3,18 +3,19 @@
 from __future__ import annotations
 
 import asyncio
+import dis
 import os
 import sys
 import threading
 import time
 from concurrent.futures import thread as pools
-from opcode import opname
+from functools import lru_cache
 
 from valstorm._replay.pause import Pause
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from types import FrameType
+    from types import CodeType, FrameType
     from typing import Any, Iterable
 
 STILL_WITHOUT_PROC = 0.02  # seconds for which threads must stand still if the system does not tell their states
@@ -26,16 +27,20 @@ class Stillness:
 
     def __init__(self) -> None:
         self._places: object = None
-        self._since = 0.0
+        self._since: float | None = None  # from then on, no look has found a runnable thread
 
     def look(self, threads: Iterable[threading.Thread]) -> bool:
         """Whether the threads have not moved since the last look, and not for lack of a processor or of the GIL."""
-        runnable = _any_runnable()
-        frames = sys._current_frames()
-        places = {(id(f), f.f_lasti) for thread in threads if (f := frames.get(thread.ident or 0))}
+        threads = list(threads)
+        runnable = _places(threads) != self._places or _any_runnable()  # which is slow
+        places = _places(threads)
 
         if runnable or places != self._places:
-            self._places = None if runnable else places
+            self._places = places
+            self._since = None
+            return False
+
+        if self._since is None:
             self._since = time.monotonic()
             return False
 
@@ -76,10 +81,16 @@ def deadlocked(still: Stillness, main: threading.Thread, timeouts: bool) -> bool
         return False
 
     others = [t for t in threading.enumerate() if t is not threading.current_thread() and _runs_code(t)]
-    if not all(_is_stuck(thread, timeouts or thread is not main) for thread in others):
+    if not all(_is_stuck(thread, thread is main, timeouts) for thread in others):
         return False
 
     return not others or still.look(others)
+
+
+def _places(threads: Iterable[threading.Thread]) -> set[tuple[int, int]]:
+    frames = sys._current_frames()
+    frames.pop(threading.get_ident(), None)  # a cycle, which would keep all frames
+    return {(id(f), f.f_lasti) for thread in threads if (f := frames.get(thread.ident or 0))}
 
 
 def _top(thread: threading.Thread) -> FrameType | None:
@@ -103,15 +114,22 @@ def _runs_code(thread: threading.Thread) -> bool:
     return False
 
 
-def _is_stuck(thread: threading.Thread, timeouts: bool) -> bool:
+def _is_stuck(thread: threading.Thread, is_main: bool, timeouts: bool) -> bool:
     frame = _top(thread)
     if frame is None:  # it is starting
         return False
 
     loop = _selecting(frame)
     if loop:
-        return _loop_is_stuck(loop, timeouts)
-    return _waits(frame, timed=not timeouts) or _enters_with(frame)
+        return _loop_is_stuck(loop, timeouts or not is_main)
+
+    expires = timeouts if is_main else _expects_timeout(frame)
+    return _waits(frame, timed=not expires) or _takes_lock(frame.f_code, frame.f_lasti)
+
+
+def _expects_timeout(frame: FrameType) -> bool:
+    """A wait for an event or a future may serve as a timer. That for a semaphore or a connection must not expire."""
+    return frame.f_back is not None and frame.f_back.f_code.co_name in ("wait", "result", "exception")
 
 
 def _acquires(frame: FrameType) -> bool:
@@ -119,14 +137,20 @@ def _acquires(frame: FrameType) -> bool:
         return True
 
     module = frame.f_globals.get("__name__", "")
-    return _enters_with(frame) and not module.startswith(("valstorm", "belfry_shim"))
+    return _takes_lock(frame.f_code, frame.f_lasti) and not module.startswith(("valstorm", "belfry_shim"))
 
 
-def _enters_with(frame: FrameType) -> bool:
-    """A lock has no frame of its own, so "with lock:" blocks at this instruction."""
-    code = frame.f_code.co_code
-    at = frame.f_lasti
-    return opname[code[at]] in ("SETUP_WITH", "BEFORE_WITH") or opname[code[at - 2]] == "LOAD_SPECIAL"
+@lru_cache(maxsize=1024)
+def _takes_lock(code: CodeType, at: int) -> bool:
+    """A lock has no frame of its own, so "with lock:" and lock.acquire() block at an instruction of the caller."""
+    previous, current = (dis.opname[code.co_code[offset]] for offset in (at - 2, at))
+    if current in ("SETUP_WITH", "BEFORE_WITH") or previous == "LOAD_SPECIAL":
+        return True
+    if "acquire" not in code.co_names or code.co_filename == threading.Condition.wait.__code__.co_filename:
+        return False
+
+    line = max((start for start, _ in dis.findlinestarts(code) if start <= at), default=0)
+    return any(line <= op.offset < at and op.argval == "acquire" for op in dis.get_instructions(code))
 
 
 def _waits(frame: FrameType, timed: bool) -> bool:

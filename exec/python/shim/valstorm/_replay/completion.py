@@ -12,7 +12,7 @@ from contextlib import closing
 from functools import cache
 
 from valstorm import _steps
-from valstorm._replay.jobs import follow_jobs
+from valstorm._replay.jobs import follow_jobs, follow_timeouts
 from valstorm._replay.pause import Pause
 from valstorm._replay.watch import Watch
 
@@ -37,6 +37,7 @@ def install_for(sources: Iterable[str]) -> None:
 @cache
 def install() -> None:
     follow_jobs()
+    follow_timeouts()
     replace_in(vars(futures))
     replace_in(vars(asyncio))
 

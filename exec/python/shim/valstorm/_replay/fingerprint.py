@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from contextlib import suppress
 from functools import partial
 from itertools import islice
@@ -12,26 +13,33 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any, Iterator
 
-# These bound the time for one step to about a millisecond.
+UNSURE = 1  # set in a stored fingerprint if the order was unsure when its step began
+
+# These bound the time for one step to a few milliseconds.
 VALUES_MAX = 1000
-TEXT_MAX = 200  # characters
-DEPTH_MAX = 8
+TEXT_MAX = 10_000  # characters
 
 
 def fingerprint(given: Any) -> int:
-    """Never 0. The order of a list counts, and that of a dict does not."""
+    """An even number of 32 bits, never 0. The order of a list counts, and that of a dict does not."""
+    temporary = ("/tmp/", os.path.join(os.environ.get("TMPDIR") or "/tmp", ""))
     total = 0
-    with suppress(RuntimeError):  # another thread changes a dict
-        for text in islice(_describe(given, "", DEPTH_MAX), VALUES_MAX):
-            total += crc32(text.encode(errors="replace"))
-    return total % 0xFFFFFFFF + 1
+
+    values = [(0, given)]  # with the checksums of their paths; breadth first, so a long list hides no other argument
+    for path, value in values:
+        total += _checksum("=", value, path, temporary)
+        with suppress(RuntimeError):  # another thread changes a dict
+            parts = islice(_parts(value), VALUES_MAX - len(values))
+            values.extend((_checksum("/", key, path, temporary), part) for key, part in parts)
+
+    return (total % 0x7FFFFFFF + 1) * 2
 
 
-def _describe(value: Any, path: str, depth: int) -> Iterator[str]:
-    yield path + "=" + _text(value)
-    if depth:
-        for key, part in _parts(value):
-            yield from _describe(part, path + "/" + _text(key), depth - 1)
+def _checksum(separator: str, value: Any, path: int, ignored: tuple[str, ...]) -> int:
+    text = _text(value)
+    if text.startswith(ignored):
+        text = ""
+    return crc32((separator + text).encode(errors="replace"), path)
 
 
 def _text(value: Any) -> str:
@@ -46,8 +54,10 @@ def _text(value: Any) -> str:
 def _parts(value: Any) -> Iterator[tuple[Any, Any]]:
     if _is(value, (list, tuple)):
         yield from enumerate(value)
-    elif _is(value, dict):
-        yield from dict.items(value)
+    elif _is(value, dict) and dict.__len__(value) <= VALUES_MAX:
+        yield from sorted(dict.items(value), key=lambda item: _text(item[0]))
+    elif _is(value, (set, frozenset)) and len(value) <= VALUES_MAX:
+        yield from enumerate(sorted(map(_text, value)))
     elif _is(value, partial):
         yield from enumerate((value.args, value.keywords, value.func))
     elif hasattr(type(value), "__dataclass_fields__"):

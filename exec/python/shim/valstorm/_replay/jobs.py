@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import threading
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor, TimeoutError
 from functools import wraps
 from weakref import WeakKeyDictionary
 
@@ -24,11 +24,29 @@ class Job:
     def __init__(self, parent: Job | None = None) -> None:
         self.parent = parent
         self.last = 0  # the number of its last step that is stored
-        self.order: Order | None = None  # of that step
+        self.order: Order | None = None  # of its steps
+        self.raced = False  # see race
         self.steps: set[object] = set()  # in progress; they will follow all that are stored
         self.reported = False  # a wait has returned it as done
         self.overtaken = 0  # the `last` of a job that was reported before it, although steps were missing
         self.listeners: set[Callable[[Any], None]] | None = None  # None until its future calls `tell`
+
+    def join(self, order: Order) -> None:
+        """Notes that the job has come to a step."""
+        self.order = order
+        if self.raced:
+            self.race()
+
+    def race(self) -> None:
+        """Notes that something outside of the journal, such as a timeout, came before the end of the job."""
+        self.raced = True
+        if self.order:
+            self.order.unsure.add(self.last or self.order.latest)
+
+    def end(self, result: object) -> None:
+        """A job without a result may have appended to a list, and a later step may have passed it before that."""
+        if result is None and self.order and self.order.latest != self.last:
+            self.race()
 
     def tell(self, future: Any) -> None:
         for listener in list(self.listeners or ()):
@@ -65,10 +83,50 @@ def follow_jobs() -> None:
     def create_job(*args: Any, **kwargs: Any) -> Any:
         task = create_task(*args, **kwargs)
         job_of(task).parent = _current()
+        task.add_done_callback(_end_task)
         return task
 
     setattr(ThreadPoolExecutor, "submit", submit_job)
     setattr(asyncio.BaseEventLoop, "create_task", create_job)
+
+
+def follow_timeouts() -> None:
+    """Tells a job when the code stops waiting for it. In a replay, its steps would end in time."""
+    result = Future.result
+
+    @wraps(result)
+    def result_of_job(future: Future[Any], timeout: float | None = None) -> Any:
+        try:
+            return result(future, timeout)
+        except TimeoutError:
+            job_of(future).race()
+            raise
+        finally:
+            del future  # its exception refers to this frame
+
+    setattr(Future, "result", result_of_job)
+    for module, name in ((asyncio, "shield"), (asyncio, "wrap_future"), (asyncio.futures, "wrap_future")):
+        setattr(module, name, _racing(getattr(module, name)))
+
+
+def _racing(wrap: Callable[..., Any]) -> Callable[..., Any]:
+    """The timeouts of asyncio cancel the future that `wrap` returns, while the job behind it continues."""
+    @wraps(wrap)
+    def wrap_job(future: Any, **options: Any) -> Any:
+        if not isinstance(future, Future):
+            future = asyncio.ensure_future(future, **options)
+
+        job = job_of(future)
+        outer = wrap(future, **options)
+        outer.add_done_callback(lambda done: job.race() if done.cancelled() else None)
+        return outer
+
+    return wrap_job
+
+
+def _end_task(task: Any) -> None:
+    if not task.cancelled():
+        job_of(task).end(getattr(task, "_result", None))  # result() would silence the warning of a lost exception
 
 
 def _current() -> Job | None:
@@ -79,7 +137,9 @@ def _current() -> Job | None:
 def _call(job: Job, function: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Any:
     _thread.job = job
     try:
-        return function(*args, **kwargs)
+        result = function(*args, **kwargs)
+        job.end(result)
+        return result
     finally:
         _thread.job = None
         if job.order:

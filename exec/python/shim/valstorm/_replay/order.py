@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import threading
 import time
+from itertools import islice
 
 from valstorm._replay import activity
 from valstorm._replay.pause import POLL, Pause
@@ -50,7 +51,8 @@ class Order:
         self.in_step: set[threading.Thread] = set()  # these run the function of a step, so they act on no result
         self.waiting: dict[int, Pause] = {}  # for their turns
         self.skipped: set[int] = set()  # the code did not come to them in their turns, and has not since
-        self.broken = False  # the code has come to one of these after all
+        self.latest = 0  # the step that had the last turn
+        self.unsure: set[int] = set()  # from these steps on, the code may see another order in each attempt
 
         self._lock = threading.Lock()
         self._left: dict[int, bool] = {}  # the steps that have yet to return, in order; True for those of `main`
@@ -68,9 +70,6 @@ class Order:
             self.numbers[name] = len(self.numbers) + 1
             self._left[self.numbers[name]] = main
             self.parallel = self.parallel or not main
-
-    def has_skipped(self) -> bool:
-        return self.broken or bool(self.skipped)
 
     def awaits_thread(self) -> bool:
         """Whether steps wait for their turns, and the next turn is not that of the main thread."""
@@ -94,13 +93,18 @@ class Order:
         with self._lock:
             self._last = threading.current_thread()
             self._moved = time.monotonic()
-            self.broken = self.broken or number in self.skipped
+            self.latest = number
+            if number in self.skipped:
+                self.unsure.add(number)
             self.skipped.discard(number)
-            self.waiting.pop(number, None)
             self._left.pop(number, None)
-            firsts = {pause.loop: pause for _, pause in sorted(self.waiting.items(), reverse=True)}
+            own = self.waiting.pop(number, None)
 
-        for pause in firsts.values():
+            turns = sorted(self.waiting)
+            of_loop = (n for n in turns if own and self.waiting[n].loop is own.loop)
+            firsts = {self.waiting[n] for n in (*turns[:1], *islice(of_loop, 1))}
+
+        for pause in firsts:
             pause.wake()
 
     def yield_locks(self) -> None:
@@ -127,11 +131,12 @@ class Order:
         while True:
             with self._lock:
                 first, of_main = next(iter(self._left.items()), (number, False))
+                if first >= number:
+                    return
+
                 ahead = [other for n, other in self.waiting.items() if n < number]
                 moved = self._moved
 
-            if first >= number:
-                return
             if any(other.loop is pause.loop for other in ahead):
                 yield None
                 continue
@@ -161,7 +166,7 @@ class Order:
         until = time.process_time() + REACTION_CPU
         while time.process_time() < until:
             if self._yielding:
-                yield POLL
+                yield POLL / 4
                 continue
 
             threads = {self._last, self.main} - {pause.thread} - self.in_step

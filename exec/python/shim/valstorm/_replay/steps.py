@@ -8,7 +8,7 @@ import threading
 from contextvars import ContextVar
 
 from valstorm._json import Value, decode, encode
-from valstorm._replay.fingerprint import fingerprint
+from valstorm._replay.fingerprint import UNSURE, fingerprint
 from valstorm._replay.inputs import inputs
 from valstorm._replay.jobs import current_jobs
 from valstorm._replay.loops import Loops
@@ -78,7 +78,8 @@ class Attempt:
         self.patience = Patience()  # of wait and as_completed
         self.main_steps = 0  # that the code has come to
         self.timed_waits = 0  # for futures, since the last of these
-        self.changed: Message | None = None  # a stored step that is given other values than when it ran
+        self.changed: dict[int, str] = {}  # stored steps that are given other values than when they ran, by number
+        self.added: dict[int, str] = {}  # new steps of threads amid the stored steps, by fingerprint
 
     def next_stored(self) -> Message | None:
         """The step of the main thread that comes next."""
@@ -108,6 +109,7 @@ class Work:
             self.attempt.order.in_step.add(threading.current_thread())
         for job in self.jobs:
             job.steps.add(self)
+            job.join(self.attempt.order)
 
     def __exit__(self, _: object, error: BaseException | None, __: object) -> bool:
         within.set(self.outer)
@@ -267,25 +269,35 @@ class Steps:
         number = attempt.order.numbers[name]
         for job in current_jobs():
             job.last = max(job.last, number)
-            job.order = attempt.order
+            job.join(attempt.order)
             if number < job.overtaken:
                 now = "comes to it after it has taken the result of a later step"
                 self._fail(attempt, "ReplayDiffers", _differs({"kind": "step", "name": name}, now))
             job.overtaken = 0
 
     def _compare(self, attempt: Attempt, fields: Message, stored: Message | None, given: Any) -> None:
-        """Adds the fingerprint to the fields of a step. Another order alone is harmless, and so is another value alone,
-        such as the path of a temporary file. Both together mean that the run would mix the results of two orders."""
-        if not attempt.order.parallel:
+        """Adds the fingerprint to the fields of a step. An unsure order alone is harmless, and so is another value
+        alone, such as a new token. Both together mean that the run may mix the results of two orders."""
+        order = attempt.order
+        name = fields["name"]
+        if not order.parallel or attempt.outer() or name.startswith(TIMEOUT_STEP):
             return
 
-        fields["fingerprint"] = fingerprint(given)
-        if stored and attempt.order.has_skipped() and stored.get("fingerprint") not in (None, fields["fingerprint"]):
-            attempt.changed = attempt.changed or stored
+        now = fingerprint(given)
+        fields["fingerprint"] = now | UNSURE if order.unsure else now
+        before = (stored or {}).get("fingerprint", now)
 
-        mixed = _mixed(attempt)
-        if mixed:
-            self._end(attempt, mixed)
+        with self.lock:
+            if before & UNSURE:
+                order.unsure.add(order.numbers[name])
+            if before & ~UNSURE != now:
+                attempt.changed[order.numbers[name]] = name
+            if not stored and attempt.next_stored():
+                attempt.added[now] = name
+
+        differs = _mixed(attempt, replayed=not stored and not fields.get("thread"))
+        if differs:
+            self._end(attempt, differs)
 
     def end(self, returned: bool) -> Message | None:
         """Forgets the attempt. Returns how it ends, if that is not by the code's own result or exception."""
@@ -299,7 +311,7 @@ class Steps:
         left = attempt.next_stored()
         if attempt.ending is None and returned and left:
             return _final("ReplayDiffers", _differs(left, "returns"))
-        return attempt.ending or _mixed(attempt)
+        return attempt.ending or _mixed(attempt, replayed=returned)
 
     def _in_main_thread(self) -> bool:
         return threading.current_thread() is self.thread
@@ -468,13 +480,24 @@ def _final(kind: str, message: str) -> Message:
     return {"error": {"type": kind, "message": message}, "final": True}
 
 
-def _mixed(attempt: Attempt) -> Message | None:
-    """The end of an attempt in which another order of steps has changed what a finished step is given."""
-    if not (attempt.changed and attempt.order.broken):
-        return None
+def _mixed(attempt: Attempt, replayed: bool) -> Message | None:
+    """The end of an attempt in which the timing of threads has changed the values or the name of a finished step.
+    Only code that has `replayed` all steps of the main thread can tell a missing step from a late one."""
+    if attempt.changed and attempt.order.unsure:
+        last = max(attempt.changed.copy())
+        if last >= min(attempt.order.unsure.copy()):
+            fault = 'a replay cannot repeat the timing of these threads or tasks, and step "%s" now gets other values'
+            advice = ": sort the results, or put locks, timeouts and values that change into steps"
+            return _final("ReplayDiffers", fault % attempt.changed[last] + advice)
 
-    fault = 'threads came to their steps in another order, and %(kind)s "%(name)s" now gets other values'
-    return _final("ReplayDiffers", fault % attempt.changed + ": take locks inside of steps, or sort the results")
+    if replayed and attempt.added:
+        for name, missing in attempt.stored.copy().items():
+            again = attempt.added.get(missing.get("fingerprint", 0) & ~UNSURE)
+            if again and attempt.order.numbers[name] in attempt.order.skipped:
+                fault = 'step "%s" has run again as "%s": name a step after its job, not after its thread'
+                return _final("ReplayDiffers", fault % (name, again))
+
+    return None
 
 
 def _differs(stored: Message, now: str) -> str:

@@ -33,6 +33,7 @@ class Watch:
         self._cutoff: int | None = None  # after the timeout, only steps before this number count
         self._plain: deque[Any] = deque()  # done, without steps
         self._with_steps: set[Any] = set()  # done
+        self._races = True  # a future without steps has yet to pass the others, and the caller would notice that
 
         for future, job in self.left.items():
             if job.listeners is None:
@@ -48,6 +49,7 @@ class Watch:
 
     def wait(self, until: str) -> Pauses:
         """Takes the futures that wait() returns as done."""
+        self._races = until == FIRST_COMPLETED
         known = [future for future, job in self.left.items() if job.reported]
         for future in sorted(known, key=lambda future: self.left[future].last):
             self._take(future)
@@ -94,6 +96,12 @@ class Watch:
             yield from self._order.turn(self._cutoff, self.pause)
         else:
             self._cutoff = len(self._order.numbers) + 1
+            self._race()
+
+    def _race(self) -> None:
+        self._races = False
+        for job in self.left.values():
+            job.race()
 
     def _earlier_jobs(self) -> Pauses:
         """Waits for the jobs that may still end with an earlier step than the first future that is done."""
@@ -146,6 +154,8 @@ class Watch:
             future = self._plain.popleft()
             if future in self.left:
                 self._take(future)
+                if self._races:
+                    self._race()
                 return True
         return False
 

@@ -93,6 +93,8 @@ class Leader:
         """Ends a wait, and stores it as a step."""
         self.attempt += 1
         step, until = {"name": wait["name"], "kind": wait["kind"]}, None
+        if "fingerprint" in wait:
+            step["fingerprint"] = wait["fingerprint"]
         if "at" in wait or "after" in wait:
             until = max(self.now, _moment(wait["at"])) if "at" in wait else self.now + _length(wait["after"])
         if "function" in wait:
