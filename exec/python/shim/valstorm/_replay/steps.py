@@ -8,6 +8,7 @@ import threading
 from contextvars import ContextVar
 
 from valstorm._json import Value, decode, encode
+from valstorm._replay.failures import changed_name, changed_values, final_failure, mismatch
 from valstorm._replay.fingerprint import UNSURE, fingerprint
 from valstorm._replay.inputs import inputs
 from valstorm._replay.jobs import current_jobs
@@ -84,6 +85,11 @@ class Attempt:
     def next_stored(self) -> Message | None:
         """The step of the main thread that comes next."""
         return next((step for step in self.stored.values() if not step.get("thread")), None)
+
+    def mixed_results(self, replayed: bool) -> Message | None:
+        """The failure, if any. A missing step may only be late until the main thread has `replayed` its steps."""
+        renamed = changed_name(self.order, self.stored, self.added) if replayed else None
+        return changed_values(self.order, self.changed) or renamed
 
     def outer(self) -> Work | None:
         """The step in progress within which the caller runs."""
@@ -208,7 +214,7 @@ class Steps:
             results = stored.get("result")
             if stored["kind"] == "call_each" and results is not None and len(results) != len(wait["calls"]):
                 now = "gives it %d data in place of %d" % (len(wait["calls"]), len(results))
-                self._fail(attempt, "ReplayDiffers", _differs(stored, now))
+                self._fail(attempt, "ReplayDiffers", mismatch(stored, now))
             self._take_turn(attempt, wait["name"])
             return stored
         except Leave:
@@ -272,7 +278,7 @@ class Steps:
             job.join(attempt.order)
             if number < job.overtaken:
                 now = "comes to it after it has taken the result of a later step"
-                self._fail(attempt, "ReplayDiffers", _differs({"kind": "step", "name": name}, now))
+                self._fail(attempt, "ReplayDiffers", mismatch({"kind": "step", "name": name}, now))
             job.overtaken = 0
 
     def _compare(self, attempt: Attempt, fields: Message, stored: Message | None, given: Any) -> None:
@@ -295,7 +301,7 @@ class Steps:
             if not stored and attempt.next_stored():
                 attempt.added[now] = name
 
-        differs = _mixed(attempt, replayed=not stored and not fields.get("thread"))
+        differs = attempt.mixed_results(replayed=not stored and not fields.get("thread"))
         if differs:
             self._end(attempt, differs)
 
@@ -310,8 +316,8 @@ class Steps:
             return None
         left = attempt.next_stored()
         if attempt.ending is None and returned and left:
-            return _final("ReplayDiffers", _differs(left, "returns"))
-        return attempt.ending or _mixed(attempt, replayed=returned)
+            return final_failure("ReplayDiffers", mismatch(left, "returns"))
+        return attempt.ending or attempt.mixed_results(replayed=returned)
 
     def _in_main_thread(self) -> bool:
         return threading.current_thread() is self.thread
@@ -348,7 +354,7 @@ class Steps:
                 attempt.muted = False
                 self.worker.unmute()
         if differs:
-            self._fail(attempt, "ReplayDiffers", _differs(expected or stored or {}, 'comes to %s "%s"' % (kind, name)))
+            self._fail(attempt, "ReplayDiffers", mismatch(expected or stored or {}, 'comes to %s "%s"' % (kind, name)))
         if attempt.count > STEPS_MAX:
             self._fail(attempt, "TooManySteps", "a run may have %d steps: let it schedule a successor" % STEPS_MAX)
         if stored and main:
@@ -425,7 +431,7 @@ class Steps:
             work.ended.set()
 
     def _fail(self, attempt: Attempt, kind: str, message: str) -> NoReturn:
-        self._end(attempt, _final(kind, message))
+        self._end(attempt, final_failure(kind, message))
 
     def _end(self, attempt: Attempt, ending: Message) -> NoReturn:
         with self.lock:
@@ -474,32 +480,3 @@ def _unique(names: dict[str, int], name: str, main: bool) -> str:
         free = "%s#%d" % (name, number)
     names[free], names[name] = 1, number
     return free
-
-
-def _final(kind: str, message: str) -> Message:
-    return {"error": {"type": kind, "message": message}, "final": True}
-
-
-def _mixed(attempt: Attempt, replayed: bool) -> Message | None:
-    """The end of an attempt in which the timing of threads has changed the values or the name of a finished step.
-    Only code that has `replayed` all steps of the main thread can tell a missing step from a late one."""
-    if attempt.changed and attempt.order.unsure:
-        last = max(attempt.changed.copy())
-        if last >= min(attempt.order.unsure.copy()):
-            fault = 'a replay cannot repeat the timing of these threads or tasks, and step "%s" now gets other values'
-            advice = ": sort the results, or put locks, timeouts and values that change into steps"
-            return _final("ReplayDiffers", fault % attempt.changed[last] + advice)
-
-    if replayed and attempt.added:
-        for name, missing in attempt.stored.copy().items():
-            again = attempt.added.get(missing.get("fingerprint", 0) & ~UNSURE)
-            if again and attempt.order.numbers[name] in attempt.order.skipped:
-                fault = 'step "%s" has run again as "%s": name a step after its job, not after its thread'
-                return _final("ReplayDiffers", fault % (name, again))
-
-    return None
-
-
-def _differs(stored: Message, now: str) -> str:
-    advice = "put clocks, random numbers and what it reads into steps, and change no steps that a rerun keeps"
-    return 'the run had %s "%s" here, and now the code %s: %s' % (stored["kind"], stored["name"], now, advice)
