@@ -32,3 +32,15 @@ func attentionText(view api.FailuresView) string {
 	}
 	return strings.Join(paragraphs, "\n")
 }
+
+// noteAttention says what the response cannot tell, or else that it is empty.
+func (t *terminal) noteAttention(view api.FailuresView) {
+	switch {
+	case view.Attention == nil:
+		t.note("this node runs an older release, so it lists only failures and cannot tell whether work is blocked: upgrade it")
+	case view.AttentionIncomplete:
+		t.note("the list of blocked work is incomplete, as the backlog is too large to read: see belfry run count --status Queued")
+	case len(view.Failures)+len(view.Rules)+len(view.Attention) == 0:
+		t.note("nothing needs attention")
+	}
+}

@@ -25,6 +25,7 @@ func backfillTrigger(n entity[api.Trigger]) verb {
 			textFlag("from", "the first `TIME` or date, or a duration ago such as 30d"),
 			textFlag("to", "the last `TIME`, or a duration ago; a date counts to its end (default: now)"),
 			boolFlag("dry-run", "only count the occurrences"),
+			boolFlag("if-missed", "only if run failures still has this --from and --to as a remedy"),
 			boolFlag("cancel", "end the backfill that is under way"),
 			boolFlag("wait", "show the progress until it has ended; alone, of the backfill that is under way"),
 		},
@@ -34,6 +35,7 @@ func backfillTrigger(n entity[api.Trigger]) verb {
 
 func backfill(ctx context.Context, s *session) (err error) {
 	in := api.TriggerBackfill{From: s.line.time("from"), To: s.line.time("to"), DryRun: s.line.flags.Bool("dry-run"), Cancel: s.line.flags.Bool("cancel")}
+	in.IfMissed = s.line.flags.Bool("if-missed")
 	wait, ranged := s.line.flags.Bool("wait"), in.From != "" || in.To != ""
 	switch {
 	case in.Cancel && (ranged || in.DryRun || wait):

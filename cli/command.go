@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -90,7 +91,7 @@ func (v verb) check(c *cli.Context) error {
 		}
 	}
 	if v.changesMany {
-		return refuseEmptyFilters(c)
+		return cmp.Or(refuseFlagsAsValues(c), refuseEmptyFilters(c))
 	}
 	return nil
 }

@@ -20,6 +20,24 @@ func refuseEmptyFilters(c *cli.Context) error {
 	return nil
 }
 
+// refuseFlagsAsValues catches "--reason $UNSET --dry-run", where the shell leaves --dry-run as the reason.
+func refuseFlagsAsValues(c *cli.Context) error {
+	p := position{app: c.App, flags: c.Command.Flags}
+	for _, flag := range slices.Concat(c.Command.Flags, c.App.Flags) {
+		name := flag.Names()[0]
+		value := c.String(name)
+		if !isFlag(value) {
+			continue
+		}
+
+		if _, _, err := p.flag(value); err == nil {
+			swallowed, _, _ := strings.Cut(value, "=") // the rest may be a token
+			return usagef("--%s needs a value, but got the flag %s: give one, and put variables in quotes", name, swallowed)
+		}
+	}
+	return nil
+}
+
 func emptyFlag(name string) error {
 	return usagef("--%s is empty: give one, or leave the flag out", name)
 }

@@ -45,3 +45,24 @@ func TestEveryBulkCommandRefusesEveryEmptyFilter(t *testing.T) {
 		t.Errorf("the test has tried only %d command lines", tried)
 	}
 }
+
+func TestBulkCommandsRefuseAFlagInPlaceOfAValue(t *testing.T) {
+	b := startBelfry(t)
+	for line, refused := range map[string]bool{
+		"item cancel-many --yes --function f --reason --dry-run":           true,
+		"item cancel-many --yes --function f --reason --help":              true,
+		"item cancel-many --yes --function f --reason -o=json":             true,
+		"run cancel-many --yes --status Queued --reason --function=f":      true,
+		"item cancel-many --yes --status Queued --request-id --function=f": true,
+		"run retry-many --yes --function f --request-id --keep-steps":      true,
+		"trigger backfill report --from 30d --request-id --dry-run":        true,
+		"item cancel-many --yes --function f --reason --obsolete--":        false,
+		"item update-many --yes --function f --by -1h":                     false,
+	} {
+		_, _, errs := run(t, words(line)...)
+		requests := b.takeRequests()
+		if strings.Contains(errs, "needs a value") != refused || (len(requests) == 0) != refused {
+			t.Errorf("%s: got %q and the requests %q", line, errs, requests)
+		}
+	}
+}

@@ -45,9 +45,7 @@ func runFailures() verb {
 				if err := s.term.print(attentionText(view)); err != nil {
 					return err
 				}
-				if len(view.Failures)+len(view.Rules)+len(view.Attention) == 0 {
-					s.term.note("nothing needs attention")
-				}
+				s.term.noteAttention(view)
 				if len(view.Failures) == 0 {
 					return nil
 				}

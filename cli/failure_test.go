@@ -13,3 +13,19 @@ func TestTheHintForAFailureWithStepsKeepsThem(t *testing.T) {
 		t.Errorf("run failures prints\n%s\nwant %s", got, want)
 	}
 }
+
+func TestOnlyACompleteAnswerSaysThatNothingNeedsAttention(t *testing.T) {
+	const allWell = "nothing needs attention"
+	b := startBelfry(t)
+	for answer, want := range map[string]string{
+		`{"failures":[],"attention":[]}`: allWell,
+		`{"failures":[]}`:                "cannot tell",
+		`{"failures":[],"attention":[],"attention_incomplete":true}`: "is incomplete",
+	} {
+		b.onRequest = func(string, []byte) string { return answer }
+		got := transcribe(t, b, words("run failures"))
+		if !strings.Contains(got, want) || want != allWell && strings.Contains(got, allWell) {
+			t.Errorf("for %s, run failures prints\n%s\nwant only %q", answer, got, want)
+		}
+	}
+}

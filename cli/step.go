@@ -61,11 +61,14 @@ func noteKept(_ context.Context, s *session, r api.Run) {
 
 func skipWait(n entity[api.Run]) verb {
 	return n.recordVerb(verb{
-		name: "skip", usage: "end the sleep of a run, or its wait for a signal, as if the time were over", argument: n.argument, example: n.example("skip"),
-		flags: []cli.Flag{textFlag("step", "only if it waits in the step with this `NAME`")},
+		name: "skip", usage: "end the sleep or the snooze of a run, or its wait for a signal or a retry, as if the time were over", argument: n.argument, example: n.example("skip"),
+		flags: []cli.Flag{
+			textFlag("step", "only if it waits in the step with this `NAME`"),
+			boolFlag("retry", "only if it waits for its next attempt, after a failure or a snooze"),
+		},
 	}, func(ctx context.Context, s *session) (any, error) {
 		id, key, err := s.named(ctx, "run")
-		return api.Skip{ID: id, Key: key, Step: s.line.flags.String("step")}, err
+		return api.Skip{ID: id, Key: key, Step: s.line.flags.String("step"), Retry: s.line.flags.Bool("retry")}, err
 	})
 }
 

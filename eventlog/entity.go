@@ -211,6 +211,8 @@ var eventTypes = []struct {
 	{"belfry.history.erasure_requested", empty[HistoryErasureRequested]},
 	{"belfry.item.schedule_answered", empty[ScheduleAnswered]},
 	{"belfry.run.schedule_answered", empty[ScheduleAnswered]},
+	{"belfry.item.retry_advanced", empty[RetryAdvanced]},
+	{"belfry.run.retry_advanced", empty[RetryAdvanced]},
 }
 
 func empty[P any, T interface {

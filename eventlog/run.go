@@ -151,6 +151,13 @@ type RetryScheduled struct {
 	Error   Error `json:"error"`
 }
 
+// RetryAdvanced ends the wait for a retry, or the run's own snooze. The next attempt is due at RetryAt.
+type RetryAdvanced struct {
+	RetryAt Time `json:"retry_at"`
+}
+
+func (*RetryAdvanced) verb() string { return "retry_advanced" }
+
 // Completed ends an item or a run with a result.
 type Completed struct {
 	RunAttempt

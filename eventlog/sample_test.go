@@ -142,6 +142,9 @@ func samples() []eventlog.Event {
 		payloadOf{eventlog.EntityCluster, &eventlog.ClusterResumed{Overdue: eventlog.OverdueSkip, HoldSince: noon}})
 	payloads = append(payloads, keptWorkSamples(head)...)
 	payloads = append(payloads, fingerprintSamples(head)...)
+	payloads = append(payloads,
+		payloadOf{eventlog.EntityItem, &eventlog.RetryAdvanced{RetryAt: noon}},
+		payloadOf{eventlog.EntityRun, &eventlog.RetryAdvanced{RetryAt: noon}})
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -113,7 +113,7 @@ func nextEventFault(job *Job, e *eventlog.Event, payload eventlog.Payload) strin
 		return "R4: it had ended"
 	}
 	switch d := payload.(type) {
-	case *eventlog.Updated:
+	case *eventlog.Updated, *eventlog.RetryAdvanced:
 		return mustBe(job, Queued)
 	case *eventlog.Claimed:
 		return claimFault(job, e, d)

@@ -17,6 +17,8 @@ type Backfill struct {
 	Reason   string        `json:"reason"` // why it has ended early
 	Latest   eventlog.Time `json:"latest"` // the occurrence of Run
 	Rest     eventlog.Time `json:"rest"`   // what Next was at the end
+	// LongestMS is how long its slowest completed run took, with its waits.
+	LongestMS int64 `json:"longest_ms"`
 }
 
 // UnderWay says that the backfill has started and not ended.
@@ -30,12 +32,15 @@ func (b *Backfill) fired(d *eventlog.TriggerFired) {
 	b.Stale = false
 }
 
-func (b *Backfill) ended(status Status) {
+func (b *Backfill) ended(job *Job) {
 	b.Open, b.Ended = false, b.Started
-	if status == Failed {
+	if job.Status == Completed {
+		b.LongestMS = max(b.LongestMS, int64(job.Live.Modified-job.FirstClaimed))
+	}
+	if job.Status == Failed {
 		b.Failed++
 	}
-	if status == Canceled {
+	if job.Status == Canceled {
 		b.Canceled++
 	}
 }

@@ -283,6 +283,9 @@ func (job *Job) apply(e *eventlog.Event, seq uint64) {
 		job.ended(d.Ended, nil)
 		r := job.run()
 		r.RetryAt, r.Snoozes = d.Until, r.Snoozes+1
+	case *eventlog.RetryAdvanced:
+		job.Live.Due = d.RetryAt
+		job.run().RetryAt = d.RetryAt
 	case *eventlog.Suspended:
 		job.suspended(e, d)
 	case *eventlog.StepEnded:

@@ -59,7 +59,7 @@ func (s *State) wakeTrigger(job *Job) {
 		t.Freed = job.Live.Modified
 	}
 	if t.Backfill.Run == job.ID {
-		t.Backfill.ended(job.Status)
+		t.Backfill.ended(job)
 	}
 	s.schedule(t)
 }

@@ -96,6 +96,10 @@ func limitControls() (all []control) {
 		{"C3", "a claim before the end of the run's own snooze", func(g *ruleLog) {
 			g.named["sci_c1 snoozed"].data["holds"], g.named["again"].at = "", 39.999
 		}},
+		{"R1", "an advanced retry of an item that has not begun", func(g *ruleLog) {
+			g.now = 33
+			g.moveAfter(g.put("advance", "item.retry_advanced", "sci_d1", fields{"retry_at": iso(33)}), g.named["sci_a2 failed"])
+		}},
 		{"Q5", "a first claim after start_within", set("sci_c1", "start_within", "9s")},
 		{"Q5", "an expiry within start_within", func(g *ruleLog) { g.named["expiry"].at = 80 }},
 		{"Q6", "two items of a key under way", func(g *ruleLog) { g.moveAfter(g.named["sci_k1 failed"], g.named["sci_k2 claimed"]) }},

@@ -155,6 +155,8 @@ func (j *jobs) judgeAttempt(l *Job, e *Event) {
 		j.judgeEnd(l, e)
 		j.judgeBackoff(l, e)
 		l.Status, l.retry = queued, e.Data.Until
+	case "retry_advanced":
+		j.judgeAdvance(l, e)
 	case "completed", "failed":
 		j.judgeEnd(l, e)
 		l.Status = completed
@@ -172,6 +174,14 @@ func (j *jobs) judgeAttempt(l *Job, e *Event) {
 	default:
 		j.findings.fail("R1", e.place(), "%s is no event of %ss (at %d)", e.Type, l.Kind, e.Seq)
 	}
+}
+
+// judgeAdvance judges R1: only a run that waits for its next attempt can get an earlier one.
+func (j *jobs) judgeAdvance(l *Job, e *Event) {
+	if l.Status != queued || !l.begun() || l.made().wait != nil {
+		j.findings.fail("R1", e.place(), "%s of %s %s at %d, while it waited for no retry", e.Type, l.Kind, l.ID, e.Seq)
+	}
+	l.retry = e.Data.RetryAt
 }
 
 // interruptedMax is how often a run may be interrupted within a minute. Each owner allows

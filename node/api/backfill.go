@@ -16,6 +16,8 @@ type TriggerBackfill struct {
 	To     string `json:"to,omitzero"`
 	DryRun bool   `json:"dry_run,omitzero"` // only count
 	Cancel bool   `json:"cancel,omitzero"`  // end the backfill that is under way, in place of From and To
+	// IfMissed refuses the request unless From and To are those of a current remedy in run.failures. So a duplicate runs nothing twice.
+	IfMissed bool `json:"if_missed,omitzero"`
 }
 
 // Backfilled is the answer: how many occurrences there are, and the first and the last of them.

@@ -25,6 +25,8 @@ type FailuresView struct {
 	// Attention is the work that is not being done. MoreAttention counts the entries beyond the limit.
 	Attention     []Attention `json:"attention"`
 	MoreAttention int         `json:"more_attention,omitzero"`
+	// AttentionIncomplete says that the search has stopped early: entries may be missing, and counts may be too low.
+	AttentionIncomplete bool `json:"attention_incomplete,omitzero"`
 }
 
 // FailedRule is a rule that could not act on a message.

@@ -228,6 +228,7 @@ func runKind() Kind {
 			`belfry run signal run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE approved --data '{"note": "fine"}'`,
 			"belfry run signal --key expense/7 approved --step manager",
 			"belfry run skip run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE",
+			"belfry run skip run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE --retry",
 			"belfry run skip --key campaign/ann --step 'wait for replied'",
 			"belfry run count --status Failed --ended-since 12h",
 			"belfry run get run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE",

@@ -39,10 +39,12 @@ type Signal struct {
 	Step string `json:"step,omitzero"`
 }
 
-// Skip ends the sleep of a run, or its wait for a signal, as if the time were over.
+// Skip ends the sleep of a run, or its wait for a signal or for its next attempt, as if the time were over.
 type Skip struct {
 	ID  string `json:"id,omitzero"`
 	Key string `json:"key,omitzero"` // in place of ID
 	// Step, if given, must be the step in which the run waits. So two people do not skip two waits.
 	Step string `json:"step,omitzero"`
+	// Retry ends only the wait for a retry, or the run's own snooze. So a duplicate cannot skip a later sleep or approval.
+	Retry bool `json:"retry,omitzero"`
 }

@@ -128,7 +128,7 @@ func (c *Client) SignalRun(ctx context.Context, in api.Signal) (api.Run, error) 
 	return call[api.Run](ctx, c, "run", "signal", in)
 }
 
-// SkipWait ends the sleep of a run, or its wait for a signal, as if the time were over.
+// SkipWait ends the sleep of a run, or its wait for a signal or for its next attempt, as if the time were over.
 func (c *Client) SkipWait(ctx context.Context, in api.Skip) (api.Run, error) {
 	return call[api.Run](ctx, c, "run", "skip", in)
 }

@@ -60,8 +60,23 @@ func (c BackfillTrigger) decide(state *projection.State) ([]eventlog.Event, erro
 	if span.Count == 0 {
 		return nil, api.Errorf(api.InvalidTime, "from", "the trigger has no past occurrence in this time: check from and to, and its starts_at, ends_at and calendar")
 	}
+	if c.Request.IfMissed && !c.isMissed(t, span) {
+		return nil, api.Errorf(api.Conflict, "if_missed", "this time was backfilled, or the missed time has changed: see run.failures for the current remedy")
+	}
 	s.add(&eventlog.BackfillStarted{Span: span})
 	return s.events, nil
+}
+
+// isMissed says that the request names the expired occurrences of a trigger, or the rest of a backfill that has ended early.
+func (c BackfillTrigger) isMissed(t *projection.Trigger, span eventlog.Span) bool {
+	in := c.Request
+	from, to := RestOfBackfill(t, c.Zones)
+	if EndedByChange(&t.Backfill) && in.From == from && in.To == to {
+		return true
+	}
+
+	isExpired := t.Expired.Count > 0 && in.From == t.FirstToBackfill().String() && in.To == t.Expired.To.String()
+	return isExpired && span != t.Backfill.Span // after a change of the schedule, Expired may outlast its backfill
 }
 
 // Occurrences returns those that the request means. t is nil for an unknown trigger.

@@ -140,7 +140,7 @@ func openJob(state *projection.State, id string) (*projection.Job, error) {
 	}
 }
 
-// SkipWait ends a sleep or a wait for a signal now, as if its time were over.
+// SkipWait ends a sleep, or a wait for a signal or for the next attempt, now, as if its time were over.
 type SkipWait struct {
 	By
 	Request api.Skip
@@ -163,8 +163,14 @@ func (c SkipWait) decide(state *projection.State) ([]eventlog.Event, error) {
 	}
 	s := c.stepsOf(job, 0)
 	switch w := s.have.Wait; {
+	case c.Request.Retry && c.Request.Step != "":
+		return nil, api.Errorf(api.Invalid, "retry", "retry and step name different waits: leave one out")
+	case job.WaitsForRetry() && c.Request.Step == "":
+		return c.advanceRetry(job)
 	case w == nil:
 		return nil, api.Errorf(api.IllegalTransition, "", "the run is %s, and in no wait: see run.get", job.Status)
+	case c.Request.Retry:
+		return nil, api.Errorf(api.Conflict, "retry", "the run waits in the step %s, not for a retry: look at it again", show(w.Step))
 	case c.Request.Step != "" && c.Request.Step != w.Step:
 		return nil, api.Errorf(api.Conflict, "step", "the run waits in the step %s, not in %s: look at it again", show(w.Step), show(c.Request.Step))
 	case s.have.Calls != nil:
@@ -174,6 +180,18 @@ func (c SkipWait) decide(state *projection.State) ([]eventlog.Event, error) {
 	step.Skipped = true
 	s.end(step)
 	return s.events, nil
+}
+
+// advanceRetry makes the next attempt due now. The run keeps its steps, its caller and its place at its key.
+func (c SkipWait) advanceRetry(job *projection.Job) ([]eventlog.Event, error) {
+	if job.Live.Due <= c.Now {
+		return nil, nil
+	}
+	if earliest := max(job.RunDateTime, job.FirstClaimed); earliest > c.Now { // the clock was ahead
+		return nil, api.Errorf(api.IllegalTransition, "", "the run cannot start before %v: wait until then, or cancel and retry it", earliest)
+	}
+
+	return []eventlog.Event{c.jobEvent(job, &eventlog.RetryAdvanced{RetryAt: c.Now})}, nil
 }
 
 // stepFailure is the error of a run that does not handle the failure of a step.

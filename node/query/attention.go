@@ -16,6 +16,8 @@ import (
 const (
 	// surveyPortion is how many runs or triggers a survey examines under one lock: a few milliseconds.
 	surveyPortion = 100
+	// surveyRowsMax is how many rows a survey reads of one index, so that its cost does not grow with the backlog.
+	surveyRowsMax = 2_000_000
 	// A survey that has read more than surveyCheapRows rows is reused for surveyReuse. So browsers and scrapes cannot keep
 	// a node busy that already has a backlog.
 	surveyCheapRows = 10_000
@@ -30,6 +32,8 @@ type survey struct {
 	since   eventlog.Time // entries about an earlier past are left out
 	found   []api.Attention
 	rows    int // that it has read
+	// incomplete says that a source has run out of rows or of time.
+	incomplete bool
 }
 
 // run asks all sources. A new kind of entry needs a source here, and its name in api.AttentionKinds.
@@ -48,29 +52,43 @@ func (s *survey) run(ctx context.Context) error {
 	return nil
 }
 
+// timeShare gives one part of a survey a third of the remaining time. The rest is for the later parts and the response.
+func timeShare(ctx context.Context) (context.Context, context.CancelFunc) {
+	deadline, ok := ctx.Deadline()
+	if !ok {
+		return context.WithCancel(ctx)
+	}
+	return context.WithTimeout(ctx, time.Until(deadline)/3)
+}
+
 // scan calls f with a snapshot of the store.
 func (s *survey) scan(ctx context.Context, f func(*snapshot)) error {
 	return s.reader.scheduler.Query(ctx, func(of *projection.Snapshot) error {
-		v := &snapshot{Snapshot: of, begins: beginning{of.History().First}, done: ctx.Done()}
-		f(v)
-		s.rows += v.read
+		share, cancel := timeShare(ctx)
+		defer cancel()
 
-		if v.expired {
-			return errSurveyLate()
-		}
+		v := &snapshot{Snapshot: of, begins: beginning{of.History().First}, done: share.Done(), readMax: surveyRowsMax}
+		f(v)
+
+		s.rows += v.read
+		s.incomplete = s.incomplete || v.expired
 		return nil
 	})
 }
 
-// inPortions calls f for each element under the lock of the state. The scheduler runs between portions.
-func inPortions[E any](ctx context.Context, rd *Reader, all []E, f func(*present, E)) error {
+// inPortions calls f for each element under the lock of the state, until its time is over. The scheduler runs between portions.
+func inPortions[E any](ctx context.Context, s *survey, all []E, f func(*present, E)) error {
+	share, cancel := timeShare(ctx)
+	defer cancel()
+
 	for portion := range slices.Chunk(all, surveyPortion) {
-		if ctx.Err() != nil {
-			return errSurveyLate()
+		if share.Err() != nil {
+			s.incomplete = true
+			break
 		}
 
-		err := rd.scheduler.Look(func(st *projection.State) {
-			p := rd.present(st)
+		err := s.reader.scheduler.Look(func(st *projection.State) {
+			p := s.reader.present(st)
 			for _, element := range portion {
 				f(p, element)
 			}
@@ -82,23 +100,26 @@ func inPortions[E any](ctx context.Context, rd *Reader, all []E, f func(*present
 	return nil
 }
 
-func errSurveyLate() error {
-	return api.Errorf(api.Unavailable, "", "the search for work that needs attention has not ended in time: try again")
-}
-
 // costlySurvey is the result of a survey that is worth reusing.
 type costlySurvey struct {
 	since, overdueAfter string // of the request
 	ended               time.Time
-	found               []api.Attention
+	survey              *survey
 }
 
 // Attention lists all work that is not being done, as run.failures does by default. It checks no access, and the list is read-only.
 func (rd *Reader) Attention(ctx context.Context) ([]api.Attention, error) {
-	return rd.attention(ctx, api.Failures{}, eventlog.TimeOf(time.Now().Add(-api.FailuresDefault)))
+	s, err := rd.attention(ctx, api.Failures{}, eventlog.TimeOf(time.Now().Add(-api.FailuresDefault)))
+	if err != nil {
+		return nil, err
+	}
+	if s.incomplete && len(s.found) == 0 { // an empty list would say that all is well
+		return nil, api.Errorf(api.Unavailable, "", "the backlog is too large to tell whether work needs attention: try again when it has drained")
+	}
+	return s.found, nil
 }
 
-func (rd *Reader) attention(ctx context.Context, in api.Failures, since eventlog.Time) ([]api.Attention, error) {
+func (rd *Reader) attention(ctx context.Context, in api.Failures, since eventlog.Time) (*survey, error) {
 	after, err := overdueAfter(in.OverdueAfter)
 	if err != nil {
 		return nil, err
@@ -107,7 +128,7 @@ func (rd *Reader) attention(ctx context.Context, in api.Failures, since eventlog
 	last := rd.lastSurvey.Load()
 	same := last != nil && last.since == in.Since && last.overdueAfter == in.OverdueAfter
 	if same && !in.Strong && time.Since(last.ended) < surveyReuse {
-		return last.found, nil
+		return last.survey, nil
 	}
 
 	now := time.Now()
@@ -117,19 +138,24 @@ func (rd *Reader) attention(ctx context.Context, in api.Failures, since eventlog
 	}
 
 	if s.rows > surveyCheapRows {
-		rd.lastSurvey.Store(&costlySurvey{since: in.Since, overdueAfter: in.OverdueAfter, ended: time.Now(), found: s.found})
+		rd.lastSurvey.Store(&costlySurvey{since: in.Since, overdueAfter: in.OverdueAfter, ended: time.Now(), survey: s})
 	} else if same {
 		rd.lastSurvey.Store(nil)
 	}
-	return s.found, nil
+	return s, nil
 }
 
 // addAttention completes the response of run.failures.
 func (rd *Reader) addAttention(ctx context.Context, in api.Failures, limit int, view *api.FailuresView) error {
-	all, err := rd.attention(ctx, in, view.Since)
-	view.Attention = all[:min(len(all), limit)]
-	view.MoreAttention = len(all) - len(view.Attention)
-	return err
+	s, err := rd.attention(ctx, in, view.Since)
+	if err != nil {
+		return err
+	}
+
+	view.Attention = s.found[:min(len(s.found), limit)]
+	view.MoreAttention = len(s.found) - len(view.Attention)
+	view.AttentionIncomplete = s.incomplete
+	return nil
 }
 
 func overdueAfter(text string) (time.Duration, error) {

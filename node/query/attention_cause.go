@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	inRecoveryMode  = "Belfry is in recovery mode after a restore"
+	inRecoveryMode  = "Belfry is in recovery mode after a restore; --overdue run starts the overdue work, and --overdue skip cancels it"
 	endRecoveryMode = "belfry cluster resume --overdue run"
 	// startExecutor gives a name, since another executor on that machine may have the default one.
 	startExecutor = "belfry exec --name executor-$$ --pool "
@@ -42,7 +42,7 @@ func explainHeld(p *present, job *projection.Job, held *api.Held) *api.Attention
 
 	a := &api.Attention{
 		Reason: string(held.Reason), Limit: held.Limit, Group: held.Group, Until: held.Until,
-		Detail: strings.ToValidUTF8(held.Error[:min(len(held.Error), detailMax)], ""),
+		Detail: detail(held.Error),
 	}
 
 	switch held.Reason {
@@ -59,7 +59,7 @@ func explainHeld(p *present, job *projection.Job, held *api.Held) *api.Attention
 		}
 		a.Remedy = startExecutor + pool
 	case api.HeldPreparing:
-		a.Message = "no executor has installed the function's packages; check their access to the package index, or start another one"
+		a.Message = "no executor has installed the function's packages; check that executors can reach the package index, or start another executor"
 		a.Remedy = startExecutor + p.state.FunctionOf(job).Pool
 	case api.HeldPaused, api.HeldSnoozed:
 		explainPauseOrSnooze(p, job, a)
@@ -72,6 +72,10 @@ func explainHeld(p *present, job *projection.Job, held *api.Held) *api.Attention
 }
 
 func explainPauseOrSnooze(p *present, job *projection.Job, a *api.Attention) {
+	if l := p.state.Limit(a.Limit.ID); l != nil && a.Reason == string(api.HeldPaused) {
+		a.Detail = detail(l.PauseOf(a.Group).Reason)
+	}
+
 	switch {
 	case a.Group != nil:
 		a.Message = fmt.Sprintf("a group of the limit %q is %s", a.Limit.Name, a.Reason)
@@ -83,17 +87,22 @@ func explainPauseOrSnooze(p *present, job *projection.Job, a *api.Attention) {
 		a.Rule = ruleRef(p.state, job.Rule)
 		a.Message = fmt.Sprintf("the rule %q is paused", a.Rule.Name)
 		a.Remedy = "belfry rule resume " + a.Rule.ID
+		if r := p.state.Rule(job.Rule); r != nil {
+			a.Detail = detail(r.PauseReason)
+		}
 	case p.state.Gate(job.Target, nil, p.now).Snoozed != 0:
 		a.Message = "the function is snoozed"
 		a.Remedy = "belfry function resume " + job.Target
 	default:
 		a.Message = job.RunID() + " has snoozed"
-		a.Remedy = fmt.Sprintf("belfry run cancel %[1]s && belfry run retry %[1]s", job.RunID())
-		if job.HasSteps() {
-			a.Remedy += " --keep-steps"
-		}
+		a.Remedy = retryNow(job)
 	}
 }
+
+// retryNow has --retry, as a second paste would otherwise skip the run's next sleep or approval.
+func retryNow(job *projection.Job) string { return "belfry run skip " + job.RunID() + " --retry" }
+
+func detail(text string) string { return strings.ToValidUTF8(text[:min(len(text), detailMax)], "") }
 
 // causeAtKey is causeOf for a job that waits for its key. The queue of a key drains unless its head is blocked, began long
 // ago, or is not due yet.
@@ -131,13 +140,23 @@ func waitingFor(p *present, job *projection.Job) (a api.Attention, blocked bool)
 		return a, true
 	}
 
-	a.Message = job.RunID() + " has not ended"
-	if job.Waiting() != nil {
-		a.Message = job.RunID() + " waits in a step"
-	} else if job.Live.Due > p.now {
-		a.Message = job.RunID() + " is not due until " + job.Live.Due.String()
-	}
+	const orCancel = ", or cancel the run with this command, which drops its remaining work"
 	a.Remedy = "belfry run cancel " + job.RunID()
+
+	switch w := job.Waiting(); {
+	case w != nil && len(w.Signals) > 0:
+		a.Message = job.RunID() + " waits for a signal; send it" + orCancel
+		a.Detail = detail("signals: " + strings.Join(w.Signals, ", "))
+	case w != nil:
+		a.Message = job.RunID() + " waits in a step; let it finish" + orCancel
+	case job.Live.Due <= p.now:
+		a.Message = job.RunID() + " has not ended; let it finish" + orCancel
+	case job.WaitsForRetry():
+		a.Message = job.RunID() + " waits for its retry until " + job.Live.Due.String()
+		a.Remedy = retryNow(job)
+	default:
+		a.Message = job.RunID() + " is not due until " + job.Live.Due.String() + "; wait" + orCancel
+	}
 	return a, false
 }
 

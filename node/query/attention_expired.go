@@ -38,7 +38,7 @@ func (s *survey) findExpired(ctx context.Context) error {
 		return err
 	}
 
-	return inPortions(ctx, s.reader, all, func(p *present, runs expiredRuns) { s.found = append(s.found, runs.show(p.state)) })
+	return inPortions(ctx, s, all, func(p *present, runs expiredRuns) { s.found = append(s.found, runs.show(p.state)) })
 }
 
 func (v *snapshot) expiredRuns(target string, since eventlog.Time) (runs expiredRuns) {

@@ -93,12 +93,14 @@ func (s *survey) findOverdue(ctx context.Context) error {
 	if err := s.reader.scheduler.Look(func(st *projection.State) { runs = newSampler(st) }); err != nil {
 		return err
 	}
-	if err := s.scan(ctx, func(v *snapshot) { s.sampleOverdue(v, runs) }); err != nil {
-		return err
+	for _, sampleIndex := range []func(*snapshot, *sampler){s.sampleOverdue, s.sampleSnoozed} {
+		if err := s.scan(ctx, func(v *snapshot) { sampleIndex(v, runs) }); err != nil {
+			return err
+		}
 	}
 
 	entries := map[overdueKey]*api.Attention{}
-	err := inPortions(ctx, s.reader, runs.samples, func(p *present, of *sample) { s.countBlocked(p, of, entries) })
+	err := inPortions(ctx, s, runs.samples, func(p *present, of *sample) { s.countBlocked(p, of, entries) })
 
 	for _, a := range entries {
 		a.Message = fmt.Sprintf("%s of %q cannot start: %s", plural(a.Count, "run"), a.Function.Name+a.Automation.Name, a.Message)
@@ -117,7 +119,9 @@ func (s *survey) sampleOverdue(v *snapshot, runs *sampler) {
 		}
 		runs.add(class{target: of.Target, rule: of.Rule, keyed: of.Keyed, steps: of.Steps}, due.ID, due.Time)
 	}
+}
 
+func (s *survey) sampleSnoozed(v *snapshot, runs *sampler) {
 	for since, e := range v.SnoozedBy(s.overdue) {
 		if v.isLate() {
 			return

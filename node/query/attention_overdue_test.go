@@ -26,3 +26,12 @@ func TestAMillionOverdueRunsTakeFewSamples(t *testing.T) {
 		}
 	}
 }
+
+func TestAScanEndsAfterItsRows(t *testing.T) {
+	v := &snapshot{readMax: 2}
+	for row, want := range []bool{false, false, true} {
+		if v.isLate() != want || v.expired != want {
+			t.Errorf("at row %d, the scan has ended: %v", row+1, v.expired)
+		}
+	}
+}

@@ -20,6 +20,8 @@ type suspect struct {
 	said *projection.Resolutions // nil if its function is deleted
 	// about has the references of all its entries. waiting adds why its occurrences wait, and has no Remedy if they do not.
 	about, waiting api.Attention
+	// stuck says why its backfill does not advance, and has no Remedy if it does.
+	stuck api.Attention
 }
 
 // findTriggers lists the triggers that fall behind, keep skipping, or have left occurrences without a run.
@@ -27,7 +29,7 @@ func (s *survey) findTriggers(ctx context.Context) error {
 	var ids []string
 	err := s.reader.scheduler.Look(func(st *projection.State) {
 		st.Triggers(func(t *projection.Trigger) bool {
-			if s.isBehind(t) || t.Skips.Count > 0 || t.Expired.Count > 0 || t.Backfill.Started < t.Backfill.Count {
+			if s.isBehind(t) || t.Skips.Count > 0 || t.Expired.Count > 0 || t.Backfill.UnderWay() || t.Backfill.Started < t.Backfill.Count {
 				ids = append(ids, t.ID)
 			}
 			return true
@@ -38,16 +40,20 @@ func (s *survey) findTriggers(ctx context.Context) error {
 	}
 
 	var suspects []*suspect
-	err = inPortions(ctx, s.reader, ids, func(p *present, id string) {
+	err = inPortions(ctx, s, ids, func(p *present, id string) {
 		if t := p.state.Trigger(id); t != nil {
-			suspects = append(suspects, newSuspect(p, t))
+			suspects = append(suspects, s.newSuspect(p, t))
 		}
 	})
 	s.rows += len(suspects)
 
+	share, cancel := timeShare(ctx)
+	defer cancel()
+
 	for _, t := range suspects {
-		if ctx.Err() != nil {
-			return errSurveyLate()
+		if share.Err() != nil {
+			s.incomplete = true
+			break
 		}
 
 		s.checkSchedule(t)
@@ -59,8 +65,8 @@ func (s *survey) findTriggers(ctx context.Context) error {
 	return err
 }
 
-func newSuspect(p *present, of *projection.Trigger) *suspect {
-	t := &suspect{Trigger: of.Copy()}
+func (s *survey) newSuspect(p *present, of *projection.Trigger) *suspect {
+	t := &suspect{Trigger: of.Copy(), stuck: s.causeOfBackfill(p, of)}
 	if target := findTarget(p.state, t.Target()); target != nil {
 		t.said = projection.ResolutionsOf(target)
 	}
@@ -73,11 +79,42 @@ func newSuspect(p *present, of *projection.Trigger) *suspect {
 		t.waiting.Reason = string(eventlog.SkipOverlap)
 	}
 
-	for _, a := range []*api.Attention{&t.about, &t.waiting} {
+	for _, a := range []*api.Attention{&t.about, &t.waiting, &t.stuck} {
 		a.Trigger = eventlog.Ref{ID: t.ID, Name: t.Name}
 		a.Function, a.Automation = record.Target(p.state, t.Target())
 	}
 	return t
+}
+
+// causeOfBackfill returns the part of an entry that says why a backfill is stuck, or the zero value. A run that cannot
+// begin has its own entry.
+func (s *survey) causeOfBackfill(p *present, t *projection.Trigger) (a api.Attention) {
+	b := &t.Backfill
+	if !b.UnderWay() || !bool(t.Active) {
+		return a
+	}
+	if c := p.state.Cluster(); c.Held() && c.Hold.Since <= s.overdue {
+		return api.Attention{Reason: string(api.HeldRestored), Since: c.Hold.Since, Message: inRecoveryMode, Remedy: endRecoveryMode}
+	}
+
+	open := []string{b.Run}
+	if !b.Open {
+		open = p.state.OpenRuns(t.ID)
+	}
+	if len(open) == 0 || p.state.BackfillGoesOn(t) {
+		return a
+	}
+
+	// A backfill of slow runs still advances, so the run must be slow in comparison, too.
+	job := p.state.Job(open[0])
+	if job == nil || job.FirstClaimed == 0 || job.FirstClaimed > min(s.overdue, s.now-2*eventlog.Time(b.LongestMS)) {
+		return a
+	}
+
+	a, _ = waitingFor(p, job)
+	a.Reason = string(eventlog.SkipOverlap)
+	a.Since = job.FirstClaimed
+	return a
 }
 
 func (s *survey) isBehind(t *projection.Trigger) bool {
@@ -104,8 +141,8 @@ func (s *survey) checkSchedule(t *suspect) {
 		a.Message = "its runs take longer than its interval; choose a longer interval, or let them overlap"
 		a.Remedy = "belfry trigger update " + t.ID + " --overlap allow"
 		if t.Overlap == eventlog.OverlapAllow {
-			a.Message = "it has too many open runs; choose a longer interval, or add executors"
-			a.Remedy = "belfry run cancel-many --trigger " + t.ID + " --status Queued"
+			a.Message = "it has too many open runs; choose a longer interval, add executors, or cancel its queued runs with this command"
+			a.Remedy = "belfry run cancel-many --trigger " + t.ID + " --status Queued --until " + s.now.String()
 		}
 	case a.BlockedBy != "" && (skips.InARow >= skipsMin || skips.InARow > 0 && skips.Since <= s.overdue):
 	default:
@@ -142,6 +179,11 @@ func (s *survey) checkBackfill(t *suspect) {
 	a.Count = b.Count - b.Started
 
 	switch id := idEndedBackfill + t.ID; {
+	case t.stuck.Remedy != "":
+		a = t.stuck
+		a.Kind = api.AttentionBehind
+		a.Count = b.Count - b.Ended
+		a.Message = fmt.Sprintf("the backfill of %q has %s left: %s", t.Name, plural(a.Count, "occurrence"), a.Message)
 	case a.Count <= 0:
 		return
 	case b.UnderWay() && !bool(t.Active) && t.ModifiedDate <= s.overdue:
@@ -149,6 +191,7 @@ func (s *survey) checkBackfill(t *suspect) {
 		a.Reason = string(api.HeldPaused)
 		a.Since = t.ModifiedDate
 		a.Until = t.PausedUntil
+		a.Detail = detail(t.PauseReason)
 		a.Message = fmt.Sprintf("the backfill of %q has %s left: the trigger is paused", t.Name, plural(a.Count, "occurrence"))
 		a.Remedy = "belfry trigger resume " + t.ID
 	case command.EndedByChange(b) && b.Finished >= s.shownFrom(t.said, id):
@@ -174,7 +217,7 @@ func (s *survey) backfillRemedy(t *suspect, id, from, to string) string {
 		return "belfry run resolve " + id
 	}
 
-	remedy := fmt.Sprintf("belfry trigger backfill %s --from %s --to %s", t.ID, from, to)
+	remedy := fmt.Sprintf("belfry trigger backfill %s --from %s --to %s --if-missed", t.ID, from, to)
 	if !t.Active {
 		return "belfry trigger resume " + t.ID + " && " + remedy
 	}

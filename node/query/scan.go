@@ -36,6 +36,7 @@ type snapshot struct {
 	clearing bool // the store still has jobs that have ended before history
 	done     <-chan struct{}
 	read     int  // entries
+	readMax  int  // entries after which scans end; 0 for no bound
 	expired  bool // a scan has ended early, so the answer is not complete
 }
 
@@ -80,6 +81,9 @@ func (v *snapshot) isLate() bool {
 			v.expired = true
 		default:
 		}
+	}
+	if v.readMax != 0 && v.read > v.readMax {
+		v.expired = true
 	}
 	return v.expired
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/memlog"
 )
@@ -207,4 +208,26 @@ func TestBesideAnOldMemberAnUpdateEndsASnooze(t *testing.T) {
 		h.wantStatuses(map[string]projection.Status{"a0000": projection.Queued, "a0001": projection.Completed})
 		h.judge()
 	})
+}
+
+func TestASkipEndsARunsOwnSnoozeOnceAllMembersAreUpgraded(t *testing.T) {
+	for level, want := range map[int]projection.Status{eventlog.LevelKeptWork: projection.Queued, eventlog.Schema(): projection.Completed} {
+		synctest.Test(t, func(t *testing.T) {
+			h := newHarness(t, memlog.Faults{})
+			h.eventLevel = func() (int, []string) { return level, []string{"n3"} }
+			s := h.boot()
+			defer s.Stop()
+			h.serve(1, snoozeFirst("a0000", wire.SnoozeRun, time.Hour), "bill")
+			h.burst("bill", "a", 1)
+			time.Sleep(time.Second)
+
+			skip := command.SkipWait{By: h.by("admin"), Request: api.Skip{ID: "run_a0000"}}
+			answer, err := s.Do(t.Context(), scheduler.Request{Commands: []command.Command{skip}})
+			t.Log(answer.Results, err)
+			time.Sleep(time.Second)
+
+			h.wantStatuses(map[string]projection.Status{"a0000": want})
+			h.judge()
+		})
+	}
 }

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/query"
 )
 
 func (c *testCluster) attention(node, request string) []api.Attention {
@@ -107,6 +109,7 @@ func TestAttentionStories(t *testing.T) {
 			rule.get {"name":"alarm"} => {"matched":2}
 			run.failures {"overdue_after":"30s"} => {"attention":[{"kind":"behind","count":6},{"kind":"expired","reason":"catch_up_window","count":2,"remedy":"belfry trigger backfill …"}]}
 			run.failures {"overdue_after":"30s","limit":1} => {"attention":[{"kind":"behind"}],"more_attention":1}
+			trigger.backfill {"id":"t","from":"2000-01-01T00:00:10Z","if_missed":true} => conflict if_missed
 			trigger.backfill {"id":"t","from":"2000-01-01T00:00:20Z","to":"2000-01-01T00:00:31Z"} => {"count":2}
 			` + nothing,
 		"closed days are no skips": `
@@ -138,28 +141,43 @@ func TestAttentionStories(t *testing.T) {
 		"a holiday among its days ends it": daily + `calendar.update {"id":"bank","dates":["1999-12-25"]}
 			wait 1s
 			run.failures {} => {"attention":[{"kind":"backfill_ended","count":364,"detail":"the calendar was changed"}]}`,
-		"a paused backfill is behind, and a canceled one is not": daily + `trigger.pause {"id":"t"}
+		"a paused backfill is behind, and a canceled one is not": daily + `trigger.pause {"id":"t","reason":"audit"}
 			wait 1s
-			run.failures {"overdue_after":"1ms"} => {"attention":[{"kind":"behind","reason":"paused","count":364}]}
+			run.failures {"overdue_after":"1ms"} => {"attention":[{"kind":"behind","reason":"paused","detail":"audit","count":364}]}
 			trigger.backfill {"id":"t","cancel":true}
 			` + nothing,
+		"a backfill is behind while its run takes unusually long": `
+			automation.create {"name":"ask","steps":[{"name":"w","wait":{"signal":["go"]}}]}
+			trigger.create {"name":"t","automation":"ask","cron_schedule":"0 3 1 6 *"}
+			trigger.backfill {"id":"t","from":"1997-01-01"} => {"count":3}
+			wait 4m
+			` + nothing + `
+			wait 2m
+			run.failures {} => {"attention":[{"kind":"behind","reason":"overlap","count":3,"blocked_by":"$run","detail":"signals: go"}]}
+			run.skip {"id":"$run","retry":true} => conflict retry
+			run.skip {"id":"$run","retry":true,"step":"w"} => invalid retry
+			run.signal {"id":"$run","name":"go"}
+			wait 11m
+			` + nothing + `
+			wait 2m
+			run.failures {} => {"attention":[{"kind":"behind","count":2}]}`,
 		"a key waits for the item of another rule, which is paused": `
 			rule.create {"name":"charge","subject":"charge","function":"hello","key":"k","again":"add","one_at_a_time":true}
 			rule.create {"name":"refund","subject":"refund","function":"hello","key":"k","again":"add","one_at_a_time":true}
 			message.send {"subject":"charge"}
 			wait 10ms
 			message.send {"subject":"refund"}
-			rule.pause {"id":"charge"}
+			rule.pause {"id":"charge","reason":"audit"}
 			wait 1s
-			run.failures {"overdue_after":"1ms"} => {"attention":[{"reason":"paused","remedy":"$resume"},{"reason":"one_at_a_time","rule":{"name":"refund"},"remedy":"$resume"}]}`,
+			run.failures {"overdue_after":"1ms"} => {"attention":[{"reason":"paused","detail":"audit","remedy":"$resume"},{"reason":"one_at_a_time","rule":{"name":"refund"},"remedy":"$resume"}]}`,
 		"a viewer sees no group": `
 			user.set_role {"id":"bob","role":"viewer"}
 			limit.create {"name":"shops","functions":["hello"],"group_by":"data.shop"}
-			limit.pause {"id":"shops","group":"acme"}
+			limit.pause {"id":"shops","group":"acme","reason":"audit"}
 			function.run {"id":"hello","data":{"shop":"other"}}
 			function.run {"id":"hello","data":{"shop":"acme"}}
 			wait 1s
-			bob:run.failures {"overdue_after":"1ms"} => {"attention":[{"group":null,"remedy":"","hidden":["group","remedy"],"message":"1 run of \"hello\" cannot start: a group of the limit \"shops\" is paused"}]}
+			bob:run.failures {"overdue_after":"1ms"} => {"attention":[{"group":null,"remedy":"","hidden":["group","detail","remedy"],"message":"1 run of \"hello\" cannot start: a group of the limit \"shops\" is paused"}]}
 			bob:run.resolve {"id":"att_expired_x"} => forbidden`,
 		"bad input": `
 			run.failures {"overdue_after":"soon"} => invalid overdue_after
@@ -216,4 +234,25 @@ func TestAFunctionIsInUseWhileARunOfAnAutomationWillCallIt(t *testing.T) {
 		function.delete {"id":"hello"} => in_use id
 		run.cancel {"id":"$run"}
 		function.delete {"id":"hello"}`})
+}
+
+// nearDeadline is a request that has no time to spare.
+type nearDeadline struct{ context.Context }
+
+func (nearDeadline) Deadline() (time.Time, bool) { return time.Now().Add(time.Nanosecond), true }
+
+func TestFailuresAreListedWhenTheSurveyRunsOutOfTime(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		c.finish(c.dueItem(), command.FinishAttempt{Ending: command.EndedFailed})
+		c.dueItem()
+
+		cfg := c.leader.cfg
+		reader := query.NewReader(cfg.Scheduler, cfg.Log, nil, cfg.Logger)
+		by := query.Caller{User: api.Admin, Verb: "run.failures"}
+		answer, err := reader.Failures(nearDeadline{c.t.Context()}, by, api.Failures{OverdueAfter: "0s"})
+
+		if view, _ := answer.(api.FailuresView); err != nil || len(view.Failures) != 1 || !view.AttentionIncomplete {
+			t.Errorf("got %+v, %v, want the failure and an incomplete survey", answer, err)
+		}
+	})
 }

@@ -81,10 +81,10 @@ func TestTheRemedyOfOverdueRunsStartsThem(t *testing.T) {
 	n.do("rule.create", fields{"name": "r", "subject": "order", "function": "keyed", "key": "k", "again": "add", "one_at_a_time": true})
 	n.do("message.send", fields{"subject": "order"})
 	n.do("message.send", fields{"subject": "order"})
-	n.awaitAttention("keyed", "waits in a step")
+	n.awaitAttention("keyed", "waits for a signal")
 	n.do("rule.pause", fields{"id": "r"})
 	n.paste(n.awaitAttention("keyed", `rule "r" is paused`).Remedy)
-	n.followRemedy("keyed", "waits in a step", "keyed")
+	n.followRemedy("keyed", "waits for a signal", "keyed")
 
 	n.function("gpu", "note(n)")
 	n.do("function.update", fields{"id": "gpu", "pool": "gpu"})
@@ -114,7 +114,7 @@ func TestTheRemedyOfATriggerRunsItsOccurrences(t *testing.T) {
 
 	n.function("hangs", "if not flag('hangs'): valstorm.wait_for('never')\nnote('tick')")
 	n.do("trigger.create", fields{"name": "tick", "function": "hangs", "cron_schedule": "@every 1s"})
-	n.followRemedy("hangs", "waits in a step", "tick")
+	n.followRemedy("hangs", "waits for a signal", "tick")
 	n.do("trigger.delete", fields{"id": "tick"})
 
 	n.function("report", "note(valstorm.run.scheduled_for.day)\nawait_flag('go')")
@@ -124,7 +124,9 @@ func TestTheRemedyOfATriggerRunsItsOccurrences(t *testing.T) {
 	changed := ask[api.Trigger](n, "trigger.update", fields{"id": "june", "cron_schedule": "0 4 * 6 *"})
 	n.setFlag("go")
 	n.awaitEnd(changed.Backfill.Run)
-	n.followRemedy("report", "ended after 1 of 3", "3")
+	remedy := n.awaitAttention("report", "ended after 1 of 3").Remedy
+	n.paste(remedy + " --wait")
+	n.paste("! " + remedy)
 
 	n.must(n.process.Stop())
 	n.process.Args = append(n.process.Args, "--hold")
@@ -136,5 +138,35 @@ func TestTheRemedyOfATriggerRunsItsOccurrences(t *testing.T) {
 
 	if days := slices.DeleteFunc(n.notes(), func(line string) bool { return len(line) > 1 }); !slices.Equal(days, []string{"1", "2", "3"}) {
 		t.Errorf("the reports are for the days %v, want each once", days)
+	}
+}
+
+func TestTheRemedyOfASnoozeKeepsTheRunAndCanBePastedTwice(t *testing.T) {
+	n := startNode(t)
+	const snooze = "if not flag('ok'): raise valstorm.Snooze(after='1h', hold=None)\n"
+
+	n.function("called", snooze+"note('call')")
+	n.function("order", snooze+"if n == 'charge' and valstorm.wait_for('go') is None: note('unapproved')\nnote(n)")
+	n.function("caller", "valstorm.call('called')\nnote('caller')")
+	n.do("rule.create", fields{"name": "r", "subject": "order", "function": "order", "key": "k", "again": "add", "one_at_a_time": true})
+	n.do("message.send", fields{"subject": "order", "data": fields{"n": "charge"}})
+	n.do("message.send", fields{"subject": "order", "data": fields{"n": "refund"}})
+	caller := n.item("caller", "")
+	ofCall := n.awaitAttention("called", "has snoozed").Remedy
+	ofOrder := n.awaitAttention("order", "has snoozed").Remedy
+	n.setFlag("ok")
+
+	n.paste(ofCall)
+	n.awaitEnd(caller)
+	n.paste("! " + ofCall)
+
+	n.paste(ofOrder)
+	n.awaitAttention("order", "waits for a signal; send it, or cancel")
+	n.paste("! " + ofOrder)
+	n.do("run.signal", fields{"key": "k", "name": "go"})
+	wait.Until(t, "the refund runs", func() bool { return slices.Contains(n.notes(), "refund") })
+
+	if got, want := n.notes(), []string{"call", "caller", "charge", "refund"}; !slices.Equal(got, want) {
+		t.Errorf("the journal has %q, want %q", got, want)
 	}
 }

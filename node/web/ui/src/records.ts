@@ -229,6 +229,7 @@ export interface FailuresView {
   history_since?: string
   attention: Attention[]
   more_attention?: number
+  attention_incomplete?: boolean
 }
 
 export interface Function extends Meta {

@@ -18,6 +18,12 @@ const ruleErrorShown = 24 * 60 * 60 * 1000 // ms
 /** A change of the rule after its error may have mended it. */
 const fails = (r: Rule) => !!r.last_error_date && r.last_error_date >= r.modified_date && Date.now() - Date.parse(r.last_error_date) < ruleErrorShown
 
+/** Why a response may leave out blocked work, or "". */
+function gapOf(view?: FailuresView): string {
+  if (view && !view.attention) return "A node of an older release has answered. It cannot tell whether work is blocked."
+  return view?.attention_incomplete ? "The list of blocked work is incomplete, as the backlog is too large to read." : ""
+}
+
 export function Attention() {
   const answer = useAnswer<FailuresView>("run.failures", {}, ["run", "item", "trigger", "function", "automation", "limit", "rule"])
   useReloading(answer, askAgain)
@@ -25,6 +31,7 @@ export function Attention() {
   const rules = useAnswer<Page<Rule>>("rule.list", {}, ["rule", "message"], askAll).value?.records.filter(fails) ?? []
   const [again, setAgain] = useState<Failure>()
   const { more = 0, resolved, attention = [], more_attention = 0 } = answer.value ?? {}
+  const gap = gapOf(answer.value)
   const failures = useSteady(answer.value?.failures, shownMax), done = useSteady(resolved)
   const isOpen = (of: Failure) => failures.listed.has(of.id) || more > 0 && !done.listed.has(of.id) // more may have pushed it off the list
   return <div class="sheet pad"><h2>Needs attention</h2>
@@ -32,6 +39,7 @@ export function Attention() {
     {failures.more > 0 && <p><button type="button" class="link text" onClick={failures.showAll}>Show {failures.more} more</button></p>}
     {!failures.more && more > 0 && <p class="soft">{count(more, "older failure")} will follow when some of these are done.</p>}
     <Undone entries={attention} more={more_attention} />
+    {gap && <p class="soft">{gap}</p>}
     {rules.slice(0, shownMax).map(r => <div class="line" key={r.id}>
       <a href={"/rules/" + r.id} data-row>{r.name}</a><small><When at={r.last_error_date} away={false} seconds={false} /></small>
       <small class="bad why" title={r.last_error}>The rule made no item: {r.last_error ?? <Hidden />}</small>
@@ -39,7 +47,7 @@ export function Attention() {
     {rules.length > shownMax && <p><a class="text" href="/rules">All rules</a></p>}
     {paused.value?.records.map(t => <PausedLine key={t.id} of={t} />)}
     {paused.value?.next && <p><a class="text" href="/schedules?name=paused">All paused schedules</a></p>}
-    {!failures.listed.size && !attention.length && !rules.length && !paused.value?.records.length && <Empty answer={answer.value ? paused : answer} what="">Nothing. All is well.</Empty>}
+    {!gap && !failures.listed.size && !attention.length && !rules.length && !paused.value?.records.length && <Empty answer={answer.value ? paused : answer} what="">Nothing. All is well.</Empty>}
     {done.rows.length > 0 && <details class="later"><summary>{count(done.listed.size, "failure")} done</summary>
       {done.rows.map(of => <ResolvedLine key={of.id} of={of} over={!done.listed.has(of.id)} />)}</details>}
     {again && <RunAgain id={again.run} name={again.name} close={() => setAgain(undefined)} />}

@@ -93,6 +93,7 @@ function sentence(event: Event): string {
       return Object.keys(d).filter(name => !["version", "next_run", "anchor", "applied"].includes(name)).join(", ").replaceAll("_", " ").replace(/^./, "changed $&")
     case "claimed": return `an attempt started${d.executor ? " on " + d.executor : ""}`
     case "retry_scheduled": return `an attempt failed, the next begins ${moment(d.retry_at, now.peek(), true)}${error}`
+    case "retry_advanced": return "the wait for the next attempt was skipped"
     case "snoozed": return `an attempt asked to wait${until}${d.reason ? ` (“${d.reason}”)` : ""}, which is no failure${d.holds ? `; the other runs of${group || (d.holds.startsWith("lim_") ? " its limit" : " its function")} wait, too` : ""}`
     case "interrupted": return d.reason === "handed_back" ? `handed back by ${d.executor}${d.unstarted ? " before its code began, so it counts as no attempt" : ", for another executor"}` : `an attempt was lost with its executor ${d.executor}`
     case "step_ended": return stepEnded(d as RunStep) + error
