@@ -26,7 +26,7 @@ func TestThePageSaysWhereHistoryBegins(t *testing.T) {
 	u := visit(t, p, "/cluster")
 	u.sees("never cut", "everything", "belfry history set")
 
-	loseFirstStep(t, p, c)
+	pruneWithinARun(t, p, c)
 
 	must(c.CutHistory(patient(t)))(t)
 	wait.Until(t, "the erasure has cut", func() bool {
@@ -59,8 +59,8 @@ func TestThePageSaysWhereHistoryBegins(t *testing.T) {
 	}
 }
 
-// loseFirstStep cuts history at a mark between the first step of a run and its failure.
-func loseFirstStep(t *testing.T, p *cluster.Process, c *client.Client) {
+// pruneWithinARun cuts history at a mark between the first step of a run and its failure.
+func pruneWithinARun(t *testing.T, p *cluster.Process, c *client.Client) {
 	const code = "import valstorm\ndef execute(current_user, **kwargs):\n    valstorm.step('charge', lambda: 1)\n    valstorm.wait_for('go')\n    1 / 0\n"
 	write := func(first int) { // more than half of the limit
 		for n := first; n < first+3; n++ {
@@ -78,8 +78,11 @@ func loseFirstStep(t *testing.T, p *cluster.Process, c *client.Client) {
 	must(c.SignalRun(patient(t), api.Signal{ID: id, Name: "go"}))(t)
 	wait.Until(t, "the run has failed", func() bool { return run().Status == api.Failed })
 	write(3)
-	wait.Until(t, "its first step is gone", func() bool { return run().HistorySince != 0 })
+	wait.Until(t, "history is pruned", func() bool { return must(c.ClusterStatus(patient(t)))(t).History.FirstSeq > 1 })
+
 	u := visit(t, p, "/runs/"+id)
-	u.sees("It has done steps before history begins, which are missing here")
-	u.screenshot("steps gone")
+	u.sees("charge", "ZeroDivisionError")
+	if steps := run().Steps; len(steps) != 2 || strings.Contains(u.text(), "missing here") {
+		t.Errorf("the run has the steps %+v, and its page says: %s", steps, u.text())
+	}
 }
