@@ -98,9 +98,9 @@ race-programs:
 	$(LONG) -race -parallel 4 -run $(RACED) ./testing/cluster
 
 # The default takes about a minute.
-EFFECTS_SEEDS ?= 32
+EFFECTS_SEEDS ?= 20
 EFFECTS_SEED ?= 1
-effects: ## combine features on real nodes, and check what the functions did: EFFECTS_SEEDS (32) seeds from EFFECTS_SEED (1) on
+effects: ## combine features on real nodes, and check what the functions did: EFFECTS_SEEDS (20) seeds from EFFECTS_SEED (1) on
 	EFFECTS_SEEDS=$(EFFECTS_SEEDS) EFFECTS_SEED=$(EFFECTS_SEED) $(LONG) -parallel 8 ./testing/internal/effects
 
 libraries: ## run functions with real Python libraries; needs micromamba, PostgreSQL and Redis

@@ -237,7 +237,7 @@ func TestAFunctionIsInUseWhileARunOfAnAutomationWillCallIt(t *testing.T) {
 }
 
 // nearDeadline is a request that has no time to spare.
-type nearDeadline struct{ context.Context }
+type nearDeadline struct{ context.Context } //nolint:containedctx // it is a context itself
 
 func (nearDeadline) Deadline() (time.Time, bool) { return time.Now().Add(time.Nanosecond), true }
 
