@@ -33,6 +33,7 @@ type Job struct {
 	target, run string    // the function or automation, and the id of its run after the first claim
 	runner      string    // the user it runs as
 	scheduledBy string    // the run whose code has scheduled it
+	keptItems   []string  // that the run before it had scheduled or kept
 	open        bool      // it has an open claim
 	stopping    bool      // a rule has ruled out another attempt
 	unstarted   int       // claims that were undone

@@ -1,9 +1,31 @@
 package check
 
+import (
+	"cmp"
+	"slices"
+)
+
+// keptAnswer is an answer of valstorm.schedule that a new run keeps.
+type keptAnswer struct {
+	Item string `json:"item"`
+}
+
+// hasScheduled says that the code of a job has created an item, or that the job keeps it from a run that has.
+func (j *jobs) hasScheduled(l *Job, item string) bool {
+	i := j.items[item]
+	return l != nil && i != nil && (j.get(i.scheduledBy) == l || slices.Contains(l.keptItems, item))
+}
+
 // judgeKept judges what a new run keeps of another one. A rerun keeps steps of the run that it repeats. A called run keeps
 // those of the run that it continues, which has the same target and has ended without a result (S6).
 func (j *jobs) judgeKept(l *Job, e *Event) {
 	id := e.Data.Continues
+	for _, answer := range e.Data.Answers {
+		if j.hasScheduled(j.get(cmp.Or(id, e.Data.RetryOf)), answer.Item) {
+			l.keptItems = append(l.keptItems, answer.Item)
+		}
+	}
+
 	if id == "" {
 		j.steps.keep(l, j.get(e.Data.RetryOf), e)
 		return

@@ -84,7 +84,7 @@ func (j *journal) judgeLine(x *Line) {
 	at := l.place(c.Seq)
 	j.judgeSteps(l, c, x)
 	for _, id := range x.Scheduled {
-		if i := j.jobs.items[id]; i == nil || i.scheduledBy != c.Run {
+		if !j.jobs.hasScheduled(l, id) {
 			j.findings.fail("L1", at, "attempt %d of %s %s was told that its item %s is stored, and the log does not have it", x.Attempt, l.Kind, l.ID, id)
 		}
 	}
