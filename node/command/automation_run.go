@@ -91,7 +91,8 @@ func runFields() []string {
 
 // variable is the variable run: the fields of Python's valstorm.run, and the run's name.
 func (r AutomationRun) variable() map[string]any {
-	job, a := &r.Job, r.Automation
+	job := &r.Job
+	a := r.Automation
 	spec := wire.RunSpec{Function: job.Target, FunctionName: a.Name, Version: int(a.Revision), Link: r.Site + "/runs/" + job.RunID()}
 	runcontext.Describe(&spec, job, r.Rule)
 	spec.MaxAttempts = spec.Attempt // only the calls of an automation are retried

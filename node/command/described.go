@@ -143,7 +143,8 @@ func (d *described) target(state *projection.State, id string) {
 // payload adds what the event itself says. That includes the status: rule.test describes past events, too.
 func (d *described) payload(data eventlog.Payload) {
 	attempt := func(of eventlog.RunAttempt, status projection.Status) {
-		d.Attempt, d.Status = of.Attempts(), status.String()
+		d.Attempt = of.Attempts()
+		d.Status = status.String()
 	}
 	switch p := data.(type) {
 	case *eventlog.Claimed:

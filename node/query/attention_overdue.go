@@ -15,7 +15,8 @@ const (
 	exactMax = 5000
 	// Beyond exactMax, a sample stands for at most 1/sampleShare of the runs before it, and 1/classShare of those in its
 	// class. So a million runs take 2,600 more samples, and a small class is still counted exactly.
-	sampleShare, classShare = 500, 10
+	sampleShare = 500
+	classShare  = 10
 )
 
 // class is what the index rows of some overdue runs have in common.

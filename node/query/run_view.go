@@ -49,7 +49,8 @@ func (rd *Reader) viewOf(job *projection.Job, st *projection.State) *runView {
 	v := &runView{reader: rd, job: job.Copy(), begins: beginningOf(st)}
 	v.status, v.final = api.Status(v.job.Status.String()), v.job.Status.Final()
 	if run := v.job.Live.Run; run != nil {
-		v.attempts, v.open = run.Attempts(), run.Open && !v.final
+		v.attempts = run.Attempts()
+		v.open = run.Open && !v.final
 	}
 	v.hasSteps = v.job.HasSteps()
 	return v
