@@ -35,6 +35,15 @@
 // If the outcome is still unknown, the error is api.Timeout and contains the request id. Repeat the
 // request with WithRequestID within ten minutes.
 //
+// # Filters of bulk changes
+//
+// A field with its zero value is not set: Go cannot tell Key: "" from a missing Key, nor a nil IDs from a missing one. So
+// CancelItems, MoveItems, CancelRuns and RetryRuns then change all that the other fields select. Check a variable before
+// you use it as a filter, and begin a list of ids as []string{}, which selects nothing.
+//
+// All other empty values reach Belfry, which refuses them: an empty reference, a blank string, an empty id in a list. It
+// also refuses a request without any filter. To have it check strings too, pass the request as a map to [Client.Ask].
+//
 // # Programs of earlier releases
 //
 // The methods of earlier releases still work. Each names its replacement after "Deprecated".

@@ -22,12 +22,16 @@ func (c *Client) CancelItem(ctx context.Context, in api.Cancel) (api.Item, error
 
 // CancelItems cancels the queued items that match a filter, or counts them. Repeat it while it matches
 // more than it cancels.
+//
+// A filter that is "" or nil is not set, and so widens the change: see "Filters of bulk changes" in the package comment.
 func (c *Client) CancelItems(ctx context.Context, in api.CancelMany) (api.CanceledMany, error) {
 	return call[api.CanceledMany](ctx, c, "item", "cancel_many", in)
 }
 
 // MoveItems moves the queued items that match a filter to another time, or counts them. Repeat it while
 // it matches more than it updates, with the same request id: see WithRequestID.
+//
+// A filter that is "" or nil is not set, and so widens the change: see "Filters of bulk changes" in the package comment.
 func (c *Client) MoveItems(ctx context.Context, in api.UpdateMany) (api.UpdatedMany, error) {
 	return call[api.UpdatedMany](ctx, c, "item", "update_many", in)
 }

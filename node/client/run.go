@@ -101,6 +101,8 @@ func (c *Client) CancelRun(ctx context.Context, in api.Cancel) (api.Run, error) 
 
 // CancelRuns cancels the open runs and items that a filter selects, or counts them. Repeat it while it matches more than it
 // cancels, with the same request id: see WithRequestID.
+//
+// A filter that is "" or nil is not set, and so widens the change: see "Filters of bulk changes" in the package comment.
 func (c *Client) CancelRuns(ctx context.Context, in api.CancelRuns) (api.CanceledMany, error) {
 	return call[api.CanceledMany](ctx, c, "run", "cancel_many", in)
 }
@@ -113,6 +115,8 @@ func (c *Client) RetryRun(ctx context.Context, in api.Call) (api.Run, error) {
 
 // RetryRuns repeats the failed runs that a filter selects, or counts them. Repeat it while it matches more than it
 // retries, with the same request id: see WithRequestID.
+//
+// A filter that is "" or nil is not set, and so widens the change: see "Filters of bulk changes" in the package comment.
 func (c *Client) RetryRuns(ctx context.Context, in api.RetryMany) (api.RetriedMany, error) {
 	return call[api.RetriedMany](ctx, c, "run", "retry_many", in)
 }

@@ -64,10 +64,11 @@ func TestAnEmptyValueWidensNoChange(t *testing.T) {
 			trigger.create {"name":"t","function":"hello","cron_schedule":"@daily"}
 			trigger.backfill {"id":"t","from":"1999-12-01","to":""} => invalid to
 			trigger.backfill {"id":"t","from":"1999-12-01","to":null} => invalid to`,
-		"tokens":     `user.token_delete {"id":"","all":true} => invalid id`,
-		"a failure":  `run.resolve {"id":"","key":""} => invalid id`,
-		"an erasure": `history.cut {"key":""} => invalid key`,
-		"zero":       `run.cancel_many {"batch":"0"} => invalid batch`,
-		"an option":  `item.cancel_many {"function":"hello","reason":""} => {"matched":0}`,
+		"a reference": `item.cancel_many {"status":"Queued","function":{"id":""}} => invalid function`,
+		"tokens":      `user.token_delete {"id":"","all":true} => invalid id`,
+		"a failure":   `run.resolve {"id":"","key":""} => invalid id`,
+		"an erasure":  `history.cut {"key":""} => invalid key`,
+		"zero":        `run.cancel_many {"batch":"0"} => invalid batch`,
+		"an option":   `item.cancel_many {"function":"hello","reason":""} => {"matched":0}`,
 	})
 }
