@@ -39,7 +39,7 @@ func (t *terminal) noteAttention(view api.FailuresView) {
 	case view.Attention == nil:
 		t.note("this node runs an older release, so it lists only failures and cannot tell whether work is blocked: upgrade it")
 	case view.AttentionIncomplete:
-		t.note("the list of blocked work is incomplete, as the backlog is too large to read: see belfry run count --status Queued")
+		t.note("the list of blocked work is incomplete, as the backlog is too large to read: look for pauses in belfry limit list, and check that the backlog drains")
 	case len(view.Failures)+len(view.Rules)+len(view.Attention) == 0:
 		t.note("nothing needs attention")
 	}

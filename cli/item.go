@@ -20,8 +20,8 @@ func itemVerbs() verb {
 		createItem(n),
 		createItems(),
 		orKey(n.get()),
-		n.list(append(itemFilterFlags(), whereFlag(), textFlag("order", "`due` for those that run next first, instead of the newest")), listItems),
-		n.count(append(itemFilterFlags(), whereFlag()), listItems),
+		n.list(append(itemFilterFlags(), expiredFlag(), whereFlag(), textFlag("order", "`due` for those that run next first, instead of the newest")), listItems),
+		n.count(append(itemFilterFlags(), expiredFlag(), whereFlag()), listItems),
 		orKey(n.update()),
 		orKey(n.cancel("cancel one item before its run starts")),
 		cancelItems(),
@@ -42,6 +42,10 @@ func itemFilterFlags() []cli.Flag {
 	}
 }
 
+func expiredFlag() cli.Flag {
+	return textFlag("expired-since", "that missed their start_within since `TIME`, or a duration ago such as 12h, and were not rerun")
+}
+
 func itemFilter(line *commandLine) api.ItemFilter {
 	return api.ItemFilter{
 		Status: line.status(), Function: line.ref("function"), RunningUser: line.ref("running-user"), Name: line.flags.String("name"),
@@ -51,7 +55,8 @@ func itemFilter(line *commandLine) api.ItemFilter {
 
 func listItems(_ context.Context, s *session, page api.List) (any, error) {
 	where, err := s.line.where()
-	return api.ItemList{List: page, ItemFilter: itemFilter(s.line), Order: s.line.flags.String("order"), Where: where}, cmp.Or(err, s.line.refuseEmpty())
+	in := api.ItemList{List: page, ItemFilter: itemFilter(s.line), Order: s.line.flags.String("order"), Where: where, ExpiredSince: s.line.time("expired-since")}
+	return in, cmp.Or(err, s.line.refuseEmpty())
 }
 
 func itemEntity() entity[api.Item] {

@@ -56,6 +56,7 @@ func runFilterFlags() []cli.Flag {
 		textFlag("until", "created before `TIME`, or a duration ago such as 12h"),
 		textFlag("ended-since", "that ended since `TIME`, or a duration ago such as 12h"),
 		textFlag("ended-until", "that ended before `TIME`, or a duration ago such as 12h"),
+		expiredFlag(),
 		boolFlag("waiting", "that wait in a step: for a time, a signal or calls"),
 		textFlag("approver", "whose present wait names the user `ID` in by"),
 		textFlag("called-by", "that steps of the run `NAME_OR_ID` have started"),
@@ -80,7 +81,7 @@ func runFilter(ctx context.Context, s *session, page api.List) (api.RunList, err
 	in := api.RunList{
 		List: page, Name: s.line.flags.String("name"), Status: s.line.status(), Function: s.line.ref("function"), RunningUser: s.line.ref("running-user"),
 		Since: s.line.time("since"), Until: s.line.time("until"), Untriggered: s.line.flags.Bool("untriggered"), InStats: s.line.flags.Bool("in-stats"), RetryOf: s.line.flags.String("retry-of"), Batch: s.line.flags.String("batch"),
-		EndedSince: s.line.time("ended-since"), EndedUntil: s.line.time("ended-until"),
+		EndedSince: s.line.time("ended-since"), EndedUntil: s.line.time("ended-until"), ExpiredSince: s.line.time("expired-since"),
 		Unresolved: s.line.flags.Bool("unresolved"), Failure: s.line.flags.String("failure"), Data: s.line.flags.Bool("data"),
 		Key: s.line.key(), Rule: s.line.ref("rule"), Waiting: s.line.flags.Bool("waiting"), Approver: s.line.flags.String("approver"),
 	}

@@ -6,12 +6,18 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 )
 
+// Expired says that Belfry has canceled the job for missing its start_within, and that it has no rerun. Live must be set.
+func (job *Job) Expired() bool {
+	l := job.Live
+	return job.Status == Canceled && l.CancelReason == eventlog.ReasonExpired && l.ModifiedBy == eventlog.System && !job.Repeated
+}
+
 // appendAttentionRow adds the index row of a job that has expired, or waits for the end of its own snooze.
 func appendAttentionRow(rows []indexRow, job *Job, entry string) []indexRow {
 	l := job.Live
 
 	switch {
-	case job.Status == Canceled && l.CancelReason == eventlog.ReasonExpired && l.ModifiedBy == eventlog.System && !job.Repeated:
+	case job.Expired():
 		return append(rows, indexRow{timeKey(expiredPrefix(job.Target), l.Modified, job.ID), entry})
 	case job.Status == Queued && l.Run != nil && l.Run.Snoozes > 0 && l.Run.RetryAt != 0:
 		// Each snooze moves the due time. The run has been late since its last progress.

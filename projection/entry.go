@@ -13,12 +13,13 @@ type Entry struct {
 	Modified eventlog.Time // likewise, but only if the job has ended
 	Waits    bool          // in a step
 	Pinned   int           // see Job.Pinned
+	Expired  bool          // see Job.Expired
 }
 
 // encodeEntry writes the fields one after the other. Decoding them as CBOR would make a scan ten times slower.
 func encodeEntry(job *Job) string {
 	var room [256]byte
-	b := append(room[:0], byte(job.Status), byte(job.Kind), bits(job.Scheduled, job.Try, job.Repeated, job.NamedByKey, job.Waiting() != nil, job.Backfill, job.CatchUpAll))
+	b := append(room[:0], byte(job.Status), byte(job.Kind), bits(job.Scheduled, job.Try, job.Repeated, job.NamedByKey, job.Waiting() != nil, job.Backfill, job.CatchUpAll, job.Expired()))
 	for _, n := range [...]int64{
 		int64(job.Created), int64(job.RunDateTime), int64(job.FirstClaimed), int64(job.Live.Due - job.RunDateTime), int64(job.Seq), int64(job.Fired),
 		int64(job.Batch), int64(job.Revision), int64(job.Failure), int64(job.Took), int64(job.Pinned()),
@@ -45,6 +46,7 @@ func (e *Entry) decode(b []byte) {
 	e.Scheduled, e.Try, e.Repeated, e.NamedByKey, e.Waits = bit(flags, 0), bit(flags, 1), bit(flags, 2), bit(flags, 3), bit(flags, 4)
 	e.Backfill = bit(flags, 5)
 	e.CatchUpAll = bit(flags, 6)
+	e.Expired = bit(flags, 7)
 	at := 3
 	number := func() int64 {
 		n, size := binary.Varint(b[at:])
@@ -64,7 +66,7 @@ func (e *Entry) decode(b []byte) {
 	}
 }
 
-// bits packs at most seven flags into a byte, the first one lowest.
+// bits packs at most eight flags into a byte, the first one lowest.
 func bits(flags ...bool) (b byte) {
 	for n, set := range flags {
 		if set {

@@ -25,7 +25,7 @@ type FailuresView struct {
 	// Attention is the work that is not being done. MoreAttention counts the entries beyond the limit.
 	Attention     []Attention `json:"attention"`
 	MoreAttention int         `json:"more_attention,omitzero"`
-	// AttentionIncomplete says that the search has stopped early: entries may be missing, and counts may be too low.
+	// AttentionIncomplete says that the backlog was too large to examine each run: entries may be missing, and counts inexact.
 	AttentionIncomplete bool `json:"attention_incomplete,omitzero"`
 }
 

@@ -106,6 +106,8 @@ type ItemList struct {
 	// Order is OrderDue, or "" for the newest first.
 	Order string `json:"order,omitzero"`
 	Where *Where `json:"where,omitzero"`
+	// ExpiredSince selects those that Belfry has canceled since this time for missing their start_within, unless they were rerun.
+	ExpiredSince string `json:"expired_since,omitzero"`
 }
 
 // OrderDue lists open items first, the soonest at the top, and then those that have ended, the latest

@@ -106,8 +106,9 @@ type RunList struct {
 	Since       string    `json:"since,omitzero"`
 	Until       string    `json:"until,omitzero"`
 	// EndedSince and EndedUntil bound the end of a run, as Since and Until bound its creation. They select no open run.
-	EndedSince string `json:"ended_since,omitzero"`
-	EndedUntil string `json:"ended_until,omitzero"`
+	EndedSince   string `json:"ended_since,omitzero"`
+	EndedUntil   string `json:"ended_until,omitzero"`
+	ExpiredSince string `json:"expired_since,omitzero"` // as of ItemList
 	// Unresolved selects failed runs that still need attention: no rerun has completed, and no run of the same trigger
 	// that began after the failure.
 	Unresolved bool `json:"unresolved,omitzero"`

@@ -76,3 +76,10 @@ groups:
         annotations:
           summary: "{{ $value }} runs or occurrences need attention: {{ $labels.kind }}."
           action: Run "belfry run failures". It names each cause and its remedy.
+      - alert: BelfryWorkNotExamined
+        expr: min(belfry_attention_incomplete) == 1
+        for: 1h
+        labels: {severity: ticket}
+        annotations:
+          summary: The backlog is too large to tell whether some of it is blocked.
+          action: Run "belfry run failures" and "belfry limit list". Check that the backlog drains.

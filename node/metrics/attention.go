@@ -16,13 +16,19 @@ const attentionTimeout = 30 * time.Second
 // attention counts the work that is not being done. A search may outlast its scrape, and then serves the next one. Otherwise
 // the metric would vanish just when a busy node has a large backlog.
 type attention struct {
-	list      func(context.Context) ([]api.Attention, error)
+	list      func(context.Context) (entries []api.Attention, incomplete bool, err error)
 	searching atomic.Bool
-	counts    atomic.Pointer[map[api.AttentionKind]int] // nil unless the last search has succeeded
+	counts    atomic.Pointer[attentionCounts] // nil before the first search has ended
 }
 
-// ObserveAttention adds the work that is not being done. While list fails, a scrape shows nothing rather than zeros.
-func (m *Metrics) ObserveAttention(list func(context.Context) ([]api.Attention, error)) {
+// attentionCounts is the result of a search.
+type attentionCounts struct {
+	byKind     map[api.AttentionKind]int
+	incomplete bool
+}
+
+// ObserveAttention adds the work that is not being done. While list fails or is incomplete, a scrape says so, and shows no zeros.
+func (m *Metrics) ObserveAttention(list func(context.Context) (entries []api.Attention, incomplete bool, err error)) {
 	a := &attention{list: list}
 	m.MustRegister(collectorFunc(func(to chan<- prometheus.Metric) {
 		if m.cfg.Ready() == nil { // else list would wait for the event stream
@@ -56,15 +62,11 @@ func (a *attention) search() {
 	ctx, cancel := context.WithTimeout(context.Background(), attentionTimeout)
 	defer cancel()
 
-	entries, err := a.list(ctx)
-	if err != nil {
-		a.counts.Store(nil)
-		return
-	}
+	entries, incomplete, err := a.list(ctx)
 
-	counts := map[api.AttentionKind]int{}
+	counts := attentionCounts{byKind: map[api.AttentionKind]int{}, incomplete: incomplete || err != nil}
 	for _, entry := range entries {
-		counts[entry.Kind] += entry.Count
+		counts.byKind[entry.Kind] += entry.Count
 	}
 	a.counts.Store(&counts)
 }
@@ -77,6 +79,15 @@ func (a *attention) collect(to chan<- prometheus.Metric) {
 
 	desc := describe("attention", "Runs and occurrences that are not being done, as belfry run failures lists them.", "kind")
 	for _, kind := range api.AttentionKinds() {
-		to <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, float64((*counts)[kind]), string(kind))
+		if n := counts.byKind[kind]; n > 0 || !counts.incomplete {
+			to <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, float64(n), string(kind))
+		}
 	}
+
+	incomplete := 0.0
+	if counts.incomplete {
+		incomplete = 1
+	}
+	desc = describe("attention_incomplete", "1 if the node could not examine all work, so that belfry_attention may miss some.")
+	to <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, incomplete)
 }

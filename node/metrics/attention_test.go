@@ -10,16 +10,27 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
-func TestASlowSearchForAttentionServesTheNextScrape(t *testing.T) { synctest.Test(t, scrapeTwice) }
+func TestASlowSearchForAttentionServesTheNextScrape(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		scrapeTwice(t, false, map[string]float64{"overdue": 5, "behind": 0, "skipping": 0, "expired": 1, "backfill_ended": 0, "incomplete": 0})
+	})
+}
 
-func scrapeTwice(t *testing.T) {
+func TestAnIncompleteSearchForAttentionShowsNoZeros(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		scrapeTwice(t, true, map[string]float64{"overdue": 5, "expired": 1, "incomplete": 1})
+	})
+}
+
+func scrapeTwice(t *testing.T, incomplete bool, want map[string]float64) {
+	t.Helper()
 	const takes = 10 * time.Second
 	defer time.Sleep(takes)
 
 	m := New(Config{Ready: func() error { return nil }, Members: func() []api.NodeStatus { return nil }})
-	m.ObserveAttention(func(context.Context) ([]api.Attention, error) {
+	m.ObserveAttention(func(context.Context) ([]api.Attention, bool, error) {
 		time.Sleep(takes)
-		return []api.Attention{{Kind: api.AttentionOverdue, Count: 2}, {Kind: api.AttentionOverdue, Count: 3}, {Kind: api.AttentionExpired, Count: 1}}, nil
+		return []api.Attention{{Kind: api.AttentionOverdue, Count: 2}, {Kind: api.AttentionOverdue, Count: 3}, {Kind: api.AttentionExpired, Count: 1}}, incomplete, nil
 	})
 
 	m.Gather()
@@ -32,13 +43,16 @@ func scrapeTwice(t *testing.T) {
 	got := map[string]float64{}
 	for _, family := range families {
 		for _, series := range family.GetMetric() {
-			if family.GetName() == "belfry_attention" {
+			switch family.GetName() {
+			case "belfry_attention_incomplete":
+				got["incomplete"] = series.GetGauge().GetValue()
+			case "belfry_attention":
 				got[series.GetLabel()[0].GetValue()] = series.GetGauge().GetValue()
 			}
 		}
 	}
 
-	if want := map[string]float64{"overdue": 5, "behind": 0, "skipping": 0, "expired": 1, "backfill_ended": 0}; !maps.Equal(got, want) {
+	if !maps.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }

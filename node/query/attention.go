@@ -32,13 +32,15 @@ type survey struct {
 	since   eventlog.Time // entries about an earlier past are left out
 	found   []api.Attention
 	rows    int // that it has read
-	// incomplete says that a source has run out of rows or of time.
+	// incomplete says that some work was not examined: a source has taken samples, or has run out of rows or of time.
 	incomplete bool
+	// hung has the oldest open attempt of each concurrency whose attempts all seem hung.
+	hung map[concurrency]openAttempt
 }
 
 // run asks all sources. A new kind of entry needs a source here, and its name in api.AttentionKinds.
 func (s *survey) run(ctx context.Context) error {
-	for _, source := range []func(context.Context) error{s.findOverdue, s.findExpired, s.findTriggers} {
+	for _, source := range []func(context.Context) error{s.findHung, s.findOverdue, s.findExpired, s.findTriggers} {
 		if err := source(ctx); err != nil {
 			return err
 		}
@@ -108,15 +110,13 @@ type costlySurvey struct {
 }
 
 // Attention lists all work that is not being done, as run.failures does by default. It checks no access, and the list is read-only.
-func (rd *Reader) Attention(ctx context.Context) ([]api.Attention, error) {
+// incomplete is as in api.FailuresView.
+func (rd *Reader) Attention(ctx context.Context) (entries []api.Attention, incomplete bool, err error) {
 	s, err := rd.attention(ctx, api.Failures{}, eventlog.TimeOf(time.Now().Add(-api.FailuresDefault)))
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
-	if s.incomplete && len(s.found) == 0 { // an empty list would say that all is well
-		return nil, api.Errorf(api.Unavailable, "", "the backlog is too large to tell whether work needs attention: try again when it has drained")
-	}
-	return s.found, nil
+	return s.found, s.incomplete, nil
 }
 
 func (rd *Reader) attention(ctx context.Context, in api.Failures, since eventlog.Time) (*survey, error) {

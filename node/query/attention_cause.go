@@ -11,6 +11,7 @@ import (
 const (
 	inRecoveryMode  = "Belfry is in recovery mode after a restore; --overdue run starts the overdue work, and --overdue skip cancels it"
 	endRecoveryMode = "belfry cluster resume --overdue run"
+	orCancel        = ", or cancel the run with this command, which drops its remaining work"
 	// startExecutor gives a name, since another executor on that machine may have the default one.
 	startExecutor = "belfry exec --name executor-$$ --pool "
 	// detailMax bounds the Detail of an entry in bytes, so that a response fits one message.
@@ -27,15 +28,15 @@ func (s *survey) causeOf(p *present, job *projection.Job) *api.Attention {
 	held := p.held(job.ID, api.Queued)
 	switch {
 	case held == nil && job.HasCallsToStart() && p.state.Cluster().Held():
-		return explainHeld(p, job, &api.Held{Reason: api.HeldRestored})
+		return s.explainHeld(p, job, &api.Held{Reason: api.HeldRestored})
 	case held != nil && held.Reason == api.HeldOneAtATime:
 		return s.causeAtKey(p, job, p.state.JobOf(held.Behind))
 	}
-	return explainHeld(p, job, held)
+	return s.explainHeld(p, job, held)
 }
 
 // explainHeld is causeOf for all reasons but a key. held may be nil.
-func explainHeld(p *present, job *projection.Job, held *api.Held) *api.Attention {
+func (s *survey) explainHeld(p *present, job *projection.Job, held *api.Held) *api.Attention {
 	if held == nil {
 		return nil
 	}
@@ -46,7 +47,9 @@ func explainHeld(p *present, job *projection.Job, held *api.Held) *api.Attention
 	}
 
 	switch held.Reason {
-	case api.HeldConcurrency, api.HeldGroupConcurrency, api.HeldRate, api.HeldGroupRate, api.HeldSlots, api.HeldOneAtATime:
+	case api.HeldConcurrency, api.HeldGroupConcurrency:
+		return s.explainConcurrency(held)
+	case api.HeldRate, api.HeldGroupRate, api.HeldSlots, api.HeldOneAtATime:
 		return nil
 	case api.HeldRestored:
 		a.Message = inRecoveryMode
@@ -114,7 +117,7 @@ func (s *survey) causeAtKey(p *present, job, head *projection.Job) *api.Attentio
 		head = p.state.Job(calls[0])
 	}
 
-	a, blocked := waitingFor(p, head)
+	a, blocked := s.waitingFor(p, head)
 	stuck := head.FirstClaimed <= s.overdue
 	if head.FirstClaimed == 0 {
 		stuck = head.Live.Due > p.now
@@ -130,17 +133,16 @@ func (s *survey) causeAtKey(p *present, job, head *projection.Job) *api.Attentio
 }
 
 // waitingFor returns the part of an entry about the open job for which other work waits.
-func waitingFor(p *present, job *projection.Job) (a api.Attention, blocked bool) {
+func (s *survey) waitingFor(p *present, job *projection.Job) (a api.Attention, blocked bool) {
 	a.BlockedBy = job.ID
 
-	if cause := explainHeld(p, job, p.held(job.ID, api.Queued)); cause != nil {
+	if cause := s.explainHeld(p, job, p.held(job.ID, api.Queued)); cause != nil {
 		a.Message = job.RunID() + " cannot start, because " + cause.Message
 		a.Detail = cause.Detail
 		a.Remedy = cause.Remedy
 		return a, true
 	}
 
-	const orCancel = ", or cancel the run with this command, which drops its remaining work"
 	a.Remedy = "belfry run cancel " + job.RunID()
 
 	switch w := job.Waiting(); {

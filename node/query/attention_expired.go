@@ -3,6 +3,7 @@ package query
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
@@ -16,7 +17,7 @@ type expiredRuns struct {
 	trigger, rule string // "" unless all have the same
 	count         int
 	since         eventlog.Time
-	hasItems      bool
+	items         int // of count; these have no run, so only item.list shows them
 }
 
 // findExpired lists them, without those that a user has dismissed.
@@ -60,24 +61,40 @@ func (v *snapshot) expiredRuns(target string, since eventlog.Time) (runs expired
 			runs.rule = ""
 		}
 		runs.count++
-		runs.hasItems = runs.hasItems || e.Kind == projection.KindItem
+		if e.Kind == projection.KindItem {
+			runs.items++
+		}
 	}
 	return runs
 }
 
 func (r expiredRuns) show(st *projection.State) api.Attention {
 	entity := "run"
-	if r.hasItems {
+	if r.items == r.count {
 		entity = "item"
 	}
 
 	a := api.Attention{
 		ID: idExpiredRuns + r.target, Kind: api.AttentionExpired, Reason: "start_within", Count: r.count, Since: r.since,
 		Trigger: triggerRef(st, r.trigger), Rule: ruleRef(st, r.rule),
-		Remedy: fmt.Sprintf("belfry %s list --function %s --status Canceled", entity, r.target),
+		Remedy: r.remedy(),
 	}
 	a.Function, a.Automation = record.Target(st, r.target)
 	a.Message = fmt.Sprintf("%s of %q missed start_within and never ran: check whether the work is still needed",
 		plural(r.count, entity), a.Function.Name+a.Automation.Name)
 	return a
+}
+
+// remedy lists exactly the work that is counted. A wider list would lead users to redo what was canceled on purpose.
+func (r expiredRuns) remedy() string {
+	filter := fmt.Sprintf("--function %s --status Canceled --expired-since %v", r.target, r.since)
+
+	var commands []string
+	if r.items > 0 {
+		commands = append(commands, "belfry item list "+filter)
+	}
+	if r.items < r.count {
+		commands = append(commands, "belfry run list "+filter)
+	}
+	return strings.Join(commands, " && ")
 }

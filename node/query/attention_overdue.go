@@ -3,6 +3,7 @@ package query
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
@@ -32,6 +33,9 @@ type sample struct {
 	count       int
 	mixed       bool // the runs may wait for different reasons
 }
+
+// isEstimate says that some of the runs may wait for another reason than the one that is examined.
+func (s *sample) isEstimate() bool { return s.mixed && s.count > 1 }
 
 // sampler bounds how many runs of a backlog are read. A class whose runs all wait for the same reason needs one sample.
 type sampler struct {
@@ -100,6 +104,8 @@ func (s *survey) findOverdue(ctx context.Context) error {
 		}
 	}
 
+	s.incomplete = s.incomplete || slices.ContainsFunc(runs.samples, (*sample).isEstimate)
+
 	entries := map[overdueKey]*api.Attention{}
 	err := inPortions(ctx, s, runs.samples, func(p *present, of *sample) { s.countBlocked(p, of, entries) })
 
@@ -167,5 +173,5 @@ func (s *survey) countBlocked(p *present, of *sample, entries map[overdueKey]*ap
 
 	a.Count += of.count
 	a.Since = min(a.Since, of.since)
-	a.Estimated = a.Estimated || of.mixed && of.count > 1
+	a.Estimated = a.Estimated || of.isEstimate()
 }

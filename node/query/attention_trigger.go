@@ -3,6 +3,7 @@ package query
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
@@ -75,7 +76,7 @@ func (s *survey) newSuspect(p *present, of *projection.Trigger) *suspect {
 	case p.state.Cluster().Held():
 		t.waiting = api.Attention{Reason: string(api.HeldRestored), Message: inRecoveryMode, Remedy: endRecoveryMode}
 	case len(open) > 0:
-		t.waiting, _ = waitingFor(p, p.state.Job(open[0]))
+		t.waiting, _ = s.waitingFor(p, p.state.Job(open[0]))
 		t.waiting.Reason = string(eventlog.SkipOverlap)
 	}
 
@@ -105,13 +106,16 @@ func (s *survey) causeOfBackfill(p *present, t *projection.Trigger) (a api.Atten
 		return a
 	}
 
-	// A backfill of slow runs still advances, so the run must be slow in comparison, too.
 	job := p.state.Job(open[0])
-	if job == nil || job.FirstClaimed == 0 || job.FirstClaimed > min(s.overdue, s.now-2*eventlog.Time(b.LongestMS)) {
+	if job == nil || job.FirstClaimed == 0 || !s.seemsHung(job.FirstClaimed, b.LongestMS) {
+		return a
+	}
+	// A backfill has no due time. So its first run may take as long as its timeout allows.
+	if b.LongestMS == 0 && s.now.Std().Sub(job.FirstClaimed.Std()) < time.Duration(job.Live.Run.Timeout) && job.Status == projection.Processing {
 		return a
 	}
 
-	a, _ = waitingFor(p, job)
+	a, _ = s.waitingFor(p, job)
 	a.Reason = string(eventlog.SkipOverlap)
 	a.Since = job.FirstClaimed
 	return a

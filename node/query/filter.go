@@ -29,6 +29,25 @@ func (rd *Reader) selectItems(ctx context.Context, by Caller, in api.ItemFilter)
 	return s.withIDs(in.IDs, eventlog.PrefixItem)
 }
 
+// selectListedItems adds the filter that only lists and counts have.
+func (rd *Reader) selectListedItems(ctx context.Context, by Caller, in api.ItemList) (selection, error) {
+	s, err := rd.selectItems(ctx, by, in.ItemFilter)
+	if err != nil {
+		return s, err
+	}
+	return s.expiredSince(in.ExpiredSince)
+}
+
+// expiredSince selects the jobs that have missed their start_within since a time, or all if that is "".
+func (s selection) expiredSince(text string) (selection, error) {
+	if text == "" {
+		return s, nil
+	}
+
+	since, err := command.ParseTime("expired_since", text)
+	return s.only(projection.Canceled).that(func(e *projection.Entry) bool { return e.Expired && e.Modified >= since }), err
+}
+
 // withIDs selects the items or the runs with these ids, or all if ids is nil. An item and its run count as one.
 func (s selection) withIDs(ids []string, prefix string) (selection, error) {
 	if ids == nil {
@@ -113,6 +132,10 @@ func (rd *Reader) selectRuns(ctx context.Context, by Caller, in api.RunList) (*r
 		return nil, err
 	}
 	if s, err = rd.withOrigin(ctx, by, s, in); err != nil {
+		return nil, err
+	}
+	s, err = s.expiredSince(in.ExpiredSince)
+	if err != nil {
 		return nil, err
 	}
 	s.runs, s.waits, s.approver = true, in.Waiting || in.Approver != "", in.Approver

@@ -15,7 +15,7 @@ const readAheadMax = 4 * api.PageBytesMax
 
 // ListItems answers item.list.
 func (rd *Reader) ListItems(ctx context.Context, by Caller, in api.ItemList) (Page, error) {
-	s, err := rd.selectItems(ctx, by, in.ItemFilter)
+	s, err := rd.selectListedItems(ctx, by, in)
 	if err != nil {
 		return Page{}, err
 	}
@@ -80,7 +80,7 @@ func (v *snapshot) countCalled(run *api.Run) {
 
 // CountItems answers item.count.
 func (rd *Reader) CountItems(ctx context.Context, by Caller, in api.ItemList) (api.Counted, error) {
-	s, err := rd.selectItems(ctx, by, in.ItemFilter)
+	s, err := rd.selectListedItems(ctx, by, in)
 	if err != nil {
 		return api.Counted{}, err
 	}

@@ -175,7 +175,7 @@ func (v *snapshot) withIDs(ids []string) entries {
 }
 
 func entryOf(job *projection.Job) *projection.Entry {
-	return &projection.Entry{Job: *job, Due: job.Live.Due, Modified: job.End().Time, Waits: job.Waiting() != nil, Pinned: job.Pinned()}
+	return &projection.Entry{Job: *job, Due: job.Live.Due, Modified: job.End().Time, Waits: job.Waiting() != nil, Pinned: job.Pinned(), Expired: job.Expired()}
 }
 
 // withKey finds the jobs whose keys may fit a pattern. For lead/1 it skips lead/10 and all keys that follow it.

@@ -8,7 +8,7 @@ import (
 )
 
 // Attention lists the work that is not being done, for metrics: see query.Reader.Attention.
-func (s *Service) Attention(ctx context.Context) ([]api.Attention, error) {
+func (s *Service) Attention(ctx context.Context) (entries []api.Attention, incomplete bool, err error) {
 	return s.changer.reader.Attention(ctx)
 }
 

@@ -17,6 +17,11 @@ import (
 
 func (c *testCluster) attention(node, request string) []api.Attention {
 	c.t.Helper()
+	return c.failuresAt(node, request).Attention
+}
+
+func (c *testCluster) failuresAt(node, request string) api.FailuresView {
+	c.t.Helper()
 	c.heartbeat()
 	shortPause()
 
@@ -25,7 +30,7 @@ func (c *testCluster) attention(node, request string) []api.Attention {
 	if err != nil || json.Unmarshal(answer, &view) != nil {
 		c.t.Fatalf("run.failures at %s answers %s, %v", node, answer, err)
 	}
-	return view.Attention
+	return view
 }
 
 // wantAttention compares kind, reason and count of the entries at each node.
@@ -48,6 +53,7 @@ func TestBlockedRunsNeedAttentionAndADrainingBacklogDoesNot(t *testing.T) {
 	for _, test := range heldCases() {
 		t.Run(test.name, func(t *testing.T) {
 			withAStandby(t, func(c *testCluster) {
+				c.completeIn(time.Second) // so the open run is not unusually slow
 				if test.bounds != "" {
 					c.must("a", "limit.create", "", `{"name":"shops","functions":["hello"],`+test.bounds+`}`)
 				}
@@ -131,6 +137,28 @@ func TestAttentionStories(t *testing.T) {
 			run.failures {} => {"attention":[{"count":1}]}
 			run.reopen {"id":"$id"}
 			run.failures {} => {"attention":[{"count":2}]}`,
+		"the remedy lists only what has expired since the dismissal": `
+			item.create {"name":"dismissed","function":"hello","after":"0s","start_within":"1s"}
+			wait 3s
+			run.failures {} => {"attention":[{"id":"$id"}]}
+			run.resolve {"id":"$id"}
+			item.create {"name":"late","function":"hello","after":"0s","start_within":"1s"}
+			item.create {"name":"by hand","function":"hello","after":"1h"}
+			wait 3s
+			item.cancel {"id":"by hand","reason":"expired"}
+			run.failures {} => {"attention":[{"count":1,"since":"$since"}]}
+			item.list {"expired_since":"$since"} => {"records":[{"name":"late"}]}
+			item.count {"expired_since":"$since"} => {"count":1}
+			item.list {"expired_since":"soon"} => invalid_time expired_since`,
+		"a rerun of expired runs leaves out the canceled ones": `
+			trigger.create {"name":"t","function":"hello","cron_schedule":"@every 10s","start_within":"1s"}
+			function.run {"id":"hello"} => {"id":"$run"}
+			wait 15s
+			run.cancel {"id":"$run"}
+			run.failures {} => {"attention":[{"since":"$since","remedy":"belfry run list …"}]}
+			run.retry_many {"status":"Canceled","expired_since":"$since"} => {"matched":1,"retried":1}
+			run.count {"expired_since":"$since"} => {"count":0}
+			` + nothing,
 		"a backfill continues after changes outside of its remaining days": daily + `calendar.update {"id":"bank","dates":["1999-01-01","2099-12-25"]}
 			trigger.update {"id":"t","ends_at":"2099-01-01T00:00:00Z"}
 			run.cancel_many {"trigger":"t"}
@@ -150,14 +178,14 @@ func TestAttentionStories(t *testing.T) {
 			automation.create {"name":"ask","steps":[{"name":"w","wait":{"signal":["go"]}}]}
 			trigger.create {"name":"t","automation":"ask","cron_schedule":"0 3 1 6 *"}
 			trigger.backfill {"id":"t","from":"1997-01-01"} => {"count":3}
-			wait 4m
+			wait 59m
 			` + nothing + `
 			wait 2m
 			run.failures {} => {"attention":[{"kind":"behind","reason":"overlap","count":3,"blocked_by":"$run","detail":"signals: go"}]}
 			run.skip {"id":"$run","retry":true} => conflict retry
 			run.skip {"id":"$run","retry":true,"step":"w"} => invalid retry
 			run.signal {"id":"$run","name":"go"}
-			wait 11m
+			wait 121m
 			` + nothing + `
 			wait 2m
 			run.failures {} => {"attention":[{"kind":"behind","count":2}]}`,
@@ -234,6 +262,26 @@ func TestAFunctionIsInUseWhileARunOfAnAutomationWillCallIt(t *testing.T) {
 		function.delete {"id":"hello"} => in_use id
 		run.cancel {"id":"$run"}
 		function.delete {"id":"hello"}`})
+}
+
+func TestBlockedWorkInASampledBacklogIsNeverAllWell(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		c.must("a", "limit.create", "", `{"name":"shops","functions":["hello"],"group_by":"data.shop"}`)
+		c.must("a", "limit.pause", "", `{"id":"shops","group":"acme"}`)
+
+		items := slices.Repeat([]string{`{"name":"i","function":"hello","after":"0s"}`}, 1000)
+		for range 5 {
+			c.must("a", "item.create_many", "", `{"items":[`+strings.Join(items, ",")+`]}`)
+		}
+		if view := c.failuresAt("b", overdueAtOnce); len(view.Attention) > 0 || view.AttentionIncomplete {
+			t.Errorf("got %+v, want a complete and empty list", view)
+		}
+
+		c.dueItem()
+		if view := c.failuresAt("b", overdueAtOnce); len(view.Attention) == 0 && !view.AttentionIncomplete {
+			t.Error("the response says that all is well")
+		}
+	})
 }
 
 // nearDeadline is a request that has no time to spare.

@@ -90,7 +90,8 @@ func TestTheRemedyOfOverdueRunsStartsThem(t *testing.T) {
 	n.do("function.update", fields{"id": "gpu", "pool": "gpu"})
 	n.item("gpu", "too late", fields{"start_within": "1s"})
 	expired := n.awaitAttention("gpu", "start_within")
-	if listed := n.paste(expired.Remedy); !strings.Contains(listed, "Canceled") {
+	n.paste("belfry item create --name unwanted --function gpu --in 1h && belfry item cancel unwanted")
+	if listed := n.paste(expired.Remedy); strings.Count(listed, "Canceled") != 1 || strings.Contains(listed, "unwanted") {
 		t.Errorf("%s lists %s", expired.Remedy, listed)
 	}
 	n.paste("belfry run resolve " + expired.ID)

@@ -1,0 +1,99 @@
+package service
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/scheduler"
+)
+
+// completeIn adds a completed run to the history of "hello".
+func (c *testCluster) completeIn(took time.Duration) {
+	c.t.Helper()
+	finish := command.FinishAttempt{ID: c.dueItem(), Attempt: 1, Executor: "x1", Incarnation: "i1", Ending: command.EndedCompleted}
+	c.begin(finish.ID)
+	finish.Started = time.Now()
+
+	time.Sleep(took)
+	finish.Finished = time.Now()
+	finish.By = command.BySystem(eventlog.TimeOf(finish.Finished))
+
+	answer, err := c.leader.cfg.Scheduler.Do(c.t.Context(), scheduler.Request{Commands: []command.Command{finish}})
+	if err != nil || answer.Results[0].Events != 1 {
+		c.t.Fatalf("%s cannot complete: %v, %+v", finish.ID, err, answer.Results)
+	}
+}
+
+func TestALimitNeedsAttentionWhenHungRunsFillIt(t *testing.T) {
+	const grouped = `"group_by":"data.shop",`
+	for name, test := range map[string]struct {
+		bounds       string
+		usual, quiet time.Duration // how long a completed run took, and how long the limit raises no alarm
+		want         string
+	}{
+		"quick runs":       {`"concurrency":1`, time.Second, 10 * time.Second, "overdue concurrency 2"},
+		"slow runs":        {`"concurrency":1`, 20 * time.Second, 40 * time.Second, "overdue concurrency 2"},
+		"no completed run": {`"concurrency":1`, 0, 2 * time.Minute, "overdue concurrency 2"},
+		"all groups":       {grouped + `"concurrency":1`, time.Second, 10 * time.Second, "overdue concurrency 2"},
+		"one group":        {grouped + `"group_concurrency":1`, time.Second, 10 * time.Second, "overdue group_concurrency 1"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withAStandby(t, func(c *testCluster) {
+				c.must("a", "limit.create", "", `{"name":"shops","functions":["hello"],`+test.bounds+`}`)
+				if test.usual != 0 {
+					c.completeIn(test.usual)
+				}
+
+				hung := c.dueItem()
+				c.begin(hung)
+				c.dueItem()
+				c.must("a", "function.run", "", `{"id":"hello","data":{"shop":"other"}}`)
+
+				time.Sleep(test.quiet - 2*time.Second)
+				c.wantAttention(overdueSoon)
+
+				time.Sleep(4 * time.Second)
+				c.wantAttention(overdueSoon, test.want)
+				for _, a := range c.attention("b", overdueSoon) {
+					if a.BlockedBy != hung || a.Remedy != "belfry run cancel "+eventlog.RunOfItem(hung) || strings.Contains(a.Message, "acme") {
+						t.Errorf("got %+v, want the run of %s, and no group in the message", a, hung)
+					}
+				}
+			})
+		})
+	}
+}
+
+const overdueSoon = `{"overdue_after":"10s"}`
+
+func TestALimitThatDrainsBesideAHungRunNeedsNoAttention(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		c.must("a", "limit.create", "", `{"name":"shops","functions":["hello"],"concurrency":2}`)
+		c.completeIn(time.Second)
+		c.begin(c.dueItem())
+		next := c.dueItem()
+		c.dueItem()
+
+		time.Sleep(time.Minute)
+		c.begin(next)
+		c.wantAttention(overdueSoon)
+
+		time.Sleep(time.Minute)
+		c.wantAttention(overdueSoon, "overdue concurrency 1")
+	})
+}
+
+func TestTheFirstRunOfABackfillMayUseItsTimeout(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		c.must("a", "trigger.create", "", `{"name":"t","function":"hello","cron_schedule":"0 3 1 6 *"}`)
+		c.must("a", "trigger.backfill", "", `{"id":"t","from":"1997-01-01"}`)
+		shortPause()
+		c.begin(c.pagesOf("run.list", `"trigger":"t"`, nil)[0])
+
+		time.Sleep(4 * time.Minute)
+		c.wantAttention(overdueSoon)
+	})
+}
