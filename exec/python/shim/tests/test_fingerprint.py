@@ -5,8 +5,30 @@ import tempfile
 import unittest
 from dataclasses import make_dataclass
 from functools import partial
+from types import SimpleNamespace
+from unittest.mock import patch
 
-from valstorm._replay.fingerprint import fingerprint
+from valstorm._replay.fingerprint import Fingerprint, checksum
+from valstorm._replay.known import Words
+
+winner = None
+orders = []
+
+
+def fingerprint(given):
+    return checksum(given, Words(["a", "b"]).known(None, "order"))
+
+
+def order():
+    orders.append(winner)
+
+
+class Cart:
+    def __init__(self, shop):
+        self.shop = shop
+
+    def order(self):
+        return self.shop
 
 
 class Fingerprints(unittest.TestCase):
@@ -20,6 +42,10 @@ class Fingerprints(unittest.TestCase):
             "default": lambda x: lambda x=x: x,
             "partial": lambda x: partial(str, x),
             "dataclass": make_dataclass("Quote", ["shop"]),
+            "object": Cart,
+            "method": lambda x: Cart([x]).order,
+            "namespace": lambda x: SimpleNamespace(shop=x),
+            "global": lambda x: globals().update(winner=x) or order,
             "long text": lambda x: "." * 5000 + x,
             "after a long list": lambda x: ([0] * 5000, x),
         }
@@ -41,4 +67,31 @@ class Fingerprints(unittest.TestCase):
         cycle = []
         cycle += [cycle] * 100
         for value in (cycle, "\ud800", 10 ** 5000, float("nan"), None):
-            self.assertIn(fingerprint(value), range(2, 1 << 32, 2))
+            self.assertIn(fingerprint(value), range(1, 1 << 31))
+
+        largest = Fingerprint((1 << 31) - 1, 1000, True)
+        self.assertEqual(Fingerprint.of({"fingerprint": largest.pack()}), largest)
+
+    def test_caches_and_logs_are_ignored(self):
+        self.assertEqual(fingerprint(Cart({})), fingerprint(Cart({"session": "new"})))
+
+        before = fingerprint(order)
+        orders.append("a")
+        self.assertEqual(fingerprint(order), before)
+
+    def test_a_setting_may_change(self):
+        def with_password(password):
+            with patch.dict(os.environ, PASSWORD=password):
+                return fingerprint(password)
+
+        self.assertEqual(with_password("old secret"), with_password("new secret"))
+
+    def test_a_replay_ignores_the_words_of_later_steps(self):
+        account = "acct_1NvLk2Hx8aQw4ZtR9"
+        words = Words(None)
+        first = words.known(None, "charge")
+        before = checksum(account, first)
+
+        words.add("charge", account)
+        self.assertEqual(checksum(account, words.known(first.steps, "charge")), before)
+        self.assertNotEqual(checksum(account, words.known(None, "charge")), before)

@@ -1,15 +1,29 @@
 """Code whose order no replay can assure. It must fail if a finished step gets other values, and only then."""
 
 import asyncio
+import queue
+import secrets
 import threading
+import time
+import uuid
 from concurrent import futures
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
+from datetime import datetime
 from unittest.mock import patch
 
 from tests.test_order import Replays, ask
 from valstorm import aio, run, sleep, step
 from valstorm.testing import PlayFailed, play
+
+
+def poll(condition):
+    while not condition():
+        time.sleep(0.05)
+
+
+def in_another_order(pool):
+    return [pool.submit(ask, name).result() for name in ("ab" if run.attempt == 1 else "ba")]
 
 
 class Races(Replays):
@@ -50,14 +64,98 @@ class Races(Replays):
         self.play(lambda pool: futures.wait([pool.submit(int), pool.submit(ask, "a")]), lambda: run.attempt)
 
     def test_another_order(self):
-        self.is_checked(lambda pool: [pool.submit(ask, n).result() for n in ("ab" if run.attempt == 1 else "ba")])
+        self.is_checked(in_another_order)
+
+    def test_tokens_and_times_may_change_after_a_race(self):
+        def values():
+            return ["Bearer " + secrets.token_urlsafe(), str(uuid.uuid4()), time.time(), datetime.now().isoformat()]
+
+        self.play(in_another_order, values)
+
+    def test_an_id_from_a_step_or_from_the_data_is_no_token(self):
+        ids = {name: str(uuid.uuid4()) for name in "ab"}
+
+        def execute(_, **data):
+            shops = data or step("shops", dict, ids)
+            with ThreadPoolExecutor(2) as pool:
+                step("order", str, shops.pop(in_another_order(pool)[0]))
+            sleep(1)
+
+        for data in (ids, {}):
+            with self.subTest(data), self.assertRaisesRegex(PlayFailed, "ReplayDiffers"):
+                play(execute, data)
+
+    def test_the_run_and_changed_data_do_not_count(self):
+        def execute(_, order):
+            order["seen"] = datetime.now()
+            with ThreadPoolExecutor(2) as pool:
+                in_another_order(pool)
+            step("order", lambda: run.id)
+            sleep(1)
+            return "done"
+
+        self.assertEqual(play(execute, {"order": {}}).result, "done")
+
+    def test_a_look_at_a_future(self):
+        self.is_checked(lambda pool: poll(pool.submit(ask, "a").done))
+
+    def test_a_look_at_a_task(self):
+        async def race():
+            task = asyncio.create_task(aio.step("a", int))
+            timer = asyncio.create_task(asyncio.sleep(3600))
+            await task
+            timer.cancel()
+
+        self.is_checked(lambda _: asyncio.run(race()))
+
+    def test_a_queue_is_a_race_only_with_a_timeout(self):
+        def race(pool, timeout=3600):
+            results = queue.Queue()
+            pool.submit(lambda: results.put(ask("a")))
+            results.get(timeout=timeout)
+
+        self.is_checked(race)
+        self.play(lambda pool: race(pool, None), lambda: run.attempt)
+
+    def test_values_may_change_after_tasks_that_sleep_within_steps(self):
+        async def gather():
+            await asyncio.gather(aio.step("a", int), aio.step("b", asyncio.sleep, 0.05))
+
+        self.play(lambda _: asyncio.run(gather()), lambda: run.attempt)
+
+    def test_work_after_the_step_of_a_plain_thread(self):
+        def race(_):
+            def slow():
+                ask("a")
+                fast.start()
+                poll(lambda: not fast.is_alive())
+
+            fast = threading.Thread(target=ask, args="b")
+            thread = threading.Thread(target=slow)
+            thread.start()
+            thread.join()
+
+        self.is_checked(race)
+
+    def test_slow_work_does_not_affect_the_jobs_beside_it(self):
+        def race(pool):
+            def job(name):
+                step(name, str, run.attempt)  # such as a row that it marks afterwards
+                both.wait()
+
+            both = threading.Barrier(2)
+            list(pool.map(job, "ab"))
+
+        self.is_checked(race)
+        with self.assertRaisesRegex(PlayFailed, 'step "later" now gets other values'):
+            self.play(lambda pool: [race(pool), pool.submit(step, "later", str, run.attempt)])
 
     def test_work_after_a_step(self):
         def race(pool):
             def job():
                 ask("a")
                 asked.set()
-                passed.wait()
+                return passed.wait()
 
             asked = threading.Event()
             passed = threading.Event()

@@ -7,10 +7,14 @@ loops       the event loop of async steps
 inputs      what a step is given, for a rehearsal
 
 order       the turns in which the steps of threads and tasks return
-fingerprint what a step is given, for a replay that cannot keep these turns
 activity    whether other threads still work
 pause       waiting, for threads and tasks alike
 completion  as_completed and wait, in the order of the journal
 watch       which futures these report
 jobs        the steps behind each future, and whether a timeout has passed them
+
+comparison  fails a replay in which a race has changed what a step is given
+races       where timing may have decided
+fingerprint the checksum of what a step is given
+known       which words count for it
 """

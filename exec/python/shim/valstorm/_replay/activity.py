@@ -15,11 +15,14 @@ from valstorm._replay.pause import Pause
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
+    from contextvars import ContextVar
     from types import CodeType, FrameType
     from typing import Any, Iterable
 
 STILL_WITHOUT_PROC = 0.02  # seconds for which threads must stand still if the system does not tell their states
 _STANDARD = os.path.dirname(os.__file__)
+# The functions of this package under which a thread does a step, waits for one, or does the job of a pool.
+_FOLLOWED = {"work", "work_in_task", "wait", "block", "suspend", "result_of_job", "_call"}
 
 
 class Stillness:
@@ -74,6 +77,32 @@ def has_ready(loop: asyncio.AbstractEventLoop | None) -> bool:
     return bool(getattr(loop, "_ready", None))
 
 
+def has_timer(loop: asyncio.AbstractEventLoop | None, within: ContextVar[Any]) -> bool:
+    """Whether code outside of steps sleeps or has a timeout."""
+    timers = (timer for timer in list(getattr(loop, "_scheduled", ())) if not timer.cancelled())
+    outside = (timer._callback for timer in timers if not timer._context.get(within))
+    return any(not isinstance(getattr(callback, "__self__", None), Pause) for callback in outside)
+
+
+def continues_by_itself(thread: threading.Thread, within: ContextVar[Any]) -> bool:
+    """Whether a thread sleeps, works or waits with a timeout, outside of steps. Jobs and futures note their races."""
+    frame = _top(thread)
+    if frame is None or _is_followed(frame):
+        return False
+
+    loop = _selecting(frame)
+    if loop:
+        return has_timer(loop, within)
+    if frame.f_globals is vars(threading):
+        return frame.f_locals.get("timeout") not in (None, -1)
+    return frame.f_globals.get("__package__") not in ("asyncio", "concurrent.futures")
+
+
+def is_own_file(path: str) -> bool:
+    """False for the files of Python and of installed libraries."""
+    return not path.startswith(_STANDARD) and "-packages/" not in path
+
+
 def deadlocked(still: Stillness, main: threading.Thread, timeouts: bool) -> bool:
     """Whether no code can continue before the caller does. With `timeouts`, the main thread continues after its own."""
     loop = asyncio._get_running_loop()
@@ -97,6 +126,14 @@ def _top(thread: threading.Thread) -> FrameType | None:
     return sys._current_frames().get(thread.ident or 0)
 
 
+def _is_followed(frame: FrameType | None) -> bool:
+    while frame is not None:
+        if frame.f_code.co_name in _FOLLOWED and frame.f_globals.get("__package__") == __package__:
+            return True
+        frame = frame.f_back
+    return False
+
+
 def _runs_code(thread: threading.Thread) -> bool:
     """False for the background threads of libraries, which may never block."""
     if not thread.daemon:
@@ -107,8 +144,7 @@ def _runs_code(thread: threading.Thread) -> bool:
         return True
 
     while frame is not None:
-        path = frame.f_code.co_filename
-        if not path.startswith(_STANDARD) and "-packages/" not in path:
+        if is_own_file(frame.f_code.co_filename):
             return True
         frame = frame.f_back
     return False

@@ -8,10 +8,12 @@ from itertools import islice
 
 from valstorm._replay import activity
 from valstorm._replay.pause import POLL, Pause
+from valstorm._replay.races import ALL_CODE, COLLECTORS, Races
 from valstorm._run import run
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
+    from contextvars import ContextVar
     from typing import Any, Iterable
 
     from valstorm._replay.pause import Pauses
@@ -44,7 +46,7 @@ class Patience:
 class Order:
     """The turns of the steps of one attempt. A step's number is its place in the journal, from 1."""
 
-    def __init__(self, stored: Iterable[dict[str, Any]], main: threading.Thread) -> None:
+    def __init__(self, stored: Iterable[dict[str, Any]], main: threading.Thread, within: ContextVar[Any]) -> None:
         self.main = main
         self.numbers: dict[str, int] = {}  # by name
         self.parallel = False  # the run has steps in threads or tasks
@@ -52,8 +54,9 @@ class Order:
         self.waiting: dict[int, Pause] = {}  # for their turns
         self.skipped: set[int] = set()  # the code did not come to them in their turns, and has not since
         self.latest = 0  # the step that had the last turn
-        self.unsure: set[int] = set()  # from these steps on, the code may see another order in each attempt
+        self.races = Races()
 
+        self._within = within  # is set within a step
         self._lock = threading.Lock()
         self._left: dict[int, bool] = {}  # the steps that have yet to return, in order; True for those of `main`
         self._last = main  # had the last turn
@@ -86,6 +89,7 @@ class Order:
             if self.parallel:
                 yield from self._earlier_steps(number, pause)
                 yield from self._reactions(pause)
+                self._note_race(number, pause)
         finally:
             self.returned(number)
 
@@ -95,7 +99,7 @@ class Order:
             self._moved = time.monotonic()
             self.latest = number
             if number in self.skipped:
-                self.unsure.add(number)
+                self.races.add(number, ALL_CODE)
             self.skipped.discard(number)
             self._left.pop(number, None)
             own = self.waiting.pop(number, None)
@@ -179,3 +183,13 @@ class Order:
             if not activity.has_ready(pause.loop):
                 break
             yield 0
+
+    def _note_race(self, number: int, pause: Pause) -> None:
+        """Code that sleeps, works or awaits a timeout continues before a slow step returns, and after a stored one."""
+        if self.races.affect(number, COLLECTORS):
+            return
+
+        threads = {self._last, self.main} - {pause.thread} - self.in_step
+        has_timer = activity.has_timer(pause.loop, self._within)
+        if has_timer or any(activity.continues_by_itself(thread, self._within) for thread in threads):
+            self.races.add(number, COLLECTORS)

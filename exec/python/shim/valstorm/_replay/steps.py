@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 import asyncio
+import marshal
 import sys
 import threading
 from contextvars import ContextVar
 
 from valstorm._json import Value, decode, encode
-from valstorm._replay.failures import changed_name, changed_values, final_failure, mismatch
-from valstorm._replay.fingerprint import UNSURE, fingerprint
+from valstorm._replay.comparison import Comparison
+from valstorm._replay.failures import final_failure, mismatch
 from valstorm._replay.inputs import inputs
-from valstorm._replay.jobs import current_jobs
+from valstorm._replay.jobs import code_began, current_jobs
 from valstorm._replay.loops import Loops
 from valstorm._replay.order import Order, Patience
 from valstorm._replay.pause import SLOW_POLL, Pause
@@ -64,7 +65,7 @@ class Leave(BaseException):
 class Attempt:
     """The steps of one attempt. Steps.lock guards it."""
 
-    def __init__(self, spec: Message, main: threading.Thread) -> None:
+    def __init__(self, spec: Message, data: bytes, main: threading.Thread) -> None:
         stored = spec.get("steps", ())
         self.stored = {step["name"]: step for step in stored}  # not yet handed out, in their order
         self.count = len(stored)  # with those of this attempt
@@ -74,13 +75,12 @@ class Attempt:
         self.working: set[Work] = set()
         self.ending: Message | None = None
 
-        self.order = Order(stored, main)
+        self.order = Order(stored, main, within)
+        self.comparison = Comparison(marshal.loads(data), stored, self.order)
         self.storing = threading.Lock()  # so that `order` gets the steps as the journal does
         self.patience = Patience()  # of wait and as_completed
         self.main_steps = 0  # that the code has come to
         self.timed_waits = 0  # for futures, since the last of these
-        self.changed: dict[int, str] = {}  # stored steps that are given other values than when they ran, by number
-        self.added: dict[int, str] = {}  # new steps of threads amid the stored steps, by fingerprint
 
     def next_stored(self) -> Message | None:
         """The step of the main thread that comes next."""
@@ -88,8 +88,8 @@ class Attempt:
 
     def mixed_results(self, replayed: bool) -> Message | None:
         """The failure, if any. A missing step may only be late until the main thread has `replayed` its steps."""
-        renamed = changed_name(self.order, self.stored, self.added) if replayed else None
-        return changed_values(self.order, self.changed) or renamed
+        renamed = self.comparison.changed_name(self.stored) if replayed else None
+        return self.comparison.changed_values() or renamed
 
     def outer(self) -> Work | None:
         """The step in progress within which the caller runs."""
@@ -136,6 +136,7 @@ class Steps:
         self.loops = loops or Loops()
         self.thread = threading.current_thread()  # it calls execute; not its number, which gevent changes
         self.lock = threading.Condition()
+        self.data = marshal.dumps(None)  # of the run; the worker copies it before the code can change it
         self.attempt: Attempt | None = None  # None until the code uses steps
         self.task: asyncio.Task[Any] | None = None  # that of an async execute
 
@@ -282,24 +283,18 @@ class Steps:
             job.overtaken = 0
 
     def _compare(self, attempt: Attempt, fields: Message, stored: Message | None, given: Any) -> None:
-        """Adds the fingerprint to the fields of a step. An unsure order alone is harmless, and so is another value
-        alone, such as a new token. Both together mean that the run may mix the results of two orders."""
-        order = attempt.order
+        """Adds the fingerprint to the fields of a new step, or checks that of a stored one."""
         name = fields["name"]
-        if not order.parallel or attempt.outer() or name.startswith(TIMEOUT_STEP):
+        if not attempt.order.parallel or attempt.outer() or name.startswith(TIMEOUT_STEP):
             return
 
-        now = fingerprint(given)
-        fields["fingerprint"] = now | UNSURE if order.unsure else now
-        before = (stored or {}).get("fingerprint", now)
-
-        with self.lock:
-            if before & UNSURE:
-                order.unsure.add(order.numbers[name])
-            if before & ~UNSURE != now:
-                attempt.changed[order.numbers[name]] = name
-            if not stored and attempt.next_stored():
-                attempt.added[now] = name
+        began = code_began(main=not fields.get("thread"))
+        if stored:
+            attempt.comparison.stored_step(stored, given, began)
+        else:
+            with self.lock:
+                amid_stored = bool(attempt.next_stored())
+            fields["fingerprint"] = attempt.comparison.new_step(name, given, began, amid_stored)
 
         differs = attempt.mixed_results(replayed=not stored and not fields.get("thread"))
         if differs:
@@ -311,7 +306,7 @@ class Steps:
             self.loops.close()
         attempt, self.attempt, self.task = self.attempt, None, None
         if attempt is None and returned and "steps" in self.worker.spec:
-            attempt = Attempt(self.worker.spec, self.thread)
+            attempt = Attempt(self.worker.spec, self.data, self.thread)
         if attempt is None:
             return None
         left = attempt.next_stored()
@@ -326,7 +321,7 @@ class Steps:
         self.worker.check_steps()
         with self.lock:
             if self.attempt is None:
-                self.attempt = Attempt(self.worker.spec, self.thread)
+                self.attempt = Attempt(self.worker.spec, self.data, self.thread)
                 follow_threads(within)
             return self.attempt
 
@@ -415,11 +410,14 @@ class Steps:
             answer = self.worker.question(step=work.fields, raw=(b"result", result))
             if "error" in answer:
                 self._fail(work.attempt, "StepRefused", answer["error"]["message"])
+
+            work.stored = answer["step"]
+            if "error" not in work.stored:
+                work.stored["result"] = decode(result.decode())
             work.attempt.order.add(work.name, not work.fields["thread"])
-        work.stored = answer["step"]
+            work.attempt.comparison.words.add(work.name, work.stored.get("result"))
+
         self.worker.spec["deadline"] = answer.get("deadline")
-        if "error" not in work.stored:
-            work.stored["result"] = decode(result.decode())
         if not work.fields["thread"]:
             work.attempt.now = work.stored["finished"]
 

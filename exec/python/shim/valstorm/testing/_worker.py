@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import marshal
 import threading
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
@@ -99,11 +100,14 @@ class Worker:
 
     def _call(self, execute: Callable[..., Any]) -> Any:
         """Calls execute between its hooks, with one event loop for all."""
+        data = decode(self.data.decode())
+        self.steps.data = marshal.dumps(data)
+
         with closing(Loops()) as loops:
             hooks = Hooks(MODULE, loops.finish)
             try:
                 hooks.before()
-                value = execute(deepcopy(self.user), **decode(self.data.decode()))
+                value = execute(deepcopy(self.user), **data)
                 if hasattr(value, "__await__"):
                     value = loops.finish(self.steps.execute(value))
             except BaseException as error:
