@@ -39,6 +39,17 @@ type RunCreated struct {
 	Answers   []ScheduleAnswer `json:"answers,omitzero"`
 	// Continues is the run from which a called run keeps all these: see Call.Run.
 	Continues string `json:"continues,omitzero"`
+
+	// FirstCaller is the caller of RetryOf or of its first original, since those runs may be pruned.
+	FirstCaller string `json:"first_caller,omitzero"`
+	// CallerKey is the key of the topmost caller. Called runs and their reruns have it, since that caller may be pruned.
+	CallerKey *RuleKey `json:"caller_key,omitzero"`
+}
+
+// RuleKey is a key without its number, and the rule that gave it. A key from a request has no rule.
+type RuleKey struct {
+	Key  string `json:"key"`
+	Rule string `json:"rule,omitzero"`
 }
 
 // Items and runs share the events below.

@@ -54,6 +54,7 @@ func keptWorkSamples(head eventlog.RunAttempt) []payloadOf {
 		{eventlog.EntityRun, &eventlog.Suspended{Calls: &eventlog.Calls{List: calls}}},
 		{eventlog.EntityRun, &eventlog.RunCreated{
 			Run: "run_09", Continues: "run_07", KeptCalls: []eventlog.KeptCalls{{Step: "bill", List: calls}}, Answers: []eventlog.ScheduleAnswer{answer},
+			FirstCaller: "run_06", CallerKey: &eventlog.RuleKey{Key: "k", Rule: "rul_01"},
 		}},
 	}
 }

@@ -42,3 +42,23 @@ func TestABacklogIsLoadedInTheOrderOfItsArrival(t *testing.T) {
 		}
 	}
 }
+
+func TestTheCallOfAPrunedHeadBlocksItsKeyAfterARestart(t *testing.T) {
+	const rule = "rul_0000000000000001"
+
+	s := newStored(t)
+	s.add(
+		event(eventlog.EntityRule, rule, 1, 1000, &eventlog.RuleCreated{Name: "sync", Spec: eventlog.RuleSpec{Subject: eventlog.Subjects{"s"}, Active: true, OneAtATime: true}}),
+		event(eventlog.EntityRun, "run_call", 1, 1000, &eventlog.RunCreated{CalledBy: &eventlog.CalledBy{Run: "run_pruned"}, CallerKey: &eventlog.RuleKey{Key: "k", Rule: rule}}),
+		event(eventlog.EntityItem, "sci_next", 1, 1000, &eventlog.ItemCreated{ItemSpec: eventlog.ItemSpec{Key: "k~2", Rule: rule}}))
+	s.restart()
+
+	if !s.WaitsForKey(s.Job("sci_next")) {
+		t.Error("the next item may start beside the call")
+	}
+
+	s.add(event(eventlog.EntityRun, "run_call", 2, 1000, &eventlog.Canceled{}))
+	if s.WaitsForKey(s.Job("sci_next")) {
+		t.Error("the next item waits after the call has ended")
+	}
+}

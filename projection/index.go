@@ -46,7 +46,7 @@ func OfTrigger(id string) Scope { return Scope{'t', id} }
 // OfCaller selects the runs that the steps of a run have called.
 func OfCaller(run string) Scope { return Scope{'c', run} }
 
-// OfRetry selects the runs that repeat a run.
+// OfRetry selects the runs whose Job.Original is a run.
 func OfRetry(run string) Scope { return Scope{'a', run} }
 
 // OfBatch selects the runs that one request has repeated: see BatchOf.
@@ -81,7 +81,7 @@ func indexOf(job *Job) []indexRow {
 	list(RunsByStart, OfRule(job.Rule), run && job.Rule != "")
 	list(RunsByStart, OfTrigger(job.Trigger), job.Trigger != "")
 	list(RunsByStart, OfCaller(job.Caller), job.Caller != "")
-	list(RunsByStart, OfRetry(job.RetryOf), job.RetryOf != "")
+	list(RunsByStart, OfRetry(job.Original()), job.Original() != "")
 	list(RunsByStart, OfBatch(job.Batch), job.Batch != 0)
 	for class, duration := range longRuns() {
 		list(RunsByStart, ofLongRuns(class), run && job.End().Time-job.RunSince() > duration)

@@ -74,7 +74,7 @@ type Job struct {
 	Backfill bool `json:"backfill" cbor:"33,keyasint,omitempty"`
 	// CatchUpAll marks an occurrence of a trigger with catch_up all. Later occurrences do not resolve its failure.
 	CatchUpAll bool `json:"catch_up_all" cbor:"60,keyasint,omitempty"`
-	// Repeated says that another run repeats this one.
+	// Repeated says that this run is the Original of another one.
 	Repeated bool `json:"repeated" cbor:"32,keyasint,omitempty"`
 	// NamedByKey says that it was created with its key as its name. Such a name is content.
 	NamedByKey bool `json:"named_by_key" cbor:"31,keyasint,omitempty"`
@@ -133,8 +133,10 @@ type LiveJob struct {
 	Progress *Progress          `json:"progress" cbor:"progress,omitempty"`
 	CalledBy *eventlog.CalledBy `json:"called_by" cbor:"called_by,omitempty"`
 	Timeout  eventlog.Duration  `json:"timeout" cbor:"timeout,omitempty"` // 0: the function's
-	// Continues is that of the run's eventlog.RunCreated.
-	Continues string `json:"continues,omitzero" cbor:"continues,omitempty"`
+	// Continues, FirstCaller and CallerKey are those of the run's eventlog.RunCreated.
+	Continues   string            `json:"continues,omitzero" cbor:"continues,omitempty"`
+	FirstCaller string            `json:"first_caller,omitzero" cbor:"first_caller,omitempty"`
+	CallerKey   *eventlog.RuleKey `json:"caller_key,omitzero" cbor:"caller_key,omitempty"`
 	// Stopping is the reason of a CancelRequested; "" if there was none.
 	Stopping string `json:"stopping" cbor:"stopping,omitempty"`
 	// CancelReason is why it was canceled.
@@ -182,6 +184,9 @@ func (job *Job) RunID() string {
 	}
 	return job.ID
 }
+
+// Original is the run that the job reruns, or that it continues as a call; else "". Live must be set.
+func (job *Job) Original() string { return cmp.Or(job.RetryOf, job.Live.Continues) }
 
 // RunSince is when the job's run was created. For an item that is its first claim, 0 before it.
 func (job *Job) RunSince() eventlog.Time {
@@ -359,6 +364,13 @@ func (job *Job) called(e *eventlog.Event, d *eventlog.RunCreated) {
 		job.Caller = d.CalledBy.Run
 		l.Continues = d.Continues
 	}
+
+	l.FirstCaller = d.FirstCaller
+	l.CallerKey = d.CallerKey
+	if d.CallerKey != nil { // the code of a call sees no key, also in a rerun that queues
+		l.Key = ""
+	}
+
 	job.countKeptSteps(d)
 	if d.RetryOf != "" {
 		job.Batch = BatchOf(e.Cause, e.Actor)

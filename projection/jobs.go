@@ -19,7 +19,7 @@ func (s *State) evolveJob(e *eventlog.Event, seq uint64) {
 		job.apply(e, seq)
 		s.arrivals.stamp(job, e, seq)
 		s.addJob(job)
-		if of := s.Run(job.RetryOf); of != nil {
+		if of := s.Run(job.Original()); of != nil {
 			s.jobs.edit(of.ID).Repeated = true
 		}
 	} else {

@@ -97,7 +97,7 @@ func (s *State) CalledBy(run string) []*Job {
 	return s.jobsAmong(s.storedRuns(OfCaller(run)), func(job *Job) bool { return job.Caller == run })
 }
 
-// Reruns returns a function that lists the reruns of a run, also of one that history has lost. It visits the jobs in memory
+// Reruns returns a function that lists the jobs whose Original is a run, which may be pruned. It visits the jobs in memory
 // only once, so it is valid until the next event.
 func (s *State) Reruns() func(run string) []*Job {
 	var unsaved map[string][]string
@@ -110,8 +110,8 @@ func (s *State) Reruns() func(run string) []*Job {
 		if unsaved == nil {
 			unsaved = map[string][]string{}
 			for id, job := range s.jobs.inMemory() {
-				if job.RetryOf != "" {
-					unsaved[job.RetryOf] = append(unsaved[job.RetryOf], id)
+				if original := job.Original(); original != "" {
+					unsaved[original] = append(unsaved[original], id)
 				}
 			}
 		}

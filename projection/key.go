@@ -53,7 +53,7 @@ type KeyedJob struct {
 func keyedOf(job *Job) KeyedJob {
 	return KeyedJob{
 		Key: job.Key, ID: job.ID, Begun: job.FirstClaimed != 0, Arrival: job.Arrival, RunDateTime: job.RunDateTime,
-		Rule: string(job.Live.Rule), Rerun: job.RetryOf != "", Item: job.Kind == KindItem,
+		Rule: job.ruleKey().Rule, Rerun: job.RetryOf != "", Item: job.Kind == KindItem,
 	}
 }
 

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+
+	"github.com/belfryhq/belfry/eventlog"
 )
 
 // A family is a FIFO queue while one of its jobs comes from a rule with one_at_a_time. Only the head of a queue may begin.
@@ -193,9 +195,10 @@ func (s *State) advanceQueue(name string) {
 func (s *State) keepDraining(run string) {
 	q := &s.queues
 	name, noted := q.drains[run]
+	calls := s.open.byOwner[run]
 
-	switch hasCalls := len(s.open.byOwner[run]) > 0; {
-	case noted && !hasCalls:
+	switch drains := len(calls) > 0 && hasEnded(s.Run(run)); {
+	case noted && !drains:
 		delete(q.drains, run)
 		delete(q.draining[name], run)
 		if len(q.draining[name]) == 0 {
@@ -203,27 +206,39 @@ func (s *State) keepDraining(run string) {
 		}
 		s.advanceQueue(name)
 
-	case !noted && hasCalls && hasEnded(s.Run(run)):
-		top := s.topCaller(run)
-		if top == nil || top.Key == "" {
+	case !noted && drains:
+		var top eventlog.RuleKey
+		for call := range calls { // all have the same key
+			top = s.TopKey(s.Job(call))
+			break
+		}
+		if top.Key == "" {
 			return
 		}
 
-		name = FamilyOf(top.Key)
+		name = top.Key
 		if q.draining[name] == nil {
 			q.draining[name] = map[string]string{}
 		}
-		q.draining[name][run] = string(top.Live.Rule)
+		q.draining[name][run] = top.Rule
 		q.drains[run] = name
 		s.advanceQueue(name)
 	}
 }
 
-// topCaller follows the callers of a run to the one without a caller. It returns nil if one of them was pruned.
-func (s *State) topCaller(run string) *Job {
-	job := s.Run(run)
-	for job != nil && job.Caller != "" {
-		job = s.Run(job.Caller)
+// TopKey returns the key for which a job works: its own, or that of its topmost caller. It is zero if there is none.
+func (s *State) TopKey(job *Job) eventlog.RuleKey {
+	for ; job != nil; job = s.Run(cmp.Or(job.Caller, job.RetryOf)) { // calls of earlier releases have no CallerKey
+		if key := job.ruleKey(); key.Key != "" {
+			return key
+		}
 	}
-	return job
+	return eventlog.RuleKey{}
+}
+
+func (job *Job) ruleKey() eventlog.RuleKey {
+	if job.Live.CallerKey != nil {
+		return *job.Live.CallerKey
+	}
+	return eventlog.RuleKey{Key: FamilyOf(job.Live.Key), Rule: string(job.Live.Rule)}
 }

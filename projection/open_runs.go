@@ -58,10 +58,14 @@ func (s *State) readOpenJobs() {
 func (s *State) findOrphans() {
 	clear(s.open.orphans)
 	for owner, runs := range s.open.byOwner {
-		if strings.HasPrefix(owner, eventlog.PrefixRun) && hasEnded(s.Run(owner)) {
-			maps.Copy(s.open.orphans, runs)
-			s.keepDraining(owner)
+		if !strings.HasPrefix(owner, eventlog.PrefixRun) {
+			continue
 		}
+
+		if hasEnded(s.Run(owner)) {
+			maps.Copy(s.open.orphans, runs)
+		}
+		s.keepDraining(owner)
 	}
 }
 

@@ -1,5 +1,13 @@
 package check
 
+import "cmp"
+
+// callerKey is the key of a run's topmost caller.
+type callerKey struct {
+	Key  string `json:"key"`
+	Rule string `json:"rule"`
+}
+
 // judgeContext judges that a call (S6) or a rerun (L2) inherits from its parent, which may be nil. Earlier releases leave
 // these fields out.
 func (j *jobs) judgeContext(property string, l, parent *Job, e *Event) {
@@ -19,6 +27,13 @@ func (j *jobs) judgeContext(property string, l, parent *Job, e *Event) {
 	}
 	if l.priority != 0 && l.priority != parent.priority {
 		j.findings.fail(property, e.place(), "run %s at %d has the priority %d, and %s has %d", l.ID, e.Seq, l.priority, parent.ID, parent.priority)
+	}
+
+	if got := e.Data.CallerKey; got.Key != "" {
+		l.ensureOrigin().callerKey = got
+		if want := cmp.Or(parent.from().callerKey.Key, familyOf(parent.Key())); want != "" && got.Key != want {
+			j.findings.fail(property, e.place(), "run %s at %d works for the key %q, and %s for %q", l.ID, e.Seq, got.Key, parent.ID, want)
+		}
 	}
 }
 

@@ -52,6 +52,7 @@ func effectControls() []ruleControl {
 		{"M1", "an item with another key than its effect", set("sci_a", "key", "7")},
 		{"M1", "an effect with another time than its item", func(g *ruleLog) { g.effect("first", 0)["run_date_time"] = iso(31) }},
 		{"M1", "a count that leaves out a message", set("count", "count", 1)},
+		{"L2", "a rerun that works for another key", set("repeated", "caller_key", fields{"key": "other"})},
 		{"M1", "a repeated run that names another rule", set("repeated", "rule", "rul_lead")},
 		{"M1", "a message outside the subject of its hook", set("hook", "subject", "lea")},
 		{"M1", "a message of a deleted hook", set("bad", "hook", "hok_1")},

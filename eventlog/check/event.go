@@ -129,6 +129,7 @@ type Facts struct {
 	Waiting   *Wait           `json:"waiting"`
 	Calls     *Calls          `json:"calls"`
 	Continues string          `json:"continues"`
+	CallerKey callerKey       `json:"caller_key"`
 	Answers   []keptAnswer    `json:"answers"`
 	CalledBy  *CalledBy       `json:"called_by"`
 	Steps     json.RawMessage `json:"steps"` // that a repeated run keeps; of an automation, its list

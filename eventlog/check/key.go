@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
@@ -41,7 +42,7 @@ func (k *keys) underWay(l *Job) *Job {
 func (k *keys) mayQueue(l *Job, rules *rules) bool {
 	family := k.open[familyOf(l.Key())]
 	queues := slices.ContainsFunc(family, func(job *Job) bool {
-		r := rules.byID[job.from().firstRule()]
+		r := rules.byID[cmp.Or(job.from().firstRule(), job.from().callerKey.Rule)]
 		return r != nil && r.oneAtATime
 	})
 	return queues && len(family) > 1

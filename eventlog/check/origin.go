@@ -12,6 +12,8 @@ type origin struct {
 	count int   // for how many messages it stands
 	// repeatsRule is the id of the rule that has made the first item of a repeated run.
 	repeatsRule string
+	// callerKey is that of a called run or its rerun.
+	callerKey callerKey
 	// ledBy are the ids of the rules that led to it, by the judge's own account. Jobs share the list, so it is read-only.
 	ledBy []string
 	// spacing is how long after the last start with its key it may start. It is 0 after a caller has moved the item.

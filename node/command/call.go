@@ -124,6 +124,8 @@ func (c Call) decide(state *projection.State) ([]eventlog.Event, error) {
 	created.Run, created.ScheduledFor = c.Run, c.Now
 	created.Name = cmp.Or(created.Name, created.Function.Name+created.Automation.Name)
 	if created.RetryOf != "" {
+		inheritCaller(state, &created)
+
 		key, err := keyOfRerun(state, &created)
 		if err != nil {
 			return nil, err

@@ -80,6 +80,7 @@ func (c StartCalls) decide(state *projection.State) (events []eventlog.Event, _ 
 	}
 	have := caller.Progress()
 	asked, size := &have.Calls.Asked, 0
+	top := state.TopKey(caller)
 	for n := have.Calls.Next; n < len(asked.List) && len(events) < startsMax && size < startBytesMax; n++ {
 		if asked.List[n].Result != nil {
 			continue
@@ -97,11 +98,14 @@ func (c StartCalls) decide(state *projection.State) (events []eventlog.Event, _ 
 			Data: asked.List[n].Data, RunningUser: caller.Runner, Retry: asked.Retry, Timeout: asked.Timeout, Try: caller.Try,
 			CalledBy: &eventlog.CalledBy{Run: caller.RunID(), Step: have.Wait.Step, Index: n, Depth: depthOf(caller) + 1},
 		}
+		if top.Key != "" {
+			call.CallerKey = &top
+		}
 		runcontext.Inherit(call, caller)
 		continueCall(state, call, before)
 
 		events = append(events, c.event(eventlog.EntityRun, id, 1, call))
-		size += len(asked.List[n].Data) + len(have.Wait.Step) + len(caller.Live.LedBy)*len(id)
+		size += len(asked.List[n].Data) + len(have.Wait.Step) + len(top.Key) + len(caller.Live.LedBy)*len(id)
 	}
 	return events, nil
 }

@@ -1,7 +1,6 @@
 package command
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -10,6 +9,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/samework"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -94,21 +94,19 @@ func updateCalls(state *projection.State, calls []eventlog.Call) ([]eventlog.Cal
 	return calls, nil
 }
 
-// runOfCall is lastRunOf with the runs that did the same call for earlier callers. A user may have rerun any of them.
+// runOfCall is lastRunOf with the runs that did the same call for other callers. A user may have rerun any of them.
 func runOfCall(state *projection.State, reruns func(string) []*projection.Job, run string) *projection.Job {
 	best := lastRunOf(state, reruns, run)
 
-	for job := state.Run(run); job != nil; job = state.Run(run) {
-		run = cmp.Or(job.Live.Continues, job.RetryOf)
-		if run == "" {
-			break
-		}
+	first := samework.In(state).First(run)
+	if first == run {
+		return best
+	}
 
-		other := lastRunOf(state, reruns, run)
-		if rankOfRun(other) > rankOfRun(best) ||
-			rankOfRun(other) == rankOfRun(best) && other.Seq > best.Seq && other.Progress().Steps >= best.Progress().Steps {
-			best = other
-		}
+	other := lastRunOf(state, reruns, first)
+	if rankOfRun(other) > rankOfRun(best) ||
+		rankOfRun(other) == rankOfRun(best) && other.Seq > best.Seq && other.Progress().Steps >= best.Progress().Steps {
+		return other
 	}
 	return best
 }

@@ -1,11 +1,11 @@
 package command
 
 import (
-	"bytes"
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/samework"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -17,7 +17,7 @@ func CheckLatest(state *projection.State, run string) error {
 	}
 
 	var ahead *projection.Job
-	for _, job := range relatedReruns(state, of) {
+	for _, job := range samework.In(state).Others(run) {
 		switch {
 		case !job.Status.Final():
 			return api.Errorf(api.IllegalTransition, "keep_steps",
@@ -27,34 +27,14 @@ func CheckLatest(state *projection.State, run string) error {
 		}
 	}
 
-	if ahead == nil {
+	switch {
+	case ahead == nil:
 		return nil
+	case ahead.Status == projection.Completed:
+		return api.Errorf(api.IllegalTransition, "keep_steps", "the rerun %s has completed the same work: to do it all again, leave keep_steps out", ahead.ID)
 	}
 	return api.Errorf(api.IllegalTransition, "keep_steps",
 		"the rerun %s has finished more of the work and is %s: retry that run instead, or leave keep_steps out to do all steps again", ahead.ID, ahead.Status)
-}
-
-// relatedReruns lists the reruns of a run at any depth, and those of its originals that have the same data.
-func relatedReruns(state *projection.State, of *projection.Job) (related []*projection.Job) {
-	first := of.RunID()
-	for job := of; job != nil && job.RetryOf != ""; job = state.Run(first) {
-		first = job.RetryOf
-	}
-
-	reruns := state.Reruns()
-	descends := map[string]bool{of.RunID(): true}
-	for queue := reruns(first); len(queue) > 0; queue = queue[1:] {
-		job := queue[0]
-		queue = append(queue, reruns(job.ID)...)
-
-		if descends[job.RetryOf] {
-			descends[job.ID] = true
-		}
-		if descends[job.ID] || bytes.Equal(job.Live.Data, of.Live.Data) {
-			related = append(related, job)
-		}
-	}
-	return related
 }
 
 // hasFinishedWork reports whether a run or its calls have finished more than they have kept. An open run may still do so.
@@ -76,7 +56,9 @@ func hasFinishedWork(state *projection.State, job *projection.Job) bool {
 	if job.Progress().Calls == nil && !slices.ContainsFunc(steps, isCall) { // it saves a search
 		return false
 	}
-	return slices.ContainsFunc(state.CalledBy(job.RunID()), func(call *projection.Job) bool { return hasFinishedWork(state, call) })
+
+	reruns := state.Reruns()
+	return slices.ContainsFunc(state.CalledBy(job.RunID()), func(call *projection.Job) bool { return callHasWork(state, reruns, call.ID, call.Target) })
 }
 
 // NeedsKeepWork reports whether a rerun with KeepSteps alone would repeat finished work of a run.

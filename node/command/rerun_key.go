@@ -5,18 +5,34 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/samework"
 	"github.com/belfryhq/belfry/projection"
 )
 
 // queuedRerunsMax bounds the reruns in the queue of one key. The rest of the queue is for messages, which a full queue drops.
 const queuedRerunsMax = api.RuleCancelsMax / 2
 
+// inheritCaller gives the rerun of a called run the caller of that run, and the key of the topmost caller.
+func inheritCaller(state *projection.State, rerun *eventlog.RunCreated) {
+	of := state.Run(rerun.RetryOf)
+	rerun.FirstCaller = samework.In(state).Caller(of)
+	if rerun.FirstCaller == "" {
+		return
+	}
+
+	if top := state.TopKey(of); top.Key != "" {
+		rerun.CallerKey = &top
+	}
+}
+
 // keyOfRerun returns the key that a rerun gets, which is free. With one_at_a_time, that key puts it at the end of the queue.
 func keyOfRerun(state *projection.State, rerun *eventlog.RunCreated) (string, error) {
 	key := projection.FamilyOf(cmp.Or(rerun.Key, rerun.FirstKey))
-	open := state.KeyedJobs(key)
-	if state.JoinsQueue(key, string(rerun.Rule)) {
-		return numbered(key, open), checkRoom(roomForReruns(open))
+	top := cmp.Or(rerun.CallerKey, &eventlog.RuleKey{Key: key, Rule: string(rerun.Rule)})
+
+	open := state.KeyedJobs(top.Key)
+	if state.JoinsQueue(top.Key, top.Rule) {
+		return numbered(top.Key, open), checkRoom(roomForReruns(open))
 	}
 
 	// Signals come by key. The first run may have failed before its steps.
@@ -48,15 +64,15 @@ type RerunRoom map[string]int
 
 // Reserve takes the room for the rerun of a job, or returns an error if the queue of its key is full.
 func (r RerunRoom) Reserve(state *projection.State, of *projection.Job) error {
-	key := projection.FamilyOf(of.Live.Key)
-	room, known := r[key]
+	top := state.TopKey(of)
+	room, known := r[top.Key]
 	if !known {
-		if !state.JoinsQueue(key, string(of.Live.Rule)) {
+		if !state.JoinsQueue(top.Key, top.Rule) {
 			return nil
 		}
-		room = roomForReruns(state.KeyedJobs(key))
+		room = roomForReruns(state.KeyedJobs(top.Key))
 	}
 
-	r[key] = room - 1
+	r[top.Key] = room - 1
 	return checkRoom(room)
 }

@@ -174,11 +174,14 @@ func (rd *Reader) Repeatable(ctx context.Context, by Caller, in api.RetryMany, u
 		}
 		selected := f.in(v)
 		callers := &callers{v: v, selected: selected, until: until, known: map[string]bool{}}
+		others := v.successors()
 		for _, e := range v.oldestFirst(selected) {
 			switch {
 			case e.Seq > until, f.repeatedLater[e.RunID()]:
 			case e.Repeated:
 				left.Repeated, lastRepeated = left.Repeated+1, e.RunID()
+			case len(others.of(e)) > 0:
+				left.Repeated++
 			case !exists(e):
 				left.Deleted++
 			case !exact && !needed[e.ID]:
@@ -193,7 +196,7 @@ func (rd *Reader) Repeatable(ctx context.Context, by Caller, in api.RetryMany, u
 		v.sortByOriginal(found.First)
 
 		left.HistorySince = v.historySince(selected)
-		if latest := v.latestRetry(lastRepeated); latest != nil {
+		if latest := v.latestRetry(lastRepeated); latest != nil && latest.Batch != 0 {
 			left.RepeatedBatch = FormatBatch(latest.Batch)
 		}
 	})
@@ -221,7 +224,7 @@ func (v *snapshot) sortByOriginal(runs []Selected) {
 }
 
 func (v *snapshot) latestRetry(of string) *projection.Entry {
-	return first(v.newestFirst(selection{runs: true}.retriesOf(of), projection.Cursor{}))
+	return first(v.newestFirst(selection{runs: true, scope: new(projection.OfRetry(of))}, projection.Cursor{}))
 }
 
 // references returns a function that reports whether the function and the user of a run still exist. A caller who may

@@ -12,17 +12,18 @@ type callers struct {
 
 // own reports whether a caller, at any depth, may do the work of a run again. A rerun has the callers of its original.
 func (c *callers) own(job *projection.Job) bool {
-	for job != nil && job.Caller == "" && job.RetryOf != "" {
-		job = c.v.keptRun(job.RetryOf)
+	caller := job.Caller
+	if job.RetryOf != "" {
+		caller = c.v.sameWork().Caller(c.v.keptRun(job.ID)) // an entry has no Live
 	}
-	if job == nil || job.Caller == "" {
+	if caller == "" {
 		return false
 	}
 
-	owns, known := c.known[job.Caller]
+	owns, known := c.known[caller]
 	if !known {
-		owns = c.mayCallAgain(c.v.keptRun(job.Caller))
-		c.known[job.Caller] = owns
+		owns = c.mayCallAgain(c.v.keptRun(caller))
+		c.known[caller] = owns
 	}
 	return owns
 }

@@ -12,6 +12,7 @@ import (
 //   - when a later run of its trigger began after the failure, and that run or its rerun has completed. This does not apply
 //     to a backfill or under catch_up all, where each occurrence is its own work;
 //   - when its rerun has failed, because that one needs attention in its place;
+//   - when another run of the same work does so in place of a rerun: see successors.resolve;
 //   - by run.resolve.
 //
 // Tries and runs of deleted functions need no attention. Nor does a run that a step has called: its caller handles the
@@ -23,6 +24,7 @@ func (v *snapshot) unresolved(f *runFilter, see func(*projection.Entry)) {
 
 	redone := map[string]bool{} // a rerun of their rerun has completed
 	failedAgain := map[string]bool{}
+	others := v.successors()
 	for _, e := range v.newestFirst(runs.only(projection.Failed, projection.Canceled), projection.Cursor{}) {
 		switch run := e.RunID(); {
 		case redone[run], e.Repeated && !f.repeatedLater[run] && completed.hasRerunOf(run):
@@ -30,7 +32,7 @@ func (v *snapshot) unresolved(f *runFilter, see func(*projection.Entry)) {
 			completed.add(e)
 		case e.Status == projection.Failed && !e.Try && e.Caller == "" && !completed.supersede(e):
 			failedAgain[e.RetryOf] = true
-			if of := f.resolutions[e.Target]; of != nil && !failedAgain[run] && e.Seq > of.Of(e.Failure).UntilSeq {
+			if of := f.resolutions[e.Target]; of != nil && !failedAgain[run] && e.Seq > of.Of(e.Failure).UntilSeq && !others.resolve(e) {
 				see(e)
 			}
 		}

@@ -29,6 +29,12 @@ func dropNewFields(events []eventlog.Event) {
 			d.HoldsRevision = 0
 		case *eventlog.ClusterResumed:
 			d.HoldSince = 0
+		case *eventlog.RunCreated:
+			if d.CallerKey != nil {
+				d.Key = ""
+			}
+			d.CallerKey = nil
+			d.FirstCaller = ""
 		}
 	}
 }

@@ -128,3 +128,33 @@ func TestEachBulkRerunKeepsTheOrderOfAQueue(t *testing.T) {
 		})
 	}
 }
+
+// keyedRun returns the only run of the queue. It is a rerun, since byHand drives no items.
+func (c *testCluster) keyedRun() *byHand {
+	c.createQueueRule("a")
+	item := c.enqueue("a")[0]
+	c.complete(item)
+	return (&byHand{testCluster: c, id: eventlog.RunOfItem(item)}).rerun()
+}
+
+func TestTheRerunOfACallQueuesUnderTheKeyOfItsCaller(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		var call *byHand
+		r.keyedRun().failsInACall(func(middle *byHand) { call = middle.failsInACall((*byHand).raises) })
+
+		before := r.enqueue("a")[0]
+		first := call.rerun()
+		after := r.enqueue("a")[0]
+		r.wantPart("b", "run.get", `{"id":"`+first.id+`"}`, `"behind":"`+before)
+		r.testCluster.complete(before)
+		r.wantPart("b", "item.get", `{"id":"`+after+`"}`, `"behind":"`+first.id)
+
+		r.mark()
+		first.raises()
+		r.testCluster.complete(after)
+		r.cut()
+
+		second := first.rerun()
+		first.rerun().tell(`run.get {"id":"$r"} => {"held":{"behind":"` + second.id + `"}}`)
+	})
+}

@@ -186,10 +186,13 @@ func (m *retryMany) commands(ctx context.Context, chunk []query.Selected) ([]com
 		by := m.runs.changer.by(m.r)
 		by.CauseIndex = indexOf(job.ID)
 		c, err := command.NewRetry(by, api.Call{Once: true}, &job, m.runs.changer.newRunID(job.ID))
+		if err == nil {
+			err = m.runs.checkOnce(&job)
+		}
 		if err == nil && m.in.KeepSteps {
 			err = m.keepSteps(ctx, &c, &job)
 		}
-		if api.Is(err, api.NotFound) || api.Is(err, api.IllegalTransition) { // a cut came after the selection, or another rerun does the work
+		if api.Is(err, api.NotFound) || api.Is(err, api.IllegalTransition) || api.Is(err, api.Conflict) { // a cut came after the selection, or another rerun does the work
 			commands = append(commands, command.Refused{By: by, Err: api.AsError(err)})
 			continue
 		}

@@ -28,7 +28,7 @@ func packages() []entry {
 		{path: "node/access", imports: "projection eventlog node/api", pure: true, sentence: "decides what callers may do"},
 		{
 			// node/api: it has the error codes. node/record: it has the names of statuses.
-			path: "node/command", imports: "node/internal/runcontext exec/wire projection eventlog node/access node/api node/record node/command/cron node/command/expression", pure: true,
+			path: "node/command", imports: "node/internal/samework node/internal/runcontext exec/wire projection eventlog node/access node/api node/record node/command/cron node/command/expression", pure: true,
 			sentence: "turns commands into events",
 		},
 		{
@@ -48,6 +48,7 @@ func packages() []entry {
 		// A package of its own, since it embeds Python files.
 		{path: "node/template", imports: "node/api", sentence: "the ready functions that send messages to people"},
 		{path: "node/internal/coldstart", imports: "exec/wire", pure: true, sentence: "explains the reasons of cold starts"},
+		{path: "node/internal/samework", imports: "projection", pure: true, sentence: "which runs do the same work"},
 		{path: "node/internal/runcontext", imports: "node/record projection eventlog exec/wire", pure: true, sentence: "what a run knows about itself, and passes on"},
 		// A package of its own, since the node, its data directory and cli all need it.
 		{path: "node/clusterkey", sentence: "the key that closes a Belfry, and the certificates that follow from it"},
@@ -90,11 +91,11 @@ func packages() []entry {
 		},
 		{
 			// node/command: it reads times and zones as changes do, and tries rules.
-			path: "node/query", imports: "node/internal/coldstart node/access node/api node/command node/record node/scheduler projection eventlog exec/wire",
+			path: "node/query", imports: "node/internal/samework node/internal/coldstart node/access node/api node/command node/record node/scheduler projection eventlog exec/wire",
 			sentence: "answers reads: records, lists, counts, overviews, output and the audit",
 		},
 		{
-			path: "node/service", imports: "node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
+			path: "node/service", imports: "node/internal/samework node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
 			sentence: "takes requests, forwards them to the leader, and carries out changes",
 		},
 		{

@@ -1,0 +1,119 @@
+package service
+
+import (
+	"testing"
+	"time"
+)
+
+// rerun reruns a run without its steps, a moment later.
+func (r *byHand) rerun() *byHand {
+	r.t.Helper()
+	time.Sleep(time.Second)
+	return &byHand{testCluster: r.testCluster, id: r.must("a", "run.retry", "", `{"id":"`+r.id+`"}`)}
+}
+
+func TestABulkRerunRerunsOneOfTwoSiblings(t *testing.T) {
+	for _, filter := range []string{`"function":"hello"`, `"status":"Failed"`, `"status":"Failed","keep_steps":true`} {
+		withRunByHand(t, func(r *byHand) {
+			r.raises()
+			first := r.rerun()
+			second := r.rerun()
+			first.raises()
+
+			bulk := `run.retry_many {` + filter + `} => `
+			r.tell(bulk + `={"matched":0}`)
+
+			second.raises()
+			r.tell(`run.count {"unresolved":true} => {"count":1}`)
+			r.tell(bulk + `{"matched":1,"retried":1,"repeated":2}`)
+			r.tell(bulk + `={"matched":0}`)
+
+			third := &byHand{testCluster: r.testCluster, id: r.listRuns("a", `"retry_of":"`+second.id+`"`)[0].ID}
+			third.returns("1")
+			r.tell(bulk + `={"matched":0}`)
+			r.tell(`run.count {"unresolved":true} => {"count":0}`)
+		})
+	}
+}
+
+func TestAFailedRerunStaysBesideOtherWork(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.raises()
+		r.rerun().returns("1")
+		failed := r.rerun()
+		failed.raises()
+
+		r.rerun().tell(`run.cancel {"id":"$r"}`)
+		r.startBy("run.retry", `{"id":"`+r.id+`","data":{"other":1}}`).succeed()
+		r.startBy("run.retry", `{"id":"`+r.id+`","try":true}`).failForGood()
+
+		failed.tell(`run.list {"unresolved":true} => {"records":[{"id":"$r"}]}`)
+		r.tell(`run.retry_many {"function":"hello"} => {"retried":1}`)
+	})
+}
+
+func TestACallThatItsCallerMadeAgainIsNotOfferedForARerun(t *testing.T) {
+	for name, rerun := range map[string]func(*byHand) *byHand{"with steps": (*byHand).rerunWithSteps, "without": (*byHand).rerun} {
+		t.Run(name, func(t *testing.T) {
+			withRunByHand(t, func(r *byHand) {
+				var old *byHand
+				r.failsInACall(func(middle *byHand) { old = middle.failsInACall((*byHand).raises) })
+				alone := old.rerun()
+				alone.raises()
+				time.Sleep(time.Second)
+
+				wantRefusals := func() {
+					for _, run := range []*byHand{alone, old} {
+						run.tell(`run.retry {"id":"$r","keep_steps":true} => illegal_transition keep_steps`)
+						run.tell(`run.retry {"id":"$r","once":true} => conflict once`)
+						run.tell(`run.retry_many {"ids":["$r"]} => ={"matched":0}`)
+					}
+				}
+
+				again := rerun(r).startCalls("one", "a", "a")['a'].startCalls("one", "a", "a")['a']
+				wantRefusals()
+				again.returns("1")
+				wantRefusals()
+
+				r.tell(`run.list {"unresolved":true} => {"records":[{"id":"$r"}]}`)
+				alone.tell(`run.count {"retry_of":"$r"} => {"count":0}`)
+				old.tell(`run.retry {"id":"$r"} => {"status":"Queued"}`)
+			})
+		})
+	}
+}
+
+func TestTheRerunOfASiblingsCallCounts(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.failsInACall((*byHand).raises)
+		call := r.rerunWithSteps().failsInACall((*byHand).raises)
+		second := r.rerunWithSteps()
+		second.raises()
+		call.rerun().returns("1")
+
+		second.rerunWithSteps().startCalls("one", "a", "")
+	})
+}
+
+func TestARerunIsAheadThroughTheRerunOfItsCall(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.raises()
+		r.rerunWithSteps().failsInACall((*byHand).raises).rerun().returns("1")
+
+		r.tell(`run.retry {"id":"$r","keep_steps":true} => illegal_transition keep_steps`)
+	})
+}
+
+func TestTheRerunOfAPrunedCallIsLeftToItsCaller(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		call := r.startCalls("one", "a", "a")['a']
+		call.raises()
+		alone := call.rerun()
+		r.mark()
+		alone.raises()
+		r.raises()
+		r.cut()
+
+		r.tell(`run.retry_many {"function":"hello"} => {"retried":1,"called":1}`)
+	})
+}
