@@ -16,7 +16,7 @@ func (m *model) act() {
 		do     func()
 	}{
 		{8, m.submitItem}, {16, m.submitMessage}, {6, m.submitAlarm}, {5, m.submitTriggerRun}, {3, m.submitBackfill},
-		{1, m.submitBatch}, {1, m.submitUrgent}, {2, m.submitAndMove},
+		{1, m.submitBatch}, {1, m.submitBurst}, {1, m.submitUrgent}, {2, m.submitAndMove},
 		{5, m.pause}, {2, m.snoozeLong}, {9, m.endHold}, {3, m.install},
 		{8, m.signal}, {5, m.cancel}, {6, m.rerun}, {2, m.rerunAll}, {2, m.resolve},
 		{2, m.editFunction}, {1, m.recreateRule}, {3, m.prune}, {1, m.restart}, {1, m.kill},

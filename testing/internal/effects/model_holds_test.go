@@ -49,7 +49,10 @@ func (m *model) limitIsHeld(limit string) bool {
 }
 
 func (m *model) pause() {
-	name := pick(m, "limit a", "limit b", "limit serial", "group a", "group b", "rule charge", "rule refund", "trigger tick", "trigger tick")
+	m.pauseNamed(pick(m, "limit a", "limit b", "limit serial", "group a", "group b", "rule charge", "rule refund", "trigger tick", "trigger tick"))
+}
+
+func (m *model) pauseNamed(name string) {
 	entity, id, _ := strings.Cut(name, " ")
 	if m.holds[name] != nil || m.limitIsHeld(id) {
 		return

@@ -75,12 +75,12 @@ func (m *model) drawFunctions(index *wheels.Index) {
 	code := strings.Replace(modelCode, "DIRECTORY", m.node.dir, 1)
 
 	usesPackages := m.chance(50)
-	for _, name := range []string{"a", "b", "c", "serial", "rationed"} {
+	for _, name := range []string{"a", "b", "c", "serial", "rationed", "quick"} {
 		function := fields{"name": name, "code": code, "env": []string{"EPOCH"}, "retry": fields{"max_attempts": 9, "backoff": "1s"}}
 		if name == "b" && m.chance(30) {
 			function["on_executor_loss"] = "fail"
 		}
-		if usesPackages && m.chance(50) {
+		if usesPackages && name != "quick" && m.chance(50) {
 			function["code"] = wheels.Block("tiny") + code
 			function["lock"] = fmt.Sprintf("tiny==1 --hash=sha256:%x\n", sha256.Sum256(wheel))
 			m.setup.installing[name] = true
@@ -116,6 +116,7 @@ func (m *model) drawLimits() {
 	}
 
 	m.create("limit", "serial", fields{"functions": []string{"serial"}, "group_by": "data.group", "group_concurrency": 1})
+	m.create("limit", "quick", fields{"functions": []string{"quick"}, "group_by": "data.group"})
 	m.create("limit", "rationed", fields{"functions": []string{"rationed"}, "rate": "1/1d"})
 }
 

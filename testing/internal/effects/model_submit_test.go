@@ -2,6 +2,7 @@ package effects_test
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -71,6 +72,44 @@ func (m *model) submitBatch() {
 
 	m.do("item.create_many", fields{"items": items})
 	m.batches = append(m.batches, batch)
+}
+
+// submitBurst creates quick items with slow ones among them, so that prefetched runs wait in the executor. Then it pauses
+// them, or stops the node.
+func (m *model) submitBurst() {
+	const quick, slow, behind = 20, 6, 10
+
+	var burst []*modelWork
+	var items []fields
+	for n := range quick + slow + behind {
+		var plan []fields
+		if n >= quick && n < quick+slow {
+			plan = []fields{{"do": "linger"}}
+		}
+
+		w := m.newWork()
+		burst = append(burst, w)
+		items = append(items, fields{"name": w.name, "function": "quick", "after": "0s", "data": w.data(plan)})
+	}
+
+	created, _ := change[api.ItemResults](m, "item.create_many", fields{"items": items})
+	for n, result := range created.Results {
+		burst[n].run = eventlog.RunOfItem(result.ID)
+	}
+	if m.limitIsHeld("quick") {
+		return
+	}
+
+	m.eventually(ruleAccounted, func() string {
+		if !slices.ContainsFunc(m.journal(), func(l journalLine) bool { return l.Work == burst[quick].name }) {
+			return burst[quick].name + " does not start"
+		}
+		return ""
+	})
+
+	name := pick(m, "limit quick", "group quick")
+	pause := func() { m.pauseNamed(name) }
+	pick(m, pause, pause, pause, m.restart, m.kill)()
 }
 
 // submitMessage adds work to the queue of a key.
