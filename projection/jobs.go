@@ -49,6 +49,7 @@ func (s *State) evolveJob(e *eventlog.Event, seq uint64) {
 	s.noteArrival(job, e)
 	s.countFailure(job)
 	s.tellCaller(job, e)
+	s.noteCallRerun(job)
 	s.keepJob(job)
 	s.wakeTrigger(job)
 }

@@ -92,6 +92,18 @@ func (l *Progress) endCalls(step *eventlog.RunStep) {
 	}
 }
 
+// noteCallRerun tells an open caller that the rerun of one of its calls has ended.
+func (s *State) noteCallRerun(job *Job) {
+	if job.Live.FirstCaller == "" || !job.Status.Final() {
+		return
+	}
+
+	caller := s.Run(job.Live.FirstCaller)
+	if !hasEnded(caller) && caller.HasSteps() && caller.Progress().CallRerun == "" {
+		s.jobs.edit(caller.ID).Live.Progress.CallRerun = job.ID
+	}
+}
+
 // CalledBy lists the runs that the steps of a run have called, as far as history has them.
 func (s *State) CalledBy(run string) []*Job {
 	return s.jobsAmong(s.storedRuns(OfCaller(run)), func(job *Job) bool { return job.Caller == run })

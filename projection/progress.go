@@ -35,6 +35,8 @@ type Progress struct {
 	KeptCalls []eventlog.KeptCalls `json:"kept_calls" cbor:"55,keyasint,omitempty"`
 	// FailedCalls are those of the main thread's last step, if that has failed.
 	FailedCalls *eventlog.KeptCalls `json:"failed_calls" cbor:"56,keyasint,omitempty"`
+	// CallRerun is the first rerun of a call that has ended since the run's last calls began. It may be pruned before the run.
+	CallRerun string `json:"call_rerun,omitzero" cbor:"57,keyasint,omitempty"`
 }
 
 // Signal is a signal as code gets it.
@@ -92,6 +94,7 @@ func (job *Job) suspended(e *eventlog.Event, d *eventlog.Suspended) {
 	job.Status, job.Live.Due = Queued, cmp.Or(d.Wait.Until, Never)
 	if d.Calls != nil {
 		l.Calls = newCalls(d.Calls)
+		l.CallRerun = ""
 		l.dropTakenCalls(d.Wait.Step, d.Calls)
 		job.Live.Due = e.Time // to start them
 	}

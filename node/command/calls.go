@@ -86,12 +86,6 @@ func (c StartCalls) decide(state *projection.State) (events []eventlog.Event, _ 
 			continue
 		}
 
-		before := state.Run(asked.List[n].Run)
-		size += keptBytes(before)
-		if len(events) > 0 && size >= startBytesMax { // kept work may need a whole commit
-			break
-		}
-
 		id := calledID(state, caller.RunID(), have, n)
 		call := &eventlog.RunCreated{
 			Run: id, ScheduledFor: c.Now, Name: asked.Function.Name + asked.Automation.Name, Function: asked.Function, Automation: asked.Automation,
@@ -102,7 +96,11 @@ func (c StartCalls) decide(state *projection.State) (events []eventlog.Event, _ 
 			call.CallerKey = &top
 		}
 		runcontext.Inherit(call, caller)
-		continueCall(state, call, before)
+
+		size += continueCall(state, call, state.Run(asked.List[n].Run))
+		if len(events) > 0 && size >= startBytesMax { // kept work may need a whole commit
+			break
+		}
 
 		events = append(events, c.event(eventlog.EntityRun, id, 1, call))
 		size += len(asked.List[n].Data) + len(have.Wait.Step) + len(top.Key) + len(caller.Live.LedBy)*len(id)

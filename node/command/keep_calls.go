@@ -67,11 +67,7 @@ func callsOfRuns(state *projection.State, caller *projection.Job, step string, s
 func updateCalls(state *projection.State, calls []eventlog.Call) ([]eventlog.Call, error) {
 	calls = slices.Clone(calls)
 	reruns := state.Reruns()
-
-	size := 0
-	for _, call := range calls {
-		size += len(call.Result)
-	}
+	size := resultBytes(calls)
 
 	for n, call := range calls {
 		if call.Run == "" {
@@ -168,7 +164,7 @@ func keepCalls(state *projection.State, caller *projection.Job, step string, cal
 			calls.List[n].Run = ""
 		case job.Status == projection.Completed:
 			return fmt.Errorf("call %d has completed as %s, and the results are too large to keep: retry that run by itself with a smaller result, or its caller without keep_steps", n, job.ID)
-		case len(call.Data)+keptBytes(job) > keptBytesMax || !state.HasJournal(job):
+		case len(call.Data)+keptBytes(job) > keptBytesMax || !state.HasJournal(job) || hasLostCallRerun(state, job):
 			return fmt.Errorf("the finished steps of call %d are too large or too old to keep: retry %s by itself, then retry its caller", n, job.ID)
 		}
 	}
@@ -209,4 +205,11 @@ func countResults(calls []eventlog.Call) (count int) {
 		}
 	}
 	return count
+}
+
+func resultBytes(calls []eventlog.Call) (size int) {
+	for _, call := range calls {
+		size += len(call.Result)
+	}
+	return size
 }

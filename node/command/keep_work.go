@@ -11,6 +11,10 @@ import (
 // KeepWork is KeepSteps with the calls of unfinished steps, and the answers of valstorm.schedule. Its event needs
 // eventlog.LevelKeptWork. It fails if history has lost some of that work, or if a call is still open.
 func (c *Call) KeepWork(state *projection.State, of *projection.Job, journal eventlog.Journal) error {
+	if hasLostCallRerun(state, of) {
+		return api.BeforeHistory("keep_steps", "the rerun of a call of "+of.RunID()+" is", state.History().First.Time, api.StepsRunAgain)
+	}
+
 	c.KeepSteps(of, journal)
 
 	err := keepWork(state, &c.New, of, journal)
@@ -25,6 +29,12 @@ func (c *Call) KeepWork(state *projection.State, of *projection.Job, journal eve
 		}
 	}
 	return nil
+}
+
+// hasLostCallRerun reports whether a pruned rerun may have completed one of the calls in which a run has ended.
+func hasLostCallRerun(state *projection.State, of *projection.Job) bool {
+	have := of.Progress()
+	return have.CallRerun != "" && (have.Calls != nil || have.FailedCalls != nil) && state.Run(have.CallRerun) == nil
 }
 
 // keepWork gives a new run the finished work of a run that has ended. It serves reruns and their calls alike.
@@ -77,9 +87,10 @@ func lastCalls(state *projection.State, of *projection.Job, failed *eventlog.Par
 }
 
 // continueCall gives a called run the finished work of the run that did the same call before. of may be nil.
-func continueCall(state *projection.State, created *eventlog.RunCreated, of *projection.Job) {
+// It returns at least the size of that work in the event.
+func continueCall(state *projection.State, created *eventlog.RunCreated, of *projection.Job) (size int) {
 	if of == nil || !state.HasJournal(of) {
-		return
+		return 0
 	}
 
 	created.Continues = of.ID
@@ -89,6 +100,18 @@ func continueCall(state *projection.State, created *eventlog.RunCreated, of *pro
 		created.Steps[n].Condition = ""
 		created.Steps[n].Signal = ""
 	}
+
+	// Reruns of its calls may be pruned before the new run needs them. Its step looks again, and reports an open rerun.
+	size = keptBytes(of)
+	for n, kept := range created.KeptCalls {
+		calls, err := updateCalls(state, kept.List)
+		grown := size + resultBytes(calls) - resultBytes(kept.List)
+		if err == nil && len(created.Data)+grown <= keptBytesMax {
+			created.KeptCalls[n].List = calls
+			size = grown
+		}
+	}
+	return size
 }
 
 // keptBytesMax bounds the data and the kept work of a called run. The rest of its event is for names and ids.

@@ -117,3 +117,32 @@ func TestTheRerunOfAPrunedCallIsLeftToItsCaller(t *testing.T) {
 		r.tell(`run.retry_many {"function":"hello"} => {"retried":1,"called":1}`)
 	})
 }
+
+func TestACalledRunKeepsTheResultOfARerunThatIsPrunedLater(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.failsInACall(func(middle *byHand) { middle.failsInACall((*byHand).raises).rerun().returns("1") })
+		middle := r.rerunWithSteps().startCalls("one", "a", "a")['a']
+		r.mark()
+		r.cut()
+
+		middle.startCalls("one", "a", "")
+		middle.wantSteps(`[{"result":1}]`)
+	})
+}
+
+func TestKeepStepsIsRefusedIfTheRerunOfACallIsPruned(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		middle := r.failsInACall(func(middle *byHand) {
+			calls := middle.startCalls("each", "ab", "ab")
+			calls['a'].raises()
+			calls['a'].rerun().returns("1")
+			r.mark()
+			calls['b'].returns("2")
+			middle.raises()
+		})
+		r.cut()
+
+		middle.tell(`run.retry {"id":"$r","keep_steps":true} => not_found keep_steps`)
+		r.rerunWithSteps().startCalls("one", "a", "")
+	})
+}
