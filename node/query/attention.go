@@ -34,8 +34,8 @@ type survey struct {
 	rows    int // that it has read
 	// incomplete says that some work was not examined: a source has taken samples, or has run out of rows or of time.
 	incomplete bool
-	// hung has the oldest open attempt of each concurrency whose attempts all seem hung.
-	hung map[concurrency]openAttempt
+	// hung has the oldest open attempt of each capacity whose attempts all seem hung.
+	hung map[capacity]openAttempt
 }
 
 // run asks all sources. A new kind of entry needs a source here, and its name in api.AttentionKinds.

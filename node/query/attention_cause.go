@@ -49,7 +49,9 @@ func (s *survey) explainHeld(p *present, job *projection.Job, held *api.Held) *a
 	switch held.Reason {
 	case api.HeldConcurrency, api.HeldGroupConcurrency:
 		return s.explainConcurrency(held)
-	case api.HeldRate, api.HeldGroupRate, api.HeldSlots, api.HeldOneAtATime:
+	case api.HeldSlots:
+		return s.explainSlots(p, job)
+	case api.HeldRate, api.HeldGroupRate, api.HeldOneAtATime:
 		return nil
 	case api.HeldRestored:
 		a.Message = inRecoveryMode

@@ -25,23 +25,24 @@ func (s *survey) seemsHung(began eventlog.Time, longestMS int64) bool {
 	return s.now-began >= max(patience, 2*eventlog.Time(longestMS))
 }
 
-// concurrency names the concurrency of a limit, or of one of its groups.
-type concurrency struct {
-	reason       api.HeldReason
-	limit, group string
+// capacity names what open attempts can fill: the concurrency of a limit or of a group, a pool's slots, or a function's share.
+type capacity struct {
+	reason         api.HeldReason
+	limit, group   string
+	pool, function string
 }
 
-// openAttempt counts against the concurrency of a limit, and against that of a group.
+// openAttempt is an attempt with the capacities that it uses.
 type openAttempt struct {
 	job, run, target string // ids
-	limit, group     string
 	claimed          eventlog.Time
+	uses             []capacity
 }
 
 // findHung fills s.hung.
 func (s *survey) findHung(ctx context.Context) error {
 	var attempts []openAttempt
-	if err := s.reader.scheduler.Look(func(st *projection.State) { attempts = limitedAttempts(st) }); err != nil {
+	if err := s.reader.scheduler.Look(func(st *projection.State) { attempts = openAttempts(st) }); err != nil {
 		return err
 	}
 
@@ -54,10 +55,10 @@ func (s *survey) findHung(ctx context.Context) error {
 		}
 	})
 
-	s.hung = map[concurrency]openAttempt{}
-	var draining []concurrency
+	s.hung = map[capacity]openAttempt{}
+	var draining []capacity
 	for _, a := range attempts {
-		for _, c := range []concurrency{{api.HeldConcurrency, a.limit, ""}, {api.HeldGroupConcurrency, a.limit, a.group}} {
+		for _, c := range a.uses {
 			switch oldest, known := s.hung[c]; {
 			case !s.seemsHung(a.claimed, longest[a.target]):
 				draining = append(draining, c)
@@ -73,15 +74,28 @@ func (s *survey) findHung(ctx context.Context) error {
 	return err
 }
 
-func limitedAttempts(st *projection.State) (all []openAttempt) {
+func openAttempts(st *projection.State) (all []openAttempt) {
 	st.OpenClaims(func(job *projection.Job) {
+		uses := slotsOf(st, job)
 		if l := st.LimitOf(job.Target); l != nil {
-			all = append(all, openAttempt{
-				job: job.ID, run: job.RunID(), target: job.Target, limit: l.ID, group: st.GroupOf(l, job.ID), claimed: job.Live.Run.Claimed,
-			})
+			uses = append(uses,
+				capacity{reason: api.HeldConcurrency, limit: l.ID},
+				capacity{reason: api.HeldGroupConcurrency, limit: l.ID, group: st.GroupOf(l, job.ID)},
+			)
 		}
+
+		all = append(all, openAttempt{job: job.ID, run: job.RunID(), target: job.Target, claimed: job.Live.Run.Claimed, uses: uses})
 	})
 	return all
+}
+
+// slotsOf returns the capacities from which a job takes its slot. An automation needs no slot.
+func slotsOf(st *projection.State, job *projection.Job) []capacity {
+	f := st.FunctionByRef(job.Target, true)
+	if f == nil {
+		return nil
+	}
+	return []capacity{{reason: api.HeldSlots, function: f.ID}, {reason: api.HeldSlots, pool: f.Pool}}
 }
 
 // longestRunMS is how long the code of a function has recently taken at most; 0 if history has no completed run.
@@ -101,7 +115,7 @@ func (v *snapshot) longestRunMS(function string) (longest int64) {
 // explainConcurrency is explainHeld for a concurrency. It returns nil while the backlog drains.
 func (s *survey) explainConcurrency(held *api.Held) *api.Attention {
 	a := &api.Attention{Reason: string(held.Reason), Limit: held.Limit}
-	full := concurrency{reason: held.Reason, limit: held.Limit.ID}
+	full := capacity{reason: held.Reason, limit: held.Limit.ID}
 	subject := "the limit"
 	if held.Reason == api.HeldGroupConcurrency {
 		a.Group = held.Group
@@ -119,4 +133,18 @@ func (s *survey) explainConcurrency(held *api.Held) *api.Attention {
 		subject, held.Limit.Name, oldest.run, oldest.claimed, orCancel)
 	a.Remedy = "belfry run cancel " + oldest.run
 	return a
+}
+
+// explainSlots is explainHeld for a job that waits for a slot. It returns nil while the backlog drains.
+func (s *survey) explainSlots(p *present, job *projection.Job) *api.Attention {
+	for _, slots := range slotsOf(p.state, job) {
+		if oldest, isHung := s.hung[slots]; isHung {
+			return &api.Attention{
+				Reason: string(api.HeldSlots), BlockedBy: oldest.job, Remedy: "belfry run cancel " + oldest.run,
+				Message: fmt.Sprintf("no slot is free, and %s has been running since %v and may hang; let it finish, start another executor%s",
+					oldest.run, oldest.claimed, orCancel),
+			}
+		}
+	}
+	return nil
 }

@@ -32,13 +32,13 @@ func TestALimitNeedsAttentionWhenHungRunsFillIt(t *testing.T) {
 	for name, test := range map[string]struct {
 		bounds       string
 		usual, quiet time.Duration // how long a completed run took, and how long the limit raises no alarm
-		want         string
+		want         string        // entries, with ", " between them
 	}{
 		"quick runs":       {`"concurrency":1`, time.Second, 10 * time.Second, "overdue concurrency 2"},
 		"slow runs":        {`"concurrency":1`, 20 * time.Second, 40 * time.Second, "overdue concurrency 2"},
 		"no completed run": {`"concurrency":1`, 0, 2 * time.Minute, "overdue concurrency 2"},
 		"all groups":       {grouped + `"concurrency":1`, time.Second, 10 * time.Second, "overdue concurrency 2"},
-		"one group":        {grouped + `"group_concurrency":1`, time.Second, 10 * time.Second, "overdue group_concurrency 1"},
+		"one group":        {grouped + `"group_concurrency":1`, time.Second, 10 * time.Second, "overdue group_concurrency 1, overdue slots 1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withAStandby(t, func(c *testCluster) {
@@ -56,7 +56,7 @@ func TestALimitNeedsAttentionWhenHungRunsFillIt(t *testing.T) {
 				c.wantAttention(overdueSoon)
 
 				time.Sleep(4 * time.Second)
-				c.wantAttention(overdueSoon, test.want)
+				c.wantAttention(overdueSoon, strings.Split(test.want, ", ")...)
 				for _, a := range c.attention("b", overdueSoon) {
 					if a.BlockedBy != hung || a.Remedy != "belfry run cancel "+eventlog.RunOfItem(hung) || strings.Contains(a.Message, "acme") {
 						t.Errorf("got %+v, want the run of %s, and no group in the message", a, hung)
@@ -95,5 +95,23 @@ func TestTheFirstRunOfABackfillMayUseItsTimeout(t *testing.T) {
 
 		time.Sleep(4 * time.Minute)
 		c.wantAttention(overdueSoon)
+	})
+}
+
+func TestRunsNeedAttentionWhenHungRunsFillTheSlots(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		c.must("a", "function.create", "", `{"name":"other","code":"def execute(current_user): pass"}`)
+		c.completeIn(time.Second)
+		c.begin(c.dueItem())
+		c.dueItem()
+		next := c.must("a", "item.create", "", `{"name":"next","function":"other","after":"0s"}`)
+		c.must("a", "function.run", "", `{"id":"other"}`)
+
+		time.Sleep(time.Minute)
+		c.wantAttention(overdueSoon, "overdue slots 1", "overdue slots 2")
+
+		// The pool works again, but "hello" may have used up its share.
+		c.begin(next)
+		c.wantAttention(overdueSoon, "overdue slots 1")
 	})
 }
