@@ -9,7 +9,7 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
-// CheckLatest refuses to keep the steps of a run if another rerun is open, or has finished work since. That work would be done twice.
+// CheckLatest refuses to keep the steps of a run if another rerun is open, or has come further. Its work would be done twice.
 func CheckLatest(state *projection.State, run string) error {
 	of := state.Run(run)
 	if of == nil {
@@ -22,7 +22,7 @@ func CheckLatest(state *projection.State, run string) error {
 		case !job.Status.Final():
 			return api.Errorf(api.IllegalTransition, "keep_steps",
 				"the rerun %s does the same work and is %s: wait until it has ended, and retry that run if it fails", job.ID, job.Status)
-		case job.Seq > of.Seq && (ahead == nil || job.Seq > ahead.Seq) && hasFinishedWork(state, job):
+		case job.Seq > of.Seq && (ahead == nil || job.Seq > ahead.Seq) && (hasFinishedWork(state, job) || hasNewCalls(state, job)):
 			ahead = job
 		}
 	}
@@ -34,7 +34,7 @@ func CheckLatest(state *projection.State, run string) error {
 		return api.Errorf(api.IllegalTransition, "keep_steps", "the rerun %s has completed the same work: to do it all again, leave keep_steps out", ahead.ID)
 	}
 	return api.Errorf(api.IllegalTransition, "keep_steps",
-		"the rerun %s has finished more of the work and is %s: retry that run instead, or leave keep_steps out to do all steps again", ahead.ID, ahead.Status)
+		"the rerun %s has come further and is %s: retry that run instead, or leave keep_steps out to do all steps again", ahead.ID, ahead.Status)
 }
 
 // hasFinishedWork reports whether a run or its calls have finished more than they have kept. An open run may still do so.
@@ -56,9 +56,13 @@ func hasFinishedWork(state *projection.State, job *projection.Job) bool {
 	if job.Progress().Calls == nil && !slices.ContainsFunc(steps, isCall) { // it saves a search
 		return false
 	}
+	return slices.ContainsFunc(state.CalledBy(job.RunID()), func(call *projection.Job) bool { return hasFinishedWork(state, call) })
+}
 
-	reruns := state.Reruns()
-	return slices.ContainsFunc(state.CalledBy(job.RunID()), func(call *projection.Job) bool { return callHasWork(state, reruns, call.ID, call.Target) })
+// hasNewCalls reports whether a run has made a call that its original has not. Another rerun of that original would not know
+// the call, and so miss a rerun that completes it.
+func hasNewCalls(state *projection.State, job *projection.Job) bool {
+	return job.HasSteps() && slices.ContainsFunc(state.CalledBy(job.RunID()), func(call *projection.Job) bool { return call.Live.Continues == "" })
 }
 
 // NeedsKeepWork reports whether a rerun with KeepSteps alone would repeat finished work of a run.

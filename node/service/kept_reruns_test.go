@@ -40,6 +40,7 @@ func TestKeepStepsNamesTheRerunThatIsAhead(t *testing.T) {
 		"it has completed": func(r *byHand) { r.returns("1") },
 		"a step":           (*byHand).finishesAStep,
 		"a call":           (*byHand).completesACall,
+		"a new call":       func(r *byHand) { r.failsInACall((*byHand).raises) },
 		"an item":          (*byHand).schedulesAnItem,
 		"a step of a call": func(r *byHand) { r.failsInACall((*byHand).finishesAStep) },
 	} {
@@ -47,7 +48,7 @@ func TestKeepStepsNamesTheRerunThatIsAhead(t *testing.T) {
 			withRunByHand(t, func(r *byHand) {
 				r.raises()
 				sibling := r.rerunWithSteps()
-				sibling.failsInACall((*byHand).raises)
+				sibling.raises()
 
 				request := `{"id":"` + r.id + `","keep_steps":true}`
 				ahead := r.must("a", "run.retry", "same", request)

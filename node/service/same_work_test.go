@@ -95,15 +95,6 @@ func TestTheRerunOfASiblingsCallCounts(t *testing.T) {
 	})
 }
 
-func TestARerunIsAheadThroughTheRerunOfItsCall(t *testing.T) {
-	withRunByHand(t, func(r *byHand) {
-		r.raises()
-		r.rerunWithSteps().failsInACall((*byHand).raises).rerun().returns("1")
-
-		r.tell(`run.retry {"id":"$r","keep_steps":true} => illegal_transition keep_steps`)
-	})
-}
-
 func TestTheRerunOfAPrunedCallIsLeftToItsCaller(t *testing.T) {
 	withRunByHand(t, func(r *byHand) {
 		call := r.startCalls("one", "a", "a")['a']
