@@ -1,6 +1,8 @@
 package command
 
 import (
+	"bytes"
+
 	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -20,6 +22,10 @@ func (c *Call) KeepWork(state *projection.State, of *projection.Job, journal eve
 	err := keepWork(state, &c.New, of, journal)
 	if err != nil {
 		return err
+	}
+
+	if !bytes.Equal(c.New.Data, of.Live.Data) {
+		dropFingerprints(c.New.Steps)
 	}
 
 	for n, kept := range c.New.KeptCalls {
@@ -48,6 +54,9 @@ func keepWork(state *projection.State, created *eventlog.RunCreated, of *project
 	created.Steps = kept.Steps
 	created.Partial = nil
 	created.Answers = of.Live.Answers
+	if ran := versionThatRan(of); ran != 0 && ran != VersionOf(state.Target(of)) {
+		dropFingerprints(created.Steps)
+	}
 
 	last, known := lastCalls(state, of, kept.Partial)
 	if !known {
@@ -63,6 +72,21 @@ func keepWork(state *projection.State, created *eventlog.RunCreated, of *project
 		}
 	}
 	return nil
+}
+
+// versionThatRan is the version of the code of a run that has ended; 0 if no code has run.
+func versionThatRan(job *projection.Job) int {
+	if job.Pinned() != 0 || job.Live.Run == nil {
+		return job.Pinned()
+	}
+	return job.Live.Run.Ended.FunctionVersion
+}
+
+// dropFingerprints is for steps that continue with other code or data. A replay would take their new arguments for a race.
+func dropFingerprints(steps []eventlog.RunStep) {
+	for n := range steps {
+		steps[n].Fingerprint = 0
+	}
 }
 
 // lastCalls returns the calls in which a run was canceled or has failed; nil if it has ended elsewhere. failed is what its
@@ -123,7 +147,7 @@ func keptBytes(job *projection.Job) int {
 		return 0
 	}
 
-	const stepBytes, callBytes = 195, 80 // in JSON, beside names and results
+	const stepBytes, callBytes = 201, 80 // in JSON, beside names and results
 	have := job.Progress()
 
 	rest, _ := json.Marshal([]any{job.Live.Answers, keptCallsOf(have), have.FailedCalls}) // they were read from JSON

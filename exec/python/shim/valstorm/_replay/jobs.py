@@ -4,12 +4,9 @@ from __future__ import annotations
 
 import asyncio
 import threading
-import time
 from concurrent.futures import Future, ThreadPoolExecutor, TimeoutError
 from functools import wraps
 from weakref import WeakKeyDictionary
-
-from valstorm._replay.races import ALL_CODE, COLLECTORS
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -24,9 +21,8 @@ _thread = threading.local()  # `job` is what a thread of a pool is doing
 class Job:
     """The code behind a future. The steps of the jobs that it starts count as its own."""
 
-    def __init__(self) -> None:
-        self.parent: Job | None = None
-        self.began = time.monotonic()  # for Races
+    def __init__(self, parent: Job | None = None) -> None:
+        self.parent = parent
         self.last = 0  # the number of its last step that is stored
         self.order: Order | None = None  # of its steps
         self.raced = False  # see race
@@ -34,12 +30,6 @@ class Job:
         self.reported = False  # a wait has returned it as done
         self.overtaken = 0  # the `last` of a job that was reported before it, although steps were missing
         self.listeners: set[Callable[[Any], None]] | None = None  # None until its future calls `tell`
-
-    def start(self) -> None:
-        """Makes the job a child of the caller's job."""
-        self.parent = _current()
-        if self.parent:
-            self.parent.began = COLLECTORS
 
     def join(self, order: Order) -> None:
         """Notes that the job has come to a step."""
@@ -51,12 +41,12 @@ class Job:
         """Notes that something outside of the journal, such as a timeout, came before the end of the job."""
         self.raced = True
         if self.order:
-            self.order.races.add(self.last or self.order.latest, ALL_CODE)
+            self.order.unsure.add(self.last or self.order.latest)
 
-    def end(self) -> None:
-        """The job may have appended to a list, and a later step may have passed it before that."""
-        if self.order and self.order.latest != self.last:
-            self.order.races.add(self.last, time.monotonic())
+    def end(self, result: object) -> None:
+        """A job without a result may have appended to a list, and a later step may have passed it before that."""
+        if result is None and self.order and self.order.latest != self.last:
+            self.race()
 
     def tell(self, future: Any) -> None:
         for listener in list(self.listeners or ()):
@@ -77,15 +67,6 @@ def current_jobs() -> list[Job]:
     return jobs
 
 
-def code_began(main: bool) -> float:
-    """When the caller's code began, for Races. A plain thread counts as older than any race."""
-    if main:
-        return COLLECTORS
-
-    job = _current()
-    return job.began if job else ALL_CODE
-
-
 def follow_jobs() -> None:
     """Gives a Job to all that pools and event loops start from now on."""
     submit = ThreadPoolExecutor.submit
@@ -93,8 +74,7 @@ def follow_jobs() -> None:
 
     @wraps(submit)
     def submit_job(pool: ThreadPoolExecutor, function: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Any:
-        job = Job()
-        job.start()
+        job = Job(_current())
         future = submit(pool, _call, job, function, *args, **kwargs)
         _jobs[future] = job
         return future
@@ -102,7 +82,7 @@ def follow_jobs() -> None:
     @wraps(create_task)
     def create_job(*args: Any, **kwargs: Any) -> Any:
         task = create_task(*args, **kwargs)
-        job_of(task).start()
+        job_of(task).parent = _current()
         task.add_done_callback(_end_task)
         return task
 
@@ -146,7 +126,7 @@ def _racing(wrap: Callable[..., Any]) -> Callable[..., Any]:
 
 def _end_task(task: Any) -> None:
     if not task.cancelled():
-        job_of(task).end()
+        job_of(task).end(getattr(task, "_result", None))  # result() would silence the warning of a lost exception
 
 
 def _current() -> Job | None:
@@ -158,7 +138,7 @@ def _call(job: Job, function: Callable[..., Any], /, *args: Any, **kwargs: Any) 
     _thread.job = job
     try:
         result = function(*args, **kwargs)
-        job.end()
+        job.end(result)
         return result
     finally:
         _thread.job = None
