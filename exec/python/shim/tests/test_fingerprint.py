@@ -4,19 +4,25 @@ import os
 import tempfile
 import unittest
 from dataclasses import make_dataclass
+from decimal import Decimal
+from enum import Enum
 from functools import partial
 from types import SimpleNamespace
 from unittest.mock import patch
 
-from valstorm._replay.fingerprint import Fingerprint, checksum
-from valstorm._replay.known import Words
+from valstorm._replay import fingerprint as fingerprints
+from valstorm._replay.fingerprint import CHECKSUM_MAX, Fingerprint
+from valstorm._replay.known import Index
+from valstorm._replay.races import Race
 
 winner = None
 orders = []
 
 
-def fingerprint(given):
-    return checksum(given, Words(["a", "b"]).known(None, "order"))
+def fingerprint(given, main=True):
+    index = Index(None)
+    index.add("ask ups and dhl", ["a", "b"], of_thread=True)
+    return fingerprints.fingerprint(given, main, index.known())
 
 
 def order():
@@ -42,6 +48,10 @@ class Fingerprints(unittest.TestCase):
             "default": lambda x: lambda x=x: x,
             "partial": lambda x: partial(str, x),
             "dataclass": make_dataclass("Quote", ["shop"]),
+            "slots": make_dataclass("Quote", ["shop"], namespace={"__slots__": ["shop"]}),
+            "bytes": str.encode,
+            "enum": Enum("Shop", {"A": "a", "B": "b"}),
+            "decimal": lambda x: Decimal(ord(x)),
             "object": Cart,
             "method": lambda x: Cart([x]).order,
             "namespace": lambda x: SimpleNamespace(shop=x),
@@ -67,9 +77,9 @@ class Fingerprints(unittest.TestCase):
         cycle = []
         cycle += [cycle] * 100
         for value in (cycle, "\ud800", 10 ** 5000, float("nan"), None):
-            self.assertIn(fingerprint(value), range(1, 1 << 31))
+            self.assertIn(fingerprint(value).pack(), range(1 << 32, 1 << 52))
 
-        largest = Fingerprint((1 << 31) - 1, 1000, True)
+        largest = Fingerprint(CHECKSUM_MAX, CHECKSUM_MAX, 1000, Race.CERTAIN)
         self.assertEqual(Fingerprint.of({"fingerprint": largest.pack()}), largest)
 
     def test_caches_and_logs_are_ignored(self):
@@ -88,10 +98,14 @@ class Fingerprints(unittest.TestCase):
 
     def test_a_replay_ignores_the_words_of_later_steps(self):
         account = "acct_1NvLk2Hx8aQw4ZtR9"
-        words = Words(None)
-        first = words.known(None, "charge")
-        before = checksum(account, first)
+        index = Index(None)
+        before = fingerprints.fingerprint(account, True, index.known())
 
-        words.add("charge", account)
-        self.assertEqual(checksum(account, words.known(first.steps, "charge")), before)
-        self.assertNotEqual(checksum(account, words.known(None, "charge")), before)
+        index.add("charge", account, of_thread=True)
+        self.assertEqual(fingerprints.fingerprint(account, True, index.known(before.known)), before)
+        self.assertNotEqual(fingerprints.fingerprint(account, True, index.known()).values, before.values)
+
+    def test_the_name_of_a_winner_counts_as_its_result(self):
+        for hold in (str, "order-1042-carrier-{}".format, "/tmp/quotes/{}.pdf".format, lambda x: lambda: x):
+            first, second = (fingerprint(hold(name), main=False) for name in ("ups", "dhl"))
+            self.assertNotEqual(first.results, second.results)

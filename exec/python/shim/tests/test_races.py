@@ -1,15 +1,16 @@
 """Code whose order no replay can assure. It must fail if a finished step gets other values, and only then."""
 
 import asyncio
+import base64
+import hashlib
 import queue
-import secrets
 import threading
 import time
 import uuid
 from concurrent import futures
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
-from datetime import datetime
+from datetime import datetime, timedelta
 from unittest.mock import patch
 
 from tests.test_order import Replays, ask
@@ -34,16 +35,31 @@ class Races(Replays):
     def play(self, race, value=lambda: "same"):
         def execute(_):
             with ThreadPoolExecutor(2) as pool:
+                self.quotes = pool.submit(step, "quotes", list, [9.5, 7.5]).result()
                 race(pool)
             step("order", str, value())
             sleep(1)
 
         return play(execute).result
 
+    def fails(self, race, value):
+        with self.assertRaisesRegex(PlayFailed, 'ReplayDiffers: .* step "order" now gets other values'):
+            self.play(race, value)
+
+    def other_quote(self):
+        return self.quotes[run.attempt - 1]
+
+    def is_no_race(self, code):
+        self.play(code, self.other_quote)
+
+    def is_possible(self, race):
+        """Only another result of a thread fails the run."""
+        self.play(race, lambda: run.attempt)
+        self.fails(race, self.other_quote)
+
     def is_checked(self, race):
         self.play(race)
-        with self.assertRaisesRegex(PlayFailed, 'ReplayDiffers: .* step "order" now gets other values'):
-            self.play(race, lambda: run.attempt)
+        self.fails(race, lambda: run.attempt)
 
     def is_checked_after(self, give_up):
         """Only the first attempt gives up on a slow step: in a replay, the step is fast."""
@@ -58,7 +74,7 @@ class Races(Replays):
         self.is_checked(race)
 
     def test_values_may_change_after_a_plain_map(self):
-        self.play(lambda pool: list(pool.map(ask, "abcd", timeout=3600)), lambda: run.attempt)
+        self.is_no_race(lambda pool: list(pool.map(ask, "abcd", timeout=3600)))
 
     def test_values_may_change_after_a_wait_for_all(self):
         self.play(lambda pool: futures.wait([pool.submit(int), pool.submit(ask, "a")]), lambda: run.attempt)
@@ -68,7 +84,10 @@ class Races(Replays):
 
     def test_tokens_and_times_may_change_after_a_race(self):
         def values():
-            return ["Bearer " + secrets.token_urlsafe(), str(uuid.uuid4()), time.time(), datetime.now().isoformat()]
+            digest = hashlib.sha256(bytes(run.attempt)).digest()
+            now = datetime(2030, 1, 1) + run.attempt * timedelta(days=40, seconds=61)
+            tokens = [b"Bearer " + base64.b64encode(digest), str(uuid.UUID(bytes=digest[:16]))]
+            return [*tokens, now.timestamp(), now.isoformat(), now.ctime()]
 
         self.play(in_another_order, values)
 
@@ -96,8 +115,11 @@ class Races(Replays):
 
         self.assertEqual(play(execute, {"order": {}}).result, "done")
 
-    def test_a_look_at_a_future(self):
-        self.is_checked(lambda pool: poll(pool.submit(ask, "a").done))
+    def test_polling_until_a_future_is_done(self):
+        self.is_possible(lambda pool: poll(pool.submit(ask, "a").done))
+
+    def test_a_future_that_was_not_done(self):
+        self.is_checked_after(lambda _, slow: slow.done())
 
     def test_a_look_at_a_task(self):
         async def race():
@@ -106,7 +128,7 @@ class Races(Replays):
             await task
             timer.cancel()
 
-        self.is_checked(lambda _: asyncio.run(race()))
+        self.is_possible(lambda _: asyncio.run(race()))
 
     def test_a_queue_is_a_race_only_with_a_timeout(self):
         def race(pool, timeout=3600):
@@ -114,14 +136,14 @@ class Races(Replays):
             pool.submit(lambda: results.put(ask("a")))
             results.get(timeout=timeout)
 
-        self.is_checked(race)
-        self.play(lambda pool: race(pool, None), lambda: run.attempt)
+        self.is_possible(race)
+        self.is_no_race(lambda pool: race(pool, None))
 
     def test_values_may_change_after_tasks_that_sleep_within_steps(self):
         async def gather():
             await asyncio.gather(aio.step("a", int), aio.step("b", asyncio.sleep, 0.05))
 
-        self.play(lambda _: asyncio.run(gather()), lambda: run.attempt)
+        self.is_no_race(lambda _: asyncio.run(gather()))
 
     def test_work_after_the_step_of_a_plain_thread(self):
         def race(_):
@@ -135,7 +157,7 @@ class Races(Replays):
             thread.start()
             thread.join()
 
-        self.is_checked(race)
+        self.is_possible(race)
 
     def test_slow_work_does_not_affect_the_jobs_beside_it(self):
         def race(pool):
@@ -146,9 +168,43 @@ class Races(Replays):
             both = threading.Barrier(2)
             list(pool.map(job, "ab"))
 
-        self.is_checked(race)
-        with self.assertRaisesRegex(PlayFailed, 'step "later" now gets other values'):
-            self.play(lambda pool: [race(pool), pool.submit(step, "later", str, run.attempt)])
+        self.is_possible(race)
+
+    def test_the_winner_goes_to_the_step_of_a_thread(self):
+        def race(pool):
+            poll(pool.submit(ask, "a").done)
+            pool.submit(step, "order", str, self.other_quote())
+
+        self.fails(race, str)
+
+    def test_the_winner_names_the_step_of_a_thread(self):
+        def race(pool):
+            over = threading.Event()
+            with suppress(futures.TimeoutError):
+                pool.submit(step, "slow", over.wait).result(0)
+            over.set()
+            pool.submit(step, "book %d" % run.attempt, str, run.attempt)
+
+        with self.assertRaisesRegex(PlayFailed, 'has run step "book 2" in place of "book 1"'):
+            self.play(race)
+
+    def test_steps_may_change_their_client(self):
+        class Client:
+            def __init__(self):
+                self.requests = 0
+                self.cache = {}
+
+            def get(self, page):
+                self.requests += 1
+                return self.cache.setdefault(page, {"title": "page %d" % page, "number": page})
+
+        def race(pool):
+            client = Client()
+            in_another_order(pool)
+            list(pool.map(lambda page: step("page %d" % page, client.get, page), range(1, 13)))
+            step("last", client.get, 0)
+
+        self.play(race)
 
     def test_work_after_a_step(self):
         def race(pool):
@@ -164,7 +220,7 @@ class Races(Replays):
             pool.submit(ask, "b").result()
             passed.set()
 
-        self.is_checked(race)
+        self.is_possible(race)
 
     def test_work_after_the_step_of_a_task(self):
         async def race():
@@ -176,7 +232,7 @@ class Races(Replays):
             first, second = (asyncio.create_task(job(name)) for name in "ab")
             await first
 
-        self.is_checked(lambda _: asyncio.run(race()))
+        self.is_possible(lambda _: asyncio.run(race()))
 
     def test_a_future_without_steps(self):
         self.is_checked_after(lambda pool, slow: next(futures.as_completed([slow, pool.submit(int)])))

@@ -15,6 +15,7 @@ jobs        the steps behind each future, and whether a timeout has passed them
 
 comparison  fails a replay in which a race has changed what a step is given
 races       where timing may have decided
-fingerprint the checksum of what a step is given
-known       which words count for it
+fingerprint the checksums of what a step is given
+values      the parts of that
+known       which of them come from the data and the steps
 """

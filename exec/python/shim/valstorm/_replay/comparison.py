@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import math
 
-from valstorm._replay.failures import CHANGED_NAME, CHANGED_VALUES, final_failure
-from valstorm._replay.fingerprint import Fingerprint, checksum
-from valstorm._replay.known import Words
+from valstorm._replay.failures import CHANGED_NAME, CHANGED_VALUES, OTHER_STEP, final_failure
+from valstorm._replay.fingerprint import Fingerprint, fingerprint
+from valstorm._replay.known import Index
+from valstorm._replay.races import Race
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -21,48 +22,57 @@ class Comparison:
     """A race alone is harmless, and so is a changed value alone. With both, a run may mix the results of two orders."""
 
     def __init__(self, data: object, stored: Iterable[Message], order: Order) -> None:
-        self.words = Words(data)
+        self.index = Index(data)
         self._order = order
-        self._changed: dict[str, float] = {}  # stored steps that get other values, and when their code began
-        self._raced: set[str] = set()  # stored steps that followed a race when they ran
-        self._added: dict[int, str] = {}  # new steps amid the stored steps, by checksum
+        self._changed: dict[Race, tuple[int, str]] = {}  # the last changed step that a race would make a fault
+        self._added: dict[int, str] = {}  # new steps amid the stored steps, by the checksum of their values
 
         for step in stored:
-            self.words.add(step["name"], step.get("result"))
+            self.index.add(step["name"], step.get("result"), bool(step.get("thread")))
 
-    def new_step(self, name: str, given: Any, began: float, amid_stored: bool) -> int:
+    def new_step(self, step: Message, given: Any, amid_stored: bool) -> int:
         """Returns the fingerprint to store with a step."""
-        known = self.words.known(None, name)
-        fingerprint = Fingerprint(checksum(given, known), known.steps, self._order.races.affect(math.inf, began))
-        if amid_stored:
-            self._added[fingerprint.checksum] = name
-        return fingerprint.pack()
+        main = not step.get("thread")
+        if main and any(job.seen_pending for job in self._order.jobs.copy()):
+            self._order.races.add(self._order.latest, Race.CERTAIN)
 
-    def stored_step(self, step: Message, given: Any, began: float) -> None:
-        name = step["name"]
+        now = fingerprint(given, main, self.index.known(), self._order.races.before(math.inf))
+        if amid_stored:
+            self._added[now.values] = step["name"]
+        return now.pack()
+
+    def stored_step(self, step: Message, given: Any) -> None:
         before = Fingerprint.of(step)
         if before is None:
             return
 
-        if before.raced:
-            self._raced.add(name)
-        if before.checksum != checksum(given, self.words.known(before.known, name)):
-            self._changed[name] = began
+        number = self._order.numbers[step["name"]]
+        self._order.races.add(number, before.race)
+
+        now = fingerprint(given, not step.get("thread"), self.index.known(before.known), before.race)
+        if now != before:
+            race = Race.CERTAIN if now.results == before.results else Race.POSSIBLE
+            self._changed[race] = max(self._changed.get(race, (0, "")), (number, step["name"]))
 
     def changed_values(self) -> Message | None:
         """The failure if the timing of threads may have changed what a finished step is given."""
-        for name, began in self._changed.copy().items():
-            if name in self._raced or self._order.races.affect(self._order.numbers[name], began):
+        for race, (number, name) in self._changed.copy().items():
+            if self._order.races.before(number) >= race:
                 return final_failure("ReplayDiffers", CHANGED_VALUES % name)
 
         return None
 
     def changed_name(self, missing: dict[str, Message]) -> Message | None:
-        """The failure if a new step got the arguments of a finished step that the code has not come to."""
+        """The failure if a new step has taken the place of a finished step that the code has not come to."""
+        added = self._added.copy()
         for name, step in missing.copy().items():
             before = Fingerprint.of(step)
-            again = before and self._added.get(before.checksum)
-            if again and self._order.numbers[name] in self._order.skipped:
-                return final_failure("ReplayDiffers", CHANGED_NAME % (name, again))
+            if not (before and added and self._order.numbers[name] in self._order.skipped):
+                continue
+
+            if before.values in added:
+                return final_failure("ReplayDiffers", CHANGED_NAME % (name, added[before.values]))
+            if Race.CERTAIN in (before.race, self._order.races.before(math.inf)):
+                return final_failure("ReplayDiffers", OTHER_STEP % (min(added.values()), name))
 
         return None

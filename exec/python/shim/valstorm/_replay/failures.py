@@ -12,6 +12,10 @@ CHANGED_VALUES = (
     'a replay cannot repeat the timing of these threads or tasks, and step "%s" now gets other values: '
     "sort the results, or put locks, timeouts and values that change into steps"
 )
+OTHER_STEP = (
+    'a replay cannot repeat the timing of these threads or tasks, and has run step "%s" in place of "%s": '
+    "put locks and timeouts into steps"
+)
 CHANGED_NAME = 'step "%s" has run again as "%s": name a step after its job, not after its thread'
 
 

@@ -1,142 +1,97 @@
-"""A checksum of what a step is given. It tells whether another order of the earlier steps has changed that."""
+"""Checksums of what a step is given. They tell whether another order of the earlier steps has changed that."""
 
 from __future__ import annotations
 
-import sys
 from contextlib import suppress
 from functools import partial
 from itertools import islice
-from types import FunctionType, MethodType, SimpleNamespace
 from typing import NamedTuple
 from zlib import crc32
 
-from valstorm._replay.activity import is_own_file
+from valstorm._replay.races import Race
+from valstorm._replay.values import NUMBERS, contents, is_a, state, text_of
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from typing import Any, Callable, Iterator
+    from typing import Any, Callable, Iterable
 
     from valstorm._replay.known import Known
-
-    Parts = Iterator[tuple[Any, Any]]  # keys and values
-    Placed = list[tuple[int, Any]]  # values, each after the checksum of its path
+    from valstorm._replay.values import Parts
 
 # These bound the time for one step to a few milliseconds.
 VALUES_MAX = 1000
-TEXT_MAX = 10_000  # characters
+THREAD_VALUES_MAX = 100  # there may be a thousand such steps with the same list
+TEXT_MAX = 40_000  # characters of all values together
+
+CHECKSUM_MAX = (1 << 20) - 1  # so a fingerprint has 52 bits, which every reader of JSON keeps
+SHARED_INT_MAX = 256  # Python has one object for each of the smaller numbers
+COUNTER_MAX = 9  # in the arguments of the main thread, a larger number is more likely a result than a counter
 
 
 class Fingerprint(NamedTuple):
     """What a step stores for its replays."""
 
-    checksum: int  # 31 bits, never 0
-    known: int  # Known.steps; 10 bits
-    raced: bool  # a race came before the step; often only its first attempt sees that
+    values: int  # a checksum of all arguments, without tokens and times
+    results: int  # a checksum of where the results and names of the steps of threads occur
+    known: int  # Known.steps
+    race: Race  # before the step; often only its first attempt sees that
 
     def pack(self) -> int:
-        return self.checksum << 11 | self.known << 1 | self.raced
+        return self.values << 32 | self.results << 12 | self.known << 2 | self.race
 
     @staticmethod
-    def of(step: dict[str, Any] | None) -> Fingerprint | None:
-        bits = (step or {}).get("fingerprint")
-        return Fingerprint(bits >> 11, bits >> 1 & 0x3FF, bool(bits & 1)) if bits else None
+    def of(step: dict[str, Any]) -> Fingerprint | None:
+        bits = step.get("fingerprint", 0)
+        if not bits >> 32:
+            return None
+        return Fingerprint(bits >> 32, bits >> 12 & CHECKSUM_MAX, bits >> 2 & 0x3FF, Race(bits & 3))
 
 
-def checksum(given: Any, known: Known) -> int:
-    """The order of a list counts, and that of a dict does not. Globals and attributes also hold caches and counters,
-    so only their known words count."""
-    arguments = _walk([(0, given)], _contents, known)
-    holders = [(path, value) for path, value in arguments if _holds_state(value)]
-    state = _walk(holders, _state, known)
+def fingerprint(given: Any, main: bool, known: Known, race: Race = Race.NONE) -> Fingerprint:
+    arguments = _walk(given, partial(contents, main=main), known, VALUES_MAX if main else THREAD_VALUES_MAX)
+    values = []
+    results = []
 
-    total = sum(_crc("=" + known.stable_part(_text(value)), path) for path, value in arguments)
-    for path, value in state:
-        words = known.known_part(_text(value))
-        if words:
-            total += _crc("~" + words, path)
+    for path, value in arguments:
+        text = text_of(value, TEXT_MAX // len(arguments))
+        values.append((path, "=" + known.stable_part(text, is_a(value, NUMBERS))))
+        if _is_result(value, known, COUNTER_MAX if main else SHARED_INT_MAX):
+            results.append((path, text))
+        elif not is_a(value, NUMBERS):
+            results.append((path, known.names_in(text)))
 
-    return total % 0x7FFFFFFF + 1
+    if main:
+        held = _walk(given, state, known, VALUES_MAX)
+        results += [(path, text_of(value)) for path, value in held if _is_result(value, known, SHARED_INT_MAX)]
+
+    return Fingerprint(_checksum(values), _checksum(results), known.steps, race)
 
 
-def _walk(values: Placed, parts_of: Callable[[Any], Parts], known: Known) -> Placed:
-    """Adds the parts of the values, breadth first, so that a long list hides no other argument."""
+def _is_result(value: Any, known: Known, counter_max: int) -> bool:
+    """A small number may be a counter that only happens to equal a result."""
+    return known.is_result(value) and not (is_a(value, int) and value <= counter_max)
+
+
+def _walk(given: Any, parts_of: Callable[[Any], Parts], known: Known, most: int) -> list[tuple[int, Any]]:
+    """Returns values with the checksums of their paths. It goes breadth first, so a long list hides no argument."""
+    values = [(0, given)]
     for path, value in values:
+        if len(values) == most:
+            break
+
         with suppress(RuntimeError):  # another thread changes a dict
-            parts = islice(parts_of(value), VALUES_MAX - len(values))
-            values.extend((_crc("/" + known.stable_part(_text(key)), path), part) for key, part in parts)
+            for key, part in islice(parts_of(value), most - len(values)):
+                name = known.stable_part(text_of(key), is_a(key, NUMBERS))
+                values.append((_crc(path, "/" + name), part))
+
     return values
 
 
-def _crc(text: str, path: int) -> int:
+def _checksum(texts: Iterable[tuple[int, str]]) -> int:
+    """Never 0."""
+    parts = sorted(b"%d" % _crc(path, text) for path, text in texts if text)
+    return crc32(b" ".join(parts)) % CHECKSUM_MAX + 1
+
+
+def _crc(path: int, text: str) -> int:
     return crc32(text.encode(errors="replace"), path)
-
-
-def _text(value: Any) -> str:
-    """Results of steps are JSON. Other objects, such as a connection, differ in each process."""
-    if _is(value, str):
-        return str(value[:TEXT_MAX])
-    if _is(value, int):
-        return str(int(value)) if value.bit_length() <= 256 else ""
-    return repr(float(value)) if _is(value, float) else ""
-
-
-def _contents(value: Any) -> Parts:
-    if _is(value, (list, tuple)):
-        yield from enumerate(value)
-    elif _is(value, dict) and dict.__len__(value) <= VALUES_MAX:
-        yield from sorted(dict.items(value), key=lambda item: _text(item[0]))
-    elif _is(value, (set, frozenset)) and len(value) <= VALUES_MAX:
-        yield from enumerate(sorted(map(_text, value)))
-    elif _is(value, partial):
-        yield from enumerate((value.args, value.keywords, value.func))
-    elif hasattr(type(value), "__dataclass_fields__"):
-        yield from getattr(value, "__dict__", {}).items()
-    elif _is(value, FunctionType):
-        yield "defaults", value.__defaults__
-        for name, cell in zip(value.__code__.co_freevars, value.__closure__ or ()):
-            with suppress(ValueError):  # it has no value yet
-                yield name, cell.cell_contents
-
-
-def _holds_state(value: Any) -> bool:
-    """True for the code's own functions and objects. A model of an ORM is left out: it changes with its row."""
-    if _is(value, FunctionType):
-        return _is_own_module(value.__globals__.get("__name__"))
-    if _is(value, (MethodType, SimpleNamespace)):
-        return True
-
-    classes = type(value).__mro__[:-1]
-    return bool(type(value).__dictoffset__) and all(_is_own_module(cls.__module__) for cls in classes)
-
-
-def _is_own_module(name: Any) -> bool:
-    if not _is(name, str) or name in sys.builtin_module_names or name.partition(".")[0] in ("valstorm", "belfry_shim"):
-        return False
-    return is_own_file(getattr(sys.modules.get(name), "__file__", None) or "")
-
-
-def _state(value: Any) -> Parts:
-    if not _holds_state(value):
-        yield from _contents(value)
-    elif _is(value, MethodType):
-        yield "self", value.__self__
-    elif _is(value, FunctionType):
-        yield from _globals(value)
-    else:
-        yield from vars(value).items()
-
-
-def _globals(function: FunctionType) -> Parts:
-    """A function that adds to a collection finds it longer in a warm worker."""
-    names = function.__code__.co_names
-    adds = not {"append", "add", "extend"}.isdisjoint(names)
-
-    for name in names:
-        value = function.__globals__.get(name)
-        if not (adds and _is(value, (list, set, dict))):
-            yield name, value
-
-
-def _is(value: Any, kind: Any) -> bool:
-    """isinstance would evaluate a lazy proxy, such as Django's."""
-    return issubclass(type(value), kind)

@@ -3,10 +3,14 @@
 from __future__ import annotations
 
 import asyncio
+import sys
 import threading
 from concurrent.futures import Future, ThreadPoolExecutor, TimeoutError
 from functools import wraps
 from weakref import WeakKeyDictionary
+
+from valstorm._replay.activity import is_own_file
+from valstorm._replay.races import Race
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -26,6 +30,7 @@ class Job:
         self.last = 0  # the number of its last step that is stored
         self.order: Order | None = None  # of its steps
         self.raced = False  # see race
+        self.seen_pending = False  # by the last done() of the code; polling until the end is no race
         self.steps: set[object] = set()  # in progress; they will follow all that are stored
         self.reported = False  # a wait has returned it as done
         self.overtaken = 0  # the `last` of a job that was reported before it, although steps were missing
@@ -34,6 +39,7 @@ class Job:
     def join(self, order: Order) -> None:
         """Notes that the job has come to a step."""
         self.order = order
+        order.jobs.add(self)
         if self.raced:
             self.race()
 
@@ -41,12 +47,12 @@ class Job:
         """Notes that something outside of the journal, such as a timeout, came before the end of the job."""
         self.raced = True
         if self.order:
-            self.order.unsure.add(self.last or self.order.latest)
+            self.order.races.add(self.last or self.order.latest, Race.CERTAIN)
 
-    def end(self, result: object) -> None:
-        """A job without a result may have appended to a list, and a later step may have passed it before that."""
-        if result is None and self.order and self.order.latest != self.last:
-            self.race()
+    def end(self) -> None:
+        """The job may have appended to a list, and a later step may have passed it before that."""
+        if self.order and self.order.latest != self.last:
+            self.order.races.add(self.last, Race.POSSIBLE)
 
     def tell(self, future: Any) -> None:
         for listener in list(self.listeners or ()):
@@ -93,6 +99,15 @@ def follow_jobs() -> None:
 def follow_timeouts() -> None:
     """Tells a job when the code stops waiting for it. In a replay, its steps would end in time."""
     result = Future.result
+    done = Future.done
+
+    @wraps(done)
+    def job_is_done(future: Future[Any]) -> bool:
+        is_done = done(future)
+        caller = sys._getframe().f_back
+        if caller and caller.f_globals.get("__package__") != __package__ and is_own_file(caller.f_code.co_filename):
+            job_of(future).seen_pending = not is_done
+        return is_done
 
     @wraps(result)
     def result_of_job(future: Future[Any], timeout: float | None = None) -> Any:
@@ -104,6 +119,7 @@ def follow_timeouts() -> None:
         finally:
             del future  # its exception refers to this frame
 
+    setattr(Future, "done", job_is_done)
     setattr(Future, "result", result_of_job)
     for module, name in ((asyncio, "shield"), (asyncio, "wrap_future"), (asyncio.futures, "wrap_future")):
         setattr(module, name, _racing(getattr(module, name)))
@@ -126,7 +142,7 @@ def _racing(wrap: Callable[..., Any]) -> Callable[..., Any]:
 
 def _end_task(task: Any) -> None:
     if not task.cancelled():
-        job_of(task).end(getattr(task, "_result", None))  # result() would silence the warning of a lost exception
+        job_of(task).end()
 
 
 def _current() -> Job | None:
@@ -138,7 +154,7 @@ def _call(job: Job, function: Callable[..., Any], /, *args: Any, **kwargs: Any) 
     _thread.job = job
     try:
         result = function(*args, **kwargs)
-        job.end(result)
+        job.end()
         return result
     finally:
         _thread.job = None

@@ -8,7 +8,7 @@ from itertools import islice
 
 from valstorm._replay import activity
 from valstorm._replay.pause import POLL, Pause
-from valstorm._replay.races import ALL_CODE, COLLECTORS, Races
+from valstorm._replay.races import Race, Races
 from valstorm._run import run
 
 TYPE_CHECKING = False
@@ -55,6 +55,7 @@ class Order:
         self.skipped: set[int] = set()  # the code did not come to them in their turns, and has not since
         self.latest = 0  # the step that had the last turn
         self.races = Races()
+        self.jobs: set[Any] = set()  # each jobs.Job that has come to a step
 
         self._within = within  # is set within a step
         self._lock = threading.Lock()
@@ -99,7 +100,7 @@ class Order:
             self._moved = time.monotonic()
             self.latest = number
             if number in self.skipped:
-                self.races.add(number, ALL_CODE)
+                self.races.add(number, Race.CERTAIN)
             self.skipped.discard(number)
             self._left.pop(number, None)
             own = self.waiting.pop(number, None)
@@ -186,10 +187,10 @@ class Order:
 
     def _note_race(self, number: int, pause: Pause) -> None:
         """Code that sleeps, works or awaits a timeout continues before a slow step returns, and after a stored one."""
-        if self.races.affect(number, COLLECTORS):
+        if self.races.before(number):
             return
 
         threads = {self._last, self.main} - {pause.thread} - self.in_step
         has_timer = activity.has_timer(pause.loop, self._within)
         if has_timer or any(activity.continues_by_itself(thread, self._within) for thread in threads):
-            self.races.add(number, COLLECTORS)
+            self.races.add(number, Race.POSSIBLE)

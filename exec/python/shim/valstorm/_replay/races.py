@@ -2,25 +2,26 @@
 
 from __future__ import annotations
 
-import math
+from enum import IntEnum
 
-# A race cannot change the arguments of a job that was submitted before it. So it reaches only code that began at a
-# time or later, by time.monotonic.
-ALL_CODE = -math.inf
-COLLECTORS = math.inf  # the main thread, and jobs that have started others
+
+class Race(IntEnum):
+    NONE = 0
+    POSSIBLE = 1  # a step returned while other code slept, worked or had a timeout; much harmless code does that
+    CERTAIN = 2  # a step came after its turn, or the code stopped waiting for it
 
 
 class Races:
     """The races of one attempt. A race alone is harmless, since most code ignores the order of its results."""
 
     def __init__(self) -> None:
-        self._races: list[tuple[int, float]] = []
+        self._races = [(0, Race.NONE)]
 
-    def add(self, number: int, reach: float) -> None:
+    def add(self, number: int, race: Race) -> None:
         """Notes a race that may affect the step with a number, and all later ones."""
-        if not self.affect(number, reach):
-            self._races.append((number, reach))
+        if self.before(number) < race:
+            self._races.append((number, race))
 
-    def affect(self, number: float, began: float) -> bool:
-        """Whether a race may affect a step whose code began at a time."""
-        return any(first <= number and reach <= began for first, reach in self._races)
+    def before(self, number: float) -> Race:
+        """The surest race that may affect a step."""
+        return max(race for first, race in self._races if first <= number)

@@ -12,7 +12,7 @@ from valstorm._json import Value, decode, encode
 from valstorm._replay.comparison import Comparison
 from valstorm._replay.failures import final_failure, mismatch
 from valstorm._replay.inputs import inputs
-from valstorm._replay.jobs import code_began, current_jobs
+from valstorm._replay.jobs import current_jobs
 from valstorm._replay.loops import Loops
 from valstorm._replay.order import Order, Patience
 from valstorm._replay.pause import SLOW_POLL, Pause
@@ -288,13 +288,12 @@ class Steps:
         if not attempt.order.parallel or attempt.outer() or name.startswith(TIMEOUT_STEP):
             return
 
-        began = code_began(main=not fields.get("thread"))
         if stored:
-            attempt.comparison.stored_step(stored, given, began)
+            attempt.comparison.stored_step(stored, given)
         else:
             with self.lock:
                 amid_stored = bool(attempt.next_stored())
-            fields["fingerprint"] = attempt.comparison.new_step(name, given, began, amid_stored)
+            fields["fingerprint"] = attempt.comparison.new_step(fields, given, amid_stored)
 
         differs = attempt.mixed_results(replayed=not stored and not fields.get("thread"))
         if differs:
@@ -362,8 +361,7 @@ class Steps:
         """Begins a step, unless it is stored. Returns it, and what it has to call."""
         name, stored = self._find(attempt, name, "step", main)
         work, rehearsal = Work(self, attempt, name, main, stored), self.worker.spec.get("rehearsal")
-        # The variables of a thread's function may change while it runs.
-        self._compare(attempt, work.fields, stored, (args, kwargs, main and function))
+        self._compare(attempt, work.fields, stored, (args, kwargs, function))
         if not stored:
             begin = {**work.fields, "inputs": inputs(function, args, kwargs)} if rehearsal else work.fields
             with self.lock:
@@ -415,7 +413,7 @@ class Steps:
             if "error" not in work.stored:
                 work.stored["result"] = decode(result.decode())
             work.attempt.order.add(work.name, not work.fields["thread"])
-            work.attempt.comparison.words.add(work.name, work.stored.get("result"))
+            work.attempt.comparison.index.add(work.name, work.stored.get("result"), work.fields["thread"])
 
         self.worker.spec["deadline"] = answer.get("deadline")
         if not work.fields["thread"]:
