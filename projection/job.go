@@ -127,6 +127,8 @@ type LiveJob struct {
 	FirstTrigger string `json:"first_trigger,omitempty"`
 	// Manual marks a run of a trigger by hand.
 	Manual bool `json:"manual,omitempty"`
+	// Forked says that the run is the Original of several. Rows that an earlier release has restated lack it.
+	Forked bool `json:"forked,omitzero" cbor:"forked,omitempty"`
 	// FiredBy is the trigger's revision that made the run.
 	FiredBy uint64 `json:"fired_by,omitempty"`
 	// Progress is nil for a job without steps and signals.

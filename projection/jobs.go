@@ -20,7 +20,9 @@ func (s *State) evolveJob(e *eventlog.Event, seq uint64) {
 		s.arrivals.stamp(job, e, seq)
 		s.addJob(job)
 		if of := s.Run(job.Original()); of != nil {
-			s.jobs.edit(of.ID).Repeated = true
+			of = s.jobs.edit(of.ID)
+			of.Live.Forked = of.Repeated
+			of.Repeated = true
 		}
 	} else {
 		job = s.jobs.edit(job.ID)

@@ -9,7 +9,6 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/samework"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -94,7 +93,7 @@ func updateCalls(state *projection.State, calls []eventlog.Call) ([]eventlog.Cal
 func runOfCall(state *projection.State, reruns func(string) []*projection.Job, run string) *projection.Job {
 	best := lastRunOf(state, reruns, run)
 
-	first := samework.In(state).First(run)
+	first := firstFork(state, run)
 	if first == run {
 		return best
 	}
@@ -105,6 +104,19 @@ func runOfCall(state *projection.State, reruns func(string) []*projection.Job, r
 		return other
 	}
 	return best
+}
+
+// firstFork returns the earliest original of a run that may have other reruns, or else the run. Searching the reruns of each
+// original would take too long for a thousand calls.
+func firstFork(state *projection.State, run string) string {
+	for job := state.Run(run); job != nil && job.Original() != ""; {
+		original := state.Run(job.Original())
+		if original == nil || original.Live.Forked || job.RetryOf != "" { // a rerun may be of an earlier release
+			run = job.Original()
+		}
+		job = original
+	}
+	return run
 }
 
 func rankOfRun(job *projection.Job) int {

@@ -27,6 +27,8 @@ type Selected struct {
 	Created, Due eventlog.Time // Due is its run_date_time
 	Revision     uint64
 
+	isRerunOrCall bool
+
 	// A bulk rerun sorts by these: see sortByOriginal.
 	retryOf string
 	since   eventlog.Time // see Job.RunSince
@@ -38,7 +40,7 @@ func (f *Found) Add(job *projection.Job) {
 	if f.Count++; len(f.First) < foundMax {
 		f.First = append(f.First, Selected{
 			ID: job.ID, Created: job.Created, Due: job.RunDateTime, Revision: uint64(job.Revision),
-			retryOf: job.RetryOf, since: job.RunSince(), seq: job.Seq,
+			retryOf: job.RetryOf, since: job.RunSince(), seq: job.Seq, isRerunOrCall: job.RetryOf != "" || job.Caller != "",
 		})
 	}
 }
@@ -180,7 +182,7 @@ func (rd *Reader) Repeatable(ctx context.Context, by Caller, in api.RetryMany, u
 			case e.Seq > until, f.repeatedLater[e.RunID()]:
 			case e.Repeated:
 				left.Repeated, lastRepeated = left.Repeated+1, e.RunID()
-			case len(others.of(e)) > 0:
+			case e.Caller == "" && len(others.of(e)) > 0:
 				left.Repeated++
 			case !exists(e):
 				left.Deleted++

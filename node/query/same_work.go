@@ -1,6 +1,7 @@
 package query
 
 import (
+	"context"
 	"slices"
 
 	"github.com/belfryhq/belfry/node/internal/samework"
@@ -9,7 +10,7 @@ import (
 
 // successorSearchesMax bounds the runs whose successors one query looks for. A search reads several rows, and an overview
 // must stay quick after 100,000 reruns have failed. Further runs stay listed, and run.retry_many checks each before its rerun.
-const successorSearchesMax = 2000
+const successorSearchesMax = 500
 
 // successors finds the runs that count in place of others, for one query.
 type successors struct {
@@ -38,6 +39,29 @@ func (s *successors) resolve(failed *projection.Entry) bool {
 	return slices.ContainsFunc(s.of(failed), func(job *projection.Job) bool {
 		return job.Status == projection.Failed || job.Status == projection.Completed && job.BeganAfter(failed.End())
 	})
+}
+
+// Superseded returns the ids of the selected runs that have a successor now. Give at most 500.
+func (rd *Reader) Superseded(ctx context.Context, by Caller, selected []Selected) (map[string]bool, error) {
+	var ids []string
+	for _, run := range selected {
+		if run.isRerunOrCall {
+			ids = append(ids, run.ID)
+		}
+	}
+
+	superseded := map[string]bool{}
+	if len(ids) == 0 {
+		return superseded, nil
+	}
+
+	err := rd.query(ctx, by, func(v *snapshot) {
+		others := v.successors()
+		for e := range v.withIDs(ids) {
+			superseded[e.ID] = len(others.of(e)) > 0
+		}
+	})
+	return superseded, err
 }
 
 // sameWork caches lists, which the calls of a step and the reruns of a run share.

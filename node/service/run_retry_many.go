@@ -166,9 +166,15 @@ func (m *retryMany) lacksSteps(ctx context.Context, id string) (bool, error) {
 // commands makes the commands that repeat the first runs of a chunk. It stops in time to store them: with keep_steps it reads
 // the log, and each repetition of the request would otherwise read the same runs and run out of time again.
 func (m *retryMany) commands(ctx context.Context, chunk []query.Selected) ([]command.Command, error) {
+	chunk = chunk[:min(len(chunk), retryChunk)]
+	superseded, err := m.runs.reader.Superseded(ctx, m.r.caller(), chunk)
+	if err != nil {
+		return nil, err
+	}
+
 	var commands []command.Command
 	size := 0
-	for _, of := range chunk[:min(len(chunk), retryChunk)] {
+	for _, of := range chunk {
 		var job projection.Job // it has ended, so it does not change
 		var version int
 		if err := m.runs.scheduler.Look(func(st *projection.State) {
@@ -186,13 +192,13 @@ func (m *retryMany) commands(ctx context.Context, chunk []query.Selected) ([]com
 		by := m.runs.changer.by(m.r)
 		by.CauseIndex = indexOf(job.ID)
 		c, err := command.NewRetry(by, api.Call{Once: true}, &job, m.runs.changer.newRunID(job.ID))
-		if err == nil {
-			err = m.runs.checkOnce(&job)
+		if superseded[job.ID] {
+			err = api.Errorf(api.IllegalTransition, "", "another run does the work of %s", job.ID)
 		}
 		if err == nil && m.in.KeepSteps {
 			err = m.keepSteps(ctx, &c, &job)
 		}
-		if api.Is(err, api.NotFound) || api.Is(err, api.IllegalTransition) || api.Is(err, api.Conflict) { // a cut came after the selection, or another rerun does the work
+		if api.Is(err, api.NotFound) || api.Is(err, api.IllegalTransition) { // a cut came after the selection, or another rerun does the work
 			commands = append(commands, command.Refused{By: by, Err: api.AsError(err)})
 			continue
 		}

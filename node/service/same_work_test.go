@@ -36,6 +36,20 @@ func TestABulkRerunRerunsOneOfTwoSiblings(t *testing.T) {
 	}
 }
 
+func TestABulkRerunChecksMoreSiblingsThanItsSelectionDoes(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		for range 260 {
+			original := r.startBy("function.run", `{"id":"hello"}`)
+			original.failForGood()
+			for range 2 {
+				r.startBy("run.retry", `{"id":"`+original.id+`"}`).failForGood()
+			}
+		}
+
+		r.tell(`run.retry_many {"status":"Failed"} => {"retried":260}`)
+	})
+}
+
 func TestAFailedRerunStaysBesideOtherWork(t *testing.T) {
 	withRunByHand(t, func(r *byHand) {
 		r.raises()

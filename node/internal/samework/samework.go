@@ -21,8 +21,8 @@ func In(state *projection.State) Runs {
 	return Runs{Get: state.Run, Reruns: state.Reruns(), Calls: state.CalledBy}
 }
 
-// First follows the originals of a run to the first one, or to a pruned one.
-func (r Runs) First(run string) string {
+// first follows the originals of a run to the first one, or to a pruned one.
+func (r Runs) first(run string) string {
 	for job := r.Get(run); job != nil && job.Original() != ""; job = r.Get(run) {
 		run = job.Original()
 	}
@@ -53,7 +53,7 @@ func (r Runs) Others(run string) []*projection.Job {
 		return job.Target != of.Target || !bytes.Equal(job.Live.Data, of.Live.Data)
 	}
 
-	first := r.First(run)
+	first := r.first(run)
 	related := slices.Clone(r.Reruns(first))
 	if job := r.Get(first); job != nil {
 		related = append(related, job)
