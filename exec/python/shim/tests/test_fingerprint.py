@@ -77,16 +77,16 @@ class Fingerprints(unittest.TestCase):
         cycle = []
         cycle += [cycle] * 100
         for value in (cycle, "\ud800", 10 ** 5000, float("nan"), None):
-            self.assertIn(fingerprint(value).pack(), range(1 << 32, 1 << 52))
+            self.assertIn(fingerprint(value).pack(), range(1 << 33, 1 << 53))
 
-        largest = Fingerprint(CHECKSUM_MAX, CHECKSUM_MAX, 1000, Race.CERTAIN)
+        largest = Fingerprint(CHECKSUM_MAX, CHECKSUM_MAX, 1000, Race.CERTAIN, True)
         self.assertEqual(Fingerprint.of({"fingerprint": largest.pack()}), largest)
 
     def test_caches_and_logs_are_ignored(self):
         self.assertEqual(fingerprint(Cart({})), fingerprint(Cart({"session": "new"})))
 
         before = fingerprint(order)
-        orders.append("a")
+        orders.append("ups")
         self.assertEqual(fingerprint(order), before)
 
     def test_a_setting_may_change(self):
@@ -109,3 +109,16 @@ class Fingerprints(unittest.TestCase):
         for hold in (str, "order-1042-carrier-{}".format, "/tmp/quotes/{}.pdf".format, lambda x: lambda: x):
             first, second = (fingerprint(hold(name), main=False) for name in ("ups", "dhl"))
             self.assertNotEqual(first.results, second.results)
+
+    def test_no_code_of_the_objects_runs(self):
+        test = self
+
+        class Registry(type):
+            def __getattr__(cls, name):
+                test.fail("asked for " + name)
+
+        class Stream(list, metaclass=Registry):
+            def __iter__(self):
+                test.fail("consumed")
+
+        fingerprint(Stream())

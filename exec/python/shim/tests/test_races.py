@@ -61,7 +61,7 @@ class Races(Replays):
         self.play(race)
         self.fails(race, lambda: run.attempt)
 
-    def is_checked_after(self, give_up):
+    def is_checked_after(self, give_up, check=is_checked):
         """Only the first attempt gives up on a slow step: in a replay, the step is fast."""
         def race(pool):
             over = threading.Event()
@@ -71,7 +71,7 @@ class Races(Replays):
                     give_up(pool, slow)
             over.set()
 
-        self.is_checked(race)
+        check(self, race)
 
     def test_values_may_change_after_a_plain_map(self):
         self.is_no_race(lambda pool: list(pool.map(ask, "abcd", timeout=3600)))
@@ -235,7 +235,29 @@ class Races(Replays):
         self.is_possible(lambda _: asyncio.run(race()))
 
     def test_a_future_without_steps(self):
-        self.is_checked_after(lambda pool, slow: next(futures.as_completed([slow, pool.submit(int)])))
+        def first(pool, slow):
+            next(futures.as_completed([slow, pool.submit(int)]))
+
+        self.is_checked_after(first, Races.is_possible)
+
+    def test_a_look_at_a_future_whose_result_is_taken(self):
+        def progress(pool):
+            over = threading.Event()
+            slow = pool.submit(step, "slow", over.wait)
+            slow.done()
+            over.set()
+            slow.result()
+
+        self.play(progress, lambda: run.attempt)
+
+    def test_steps_may_change_their_arguments(self):
+        def race(pool):
+            in_another_order(pool)
+            sent = []
+            for quote in self.quotes:
+                step("send", list.append, sent, quote)
+
+        self.is_checked(race)
 
     def test_a_timeout_that_is_not_stored(self):
         with patch("valstorm._replay.steps.TIMEOUTS_MAX", 0):

@@ -5,13 +5,13 @@ from __future__ import annotations
 import math
 
 from valstorm._replay.failures import CHANGED_NAME, CHANGED_VALUES, OTHER_STEP, final_failure
-from valstorm._replay.fingerprint import Fingerprint, fingerprint
+from valstorm._replay.fingerprint import Fingerprint, fingerprint, snapshot
 from valstorm._replay.known import Index
 from valstorm._replay.races import Race
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from typing import Any, Iterable
+    from typing import Any, Callable, Iterable
 
     from valstorm._replay.order import Order
 
@@ -24,6 +24,7 @@ class Comparison:
     def __init__(self, data: object, stored: Iterable[Message], order: Order) -> None:
         self.index = Index(data)
         self._order = order
+        self._inputs_changed = False  # by a step of this attempt; a replay does not repeat that
         self._changed: dict[Race, tuple[int, str]] = {}  # the last changed step that a race would make a fault
         self._added: dict[int, str] = {}  # new steps amid the stored steps, by the checksum of their values
 
@@ -36,10 +37,25 @@ class Comparison:
         if main and any(job.seen_pending for job in self._order.jobs.copy()):
             self._order.races.add(self._order.latest, Race.CERTAIN)
 
-        now = fingerprint(given, main, self.index.known(), self._order.races.before(math.inf))
+        race = self._order.races.before(math.inf)
+        now = fingerprint(given, main, self.index.known(), race, shallow=main and self._inputs_changed)
         if amid_stored:
             self._added[now.values] = step["name"]
         return now.pack()
+
+    def watch_inputs(self, given: Any, main: bool) -> Callable[[], None]:
+        """Call it before a step runs, and the function that it returns afterwards."""
+        if self._inputs_changed or not self._order.parallel:
+            return lambda: None
+
+        known = self.index.known()
+        before = snapshot(given, main, known)
+
+        def check() -> None:
+            if snapshot(given, main, known) != before:
+                self._inputs_changed = True
+
+        return check
 
     def stored_step(self, step: Message, given: Any) -> None:
         before = Fingerprint.of(step)
@@ -49,7 +65,7 @@ class Comparison:
         number = self._order.numbers[step["name"]]
         self._order.races.add(number, before.race)
 
-        now = fingerprint(given, not step.get("thread"), self.index.known(before.known), before.race)
+        now = fingerprint(given, not step.get("thread"), self.index.known(before.known), before.race, before.shallow)
         if now != before:
             race = Race.CERTAIN if now.results == before.results else Race.POSSIBLE
             self._changed[race] = max(self._changed.get(race, (0, "")), (number, step["name"]))

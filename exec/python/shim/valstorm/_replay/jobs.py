@@ -29,7 +29,7 @@ class Job:
         self.parent = parent
         self.last = 0  # the number of its last step that is stored
         self.order: Order | None = None  # of its steps
-        self.raced = False  # see race
+        self.raced = Race.NONE  # see race
         self.seen_pending = False  # by the last done() of the code; polling until the end is no race
         self.steps: set[object] = set()  # in progress; they will follow all that are stored
         self.reported = False  # a wait has returned it as done
@@ -41,13 +41,13 @@ class Job:
         self.order = order
         order.jobs.add(self)
         if self.raced:
-            self.race()
+            self.race(self.raced)
 
-    def race(self) -> None:
+    def race(self, race: Race = Race.CERTAIN) -> None:
         """Notes that something outside of the journal, such as a timeout, came before the end of the job."""
-        self.raced = True
+        self.raced = max(self.raced, race)
         if self.order:
-            self.order.races.add(self.last or self.order.latest, Race.CERTAIN)
+            self.order.races.add(self.last or self.order.latest, race)
 
     def end(self) -> None:
         """The job may have appended to a list, and a later step may have passed it before that."""
@@ -111,6 +111,7 @@ def follow_timeouts() -> None:
 
     @wraps(result)
     def result_of_job(future: Future[Any], timeout: float | None = None) -> Any:
+        job_of(future).seen_pending = False
         try:
             return result(future, timeout)
         except TimeoutError:

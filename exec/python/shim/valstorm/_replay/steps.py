@@ -108,6 +108,7 @@ class Work:
         self.ended: asyncio.Event | None = None  # of a step that is awaited
         self.value: Any = None
         self.jobs = current_jobs()
+        self.check_inputs: Callable[[], None] = lambda: None
 
     def __enter__(self) -> None:
         within.set(self)
@@ -120,6 +121,7 @@ class Work:
     def __exit__(self, _: object, error: BaseException | None, __: object) -> bool:
         within.set(self.outer)
         try:
+            self.check_inputs()
             return self.steps.finish(self, error)
         finally:
             self.attempt.order.in_step.discard(threading.current_thread())
@@ -361,8 +363,10 @@ class Steps:
         """Begins a step, unless it is stored. Returns it, and what it has to call."""
         name, stored = self._find(attempt, name, "step", main)
         work, rehearsal = Work(self, attempt, name, main, stored), self.worker.spec.get("rehearsal")
-        self._compare(attempt, work.fields, stored, (args, kwargs, function))
+        given = (args, tuple(sorted(kwargs.items())), function)
+        self._compare(attempt, work.fields, stored, given)
         if not stored:
+            work.check_inputs = attempt.comparison.watch_inputs(given, main)
             begin = {**work.fields, "inputs": inputs(function, args, kwargs)} if rehearsal else work.fields
             with self.lock:
                 attempt.working.add(work)

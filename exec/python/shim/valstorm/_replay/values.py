@@ -53,14 +53,18 @@ def contents(value: Any, main: bool) -> Parts:
         yield from _elements(value)
 
 
+def immutable_contents(value: Any, main: bool) -> Parts:
+    return contents(value, main) if is_a(value, (tuple, partial, FunctionType)) else iter(())
+
+
 def state(value: Any) -> Parts:
     """As contents, with the code's own globals and objects. Steps change these, and a replay does not."""
     if is_a(value, FunctionType):
-        yield from _without_logs(value, _closure(value))
+        yield from _closure(value)
         if _is_own_module(value.__globals__.get("__name__")):
-            yield from _without_logs(value, ((name, value.__globals__.get(name)) for name in value.__code__.co_names))
+            yield from ((name, value.__globals__.get(name)) for name in value.__code__.co_names)
     elif is_a(value, MethodType):
-        yield "self", value.__self__
+        yield from enumerate((value.__self__, value.__func__))
     elif is_a(value, SimpleNamespace) or _is_own_module(type(value).__module__):
         yield from _attributes(value)
     else:
@@ -69,21 +73,26 @@ def state(value: Any) -> Parts:
 
 def _elements(value: Any) -> Parts:
     """The order of a list counts, and that of a dict does not."""
-    if is_a(value, (list, tuple)):
-        yield from enumerate(value)
+    if is_a(value, list):
+        yield from enumerate(list.__iter__(value))
+    elif is_a(value, tuple):
+        yield from enumerate(tuple.__iter__(value))
     elif is_a(value, dict) and dict.__len__(value) <= SORTED_MAX:
         yield from sorted(dict.items(value), key=lambda item: text_of(item[0]))
-    elif is_a(value, (set, frozenset)) and len(value) <= SORTED_MAX:
-        yield from enumerate(sorted(value, key=text_of))
+    elif type(value) in (set, frozenset) and len(value) <= SORTED_MAX:
+        yield from enumerate(sorted(filter(text_of, value), key=text_of))  # other members have no order
     elif is_a(value, partial):
         yield from enumerate((value.args, value.keywords, value.func))
 
 
 def _is_record(value: Any) -> bool:
     """True for dataclasses and pydantic's models. One that SQLAlchemy maps changes with its row."""
-    cls = type(value)
-    has_fields = hasattr(cls, "__dataclass_fields__") or hasattr(cls, "__pydantic_core_schema__")
-    return has_fields and not hasattr(cls, "__table__")
+    def has(name: str) -> bool:
+        return any(name in vars(cls) for cls in type(value).__mro__)
+
+    if type(value).__module__ == "builtins":  # the usual case
+        return False
+    return (has("__dataclass_fields__") or has("__pydantic_core_schema__")) and not has("__table__")
 
 
 def _attributes(value: Any) -> Parts:

@@ -9,6 +9,7 @@ from concurrent.futures import FIRST_COMPLETED, FIRST_EXCEPTION
 from valstorm._replay import activity
 from valstorm._replay.jobs import job_of
 from valstorm._replay.pause import POLL, SLOW_POLL, Pause
+from valstorm._replay.races import Race
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -96,12 +97,12 @@ class Watch:
             yield from self._order.turn(self._cutoff, self.pause)
         else:
             self._cutoff = len(self._order.numbers) + 1
-            self._race()
+            self._race(Race.CERTAIN)
 
-    def _race(self) -> None:
+    def _race(self, race: Race) -> None:
         self._races = False
         for job in self.left.values():
-            job.race()
+            job.race(race)
 
     def _earlier_jobs(self) -> Pauses:
         """Waits for the jobs that may still end with an earlier step than the first future that is done."""
@@ -155,7 +156,7 @@ class Watch:
             if future in self.left:
                 self._take(future)
                 if self._races:
-                    self._race()
+                    self._race(Race.POSSIBLE)
                 return True
         return False
 
