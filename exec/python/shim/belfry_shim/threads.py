@@ -15,11 +15,11 @@ from contextvars import ContextVar
 from functools import wraps
 from queue import Queue
 from threading import Thread
-from traceback import walk_stack
 from typing import Any
 from weakref import WeakSet
 
 from belfry_shim import origin
+from valstorm._frames import current_frames, stack
 
 # How long a run waits for a QueueListener to write its records, in seconds.
 LOG_QUEUE_MAX = 1.0
@@ -78,8 +78,8 @@ class Threads:
         if thread in self._background:
             return True
 
-        top = sys._current_frames().get(thread.ident or 0)
-        return top is None or not any(origin.is_own(frame) for frame, _ in walk_stack(top))
+        top = current_frames().get(thread.ident or 0)
+        return not any(origin.is_own(frame) for frame in stack(top))
 
     def _note_starts(self) -> None:
         start = Thread.start

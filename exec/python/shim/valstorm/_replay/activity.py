@@ -5,12 +5,12 @@ from __future__ import annotations
 import asyncio
 import dis
 import os
-import sys
 import threading
 import time
 from concurrent.futures import thread as pools
 from functools import lru_cache
 
+from valstorm._frames import caller_of, current_frames, locals_of, stack
 from valstorm._replay.pause import Pause
 
 TYPE_CHECKING = False
@@ -68,7 +68,7 @@ def blocks(thread: threading.Thread) -> bool:
 
 def at_locks() -> list[threading.Thread]:
     """The other threads that are acquiring a lock or a semaphore of the code."""
-    frames = sys._current_frames()
+    frames = current_frames()
     frames.pop(threading.get_ident(), None)
     return [thread for thread in threading.enumerate() if thread.ident in frames and _acquires(frames[thread.ident])]
 
@@ -94,7 +94,7 @@ def continues_by_itself(thread: threading.Thread, within: ContextVar[Any]) -> bo
     if loop:
         return has_timer(loop, within)
     if frame.f_globals is vars(threading):
-        return frame.f_locals.get("timeout") not in (None, -1)
+        return locals_of(frame).get("timeout") not in (None, -1)
     return frame.f_globals.get("__package__") not in ("asyncio", "concurrent.futures")
 
 
@@ -117,21 +117,17 @@ def deadlocked(still: Stillness, main: threading.Thread, timeouts: bool) -> bool
 
 
 def _places(threads: Iterable[threading.Thread]) -> set[tuple[int, int]]:
-    frames = sys._current_frames()
+    frames = current_frames()
     frames.pop(threading.get_ident(), None)  # a cycle, which would keep all frames
     return {(id(f), f.f_lasti) for thread in threads if (f := frames.get(thread.ident or 0))}
 
 
 def _top(thread: threading.Thread) -> FrameType | None:
-    return sys._current_frames().get(thread.ident or 0)
+    return current_frames().get(thread.ident or 0)
 
 
 def _is_followed(frame: FrameType | None) -> bool:
-    while frame is not None:
-        if frame.f_code.co_name in _FOLLOWED and frame.f_globals.get("__package__") == __package__:
-            return True
-        frame = frame.f_back
-    return False
+    return any(f.f_code.co_name in _FOLLOWED and f.f_globals.get("__package__") == __package__ for f in stack(frame))
 
 
 def _runs_code(thread: threading.Thread) -> bool:
@@ -143,11 +139,7 @@ def _runs_code(thread: threading.Thread) -> bool:
     if frame is not None and _waits(frame, timed=False):  # it may be an idle worker that has just got a job
         return True
 
-    while frame is not None:
-        if is_own_file(frame.f_code.co_filename):
-            return True
-        frame = frame.f_back
-    return False
+    return any(is_own_file(f.f_code.co_filename) for f in stack(frame))
 
 
 def _is_stuck(thread: threading.Thread, is_main: bool, timeouts: bool) -> bool:
@@ -165,11 +157,13 @@ def _is_stuck(thread: threading.Thread, is_main: bool, timeouts: bool) -> bool:
 
 def _expects_timeout(frame: FrameType) -> bool:
     """A wait for an event or a future may serve as a timer. That for a semaphore or a connection must not expire."""
-    return frame.f_back is not None and frame.f_back.f_code.co_name in ("wait", "result", "exception")
+    caller = caller_of(frame)
+    return caller is not None and caller.f_code.co_name in ("wait", "result", "exception")
 
 
 def _acquires(frame: FrameType) -> bool:
-    if frame.f_back and frame.f_back.f_code is threading.Semaphore.acquire.__code__:
+    caller = caller_of(frame)
+    if caller and caller.f_code is threading.Semaphore.acquire.__code__:
         return True
 
     module = frame.f_globals.get("__name__", "")
@@ -199,11 +193,12 @@ def _waits(frame: FrameType, timed: bool) -> bool:
     if frame.f_code is not threading.Condition.wait.__code__:
         return name in ("join", "_wait_for_tstate_lock")
 
-    caller = frame.f_back and frame.f_back.f_back
+    wait = caller_of(frame)
+    caller = wait and caller_of(wait)
     if caller and caller.f_globals is vars(threading) and caller.f_code.co_name == "start":
         return False
 
-    values = frame.f_locals
+    values = locals_of(frame)
     condition = values.get("self")
     notified = values.get("waiter") not in getattr(condition, "_waiters", ())
     return not notified and (timed or values.get("timeout") is None or isinstance(condition, Pause))
@@ -211,9 +206,9 @@ def _waits(frame: FrameType, timed: bool) -> bool:
 
 def _selecting(frame: FrameType) -> Any:
     """Returns the event loop that waits for events in a frame, or None."""
-    caller = frame.f_back
+    caller = caller_of(frame)
     if frame.f_code.co_name == "select" and caller and caller.f_code.co_name == "_run_once":
-        return caller.f_locals.get("self")
+        return locals_of(caller).get("self")
     return None
 
 
