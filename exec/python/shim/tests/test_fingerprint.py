@@ -122,3 +122,9 @@ class Fingerprints(unittest.TestCase):
                 test.fail("consumed")
 
         fingerprint(Stream())
+
+    def test_no_code_of_strings_and_numbers_runs(self):
+        methods = dict.fromkeys(("__getitem__", "__str__", "__repr__", "bit_length"), lambda *_: self.fail("called"))
+        for value in ("ups", b"ups", 1042, 9.5, Decimal("9.5")):
+            secret = type("Secret", (type(value),), methods)(value)
+            self.assertEqual(fingerprint(secret).values, fingerprint(value).values)

@@ -32,12 +32,16 @@ def text_of(value: Any, most: int = 100) -> str:
         value = value._value_
 
     if is_a(value, str):
-        return str(value[:most])
+        return str.__getitem__(value, slice(most))
     if is_a(value, bytes):
-        return str(value[:most], errors="replace")
-    if is_a(value, int) and value.bit_length() > 256:  # Python refuses to write the largest
-        return ""
-    return str(value) if is_a(value, NUMBERS) else ""
+        return str(bytes.__getitem__(value, slice(most)), errors="replace")
+    if is_a(value, bool):
+        return str(value)
+    if is_a(value, int) and int.bit_length(value) <= 256:  # Python refuses to write the largest
+        return int.__repr__(value)
+    if is_a(value, float):
+        return float.__repr__(value)
+    return Decimal.__str__(value) if is_a(value, Decimal) else ""
 
 
 def contents(value: Any, main: bool) -> Parts:
