@@ -55,7 +55,7 @@ type WaitInput struct {
 func automationKind() Kind {
 	return Kind{
 		Entity: eventlog.EntityAutomation, About: "lists of steps that run functions and wait, without Python",
-		Record: Automation{}, Input: AutomationInput{}, Verbs: recordVerbs("run"),
+		Record: Automation{}, Input: AutomationInput{},
 		Create: `{"name":"x","steps":[{"name":"x","function":"x"}]}`, CreateHelp: "store steps under a name",
 		Columns: []Column{{"ID", []string{"id"}}, {"NAME", []string{"name"}}, {"STEPS", []string{"steps"}}, {"MODIFIED", []string{"modified_date"}}},
 		Fields: []Field{

@@ -34,7 +34,7 @@ type CalendarInput struct {
 func calendarKind() Kind {
 	return Kind{
 		Entity: eventlog.EntityCalendar, About: "closed weekdays and dates, which triggers skip or move past",
-		Record: Calendar{}, Input: CalendarInput{}, Verbs: recordVerbs(),
+		Record: Calendar{}, Input: CalendarInput{},
 		Create: `{"name":"x"}`, CreateHelp: "name the days on which triggers do not run",
 		Columns: []Column{{"ID", []string{"id"}}, {"NAME", []string{"name"}}, {"CLOSED", []string{"closed"}}, {"DATES", []string{"dates"}}, {"NOTE", []string{"note"}}},
 		Fields: []Field{

@@ -105,7 +105,7 @@ func hookKind() Kind {
 	const vendors = "github, meta, msgraph, sendgrid, shopify, slack, stripe, svix or twilio"
 	return Kind{
 		Entity: eventlog.EntityHook, About: "URLs at which the webhooks of vendors become messages",
-		Record: Hook{}, Input: HookInput{}, Verbs: recordVerbs("renew", "deliveries"),
+		Record: Hook{}, Input: HookInput{},
 		Create: `{"name":"x","subject":"x"}`, CreateHelp: "create a hook, and print its URL once",
 		Columns: []Column{
 			{"ID", []string{"id"}}, {"NAME", []string{"name"}}, {"SUBJECT", []string{"subject"}}, {"FROM", []string{"subject_from"}},

@@ -180,7 +180,6 @@ func itemKind() Kind {
 	return Kind{
 		Entity: eventlog.EntityItem, About: "one run of a function at one time",
 		Record: Item{}, Input: ItemInput{},
-		Verbs:  []string{"create", "create_many", "get", "list", "count", "update", "update_many", "cancel", "cancel_many"},
 		Create: `{"name":"x","run_date_time":"2099-01-01T00:00:00Z","function":"x"}`, CreateHelp: "schedule one run",
 		Columns: []Column{
 			{"ID", []string{"id"}}, {"NAME", []string{"name"}}, {"STATUS", []string{"status"}}, {"DUE", []string{"run_date_time"}},

@@ -17,32 +17,33 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
-// samples has a value of each exported struct.
+// samples has a value of each struct that an operation sends, and of the other exported structs.
 func samples() []any {
-	return []any{
-		api.AuditAt{}, api.AuditEvents{}, api.AuditPage{}, api.AuditVerdict{}, api.AuditVerify{}, api.AuditSeal{}, api.Seal{}, api.Around{}, api.Violation{},
-		api.Automation{}, api.AutomationInput{}, api.StepInput{}, api.Call{}, api.Cancel{}, api.CancelMany{}, api.CanceledMany{},
-		api.Deploy{}, api.DeployChange{}, api.Assumed{}, api.Deployed{}, api.DeployResult{}, api.Impact{},
-		api.Backup{}, api.Reloaded{}, api.ReloadResult{}, api.ColdStart{}, api.SavedStream{}, api.ClusterRemove{}, api.RecordBackup{}, api.Hold{}, api.ClusterResume{}, api.Resumed{}, api.ClusterStatus{}, api.ClusterTransfer{}, api.Removal{}, api.Transferred{}, api.ExecStatus{}, api.NodeStatus{}, api.StreamStatus{}, api.Limits{},
-		api.Counted{}, api.Delete{}, api.Deleted{}, api.Event{}, api.Error{}, api.ErrorBody{}, api.Function{}, api.FunctionInput{}, api.FunctionVersion{}, api.FunctionVersions{}, api.VersionsInput{},
-		api.Get{}, api.GetEnded{}, api.Item{}, api.ItemFilter{}, api.ItemInput{}, api.ItemList{}, api.ItemMove{}, api.ItemResult{}, api.ItemResults{}, api.ItemsInput{},
-		api.UpdateMany{}, api.UpdatedMany{}, api.List{}, api.NamedList{}, api.Page[api.Item]{}, api.Pause{}, api.Preview{}, api.Previewed{}, api.RefInput{}, api.RetryInput{},
-		api.Run{}, api.RunList{}, api.RunLogs{}, api.LeftOut{}, api.RunLogsInput{}, api.LastRun{}, api.Recent{}, api.RecentRuns{}, api.Source{},
-		api.Failures{}, api.FailuresView{}, api.Failure{}, api.Attention{}, api.ResolvedFailure{}, api.Resolve{}, api.CancelRuns{}, api.RetryMany{}, api.RetriedMany{},
-		api.FunctionTemplate{}, api.FunctionTemplates{}, api.TemplatesInput{}, api.LockInput{}, api.Locked{}, api.Message{}, api.Messages{}, api.Sent{}, api.SentMany{},
-		api.Hook{}, api.HookInput{}, api.HookRenew{}, api.HookDeliveriesInput{}, api.HookDeliveries{}, api.HookDelivery{}, api.HookAnswer{}, api.HookPost{},
-		api.Limit{}, api.LimitInput{}, api.LimitPause{}, api.LimitPaused{}, api.LimitUse{}, api.GroupUse{}, api.Held{},
-		api.Options{}, api.Edits{}, api.Calendar{}, api.CalendarInput{}, api.TriggerBackfill{}, api.Backfill{}, api.Backfilled{},
-		api.Rule{}, api.RuleInput{}, api.RuleTest{}, api.RuleTested{}, api.TestedItem{}, api.FailedRule{}, api.RuleMessagesInput{}, api.RuleMessages{}, api.RuleMessage{},
-		api.UnmatchedSubject{}, api.Parameter{}, api.Called{}, api.UnmatchedInput{}, api.Unmatched{},
-		api.HistorySet{}, api.HistoryLimits{}, api.NextCut{}, api.HistoryErasing{}, api.HistoryStatus{}, api.Erasure{},
-		api.WaitInput{}, api.RunStep{}, api.Wait{}, api.Signal{}, api.Skip{},
-		api.Stats{}, api.StatsView{}, api.StatsStep{}, api.StatsSum{},
-		api.Timeline{}, api.TimelineView{}, api.TimelineRow{}, api.TimelineRuns{}, api.TimelineRunning{}, api.TimelineStarts{},
-		api.Session{}, api.Login{}, api.LocalAccess{}, api.Tokenless{}, api.LinkCreate{}, api.Link{}, api.SetRole{}, api.RoleList{}, api.Roles{},
-		api.TokenCreate{}, api.NewTokenInfo{}, api.TokenInfo{}, api.TokenList{}, api.Tokens{}, api.TokenDelete{},
-		api.Trigger{}, api.TriggerInput{}, api.TriggerList{}, api.TriggerRun{}, api.User{}, api.UserInput{},
+	var list []any
+	seen := map[reflect.Type]bool{}
+
+	var visit func(reflect.Type)
+	visit = func(t reflect.Type) {
+		switch kind := t.Kind(); {
+		case kind == reflect.Pointer, kind == reflect.Slice, kind == reflect.Map:
+			visit(t.Elem())
+		case kind == reflect.Struct && strings.HasSuffix(t.PkgPath(), "/api") && !seen[t]:
+			seen[t] = true
+			list = append(list, reflect.Zero(t).Interface())
+			for field := range t.Fields() {
+				visit(field.Type)
+			}
+		}
 	}
+
+	for _, operation := range api.Operations() {
+		visit(operation.Request)
+		visit(operation.Response)
+	}
+	for _, other := range []any{api.SavedStream{}, api.Event{}, api.ErrorBody{}, api.HookPost{}, api.Session{}, api.Login{}, api.LocalAccess{}} {
+		visit(reflect.TypeOf(other))
+	}
+	return list
 }
 
 func TestEachExportedStructHasASample(t *testing.T) {
@@ -56,7 +57,7 @@ func TestEachExportedStructHasASample(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, f := range files {
-		if !strings.HasSuffix(f.Name(), ".go") || strings.HasSuffix(f.Name(), "_test.go") || f.Name() == "kind.go" { // which has no messages
+		if !strings.HasSuffix(f.Name(), ".go") || strings.HasSuffix(f.Name(), "_test.go") || f.Name() == "kind.go" || f.Name() == "operation.go" { // which have no messages
 			continue
 		}
 		parsed, err := parser.ParseFile(token.NewFileSet(), f.Name(), nil, 0)

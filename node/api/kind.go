@@ -6,15 +6,15 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 )
 
-// Kind describes a kind of record. What treats all kinds alike follows from it: the verbs of the service, the command line with
+// Kind describes a kind of record. What treats all kinds alike follows from it: the command line with
 // its completion, the tables of the reference, and the types of the web page. eventlog.Kind says how the log keeps them.
 type Kind struct {
 	Entity eventlog.Entity
-	About  string // what the records are, for the command line
-	Record any    // the struct of an answer
-	Input  any    // the struct of a create and an update; nil if callers cannot set fields
-	Verbs  []string
-	Fields []Field // besides those of every record: see CommonFields
+	About  string   // what the records are, for the command line
+	Record any      // the struct of an answer
+	Input  any      // the struct of a create and an update; nil if callers cannot set fields
+	Verbs  []string // from Operations
+	Fields []Field  // besides those of every record: see CommonFields
 	// Columns are those of a table.
 	Columns []Column
 	// Create is the smallest valid create, and CreateHelp says what it does.
@@ -43,7 +43,10 @@ type Column struct {
 // Kinds describes all kinds of records, and runs.
 func Kinds() []Kind {
 	kinds := []Kind{functionKind(), triggerKind(), itemKind(), ruleKind(), hookKind(), limitKind(), calendarKind(), automationKind(), userKind(), runKind()}
+	verbs := Verbs()
+
 	for n, kind := range kinds {
+		kinds[n].Verbs = verbs[string(kind.Entity)]
 		if slices.Contains(Ownable(), kind.Entity) {
 			kinds[n].Fields = append(kind.Fields, appliedFields()...)
 		}
@@ -59,26 +62,6 @@ func KindOf(entity eventlog.Entity) Kind {
 		}
 	}
 	return Kind{Entity: entity}
-}
-
-// Verbs lists the verbs of each entity that this version answers.
-func Verbs() map[string][]string {
-	verbs := map[string][]string{
-		"cluster": {"status", "remove", "transfer", "resume", "reload", "backup", "record_backup"},
-		"audit":   {"events", "at", "verify", "seal"},
-		"history": {"set", "cut"},
-		"message": {"send", "send_many", "unmatched"},
-		"project": {"deploy"},
-	}
-	for _, kind := range Kinds() {
-		verbs[string(kind.Entity)] = kind.Verbs
-	}
-	return verbs
-}
-
-// recordVerbs are the verbs of all definitions.
-func recordVerbs(others ...string) []string {
-	return append([]string{"create", "get", "list", "count", "update", "delete"}, others...)
 }
 
 // CommonFields describes the fields of every record.

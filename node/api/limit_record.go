@@ -118,7 +118,7 @@ func startWithinField(of string) Field {
 func limitKind() Kind {
 	return Kind{
 		Entity: eventlog.EntityLimit, About: "how many runs of some functions run at once, and how often they start",
-		Record: Limit{}, Input: LimitInput{}, Verbs: recordVerbs("pause", "resume"),
+		Record: Limit{}, Input: LimitInput{},
 		Create: `{"name":"x","functions":["x"]}`, CreateHelp: "bound the concurrency or the rate of functions",
 		Columns: []Column{
 			{"ID", []string{"id"}}, {"NAME", []string{"name"}}, {"FUNCTIONS", []string{"functions"}}, {"CONCURRENCY", []string{"concurrency"}},

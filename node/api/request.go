@@ -22,6 +22,18 @@ type Delete struct {
 	IfRevision *uint64 `json:"if_revision,omitzero"`
 }
 
+// plannedDelete is the request to delete a record that a project may own.
+type plannedDelete struct {
+	Delete
+	DryRun bool     `json:"dry_run,omitzero"` // checks the request, and stores nothing
+	Assume []string `json:"assume,omitzero"`  // as in a create
+}
+
+// ReadInput is the request of a read without parameters.
+type ReadInput struct {
+	Strong bool `json:"strong,omitzero"`
+}
+
 // Cancel stops an item before its run, or a run.
 type Cancel struct {
 	ID     string `json:"id,omitzero"`

@@ -113,7 +113,7 @@ type RuleMessage struct {
 func ruleKind() Kind {
 	return Kind{
 		Entity: eventlog.EntityRule, About: "when this happens, run that: turn messages and events into items",
-		Record: Rule{}, Input: RuleInput{}, Verbs: recordVerbs("pause", "resume", "test", "messages"),
+		Record: Rule{}, Input: RuleInput{},
 		Create: `{"name":"x","subject":"x","function":"x"}`, CreateHelp: "run a function when something happens",
 		Columns: []Column{
 			{"ID", []string{"id"}}, {"NAME", []string{"name"}}, {"SUBJECT", []string{"subject"}}, {"AFTER", []string{"after"}}, {"RUNS", []string{"function", "automation"}},

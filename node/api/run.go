@@ -192,7 +192,6 @@ type RetriedMany struct {
 func runKind() Kind {
 	return Kind{
 		Entity: eventlog.EntityRun, About: "executions, with their attempts", Record: Run{},
-		Verbs: []string{"get", "list", "count", "timeline", "recent", "stats", "failures", "resolve", "reopen", "logs", "cancel", "cancel_many", "signal", "skip", "retry", "retry_many"},
 		Columns: []Column{
 			{"ID", []string{"id"}}, {"STATUS", []string{"status"}}, {"ATTEMPT", []string{"attempt"}}, {"NAME", []string{"name"}}, {"FUNCTION", []string{"function", "automation"}},
 			{"SCHEDULED", []string{"scheduled_for"}}, {"LATE", []string{"lateness_ms"}}, {"FINISHED", []string{"finished_date"}}, {"ERROR", []string{"error"}},

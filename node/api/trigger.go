@@ -149,7 +149,7 @@ func triggerKind() Kind {
 	)
 	return Kind{
 		Entity: eventlog.EntityTrigger, About: "cron schedules that run a function again and again",
-		Record: Trigger{}, Input: TriggerInput{}, Verbs: recordVerbs("pause", "resume", "run", "preview", "backfill"),
+		Record: Trigger{}, Input: TriggerInput{},
 		Create: `{"name":"x","cron_schedule":"@daily","function":"x"}`, CreateHelp: "run a function on a schedule",
 		Columns: []Column{
 			{"ID", []string{"id"}}, {"NAME", []string{"name"}}, {"SCHEDULE", []string{"cron_schedule"}}, {"ZONE", []string{"time_zone"}},

@@ -33,7 +33,7 @@ type UserInput struct {
 func userKind() Kind {
 	return Kind{
 		Entity: eventlog.EntityUser, About: "the users that send requests, and that runs run as",
-		Record: User{}, Input: User{}, Verbs: recordVerbs("token_create", "token_list", "token_delete", "link", "set_role", "roles"),
+		Record: User{}, Input: User{},
 		Create: `{"id":"x"}`, CreateHelp: "create a user; functions get it as current_user",
 		Columns: []Column{
 			{"ID", []string{"id"}}, {"NAME", []string{"name"}}, {"EMAIL", []string{"email"}}, {"ORGANIZATION", []string{"organization_name"}},

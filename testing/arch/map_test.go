@@ -51,6 +51,7 @@ func packages() []entry {
 		{path: "node/internal/losses", imports: "node/api node/retry projection eventlog", sentence: "counts refused deliveries and dropped messages"},
 		{path: "node/internal/hookvendor", imports: "eventlog node/api", sentence: "the options, handshakes and responses of the vendors of webhooks"},
 		{path: "node/internal/fileset", pure: true, sentence: "converts the files of functions from and to JSON, with a cache"},
+		{path: "node/internal/trait", pure: true, sentence: "the traits of operations that concern only nodes"},
 		{path: "node/internal/samework", imports: "projection", pure: true, sentence: "which runs do the same work"},
 		{path: "node/internal/runcontext", imports: "node/record projection eventlog exec/wire", pure: true, sentence: "what a run knows about itself, and passes on"},
 		// A package of its own, since the node, its data directory and cli all need it.
@@ -98,12 +99,12 @@ func packages() []entry {
 			sentence: "answers reads: records, lists, counts, overviews, output and the audit",
 		},
 		{
-			path: "node/service", imports: "node/internal/fileset node/internal/hookvendor node/internal/losses node/internal/samework node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
+			path: "node/service", imports: "node/internal/trait node/internal/fileset node/internal/hookvendor node/internal/losses node/internal/samework node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
 			sentence: "takes requests, forwards them to the leader, and carries out changes",
 		},
 		{
 			// eventlog: events and records use the same types for times, durations, sizes and references.
-			path: "node/api", imports: "node/internal/fileset eventlog", pure: true,
+			path: "node/api", imports: "node/internal/trait node/internal/fileset eventlog", pure: true,
 			sentence: "the messages of callers: requests, replies and errors",
 		},
 		// node/scheduler: only its pure functions, which translate between executors and commands.

@@ -1,0 +1,89 @@
+package api
+
+import (
+	"reflect"
+	"slices"
+	"strings"
+)
+
+// Operation describes one operation of the API. Access, routing, timeouts and the clients follow from it, and so do the
+// OpenAPI document and the reference.
+type Operation struct {
+	// Name is the entity and the verb, such as "item.create".
+	Name string
+	// Request and Response are the types of the JSON bodies.
+	Request, Response reflect.Type
+	// Role is the lowest role that may call it: none, viewer, sender, editor or superuser.
+	Role string
+	// Traits may have bits without a name in this package: test them with Has.
+	Traits Trait
+	// Doc says in one sentence what it does.
+	Doc string
+}
+
+// Trait is a property of an operation, or a set of them.
+type Trait uint32
+
+// The traits of operations.
+const (
+	// TraitRead changes nothing, so it needs no request id.
+	TraitRead Trait = 1 << iota
+	// TraitByName takes the name of a record in the field id.
+	TraitByName
+	// TraitByKey takes the field key in place of id.
+	TraitByKey
+	// TraitWaits takes the field wait, and may delay its response for that long.
+	TraitWaits
+	// TraitDryRun takes the field dry_run, and then stores nothing.
+	TraitDryRun
+	// TraitPaged returns a list in pages. The field next of a response is the cursor of the next request.
+	TraitPaged
+	// TraitBulk changes all records that its filters select. It refuses an empty filter.
+	TraitBulk
+)
+
+// Operations lists all operations of this version, grouped by entity.
+func Operations() []Operation { return slices.Clone(operations) }
+
+// OperationOf returns the operation with a name such as "item.create". For an unknown name it returns the zero value,
+// which has no name, no role and no traits.
+func OperationOf(name string) Operation { return operationsByName[name] }
+
+// Entity is the first part of the name.
+func (o Operation) Entity() string {
+	entity, _, _ := strings.Cut(o.Name, ".")
+	return entity
+}
+
+// Verb is the second part of the name.
+func (o Operation) Verb() string {
+	_, verb, _ := strings.Cut(o.Name, ".")
+	return verb
+}
+
+// Has reports whether the operation has all the given traits.
+func (o Operation) Has(traits Trait) bool { return o.Traits&traits == traits }
+
+// Verbs lists the verbs of each entity that this version answers.
+func Verbs() map[string][]string {
+	verbs := map[string][]string{}
+	for _, o := range operations {
+		verbs[o.Entity()] = append(verbs[o.Entity()], o.Verb())
+	}
+	return verbs
+}
+
+var operationsByName = indexByName(operations)
+
+func indexByName(list []Operation) map[string]Operation {
+	index := make(map[string]Operation, len(list))
+	for _, o := range list {
+		index[o.Name] = o
+	}
+	return index
+}
+
+// row makes a row of the table of operations.
+func row[Request, Response any](name, role string, traits Trait, doc string) Operation {
+	return Operation{Name: name, Request: reflect.TypeFor[Request](), Response: reflect.TypeFor[Response](), Role: role, Traits: traits, Doc: doc}
+}

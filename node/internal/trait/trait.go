@@ -1,0 +1,25 @@
+// Package trait has the traits of operations that concern only nodes. They are values of api.Trait, but no part of the API.
+package trait
+
+// The lower 16 bits belong to package api.
+const (
+	// Large marks a read that may visit thousands of records or lines. Only a few of them run at once.
+	Large = 1 << (16 + iota)
+	// Slow makes a node forward the request once, and wait until the deadline. A retry after a second would do harm, or
+	// get an incomplete response.
+	Slow
+	// ChecksCode allows the leader time to start Python.
+	ChecksCode
+	// Elects marks an operation whose response comes after an election.
+	Elects
+	// Leaderless marks an operation that works without a leader and without the event log.
+	Leaderless
+	// RecordFields says that the request may have the fields of the record. Beside an id, name and key are values.
+	RecordFields
+	// Planned marks a change of one record that takes dry_run and assume of api.Options. Other dry runs are up to the handler.
+	Planned
+	// LateName leaves the lookup of a name to the command, which saves a read for each call of a function.
+	LateName
+	// ItemID says that the id of an item stands for its run, which may not have started yet.
+	ItemID
+)
