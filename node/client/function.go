@@ -8,19 +8,18 @@ import (
 
 // FunctionVersions reads all versions of a function's code, oldest first.
 func (c *Client) FunctionVersions(ctx context.Context, idOrName string) (api.FunctionVersions, error) {
-	var all api.FunctionVersions
 	of := api.GetOf("function", idOrName)
-	in := api.VersionsInput{ID: of.ID, Name: of.Name}
-	for {
-		page, err := call[api.FunctionVersions](ctx, c, "function", "versions", in)
+
+	var all api.FunctionVersions
+	for page, err := range Pages[api.FunctionVersions](ctx, c, "function.versions", api.VersionsInput{ID: of.ID, Name: of.Name}) {
 		if err != nil {
 			return all, err
 		}
-		all.Versions, all.HistorySince = append(all.Versions, page.Versions...), max(all.HistorySince, page.HistorySince)
-		if in.Cursor = page.Next; in.Cursor == "" {
-			return all, nil
-		}
+
+		all.Versions = append(all.Versions, page.Versions...)
+		all.HistorySince = max(all.HistorySince, page.HistorySince)
 	}
+	return all, nil
 }
 
 // FunctionTemplates returns the ready functions, which send messages to people.

@@ -61,22 +61,17 @@ func (r Records[In, Filter, R]) List(ctx context.Context, filter Filter) (api.Pa
 
 // Count counts the records that List would show on all its pages. With Where it may need several requests.
 func (r Records[In, Filter, R]) Count(ctx context.Context, filter Filter) (api.Counted, error) {
-	for whole := (api.Counted{}); ; {
-		part, err := call[api.Counted](ctx, r.client, r.entity, "count", filter)
+	var total api.Counted
+	for part, err := range Pages[api.Counted](ctx, r.client, r.entity+".count", filter) {
 		if err != nil {
 			return api.Counted{}, err
 		}
-		if whole.Count, whole.Searched = whole.Count+part.Count, whole.Searched+part.Searched; part.Next == "" {
-			whole.HistorySince = part.HistorySince
-			return whole, nil
-		}
-		switch list := any(&filter).(type) { // only these have Where
-		case *api.ItemList:
-			list.Cursor = part.Next
-		case *api.RunList:
-			list.Cursor = part.Next
-		}
+
+		total.Count += part.Count
+		total.Searched += part.Searched
+		total.HistorySince = part.HistorySince
 	}
+	return total, nil
 }
 
 // Update changes the record with the id in.ID. Fields that are not set keep their values.

@@ -2,8 +2,11 @@ package client
 
 import (
 	"context"
+	"slices"
 
 	"github.com/nats-io/nuid"
+
+	"github.com/belfryhq/belfry/node/api"
 )
 
 type requestIDKey struct{}
@@ -30,11 +33,8 @@ func requestID(ctx context.Context) string {
 
 // IsRead reports whether a verb changes nothing. Unknown verbs count as writes, because a request id
 // does no harm.
+//
+// Deprecated: Use api.OperationOf("item.list").Has(api.TraitRead), which also knows the entity.
 func IsRead(verb string) bool {
-	switch verb {
-	case "get", "list", "count", "timeline", "recent", "stats", "failures", "versions", "logs", "status", "events", "at", "verify", "seal", "preview", "test", "templates", "lock",
-		"messages", "unmatched", "deliveries", "backup", "token_list", "roles":
-		return true
-	}
-	return false
+	return slices.ContainsFunc(api.Operations(), func(o api.Operation) bool { return o.Verb() == verb && o.Has(api.TraitRead) })
 }

@@ -189,38 +189,45 @@ func verbs() map[string]struct {
 	}
 }
 
-// Each verb has a method that sends it. Only methods that change something send a request id, each a new one.
-func TestEveryVerbHasAMethod(t *testing.T) {
+// A method or Call sends each operation. Only writes have a request id, each a new one.
+func TestEveryOperationIsSent(t *testing.T) {
 	inBubble(t, func(int, *nats.Msg) *nats.Msg { return success(`{}`) }, func(t *testing.T, b *belfry) {
 		c := b.client()
 		defer c.Close()
 		cases := verbs()
-		for entity, names := range api.Verbs() {
-			for _, verb := range names {
-				if entity+"."+verb == "cluster.backup" {
-					continue // SaveStream needs more than an answer: testing/cluster tests it on real nodes
-				}
-				test, ok := cases[entity+"."+verb]
-				if !ok {
-					t.Errorf("verbs has no call for %s.%s", entity, verb)
-					continue
-				}
-				if err := test.call(t.Context(), c); err != nil {
-					t.Fatalf("%s.%s: %v", entity, verb, err)
-				}
-				sent := b.requests()
-				got := sent[len(sent)-1]
-				if want := "belfry.api.ann." + entity + "." + verb; got.Subject != want {
-					t.Errorf("the subject is %s, want %s", got.Subject, want)
-				}
-				if string(got.Data) != test.body {
-					t.Errorf("%s.%s sends %s, want %s", entity, verb, got.Data, test.body)
-				}
-				if id := got.Header.Get(api.HeaderRequestID); (id != "") != test.write {
-					t.Errorf("%s.%s has the request id %q, want one: %v", entity, verb, id, test.write)
+		for _, operation := range api.Operations() {
+			test, hasMethod := cases[operation.Name]
+			delete(cases, operation.Name)
+			if !hasMethod {
+				test.body = `{}`
+				test.write = !operation.Has(api.TraitRead)
+				test.call = func(ctx context.Context, c *client.Client) error {
+					_, err := client.Call[any](ctx, c, operation.Name, nil)
+					return err
 				}
 			}
+
+			if err := test.call(t.Context(), c); err != nil {
+				t.Fatalf("%s: %v", operation.Name, err)
+			}
+
+			sent := b.requests()
+			got := sent[len(sent)-1]
+			if want := "belfry.api.ann." + operation.Name; got.Subject != want {
+				t.Errorf("the subject is %s, want %s", got.Subject, want)
+			}
+			if string(got.Data) != test.body {
+				t.Errorf("%s sends %s, want %s", operation.Name, got.Data, test.body)
+			}
+			if id := got.Header.Get(api.HeaderRequestID); (id != "") != test.write {
+				t.Errorf("%s has the request id %q, want one: %v", operation.Name, id, test.write)
+			}
 		}
+
+		for name := range cases {
+			t.Errorf("a method sends %s, which is not in the table of operations", name)
+		}
+
 		ids := slices.DeleteFunc(b.ids(), func(id string) bool { return id == "" })
 		slices.Sort(ids)
 		if len(slices.Compact(slices.Clone(ids))) != len(ids) {

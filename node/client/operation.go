@@ -1,0 +1,47 @@
+package client
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// Asker sends requests, as a [Client] does.
+type Asker interface {
+	Ask(ctx context.Context, entity, verb string, request any) (jsontext.Value, error)
+}
+
+var operationName = regexp.MustCompile(`^[a-z0-9_]+\.[a-z0-9_]+$`)
+
+// Call sends a request to any operation, such as "item.create", and decodes the response. [api.Operations] has the types.
+// A nil request has no fields.
+func Call[Response any](ctx context.Context, c Asker, operation string, request any) (Response, error) {
+	var none Response
+	if !operationName.MatchString(operation) {
+		return none, api.Errorf(api.Invalid, "", "%.100q is not the name of an operation: give an entity and a verb, such as item.list", operation)
+	}
+	if request == nil {
+		request = struct{}{}
+	}
+
+	entity, verb, _ := strings.Cut(operation, ".")
+	raw, err := c.Ask(ctx, entity, verb, request)
+	if err != nil {
+		return none, err
+	}
+	return decodeResponse[Response](operation, raw)
+}
+
+func decodeResponse[Response any](operation string, raw jsontext.Value) (Response, error) {
+	var response Response
+	if err := json.Unmarshal(raw, &response, lenient()); err != nil {
+		return response, fmt.Errorf("the answer to %s cannot be read: %w: use a client of the same version as Belfry", operation, err)
+	}
+	return response, nil
+}
