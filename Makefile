@@ -12,7 +12,7 @@ GOLANGCI_LINT_VERSION := 2.12.2
 GOLANGCI_LINT := bin/golangci-lint-$(GOLANGCI_LINT_VERSION)/bin/golangci-lint
 
 .DEFAULT_GOAL := help
-.PHONY: help build run cluster test check modules compat race race-packages race-simulated programs race-programs release sim-short chaos-short lint ui ui-built bench kill9 cuts limits messages steps campaign triggers sim requests compare chaos faults grow backup sequences upgrade pythons libraries effects
+.PHONY: help build run cluster test check modules compat race race-packages race-simulated programs race-programs release sim-short chaos-short lint generate ui ui-built bench kill9 cuts limits messages steps campaign triggers sim requests compare chaos faults grow backup sequences upgrade pythons libraries effects
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / {printf "  make %-8s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -138,6 +138,10 @@ lint: ## check format, the linters of .golangci.yml with vet, and those of new P
 	else .ci/missing golangci-lint "mend what kept go install from building it" && $(GO) vet ./...; fi
 	@.ci/lint-new
 	GOOS=linux $(GO) vet -C testing/bench/burst .
+
+generate: ## write all that follows from node/api: OpenAPI, the reference, and the types of clients
+	$(GO) test ./testing/reference -update
+	$(MAKE) --no-print-directory ui
 
 ui: ## build the web page from node/web/ui; needs Node and npm
 	cd node/web/ui && npm ci --no-audit --no-fund && npm run build

@@ -23,3 +23,12 @@ func TestEachRouteHasARowInTheManual(t *testing.T) {
 		}
 	}
 }
+
+func TestOpenAPIHasEachGetRouteOfTheAPI(t *testing.T) {
+	for pattern := range (&Server{cfg: Config{Metrics: prometheus.NewRegistry()}}).routes() {
+		path, found := strings.CutPrefix(pattern, "GET /api/")
+		if found && !strings.Contains(string(openAPI), `"/api/`+path+`": {`) {
+			t.Errorf("openapi.json is missing %s: add it to testing/internal/openapi/route.go, and run make generate", pattern)
+		}
+	}
+}

@@ -126,6 +126,7 @@ func (s *Server) routes() map[string]http.HandlerFunc {
 		"POST /api/{entity}/{verb}": s.admit("", s.call), // the service asks for the role
 		"GET /api/events":           s.admit("audit.events", s.events),
 		"GET /api/changes":          s.admit("run.list", s.changes),
+		"GET /api/openapi.json":     showOpenAPI,
 		"GET /api/session":          s.serving(s.showSession),
 		"POST /api/session":         s.serving(s.logIn),
 		"DELETE /api/session":       s.serving(s.logOut),

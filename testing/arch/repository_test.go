@@ -39,7 +39,7 @@ func TestNoLargeFilesOrBinariesInGit(t *testing.T) {
 
 // strayFile reports a file that is too large or binary.
 func strayFile(name string, content []byte) (found []finding) {
-	built := strings.HasPrefix(name, "node/web/dist/") // the built web page is in git, so that go build needs only Go
+	built := strings.HasPrefix(name, "node/web/dist/") || name == "node/web/openapi.json" // they are in git, so that go build needs only Go
 	if len(content) > trackedBytesMax && !built {
 		found = append(found, finding{file: name, line: 1, problem: "the file has " + strconv.Itoa(len(content)) + " bytes, more than " + strconv.Itoa(trackedBytesMax), remedy: "keep it elsewhere, or generate it when it is needed"})
 	}

@@ -3,7 +3,6 @@ package reference_test
 import (
 	"fmt"
 	"maps"
-	"os"
 	"reflect"
 	"slices"
 	"strconv"
@@ -20,19 +19,7 @@ const pageTypes = "../../node/web/ui/src/records.ts"
 
 // The web page knows the same fields as the API. To update its types, run go test ./testing/reference -update.
 func TestTypesOfThePage(t *testing.T) {
-	want := typeScript()
-	if *update {
-		if err := os.WriteFile(pageTypes, []byte(want), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	got, err := os.ReadFile(pageTypes)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if string(got) != want {
-		t.Errorf("%s differs from the code: run go test ./testing/reference -update, then make ui", pageTypes)
-	}
+	checkGenerated(t, pageTypes, typeScript())
 }
 
 // typeScript returns the types of all records, and of the other answers that the page shows.

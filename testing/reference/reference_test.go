@@ -3,7 +3,6 @@ package reference_test
 import (
 	"flag"
 	"fmt"
-	"maps"
 	"os"
 	"reflect"
 	"slices"
@@ -23,8 +22,7 @@ func TestTablesOfTheReference(t *testing.T) {
 	const apiGuide, eventGuide = "../../node/api/README.md", "../../eventlog/README.md"
 	type table struct{ name, guide, table string }
 	tables := []table{
-		{"api", apiGuide, verbs() + "\n" + codes()},
-		{"requests", apiGuide, requests()},
+		{"api", apiGuide, codes()},
 		{"roles", apiGuide, roles()},
 		{"events", eventGuide, events()},
 	}
@@ -50,20 +48,9 @@ func TestTablesOfTheReference(t *testing.T) {
 				t.Fatal(err)
 			}
 		default:
-			t.Errorf("table %s in %s differs from the code: run go test ./testing/reference -update, and check the change", r.name, r.guide)
+			t.Errorf("table %s in %s differs from the code: run make generate, and check the change", r.name, r.guide)
 		}
 	}
-}
-
-// verbs returns the table of all verbs.
-func verbs() string {
-	var b strings.Builder
-	b.WriteString("| entity | verbs |\n|---|---|\n")
-	table := api.Verbs()
-	for _, entity := range slices.Sorted(maps.Keys(table)) {
-		fmt.Fprintf(&b, "| %s | `%s` |\n", entity, strings.Join(table[entity], "` `"))
-	}
-	return b.String()
 }
 
 // roles returns the table of verbs by their least role.
@@ -118,38 +105,6 @@ func codes() string {
 			meaning = "MISSING"
 		}
 		fmt.Fprintf(&b, "| `%s` | %d | %s |\n", code, code.Status(), meaning)
-	}
-	return b.String()
-}
-
-// requests returns the table of all requests and their fields. Those of create and update are in the tables of records.
-func requests() string {
-	var b strings.Builder
-	b.WriteString("| request | fields |\n|---|---|\n")
-	for _, r := range []struct {
-		name    string
-		request any
-	}{
-		{"`get`", api.Get{}}, {"`item.get` `run.get`, besides", api.GetEnded{}}, {"`function.versions`", api.VersionsInput{}}, {"`run.logs`", api.RunLogsInput{}}, {"`delete`", api.Delete{}},
-		{"`item.create_many`", api.ItemsInput{}}, {"`item.cancel` `run.cancel`", api.Cancel{}}, {"`pause` `resume` of triggers and rules, `function.resume`", api.Pause{}},
-		{"`limit.pause` `limit.resume`", api.LimitPause{}}, {"`trigger.backfill`", api.TriggerBackfill{}},
-		{"`hook.renew`", api.HookRenew{}}, {"`hook.deliveries`", api.HookDeliveriesInput{}},
-		{"`function.lock`", api.LockInput{}}, {"`message.send`", api.Message{}}, {"`message.send_many`", api.Messages{}}, {"`rule.test`, besides the fields of a rule", api.RuleTest{}}, {"`rule.messages`", api.RuleMessagesInput{}}, {"`message.unmatched`", api.UnmatchedInput{}}, {"`function.templates`", api.TemplatesInput{}},
-		{"`function.run` `automation.run` `run.retry`", api.Call{}}, {"`trigger.run`", api.TriggerRun{}}, {"`trigger.preview`", api.Preview{}},
-		{"`list` `count`", api.List{}}, {"`function.list` `rule.list` `hook.list` `limit.list` `calendar.list` `automation.list` `user.list`, besides", api.NamedList{}}, {"`trigger.list`, besides", api.TriggerList{}}, {"`item.list`, besides", api.ItemList{}}, {"`item.list`, besides, `item.cancel_many` and `update_many`", api.ItemFilter{}}, {"`item.cancel_many`, besides", api.CancelMany{}}, {"`item.update_many`, besides", api.UpdateMany{}}, {"its `set`", api.ItemMove{}},
-		{"`run.list`, besides, and `run.cancel_many` and `retry_many` without `where` and `data`", api.RunList{}}, {"`run.cancel_many`, besides", api.CancelRuns{}}, {"`run.retry_many`, besides", api.RetryMany{}}, {"`run.timeline`", api.Timeline{}}, {"`run.recent`", api.Recent{}}, {"`run.stats`", api.Stats{}}, {"`run.failures`", api.Failures{}}, {"`run.resolve` `run.reopen`", api.Resolve{}},
-		{"`run.signal`", api.Signal{}}, {"`run.skip`", api.Skip{}}, {"`audit.events`", api.AuditEvents{}}, {"`audit.at`", api.AuditAt{}},
-		{"`history.set`", api.HistorySet{}}, {"`audit.verify`", api.AuditVerify{}}, {"`audit.seal`", api.AuditSeal{}},
-	} {
-		var list []string
-		for _, f := range fieldsOf(r.request, true) {
-			text := "`" + nameOf(f) + "`"
-			if kind := typeOf(f.Type); kind != "string" {
-				text += " " + kind
-			}
-			list = append(list, text)
-		}
-		fmt.Fprintf(&b, "| %s | %s |\n", r.name, strings.Join(list, ", "))
 	}
 	return b.String()
 }

@@ -1,6 +1,7 @@
 // The API: the same requests and answers as over NATS. node/api/README.md describes them.
 
 import { signal } from "@preact/signals"
+import { bulkChanges, reads } from "./operations"
 import type { Trigger as Answer } from "./records"
 import { loadSession, loggedOut } from "./session"
 
@@ -47,7 +48,7 @@ export function parseJSON(text: string): unknown {
 
 /** Refuses a bulk change with an empty filter. A name of one space would select almost everything. */
 function refuseEmptyFilters(name: string, input: object): void {
-  if (!/\.(cancel|update|retry)_many$/.test(name)) return
+  if (!bulkChanges.has(name)) return
 
   for (const [field, value] of Object.entries(input)) {
     const empty = value === undefined || value === null || typeof value === "string" && !value.trim()
@@ -126,14 +127,15 @@ export async function each<R extends { name: string }>(records: R[], act: (recor
 /** What this page knows of the log. Pages that ask the same after the same change share one answer. */
 export const known = { seq: 0, wroteAt: -Infinity }
 
-const reads = /\.(get|list|count|timeline|recent|stats|failures|versions|status|events|at|preview|templates|roles|token_list)$/
 const ownChange = 1000 // ms in which an answer may not be older than what was changed here
 
 async function send<T>(name: string, input: object, id: string, signal?: AbortSignal): Promise<T> {
   if (loggedOut.peek()) throw new ApiError("unauthorized", "your session had ended: try again") // the node would log a refusal
   const headers: Record<string, string> = { "Content-Type": "application/json" }
-  if (!reads.test(name)) headers["Belfry-Request-Id"] = id
-  else if (known.seq && performance.now() - known.wroteAt > ownChange) headers["Belfry-Seq"] = String(known.seq)
+  // A read that waits is sent again at once. With a shared response, it would spin.
+  const mayShare = !("wait" in input) && known.seq && performance.now() - known.wroteAt > ownChange
+  if (!reads.has(name)) headers["Belfry-Request-Id"] = id
+  else if (mayShare) headers["Belfry-Seq"] = String(known.seq)
   let response: Response, text: string
   try {
     // The origin, because browsers refuse a relative address if that of the page holds the password of a proxy.
@@ -148,7 +150,7 @@ async function send<T>(name: string, input: object, id: string, signal?: AbortSi
     if (signal?.aborted) throw error
     throw new ApiError("offline", "Belfry does not answer: is the node running?")
   }
-  if (!reads.test(name)) known.wroteAt = performance.now()
+  if (!reads.has(name)) known.wroteAt = performance.now()
   if (response.ok) return parseJSON(text) as T
   if (response.status === 401 || response.status === 403) void loadSession() // the session may have ended, or the role changed
   throw errorOf(response.status, text)

@@ -1,0 +1,57 @@
+package openapi
+
+import (
+	"bytes"
+	"regexp"
+	"strings"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+)
+
+// fieldDepth is the depth of components.schemas.Item.properties.name. One line for each field keeps diffs readable.
+const fieldDepth = 5
+
+// manualLink matches a Markdown link into the manual, which a node does not serve.
+var manualLink = regexp.MustCompile(`\[([\w ]+)\]\([^)]+\)`)
+
+// JSON returns the OpenAPI document.
+func (d *Document) JSON() ([]byte, error) {
+	compact, err := json.Marshal(d.root(), json.Deterministic(true))
+	if err != nil {
+		return nil, err
+	}
+	compact = manualLink.ReplaceAll(compact, []byte("$1"))
+
+	text, err := indent(jsontext.NewDecoder(bytes.NewReader(compact)))
+	return []byte(text + "\n"), err
+}
+
+// indent reads one value, and indents its objects down to fieldDepth.
+func indent(in *jsontext.Decoder) (string, error) {
+	if in.PeekKind() != jsontext.KindBeginObject || in.StackDepth() == fieldDepth {
+		value, err := in.ReadValue()
+		return string(value), err
+	}
+
+	margin := "\n" + strings.Repeat("  ", in.StackDepth())
+	if _, err := in.ReadToken(); err != nil {
+		return "", err
+	}
+
+	var members []string
+	for in.PeekKind() == jsontext.KindString {
+		name, err := indent(in)
+		if err != nil {
+			return "", err
+		}
+		value, err := indent(in)
+		if err != nil {
+			return "", err
+		}
+		members = append(members, margin+"  "+name+": "+value)
+	}
+
+	_, err := in.ReadToken()
+	return "{" + strings.Join(members, ",") + margin + "}", err
+}

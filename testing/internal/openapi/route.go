@@ -1,0 +1,51 @@
+package openapi
+
+import (
+	"reflect"
+
+	"github.com/invopop/jsonschema"
+
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// otherRoutes describes the GET routes below /api. A test of node/web fails if one is missing.
+func otherRoutes(c *components) object {
+	stream := responses("text/event-stream", typed("string"))
+	public := []object{}
+
+	return object{
+		"/api/openapi.json": object{"get": object{
+			"operationId": "openapi",
+			"summary":     "Returns this document.",
+			"security":    public,
+			"responses":   responses(jsonType, mapOf(jsonschema.TrueSchema)),
+		}},
+		"/api/session": object{"get": object{
+			"operationId": "session",
+			"summary":     "Returns the caller, with their role and the operations that they may call.",
+			"responses":   responses(jsonType, c.of(reflect.TypeFor[api.Session](), inResponse)),
+		}},
+		"/api/changes": object{"get": object{
+			"operationId": "changes",
+			"summary":     "Streams the ids of changed records as server-sent events.",
+			"description": "Each `data` has `seq` and, after the first, `entities`: the `count` and the first `ids` by entity.",
+			"x-role":      "viewer",
+			"responses":   stream,
+		}},
+		"/api/events": object{"get": object{
+			"operationId": "events",
+			"summary":     "Streams the event log as server-sent events.",
+			"description": "Each `data` is JSON of the schema `Event`.",
+			"x-role":      "editor",
+			"responses":   stream,
+			"parameters": []object{
+				parameter("query", "entity", "string", "Selects the events of one entity, such as `item`."),
+				parameter("query", "id", "string", "Selects the events of one record."),
+				parameter("query", "verbs", "string", "Selects events by the last word of their type, such as `completed,failed`."),
+				parameter("query", "after", "string", "The place after which the stream begins; `0` for the whole log. Defaults to the end."),
+				parameter("query", "places", "boolean", "Gives each event its place as `id`, so that a stream resumes with exactly the next event."),
+				parameter("header", "Last-Event-ID", "string", "The last `id` that the client has received. It replaces `after`."),
+			},
+		}},
+	}
+}
