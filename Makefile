@@ -81,11 +81,11 @@ all-but = $$($(GO) list ./... | grep -vxF "$$($(GO) list $(1))")
 
 # It skips only the tests that simulate months.
 race: ## run the tests with the race detector, RACE_TIMES (1) times
-	$(RACE) -skip '^(TestAYear|TestLeapDays|TestLongOutages)$$' $(call all-but,$(PROGRAMS) ./testing/libraries)
+	$(RACE) -skip '^(TestAYear|TestLeapDays|TestLongOutages)$$' $(call all-but,$(PROGRAMS) ./testing/internal/libraries)
 	$(LONG) -race -p 1 -parallel 4 $(PROGRAMS)
 
 race-packages:
-	$(RACE) -skip $(BULKY) $(call all-but,$(PROGRAMS) $(UNRACED) $(SIMULATED) $(SEQUENTIAL) ./testing/libraries)
+	$(RACE) -skip $(BULKY) $(call all-but,$(PROGRAMS) $(UNRACED) $(SIMULATED) $(SEQUENTIAL) ./testing/internal/libraries)
 
 race-simulated:
 	$(RACE) -short $(SIMULATED)
@@ -106,9 +106,9 @@ effects: ## combine features on real nodes, and check what the functions did: EF
 libraries: ## run functions with real Python libraries; needs micromamba, PostgreSQL and Redis
 	@if command -v micromamba >/dev/null; then $(MAKE) -s bin/libraries/environment.yml; \
 	else .ci/missing micromamba "install micromamba"; fi
-	$(LONG) -parallel 4 ./testing/libraries
+	$(LONG) -parallel 4 ./testing/internal/libraries
 
-bin/libraries/environment.yml: testing/libraries/environment.yml
+bin/libraries/environment.yml: testing/internal/libraries/environment.yml
 	rm -rf $(@D)
 	micromamba create -qy -p "$(abspath $(@D))" --override-channels -c conda-forge -f $<
 	cp $< $@

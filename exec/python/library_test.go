@@ -16,7 +16,7 @@ import (
 )
 
 // library writes a module named lib, and returns the line that puts it into sys.path. It needs the sandbox "process".
-// testing/libraries has tests with real libraries.
+// testing/internal/libraries has tests with real libraries.
 func library(t *testing.T, code string) string {
 	t.Helper()
 	dir := t.TempDir()

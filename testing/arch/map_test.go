@@ -188,7 +188,7 @@ func packages() []entry {
 		{path: "testing/memlog", imports: "eventlog", sentence: "an event log in memory, with faults, for simulation"},
 		{path: "testing/sim", imports: everything, sentence: "clusters in simulated time"},
 		{path: "testing/cluster", imports: everything, sentence: "tests with real processes"},
-		{path: "testing/libraries", imports: everything, sentence: "tests of functions with real Python libraries and databases"},
+		{path: "testing/internal/libraries", imports: everything, sentence: "tests of functions with real Python libraries and databases"},
 		{path: "testing/page", imports: everything, sentence: "tests of the web page in a real browser"},
 		{path: "testing/chaos", imports: everything, sentence: "faults of processes, disks and networks"},
 		{path: "testing/bench", imports: everything, sentence: "benchmarks"},

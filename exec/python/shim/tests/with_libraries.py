@@ -1,4 +1,4 @@
-"""Tests that need numpy, pydantic and Django. testing/libraries runs them."""
+"""Tests that need numpy, pydantic and Django. testing/internal/libraries runs them."""
 
 import tempfile
 import unittest

@@ -47,7 +47,7 @@ func TestTheDjangoGuide(t *testing.T) {
 	mocks := startVendors(t)
 	site := port.Free(t, 1)[0]
 
-	text := read(t, "../../node/manual/django.md")
+	text := read(t, "../../../node/manual/django.md")
 	for pattern, ours := range map[string]string{
 		`PGHOST=.*`:      "PGHOST=" + db.host,
 		`PGPORT=.*`:      "PGPORT=" + db.port,

@@ -30,7 +30,7 @@ func begin(t *testing.T) {
 // interpreter returns the Python that has the libraries of environment.yml.
 func interpreter(t *testing.T) string {
 	t.Helper()
-	name := cmp.Or(os.Getenv("LIBRARIES_PYTHON"), "../../bin/libraries/bin/python")
+	name := cmp.Or(os.Getenv("LIBRARIES_PYTHON"), "../../../bin/libraries/bin/python")
 	return program(t, name, "run make libraries")
 }
 

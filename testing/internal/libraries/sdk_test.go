@@ -8,7 +8,7 @@ import (
 func TestTheSDKWorksWithNumpyPydanticAndDjango(t *testing.T) {
 	begin(t)
 	cmd := exec.CommandContext(t.Context(), interpreter(t), "-B", "-m", "unittest", "tests.with_libraries")
-	cmd.Dir = "../../exec/python/shim"
+	cmd.Dir = "../../../exec/python/shim"
 
 	out, err := cmd.CombinedOutput()
 	if err != nil {
