@@ -5,14 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
-	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/httpwire"
 )
 
 // Limits of retries.
@@ -81,19 +80,24 @@ func (c *Client) Ask(ctx context.Context, entity, verb string, req any) (jsontex
 // Forward sends the JSON that another caller wrote to a verb, as it is, and returns the answer as
 // Ask does. from is one word that names the connection of that caller, so that the node can let
 // connections take turns; "" stands for this client's own. When ctx ends, the node sees that the
-// caller is gone.
+// caller is gone. Over HTTP, from has no effect.
 func (c *Client) Forward(ctx context.Context, from, entity, verb string, body []byte) (jsontext.Value, error) {
 	if err := checkUser(c.user); err != nil {
 		return nil, err
 	}
-	q := outgoing{name: entity + "." + verb, from: from, msg: nats.NewMsg(c.prefix.Subject(c.user, entity, verb))}
-	q.msg.Data = body
+
+	q := c.newRequest(entity, verb)
+	q.from = from
+	q.body = body
 	q.wait = waitTime(body)
 	if !IsRead(verb) {
 		q.id = requestID(ctx)
-		q.msg.Header.Set(api.HeaderRequestID, q.id)
 	}
-	return c.sendWithRetries(ctx, q)
+	return sendWithRetries(ctx, q, c.transport.send)
+}
+
+func (c *Client) newRequest(entity, verb string) outgoing {
+	return outgoing{prefix: c.prefix, user: c.user, entity: entity, verb: verb, timeout: c.timeout}
 }
 
 // waitTime returns how long Belfry may wait before it answers a request.
@@ -112,86 +116,44 @@ func lenient() json.Options {
 	return json.JoinOptions(jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true))
 }
 
-// outgoing is a request to send.
-type outgoing struct {
-	name string // entity.verb
-	id   string // the request's, "" for a read
-	from string // the connection that it came from, "" for this client's own: see Forward
-	// wait is how long Belfry may wait before it answers.
-	wait time.Duration
-	msg  *nats.Msg
-}
-
 // sendWithRetries sends a request until it succeeds, fails for good, or has no retries left. With a
 // deadline in ctx, it retries until then.
-func (c *Client) sendWithRetries(ctx context.Context, q outgoing) (jsontext.Value, error) {
+func sendWithRetries[R any](ctx context.Context, q outgoing, send func(context.Context, outgoing) (R, error)) (R, error) {
+	var none R
 	var unavailable, unknown int
-	pause, started := firstRetry, time.Now()
+	pause := firstRetry
+	started := time.Now()
 	_, patient := ctx.Deadline()
+
 	for {
-		answer, err := c.sendOnce(ctx, q)
-		if refused, ok := errors.AsType[*api.Error](err); ok && refused.Code == api.Unauthorized && unknown > 0 && q.id != "" {
-			return nil, api.Errorf(api.Unauthorized, "", "%s; %s may have been carried out before, with the request id %s", refused.Message, q.name, q.id)
+		response, err := send(ctx, q)
+		if q.mayBeStored && api.Is(err, api.Unauthorized) {
+			return none, api.Errorf(api.Unauthorized, "", "%s; %s may have been carried out before, with the request id %s", api.AsError(err).Message, q.name(), q.id)
 		}
 		apiErr := temporary(err)
 		if apiErr == nil || apiErr.Code == api.Resolving && unknown == 0 { // the caller may want to show that
-			return answer, err
+			return response, err
 		}
+
 		if apiErr.Code == api.Timeout {
 			unknown++
+			q.mayBeStored = q.id != ""
 		} else if apiErr.Code != api.Resolving {
 			unavailable++
 		}
+
 		leaderless := unavailable > 0 && time.Since(started) > leaderlessMax+q.wait
 		enough := !patient && (unknown > unknownRetriesMax || unavailable > UnavailableRetriesMax || leaderless)
-		tooLate := unknown > 0 && q.id != "" && time.Since(started) > repeatMax
-		if enough || tooLate || !sleep(ctx, pause) {
+		tooLate := q.mayBeStored && time.Since(started) > repeatMax
+		if enough || tooLate || httpwire.NoRetry(ctx) || !sleep(ctx, pause) {
 			if errors.Is(ctx.Err(), context.Canceled) {
-				return nil, context.Cause(ctx)
+				return none, context.Cause(ctx)
 			}
 			if unknown > 0 && apiErr.Code != api.Timeout {
 				apiErr = q.unknownOutcome("an earlier attempt was not answered")
 			}
-			return nil, apiErr
+			return none, apiErr
 		}
 		pause = min(2*pause, longestRetry)
 	}
-}
-
-// sendOnce sends a request once.
-func (c *Client) sendOnce(ctx context.Context, q outgoing) (jsontext.Value, error) {
-	attempt, end := c.attempts.begin(ctx, q.msg.Subject, c.timeout+q.wait)
-	defer end()
-	started := time.Now()
-	reply, err := c.request(attempt, q)
-	if err != nil {
-		if cause := context.Cause(attempt); cause != nil {
-			err = cause
-		}
-		return nil, c.noReplyError(ctx, q, err, time.Since(started))
-	}
-	if reply.Header.Get(api.HeaderError) != "" || reply.Header.Get(api.HeaderErrorCode) != "" {
-		return nil, errorOf(reply)
-	}
-	return reply.Data, nil
-}
-
-func (c *Client) request(ctx context.Context, q outgoing) (*nats.Msg, error) {
-	if q.from == "" {
-		return c.nc.RequestMsgWithContext(ctx, q.msg)
-	}
-	// nats.go has one subscription for all replies of a connection. This request needs its own: its
-	// end tells the node that the caller is gone.
-	inbox := c.nc.NewInbox()
-	last := strings.LastIndexByte(inbox, '.')
-	q.msg.Reply = inbox[:last+1] + q.from + inbox[last:]
-	sub, err := c.nc.SubscribeSync(q.msg.Reply)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = sub.Unsubscribe() }() // fails only when the connection is closed
-	if err := c.nc.PublishMsg(q.msg); err != nil {
-		return nil, err
-	}
-	return sub.NextMsgWithContext(ctx)
 }

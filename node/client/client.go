@@ -2,6 +2,7 @@ package client
 
 import (
 	"cmp"
+	"strings"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -18,7 +19,8 @@ const (
 
 // Config configures a Client.
 type Config struct {
-	// URL is the address of NATS, or several separated by commas. Defaults to DefaultURL.
+	// URL is the address of NATS, or an http:// or https:// URL, which may have a path. Several of one kind are
+	// separated by commas. Defaults to DefaultURL.
 	URL string
 	// User is the id of the calling user. Defaults to the user of Token, and else to admin.
 	User string
@@ -30,14 +32,14 @@ type Config struct {
 	Fingerprint string
 	// AllowUnencrypted lets the token go to another machine without TLS, where others can read it on the network.
 	AllowUnencrypted bool
-	// Prefix is the first word of Belfry's subjects. Defaults to belfry.
+	// Prefix is the first word of Belfry's subjects. Defaults to belfry, and over HTTP to that of the node.
 	Prefix string
 	// Timeout bounds one attempt of a request; the context bounds them all.
 	// Defaults to 15 s.
 	Timeout time.Duration
-	// Name is the name of the connection in NATS. Defaults to belfry-client.
+	// Name is the name of the connection in NATS, or the User-Agent. Defaults to belfry-client.
 	Name string
-	// Options are more options of the NATS connection, such as credentials.
+	// Options are more options of the NATS connection, such as credentials. HTTP does not use them.
 	Options []nats.Option
 }
 
@@ -56,21 +58,31 @@ func (c Config) WithDefaults() Config {
 	return c
 }
 
+// UsesHTTP reports whether URL has an http:// or https:// address.
+func (c Config) UsesHTTP() bool {
+	for server := range strings.SplitSeq(strings.ToLower(c.URL), ",") {
+		server = strings.TrimSpace(server)
+		if strings.HasPrefix(server, "http://") || strings.HasPrefix(server, "https://") {
+			return true
+		}
+	}
+	return false
+}
+
 // Client sends requests to Belfry as one user.
 type Client struct {
-	nc       *nats.Conn
-	user     string
-	login    login
-	prefix   api.SubjectPrefix
-	timeout  time.Duration
-	owned    bool // Close closes nc
-	attempts *attempts
+	transport transport
+	user      string
+	prefix    api.SubjectPrefix
+	timeout   time.Duration
+	owned     bool // Close closes the transport
 }
 
 // New returns a Client on a connection that the caller owns and closes. If the connection is lost, a
 // request is retried only after DefaultTimeout.
 func New(nc *nats.Conn, user string) *Client {
-	return &Client{nc: nc, user: user, timeout: DefaultTimeout, attempts: &attempts{pending: map[*attempt]struct{}{}}}
+	t := &natsTransport{nc: nc, attempts: &attempts{pending: map[*attempt]struct{}{}}}
+	return &Client{transport: t, user: user, timeout: DefaultTimeout}
 }
 
 // WithPrefix returns a client for a Belfry with another prefix, on the same connection. Close the
@@ -84,7 +96,7 @@ func (c *Client) WithPrefix(prefix string) *Client {
 // Close closes the connection if Connect opened it.
 func (c *Client) Close() {
 	if c.owned {
-		c.nc.Close()
+		c.transport.close()
 	}
 }
 
@@ -94,6 +106,9 @@ func checkUser(id string) error {
 	}
 	return api.Errorf(api.Invalid, "user", "%q is not a user id: use lower-case letters, digits, - and _, at most 63", id)
 }
+
+// Prefix is the first word of Belfry's subjects.
+func (c *Client) Prefix() string { return c.prefix.Service() }
 
 // User is the id of the calling user.
 func (c *Client) User() string { return c.user }

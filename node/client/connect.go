@@ -2,62 +2,17 @@ package client
 
 import (
 	"context"
-	"errors"
-	"io"
-	"net"
-	"net/url"
-	"strings"
-	"syscall"
-	"time"
 
-	"github.com/nats-io/nats.go"
-
-	"github.com/belfryhq/belfry/exec/address"
 	"github.com/belfryhq/belfry/node/api"
 )
 
-// reconnectWait is the pause before the next attempt to connect. A node restarts within seconds, so
-// the default of nats.go, 2 s, is too long.
-const reconnectWait = 250 * time.Millisecond
-
-// A node closes the connections of a token that has ended, and of a user whose role has changed. The first rounds of
-// reconnects are quick, since nats.go gives up only after the second refusal.
-const (
-	quickReconnects    = 2
-	quickReconnectWait = 40 * time.Millisecond
-)
-
-// reconnectDelay is the pause after a round of attempts to reconnect with a token.
-func reconnectDelay(round int) time.Duration {
-	if round <= quickReconnects {
-		return spread(quickReconnectWait)
-	}
-	return spread(reconnectWait)
-}
-
-// startingMax is how long Connect without a deadline waits for a node that reads its log. Such a node does not know
-// the tokens yet, and closes their connections.
-const startingMax = 5 * time.Second
-
-// A frozen server does not close its connections. After pingsMax missing answers to pings, the client
-// connects to the next server.
-const (
-	pingEvery = time.Second
-	pingsMax  = 2
-)
-
-// Limits of the time that a server may take to accept a connection.
-const (
-	// dialTimeout is short, so that the client soon tries the next server.
-	dialTimeout = nats.DefaultTimeout
-	// slowDialTimeout is for a slow network. The connection keeps it for its reconnects.
-	slowDialTimeout = 30 * time.Second
-)
-
-// Connect connects to NATS. It tries until the deadline of ctx, also while no server runs yet. Without a
+// Connect connects to Belfry. It tries until the deadline of ctx, also while no server runs yet. Without a
 // deadline, it tries each server once, for up to 2 s, and waits 5 s for a node that is starting. The error wraps an
 // *api.Error, or is the cause of ctx if ctx is canceled. Later, the client reconnects by itself until Close, whatever
 // happens to ctx. Once its token is deleted or has expired, all requests fail with api.Unauthorized.
+//
+// With an http:// or https:// URL, it tries each server for up to Config.Timeout, or 5 s if there are several. It then
+// waits for a starting node only if ctx has a deadline.
 func Connect(ctx context.Context, cfg Config) (*Client, error) {
 	cfg = cfg.WithDefaults()
 	if err := checkUser(cfg.User); err != nil {
@@ -69,124 +24,14 @@ func Connect(ctx context.Context, cfg Config) (*Client, error) {
 	if err := cfg.checkToken(); err != nil {
 		return nil, err
 	}
-	how := cfg.login()
-	secured, err := cfg.loginOptions(how)
-	if err != nil {
-		return nil, err
+
+	if cfg.UsesHTTP() {
+		return connectHTTP(ctx, cfg)
 	}
-	current := &attempts{pending: map[*attempt]struct{}{}}
-	options := append([]nats.Option{
-		nats.Name(cfg.Name),
-		nats.MaxReconnects(-1),
-		nats.ReconnectWait(reconnectWait),
-		nats.PingInterval(pingEvery),
-		nats.MaxPingsOutstanding(pingsMax),
-		// Without a connection, a request fails at once and the client retries it. nats.go must not
-		// send it after the client has given up.
-		nats.ReconnectBufSize(-1),
-		nats.DisconnectErrHandler(current.disconnected),
-		nats.ErrorHandler(current.failed),
-	}, cfg.Options...)
-	nc, err := connect(ctx, cfg, append(options, secured...))
-	if err != nil {
-		return nil, err
-	}
-	return &Client{nc: nc, user: cfg.User, login: how, prefix: api.SubjectPrefix(cfg.Prefix), timeout: cfg.Timeout, owned: true, attempts: current}, nil
+	return connectNATS(ctx, cfg)
 }
 
-// connect tries to connect until ctx ends, or once if ctx has no deadline.
-func connect(ctx context.Context, cfg Config, options []nats.Option) (*nats.Conn, error) {
-	deadline, patient := ctx.Deadline()
-	timeout, pause, begun := dialTimeout, firstRetry, time.Now()
-	for {
-		started := time.Now()
-		nc, err := dialAny(ctx, cfg, append([]nats.Option{nats.Timeout(timeout)}, options...))
-		if err == nil {
-			return nc, nil
-		}
-		failure := connectError(cfg, err)
-		starting := cfg.Token != "" && closedByServer(err) && time.Since(begun) < startingMax
-		_, unreadable := errors.AsType[*url.Error](err)
-		if !patient && !starting || unreadable || temporary(failure) == nil || !sleep(ctx, pause) {
-			if errors.Is(ctx.Err(), context.Canceled) {
-				return nil, context.Cause(ctx)
-			}
-			return nil, failure
-		}
-		pause = min(2*pause, longestRetry)
-		if time.Since(started) >= timeout { // a server accepts connections, but slowly
-			share := time.Until(deadline) / time.Duration(1+strings.Count(cfg.URL, ","))
-			timeout = min(max(timeout, share), slowDialTimeout)
-		}
-	}
-}
-
-// closedByServer reports whether a server has accepted a connection and closed it without a reason.
-func closedByServer(err error) bool {
-	return errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE)
-}
-
-// dialAny is dial, and finds out why the servers refuse a token. nats.go reports only the last server that it has
-// tried, so a stopped node would hide the answer of the others.
-func dialAny(ctx context.Context, cfg Config, options []nats.Option) (*nats.Conn, error) {
-	nc, err := dial(ctx, cfg.URL, options)
-	if cfg.Token == "" || !strings.Contains(cfg.URL, ",") || !errors.Is(err, nats.ErrNoServers) {
-		return nc, err
-	}
-	for server := range strings.SplitSeq(cfg.URL, ",") {
-		probe, reason := dial(ctx, server, options)
-		if reason == nil {
-			probe.Close()
-			return dial(ctx, cfg.URL, options)
-		}
-		if closedByServer(reason) || temporary(connectError(cfg, reason)) == nil {
-			return nil, reason
-		}
-	}
-	return nil, err
-}
-
-// dial tries each server once. It returns early if ctx ends.
-func dial(ctx context.Context, addresses string, options []nats.Option) (*nats.Conn, error) {
-	type result struct {
-		nc  *nats.Conn
-		err error
-	}
-	done := make(chan result)
-	go func() {
-		nc, err := nats.Connect(addresses, options...)
-		select {
-		case done <- result{nc, err}:
-		case <-ctx.Done():
-			if err == nil {
-				nc.Close()
-			}
-		}
-	}()
-	select {
-	case r := <-done:
-		return r.nc, r.err
-	case <-ctx.Done():
-		return nil, nats.ErrNoServers
-	}
-}
-
-func connectError(cfg Config, err error) error {
-	addresses := cfg.URL
-	if refused := cfg.login().refusal(address.Shown(addresses), err); refused != nil {
-		return refused
-	}
-	if untrusted := encryptionError(cfg, err); untrusted != nil {
-		return untrusted
-	}
-	var unreachable *net.OpError
-	switch {
-	case strings.Contains(addresses, "http://"), strings.Contains(addresses, "https://"):
-		return api.Errorf(api.Unavailable, "", "no NATS answers at %s, which is an HTTP address: give that of NATS, such as %s", address.Shown(addresses), DefaultURL)
-	case cfg.Token != "" && closedByServer(err):
-		return api.Errorf(api.Unavailable, "", "%s closes the connection, as a node does while it starts: try again, or check the address", address.Shown(addresses))
-	case errors.Is(err, nats.ErrNoServers), errors.As(err, &unreachable):
-		return notRunning(address.Shown(addresses))
-	}
-	return api.Errorf(api.Unavailable, "", "cannot connect to %s: %v: check the address", address.Shown(addresses), address.Failure(err))
+// newOwner returns a Client whose Close closes the transport.
+func newOwner(cfg Config, t transport) *Client {
+	return &Client{transport: t, user: cfg.User, prefix: api.SubjectPrefix(cfg.Prefix), timeout: cfg.Timeout, owned: true}
 }

@@ -4,8 +4,6 @@ import (
 	"context"
 	"io"
 	"net"
-	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
@@ -33,15 +31,6 @@ func TestConnectSaysWhatToDoWithoutAServer(t *testing.T) {
 		if strings.Contains(got.Message, "secret") {
 			t.Errorf("the error has the password: %s", got.Message)
 		}
-	}
-}
-
-func TestConnectSaysThatAnAddressIsForHTTP(t *testing.T) {
-	web := httptest.NewServer(http.NotFoundHandler())
-	defer web.Close()
-	_, err := client.Connect(t.Context(), client.Config{URL: web.URL})
-	if got := refusal(t, err); !strings.Contains(got.Message, "an HTTP address") || !strings.Contains(got.Message, client.DefaultURL) {
-		t.Errorf("error %+v, want one that names the address of NATS", got)
 	}
 }
 

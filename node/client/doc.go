@@ -1,6 +1,6 @@
 // Package client is the Go SDK of Belfry. The command line uses it too.
 //
-// It sends requests over NATS and retries them. Errors of Belfry are an [api.Error].
+// It sends requests over NATS or HTTP, and retries them. Errors of Belfry are an [api.Error].
 //
 //	c, err := client.Connect(ctx, client.Config{User: "ann"})
 //	…
@@ -19,6 +19,15 @@
 // A missing or wrong token gives api.Unauthorized. When a token is deleted or expires, open requests and waits end with
 // that code, and so do all later ones: connect again with a new token. If a write was on its way then, the error has its
 // request id, since the write may have been carried out. After a change of role, the client reconnects by itself.
+//
+// # HTTPS
+//
+// With an https:// or http:// URL, the client needs no NATS port. All methods work, also through a reverse proxy:
+//
+//	c, err := client.Connect(ctx, client.Config{URL: "https://belfry.example.com", Token: token})
+//
+// It uses HTTPS_PROXY, HTTP_PROXY and NO_PROXY, and also trusts the certificates in SSL_CERT_FILE. It follows no redirect.
+// If a server fails, it continues with the next URL.
 //
 // # Retries
 //

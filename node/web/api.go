@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,10 +19,11 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/node/feed"
+	"github.com/belfryhq/belfry/node/internal/httpwire"
 )
 
 // HeaderUser names the calling user of a request. Without it, the user of the token calls, or admin on an open Belfry.
-const HeaderUser = "Belfry-User"
+const HeaderUser = httpwire.HeaderUser
 
 // API is what the paths below /api need of a node.
 type API struct {
@@ -60,68 +62,105 @@ func (s *Server) Close() {
 // subjects.
 var tokenPattern = regexp.MustCompile(`^[a-z0-9_-]+$`)
 
-// call passes a request on to the API on NATS, and its answer back.
+// call passes a request on to the API on NATS, and its response back.
 func (s *Server) call(w http.ResponseWriter, r *http.Request) {
-	entity, verb := r.PathValue("entity"), r.PathValue("verb")
-	opened, id := s.session.Load(), r.Header[api.HeaderRequestID]
-	switch {
-	case !tokenPattern.MatchString(entity) || !tokenPattern.MatchString(verb):
+	if !tokenPattern.MatchString(r.PathValue("entity")) || !tokenPattern.MatchString(r.PathValue("verb")) {
 		unknown(w, r)
 		return
-	case !isJSON(r):
-		refuse(w, api.Errorf(api.Invalid, "Content-Type", "the request has the wrong type: send Content-Type: application/json"))
-		return
-	case r.URL.RawQuery != "":
-		refuse(w, misplaced(r.URL.RawQuery))
-		return
-	case len(id) > 0 && id[0] == "":
-		refuse(w, api.Errorf(api.Invalid, api.HeaderRequestID, "the request id is empty: give one, or leave the header out; nothing was stored"))
-		return
-	case opened == nil:
-		refuse(w, s.notOpen())
+	}
+
+	opened := s.session.Load()
+	body, refused := s.readRequest(w, r, opened)
+	if refused != nil {
+		refuse(w, refused)
 		return
 	}
+
+	out := &frameWriter{w: w}
+	stopHeartbeat := func() {}
+	if strings.Contains(r.Header.Get("Accept"), httpwire.ContentType) {
+		stopHeartbeat = out.startHeartbeat(s.cfg.Heartbeat)
+	}
+	response, err := opened.forward(r, body)
+	stopHeartbeat()
+
+	out.finish(response, cmp.Or(interruption(r), err))
+}
+
+// readRequest checks a request of the API, and returns its body.
+func (s *Server) readRequest(w http.ResponseWriter, r *http.Request, opened *session) ([]byte, *api.Error) {
+	id := r.Header[api.HeaderRequestID]
+	prefix := r.Header.Get(httpwire.HeaderPrefix)
+	switch {
+	case !isJSON(r):
+		return nil, api.Errorf(api.Invalid, "Content-Type", "the request has the wrong type: send Content-Type: application/json")
+	case r.URL.RawQuery != "":
+		return nil, misplaced(r.URL.RawQuery)
+	case len(id) > 0 && id[0] == "":
+		return nil, api.Errorf(api.Invalid, api.HeaderRequestID, "the request id is empty: give one, or leave the header out; nothing was stored")
+	case opened == nil:
+		return nil, s.notOpen()
+	case prefix != "" && prefix != opened.prefix():
+		return nil, api.Errorf(api.Invalid, "prefix", "this Belfry has the prefix %q, not %q: check the address, or leave out the prefix", opened.prefix(), prefix)
+	}
+
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, api.RequestBytesMax))
 	if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {
-		refuse(w, api.Errorf(api.TooLarge, "", "the request has more than %d bytes: send less at once", api.RequestBytesMax))
-		return
-	} else if err != nil {
-		return // the caller went away
-	}
-	ctx, user := r.Context(), userOf(r)
-	if len(id) > 0 {
-		ctx = client.WithRequestID(ctx, id[0])
-	}
-	from, _ := ctx.Value(connection{}).(string)
-	ask := func(ctx context.Context) (jsontext.Value, error) {
-		return client.New(opened.Callers, user).WithPrefix(opened.Prefix).Forward(ctx, from, entity, verb, body)
-	}
-	var answer jsontext.Value
-	if known := r.Header.Get(HeaderSeq); known != "" && client.IsRead(verb) {
-		after, apiErr := knownSeq(known)
-		if apiErr != nil {
-			refuse(w, apiErr)
-			return
-		}
-		question := fmt.Sprintf("%s %s.%s %s", user, entity, verb, body)
-		answer, err = opened.answers.get(ctx, question, after, opened.Feed.LastSeq(), ask)
-	} else {
-		answer, err = ask(ctx)
-	}
-	if ended := context.Cause(r.Context()); api.Is(ended, api.Unauthorized) {
-		err = ended
-	} else if ended != nil {
-		return // the caller went away
+		return nil, api.Errorf(api.TooLarge, "", "the request has more than %d bytes: send less at once", api.RequestBytesMax)
 	}
 	if err != nil {
-		apiErr, ok := errors.AsType[*api.Error](err)
-		if !ok {
-			apiErr = api.Errorf(api.Internal, "", "%v", err)
-		}
-		refuse(w, apiErr)
-		return
+		return nil, api.Errorf(api.Unavailable, "", "the request has not arrived completely: send it again; nothing was stored")
 	}
-	reply(w, http.StatusOK, answer)
+	return body, nil
+}
+
+func (s *session) prefix() string { return api.SubjectPrefix(s.Prefix).Service() }
+
+// clientOf returns a client of the calling user, and the context for its request.
+func (s *session) clientOf(r *http.Request) (context.Context, *client.Client) {
+	ctx := client.WithRequestID(r.Context(), r.Header.Get(api.HeaderRequestID))
+	if r.Header.Get(httpwire.HeaderNoRetry) == "true" { // retries here would multiply the caller's, and delay its failover
+		ctx = httpwire.WithNoRetry(ctx)
+	}
+	return ctx, client.New(s.Callers, userOf(r)).WithPrefix(s.Prefix)
+}
+
+// forward returns the response of the API. A read of the web UI may share it with others: see HeaderSeq.
+func (s *session) forward(r *http.Request, body []byte) (jsontext.Value, error) {
+	entity := r.PathValue("entity")
+	verb := r.PathValue("verb")
+	ctx, caller := s.clientOf(r)
+	from, _ := ctx.Value(connection{}).(string)
+	ask := func(ctx context.Context) (jsontext.Value, error) {
+		return caller.Forward(ctx, from, entity, verb, body)
+	}
+
+	known := r.Header.Get(HeaderSeq)
+	if known == "" || !client.IsRead(verb) {
+		return ask(ctx)
+	}
+
+	after, err := knownSeq(known)
+	if err != nil {
+		return nil, err
+	}
+	question := fmt.Sprintf("%s %s.%s %s", caller.User(), entity, verb, body)
+	return s.answers.get(ctx, question, after, s.Feed.LastSeq(), ask)
+}
+
+// interruption returns an error if the token or the connection of a request has ended.
+func interruption(r *http.Request) error {
+	cause := context.Cause(r.Context())
+	id := r.Header.Get(api.HeaderRequestID)
+	switch {
+	case cause == nil:
+		return nil
+	case !api.Is(cause, api.Unauthorized): // a caller that has closed only its sending side still reads this
+		return api.Errorf(api.Timeout, "", "the connection was closed, so the outcome is unknown: repeat the request with the same request id")
+	case id != "":
+		return api.Errorf(api.Unauthorized, "", "%s, with the request id %s", api.AsError(cause).Message, id)
+	}
+	return cause
 }
 
 // misplaced is the error for a request with parameters in its URL. Without it, ?dry_run=true would be ignored, and the

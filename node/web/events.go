@@ -238,10 +238,7 @@ type stream struct {
 func startStream(w http.ResponseWriter, r *http.Request, opened *session) (_ *stream, end func()) {
 	ctx, cancel := context.WithCancel(r.Context())
 	s := &stream{ctx: ctx, w: w, conn: http.NewResponseController(w)}
-	w.Header().Set("Content-Type", "text/event-stream")
-	w.Header().Set("Cache-Control", "no-store")
-	w.Header().Set("X-Accel-Buffering", "no") // else nginx keeps events until they fill a buffer
-	w.Header().Set("Connection", "close")     // so that the write deadline affects no other request
+	setStreamHeaders(w, "text/event-stream")
 	stop := func() bool { return true }
 	if opened != nil {
 		stop = context.AfterFunc(opened.life.Context(), cancel)

@@ -15,6 +15,7 @@ import (
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/internal/httpwire"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -57,8 +58,10 @@ func errNotServing() *api.Error {
 	return api.Errorf(api.Unavailable, "", "this node starts or stops: try again")
 }
 
-// showSession tells the page who is logged in.
-func (s *Server) showSession(w http.ResponseWriter, r *http.Request, _ *session) {
+// showSession tells the web UI and the Go client who is logged in.
+func (s *Server) showSession(w http.ResponseWriter, r *http.Request, opened *session) {
+	w.Header().Set(httpwire.HeaderPrefix, opened.prefix())
+
 	switch caller, err := s.caller(r); {
 	case api.Is(err, api.Unauthorized):
 		s.describe(w, "", false)

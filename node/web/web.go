@@ -55,7 +55,7 @@ type Config struct {
 	OIDC *login.Provider
 	// ConnectionsMax bounds the open connections. Further ones wait. Defaults to no limit.
 	ConnectionsMax int
-	// Heartbeat is how long a stream of events may be silent. Defaults to 15 s.
+	// Heartbeat is how long a stream of events, or a response with frames, may be silent. Defaults to 15 s.
 	Heartbeat time.Duration
 	Logger    *slog.Logger
 }
@@ -124,6 +124,7 @@ func (s *Server) routes() map[string]http.HandlerFunc {
 		"GET /status":               s.admit("", s.status),
 		"GET /metrics":              s.admit("", promhttp.HandlerFor(s.cfg.Metrics, promhttp.HandlerOpts{}).ServeHTTP),
 		"POST /api/{entity}/{verb}": s.admit("", s.call), // the service asks for the role
+		"POST /api/backup":          s.admit("cluster.backup", s.backup),
 		"GET /api/events":           s.admit("audit.events", s.events),
 		"GET /api/changes":          s.admit("run.list", s.changes),
 		"GET /api/openapi.json":     showOpenAPI,

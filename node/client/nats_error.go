@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/go-json-experiment/json"
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/exec/address"
@@ -16,10 +15,10 @@ import (
 
 // errorOf reads the error in a reply.
 func errorOf(reply *nats.Msg) *api.Error {
-	var body api.ErrorBody
-	if err := json.Unmarshal(reply.Data, &body); err == nil && body.Error != nil && body.Error.Code != "" {
-		return body.Error
+	if refused := errorIn(reply.Data); refused != nil {
+		return refused
 	}
+
 	// The error comes from NATS, not from Belfry.
 	code := api.Internal
 	switch status, _ := strconv.Atoi(reply.Header.Get(api.HeaderErrorCode)); status {
@@ -32,55 +31,47 @@ func errorOf(reply *nats.Msg) *api.Error {
 }
 
 // noReplyError is the error for an attempt without a reply.
-func (c *Client) noReplyError(ctx context.Context, q outgoing, err error, waited time.Duration) error {
+func (t *natsTransport) noReplyError(ctx context.Context, q outgoing, err error, waited time.Duration) error {
 	if errors.Is(ctx.Err(), context.Canceled) {
 		return context.Cause(ctx)
 	}
-	if refused := c.loggedOut(); refused != nil {
+	if refused := t.loggedOut(); refused != nil {
 		return refused
 	}
 	switch {
 	case errors.Is(err, nats.ErrNoResponders), errors.Is(err, nats.ErrReconnectBufExceeded):
-		return notRunning(c.address())
+		return notRunning(t.address())
 	case errors.Is(err, nats.ErrMaxPayload):
-		return api.Errorf(api.TooLarge, "", "the request %s has %d bytes, NATS takes %d: send less at once", q.name, len(q.msg.Data), c.nc.MaxPayload())
+		return api.Errorf(api.TooLarge, "", "the request %s has %d bytes, NATS takes %d: send less at once", q.name(), len(q.body), t.nc.MaxPayload())
 	case errors.Is(err, nats.ErrConnectionClosed), errors.Is(err, nats.ErrConnectionDraining):
 		return q.unknownOutcome("the connection was closed")
 	case errors.Is(err, errForbidden):
-		return api.Errorf(api.Forbidden, "", "NATS does not let this connection ask as user %q: use --user or Config.User with the user of its credentials, and check --prefix", c.user)
+		return api.Errorf(api.Forbidden, "", "NATS does not let this connection ask as user %q: use --user or Config.User with the user of its credentials, and check --prefix", q.user)
 	case errors.Is(err, errLost), errors.Is(err, nats.ErrDisconnected):
 		return q.unknownOutcome("the connection was lost")
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, nats.ErrTimeout):
 		return q.unknownOutcome("no answer within " + waited.Round(time.Millisecond).String())
 	}
-	return api.Errorf(api.Unavailable, "", "cannot send %s: %v", q.name, err)
+	return api.Errorf(api.Unavailable, "", "cannot send %s: %v", q.name(), err)
 }
 
 // loggedOut returns an error if nats.go has closed the connection for good because Belfry refuses its login.
-func (c *Client) loggedOut() *api.Error {
-	if c.login == loginOther || !c.nc.IsClosed() {
+func (t *natsTransport) loggedOut() *api.Error {
+	if t.login == loginOther || !t.nc.IsClosed() {
 		return nil
 	}
-	return c.login.refusal(c.address(), c.nc.LastError())
+	return t.login.refusal(t.address(), t.nc.LastError())
 }
 
 // address returns the current or last address of the connection.
-func (c *Client) address() string {
-	if connected := c.nc.ConnectedUrl(); connected != "" {
+func (t *natsTransport) address() string {
+	if connected := t.nc.ConnectedUrl(); connected != "" {
 		return address.Shown(connected)
 	}
-	return address.Shown(strings.Join(c.nc.Servers(), ","))
+	return address.Shown(strings.Join(t.nc.Servers(), ","))
 }
 
 // notRunning is the error when no node answers.
 func notRunning(at string) *api.Error {
 	return api.Errorf(api.Unavailable, "", `nothing answers at %s: is belfry running? start it with "belfry up", or give the address where it runs`, at)
-}
-
-// unknownOutcome is the error when a request may have been carried out.
-func (q outgoing) unknownOutcome(why string) *api.Error {
-	if q.id == "" {
-		return api.Errorf(api.Timeout, "", "%s: %s: ask again", q.name, why)
-	}
-	return api.Errorf(api.Timeout, "", "%s: %s, so its outcome is unknown: repeat it with the request id %s", q.name, why, q.id)
 }

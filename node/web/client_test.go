@@ -1,0 +1,90 @@
+package web_test
+
+import (
+	"io"
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/nats-io/nats.go"
+
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/client"
+	"github.com/belfryhq/belfry/node/internal/httpwire"
+)
+
+func (p *testServer) client() *client.Client {
+	p.t.Helper()
+	c, err := client.Connect(p.t.Context(), client.Config{URL: p.URL()})
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	p.t.Cleanup(c.Close)
+	return c
+}
+
+func unavailableReply() *nats.Msg {
+	return &nats.Msg{Header: nats.Header{api.HeaderErrorCode: {"503"}}, Data: []byte(`{"error":{"code":"unavailable","message":"no leader"}}`)}
+}
+
+func TestTheServerLeavesRetriesToTheGoClient(t *testing.T) {
+	p := start(t)
+	var attempts atomic.Int32
+	p.reply = func(m *nats.Msg) {
+		attempts.Add(1)
+		m.RespondMsg(unavailableReply())
+	}
+
+	_, err := p.client().Ask(httpwire.WithNoRetry(t.Context()), "item", "create", struct{}{})
+
+	if !api.Is(err, api.Unavailable) || attempts.Load() != 1 {
+		t.Errorf("got %v after %d attempts, want unavailable after one", err, attempts.Load())
+	}
+}
+
+func TestALongWaitHasHeartbeats(t *testing.T) {
+	for want, reply := range map[httpwire.Kind]*nats.Msg{httpwire.Result: {Data: []byte(`{"id":"run_1"}`)}, httpwire.Failure: unavailableReply()} {
+		p := startWith(t, time.Millisecond)
+		waiting := make(chan *nats.Msg, 1)
+		p.reply = func(m *nats.Msg) { waiting <- m }
+
+		response := p.request(http.MethodPost, "/api/run/get", `{"wait":"30s"}`,
+			"Content-Type", "application/json", "Accept", httpwire.ContentType, httpwire.HeaderNoRetry, "true")
+		frame, err := httpwire.ReadFrame(response.Body)
+		if err != nil || frame.Kind != httpwire.Data || response.Header.Get("X-Accel-Buffering") != "no" {
+			t.Fatalf("got %q, %v and %v, want an unbuffered heartbeat", frame, err, response.Header)
+		}
+
+		(<-waiting).RespondMsg(reply)
+		for err == nil && frame.Kind == httpwire.Data {
+			frame, err = httpwire.ReadFrame(response.Body)
+		}
+		if err != nil || frame.Kind != want || string(frame.Payload) != string(reply.Data) {
+			t.Errorf("got %q and %v, want %s", frame, err, reply.Data)
+		}
+	}
+}
+
+func TestARequestForAnotherPrefixIsRefused(t *testing.T) {
+	_, err := start(t).client().WithPrefix("staging").Ask(t.Context(), "item", "create", struct{}{})
+
+	if !api.Is(err, api.Invalid) || !strings.Contains(err.Error(), "staging") {
+		t.Errorf("got %v, want an error that names the prefix", err)
+	}
+}
+
+func TestABackupEndsWhenTheNodeStops(t *testing.T) {
+	p := start(t)
+	p.reply = func(m *nats.Msg) {
+		m.Respond(m.Data)
+		p.Close()
+	}
+
+	_, err := p.client().SaveStream(httpwire.WithNoRetry(t.Context()), api.BackupEvents, io.Discard)
+
+	if !api.Is(err, api.Unavailable) || !strings.Contains(err.Error(), "stops") {
+		t.Errorf("got %v, want that the node stops", err)
+	}
+}

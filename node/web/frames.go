@@ -1,0 +1,93 @@
+package web
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"time"
+
+	"github.com/go-json-experiment/json"
+
+	"github.com/belfryhq/belfry/exec/lifecycle"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/httpwire"
+)
+
+// frameTimeout is how long a caller may take to accept a frame before it is disconnected.
+const frameTimeout = time.Minute
+
+// frameWriter writes a response that may begin before its outcome is known: see httpwire. Without a Write or a heartbeat
+// before finish, the response is plain JSON with its usual status.
+type frameWriter struct {
+	w     http.ResponseWriter
+	begun bool
+}
+
+// Write sends a frame of data.
+func (f *frameWriter) Write(data []byte) (int, error) {
+	if err := f.send(httpwire.Data, data); err != nil {
+		return 0, err
+	}
+	return len(data), nil
+}
+
+// startHeartbeat keeps proxies from closing a silent response, as nginx does after 60 s. Call stop before any other method.
+func (f *frameWriter) startHeartbeat(every time.Duration) (stop func()) {
+	life := lifecycle.New()
+	life.Go(func(ctx context.Context) {
+		for {
+			select {
+			case <-time.After(every):
+				_ = f.send(httpwire.Data, nil) // a failed write ends the context of the request
+			case <-ctx.Done():
+				return
+			}
+		}
+	})
+	return life.Stop
+}
+
+// finish ends the response with a result or an error.
+func (f *frameWriter) finish(result []byte, err error) {
+	kind := httpwire.Result
+	status := http.StatusOK
+	if err != nil {
+		apiErr, ok := errors.AsType[*api.Error](err)
+		if !ok {
+			apiErr = api.Errorf(api.Internal, "", "%v", err)
+		}
+		kind = httpwire.Failure
+		status = apiErr.Code.Status()
+		result, _ = json.Marshal(api.ErrorBody{Error: apiErr}) // api.Errorf makes its strings valid
+	}
+
+	if !f.begun {
+		reply(f.w, status, result)
+		return
+	}
+	_ = f.send(kind, result) // the reader went away
+}
+
+func (f *frameWriter) send(kind httpwire.Kind, payload []byte) error {
+	if !f.begun {
+		f.begun = true
+		setStreamHeaders(f.w, httpwire.ContentType)
+	}
+
+	conn := http.NewResponseController(f.w)
+	if err := conn.SetWriteDeadline(time.Now().Add(frameTimeout)); err != nil {
+		return err
+	}
+	if err := httpwire.WriteFrame(f.w, httpwire.Frame{Kind: kind, Payload: payload}); err != nil {
+		return err
+	}
+	return conn.Flush()
+}
+
+// setStreamHeaders prepares a response whose parts must arrive at once.
+func setStreamHeaders(w http.ResponseWriter, contentType string) {
+	w.Header().Set("Content-Type", contentType)
+	w.Header().Set("Cache-Control", "no-store")
+	w.Header().Set("X-Accel-Buffering", "no") // else nginx keeps the parts until they fill a buffer
+	w.Header().Set("Connection", "close")     // so that the write deadline affects no other request
+}
