@@ -24,6 +24,10 @@ func (c *Client) AuditAt(ctx context.Context, in api.AuditAt) (jsontext.Value, e
 // verifyWait is how long one request of VerifyAudit waits, and so the interval of progress.
 const verifyWait = "1s"
 
+// verifyMissesMax is how many requests in a row may miss a running verification. Only one node has it, and a load
+// balancer may choose another.
+const verifyMissesMax = 50
+
 // VerifyAudit has the node check its whole log, and returns the verdict. With an id, it waits for that
 // verification. It calls progress, which is optional, about once a second. Violations are not an error:
 // see Status. If ctx ends, the verification goes on.
@@ -47,8 +51,15 @@ func (c *Client) VerifySeal(ctx context.Context, seal string, progress func(api.
 }
 
 func (c *Client) verify(ctx context.Context, in api.AuditVerify, progress func(api.AuditVerdict)) (api.AuditVerdict, error) {
+	missesLeft := 0
 	for in.Wait = verifyWait; ; {
 		verdict, err := call[api.AuditVerdict](ctx, c, "audit", "verify", in)
+		if missesLeft > 0 && api.Is(err, api.NotFound) {
+			missesLeft--
+			continue
+		}
+		missesLeft = verifyMissesMax
+
 		if err != nil || verdict.Status != api.VerifyRunning {
 			return verdict, err
 		}

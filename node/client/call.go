@@ -89,8 +89,13 @@ func (c *Client) Forward(ctx context.Context, from, entity, verb string, body []
 	q := c.newRequest(entity, verb)
 	q.from = from
 	q.body = body
-	q.wait = waitTime(body)
-	if !IsRead(verb) {
+
+	operation := api.OperationOf(q.name())
+	isUnknown := operation.Name == "" // a newer Belfry may have it, so it may wait and write
+	if isUnknown || operation.Has(api.TraitWaits) {
+		q.wait = waitTime(body)
+	}
+	if !operation.Has(api.TraitRead) {
 		q.id = requestID(ctx)
 	}
 	return sendWithRetries(ctx, q, c.transport.send)

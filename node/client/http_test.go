@@ -296,3 +296,18 @@ func TestABackupThatEndsAtAnyByteIsAnError(t *testing.T) {
 		}
 	}
 }
+
+func TestAVerificationIsFoundBehindALoadBalancer(t *testing.T) {
+	running := respond(200, `{"id":"ver_1","status":"`+string(api.VerifyRunning)+`"}`)
+	otherNode := respond(404, `{"error":{"code":"not_found"}}`)
+
+	balanced := startSite(t, running, otherNode, otherNode, respond(200, `{"id":"ver_1"}`))
+	if _, err := connectTo(t, balanced.URL).VerifyAudit(t.Context(), "", nil); err != nil {
+		t.Error(err)
+	}
+
+	restarted := startSite(t, running, otherNode)
+	if _, err := connectTo(t, restarted.URL).VerifyAudit(t.Context(), "", nil); !api.Is(err, api.NotFound) {
+		t.Errorf("after a restart of the node: got %v, want not_found", err)
+	}
+}

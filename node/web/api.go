@@ -136,7 +136,7 @@ func (s *session) forward(r *http.Request, body []byte) (jsontext.Value, error) 
 	}
 
 	known := r.Header.Get(HeaderSeq)
-	if known == "" || !client.IsRead(verb) {
+	if known == "" || !api.OperationOf(entity+"."+verb).Has(api.TraitRead) {
 		return ask(ctx)
 	}
 
