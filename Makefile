@@ -61,7 +61,7 @@ compat: ## check that nothing is gone that a release offered
 PROGRAMS := ./testing/internal/effects ./testing/cluster ./testing/sequence ./testing/page ./testing/chaos
 RACED := '^Test(Kill9|StepsKill9OfTheLeader|MessagesKill9OfTheLeader|TriggersKill9|RetryManySurvivesAKill|RunOfAKilledExecutorIsRepeated|ANodeRestartsWhileAnExecutorRuns|StoppedLeaderHandsOverFirst|DeadNodeIsReportedAndRemoved|MembersRestart)$$'
 # UNRACED have few goroutines, and take several times as long with it. They run beside the programs.
-UNRACED := ./cli ./eventlog/blocks ./node/judge
+UNRACED := ./cli ./cli/internal/... ./eventlog/blocks ./node/judge
 # SIMULATED have it for their short tests. sim-short runs the long ones.
 SIMULATED := ./node/scheduler ./testing/sim
 # SEQUENTIAL compute in one goroutine, or test Python code. They have no long tests, so make test runs all of them.

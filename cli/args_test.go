@@ -4,11 +4,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/terminal"
 )
 
 // arrange puts global flags first and the argument last, so that users may write them in any order.
 func TestArrange(t *testing.T) {
-	app := (&terminal{}).app()
+	app := cmdkit.NewApp((&terminal.Terminal{}), version(), commands())
 	for _, test := range []struct{ line, want string }{
 		{"item list", "item list"},
 		{"item list -o json", "-o json item list"},
@@ -28,7 +31,7 @@ func TestArrange(t *testing.T) {
 		{"item cancel greet --help", "item cancel --help"},
 		{"", ""},
 	} {
-		got, err := arrange(app, append([]string{"belfry"}, strings.Fields(test.line)...))
+		got, err := cmdkit.Arrange(app, append([]string{"belfry"}, strings.Fields(test.line)...))
 		if err != nil {
 			t.Errorf("%s: %v", test.line, err)
 			continue
@@ -52,9 +55,9 @@ func TestCompletion(t *testing.T) {
 		{"item list --s", []string{"--status"}, "list"},
 		{"-", []string{"--nats", "--user", "--help"}, "item"},
 	} {
-		status, out, errs := run(t, append(strings.Fields(test.line), completeFlag)...)
+		status, out, errs := run(t, append(strings.Fields(test.line), cmdkit.CompleteFlag)...)
 		got := strings.Fields(out)
-		if status != exitDone || errs != "" {
+		if status != cmdkit.ExitDone || errs != "" {
 			t.Errorf("%q: got status %d, standard error %q", test.line, status, errs)
 		}
 		for _, want := range test.want {
@@ -67,12 +70,12 @@ func TestCompletion(t *testing.T) {
 		}
 	}
 	for _, line := range []string{"item list", "item get greet", "item list --status"} {
-		if status, out, errs := run(t, append(strings.Fields(line), completeFlag)...); status != exitDone || errs != "" || strings.Contains(out, "create") {
+		if status, out, errs := run(t, append(strings.Fields(line), cmdkit.CompleteFlag)...); status != cmdkit.ExitDone || errs != "" || strings.Contains(out, "create") {
 			t.Errorf("%q: got status %d, output %q, standard error %q, want no commands", line, status, out, errs)
 		}
 	}
 	for _, shell := range []string{"bash", "zsh", "fish"} {
-		if status, out, errs := run(t, "completion", shell); status != exitDone || !strings.Contains(out, completeFlag) || errs != "" {
+		if status, out, errs := run(t, "completion", shell); status != cmdkit.ExitDone || !strings.Contains(out, cmdkit.CompleteFlag) || errs != "" {
 			t.Errorf("completion for %s: got status %d, output %q, standard error %q", shell, status, out, errs)
 		}
 	}

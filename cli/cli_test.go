@@ -14,6 +14,8 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/terminal"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/port"
 	"github.com/belfryhq/belfry/testing/setting"
@@ -38,11 +40,11 @@ func walk(commands []*cli.Command, path []string, visit func(*cli.Command, []str
 
 // The help of each command has an example that the command line accepts.
 func TestEveryCommandHasAValidExample(t *testing.T) {
-	app := (&terminal{}).app()
+	app := cmdkit.NewApp((&terminal.Terminal{}), version(), commands())
 	check := func(text string, path []string) {
 		for _, line := range []string{"--help", "-h"} {
 			status, out, errs := run(t, append(slices.Clone(path), line)...)
-			if status != exitDone || errs != "" || !strings.Contains(out, "Example:\n   ") {
+			if status != cmdkit.ExitDone || errs != "" || !strings.Contains(out, "Example:\n   ") {
 				t.Errorf("%v %s: status %d, standard error %q, help %q", path, line, status, errs, out)
 			}
 		}
@@ -51,7 +53,7 @@ func TestEveryCommandHasAValidExample(t *testing.T) {
 			if _, rest, found := strings.Cut(line, "belfry "); found && !strings.Contains(line, "<(") {
 				examples++
 				rest, _, _ = strings.Cut(rest, " | ")
-				if _, err := arrange(app, append([]string{"belfry"}, words(rest)...)); err != nil {
+				if _, err := cmdkit.Arrange(app, append([]string{"belfry"}, words(rest)...)); err != nil {
 					t.Errorf("%v: the example %q is invalid: %v", path, line, err)
 				}
 			}
@@ -65,7 +67,7 @@ func TestEveryCommandHasAValidExample(t *testing.T) {
 }
 
 func TestEveryVerbHasACommand(t *testing.T) {
-	app := (&terminal{}).app()
+	app := cmdkit.NewApp((&terminal.Terminal{}), version(), commands())
 	for entity, verbs := range api.Verbs() {
 		for _, verb := range verbs {
 			if entity == "cluster" && strings.HasSuffix(verb, "backup") {
@@ -94,16 +96,16 @@ func TestHelpAtAnyPlace(t *testing.T) {
 	for _, line := range []string{"help item create", "item help create", "--help item create", "item --help create", "item create --name x --help", "-o json item create -h"} {
 		status, got, errs := run(t, strings.Fields(line)...)
 		if line == "--help item create" || line == "item --help create" {
-			if status != exitDone || !strings.Contains(got, "Example:") || errs != "" {
+			if status != cmdkit.ExitDone || !strings.Contains(got, "Example:") || errs != "" {
 				t.Errorf("%s: got status %d, output %q, standard error %q, want a help text", line, status, got, errs)
 			}
 			continue
 		}
-		if status != exitDone || got != want || errs != "" {
+		if status != cmdkit.ExitDone || got != want || errs != "" {
 			t.Errorf("%s: got status %d, output %q, standard error %q, want the help of item create", line, status, got, errs)
 		}
 	}
-	if status, out, errs := run(t); status != exitDone || !strings.Contains(out, "Commands:") || errs != "" {
+	if status, out, errs := run(t); status != cmdkit.ExitDone || !strings.Contains(out, "Commands:") || errs != "" {
 		t.Errorf("without arguments: got status %d, output %q, standard error %q, want the help of belfry", status, out, errs)
 	}
 }
@@ -113,7 +115,7 @@ func TestVersion(t *testing.T) {
 	commit = "1c2c33a.2026-12-21" // as the linker sets it
 	for _, args := range [][]string{{"--version"}, {"-v"}, {"item", "list", "--version"}} {
 		status, out, errs := run(t, args...)
-		if status != exitDone || out != "belfry version 0.1.0-dev+1c2c33a.2026-12-21 ("+runtime.Version()+")\n" || errs != "" {
+		if status != cmdkit.ExitDone || out != "belfry version 0.1.0-dev+1c2c33a.2026-12-21 ("+runtime.Version()+")\n" || errs != "" {
 			t.Errorf("%v: got status %d, output %q, standard error %q, want the version and the commit", args, status, out, errs)
 		}
 	}
@@ -138,7 +140,7 @@ func TestNoServer(t *testing.T) {
 	}()
 	for _, url := range []string{"nats://127.0.0.1:1", "nats://" + l.Addr().String(), "nats://[", "http://127.0.0.1:1"} {
 		status, out, errs := run(t, "--nats", url, "item", "list")
-		if status != exitFailed || out != "" || strings.Count(errs, "\n") != 1 || !strings.HasPrefix(errs, "belfry: unavailable: ") {
+		if status != cmdkit.ExitFailed || out != "" || strings.Count(errs, "\n") != 1 || !strings.HasPrefix(errs, "belfry: unavailable: ") {
 			t.Errorf("%s: got status %d, output %q, standard error %q, want one line with unavailable", url, status, out, errs)
 		}
 	}
@@ -168,7 +170,7 @@ func TestASlowServer(t *testing.T) {
 			})
 		}
 	}()
-	if status, _, errs := run(t, "--nats", "nats://"+l.Addr().String(), "cluster", "status"); status != exitDone {
+	if status, _, errs := run(t, "--nats", "nats://"+l.Addr().String(), "cluster", "status"); status != cmdkit.ExitDone {
 		t.Errorf("got status %d, standard error %q, want success", status, errs)
 	}
 }
@@ -177,7 +179,7 @@ func TestASlowServer(t *testing.T) {
 func TestStatusOfADeadNode(t *testing.T) {
 	startBelfry(t)
 	status, out, errs := run(t, "cluster", "status", "--http", "127.0.0.1:1")
-	if status != exitFailed || out != "" || !strings.HasPrefix(errs, "belfry: no node answers over HTTP at 127.0.0.1:1: ") {
+	if status != cmdkit.ExitFailed || out != "" || !strings.HasPrefix(errs, "belfry: no node answers over HTTP at 127.0.0.1:1: ") {
 		t.Errorf("got status %d, output %q, standard error %q, want that no node answers", status, out, errs)
 	}
 }
@@ -200,7 +202,7 @@ func TestStatusAsksOnlyTheNamedNATS(t *testing.T) {
 		if flags == nil {
 			t.Setenv("BELFRY_NATS", dead)
 		}
-		if status, _, errs := run(t, append([]string{"cluster", "status"}, flags...)...); status != exitFailed || len(web.asked) > 0 || !strings.Contains(errs, "--http") {
+		if status, _, errs := run(t, append([]string{"cluster", "status"}, flags...)...); status != cmdkit.ExitFailed || len(web.asked) > 0 || !strings.Contains(errs, "--http") {
 			t.Errorf("flags %v: got status %d, standard error %q and requests to %v; want a failure that names --http, and no request", flags, status, errs, web.asked)
 		}
 	}
@@ -210,14 +212,14 @@ func TestStatusAsksOnlyTheNamedNATS(t *testing.T) {
 func TestDefaultsFromTheEnvironment(t *testing.T) {
 	b := startBelfry(t)
 	t.Setenv("BELFRY_USER", "ann")
-	if status, _, errs := run(t, "cluster", "status"); status != exitDone {
+	if status, _, errs := run(t, "cluster", "status"); status != cmdkit.ExitDone {
 		t.Fatal(errs)
 	}
-	if status, _, errs := run(t, "cluster", "status", "--user", "bob"); status != exitDone {
+	if status, _, errs := run(t, "cluster", "status", "--user", "bob"); status != cmdkit.ExitDone {
 		t.Fatal(errs)
 	}
 	t.Setenv("BELFRY_NATS", "nats://127.0.0.1:1")
-	if status, _, errs := run(t, "cluster", "status", "--nats", b.url); status != exitDone {
+	if status, _, errs := run(t, "cluster", "status", "--nats", b.url); status != cmdkit.ExitDone {
 		t.Fatal(errs)
 	}
 	want := []string{"ann cluster.status {}", "bob cluster.status {}", "ann cluster.status {}"}
@@ -231,8 +233,8 @@ func TestDefaultsFromTheEnvironment(t *testing.T) {
 func mainOnTestDay(t *testing.T, args []string, in io.Reader, out, errs io.Writer) int {
 	t.Helper()
 	testDay := time.Date(2026, 11, 24, 12, 0, 0, 0, time.UTC)
-	term := &terminal{in: in, out: out, errs: errs, now: func() time.Time { return testDay }, isTerminal: isTerminal}
-	return term.report(term.run(t.Context(), append([]string{"belfry"}, args...)))
+	term := &terminal.Terminal{In: in, Out: out, Errs: errs, Now: func() time.Time { return testDay }, IsTerminal: terminal.IsTerminal}
+	return cmdkit.Report(term, execute(t.Context(), term, append([]string{"belfry"}, args...)))
 }
 
 // fullDisk is an output whose disk is full.
@@ -251,7 +253,7 @@ func TestFullDisk(t *testing.T) {
 	} {
 		var errs bytes.Buffer
 		status := mainOnTestDay(t, strings.Fields(line), nil, fullDisk{}, &errs)
-		if status != exitFailed || !strings.Contains(errs.String(), "no space left") {
+		if status != cmdkit.ExitFailed || !strings.Contains(errs.String(), "no space left") {
 			t.Errorf("%s: got status %d, standard error %q, want the error of the disk", line, status, errs.String())
 		}
 	}

@@ -11,22 +11,11 @@ import (
 	"time"
 
 	"github.com/go-json-experiment/json"
-)
 
-// Belfry does not warn of a copy that systemd has made, although its mode looks as if a group could read it.
-func TestASecretFromSystemdNeedsNoWarning(t *testing.T) {
-	dir := t.TempDir()
-	secrets := filepath.Join(dir, "secrets")
-	if err := os.WriteFile(secrets, []byte("A=1\n"), 0o440); err != nil {
-		t.Fatal(err)
-	}
-	for credentials, warns := range map[string]bool{dir: false, "": true} {
-		t.Setenv("CREDENTIALS_DIRECTORY", credentials)
-		if _, _, errs := run(t, "exec", "--data", dir, "--secrets-file", secrets, "--name", "x"); strings.Contains(errs, "chmod 600") != warns {
-			t.Errorf("with CREDENTIALS_DIRECTORY=%q standard error is %q, want a warning: %v", credentials, errs, warns)
-		}
-	}
-}
+	"github.com/belfryhq/belfry/cli/internal/cmd/servercmd"
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/terminal"
+)
 
 // The command lines in the files of node/deploy are valid. systemd waits long enough for Belfry to stop.
 func TestDeployedCommandLines(t *testing.T) {
@@ -47,13 +36,13 @@ func TestDeployedCommandLines(t *testing.T) {
 	if err := json.Unmarshal([]byte(find("Dockerfile", "CMD (.*)")), &image); err != nil {
 		t.Fatal(err)
 	}
-	app := (&terminal{}).app()
-	if _, err := arrange(app, append([]string{"belfry"}, image...)); err != nil || image[0] != "up" {
+	app := cmdkit.NewApp((&terminal.Terminal{}), version(), commands())
+	if _, err := cmdkit.Arrange(app, append([]string{"belfry"}, image...)); err != nil || image[0] != "up" {
 		t.Errorf("Dockerfile: the command line %v is not a valid belfry up: %v", image, err)
 	}
 	for file, verb := range map[string]string{"belfry.service": "up", "belfry-node.service": "node", "belfry-exec.service": "exec"} {
 		args := strings.Fields(find(file, `ExecStart=(.*) \$BELFRY_FLAGS`))
-		if _, err := arrange(app, args); err != nil || args[1] != verb {
+		if _, err := cmdkit.Arrange(app, args); err != nil || args[1] != verb {
 			t.Errorf("%s: the command line %v is not a valid belfry %s: %v", file, args, verb, err)
 		}
 		find("nfpm.yaml", `.*src: node/deploy/(`+file+`), dst: /usr/lib/systemd/system/`+file+`}`)
@@ -64,8 +53,8 @@ func TestDeployedCommandLines(t *testing.T) {
 			t.Fatal(err)
 		}
 		timeout, err := time.ParseDuration(find(file, "TimeoutStopSec=(.*)"))
-		if err != nil || timeout < grace+stopTimeout {
-			t.Errorf("%s: systemd kills Belfry after %v (%v), want at least %v", file, timeout, err, grace+stopTimeout)
+		if err != nil || timeout < grace+servercmd.StopTimeout {
+			t.Errorf("%s: systemd kills Belfry after %v (%v), want at least %v", file, timeout, err, grace+servercmd.StopTimeout)
 		}
 	}
 }

@@ -6,13 +6,16 @@ import (
 	"testing"
 
 	"github.com/urfave/cli/v2"
+
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/terminal"
 )
 
 func TestEveryBulkCommandRefusesEveryEmptyFilter(t *testing.T) {
 	b := startBelfry(t)
 	tried := 0
 
-	walk(new(terminal).app().Commands, nil, func(c *cli.Command, path []string) {
+	walk(cmdkit.NewApp(new(terminal.Terminal), version(), commands()).Commands, nil, func(c *cli.Command, path []string) {
 		switch {
 		case c.Name == "backfill":
 			path = append(path, "report", "--from", "30d")
@@ -26,7 +29,7 @@ func TestEveryBulkCommandRefusesEveryEmptyFilter(t *testing.T) {
 
 		for _, flag := range c.Flags {
 			name := flag.Names()[0]
-			if !takesValue(flag) || slices.Contains([]string{"reason", "at", "by", "time-zone"}, name) {
+			if !cmdkit.TakesValue(flag) || slices.Contains([]string{"reason", "at", "by", "time-zone"}, name) {
 				continue
 			}
 
@@ -34,7 +37,7 @@ func TestEveryBulkCommandRefusesEveryEmptyFilter(t *testing.T) {
 				tried++
 				args := slices.Concat(path, []string{"--" + name, empty})
 				status, _, errs := run(t, args...)
-				if requests := b.takeRequests(); status != exitUsage || !strings.Contains(errs, "--"+name+" is empty") || len(requests) > 0 {
+				if requests := b.takeRequests(); status != cmdkit.ExitUsage || !strings.Contains(errs, "--"+name+" is empty") || len(requests) > 0 {
 					t.Errorf("%q: got status %d, %q and the requests %q", args, status, errs, requests)
 				}
 			}

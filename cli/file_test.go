@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 )
 
 // A file that is too large is refused without reading it. The error names the limit.
@@ -25,7 +27,7 @@ func TestTooLargeFilesAreRefused(t *testing.T) {
 		"--data: " + file + " has 200 MB: Belfry takes at most 256KiB": {"function", "run", "f", "--data", "@" + file},
 		"large has more than 1048576 bytes":                            {"up", "--data", filepath.Join(t.TempDir(), "d"), "--env-file", file},
 	} {
-		if status, _, errs := run(t, args...); status != exitUsage || !strings.Contains(errs, want) || strings.Count(errs, "\n") != 1 {
+		if status, _, errs := run(t, args...); status != cmdkit.ExitUsage || !strings.Contains(errs, want) || strings.Count(errs, "\n") != 1 {
 			t.Errorf("%v: got status %d, %q, want %q", args, status, errs, want)
 		}
 	}
@@ -41,7 +43,7 @@ func TestTooLargeValuesAreRefused(t *testing.T) {
 		"--data has 1024 KiB: Belfry takes at most 256KiB": {"function", "run", "f", "--data", "@" + file},
 		"--file has 1024 KiB: Belfry takes at most 256KiB": {"function", "create", "--name", "f", "--file", file},
 	} {
-		if status, _, errs := run(t, args...); status != exitUsage || !strings.Contains(errs, want) {
+		if status, _, errs := run(t, args...); status != cmdkit.ExitUsage || !strings.Contains(errs, want) {
 			t.Errorf("%v: got status %d, %q, want %q", args, status, errs, want)
 		}
 	}
@@ -61,7 +63,7 @@ func TestAnInterruptedRead(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		var errs bytes.Buffer
 		status := Main(ctx, words("belfry "+line), blocked{cancel}, io.Discard, &errs)
-		if status == exitDone || !strings.Contains(errs.String(), "interrupted: nothing was sent") {
+		if status == cmdkit.ExitDone || !strings.Contains(errs.String(), "interrupted: nothing was sent") {
 			t.Errorf("%s: got status %d, %q, want that it was interrupted", line, status, &errs)
 		}
 	}

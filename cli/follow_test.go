@@ -4,6 +4,9 @@ import (
 	"bytes"
 	"testing"
 	"time"
+
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/terminal"
 )
 
 // A terminal shows a progress bar while it grows, and the colours of the code. Nothing else that the code prints
@@ -28,8 +31,8 @@ func TestFollowingOnATerminalAndInAPipe(t *testing.T) {
 				return answer
 			}
 			var out, errs bytes.Buffer
-			term := &terminal{out: &out, errs: &errs, now: time.Now, isTerminal: func(any) bool { return c.terminal }}
-			status := term.report(term.run(t.Context(), []string{"belfry", "run", "logs", "run_01KAQ3V9M2Z8Y4T6R1W5X7FA1L", "--follow"}))
+			term := &terminal.Terminal{Out: &out, Errs: &errs, Now: time.Now, IsTerminal: func(any) bool { return c.terminal }}
+			status := cmdkit.Report(term, execute(t.Context(), term, []string{"belfry", "run", "logs", "run_01KAQ3V9M2Z8Y4T6R1W5X7FA1L", "--follow"}))
 			got := bytes.ReplaceAll(out.Bytes(), []byte("2026-12-24T18:00:00.000Z"), []byte("T"))
 			if string(got) != c.want || status != 0 || errs.Len() > 0 {
 				t.Errorf("got status %d and %q, want 0 and %q: %s", status, got, c.want, &errs)

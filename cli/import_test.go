@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 )
 
 func importInto(t *testing.T, dir, crontab string, flags ...string) (status int, output string) {
@@ -34,7 +36,7 @@ func TestImportOverwritesNothingAndRepeatsNothing(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "My Jobs")
 	status, output := importInto(t, dir, "\ufeff@daily root /srv/a/backup.sh\r\n", "--system")
 	first := textsIn(t, dir)
-	if status != exitDone || first["belfry.toml"] != "project = \"my-jobs\"\n" || !strings.Contains(first["backup.py"], `time_zone = "Asia/Tokyo"`) ||
+	if status != cmdkit.ExitDone || first["belfry.toml"] != "project = \"my-jobs\"\n" || !strings.Contains(first["backup.py"], `time_zone = "Asia/Tokyo"`) ||
 		!strings.Contains(output, "belfry up --read /srv/a\n") || !strings.Contains(output, "runs this as root") {
 		t.Fatalf("status %d, files %q, output:\n%s", status, first, output)
 	}
@@ -47,7 +49,7 @@ func TestImportOverwritesNothingAndRepeatsNothing(t *testing.T) {
 	for range 2 { // the new line comes first, and wants the name of the old one
 		status, output = importInto(t, dir, "@hourly /srv/b/backup.sh\n@daily /srv/a/backup.sh\n", "--time-zone", "Europe/Berlin")
 		got := textsIn(t, dir)
-		if status != exitDone || len(got) != 3 || got["belfry.toml"] != edited["belfry.toml"] || got["backup.py"] != edited["backup.py"] || !strings.Contains(got["backup-2.py"], "Europe/Berlin") {
+		if status != cmdkit.ExitDone || len(got) != 3 || got["belfry.toml"] != edited["belfry.toml"] || got["backup.py"] != edited["backup.py"] || !strings.Contains(got["backup-2.py"], "Europe/Berlin") {
 			t.Fatalf("status %d, files %q, output:\n%s", status, got, output)
 		}
 	}
@@ -61,7 +63,7 @@ func TestImportWritesNothingAfterAFault(t *testing.T) {
 	} {
 		dir := filepath.Join(t.TempDir(), "jobs")
 		status, output := importInto(t, dir, crontab, "--time-zone", "UTC")
-		if _, err := os.Stat(dir); status != exitUsage || output != want || err == nil {
+		if _, err := os.Stat(dir); status != cmdkit.ExitUsage || output != want || err == nil {
 			t.Errorf("%q: got status %d and %q, want %q and no directory", crontab, status, output, want)
 		}
 	}
@@ -86,7 +88,7 @@ func TestImportCanBeToldThatThereAreNoUsers(t *testing.T) {
 
 	status, output := importInto(t, dir, "@daily monitored /usr/bin/backup\n", "--time-zone", "UTC", "--system=false")
 
-	if status != exitDone || strings.Contains(output, "--system") || !strings.Contains(textsIn(t, dir)["monitored.py"], "monitored /usr/bin/backup") {
+	if status != cmdkit.ExitDone || strings.Contains(output, "--system") || !strings.Contains(textsIn(t, dir)["monitored.py"], "monitored /usr/bin/backup") {
 		t.Errorf("status %d, output:\n%s", status, output)
 	}
 }

@@ -11,6 +11,9 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
+	"github.com/belfryhq/belfry/cli/internal/cmd/itemcmd"
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/terminal"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -65,9 +68,9 @@ func TestCreateManyAfterAFailedRequest(t *testing.T) {
 		requests int
 		failed   int // items in failed requests, which are not printed
 	}{
-		{"the second request fails", func(request int) bool { return request == 2 }, exitFailed, "stored 2500 items, 1000 failed (lines 1002 to 2001: internal: a defect): give the same command again", 4, 1000},
-		{"no request fails", func(int) bool { return false }, exitDone, "stored 1000 items, 2500 stored before", 4, 0},
-		{"all requests fail", func(int) bool { return true }, exitFailed, "stored 0 items, 3500 failed", failedPartsMax, 3500},
+		{"the second request fails", func(request int) bool { return request == 2 }, cmdkit.ExitFailed, "stored 2500 items, 1000 failed (lines 1002 to 2001: internal: a defect): give the same command again", 4, 1000},
+		{"no request fails", func(int) bool { return false }, cmdkit.ExitDone, "stored 1000 items, 2500 stored before", 4, 0},
+		{"all requests fail", func(int) bool { return true }, cmdkit.ExitFailed, "stored 0 items, 3500 failed", itemcmd.FailedPartsMax, 3500},
 	} {
 		s.requests, s.fails = 0, c.fails
 		status, out, errs := run(t, "item", "create-many", file)
@@ -98,8 +101,8 @@ func TestCreateManySendsItemsThatTimedOutAgain(t *testing.T) {
 		message  string
 		requests int
 	}{
-		{"each request settles 300 items", 300, exitDone, "stored 0 items, 1000 already run: to store", 8},
-		{"no request settles an item", 0, exitFailed, "stored 0 items, 1000 failed (line 2: timeout: too slow): give the same command again", 2},
+		{"each request settles 300 items", 300, cmdkit.ExitDone, "stored 0 items, 1000 already run: to store", 8},
+		{"no request settles an item", 0, cmdkit.ExitFailed, "stored 0 items, 1000 failed (line 2: timeout: too slow): give the same command again", 2},
 	} {
 		requests := 0
 		b.onRequest = func(_ string, request []byte) string {
@@ -134,7 +137,7 @@ func TestCreateManyRefusesAnItemThatIsTooLarge(t *testing.T) {
 	}
 	b.onRequest = func(string, []byte) string { return `{"results":[{"status":"Queued"}]}` }
 	status, out, errs := run(t, "item", "create-many", file)
-	if status != exitFailed || !strings.Contains(errs, "stored 2 items, 1 refused: correct those") {
+	if status != cmdkit.ExitFailed || !strings.Contains(errs, "stored 2 items, 1 refused: correct those") {
 		t.Errorf("got status %d, %q, want one refused item", status, errs)
 	}
 	if !strings.Contains(out, "  b  -  too_large: the item has 2097") || !strings.Contains(out, "its data may have 262144") {
@@ -154,8 +157,8 @@ func TestCreateManyCountsWhatWasThereBefore(t *testing.T) {
 			`{"error":{"code":"already_exists","message":"canceled"}}],"existing":[1,2,3,4]}`
 	}
 	status, out, errs := run(t, "item", "create-many", file)
-	if want := "stored 1 item, 1 stored before, 2 already run, 1 canceled before: to store the file once more, add --request-id"; status != exitDone || !strings.Contains(errs, want) {
-		t.Errorf("got status %d, %q, want %d, %q", status, errs, exitDone, want)
+	if want := "stored 1 item, 1 stored before, 2 already run, 1 canceled before: to store the file once more, add --request-id"; status != cmdkit.ExitDone || !strings.Contains(errs, want) {
+		t.Errorf("got status %d, %q, want %d, %q", status, errs, cmdkit.ExitDone, want)
 	}
 	if !strings.Contains(out, "it was stored before and then canceled") {
 		t.Errorf("the table does not name the canceled item:\n%s", out)
@@ -170,8 +173,8 @@ func TestCreateOfAnItemThatHasRun(t *testing.T) {
 	} {
 		b.onRequest = func(string, []byte) string { return `{"id":"sci_0000000000000001","status":"` + answer + `"}` }
 		status, _, errs := run(t, "item", "create", "--id", "sci_0000000000000001", "--name", "i", "--in", "1h", "--function", "f")
-		if status != exitDone || !strings.Contains(errs, want) || want == "" && errs != "" {
-			t.Errorf("%s: got status %d, %q, want %d, %q", answer, status, errs, exitDone, want)
+		if status != cmdkit.ExitDone || !strings.Contains(errs, want) || want == "" && errs != "" {
+			t.Errorf("%s: got status %d, %q, want %d, %q", answer, status, errs, cmdkit.ExitDone, want)
 		}
 	}
 }
@@ -180,8 +183,8 @@ func TestCreateOfAnItemThatHasRun(t *testing.T) {
 func TestRetryManyRepeatsWhatItHasCounted(t *testing.T) {
 	b := startBelfry(t)
 	var out, errs bytes.Buffer
-	term := &terminal{in: strings.NewReader("y\n"), out: &out, errs: &errs, isTerminal: func(any) bool { return true }}
-	term.run(t.Context(), words("belfry run retry-many --name greet"))
+	term := &terminal.Terminal{In: strings.NewReader("y\n"), Out: &out, Errs: &errs, IsTerminal: func(any) bool { return true }}
+	execute(t.Context(), term, words("belfry run retry-many --name greet"))
 	requests := b.takeRequests()
 	if len(requests) < 2 || strings.Contains(requests[0], `"seq"`) || !strings.Contains(requests[1], `{"name":"greet","seq":4711}`) {
 		t.Errorf("the requests are %v, want a dry run, then one with its seq", requests)
@@ -197,10 +200,10 @@ func TestCancelManyAsksFirst(t *testing.T) {
 		b.takeRequests()
 		var out, errs bytes.Buffer
 		in := strings.NewReader(answer)
-		term := &terminal{in: in, out: &out, errs: &errs, isTerminal: func(stream any) bool { return stream == in }}
-		status := term.report(term.run(t.Context(), words("belfry item cancel-many --name greet")))
+		term := &terminal.Terminal{In: in, Out: &out, Errs: &errs, IsTerminal: func(stream any) bool { return stream == in }}
+		status := cmdkit.Report(term, execute(t.Context(), term, words("belfry item cancel-many --name greet")))
 		requests := b.takeRequests()
-		if len(requests) != want || !strings.Contains(requests[0], `"dry_run":true`) || !strings.Contains(errs.String(), "cancel 5 items? [y/N]") || (status == exitDone) != (want > 1) {
+		if len(requests) != want || !strings.Contains(requests[0], `"dry_run":true`) || !strings.Contains(errs.String(), "cancel 5 items? [y/N]") || (status == cmdkit.ExitDone) != (want > 1) {
 			t.Errorf("answer %q: got status %d, standard error %q, requests %v, want %d requests", answer, status, &errs, requests, want)
 		}
 	}

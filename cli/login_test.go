@@ -18,6 +18,9 @@ import (
 	natsserver "github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/connection"
+	"github.com/belfryhq/belfry/cli/internal/terminal"
 	"github.com/belfryhq/belfry/exec/credential"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/natstest"
@@ -27,7 +30,7 @@ import (
 
 // The tests must not use the login of the person who runs them.
 func TestMain(m *testing.M) {
-	_ = os.Unsetenv(tokenVariable) // these names are valid, so the calls cannot fail
+	_ = os.Unsetenv(connection.TokenVariable) // these names are valid, so the calls cannot fail
 	_ = os.Unsetenv("BELFRY_FINGERPRINT")
 	_ = os.Setenv("BELFRY_LOGIN_FILE", filepath.Join(os.TempDir(), "belfry-no-login-"+rand.Text()))
 	m.Run()
@@ -44,8 +47,8 @@ func ownLoginFile(t *testing.T) string {
 func typed(t *testing.T, person bool, input string, args ...string) (int, string) {
 	t.Helper()
 	var out bytes.Buffer
-	term := &terminal{in: byteByByte{strings.NewReader(input)}, out: &out, errs: &out, now: time.Now, isTerminal: func(any) bool { return person }}
-	return term.report(term.run(wait.Context(t), append([]string{"belfry"}, args...))), out.String()
+	term := &terminal.Terminal{In: byteByByte{strings.NewReader(input)}, Out: &out, Errs: &out, Now: time.Now, IsTerminal: func(any) bool { return person }}
+	return cmdkit.Report(term, execute(wait.Context(t), term, append([]string{"belfry"}, args...))), out.String()
 }
 
 // byteByByte lets each question read only its own line, as a terminal does.
@@ -86,7 +89,7 @@ func startDoorman(t *testing.T, status string, secure *tls.Config) *doorman {
 func TestAKeptTokenGoesOnlyToItsAddress(t *testing.T) {
 	path, token := ownLoginFile(t), api.NewToken("ada", rand.Text())
 	own, other := startDoorman(t, "{}", nil), startDoorman(t, "{}", nil)
-	if status, out := typed(t, false, token+"\r\n", "login", "--nats", own.url); status != exitDone || strings.Contains(out, token) {
+	if status, out := typed(t, false, token+"\r\n", "login", "--nats", own.url); status != cmdkit.ExitDone || strings.Contains(out, token) {
 		t.Fatalf("login: got status %d and %q, want success without the token", status, out)
 	}
 	if info, err := os.Stat(path); err != nil || info.Mode().Perm() != 0o600 {
@@ -105,7 +108,7 @@ func TestAKeptTokenGoesOnlyToItsAddress(t *testing.T) {
 	} {
 		own.password.Store("")
 		other.password.Store("")
-		if status, out := typed(t, false, "", append(test.args, "item", "count")...); status != exitDone {
+		if status, out := typed(t, false, "", append(test.args, "item", "count")...); status != cmdkit.ExitDone {
 			t.Errorf("%v: %s", test.args, out)
 		}
 		for _, d := range []*doorman{own, other} {
@@ -114,8 +117,8 @@ func TestAKeptTokenGoesOnlyToItsAddress(t *testing.T) {
 			}
 		}
 	}
-	t.Setenv(tokenVariable, api.NewToken("bob", rand.Text()))
-	if typed(t, false, "", "item", "count"); own.password.Load() != os.Getenv(tokenVariable) {
+	t.Setenv(connection.TokenVariable, api.NewToken("bob", rand.Text()))
+	if typed(t, false, "", "item", "count"); own.password.Load() != os.Getenv(connection.TokenVariable) {
 		t.Errorf("the server got %q, want the token of the variable", own.password.Load())
 	}
 }
@@ -134,24 +137,24 @@ func TestLoginAsksAboutAnUnknownCertificate(t *testing.T) {
 		},
 	} {
 		status, out := try()
-		if _, err := os.Stat(path); status != exitFailed || !strings.Contains(out, "fingerprint") || err == nil || d.password.Load() != "" {
+		if _, err := os.Stat(path); status != cmdkit.ExitFailed || !strings.Contains(out, "fingerprint") || err == nil || d.password.Load() != "" {
 			t.Fatalf("%s: got status %d and %q; want a failure, with no token sent or kept", name, status, out)
 		}
 	}
-	if status, out := typed(t, true, token+"\ny\n", login...); status != exitDone || !strings.Contains(out, fingerprint) {
+	if status, out := typed(t, true, token+"\ny\n", login...); status != cmdkit.ExitDone || !strings.Contains(out, fingerprint) {
 		t.Fatalf("a person who agrees: got status %d and %q, want success and the fingerprint", status, out)
 	}
-	if status, out := typed(t, false, "", "item", "count"); status != exitDone {
+	if status, out := typed(t, false, "", "item", "count"); status != cmdkit.ExitDone {
 		t.Errorf("a later command: %s", out)
 	}
 
-	kept, _ := readLogin()
+	kept, _ := connection.ReadLogin()
 	kept.Fingerprint = strings.Repeat("0", 64)
-	if err := kept.write(path); err != nil {
+	if err := kept.Write(path); err != nil {
 		t.Fatal(err)
 	}
 	for _, args := range [][]string{{"item", "count"}, login} {
-		if status, out := typed(t, true, token+"\ny\n", args...); status != exitFailed || !strings.Contains(out, "another fingerprint") {
+		if status, out := typed(t, true, token+"\ny\n", args...); status != cmdkit.ExitFailed || !strings.Contains(out, "another fingerprint") {
 			t.Errorf("%v with a changed certificate: got status %d and %q, want a refusal", args, status, out)
 		}
 	}
@@ -169,28 +172,15 @@ func TestStatusOverHTTPSendsAKeptTokenOnlyToKnownNodes(t *testing.T) {
 		return web.Listener.Addr().String()
 	}
 	known, unknown := node(), node()
-	if status, out := typed(t, false, token, "login", "--nats", startDoorman(t, `{"nodes":[{"http":"`+known+`"}]}`, nil).url); status != exitDone {
+	if status, out := typed(t, false, token, "login", "--nats", startDoorman(t, `{"nodes":[{"http":"`+known+`"}]}`, nil).url); status != cmdkit.ExitDone {
 		t.Fatal(out)
 	}
 	for addr, want := range map[string]string{known: "Bearer " + token, unknown: ""} {
-		if status, out := typed(t, false, "", "cluster", "status", "--http", addr); status != exitDone {
+		if status, out := typed(t, false, "", "cluster", "status", "--http", addr); status != cmdkit.ExitDone {
 			t.Fatal(out)
 		}
 		if got := <-sent; got != want {
 			t.Errorf("%s got the authorization %q, want %q", addr, got, want)
-		}
-	}
-}
-
-func TestALoginKeepsHTTPAddressesAsTheCallerSeesThem(t *testing.T) {
-	for _, test := range []struct{ nats, http, want string }{
-		{"tls://belfry.test:4222", "127.0.0.1:8420", "belfry.test:8420"},
-		{"tls://belfry.test:4222", "[::]:8420", "belfry.test:8420"},
-		{"n1.test:4222,n2.test:4222", "n2.test:8420", "n2.test:8420"},
-		{"nats://127.0.0.1:4222", "127.0.0.2:8420", "127.0.0.2:8420"},
-	} {
-		if got := seenFrom(test.nats, test.http); got != test.want {
-			t.Errorf("%s through %s: got %s, want %s", test.http, test.nats, got, test.want)
 		}
 	}
 }
@@ -204,7 +194,7 @@ func TestHTTPChecksTheFingerprint(t *testing.T) {
 	web.Config.ErrorLog = slog.NewLogLogger(slog.DiscardHandler, slog.LevelError) // refused handshakes
 	web.StartTLS()
 	defer web.Close()
-	t.Setenv(tokenVariable, api.NewToken("ada", rand.Text()))
+	t.Setenv(connection.TokenVariable, api.NewToken("ada", rand.Text()))
 	for fingerprint, want := range map[string]int32{credential.Fingerprint(web.Certificate()): 1, strings.Repeat("0", 64): 0, "": 0} {
 		dir := t.TempDir()
 		local := `{"url":"` + web.URL + `","secret":"s","fingerprint":"` + fingerprint + `"}`
@@ -216,7 +206,7 @@ func TestHTTPChecksTheFingerprint(t *testing.T) {
 			{"user", "link", "ada", "--data", dir},
 		} {
 			status, out := typed(t, false, "", args...)
-			if got := asked.Swap(0); got != want || (status == exitDone) != (want == 1) {
+			if got := asked.Swap(0); got != want || (status == cmdkit.ExitDone) != (want == 1) {
 				t.Errorf("%v with the fingerprint %q: the node got %d requests, want %d; the output is %q", args, fingerprint, got, want, out)
 			}
 		}
@@ -238,11 +228,11 @@ func TestStatusSendsATokenToAnotherMachineOnlyEncrypted(t *testing.T) {
 	web, before := new(plainHTTP), http.DefaultTransport
 	http.DefaultTransport = web
 	t.Cleanup(func() { http.DefaultTransport = before })
-	t.Setenv(tokenVariable, api.NewToken("ada", rand.Text()))
+	t.Setenv(connection.TokenVariable, api.NewToken("ada", rand.Text()))
 	if _, _, errs := run(t, "cluster", "status", "--http", "belfry.test:8420"); web.unencrypted > 0 || !strings.Contains(errs, "--allow-unencrypted") {
 		t.Errorf("got %d unencrypted requests and %q, want 0 and advice", web.unencrypted, errs)
 	}
-	if status, _, errs := run(t, "cluster", "status", "--http", "belfry.test:8420", "--allow-unencrypted"); status != exitDone {
+	if status, _, errs := run(t, "cluster", "status", "--http", "belfry.test:8420", "--allow-unencrypted"); status != cmdkit.ExitDone {
 		t.Error(errs)
 	}
 }
@@ -270,7 +260,7 @@ func TestBadLoginsSayWhatToDo(t *testing.T) {
 		{"user token create ada --data " + local(`{"url":"http://`+port.Free(t, 1)[0]+`","secret":"`+token+`"}`), "", "does not answer"},
 	} {
 		status, out := typed(t, false, test.input, strings.Fields(test.line)...)
-		if _, err := os.Stat(path); status == exitDone || !strings.Contains(out, test.says) || strings.Count(out, "\n") != 1 || strings.Contains(out, token[:20]) || err == nil {
+		if _, err := os.Stat(path); status == cmdkit.ExitDone || !strings.Contains(out, test.says) || strings.Count(out, "\n") != 1 || strings.Contains(out, token[:20]) || err == nil {
 			t.Errorf("%s: got status %d and %q; want one line with %q, without the token, and no login", test.line, status, out, test.says)
 		}
 	}
@@ -283,11 +273,11 @@ func TestLogoutRemovesADamagedLogin(t *testing.T) {
 	if err := os.WriteFile(path, []byte(`{"token": secret`), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if status, _, errs := run(t, "item", "list"); status != exitFailed || !strings.Contains(errs, "belfry logout") || strings.Contains(errs, "secret") {
+	if status, _, errs := run(t, "item", "list"); status != cmdkit.ExitFailed || !strings.Contains(errs, "belfry logout") || strings.Contains(errs, "secret") {
 		t.Errorf("got status %d and %q, want advice without the file's content", status, errs)
 	}
 	for _, line := range []string{"logout", "logout", "item list"} {
-		if status, _, errs := run(t, strings.Fields(line)...); status != exitDone {
+		if status, _, errs := run(t, strings.Fields(line)...); status != cmdkit.ExitDone {
 			t.Errorf("%s: %s", line, errs)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/go-json-experiment/json"
 
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -29,7 +30,7 @@ func TestResumeAll(t *testing.T) {
 		return record(strings.Split(request, `"`)[3][len("sts_"):], 12)
 	}
 	status, out, errs := run(t, "trigger", "resume", "--all", "--reason", "right again")
-	if status != exitFailed || !strings.Contains(out, "backup") || !strings.Contains(out, "mail") || strings.Contains(out, "report") {
+	if status != cmdkit.ExitFailed || !strings.Contains(out, "backup") || !strings.Contains(out, "mail") || strings.Contains(out, "report") {
 		t.Errorf("status %d and output %q, want a failure and the triggers backup and mail", status, out)
 	}
 	if want := "1 of 4 schedules could not be resumed, the first is gone: "; !strings.Contains(errs, want) {
@@ -76,7 +77,7 @@ func TestPauseAllAndResumeAll(t *testing.T) {
 		{[]string{"resume", "--all"}, true, ""},
 	} {
 		status, out, errs := run(t, append([]string{"trigger"}, step.args...)...)
-		if status != exitDone || !strings.Contains(out, "report") || strings.Contains(out, "mail") || errs != "belfry: "+step.args[0]+"d 1 schedule\n" {
+		if status != cmdkit.ExitDone || !strings.Contains(out, "report") || strings.Contains(out, "mail") || errs != "belfry: "+step.args[0]+"d 1 schedule\n" {
 			t.Errorf("%v: got status %d, output %q and standard error %q, want the schedule report alone", step.args, status, out, errs)
 		}
 		if bool(triggers[0].Active) != step.active || triggers[0].PauseReason != step.reason || bool(triggers[1].Active) || triggers[1].PauseReason != "holidays" {

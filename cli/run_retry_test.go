@@ -5,6 +5,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/terminal"
 )
 
 // In a terminal, run retry asks before it repeats a run that somebody has repeated already. A script is not asked: it
@@ -33,10 +36,10 @@ func TestRetryAsksBeforeItRepeatsARunOnceMore(t *testing.T) {
 	} {
 		b.takeRequests()
 		var out, errs bytes.Buffer
-		term := &terminal{in: strings.NewReader(test.answer), out: &out, errs: &errs, isTerminal: func(any) bool { return test.terminal }}
-		status := term.report(term.run(t.Context(), words("belfry run retry run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE"+test.flags)))
+		term := &terminal.Terminal{In: strings.NewReader(test.answer), Out: &out, Errs: &errs, IsTerminal: func(any) bool { return test.terminal }}
+		status := cmdkit.Report(term, execute(t.Context(), term, words("belfry run retry run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE"+test.flags)))
 		requests, asked := b.takeRequests(), strings.Contains(errs.String(), "run it once more? [y/N]")
-		if started := requests[len(requests)-1] == again; !slices.Equal(requests, test.requests) || asked != test.asked || started != (status == exitDone) {
+		if started := requests[len(requests)-1] == again; !slices.Equal(requests, test.requests) || asked != test.asked || started != (status == cmdkit.ExitDone) {
 			t.Errorf("%+v: got status %d, asked %t, the requests %q: %s", test, status, asked, requests, &errs)
 		}
 	}

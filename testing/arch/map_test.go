@@ -12,7 +12,7 @@ type entry struct {
 
 // packages returns the map. Comments give the reasons for unexpected packages and imports.
 func packages() []entry {
-	return []entry{
+	return append(cliPackages(), []entry{
 		{path: "eventlog", pure: true, sentence: "the types of events, and their encoding"},
 		{path: "eventlog/jetstream", imports: "eventlog", sentence: "the event log on JetStream"},
 		// A package of its own, since it reads files while no server runs, and knows no events.
@@ -166,7 +166,6 @@ func packages() []entry {
 		// node is for belfry up, exec/process for belfry exec, node/judge for the process that judges. eventlog: it reads and prints times and durations.
 		// node/command: only the defaults of records, which an export leaves out.
 		{path: "cli/project", imports: "eventlog exec/lock exec/script node/api node/command", sentence: "makes a Belfry agree with a directory of files, and the files with a Belfry"},
-		{path: "cli", imports: "cli/crontab cli/project node node/backup node/clusterkey node/datadir node/judge node/zone node/api node/client node/command node/rehearsal exec exec/wire exec/python exec/python/shim exec/process exec/lock exec/packages exec/script exec/address exec/credential exec/ansi eventlog exec/logging", sentence: "the belfry command"},
 		{path: "cli/crontab", imports: "exec/script node/api node/command/cron", pure: true, sentence: "turns a crontab into the files of a project"},
 		{path: "cli/belfry", imports: "cli", sentence: "main"},
 
@@ -195,7 +194,7 @@ func packages() []entry {
 		{path: "testing/bench", imports: everything, sentence: "benchmarks"},
 		{path: "testing/bench/burst", sentence: "compares Belfry with River; a module of its own"},
 		{path: "testing/golden", imports: everything, sentence: "logs of earlier releases"},
-	}
+	}...)
 }
 
 // everything allows all imports, for tests.

@@ -1,0 +1,161 @@
+// Package bulk counts, confirms and repeats a change of all items or runs that match a filter.
+package bulk
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/go-json-experiment/json/jsontext"
+	"github.com/nats-io/nuid"
+
+	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/connection"
+	"github.com/belfryhq/belfry/cli/internal/lenient"
+	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/terminal"
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/client"
+)
+
+// Change is a change of all items or runs that match a filter.
+type Change struct {
+	Entity, Name, Verb, Done string
+	Filters, All             string // how to select some, and each
+	Missed                   string // why some that matched are not changed
+	// Request changes only what a dry run has counted, if that answered with a sequence.
+	Request func(dryRun bool, counted uint64) any
+}
+
+// bulkAnswer is the answer to any of the requests.
+type bulkAnswer struct {
+	Matched       int           `json:"matched"`
+	Canceled      int           `json:"canceled"`
+	Updated       int           `json:"updated"`
+	Retried       int           `json:"retried"`
+	Repeated      int           `json:"repeated"`
+	Deleted       int           `json:"deleted"`
+	Settled       int           `json:"settled"`
+	Called        int           `json:"called"`
+	Done          int           `json:"done"`
+	StepsGone     int           `json:"steps_gone"`
+	HistorySince  eventlog.Time `json:"history_since"`
+	Left          int           `json:"left"`
+	RepeatedBatch string        `json:"repeated_batch"`
+	Batch         string        `json:"batch"`
+	Seq           uint64        `json:"seq"` // of a dry run
+	raw           jsontext.Value
+}
+
+func (a bulkAnswer) changed() int { return a.Canceled + a.Updated + a.Retried }
+
+// noteLeftOut says which runs a request leaves out.
+func noteLeftOut(term *terminal.Terminal, a bulkAnswer) {
+	if a.Left > 0 {
+		term.Note("%s left open: item cancel-many cancels only queued items, belfry run cancel-many cancels runs too", render.Count(a.Left, "run"))
+	}
+	if a.Done > 0 {
+		term.Note("%s left out: completed in the newest code, so --keep-steps leaves nothing to do", render.Count(a.Done, "run"))
+	}
+	if a.StepsGone > 0 {
+		term.Note("%s left out: a cut of history has removed what --keep-steps needs; without it, all their steps run again", render.Count(a.StepsGone, "run"))
+	}
+	if a.Repeated > 0 {
+		see := ""
+		if a.RepeatedBatch != "" {
+			see = ", see belfry run list --batch " + a.RepeatedBatch
+		}
+		term.Note("%s left out: repeated before%s", render.Count(a.Repeated, "run"), see)
+		term.Note("if a repetition was canceled, its failure stays: repeat it with belfry run retry, or close it with belfry run resolve")
+	}
+	if a.Settled > 0 {
+		term.Note("%s left out, see --status: a later run has completed, somebody is done with the failure, or it was a try or the call of a step", render.Count(a.Settled, "run"))
+		term.Note("to rerun the failed calls of a step, rerun their caller with --keep-steps")
+	}
+	if a.Called > 0 {
+		term.Note("%s left out: the caller may make the same call again; rerun the caller with --keep-steps, or one call with belfry run retry", render.Count(a.Called, "called run"))
+	}
+	if a.Deleted > 0 {
+		term.Note("%s left out: their function or user was deleted", render.Count(a.Deleted, "run"))
+	}
+	term.NoteHistory(a.HistorySince)
+}
+
+// Run asks a person first, then changes the items or runs.
+func Run(ctx context.Context, s *cmdkit.Session, filtered bool, b Change) error {
+	if !filtered {
+		return cmderr.Usagef("%s needs a filter, such as %s: to %s every %s", b.Name, b.Filters, b.Verb, b.All)
+	}
+	counted := uint64(0)
+	if dry := s.Line.Flags.Bool("dry-run"); dry || s.Term.IsTerminal(s.Term.In) && !s.Line.Flags.Bool("yes") {
+		found, err := b.ask(ctx, s.Conn, true, 0)
+		if err != nil {
+			return err
+		}
+		if dry || found.Matched == 0 {
+			return printBulk(s, found, b.count(found.Matched)+" can be "+b.Done)
+		}
+		noteLeftOut(s.Term, found)
+		if !s.Term.Confirm(ctx, b.Verb+" "+b.count(found.Matched)+"?") {
+			return fmt.Errorf("nothing was %s", b.Done)
+		}
+		counted = found.Seq
+	}
+	sum, err := changeAll(ctx, s, b, counted)
+	switch {
+	case err != nil && sum.changed() > 0:
+		return fmt.Errorf("%d of %s were %s, then: %w", sum.changed(), b.count(sum.Matched), b.Done, err)
+	case err != nil:
+		return err
+	case sum.changed() < sum.Matched:
+		return printBulk(s, sum, fmt.Sprintf("%s %d of %s: %s", b.Done, sum.changed(), b.count(sum.Matched), b.Missed))
+	}
+	return printBulk(s, sum, b.Done+" "+b.count(sum.changed()))
+}
+
+// changeAll repeats the request until no item is left, because one request changes only as many items as it
+// can before its timeout. All have one id, so no item is changed twice, and each answer has the sum.
+func changeAll(ctx context.Context, s *cmdkit.Session, b Change, counted uint64) (sum bulkAnswer, err error) {
+	defer s.Term.EndProgress()
+	ctx = client.WithRequestID(ctx, cmp.Or(s.Conn.RequestID, nuid.Next()))
+	for {
+		answer, err := b.ask(ctx, s.Conn, false, counted)
+		if err != nil {
+			return sum, err
+		}
+		before := sum.changed()
+		if sum = answer; sum.changed() == before || sum.changed() >= sum.Matched {
+			return sum, nil
+		}
+		s.Term.Progress("%s %d of %d", b.Done, sum.changed(), sum.Matched)
+	}
+}
+
+func (b Change) ask(ctx context.Context, conn *connection.Connection, dryRun bool, counted uint64) (bulkAnswer, error) {
+	c, err := conn.Client(ctx)
+	if err != nil {
+		return bulkAnswer{}, err
+	}
+	raw, err := c.Ask(ctx, b.Entity, strings.ReplaceAll(b.Name, "-", "_"), b.Request(dryRun, counted))
+	if err != nil {
+		return bulkAnswer{}, err
+	}
+	answer, err := lenient.Decode[bulkAnswer](raw)
+	answer.raw = raw
+	return answer, err
+}
+
+func printBulk(s *cmdkit.Session, answer bulkAnswer, text string) error {
+	if s.Line.JSON() {
+		return s.Term.PrintJSON(answer.raw)
+	}
+	noteLeftOut(s.Term, answer)
+	if answer.Batch != "" && answer.changed() > 0 {
+		text += ": see belfry run list --batch " + answer.Batch
+	}
+	return s.Term.Print(text, "\n")
+}
+
+func (b Change) count(n int) string { return render.Count(n, b.Entity) }

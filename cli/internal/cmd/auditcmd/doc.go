@@ -1,0 +1,2 @@
+// Package auditcmd implements belfry audit.
+package auditcmd

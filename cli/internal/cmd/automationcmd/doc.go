@@ -1,0 +1,2 @@
+// Package automationcmd implements belfry automation.
+package automationcmd

@@ -1,0 +1,114 @@
+package backupcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/backup"
+)
+
+// backupProgressEvery is how often a terminal shows how far a backup is.
+const backupProgressEvery = 200 * time.Millisecond
+
+// Command is belfry backup.
+func Command() cmdkit.Command {
+	return cmdkit.Command{
+		Name: "backup", Argument: "FILE", Usage: "write all events and the output of functions to one file; - is standard output",
+		Example: "belfry backup belfry.tar\nbelfry backup - | age -R recipients.txt > belfry.tar.age\nbelfry backup belfry.tar --data /var/lib/belfry",
+		Unbound: []cli.Flag{cmdkit.TextFlag("data", "data `DIR` of a stopped node (default: ask the running Belfry)")},
+		Run: func(ctx context.Context, s *cmdkit.Session) error {
+			if s.Line.Arg() == "-" && s.Term.IsTerminal(s.Term.Out) {
+				return cmderr.Usagef("a backup is no text: name a file, or send standard output to one")
+			}
+			if s.Line.Flags.IsSet("data") {
+				return backupStopped(ctx, s)
+			}
+			return backupRunning(ctx, s)
+		},
+	}
+}
+
+func backupRunning(ctx context.Context, s *cmdkit.Session) error {
+	c, err := s.Conn.Client(ctx)
+	if err != nil {
+		return err
+	}
+	written, err := writeBackup(ctx, s, c.SaveStream, s.Conn.Prefix)
+	if api.Is(err, api.Unavailable) {
+		return fmt.Errorf("%w; if the other nodes are lost, stop this one and name its directory with --data", err)
+	}
+	if err != nil {
+		return err
+	}
+	if err := c.RecordBackup(ctx, api.RecordBackup{Seq: written.LastSeq, Bytes: written.Bytes}); err != nil {
+		s.Term.Note("the backup is complete, but the status may not show it: %v", err)
+	}
+	return nil
+}
+
+// writeBackup writes the file of the command line, and says what it holds.
+func writeBackup(ctx context.Context, s *cmdkit.Session, source backup.Source, prefix string) (written backup.Written, err error) {
+	path, shown := s.Line.Arg(), time.Now()
+	cfg := backup.Config{Source: source, Prefix: prefix, Version: s.Version, Progress: func(kind string, done, total uint64) {
+		if time.Since(shown) > backupProgressEvery {
+			shown = time.Now()
+			s.Term.Progress("%s: %s of %s", kind, sizeText(done), sizeText(total))
+		}
+	}}
+	switch info, missing := os.Stat(path); {
+	case path == "-":
+		written, err = backup.Write(ctx, cfg, s.Term.Out, "")
+	case missing != nil || info.Mode().IsRegular():
+		target, _ := filepath.EvalSymlinks(path) // a link stays one
+		written, err = backup.WriteFile(ctx, cfg, cmp.Or(target, path))
+	default:
+		err = withDevice(path, info, func(device io.Writer) error {
+			written, err = backup.Write(ctx, cfg, device, "")
+			return err
+		})
+	}
+	s.Term.EndProgress()
+	if errors.Is(err, context.Canceled) {
+		return written, errors.New("interrupted: no backup was written")
+	}
+	if err != nil {
+		return written, err
+	}
+	if s.Line.JSON() && path != "-" {
+		return written, s.Term.PrintAsJSON(written)
+	}
+	s.Term.Note("the backup has all events up to sequence %d, in %s", written.LastSeq, sizeText(uint64(written.Bytes)))
+	return written, nil
+}
+
+// withDevice opens a pipe or a device, which a new file must not replace.
+func withDevice(path string, info fs.FileInfo, write func(io.Writer) error) error {
+	if info.IsDir() {
+		return cmderr.Usagef("%s is a folder: name a file in it", path)
+	}
+	device, err := os.OpenFile(path, os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	defer device.Close() //nolint:errcheck // nothing is buffered
+	return write(device)
+}
+
+func sizeText(bytes uint64) string {
+	if bytes < 1e6 {
+		return fmt.Sprintf("%d kB", bytes/1e3)
+	}
+	return fmt.Sprintf("%.1f MB", float64(bytes)/1e6)
+}

@@ -1,0 +1,2 @@
+// Package backupcmd implements belfry backup.
+package backupcmd

@@ -1,0 +1,2 @@
+// Package calendarcmd implements belfry calendar.
+package calendarcmd

@@ -1,0 +1,2 @@
+// Package clustercmd implements belfry cluster and history.
+package clustercmd

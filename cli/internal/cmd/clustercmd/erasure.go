@@ -1,0 +1,128 @@
+package clustercmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/lenient"
+	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// erasurePoll is how often history cut asks for the progress. No event tells what a member's files hold.
+const erasurePoll = 500 * time.Millisecond
+
+func eraseCommand() cmdkit.Command {
+	return cmdkit.Command{
+		Name: "cut", Usage: "erase all history so far, of all users, from the files of all members",
+		Notes: `Ended runs go with their data, keys, results and output, and so do old events and old versions of code.
+Functions, triggers, rules, users, and all that waits or runs stay. Backups are not changed.
+The cut comes after ten minutes, since a repeated request is answered from history. Ctrl-C does not stop it.`,
+		Example: "belfry history cut --now\nbelfry history cut --now --yes --no-wait",
+		Unbound: []cli.Flag{
+			cmdkit.BoolFlag("now", "erase all history up to now (required)"),
+			cmdkit.BoolFlag("yes", "do not ask for confirmation", "y"),
+			cmdkit.BoolFlag("no-wait", "return when the request is stored; belfry history shows the progress"),
+		},
+		Run: eraseHistory,
+	}
+}
+
+func eraseHistory(ctx context.Context, s *cmdkit.Session) error {
+	if !s.Line.Flags.Bool("now") {
+		return cmderr.Usagef("cut needs --now, which erases all history so far: to delete only old history, use belfry history set")
+	}
+	if !s.Line.Flags.Bool("yes") {
+		warnings := []string{
+			"this erases everybody's history: all ended runs with their data, results and output, and all events so far",
+			"afterwards the ids of ended items and of messages are free: an import or a delivery that is repeated runs again",
+			"functions, triggers, rules, users, and all that waits or runs stay; backups are not changed",
+		}
+		if err := confirmLoss(ctx, s.Term, warnings, "erase all history?"); err != nil {
+			return err
+		}
+	}
+	raw, err := s.Conn.Ask(ctx, "history", "cut", struct{}{})
+	if err != nil {
+		return err
+	}
+	asked, err := lenient.Decode[api.HistoryErasing](raw)
+	if err != nil {
+		return err
+	}
+	s.Term.Note("the erasure of everybody's history is stored; the cut waits ten minutes, since repeated requests are answered from history")
+	if s.Line.Flags.Bool("no-wait") {
+		return cmdkit.PrintResponse(s, raw, func(api.HistoryErasing) error { return s.Term.Print("belfry history shows the progress\n") })
+	}
+	erasure, err := awaitErasure(ctx, s, asked.Seq)
+	switch {
+	case ctx.Err() != nil:
+		return errors.New("interrupted, but the erasure goes on: belfry history shows its progress")
+	case err != nil:
+		return fmt.Errorf("%w; the erasure goes on: belfry history shows its progress", err)
+	case s.Line.JSON():
+		return s.Term.PrintAsJSON(erasure)
+	case erasure.Unchecked:
+		return s.Term.Print("history is erased on all members; the files of your NATS servers may still have it, and backups do\n")
+	}
+	return s.Term.Print("history is erased on all members; backups and copies of data directories still have it\n")
+}
+
+// awaitErasure returns when all members have erased what came before a request. It outlasts restarts and failovers.
+func awaitErasure(ctx context.Context, s *cmdkit.Session, seq uint64) (*api.Erasure, error) {
+	defer s.Term.EndProgress()
+	said := map[string]bool{}
+	sayOnce := func(line string) {
+		if !said[line] {
+			said[line] = true
+			s.Term.EndProgress()
+			s.Term.Note("%s", line)
+		}
+	}
+	for {
+		status, err := askStatus(ctx, s)
+		switch e := status.History.Erasure; {
+		case api.Is(err, api.Unavailable), api.Is(err, api.Timeout):
+			sayOnce("Belfry does not answer; still waiting")
+		case err != nil:
+			return nil, err
+		case e != nil && e.Seq >= seq: // a later erasure includes this one
+			for _, member := range e.Done {
+				sayOnce(member + " is done")
+			}
+			if e.CutAt == 0 && len(e.Pending) == 0 {
+				return e, nil
+			}
+			if len(status.Problems) > 0 {
+				sayOnce("the cluster has a problem, which may delay the erasure: see belfry cluster status")
+			}
+			s.Term.Progress("%s", erasureInWords(e, s.Term.Now()))
+		}
+		select {
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		case <-time.After(erasurePoll):
+		}
+	}
+}
+
+func erasureInWords(e *api.Erasure, now time.Time) string {
+	switch left := e.CutAt.Std().Sub(now).Round(time.Second); {
+	case e.CutAt != 0 && left > 0:
+		return "history is cut in " + render.Span(left)
+	case e.CutAt != 0:
+		return "history is being cut"
+	case len(e.Pending) > 0:
+		return "history is cut; still in the files of " + strings.Join(e.Pending, ", ")
+	case e.Unchecked:
+		return "done on all members; Belfry cannot check the files of your NATS servers"
+	}
+	return "done on all members"
+}

@@ -1,0 +1,214 @@
+package clustercmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/lenient"
+	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/terminal"
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// keepAll is the value of a flag that removes its limit.
+const keepAll = "all"
+
+// History is belfry history.
+func History() cmdkit.Command {
+	v := cmdkit.Group("history", "how much of the past Belfry keeps; limit it, or erase it", cmdkit.Command{
+		Name: "show", Usage: "show where history begins, its size and limits, and when the disk will be full",
+		Example: "belfry history show", Run: showHistory,
+	}, cmdkit.Command{
+		Name: "set", Usage: "limit history by age or by size; what is beyond a limit is deleted",
+		Notes: `Without limits, Belfry keeps everything. A limit that you leave out stays as it is.
+Ended runs and old events go. Functions, triggers, rules, users, and all that waits or runs stay.
+Belfry cuts only at marks, which it sets once it has a limit. So all older history goes in one piece.
+A Belfry on hold cuts nothing by its limits: the cut that it announces waits for belfry cluster resume.`,
+		Example: "belfry history set --keep 90d --keep-bytes 50GiB --dry-run\nbelfry history set --keep 90d\nbelfry history set --keep all --keep-bytes all",
+		Unbound: []cli.Flag{
+			cmdkit.TextFlag("keep", "delete what is older than this `DURATION`, at least 1h; all removes the limit"),
+			cmdkit.TextFlag("keep-bytes", "delete the oldest history beyond this `SIZE` before compression, at least 1MiB; all removes the limit"),
+			cmdkit.BoolFlag("dry-run", "only show what would go, and when"),
+			cmdkit.BoolFlag("yes", "do not ask for confirmation if history goes at once", "y"),
+		},
+		Run: setHistory,
+	}, eraseCommand())
+	v.Run = showHistory
+	return v
+}
+
+func showHistory(ctx context.Context, s *cmdkit.Session) error {
+	status, err := askStatus(ctx, s)
+	switch {
+	case err != nil:
+		return err
+	case status.History.FirstSeq == 0:
+		return fmt.Errorf("node %s does not tell its history: it is starting, or runs an earlier release; see belfry cluster status", status.Node)
+	case s.Line.JSON():
+		return s.Term.PrintAsJSON(status.History)
+	}
+	return s.Term.Print(render.Align(historyRows(status.History, s.Term.Now())))
+}
+
+func askStatus(ctx context.Context, s *cmdkit.Session) (api.ClusterStatus, error) {
+	raw, err := s.Conn.Ask(ctx, "cluster", "status", struct{}{})
+	if err != nil {
+		return api.ClusterStatus{}, err
+	}
+	return lenient.Decode[api.ClusterStatus](raw)
+}
+
+// historyRows are the rows of cluster status about history. An earlier release sends none.
+func historyRows(h api.HistoryStatus, now time.Time) [][]string {
+	if h.FirstSeq == 0 {
+		return nil
+	}
+	begins := render.Time(h.Since) + ", never cut"
+	if h.LimitedBy != "" { // with its fraction, since audit at refuses an earlier time
+		begins = fmt.Sprintf("%s, at sequence %d, cut by %s", h.Since, h.FirstSeq, strings.ReplaceAll(h.LimitedBy, "_", "-"))
+	}
+	rows := [][]string{
+		{"history", "begins", begins},
+		{"", "size", render.Bytes(h.Bytes) + " before compression"},
+		{"", "data directory", render.Bytes(h.DiskBytes)},
+		{"", "keeps", limitsInWords(h.HistoryLimits)},
+	}
+	if h.DiskFull != 0 {
+		rows = append(rows, []string{"", "disk full", fmt.Sprintf("in %s at today's rate, on %s: limit history with belfry history set",
+			render.Span(max(0, h.DiskFull.Std().Sub(now))), h.DiskFull.Std().Format(time.DateOnly))})
+	}
+	if h.Erasure != nil {
+		rows = append(rows, []string{"", "last erasure", erasureInWords(h.Erasure, now)})
+	}
+	return rows
+}
+
+func limitsInWords(l eventlog.HistoryLimits) string {
+	switch size := render.Bytes(int64(l.KeepBytes)); {
+	case l.Keep != 0 && l.KeepBytes != 0:
+		return l.Keep.InDays() + ", and at most " + size
+	case l.Keep != 0:
+		return l.Keep.InDays()
+	case l.KeepBytes != 0:
+		return "at most " + size
+	}
+	return "everything"
+}
+
+// limitFlag reads --keep or --keep-bytes. It is nil if the flag is absent.
+func limitFlag[T comparable](l *cmdkit.CommandLine, name string, parse func(string) (T, error)) (*T, error) {
+	var limit T
+	switch text := l.Flags.String(name); {
+	case !l.Flags.IsSet(name):
+		return nil, nil //nolint:nilnil // the limit stays
+	case strings.EqualFold(text, keepAll):
+		return &limit, nil
+	default:
+		none := limit
+		limit, err := parse(text)
+		if err == nil && limit == none { // the API would take it for no limit
+			err = errors.New("0 is too small")
+		}
+		if err != nil {
+			return nil, cmderr.Usagef("--%s: %v; %s removes the limit", name, err, keepAll)
+		}
+		return &limit, nil
+	}
+}
+
+func setHistory(ctx context.Context, s *cmdkit.Session) (err error) {
+	in := api.HistorySet{DryRun: s.Line.Flags.Bool("dry-run")}
+	if in.Keep, err = limitFlag(s.Line, "keep", eventlog.ParseDuration); err != nil {
+		return err
+	}
+	if in.KeepBytes, err = limitFlag(s.Line, "keep-bytes", eventlog.ParseSize); err != nil {
+		return err
+	}
+	if in.Keep == nil && in.KeepBytes == nil {
+		return cmderr.Usagef("set needs a limit: give --keep 90d, --keep-bytes 50GiB, or both")
+	}
+	if !in.DryRun && !s.Line.Flags.Bool("yes") {
+		if err := confirmLimits(ctx, s, in); err != nil {
+			return err
+		}
+	}
+	return cmdkit.AskAndPrint(ctx, s, "history", "set", in, func(l api.HistoryLimits) error {
+		return s.Term.Print(strings.Join(previewLines(l, in.DryRun), "\n"), "\n")
+	})
+}
+
+// confirmLimits asks first if new limits delete history at once.
+func confirmLimits(ctx context.Context, s *cmdkit.Session, in api.HistorySet) error {
+	in.DryRun = true
+	c, err := s.Conn.Client(ctx)
+	if err != nil {
+		return err
+	}
+	preview, err := c.SetHistory(ctx, in) // --request-id belongs to the change, which may be a repetition
+	if err != nil || preview.Unchanged || preview.NextCut == nil || !preview.NextCut.Soon {
+		return err
+	}
+	return confirmLoss(ctx, s.Term, previewLines(preview, true), "delete this history?")
+}
+
+// confirmLoss needs a yes. Unlike other changes, a script does not get it for free: only a backup brings history back.
+func confirmLoss(ctx context.Context, term *terminal.Terminal, warnings []string, question string) error {
+	for _, line := range warnings {
+		term.Note("%s", line)
+	}
+	if !term.IsTerminal(term.In) {
+		return cmderr.Usagef("this deletes history and cannot be undone: add --yes to go on; nothing was changed")
+	}
+	if !term.Confirm(ctx, question) {
+		return errors.New("nothing was changed")
+	}
+	return nil
+}
+
+// previewLines say what limits remove, and when.
+func previewLines(l api.HistoryLimits, dry bool) []string {
+	keeps := "Belfry keeps "
+	if dry {
+		keeps = "Belfry would keep "
+	}
+	lines := []string{fmt.Sprintf("%s%s; it has %s of history, since %s", keeps, limitsInWords(l.HistoryLimits), render.Bytes(l.Bytes), render.Time(l.Since))}
+	cut := l.NextCut
+	if cut == nil && l.HistoryLimits != (eventlog.HistoryLimits{}) {
+		return append(lines, "nothing goes now; the next cut is known when Belfry has set its next mark")
+	}
+	if cut == nil {
+		return append(lines, "nothing goes now")
+	}
+	what := fmt.Sprintf("the history before %s, about %s", render.Time(cut.Before), render.Bytes(cut.Bytes))
+	if cut.All {
+		what = "ALL history from before now, about " + render.Bytes(cut.Bytes)
+	}
+	beyond := "when history exceeds " + render.Bytes(int64(l.KeepBytes))
+	switch {
+	case cut.Soon && l.Held:
+		lines = append(lines, "Belfry is on hold, so nothing goes now; after belfry cluster resume, a cut removes "+what)
+	case cut.Soon:
+		lines = append(lines, "within ten minutes, a cut removes "+what)
+	case l.KeepBytes == 0:
+		lines = append(lines, fmt.Sprintf("nothing is freed until %s: then a cut removes %s", render.Time(cut.At), what))
+	case l.Keep == 0:
+		lines = append(lines, fmt.Sprintf("nothing goes now; %s, a cut removes %s", beyond, what))
+	default:
+		lines = append(lines, fmt.Sprintf("nothing goes now; at %s, or earlier %s, a cut removes %s", render.Time(cut.At), beyond, what))
+	}
+	switch {
+	case cut.All && cut.Soon:
+		lines = append(lines, "all of it goes, because Belfry cuts only at marks, and sets the next one now; history before an earlier mark may go at once")
+	case cut.All:
+		lines = append(lines, "it goes in one piece, because Belfry cuts only at marks, and sets the next one now")
+	}
+	return lines
+}

@@ -1,0 +1,57 @@
+package clustercmd
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+func resumeCommand() cmdkit.Command {
+	return cmdkit.Command{
+		Name: "resume", Usage: "end the hold after a restore, and run or skip what is overdue",
+		Example: "belfry cluster resume --overdue skip",
+		Unbound: []cli.Flag{
+			cmdkit.TextFlag("overdue", "the `CHOICE` for overdue work: run it, although it may have run before, or skip it (required)"),
+		},
+		Run: func(ctx context.Context, s *cmdkit.Session) error {
+			overdue := eventlog.Overdue(s.Line.Flags.String("overdue"))
+			if overdue == "" {
+				return cmderr.Usagef("--overdue is missing: give run or skip; belfry cluster status shows what is overdue")
+			}
+			raw, err := s.Conn.Ask(ctx, "cluster", "resume", api.ClusterResume{Overdue: overdue})
+			if err != nil {
+				return err
+			}
+			return cmdkit.PrintResponse(s, raw, func(r api.Resumed) error { return s.Term.Print(resumedText(r)) })
+		},
+	}
+}
+
+func resumedText(r api.Resumed) string {
+	runs, triggers := "start now", "catch up as after a long stop"
+	if r.Overdue == eventlog.OverdueSkip {
+		runs, triggers = "are canceled", "skip what they missed"
+	}
+	return fmt.Sprintf("Belfry has resumed\noverdue items and runs %s: %d\noverdue triggers %s: %d\n", runs, r.Runs, triggers, r.Triggers)
+}
+
+// restoreRows are the rows of cluster status about the last backup and the hold.
+func restoreRows(status api.ClusterStatus, now time.Time) [][]string {
+	last := "never"
+	if at := status.LastBackup; at != 0 {
+		last = fmt.Sprintf("%s (%s ago)", render.Time(at), render.Span(max(0, now.Sub(at.Std()))))
+	}
+	rows := [][]string{{"backup", "last", last}}
+	if hold := status.Hold; hold != nil {
+		rows = append(rows, []string{"overdue", "items and runs", fmt.Sprint(hold.Runs)}, []string{"", "triggers", fmt.Sprint(hold.Triggers)})
+	}
+	return rows
+}

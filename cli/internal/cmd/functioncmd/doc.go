@@ -1,0 +1,2 @@
+// Package functioncmd implements belfry function.
+package functioncmd

@@ -1,0 +1,2 @@
+// Package hookcmd implements belfry hook.
+package hookcmd

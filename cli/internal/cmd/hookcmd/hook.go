@@ -1,0 +1,95 @@
+package hookcmd
+
+import (
+	"cmp"
+	"context"
+	"strconv"
+	"strings"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/crud"
+	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// Command is belfry hook.
+func Command() cmdkit.Command {
+	n := crud.Of[api.Hook](eventlog.EntityHook, nil, nil)
+	n.AfterChange = func(_ context.Context, s *cmdkit.Session, h api.Hook) {
+		if h.URL != "" {
+			_ = s.Term.Print("\n", h.URL, "\n") // the row was just printed to the same place
+			s.Term.Note("give this URL to the vendor, and keep it secret: Belfry shows it only now")
+		}
+		cmdkit.NoteWarnings(s, h.Note)
+	}
+	renew := cmdkit.Command{Name: "renew", Usage: "print a new URL, and end the old one at once", Argument: n.Argument, Example: n.Example("renew")}
+	renew = n.Change(renew, func(_ context.Context, s *cmdkit.Session) (any, error) { return api.HookRenew{ID: s.Line.Arg()}, nil })
+	filters := []cli.Flag{crud.NameFilter()}
+	return cmdkit.Group(n.Name, n.Kind.About, createHook(n), n.Get(), n.List(filters, crud.ByName), n.Count(filters, crud.ByName), n.Update(), n.Delete(), renew, hookDeliveries(n))
+}
+
+// createHook is hook create, which needs no --subject with --vendor.
+func createHook(n crud.Entity[api.Hook]) cmdkit.Command {
+	v := n.Create(func(_ context.Context, s *cmdkit.Session, _ map[string]any) error {
+		if !s.Line.Flags.IsSet("subject") && !s.Line.Flags.IsSet("vendor") {
+			return cmderr.Usagef("create needs --subject or --vendor: see belfry hook create --help")
+		}
+		return nil
+	})
+	v.Required = []string{"name"}
+	return v
+}
+
+func hookDeliveries(n crud.Entity[api.Hook]) cmdkit.Command {
+	columns := []render.Column[api.HookDelivery]{
+		{Head: "TIME", Cell: func(d api.HookDelivery) string { return render.Time(d.Time) }},
+		{Head: "STATUS", Cell: func(d api.HookDelivery) string { return strconv.Itoa(d.Status) }},
+		{Head: "SUBJECT", Cell: func(d api.HookDelivery) string { return d.Subject }},
+		{Head: "OUTCOME", Cell: deliveryOutcome},
+	}
+	return cmdkit.Command{
+		Name: "deliveries", Usage: "list the last deliveries of a hook, with what came of them", Argument: n.Argument, Example: n.Example("deliveries"),
+		Notes: "The leader keeps them in memory, so a restart or a failover empties the list.",
+		Run: func(ctx context.Context, s *cmdkit.Session) error {
+			return cmdkit.AskAndPrint(ctx, s, "hook", "deliveries", api.HookDeliveriesInput{ID: s.Line.Arg()}, func(last api.HookDeliveries) error {
+				err := s.Term.Print(render.Table(columns, last.Deliveries, true))
+				if len(last.Deliveries) > 0 {
+					cmdkit.NoteWarnings(s, last.Deliveries[0].Note)
+				}
+				return err
+			})
+		},
+	}
+}
+
+func deliveryOutcome(d api.HookDelivery) string {
+	switch {
+	case d.Error != nil:
+		return d.Error.Message
+	case d.Handshake:
+		return "a handshake, which no rule sees"
+	case d.Note != "":
+		return "a list as one message (see --each): " + deliveryEffects(d)
+	case d.Elements > 0:
+		return "a batch of " + strconv.Itoa(d.Elements) + ": " + deliveryEffects(d)
+	}
+	return deliveryEffects(d)
+}
+
+func deliveryEffects(d api.HookDelivery) string {
+	switch {
+	case d.Repeated:
+		return "a repetition, which did nothing"
+	case !d.Matched:
+		return "no rule has acted"
+	}
+	var did []string
+	for _, e := range d.Effects {
+		did = append(did, cmp.Or(d.Names[e.Rule], e.Rule)+": "+string(e.Did)+" "+cmp.Or(e.Error, e.Item, e.Key))
+	}
+	return strings.Join(did, ", ")
+}

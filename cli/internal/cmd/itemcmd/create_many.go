@@ -1,0 +1,187 @@
+package itemcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+	"github.com/urfave/cli/v2"
+
+	"github.com/belfryhq/belfry/cli/internal/batchfile"
+	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/lenient"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/client"
+)
+
+const (
+	// FailedPartsMax is how many parts may fail in a row. Then the rest is not sent.
+	FailedPartsMax = 3
+	// askAgainMax is how many items are sent again at once. Belfry reads each item that has ended from its log, so
+	// a request with many of them can time out.
+	askAgainMax = 100
+)
+
+// createItems is item create-many. It sends a large file in parts.
+func createItems() cmdkit.Command {
+	return cmdkit.Command{
+		Name: "create-many", Usage: "schedule the runs in a file", Argument: "[FILE]",
+		Example: `belfry item create-many leads.csv
+belfry item create-many items.json
+echo '[{"name": "greet", "run_date_time": "2099-12-24T18:00:00Z", "function": "hello"}]' | belfry item create-many -`,
+		Notes: `FILE is CSV, a JSON array or JSON lines; - is standard input. The first line of CSV names the fields:
+name, run_date_time or after, and function, and if needed description, time_zone, key, again,
+automation, running_user, priority, retry, start_within and id.
+A column data.KEY holds the argument KEY, as text. A column data holds arguments as JSON.
+
+Each item is stored or refused for itself. After a failure, or when you have corrected the file,
+give the same command again: it stores what is missing. An item is known by its content, so one
+that was stored is not stored again. If you change it in the file, it is a new item: cancel the
+old one.
+
+If an item was due more than a day ago, nothing is stored: its year may be wrong. To run such
+items at once, add --overdue.
+
+To store the same file a second time, add --request-id with a text of your choice. Each text
+stores the file once.`,
+		Unbound: []cli.Flag{zoneOfTimes("times without an offset"), overdueFlag(), &cli.StringFlag{Name: "file", Hidden: true}}, // --file is the old way to name the file
+		Run: func(ctx context.Context, s *cmdkit.Session) error {
+			path := s.Line.Arg() + s.Line.Flags.String("file")
+			if path == "" || s.Line.Arg() != "" && s.Line.Flags.IsSet("file") {
+				return cmderr.Usagef("create-many needs one FILE: see belfry item create-many --help")
+			}
+			cfg, err := s.Conn.Config()
+			if err != nil {
+				return err
+			}
+			s.Term.Progress("reading %s", path)
+			file, err := textfile.UntilInterrupted(ctx.Done(), func() (*batchfile.File, error) { return readItemFile(s.Line, path, cfg.WithDefaults().User) })
+			s.Term.EndProgress()
+			if err != nil {
+				return err
+			}
+			for _, change := range file.Changes {
+				s.Term.Note("%s", change)
+			}
+			c, err := s.Conn.Client(ctx)
+			if err != nil {
+				return err
+			}
+			sent := &itemResults{file: file, term: s.Term, json: s.Line.JSON()}
+			err = storeAll(ctx, c, sent)
+			if file.ReadAsUTC && sent.stored > 0 {
+				s.Term.Note("times without an offset were read as UTC: if they are local, cancel these items before you repeat the command with --time-zone")
+			}
+			return err
+		},
+	}
+}
+
+// storeAll sends the items of a file part by part and prints the results. It goes on after a failed part.
+func storeAll(ctx context.Context, c *client.Client, sent *itemResults) error {
+	inARow := 0
+	var err error
+	for _, part := range batchfile.Parts(sent.file.Rows) {
+		if inARow < FailedPartsMax {
+			var answer manyAnswer
+			if answer, err = askUntilSettled(ctx, c, part); err == nil {
+				inARow = 0
+				if err := sent.add(part, answer); err != nil {
+					return err
+				}
+				continue
+			}
+			if ctx.Err() != nil {
+				sent.term.EndProgress()
+				return fmt.Errorf("interrupted: %s: repeat the command to go on", sent.summary())
+			}
+			inARow++
+		}
+		if err := sent.addFailed(part, err); err != nil {
+			return err
+		}
+	}
+	return sent.end()
+}
+
+// manyAnswer is an api.ItemResults with the JSON of the records.
+type manyAnswer struct {
+	Results  []jsontext.Value `json:"results"`
+	Existing []int            `json:"existing,omitzero"`
+	failed   bool             // there was no answer
+}
+
+func askMany(ctx context.Context, c *client.Client, part []batchfile.Row) (manyAnswer, error) {
+	items := make([]jsontext.Value, len(part))
+	for n, r := range part {
+		items[n] = r.Item
+	}
+	raw, err := c.Ask(ctx, "item", "create_many", api.ItemsInput{Items: items})
+	if apiErr, ok := errors.AsType[*api.Error](err); ok && apiErr.Code == api.TooLarge && len(part) == 1 {
+		apiErr.Message = fmt.Sprintf("the item has %d bytes, and its data may have %d: store it elsewhere and pass a reference", len(items[0]), api.DataBytesMax)
+		refused, _ := json.Marshal(api.ErrorBody{Error: apiErr}) // strings only
+		return manyAnswer{Results: []jsontext.Value{refused}}, nil
+	} else if ok && apiErr.Code == api.Timeout {
+		err = errors.New("no answer in time") // the API's text is about single requests
+	}
+	if err != nil {
+		return manyAnswer{}, err
+	}
+	answer, err := lenient.Decode[manyAnswer](raw)
+	if err == nil && len(answer.Results) != len(part) {
+		err = fmt.Errorf("%d items have %d results", len(part), len(answer.Results))
+	}
+	return answer, err
+}
+
+// askUntilSettled is askMany. It sends the items that timed out again, in small groups, until a group gets no further.
+func askUntilSettled(ctx context.Context, c *client.Client, part []batchfile.Row) (manyAnswer, error) {
+	answer, err := askMany(ctx, c, part)
+	if err != nil {
+		return answer, err
+	}
+	var open []int // places
+	for n, raw := range answer.Results {
+		if unsettled(raw) {
+			open = append(open, n)
+		}
+	}
+	for places := range slices.Chunk(open, askAgainMax) {
+		group := make([]batchfile.Row, len(places))
+		for n, place := range places {
+			group[n] = part[place]
+		}
+		again, err := askMany(ctx, c, group)
+		if err != nil || !slices.ContainsFunc(again.Results, func(raw jsontext.Value) bool { return !unsettled(raw) }) {
+			break // the items keep their errors
+		}
+		for n, place := range places {
+			answer.Results[place] = again.Results[n]
+		}
+		for _, n := range again.Existing {
+			answer.Existing = append(answer.Existing, places[n])
+		}
+	}
+	return answer, nil
+}
+
+// unsettled reports whether the result of an item is an error that may pass.
+func unsettled(raw jsontext.Value) bool {
+	r, err := lenient.Decode[api.ErrorBody](raw)
+	return err == nil && r.Error != nil && r.Error.Outcome() != api.Rejected
+}
+
+// failedAnswer makes the results of a part without an answer.
+func failedAnswer(part []batchfile.Row, err error) manyAnswer {
+	apiErr, ok := errors.AsType[*api.Error](err)
+	if !ok {
+		apiErr = api.Errorf(api.Timeout, "", "%v", err)
+	}
+	raw, _ := json.Marshal(api.ErrorBody{Error: apiErr}) // strings only
+	return manyAnswer{Results: slices.Repeat([]jsontext.Value{raw}, len(part)), failed: true}
+}

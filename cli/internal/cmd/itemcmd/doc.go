@@ -1,0 +1,2 @@
+// Package itemcmd implements belfry item.
+package itemcmd

@@ -1,0 +1,2 @@
+// Package limitcmd implements belfry limit.
+package limitcmd

@@ -1,0 +1,157 @@
+package limitcmd
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/go-json-experiment/json/jsontext"
+	"github.com/urfave/cli/v2"
+
+	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/crud"
+	"github.com/belfryhq/belfry/cli/internal/describe"
+	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// Command is belfry limit.
+func Command() cmdkit.Command {
+	n := crud.Of(eventlog.EntityLimit, crud.Cells[api.Limit]{
+		"FUNCTIONS": functionNames, "GROUP BY": groupBounds, "PAUSED": pausedCell,
+		"RATE": func(l api.Limit) string { return rateWithBurst(l.Rate, l.Burst) },
+		"USE":  func(l api.Limit) string { return useInShort(l.Use) },
+	}, crud.Flags{
+		"functions": {{
+			Flag: &cli.StringSliceFlag{Name: "function", Usage: "a function, by `NAME_OR_ID`; repeat it for several; an update replaces them all"}, Name: "functions",
+			Value: func(s *cmdkit.Session, flag string) (any, error) { return s.Line.Flags.StringSlice(flag), nil },
+		}},
+		"concurrency":       {crud.TextField("concurrency", "at most this `NUMBER` of runs at once; '' removes it").By(readBound)},
+		"group_concurrency": {crud.TextField("group-concurrency", "at most this `NUMBER` of runs at once in each group; '' removes it").By(readBound)},
+		"burst":             {crud.TextField("burst", "a `NUMBER` of starts beyond --rate that may come at once; '' removes it").By(readBound)},
+		"group_burst":       {crud.TextField("group-burst", "a `NUMBER` of starts beyond --group-rate that may come at once; '' removes it").By(readBound)},
+	})
+	n.InWords = limitFields
+	return crud.Commands(n,
+		holdLimit(n, "pause", "start no runs of a limit, or of one group; those that run go on", crud.UntilFlag("in UTC unless it has an offset")),
+		holdLimit(n, "resume", "end the pause and the snooze of a limit, or of one group"))
+}
+
+// readBound reads a number. An empty text removes the bound.
+func readBound(s *cmdkit.Session, flag string) (any, error) {
+	text := s.Line.Flags.String(flag)
+	if text == "" {
+		return jsontext.Value("null"), nil
+	}
+	n, err := strconv.Atoi(text)
+	if err != nil {
+		return nil, cmderr.Usagef("--%s %q is not a whole number: give one such as 10, or '' to remove the bound", flag, text)
+	}
+	return n, nil
+}
+
+// holdLimit is the verb that pauses or resumes a limit.
+func holdLimit(n crud.Entity[api.Limit], name, usage string, more ...cli.Flag) cmdkit.Command {
+	return n.Change(cmdkit.Command{
+		Name: name, Usage: usage, Argument: n.Argument, Example: n.Example(name),
+		Unbound: append(more, cmdkit.TextFlag("group", "only the group with this `VALUE`; '' is that of the runs without one"), cmdkit.TextFlag("reason", "`TEXT` for the history"), cmdkit.IfRevision()),
+	}, func(ctx context.Context, s *cmdkit.Session) (any, error) {
+		until, err := s.Line.Until()
+		if err != nil {
+			return nil, err
+		}
+		id, err := s.Conn.ID(ctx, n.Name, s.Line.Arg())
+		return api.LimitPause{ID: id, IfRevision: s.Line.IfRevision(), Group: cmdkit.Given(s.Line, "group", s.Line.Flags.String), Until: until, Reason: s.Line.Flags.String("reason")}, err
+	})
+}
+
+func functionNames(l api.Limit) string {
+	var names []string
+	for _, f := range l.Functions {
+		names = append(names, render.Printable(render.NameOrID(f)))
+	}
+	return strings.Join(names, ", ")
+}
+
+func rateWithBurst(rate eventlog.Rate, burst int) string {
+	if burst == 0 {
+		return string(rate)
+	}
+	return fmt.Sprintf("%s +%d", rate, burst)
+}
+
+func groupBounds(l api.Limit) string {
+	var bounds []string
+	if l.GroupConcurrency != nil {
+		bounds = append(bounds, fmt.Sprintf("%d at once", *l.GroupConcurrency))
+	}
+	if l.GroupRate != "" {
+		bounds = append(bounds, rateWithBurst(l.GroupRate, l.GroupBurst))
+	}
+	return strings.TrimSuffix(l.GroupBy+": "+strings.Join(bounds, ", "), ": ")
+}
+
+func pausedCell(l api.Limit) string {
+	switch {
+	case l.Paused != nil:
+		return "yes" + render.Until(l.Paused.Until)
+	case len(l.PausedGroups) > 0:
+		return render.Count(len(l.PausedGroups), "group")
+	}
+	return "no"
+}
+
+func useInShort(u *api.LimitUse) string {
+	if u == nil {
+		return ""
+	}
+	return fmt.Sprintf("%d running, %d waiting", u.Running, u.Waiting)
+}
+
+// limitFields are the fields that limit get shows in words.
+func limitFields(l api.Limit) map[string]string {
+	shown := map[string]string{"functions": functionNames(l)}
+	if l.Paused != nil {
+		shown["paused"] = pauseInWords(*l.Paused)
+	}
+	for _, p := range l.PausedGroups {
+		shown["paused_groups"] += describe.GroupName(p.Group) + " " + pauseInWords(p) + "\n"
+	}
+	if l.Use != nil {
+		shown["use"] = useInWords(l.Use, l.GroupBy != "")
+	}
+	return shown
+}
+
+func pauseInWords(p api.LimitPaused) string {
+	return strings.TrimSuffix("since "+render.Time(p.Since)+render.Until(p.Until)+": "+render.Printable(p.Reason), ": ")
+}
+
+// useInWords has a line for each fact, and a table of the longest groups.
+func useInWords(u *api.LimitUse, grouped bool) string {
+	lines := []string{useInShort(u)}
+	if grouped && u.Groups > 0 {
+		lines[0] += ", in " + render.Count(u.Groups, "group")
+	}
+	if u.Unsorted > 0 {
+		lines = append(lines, fmt.Sprintf("the leader still sorts %d of them into groups", u.Unsorted))
+	}
+	if u.SnoozedUntil != 0 {
+		lines = append(lines, "snoozed"+render.Until(u.SnoozedUntil))
+	}
+	if u.DoneAt != 0 {
+		lines = append(lines, "the last waiting run starts at about "+render.Time(u.DoneAt))
+	}
+	if grouped && len(u.Longest) > 0 {
+		rows := [][]string{{"LONGEST GROUPS", "RUNNING", "WAITING", "HELD"}}
+		for _, g := range u.Longest {
+			rows = append(rows, []string{describe.GroupName(g.Group), strconv.Itoa(g.Running), strconv.Itoa(g.Waiting), cmp.Or(render.Printable(describe.HeldInShort(g.Held)), "-")})
+		}
+		lines = append(lines, "", render.Align(rows))
+	}
+	return strings.Join(lines, "\n") + "\n"
+}

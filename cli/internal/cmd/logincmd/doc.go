@@ -1,0 +1,2 @@
+// Package logincmd implements belfry login and logout.
+package logincmd

@@ -1,0 +1,145 @@
+package logincmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"strconv"
+	"strings"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/connection"
+	"github.com/belfryhq/belfry/cli/internal/lenient"
+	"github.com/belfryhq/belfry/cli/internal/terminal"
+	"github.com/belfryhq/belfry/exec/address"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/client"
+)
+
+// Login is belfry login.
+func Login() cmdkit.Command {
+	return cmdkit.Command{
+		Name: "login", Usage: "check a token, and keep it with the address for later commands",
+		Notes:   "It asks for the token, or reads it from standard input. It replaces the login that was kept before.",
+		Example: "belfry login --nats tls://belfry.example.com:4222\nbelfry login --data belfry-data",
+		Unbound: []cli.Flag{cmdkit.TextFlag("data", "data `DIR` of a node that runs on this machine: make a token for --user there, and keep it")},
+		// The usual error for an argument would show it, and it may be a token.
+		SeveralArguments: true,
+		Run:              login,
+	}
+}
+
+func login(ctx context.Context, s *cmdkit.Session) error {
+	if s.Line.Flags.NArg() > 0 {
+		return cmderr.Usagef("login takes no argument, since others can see arguments: give the address with --nats, and the token at the prompt or on standard input")
+	}
+	path, err := connection.LoginPath()
+	if err != nil {
+		return err
+	}
+	cfg, err := s.Conn.Config()
+	if err != nil {
+		return err
+	}
+	if s.Conn.OwnCredentials() {
+		return cmderr.Usagef("a NATS of your own decides who connects, so it needs no login: leave out --nats-creds and the credentials in --nats, or use them without a login")
+	}
+	if s.Line.Flags.IsSet("data") {
+		err = loginOfLocalNode(ctx, s.Line.Flags.String("data"), s.Line.Flags.String("user"), &cfg)
+	} else {
+		cfg.Token, err = s.Term.AskSecret(ctx, "token")
+	}
+	if err != nil {
+		return err
+	}
+	if cfg.Token == "" {
+		return cmderr.Usagef(`login got no token: make one with "belfry user token create", and give it at the prompt or on standard input`)
+	}
+	c, err := connectAndTrust(ctx, s.Term, &cfg)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	status, err := c.ClusterStatus(ctx)
+	if err != nil && !api.Is(err, api.Forbidden) { // the role none may log in, but not read the status
+		return err
+	}
+	kept := connection.KeptLogin{URL: cfg.URL, Prefix: cfg.Prefix, Token: cfg.Token, Fingerprint: cfg.Fingerprint, AllowUnencrypted: cfg.AllowUnencrypted}
+	for _, node := range status.Nodes {
+		kept.HTTP = append(kept.HTTP, seenFrom(cfg.URL, node.HTTP))
+	}
+	if err := kept.Write(path); err != nil {
+		return fmt.Errorf("cannot keep the login: %w: name another file in BELFRY_LOGIN_FILE", err)
+	}
+	s.Term.Note("logged in as %s at %s: the token is in %s", api.UserOfToken(cfg.Token), cfg.URL, path)
+	if os.Getenv(connection.TokenVariable) != "" {
+		s.Term.Note("%s is set, and commands use it first: unset it to use this login", connection.TokenVariable)
+	}
+	return nil
+}
+
+// loginOfLocalNode gives cfg the address and the fingerprint of the node in a data directory, and a new token of a user.
+func loginOfLocalNode(ctx context.Context, dir, user string, cfg *client.Config) error {
+	local, err := connection.FindLocalNode(dir)
+	if err != nil {
+		return err
+	}
+	raw, err := local.Status(ctx)
+	if err != nil {
+		return err
+	}
+	status, err := lenient.Decode[api.ClusterStatus](raw)
+	if err != nil || status.ExternalNATS {
+		return cmp.Or(err, cmderr.Usagef("a NATS of your own decides who connects, so it needs no login: use its credentials with --nats"))
+	}
+	if raw, err = local.Ask(ctx, user, "token_create", api.TokenCreate{Name: "command line"}); err != nil {
+		return err
+	}
+	made, err := lenient.Decode[api.NewTokenInfo](raw)
+	cfg.Token, cfg.Fingerprint = made.Token, ""
+	for _, node := range status.Nodes {
+		if node.Name == status.Node {
+			cfg.URL = node.NATS
+		}
+	}
+	if strings.HasPrefix(cfg.URL, "tls://") {
+		cfg.Fingerprint = local.Fingerprint
+	}
+	return err
+}
+
+// seenFrom returns a node's HTTP address for a caller who reaches NATS at natsURL. If a distant node listens on loopback,
+// that address would lead the token to another program on the caller's machine.
+func seenFrom(natsURL, addr string) string {
+	dialed, _ := connection.SplitAddress(connection.Servers(natsURL)[0])
+	host, port := connection.SplitAddress(addr)
+	if net.ParseIP(host).IsUnspecified() || address.IsLoopback(host) && !address.IsLoopback(dialed) {
+		host = dialed
+	}
+	return net.JoinHostPort(host, strconv.Itoa(port))
+}
+
+// connectAndTrust connects. If the certificate is unknown, it asks a person and puts the fingerprint into cfg.
+func connectAndTrust(ctx context.Context, t *terminal.Terminal, cfg *client.Config) (*client.Client, error) {
+	c, err := connection.Connect(ctx, *cfg)
+	unknown, ok := errors.AsType[*client.UnknownCertificateError](err)
+	if !ok {
+		return c, err
+	}
+	seen := fmt.Sprintf("the certificate of %s is unknown or expired, and has the fingerprint %s", cfg.URL, unknown.Fingerprint)
+	if !t.IsTerminal(t.In) {
+		return nil, fmt.Errorf("%s: if the node prints the same one at its start, give it with --fingerprint", seen)
+	}
+	t.Note("%s", seen)
+	if !t.Confirm(ctx, "does the node print the same fingerprint at its start?") {
+		return nil, errors.New("the token was not sent: ask the operator of this Belfry for its fingerprint")
+	}
+	cfg.Fingerprint = unknown.Fingerprint
+	return connection.Connect(ctx, *cfg)
+}

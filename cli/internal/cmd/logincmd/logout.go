@@ -1,0 +1,34 @@
+package logincmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/connection"
+)
+
+// Logout is belfry logout.
+func Logout() cmdkit.Command {
+	return cmdkit.Command{
+		Name: "logout", Usage: "forget the address and the token that login has kept", Example: "belfry logout",
+		Run: func(_ context.Context, s *cmdkit.Session) error {
+			path, err := connection.LoginPath()
+			if err != nil {
+				return err
+			}
+			switch info, err := os.Stat(path); {
+			case errors.Is(err, fs.ErrNotExist), err == nil && !info.Mode().IsRegular():
+				s.Term.Note("no login was kept")
+				return nil
+			case os.Remove(path) != nil:
+				return fmt.Errorf("cannot delete %s: check the permissions of its folder", path)
+			}
+			s.Term.Note(`logged out: the token stays valid until "belfry user token delete" revokes it`)
+			return nil
+		},
+	}
+}

@@ -1,0 +1,2 @@
+// Package messagecmd implements belfry message.
+package messagecmd

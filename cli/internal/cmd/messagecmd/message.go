@@ -1,0 +1,100 @@
+package messagecmd
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strconv"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// Command is belfry message.
+func Command() cmdkit.Command {
+	return cmdkit.Group("message", "say that something has happened, so that rules make or cancel items", sendMessage(), sendMessages(), unmatchedMessages())
+}
+
+func sendMessage() cmdkit.Command {
+	var names map[string]string
+	columns := []render.Column[eventlog.Effect]{
+		{Head: "DID", Cell: func(e eventlog.Effect) string { return string(e.Did) }},
+		{Head: "ITEM", Cell: func(e eventlog.Effect) string { return e.Item }},
+		{Head: "KEY", Cell: func(e eventlog.Effect) string { return e.Key }},
+		{Head: "DUE", Cell: func(e eventlog.Effect) string { return render.Time(e.Due) }},
+		{Head: "RULE", Cell: func(e eventlog.Effect) string { return cmp.Or(names[e.Rule], e.Rule) }},
+		{Head: "NOTE", Cell: explainEffect},
+	}
+	return cmdkit.Command{
+		Name: "send", Usage: "send one message, and show what the rules did", Argument: "SUBJECT",
+		Example: `belfry message send crm.lead.created --data '{"id": 42, "email": "bob@example.com"}'
+belfry message send shop.order.paid --data @order.json --id delivery-4711`,
+		Notes: "The status is 0 also if no rule matches, or if a rule fails: the message was taken.",
+		Unbound: []cli.Flag{
+			cmdkit.TextFlag("data", "what has happened, a `JSON` object; @FILE reads a file"),
+			cmdkit.TextFlag("id", "your own `ID` of the message: with the same subject and id, a repetition does nothing, as long as history is kept or its item is open"),
+		},
+		Run: func(ctx context.Context, s *cmdkit.Session) error {
+			data, err := s.Line.Value("data", api.MessageBytesMax, `{"id": 42}`)
+			if err != nil {
+				return err
+			}
+			in := api.Message{Subject: s.Line.Arg(), Data: data, ID: s.Line.Flags.String("id")}
+			return cmdkit.AskAndPrint(ctx, s, "message", "send", in, func(sent api.Sent) error {
+				if sent.ID == "" {
+					s.Term.Note("no rule has acted, so nothing is stored: belfry rule test tells an editor whether a rule is paused or does not match")
+					return nil
+				}
+				if names = sent.Names; sent.Repeated {
+					s.Term.Note("it was sent before, and did nothing now: this is what it did then")
+				}
+				return s.Term.Print(render.Table(columns, slices.Concat(sent.Canceled, sent.Created, sent.Other), true))
+			})
+		},
+	}
+}
+
+// explainEffect explains the effects whose word is not enough.
+func explainEffect(e eventlog.Effect) string {
+	switch e.Did {
+	case eventlog.DidKeep:
+		return "the message counts in this item"
+	case eventlog.DidStop:
+		return "its attempt goes on, and no other one follows"
+	case eventlog.DidRemember:
+		if e.Until == 0 { // a node of an earlier release
+			return "no item has the key: the cancel holds for a minute"
+		}
+		return "no item has the key: the cancel holds until " + render.Time(e.Until)
+	case eventlog.DidNothing:
+		return "no item is open, and the cancel does not hold"
+	case eventlog.DidWithhold:
+		return "a cancel for the key came first, and still holds"
+	case eventlog.DidFail:
+		return cmp.Or(e.Error, render.Hidden)
+	default:
+		return e.Error
+	}
+}
+
+func unmatchedMessages() cmdkit.Command {
+	columns := []render.Column[api.UnmatchedSubject]{
+		{Head: "SUBJECT", Cell: func(u api.UnmatchedSubject) string { return u.Subject }},
+		{Head: "MESSAGES", Cell: func(u api.UnmatchedSubject) string { return strconv.Itoa(u.Count) }},
+		{Head: "LAST", Cell: func(u api.UnmatchedSubject) string { return render.Time(u.Last) }},
+		{Head: "RULE", Cell: func(u api.UnmatchedSubject) string { return u.Rule.Name }},
+	}
+	return cmdkit.Command{
+		Name: "unmatched", Usage: "list the subjects of the last day's messages on which no rule has acted", Example: "belfry message unmatched",
+		Notes: "RULE has the subject, but its condition was false or it was paused. The leader counts in memory, so a restart or a failover empties the list.",
+		Run: func(ctx context.Context, s *cmdkit.Session) error {
+			return cmdkit.AskAndPrint(ctx, s, "message", "unmatched", api.UnmatchedInput{}, func(u api.Unmatched) error {
+				return s.Term.Print(render.Table(columns, u.Subjects, true))
+			})
+		},
+	}
+}

@@ -1,0 +1,167 @@
+package messagecmd
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+
+	"github.com/go-json-experiment/json/jsontext"
+	"github.com/urfave/cli/v2"
+
+	"github.com/belfryhq/belfry/cli/internal/batchfile"
+	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/client"
+)
+
+func sendMessages() cmdkit.Command {
+	return cmdkit.Command{
+		Name: "send-many", Usage: "send the messages in a file, in their order", Argument: "[FILE]",
+		Example: `belfry message send-many leads.jsonl
+echo '{"subject": "crm.lead.created", "data": {"id": 42}, "id": "42"}' | belfry message send-many -`,
+		Notes: `FILE is JSON lines or a JSON array; - is standard input. Each message has subject, and if needed
+data and id. Each is taken or refused for itself.
+
+Give each message an id. Then you can repeat the command after a failure: a message on which
+rules have acted does nothing again. Without ids, --request-id does that for ten minutes.`,
+		Unbound: []cli.Flag{cmdkit.TextFlag("file", "the `FILE`, in place of the argument")},
+		Run: func(ctx context.Context, s *cmdkit.Session) error {
+			path := s.Line.Arg() + s.Line.Flags.String("file")
+			if path == "" || s.Line.Arg() != "" && s.Line.Flags.IsSet("file") {
+				return cmderr.Usagef("send-many needs one FILE: see belfry message send-many --help")
+			}
+			file, err := readMessageFile(s.Line, path)
+			if err != nil {
+				return err
+			}
+			c, err := s.Conn.Client(ctx)
+			if err != nil {
+				return err
+			}
+			all, failure := sendAll(ctx, s, c, file)
+			return printSent(s, file, all, failure)
+		},
+	}
+}
+
+func readMessageFile(line *cmdkit.CommandLine, path string) (*batchfile.File, error) {
+	text, err := line.Files.Read(path, batchfile.BytesMax, fmt.Sprintf("send-many reads less than %d MB at once, so split it", int64(batchfile.BytesMax/1e6)))
+	if err != nil {
+		return nil, cmderr.Usagef("%v", err)
+	}
+	if !textfile.IsJSON(text) {
+		return nil, cmderr.Usagef(`%s has no JSON: write a line for each message, like {"subject": "crm.lead.created", "data": {"id": 42}}`, path)
+	}
+	f := &batchfile.File{}
+	if f.Rows, f.InLines, err = batchfile.ReadJSONRows(text, "messages"); err != nil {
+		return nil, cmderr.Usagef(`%s: %v: write each message like {"subject": "crm.lead.created", "data": {"id": 42}}`, path, err)
+	}
+	if len(f.Rows) == 0 {
+		return nil, cmderr.Usagef("%s: it has no messages", path)
+	}
+	for _, row := range f.Rows {
+		if len(row.Item) >= batchfile.PartBytesMax {
+			return nil, cmderr.Usagef("%s: %s has %d KiB: Belfry takes at most %v of data", path, messagePlace(f, row), len(row.Item)>>10, eventlog.Size(api.MessageBytesMax))
+		}
+	}
+	return f, nil
+}
+
+func messagePlace(f *batchfile.File, row batchfile.Row) string {
+	if f.InLines {
+		return f.Place(row)
+	}
+	return "message " + strconv.Itoa(row.At)
+}
+
+// sendAll sends a file part by part. It stops at a part that fails, as later messages must not overtake it.
+func sendAll(ctx context.Context, s *cmdkit.Session, c *client.Client, file *batchfile.File) (all api.SentMany, _ error) {
+	defer s.Term.EndProgress()
+	all.Names = map[string]string{}
+	for n, part := range batchfile.Parts(file.Rows) {
+		in := api.Messages{Messages: make([]jsontext.Value, len(part))}
+		for place, row := range part {
+			in.Messages[place] = row.Item
+		}
+		if s.Conn.RequestID != "" {
+			ctx = client.WithRequestID(ctx, s.Conn.RequestID+"."+strconv.Itoa(n))
+		}
+		for left := part; len(left) > 0; { // costly rules may leave no time for the last messages
+			if s.Conn.RequestID == "" { // else Belfry needs the same request, and skips what it has stored
+				in.Messages = in.Messages[len(in.Messages)-len(left):]
+			}
+			answer, err := c.SendMessages(ctx, in)
+			if err == nil && len(answer.Results) != len(in.Messages) {
+				err = fmt.Errorf("%d messages have %d results", len(in.Messages), len(answer.Results))
+			}
+			if err != nil {
+				return all, fmt.Errorf("stopped at %s (%w): give the same command again if the messages have ids", messagePlace(file, left[0]), err)
+			}
+			maps.Copy(all.Names, answer.Names)
+			results, done := answer.Results[len(in.Messages)-len(left):], 0
+			for done < len(results) && (results[done].Error == nil || results[done].Error.Code != api.Unavailable) {
+				done++
+			}
+			all.Results, all.Partial, left = append(all.Results, results[:done]...), all.Partial || answer.Partial, left[done:]
+			if done == 0 || slices.ContainsFunc(results[done:], func(sent api.Sent) bool { return sent.ID != "" && !sent.Repeated }) {
+				return all, fmt.Errorf("stopped at %s (%w): send the file from there on", messagePlace(file, left[0]), results[done].Error)
+			}
+			s.Term.Progress("sent %d of %d", len(all.Results), len(file.Rows))
+		}
+	}
+	return all, nil
+}
+
+// printSent prints what the messages of a file did. It returns an error unless all of them were taken.
+func printSent(s *cmdkit.Session, file *batchfile.File, all api.SentMany, failure error) error {
+	var refused, repeated, unmatched, created, canceled, failed int
+	for n, sent := range all.Results {
+		switch {
+		case sent.Error != nil:
+			refused++
+			s.Term.Note("%s: %v", messagePlace(file, file.Rows[n]), sent.Error)
+			continue
+		case sent.Repeated:
+			repeated++
+			continue
+		case sent.ID == "":
+			unmatched++
+		}
+		created, canceled = created+len(sent.Created), canceled+len(sent.Canceled)
+		for _, e := range sent.Other {
+			if e.Did == eventlog.DidFail {
+				failed++
+				s.Term.Note("%s: the rule %q failed: %s", messagePlace(file, file.Rows[n]), cmp.Or(all.Names[e.Rule], e.Rule), e.Error)
+			}
+		}
+	}
+	text := "sent " + render.Count(len(all.Results)-refused-repeated, "message")
+	for _, more := range []struct {
+		n    int
+		what string
+	}{{repeated, "sent before"}, {unmatched, "matched no rule"}, {failed, "made a rule fail"}} {
+		if more.n > 0 {
+			text += fmt.Sprintf(", %d %s", more.n, more.what)
+		}
+	}
+	if !all.Partial { // else the answer lacks the items
+		text += fmt.Sprintf(": created %s, canceled %d", render.Count(created, "item"), canceled)
+	}
+	var err error
+	if s.Line.JSON() {
+		err = s.Term.PrintAsJSON(all)
+	} else {
+		err = s.Term.Print(text, "\n")
+	}
+	if failure == nil && refused > 0 {
+		failure = fmt.Errorf("%d of %s refused: correct and send those", refused, render.Count(len(file.Rows), "message"))
+	}
+	return cmp.Or(failure, err)
+}

@@ -1,0 +1,2 @@
+// Package projectcmd implements belfry apply, lock, export, import and sdk.
+package projectcmd

@@ -1,0 +1,53 @@
+package projectcmd
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/project"
+)
+
+// Export is belfry export.
+func Export() cmdkit.Command {
+	return cmdkit.Command{
+		Name: "export", Usage: "write the records of Belfry as a project, or bring changes back into one", Argument: "DIR",
+		Notes: `If DIR has a belfry.toml, export writes the fields that were changed by hand into their files. It leaves out pauses.
+Otherwise it writes a new project with all functions, triggers, rules, limits, calendars and automations.`,
+		Example: "belfry export shop\nbelfry export . --all",
+		Unbound: []cli.Flag{
+			cmdkit.TextFlag("project", "the `NAME` of a new project; records of other projects are left out (default: that of DIR)"),
+			cmdkit.BoolFlag("all", "also add the records that have no project yet"),
+			cmdkit.BoolFlag("overwrite", "let changes that were made by hand win over those in the files"),
+		},
+		Run: export,
+	}
+}
+
+func export(ctx context.Context, s *cmdkit.Session) error {
+	belfry, err := s.Conn.Client(ctx)
+	if err != nil {
+		return err
+	}
+	flags := s.Line.Flags
+	options := project.ExportOptions{User: belfry.User(), Project: flags.String("project"), All: flags.Bool("all"), Overwrite: flags.Bool("overwrite")}
+	done, err := project.Export(ctx, belfry, s.Line.Arg(), textfile.ToUTF8, options)
+	switch {
+	case err != nil:
+		return reportFaults(s, err, "nothing was written")
+	case s.Line.JSON():
+		return s.Term.PrintAsJSON(done)
+	}
+	var lines []string
+	for _, file := range done.Files {
+		lines = append(lines, "wrote "+render.Printable(file)+"\n")
+	}
+	for _, note := range done.Notes {
+		s.Term.Note("%s", note)
+	}
+	return s.Term.Print(append(lines, fmt.Sprintf("project %s: %s written\n", done.Project, render.Count(len(done.Files), "file")))...)
+}

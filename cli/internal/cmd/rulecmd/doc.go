@@ -1,0 +1,2 @@
+// Package rulecmd implements belfry rule.
+package rulecmd

@@ -1,0 +1,199 @@
+package rulecmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+	"github.com/urfave/cli/v2"
+
+	"github.com/belfryhq/belfry/cli/internal/cmd/itemcmd"
+	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/crud"
+	"github.com/belfryhq/belfry/cli/internal/describe"
+	"github.com/belfryhq/belfry/cli/internal/lenient"
+	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// Command is belfry rule.
+func Command() cmdkit.Command {
+	n := ruleEntity()
+	remove := n.Delete()
+	remove.Usage += ", and cancel its items that have not begun"
+	return cmdkit.Group("rule", n.Kind.About,
+		n.Create(crud.NeedsTarget("rule")), getRule(n), n.List([]cli.Flag{crud.NameFilter()}, crud.ByName), n.Count([]cli.Flag{crud.NameFilter()}, crud.ByName), n.Update(), remove,
+		pauseRule(n),
+		crud.PauseOrResume(n, "resume", "continue the rule; its items that became due meanwhile start now"),
+		testRule(n), ruleMessages(n), replayRule(n),
+	)
+}
+
+func ruleEntity() crud.Entity[api.Rule] {
+	repeated := func(name string, read func([]string) (any, error)) []crud.FieldFlag {
+		var help string
+		for _, f := range api.KindOf(eventlog.EntityRule).Fields {
+			if crud.FlagName(f) == name {
+				help = f.Help
+			}
+		}
+		return []crud.FieldFlag{{
+			Flag:  &cli.StringSliceFlag{Name: name, Usage: help},
+			Value: func(s *cmdkit.Session, flag string) (any, error) { return read(s.Line.Flags.StringSlice(flag)) },
+		}}
+	}
+	n := crud.Of(eventlog.EntityRule, crud.Cells[api.Rule]{"SUBJECT": func(r api.Rule) string { return strings.Join(r.Subject, " ") }}, crud.Flags{
+		"subject":   repeated("subject", func(texts []string) (any, error) { return eventlog.Subjects(texts), nil }),
+		"cancel_on": repeated("cancel-on", readCancelOn),
+	})
+	n.AfterChange = func(ctx context.Context, s *cmdkit.Session, r api.Rule) {
+		s.Term.Note("%s", render.Printable(ruleInWords(r)))
+		for line := range strings.Lines(r.Note) {
+			s.Term.Note("%s", render.Printable(strings.TrimSpace(line)))
+		}
+		if r.Key != "" && s.Line.Flags.IsSet("key") {
+			noteSharedKey(ctx, s, r)
+		}
+	}
+	return n
+}
+
+// noteSharedKey warns if another rule has the same key. The rule is stored by then, so it says nothing if the node does not answer.
+func noteSharedKey(ctx context.Context, s *cmdkit.Session, r api.Rule) {
+	raw, _ := s.Conn.Ask(ctx, "rule", "list", api.List{Limit: new(api.RulesMax)})
+	page, _ := lenient.Decode[api.Page[api.Rule]](raw)
+	for _, other := range page.Records {
+		if other.ID != r.ID && other.Key == r.Key {
+			s.Term.Note("the rule %q has this key, too, so each replaces or keeps the other's items: begin each key with a word of its own", other.Name)
+			return
+		}
+	}
+}
+
+// readCancelOn reads the values of --cancel-on: subjects, objects, or lists of objects as get shows them. "" stands for none.
+func readCancelOn(texts []string) (any, error) {
+	all := []eventlog.CancelOn{}
+	for _, text := range texts {
+		switch text = strings.TrimSpace(text); {
+		case text == "":
+			continue
+		case text[0] == '{':
+			text = "[" + text + "]"
+		case text[0] != '[':
+			all = append(all, eventlog.CancelOn{Subject: eventlog.Subjects{text}})
+			continue
+		}
+		var some []eventlog.CancelOn
+		if err := json.Unmarshal([]byte(text), &some, json.RejectUnknownMembers(true)); err != nil {
+			what := "is not valid"
+			if wrong, ok := errors.AsType[*json.SemanticError](err); ok && strings.Count(string(wrong.JSONPointer), "/") > 1 {
+				what = fmt.Sprintf("has a mistake in the field %q", strings.Split(string(wrong.JSONPointer), "/")[2])
+			}
+			return nil, cmderr.Usagef(`--cancel-on %s: give a subject, or JSON such as '{"subject": "crm.lead.changed", "when": "event.closed", "key": "lead/{{ event.id }}", "holds": "0s"}'`, what)
+		}
+		all = append(all, some...)
+	}
+	return all, nil
+}
+
+// ruleInWords says what a rule does.
+func ruleInWords(r api.Rule) string {
+	text := "when " + happens(r.Subject, render.OrHidden(r.When, "when", r.Hidden)) + ", run " + fmt.Sprintf("%q", describe.Target(r.Function, r.Automation))
+	if r.After > 0 {
+		text += " after " + r.After.String()
+	}
+	if r.AtMostEvery > 0 {
+		text += ", at most every " + r.AtMostEvery.String()
+	}
+	for n, c := range r.CancelOn {
+		word := ", or "
+		if n == 0 {
+			word = ", unless "
+		}
+		text += word + happens(c.Subject, c.When)
+	}
+	switch {
+	case r.Key == "" && r.AtMostEvery == 0 && r.Again != eventlog.AgainKeep, r.Again == eventlog.AgainAdd:
+	case r.Again == eventlog.AgainKeep:
+		text += "; a further one counts in the item that waits"
+	case r.After > 0 || r.AtMostEvery > 0:
+		text += "; a further one replaces the item that waits"
+	}
+	if r.Key != "" {
+		text += " (key " + r.Key + ")"
+	}
+	if !r.Active {
+		text = "paused: " + text
+	}
+	return text
+}
+
+func happens(subjects eventlog.Subjects, when string) string {
+	text := strings.Join(subjects, " or ") + " happens"
+	if when != "" {
+		text += " with " + when
+	}
+	return text
+}
+
+// madeShown is how many of its items rule get shows.
+const madeShown = 5
+
+func getRule(n crud.Entity[api.Rule]) cmdkit.Command {
+	v := n.Get()
+	v.Usage = "show one rule, in words too, and the items that it made lately"
+	v.Run = func(ctx context.Context, s *cmdkit.Session) error {
+		return cmdkit.AskAndPrint(ctx, s, "rule", "get", api.GetOf("rule", s.Line.Arg()), func(raw jsontext.Value) error {
+			r, err := lenient.Decode[api.Rule](raw)
+			if err == nil {
+				err = s.Term.Print(render.Printable(ruleInWords(r)), "\n\n")
+			}
+			if err == nil {
+				err = s.Term.PrintRecord(raw)
+			}
+			if err != nil || r.Created == 0 {
+				return err
+			}
+			in := api.ItemList{List: api.List{Limit: new(madeShown)}, ItemFilter: api.ItemFilter{Rule: &api.RefInput{IDOrName: r.ID}}}
+			return cmdkit.AskAndPrint(ctx, s, "item", "list", in, func(made api.Page[api.Item]) error {
+				defer s.Term.NoteHistory(made.HistorySince)
+				err := s.Term.Print("\n", render.Table(itemcmd.Entity().ColumnsFor(made.Records), made.Records, true))
+				if made.Next != "" {
+					s.Term.Note("it has made more: see belfry item list --rule %s", r.ID)
+				}
+				return err
+			})
+		})
+	}
+	return v
+}
+
+func pauseRule(n crud.Entity[api.Rule]) cmdkit.Command {
+	v := crud.PauseOrResume(n, "pause", "stop the rule: its items wait until it is resumed, and it drops new messages unless you keep them")
+	v.Unbound = append(v.Unbound, cmdkit.BoolFlag("keep-messages", "queue new messages as items until the resume; --keep-messages=false ends that"))
+	return v
+}
+
+func ruleMessages(n crud.Entity[api.Rule]) cmdkit.Command {
+	columns := []render.Column[api.RuleMessage]{
+		{Head: "TIME", Cell: func(m api.RuleMessage) string { return render.Time(m.Time) }},
+		{Head: "PLACE", Cell: func(m api.RuleMessage) string { return m.Place }},
+		{Head: "MESSAGE", Cell: func(m api.RuleMessage) string {
+			return describe.Message(eventlog.MessageSent{Subject: m.Subject, Data: m.Data, Effects: m.Effects})
+		}},
+	}
+	return cmdkit.Command{
+		Name: "messages", Usage: "list the last messages of one rule, with what it did or withheld", Argument: n.Argument, Example: n.Example("messages"),
+		Run: func(ctx context.Context, s *cmdkit.Session) error {
+			return cmdkit.AskAndPrint(ctx, s, "rule", "messages", api.RuleMessagesInput{ID: s.Line.Arg()}, func(last api.RuleMessages) error {
+				defer s.Term.NoteHistory(last.HistorySince)
+				return s.Term.Print(render.Table(columns, last.Messages, true))
+			})
+		},
+	}
+}

@@ -1,0 +1,87 @@
+package rulecmd
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+	"github.com/urfave/cli/v2"
+
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/crud"
+	"github.com/belfryhq/belfry/cli/internal/describe"
+	"github.com/belfryhq/belfry/cli/internal/lenient"
+	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/terminal"
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+func testRule(n crud.Entity[api.Rule]) cmdkit.Command {
+	return cmdkit.Command{
+		Name: "test", Usage: "say what one rule would make of a message or a past event; nothing is stored", Argument: n.Argument, Example: n.Example("test"),
+		Notes: "The status is 1 if the rule would fail, and 0 if it would make an item or has no reason to.",
+		Unbound: []cli.Flag{
+			cmdkit.TextFlag("event", "the data of a message, a `JSON` object; @FILE reads a file"),
+			cmdkit.TextFlag("subject", "the `SUBJECT` of that message (default: the rule's first)"),
+			cmdkit.TextFlag("run", "in place of a message: the last event of the run or item `ID`"),
+			cmdkit.TextFlag("place", "in place of a message: the event at `PLACE`, as belfry audit events -o json shows it"),
+		},
+		Run: func(ctx context.Context, s *cmdkit.Session) error {
+			event, err := s.Line.Value("event", api.MessageBytesMax, `{"id": 42}`)
+			if err != nil {
+				return err
+			}
+			in := api.RuleTest{Event: event, EventSubject: s.Line.Flags.String("subject"), Run: s.Line.Flags.String("run"), Place: s.Line.Flags.String("place")}
+			in.ID = s.Line.Arg()
+			raw, err := s.Conn.Ask(ctx, "rule", "test", in)
+			if err != nil {
+				return err
+			}
+			if err := cmdkit.PrintResponse(s, raw, func(t api.RuleTested) error { return printTested(s.Term, t) }); err != nil {
+				return err
+			}
+			if t, err := lenient.Decode[api.RuleTested](raw); err == nil && t.Failed {
+				return fmt.Errorf("the rule would fail: %s", t.Why)
+			}
+			return nil
+		},
+	}
+}
+
+// printTested prints what a rule would do, and then what its expressions saw.
+func printTested(term *terminal.Terminal, t api.RuleTested) error {
+	var shown struct {
+		Key     string         `json:"key,omitzero"`
+		Due     eventlog.Time  `json:"run_date_time,omitzero"`
+		Data    jsontext.Value `json:"data,omitzero"`
+		Subject string         `json:"subject"`
+		Event   jsontext.Value `json:"event"`
+	}
+	shown.Subject, shown.Event = t.Subject, t.Event
+	text := "it would make no item: " + render.Printable(t.Why) + "\n"
+	switch item := t.Item; {
+	case item != nil:
+		text = fmt.Sprintf("it would make an item that runs %q\n", describe.Target(item.Function, item.Automation))
+		shown.Key, shown.Due, shown.Data = item.Key, item.RunDateTime, item.Data
+	case t.Failed:
+		text = "it would make no item\n" // the error says why
+	}
+	for _, e := range t.Effects {
+		if e.Did == eventlog.DidCancel || e.Did == eventlog.DidReplace || e.Did == eventlog.DidStop {
+			text += "it would cancel " + e.Item + " (key " + render.Printable(e.Key) + ")\n"
+		}
+	}
+	if t.Paused {
+		term.Note("the rule is paused, so it makes no items now: belfry rule resume ends that")
+	}
+	raw, err := json.Marshal(shown, lenient.Options())
+	if err == nil {
+		err = term.Print(text, "\n")
+	}
+	if err != nil {
+		return err
+	}
+	return term.PrintRecord(raw)
+}

@@ -1,0 +1,2 @@
+// Package runcmd implements belfry run.
+package runcmd

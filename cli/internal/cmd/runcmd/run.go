@@ -1,0 +1,98 @@
+package runcmd
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/crud"
+	"github.com/belfryhq/belfry/cli/internal/describe"
+	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// Command is belfry run.
+func Command() cmdkit.Command {
+	n := runEntity()
+	signaled := n
+	signaled.AfterChange = noteKept
+	return cmdkit.Group("run", n.Kind.About,
+		n.List(append(runFilterFlags(), crud.WhereFlag(), cmdkit.BoolFlag("data", "with the input of each run, for -o json")), listRuns),
+		n.Count(append(runFilterFlags(), crud.WhereFlag()), listRuns),
+		runTimeline(),
+		recentRuns(),
+		runStats(),
+		runFailures(),
+		crud.OrKey(resolveRun(n.Argument)),
+		crud.OrKey(reopenRun(n.Argument)),
+		crud.OrKey(n.Get()),
+		crud.OrKey(runLogs(n.Argument)),
+		signalRun(signaled),
+		crud.OrKey(skipWait(n)),
+		crud.OrKey(retryRun(n.Argument)),
+		retryRuns(),
+		crud.OrKey(n.Cancel("stop one run")),
+		cancelRuns(),
+	)
+}
+
+func runEntity() crud.Entity[api.Run] {
+	n := crud.Of(eventlog.EntityRun, crud.Cells[api.Run]{
+		"ATTEMPT": func(r api.Run) string {
+			if r.HasSteps {
+				return "" // each wait ends an attempt, so their number says nothing of failures
+			}
+			return strconv.Itoa(r.Attempt)
+		},
+		"LATE": func(r api.Run) string {
+			if r.LatenessMS == nil {
+				return ""
+			}
+			return render.Span(time.Duration(*r.LatenessMS * float64(time.Millisecond)))
+		},
+		"ERROR": func(r api.Run) string {
+			return render.OrHidden(describe.Why(r.Error, r.CanceledBy, r.CancelReason), "error", r.Hidden)
+		},
+	}, nil)
+	n.Hint, n.KeyOf = moreOutput, func(r api.Run) string { return r.Key }
+	n.InWords, n.WaitOf = runFields, func(r api.Run) *api.Wait { return r.Waiting }
+	n.HeldOf = func(r api.Run) *api.Held { return r.Held }
+	return n
+}
+
+// moreOutput says where to read all output if the record has only its beginning.
+func moreOutput(r api.Run) string {
+	if r.HistorySince != 0 {
+		return "history begins at " + render.Time(r.HistorySince) + ": earlier steps or output of this run may be gone"
+	}
+	if !r.LogsTruncated && !slices.ContainsFunc(r.Steps, hasMoreOutput) {
+		return ""
+	}
+	return "there is more output: see belfry run logs " + r.ID
+}
+
+// hasMoreOutput says that a step keeps only the beginning of its output. Each line counts with about 64 bytes more.
+func hasMoreOutput(step api.RunStep) bool {
+	size := 0
+	for _, line := range step.Logs {
+		size += len(line.Text) + 64
+	}
+	return size >= wire.StepLogBytesMax
+}
+
+// runFields are the fields that run get shows in words.
+func runFields(r api.Run) map[string]string {
+	shown := describe.WaitFields(r.Waiting, r.Held)
+	shown["cold_start"] = describe.ColdStart(r.ColdStart)
+	if shown["steps"] = describe.Steps(r); r.HasSteps {
+		shown["attempt"] = "see the steps"
+	}
+	if by := r.CalledBy; by != nil {
+		shown["called_by"] = fmt.Sprintf("%s, step %s, index %d", by.Run, by.Step, by.Index)
+	}
+	return shown
+}

@@ -1,0 +1,95 @@
+package runcmd
+
+import (
+	"context"
+	"strconv"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/describe"
+	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// runTimeline is run timeline. The numbers of a row are sums over its steps.
+func runTimeline() cmdkit.Command {
+	columns := []render.Column[api.TimelineRow]{
+		{Head: "NAME", Cell: func(r api.TimelineRow) string {
+			if r.Trigger.ID != "" {
+				return describe.Target(r.Trigger, r.Trigger)
+			}
+			return describe.Target(r.Function, r.Automation)
+		}},
+		{Head: "ENDED", Cell: func(r api.TimelineRow) string { return sum(r.Past, func(p api.TimelineRuns) int { return p.Count }) }},
+		{Head: "FAILED", Cell: func(r api.TimelineRow) string { return sum(r.Past, func(p api.TimelineRuns) int { return p.Failed }) }},
+		{Head: "RUNNING", Cell: func(r api.TimelineRow) string { return strconv.Itoa(len(r.Running)) }},
+		{Head: "DUE", Cell: func(r api.TimelineRow) string {
+			return sum(r.Future, func(f api.TimelineStarts) int { return f.Count })
+		}},
+		{Head: "NEXT", Cell: func(r api.TimelineRow) string { return render.Time(r.Next) }},
+	}
+	return cmdkit.Command{
+		Name: "timeline", Usage: "show what ran, runs and will run, by trigger and function",
+		Example: "belfry run timeline\nbelfry run timeline --since 1d --until +1d --function hello",
+		Unbound: []cli.Flag{
+			cmdkit.TextFlag("trigger", "of the trigger `NAME_OR_ID`"),
+			cmdkit.TextFlag("function", "of the function `NAME_OR_ID`"),
+			cmdkit.TextFlag("since", "runs created since `TIME`, or a duration ago such as 12h (default: 6h)"),
+			cmdkit.TextFlag("until", "starts before `TIME`, or within a duration such as +12h (default: +6h)"),
+			cmdkit.IntFlag("rows", "at most `N` rows, up to 50", "30"),
+		},
+		Run: func(ctx context.Context, s *cmdkit.Session) error {
+			return cmdkit.AskAndPrint(ctx, s, "run", "timeline", api.Timeline{
+				Since: s.Line.Time("since"), Until: s.Line.Time("until"), Rows: s.Line.Number("rows"), Trigger: s.Line.Flags.String("trigger"), Function: s.Line.Ref("function"),
+			}, func(view api.TimelineView) error {
+				defer s.Term.NoteHistory(view.HistorySince)
+				var err error
+				if len(view.Rows) > 0 {
+					err = s.Term.Print(render.Table(columns, view.Rows, true))
+				}
+				if view.More > 0 {
+					s.Term.Note("there are %d more rows: add --rows, --trigger or --function", view.More)
+				}
+				s.Term.Note("%d runs ended, %d of them failed; %d are running, %d are due", view.Ended, view.Failed, view.Running, view.Due)
+				return err
+			})
+		},
+	}
+}
+
+func sum[T any](list []T, of func(T) int) string {
+	n := 0
+	for _, one := range list {
+		n += of(one)
+	}
+	return strconv.Itoa(n)
+}
+
+// recentRuns is run recent, for one trigger. Services ask for many at once.
+func recentRuns() cmdkit.Command {
+	return cmdkit.Command{
+		Name: "recent", Usage: "show how the last runs of a trigger ended", Argument: "NAME_OR_ID",
+		Example: "belfry run recent 'Weekly Report'",
+		Unbound: []cli.Flag{cmdkit.IntFlag("limit", "at most `N` runs, up to 50", "12")},
+		Run: func(ctx context.Context, s *cmdkit.Session) error {
+			id, err := s.Conn.ID(ctx, "trigger", s.Line.Arg())
+			if err != nil {
+				return err
+			}
+			in := api.Recent{Triggers: []string{id}, Limit: s.Line.Number("limit")}
+			return cmdkit.AskAndPrint(ctx, s, "run", "recent", in, func(answer api.RecentRuns) error {
+				defer s.Term.NoteHistory(answer.HistorySince)
+				if len(answer.Recent[id]) == 0 {
+					s.Term.Note("no runs")
+					return nil
+				}
+				return s.Term.Print(render.Table([]render.Column[api.LastRun]{
+					{Head: "ID", Cell: func(r api.LastRun) string { return r.ID }},
+					{Head: "STATUS", Cell: func(r api.LastRun) string { return string(r.Status) }},
+					{Head: "SCHEDULED", Cell: func(r api.LastRun) string { return render.Time(r.ScheduledFor) }},
+				}, answer.Recent[id], true))
+			})
+		},
+	}
+}

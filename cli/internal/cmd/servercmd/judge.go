@@ -1,0 +1,50 @@
+//go:build !windows
+
+package servercmd
+
+import (
+	"context"
+	"io"
+	"os"
+	"os/exec"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/judge"
+)
+
+// ServeJudge runs the process that verifies the log: see JudgeWord.
+func ServeJudge(ctx context.Context, in io.Reader, out io.Writer) error {
+	return judge.Serve(ctx, in, out)
+}
+
+// judgeCommand makes the command of that process.
+func judgeCommand() *exec.Cmd {
+	program := "/proc/self/exe" // the same program, also after an upgrade has replaced its file
+	if _, err := os.Stat(program); err != nil {
+		if program, err = os.Executable(); err != nil {
+			program = os.Args[0]
+		}
+	}
+	cmd := exec.Command(program, JudgeWord)
+	cmd.Args[0] = "belfry"
+	return cmd
+}
+
+func verifyMemory() cli.Flag {
+	return &cli.StringFlag{Name: "verify-memory", Usage: "belfry audit verify may use this `SIZE` of memory, such as 4GiB", DefaultText: "a quarter of the machine's"}
+}
+
+// readVerifyMemory reads the flag. 0 means the default.
+func readVerifyMemory(text string) (int64, error) {
+	if text == "" {
+		return 0, nil
+	}
+	size, err := eventlog.ParseSize(text)
+	if err != nil || size == 0 {
+		return 0, cmderr.Usagef("--verify-memory %q is not a size: write it like 4GiB", text)
+	}
+	return int64(size), nil
+}

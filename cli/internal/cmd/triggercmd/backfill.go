@@ -1,0 +1,141 @@
+package triggercmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/crud"
+	"github.com/belfryhq/belfry/cli/internal/lenient"
+	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/runwait"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// backfillPoll is how often --wait asks for the progress.
+const backfillPoll = 500 * time.Millisecond
+
+var errNoBackfill = errors.New("the trigger has no backfill: start one with --from")
+
+func backfillTrigger(n crud.Entity[api.Trigger]) cmdkit.Command {
+	return cmdkit.Command{
+		Name: "backfill", ChangesMany: true, Usage: "run the occurrences of a past time, oldest first, one at a time", Argument: n.Argument, Example: n.Example("backfill"),
+		Notes: "Times without an offset are local to the trigger. Both ends are inclusive.",
+		Unbound: []cli.Flag{
+			cmdkit.TextFlag("from", "the first `TIME` or date, or a duration ago such as 30d"),
+			cmdkit.TextFlag("to", "the last `TIME`, or a duration ago; a date counts to its end (default: now)"),
+			cmdkit.BoolFlag("dry-run", "only count the occurrences"),
+			cmdkit.BoolFlag("if-missed", "only if run failures still has this --from and --to as a remedy"),
+			cmdkit.BoolFlag("cancel", "end the backfill that is under way"),
+			cmdkit.BoolFlag("wait", "show the progress until it has ended; alone, of the backfill that is under way"),
+		},
+		Run: backfill,
+	}
+}
+
+func backfill(ctx context.Context, s *cmdkit.Session) (err error) {
+	in := api.TriggerBackfill{From: s.Line.Time("from"), To: s.Line.Time("to"), DryRun: s.Line.Flags.Bool("dry-run"), Cancel: s.Line.Flags.Bool("cancel")}
+	in.IfMissed = s.Line.Flags.Bool("if-missed")
+	wait, ranged := s.Line.Flags.Bool("wait"), in.From != "" || in.To != ""
+	switch {
+	case in.Cancel && (ranged || in.DryRun || wait):
+		return cmderr.Usagef("--cancel takes no other flag: see belfry trigger backfill --help")
+	case in.DryRun && wait:
+		return cmderr.Usagef("--dry-run starts nothing to wait for: leave out --wait")
+	case !in.Cancel && in.From == "" && (ranged || !wait):
+		return cmderr.Usagef("backfill needs --from: see belfry trigger backfill --help")
+	}
+	if in.ID, err = s.Conn.ID(ctx, "trigger", s.Line.Arg()); err != nil {
+		return err
+	}
+	if in.Cancel { // the answer to a cancel does not say whether the trigger was the right one
+		raw, _ := s.Conn.Ask(ctx, "trigger", "get", api.Get{ID: in.ID, Strong: true})
+		if t, err := lenient.Decode[api.Trigger](raw); err == nil && t.Backfill == nil {
+			return errNoBackfill
+		}
+	}
+	switch {
+	case !wait:
+		return cmdkit.AskAndPrint(ctx, s, "trigger", "backfill", in, func(b api.Backfilled) error { return printBackfilled(s, in, b) })
+	case ranged:
+		if _, err := s.Conn.Ask(ctx, "trigger", "backfill", in); err != nil {
+			return err
+		}
+	}
+	return awaitBackfill(ctx, s, in.ID)
+}
+
+func printBackfilled(s *cmdkit.Session, in api.TriggerBackfill, b api.Backfilled) error {
+	switch {
+	case in.Cancel: // the answer is the same if it had ended before
+		return s.Term.Print("the backfill starts no more runs\n")
+	case b.Count == 0:
+		return s.Term.Print("no occurrences in that time\n")
+	case in.DryRun:
+		return s.Term.Print("would run ", occurrences(b), "\n")
+	}
+	defer s.Term.Note("to see its progress: belfry trigger backfill %s --wait", render.ShellWord(s.Line.Arg()))
+	return s.Term.Print("runs ", occurrences(b), "\n")
+}
+
+// awaitBackfill shows the progress of a trigger's backfill until it has ended. If a run failed or was canceled, or it ended early, that is an error.
+func awaitBackfill(ctx context.Context, s *cmdkit.Session, id string) error {
+	var b *api.Backfill
+	notes := runwait.Notes{Term: s.Term}
+	raw, err := runwait.Poll(ctx, s, "trigger", backfillPoll, func(int) any { return api.Get{ID: id} }, func(t api.Trigger) bool {
+		stands := b != nil && t.Backfill != nil && *b == *t.Backfill
+		if b = t.Backfill; stands {
+			notes.SeeBackfill(ctx, s.Conn, t)
+		}
+		if b != nil {
+			s.Term.Progress("%s", backfillCounts(b))
+		}
+		return b == nil || b.Finished != 0
+	})
+	s.Term.EndProgress()
+	name := render.ShellWord(s.Line.Arg())
+	switch {
+	case errors.Is(err, context.Canceled):
+		return fmt.Errorf("interrupted: the backfill goes on, belfry trigger backfill %s --cancel ends it", name)
+	case err != nil:
+		return err
+	case b == nil:
+		return errNoBackfill
+	}
+	err = cmdkit.PrintResponse(s, raw, func(api.Trigger) error { return s.Term.Print(backfillInWords(b), "\n") })
+	switch {
+	case b.Reason != "":
+		return fmt.Errorf("the backfill has ended early: %s", b.Reason)
+	case b.Failed > 0:
+		return fmt.Errorf("%s failed: see belfry run list --trigger %s --status failed", render.Count(b.Failed, "run"), name)
+	case b.Canceled > 0:
+		return fmt.Errorf("%s did not complete: see belfry run list --trigger %s --status canceled", render.Count(b.Canceled, "run"), name)
+	}
+	return err
+}
+
+func occurrences(b api.Backfilled) string {
+	return fmt.Sprintf("%s from %s to %s", render.Count(b.Count, "occurrence"), render.Time(b.First), render.Time(b.Last))
+}
+
+func backfillCounts(b *api.Backfill) string {
+	counts := fmt.Sprintf("%d of %d ended, %d failed", b.Ended, b.Count, b.Failed)
+	if b.Canceled > 0 {
+		counts += fmt.Sprintf(", %d canceled", b.Canceled)
+	}
+	return counts
+}
+
+func backfillInWords(b *api.Backfill) string {
+	state := "under way"
+	if b.Finished != 0 {
+		state = cmp.Or(render.Printable(b.Reason), "finished")
+	}
+	return fmt.Sprintf("%s to %s: %s (%s)", render.Time(b.First), render.Time(b.Last), backfillCounts(b), state)
+}

@@ -1,0 +1,2 @@
+// Package triggercmd implements belfry trigger.
+package triggercmd

@@ -1,0 +1,2 @@
+// Package usercmd implements belfry user.
+package usercmd

@@ -1,0 +1,130 @@
+package usercmd
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/go-json-experiment/json/jsontext"
+	"github.com/urfave/cli/v2"
+
+	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/connection"
+	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+func tokenCommand() cmdkit.Command {
+	return cmdkit.Group("token", "the tokens with which a user logs in", createToken(), listTokens(), deleteToken())
+}
+
+func createToken() cmdkit.Command {
+	return cmdkit.Command{
+		Name: "create", Usage: "make a token and print it, this one time", Argument: "[USER]", Notes: forAnotherUser,
+		Example: "belfry user token create ann --name laptop --expires 90d\nbelfry user token create admin --data belfry-data",
+		Unbound: []cli.Flag{
+			&cli.StringFlag{Name: "name", Usage: "`TEXT` that tells what the token is for", Value: "command line"},
+			cmdkit.TextFlag("expires", "a `DURATION` such as 90d, or a time (default: never)"),
+			cmdkit.LocalFlag(),
+		},
+		Run: func(ctx context.Context, s *cmdkit.Session) error {
+			in := api.TokenCreate{ID: s.Line.Arg(), Name: s.Line.Flags.String("name"), Expires: s.Line.Flags.String("expires")}
+			raw, err := askForUser(ctx, s, "token_create", in)
+			if err != nil {
+				return err
+			}
+			return cmdkit.PrintResponse(s, raw, func(made api.NewTokenInfo) error {
+				if s.Term.IsTerminal(s.Term.Out) {
+					defer s.Term.Note(`Belfry shows this token only once: "belfry login" keeps it`)
+				}
+				return s.Term.Print(made.Token, "\n")
+			})
+		},
+	}
+}
+
+func listTokens() cmdkit.Command {
+	columns := []render.Column[api.TokenInfo]{
+		{Head: "ID", Cell: func(t api.TokenInfo) string { return t.ID }},
+		{Head: "KIND", Cell: func(t api.TokenInfo) string { return string(t.Kind) }},
+		{Head: "NAME", Cell: func(t api.TokenInfo) string { return t.Name }},
+		{Head: "CREATED", Cell: func(t api.TokenInfo) string { return render.Time(t.CreatedDate) }},
+		{Head: "BY", Cell: func(t api.TokenInfo) string { return t.CreatedBy }},
+		{Head: "EXPIRES", Cell: func(t api.TokenInfo) string { return cmp.Or(render.Time(t.Expires), "never") }},
+	}
+	return cmdkit.Command{
+		Name: "list", Usage: "list the tokens, sessions and links of a user, without their secrets", Argument: "[USER]", Notes: forAnotherUser,
+		Example: "belfry user token list\nbelfry user token list ann",
+		Run: func(ctx context.Context, s *cmdkit.Session) error {
+			return cmdkit.AskAndPrint(ctx, s, "user", "token_list", api.TokenList{ID: s.Line.Arg()}, func(found api.Tokens) error {
+				return s.Term.Print(render.Table(columns, found.Tokens, true))
+			})
+		},
+	}
+}
+
+func deleteToken() cmdkit.Command {
+	return cmdkit.Command{
+		Name: "delete", Usage: "revoke a token, a session or a link, and end its connections", Argument: "[USER] ID", SeveralArguments: true,
+		Notes:   "ID is the id that list shows. With - in its place, the command asks for the token itself. " + forAnotherUser,
+		Example: "belfry user token delete ann 3f9a1c07b2e4\nbelfry user token delete -\nbelfry user token delete ann --all",
+		Unbound: []cli.Flag{cmdkit.BoolFlag("all", "revoke all tokens, sessions and links of USER at once, in place of ID")},
+		Run: func(ctx context.Context, s *cmdkit.Session) (err error) {
+			in := api.TokenDelete{All: s.Line.Flags.Bool("all")}
+			switch args := s.Line.Flags.Args().Slice(); {
+			case in.All && (len(args) != 1 || args[0] == ""):
+				return cmderr.Usagef("--all takes only the USER: see belfry user token delete --help")
+			case in.All:
+				in.ID = args[0]
+			case len(args) == 1:
+				in.Token = args[0]
+			case len(args) == 2:
+				in.ID, in.Token = args[0], args[1]
+			default:
+				return cmderr.Usagef("delete takes the ID of a token, after its USER if that is not you: see belfry user token delete --help")
+			}
+			if in.Token == "-" {
+				if in.Token, err = s.Term.AskSecret(ctx, "token"); err != nil {
+					return err
+				}
+			}
+			in.ID = cmp.Or(in.ID, api.UserOfToken(in.Token))
+			return cmdkit.AskAndPrint(ctx, s, "user", "token_delete", in, func(gone api.Deleted) error { return s.Term.Print("deleted ", gone.ID, "\n") })
+		},
+	}
+}
+
+func linkCommand() cmdkit.Command {
+	return cmdkit.Command{
+		Name: "link", Usage: "make a link that logs a user in on the page, once", Argument: "[USER]", Notes: forAnotherUser,
+		Example: "belfry user link ann\nbelfry user link admin --data belfry-data",
+		Unbound: []cli.Flag{cmdkit.LocalFlag()},
+		Run: func(ctx context.Context, s *cmdkit.Session) error {
+			raw, err := askForUser(ctx, s, "link", api.LinkCreate{ID: s.Line.Arg()})
+			if err != nil {
+				return err
+			}
+			return cmdkit.PrintResponse(s, raw, func(link api.Link) error {
+				defer s.Term.Note("the link works once, until %s", render.Time(link.Expires))
+				return s.Term.Print(link.URL, "\n")
+			})
+		},
+	}
+}
+
+const forAnotherUser = "USER defaults to you. Only a superuser may name another."
+
+// askForUser sends a request about the user of the argument: as the caller, or with --data as that user.
+func askForUser(ctx context.Context, s *cmdkit.Session, verb string, req any) (jsontext.Value, error) {
+	if !s.Line.Flags.IsSet("data") {
+		return s.Conn.Ask(ctx, "user", verb, req)
+	}
+	if !api.ValidUserID(s.Line.Arg()) {
+		return nil, cmderr.Usagef("--data needs the id of a user, such as admin: see %s --help", s.Line.Flags.Command.HelpName)
+	}
+	local, err := connection.FindLocalNode(s.Line.Flags.String("data"))
+	if err != nil {
+		return nil, err
+	}
+	return local.Ask(ctx, s.Line.Arg(), verb, req)
+}

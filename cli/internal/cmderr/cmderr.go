@@ -1,0 +1,17 @@
+// Package cmderr marks the errors of a wrong command line.
+package cmderr
+
+import "fmt"
+
+// UsageError is a wrong command line.
+type UsageError struct{ text string }
+
+func (e *UsageError) Error() string { return e.text }
+
+// Usagef returns a UsageError, which ends the program with status 2.
+func Usagef(format string, args ...any) error {
+	return &UsageError{fmt.Sprintf(format, args...)}
+}
+
+// ErrWindows refuses the commands that run a part of Belfry. On Windows there is only the command line.
+var ErrWindows = Usagef("Belfry does not run on Windows: run it on Linux or macOS, and name it with --nats")

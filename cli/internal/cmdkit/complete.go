@@ -1,0 +1,99 @@
+package cmdkit
+
+import (
+	"context"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/belfryhq/belfry/cli/internal/cmderr"
+)
+
+// CompleteFlag is the last word of a line that a shell wants to complete. All programs with
+// urfave use this name.
+const CompleteFlag = "--generate-bash-completion"
+
+// completionWords returns the words of a line that a shell wants to complete.
+func completionWords(args []string) (words []string, ok bool) {
+	if last := len(args) - 1; last > 0 && args[last] == CompleteFlag {
+		return args[1:last], true
+	}
+	return nil, false
+}
+
+// complete lists the words that may follow: flags if the last word begins with -, else commands.
+func complete(app *cli.App, words []string) []string {
+	p := position{app: app, commands: app.Commands, flags: app.Flags, name: app.Name}
+	for i := 0; i < len(words); i++ {
+		switch word := words[i]; {
+		case isFlag(word) && i == len(words)-1, word == "-" && i == len(words)-1:
+			return flagNames(append(p.flags, app.Flags...))
+		case isFlag(word):
+			if flag, _, err := p.flag(word); err == nil && TakesValue(flag) {
+				i++
+			}
+		default:
+			_ = p.descend(word) // an unknown word is an argument
+		}
+	}
+	var names []string
+	for _, c := range p.commands {
+		names = append(names, c.Name)
+	}
+	return names
+}
+
+func flagNames(flags []cli.Flag) []string {
+	var names []string
+	seen := map[string]bool{}
+	for _, flag := range append(flags, cli.HelpFlag) {
+		if name := flag.Names()[0]; !seen[name] {
+			seen[name] = true
+			names = append(names, "--"+name)
+		}
+	}
+	return names
+}
+
+// Completion is belfry completion.
+func Completion() Command {
+	scripts := map[string]string{"bash": bashCompletion, "zsh": zshCompletion, "fish": fishCompletion}
+	return Command{
+		Name: "completion", Usage: "print the script that lets a shell complete commands and flags",
+		Argument: "bash|zsh|fish",
+		Example:  `source <(belfry completion bash)`,
+		Run: func(_ context.Context, s *Session) error {
+			script, ok := scripts[s.Line.Arg()]
+			if !ok {
+				return cmderr.Usagef("there is no completion for %q: use bash, zsh or fish", s.Line.Arg())
+			}
+			return s.Term.Print(script)
+		},
+	}
+}
+
+const (
+	bashCompletion = `_belfry() {
+  local cur="${COMP_WORDS[COMP_CWORD]}" line=("${COMP_WORDS[@]:1:COMP_CWORD-1}")
+  [[ "$cur" == -* ]] && line+=("$cur")
+  COMPREPLY=($(compgen -W "$(belfry "${line[@]}" --generate-bash-completion 2>/dev/null)" -- "$cur"))
+}
+complete -o bashdefault -o default -F _belfry belfry
+`
+	zshCompletion = `#compdef belfry
+_belfry() {
+  local -a line options
+  line=(${words[2,CURRENT-1]})
+  [[ "${words[CURRENT]}" == -* ]] && line+=("${words[CURRENT]}")
+  options=(${(f)"$(belfry ${line} --generate-bash-completion 2>/dev/null)"})
+  if (( ${#options} )); then compadd -a options; else _files; fi
+}
+compdef _belfry belfry
+`
+	fishCompletion = `function __belfry_complete
+  set -l line (commandline -opc)
+  string match -q -- '-*' (commandline -ct); and set -a line (commandline -ct)
+  belfry $line[2..] --generate-bash-completion 2>/dev/null
+end
+complete -c belfry -a '(__belfry_complete)'
+`
+)

@@ -1,0 +1,2 @@
+// Package cmdkit parses a command line and runs its command.
+package cmdkit

@@ -1,0 +1,32 @@
+package cmdkit
+
+import (
+	"context"
+	"errors"
+
+	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/terminal"
+)
+
+// Exit statuses.
+const (
+	ExitDone   = 0
+	ExitFailed = 1 // the request was refused, or failed
+	ExitUsage  = 2
+)
+
+// Report prints an error and returns the exit status.
+func Report(t *terminal.Terminal, err error) int {
+	if err == nil {
+		return ExitDone
+	}
+	text := err.Error()
+	if errors.Is(err, context.Canceled) {
+		text = "interrupted: the request may have been carried out"
+	}
+	t.Note("%s", text)
+	if _, wrong := errors.AsType[*cmderr.UsageError](err); wrong {
+		return ExitUsage
+	}
+	return ExitFailed
+}

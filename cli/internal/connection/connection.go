@@ -1,0 +1,133 @@
+// Package connection connects to Belfry with the global flags and the kept login.
+package connection
+
+import (
+	"cmp"
+	"context"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/go-json-experiment/json/jsontext"
+	"github.com/nats-io/nats.go"
+	"github.com/urfave/cli/v2"
+
+	"github.com/belfryhq/belfry/cli/internal/lenient"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/client"
+)
+
+// TokenVariable gives a token. There is no flag for it, since other processes can see arguments.
+const TokenVariable = "BELFRY_TOKEN"
+
+// Connection sends the requests of a command. It connects before the first one, so that wrong usage is reported first.
+type Connection struct {
+	flags     *cli.Context
+	RequestID string         // of --request-id, "" if the caller gave none
+	connected *client.Client // nil until the first request
+	Prefix    string         // of connected
+}
+
+// New returns a connection that has not connected yet.
+func New(flags *cli.Context) *Connection {
+	return &Connection{flags: flags, RequestID: flags.String("request-id")}
+}
+
+// Config says where to connect, and as whom. Flags and variables come before the kept login.
+func (c *Connection) Config() (client.Config, error) {
+	cfg := client.Config{URL: c.flags.String("nats"), Prefix: c.flags.String("prefix"), Name: "belfry-cli"}
+	if c.flags.IsSet("user") {
+		cfg.User = c.flags.String("user")
+	}
+	if creds := c.flags.String("nats-creds"); creds != "" {
+		cfg.Options = append(cfg.Options, nats.UserCredentials(creds))
+	}
+	if c.OwnCredentials() {
+		return cfg, nil
+	}
+	kept, err := ReadLogin()
+	if !c.flags.IsSet("nats") {
+		cfg.URL = cmp.Or(kept.URL, cfg.URL)
+	}
+	if !kept.covers(cfg.URL) {
+		kept = KeptLogin{}
+	}
+	if !c.flags.IsSet("prefix") {
+		cfg.Prefix = cmp.Or(kept.Prefix, cfg.Prefix)
+	}
+	return c.withLogin(cfg, kept), err
+}
+
+// OwnCredentials reports whether the command line has credentials for a NATS that is not Belfry's own.
+func (c *Connection) OwnCredentials() bool {
+	return c.flags.String("nats-creds") != "" || strings.Contains(c.flags.String("nats"), "@")
+}
+
+// withLogin adds the token and its protection to cfg.
+func (c *Connection) withLogin(cfg client.Config, kept KeptLogin) client.Config {
+	cfg.Token = cmp.Or(strings.TrimSpace(os.Getenv(TokenVariable)), kept.Token)
+	cfg.Fingerprint = cmp.Or(c.flags.String("fingerprint"), kept.Fingerprint)
+	cfg.AllowUnencrypted = kept.AllowUnencrypted
+	if c.flags.IsSet("allow-unencrypted") {
+		cfg.AllowUnencrypted = c.flags.Bool("allow-unencrypted")
+	}
+	return cfg
+}
+
+// Close disconnects, if a request was sent.
+func (c *Connection) Close() {
+	if c.connected != nil {
+		c.connected.Close()
+	}
+}
+
+// slowConnectMax is how long a server on a busy machine may take to accept a connection.
+const slowConnectMax = 10 * time.Second
+
+// Client returns the client that is connected.
+func (c *Connection) Client(ctx context.Context) (*client.Client, error) {
+	if c.connected != nil {
+		return c.connected, nil
+	}
+	cfg, err := c.Config()
+	if err != nil {
+		return nil, err
+	}
+	c.Prefix = cfg.Prefix
+	c.connected, err = Connect(ctx, cfg)
+	return c.connected, err
+}
+
+// Connect connects, and gives a slow server a second, longer try.
+func Connect(ctx context.Context, cfg client.Config) (*client.Client, error) {
+	begun := time.Now()
+	connected, err := client.Connect(ctx, cfg)
+	if err != nil && time.Since(begun) >= nats.DefaultTimeout { // a server may accept connections, but slowly
+		cfg.Options = append(cfg.Options, nats.Timeout(slowConnectMax))
+		return client.Connect(ctx, cfg)
+	}
+	return connected, err
+}
+
+// Ask sends a request and returns the answer as Belfry sent it.
+func (c *Connection) Ask(ctx context.Context, entity, verb string, req any) (jsontext.Value, error) {
+	connected, err := c.Client(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return connected.Ask(client.WithRequestID(ctx, c.RequestID), entity, verb, req)
+}
+
+// ID returns the id of a record. It sends a request if idOrName is a name.
+func (c *Connection) ID(ctx context.Context, entity, idOrName string) (string, error) {
+	get := api.GetOf(entity, idOrName)
+	if get.ID != "" {
+		return get.ID, nil
+	}
+	raw, err := c.Ask(ctx, entity, "get", get)
+	if err != nil {
+		return "", err
+	}
+	record, err := lenient.Decode[api.Meta](raw)
+	return record.ID, err
+}

@@ -1,0 +1,58 @@
+package connection
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/exec/address"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/client"
+)
+
+// httpTimeout bounds the request for a status over HTTP.
+const httpTimeout = 5 * time.Second
+
+// StatusOverHTTP asks the node at host:port. It uses the kept login only for a node that the login has seen.
+func (c *Connection) StatusOverHTTP(ctx context.Context, addr string) (jsontext.Value, error) {
+	kept, err := ReadLogin()
+	if err != nil {
+		return nil, err
+	}
+	addr = strings.TrimPrefix(strings.TrimPrefix(addr, "https://"), "http://") // the status shows addresses with a scheme, too
+	if !slices.Contains(kept.HTTP, addr) {
+		kept = KeptLogin{}
+	}
+	raw, err := getStatus(ctx, addr, c.withLogin(client.Config{}, kept))
+	switch _, refused := errors.AsType[*api.Error](err); {
+	case api.Is(err, api.Unauthorized) && kept.Token == "":
+		return nil, fmt.Errorf("%w; no login is kept for %s: give a token in %s", err, addr, TokenVariable)
+	case err != nil && !refused:
+		return nil, fmt.Errorf("no node answers over HTTP at %s: see that it runs, and give its --http-addr", addr)
+	}
+	return raw, err
+}
+
+// getStatus tries TLS first. Without TLS, the token stays on this machine unless cfg allows more.
+func getStatus(ctx context.Context, addr string, cfg client.Config) (jsontext.Value, error) {
+	ctx, cancel := context.WithTimeout(ctx, httpTimeout)
+	defer cancel()
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "https://"+addr+"/status", nil)
+	if err != nil {
+		return nil, err
+	}
+	if raw, err := sendHTTP(req, cfg.Token, cfg.Fingerprint); !errors.Is(err, http.ErrSchemeMismatch) {
+		return raw, err
+	}
+	if cfg.Token != "" && !address.IsLoopback(req.URL.Hostname()) && !cfg.AllowUnencrypted {
+		return nil, api.Errorf(api.Invalid, "", "%s does not encrypt, so the token was not sent: check the address, or accept that with --allow-unencrypted", addr)
+	}
+	req.URL.Scheme = "http"
+	return sendHTTP(req, cfg.Token, "")
+}

@@ -1,0 +1,2 @@
+// Package describe puts runs, waits, steps and events into words.
+package describe

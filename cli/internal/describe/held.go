@@ -1,0 +1,74 @@
+package describe
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+
+	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// GroupName quotes a group. It comes from the data of a run, so it may be empty or hold control characters.
+func GroupName(group *string) string {
+	if group == nil {
+		return render.Hidden
+	}
+	return strconv.Quote(*group)
+}
+
+// HeldInShort is the reason for a table; "" for nil. The end of a pause or a snooze is worth its room, the next start under a rate is not.
+func HeldInShort(h *api.Held) string {
+	switch {
+	case h == nil:
+		return ""
+	case h.Reason == api.HeldPaused, h.Reason == api.HeldSnoozed:
+		return string(h.Reason) + render.Until(h.Until)
+	}
+	return string(h.Reason)
+}
+
+// Held says why a due run does not start.
+func Held(h *api.Held) string {
+	limit := fmt.Sprintf("the limit %q", render.NameOrID(h.Limit))
+	group := limit
+	if h.Group != nil {
+		group = "the group " + GroupName(h.Group) + " of " + limit
+	}
+	switch h.Reason {
+	case api.HeldConcurrency:
+		return limit + " has reached its concurrency"
+	case api.HeldGroupConcurrency:
+		return group + " has reached its concurrency"
+	case api.HeldRate:
+		return limit + " has reached its rate"
+	case api.HeldGroupRate:
+		return group + " has reached its rate"
+	case api.HeldSnoozed:
+		if h.Limit.ID == "" {
+			return "a snooze holds it" + render.Until(h.Until) // its own, or that of another run of its function
+		}
+		return "a snooze holds " + group + render.Until(h.Until)
+	case api.HeldPaused:
+		if h.Limit.ID == "" {
+			return "its rule is paused"
+		}
+		return "a pause holds " + group + render.Until(h.Until)
+	case api.HeldOneAtATime:
+		return "it is queued behind " + cmp.Or(h.Behind, "an earlier item") + ", since its key runs one at a time"
+	case api.HeldOldExecutor:
+		return "the executors of its pool are too old for its steps, files or packages: upgrade one"
+	case api.HeldRestored:
+		return "Belfry is on hold after a restore: see belfry cluster resume --help"
+	case api.HeldSlots:
+		return "the executors are busy, or its function uses all its slots: see belfry cluster status"
+	case api.HeldPreparing:
+		if h.Error != "" {
+			return "the executors cannot install its packages, and try again: " + render.Printable(h.Error)
+		}
+		return "the executors install its packages"
+	case api.HeldNoExecutor:
+		return cmp.Or(render.Printable(h.Error), "no executor can run it: see belfry cluster status")
+	}
+	return string(h.Reason) // of a later release
+}

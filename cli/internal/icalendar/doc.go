@@ -1,0 +1,2 @@
+// Package icalendar reads the closed days of an iCalendar file.
+package icalendar

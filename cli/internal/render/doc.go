@@ -1,0 +1,2 @@
+// Package render formats tables, records and values as text.
+package render

@@ -1,0 +1,2 @@
+// Package runwait waits for a run and follows its output.
+package runwait

@@ -1,0 +1,74 @@
+package runwait
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/describe"
+	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/terminal"
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/ansi"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// PrintLogs prints the output of an attempt so far.
+func PrintLogs(ctx context.Context, s *cmdkit.Session, in api.RunLogsInput, print func(eventlog.LogLine) error) (logs api.RunLogs, _ error) {
+	c, err := s.Conn.Client(ctx)
+	if err != nil {
+		return logs, err
+	}
+	if logs, err = c.ReadRunLogs(ctx, in); err != nil {
+		return logs, err
+	}
+	if s.Line.JSON() {
+		return logs, s.Term.PrintAsJSON(logs)
+	}
+	for _, line := range append(logs.Lines, logs.Live...) {
+		if err := print(line); err != nil {
+			return logs, err
+		}
+	}
+	noteMissing(s.Term, logs)
+	if logs.Waiting != nil {
+		s.Term.Note("the run waits %s", describe.Wait(logs.Waiting))
+	}
+	if logs.Attempt > 1 && in.Attempt == nil && !logs.HasSteps {
+		others := "--attempt 1 shows that of the first"
+		if logs.HistorySince != 0 {
+			others = "that of attempts before " + render.Time(logs.HistorySince) + " is gone, as history begins there"
+		}
+		s.Term.Note("this is the output of attempt %d: %s", logs.Attempt, others)
+	}
+	return logs, nil
+}
+
+// NoteFailure says why the attempt failed, if it did.
+func NoteFailure(term *terminal.Terminal, logs api.RunLogs) {
+	if logs.Error == nil {
+		return
+	}
+	which := "attempt " + strconv.Itoa(logs.Attempt)
+	if logs.HasSteps {
+		which = "the attempt"
+	}
+	term.Note("%s failed: %s: %s", which, logs.Error.Type, logs.Error.Message)
+	for line := range strings.Lines(logs.Error.Traceback) {
+		_, _ = fmt.Fprintln(term.Errs, ansi.Plain(line)) // as note does
+	}
+}
+
+// noteMissing says which output is missing.
+func noteMissing(term *terminal.Terminal, logs api.RunLogs) {
+	switch {
+	case logs.Missing != "" && logs.HistorySince != 0:
+		term.Note("the output lacks %s: the run is older than history, which begins at %s", logs.Missing, render.Time(logs.HistorySince))
+	case logs.Missing != "":
+		term.Note("the output of attempt %d lacks %s: a node has failed meanwhile, history is being erased, or the output is too old (long output is kept for 7 days, or until newer output needs the room)", logs.Attempt, logs.Missing)
+	case logs.Truncated && logs.LeftOut == nil: // a node of an earlier release does not say what is missing
+		term.Note("this is not the whole output: belfry run logs --follow shows all that is kept")
+	}
+}

@@ -1,0 +1,63 @@
+package runwait
+
+import (
+	"context"
+
+	"github.com/belfryhq/belfry/cli/internal/connection"
+	"github.com/belfryhq/belfry/cli/internal/describe"
+	"github.com/belfryhq/belfry/cli/internal/lenient"
+	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/terminal"
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// Notes tells a person who waits for a run what the run waits for, once for each step.
+type Notes struct {
+	Term   *terminal.Terminal
+	told   string         // the last step
+	held   api.HeldReason // the last that was told
+	failed bool           // it was told with an error
+}
+
+// SeeBackfill says why a backfill has made no progress.
+func (n *Notes) SeeBackfill(ctx context.Context, conn *connection.Connection, t api.Trigger) {
+	switch b := t.Backfill; {
+	case b.Started > b.Ended:
+		n.askHeld(ctx, conn, b.Run)
+	case !bool(t.Active) && n.held != api.HeldPaused:
+		n.held = api.HeldPaused
+		n.Term.Note("the backfill waits, as its trigger is paused")
+	}
+}
+
+// seeHeld says why the run does not start, once until the reason changes, or gets an error.
+func (n *Notes) seeHeld(h *api.Held) {
+	if h != nil && (h.Reason != n.held || h.Error != "" && !n.failed) {
+		n.held, n.failed = h.Reason, h.Error != ""
+		n.Term.Note("the run does not start yet: %s", describe.Held(h))
+	}
+}
+
+// askHeld is seeHeld for a command that follows the output of a run, which lacks the reason. Errors only cost the note.
+func (n *Notes) askHeld(ctx context.Context, conn *connection.Connection, run string) {
+	raw, err := conn.Ask(ctx, "run", "get", api.Get{ID: run})
+	if api.Is(err, api.NotFound) { // an item has no run before its first attempt
+		raw, _ = conn.Ask(ctx, "item", "get", api.Get{ID: eventlog.PrefixItem + eventlog.Suffix(run)})
+	}
+	if o, err := lenient.Decode[outcome](raw); err == nil {
+		n.seeHeld(o.Held)
+	}
+}
+
+func (n *Notes) see(run string, w *api.Wait) {
+	if w == nil || w.Step == n.told {
+		return
+	}
+	n.told = w.Step
+	if len(w.Signals) > 0 {
+		n.Term.Note("the run waits %s: belfry run signal %s %s", describe.Wait(w), run, render.ShellWord(w.Signals[0]))
+	} else {
+		n.Term.Note("the run waits %s", describe.Wait(w))
+	}
+}

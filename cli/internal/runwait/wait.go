@@ -1,0 +1,133 @@
+package runwait
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/describe"
+	"github.com/belfryhq/belfry/cli/internal/lenient"
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// forever is how long --wait waits unless --wait-timeout says otherwise.
+const forever = time.Duration(math.MaxInt64)
+
+var errWaitTimeout = errors.New("the wait is over")
+
+// WaitTimeout returns how long to wait for the end of an item or a run; 0 means not to wait.
+func WaitTimeout(line *cmdkit.CommandLine) (time.Duration, error) {
+	switch {
+	case line.Flags.IsSet("wait-timeout"):
+		d, err := line.Duration("wait-timeout")
+		return max(d, time.Millisecond), err
+	case line.Flags.Bool("wait"), line.Flags.Bool("follow"), line.Flags.Bool("test"):
+		return forever, nil
+	}
+	return 0, nil
+}
+
+// outcome is the end of an item or a run.
+type outcome struct {
+	Status  api.Status      `json:"status"`
+	Started eventlog.Time   `json:"started_date"`
+	Result  jsontext.Value  `json:"result"`
+	Error   *eventlog.Error `json:"error"`
+	Waiting *api.Wait       `json:"waiting"`
+	Held    *api.Held       `json:"held"`
+
+	CanceledBy   string `json:"canceled_by"`
+	CancelReason string `json:"cancel_reason"`
+}
+
+// waitPause is the pause between two requests that wait for the end of a run.
+const waitPause = 200 * time.Millisecond
+
+// Poll gets a record until it has ended, and returns it. It goes on through outages. request makes the nth request, from 0.
+func Poll[R any](ctx context.Context, s *cmdkit.Session, entity string, pause time.Duration, request func(n int) any, ended func(R) bool) (jsontext.Value, error) {
+	for n := 0; ; n++ {
+		raw, err := s.Conn.Ask(ctx, entity, "get", request(n))
+		if err == nil {
+			if record, err := lenient.Decode[R](raw); err != nil || ended(record) {
+				return raw, err
+			}
+		} else if failed, ok := errors.AsType[*api.Error](err); !ok || failed.Outcome() == api.Rejected {
+			return nil, cmp.Or(context.Cause(ctx), err)
+		}
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return nil, context.Cause(ctx)
+		}
+	}
+}
+
+// watch waits for the end of an item or a run, and says what it waits for. The first request is short, so that note comes soon.
+func watch(ctx context.Context, s *cmdkit.Session, entity, id, run string) (jsontext.Value, error) {
+	notes := Notes{Term: s.Term}
+	return Poll(ctx, s, entity, waitPause, func(n int) any {
+		if n == 0 {
+			return api.GetEnded{Get: api.GetOf(entity, id), Wait: "1s"}
+		}
+		return api.GetEnded{Get: api.GetOf(entity, id), Wait: "10s"}
+	}, func(o outcome) bool {
+		notes.see(run, o.Waiting)
+		notes.seeHeld(o.Held)
+		return o.Status.Final()
+	})
+}
+
+// Await waits until an item or a run has ended, then prints its output and its result, or the record as
+// JSON. If it did not complete, that is an error.
+func Await(ctx context.Context, s *cmdkit.Session, entity, id string, timeout time.Duration) (err error) {
+	waiting, stop := context.WithTimeoutCause(ctx, timeout, errWaitTimeout)
+	defer stop()
+	run := eventlog.PrefixRun + eventlog.Suffix(id)
+	if s.Line.Flags.Bool("follow") {
+		_, err = Follow(waiting, s, api.RunLogsInput{ID: run, After: api.FirstOutput}, s.Term.PrintText)
+	}
+	var raw jsontext.Value
+	if err == nil {
+		raw, err = watch(waiting, s, entity, id, run)
+	}
+	switch {
+	case errors.Is(err, errWaitTimeout):
+		return fmt.Errorf("%s %s has not ended within %v: it waits or runs on, see belfry %s get %s", entity, id, timeout, entity, id)
+	case errors.Is(err, context.Canceled):
+		return fmt.Errorf("interrupted: %s %s goes on, see belfry %s get %s", entity, id, entity, id)
+	case err != nil:
+		return err
+	}
+	o, err := lenient.Decode[outcome](raw)
+	if err == nil {
+		err = cmdkit.PrintResponse(s, raw, func(outcome) error { return printOutcome(ctx, s, run, o) })
+	}
+	switch {
+	case err != nil || o.Status == api.Completed:
+		return err
+	case o.CanceledBy != "": // an error beside it is that of an earlier attempt
+		return fmt.Errorf("%s %s has ended %s %s: see belfry %s get %s", entity, id, o.Status, describe.Why(nil, o.CanceledBy, o.CancelReason), entity, id)
+	case o.Error != nil:
+		return fmt.Errorf("%s %s has ended %s: %s: %s: see belfry %s get %s", entity, id, o.Status, o.Error.Type, o.Error.Message, entity, id)
+	}
+	return fmt.Errorf("%s %s has ended %s: see belfry %s get %s", entity, id, o.Status, entity, id)
+}
+
+func printOutcome(ctx context.Context, s *cmdkit.Session, run string, o outcome) error {
+	if o.Started != 0 && !s.Line.Flags.Bool("follow") {
+		if _, err := PrintLogs(ctx, s, api.RunLogsInput{ID: run}, s.Term.PrintText); err != nil {
+			return err
+		}
+	}
+	if o.Status != api.Completed || len(o.Result) == 0 {
+		return nil
+	}
+	return s.Term.PrintJSON(o.Result)
+}

@@ -1,0 +1,2 @@
+// Package textfile reads the files and the JSON that people write, in their usual encodings.
+package textfile

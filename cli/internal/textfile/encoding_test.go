@@ -1,0 +1,45 @@
+package textfile
+
+import (
+	"strings"
+	"testing"
+)
+
+// Files in common encodings are converted to UTF-8. For others the error says what to do.
+func TestToUTF8(t *testing.T) {
+	for name, c := range map[string]struct{ file, want, refused string }{
+		"UTF-8":                           {file: "x = 'é€'\n", want: "x = 'é€'\n"},
+		"a byte order mark":               {file: "\xef\xbb\xbfx = 'é'\n", want: "x = 'é'\n"},
+		"UTF-16, as PowerShell writes it": {file: "\xff\xfe{\x00}\x00\xac\x20", want: "{}€"},
+		"big-endian UTF-16":               {file: "\xfe\xff\x00{\x00}", want: "{}"},
+		"Latin-1":                         {file: "# -*- coding: latin-1 -*-\nx = '\xe9'\n", want: "# -*- coding: utf-8 -*-\nx = 'é'\n"},
+		"Windows-1252 that is declared as Latin-1": {file: "# coding: latin-1\n'\x80\xe9'\n", want: "# coding: utf-8\n'€é'\n"},
+		"Latin-1 declared in line 2":               {file: "#!/usr/bin/python\n# vim: fileencoding=iso-8859-1\nx = '\xe9'\n", want: "#!/usr/bin/python\n# vim: fileencoding=utf-8\nx = 'é'\n"},
+		"Windows-1252":                             {file: "# coding=cp1252\nx = '\x80\xe9'\n", want: "# coding=utf-8\nx = '€é'\n"},
+		"Latin-9":                                  {file: "# coding: iso8859_15\n'\xa4'\n", want: "# coding: utf-8\n'€'\n"},
+		"UTF-8 with a declaration":                 {file: "# coding: utf-8\nx = 'é'\n", want: "# coding: utf-8\nx = 'é'\n"},
+		"ASCII with any declaration":               {file: "# coding: koi8-r\nx = 1\n", want: "# coding: koi8-r\nx = 1\n"},
+		"a declaration in line 3":                  {file: "x\ny\n# coding: latin-1\n'\xe9'\n", refused: "not UTF-8 (line 4)"},
+		"a declaration after code":                 {file: "x = 1\n# coding: latin-1\n'\xe9'\n", refused: "not UTF-8 (line 3)"},
+		"an unknown encoding":                      {file: "# coding: koi8-r\n'\xc1'\n", refused: "f is in koi8-r, which Belfry does not read: save it as UTF-8"},
+		"JSON in Latin-1":                          {file: "[\n{\"to\": \"Ren\xe9\"}]", refused: "f is not UTF-8 (line 2): save it as UTF-8$"},
+		"Latin-1 without a declaration":            {file: "a\n{\"to\": \"Ren\xe9\"}", refused: "f is not UTF-8 (line 2): save it as UTF-8, or name its encoding in the first line: # coding: cp1252"},
+		"UTF-16 without a byte order mark":         {file: "{\x00}\x00", want: "{}"},
+		"big-endian UTF-16 without one":            {file: "\x00{\x00}", want: "{}"},
+		"UTF-32":                                   {file: "\xff\xfe\x00\x00{\x00\x00\x00", refused: "f is in UTF-32: save it as UTF-8"},
+		"half a character":                         {file: "\xff\xfe{", refused: "ends within a character"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			got, err := ToUTF8("f", []byte(c.file))
+			if c.refused != "" {
+				if err == nil || !strings.Contains(err.Error()+"$", c.refused) {
+					t.Errorf("got %q, %v, want the error %q", got, err, c.refused)
+				}
+				return
+			}
+			if err != nil || string(got) != c.want {
+				t.Errorf("got %q, %v, want %q", got, err, c.want)
+			}
+		})
+	}
+}

@@ -1,0 +1,47 @@
+package arch
+
+// commandKit is what every command may import.
+const commandKit = "cli/internal/cmderr cli/internal/lenient cli/internal/render cli/internal/terminal cli/internal/textfile cli/internal/connection " +
+	"cli/internal/cmdkit cli/internal/describe eventlog node/api node/client"
+
+// cliPackages are the command line: first its parts, each of which imports only earlier ones, then its commands.
+func cliPackages() []entry {
+	return []entry{
+		{path: "cli/internal/cmderr", sentence: "marks the errors of a wrong command line"},
+		{path: "cli/internal/lenient", sentence: "decodes JSON that may have invalid UTF-8 or duplicate names"},
+		{path: "cli/internal/render", imports: "cli/internal/lenient eventlog exec/ansi node/api", sentence: "formats tables, records and values as text"},
+		{path: "cli/internal/terminal", imports: "cli/internal/lenient cli/internal/render eventlog exec/ansi", sentence: "prints to the standard streams and prompts the user"},
+		{path: "cli/internal/textfile", imports: "cli/internal/cmderr node/api", sentence: "reads the files and the JSON that people write, in their usual encodings"},
+		{path: "cli/internal/connection", imports: "cli/internal/lenient exec/address exec/credential node/api node/client", sentence: "connects to Belfry with the global flags and the kept login"},
+		{path: "cli/internal/cmdkit", imports: "cli/internal/cmderr cli/internal/connection cli/internal/lenient cli/internal/terminal cli/internal/textfile eventlog node/api node/client", sentence: "parses a command line and runs its command"},
+		{path: "cli/internal/describe", imports: "cli/internal/lenient cli/internal/render eventlog node/api", sentence: "puts runs, waits, steps and events into words"},
+		{path: "cli/internal/icalendar", imports: "cli/internal/cmderr cli/internal/render cli/internal/textfile node/zone", sentence: "reads the closed days of an iCalendar file"},
+		{path: "cli/internal/batchfile", imports: "cli/internal/lenient cli/internal/textfile node/api", sentence: "reads a file of items or messages, and splits it into requests"},
+		{path: "cli/internal/runwait", imports: commandKit + " exec/ansi", sentence: "waits for a run and follows its output"},
+		{path: "cli/internal/crud", imports: commandKit + " cli/internal/runwait", sentence: "derives create, get, list, update and delete from a kind of record in node/api"},
+		{path: "cli/internal/bulk", imports: commandKit, sentence: "counts, confirms and repeats a change of all items or runs that match a filter"},
+
+		{path: "cli/internal/cmd/auditcmd", imports: commandKit, sentence: "implements belfry audit"},
+		{path: "cli/internal/cmd/automationcmd", imports: commandKit + " cli/internal/cmd/runcmd cli/internal/crud", sentence: "implements belfry automation"},
+		{path: "cli/internal/cmd/backupcmd", imports: commandKit + " node/backup node/datadir", sentence: "implements belfry backup"},
+		{path: "cli/internal/cmd/calendarcmd", imports: commandKit + " cli/internal/crud cli/internal/icalendar", sentence: "implements belfry calendar"},
+		{path: "cli/internal/cmd/clustercmd", imports: commandKit + " cli/internal/crud", sentence: "implements belfry cluster and history"},
+		{path: "cli/internal/cmd/functioncmd", imports: commandKit + " cli/internal/cmd/runcmd cli/internal/crud", sentence: "implements belfry function"},
+		{path: "cli/internal/cmd/hookcmd", imports: commandKit + " cli/internal/crud", sentence: "implements belfry hook"},
+		{path: "cli/internal/cmd/itemcmd", imports: commandKit + " cli/internal/batchfile cli/internal/bulk cli/internal/crud node/command node/zone", sentence: "implements belfry item"},
+		{path: "cli/internal/cmd/limitcmd", imports: commandKit + " cli/internal/crud", sentence: "implements belfry limit"},
+		{path: "cli/internal/cmd/logincmd", imports: commandKit + " exec/address", sentence: "implements belfry login and logout"},
+		{path: "cli/internal/cmd/messagecmd", imports: commandKit + " cli/internal/batchfile", sentence: "implements belfry message"},
+		{path: "cli/internal/cmd/projectcmd", imports: commandKit + " cli/crontab cli/project exec/ansi exec/lock exec/python/shim exec/script node/command node/zone", sentence: "implements belfry apply, lock, export, import and sdk"},
+		{path: "cli/internal/cmd/rulecmd", imports: commandKit + " cli/internal/cmd/itemcmd cli/internal/crud", sentence: "implements belfry rule"},
+		{path: "cli/internal/cmd/runcmd", imports: commandKit + " cli/internal/bulk cli/internal/crud cli/internal/runwait exec/wire", sentence: "implements belfry run"},
+		{path: "cli/internal/cmd/servercmd", imports: commandKit + " cli/internal/crud cli/project exec exec/lock exec/logging exec/packages exec/process exec/python exec/script exec/wire node node/backup node/clusterkey node/command node/judge node/rehearsal", sentence: "implements the commands that run a node, an executor or Python on this machine"},
+		{path: "cli/internal/cmd/triggercmd", imports: commandKit + " cli/internal/cmd/runcmd cli/internal/crud cli/internal/runwait", sentence: "implements belfry trigger"},
+		{path: "cli/internal/cmd/usercmd", imports: commandKit + " cli/internal/crud", sentence: "implements belfry user"},
+
+		{path: "cli", imports: "cli/internal/cmd/auditcmd cli/internal/cmd/automationcmd cli/internal/cmd/backupcmd cli/internal/cmd/calendarcmd cli/internal/cmd/clustercmd" +
+			" cli/internal/cmd/functioncmd cli/internal/cmd/hookcmd cli/internal/cmd/itemcmd cli/internal/cmd/limitcmd cli/internal/cmd/logincmd" +
+			" cli/internal/cmd/messagecmd cli/internal/cmd/projectcmd cli/internal/cmd/rulecmd cli/internal/cmd/runcmd cli/internal/cmd/servercmd" +
+			" cli/internal/cmd/triggercmd cli/internal/cmd/usercmd cli/internal/cmdkit cli/internal/terminal", sentence: "assembles the belfry command"},
+	}
+}
