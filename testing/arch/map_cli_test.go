@@ -2,7 +2,7 @@ package arch
 
 // commandKit is what every command may import.
 const commandKit = "cli/internal/cmderr cli/internal/lenient cli/internal/render cli/internal/terminal cli/internal/textfile cli/internal/connection " +
-	"cli/internal/cmdkit cli/internal/describe eventlog node/api node/client"
+	"cli/internal/bind cli/internal/cmdkit cli/internal/describe eventlog node/api node/client"
 
 // cliPackages are the command line: first its parts, each of which imports only earlier ones, then its commands.
 func cliPackages() []entry {
@@ -13,7 +13,8 @@ func cliPackages() []entry {
 		{path: "cli/internal/terminal", imports: "cli/internal/lenient cli/internal/render eventlog exec/ansi", sentence: "prints to the standard streams and prompts the user"},
 		{path: "cli/internal/textfile", imports: "cli/internal/cmderr node/api", sentence: "reads the files and the JSON that people write, in their usual encodings"},
 		{path: "cli/internal/connection", imports: "cli/internal/lenient exec/address exec/credential node/api node/client", sentence: "connects to Belfry with the global flags and the kept login"},
-		{path: "cli/internal/cmdkit", imports: "cli/internal/cmderr cli/internal/connection cli/internal/lenient cli/internal/terminal cli/internal/textfile eventlog node/api node/client", sentence: "parses a command line and runs its command"},
+		{path: "cli/internal/bind", imports: "cli/internal/cmderr cli/internal/textfile eventlog node/api", sentence: "declares flags and binds each one to a typed field"},
+		{path: "cli/internal/cmdkit", imports: "cli/internal/bind cli/internal/cmderr cli/internal/connection cli/internal/lenient cli/internal/terminal cli/internal/textfile eventlog node/api node/client", sentence: "parses a command line and runs its command"},
 		{path: "cli/internal/describe", imports: "cli/internal/lenient cli/internal/render eventlog node/api", sentence: "puts runs, waits, steps and events into words"},
 		{path: "cli/internal/icalendar", imports: "cli/internal/cmderr cli/internal/render cli/internal/textfile node/zone", sentence: "reads the closed days of an iCalendar file"},
 		{path: "cli/internal/batchfile", imports: "cli/internal/lenient cli/internal/textfile node/api", sentence: "reads a file of items or messages, and splits it into requests"},

@@ -119,7 +119,7 @@ func Run(ctx context.Context, s *cmdkit.Session, filtered bool, b Change) error 
 // can before its timeout. All have one id, so no item is changed twice, and each answer has the sum.
 func changeAll(ctx context.Context, s *cmdkit.Session, b Change, counted uint64) (sum bulkAnswer, err error) {
 	defer s.Term.EndProgress()
-	ctx = client.WithRequestID(ctx, cmp.Or(s.Conn.RequestID, nuid.Next()))
+	ctx = client.WithRequestID(ctx, cmp.Or(s.Conn.Options.RequestID, nuid.Next()))
 	for {
 		answer, err := b.ask(ctx, s.Conn, false, counted)
 		if err != nil {
@@ -148,7 +148,7 @@ func (b Change) ask(ctx context.Context, conn *connection.Connection, dryRun boo
 }
 
 func printBulk(s *cmdkit.Session, answer bulkAnswer, text string) error {
-	if s.Line.JSON() {
+	if s.JSON {
 		return s.Term.PrintJSON(answer.raw)
 	}
 	noteLeftOut(s.Term, answer)

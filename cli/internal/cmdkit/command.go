@@ -7,12 +7,12 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
-	"github.com/belfryhq/belfry/cli/internal/terminal"
 	"github.com/belfryhq/belfry/node/client"
 )
 
-// Command is a command. Others may follow it: those of an entity, or belfry exec check.
+// Command describes a command. Its Flags are bound to the options that its Run reads.
 type Command struct {
 	Name        string
 	Aliases     []string
@@ -20,80 +20,108 @@ type Command struct {
 	Argument    string // its one argument, such as NAME_OR_ID; in brackets if it may be absent, "" for none
 	Example     string
 	Notes       string // further paragraphs of its help
+	Flags       bind.Flags
 	Unbound     []cli.Flag
 	Required    []string                              // flags that must be given
-	Run         func(context.Context, *Session) error // nil if one of the verbs must follow
+	Run         func(context.Context, *Session) error // nil if a subcommand must follow
 	Subcommands []Command
-	// SeveralArguments leaves it to do to check them.
+	// SeveralArguments leaves it to Run to check them.
 	SeveralArguments bool
-	// ChangesMany says that its flags select what it changes: see refuseEmptyFilters.
+	// ChangesMany says that its flags select what it changes: see bind.Flags.RefuseEmptyFilters.
 	ChangesMany bool
 }
 
-// Group is the command of an entity.
-func Group(name, usage string, verbs ...Command) Command {
-	return Command{Name: name, Usage: usage, Example: verbs[0].Example, Subcommands: verbs}
+// Group is a command that only has subcommands.
+func Group(name, usage string, subcommands ...Command) Command {
+	return Command{Name: name, Usage: usage, Example: subcommands[0].Example, Subcommands: subcommands}
 }
 
-// build makes the command that runs on a terminal.
-func (v Command) build(t *terminal.Terminal, version string) *cli.Command {
+// build returns the command for the parser.
+func (cmd Command) build(p *program) *cli.Command {
 	c := &cli.Command{
-		Name:               v.Name,
-		Aliases:            v.Aliases,
-		Usage:              v.Usage,
-		ArgsUsage:          v.Argument,
-		Description:        v.Example,
-		UsageText:          v.Notes,
-		Flags:              v.Unbound,
+		Name:               cmd.Name,
+		Aliases:            cmd.Aliases,
+		Usage:              cmd.Usage,
+		ArgsUsage:          cmd.Argument,
+		Description:        cmd.Example,
+		UsageText:          cmd.Notes,
+		Flags:              append(cmd.Flags.Declare(), cmd.Unbound...),
 		HideHelpCommand:    true, // help may be the name of a function
 		CustomHelpTemplate: commandHelp,
 		OnUsageError:       wrongUsage,
 	}
+
 	var names []string
-	for _, sub := range v.Subcommands {
-		c.Subcommands = append(c.Subcommands, sub.build(t, version))
+	for _, sub := range cmd.Subcommands {
+		c.Subcommands = append(c.Subcommands, sub.build(p))
 		names = append(names, sub.Name)
 	}
-	if v.Run == nil {
+
+	if cmd.Run == nil {
 		c.Action = func(*cli.Context) error {
-			return cmderr.Usagef("%s needs a command: add one of %s", v.Name, strings.Join(names, ", "))
+			return cmderr.Usagef("%s needs a command: add one of %s", cmd.Name, strings.Join(names, ", "))
 		}
 		return c
 	}
-	if len(v.Subcommands) > 0 {
+
+	if len(cmd.Subcommands) > 0 {
 		c.CustomHelpTemplate = strings.Replace(commandHelp, " COMMAND", " [COMMAND]", 1)
 	}
-	c.Action = func(flags *cli.Context) error {
-		if err := v.check(flags); err != nil {
-			return err
-		}
-		s := newSession(flags, t, version)
-		defer s.Conn.Close()
-		return v.Run(client.WithProgress(flags.Context, func(message string) { t.Note("%s", message) }), s)
-	}
+	c.Action = func(parsed *cli.Context) error { return cmd.execute(p, parsed) }
 	return c
 }
 
+func (cmd Command) execute(p *program, parsed *cli.Context) error {
+	if err := cmp.Or(cmd.check(parsed), refuseFlagsOfParent(parsed)); err != nil {
+		return err
+	}
+
+	s := p.newSession(parsed)
+	defer s.Conn.Close()
+
+	if err := cmd.Flags.Read(parsed, s.Files, s.Term.Now); err != nil {
+		return err
+	}
+
+	ctx := client.WithProgress(parsed.Context, func(message string) { s.Term.Note("%s", message) })
+	return cmd.Run(ctx, s)
+}
+
+// refuseFlagsOfParent catches "belfry exec --python P check", where the flag belongs to exec.
+func refuseFlagsOfParent(parsed *cli.Context) error {
+	parent := parsed.Lineage()[1]
+	if parent.Command.Name == parsed.App.Name || parent.NumFlags() == 0 {
+		return nil
+	}
+
+	flag := parent.LocalFlagNames()[0]
+	return cmderr.Usagef("--%s has no effect before %s: write %s --%[1]s", flag, parsed.Command.Name, parsed.Command.HelpName)
+}
+
 // check checks the number of arguments and the required flags.
-func (v Command) check(c *cli.Context) error {
+func (cmd Command) check(c *cli.Context) error {
 	see := "see " + c.Command.HelpName + " --help"
 	switch n := c.NArg(); {
-	case v.SeveralArguments:
-	case v.Argument == "" && n > 0:
-		return cmderr.Usagef("%s takes no argument, but got %q: %s", v.Name, c.Args().First(), see)
-	case strings.HasPrefix(v.Argument, "[") && n == 0:
-	case v.Argument != "" && n != 1:
-		return cmderr.Usagef("%s takes one argument, %s, but got %d: %s", v.Name, strings.Trim(v.Argument, "[]"), n, see)
-	case v.Argument != "" && c.Args().First() == "":
-		return cmderr.Usagef("%s got an empty %s: %s", v.Name, strings.Trim(v.Argument, "[]"), see)
+	case cmd.SeveralArguments:
+	case cmd.Argument == "" && n > 0:
+		return cmderr.Usagef("%s takes no argument, but got %q: %s", cmd.Name, c.Args().First(), see)
+	case strings.HasPrefix(cmd.Argument, "[") && n == 0:
+	case cmd.Argument != "" && n != 1:
+		return cmderr.Usagef("%s takes one argument, %s, but got %d: %s", cmd.Name, strings.Trim(cmd.Argument, "[]"), n, see)
+	case cmd.Argument != "" && c.Args().First() == "":
+		return cmderr.Usagef("%s got an empty %s: %s", cmd.Name, strings.Trim(cmd.Argument, "[]"), see)
 	}
-	for _, flag := range v.Required {
+	for _, flag := range cmd.Required {
 		if !c.IsSet(flag) {
-			return cmderr.Usagef("%s needs --%s: %s", v.Name, flag, see)
+			return cmderr.Usagef("%s needs --%s: %s", cmd.Name, flag, see)
 		}
 	}
-	if v.ChangesMany {
-		return cmp.Or(refuseFlagsAsValues(c), refuseEmptyFilters(c))
+
+	if flag := cmd.Flags.Missing(c); flag != "" {
+		return cmderr.Usagef("%s needs --%s: %s", cmd.Name, flag, see)
+	}
+	if cmd.ChangesMany {
+		return cmp.Or(refuseFlagsAsValues(c), cmd.Flags.RefuseEmptyFilters(c), refuseEmptyFilters(c))
 	}
 	return nil
 }

@@ -21,12 +21,6 @@ type CommandLine struct {
 	Now   func() time.Time
 }
 
-// JSON reports whether the output is JSON.
-func (l *CommandLine) JSON() bool { return l.Flags.String("output") == outputJSON }
-
-// Arg returns the argument of the command.
-func (l *CommandLine) Arg() string { return l.Flags.Args().First() }
-
 // Given returns the value of a flag, or nil if the flag is not set.
 func Given[T any](l *CommandLine, name string, value func(string) T) *T {
 	if !l.Flags.IsSet(name) {

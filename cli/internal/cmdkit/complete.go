@@ -62,9 +62,9 @@ func Completion() Command {
 		Argument: "bash|zsh|fish",
 		Example:  `source <(belfry completion bash)`,
 		Run: func(_ context.Context, s *Session) error {
-			script, ok := scripts[s.Line.Arg()]
+			script, ok := scripts[s.Arg()]
 			if !ok {
-				return cmderr.Usagef("there is no completion for %q: use bash, zsh or fish", s.Line.Arg())
+				return cmderr.Usagef("there is no completion for %q: use bash, zsh or fish", s.Arg())
 			}
 			return s.Term.Print(script)
 		},

@@ -13,7 +13,41 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/textfile"
 )
 
-// AskAndPrint sends a request and prints the answer.
+// Session is one command that runs. It has no access to flags: those are in the command's options.
+type Session struct {
+	Command string // such as "belfry item list"
+	Args    []string
+	JSON    bool   // -o json
+	Version string // of this program
+
+	Conn  *connection.Connection
+	Term  *terminal.Terminal
+	Files textfile.Reader
+	Line  *CommandLine
+}
+
+func (p *program) newSession(parsed *cli.Context) *Session {
+	return &Session{
+		Command: parsed.Command.HelpName,
+		Args:    parsed.Args().Slice(),
+		JSON:    p.globals.output == outputJSON,
+		Version: p.version,
+		Conn:    connection.New(p.globals.conn),
+		Term:    p.term,
+		Files:   p.files(parsed),
+		Line:    &CommandLine{Flags: parsed, Files: p.files(parsed), Now: p.term.Now},
+	}
+}
+
+// Arg returns the first argument, or "".
+func (s *Session) Arg() string {
+	if len(s.Args) == 0 {
+		return ""
+	}
+	return s.Args[0]
+}
+
+// AskAndPrint sends a request and prints the response.
 func AskAndPrint[A any](ctx context.Context, s *Session, entity, verb string, req any, print func(A) error) error {
 	raw, err := s.Conn.Ask(ctx, entity, verb, req)
 	if err != nil {
@@ -22,36 +56,16 @@ func AskAndPrint[A any](ctx context.Context, s *Session, entity, verb string, re
 	return PrintResponse(s, raw, print)
 }
 
-// PrintResponse prints an answer: with -o json as Belfry sent it, else with print.
+// PrintResponse prints a response: with -o json as Belfry sent it, else with print.
 func PrintResponse[A any](s *Session, raw jsontext.Value, print func(A) error) error {
-	if s.Line.JSON() {
+	if s.JSON {
 		return s.Term.PrintJSON(raw)
 	}
-	answer, err := lenient.Decode[A](raw)
+	response, err := lenient.Decode[A](raw)
 	if err != nil {
 		return err
 	}
-	return print(answer)
-}
-
-// Session is one command that runs.
-type Session struct {
-	Line    *CommandLine
-	Conn    *connection.Connection
-	Term    *terminal.Terminal
-	Files   textfile.Reader
-	Version string
-}
-
-func newSession(flags *cli.Context, t *terminal.Terminal, version string) *Session {
-	files := textfile.Reader{Stdin: t.In, Interrupted: flags.Done()}
-	return &Session{
-		Line:    &CommandLine{Flags: flags, Files: files, Now: t.Now},
-		Conn:    connection.New(flags),
-		Term:    t,
-		Files:   files,
-		Version: version,
-	}
+	return print(response)
 }
 
 // NoteWarnings says what may keep new code from working.

@@ -10,7 +10,6 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 	"github.com/nats-io/nats.go"
-	"github.com/urfave/cli/v2"
 
 	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/node/api"
@@ -20,39 +19,50 @@ import (
 // TokenVariable gives a token. There is no flag for it, since other processes can see arguments.
 const TokenVariable = "BELFRY_TOKEN"
 
+// Options are the global flags about the connection. An absent flag has its default here.
+type Options struct {
+	URL              string
+	Creds            string
+	Prefix           string
+	User             string
+	Fingerprint      string
+	AllowUnencrypted *bool // nil if the flag is absent
+	RequestID        string
+
+	// A given flag or variable comes before the kept login, and a default after it.
+	URLGiven, PrefixGiven, UserGiven bool
+}
+
 // Connection sends the requests of a command. It connects before the first one, so that wrong usage is reported first.
 type Connection struct {
-	flags     *cli.Context
-	RequestID string         // of --request-id, "" if the caller gave none
+	Options   Options
 	connected *client.Client // nil until the first request
 	Prefix    string         // of connected
 }
 
 // New returns a connection that has not connected yet.
-func New(flags *cli.Context) *Connection {
-	return &Connection{flags: flags, RequestID: flags.String("request-id")}
-}
+func New(options Options) *Connection { return &Connection{Options: options} }
 
 // Config says where to connect, and as whom. Flags and variables come before the kept login.
 func (c *Connection) Config() (client.Config, error) {
-	cfg := client.Config{URL: c.flags.String("nats"), Prefix: c.flags.String("prefix"), Name: "belfry-cli"}
-	if c.flags.IsSet("user") {
-		cfg.User = c.flags.String("user")
+	cfg := client.Config{URL: c.Options.URL, Prefix: c.Options.Prefix, Name: "belfry-cli"}
+	if c.Options.UserGiven {
+		cfg.User = c.Options.User
 	}
-	if creds := c.flags.String("nats-creds"); creds != "" {
+	if creds := c.Options.Creds; creds != "" {
 		cfg.Options = append(cfg.Options, nats.UserCredentials(creds))
 	}
 	if c.OwnCredentials() {
 		return cfg, nil
 	}
 	kept, err := ReadLogin()
-	if !c.flags.IsSet("nats") {
+	if !c.Options.URLGiven {
 		cfg.URL = cmp.Or(kept.URL, cfg.URL)
 	}
 	if !kept.covers(cfg.URL) {
 		kept = KeptLogin{}
 	}
-	if !c.flags.IsSet("prefix") {
+	if !c.Options.PrefixGiven {
 		cfg.Prefix = cmp.Or(kept.Prefix, cfg.Prefix)
 	}
 	return c.withLogin(cfg, kept), err
@@ -60,16 +70,16 @@ func (c *Connection) Config() (client.Config, error) {
 
 // OwnCredentials reports whether the command line has credentials for a NATS that is not Belfry's own.
 func (c *Connection) OwnCredentials() bool {
-	return c.flags.String("nats-creds") != "" || strings.Contains(c.flags.String("nats"), "@")
+	return c.Options.Creds != "" || strings.Contains(c.Options.URL, "@")
 }
 
 // withLogin adds the token and its protection to cfg.
 func (c *Connection) withLogin(cfg client.Config, kept KeptLogin) client.Config {
 	cfg.Token = cmp.Or(strings.TrimSpace(os.Getenv(TokenVariable)), kept.Token)
-	cfg.Fingerprint = cmp.Or(c.flags.String("fingerprint"), kept.Fingerprint)
+	cfg.Fingerprint = cmp.Or(c.Options.Fingerprint, kept.Fingerprint)
 	cfg.AllowUnencrypted = kept.AllowUnencrypted
-	if c.flags.IsSet("allow-unencrypted") {
-		cfg.AllowUnencrypted = c.flags.Bool("allow-unencrypted")
+	if c.Options.AllowUnencrypted != nil {
+		cfg.AllowUnencrypted = *c.Options.AllowUnencrypted
 	}
 	return cfg
 }
@@ -115,7 +125,7 @@ func (c *Connection) Ask(ctx context.Context, entity, verb string, req any) (jso
 	if err != nil {
 		return nil, err
 	}
-	return connected.Ask(client.WithRequestID(ctx, c.RequestID), entity, verb, req)
+	return connected.Ask(client.WithRequestID(ctx, c.Options.RequestID), entity, verb, req)
 }
 
 // ID returns the id of a record. It sends a request if idOrName is a name.

@@ -43,8 +43,8 @@ func (n Entity[R]) Get() cmdkit.Command {
 	return cmdkit.Command{
 		Name: "get", Usage: "show one " + n.Name, Argument: n.Argument, Example: n.Example("get"),
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			in := api.GetOf(n.Name, s.Line.Arg())
-			if s.Line.Arg() == "" {
+			in := api.GetOf(n.Name, s.Arg())
+			if s.Arg() == "" {
 				in = api.Get{Key: s.Line.Key()}
 			}
 			return cmdkit.AskAndPrint(ctx, s, n.Name, "get", in, func(raw jsontext.Value) error {
@@ -80,7 +80,7 @@ func (n Entity[R]) Change(v cmdkit.Command, build func(context.Context, *cmdkit.
 		if name == "create" && s.Line.Flags.IsSet("id") {
 			noteChanged(s.Term, n.Name, raw)
 		}
-		if err := n.row(s, raw); err != nil || s.Line.JSON() || n.AfterChange == nil {
+		if err := n.row(s, raw); err != nil || s.JSON || n.AfterChange == nil {
 			return err
 		}
 		record, err := lenient.Decode[R](raw)
@@ -163,7 +163,7 @@ func (n Entity[R]) Delete() cmdkit.Command {
 		Name: "delete", Usage: "delete one " + n.Name, Argument: n.Argument, Example: n.Example("delete"),
 		Unbound: []cli.Flag{cmdkit.IfRevision()},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			id, err := s.Conn.ID(ctx, n.Name, s.Line.Arg())
+			id, err := s.Conn.ID(ctx, n.Name, s.Arg())
 			if err != nil {
 				return err
 			}

@@ -15,8 +15,8 @@ func OrKey(v cmdkit.Command) cmdkit.Command {
 	v.Argument = "[" + argument + "]"
 	v.Unbound = append(v.Unbound, KeyFlag(argument))
 	v.Run = func(ctx context.Context, s *cmdkit.Session) error {
-		if (s.Line.Arg() == "") == (s.Line.Key() == "") {
-			return cmderr.Usagef("%s takes either %s or --key: see %s --help", v.Name, argument, s.Line.Flags.Command.HelpName)
+		if (s.Arg() == "") == (s.Line.Key() == "") {
+			return cmderr.Usagef("%s takes either %s or --key: see %s --help", v.Name, argument, s.Command)
 		}
 		return do(ctx, s)
 	}
@@ -30,10 +30,10 @@ func KeyFlag(argument string) cli.Flag {
 // Named returns the id of the record in the argument. Without an argument it returns --key, which Belfry looks up with
 // the change: the key may pass to another item between two requests.
 func Named(ctx context.Context, s *cmdkit.Session, entity string) (id, key string, err error) {
-	if s.Line.Arg() == "" {
+	if s.Arg() == "" {
 		return "", s.Line.Key(), nil
 	}
-	id, err = s.Conn.ID(ctx, entity, s.Line.Arg())
+	id, err = s.Conn.ID(ctx, entity, s.Arg())
 	return id, "", err
 }
 

@@ -25,7 +25,7 @@ type pages[R any] struct {
 }
 
 func NewPages[R any](s *cmdkit.Session, of Entity[R]) *pages[R] {
-	return &pages[R]{term: s.Term, json: s.Line.JSON(), all: s.Line.Flags.Bool("all"), of: of}
+	return &pages[R]{term: s.Term, json: s.JSON, all: s.Line.Flags.Bool("all"), of: of}
 }
 
 // Add prints a page and returns the cursor of the next one.

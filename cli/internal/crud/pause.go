@@ -17,7 +17,7 @@ func UntilFlag(zone string) cli.Flag {
 func PauseOrResume[R any](n Entity[R], name, usage string) cmdkit.Command {
 	v := cmdkit.Command{Name: name, Usage: usage, Argument: n.Argument, Example: n.Example(name), Unbound: []cli.Flag{cmdkit.TextFlag("reason", "`TEXT` for the history"), cmdkit.IfRevision()}}
 	return n.Change(v, func(ctx context.Context, s *cmdkit.Session) (any, error) {
-		id, err := s.Conn.ID(ctx, n.Name, s.Line.Arg())
+		id, err := s.Conn.ID(ctx, n.Name, s.Arg())
 		in := api.Pause{ID: id, Reason: s.Line.Flags.String("reason"), IfRevision: s.Line.IfRevision()}
 		if s.Line.Flags.IsSet("keep-messages") {
 			in.KeepMessages = new(s.Line.Flags.Bool("keep-messages"))

@@ -35,12 +35,12 @@ func Follow(ctx context.Context, s *cmdkit.Session, in api.RunLogsInput, print f
 	if in.After == api.FirstOutput { // the command has just made the run, and the first answer may take 10 s
 		waits.askHeld(ctx, s.Conn, in.ID)
 	}
-	live := liveLine{term: s.Term, hidden: s.Line.JSON() || !s.Term.IsTerminal(s.Term.Out)}
+	live := liveLine{term: s.Term, hidden: s.JSON || !s.Term.IsTerminal(s.Term.Out)}
 	defer live.erase()
 	err = c.FollowRun(ctx, in, func(logs api.RunLogs) error {
 		last = logs
 		live.erase()
-		if s.Line.JSON() {
+		if s.JSON {
 			print = func(line eventlog.LogLine) error {
 				return s.Term.PrintAsJSON(struct {
 					Attempt int `json:"attempt"`

@@ -24,7 +24,7 @@ func PrintLogs(ctx context.Context, s *cmdkit.Session, in api.RunLogsInput, prin
 	if logs, err = c.ReadRunLogs(ctx, in); err != nil {
 		return logs, err
 	}
-	if s.Line.JSON() {
+	if s.JSON {
 		return logs, s.Term.PrintAsJSON(logs)
 	}
 	for _, line := range append(logs.Lines, logs.Live...) {

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/go-json-experiment/json/jsontext"
-	"github.com/urfave/cli/v2"
 
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/describe"
@@ -18,6 +18,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/client"
 )
 
 // Command is belfry audit.
@@ -25,26 +26,22 @@ func Command() cmdkit.Command {
 	return cmdkit.Group("audit", "the events: everything that has happened", auditEvents(), auditTail(), auditAt(), auditVerify(), auditSeal())
 }
 
-func auditFlags() []cli.Flag {
-	return []cli.Flag{
-		cmdkit.TextFlag("entity", "of this `KIND` of record: function, item, rule, message, …"),
-		cmdkit.TextFlag("id", "of the record `ID`; with --entity also its name"),
-		cmdkit.TextFlag("since", "since `TIME`, or a duration ago such as 2h"),
-		cmdkit.TextFlag("after", "go on after this `PLACE`: that of an event (see -o json), or the one that the last page named"),
+// filterFlags are the flags that events and tail share.
+func filterFlags(in *api.AuditEvents) bind.Flags {
+	return bind.Flags{
+		bind.String(&in.Entity, "entity", "of this `KIND` of record: function, item, rule, message, …"),
+		bind.String(&in.ID, "id", "of the record `ID`; with --entity also its name"),
+		bind.Time(&in.Since, "since", "since `TIME`, or a duration ago such as 2h"),
+		bind.String(&in.After, "after", "go on after this `PLACE`: that of an event (see -o json), or the one that the last page named"),
 	}
-}
-
-func auditInput(ctx context.Context, s *cmdkit.Session) (api.AuditEvents, error) {
-	id, err := auditID(ctx, s, s.Line.Flags.String("id"))
-	return api.AuditEvents{Entity: s.Line.Flags.String("entity"), ID: id, Since: s.Line.Time("since"), After: s.Line.Flags.String("after")}, err
 }
 
 // auditID returns the id of a record. It accepts a name if --entity is given.
-func auditID(ctx context.Context, s *cmdkit.Session, idOrName string) (string, error) {
-	entity := s.Line.Flags.String("entity")
+func auditID(ctx context.Context, s *cmdkit.Session, entity, idOrName string) (string, error) {
 	if api.Prefix(entity) == "" || idOrName == "" {
 		return idOrName, nil
 	}
+
 	id, err := s.Conn.ID(ctx, entity, idOrName)
 	if api.Is(err, api.NotFound) && entity != string(eventlog.EntityItem) && entity != string(eventlog.EntityRun) {
 		return "", fmt.Errorf("%w; a deleted one needs its id: see belfry audit events --entity %s --verbs deleted", err, entity)
@@ -52,119 +49,151 @@ func auditID(ctx context.Context, s *cmdkit.Session, idOrName string) (string, e
 	return id, err
 }
 
+type eventsOptions struct {
+	request api.AuditEvents
+	verbs   string
+	all     bool
+}
+
 func auditEvents() cmdkit.Command {
+	var opts eventsOptions
 	return cmdkit.Command{
 		Name: "events", Usage: "list events in the order in which they happened; -o json writes one to a line",
 		Example: "belfry audit events --entity item --since 2h",
-		Unbound: append(auditFlags(),
-			cmdkit.TextFlag("until", "until `TIME`, or a duration ago such as 2h"),
-			cmdkit.TextFlag("actor", "caused by this `USER`, an id"),
-			cmdkit.BoolFlag("by-users", "without what Belfry did by itself, such as the runs of schedules"),
-			cmdkit.TextFlag("verbs", "of these kinds, such as `created,paused`"),
-			cmdkit.BoolFlag("upkeep", "with the events that only keep a cut log complete, such as restated"),
-			cmdkit.BoolFlag("newest", "the newest first"),
-			cmdkit.IntFlag("limit", "at most `N` events on a page, up to 1000", "100"),
-			cmdkit.BoolFlag("all", "all pages")),
-		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			in, err := auditInput(ctx, s)
-			if err != nil {
+		Flags: append(filterFlags(&opts.request),
+			bind.Time(&opts.request.Until, "until", "until `TIME`, or a duration ago such as 2h"),
+			bind.String(&opts.request.Actor, "actor", "caused by this `USER`, an id"),
+			bind.Bool(&opts.request.ByUsers, "by-users", "without what Belfry did by itself, such as the runs of schedules"),
+			bind.String(&opts.verbs, "verbs", "of these kinds, such as `created,paused`"),
+			bind.Bool(&opts.request.Upkeep, "upkeep", "with the events that only keep a cut log complete, such as restated"),
+			bind.Bool(&opts.request.Newest, "newest", "the newest first"),
+			bind.OptionalInt(&opts.request.Limit, "limit", "at most `N` events on a page, up to 1000").DefaultText("100"),
+			bind.Bool(&opts.all, "all", "all pages"),
+		),
+		Run: opts.run,
+	}
+}
+
+func (o *eventsOptions) run(ctx context.Context, s *cmdkit.Session) (err error) {
+	in := o.request
+	if o.verbs != "" {
+		in.Verbs = strings.Split(o.verbs, ",")
+	}
+	in.ID, err = auditID(ctx, s, in.Entity, in.ID)
+	if err != nil {
+		return err
+	}
+
+	shown := 0
+	for page, err := range client.Pages[api.AuditPage](ctx, s.Conn, "audit.events", in) {
+		if err != nil {
+			return err
+		}
+
+		for _, event := range page.Events {
+			if err := printEvent(s, event); err != nil {
 				return err
 			}
-			in.Until, in.Actor, in.ByUsers, in.Newest = s.Line.Time("until"), s.Line.Flags.String("actor"), s.Line.Flags.Bool("by-users"), s.Line.Flags.Bool("newest")
-			if verbs := s.Line.Flags.String("verbs"); verbs != "" {
-				in.Verbs = strings.Split(verbs, ",")
-			}
-			in.Limit, in.Upkeep = s.Line.Number("limit"), s.Line.Flags.Bool("upkeep")
-			for shown := 0; ; {
-				raw, err := s.Conn.Ask(ctx, "audit", "events", in)
-				if err != nil {
-					return err
-				}
-				page, err := lenient.Decode[api.AuditPage](raw)
-				if err != nil {
-					return err
-				}
-				for _, event := range page.Events {
-					if err := printEvent(s, event); err != nil {
-						return err
-					}
-				}
-				if shown += len(page.Events); page.HistorySince != 0 {
-					s.Term.Note("history begins at %s: earlier events are gone", render.Time(page.HistorySince))
-				}
-				switch {
-				case page.Next == "" || page.Next == in.After:
-					if shown == 0 {
-						s.Term.Note("no events")
-					}
-					return nil
-				case !s.Line.Flags.Bool("all"):
-					s.Term.Note("there are more: add --all, or --after %s", page.Next)
-					return nil
-				}
-				in.After = page.Next
-			}
-		},
+		}
+		shown += len(page.Events)
+
+		if page.HistorySince != 0 {
+			s.Term.Note("history begins at %s: earlier events are gone", render.Time(page.HistorySince))
+		}
+		if page.Next == "" || page.Next == in.After {
+			break
+		}
+		if !o.all {
+			s.Term.Note("there are more: add --all, or --after %s", page.Next)
+			return nil
+		}
 	}
+
+	if shown == 0 {
+		s.Term.Note("no events")
+	}
+	return nil
+}
+
+type atOptions struct {
+	entity    string
+	time      string
+	timeGiven bool
+	seq       *uint64
 }
 
 func auditAt() cmdkit.Command {
+	var opts atOptions
 	return cmdkit.Command{
 		Name: "at", Usage: "show one record as it was at a time, or after a commit", Argument: "NAME_OR_ID",
 		Example: "belfry audit at --entity trigger 'Weekly Report' --time 2026-11-24T12:00:00Z\nbelfry audit at sci_01KAQ3V9M2Z8Y4T6R1W5X7GRT0 --seq 41",
-		Unbound: []cli.Flag{
-			cmdkit.TextFlag("entity", "`KIND` of the record, needed with a name: function, item, trigger, …"),
-			cmdkit.TextFlag("time", "as it was at `TIME`, or a duration ago such as 2h"),
-			&cli.Uint64Flag{Name: "seq", Usage: "as it was after the commit at sequence `N`", DefaultText: "none"},
+		Flags: bind.Flags{
+			bind.String(&opts.entity, "entity", "`KIND` of the record, needed with a name: function, item, trigger, …"),
+			bind.Time(&opts.time, "time", "as it was at `TIME`, or a duration ago such as 2h").Given(&opts.timeGiven),
+			bind.OptionalUint64(&opts.seq, "seq", "as it was after the commit at sequence `N`").DefaultText("none"),
 		},
-		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			if !s.Line.Flags.IsSet("time") && !s.Line.Flags.IsSet("seq") {
-				return cmderr.Usagef("at needs --time or --seq: see belfry audit at --help")
-			}
-			id, err := auditID(ctx, s, s.Line.Arg())
-			if err != nil {
-				return err
-			}
-			return cmdkit.AskAndPrint(ctx, s, "audit", "at", api.AuditAt{ID: id, Time: s.Line.Time("time"), Seq: s.Line.Flags.Uint64("seq")}, s.Term.PrintRecord)
-		},
+		Run: opts.run,
 	}
 }
 
+func (o *atOptions) run(ctx context.Context, s *cmdkit.Session) error {
+	if !o.timeGiven && o.seq == nil {
+		return cmderr.Usagef("at needs --time or --seq: see belfry audit at --help")
+	}
+
+	id, err := auditID(ctx, s, o.entity, s.Arg())
+	if err != nil {
+		return err
+	}
+
+	in := api.AuditAt{ID: id, Time: o.time}
+	if o.seq != nil {
+		in.Seq = *o.seq
+	}
+	return cmdkit.AskAndPrint(ctx, s, "audit", "at", in, s.Term.PrintRecord)
+}
+
 func auditTail() cmdkit.Command {
+	var in api.AuditEvents
 	return cmdkit.Command{
 		Name: "tail", Usage: "show events as they happen, until interrupted",
 		Example: "belfry audit tail --entity item\nbelfry audit tail --after 4711.00002 -o json",
-		Unbound: auditFlags(),
-		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			c, err := s.Conn.Client(ctx)
-			if err != nil {
-				return err
-			}
-			in, err := auditInput(ctx, s)
-			if err != nil {
-				return err
-			}
-			if in.Since == "" && in.After == "" { // begin at the end of the log: the clock of this machine may be wrong
-				status, err := c.ClusterStatus(ctx)
-				if err != nil {
-					return err
-				}
-				in.After = strconv.FormatUint(status.Stream.LastSeq, 10)
-			}
-			err = c.FollowAudit(ctx, in, func(event jsontext.Value) error { return printEvent(s, event) })
-			if errors.Is(err, context.Canceled) {
-				return nil // the user pressed Ctrl-C
-			}
-			return err
-		},
+		Flags:   filterFlags(&in),
+		Run:     func(ctx context.Context, s *cmdkit.Session) error { return tail(ctx, s, in) },
 	}
+}
+
+func tail(ctx context.Context, s *cmdkit.Session, in api.AuditEvents) error {
+	c, err := s.Conn.Client(ctx)
+	if err != nil {
+		return err
+	}
+
+	in.ID, err = auditID(ctx, s, in.Entity, in.ID)
+	if err != nil {
+		return err
+	}
+
+	if in.Since == "" && in.After == "" { // begin at the end of the log: the clock of this machine may be wrong
+		status, err := c.ClusterStatus(ctx)
+		if err != nil {
+			return err
+		}
+		in.After = strconv.FormatUint(status.Stream.LastSeq, 10)
+	}
+
+	err = c.FollowAudit(ctx, in, func(event jsontext.Value) error { return printEvent(s, event) })
+	if errors.Is(err, context.Canceled) {
+		return nil // the user pressed Ctrl-C
+	}
+	return err
 }
 
 // dataWidthMax bounds the data of an event in a line, in characters.
 const dataWidthMax = 80
 
 func printEvent(s *cmdkit.Session, raw jsontext.Value) error {
-	if s.Line.JSON() {
+	if s.JSON {
 		if err := raw.Compact(lenient.Options()); err != nil {
 			return err
 		}

@@ -1,6 +1,7 @@
 package auditcmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,11 +11,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/urfave/cli/v2"
-
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/client"
 )
 
 func auditSeal() cmdkit.Command {
@@ -30,7 +31,7 @@ func auditSeal() cmdkit.Command {
 			switch {
 			case err != nil:
 				return err
-			case s.Line.JSON():
+			case s.JSON:
 				return s.Term.PrintJSON(fmt.Appendf(nil, `{"seal":%q}`, seal))
 			}
 			return s.Term.Print(render.Printable(seal) + "\n")
@@ -38,54 +39,62 @@ func auditSeal() cmdkit.Command {
 	}
 }
 
+type verifyOptions struct {
+	id    string
+	seals []string
+}
+
 func auditVerify() cmdkit.Command {
+	var opts verifyOptions
 	return cmdkit.Command{
 		Name: "verify", Usage: "check the whole log against Belfry's guarantees",
 		Example: "belfry audit verify",
-		Unbound: []cli.Flag{
-			cmdkit.TextFlag("id", "continue with the verification `ID`, or show its result"),
-			&cli.StringSliceFlag{Name: "seal", Usage: "also check that the log is unchanged up to `SEQ:HASH`, which audit seal has printed"},
+		Flags: bind.Flags{
+			bind.String(&opts.id, "id", "continue with the verification `ID`, or show its result"),
+			bind.Strings(&opts.seals, "seal", "also check that the log is unchanged up to `SEQ:HASH`, which audit seal has printed"),
 		},
-		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			c, err := s.Conn.Client(ctx)
-			if err != nil {
-				return err
-			}
-			id := s.Line.Flags.String("id")
-			verify, of := c.VerifyAudit, id
-			switch seals := s.Line.Flags.StringSlice("seal"); {
-			case len(seals) > 1:
-				return api.Errorf(api.Invalid, "seal", "a verification checks one seal: give a command for each")
-			case len(seals) == 1 && id != "":
-				return api.Errorf(api.Invalid, "seal", "--seal begins a new verification: leave out --id")
-			case len(seals) == 1:
-				verify, of = c.VerifySeal, seals[0]
-			}
-			verdict, err := verify(ctx, of, func(v api.AuditVerdict) {
-				if id = v.ID; !s.Line.JSON() {
-					s.Term.Note("%d of %d commits, %d events, %d violations", v.Checked, v.LastSeq, v.Events, v.ViolationCount)
-				}
-			})
-			switch {
-			case errors.Is(err, context.Canceled) && id != "":
-				return fmt.Errorf("interrupted: the verification goes on, see belfry audit verify --id %s", id)
-			case err != nil:
-				return err
-			}
-			if s.Line.JSON() {
-				raw, err := s.Conn.Ask(ctx, "audit", "verify", api.AuditVerify{ID: verdict.ID})
-				if err != nil {
-					return err
-				}
-				if err := s.Term.PrintJSON(raw); err != nil {
-					return err
-				}
-			} else if err := s.Term.Print(verdictText(verdict)); err != nil {
-				return err
-			}
-			return verdictError(verdict)
-		},
+		Run: opts.run,
 	}
+}
+
+func (o *verifyOptions) run(ctx context.Context, s *cmdkit.Session) error {
+	c, err := s.Conn.Client(ctx)
+	if err != nil {
+		return err
+	}
+
+	id := o.id
+	verdict, err := o.verify(ctx, c, func(v api.AuditVerdict) {
+		id = v.ID
+		if !s.JSON {
+			s.Term.Note("%d of %d commits, %d events, %d violations", v.Checked, v.LastSeq, v.Events, v.ViolationCount)
+		}
+	})
+	switch {
+	case errors.Is(err, context.Canceled) && id != "":
+		return fmt.Errorf("interrupted: the verification goes on, see belfry audit verify --id %s", id)
+	case err != nil:
+		return err
+	}
+
+	if s.JSON { // as Belfry sends it
+		err = cmdkit.AskAndPrint(ctx, s, "audit", "verify", api.AuditVerify{ID: verdict.ID}, s.Term.PrintJSON)
+	} else {
+		err = s.Term.Print(verdictText(verdict))
+	}
+	return cmp.Or(err, verdictError(verdict))
+}
+
+func (o *verifyOptions) verify(ctx context.Context, c *client.Client, progress func(api.AuditVerdict)) (api.AuditVerdict, error) {
+	switch {
+	case len(o.seals) == 0:
+		return c.VerifyAudit(ctx, o.id, progress)
+	case len(o.seals) > 1:
+		return api.AuditVerdict{}, api.Errorf(api.Invalid, "seal", "a verification checks one seal: give a command for each")
+	case o.id != "":
+		return api.AuditVerdict{}, api.Errorf(api.Invalid, "seal", "--seal begins a new verification: leave out --id")
+	}
+	return c.VerifySeal(ctx, o.seals[0], progress)
 }
 
 // verdictText shows the violations, the events around the first one, and what was checked.

@@ -11,8 +11,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/urfave/cli/v2"
-
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/node/api"
@@ -22,22 +21,30 @@ import (
 // backupProgressEvery is how often a terminal shows how far a backup is.
 const backupProgressEvery = 200 * time.Millisecond
 
+type options struct {
+	dataDir *string
+}
+
 // Command is belfry backup.
 func Command() cmdkit.Command {
+	var opts options
 	return cmdkit.Command{
 		Name: "backup", Argument: "FILE", Usage: "write all events and the output of functions to one file; - is standard output",
 		Example: "belfry backup belfry.tar\nbelfry backup - | age -R recipients.txt > belfry.tar.age\nbelfry backup belfry.tar --data /var/lib/belfry",
-		Unbound: []cli.Flag{cmdkit.TextFlag("data", "data `DIR` of a stopped node (default: ask the running Belfry)")},
-		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			if s.Line.Arg() == "-" && s.Term.IsTerminal(s.Term.Out) {
-				return cmderr.Usagef("a backup is no text: name a file, or send standard output to one")
-			}
-			if s.Line.Flags.IsSet("data") {
-				return backupStopped(ctx, s)
-			}
-			return backupRunning(ctx, s)
-		},
+		Flags:   bind.Flags{bind.OptionalString(&opts.dataDir, "data", "data `DIR` of a stopped node (default: ask the running Belfry)")},
+		Run:     opts.run,
 	}
+}
+
+func (o *options) run(ctx context.Context, s *cmdkit.Session) error {
+	if s.Arg() == "-" && s.Term.IsTerminal(s.Term.Out) {
+		return cmderr.Usagef("a backup is no text: name a file, or send standard output to one")
+	}
+
+	if o.dataDir != nil {
+		return backupStopped(ctx, s, *o.dataDir)
+	}
+	return backupRunning(ctx, s)
 }
 
 func backupRunning(ctx context.Context, s *cmdkit.Session) error {
@@ -60,7 +67,7 @@ func backupRunning(ctx context.Context, s *cmdkit.Session) error {
 
 // writeBackup writes the file of the command line, and says what it holds.
 func writeBackup(ctx context.Context, s *cmdkit.Session, source backup.Source, prefix string) (written backup.Written, err error) {
-	path, shown := s.Line.Arg(), time.Now()
+	path, shown := s.Arg(), time.Now()
 	cfg := backup.Config{Source: source, Prefix: prefix, Version: s.Version, Progress: func(kind string, done, total uint64) {
 		if time.Since(shown) > backupProgressEvery {
 			shown = time.Now()
@@ -86,7 +93,7 @@ func writeBackup(ctx context.Context, s *cmdkit.Session, source backup.Source, p
 	if err != nil {
 		return written, err
 	}
-	if s.Line.JSON() && path != "-" {
+	if s.JSON && path != "-" {
 		return written, s.Term.PrintAsJSON(written)
 	}
 	s.Term.Note("the backup has all events up to sequence %d, in %s", written.LastSeq, sizeText(uint64(written.Bytes)))

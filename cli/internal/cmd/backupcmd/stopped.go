@@ -17,11 +17,14 @@ import (
 )
 
 // backupStopped is belfry backup with --data. That may also name streams that a node has moved aside in its directory.
-func backupStopped(ctx context.Context, s *cmdkit.Session) error {
-	path, store := filepath.Clean(s.Line.Flags.String("data")), ""
+func backupStopped(ctx context.Context, s *cmdkit.Session, dataDir string) error {
+	path := filepath.Clean(dataDir)
+	store := ""
 	if _, err := os.Stat(filepath.Join(path, "jetstream")); err == nil {
-		path, store = filepath.Dir(path), path
+		store = path
+		path = filepath.Dir(path)
 	}
+
 	dir, err := datadir.OpenExisting(path, "--data")
 	if errors.Is(err, datadir.ErrInUse) {
 		return fmt.Errorf("the node of %s runs: leave --data out to back up its Belfry, or stop the node", path)
@@ -30,6 +33,7 @@ func backupStopped(ctx context.Context, s *cmdkit.Session) error {
 		return err
 	}
 	defer dir.Close() //nolint:errcheck // the lock ends with the process
+
 	log := slog.New(slog.NewTextHandler(s.Term.Errs, &slog.HandlerOptions{Level: slog.LevelWarn}))
 	source := backup.Stopped{Dir: dir, Store: cmp.Or(store, dir.Store()), Logger: log}
 	_, err = writeBackup(ctx, s, source.Save, dir.Identity.PrefixOrDefault())

@@ -7,4 +7,4 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 )
 
-func backupStopped(context.Context, *cmdkit.Session) error { return cmderr.ErrWindows }
+func backupStopped(context.Context, *cmdkit.Session, string) error { return cmderr.ErrWindows }

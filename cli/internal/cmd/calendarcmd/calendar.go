@@ -62,7 +62,7 @@ func readICSFiles(s *cmdkit.Session) (files []*icalendar.ClosedDays, _ error) {
 		if err != nil {
 			return nil, cmderr.Usagef("--ics: %v", err)
 		}
-		days, err := textfile.UntilInterrupted(s.Files.Interrupted, func() (*icalendar.ClosedDays, error) { return icalendar.Read(content, s.Line.Now().Year(), filter) })
+		days, err := textfile.UntilInterrupted(s.Files.Interrupted, func() (*icalendar.ClosedDays, error) { return icalendar.Read(content, s.Term.Now().Year(), filter) })
 		if err != nil {
 			return nil, cmderr.Usagef("--ics %s: %v", path, err)
 		}

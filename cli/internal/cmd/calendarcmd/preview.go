@@ -30,7 +30,7 @@ func previewCalendar(_ context.Context, s *cmdkit.Session) error {
 	}
 
 	days := icalendar.List(files, s.Line.Flags.Int("year"))
-	if s.Line.JSON() {
+	if s.JSON {
 		return s.Term.PrintAsJSON(map[string]any{"days": days})
 	}
 	return s.Term.Print(render.Table([]render.Column[icalendar.Day]{

@@ -67,7 +67,7 @@ func eraseHistory(ctx context.Context, s *cmdkit.Session) error {
 		return errors.New("interrupted, but the erasure goes on: belfry history shows its progress")
 	case err != nil:
 		return fmt.Errorf("%w; the erasure goes on: belfry history shows its progress", err)
-	case s.Line.JSON():
+	case s.JSON:
 		return s.Term.PrintAsJSON(erasure)
 	case erasure.Unchecked:
 		return s.Term.Print("history is erased on all members; the files of your NATS servers may still have it, and backups do\n")

@@ -52,7 +52,7 @@ func showHistory(ctx context.Context, s *cmdkit.Session) error {
 		return err
 	case status.History.FirstSeq == 0:
 		return fmt.Errorf("node %s does not tell its history: it is starting, or runs an earlier release; see belfry cluster status", status.Node)
-	case s.Line.JSON():
+	case s.JSON:
 		return s.Term.PrintAsJSON(status.History)
 	}
 	return s.Term.Print(render.Align(historyRows(status.History, s.Term.Now())))

@@ -30,7 +30,7 @@ func removeCommand() cmdkit.Command {
 		Usage:   "remove a node for good, dead or alive; repeat it to see the progress",
 		Example: "belfry cluster remove n4",
 	}, func(_ context.Context, s *cmdkit.Session) (any, error) {
-		return api.ClusterRemove{Name: s.Line.Arg()}, nil
+		return api.ClusterRemove{Name: s.Arg()}, nil
 	})
 }
 
@@ -42,7 +42,7 @@ func transferCommand() cmdkit.Command {
 		Name: "transfer", Argument: n.Argument, Usage: "make NAME the leader; without a name, any other node",
 		Example: "belfry cluster transfer n2",
 	}, func(_ context.Context, s *cmdkit.Session) (any, error) {
-		return api.ClusterTransfer{To: s.Line.Arg()}, nil
+		return api.ClusterTransfer{To: s.Arg()}, nil
 	})
 }
 
@@ -60,7 +60,7 @@ func joinCommand() cmdkit.Command {
 				return err
 			}
 			j.Command += cmdkit.PrefixFlag(s.Conn.Prefix)
-			if !s.Line.JSON() {
+			if !s.JSON {
 				s.Term.Note("add the --read, --write, --env-file and --secrets-file of the other nodes, or functions that need them fail on this one")
 				if j.CopyKey != "" {
 					s.Term.Note("first copy the cluster key from a member's data directory, on the new node's machine: %s", j.CopyKey)

@@ -24,16 +24,16 @@ func functionTemplates(example string) cmdkit.Command {
 	return cmdkit.Command{
 		Name: "templates", Usage: "list the ready functions that send messages to people, or print the code of one", Argument: "[NAME]", Example: example,
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			if s.Line.Arg() == "" {
+			if s.Arg() == "" {
 				return cmdkit.AskAndPrint(ctx, s, "function", "templates", api.TemplatesInput{}, func(all api.FunctionTemplates) error {
 					return s.Term.Print(render.Table(columns, all.Templates, true))
 				})
 			}
-			t, err := runcmd.TemplateNamed(ctx, s.Conn, s.Line.Arg())
+			t, err := runcmd.TemplateNamed(ctx, s.Conn, s.Arg())
 			switch {
 			case err != nil:
 				return err
-			case s.Line.JSON():
+			case s.JSON:
 				return s.Term.PrintAsJSON(t)
 			}
 			return s.Term.Print(t.Code)

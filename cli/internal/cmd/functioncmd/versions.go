@@ -86,11 +86,11 @@ func functionVersions(takes, example string) cmdkit.Command {
 			if err != nil {
 				return err
 			}
-			answer, err := c.FunctionVersions(ctx, s.Line.Arg())
+			answer, err := c.FunctionVersions(ctx, s.Arg())
 			if err != nil {
 				return err
 			}
-			if s.Line.JSON() {
+			if s.JSON {
 				return s.Term.PrintAsJSON(answer)
 			}
 			defer s.Term.NoteHistory(answer.HistorySince)

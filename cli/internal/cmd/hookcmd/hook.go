@@ -27,7 +27,7 @@ func Command() cmdkit.Command {
 		cmdkit.NoteWarnings(s, h.Note)
 	}
 	renew := cmdkit.Command{Name: "renew", Usage: "print a new URL, and end the old one at once", Argument: n.Argument, Example: n.Example("renew")}
-	renew = n.Change(renew, func(_ context.Context, s *cmdkit.Session) (any, error) { return api.HookRenew{ID: s.Line.Arg()}, nil })
+	renew = n.Change(renew, func(_ context.Context, s *cmdkit.Session) (any, error) { return api.HookRenew{ID: s.Arg()}, nil })
 	filters := []cli.Flag{crud.NameFilter()}
 	return cmdkit.Group(n.Name, n.Kind.About, createHook(n), n.Get(), n.List(filters, crud.ByName), n.Count(filters, crud.ByName), n.Update(), n.Delete(), renew, hookDeliveries(n))
 }
@@ -55,7 +55,7 @@ func hookDeliveries(n crud.Entity[api.Hook]) cmdkit.Command {
 		Name: "deliveries", Usage: "list the last deliveries of a hook, with what came of them", Argument: n.Argument, Example: n.Example("deliveries"),
 		Notes: "The leader keeps them in memory, so a restart or a failover empties the list.",
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			return cmdkit.AskAndPrint(ctx, s, "hook", "deliveries", api.HookDeliveriesInput{ID: s.Line.Arg()}, func(last api.HookDeliveries) error {
+			return cmdkit.AskAndPrint(ctx, s, "hook", "deliveries", api.HookDeliveriesInput{ID: s.Arg()}, func(last api.HookDeliveries) error {
 				err := s.Term.Print(render.Table(columns, last.Deliveries, true))
 				if len(last.Deliveries) > 0 {
 					cmdkit.NoteWarnings(s, last.Deliveries[0].Note)

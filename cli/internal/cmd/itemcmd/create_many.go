@@ -51,8 +51,8 @@ To store the same file a second time, add --request-id with a text of your choic
 stores the file once.`,
 		Unbound: []cli.Flag{zoneOfTimes("times without an offset"), overdueFlag(), &cli.StringFlag{Name: "file", Hidden: true}}, // --file is the old way to name the file
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			path := s.Line.Arg() + s.Line.Flags.String("file")
-			if path == "" || s.Line.Arg() != "" && s.Line.Flags.IsSet("file") {
+			path := s.Arg() + s.Line.Flags.String("file")
+			if path == "" || s.Arg() != "" && s.Line.Flags.IsSet("file") {
 				return cmderr.Usagef("create-many needs one FILE: see belfry item create-many --help")
 			}
 			cfg, err := s.Conn.Config()
@@ -72,7 +72,7 @@ stores the file once.`,
 			if err != nil {
 				return err
 			}
-			sent := &itemResults{file: file, term: s.Term, json: s.Line.JSON()}
+			sent := &itemResults{file: file, term: s.Term, json: s.JSON}
 			err = storeAll(ctx, c, sent)
 			if file.ReadAsUTC && sent.stored > 0 {
 				s.Term.Note("times without an offset were read as UTC: if they are local, cancel these items before you repeat the command with --time-zone")

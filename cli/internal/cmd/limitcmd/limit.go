@@ -64,7 +64,7 @@ func holdLimit(n crud.Entity[api.Limit], name, usage string, more ...cli.Flag) c
 		if err != nil {
 			return nil, err
 		}
-		id, err := s.Conn.ID(ctx, n.Name, s.Line.Arg())
+		id, err := s.Conn.ID(ctx, n.Name, s.Arg())
 		return api.LimitPause{ID: id, IfRevision: s.Line.IfRevision(), Group: cmdkit.Given(s.Line, "group", s.Line.Flags.String), Until: until, Reason: s.Line.Flags.String("reason")}, err
 	})
 }

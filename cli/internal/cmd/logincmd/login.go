@@ -10,8 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/urfave/cli/v2"
-
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/connection"
@@ -22,21 +21,26 @@ import (
 	"github.com/belfryhq/belfry/node/client"
 )
 
+type loginOptions struct {
+	dataDir *string
+}
+
 // Login is belfry login.
 func Login() cmdkit.Command {
+	var opts loginOptions
 	return cmdkit.Command{
 		Name: "login", Usage: "check a token, and keep it with the address for later commands",
 		Notes:   "It asks for the token, or reads it from standard input. It replaces the login that was kept before.",
 		Example: "belfry login --nats tls://belfry.example.com:4222\nbelfry login --data belfry-data",
-		Unbound: []cli.Flag{cmdkit.TextFlag("data", "data `DIR` of a node that runs on this machine: make a token for --user there, and keep it")},
+		Flags:   bind.Flags{bind.OptionalString(&opts.dataDir, "data", "data `DIR` of a node that runs on this machine: make a token for --user there, and keep it")},
 		// The usual error for an argument would show it, and it may be a token.
 		SeveralArguments: true,
-		Run:              login,
+		Run:              opts.run,
 	}
 }
 
-func login(ctx context.Context, s *cmdkit.Session) error {
-	if s.Line.Flags.NArg() > 0 {
+func (o *loginOptions) run(ctx context.Context, s *cmdkit.Session) error {
+	if len(s.Args) > 0 {
 		return cmderr.Usagef("login takes no argument, since others can see arguments: give the address with --nats, and the token at the prompt or on standard input")
 	}
 	path, err := connection.LoginPath()
@@ -50,8 +54,8 @@ func login(ctx context.Context, s *cmdkit.Session) error {
 	if s.Conn.OwnCredentials() {
 		return cmderr.Usagef("a NATS of your own decides who connects, so it needs no login: leave out --nats-creds and the credentials in --nats, or use them without a login")
 	}
-	if s.Line.Flags.IsSet("data") {
-		err = loginOfLocalNode(ctx, s.Line.Flags.String("data"), s.Line.Flags.String("user"), &cfg)
+	if o.dataDir != nil {
+		err = loginOfLocalNode(ctx, *o.dataDir, s.Conn.Options.User, &cfg)
 	} else {
 		cfg.Token, err = s.Term.AskSecret(ctx, "token")
 	}

@@ -43,7 +43,7 @@ belfry message send shop.order.paid --data @order.json --id delivery-4711`,
 			if err != nil {
 				return err
 			}
-			in := api.Message{Subject: s.Line.Arg(), Data: data, ID: s.Line.Flags.String("id")}
+			in := api.Message{Subject: s.Arg(), Data: data, ID: s.Line.Flags.String("id")}
 			return cmdkit.AskAndPrint(ctx, s, "message", "send", in, func(sent api.Sent) error {
 				if sent.ID == "" {
 					s.Term.Note("no rule has acted, so nothing is stored: belfry rule test tells an editor whether a rule is paused or does not match")

@@ -33,8 +33,8 @@ Give each message an id. Then you can repeat the command after a failure: a mess
 rules have acted does nothing again. Without ids, --request-id does that for ten minutes.`,
 		Unbound: []cli.Flag{cmdkit.TextFlag("file", "the `FILE`, in place of the argument")},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			path := s.Line.Arg() + s.Line.Flags.String("file")
-			if path == "" || s.Line.Arg() != "" && s.Line.Flags.IsSet("file") {
+			path := s.Arg() + s.Line.Flags.String("file")
+			if path == "" || s.Arg() != "" && s.Line.Flags.IsSet("file") {
 				return cmderr.Usagef("send-many needs one FILE: see belfry message send-many --help")
 			}
 			file, err := readMessageFile(s.Line, path)
@@ -90,11 +90,11 @@ func sendAll(ctx context.Context, s *cmdkit.Session, c *client.Client, file *bat
 		for place, row := range part {
 			in.Messages[place] = row.Item
 		}
-		if s.Conn.RequestID != "" {
-			ctx = client.WithRequestID(ctx, s.Conn.RequestID+"."+strconv.Itoa(n))
+		if s.Conn.Options.RequestID != "" {
+			ctx = client.WithRequestID(ctx, s.Conn.Options.RequestID+"."+strconv.Itoa(n))
 		}
 		for left := part; len(left) > 0; { // costly rules may leave no time for the last messages
-			if s.Conn.RequestID == "" { // else Belfry needs the same request, and skips what it has stored
+			if s.Conn.Options.RequestID == "" { // else Belfry needs the same request, and skips what it has stored
 				in.Messages = in.Messages[len(in.Messages)-len(left):]
 			}
 			answer, err := c.SendMessages(ctx, in)
@@ -155,7 +155,7 @@ func printSent(s *cmdkit.Session, file *batchfile.File, all api.SentMany, failur
 		text += fmt.Sprintf(": created %s, canceled %d", render.Count(created, "item"), canceled)
 	}
 	var err error
-	if s.Line.JSON() {
+	if s.JSON {
 		err = s.Term.PrintAsJSON(all)
 	} else {
 		err = s.Term.Print(text, "\n")

@@ -49,7 +49,7 @@ Changes that people made by hand stay, unless the file has changed the same fiel
 }
 
 func apply(ctx context.Context, s *cmdkit.Session) error {
-	p, err := project.Open(s.Line.Arg(), textfile.ToUTF8)
+	p, err := project.Open(s.Arg(), textfile.ToUTF8)
 	if err != nil {
 		return reportFaults(s, err, "nothing was stored")
 	}
@@ -70,13 +70,13 @@ func apply(ctx context.Context, s *cmdkit.Session) error {
 	result, err := p.Apply(ctx, belfry, options)
 	s.Term.EndProgress()
 	switch {
-	case err == nil && s.Line.JSON():
+	case err == nil && s.JSON:
 		return s.Term.PrintAsJSON(result)
 	case err == nil:
 		return printChanges(s.Term, result, options.DryRun, summary(result, options.DryRun))
 	case !slices.ContainsFunc(result.Changes, func(c *project.Change) bool { return c.Action != project.Keep }):
 		return reportFaults(s, err, "nothing was stored")
-	case !s.Line.JSON():
+	case !s.JSON:
 		_ = printChanges(s.Term, result, false, "") // the error that follows matters more
 	}
 	const unfinished = "only a part was stored; run apply again to finish it"
@@ -106,7 +106,7 @@ func reportFaults(s *cmdkit.Session, err error, consequence string) error {
 	if !ok {
 		return err
 	}
-	if s.Line.JSON() {
+	if s.JSON {
 		_ = s.Term.PrintAsJSON(map[string]any{"faults": faults}) // they follow as text
 	}
 	for _, fault := range faults[:min(len(faults), faultsShownMax)] {

@@ -35,11 +35,11 @@ func export(ctx context.Context, s *cmdkit.Session) error {
 	}
 	flags := s.Line.Flags
 	options := project.ExportOptions{User: belfry.User(), Project: flags.String("project"), All: flags.Bool("all"), Overwrite: flags.Bool("overwrite")}
-	done, err := project.Export(ctx, belfry, s.Line.Arg(), textfile.ToUTF8, options)
+	done, err := project.Export(ctx, belfry, s.Arg(), textfile.ToUTF8, options)
 	switch {
 	case err != nil:
 		return reportFaults(s, err, "nothing was written")
-	case s.Line.JSON():
+	case s.JSON:
 		return s.Term.PrintAsJSON(done)
 	}
 	var lines []string

@@ -46,7 +46,7 @@ func Import() cmdkit.Command {
 }
 
 func importCrontab(_ context.Context, s *cmdkit.Session) error {
-	file, dir := s.Line.Arg(), s.Line.Flags.String("to")
+	file, dir := s.Arg(), s.Line.Flags.String("to")
 	if info, err := os.Stat(dir); dir == "" || err == nil && !info.IsDir() {
 		return cmderr.Usagef("--to %q is not a directory: name the directory of the project", dir)
 	}
@@ -81,7 +81,7 @@ func importCrontab(_ context.Context, s *cmdkit.Session) error {
 	if err := writeImport(dir, imported.Jobs); err != nil {
 		return fmt.Errorf("nothing is written: %w", err)
 	}
-	if s.Line.JSON() {
+	if s.JSON {
 		return s.Term.PrintAsJSON(imported)
 	}
 	return printImport(s.Term, dir, imported)

@@ -38,7 +38,7 @@ type lockFile struct {
 }
 
 func lockProject(ctx context.Context, s *cmdkit.Session) error {
-	p, err := project.Open(s.Line.Arg(), textfile.ToUTF8)
+	p, err := project.Open(s.Arg(), textfile.ToUTF8)
 	if err != nil {
 		return reportFaults(s, err, "no lock was written")
 	}
@@ -46,7 +46,7 @@ func lockProject(ctx context.Context, s *cmdkit.Session) error {
 	if s.Term.EndProgress(); err != nil {
 		return err
 	}
-	dir, err := os.OpenRoot(s.Line.Arg()) // a link must not lead out of the project
+	dir, err := os.OpenRoot(s.Arg()) // a link must not lead out of the project
 	if err != nil {
 		return err
 	}
@@ -65,7 +65,7 @@ func lockProject(ctx context.Context, s *cmdkit.Session) error {
 		rows = append(rows, []string{f.Action, render.Printable(f.File)})
 	}
 	switch {
-	case s.Line.JSON():
+	case s.JSON:
 		return s.Term.PrintAsJSON(map[string]any{"locks": files})
 	case len(files) == 0:
 		s.Term.Note("no function has dependencies, so none needs a lock")

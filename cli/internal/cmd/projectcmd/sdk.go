@@ -25,7 +25,7 @@ func writeWheel(_ context.Context, s *cmdkit.Session) error {
 	if err != nil {
 		return err
 	}
-	dir := s.Line.Arg()
+	dir := s.Arg()
 	path := filepath.Join(dir, name)
 	if err = os.MkdirAll(dir, 0o755); err == nil {
 		err = os.WriteFile(path, content, 0o644)

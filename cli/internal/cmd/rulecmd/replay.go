@@ -34,11 +34,11 @@ func replayRule(n crud.Entity[api.Rule]) cmdkit.Command {
 		},
 		Required: []string{"since"},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			if s.Conn.RequestID != "" {
+			if s.Conn.Options.RequestID != "" {
 				return cmderr.Usagef("replay is idempotent without --request-id: leave it out")
 			}
 
-			rule, err := s.Conn.ID(ctx, n.Name, s.Line.Arg())
+			rule, err := s.Conn.ID(ctx, n.Name, s.Arg())
 			if err != nil {
 				return err
 			}
@@ -112,7 +112,7 @@ func eachStoredMessage(ctx context.Context, s *cmdkit.Session, visit func(api.Ev
 }
 
 func printFailedMessages(s *cmdkit.Session, failed []failedMessage) error {
-	if s.Line.JSON() {
+	if s.JSON {
 		return s.Term.PrintAsJSON(map[string]any{"messages": failed})
 	}
 
@@ -153,7 +153,7 @@ func replayMessages(ctx context.Context, s *cmdkit.Session, failed []failedMessa
 	}
 
 	var err error
-	if s.Line.JSON() {
+	if s.JSON {
 		err = s.Term.PrintAsJSON(counts)
 	} else {
 		err = s.Term.Print(fmt.Sprintf("replayed %s; the rule no longer matches %d\n", render.Count(counts.Replayed, "message"), counts.Unmatched))

@@ -148,7 +148,7 @@ func getRule(n crud.Entity[api.Rule]) cmdkit.Command {
 	v := n.Get()
 	v.Usage = "show one rule, in words too, and the items that it made lately"
 	v.Run = func(ctx context.Context, s *cmdkit.Session) error {
-		return cmdkit.AskAndPrint(ctx, s, "rule", "get", api.GetOf("rule", s.Line.Arg()), func(raw jsontext.Value) error {
+		return cmdkit.AskAndPrint(ctx, s, "rule", "get", api.GetOf("rule", s.Arg()), func(raw jsontext.Value) error {
 			r, err := lenient.Decode[api.Rule](raw)
 			if err == nil {
 				err = s.Term.Print(render.Printable(ruleInWords(r)), "\n\n")
@@ -190,7 +190,7 @@ func ruleMessages(n crud.Entity[api.Rule]) cmdkit.Command {
 	return cmdkit.Command{
 		Name: "messages", Usage: "list the last messages of one rule, with what it did or withheld", Argument: n.Argument, Example: n.Example("messages"),
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			return cmdkit.AskAndPrint(ctx, s, "rule", "messages", api.RuleMessagesInput{ID: s.Line.Arg()}, func(last api.RuleMessages) error {
+			return cmdkit.AskAndPrint(ctx, s, "rule", "messages", api.RuleMessagesInput{ID: s.Arg()}, func(last api.RuleMessages) error {
 				defer s.Term.NoteHistory(last.HistorySince)
 				return s.Term.Print(render.Table(columns, last.Messages, true))
 			})

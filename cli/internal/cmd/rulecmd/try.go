@@ -34,7 +34,7 @@ func testRule(n crud.Entity[api.Rule]) cmdkit.Command {
 				return err
 			}
 			in := api.RuleTest{Event: event, EventSubject: s.Line.Flags.String("subject"), Run: s.Line.Flags.String("run"), Place: s.Line.Flags.String("place")}
-			in.ID = s.Line.Arg()
+			in.ID = s.Arg()
 			raw, err := s.Conn.Ask(ctx, "rule", "test", in)
 			if err != nil {
 				return err

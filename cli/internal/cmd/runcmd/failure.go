@@ -81,7 +81,7 @@ func resolveFailure(name, usage, takes string, said func(api.ResolvedFailure) st
 	return cmdkit.Command{
 		Name: name, Usage: usage, Argument: takes, Example: "belfry run " + name + " run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE",
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			in := api.Resolve{ID: s.Line.Arg()}
+			in := api.Resolve{ID: s.Arg()}
 			if !strings.HasPrefix(in.ID, api.AttentionPrefix) {
 				var err error
 				in.ID, in.Key, err = crud.Named(ctx, s, "run")

@@ -58,7 +58,7 @@ func runLogs(takes string) cmdkit.Command {
 				return err
 			}
 			logs, err := runwait.PrintLogs(ctx, s, in, s.Term.PrintLine)
-			if err == nil && !s.Line.JSON() {
+			if err == nil && !s.JSON {
 				runwait.NoteFailure(s.Term, logs)
 			}
 			return err

@@ -23,7 +23,7 @@ func signalRun(n crud.Entity[api.Run]) cmdkit.Command {
 			cmdkit.TextFlag("step", "only if the run waits for the signal in the step with this `NAME`"),
 		},
 	}, func(ctx context.Context, s *cmdkit.Session) (any, error) {
-		args, in := s.Line.Flags.Args().Slice(), api.Signal{Key: s.Line.Key(), Step: s.Line.Flags.String("step")}
+		args, in := s.Args, api.Signal{Key: s.Line.Key(), Step: s.Line.Flags.String("step")}
 		if slices.Contains(args, "") || in.Key == "" && len(args) != 2 || in.Key != "" && len(args) != 1 {
 			return nil, cmderr.Usagef("signal takes %s or --key, and the name of the signal: see belfry run signal --help", n.Argument)
 		}
@@ -53,7 +53,7 @@ func runOrItem(ctx context.Context, s *cmdkit.Session, idOrName string) (string,
 
 // noteKept says that a run has not taken a signal, as after a typing error in its name.
 func noteKept(_ context.Context, s *cmdkit.Session, r api.Run) {
-	if name := strings.TrimSpace(s.Line.Flags.Args().Get(s.Line.Flags.NArg() - 1)); slices.Contains(r.Signals, name) {
+	if name := strings.TrimSpace(s.Line.Flags.Args().Get(len(s.Args) - 1)); slices.Contains(r.Signals, name) {
 		s.Term.Note("the run does not wait for %s now: it keeps the signal until a wait_for takes it", name)
 	}
 }

@@ -25,7 +25,7 @@ func CallRequest(ctx context.Context, s *cmdkit.Session) (any, error) {
 	if err == nil {
 		err = s.Line.RefuseEmpty()
 	}
-	call := api.Call{ID: s.Line.Arg(), Data: data, Try: s.Line.Flags.Bool("try"), Key: s.Line.Key(), Again: s.Line.Flags.String("again")}
+	call := api.Call{ID: s.Arg(), Data: data, Try: s.Line.Flags.Bool("try"), Key: s.Line.Key(), Again: s.Line.Flags.String("again")}
 	if err == nil && s.Line.Flags.Bool("test") {
 		return testCall(ctx, s, call)
 	}

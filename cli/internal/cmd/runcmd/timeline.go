@@ -73,7 +73,7 @@ func recentRuns() cmdkit.Command {
 		Example: "belfry run recent 'Weekly Report'",
 		Unbound: []cli.Flag{cmdkit.IntFlag("limit", "at most `N` runs, up to 50", "12")},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			id, err := s.Conn.ID(ctx, "trigger", s.Line.Arg())
+			id, err := s.Conn.ID(ctx, "trigger", s.Arg())
 			if err != nil {
 				return err
 			}

@@ -141,16 +141,13 @@ func checkCommand() cmdkit.Command {
 		Example: "belfry exec check --python /opt/reports/bin/python",
 		Unbound: []cli.Flag{slots(), pythonProgram()},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			if lost := s.Line.Flags.Lineage()[1].LocalFlagNames(); len(lost) > 0 {
-				return cmderr.Usagef("--%s has no effect before check: write belfry exec check --%s", lost[0], lost[0])
-			}
 			offer, err := executor.Check(ctx, executor.Config{
 				Python: python.Config{Python: s.Line.Flags.String("python")}, Executor: exec.Config{Slots: s.Line.Flags.Int("slots")},
 			})
 			if err != nil {
 				return err
 			}
-			if s.Line.JSON() {
+			if s.JSON {
 				return s.Term.PrintAsJSON(offer)
 			}
 			return s.Term.Print(offerText(offer))

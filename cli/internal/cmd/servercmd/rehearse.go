@@ -109,7 +109,7 @@ func rehearsalPython(s *cmdkit.Session) (cfg python.Config, err error) {
 }
 
 func readScript(s *cmdkit.Session) (script rehearsal.Script, err error) {
-	flags, path := s.Line.Flags, s.Line.Arg()
+	flags, path := s.Line.Flags, s.Arg()
 	script = rehearsal.Script{Key: s.Line.Key(), User: flags.String("user"), WaitsMax: flags.Int("max-waits")}
 	script.Settings.Timeout = cmdkit.Given(s.Line, "timeout", flags.String)
 	if flags.IsSet("max-waits") && script.WaitsMax < 1 {

@@ -23,7 +23,7 @@ func printReport(s *cmdkit.Session, report rehearsal.Report) error {
 			s.Term.Note("warning: %s", warning)
 		}
 	}()
-	if s.Line.JSON() {
+	if s.JSON {
 		return s.Term.PrintAsJSON(report)
 	}
 	rows, below := [][]string{{"TIME", "STEP", "WHAT"}}, [][]string{nil}

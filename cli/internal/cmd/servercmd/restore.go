@@ -22,7 +22,7 @@ func restoreCommand() cmdkit.Command {
 		Unbound:  []cli.Flag{cmdkit.TextFlag("data", "empty `DIR` for all data"), logLevel(), logFormat()},
 		Required: []string{"data"},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			file, err := openBackup(s, s.Line.Arg())
+			file, err := openBackup(s, s.Arg())
 			if err != nil {
 				return err
 			}

@@ -51,7 +51,7 @@ func backfill(ctx context.Context, s *cmdkit.Session) (err error) {
 	case !in.Cancel && in.From == "" && (ranged || !wait):
 		return cmderr.Usagef("backfill needs --from: see belfry trigger backfill --help")
 	}
-	if in.ID, err = s.Conn.ID(ctx, "trigger", s.Line.Arg()); err != nil {
+	if in.ID, err = s.Conn.ID(ctx, "trigger", s.Arg()); err != nil {
 		return err
 	}
 	if in.Cancel { // the answer to a cancel does not say whether the trigger was the right one
@@ -80,7 +80,7 @@ func printBackfilled(s *cmdkit.Session, in api.TriggerBackfill, b api.Backfilled
 	case in.DryRun:
 		return s.Term.Print("would run ", occurrences(b), "\n")
 	}
-	defer s.Term.Note("to see its progress: belfry trigger backfill %s --wait", render.ShellWord(s.Line.Arg()))
+	defer s.Term.Note("to see its progress: belfry trigger backfill %s --wait", render.ShellWord(s.Arg()))
 	return s.Term.Print("runs ", occurrences(b), "\n")
 }
 
@@ -99,7 +99,7 @@ func awaitBackfill(ctx context.Context, s *cmdkit.Session, id string) error {
 		return b == nil || b.Finished != 0
 	})
 	s.Term.EndProgress()
-	name := render.ShellWord(s.Line.Arg())
+	name := render.ShellWord(s.Arg())
 	switch {
 	case errors.Is(err, context.Canceled):
 		return fmt.Errorf("interrupted: the backfill goes on, belfry trigger backfill %s --cancel ends it", name)

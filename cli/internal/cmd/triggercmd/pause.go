@@ -41,7 +41,7 @@ func oneOrAll(n crud.Entity[api.Trigger], v cmdkit.Command, all string) cmdkit.C
 	v.Argument = "[NAME_OR_ID]"
 	v.Unbound = append(v.Unbound, cmdkit.TextFlag("reason", "`TEXT` for the history"), cmdkit.IfRevision(), cmdkit.BoolFlag("all", all))
 	v = n.Change(v, func(ctx context.Context, s *cmdkit.Session) (any, error) {
-		id, err := s.Conn.ID(ctx, n.Name, s.Line.Arg())
+		id, err := s.Conn.ID(ctx, n.Name, s.Arg())
 		return api.Pause{ID: id, Reason: s.Line.Flags.String("reason"), IfRevision: s.Line.IfRevision(), Until: s.Line.Time("until")}, err
 	})
 	one := v.Run
@@ -50,7 +50,7 @@ func oneOrAll(n crud.Entity[api.Trigger], v cmdkit.Command, all string) cmdkit.C
 			return err
 		}
 		switch all := s.Line.Flags.Bool("all"); {
-		case all == (s.Line.Arg() != ""):
+		case all == (s.Arg() != ""):
 			return cmderr.Usagef("%s takes the name or id of a trigger, or --all: see belfry trigger %s --help", v.Name, v.Name)
 		case all:
 			return changeTriggers(ctx, s, n, v.Name)
@@ -90,7 +90,7 @@ func changeTriggers(ctx context.Context, s *cmdkit.Session, n crud.Entity[api.Tr
 		return err
 	}
 	out := crud.NewPages(s, n)
-	if len(changed.Records) > 0 || s.Line.JSON() {
+	if len(changed.Records) > 0 || s.JSON {
 		if _, err := out.Add(page); err != nil {
 			return err
 		}
@@ -132,8 +132,8 @@ func changeOne(ctx context.Context, s *cmdkit.Session, id, verb string) (jsontex
 	if err != nil {
 		return nil, err
 	}
-	if s.Conn.RequestID != "" {
-		ctx = client.WithRequestID(ctx, s.Conn.RequestID+"."+id)
+	if s.Conn.Options.RequestID != "" {
+		ctx = client.WithRequestID(ctx, s.Conn.Options.RequestID+"."+id)
 	}
 	reason := s.Line.Flags.String("reason")
 	if verb == "pause" {

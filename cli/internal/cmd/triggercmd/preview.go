@@ -79,15 +79,15 @@ func previewTrigger(example string) cmdkit.Command {
 			in := api.Preview{Count: s.Line.Number("count"), From: s.Line.Time("from"), TimeZone: s.Line.Flags.String("time-zone")}
 			in.Calendar, in.OnClosed = s.Line.Ref("calendar"), s.Line.Flags.String("on-closed")
 			switch {
-			case (s.Line.Arg() == "") == !s.Line.Flags.IsSet("cron"):
+			case (s.Arg() == "") == !s.Line.Flags.IsSet("cron"):
 				return cmderr.Usagef("preview takes the name or id of a trigger, or --cron: see belfry trigger preview --help")
 			case s.Line.Flags.IsSet("cron"):
 				in.CronSchedule = s.Line.Flags.String("cron")
-			case isExpression(s.Line.Arg()):
-				in.CronSchedule = s.Line.Arg()
+			case isExpression(s.Arg()):
+				in.CronSchedule = s.Arg()
 			default:
 				var err error
-				if in.ID, err = s.Conn.ID(ctx, "trigger", s.Line.Arg()); err != nil {
+				if in.ID, err = s.Conn.ID(ctx, "trigger", s.Arg()); err != nil {
 					return err
 				}
 			}

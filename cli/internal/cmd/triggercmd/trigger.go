@@ -30,7 +30,7 @@ func Command() cmdkit.Command {
 				if err != nil {
 					return nil, err
 				}
-				id, err := s.Conn.ID(ctx, "trigger", s.Line.Arg())
+				id, err := s.Conn.ID(ctx, "trigger", s.Arg())
 				return api.TriggerRun{ID: id, Data: data, Overlap: cmdkit.Given(s.Line, "overlap", s.Line.Flags.String)}, err
 			}),
 		previewTrigger(n.Example("preview")),

@@ -28,7 +28,7 @@ func createToken() cmdkit.Command {
 			cmdkit.LocalFlag(),
 		},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			in := api.TokenCreate{ID: s.Line.Arg(), Name: s.Line.Flags.String("name"), Expires: s.Line.Flags.String("expires")}
+			in := api.TokenCreate{ID: s.Arg(), Name: s.Line.Flags.String("name"), Expires: s.Line.Flags.String("expires")}
 			raw, err := askForUser(ctx, s, "token_create", in)
 			if err != nil {
 				return err
@@ -56,7 +56,7 @@ func listTokens() cmdkit.Command {
 		Name: "list", Usage: "list the tokens, sessions and links of a user, without their secrets", Argument: "[USER]", Notes: forAnotherUser,
 		Example: "belfry user token list\nbelfry user token list ann",
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			return cmdkit.AskAndPrint(ctx, s, "user", "token_list", api.TokenList{ID: s.Line.Arg()}, func(found api.Tokens) error {
+			return cmdkit.AskAndPrint(ctx, s, "user", "token_list", api.TokenList{ID: s.Arg()}, func(found api.Tokens) error {
 				return s.Term.Print(render.Table(columns, found.Tokens, true))
 			})
 		},
@@ -71,7 +71,7 @@ func deleteToken() cmdkit.Command {
 		Unbound: []cli.Flag{cmdkit.BoolFlag("all", "revoke all tokens, sessions and links of USER at once, in place of ID")},
 		Run: func(ctx context.Context, s *cmdkit.Session) (err error) {
 			in := api.TokenDelete{All: s.Line.Flags.Bool("all")}
-			switch args := s.Line.Flags.Args().Slice(); {
+			switch args := s.Args; {
 			case in.All && (len(args) != 1 || args[0] == ""):
 				return cmderr.Usagef("--all takes only the USER: see belfry user token delete --help")
 			case in.All:
@@ -100,7 +100,7 @@ func linkCommand() cmdkit.Command {
 		Example: "belfry user link ann\nbelfry user link admin --data belfry-data",
 		Unbound: []cli.Flag{cmdkit.LocalFlag()},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			raw, err := askForUser(ctx, s, "link", api.LinkCreate{ID: s.Line.Arg()})
+			raw, err := askForUser(ctx, s, "link", api.LinkCreate{ID: s.Arg()})
 			if err != nil {
 				return err
 			}
@@ -119,12 +119,12 @@ func askForUser(ctx context.Context, s *cmdkit.Session, verb string, req any) (j
 	if !s.Line.Flags.IsSet("data") {
 		return s.Conn.Ask(ctx, "user", verb, req)
 	}
-	if !api.ValidUserID(s.Line.Arg()) {
-		return nil, cmderr.Usagef("--data needs the id of a user, such as admin: see %s --help", s.Line.Flags.Command.HelpName)
+	if !api.ValidUserID(s.Arg()) {
+		return nil, cmderr.Usagef("--data needs the id of a user, such as admin: see %s --help", s.Command)
 	}
 	local, err := connection.FindLocalNode(s.Line.Flags.String("data"))
 	if err != nil {
 		return nil, err
 	}
-	return local.Ask(ctx, s.Line.Arg(), verb, req)
+	return local.Ask(ctx, s.Arg(), verb, req)
 }

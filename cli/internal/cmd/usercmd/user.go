@@ -47,7 +47,7 @@ func setRole() cmdkit.Command {
 		Name: "set-role", Usage: "say what a user may do", Argument: "USER ROLE", SeveralArguments: true, Example: "belfry user set-role ann viewer",
 		Notes: "The roles are \"none\" (answers approvals), viewer (sees no contents), sender (sends messages and signals) or editor.",
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			args := s.Line.Flags.Args().Slice()
+			args := s.Args
 			if len(args) != 2 || slices.Contains(args, "") {
 				return cmderr.Usagef("set-role takes two arguments, USER and ROLE: see belfry user set-role --help")
 			}
