@@ -44,6 +44,12 @@
 // If the outcome is still unknown, the error is api.Timeout and contains the request id. Repeat the
 // request with WithRequestID within ten minutes.
 //
+// # Lists
+//
+// [Records.All] and [Client.AllRuns] iterate over all records of a list. [Pages] iterates over the pages of any operation.
+//
+//	for item, err := range c.Items().All(ctx, api.ItemList{}) { … }
+//
 // # Filters of bulk changes
 //
 // A field with its zero value is not set: Go cannot tell Key: "" from a missing Key, nor a nil IDs from a missing one. So
