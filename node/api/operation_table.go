@@ -22,7 +22,6 @@ const (
 
 	scan    = read | trait.Large
 	list    = scan | TraitPaged
-	update  = byName | trait.RecordFields
 	planned = dryRun | trait.Planned
 	bulk    = TraitBulk | dryRun | trait.Slow
 )
@@ -38,7 +37,7 @@ var operations = []Operation{
 		"Returns a page of functions, newest first."),
 	row[NamedList, Counted]("function.count", viewer, scan,
 		"Counts the functions that function.list would return."),
-	row[FunctionInput, Function]("function.update", editor, update|planned|trait.ChecksCode,
+	row[FunctionInput, Function]("function.update", editor, byName|planned|trait.ChecksCode,
 		"Changes the given fields of a function; new code becomes a new version."),
 	row[plannedDelete, Deleted]("function.delete", editor, byName|planned,
 		"Deletes a function that is not in use."),
@@ -61,7 +60,7 @@ var operations = []Operation{
 		"Returns a page of triggers, newest first."),
 	row[TriggerList, Counted]("trigger.count", viewer, scan,
 		"Counts the triggers that trigger.list would return."),
-	row[TriggerInput, Trigger]("trigger.update", editor, update|planned,
+	row[TriggerInput, Trigger]("trigger.update", editor, byName|planned,
 		"Changes the given fields of a trigger."),
 	row[plannedDelete, Deleted]("trigger.delete", editor, byName|planned,
 		"Deletes a trigger, and cancels its queued runs."),
@@ -86,7 +85,7 @@ var operations = []Operation{
 		"Returns a page of the items that match the filters."),
 	row[ItemList, Counted]("item.count", viewer, scan,
 		"Counts the items that item.list would return."),
-	row[ItemInput, Item]("item.update", editor, update|byKey,
+	row[ItemInput, Item]("item.update", editor, byName|byKey|trait.WholeRecord,
 		"Changes the given fields of a queued item."),
 	row[UpdateMany, UpdatedMany]("item.update_many", editor, bulk,
 		"Moves all queued items that match the filters to another time."),
@@ -103,7 +102,7 @@ var operations = []Operation{
 		"Returns a page of rules, newest first."),
 	row[NamedList, Counted]("rule.count", viewer, scan,
 		"Counts the rules that rule.list would return."),
-	row[RuleInput, Rule]("rule.update", editor, update|planned,
+	row[RuleInput, Rule]("rule.update", editor, byName|planned,
 		"Changes the given fields of a rule."),
 	row[plannedDelete, Deleted]("rule.delete", editor, byName|planned,
 		"Deletes a rule, and cancels its queued items."),
@@ -111,7 +110,7 @@ var operations = []Operation{
 		"Pauses a rule, which then keeps or drops its messages."),
 	row[Pause, Rule]("rule.resume", editor, byName,
 		"Resumes a paused rule."),
-	row[RuleTest, RuleTested]("rule.test", editor, read|byName|trait.RecordFields,
+	row[RuleTest, RuleTested]("rule.test", editor, read|byName,
 		"Shows what a stored or a new rule would do with a message."),
 	row[RuleMessagesInput, RuleMessages]("rule.messages", editor, scan|byName,
 		"Returns the latest messages of a rule, with their effects."),
@@ -124,7 +123,7 @@ var operations = []Operation{
 		"Returns a page of hooks, newest first."),
 	row[NamedList, Counted]("hook.count", viewer, scan,
 		"Counts the hooks that hook.list would return."),
-	row[HookInput, Hook]("hook.update", editor, update,
+	row[HookInput, Hook]("hook.update", editor, byName,
 		"Changes the given fields of a hook."),
 	row[Delete, Deleted]("hook.delete", editor, byName,
 		"Deletes a hook, so that its URL stops working."),
@@ -141,7 +140,7 @@ var operations = []Operation{
 		"Returns a page of limits, newest first."),
 	row[NamedList, Counted]("limit.count", viewer, scan,
 		"Counts the limits that limit.list would return."),
-	row[LimitInput, Limit]("limit.update", editor, update|planned,
+	row[LimitInput, Limit]("limit.update", editor, byName|planned,
 		"Changes the given fields of a limit."),
 	row[plannedDelete, Deleted]("limit.delete", editor, byName|planned,
 		"Deletes a limit."),
@@ -158,7 +157,7 @@ var operations = []Operation{
 		"Returns a page of calendars, newest first."),
 	row[NamedList, Counted]("calendar.count", viewer, scan,
 		"Counts the calendars that calendar.list would return."),
-	row[CalendarInput, Calendar]("calendar.update", editor, update|planned,
+	row[CalendarInput, Calendar]("calendar.update", editor, byName|planned,
 		"Changes the given fields of a calendar."),
 	row[plannedDelete, Deleted]("calendar.delete", editor, byName|planned,
 		"Deletes a calendar that is not in use."),
@@ -171,7 +170,7 @@ var operations = []Operation{
 		"Returns a page of automations, newest first."),
 	row[NamedList, Counted]("automation.count", viewer, scan,
 		"Counts the automations that automation.list would return."),
-	row[AutomationInput, Automation]("automation.update", editor, update|planned,
+	row[AutomationInput, Automation]("automation.update", editor, byName|planned,
 		"Changes the given fields of an automation."),
 	row[plannedDelete, Deleted]("automation.delete", editor, byName|planned,
 		"Deletes an automation that is not in use."),

@@ -97,7 +97,7 @@ func (rd *Reader) IDByKey(ctx context.Context, by Caller, entity eventlog.Entity
 	switch {
 	case err != nil:
 		return "", err
-	case by.Verb != "run.signal" && !rd.RoleOf(by.User).SeesContents(): // a sender knows runs by their keys
+	case api.OperationOf(by.Verb).Role != string(eventlog.RoleSender) && !rd.RoleOf(by.User).SeesContents(): // a sender knows runs by their keys
 		return "", errKeyHidden()
 	case job.ID == "" && strings.HasSuffix(key, "*"):
 		return "", api.Errorf(api.Invalid, "key", "%q stands for many keys: give a whole one, or use %s.list or %[2]s.cancel_many", key, entity)

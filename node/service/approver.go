@@ -87,7 +87,7 @@ func (h *approvals) list(ctx context.Context, r *request, in api.RunList) (any, 
 // signal leaves the check to the command, which sees the wait as it is when the leader decides. So a repeated request
 // succeeds although the wait has ended.
 func (h *approvals) signal(ctx context.Context, r *request, in api.Signal) (any, error) {
-	if in.ID == "" || in.Key != "" || in.Name == "" {
+	if in.ID == "" || isName(r.operation(), in.ID) || in.Key != "" || in.Name == "" {
 		return nil, errNoApproval
 	}
 	answer, err := h.runs.signal(ctx, r, in)

@@ -24,11 +24,6 @@ func lastStart(ctx context.Context) time.Time {
 	return until.Add(-bulkRest)
 }
 
-// isBulk says whether a verb is a bulk change.
-func isBulk(verb string) bool {
-	return verb == "item.cancel_many" || verb == "item.update_many" || verb == "run.retry_many" || verb == "run.cancel_many"
-}
-
 // bulk is a change of all items or runs that match a filter.
 type bulk struct {
 	changer *changer

@@ -87,12 +87,7 @@ const (
 	execStatusBytes = 250
 )
 
-// statusInput is the request of cluster.status.
-type statusInput struct {
-	Strong bool `json:"strong"`
-}
-
-func (h *cluster) status(ctx context.Context, r *request, in statusInput) (any, error) {
+func (h *cluster) status(ctx context.Context, r *request, in api.ReadInput) (any, error) {
 	reading, cancel := context.WithTimeout(ctx, streamTimeout)
 	defer cancel()
 	err := h.reader.CatchUp(reading, r.caller())

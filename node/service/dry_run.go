@@ -3,7 +3,6 @@ package service
 import (
 	"cmp"
 	"context"
-	"slices"
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
@@ -15,11 +14,6 @@ import (
 	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
 )
-
-// takesDryRun says whether a verb takes the fields dry_run and assume of api.Options.
-func takesDryRun(entity eventlog.Entity, action string) bool {
-	return slices.Contains(api.Ownable(), entity) && (action == "create" || action == "update" || action == "delete")
-}
 
 // withDryRun moves dry_run and assume from the body into a copy of the request.
 func withDryRun(do verb) verb {

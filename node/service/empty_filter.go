@@ -11,14 +11,9 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
-// refusingEmptyFilters makes a verb refuse a filter without a value, as from a variable that is not set. After decoding,
+// refusing makes a verb refuse a filter without a value, as from a variable that is not set. After decoding,
 // such a filter looks like none, and the verb would change more than its caller meant.
-func refusingEmptyFilters(name string, do verb) verb {
-	widens := wideningOf(name)
-	if widens == nil {
-		return do
-	}
-
+func refusing(widens func(fields map[string]any, field string) bool, do verb) verb {
 	return func(ctx context.Context, r *request) (any, error) {
 		var fields map[string]any
 		_ = json.Unmarshal(r.body.JSON, &fields) // the verb reports a malformed request
@@ -32,24 +27,23 @@ func refusingEmptyFilters(name string, do verb) verb {
 	}
 }
 
-// wideningOf returns the test for the empty filters of a verb. It is nil if no filter narrows what the verb changes.
-func wideningOf(name string) func(fields map[string]any, field string) bool {
-	switch {
-	case isBulk(name): // it names the options, so that a new filter is safe by default
-		options := []string{"reason", "set", "dry_run", "keep_steps", "strong", "limit", "cursor", "data"}
-		return func(fields map[string]any, field string) bool {
-			return !slices.Contains(options, field) && isEmpty(fields[field])
-		}
-	case name == "limit.pause", name == "limit.resume": // "" is the group of the runs without a value
-		return func(fields map[string]any, field string) bool { return field == "group" && fields[field] == nil }
-	case name == "trigger.backfill":
-		return func(fields map[string]any, field string) bool { return field == "to" && isEmpty(fields[field]) }
-	case name == "user.token_delete":
-		return func(fields map[string]any, field string) bool {
-			return field == "id" && fields["all"] == true && isEmpty(fields[field])
-		}
-	}
-	return nil
+// emptyBulkFilter lists the options of bulk changes, so that a new filter is safe by default.
+func emptyBulkFilter(fields map[string]any, field string) bool {
+	options := []string{"reason", "set", "dry_run", "keep_steps", "strong", "limit", "cursor", "data"}
+	return !slices.Contains(options, field) && isEmpty(fields[field])
+}
+
+// nullGroup allows "", which is the group of the runs without a value.
+func nullGroup(fields map[string]any, field string) bool {
+	return field == "group" && fields[field] == nil
+}
+
+func emptyBackfillEnd(fields map[string]any, field string) bool {
+	return field == "to" && isEmpty(fields[field])
+}
+
+func emptyOwnerOfAllTokens(fields map[string]any, field string) bool {
+	return field == "id" && fields["all"] == true && isEmpty(fields[field])
 }
 
 // isEmpty is false for a list without elements: "ids": [] selects nothing, and Go clients rely on that.

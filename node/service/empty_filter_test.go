@@ -2,7 +2,6 @@ package service
 
 import (
 	"fmt"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -11,25 +10,20 @@ import (
 )
 
 func TestEveryBulkChangeRefusesEveryEmptyFilter(t *testing.T) {
-	requests := map[string]any{
-		"item.cancel_many": api.CancelMany{}, "item.update_many": api.UpdateMany{}, "run.cancel_many": api.CancelRuns{}, "run.retry_many": api.RetryMany{},
-	}
-	for _, kind := range api.Kinds() {
-		for _, action := range kind.Verbs {
-			name := string(kind.Entity) + "." + action
-			if strings.HasSuffix(name, "_many") && action != "create_many" && action != "send_many" && requests[name] == nil {
-				t.Errorf("add %s to this test", name)
-			}
+	requests := map[string][]string{}
+	for _, operation := range api.Operations() {
+		verb := operation.Verb()
+		if operation.Has(api.TraitBulk) || strings.HasSuffix(verb, "_many") && verb != "create_many" && verb != "send_many" {
+			requests[operation.Name] = requestFields(operation)
 		}
 	}
 
 	withRunByHand(t, func(r *byHand) {
 		r.tell(`item.create {"name":"a b",` + inAnHour + `}`)
 
-		for verb, request := range requests {
-			for _, f := range reflect.VisibleFields(reflect.TypeOf(request)) {
-				name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
-				if f.Anonymous || slices.Contains(strings.Fields("reason dry_run keep_steps set strong limit cursor data"), name) {
+		for verb, fields := range requests {
+			for _, name := range fields {
+				if slices.Contains(strings.Fields("reason dry_run keep_steps set strong limit cursor data"), name) {
 					continue
 				}
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/internal/trait"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -23,6 +24,8 @@ func largeMax() int { return max(2, runtime.GOMAXPROCS(0)) }
 
 // endpoint gives requests to workers, because micro handles only one at a time.
 func (s *Service) endpoint(name string) micro.Handler {
+	operation := api.OperationOf(name)
+
 	return micro.HandlerFunc(func(m micro.Request) {
 		subject, reply, data := m.Subject(), m.Reply(), m.Data()
 		if !s.mayReply(subject, reply) {
@@ -41,14 +44,14 @@ func (s *Service) endpoint(name string) micro.Handler {
 		}
 		large := c
 		switch {
-		case isLargeRead(name, body):
+		case isLargeRead(operation, body):
 			large.do = func() {
 				if s.cfg.HasListener == nil || s.cfg.HasListener(reply) { // otherwise the caller is gone
 					answer()
 				}
 			}
 			c.do = func() { s.takeLarge(s.pages, subject, reply, large) }
-		case len(data) >= longBody, isBulk(name):
+		case len(data) >= longBody, operation.Has(api.TraitBulk):
 			c.do = func() { s.takeLarge(s.long, subject, reply, large) }
 		}
 		s.callers.take(c)
@@ -98,14 +101,11 @@ func requestID(headers nats.Header) (string, error) {
 }
 
 // isLargeRead reports whether a read may visit or return thousands of records or lines.
-func isLargeRead(name string, body func() command.Body) bool {
-	switch name {
-	case "function.versions", "audit.events", "audit.at", "run.timeline", "run.recent", "run.stats", "run.failures", "rule.messages":
-		return true
-	case "run.logs":
+func isLargeRead(operation api.Operation, body func() command.Body) bool {
+	if operation.Has(trait.Large | api.TraitWaits) {
 		return !body().Has("wait") // a long wait must not block one of the few workers
 	}
-	return strings.HasSuffix(name, ".list") || strings.HasSuffix(name, ".count")
+	return operation.Has(trait.Large)
 }
 
 // refuse answers a request that gets no worker.

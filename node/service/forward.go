@@ -17,6 +17,7 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/internal/trait"
 	"github.com/belfryhq/belfry/node/scheduler"
 )
 
@@ -58,18 +59,12 @@ const leaderTimeout = time.Second
 
 // forwardTimeout is leaderTimeout, or more for a verb that takes longer.
 func forwardTimeout(r *request) time.Duration {
-	switch verb := r.verb; {
-	case verb == verbDeliver && len(r.body.JSON) >= longBody: // a second attempt would slow the first one down
+	switch operation := r.operation(); {
+	case operation.Has(trait.Delivery) && len(r.body.JSON) >= longBody: // a second attempt would slow the first one down
 		return api.HookWait
-	case verb == "function.create", verb == "function.update":
-		return 3 * time.Second // the code is checked, and a Python may have to start first
-	case verb == "project.deploy": // a duplicate would get no impacts
-		return deadline
-	case verb == "cluster.transfer": // a repetition would transfer again
-		return deadline
-	case verb == "cluster.reload", verb == verbReread: // they wait for reloadTimeout
-		return deadline
-	case isBulk(verb), verb == "message.send_many": // an earlier attempt could store what the answer calls left over
+	case operation.Has(trait.ChecksCode):
+		return 3 * time.Second
+	case operation.Has(trait.Slow):
 		return deadline
 	}
 	return leaderTimeout
@@ -80,7 +75,7 @@ func (p *peers) forward(ctx, kept context.Context, r *request, leader string, el
 	until, _ := ctx.Deadline()
 	ctx, cancel := context.WithTimeout(ctx, forwardTimeout(r))
 	defer cancel()
-	if r.verb != "cluster.transfer" { // its answer comes after the election
+	if !r.operation().Has(trait.Elects) {
 		defer context.AfterFunc(kept, cancel)()
 	}
 	m := nats.NewMsg(p.subject(leader, r.verb))

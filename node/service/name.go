@@ -6,28 +6,21 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/trait"
 )
-
-// takesID says whether a verb takes the id of a record. function.run and automation.run look names up
-// themselves.
-func takesID(verb string) bool {
-	switch _, action := split(verb); action {
-	case "get", "update", "delete", "pause", "resume", "preview", "cancel", "retry", "versions", "logs", "test", "messages", "renew", "deliveries", "backfill":
-		return true
-	default:
-		return verb == "trigger.run"
-	}
-}
 
 // byName lets callers name a record where a verb takes its id. It changes a copy of the request.
 // The original stays as the caller sent it: its digest must not change, and a node to which it is
 // forwarded looks the name up itself.
-func (ch *changer) byName(entity eventlog.Entity, do verb) verb {
+func (ch *changer) byName(operation api.Operation, do verb) verb {
+	entity := eventlog.Entity(operation.Entity())
+
 	return func(ctx context.Context, r *request) (any, error) {
 		name, _ := r.body.Text("id")
-		if name == "" || api.GetOf(string(entity), name).ID != "" || r.body.Has("name") && !strings.HasSuffix(r.verb, ".update") {
+		if !isName(operation, name) || r.selectsByName() {
 			return do(ctx, r) // it has an id, or the verb says what is wrong
 		}
+
 		id, err := ch.idOfRepeated(ctx, r, entity)
 		if err == nil && id == "" {
 			id, err = ch.reader.IDByName(ctx, r.caller(), "id", entity, name)
@@ -37,6 +30,19 @@ func (ch *changer) byName(entity eventlog.Entity, do verb) verb {
 		}
 		return do(ctx, r.withID(id))
 	}
+}
+
+// isName reports whether the value of the field id is a name.
+func isName(operation api.Operation, value string) bool {
+	if operation.Has(trait.ItemID) && strings.HasPrefix(value, eventlog.PrefixItem) {
+		return false
+	}
+	return api.GetOf(operation.Entity(), value).Name != ""
+}
+
+// selectsByName reports whether the field name selects the record. In a write it is a value, such as the name of a signal.
+func (r *request) selectsByName() bool {
+	return r.body.Has("name") && r.operation().Has(api.TraitRead)
 }
 
 // withID returns a copy of the request whose body has an id, and lacks some fields.

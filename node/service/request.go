@@ -36,7 +36,7 @@ type request struct {
 // newRequest makes the request of a caller. wait is how long the caller waits for the end of an item or a run.
 func (s *Service) newRequest(name, user, id string, body command.Body) (r *request, wait time.Duration, err error) {
 	r = &request{verb: name, user: user, id: id, cause: id, body: body, stored: new(bool)}
-	if takesWait(name) {
+	if waitsForRun(r.operation()) {
 		if r.body, wait, err = withoutWait(body); err != nil {
 			return nil, 0, err
 		}
@@ -65,6 +65,8 @@ func split(name string) (entity, action string) {
 	entity, action, _ = strings.Cut(name, ".")
 	return entity, action
 }
+
+func (r *request) operation() api.Operation { return operationOf(r.verb) }
 
 func (r *request) caller() query.Caller {
 	return query.Caller{User: r.user, Verb: r.verb, AsApprover: r.asApprover}

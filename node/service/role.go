@@ -8,9 +8,9 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/trait"
 	"github.com/belfryhq/belfry/node/query"
 )
 
@@ -49,7 +49,7 @@ func (ch *changer) authorize(ctx context.Context, r *request) error {
 	switch err := ch.reader.CatchUp(ctx, r.caller()); {
 	case err == nil:
 		return nil
-	case r.verb == "cluster.status": // it works without the log and without a leader
+	case r.operation().Has(trait.Leaderless):
 		return refusal
 	default: // this node may be cut off, so the leader has the last word
 		return cmp.Or(ch.scheduler.CheckLeader(), err)
@@ -58,28 +58,31 @@ func (ch *changer) authorize(ctx context.Context, r *request) error {
 
 // withoutContents hides the contents of an answer. Lists and message.send_many have written their JSON already.
 func withoutContents(rd *query.Reader, name string, answer any) (_ any, err error) {
-	if whole, ok := answer.(jsontext.Value); ok && name == "message.send_many" {
-		return jsonWithoutContents(rd, whole, api.SentMany{})
+	response := api.OperationOf(name).Response
+	if whole, ok := answer.(jsontext.Value); ok {
+		return jsonWithoutContents(rd, whole, response)
 	}
+
 	list, ok := answer.(api.Page[jsontext.Value])
 	if !ok {
 		return access.WithoutContents(answer, rd.NameInPlaceOfKey)
 	}
-	entity, _ := split(name)
-	sample := api.KindOf(eventlog.Entity(entity)).Record
+
+	records, _ := response.FieldByName("Records")
 	for n, whole := range list.Records {
-		if list.Records[n], err = jsonWithoutContents(rd, whole, sample); err != nil {
+		list.Records[n], err = jsonWithoutContents(rd, whole, records.Type.Elem())
+		if err != nil {
 			return nil, err
 		}
 	}
 	return list, nil
 }
 
-// jsonWithoutContents hides the contents of JSON that has the type of sample.
-func jsonWithoutContents(rd *query.Reader, whole jsontext.Value, sample any) (jsontext.Value, error) {
-	typed := reflect.New(reflect.TypeOf(sample)).Interface()
+// jsonWithoutContents hides the contents of JSON that has a type.
+func jsonWithoutContents(rd *query.Reader, whole jsontext.Value, of reflect.Type) (jsontext.Value, error) {
+	typed := reflect.New(of).Interface()
 	if json.Unmarshal(whole, typed) != nil { // the error may quote contents
-		return nil, api.Errorf(api.Internal, "", "Belfry cannot hide the contents of a %T: ask as an editor, and report this defect", sample)
+		return nil, api.Errorf(api.Internal, "", "Belfry cannot hide the contents of a %v: ask as an editor, and report this defect", of)
 	}
 	shown, err := access.WithoutContents(typed, rd.NameInPlaceOfKey)
 	if err != nil {

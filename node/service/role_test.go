@@ -69,7 +69,7 @@ func TestEveryVerbAsEachRole(t *testing.T) {
 				verb := entity + "." + action
 				least, listed := manual[verb]
 				if !listed {
-					t.Errorf("%s has no row: add it to node/access, then run go test ./testing/reference -update", verb)
+					t.Errorf("%s has no row: run make generate", verb)
 					continue
 				}
 				for place, role := range rolesInOrder {

@@ -3,6 +3,7 @@ package service
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -12,9 +13,11 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
-// exampleRequests has each verb of the API at least once. $x is the id of the record that the request named x
+type exampleRequest struct{ name, verb, id, body string }
+
+// exampleRequests has each operation that needs fields. $x is the id of the record that the request named x
 // has returned.
-var exampleRequests = []struct{ name, verb, id, body string }{
+var exampleRequests = []exampleRequest{
 	{"user", "user.create", "", `{"id":"ann","name":"Ann"}`},
 	{"", "user.update", "", `{"id":"ann","name":"Anne"}`},
 	{"", "user.get", "", `{"id":"ann"}`},
@@ -192,6 +195,17 @@ var (
 	hookRandoms = regexp.MustCompile(`("/hooks/hok_[^_"]+_)\w+`)
 )
 
+// allExampleRequests adds an empty request for each operation without an example. Such a request must succeed.
+func allExampleRequests() []exampleRequest {
+	all := slices.Clone(exampleRequests)
+	for _, operation := range api.Operations() {
+		if !slices.ContainsFunc(all, func(e exampleRequest) bool { return e.verb == operation.Name }) {
+			all = append(all, exampleRequest{name: operation.Name, verb: operation.Name, body: `{}`})
+		}
+	}
+	return all
+}
+
 // answersOf sends the example requests to one node of a new cluster. It returns the answers, with a number for
 // each id, so that they can be compared with those of another cluster.
 func answersOf(t *testing.T, node string) (answers []string) {
@@ -199,7 +213,7 @@ func answersOf(t *testing.T, node string) (answers []string) {
 		c := newTestCluster(t, "a", "b", "c")
 		defer c.stop()
 		ids, numbers := map[string]string{}, map[string]string{}
-		for _, example := range exampleRequests {
+		for _, example := range allExampleRequests() {
 			body := example.body
 			for name, id := range ids {
 				body = strings.ReplaceAll(body, `"$`+name+`"`, `"`+id+`"`)
@@ -239,17 +253,6 @@ var sealHashes = regexp.MustCompile(`:[0-9a-f]{64}`)
 
 // A standby gives the same answer as the leader, for every verb.
 func TestAnyNodeGivesTheSameAnswer(t *testing.T) {
-	tested := map[string]bool{}
-	for _, example := range exampleRequests {
-		tested[example.verb] = true
-	}
-	for entity, verbs := range api.Verbs() {
-		for _, verb := range verbs {
-			if name := entity + "." + verb; !tested[name] {
-				t.Errorf("exampleRequests has no %s", name)
-			}
-		}
-	}
 	ofLeader, ofStandby := answersOf(t, "a"), answersOf(t, "b")
 	for n := range ofLeader {
 		if n < len(ofStandby) && ofLeader[n] != ofStandby[n] {

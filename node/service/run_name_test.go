@@ -32,3 +32,28 @@ func TestRunsAreFoundByName(t *testing.T) {
 		}
 	})
 }
+
+func TestASignalAndASkipTakeTheNameOfARun(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.waitFor("manager", "approved")
+		r.tell(`run.signal {"id":"approved","name":"hello"} => not_found id`)
+		r.must("a", "run.signal", "first", `{"id":"hello","name":"approved"}`)
+		r.tell(`run.get {"id":"$r"} => {"steps":[{"signal":"approved"}]}`)
+
+		r.waitFor("finance", "approved")
+		r.tell(`run.skip {"id":"hello","step":"finance"} => {"waiting":null}`)
+
+		r.tell(`function.run {"id":"hello"}`)
+		r.tell(`run.signal {"id":"hello","name":"approved"} => ambiguous id`)
+		if id := r.must("a", "run.signal", "first", `{"id":"hello","name":"approved"}`); id != r.id {
+			t.Errorf("a duplicate signal concerns %s, want %s", id, r.id)
+		}
+	})
+}
+
+func TestASignalTakesTheIDOfAnItem(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		item := r.must("a", "item.create", "", `{"name":"later",`+inAnHour+`}`)
+		r.tell(`run.signal {"id":"` + item + `","name":"early"} => {"name":"later"}`)
+	})
+}

@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -34,7 +35,7 @@ func (s *Service) untilEnd(wait time.Duration, do verb) verb {
 		if err := s.changer.authorize(ctx, r); err != nil { // before it takes another caller's slot
 			return nil, err
 		}
-		if !strings.HasSuffix(r.verb, ".get") {
+		if !r.operation().Has(api.TraitRead) {
 			if err := refuseHeld(ctx, s.cfg.Scheduler, ""); err != nil {
 				return nil, err
 			}
@@ -75,13 +76,10 @@ func (s *Service) untilEnd(wait time.Duration, do verb) verb {
 	}
 }
 
-// takesWait says whether a verb takes the field wait.
-func takesWait(verb string) bool {
-	switch verb {
-	case "item.create", "item.get", "run.get", "run.retry":
-		return true
-	}
-	return strings.HasSuffix(verb, ".run")
+// waitsForRun reports whether the field wait of an operation is that of untilEnd. Other handlers wait by themselves.
+func waitsForRun(operation api.Operation) bool {
+	response := operation.Response
+	return operation.Has(api.TraitWaits) && (response == reflect.TypeFor[api.Run]() || response == reflect.TypeFor[api.Item]())
 }
 
 // withoutWait takes the field wait out of the body of a request.

@@ -17,6 +17,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/losses"
+	"github.com/belfryhq/belfry/node/internal/trait"
 	"github.com/belfryhq/belfry/node/judge"
 	"github.com/belfryhq/belfry/node/login"
 	"github.com/belfryhq/belfry/node/query"
@@ -34,7 +35,7 @@ const (
 
 // deadlineOf returns how long a request may take.
 func deadlineOf(verb string) time.Duration {
-	if verb == verbDeliver {
+	if operationOf(verb).Has(trait.Delivery) {
 		return api.HookWait
 	}
 	return deadline
@@ -219,7 +220,7 @@ func (s *Service) Ask(ctx context.Context, name, user, id string, body []byte) (
 		return nil, "", err
 	}
 
-	if name == verbDeliver && s.cfg.Name != "" {
+	if r.operation().Has(trait.Delivery) && s.cfg.Name != "" {
 		r.setForwardID() // also at the leader, which may store the delivery and then lose its election
 		s.bodies.hold(r)
 		defer s.bodies.release(r)

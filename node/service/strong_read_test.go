@@ -16,9 +16,9 @@ import (
 	"github.com/belfryhq/belfry/testing/memlog"
 )
 
-// reads has the fields of a request for each verb that reads.
+// reads has the fields of a request for each read that can be strong. Without an entry, a read gets no fields.
 func reads() map[string]string {
-	return map[string]string{
+	fields := map[string]string{
 		"function.get": `"name":"hello"`, "function.list": ``, "function.count": ``, "function.versions": `"name":"hello"`, "function.templates": ``, "function.lock": `"code":"x"`,
 		"user.get": `"id":"admin"`, "user.list": ``, "user.count": ``, "user.token_list": ``, "user.roles": ``,
 		"automation.get": `"name":"welcome"`, "automation.list": ``, "automation.count": ``,
@@ -31,6 +31,15 @@ func reads() map[string]string {
 		"cluster.status": ``,
 		"audit.events":   `"entity":"function"`, "audit.at": `"id":"sts_1234567890123456","seq":99`, "audit.verify": ``, "audit.seal": ``,
 	}
+	for _, operation := range api.Operations() {
+		if _, listed := fields[operation.Name]; !listed && operation.Has(api.TraitRead) {
+			fields[operation.Name] = ``
+		}
+	}
+
+	delete(fields, "cluster.backup") // it reads the stream, and no state
+	delete(fields, "rule.test")      // it stands for a change, and takes the fields of one
+	return fields
 }
 
 // newReadCluster starts the nodes a and b, and creates at a what reads returns.
@@ -81,20 +90,6 @@ func TestAStandbyReadsWhatWasAcknowledged(t *testing.T) {
 // read to the leader, which appends one marker to the log, so that the answer is current (property P3 in
 // testing/README.md). A normal read appends nothing.
 func TestEveryReadCanBeStrong(t *testing.T) {
-	changes := map[string]bool{"create": true, "create_many": true, "update": true, "delete": true, "cancel": true, "cancel_many": true, "update_many": true, "pause": true, "resume": true, "run": true, "retry": true, "retry_many": true, "resolve": true, "reopen": true, "remove": true, "transfer": true, "record_backup": true, "send": true, "send_many": true, "signal": true, "skip": true, "backfill": true}
-	changes["renew"], changes["token_create"], changes["token_delete"], changes["link"], changes["set_role"] = true, true, true, true, true
-	changes["set"], changes["cut"] = true, true
-	changes["deploy"] = true
-	changes["backup"] = true // it reads the stream, and no state
-	changes["reload"] = true // it changes executors, and no state
-	changes["test"] = true   // rule.test stands for a change, and takes the fields of one
-	for entity, verbs := range api.Verbs() {
-		for _, verb := range verbs {
-			if _, listed := reads()[entity+"."+verb]; !listed && !changes[verb] {
-				t.Errorf("%s.%s is neither in reads nor in changes: add it to one of them", entity, verb)
-			}
-		}
-	}
 	for verb, fields := range reads() {
 		t.Run(verb, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -9,7 +9,9 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/lifecycle"
 	"github.com/belfryhq/belfry/node/access"
+	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/internal/trait"
 	"github.com/belfryhq/belfry/node/query"
 )
 
@@ -26,16 +28,7 @@ func newVerbs(cfg Config, changer *changer, cluster *cluster, messages *messages
 			if table[name] != nil {
 				panic("two handlers carry out " + name) // a test finds it
 			}
-			if takesDryRun(entity, action) {
-				do = withDryRun(do)
-			}
-			if takesID(name) {
-				do = changer.byName(entity, do)
-			}
-			if takesKey(name) {
-				do = changer.byKey(entity, do)
-			}
-			table[name] = changer.byRole(name, refusingEmptyFilters(name, do))
+			table[name] = changer.byRole(name, changer.withTraits(api.OperationOf(name), do))
 		}
 	}
 
@@ -83,6 +76,23 @@ func newVerbs(cfg Config, changer *changer, cluster *cluster, messages *messages
 	return table
 }
 
+// withTraits wraps a handler in the steps that its row in the table of operations asks for. The last wrapper runs first.
+func (ch *changer) withTraits(operation api.Operation, do verb) verb {
+	if operation.Has(trait.Planned) {
+		do = withDryRun(do)
+	}
+	if operation.Has(api.TraitByName) && !operation.Has(trait.LateName) {
+		do = ch.byName(operation, do)
+	}
+	if operation.Has(api.TraitByKey) {
+		do = ch.byKey(operation, do)
+	}
+	if operation.Has(api.TraitBulk) {
+		do = refusing(emptyBulkFilter, do)
+	}
+	return do
+}
+
 // doorVerbs are the requests that only a node sends, after its own checks. They have no subject for callers.
 func doorVerbs(cfg Config, changer *changer, hooks *hooks) map[string]verb {
 	return map[string]verb{
@@ -93,6 +103,16 @@ func doorVerbs(cfg Config, changer *changer, hooks *hooks) map[string]verb {
 		verbTokenless:   func(context.Context, *request) (any, error) { return cfg.Logins.Tokenless(), nil },
 		verbReread:      func(context.Context, *request) (any, error) { return reread(cfg.secretSource()), nil },
 	}
+}
+
+// doorTraits are the traits of doorVerbs, which are no part of the API.
+var doorTraits = map[string]api.Trait{verbDeliver: trait.Delivery, verbReread: trait.Slow}
+
+// operationOf describes an operation of the API, or gives the traits of one of doorVerbs.
+func operationOf(name string) api.Operation {
+	operation := api.OperationOf(name)
+	operation.Traits |= doorTraits[name]
+	return operation
 }
 
 // entityAudit is the entity of requests about the log. It has no records.

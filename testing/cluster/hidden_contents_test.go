@@ -228,8 +228,7 @@ func (n *markedNode) checkRead(r markedRead) {
 		if want := role == "editor" && r.marked; strings.Contains(got, secretMarker) != want {
 			n.t.Errorf("%s %s as %s: the marker is there: %v, want %v, in %s", r.verb, r.body, role, !want, want, got)
 		}
-		_, action, _ := strings.Cut(r.verb, ".")
-		if (role == "sender" || role == "viewer" && client.IsRead(action)) && !strings.Contains(got, r.want) {
+		if (role == "sender" || role == "viewer" && api.OperationOf(r.verb).Has(api.TraitRead)) && !strings.Contains(got, r.want) {
 			n.t.Errorf("%s %s as %s answers %s, want %s", r.verb, r.body, role, got, r.want)
 		}
 	}
@@ -252,11 +251,10 @@ func TestOnlyEditorsSeeContents(t *testing.T) {
 		asked[r.verb] = true
 		n.checkRead(r)
 	}
-	for entity, actions := range api.Verbs() {
-		for _, action := range actions {
-			if client.IsRead(action) && !asked[entity+"."+action] {
-				t.Errorf("%s.%s has no case: add one to markedReads", entity, action)
-			}
+	for _, operation := range api.Operations() {
+		if operation.Has(api.TraitRead) && !asked[operation.Name] {
+			n.must(operation.Name, `{}`) // a read that needs fields, or that shows contents, needs a case in markedReads
+			n.checkRead(markedRead{verb: operation.Name, body: `{}`})
 		}
 	}
 	if _, err := n.ask("viewer", "item.get", `{"name":"xyzzy/failed"}`); !api.Is(err, api.NotFound) {

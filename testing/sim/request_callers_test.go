@@ -40,7 +40,7 @@ func (a *sentRequest) String() string {
 // writes reports whether the verb may store an event under the request's id. Those that make a token ignore the id.
 func (a *sentRequest) writes() bool {
 	_, action, _ := strings.Cut(a.verb, ".")
-	return !slices.Contains([]string{"token_create", "link", "token_list", "roles", "get", "list", "count", "timeline", "recent", "stats", "failures", "versions", "preview", "test", "templates", "lock", "unmatched", "deliveries", "backup", "messages", "logs", "status", "events", "at", "verify", "seal", "remove", "transfer", "reload"}, action)
+	return !api.OperationOf(a.verb).Has(api.TraitRead) && !slices.Contains([]string{"token_create", "link", "remove", "transfer", "reload"}, action)
 }
 
 // creates reports whether a successful request always stores an event.

@@ -311,12 +311,18 @@ func (d *drawer) draw() (verb string, in body) {
 		in = body{"seq": 1 + d.random.number(200), "bytes": 4096}
 	case verb == "cluster.resume":
 		in = body{"overdue": pick(d.random, []string{"run", "skip"})}
-	case entity == "cluster", verb == "audit.verify", verb == "audit.seal", verb == "user.roles", verb == "function.templates", verb == "function.lock", verb == "message.unmatched":
+	case verb == "audit.verify", !hasID(verb):
 		in = body{}
 	default:
 		in = body{"id": d.id(entity)}
 	}
 	return verb, d.byKey(verb, in)
+}
+
+// hasID reports whether the request of an operation has the field id.
+func hasID(operation string) bool {
+	_, found := api.OperationOf(operation).Request.FieldByName("ID")
+	return found
 }
 
 // mutate changes one value in a request, at any depth.

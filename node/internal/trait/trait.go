@@ -5,8 +5,8 @@ package trait
 const (
 	// Large marks a read that may visit thousands of records or lines. Only a few of them run at once.
 	Large = 1 << (16 + iota)
-	// Slow makes a node forward the request once, and wait until the deadline. A retry after a second would do harm, or
-	// get an incomplete response.
+	// Slow makes a node forward the request once, and wait until the deadline. A retry after a second would transfer
+	// leadership again, miss the impacts of a deploy, or report as left over what the first attempt still stores.
 	Slow
 	// ChecksCode allows the leader time to start Python.
 	ChecksCode
@@ -14,12 +14,14 @@ const (
 	Elects
 	// Leaderless marks an operation that works without a leader and without the event log.
 	Leaderless
-	// RecordFields says that the request may have the fields of the record. Beside an id, name and key are values.
-	RecordFields
+	// WholeRecord says that the request may be the record as it was read, with both its id and its key.
+	WholeRecord
 	// Planned marks a change of one record that takes dry_run and assume of api.Options. Other dry runs are up to the handler.
 	Planned
 	// LateName leaves the lookup of a name to the command, which saves a read for each call of a function.
 	LateName
 	// ItemID says that the id of an item stands for its run, which may not have started yet.
 	ItemID
+	// Delivery marks the delivery of a webhook. It has a longer deadline, and the leader fetches a large body in parts.
+	Delivery
 )
