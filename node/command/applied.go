@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"io/fs"
 	"maps"
 	"slices"
@@ -27,10 +28,10 @@ func checkApplied(entity eventlog.Entity, request Body) error {
 		}
 	}
 	for n, name := range a.Was {
-		if err := firstError(checkRange("applied.was", n+1, 1, api.FormerNamesMax), checkText("applied.was", name, 1, api.NameLengthMax)); err != nil {
+		if err := cmp.Or(checkRange("applied.was", n+1, 1, api.FormerNamesMax), checkText("applied.was", name, 1, api.NameLengthMax)); err != nil {
 			return err
 		}
 	}
-	return firstError(checkText("applied.project", a.Project, 1, api.NameLengthMax), checkText("applied.file", a.File, 1, pathLengthMax),
+	return cmp.Or(checkText("applied.project", a.Project, 1, api.NameLengthMax), checkText("applied.file", a.File, 1, pathLengthMax),
 		must(fs.ValidPath(a.File), api.Invalid, "applied.file", "%s is not a path within a project: write it like jobs/report.py", show(a.File)))
 }

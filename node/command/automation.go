@@ -42,7 +42,7 @@ func (a *automationDraft) check(by By, _ draft) []error {
 
 func (by By) checkSteps(steps []eventlog.Step) error {
 	for n, step := range steps {
-		err := firstError(
+		err := cmp.Or(
 			checkName(step.Name),
 			must(!slices.ContainsFunc(steps[:n], func(other eventlog.Step) bool { return other.Name == step.Name }), api.Invalid, "name",
 				"a step before is named %s too: give each a name of its own", show(step.Name)),
@@ -80,7 +80,7 @@ func checkStepFields(step *eventlog.Step) error {
 		return checkRange("timeout", step.Timeout, 0, api.TimeoutMax)
 	}
 	w := step.Wait
-	err := firstError(
+	err := cmp.Or(
 		must(len(step.Arguments()) <= len("{}") && step.Each == "" && step.Retry == nil && step.Timeout == 0, api.Invalid, "wait",
 			"a wait has no data, each, retry or timeout beside it: the timeout of a signal stands within wait"),
 		must(count(w.For != 0, w.ForExpression != "", w.Until != "", w.Signal != nil) == 1 && (w.Timeout == 0 || w.Signal != nil), api.Invalid, "wait",
@@ -105,11 +105,11 @@ func checkStepExpressions(step *eventlog.Step, before []eventlog.Step) error {
 		return must(err == nil, api.Invalid, field, "%s: %v", field, err)
 	}
 	wait := cmp.Or(step.Wait, new(eventlog.StepWait))
-	if err := firstError(checkExpressionLength("when", step.When), checkExpressionLength("each", step.Each),
+	if err := cmp.Or(checkExpressionLength("when", step.When), checkExpressionLength("each", step.Each),
 		checkExpressionLength("wait.for", wait.ForExpression), checkExpressionLength(untilField, wait.Until)); err != nil {
 		return err
 	}
-	return firstError(
+	return cmp.Or(
 		wrong("when", step.When, func() error { _, err := plain.Condition(step.When); return err }),
 		wrong("when", step.When, func() error {
 			return plain.CheckTexts(step.When, func(path []string, text string) error { return checkCanEqual(before, path, text) })

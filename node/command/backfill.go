@@ -1,6 +1,8 @@
 package command
 
 import (
+	"cmp"
+
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
@@ -15,7 +17,7 @@ type BackfillTrigger struct {
 
 // NewBackfillTrigger makes the command of a request.
 func NewBackfillTrigger(by By, in api.TriggerBackfill) (BackfillTrigger, error) {
-	return BackfillTrigger{by, in}, firstError(
+	return BackfillTrigger{by, in}, cmp.Or(
 		must(!in.Cancel || in.From == "" && in.To == "" && !in.DryRun, api.Invalid, "cancel", "cancel ends the whole backfill: leave from, to and dry_run out"),
 		must(in.Cancel || in.From != "", api.Invalid, "from", "from is missing: give the first day or time, such as 2026-01-01"))
 }
@@ -89,7 +91,7 @@ func (c BackfillTrigger) Occurrences(t *projection.Trigger) (span eventlog.Span,
 	if err == nil && c.Request.To != "" {
 		to, err = c.Zones.timeOf(t, "to", c.Request.To, endOfDay)
 	}
-	if err = firstError(err, must(from <= to, api.InvalidTime, "to", "to is before from: choose a later one"),
+	if err = cmp.Or(err, must(from <= to, api.InvalidTime, "to", "to is before from: choose a later one"),
 		must(from.Std().AddDate(api.BackfillYearsMax, 0, 0).After(c.Now.Std()), api.InvalidTime, "from", "from is more than %d years ago: check its year", api.BackfillYearsMax)); err != nil {
 		return span, err
 	}

@@ -153,7 +153,7 @@ func resolveCalendar(state *projection.State, t, was *eventlog.TriggerSpec) erro
 		return nil
 	}
 	schedule, wrong := cron.ParseStored(t.CronSchedule)
-	return firstError(
+	return cmp.Or(
 		must(t.CatchUp != eventlog.CatchUpAll, api.Invalid, "on_closed", `on_closed "next" merges occurrences, and catch_up "all" runs each one: change one of them`),
 		must(wrong != nil || schedule.Interval() == 0, api.Invalid, "on_closed", `@every has no times of day to move: use on_closed "skip", or a schedule such as "0 9 * * 1"`))
 }

@@ -51,7 +51,7 @@ func NewCall(by By, in api.Call, of eventlog.Entity, run string) (Call, error) {
 	c.New.Try, c.New.Key, c.Again = in.Try, in.Key, eventlog.Again(in.Again)
 	var err error
 	c.New.Data, err = parseData(in.Data)
-	return c, firstError(err, checkKey(in.Key), checkAgain(c.Again, in.Key))
+	return c, cmp.Or(err, checkKey(in.Key), checkAgain(c.Again, in.Key))
 }
 
 // NewRetry makes the command of a request to repeat a run, whose whole record is of. The

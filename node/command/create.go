@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/go-json-experiment/json/jsontext"
@@ -57,11 +58,11 @@ func NewCreateOf(by By, entity eventlog.Entity, request Body, id string) (Create
 		c.ID = h.ID
 	}
 	if entity != eventlog.EntityUser {
-		if err := firstError(checkName(h.Name), checkGiven(entity, request), checkDescription(request), checkApplied(entity, request)); err != nil {
+		if err := cmp.Or(checkName(h.Name), checkGiven(entity, request), checkDescription(request), checkApplied(entity, request)); err != nil {
 			return c, err
 		}
 	}
-	return c, firstError(c.record.check(by, nil)...)
+	return c, cmp.Or(c.record.check(by, nil)...)
 }
 
 // freeID refuses an id that is in use.

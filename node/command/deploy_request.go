@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -64,7 +65,7 @@ func checkDeploy(in api.Deploy) error {
 		}
 	}
 
-	return firstError(
+	return cmp.Or(
 		must(in.Changes != nil, api.Invalid, "changes", `changes is missing: give a list such as [{"kind": "limit", "update": {"id": "lim_…", "concurrency": 2}}]`),
 		must(len(in.Changes) <= api.DeployChangesMax, api.TooLarge, "changes", "%d changes are more than %d: deploy them in parts", len(in.Changes), api.DeployChangesMax),
 		must(len(in.Assume) == 0 || in.DryRun, api.Invalid, "assume", "only a dry run can assume records: add dry_run, or store them first"),
@@ -77,7 +78,7 @@ func isReferable(kind eventlog.Entity) bool {
 }
 
 func (c *deployChange) checkForm() error {
-	return firstError(
+	return cmp.Or(
 		must(slices.Contains(api.Ownable(), c.Kind), api.Invalid, "kind", "%s is not a valid value: use one of %v", show(string(c.Kind)), api.Ownable()),
 		must(count(c.Create != nil, c.Update != nil, c.Prune != nil) == 1, api.Invalid, "", "a change has one of create, update and prune: give exactly one"),
 		must(c.Kind != eventlog.EntityFunction || c.Prune != nil, api.Invalid, "kind", "a deploy only prunes functions: store them first, with function.create or function.update"),

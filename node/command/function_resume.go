@@ -1,6 +1,8 @@
 package command
 
 import (
+	"cmp"
+
 	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -17,7 +19,7 @@ type ResumeFunction struct {
 
 // NewResumeFunction makes the command of a request.
 func NewResumeFunction(by By, in api.Pause) (ResumeFunction, error) {
-	return ResumeFunction{by, in}, firstError(checkReason(in.Reason), refuseUntil(in.Until), refuseKeepMessages(in))
+	return ResumeFunction{by, in}, cmp.Or(checkReason(in.Reason), refuseUntil(in.Until), refuseKeepMessages(in))
 }
 
 // Target implements Command.

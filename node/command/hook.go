@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -67,11 +68,11 @@ func checkDeliveryParts(field, parts string) error {
 	for part := range strings.SplitSeq(parts, eventlog.HookOr) {
 		errs = append(errs, checkDeliveryPart(field, part))
 	}
-	return firstError(errs...)
+	return cmp.Or(errs...)
 }
 
 func checkDeliveryPart(field, part string) error {
-	return firstError(
+	return cmp.Or(
 		must(deliveryPart.MatchString(part), api.Invalid, field, "%s is no part of a delivery: write it like body.data.type, body.items.0.id or header.X-GitHub-Event", show(part)),
 		must(!slices.ContainsFunc(api.HookBlindHeaders(), func(name string) bool { return strings.EqualFold("header."+name, part) }),
 			api.Invalid, field, "a hook cannot read %s, which holds logins: choose another part", show(part)),
@@ -80,7 +81,7 @@ func checkDeliveryPart(field, part string) error {
 
 // resolve checks pairs of fields. check cannot: an update ignores errors about the field that it leaves alone.
 func (h *hookDraft) resolve(runner, *projection.State, draft) error {
-	return firstError(
+	return cmp.Or(
 		must(h.Signature == "" || h.Secret != "", api.Invalid, "secret", "secret is missing: name the signing secret in the --secrets-file of the nodes"),
 		must(h.Signature != "" || h.Secret == "", api.Invalid, "signature", "signature is missing: give github, stripe, slack, shopify or standard, or leave secret empty"),
 		h.checkInElement("subject_from", h.SubjectFrom), h.checkInElement("id_from", h.IDFrom),

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -83,9 +84,9 @@ func (i *itemDraft) checkAfter(now eventlog.Time, old draft) error {
 
 func (i *itemDraft) checkKey(old draft) error {
 	if old == nil {
-		return firstError(checkKey(i.Key), checkAgain(i.Again, i.Key))
+		return cmp.Or(checkKey(i.Key), checkAgain(i.Again, i.Key))
 	}
-	return firstError(
+	return cmp.Or(
 		must(i.Key == before[itemDraft](old).Key, api.Invalid, "key", "the key of an item never changes: cancel it, and create a new one"),
 		must(i.Again == "", api.Invalid, "again", "only a create takes again: leave it out"),
 	)

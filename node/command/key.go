@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,7 +25,7 @@ func checkKey(key string) error {
 	if key == "" {
 		return nil
 	}
-	return firstError(
+	return cmp.Or(
 		checkText("key", key, 1, api.KeyLengthMax),
 		must(utf8.ValidString(key), api.Invalid, "key", "key is not UTF-8"),
 		must(!strings.HasSuffix(key, "*"), api.Invalid, "key", "%s ends with *, which selects keys by their beginning: take it out", show(key)),

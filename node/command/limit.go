@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -85,7 +86,7 @@ func (l *limitDraft) keepsPauses(was *projection.Limit, now eventlog.Time) error
 
 // resolve also checks the fields that need each other. check cannot: an update ignores errors about the fields that it leaves alone.
 func (l *limitDraft) resolve(_ runner, state *projection.State, old draft) error {
-	if err := firstError(
+	if err := cmp.Or(
 		must(l.GroupBy != "" || l.GroupConcurrency == nil && l.GroupRate == "", api.Invalid, "group_by", "a bound for groups needs group_by: give a path such as data.shop, or remove that bound"),
 		must(l.Burst == 0 || l.Rate != "", api.Invalid, "burst", "burst adds to rate, which is missing: give rate, or set burst to 0"),
 		must(l.GroupBurst == 0 || l.GroupRate != "", api.Invalid, "group_burst", "group_burst adds to group_rate, which is missing: give group_rate, or set group_burst to 0"),

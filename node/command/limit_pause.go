@@ -28,13 +28,13 @@ func NewPauseLimit(by By, in api.LimitPause) (c PauseLimit, err error) {
 	if in.Until != "" {
 		c.until, err = ParseTime("until", in.Until)
 	}
-	return c, firstError(err, checkReason(in.Reason),
+	return c, cmp.Or(err, checkReason(in.Reason),
 		must(in.Group == nil || len(*in.Group) <= projection.GroupBytesMax, api.Invalid, "group", "group has more than %d bytes: give it as limit.get or held shows it", projection.GroupBytesMax))
 }
 
 // NewResumeLimit makes the command of a request.
 func NewResumeLimit(by By, in api.LimitPause) (ResumeLimit, error) {
-	return ResumeLimit{by, in}, firstError(checkReason(in.Reason), refuseUntil(in.Until))
+	return ResumeLimit{by, in}, cmp.Or(checkReason(in.Reason), refuseUntil(in.Until))
 }
 
 // refuseUntil refuses the field until of a request that does not take it.

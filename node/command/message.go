@@ -2,6 +2,7 @@ package command
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"strings"
 
@@ -37,7 +38,7 @@ func NewSendMessage(by By, book *Rulebook, request jsontext.Value, id string) (S
 func newSendMessage(by By, book *Rulebook, request jsontext.Value, id string, bytesMax int) (SendMessage, error) {
 	in, err := decodeMessage(request)
 	if err == nil {
-		err = firstError(checkSubject(in.Subject), checkText("id", in.ID, 0, api.MessageIDLengthMax))
+		err = cmp.Or(checkSubject(in.Subject), checkText("id", in.ID, 0, api.MessageIDLengthMax))
 	}
 	if err == nil {
 		in.Data, err = parseMessageUpTo("data", in.Data, bytesMax)
@@ -80,7 +81,7 @@ func parseMessageUpTo(field string, data jsontext.Value, bytesMax int) (jsontext
 		return jsontext.Value("{}"), nil
 	}
 	data, _ = eventlog.NormalizeJSON(data) // it was decoded before
-	return data, firstError(
+	return data, cmp.Or(
 		must(data.Kind() == jsontext.KindBeginObject, api.Invalid, field, `%s must be a JSON object, such as {"id": 42}`, field),
 		must(len(data) <= bytesMax, api.TooLarge, field, "%s has %d bytes, more than %d: store it elsewhere and pass a reference", field, len(data), bytesMax),
 		must(depth(data) <= api.DepthMax, api.Invalid, field, "%s is nested more than %d deep: flatten it", field, api.DepthMax),
@@ -122,7 +123,7 @@ func (c SendMessage) decide(state *projection.State) ([]eventlog.Event, error) {
 	if c.Overtaken && len(m.effects) > 0 { // a cancel would now hit the item of a later message
 		return nil, api.Errorf(api.Conflict, "", "this message was not stored the first time, and a later one was: if it still applies, send it in a new request")
 	}
-	if err := firstError(c.checkDelivery(&m), c.checkReplay(&m)); err != nil {
+	if err := cmp.Or(c.checkDelivery(&m), c.checkReplay(&m)); err != nil {
 		return nil, err
 	}
 	return m.decided(c.By, sent), nil

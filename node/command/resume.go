@@ -1,6 +1,8 @@
 package command
 
 import (
+	"cmp"
+
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
@@ -26,7 +28,7 @@ func (c ResumeTrigger) Target() (eventlog.Entity, string) { return eventlog.Enti
 
 // NewResumeTrigger makes the command of a request.
 func NewResumeTrigger(by By, in api.Pause) (ResumeTrigger, error) {
-	return ResumeTrigger{By: by, ID: in.ID, IfRevision: in.IfRevision, Reason: in.Reason}, firstError(checkReason(in.Reason), refuseUntil(in.Until), refuseKeepMessages(in))
+	return ResumeTrigger{By: by, ID: in.ID, IfRevision: in.IfRevision, Reason: in.Reason}, cmp.Or(checkReason(in.Reason), refuseUntil(in.Until), refuseKeepMessages(in))
 }
 
 func (c ResumeTrigger) asks(state *projection.State) access.Request {

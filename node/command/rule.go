@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -83,7 +84,7 @@ func checkCondition(field, text string, language expression.Language) error {
 }
 
 func checkKeyTemplate(field, text string, language expression.Language) error {
-	if err := firstError(checkExpressionLength(field, text), checkBraces(field, text)); err != nil {
+	if err := cmp.Or(checkExpressionLength(field, text), checkBraces(field, text)); err != nil {
 		return err
 	}
 	if err := checkKey(text); err != nil && !strings.Contains(text, "{{") {

@@ -23,12 +23,12 @@ type ResumeRule PauseRule
 
 // NewPauseRule makes the command of a request.
 func NewPauseRule(by By, in api.Pause) (PauseRule, error) {
-	return PauseRule{by, in}, firstError(checkReason(in.Reason), refuseUntil(in.Until))
+	return PauseRule{by, in}, cmp.Or(checkReason(in.Reason), refuseUntil(in.Until))
 }
 
 // NewResumeRule makes the command of a request.
 func NewResumeRule(by By, in api.Pause) (ResumeRule, error) {
-	return ResumeRule{by, in}, firstError(checkReason(in.Reason), refuseUntil(in.Until), refuseKeepMessages(in))
+	return ResumeRule{by, in}, cmp.Or(checkReason(in.Reason), refuseUntil(in.Until), refuseKeepMessages(in))
 }
 
 // refuseKeepMessages refuses the field keep_messages of a request that does not take it.

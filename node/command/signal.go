@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -25,7 +26,7 @@ func NewSignalRun(by By, in api.Signal) (c SignalRun, err error) {
 	} else if in.Data != nil {
 		in.Data, _ = eventlog.NormalizeJSON(in.Data) // it was decoded before
 	}
-	return SignalRun{by, in}, firstError(
+	return SignalRun{by, in}, cmp.Or(
 		checkSignalName(in.Name),
 		must(len(in.Data) <= api.SignalBytesMax, api.TooLarge, "data", "data has %d bytes, more than %d: store it elsewhere and pass a reference", len(in.Data), api.SignalBytesMax),
 		must(depth(in.Data) <= api.DepthMax, api.Invalid, "data", "data is nested more than %d deep: flatten it", api.DepthMax),
@@ -33,7 +34,7 @@ func NewSignalRun(by By, in api.Signal) (c SignalRun, err error) {
 }
 
 func checkSignalName(name string) error {
-	return firstError(must(name != "", api.Invalid, "name", "name is missing: give that of the signal, as the code has it in wait_for"), checkName(name))
+	return cmp.Or(must(name != "", api.Invalid, "name", "name is missing: give that of the signal, as the code has it in wait_for"), checkName(name))
 }
 
 // Target implements Command.
@@ -56,7 +57,7 @@ func (c SignalRun) decide(state *projection.State) ([]eventlog.Event, error) {
 	}
 	s := c.stepsOf(job, 0)
 	signal := projection.Signal{Name: s.spelledAsAwaited(c.Request.Name), Data: c.Request.Data, User: c.User, Time: c.Now}
-	if err := firstError(checkSignalName(signal.Name), s.checkSender(signal, c.Request.Step), s.checkAwaited(signal, c.Request.Step)); err != nil {
+	if err := cmp.Or(checkSignalName(signal.Name), s.checkSender(signal, c.Request.Step), s.checkAwaited(signal, c.Request.Step)); err != nil {
 		return nil, err
 	}
 	if !s.receive(signal, nil) {

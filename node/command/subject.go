@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"unicode"
@@ -11,7 +12,7 @@ import (
 
 // checkWords refuses a subject or a pattern that NATS would refuse.
 func checkWords(field, subject string) error {
-	return firstError(
+	return cmp.Or(
 		must(subject != "", api.Invalid, field, "%s is missing: give words with dots between them, such as crm.lead.created", field),
 		checkText(field, subject, 1, api.SubjectLengthMax),
 		must(!strings.ContainsFunc(subject, unicode.IsSpace) && !slices.Contains(strings.Split(subject, "."), ""), api.Invalid, field,
@@ -24,7 +25,7 @@ func checkSubject(subject string) error {
 	if err := checkWords("subject", subject); err != nil {
 		return err
 	}
-	return firstError(
+	return cmp.Or(
 		must(!strings.ContainsAny(subject, "*>"), api.Invalid, "subject", "%s has a wildcard, which only rules take: name what has happened", show(subject)),
 		must(!strings.HasPrefix(subject, eventlog.OwnPrefix), api.Invalid, "subject", "subjects that begin with %s are Belfry's own: choose another first word", eventlog.OwnPrefix),
 	)

@@ -230,7 +230,7 @@ func (c Update) reschedule(state *projection.State, t *projection.Trigger, old, 
 
 // NewPauseTrigger makes the command of a request.
 func NewPauseTrigger(by By, in api.Pause) (PauseTrigger, error) {
-	return PauseTrigger{By: by, ID: in.ID, IfRevision: in.IfRevision, Reason: in.Reason, Until: in.Until}, firstError(checkReason(in.Reason), refuseKeepMessages(in))
+	return PauseTrigger{By: by, ID: in.ID, IfRevision: in.IfRevision, Reason: in.Reason, Until: in.Until}, cmp.Or(checkReason(in.Reason), refuseKeepMessages(in))
 }
 
 // asks treats a pause with an end like a resume: else it would let any editor resume the triggers of others.
@@ -264,7 +264,7 @@ func (c PauseTrigger) end(t *projection.Trigger) (eventlog.Time, error) {
 		return 0, nil
 	}
 	until, err := c.Zones.timeOf(t, "until", c.Until, startOfDay)
-	return until, firstError(err, must(until > c.Now, api.InvalidTime, "until", "%v has passed: give a later time, or leave until out", until))
+	return until, cmp.Or(err, must(until > c.Now, api.InvalidTime, "until", "%v has passed: give a later time, or leave until out", until))
 }
 
 // resolvable checks that the trigger's references exist.

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/go-json-experiment/json"
@@ -47,7 +48,7 @@ func NewUpdate(by By, entity eventlog.Entity, request Body, run string) (Update,
 	c.given = trial
 	c.ID, c.IfRevision = trial.common().ID, trial.common().IfRevision
 	if err == nil && entity != eventlog.EntityUser {
-		err = firstError(checkDescription(request), checkApplied(entity, request), checkActive(entity, request))
+		err = cmp.Or(checkDescription(request), checkApplied(entity, request), checkActive(entity, request))
 	}
 	if t, ok := trial.(*triggerDraft); ok && err == nil {
 		_, err = by.Zones.Find("time_zone", ReadZone(t.TimeZone)) // also loads it, before the update is decided

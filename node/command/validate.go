@@ -32,10 +32,7 @@ func checkID(prefix, id string) error {
 // show quotes what a caller sent, short enough for one line.
 func show(s string) string {
 	const most = 60
-	if utf8.RuneCountInString(s) > most {
-		s = string([]rune(s)[:most]) + "…"
-	}
-	b, _ := jsontext.AppendQuote(nil, s) // invalid UTF-8 becomes U+FFFD
+	b, _ := jsontext.AppendQuote(nil, api.Cut(s, most)) // fails only for invalid UTF-8
 	return string(b)
 }
 
@@ -117,15 +114,6 @@ func must(holds bool, code api.Code, field, format string, args ...any) error {
 	return api.Errorf(code, field, format, args...)
 }
 
-func firstError(errs ...error) error {
-	for _, err := range errs {
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // checkText bounds a one-line text, in characters.
 func checkText(field, s string, least, most int) error {
 	if n := utf8.RuneCountInString(s); n < least || n > most {
@@ -145,7 +133,7 @@ func checkRetry(field string, attempts int, multiplier float64, backoff, most ev
 	if math.IsNaN(multiplier) {
 		multiplier = 0
 	}
-	if err := firstError(
+	if err := cmp.Or(
 		checkRange(field+".max_attempts", attempts, 1, api.AttemptsMax), checkRange(field+".multiplier", multiplier, 1, 100),
 		checkRange(field+".backoff", backoff, 0, api.BackoffMax), checkRange(field+".max_backoff", most, 0, api.BackoffMax),
 	); err != nil {

@@ -71,7 +71,7 @@ func (in WaitRequest) fill(w *eventlog.Wait, now eventlog.Time) (err error) {
 		until, err = later(now, after), must(wrong == nil && after >= 0 && after <= afterMax, api.Invalid, "", "%s is not a duration: write it like 90s, 1h30m or 3d", show(in.After))
 	}
 	if err == nil && in.Kind == eventlog.StepWaitFor {
-		err = firstError(checkSignalNames("signal", in.Signals), checkApprovers("by", in.By))
+		err = cmp.Or(checkSignalNames("signal", in.Signals), checkApprovers("by", in.By))
 	}
 	if err == nil {
 		w.Until = until

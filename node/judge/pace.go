@@ -4,6 +4,8 @@ import (
 	"context"
 	"syscall"
 	"time"
+
+	"github.com/belfryhq/belfry/node/retry"
 )
 
 const (
@@ -23,7 +25,11 @@ func (p *pace) rest(ctx context.Context, worked time.Duration) error {
 	}
 	pause := restFactor * time.Duration(*p)
 	*p = 0
-	return sleep(ctx, pause)
+
+	if !retry.Sleep(ctx, pause) {
+		return context.Cause(ctx)
+	}
+	return nil
 }
 
 // A clock measures work.
@@ -40,13 +46,4 @@ func processorTime() time.Duration {
 	var used syscall.Rusage
 	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &used) // cannot fail
 	return time.Duration(used.Utime.Nano() + used.Stime.Nano())
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
 }

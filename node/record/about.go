@@ -6,6 +6,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -31,15 +32,9 @@ func about(l *projection.LiveJob) string {
 		isName := within == '{' && read%2 == 1
 		if kind := token.Kind(); !isName && (kind == '"' || kind == '0') {
 			value := token.String()
-			fields = append(fields, shortened(d.StackPointer().LastToken())+": "+shortened(value))
+			name := d.StackPointer().LastToken()
+			fields = append(fields, api.Cut(name, aboutLettersMax)+": "+api.Cut(value, aboutLettersMax))
 		}
 	}
 	return strings.Join(strings.Fields(strings.Join(fields, ", ")), " ")
-}
-
-func shortened(text string) string {
-	if letters := []rune(text); len(letters) > aboutLettersMax {
-		return string(letters[:aboutLettersMax]) + "…"
-	}
-	return text
 }

@@ -90,7 +90,7 @@ func packages() []entry {
 		},
 		{
 			// node/scheduler: only the type of its hashes.
-			path: "node/judge", imports: "exec/machine node/api node/scheduler node/store projection eventlog eventlog/check",
+			path: "node/judge", imports: "node/retry exec/machine node/api node/scheduler node/store projection eventlog eventlog/check",
 			sentence: "checks the event log in a process of its own",
 		},
 		{
