@@ -9,6 +9,8 @@ import (
 	"slices"
 
 	"github.com/nats-io/nats-server/v2/server"
+
+	"github.com/belfryhq/belfry/exec/atomicfile"
 )
 
 const (
@@ -87,7 +89,7 @@ func (x Index) Write() error {
 	}
 	// A killed server may have written a message without syncing it. If a power cut took that message and left the index, the
 	// server would skip its sequence, and the stream would have a gap.
-	if err := flush(newest.file); err != nil {
+	if err := atomicfile.Sync(newest.file); err != nil {
 		return err
 	}
 	return replace(file, x.encode())

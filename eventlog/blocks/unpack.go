@@ -3,9 +3,10 @@ package blocks
 import (
 	"errors"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
+
+	"github.com/belfryhq/belfry/exec/atomicfile"
 )
 
 // UnpackNewest makes the newest block of the stream in dir plain if it is compressed. Call it before a server opens the
@@ -42,27 +43,5 @@ func UnpackNewest(dir string) error {
 
 // replace writes a file anew. After a crash, it has the old or the new content.
 func replace(name string, content []byte) error {
-	next := name + ".tmp" // a server leaves such files, too, and ignores them
-	f, err := os.OpenFile(next, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o640)
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(content)
-	if err = errors.Join(err, f.Sync(), f.Close()); err == nil {
-		err = os.Rename(next, name)
-	}
-	if err != nil {
-		_ = os.Remove(next) // the next start writes it again
-		return err
-	}
-	return flush(filepath.Dir(name))
-}
-
-// flush syncs a file or a folder.
-func flush(name string) error {
-	f, err := os.Open(name)
-	if err != nil {
-		return err
-	}
-	return errors.Join(f.Sync(), f.Close())
+	return atomicfile.Write(name, ".tmp", content, 0o640) // a server leaves such files, too, and ignores them
 }

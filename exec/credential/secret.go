@@ -10,10 +10,11 @@ import (
 	"io/fs"
 	"log/slog"
 	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/nats-io/nkeys"
+
+	"github.com/belfryhq/belfry/exec/atomicfile"
 )
 
 // File is the name of the secret's file in a node's data directory.
@@ -107,18 +108,14 @@ func Make(path string) (Secret, error) {
 	case !errors.Is(err, fs.ErrNotExist):
 		return s, err
 	}
-	f, err := os.OpenFile(path+".new", os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
-	if err != nil {
+
+	const suffix = ".new"
+	err = os.Remove(path + suffix) // a leftover file may be readable by other users
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return Secret{}, unwritable(path, err)
 	}
-	_, err = f.Write(NewText())
-	if err = errors.Join(err, f.Chmod(0o600), f.Sync(), f.Close()); err == nil {
-		err = os.Rename(path+".new", path)
-	}
-	if err == nil {
-		err = syncDir(filepath.Dir(path))
-	}
-	if err != nil {
+
+	if err := atomicfile.Write(path, suffix, NewText(), 0o600); err != nil {
 		return Secret{}, unwritable(path, err)
 	}
 	return read(path)
@@ -129,16 +126,6 @@ func NewText() []byte {
 	var s Secret
 	_, _ = rand.Read(s.bytes[:]) // it never fails
 	return []byte(hex.EncodeToString(s.bytes[:]) + "\n")
-}
-
-// syncDir makes sure that a new file survives a crash. Otherwise executors could keep copies of a
-// secret that the node has lost.
-func syncDir(path string) error {
-	dir, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close())
 }
 
 func unreadable(path string, err error) error {

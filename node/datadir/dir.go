@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog/blocks"
+	"github.com/belfryhq/belfry/exec/atomicfile"
 )
 
 // Names in a data directory.
@@ -136,17 +137,10 @@ func (d *Dir) Store() string { return d.Join(natsDir) }
 // Replace replaces the content of a file, or creates it. After a crash the file has either the old or
 // the new content.
 func (d *Dir) Replace(name string, content []byte) error {
-	file := d.Join(name)
-	temporary := file + ".new"
-	f, err := os.OpenFile(temporary, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
-	if err != nil {
+	if err := atomicfile.Write(d.Join(name), ".new", content, 0o600); err != nil {
 		return notWritable(err, d.Path, "--data")
 	}
-	_, err = f.Write(content)
-	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return errors.Join(notWritable(err, d.Path, "--data"), os.Remove(temporary))
-	}
-	return cmp.Or(os.Rename(temporary, file), syncPath(filepath.Dir(file)))
+	return nil
 }
 
 // MoveAside renames a file or folder that cannot be used. Its new name is as, followed by the reason

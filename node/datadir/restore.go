@@ -9,6 +9,7 @@ import (
 
 	"github.com/oklog/ulid/v2"
 
+	"github.com/belfryhq/belfry/exec/atomicfile"
 	"github.com/belfryhq/belfry/exec/credential"
 	"github.com/belfryhq/belfry/node/clusterkey"
 )
@@ -46,7 +47,7 @@ func (d *Dir) Clear() (err error) {
 // FinishRestore lets nodes start in the directory, once the streams of a single node are on the disk.
 func (d *Dir) FinishRestore() error {
 	if d.Identity.Mode == Standalone {
-		err := filepath.WalkDir(d.Store(), func(path string, _ fs.DirEntry, err error) error { return errors.Join(err, syncPath(path)) })
+		err := filepath.WalkDir(d.Store(), func(path string, _ fs.DirEntry, err error) error { return errors.Join(err, atomicfile.Sync(path)) })
 		if err != nil {
 			return err
 		}
@@ -95,18 +96,9 @@ func (d *Dir) BecomeMember(member Identity) error {
 			return err
 		}
 	}
-	if err := errors.Join(syncPath(d.Join(Former)), syncPath(d.Path)); err != nil {
+	if err := errors.Join(atomicfile.Sync(d.Join(Former)), atomicfile.Sync(d.Path)); err != nil {
 		return err
 	}
 	member.Format, member.Instance, member.Closed = Format, ulid.Make().String(), d.IsClosed()
 	return d.Update(func(i *Identity) { *i = member })
-}
-
-// syncPath returns when a file or a folder is on the disk.
-func syncPath(path string) error {
-	file, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(file.Sync(), file.Close())
 }

@@ -16,7 +16,7 @@ func packages() []entry {
 		{path: "eventlog", pure: true, sentence: "the types of events, and their encoding"},
 		{path: "eventlog/jetstream", imports: "eventlog", sentence: "the event log on JetStream"},
 		// A package of its own, since it reads files while no server runs, and knows no events.
-		{path: "eventlog/blocks", imports: "eventlog", sentence: "checks the files of a JetStream stream for damage"},
+		{path: "eventlog/blocks", imports: "exec/atomicfile eventlog", sentence: "checks the files of a JetStream stream for damage"},
 		// The judge imports nothing of the product, so that it does not share its mistakes.
 		{path: "eventlog/check", imports: "eventlog/check/crontab", sentence: "the judge: checks an event log for broken promises"},
 		{path: "eventlog/check/crontab", sentence: "the judge's own evaluator of cron expressions"},
@@ -72,7 +72,7 @@ func packages() []entry {
 		},
 		{
 			// node/broker, node/membership and node/scheduler each check their files before a start.
-			path: "node/datadir", imports: "eventlog eventlog/blocks exec/credential exec/wire node/api node/broker node/clusterkey node/membership node/store projection",
+			path: "node/datadir", imports: "exec/atomicfile eventlog eventlog/blocks exec/credential exec/wire node/api node/broker node/clusterkey node/membership node/store projection",
 			sentence: "the data directory: its lock, its layout, and checks for damage",
 		},
 		{
@@ -150,12 +150,14 @@ func packages() []entry {
 		// A package of its own, since both the judge and warm workers take a part of the memory.
 		{path: "exec/internal/resources", sentence: "measures free memory and processor time"},
 		{path: "exec/machine", imports: "exec/internal/resources", sentence: "what this process may use of its machine"},
+		// Not internal, since eventlog, exec and node all write to the data directory.
+		{path: "exec/atomicfile", sentence: "replaces a file so that it survives a power cut"},
 		// A package of its own, since nodes and executors log in the same way.
 		{path: "exec/logging", sentence: "log lines for operators"},
 		// A package of its own, since the parts of nodes and those of executors stop in the same way.
 		{path: "exec/lifecycle", sentence: "ends the goroutines of a part together with the part"},
 		// A package of its own, since the broker needs it and must not know Python.
-		{path: "exec/credential", sentence: "the keys by which executors prove their names"},
+		{path: "exec/credential", imports: "exec/atomicfile", sentence: "the keys by which executors prove their names"},
 		// A package of its own, since nodes, callers and executors all name the NATS server to which they cannot connect.
 		{path: "exec/address", sentence: "prints addresses of NATS without their secrets, and tells which are loopback"},
 		{
