@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -18,7 +19,8 @@ import (
 func (n *Node) startMembership(ctx context.Context) (_ context.Context, err error) {
 	cfg := n.membership()
 	if n.cfg.Cluster != nil {
-		cfg.Waits, cfg.Self.Stream = n.phase.Waiting, n.dir.Identity.Restoring
+		cfg.Waits = n.phase.Waiting
+		cfg.Self.Stream = cmp.Or(n.dir.Identity.Restoring, n.foundersStream)
 		if n.cfg.external() == nil {
 			n.replica = replica.New(replica.Config{Name: n.cfg.name(), Dir: n.dir, Stream: n.cfg.streams()[0], Waiting: n.phase.Waiting, Logger: n.cfg.Logger})
 			cfg.Copy, cfg.Event = n.replica.Status, n.replica.Event

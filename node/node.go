@@ -67,6 +67,8 @@ type Node struct {
 	health    *health.Monitor
 	service   *service.Service
 
+	foundersStream string // the id of the event stream that a deprecated Founder brings
+
 	refused bool // the start was refused before other nodes or callers relied on this one
 
 	closers  []func() // Stop calls them in reverse order

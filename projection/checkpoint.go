@@ -154,7 +154,8 @@ func Open(rows Reader) (s *State, err error) {
 		return nil, ErrOtherForm
 	}
 	s.saved = readHead(rows)
-	s.seq, s.LastCommit, s.cluster = s.saved.Seq, s.saved.Commit, s.saved.Cluster.copy()
+	s.cluster = s.saved.Cluster.copy()
+	s.Advance(s.saved.Seq, s.saved.Commit)
 	s.history, s.local = s.saved.History, s.saved.Local
 	for _, d := range s.definitions {
 		d.readAll()

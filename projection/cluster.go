@@ -15,6 +15,10 @@ type Cluster struct {
 	// LastBackup is when the last backup was made; 0 if there was none.
 	LastBackup eventlog.Time `json:"last_backup" cbor:"6,keyasint"`
 	Cutoff     Cutoff        `json:"cutoff" cbor:"7,keyasint"`
+	// Seq is the last commit that is folded. It is not stored with the other fields.
+	//
+	// Deprecated: use State.Seq.
+	Seq uint64 `json:"-" cbor:"-"`
 }
 
 // Leader is the process that decides. It is zero in the part of a log where each node decided for some partitions,

@@ -121,7 +121,11 @@ func (s *State) Fold(m eventlog.Message) (events []eventlog.Event, objection, er
 func (s *State) NoteBytes(size int) { s.backing.load.Bytes += size }
 
 // Advance says that a commit is folded as a whole, and stored.
-func (s *State) Advance(seq uint64, commit string) { s.seq, s.LastCommit = seq, commit }
+func (s *State) Advance(seq uint64, commit string) {
+	s.seq = seq
+	s.cluster.Seq = seq
+	s.LastCommit = commit
+}
 
 // Seq is the last commit that is folded and stored. The state of a leader also has the events of its open commits.
 func (s *State) Seq() uint64 { return s.seq }

@@ -28,6 +28,7 @@ func jsonPaths(t *testing.T, path string, of reflect.Type) (paths []string) {
 	for f := range of.Fields() {
 		switch name, options, _ := strings.Cut(f.Tag.Get("json"), ","); {
 		case !f.IsExported(), of == reflect.TypeFor[History]() && name == "-": // a fold from a mark derives these
+		case f.Tag.Get("cbor") == "-" && name == "-": // not a part of the row
 		case f.Anonymous, options == "embed":
 			paths = append(paths, jsonPaths(t, path, f.Type)...)
 		case name == "" || name == "-":

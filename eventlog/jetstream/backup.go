@@ -21,6 +21,10 @@ const (
 // Save has the server send the messages that a stream has now, in its own form, and writes them.
 // It returns the stream's settings and state, as "nats stream backup" writes them to backup.json.
 func Save(ctx context.Context, nc *nats.Conn, stream string, to io.Writer) (settings []byte, err error) {
+	return save(ctx, nc, stream, to, false)
+}
+
+func save(ctx context.Context, nc *nats.Conn, stream string, to io.Writer, checkMessages bool) (settings []byte, err error) {
 	chunks, err := nc.SubscribeSync(nc.NewInbox())
 	if err != nil {
 		return nil, err
@@ -32,7 +36,7 @@ func Save(ctx context.Context, nc *nats.Conn, stream string, to io.Writer) (sett
 		State  json.RawMessage `json:"state"`
 	}
 	err = call(ctx, nc, "$JS.API.STREAM.SNAPSHOT."+stream, map[string]any{
-		"deliver_subject": chunks.Subject, "no_consumers": true, "chunk_size": chunkBytes, "window_size": 4 * chunkBytes,
+		"deliver_subject": chunks.Subject, "no_consumers": true, "chunk_size": chunkBytes, "window_size": 4 * chunkBytes, "jsck": checkMessages,
 	}, &begun)
 	for more := true; more && err == nil; {
 		more, err = takeChunk(ctx, chunks, to)

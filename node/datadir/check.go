@@ -33,6 +33,9 @@ func (d *Dir) Check(ctx context.Context, log *slog.Logger) error {
 // WriteIndex saves the NATS server from reading the events that Check has just read. Call it right before the server of a
 // single node starts. It is not part of Check, because a backup and a refused start must change no file.
 func (d *Dir) WriteIndex(log *slog.Logger) {
+	if d.index == nil {
+		return
+	}
 	if err := d.index.Write(); err != nil {
 		log.Warn("this start takes longer, because the index of the event stream cannot be written", "error", err)
 	}
@@ -103,7 +106,7 @@ func (s *streams) check(ctx context.Context) error {
 	if err := s.compare(found, raft.Stream, acked); err != nil {
 		return err
 	}
-	s.dir.index = found.Index
+	s.dir.index = new(found.Index)
 	if took := time.Since(begun); took > slowCheck {
 		s.log.Info("the event stream's files were read", "seq", found.LastSeq, "took", took.Round(time.Millisecond))
 	}

@@ -38,8 +38,8 @@ type Dir struct {
 	Identity Identity
 
 	lock *os.File
-	// index is that of the event stream, as Check has found it.
-	index blocks.Index
+	// index is that of the event stream, as Check has found it; nil before. The pointer keeps Dir comparable.
+	index *blocks.Index
 	// hadLock says that the lock file existed before, and wasEmpty that no other file of a node did: see Discard.
 	// hadKey says that the operator had put a cluster key into the empty directory.
 	hadLock, wasEmpty, hadKey bool

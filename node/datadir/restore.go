@@ -22,7 +22,7 @@ var nodeFiles = []string{natsDir, raftDir, ackedFile, StoreDir, SnapshotFile, Re
 
 // checkOldInit returns an error if "belfry cluster init" of an earlier release has not finished in the directory.
 func (d *Dir) checkOldInit() error {
-	if _, err := os.Stat(d.Join("cluster-init", "progress.json")); err != nil {
+	if _, err := os.Stat(d.Join(GrowDir, GrowProgress)); err != nil {
 		return nil //nolint:nilerr // it has not begun
 	}
 	return fmt.Errorf("data directory %s is becoming that of a member: run \"belfry cluster init\" again, with the release that began it", d.Path)

@@ -16,14 +16,16 @@ type Local struct {
 	disk      *disk.Space
 	scheduler *scheduler.Scheduler
 	forecast  *Forecast
-	erased    func() uint64
-	tzdata    string // at the start: zones that are loaded stay as they are
+	erasedSeq *func() uint64 // the pointer keeps Local comparable
+	tzdata    string         // at the start: zones that are loaded stay as they are
 }
 
 // NewLocal returns the health of a node with these parts. For erased, see leader.Condition.
 func NewLocal(storage *Storage, space *disk.Space, sched *scheduler.Scheduler, forecast *Forecast, erased func() uint64) *Local {
-	return &Local{storage: storage, disk: space, scheduler: sched, forecast: forecast, erased: erased, tzdata: zone.Version()}
+	return &Local{storage: storage, disk: space, scheduler: sched, forecast: forecast, erasedSeq: &erased, tzdata: zone.Version()}
 }
+
+func (l *Local) erased() uint64 { return (*l.erasedSeq)() }
 
 // Sound is an error when this node should not lead.
 func (l *Local) Sound() error {

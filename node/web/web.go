@@ -35,6 +35,10 @@ type Config struct {
 	// Hosts are names at which others reach the node, also through a proxy, besides its IP addresses and localhost.
 	// Defaults to none.
 	Hosts []string
+	// Host is one more of Hosts.
+	//
+	// Deprecated: use Hosts.
+	Host string
 	// Ready returns nil while the node stores commands, else the reason.
 	Ready func() error
 	// Degraded returns a problem of a node that is ready, or "".
@@ -86,6 +90,10 @@ const (
 // Start listens and serves.
 func Start(cfg Config) (*Server, error) {
 	cfg.Heartbeat = cmp.Or(cfg.Heartbeat, defaultHeartbeat)
+	if cfg.Host != "" {
+		cfg.Hosts = append([]string{cfg.Host}, cfg.Hosts...)
+	}
+
 	listener, err := net.Listen("tcp", cfg.Addr)
 	if err != nil {
 		return nil, fmt.Errorf("HTTP address %s cannot be used (%w): stop the other program or choose another with --http-addr", cfg.Addr, err)

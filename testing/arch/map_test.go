@@ -52,6 +52,7 @@ func packages() []entry {
 		{path: "node/internal/hookvendor", imports: "eventlog node/api", sentence: "the options, handshakes and responses of the vendors of webhooks"},
 		{path: "node/internal/fileset", pure: true, sentence: "converts the files of functions from and to JSON, with a cache"},
 		{path: "node/internal/trait", pure: true, sentence: "the traits of operations that concern only nodes"},
+		{path: "node/internal/oldsnapshot", sentence: "reads the snapshot files of earlier releases"},
 		{path: "node/internal/samework", imports: "projection", pure: true, sentence: "which runs do the same work"},
 		{path: "node/internal/runcontext", imports: "node/record projection eventlog exec/wire", pure: true, sentence: "what a run knows about itself, and passes on"},
 		// A package of its own, since the node, its data directory and cli all need it.
@@ -72,12 +73,12 @@ func packages() []entry {
 		},
 		{
 			// node/broker, node/membership and node/scheduler each check their files before a start.
-			path: "node/datadir", imports: "exec/atomicfile eventlog eventlog/blocks exec/credential exec/wire node/api node/broker node/clusterkey node/membership node/store projection",
+			path: "node/datadir", imports: "node/internal/oldsnapshot exec/atomicfile eventlog eventlog/blocks exec/credential exec/wire node/api node/broker node/clusterkey node/membership node/store projection",
 			sentence: "the data directory: its lock, its layout, and checks for damage",
 		},
 		{
 			// node/api: it has the errors. node/record: an executor gets the record of the user with a run.
-			path: "node/scheduler", imports: "node/internal/runcontext node/scheduler/fair node/access node/command node/retry node/store node/zone node/api node/record projection eventlog exec/wire exec/logging exec/lifecycle",
+			path: "node/scheduler", imports: "node/internal/oldsnapshot node/internal/runcontext node/scheduler/fair node/access node/command node/retry node/store node/zone node/api node/record projection eventlog exec/wire exec/logging exec/lifecycle",
 			sentence: "the loop that decides, stores and dispatches",
 		},
 		// A package of its own, since it needs no log, no executors and no clock. node/api: it has the use of a limit.
@@ -119,6 +120,7 @@ func packages() []entry {
 			path: "node/backup", imports: "eventlog eventlog/blocks eventlog/jetstream exec/lifecycle exec/wire node/api node/broker node/datadir node/membership node/retry",
 			sentence: "writes and reads backups",
 		},
+		{path: "node/grow", imports: "node", sentence: "deprecated: turns a single node into the first member of a cluster"},
 		{path: "node/disk", imports: "exec/lifecycle exec/logging node/retry", sentence: "the free space of the disk: when to warn, and when to refuse new work"},
 		{path: "node/output", imports: "eventlog exec/lifecycle exec/wire node/query node/retry", sentence: "the stream that keeps the output of functions"},
 		{path: "node/internal/httpwire", sentence: "the headers and frames between the Go client and the web server"},

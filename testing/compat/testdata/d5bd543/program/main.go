@@ -28,6 +28,8 @@ func main() {
 	log.SetFlags(log.Lshortfile)
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
 	defer cancel()
+	readLog(ctx)
+	checkBackup()
 	c := of(client.Connect(ctx, client.Config{URL: os.Args[1]}))
 	defer c.Close()
 	of(c.Functions().Create(ctx, api.FunctionInput{Name: new("echo"), Code: new("def execute(current_user, **kwargs):\n    return kwargs\n")}))
