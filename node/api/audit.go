@@ -10,20 +10,20 @@ import (
 // that of an event, the Next of the page before, or a sequence, which means all events of its commit.
 // With Newest the order is reversed, and the page has what is older than After.
 type AuditEvents struct {
-	Entity string `json:"entity,omitzero"`
-	ID     string `json:"id,omitzero"`
-	Actor  string `json:"actor,omitzero"` // the id of the user who caused it
+	Entity string `json:"entity,omitzero"` // selects the events of one entity, such as item
+	ID     string `json:"id,omitzero"`     // selects the events of one record
+	Actor  string `json:"actor,omitzero"`  // the id of the user who caused it
 	// ByUsers leaves out what Belfry did by itself, such as the runs of schedules.
 	ByUsers bool `json:"by_users,omitzero"`
 	// Verbs are the last words of the types to show, such as "paused"; none means all.
 	Verbs []string `json:"verbs,omitzero"`
 	// Upkeep includes the events that only keep a cut log complete, such as restated. Verbs may name them, too.
 	Upkeep bool   `json:"upkeep,omitzero"`
-	Newest bool   `json:"newest,omitzero"`
-	Names  bool   `json:"names,omitzero"` // answer with Names, too
-	Since  string `json:"since,omitzero"`
-	Until  string `json:"until,omitzero"`
-	After  string `json:"after,omitzero"`
+	Newest bool   `json:"newest,omitzero"` // lists the newest events first
+	Names  bool   `json:"names,omitzero"`  // adds the names of the records to the response
+	Since  string `json:"since,omitzero"`  // selects the events from this time on
+	Until  string `json:"until,omitzero"`  // selects the events before this time
+	After  string `json:"after,omitzero"`  // the place of an event, or the field next of the previous page
 	Limit  *int   `json:"limit,omitzero"`
 	Strong bool   `json:"strong,omitzero"`
 }
@@ -46,9 +46,9 @@ type AuditPage struct {
 // AuditAt asks for a record as it was at a time, or right after the commit with a sequence. The
 // answer is the record.
 type AuditAt struct {
-	Entity string `json:"entity,omitzero"`
-	ID     string `json:"id,omitzero"`
-	Time   string `json:"time,omitzero"`
-	Seq    uint64 `json:"seq,omitzero"`
+	Entity string `json:"entity,omitzero"` // the kind of the record, such as trigger
+	ID     string `json:"id,omitzero"`     // the id of the record
+	Time   string `json:"time,omitzero"`   // the time at which to show the record
+	Seq    uint64 `json:"seq,omitzero"`    // the sequence of a commit, in place of Time
 	Strong bool   `json:"strong,omitzero"`
 }

@@ -12,8 +12,8 @@ const BackfillYearsMax = 50
 // offset they are local to the trigger. A date alone means that whole day. To defaults to now, and ends there at the latest.
 type TriggerBackfill struct {
 	ID     string `json:"id,omitzero"`
-	From   string `json:"from,omitzero"`
-	To     string `json:"to,omitzero"`
+	From   string `json:"from,omitzero"`    // the first time or day, inclusive
+	To     string `json:"to,omitzero"`      // the last time or day, inclusive; default: now
 	DryRun bool   `json:"dry_run,omitzero"` // only count
 	Cancel bool   `json:"cancel,omitzero"`  // end the backfill that is under way, in place of From and To
 	// IfMissed refuses the request unless From and To are those of a current remedy in run.failures. So a duplicate runs nothing twice.

@@ -51,7 +51,7 @@ type Hold struct {
 
 // ClusterResume is the request of cluster.resume. Overdue is required.
 type ClusterResume struct {
-	Overdue eventlog.Overdue `json:"overdue"`
+	Overdue eventlog.Overdue `json:"overdue"` // whether overdue work runs or is skipped
 }
 
 // Resumed is the answer of cluster.resume. It counts what was overdue, as Hold does.
@@ -91,7 +91,7 @@ const (
 
 // ClusterRemove is the request of cluster.remove.
 type ClusterRemove struct {
-	Name string `json:"name"`
+	Name string `json:"name"` // the name of the node
 }
 
 // Removal is the answer of cluster.remove. The cluster has accepted the removal; Step says how
@@ -118,7 +118,7 @@ const (
 
 // ClusterTransfer is the request of cluster.transfer. If To is "", any other node may lead.
 type ClusterTransfer struct {
-	To string `json:"to,omitzero"`
+	To string `json:"to,omitzero"` // the name of the next leader; default: any other node
 }
 
 // Transferred is the answer of cluster.transfer.

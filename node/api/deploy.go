@@ -11,7 +11,7 @@ const DeployChangesMax = 1000
 
 // Deploy is the request of project.deploy. Its changes are stored in one commit, all or none. Their order does not matter.
 type Deploy struct {
-	Changes []DeployChange `json:"changes"`
+	Changes []DeployChange `json:"changes"` // at most DeployChangesMax, one for each record
 	// Allow names the hazards that the caller accepts.
 	Allow []Hazard `json:"allow,omitzero"`
 	// DryRun stores nothing. Its response has an error for each change that would be refused.

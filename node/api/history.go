@@ -4,9 +4,9 @@ import "github.com/belfryhq/belfry/eventlog"
 
 // HistorySet is the request of history.set. An absent field stays, and zero removes its limit.
 type HistorySet struct {
-	Keep      *eventlog.Duration `json:"keep,omitzero"`
-	KeepBytes *eventlog.Size     `json:"keep_bytes,omitzero"`
-	DryRun    bool               `json:"dry_run,omitzero"` // only answer
+	Keep      *eventlog.Duration `json:"keep,omitzero"`       // how long history is kept; "0" removes the limit
+	KeepBytes *eventlog.Size     `json:"keep_bytes,omitzero"` // how much history is kept; "0" removes the limit
+	DryRun    bool               `json:"dry_run,omitzero"`    // stores nothing, and shows what the limits would prune
 }
 
 // HistoryLimits is the answer of history.set.

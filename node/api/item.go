@@ -39,11 +39,11 @@ type ItemInput struct {
 	Name        *string `json:"name,omitzero"`
 	Description *string `json:"description,omitzero"`
 	RunDateTime *string `json:"run_date_time,omitzero"`
-	TimeZone    *string `json:"time_zone,omitzero"` // default: UTC
+	TimeZone    *string `json:"time_zone,omitzero"` // the zone of a RunDateTime without an offset; default: UTC
 	After       *string `json:"after,omitzero"`     // a duration from now, in place of RunDateTime
 	// Key names the item in an update, in place of ID. Again is for a create.
 	Key         *string        `json:"key,omitzero"`
-	Again       *string        `json:"again,omitzero"`
+	Again       *string        `json:"again,omitzero"` // what a create does while an open item or run has its Key
 	Status      *Status        `json:"status,omitzero"`
 	Function    *RefInput      `json:"function,omitzero"`
 	Automation  *RefInput      `json:"automation,omitzero"`
@@ -84,16 +84,16 @@ type ItemResults struct {
 type ItemFilter struct {
 	// IDs selects these items, at most ManyMax. nil selects all items that fit the other fields, and []string{} selects
 	// none. So a list that append fills must begin as []string{}: else CancelItems cancels too much if it stays empty.
-	IDs      []string  `json:"ids,omitzero"`
-	Status   Status    `json:"status,omitzero"`
-	Function *RefInput `json:"function,omitzero"`
+	IDs      []string  `json:"ids,omitzero"`      // at most ManyMax ids; an empty list selects no item
+	Status   Status    `json:"status,omitzero"`   // selects the items with this status
+	Function *RefInput `json:"function,omitzero"` // selects the items of this function or automation
 	// RunningUser selects items that run as this user.
 	RunningUser *RefInput `json:"running_user,omitzero"`
-	Name        string    `json:"name,omitzero"` // a part of the name, in upper or lower case
-	Key         string    `json:"key,omitzero"`  // a key, or its beginning and a *
-	Rule        *RefInput `json:"rule,omitzero"` // selects the items that this rule has made
-	DueAfter    string    `json:"due_after,omitzero"`
-	DueBefore   string    `json:"due_before,omitzero"`
+	Name        string    `json:"name,omitzero"`       // a part of the name, in upper or lower case
+	Key         string    `json:"key,omitzero"`        // a key, or its beginning and a *
+	Rule        *RefInput `json:"rule,omitzero"`       // selects the items that this rule has made
+	DueAfter    string    `json:"due_after,omitzero"`  // selects the items that are due at or after this time
+	DueBefore   string    `json:"due_before,omitzero"` // selects the items that are due before this time
 }
 
 // IsZero reports whether no field is set, so that the filter selects every item.
@@ -105,7 +105,7 @@ type ItemList struct {
 	ItemFilter
 	// Order is OrderDue, or "" for the newest first.
 	Order string `json:"order,omitzero"`
-	Where *Where `json:"where,omitzero"`
+	Where *Where `json:"where,omitzero"` // selects by values in the data, such as {"customer.id": 5}
 	// ExpiredSince selects those that Belfry has canceled since this time for missing their start_within, unless they were rerun.
 	ExpiredSince string `json:"expired_since,omitzero"`
 }
@@ -135,7 +135,7 @@ type CanceledMany struct {
 // counted.
 type UpdateMany struct {
 	ItemFilter
-	Set    ItemMove `json:"set,omitzero"`
+	Set    ItemMove `json:"set,omitzero"` // the new time
 	DryRun bool     `json:"dry_run,omitzero"`
 }
 

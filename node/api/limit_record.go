@@ -67,7 +67,7 @@ type LimitInput struct {
 type LimitPause struct {
 	ID         string  `json:"id,omitzero"`
 	IfRevision *uint64 `json:"if_revision,omitzero"`
-	Group      *string `json:"group,omitzero"`
+	Group      *string `json:"group,omitzero"` // one group; default: the whole limit
 	Until      string  `json:"until,omitzero"` // only for a pause: a time
 	Reason     string  `json:"reason,omitzero"`
 }

@@ -10,7 +10,7 @@ import (
 
 // Message says that something has happened. Rules make items of it.
 type Message struct {
-	Subject string         `json:"subject"`
+	Subject string         `json:"subject"`       // words with dots between them, such as crm.lead.created
 	Data    jsontext.Value `json:"data,omitzero"` // an object
 	// ID is the sender's own id of the message. A message with the subject and the id of a stored one is a repetition, at any
 	// age: it is answered like the first one, and does nothing. In JSON it may be a number.

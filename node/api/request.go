@@ -5,8 +5,8 @@ import "github.com/belfryhq/belfry/eventlog"
 // Get names one record. Strong makes the read linearizable without conditions.
 type Get struct {
 	ID     string `json:"id,omitzero"`
-	Name   string `json:"name,omitzero"`
-	Key    string `json:"key,omitzero"` // of an item or a run: the open one, or else the newest
+	Name   string `json:"name,omitzero"` // the whole name, in place of ID
+	Key    string `json:"key,omitzero"`  // of an item or a run: the open one, or else the newest
 	Strong bool   `json:"strong,omitzero"`
 }
 
@@ -58,7 +58,7 @@ type NamedList struct {
 // Where it also ignores the cursor.
 type Counted struct {
 	Count int `json:"count"`
-	// Next is set if a count with Where has not reached the end. Count again with it as the cursor, and add up.
+	// Next is set if a count with Where has not reached the end. Send it as the cursor, and add up.
 	// The Go client does that itself.
 	Next     string `json:"next,omitzero"`
 	Searched int    `json:"searched,omitzero"` // as in Page
@@ -68,8 +68,8 @@ type Counted struct {
 
 // RetryInput is a retry. Absent fields have the defaults of eventlog.DefaultRetry.
 type RetryInput struct {
-	MaxAttempts *int     `json:"max_attempts,omitzero"`
-	Backoff     *string  `json:"backoff,omitzero"`
-	Multiplier  *float64 `json:"multiplier,omitzero"`
-	MaxBackoff  *string  `json:"max_backoff,omitzero"`
+	MaxAttempts *int     `json:"max_attempts,omitzero"` // 1 means no retry
+	Backoff     *string  `json:"backoff,omitzero"`      // the wait before the second attempt, such as 10s
+	Multiplier  *float64 `json:"multiplier,omitzero"`   // the factor by which each further wait grows
+	MaxBackoff  *string  `json:"max_backoff,omitzero"`  // the longest wait
 }

@@ -60,7 +60,7 @@ type RuleInput struct {
 type RuleTest struct {
 	// With ID, Subject is that of the message, and no other field may be set.
 	RuleInput
-	Event jsontext.Value `json:"event,omitzero"`
+	Event jsontext.Value `json:"event,omitzero"` // the data of the message
 	// EventSubject is the subject of the message. Defaults to the rule's first subject.
 	EventSubject string `json:"event_subject,omitzero"`
 	Place        string `json:"place,omitzero"` // of an event, as audit.events gives it

@@ -77,8 +77,8 @@ type Called struct {
 // the run to repeat, and Data replaces its data.
 type Call struct {
 	ID   string         `json:"id,omitzero"`
-	Data jsontext.Value `json:"data,omitzero"`
-	Wait string         `json:"wait,omitzero"` // as in TriggerRun
+	Data jsontext.Value `json:"data,omitzero"` // the arguments; in run.retry they replace those of the old run
+	Wait string         `json:"wait,omitzero"` // how long the response may wait for the end of the run, such as 30s
 	// Try marks a run of somebody who writes the function: its failure needs no attention.
 	Try bool `json:"try,omitzero"`
 	// Once is for run.retry: it refuses to repeat a run that another run repeats already. The error names that one.
@@ -94,17 +94,17 @@ type Call struct {
 // RunList filters runs.
 type RunList struct {
 	List
-	Name     string    `json:"name,omitzero"` // as of ItemFilter
-	Key      string    `json:"key,omitzero"`  // likewise
-	Rule     *RefInput `json:"rule,omitzero"` // likewise
-	Status   Status    `json:"status,omitzero"`
-	Trigger  string    `json:"trigger,omitzero"`
-	Item     string    `json:"item,omitzero"`
-	Function *RefInput `json:"function,omitzero"`
+	Name     string    `json:"name,omitzero"`     // a part of the name, in upper or lower case
+	Key      string    `json:"key,omitzero"`      // a key, or its beginning and a *
+	Rule     *RefInput `json:"rule,omitzero"`     // selects the runs whose items this rule has made
+	Status   Status    `json:"status,omitzero"`   // selects the runs with this status
+	Trigger  string    `json:"trigger,omitzero"`  // selects the runs of this trigger, by id or name
+	Item     string    `json:"item,omitzero"`     // selects the run of this item, by id or name
+	Function *RefInput `json:"function,omitzero"` // selects the runs of this function or automation
 	// RunningUser selects runs as this user.
 	RunningUser *RefInput `json:"running_user,omitzero"`
-	Since       string    `json:"since,omitzero"`
-	Until       string    `json:"until,omitzero"`
+	Since       string    `json:"since,omitzero"` // selects the runs that were created at or after this time
+	Until       string    `json:"until,omitzero"` // selects the runs that were created before this time
 	// EndedSince and EndedUntil bound the end of a run, as Since and Until bound its creation. They select no open run.
 	EndedSince   string `json:"ended_since,omitzero"`
 	EndedUntil   string `json:"ended_until,omitzero"`
@@ -127,7 +127,7 @@ type RunList struct {
 	RetryOf     string `json:"retry_of,omitzero"` // selects the runs that repeat the one with this id
 	// Batch selects the runs that one RetryMany started: see RetriedMany.
 	Batch string `json:"batch,omitzero"`
-	Where *Where `json:"where,omitzero"` // only for list and count
+	Where *Where `json:"where,omitzero"` // selects by values in the data; only for list and count
 	Data  bool   `json:"data,omitzero"`  // show the input of each run, too
 }
 
@@ -147,9 +147,9 @@ func (c CancelRuns) HasFilter() bool { return RetryMany{RunList: c.RunList}.HasF
 // counted.
 type RetryMany struct {
 	RunList
-	IDs       []string `json:"ids,omitzero"` // selects these runs, as those of ItemFilter select items
+	IDs       []string `json:"ids,omitzero"` // selects these runs; an empty list selects none
 	DryRun    bool     `json:"dry_run,omitzero"`
-	KeepSteps bool     `json:"keep_steps,omitzero"` // as in Call
+	KeepSteps bool     `json:"keep_steps,omitzero"` // each new run keeps the steps that the old one has finished
 	// Seq is that of a DryRun. With it, the request repeats only runs that the DryRun counted: neither what failed later,
 	// nor what somebody has repeated meanwhile.
 	Seq uint64 `json:"seq,omitzero"`

@@ -85,10 +85,10 @@ const FirstOutput = "1.0.0"
 // over.
 type RunLogsInput struct {
 	ID      string `json:"id,omitzero"`
-	Name    string `json:"name,omitzero"` // as of Get
-	Key     string `json:"key,omitzero"`  // likewise
+	Name    string `json:"name,omitzero"` // the whole name, in place of ID
+	Key     string `json:"key,omitzero"`  // in place of ID
 	Strong  bool   `json:"strong,omitzero"`
-	Attempt *int   `json:"attempt,omitzero"`
-	After   string `json:"after,omitzero"`
+	Attempt *int   `json:"attempt,omitzero"` // default: the last one, and those that follow
+	After   string `json:"after,omitzero"`   // the field next of the previous response
 	Wait    string `json:"wait,omitzero"`
 }

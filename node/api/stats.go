@@ -5,9 +5,9 @@ import "github.com/belfryhq/belfry/eventlog"
 // Stats asks how often runs succeed and how long they take. Runs that were canceled, that repeat another one or that
 // somebody tried in an editor do not count.
 type Stats struct {
-	Trigger  string    `json:"trigger,omitzero"` // only its runs, by id or name
-	Function *RefInput `json:"function,omitzero"`
-	Since    string    `json:"since,omitzero"` // runs that ended since then; default: StatsDefault days, which begin at midnight UTC
+	Trigger  string    `json:"trigger,omitzero"`  // only its runs, by id or name
+	Function *RefInput `json:"function,omitzero"` // only the runs of this function or automation
+	Since    string    `json:"since,omitzero"`    // runs that ended since then; default: StatsDefault days, which begin at midnight UTC
 	Strong   bool      `json:"strong,omitzero"`
 }
 

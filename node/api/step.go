@@ -32,9 +32,9 @@ type Wait struct {
 // Signal gives a signal to a run, or to an item that has not begun.
 type Signal struct {
 	ID   string         `json:"id,omitzero"`
-	Key  string         `json:"key,omitzero"` // in place of ID
-	Name string         `json:"name"`         // of the signal
-	Data jsontext.Value `json:"data,omitzero"`
+	Key  string         `json:"key,omitzero"`  // in place of ID
+	Name string         `json:"name"`          // of the signal
+	Data jsontext.Value `json:"data,omitzero"` // what the waiting code receives
 	// Step, if given, must be the step in which the run waits for this signal. So a second click does not answer the next wait.
 	Step string `json:"step,omitzero"`
 }

@@ -4,11 +4,11 @@ import "github.com/belfryhq/belfry/eventlog"
 
 // Timeline asks for past runs and future starts, grouped for a drawing.
 type Timeline struct {
-	Since    string    `json:"since,omitzero"`   // default: TimelineDefault ago
-	Until    string    `json:"until,omitzero"`   // default: in TimelineDefault
-	Rows     *int      `json:"rows,omitzero"`    // at most; default: TimelineRowsDefault
-	Trigger  string    `json:"trigger,omitzero"` // only this one, by id or name
-	Function *RefInput `json:"function,omitzero"`
+	Since    string    `json:"since,omitzero"`    // default: TimelineDefault ago
+	Until    string    `json:"until,omitzero"`    // default: in TimelineDefault
+	Rows     *int      `json:"rows,omitzero"`     // at most; default: TimelineRowsDefault
+	Trigger  string    `json:"trigger,omitzero"`  // only this one, by id or name
+	Function *RefInput `json:"function,omitzero"` // only this function or automation
 	Strong   bool      `json:"strong,omitzero"`
 }
 

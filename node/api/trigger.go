@@ -36,8 +36,8 @@ type LastRun struct {
 // TriggerList filters triggers.
 type TriggerList struct {
 	List
-	Active   *bool     `json:"active,omitzero"`
-	Function *RefInput `json:"function,omitzero"`
+	Active   *bool     `json:"active,omitzero"`    // selects the active or the paused triggers
+	Function *RefInput `json:"function,omitzero"`  // selects the triggers of this function or automation
 	Name     string    `json:"name,omitzero"`      // a part of the name, in upper or lower case
 	TimeZone string    `json:"time_zone,omitzero"` // such as Europe/Berlin, or UTC
 }
@@ -96,12 +96,12 @@ type TriggerInput struct {
 // Preview asks for the occurrences of a trigger, or of an expression in a time zone.
 type Preview struct {
 	ID           string    `json:"id,omitzero"`
-	CronSchedule string    `json:"cron_schedule,omitzero"`
-	TimeZone     string    `json:"time_zone,omitzero"` // default: UTC, or that of the trigger
-	Calendar     *RefInput `json:"calendar,omitzero"`  // default: none, or that of the trigger
+	CronSchedule string    `json:"cron_schedule,omitzero"` // a schedule, in place of ID
+	TimeZone     string    `json:"time_zone,omitzero"`     // default: UTC, or that of the trigger
+	Calendar     *RefInput `json:"calendar,omitzero"`      // default: none, or that of the trigger
 	OnClosed     string    `json:"on_closed,omitzero"`
-	Count        *int      `json:"count,omitzero"`
-	From         string    `json:"from,omitzero"` // only occurrences after this time, or from this date on; default: now
+	Count        *int      `json:"count,omitzero"` // how many times to return
+	From         string    `json:"from,omitzero"`  // only occurrences after this time, or from this date on; default: now
 	Strong       bool      `json:"strong,omitzero"`
 }
 

@@ -4,8 +4,8 @@ package api
 // that check is. Wait is a duration: the answer comes when the check has ended, or when the wait is
 // over. With a Seal from audit.seal, it also checks that the log up to that seal is unchanged.
 type AuditVerify struct {
-	ID     string `json:"id,omitzero"`
-	Seal   string `json:"seal,omitzero"`
+	ID     string `json:"id,omitzero"`   // the id of an earlier response, to get the progress of that verification
+	Seal   string `json:"seal,omitzero"` // from audit.seal: also checks that the log up to there is unchanged
 	Wait   string `json:"wait,omitzero"`
 	Strong bool   `json:"strong,omitzero"`
 }

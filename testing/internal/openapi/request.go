@@ -18,6 +18,7 @@ var exceptions = map[string]exception{
 	"function.create":   {required: "name code"},
 	"function.update":   {notNull: "name code"},
 	"function.run":      {without: "once keep_steps"},
+	"function.lock":     {optional: "code"},
 	"function.resume":   {without: "until keep_messages"},
 	"trigger.create":    {required: "name cron_schedule"},
 	"trigger.update":    {notNull: "name cron_schedule active"},
@@ -51,6 +52,8 @@ var exceptions = map[string]exception{
 	"user.token_delete": {notNull: "id"},
 	"run.retry":         {without: "again"},
 	"audit.at":          {required: "id"},
+
+	"cluster.record_backup": {optional: "bytes"},
 }
 
 // usualMeanings describe the fields of requests that have no comment.
@@ -87,9 +90,18 @@ func (c *components) request(op api.Operation) *schema {
 	c.applyException(op, s)
 
 	if !op.Has(api.TraitBulk) { // there, null is an empty filter
-		allowNull(s, strings.Fields(exceptions[op.Name].notNull))
+		allowNull(s, notNull(op))
 	}
 	return s
+}
+
+// notNull lists the optional fields that refuse null.
+func notNull(op api.Operation) []string {
+	names := strings.Fields(exceptions[op.Name].notNull)
+	if op.Has(api.TraitByKey) || op.Has(api.TraitByName|api.TraitRead) {
+		names = append(names, "id", "name", "key") // a request has only one of them, and null counts
+	}
+	return names
 }
 
 func applyTraits(op api.Operation, s *schema) {
@@ -104,7 +116,11 @@ func applyTraits(op api.Operation, s *schema) {
 	}
 
 	id := s.Properties.Value("id")
-	if id == nil || !op.Has(api.TraitByName) {
+	if id == nil {
+		return
+	}
+	if !op.Has(api.TraitByName) {
+		id.Description = cmp.Or(id.Description, "the id of the "+op.Entity())
 		return
 	}
 	id.Description = "the id or the name of the " + op.Entity()

@@ -71,7 +71,7 @@ func (c *components) enum(t reflect.Type) *schema {
 		return enumOf(api.Queued, api.Processing, api.Completed, api.Failed, api.Canceled) // steps have others
 	case reflect.TypeFor[eventlog.Sandbox](), reflect.TypeFor[eventlog.Signature](), reflect.TypeFor[eventlog.OnClosed]():
 		return enumOf(append(slices.Clone(values), "")...) // "" is the default
-	case reflect.TypeFor[api.HeldReason](), reflect.TypeFor[api.AttentionKind](), reflect.TypeFor[eventlog.Entity](), reflect.TypeFor[eventlog.Type]():
+	case reflect.TypeFor[api.HeldReason](), reflect.TypeFor[api.AttentionKind](), reflect.TypeFor[eventlog.Entity]():
 		return &schema{Type: "string", Examples: values} // most releases add some
 	}
 	return enumOf(values...)
@@ -166,10 +166,30 @@ func (c *components) completeObject(t reflect.Type, s *schema) {
 		c.addFields(s, reflect.TypeFor[api.User](), "")
 	case reflect.TypeFor[api.WaitInput]():
 		c.addFields(s, reflect.TypeFor[eventlog.StepWait](), "as in a response; `for` takes expressions, too")
+	case reflect.TypeFor[eventlog.Ref]():
+		s.Description = "Ref refers to another record." // its comment is about events
+	case reflect.TypeFor[api.Event]():
+		addEnvelope(s)
 	case reflect.TypeFor[api.StepInput]():
 		s.Required = []string{"name"}
 	case reflect.TypeFor[api.ErrorBody]():
 		s.Properties.Set("error", c.of(reflect.TypeFor[api.Error](), inResponse)) // never null
+	}
+}
+
+// addEnvelope adds the fields that api.Event leaves out. The node sends each event as the log has it.
+func addEnvelope(s *schema) {
+	for _, f := range []struct{ name, typeName, means string }{
+		{"specversion", "string", "the version of CloudEvents"},
+		{"datacontenttype", "string", "`application/json`"},
+		{"source", "string", "`/belfry/` and the name of the node"},
+		{"partition", "integer", "that of the record, or -1"},
+		{"prev", "integer", "the sequence of the commit with the record's previous event"},
+		{"former", "integer", "in place of `prev`, if the record was created again or restated"},
+		{"causeindex", "integer", "tells the parts of one request apart"},
+		{"causedigest", "string", "a hash of the request"},
+	} {
+		s.Properties.Set(f.name, described(typed(f.typeName), f.means))
 	}
 }
 
