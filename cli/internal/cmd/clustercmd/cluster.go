@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/go-json-experiment/json/jsontext"
-	"github.com/urfave/cli/v2"
 
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/connection"
 	"github.com/belfryhq/belfry/cli/internal/lenient"
@@ -22,32 +22,51 @@ import (
 
 // Cluster is belfry cluster. key and initialize come from servercmd, since they work on a data directory.
 func Cluster(key, initialize cmdkit.Command) cmdkit.Command {
-	return cmdkit.Group("cluster", "nodes and executors, and their state", cmdkit.Command{
+	return cmdkit.Group("cluster", "nodes and executors, and their state",
+		statusCommand(), key, initialize, joinCommand(), removeCommand(), transferCommand(), resumeCommand(), reloadCommand())
+}
+
+type statusOptions struct {
+	httpAddr string
+	dataDir  *string
+	check    bool
+}
+
+func statusCommand() cmdkit.Command {
+	var opts statusOptions
+	return cmdkit.Command{
 		Name: "status", Usage: "show nodes, executors, the event stream and limits",
 		Example: "belfry cluster status",
-		Unbound: []cli.Flag{
-			cmdkit.TextFlag("http", "HTTP `ADDRESS` of the node to ask, for example while it starts (default: NATS and, without --nats, then "+connection.DefaultHTTPAddr+")"),
-			cmdkit.LocalFlag(),
-			cmdkit.BoolFlag("check", "exit with status 1 if the cluster has a problem, or the answer is partial"),
+		Flags: bind.Flags{
+			bind.String(&opts.httpAddr, "http", "HTTP `ADDRESS` of the node to ask, for example while it starts (default: NATS and, without --nats, then "+connection.DefaultHTTPAddr+")"),
+			bind.LocalNode(&opts.dataDir),
+			bind.Bool(&opts.check, "check", "exit with status 1 if the cluster has a problem, or the answer is partial"),
 		},
-		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			raw, err := clusterStatus(ctx, s)
-			if err != nil {
-				return err
-			}
-			err = cmdkit.PrintResponse(s, raw, func(status api.ClusterStatus) error {
-				return s.Term.Print(insecureLine(s.Term, status), statusText(status, s.Term.Now()))
-			})
-			if err != nil || !s.Line.Flags.Bool("check") {
-				return err
-			}
-			status, err := lenient.Decode[api.ClusterStatus](raw)
-			if err == nil && (status.Partial || len(status.Problems) > 0) {
-				err = errors.New("the cluster is not in order: see the problems and notes of its status")
-			}
-			return err
-		},
-	}, key, initialize, joinCommand(), removeCommand(), transferCommand(), resumeCommand(), reloadCommand())
+		Run: opts.run,
+	}
+}
+
+func (o *statusOptions) run(ctx context.Context, s *cmdkit.Session) error {
+	raw, err := o.fetch(ctx, s)
+	if err != nil {
+		return err
+	}
+
+	err = cmdkit.PrintResponse(s, raw, func(status api.ClusterStatus) error {
+		return s.Term.Print(insecureLine(s.Term, status), statusText(status, s.Term.Now()))
+	})
+	if err != nil || !o.check {
+		return err
+	}
+
+	status, err := lenient.Decode[api.ClusterStatus](raw)
+	if err != nil {
+		return err
+	}
+	if status.Partial || len(status.Problems) > 0 {
+		return errors.New("the cluster is not in order: see the problems and notes of its status")
+	}
+	return nil
 }
 
 // insecureLine warns of --insecure, in red on a terminal. It is no problem for --check, because the operator has chosen it.
@@ -148,24 +167,27 @@ func executorColumns() []render.Column[api.ExecStatus] {
 	}
 }
 
-// clusterStatus asks the node of --data or --http. Without these flags it asks over NATS and, if the default one does not
+// fetch asks the node of --data or --http. Without these flags it asks over NATS and, if the default one does not
 // answer, over HTTP: a node that starts and waits for others answers only there.
-func clusterStatus(ctx context.Context, s *cmdkit.Session) (jsontext.Value, error) {
-	if s.Line.Flags.IsSet("data") {
-		local, err := connection.FindLocalNode(s.Line.Flags.String("data"))
+func (o *statusOptions) fetch(ctx context.Context, s *cmdkit.Session) (jsontext.Value, error) {
+	if o.dataDir != nil {
+		local, err := connection.FindLocalNode(*o.dataDir)
 		if err != nil {
 			return nil, err
 		}
 		return local.Status(ctx)
 	}
-	if addr := s.Line.Flags.String("http"); addr != "" {
-		return s.Conn.StatusOverHTTP(ctx, addr)
+	if o.httpAddr != "" {
+		return s.Conn.StatusOverHTTP(ctx, o.httpAddr)
 	}
+
 	raw, err := s.Conn.Ask(ctx, "cluster", "status", struct{}{})
 	if !api.Is(err, api.Unavailable) {
 		return raw, err
 	}
-	if cfg, _ := s.Conn.Config(); s.Line.Flags.IsSet("nats") || cfg.URL != client.DefaultURL { // the default address may be that of another Belfry
+
+	cfg, _ := s.Conn.Config()                                    // Ask has checked it
+	if s.Conn.Options.URLGiven || cfg.URL != client.DefaultURL { // the default address may be that of another Belfry
 		return nil, fmt.Errorf("%w; to ask a node that is starting, name it with --http", err)
 	}
 	if raw, err := s.Conn.StatusOverHTTP(ctx, connection.DefaultHTTPAddr); err == nil {

@@ -7,8 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/urfave/cli/v2"
-
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/lenient"
@@ -19,27 +18,35 @@ import (
 // erasurePoll is how often history cut asks for the progress. No event tells what a member's files hold.
 const erasurePoll = 500 * time.Millisecond
 
+type eraseOptions struct {
+	now    bool
+	yes    bool
+	noWait bool
+}
+
 func eraseCommand() cmdkit.Command {
+	var opts eraseOptions
 	return cmdkit.Command{
 		Name: "cut", Usage: "erase all history so far, of all users, from the files of all members",
 		Notes: `Ended runs go with their data, keys, results and output, and so do old events and old versions of code.
 Functions, triggers, rules, users, and all that waits or runs stay. Backups are not changed.
 The cut comes after ten minutes, since a repeated request is answered from history. Ctrl-C does not stop it.`,
 		Example: "belfry history cut --now\nbelfry history cut --now --yes --no-wait",
-		Unbound: []cli.Flag{
-			cmdkit.BoolFlag("now", "erase all history up to now (required)"),
-			cmdkit.BoolFlag("yes", "do not ask for confirmation", "y"),
-			cmdkit.BoolFlag("no-wait", "return when the request is stored; belfry history shows the progress"),
+		Flags: bind.Flags{
+			bind.Bool(&opts.now, "now", "erase all history up to now (required)"),
+			bind.Yes(&opts.yes),
+			bind.Bool(&opts.noWait, "no-wait", "return when the request is stored; belfry history shows the progress"),
 		},
-		Run: eraseHistory,
+		Run: opts.run,
 	}
 }
 
-func eraseHistory(ctx context.Context, s *cmdkit.Session) error {
-	if !s.Line.Flags.Bool("now") {
+func (o *eraseOptions) run(ctx context.Context, s *cmdkit.Session) error {
+	if !o.now {
 		return cmderr.Usagef("cut needs --now, which erases all history so far: to delete only old history, use belfry history set")
 	}
-	if !s.Line.Flags.Bool("yes") {
+
+	if !o.yes {
 		warnings := []string{
 			"this erases everybody's history: all ended runs with their data, results and output, and all events so far",
 			"afterwards the ids of ended items and of messages are free: an import or a delivery that is repeated runs again",
@@ -49,6 +56,7 @@ func eraseHistory(ctx context.Context, s *cmdkit.Session) error {
 			return err
 		}
 	}
+
 	raw, err := s.Conn.Ask(ctx, "history", "cut", struct{}{})
 	if err != nil {
 		return err
@@ -57,10 +65,12 @@ func eraseHistory(ctx context.Context, s *cmdkit.Session) error {
 	if err != nil {
 		return err
 	}
+
 	s.Term.Note("the erasure of everybody's history is stored; the cut waits ten minutes, since repeated requests are answered from history")
-	if s.Line.Flags.Bool("no-wait") {
+	if o.noWait {
 		return cmdkit.PrintResponse(s, raw, func(api.HistoryErasing) error { return s.Term.Print("belfry history shows the progress\n") })
 	}
+
 	erasure, err := awaitErasure(ctx, s, asked.Seq)
 	switch {
 	case ctx.Err() != nil:

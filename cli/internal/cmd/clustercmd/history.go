@@ -7,8 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/urfave/cli/v2"
-
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/lenient"
@@ -23,26 +22,38 @@ const keepAll = "all"
 
 // History is belfry history.
 func History() cmdkit.Command {
-	v := cmdkit.Group("history", "how much of the past Belfry keeps; limit it, or erase it", cmdkit.Command{
+	group := cmdkit.Group("history", "how much of the past Belfry keeps; limit it, or erase it", cmdkit.Command{
 		Name: "show", Usage: "show where history begins, its size and limits, and when the disk will be full",
 		Example: "belfry history show", Run: showHistory,
-	}, cmdkit.Command{
+	}, setCommand(), eraseCommand())
+	group.Run = showHistory
+	return group
+}
+
+type setOptions struct {
+	request api.HistorySet
+	yes     bool
+}
+
+func setCommand() cmdkit.Command {
+	var opts setOptions
+	return cmdkit.Command{
 		Name: "set", Usage: "limit history by age or by size; what is beyond a limit is deleted",
 		Notes: `Without limits, Belfry keeps everything. A limit that you leave out stays as it is.
 Ended runs and old events go. Functions, triggers, rules, users, and all that waits or runs stay.
 Belfry cuts only at marks, which it sets once it has a limit. So all older history goes in one piece.
 A Belfry on hold cuts nothing by its limits: the cut that it announces waits for belfry cluster resume.`,
 		Example: "belfry history set --keep 90d --keep-bytes 50GiB --dry-run\nbelfry history set --keep 90d\nbelfry history set --keep all --keep-bytes all",
-		Unbound: []cli.Flag{
-			cmdkit.TextFlag("keep", "delete what is older than this `DURATION`, at least 1h; all removes the limit"),
-			cmdkit.TextFlag("keep-bytes", "delete the oldest history beyond this `SIZE` before compression, at least 1MiB; all removes the limit"),
-			cmdkit.BoolFlag("dry-run", "only show what would go, and when"),
-			cmdkit.BoolFlag("yes", "do not ask for confirmation if history goes at once", "y"),
+		Flags: bind.Flags{
+			bind.Parsed(&opts.request.Keep, "keep", "delete what is older than this `DURATION`, at least 1h; all removes the limit",
+				limitParser(eventlog.ParseDuration)),
+			bind.Parsed(&opts.request.KeepBytes, "keep-bytes", "delete the oldest history beyond this `SIZE` before compression, at least 1MiB; all removes the limit",
+				limitParser(eventlog.ParseSize)),
+			bind.Bool(&opts.request.DryRun, "dry-run", "only show what would go, and when"),
+			bind.Bool(&opts.yes, "yes", "do not ask for confirmation if history goes at once").Alias("y"),
 		},
-		Run: setHistory,
-	}, eraseCommand())
-	v.Run = showHistory
-	return v
+		Run: opts.run,
+	}
 }
 
 func showHistory(ctx context.Context, s *cmdkit.Session) error {
@@ -103,43 +114,37 @@ func limitsInWords(l eventlog.HistoryLimits) string {
 	return "everything"
 }
 
-// limitFlag reads --keep or --keep-bytes. It is nil if the flag is absent.
-func limitFlag[T comparable](l *cmdkit.CommandLine, name string, parse func(string) (T, error)) (*T, error) {
-	var limit T
-	switch text := l.Flags.String(name); {
-	case !l.Flags.IsSet(name):
-		return nil, nil //nolint:nilnil // the limit stays
-	case strings.EqualFold(text, keepAll):
-		return &limit, nil
-	default:
-		none := limit
-		limit, err := parse(text)
+// limitParser returns the parser of --keep or --keep-bytes.
+func limitParser[T comparable](parse func(string) (T, error)) func(bind.Value) (*T, error) {
+	return func(v bind.Value) (*T, error) {
+		var none T
+		if strings.EqualFold(v.Text, keepAll) {
+			return &none, nil
+		}
+
+		limit, err := parse(v.Text)
 		if err == nil && limit == none { // the API would take it for no limit
 			err = errors.New("0 is too small")
 		}
 		if err != nil {
-			return nil, cmderr.Usagef("--%s: %v; %s removes the limit", name, err, keepAll)
+			return nil, cmderr.Usagef("--%s: %v; %s removes the limit", v.Name, err, keepAll)
 		}
 		return &limit, nil
 	}
 }
 
-func setHistory(ctx context.Context, s *cmdkit.Session) (err error) {
-	in := api.HistorySet{DryRun: s.Line.Flags.Bool("dry-run")}
-	if in.Keep, err = limitFlag(s.Line, "keep", eventlog.ParseDuration); err != nil {
-		return err
-	}
-	if in.KeepBytes, err = limitFlag(s.Line, "keep-bytes", eventlog.ParseSize); err != nil {
-		return err
-	}
+func (o *setOptions) run(ctx context.Context, s *cmdkit.Session) error {
+	in := o.request
 	if in.Keep == nil && in.KeepBytes == nil {
 		return cmderr.Usagef("set needs a limit: give --keep 90d, --keep-bytes 50GiB, or both")
 	}
-	if !in.DryRun && !s.Line.Flags.Bool("yes") {
+
+	if !in.DryRun && !o.yes {
 		if err := confirmLimits(ctx, s, in); err != nil {
 			return err
 		}
 	}
+
 	return cmdkit.AskAndPrint(ctx, s, "history", "set", in, func(l api.HistoryLimits) error {
 		return s.Term.Print(strings.Join(previewLines(l, in.DryRun), "\n"), "\n")
 	})

@@ -12,38 +12,45 @@ import (
 
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/connection"
-	"github.com/belfryhq/belfry/cli/internal/crud"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/node/api"
 )
 
 func removeCommand() cmdkit.Command {
-	n := crud.Entity[api.Removal]{Name: "cluster", Argument: "NAME", Columns: []render.Column[api.Removal]{
+	columns := []render.Column[api.Removal]{
 		{Head: "NODE", Cell: func(r api.Removal) string { return r.Name }},
 		{Head: "ROLE", Cell: func(r api.Removal) string { return r.Role }},
 		{Head: "STEP", Cell: func(r api.Removal) string { return string(r.Step) }},
 		{Head: "PARTITIONS", Cell: func(r api.Removal) string { return strconv.Itoa(r.Partitions) }},
 		{Head: "WAITS FOR", Cell: func(r api.Removal) string { return r.WaitsFor }},
-	}}
-	return n.Change(cmdkit.Command{
-		Name: "remove", Argument: n.Argument,
+	}
+
+	return cmdkit.Command{
+		Name: "remove", Argument: "NAME",
 		Usage:   "remove a node for good, dead or alive; repeat it to see the progress",
 		Example: "belfry cluster remove n4",
-	}, func(_ context.Context, s *cmdkit.Session) (any, error) {
-		return api.ClusterRemove{Name: s.Arg()}, nil
-	})
+		Run: func(ctx context.Context, s *cmdkit.Session) error {
+			return cmdkit.AskAndPrint(ctx, s, "cluster", "remove", api.ClusterRemove{Name: s.Arg()}, func(response api.Removal) error {
+				return s.Term.Print(render.Table(columns, []api.Removal{response}, true))
+			})
+		},
+	}
 }
 
 func transferCommand() cmdkit.Command {
-	n := crud.Entity[api.Transferred]{Name: "cluster", Argument: "[NAME]", Columns: []render.Column[api.Transferred]{
+	columns := []render.Column[api.Transferred]{
 		{Head: "LEADER", Cell: func(t api.Transferred) string { return t.Leader }},
-	}}
-	return n.Change(cmdkit.Command{
-		Name: "transfer", Argument: n.Argument, Usage: "make NAME the leader; without a name, any other node",
+	}
+
+	return cmdkit.Command{
+		Name: "transfer", Argument: "[NAME]", Usage: "make NAME the leader; without a name, any other node",
 		Example: "belfry cluster transfer n2",
-	}, func(_ context.Context, s *cmdkit.Session) (any, error) {
-		return api.ClusterTransfer{To: s.Arg()}, nil
-	})
+		Run: func(ctx context.Context, s *cmdkit.Session) error {
+			return cmdkit.AskAndPrint(ctx, s, "cluster", "transfer", api.ClusterTransfer{To: s.Arg()}, func(response api.Transferred) error {
+				return s.Term.Print(render.Table(columns, []api.Transferred{response}, true))
+			})
+		},
+	}
 }
 
 func joinCommand() cmdkit.Command {

@@ -5,8 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/urfave/cli/v2"
-
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
@@ -15,22 +14,19 @@ import (
 )
 
 func resumeCommand() cmdkit.Command {
+	var in api.ClusterResume
 	return cmdkit.Command{
 		Name: "resume", Usage: "end the hold after a restore, and run or skip what is overdue",
 		Example: "belfry cluster resume --overdue skip",
-		Unbound: []cli.Flag{
-			cmdkit.TextFlag("overdue", "the `CHOICE` for overdue work: run it, although it may have run before, or skip it (required)"),
+		Flags: bind.Flags{
+			bind.String(&in.Overdue, "overdue", "the `CHOICE` for overdue work: run it, although it may have run before, or skip it (required)"),
 		},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			overdue := eventlog.Overdue(s.Line.Flags.String("overdue"))
-			if overdue == "" {
+			if in.Overdue == "" {
 				return cmderr.Usagef("--overdue is missing: give run or skip; belfry cluster status shows what is overdue")
 			}
-			raw, err := s.Conn.Ask(ctx, "cluster", "resume", api.ClusterResume{Overdue: overdue})
-			if err != nil {
-				return err
-			}
-			return cmdkit.PrintResponse(s, raw, func(r api.Resumed) error { return s.Term.Print(resumedText(r)) })
+
+			return cmdkit.AskAndPrint(ctx, s, "cluster", "resume", in, func(r api.Resumed) error { return s.Term.Print(resumedText(r)) })
 		},
 	}
 }
