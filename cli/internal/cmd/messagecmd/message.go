@@ -6,8 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/urfave/cli/v2"
-
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/eventlog"
@@ -20,42 +19,42 @@ func Command() cmdkit.Command {
 }
 
 func sendMessage() cmdkit.Command {
-	var names map[string]string
-	columns := []render.Column[eventlog.Effect]{
-		{Head: "DID", Cell: func(e eventlog.Effect) string { return string(e.Did) }},
-		{Head: "ITEM", Cell: func(e eventlog.Effect) string { return e.Item }},
-		{Head: "KEY", Cell: func(e eventlog.Effect) string { return e.Key }},
-		{Head: "DUE", Cell: func(e eventlog.Effect) string { return render.Time(e.Due) }},
-		{Head: "RULE", Cell: func(e eventlog.Effect) string { return cmp.Or(names[e.Rule], e.Rule) }},
-		{Head: "NOTE", Cell: explainEffect},
-	}
+	var in api.Message
 	return cmdkit.Command{
 		Name: "send", Usage: "send one message, and show what the rules did", Argument: "SUBJECT",
 		Example: `belfry message send crm.lead.created --data '{"id": 42, "email": "bob@example.com"}'
 belfry message send shop.order.paid --data @order.json --id delivery-4711`,
 		Notes: "The status is 0 also if no rule matches, or if a rule fails: the message was taken.",
-		Unbound: []cli.Flag{
-			cmdkit.TextFlag("data", "what has happened, a `JSON` object; @FILE reads a file"),
-			cmdkit.TextFlag("id", "your own `ID` of the message: with the same subject and id, a repetition does nothing, as long as history is kept or its item is open"),
+		Flags: bind.Flags{
+			bind.JSON(&in.Data, "data", "what has happened, a `JSON` object; @FILE reads a file", api.MessageBytesMax, `{"id": 42}`),
+			bind.String(&in.ID, "id", "your own `ID` of the message: with the same subject and id, a repetition does nothing, as long as history is kept or its item is open"),
 		},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			data, err := s.Line.Value("data", api.MessageBytesMax, `{"id": 42}`)
-			if err != nil {
-				return err
-			}
-			in := api.Message{Subject: s.Arg(), Data: data, ID: s.Line.Flags.String("id")}
-			return cmdkit.AskAndPrint(ctx, s, "message", "send", in, func(sent api.Sent) error {
-				if sent.ID == "" {
-					s.Term.Note("no rule has acted, so nothing is stored: belfry rule test tells an editor whether a rule is paused or does not match")
-					return nil
-				}
-				if names = sent.Names; sent.Repeated {
-					s.Term.Note("it was sent before, and did nothing now: this is what it did then")
-				}
-				return s.Term.Print(render.Table(columns, slices.Concat(sent.Canceled, sent.Created, sent.Other), true))
-			})
+			in.Subject = s.Arg()
+			return cmdkit.AskAndPrint(ctx, s, "message", "send", in, func(sent api.Sent) error { return printEffects(s, sent) })
 		},
 	}
+}
+
+// printEffects prints what the rules did with one message.
+func printEffects(s *cmdkit.Session, sent api.Sent) error {
+	if sent.ID == "" {
+		s.Term.Note("no rule has acted, so nothing is stored: belfry rule test tells an editor whether a rule is paused or does not match")
+		return nil
+	}
+	if sent.Repeated {
+		s.Term.Note("it was sent before, and did nothing now: this is what it did then")
+	}
+
+	columns := []render.Column[eventlog.Effect]{
+		{Head: "DID", Cell: func(e eventlog.Effect) string { return string(e.Did) }},
+		{Head: "ITEM", Cell: func(e eventlog.Effect) string { return e.Item }},
+		{Head: "KEY", Cell: func(e eventlog.Effect) string { return e.Key }},
+		{Head: "DUE", Cell: func(e eventlog.Effect) string { return render.Time(e.Due) }},
+		{Head: "RULE", Cell: func(e eventlog.Effect) string { return cmp.Or(sent.Names[e.Rule], e.Rule) }},
+		{Head: "NOTE", Cell: explainEffect},
+	}
+	return s.Term.Print(render.Table(columns, slices.Concat(sent.Canceled, sent.Created, sent.Other), true))
 }
 
 // explainEffect explains the effects whose word is not enough.

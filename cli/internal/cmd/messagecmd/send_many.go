@@ -9,9 +9,9 @@ import (
 	"strconv"
 
 	"github.com/go-json-experiment/json/jsontext"
-	"github.com/urfave/cli/v2"
 
 	"github.com/belfryhq/belfry/cli/internal/batchfile"
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
@@ -21,7 +21,13 @@ import (
 	"github.com/belfryhq/belfry/node/client"
 )
 
+type sendManyOptions struct {
+	file      string
+	fileGiven bool
+}
+
 func sendMessages() cmdkit.Command {
+	var opts sendManyOptions
 	return cmdkit.Command{
 		Name: "send-many", Usage: "send the messages in a file, in their order", Argument: "[FILE]",
 		Example: `belfry message send-many leads.jsonl
@@ -31,41 +37,48 @@ data and id. Each is taken or refused for itself.
 
 Give each message an id. Then you can repeat the command after a failure: a message on which
 rules have acted does nothing again. Without ids, --request-id does that for ten minutes.`,
-		Unbound: []cli.Flag{cmdkit.TextFlag("file", "the `FILE`, in place of the argument")},
-		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			path := s.Arg() + s.Line.Flags.String("file")
-			if path == "" || s.Arg() != "" && s.Line.Flags.IsSet("file") {
-				return cmderr.Usagef("send-many needs one FILE: see belfry message send-many --help")
-			}
-			file, err := readMessageFile(s.Line, path)
-			if err != nil {
-				return err
-			}
-			c, err := s.Conn.Client(ctx)
-			if err != nil {
-				return err
-			}
-			all, failure := sendAll(ctx, s, c, file)
-			return printSent(s, file, all, failure)
-		},
+		Flags: bind.Flags{bind.String(&opts.file, "file", "the `FILE`, in place of the argument").Given(&opts.fileGiven)},
+		Run:   opts.run,
 	}
 }
 
-func readMessageFile(line *cmdkit.CommandLine, path string) (*batchfile.File, error) {
-	text, err := line.Files.Read(path, batchfile.BytesMax, fmt.Sprintf("send-many reads less than %d MB at once, so split it", int64(batchfile.BytesMax/1e6)))
+func (o *sendManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
+	path := cmp.Or(s.Arg(), o.file)
+	if path == "" || s.Arg() != "" && o.fileGiven {
+		return cmderr.Usagef("send-many needs one FILE: see belfry message send-many --help")
+	}
+
+	file, err := readMessageFile(s.Files, path)
+	if err != nil {
+		return err
+	}
+	c, err := s.Conn.Client(ctx)
+	if err != nil {
+		return err
+	}
+
+	all, failure := sendAll(ctx, s, c, file)
+	return printSent(s, file, all, failure)
+}
+
+func readMessageFile(files textfile.Reader, path string) (*batchfile.File, error) {
+	text, err := files.Read(path, batchfile.BytesMax, fmt.Sprintf("send-many reads less than %d MB at once, so split it", int64(batchfile.BytesMax/1e6)))
 	if err != nil {
 		return nil, cmderr.Usagef("%v", err)
 	}
 	if !textfile.IsJSON(text) {
 		return nil, cmderr.Usagef(`%s has no JSON: write a line for each message, like {"subject": "crm.lead.created", "data": {"id": 42}}`, path)
 	}
+
 	f := &batchfile.File{}
-	if f.Rows, f.InLines, err = batchfile.ReadJSONRows(text, "messages"); err != nil {
+	f.Rows, f.InLines, err = batchfile.ReadJSONRows(text, "messages")
+	if err != nil {
 		return nil, cmderr.Usagef(`%s: %v: write each message like {"subject": "crm.lead.created", "data": {"id": 42}}`, path, err)
 	}
 	if len(f.Rows) == 0 {
 		return nil, cmderr.Usagef("%s: it has no messages", path)
 	}
+
 	for _, row := range f.Rows {
 		if len(row.Item) >= batchfile.PartBytesMax {
 			return nil, cmderr.Usagef("%s: %s has %d KiB: Belfry takes at most %v of data", path, messagePlace(f, row), len(row.Item)>>10, eventlog.Size(api.MessageBytesMax))
