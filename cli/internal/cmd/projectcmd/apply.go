@@ -11,8 +11,8 @@ import (
 	"github.com/aymanbagabas/go-udiff"
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
-	"github.com/urfave/cli/v2"
 
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
@@ -27,6 +27,7 @@ const faultsShownMax = 50
 
 // Apply is belfry apply.
 func Apply() cmdkit.Command {
+	var options project.Options
 	return cmdkit.Command{
 		Name: "apply", Usage: "make Belfry agree with the files of a project", Argument: "DIR",
 		Notes: `DIR holds belfry.toml, with project = "NAME" and tables such as [[trigger]]. A .py file with [tool.belfry] is a function.
@@ -36,19 +37,19 @@ It stores the functions, and then all other changes in one commit. If it is inte
 To roll back, apply the old files with --prune. A record that open work needs stays until a later apply.
 Changes that people made by hand stay, unless the file has changed the same field: then apply refuses. A pause always stays.`,
 		Example: "belfry apply . --dry-run\nbelfry apply .\nbelfry apply . --prune",
-		Unbound: []cli.Flag{
-			cmdkit.BoolFlag("dry-run", "only check, and show the differences and their effects on live work"),
-			cmdkit.BoolFlag("prune", "delete the project's records that are gone from the files"),
-			cmdkit.BoolFlag("overwrite", "let the files win over changes that were made by hand, except over a pause"),
-			cmdkit.BoolFlag("release-paused", "allow changes that take a function out of a paused limit, or replace a paused record by an active one"),
-			cmdkit.BoolFlag("break-waiting", "allow changes by which a waiting run may fail or be lost"),
-			cmdkit.BoolFlag("allow-split", "in a deploy that is too large for one commit, also separate rules and triggers that affect each other"),
+		Flags: bind.Flags{
+			bind.Bool(&options.DryRun, "dry-run", "only check, and show the differences and their effects on live work"),
+			bind.Bool(&options.Prune, "prune", "delete the project's records that are gone from the files"),
+			bind.Bool(&options.Overwrite, "overwrite", "let the files win over changes that were made by hand, except over a pause"),
+			bind.Bool(&options.ReleasePaused, "release-paused", "allow changes that take a function out of a paused limit, or replace a paused record by an active one"),
+			bind.Bool(&options.BreakWaiting, "break-waiting", "allow changes by which a waiting run may fail or be lost"),
+			bind.Bool(&options.AllowSplit, "allow-split", "in a deploy that is too large for one commit, also separate rules and triggers that affect each other"),
 		},
-		Run: apply,
+		Run: func(ctx context.Context, s *cmdkit.Session) error { return apply(ctx, s, options) },
 	}
 }
 
-func apply(ctx context.Context, s *cmdkit.Session) error {
+func apply(ctx context.Context, s *cmdkit.Session, options project.Options) error {
 	p, err := project.Open(s.Arg(), textfile.ToUTF8)
 	if err != nil {
 		return reportFaults(s, err, "nothing was stored")
@@ -62,13 +63,11 @@ func apply(ctx context.Context, s *cmdkit.Session) error {
 	if err != nil {
 		return err
 	}
-	options := project.Options{
-		DryRun: s.Line.Flags.Bool("dry-run"), Prune: s.Line.Flags.Bool("prune"), Overwrite: s.Line.Flags.Bool("overwrite"),
-		ReleasePaused: s.Line.Flags.Bool("release-paused"), BreakWaiting: s.Line.Flags.Bool("break-waiting"), AllowSplit: s.Line.Flags.Bool("allow-split"),
-		Progress: func(doing string, done, all int) { s.Term.Progress("%s %d of %d", doing, done, all) },
-	}
+
+	options.Progress = func(doing string, done, all int) { s.Term.Progress("%s %d of %d", doing, done, all) }
 	result, err := p.Apply(ctx, belfry, options)
 	s.Term.EndProgress()
+
 	switch {
 	case err == nil && s.JSON:
 		return s.Term.PrintAsJSON(result)
@@ -79,6 +78,7 @@ func apply(ctx context.Context, s *cmdkit.Session) error {
 	case !s.JSON:
 		_ = printChanges(s.Term, result, false, "") // the error that follows matters more
 	}
+
 	const unfinished = "only a part was stored; run apply again to finish it"
 	if _, faulty := errors.AsType[project.Faults](err); !faulty {
 		s.Term.Note(unfinished)

@@ -4,8 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/urfave/cli/v2"
-
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/textfile"
@@ -14,27 +13,28 @@ import (
 
 // Export is belfry export.
 func Export() cmdkit.Command {
+	var options project.ExportOptions
 	return cmdkit.Command{
 		Name: "export", Usage: "write the records of Belfry as a project, or bring changes back into one", Argument: "DIR",
 		Notes: `If DIR has a belfry.toml, export writes the fields that were changed by hand into their files. It leaves out pauses.
 Otherwise it writes a new project with all functions, triggers, rules, limits, calendars and automations.`,
 		Example: "belfry export shop\nbelfry export . --all",
-		Unbound: []cli.Flag{
-			cmdkit.TextFlag("project", "the `NAME` of a new project; records of other projects are left out (default: that of DIR)"),
-			cmdkit.BoolFlag("all", "also add the records that have no project yet"),
-			cmdkit.BoolFlag("overwrite", "let changes that were made by hand win over those in the files"),
+		Flags: bind.Flags{
+			bind.String(&options.Project, "project", "the `NAME` of a new project; records of other projects are left out (default: that of DIR)"),
+			bind.Bool(&options.All, "all", "also add the records that have no project yet"),
+			bind.Bool(&options.Overwrite, "overwrite", "let changes that were made by hand win over those in the files"),
 		},
-		Run: export,
+		Run: func(ctx context.Context, s *cmdkit.Session) error { return export(ctx, s, options) },
 	}
 }
 
-func export(ctx context.Context, s *cmdkit.Session) error {
+func export(ctx context.Context, s *cmdkit.Session, options project.ExportOptions) error {
 	belfry, err := s.Conn.Client(ctx)
 	if err != nil {
 		return err
 	}
-	flags := s.Line.Flags
-	options := project.ExportOptions{User: belfry.User(), Project: flags.String("project"), All: flags.Bool("all"), Overwrite: flags.Bool("overwrite")}
+
+	options.User = belfry.User()
 	done, err := project.Export(ctx, belfry, s.Arg(), textfile.ToUTF8, options)
 	switch {
 	case err != nil:
@@ -42,6 +42,7 @@ func export(ctx context.Context, s *cmdkit.Session) error {
 	case s.JSON:
 		return s.Term.PrintAsJSON(done)
 	}
+
 	var lines []string
 	for _, file := range done.Files {
 		lines = append(lines, "wrote "+render.Printable(file)+"\n")

@@ -12,9 +12,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/urfave/cli/v2"
-
 	"github.com/belfryhq/belfry/cli/crontab"
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
@@ -29,27 +28,62 @@ import (
 // crontabBytesMax bounds a crontab. One of a thousand lines has about 100 kB.
 const crontabBytesMax = 4e6
 
+type importOptions struct {
+	dir         string
+	system      bool
+	systemGiven bool
+	zone        string
+	zoneGiven   bool
+}
+
 // Import is belfry import.
 func Import() cmdkit.Command {
+	var opts importOptions
 	return cmdkit.Group("import", "turn the schedules of another system into the files of a project", cmdkit.Command{
 		Name: "crontab", Usage: "write a function with a paused trigger for each line of a crontab", Argument: "FILE",
 		Example: "crontab -l | belfry import crontab - --to jobs\nbelfry import crontab /etc/crontab --system --to jobs",
 		Notes:   "It needs no Belfry and overwrites no file. Read the files, then store them with belfry apply. FILE may be - for standard input.",
-		Unbound: []cli.Flag{
-			cmdkit.TextFlag("to", "the `DIR` of the project; it is created if it is missing"),
-			cmdkit.BoolFlag("system", "a user stands before each command, as in /etc/crontab and /etc/cron.d; --system=false says that none does"),
-			cmdkit.TextFlag("time-zone", "the `ZONE` of the machine on which cron runs, such as Europe/Berlin (default: that of this machine)"),
+		Flags: bind.Flags{
+			bind.String(&opts.dir, "to", "the `DIR` of the project; it is created if it is missing").Required(),
+			bind.Bool(&opts.system, "system", "a user stands before each command, as in /etc/crontab and /etc/cron.d; --system=false says that none does").Given(&opts.systemGiven),
+			bind.String(&opts.zone, "time-zone", "the `ZONE` of the machine on which cron runs, such as Europe/Berlin (default: that of this machine)").
+				Given(&opts.zoneGiven),
 		},
-		Required: []string{"to"},
-		Run:      importCrontab,
+		Run: opts.run,
 	})
 }
 
-func importCrontab(_ context.Context, s *cmdkit.Session) error {
-	file, dir := s.Arg(), s.Line.Flags.String("to")
-	if info, err := os.Stat(dir); dir == "" || err == nil && !info.IsDir() {
-		return cmderr.Usagef("--to %q is not a directory: name the directory of the project", dir)
+func (o *importOptions) run(_ context.Context, s *cmdkit.Session) error {
+	info, err := os.Stat(o.dir)
+	if o.dir == "" || err == nil && !info.IsDir() {
+		return cmderr.Usagef("--to %q is not a directory: name the directory of the project", o.dir)
 	}
+
+	options, err := o.crontabOptions(s.Arg())
+	if err != nil {
+		return err
+	}
+	content, err := s.Files.Read(s.Arg(), crontabBytesMax, "give a crontab, or split it")
+	if err != nil {
+		return cmderr.Usagef("%v", err)
+	}
+	imported, err := crontab.Read(string(content), options)
+	if err != nil {
+		return cmderr.Usagef("%v", err)
+	}
+
+	if err := writeImport(o.dir, imported.Jobs); err != nil {
+		return fmt.Errorf("nothing is written: %w", err)
+	}
+
+	if s.JSON {
+		return s.Term.PrintAsJSON(imported)
+	}
+	return printImport(s.Term, o.dir, imported)
+}
+
+// crontabOptions says how to read a file. The file's path and this machine stand in for absent flags.
+func (o *importOptions) crontabOptions(file string) (crontab.Options, error) {
 	zones := command.Zones(new(zone.Database).Load)
 	checkZone := func(name string) error {
 		if _, _, err := zones.LocalTime("", "2000-01-01 00:00", name); err != nil {
@@ -57,34 +91,28 @@ func importCrontab(_ context.Context, s *cmdkit.Session) error {
 		}
 		return nil
 	}
-	own := cmp.Or(strings.TrimSpace(s.Line.Flags.String("time-zone")), machineZone())
-	if err := checkZone(own); err != nil && s.Line.Flags.IsSet("time-zone") {
-		return cmderr.Usagef("--time-zone: %v", err)
-	} else if err != nil || own == "" {
-		return cmderr.Usagef("the time zone of this machine is unknown: add --time-zone, such as Europe/Berlin")
+
+	cronZone := cmp.Or(strings.TrimSpace(o.zone), machineZone())
+	err := checkZone(cronZone)
+	if err != nil && o.zoneGiven {
+		return crontab.Options{}, cmderr.Usagef("--time-zone: %v", err)
 	}
-	content, err := s.Files.Read(file, crontabBytesMax, "give a crontab, or split it")
-	if err != nil {
-		return cmderr.Usagef("%v", err)
+	if err != nil || cronZone == "" {
+		return crontab.Options{}, cmderr.Usagef("the time zone of this machine is unknown: add --time-zone, such as Europe/Berlin")
 	}
-	system := strings.HasSuffix(filepath.ToSlash(file), "etc/crontab") || filepath.Base(filepath.Dir(file)) == "cron.d"
+
+	isSystemFile := strings.HasSuffix(filepath.ToSlash(file), "etc/crontab") || filepath.Base(filepath.Dir(file)) == "cron.d"
 	if file == "-" {
 		file = "standard input"
 	}
-	imported, err := crontab.Read(string(content), crontab.Options{
-		File: file, System: system || s.Line.Flags.Bool("system"), Zone: cmp.Or(command.ReadZone(own), "UTC"), CheckZone: checkZone,
-		Existing: pythonFiles(dir), NoUsers: s.Line.Flags.IsSet("system") && !s.Line.Flags.Bool("system"),
-	})
-	if err != nil {
-		return cmderr.Usagef("%v", err)
-	}
-	if err := writeImport(dir, imported.Jobs); err != nil {
-		return fmt.Errorf("nothing is written: %w", err)
-	}
-	if s.JSON {
-		return s.Term.PrintAsJSON(imported)
-	}
-	return printImport(s.Term, dir, imported)
+	return crontab.Options{
+		File:      file,
+		System:    isSystemFile || o.system,
+		NoUsers:   o.systemGiven && !o.system,
+		Zone:      cmp.Or(command.ReadZone(cronZone), "UTC"),
+		CheckZone: checkZone,
+		Existing:  pythonFiles(o.dir),
+	}, nil
 }
 
 // pythonFiles returns the texts of the Python files in a directory. A file that cannot be read still has its name, and so has

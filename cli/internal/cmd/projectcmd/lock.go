@@ -6,8 +6,7 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/urfave/cli/v2"
-
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/textfile"
@@ -17,16 +16,21 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
+type lockOptions struct {
+	upgrade bool
+}
+
 // Lock is belfry lock.
 func Lock() cmdkit.Command {
+	var opts lockOptions
 	return cmdkit.Command{
 		Name: "lock", Usage: "write the exact versions of the packages beside each function of a project", Argument: "DIR",
 		Notes: `The lock of report.py is report.lock, and that of [defaults] is belfry.lock. Keep them in git: then every Belfry installs the same versions.
 An executor of the function's pool resolves the dependencies. Belfry stores nothing before belfry apply.
 If uv lock --script has written report.py.lock, report.lock gets its versions.`,
 		Example: "belfry lock .\nbelfry lock . --upgrade",
-		Unbound: []cli.Flag{cmdkit.BoolFlag("upgrade", "take the newest versions, in place of those in the lock files")},
-		Run:     lockProject,
+		Flags:   bind.Flags{bind.Bool(&opts.upgrade, "upgrade", "take the newest versions, in place of those in the lock files")},
+		Run:     opts.run,
 	}
 }
 
@@ -37,20 +41,24 @@ type lockFile struct {
 	text   string
 }
 
-func lockProject(ctx context.Context, s *cmdkit.Session) error {
+func (o *lockOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	p, err := project.Open(s.Arg(), textfile.ToUTF8)
 	if err != nil {
 		return reportFaults(s, err, "no lock was written")
 	}
-	files, err := resolveLocks(ctx, s, p.Lockable())
-	if s.Term.EndProgress(); err != nil {
+
+	files, err := o.resolveLocks(ctx, s, p.Lockable())
+	s.Term.EndProgress()
+	if err != nil {
 		return err
 	}
+
 	dir, err := os.OpenRoot(s.Arg()) // a link must not lead out of the project
 	if err != nil {
 		return err
 	}
 	defer func() { _ = dir.Close() }() // it has no data of its own
+
 	var rows [][]string
 	for _, f := range files {
 		switch f.Action {
@@ -64,6 +72,7 @@ func lockProject(ctx context.Context, s *cmdkit.Session) error {
 		}
 		rows = append(rows, []string{f.Action, render.Printable(f.File)})
 	}
+
 	switch {
 	case s.JSON:
 		return s.Term.PrintAsJSON(map[string]any{"locks": files})
@@ -75,7 +84,7 @@ func lockProject(ctx context.Context, s *cmdkit.Session) error {
 }
 
 // resolveLocks says what the lock file of each function should hold.
-func resolveLocks(ctx context.Context, s *cmdkit.Session, functions []project.Function) (files []lockFile, _ error) {
+func (o *lockOptions) resolveLocks(ctx context.Context, s *cmdkit.Session, functions []project.Function) (files []lockFile, _ error) {
 	resolved := map[string]string{}
 	for n, f := range functions {
 		if block, _ := script.Parse(f.Code); len(block.Dependencies) == 0 { // Open has checked it
@@ -86,7 +95,7 @@ func resolveLocks(ctx context.Context, s *cmdkit.Session, functions []project.Fu
 		}
 
 		s.Term.Progress("resolving %d of %d", n+1, len(functions))
-		text, err := resolveLock(ctx, s, f, resolved)
+		text, err := o.resolveLock(ctx, s, f, resolved)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", f.File, err)
 		}
@@ -101,14 +110,14 @@ func resolveLocks(ctx context.Context, s *cmdkit.Session, functions []project.Fu
 }
 
 // resolveLock returns the lock of a function. resolved keeps it for other functions with the same packages.
-func resolveLock(ctx context.Context, s *cmdkit.Session, f project.Function, resolved map[string]string) (string, error) {
+func (o *lockOptions) resolveLock(ctx context.Context, s *cmdkit.Session, f project.Function, resolved map[string]string) (string, error) {
 	belfry, err := s.Conn.Client(ctx)
 	if err != nil {
 		return "", err
 	}
 
 	in := api.LockInput{Code: f.Code, Name: f.Name, Pool: f.Pool, Prefer: f.VersionsOfUV()}
-	if !s.Line.Flags.Bool("upgrade") {
+	if !o.upgrade {
 		in.Prefer = cmp.Or(in.Prefer, f.Lock)
 	} else if in.Prefer != "" {
 		s.Term.Note("%[1]s keeps the versions of %[1]s.lock: upgrade those with uv lock --upgrade --script %[1]s", f.File)
