@@ -19,26 +19,24 @@ import (
 // BytesMax bounds a file, in bytes. It has about two million items, for which the command needs some GB of memory.
 const BytesMax = 200e6
 
-// Row is an item of a file.
+// Row is an item or a message of a file.
 type Row struct {
 	At   int // its line, or its number in a JSON array, from 1
 	Item jsontext.Value
-	// DerivedID is true if addIDs has set the id.
+	// DerivedID is true if the command has derived the id from the content.
 	DerivedID bool
 }
 
-// File has the items of a file, as the API takes them.
+// File has the rows of a file, as the API takes them.
 type File struct {
-	Rows      []Row
-	InLines   bool     // people know the items by their lines, not by their number
-	ReadAsUTC bool     // a time has neither an offset nor a zone
-	Changes   []string // what clocks that change do to items
+	Rows    []Row
+	InLines bool // people know the rows by their lines, not by their number
 }
 
 // PartBytesMax bounds the rows of one request. It leaves room for the rest of the message.
 const PartBytesMax = api.RequestBytesMax - 4<<10
 
-// Place says where an item stands in the file.
+// Place says where a row stands in the file.
 func (f *File) Place(r Row) string {
 	return fmt.Sprintf("%s %d", strings.TrimSuffix(f.Unit(), "s"), r.At)
 }

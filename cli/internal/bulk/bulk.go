@@ -10,6 +10,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 	"github.com/nats-io/nuid"
 
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/connection"
@@ -20,17 +21,32 @@ import (
 	"github.com/belfryhq/belfry/node/client"
 )
 
+// Options are the flags that all bulk changes have.
+type Options struct {
+	dryRun bool
+	yes    bool
+}
+
+// Command completes the command of a bulk change of an entity. It adds the options, and refuses empty filters.
+func (o *Options) Command(entity string, cmd cmdkit.Command) cmdkit.Command {
+	cmd.ChangesMany = true
+	cmd.Flags = append(cmd.Flags, bind.Bool(&o.dryRun, "dry-run", "only count the "+entity+"s"), bind.Yes(&o.yes))
+	return cmd
+}
+
 // Change is a change of all items or runs that match a filter.
 type Change struct {
-	Entity, Name, Verb, Done string
-	Filters, All             string // how to select some, and each
-	Missed                   string // why some that matched are not changed
-	// Request changes only what a dry run has counted, if that answered with a sequence.
+	Entity, Name string // of the command: item, update-many
+	Verb, Done   string // for people: move, moved
+	HasFilter    bool
+	Filters, All string // how to select some, and each
+	Missed       string // why some that matched are not changed
+	// Request changes only what a dry run has counted, if that responded with a sequence.
 	Request func(dryRun bool, counted uint64) any
 }
 
-// bulkAnswer is the answer to any of the requests.
-type bulkAnswer struct {
+// bulkResponse is the response to any of the requests.
+type bulkResponse struct {
 	Matched       int           `json:"matched"`
 	Canceled      int           `json:"canceled"`
 	Updated       int           `json:"updated"`
@@ -49,10 +65,10 @@ type bulkAnswer struct {
 	raw           jsontext.Value
 }
 
-func (a bulkAnswer) changed() int { return a.Canceled + a.Updated + a.Retried }
+func (a bulkResponse) changed() int { return a.Canceled + a.Updated + a.Retried }
 
 // noteLeftOut says which runs a request leaves out.
-func noteLeftOut(term *terminal.Terminal, a bulkAnswer) {
+func noteLeftOut(term *terminal.Terminal, a bulkResponse) {
 	if a.Left > 0 {
 		term.Note("%s left open: item cancel-many cancels only queued items, belfry run cancel-many cancels runs too", render.Count(a.Left, "run"))
 	}
@@ -84,25 +100,28 @@ func noteLeftOut(term *terminal.Terminal, a bulkAnswer) {
 }
 
 // Run asks a person first, then changes the items or runs.
-func Run(ctx context.Context, s *cmdkit.Session, filtered bool, b Change) error {
-	if !filtered {
+func (o *Options) Run(ctx context.Context, s *cmdkit.Session, b Change) error {
+	if !b.HasFilter {
 		return cmderr.Usagef("%s needs a filter, such as %s: to %s every %s", b.Name, b.Filters, b.Verb, b.All)
 	}
+
 	counted := uint64(0)
-	if dry := s.Line.Flags.Bool("dry-run"); dry || s.Term.IsTerminal(s.Term.In) && !s.Line.Flags.Bool("yes") {
+	if o.dryRun || s.Term.IsTerminal(s.Term.In) && !o.yes {
 		found, err := b.ask(ctx, s.Conn, true, 0)
 		if err != nil {
 			return err
 		}
-		if dry || found.Matched == 0 {
+		if o.dryRun || found.Matched == 0 {
 			return printBulk(s, found, b.count(found.Matched)+" can be "+b.Done)
 		}
+
 		noteLeftOut(s.Term, found)
 		if !s.Term.Confirm(ctx, b.Verb+" "+b.count(found.Matched)+"?") {
 			return fmt.Errorf("nothing was %s", b.Done)
 		}
 		counted = found.Seq
 	}
+
 	sum, err := changeAll(ctx, s, b, counted)
 	switch {
 	case err != nil && sum.changed() > 0:
@@ -116,44 +135,46 @@ func Run(ctx context.Context, s *cmdkit.Session, filtered bool, b Change) error 
 }
 
 // changeAll repeats the request until no item is left, because one request changes only as many items as it
-// can before its timeout. All have one id, so no item is changed twice, and each answer has the sum.
-func changeAll(ctx context.Context, s *cmdkit.Session, b Change, counted uint64) (sum bulkAnswer, err error) {
+// can before its timeout. All have one id, so no item is changed twice, and each response has the sum.
+func changeAll(ctx context.Context, s *cmdkit.Session, b Change, counted uint64) (sum bulkResponse, err error) {
 	defer s.Term.EndProgress()
 	ctx = client.WithRequestID(ctx, cmp.Or(s.Conn.Options.RequestID, nuid.Next()))
 	for {
-		answer, err := b.ask(ctx, s.Conn, false, counted)
+		response, err := b.ask(ctx, s.Conn, false, counted)
 		if err != nil {
 			return sum, err
 		}
+
 		before := sum.changed()
-		if sum = answer; sum.changed() == before || sum.changed() >= sum.Matched {
+		sum = response
+		if sum.changed() == before || sum.changed() >= sum.Matched {
 			return sum, nil
 		}
 		s.Term.Progress("%s %d of %d", b.Done, sum.changed(), sum.Matched)
 	}
 }
 
-func (b Change) ask(ctx context.Context, conn *connection.Connection, dryRun bool, counted uint64) (bulkAnswer, error) {
+func (b Change) ask(ctx context.Context, conn *connection.Connection, dryRun bool, counted uint64) (bulkResponse, error) {
 	c, err := conn.Client(ctx)
 	if err != nil {
-		return bulkAnswer{}, err
+		return bulkResponse{}, err
 	}
 	raw, err := c.Ask(ctx, b.Entity, strings.ReplaceAll(b.Name, "-", "_"), b.Request(dryRun, counted))
 	if err != nil {
-		return bulkAnswer{}, err
+		return bulkResponse{}, err
 	}
-	answer, err := lenient.Decode[bulkAnswer](raw)
-	answer.raw = raw
-	return answer, err
+	response, err := lenient.Decode[bulkResponse](raw)
+	response.raw = raw
+	return response, err
 }
 
-func printBulk(s *cmdkit.Session, answer bulkAnswer, text string) error {
+func printBulk(s *cmdkit.Session, response bulkResponse, text string) error {
 	if s.JSON {
-		return s.Term.PrintJSON(answer.raw)
+		return s.Term.PrintJSON(response.raw)
 	}
-	noteLeftOut(s.Term, answer)
-	if answer.Batch != "" && answer.changed() > 0 {
-		text += ": see belfry run list --batch " + answer.Batch
+	noteLeftOut(s.Term, response)
+	if response.Batch != "" && response.changed() > 0 {
+		text += ": see belfry run list --batch " + response.Batch
 	}
 	return s.Term.Print(text, "\n")
 }

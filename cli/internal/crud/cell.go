@@ -81,3 +81,16 @@ func cell(field reflect.Value) string {
 		return fmt.Sprint(field.Interface())
 	}
 }
+
+// fieldIndex finds the field of a struct by its name in JSON.
+func fieldIndex(t reflect.Type, name string) ([]int, bool) {
+	fields := reflect.VisibleFields(t)
+	n := slices.IndexFunc(fields, func(f reflect.StructField) bool {
+		tag, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+		return tag == name
+	})
+	if n < 0 {
+		return nil, false
+	}
+	return fields[n].Index, true
+}

@@ -5,16 +5,15 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
 	"github.com/belfryhq/belfry/node/api"
 )
 
-// pages prints each page of a list when it arrives, so a long list needs little memory. As
+// pagePrinter prints each page of a list when it arrives, so a long list needs little memory. As
 // JSON, all pages are joined into one.
-type pages[R any] struct {
+type pagePrinter[R any] struct {
 	term       *terminal.Terminal
 	json, all  bool // -o json, --all
 	of         Entity[R]
@@ -24,19 +23,19 @@ type pages[R any] struct {
 	incomplete string
 }
 
-func NewPages[R any](s *cmdkit.Session, of Entity[R]) *pages[R] {
-	return &pages[R]{term: s.Term, json: s.JSON, all: s.Line.Flags.Bool("all"), of: of}
-}
-
-// Add prints a page and returns the cursor of the next one.
-func (p *pages[R]) Add(raw jsontext.Value) (next string, err error) {
+func (p *pagePrinter[R]) print(raw jsontext.Value) error {
 	if p.json && !p.all {
-		return "", p.term.PrintJSON(raw)
+		return p.term.PrintJSON(raw)
 	}
+
 	page, err := lenient.Decode[api.Page[jsontext.Value]](raw)
 	if err != nil {
-		return "", err
+		return err
 	}
+	return p.add(page)
+}
+
+func (p *pagePrinter[R]) add(page api.Page[jsontext.Value]) error {
 	if page.Incomplete != "" && p.incomplete == "" {
 		p.incomplete = page.Incomplete
 		p.term.Note("the list is incomplete: %s", p.incomplete)
@@ -44,41 +43,54 @@ func (p *pages[R]) Add(raw jsontext.Value) (next string, err error) {
 	if page.Next == "" {
 		defer p.term.NoteHistory(page.HistorySince)
 	}
+
 	if p.json {
-		return page.Next, p.join(page)
+		return p.join(page)
 	}
-	records := make([]R, len(page.Records))
-	for i, record := range page.Records {
-		if records[i], err = lenient.Decode[R](record); err != nil {
-			return "", err
-		}
+	if err := p.printRows(page.Records); err != nil {
+		return err
 	}
-	if p.shown == 0 {
-		p.columns = p.of.ColumnsFor(records)
-	}
-	if len(records) > 0 {
-		err = p.term.Print(render.Table(p.columns, records, p.shown == 0))
-	}
-	p.shown += len(records)
+
 	switch {
-	case err != nil:
 	case p.shown == 0 && page.Next == "":
 		p.term.Note("no %ss", p.of.Name)
 	case page.Next != "" && !p.all:
 		p.term.Note("there are more: add --all, or --cursor %s", page.Next)
 	}
-	return page.Next, err
+	return nil
+}
+
+func (p *pagePrinter[R]) printRows(raws []jsontext.Value) (err error) {
+	if len(raws) == 0 {
+		return nil
+	}
+
+	records := make([]R, len(raws))
+	for i, raw := range raws {
+		records[i], err = lenient.Decode[R](raw)
+		if err != nil {
+			return err
+		}
+	}
+
+	first := p.shown == 0
+	if first {
+		p.columns = p.of.ColumnsFor(records)
+	}
+	p.shown += len(records)
+	return p.term.Print(render.Table(p.columns, records, first))
 }
 
 // join writes a page as a part of one large page.
-func (p *pages[R]) join(page api.Page[jsontext.Value]) error {
+func (p *pagePrinter[R]) join(page api.Page[jsontext.Value]) error {
 	var b bytes.Buffer
 	if p.printed == 0 {
 		b.WriteString(`{"records":[`)
 	}
 	p.printed++
 	for _, record := range page.Records {
-		if p.shown++; p.shown > 1 {
+		p.shown++
+		if p.shown > 1 {
 			b.WriteByte(',')
 		}
 		b.Write(record)

@@ -2,26 +2,36 @@ package crud
 
 import (
 	"context"
+	"strings"
 
-	"github.com/urfave/cli/v2"
-
+	"github.com/belfryhq/belfry/cli/internal/bind"
+	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
 
-func UntilFlag(zone string) cli.Flag {
-	return cmdkit.TextFlag("until", "resume at `TIME`, "+zone+", or after a duration such as +2h")
-}
-
-// PauseOrResume is the command that pauses, or resumes, a rule.
-func PauseOrResume[R any](n Entity[R], name, usage string) cmdkit.Command {
-	v := cmdkit.Command{Name: name, Usage: usage, Argument: n.Argument, Example: n.Example(name), Unbound: []cli.Flag{cmdkit.TextFlag("reason", "`TEXT` for the history"), cmdkit.IfRevision()}}
-	return n.Change(v, func(ctx context.Context, s *cmdkit.Session) (any, error) {
-		id, err := s.Conn.ID(ctx, n.Name, s.Arg())
-		in := api.Pause{ID: id, Reason: s.Line.Flags.String("reason"), IfRevision: s.Line.IfRevision()}
-		if s.Line.Flags.IsSet("keep-messages") {
-			in.KeepMessages = new(s.Line.Flags.Bool("keep-messages"))
-		}
+// PauseOrResume is the command that pauses, or resumes, one record. The caller may bind more flags to the request.
+func (n Entity[R]) PauseOrResume(name, usage string, in *api.Pause) cmdkit.Command {
+	cmd := n.Command(name, usage, bind.Reason(&in.Reason), bind.IfRevision(&in.IfRevision))
+	return n.Change(cmd, func(ctx context.Context, s *cmdkit.Session) (_ any, err error) {
+		in.ID, err = s.Conn.ID(ctx, n.Name, s.Arg())
 		return in, err
 	})
+}
+
+// UntilFlag binds the end of a pause. zone says how Belfry reads a local time.
+func UntilFlag(until *string, zone string) bind.Flag {
+	return bind.Parsed(until, "until", "resume at `TIME`, "+zone+", or after a duration such as +2h", parseUntil)
+}
+
+// parseUntil asks for the sign of a duration, since other flags read 2h as two hours ago.
+func parseUntil(v bind.Value) (string, error) {
+	if _, err := eventlog.ParseDuration(v.Text); err == nil && !strings.HasPrefix(v.Text, "+") {
+		return "", cmderr.Usagef("--%s %s is in the past: write +%s for that long from now", v.Name, v.Text, strings.TrimPrefix(v.Text, "-"))
+	}
+	if v.Text == "" {
+		return "", cmderr.Usagef("--%s is empty: give a time, or leave it out for a pause without an end", v.Name)
+	}
+	return v.Time(), nil
 }

@@ -3,8 +3,7 @@ package runwait
 import (
 	"context"
 
-	"github.com/urfave/cli/v2"
-
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
@@ -14,13 +13,8 @@ import (
 )
 
 // FollowFlag is the flag that shows output live.
-func FollowFlag(usage string) cli.Flag {
-	return &cli.BoolFlag{Name: "follow", Aliases: []string{"f"}, Usage: usage}
-}
-
-// FollowWaiting is follow for commands with --wait.
-func FollowWaiting() cli.Flag {
-	return FollowFlag("wait, and show what it prints while it runs")
+func FollowFlag(follow *bool, usage string) bind.Flag {
+	return bind.Bool(follow, "follow", usage).Alias("f").DefaultText("false")
 }
 
 // Follow prints the output of a run until the run has ended; as JSON, each line is an object

@@ -10,6 +10,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/describe"
 	"github.com/belfryhq/belfry/cli/internal/lenient"
@@ -22,16 +23,32 @@ const forever = time.Duration(math.MaxInt64)
 
 var errWaitTimeout = errors.New("the wait is over")
 
-// WaitTimeout returns how long to wait for the end of an item or a run; 0 means not to wait.
-func WaitTimeout(line *cmdkit.CommandLine) (time.Duration, error) {
-	switch {
-	case line.Flags.IsSet("wait-timeout"):
-		d, err := line.Duration("wait-timeout")
-		return max(d, time.Millisecond), err
-	case line.Flags.Bool("wait"), line.Flags.Bool("follow"), line.Flags.Bool("test"):
-		return forever, nil
+// Options say whether a command waits for the item or the run that it starts.
+type Options struct {
+	Wait         bool
+	follow       bool
+	timeout      time.Duration
+	timeoutGiven bool
+}
+
+// Flags binds the options.
+func (o *Options) Flags() bind.Flags {
+	return bind.Flags{
+		bind.Bool(&o.Wait, "wait", "wait until it has ended, then show what it printed and its result"),
+		FollowFlag(&o.follow, "wait, and show what it prints while it runs"),
+		bind.Duration(&o.timeout, "wait-timeout", "wait for this `DURATION` at most").Given(&o.timeoutGiven),
 	}
-	return 0, nil
+}
+
+// Timeout returns how long to wait; 0 means not to wait.
+func (o *Options) Timeout() time.Duration {
+	switch {
+	case o.timeoutGiven:
+		return max(o.timeout, time.Millisecond)
+	case o.Wait, o.follow:
+		return forever
+	}
+	return 0
 }
 
 // outcome is the end of an item or a run.
@@ -86,13 +103,16 @@ func watch(ctx context.Context, s *cmdkit.Session, entity, id, run string) (json
 
 // Await waits until an item or a run has ended, then prints its output and its result, or the record as
 // JSON. If it did not complete, that is an error.
-func Await(ctx context.Context, s *cmdkit.Session, entity, id string, timeout time.Duration) (err error) {
+func (o *Options) Await(ctx context.Context, s *cmdkit.Session, entity, id string) (err error) {
+	timeout := o.Timeout()
 	waiting, stop := context.WithTimeoutCause(ctx, timeout, errWaitTimeout)
 	defer stop()
+
 	run := eventlog.PrefixRun + eventlog.Suffix(id)
-	if s.Line.Flags.Bool("follow") {
+	if o.follow {
 		_, err = Follow(waiting, s, api.RunLogsInput{ID: run, After: api.FirstOutput}, s.Term.PrintText)
 	}
+
 	var raw jsontext.Value
 	if err == nil {
 		raw, err = watch(waiting, s, entity, id, run)
@@ -105,29 +125,31 @@ func Await(ctx context.Context, s *cmdkit.Session, entity, id string, timeout ti
 	case err != nil:
 		return err
 	}
-	o, err := lenient.Decode[outcome](raw)
+
+	end, err := lenient.Decode[outcome](raw)
 	if err == nil {
-		err = cmdkit.PrintResponse(s, raw, func(outcome) error { return printOutcome(ctx, s, run, o) })
+		err = cmdkit.PrintResponse(s, raw, func(outcome) error { return o.printOutcome(ctx, s, run, end) })
 	}
 	switch {
-	case err != nil || o.Status == api.Completed:
+	case err != nil || end.Status == api.Completed:
 		return err
-	case o.CanceledBy != "": // an error beside it is that of an earlier attempt
-		return fmt.Errorf("%s %s has ended %s %s: see belfry %s get %s", entity, id, o.Status, describe.Why(nil, o.CanceledBy, o.CancelReason), entity, id)
-	case o.Error != nil:
-		return fmt.Errorf("%s %s has ended %s: %s: %s: see belfry %s get %s", entity, id, o.Status, o.Error.Type, o.Error.Message, entity, id)
+	case end.CanceledBy != "": // an error beside it is that of an earlier attempt
+		return fmt.Errorf("%s %s has ended %s %s: see belfry %s get %s", entity, id, end.Status, describe.Why(nil, end.CanceledBy, end.CancelReason), entity, id)
+	case end.Error != nil:
+		return fmt.Errorf("%s %s has ended %s: %s: %s: see belfry %s get %s", entity, id, end.Status, end.Error.Type, end.Error.Message, entity, id)
 	}
-	return fmt.Errorf("%s %s has ended %s: see belfry %s get %s", entity, id, o.Status, entity, id)
+	return fmt.Errorf("%s %s has ended %s: see belfry %s get %s", entity, id, end.Status, entity, id)
 }
 
-func printOutcome(ctx context.Context, s *cmdkit.Session, run string, o outcome) error {
-	if o.Started != 0 && !s.Line.Flags.Bool("follow") {
+func (o *Options) printOutcome(ctx context.Context, s *cmdkit.Session, run string, end outcome) error {
+	if end.Started != 0 && !o.follow {
 		if _, err := PrintLogs(ctx, s, api.RunLogsInput{ID: run}, s.Term.PrintText); err != nil {
 			return err
 		}
 	}
-	if o.Status != api.Completed || len(o.Result) == 0 {
+
+	if end.Status != api.Completed || len(end.Result) == 0 {
 		return nil
 	}
-	return s.Term.PrintJSON(o.Result)
+	return s.Term.PrintJSON(end.Result)
 }

@@ -11,16 +11,32 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/crud"
 	"github.com/belfryhq/belfry/cli/internal/describe"
 	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/runwait"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
 
 // Command is belfry automation.
 func Command() cmdkit.Command {
-	n := crud.Of[api.Automation](eventlog.EntityAutomation, nil, nil)
+	n := crud.Of[api.Automation](eventlog.EntityAutomation, nil)
 	n.InWords = func(a api.Automation) map[string]string { return map[string]string{"steps": automationText(a)} }
 	n.AfterChange = func(_ context.Context, s *cmdkit.Session, a api.Automation) { cmdkit.NoteWarnings(s, a.Note) }
-	return crud.Commands(n, runcmd.Now(n.Name, n.Argument, "run it now", n.Example("run"), runcmd.CallFlags(), runcmd.CallRequest))
+	return n.Group(n.Create(nil), runAutomation(n))
+}
+
+func runAutomation(n crud.Entity[api.Automation]) cmdkit.Command {
+	var opts struct {
+		call api.Call
+		wait runwait.Options
+	}
+
+	cmd := n.Command("run", "run it now")
+	cmd.Flags = append(runcmd.CallFlags(&opts.call), opts.wait.Flags()...)
+	cmd.Run = func(ctx context.Context, s *cmdkit.Session) error {
+		opts.call.ID = s.Arg()
+		return runcmd.Start(ctx, s, n.Name, opts.call, opts.wait)
+	}
+	return cmd
 }
 
 // automationText has a line for each step, and below it one for each of its settings.

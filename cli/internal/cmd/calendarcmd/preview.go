@@ -2,34 +2,41 @@ package calendarcmd
 
 import (
 	"context"
+	"slices"
 
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/crud"
 	"github.com/belfryhq/belfry/cli/internal/icalendar"
 	"github.com/belfryhq/belfry/cli/internal/render"
 )
 
-func calendarPreviewCommand() cmdkit.Command {
+type previewOptions struct {
+	ics  icsOptions
+	year int
+}
+
+func previewCommand() cmdkit.Command {
+	var opts previewOptions
 	return cmdkit.Command{
 		Name: "preview", Usage: "list the events of an iCalendar file, and the days that they would close",
 		Example: "belfry calendar preview --ics holidays.ics --year 2027\nbelfry calendar preview --ics holidays.ics --ics-except Observance",
 		Notes:   "It needs no Belfry and stores nothing. When the list is right, give the same --ics flags to create or update.",
-		Unbound: append(
-			crud.FlagsOf(append([]crud.FieldFlag{crud.ListField("ics", "an iCalendar `FILE`; repeat it for more; - for standard input")}, icsFilterFields()...)),
-			cmdkit.IntFlag("year", "list only this `YEAR`", "all"),
+		Flags: slices.Concat(
+			bind.Flags{opts.ics.fileFlag("an iCalendar `FILE`; repeat it for more; - for standard input").Required()},
+			opts.ics.filterFlags(),
+			bind.Flags{bind.Int(&opts.year, "year", "list only this `YEAR`").DefaultText("all")},
 		),
-		Required: []string{"ics"},
-		Run:      previewCalendar,
+		Run: opts.run,
 	}
 }
 
-func previewCalendar(_ context.Context, s *cmdkit.Session) error {
-	files, err := readICSFiles(s)
+func (o *previewOptions) run(_ context.Context, s *cmdkit.Session) error {
+	files, err := o.ics.read(s)
 	if err != nil {
 		return err
 	}
 
-	days := icalendar.List(files, s.Line.Flags.Int("year"))
+	days := icalendar.List(files, o.year)
 	if s.JSON {
 		return s.Term.PrintAsJSON(map[string]any{"days": days})
 	}

@@ -3,13 +3,11 @@ package functioncmd
 import (
 	"context"
 	"maps"
-	"slices"
 	"strings"
 
-	"github.com/belfryhq/belfry/cli/internal/cmd/runcmd"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/crud"
+	"github.com/belfryhq/belfry/cli/internal/connection"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -29,7 +27,7 @@ func functionTemplates(example string) cmdkit.Command {
 					return s.Term.Print(render.Table(columns, all.Templates, true))
 				})
 			}
-			t, err := runcmd.TemplateNamed(ctx, s.Conn, s.Arg())
+			t, err := templateNamed(ctx, s.Conn, s.Arg())
 			switch {
 			case err != nil:
 				return err
@@ -41,32 +39,55 @@ func functionTemplates(example string) cmdkit.Command {
 	}
 }
 
-// createFunction is function create. With --template, a ready function has the fields whose flags are not given.
-func createFunction(n crud.Entity[api.Function]) cmdkit.Command {
-	v := n.Create(func(ctx context.Context, s *cmdkit.Session, record map[string]any) error {
-		name := s.Line.Flags.String("template")
-		if name == "" {
-			if missing := slices.IndexFunc(n.Required(), func(flag string) bool { return !s.Line.Flags.IsSet(flag) }); missing >= 0 {
-				return cmderr.Usagef("create needs --%s: see belfry function create --help", n.Required()[missing])
-			}
-			return nil
+// templateNamed asks Belfry for a ready function. With "" it returns the first one.
+func templateNamed(ctx context.Context, conn *connection.Connection, name string) (t api.FunctionTemplate, err error) {
+	c, err := conn.Client(ctx)
+	if err != nil {
+		return t, err
+	}
+	all, err := c.FunctionTemplates(ctx)
+	if err != nil {
+		return t, err
+	}
+	var names []string
+	for _, t := range all.Templates {
+		if name == "" || strings.EqualFold(t.Name, name) {
+			return t, nil
 		}
-		t, err := runcmd.TemplateNamed(ctx, s.Conn, name)
-		given := maps.Clone(record)
-		maps.Copy(record, map[string]any{"name": t.Name, "description": t.Description, "code": t.Code, "env": t.Env, "retry": t.Retry})
-		maps.Copy(record, given)
+		names = append(names, t.Name)
+	}
+	return t, api.Errorf(api.NotFound, "", "there is no template %q: use one of %s", name, strings.Join(names, ", "))
+}
+
+// applyTemplate takes the fields whose flags are not given from --template. Without one, a create needs a name and code.
+func (o *formOptions) applyTemplate(ctx context.Context, s *cmdkit.Session) error {
+	if o.template == "" {
+		switch {
+		case !o.form.HasAny("name"):
+			return cmderr.Usagef("create needs --name: see belfry function create --help")
+		case !o.form.HasAny("code"):
+			return cmderr.Usagef("create needs --file: see belfry function create --help")
+		}
+		return nil
+	}
+
+	t, err := templateNamed(ctx, s.Conn, o.template)
+	if err != nil {
 		return err
-	})
-	v.Required = nil
-	v.Unbound = append(v.Unbound, cmdkit.TextFlag("template", "begin with the ready function `NAME`: slack, email, email-to or webhook. Other flags replace its fields"))
-	return v
+	}
+
+	fields := map[string]any{"name": t.Name, "description": t.Description, "code": t.Code, "env": t.Env, "retry": t.Retry}
+	maps.Copy(fields, o.form.Fields)
+	o.form.Fields = fields
+	return nil
 }
 
 // noteTemplate says what a function from a template needs next.
-func noteTemplate(s *cmdkit.Session, f api.Function) {
-	if s.Line.Flags.String("template") == "" {
+func (o *formOptions) noteTemplate(s *cmdkit.Session, f api.Function) {
+	if o.template == "" {
 		return
 	}
+
 	if len(f.Env) > 0 {
 		s.Term.Note("it needs %s in the --secrets-file of its executor, which reads the file when it starts, and at belfry cluster reload", strings.Join(f.Env, ", "))
 	}

@@ -6,8 +6,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/urfave/cli/v2"
-
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/crud"
@@ -18,7 +16,7 @@ import (
 
 // Command is belfry hook.
 func Command() cmdkit.Command {
-	n := crud.Of[api.Hook](eventlog.EntityHook, nil, nil)
+	n := crud.Of[api.Hook](eventlog.EntityHook, nil)
 	n.AfterChange = func(_ context.Context, s *cmdkit.Session, h api.Hook) {
 		if h.URL != "" {
 			_ = s.Term.Print("\n", h.URL, "\n") // the row was just printed to the same place
@@ -26,22 +24,21 @@ func Command() cmdkit.Command {
 		}
 		cmdkit.NoteWarnings(s, h.Note)
 	}
-	renew := cmdkit.Command{Name: "renew", Usage: "print a new URL, and end the old one at once", Argument: n.Argument, Example: n.Example("renew")}
+
+	renew := n.Command("renew", "print a new URL, and end the old one at once")
 	renew = n.Change(renew, func(_ context.Context, s *cmdkit.Session) (any, error) { return api.HookRenew{ID: s.Arg()}, nil })
-	filters := []cli.Flag{crud.NameFilter()}
-	return cmdkit.Group(n.Name, n.Kind.About, createHook(n), n.Get(), n.List(filters, crud.ByName), n.Count(filters, crud.ByName), n.Update(), n.Delete(), renew, hookDeliveries(n))
+	return n.Group(createHook(n), renew, hookDeliveries(n))
 }
 
 // createHook is hook create, which needs no --subject with --vendor.
 func createHook(n crud.Entity[api.Hook]) cmdkit.Command {
-	v := n.Create(func(_ context.Context, s *cmdkit.Session, _ map[string]any) error {
-		if !s.Line.Flags.IsSet("subject") && !s.Line.Flags.IsSet("vendor") {
+	n.Form.Required = []string{"name"}
+	return n.Create(func(context.Context, *cmdkit.Session) error {
+		if !n.Form.HasAny("subject", "vendor") {
 			return cmderr.Usagef("create needs --subject or --vendor: see belfry hook create --help")
 		}
 		return nil
 	})
-	v.Required = []string{"name"}
-	return v
 }
 
 func hookDeliveries(n crud.Entity[api.Hook]) cmdkit.Command {

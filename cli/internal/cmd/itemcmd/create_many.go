@@ -8,9 +8,9 @@ import (
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
-	"github.com/urfave/cli/v2"
 
 	"github.com/belfryhq/belfry/cli/internal/batchfile"
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/lenient"
@@ -27,8 +27,14 @@ const (
 	askAgainMax = 100
 )
 
+type createManyOptions struct {
+	file *string
+	due  dueOptions
+}
+
 // createItems is item create-many. It sends a large file in parts.
 func createItems() cmdkit.Command {
+	var opts createManyOptions
 	return cmdkit.Command{
 		Name: "create-many", Usage: "schedule the runs in a file", Argument: "[FILE]",
 		Example: `belfry item create-many leads.csv
@@ -49,37 +55,54 @@ items at once, add --overdue.
 
 To store the same file a second time, add --request-id with a text of your choice. Each text
 stores the file once.`,
-		Unbound: []cli.Flag{zoneOfTimes("times without an offset"), overdueFlag(), &cli.StringFlag{Name: "file", Hidden: true}}, // --file is the old way to name the file
-		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			path := s.Arg() + s.Line.Flags.String("file")
-			if path == "" || s.Arg() != "" && s.Line.Flags.IsSet("file") {
-				return cmderr.Usagef("create-many needs one FILE: see belfry item create-many --help")
-			}
-			cfg, err := s.Conn.Config()
-			if err != nil {
-				return err
-			}
-			s.Term.Progress("reading %s", path)
-			file, err := textfile.UntilInterrupted(ctx.Done(), func() (*batchfile.File, error) { return readItemFile(s.Line, path, cfg.WithDefaults().User) })
-			s.Term.EndProgress()
-			if err != nil {
-				return err
-			}
-			for _, change := range file.Changes {
-				s.Term.Note("%s", change)
-			}
-			c, err := s.Conn.Client(ctx)
-			if err != nil {
-				return err
-			}
-			sent := &itemResults{file: file, term: s.Term, json: s.JSON}
-			err = storeAll(ctx, c, sent)
-			if file.ReadAsUTC && sent.stored > 0 {
-				s.Term.Note("times without an offset were read as UTC: if they are local, cancel these items before you repeat the command with --time-zone")
-			}
-			return err
+		Flags: bind.Flags{
+			opts.due.zoneFlag("times without an offset"),
+			opts.due.overdueFlag(),
+			bind.OptionalString(&opts.file, "file", "").Hidden(), // the old way to name the file
 		},
+		Run: opts.run,
 	}
+}
+
+func (o *createManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
+	file, err := o.read(ctx, s)
+	if err != nil {
+		return err
+	}
+	for _, change := range file.changes {
+		s.Term.Note("%s", change)
+	}
+
+	c, err := s.Conn.Client(ctx)
+	if err != nil {
+		return err
+	}
+
+	sent := &itemResults{file: &file.File, term: s.Term, json: s.JSON}
+	err = storeAll(ctx, c, sent)
+	if file.readAsUTC && sent.stored > 0 {
+		s.Term.Note("times without an offset were read as UTC: if they are local, cancel these items before you repeat the command with --time-zone")
+	}
+	return err
+}
+
+func (o *createManyOptions) read(ctx context.Context, s *cmdkit.Session) (*itemFile, error) {
+	path := s.Arg()
+	if o.file != nil {
+		path = *o.file
+	}
+	if path == "" || s.Arg() != "" && o.file != nil {
+		return nil, cmderr.Usagef("create-many needs one FILE: see belfry item create-many --help")
+	}
+
+	cfg, err := s.Conn.Config()
+	if err != nil {
+		return nil, err
+	}
+
+	s.Term.Progress("reading %s", path)
+	defer s.Term.EndProgress()
+	return textfile.UntilInterrupted(ctx.Done(), func() (*itemFile, error) { return readItemFile(s, o.due, path, cfg.WithDefaults().User) })
 }
 
 // storeAll sends the items of a file part by part and prints the results. It goes on after a failed part.

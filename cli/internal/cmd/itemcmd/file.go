@@ -2,6 +2,7 @@ package itemcmd
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/base32"
 	"fmt"
@@ -20,7 +21,15 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/zone"
 )
+
+// itemFile is a file of items, and what the user should know about its times.
+type itemFile struct {
+	batchfile.File
+	readAsUTC bool     // a time has neither an offset nor a zone
+	changes   []string // what clocks that change do to items
+}
 
 // nameOf is the name of the item in the file, "" if it has none.
 func nameOf(r batchfile.Row) string {
@@ -32,23 +41,89 @@ func nameOf(r batchfile.Row) string {
 }
 
 // readItemFile reads a file of items. Their ids depend on the user who sends them.
-func readItemFile(line *cmdkit.CommandLine, path, user string) (*batchfile.File, error) {
-	text, err := line.Files.Read(path, batchfile.BytesMax, fmt.Sprintf("create-many reads less than %d MB at once, so split it", int64(batchfile.BytesMax/1e6)))
+func readItemFile(s *cmdkit.Session, due dueOptions, path, user string) (*itemFile, error) {
+	text, err := s.Files.Read(path, batchfile.BytesMax, fmt.Sprintf("create-many reads less than %d MB at once, so split it", int64(batchfile.BytesMax/1e6)))
 	if err != nil {
 		return nil, cmderr.Usagef("%v", err)
 	}
-	f := &batchfile.File{}
-	if f.Rows, f.InLines, err = readItems(text); err != nil {
+
+	f := &itemFile{}
+	f.Rows, f.InLines, err = readItems(text)
+	if err != nil {
 		return nil, cmderr.Usagef("%s: %v", path, err)
 	}
 	if len(f.Rows) == 0 {
 		return nil, cmderr.Usagef("%s: it has no items", path)
 	}
-	if err := prepare(f, line, path); err != nil {
+
+	if err := f.prepare(s, due, path); err != nil {
 		return nil, err
 	}
-	addIDs(f.Rows, user, line.Flags.String("request-id"))
+	addIDs(f.Rows, user, s.Conn.Options.RequestID)
 	return f, nil
+}
+
+// prepare gives the items their form in the API. It replaces local times by those in UTC, so that an item has the same id
+// in any zone. Items without a zone of their own have that of --time-zone. It fails if an item was due too long ago.
+// Belfry says what is wrong with a row that stays as it is.
+func (f *itemFile) prepare(s *cmdkit.Session, due dueOptions, path string) error {
+	zones := command.Zones(new(zone.Database).Load)
+	if _, _, err := zones.LocalTime("", "2000-01-01 00:00", due.zone); err != nil {
+		return cmderr.Usagef("--time-zone: %s", api.AsError(err).Message)
+	}
+
+	noted := map[string]bool{}
+	for n, row := range f.Rows {
+		var fields map[string]jsontext.Value
+		if json.Unmarshal(row.Item, &fields, lenient.Options()) != nil || fields == nil {
+			continue
+		}
+
+		changed := plain(fields)
+		change, ok := f.toUTC(fields, zones, due.zone)
+		if change != "" && !noted[change] {
+			noted[change] = true
+			f.changes = append(f.changes, fmt.Sprintf("%s: %s", f.Place(row), change))
+		}
+		if changed || ok {
+			f.Rows[n].Item, _ = json.Marshal(fields, json.Deterministic(true), lenient.Options()) // it was read from JSON
+		}
+
+		var at string
+		if json.Unmarshal(fields["run_date_time"], &at) != nil {
+			continue
+		}
+		if err := due.check(s, at); err != nil {
+			return cmderr.Usagef("%s: %s, %q: %v", path, f.Place(row), nameOf(row), err)
+		}
+	}
+	return nil
+}
+
+// toUTC replaces the local time of an item, and reports whether it has. If the clocks change just then, change says when
+// the item runs.
+func (f *itemFile) toUTC(fields map[string]jsontext.Value, zones command.Zones, byDefault string) (change string, ok bool) {
+	var text, zoneName string
+	if json.Unmarshal(fields["run_date_time"], &text) != nil || fields["time_zone"] != nil && json.Unmarshal(fields["time_zone"], &zoneName) != nil {
+		return "", false
+	}
+
+	zoneName = cmp.Or(zoneName, byDefault)
+	if zoneName == "" {
+		f.readAsUTC = f.readAsUTC || command.IsLocal(text)
+		if fields["time_zone"] == nil {
+			return "", false
+		}
+	}
+
+	at, change, err := zones.LocalTime("", text, zoneName)
+	if err != nil {
+		return "", false
+	}
+
+	delete(fields, "time_zone")
+	fields["run_date_time"], _ = json.Marshal(at) // digits
+	return change, true
 }
 
 // readItems reads the items of a file: JSON, or CSV. InLines is true if people know the items by their lines.

@@ -7,9 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/go-json-experiment/json/jsontext"
-	"github.com/urfave/cli/v2"
-
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/crud"
@@ -25,47 +23,46 @@ func Command() cmdkit.Command {
 		"FUNCTIONS": functionNames, "GROUP BY": groupBounds, "PAUSED": pausedCell,
 		"RATE": func(l api.Limit) string { return rateWithBurst(l.Rate, l.Burst) },
 		"USE":  func(l api.Limit) string { return useInShort(l.Use) },
-	}, crud.Flags{
-		"functions": {{
-			Flag: &cli.StringSliceFlag{Name: "function", Usage: "a function, by `NAME_OR_ID`; repeat it for several; an update replaces them all"}, Name: "functions",
-			Value: func(s *cmdkit.Session, flag string) (any, error) { return s.Line.Flags.StringSlice(flag), nil },
-		}},
-		"concurrency":       {crud.TextField("concurrency", "at most this `NUMBER` of runs at once; '' removes it").By(readBound)},
-		"group_concurrency": {crud.TextField("group-concurrency", "at most this `NUMBER` of runs at once in each group; '' removes it").By(readBound)},
-		"burst":             {crud.TextField("burst", "a `NUMBER` of starts beyond --rate that may come at once; '' removes it").By(readBound)},
-		"group_burst":       {crud.TextField("group-burst", "a `NUMBER` of starts beyond --group-rate that may come at once; '' removes it").By(readBound)},
 	})
 	n.InWords = limitFields
-	return crud.Commands(n,
-		holdLimit(n, "pause", "start no runs of a limit, or of one group; those that run go on", crud.UntilFlag("in UTC unless it has an offset")),
-		holdLimit(n, "resume", "end the pause and the snooze of a limit, or of one group"))
+
+	n.Form.Parse("functions", bind.StringsFlag("function", "a function, by `NAME_OR_ID`; repeat it for several; an update replaces them all"),
+		func(v bind.Value) (any, error) { return v.Texts, nil })
+	n.Form.Parse("concurrency", bind.StringFlag("concurrency", "at most this `NUMBER` of runs at once; '' removes it"), parseBound)
+	n.Form.Parse("group_concurrency", bind.StringFlag("group-concurrency", "at most this `NUMBER` of runs at once in each group; '' removes it"), parseBound)
+	n.Form.Parse("burst", bind.StringFlag("burst", "a `NUMBER` of starts beyond --rate that may come at once; '' removes it"), parseBound)
+	n.Form.Parse("group_burst", bind.StringFlag("group-burst", "a `NUMBER` of starts beyond --group-rate that may come at once; '' removes it"), parseBound)
+
+	var pause, resume api.LimitPause
+	return n.Group(n.Create(nil),
+		pauseOrResume(n, "pause", "start no runs of a limit, or of one group; those that run go on", &pause, crud.UntilFlag(&pause.Until, "in UTC unless it has an offset")),
+		pauseOrResume(n, "resume", "end the pause and the snooze of a limit, or of one group", &resume),
+	)
 }
 
-// readBound reads a number. An empty text removes the bound.
-func readBound(s *cmdkit.Session, flag string) (any, error) {
-	text := s.Line.Flags.String(flag)
-	if text == "" {
-		return jsontext.Value("null"), nil
+// parseBound reads a number. An empty text removes the bound.
+func parseBound(v bind.Value) (any, error) {
+	if v.Text == "" {
+		return nil, nil
 	}
-	n, err := strconv.Atoi(text)
+
+	n, err := strconv.Atoi(v.Text)
 	if err != nil {
-		return nil, cmderr.Usagef("--%s %q is not a whole number: give one such as 10, or '' to remove the bound", flag, text)
+		return nil, cmderr.Usagef("--%s %q is not a whole number: give one such as 10, or '' to remove the bound", v.Name, v.Text)
 	}
 	return n, nil
 }
 
-// holdLimit is the verb that pauses or resumes a limit.
-func holdLimit(n crud.Entity[api.Limit], name, usage string, more ...cli.Flag) cmdkit.Command {
-	return n.Change(cmdkit.Command{
-		Name: name, Usage: usage, Argument: n.Argument, Example: n.Example(name),
-		Unbound: append(more, cmdkit.TextFlag("group", "only the group with this `VALUE`; '' is that of the runs without one"), cmdkit.TextFlag("reason", "`TEXT` for the history"), cmdkit.IfRevision()),
-	}, func(ctx context.Context, s *cmdkit.Session) (any, error) {
-		until, err := s.Line.Until()
-		if err != nil {
-			return nil, err
-		}
-		id, err := s.Conn.ID(ctx, n.Name, s.Arg())
-		return api.LimitPause{ID: id, IfRevision: s.Line.IfRevision(), Group: cmdkit.Given(s.Line, "group", s.Line.Flags.String), Until: until, Reason: s.Line.Flags.String("reason")}, err
+func pauseOrResume(n crud.Entity[api.Limit], name, usage string, in *api.LimitPause, flags ...bind.Flag) cmdkit.Command {
+	flags = append(flags,
+		bind.OptionalString(&in.Group, "group", "only the group with this `VALUE`; '' is that of the runs without one"),
+		bind.Reason(&in.Reason),
+		bind.IfRevision(&in.IfRevision),
+	)
+
+	return n.Change(n.Command(name, usage, flags...), func(ctx context.Context, s *cmdkit.Session) (_ any, err error) {
+		in.ID, err = s.Conn.ID(ctx, n.Name, s.Arg())
+		return in, err
 	})
 }
 

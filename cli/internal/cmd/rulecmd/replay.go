@@ -5,8 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/urfave/cli/v2"
-
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/crud"
@@ -14,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/client"
 )
 
 // failedMessage is a stored message on which a rule has failed.
@@ -24,42 +24,49 @@ type failedMessage struct {
 	Message api.Message   `json:"message"` // its replay
 }
 
+type replayOptions struct {
+	since  string
+	dryRun bool
+}
+
 func replayRule(n crud.Entity[api.Rule]) cmdkit.Command {
+	var opts replayOptions
 	return cmdkit.Command{
 		Name: "replay", Usage: "send the messages on which a rule has failed to that rule again", Argument: n.Argument, Example: n.Example("replay"),
 		Notes: "Other rules do not see them. The rule acts on each message once, also if you run the command again.",
-		Unbound: []cli.Flag{
-			cmdkit.TextFlag("since", "the messages since `TIME`, or a duration ago such as 2h"),
-			cmdkit.BoolFlag("dry-run", "only list them; -o json has their whole data"),
+		Flags: bind.Flags{
+			bind.Time(&opts.since, "since", "the messages since `TIME`, or a duration ago such as 2h").Required(),
+			bind.Bool(&opts.dryRun, "dry-run", "only list them; -o json has their whole data"),
 		},
-		Required: []string{"since"},
-		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			if s.Conn.Options.RequestID != "" {
-				return cmderr.Usagef("replay is idempotent without --request-id: leave it out")
-			}
-
-			rule, err := s.Conn.ID(ctx, n.Name, s.Arg())
-			if err != nil {
-				return err
-			}
-
-			failed, err := findFailedMessages(ctx, s, rule)
-			if err != nil {
-				return err
-			}
-
-			if s.Line.Flags.Bool("dry-run") {
-				return printFailedMessages(s, failed)
-			}
-			return replayMessages(ctx, s, failed)
-		},
+		Run: opts.run,
 	}
 }
 
+func (o *replayOptions) run(ctx context.Context, s *cmdkit.Session) error {
+	if s.Conn.Options.RequestID != "" {
+		return cmderr.Usagef("replay is idempotent without --request-id: leave it out")
+	}
+
+	rule, err := s.Conn.ID(ctx, "rule", s.Arg())
+	if err != nil {
+		return err
+	}
+
+	failed, err := findFailedMessages(ctx, s, rule, o.since)
+	if err != nil {
+		return err
+	}
+
+	if o.dryRun {
+		return printFailedMessages(s, failed)
+	}
+	return replayMessages(ctx, s, failed)
+}
+
 // findFailedMessages searches the log, and leaves out the messages that have been replayed.
-func findFailedMessages(ctx context.Context, s *cmdkit.Session, rule string) (failed []failedMessage, _ error) {
+func findFailedMessages(ctx context.Context, s *cmdkit.Session, rule, since string) (failed []failedMessage, _ error) {
 	replayed := map[string]bool{}
-	err := eachStoredMessage(ctx, s, func(e api.Event, sent eventlog.MessageSent) {
+	err := eachStoredMessage(ctx, s, since, func(e api.Event, sent eventlog.MessageSent) {
 		if sent.Rule == rule {
 			replayed[sent.ID] = true
 		}
@@ -77,8 +84,8 @@ func findFailedMessages(ctx context.Context, s *cmdkit.Session, rule string) (fa
 	return slices.DeleteFunc(failed, func(m failedMessage) bool { return replayed[m.Message.ID] }), err
 }
 
-// eachStoredMessage visits the messages from --since on, the oldest first.
-func eachStoredMessage(ctx context.Context, s *cmdkit.Session, visit func(api.Event, eventlog.MessageSent)) error {
+// eachStoredMessage visits the messages from a time on, the oldest first.
+func eachStoredMessage(ctx context.Context, s *cmdkit.Session, since string, visit func(api.Event, eventlog.MessageSent)) error {
 	type page struct {
 		api.AuditPage
 		Events []struct {
@@ -87,14 +94,8 @@ func eachStoredMessage(ctx context.Context, s *cmdkit.Session, visit func(api.Ev
 		} `json:"events"`
 	}
 
-	in := api.AuditEvents{Entity: string(eventlog.EntityMessage), Since: s.Line.Time("since"), Limit: new(api.ManyMax), Strong: true}
-	for {
-		raw, err := s.Conn.Ask(ctx, "audit", "events", in)
-		if err != nil {
-			return err
-		}
-
-		found, err := lenient.Decode[page](raw)
+	in := api.AuditEvents{Entity: string(eventlog.EntityMessage), Since: since, Limit: new(api.ManyMax), Strong: true}
+	for found, err := range client.Pages[page](ctx, s.Conn, "audit.events", in) {
 		if err != nil {
 			return err
 		}
@@ -103,12 +104,8 @@ func eachStoredMessage(ctx context.Context, s *cmdkit.Session, visit func(api.Ev
 		for _, e := range found.Events {
 			visit(e.Event, e.Data)
 		}
-
-		if found.Next == "" || found.Next == in.After {
-			return nil
-		}
-		in.After = found.Next
 	}
+	return nil
 }
 
 func printFailedMessages(s *cmdkit.Session, failed []failedMessage) error {

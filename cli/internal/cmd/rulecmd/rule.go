@@ -8,8 +8,8 @@ import (
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
-	"github.com/urfave/cli/v2"
 
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmd/itemcmd"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
@@ -27,36 +27,24 @@ func Command() cmdkit.Command {
 	remove := n.Delete()
 	remove.Usage += ", and cancel its items that have not begun"
 	return cmdkit.Group("rule", n.Kind.About,
-		n.Create(crud.NeedsTarget("rule")), getRule(n), n.List([]cli.Flag{crud.NameFilter()}, crud.ByName), n.Count([]cli.Flag{crud.NameFilter()}, crud.ByName), n.Update(), remove,
+		n.Create(n.Form.NeedsTarget), getRule(n), n.List(crud.ByName()), n.Count(crud.ByName()), n.Update(), remove,
 		pauseRule(n),
-		crud.PauseOrResume(n, "resume", "continue the rule; its items that became due meanwhile start now"),
+		n.PauseOrResume("resume", "continue the rule; its items that became due meanwhile start now", new(api.Pause)),
 		testRule(n), ruleMessages(n), replayRule(n),
 	)
 }
 
 func ruleEntity() crud.Entity[api.Rule] {
-	repeated := func(name string, read func([]string) (any, error)) []crud.FieldFlag {
-		var help string
-		for _, f := range api.KindOf(eventlog.EntityRule).Fields {
-			if crud.FlagName(f) == name {
-				help = f.Help
-			}
-		}
-		return []crud.FieldFlag{{
-			Flag:  &cli.StringSliceFlag{Name: name, Usage: help},
-			Value: func(s *cmdkit.Session, flag string) (any, error) { return read(s.Line.Flags.StringSlice(flag)) },
-		}}
-	}
-	n := crud.Of(eventlog.EntityRule, crud.Cells[api.Rule]{"SUBJECT": func(r api.Rule) string { return strings.Join(r.Subject, " ") }}, crud.Flags{
-		"subject":   repeated("subject", func(texts []string) (any, error) { return eventlog.Subjects(texts), nil }),
-		"cancel_on": repeated("cancel-on", readCancelOn),
-	})
+	n := crud.Of(eventlog.EntityRule, crud.Cells[api.Rule]{"SUBJECT": func(r api.Rule) string { return strings.Join(r.Subject, " ") }})
+	n.Form.Repeat("subject", func(v bind.Value) (any, error) { return eventlog.Subjects(v.Texts), nil })
+	n.Form.Repeat("cancel_on", func(v bind.Value) (any, error) { return readCancelOn(v.Texts) })
+
 	n.AfterChange = func(ctx context.Context, s *cmdkit.Session, r api.Rule) {
 		s.Term.Note("%s", render.Printable(ruleInWords(r)))
 		for line := range strings.Lines(r.Note) {
 			s.Term.Note("%s", render.Printable(strings.TrimSpace(line)))
 		}
-		if r.Key != "" && s.Line.Flags.IsSet("key") {
+		if r.Key != "" && n.Form.HasAny("key") {
 			noteSharedKey(ctx, s, r)
 		}
 	}
@@ -174,9 +162,10 @@ func getRule(n crud.Entity[api.Rule]) cmdkit.Command {
 }
 
 func pauseRule(n crud.Entity[api.Rule]) cmdkit.Command {
-	v := crud.PauseOrResume(n, "pause", "stop the rule: its items wait until it is resumed, and it drops new messages unless you keep them")
-	v.Unbound = append(v.Unbound, cmdkit.BoolFlag("keep-messages", "queue new messages as items until the resume; --keep-messages=false ends that"))
-	return v
+	var in api.Pause
+	cmd := n.PauseOrResume("pause", "stop the rule: its items wait until it is resumed, and it drops new messages unless you keep them", &in)
+	cmd.Flags = append(cmd.Flags, bind.OptionalBool(&in.KeepMessages, "keep-messages", "queue new messages as items until the resume; --keep-messages=false ends that"))
+	return cmd
 }
 
 func ruleMessages(n crud.Entity[api.Rule]) cmdkit.Command {

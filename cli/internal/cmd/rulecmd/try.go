@@ -6,8 +6,8 @@ import (
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
-	"github.com/urfave/cli/v2"
 
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/crud"
 	"github.com/belfryhq/belfry/cli/internal/describe"
@@ -19,35 +19,35 @@ import (
 )
 
 func testRule(n crud.Entity[api.Rule]) cmdkit.Command {
+	var in api.RuleTest
 	return cmdkit.Command{
 		Name: "test", Usage: "say what one rule would make of a message or a past event; nothing is stored", Argument: n.Argument, Example: n.Example("test"),
 		Notes: "The status is 1 if the rule would fail, and 0 if it would make an item or has no reason to.",
-		Unbound: []cli.Flag{
-			cmdkit.TextFlag("event", "the data of a message, a `JSON` object; @FILE reads a file"),
-			cmdkit.TextFlag("subject", "the `SUBJECT` of that message (default: the rule's first)"),
-			cmdkit.TextFlag("run", "in place of a message: the last event of the run or item `ID`"),
-			cmdkit.TextFlag("place", "in place of a message: the event at `PLACE`, as belfry audit events -o json shows it"),
+		Flags: bind.Flags{
+			bind.JSON(&in.Event, "event", "the data of a message, a `JSON` object; @FILE reads a file", api.MessageBytesMax, `{"id": 42}`),
+			bind.String(&in.EventSubject, "subject", "the `SUBJECT` of that message (default: the rule's first)"),
+			bind.String(&in.Run, "run", "in place of a message: the last event of the run or item `ID`"),
+			bind.String(&in.Place, "place", "in place of a message: the event at `PLACE`, as belfry audit events -o json shows it"),
 		},
-		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			event, err := s.Line.Value("event", api.MessageBytesMax, `{"id": 42}`)
-			if err != nil {
-				return err
-			}
-			in := api.RuleTest{Event: event, EventSubject: s.Line.Flags.String("subject"), Run: s.Line.Flags.String("run"), Place: s.Line.Flags.String("place")}
-			in.ID = s.Arg()
-			raw, err := s.Conn.Ask(ctx, "rule", "test", in)
-			if err != nil {
-				return err
-			}
-			if err := cmdkit.PrintResponse(s, raw, func(t api.RuleTested) error { return printTested(s.Term, t) }); err != nil {
-				return err
-			}
-			if t, err := lenient.Decode[api.RuleTested](raw); err == nil && t.Failed {
-				return fmt.Errorf("the rule would fail: %s", t.Why)
-			}
-			return nil
-		},
+		Run: func(ctx context.Context, s *cmdkit.Session) error { return try(ctx, s, in) },
 	}
+}
+
+func try(ctx context.Context, s *cmdkit.Session, in api.RuleTest) error {
+	in.ID = s.Arg()
+	raw, err := s.Conn.Ask(ctx, "rule", "test", in)
+	if err != nil {
+		return err
+	}
+
+	if err := cmdkit.PrintResponse(s, raw, func(t api.RuleTested) error { return printTested(s.Term, t) }); err != nil {
+		return err
+	}
+
+	if t, err := lenient.Decode[api.RuleTested](raw); err == nil && t.Failed {
+		return fmt.Errorf("the rule would fail: %s", t.Why)
+	}
+	return nil
 }
 
 // printTested prints what a rule would do, and then what its expressions saw.

@@ -2,31 +2,63 @@ package runcmd
 
 import (
 	"context"
+	"errors"
 
-	"github.com/urfave/cli/v2"
+	"github.com/go-json-experiment/json/jsontext"
 
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/crud"
+	"github.com/belfryhq/belfry/cli/internal/runwait"
 	"github.com/belfryhq/belfry/node/api"
 )
 
-func retryRun(takes string) cmdkit.Command {
-	return runEntity().Started("run", cmdkit.Command{
-		Name: "retry", Usage: "repeat a run that has ended, with the same input, as a new run", Argument: takes,
+type retryOptions struct {
+	which     crud.Selector
+	data      jsontext.Value
+	keepSteps bool
+	once      bool
+	yes       bool
+	wait      runwait.Options
+}
+
+func retryRun(argument string) cmdkit.Command {
+	var opts retryOptions
+	return opts.which.OrKey(cmdkit.Command{
+		Name: "retry", Usage: "repeat a run that has ended, with the same input, as a new run", Argument: argument,
 		Example: "belfry run retry run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE --wait\nbelfry run retry run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE --data '{\"to\": \"Ann\"}'\nbelfry run retry --key order/7 --keep-steps",
-		Unbound: []cli.Flag{
-			cmdkit.TextFlag("data", "replace all of its input with this `JSON` object; @FILE reads a file"),
-			cmdkit.BoolFlag("keep-steps", "keep the steps that it has finished, and go on from there in the newest code"),
-			cmdkit.BoolFlag("once", "refuse it if another run repeats the run already; a terminal asks then"),
-			cmdkit.BoolFlag("yes", "do not ask for confirmation", "y"),
-		},
-	}, func(ctx context.Context, s *cmdkit.Session) (any, error) {
-		data, err := s.Line.Data("data")
-		if err != nil {
-			return nil, err
-		}
-		id, key, err := crud.Named(ctx, s, "run")
-		asks := s.Term.IsTerminal(s.Term.In) && s.Term.IsTerminal(s.Term.Errs) && !s.Line.Flags.Bool("yes")
-		return api.Call{ID: id, Key: key, Data: data, Once: s.Line.Flags.Bool("once") || asks, KeepSteps: s.Line.Flags.Bool("keep-steps")}, err
+		Flags: append(bind.Flags{
+			bind.Parsed(&opts.data, "data", "replace all of its input with this `JSON` object; @FILE reads a file", bind.Value.Data),
+			bind.Bool(&opts.keepSteps, "keep-steps", "keep the steps that it has finished, and go on from there in the newest code"),
+			bind.Bool(&opts.once, "once", "refuse it if another run repeats the run already; a terminal asks then"),
+			bind.Yes(&opts.yes),
+		}, opts.wait.Flags()...),
+		Run: opts.run,
 	})
+}
+
+// run asks the person at a terminal before it reruns a run for the second time.
+func (o *retryOptions) run(ctx context.Context, s *cmdkit.Session) error {
+	id, err := o.which.ID(ctx, s, "run")
+	if err != nil {
+		return err
+	}
+
+	prompts := !o.once && !o.yes && s.Term.IsTerminal(s.Term.In) && s.Term.IsTerminal(s.Term.Errs)
+	call := api.Call{ID: id, Key: o.which.Key, Data: o.data, Once: o.once || prompts, KeepSteps: o.keepSteps}
+	raw, err := s.Conn.Ask(ctx, "run", "retry", call)
+
+	if prompts && api.FieldOf(err) == "once" {
+		s.Term.Note("%s", api.AsError(err).Message)
+		if !s.Term.Confirm(ctx, "run it once more?") {
+			return errors.New("nothing was started")
+		}
+
+		call.Once = false
+		raw, err = s.Conn.Ask(ctx, "run", "retry", call)
+	}
+	if err != nil {
+		return err
+	}
+	return runEntity().PrintOrAwait(ctx, s, raw, o.wait)
 }

@@ -18,24 +18,22 @@ import (
 // Command is belfry run.
 func Command() cmdkit.Command {
 	n := runEntity()
-	signaled := n
-	signaled.AfterChange = noteKept
 	return cmdkit.Group("run", n.Kind.About,
-		n.List(append(runFilterFlags(), crud.WhereFlag(), cmdkit.BoolFlag("data", "with the input of each run, for -o json")), listRuns),
-		n.Count(append(runFilterFlags(), crud.WhereFlag()), listRuns),
+		n.List(listFilter()),
+		n.Count(listFilter()),
 		runTimeline(),
 		recentRuns(),
 		runStats(),
 		runFailures(),
-		crud.OrKey(resolveRun(n.Argument)),
-		crud.OrKey(reopenRun(n.Argument)),
-		crud.OrKey(n.Get()),
-		crud.OrKey(runLogs(n.Argument)),
-		signalRun(signaled),
-		crud.OrKey(skipWait(n)),
-		crud.OrKey(retryRun(n.Argument)),
+		resolveRun(n.Argument),
+		reopenRun(n.Argument),
+		n.Get(),
+		runLogs(n.Argument),
+		signalRun(n),
+		skipWait(n),
+		retryRun(n.Argument),
 		retryRuns(),
-		crud.OrKey(n.Cancel("stop one run")),
+		n.Cancel("stop one run"),
 		cancelRuns(),
 	)
 }
@@ -57,9 +55,12 @@ func runEntity() crud.Entity[api.Run] {
 		"ERROR": func(r api.Run) string {
 			return render.OrHidden(describe.Why(r.Error, r.CanceledBy, r.CancelReason), "error", r.Hidden)
 		},
-	}, nil)
-	n.Hint, n.KeyOf = moreOutput, func(r api.Run) string { return r.Key }
-	n.InWords, n.WaitOf = runFields, func(r api.Run) *api.Wait { return r.Waiting }
+	})
+
+	n.Hint = moreOutput
+	n.InWords = runFields
+	n.KeyOf = func(r api.Run) string { return r.Key }
+	n.WaitOf = func(r api.Run) *api.Wait { return r.Waiting }
 	n.HeldOf = func(r api.Run) *api.Held { return r.Held }
 	return n
 }
@@ -88,7 +89,9 @@ func hasMoreOutput(step api.RunStep) bool {
 func runFields(r api.Run) map[string]string {
 	shown := describe.WaitFields(r.Waiting, r.Held)
 	shown["cold_start"] = describe.ColdStart(r.ColdStart)
-	if shown["steps"] = describe.Steps(r); r.HasSteps {
+	shown["steps"] = describe.Steps(r)
+
+	if r.HasSteps {
 		shown["attempt"] = "see the steps"
 	}
 	if by := r.CalledBy; by != nil {

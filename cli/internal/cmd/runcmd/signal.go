@@ -5,8 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/urfave/cli/v2"
-
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/crud"
@@ -15,24 +14,27 @@ import (
 )
 
 func signalRun(n crud.Entity[api.Run]) cmdkit.Command {
-	return n.Change(cmdkit.Command{
+	var in api.Signal
+	n.AfterChange = func(_ context.Context, s *cmdkit.Session, r api.Run) { noteKept(s, r, strings.TrimSpace(in.Name)) }
+
+	cmd := cmdkit.Command{
 		Name: "signal", Usage: "send a signal to a run, or to an item that has not begun", Argument: "[" + n.Argument + "] SIGNAL", SeveralArguments: true,
 		Example: n.Example("signal"), Notes: "The run keeps the signal until its code asks for it with valstorm.wait_for.",
-		Unbound: []cli.Flag{
-			cmdkit.TextFlag("data", "`JSON` that the code gets with the signal; @FILE reads a file"), crud.KeyFlag(n.Argument),
-			cmdkit.TextFlag("step", "only if the run waits for the signal in the step with this `NAME`"),
+		Flags: bind.Flags{
+			bind.JSON(&in.Data, "data", "`JSON` that the code gets with the signal; @FILE reads a file", api.SignalBytesMax, `{"note": "fine"}`),
+			crud.KeyFlag(&in.Key, n.Argument),
+			bind.String(&in.Step, "step", "only if the run waits for the signal in the step with this `NAME`"),
 		},
-	}, func(ctx context.Context, s *cmdkit.Session) (any, error) {
-		args, in := s.Args, api.Signal{Key: s.Line.Key(), Step: s.Line.Flags.String("step")}
-		if slices.Contains(args, "") || in.Key == "" && len(args) != 2 || in.Key != "" && len(args) != 1 {
+	}
+	return n.Change(cmd, func(ctx context.Context, s *cmdkit.Session) (_ any, err error) {
+		if slices.Contains(s.Args, "") || in.Key == "" && len(s.Args) != 2 || in.Key != "" && len(s.Args) != 1 {
 			return nil, cmderr.Usagef("signal takes %s or --key, and the name of the signal: see belfry run signal --help", n.Argument)
 		}
-		var err error
-		in.Name = args[len(args)-1]
-		if in.Data, err = s.Line.Value("data", api.SignalBytesMax, `{"note": "fine"}`); err != nil || in.Key != "" {
-			return in, err
+
+		in.Name = s.Args[len(s.Args)-1]
+		if in.Key == "" {
+			in.ID, err = runOrItem(ctx, s, s.Arg())
 		}
-		in.ID, err = runOrItem(ctx, s, args[0])
 		return in, err
 	})
 }
@@ -52,21 +54,25 @@ func runOrItem(ctx context.Context, s *cmdkit.Session, idOrName string) (string,
 }
 
 // noteKept says that a run has not taken a signal, as after a typing error in its name.
-func noteKept(_ context.Context, s *cmdkit.Session, r api.Run) {
-	if name := strings.TrimSpace(s.Line.Flags.Args().Get(len(s.Args) - 1)); slices.Contains(r.Signals, name) {
+func noteKept(s *cmdkit.Session, r api.Run, name string) {
+	if slices.Contains(r.Signals, name) {
 		s.Term.Note("the run does not wait for %s now: it keeps the signal until a wait_for takes it", name)
 	}
 }
 
 func skipWait(n crud.Entity[api.Run]) cmdkit.Command {
-	return n.Change(cmdkit.Command{
-		Name: "skip", Usage: "end the sleep or the snooze of a run, or its wait for a signal or a retry, as if the time were over", Argument: n.Argument, Example: n.Example("skip"),
-		Unbound: []cli.Flag{
-			cmdkit.TextFlag("step", "only if it waits in the step with this `NAME`"),
-			cmdkit.BoolFlag("retry", "only if it waits for its next attempt, after a failure or a snooze"),
-		},
-	}, func(ctx context.Context, s *cmdkit.Session) (any, error) {
-		id, key, err := crud.Named(ctx, s, "run")
-		return api.Skip{ID: id, Key: key, Step: s.Line.Flags.String("step"), Retry: s.Line.Flags.Bool("retry")}, err
-	})
+	var opts struct {
+		which crud.Selector
+		step  string
+		retry bool
+	}
+	cmd := n.Command("skip", "end the sleep or the snooze of a run, or its wait for a signal or a retry, as if the time were over",
+		bind.String(&opts.step, "step", "only if it waits in the step with this `NAME`"),
+		bind.Bool(&opts.retry, "retry", "only if it waits for its next attempt, after a failure or a snooze"),
+	)
+
+	return opts.which.OrKey(n.Change(cmd, func(ctx context.Context, s *cmdkit.Session) (any, error) {
+		id, err := opts.which.ID(ctx, s, "run")
+		return api.Skip{ID: id, Key: opts.which.Key, Step: opts.step, Retry: opts.retry}, err
+	}))
 }

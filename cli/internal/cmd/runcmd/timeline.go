@@ -4,9 +4,9 @@ import (
 	"context"
 	"strconv"
 
-	"github.com/urfave/cli/v2"
-
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/crud"
 	"github.com/belfryhq/belfry/cli/internal/describe"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/node/api"
@@ -14,6 +14,24 @@ import (
 
 // runTimeline is run timeline. The numbers of a row are sums over its steps.
 func runTimeline() cmdkit.Command {
+	var in api.Timeline
+	return cmdkit.Command{
+		Name: "timeline", Usage: "show what ran, runs and will run, by trigger and function",
+		Example: "belfry run timeline\nbelfry run timeline --since 1d --until +1d --function hello",
+		Flags: bind.Flags{
+			bind.String(&in.Trigger, "trigger", "of the trigger `NAME_OR_ID`"),
+			crud.FunctionFilter(&in.Function),
+			bind.Time(&in.Since, "since", "runs created since `TIME`, or a duration ago such as 12h (default: 6h)"),
+			bind.Time(&in.Until, "until", "starts before `TIME`, or within a duration such as +12h (default: +6h)"),
+			bind.OptionalInt(&in.Rows, "rows", "at most `N` rows, up to 50").DefaultText("30"),
+		},
+		Run: func(ctx context.Context, s *cmdkit.Session) error {
+			return cmdkit.AskAndPrint(ctx, s, "run", "timeline", in, func(view api.TimelineView) error { return printTimeline(s, view) })
+		},
+	}
+}
+
+func printTimeline(s *cmdkit.Session, view api.TimelineView) error {
 	columns := []render.Column[api.TimelineRow]{
 		{Head: "NAME", Cell: func(r api.TimelineRow) string {
 			if r.Trigger.ID != "" {
@@ -29,33 +47,19 @@ func runTimeline() cmdkit.Command {
 		}},
 		{Head: "NEXT", Cell: func(r api.TimelineRow) string { return render.Time(r.Next) }},
 	}
-	return cmdkit.Command{
-		Name: "timeline", Usage: "show what ran, runs and will run, by trigger and function",
-		Example: "belfry run timeline\nbelfry run timeline --since 1d --until +1d --function hello",
-		Unbound: []cli.Flag{
-			cmdkit.TextFlag("trigger", "of the trigger `NAME_OR_ID`"),
-			cmdkit.TextFlag("function", "of the function `NAME_OR_ID`"),
-			cmdkit.TextFlag("since", "runs created since `TIME`, or a duration ago such as 12h (default: 6h)"),
-			cmdkit.TextFlag("until", "starts before `TIME`, or within a duration such as +12h (default: +6h)"),
-			cmdkit.IntFlag("rows", "at most `N` rows, up to 50", "30"),
-		},
-		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			return cmdkit.AskAndPrint(ctx, s, "run", "timeline", api.Timeline{
-				Since: s.Line.Time("since"), Until: s.Line.Time("until"), Rows: s.Line.Number("rows"), Trigger: s.Line.Flags.String("trigger"), Function: s.Line.Ref("function"),
-			}, func(view api.TimelineView) error {
-				defer s.Term.NoteHistory(view.HistorySince)
-				var err error
-				if len(view.Rows) > 0 {
-					err = s.Term.Print(render.Table(columns, view.Rows, true))
-				}
-				if view.More > 0 {
-					s.Term.Note("there are %d more rows: add --rows, --trigger or --function", view.More)
-				}
-				s.Term.Note("%d runs ended, %d of them failed; %d are running, %d are due", view.Ended, view.Failed, view.Running, view.Due)
-				return err
-			})
-		},
+
+	defer s.Term.NoteHistory(view.HistorySince)
+	var err error
+	if len(view.Rows) > 0 {
+		err = s.Term.Print(render.Table(columns, view.Rows, true))
 	}
+
+	if view.More > 0 {
+		s.Term.Note("there are %d more rows: add --rows, --trigger or --function", view.More)
+	}
+
+	s.Term.Note("%d runs ended, %d of them failed; %d are running, %d are due", view.Ended, view.Failed, view.Running, view.Due)
+	return err
 }
 
 func sum[T any](list []T, of func(T) int) string {
@@ -68,19 +72,21 @@ func sum[T any](list []T, of func(T) int) string {
 
 // recentRuns is run recent, for one trigger. Services ask for many at once.
 func recentRuns() cmdkit.Command {
+	var in api.Recent
 	return cmdkit.Command{
 		Name: "recent", Usage: "show how the last runs of a trigger ended", Argument: "NAME_OR_ID",
 		Example: "belfry run recent 'Weekly Report'",
-		Unbound: []cli.Flag{cmdkit.IntFlag("limit", "at most `N` runs, up to 50", "12")},
+		Flags:   bind.Flags{bind.OptionalInt(&in.Limit, "limit", "at most `N` runs, up to 50").DefaultText("12")},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
 			id, err := s.Conn.ID(ctx, "trigger", s.Arg())
 			if err != nil {
 				return err
 			}
-			in := api.Recent{Triggers: []string{id}, Limit: s.Line.Number("limit")}
-			return cmdkit.AskAndPrint(ctx, s, "run", "recent", in, func(answer api.RecentRuns) error {
-				defer s.Term.NoteHistory(answer.HistorySince)
-				if len(answer.Recent[id]) == 0 {
+
+			in.Triggers = []string{id}
+			return cmdkit.AskAndPrint(ctx, s, "run", "recent", in, func(response api.RecentRuns) error {
+				defer s.Term.NoteHistory(response.HistorySince)
+				if len(response.Recent[id]) == 0 {
 					s.Term.Note("no runs")
 					return nil
 				}
@@ -88,7 +94,7 @@ func recentRuns() cmdkit.Command {
 					{Head: "ID", Cell: func(r api.LastRun) string { return r.ID }},
 					{Head: "STATUS", Cell: func(r api.LastRun) string { return string(r.Status) }},
 					{Head: "SCHEDULED", Cell: func(r api.LastRun) string { return render.Time(r.ScheduledFor) }},
-				}, answer.Recent[id], true))
+				}, response.Recent[id], true))
 			})
 		},
 	}

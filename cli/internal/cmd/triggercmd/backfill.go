@@ -7,8 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/urfave/cli/v2"
-
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/crud"
@@ -23,45 +22,55 @@ const backfillPoll = 500 * time.Millisecond
 
 var errNoBackfill = errors.New("the trigger has no backfill: start one with --from")
 
+type backfillOptions struct {
+	request api.TriggerBackfill
+	wait    bool
+}
+
 func backfillTrigger(n crud.Entity[api.Trigger]) cmdkit.Command {
+	var opts backfillOptions
+	in := &opts.request
 	return cmdkit.Command{
 		Name: "backfill", ChangesMany: true, Usage: "run the occurrences of a past time, oldest first, one at a time", Argument: n.Argument, Example: n.Example("backfill"),
 		Notes: "Times without an offset are local to the trigger. Both ends are inclusive.",
-		Unbound: []cli.Flag{
-			cmdkit.TextFlag("from", "the first `TIME` or date, or a duration ago such as 30d"),
-			cmdkit.TextFlag("to", "the last `TIME`, or a duration ago; a date counts to its end (default: now)"),
-			cmdkit.BoolFlag("dry-run", "only count the occurrences"),
-			cmdkit.BoolFlag("if-missed", "only if run failures still has this --from and --to as a remedy"),
-			cmdkit.BoolFlag("cancel", "end the backfill that is under way"),
-			cmdkit.BoolFlag("wait", "show the progress until it has ended; alone, of the backfill that is under way"),
+		Flags: bind.Flags{
+			bind.Time(&in.From, "from", "the first `TIME` or date, or a duration ago such as 30d"),
+			bind.Time(&in.To, "to", "the last `TIME`, or a duration ago; a date counts to its end (default: now)"),
+			bind.Bool(&in.DryRun, "dry-run", "only count the occurrences"),
+			bind.Bool(&in.IfMissed, "if-missed", "only if run failures still has this --from and --to as a remedy"),
+			bind.Bool(&in.Cancel, "cancel", "end the backfill that is under way"),
+			bind.Bool(&opts.wait, "wait", "show the progress until it has ended; alone, of the backfill that is under way"),
 		},
-		Run: backfill,
+		Run: opts.run,
 	}
 }
 
-func backfill(ctx context.Context, s *cmdkit.Session) (err error) {
-	in := api.TriggerBackfill{From: s.Line.Time("from"), To: s.Line.Time("to"), DryRun: s.Line.Flags.Bool("dry-run"), Cancel: s.Line.Flags.Bool("cancel")}
-	in.IfMissed = s.Line.Flags.Bool("if-missed")
-	wait, ranged := s.Line.Flags.Bool("wait"), in.From != "" || in.To != ""
+func (o *backfillOptions) run(ctx context.Context, s *cmdkit.Session) (err error) {
+	in := o.request
+	ranged := in.From != "" || in.To != ""
 	switch {
-	case in.Cancel && (ranged || in.DryRun || wait):
+	case in.Cancel && (ranged || in.DryRun || o.wait):
 		return cmderr.Usagef("--cancel takes no other flag: see belfry trigger backfill --help")
-	case in.DryRun && wait:
+	case in.DryRun && o.wait:
 		return cmderr.Usagef("--dry-run starts nothing to wait for: leave out --wait")
-	case !in.Cancel && in.From == "" && (ranged || !wait):
+	case !in.Cancel && in.From == "" && (ranged || !o.wait):
 		return cmderr.Usagef("backfill needs --from: see belfry trigger backfill --help")
 	}
-	if in.ID, err = s.Conn.ID(ctx, "trigger", s.Arg()); err != nil {
+
+	in.ID, err = s.Conn.ID(ctx, "trigger", s.Arg())
+	if err != nil {
 		return err
 	}
-	if in.Cancel { // the answer to a cancel does not say whether the trigger was the right one
+
+	if in.Cancel { // the response to a cancel does not say whether the trigger was the right one
 		raw, _ := s.Conn.Ask(ctx, "trigger", "get", api.Get{ID: in.ID, Strong: true})
 		if t, err := lenient.Decode[api.Trigger](raw); err == nil && t.Backfill == nil {
 			return errNoBackfill
 		}
 	}
+
 	switch {
-	case !wait:
+	case !o.wait:
 		return cmdkit.AskAndPrint(ctx, s, "trigger", "backfill", in, func(b api.Backfilled) error { return printBackfilled(s, in, b) })
 	case ranged:
 		if _, err := s.Conn.Ask(ctx, "trigger", "backfill", in); err != nil {
@@ -73,7 +82,7 @@ func backfill(ctx context.Context, s *cmdkit.Session) (err error) {
 
 func printBackfilled(s *cmdkit.Session, in api.TriggerBackfill, b api.Backfilled) error {
 	switch {
-	case in.Cancel: // the answer is the same if it had ended before
+	case in.Cancel: // the response is the same if it had ended before
 		return s.Term.Print("the backfill starts no more runs\n")
 	case b.Count == 0:
 		return s.Term.Print("no occurrences in that time\n")

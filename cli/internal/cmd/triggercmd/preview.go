@@ -2,18 +2,16 @@ package triggercmd
 
 import (
 	"context"
-	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/urfave/cli/v2"
-
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/client"
 )
 
 // nextShown is how many next runs are shown after a schedule has changed.
@@ -22,22 +20,16 @@ const nextShown = 3
 // explainSchedule prints a new schedule in words, with its next runs, so that people notice
 // mistakes. The trigger is already stored, so a failure is only a note.
 func explainSchedule(ctx context.Context, s *cmdkit.Session, t api.Trigger) {
-	if !slices.ContainsFunc([]string{"cron", "time-zone", "calendar", "on-closed"}, s.Line.Flags.IsSet) {
-		return
-	}
-	count := nextShown
-	var answer api.Previewed
-	raw, err := s.Conn.Ask(ctx, "trigger", "preview", api.Preview{ID: t.ID, Count: &count})
-	if err == nil {
-		answer, err = lenient.Decode[api.Previewed](raw)
-	}
+	preview, err := client.Call[api.Previewed](ctx, s.Conn, "trigger.preview", api.Preview{ID: t.ID, Count: new(nextShown)})
 	if err != nil {
 		s.Term.Note("the trigger is stored, but its next times can't be shown: %v", err)
 		return
 	}
-	noteSchedule(s.Term, answer)
-	times := make([]string, len(answer.Times))
-	for n, at := range answer.Times {
+
+	noteSchedule(s.Term, preview)
+
+	times := make([]string, len(preview.Times))
+	for n, at := range preview.Times {
 		times[n] = render.Time(at)
 	}
 	switch {
@@ -62,46 +54,54 @@ func noteSchedule(term *terminal.Terminal, p api.Previewed) {
 	}
 }
 
+type previewOptions struct {
+	request   api.Preview
+	cronGiven bool
+}
+
 func previewTrigger(example string) cmdkit.Command {
+	var opts previewOptions
+	in := &opts.request
 	return cmdkit.Command{
 		Name: "preview", Usage: "show the schedule of a trigger, or an expression, in words, and its next times in UTC",
 		Argument: "[NAME_OR_ID_OR_EXPRESSION]",
 		Example:  example,
-		Unbound: []cli.Flag{
-			cmdkit.TextFlag("cron", "an `EXPRESSION`, as for create"),
-			cmdkit.TextFlag("time-zone", "its `ZONE`, as for create"),
-			cmdkit.TextFlag("calendar", "a calendar, by `NAME_OR_ID`, as for create"),
-			cmdkit.TextFlag("on-closed", "`WHAT` to do on a closed day: skip or next"),
-			cmdkit.IntFlag("count", "`N` times, up to 1000", strconv.Itoa(api.PreviewDefault)),
-			cmdkit.TextFlag("from", "show times after `TIME`, from a date on, or after a duration from now such as +30d (default: now)"),
+		Flags: bind.Flags{
+			bind.String(&in.CronSchedule, "cron", "an `EXPRESSION`, as for create").Given(&opts.cronGiven),
+			bind.String(&in.TimeZone, "time-zone", "its `ZONE`, as for create"),
+			bind.Ref(&in.Calendar, "calendar", "a calendar, by `NAME_OR_ID`, as for create"),
+			bind.String(&in.OnClosed, "on-closed", "`WHAT` to do on a closed day: skip or next"),
+			bind.OptionalInt(&in.Count, "count", "`N` times, up to 1000").DefaultText(strconv.Itoa(api.PreviewDefault)),
+			bind.Time(&in.From, "from", "show times after `TIME`, from a date on, or after a duration from now such as +30d (default: now)"),
 		},
-		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			in := api.Preview{Count: s.Line.Number("count"), From: s.Line.Time("from"), TimeZone: s.Line.Flags.String("time-zone")}
-			in.Calendar, in.OnClosed = s.Line.Ref("calendar"), s.Line.Flags.String("on-closed")
-			switch {
-			case (s.Arg() == "") == !s.Line.Flags.IsSet("cron"):
-				return cmderr.Usagef("preview takes the name or id of a trigger, or --cron: see belfry trigger preview --help")
-			case s.Line.Flags.IsSet("cron"):
-				in.CronSchedule = s.Line.Flags.String("cron")
-			case isExpression(s.Arg()):
-				in.CronSchedule = s.Arg()
-			default:
-				var err error
-				if in.ID, err = s.Conn.ID(ctx, "trigger", s.Arg()); err != nil {
-					return err
-				}
-			}
-			return cmdkit.AskAndPrint(ctx, s, "trigger", "preview", in, func(answer api.Previewed) error {
-				noteSchedule(s.Term, answer)
-				if len(answer.Times) == 0 {
-					s.Term.Note("no times")
-				}
-				text := ""
-				for _, at := range answer.Times {
-					text += render.Time(at) + "\n"
-				}
-				return s.Term.Print(text)
-			})
-		},
+		Run: opts.run,
 	}
+}
+
+func (o *previewOptions) run(ctx context.Context, s *cmdkit.Session) (err error) {
+	in := o.request
+	switch {
+	case o.cronGiven == (s.Arg() != ""):
+		return cmderr.Usagef("preview takes the name or id of a trigger, or --cron: see belfry trigger preview --help")
+	case isExpression(s.Arg()):
+		in.CronSchedule = s.Arg()
+	case s.Arg() != "":
+		in.ID, err = s.Conn.ID(ctx, "trigger", s.Arg())
+		if err != nil {
+			return err
+		}
+	}
+
+	return cmdkit.AskAndPrint(ctx, s, "trigger", "preview", in, func(preview api.Previewed) error {
+		noteSchedule(s.Term, preview)
+		if len(preview.Times) == 0 {
+			s.Term.Note("no times")
+		}
+
+		var lines []string
+		for _, at := range preview.Times {
+			lines = append(lines, render.Time(at)+"\n")
+		}
+		return s.Term.Print(lines...)
+	})
 }

@@ -5,8 +5,8 @@ import (
 	"context"
 
 	"github.com/go-json-experiment/json/jsontext"
-	"github.com/urfave/cli/v2"
 
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/connection"
@@ -19,20 +19,26 @@ func tokenCommand() cmdkit.Command {
 }
 
 func createToken() cmdkit.Command {
+	var opts struct {
+		name    string
+		expires string
+		dataDir *string
+	}
 	return cmdkit.Command{
 		Name: "create", Usage: "make a token and print it, this one time", Argument: "[USER]", Notes: forAnotherUser,
 		Example: "belfry user token create ann --name laptop --expires 90d\nbelfry user token create admin --data belfry-data",
-		Unbound: []cli.Flag{
-			&cli.StringFlag{Name: "name", Usage: "`TEXT` that tells what the token is for", Value: "command line"},
-			cmdkit.TextFlag("expires", "a `DURATION` such as 90d, or a time (default: never)"),
-			cmdkit.LocalFlag(),
+		Flags: bind.Flags{
+			bind.String(&opts.name, "name", "`TEXT` that tells what the token is for").Default("command line"),
+			bind.String(&opts.expires, "expires", "a `DURATION` such as 90d, or a time (default: never)"),
+			bind.LocalNode(&opts.dataDir),
 		},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			in := api.TokenCreate{ID: s.Arg(), Name: s.Line.Flags.String("name"), Expires: s.Line.Flags.String("expires")}
-			raw, err := askForUser(ctx, s, "token_create", in)
+			in := api.TokenCreate{ID: s.Arg(), Name: opts.name, Expires: opts.expires}
+			raw, err := askForUser(ctx, s, opts.dataDir, "token_create", in)
 			if err != nil {
 				return err
 			}
+
 			return cmdkit.PrintResponse(s, raw, func(made api.NewTokenInfo) error {
 				if s.Term.IsTerminal(s.Term.Out) {
 					defer s.Term.Note(`Belfry shows this token only once: "belfry login" keeps it`)
@@ -64,46 +70,54 @@ func listTokens() cmdkit.Command {
 }
 
 func deleteToken() cmdkit.Command {
+	var in api.TokenDelete
 	return cmdkit.Command{
 		Name: "delete", Usage: "revoke a token, a session or a link, and end its connections", Argument: "[USER] ID", SeveralArguments: true,
 		Notes:   "ID is the id that list shows. With - in its place, the command asks for the token itself. " + forAnotherUser,
 		Example: "belfry user token delete ann 3f9a1c07b2e4\nbelfry user token delete -\nbelfry user token delete ann --all",
-		Unbound: []cli.Flag{cmdkit.BoolFlag("all", "revoke all tokens, sessions and links of USER at once, in place of ID")},
-		Run: func(ctx context.Context, s *cmdkit.Session) (err error) {
-			in := api.TokenDelete{All: s.Line.Flags.Bool("all")}
-			switch args := s.Args; {
-			case in.All && (len(args) != 1 || args[0] == ""):
-				return cmderr.Usagef("--all takes only the USER: see belfry user token delete --help")
-			case in.All:
-				in.ID = args[0]
-			case len(args) == 1:
-				in.Token = args[0]
-			case len(args) == 2:
-				in.ID, in.Token = args[0], args[1]
-			default:
-				return cmderr.Usagef("delete takes the ID of a token, after its USER if that is not you: see belfry user token delete --help")
-			}
-			if in.Token == "-" {
-				if in.Token, err = s.Term.AskSecret(ctx, "token"); err != nil {
-					return err
-				}
-			}
-			in.ID = cmp.Or(in.ID, api.UserOfToken(in.Token))
-			return cmdkit.AskAndPrint(ctx, s, "user", "token_delete", in, func(gone api.Deleted) error { return s.Term.Print("deleted ", gone.ID, "\n") })
-		},
+		Flags:   bind.Flags{bind.Bool(&in.All, "all", "revoke all tokens, sessions and links of USER at once, in place of ID")},
+		Run:     func(ctx context.Context, s *cmdkit.Session) error { return revoke(ctx, s, in) },
 	}
 }
 
+func revoke(ctx context.Context, s *cmdkit.Session, in api.TokenDelete) (err error) {
+	switch args := s.Args; {
+	case in.All && (len(args) != 1 || args[0] == ""):
+		return cmderr.Usagef("--all takes only the USER: see belfry user token delete --help")
+	case in.All:
+		in.ID = args[0]
+	case len(args) == 1:
+		in.Token = args[0]
+	case len(args) == 2:
+		in.ID = args[0]
+		in.Token = args[1]
+	default:
+		return cmderr.Usagef("delete takes the ID of a token, after its USER if that is not you: see belfry user token delete --help")
+	}
+
+	if in.Token == "-" {
+		in.Token, err = s.Term.AskSecret(ctx, "token")
+		if err != nil {
+			return err
+		}
+	}
+
+	in.ID = cmp.Or(in.ID, api.UserOfToken(in.Token))
+	return cmdkit.AskAndPrint(ctx, s, "user", "token_delete", in, func(gone api.Deleted) error { return s.Term.Print("deleted ", gone.ID, "\n") })
+}
+
 func linkCommand() cmdkit.Command {
+	var dataDir *string
 	return cmdkit.Command{
 		Name: "link", Usage: "make a link that logs a user in on the page, once", Argument: "[USER]", Notes: forAnotherUser,
 		Example: "belfry user link ann\nbelfry user link admin --data belfry-data",
-		Unbound: []cli.Flag{cmdkit.LocalFlag()},
+		Flags:   bind.Flags{bind.LocalNode(&dataDir)},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			raw, err := askForUser(ctx, s, "link", api.LinkCreate{ID: s.Arg()})
+			raw, err := askForUser(ctx, s, dataDir, "link", api.LinkCreate{ID: s.Arg()})
 			if err != nil {
 				return err
 			}
+
 			return cmdkit.PrintResponse(s, raw, func(link api.Link) error {
 				defer s.Term.Note("the link works once, until %s", render.Time(link.Expires))
 				return s.Term.Print(link.URL, "\n")
@@ -115,14 +129,15 @@ func linkCommand() cmdkit.Command {
 const forAnotherUser = "USER defaults to you. Only a superuser may name another."
 
 // askForUser sends a request about the user of the argument: as the caller, or with --data as that user.
-func askForUser(ctx context.Context, s *cmdkit.Session, verb string, req any) (jsontext.Value, error) {
-	if !s.Line.Flags.IsSet("data") {
+func askForUser(ctx context.Context, s *cmdkit.Session, dataDir *string, verb string, req any) (jsontext.Value, error) {
+	if dataDir == nil {
 		return s.Conn.Ask(ctx, "user", verb, req)
 	}
 	if !api.ValidUserID(s.Arg()) {
 		return nil, cmderr.Usagef("--data needs the id of a user, such as admin: see %s --help", s.Command)
 	}
-	local, err := connection.FindLocalNode(s.Line.Flags.String("data"))
+
+	local, err := connection.FindLocalNode(*dataDir)
 	if err != nil {
 		return nil, err
 	}

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/go-json-experiment/json/jsontext"
-	"github.com/urfave/cli/v2"
 
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/crud"
@@ -19,18 +19,14 @@ import (
 
 // Command is belfry user.
 func Command() cmdkit.Command {
-	n := crud.Of[api.User](eventlog.EntityUser, nil, crud.Flags{
-		"permissions": {crud.TextField("permissions", "`LIST` with commas between: reports,mail").By(func(s *cmdkit.Session, flag string) (any, error) {
-			return strings.FieldsFunc(s.Line.Flags.String(flag), func(r rune) bool { return r == ',' || r == ' ' }), nil
-		})},
-		"is_superuser": {
-			crud.BoolField("superuser", "may do everything; --superuser=false takes that right away", "is-superuser").As("is_superuser"),
-			{
-				Flag:  &cli.StringSliceFlag{Name: "field", Usage: "any other field, `KEY=JSON`; repeat it for more: --field 'plan=\"pro\"' --field seats=5"},
-				Value: furtherFields,
-			},
-		},
-	})
+	n := crud.Of[api.User](eventlog.EntityUser, nil)
+	n.Form.Parse("permissions", bind.StringFlag("permissions", "`LIST` with commas between: reports,mail"), func(v bind.Value) (any, error) { return v.List(), nil })
+	n.Form.Bind("is_superuser",
+		n.Form.Into("is_superuser", bind.BoolFlag("superuser", "may do everything; --superuser=false takes that right away").Alias("is-superuser"), crud.Bool),
+		bind.StringsFlag("field", "any other field, `KEY=JSON`; repeat it for more: --field 'plan=\"pro\"' --field seats=5").
+			OnValue(func(v bind.Value) error { return addFields(n.Form.Fields, v.Texts) }),
+	)
+
 	n.AfterChange = func(_ context.Context, s *cmdkit.Session, u api.User) {
 		if cfg, _ := s.Conn.Config(); cfg.Token != "" && u.Revision == 1 && !u.IsSuperuser {
 			s.Term.Note("%s is an editor, who may change all code: give less with belfry user set-role", u.ID)
@@ -39,7 +35,7 @@ func Command() cmdkit.Command {
 			s.Term.Note("the field role is for your functions, and gives no rights: see belfry user set-role")
 		}
 	}
-	return crud.Commands(n, setRole(), listRoles(), tokenCommand(), linkCommand())
+	return n.Group(n.Create(nil), setRole(), listRoles(), tokenCommand(), linkCommand())
 }
 
 func setRole() cmdkit.Command {
@@ -74,19 +70,19 @@ func listRoles() cmdkit.Command {
 	}
 }
 
-// furtherFields reads fields that people choose. They are fields of the user's record.
-func furtherFields(s *cmdkit.Session, flag string) (any, error) {
-	fields := crud.SeveralFields{}
-	for _, pair := range s.Line.Flags.StringSlice(flag) {
+// addFields adds fields of the user's record that people choose.
+func addFields(fields map[string]any, pairs []string) error {
+	for _, pair := range pairs {
 		key, text, ok := strings.Cut(pair, "=")
 		if !ok || key == "" {
-			return nil, cmderr.Usagef("--field %s has no value: write KEY=JSON", pair)
+			return cmderr.Usagef("--field %s has no value: write KEY=JSON", pair)
 		}
+
 		value := jsontext.Value(text)
 		if !value.IsValid() {
-			return nil, cmderr.Usagef("--field %s: %s is not JSON: write text in double quotes, as in --field '%s=\"%s\"'", key, text, key, text)
+			return cmderr.Usagef("--field %s: %s is not JSON: write text in double quotes, as in --field '%s=\"%s\"'", key, text, key, text)
 		}
 		fields[key] = value
 	}
-	return fields, nil
+	return nil
 }

@@ -1,0 +1,88 @@
+package crud
+
+import (
+	"context"
+	"strings"
+
+	"github.com/belfryhq/belfry/cli/internal/bind"
+	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// Filter is the request of a list or a count, with the flags that are bound to it.
+type Filter struct {
+	Request any         // a pointer
+	Page    *api.List   // within Request
+	Where   **api.Where // within Request; nil if the records have no data to search
+	Flags   bind.Flags
+	// ListFlags are those that count lacks.
+	ListFlags bind.Flags
+	// Resolve replaces names in Request by ids. Optional.
+	Resolve func(context.Context, *cmdkit.Session) error
+}
+
+// ByName is the filter of definitions.
+func ByName() Filter {
+	var in api.NamedList
+	return Filter{Request: &in, Page: &in.List, Flags: bind.Flags{NameFilter(&in.Name)}}
+}
+
+func (f Filter) flags() bind.Flags {
+	if f.Where == nil {
+		return f.Flags
+	}
+
+	where := bind.StringsFlag("where", "whose data has `FIELD=VALUE`, such as email=ann@example.com or customer.id=5; repeat it for more").KeepSpace()
+	return append(f.Flags, bind.Into(f.Where, where, parseWhere))
+}
+
+// searches reports whether --where is given. Then one request looks only at some of the records.
+func (f Filter) searches() bool { return f.Where != nil && *f.Where != nil }
+
+func (f Filter) resolve(ctx context.Context, s *cmdkit.Session) error {
+	if f.Resolve == nil {
+		return nil
+	}
+	return f.Resolve(ctx, s)
+}
+
+func parseWhere(v bind.Value) (*api.Where, error) {
+	where := api.Where{}
+	for _, text := range v.Texts {
+		path, value, ok := strings.Cut(text, "=")
+		if !ok || path == "" || strings.TrimRight(path, " !<>") != path { // "a = 1" and "a!=1" would find nothing, and not say why
+			return nil, cmderr.Usagef("--where %q is not FIELD=VALUE: write it like email=ann@example.com", text)
+		}
+		if _, twice := where[path]; twice {
+			return nil, cmderr.Usagef("--where names %s twice: keep one value", path)
+		}
+		where[path] = value
+	}
+	return &where, nil
+}
+
+// NameFilter binds --name.
+func NameFilter(name *string) bind.Flag {
+	return bind.String(name, "name", "whose name contains `TEXT`")
+}
+
+// StatusFilter binds --status.
+func StatusFilter(status *api.Status) bind.Flag {
+	return bind.Status(status, "status", "`STATUS`: Queued, Processing, Completed, Failed or Canceled")
+}
+
+// FunctionFilter binds --function.
+func FunctionFilter(function **api.RefInput) bind.Flag {
+	return bind.Ref(function, "function", "of the function `NAME_OR_ID`")
+}
+
+// KeyFilter binds --key.
+func KeyFilter(key *string) bind.Flag {
+	return bind.String(key, "key", "with this `KEY`; 'lead/42/*' selects all keys that begin so").NotEmpty()
+}
+
+// ExpiredFilter binds --expired-since.
+func ExpiredFilter(since *string) bind.Flag {
+	return bind.Time(since, "expired-since", "that missed their start_within since `TIME`, or a duration ago such as 12h, and were not rerun")
+}
