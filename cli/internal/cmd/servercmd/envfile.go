@@ -13,8 +13,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/urfave/cli/v2"
-
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/textfile"
 )
@@ -22,31 +21,66 @@ import (
 // envFileBytesMax bounds a file of variables. Linux gives a process no more.
 const envFileBytesMax = 1 << 20
 
-func envFile() cli.Flag {
-	return &cli.StringFlag{Name: "env-file", Usage: "`FILE` with variables for functions, KEY=value"}
+// flagFile is a file that a flag names. Its path is "" if the flag is absent.
+type flagFile struct {
+	flag string // for errors
+	path string
 }
 
-func secretsFile() cli.Flag {
-	return &cli.StringFlag{Name: "secrets-file", Usage: "`FILE` with more variables, whose values are masked in output; without it, those of --env-file are masked"}
+func bindFile(field *flagFile, name, usage string) bind.Flag {
+	return bind.Parsed(field, name, usage, func(v bind.Value) (flagFile, error) {
+		return flagFile{flag: v.Name, path: v.Text}, nil
+	})
 }
 
-// functionEnv reads the variables for functions, plain ones and secrets. Without a secrets
-// file, all variables are secrets, because --env-file may hold some.
-func functionEnv(flags *cli.Context, log *slog.Logger) (plain, secrets map[string]string, err error) {
-	return readVariables(flags.String("env-file"), flags.String("secrets-file"), log)
+// readSecret reads a file with one line. It returns "" if the flag is absent. what names the secret in an error.
+func (f flagFile) readSecret(what string) (string, error) {
+	if f.path == "" {
+		return "", nil
+	}
+
+	text, _, err := readEnvFile(f.flag, f.path)
+	if err != nil {
+		return "", err
+	}
+
+	secret := strings.TrimSpace(text)
+	if secret == "" || strings.ContainsAny(secret, "\r\n\x00") {
+		return "", cmderr.Usagef("--%s %s holds no single line: put %s into it, and nothing else", f.flag, f.path, what)
+	}
+	return secret, nil
 }
 
-func readVariables(envPath, secretsPath string, log *slog.Logger) (plain, secrets map[string]string, err error) {
-	if secretsPath == "" {
-		secrets, err = variables("env-file", envPath, true, log)
+// variableFiles have the variables for functions.
+type variableFiles struct {
+	env     flagFile
+	secrets flagFile
+}
+
+func (f *variableFiles) flags() bind.Flags {
+	return bind.Flags{
+		bindFile(&f.env, "env-file", "`FILE` with variables for functions, KEY=value"),
+		bindFile(&f.secrets, "secrets-file", "`FILE` with more variables, whose values are masked in output; without it, those of --env-file are masked"),
+	}
+}
+
+// read returns the plain variables and the secrets. Without a secrets file, all variables are secrets, because
+// --env-file may contain some.
+func (f *variableFiles) read(log *slog.Logger) (plain, secrets map[string]string, err error) {
+	if f.secrets.path == "" {
+		secrets, err = variables(f.env.flag, f.env.path, true, log)
 		return nil, secrets, err
 	}
-	if secrets, err = variables("secrets-file", secretsPath, true, log); err != nil {
+
+	secrets, err = variables(f.secrets.flag, f.secrets.path, true, log)
+	if err != nil {
 		return nil, nil, err
 	}
-	if plain, err = variables("env-file", envPath, false, log); err != nil {
+	plain, err = variables(f.env.flag, f.env.path, false, log)
+	if err != nil {
 		return nil, nil, err
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(secrets)) {
 		if _, twice := plain[name]; twice {
 			return nil, nil, cmderr.Usagef("--env-file and --secrets-file both contain %s: remove it from one of them", name)

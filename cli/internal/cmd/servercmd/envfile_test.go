@@ -4,15 +4,12 @@ package servercmd
 
 import (
 	"errors"
-	"flag"
 	"log/slog"
 	"maps"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"github.com/urfave/cli/v2"
 
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 )
@@ -134,11 +131,9 @@ func TestWhichVariablesAreSecret(t *testing.T) {
 		"a missing secrets file":              {env: vars, secrets: vars + "x", refused: "--secrets-file: open "},
 		"a secrets file that others can read": {secrets: vars, secret: map[string]string{"A": "1", "B": "2"}, warns: "can be read by other users"},
 	} {
-		flags := flag.NewFlagSet("", flag.ContinueOnError)
-		flags.String("env-file", c.env, "")
-		flags.String("secrets-file", c.secrets, "")
+		files := variableFiles{env: flagFile{"env-file", c.env}, secrets: flagFile{"secrets-file", c.secrets}}
 		var log strings.Builder
-		plain, secret, err := functionEnv(cli.NewContext(nil, flags, nil), slog.New(slog.NewTextHandler(&log, nil)))
+		plain, secret, err := files.read(slog.New(slog.NewTextHandler(&log, nil)))
 		if c.refused != "" {
 			if err == nil || !strings.HasPrefix(err.Error(), c.refused) {
 				t.Errorf("%s: got error %v, want %q", name, err, c.refused)

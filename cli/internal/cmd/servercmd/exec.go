@@ -3,150 +3,108 @@
 package servercmd
 
 import (
+	"cmp"
 	"context"
+	"log/slog"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/urfave/cli/v2"
-
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/connection"
 	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/exec"
 	executor "github.com/belfryhq/belfry/exec/process"
-	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
 )
 
+type execOptions struct {
+	cfg     executor.Config // the fields that are just a flag
+	dataDir string
+	workers workerOptions
+	runtime runtimeOptions
+	log     logOptions
+}
+
 // execCommand runs an executor, and has the subcommand check.
 func execCommand() cmdkit.Command {
+	var opts execOptions
 	return cmdkit.Command{
 		Name: "exec", Usage: "run an executor for a node that is already running, until interrupted",
 		Example: "belfry exec --data /var/lib/belfry --pool reports --python /opt/reports/bin/python",
-		Unbound: append([]cli.Flag{
-			&cli.StringFlag{Name: "name", Usage: "`NAME` of the executor; no other may have it", DefaultText: "the host's"},
-			&cli.StringFlag{Name: "pool", Usage: "`POOL` whose functions it runs", Value: "default"},
-			slots(), idleWorkers(), pythonProgram(), sandboxLevel(), envFile(), secretsFile(),
-			grace(),
-			&cli.StringFlag{Name: "credentials", Usage: "`FILE` with the secret of the node's executors", EnvVars: []string{"BELFRY_EXEC_CREDENTIALS"}, DefaultText: "executors.key in --data"},
-			&cli.StringFlag{Name: "data", Usage: "the node's data `DIR`, where the credentials are", Value: "./belfry-data"},
-			cmdkit.BoolFlag("external", "--nats is a NATS of your own, so --credentials is not used; implied by --nats-creds, or a user in --nats"),
-			logLevel(), logFormat(),
-		}, append(sandboxPathFlags(), packageFlags()...)...),
-		Run:         runExecutor,
+		Flags: slices.Concat(
+			bind.Flags{
+				bind.String(&opts.cfg.Executor.Name, "name", "`NAME` of the executor; no other may have it").DefaultText("the host's"),
+				bind.String(&opts.cfg.Executor.Pool, "pool", "`POOL` whose functions it runs").Default("default"),
+			},
+			opts.workers.flags(), opts.runtime.pythonFlags(), opts.runtime.variables.flags(),
+			bind.Flags{
+				graceFlag(&opts.cfg.Executor.Grace),
+				bind.String(&opts.cfg.Credentials, "credentials", "`FILE` with the secret of the node's executors").
+					Env("BELFRY_EXEC_CREDENTIALS").DefaultText("executors.key in --data"),
+				bind.String(&opts.dataDir, "data", "the node's data `DIR`, where the credentials are").Default("./belfry-data"),
+				bind.Bool(&opts.cfg.External, "external", "--nats is a NATS of your own, so --credentials is not used; implied by --nats-creds, or a user in --nats"),
+			},
+			opts.log.flags(), opts.runtime.paths.flags(), opts.runtime.packages.flags(),
+		),
+		Run:         opts.run,
 		Subcommands: []cmdkit.Command{checkCommand()},
 	}
 }
 
-// runExecutor runs an executor until it is interrupted.
-func runExecutor(ctx context.Context, s *cmdkit.Session) error {
+// run runs an executor until it is interrupted.
+func (o *execOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	hangups := catchHangups()
-	flags := s.Line.Flags
-	log, closeLog, err := openLog(flags, s.Term.Errs)
+	log, closeLog, err := o.log.open(s.Term.Errs)
 	if err != nil {
 		return err
 	}
 	defer closeLog()
-	env, secrets, err := functionEnv(flags, log)
+
+	cfg, err := o.config(s.Conn.Options, log)
 	if err != nil {
 		return err
 	}
-	grace, err := s.Line.Duration("grace")
-	if err != nil {
-		return err
-	}
-	cfg := executor.Config{
-		URL:         flags.String("nats"),
-		Creds:       flags.String("nats-creds"),
-		External:    flags.Bool("external"),
-		Credentials: flags.String("credentials"),
-		Fingerprint: flags.String("fingerprint"),
-		Executor: exec.Config{
-			Prefix:  wire.Prefix(flags.String("prefix")),
-			Name:    flags.String("name"),
-			Pool:    flags.String("pool"),
-			Slots:   flags.Int("slots"),
-			Grace:   grace,
-			NoGrace: grace == 0,
-		},
-		Python: python.Config{
-			Python:  flags.String("python"),
-			Sandbox: python.Level(flags.String("sandbox")),
-			Env:     env,
-			Secrets: secrets,
-		},
-		ReadVariables: rereadVariables(flags, log),
-		Logger:        log,
-	}
-	if cfg.Credentials == "" {
-		cfg.Credentials = filepath.Join(flags.String("data"), executor.CredentialsFile)
-	}
-	if cfg.Python.Read, cfg.Python.Write, err = sandboxPaths(flags, cfg.Credentials, cfg.Creds, flags.String("env-file"), flags.String("secrets-file"), flags.String(packagePasswordFlag)); err != nil {
-		return err
-	}
-	cfg.Python.IdleConnected, err = readIdleWorkers(s.Line)
-	if err != nil {
-		return err
-	}
-	if cfg.Python.Packages, err = packageConfig(flags); err != nil {
-		return err
-	}
+
 	p, err := executor.New(cfg)
 	if err != nil {
 		return cmderr.Usagef("%v: see belfry exec --help", err)
 	}
-	return serve(ctx, s.Term.Out, log, p, StopTimeout+grace, hangups)
+	return serve(ctx, s.Term.Out, log, p, StopTimeout+cfg.Executor.Grace, hangups)
 }
 
-func grace() cli.Flag {
-	return &cli.StringFlag{Name: "grace", Usage: "when stopped, wait `DURATION` for runs to end, then give them back", Value: "5s"}
-}
+func (o *execOptions) config(conn connection.Options, log *slog.Logger) (cfg executor.Config, err error) {
+	cfg = o.cfg
+	cfg.URL = conn.URL
+	cfg.Creds = conn.Creds
+	cfg.Fingerprint = conn.Fingerprint
+	cfg.Credentials = cmp.Or(cfg.Credentials, filepath.Join(o.dataDir, executor.CredentialsFile))
+	cfg.ReadVariables = rereadVariables(o.runtime.variables, log)
+	cfg.Logger = log
 
-func slots() cli.Flag {
-	return cmdkit.IntFlag("slots", "execute at most `N` runs at a time; 0 fits this machine, and adds slots beside long runs", "0")
-}
+	cfg.Executor.Prefix = wire.Prefix(conn.Prefix)
+	cfg.Executor.Slots = o.workers.slots
+	cfg.Executor.NoGrace = cfg.Executor.Grace == 0
 
-func idleWorkers() cli.Flag {
-	return cmdkit.IntFlag("idle-workers", "let at most `N` idle workers hold a connection, such as to a database; 0 for none", "twice the base number of --slots")
-}
-
-// readIdleWorkers returns python.Config.IdleConnected. Its own default fits automatic slots.
-func readIdleWorkers(line *cmdkit.CommandLine) (*int, error) {
-	most := line.Number("idle-workers")
-	if most != nil && *most < 0 {
-		return nil, cmderr.Usagef("--idle-workers %d is negative: use 0 or more", *most)
-	}
-
-	if slots := line.Flags.Int("slots"); most == nil && slots > 0 {
-		return new(2 * slots), nil
-	}
-	return most, nil
-}
-
-func pythonProgram() cli.Flag {
-	return &cli.StringFlag{Name: "python", Usage: "`PROGRAM` that runs the functions", Value: "python3"}
-}
-
-func sandboxLevel() cli.Flag {
-	return &cli.StringFlag{
-		Name: "sandbox", Usage: "`LEVEL` of the sandbox for functions: none, process, restricted or isolated",
-		DefaultText: "restricted, if the kernel supports it",
-	}
+	cfg.Python, err = o.runtime.config(log, cfg.Credentials, cfg.Creds)
+	cfg.Python.IdleConnected = o.workers.idleConnected()
+	return cfg, err
 }
 
 func checkCommand() cmdkit.Command {
+	var cfg executor.Config
 	return cmdkit.Command{
 		Name: "check", Usage: "show what an executor finds on this machine: Python, its packages, slots, sandboxes",
 		Example: "belfry exec check --python /opt/reports/bin/python",
-		Unbound: []cli.Flag{slots(), pythonProgram()},
+		Flags:   bind.Flags{slotsFlag(&cfg.Executor.Slots), pythonFlag(&cfg.Python.Python)},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			offer, err := executor.Check(ctx, executor.Config{
-				Python: python.Config{Python: s.Line.Flags.String("python")}, Executor: exec.Config{Slots: s.Line.Flags.Int("slots")},
-			})
+			offer, err := executor.Check(ctx, cfg)
 			if err != nil {
 				return err
 			}
+
 			if s.JSON {
 				return s.Term.PrintAsJSON(offer)
 			}

@@ -10,8 +10,6 @@ import (
 	"os/signal"
 	"syscall"
 
-	"github.com/urfave/cli/v2"
-
 	"github.com/belfryhq/belfry/exec"
 )
 
@@ -35,17 +33,15 @@ func reloadOn(ctx context.Context, hangups <-chan os.Signal, n server) {
 	}
 }
 
-// rereadVariables returns how a reload reads the files of the flags.
-func rereadVariables(flags *cli.Context, log *slog.Logger) exec.ReadVariables {
-	envPath := flags.String("env-file")
-	secretsPath := flags.String("secrets-file")
-
+// rereadVariables returns how a reload reads the files.
+func rereadVariables(files variableFiles, log *slog.Logger) exec.ReadVariables {
 	return func() (env, secrets map[string]string, err error) {
-		newest, err := newestSecrets(secretsPath)
+		newest := files
+		newest.secrets.path, err = newestSecrets(files.secrets.path)
 		if err != nil {
 			return nil, nil, err
 		}
-		return readVariables(envPath, newest, log)
+		return newest.read(log)
 	}
 }
 

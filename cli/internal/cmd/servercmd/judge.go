@@ -8,8 +8,7 @@ import (
 	"os"
 	"os/exec"
 
-	"github.com/urfave/cli/v2"
-
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/judge"
@@ -33,18 +32,20 @@ func judgeCommand() *exec.Cmd {
 	return cmd
 }
 
-func verifyMemory() cli.Flag {
-	return &cli.StringFlag{Name: "verify-memory", Usage: "belfry audit verify may use this `SIZE` of memory, such as 4GiB", DefaultText: "a quarter of the machine's"}
+func verifyMemoryFlag(field *int64) bind.Flag {
+	return bind.Parsed(field, "verify-memory", "belfry audit verify may use this `SIZE` of memory, such as 4GiB", readVerifyMemory).
+		DefaultText("a quarter of the machine's")
 }
 
 // readVerifyMemory reads the flag. 0 means the default.
-func readVerifyMemory(text string) (int64, error) {
-	if text == "" {
+func readVerifyMemory(v bind.Value) (int64, error) {
+	if v.Text == "" {
 		return 0, nil
 	}
-	size, err := eventlog.ParseSize(text)
+
+	size, err := eventlog.ParseSize(v.Text)
 	if err != nil || size == 0 {
-		return 0, cmderr.Usagef("--verify-memory %q is not a size: write it like 4GiB", text)
+		return 0, cmderr.Usagef("--verify-memory %q is not a size: write it like 4GiB", v.Text)
 	}
 	return int64(size), nil
 }

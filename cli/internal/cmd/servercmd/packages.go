@@ -6,12 +6,9 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
-	"github.com/urfave/cli/v2"
-
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
 	"github.com/belfryhq/belfry/exec/lock"
 	"github.com/belfryhq/belfry/exec/packages"
@@ -21,29 +18,29 @@ import (
 	"github.com/belfryhq/belfry/node/rehearsal"
 )
 
-const packagePasswordFlag = "package-password-file"
+// packageOptions say where an executor gets the packages of functions.
+type packageOptions struct {
+	index        string
+	passwordFile flagFile
+	cache        string
+}
 
-// packageFlags say where an executor gets the packages of functions.
-func packageFlags() []cli.Flag {
-	return []cli.Flag{
-		&cli.StringFlag{Name: "package-index", Usage: "where the packages of functions come from: the `URL` of an index, or a directory with wheels", DefaultText: "PyPI"},
-		cmdkit.TextFlag(packagePasswordFlag, "`FILE` with the password of the user in --package-index"),
-		&cli.StringFlag{Name: "package-cache", Usage: "`DIR` for the installed packages of functions", DefaultText: "~/.cache/belfry; for root /var/cache/belfry"},
+func (o *packageOptions) flags() bind.Flags {
+	return bind.Flags{
+		bind.String(&o.index, "package-index", "where the packages of functions come from: the `URL` of an index, or a directory with wheels").DefaultText("PyPI"),
+		bindFile(&o.passwordFile, "package-password-file", "`FILE` with the password of the user in --package-index"),
+		bind.String(&o.cache, "package-cache", "`DIR` for the installed packages of functions").DefaultText("~/.cache/belfry; for root /var/cache/belfry"),
 	}
 }
 
-// packageConfig reads the packageFlags.
-func packageConfig(flags *cli.Context) (cfg packages.Config, _ error) {
-	cfg.Index, cfg.Cache = flags.String("package-index"), flags.String("package-cache")
-	if path := flags.String(packagePasswordFlag); path != "" {
-		text, _, err := readEnvFile(packagePasswordFlag, path)
-		if err != nil {
-			return cfg, err
-		}
-		if cfg.Password = strings.TrimSpace(text); cfg.Password == "" || strings.ContainsAny(cfg.Password, "\r\n\x00") {
-			return cfg, cmderr.Usagef("--%s %s holds no single line: put the password into it, and nothing else", packagePasswordFlag, path)
-		}
+// config reads the password, and checks the options.
+func (o *packageOptions) config() (packages.Config, error) {
+	password, err := o.passwordFile.readSecret("the password")
+	if err != nil {
+		return packages.Config{}, err
 	}
+
+	cfg := packages.Config{Index: o.index, Password: password, Cache: o.cache}
 	if err := cfg.Validate(); err != nil {
 		return cfg, cmderr.Usagef("%v", err)
 	}

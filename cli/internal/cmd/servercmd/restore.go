@@ -4,47 +4,57 @@ package servercmd
 
 import (
 	"context"
-	"log/slog"
 
-	"github.com/urfave/cli/v2"
-
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/node"
 	"github.com/belfryhq/belfry/node/backup"
 )
 
+type restoreOptions struct {
+	dataDir string
+	log     logOptions
+}
+
 func restoreCommand() cmdkit.Command {
+	var opts restoreOptions
 	return cmdkit.Command{
 		Name: "restore", Argument: "FILE", Usage: "make the data directory of a single node from a backup; - is standard input",
-		Notes:    "The node then runs nothing until belfry cluster resume. For a cluster, see --restore of belfry node.",
-		Example:  "belfry restore belfry.tar --data /var/lib/belfry\nbelfry up --data /var/lib/belfry\nbelfry cluster resume --overdue run",
-		Unbound:  []cli.Flag{cmdkit.TextFlag("data", "empty `DIR` for all data"), logLevel(), logFormat()},
-		Required: []string{"data"},
-		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			file, err := openBackup(s, s.Arg())
-			if err != nil {
-				return err
-			}
-			cfg := node.Config{DataDir: s.Line.Flags.String("data"), Prefix: file.Manifest.Prefix, Restore: file, Version: s.Version}
-			if s.Line.Flags.IsSet("prefix") {
-				cfg.Prefix = s.Line.Flags.String("prefix")
-			}
-			err = withLog(s, func(log *slog.Logger) error {
-				cfg.Logger = log
-				return node.Restore(ctx, cfg)
-			})
-			if err != nil {
-				return lasting(err)
-			}
-			s.Term.Note("%s has the backup of %s: start it with \"belfry up --data %s%s\"; nothing runs until \"belfry cluster resume\"",
-				cfg.DataDir, file.Manifest.Time, cfg.DataDir, cmdkit.PrefixFlag(cfg.Prefix))
-			if file.Manifest.Closed {
-				s.Term.Note("it is closed, with a cluster key of its own; tokens that were deleted after the backup are valid again: delete them again")
-			}
-			return nil
-		},
+		Notes:   "The node then runs nothing until belfry cluster resume. For a cluster, see --restore of belfry node.",
+		Example: "belfry restore belfry.tar --data /var/lib/belfry\nbelfry up --data /var/lib/belfry\nbelfry cluster resume --overdue run",
+		Flags:   append(bind.Flags{bind.String(&opts.dataDir, "data", "empty `DIR` for all data").Required()}, opts.log.flags()...),
+		Run:     opts.run,
 	}
+}
+
+func (o *restoreOptions) run(ctx context.Context, s *cmdkit.Session) error {
+	file, err := openBackup(s, s.Arg())
+	if err != nil {
+		return err
+	}
+	log, closeLog, err := o.log.open(s.Term.Errs)
+	if err != nil {
+		return err
+	}
+
+	cfg := node.Config{DataDir: o.dataDir, Prefix: file.Manifest.Prefix, Restore: file, Version: s.Version, Logger: log}
+	if s.Conn.Options.PrefixGiven {
+		cfg.Prefix = s.Conn.Options.Prefix
+	}
+
+	err = node.Restore(ctx, cfg)
+	closeLog() // the notes follow the log
+	if err != nil {
+		return lasting(err)
+	}
+
+	s.Term.Note("%s has the backup of %s: start it with \"belfry up --data %s%s\"; nothing runs until \"belfry cluster resume\"",
+		cfg.DataDir, file.Manifest.Time, cfg.DataDir, cmdkit.PrefixFlag(cfg.Prefix))
+	if file.Manifest.Closed {
+		s.Term.Note("it is closed, with a cluster key of its own; tokens that were deleted after the backup are valid again: delete them again")
+	}
+	return nil
 }
 
 // openBackup opens and checks a backup. No further start would accept one that is refused.

@@ -2,55 +2,71 @@ package servercmd
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
 
-	"github.com/urfave/cli/v2"
-
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 )
 
-// sandboxPathFlags name the paths that functions can use besides their own directories.
-func sandboxPathFlags() []cli.Flag {
-	return []cli.Flag{
-		&cli.StringSliceFlag{Name: "read", Usage: "a `DIR` or file that functions may read in their sandbox; repeat it for more"},
-		&cli.StringSliceFlag{Name: "write", Usage: "a `DIR` or file that functions may read and change in their sandbox; repeat it for more"},
+// sandboxPaths are the paths that functions can use besides their own directories.
+type sandboxPaths struct {
+	read  []string
+	write []string
+}
+
+func (p *sandboxPaths) flags() bind.Flags {
+	return bind.Flags{
+		bind.Strings(&p.read, "read", "a `DIR` or file that functions may read in their sandbox; repeat it for more"),
+		bind.Strings(&p.write, "write", "a `DIR` or file that functions may read and change in their sandbox; repeat it for more"),
 	}
 }
 
-// sandboxPaths reads --read and --write, and returns absolute paths. It fails if a path
-// overlaps with a secret file or directory of Belfry. Empty secrets are ignored.
-func sandboxPaths(flags *cli.Context, secret ...string) (read, write []string, err error) {
-	for _, flag := range []struct {
-		name  string
-		paths *[]string
-	}{{"read", &read}, {"write", &write}} {
-		for _, given := range flags.StringSlice(flag.name) {
-			path, err := realPath(given)
-			if closed, ok := errors.AsType[*fs.PathError](err); ok && errors.Is(err, fs.ErrPermission) {
-				return nil, nil, cmderr.Usagef("--%s %s: Belfry's user may not enter %s: run chmod a+x on it, or choose another directory", flag.name, given, filepath.Dir(closed.Path))
-			}
-			if err != nil {
-				return nil, nil, cmderr.Usagef("--%s %s: there is no such directory or file: create it, or correct the path", flag.name, given)
-			}
-			for _, hidden := range secret {
-				if hidden == "" {
-					continue
-				}
-				at, err := realPath(hidden)
-				if err != nil { // it is made later
-					at, _ = filepath.Abs(hidden)
-				}
-				if within(at, path) || within(path, at) {
-					return nil, nil, cmderr.Usagef("--%s %s: functions could read %s, which contains secrets of Belfry: name another directory", flag.name, given, hidden)
-				}
-			}
-			*flag.paths = append(*flag.paths, path)
-		}
+// resolve returns absolute paths. It fails if a path overlaps with a secret file or directory of Belfry.
+// Empty secrets are ignored.
+func (p *sandboxPaths) resolve(secrets ...string) (read, write []string, err error) {
+	read, err = resolvePaths(p.read, secrets)
+	if err != nil {
+		return nil, nil, cmderr.Usagef("--read %v", err)
+	}
+
+	write, err = resolvePaths(p.write, secrets)
+	if err != nil {
+		return nil, nil, cmderr.Usagef("--write %v", err)
 	}
 	return read, write, nil
+}
+
+func resolvePaths(paths, secrets []string) (resolved []string, _ error) {
+	for _, given := range paths {
+		path, err := realPath(given)
+		if closed, ok := errors.AsType[*fs.PathError](err); ok && errors.Is(err, fs.ErrPermission) {
+			return nil, fmt.Errorf("%s: Belfry's user may not enter %s: run chmod a+x on it, or choose another directory", given, filepath.Dir(closed.Path))
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%s: there is no such directory or file: create it, or correct the path", given)
+		}
+
+		for _, secret := range secrets {
+			if secret != "" && overlaps(path, secret) {
+				return nil, fmt.Errorf("%s: functions could read %s, which contains secrets of Belfry: name another directory", given, secret)
+			}
+		}
+		resolved = append(resolved, path)
+	}
+	return resolved, nil
+}
+
+// overlaps reports whether a resolved path contains a secret path, or lies in it.
+func overlaps(path, secret string) bool {
+	at, err := realPath(secret)
+	if err != nil { // it is made later
+		at, _ = filepath.Abs(secret)
+	}
+	return within(at, path) || within(path, at)
 }
 
 func realPath(path string) (string, error) {

@@ -1,14 +1,11 @@
 package servercmd
 
 import (
-	"flag"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/urfave/cli/v2"
 )
 
 // --read and --write accept only existing directories, and none through which functions could read Belfry's secrets.
@@ -37,16 +34,8 @@ func TestSandboxPaths(t *testing.T) {
 		"a link to the data directory":                   {read: "hidden", write: "out", refused: "--read hidden: functions could read data"},
 		"the parent of a secret that does not exist yet": {read: "etc", write: "out", refused: "--read etc: functions could read etc/new"},
 	} {
-		flags := flag.NewFlagSet("", flag.ContinueOnError)
-		for _, f := range sandboxPathFlags() {
-			if err := f.Apply(flags); err != nil {
-				t.Fatal(err)
-			}
-		}
-		if err := flags.Parse([]string{"--read", c.read, "--write", c.write}); err != nil {
-			t.Fatal(err)
-		}
-		read, write, err := sandboxPaths(cli.NewContext(nil, flags, nil), "data", "", "etc/new")
+		paths := sandboxPaths{read: []string{c.read}, write: []string{c.write}}
+		read, write, err := paths.resolve("data", "", "etc/new")
 		if c.refused != "" {
 			if err == nil || !strings.HasPrefix(err.Error(), c.refused) {
 				t.Errorf("%s: got error %v, want %q", name, err, c.refused)

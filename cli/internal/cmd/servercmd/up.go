@@ -7,8 +7,7 @@ import (
 	"log/slog"
 	"slices"
 
-	"github.com/urfave/cli/v2"
-
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/connection"
@@ -20,108 +19,114 @@ func Commands() []cmdkit.Command {
 	return []cmdkit.Command{upCommand(), nodeCommand(), execCommand(), restoreCommand()}
 }
 
+type upOptions struct {
+	server serverOptions
+	hold   bool
+}
+
 func upCommand() cmdkit.Command {
+	var opts upOptions
 	return cmdkit.Command{
 		Name: "up", Usage: "run all of Belfry in this process, until interrupted",
 		Example: "belfry up --data /var/lib/belfry",
-		Unbound: append(serverFlags(), cmdkit.BoolFlag("hold", "run nothing until belfry cluster resume: for an older copy of a data directory")),
-		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			hangups := catchHangups()
-			return withLog(s, func(log *slog.Logger) error {
-				cfg, err := nodeConfig(s, log, "up", s.Line.Flags.String("data"), nil)
-				if err != nil {
-					return err
-				}
-				cfg.Hold = s.Line.Flags.Bool("hold")
-				return runNode(ctx, s.Term.Out, cfg, hangups)
-			})
-		},
+		Flags: slices.Concat(
+			bind.Flags{opts.server.dataFlag()},
+			opts.server.flags(),
+			bind.Flags{bind.Bool(&opts.hold, "hold", "run nothing until belfry cluster resume: for an older copy of a data directory")},
+		),
+		Run: opts.run,
 	}
 }
 
-// serverFlags are the flags of up and node.
-func serverFlags() []cli.Flag {
-	return append([]cli.Flag{
-		&cli.StringFlag{Name: "data", Usage: "`DIR` for all data", Value: "./belfry-data"},
-	}, addressFlags()...)
+func (o *upOptions) run(ctx context.Context, s *cmdkit.Session) error {
+	hangups := catchHangups()
+	log, closeLog, err := o.server.log.open(s.Term.Errs)
+	if err != nil {
+		return err
+	}
+	defer closeLog()
+
+	cfg, err := o.server.config(s, log, nil, s.Conn.Options.Creds)
+	if err != nil {
+		return err
+	}
+
+	cfg.Hold = o.hold
+	return runNode(ctx, s.Term.Out, cfg, hangups)
 }
 
-// addressFlags are the serverFlags without --data.
-func addressFlags() []cli.Flag {
-	return append([]cli.Flag{
-		&cli.StringFlag{Name: "nats-addr", Usage: "`ADDRESS` for NATS, where clients connect", Value: "127.0.0.1:4222"},
-		&cli.StringFlag{Name: "http-addr", Usage: "`ADDRESS` for HTTP: health, metrics, status", Value: connection.DefaultHTTPAddr},
-		&cli.StringFlag{Name: "raft-addr", Usage: "`ADDRESS` for Raft, where other nodes connect", Value: "127.0.0.1:7420"},
-		cmdkit.TextFlag("url", "the `ADDRESS` of the web page as people type it, for links in messages (default: that of --http-addr)"),
-		cmdkit.TextFlag("advertise", "`HOST` at which others reach this node, also through a proxy; a member of a cluster needs it if it listens on 0.0.0.0"),
-		cmdkit.BoolFlag("login", "close this Belfry, so that every caller needs a token: make cluster.key in the data directory if it has none"),
-		cmdkit.BoolFlag("insecure", "stay open and unencrypted on addresses that other machines can reach; everyone who connects may then do everything"),
-		cmdkit.TextFlag("tls-cert", "PEM `FILE` with the certificate for addresses that others can reach; it is read again when it changes (default: Belfry's own)"),
-		cmdkit.TextFlag("tls-key", "PEM `FILE` with the private key of --tls-cert"),
-		pythonProgram(), sandboxLevel(), slots(), idleWorkers(),
-		cmdkit.BoolFlag("no-exec", "start no executor in this process; see belfry exec"),
-		envFile(), secretsFile(), grace(), verifyMemory(),
-		logLevel(), logFormat(),
-	}, slices.Concat(sandboxPathFlags(), packageFlags(), oidcFlags())...)
+// serverOptions are what up, node and cluster init share.
+type serverOptions struct {
+	cfg           node.Config // the fields that are just a flag
+	natsAddrGiven bool
+
+	workers workerOptions
+	runtime runtimeOptions
+	oidc    oidcOptions
+	log     logOptions
 }
 
-// nodeConfig reads the flags of a node. member is nil for belfry up.
-func nodeConfig(s *cmdkit.Session, log *slog.Logger, command, dir string, member *node.ClusterConfig) (node.Config, error) {
-	line := s.Line
-	flags := line.Flags
-	env, secrets, err := functionEnv(flags, log)
-	if err != nil {
-		return node.Config{}, err
-	}
-	grace, err := line.Duration("grace")
-	if err != nil {
-		return node.Config{}, err
-	}
-	memory, err := readVerifyMemory(flags.String("verify-memory"))
-	if err != nil {
-		return node.Config{}, err
-	}
-	read, write, err := sandboxPaths(flags, dir, flags.String("env-file"), flags.String("secrets-file"), flags.String("nats-creds"), flags.String("oidc-secret-file"), flags.String("tls-key"), flags.String(packagePasswordFlag))
-	if err != nil {
-		return node.Config{}, err
-	}
-	packages, err := packageConfig(flags)
-	if err != nil {
-		return node.Config{}, err
-	}
-	oidc, err := oidcConfig(flags)
-	if err != nil {
-		return node.Config{}, err
-	}
-	idle, err := readIdleWorkers(line)
-	if err != nil {
-		return node.Config{}, err
-	}
-	cfg := node.Config{
-		DataDir:   dir,
-		Prefix:    flags.String("prefix"),
-		NATSAddr:  flags.String("nats-addr"),
-		HTTPAddr:  flags.String("http-addr"),
-		RaftAddr:  flags.String("raft-addr"),
-		Advertise: flags.String("advertise"), URL: flags.String("url"),
-		Python:  flags.String("python"),
-		Sandbox: flags.String("sandbox"),
-		Slots:   flags.Int("slots"),
-		Grace:   grace,
-		NoGrace: grace == 0,
-		NoExec:  flags.Bool("no-exec"),
-		Cluster: member,
-		Version: s.Version,
-		Logger:  log,
+func (o *serverOptions) dataFlag() bind.Flag {
+	return bind.String(&o.cfg.DataDir, "data", "`DIR` for all data").Default("./belfry-data")
+}
 
-		Login: flags.Bool("login"), Insecure: flags.Bool("insecure"), OIDC: oidc,
-		TLSCert: flags.String("tls-cert"), TLSKey: flags.String("tls-key"),
-		Judge: judgeCommand, VerifyMemory: memory,
-		FunctionEnv: env, FunctionSecrets: secrets, ReadVariables: rereadVariables(flags, log),
-		Read: read, Write: write, Packages: packages, IdleConnected: idle,
+// flags returns all flags but the dataFlag, for which cluster init has another name.
+func (o *serverOptions) flags() bind.Flags {
+	listeners := bind.Flags{
+		bind.String(&o.cfg.NATSAddr, "nats-addr", "`ADDRESS` for NATS, where clients connect").Default("127.0.0.1:4222").Given(&o.natsAddrGiven),
+		bind.String(&o.cfg.HTTPAddr, "http-addr", "`ADDRESS` for HTTP: health, metrics, status").Default(connection.DefaultHTTPAddr),
+		bind.String(&o.cfg.RaftAddr, "raft-addr", "`ADDRESS` for Raft, where other nodes connect").Default("127.0.0.1:7420"),
+		bind.String(&o.cfg.URL, "url", "the `ADDRESS` of the web page as people type it, for links in messages (default: that of --http-addr)"),
+		bind.String(&o.cfg.Advertise, "advertise", "`HOST` at which others reach this node, also through a proxy; a member of a cluster needs it if it listens on 0.0.0.0"),
+		bind.Bool(&o.cfg.Login, "login", "close this Belfry, so that every caller needs a token: make cluster.key in the data directory if it has none"),
+		bind.Bool(&o.cfg.Insecure, "insecure", "stay open and unencrypted on addresses that other machines can reach; everyone who connects may then do everything"),
+		bind.String(&o.cfg.TLSCert, "tls-cert", "PEM `FILE` with the certificate for addresses that others can reach; it is read again when it changes (default: Belfry's own)"),
+		bind.String(&o.cfg.TLSKey, "tls-key", "PEM `FILE` with the private key of --tls-cert"),
 	}
+
+	return slices.Concat(
+		listeners, o.runtime.pythonFlags(), o.workers.flags(),
+		bind.Flags{bind.Bool(&o.cfg.NoExec, "no-exec", "start no executor in this process; see belfry exec")},
+		o.runtime.variables.flags(),
+		bind.Flags{graceFlag(&o.cfg.Grace), verifyMemoryFlag(&o.cfg.VerifyMemory)},
+		o.log.flags(), o.runtime.paths.flags(), o.runtime.packages.flags(), o.oidc.flags(),
+	)
+}
+
+// config reads the files that the options name, and checks the result. member is nil for belfry up.
+// natsCreds is a further file that functions must not reach.
+func (o *serverOptions) config(s *cmdkit.Session, log *slog.Logger, member *node.ClusterConfig, natsCreds string) (node.Config, error) {
+	cfg := o.cfg
+	runtime, err := o.runtime.config(log, cfg.DataDir, natsCreds, o.oidc.secretFile.path, cfg.TLSKey)
+	if err != nil {
+		return cfg, err
+	}
+	cfg.OIDC, err = o.oidc.config()
+	if err != nil {
+		return cfg, err
+	}
+
+	cfg.Prefix = s.Conn.Options.Prefix
+	cfg.Cluster = member
+	cfg.Version = s.Version
+	cfg.Logger = log
+	cfg.Judge = judgeCommand
+
+	cfg.Slots = o.workers.slots
+	cfg.IdleConnected = o.workers.idleConnected()
+	cfg.NoGrace = cfg.Grace == 0
+
+	cfg.Python = runtime.Python
+	cfg.Sandbox = string(runtime.Sandbox)
+	cfg.Read = runtime.Read
+	cfg.Write = runtime.Write
+	cfg.Packages = runtime.Packages
+	cfg.FunctionEnv = runtime.Env
+	cfg.FunctionSecrets = runtime.Secrets
+	cfg.ReadVariables = rereadVariables(o.runtime.variables, log)
+
 	if err := cfg.WithDefaults().Validate(); err != nil {
-		return cfg, cmderr.Usagef("%v: see belfry %s --help", err, command)
+		return cfg, cmderr.Usagef("%v: see %s --help", err, s.Command)
 	}
 	return cfg, nil
 }

@@ -1,0 +1,86 @@
+//go:build !windows
+
+package servercmd
+
+import (
+	"log/slog"
+	"time"
+
+	"github.com/belfryhq/belfry/cli/internal/bind"
+	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/exec/python"
+)
+
+// runtimeOptions say how functions run: in a node, an executor or a rehearsal.
+type runtimeOptions struct {
+	program   string
+	sandbox   python.Level
+	variables variableFiles
+	paths     sandboxPaths
+	packages  packageOptions
+}
+
+func (o *runtimeOptions) pythonFlags() bind.Flags {
+	return bind.Flags{
+		pythonFlag(&o.program),
+		bind.String(&o.sandbox, "sandbox", "`LEVEL` of the sandbox for functions: none, process, restricted or isolated").
+			DefaultText("restricted, if the kernel supports it"),
+	}
+}
+
+func pythonFlag(field *string) bind.Flag {
+	return bind.String(field, "python", "`PROGRAM` that runs the functions").Default("python3")
+}
+
+// config reads the files that the options name. It refuses to let functions reach these files or the secretPaths.
+func (o *runtimeOptions) config(log *slog.Logger, secretPaths ...string) (cfg python.Config, err error) {
+	cfg = python.Config{Python: o.program, Sandbox: o.sandbox}
+	cfg.Env, cfg.Secrets, err = o.variables.read(log)
+	if err != nil {
+		return cfg, err
+	}
+
+	secretPaths = append(secretPaths, o.variables.env.path, o.variables.secrets.path, o.packages.passwordFile.path)
+	cfg.Read, cfg.Write, err = o.paths.resolve(secretPaths...)
+	if err != nil {
+		return cfg, err
+	}
+
+	cfg.Packages, err = o.packages.config()
+	return cfg, err
+}
+
+// workerOptions limit the workers of an executor.
+type workerOptions struct {
+	slots int
+	idle  *int
+}
+
+func (o *workerOptions) flags() bind.Flags {
+	idle := bind.IntFlag("idle-workers", "let at most `N` idle workers hold a connection, such as to a database; 0 for none").
+		DefaultText("twice the base number of --slots")
+	return bind.Flags{slotsFlag(&o.slots), bind.Into(&o.idle, idle, readIdleWorkers)}
+}
+
+func slotsFlag(field *int) bind.Flag {
+	return bind.Int(field, "slots", "execute at most `N` runs at a time; 0 fits this machine, and adds slots beside long runs").DefaultText("0")
+}
+
+func readIdleWorkers(v bind.Value) (*int, error) {
+	if v.Int < 0 {
+		return nil, cmderr.Usagef("--%s %d is negative: use 0 or more", v.Name, v.Int)
+	}
+	return &v.Int, nil
+}
+
+// idleConnected returns python.Config.IdleConnected. Its own default fits automatic slots.
+func (o *workerOptions) idleConnected() *int {
+	if o.idle == nil && o.slots > 0 {
+		return new(2 * o.slots)
+	}
+	return o.idle
+}
+
+func graceFlag(field *time.Duration) bind.Flag {
+	return bind.Duration(field, "grace", "when stopped, wait `DURATION` for runs to end, then give them back").Default("5s")
+}
