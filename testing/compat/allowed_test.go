@@ -15,6 +15,9 @@ func allowed() map[string][]exception {
 			{`Go node/api\.(AuditEvents|ItemList|TriggerRun): old is comparable, new is not`, "the request has a new field with a list; nobody compares requests"},
 			{`Go projection\.((\(\*)?(Live)?Item\)?\.\w+|\(\*State\)\.(Run|PutBack|TakeDue)): .*`, "broken.txt has the removal of Item and LiveItem. apidiff takes Job or Due for the successor of Item, at random, so these details vary"},
 		},
+		"1c2c33a": {
+			{`Go node\.Founder\.Broker: changed from \*node/broker\.Broker to \*node/broker\.Peers`, "d5bd543 has Peers, too. A call of Copies compiles with both"},
+		},
 		"d5bd543": {
 			{`Go exec\.Callbacks\.(Schedule|Step): changed from .*ScheduleAnswer.* to .*CallbackResult.*`, "ScheduleAnswer is an alias of CallbackResult"},
 			{`Go node/scheduler\.StoredStep: changed from .*Lasting.* to .*Progress.*`, "Lasting is an alias of Progress"},
