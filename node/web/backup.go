@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 
@@ -32,7 +33,9 @@ func (s *Server) backup(w http.ResponseWriter, r *http.Request) {
 	defer stop()
 
 	out := &frameWriter{w: w}
-	saved, err := caller.SaveStream(ctx, in.Stream, out)
+	queue := newChunkQueue(out)
+	saved, err := caller.SaveStream(ctx, in.Stream, queue)
+	err = cmp.Or(err, queue.drain())
 	if err != nil {
 		out.finish(nil, err)
 		return
