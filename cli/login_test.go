@@ -32,6 +32,7 @@ import (
 func TestMain(m *testing.M) {
 	_ = os.Unsetenv(connection.TokenVariable) // these names are valid, so the calls cannot fail
 	_ = os.Unsetenv("BELFRY_FINGERPRINT")
+	_ = os.Unsetenv("BELFRY_HTTP")
 	_ = os.Setenv("BELFRY_LOGIN_FILE", filepath.Join(os.TempDir(), "belfry-no-login-"+rand.Text()))
 	m.Run()
 }
@@ -249,6 +250,9 @@ func TestBadLoginsSayWhatToDo(t *testing.T) {
 	}
 	for _, test := range []struct{ line, input, says string }{
 		{"login " + token, "", "takes no argument"},
+		{"login " + d.url + " " + token, "", "takes no argument"},
+		{"login " + d.url + " --data x", "", "keep one"},
+		{"login " + strings.Replace(d.url, "nats://", "https://ada:"+token+"@", 1), token, "without user, password"},
 		{"login", "", "got no token"},
 		{"login", token[:20], "copy all of it"},
 		{"login --user bob", token, `belongs to "ada"`},

@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// TestTranscripts runs the commands in testdata/*.txt, and compares their requests and output with the file:
+// TestTranscripts runs the commands in testdata/*.txt over NATS and HTTP, and compares their requests and output with the file:
 //
 //	$ belfry item cancel greet      a command; it may have single quotes and < FILE
 //	> admin item.cancel {"id":…}    a request: the user, the verb, the body, and the request id if the caller gave one
@@ -25,29 +25,33 @@ func TestTranscripts(t *testing.T) {
 		t.Fatalf("found no transcripts in testdata: %v", err)
 	}
 	for _, file := range files {
-		t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) {
-			b := startBelfry(t)
-			want, err := os.ReadFile(file)
-			if err != nil {
-				t.Fatal(err)
-			}
-			var got strings.Builder
-			for line := range strings.Lines(string(want)) {
-				if command, ok := strings.CutPrefix(line, "$ belfry"); ok {
-					got.WriteString(line)
-					got.WriteString(transcribe(t, b, words(command)))
-				} else if strings.HasPrefix(line, "#") {
-					got.WriteString(line)
-				}
-			}
-			if *update {
-				if err := os.WriteFile(file, []byte(got.String()), 0o644); err != nil {
-					t.Fatal(err)
-				}
-			} else if got.String() != string(want) {
-				t.Errorf("the output differs from %s. If that is right, run go test ./cli -update\n%s", file, difference(string(want), got.String()))
-			}
-		})
+		name := strings.TrimSuffix(filepath.Base(file), ".txt")
+		t.Run(name+"/nats", func(t *testing.T) { playTranscript(t, startBelfry(t), file, *update) })
+		t.Run(name+"/http", func(t *testing.T) { playTranscript(t, startBelfryOverHTTP(t), file, false) })
+	}
+}
+
+// playTranscript runs the commands of a file, and compares or rewrites it.
+func playTranscript(t *testing.T, b *fakeBelfry, file string, rewrite bool) {
+	want, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got strings.Builder
+	for line := range strings.Lines(string(want)) {
+		if command, ok := strings.CutPrefix(line, "$ belfry"); ok {
+			got.WriteString(line)
+			got.WriteString(transcribe(t, b, words(command)))
+		} else if strings.HasPrefix(line, "#") {
+			got.WriteString(line)
+		}
+	}
+	if rewrite {
+		if err := os.WriteFile(file, []byte(got.String()), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	} else if got.String() != string(want) {
+		t.Errorf("the output differs from %s. If that is right, run go test ./cli -update\n%s", file, difference(string(want), got.String()))
 	}
 }
 

@@ -32,7 +32,7 @@ func (p *program) newSession(parsed *cli.Context) *Session {
 		Args:    parsed.Args().Slice(),
 		JSON:    p.globals.output == outputJSON,
 		Version: p.version,
-		Conn:    connection.New(p.globals.conn),
+		Conn:    connection.New(p.globals.conn, p.term.Note),
 		Term:    p.term,
 		Files:   p.files(parsed),
 		Line:    &CommandLine{Flags: parsed, Files: p.files(parsed), Now: p.term.Now},

@@ -38,12 +38,15 @@ type Connection struct {
 	Options   Options
 	connected *client.Client // nil until the first request
 	Prefix    string         // of connected
+	note      func(format string, args ...any)
 }
 
-// New returns a connection that has not connected yet.
-func New(options Options) *Connection { return &Connection{Options: options} }
+// New returns a connection that has not connected yet. note prints a line for the user.
+func New(options Options, note func(format string, args ...any)) *Connection {
+	return &Connection{Options: options, note: note}
+}
 
-// Config says where to connect, and as whom. Flags and variables come before the kept login.
+// Config says where to connect, and as whom.
 func (c *Connection) Config() (client.Config, error) {
 	cfg := client.Config{URL: c.Options.URL, Prefix: c.Options.Prefix, Name: "belfry-cli"}
 	if c.Options.UserGiven {
@@ -55,21 +58,34 @@ func (c *Connection) Config() (client.Config, error) {
 	if c.OwnCredentials() {
 		return cfg, nil
 	}
+
 	kept, err := ReadLogin()
-	if !c.Options.URLGiven {
-		cfg.URL = cmp.Or(kept.URL, cfg.URL)
+	if err != nil {
+		return cfg, err
 	}
+	cfg.URL, err = c.address(kept)
+	if err != nil {
+		return cfg, err
+	}
+
 	if !kept.covers(cfg.URL) {
 		kept = KeptLogin{}
 	}
-	if !c.Options.PrefixGiven {
+	switch {
+	case c.Options.PrefixGiven:
+	case cfg.UsesHTTP():
+		cfg.Prefix = "" // the node tells it
+	default:
 		cfg.Prefix = cmp.Or(kept.Prefix, cfg.Prefix)
 	}
-	return c.withLogin(cfg, kept), err
+	return c.withLogin(cfg, kept), nil
 }
 
 // OwnCredentials reports whether the command line has credentials for a NATS that is not Belfry's own.
 func (c *Connection) OwnCredentials() bool {
+	if IsHTTP(c.Options.URL) {
+		return false
+	}
 	return c.Options.Creds != "" || strings.Contains(c.Options.URL, "@")
 }
 
@@ -103,16 +119,21 @@ func (c *Connection) Client(ctx context.Context) (*client.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.Prefix = cfg.Prefix
+	c.noteUnusedVariable(cfg)
+
 	c.connected, err = Connect(ctx, cfg)
-	return c.connected, err
+	if err != nil {
+		return nil, err
+	}
+	c.Prefix = c.connected.Prefix()
+	return c.connected, nil
 }
 
-// Connect connects, and gives a slow server a second, longer try.
+// Connect connects, and gives a slow NATS server a second, longer try.
 func Connect(ctx context.Context, cfg client.Config) (*client.Client, error) {
 	begun := time.Now()
 	connected, err := client.Connect(ctx, cfg)
-	if err != nil && time.Since(begun) >= nats.DefaultTimeout { // a server may accept connections, but slowly
+	if err != nil && !cfg.UsesHTTP() && time.Since(begun) >= nats.DefaultTimeout { // a server may accept connections, but slowly
 		cfg.Options = append(cfg.Options, nats.Timeout(slowConnectMax))
 		return client.Connect(ctx, cfg)
 	}

@@ -37,6 +37,7 @@ func sendHTTP(req *http.Request, secret, fingerprint string) (jsontext.Value, er
 		if err != nil {
 			return nil, api.Errorf(api.Invalid, "fingerprint", "%v", err)
 		}
+		pinned.MinVersion = tls.VersionTLS12 // an older nginx has nothing newer by default
 		web.Transport = &http.Transport{TLSClientConfig: pinned, DisableKeepAlives: true}
 	}
 	if secret != "" {

@@ -15,7 +15,7 @@ import (
 
 // KeptLogin is the content of the file that belfry login writes.
 type KeptLogin struct {
-	URL              string   `json:"url"`           // of NATS; several have commas between them
+	URL              string   `json:"url"`           // of NATS or HTTP; several have commas between them
 	HTTP             []string `json:"http,omitzero"` // the nodes' HTTP addresses at the time of the login
 	Prefix           string   `json:"prefix"`
 	Token            string   `json:"token"`
@@ -70,16 +70,17 @@ func (k KeptLogin) Write(path string) error {
 	return os.Rename(f.Name(), path)
 }
 
-// covers reports whether the login was kept for each of these addresses of NATS.
+// covers reports whether the login was kept for each of these addresses.
 func (k KeptLogin) covers(addresses string) bool {
 	kept := Servers(k.URL)
 	return k.URL != "" && !slices.ContainsFunc(Servers(addresses), func(s string) bool { return !slices.Contains(kept, s) })
 }
 
-// Servers splits a list of addresses, and removes the schemes of NATS.
+// Servers splits a list of addresses, and removes the schemes of NATS and final slashes.
 func Servers(addresses string) (list []string) {
 	for server := range strings.SplitSeq(addresses, ",") {
 		server = strings.TrimPrefix(strings.TrimSpace(server), "nats://")
+		server = strings.TrimRight(server, "/")
 		list = append(list, strings.TrimPrefix(server, "tls://"))
 	}
 	return list

@@ -25,7 +25,7 @@ func (c *Connection) StatusOverHTTP(ctx context.Context, addr string) (jsontext.
 	if err != nil {
 		return nil, err
 	}
-	addr = strings.TrimPrefix(strings.TrimPrefix(addr, "https://"), "http://") // the status shows addresses with a scheme, too
+	addr = strings.TrimRight(strings.TrimPrefix(strings.TrimPrefix(addr, "https://"), "http://"), "/") // the status shows addresses with a scheme, too
 	if !slices.Contains(kept.HTTP, addr) {
 		kept = KeptLogin{}
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -29,9 +30,9 @@ type loginOptions struct {
 func Login() cmdkit.Command {
 	var opts loginOptions
 	return cmdkit.Command{
-		Name: "login", Usage: "check a token, and keep it with the address for later commands",
+		Name: "login", Argument: "[URL]", Usage: "check a token, and keep it with the address for later commands",
 		Notes:   "It asks for the token, or reads it from standard input. It replaces the login that was kept before.",
-		Example: "belfry login --nats tls://belfry.example.com:4222\nbelfry login --data belfry-data",
+		Example: "belfry login https://belfry.example.com\nbelfry login --nats tls://belfry.example.com:4222\nbelfry login --data belfry-data",
 		Flags:   bind.Flags{bind.OptionalString(&opts.dataDir, "data", "data `DIR` of a node that runs on this machine: make a token for --user there, and keep it")},
 		// The usual error for an argument would show it, and it may be a token.
 		SeveralArguments: true,
@@ -40,8 +41,8 @@ func Login() cmdkit.Command {
 }
 
 func (o *loginOptions) run(ctx context.Context, s *cmdkit.Session) error {
-	if len(s.Args) > 0 {
-		return cmderr.Usagef("login takes no argument, since others can see arguments: give the address with --nats, and the token at the prompt or on standard input")
+	if err := o.takeAddress(s); err != nil {
+		return err
 	}
 	path, err := connection.LoginPath()
 	if err != nil {
@@ -75,17 +76,61 @@ func (o *loginOptions) run(ctx context.Context, s *cmdkit.Session) error {
 		return err
 	}
 	kept := connection.KeptLogin{URL: cfg.URL, Prefix: cfg.Prefix, Token: cfg.Token, Fingerprint: cfg.Fingerprint, AllowUnencrypted: cfg.AllowUnencrypted}
-	for _, node := range status.Nodes {
-		kept.HTTP = append(kept.HTTP, seenFrom(cfg.URL, node.HTTP))
-	}
+	kept.HTTP = httpAddresses(cfg, status)
 	if err := kept.Write(path); err != nil {
 		return fmt.Errorf("cannot keep the login: %w: name another file in BELFRY_LOGIN_FILE", err)
 	}
 	s.Term.Note("logged in as %s at %s: the token is in %s", api.UserOfToken(cfg.Token), cfg.URL, path)
-	if os.Getenv(connection.TokenVariable) != "" {
-		s.Term.Note("%s is set, and commands use it first: unset it to use this login", connection.TokenVariable)
+	for _, variable := range overridingVariables(cfg.URL) {
+		s.Term.Note("%s is set, and commands use it first: unset it to use this login", variable)
 	}
 	return nil
+}
+
+// takeAddress lets the argument stand for --nats. Its errors do not show the argument, which may be a token.
+func (o *loginOptions) takeAddress(s *cmdkit.Session) error {
+	switch {
+	case len(s.Args) == 0:
+		return nil
+	case len(s.Args) > 1 || !strings.Contains(s.Arg(), "://"):
+		return cmderr.Usagef("login takes no argument except a URL such as https://belfry.example.com: give the token at the prompt or on standard input, since others can see arguments")
+	case o.dataDir != nil:
+		return cmderr.Usagef("a URL and --data are both given: keep one")
+	}
+
+	s.Conn.Options.URL = s.Arg()
+	s.Conn.Options.URLGiven = true
+	return nil
+}
+
+// httpAddresses returns the addresses to which "cluster status --http" may send the token.
+func httpAddresses(cfg client.Config, status api.ClusterStatus) (list []string) {
+	if cfg.UsesHTTP() { // the nodes' own addresses are those of a network behind the proxy
+		return connection.HTTPServers(cfg.URL)
+	}
+
+	for _, node := range status.Nodes {
+		list = append(list, seenFrom(cfg.URL, node.HTTP))
+	}
+	return list
+}
+
+// overridingVariables returns the variables that keep later commands from using a login at url.
+func overridingVariables(url string) (names []string) {
+	if os.Getenv(connection.TokenVariable) != "" {
+		names = append(names, connection.TokenVariable)
+	}
+	if !connection.IsHTTP(url) {
+		return names
+	}
+
+	for _, name := range []string{"BELFRY_NATS", connection.HTTPVariable} {
+		other := os.Getenv(name)
+		if other != "" && !slices.Equal(connection.Servers(other), connection.Servers(url)) {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // loginOfLocalNode gives cfg the address and the fingerprint of the node in a data directory, and a new token of a user.
@@ -137,11 +182,18 @@ func connectAndTrust(ctx context.Context, t *terminal.Terminal, cfg *client.Conf
 		return c, err
 	}
 	seen := fmt.Sprintf("the certificate of %s is unknown or expired, and has the fingerprint %s", cfg.URL, unknown.Fingerprint)
+	advice := "if the node prints the same one at its start, give it with --fingerprint"
+	question := "does the node print the same fingerprint at its start?"
+	if cfg.UsesHTTP() { // it may be the certificate of a proxy, which no node prints
+		advice = "name its CA in SSL_CERT_FILE or, if its operator confirms the fingerprint, give it with --fingerprint"
+		question = "does the operator of this address confirm the fingerprint?"
+	}
+
 	if !t.IsTerminal(t.In) {
-		return nil, fmt.Errorf("%s: if the node prints the same one at its start, give it with --fingerprint", seen)
+		return nil, fmt.Errorf("%s: %s", seen, advice)
 	}
 	t.Note("%s", seen)
-	if !t.Confirm(ctx, "does the node print the same fingerprint at its start?") {
+	if !t.Confirm(ctx, question) {
 		return nil, errors.New("the token was not sent: ask the operator of this Belfry for its fingerprint")
 	}
 	cfg.Fingerprint = unknown.Fingerprint
