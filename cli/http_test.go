@@ -73,3 +73,11 @@ func TestTheOrderOfAddresses(t *testing.T) {
 		t.Errorf("without a scheme: got %q", errs)
 	}
 }
+
+func TestAnExecutorRefusesAnHTTPAddress(t *testing.T) {
+	_, _, errs := run(t, "exec", "--data", t.TempDir(), "--nats", startBelfryOverHTTP(t).url)
+
+	if !strings.Contains(errs, "cannot connect over HTTP") {
+		t.Errorf("got %q, want that an executor needs NATS", errs)
+	}
+}

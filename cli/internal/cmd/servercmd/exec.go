@@ -56,6 +56,10 @@ func execCommand() cmdkit.Command {
 
 // run runs an executor until it is interrupted.
 func (o *execOptions) run(ctx context.Context, s *cmdkit.Session) error {
+	if connection.IsHTTP(s.Conn.Options.URL) {
+		return cmderr.Usagef("an executor cannot connect over HTTP: give the address of Belfry's NATS with --nats")
+	}
+
 	hangups := catchHangups()
 	log, closeLog, err := o.log.open(s.Term.Errs)
 	if err != nil {
