@@ -13,12 +13,22 @@ type Operation struct {
 	Name string
 	// Request and Response are the types of the JSON bodies.
 	Request, Response reflect.Type
+	// Fields says where the request differs from its type.
+	Fields FieldRules
 	// Role is the lowest role that may call it: none, viewer, sender, editor or superuser.
 	Role string
 	// Traits may have bits without a name in this package: test them with Has.
 	Traits Trait
 	// Doc says in one sentence what it does.
 	Doc string
+}
+
+// FieldRules has what the type of a request cannot show, since several operations share it. A type of its own needs no
+// rules: a tag without omitzero marks a required field. The lists have JSON names. Do not modify them.
+type FieldRules struct {
+	Required, Optional []string
+	Unused             []string // the operation refuses or ignores them
+	NotNull            []string // they may be absent, but not null
 }
 
 // Trait is a property of an operation, or a set of them.
@@ -86,4 +96,24 @@ func indexByName(list []Operation) map[string]Operation {
 // row makes a row of the table of operations.
 func row[Request, Response any](name, role string, traits Trait, doc string) Operation {
 	return Operation{Name: name, Request: reflect.TypeFor[Request](), Response: reflect.TypeFor[Response](), Role: role, Traits: traits, Doc: doc}
+}
+
+func (o Operation) requires(fields ...string) Operation {
+	o.Fields.Required = fields
+	return o
+}
+
+func (o Operation) optional(fields ...string) Operation {
+	o.Fields.Optional = fields
+	return o
+}
+
+func (o Operation) without(fields ...string) Operation {
+	o.Fields.Unused = fields
+	return o
+}
+
+func (o Operation) notNull(fields ...string) Operation {
+	o.Fields.NotNull = fields
+	return o
 }

@@ -30,7 +30,8 @@ const (
 // make generate.
 var operations = []Operation{
 	row[FunctionInput, Function]("function.create", editor, planned|trait.ChecksCode,
-		"Checks Python code, and stores it as a function."),
+		"Checks Python code, and stores it as a function.").
+		requires("name", "code"),
 	row[Get, Function]("function.get", viewer, read|byName,
 		"Returns a function."),
 	row[NamedList, Page[Function]]("function.list", viewer, list,
@@ -38,22 +39,27 @@ var operations = []Operation{
 	row[NamedList, Counted]("function.count", viewer, scan,
 		"Counts the functions that function.list would return."),
 	row[FunctionInput, Function]("function.update", editor, byName|planned|trait.ChecksCode,
-		"Changes the given fields of a function; new code becomes a new version."),
+		"Changes the given fields of a function; new code becomes a new version.").
+		notNull("name", "code"),
 	row[plannedDelete, Deleted]("function.delete", editor, byName|planned,
 		"Deletes a function that is not in use."),
 	row[VersionsInput, FunctionVersions]("function.versions", editor, list|byName,
 		"Returns a page of the versions of a function's code, oldest first."),
 	row[Call, Run]("function.run", editor, byName|waits|trait.LateName,
-		"Runs a function now."),
+		"Runs a function now.").
+		without("once", "keep_steps"),
 	row[TemplatesInput, FunctionTemplates]("function.templates", editor, read,
 		"Returns the templates of functions that send messages to people."),
 	row[LockInput, Locked]("function.lock", editor, read,
-		"Resolves the dependencies of code, and returns the lock without storing it."),
+		"Resolves the dependencies of code, and returns the lock without storing it.").
+		optional("code"),
 	row[Pause, Function]("function.resume", editor, byName,
-		"Ends the snooze of a function, so that its runs start again."),
+		"Ends the snooze of a function, so that its runs start again.").
+		without("until", "keep_messages"),
 
 	row[TriggerInput, Trigger]("trigger.create", editor, planned,
-		"Creates a trigger, which runs a function or an automation on a cron schedule."),
+		"Creates a trigger, which runs a function or an automation on a cron schedule.").
+		requires("name", "cron_schedule"),
 	row[Get, Trigger]("trigger.get", viewer, read|byName,
 		"Returns a trigger."),
 	row[TriggerList, Page[Trigger]]("trigger.list", viewer, list,
@@ -61,22 +67,28 @@ var operations = []Operation{
 	row[TriggerList, Counted]("trigger.count", viewer, scan,
 		"Counts the triggers that trigger.list would return."),
 	row[TriggerInput, Trigger]("trigger.update", editor, byName|planned,
-		"Changes the given fields of a trigger."),
+		"Changes the given fields of a trigger.").
+		notNull("name", "cron_schedule", "active"),
 	row[plannedDelete, Deleted]("trigger.delete", editor, byName|planned,
 		"Deletes a trigger, and cancels its queued runs."),
 	row[Pause, Trigger]("trigger.pause", editor, byName,
-		"Pauses a trigger, until a given time or until it is resumed."),
+		"Pauses a trigger, until a given time or until it is resumed.").
+		without("keep_messages"),
 	row[Pause, Trigger]("trigger.resume", editor, byName,
-		"Resumes a paused trigger."),
+		"Resumes a paused trigger.").
+		without("until", "keep_messages"),
 	row[TriggerRun, Run]("trigger.run", editor, byName|waits,
 		"Starts a run of a trigger now, outside its schedule."),
 	row[Preview, Previewed]("trigger.preview", viewer, read|byName,
-		"Returns the next times of a trigger or of a cron schedule."),
+		"Returns the next times of a trigger or of a cron schedule.").
+		optional("id"),
 	row[TriggerBackfill, Backfilled]("trigger.backfill", editor, byName|dryRun,
-		"Runs a trigger for its times in a past period, or cancels such a backfill."),
+		"Runs a trigger for its times in a past period, or cancels such a backfill.").
+		notNull("to"),
 
 	row[ItemInput, Item]("item.create", editor, waits,
-		"Schedules one run of a function or an automation."),
+		"Schedules one run of a function or an automation.").
+		requires("name"),
 	row[ItemsInput, ItemResults]("item.create_many", editor, 0,
 		"Schedules many items, and returns a record or an error for each."),
 	row[GetEnded, Item]("item.get", viewer, read|byName|byKey|waits,
@@ -86,16 +98,19 @@ var operations = []Operation{
 	row[ItemList, Counted]("item.count", viewer, scan,
 		"Counts the items that item.list would return."),
 	row[ItemInput, Item]("item.update", editor, byName|byKey|trait.WholeRecord,
-		"Changes the given fields of a queued item."),
+		"Changes the given fields of a queued item.").
+		notNull("name", "run_date_time").without("again"),
 	row[UpdateMany, UpdatedMany]("item.update_many", editor, bulk,
-		"Moves all queued items that match the filters to another time."),
+		"Moves all queued items that match the filters to another time.").
+		requires("set"),
 	row[Cancel, Item]("item.cancel", editor, byName|byKey,
 		"Cancels a queued item."),
 	row[CancelMany, CanceledMany]("item.cancel_many", editor, bulk,
 		"Cancels all queued items that match the filters."),
 
 	row[RuleInput, Rule]("rule.create", editor, planned,
-		"Creates a rule, which turns messages or events into items."),
+		"Creates a rule, which turns messages or events into items.").
+		requires("name", "subject"),
 	row[Get, Rule]("rule.get", viewer, read|byName,
 		"Returns a rule."),
 	row[NamedList, Page[Rule]]("rule.list", viewer, list,
@@ -103,20 +118,25 @@ var operations = []Operation{
 	row[NamedList, Counted]("rule.count", viewer, scan,
 		"Counts the rules that rule.list would return."),
 	row[RuleInput, Rule]("rule.update", editor, byName|planned,
-		"Changes the given fields of a rule."),
+		"Changes the given fields of a rule.").
+		notNull("name", "subject", "active"),
 	row[plannedDelete, Deleted]("rule.delete", editor, byName|planned,
 		"Deletes a rule, and cancels its queued items."),
 	row[Pause, Rule]("rule.pause", editor, byName,
-		"Pauses a rule, which then keeps or drops its messages."),
+		"Pauses a rule, which then keeps or drops its messages.").
+		without("until"),
 	row[Pause, Rule]("rule.resume", editor, byName,
-		"Resumes a paused rule."),
+		"Resumes a paused rule.").
+		without("until", "keep_messages"),
 	row[RuleTest, RuleTested]("rule.test", editor, read|byName,
-		"Shows what a stored or a new rule would do with a message."),
+		"Shows what a stored or a new rule would do with a message.").
+		without("if_revision", "dry_run", "assume"),
 	row[RuleMessagesInput, RuleMessages]("rule.messages", editor, scan|byName,
 		"Returns the latest messages of a rule, with their effects."),
 
 	row[HookInput, Hook]("hook.create", editor, 0,
-		"Creates a hook, a URL that turns webhooks into messages."),
+		"Creates a hook, a URL that turns webhooks into messages.").
+		requires("name"),
 	row[Get, Hook]("hook.get", viewer, read|byName,
 		"Returns a hook."),
 	row[NamedList, Page[Hook]]("hook.list", viewer, list,
@@ -124,7 +144,8 @@ var operations = []Operation{
 	row[NamedList, Counted]("hook.count", viewer, scan,
 		"Counts the hooks that hook.list would return."),
 	row[HookInput, Hook]("hook.update", editor, byName,
-		"Changes the given fields of a hook."),
+		"Changes the given fields of a hook.").
+		notNull("name"),
 	row[Delete, Deleted]("hook.delete", editor, byName,
 		"Deletes a hook, so that its URL stops working."),
 	row[HookRenew, Hook]("hook.renew", editor, byName,
@@ -133,7 +154,8 @@ var operations = []Operation{
 		"Returns the latest deliveries to a hook, accepted or refused."),
 
 	row[LimitInput, Limit]("limit.create", editor, planned,
-		"Creates a limit on the concurrency or the rate of some functions."),
+		"Creates a limit on the concurrency or the rate of some functions.").
+		requires("name", "functions"),
 	row[Get, Limit]("limit.get", viewer, read|byName,
 		"Returns a limit with its current use."),
 	row[NamedList, Page[Limit]]("limit.list", viewer, list,
@@ -141,16 +163,20 @@ var operations = []Operation{
 	row[NamedList, Counted]("limit.count", viewer, scan,
 		"Counts the limits that limit.list would return."),
 	row[LimitInput, Limit]("limit.update", editor, byName|planned,
-		"Changes the given fields of a limit."),
+		"Changes the given fields of a limit.").
+		notNull("name", "functions"),
 	row[plannedDelete, Deleted]("limit.delete", editor, byName|planned,
 		"Deletes a limit."),
 	row[LimitPause, Limit]("limit.pause", editor, byName,
-		"Keeps the runs of a limit, or of one of its groups, from starting."),
+		"Keeps the runs of a limit, or of one of its groups, from starting.").
+		notNull("group"),
 	row[LimitPause, Limit]("limit.resume", editor, byName,
-		"Resumes a limit, or one of its groups."),
+		"Resumes a limit, or one of its groups.").
+		notNull("group").without("until"),
 
 	row[CalendarInput, Calendar]("calendar.create", editor, planned,
-		"Creates a calendar of closed days, for triggers."),
+		"Creates a calendar of closed days, for triggers.").
+		requires("name"),
 	row[Get, Calendar]("calendar.get", viewer, read|byName,
 		"Returns a calendar."),
 	row[NamedList, Page[Calendar]]("calendar.list", viewer, list,
@@ -158,12 +184,14 @@ var operations = []Operation{
 	row[NamedList, Counted]("calendar.count", viewer, scan,
 		"Counts the calendars that calendar.list would return."),
 	row[CalendarInput, Calendar]("calendar.update", editor, byName|planned,
-		"Changes the given fields of a calendar."),
+		"Changes the given fields of a calendar.").
+		notNull("name"),
 	row[plannedDelete, Deleted]("calendar.delete", editor, byName|planned,
 		"Deletes a calendar that is not in use."),
 
 	row[AutomationInput, Automation]("automation.create", editor, planned,
-		"Creates an automation, a sequence of steps."),
+		"Creates an automation, a sequence of steps.").
+		requires("name", "steps"),
 	row[Get, Automation]("automation.get", viewer, read|byName,
 		"Returns an automation."),
 	row[NamedList, Page[Automation]]("automation.list", viewer, list,
@@ -171,14 +199,17 @@ var operations = []Operation{
 	row[NamedList, Counted]("automation.count", viewer, scan,
 		"Counts the automations that automation.list would return."),
 	row[AutomationInput, Automation]("automation.update", editor, byName|planned,
-		"Changes the given fields of an automation."),
+		"Changes the given fields of an automation.").
+		notNull("name", "steps"),
 	row[plannedDelete, Deleted]("automation.delete", editor, byName|planned,
 		"Deletes an automation that is not in use."),
 	row[Call, Run]("automation.run", editor, byName|waits|trait.LateName,
-		"Runs an automation now."),
+		"Runs an automation now.").
+		without("once", "keep_steps"),
 
 	row[UserInput, User]("user.create", superuser, 0,
-		"Creates a user."),
+		"Creates a user.").
+		requires("id"),
 	row[Get, User]("user.get", viewer, read,
 		"Returns a user."),
 	row[NamedList, Page[User]]("user.list", viewer, list,
@@ -186,19 +217,23 @@ var operations = []Operation{
 	row[NamedList, Counted]("user.count", viewer, scan,
 		"Counts the users that user.list would return."),
 	row[UserInput, User]("user.update", superuser, 0,
-		"Changes the given fields of a user."),
+		"Changes the given fields of a user.").
+		requires("id"),
 	row[Delete, Deleted]("user.delete", superuser, 0,
-		"Deletes a user that is not in use."),
+		"Deletes a user that is not in use.").
+		requires("id"),
 	row[TokenCreate, NewTokenInfo]("user.token_create", none, 0,
 		"Creates a token; only this response shows it."),
 	row[TokenList, Tokens]("user.token_list", none, read,
 		"Lists the tokens of a user, without their secrets."),
 	row[TokenDelete, Deleted]("user.token_delete", none, 0,
-		"Revokes one token of a user, or all of them."),
+		"Revokes one token of a user, or all of them.").
+		notNull("id"),
 	row[LinkCreate, Link]("user.link", none, 0,
 		"Creates a link that logs a user in to the web UI once."),
 	row[SetRole, SetRole]("user.set_role", superuser, 0,
-		"Sets the role of a user."),
+		"Sets the role of a user.").
+		without("note"),
 	row[RoleList, Roles]("user.roles", viewer, read,
 		"Returns the roles of users."),
 
@@ -231,7 +266,8 @@ var operations = []Operation{
 	row[Skip, Run]("run.skip", editor, byName|byKey|trait.ItemID,
 		"Ends the current wait of a run early."),
 	row[Call, Run]("run.retry", editor, byName|byKey|waits,
-		"Reruns a run that has ended, as a new run."),
+		"Reruns a run that has ended, as a new run.").
+		without("again"),
 	row[RetryMany, RetriedMany]("run.retry_many", editor, bulk,
 		"Reruns the ended runs that match the filters."),
 
@@ -248,7 +284,8 @@ var operations = []Operation{
 	row[AuditEvents, AuditPage]("audit.events", editor, list,
 		"Returns a page of events, in the order of the log."),
 	row[AuditAt, jsontext.Value]("audit.at", editor, scan,
-		"Returns a record as it was at a time or a sequence."),
+		"Returns a record as it was at a time or a sequence.").
+		requires("id"),
 	row[AuditVerify, AuditVerdict]("audit.verify", editor, read|waits,
 		"Starts a verification of the event log, or returns its progress and verdict."),
 	row[AuditSeal, Seal]("audit.seal", editor, read,
@@ -272,5 +309,6 @@ var operations = []Operation{
 	row[Backup, Backup]("cluster.backup", superuser, read,
 		"Sends a stream to a NATS inbox, as a part of a backup."),
 	row[RecordBackup, RecordBackup]("cluster.record_backup", superuser, 0,
-		"Records a complete backup, which cluster.status then shows."),
+		"Records a complete backup, which cluster.status then shows.").
+		optional("bytes"),
 }

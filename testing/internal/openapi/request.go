@@ -10,52 +10,6 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
-// exception says how a request differs from its Go type, which several operations share. Each string lists fields.
-// A new operation needs none: its type shows a required field by a tag without omitzero.
-type exception struct{ required, optional, without, notNull string }
-
-var exceptions = map[string]exception{
-	"function.create":   {required: "name code"},
-	"function.update":   {notNull: "name code"},
-	"function.run":      {without: "once keep_steps"},
-	"function.lock":     {optional: "code"},
-	"function.resume":   {without: "until keep_messages"},
-	"trigger.create":    {required: "name cron_schedule"},
-	"trigger.update":    {notNull: "name cron_schedule active"},
-	"trigger.pause":     {without: "keep_messages"},
-	"trigger.resume":    {without: "until keep_messages"},
-	"trigger.preview":   {optional: "id"},
-	"trigger.backfill":  {notNull: "to"},
-	"item.create":       {required: "name"},
-	"item.update":       {notNull: "name run_date_time", without: "again"},
-	"item.update_many":  {required: "set"},
-	"rule.create":       {required: "name subject"},
-	"rule.update":       {notNull: "name subject active"},
-	"rule.pause":        {without: "until"},
-	"rule.resume":       {without: "until keep_messages"},
-	"rule.test":         {without: "if_revision dry_run assume"},
-	"hook.create":       {required: "name"},
-	"hook.update":       {notNull: "name"},
-	"limit.create":      {required: "name functions"},
-	"limit.update":      {notNull: "name functions"},
-	"limit.pause":       {notNull: "group"},
-	"limit.resume":      {notNull: "group", without: "until"},
-	"calendar.create":   {required: "name"},
-	"calendar.update":   {notNull: "name"},
-	"automation.create": {required: "name steps"},
-	"automation.update": {notNull: "name steps"},
-	"automation.run":    {without: "once keep_steps"},
-	"user.create":       {required: "id"},
-	"user.update":       {required: "id"},
-	"user.delete":       {required: "id"},
-	"user.set_role":     {without: "note"},
-	"user.token_delete": {notNull: "id"},
-	"run.retry":         {without: "again"},
-	"audit.at":          {required: "id"},
-
-	"cluster.record_backup": {optional: "bytes"},
-}
-
 // usualMeanings describe the fields of requests that have no comment.
 var usualMeanings = map[string]string{
 	"if_revision": "the request is a `conflict` if the record has changed since this revision",
@@ -87,7 +41,7 @@ func (c *components) request(op api.Operation) *schema {
 	if kind, isRecord := kindOf(op.Request); isRecord {
 		c.applyKind(op, kind, s)
 	}
-	c.applyException(op, s)
+	c.applyFieldRules(op, s)
 
 	if !op.Has(api.TraitBulk) { // there, null is an empty filter
 		allowNull(s, notNull(op))
@@ -97,7 +51,7 @@ func (c *components) request(op api.Operation) *schema {
 
 // notNull lists the optional fields that refuse null.
 func notNull(op api.Operation) []string {
-	names := strings.Fields(exceptions[op.Name].notNull)
+	names := slices.Clone(op.Fields.NotNull)
 	if op.Has(api.TraitByKey) || op.Has(api.TraitByName|api.TraitRead) {
 		names = append(names, "id", "name", "key") // a request has only one of them, and null counts
 	}
@@ -146,17 +100,20 @@ func (c *components) applyKind(op api.Operation, kind api.Kind, s *schema) {
 	}
 }
 
-func (c *components) applyException(op api.Operation, s *schema) {
-	e := exceptions[op.Name]
-	for name := range strings.FieldsSeq(strings.Join([]string{e.required, e.optional, e.without, e.notNull}, " ")) {
+func (c *components) applyFieldRules(op api.Operation, s *schema) {
+	rules := op.Fields
+	for _, name := range slices.Concat(rules.Required, rules.Optional, rules.Unused, rules.NotNull) {
 		if s.Properties.Value(name) == nil {
-			c.faults = append(c.faults, fmt.Errorf("%s has no field %s: remove it from the exceptions", op.Name, name))
+			c.faults = append(c.faults, fmt.Errorf("%s has no field %s: remove it from the row of that operation", op.Name, name))
 		}
 	}
 
-	removeFields(s, e.without)
-	s.Required = append(s.Required, strings.Fields(e.required)...)
-	s.Required = slices.DeleteFunc(s.Required, func(name string) bool { return slices.Contains(strings.Fields(e.optional), name) })
+	for _, name := range rules.Unused {
+		s.Properties.Delete(name)
+	}
+
+	s.Required = append(s.Required, rules.Required...)
+	s.Required = slices.DeleteFunc(s.Required, func(name string) bool { return slices.Contains(rules.Optional, name) })
 }
 
 func removeFields(s *schema, names string) {
