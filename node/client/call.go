@@ -39,15 +39,12 @@ const (
 
 // call sends a request and decodes the answer.
 func call[Rep any](ctx context.Context, c *Client, entity, verb string, req any) (Rep, error) {
-	var rep Rep
 	raw, err := c.Ask(ctx, entity, verb, req)
 	if err != nil {
-		return rep, err
+		var none Rep
+		return none, err
 	}
-	if err := json.Unmarshal(raw, &rep, lenient()); err != nil {
-		return rep, fmt.Errorf("the answer to %s.%s cannot be read: %w: use a client of the same version as Belfry", entity, verb, err)
-	}
-	return rep, nil
+	return decodeResponse[Rep](entity+"."+verb, raw)
 }
 
 // Ask sends req as JSON to a verb and returns the answer as Belfry sent it. It also works for entities
