@@ -8,6 +8,8 @@ import (
 	"slices"
 	"sync"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -243,31 +245,36 @@ func (a *applier) storeFunction(ctx context.Context, c *Change) error {
 }
 
 // each calls do for several changes at once. It collects the faults, and begins no further call after another error.
-func (a *applier) each(ctx context.Context, doing string, changes []*Change, do func(*Change) error) (faults Faults, failure error) {
+func (a *applier) each(ctx context.Context, doing string, changes []*Change, do func(*Change) error) (faults Faults, _ error) {
 	var mu sync.Mutex
-	var workers sync.WaitGroup
-	begun, done := 0, 0
-	for range requestsAtOnce {
-		workers.Go(func() {
-			mu.Lock()
-			defer mu.Unlock()
-			for begun < len(changes) && failure == nil {
-				c := changes[begun]
-				begun++
-				mu.Unlock()
-				err := do(c)
-				mu.Lock()
-				if fault, ok := errors.AsType[Fault](err); ok {
-					faults = append(faults, fault)
-				} else {
-					failure = cmp.Or(failure, err, ctx.Err())
-				}
-				if done++; a.options.Progress != nil {
-					a.options.Progress(doing, done, len(changes))
-				}
+	done := 0
+	finish := func(err error) error {
+		mu.Lock()
+		defer mu.Unlock()
+
+		done++
+		if a.options.Progress != nil {
+			a.options.Progress(doing, done, len(changes))
+		}
+
+		if fault, ok := errors.AsType[Fault](err); ok {
+			faults = append(faults, fault)
+			return nil
+		}
+		return cmp.Or(err, ctx.Err())
+	}
+
+	calls, stopped := errgroup.WithContext(ctx)
+	calls.SetLimit(requestsAtOnce)
+	for _, c := range changes {
+		calls.Go(func() error {
+			if err := stopped.Err(); err != nil {
+				return err
 			}
+			return finish(do(c))
 		})
 	}
-	workers.Wait()
-	return faults, failure
+
+	err := calls.Wait()
+	return faults, err
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/client"
 )
 
 // Belfry answers requests. Its errors are an *api.Error. Several goroutines ask at once.
@@ -76,19 +77,14 @@ func readRecords(ctx context.Context, belfry Belfry) (*records, error) {
 	rs := &records{byID: map[string]*record{}, byName: map[named][]*record{}}
 	for _, entity := range api.Ownable() {
 		var listed []jsontext.Value
-		for in := (api.List{Limit: new(api.PageMax), Strong: true}); ; {
-			var page api.Page[jsontext.Value]
-			raw, err := belfry.Ask(ctx, string(entity), "list", in)
-			if err == nil {
-				err = json.Unmarshal(raw, &page)
-			}
+		in := api.List{Limit: new(api.PageMax), Strong: true}
+		for page, err := range client.Pages[api.Page[jsontext.Value]](ctx, belfry, string(entity)+".list", in) {
 			if err != nil {
 				return nil, err
 			}
-			if listed, in.Cursor = append(listed, page.Records...), page.Next; page.Next == "" {
-				break
-			}
+			listed = append(listed, page.Records...)
 		}
+
 		for n := len(listed) - 1; n >= 0; n-- {
 			r, err := decodeRecord(entity, listed[n])
 			if err != nil {

@@ -27,10 +27,12 @@ func Until(t eventlog.Time) string {
 }
 
 // Bytes rounds a size for people.
-func Bytes(bytes int64) string {
-	size, units := float64(bytes), []string{"B", "KiB", "MiB", "GiB", "TiB"}
+func Bytes[N ~int64 | ~uint64](bytes N) string {
+	size := float64(bytes)
+	units := []string{"B", "KiB", "MiB", "GiB", "TiB"}
 	for size >= 1024 && len(units) > 1 {
-		size, units = size/1024, units[1:]
+		size /= 1024
+		units = units[1:]
 	}
 	return strings.TrimSuffix(strconv.FormatFloat(size, 'f', 1, 64), ".0") + " " + units[0]
 }

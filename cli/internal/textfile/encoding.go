@@ -9,26 +9,23 @@ import (
 	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
+
+	"golang.org/x/text/encoding/charmap"
 )
 
 // codingLine is the comment in line 1 or 2 with which a Python file names its encoding.
 var codingLine = regexp.MustCompile(`\A(?:[ \t\f]*(?:#[^\n]*)?\n)?[ \t\f]*#[^\n]*?coding[:=][ \t]*([-\w.]+)`)
 
-// Bytes of Windows-1252 and ISO 8859-15 that differ from the first 256 characters of Unicode.
-var (
-	windows1252 = map[byte]rune{
-		0x80: '€', 0x82: '‚', 0x83: 'ƒ', 0x84: '„', 0x85: '…', 0x86: '†', 0x87: '‡', 0x88: 'ˆ', 0x89: '‰', 0x8a: 'Š', 0x8b: '‹', 0x8c: 'Œ', 0x8e: 'Ž',
-		0x91: '‘', 0x92: '’', 0x93: '“', 0x94: '”', 0x95: '•', 0x96: '–', 0x97: '—', 0x98: '˜', 0x99: '™', 0x9a: 'š', 0x9b: '›', 0x9c: 'œ', 0x9e: 'ž', 0x9f: 'Ÿ',
+// singleByte returns an encoding besides UTF-8 that a coding line may name, or nil. Latin-1 is read as Windows-1252, as
+// in browsers. They differ only where Latin-1 has control characters.
+func singleByte(name string) *charmap.Charmap {
+	switch name {
+	case "latin-1", "latin1", "iso-8859-1", "iso8859-1", "l1", "cp1252", "windows-1252":
+		return charmap.Windows1252
+	case "iso-8859-15", "iso8859-15", "latin-9", "latin9":
+		return charmap.ISO8859_15
 	}
-	latin9 = map[byte]rune{0xa4: '€', 0xa6: 'Š', 0xa8: 'š', 0xb4: 'Ž', 0xb8: 'ž', 0xbc: 'Œ', 0xbd: 'œ', 0xbe: 'Ÿ'}
-)
-
-// singleByte has the encodings besides UTF-8 that a coding line may name. Latin-1 is read as
-// Windows-1252, as in browsers. They differ only where Latin-1 has control characters.
-var singleByte = map[string]map[byte]rune{
-	"latin-1": windows1252, "latin1": windows1252, "iso-8859-1": windows1252, "iso8859-1": windows1252, "l1": windows1252,
-	"cp1252": windows1252, "windows-1252": windows1252,
-	"iso-8859-15": latin9, "iso8859-15": latin9, "latin-9": latin9, "latin9": latin9,
+	return nil
 }
 
 // ToUTF8 converts the text of a file to UTF-8, without a byte order mark. It changes a coding
@@ -52,8 +49,8 @@ func ToUTF8(path string, b []byte) ([]byte, error) {
 	default:
 		if at := codingLine.FindSubmatchIndex(b); at != nil && !isASCII(b) {
 			name := strings.ReplaceAll(strings.ToLower(string(b[at[2]:at[3]])), "_", "-")
-			if other, known := singleByte[name]; known {
-				return slices.Concat(b[:at[2]], []byte("utf-8"), decodeSingleByte(b[at[3]:], other)), nil
+			if encoding := singleByte(name); encoding != nil {
+				return slices.Concat(b[:at[2]], []byte("utf-8"), decodeSingleByte(b[at[3]:], encoding)), nil
 			}
 			if !strings.HasPrefix(name, "utf-8") && name != "utf8" {
 				return nil, fmt.Errorf("%s is in %s, which Belfry does not read: save it as UTF-8", path, name)
@@ -75,11 +72,11 @@ func isASCII(b []byte) bool {
 	return !slices.ContainsFunc(b, func(c byte) bool { return c >= utf8.RuneSelf })
 }
 
-func decodeSingleByte(b []byte, other map[byte]rune) []byte {
+func decodeSingleByte(b []byte, encoding *charmap.Charmap) []byte {
 	text := make([]byte, 0, len(b)+len(b)/8)
 	for _, c := range b {
-		r, differs := other[c]
-		if !differs {
+		r := encoding.DecodeByte(c)
+		if r == utf8.RuneError { // the library would lose the control characters
 			r = rune(c)
 		}
 		text = utf8.AppendRune(text, r)
@@ -99,4 +96,6 @@ func decodeUTF16(path string, b []byte, order binary.ByteOrder) ([]byte, error) 
 }
 
 // FromWindows1252 converts a text to UTF-8.
-func FromWindows1252(text string) string { return string(decodeSingleByte([]byte(text), windows1252)) }
+func FromWindows1252(text string) string {
+	return string(decodeSingleByte([]byte(text), charmap.Windows1252))
+}

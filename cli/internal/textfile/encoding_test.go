@@ -16,6 +16,7 @@ func TestToUTF8(t *testing.T) {
 		"Windows-1252 that is declared as Latin-1": {file: "# coding: latin-1\n'\x80\xe9'\n", want: "# coding: utf-8\n'€é'\n"},
 		"Latin-1 declared in line 2":               {file: "#!/usr/bin/python\n# vim: fileencoding=iso-8859-1\nx = '\xe9'\n", want: "#!/usr/bin/python\n# vim: fileencoding=utf-8\nx = 'é'\n"},
 		"Windows-1252":                             {file: "# coding=cp1252\nx = '\x80\xe9'\n", want: "# coding=utf-8\nx = '€é'\n"},
+		"a byte that Windows-1252 lacks":           {file: "# coding: latin-1\n'\x81'\n", want: "# coding: utf-8\n'\u0081'\n"},
 		"Latin-9":                                  {file: "# coding: iso8859_15\n'\xa4'\n", want: "# coding: utf-8\n'€'\n"},
 		"UTF-8 with a declaration":                 {file: "# coding: utf-8\nx = 'é'\n", want: "# coding: utf-8\nx = 'é'\n"},
 		"ASCII with any declaration":               {file: "# coding: koi8-r\nx = 1\n", want: "# coding: koi8-r\nx = 1\n"},

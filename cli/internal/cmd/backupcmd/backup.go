@@ -14,6 +14,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/backup"
 )
@@ -71,7 +72,7 @@ func writeBackup(ctx context.Context, s *cmdkit.Session, source backup.Source, p
 	cfg := backup.Config{Source: source, Prefix: prefix, Version: s.Version, Progress: func(kind string, done, total uint64) {
 		if time.Since(shown) > backupProgressEvery {
 			shown = time.Now()
-			s.Term.Progress("%s: %s of %s", kind, sizeText(done), sizeText(total))
+			s.Term.Progress("%s: %s of %s", kind, render.Bytes(done), render.Bytes(total))
 		}
 	}}
 	switch info, missing := os.Stat(path); {
@@ -96,7 +97,7 @@ func writeBackup(ctx context.Context, s *cmdkit.Session, source backup.Source, p
 	if s.JSON && path != "-" {
 		return written, s.Term.PrintAsJSON(written)
 	}
-	s.Term.Note("the backup has all events up to sequence %d, in %s", written.LastSeq, sizeText(uint64(written.Bytes)))
+	s.Term.Note("the backup has all events up to sequence %d, in %s", written.LastSeq, render.Bytes(written.Bytes))
 	return written, nil
 }
 
@@ -111,11 +112,4 @@ func withDevice(path string, info fs.FileInfo, write func(io.Writer) error) erro
 	}
 	defer device.Close() //nolint:errcheck // nothing is buffered
 	return write(device)
-}
-
-func sizeText(bytes uint64) string {
-	if bytes < 1e6 {
-		return fmt.Sprintf("%d kB", bytes/1e3)
-	}
-	return fmt.Sprintf("%.1f MB", float64(bytes)/1e6)
 }
