@@ -9,6 +9,7 @@ import (
 
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
+	"github.com/belfryhq/belfry/node/api"
 )
 
 func TestEveryBulkCommandRefusesEveryEmptyFilter(t *testing.T) {
@@ -21,7 +22,7 @@ func TestEveryBulkCommandRefusesEveryEmptyFilter(t *testing.T) {
 			path = append(path, "report", "--from", "30d")
 		case c.Name == "update-many":
 			path = append(path, "--function", "mail", "--by", "1h")
-		case strings.HasSuffix(c.Name, "-many") && c.ArgsUsage == "": // the others create what a file has
+		case api.OperationOf(strings.ReplaceAll(strings.Join(path, "."), "-", "_")).Has(api.TraitBulk):
 			path = append(path, "--function", "mail")
 		default:
 			return

@@ -95,6 +95,19 @@ func TestControls(t *testing.T) {
 			[]string{"eventlog/check/a.go:6: the judge may not import example.com/m/node", "eventlog/check/a.go:7: the judge may not import example.com/other"},
 		},
 		{
+			"urfave in a command", flagLookups,
+			map[string]string{
+				"cli/internal/cmd/a/a.go": "package a\n\nimport _ \"github.com/urfave/cli/v2\"",
+				"cli/internal/bind/a.go":  "package bind\n\nimport _ \"github.com/urfave/cli/v2\"",
+			},
+			[]string{"cli/internal/cmd/a/a.go:3: only bind and cmdkit may import urfave"},
+		},
+		{
+			"options with a value receiver", copiedOptions,
+			map[string]string{"cli/internal/cmd/a/a.go": "package a\n\nfunc (o getOptions) run() {}\nfunc (o *setOptions) run() {}\nfunc (r row) text() {}"},
+			[]string{"cli/internal/cmd/a/a.go:3: getOptions.run copies the options"},
+		},
+		{
 			"urfave outside cli", strayLibraries,
 			map[string]string{
 				"node/a.go":  "package node\n\nimport _ \"github.com/urfave/cli/v2\"",

@@ -14,7 +14,7 @@ func cliPackages() []entry {
 		{path: "cli/internal/textfile", imports: "cli/internal/cmderr node/api", sentence: "reads the files and the JSON that people write, in their usual encodings"},
 		{path: "cli/internal/connection", imports: "cli/internal/lenient exec/address exec/credential node/api node/client", sentence: "connects to Belfry with the global flags and the kept login"},
 		{path: "cli/internal/bind", imports: "cli/internal/cmderr cli/internal/textfile eventlog node/api", sentence: "declares flags and binds each one to a typed field"},
-		{path: "cli/internal/cmdkit", imports: "cli/internal/bind cli/internal/cmderr cli/internal/connection cli/internal/lenient cli/internal/terminal cli/internal/textfile eventlog node/api node/client", sentence: "parses a command line and runs its command"},
+		{path: "cli/internal/cmdkit", imports: "cli/internal/bind cli/internal/cmderr cli/internal/connection cli/internal/lenient cli/internal/terminal cli/internal/textfile node/api node/client", sentence: "parses a command line and runs its command"},
 		{path: "cli/internal/describe", imports: "cli/internal/lenient cli/internal/render eventlog node/api", sentence: "puts runs, waits, steps and events into words"},
 		{path: "cli/internal/icalendar", imports: "cli/internal/cmderr cli/internal/render cli/internal/textfile node/zone", sentence: "reads the closed days of an iCalendar file"},
 		{path: "cli/internal/batchfile", imports: "cli/internal/lenient cli/internal/textfile node/api", sentence: "reads a file of items or messages, and splits it into requests"},
@@ -26,7 +26,7 @@ func cliPackages() []entry {
 		{path: "cli/internal/cmd/automationcmd", imports: commandKit + " cli/internal/cmd/runcmd cli/internal/crud cli/internal/runwait", sentence: "implements belfry automation"},
 		{path: "cli/internal/cmd/backupcmd", imports: commandKit + " node/backup node/datadir", sentence: "implements belfry backup"},
 		{path: "cli/internal/cmd/calendarcmd", imports: commandKit + " cli/internal/crud cli/internal/icalendar", sentence: "implements belfry calendar"},
-		{path: "cli/internal/cmd/clustercmd", imports: commandKit + " cli/internal/crud", sentence: "implements belfry cluster and history"},
+		{path: "cli/internal/cmd/clustercmd", imports: commandKit, sentence: "implements belfry cluster and history"},
 		{path: "cli/internal/cmd/functioncmd", imports: commandKit + " cli/internal/cmd/runcmd cli/internal/crud cli/internal/runwait", sentence: "implements belfry function"},
 		{path: "cli/internal/cmd/hookcmd", imports: commandKit + " cli/internal/crud", sentence: "implements belfry hook"},
 		{path: "cli/internal/cmd/itemcmd", imports: commandKit + " cli/internal/batchfile cli/internal/bulk cli/internal/crud cli/internal/runwait node/command node/zone", sentence: "implements belfry item"},
@@ -36,13 +36,10 @@ func cliPackages() []entry {
 		{path: "cli/internal/cmd/projectcmd", imports: commandKit + " cli/crontab cli/project exec/ansi exec/lock exec/python/shim exec/script node/command node/zone", sentence: "implements belfry apply, lock, export, import and sdk"},
 		{path: "cli/internal/cmd/rulecmd", imports: commandKit + " cli/internal/cmd/itemcmd cli/internal/crud", sentence: "implements belfry rule"},
 		{path: "cli/internal/cmd/runcmd", imports: commandKit + " cli/internal/bulk cli/internal/crud cli/internal/runwait exec/wire", sentence: "implements belfry run"},
-		{path: "cli/internal/cmd/servercmd", imports: commandKit + " cli/internal/crud cli/project exec exec/lock exec/logging exec/packages exec/process exec/python exec/script exec/wire node node/backup node/clusterkey node/command node/judge node/rehearsal", sentence: "implements the commands that run a node, an executor or Python on this machine"},
+		{path: "cli/internal/cmd/servercmd", imports: commandKit + " cli/project exec exec/lock exec/logging exec/packages exec/process exec/python exec/script exec/wire node node/backup node/clusterkey node/command node/judge node/rehearsal", sentence: "implements the commands that run a node, an executor or Python on this machine"},
 		{path: "cli/internal/cmd/triggercmd", imports: commandKit + " cli/internal/cmd/runcmd cli/internal/crud cli/internal/runwait", sentence: "implements belfry trigger"},
 		{path: "cli/internal/cmd/usercmd", imports: commandKit + " cli/internal/crud", sentence: "implements belfry user"},
 
-		{path: "cli", imports: "cli/internal/cmd/auditcmd cli/internal/cmd/automationcmd cli/internal/cmd/backupcmd cli/internal/cmd/calendarcmd cli/internal/cmd/clustercmd" +
-			" cli/internal/cmd/functioncmd cli/internal/cmd/hookcmd cli/internal/cmd/itemcmd cli/internal/cmd/limitcmd cli/internal/cmd/logincmd" +
-			" cli/internal/cmd/messagecmd cli/internal/cmd/projectcmd cli/internal/cmd/rulecmd cli/internal/cmd/runcmd cli/internal/cmd/servercmd" +
-			" cli/internal/cmd/triggercmd cli/internal/cmd/usercmd cli/internal/cmdkit cli/internal/terminal", sentence: "assembles the belfry command"},
+		{path: "cli", imports: "cli/internal/cmd/... cli/internal/cmdkit cli/internal/terminal", sentence: "assembles the belfry command"},
 	}
 }

@@ -1,7 +1,6 @@
 package cmdkit
 
 import (
-	"cmp"
 	"context"
 	"strings"
 
@@ -21,8 +20,6 @@ type Command struct {
 	Example     string
 	Notes       string // further paragraphs of its help
 	Flags       bind.Flags
-	Unbound     []cli.Flag
-	Required    []string                              // flags that must be given
 	Run         func(context.Context, *Session) error // nil if a subcommand must follow
 	Subcommands []Command
 	// SeveralArguments leaves it to Run to check them.
@@ -45,7 +42,7 @@ func (cmd Command) build(p *program) *cli.Command {
 		ArgsUsage:          cmd.Argument,
 		Description:        cmd.Example,
 		UsageText:          cmd.Notes,
-		Flags:              append(cmd.Flags.Declare(), cmd.Unbound...),
+		Flags:              cmd.Flags.Declare(),
 		HideHelpCommand:    true, // help may be the name of a function
 		CustomHelpTemplate: commandHelp,
 		OnUsageError:       wrongUsage,
@@ -72,7 +69,7 @@ func (cmd Command) build(p *program) *cli.Command {
 }
 
 func (cmd Command) execute(p *program, parsed *cli.Context) error {
-	if err := cmp.Or(cmd.check(parsed), refuseFlagsOfParent(parsed)); err != nil {
+	if err := cmd.check(parsed); err != nil {
 		return err
 	}
 
@@ -85,45 +82,6 @@ func (cmd Command) execute(p *program, parsed *cli.Context) error {
 
 	ctx := client.WithProgress(parsed.Context, func(message string) { s.Term.Note("%s", message) })
 	return cmd.Run(ctx, s)
-}
-
-// refuseFlagsOfParent catches "belfry exec --python P check", where the flag belongs to exec.
-func refuseFlagsOfParent(parsed *cli.Context) error {
-	parent := parsed.Lineage()[1]
-	if parent.Command.Name == parsed.App.Name || parent.NumFlags() == 0 {
-		return nil
-	}
-
-	flag := parent.LocalFlagNames()[0]
-	return cmderr.Usagef("--%s has no effect before %s: write %s --%[1]s", flag, parsed.Command.Name, parsed.Command.HelpName)
-}
-
-// check checks the number of arguments and the required flags.
-func (cmd Command) check(c *cli.Context) error {
-	see := "see " + c.Command.HelpName + " --help"
-	switch n := c.NArg(); {
-	case cmd.SeveralArguments:
-	case cmd.Argument == "" && n > 0:
-		return cmderr.Usagef("%s takes no argument, but got %q: %s", cmd.Name, c.Args().First(), see)
-	case strings.HasPrefix(cmd.Argument, "[") && n == 0:
-	case cmd.Argument != "" && n != 1:
-		return cmderr.Usagef("%s takes one argument, %s, but got %d: %s", cmd.Name, strings.Trim(cmd.Argument, "[]"), n, see)
-	case cmd.Argument != "" && c.Args().First() == "":
-		return cmderr.Usagef("%s got an empty %s: %s", cmd.Name, strings.Trim(cmd.Argument, "[]"), see)
-	}
-	for _, flag := range cmd.Required {
-		if !c.IsSet(flag) {
-			return cmderr.Usagef("%s needs --%s: %s", cmd.Name, flag, see)
-		}
-	}
-
-	if flag := cmd.Flags.Missing(c); flag != "" {
-		return cmderr.Usagef("%s needs --%s: %s", cmd.Name, flag, see)
-	}
-	if cmd.ChangesMany {
-		return cmp.Or(refuseFlagsAsValues(c), cmd.Flags.RefuseEmptyFilters(c), refuseEmptyFilters(c))
-	}
-	return nil
 }
 
 // wrongUsage rewords an error of the flag package.

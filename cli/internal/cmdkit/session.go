@@ -23,7 +23,6 @@ type Session struct {
 	Conn  *connection.Connection
 	Term  *terminal.Terminal
 	Files textfile.Reader
-	Line  *CommandLine
 }
 
 func (p *program) newSession(parsed *cli.Context) *Session {
@@ -35,7 +34,6 @@ func (p *program) newSession(parsed *cli.Context) *Session {
 		Conn:    connection.New(p.globals.conn, p.term.Note),
 		Term:    p.term,
 		Files:   p.files(parsed),
-		Line:    &CommandLine{Flags: parsed, Files: p.files(parsed), Now: p.term.Now},
 	}
 }
 
