@@ -80,7 +80,7 @@ func cursorField(operation string) string {
 func withField(request any, name, value string) (any, error) {
 	fields := map[string]jsontext.Value{}
 	if request != nil {
-		body, err := json.Marshal(request, lenient())
+		body, err := json.Marshal(request, lenient(), json.Deterministic(true))
 		if err != nil {
 			return nil, err
 		}
