@@ -13,7 +13,7 @@ func allowed() map[string][]exception {
 			{`Go node/api\.\w+\.(Function|Automation): changed from \*eventlog\.Ref to eventlog\.Ref`, "1c2c33a has the value, too. Reading the ID compiles with both; compare it with \"\", not the reference with nil"},
 			{`Go node/api\.Trigger\.Active: changed from bool to eventlog\.Flag`, "1c2c33a has Flag, too. A condition compiles with both, and so does bool(t.Active)"},
 			{`Go node/api\.(AuditEvents|ItemList|TriggerRun): old is comparable, new is not`, "the request has a new field with a list; nobody compares requests"},
-			{`Go projection\.((\(\*)?(Live)?Item\)?\.\w+|\(\*State\)\.(Run|PutBack|TakeDue)): .*`, "broken.txt has the removal of Item and LiveItem. apidiff takes Job or Due for the successor of Item, at random, so these details vary"},
+			{`Go projection\.((\(\*)?(Live)?Item\)?\.\w+|\(\*State\)\.(Run|PutBack|TakeDue|ScanItems|ScanRuns)): .*`, "broken.txt has the removal of Item and LiveItem. apidiff takes Job or Due for the successor of Item, at random, so these details vary"},
 		},
 		"1c2c33a": {
 			{`Go node\.Founder\.Broker: changed from \*node/broker\.Broker to \*node/broker\.Peers`, "d5bd543 has Peers, too. A call of Copies compiles with both"},
