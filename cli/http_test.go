@@ -50,20 +50,19 @@ func TestTheOrderOfAddresses(t *testing.T) {
 		login string
 		flags []string
 		want  *fakeBelfry
-		notes bool
 	}{
-		"--nats comes before the variable":            {flags: []string{"--nats", overNATS.url}, want: overNATS},
-		"--nats takes an HTTP URL":                    {flags: []string{"--nats", overHTTP.url}, want: overHTTP},
-		"an empty --nats comes after the variable":    {flags: []string{"--nats", ""}, want: variable},
-		"a login over NATS comes before the variable": {login: overNATS.url, want: overNATS, notes: true},
-		"a login over HTTP comes after the variable":  {login: overHTTP.url, want: variable},
+		"--nats comes before the variable":           {flags: []string{"--nats", overNATS.url}, want: overNATS},
+		"--nats takes an HTTP URL":                   {flags: []string{"--nats", overHTTP.url}, want: overHTTP},
+		"an empty --nats comes after the variable":   {flags: []string{"--nats", ""}, want: variable},
+		"a login over NATS comes after the variable": {login: overNATS.url, want: variable},
+		"a login over HTTP comes after the variable": {login: overHTTP.url, want: variable},
 	} {
 		connection.KeptLogin{URL: test.login}.Write(ownLoginFile(t))
 
 		_, _, errs := run(t, append(test.flags, "cluster", "status")...)
 
-		if len(test.want.takeRequests()) != 1 || strings.Contains(errs, connection.HTTPVariable) != test.notes {
-			t.Errorf("%s: another server got the request, or the notes are wrong: %q", name, errs)
+		if len(test.want.takeRequests()) != 1 {
+			t.Errorf("%s: another server got the request: %q", name, errs)
 		}
 	}
 

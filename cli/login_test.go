@@ -32,7 +32,7 @@ import (
 func TestMain(m *testing.M) {
 	_ = os.Unsetenv(connection.TokenVariable) // these names are valid, so the calls cannot fail
 	_ = os.Unsetenv("BELFRY_FINGERPRINT")
-	_ = os.Unsetenv("BELFRY_HTTP")
+	_ = os.Unsetenv("BELFRY_SERVER")
 	_ = os.Setenv("BELFRY_LOGIN_FILE", filepath.Join(os.TempDir(), "belfry-no-login-"+rand.Text()))
 	m.Run()
 }

@@ -52,7 +52,7 @@ func TestTheCommandLineThroughNginxAndAProxy(t *testing.T) {
 	}
 
 	// A CI runner has only variables.
-	const ci = "BELFRY_TOKEN=$TOKEN BELFRY_HTTP="
+	const ci = "BELFRY_TOKEN=$TOKEN BELFRY_SERVER="
 	ann.types(ci + "$URL belfry apply . --dry-run")
 	ann.types(ci + "https://" + asDistant(port.Free(t, 1)[0]) + ",$URL/belfry/ belfry item list")
 	ann.fails(ci+"$URL/moved belfry item list", "/belfry, give that address")
@@ -76,7 +76,7 @@ func TestTheCommandLineThroughNginxAndAProxy(t *testing.T) {
 	ann.types("belfry cluster status && belfry cluster status --http $URL")
 	ann.types("belfry backup belfry.tar")
 	ann.fails("belfry item list --prefix other", `has the prefix "shop"`)
-	ann.fails("BELFRY_HTTP=$URL/belfry belfry item list", "needs a login")
+	ann.fails("BELFRY_SERVER=$URL/belfry belfry item list", "needs a login")
 
 	// All of that went through the proxy.
 	ann.fails("HTTPS_PROXY="+proxy+" belfry item list", "407")

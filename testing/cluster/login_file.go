@@ -15,7 +15,7 @@ func HideLogin() {
 	loginHidden.Do(func() {
 		_ = os.Unsetenv("BELFRY_TOKEN") // these names are valid, so the calls cannot fail
 		_ = os.Unsetenv("BELFRY_FINGERPRINT")
-		_ = os.Unsetenv("BELFRY_HTTP")
+		_ = os.Unsetenv("BELFRY_SERVER")
 		_ = os.Setenv("BELFRY_LOGIN_FILE", filepath.Join(os.TempDir(), "belfry-no-login-"+rand.Text()))
 	})
 }

@@ -23,7 +23,7 @@ type globalOptions struct {
 func (o *globalOptions) flags() bind.Flags {
 	return bind.Flags{
 		bind.String(&o.conn.URL, "nats", "where to ask: the `URL` of Belfry's NATS, or an https:// URL").
-			Env("BELFRY_NATS").Given(&o.conn.URLGiven).Default(client.DefaultURL).DefaultText("that of belfry login or BELFRY_HTTP, else " + client.DefaultURL),
+			Env("BELFRY_NATS").Given(&o.conn.URLGiven).Default(client.DefaultURL).DefaultText("BELFRY_SERVER, else that of belfry login, else " + client.DefaultURL),
 		bind.String(&o.conn.Creds, "nats-creds", "`FILE` with credentials, if that NATS needs them").Env("BELFRY_NATS_CREDS"),
 		bind.String(&o.conn.Prefix, "prefix", "first word of all subjects: the `NAME` of one Belfry, if several share a NATS").
 			Env("BELFRY_PREFIX").Given(&o.conn.PrefixGiven).Default(string(api.DefaultPrefix)),

@@ -31,7 +31,7 @@ func (p *program) newSession(parsed *cli.Context) *Session {
 		Args:    parsed.Args().Slice(),
 		JSON:    p.globals.output == outputJSON,
 		Version: p.version,
-		Conn:    connection.New(p.globals.conn, p.term.Note),
+		Conn:    connection.New(p.globals.conn),
 		Term:    p.term,
 		Files:   p.files(parsed),
 	}

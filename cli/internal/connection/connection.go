@@ -38,12 +38,11 @@ type Connection struct {
 	Options   Options
 	connected *client.Client // nil until the first request
 	Prefix    string         // of connected
-	note      func(format string, args ...any)
 }
 
-// New returns a connection that has not connected yet. note prints a line for the user.
-func New(options Options, note func(format string, args ...any)) *Connection {
-	return &Connection{Options: options, note: note}
+// New returns a connection that has not connected yet.
+func New(options Options) *Connection {
+	return &Connection{Options: options}
 }
 
 // Config says where to connect, and as whom.
@@ -119,7 +118,6 @@ func (c *Connection) Client(ctx context.Context) (*client.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.noteUnusedVariable(cfg)
 
 	c.connected, err = Connect(ctx, cfg)
 	if err != nil {

@@ -120,9 +120,6 @@ func overridingVariables(url string) (names []string) {
 	if os.Getenv(connection.TokenVariable) != "" {
 		names = append(names, connection.TokenVariable)
 	}
-	if !connection.IsHTTP(url) {
-		return names
-	}
 
 	for _, name := range []string{"BELFRY_NATS", connection.HTTPVariable} {
 		other := os.Getenv(name)

@@ -101,7 +101,7 @@ def _given(value: str | None, variable: str) -> str:
 
 def _nodes(address: str | Sequence[str] | None) -> list[Node]:
     if address is None:
-        address = os.environ.get("BELFRY_HTTP")
+        address = os.environ.get("BELFRY_HTTP") or os.environ.get("BELFRY_SERVER")
         if not address and os.environ.get("BELFRY_NATS"):  # the default may be another Belfry than that one
             message = "BELFRY_NATS names a Belfry, but this client speaks HTTP: set BELFRY_HTTP, or give an address"
             raise BelfryError("invalid", message, "address")
