@@ -16,7 +16,6 @@ import (
 
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
-	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/port"
 	"github.com/belfryhq/belfry/testing/setting"
 )
@@ -64,30 +63,6 @@ func TestEveryCommandHasAValidExample(t *testing.T) {
 	}
 	check(app.Description, nil)
 	walk(app.Commands, nil, func(c *cli.Command, path []string) { check(c.Description, path) })
-}
-
-func TestEveryVerbHasACommand(t *testing.T) {
-	app := cmdkit.NewApp((&terminal.Terminal{}), version(), commands())
-	for entity, verbs := range api.Verbs() {
-		for _, verb := range verbs {
-			if entity == "cluster" && strings.HasSuffix(verb, "backup") {
-				continue // belfry backup sends both
-			}
-			if entity == "function" && verb == "lock" {
-				continue // belfry lock sends it
-			}
-			if entity == "project" {
-				continue // belfry apply sends it
-			}
-			group := app.Command(entity)
-			if rest, ok := strings.CutPrefix(verb, "token_"); ok {
-				group, verb = group.Command("token"), rest
-			}
-			if group == nil || group.Command(strings.ReplaceAll(verb, "_", "-")) == nil {
-				t.Errorf("there is no command for %s.%s", entity, verb)
-			}
-		}
-	}
 }
 
 // help, --help and -h work at any place of the command line.

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"github.com/belfryhq/belfry/cli/internal/cmd/apicmd"
 	"github.com/belfryhq/belfry/cli/internal/cmd/auditcmd"
 	"github.com/belfryhq/belfry/cli/internal/cmd/automationcmd"
 	"github.com/belfryhq/belfry/cli/internal/cmd/backupcmd"
@@ -45,6 +46,7 @@ func commands() []cmdkit.Command {
 		backupcmd.Command(),
 		auditcmd.Command(),
 		clustercmd.History(),
+		apicmd.Command(),
 		projectcmd.SDK(),
 		cmdkit.Completion(),
 	)

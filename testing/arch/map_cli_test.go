@@ -22,6 +22,7 @@ func cliPackages() []entry {
 		{path: "cli/internal/crud", imports: commandKit + " cli/internal/runwait", sentence: "derives create, get, list, update and delete from a kind of record in node/api"},
 		{path: "cli/internal/bulk", imports: commandKit, sentence: "counts, confirms and repeats a change of all items or runs that match a filter"},
 
+		{path: "cli/internal/cmd/apicmd", imports: commandKit, sentence: "implements belfry api"},
 		{path: "cli/internal/cmd/auditcmd", imports: commandKit, sentence: "implements belfry audit"},
 		{path: "cli/internal/cmd/automationcmd", imports: commandKit + " cli/internal/cmd/runcmd cli/internal/crud cli/internal/runwait", sentence: "implements belfry automation"},
 		{path: "cli/internal/cmd/backupcmd", imports: commandKit + " node/backup node/datadir", sentence: "implements belfry backup"},

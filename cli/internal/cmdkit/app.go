@@ -16,11 +16,13 @@ type program struct {
 	term    *terminal.Terminal
 	version string
 	globals globalOptions
+
+	completions argumentCompletions
 }
 
 // NewApp returns the program with these commands. It can run once, since the commands keep their options.
 func NewApp(t *terminal.Terminal, version string, commands []Command) *cli.App {
-	p := &program{term: t, version: version}
+	p := &program{term: t, version: version, completions: argumentCompletions{}}
 	app := &cli.App{
 		Name:     "belfry",
 		HelpName: "belfry",
@@ -39,6 +41,7 @@ belfry item create --name greet --in 10s --function hello --data '{"to": "Ann"}'
 		Reader:                    t.In,
 		Writer:                    t.Out,
 		ErrWriter:                 t.Errs,
+		Metadata:                  map[string]any{completionsKey: p.completions},
 	}
 
 	for _, cmd := range commands {

@@ -63,6 +63,7 @@ func Arrange(app *cli.App, args []string) ([]string, error) {
 // position is a place in the tree of commands.
 type position struct {
 	app      *cli.App
+	current  *cli.Command   // nil before the first command
 	commands []*cli.Command // that may follow
 	flags    []cli.Flag     // of the command
 	name     string         // belfry item create
@@ -72,7 +73,10 @@ type position struct {
 func (p *position) descend(name string) error {
 	for _, c := range p.commands {
 		if c.HasName(name) {
-			p.commands, p.flags, p.name = c.Subcommands, c.Flags, p.name+" "+c.Name
+			p.current = c
+			p.commands = c.Subcommands
+			p.flags = c.Flags
+			p.name += " " + c.Name
 			return nil
 		}
 	}

@@ -26,6 +26,8 @@ type Command struct {
 	SeveralArguments bool
 	// ChangesMany says that its flags select what it changes: see bind.Flags.RefuseEmptyFilters.
 	ChangesMany bool
+	// Completions are what a shell offers for the first argument.
+	Completions []string
 }
 
 // Group is a command that only has subcommands.
@@ -47,6 +49,7 @@ func (cmd Command) build(p *program) *cli.Command {
 		CustomHelpTemplate: commandHelp,
 		OnUsageError:       wrongUsage,
 	}
+	p.completions[c] = cmd.Completions
 
 	var names []string
 	for _, sub := range cmd.Subcommands {

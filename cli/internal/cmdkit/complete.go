@@ -2,6 +2,7 @@ package cmdkit
 
 import (
 	"context"
+	"slices"
 
 	"github.com/urfave/cli/v2"
 
@@ -12,6 +13,11 @@ import (
 // urfave use this name.
 const CompleteFlag = "--generate-bash-completion"
 
+// argumentCompletions has the Completions of each command. The app keeps it in its Metadata, under completionsKey.
+type argumentCompletions map[*cli.Command][]string
+
+const completionsKey = "completions"
+
 // completionWords returns the words of a line that a shell wants to complete.
 func completionWords(args []string) (words []string, ok bool) {
 	if last := len(args) - 1; last > 0 && args[last] == CompleteFlag {
@@ -20,9 +26,10 @@ func completionWords(args []string) (words []string, ok bool) {
 	return nil, false
 }
 
-// complete lists the words that may follow: flags if the last word begins with -, else commands.
+// complete lists the words that may follow: flags if the last word begins with -, else commands or the first argument.
 func complete(app *cli.App, words []string) []string {
 	p := position{app: app, commands: app.Commands, flags: app.Flags, name: app.Name}
+	hasArgument := false
 	for i := 0; i < len(words); i++ {
 		switch word := words[i]; {
 		case isFlag(word) && i == len(words)-1, word == "-" && i == len(words)-1:
@@ -31,11 +38,19 @@ func complete(app *cli.App, words []string) []string {
 			if flag, _, err := p.flag(word); err == nil && TakesValue(flag) {
 				i++
 			}
+		case len(p.commands) == 0:
+			hasArgument = true
 		default:
-			_ = p.descend(word) // an unknown word is an argument
+			_ = p.descend(word) // an unknown command is skipped
 		}
 	}
-	var names []string
+
+	if hasArgument {
+		return nil
+	}
+
+	completions, _ := app.Metadata[completionsKey].(argumentCompletions)
+	names := slices.Clone(completions[p.current])
 	for _, c := range p.commands {
 		names = append(names, c.Name)
 	}

@@ -1,0 +1,2 @@
+// Package apicmd implements belfry api.
+package apicmd
