@@ -65,7 +65,7 @@ UNRACED := ./cli ./cli/internal/... ./eventlog/blocks ./node/judge
 # SIMULATED have it for their short tests. sim-short runs the long ones.
 SIMULATED := ./node/scheduler ./testing/sim
 # SEQUENTIAL compute in one goroutine, or test Python code. They have no long tests, so make test runs all of them.
-SEQUENTIAL := ./eventlog/check/... ./node/command/... ./projection ./node/template ./exec/workflows ./testing/arch ./testing/compat ./testing/property ./testing/reference \
+SEQUENTIAL := ./eventlog/check/... ./node/command/... ./projection ./node/template ./exec/workflows ./testing/arch ./testing/compat ./testing/internal/timecases ./testing/property ./testing/reference \
 	./exec/address ./exec/ansi ./exec/credential ./exec/wire ./node/access ./node/api ./node/hook ./node/membership/boltfile ./node/query ./node/record ./node/retry \
 	./node/scheduler/fair ./testing/bench ./testing/compare ./cli/crontab ./cli/project ./exec/lock ./exec/script ./exec/python/shim
 # BULKY are short tests of node/service with thousands of records or requests, or a day of fake time. make test runs them.

@@ -2,7 +2,6 @@ package eventlog
 
 import (
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -73,63 +72,6 @@ func (t *Time) UnmarshalText(b []byte) error {
 
 // Duration is a time.Duration that is written like 90s, 1h30m or 5m.
 type Duration time.Duration
-
-// ParseDuration reads Go durations, and also days and weeks: 3d, 2w, 1w3d12h. It reads words, too: see ShortDuration.
-func ParseDuration(s string) (Duration, error) {
-	d, err := parseShortDuration(s)
-	if err != nil {
-		if d, err := parseShortDuration(ShortDuration(s)); err == nil {
-			return d, nil
-		}
-	}
-	return d, err
-}
-
-// durationPart matches a number with its unit, and what joins it to the next. It leaves out M, which may mean months.
-var durationPart = regexp.MustCompile(`^([+-]?\d*\.?\d+) ?((?i:weeks?|days?|hours?|hrs?|minutes?|mins?|seconds?|secs?|[wdhs])|ms|m)(?:,? and |,? )?`)
-
-// ShortDuration writes "1 hour and 30 minutes" as 1h30m, which earlier releases read, too. Other texts stay as they are.
-func ShortDuration(s string) string {
-	var short strings.Builder
-	for rest := strings.Join(strings.Fields(s), " "); rest != ""; {
-		part := durationPart.FindStringSubmatch(rest)
-		if part == nil {
-			return s
-		}
-		if part[2] != "ms" {
-			part[2] = strings.ToLower(part[2][:1])
-		}
-		short.WriteString(part[1] + part[2])
-		rest = rest[len(part[0]):]
-	}
-	return short.String()
-}
-
-func parseShortDuration(s string) (Duration, error) {
-	total, rest := time.Duration(0), s
-	for _, unit := range []struct {
-		letter string
-		length time.Duration
-	}{{"w", 7 * 24 * time.Hour}, {"d", 24 * time.Hour}} {
-		head, tail, found := strings.Cut(rest, unit.letter)
-		if !found {
-			continue
-		}
-		n, err := strconv.ParseFloat(head, 64)
-		if err != nil || !(n >= 0 && n*float64(unit.length) <= float64(1<<61)) { // also false for NaN
-			return 0, fmt.Errorf("%q is not a duration such as 90s, 1h30m or 3d", s)
-		}
-		total, rest = total+time.Duration(n*float64(unit.length)), tail
-		if rest == "" {
-			return Duration(total), nil
-		}
-	}
-	d, err := time.ParseDuration(rest)
-	if err != nil || d > 1<<61 {
-		return 0, fmt.Errorf("%q is not a duration such as 90s, 1h30m or 3d", s)
-	}
-	return Duration(total + d), nil
-}
 
 // String writes d without zero units at its end: 5m, not 5m0s.
 func (d Duration) String() string {

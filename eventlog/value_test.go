@@ -33,11 +33,20 @@ func TestDurationsAreReadAndWritten(t *testing.T) {
 		}
 	}
 	for _, in := range []string{
-		"", " ", "5", "d", "w", "3x", "d3", "3d3w", "-3d", "3d-", "nand", "NaNw", "infd", "1e300d", "100000000000w", "9999999h", "five minutes", "5M", "1w1w", "1d1d",
+		"", " ", "5", "d", "w", "3x", "d3", "-3d", "3d-", "nand", "NaNw", "infd", "1e300d", "100000000000w", "9999999h", "five minutes", "5M",
 		"1 month", "2 years", "5 M", "1,5 hours", "1,000 s", "1 30m", "1 hour 30", "1:30", "2 days ago", "2 working days", "1 hour and", "1 day -2 hours x",
 	} {
 		if got, err := eventlog.ParseDuration(in); err == nil || !strings.Contains(err.Error(), "1h30m") {
 			t.Errorf("%q was read as %s, error %v; want an error with an example", in, got, err)
+		}
+	}
+}
+
+// A trigger stores this form of its interval.
+func TestAShortDurationHasTheOrderThatAllReleasesRead(t *testing.T) {
+	for in, want := range map[string]string{"12 hours and 1 day": "1d12h", "1d1d": "2d", "90 minutes": "90m", "soon": "soon"} {
+		if got := eventlog.ShortDuration(in); got != want {
+			t.Errorf("%q: got %q, want %q", in, got, want)
 		}
 	}
 }

@@ -86,7 +86,7 @@ func checkStepFields(step *eventlog.Step) error {
 		must(count(w.For != 0, w.ForExpression != "", w.Until != "", w.Signal != nil) == 1 && (w.Timeout == 0 || w.Signal != nil), api.Invalid, "wait",
 			`write wait like {"for": "3d"}, {"until": TIME} or {"signal": ["replied"], "timeout": "3d"}`),
 		must(w.By == nil || w.Signal != nil, api.Invalid, "wait.by", "by names the users whose signals end the wait: give signal too, or leave by out"),
-		checkRange("wait.for", w.For, 0, afterMax), checkRange("wait.timeout", w.Timeout, 0, afterMax),
+		checkStoredDuration("wait.for", w.For), checkStoredDuration("wait.timeout", w.Timeout),
 	)
 	if err == nil && w.Signal != nil {
 		err = checkSignalNames("wait.signal", w.Signal)

@@ -50,7 +50,16 @@ type until struct{ shift, direction, time, clock, zone string }
 
 func splitUntil(text string) until {
 	part := untilForm.FindStringSubmatch(strings.Join(strings.Fields(text), " "))
-	return until{part[1], part[2], part[3], part[4], part[5]}
+	u := until{part[1], part[2], part[3], plainHours(part[4]), part[5]}
+
+	// The clock may be the end of a time, as in "5 Jan 2099 at 9:00:30 +02:00".
+	_, clockErr := time.Parse("15:04", u.clock)
+	whole := u.time + " at " + u.clock
+	if _, err := ParseTime(untilField, whole); clockErr != nil && err == nil {
+		u.time = whole
+		u.clock = ""
+	}
+	return u
 }
 
 // checkUntil checks the parts of a text that have no expression.

@@ -42,6 +42,8 @@ func (c LimitHistory) Limits(old eventlog.HistoryLimits) (eventlog.HistoryLimits
 		old.KeepBytes = *c.KeepBytes
 	}
 	switch {
+	case old.Keep > storedDurationMax:
+		return old, checkStoredDuration("keep", old.Keep)
 	case old.Keep != 0 && old.Keep < api.KeepMin:
 		return old, api.Errorf(api.Invalid, "keep", "keep is %s: use at least %s", old.Keep.InDays(), api.KeepMin)
 	case old.KeepBytes != 0 && old.KeepBytes < api.KeepBytesMin:

@@ -50,7 +50,7 @@ func (r *ruleDraft) check(_ By, old draft) []error {
 	language := languageFor(r.Subject)
 	errs := []error{
 		checkPatterns("subject", r.Subject), checkCondition("when", r.When, language), checkKeyTemplate("key", r.Key, language),
-		checkRange("after", r.After, 0, afterMax), checkRange("at_most_every", r.AtMostEvery, 0, afterMax), checkStartWithin(r.StartWithin),
+		checkStoredDuration("after", r.After), checkStoredDuration("at_most_every", r.AtMostEvery), checkStartWithin(r.StartWithin),
 		checkTarget(&r.Function, &r.Automation, was.Function, was.Automation),
 		must(r.Again == eventlog.AgainReplace || r.Again == eventlog.AgainKeep || r.Again == eventlog.AgainAdd, api.Invalid, "again",
 			`%s is not a valid value: use "replace", "keep" or "add"`, show(string(r.Again))),

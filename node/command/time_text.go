@@ -26,7 +26,7 @@ func makeTimeLayouts() []string {
 }
 
 // ParseTime reads a caller's time. It rounds up to the millisecond, so that
-// nothing is due before the time that was given.
+// nothing is due before the time that was given. node/manual/times.md has the grammar, and valstorm/_times.py reads it in Python.
 func ParseTime(field, s string) (eventlog.Time, error) {
 	clock, zone := splitTime(s)
 	for _, layout := range timeLayouts {
@@ -85,7 +85,7 @@ var (
 // plainDate writes the date of a time like 2099-01-05. A weekday must be that of the date.
 func plainDate(s string) string {
 	day := len(time.DateOnly)
-	if len(s) >= day && s[4] == '-' && s[7] == '-' && (len(s) == day || s[day] == 'T') {
+	if len(s) >= day && s[4] == '-' && s[7] == '-' && (len(s) == day || s[day] == 'T' && strings.Trim(s[day+1:], "0123456789:.+-Z") == "") {
 		return s // the usual case takes no time
 	}
 	for _, form := range looseDates {

@@ -82,6 +82,13 @@ func checkRange[T cmp.Ordered](field string, value, least, most T) error {
 	return nil
 }
 
+// storedDurationMax is the longest duration that all releases can read in an event.
+const storedDurationMax eventlog.Duration = 1 << 61
+
+func checkStoredDuration(field string, d eventlog.Duration) error {
+	return must(d >= 0 && d <= storedDurationMax, api.Invalid, field, "%s is out of range: use 0s to at most 73 years", d.InDays())
+}
+
 // checkStartWithin refuses a time so short that runs would expire on an idle Belfry. 0 is no bound.
 func checkStartWithin(d eventlog.Duration) error {
 	return must(d == 0 || d >= api.StartWithinMin && d <= api.StartWithinMax, api.Invalid, "start_within",

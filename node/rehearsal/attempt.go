@@ -136,7 +136,7 @@ func (a *attempt) schedule(_ context.Context, item wire.Item) (wire.CallbackResu
 	}
 	due, _ := command.ParseTime("at", item.At) // the command has checked At and After
 	if after, err := eventlog.ParseDuration(item.After); err == nil {
-		due = eventlog.TimeOf(p.now.Std().Add(time.Duration(after)))
+		due = eventlog.TimeOf(p.now.Std().Add(time.Duration(after) + time.Millisecond - 1)) // rounded up, as on a node
 	}
 	a.takeOutput(wire.Step{})
 	p.tell(a.run, Entry{What: Scheduled, Name: item.Name, Until: new(p.report.since(due)), Result: item.Data})

@@ -199,7 +199,7 @@ func readResults(v bind.Value) (called []rehearsal.Function, _ error) {
 }
 
 // signalFlag matches NAME@DURATION=JSON. The name and the JSON may have @ and =, too.
-var signalFlag = regexp.MustCompile(`(?s)^(.+?)@([0-9.][0-9.a-zµ]*)(?:=(.*))?$`)
+var signalFlag = regexp.MustCompile(`(?s)^(.+?)@(\s*\+?[0-9.][^@=]*)(?:=(.*))?$`)
 
 func readSignals(v bind.Value) (signals []rehearsal.Signal, _ error) {
 	for _, text := range v.Texts {

@@ -101,7 +101,7 @@ class Blocking(unittest.TestCase):
         server, second = self.serve(reply({"status": "Running"})), timedelta(seconds=1)
         client = self.client(server.url, timeout=60 * second, retry_for=60 * second)
         self.refused("timeout", lambda: client.wait("run_1", timeout=second / 100))
-        self.assertEqual(self.refused("invalid", lambda: client.wait("run_1", timeout="5m")).field, "timeout")
+        self.assertEqual(self.refused("invalid", lambda: client.wait("run_1", timeout="soon")).field, "timeout")
 
     def test_fields_that_are_no_keywords_are_refused_with_advice(self):
         server = self.serve(reply({}))
@@ -157,7 +157,7 @@ class Blocking(unittest.TestCase):
         for address, options in (
             (TOKEN, {}), ("http://ada:%s@127.0.0.1" % TOKEN, {}), ("http://a:b", {}), ([], {}), ("http://a..b", {}),
             (server.url, {"token": TOKEN + "\nX: y"}), (server.url, {"fingerprint": "ab" * 32}),
-            (server.url, {"timeout": "5s"}), (server.url, {"retry_for": 600}), ("https://a.invalid", {"ca_file": "/"}),
+            (server.url, {"timeout": "5x"}), (server.url, {"retry_for": 600}), ("https://a.invalid", {"ca_file": "/"}),
             ("http://belfry.invalid", {"token": TOKEN}),
         ):
             self.refused("invalid", lambda: self.fail(self.kind(address, **options)))

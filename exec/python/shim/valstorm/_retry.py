@@ -4,11 +4,12 @@ import re
 from math import ceil, isnan
 from time import time
 
+from valstorm._local_time import warn_if_local
+from valstorm._times import parse_duration, parse_time
+
 AFTER_MAX = 30 * 24 * 3600  # seconds; the node has the same limit
 
-_UNITS = {"w": 7 * 24 * 3600, "d": 24 * 3600, "h": 3600, "m": 60, "s": 1, "ms": 1e-3, "us": 1e-6, "µs": 1e-6, "ns": 1e-9}
 _NUMBER = r"\d+(\.\d+)?"
-_PART = r"(\d+(?:\.\d*)?|\.\d+)(ms|us|µs|ns|[wdhms])"
 
 
 class Retry(Exception):
@@ -16,7 +17,7 @@ class Retry(Exception):
 
         raise Retry(after=response.headers.get("Retry-After"))
 
-    after: a timedelta, seconds, a duration such as "90s", "1h30m" or "3d", a Unix time, or the value of a
+    after: a timedelta, seconds, a duration such as "90s" or "5 minutes", a time, a Unix time, or the value of a
     header such as Retry-After or X-RateLimit-Reset. At most 30 days.
     If it is None, the function's `retry` sets the delay. `retry` also sets
     the number of attempts: if the last one raises Retry, the run has failed.
@@ -47,7 +48,7 @@ class Snooze(Retry):
             raise ValueError('hold must be "group", "limit" or None, not %.100r' % (hold,))
         if isinstance(after, str):
             try:
-                _seconds(after)
+                _milliseconds(after)
             except ValueError:  # a server wrote the header, and an error here would fail each run that it refuses
                 message, after = "%s (after=%.100r is no delay, so the backoff counts)" % (message, after), None
         super().__init__(message, after=after)
@@ -66,7 +67,16 @@ def _milliseconds(after):
     if isinstance(after, (int, float)):
         after = _delay(after)
     elif isinstance(after, str):
-        after = _seconds(after)
+        try:
+            return max(1, min(parse_duration(after), 1000 * AFTER_MAX))
+        except ValueError:
+            pass
+        after = round(_unix_time(after.strip()) - time(), 3)
+    elif hasattr(after, "timestamp"):
+        from datetime import timezone
+
+        warn_if_local("after", after)
+        after = after.replace(tzinfo=after.tzinfo or timezone.utc).timestamp() - time()
     elif hasattr(after, "total_seconds"):
         after = after.total_seconds()
     if isinstance(after, bool) or not isinstance(after, (int, float)):
@@ -84,15 +94,18 @@ def _delay(number: float) -> float:
     return number
 
 
-def _seconds(text):
-    text = text.strip()
-    if re.fullmatch(_NUMBER, text, re.ASCII):  # as in the header Retry-After
-        return float(text)
-    if re.fullmatch("(%s)+" % _PART, text, re.ASCII):
-        return sum(float(number) * _UNITS[unit] for number, unit in re.findall(_PART, text, re.ASCII))
+def _unix_time(text: str) -> float:
+    """Reads a time, or the date of a header."""
     from email.utils import parsedate_to_datetime
 
-    try:
-        return parsedate_to_datetime(text).timestamp() - time()  # the header may also have a date
-    except (TypeError, ValueError):
-        raise ValueError("after must be seconds or a duration such as \"90s\", \"1h30m\" or \"3d\", not %.100r" % text) from None
+    # The reader of headers comes second, as it ignores PM and +02:00. But a header's date without a zone is local time.
+    readers = [parse_time, parsedate_to_datetime]
+    if re.search(r" \d+:[\d:]+$", text):
+        readers.reverse()
+
+    for read in readers:
+        try:
+            return read(text).timestamp()
+        except (TypeError, ValueError, IndexError, OverflowError):
+            continue
+    raise ValueError('after must be seconds or a duration such as "90s" or "5 minutes", or a time, not %.100r' % text)

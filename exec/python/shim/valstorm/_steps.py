@@ -10,8 +10,8 @@ import re
 from math import ceil
 
 from valstorm._local_time import warn_if_local
-from valstorm._retry import _PART, _seconds
 from valstorm._run import _time
+from valstorm._times import YEAR_MIN, is_short_duration, parse_duration, parse_time
 
 TYPE_CHECKING = False  # typing takes longer to import than all of valstorm
 if TYPE_CHECKING:
@@ -98,8 +98,8 @@ def step(name: str, function: Callable[P, Any], /, *args: P.args, **kwargs: P.kw
 
 
 def sleep(time: str | float | timedelta | datetime) -> None:
-    """Waits without a process: for a duration such as "3d", seconds or a timedelta, or until a datetime. One without
-    an offset is in UTC."""
+    """Waits without a process: for a duration such as "3d" or "4 hours", seconds or a timedelta, or until a datetime
+    or a time such as "2099-12-24 12:00". A time without an offset is in UTC."""
     _result(_running().wait("sleep", {"kind": "sleep", **_end(time)}))
 
 
@@ -114,7 +114,7 @@ def wait_for(
     people whose turn it is. by lists the ids of the users whose signals count; without it, those of all users do."""
     if not signals:
         raise TypeError('wait_for takes the names of signals, such as wait_for("approved", timeout="2d")')
-    if len(signals) > 1 and isinstance(signals[-1], str) and re.fullmatch("(%s)+" % _PART, signals[-1], re.ASCII):
+    if len(signals) > 1 and isinstance(signals[-1], str) and is_short_duration(signals[-1]):
         raise TypeError('"%s" would be the name of a signal: write timeout="%s"' % (signals[-1], signals[-1]))
     default = "wait for " + " or ".join(_name(signal, "a signal") for signal in signals)
     name = default[:NAME_MAX] if name is None else _name(name)
@@ -206,18 +206,30 @@ def _approvers(by: Iterable[str]) -> list[str]:
 
 
 def _end(time: Any) -> dict[str, str]:
-    """When a wait ends. A time that has passed, or a negative duration, means at once."""
+    """When a wait ends. A time that has passed, or a negative number or timedelta, means at once."""
     if hasattr(time, "isoformat") and hasattr(time, "date"):
         warn_if_local("the end of the wait", time)
-        return {"at": time.isoformat()}
+        return {"after": "0ms"} if time.year < YEAR_MIN else {"at": time.isoformat()}
     if isinstance(time, str):
-        if not re.fullmatch("(%s)+" % _PART, time.strip(), re.ASCII):
-            raise ValueError('%.100r is not a duration such as "90s" or "3d": for a time, give a datetime' % time)
-        time = _seconds(time)
-    elif hasattr(time, "total_seconds"):
+        return _end_of_string(time)
+    if hasattr(time, "total_seconds"):
         time = time.total_seconds()
     if isinstance(time, bool) or not isinstance(time, (int, float)):
         raise TypeError('give a duration such as "3d", seconds, a timedelta or a datetime, not %r' % (time,))
     if not time <= WAIT_MAX:  # also true for NaN
         raise ValueError("a wait may take 100 years, not %r seconds" % time)
     return {"after": "%dms" % ceil(max(time, 0) * 1000)}
+
+
+def _end_of_string(text: str) -> dict[str, str]:
+    try:
+        milliseconds = parse_duration(text)
+    except ValueError:
+        if not re.search(r"\d{4}", text):  # each time has a year
+            raise
+    else:
+        if milliseconds > 1000 * WAIT_MAX:
+            raise ValueError("a wait may take 100 years, not %.100r" % text)
+        return {"after": "%dms" % milliseconds}
+
+    return {"at": parse_time(text).isoformat()}

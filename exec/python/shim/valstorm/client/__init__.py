@@ -66,9 +66,9 @@ class _Client:
         fingerprint: str | None = None,
         ca_file: str | None = None,
         allow_unencrypted: bool | None = None,
-        timeout: float | timedelta = 15,
-        retry_for: float | timedelta = 60,
-        enqueue_timeout: float | timedelta = 5,
+        timeout: str | float | timedelta = 15,
+        retry_for: str | float | timedelta = 60,
+        enqueue_timeout: str | float | timedelta = 5,
     ) -> None:
         """Connects at the first request.
 
@@ -144,7 +144,7 @@ class Client(_Client):
             records, request = _finish(self._session.page(verb, request))
             yield from records
 
-    def wait(self, run: Record | str, timeout: float | timedelta | None = None) -> Record:
+    def wait(self, run: Record | str, timeout: str | float | timedelta | None = None) -> Record:
         """Returns a run or an item when it has ended, also if it has failed. Takes its record or its id. After
         `timeout` seconds it raises a BelfryError with the code "timeout"."""
         return _finish(self._session.wait(run, timeout))
@@ -192,7 +192,7 @@ class AsyncClient(_Client):
             for record in records:
                 yield record
 
-    async def wait(self, run: Record | str, timeout: float | timedelta | None = None) -> Record:
+    async def wait(self, run: Record | str, timeout: str | float | timedelta | None = None) -> Record:
         """As Client.wait."""
         return await self._session.wait(run, timeout)
 

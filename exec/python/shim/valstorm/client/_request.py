@@ -12,7 +12,7 @@ from typing import Any
 
 from valstorm._forms import json_form
 from valstorm._local_time import warn_if_local
-from valstorm._retry import _seconds
+from valstorm._times import parse_duration
 from valstorm.client._error import BelfryError
 from valstorm.client._filters import refuse_empty_filters
 from valstorm.client._settings import header
@@ -70,7 +70,7 @@ def _form(value: object) -> Any:
 def _wait(wait: object) -> float:
     """For how many seconds Belfry may hold the answer back."""
     try:
-        asked = _seconds(wait if isinstance(wait, str) else _form(wait)) if wait else 0
-    except (TypeError, ValueError):  # Belfry reads more forms, such as "2 minutes"
+        asked = parse_duration(wait if isinstance(wait, str) else _form(wait)) / 1000 if wait else 0
+    except (AttributeError, TypeError, ValueError):  # Belfry says what is wrong
         return WAIT_MAX
-    return max(0, min(asked, WAIT_MAX))
+    return min(asked, WAIT_MAX)

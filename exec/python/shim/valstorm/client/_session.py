@@ -67,7 +67,7 @@ class Session:
             warnings.warn("%s: %s" % (verb, answer["incomplete"]))
         return answer.get(records) or [], {**fields, cursor: answer["next"]} if answer.get("next") else None
 
-    async def wait(self, run: Record | str, timeout: float | timedelta | None) -> Record:
+    async def wait(self, run: Record | str, timeout: str | float | timedelta | None) -> Record:
         id = run.get("id") if isinstance(run, dict) else run
         if not isinstance(id, str) or not id.startswith(("run_", "sci_")):
             raise BelfryError("invalid", "wait takes a run, an item or its id, not %.100r" % (id,), "id")

@@ -11,6 +11,7 @@ from collections.abc import Sequence
 from datetime import timedelta
 from urllib.parse import urlsplit
 
+from valstorm._times import parse_duration
 from valstorm.client._error import BelfryError
 
 REPEAT_MAX = 540  # seconds; Belfry remembers the id of a request for ten minutes
@@ -89,8 +90,13 @@ def header(field: str, value: object) -> str:
 def seconds(field: str, value: object) -> float:
     if isinstance(value, timedelta):
         return value.total_seconds()
+    if isinstance(value, str):
+        try:
+            return parse_duration(value) / 1000
+        except ValueError as error:
+            raise BelfryError("invalid", "%s: %s" % (field, error), field) from None
     if not isinstance(value, (int, float)) or value != value:  # nan
-        raise BelfryError("invalid", "%s must be seconds or a timedelta, not %.100r" % (field, value), field)
+        raise BelfryError("invalid", "%s must be seconds, a timedelta or a duration, not %.100r" % (field, value), field)
     return value
 
 

@@ -62,7 +62,9 @@ class _Recorder(Session):
             after = _length(sent.get("after", "0s"))
             at = _moment(sent["run_date_time"]) if "run_date_time" in sent else None
         except PlayFailed as error:
-            raise BelfryError("invalid", str(error), "after" if "after" in sent else "run_date_time") from None
+            if "after" in sent:
+                raise BelfryError("invalid", str(error), "after") from None
+            raise BelfryError("invalid_time", str(error), "run_date_time") from None
 
         if self.fake.error:
             raise self.fake.error

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 import uuid
 from collections.abc import Mapping
 from copy import deepcopy
@@ -10,22 +9,25 @@ from datetime import datetime, timedelta, timezone
 from typing import Any
 
 from valstorm._json import compact, decode, encode
-from valstorm._retry import _PART, _seconds
-from valstorm._schedule import _duration
+from valstorm._schedule import AFTER_MAX, _duration
 from valstorm._steps import CallsFailed
+from valstorm._times import parse_duration, parse_time
 from valstorm.testing._played import Item, Played, PlayFailed, Send, Step
 
 Message = dict[str, Any]
 
 BACKOFF, BACKOFF_MAX = 10, 600  # seconds; the defaults of a function's `retry`
 SNOOZES_MAX = 1000  # in a row; a node then counts them as failures
+REFUSALS = {"at": "invalid_time", "after": "invalid"}  # a node's error codes
 
 
 class Leader:
     def __init__(
         self, start: datetime, user: str, signals: list[Send], results: Mapping[str, Any], max_attempts: int
     ) -> None:
-        self.start = self.now = _moment(start.isoformat())
+        start = datetime.fromisoformat(start.isoformat())  # also of a date
+        start = start.astimezone(timezone.utc) if start.tzinfo else start.replace(tzinfo=timezone.utc)
+        self.start = self.now = start.replace(microsecond=start.microsecond // 1000 * 1000)
         self.user, self.results, self.max_attempts = user, results, max_attempts
         self.played = Played(signals_left=sorted(signals, key=self._arrival))
         self.run = "run_" + uuid.uuid4().hex[:26].upper()
@@ -60,7 +62,12 @@ class Leader:
     def schedule(self, item: Message, data: Message | None) -> Message:
         identity = item.get("step", ""), item["name"]
         if identity not in self.items:
-            at = _moment(item["at"]) if "at" in item else self.now + _length(item["after"])
+            try:
+                at = _moment(item["at"]) if "at" in item else self.now + _length(item["after"])
+            except PlayFailed as error:
+                field = "at" if "at" in item else "after"
+                return {"error": {"code": REFUSALS[field], "message": str(error), "field": field}}
+
             function = item["function"]["id"] if isinstance(item["function"], dict) else item["function"]
             self.played.scheduled.append(Item(function, item["name"], at, data, item["key"] or None))
             self.items[identity] = {"id": "sci_%026d" % len(self.played.scheduled), "run_date_time": _text(at)}
@@ -161,20 +168,21 @@ def _described(error: BaseException) -> Message:
 
 
 def _length(text: str) -> timedelta:
-    short = re.sub(r"(week|day|hour|minute|min|second|sec)s?| ", lambda word: word[0][0].strip(), text)
-    if not re.fullmatch("(%s)+" % _PART, short, re.ASCII):
-        raise PlayFailed('%.100r is not a duration: write one such as "90s" or "3d"' % text)
-    return timedelta(seconds=_seconds(short))
+    try:
+        milliseconds = parse_duration(text)
+    except ValueError as error:
+        raise PlayFailed(str(error)) from None
+
+    if milliseconds > 1000 * AFTER_MAX:
+        raise PlayFailed("%.100r is too long: give at most 100 years" % text)
+    return timedelta(milliseconds=milliseconds)
 
 
 def _moment(text: str) -> datetime:
-    """Reads a time, to the millisecond as a node does. Without an offset it is in UTC."""
     try:
-        time = datetime.fromisoformat(re.sub("Z$", "+00:00", text))
-    except ValueError:
-        raise PlayFailed("a play cannot read the time %.100r: give a datetime" % text) from None
-    time = time.astimezone(timezone.utc) if time.tzinfo else time.replace(tzinfo=timezone.utc)
-    return time.replace(microsecond=time.microsecond // 1000 * 1000)
+        return parse_time(text)
+    except ValueError as error:
+        raise PlayFailed(str(error)) from None
 
 
 def _text(time: datetime) -> str:

@@ -135,11 +135,7 @@ class Worker:
             raise Leave  # from a finally, which a real worker would not have run
         data = None if data is None else decode(encode(data, DATA).decode())
         with self.asking:
-            try:
-                return self.leader.schedule(item, data)
-            except PlayFailed as error:
-                self.fatal = error
-                raise
+            return self.leader.schedule(item, data)
 
     def _over(self) -> bool:
         return self.steps.attempt is not None and self.steps.attempt.ending is not None
