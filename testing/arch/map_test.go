@@ -178,6 +178,7 @@ func packages() []entry {
 		{path: "testing/internal/effects", imports: everything, sentence: "tests what functions do where features meet"},
 		{path: "testing/internal/openapi", imports: "eventlog node/api", sentence: "describes the API in OpenAPI and in Markdown"},
 		{path: "testing/internal/timecases", imports: everything, sentence: "the times and durations that Go and Python must read alike"},
+		{path: "testing/internal/pystubs", imports: "node/api", sentence: "writes the type stubs of the Python client"},
 		{path: "testing/compare", imports: everything, sentence: "compares the answers of two programs for the same log"},
 		{path: "testing/conformance", imports: everything, sentence: "the tests that every implementation of an interface must pass"},
 		{path: "testing/sequence", imports: everything, sentence: "random changes, restarts, restores and upgrades of a real cluster"},

@@ -11,47 +11,26 @@ Both clients run the same coroutines of _session. Those of Client never suspend,
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator, Coroutine, Iterator, Sequence
+from collections.abc import Mapping, Sequence
 from datetime import datetime, timedelta
-from typing import Any, Callable, Generic, Protocol, TypeVar
+from typing import TYPE_CHECKING, Any, Callable, TypeVar, cast, overload
 
+from valstorm.client._entities import AsyncEntities, Entities
+from valstorm.client._entity import Entity, Verb, _finish  # noqa: F401
 from valstorm.client._error import BelfryError
 from valstorm.client._item import item_request
 from valstorm.client._network import AsyncNetwork, BlockingNetwork, Network
 from valstorm.client._request import Record
 from valstorm.client._session import Session
 from valstorm.client._settings import Settings, seconds
+from valstorm.client.types import Item
+
+if TYPE_CHECKING:
+    from valstorm.client._values import _Object
 
 __all__ = ["AsyncClient", "BelfryError", "Client"]
 
-T = TypeVar("T")
-Answer = TypeVar("Answer", covariant=True)
-
-
-class Verb(Protocol[Answer]):
-    def __call__(self, id: str | None = None, **fields: Any) -> Answer:
-        """Sends the request. The keywords are its fields."""
-
-
-class Entity(Generic[T]):
-    """Has each verb of an entity as a method. Belfry knows the verbs, so those of later releases work, too."""
-
-    def __init__(self, name: str, ask: Callable[..., T]) -> None:
-        if name.startswith("_"):  # copy and pickle look for such names
-            raise AttributeError(name)
-        self._name, self._ask = name, ask
-
-    def __getattr__(self, verb: str) -> Verb[T]:
-        if verb.startswith("_"):
-            raise AttributeError(verb)
-
-        def ask(id: str | None = None, *more: object, **fields: Any) -> T:
-            if more or isinstance(id, dict):
-                advice = "write data={…} for the data of a run, or **fields for a dict of fields"
-                raise TypeError("%s.%s takes an id, and its other fields as keywords: %s" % (self._name, verb, advice))
-            return self._ask(self._name + "." + verb, **fields, **({} if id is None else {"id": id}))
-
-        return ask
+_Job = TypeVar("_Job", bound=Mapping[str, Any])
 
 
 class _Client:
@@ -94,13 +73,10 @@ class _Client:
         self._session.close()
 
 
-class Client(_Client):
+class Client(_Client, Entities):
     """`client.item.create(name=…)` sends item.create, and returns the answer. Threads may share a client."""
 
     _network = BlockingNetwork
-
-    def __getattr__(self, entity: str) -> Entity[Record]:
-        return Entity(entity, self.ask)
 
     def __enter__(self) -> Client:
         return self
@@ -108,17 +84,17 @@ class Client(_Client):
     def __exit__(self, *_: object) -> None:
         self.close()
 
-    def enqueue(self, function: str, /, **data: Any) -> Record:
+    def enqueue(self, function: str, /, **data: Any) -> Item:
         """Stores an item that is due now, and returns it. Every keyword is an argument of the function.
 
         Gives up after 5 s by default. The BelfryError then says in `may_be_stored` whether the function may run."""
         return self.schedule(function, data)
 
     def schedule(
-        self, function: str, data: Record | None = None, *, after: str | float | timedelta | None = None,
+        self, function: str, data: _Object | None = None, *, after: str | float | timedelta | None = None,
         at: datetime | str | None = None, key: str | None = None, again: str | None = None, user: str | None = None,
         priority: int | None = None, request_id: str | None = None,
-    ) -> Record:
+    ) -> Item:
         """As enqueue, with options.
 
         after: a delay, as seconds, a timedelta or a duration such as "3d". at: a time, in UTC unless it has a zone.
@@ -130,33 +106,29 @@ class Client(_Client):
             function, data, after=after, at=at, key=key, again=again, user=user, priority=priority,
             request_id=request_id,
         )
-        return _finish(self._session.enqueue(request))
+        return cast(Item, _finish(self._session.enqueue(request)))
 
     def ask(self, verb: str, /, **fields: Any) -> Record:
         """Sends a request such as "item.create", and repeats it with the same id until Belfry does or refuses it.
         `request_id` gives it an id of your own. Raises BelfryError."""
         return _finish(self._session.ask(verb, fields))
 
-    def each(self, verb: str, /, **fields: Any) -> Iterator[Record]:
-        """Yields the records of all pages of a list such as "run.list", of "function.versions" or of "audit.events"."""
-        request: Record | None = fields
-        while request is not None:
-            records, request = _finish(self._session.page(verb, request))
-            yield from records
+    @overload
+    def wait(self, run: _Job, timeout: str | float | timedelta | None = None) -> _Job: ...
 
-    def wait(self, run: Record | str, timeout: str | float | timedelta | None = None) -> Record:
+    @overload
+    def wait(self, run: Mapping[str, Any] | str, timeout: str | float | timedelta | None = None) -> Any: ...
+
+    def wait(self, run: Any, timeout: str | float | timedelta | None = None) -> Any:
         """Returns a run or an item when it has ended, also if it has failed. Takes its record or its id. After
         `timeout` seconds it raises a BelfryError with the code "timeout"."""
         return _finish(self._session.wait(run, timeout))
 
 
-class AsyncClient(_Client):
+class AsyncClient(_Client, AsyncEntities):
     """As Client, for await. Tasks may share a client, and none waits behind another one's `wait`."""
 
     _network = AsyncNetwork
-
-    def __getattr__(self, entity: str) -> Entity[Coroutine[Any, Any, Record]]:
-        return Entity(entity, self.ask)
 
     async def __aenter__(self) -> AsyncClient:
         return self
@@ -164,44 +136,32 @@ class AsyncClient(_Client):
     async def __aexit__(self, *_: object) -> None:
         self.close()
 
-    async def enqueue(self, function: str, /, **data: Any) -> Record:
+    async def enqueue(self, function: str, /, **data: Any) -> Item:
         """As Client.enqueue."""
         return await self.schedule(function, data)
 
     async def schedule(
-        self, function: str, data: Record | None = None, *, after: str | float | timedelta | None = None,
+        self, function: str, data: _Object | None = None, *, after: str | float | timedelta | None = None,
         at: datetime | str | None = None, key: str | None = None, again: str | None = None, user: str | None = None,
         priority: int | None = None, request_id: str | None = None,
-    ) -> Record:
+    ) -> Item:
         """As Client.schedule."""
         request = item_request(
             function, data, after=after, at=at, key=key, again=again, user=user, priority=priority,
             request_id=request_id,
         )
-        return await self._session.enqueue(request)
+        return cast(Item, await self._session.enqueue(request))
 
     async def ask(self, verb: str, /, **fields: Any) -> Record:
         """As Client.ask."""
         return await self._session.ask(verb, fields)
 
-    async def each(self, verb: str, /, **fields: Any) -> AsyncIterator[Record]:
-        """As Client.each."""
-        request: Record | None = fields
-        while request is not None:
-            records, request = await self._session.page(verb, request)
-            for record in records:
-                yield record
+    @overload
+    async def wait(self, run: _Job, timeout: str | float | timedelta | None = None) -> _Job: ...
 
-    async def wait(self, run: Record | str, timeout: str | float | timedelta | None = None) -> Record:
+    @overload
+    async def wait(self, run: Mapping[str, Any] | str, timeout: str | float | timedelta | None = None) -> Any: ...
+
+    async def wait(self, run: Any, timeout: str | float | timedelta | None = None) -> Any:
         """As Client.wait."""
         return await self._session.wait(run, timeout)
-
-
-def _finish(coroutine: Coroutine[Any, Any, T]) -> T:
-    """Runs a coroutine that never suspends."""
-    try:
-        coroutine.send(None)
-    except StopIteration as end:
-        value: T = end.value
-        return value
-    raise AssertionError("a blocking request has suspended")

@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 from valstorm.client._error import BelfryError
+from valstorm.client._operations import BULK
 
-BULK = ("item.cancel_many", "item.update_many", "run.cancel_many", "run.retry_many")
 OPTIONS = ("reason", "set", "dry_run", "keep_steps", "strong", "limit", "cursor", "data")
 
 

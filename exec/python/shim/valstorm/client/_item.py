@@ -15,7 +15,7 @@ DEPTH_MAX = 100  # of data; the node has the same limit
 
 
 def item_request(
-    function: str, data: Record | None, *, after: str | float | timedelta | None, at: datetime | str | None,
+    function: str, data: object, *, after: str | float | timedelta | None, at: datetime | str | None,
     key: str | None, again: str | None, user: str | None, priority: int | None, request_id: str | None,
 ) -> Request:
     if not isinstance(function, str) or not function:

@@ -14,6 +14,7 @@ from time import monotonic
 from valstorm.client._error import BelfryError
 from valstorm.client._http import Connection, NotHTTP
 from valstorm.client._network import TURNS_MAX, Network
+from valstorm.client._operations import COUNTS, PAGES
 from valstorm.client._request import Record, Request
 from valstorm.client._settings import REPEAT_MAX, Node, Settings, seconds
 
@@ -24,8 +25,6 @@ RESOLVING_MAX = 2400  # an executor gives up earlier on the dependencies of a fu
 WAIT_EACH = 30  # of one request of Session.wait; proxies end longer ones
 
 ENDED = ("Completed", "Failed", "Canceled")
-# For the verbs that have pages, besides list: the field with the records, and the field that takes `next`.
-PAGES = {"audit.events": ("events", "after"), "function.versions": ("versions", "cursor")}
 
 
 class Session:
@@ -43,7 +42,8 @@ class Session:
 
     async def ask(self, verb: str, fields: Record) -> Record:
         answer = await self._repeat(Request(verb, fields))
-        while verb.endswith(".count") and answer.get("next"):  # a count with `where` comes in parts
+        is_count = verb in COUNTS or verb.endswith(".count")  # or that of a later release
+        while is_count and answer.get("next"):  # a count with `where` comes in parts
             more = await self._repeat(Request(verb, {**fields, "cursor": answer["next"]}))
             answer = {**more, **{name: answer.get(name, 0) + more.get(name, 0) for name in ("count", "searched")}}
         return answer
@@ -59,7 +59,7 @@ class Session:
 
     async def page(self, verb: str, fields: Record) -> tuple[list[Record], Record | None]:
         """Returns the records of a page, and the request for the next one, if there is one."""
-        if verb not in PAGES and not verb.endswith(".list"):
+        if verb not in PAGES and not verb.endswith(".list"):  # a later release may have more lists
             raise BelfryError("invalid", 'each takes a list such as "run.list", not %.100r: use ask' % verb)
         records, cursor = PAGES.get(verb, ("records", "cursor"))
         answer = await self.ask(verb, fields)

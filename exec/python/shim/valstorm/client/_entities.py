@@ -1,0 +1,41 @@
+"""The part of the clients whose types depend on the operation. Type checkers read the generated _entities.pyi."""
+
+from __future__ import annotations
+
+from collections.abc import AsyncIterator, Coroutine, Iterator
+from typing import Any, Callable
+
+from valstorm.client._entity import Entity, _finish
+from valstorm.client._request import Record
+from valstorm.client._session import Session
+
+
+class Entities:
+    _session: Session
+    ask: Callable[..., Record]
+
+    def __getattr__(self, entity: str) -> Entity[Record]:
+        return Entity(entity, self.ask)
+
+    def each(self, verb: str, /, **fields: Any) -> Iterator[Record]:
+        """Yields the records of all pages of a list such as "run.list", of "function.versions" or of "audit.events"."""
+        request: Record | None = fields
+        while request is not None:
+            records, request = _finish(self._session.page(verb, request))
+            yield from records
+
+
+class AsyncEntities:
+    _session: Session
+    ask: Callable[..., Coroutine[Any, Any, Record]]
+
+    def __getattr__(self, entity: str) -> Entity[Coroutine[Any, Any, Record]]:
+        return Entity(entity, self.ask)
+
+    async def each(self, verb: str, /, **fields: Any) -> AsyncIterator[Record]:
+        """As Client.each."""
+        request: Record | None = fields
+        while request is not None:
+            records, request = await self._session.page(verb, request)
+            for record in records:
+                yield record

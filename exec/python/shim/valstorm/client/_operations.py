@@ -1,0 +1,39 @@
+# Written by make generate. Change the table of operations in node/api instead.
+
+# The field of a page with its records, and the field of the request that takes "next".
+PAGES = {
+    "function.list": ("records", "cursor"),
+    "function.versions": ("versions", "cursor"),
+    "trigger.list": ("records", "cursor"),
+    "item.list": ("records", "cursor"),
+    "rule.list": ("records", "cursor"),
+    "hook.list": ("records", "cursor"),
+    "limit.list": ("records", "cursor"),
+    "calendar.list": ("records", "cursor"),
+    "automation.list": ("records", "cursor"),
+    "user.list": ("records", "cursor"),
+    "run.list": ("records", "cursor"),
+    "audit.events": ("events", "after"),
+}
+
+# These may return their count in parts.
+COUNTS = {
+    "function.count",
+    "trigger.count",
+    "item.count",
+    "rule.count",
+    "hook.count",
+    "limit.count",
+    "calendar.count",
+    "automation.count",
+    "user.count",
+    "run.count",
+}
+
+# These change all records that their filters select.
+BULK = {
+    "item.update_many",
+    "item.cancel_many",
+    "run.cancel_many",
+    "run.retry_many",
+}
