@@ -107,19 +107,19 @@ func TestANodeReadsTheSharedTimesAndDurations(t *testing.T) {
 		}
 	}
 
-	create("function", fields{"name": "sleep", "code": "import valstorm\ndef execute(current_user, text=0): valstorm.sleep(text)"})
+	create("function", fields{"name": "sleep", "code": "import valstorm\ndef execute(current_user, text=0, **rest): valstorm.sleep(text)"})
 	for _, field := range []string{"for", "until"} {
 		create("automation", fields{"name": field, "steps": []fields{{"name": "a", "wait": fields{field: "{{ data.text }}"}}}})
 	}
 
-	for n, test := range readTimeCases(t) {
+	for _, test := range readTimeCases(t) {
 		item, err := ask("item", "create", fields{"name": "a", "function": "sleep", test.choose("after", "run_date_time"): test.text})
 		test.check(t, "item.create", item.Created, item.Due, err)
 		if want := test.choose("invalid", "invalid_time"); err != nil && string(api.AsError(err).Code) != want {
 			t.Errorf("%q: got %v, want the code %s, as in a play", test.text, err, want)
 		}
 
-		stdout, stderr, status := p.Belfry("item", "create", fmt.Sprint("item", n), "--function=sleep", "--json", test.choose("--in", "--at"), test.text)
+		stdout, stderr, status := p.Belfry("item", "create", "--name=a", "--function=sleep", "-o=json", test.choose("--in", "--at"), test.text)
 		err = json.Unmarshal([]byte(stdout), &item)
 		if status != 0 {
 			err = fmt.Errorf("status %d: %s", status, stderr)

@@ -18,7 +18,7 @@ class Order:
 
 def runs(belfry: Client) -> Run:
     retry = {"max_attempts": 2}
-    code = "def execute(current_user, n): return 3 * n"
+    code = "def execute(current_user, n, **rest): return 3 * n"
     function = belfry.function.create(name="triple", code=code, retry=retry, timeout=timedelta(minutes=1))
     belfry.function.update(function["id"], description=None, retry=function["retry"], if_revision=function["revision"])
 

@@ -62,7 +62,7 @@ class Fail(Exception):
 def _milliseconds(after):
     """Returns at least 1, which means at once. 0 would mean that the code has not set a delay."""
     if isinstance(after, str) and re.fullmatch(_NUMBER, after.strip(), re.ASCII):
-        after = float(after)
+        after = float(after.strip())
 
     if isinstance(after, (int, float)):
         after = _delay(after)

@@ -40,7 +40,7 @@ _AFTER_DATE = "(?:(?:,? at |,? |T)(?P<clock>.*))?"
 _TWELVE_HOURS = r"(0?[1-9]|1[0-2])(:[\d:.]+)? ?([ap])\.?m\.?( .*)?"
 _CLOCK = (
     r"(?P<hour>[01]?\d|2[0-3]):(?P<minute>[0-5]\d)(?::(?P<second>[0-5]\d)(?:[.,](?P<fraction>\d+))?)?"
-    r" ?(?:Z|UTC|GMT|(?P<sign>[+-])(?P<hours>[01]\d|2[0-4])(?::?(?P<minutes>[0-5]\d|60))?)?"
+    r"(?:Z|UTC|GMT|(?P<sign>[+-])(?P<hours>[01]\d|2[0-4])(?::?(?P<minutes>[0-5]\d|60))?)?"
 )
 
 
@@ -105,7 +105,8 @@ def parse_time(text: str) -> datetime:
     if midnight and not rest:
         raise ValueError("%.100r has no time of day: write it like %s 09:00" % (text, midnight.date()))
 
-    clock = re.fullmatch(_CLOCK, _in_24_hours(rest), re.ASCII)
+    rest = re.sub(r"^([0-9:.,]+) ", r"\1", _in_24_hours(rest))  # the space before the offset
+    clock = re.fullmatch(_CLOCK, rest, re.ASCII)
     if not midnight or not clock:
         raise ValueError("%.100r is not a time: write it like 2026-11-24T12:00:00Z or 24 Nov 2026 12:00" % text)
 

@@ -11,9 +11,9 @@ Both clients run the same coroutines of _session. Those of Client never suspend,
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from datetime import datetime, timedelta
-from typing import TYPE_CHECKING, Any, Callable, TypeVar, cast, overload
+from typing import TYPE_CHECKING, Any, Callable, cast, overload
 
 from valstorm.client._entities import AsyncEntities, Entities
 from valstorm.client._entity import Entity, Verb, _finish  # noqa: F401
@@ -23,14 +23,12 @@ from valstorm.client._network import AsyncNetwork, BlockingNetwork, Network
 from valstorm.client._request import Record
 from valstorm.client._session import Session
 from valstorm.client._settings import Settings, seconds
-from valstorm.client.types import Item
+from valstorm.client.types import Item, ItemResult, Run
 
 if TYPE_CHECKING:
     from valstorm.client._values import _Object
 
 __all__ = ["AsyncClient", "BelfryError", "Client"]
-
-_Job = TypeVar("_Job", bound=Mapping[str, Any])
 
 
 class _Client:
@@ -114,10 +112,13 @@ class Client(_Client, Entities):
         return _finish(self._session.ask(verb, fields))
 
     @overload
-    def wait(self, run: _Job, timeout: str | float | timedelta | None = None) -> _Job: ...
+    def wait(self, run: Run, timeout: str | float | timedelta | None = None) -> Run: ...
 
     @overload
-    def wait(self, run: Mapping[str, Any] | str, timeout: str | float | timedelta | None = None) -> Any: ...
+    def wait(self, run: Item, timeout: str | float | timedelta | None = None) -> Item: ...
+
+    @overload
+    def wait(self, run: ItemResult | Record | str, timeout: str | float | timedelta | None = None) -> Any: ...
 
     def wait(self, run: Any, timeout: str | float | timedelta | None = None) -> Any:
         """Returns a run or an item when it has ended, also if it has failed. Takes its record or its id. After
@@ -157,10 +158,13 @@ class AsyncClient(_Client, AsyncEntities):
         return await self._session.ask(verb, fields)
 
     @overload
-    async def wait(self, run: _Job, timeout: str | float | timedelta | None = None) -> _Job: ...
+    async def wait(self, run: Run, timeout: str | float | timedelta | None = None) -> Run: ...
 
     @overload
-    async def wait(self, run: Mapping[str, Any] | str, timeout: str | float | timedelta | None = None) -> Any: ...
+    async def wait(self, run: Item, timeout: str | float | timedelta | None = None) -> Item: ...
+
+    @overload
+    async def wait(self, run: ItemResult | Record | str, timeout: str | float | timedelta | None = None) -> Any: ...
 
     async def wait(self, run: Any, timeout: str | float | timedelta | None = None) -> Any:
         """As Client.wait."""

@@ -96,7 +96,7 @@ def seconds(field: str, value: object) -> float:
         except ValueError as error:
             raise BelfryError("invalid", "%s: %s" % (field, error), field) from None
     if not isinstance(value, (int, float)) or value != value:  # nan
-        raise BelfryError("invalid", "%s must be seconds, a timedelta or a duration, not %.100r" % (field, value), field)
+        raise BelfryError("invalid", "%s must be seconds or a duration, not %.100r" % (field, value), field)
     return value
 
 
