@@ -21,8 +21,10 @@ func (ch *changer) byKey(operation api.Operation, do verb) verb {
 		switch {
 		case r.body.Has("id") && operation.Has(trait.WholeRecord):
 			return do(ctx, r) // the handler refuses another key
-		case r.body.Has("id") || r.selectsByName():
-			return nil, api.Errorf(api.Invalid, "key", "key stands in place of id and name: keep one")
+		case r.body.Has("id"):
+			return nil, api.Errorf(api.Invalid, "key", "id and key are both given: keep one")
+		case r.selectsByName():
+			return nil, api.Errorf(api.Invalid, "key", "name and key are both given: keep one")
 		}
 
 		id, err := ch.idOfRepeated(ctx, r, entity) // another item may have the key by now

@@ -57,3 +57,28 @@ func TestASignalTakesTheIDOfAnItem(t *testing.T) {
 		r.tell(`run.signal {"id":"` + item + `","name":"early"} => {"name":"later"}`)
 	})
 }
+
+func TestASignalToAnItemThatHasNotStartedReturnsARealDate(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		item, err := r.ask("a", "item.create", "", `{"name":"later","key":"k",`+inAnHour+`}`)
+		if err != nil {
+			r.t.Fatal(err)
+		}
+
+		r.tell(`run.signal {"key":"k","name":"early"} => {"created_date":"` + field(r.t, item, "created_date") + `"}`)
+	})
+}
+
+func TestAKeyBesideAnIDOrANameIsRefusedWithThatField(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		for _, c := range []struct{ operation, body, want string }{
+			{"run.signal", `{"id":"hello","key":"k","name":"approved"}`, "id and key are both given: keep one"},
+			{"run.get", `{"name":"hello","key":"k"}`, "name and key are both given: keep one"},
+		} {
+			_, err := r.ask("a", c.operation, "", c.body)
+			if !api.Is(err, api.Invalid) || api.AsError(err).Message != c.want {
+				r.t.Errorf("%s %s: got %v, want %s", c.operation, c.body, err, c.want)
+			}
+		}
+	})
+}

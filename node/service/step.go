@@ -39,7 +39,9 @@ func (h *runs) steered(ctx context.Context, r *request, id string) (any, error) 
 	var missing error
 	err := h.reader.Read(ctx, r.caller(), func(st *projection.State) {
 		if job := st.JobOf(id); job != nil {
-			run, missing = record.RunWithSteps(job, st), nil
+			missing = nil
+			run = record.RunWithSteps(job, st)
+			run.CreatedDate = cmp.Or(run.CreatedDate, job.Created) // the run of an item gets its own date when it starts
 		} else {
 			missing = query.ErrNoRun(st, id)
 		}
