@@ -2,8 +2,8 @@ package eventlog
 
 // Applied says which file of a project owns a record, and what belfry apply last did to it.
 type Applied struct {
-	Project string `json:"project"`
-	File    string `json:"file"` // below the project's directory, with slashes
+	Project string `json:"project"` // the name of the project
+	File    string `json:"file"`    // below the project's directory, with slashes
 	// Was has the last names that the files have given the record before. So an older commit finds it again.
 	Was []string `json:"was,omitzero"`
 	// Sent has a hash of each field of the file, and Stored a hash of each field of the record that is not empty. Both are

@@ -27,7 +27,7 @@ type ClusterResumed struct {
 	HoldSince Time `json:"hold_since,omitzero"`
 }
 
-// Overdue says what happens to the work that is due at the time of a ClusterResumed.
+// Overdue says what happens to the work that is due when recovery mode ends.
 type Overdue string
 
 // The choices.

@@ -11,7 +11,7 @@ import "github.com/go-json-experiment/json/jsontext"
 // HistoryLimits say how much history is kept. A zero field limits nothing.
 type HistoryLimits struct {
 	Keep      Duration `json:"keep,omitzero"`
-	KeepBytes Size     `json:"keep_bytes,omitzero"` // of commits before compression, without HistoryRestated and padding
+	KeepBytes Size     `json:"keep_bytes,omitzero"` // of commits before compression, without restated records and padding
 }
 
 // HistoryLimited replaces the limits.

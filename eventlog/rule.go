@@ -50,9 +50,9 @@ func (r *RuleSpec) Target() string { return r.Function.ID + r.Automation.ID }
 
 // CancelOn describes messages that cancel the items of a key.
 type CancelOn struct {
-	Subject Subjects `json:"subject"`
-	When    string   `json:"when,omitzero"`
-	Key     string   `json:"key,omitzero"` // "": the rule's
+	Subject Subjects `json:"subject"`       // the subjects of the messages that cancel
+	When    string   `json:"when,omitzero"` // a condition over event and subject; default: each message cancels
+	Key     string   `json:"key,omitzero"`  // the key to cancel, with {{ expressions }}; default: the rule's key
 	// Holds is how long a cancel that finds no item waits for its message. It is nil for DefaultHolds.
 	Holds *Duration `json:"holds,omitzero"`
 }

@@ -162,7 +162,7 @@ func shortHash(data []byte) string {
 type CalledBy struct {
 	Run   string `json:"run"`
 	Step  string `json:"step"`
-	Index int    `json:"index"` // in Calls.List
+	Index int    `json:"index"` // the position among the calls of that step, from 0
 	Depth int    `json:"depth"` // 1 if Run has no caller itself
 }
 

@@ -29,9 +29,9 @@ func Ownable() []eventlog.Entity {
 
 // Options are those parts of a create or an update of an Ownable kind that describe no behaviour of the record.
 type Options struct {
-	// DryRun checks all and stores nothing. The answer is the record as it would be.
+	// DryRun checks the request and stores nothing. The response is the record as it would be.
 	DryRun bool `json:"dry_run,omitzero"`
-	// Assume has ids of functions, automations and calendars that a dry run takes to exist.
+	// Assume lists ids of functions, automations and calendars that a dry run treats as existing.
 	Assume  *[]string `json:"assume,omitzero"`
 	Applied *Applied  `json:"applied,omitzero"`
 }

@@ -53,10 +53,9 @@ type Attention struct {
 	Since     eventlog.Time `json:"since"`
 	Until     eventlog.Time `json:"until,omitzero"` // when a pause or a snooze ends
 
-	// Message is one line for people. Viewers see it, so it must not quote contents: these belong in Detail.
-	Message string `json:"message"`
-	Detail  string `json:"detail,omitzero"`
-	Remedy  string `json:"remedy"` // a line for a POSIX shell
+	Message string `json:"message"`         // one line for people; it quotes no contents, since viewers see it
+	Detail  string `json:"detail,omitzero"` // the contents that Message leaves out
+	Remedy  string `json:"remedy"`          // a line for a POSIX shell
 
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }

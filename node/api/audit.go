@@ -48,7 +48,7 @@ type AuditPage struct {
 type AuditAt struct {
 	Entity string `json:"entity,omitzero"` // the kind of the record, such as trigger
 	ID     string `json:"id,omitzero"`     // the id of the record
-	Time   string `json:"time,omitzero"`   // the time at which to show the record
+	Time   string `json:"time,omitzero"`   // the time at which to show the record; give this or Seq
 	Seq    uint64 `json:"seq,omitzero"`    // the sequence of a commit, in place of Time
 	Strong bool   `json:"strong,omitzero"`
 }

@@ -28,28 +28,28 @@ type AutomationInput struct {
 	Options
 }
 
-// StepInput is a step as callers write it.
+// StepInput is a step of an automation. It needs one of Function, Automation and Wait.
 type StepInput struct {
-	Name            *string        `json:"name,omitzero"`
-	Function        *RefInput      `json:"function,omitzero"`
-	Data            jsontext.Value `json:"data,omitzero"`
-	When            *string        `json:"when,omitzero"`
-	ContinueOnError *bool          `json:"continue_on_error,omitzero"`
-	Automation      *RefInput      `json:"automation,omitzero"`
-	Each            *string        `json:"each,omitzero"`
-	Retry           *RetryInput    `json:"retry,omitzero"`
-	Timeout         *string        `json:"timeout,omitzero"`
-	Wait            *WaitInput     `json:"wait,omitzero"`
+	Name            *string        `json:"name,omitzero"`              // unique in the automation
+	Function        *RefInput      `json:"function,omitzero"`          // the function to run
+	Data            jsontext.Value `json:"data,omitzero"`              // the arguments; strings may have {{ expressions }}
+	When            *string        `json:"when,omitzero"`              // skips the step if false, such as steps.ask.result == 'approved'
+	ContinueOnError *bool          `json:"continue_on_error,omitzero"` // continues the run if this step fails
+	Automation      *RefInput      `json:"automation,omitzero"`        // the automation to run, in place of Function
+	Each            *string        `json:"each,omitzero"`              // an expression that gives a list: one run for each element, named item in Data
+	Retry           *RetryInput    `json:"retry,omitzero"`             // default: that of the automation's run, or else the function's
+	Timeout         *string        `json:"timeout,omitzero"`           // a duration for each attempt; default: the function's
+	Wait            *WaitInput     `json:"wait,omitzero"`              // waits for a time or a signal, in place of Function
 }
 
 // WaitInput is what a step waits for: one of For, Until and Signal. Timeout and By are those of Signal. For, Until
 // and By may have {{ expressions }}.
 type WaitInput struct {
-	For     string   `json:"for,omitzero"`
-	Until   string   `json:"until,omitzero"`
-	Signal  []string `json:"signal,omitzero"`
-	Timeout string   `json:"timeout,omitzero"`
-	By      []string `json:"by,omitzero"` // the ids of the users whose signals end the wait
+	For     string   `json:"for,omitzero"`     // a duration, such as 3d
+	Until   string   `json:"until,omitzero"`   // a time, such as "a day before {{ data.due }} at 9:00 in Europe/Berlin"
+	Signal  []string `json:"signal,omitzero"`  // the names of the signals that end the wait; run.signal sends them
+	Timeout string   `json:"timeout,omitzero"` // ends a wait for Signal after this duration; default: never
+	By      []string `json:"by,omitzero"`      // the ids of the users whose signals end the wait
 }
 
 func automationKind() Kind {

@@ -10,7 +10,7 @@ const (
 
 // Backup is the request of cluster.backup, and its answer. The node sends the stream to the subject To, in chunks. It sends
 // the next one when the caller has published an empty message on the reply subject of the last. The last message has no
-// reply subject, and is a SavedStream.
+// reply subject, and is JSON with id, settings, closed and error.
 type Backup struct {
 	Stream string `json:"stream"` // BackupEvents or BackupOutput
 	To     string `json:"to"`     // it begins with _INBOX.

@@ -14,13 +14,12 @@ type ClusterStatus struct {
 	Problems []string `json:"problems,omitzero"`
 	// Notes say what the cluster is doing, such as which nodes are joining. Nothing is wrong with that.
 	Notes  []string     `json:"notes,omitzero"`
-	Leader string       `json:"leader"` // Raft's
+	Leader string       `json:"leader"` // the name of the node that leads
 	Nodes  []NodeStatus `json:"nodes"`
 	// Removed are the names of removed nodes. No other node may use them again.
-	Removed []string `json:"removed,omitzero"`
-	// Closed says that every caller logs in. Insecure says that other machines reach the node without a login.
-	Closed   bool `json:"closed,omitzero"`
-	Insecure bool `json:"insecure,omitzero"`
+	Removed  []string `json:"removed,omitzero"`
+	Closed   bool     `json:"closed,omitzero"`   // authentication is on
+	Insecure bool     `json:"insecure,omitzero"` // other machines reach the node without authentication
 	// ExternalNATS says that the nodes use an external NATS.
 	ExternalNATS bool         `json:"external_nats,omitzero"`
 	Executors    []ExecStatus `json:"executors"`

@@ -22,7 +22,7 @@ type Deploy struct {
 
 // DeployChange changes one record. It has one of Create, Update and Prune, which all need an id.
 type DeployChange struct {
-	Kind eventlog.Entity `json:"kind"`
+	Kind eventlog.Entity `json:"kind"` // the kind of the record, such as trigger
 	// Create and Update are the requests of those operations. Functions have neither: store them before the deploy.
 	Create Fields `json:"create,omitzero"`
 	Update Fields `json:"update,omitzero"`
@@ -34,9 +34,9 @@ type DeployChange struct {
 
 // Assumed is a function, an automation or a calendar with the name that it will have. A trigger or a rule is assumed to be gone.
 type Assumed struct {
-	Kind eventlog.Entity `json:"kind"`
-	ID   string          `json:"id"`
-	Name string          `json:"name,omitzero"`
+	Kind eventlog.Entity `json:"kind"`          // the kind of the record
+	ID   string          `json:"id"`            // the id of the record
+	Name string          `json:"name,omitzero"` // the name that it will have
 }
 
 // Deployed is the response of project.deploy.

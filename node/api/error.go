@@ -96,9 +96,8 @@ type Error struct {
 	// Field is the path of the wrong field, such as retry.backoff or items.3.name; "" if the
 	// error concerns no field.
 	Field string `json:"field,omitzero"`
-	// Line is that of a fault in code, from 1; 0 if it is unknown. File names it if it is one of the function's files.
-	Line int    `json:"line,omitzero"`
-	File string `json:"file,omitzero"`
+	Line  int    `json:"line,omitzero"` // the line of an error in code, from 1; absent if unknown
+	File  string `json:"file,omitzero"` // the file with that line, if it is one of the function's files
 	// Entity is the id of the existing record, for AlreadyExists; not sent.
 	Entity string `json:"-"`
 	// Owner is the node to ask instead, if the code is Unavailable because this node does not

@@ -9,7 +9,7 @@ import (
 // Event is an event as callers get it. The events of a page, of a follower and of GET /api/events are its JSON.
 type Event struct {
 	ID       string          `json:"id"`
-	Type     eventlog.Type   `json:"type"`
+	Type     eventlog.Type   `json:"type"` // such as belfry.item.completed
 	Entity   eventlog.Entity `json:"entity"`
 	Subject  string          `json:"subject"` // the id of the record
 	Time     eventlog.Time   `json:"time"`
@@ -19,6 +19,6 @@ type Event struct {
 	Data     jsontext.Value  `json:"data"`
 	// Seq is the sequence of the commit. All events of a commit have the same.
 	Seq uint64 `json:"seq"`
-	// Place is the exact place of the event in the log, such as 4711.00002. AuditEvents.After takes it.
+	// Place is the exact place of the event in the log, such as 4711.00002. The field after of audit.events takes it.
 	Place string `json:"place"`
 }

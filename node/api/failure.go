@@ -41,7 +41,7 @@ type FailedRule struct {
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }
 
-// Failure stands for all runs of one function that failed with the same error and need attention. The Failure of a RunList
+// Failure stands for all runs of one function that failed with the same error and need attention. The filter failure of run.list
 // selects them by the id of any of them.
 type Failure struct {
 	// ID stands for the function and its error. It stays the same when more runs fail, and after run.resolve.
@@ -83,6 +83,6 @@ type ResolvedFailure struct {
 // Resolve names a failure by one of its runs. run.resolve covers the runs that failed until that one, run.reopen all.
 // ID may also be that of an Attention.
 type Resolve struct {
-	ID  string `json:"id,omitzero"`
+	ID  string `json:"id,omitzero"`  // the id of a failed run, or of an entry of attention in run.failures
 	Key string `json:"key,omitzero"` // in place of ID
 }

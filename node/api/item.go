@@ -73,8 +73,8 @@ type ItemResult struct {
 type ItemResults struct {
 	Results []ItemResult `json:"results"`
 	// Partial says that the records are shortened, as whole ones would be too long for one answer.
-	// They lack Data, Result and Error. If that is not enough, they have only ID, Revision, Seq and
-	// Status. item.get returns the whole record.
+	// They omit data, result and error. If that is not enough, they have only id, revision, seq and
+	// status. item.get returns the whole record.
 	Partial bool `json:"partial,omitzero"`
 	// Existing are the places, from 0, of items that existed before with the same id or key.
 	Existing []int `json:"existing,omitzero"`
@@ -141,9 +141,9 @@ type UpdateMany struct {
 
 // ItemMove is the new time of items. Set one of the fields.
 type ItemMove struct {
-	RunDateTime string `json:"run_date_time,omitzero"`
-	TimeZone    string `json:"time_zone,omitzero"` // of RunDateTime, as in ItemInput
-	By          string `json:"by,omitzero"`        // a duration by which each item moves to later, or with - to earlier
+	RunDateTime string `json:"run_date_time,omitzero"` // the new time of all selected items
+	TimeZone    string `json:"time_zone,omitzero"`     // of RunDateTime, as in ItemInput
+	By          string `json:"by,omitzero"`            // moves each item by a duration, such as 1h or -30m
 }
 
 // UpdatedMany is the answer of update_many. It counts as CanceledMany does.

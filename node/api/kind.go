@@ -67,7 +67,7 @@ func KindOf(entity eventlog.Entity) Kind {
 // CommonFields describes the fields of every record.
 func CommonFields() []Field {
 	return []Field{
-		{Name: "id", Means: "Belfry makes one, unless the create gives one"},
+		{Name: "id", Means: "Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits"},
 		{Name: "name", Means: "at most 200 characters; need not be unique"},
 		{Name: "created_date"}, {Name: "modified_date"},
 		{Name: "created_by", Means: "the id of a user"}, {Name: "modified_by", Means: "the id of a user"},

@@ -68,7 +68,7 @@ type LimitPause struct {
 	ID         string  `json:"id,omitzero"`
 	IfRevision *uint64 `json:"if_revision,omitzero"`
 	Group      *string `json:"group,omitzero"` // one group; default: the whole limit
-	Until      string  `json:"until,omitzero"` // only for a pause: a time
+	Until      string  `json:"until,omitzero"` // the time at which the pause ends; default: at limit.resume
 	Reason     string  `json:"reason,omitzero"`
 }
 

@@ -11,7 +11,7 @@ import (
 // Message says that something has happened. Rules make items of it.
 type Message struct {
 	Subject string         `json:"subject"`       // words with dots between them, such as crm.lead.created
-	Data    jsontext.Value `json:"data,omitzero"` // an object
+	Data    jsontext.Value `json:"data,omitzero"` // an object, which rules read as event
 	// ID is the sender's own id of the message. A message with the subject and the id of a stored one is a repetition, at any
 	// age: it is answered like the first one, and does nothing. In JSON it may be a number.
 	ID string `json:"id,omitzero"`
@@ -24,7 +24,7 @@ type Message struct {
 type Sent struct {
 	// ID names the message in the log. It is "" if no rule has matched: then nothing is stored.
 	ID       string            `json:"id,omitzero"`
-	Repeated bool              `json:"repeated,omitzero"`
+	Repeated bool              `json:"repeated,omitzero"` // true for a duplicate, which has changed nothing
 	Created  []eventlog.Effect `json:"created"`
 	Canceled []eventlog.Effect `json:"canceled"` // by cancel_on, or for a new item
 	// Other has what made and canceled no item: see eventlog.Did.
@@ -46,7 +46,7 @@ type Messages struct {
 // SentMany is the answer of send_many, in the order of the request.
 type SentMany struct {
 	Results []Sent `json:"results"`
-	// Partial says that the results have only ID, Repeated and Error, as whole ones would be too long for one answer.
+	// Partial says that the results have only the fields id, repeated and error, as whole ones would be too long for one answer.
 	Partial bool `json:"partial,omitzero"`
 	// Names are those of the rules in the effects, by id.
 	Names map[string]string `json:"names,omitzero"`

@@ -99,7 +99,7 @@ var operations = []Operation{
 		"Counts the items that item.list would return."),
 	row[ItemInput, Item]("item.update", editor, byName|byKey|trait.WholeRecord,
 		"Changes the given fields of a queued item.").
-		notNull("name", "run_date_time").without("again"),
+		notNull("name", "run_date_time").without("again", "rule"), // it refuses the rule as a response has it
 	row[UpdateMany, UpdatedMany]("item.update_many", editor, bulk,
 		"Moves all queued items that match the filters to another time.").
 		requires("set"),
@@ -130,12 +130,12 @@ var operations = []Operation{
 		without("until", "keep_messages"),
 	row[RuleTest, RuleTested]("rule.test", editor, read|byName,
 		"Shows what a stored or a new rule would do with a message.").
-		without("if_revision", "dry_run", "assume"),
+		without("if_revision", "dry_run", "assume", "applied"),
 	row[RuleMessagesInput, RuleMessages]("rule.messages", editor, scan|byName,
 		"Returns the latest messages of a rule, with their effects."),
 
 	row[HookInput, Hook]("hook.create", editor, 0,
-		"Creates a hook, a URL that turns webhooks into messages.").
+		"Creates a hook, a URL that turns webhooks into messages; only this response shows the URL.").
 		requires("name"),
 	row[Get, Hook]("hook.get", viewer, read|byName,
 		"Returns a hook."),
@@ -208,8 +208,8 @@ var operations = []Operation{
 		without("once", "keep_steps"),
 
 	row[UserInput, User]("user.create", superuser, 0,
-		"Creates a user.").
-		requires("id"),
+		"Creates a user, with the role editor until user.set_role changes it.").
+		requires("id").without("if_revision"),
 	row[Get, User]("user.get", viewer, read,
 		"Returns a user."),
 	row[NamedList, Page[User]]("user.list", viewer, list,
@@ -246,7 +246,8 @@ var operations = []Operation{
 	row[Timeline, TimelineView]("run.timeline", viewer, scan,
 		"Returns past runs and future starts, grouped for a chart."),
 	row[Recent, RecentRuns]("run.recent", viewer, scan,
-		"Returns the newest runs of some triggers."),
+		"Returns the newest runs of some triggers.").
+		requires("triggers"),
 	row[Stats, StatsView]("run.stats", viewer, scan,
 		"Returns the counts and durations of the runs of a trigger or a function."),
 	row[Failures, FailuresView]("run.failures", viewer, scan,
@@ -262,14 +263,14 @@ var operations = []Operation{
 	row[CancelRuns, CanceledMany]("run.cancel_many", editor, bulk,
 		"Cancels all open runs that match the filters."),
 	row[Signal, Run]("run.signal", sender, byName|byKey|trait.ItemID,
-		"Sends a signal, such as an approval, to an open run."),
+		"Sends a signal, such as an approval, to an open run; an approver needs no role to send it by id."),
 	row[Skip, Run]("run.skip", editor, byName|byKey|trait.ItemID,
 		"Ends the current wait of a run early."),
 	row[Call, Run]("run.retry", editor, byName|byKey|waits,
 		"Reruns a run that has ended, as a new run.").
 		without("again"),
 	row[RetryMany, RetriedMany]("run.retry_many", editor, bulk,
-		"Reruns the ended runs that match the filters."),
+		"Reruns the matching runs: unresolved failures, or all with a given status."),
 
 	row[Message, Sent]("message.send", sender, 0,
 		"Sends a message to the rules, and returns what they did."),
@@ -282,7 +283,7 @@ var operations = []Operation{
 		"Stores several changes of a project in one commit: all of them, or none."),
 
 	row[AuditEvents, AuditPage]("audit.events", editor, list,
-		"Returns a page of events, in the order of the log."),
+		"Returns a page of events in the order of the log; its cursor is the field after."),
 	row[AuditAt, jsontext.Value]("audit.at", editor, scan,
 		"Returns a record as it was at a time or a sequence.").
 		requires("id"),

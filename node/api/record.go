@@ -31,11 +31,11 @@ type Deleted struct {
 // Page is the answer of every list. Next is "" on the last page.
 type Page[R any] struct {
 	Records []R    `json:"records"`
-	Next    string `json:"next"`
+	Next    string `json:"next"` // the cursor of the next page; "" on the last page
 	// Incomplete says why records may be missing or may come twice, and what to do. It is "" for nearly
 	// every page.
 	Incomplete string `json:"incomplete,omitzero"`
-	// Searched is how many records a list with Where has looked at for this page.
+	// Searched is how many records a list with the filter "where" has looked at for this page.
 	Searched int `json:"searched,omitzero"`
 	// HistorySince is when history begins. It is set only if a cut may have shortened this answer.
 	HistorySince eventlog.Time `json:"history_since,omitzero"`

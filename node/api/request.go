@@ -18,8 +18,8 @@ type GetEnded struct {
 
 // Delete names the record to delete.
 type Delete struct {
-	ID         string  `json:"id,omitzero"`
-	IfRevision *uint64 `json:"if_revision,omitzero"`
+	ID         string  `json:"id,omitzero"`          // the id of the record
+	IfRevision *uint64 `json:"if_revision,omitzero"` // refuses the request if the record has changed since this revision
 }
 
 // plannedDelete is the request to delete a record that a project may own.
@@ -55,10 +55,10 @@ type NamedList struct {
 }
 
 // Counted is the answer of count, which takes the request of list. It ignores the limit. Without
-// Where it also ignores the cursor.
+// the filter "where" it also ignores the cursor.
 type Counted struct {
 	Count int `json:"count"`
-	// Next is set if a count with Where has not reached the end. Send it as the cursor, and add up.
+	// Next is set if a count with the filter "where" has not reached the end. Send it as the cursor, and add up.
 	// The Go client does that itself.
 	Next     string `json:"next,omitzero"`
 	Searched int    `json:"searched,omitzero"` // as in Page
@@ -66,10 +66,10 @@ type Counted struct {
 	HistorySince eventlog.Time `json:"history_since,omitzero"`
 }
 
-// RetryInput is a retry. Absent fields have the defaults of eventlog.DefaultRetry.
+// RetryInput says how often, and after which delays, a failed attempt is retried.
 type RetryInput struct {
-	MaxAttempts *int     `json:"max_attempts,omitzero"` // 1 means no retry
-	Backoff     *string  `json:"backoff,omitzero"`      // the wait before the second attempt, such as 10s
-	Multiplier  *float64 `json:"multiplier,omitzero"`   // the factor by which each further wait grows
-	MaxBackoff  *string  `json:"max_backoff,omitzero"`  // the longest wait
+	MaxAttempts *int     `json:"max_attempts,omitzero"` // default: 1, which means no retry
+	Backoff     *string  `json:"backoff,omitzero"`      // the wait before the second attempt; default: 10s
+	Multiplier  *float64 `json:"multiplier,omitzero"`   // the factor by which each further wait grows; default: 2
+	MaxBackoff  *string  `json:"max_backoff,omitzero"`  // the longest wait; default: 10m
 }

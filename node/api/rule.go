@@ -63,8 +63,8 @@ type RuleTest struct {
 	Event jsontext.Value `json:"event,omitzero"` // the data of the message
 	// EventSubject is the subject of the message. Defaults to the rule's first subject.
 	EventSubject string `json:"event_subject,omitzero"`
-	Place        string `json:"place,omitzero"` // of an event, as audit.events gives it
-	Run          string `json:"run,omitzero"`   // the id of a run or an item: its last event
+	Place        string `json:"place,omitzero"` // tests with the past event at this place of audit.events, in place of Event
+	Run          string `json:"run,omitzero"`   // tests with the last event of the run or the item with this id
 }
 
 // RuleTested is the answer: what the rule would do now, if it were active.

@@ -10,8 +10,8 @@ import (
 
 // Source says what caused a run: an item, a trigger or a call.
 type Source struct {
-	Kind string `json:"kind"`
-	ID   string `json:"id"`
+	Kind string `json:"kind"` // item, trigger or call
+	ID   string `json:"id"`   // the id of the item or the trigger; for a call, of the function or the automation
 }
 
 // Run is one execution, with its attempts.
@@ -79,13 +79,13 @@ type Call struct {
 	ID   string         `json:"id,omitzero"`
 	Data jsontext.Value `json:"data,omitzero"` // the arguments; in run.retry they replace those of the old run
 	Wait string         `json:"wait,omitzero"` // how long the response may wait for the end of the run, such as 30s
-	// Try marks a run of somebody who writes the function: its failure needs no attention.
+	// Try marks a test run: run.failures leaves out its failure.
 	Try bool `json:"try,omitzero"`
-	// Once is for run.retry: it refuses to repeat a run that another run repeats already. The error names that one.
+	// Once makes run.retry refuse a run that already has a rerun. The error names that rerun.
 	Once bool `json:"once,omitzero"`
-	// Key is that of the new run, and Again says what happens while an item or a run with it is open. In run.retry, Key names
-	// the run to repeat, in place of ID.
-	Key   string `json:"key,omitzero"`
+	// Key is your own name for the new run. In run.retry, it selects the old run in place of ID.
+	Key string `json:"key,omitzero"`
+	// Again says what happens while an open item or run has the same key. Defaults to refuse.
 	Again string `json:"again,omitzero"`
 	// KeepSteps is for run.retry: the new run has the steps that the old one has finished, and the newest code.
 	KeepSteps bool `json:"keep_steps,omitzero"`
@@ -102,13 +102,12 @@ type RunList struct {
 	Item     string    `json:"item,omitzero"`     // selects the run of this item, by id or name
 	Function *RefInput `json:"function,omitzero"` // selects the runs of this function or automation
 	// RunningUser selects runs as this user.
-	RunningUser *RefInput `json:"running_user,omitzero"`
-	Since       string    `json:"since,omitzero"` // selects the runs that were created at or after this time
-	Until       string    `json:"until,omitzero"` // selects the runs that were created before this time
-	// EndedSince and EndedUntil bound the end of a run, as Since and Until bound its creation. They select no open run.
-	EndedSince   string `json:"ended_since,omitzero"`
-	EndedUntil   string `json:"ended_until,omitzero"`
-	ExpiredSince string `json:"expired_since,omitzero"` // as of ItemList
+	RunningUser  *RefInput `json:"running_user,omitzero"`
+	Since        string    `json:"since,omitzero"`         // selects the runs that were created at or after this time
+	Until        string    `json:"until,omitzero"`         // selects the runs that were created before this time
+	EndedSince   string    `json:"ended_since,omitzero"`   // selects the runs that ended at or after this time
+	EndedUntil   string    `json:"ended_until,omitzero"`   // selects the runs that ended before this time
+	ExpiredSince string    `json:"expired_since,omitzero"` // selects the runs that missed their start_within since this time, and have no rerun
 	// Unresolved selects failed runs that still need attention: no rerun has completed, and no run of the same trigger
 	// that began after the failure.
 	Unresolved bool `json:"unresolved,omitzero"`
@@ -117,9 +116,9 @@ type RunList struct {
 	Failure  string `json:"failure,omitzero"`
 	CalledBy string `json:"called_by,omitzero"` // selects the runs that steps of the one with this id have started
 	Waiting  bool   `json:"waiting,omitzero"`   // selects the runs that wait in a step
-	// Approver is the id of a user. It selects the runs whose present wait names that user in By.
+	// Approver selects the runs that wait for a signal from the user with this id.
 	Approver string `json:"approver,omitzero"`
-	// TopLevel leaves out the runs that steps have started. A list counts them in Called of their callers.
+	// TopLevel leaves out the runs that steps have started. Their callers count them in the field called.
 	TopLevel bool `json:"top_level,omitzero"`
 	// Untriggered selects the runs of items and calls.
 	Untriggered bool   `json:"untriggered,omitzero"`

@@ -10,7 +10,7 @@ import (
 type RunLogs struct {
 	Lines []eventlog.LogLine `json:"lines"`
 	// Truncated says that output is missing: it is left out, was lost, or is no longer kept. In an answer
-	// to a request without After and Wait, it also says that there is More.
+	// to a request without the fields after and wait, it also says that there is More.
 	Truncated bool `json:"truncated"`
 	// Missing names the lines that were lost or are no longer kept, such as "lines 3 to 7".
 	Missing string `json:"missing,omitzero"`
@@ -32,7 +32,7 @@ type RunLogs struct {
 	// HasSteps says that each attempt goes on where the last one ended. So an answer has the lines of all attempts.
 	HasSteps bool  `json:"has_steps,omitzero"`
 	Waiting  *Wait `json:"waiting,omitzero"` // as of Run
-	// Next is the After of the next request, which gets the lines that follow.
+	// Next is the field after of the next request, which gets the lines that follow.
 	Next string `json:"next"`
 	// Ended says that no more lines follow: the run has ended, or the attempt that was asked for.
 	Ended bool `json:"ended"`

@@ -26,7 +26,7 @@ type StatsView struct {
 
 // StatsStep sums up the runs that ended in a step.
 type StatsStep struct {
-	From eventlog.Time `json:"from"` // when the step begins: a multiple of StepMS after Since
+	From eventlog.Time `json:"from"` // when the step begins: a multiple of StepMS after the start of the period
 	StatsSum
 }
 

@@ -14,7 +14,7 @@ const (
 
 // RunStep is a step of a run: one that has ended, or at last the one for which it waits.
 type RunStep struct {
-	Status Status `json:"status"` // Completed, Failed, Skipped or Waiting; Canceled for a wait whose run was
+	Status Status `json:"status"` // a wait is "Canceled" if its run was canceled
 	// Attempt is the attempt of the run that did the step, or ended in it. It is 0 for a step that run.retry has kept.
 	Attempt int `json:"attempt"`
 	eventlog.RunStep
@@ -31,9 +31,9 @@ type Wait struct {
 
 // Signal gives a signal to a run, or to an item that has not begun.
 type Signal struct {
-	ID   string         `json:"id,omitzero"`
+	ID   string         `json:"id,omitzero"`   // the id or the name of the run, or the id of its item
 	Key  string         `json:"key,omitzero"`  // in place of ID
-	Name string         `json:"name"`          // of the signal
+	Name string         `json:"name"`          // the name of the signal, such as approved
 	Data jsontext.Value `json:"data,omitzero"` // what the waiting code receives
 	// Step, if given, must be the step in which the run waits for this signal. So a second click does not answer the next wait.
 	Step string `json:"step,omitzero"`
@@ -41,7 +41,7 @@ type Signal struct {
 
 // Skip ends the sleep of a run, or its wait for a signal or for its next attempt, as if the time were over.
 type Skip struct {
-	ID  string `json:"id,omitzero"`
+	ID  string `json:"id,omitzero"`  // the id or the name of the run, or the id of its item
 	Key string `json:"key,omitzero"` // in place of ID
 	// Step, if given, must be the step in which the run waits. So two people do not skip two waits.
 	Step string `json:"step,omitzero"`

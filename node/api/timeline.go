@@ -45,7 +45,7 @@ type TimelineRow struct {
 	Running    []TimelineRunning `json:"running"`          // at most TimelineRunningMax, the newest first
 	Waiting    int               `json:"waiting,omitzero"` // how many runs wait in a step; they are not among Future
 	Future     []TimelineStarts  `json:"future"`
-	Next       eventlog.Time     `json:"next,omitzero"` // the next start, which may be after Until
+	Next       eventlog.Time     `json:"next,omitzero"` // the next start, which may be after the period
 }
 
 // TimelineRuns are the runs that failed in a step, and the other ended runs that were created in it.

@@ -63,8 +63,8 @@ type RoleList struct {
 
 // TokenCreate is the request of user.token_create.
 type TokenCreate struct {
-	ID   string `json:"id,omitzero"` // of the user; defaults to the caller
-	Name string `json:"name,omitzero"`
+	ID   string `json:"id,omitzero"`   // of the user; defaults to the caller
+	Name string `json:"name,omitzero"` // a label that tells the tokens of a user apart
 	// Expires is a duration such as 90d, or a time. Defaults to never.
 	Expires string `json:"expires,omitzero"`
 }
@@ -107,7 +107,7 @@ type Link struct {
 // SetRole is the request of user.set_role, and its answer.
 type SetRole struct {
 	ID   string        `json:"id"`
-	Role eventlog.Role `json:"role"`
+	Role eventlog.Role `json:"role"` // the new role
 	// Note is a warning in the answer.
 	Note string `json:"note,omitzero"`
 }

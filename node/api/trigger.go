@@ -99,9 +99,9 @@ type Preview struct {
 	CronSchedule string    `json:"cron_schedule,omitzero"` // a schedule, in place of ID
 	TimeZone     string    `json:"time_zone,omitzero"`     // default: UTC, or that of the trigger
 	Calendar     *RefInput `json:"calendar,omitzero"`      // default: none, or that of the trigger
-	OnClosed     string    `json:"on_closed,omitzero"`
-	Count        *int      `json:"count,omitzero"` // how many times to return
-	From         string    `json:"from,omitzero"`  // only occurrences after this time, or from this date on; default: now
+	OnClosed     string    `json:"on_closed,omitzero"`     // skips an occurrence on a closed day, or moves it to the next open day
+	Count        *int      `json:"count,omitzero"`         // how many times to return, at most PreviewMax; default: PreviewDefault
+	From         string    `json:"from,omitzero"`          // only occurrences after this time, or from this date on; default: now
 	Strong       bool      `json:"strong,omitzero"`
 }
 

@@ -23,9 +23,9 @@ type User struct {
 
 // UserInput creates or updates a user. A user may have fields of any name.
 type UserInput struct {
-	ID         string  `json:"id,omitzero"`
+	ID         string  `json:"id,omitzero"` // lower-case letters, digits, _ and -
 	IfRevision *uint64 `json:"if_revision,omitzero"`
-	Name       *string `json:"name,omitzero"`
+	Name       *string `json:"name,omitzero"` // unique; default: the id
 	// Fields are all other fields: email, first_name, … and any that the caller adds.
 	Fields map[string]jsontext.Value `json:",embed"`
 }
@@ -42,9 +42,11 @@ func userKind() Kind {
 		Fields: []Field{
 			{Name: "id", Means: "lower-case letters, digits, `_` and `-`"},
 			{Name: "name", Means: "unique; default: the id", Help: "the user's `NAME`"},
-			{Name: "email", Help: "`ADDRESS`"},
-			{Name: "first_name", Help: "`NAME`"}, {Name: "last_name", Help: "`NAME`"},
-			{Name: "organization_id", Help: "`ID`"}, {Name: "organization_name", Help: "`NAME`"},
+			{Name: "email", Means: "code reads it as `current_user.email`", Help: "`ADDRESS`"},
+			{Name: "first_name", Means: "an attribute of `current_user`", Help: "`NAME`"},
+			{Name: "last_name", Means: "an attribute of `current_user`", Help: "`NAME`"},
+			{Name: "organization_id", Means: "an attribute of `current_user`", Help: "`ID`"},
+			{Name: "organization_name", Means: "an attribute of `current_user`", Help: "`NAME`"},
 			{Name: "permissions", Means: "strings; Belfry does not use them yet", Help: "`LIST` with commas between: reports,mail"},
 			{Name: "is_superuser", Means: "`true` if the user may do everything", Flag: "superuser", Help: "may do everything; --superuser=false takes that right away"},
 		},

@@ -78,6 +78,20 @@ func TestOpenAPIRefusesWrongJSON(t *testing.T) {
 	}
 }
 
+func TestOpenAPIRefusesRequestsThatCannotSucceed(t *testing.T) {
+	t.Parallel()
+	s := newAPISchema(t, string(readFile(t, "../../node/web/openapi.json")))
+
+	for operation, body := range map[string]string{
+		"run.recent":  `{}`,
+		"item.update": `{"id":"x","rule":"another"}`,
+	} {
+		if validateJSON(s.request(operation), body) == nil {
+			t.Errorf("the request %s %s is valid", operation, body)
+		}
+	}
+}
+
 func (c *schemaCaller) trySimpleRequests(user string, op api.Operation) {
 	c.try(user, op.Name, `{}`)
 	c.try(user, op.Name, fmt.Sprintf(`{"id":%q}`, c.ids[op.Entity()]))

@@ -14,7 +14,7 @@ const (
 	Elects
 	// Leaderless marks an operation that works without a leader and without the event log.
 	Leaderless
-	// WholeRecord says that the request may be the record as it was read, with both its id and its key.
+	// WholeRecord says that the request may have fields of the record as it was read, with both its id and its key.
 	WholeRecord
 	// Planned marks a change of one record that takes dry_run and assume of api.Options. Other dry runs are up to the handler.
 	Planned

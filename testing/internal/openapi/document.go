@@ -105,6 +105,7 @@ func parameter(in, name, typeName, description string) object {
 const introduction = "Belfry runs Python functions on schedules and after messages. Each operation is a POST with a JSON body. " +
 	"`x-role` is the lowest role that may call it. Requests refuse unknown fields. Later releases may add fields and enum values to responses. " +
 	"In an update, `null` resets a field, so leave out the fields that you do not change. " +
+	"An update refuses a whole record as a response has it: send `id`, the changes, and the record's `revision` as `if_revision`. " +
 	"A `belfry-duration` looks like `90s` or `3d`, and a `belfry-size` like `512MiB`. A `belfry-time` is RFC 3339, or a time such as `2027-01-01 10:00`."
 
 func (d *Document) root() object {

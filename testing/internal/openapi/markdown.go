@@ -17,7 +17,8 @@ const referenceHead = `<!-- Written by make generate. Change the table of operat
 
 This page has one entry for each operation, and then the [types](#types). [The API guide](README.md) explains how to send a request,
 the [errors](README.md#verbs-and-errors), and the [forms of times, durations and null](README.md#fields).
-The role of an operation is the lowest [role](README.md#roles) that may call it.
+The role of an operation is the lowest [role](README.md#roles) that may call it. An approver needs no role to list, get and signal the runs that wait for them.
+The guide has the defaults of [each kind of record](README.md#fields).
 
 A **bold** field is required in a request, and always present in a response.
 `

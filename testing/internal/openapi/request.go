@@ -14,7 +14,7 @@ import (
 var usualMeanings = map[string]string{
 	"if_revision": "the request is a `conflict` if the record has changed since this revision",
 	"strong":      "makes the read linearizable, also during a network split",
-	"limit":       "the most entries in a page",
+	"limit":       "the most entries in a page: 100 by default, at most 1,000",
 	"cursor":      "the `next` of the previous page",
 	"wait":        "how long the response may wait, such as `30s`",
 	"dry_run":     "stores nothing, and shows what the request would do",
@@ -65,6 +65,9 @@ func applyTraits(op api.Operation, s *schema) {
 	if op.Has(api.TraitBulk) {
 		removeFields(s, "limit cursor where data")
 	}
+	if limit := s.Properties.Value("limit"); limit != nil && op.Response == reflect.TypeFor[api.Counted]() {
+		limit.Description = "a count ignores it"
+	}
 	if op.Request == reflect.TypeFor[api.Get]() && !op.Has(api.TraitByKey) {
 		removeFields(s, "key")
 	}
@@ -77,7 +80,9 @@ func applyTraits(op api.Operation, s *schema) {
 		id.Description = cmp.Or(id.Description, "the id of the "+op.Entity())
 		return
 	}
-	id.Description = "the id or the name of the " + op.Entity()
+	if !strings.Contains(id.Description, "the name") { // the comment of a shared type knows only ids
+		id.Description = "the id or the name of the " + op.Entity()
+	}
 
 	hasAlternative := op.Has(api.TraitByKey) || op.Has(api.TraitRead) && s.Properties.Value("name") != nil
 	if !hasAlternative && !slices.Contains(s.Required, "id") {

@@ -1066,10 +1066,15 @@ export interface UpdatedMany {
 }
 
 export interface User extends Meta {
+  /** code reads it as `current_user.email` */
   email: string
+  /** an attribute of `current_user` */
   first_name: string
+  /** an attribute of `current_user` */
   last_name: string
+  /** an attribute of `current_user` */
   organization_id: string
+  /** an attribute of `current_user` */
   organization_name: string
   /** strings; Belfry does not use them yet */
   permissions: string[]

@@ -38,7 +38,7 @@ class FunctionOperations:
         """Checks Python code, and stores it as a function.
 
         Args:
-            id: Belfry makes one, unless the create gives one
+            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
             name: unique
             description: for people, at most 10,000 characters
             code: Python with `execute(current_user, **kwargs)`, at most 256 KiB
@@ -58,8 +58,8 @@ class FunctionOperations:
             slots: most runs at once on each executor with automatic slots, up to 1000; absent or 0 for the executor's base slots
             files: modules and data beside the code: an object from path to text, see files; absent if empty, and in lists
             lock: the packages that the code needs, as a requirements text with hashes; absent if empty, and in lists
-            dry_run: `dry_run` checks all and stores nothing. The answer is the record as it would be.
-            assume: `assume` has ids of functions, automations and calendars that a dry run takes to exist.
+            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
+            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
             applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
         """
     def get(
@@ -86,7 +86,7 @@ class FunctionOperations:
         """Returns a page of functions, newest first.
 
         Args:
-            limit: the most entries in a page
+            limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -102,7 +102,7 @@ class FunctionOperations:
         """Counts the functions that function.list would return.
 
         Args:
-            limit: the most entries in a page
+            limit: a count ignores it
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -159,8 +159,8 @@ class FunctionOperations:
             slots: most runs at once on each executor with automatic slots, up to 1000; absent or 0 for the executor's base slots
             files: modules and data beside the code: an object from path to text, see files; absent if empty, and in lists
             lock: the packages that the code needs, as a requirements text with hashes; absent if empty, and in lists
-            dry_run: `dry_run` checks all and stores nothing. The answer is the record as it would be.
-            assume: `assume` has ids of functions, automations and calendars that a dry run takes to exist.
+            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
+            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
             applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
             version: read-only: only its current value is accepted
         """
@@ -175,7 +175,7 @@ class FunctionOperations:
 
         Args:
             id: the id or the name of the function
-            if_revision: the request is a `conflict` if the record has changed since this revision
+            if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
             assume: as in a create
         """
@@ -209,9 +209,9 @@ class FunctionOperations:
             id: the id or the name of the function
             data: the arguments; in run.retry they replace those of the old run
             wait: how long the response may wait for the end of the run, such as 30s
-            try_: `try` marks a run of somebody who writes the function: its failure needs no attention.
-            key: `key` is that of the new run, and `again` says what happens while an item or a run with it is open. In run.retry, `key` names the run to repeat, in place of `id`.
-            again: `key` is that of the new run, and `again` says what happens while an item or a run with it is open. In run.retry, `key` names the run to repeat, in place of `id`.
+            try_: `try` marks a test run: run.failures leaves out its failure.
+            key: `key` is your own name for the new run. In run.retry, it selects the old run in place of `id`.
+            again: `again` says what happens while an open item or run has the same key. Defaults to refuse.
         """
     def templates(
         self, *,
@@ -236,8 +236,8 @@ class FunctionOperations:
 
         Args:
             code: the code, with the block that lists its dependencies
-            name: for messages
-            pool: whose executor resolves; defaults to `default`
+            name: the name of the function, for error messages
+            pool: the pool whose executor resolves the dependencies; default: "default"
             prefer: a lock whose versions stay if they can
             strong: makes the read linearizable, also during a network split
         """
@@ -286,7 +286,7 @@ class TriggerOperations:
         """Creates a trigger, which runs a function or an automation on a cron schedule.
 
         Args:
-            id: Belfry makes one, unless the create gives one
+            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
             name: at most 200 characters; need not be unique
             description: for people, at most 10,000 characters
             cron_schedule: five or six fields, a macro such as `@daily`, or `@every 90m`
@@ -307,8 +307,8 @@ class TriggerOperations:
             start_within: a run that has not begun this long after its time is canceled as `expired`
             calendar: a calendar, whose days are local in `time_zone`
             on_closed: `skip` or `next`: an occurrence on a closed day is left out, or moves to the next open day
-            dry_run: `dry_run` checks all and stores nothing. The answer is the record as it would be.
-            assume: `assume` has ids of functions, automations and calendars that a dry run takes to exist.
+            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
+            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
             applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
         """
     def get(
@@ -338,7 +338,7 @@ class TriggerOperations:
         """Returns a page of triggers, newest first.
 
         Args:
-            limit: the most entries in a page
+            limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             active: selects the active or the paused triggers
@@ -360,7 +360,7 @@ class TriggerOperations:
         """Counts the triggers that trigger.list would return.
 
         Args:
-            limit: the most entries in a page
+            limit: a count ignores it
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             active: selects the active or the paused triggers
@@ -423,8 +423,8 @@ class TriggerOperations:
             start_within: a run that has not begun this long after its time is canceled as `expired`
             calendar: a calendar, whose days are local in `time_zone`
             on_closed: `skip` or `next`: an occurrence on a closed day is left out, or moves to the next open day
-            dry_run: `dry_run` checks all and stores nothing. The answer is the record as it would be.
-            assume: `assume` has ids of functions, automations and calendars that a dry run takes to exist.
+            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
+            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
             applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
             anchor: read-only: only its current value is accepted
             next_run: read-only: only its current value is accepted
@@ -440,7 +440,7 @@ class TriggerOperations:
 
         Args:
             id: the id or the name of the trigger
-            if_revision: the request is a `conflict` if the record has changed since this revision
+            if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
             assume: as in a create
         """
@@ -505,7 +505,8 @@ class TriggerOperations:
             cron_schedule: a schedule, in place of `id`
             time_zone: default: UTC, or that of the trigger
             calendar: default: none, or that of the trigger
-            count: how many times to return
+            on_closed: skips an occurrence on a closed day, or moves it to the next open day
+            count: how many times to return, at most `1000`; default: `5`
             from_: only occurrences after this time, or from this date on; default: now
             strong: makes the read linearizable, also during a network split
         """
@@ -553,7 +554,7 @@ class ItemOperations:
         """Schedules one run of a function or an automation.
 
         Args:
-            id: Belfry makes one, unless the create gives one
+            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
             name: at most 200 characters; need not be unique
             description: for people, at most 10,000 characters
             run_date_time: when to run; at once if it has passed. Or give `after`
@@ -620,7 +621,7 @@ class ItemOperations:
         """Returns a page of the items that match the filters.
 
         Args:
-            limit: the most entries in a page
+            limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             ids: at most `1000` ids; an empty list selects no item
@@ -658,7 +659,7 @@ class ItemOperations:
         """Counts the items that item.list would return.
 
         Args:
-            limit: the most entries in a page
+            limit: a count ignores it
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             ids: at most `1000` ids; an empty list selects no item
@@ -692,7 +693,6 @@ class ItemOperations:
         retry: RetryInput | _Object | None = ...,
         start_within: _Duration | None = ...,
         scheduled_by: _String | None = ...,
-        rule: _String | None = ...,
         count: int | None = ...,
         led_by: Sequence[_String] | None = ...,
         request_id: str | None = ...,
@@ -717,7 +717,6 @@ class ItemOperations:
             retry: see retry; default: the function's
             start_within: a run that has not begun this long after its time is canceled as `expired`
             scheduled_by: read-only: only its current value is accepted
-            rule: read-only: only its current value is accepted
             count: read-only: only its current value is accepted
             led_by: read-only: only its current value is accepted
         """
@@ -822,7 +821,7 @@ class RuleOperations:
         """Creates a rule, which turns messages or events into items.
 
         Args:
-            id: Belfry makes one, unless the create gives one
+            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
             name: unique; its items have it, too
             description: for people, at most 10,000 characters
             subject: the subject of the messages, or a list of up to 20; `*` stands for a word and `>` for the rest
@@ -839,8 +838,8 @@ class RuleOperations:
             one_at_a_time: each key is a FIFO queue: an item starts when the earlier ones and their calls have ended
             start_within: a run that has not begun this long after its time is canceled as `expired`
             active: `false` while it is paused
-            dry_run: `dry_run` checks all and stores nothing. The answer is the record as it would be.
-            assume: `assume` has ids of functions, automations and calendars that a dry run takes to exist.
+            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
+            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
             applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
         """
     def get(
@@ -867,7 +866,7 @@ class RuleOperations:
         """Returns a page of rules, newest first.
 
         Args:
-            limit: the most entries in a page
+            limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -883,7 +882,7 @@ class RuleOperations:
         """Counts the rules that rule.list would return.
 
         Args:
-            limit: the most entries in a page
+            limit: a count ignores it
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -933,8 +932,8 @@ class RuleOperations:
             one_at_a_time: each key is a FIFO queue: an item starts when the earlier ones and their calls have ended
             start_within: a run that has not begun this long after its time is canceled as `expired`
             active: `false` while it is paused
-            dry_run: `dry_run` checks all and stores nothing. The answer is the record as it would be.
-            assume: `assume` has ids of functions, automations and calendars that a dry run takes to exist.
+            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
+            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
             applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
         """
     def delete(
@@ -948,7 +947,7 @@ class RuleOperations:
 
         Args:
             id: the id or the name of the rule
-            if_revision: the request is a `conflict` if the record has changed since this revision
+            if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
             assume: as in a create
         """
@@ -998,7 +997,6 @@ class RuleOperations:
         one_at_a_time: bool | None = ...,
         start_within: _Duration | None = ...,
         active: bool | None = ...,
-        applied: AppliedInput | _Object | None = ...,
         event: _Object | None = ...,
         event_subject: _String | None = ...,
         place: _String | None = ...,
@@ -1027,8 +1025,8 @@ class RuleOperations:
             active: `false` while it is paused
             event: the data of the message
             event_subject: `event_subject` is the subject of the message. Defaults to the rule's first subject.
-            place: of an event, as audit.events gives it
-            run: the id of a run or an item: its last event
+            place: tests with the past event at this place of audit.events, in place of `event`
+            run: tests with the last event of the run or the item with this id
         """
     def messages(
         self, id: _String, *,
@@ -1056,10 +1054,10 @@ class HookOperations:
         vendor: _String | None = ...,
         request_id: str | None = ...,
     ) -> Hook:
-        """Creates a hook, a URL that turns webhooks into messages.
+        """Creates a hook, a URL that turns webhooks into messages; only this response shows the URL.
 
         Args:
-            id: Belfry makes one, unless the create gives one
+            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
             name: unique
             description: for people, at most 10,000 characters
             subject: the subject of its messages, or its beginning; `vendor` gives a default
@@ -1094,7 +1092,7 @@ class HookOperations:
         """Returns a page of hooks, newest first.
 
         Args:
-            limit: the most entries in a page
+            limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -1110,7 +1108,7 @@ class HookOperations:
         """Counts the hooks that hook.list would return.
 
         Args:
-            limit: the most entries in a page
+            limit: a count ignores it
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -1153,7 +1151,7 @@ class HookOperations:
 
         Args:
             id: the id or the name of the hook
-            if_revision: the request is a `conflict` if the record has changed since this revision
+            if_revision: refuses the request if the record has changed since this revision
         """
     def renew(
         self, id: _String, *,
@@ -1162,7 +1160,7 @@ class HookOperations:
         """Replaces the URL of a hook.
 
         Args:
-            id: the id or the name of the hook
+            id: or the name
         """
     def deliveries(
         self, id: _String, *,
@@ -1172,7 +1170,7 @@ class HookOperations:
         """Returns the latest deliveries to a hook, accepted or refused.
 
         Args:
-            id: the id or the name of the hook
+            id: or the name
             strong: makes the read linearizable, also during a network split
         """
 
@@ -1197,7 +1195,7 @@ class LimitOperations:
         """Creates a limit on the concurrency or the rate of some functions.
 
         Args:
-            id: Belfry makes one, unless the create gives one
+            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
             name: unique
             description: for people, at most 10,000 characters
             functions: the functions whose runs count together; a function is in at most one limit
@@ -1208,8 +1206,8 @@ class LimitOperations:
             group_concurrency: `concurrency` for each group
             group_rate: `rate` for each group
             group_burst: `burst` for each group
-            dry_run: `dry_run` checks all and stores nothing. The answer is the record as it would be.
-            assume: `assume` has ids of functions, automations and calendars that a dry run takes to exist.
+            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
+            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
             applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
         """
     def get(
@@ -1236,7 +1234,7 @@ class LimitOperations:
         """Returns a page of limits, newest first.
 
         Args:
-            limit: the most entries in a page
+            limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -1252,7 +1250,7 @@ class LimitOperations:
         """Counts the limits that limit.list would return.
 
         Args:
-            limit: the most entries in a page
+            limit: a count ignores it
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -1290,8 +1288,8 @@ class LimitOperations:
             group_concurrency: `concurrency` for each group
             group_rate: `rate` for each group
             group_burst: `burst` for each group
-            dry_run: `dry_run` checks all and stores nothing. The answer is the record as it would be.
-            assume: `assume` has ids of functions, automations and calendars that a dry run takes to exist.
+            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
+            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
             applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
         """
     def delete(
@@ -1305,7 +1303,7 @@ class LimitOperations:
 
         Args:
             id: the id or the name of the limit
-            if_revision: the request is a `conflict` if the record has changed since this revision
+            if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
             assume: as in a create
         """
@@ -1323,7 +1321,7 @@ class LimitOperations:
             id: the id or the name of the limit
             if_revision: the request is a `conflict` if the record has changed since this revision
             group: one group; default: the whole limit
-            until: only for a pause: a time
+            until: the time at which the pause ends; default: at limit.resume
             reason: why, for people
         """
     def resume(
@@ -1357,13 +1355,13 @@ class CalendarOperations:
         """Creates a calendar of closed days, for triggers.
 
         Args:
-            id: Belfry makes one, unless the create gives one
+            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
             name: unique
             description: for people, at most 10,000 characters
             closed: closed weekdays, `mon` to `sun`
             dates: closed days, such as `2026-12-25`
-            dry_run: `dry_run` checks all and stores nothing. The answer is the record as it would be.
-            assume: `assume` has ids of functions, automations and calendars that a dry run takes to exist.
+            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
+            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
             applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
         """
     def get(
@@ -1390,7 +1388,7 @@ class CalendarOperations:
         """Returns a page of calendars, newest first.
 
         Args:
-            limit: the most entries in a page
+            limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -1406,7 +1404,7 @@ class CalendarOperations:
         """Counts the calendars that calendar.list would return.
 
         Args:
-            limit: the most entries in a page
+            limit: a count ignores it
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -1432,8 +1430,8 @@ class CalendarOperations:
             description: for people, at most 10,000 characters
             closed: closed weekdays, `mon` to `sun`
             dates: closed days, such as `2026-12-25`
-            dry_run: `dry_run` checks all and stores nothing. The answer is the record as it would be.
-            assume: `assume` has ids of functions, automations and calendars that a dry run takes to exist.
+            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
+            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
             applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
         """
     def delete(
@@ -1447,7 +1445,7 @@ class CalendarOperations:
 
         Args:
             id: the id or the name of the calendar
-            if_revision: the request is a `conflict` if the record has changed since this revision
+            if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
             assume: as in a create
         """
@@ -1466,12 +1464,12 @@ class AutomationOperations:
         """Creates an automation, a sequence of steps.
 
         Args:
-            id: Belfry makes one, unless the create gives one
+            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
             name: unique
             description: for people, at most 10,000 characters
             steps: 1 to 100 objects with `name`; one of `function`, `automation` and `wait`; and `data`, `each`, `retry`, `timeout`, `when`, `continue_on_error`
-            dry_run: `dry_run` checks all and stores nothing. The answer is the record as it would be.
-            assume: `assume` has ids of functions, automations and calendars that a dry run takes to exist.
+            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
+            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
             applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
         """
     def get(
@@ -1498,7 +1496,7 @@ class AutomationOperations:
         """Returns a page of automations, newest first.
 
         Args:
-            limit: the most entries in a page
+            limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -1514,7 +1512,7 @@ class AutomationOperations:
         """Counts the automations that automation.list would return.
 
         Args:
-            limit: the most entries in a page
+            limit: a count ignores it
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -1538,8 +1536,8 @@ class AutomationOperations:
             name: unique
             description: for people, at most 10,000 characters
             steps: 1 to 100 objects with `name`; one of `function`, `automation` and `wait`; and `data`, `each`, `retry`, `timeout`, `when`, `continue_on_error`
-            dry_run: `dry_run` checks all and stores nothing. The answer is the record as it would be.
-            assume: `assume` has ids of functions, automations and calendars that a dry run takes to exist.
+            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
+            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
             applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
         """
     def delete(
@@ -1553,7 +1551,7 @@ class AutomationOperations:
 
         Args:
             id: the id or the name of the automation
-            if_revision: the request is a `conflict` if the record has changed since this revision
+            if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
             assume: as in a create
         """
@@ -1572,15 +1570,14 @@ class AutomationOperations:
             id: the id or the name of the automation
             data: the arguments; in run.retry they replace those of the old run
             wait: how long the response may wait for the end of the run, such as 30s
-            try_: `try` marks a run of somebody who writes the function: its failure needs no attention.
-            key: `key` is that of the new run, and `again` says what happens while an item or a run with it is open. In run.retry, `key` names the run to repeat, in place of `id`.
-            again: `key` is that of the new run, and `again` says what happens while an item or a run with it is open. In run.retry, `key` names the run to repeat, in place of `id`.
+            try_: `try` marks a test run: run.failures leaves out its failure.
+            key: `key` is your own name for the new run. In run.retry, it selects the old run in place of `id`.
+            again: `again` says what happens while an open item or run has the same key. Defaults to refuse.
         """
 
 class UserOperations:
     def create(
         self, id: _String, *,
-        if_revision: int | None = ...,
         name: _String | None = ...,
         email: _String | None = ...,
         first_name: _String | None = ...,
@@ -1592,11 +1589,16 @@ class UserOperations:
         request_id: str | None = ...,
         **fields: Any,
     ) -> dict[str, Any]:
-        """Creates a user.
+        """Creates a user, with the role editor until user.set_role changes it.
 
         Args:
-            id: the id of the user
-            if_revision: the request is a `conflict` if the record has changed since this revision
+            id: lower-case letters, digits, _ and -
+            name: unique; default: the id
+            email: code reads it as `current_user.email`
+            first_name: an attribute of `current_user`
+            last_name: an attribute of `current_user`
+            organization_id: an attribute of `current_user`
+            organization_name: an attribute of `current_user`
             permissions: strings; Belfry does not use them yet
             is_superuser: `true` if the user may do everything
         """
@@ -1624,7 +1626,7 @@ class UserOperations:
         """Returns a page of users, newest first.
 
         Args:
-            limit: the most entries in a page
+            limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -1640,7 +1642,7 @@ class UserOperations:
         """Counts the users that user.list would return.
 
         Args:
-            limit: the most entries in a page
+            limit: a count ignores it
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -1662,8 +1664,14 @@ class UserOperations:
         """Changes the given fields of a user.
 
         Args:
-            id: the id of the user
+            id: lower-case letters, digits, _ and -
             if_revision: the request is a `conflict` if the record has changed since this revision
+            name: unique; default: the id
+            email: code reads it as `current_user.email`
+            first_name: an attribute of `current_user`
+            last_name: an attribute of `current_user`
+            organization_id: an attribute of `current_user`
+            organization_name: an attribute of `current_user`
             permissions: strings; Belfry does not use them yet
             is_superuser: `true` if the user may do everything
         """
@@ -1675,8 +1683,8 @@ class UserOperations:
         """Deletes a user that is not in use.
 
         Args:
-            id: the id of the user
-            if_revision: the request is a `conflict` if the record has changed since this revision
+            id: the id of the record
+            if_revision: refuses the request if the record has changed since this revision
         """
     def token_create(
         self, id: _String | None = ..., *,
@@ -1688,6 +1696,7 @@ class UserOperations:
 
         Args:
             id: of the user; defaults to the caller
+            name: a label that tells the tokens of a user apart
             expires: `expires` is a duration such as 90d, or a time. Defaults to never.
         """
     def token_list(
@@ -1732,6 +1741,7 @@ class UserOperations:
 
         Args:
             id: the id of the user
+            role: the new role
         """
     def roles(
         self, *,
@@ -1797,7 +1807,7 @@ class RunOperations:
         """Returns a page of the runs that match the filters, newest first.
 
         Args:
-            limit: the most entries in a page
+            limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -1810,15 +1820,15 @@ class RunOperations:
             running_user: `running_user` selects runs as this user.
             since: selects the runs that were created at or after this time
             until: selects the runs that were created before this time
-            ended_since: `ended_since` and `ended_until` bound the end of a run, as `since` and `until` bound its creation. They select no open run.
-            ended_until: `ended_since` and `ended_until` bound the end of a run, as `since` and `until` bound its creation. They select no open run.
-            expired_since: as of `item.list`
+            ended_since: selects the runs that ended at or after this time
+            ended_until: selects the runs that ended before this time
+            expired_since: selects the runs that missed their start_within since this time, and have no rerun
             unresolved: `unresolved` selects failed runs that still need attention: no rerun has completed, and no run of the same trigger that began after the failure.
             failure: `failure` is the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `168h`.
             called_by: selects the runs that steps of the one with this id have started
             waiting: selects the runs that wait in a step
-            approver: `approver` is the id of a user. It selects the runs whose present wait names that user in By.
-            top_level: `top_level` leaves out the runs that steps have started. A list counts them in Called of their callers.
+            approver: `approver` selects the runs that wait for a signal from the user with this id.
+            top_level: `top_level` leaves out the runs that steps have started. Their callers count them in the field called.
             untriggered: `untriggered` selects the runs of items and calls.
             in_stats: selects the runs that run.stats counts
             retry_of: selects the runs that repeat the one with this id
@@ -1861,7 +1871,7 @@ class RunOperations:
         """Counts the runs that run.list would return.
 
         Args:
-            limit: the most entries in a page
+            limit: a count ignores it
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -1874,15 +1884,15 @@ class RunOperations:
             running_user: `running_user` selects runs as this user.
             since: selects the runs that were created at or after this time
             until: selects the runs that were created before this time
-            ended_since: `ended_since` and `ended_until` bound the end of a run, as `since` and `until` bound its creation. They select no open run.
-            ended_until: `ended_since` and `ended_until` bound the end of a run, as `since` and `until` bound its creation. They select no open run.
-            expired_since: as of `item.list`
+            ended_since: selects the runs that ended at or after this time
+            ended_until: selects the runs that ended before this time
+            expired_since: selects the runs that missed their start_within since this time, and have no rerun
             unresolved: `unresolved` selects failed runs that still need attention: no rerun has completed, and no run of the same trigger that began after the failure.
             failure: `failure` is the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `168h`.
             called_by: selects the runs that steps of the one with this id have started
             waiting: selects the runs that wait in a step
-            approver: `approver` is the id of a user. It selects the runs whose present wait names that user in By.
-            top_level: `top_level` leaves out the runs that steps have started. A list counts them in Called of their callers.
+            approver: `approver` selects the runs that wait for a signal from the user with this id.
+            top_level: `top_level` leaves out the runs that steps have started. Their callers count them in the field called.
             untriggered: `untriggered` selects the runs of items and calls.
             in_stats: selects the runs that run.stats counts
             retry_of: selects the runs that repeat the one with this id
@@ -1912,7 +1922,7 @@ class RunOperations:
         """
     def recent(
         self, *,
-        triggers: Sequence[_String] | None = ...,
+        triggers: Sequence[_String],
         limit: int | None = ...,
         strong: bool | None = ...,
         request_id: str | None = ...,
@@ -1964,7 +1974,7 @@ class RunOperations:
         """Marks a failure, or another entry of run.failures, as resolved.
 
         Args:
-            id: the id of the run
+            id: the id of a failed run, or of an entry of attention in run.failures
             key: in place of `id`
         """
     def reopen(
@@ -1975,7 +1985,7 @@ class RunOperations:
         """Reopens a resolved failure.
 
         Args:
-            id: the id of the run
+            id: the id of a failed run, or of an entry of attention in run.failures
             key: in place of `id`
         """
     def logs(
@@ -2056,15 +2066,15 @@ class RunOperations:
             running_user: `running_user` selects runs as this user.
             since: selects the runs that were created at or after this time
             until: selects the runs that were created before this time
-            ended_since: `ended_since` and `ended_until` bound the end of a run, as `since` and `until` bound its creation. They select no open run.
-            ended_until: `ended_since` and `ended_until` bound the end of a run, as `since` and `until` bound its creation. They select no open run.
-            expired_since: as of `item.list`
+            ended_since: selects the runs that ended at or after this time
+            ended_until: selects the runs that ended before this time
+            expired_since: selects the runs that missed their start_within since this time, and have no rerun
             unresolved: `unresolved` selects failed runs that still need attention: no rerun has completed, and no run of the same trigger that began after the failure.
             failure: `failure` is the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `168h`.
             called_by: selects the runs that steps of the one with this id have started
             waiting: selects the runs that wait in a step
-            approver: `approver` is the id of a user. It selects the runs whose present wait names that user in By.
-            top_level: `top_level` leaves out the runs that steps have started. A list counts them in Called of their callers.
+            approver: `approver` selects the runs that wait for a signal from the user with this id.
+            top_level: `top_level` leaves out the runs that steps have started. Their callers count them in the field called.
             untriggered: `untriggered` selects the runs of items and calls.
             in_stats: selects the runs that run.stats counts
             retry_of: selects the runs that repeat the one with this id
@@ -2080,12 +2090,12 @@ class RunOperations:
         step: _String | None = ...,
         request_id: str | None = ...,
     ) -> Run:
-        """Sends a signal, such as an approval, to an open run.
+        """Sends a signal, such as an approval, to an open run; an approver needs no role to send it by id.
 
         Args:
-            id: the id or the name of the run
+            id: the id or the name of the run, or the id of its item
             key: in place of `id`
-            name: of the signal
+            name: the name of the signal, such as approved
             data: what the waiting code receives
             step: `step`, if given, must be the step in which the run waits for this signal. So a second click does not answer the next wait.
         """
@@ -2099,7 +2109,7 @@ class RunOperations:
         """Ends the current wait of a run early.
 
         Args:
-            id: the id or the name of the run
+            id: the id or the name of the run, or the id of its item
             key: in place of `id`
             step: `step`, if given, must be the step in which the run waits. So two people do not skip two waits.
             retry: `retry` ends only the wait for a retry, or the run's own snooze. So a duplicate cannot skip a later sleep or approval.
@@ -2120,9 +2130,9 @@ class RunOperations:
             id: the id or the name of the run
             data: the arguments; in run.retry they replace those of the old run
             wait: how long the response may wait for the end of the run, such as 30s
-            try_: `try` marks a run of somebody who writes the function: its failure needs no attention.
-            once: `once` is for run.retry: it refuses to repeat a run that another run repeats already. The error names that one.
-            key: `key` is that of the new run, and `again` says what happens while an item or a run with it is open. In run.retry, `key` names the run to repeat, in place of `id`.
+            try_: `try` marks a test run: run.failures leaves out its failure.
+            once: `once` makes run.retry refuse a run that already has a rerun. The error names that rerun.
+            key: `key` is your own name for the new run. In run.retry, it selects the old run in place of `id`.
             keep_steps: `keep_steps` is for run.retry: the new run has the steps that the old one has finished, and the newest code.
         """
     def retry_many(
@@ -2157,7 +2167,7 @@ class RunOperations:
         seq: int = ...,
         request_id: str | None = ...,
     ) -> RetriedMany:
-        """Reruns the ended runs that match the filters.
+        """Reruns the matching runs: unresolved failures, or all with a given status.
 
         Args:
             strong: makes the read linearizable, also during a network split
@@ -2171,15 +2181,15 @@ class RunOperations:
             running_user: `running_user` selects runs as this user.
             since: selects the runs that were created at or after this time
             until: selects the runs that were created before this time
-            ended_since: `ended_since` and `ended_until` bound the end of a run, as `since` and `until` bound its creation. They select no open run.
-            ended_until: `ended_since` and `ended_until` bound the end of a run, as `since` and `until` bound its creation. They select no open run.
-            expired_since: as of `item.list`
+            ended_since: selects the runs that ended at or after this time
+            ended_until: selects the runs that ended before this time
+            expired_since: selects the runs that missed their start_within since this time, and have no rerun
             unresolved: `unresolved` selects failed runs that still need attention: no rerun has completed, and no run of the same trigger that began after the failure.
             failure: `failure` is the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `168h`.
             called_by: selects the runs that steps of the one with this id have started
             waiting: selects the runs that wait in a step
-            approver: `approver` is the id of a user. It selects the runs whose present wait names that user in By.
-            top_level: `top_level` leaves out the runs that steps have started. A list counts them in Called of their callers.
+            approver: `approver` selects the runs that wait for a signal from the user with this id.
+            top_level: `top_level` leaves out the runs that steps have started. Their callers count them in the field called.
             untriggered: `untriggered` selects the runs of items and calls.
             in_stats: selects the runs that run.stats counts
             retry_of: selects the runs that repeat the one with this id
@@ -2202,7 +2212,7 @@ class MessageOperations:
 
         Args:
             subject: words with dots between them, such as crm.lead.created
-            data: an object
+            data: an object, which rules read as event
             id: `id` is the sender's own id of the message. A message with the subject and the id of a stored one is a repetition, at any age: it is answered like the first one, and does nothing. In JSON it may be a number.
             rule: `rule` is the id or the name of the only rule that sees the message. It needs the role editor. If that rule fails on the message or would drop it, the message is refused.
         """
@@ -2262,7 +2272,7 @@ class AuditOperations:
         strong: bool | None = ...,
         request_id: str | None = ...,
     ) -> AuditPage:
-        """Returns a page of events, in the order of the log.
+        """Returns a page of events in the order of the log; its cursor is the field after.
 
         Args:
             entity: selects the events of one entity, such as item
@@ -2276,7 +2286,7 @@ class AuditOperations:
             since: selects the events from this time on
             until: selects the events before this time
             after: the place of an event, or the field next of the previous page
-            limit: the most entries in a page
+            limit: the most entries in a page: 100 by default, at most 1,000
             strong: makes the read linearizable, also during a network split
         """
     def at(
@@ -2292,7 +2302,7 @@ class AuditOperations:
         Args:
             entity: the kind of the record, such as trigger
             id: the id of the record
-            time: the time at which to show the record
+            time: the time at which to show the record; give this or `seq`
             seq: the sequence of a commit, in place of `time`
             strong: makes the read linearizable, also during a network split
         """
@@ -2632,7 +2642,7 @@ class AsyncFunctionOperations:
         """Checks Python code, and stores it as a function.
 
         Args:
-            id: Belfry makes one, unless the create gives one
+            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
             name: unique
             description: for people, at most 10,000 characters
             code: Python with `execute(current_user, **kwargs)`, at most 256 KiB
@@ -2652,8 +2662,8 @@ class AsyncFunctionOperations:
             slots: most runs at once on each executor with automatic slots, up to 1000; absent or 0 for the executor's base slots
             files: modules and data beside the code: an object from path to text, see files; absent if empty, and in lists
             lock: the packages that the code needs, as a requirements text with hashes; absent if empty, and in lists
-            dry_run: `dry_run` checks all and stores nothing. The answer is the record as it would be.
-            assume: `assume` has ids of functions, automations and calendars that a dry run takes to exist.
+            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
+            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
             applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
         """
     async def get(
@@ -2680,7 +2690,7 @@ class AsyncFunctionOperations:
         """Returns a page of functions, newest first.
 
         Args:
-            limit: the most entries in a page
+            limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -2696,7 +2706,7 @@ class AsyncFunctionOperations:
         """Counts the functions that function.list would return.
 
         Args:
-            limit: the most entries in a page
+            limit: a count ignores it
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -2753,8 +2763,8 @@ class AsyncFunctionOperations:
             slots: most runs at once on each executor with automatic slots, up to 1000; absent or 0 for the executor's base slots
             files: modules and data beside the code: an object from path to text, see files; absent if empty, and in lists
             lock: the packages that the code needs, as a requirements text with hashes; absent if empty, and in lists
-            dry_run: `dry_run` checks all and stores nothing. The answer is the record as it would be.
-            assume: `assume` has ids of functions, automations and calendars that a dry run takes to exist.
+            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
+            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
             applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
             version: read-only: only its current value is accepted
         """
@@ -2769,7 +2779,7 @@ class AsyncFunctionOperations:
 
         Args:
             id: the id or the name of the function
-            if_revision: the request is a `conflict` if the record has changed since this revision
+            if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
             assume: as in a create
         """
@@ -2803,9 +2813,9 @@ class AsyncFunctionOperations:
             id: the id or the name of the function
             data: the arguments; in run.retry they replace those of the old run
             wait: how long the response may wait for the end of the run, such as 30s
-            try_: `try` marks a run of somebody who writes the function: its failure needs no attention.
-            key: `key` is that of the new run, and `again` says what happens while an item or a run with it is open. In run.retry, `key` names the run to repeat, in place of `id`.
-            again: `key` is that of the new run, and `again` says what happens while an item or a run with it is open. In run.retry, `key` names the run to repeat, in place of `id`.
+            try_: `try` marks a test run: run.failures leaves out its failure.
+            key: `key` is your own name for the new run. In run.retry, it selects the old run in place of `id`.
+            again: `again` says what happens while an open item or run has the same key. Defaults to refuse.
         """
     async def templates(
         self, *,
@@ -2830,8 +2840,8 @@ class AsyncFunctionOperations:
 
         Args:
             code: the code, with the block that lists its dependencies
-            name: for messages
-            pool: whose executor resolves; defaults to `default`
+            name: the name of the function, for error messages
+            pool: the pool whose executor resolves the dependencies; default: "default"
             prefer: a lock whose versions stay if they can
             strong: makes the read linearizable, also during a network split
         """
@@ -2880,7 +2890,7 @@ class AsyncTriggerOperations:
         """Creates a trigger, which runs a function or an automation on a cron schedule.
 
         Args:
-            id: Belfry makes one, unless the create gives one
+            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
             name: at most 200 characters; need not be unique
             description: for people, at most 10,000 characters
             cron_schedule: five or six fields, a macro such as `@daily`, or `@every 90m`
@@ -2901,8 +2911,8 @@ class AsyncTriggerOperations:
             start_within: a run that has not begun this long after its time is canceled as `expired`
             calendar: a calendar, whose days are local in `time_zone`
             on_closed: `skip` or `next`: an occurrence on a closed day is left out, or moves to the next open day
-            dry_run: `dry_run` checks all and stores nothing. The answer is the record as it would be.
-            assume: `assume` has ids of functions, automations and calendars that a dry run takes to exist.
+            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
+            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
             applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
         """
     async def get(
@@ -2932,7 +2942,7 @@ class AsyncTriggerOperations:
         """Returns a page of triggers, newest first.
 
         Args:
-            limit: the most entries in a page
+            limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             active: selects the active or the paused triggers
@@ -2954,7 +2964,7 @@ class AsyncTriggerOperations:
         """Counts the triggers that trigger.list would return.
 
         Args:
-            limit: the most entries in a page
+            limit: a count ignores it
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             active: selects the active or the paused triggers
@@ -3017,8 +3027,8 @@ class AsyncTriggerOperations:
             start_within: a run that has not begun this long after its time is canceled as `expired`
             calendar: a calendar, whose days are local in `time_zone`
             on_closed: `skip` or `next`: an occurrence on a closed day is left out, or moves to the next open day
-            dry_run: `dry_run` checks all and stores nothing. The answer is the record as it would be.
-            assume: `assume` has ids of functions, automations and calendars that a dry run takes to exist.
+            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
+            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
             applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
             anchor: read-only: only its current value is accepted
             next_run: read-only: only its current value is accepted
@@ -3034,7 +3044,7 @@ class AsyncTriggerOperations:
 
         Args:
             id: the id or the name of the trigger
-            if_revision: the request is a `conflict` if the record has changed since this revision
+            if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
             assume: as in a create
         """
@@ -3099,7 +3109,8 @@ class AsyncTriggerOperations:
             cron_schedule: a schedule, in place of `id`
             time_zone: default: UTC, or that of the trigger
             calendar: default: none, or that of the trigger
-            count: how many times to return
+            on_closed: skips an occurrence on a closed day, or moves it to the next open day
+            count: how many times to return, at most `1000`; default: `5`
             from_: only occurrences after this time, or from this date on; default: now
             strong: makes the read linearizable, also during a network split
         """
@@ -3147,7 +3158,7 @@ class AsyncItemOperations:
         """Schedules one run of a function or an automation.
 
         Args:
-            id: Belfry makes one, unless the create gives one
+            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
             name: at most 200 characters; need not be unique
             description: for people, at most 10,000 characters
             run_date_time: when to run; at once if it has passed. Or give `after`
@@ -3214,7 +3225,7 @@ class AsyncItemOperations:
         """Returns a page of the items that match the filters.
 
         Args:
-            limit: the most entries in a page
+            limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             ids: at most `1000` ids; an empty list selects no item
@@ -3252,7 +3263,7 @@ class AsyncItemOperations:
         """Counts the items that item.list would return.
 
         Args:
-            limit: the most entries in a page
+            limit: a count ignores it
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             ids: at most `1000` ids; an empty list selects no item
@@ -3286,7 +3297,6 @@ class AsyncItemOperations:
         retry: RetryInput | _Object | None = ...,
         start_within: _Duration | None = ...,
         scheduled_by: _String | None = ...,
-        rule: _String | None = ...,
         count: int | None = ...,
         led_by: Sequence[_String] | None = ...,
         request_id: str | None = ...,
@@ -3311,7 +3321,6 @@ class AsyncItemOperations:
             retry: see retry; default: the function's
             start_within: a run that has not begun this long after its time is canceled as `expired`
             scheduled_by: read-only: only its current value is accepted
-            rule: read-only: only its current value is accepted
             count: read-only: only its current value is accepted
             led_by: read-only: only its current value is accepted
         """
@@ -3416,7 +3425,7 @@ class AsyncRuleOperations:
         """Creates a rule, which turns messages or events into items.
 
         Args:
-            id: Belfry makes one, unless the create gives one
+            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
             name: unique; its items have it, too
             description: for people, at most 10,000 characters
             subject: the subject of the messages, or a list of up to 20; `*` stands for a word and `>` for the rest
@@ -3433,8 +3442,8 @@ class AsyncRuleOperations:
             one_at_a_time: each key is a FIFO queue: an item starts when the earlier ones and their calls have ended
             start_within: a run that has not begun this long after its time is canceled as `expired`
             active: `false` while it is paused
-            dry_run: `dry_run` checks all and stores nothing. The answer is the record as it would be.
-            assume: `assume` has ids of functions, automations and calendars that a dry run takes to exist.
+            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
+            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
             applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
         """
     async def get(
@@ -3461,7 +3470,7 @@ class AsyncRuleOperations:
         """Returns a page of rules, newest first.
 
         Args:
-            limit: the most entries in a page
+            limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -3477,7 +3486,7 @@ class AsyncRuleOperations:
         """Counts the rules that rule.list would return.
 
         Args:
-            limit: the most entries in a page
+            limit: a count ignores it
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -3527,8 +3536,8 @@ class AsyncRuleOperations:
             one_at_a_time: each key is a FIFO queue: an item starts when the earlier ones and their calls have ended
             start_within: a run that has not begun this long after its time is canceled as `expired`
             active: `false` while it is paused
-            dry_run: `dry_run` checks all and stores nothing. The answer is the record as it would be.
-            assume: `assume` has ids of functions, automations and calendars that a dry run takes to exist.
+            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
+            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
             applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
         """
     async def delete(
@@ -3542,7 +3551,7 @@ class AsyncRuleOperations:
 
         Args:
             id: the id or the name of the rule
-            if_revision: the request is a `conflict` if the record has changed since this revision
+            if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
             assume: as in a create
         """
@@ -3592,7 +3601,6 @@ class AsyncRuleOperations:
         one_at_a_time: bool | None = ...,
         start_within: _Duration | None = ...,
         active: bool | None = ...,
-        applied: AppliedInput | _Object | None = ...,
         event: _Object | None = ...,
         event_subject: _String | None = ...,
         place: _String | None = ...,
@@ -3621,8 +3629,8 @@ class AsyncRuleOperations:
             active: `false` while it is paused
             event: the data of the message
             event_subject: `event_subject` is the subject of the message. Defaults to the rule's first subject.
-            place: of an event, as audit.events gives it
-            run: the id of a run or an item: its last event
+            place: tests with the past event at this place of audit.events, in place of `event`
+            run: tests with the last event of the run or the item with this id
         """
     async def messages(
         self, id: _String, *,
@@ -3650,10 +3658,10 @@ class AsyncHookOperations:
         vendor: _String | None = ...,
         request_id: str | None = ...,
     ) -> Hook:
-        """Creates a hook, a URL that turns webhooks into messages.
+        """Creates a hook, a URL that turns webhooks into messages; only this response shows the URL.
 
         Args:
-            id: Belfry makes one, unless the create gives one
+            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
             name: unique
             description: for people, at most 10,000 characters
             subject: the subject of its messages, or its beginning; `vendor` gives a default
@@ -3688,7 +3696,7 @@ class AsyncHookOperations:
         """Returns a page of hooks, newest first.
 
         Args:
-            limit: the most entries in a page
+            limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -3704,7 +3712,7 @@ class AsyncHookOperations:
         """Counts the hooks that hook.list would return.
 
         Args:
-            limit: the most entries in a page
+            limit: a count ignores it
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -3747,7 +3755,7 @@ class AsyncHookOperations:
 
         Args:
             id: the id or the name of the hook
-            if_revision: the request is a `conflict` if the record has changed since this revision
+            if_revision: refuses the request if the record has changed since this revision
         """
     async def renew(
         self, id: _String, *,
@@ -3756,7 +3764,7 @@ class AsyncHookOperations:
         """Replaces the URL of a hook.
 
         Args:
-            id: the id or the name of the hook
+            id: or the name
         """
     async def deliveries(
         self, id: _String, *,
@@ -3766,7 +3774,7 @@ class AsyncHookOperations:
         """Returns the latest deliveries to a hook, accepted or refused.
 
         Args:
-            id: the id or the name of the hook
+            id: or the name
             strong: makes the read linearizable, also during a network split
         """
 
@@ -3791,7 +3799,7 @@ class AsyncLimitOperations:
         """Creates a limit on the concurrency or the rate of some functions.
 
         Args:
-            id: Belfry makes one, unless the create gives one
+            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
             name: unique
             description: for people, at most 10,000 characters
             functions: the functions whose runs count together; a function is in at most one limit
@@ -3802,8 +3810,8 @@ class AsyncLimitOperations:
             group_concurrency: `concurrency` for each group
             group_rate: `rate` for each group
             group_burst: `burst` for each group
-            dry_run: `dry_run` checks all and stores nothing. The answer is the record as it would be.
-            assume: `assume` has ids of functions, automations and calendars that a dry run takes to exist.
+            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
+            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
             applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
         """
     async def get(
@@ -3830,7 +3838,7 @@ class AsyncLimitOperations:
         """Returns a page of limits, newest first.
 
         Args:
-            limit: the most entries in a page
+            limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -3846,7 +3854,7 @@ class AsyncLimitOperations:
         """Counts the limits that limit.list would return.
 
         Args:
-            limit: the most entries in a page
+            limit: a count ignores it
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -3884,8 +3892,8 @@ class AsyncLimitOperations:
             group_concurrency: `concurrency` for each group
             group_rate: `rate` for each group
             group_burst: `burst` for each group
-            dry_run: `dry_run` checks all and stores nothing. The answer is the record as it would be.
-            assume: `assume` has ids of functions, automations and calendars that a dry run takes to exist.
+            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
+            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
             applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
         """
     async def delete(
@@ -3899,7 +3907,7 @@ class AsyncLimitOperations:
 
         Args:
             id: the id or the name of the limit
-            if_revision: the request is a `conflict` if the record has changed since this revision
+            if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
             assume: as in a create
         """
@@ -3917,7 +3925,7 @@ class AsyncLimitOperations:
             id: the id or the name of the limit
             if_revision: the request is a `conflict` if the record has changed since this revision
             group: one group; default: the whole limit
-            until: only for a pause: a time
+            until: the time at which the pause ends; default: at limit.resume
             reason: why, for people
         """
     async def resume(
@@ -3951,13 +3959,13 @@ class AsyncCalendarOperations:
         """Creates a calendar of closed days, for triggers.
 
         Args:
-            id: Belfry makes one, unless the create gives one
+            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
             name: unique
             description: for people, at most 10,000 characters
             closed: closed weekdays, `mon` to `sun`
             dates: closed days, such as `2026-12-25`
-            dry_run: `dry_run` checks all and stores nothing. The answer is the record as it would be.
-            assume: `assume` has ids of functions, automations and calendars that a dry run takes to exist.
+            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
+            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
             applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
         """
     async def get(
@@ -3984,7 +3992,7 @@ class AsyncCalendarOperations:
         """Returns a page of calendars, newest first.
 
         Args:
-            limit: the most entries in a page
+            limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -4000,7 +4008,7 @@ class AsyncCalendarOperations:
         """Counts the calendars that calendar.list would return.
 
         Args:
-            limit: the most entries in a page
+            limit: a count ignores it
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -4026,8 +4034,8 @@ class AsyncCalendarOperations:
             description: for people, at most 10,000 characters
             closed: closed weekdays, `mon` to `sun`
             dates: closed days, such as `2026-12-25`
-            dry_run: `dry_run` checks all and stores nothing. The answer is the record as it would be.
-            assume: `assume` has ids of functions, automations and calendars that a dry run takes to exist.
+            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
+            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
             applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
         """
     async def delete(
@@ -4041,7 +4049,7 @@ class AsyncCalendarOperations:
 
         Args:
             id: the id or the name of the calendar
-            if_revision: the request is a `conflict` if the record has changed since this revision
+            if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
             assume: as in a create
         """
@@ -4060,12 +4068,12 @@ class AsyncAutomationOperations:
         """Creates an automation, a sequence of steps.
 
         Args:
-            id: Belfry makes one, unless the create gives one
+            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
             name: unique
             description: for people, at most 10,000 characters
             steps: 1 to 100 objects with `name`; one of `function`, `automation` and `wait`; and `data`, `each`, `retry`, `timeout`, `when`, `continue_on_error`
-            dry_run: `dry_run` checks all and stores nothing. The answer is the record as it would be.
-            assume: `assume` has ids of functions, automations and calendars that a dry run takes to exist.
+            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
+            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
             applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
         """
     async def get(
@@ -4092,7 +4100,7 @@ class AsyncAutomationOperations:
         """Returns a page of automations, newest first.
 
         Args:
-            limit: the most entries in a page
+            limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -4108,7 +4116,7 @@ class AsyncAutomationOperations:
         """Counts the automations that automation.list would return.
 
         Args:
-            limit: the most entries in a page
+            limit: a count ignores it
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -4132,8 +4140,8 @@ class AsyncAutomationOperations:
             name: unique
             description: for people, at most 10,000 characters
             steps: 1 to 100 objects with `name`; one of `function`, `automation` and `wait`; and `data`, `each`, `retry`, `timeout`, `when`, `continue_on_error`
-            dry_run: `dry_run` checks all and stores nothing. The answer is the record as it would be.
-            assume: `assume` has ids of functions, automations and calendars that a dry run takes to exist.
+            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
+            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
             applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
         """
     async def delete(
@@ -4147,7 +4155,7 @@ class AsyncAutomationOperations:
 
         Args:
             id: the id or the name of the automation
-            if_revision: the request is a `conflict` if the record has changed since this revision
+            if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
             assume: as in a create
         """
@@ -4166,15 +4174,14 @@ class AsyncAutomationOperations:
             id: the id or the name of the automation
             data: the arguments; in run.retry they replace those of the old run
             wait: how long the response may wait for the end of the run, such as 30s
-            try_: `try` marks a run of somebody who writes the function: its failure needs no attention.
-            key: `key` is that of the new run, and `again` says what happens while an item or a run with it is open. In run.retry, `key` names the run to repeat, in place of `id`.
-            again: `key` is that of the new run, and `again` says what happens while an item or a run with it is open. In run.retry, `key` names the run to repeat, in place of `id`.
+            try_: `try` marks a test run: run.failures leaves out its failure.
+            key: `key` is your own name for the new run. In run.retry, it selects the old run in place of `id`.
+            again: `again` says what happens while an open item or run has the same key. Defaults to refuse.
         """
 
 class AsyncUserOperations:
     async def create(
         self, id: _String, *,
-        if_revision: int | None = ...,
         name: _String | None = ...,
         email: _String | None = ...,
         first_name: _String | None = ...,
@@ -4186,11 +4193,16 @@ class AsyncUserOperations:
         request_id: str | None = ...,
         **fields: Any,
     ) -> dict[str, Any]:
-        """Creates a user.
+        """Creates a user, with the role editor until user.set_role changes it.
 
         Args:
-            id: the id of the user
-            if_revision: the request is a `conflict` if the record has changed since this revision
+            id: lower-case letters, digits, _ and -
+            name: unique; default: the id
+            email: code reads it as `current_user.email`
+            first_name: an attribute of `current_user`
+            last_name: an attribute of `current_user`
+            organization_id: an attribute of `current_user`
+            organization_name: an attribute of `current_user`
             permissions: strings; Belfry does not use them yet
             is_superuser: `true` if the user may do everything
         """
@@ -4218,7 +4230,7 @@ class AsyncUserOperations:
         """Returns a page of users, newest first.
 
         Args:
-            limit: the most entries in a page
+            limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -4234,7 +4246,7 @@ class AsyncUserOperations:
         """Counts the users that user.list would return.
 
         Args:
-            limit: the most entries in a page
+            limit: a count ignores it
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -4256,8 +4268,14 @@ class AsyncUserOperations:
         """Changes the given fields of a user.
 
         Args:
-            id: the id of the user
+            id: lower-case letters, digits, _ and -
             if_revision: the request is a `conflict` if the record has changed since this revision
+            name: unique; default: the id
+            email: code reads it as `current_user.email`
+            first_name: an attribute of `current_user`
+            last_name: an attribute of `current_user`
+            organization_id: an attribute of `current_user`
+            organization_name: an attribute of `current_user`
             permissions: strings; Belfry does not use them yet
             is_superuser: `true` if the user may do everything
         """
@@ -4269,8 +4287,8 @@ class AsyncUserOperations:
         """Deletes a user that is not in use.
 
         Args:
-            id: the id of the user
-            if_revision: the request is a `conflict` if the record has changed since this revision
+            id: the id of the record
+            if_revision: refuses the request if the record has changed since this revision
         """
     async def token_create(
         self, id: _String | None = ..., *,
@@ -4282,6 +4300,7 @@ class AsyncUserOperations:
 
         Args:
             id: of the user; defaults to the caller
+            name: a label that tells the tokens of a user apart
             expires: `expires` is a duration such as 90d, or a time. Defaults to never.
         """
     async def token_list(
@@ -4326,6 +4345,7 @@ class AsyncUserOperations:
 
         Args:
             id: the id of the user
+            role: the new role
         """
     async def roles(
         self, *,
@@ -4391,7 +4411,7 @@ class AsyncRunOperations:
         """Returns a page of the runs that match the filters, newest first.
 
         Args:
-            limit: the most entries in a page
+            limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -4404,15 +4424,15 @@ class AsyncRunOperations:
             running_user: `running_user` selects runs as this user.
             since: selects the runs that were created at or after this time
             until: selects the runs that were created before this time
-            ended_since: `ended_since` and `ended_until` bound the end of a run, as `since` and `until` bound its creation. They select no open run.
-            ended_until: `ended_since` and `ended_until` bound the end of a run, as `since` and `until` bound its creation. They select no open run.
-            expired_since: as of `item.list`
+            ended_since: selects the runs that ended at or after this time
+            ended_until: selects the runs that ended before this time
+            expired_since: selects the runs that missed their start_within since this time, and have no rerun
             unresolved: `unresolved` selects failed runs that still need attention: no rerun has completed, and no run of the same trigger that began after the failure.
             failure: `failure` is the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `168h`.
             called_by: selects the runs that steps of the one with this id have started
             waiting: selects the runs that wait in a step
-            approver: `approver` is the id of a user. It selects the runs whose present wait names that user in By.
-            top_level: `top_level` leaves out the runs that steps have started. A list counts them in Called of their callers.
+            approver: `approver` selects the runs that wait for a signal from the user with this id.
+            top_level: `top_level` leaves out the runs that steps have started. Their callers count them in the field called.
             untriggered: `untriggered` selects the runs of items and calls.
             in_stats: selects the runs that run.stats counts
             retry_of: selects the runs that repeat the one with this id
@@ -4455,7 +4475,7 @@ class AsyncRunOperations:
         """Counts the runs that run.list would return.
 
         Args:
-            limit: the most entries in a page
+            limit: a count ignores it
             cursor: the `next` of the previous page
             strong: makes the read linearizable, also during a network split
             name: a part of the name, in upper or lower case
@@ -4468,15 +4488,15 @@ class AsyncRunOperations:
             running_user: `running_user` selects runs as this user.
             since: selects the runs that were created at or after this time
             until: selects the runs that were created before this time
-            ended_since: `ended_since` and `ended_until` bound the end of a run, as `since` and `until` bound its creation. They select no open run.
-            ended_until: `ended_since` and `ended_until` bound the end of a run, as `since` and `until` bound its creation. They select no open run.
-            expired_since: as of `item.list`
+            ended_since: selects the runs that ended at or after this time
+            ended_until: selects the runs that ended before this time
+            expired_since: selects the runs that missed their start_within since this time, and have no rerun
             unresolved: `unresolved` selects failed runs that still need attention: no rerun has completed, and no run of the same trigger that began after the failure.
             failure: `failure` is the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `168h`.
             called_by: selects the runs that steps of the one with this id have started
             waiting: selects the runs that wait in a step
-            approver: `approver` is the id of a user. It selects the runs whose present wait names that user in By.
-            top_level: `top_level` leaves out the runs that steps have started. A list counts them in Called of their callers.
+            approver: `approver` selects the runs that wait for a signal from the user with this id.
+            top_level: `top_level` leaves out the runs that steps have started. Their callers count them in the field called.
             untriggered: `untriggered` selects the runs of items and calls.
             in_stats: selects the runs that run.stats counts
             retry_of: selects the runs that repeat the one with this id
@@ -4506,7 +4526,7 @@ class AsyncRunOperations:
         """
     async def recent(
         self, *,
-        triggers: Sequence[_String] | None = ...,
+        triggers: Sequence[_String],
         limit: int | None = ...,
         strong: bool | None = ...,
         request_id: str | None = ...,
@@ -4558,7 +4578,7 @@ class AsyncRunOperations:
         """Marks a failure, or another entry of run.failures, as resolved.
 
         Args:
-            id: the id of the run
+            id: the id of a failed run, or of an entry of attention in run.failures
             key: in place of `id`
         """
     async def reopen(
@@ -4569,7 +4589,7 @@ class AsyncRunOperations:
         """Reopens a resolved failure.
 
         Args:
-            id: the id of the run
+            id: the id of a failed run, or of an entry of attention in run.failures
             key: in place of `id`
         """
     async def logs(
@@ -4650,15 +4670,15 @@ class AsyncRunOperations:
             running_user: `running_user` selects runs as this user.
             since: selects the runs that were created at or after this time
             until: selects the runs that were created before this time
-            ended_since: `ended_since` and `ended_until` bound the end of a run, as `since` and `until` bound its creation. They select no open run.
-            ended_until: `ended_since` and `ended_until` bound the end of a run, as `since` and `until` bound its creation. They select no open run.
-            expired_since: as of `item.list`
+            ended_since: selects the runs that ended at or after this time
+            ended_until: selects the runs that ended before this time
+            expired_since: selects the runs that missed their start_within since this time, and have no rerun
             unresolved: `unresolved` selects failed runs that still need attention: no rerun has completed, and no run of the same trigger that began after the failure.
             failure: `failure` is the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `168h`.
             called_by: selects the runs that steps of the one with this id have started
             waiting: selects the runs that wait in a step
-            approver: `approver` is the id of a user. It selects the runs whose present wait names that user in By.
-            top_level: `top_level` leaves out the runs that steps have started. A list counts them in Called of their callers.
+            approver: `approver` selects the runs that wait for a signal from the user with this id.
+            top_level: `top_level` leaves out the runs that steps have started. Their callers count them in the field called.
             untriggered: `untriggered` selects the runs of items and calls.
             in_stats: selects the runs that run.stats counts
             retry_of: selects the runs that repeat the one with this id
@@ -4674,12 +4694,12 @@ class AsyncRunOperations:
         step: _String | None = ...,
         request_id: str | None = ...,
     ) -> Run:
-        """Sends a signal, such as an approval, to an open run.
+        """Sends a signal, such as an approval, to an open run; an approver needs no role to send it by id.
 
         Args:
-            id: the id or the name of the run
+            id: the id or the name of the run, or the id of its item
             key: in place of `id`
-            name: of the signal
+            name: the name of the signal, such as approved
             data: what the waiting code receives
             step: `step`, if given, must be the step in which the run waits for this signal. So a second click does not answer the next wait.
         """
@@ -4693,7 +4713,7 @@ class AsyncRunOperations:
         """Ends the current wait of a run early.
 
         Args:
-            id: the id or the name of the run
+            id: the id or the name of the run, or the id of its item
             key: in place of `id`
             step: `step`, if given, must be the step in which the run waits. So two people do not skip two waits.
             retry: `retry` ends only the wait for a retry, or the run's own snooze. So a duplicate cannot skip a later sleep or approval.
@@ -4714,9 +4734,9 @@ class AsyncRunOperations:
             id: the id or the name of the run
             data: the arguments; in run.retry they replace those of the old run
             wait: how long the response may wait for the end of the run, such as 30s
-            try_: `try` marks a run of somebody who writes the function: its failure needs no attention.
-            once: `once` is for run.retry: it refuses to repeat a run that another run repeats already. The error names that one.
-            key: `key` is that of the new run, and `again` says what happens while an item or a run with it is open. In run.retry, `key` names the run to repeat, in place of `id`.
+            try_: `try` marks a test run: run.failures leaves out its failure.
+            once: `once` makes run.retry refuse a run that already has a rerun. The error names that rerun.
+            key: `key` is your own name for the new run. In run.retry, it selects the old run in place of `id`.
             keep_steps: `keep_steps` is for run.retry: the new run has the steps that the old one has finished, and the newest code.
         """
     async def retry_many(
@@ -4751,7 +4771,7 @@ class AsyncRunOperations:
         seq: int = ...,
         request_id: str | None = ...,
     ) -> RetriedMany:
-        """Reruns the ended runs that match the filters.
+        """Reruns the matching runs: unresolved failures, or all with a given status.
 
         Args:
             strong: makes the read linearizable, also during a network split
@@ -4765,15 +4785,15 @@ class AsyncRunOperations:
             running_user: `running_user` selects runs as this user.
             since: selects the runs that were created at or after this time
             until: selects the runs that were created before this time
-            ended_since: `ended_since` and `ended_until` bound the end of a run, as `since` and `until` bound its creation. They select no open run.
-            ended_until: `ended_since` and `ended_until` bound the end of a run, as `since` and `until` bound its creation. They select no open run.
-            expired_since: as of `item.list`
+            ended_since: selects the runs that ended at or after this time
+            ended_until: selects the runs that ended before this time
+            expired_since: selects the runs that missed their start_within since this time, and have no rerun
             unresolved: `unresolved` selects failed runs that still need attention: no rerun has completed, and no run of the same trigger that began after the failure.
             failure: `failure` is the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `168h`.
             called_by: selects the runs that steps of the one with this id have started
             waiting: selects the runs that wait in a step
-            approver: `approver` is the id of a user. It selects the runs whose present wait names that user in By.
-            top_level: `top_level` leaves out the runs that steps have started. A list counts them in Called of their callers.
+            approver: `approver` selects the runs that wait for a signal from the user with this id.
+            top_level: `top_level` leaves out the runs that steps have started. Their callers count them in the field called.
             untriggered: `untriggered` selects the runs of items and calls.
             in_stats: selects the runs that run.stats counts
             retry_of: selects the runs that repeat the one with this id
@@ -4796,7 +4816,7 @@ class AsyncMessageOperations:
 
         Args:
             subject: words with dots between them, such as crm.lead.created
-            data: an object
+            data: an object, which rules read as event
             id: `id` is the sender's own id of the message. A message with the subject and the id of a stored one is a repetition, at any age: it is answered like the first one, and does nothing. In JSON it may be a number.
             rule: `rule` is the id or the name of the only rule that sees the message. It needs the role editor. If that rule fails on the message or would drop it, the message is refused.
         """
@@ -4856,7 +4876,7 @@ class AsyncAuditOperations:
         strong: bool | None = ...,
         request_id: str | None = ...,
     ) -> AuditPage:
-        """Returns a page of events, in the order of the log.
+        """Returns a page of events in the order of the log; its cursor is the field after.
 
         Args:
             entity: selects the events of one entity, such as item
@@ -4870,7 +4890,7 @@ class AsyncAuditOperations:
             since: selects the events from this time on
             until: selects the events before this time
             after: the place of an event, or the field next of the previous page
-            limit: the most entries in a page
+            limit: the most entries in a page: 100 by default, at most 1,000
             strong: makes the read linearizable, also during a network split
         """
     async def at(
@@ -4886,7 +4906,7 @@ class AsyncAuditOperations:
         Args:
             entity: the kind of the record, such as trigger
             id: the id of the record
-            time: the time at which to show the record
+            time: the time at which to show the record; give this or `seq`
             seq: the sequence of a commit, in place of `time`
             strong: makes the read linearizable, also during a network split
         """

@@ -9,6 +9,7 @@ from valstorm.client._values import _Duration, _Object, _String, _Time
 class Applied(TypedDict):
     """Applied says which file of a project owns a record, and what belfry apply last did to it."""
     project: str
+    """the name of the project"""
     file: str
     """below the project's directory, with slashes"""
     was: NotRequired[list[str]]
@@ -23,6 +24,7 @@ class Applied(TypedDict):
 class AppliedInput(TypedDict):
     """AppliedInput says which file of a project owns a record, and what belfry apply last did to it."""
     project: _String
+    """the name of the project"""
     file: _String
     """below the project's directory, with slashes"""
     was: NotRequired[Sequence[_String] | None]
@@ -43,8 +45,11 @@ class Around(TypedDict):
 class AssumedInput(TypedDict):
     """AssumedInput is a function, an automation or a calendar with the name that it will have. A trigger or a rule is assumed to be gone."""
     kind: _String
+    """the kind of the record"""
     id: _String
+    """the id of the record"""
     name: NotRequired[_String | None]
+    """the name that it will have"""
 
 class Attention(TypedDict):
     """Attention is work that is not being done, with its cause and its remedy."""
@@ -72,9 +77,9 @@ class Attention(TypedDict):
     until: NotRequired[str]
     """when a pause or a snooze ends"""
     message: str
-    """`message` is one line for people. Viewers see it, so it must not quote contents: these belong in `detail`."""
+    """one line for people; it quotes no contents, since viewers see it"""
     detail: NotRequired[str]
-    """`message` is one line for people. Viewers see it, so it must not quote contents: these belong in `detail`."""
+    """the contents that `message` leaves out"""
     remedy: str
     """a line for a POSIX shell"""
     hidden: NotRequired[list[str]]
@@ -128,7 +133,7 @@ class AuditVerdict(TypedDict):
 class Automation(TypedDict):
     """Automation is a named sequence of steps."""
     id: str
-    """Belfry makes one, unless the create gives one"""
+    """Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits"""
     name: str
     """unique"""
     created_date: str
@@ -157,7 +162,7 @@ class Automation(TypedDict):
 class AutomationCreateRequest(TypedDict):
     """The request of `automation.create`."""
     id: NotRequired[_String | None]
-    """Belfry makes one, unless the create gives one"""
+    """Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits"""
     name: _String
     """unique"""
     description: NotRequired[_String | None]
@@ -165,9 +170,9 @@ class AutomationCreateRequest(TypedDict):
     steps: Sequence[StepInput | _Object]
     """1 to 100 objects with `name`; one of `function`, `automation` and `wait`; and `data`, `each`, `retry`, `timeout`, `when`, `continue_on_error`"""
     dry_run: NotRequired[bool | None]
-    """`dry_run` checks all and stores nothing. The answer is the record as it would be."""
+    """`dry_run` checks the request and stores nothing. The response is the record as it would be."""
     assume: NotRequired[Sequence[_String] | None]
-    """`assume` has ids of functions, automations and calendars that a dry run takes to exist."""
+    """`assume` lists ids of functions, automations and calendars that a dry run treats as existing."""
     applied: NotRequired[AppliedInput | _Object | None]
     """`project` and `file` that own it, and hashes of its fields; `null` sets it free"""
 
@@ -175,10 +180,11 @@ class AutomationPage(TypedDict):
     """AutomationPage is the answer of every list. `next` is "" on the last page."""
     records: list[Automation]
     next: str
+    """the cursor of the next page; "" on the last page"""
     incomplete: NotRequired[str]
     """`incomplete` says why records may be missing or may come twice, and what to do. It is "" for nearly every page."""
     searched: NotRequired[int]
-    """`searched` is how many records a list with Where has looked at for this page."""
+    """`searched` is how many records a list with the filter "where" has looked at for this page."""
     history_since: NotRequired[str]
     """`history_since` is when history begins. It is set only if a cut may have shortened this answer."""
 
@@ -195,9 +201,9 @@ class AutomationUpdateRequest(TypedDict):
     steps: NotRequired[Sequence[StepInput | _Object]]
     """1 to 100 objects with `name`; one of `function`, `automation` and `wait`; and `data`, `each`, `retry`, `timeout`, `when`, `continue_on_error`"""
     dry_run: NotRequired[bool | None]
-    """`dry_run` checks all and stores nothing. The answer is the record as it would be."""
+    """`dry_run` checks the request and stores nothing. The response is the record as it would be."""
     assume: NotRequired[Sequence[_String] | None]
-    """`assume` has ids of functions, automations and calendars that a dry run takes to exist."""
+    """`assume` lists ids of functions, automations and calendars that a dry run treats as existing."""
     applied: NotRequired[AppliedInput | _Object | None]
     """`project` and `file` that own it, and hashes of its fields; `null` sets it free"""
 
@@ -230,7 +236,7 @@ class Backfilled(TypedDict):
     last: NotRequired[str]
 
 class Backup(TypedDict):
-    """Backup is the request of cluster.backup, and its answer. The node sends the stream to the subject `to`, in chunks. It sends the next one when the caller has published an empty message on the reply subject of the last. The last message has no reply subject, and is a SavedStream."""
+    """Backup is the request of cluster.backup, and its answer. The node sends the stream to the subject `to`, in chunks. It sends the next one when the caller has published an empty message on the reply subject of the last. The last message has no reply subject, and is JSON with id, settings, closed and error."""
     stream: str
     """`events` or `output`"""
     to: str
@@ -239,7 +245,7 @@ class Backup(TypedDict):
 class Calendar(TypedDict):
     """Calendar names the days on which triggers do not run."""
     id: str
-    """Belfry makes one, unless the create gives one"""
+    """Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits"""
     name: str
     """unique"""
     created_date: str
@@ -270,7 +276,7 @@ class Calendar(TypedDict):
 class CalendarCreateRequest(TypedDict):
     """The request of `calendar.create`."""
     id: NotRequired[_String | None]
-    """Belfry makes one, unless the create gives one"""
+    """Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits"""
     name: _String
     """unique"""
     description: NotRequired[_String | None]
@@ -280,9 +286,9 @@ class CalendarCreateRequest(TypedDict):
     dates: NotRequired[Sequence[_String] | None]
     """closed days, such as `2026-12-25`"""
     dry_run: NotRequired[bool | None]
-    """`dry_run` checks all and stores nothing. The answer is the record as it would be."""
+    """`dry_run` checks the request and stores nothing. The response is the record as it would be."""
     assume: NotRequired[Sequence[_String] | None]
-    """`assume` has ids of functions, automations and calendars that a dry run takes to exist."""
+    """`assume` lists ids of functions, automations and calendars that a dry run treats as existing."""
     applied: NotRequired[AppliedInput | _Object | None]
     """`project` and `file` that own it, and hashes of its fields; `null` sets it free"""
 
@@ -290,10 +296,11 @@ class CalendarPage(TypedDict):
     """CalendarPage is the answer of every list. `next` is "" on the last page."""
     records: list[Calendar]
     next: str
+    """the cursor of the next page; "" on the last page"""
     incomplete: NotRequired[str]
     """`incomplete` says why records may be missing or may come twice, and what to do. It is "" for nearly every page."""
     searched: NotRequired[int]
-    """`searched` is how many records a list with Where has looked at for this page."""
+    """`searched` is how many records a list with the filter "where" has looked at for this page."""
     history_since: NotRequired[str]
     """`history_since` is when history begins. It is set only if a cut may have shortened this answer."""
 
@@ -312,9 +319,9 @@ class CalendarUpdateRequest(TypedDict):
     dates: NotRequired[Sequence[_String] | None]
     """closed days, such as `2026-12-25`"""
     dry_run: NotRequired[bool | None]
-    """`dry_run` checks all and stores nothing. The answer is the record as it would be."""
+    """`dry_run` checks the request and stores nothing. The response is the record as it would be."""
     assume: NotRequired[Sequence[_String] | None]
-    """`assume` has ids of functions, automations and calendars that a dry run takes to exist."""
+    """`assume` lists ids of functions, automations and calendars that a dry run treats as existing."""
     applied: NotRequired[AppliedInput | _Object | None]
     """`project` and `file` that own it, and hashes of its fields; `null` sets it free"""
 
@@ -334,25 +341,29 @@ class CalledBy(TypedDict):
     run: str
     step: str
     index: int
-    """in Calls.List"""
+    """the position among the calls of that step, from 0"""
     depth: int
     """1 if `run` has no caller itself"""
 
 class CancelOn(TypedDict):
     """CancelOn describes messages that cancel the items of a key."""
     subject: str | list[str]
+    """the subjects of the messages that cancel"""
     when: NotRequired[str]
+    """a condition over event and subject; default: each message cancels"""
     key: NotRequired[str]
-    """"": the rule's"""
+    """the key to cancel, with {{ expressions }}; default: the rule's key"""
     holds: NotRequired[str]
     """`holds` is how long a cancel that finds no item waits for its message. It is absent for `1m`."""
 
 class CancelOnInput(TypedDict):
     """CancelOnInput describes messages that cancel the items of a key."""
     subject: _String | Sequence[_String]
+    """the subjects of the messages that cancel"""
     when: NotRequired[_String | None]
+    """a condition over event and subject; default: each message cancels"""
     key: NotRequired[_String | None]
-    """"": the rule's"""
+    """the key to cancel, with {{ expressions }}; default: the rule's key"""
     holds: NotRequired[_Duration | None]
     """`holds` is how long a cancel that finds no item waits for its message. It is absent for `1m`."""
 
@@ -374,14 +385,14 @@ class ClusterStatus(TypedDict):
     notes: NotRequired[list[str]]
     """`notes` say what the cluster is doing, such as which nodes are joining. Nothing is wrong with that."""
     leader: str
-    """Raft's"""
+    """the name of the node that leads"""
     nodes: list[NodeStatus]
     removed: NotRequired[list[str]]
     """`removed` are the names of removed nodes. No other node may use them again."""
     closed: NotRequired[bool]
-    """`closed` says that every caller logs in. `insecure` says that other machines reach the node without a login."""
+    """authentication is on"""
     insecure: NotRequired[bool]
-    """`closed` says that every caller logs in. `insecure` says that other machines reach the node without a login."""
+    """other machines reach the node without authentication"""
     external_nats: NotRequired[bool]
     """`external_nats` says that the nodes use an external NATS."""
     executors: list[ExecStatus]
@@ -409,10 +420,10 @@ class ColdStart(TypedDict):
     """the reason and its remedy, for people"""
 
 class Counted(TypedDict):
-    """Counted is the answer of count, which takes the request of list. It ignores the limit. Without Where it also ignores the cursor."""
+    """Counted is the answer of count, which takes the request of list. It ignores the limit. Without the filter "where" it also ignores the cursor."""
     count: int
     next: NotRequired[str]
-    """`next` is set if a count with Where has not reached the end. Send it as the cursor, and add up. The Go client does that itself."""
+    """`next` is set if a count with the filter "where" has not reached the end. Send it as the cursor, and add up. The Go client does that itself."""
     searched: NotRequired[int]
     """as in Page"""
     history_since: NotRequired[str]
@@ -421,7 +432,9 @@ class Counted(TypedDict):
 class DeleteInput(TypedDict):
     """DeleteInput names the record to delete."""
     id: NotRequired[_String | None]
+    """the id of the record"""
     if_revision: NotRequired[int | None]
+    """refuses the request if the record has changed since this revision"""
 
 class Deleted(TypedDict):
     """Deleted is the answer of every delete."""
@@ -431,6 +444,7 @@ class Deleted(TypedDict):
 class DeployChangeInput(TypedDict):
     """DeployChangeInput changes one record. It has one of `create`, `update` and `prune`, which all need an id."""
     kind: _String
+    """the kind of the record, such as trigger"""
     create: NotRequired[CalendarCreateRequest | _Object | AutomationCreateRequest | _Object | LimitCreateRequest | _Object | RuleCreateRequest | _Object | TriggerCreateRequest | _Object | None]
     """the request of that operation, with `id`, and without `dry_run` and `assume`"""
     update: NotRequired[CalendarUpdateRequest | _Object | AutomationUpdateRequest | _Object | LimitUpdateRequest | _Object | RuleUpdateRequest | _Object | TriggerUpdateRequest | _Object | None]
@@ -489,14 +503,15 @@ class Error(TypedDict):
     field: NotRequired[str]
     """`field` is the path of the wrong field, such as retry.backoff or items.3.name; "" if the error concerns no field."""
     line: NotRequired[int]
-    """`line` is that of a fault in code, from 1; 0 if it is unknown. `file` names it if it is one of the function's files."""
+    """the line of an error in code, from 1; absent if unknown"""
     file: NotRequired[str]
-    """`line` is that of a fault in code, from 1; 0 if it is unknown. `file` names it if it is one of the function's files."""
+    """the file with that line, if it is one of the function's files"""
 
 class Event(TypedDict):
     """Event is an event as callers get it. The events of a page, of a follower and of GET /api/events are its JSON."""
     id: str
     type: str
+    """such as belfry.item.completed"""
     entity: str
     subject: str
     """the id of the record"""
@@ -511,7 +526,7 @@ class Event(TypedDict):
     seq: int
     """`seq` is the sequence of the commit. All events of a commit have the same."""
     place: str
-    """`place` is the exact place of the event in the log, such as 4711.00002. `audit.events`.After takes it."""
+    """`place` is the exact place of the event in the log, such as 4711.00002. The field after of audit.events takes it."""
     specversion: NotRequired[str]
     """the version of CloudEvents"""
     datacontenttype: NotRequired[str]
@@ -549,7 +564,7 @@ class FailedRule(TypedDict):
     """the fields that the role of the caller may not see"""
 
 class Failure(TypedDict):
-    """Failure stands for all runs of one function that failed with the same error and need attention. The Failure of a `run.list` selects them by the id of any of them."""
+    """Failure stands for all runs of one function that failed with the same error and need attention. The filter failure of run.list selects them by the id of any of them."""
     id: str
     """`id` stands for the function and its error. It stays the same when more runs fail, and after run.resolve."""
     run: str
@@ -601,7 +616,7 @@ class FailuresView(TypedDict):
 class Function(TypedDict):
     """Function is a named container of Python code."""
     id: str
-    """Belfry makes one, unless the create gives one"""
+    """Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits"""
     name: str
     """unique"""
     created_date: str
@@ -669,10 +684,11 @@ class FunctionPage(TypedDict):
     """FunctionPage is the answer of every list. `next` is "" on the last page."""
     records: list[Function]
     next: str
+    """the cursor of the next page; "" on the last page"""
     incomplete: NotRequired[str]
     """`incomplete` says why records may be missing or may come twice, and what to do. It is "" for nearly every page."""
     searched: NotRequired[int]
-    """`searched` is how many records a list with Where has looked at for this page."""
+    """`searched` is how many records a list with the filter "where" has looked at for this page."""
     history_since: NotRequired[str]
     """`history_since` is when history begins. It is set only if a cut may have shortened this answer."""
 
@@ -738,7 +754,7 @@ class HistoryLimits(TypedDict):
     """HistoryLimits is the answer of history.set."""
     keep: NotRequired[str]
     keep_bytes: NotRequired[str]
-    """of commits before compression, without HistoryRestated and padding"""
+    """of commits before compression, without restated records and padding"""
     since: str
     """`since` and `bytes` are of the history that Belfry has now."""
     bytes: int
@@ -762,7 +778,7 @@ class HistoryStatus(TypedDict):
     """`bytes` count against `keep_bytes`. `disk_bytes` are those of the answering node's data directory."""
     keep: NotRequired[str]
     keep_bytes: NotRequired[str]
-    """of commits before compression, without HistoryRestated and padding"""
+    """of commits before compression, without restated records and padding"""
     limited_by: NotRequired[str]
     """`limited_by` is the reason of the last cut: keep, keep_bytes or erasure. It is absent before the first one."""
     disk_full: NotRequired[str]
@@ -783,7 +799,7 @@ class Hold(TypedDict):
 class Hook(TypedDict):
     """Hook is a `url` at which a vendor's webhooks become messages."""
     id: str
-    """Belfry makes one, unless the create gives one"""
+    """Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits"""
     name: str
     """unique"""
     created_date: str
@@ -850,10 +866,11 @@ class HookPage(TypedDict):
     """HookPage is the answer of every list. `next` is "" on the last page."""
     records: list[Hook]
     next: str
+    """the cursor of the next page; "" on the last page"""
     incomplete: NotRequired[str]
     """`incomplete` says why records may be missing or may come twice, and what to do. It is "" for nearly every page."""
     searched: NotRequired[int]
-    """`searched` is how many records a list with Where has looked at for this page."""
+    """`searched` is how many records a list with the filter "where" has looked at for this page."""
     history_since: NotRequired[str]
     """`history_since` is when history begins. It is set only if a cut may have shortened this answer."""
 
@@ -867,7 +884,7 @@ class Impact(TypedDict):
 class Item(TypedDict):
     """Item asks for one run at one time."""
     id: str
-    """Belfry makes one, unless the create gives one"""
+    """Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits"""
     name: str
     """at most 200 characters; need not be unique"""
     created_date: str
@@ -933,7 +950,7 @@ class Item(TypedDict):
 class ItemCreateRequest(TypedDict):
     """The request of `item.create`."""
     id: NotRequired[_String | None]
-    """Belfry makes one, unless the create gives one"""
+    """Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits"""
     name: _String
     """at most 200 characters; need not be unique"""
     description: NotRequired[_String | None]
@@ -970,26 +987,28 @@ class ItemCreateRequest(TypedDict):
 class ItemMoveInput(TypedDict):
     """ItemMoveInput is the new time of items. Set one of the fields."""
     run_date_time: NotRequired[_String | None]
+    """the new time of all selected items"""
     time_zone: NotRequired[_String | None]
     """of `run_date_time`, as in `item.create`"""
     by: NotRequired[_String | None]
-    """a duration by which each item moves to later, or with - to earlier"""
+    """moves each item by a duration, such as 1h or -30m"""
 
 class ItemPage(TypedDict):
     """ItemPage is the answer of every list. `next` is "" on the last page."""
     records: list[Item]
     next: str
+    """the cursor of the next page; "" on the last page"""
     incomplete: NotRequired[str]
     """`incomplete` says why records may be missing or may come twice, and what to do. It is "" for nearly every page."""
     searched: NotRequired[int]
-    """`searched` is how many records a list with Where has looked at for this page."""
+    """`searched` is how many records a list with the filter "where" has looked at for this page."""
     history_since: NotRequired[str]
     """`history_since` is when history begins. It is set only if a cut may have shortened this answer."""
 
 class ItemResult(TypedDict):
     """ItemResult is one of create_many's results: a record or an error."""
     id: NotRequired[str]
-    """Belfry makes one, unless the create gives one"""
+    """Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits"""
     name: NotRequired[str]
     """at most 200 characters; need not be unique"""
     created_date: NotRequired[str]
@@ -1055,7 +1074,7 @@ class ItemResults(TypedDict):
     """ItemResults is the answer of create_many, in the order of the request."""
     results: list[ItemResult]
     partial: NotRequired[bool]
-    """`partial` says that the records are shortened, as whole ones would be too long for one answer. They lack Data, Result and Error. If that is not enough, they have only ID, Revision, Seq and Status. item.get returns the whole record."""
+    """`partial` says that the records are shortened, as whole ones would be too long for one answer. They omit data, result and error. If that is not enough, they have only id, revision, seq and status. item.get returns the whole record."""
     existing: NotRequired[list[int]]
     """`existing` are the places, from 0, of items that existed before with the same id or key."""
 
@@ -1075,7 +1094,7 @@ class LeftOut(TypedDict):
 class Limit(TypedDict):
     """Limit bounds how many runs of some functions are under way, and how often they start."""
     id: str
-    """Belfry makes one, unless the create gives one"""
+    """Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits"""
     name: str
     """unique"""
     created_date: str
@@ -1122,7 +1141,7 @@ class Limit(TypedDict):
 class LimitCreateRequest(TypedDict):
     """The request of `limit.create`."""
     id: NotRequired[_String | None]
-    """Belfry makes one, unless the create gives one"""
+    """Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits"""
     name: _String
     """unique"""
     description: NotRequired[_String | None]
@@ -1144,9 +1163,9 @@ class LimitCreateRequest(TypedDict):
     group_burst: NotRequired[int | None]
     """`burst` for each group"""
     dry_run: NotRequired[bool | None]
-    """`dry_run` checks all and stores nothing. The answer is the record as it would be."""
+    """`dry_run` checks the request and stores nothing. The response is the record as it would be."""
     assume: NotRequired[Sequence[_String] | None]
-    """`assume` has ids of functions, automations and calendars that a dry run takes to exist."""
+    """`assume` lists ids of functions, automations and calendars that a dry run treats as existing."""
     applied: NotRequired[AppliedInput | _Object | None]
     """`project` and `file` that own it, and hashes of its fields; `null` sets it free"""
 
@@ -1154,10 +1173,11 @@ class LimitPage(TypedDict):
     """LimitPage is the answer of every list. `next` is "" on the last page."""
     records: list[Limit]
     next: str
+    """the cursor of the next page; "" on the last page"""
     incomplete: NotRequired[str]
     """`incomplete` says why records may be missing or may come twice, and what to do. It is "" for nearly every page."""
     searched: NotRequired[int]
-    """`searched` is how many records a list with Where has looked at for this page."""
+    """`searched` is how many records a list with the filter "where" has looked at for this page."""
     history_since: NotRequired[str]
     """`history_since` is when history begins. It is set only if a cut may have shortened this answer."""
 
@@ -1195,9 +1215,9 @@ class LimitUpdateRequest(TypedDict):
     group_burst: NotRequired[int | None]
     """`burst` for each group"""
     dry_run: NotRequired[bool | None]
-    """`dry_run` checks all and stores nothing. The answer is the record as it would be."""
+    """`dry_run` checks the request and stores nothing. The response is the record as it would be."""
     assume: NotRequired[Sequence[_String] | None]
-    """`assume` has ids of functions, automations and calendars that a dry run takes to exist."""
+    """`assume` lists ids of functions, automations and calendars that a dry run treats as existing."""
     applied: NotRequired[AppliedInput | _Object | None]
     """`project` and `file` that own it, and hashes of its fields; `null` sets it free"""
 
@@ -1248,7 +1268,7 @@ class MessageSendRequest(TypedDict):
     subject: _String
     """words with dots between them, such as crm.lead.created"""
     data: NotRequired[_Object | None]
-    """an object"""
+    """an object, which rules read as event"""
     id: NotRequired[_String | float | None]
     """`id` is the sender's own id of the message. A message with the subject and the id of a stored one is a repetition, at any age: it is answered like the first one, and does nothing. In JSON it may be a number."""
     rule: NotRequired[_String | None]
@@ -1409,15 +1429,15 @@ class Retry(TypedDict):
     max_backoff: str
 
 class RetryInput(TypedDict):
-    """RetryInput is a retry. Absent fields have the defaults of DefaultRetry."""
+    """RetryInput says how often, and after which delays, a failed attempt is retried."""
     max_attempts: NotRequired[int | None]
-    """1 means no retry"""
+    """default: 1, which means no retry"""
     backoff: NotRequired[_String | None]
-    """the wait before the second attempt, such as 10s"""
+    """the wait before the second attempt; default: 10s"""
     multiplier: NotRequired[float | None]
-    """the factor by which each further wait grows"""
+    """the factor by which each further wait grows; default: 2"""
     max_backoff: NotRequired[_String | None]
-    """the longest wait"""
+    """the longest wait; default: 10m"""
 
 class Roles(TypedDict):
     """Roles is the answer to user.roles."""
@@ -1428,7 +1448,7 @@ class Roles(TypedDict):
 class Rule(TypedDict):
     """Rule turns messages, and events of Belfry, into items."""
     id: str
-    """Belfry makes one, unless the create gives one"""
+    """Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits"""
     name: str
     """unique; its items have it, too"""
     created_date: str
@@ -1502,7 +1522,7 @@ class Rule(TypedDict):
 class RuleCreateRequest(TypedDict):
     """The request of `rule.create`."""
     id: NotRequired[_String | None]
-    """Belfry makes one, unless the create gives one"""
+    """Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits"""
     name: _String
     """unique; its items have it, too"""
     description: NotRequired[_String | None]
@@ -1536,9 +1556,9 @@ class RuleCreateRequest(TypedDict):
     active: NotRequired[bool | None]
     """`false` while it is paused"""
     dry_run: NotRequired[bool | None]
-    """`dry_run` checks all and stores nothing. The answer is the record as it would be."""
+    """`dry_run` checks the request and stores nothing. The response is the record as it would be."""
     assume: NotRequired[Sequence[_String] | None]
-    """`assume` has ids of functions, automations and calendars that a dry run takes to exist."""
+    """`assume` lists ids of functions, automations and calendars that a dry run treats as existing."""
     applied: NotRequired[AppliedInput | _Object | None]
     """`project` and `file` that own it, and hashes of its fields; `null` sets it free"""
 
@@ -1564,10 +1584,11 @@ class RulePage(TypedDict):
     """RulePage is the answer of every list. `next` is "" on the last page."""
     records: list[Rule]
     next: str
+    """the cursor of the next page; "" on the last page"""
     incomplete: NotRequired[str]
     """`incomplete` says why records may be missing or may come twice, and what to do. It is "" for nearly every page."""
     searched: NotRequired[int]
-    """`searched` is how many records a list with Where has looked at for this page."""
+    """`searched` is how many records a list with the filter "where" has looked at for this page."""
     history_since: NotRequired[str]
     """`history_since` is when history begins. It is set only if a cut may have shortened this answer."""
 
@@ -1626,9 +1647,9 @@ class RuleUpdateRequest(TypedDict):
     active: NotRequired[bool]
     """`false` while it is paused"""
     dry_run: NotRequired[bool | None]
-    """`dry_run` checks all and stores nothing. The answer is the record as it would be."""
+    """`dry_run` checks the request and stores nothing. The response is the record as it would be."""
     assume: NotRequired[Sequence[_String] | None]
-    """`assume` has ids of functions, automations and calendars that a dry run takes to exist."""
+    """`assume` lists ids of functions, automations and calendars that a dry run treats as existing."""
     applied: NotRequired[AppliedInput | _Object | None]
     """`project` and `file` that own it, and hashes of its fields; `null` sets it free"""
 
@@ -1637,7 +1658,7 @@ _RunKeywords = TypedDict("_RunKeywords", {"try": NotRequired[bool]})
 class Run(_RunKeywords):
     """Run is one execution, with its attempts."""
     id: str
-    """Belfry makes one, unless the create gives one"""
+    """Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits"""
     name: str
     """at most 200 characters; need not be unique"""
     created_date: str
@@ -1736,7 +1757,7 @@ class RunLogs(TypedDict):
     """RunLogs is the answer of run.logs."""
     lines: list[LogLine]
     truncated: bool
-    """`truncated` says that output is missing: it is left out, was lost, or is no longer kept. In an answer to a request without After and Wait, it also says that there is `more`."""
+    """`truncated` says that output is missing: it is left out, was lost, or is no longer kept. In an answer to a request without the fields after and wait, it also says that there is `more`."""
     missing: NotRequired[str]
     """`missing` names the lines that were lost or are no longer kept, such as "lines 3 to 7"."""
     history_since: NotRequired[str]
@@ -1758,7 +1779,7 @@ class RunLogs(TypedDict):
     waiting: NotRequired[Wait]
     """as of Run"""
     next: str
-    """`next` is the After of the next request, which gets the lines that follow."""
+    """`next` is the field after of the next request, which gets the lines that follow."""
     ended: bool
     """`ended` says that no more lines follow: the run has ended, or the attempt that was asked for."""
 
@@ -1766,17 +1787,18 @@ class RunPage(TypedDict):
     """RunPage is the answer of every list. `next` is "" on the last page."""
     records: list[Run]
     next: str
+    """the cursor of the next page; "" on the last page"""
     incomplete: NotRequired[str]
     """`incomplete` says why records may be missing or may come twice, and what to do. It is "" for nearly every page."""
     searched: NotRequired[int]
-    """`searched` is how many records a list with Where has looked at for this page."""
+    """`searched` is how many records a list with the filter "where" has looked at for this page."""
     history_since: NotRequired[str]
     """`history_since` is when history begins. It is set only if a cut may have shortened this answer."""
 
 class RunStep(TypedDict):
     """RunStep is a step of a run: one that has ended, or at last the one for which it waits."""
     status: Literal["Completed", "Failed", "Skipped", "Waiting", "Canceled"]
-    """Completed, Failed, `skipped` or Waiting; Canceled for a wait whose run was"""
+    """a wait is "Canceled" if its run was canceled"""
     attempt: int
     """`attempt` is the attempt of the run that did the step, or ended in it. It is 0 for a step that run.retry has kept."""
     name: str
@@ -1812,6 +1834,7 @@ class Sent(TypedDict):
     id: NotRequired[str]
     """`id` names the message in the log. It is "" if no rule has matched: then nothing is stored."""
     repeated: NotRequired[bool]
+    """true for a duplicate, which has changed nothing"""
     created: list[Effect]
     canceled: list[Effect]
     """by cancel_on, or for a new item"""
@@ -1828,7 +1851,7 @@ class SentMany(TypedDict):
     """SentMany is the answer of send_many, in the order of the request."""
     results: list[Sent]
     partial: NotRequired[bool]
-    """`partial` says that the results have only ID, Repeated and Error, as whole ones would be too long for one answer."""
+    """`partial` says that the results have only the fields id, repeated and error, as whole ones would be too long for one answer."""
     names: NotRequired[dict[str, str]]
     """`names` are those of the rules in the effects, by id."""
 
@@ -1836,13 +1859,16 @@ class SetRole(TypedDict):
     """SetRole is the request of user.set_role, and its answer."""
     id: str
     role: Literal["none", "viewer", "sender", "editor"]
+    """the new role"""
     note: NotRequired[str]
     """`note` is a warning in the answer."""
 
 class Source(TypedDict):
     """Source says what caused a run: an item, a trigger or a call."""
     kind: str
+    """item, trigger or call"""
     id: str
+    """the id of the item or the trigger; for a call, of the function or the automation"""
 
 _StatsStepKeywords = TypedDict("_StatsStepKeywords", {"from": str})
 
@@ -1890,17 +1916,27 @@ class Step(TypedDict):
     wait: NotRequired[StepWait]
 
 class StepInput(TypedDict):
-    """StepInput is a step as callers write it."""
+    """StepInput is a step of an automation. It needs one of `function`, `automation` and `wait`."""
     name: _String
+    """unique in the automation"""
     function: NotRequired[_String | RefByID | _Object | None]
+    """the function to run"""
     data: NotRequired[_Object | None]
+    """the arguments; strings may have {{ expressions }}"""
     when: NotRequired[_String | None]
+    """skips the step if false, such as steps.ask.result == 'approved'"""
     continue_on_error: NotRequired[bool | None]
+    """continues the run if this step fails"""
     automation: NotRequired[_String | RefByID | _Object | None]
+    """the automation to run, in place of `function`"""
     each: NotRequired[_String | None]
+    """an expression that gives a list: one run for each element, named item in `data`"""
     retry: NotRequired[RetryInput | _Object | None]
+    """default: that of the automation's run, or else the function's"""
     timeout: NotRequired[_String | None]
+    """a duration for each attempt; default: the function's"""
     wait: NotRequired[WaitInput | _Object | None]
+    """waits for a time or a signal, in place of `function`"""
 
 _StepWaitKeywords = TypedDict("_StepWaitKeywords", {"for": NotRequired[str]})
 
@@ -1969,7 +2005,7 @@ class TimelineRow(TypedDict):
     """how many runs wait in a step; they are not among `future`"""
     future: list[TimelineStarts]
     next: NotRequired[str]
-    """the next start, which may be after Until"""
+    """the next start, which may be after the period"""
 
 class TimelineRunning(TypedDict):
     """TimelineRunning is a run that goes on."""
@@ -2050,7 +2086,7 @@ class Transferred(TypedDict):
 class Trigger(TypedDict):
     """Trigger starts runs of a function or an automation by a schedule."""
     id: str
-    """Belfry makes one, unless the create gives one"""
+    """Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits"""
     name: str
     """at most 200 characters; need not be unique"""
     created_date: str
@@ -2128,7 +2164,7 @@ class Trigger(TypedDict):
 class TriggerCreateRequest(TypedDict):
     """The request of `trigger.create`."""
     id: NotRequired[_String | None]
-    """Belfry makes one, unless the create gives one"""
+    """Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits"""
     name: _String
     """at most 200 characters; need not be unique"""
     description: NotRequired[_String | None]
@@ -2170,9 +2206,9 @@ class TriggerCreateRequest(TypedDict):
     on_closed: NotRequired[Literal["skip", "next", ""] | _String | None]
     """`skip` or `next`: an occurrence on a closed day is left out, or moves to the next open day"""
     dry_run: NotRequired[bool | None]
-    """`dry_run` checks all and stores nothing. The answer is the record as it would be."""
+    """`dry_run` checks the request and stores nothing. The response is the record as it would be."""
     assume: NotRequired[Sequence[_String] | None]
-    """`assume` has ids of functions, automations and calendars that a dry run takes to exist."""
+    """`assume` lists ids of functions, automations and calendars that a dry run treats as existing."""
     applied: NotRequired[AppliedInput | _Object | None]
     """`project` and `file` that own it, and hashes of its fields; `null` sets it free"""
 
@@ -2180,10 +2216,11 @@ class TriggerPage(TypedDict):
     """TriggerPage is the answer of every list. `next` is "" on the last page."""
     records: list[Trigger]
     next: str
+    """the cursor of the next page; "" on the last page"""
     incomplete: NotRequired[str]
     """`incomplete` says why records may be missing or may come twice, and what to do. It is "" for nearly every page."""
     searched: NotRequired[int]
-    """`searched` is how many records a list with Where has looked at for this page."""
+    """`searched` is how many records a list with the filter "where" has looked at for this page."""
     history_since: NotRequired[str]
     """`history_since` is when history begins. It is set only if a cut may have shortened this answer."""
 
@@ -2234,9 +2271,9 @@ class TriggerUpdateRequest(TypedDict):
     on_closed: NotRequired[Literal["skip", "next", ""] | _String | None]
     """`skip` or `next`: an occurrence on a closed day is left out, or moves to the next open day"""
     dry_run: NotRequired[bool | None]
-    """`dry_run` checks all and stores nothing. The answer is the record as it would be."""
+    """`dry_run` checks the request and stores nothing. The response is the record as it would be."""
     assume: NotRequired[Sequence[_String] | None]
-    """`assume` has ids of functions, automations and calendars that a dry run takes to exist."""
+    """`assume` lists ids of functions, automations and calendars that a dry run treats as existing."""
     applied: NotRequired[AppliedInput | _Object | None]
     """`project` and `file` that own it, and hashes of its fields; `null` sets it free"""
     anchor: NotRequired[_Time | None]
@@ -2265,10 +2302,11 @@ class UserPage(TypedDict):
     """UserPage is the answer of every list. `next` is "" on the last page."""
     records: list[dict[str, Any]]
     next: str
+    """the cursor of the next page; "" on the last page"""
     incomplete: NotRequired[str]
     """`incomplete` says why records may be missing or may come twice, and what to do. It is "" for nearly every page."""
     searched: NotRequired[int]
-    """`searched` is how many records a list with Where has looked at for this page."""
+    """`searched` is how many records a list with the filter "where" has looked at for this page."""
     history_since: NotRequired[str]
     """`history_since` is when history begins. It is set only if a cut may have shortened this answer."""
 
@@ -2301,8 +2339,12 @@ _WaitInputKeywords = TypedDict("_WaitInputKeywords", {"for": NotRequired[_String
 class WaitInput(_WaitInputKeywords):
     """WaitInput is what a step waits for: one of `for`, `until` and `signal`. `timeout` and `by` are those of `signal`. `for`, `until` and `by` may have {{ expressions }}."""
     until: NotRequired[_String | None]
+    """a time, such as "a day before {{ data.due }} at 9:00 in Europe/Berlin"
+    """
     signal: NotRequired[Sequence[_String] | None]
+    """the names of the signals that end the wait; run.signal sends them"""
     timeout: NotRequired[_String | None]
+    """ends a wait for `signal` after this duration; default: never"""
     by: NotRequired[Sequence[_String] | None]
     """the ids of the users whose signals end the wait"""
     for_expression: NotRequired[_String | None]
