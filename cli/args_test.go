@@ -53,6 +53,7 @@ func TestCompletion(t *testing.T) {
 		{"-o json item", []string{"create"}, "item"},
 		{"item list -", []string{"--status", "--output", "--help"}, "--id"},
 		{"item list --s", []string{"--status"}, "list"},
+		{"item create-many --", []string{"--overdue"}, "--file"},
 		{"-", []string{"--nats", "--user", "--help"}, "item"},
 	} {
 		status, out, errs := run(t, append(strings.Fields(test.line), cmdkit.CompleteFlag)...)

@@ -20,6 +20,8 @@ func TestEveryBulkCommandRefusesEveryEmptyFilter(t *testing.T) {
 		switch {
 		case c.Name == "backfill":
 			path = append(path, "report", "--from", "30d")
+		case c.Name == "replay":
+			path = append(path, "lead")
 		case c.Name == "update-many":
 			path = append(path, "--function", "mail", "--by", "1h")
 		case api.OperationOf(strings.ReplaceAll(strings.Join(path, "."), "-", "_")).Has(api.TraitBulk):

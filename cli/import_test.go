@@ -92,3 +92,10 @@ func TestImportCanBeToldThatThereAreNoUsers(t *testing.T) {
 		t.Errorf("status %d, output:\n%s", status, output)
 	}
 }
+
+func TestImportQuotesTheDirectoryInItsHint(t *testing.T) {
+	_, output := importInto(t, filepath.Join(t.TempDir(), "Ann's jobs"), "@daily date\n", "--time-zone", "UTC")
+	if !strings.HasSuffix(output, `Ann'\''s jobs'`+"\n") {
+		t.Errorf("a shell cannot read the hint:\n%s", output)
+	}
+}

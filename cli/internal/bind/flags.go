@@ -94,5 +94,8 @@ func (f Flag) value(parsed *cli.Context) Value {
 }
 
 func (f Flag) emptyError() error {
+	if f.required {
+		return cmderr.Usagef("--%s is empty: give it a value", f.name)
+	}
 	return cmderr.Usagef("--%s is empty: give one, or leave the flag out", f.name)
 }

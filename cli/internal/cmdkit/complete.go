@@ -2,7 +2,9 @@ package cmdkit
 
 import (
 	"context"
+	"maps"
 	"slices"
+	"strings"
 
 	"github.com/urfave/cli/v2"
 
@@ -27,16 +29,25 @@ func completionWords(args []string) (words []string, ok bool) {
 }
 
 // complete lists the words that may follow: flags if the last word begins with -, else commands or the first argument.
+// The scripts end with an empty word unless the cursor is on a flag. That tells "--file" from "--file ".
 func complete(app *cli.App, words []string) []string {
 	p := position{app: app, commands: app.Commands, flags: app.Flags, name: app.Name}
+	last := len(words) - 1
 	hasArgument := false
 	for i := 0; i < len(words); i++ {
 		switch word := words[i]; {
-		case isFlag(word) && i == len(words)-1, word == "-" && i == len(words)-1:
-			return flagNames(append(p.flags, app.Flags...))
+		case i == last && word == "":
+		case i == last && strings.HasPrefix(word, "-"):
+			return flagNames(slices.Concat(p.flags, app.Flags))
 		case isFlag(word):
-			if flag, _, err := p.flag(word); err == nil && TakesValue(flag) {
-				i++
+			flag, _, err := p.flag(word)
+			if err != nil || !TakesValue(flag) || strings.Contains(word, "=") {
+				continue
+			}
+
+			i++
+			if i == last && words[i] == "" {
+				return nil // the shell offers files for the value
 			}
 		case len(p.commands) == 0:
 			hasArgument = true
@@ -61,6 +72,10 @@ func flagNames(flags []cli.Flag) []string {
 	var names []string
 	seen := map[string]bool{}
 	for _, flag := range append(flags, cli.HelpFlag) {
+		if documented, ok := flag.(cli.VisibleFlag); ok && !documented.IsVisible() {
+			continue
+		}
+
 		if name := flag.Names()[0]; !seen[name] {
 			seen[name] = true
 			names = append(names, "--"+name)
@@ -74,8 +89,9 @@ func Completion() Command {
 	scripts := map[string]string{"bash": bashCompletion, "zsh": zshCompletion, "fish": fishCompletion}
 	return Command{
 		Name: "completion", Usage: "print the script that lets a shell complete commands and flags",
-		Argument: "bash|zsh|fish",
-		Example:  `source <(belfry completion bash)`,
+		Argument:    "bash|zsh|fish",
+		Completions: slices.Sorted(maps.Keys(scripts)),
+		Example:     `source <(belfry completion bash)`,
 		Run: func(_ context.Context, s *Session) error {
 			script, ok := scripts[s.Arg()]
 			if !ok {
@@ -89,7 +105,7 @@ func Completion() Command {
 const (
 	bashCompletion = `_belfry() {
   local cur="${COMP_WORDS[COMP_CWORD]}" line=("${COMP_WORDS[@]:1:COMP_CWORD-1}")
-  [[ "$cur" == -* ]] && line+=("$cur")
+  [[ "$cur" == -* ]] && line+=("$cur") || line+=("")
   COMPREPLY=($(compgen -W "$(belfry "${line[@]}" --generate-bash-completion 2>/dev/null)" -- "$cur"))
 }
 complete -o bashdefault -o default -F _belfry belfry
@@ -98,15 +114,19 @@ complete -o bashdefault -o default -F _belfry belfry
 _belfry() {
   local -a line options
   line=(${words[2,CURRENT-1]})
-  [[ "${words[CURRENT]}" == -* ]] && line+=("${words[CURRENT]}")
-  options=(${(f)"$(belfry ${line} --generate-bash-completion 2>/dev/null)"})
+  [[ "${words[CURRENT]}" == -* ]] && line+=("${words[CURRENT]}") || line+=("")
+  options=(${(f)"$(belfry "${line[@]}" --generate-bash-completion 2>/dev/null)"})
   if (( ${#options} )); then compadd -a options; else _files; fi
 }
 compdef _belfry belfry
 `
 	fishCompletion = `function __belfry_complete
   set -l line (commandline -opc)
-  string match -q -- '-*' (commandline -ct); and set -a line (commandline -ct)
+  if string match -q -- '-*' (commandline -ct)
+    set -a line (commandline -ct)
+  else
+    set -a line ''
+  end
   belfry $line[2..] --generate-bash-completion 2>/dev/null
 end
 complete -c belfry -a '(__belfry_complete)'

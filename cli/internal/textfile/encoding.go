@@ -14,7 +14,7 @@ import (
 )
 
 // codingLine is the comment in line 1 or 2 with which a Python file names its encoding.
-var codingLine = regexp.MustCompile(`\A(?:[ \t\f]*(?:#[^\n]*)?\n)?[ \t\f]*#[^\n]*?coding[:=][ \t]*([-\w.]+)`)
+var codingLine = regexp.MustCompile(`\A(?:[ \t\f\r]*(?:#[^\n]*)?\n)?[ \t\f]*#[^\n]*?coding[:=][ \t]*([-\w.]+)`)
 
 // singleByte returns an encoding besides UTF-8 that a coding line may name, or nil. Latin-1 is read as Windows-1252, as
 // in browsers. They differ only where Latin-1 has control characters.
@@ -50,7 +50,7 @@ func ToUTF8(path string, b []byte) ([]byte, error) {
 		if at := codingLine.FindSubmatchIndex(b); at != nil && !isASCII(b) {
 			name := strings.ReplaceAll(strings.ToLower(string(b[at[2]:at[3]])), "_", "-")
 			if encoding := singleByte(name); encoding != nil {
-				return slices.Concat(b[:at[2]], []byte("utf-8"), decodeSingleByte(b[at[3]:], encoding)), nil
+				return slices.Concat(decodeSingleByte(b[:at[2]], encoding), []byte("utf-8"), decodeSingleByte(b[at[3]:], encoding)), nil
 			}
 			if !strings.HasPrefix(name, "utf-8") && name != "utf8" {
 				return nil, fmt.Errorf("%s is in %s, which Belfry does not read: save it as UTF-8", path, name)

@@ -17,6 +17,8 @@ func TestToUTF8(t *testing.T) {
 		"Latin-1 declared in line 2":               {file: "#!/usr/bin/python\n# vim: fileencoding=iso-8859-1\nx = '\xe9'\n", want: "#!/usr/bin/python\n# vim: fileencoding=utf-8\nx = 'é'\n"},
 		"Windows-1252":                             {file: "# coding=cp1252\nx = '\x80\xe9'\n", want: "# coding=utf-8\nx = '€é'\n"},
 		"a byte that Windows-1252 lacks":           {file: "# coding: latin-1\n'\x81'\n", want: "# coding: utf-8\n'\u0081'\n"},
+		"Latin-1 before its declaration":           {file: "# Ren\xe9\n# coding: latin-1\n", want: "# René\n# coding: utf-8\n"},
+		"a declaration after an empty CRLF line":   {file: "\r\n# coding: cp1252\r\n'\xe9'", want: "\r\n# coding: utf-8\r\n'é'"},
 		"Latin-9":                                  {file: "# coding: iso8859_15\n'\xa4'\n", want: "# coding: utf-8\n'€'\n"},
 		"UTF-8 with a declaration":                 {file: "# coding: utf-8\nx = 'é'\n", want: "# coding: utf-8\nx = 'é'\n"},
 		"ASCII with any declaration":               {file: "# coding: koi8-r\nx = 1\n", want: "# coding: koi8-r\nx = 1\n"},

@@ -31,6 +31,10 @@ func (r Reader) Read(path string, most int64, advice string) ([]byte, error) {
 
 // ReadBytes reads a file; "-" is standard input. It refuses a file of most bytes or more, at once if it can see the size.
 func (r Reader) ReadBytes(path string, most int64, advice string) ([]byte, error) {
+	if path == "" {
+		return nil, errors.New("the file name is empty: give a path, or - for standard input")
+	}
+
 	return UntilInterrupted(r.Interrupted, func() ([]byte, error) {
 		in := r.Stdin
 		if path != "-" {

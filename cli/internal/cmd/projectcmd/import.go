@@ -191,22 +191,17 @@ func printImport(term *terminal.Terminal, dir string, imported crontab.Import) e
 	for _, warning := range imported.Warnings {
 		term.Note("%s", warning)
 	}
-	quoted := func(path string) string {
-		if strings.Contains(path, " ") {
-			return "'" + path + "'"
-		}
-		return path
-	}
+
 	var paths strings.Builder
 	for _, path := range imported.Read {
-		paths.WriteString(" --read " + quoted(path))
+		paths.WriteString(" --read " + render.ShellWord(path))
 	}
 	for _, path := range imported.Write {
-		paths.WriteString(" --write " + quoted(path))
+		paths.WriteString(" --write " + render.ShellWord(path))
 	}
 	if paths.Len() > 0 {
 		term.Note("the commands likely need these paths, and their scripts may need more: belfry up%s", &paths)
 	}
-	term.Note("nothing is stored yet, and new triggers are paused: look for passwords in the files, then run belfry apply %s", quoted(dir))
+	term.Note("nothing is stored yet, and new triggers are paused: look for passwords in the files, then run belfry apply %s", render.ShellWord(dir))
 	return err
 }

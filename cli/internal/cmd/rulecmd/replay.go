@@ -38,7 +38,8 @@ func replayRule(n crud.Entity[api.Rule]) cmdkit.Command {
 			bind.Time(&opts.since, "since", "the messages since `TIME`, or a duration ago such as 2h").Required(),
 			bind.Bool(&opts.dryRun, "dry-run", "only list them; -o json has their whole data"),
 		},
-		Run: opts.run,
+		ChangesMany: true,
+		Run:         opts.run,
 	}
 }
 

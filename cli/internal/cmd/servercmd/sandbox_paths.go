@@ -42,6 +42,10 @@ func (p *sandboxPaths) resolve(secrets ...string) (read, write []string, err err
 
 func resolvePaths(paths, secrets []string) (resolved []string, _ error) {
 	for _, given := range paths {
+		if given == "" { // it would mean the working directory
+			return nil, errors.New("is empty: name a directory, or leave the flag out")
+		}
+
 		path, err := realPath(given)
 		if closed, ok := errors.AsType[*fs.PathError](err); ok && errors.Is(err, fs.ErrPermission) {
 			return nil, fmt.Errorf("%s: Belfry's user may not enter %s: run chmod a+x on it, or choose another directory", given, filepath.Dir(closed.Path))

@@ -26,12 +26,13 @@ func TestSandboxPaths(t *testing.T) {
 		}
 	}
 	for name, c := range map[string]struct{ read, write, refused string }{
-		"relative paths":                                 {read: "in", write: "./out"},
-		"a link":                                         {read: "link", write: "out"},
-		"a missing directory":                            {read: "in", write: "none", refused: "--write none: there is no such directory"},
-		"the data directory":                             {read: "data", write: "out", refused: "--read data: functions could read data"},
-		"the parent of the data directory":               {read: "in", write: ".", refused: "--write .: functions could read data"},
-		"a link to the data directory":                   {read: "hidden", write: "out", refused: "--read hidden: functions could read data"},
+		"relative paths":                   {read: "in", write: "./out"},
+		"an empty path":                    {read: "in", refused: "--write is empty"},
+		"a link":                           {read: "link", write: "out"},
+		"a missing directory":              {read: "in", write: "none", refused: "--write none: there is no such directory"},
+		"the data directory":               {read: "data", write: "out", refused: "--read data: functions could read data"},
+		"the parent of the data directory": {read: "in", write: ".", refused: "--write .: functions could read data"},
+		"a link to the data directory":     {read: "hidden", write: "out", refused: "--read hidden: functions could read data"},
 		"the parent of a secret that does not exist yet": {read: "etc", write: "out", refused: "--read etc: functions could read etc/new"},
 	} {
 		paths := sandboxPaths{read: []string{c.read}, write: []string{c.write}}
