@@ -16,7 +16,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
-// BytesMax bounds a file, in bytes. It has about two million items, for which the command needs some GB of memory.
+// BytesMax bounds a file, in bytes. That is about two million items, for which the command needs some GB of memory.
 const BytesMax = 200e6
 
 // Row is an item or a message of a file.
@@ -69,7 +69,9 @@ func ReadJSONRows(text []byte, list string) (rows []Row, inLines bool, err error
 		row := Row{At: len(rows) + 1, Item: text[end-len(value) : end : end]}
 		if d.StackDepth() == 0 {
 			line += bytes.Count(text[counted:end-len(value)], []byte("\n"))
-			inLines, counted, row.At = true, end-len(value), line
+			counted = end - len(value)
+			row.At = line
+			inLines = true
 		}
 		rows = append(rows, row)
 	}
@@ -90,7 +92,8 @@ func Parts(rows []Row) [][]Row {
 	for i, r := range rows {
 		if i > begin && (i-begin == api.ManyMax || size+len(r.Item)+1 > PartBytesMax) {
 			all = append(all, rows[begin:i])
-			begin, size = i, 0
+			begin = i
+			size = 0
 		}
 		size += len(r.Item) + 1
 	}

@@ -28,7 +28,8 @@ func Arrange(app *cli.App, args []string) ([]string, error) {
 			}
 			words := []string{word}
 			if TakesValue(flag) && !strings.Contains(word, "=") {
-				if i++; i == len(args) {
+				i++
+				if i == len(args) {
 					return nil, cmderr.Usagef("%s needs a value: see %s --help", word, p.name)
 				}
 				words = append(words, args[i])

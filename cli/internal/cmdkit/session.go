@@ -66,7 +66,7 @@ func PrintResponse[A any](s *Session, raw jsontext.Value, print func(A) error) e
 	return print(response)
 }
 
-// NoteWarnings says what may keep new code from working.
+// NoteWarnings prints each line of a response's note to standard error.
 func NoteWarnings(s *Session, note string) {
 	for warning := range strings.Lines(note) {
 		s.Term.Note("%s", strings.Replace(warning, "cancel it, then retry it with keep_steps", "belfry run cancel RUN, then belfry run retry RUN --keep-steps", 1))

@@ -15,8 +15,8 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
-// Send sends a request whose response is a record, and prints its row.
-func (n Entity[R]) Send(ctx context.Context, s *cmdkit.Session, verb string, request any) error {
+// send sends a request whose response is a record, and prints its row.
+func (n Entity[R]) send(ctx context.Context, s *cmdkit.Session, verb string, request any) error {
 	raw, err := s.Conn.Ask(ctx, n.Name, verb, request)
 	if err != nil {
 		return err
@@ -31,7 +31,7 @@ func (n Entity[R]) Change(cmd cmdkit.Command, build func(context.Context, *cmdki
 		if err != nil {
 			return err
 		}
-		return n.Send(ctx, s, cmd.Name, request)
+		return n.send(ctx, s, cmd.Name, request)
 	}
 	return cmd
 }
@@ -115,7 +115,7 @@ func (n Entity[R]) update(ctx context.Context, s *cmdkit.Session, opts updateOpt
 	if opts.revision != nil {
 		request["if_revision"] = *opts.revision
 	}
-	return n.Send(ctx, s, "update", request)
+	return n.send(ctx, s, "update", request)
 }
 
 // Delete is the command that deletes a record.

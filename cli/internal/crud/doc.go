@@ -1,2 +1,2 @@
-// Package crud derives create, get, list, update and delete from a kind of record in node/api.
+// Package crud derives create, get, list, count, update and delete from a kind of record in node/api.
 package crud

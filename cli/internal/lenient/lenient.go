@@ -8,7 +8,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// Decode decodes an answer.
+// Decode decodes a response.
 func Decode[R any](raw jsontext.Value) (R, error) {
 	var r R
 	if err := json.Unmarshal(raw, &r, Options()); err != nil {

@@ -20,7 +20,7 @@ import (
 const valueWidth = 100
 
 // Record has a line for each field in the order of the JSON, then the values with several lines, such as code.
-// It also shows fields of later versions. InWords replaces the values of some fields.
+// It also shows fields of later versions. inWords replaces the values of some fields.
 func Record(raw jsontext.Value, inWords map[string]string) (string, error) {
 	fields, err := fieldsOf(raw)
 	if err != nil {

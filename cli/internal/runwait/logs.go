@@ -21,7 +21,9 @@ func PrintLogs(ctx context.Context, s *cmdkit.Session, in api.RunLogsInput, prin
 	if err != nil {
 		return logs, err
 	}
-	if logs, err = c.ReadRunLogs(ctx, in); err != nil {
+
+	logs, err = c.ReadRunLogs(ctx, in)
+	if err != nil {
 		return logs, err
 	}
 	if s.JSON {
@@ -57,7 +59,7 @@ func NoteFailure(term *terminal.Terminal, logs api.RunLogs) {
 	}
 	term.Note("%s failed: %s: %s", which, logs.Error.Type, logs.Error.Message)
 	for line := range strings.Lines(logs.Error.Traceback) {
-		_, _ = fmt.Fprintln(term.Errs, ansi.Plain(line)) // as note does
+		_, _ = fmt.Fprintln(term.Errs, ansi.Plain(line)) // as Terminal.Note does
 	}
 }
 

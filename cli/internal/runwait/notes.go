@@ -34,7 +34,8 @@ func (n *Notes) SeeBackfill(ctx context.Context, conn *connection.Connection, t 
 // seeHeld says why the run does not start, once until the reason changes, or gets an error.
 func (n *Notes) seeHeld(h *api.Held) {
 	if h != nil && (h.Reason != n.held || h.Error != "" && !n.failed) {
-		n.held, n.failed = h.Reason, h.Error != ""
+		n.held = h.Reason
+		n.failed = h.Error != ""
 		n.Term.Note("the run does not start yet: %s", describe.Held(h))
 	}
 }

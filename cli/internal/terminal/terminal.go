@@ -41,7 +41,7 @@ func (t *Terminal) Print(text ...string) error {
 	return err
 }
 
-// PrintJSON prints an answer exactly as Belfry sent it.
+// PrintJSON prints a response exactly as Belfry sent it.
 func (t *Terminal) PrintJSON(raw jsontext.Value) error { return t.Print(string(raw), "\n") }
 
 // PrintAsJSON prints a value of this program.
@@ -106,7 +106,7 @@ func (t *Terminal) EndProgress() {
 	}
 }
 
-// NoteHistory says that an answer lacks what was before a time. It says nothing for 0.
+// NoteHistory says that a response lacks what was before a time. It says nothing for 0.
 func (t *Terminal) NoteHistory(since eventlog.Time) {
 	if since != 0 {
 		t.Note("history begins at %s: runs and items that ended before then are gone", render.Time(since))

@@ -111,8 +111,8 @@ func statusText(status api.ClusterStatus, now time.Time) string {
 	rows = append(rows, restoreRows(status, now)...)
 	rows = append(rows, tokenlessRows(status.WithoutToken, now)...)
 	head := "items"
-	for _, status_ := range []api.Status{api.Queued, api.Processing, api.Completed, api.Failed, api.Canceled} {
-		rows = append(rows, []string{head, string(status_), strconv.Itoa(status.Items[status_])})
+	for _, itemStatus := range []api.Status{api.Queued, api.Processing, api.Completed, api.Failed, api.Canceled} {
+		rows = append(rows, []string{head, string(itemStatus), strconv.Itoa(status.Items[itemStatus])})
 		head = ""
 	}
 	rows = append(rows,

@@ -71,7 +71,7 @@ func changesOf(before, v api.FunctionVersion) (parts []string) {
 	return parts
 }
 
-func functionVersions(takes, example string) cmdkit.Command {
+func functionVersions(argument, example string) cmdkit.Command {
 	columns := []render.Column[api.FunctionVersion]{
 		{Head: "VERSION", Cell: func(v api.FunctionVersion) string { return strconv.Itoa(v.Version) }},
 		{Head: "MODIFIED", Cell: func(v api.FunctionVersion) string { return render.Time(v.ModifiedDate) }},
@@ -79,7 +79,7 @@ func functionVersions(takes, example string) cmdkit.Command {
 		{Head: "LINES", Cell: func(v api.FunctionVersion) string { return strconv.Itoa(linesOf(v.Code)) }},
 	}
 	return cmdkit.Command{
-		Name: "versions", Usage: "list all versions of the code of one function; -o json shows the code, the files and the lock", Argument: takes,
+		Name: "versions", Usage: "list all versions of the code of one function; -o json shows the code, the files and the lock", Argument: argument,
 		Example: example,
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
 			c, err := s.Conn.Client(ctx)

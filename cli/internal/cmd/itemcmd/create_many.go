@@ -112,7 +112,8 @@ func storeAll(ctx context.Context, c *client.Client, sent *itemResults) error {
 	for _, part := range batchfile.Parts(sent.file.Rows) {
 		if inARow < FailedPartsMax {
 			var answer manyAnswer
-			if answer, err = askUntilSettled(ctx, c, part); err == nil {
+			answer, err = askUntilSettled(ctx, c, part)
+			if err == nil {
 				inARow = 0
 				if err := sent.add(part, answer); err != nil {
 					return err

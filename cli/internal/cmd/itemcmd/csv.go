@@ -48,7 +48,7 @@ func readCSVItems(text []byte) ([]batchfile.Row, error) {
 		}
 		line, _ := r.FieldPos(0)
 		if isBlank(cells) || heads == nil && (strings.HasPrefix(cells[0], "sep=") || strings.HasPrefix(cells[0], "#")) {
-			continue // ToUTF8 has read # coding: cp1252
+			continue // textfile.ToUTF8 has read # coding: cp1252
 		}
 		if heads == nil {
 			if heads, err = readHeads(line, cells); err != nil {

@@ -126,7 +126,7 @@ func (f *itemFile) toUTC(fields map[string]jsontext.Value, zones command.Zones, 
 	return change, true
 }
 
-// readItems reads the items of a file: JSON, or CSV. InLines is true if people know the items by their lines.
+// readItems reads the items of a file: JSON, or CSV. inLines is true if people know the items by their lines.
 func readItems(text []byte) (rows []batchfile.Row, inLines bool, err error) {
 	if textfile.IsJSON(text) {
 		return batchfile.ReadJSONRows(text, "items")

@@ -118,11 +118,17 @@ func sendAll(ctx context.Context, s *cmdkit.Session, c *client.Client, file *bat
 				return all, fmt.Errorf("stopped at %s (%w): give the same command again if the messages have ids", messagePlace(file, left[0]), err)
 			}
 			maps.Copy(all.Names, answer.Names)
-			results, done := answer.Results[len(in.Messages)-len(left):], 0
+
+			results := answer.Results[len(in.Messages)-len(left):]
+			done := 0
 			for done < len(results) && (results[done].Error == nil || results[done].Error.Code != api.Unavailable) {
 				done++
 			}
-			all.Results, all.Partial, left = append(all.Results, results[:done]...), all.Partial || answer.Partial, left[done:]
+
+			all.Results = append(all.Results, results[:done]...)
+			all.Partial = all.Partial || answer.Partial
+			left = left[done:]
+
 			if done == 0 || slices.ContainsFunc(results[done:], func(sent api.Sent) bool { return sent.ID != "" && !sent.Repeated }) {
 				return all, fmt.Errorf("stopped at %s (%w): send the file from there on", messagePlace(file, left[0]), results[done].Error)
 			}
@@ -147,7 +153,9 @@ func printSent(s *cmdkit.Session, file *batchfile.File, all api.SentMany, failur
 		case sent.ID == "":
 			unmatched++
 		}
-		created, canceled = created+len(sent.Created), canceled+len(sent.Canceled)
+
+		created += len(sent.Created)
+		canceled += len(sent.Canceled)
 		for _, e := range sent.Other {
 			if e.Did == eventlog.DidFail {
 				failed++

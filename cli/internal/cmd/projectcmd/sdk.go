@@ -27,7 +27,9 @@ func writeWheel(_ context.Context, s *cmdkit.Session) error {
 	}
 	dir := s.Arg()
 	path := filepath.Join(dir, name)
-	if err = os.MkdirAll(dir, 0o755); err == nil {
+
+	err = os.MkdirAll(dir, 0o755)
+	if err == nil {
 		err = os.WriteFile(path, content, 0o644)
 	}
 	if err != nil {

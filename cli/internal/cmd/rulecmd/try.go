@@ -59,12 +59,16 @@ func printTested(term *terminal.Terminal, t api.RuleTested) error {
 		Subject string         `json:"subject"`
 		Event   jsontext.Value `json:"event"`
 	}
-	shown.Subject, shown.Event = t.Subject, t.Event
+	shown.Subject = t.Subject
+	shown.Event = t.Event
+
 	text := "it would make no item: " + render.Printable(t.Why) + "\n"
 	switch item := t.Item; {
 	case item != nil:
 		text = fmt.Sprintf("it would make an item that runs %q\n", describe.Target(item.Function, item.Automation))
-		shown.Key, shown.Due, shown.Data = item.Key, item.RunDateTime, item.Data
+		shown.Key = item.Key
+		shown.Due = item.RunDateTime
+		shown.Data = item.Data
 	case t.Failed:
 		text = "it would make no item\n" // the error says why
 	}

@@ -110,14 +110,14 @@ func resolveFailure(name, usage, argument string, said func(api.ResolvedFailure)
 	})
 }
 
-func resolveRun(takes string) cmdkit.Command {
-	return resolveFailure("resolve", "say that nothing is left to do for the runs that failed as this one did", takes, func(f api.ResolvedFailure) string {
+func resolveRun(argument string) cmdkit.Command {
+	return resolveFailure("resolve", "say that nothing is left to do for the runs that failed as this one did", argument, func(f api.ResolvedFailure) string {
 		return fmt.Sprintf("%s is done with %q of %s: it needs attention again if it comes again", f.ResolvedBy, f.Error, failed(f))
 	})
 }
 
-func reopenRun(takes string) cmdkit.Command {
-	return resolveFailure("reopen", "take back run resolve", takes, func(f api.ResolvedFailure) string {
+func reopenRun(argument string) cmdkit.Command {
+	return resolveFailure("reopen", "take back run resolve", argument, func(f api.ResolvedFailure) string {
 		return fmt.Sprintf("%q of %s needs attention", f.Error, failed(f))
 	})
 }

@@ -35,7 +35,7 @@ func printTimeline(s *cmdkit.Session, view api.TimelineView) error {
 	columns := []render.Column[api.TimelineRow]{
 		{Head: "NAME", Cell: func(r api.TimelineRow) string {
 			if r.Trigger.ID != "" {
-				return describe.Target(r.Trigger, r.Trigger)
+				return render.NameOrID(r.Trigger)
 			}
 			return describe.Target(r.Function, r.Automation)
 		}},

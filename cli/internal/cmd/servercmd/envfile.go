@@ -138,7 +138,9 @@ func readEnvFile(flag, path string) (text string, mode fs.FileMode, err error) {
 	case len(raw) > envFileBytesMax:
 		return "", 0, cmderr.Usagef("--%s %s has more than %d bytes: remove variables that functions do not need", flag, path, envFileBytesMax)
 	}
-	if raw, err = textfile.ToUTF8(path, raw); err != nil {
+
+	raw, err = textfile.ToUTF8(path, raw)
+	if err != nil {
 		return "", 0, cmderr.Usagef("--%s: %v", flag, err)
 	}
 	return string(raw), info.Mode().Perm(), nil

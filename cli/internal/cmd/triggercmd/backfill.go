@@ -99,7 +99,9 @@ func awaitBackfill(ctx context.Context, s *cmdkit.Session, id string) error {
 	notes := runwait.Notes{Term: s.Term}
 	raw, err := runwait.Poll(ctx, s, "trigger", backfillPoll, func(int) any { return api.Get{ID: id} }, func(t api.Trigger) bool {
 		stands := b != nil && t.Backfill != nil && *b == *t.Backfill
-		if b = t.Backfill; stands {
+		b = t.Backfill
+
+		if stands {
 			notes.SeeBackfill(ctx, s.Conn, t)
 		}
 		if b != nil {
