@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -71,8 +72,14 @@ func transcribe(t *testing.T, b *fakeBelfry, args []string) string {
 		args = args[:n-2]
 	}
 	status := mainOnTestDay(t, args, &in, &out, &errs)
+
+	requests := b.takeRequests()
+	if strings.HasPrefix(b.url, "http") && strings.Contains(errs.String(), "there is no verification") {
+		requests = slices.Compact(requests) // the client asks again, since a load balancer may choose another node
+	}
+
 	var text strings.Builder
-	for _, request := range b.takeRequests() {
+	for _, request := range requests {
 		fmt.Fprintln(&text, ">", request)
 	}
 	text.Write(out.Bytes())

@@ -52,6 +52,11 @@ func (c *Client) VerifySeal(ctx context.Context, seal string, progress func(api.
 
 func (c *Client) verify(ctx context.Context, in api.AuditVerify, progress func(api.AuditVerdict)) (api.AuditVerdict, error) {
 	missesLeft := 0
+	_, overHTTP := c.transport.(*httpTransport)
+	if overHTTP && in.ID != "" {
+		missesLeft = verifyMissesMax
+	}
+
 	for in.Wait = verifyWait; ; {
 		verdict, err := call[api.AuditVerdict](ctx, c, "audit", "verify", in)
 		if missesLeft > 0 && api.Is(err, api.NotFound) {

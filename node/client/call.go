@@ -22,7 +22,7 @@ const (
 	// leaderlessMax is after how long no retry follows then. A node without a leader answers each one only after four
 	// seconds, and a failover takes up to nine.
 	leaderlessMax = 9 * time.Second
-	// unknownRetriesMax bounds retries after a timeout if the context has no deadline. Each may take
+	// unknownRetriesMax bounds retries after a timeout over NATS if the context has no deadline. Each may take
 	// Config.Timeout.
 	unknownRetriesMax = 1
 	// firstRetry is the pause before the first retry. It doubles each time, up to longestRetry.
@@ -95,7 +95,7 @@ func (c *Client) Forward(ctx context.Context, from, entity, verb string, body []
 	if !operation.Has(api.TraitRead) {
 		q.id = requestID(ctx)
 	}
-	return sendWithRetries(ctx, q, c.transport.send)
+	return sendWithRetries(ctx, c.transport, q, c.transport.send)
 }
 
 func (c *Client) newRequest(entity, verb string) outgoing {
@@ -120,7 +120,7 @@ func lenient() json.Options {
 
 // sendWithRetries sends a request until it succeeds, fails for good, or has no retries left. With a
 // deadline in ctx, it retries until then.
-func sendWithRetries[R any](ctx context.Context, q outgoing, send func(context.Context, outgoing) (R, error)) (R, error) {
+func sendWithRetries[R any](ctx context.Context, t transport, q outgoing, send func(context.Context, outgoing) (R, error)) (R, error) {
 	var none R
 	var unavailable, unknown int
 	pause := firstRetry
@@ -144,8 +144,8 @@ func sendWithRetries[R any](ctx context.Context, q outgoing, send func(context.C
 			unavailable++
 		}
 
-		leaderless := unavailable > 0 && time.Since(started) > leaderlessMax+q.wait
-		enough := !patient && (unknown > unknownRetriesMax || unavailable > UnavailableRetriesMax || leaderless)
+		overdue := time.Since(started) > leaderlessMax+q.wait
+		enough := t.givesUp(failures{unavailable: unavailable, unknown: unknown, overdue: overdue, patient: patient})
 		tooLate := q.mayBeStored && time.Since(started) > repeatMax
 		if enough || tooLate || httpwire.NoRetry(ctx) || !sleep(ctx, pause) {
 			if errors.Is(ctx.Err(), context.Canceled) {

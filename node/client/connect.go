@@ -11,8 +11,8 @@ import (
 // *api.Error, or is the cause of ctx if ctx is canceled. Later, the client reconnects by itself until Close, whatever
 // happens to ctx. Once its token is deleted or has expired, all requests fail with api.Unauthorized.
 //
-// With an http:// or https:// URL, it tries each server for up to Config.Timeout, or 5 s if there are several. It then
-// waits for a starting node only if ctx has a deadline.
+// With an http:// or https:// URL, it tries each server for up to Config.Timeout, or 5 s if there are several. It
+// retries as a request does, since a load balancer may choose a node that is down.
 func Connect(ctx context.Context, cfg Config) (*Client, error) {
 	cfg = cfg.WithDefaults()
 	if err := checkUser(cfg.User); err != nil {

@@ -39,6 +39,8 @@
 //	unavailable: nothing was stored   up to UnavailableRetriesMax times, for 3 to 14 s
 //	timeout, or connection lost       once; each attempt takes up to Config.Timeout
 //
+// Over HTTP, all of these get up to UnavailableRetriesMax retries within about 9 s, and at least one.
+//
 // It never retries after other errors.
 //
 // If the outcome is still unknown, the error is api.Timeout and contains the request id. Repeat the

@@ -61,6 +61,17 @@ func (t *httpTransport) close() {
 	}
 }
 
+// givesUp counts both kinds of failure alike, since a load balancer may send several attempts to a dead node.
+// A slow first attempt gets a retry too, which may reach another node.
+func (t *httpTransport) givesUp(f failures) bool {
+	if t.open.Err() != nil {
+		return true
+	}
+
+	failed := f.unavailable + f.unknown
+	return !f.patient && (failed > UnavailableRetriesMax || failed > 1 && f.overdue)
+}
+
 func (t *httpTransport) send(ctx context.Context, q outgoing) (jsontext.Value, error) {
 	switch {
 	case len(q.body) > api.RequestBytesMax:

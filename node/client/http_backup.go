@@ -20,7 +20,7 @@ func (t *httpTransport) saveStream(ctx context.Context, q outgoing, stream strin
 	}
 
 	var truncated error
-	result, err := sendWithRetries(ctx, q, func(ctx context.Context, q outgoing) (jsontext.Value, error) {
+	result, err := sendWithRetries(ctx, t, q, func(ctx context.Context, q outgoing) (jsontext.Value, error) {
 		ctx, cancel := context.WithCancelCause(ctx)
 		defer cancel(nil)
 		chunks := &chunkWriter{to: to, timeout: q.timeout + chunkTimeout}

@@ -3,7 +3,6 @@ package client
 import (
 	"cmp"
 	"context"
-	"errors"
 	"net/http"
 	"strings"
 	"time"
@@ -32,30 +31,23 @@ type selection struct {
 	prefix string // of that Belfry; "" if it is of an earlier release
 }
 
-// connectHTTP probes the servers until ctx ends, or once if ctx has no deadline.
+// connectHTTP probes the servers with the retries of a request: behind one address, only some nodes may serve.
 func connectHTTP(ctx context.Context, cfg Config) (*Client, error) {
 	t, err := newHTTPTransport(cfg)
 	if err != nil {
 		return nil, err
 	}
 
-	_, patient := ctx.Deadline()
-	for pause := firstRetry; ; pause = min(2*pause, longestRetry) {
-		selected, err := t.selectServer(ctx)
-		if err == nil {
-			cfg.Prefix = cmp.Or(cfg.Prefix, selected.prefix)
-			return newOwner(cfg, t), nil
-		}
-		if patient && temporary(err) != nil && sleep(ctx, pause) {
-			continue
-		}
-
+	selected, err := sendWithRetries(ctx, t, outgoing{}, func(ctx context.Context, _ outgoing) (*selection, error) {
+		return t.selectServer(ctx)
+	})
+	if err != nil {
 		t.close()
-		if errors.Is(ctx.Err(), context.Canceled) {
-			return nil, context.Cause(ctx)
-		}
 		return nil, err
 	}
+
+	cfg.Prefix = cmp.Or(cfg.Prefix, selected.prefix)
+	return newOwner(cfg, t), nil
 }
 
 // selectServer returns the server for the next request. At first and after a failure, it probes the servers in turn.

@@ -94,7 +94,11 @@ func createItem(ctx context.Context, c *client.Client) error {
 
 func TestTheOutcomeOfAWriteOverHTTP(t *testing.T) {
 	type script = []http.HandlerFunc
+	const all = 1 + client.UnavailableRetriesMax
 	done := respond(200, `{}`)
+	var cases sync.WaitGroup // they mostly pause, so more run at once than t.Parallel allows
+	defer cases.Wait()
+
 	for name, test := range map[string]struct {
 		responses script
 		want      api.Code
@@ -102,18 +106,19 @@ func TestTheOutcomeOfAWriteOverHTTP(t *testing.T) {
 	}{
 		"a lost response is retried":              {script{hangUp, done}, "", 2},
 		"Belfry's unavailable is retried":         {script{respond(503, `{"error":{"code":"unavailable"}}`), done}, "", 2},
+		"a balancer may choose a dead node twice": {script{hangUp, respond(502, ""), done}, "", 3},
 		"Belfry's refusal is final":               {script{respond(409, `{"error":{"code":"conflict"}}`)}, api.Conflict, 1},
-		"a lost connection is unknown":            {script{hangUp}, api.Timeout, 2},
-		"a proxy's 502 is unknown":                {script{respond(502, "<html>")}, api.Timeout, 2},
-		"a proxy's 503 is unknown":                {script{respond(503, "<html>")}, api.Timeout, 2},
-		"a gateway's JSON is unknown":             {script{respond(504, `{"error":{"code":"GatewayTimeout"}}`)}, api.Timeout, 2},
-		"truncated JSON is unknown":               {script{respond(200, `{"id":`)}, api.Timeout, 2},
-		"an empty response is unknown":            {script{respond(200, "")}, api.Timeout, 2},
+		"a lost connection is unknown":            {script{hangUp}, api.Timeout, all},
+		"a proxy's 502 is unknown":                {script{respond(502, "<html>")}, api.Timeout, all},
+		"a proxy's 503 is unknown":                {script{respond(503, "<html>")}, api.Timeout, all},
+		"a gateway's JSON is unknown":             {script{respond(504, `{"error":{"code":"GatewayTimeout"}}`)}, api.Timeout, all},
+		"truncated JSON is unknown":               {script{respond(200, `{"id":`)}, api.Timeout, all},
+		"an empty response is unknown":            {script{respond(200, "")}, api.Timeout, all},
 		"a proxy's 413 is final":                  {script{respond(413, "<html>")}, api.TooLarge, 1},
 		"a proxy's 401 is final":                  {script{respond(401, "<html>")}, api.Forbidden, 1},
-		"a proxy's refusal of a retry is unknown": {script{hangUp, respond(404, "<html>")}, api.Timeout, 2},
+		"a proxy's refusal of a retry is unknown": {script{hangUp, respond(404, "<html>")}, api.Timeout, all},
 	} {
-		t.Run(name, func(t *testing.T) {
+		check := func(t *testing.T) {
 			s := startSite(t, test.responses...)
 
 			err := createItem(t.Context(), connectTo(t, s.URL))
@@ -128,7 +133,8 @@ func TestTheOutcomeOfAWriteOverHTTP(t *testing.T) {
 			if test.want == api.Timeout && !strings.Contains(err.Error(), ids[0]) {
 				t.Errorf("the error does not have the request id: %v", err)
 			}
-		})
+		}
+		cases.Go(func() { t.Run(name, check) })
 	}
 }
 
@@ -172,6 +178,18 @@ func TestHTTPFailsOver(t *testing.T) {
 	}
 }
 
+func TestConnectPassesFailedNodesBehindALoadBalancer(t *testing.T) {
+	nodes := []http.HandlerFunc{respond(502, "<html>"), respond(503, `{"error":{"code":"unavailable"}}`), respond(200, `{"closed":true,"logged_in":true}`)}
+	var requests atomic.Int32
+	balancer := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		turn := int(requests.Add(1)) - 1
+		nodes[turn%len(nodes)](w, r)
+	}))
+	defer balancer.Close()
+
+	connectTo(t, balancer.URL)
+}
+
 func TestHTTPFollowsNoRedirect(t *testing.T) {
 	other := startSite(t, respond(200, `{}`))
 	s := startSite(t, http.RedirectHandler(other.URL+"/new/api/item/create", http.StatusTemporaryRedirect).ServeHTTP)
@@ -212,7 +230,7 @@ func TestConnectExplainsAWrongHTTPAddress(t *testing.T) {
 		{client.Config{URL: plain, Fingerprint: strings.Repeat("0", 64)}, "has no fingerprint"},
 		{client.Config{URL: secure.URL, Fingerprint: strings.Repeat("0", 64)}, "another fingerprint"},
 	} {
-		_, err := client.Connect(t.Context(), test.cfg)
+		_, err := client.Connect(httpwire.WithNoRetry(t.Context()), test.cfg)
 		if got := refusal(t, err).Error(); !strings.Contains(got, test.want) || strings.Contains(got, "secret") {
 			t.Errorf("%s: got %q, want %q and no secret", test.cfg.URL, got, test.want)
 		}
@@ -263,8 +281,10 @@ func TestCloseAndCancelEndAnHTTPRequest(t *testing.T) {
 	if err := createItem(ctx, c); !errors.Is(err, io.ErrClosedPipe) {
 		t.Errorf("got %v, want the cause of the context", err)
 	}
-	if err := createItem(t.Context(), c); !api.Is(err, api.Timeout) {
-		t.Errorf("got %v, want an unknown outcome", err)
+
+	patient := wait.Context(t)
+	if err := createItem(patient, c); !api.Is(err, api.Timeout) || patient.Err() != nil {
+		t.Errorf("got %v, want an unknown outcome before the deadline", err)
 	}
 }
 
@@ -304,6 +324,11 @@ func TestAVerificationIsFoundBehindALoadBalancer(t *testing.T) {
 	balanced := startSite(t, running, otherNode, otherNode, respond(200, `{"id":"ver_1"}`))
 	if _, err := connectTo(t, balanced.URL).VerifyAudit(t.Context(), "", nil); err != nil {
 		t.Error(err)
+	}
+
+	resumed := startSite(t, otherNode, otherNode, respond(200, `{"id":"ver_1"}`))
+	if _, err := connectTo(t, resumed.URL).VerifyAudit(t.Context(), "ver_1", nil); err != nil {
+		t.Errorf("with an id: %v", err)
 	}
 
 	restarted := startSite(t, running, otherNode)

@@ -24,6 +24,11 @@ type natsTransport struct {
 
 func (t *natsTransport) close() { t.nc.Close() }
 
+func (t *natsTransport) givesUp(f failures) bool {
+	leaderless := f.unavailable > 0 && f.overdue
+	return !f.patient && (f.unknown > unknownRetriesMax || f.unavailable > UnavailableRetriesMax || leaderless)
+}
+
 func (t *natsTransport) send(ctx context.Context, q outgoing) (jsontext.Value, error) {
 	msg := nats.NewMsg(q.prefix.Subject(q.user, q.entity, q.verb))
 	msg.Data = q.body
@@ -77,7 +82,7 @@ func (t *natsTransport) saveStream(ctx context.Context, q outgoing, stream strin
 	if err != nil {
 		return saved, err
 	}
-	if _, err := sendWithRetries(ctx, q, t.send); err != nil {
+	if _, err := sendWithRetries(ctx, t, q, t.send); err != nil {
 		return saved, err
 	}
 

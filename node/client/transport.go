@@ -18,8 +18,17 @@ type transport interface {
 	send(ctx context.Context, q outgoing) (jsontext.Value, error)
 	// saveStream is Client.SaveStream. q is a request of cluster.backup without a body.
 	saveStream(ctx context.Context, q outgoing, stream string, to io.Writer) (api.SavedStream, error)
+	// givesUp reports whether a request has no retries left.
+	givesUp(f failures) bool
 	// close ends the current attempts. It may be called twice.
 	close()
+}
+
+// failures are the failed attempts of one request.
+type failures struct {
+	unavailable, unknown int  // attempts with api.Unavailable and with api.Timeout
+	overdue              bool // they have taken longer than a failover
+	patient              bool // the context has a deadline
 }
 
 // outgoing is a request to send.
