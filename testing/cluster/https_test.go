@@ -80,7 +80,15 @@ func TestTheCommandLineThroughNginxAndAProxy(t *testing.T) {
 
 	// All of that went through the proxy.
 	ann.fails("HTTPS_PROXY="+proxy+" belfry item list", "407")
+	pinnedStatus := "SSL_CERT_FILE= belfry cluster status --http $URL --fingerprint " + nginx.fingerprint
+	ann.types(pinnedStatus)
+	ann.fails("HTTPS_PROXY="+proxy+" "+pinnedStatus, "Proxy Authentication Required")
 	ann.types("HTTPS_PROXY=" + proxy + " NO_PROXY=localhost belfry item list")
+
+	// The secret of --data goes to no proxy.
+	access, _ := os.ReadFile(filepath.Join(node.Dir, api.LocalAccessFile))
+	os.WriteFile(filepath.Join(ann.dir, api.LocalAccessFile), []byte(strings.ReplaceAll(string(access), node.HTTP, asDistant(node.HTTP))), 0o600)
+	ann.types("HTTP_PROXY=" + proxy + " belfry cluster status --data .")
 
 	node.Kill()
 	ann.fails("belfry function run report", "unavailable: "+nginx.url+" responds with 502")

@@ -9,6 +9,7 @@ import (
 	"io"
 	"io/fs"
 	"net/http"
+	"net/url"
 	"os"
 	"path/filepath"
 	"time"
@@ -28,18 +29,30 @@ const (
 	answerBytesMax = 4 << 20
 )
 
-// sendHTTP sends a request to a node. A refusal by the node is an *api.Error. The secret and the fingerprint are optional.
-func sendHTTP(req *http.Request, secret, fingerprint string) (jsontext.Value, error) {
-	// A redirect could lead the secret to another address.
-	web := &http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
-	if fingerprint != "" {
-		pinned, err := credential.Pin(fingerprint)
-		if err != nil {
-			return nil, api.Errorf(api.Invalid, "fingerprint", "%v", err)
-		}
-		pinned.MinVersion = tls.VersionTLS12 // an older nginx has nothing newer by default
-		web.Transport = &http.Transport{TLSClientConfig: pinned, DisableKeepAlives: true}
+// newTransport returns a transport for one request. The fingerprint and the proxy are optional.
+func newTransport(fingerprint string, proxy *url.URL) (*http.Transport, error) {
+	transport := &http.Transport{Proxy: http.ProxyURL(proxy), DisableKeepAlives: true}
+	if fingerprint == "" {
+		return transport, nil
 	}
+
+	pinned, err := credential.Pin(fingerprint)
+	if err != nil {
+		return nil, api.Errorf(api.Invalid, "fingerprint", "%v", err)
+	}
+	pinned.MinVersion = tls.VersionTLS12 // an older nginx has nothing newer by default
+	transport.TLSClientConfig = pinned
+
+	if proxy != nil && proxy.Scheme == "https" { // the fingerprint is not that of the proxy
+		transport.DialTLSContext = new(tls.Dialer).DialContext
+	}
+	return transport, nil
+}
+
+// sendHTTP sends a request to a node. A refusal by the node is an *api.Error. The secret is optional.
+func sendHTTP(transport http.RoundTripper, req *http.Request, secret string) (jsontext.Value, error) {
+	// A redirect could lead the secret to another address.
+	web := &http.Client{Transport: transport, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	if secret != "" {
 		req.Header.Set("Authorization", "Bearer "+secret)
 	}
@@ -104,7 +117,12 @@ func (n localNode) send(ctx context.Context, method, path, user string, body []b
 	}
 	req.Header.Set("Content-Type", "application/json")
 	req.Header.Set("Belfry-User", user)
-	raw, err := sendHTTP(req, n.Secret, n.Fingerprint)
+
+	direct, err := newTransport(n.Fingerprint, nil) // a proxy would take the secret to another machine
+	if err != nil {
+		return nil, err
+	}
+	raw, err := sendHTTP(direct, req, n.Secret)
 	if _, refused := errors.AsType[*api.Error](err); err != nil && !refused {
 		return nil, fmt.Errorf("the node of %s does not answer (%w): start it, and try again when it is ready", n.dir, err)
 	}

@@ -34,7 +34,7 @@ func (c *Connection) StatusOverHTTP(ctx context.Context, addr string) (jsontext.
 	case api.Is(err, api.Unauthorized) && kept.Token == "":
 		return nil, fmt.Errorf("%w; no login is kept for %s: give a token in %s", err, addr, TokenVariable)
 	case err != nil && !refused:
-		return nil, fmt.Errorf("no node answers over HTTP at %s: see that it runs, and give its --http-addr", addr)
+		return nil, fmt.Errorf("no node answers over HTTP at %s: see that it runs, and give its --http-addr (%w)", addr, err)
 	}
 	return raw, err
 }
@@ -47,12 +47,34 @@ func getStatus(ctx context.Context, addr string, cfg client.Config) (jsontext.Va
 	if err != nil {
 		return nil, err
 	}
-	if raw, err := sendHTTP(req, cfg.Token, cfg.Fingerprint); !errors.Is(err, http.ErrSchemeMismatch) {
+	if raw, err := sendThroughProxy(req, cfg.Token, cfg.Fingerprint); !errors.Is(err, http.ErrSchemeMismatch) {
 		return raw, err
 	}
 	if cfg.Token != "" && !address.IsLoopback(req.URL.Hostname()) && !cfg.AllowUnencrypted {
 		return nil, api.Errorf(api.Invalid, "", "%s does not encrypt, so the token was not sent: check the address, or accept that with --allow-unencrypted", addr)
 	}
 	req.URL.Scheme = "http"
-	return sendHTTP(req, cfg.Token, "")
+	return sendThroughProxy(req, cfg.Token, "")
+}
+
+// sendThroughProxy is sendHTTP with HTTPS_PROXY, HTTP_PROXY and NO_PROXY.
+func sendThroughProxy(req *http.Request, token, fingerprint string) (jsontext.Value, error) {
+	proxy, err := http.ProxyFromEnvironment(req)
+	if err != nil { // it may quote a password
+		return nil, api.Errorf(api.Invalid, "", "the proxy for %s cannot be used: correct HTTPS_PROXY or HTTP_PROXY", req.URL.Host)
+	}
+
+	transport := http.DefaultTransport // it finds the same proxy
+	if fingerprint != "" {
+		transport, err = newTransport(fingerprint, proxy)
+		if err != nil {
+			return nil, err
+		}
+	}
+
+	raw, err := sendHTTP(transport, req, token)
+	if err != nil && proxy != nil {
+		return nil, fmt.Errorf("%w; the proxy is %s", err, proxy.Host)
+	}
+	return raw, err
 }
