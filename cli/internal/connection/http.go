@@ -74,15 +74,15 @@ func sendHTTP(transport http.RoundTripper, req *http.Request, secret string) (js
 	return nil, fmt.Errorf("%s answers %s", req.URL.Host, answer.Status)
 }
 
-// localNode is the node that runs in a data directory. The secret in that directory stands in for a token.
-type localNode struct {
+// LocalNode is the node that runs in a data directory. The secret in that directory stands in for a token.
+type LocalNode struct {
 	api.LocalAccess
 	dir string
 }
 
 // FindLocalNode reads from a data directory how to reach its node.
-func FindLocalNode(dir string) (localNode, error) {
-	path, local := filepath.Join(dir, api.LocalAccessFile), localNode{dir: dir}
+func FindLocalNode(dir string) (LocalNode, error) {
+	path, local := filepath.Join(dir, api.LocalAccessFile), LocalNode{dir: dir}
 	switch text, err := os.ReadFile(path); {
 	case errors.Is(err, fs.ErrNotExist):
 		return local, fmt.Errorf("no node runs in %s: start it, or give its --data", dir)
@@ -95,7 +95,7 @@ func FindLocalNode(dir string) (localNode, error) {
 }
 
 // Ask sends a verb of users, as a user.
-func (n localNode) Ask(ctx context.Context, user, verb string, in any) (jsontext.Value, error) {
+func (n LocalNode) Ask(ctx context.Context, user, verb string, in any) (jsontext.Value, error) {
 	body, err := json.Marshal(in, lenient.Options())
 	if err != nil {
 		return nil, err
@@ -104,11 +104,11 @@ func (n localNode) Ask(ctx context.Context, user, verb string, in any) (jsontext
 }
 
 // Status works while the node starts, too.
-func (n localNode) Status(ctx context.Context) (jsontext.Value, error) {
+func (n LocalNode) Status(ctx context.Context) (jsontext.Value, error) {
 	return n.send(ctx, http.MethodGet, "/status", "", nil)
 }
 
-func (n localNode) send(ctx context.Context, method, path, user string, body []byte) (jsontext.Value, error) {
+func (n LocalNode) send(ctx context.Context, method, path, user string, body []byte) (jsontext.Value, error) {
 	ctx, cancel := context.WithTimeout(ctx, localTimeout)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, method, n.URL+path, bytes.NewReader(body))

@@ -13,7 +13,7 @@ const (
 	HeaderUser = "Belfry-User"
 	// HeaderPrefix is the prefix that a request expects. In the response of SessionPath, it is that of the node.
 	HeaderPrefix = "Belfry-Prefix"
-	// HeaderNoRetry, with the value "true", says that the caller retries, so the node makes only one attempt.
+	// HeaderNoRetry with the value "true" says that the caller retries, so the node makes only one attempt.
 	HeaderNoRetry = "Belfry-No-Retry"
 )
 
