@@ -253,8 +253,9 @@ func TestOnlyEditorsSeeContents(t *testing.T) {
 	}
 	for _, operation := range api.Operations() {
 		if operation.Has(api.TraitRead) && !asked[operation.Name] {
-			n.must(operation.Name, `{}`) // a read that needs fields, or that shows contents, needs a case in markedReads
-			n.checkRead(markedRead{verb: operation.Name, body: `{}`})
+			n.must(operation.Name, `{}`) // a read that needs fields needs a case in markedReads
+			whole, _ := n.ask("editor", operation.Name, `{}`)
+			n.checkRead(markedRead{verb: operation.Name, body: `{}`, marked: strings.Contains(whole, secretMarker)})
 		}
 	}
 	if _, err := n.ask("viewer", "item.get", `{"name":"xyzzy/failed"}`); !api.Is(err, api.NotFound) {
