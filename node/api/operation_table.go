@@ -236,6 +236,8 @@ var operations = []Operation{
 		without("note"),
 	row[RoleList, Roles]("user.roles", viewer, read,
 		"Returns the roles of users."),
+	row[ReadInput, User]("user.me", viewer, read,
+		"Returns the calling user, such as the owner of the token."),
 
 	row[GetEnded, Run]("run.get", viewer, read|byName|byKey|waits,
 		"Returns a run with its steps and the beginning of its output, or waits for its end."),

@@ -205,3 +205,19 @@ func TestARefusedRequestEvictsNoWait(t *testing.T) {
 		}
 	})
 }
+
+func TestUserMeReturnsTheCaller(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newTestCluster(t, "a")
+		defer c.stop()
+		c.addRoles()
+
+		for _, user := range rolesInOrder[1:] {
+			got, err := c.askAs(user, "a", "user.me", `{}`)
+			want, _ := c.askAs(user, "a", "user.get", `{"id":"`+user+`"}`)
+			if err != nil || got != want {
+				t.Errorf("as %s: got %s, %v, want %s", user, got, err, want)
+			}
+		}
+	})
+}

@@ -30,7 +30,12 @@ func (h *tokens) verbs() map[string]verb {
 		"token_create": decoded(h.reader, h.create), "token_list": decoded(h.reader, h.list),
 		"token_delete": refusing(emptyOwnerOfAllTokens, decoded(h.reader, h.delete)),
 		"link":         decoded(h.reader, h.link), "set_role": decoded(h.reader, h.setRole), "roles": decoded(h.reader, h.roles),
+		"me": decoded(h.reader, h.me),
 	}
+}
+
+func (h *tokens) me(ctx context.Context, r *request, _ api.ReadInput) (any, error) {
+	return h.reader.Find(ctx, r.caller(), eventlog.EntityUser, api.Get{ID: r.user})
 }
 
 // anew returns the author of a command that ignores the request's id. Belfry does not keep a secret, so it cannot answer a

@@ -1753,6 +1753,16 @@ class UserOperations:
         Args:
             strong: makes the read linearizable, also during a network split
         """
+    def me(
+        self, *,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> dict[str, Any]:
+        """Returns the calling user, such as the owner of the token.
+
+        Args:
+            strong: makes the read linearizable, also during a network split
+        """
 
 class RunOperations:
     def get(
@@ -4353,6 +4363,16 @@ class AsyncUserOperations:
         request_id: str | None = ...,
     ) -> Roles:
         """Returns the roles of users.
+
+        Args:
+            strong: makes the read linearizable, also during a network split
+        """
+    async def me(
+        self, *,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> dict[str, Any]:
+        """Returns the calling user, such as the owner of the token.
 
         Args:
             strong: makes the read linearizable, also during a network split
