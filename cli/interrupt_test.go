@@ -99,3 +99,21 @@ func TestAnInterruptedRequest(t *testing.T) {
 		t.Errorf("got status %d, output %q, standard error %q, want that it was interrupted", status, &out, &errs)
 	}
 }
+
+// Without the id, a user would start the work a second time.
+func TestARefusedWaitNamesTheRun(t *testing.T) {
+	b := startBelfry(t)
+	b.onRequest = func(verb string, _ []byte) string {
+		if verb == "function.run" {
+			return `{"id":"run_1","status":"Queued"}`
+		}
+		return `{"error":{"code":"unauthorized","message":"the token was deleted"}}`
+	}
+
+	for _, flag := range []string{"--wait", "--follow"} {
+		status, _, errs := run(t, "function", "run", "fun_1", flag)
+		if status != cmdkit.ExitFailed || !strings.Contains(errs, "unauthorized") || !strings.Contains(errs, "belfry run get run_1") {
+			t.Errorf("%s: got status %d and %q, want the error and the run", flag, status, errs)
+		}
+	}
+}

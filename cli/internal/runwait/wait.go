@@ -123,7 +123,7 @@ func (o *Options) Await(ctx context.Context, s *cmdkit.Session, entity, id strin
 	case errors.Is(err, context.Canceled):
 		return fmt.Errorf("interrupted: %s %s goes on, see belfry %s get %s", entity, id, entity, id)
 	case err != nil:
-		return err
+		return fmt.Errorf("%w; only the wait has failed, see belfry %s get %s", err, entity, id)
 	}
 
 	end, err := lenient.Decode[outcome](raw)
