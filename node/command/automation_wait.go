@@ -41,6 +41,8 @@ var (
 	untilForm = regexp.MustCompile(`(?is)^(?:(.+?) (before|after) )?(.*?)(?:(?:^| )at (.+?))?(?: in (.+))?$`)
 	// oneUnit matches the beginning of "a day" and "an hour".
 	oneUnit = regexp.MustCompile(`(?i)^an? `)
+	// exactUnit matches a number of hours, or of a smaller unit.
+	exactUnit = regexp.MustCompile(`(?i)[\d.] ?[hmsunµ]`)
 	// anExpression matches an expression in a text, and aWord a word that no time has.
 	anExpression, aWord = regexp.MustCompile(`(?s)\{\{.*?\}\}+`), regexp.MustCompile(`\b[a-z]{4,}`)
 )
@@ -104,7 +106,7 @@ func (u until) moment(zones Zones, now eventlog.Time) (eventlog.Time, error) {
 	if u.clock != "" {
 		shown = time.Date(shown.Year(), shown.Month(), shown.Day(), clock.Hour(), clock.Minute(), 0, 0, time.UTC)
 	}
-	inDays := shift != 0 && time.Duration(shift)%day == 0 && !strings.Contains(u.shift, "h")
+	inDays := shift != 0 && time.Duration(shift)%day == 0 && !exactUnit.MatchString(u.shift)
 	if inDays {
 		shown, shift = shown.Add(time.Duration(shift)), 0
 	}

@@ -20,6 +20,8 @@ func TestAWaitEndsWhenItsTextSays(t *testing.T) {
 		`"until":"a day before {{ data.due }}"`:                                     "2000-03-25T10:00:00",
 		`"until":"a day before {{ data.due }} in {{ data.zone }}"`:                  "2000-03-25T11:00:00",
 		`"until":"24 hours before {{ data.due }} in {{ data.zone }}"`:               "2000-03-25T10:00:00",
+		`"until":"24 Hours before {{ data.due }} in {{ data.zone }}"`:               "2000-03-25T10:00:00",
+		`"until":"1440m before {{ data.due }} in {{ data.zone }}"`:                  "2000-03-25T10:00:00",
 		`"until":"An hour after {{ data.due }}"`:                                    "2000-03-26T11:00:00",
 		`"until":"{{ data.days }}d before {{ data.day }} at 9:00 in Europe/Berlin"`: "2000-03-25T08:00:00",
 		`"until":"2h before {{ data.day }} at {{ data.clock }}"`:                    "2000-03-27T05:30:00",
