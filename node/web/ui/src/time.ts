@@ -63,13 +63,23 @@ export function age(ms: number): string {
   return `${Math.floor(ms / size)} ${name}` + (next && rest ? ` ${rest} ${next[1]}` : "")
 }
 
-const lengthPart = /(\d*\.?\d+)\s*(weeks?|days?|hours?|hrs?|minutes?|mins?|seconds?|secs?|[wdhms])(?:,?\s+and\s+|,?\s+)?/gi
+const lengthPart = /(\d+\.?\d*|\.\d+)\s*(weeks?|days?|hours?|hrs?|minutes?|mins?|seconds?|secs?|[mnuµ]s|[wdhms])(?:,?\s+and\s+|,?\s+)?/gi
+const unitLengths: Record<string, number> = { ns: 1e-6, us: 1e-3, µs: 1e-3, μs: 1e-3, ms: 1, s: 1000, m: minute, h: hour, d: day, w: 7 * day }
 
-/** The length of "90s", "1h30m" or "2 days" in ms; undefined for other texts. */
+/** The length of "90s", "1h30m" or "2 days" in ms; undefined for other texts. node/manual/times.md has the grammar. */
 export function lengthOf(text: string): number | undefined {
-  const sizes: Record<string, number> = { s: 1000, m: minute, h: hour, d: day, w: 7 * day }
-  if (!text || text.replace(lengthPart, "")) return undefined
-  return [...text.matchAll(lengthPart)].reduce((sum, [, n, unit]) => sum + Number(n) * sizes[unit![0]!.toLowerCase()]!, 0)
+  const parts = text.replace(/^\+/, "")
+  if (!parts || parts.replace(lengthPart, "")) return undefined
+
+  let sum = 0
+  for (const [, count, unit = ""] of parts.matchAll(lengthPart)) {
+    const isWord = /^([wdhs]|min)/i.test(unit) // only these may have capitals: M may mean months
+    const length = unitLengths[isWord ? unit[0]!.toLowerCase() : unit]
+    if (!length) return undefined
+
+    sum += Number(count) * length
+  }
+  return sum
 }
 
 /** "in 22 h", "4 m ago". Thursday is 2 days after Tuesday, at any time of day. */
