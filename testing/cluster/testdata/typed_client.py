@@ -3,12 +3,13 @@
 import asyncio
 from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
-from typing import Any
+from typing import Any, Literal
 from uuid import uuid4
 
+import valstorm
 from valstorm.client import AsyncClient, Client
 from valstorm.client.types import Item, Run
-from valstorm.testing import FakeClient
+from valstorm.testing import FakeAsyncClient, FakeClient
 
 
 @dataclass
@@ -53,6 +54,18 @@ async def awaited() -> list[str]:
         enqueued = [await asyncio.create_task(belfry.enqueue("triple", n=1))]
         await asyncio.gather(*map(belfry.wait, enqueued))
         return [run["status"] async for run in belfry.each("run.list", item=enqueued[0]["id"])]
+
+
+async def correct(run: Run, operation: Literal["run.list", "item.list"]) -> None:
+    """Never runs."""
+    with FakeClient() as fake:
+        print(fake.enqueued, [each["id"] for each in fake.each(operation, limit=3)])
+    async with FakeAsyncClient() as other:
+        print(other.enqueued)
+
+    valstorm.call("report", run)
+    valstorm.schedule("report", after="1h", data=run)
+    await valstorm.aio.call_each("report", [run])
 
 
 async def mistakes(belfry: Client, other: AsyncClient) -> None:

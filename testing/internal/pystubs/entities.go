@@ -18,11 +18,14 @@ class WrongFieldInEach:
     """A keyword of each is misspelled, or has the wrong type."""
 `
 
-// eachFallbacks end the overloads of each. The last one allows computed names, and the lists of later releases. It would
-// also match a known list with a wrong field, so the one before returns a type that no loop accepts.
-const eachFallbacks = `    @overload
-    def each(self, verb: %s, /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
-    @overload
+// eachMistake keeps a known list with a wrong field from matching eachFallback: no loop accepts its result. Each list has
+// its own, since a common one would also match a correct call whose name is a union of literals.
+const eachMistake = `    @overload
+    def each(self, verb: Literal[%q], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+`
+
+// eachFallback is the last overload of each. It allows computed names, and the lists of later releases.
+const eachFallback = `    @overload
     def each(self, verb: str, /, **fields: Any) -> %sIterator[Any]: ...
 `
 
@@ -74,8 +77,7 @@ func (c client) method(op operation) string {
 }
 
 func (c client) each(operations []operation) string {
-	var overloads string
-	var names []any
+	var overloads, mistakes string
 	for _, op := range operations {
 		if !op.Has(api.TraitPaged) {
 			continue
@@ -85,11 +87,11 @@ func (c client) each(operations []operation) string {
 		record := c.types.output(c.types.resolve(op.response).Properties.Value(op.records).Items)
 		doc := docstring("        ", "Yields the records of all pages of "+op.Name+".")
 		overloads += fmt.Sprintf("    @overload\n    def each%s -> %sIterator[%s]:\n%s", signature, c.prefix, record, doc)
-		names = append(names, op.Name)
+		mistakes += fmt.Sprintf(eachMistake, op.Name)
 	}
 
 	overloads = strings.ReplaceAll(overloads, "def each(", "def each(  # type: ignore") // they overlap with the fallbacks
-	return overloads + fmt.Sprintf(eachFallbacks, literal(names), c.prefix)
+	return overloads + mistakes + fmt.Sprintf(eachFallback, c.prefix)
 }
 
 func (c client) signature(op operation, positional string, keywords []field) string {

@@ -139,6 +139,14 @@ class Blocking(unittest.TestCase):
         error = pickle.loads(pickle.dumps(self.refused("not_found", self.client(server.url, token=TOKEN).item.get)))
         self.assertEqual((str(error), error.field, len(server.got)), ("not_found: no [token]", "f", 1))
 
+    def test_a_patched_operation_sends_no_request(self):
+        server = self.serve(reply({"id": "real"}))
+        client = self.client(server.url)
+
+        with patch.object(client.item, "cancel", return_value="mocked"):
+            self.assertEqual(client.item.cancel("a"), "mocked")
+        self.assertEqual(self.finish(client.item.cancel("a")), {"id": "real"})
+
     def test_other_servers_are_named_and_redirects_not_followed(self):
         elsewhere = self.serve(reply({}))
         moved = reply("", 307, "Location: %s/api/item/get\r\n" % elsewhere.url)

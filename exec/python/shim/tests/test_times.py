@@ -57,6 +57,12 @@ class Times(unittest.TestCase):
             self.check(lambda text: played(lambda: module.sleep(text)).elapsed, *cases)
             self.check(lambda text: played(lambda: module.wait_for("yes", timeout=text)).elapsed, *cases)
 
+    def test_a_wrong_wait_gets_the_advice_for_its_kind(self):
+        advice = {"3600": "not a duration", "1500 millis": "not a duration", "-1000s": "negative"}
+        for text, want in {**advice, "5 Jan 2099": "no time of day", "01/05/2099 21:00": "not a time"}.items():
+            with self.subTest(text), self.assertRaisesRegex(ValueError, want):
+                played(lambda: valstorm.sleep(text))
+
     def test_schedule(self):
         for module in (valstorm, valstorm.aio):
             def due(**when):

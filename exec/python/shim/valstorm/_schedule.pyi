@@ -1,3 +1,4 @@
+from collections.abc import Mapping
 from datetime import datetime, timedelta
 from typing import Any, Literal
 
@@ -19,7 +20,7 @@ class Scheduled:
 class Scheduler:
     def schedule(
         self, function: str | dict[str, str], *, at: datetime | str | None = ...,
-        after: str | float | timedelta | None = ..., data: dict[str, Any] | None = ..., name: str | None = ...,
+        after: str | float | timedelta | None = ..., data: Mapping[str, Any] | None = ..., name: str | None = ...,
         key: str | None = ..., again: Literal["refuse", "keep", "replace"] | None = ...,
     ) -> Scheduled: ...
 

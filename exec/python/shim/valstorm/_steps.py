@@ -16,7 +16,7 @@ from valstorm._times import YEAR_MIN, is_short_duration, parse_duration, parse_t
 TYPE_CHECKING = False  # typing takes longer to import than all of valstorm
 if TYPE_CHECKING:
     from datetime import datetime, timedelta
-    from typing import Any, Callable, Iterable
+    from typing import Any, Callable, Iterable, Mapping
 
     from typing_extensions import ParamSpec
 
@@ -126,16 +126,16 @@ def wait_for(
     return signal and Signal(signal["name"], signal["data"], signal["user"], _time(signal["time"]))
 
 
-def call(function: str, data: dict[str, Any] | None = None, *, name: str | None = None) -> Any:
+def call(function: str, data: Mapping[str, Any] | None = None, *, name: str | None = None) -> Any:
     """Runs a stored function or automation, by name or id, and waits without a process. Returns its result, or raises
     StepFailed. name is that of the step, and defaults to the function's."""
     return _calls("call", function, [data], name)
 
 
-def call_each(function: str, list_of_data: Iterable[dict[str, Any]], *, name: str | None = None) -> list[Any]:
+def call_each(function: str, list_of_data: Iterable[Mapping[str, Any]], *, name: str | None = None) -> list[Any]:
     """Like call, but runs the function side by side for each of up to 1,000 data. Returns the results in order. If
     some fail, it raises CallsFailed after all have ended."""
-    each: list[dict[str, Any] | None] = list(list_of_data)
+    each: list[Mapping[str, Any] | None] = list(list_of_data)
     if len(each) > CALLS_MAX:
         raise ValueError("these are %d calls, and one step may have %d: split the list" % (len(each), CALLS_MAX))
     results: list[Any] = _calls("call_each", function, each, name)
@@ -149,7 +149,7 @@ def now() -> datetime:
     return time
 
 
-def _calls(kind: str, function: str, each: list[dict[str, Any] | None], name: str | None) -> Any:
+def _calls(kind: str, function: str, each: list[Mapping[str, Any] | None], name: str | None) -> Any:
     function = _name(function, "the function")
     for data in each:
         if data is not None and not isinstance(data, dict):
@@ -225,7 +225,7 @@ def _end_of_string(text: str) -> dict[str, str]:
     try:
         milliseconds = parse_duration(text)
     except ValueError:
-        if not re.search(r"\d{4}", text):  # each time has a year
+        if not re.search(r"\d{4}\D+\d|\d\D+\d{4}", text):  # each time has a year and a day
             raise
     else:
         if milliseconds > 1000 * WAIT_MAX:

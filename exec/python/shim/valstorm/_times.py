@@ -23,7 +23,8 @@ _SMALL_UNIT = "[mnu\u00b5\u03bc]s"
 _WORD = "(?i:weeks?|days?|hours?|hrs?|minutes?|mins?|seconds?|secs?|[wdhs])"  # without M, which may mean months
 _PART = f"([+-]?{_NUMBER}) ?({_WORD}|{_SMALL_UNIT}|m)(?:,? and |,? )?"
 _COUNT = rf"\+?{_NUMBER}(?:[eE][+-]?\d+)?"
-_ORDERED = f"((?:{_COUNT}w)?(?:{_COUNT}d)?)(?:([+-]?)(0|(?:{_NUMBER}(?:{_SMALL_UNIT}|[hms]))+))?"
+_ORDERED = f"({_COUNT}w)?({_COUNT}d)?(?:([+-]?)(0|(?:{_NUMBER}(?:{_SMALL_UNIT}|[hms]))+))?"
+_ORDERED_PART_MAX = 2**61  # nanoseconds; a node reads longer parts only as _UNORDERED
 _UNORDERED = f"(?:{_NUMBER}(?:{_SMALL_UNIT}|[wdhms]))+"
 
 _MONTHS = "january february march april may june july august september october november december".split()
@@ -48,9 +49,9 @@ def parse_duration(text: str) -> int:
     """Returns milliseconds, rounded up. Raises ValueError, also for a negative duration. The caller sets a maximum."""
     short = _without_words(text)
     ordered = re.fullmatch(_ORDERED, short, re.ASCII)
-    if short and ordered:
-        days, sign, rest = ordered.groups("")
-        nanoseconds = _sum(days) - _sum(rest) if sign == "-" else _sum(days) + _sum(rest)
+    if short and ordered and max(map(_sum, ordered.groups(""))) <= _ORDERED_PART_MAX:
+        weeks, days, sign, rest = ordered.groups("")
+        nanoseconds = _sum(weeks + days) + (-_sum(rest) if sign == "-" else _sum(rest))
     elif is_short_duration(short.removeprefix("+")):
         nanoseconds = _sum(short)
     else:
@@ -66,10 +67,15 @@ def is_short_duration(text: str) -> bool:
     return bool(re.fullmatch(_UNORDERED, text, re.ASCII))
 
 
+def _single_spaced(text: str) -> str:
+    """Python counts U+001C to U+001F as spaces, but a node does not."""
+    return " ".join(re.findall(r"[\S\x1c-\x1f]+", text))
+
+
 def _without_words(text: str) -> str:
     """Writes "1 hour and 30 minutes" as 1h30m. Other strings stay as they are."""
     short = ""
-    rest = " ".join(text.split())
+    rest = _single_spaced(text)
     while rest:
         part = re.match(_PART, rest, re.ASCII)
         if not part:
@@ -129,7 +135,7 @@ def _split_date(text: str) -> tuple[datetime | None, str]:
     from datetime import datetime, timezone
 
     for form in _DATES:
-        found = re.fullmatch(form + _AFTER_DATE, " ".join(text.split()), re.ASCII | re.IGNORECASE)
+        found = re.fullmatch(form + _AFTER_DATE, _single_spaced(text), re.ASCII | re.IGNORECASE)
         if not found:
             continue
 

@@ -13,7 +13,7 @@ from valstorm._schedule import Scheduled, scheduler
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from datetime import datetime, timedelta
-    from typing import Any, Callable, Iterable
+    from typing import Any, Callable, Iterable, Mapping
 
     from typing_extensions import ParamSpec
 
@@ -42,12 +42,12 @@ async def wait_for(
     return signal
 
 
-async def call(function: str, data: dict[str, Any] | None = None, *, name: str | None = None) -> Any:
+async def call(function: str, data: Mapping[str, Any] | None = None, *, name: str | None = None) -> Any:
     """As valstorm.call."""
     return await _wait(_steps.call, function, data, name=name)
 
 
-async def call_each(function: str, list_of_data: Iterable[dict[str, Any]], *, name: str | None = None) -> list[Any]:
+async def call_each(function: str, list_of_data: Iterable[Mapping[str, Any]], *, name: str | None = None) -> list[Any]:
     """As valstorm.call_each."""
     results: list[Any] = await _wait(_steps.call_each, function, list_of_data, name=name)
     return results

@@ -13,7 +13,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime, timedelta
-from typing import TYPE_CHECKING, Any, Callable, cast, overload
+from typing import TYPE_CHECKING, Any, Callable, TypeVar, cast, overload
 
 from valstorm.client._entities import AsyncEntities, Entities
 from valstorm.client._entity import Entity, Verb, _finish  # noqa: F401
@@ -29,6 +29,8 @@ if TYPE_CHECKING:
     from valstorm.client._values import _Object
 
 __all__ = ["AsyncClient", "BelfryError", "Client"]
+
+_Self = TypeVar("_Self")  # typing.Self needs Python 3.11
 
 
 class _Client:
@@ -76,7 +78,7 @@ class Client(_Client, Entities):
 
     _network = BlockingNetwork
 
-    def __enter__(self) -> Client:
+    def __enter__(self: _Self) -> _Self:
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -131,7 +133,7 @@ class AsyncClient(_Client, AsyncEntities):
 
     _network = AsyncNetwork
 
-    async def __aenter__(self) -> AsyncClient:
+    async def __aenter__(self: _Self) -> _Self:
         return self
 
     async def __aexit__(self, *_: object) -> None:

@@ -10,12 +10,20 @@ from valstorm.client._request import Record
 from valstorm.client._session import Session
 
 
+def _entity_of(client: Entities | AsyncEntities, name: str) -> Entity[Any]:
+    """Each `client.item` has the same attributes, so a test can patch an operation. The client does not keep the
+    entity itself: that cycle would leave the connections of a dropped client open."""
+    entity: Entity[Any] = Entity(name, client.ask)
+    entity.__dict__ = vars(client).setdefault("_attributes_of_" + name, {})
+    return entity
+
+
 class Entities:
     _session: Session
     ask: Callable[..., Record]
 
     def __getattr__(self, entity: str) -> Entity[Record]:
-        return Entity(entity, self.ask)
+        return _entity_of(self, entity)
 
     def each(self, verb: str, /, **fields: Any) -> Iterator[Record]:
         """Yields the records of all pages of a list such as "run.list", of "function.versions" or of "audit.events"."""
@@ -30,7 +38,7 @@ class AsyncEntities:
     ask: Callable[..., Coroutine[Any, Any, Record]]
 
     def __getattr__(self, entity: str) -> Entity[Coroutine[Any, Any, Record]]:
-        return Entity(entity, self.ask)
+        return _entity_of(self, entity)
 
     async def each(self, verb: str, /, **fields: Any) -> AsyncIterator[Record]:
         """As Client.each."""

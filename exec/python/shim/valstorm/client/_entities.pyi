@@ -2618,7 +2618,29 @@ class Entities:
     ) -> Iterator[Event]:
         """Yields the records of all pages of audit.events."""
     @overload
-    def each(self, verb: Literal["function.list", "function.versions", "trigger.list", "item.list", "rule.list", "hook.list", "limit.list", "calendar.list", "automation.list", "user.list", "run.list", "audit.events"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    def each(self, verb: Literal["function.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    @overload
+    def each(self, verb: Literal["function.versions"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    @overload
+    def each(self, verb: Literal["trigger.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    @overload
+    def each(self, verb: Literal["item.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    @overload
+    def each(self, verb: Literal["rule.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    @overload
+    def each(self, verb: Literal["hook.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    @overload
+    def each(self, verb: Literal["limit.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    @overload
+    def each(self, verb: Literal["calendar.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    @overload
+    def each(self, verb: Literal["automation.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    @overload
+    def each(self, verb: Literal["user.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    @overload
+    def each(self, verb: Literal["run.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    @overload
+    def each(self, verb: Literal["audit.events"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
     @overload
     def each(self, verb: str, /, **fields: Any) -> Iterator[Any]: ...
 
@@ -5232,6 +5254,28 @@ class AsyncEntities:
     ) -> AsyncIterator[Event]:
         """Yields the records of all pages of audit.events."""
     @overload
-    def each(self, verb: Literal["function.list", "function.versions", "trigger.list", "item.list", "rule.list", "hook.list", "limit.list", "calendar.list", "automation.list", "user.list", "run.list", "audit.events"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    def each(self, verb: Literal["function.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    @overload
+    def each(self, verb: Literal["function.versions"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    @overload
+    def each(self, verb: Literal["trigger.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    @overload
+    def each(self, verb: Literal["item.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    @overload
+    def each(self, verb: Literal["rule.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    @overload
+    def each(self, verb: Literal["hook.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    @overload
+    def each(self, verb: Literal["limit.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    @overload
+    def each(self, verb: Literal["calendar.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    @overload
+    def each(self, verb: Literal["automation.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    @overload
+    def each(self, verb: Literal["user.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    @overload
+    def each(self, verb: Literal["run.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    @overload
+    def each(self, verb: Literal["audit.events"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
     @overload
     def each(self, verb: str, /, **fields: Any) -> AsyncIterator[Any]: ...

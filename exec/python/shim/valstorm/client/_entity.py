@@ -17,6 +17,8 @@ class Verb(Protocol[Answer]):
 class Entity(Generic[T]):
     """Has each verb of an entity as a method. Belfry knows the verbs, so those of later releases work, too."""
 
+    __slots__ = ("_name", "_ask", "__dict__", "__weakref__")  # __dict__ has only what callers assign
+
     def __init__(self, name: str, ask: Callable[..., T]) -> None:
         if name.startswith("_"):  # copy and pickle look for such names
             raise AttributeError(name)
