@@ -1,10 +1,11 @@
 """Each entry point reads times and durations as a node does. testing/internal/timecases gives a node the same cases."""
 
 import json
+import os
 import unittest
 from datetime import datetime, timedelta, timezone
-from email.utils import parsedate_to_datetime
 from pathlib import Path
+from time import tzset
 from unittest import mock
 
 import valstorm
@@ -57,6 +58,13 @@ class Times(unittest.TestCase):
             self.check(lambda text: played(lambda: module.sleep(text)).elapsed, *cases)
             self.check(lambda text: played(lambda: module.wait_for("yes", timeout=text)).elapsed, *cases)
 
+    def test_a_retry_time_without_an_offset_is_in_utc_on_any_machine(self):
+        self.addCleanup(tzset)
+        with mock.patch.dict(os.environ, TZ="JST-9"):
+            tzset()
+            for text in ("1 Jan 2099 10:00", "Thu Jan  1 10:00:00 2099", "Thu, 01 Jan 2099 10:00:00 -0000"):
+                self.assertEqual(delay(valstorm.Retry, text), timedelta(hours=10), text)
+
     def test_a_wrong_wait_gets_the_advice_for_its_kind(self):
         advice = {"3600": "not a duration", "1500 millis": "not a duration", "-1000s": "negative"}
         for text, want in {**advice, "5 Jan 2099": "no time of day", "01/05/2099 21:00": "not a time"}.items():
@@ -90,8 +98,7 @@ class Times(unittest.TestCase):
         self.check(lambda text: delay(valstorm.Snooze, text), {**accepted, **dict.fromkeys(refused, timedelta())})
 
     def test_retry_reads_the_dates_of_headers(self):
-        for text in ("Mon Jan  5 21:00:00 2099", "Mon, 05 Jan 2099 21:00:00 EST", "5 Jan 2099 21:00"):
-            self.assertEqual(delay(valstorm.Retry, text), parsedate_to_datetime(text).astimezone() - START)
+        self.assertEqual(delay(valstorm.Retry, "Mon, 05 Jan 2099 21:00:00 EST"), timedelta(days=5, hours=2))
 
     def test_fake_client(self):
         self.check(lambda text: enqueued(after=text).after or timedelta(), DURATIONS, NO_DURATIONS, BelfryError)

@@ -95,17 +95,14 @@ def _delay(number: float) -> float:
 
 
 def _unix_time(text: str) -> float:
-    """Reads a time, or the date of a header."""
+    """Reads a time, or the date of a header. Without an offset, it is in UTC."""
+    from datetime import timezone
     from email.utils import parsedate_to_datetime
 
-    # The reader of headers comes second, as it ignores PM and +02:00. But a header's date without a zone is local time.
-    readers = [parse_time, parsedate_to_datetime]
-    if re.search(r" \d+:[\d:]+$", text):
-        readers.reverse()
-
-    for read in readers:
+    for read in (parse_time, parsedate_to_datetime):  # the second one ignores PM and +02:00
         try:
-            return read(text).timestamp()
+            at = read(text)
+            return at.replace(tzinfo=at.tzinfo or timezone.utc).timestamp()
         except (TypeError, ValueError, IndexError, OverflowError):
             continue
     raise ValueError('after must be seconds or a duration such as "90s" or "5 minutes", or a time, not %.100r' % text)
