@@ -61,7 +61,7 @@ func (s *State) Unsaved() Load { return s.backing.load }
 func (s *State) Checkpoint(seq uint64, commit string) *Checkpoint {
 	b := s.backing
 	c := &Checkpoint{
-		Seq: seq, Load: b.load, saved: &s.saved, changes: make([]change, 0, b.load.Rows),
+		Seq: seq, Load: b.load, saved: s.saved, changes: make([]change, 0, b.load.Rows),
 		head: head{Seq: seq, Commit: commit, Cluster: s.cluster.copy(), History: s.history, Local: s.local},
 	}
 	for _, t := range b.tables {
@@ -153,7 +153,7 @@ func Open(rows Reader) (s *State, err error) {
 	if string(form) != Form() {
 		return nil, ErrOtherForm
 	}
-	s.saved = readHead(rows)
+	*s.saved = readHead(rows)
 	s.cluster = s.saved.Cluster.copy()
 	s.Advance(s.saved.Seq, s.saved.Commit)
 	s.history, s.local = s.saved.History, s.saved.Local

@@ -40,10 +40,10 @@ func (t *table[V]) fork() *table[V] {
 	return &fork
 }
 
-// detach gives a fork its own copy of a row.
+// detach gives a fork its own copy of a row. It leaves out stored, which a checkpoint may be writing.
 func (t *table[V]) detach(key string) {
 	if r := t.byKey[key]; r != nil {
-		t.byKey[key] = new(*r)
+		t.byKey[key] = &row[V]{key: r.key, value: r.value, exists: r.exists, stated: r.stated, changed: r.changed, epoch: r.epoch}
 	}
 }
 

@@ -15,7 +15,7 @@ type State struct {
 	arrivals   arrivals
 
 	backing *backing
-	saved   head // only Checkpoint.Write uses it
+	saved   *head // only Checkpoint.Write uses it, in its own goroutine, so a view must not copy the value
 
 	// Tables that memory has whole.
 	definitions map[eventlog.Entity]*definitions
@@ -73,7 +73,7 @@ type At struct {
 func NewState() *State {
 	b := &backing{epoch: 1}
 	s := &State{
-		backing: b, cluster: Cluster{Nodes: map[string]Node{}}, definitions: map[eventlog.Entity]*definitions{},
+		backing: b, saved: new(head), cluster: Cluster{Nodes: map[string]Node{}}, definitions: map[eventlog.Entity]*definitions{},
 		due:    dueIndex{byID: map[string]*Due{}, loaded: prefixDue, stored: latest},
 		totals: totals{byTarget: map[string]map[string]int{}, byRule: map[string]int{}},
 		rules:  ruleIndex{held: map[string][]*Due{}, oneAtATime: map[string]bool{}},
