@@ -28,13 +28,13 @@ type AuditEvents struct {
 	Strong bool   `json:"strong,omitzero"`
 }
 
-// AuditPage is the answer. Each of its events is the JSON of an Event. Next is "" when the log has no
-// more yet: the place of the last event then tells where to go on later.
+// AuditPage is a page of events. Each of its events is the JSON of an Event. Next is "" when the log has no
+// more yet: the place of the last event then tells where to continue later.
 type AuditPage struct {
 	Events []jsontext.Value `json:"events"`
 	Next   string           `json:"next"`
 	// LastSeq is on the last page in the order of the log, once that has a mark. It is the last commit that was searched. A
-	// follower goes on after it, so that a cut of events that it has skipped does not concern it.
+	// follower continues after it, so that a cut of events that it has skipped does not concern it.
 	LastSeq uint64 `json:"last_seq,omitzero"`
 	// Names are those of the records that the events are about, and of the functions and automations
 	// that they name, by id. Deleted records have their last name.

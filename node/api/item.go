@@ -127,7 +127,7 @@ type CancelMany struct {
 type CanceledMany struct {
 	Matched  int `json:"matched"`
 	Canceled int `json:"canceled"`
-	// Left is for item.cancel_many: how many open runs fit the filter and go on, as they are Processing or have no item.
+	// Left is for item.cancel_many: how many open runs match the filter and continue, as they are Processing or have no item.
 	Left int `json:"left,omitzero"`
 }
 

@@ -69,7 +69,7 @@ type RuleTest struct {
 
 // RuleTested is the answer: what the rule would do now, if it were active.
 type RuleTested struct {
-	// Item is the item that it would make, or in which it would count the message. Else Why says why there is none.
+	// Item is the item that it would make, or in which it would count the message. Without an item, Why gives the reason.
 	Item *TestedItem `json:"item,omitzero"`
 	Why  string      `json:"why,omitzero"`
 	// Failed says that Why is an error, which the rule would count as a failure.

@@ -29,7 +29,7 @@ type RunLogs struct {
 	// Error is why that attempt failed. It comes with the last lines.
 	Error  *eventlog.Error `json:"error,omitzero"`
 	Status Status          `json:"status"` // of the run
-	// HasSteps says that each attempt goes on where the last one ended. So an answer has the lines of all attempts.
+	// HasSteps says that each attempt continues where the last one ended. So a response has the lines of all attempts.
 	HasSteps bool  `json:"has_steps,omitzero"`
 	Waiting  *Wait `json:"waiting,omitzero"` // as of Run
 	// Next is the field after of the next request, which gets the lines that follow.

@@ -19,7 +19,7 @@ type TimelineView struct {
 	Since  eventlog.Time `json:"since"`
 	Until  eventlog.Time `json:"until"`
 	StepMS int64         `json:"step_ms"`
-	// Rows are first those with a run that goes on or has failed, then those that start next.
+	// Rows are first those with a run that is in progress or has failed, then those that start next.
 	Rows []TimelineRow `json:"rows"`
 	More int           `json:"more"` // how many rows are left out
 
@@ -57,7 +57,7 @@ type TimelineRuns struct {
 	Run      string        `json:"run,omitzero"` // the last one that failed, or the only one
 }
 
-// TimelineRunning is a run that goes on.
+// TimelineRunning is a run that is in progress.
 type TimelineRunning struct {
 	Run     string        `json:"run"`
 	Name    string        `json:"name"`

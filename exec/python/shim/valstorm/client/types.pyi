@@ -86,11 +86,11 @@ class Attention(TypedDict):
     """the fields that the role of the caller may not see"""
 
 class AuditPage(TypedDict):
-    """AuditPage is the answer. Each of its events is the JSON of an Event. `next` is "" when the log has no more yet: the place of the last event then tells where to go on later."""
+    """AuditPage is a page of events. Each of its events is the JSON of an Event. `next` is "" when the log has no more yet: the place of the last event then tells where to continue later."""
     events: list[Event]
     next: str
     last_seq: NotRequired[int]
-    """`last_seq` is on the last page in the order of the log, once that has a mark. It is the last commit that was searched. A follower goes on after it, so that a cut of events that it has skipped does not concern it."""
+    """`last_seq` is on the last page in the order of the log, once that has a mark. It is the last commit that was searched. A follower continues after it, so that a cut of events that it has skipped does not concern it."""
     names: NotRequired[dict[str, str]]
     """`names` are those of the records that the events are about, and of the functions and automations that they name, by id. Deleted records have their last name."""
     history_since: NotRequired[str]
@@ -372,7 +372,7 @@ class CanceledMany(TypedDict):
     matched: int
     canceled: int
     left: NotRequired[int]
-    """`left` is for item.cancel_many: how many open runs fit the filter and go on, as they are Processing or have no item."""
+    """`left` is for item.cancel_many: how many open runs match the filter and continue, as they are Processing or have no item."""
 
 class ClusterStatus(TypedDict):
     """ClusterStatus is the answer of cluster.status."""
@@ -1595,9 +1595,9 @@ class RulePage(TypedDict):
 class RuleTested(TypedDict):
     """RuleTested is the answer: what the rule would do now, if it were active."""
     item: NotRequired[TestedItem]
-    """`item` is the item that it would make, or in which it would count the message. Else `why` says why there is none."""
+    """`item` is the item that it would make, or in which it would count the message. Without an item, `why` gives the reason."""
     why: NotRequired[str]
-    """`item` is the item that it would make, or in which it would count the message. Else `why` says why there is none."""
+    """`item` is the item that it would make, or in which it would count the message. Without an item, `why` gives the reason."""
     failed: NotRequired[bool]
     """`failed` says that `why` is an error, which the rule would count as a failure."""
     paused: NotRequired[bool]
@@ -1775,7 +1775,7 @@ class RunLogs(TypedDict):
     status: Literal["Queued", "Processing", "Completed", "Failed", "Canceled"]
     """of the run"""
     has_steps: NotRequired[bool]
-    """`has_steps` says that each attempt goes on where the last one ended. So an answer has the lines of all attempts."""
+    """`has_steps` says that each attempt continues where the last one ended. So a response has the lines of all attempts."""
     waiting: NotRequired[Wait]
     """as of Run"""
     next: str
@@ -2008,7 +2008,7 @@ class TimelineRow(TypedDict):
     """the next start, which may be after the period"""
 
 class TimelineRunning(TypedDict):
-    """TimelineRunning is a run that goes on."""
+    """TimelineRunning is a run that is in progress."""
     run: str
     name: str
     started_date: str
@@ -2036,7 +2036,7 @@ class TimelineView(TypedDict):
     until: str
     step_ms: int
     rows: list[TimelineRow]
-    """`rows` are first those with a run that goes on or has failed, then those that start next."""
+    """`rows` are first those with a run that is in progress or has failed, then those that start next."""
     more: int
     """how many rows are left out"""
     runs: int
