@@ -20,6 +20,8 @@ var dist embed.FS
 
 const (
 	index = "index.html"
+	// chunksDir holds the scripts whose names contain a hash of their content.
+	chunksDir = "chunks"
 	// compressMin is the size from which a file is worth compressing, in bytes.
 	compressMin = 1 << 10
 )
@@ -72,11 +74,12 @@ func (s *Server) page(w http.ResponseWriter, r *http.Request) {
 	}
 	f, ok := s.files()[name]
 	if !ok {
+		w.Header().Set("Cache-Control", "no-store") // during a rolling upgrade, the next node may have the file
 		say(w, http.StatusNotFound, "there is no such file")
 		return
 	}
 	h, body := w.Header(), f.plain
-	h.Set("Cache-Control", "no-cache")
+	h.Set("Cache-Control", cacheControl(name))
 	h.Set("Vary", "Accept-Encoding")
 	h.Set("ETag", `"`+f.tag+`"`)
 	if f.gzip != nil && strings.Contains(r.Header.Get("Accept-Encoding"), "gzip") {
@@ -85,4 +88,13 @@ func (s *Server) page(w http.ResponseWriter, r *http.Request) {
 		h.Set("ETag", `"`+f.tag+`-gzip"`)
 	}
 	http.ServeContent(w, r, name, time.Time{}, bytes.NewReader(body))
+}
+
+// cacheControl lets browsers keep chunks. The web UI relies on that: it downloads a chunk with retries, then imports it from the cache.
+func cacheControl(name string) string {
+	if path.Dir(name) == chunksDir {
+		return "max-age=31536000, immutable"
+	}
+
+	return "no-cache"
 }

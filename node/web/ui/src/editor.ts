@@ -62,6 +62,8 @@ interface Options {
   /** An older text: what differs from it is marked. */
   before?: string
   readOnly?: boolean
+  /** Takes the focus, with this selection. */
+  selection?: { anchor: number; head: number }
   changed?: (text: string) => void
 }
 
@@ -69,7 +71,7 @@ interface Options {
  * Puts an editor for Python into an element. It lives in a shadow root, where its styles need no exception
  * from the Content-Security-Policy.
  */
-export function edit(within: HTMLElement, { text, label, before, readOnly, changed }: Options): Editor {
+export function edit(within: HTMLElement, { text, label, before, readOnly, selection, changed }: Options): Editor {
   const root = within.shadowRoot ?? within.attachShadow({ mode: "open" })
   // The editor has only line feeds. A file from Windows keeps its line ends, or git would show each line as changed.
   const textOf = (state: EditorState) => state.doc.sliceString(0, undefined, text.includes("\r\n") ? "\r\n" : "\n")
@@ -78,6 +80,7 @@ export function edit(within: HTMLElement, { text, label, before, readOnly, chang
     parent: root,
     state: EditorState.create({
       doc: text,
+      selection,
       extensions: [
         basicSetup, typeOver, python(), indentUnit.of("    "), syntaxHighlighting(colours), look,
         matchMedia("(max-width: 760px)").matches ? EditorView.lineWrapping : [],
@@ -91,6 +94,8 @@ export function edit(within: HTMLElement, { text, label, before, readOnly, chang
       ],
     }),
   })
+  if (selection) view.focus()
+
   return {
     text: () => textOf(view.state),
     setText: next => view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert: text = next } }),

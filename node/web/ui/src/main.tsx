@@ -6,37 +6,40 @@ import { Find } from "./find"
 import { keys, overlay } from "./keys"
 import { connect, isLive, lostSince, now, onChange, refresh, useAnswer } from "./live"
 import { runStatusOptions } from "./list"
+import { onDemand } from "./on-demand"
 import { Action, AskedFirst, Dialog, heading, said } from "./parts"
 import type { ClusterStatus } from "./records"
 import { comeBack, place } from "./route"
 import { loadSession, loggedOut, may, session } from "./session"
 import { age, timeOfDay } from "./time"
 import { zone } from "./zones"
-import { Audit } from "./pages/audit"
-import { AutomationPage } from "./pages/automation"
-import { Automations } from "./pages/automations"
-import { CalendarPage } from "./pages/calendar"
-import { Calendars } from "./pages/calendars"
-import { Cluster, OnHold, useCluster } from "./pages/cluster"
-import { FunctionPage } from "./pages/function"
-import { Functions } from "./pages/functions"
-import { HookPage } from "./pages/hook"
-import { Hooks } from "./pages/hooks"
-import { ItemPage } from "./pages/item"
-import { Items } from "./pages/items"
-import { LimitPage } from "./pages/limit"
-import { Limits } from "./pages/limits"
+import { OnHold, useCluster } from "./pages/cluster-status"
 import { Login, LoginAgain, logOut, NextTime } from "./pages/login"
 import { NoAccess } from "./pages/no-access"
-import { RulePage } from "./pages/rule"
-import { Rules } from "./pages/rules"
-import { RunPage } from "./pages/run"
-import { Runs } from "./pages/runs"
-import { SchedulePage } from "./pages/schedule"
-import { Schedules } from "./pages/schedules"
-import { Timeline } from "./pages/timeline"
-import { UserPage } from "./pages/user"
-import { Users } from "./pages/users"
+
+const Audit = onDemand(async () => (await import("./pages/audit")).Audit)
+const AutomationPage = onDemand(async () => (await import("./pages/automation")).AutomationPage)
+const Automations = onDemand(async () => (await import("./pages/automations")).Automations)
+const CalendarPage = onDemand(async () => (await import("./pages/calendar")).CalendarPage)
+const Calendars = onDemand(async () => (await import("./pages/calendars")).Calendars)
+const Cluster = onDemand(async () => (await import("./pages/cluster")).Cluster)
+const FunctionPage = onDemand(async () => (await import("./pages/function")).FunctionPage)
+const Functions = onDemand(async () => (await import("./pages/functions")).Functions)
+const HookPage = onDemand(async () => (await import("./pages/hook")).HookPage)
+const Hooks = onDemand(async () => (await import("./pages/hook")).Hooks) // with HookPage, which shows a new hook's URL only once
+const ItemPage = onDemand(async () => (await import("./pages/item")).ItemPage)
+const Items = onDemand(async () => (await import("./pages/items")).Items)
+const LimitPage = onDemand(async () => (await import("./pages/limit")).LimitPage)
+const Limits = onDemand(async () => (await import("./pages/limits")).Limits)
+const RulePage = onDemand(async () => (await import("./pages/rule")).RulePage)
+const Rules = onDemand(async () => (await import("./pages/rules")).Rules)
+const RunPage = onDemand(async () => (await import("./pages/run")).RunPage)
+const Runs = onDemand(async () => (await import("./pages/runs")).Runs)
+const SchedulePage = onDemand(async () => (await import("./pages/schedule")).SchedulePage)
+const Schedules = onDemand(async () => (await import("./pages/schedules")).Schedules)
+const Timeline = onDemand(async () => (await import("./pages/timeline")).Timeline)
+const UserPage = onDemand(async () => (await import("./pages/user")).UserPage)
+const Users = onDemand(async () => (await import("./pages/users")).Users)
 
 interface Entry {
   title: string
@@ -162,5 +165,6 @@ function Root() {
 }
 
 void loadSession()
+document.getElementById("loading")?.remove()
 render(<Root />, document.getElementById("app")!)
 comeBack()

@@ -1,35 +1,15 @@
-import { useEffect } from "preact/hooks"
 import { ask } from "../api"
-import { now, useAnswer, useReloading } from "../live"
+import { now } from "../live"
 import { Action, askFirst, count, Empty, ErrorNote, say, When } from "../parts"
-import type { ClusterStatus, Hold, Tokenless } from "../records"
+import type { Tokenless } from "../records"
 import { age } from "../time"
+import { useCluster } from "./cluster-status"
 import { DrainAction } from "./drain"
 import { ExecutorsHead } from "./reload"
-import { cutAt, Retention, size } from "./retention"
-
-const askAgain = 5000 // ms
-
-/** The state of the cluster. Not all of it is in events, so it is also asked for every few seconds. */
-export function useCluster() {
-  const answer = useAnswer<ClusterStatus>("cluster.status", {}, ["node", "partitions", "cluster"])
-  useReloading(answer, askAgain)
-  const history = answer.value?.history
-  useEffect(() => { if (history) cutAt.value = history.limited_by ? history.since : "" }, [history])
-  return answer
-}
+import { Retention, size } from "./retention"
 
 function Alive({ alive }: { alive: boolean }) {
   return <span class={"st " + (alive ? "ok" : "bad")}><i aria-hidden="true">{alive ? "✓" : "✕"}</i>{alive ? "alive" : "not alive"}</span>
-}
-
-/** Stands above each page from a restore until its resume. */
-export function OnHold({ hold }: { hold: Hold }) {
-  return <div class="sheet pad failed hold" role="alert">
-    <h2>Belfry is on hold after a restore, and starts nothing</h2>
-    <p>Overdue: {count(hold.runs, "run")} and {count(hold.triggers, "schedule")}. They may have run since the backup.</p>
-    <p>Check them, then run <code>belfry cluster resume --overdue run</code> or <code>--overdue skip</code>.</p>
-  </div>
 }
 
 function Insecure() {

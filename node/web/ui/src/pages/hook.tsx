@@ -10,6 +10,8 @@ import { Does } from "./history"
 import { HookForm, lastAnswer, signatures, vendors } from "./hook-form"
 import { subjectOf } from "./hooks"
 
+export { Hooks } from "./hooks"
+
 export function HookPage({ id }: { id: string }) {
   const answer = useAnswer<Hook>("hook.get", { id }, [id])
   const h = answer.value, form = place.value.query.has("edit")

@@ -1,0 +1,26 @@
+// What each page knows and shows of the cluster.
+import { useEffect } from "preact/hooks"
+import { useAnswer, useReloading } from "../live"
+import { count } from "../parts"
+import type { ClusterStatus, Hold } from "../records"
+import { cutAt } from "./retention"
+
+const askAgain = 5000 // ms
+
+/** The state of the cluster. Not all of it is in events, so it is also asked for every few seconds. */
+export function useCluster() {
+  const answer = useAnswer<ClusterStatus>("cluster.status", {}, ["node", "partitions", "cluster"])
+  useReloading(answer, askAgain)
+  const history = answer.value?.history
+  useEffect(() => { if (history) cutAt.value = history.limited_by ? history.since : "" }, [history])
+  return answer
+}
+
+/** Stands above each page from a restore until its resume. */
+export function OnHold({ hold }: { hold: Hold }) {
+  return <div class="sheet pad failed hold" role="alert">
+    <h2>Belfry is on hold after a restore, and starts nothing</h2>
+    <p>Overdue: {count(hold.runs, "run")} and {count(hold.triggers, "schedule")}. They may have run since the backup.</p>
+    <p>Check them, then run <code>belfry cluster resume --overdue run</code> or <code>--overdue skip</code>.</p>
+  </div>
+}
