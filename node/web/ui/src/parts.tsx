@@ -324,11 +324,7 @@ export function json(value: unknown): string {
   return JSON.stringify(value, null, 2) ?? ""
 }
 
-/** A name from the data of a run. It shows the spaces that HTML drops, and the characters that are unseen or turn the text around. */
-export function visible(name: string): string {
-  return name.replace(/^ +| +$| {2,}/g, spaces => "␣".repeat(spaces.length))
-    .replace(/(?! )[\p{C}\p{Z}]/gu, char => `‹U+${char.codePointAt(0)!.toString(16).toUpperCase().padStart(4, "0")}›`)
-}
+export { visible } from "./visible"
 
 /** A note of the API as a sentence. */
 export const sentenceOf = (note: string) => note[0]!.toUpperCase() + note.slice(1) + "."
