@@ -105,6 +105,8 @@ type RunList struct {
 	RunningUser  *RefInput `json:"running_user,omitzero"`
 	Since        string    `json:"since,omitzero"`         // selects the runs that were created at or after this time
 	Until        string    `json:"until,omitzero"`         // selects the runs that were created before this time
+	DueAfter     string    `json:"due_after,omitzero"`     // selects the runs whose scheduled_for is at or after this time
+	DueBefore    string    `json:"due_before,omitzero"`    // selects the runs whose scheduled_for is before this time
 	EndedSince   string    `json:"ended_since,omitzero"`   // selects the runs that ended at or after this time
 	EndedUntil   string    `json:"ended_until,omitzero"`   // selects the runs that ended before this time
 	ExpiredSince string    `json:"expired_since,omitzero"` // selects the runs that missed their start_within since this time, and have no rerun

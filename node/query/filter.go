@@ -19,14 +19,26 @@ func (rd *Reader) selectItems(ctx context.Context, by Caller, in api.ItemFilter)
 	if err != nil {
 		return s, err
 	}
-	var due period
-	if due.from, due.to, err = timeRange("due_after", in.DueAfter, "due_before", in.DueBefore); err != nil {
+	s, err = s.dueBetween(in.DueAfter, in.DueBefore)
+	if err != nil {
 		return s, err
 	}
-	if s.due = due; due != (period{}) {
-		s = s.that(func(e *projection.Entry) bool { return due.has(e.RunDateTime) })
-	}
 	return s.withIDs(in.IDs, eventlog.PrefixItem)
+}
+
+// dueBetween bounds the time for which items or runs are scheduled. An empty string is no bound.
+func (s selection) dueBetween(after, before string) (selection, error) {
+	from, to, err := timeRange("due_after", after, "due_before", before)
+	due := period{from, to}
+	if err != nil || due == (period{}) {
+		return s, err
+	}
+
+	s.due = due
+	if s.runs { // no run is created before it is due, so a scan can skip the earlier ones
+		s.started.from = max(s.started.from, from)
+	}
+	return s.that(func(e *projection.Entry) bool { return due.has(e.RunDateTime) }), nil
 }
 
 // selectListedItems adds the filter that only lists and counts have.
@@ -155,6 +167,10 @@ func (rd *Reader) selectRuns(ctx context.Context, by Caller, in api.RunList) (*r
 	}
 	if from != 0 || to != 0 {
 		s = s.startedIn(period{from, to})
+	}
+	s, err = s.dueBetween(in.DueAfter, in.DueBefore)
+	if err != nil {
+		return nil, err
 	}
 	f := &runFilter{all: s.endedIn(end), unresolved: in.Unresolved}
 	if f.unresolved {

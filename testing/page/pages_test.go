@@ -108,7 +108,7 @@ func TestTimesAreInTheZoneOfTheBrowser(t *testing.T) {
 	u.click("Runs")
 	u.evaluate(`window.fetch = (fetch => (url, init) => { if (url.endsWith("/run/list")) window.asked = JSON.parse(init.body); return fetch(url, init) })(fetch)`, nil)
 	u.choose("Time", "Yesterday")
-	u.until("the page asks for the runs of yesterday", `(({ since, until }) => until && Date.now() - new Date(until) < 90000000 && new Date(until).getHours() === 0 &&
+	u.until("the page asks for the runs of yesterday", `(({ due_after: since, due_before: until }) => until && Date.now() - new Date(until) < 90000000 && new Date(until).getHours() === 0 &&
 		+new Date(since) === new Date(until).setDate(new Date(until).getDate() - 1))(window.asked ?? {})`)
 }
 

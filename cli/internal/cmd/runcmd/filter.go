@@ -27,6 +27,8 @@ func (o *filterOptions) flags() bind.Flags {
 		crud.NameFilter(&in.Name),
 		crud.KeyFilter(&in.Key),
 		bind.Ref(&in.Rule, "rule", "whose item the rule `NAME_OR_ID` has made").NotEmpty(),
+		bind.Time(&in.DueAfter, "due-after", "scheduled for `TIME` or later, or a duration ago such as 12h"),
+		bind.Time(&in.DueBefore, "due-before", "scheduled before `TIME`, or a duration ago such as 12h"),
 		bind.Time(&in.Since, "since", "created since `TIME`, or a duration ago such as 12h"),
 		bind.Time(&in.Until, "until", "created before `TIME`, or a duration ago such as 12h"),
 		bind.Time(&in.EndedSince, "ended-since", "that ended since `TIME`, or a duration ago such as 12h"),

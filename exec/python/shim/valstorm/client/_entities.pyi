@@ -1834,6 +1834,8 @@ class RunOperations:
         running_user: _String | RefByID | _Object | None = ...,
         since: _String | None = ...,
         until: _String | None = ...,
+        due_after: _String | None = ...,
+        due_before: _String | None = ...,
         ended_since: _String | None = ...,
         ended_until: _String | None = ...,
         expired_since: _String | None = ...,
@@ -1867,6 +1869,8 @@ class RunOperations:
             running_user: `running_user` selects runs as this user.
             since: selects the runs that were created at or after this time
             until: selects the runs that were created before this time
+            due_after: selects the runs whose scheduled_for is at or after this time
+            due_before: selects the runs whose scheduled_for is before this time
             ended_since: selects the runs that ended at or after this time
             ended_until: selects the runs that ended before this time
             expired_since: selects the runs that missed their start_within since this time, and have no rerun
@@ -1898,6 +1902,8 @@ class RunOperations:
         running_user: _String | RefByID | _Object | None = ...,
         since: _String | None = ...,
         until: _String | None = ...,
+        due_after: _String | None = ...,
+        due_before: _String | None = ...,
         ended_since: _String | None = ...,
         ended_until: _String | None = ...,
         expired_since: _String | None = ...,
@@ -1931,6 +1937,8 @@ class RunOperations:
             running_user: `running_user` selects runs as this user.
             since: selects the runs that were created at or after this time
             until: selects the runs that were created before this time
+            due_after: selects the runs whose scheduled_for is at or after this time
+            due_before: selects the runs whose scheduled_for is before this time
             ended_since: selects the runs that ended at or after this time
             ended_until: selects the runs that ended before this time
             expired_since: selects the runs that missed their start_within since this time, and have no rerun
@@ -2082,6 +2090,8 @@ class RunOperations:
         running_user: _String | RefByID | _Object = ...,
         since: _String = ...,
         until: _String = ...,
+        due_after: _String = ...,
+        due_before: _String = ...,
         ended_since: _String = ...,
         ended_until: _String = ...,
         expired_since: _String = ...,
@@ -2113,6 +2123,8 @@ class RunOperations:
             running_user: `running_user` selects runs as this user.
             since: selects the runs that were created at or after this time
             until: selects the runs that were created before this time
+            due_after: selects the runs whose scheduled_for is at or after this time
+            due_before: selects the runs whose scheduled_for is before this time
             ended_since: selects the runs that ended at or after this time
             ended_until: selects the runs that ended before this time
             expired_since: selects the runs that missed their start_within since this time, and have no rerun
@@ -2195,6 +2207,8 @@ class RunOperations:
         running_user: _String | RefByID | _Object = ...,
         since: _String = ...,
         until: _String = ...,
+        due_after: _String = ...,
+        due_before: _String = ...,
         ended_since: _String = ...,
         ended_until: _String = ...,
         expired_since: _String = ...,
@@ -2228,6 +2242,8 @@ class RunOperations:
             running_user: `running_user` selects runs as this user.
             since: selects the runs that were created at or after this time
             until: selects the runs that were created before this time
+            due_after: selects the runs whose scheduled_for is at or after this time
+            due_before: selects the runs whose scheduled_for is before this time
             ended_since: selects the runs that ended at or after this time
             ended_until: selects the runs that ended before this time
             expired_since: selects the runs that missed their start_within since this time, and have no rerun
@@ -2649,6 +2665,8 @@ class Entities:
         running_user: _String | RefByID | _Object | None = ...,
         since: _String | None = ...,
         until: _String | None = ...,
+        due_after: _String | None = ...,
+        due_before: _String | None = ...,
         ended_since: _String | None = ...,
         ended_until: _String | None = ...,
         expired_since: _String | None = ...,
@@ -4539,6 +4557,8 @@ class AsyncRunOperations:
         running_user: _String | RefByID | _Object | None = ...,
         since: _String | None = ...,
         until: _String | None = ...,
+        due_after: _String | None = ...,
+        due_before: _String | None = ...,
         ended_since: _String | None = ...,
         ended_until: _String | None = ...,
         expired_since: _String | None = ...,
@@ -4572,6 +4592,8 @@ class AsyncRunOperations:
             running_user: `running_user` selects runs as this user.
             since: selects the runs that were created at or after this time
             until: selects the runs that were created before this time
+            due_after: selects the runs whose scheduled_for is at or after this time
+            due_before: selects the runs whose scheduled_for is before this time
             ended_since: selects the runs that ended at or after this time
             ended_until: selects the runs that ended before this time
             expired_since: selects the runs that missed their start_within since this time, and have no rerun
@@ -4603,6 +4625,8 @@ class AsyncRunOperations:
         running_user: _String | RefByID | _Object | None = ...,
         since: _String | None = ...,
         until: _String | None = ...,
+        due_after: _String | None = ...,
+        due_before: _String | None = ...,
         ended_since: _String | None = ...,
         ended_until: _String | None = ...,
         expired_since: _String | None = ...,
@@ -4636,6 +4660,8 @@ class AsyncRunOperations:
             running_user: `running_user` selects runs as this user.
             since: selects the runs that were created at or after this time
             until: selects the runs that were created before this time
+            due_after: selects the runs whose scheduled_for is at or after this time
+            due_before: selects the runs whose scheduled_for is before this time
             ended_since: selects the runs that ended at or after this time
             ended_until: selects the runs that ended before this time
             expired_since: selects the runs that missed their start_within since this time, and have no rerun
@@ -4787,6 +4813,8 @@ class AsyncRunOperations:
         running_user: _String | RefByID | _Object = ...,
         since: _String = ...,
         until: _String = ...,
+        due_after: _String = ...,
+        due_before: _String = ...,
         ended_since: _String = ...,
         ended_until: _String = ...,
         expired_since: _String = ...,
@@ -4818,6 +4846,8 @@ class AsyncRunOperations:
             running_user: `running_user` selects runs as this user.
             since: selects the runs that were created at or after this time
             until: selects the runs that were created before this time
+            due_after: selects the runs whose scheduled_for is at or after this time
+            due_before: selects the runs whose scheduled_for is before this time
             ended_since: selects the runs that ended at or after this time
             ended_until: selects the runs that ended before this time
             expired_since: selects the runs that missed their start_within since this time, and have no rerun
@@ -4900,6 +4930,8 @@ class AsyncRunOperations:
         running_user: _String | RefByID | _Object = ...,
         since: _String = ...,
         until: _String = ...,
+        due_after: _String = ...,
+        due_before: _String = ...,
         ended_since: _String = ...,
         ended_until: _String = ...,
         expired_since: _String = ...,
@@ -4933,6 +4965,8 @@ class AsyncRunOperations:
             running_user: `running_user` selects runs as this user.
             since: selects the runs that were created at or after this time
             until: selects the runs that were created before this time
+            due_after: selects the runs whose scheduled_for is at or after this time
+            due_before: selects the runs whose scheduled_for is before this time
             ended_since: selects the runs that ended at or after this time
             ended_until: selects the runs that ended before this time
             expired_since: selects the runs that missed their start_within since this time, and have no rerun
@@ -5354,6 +5388,8 @@ class AsyncEntities:
         running_user: _String | RefByID | _Object | None = ...,
         since: _String | None = ...,
         until: _String | None = ...,
+        due_after: _String | None = ...,
+        due_before: _String | None = ...,
         ended_since: _String | None = ...,
         ended_until: _String | None = ...,
         expired_since: _String | None = ...,

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from "preact"
 import { useState } from "preact/hooks"
 import { Action, count, Hidden, hides, StatusMark, statusOf, When, RefLink, Empty } from "../parts"
-import { Choice, filtersOf, NewRows, Pages, PastChoice, pastFilter, RefChoice, runStatusOptions, Search, SelectBox, Selected, type Selection, useList, useSelection } from "../list"
+import { Choice, filtersOf, NewRows, Pages, RefChoice, runStatusOptions, Search, SelectBox, Selected, type Selection, useList, useSelection } from "../list"
 import type { ApiError, Meta, Run } from "../api"
 import { now, useAnswer } from "../live"
 import { place, setQuery } from "../route"
@@ -13,6 +13,7 @@ import { HeldBriefly, useHeld } from "./held"
 import { cancelReason } from "./history"
 import { Origin } from "./origin"
 import { HistoryBegins } from "./retention"
+import { type OtherTime, otherTime, TimeChoice, timeFilter } from "./run-times"
 import { askRunAgain } from "./runs-again"
 import { WaitingFor } from "./waiting"
 
@@ -41,24 +42,14 @@ export function Runs() {
       <RefChoice of="function" />
       <RefChoice of="rule" />
       <RefChoice of="user" />
-      <PastChoice />{byEnd() && place.value.query.has("range") && <small>by their end</small>}
+      <TimeChoice />
       <Source of="trigger" /><Source of="item" /><Source of="run" name="called_by" /><Only name="untriggered">Scheduled items, runs by hand</Only><Only name="in_stats">Without canceled runs, repetitions and tries</Only><Only name="failure">Failed alike</Only><Only name="batch">Run again together</Only>
     </div>
     <HistoryBegins />
     <NewRows list={list} noun="run" />
-    <RunTable list={list} selection={may("run.retry_many") ? selection : undefined} none={list.answer.sofar ? "Searching…" : filters.name || filters.key ? "No run fits." : undefined} />
+    <RunTable list={list} time={otherTime()} selection={may("run.retry_many") ? selection : undefined} none={list.answer.sofar ? "Searching…" : filters.name || filters.key ? "No run fits." : undefined} />
     <Pages list={list} />
   </>
-}
-
-/** Failures and statistics count a run when it ends. */
-function byEnd(): boolean {
-  const { query } = place.value
-  return query.get("status") === "Failed" || query.has("failure") || query.has("in_stats")
-}
-
-function timeFilter(): Record<string, string> {
-  return Object.fromEntries(Object.entries(pastFilter()).map(([bound, time]) => [byEnd() ? "ended_" + bound : bound, time]))
 }
 
 /** The filters of "Run all … again". With the status Failed, the node would also rerun tries and resolved failures. */
@@ -91,19 +82,19 @@ function Source({ of, name = of }: { of: "trigger" | "item" | "run"; name?: stri
 }
 
 /** Runs as rows. Other pages show the runs of one schedule or function with it: of leaves out what all have in common. */
-export function RunTable({ list, of, none, selection }: { list: { value?: Run[]; error?: ApiError }; of?: "schedule"; none?: string; selection?: Selection<Run> }) {
+export function RunTable({ list, of, none, selection, time }: { time?: OtherTime; list: { value?: Run[]; error?: ApiError }; of?: "schedule"; none?: string; selection?: Selection<Run> }) {
   return <div class="sheet">
     {list.value?.length
       ? <table>
-        <thead><tr>{selection && <th><SelectBox of={selection} /></th>}<th>Status</th>{!of && <><th>Name</th><th>Function</th></>}<th>Due</th><th class="num">Took</th><th class="less says">Result or error</th></tr></thead>
-        <tbody>{list.value.map(run => <Row key={run.id} run={run} of={of} selection={selection} />)}</tbody>
+        <thead><tr>{selection && <th><SelectBox of={selection} /></th>}<th>Status</th>{!of && <><th>Name</th><th>Function</th></>}<th>{time?.title ?? "Due"}</th><th class="num">Took</th><th class="less says">Result or error</th></tr></thead>
+        <tbody>{list.value.map(run => <Row key={run.id} run={run} of={of} time={time} selection={selection} />)}</tbody>
       </table>
       : <Empty answer={list} what="runs">{none || undefined}</Empty>}
   </div>
 }
 
 /** A run, and below it those that it has called, if somebody unfolds them. */
-function Row({ run, of, selection, nested }: { run: Run; of?: "schedule"; selection?: Selection<Run>; nested?: boolean }) {
+function Row({ run, of, selection, nested, time }: { run: Run; time?: OtherTime; of?: "schedule"; selection?: Selection<Run>; nested?: boolean }) {
   const [open, setOpen] = useState(false), called = useCalled(open ? run.id : undefined)
   return <>
     <tr class={nested ? "called" : ""} aria-selected={selection?.has(run)}>
@@ -118,11 +109,11 @@ function Row({ run, of, selection, nested }: { run: Run; of?: "schedule"; select
         </td>
         <td class="less"><RefLink to={run.function ?? run.automation} /></td>
       </>}
-      <td>{of ? <a href={"/runs/" + run.id} data-row><When at={run.scheduled_for} /></a> : <When at={run.scheduled_for} />}{of && run.manual && <small> {run.backfill ? "backfill" : "by hand"}</small>}</td>
+      <td>{of ? <a href={"/runs/" + run.id} data-row><When at={run.scheduled_for} /></a> : <When at={time ? time.of(run) : run.scheduled_for} />}{of && run.manual && <small> {run.backfill ? "backfill" : "by hand"}</small>}</td>
       <td class="num" data-label={run.status === "Processing" || run.waiting ? "for" : "took"}><Took run={run} /></td>
       <td class="mono less says"><Says run={run} /></td>
     </tr>
-    {called?.map(call => <Row key={call.id} run={call} selection={selection} nested />)}
+    {called?.map(call => <Row key={call.id} run={call} time={time} selection={selection} nested />)}
     {called && called.length < (run.called?.runs ?? 0) && <tr class="called"><td /><td colSpan={6}><a class="text" href={"/runs?called_by=" + run.id}>All called runs</a></td></tr>}
   </>
 }

@@ -43,7 +43,7 @@ export function Timeline() {
 
 function Summary({ timeline: t, hours }: { timeline: TimelineView; hours: number }) {
   const range = spans[String(hours)] ?? `${hours} h`
-  const runs = `/runs?range=between&since=${t.since}&until=${t.until}`, all = <a class="text" href={runs}>{count(t.runs, "run")}</a>
+  const runs = `/runs?range=between&since=${t.since}&until=${t.until}`, all = <a class="text" href={runs + "&by=created"}>{count(t.runs, "run")}</a>
   const failed = <a class="text" href={runs + "&status=Failed"}>{t.failed.toLocaleString("en")}</a>
   const past = t.older ? <>{all} began and {failed} failed</> : !t.runs ? "Nothing ran" : t.failed ? <>{failed} of {all} failed</> : <>{all} and no failure</>
   const items = t.due_items > 0 && <a class="text" href={`/items?status=Queued&due=between&due_before=${t.until}`}>{count(t.due_items, "scheduled item")}</a>

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-HS3SPZIV.js";import"./chunk-EMGSCVRJ.js";import"./chunk-2N65RPPQ.js";import"./chunk-CAV2SPBD.js";import"./chunk-JNF7CU2Z.js";import"./chunk-RWM2G7RP.js";import"./chunk-7WGUTGJW.js";export{r as Items,m as Says};

@@ -1,1 +1,0 @@
-import{d as r,e as m,f as p,g as t}from"./chunk-EUA7LVMQ.js";import"./chunk-GGU7KNRJ.js";import"./chunk-5ZQJUGMO.js";import"./chunk-Z7CDS5UN.js";import"./chunk-2N65RPPQ.js";import"./chunk-CAV2SPBD.js";import"./chunk-RWM2G7RP.js";import"./chunk-7WGUTGJW.js";export{p as RunAgain,r as RunPage,t as RunningFor,m as cancelWords};

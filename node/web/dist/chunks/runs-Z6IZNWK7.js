@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-Z7CDS5UN.js";import"./chunk-2N65RPPQ.js";import"./chunk-CAV2SPBD.js";import"./chunk-RWM2G7RP.js";import"./chunk-7WGUTGJW.js";export{m as RunTable,r as Runs,p as Took};

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-36Y3AEC3.js";import"./chunk-VN7RMGBI.js";import"./chunk-MADZK3UO.js";import"./chunk-OMNK37MQ.js";import"./chunk-Z7CDS5UN.js";import"./chunk-2N65RPPQ.js";import"./chunk-CAV2SPBD.js";import"./chunk-Q3NEVA5Z.js";import"./chunk-RWM2G7RP.js";import"./chunk-7WGUTGJW.js";export{r as SchedulePage,m as retryWords};

@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-VN7RMGBI.js";import"./chunk-MADZK3UO.js";import"./chunk-CAV2SPBD.js";import"./chunk-Q3NEVA5Z.js";import"./chunk-RWM2G7RP.js";import"./chunk-7WGUTGJW.js";export{r as Schedules,m as Words};
