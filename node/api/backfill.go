@@ -18,6 +18,8 @@ type TriggerBackfill struct {
 	Cancel bool   `json:"cancel,omitzero"`  // end the backfill that is under way, in place of From and To
 	// IfMissed refuses the request unless From and To are those of a current remedy in run.failures. So a duplicate runs nothing twice.
 	IfMissed bool `json:"if_missed,omitzero"`
+	// Missing runs only the rows of trigger.ledger that have neither a success nor an open run. If there is none, the count is 0.
+	Missing bool `json:"missing,omitzero"`
 }
 
 // Backfilled is the answer: how many occurrences there are, and the first and the last of them.
@@ -39,4 +41,6 @@ type Backfill struct {
 	// Finished is when it has ended. Reason is set if that was before the last occurrence.
 	Finished eventlog.Time `json:"finished_date,omitzero"`
 	Reason   string        `json:"reason,omitzero"`
+	// Skipped counts the times of a backfill with missing that got another run before their turn.
+	Skipped int `json:"skipped,omitzero"`
 }
