@@ -3,6 +3,37 @@ package eventlog
 // BackfillStarted lets a trigger run for its occurrences in a past time, one after the other.
 type BackfillStarted struct {
 	Span
+	// Missing replaces the occurrences of the trigger's current schedule.
+	Missing *MissingTimes `json:"missing,omitzero"`
+}
+
+// MissingTimes are the times that had neither a success nor an open run when a backfill started. They never change.
+type MissingTimes struct {
+	Times []MissingTime `json:"times"` // by ScheduledFor
+}
+
+// MissingTime has the times of a TriggerFired.
+type MissingTime struct {
+	ScheduledFor Time `json:"scheduled_for"`
+	MovedFrom    Time `json:"moved_from,omitzero"`
+	// Also are other times of its day, at which backfills have tried the same work under a changed schedule.
+	Also []Time `json:"also,omitzero"`
+}
+
+// Span is zero without times. m may be nil.
+func (m *MissingTimes) Span() Span {
+	if m == nil || len(m.Times) == 0 {
+		return Span{}
+	}
+	return Span{From: m.Times[0].ScheduledFor, To: m.Times[len(m.Times)-1].ScheduledFor, Count: len(m.Times)}
+}
+
+// BackfillSkipped says that one of the MissingTimes gets no run from the backfill.
+type BackfillSkipped struct {
+	ScheduledFor Time `json:"scheduled_for"`
+	// Run is for that time, and has completed or is open. It is absent if retention has pruned that time.
+	Run string `json:"run,omitzero"`
+	BackfillStep
 }
 
 // BackfillStep is the part of a TriggerFired that moves a backfill on.
@@ -17,3 +48,4 @@ type BackfillEnded struct {
 
 func (*BackfillStarted) verb() string { return "backfill_started" }
 func (*BackfillEnded) verb() string   { return "backfill_ended" }
+func (*BackfillSkipped) verb() string { return "backfill_skipped" }

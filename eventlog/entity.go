@@ -217,6 +217,7 @@ var eventTypes = []struct {
 	{"belfry.cluster.drain_ended", empty[DrainEnded]},
 	{"belfry.user.identity_linked", empty[IdentityLinked]},
 	{"belfry.user.identity_unlinked", empty[IdentityUnlinked]},
+	{"belfry.trigger.backfill_skipped", empty[BackfillSkipped]},
 }
 
 func empty[P any, T interface {

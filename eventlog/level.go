@@ -62,6 +62,9 @@ func (e *Event) Level() int {
 	if d, ok := e.Data.(*Interrupted); ok && d.Planned {
 		return LevelDrains
 	}
+	if d, ok := e.Data.(*BackfillStarted); ok && d.Missing != nil {
+		return Type("belfry.trigger.backfill_skipped").Level()
+	}
 	if d, ok := e.Data.(*RulePaused); ok && d.KeepMessages {
 		return LevelRuns
 	}

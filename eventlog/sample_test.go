@@ -162,6 +162,7 @@ func samples() []eventlog.Event {
 		payloadOf{eventlog.EntityUser, &eventlog.TokenCreated{Hash: "2c26b46b68ffc68f", Kind: eventlog.TokenSession, Identity: "k3j4h5g6f7d2s7a2"}},
 		payloadOf{eventlog.EntityUser, &eventlog.IdentityUnlinked{Identity: "k3j4h5g6f7d2s7a2"}},
 		payloadOf{eventlog.EntityUser, &eventlog.TokenDeleted{Sessions: true}})
+	payloads = append(payloads, missingBackfillSamples()...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)
@@ -364,6 +365,18 @@ func wantEvents(t testing.TB, got, want []eventlog.Event) {
 		if !reflect.DeepEqual(got[i], want[i]) {
 			t.Errorf("event %d:\n got %+v\n     %+v\nwant %+v\n     %+v", i, got[i], got[i].Data, want[i], want[i].Data)
 		}
+	}
+}
+
+// missingBackfillSamples are the events of a backfill that lists its times.
+func missingBackfillSamples() []payloadOf {
+	const at, day = eventlog.Time(1_750_000_000_000), 86_400_000
+	missing := &eventlog.MissingTimes{Times: []eventlog.MissingTime{
+		{ScheduledFor: at, MovedFrom: at - day}, {ScheduledFor: at + day, Also: []eventlog.Time{at + day + 1000}},
+	}}
+	return []payloadOf{
+		{eventlog.EntityTrigger, &eventlog.BackfillStarted{Span: missing.Span(), Missing: missing}},
+		{eventlog.EntityTrigger, &eventlog.BackfillSkipped{ScheduledFor: at, Run: "run_1", BackfillStep: eventlog.BackfillStep{Next: at + day}}},
 	}
 }
 

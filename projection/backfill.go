@@ -19,6 +19,9 @@ type Backfill struct {
 	Rest     eventlog.Time `json:"rest"`   // what Next was at the end
 	// LongestMS is how long its slowest completed run took, with its waits.
 	LongestMS int64 `json:"longest_ms"`
+	// Missing is set while a backfill of listed times is under way. Started and Skipped count those that it has decided.
+	Missing *eventlog.MissingTimes `json:"missing"`
+	Skipped int                    `json:"skipped"`
 }
 
 // UnderWay says that the backfill has started and not ended.

@@ -86,6 +86,9 @@ func indexOf(job *Job) []indexRow {
 	for class, duration := range longRuns() {
 		list(RunsByStart, ofLongRuns(class), run && job.End().Time-job.RunSince() > duration)
 	}
+	if job.Trigger != "" {
+		rows = append(rows, indexRow{timeKey(firedPrefix(job.Trigger, job.outsideSchedule()), job.occurrence(), job.ID), entry})
+	}
 	if job.Key != "" {
 		rows = append(rows, indexRow{prefixKey + job.Key + "\x00" + job.ID, entry})
 	}

@@ -182,7 +182,7 @@ func fold(r Record, e *eventlog.Event, seq uint64) {
 	}
 	switch e.Data.(type) {
 	case *eventlog.TriggerFired, *eventlog.TriggerSkipped, *eventlog.RuleRead, *eventlog.TokenCreated, *eventlog.TokenDeleted,
-		*eventlog.TriggerRescheduled, *eventlog.BackfillStarted, *eventlog.BackfillEnded:
+		*eventlog.TriggerRescheduled, *eventlog.BackfillStarted, *eventlog.BackfillSkipped, *eventlog.BackfillEnded:
 	default:
 		m.ModifiedDate, m.ModifiedBy = e.Time, e.Actor
 	}

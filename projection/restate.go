@@ -139,6 +139,8 @@ func (s *State) evolveRestated(d *eventlog.HistoryRestated, seq uint64) {
 		whole.State, s.local.Parts = s.local.Parts, nil
 		d = &whole
 	}
+	s.logRestatement(d, seq)
+
 	n := slices.IndexFunc(s.backing.stated, func(t statedTable) bool { return t.name() == d.Kind })
 	if n >= 0 && !s.backing.stated[n].take(d) {
 		s.local.Doubt = seq

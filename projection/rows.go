@@ -70,7 +70,10 @@ const (
 	prefixVersion     = "c" // see numberedKey
 	prefixScheduled   = "i" // item
 	prefixKeyBegan    = "b" // key
+	prefixChange      = "h" // see changeKey
+	prefixSkipped     = "p" // trigger, 0, the span's last time, revision
 
+	prefixFired = "o" // index: see firedPrefix
 	prefixDue   = "d" // index: due time, arrival and id of a queued job
 	prefixRetry = "w" // index: see retryTime
 	prefixKey   = "k" // index: key, 0, id

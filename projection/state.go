@@ -39,6 +39,10 @@ type State struct {
 	scheduled    *table[Scheduled]
 	keysBegan    *table[keyBegan] // by family
 
+	// Tables that only ledgers read.
+	recordChanges *table[RecordChange]
+	skippedSpans  *table[SkippedSpan]
+
 	// The state derives these indexes from the tables.
 	due           dueIndex
 	schedules     dueHeap[*Trigger]
@@ -137,6 +141,7 @@ func (s *State) Evolve(e *eventlog.Event, at At) {
 		s.history.First.Time, s.history.Sealed = e.Time, e.Time
 	}
 	s.rememberRequest(e, at.Seq)
+	s.logChange(e, at.Seq)
 	switch e.Entity {
 	case eventlog.EntityNode, eventlog.EntityCluster, eventlog.EntityPartitions:
 		s.cluster.evolve(e, at)

@@ -35,10 +35,12 @@ func (s *State) addTables() {
 	})
 	s.moves = newTable(b, prefixMove, tableOptions[eventlog.Time]{}, lifeOptions[eventlog.Time]{kind: "move", alive: never[eventlog.Time]})
 
-	// Earlier releases lack this table. It comes last, so that they forget all other rows in the same portions.
+	// Earlier releases lack these tables. They come last, so that those releases forget all other rows in the same portions.
 	s.messageItems = newTable(b, prefixMessageItem, tableOptions[[]string]{}, lifeOptions[[]string]{
 		kind: eventlog.RestatedMessageItems, alive: func(_ string, items []string, _ eventlog.Time) bool { return s.anyOpen(items) },
 	})
+	s.recordChanges = newTable(b, prefixChange, tableOptions[RecordChange]{}, lifeOptions[RecordChange]{kind: "change", alive: never[RecordChange]})
+	s.skippedSpans = newTable(b, prefixSkipped, tableOptions[SkippedSpan]{}, lifeOptions[SkippedSpan]{kind: "skip", alive: never[SkippedSpan]})
 
 	// These follow from other rows, or end by themselves.
 	s.counts = newTable(b, prefixCount, tableOptions[int]{resident: true}, lifeOptions[int]{})

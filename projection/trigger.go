@@ -89,9 +89,14 @@ func (t *Trigger) apply(e *eventlog.Event) {
 		}
 		return
 	case *eventlog.BackfillStarted:
-		t.Backfill = Backfill{Span: d.Span, Next: d.From}
+		t.Backfill = Backfill{Span: d.Span, Next: d.From, Missing: d.Missing}
+		return
+	case *eventlog.BackfillSkipped:
+		t.Backfill.Next = d.Next
+		t.Backfill.Skipped++
 		return
 	case *eventlog.BackfillEnded:
+		t.Backfill.Missing = nil
 		t.Backfill.Rest = t.Backfill.Next
 		t.Backfill.Next, t.Backfill.Finished, t.Backfill.Reason = 0, e.Time, d.Reason
 		return

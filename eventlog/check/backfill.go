@@ -15,6 +15,8 @@ type backfill struct {
 	underWay bool
 	next, to time.Time // next is zero after the last occurrence
 	run      *Run      // the newest one
+	// missing are the listed times that it has yet to decide. It is nil if the backfill follows the schedule.
+	missing []missingTime
 }
 
 func (b *backfill) isOpen() bool { return b.run != nil && !b.run.ended() }
@@ -44,15 +46,19 @@ func (s *schedules) backfillNext(t *Trigger, from time.Time) time.Time {
 // backfillStarted judges C8: a backfill is the only one, and counts past occurrences.
 func (s *schedules) backfillStarted(t *Trigger, e *Event) {
 	o := e.Data.outcome(e.Seq)
+	missing := e.Data.Missing
 	switch {
 	case t.backfill.underWay || t.backfill.isOpen():
 		s.findings.fail("C8", e.place(), "trigger %s starts a backfill at %d, beside another", t.ID, e.Seq)
 	case o.to.After(e.Time):
 		s.findings.fail("C3", e.place(), "trigger %s starts a backfill at %d up to %s, which has not come", t.ID, e.Seq, timeText(o.to))
-	case !s.calendar.isCount(s.backfillPlan(t, o.from), o):
+	case missing != nil && !missing.matches(o), missing == nil && !s.calendar.isCount(s.backfillPlan(t, o.from), o):
 		s.findings.fail("C8", e.place(), "trigger %s starts a backfill at %d, and miscounts its occurrences as %d", t.ID, e.Seq, o.count)
 	}
 	t.backfill = backfill{underWay: true, next: o.from, to: o.to}
+	if missing != nil {
+		t.backfill.missing = missing.Times
+	}
 }
 
 // backfillFired judges that a backfill runs each occurrence in order (C8), one at a time and after live ones (C9), and not
@@ -67,6 +73,8 @@ func (s *schedules) backfillFired(t *Trigger, e *Event, r *Run) {
 		s.findings.fail("C9", e.place(), "trigger %s fires for a backfill at %d, while %s has not ended", t.ID, e.Seq, b.run.ID)
 	case exact && !live.IsZero() && !live.After(e.Time):
 		s.findings.fail("C9", e.place(), "trigger %s fires for a backfill at %d, while %s waits", t.ID, e.Seq, timeText(live))
+	case b.missing != nil:
+		s.missingStep(t, e)
 	case !b.underWay || exact && !r.ScheduledFor.Equal(s.backfillNext(t, b.next)):
 		s.findings.fail("C8", e.place(), "trigger %s fires %s at %d, which is not the next occurrence of a backfill", t.ID, timeText(r.ScheduledFor), e.Seq)
 	case exact && !next.Equal(s.backfillNext(t, r.ScheduledFor.Add(time.Millisecond))):
@@ -78,8 +86,15 @@ func (s *schedules) backfillFired(t *Trigger, e *Event, r *Run) {
 // backfillEnded judges C8: a backfill ends early only with a reason.
 func (s *schedules) backfillEnded(t *Trigger, e *Event) {
 	b := &t.backfill
-	if !b.underWay || e.Data.Reason == "" && !s.calendar.mayDiffer(&t.plan) && !s.backfillNext(t, b.next).IsZero() {
+	if !b.underWay || e.Data.Reason == "" && s.backfillHasMore(t) {
 		s.findings.fail("C8", e.place(), "trigger %s ends a backfill at %d that is not under way, or has occurrences left", t.ID, e.Seq)
 	}
 	b.underWay = false
+}
+
+func (s *schedules) backfillHasMore(t *Trigger) bool {
+	if t.backfill.missing != nil {
+		return len(t.backfill.missing) > 0
+	}
+	return !s.calendar.mayDiffer(&t.plan) && !s.backfillNext(t, t.backfill.next).IsZero()
 }

@@ -66,7 +66,8 @@
 //	    History: no claim after an acknowledged cancel or deletion that the log does not have.
 //	C8  The numbers of skipped and repeated occurrences are right, "latest" starts one run,
 //	    and none starts after its window. "all" skips none as missed. A backfill runs each of its
-//	    occurrences in order, or ends with a reason.
+//	    occurrences in order, or ends with a reason. A backfill of missing times runs none that
+//	    has a success or an open run.
 //	C9  With overlap "skip" or "queue" one run is open, including runs by hand. Occurrences that
 //	    must wait are not skipped. A backfill has one open run, and lets live occurrences go first.
 //

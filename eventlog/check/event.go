@@ -99,6 +99,8 @@ type Facts struct {
 	Backfill  *BackfillStep `json:"backfill"`
 	Span                    // of skipped occurrences; of moved partitions, where From and To are nodes. Count is also that of an item
 
+	Missing *missingTimes `json:"missing"` // of a backfill
+
 	Identity string `json:"identity"` // of a link, or of a session that began with one
 
 	LimitFacts

@@ -38,6 +38,9 @@ func (s *schedules) fired(t *Trigger, e *Event) {
 		s.recordOutcome(t, e, outcome{from: at, to: at, count: 1, fired: true, seq: e.Seq})
 		s.judgeFired(t, e, r)
 	}
+	if d.Backfill != nil || !d.Manual {
+		s.noteOccurrence(r)
+	}
 	s.judgeOverlap(t, e)
 	t.open = append(t.open, r)
 }

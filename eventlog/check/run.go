@@ -15,6 +15,7 @@ type Run struct {
 	try      bool      // rules do not see it
 	released time.Time // when its occurrence was fired, if that may have waited for another run
 	life     *Trigger  // its trigger, before any deletion; nil for a call
+	reruns   []*Run
 }
 
 func (j *jobs) run(e *Event) {
@@ -30,6 +31,9 @@ func (j *jobs) run(e *Event) {
 			first: e.Data.FirstScheduledFor, priority: e.Data.priorityOr(0),
 		}, ScheduledFor: at, try: e.Data.Try}
 		j.judgeRetry(&r.Job, e)
+		if of := j.runs[e.Data.RetryOf]; of != nil {
+			of.reruns = append(of.reruns, r)
+		}
 		j.judgeKept(&r.Job, e)
 		if by := e.Data.CalledBy; by != nil {
 			j.steps.called(&r.Job, j.get(by.Run), e)

@@ -13,6 +13,8 @@ type schedules struct {
 	triggers map[string]*Trigger
 	closed   map[string]*closedDays // by the id of the calendar
 	touched  []*Trigger             // in this commit
+
+	occurrences map[occurrenceKey][]*Run // without their reruns
 }
 
 // event judges and applies an event of a trigger. It returns whether the trigger counts occurrences again, because
@@ -91,6 +93,8 @@ func (s *schedules) apply(t *Trigger, e *Event) (rewound bool) {
 		t.expectNextRun(e)
 	case "backfill_started":
 		s.backfillStarted(t, e)
+	case "backfill_skipped":
+		s.missingStep(t, e)
 	case "backfill_ended":
 		s.backfillEnded(t, e)
 	case "fired":

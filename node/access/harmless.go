@@ -34,7 +34,7 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.Trigger](): job + owned + `description cron_schedule time_zone active overlap catch_up catch_up_window jitter
 			starts_at ends_at retry anchor next_run words note last_run decided_up_to priority start_within calendar on_closed
 			paused_until backfill`,
-		reflect.TypeFor[api.Backfill]():   "count first last started ended failed canceled next run finished_date",
+		reflect.TypeFor[api.Backfill]():   "count first last started ended failed canceled skipped next run finished_date",
 		reflect.TypeFor[api.Backfilled](): "count first last",
 		reflect.TypeFor[api.Calendar]():   meta + owned + "description closed dates note",
 		reflect.TypeFor[api.LastRun]():    "id status scheduled_for",
@@ -74,6 +74,7 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.FailedRule]():      "rule count last",
 	}
 	maps.Copy(fields, harmlessInStatistics())
+	maps.Copy(fields, harmlessInLedger())
 	maps.Copy(fields, harmlessInStatus())
 	return fields
 }
@@ -90,6 +91,18 @@ func harmlessInStatistics() map[reflect.Type]string {
 		reflect.TypeFor[api.TimelineRuns]():    "from count failed canceled run",
 		reflect.TypeFor[api.TimelineRunning](): "run name started_date",
 		reflect.TypeFor[api.TimelineStarts]():  "from count",
+	}
+}
+
+// harmlessInLedger is the part of harmless for trigger.ledger. Its changes and its seal are for readers of the audit log.
+func harmlessInLedger() map[reflect.Type]string {
+	return map[reflect.Type]string{
+		reflect.TypeFor[api.Ledger]():       "trigger time_zone from to unknown totals rows manual names next",
+		reflect.TypeFor[api.LedgerPeriod](): "from to",
+		reflect.TypeFor[api.LedgerRow]():    "time outcome reason by moved_to unplanned missing run function_version seq runs more_runs",
+		reflect.TypeFor[api.LedgerRun]():    "id kind status function automation function_version by created_date finished_date seq",
+		reflect.TypeFor[api.LedgerTotals](): `rows completed rerun backfilled failed canceled open skipped paused closed unknown
+			succeeded missing duplicated until`,
 	}
 }
 

@@ -5,6 +5,9 @@ import "github.com/belfryhq/belfry/eventlog"
 // BackfillMax is the most occurrences of one backfill.
 const BackfillMax = 100_000
 
+// BackfillMissingMax is the most times of a backfill with missing. One event lists them.
+const BackfillMissingMax = 3000
+
 // BackfillYearsMax is how far back a backfill may begin. Under a calendar, the leader looks at each day.
 const BackfillYearsMax = 50
 

@@ -6,6 +6,9 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 )
 
+// LedgerTotalsMax is the most rows that one request counts. It covers a year of a schedule that is due every minute.
+const LedgerTotalsMax = 530_000
+
 // TriggerLedger asks what became of each time of a trigger in a period. From and To are inclusive. Without an offset they
 // are local to the trigger. A date alone means that whole day.
 type TriggerLedger struct {

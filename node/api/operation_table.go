@@ -82,6 +82,8 @@ var operations = []Operation{
 	row[Preview, Previewed]("trigger.preview", viewer, read|byName,
 		"Returns the next times of a trigger or of a cron schedule.").
 		optional("id"),
+	row[TriggerLedger, Ledger]("trigger.ledger", viewer, list|byName,
+		"Lists what became of each time that a trigger was due in a period, with totals and all changes."),
 	row[TriggerBackfill, Backfilled]("trigger.backfill", editor, byName|dryRun,
 		"Runs a trigger for its times in a past period, or cancels such a backfill.").
 		notNull("to"),

@@ -13,11 +13,15 @@ import (
 type BackfillTrigger struct {
 	By
 	Request api.TriggerBackfill
+	// Missing are the times for Request.Missing, from the trigger's ledger. LastBackfillRun is Backfill.Run as of that ledger.
+	Missing         *eventlog.MissingTimes
+	LastBackfillRun string
 }
 
 // NewBackfillTrigger makes the command of a request.
 func NewBackfillTrigger(by By, in api.TriggerBackfill) (BackfillTrigger, error) {
-	return BackfillTrigger{by, in}, cmp.Or(
+	return BackfillTrigger{By: by, Request: in}, cmp.Or(
+		must(!in.Missing || !in.Cancel && !in.IfMissed, api.Invalid, "missing", "missing chooses the times of a new backfill: leave cancel and if_missed out"),
 		must(!in.Cancel || in.From == "" && in.To == "" && !in.DryRun, api.Invalid, "cancel", "cancel ends the whole backfill: leave from, to and dry_run out"),
 		must(in.Cancel || in.From != "", api.Invalid, "from", "from is missing: give the first day or time, such as 2026-01-01"))
 }
@@ -54,6 +58,8 @@ func (c BackfillTrigger) decide(state *projection.State) ([]eventlog.Event, erro
 		return nil, api.Errorf(api.Conflict, "", "%s of the last backfill has not ended: wait for it, or cancel it", b.Run)
 	case !bool(t.Active):
 		return nil, api.Errorf(api.IllegalTransition, "", "the trigger is paused, so a backfill would start no run: resume it first")
+	case c.Request.Missing:
+		return c.startMissing(s)
 	}
 	span, err := c.Occurrences(s.t)
 	if err != nil {
@@ -86,6 +92,10 @@ func (c BackfillTrigger) Occurrences(t *projection.Trigger) (span eventlog.Span,
 	if t == nil {
 		return span, notFound(eventlog.EntityTrigger, c.Request.ID)
 	}
+	if c.Request.Missing {
+		return c.Missing.Span(), nil
+	}
+
 	from, err := c.Zones.timeOf(t, "from", c.Request.From, startOfDay)
 	to := max(from, c.Now)
 	if err == nil && c.Request.To != "" {
@@ -133,8 +143,13 @@ func (p plan) backTo(from eventlog.Time) plan {
 }
 
 // backfill creates the next run of the backfill, or ends it.
-func (s *series) backfill(run string) {
+func (s *series) backfill(state *projection.State, run string) {
 	b := &s.t.Backfill
+	if b.Missing != nil {
+		s.backfillMissing(state, run)
+		return
+	}
+
 	p := planOf(s.t, s.by.Zones).backTo(b.From)
 	after := func(at eventlog.Time) eventlog.Time {
 		if next := p.next(at); next <= b.To {
@@ -150,8 +165,15 @@ func (s *series) backfill(run string) {
 		s.endBackfill("")
 		return
 	}
-	fired := p.fire(s.t, run, at)
-	fired.Manual, fired.Due, fired.StartWithin, fired.Backfill = true, s.by.Now, 0, &eventlog.BackfillStep{Next: after(at)}
+	s.fireBackfill(p.fire(s.t, run, at), eventlog.BackfillStep{Next: after(at)})
+}
+
+// fireBackfill starts the run of an occurrence as a step of the backfill.
+func (s *series) fireBackfill(fired *eventlog.TriggerFired, step eventlog.BackfillStep) {
+	fired.Manual = true
+	fired.Due = s.by.Now
+	fired.StartWithin = 0
+	fired.Backfill = &step
 	s.add(fired)
 }
 

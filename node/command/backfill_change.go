@@ -16,7 +16,7 @@ const (
 // keepsBackfill reports whether a backfill can continue under a changed plan: it has as many occurrences left as before,
 // with the same first and last one.
 func (p plan) keepsBackfill(b *projection.Backfill) bool {
-	if b.Next == 0 {
+	if b.Next == 0 || b.Missing != nil { // missing times follow from the past
 		return true
 	}
 

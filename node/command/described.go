@@ -192,6 +192,8 @@ func (d *described) payload(data eventlog.Payload) {
 		d.Reason = p.Reason
 	case *eventlog.LimitResumed:
 		d.Reason = p.Reason
+	case *eventlog.BackfillSkipped:
+		d.ScheduledFor = &p.ScheduledFor
 	case *eventlog.BackfillEnded:
 		d.Reason = p.Reason
 	case *eventlog.HistorySealed:

@@ -81,7 +81,7 @@ func (c FireTrigger) decide(state *projection.State) ([]eventlog.Event, error) {
 		s.followCalendar()
 	}
 	if len(s.events) == 0 && state.BackfillGoesOn(t) {
-		s.backfill(c.Run)
+		s.backfill(state, c.Run)
 	}
 	return s.events, nil
 }

@@ -30,7 +30,7 @@ func (s *survey) findTriggers(ctx context.Context) error {
 	var ids []string
 	err := s.reader.scheduler.Look(func(st *projection.State) {
 		st.Triggers(func(t *projection.Trigger) bool {
-			if s.isBehind(t) || t.Skips.Count > 0 || t.Expired.Count > 0 || t.Backfill.UnderWay() || t.Backfill.Started < t.Backfill.Count {
+			if s.isBehind(t) || t.Skips.Count > 0 || t.Expired.Count > 0 || t.Backfill.UnderWay() || t.Backfill.Started+t.Backfill.Skipped < t.Backfill.Count {
 				ids = append(ids, t.ID)
 			}
 			return true
@@ -180,13 +180,13 @@ func (s *survey) checkExpired(t *suspect) {
 func (s *survey) checkBackfill(t *suspect) {
 	b := &t.Backfill
 	a := t.about
-	a.Count = b.Count - b.Started
+	a.Count = b.Count - b.Started - b.Skipped
 
 	switch id := idEndedBackfill + t.ID; {
 	case t.stuck.Remedy != "":
 		a = t.stuck
 		a.Kind = api.AttentionBehind
-		a.Count = b.Count - b.Ended
+		a.Count = b.Count - b.Ended - b.Skipped
 		a.Message = fmt.Sprintf("the backfill of %q has %s left: %s", t.Name, plural(a.Count, "occurrence"), a.Message)
 	case a.Count <= 0:
 		return

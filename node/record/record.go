@@ -61,7 +61,7 @@ func trigger(t *projection.Trigger, last projection.Status, names *projection.St
 	}
 	if b := &t.Backfill; b.Count > 0 {
 		r.Backfill = &api.Backfill{
-			Backfilled: Backfilled(b.Span), Started: b.Started, Ended: b.Ended, Failed: b.Failed, Canceled: b.Canceled,
+			Backfilled: Backfilled(b.Span), Started: b.Started, Ended: b.Ended, Failed: b.Failed, Canceled: b.Canceled, Skipped: b.Skipped,
 			Next: b.Next, Run: b.Run, Finished: b.Finished, Reason: b.Reason,
 		}
 	}

@@ -84,6 +84,7 @@ var exampleRequests = []exampleRequest{
 	{"", "trigger.resume", "", `{"id":"$t"}`},
 	{"tr", "trigger.run", "r1", `{"id":"$t"}`},
 	{"", "trigger.run", "r1", `{"id":"$t"}`},
+	{"", "trigger.ledger", "", `{"id":"$t","from":"1999-01-01","to":"1999-01-31"}`},
 	{"", "trigger.preview", "", `{"id":"$t","count":2}`},
 	{"", "trigger.get", "", `{"id":"$t"}`},
 	{"", "trigger.list", "", `{}`},

@@ -25,6 +25,7 @@ func (h *triggers) verbs() map[string]verb {
 		"update": h.update, "delete": changes(h.changer, h.records.newDelete),
 		"pause": changes(h.changer, command.NewPauseTrigger), "resume": changes(h.changer, command.NewResumeTrigger),
 		"run": decoded(h.reader, h.run), "preview": decoded(h.reader, h.preview), "backfill": refusing(emptyBackfillEnd, decoded(h.reader, h.backfill)),
+		"ledger": queries(h.reader, h.reader.Ledger),
 	}
 }
 
@@ -77,6 +78,12 @@ func (h *triggers) backfill(ctx context.Context, r *request, in api.TriggerBackf
 	if err != nil {
 		return nil, err
 	}
+	if in.Missing {
+		if err := h.findMissing(ctx, r, &c); err != nil {
+			return nil, err
+		}
+	}
+
 	var t *projection.Trigger
 	see := func(st *projection.State) {
 		if t = st.Trigger(in.ID); t != nil {
@@ -98,8 +105,19 @@ func (h *triggers) backfill(ctx context.Context, r *request, in api.TriggerBackf
 		return h.backfilledBy(ctx, past)
 	case answer.Results[0].Err != nil:
 		return nil, answer.Results[0].Err
+	case in.Missing:
+		return record.Backfilled(c.Missing.Span()), nil
 	}
 	return record.Backfilled(t.Backfill.Span), nil
+}
+
+// findMissing reads the ledger outside of the scheduler's loop. A duplicate request gets its first response without that.
+func (h *triggers) findMissing(ctx context.Context, r *request, c *command.BackfillTrigger) error {
+	past, err := h.changer.past(ctx, r)
+	if err != nil || len(past) > 0 && !c.Request.DryRun {
+		return err
+	}
+	return h.reader.FindMissing(ctx, r.caller(), c)
 }
 
 // backfilledBy answers a repeated trigger.backfill as the first one was answered.

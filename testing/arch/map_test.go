@@ -57,6 +57,7 @@ func packages() []entry {
 		{path: "node/internal/trait", pure: true, sentence: "the traits of operations that concern only nodes"},
 		{path: "node/internal/oldsnapshot", sentence: "reads the snapshot files of earlier releases"},
 		{path: "node/internal/identity", imports: "projection eventlog", pure: true, sentence: "which user an account of OpenID Connect logs in as"},
+		{path: "node/internal/ledger", imports: "node/api node/command node/command/cron projection eventlog", sentence: "what became of each time of a schedule"},
 		{path: "node/internal/samework", imports: "projection", pure: true, sentence: "which runs do the same work"},
 		{path: "node/internal/runcontext", imports: "node/record projection eventlog exec/wire", pure: true, sentence: "what a run knows about itself, and passes on"},
 		// A package of its own, since the node, its data directory and cli all need it.
@@ -100,7 +101,7 @@ func packages() []entry {
 		},
 		{
 			// node/command: it reads times and zones as changes do, and tries rules.
-			path: "node/query", imports: "node/internal/samework node/internal/coldstart node/access node/api node/command node/record node/scheduler projection eventlog exec/script exec/wire",
+			path: "node/query", imports: "node/internal/ledger node/internal/samework node/internal/coldstart node/access node/api node/command node/record node/scheduler projection eventlog exec/script exec/wire",
 			sentence: "answers reads: records, lists, counts, overviews, output and the audit",
 		},
 		{

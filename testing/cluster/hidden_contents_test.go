@@ -146,6 +146,7 @@ func markedReads() []markedRead {
 		{"trigger.get", `{"name":"yearly"}`, `"cron_schedule":"@yearly"`, marked},
 		{"trigger.list", `{}`, `"hidden":["data","pause_reason"]`, marked},
 		{"trigger.count", `{}`, `"count":1`, plain},
+		{"trigger.ledger", `{"id":"yearly","from":"2020-01-01"}`, `"totals":{`, marked},
 		{"trigger.preview", `{"id":"yearly"}`, `"times":["`, plain},
 		{"rule.get", `{"name":"broken"}`, `"last_error"]`, marked},
 		{"rule.list", `{}`, `"subject":"lead"`, marked},

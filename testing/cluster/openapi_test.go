@@ -137,6 +137,7 @@ func (c *schemaCaller) startRuns() {
 	c.ids["run"] = failed.(string)
 
 	c.call("trigger.run", `{"id":"t","wait":"1m"}`)
+	c.call("trigger.ledger", `{"id":"t"}`)
 	c.call("trigger.backfill", `{"id":"t","from":"2020-01-01","to":"2020-01-02"}`)
 	c.call("run.recent", `{"triggers":[%q]}`, c.ids["trigger"])
 	c.call("item.create", `{"name":"now","run_date_time":"2020-01-01 10:00","function":"f","wait":"1m"}`)

@@ -52,6 +52,9 @@ func (d *drawer) ofCalendars(verb string) (in body) {
 	case "trigger.backfill":
 		in = pick(d.random, []body{{"from": fromNow(-2 * time.Minute)}, {"from": fromNow(-time.Hour), "dry_run": true}, {"cancel": true}})
 		in["id"] = d.id("trigger")
+		in["missing"] = in["cancel"] == nil && d.random.oneIn(2)
+	case "trigger.ledger":
+		in = body{"id": d.id("trigger"), "from": fromNow(-time.Hour)}
 	case "trigger.pause":
 		in = pick(d.random, []body{{}, {"until": fromNow(30 * time.Second)}})
 		in["id"] = d.id("trigger")

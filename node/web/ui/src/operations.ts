@@ -12,6 +12,7 @@ export const reads: ReadonlySet<string> = new Set([
   "trigger.list",
   "trigger.count",
   "trigger.preview",
+  "trigger.ledger",
   "item.get",
   "item.list",
   "item.count",

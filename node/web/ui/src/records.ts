@@ -86,6 +86,7 @@ export interface Backfill {
   run?: string
   finished_date?: string
   reason?: string
+  skipped?: number
 }
 
 export interface Calendar extends Meta {

@@ -510,6 +510,25 @@ class TriggerOperations:
             from_: only occurrences after this time, or from this date on; default: now
             strong: makes the read linearizable, also during a network split
         """
+    def ledger(
+        self, id: _String, *,
+        from_: _String | None = ...,
+        to: _String | None = ...,
+        limit: int | None = ...,
+        cursor: _String | None = ...,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> Ledger:
+        """Lists what became of each time that a trigger was due in a period, with totals and all changes.
+
+        Args:
+            id: the id or the name of the trigger
+            from_: the first time or day, inclusive; default: the first day of the month of `to`
+            to: the last time or day, inclusive; default: now
+            limit: the most entries in a page: 100 by default, at most 1,000
+            cursor: the `next` of the previous page
+            strong: makes the read linearizable, also during a network split
+        """
     def backfill(
         self, id: _String, *,
         from_: _String | None = ...,
@@ -517,6 +536,7 @@ class TriggerOperations:
         dry_run: bool | None = ...,
         cancel: bool | None = ...,
         if_missed: bool | None = ...,
+        missing: bool | None = ...,
         request_id: str | None = ...,
     ) -> Backfilled:
         """Runs a trigger for its times in a past period, or cancels such a backfill.
@@ -528,6 +548,7 @@ class TriggerOperations:
             dry_run: only count
             cancel: end the backfill that is under way, in place of `from` and `to`
             if_missed: `if_missed` refuses the request unless `from` and `to` are those of a current remedy in run.failures. So a duplicate runs nothing twice.
+            missing: `missing` runs only the rows of trigger.ledger that have neither a success nor an open run. If there is none, the count is 0.
         """
 
 class ItemOperations:
@@ -2570,6 +2591,18 @@ class Entities:
         """Yields the records of all pages of trigger.list."""
     @overload
     def each(  # type: ignore
+        self, verb: Literal["trigger.ledger"], /, *,
+        id: _String,
+        from_: _String | None = ...,
+        to: _String | None = ...,
+        limit: int | None = ...,
+        cursor: _String | None = ...,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> Iterator[LedgerRow]:
+        """Yields the records of all pages of trigger.ledger."""
+    @overload
+    def each(  # type: ignore
         self, verb: Literal["item.list"], /, *,
         limit: int | None = ...,
         cursor: _String | None = ...,
@@ -2710,6 +2743,8 @@ class Entities:
     def each(self, verb: Literal["function.versions"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
     @overload
     def each(self, verb: Literal["trigger.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    @overload
+    def each(self, verb: Literal["trigger.ledger"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
     @overload
     def each(self, verb: Literal["item.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
     @overload
@@ -3233,6 +3268,25 @@ class AsyncTriggerOperations:
             from_: only occurrences after this time, or from this date on; default: now
             strong: makes the read linearizable, also during a network split
         """
+    async def ledger(
+        self, id: _String, *,
+        from_: _String | None = ...,
+        to: _String | None = ...,
+        limit: int | None = ...,
+        cursor: _String | None = ...,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> Ledger:
+        """Lists what became of each time that a trigger was due in a period, with totals and all changes.
+
+        Args:
+            id: the id or the name of the trigger
+            from_: the first time or day, inclusive; default: the first day of the month of `to`
+            to: the last time or day, inclusive; default: now
+            limit: the most entries in a page: 100 by default, at most 1,000
+            cursor: the `next` of the previous page
+            strong: makes the read linearizable, also during a network split
+        """
     async def backfill(
         self, id: _String, *,
         from_: _String | None = ...,
@@ -3240,6 +3294,7 @@ class AsyncTriggerOperations:
         dry_run: bool | None = ...,
         cancel: bool | None = ...,
         if_missed: bool | None = ...,
+        missing: bool | None = ...,
         request_id: str | None = ...,
     ) -> Backfilled:
         """Runs a trigger for its times in a past period, or cancels such a backfill.
@@ -3251,6 +3306,7 @@ class AsyncTriggerOperations:
             dry_run: only count
             cancel: end the backfill that is under way, in place of `from` and `to`
             if_missed: `if_missed` refuses the request unless `from` and `to` are those of a current remedy in run.failures. So a duplicate runs nothing twice.
+            missing: `missing` runs only the rows of trigger.ledger that have neither a success nor an open run. If there is none, the count is 0.
         """
 
 class AsyncItemOperations:
@@ -5293,6 +5349,18 @@ class AsyncEntities:
         """Yields the records of all pages of trigger.list."""
     @overload
     def each(  # type: ignore
+        self, verb: Literal["trigger.ledger"], /, *,
+        id: _String,
+        from_: _String | None = ...,
+        to: _String | None = ...,
+        limit: int | None = ...,
+        cursor: _String | None = ...,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> AsyncIterator[LedgerRow]:
+        """Yields the records of all pages of trigger.ledger."""
+    @overload
+    def each(  # type: ignore
         self, verb: Literal["item.list"], /, *,
         limit: int | None = ...,
         cursor: _String | None = ...,
@@ -5433,6 +5501,8 @@ class AsyncEntities:
     def each(self, verb: Literal["function.versions"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
     @overload
     def each(self, verb: Literal["trigger.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    @overload
+    def each(self, verb: Literal["trigger.ledger"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
     @overload
     def each(self, verb: Literal["item.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
     @overload

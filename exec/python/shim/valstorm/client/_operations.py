@@ -5,6 +5,7 @@ PAGES = {
     "function.list": ("records", "cursor"),
     "function.versions": ("versions", "cursor"),
     "trigger.list": ("records", "cursor"),
+    "trigger.ledger": ("rows", "cursor"),
     "item.list": ("records", "cursor"),
     "rule.list": ("records", "cursor"),
     "hook.list": ("records", "cursor"),

@@ -228,6 +228,8 @@ class Backfill(TypedDict):
     """`finished_date` is when it has ended. `reason` is set if that was before the last occurrence."""
     reason: NotRequired[str]
     """`finished_date` is when it has ended. `reason` is set if that was before the last occurrence."""
+    skipped: NotRequired[int]
+    """`skipped` counts the times of a backfill with missing that got another run before their turn."""
 
 class Backfilled(TypedDict):
     """Backfilled is the answer: how many occurrences there are, and the first and the last of them."""
@@ -1140,6 +1142,128 @@ class LastRun(TypedDict):
     id: str
     status: Literal["Queued", "Processing", "Completed", "Failed", "Canceled"]
     scheduled_for: str
+
+_LedgerKeywords = TypedDict("_LedgerKeywords", {"from": str})
+
+class Ledger(_LedgerKeywords):
+    """Ledger is a page of a trigger's ledger. `rows`, `manual` and `changes` have the oldest first. Each continues on the next page."""
+    trigger: Ref
+    time_zone: str
+    """the trigger's latest"""
+    to: str
+    """the time of the first page at the latest"""
+    unknown: NotRequired[LedgerPeriod]
+    """`unknown` is the part of the period before the retained history. It has no rows."""
+    totals: NotRequired[LedgerTotals]
+    """`totals` count the rows of all pages. Only the first page has them."""
+    rows: list[LedgerRow]
+    manual: list[LedgerRun]
+    """`manual` are the runs that users started outside the schedule. They belong to no row."""
+    changes: list[LedgerChange]
+    """`changes` are those of the trigger in the period, and of its function, automation and calendar while it used them."""
+    names: dict[str, str]
+    """`names` are those of the users on this page, by id. Deleted users have their last name."""
+    seal: str
+    """`seal` is that of the log from which this page follows. audit.verify checks it."""
+    next: str
+    hidden: NotRequired[list[str]]
+    """the fields that the caller's role may not see"""
+
+class LedgerChange(TypedDict):
+    """LedgerChange is an event that has changed a trigger, or a record that it used."""
+    time: str
+    seq: int
+    by: str
+    """the id of the user, or belfry"""
+    entity: str
+    """trigger, function, automation or calendar"""
+    id: str
+    name: str
+    """the record's name then"""
+    verb: str
+    """`verb` is created, updated, deleted, paused, resumed, backfill_started or backfill_ended."""
+    fields: NotRequired[list[LedgerField]]
+
+class LedgerField(TypedDict):
+    """LedgerField is a field of a change. Only an update has `old`."""
+    field: str
+    old: NotRequired[Any]
+    new: NotRequired[Any]
+    omitted: NotRequired[bool]
+    """`omitted` says that `old` or `new` is left out, since it is code or very long. audit.at has the whole record."""
+
+_LedgerPeriodKeywords = TypedDict("_LedgerPeriodKeywords", {"from": str})
+
+class LedgerPeriod(_LedgerPeriodKeywords):
+    """LedgerPeriod includes both of its ends."""
+    to: str
+
+class LedgerRow(TypedDict):
+    """LedgerRow is one time of the schedule as it was then."""
+    time: str
+    outcome: str
+    """`outcome` is completed, rerun, backfilled, failed, canceled, open, skipped, paused, closed or unknown."""
+    reason: NotRequired[str]
+    """`reason` is why the schedule started no run: paused, closed, or the reason of a skip, such as overlap. It stays after a backfill."""
+    by: NotRequired[str]
+    """`by` is the user who paused the trigger, canceled the run, or asked for the rerun or the backfill."""
+    note: NotRequired[str]
+    """the reason given for the pause or the cancellation, or the run's error"""
+    moved_to: NotRequired[str]
+    """`moved_to` is the time to which the calendar has moved it. A closed row with `moved_to` shares the run of another row."""
+    unplanned: NotRequired[bool]
+    """`unplanned` marks a time that only a backfill has made due, such as one before the trigger's creation."""
+    missing: NotRequired[bool]
+    """`missing` says that trigger.backfill with missing would run this time."""
+    run: NotRequired[str]
+    """`run` decides the outcome: the first success, or else an open run, or else the last one."""
+    function_version: NotRequired[int]
+    """of the code of `run`"""
+    seq: NotRequired[int]
+    """`seq` is the commit that proves the outcome: the last event of `run`, the skip, the pause, or the calendar's last change."""
+    runs: NotRequired[list[LedgerRun]]
+    """`runs` are the runs for this time, the oldest first. `more_runs` counts those beyond the first 20."""
+    more_runs: NotRequired[int]
+    """`runs` are the runs for this time, the oldest first. `more_runs` counts those beyond the first 20."""
+
+class LedgerRun(TypedDict):
+    """LedgerRun is a run in a ledger."""
+    id: str
+    kind: str
+    """scheduled, rerun, backfill or manual"""
+    status: str
+    """as in a run"""
+    function: NotRequired[Ref]
+    automation: NotRequired[Ref]
+    function_version: NotRequired[int]
+    by: NotRequired[str]
+    """the user who asked for it; absent for a scheduled run"""
+    created_date: str
+    finished_date: NotRequired[str]
+    seq: int
+    """the commit with its last event"""
+
+class LedgerTotals(TypedDict):
+    """LedgerTotals count rows by their outcome. The ten outcomes add up to `rows`."""
+    rows: int
+    completed: int
+    rerun: int
+    backfilled: int
+    failed: int
+    canceled: int
+    open: int
+    skipped: int
+    paused: int
+    closed: int
+    unknown: int
+    succeeded: int
+    """`completed`, `rerun` and `backfilled` together"""
+    missing: int
+    """the rows with `missing`"""
+    duplicated: int
+    """the rows with more than one completed run"""
+    until: NotRequired[str]
+    """`until` is set if the period has too many rows to count at once. The totals then end with this time. The pages continue."""
 
 class LeftOut(TypedDict):
     """LeftOut is the middle of a long output."""

@@ -1,0 +1,77 @@
+package check
+
+import (
+	"slices"
+	"time"
+)
+
+// missingTimes are those that a backfill lists in place of its trigger's occurrences.
+type missingTimes struct {
+	Times []missingTime `json:"times"`
+}
+
+type missingTime struct {
+	ScheduledFor time.Time   `json:"scheduled_for"`
+	MovedFrom    time.Time   `json:"moved_from"`
+	Also         []time.Time `json:"also"`
+}
+
+// occurrenceKey names a time of a trigger's schedule, as it was before a calendar moved it.
+type occurrenceKey struct {
+	trigger string
+	millis  int64
+}
+
+func occurrenceOf(trigger string, scheduledFor, movedFrom time.Time) occurrenceKey {
+	if movedFrom.IsZero() {
+		return occurrenceKey{trigger, scheduledFor.UnixMilli()}
+	}
+	return occurrenceKey{trigger, movedFrom.UnixMilli()}
+}
+
+// matches says that a span has the first and the last of the times, and their number.
+func (m *missingTimes) matches(o outcome) bool {
+	n := len(m.Times)
+	return n > 0 && n == o.count && m.Times[0].ScheduledFor.Equal(o.from) && m.Times[n-1].ScheduledFor.Equal(o.to)
+}
+
+// noteOccurrence remembers the run that a trigger has fired for a time of its schedule.
+func (s *schedules) noteOccurrence(r *Run) {
+	if s.occurrences == nil {
+		s.occurrences = map[occurrenceKey][]*Run{}
+	}
+
+	key := occurrenceOf(r.Trigger, r.ScheduledFor, r.first)
+	s.occurrences[key] = append(s.occurrences[key], r)
+}
+
+// covers says that the run or one of its reruns has completed or is open.
+func (r *Run) covers() bool {
+	return !r.ended() || r.Status == completed || slices.ContainsFunc(r.reruns, (*Run).covers)
+}
+
+// missingStep judges C8 of an event that fires or skips a listed time. The times come in order, and exactly those
+// without a success or an open run are fired.
+func (s *schedules) missingStep(t *Trigger, e *Event) {
+	b := &t.backfill
+	at := e.Data.ScheduledFor
+	if !b.underWay || len(b.missing) == 0 || !b.missing[0].ScheduledFor.Equal(at) {
+		s.findings.fail("C8", e.place(), "trigger %s decides %s at %d, which is not the next missing time of a backfill", t.ID, timeText(at), e.Seq)
+		return
+	}
+
+	listed := b.missing[0]
+	b.missing = b.missing[1:]
+
+	runs := s.occurrences[occurrenceOf(t.ID, at, listed.MovedFrom)]
+	for _, other := range listed.Also {
+		runs = slices.Concat(runs, s.occurrences[occurrenceKey{t.ID, other.UnixMilli()}])
+	}
+
+	switch named := s.jobs.runs[e.Data.Run]; {
+	case e.verb == "fired" && slices.ContainsFunc(runs, (*Run).covers):
+		s.findings.fail("C8", e.place(), "trigger %s fires %s as missing at %d, and that time has a success or an open run", t.ID, timeText(at), e.Seq)
+	case e.verb != "fired" && named != nil && !named.covers():
+		s.findings.fail("C8", e.place(), "trigger %s skips the missing time %s at %d for %s, which has no success", t.ID, timeText(at), e.Seq, named.ID)
+	}
+}

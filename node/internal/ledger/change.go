@@ -1,0 +1,47 @@
+package ledger
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// isChangeIn says that a ledger of a period lists the step.
+func (s step) isChangeIn(period api.LedgerPeriod) bool {
+	return s.Verb != verbRestated && s.Verb != verbRescheduled && s.Time >= period.From && s.Time <= period.To
+}
+
+func (s step) change() api.LedgerChange {
+	change := api.LedgerChange{
+		Time: s.Time, Seq: s.Seq, By: s.By, Entity: s.of.entity, ID: s.of.id, Name: field[string](s.after, "name"), Verb: s.Verb,
+	}
+	if s.Verb == verbDeleted {
+		return change
+	}
+
+	var before fields
+	if s.Verb == verbUpdated {
+		before = s.before
+	}
+
+	names := slices.Collect(maps.Keys(s.Fields))
+	for name := range before {
+		if _, stays := s.after[name]; !stays { // the event does not name a reference that it removes
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+
+	for _, name := range slices.Compact(names) {
+		if name == "anchor" { // it follows from the other fields
+			continue
+		}
+
+		old, hasOld := before[name]
+		value, hasNew := s.Fields[name]
+		omitted := hasOld && old == nil || hasNew && value == nil
+		change.Fields = append(change.Fields, api.LedgerField{Field: name, Old: old, New: value, Omitted: omitted})
+	}
+	return change
+}

@@ -1,0 +1,91 @@
+package ledger
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// Ledger is that of one trigger, through all its lives. It is valid as long as its snapshot, for one goroutine.
+type Ledger struct {
+	store   *projection.Snapshot
+	zones   command.Zones
+	now     eventlog.Time
+	id      string
+	begins  projection.Mark     // of history
+	current *projection.Trigger // nil if it is deleted
+	past    *past
+	zone    *time.Location // the latest
+}
+
+// Open reads the past of a trigger, which may be deleted.
+func Open(ctx context.Context, store *projection.Snapshot, id string, zones command.Zones, now eventlog.Time) (*Ledger, error) {
+	if id == "" {
+		return nil, api.Errorf(api.Invalid, "id", "id is missing: give the id or the name of a trigger")
+	}
+
+	l := &Ledger{store: store, zones: zones, now: now, id: id, begins: store.History().First, current: store.Trigger(id)}
+
+	var err error
+	l.past, err = l.readPast(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if len(l.past.phases) == 0 {
+		return nil, api.Errorf(api.NotFound, "id", "there is no trigger %.100q in the retained history: see trigger.list", id)
+	}
+
+	l.zone, err = zones.Find("time_zone", l.past.timeZone)
+	return l, err
+}
+
+// unknown returns the part of a period that retention has pruned, or nil.
+func (l *Ledger) unknown(p api.LedgerPeriod) *api.LedgerPeriod {
+	if !l.begins.MayHavePruned(l.current, p.From) {
+		return nil
+	}
+	return &api.LedgerPeriod{From: p.From, To: min(p.To, l.begins.Time)}
+}
+
+// Missing returns the times of a period that have neither a success nor an open run.
+func (l *Ledger) Missing(ctx context.Context, from, to string) (*eventlog.MissingTimes, error) {
+	period, err := l.zones.PastPeriod(l.past.timeZone, from, to, l.now)
+	if err != nil {
+		return nil, err
+	}
+	if l.unknown(period) != nil {
+		return nil, api.Errorf(api.InvalidTime, "from", "history begins at %v, so earlier successes are unknown: choose a later from", l.begins.Time)
+	}
+
+	var times []eventlog.MissingTime
+	var reached eventlog.Time
+	rows := 0
+	for s := range l.slots(ctx, period) {
+		rows++
+		if s.isMissing(l.now) {
+			times = append(times, s.missingTime())
+		}
+		if len(times) > api.BackfillMissingMax || rows > api.LedgerTotalsMax {
+			return nil, api.Errorf(api.Invalid, "to", "a backfill takes at most %d missing times among %d: set to to %v, and continue from there afterwards",
+				api.BackfillMissingMax, api.LedgerTotalsMax, reached)
+		}
+		reached = s.time
+	}
+
+	slices.SortStableFunc(times, func(a, b eventlog.MissingTime) int { return cmp.Compare(a.ScheduledFor, b.ScheduledFor) })
+	return &eventlog.MissingTimes{Times: times}, checkDeadline(ctx)
+}
+
+// checkDeadline fails if a walk may have ended early.
+func checkDeadline(ctx context.Context) error {
+	if ctx.Err() != nil {
+		return api.Errorf(api.Unavailable, "", "the ledger was not read in time: try again, or choose a shorter period")
+	}
+	return nil
+}

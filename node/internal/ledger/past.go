@@ -1,0 +1,169 @@
+package ledger
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"sort"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/projection"
+)
+
+const forever = eventlog.Time(math.MaxInt64)
+
+// phase is a time during which a trigger had one timetable, and was either active or paused.
+type phase struct {
+	after, until eventlog.Time     // after is exclusive
+	timetable    command.Timetable // zero while the trigger is deleted
+	calendarSeq  uint64            // of the calendar's last change
+	pause        *pause            // nil while the trigger is active
+}
+
+type pause struct {
+	by, reason string
+	seq        uint64
+	until      eventlog.Time // 0 without an end
+}
+
+// backfill is the start of one.
+type backfill struct {
+	by        string
+	seq       uint64
+	timetable command.Timetable
+}
+
+// past is what the changes of a trigger say about its times.
+type past struct {
+	name, timeZone string // the latest
+	// Invariant: each phase begins where the one before it ends, and the last lasts forever.
+	phases    []phase
+	pauses    map[uint64]*pause // by commit
+	backfills []backfill        // the oldest first
+	rewinds   []rewind
+}
+
+// backfillOf returns the backfill that has fired a run in a commit. It is zero if its start is pruned.
+func (p *past) backfillOf(fired uint64) backfill {
+	n := sort.Search(len(p.backfills), func(n int) bool { return p.backfills[n].seq > fired })
+	if n == 0 {
+		return backfill{}
+	}
+	return p.backfills[n-1]
+}
+
+// phasesFrom returns the phases that have not ended before a time.
+func (p *past) phasesFrom(at eventlog.Time) []phase {
+	return p.phases[sort.Search(len(p.phases), func(n int) bool { return p.phases[n].until >= at }):]
+}
+
+// begin adds a phase. It replaces those that began later: the end of a pause and a changed calendar reach back a
+// little, and so does any change after the clock went back.
+func (p *past) begin(next phase) {
+	kept := sort.Search(len(p.phases), func(n int) bool { return p.phases[n].after >= next.after })
+	if kept > 0 {
+		p.phases[kept-1].until = next.after
+	}
+
+	next.until = forever
+	p.phases = append(p.phases[:kept], next)
+}
+
+// pastBuilder folds the steps of a replay.
+type pastBuilder struct {
+	past     past
+	replay   *replay
+	pause    *pause
+	calendar *projection.Calendar // the last one that was decoded; phases share it
+	err      error
+}
+
+func (l *Ledger) readPast(ctx context.Context) (*past, error) {
+	b := &pastBuilder{past: past{pauses: map[uint64]*pause{}}, replay: l.newReplay()}
+	err := b.replay.run(ctx, b.add)
+
+	if l.current != nil && l.current.RescheduleAfter != 0 { // its event is yet to come
+		b.beginPhase(l.current.RescheduleAfter)
+	}
+
+	b.past.name = field[string](b.replay.trigger.fields, "name")
+	b.past.timeZone = field[string](b.replay.trigger.fields, "time_zone")
+	return &b.past, cmp.Or(err, b.err)
+}
+
+func (b *pastBuilder) add(s step) {
+	switch {
+	case s.of.entity == eventlog.EntityTrigger:
+		b.addOwn(s)
+	case s.of.entity == eventlog.EntityCalendar && b.pause != nil: // an active trigger has an event for that
+		b.beginPhase(max(s.Time, b.lastPhase().after))
+	}
+}
+
+func (b *pastBuilder) lastPhase() phase { return b.past.phases[len(b.past.phases)-1] }
+
+func (b *pastBuilder) addOwn(s step) {
+	switch s.Verb {
+	case verbCreated, verbRestated:
+		b.pause = nil
+		if !field[bool](s.Fields, "active") {
+			b.pause = &pause{by: s.By, seq: s.Seq, reason: field[string](s.Fields, "pause_reason"), until: field[eventlog.Time](s.Fields, "paused_until")}
+		}
+		b.beginPhase(cmp.Or(s.After, b.replay.ledger.begins.Time))
+	case verbPaused:
+		b.pause = &pause{by: s.By, seq: s.Seq, reason: field[string](s.Fields, "reason"), until: field[eventlog.Time](s.Fields, "until")}
+		b.past.pauses[s.Seq] = b.pause
+		b.beginPhase(s.After)
+	case verbResumed:
+		b.pause = nil
+		b.beginPhase(s.After)
+	case verbUpdated, verbRescheduled:
+		if s.Fields["decided_up_to"] != nil {
+			b.past.rewinds = append(b.past.rewinds, b.replay.ledger.newRewind(s.After, s.Seq))
+		}
+		b.beginPhase(s.After)
+	case verbDeleted:
+		b.past.begin(phase{after: s.After})
+	case verbBackfillStarted:
+		b.past.backfills = append(b.past.backfills, backfill{by: s.By, seq: s.Seq, timetable: b.lastPhase().timetable})
+	}
+}
+
+// beginPhase begins one with the fields that the trigger and its calendar have now.
+func (b *pastBuilder) beginPhase(after eventlog.Time) {
+	trigger := b.replay.trigger.fields
+	spec := eventlog.TriggerSpec{
+		CronSchedule: field[string](trigger, "cron_schedule"),
+		TimeZone:     field[string](trigger, "time_zone"),
+		OnClosed:     field[eventlog.OnClosed](trigger, "on_closed"),
+		Anchor:       field[eventlog.Time](trigger, "anchor"),
+		StartsAt:     field[eventlog.Time](trigger, "starts_at"),
+		EndsAt:       field[eventlog.Time](trigger, "ends_at"),
+	}
+
+	calendar := b.usedCalendar()
+	timetable, err := command.NewTimetable(&spec, calendar, b.replay.ledger.zones)
+	b.err = cmp.Or(b.err, err)
+
+	next := phase{after: after, timetable: timetable, pause: b.pause}
+	if calendar != nil {
+		next.calendarSeq = calendar.Seq
+	}
+	b.past.begin(next)
+}
+
+func (b *pastBuilder) usedCalendar() *projection.Calendar {
+	used := b.replay.used[eventlog.EntityCalendar]
+	if used == nil {
+		return nil
+	}
+
+	if b.calendar == nil || b.calendar.ID != used.id || b.calendar.Revision != used.changes {
+		b.calendar = &projection.Calendar{
+			Meta: eventlog.Meta{ID: used.id, Seq: used.seq, Revision: used.changes},
+			Spec: eventlog.CalendarSpec{Closed: field[[]string](used.fields, "closed"), Dates: field[[]string](used.fields, "dates")},
+		}
+	}
+	return b.calendar
+}

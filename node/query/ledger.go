@@ -1,0 +1,92 @@
+package query
+
+import (
+	"context"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/internal/ledger"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// Ledger answers trigger.ledger.
+func (rd *Reader) Ledger(ctx context.Context, by Caller, in api.TriggerLedger) (any, error) {
+	limit, err := limitOf("limit", in.Limit, api.PageDefault, api.PageMax)
+	if err != nil {
+		return nil, err
+	}
+
+	var page *api.Ledger
+	now := eventlog.TimeOf(time.Now())
+	err = rd.withLedger(ctx, by, in.ID, now, func(l *ledger.Ledger, _ *projection.Snapshot) (err error) {
+		page, err = l.Page(ctx, in, limit)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return page, rd.Read(ctx, by, func(st *projection.State) { nameLedger(page, st) })
+}
+
+// FindMissing completes the command of a backfill with missing, from the trigger's ledger.
+func (rd *Reader) FindMissing(ctx context.Context, by Caller, c *command.BackfillTrigger) error {
+	in := c.Request
+	return rd.withLedger(ctx, by, in.ID, c.Now, func(l *ledger.Ledger, v *projection.Snapshot) (err error) {
+		if t := v.Trigger(in.ID); t != nil {
+			c.LastBackfillRun = t.Backfill.Run
+		}
+
+		c.Missing, err = l.Missing(ctx, in.From, in.To)
+		return err
+	})
+}
+
+func (rd *Reader) withLedger(ctx context.Context, by Caller, id string, now eventlog.Time, read func(*ledger.Ledger, *projection.Snapshot) error) error {
+	return rd.scheduler.Query(ctx, func(v *projection.Snapshot) error {
+		if err := rd.Check(by); err != nil {
+			return err
+		}
+
+		l, err := ledger.Open(ctx, v, id, rd.scheduler.Zone, now)
+		if err != nil {
+			return err
+		}
+		return read(l, v)
+	})
+}
+
+// nameLedger adds the last names of the users, functions and automations on a page.
+func nameLedger(page *api.Ledger, st *projection.State) {
+	lastName := func(entity eventlog.Entity, id string) string {
+		if found := st.Find(entity, id); found != nil {
+			return found.Header().Name
+		}
+		return st.Deletion(entity, id).Name
+	}
+
+	page.Names = map[string]string{}
+	nameUser := func(id string) {
+		if name := lastName(eventlog.EntityUser, id); name != "" {
+			page.Names[id] = name
+		}
+	}
+	nameRuns := func(runs []api.LedgerRun) {
+		for n := range runs {
+			r := &runs[n]
+			r.Function.Name = lastName(eventlog.EntityFunction, r.Function.ID)
+			r.Automation.Name = lastName(eventlog.EntityAutomation, r.Automation.ID)
+			nameUser(r.By)
+		}
+	}
+
+	nameRuns(page.Manual)
+	for _, row := range page.Rows {
+		nameRuns(row.Runs)
+		nameUser(row.By)
+	}
+	for _, change := range page.Changes {
+		nameUser(change.By)
+	}
+}
