@@ -4,6 +4,8 @@ import (
 	"context"
 	"strings"
 
+	"github.com/go-json-experiment/json/jsontext"
+
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/trait"
@@ -21,6 +23,14 @@ func (ch *changer) byName(operation api.Operation, do verb) verb {
 			return do(ctx, r) // it has an id, or the verb says what is wrong
 		}
 
+		var done []string
+		if operation.Has(api.TraitRead) && r.body.Kind("strong") == jsontext.KindTrue { // the lookup is part of the read
+			if err := ch.reader.StrongRead(ctx); err != nil {
+				return nil, err
+			}
+			done = []string{"strong"}
+		}
+
 		id, err := ch.idOfRepeated(ctx, r, entity)
 		if err == nil && id == "" {
 			id, err = ch.reader.IDByName(ctx, r.caller(), "id", entity, name)
@@ -28,7 +38,7 @@ func (ch *changer) byName(operation api.Operation, do verb) verb {
 		if err != nil {
 			return nil, err
 		}
-		return do(ctx, r.withID(id))
+		return do(ctx, r.withID(id, done...))
 	}
 }
 

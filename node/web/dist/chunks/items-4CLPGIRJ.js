@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-ZF7WKIFX.js";import"./chunk-GHMKZN3T.js";import"./chunk-A65GRQ5V.js";import"./chunk-VGWB3EBN.js";import"./chunk-SZ4H3KUB.js";import"./chunk-WUUKXEUG.js";import"./chunk-N7FUSMSJ.js";export{r as Items,m as Says};

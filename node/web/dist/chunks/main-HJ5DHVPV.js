@@ -1,0 +1,1 @@
+import"./chunk-7PSCLD2T.js";

@@ -1,1 +1,0 @@
-import{d as r,e as m,f as p,g as t}from"./chunk-6K3TZBGU.js";import"./chunk-ZUSP2PUU.js";import"./chunk-LOWA76U2.js";import"./chunk-T7NFES7J.js";import"./chunk-A65GRQ5V.js";import"./chunk-VGWB3EBN.js";import"./chunk-WUUKXEUG.js";import"./chunk-N7FUSMSJ.js";export{p as RunAgain,r as RunPage,t as RunningFor,m as cancelWords};

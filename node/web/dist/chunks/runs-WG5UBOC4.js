@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-T7NFES7J.js";import"./chunk-A65GRQ5V.js";import"./chunk-VGWB3EBN.js";import"./chunk-WUUKXEUG.js";import"./chunk-N7FUSMSJ.js";export{m as RunTable,r as Runs,p as Took};

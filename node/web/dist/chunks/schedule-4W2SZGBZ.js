@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-IXPSQSZH.js";import"./chunk-62KHR7OX.js";import"./chunk-NIA4AA5Y.js";import"./chunk-LSA6RBGU.js";import"./chunk-T7NFES7J.js";import"./chunk-A65GRQ5V.js";import"./chunk-VGWB3EBN.js";import"./chunk-GNTFUNNG.js";import"./chunk-WUUKXEUG.js";import"./chunk-N7FUSMSJ.js";export{r as SchedulePage,m as retryWords};

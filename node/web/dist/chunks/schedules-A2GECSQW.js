@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-62KHR7OX.js";import"./chunk-NIA4AA5Y.js";import"./chunk-VGWB3EBN.js";import"./chunk-GNTFUNNG.js";import"./chunk-WUUKXEUG.js";import"./chunk-N7FUSMSJ.js";export{r as Schedules,m as Words};
