@@ -218,6 +218,7 @@ var eventTypes = []struct {
 	{"belfry.user.identity_linked", empty[IdentityLinked]},
 	{"belfry.user.identity_unlinked", empty[IdentityUnlinked]},
 	{"belfry.trigger.backfill_skipped", empty[BackfillSkipped]},
+	{"belfry.user.token_narrowed", empty[TokenNarrowed]},
 }
 
 func empty[P any, T interface {

@@ -54,6 +54,12 @@ func (e *Event) ofSharing() bool {
 	return f.Isolation == IsolationShared || f.Slots != 0
 }
 
+// ofJobRoles says whether an event gives a role that came with narrowed tokens. An older member would read it as none.
+func (e *Event) ofJobRoles() bool {
+	d, ok := e.Data.(*RoleSet)
+	return ok && (d.Role == RoleAuditor || d.Role == RoleOperator || d.Role == RoleMaintainer)
+}
+
 // Level is the lowest Schema that has the event's type, and its fields that decisions need.
 func (e *Event) Level() int {
 	if d, ok := e.Data.(*Interrupted); ok && d.Unstarted {
@@ -70,6 +76,9 @@ func (e *Event) Level() int {
 	}
 	if d, ok := e.Data.(*MessageSent); ok && d.Rule != "" {
 		return LevelRuns
+	}
+	if e.ofJobRoles() {
+		return Type("belfry.user.token_narrowed").Level()
 	}
 	if e.ofVendors() {
 		return LevelRuns

@@ -163,6 +163,7 @@ func samples() []eventlog.Event {
 		payloadOf{eventlog.EntityUser, &eventlog.IdentityUnlinked{Identity: "k3j4h5g6f7d2s7a2"}},
 		payloadOf{eventlog.EntityUser, &eventlog.TokenDeleted{Sessions: true}})
 	payloads = append(payloads, missingBackfillSamples()...)
+	payloads = append(payloads, payloadOf{eventlog.EntityUser, &eventlog.TokenNarrowed{Token: "2c26b46b68ff", Only: []string{"item.create"}}})
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -10,6 +10,10 @@ const (
 	RoleViewer Role = "viewer"
 	RoleSender Role = "sender"
 	RoleEditor Role = "editor"
+
+	RoleAuditor    Role = "auditor"
+	RoleOperator   Role = "operator"
+	RoleMaintainer Role = "maintainer"
 )
 
 // RoleSet gives a user a role.
@@ -48,6 +52,13 @@ func (t TokenCreated) ID() string { return t.Hash[:min(len(t.Hash), tokenIDLengt
 // ValidAt says whether the token has not expired at a time.
 func (t TokenCreated) ValidAt(now Time) bool { return t.Expires == 0 || now < t.Expires }
 
+// TokenNarrowed limits a token to some operations. It follows the TokenCreated in the same commit. It is a type of its own,
+// since an earlier release would ignore a field and give the token all rights.
+type TokenNarrowed struct {
+	Token string   `json:"token"` // its id
+	Only  []string `json:"only"`  // such as item.create
+}
+
 // TokenDeleted ends a token, and the sessions that began with it.
 type TokenDeleted struct {
 	Token string `json:"token,omitzero"` // its id
@@ -57,6 +68,7 @@ type TokenDeleted struct {
 	Sessions bool `json:"sessions,omitzero"`
 }
 
-func (*RoleSet) verb() string      { return "role_set" }
-func (*TokenCreated) verb() string { return "token_created" }
-func (*TokenDeleted) verb() string { return "token_deleted" }
+func (*RoleSet) verb() string       { return "role_set" }
+func (*TokenCreated) verb() string  { return "token_created" }
+func (*TokenDeleted) verb() string  { return "token_deleted" }
+func (*TokenNarrowed) verb() string { return "token_narrowed" }

@@ -129,6 +129,8 @@ func (u *User) apply(e *eventlog.Event) {
 		u.Role = d.Role
 	case *eventlog.TokenCreated:
 		u.addToken(e, d)
+	case *eventlog.TokenNarrowed:
+		u.narrowToken(d)
 	case *eventlog.TokenDeleted:
 		u.dropTokens(func(t Token) bool {
 			if d.Sessions {
@@ -182,7 +184,7 @@ func fold(r Record, e *eventlog.Event, seq uint64) {
 	}
 	switch e.Data.(type) {
 	case *eventlog.TriggerFired, *eventlog.TriggerSkipped, *eventlog.RuleRead, *eventlog.TokenCreated, *eventlog.TokenDeleted,
-		*eventlog.TriggerRescheduled, *eventlog.BackfillStarted, *eventlog.BackfillSkipped, *eventlog.BackfillEnded:
+		*eventlog.TokenNarrowed, *eventlog.TriggerRescheduled, *eventlog.BackfillStarted, *eventlog.BackfillSkipped, *eventlog.BackfillEnded:
 	default:
 		m.ModifiedDate, m.ModifiedBy = e.Time, e.Actor
 	}

@@ -12,6 +12,8 @@ type Token struct {
 	eventlog.TokenCreated
 	Created   eventlog.Time `json:"created"`
 	CreatedBy string        `json:"created_by"`
+	// Only has the operations of a narrowed token. It is nil for other tokens.
+	Only *[]string `json:"only,omitzero" cbor:"only,omitempty"`
 }
 
 // Token finds a token that is valid at a time by its hash. The user may be nil. The time of the comparison tells nothing
@@ -47,8 +49,18 @@ func (u *User) TokensInHourOf(now eventlog.Time) int {
 // addToken also forgets the tokens that have expired, so that the list stays short.
 func (u *User) addToken(e *eventlog.Event, created *eventlog.TokenCreated) {
 	u.dropTokens(func(t Token) bool { return !t.ValidAt(e.Time) })
-	u.Tokens = append(u.Tokens, Token{*created, e.Time, e.Actor})
+	u.Tokens = append(u.Tokens, Token{TokenCreated: *created, Created: e.Time, CreatedBy: e.Actor})
 	u.Made = TokenCount{hourOf(e.Time), u.TokensInHourOf(e.Time) + 1}
+}
+
+// narrowToken changes a copy of the list, as readers keep the user.
+func (u *User) narrowToken(narrowed *eventlog.TokenNarrowed) {
+	u.Tokens = slices.Clone(u.Tokens)
+	for n, t := range u.Tokens {
+		if t.ID() == narrowed.Token {
+			u.Tokens[n].Only = &narrowed.Only
+		}
+	}
 }
 
 // dropTokens changes a copy of the list, as readers keep the user.

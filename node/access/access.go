@@ -3,10 +3,9 @@
 package access
 
 import (
-	"slices"
-
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/trait"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -19,10 +18,21 @@ type Request struct {
 	For []string
 	// Field is set if only this field of the request makes it act for those users.
 	Field string
+	// Through names the record that makes the request act for a user of For, such as an item. Only a refusal calls it. It may be nil.
+	Through func(user string) string
+	// Edit is set if a verb of operators is asked to change what the work does.
+	Edit *Edit
 	// AsApprover says that the request concerns only waits that name the caller. Such a request needs no role.
 	AsApprover bool
 	// ByCode says that the code of an open attempt asks, as its user. It needs no role, since an editor has chosen that code.
 	ByCode bool
+}
+
+// Edit is the part of a request that needs an editor.
+type Edit struct {
+	Field   string // of the request; may be ""
+	Does    string // such as "give other data"
+	Instead string // such as "leave data out"
 }
 
 // Check returns the caller, or why they may not do it.
@@ -31,19 +41,57 @@ func Check(state *projection.State, r Request) (*projection.User, error) {
 	if caller == nil {
 		return nil, api.Errorf(api.UnknownUser, "", "there is no user %q: create it first, or ask as another", r.User)
 	}
-	if !r.AsApprover && !r.ByCode && !May(caller, string(r.Entity)+"."+r.Verb) {
-		return nil, errRole(caller, string(r.Entity)+"."+r.Verb)
+	if !r.AsApprover && !r.ByCode && !May(caller, r.operation()) {
+		return nil, errRole(caller, r.operation())
 	}
-	n := slices.IndexFunc(r.For, func(user string) bool { return !ActsFor(caller, user) })
+	if r.Edit != nil && RoleOf(caller) == Operator {
+		return nil, api.Errorf(api.Forbidden, r.Edit.Field, "the role operator may not %s: %s, or ask a maintainer", r.Edit.Does, r.Edit.Instead)
+	}
+
+	for _, user := range r.For {
+		if !r.allowedFor(caller, user) {
+			return nil, r.errOtherUser(user)
+		}
+	}
+	return caller, nil
+}
+
+func (r Request) operation() string { return string(r.Entity) + "." + r.Verb }
+
+// operates reports whether the request leaves code and data as they are.
+func (r Request) operates() bool {
+	return r.Edit == nil && api.OperationOf(r.operation()).Has(trait.Operates)
+}
+
+// allowedFor reports whether a caller may make the request for a user of For.
+func (r Request) allowedFor(caller *projection.User, user string) bool {
 	switch {
-	case n < 0:
-		return caller, nil
-	case r.Entity == eventlog.EntityUser:
-		return nil, api.Errorf(api.Forbidden, "", "only a superuser may do %s.%s for another user: ask one, or leave the id out", r.Entity, r.Verb)
-	case r.Field != "":
-		return nil, api.Errorf(api.Forbidden, r.Field, "it runs as %s, so only a superuser may give %s: ask one, or leave %[2]s out", r.For[n], r.Field)
+	case r.Entity == eventlog.EntityUser: // a token gives all rights of its user
+		return user == caller.ID || caller.Superuser()
+	case r.operates():
+		return OperatesFor(caller, user)
+	default:
+		return ActsFor(caller, user)
 	}
-	return nil, api.Errorf(api.Forbidden, "", "it runs as %s, so only a superuser may do %s.%s: ask one, or ask as one", r.For[n], r.Entity, r.Verb)
+}
+
+// errOtherUser is the error for a caller who may not make the request for a user.
+func (r Request) errOtherUser(user string) error {
+	role := "maintainer"
+	if r.operates() {
+		role = "operator or maintainer"
+	}
+
+	switch {
+	case r.Entity == eventlog.EntityUser:
+		return api.Errorf(api.Forbidden, "", "only a superuser may do %s for another user: ask one, or leave the id out", r.operation())
+	case r.Field != "":
+		return api.Errorf(api.Forbidden, r.Field, "it runs as %s, so %s needs the role %s: ask a superuser for that role, or leave %[2]s out", user, r.Field, role)
+	case r.Through != nil:
+		return api.Errorf(api.Forbidden, "", "%s runs this %s as %s, so %s needs the role %s: ask a superuser for that role, or ask %[3]s to remove that work",
+			r.Through(user), r.Entity, user, r.operation(), role)
+	}
+	return api.Errorf(api.Forbidden, "", "it runs as %s, so %s needs the role %s: ask a superuser for that role", user, r.operation(), role)
 }
 
 // errRole is the error for a caller whose role does not allow a verb.
@@ -54,14 +102,31 @@ func errRole(caller *projection.User, verb string) error {
 	case least == Superuser:
 		return api.Errorf(api.Forbidden, "", "only a superuser may do %s: ask one, or ask as one", verb)
 	default:
-		return api.Errorf(api.Forbidden, "", "%s needs the role %s, and %s has the role %s: ask a superuser for that role", verb, least, caller.ID, RoleOf(caller))
+		return api.Errorf(api.Forbidden, "", "%s needs the role %s, and %s has the role %s: ask a superuser for that role",
+			verb, lowestRoles(verb, least), caller.ID, RoleOf(caller))
 	}
+}
+
+// lowestRoles names the least role of a verb, after a role for a job that is enough, too.
+func lowestRoles(verb string, least Role) string {
+	for _, role := range []Role{Auditor, Operator} {
+		if least == Editor && role.May(verb) {
+			return role.String() + " or " + least.String()
+		}
+	}
+	return least.String()
 }
 
 // Cluster is the entity of requests about the cluster. It has no records.
 const Cluster = eventlog.EntityCluster
 
 // ActsFor says whether a caller may let something run as a user, or change what runs as that user.
+// Code that runs as a user gets that user's record, but none of their rights in the API.
 func ActsFor(caller *projection.User, user string) bool {
-	return user == caller.ID || caller.Superuser()
+	return user == caller.ID || caller.Superuser() || RoleOf(caller) == Maintainer
+}
+
+// OperatesFor says whether a caller may start, resume or rerun unchanged work that runs as a user.
+func OperatesFor(caller *projection.User, user string) bool {
+	return ActsFor(caller, user) || RoleOf(caller) == Operator
 }

@@ -92,7 +92,7 @@ func jobFields() []Field {
 
 func runningUserField() Field {
 	return Field{
-		Name: "running_user", Means: "the user as whom it runs; default: its creator. Only superusers may choose another user",
+		Name: "running_user", Means: "the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user",
 		Help: "who it runs as: the `ID` of a user (default: who creates it)",
 	}
 }

@@ -15,7 +15,8 @@ type Operation struct {
 	Request, Response reflect.Type
 	// Fields says where the request differs from its type.
 	Fields FieldRules
-	// Role is the lowest role that may call it: none, viewer, sender, editor or superuser.
+	// Role is the lowest role that may call it: none, viewer, sender, editor or superuser. The rights of auditors, operators
+	// and maintainers follow from it and from Traits: see package access.
 	Role string
 	// Traits may have bits without a name in this package: test them with Has.
 	Traits Trait

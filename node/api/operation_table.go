@@ -20,6 +20,8 @@ const (
 	waits  = TraitWaits
 	dryRun = TraitDryRun
 
+	operates = trait.Operates
+
 	scan    = read | trait.Large
 	list    = scan | TraitPaged
 	planned = dryRun | trait.Planned
@@ -50,10 +52,10 @@ var operations = []Operation{
 		without("once", "keep_steps"),
 	row[TemplatesInput, FunctionTemplates]("function.templates", editor, read,
 		"Returns the templates of functions that send messages to people."),
-	row[LockInput, Locked]("function.lock", editor, read,
+	row[LockInput, Locked]("function.lock", editor, read|trait.RunsCode,
 		"Resolves the dependencies of code, and returns the lock without storing it.").
 		optional("code"),
-	row[Pause, Function]("function.resume", editor, byName,
+	row[Pause, Function]("function.resume", editor, byName|operates,
 		"Ends the snooze of a function, so that its runs start again.").
 		without("until", "keep_messages"),
 
@@ -71,20 +73,20 @@ var operations = []Operation{
 		notNull("name", "cron_schedule", "active"),
 	row[plannedDelete, Deleted]("trigger.delete", editor, byName|planned,
 		"Deletes a trigger, and cancels its queued runs."),
-	row[Pause, Trigger]("trigger.pause", editor, byName,
+	row[Pause, Trigger]("trigger.pause", editor, byName|operates,
 		"Pauses a trigger, until a given time or until it is resumed.").
 		without("keep_messages"),
-	row[Pause, Trigger]("trigger.resume", editor, byName,
+	row[Pause, Trigger]("trigger.resume", editor, byName|operates,
 		"Resumes a paused trigger.").
 		without("until", "keep_messages"),
-	row[TriggerRun, Run]("trigger.run", editor, byName|waits,
+	row[TriggerRun, Run]("trigger.run", editor, byName|waits|operates,
 		"Starts a run of a trigger now, outside its schedule."),
 	row[Preview, Previewed]("trigger.preview", viewer, read|byName,
 		"Returns the next times of a trigger or of a cron schedule.").
 		optional("id"),
 	row[TriggerLedger, Ledger]("trigger.ledger", viewer, list|byName,
 		"Lists what became of each time that a trigger was due in a period, with totals and all changes."),
-	row[TriggerBackfill, Backfilled]("trigger.backfill", editor, byName|dryRun,
+	row[TriggerBackfill, Backfilled]("trigger.backfill", editor, byName|dryRun|operates,
 		"Runs a trigger for its times in a past period, or cancels such a backfill.").
 		notNull("to"),
 
@@ -105,9 +107,9 @@ var operations = []Operation{
 	row[UpdateMany, UpdatedMany]("item.update_many", editor, bulk,
 		"Moves all queued items that match the filters to another time.").
 		requires("set"),
-	row[Cancel, Item]("item.cancel", editor, byName|byKey,
+	row[Cancel, Item]("item.cancel", editor, byName|byKey|operates,
 		"Cancels a queued item."),
-	row[CancelMany, CanceledMany]("item.cancel_many", editor, bulk,
+	row[CancelMany, CanceledMany]("item.cancel_many", editor, bulk|operates,
 		"Cancels all queued items that match the filters."),
 
 	row[RuleInput, Rule]("rule.create", editor, planned,
@@ -124,10 +126,10 @@ var operations = []Operation{
 		notNull("name", "subject", "active"),
 	row[plannedDelete, Deleted]("rule.delete", editor, byName|planned,
 		"Deletes a rule, and cancels its queued items."),
-	row[Pause, Rule]("rule.pause", editor, byName,
+	row[Pause, Rule]("rule.pause", editor, byName|operates,
 		"Pauses a rule, which then keeps or drops its messages.").
 		without("until"),
-	row[Pause, Rule]("rule.resume", editor, byName,
+	row[Pause, Rule]("rule.resume", editor, byName|operates,
 		"Resumes a paused rule.").
 		without("until", "keep_messages"),
 	row[RuleTest, RuleTested]("rule.test", editor, read|byName,
@@ -169,10 +171,10 @@ var operations = []Operation{
 		notNull("name", "functions"),
 	row[plannedDelete, Deleted]("limit.delete", editor, byName|planned,
 		"Deletes a limit."),
-	row[LimitPause, Limit]("limit.pause", editor, byName,
+	row[LimitPause, Limit]("limit.pause", editor, byName|operates,
 		"Keeps the runs of a limit, or of one of its groups, from starting.").
 		notNull("group"),
-	row[LimitPause, Limit]("limit.resume", editor, byName,
+	row[LimitPause, Limit]("limit.resume", editor, byName|operates,
 		"Resumes a limit, or one of its groups.").
 		notNull("group").without("until"),
 
@@ -224,21 +226,22 @@ var operations = []Operation{
 	row[Delete, Deleted]("user.delete", superuser, 0,
 		"Deletes a user that is not in use.").
 		requires("id"),
-	row[TokenCreate, NewTokenInfo]("user.token_create", none, 0,
-		"Creates a token; only this response shows it."),
+	row[TokenCreate, NewTokenInfo]("user.token_create", none, trait.GivesLogin,
+		"Creates a token; only this response shows it.").
+		notNull("only"),
 	row[TokenList, Tokens]("user.token_list", none, read,
 		"Lists the tokens of a user, without their secrets."),
 	row[TokenDelete, Deleted]("user.token_delete", none, 0,
 		"Revokes one token of a user, or all of them.").
 		notNull("id"),
-	row[LinkCreate, Link]("user.link", none, 0,
+	row[LinkCreate, Link]("user.link", none, trait.GivesLogin,
 		"Creates a link that logs a user in to the web UI once."),
 	row[SetRole, SetRole]("user.set_role", superuser, 0,
 		"Sets the role of a user.").
 		without("note"),
 	row[RoleList, Roles]("user.roles", viewer, read,
 		"Returns the roles of users."),
-	row[IdentityLink, IdentityChange]("user.identity_link", superuser, 0,
+	row[IdentityLink, IdentityChange]("user.identity_link", superuser, trait.GivesLogin,
 		"Lets a single sign-on account log in as an existing user."),
 	row[IdentityList, Identities]("user.identity_list", superuser, read,
 		"Lists the single sign-on accounts, each with the user that it logs in as."),
@@ -262,24 +265,24 @@ var operations = []Operation{
 		"Returns the counts and durations of the runs of a trigger or a function."),
 	row[Failures, FailuresView]("run.failures", viewer, scan,
 		"Returns failures, grouped by error, and other work that needs attention."),
-	row[Resolve, ResolvedFailure]("run.resolve", editor, byKey,
+	row[Resolve, ResolvedFailure]("run.resolve", editor, byKey|operates,
 		"Marks a failure, or another entry of run.failures, as resolved."),
-	row[Resolve, ResolvedFailure]("run.reopen", editor, byKey,
+	row[Resolve, ResolvedFailure]("run.reopen", editor, byKey|operates,
 		"Reopens a resolved failure."),
 	row[RunLogsInput, RunLogs]("run.logs", editor, scan|byName|byKey|waits,
 		"Returns the output of a run, or waits for more."),
-	row[Cancel, Run]("run.cancel", editor, byName|byKey,
+	row[Cancel, Run]("run.cancel", editor, byName|byKey|operates,
 		"Cancels a run, and stops its code."),
-	row[CancelRuns, CanceledMany]("run.cancel_many", editor, bulk,
+	row[CancelRuns, CanceledMany]("run.cancel_many", editor, bulk|operates,
 		"Cancels all open runs that match the filters."),
 	row[Signal, Run]("run.signal", sender, byName|byKey|trait.ItemID,
 		"Sends a signal, such as an approval, to an open run; an approver needs no role to send it by id."),
-	row[Skip, Run]("run.skip", editor, byName|byKey|trait.ItemID,
+	row[Skip, Run]("run.skip", editor, byName|byKey|trait.ItemID|operates,
 		"Ends the current wait of a run early."),
-	row[Call, Run]("run.retry", editor, byName|byKey|waits,
+	row[Call, Run]("run.retry", editor, byName|byKey|waits|operates,
 		"Reruns a run that has ended, as a new run.").
 		without("again"),
-	row[RetryMany, RetriedMany]("run.retry_many", editor, bulk,
+	row[RetryMany, RetriedMany]("run.retry_many", editor, bulk|operates,
 		"Reruns the matching runs: unresolved failures, or all with a given status."),
 
 	row[Message, Sent]("message.send", sender, 0,

@@ -42,6 +42,12 @@ func HashToken(token string) string {
 // InboxPrefix begins the reply subjects of a caller who logs in to NATS with a token.
 func InboxPrefix(user string) string { return "_INBOX_" + user }
 
+// TokenInboxPrefix is the part of InboxPrefix that belongs to one token: _INBOX_USER.ID. It works with every token. A narrowed token
+// can read no other part, since that has the responses to the user's other tokens.
+func TokenInboxPrefix(token string) string {
+	return InboxPrefix(UserOfToken(token)) + "." + eventlog.TokenCreated{Hash: HashToken(token)}.ID()
+}
+
 // LocalInboxPrefix is that of the callers in the process of a closed node. Ids of users have no capitals.
 const LocalInboxPrefix = "_INBOX_LOCAL"
 
@@ -67,6 +73,8 @@ type TokenCreate struct {
 	Name string `json:"name,omitzero"` // a label that tells the tokens of a user apart
 	// Expires is a duration such as 90d, or a time. Defaults to never.
 	Expires string `json:"expires,omitzero"`
+	// Only narrows the token to these operations, such as item.create. Defaults to all that the user's role allows.
+	Only *[]string `json:"only,omitzero"`
 }
 
 // TokenInfo describes a token, a session or a link.
@@ -77,12 +85,15 @@ type TokenInfo struct {
 	CreatedDate eventlog.Time      `json:"created_date"`
 	CreatedBy   string             `json:"created_by"`
 	Expires     eventlog.Time      `json:"expires,omitzero"`
+	Only        *[]string          `json:"only,omitzero"` // the operations of a narrowed token
 }
 
 // NewTokenInfo is the answer to user.token_create. No other answer has the token.
 type NewTokenInfo struct {
 	Token string `json:"token"`
 	TokenInfo
+	// Note warns of operations in Only that the user's role does not allow.
+	Note string `json:"note,omitzero"`
 }
 
 // Tokens is the answer to user.token_list. The newest comes first.

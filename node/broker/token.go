@@ -2,11 +2,13 @@ package broker
 
 import (
 	"cmp"
+	"slices"
 	"sync"
 
 	"github.com/nats-io/nats-server/v2/server"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/grant"
 )
 
 // Logins knows the tokens of callers: a *login.Gate.
@@ -20,6 +22,11 @@ type Logins interface {
 	// Refused counts and logs a refusal, and Count only counts one.
 	Refused(err error, attrs ...any)
 	Count(api.Code)
+}
+
+// granter is a Logins that describes the rights of a connection in full, as a *login.Gate does.
+type granter interface {
+	GrantConnection(named, token string, end func()) (rights grant.Connection, stop func(), err error)
 }
 
 // noLogins are those of a server without a node, as during a restore. It is open, and knows no tokens.
@@ -50,7 +57,7 @@ func (t *tokens) admit(srv *server.Server, c server.ClientAuthentication, from s
 	client, id := c.GetOpts(), c.GetID()
 	disconnect := func() { _ = srv.DisconnectClientByID(id) } // the connection may be closed already
 	token := cmp.Or(client.Password, client.Token)
-	user, readsEvents, stop, err := t.logins.AdmitConnection(client.Username, token, disconnect)
+	rights, stop, err := t.rightsOf(client.Username, token, disconnect)
 	if err != nil {
 		if api.UserOfToken(client.Username) != "" {
 			client.Username = "" // the server would log it
@@ -63,7 +70,16 @@ func (t *tokens) admit(srv *server.Server, c server.ClientAuthentication, from s
 		return identity{}, false
 	}
 	t.keep(srv, id, stop)
-	return identity{account: accountCallers, permissions: userPermissions(t.prefix, user, readsEvents)}, true
+	return identity{account: accountCallers, permissions: userPermissions(t.prefix, rights)}, true
+}
+
+func (t *tokens) rightsOf(named, token string, end func()) (grant.Connection, func(), error) {
+	if logins, ok := t.logins.(granter); ok {
+		return logins.GrantConnection(named, token, end)
+	}
+
+	user, readsEvents, stop, err := t.logins.AdmitConnection(named, token, end)
+	return grant.Connection{User: user, Inbox: api.InboxPrefix(user), Feed: readsEvents, Server: readsEvents}, stop, err
 }
 
 // keep keeps the watch of a connection. The server does not tell when a connection ends, so keep looks now and then.
@@ -85,13 +101,36 @@ func (t *tokens) keep(srv *server.Server, id uint64, stop func()) {
 	}
 }
 
-// userPermissions are those of a caller with a token. The subjects that NATS itself answers are only for those who may read the
-// events, because it sends its answer to any reply subject.
-func userPermissions(p, user string, mayReadEvents bool) *server.Permissions {
-	publish := []string{p + ".api." + user + ".>"}
-	subscribe := []string{api.InboxPrefix(user) + ".>"}
-	if mayReadEvents {
-		publish, subscribe = append(publish, answeredByNATS(p)...), append(subscribe, p+".feed.>")
+// userPermissions are those of a caller with a token.
+func userPermissions(p string, rights grant.Connection) *server.Permissions {
+	publish := &server.SubjectPermission{Allow: requestSubjects(p, rights)}
+	if rights.Server {
+		publish.Allow = append(publish.Allow, answeredByNATS(p)...)
 	}
-	return &server.Permissions{Publish: &server.SubjectPermission{Allow: publish}, Subscribe: &server.SubjectPermission{Allow: subscribe}}
+	if len(publish.Allow) == 0 { // NATS would allow everything
+		publish.Deny = []string{">"}
+	}
+
+	subscribe := &server.SubjectPermission{Allow: []string{rights.Inbox + ".>"}}
+	if rights.Feed {
+		subscribe.Allow = append(subscribe.Allow, p+".feed.>")
+	}
+	return &server.Permissions{Publish: publish, Subscribe: subscribe}
+}
+
+// requestSubjects returns the subjects of the API on which a caller may publish.
+func requestSubjects(p string, rights grant.Connection) (subjects []string) {
+	own := p + ".api." + rights.User + "."
+	if rights.Only == nil {
+		return []string{own + ">"}
+	}
+
+	for _, operation := range *rights.Only {
+		// A member appends its name before NATS checks the permission: see api.LocalSubject.
+		subjects = append(subjects, own+operation, own+operation+".*")
+	}
+	if slices.Contains(*rights.Only, "cluster.backup") {
+		subjects = append(subjects, own+"*") // acknowledges chunks; operations have two words
+	}
+	return subjects
 }

@@ -72,7 +72,7 @@ func (c Config) loginOptions(how login) ([]nats.Option, error) {
 	if how != loginToken {
 		return options, nil
 	}
-	options = append(options, nats.UserInfo(c.User, c.Token), nats.CustomInboxPrefix(api.InboxPrefix(c.User)), nats.CustomReconnectDelay(reconnectDelay))
+	options = append(options, nats.UserInfo(c.User, c.Token), nats.CustomInboxPrefix(api.TokenInboxPrefix(c.Token)), nats.CustomReconnectDelay(reconnectDelay))
 	switch {
 	case c.AllowUnencrypted:
 		return options, nil

@@ -1,7 +1,10 @@
 package command
 
 import (
+	"bytes"
 	"cmp"
+
+	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/access"
@@ -12,8 +15,8 @@ import (
 
 // Call runs a function or an automation at once, as its caller.
 //
-// With New.RetryOf it repeats a run and keeps its name. For a superuser it also keeps the user
-// that the run ran as.
+// With New.RetryOf it repeats a run and keeps its name. For an operator, a maintainer or a superuser it also
+// keeps the user that the run ran as.
 type Call struct {
 	By
 	Run string
@@ -26,6 +29,8 @@ type Call struct {
 	DoneIn int
 	// OnlyLatest refuses the rerun as CheckLatest does.
 	OnlyLatest bool
+
+	edit *access.Edit // set if a rerun gets other data
 }
 
 // Target implements Command.
@@ -78,12 +83,26 @@ func NewRetry(by By, in api.Call, of *projection.Job, run string) (Call, error) 
 	if data != nil {
 		c.New.Data = data
 	}
+	c.edit = editOfData(data, of.Live.Data)
 	return c, err
+}
+
+// editOfData returns an Edit if a request replaces the stored data with other data.
+func editOfData(given, stored jsontext.Value) *access.Edit {
+	if len(stored) == 0 {
+		stored = jsontext.Value("{}")
+	}
+	if given == nil || bytes.Equal(given, stored) {
+		return nil
+	}
+	return &access.Edit{Field: "data", Does: "change the data of a run", Instead: "leave data out"}
 }
 
 func (c Call) asks(*projection.State) access.Request {
 	if c.New.RetryOf != "" {
-		return c.wants(eventlog.EntityRun, "retry")
+		r := c.wants(eventlog.EntityRun, "retry")
+		r.Edit = c.edit
+		return r
 	}
 	if c.New.Automation.Name != "" {
 		return c.wants(eventlog.EntityAutomation, "run")
@@ -113,7 +132,7 @@ func (c Call) decide(state *projection.State) ([]eventlog.Event, error) {
 		return nil, api.Errorf(api.IllegalTransition, "keep_steps",
 			"there is nothing to do: the run has completed in the newest code, and would keep all its steps; to do them again, leave keep_steps out")
 	}
-	if created.RunningUser == "" || !access.ActsFor(user, created.RunningUser) {
+	if created.RunningUser == "" || !access.OperatesFor(user, created.RunningUser) {
 		created.RunningUser = user.ID
 	} else if state.UserByRef(created.RunningUser, true) == nil {
 		return nil, api.Errorf(api.NotFound, "id", "the run ran as %s, who was deleted: use function.run to run the function as yourself", created.RunningUser)

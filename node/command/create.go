@@ -91,7 +91,7 @@ func (c Create) asks(state *projection.State) access.Request {
 	if state.Deletion(c.Entity, c.ID).Seq == 0 {
 		return c.wants(c.Entity, "create")
 	}
-	return c.wants(c.Entity, "create", runners(state, c.ID)...)
+	return c.wantsTarget(state, c.Entity, "create", c.ID)
 }
 
 func (c Create) decide(state *projection.State) ([]eventlog.Event, error) {

@@ -98,7 +98,11 @@ func obstacle(t *projection.Trigger, state *projection.State, zones Zones) strin
 }
 
 func (c RunTrigger) asks(state *projection.State) access.Request {
-	return c.wantsTrigger(state, "run", c.ID)
+	r := c.wantsTrigger(state, "run", c.ID)
+	if t := state.Trigger(c.ID); t != nil {
+		r.Edit = editOfData(c.Data, t.Data)
+	}
+	return r
 }
 
 func (c RunTrigger) decide(state *projection.State) ([]eventlog.Event, error) {

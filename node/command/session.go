@@ -46,6 +46,9 @@ func (c BeginSession) decide(state *projection.State) ([]eventlog.Event, error) 
 	case proof.Kind == eventlog.TokenLink:
 		return c.add(u, session, &eventlog.TokenDeleted{Token: proof.ID()})
 	default:
+		if err := access.CheckLogin(proof); err != nil {
+			return nil, err
+		}
 		if session.From = proof.ID(); proof.Expires != 0 {
 			session.Expires = min(session.Expires, proof.Expires)
 		}

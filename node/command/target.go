@@ -67,7 +67,7 @@ type runner struct {
 	old    string // before an update; "" for a new record
 }
 
-// resolve finds the user to run as. Only a superuser may choose another user.
+// resolve finds the user to run as. Only a maintainer or a superuser may choose another user.
 func (r runner) resolve(state *projection.State, user *eventlog.UserID, old eventlog.UserID) error {
 	if *user == old {
 		return nil
@@ -77,7 +77,7 @@ func (r runner) resolve(state *projection.State, user *eventlog.UserID, old even
 	case u == nil:
 		return api.Errorf(api.NotFound, "running_user", "there is no user %s: see user.list", show(string(*user)))
 	case !access.ActsFor(r.caller, u.ID):
-		return api.Errorf(api.Forbidden, "running_user", "only a superuser may let it run as %s: leave running_user out to run as yourself", u.ID)
+		return api.Errorf(api.Forbidden, "running_user", "letting it run as %s needs the role maintainer: ask a superuser for that role, or leave running_user out to run as yourself", u.ID)
 	case u.ID == r.old:
 		*user = old
 	default:
@@ -101,7 +101,9 @@ func inUse(state *projection.State, what, id string) error {
 		open += n
 	}
 	if open > 0 {
-		return api.Errorf(api.InUse, "", "%d open items or runs refer to %s: cancel them or let them end, then delete it", open, what)
+		user := slices.Min(slices.Collect(maps.Keys(state.OpenJobs(id))))
+		return api.Errorf(api.InUse, "", "%d open items or runs refer to %s, such as %s: cancel them or let them end, then delete it",
+			open, what, describeOpenJob(state, id, user))
 	}
 	if callers := state.PendingCallers(id); len(callers) > 0 { // the field tells apply that no update of a record helps
 		return api.Errorf(api.InUse, "id", "open runs of the automation %s will still call %s: keep it until they have ended, or cancel them",
@@ -137,29 +139,4 @@ func activeTrigger(state *projection.State, fits func(*projection.Trigger) bool)
 		return true
 	})
 	return found
-}
-
-// runners lists the users as whom a function or an automation is due to run, also as a step of an automation.
-func runners(state *projection.State, target string) []string {
-	users, targets := map[string]bool{}, leadingTo(state, target)
-	for _, target := range targets {
-		// An open run continues with the steps of the revision in which it began.
-		for _, id := range append(state.PinnedCallers(target), target) {
-			for runner := range state.OpenJobs(id) {
-				users[runner] = true
-			}
-		}
-	}
-	state.Triggers(func(t *projection.Trigger) bool {
-		if slices.Contains(targets, t.Target()) {
-			users[t.Runner()] = true
-		}
-		return true
-	})
-	for _, r := range state.Rules() {
-		if slices.Contains(targets, r.Target()) {
-			users[r.Runner()] = true
-		}
-	}
-	return slices.Sorted(maps.Keys(users))
 }

@@ -2,6 +2,7 @@ package command
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -39,8 +40,13 @@ func (c SetRole) decide(state *projection.State) ([]eventlog.Event, error) {
 
 // CheckRole returns an error for an unknown role.
 func CheckRole(field string, role eventlog.Role) error {
-	known := slices.Contains([]eventlog.Role{eventlog.RoleNone, eventlog.RoleViewer, eventlog.RoleSender, eventlog.RoleEditor}, role)
-	return must(known, api.Invalid, field, "%s is no role: use none, viewer, sender or editor; a superuser is a user with is_superuser", show(string(role)))
+	var names []string
+	for _, known := range access.Assignable() {
+		names = append(names, known.String())
+	}
+
+	return must(slices.Contains(names, string(role)), api.Invalid, field,
+		"%s is no role: use one of %s; a superuser is a user with is_superuser", show(string(role)), strings.Join(names, ", "))
 }
 
 // ofUser makes events of a user, after a revision.
@@ -75,11 +81,20 @@ type CreateToken struct {
 	By
 	ID    string // of the user
 	Token eventlog.TokenCreated
+	Only  *[]string // the operations of a narrowed token
 }
 
 // NewCreateToken makes the command of user.token_create, for the token with this hash.
 func NewCreateToken(by By, in api.TokenCreate, hash string) (c CreateToken, err error) {
 	c = CreateToken{By: by, ID: in.ID, Token: eventlog.TokenCreated{Hash: hash, Kind: eventlog.TokenPlain, Name: in.Name}}
+	if in.Only != nil {
+		only, err := parseOnly(*in.Only)
+		if err != nil {
+			return c, err
+		}
+		c.Only = &only
+	}
+
 	if err := checkText("name", in.Name, 0, api.NameLengthMax); err != nil || in.Expires == "" {
 		return c, err
 	}
@@ -112,7 +127,12 @@ func (c CreateToken) decide(state *projection.State) ([]eventlog.Event, error) {
 	if err := c.checkPace(u); err != nil && !c.OfSuperuser(state) {
 		return nil, err
 	}
-	return c.ofUser(u.ID, u.Revision, &c.Token), nil
+
+	payloads := []eventlog.Payload{&c.Token}
+	if c.Only != nil {
+		payloads = append(payloads, &eventlog.TokenNarrowed{Token: c.Token.ID(), Only: *c.Only})
+	}
+	return c.ofUser(u.ID, u.Revision, payloads...), nil
 }
 
 // validTokens returns a user's tokens of a kind, oldest first.

@@ -126,7 +126,7 @@ func (c Update) asks(state *projection.State) access.Request {
 		}
 		return c.wants(c.Entity, "update")
 	default:
-		return c.wants(c.Entity, "update", runners(state, c.ID)...)
+		return c.wantsTarget(state, c.Entity, "update", c.ID)
 	}
 }
 

@@ -149,11 +149,22 @@ type SkipWait struct {
 // Target implements Command.
 func (c SkipWait) Target() (eventlog.Entity, string) { return eventlog.EntityRun, c.Request.ID }
 
+// asks lets operators advance only a retry. The end of a sleep or of an approval decides what the run does.
 func (c SkipWait) asks(state *projection.State) access.Request {
-	if job := state.JobOf(c.Request.ID); job != nil {
-		return c.wants(eventlog.EntityRun, "skip", job.Runner)
+	job := state.JobOf(c.Request.ID)
+	if job == nil {
+		return c.wants(eventlog.EntityRun, "skip")
 	}
-	return c.wants(eventlog.EntityRun, "skip")
+
+	r := c.wants(eventlog.EntityRun, "skip", job.Runner)
+	if !c.Request.Retry && !c.advancesRetry(job) {
+		r.Edit = &access.Edit{Does: "skip a wait, except that for a retry", Instead: "let the run continue"}
+	}
+	return r
+}
+
+func (c SkipWait) advancesRetry(job *projection.Job) bool {
+	return job.WaitsForRetry() && c.Request.Step == ""
 }
 
 func (c SkipWait) decide(state *projection.State) ([]eventlog.Event, error) {
@@ -165,7 +176,7 @@ func (c SkipWait) decide(state *projection.State) ([]eventlog.Event, error) {
 	switch w := s.have.Wait; {
 	case c.Request.Retry && c.Request.Step != "":
 		return nil, api.Errorf(api.Invalid, "retry", "retry and step name different waits: leave one out")
-	case job.WaitsForRetry() && c.Request.Step == "":
+	case c.advancesRetry(job):
 		return c.advanceRetry(job)
 	case w == nil:
 		return nil, api.Errorf(api.IllegalTransition, "", "the run is %s, and in no wait: see run.get", job.Status)

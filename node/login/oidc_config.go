@@ -55,7 +55,7 @@ func (c OIDCConfig) Validate() error {
 	case strings.HasSuffix(c.Issuer, discoveryPath):
 		return fmt.Errorf("--oidc-issuer is the address of the provider's settings: use --oidc-issuer %s", strings.TrimSuffix(c.Issuer, discoveryPath))
 	case command.CheckRole("", cmp.Or(c.Role, eventlog.RoleNone)) != nil:
-		return fmt.Errorf("--oidc-role %s: use none, viewer, sender or editor", c.Role)
+		return fmt.Errorf("--oidc-role %s: use none, viewer, sender, auditor, operator, editor or maintainer", c.Role)
 	case c.GroupsClaim != "" && len(c.allowed().Groups) == 0:
 		return errors.New("--oidc-groups-claim has no effect by itself: add --oidc-group")
 	}

@@ -18,15 +18,16 @@ const endDelay = 250 * time.Millisecond
 // watch is a connection or a request that depends on a token.
 type watch struct {
 	caller Caller
-	verb   string      // the right on which it depends besides; "" for none
+	verbs  []string    // the rights on which it depends besides
 	end    *time.Timer // set to the expiry of the token
 }
 
-// holds says whether the caller still has the token, and the same right as at the beginning.
+// holds says whether the caller still has the token, and the same rights as at the beginning.
 func (w *watch) holds(st *projection.State) bool {
 	now := st.UserByRef(w.caller.User.ID, true)
 	_, valid := now.Token(w.caller.Token.Hash, eventlog.TimeOf(time.Now()))
-	return valid && access.May(now, w.verb) == access.May(w.caller.User, w.verb)
+	changed := func(verb string) bool { return access.May(now, verb) != access.May(w.caller.User, verb) }
+	return valid && !slices.ContainsFunc(w.verbs, changed)
 }
 
 type watches struct {
@@ -40,27 +41,21 @@ const never = 100 * 365 * 24 * time.Hour
 // Watch calls end soon after the caller's token expires or is deleted, or the caller gains or loses the right to a verb. verb
 // may be "". end may be called more than once. Call stop when the connection or the request is over.
 func (g *Gate) Watch(c Caller, verb string, end func()) (stop func()) {
+	return g.watch(c, end, verb)
+}
+
+func (g *Gate) watch(c Caller, end func(), verbs ...string) (stop func()) {
 	left := never
 	if c.Token.Expires != 0 {
 		left = min(left, time.Until(c.Token.Expires.Std()))
 	}
-	w := &watch{caller: c, verb: verb, end: time.AfterFunc(left, end)}
+	w := &watch{caller: c, verbs: verbs, end: time.AfterFunc(left, end)}
 	g.watches.add(w)
 	g.check(w) // the revocation may have come between Admit and now
 	return func() {
 		g.watches.remove(w)
 		w.end.Stop()
 	}
-}
-
-// AdmitConnection implements broker.Logins. A connection gets its rights once, so it ends when they change.
-func (g *Gate) AdmitConnection(named, token string, end func()) (user string, readsEvents bool, stop func(), err error) {
-	const verb = "audit.events" // its right also opens the feed and the messages of the event stream
-	c, err := g.Admit(context.Background(), named, token)
-	if err != nil {
-		return "", false, nil, err
-	}
-	return c.User.ID, access.May(c.User, verb), g.Watch(c, verb, end), nil
 }
 
 // UsersChanged has the watches checked. It does not block.

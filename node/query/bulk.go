@@ -239,6 +239,6 @@ func references(st *projection.State, user string) func(*projection.Entry) bool 
 		}
 	}
 	return func(e *projection.Entry) bool {
-		return known[e.Target] && (known[e.Runner] || !access.ActsFor(caller, e.Runner))
+		return known[e.Target] && (known[e.Runner] || !access.OperatesFor(caller, e.Runner))
 	}
 }

@@ -24,16 +24,20 @@ var errNoApproval = errors.New("the request is not that of an approver")
 
 // extend wraps three verbs of the table.
 func (h *approvals) extend(table map[string]verb) {
-	table["run.get"] = below(h.reader, access.Editor, h.get, table["run.get"])
-	table["run.list"] = below(h.reader, access.Viewer, h.list, table["run.list"])
-	table["run.signal"] = below(h.reader, access.Sender, h.signal, table["run.signal"])
+	table["run.get"] = below(h.reader, access.Role.SeesContents, h.get, table["run.get"])
+	table["run.list"] = below(h.reader, allows("run.list"), h.list, table["run.list"])
+	table["run.signal"] = below(h.reader, allows("run.signal"), h.signal, table["run.signal"])
 }
 
-// below makes a verb that tries do first if the caller's role is lower than enough. The reads of do need no role,
+func allows(verb string) func(access.Role) bool {
+	return func(role access.Role) bool { return role.May(verb) }
+}
+
+// below makes a verb that tries do first if the caller's role is not enough. The reads of do need no role,
 // so it must show only runs that name the caller.
-func below[In any](rd *query.Reader, enough access.Role, do func(context.Context, *request, In) (any, error), usual verb) verb {
+func below[In any](rd *query.Reader, enough func(access.Role) bool, do func(context.Context, *request, In) (any, error), usual verb) verb {
 	return func(ctx context.Context, r *request) (any, error) {
-		if rd.RoleOf(r.user) >= enough {
+		if enough(rd.RoleOf(r.user)) {
 			return usual(ctx, r)
 		}
 		in, err := command.Decode[In](r.body.JSON)
@@ -94,8 +98,8 @@ func (h *approvals) signal(ctx context.Context, r *request, in api.Signal) (any,
 	if api.Is(err, api.Forbidden) {
 		return nil, h.errNotAwaited(r.user, in.ID)
 	}
-	if err != nil {
-		return nil, err
+	if err != nil || h.reader.RoleOf(r.user).SeesContents() {
+		return answer, err
 	}
 	return withoutContents(h.reader, r.verb, answer)
 }

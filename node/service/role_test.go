@@ -17,11 +17,11 @@ import (
 )
 
 // rolesInOrder are the roles, and the ids of the users whom addRoles creates.
-var rolesInOrder = []string{"none", "viewer", "sender", "editor", "superuser"}
+var rolesInOrder = []string{"none", "viewer", "sender", "auditor", "operator", "editor", "maintainer", "superuser"}
 
 func (c *testCluster) addRoles() {
 	c.must("a", "user.create", "", `{"id":"superuser","is_superuser":true}`)
-	for _, role := range rolesInOrder[:4] {
+	for _, role := range rolesInOrder[:len(rolesInOrder)-1] {
 		c.must("a", "user.create", "", `{"id":"`+role+`"}`)
 		c.setRole(role, role)
 	}
@@ -36,22 +36,22 @@ func (c *testCluster) askAs(user, node, verb, body string) (string, error) {
 	return string(answer), err
 }
 
-// rolesOfTheManual returns the place in rolesInOrder of each verb's least role.
-func rolesOfTheManual(t *testing.T) map[string]int {
+// rolesOfTheManual returns the roles that may ask for each verb.
+func rolesOfTheManual(t *testing.T) map[string][]string {
 	manual, err := os.ReadFile("../api/README.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, table, _ := strings.Cut(string(manual), "<!-- reference: roles -->")
 	table, _, _ = strings.Cut(table, "<!-- end -->")
-	least := map[string]int{}
+	allowed := map[string][]string{}
 	for row := range strings.Lines(table) {
-		cells := regexp.MustCompile("`([^`]+)`").FindAllStringSubmatch(row, -1)
-		for n := 1; n < len(cells); n++ {
-			least[cells[n][1]] = slices.Index(rolesInOrder, cells[0][1])
+		roles, verbs, _ := strings.Cut(strings.TrimPrefix(row, "| "), " | ")
+		for _, verb := range regexp.MustCompile("`([^`]+)`").FindAllStringSubmatch(verbs, -1) {
+			allowed[verb[1]] = strings.Split(roles, ", ")
 		}
 	}
-	return least
+	return allowed
 }
 
 // Each verb is allowed or refused as the manual's table says. A refusal comes before anything that depends on the request:
@@ -67,13 +67,13 @@ func TestEveryVerbAsEachRole(t *testing.T) {
 		for entity, actions := range api.Verbs() {
 			for _, action := range actions {
 				verb := entity + "." + action
-				least, listed := manual[verb]
+				allowed, listed := manual[verb]
 				if !listed {
 					t.Errorf("%s has no row: run make generate", verb)
 					continue
 				}
-				for place, role := range rolesInOrder {
-					if place < least {
+				for _, role := range rolesInOrder {
+					if !slices.Contains(allowed, role) {
 						c.expectForbidden(role, verb)
 					} else if _, err := c.askAs(role, "b", verb, `[]`); !api.Is(err, api.Invalid) {
 						t.Errorf("%s [] as %s: got %v, want %s", verb, role, err, api.Invalid)

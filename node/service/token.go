@@ -6,7 +6,10 @@ import (
 	"crypto/rand"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
+
+	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/access"
@@ -61,14 +64,32 @@ func (h *tokens) storeAnew(ctx context.Context, r *request, c command.Command) e
 }
 
 func (h *tokens) create(ctx context.Context, r *request, in api.TokenCreate) (any, error) {
+	if r.body.Kind("only") == jsontext.KindNull { // an unset variable must not give all rights
+		in.Only = &[]string{}
+	}
+
 	in.ID = cmp.Or(in.ID, r.user)
 	token := api.NewToken(in.ID, rand.Text())
 	c, err := command.NewCreateToken(h.anew(r), in, api.HashToken(token))
 	if err != nil {
 		return nil, err
 	}
-	info := tokenInfo(projection.Token{TokenCreated: c.Token, Created: c.Now, CreatedBy: c.User})
-	return api.NewTokenInfo{Token: token, TokenInfo: info}, h.storeAnew(ctx, r, c)
+	info := tokenInfo(projection.Token{TokenCreated: c.Token, Created: c.Now, CreatedBy: c.User, Only: c.Only})
+	return api.NewTokenInfo{Token: token, TokenInfo: info, Note: h.beyondRole(c)}, h.storeAnew(ctx, r, c)
+}
+
+// beyondRole warns of the operations of a narrowed token that its user's role refuses. They are no error, since roles change.
+func (h *tokens) beyondRole(c command.CreateToken) string {
+	if c.Only == nil {
+		return ""
+	}
+
+	role := h.reader.RoleOf(c.ID)
+	refused := slices.DeleteFunc(slices.Clone(*c.Only), role.May)
+	if len(refused) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%s has the role %s, which does not allow %s: a token never has more rights than its user", c.ID, role, strings.Join(refused, ", "))
 }
 
 func (h *tokens) link(ctx context.Context, r *request, in api.LinkCreate) (any, error) {
@@ -121,7 +142,7 @@ func (h *tokens) list(ctx context.Context, r *request, in api.TokenList) (any, e
 }
 
 func tokenInfo(t projection.Token) api.TokenInfo {
-	return api.TokenInfo{ID: t.ID(), Kind: t.Kind, Name: t.Name, CreatedDate: t.Created, CreatedBy: t.CreatedBy, Expires: t.Expires}
+	return api.TokenInfo{ID: t.ID(), Kind: t.Kind, Name: t.Name, CreatedDate: t.Created, CreatedBy: t.CreatedBy, Expires: t.Expires, Only: t.Only}
 }
 
 func (h *tokens) setRole(ctx context.Context, r *request, in api.SetRole) (any, error) {

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"context"
 	"crypto/subtle"
 	"net/http"
@@ -18,7 +19,7 @@ type callerKey struct{}
 
 func userOf(r *http.Request) string { return r.Context().Value(callerKey{}).(string) }
 
-// admit lets a request through if its caller may ask for a verb; "" needs any token. The request ends with the token.
+// admit lets a request through if its caller may ask for a verb; "" needs no role. The request ends with the token.
 func (s *Server) admit(verb string, next http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		named := r.Header.Get(HeaderUser)
@@ -37,6 +38,8 @@ func (s *Server) admit(verb string, next http.HandlerFunc) http.HandlerFunc {
 			err = api.Errorf(api.Forbidden, HeaderUser, "%s names another user than the token, which is that of %s: leave the header out", HeaderUser, caller.User.ID)
 		case verb != "" && !access.May(caller.User, verb):
 			err = api.Errorf(api.Forbidden, "", "%s needs the right to %s, which the role %s lacks: ask a superuser for another role", r.URL.Path, verb, access.RoleOf(caller.User))
+		default:
+			err = access.CheckToken(caller.Token, cmp.Or(verb, operationOf(r)))
 		}
 		if err != nil {
 			s.deny(w, r, err)
@@ -49,6 +52,15 @@ func (s *Server) admit(verb string, next http.HandlerFunc) http.HandlerFunc {
 		})()
 		next(w, r.WithContext(ctx))
 	}
+}
+
+// operationOf returns the operation that a narrowed token needs for a route without a role. /status and /metrics show the
+// status of the cluster.
+func operationOf(r *http.Request) string {
+	if entity := r.PathValue("entity"); entity != "" {
+		return entity + "." + r.PathValue("verb")
+	}
+	return "cluster.status"
 }
 
 func namedOrAdmin(r *http.Request) string {

@@ -64,26 +64,29 @@ func (s *Server) showSession(w http.ResponseWriter, r *http.Request, opened *ses
 
 	switch caller, err := s.caller(r); {
 	case api.Is(err, api.Unauthorized):
-		s.describe(w, r, "", false)
+		s.describe(w, r, "", projection.Token{})
 	case err != nil:
 		s.deny(w, r, err)
 	case caller.User == nil: // an open Belfry, where a proxy may name the user
-		s.describe(w, r, r.Header.Get(HeaderUser), false)
+		s.describe(w, r, r.Header.Get(HeaderUser), projection.Token{})
 	default:
-		s.describe(w, r, caller.User.ID, true)
+		s.describe(w, r, caller.User.ID, caller.Token)
 	}
 }
 
-// describe answers with the session of a user. user is "" for a visitor.
-func (s *Server) describe(w http.ResponseWriter, r *http.Request, user string, loggedIn bool) {
-	answer := api.Session{LoggedIn: loggedIn, Closed: s.cfg.Logins.Closed(), OIDC: s.cfg.OIDC != nil, Identity: s.refusedIdentity(r)}
+// describe answers with the session of a user. user is "" for a visitor. shown is empty without a login.
+func (s *Server) describe(w http.ResponseWriter, r *http.Request, user string, shown projection.Token) {
+	answer := api.Session{LoggedIn: shown.Hash != "", Closed: s.cfg.Logins.Closed(), OIDC: s.cfg.OIDC != nil, Identity: s.refusedIdentity(r)}
 	_ = s.cfg.Logins.Look(func(st *projection.State) { // after a defect the answer names no user
 		u := st.UserByRef(user, true)
 		if u == nil {
 			return
 		}
 		answer.User, answer.Name, answer.Role, answer.May = u.ID, u.Name, access.RoleOf(u).String(), access.Verbs(u)
-		answer.Ask = superusers(st)
+		answer.May = slices.DeleteFunc(answer.May, func(verb string) bool { return access.CheckToken(shown, verb) != nil })
+		if shown.Only == nil { // a program needs no addresses of people
+			answer.Ask = superusers(st)
+		}
 	})
 	raw, _ := json.Marshal(answer) // its strings were JSON before
 	reply(w, http.StatusOK, raw)
@@ -132,7 +135,7 @@ func (s *Server) logIn(w http.ResponseWriter, r *http.Request, opened *session) 
 		s.deny(w, r, err)
 		return
 	}
-	s.describe(w, r, caller.User.ID, true)
+	s.describe(w, r, caller.User.ID, caller.Token)
 }
 
 // beginSession stores a session and sets its cookie. When it returns, this node knows the session.
@@ -160,5 +163,5 @@ func (s *Server) logOut(w http.ResponseWriter, r *http.Request, opened *session)
 		return
 	}
 	s.setCookie(w, r, http.Cookie{Name: s.cookieName(), Path: "/", MaxAge: -1, SameSite: http.SameSiteStrictMode})
-	s.describe(w, r, "", false)
+	s.describe(w, r, "", projection.Token{})
 }

@@ -25,10 +25,10 @@ func packages() []entry {
 		{path: "node/store", imports: "projection exec/logging node/retry", sentence: "keeps the rows of the state on disk"},
 
 		// A package of its own, since changes and reads both ask it. node/api: it has the errors.
-		{path: "node/access", imports: "projection eventlog node/api", pure: true, sentence: "decides what callers may do"},
+		{path: "node/access", imports: "node/internal/trait projection eventlog node/api", pure: true, sentence: "decides what callers may do"},
 		{
 			// node/api: it has the error codes. node/record: it has the names of statuses.
-			path: "node/command", imports: "node/internal/generation node/internal/identity node/internal/fileset node/internal/hookvendor node/internal/samework node/internal/runcontext exec/wire projection eventlog node/access node/api node/record node/command/cron node/command/expression", pure: true,
+			path: "node/command", imports: "node/internal/trait node/internal/generation node/internal/identity node/internal/fileset node/internal/hookvendor node/internal/samework node/internal/runcontext exec/wire projection eventlog node/access node/api node/record node/command/cron node/command/expression", pure: true,
 			sentence: "turns commands into events",
 		},
 		{
@@ -54,6 +54,7 @@ func packages() []entry {
 		{path: "node/internal/fileset", pure: true, sentence: "converts the files of functions from and to JSON, with a cache"},
 		{path: "node/internal/chunkseal", sentence: "encrypts the chunks of a backup on an external NATS"},
 		{path: "node/internal/generation", pure: true, sentence: "names the nodes that replace a lost member"},
+		{path: "node/internal/grant", pure: true, sentence: "what a NATS connection with a token may do"},
 		{path: "node/internal/trait", pure: true, sentence: "the traits of operations that concern only nodes"},
 		{path: "node/internal/oldsnapshot", sentence: "reads the snapshot files of earlier releases"},
 		{path: "node/internal/identity", imports: "projection eventlog", pure: true, sentence: "which user an account of OpenID Connect logs in as"},
@@ -73,7 +74,7 @@ func packages() []entry {
 		// exec/credential: the broker checks the keys of executors. eventlog/blocks: it knows the files of a stopped server.
 		{
 			// node/api: the form of tokens and inboxes.
-			path: "node/broker", imports: "node/api eventlog/blocks exec/address exec/credential exec/logging node/retry",
+			path: "node/broker", imports: "node/internal/grant node/api eventlog/blocks exec/address exec/credential exec/logging node/retry",
 			sentence: "connects to NATS: to the embedded server, or to an external one",
 		},
 		{
@@ -134,7 +135,7 @@ func packages() []entry {
 		// projection, eventlog: it counts the stored events. node/command: it has the names of errors.
 		{path: "node/metrics", imports: "node/internal/losses node/internal/coldstart node/api node/command node/scheduler projection eventlog", sentence: "metrics for Prometheus"},
 		{path: "node/feed", imports: "eventlog exec/lifecycle node/retry", sentence: "sends stored events to live subscribers"},
-		{path: "node/login", imports: "node/internal/identity eventlog exec/address exec/lifecycle node/access node/api node/command node/scheduler projection", sentence: "whose token a caller has shown"},
+		{path: "node/login", imports: "node/internal/grant node/internal/identity eventlog exec/address exec/lifecycle node/access node/api node/command node/scheduler projection", sentence: "whose token a caller has shown"},
 		{path: "node/web", imports: "node/internal/identity node/internal/isolation node/internal/httpwire node/internal/hookvendor node/internal/losses projection node/access node/command node/login eventlog exec/lifecycle node/api node/client node/feed", sentence: "HTTP: health, metrics, the API, live events and the page"},
 		{
 			// eventlog/blocks: a node checks the stored stream before it starts.

@@ -3,6 +3,7 @@ package reference_test
 import (
 	"flag"
 	"fmt"
+	"maps"
 	"os"
 	"reflect"
 	"slices"
@@ -53,22 +54,29 @@ func TestTablesOfTheReference(t *testing.T) {
 	}
 }
 
-// roles returns the table of verbs by their least role.
+// roles returns the table of verbs, grouped by the roles that may ask for them.
 func roles() string {
-	rows := map[access.Role][]string{}
-	for entity, verbs := range api.Verbs() {
-		for _, verb := range verbs {
-			if least, known := access.LeastRole(entity + "." + verb); known {
-				rows[least] = append(rows[least], entity+"."+verb)
+	rows := map[string][]string{}
+	for _, operation := range api.Operations() {
+		var allowed []string
+		for _, role := range append(access.Assignable(), access.Superuser) {
+			if role.May(operation.Name) {
+				allowed = append(allowed, role.String())
 			}
 		}
+
+		head := strings.Join(allowed, ", ")
+		rows[head] = append(rows[head], operation.Name)
 	}
+
+	heads := slices.Sorted(maps.Keys(rows))
+	slices.SortStableFunc(heads, func(a, b string) int { return strings.Count(b, ",") - strings.Count(a, ",") })
+
 	var b strings.Builder
-	b.WriteString("| least role | verbs |\n|---|---|\n")
-	for role := access.None; role <= access.Superuser; role++ {
-		if slices.Sort(rows[role]); len(rows[role]) > 0 {
-			fmt.Fprintf(&b, "| `%s` | `%s` |\n", role, strings.Join(rows[role], "` `"))
-		}
+	b.WriteString("| roles | verbs |\n|---|---|\n")
+	for _, head := range heads {
+		slices.Sort(rows[head])
+		fmt.Fprintf(&b, "| %s | `%s` |\n", head, strings.Join(rows[head], "` `"))
 	}
 	return b.String()
 }

@@ -160,3 +160,12 @@ func (c *Connection) ID(ctx context.Context, entity, idOrName string) (string, e
 	record, err := lenient.Decode[api.Meta](raw)
 	return record.ID, err
 }
+
+// Target is ID for the record of a change. A narrowed token may be allowed only the change, which then looks the name up itself.
+func (c *Connection) Target(ctx context.Context, entity, idOrName string) (string, error) {
+	id, err := c.ID(ctx, entity, idOrName)
+	if api.Is(err, api.Forbidden) {
+		return idOrName, nil
+	}
+	return id, err
+}

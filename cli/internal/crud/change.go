@@ -123,7 +123,7 @@ func (n Entity[R]) Delete() cmdkit.Command {
 	var in api.Delete
 	cmd := n.Command("delete", "delete one "+n.Name, bind.IfRevision(&in.IfRevision))
 	cmd.Run = func(ctx context.Context, s *cmdkit.Session) (err error) {
-		in.ID, err = s.Conn.ID(ctx, n.Name, s.Arg())
+		in.ID, err = s.Conn.Target(ctx, n.Name, s.Arg())
 		if err != nil {
 			return err
 		}

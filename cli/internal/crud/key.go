@@ -37,7 +37,7 @@ func (sel *Selector) ID(ctx context.Context, s *cmdkit.Session, entity string) (
 	if sel.Key != "" {
 		return "", nil
 	}
-	return s.Conn.ID(ctx, entity, s.Arg())
+	return s.Conn.Target(ctx, entity, s.Arg())
 }
 
 // orKey adds --key to a command if its operation takes a key.

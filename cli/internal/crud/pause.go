@@ -15,7 +15,7 @@ import (
 func (n Entity[R]) PauseOrResume(name, usage string, in *api.Pause) cmdkit.Command {
 	cmd := n.Command(name, usage, bind.Reason(&in.Reason), bind.IfRevision(&in.IfRevision))
 	return n.Change(cmd, func(ctx context.Context, s *cmdkit.Session) (_ any, err error) {
-		in.ID, err = s.Conn.ID(ctx, n.Name, s.Arg())
+		in.ID, err = s.Conn.Target(ctx, n.Name, s.Arg())
 		return in, err
 	})
 }

@@ -10,6 +10,12 @@ const (
 	Slow
 	// ChecksCode allows the leader time to start Python.
 	ChecksCode
+	// RunsCode marks a read that can run code of the caller's choice, such as the build of a package. Auditors may not call it.
+	RunsCode
+	// Operates marks a change that operators may make. If a field of it brings data or code, the command must set access.Request.Edit.
+	Operates
+	// GivesLogin marks an operation that lets its caller log in. A narrowed token cannot have it.
+	GivesLogin
 	// Elects marks an operation whose response comes after an election.
 	Elects
 	// Leaderless marks an operation that works without a leader and without the event log.

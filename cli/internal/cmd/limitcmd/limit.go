@@ -61,7 +61,7 @@ func pauseOrResume(n crud.Entity[api.Limit], name, usage string, in *api.LimitPa
 	)
 
 	return n.Change(n.Command(name, usage, flags...), func(ctx context.Context, s *cmdkit.Session) (_ any, err error) {
-		in.ID, err = s.Conn.ID(ctx, n.Name, s.Arg())
+		in.ID, err = s.Conn.Target(ctx, n.Name, s.Arg())
 		return in, err
 	})
 }

@@ -44,7 +44,7 @@ func runOrItem(ctx context.Context, s *cmdkit.Session, idOrName string) (string,
 	if strings.HasPrefix(idOrName, eventlog.PrefixItem) {
 		return eventlog.RunOfItem(idOrName), nil
 	}
-	id, err := s.Conn.ID(ctx, "run", idOrName)
+	id, err := s.Conn.Target(ctx, "run", idOrName)
 	if api.Is(err, api.NotFound) {
 		if item, itemErr := s.Conn.ID(ctx, "item", idOrName); itemErr == nil {
 			return eventlog.RunOfItem(item), nil

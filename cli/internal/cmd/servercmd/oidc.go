@@ -19,7 +19,7 @@ func (o *oidcOptions) flags() bind.Flags {
 		bind.String(&o.provider.Issuer, "oidc-issuer", "let people log in with OpenID Connect at this `URL`, such as https://accounts.google.com; needs --url"),
 		bind.String(&o.provider.Client, "oidc-client", "the client `ID` under which the provider knows Belfry"),
 		bindFile(&o.secretFile, "oidc-secret-file", "`FILE` with the client's secret"),
-		bind.String(&o.provider.Role, "oidc-role", "the `ROLE` of people at their first login: none, viewer, sender or editor (default: none)"),
+		bind.String(&o.provider.Role, "oidc-role", "the `ROLE` of people at their first login: none, viewer, sender, auditor, operator, editor or maintainer (default: none)"),
 		bind.Bool(&o.provider.TrustEmail, "oidc-trust-email", "accept e-mail addresses that the provider does not mark as verified; only if people cannot choose their own"),
 		bind.Strings(&o.allowed.Domains, "oidc-domain", "let only people log in whose verified e-mail address is at this `DOMAIN`; repeat it for more"),
 		bind.Strings(&o.allowed.Groups, "oidc-group", "let only members of this `GROUP` log in; repeat it for more"),

@@ -57,7 +57,7 @@ func (o *backfillOptions) run(ctx context.Context, s *cmdkit.Session) (err error
 		return cmderr.Usagef("backfill needs --from: see belfry trigger backfill --help")
 	}
 
-	in.ID, err = s.Conn.ID(ctx, "trigger", s.Arg())
+	in.ID, err = s.Conn.Target(ctx, "trigger", s.Arg())
 	if err != nil {
 		return err
 	}

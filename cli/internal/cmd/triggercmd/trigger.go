@@ -59,7 +59,7 @@ func runTrigger(n crud.Entity[api.Trigger]) cmdkit.Command {
 		bind.OptionalString(&opts.request.Overlap, "overlap", "`WHAT` to do if another run of the trigger has not ended: skip fails, allow runs both (default: the trigger's)"),
 	}, opts.wait.Flags()...)
 	cmd.Run = func(ctx context.Context, s *cmdkit.Session) (err error) {
-		opts.request.ID, err = s.Conn.ID(ctx, n.Name, s.Arg())
+		opts.request.ID, err = s.Conn.Target(ctx, n.Name, s.Arg())
 		if err != nil {
 			return err
 		}

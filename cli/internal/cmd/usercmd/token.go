@@ -3,6 +3,7 @@ package usercmd
 import (
 	"cmp"
 	"context"
+	"strings"
 
 	"github.com/go-json-experiment/json/jsontext"
 
@@ -22,24 +23,28 @@ func createToken() cmdkit.Command {
 	var opts struct {
 		name    string
 		expires string
+		only    *[]string
 		dataDir *string
 	}
 	return cmdkit.Command{
 		Name: "create", Usage: "make a token and print it, this one time", Argument: "[USER]", Notes: forAnotherUser,
-		Example: "belfry user token create ann --name laptop --expires 90d\nbelfry user token create admin --data belfry-data",
+		Example: "belfry user token create ann --name laptop --expires 90d\nbelfry user token create shop --only item.create,item.cancel\n" +
+			"belfry user token create admin --name backups --only cluster.backup\nbelfry user token create admin --data belfry-data",
 		Flags: bind.Flags{
 			bind.String(&opts.name, "name", "`TEXT` that tells what the token is for").Default("command line"),
 			bind.String(&opts.expires, "expires", "a `DURATION` such as 90d, or a time (default: never)"),
+			bind.Into(&opts.only, bind.StringsFlag("only", "narrow the token to a `LIST` of operations, with commas between (default: all that the role allows)"), parseOperations),
 			bind.LocalNode(&opts.dataDir),
 		},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			in := api.TokenCreate{ID: s.Arg(), Name: opts.name, Expires: opts.expires}
+			in := api.TokenCreate{ID: s.Arg(), Name: opts.name, Expires: opts.expires, Only: opts.only}
 			raw, err := askForUser(ctx, s, opts.dataDir, "token_create", in)
 			if err != nil {
 				return err
 			}
 
 			return cmdkit.PrintResponse(s, raw, func(made api.NewTokenInfo) error {
+				defer cmdkit.NoteWarnings(s, made.Note)
 				if s.Term.IsTerminal(s.Term.Out) {
 					defer s.Term.Note(`Belfry shows this token only once: "belfry login" keeps it`)
 				}
@@ -47,6 +52,22 @@ func createToken() cmdkit.Command {
 			})
 		},
 	}
+}
+
+// parseOperations refuses an empty list, so that an unset variable does not give a token all rights.
+func parseOperations(v bind.Value) (*[]string, error) {
+	names := bind.Value{Text: strings.Join(v.Texts, ",")}.List()
+	if len(names) == 0 {
+		return nil, cmderr.Usagef("--only is empty: name operations such as item.create, or leave it out for all rights of the user")
+	}
+	return &names, nil
+}
+
+func operationsOf(t api.TokenInfo) string {
+	if t.Only == nil {
+		return "all"
+	}
+	return strings.Join(*t.Only, ",")
 }
 
 func listTokens() cmdkit.Command {
@@ -57,6 +78,7 @@ func listTokens() cmdkit.Command {
 		{Head: "CREATED", Cell: func(t api.TokenInfo) string { return render.Time(t.CreatedDate) }},
 		{Head: "BY", Cell: func(t api.TokenInfo) string { return t.CreatedBy }},
 		{Head: "EXPIRES", Cell: func(t api.TokenInfo) string { return cmp.Or(render.Time(t.Expires), "never") }},
+		{Head: "OPERATIONS", Cell: operationsOf},
 	}
 	return cmdkit.Command{
 		Name: "list", Usage: "list the tokens, sessions and links of a user, without their secrets", Argument: "[USER]", Notes: forAnotherUser,

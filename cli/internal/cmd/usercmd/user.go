@@ -41,7 +41,9 @@ func Command() cmdkit.Command {
 func setRole() cmdkit.Command {
 	return cmdkit.Command{
 		Name: "set-role", Usage: "say what a user may do", Argument: "USER ROLE", SeveralArguments: true, Example: "belfry user set-role ann viewer",
-		Notes: "The roles are \"none\" (answers approvals), viewer (sees no contents), sender (sends messages and signals) or editor.",
+		Notes: "The roles are \"none\" (answers approvals), viewer (sees no contents), sender (sends messages and signals), " +
+			"auditor (reads everything), operator (also pauses, resumes, starts, cancels and reruns), editor (changes code) " +
+			"or maintainer (also changes work that runs as others).",
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
 			args := s.Args
 			if len(args) != 2 || slices.Contains(args, "") {

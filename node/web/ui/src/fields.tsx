@@ -6,6 +6,7 @@ import { differences } from "./differences"
 import { now, saved, useAnswer } from "./live"
 import { Field, type Fields, InputField, json } from "./parts"
 import { place } from "./route"
+import { actsForOthers, me } from "./session"
 import { fromInput, moment, relative } from "./time"
 import { cityOf, zone, zones } from "./zones"
 
@@ -87,8 +88,9 @@ export function DataField({ data, error, rows = 4 }: { data?: Data; error?: ApiE
 
 export function UserField({ of, error }: { of?: Runnable; error?: ApiError }) {
   const names = useNames("user", of?.running_user)
+  const offered = Object.entries(names).filter(([id]) => id === me() || actsForOthers())
   return <Field label="Runs as" name="running_user" error={error}>
-    <select name="running_user">{!of && <option value="">me</option>}<Options of={names} chosen={of?.running_user?.id} /></select>
+    <select name="running_user">{!of && <option value="">me</option>}<Options of={Object.fromEntries(offered)} chosen={of?.running_user?.id} /></select>
   </Field>
 }
 

@@ -70,7 +70,7 @@ const pages: Record<string, Entry> = {
   cluster: { title: "Cluster", list: Cluster, reads: "cluster.status" },
 }
 
-const forms = ["new", "edit", "copy", "deleted"] // in the query
+const forms = ["new", "edit", "copy"] // in the query
 
 function Content({ page, id }: { page?: Entry; id: string }) {
   if (!page || id && !page.record) return <><h1>Nothing is here</h1><p>The address may be wrong. <a class="text" href="/">Go to the timeline</a></p></>

@@ -8,7 +8,7 @@ import { keepForm } from "./kept"
 import { lostSince, now, refresh } from "./live"
 import { type Owned, Owner } from "./owner"
 import { goBack, setQuery } from "./route"
-import { may } from "./session"
+import { actsFor, may } from "./session"
 import { moment, relative, utc } from "./time"
 
 /** What screen readers say, and the corner of the page shows, after an action. */
@@ -92,6 +92,8 @@ interface ActionProps {
   /** The request that it leads to, such as "trigger.pause". Users who may not send it see no button. */
   needs?: string
   children?: ComponentChildren
+  /** The user as whom the work runs, if the request acts for that user. */
+  runsAs?: Ref
   main?: boolean
   /** It deletes something. */
   danger?: boolean
@@ -102,7 +104,7 @@ interface ActionProps {
   on?: boolean
 }
 
-export function Action({ act, needs, children, main, danger, shortcut, label, disabled, on }: ActionProps) {
+export function Action({ act, needs, runsAs, children, main, danger, shortcut, label, disabled, on }: ActionProps) {
   const [state, setState] = useState<{ busy?: boolean; error?: ApiError }>({})
   const offline = !!lostSince.value
   useEffect(() => { if (!offline && state.error?.code === "offline") setState({}) }, [offline]) // the node answers again
@@ -117,7 +119,7 @@ export function Action({ act, needs, children, main, danger, shortcut, label, di
       setState({ error: failure(error) })
     }
   }
-  if (needs && !may(needs)) return on === undefined ? null : <span class="soft">{on ? "active" : "paused"}</span>
+  if (needs && !may(needs) || runsAs && !actsFor(runsAs)) return on === undefined ? null : <span class="soft">{on ? "active" : "paused"}</span>
   return <span class="action">
     <button type="button" class={on !== undefined ? "switch" : main ? "main" : danger ? "danger" : ""} role={on !== undefined ? "switch" : undefined} aria-checked={on}
       data-key={shortcut} aria-label={label} disabled={disabled} aria-busy={state.busy} onClick={click}>{children}</button>
@@ -126,7 +128,7 @@ export function Action({ act, needs, children, main, danger, shortcut, label, di
 }
 
 /** Opens the form of the record on this page. */
-export const Change = ({ entity }: { entity: string }) => <Action needs={entity + ".update"} shortcut="e" act={() => setQuery({ edit: "1" })}>Change</Action>
+export const Change = ({ entity, runsAs }: { entity: string; runsAs?: Ref }) => <Action needs={entity + ".update"} runsAs={runsAs} shortcut="e" act={() => setQuery({ edit: "1" })}>Change</Action>
 
 /** A native dialog, open while it is rendered. */
 export function Dialog({ title, close, children }: { title: string; close: () => void; children: ComponentChildren }) {

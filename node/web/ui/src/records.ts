@@ -436,7 +436,7 @@ export interface Item extends Meta {
   count?: number
   /** the ids of the rules that led to it: they do not match its events */
   led_by?: string[]
-  /** the user as whom it runs; default: its creator. Only superusers may choose another user */
+  /** the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user */
   running_user: Ref
   /** the rule that made it */
   rule?: Ref
@@ -563,6 +563,8 @@ export interface NewTokenInfo {
   created_date: string
   created_by: string
   expires?: string
+  only?: string[]
+  note?: string
 }
 
 export interface NodeStatus {
@@ -682,7 +684,7 @@ export interface Rule extends Meta {
   active: boolean
   /** `project` and `file` that [own it](../../cli/projects.md), and hashes of its fields; `null` sets it free */
   applied?: Applied
-  /** the user as whom it runs; default: its creator. Only superusers may choose another user */
+  /** the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user */
   running_user: Ref
   pause_reason?: string
   /** `true` during a pause that keeps messages as queued items; set by `rule.pause` */
@@ -992,6 +994,7 @@ export interface TokenInfo {
   created_date: string
   created_by: string
   expires?: string
+  only?: string[]
 }
 
 export interface Tokenless {
@@ -1050,7 +1053,7 @@ export interface Trigger extends Meta {
   next_run?: string
   /** `project` and `file` that [own it](../../cli/projects.md), and hashes of its fields; `null` sets it free */
   applied?: Applied
-  /** the user as whom it runs; default: its creator. Only superusers may choose another user */
+  /** the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user */
   running_user: Ref
   /** the schedule in English */
   words?: string

@@ -1,6 +1,6 @@
 // Who uses the page, and what they may do. The page only hides things: the node decides.
 import { batch, signal } from "@preact/signals"
-import type { Session } from "./records"
+import type { Ref, Session } from "./records"
 
 /** Undefined until the node has answered. After a session has ended, it stays, so that open forms stay too. */
 export const session = signal<Session>()
@@ -16,8 +16,14 @@ export function may(verb: string): boolean {
 /** The id of the user. Without a login, the node takes the page for admin. */
 export const me = () => session.value?.user ?? "admin"
 
-/** Whether a rerun keeps the user of the earlier run. Otherwise it runs as the user of the page. */
-export const actsForOthers = () => may("user.set_role")
+/** Whether the role's requests also apply to work that runs as other users. A rerun then keeps its user. */
+export const actsForOthers = () => may("user.set_role") || ["operator", "maintainer"].includes(session.value?.role ?? "")
+
+/** Whether the role's requests apply to work that runs as a user. */
+export const actsFor = ({ id }: Ref) => id === me() || actsForOthers()
+
+/** Whether the user may give a run other data, or skip its waits. An operator only starts work as it is. */
+export const changesData = () => may("function.run")
 
 /** Whether the user's role shows code, data, keys, results and error texts. */
 export const seesContents = () => may("audit.events")

@@ -295,7 +295,7 @@ class TriggerOperations:
             automation: in place of `function`
             data: an object: the arguments of the function, at most 256 KiB
             active: `false` while it is paused
-            running_user: the user as whom it runs; default: its creator. Only superusers may choose another user
+            running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
             overlap: `skip`, `queue` or `allow`: while another run has not ended, an occurrence is skipped, waits, or runs
             catch_up: `latest`, `all` or `none`: what runs after an outage
             catch_up_window: how old an occurrence may be to be caught up; `1m` to `366d`
@@ -411,7 +411,7 @@ class TriggerOperations:
             automation: in place of `function`
             data: an object: the arguments of the function, at most 256 KiB
             active: `false` while it is paused
-            running_user: the user as whom it runs; default: its creator. Only superusers may choose another user
+            running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
             overlap: `skip`, `queue` or `allow`: while another run has not ended, an occurrence is skipped, waits, or runs
             catch_up: `latest`, `all` or `none`: what runs after an outage
             catch_up_window: how old an occurrence may be to be caught up; `1m` to `366d`
@@ -587,7 +587,7 @@ class ItemOperations:
             function: the function that it runs; or give `automation`
             automation: in place of `function`
             data: an object: the arguments of the function, at most 256 KiB
-            running_user: the user as whom it runs; default: its creator. Only superusers may choose another user
+            running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
             priority: of the items that are due, those with the highest number run first
             retry: see retry; default: the function's
             start_within: a run that has not begun this long after its time is canceled as `expired`
@@ -733,7 +733,7 @@ class ItemOperations:
             function: the function that it runs; or give `automation`
             automation: in place of `function`
             data: an object: the arguments of the function, at most 256 KiB
-            running_user: the user as whom it runs; default: its creator. Only superusers may choose another user
+            running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
             priority: of the items that are due, those with the highest number run first
             retry: see retry; default: the function's
             start_within: a run that has not begun this long after its time is canceled as `expired`
@@ -852,7 +852,7 @@ class RuleOperations:
             function: the function that it runs; or give `automation`
             automation: in place of `function`
             data: an object whose texts may have `{{ expressions }}`; without it, the function gets the message
-            running_user: the user as whom it runs; default: its creator. Only superusers may choose another user
+            running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
             cancel_on: up to 20 objects with `subject`, `when`, `key` and `holds` (default `1m`): messages that cancel the items of the key
             again: `replace`, `keep` or `add`: what a message does while an item with its key waits
             at_most_every: the least time between the starts of two items with the same key
@@ -946,7 +946,7 @@ class RuleOperations:
             function: the function that it runs; or give `automation`
             automation: in place of `function`
             data: an object whose texts may have `{{ expressions }}`; without it, the function gets the message
-            running_user: the user as whom it runs; default: its creator. Only superusers may choose another user
+            running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
             cancel_on: up to 20 objects with `subject`, `when`, `key` and `holds` (default `1m`): messages that cancel the items of the key
             again: `replace`, `keep` or `add`: what a message does while an item with its key waits
             at_most_every: the least time between the starts of two items with the same key
@@ -1037,7 +1037,7 @@ class RuleOperations:
             function: the function that it runs; or give `automation`
             automation: in place of `function`
             data: an object whose texts may have `{{ expressions }}`; without it, the function gets the message
-            running_user: the user as whom it runs; default: its creator. Only superusers may choose another user
+            running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
             cancel_on: up to 20 objects with `subject`, `when`, `key` and `holds` (default `1m`): messages that cancel the items of the key
             again: `replace`, `keep` or `add`: what a message does while an item with its key waits
             at_most_every: the least time between the starts of two items with the same key
@@ -1711,6 +1711,7 @@ class UserOperations:
         self, id: _String | None = ..., *,
         name: _String | None = ...,
         expires: _String | None = ...,
+        only: Sequence[_String] = ...,
         request_id: str | None = ...,
     ) -> NewTokenInfo:
         """Creates a token; only this response shows it.
@@ -1719,6 +1720,7 @@ class UserOperations:
             id: of the user; defaults to the caller
             name: a label that tells the tokens of a user apart
             expires: `expires` is a duration such as 90d, or a time. Defaults to never.
+            only: `only` narrows the token to these operations, such as item.create. Defaults to all that the user's role allows.
         """
     def token_list(
         self, id: _String | None = ..., *,
@@ -1755,7 +1757,7 @@ class UserOperations:
         """
     def set_role(
         self, id: _String, *,
-        role: Literal["none", "viewer", "sender", "editor"] | _String,
+        role: Literal["none", "viewer", "sender", "editor", "auditor", "operator", "maintainer"] | _String,
         request_id: str | None = ...,
     ) -> SetRole:
         """Sets the role of a user.
@@ -3053,7 +3055,7 @@ class AsyncTriggerOperations:
             automation: in place of `function`
             data: an object: the arguments of the function, at most 256 KiB
             active: `false` while it is paused
-            running_user: the user as whom it runs; default: its creator. Only superusers may choose another user
+            running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
             overlap: `skip`, `queue` or `allow`: while another run has not ended, an occurrence is skipped, waits, or runs
             catch_up: `latest`, `all` or `none`: what runs after an outage
             catch_up_window: how old an occurrence may be to be caught up; `1m` to `366d`
@@ -3169,7 +3171,7 @@ class AsyncTriggerOperations:
             automation: in place of `function`
             data: an object: the arguments of the function, at most 256 KiB
             active: `false` while it is paused
-            running_user: the user as whom it runs; default: its creator. Only superusers may choose another user
+            running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
             overlap: `skip`, `queue` or `allow`: while another run has not ended, an occurrence is skipped, waits, or runs
             catch_up: `latest`, `all` or `none`: what runs after an outage
             catch_up_window: how old an occurrence may be to be caught up; `1m` to `366d`
@@ -3345,7 +3347,7 @@ class AsyncItemOperations:
             function: the function that it runs; or give `automation`
             automation: in place of `function`
             data: an object: the arguments of the function, at most 256 KiB
-            running_user: the user as whom it runs; default: its creator. Only superusers may choose another user
+            running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
             priority: of the items that are due, those with the highest number run first
             retry: see retry; default: the function's
             start_within: a run that has not begun this long after its time is canceled as `expired`
@@ -3491,7 +3493,7 @@ class AsyncItemOperations:
             function: the function that it runs; or give `automation`
             automation: in place of `function`
             data: an object: the arguments of the function, at most 256 KiB
-            running_user: the user as whom it runs; default: its creator. Only superusers may choose another user
+            running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
             priority: of the items that are due, those with the highest number run first
             retry: see retry; default: the function's
             start_within: a run that has not begun this long after its time is canceled as `expired`
@@ -3610,7 +3612,7 @@ class AsyncRuleOperations:
             function: the function that it runs; or give `automation`
             automation: in place of `function`
             data: an object whose texts may have `{{ expressions }}`; without it, the function gets the message
-            running_user: the user as whom it runs; default: its creator. Only superusers may choose another user
+            running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
             cancel_on: up to 20 objects with `subject`, `when`, `key` and `holds` (default `1m`): messages that cancel the items of the key
             again: `replace`, `keep` or `add`: what a message does while an item with its key waits
             at_most_every: the least time between the starts of two items with the same key
@@ -3704,7 +3706,7 @@ class AsyncRuleOperations:
             function: the function that it runs; or give `automation`
             automation: in place of `function`
             data: an object whose texts may have `{{ expressions }}`; without it, the function gets the message
-            running_user: the user as whom it runs; default: its creator. Only superusers may choose another user
+            running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
             cancel_on: up to 20 objects with `subject`, `when`, `key` and `holds` (default `1m`): messages that cancel the items of the key
             again: `replace`, `keep` or `add`: what a message does while an item with its key waits
             at_most_every: the least time between the starts of two items with the same key
@@ -3795,7 +3797,7 @@ class AsyncRuleOperations:
             function: the function that it runs; or give `automation`
             automation: in place of `function`
             data: an object whose texts may have `{{ expressions }}`; without it, the function gets the message
-            running_user: the user as whom it runs; default: its creator. Only superusers may choose another user
+            running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
             cancel_on: up to 20 objects with `subject`, `when`, `key` and `holds` (default `1m`): messages that cancel the items of the key
             again: `replace`, `keep` or `add`: what a message does while an item with its key waits
             at_most_every: the least time between the starts of two items with the same key
@@ -4469,6 +4471,7 @@ class AsyncUserOperations:
         self, id: _String | None = ..., *,
         name: _String | None = ...,
         expires: _String | None = ...,
+        only: Sequence[_String] = ...,
         request_id: str | None = ...,
     ) -> NewTokenInfo:
         """Creates a token; only this response shows it.
@@ -4477,6 +4480,7 @@ class AsyncUserOperations:
             id: of the user; defaults to the caller
             name: a label that tells the tokens of a user apart
             expires: `expires` is a duration such as 90d, or a time. Defaults to never.
+            only: `only` narrows the token to these operations, such as item.create. Defaults to all that the user's role allows.
         """
     async def token_list(
         self, id: _String | None = ..., *,
@@ -4513,7 +4517,7 @@ class AsyncUserOperations:
         """
     async def set_role(
         self, id: _String, *,
-        role: Literal["none", "viewer", "sender", "editor"] | _String,
+        role: Literal["none", "viewer", "sender", "editor", "auditor", "operator", "maintainer"] | _String,
         request_id: str | None = ...,
     ) -> SetRole:
         """Sets the role of a user.

@@ -983,7 +983,7 @@ class Item(TypedDict):
     led_by: NotRequired[list[str]]
     """the ids of the rules that led to it: they do not match its events"""
     running_user: Ref
-    """the user as whom it runs; default: its creator. Only superusers may choose another user"""
+    """the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user"""
     rule: NotRequired[Ref]
     """the rule that made it"""
     run: NotRequired[str]
@@ -1033,7 +1033,7 @@ class ItemCreateRequest(TypedDict):
     data: NotRequired[_Object | None]
     """an object: the arguments of the function, at most 256 KiB"""
     running_user: NotRequired[_String | RefByID | _Object | None]
-    """the user as whom it runs; default: its creator. Only superusers may choose another user"""
+    """the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user"""
     priority: NotRequired[int | None]
     """of the items that are due, those with the highest number run first"""
     retry: NotRequired[RetryInput | _Object | None]
@@ -1107,7 +1107,7 @@ class ItemResult(TypedDict):
     led_by: NotRequired[list[str]]
     """the ids of the rules that led to it: they do not match its events"""
     running_user: NotRequired[Ref]
-    """the user as whom it runs; default: its creator. Only superusers may choose another user"""
+    """the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user"""
     rule: NotRequired[Ref]
     """the rule that made it"""
     run: NotRequired[str]
@@ -1464,6 +1464,10 @@ class NewTokenInfo(TypedDict):
     created_date: str
     created_by: str
     expires: NotRequired[str]
+    only: NotRequired[list[str]]
+    """the operations of a narrowed token"""
+    note: NotRequired[str]
+    """`note` warns of operations in `only` that the user's role does not allow."""
 
 class NextCut(TypedDict):
     """NextCut is what the limits of history remove next."""
@@ -1686,7 +1690,7 @@ class Rule(TypedDict):
     changed_by_hand: NotRequired[list[str]]
     """the fields that differ from what the last apply has stored"""
     running_user: Ref
-    """the user as whom it runs; default: its creator. Only superusers may choose another user"""
+    """the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user"""
     pause_reason: NotRequired[str]
     keep_messages: NotRequired[bool]
     """`true` during a pause that keeps messages as queued items; set by `rule.pause`"""
@@ -1734,7 +1738,7 @@ class RuleCreateRequest(TypedDict):
     data: NotRequired[_Object | None]
     """an object whose texts may have `{{ expressions }}`; without it, the function gets the message"""
     running_user: NotRequired[_String | RefByID | _Object | None]
-    """the user as whom it runs; default: its creator. Only superusers may choose another user"""
+    """the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user"""
     cancel_on: NotRequired[Sequence[CancelOnInput | _Object] | None]
     """up to 20 objects with `subject`, `when`, `key` and `holds` (default `1m`): messages that cancel the items of the key"""
     again: NotRequired[Literal["replace", "keep", "add"] | _String | None]
@@ -1825,7 +1829,7 @@ class RuleUpdateRequest(TypedDict):
     data: NotRequired[_Object | None]
     """an object whose texts may have `{{ expressions }}`; without it, the function gets the message"""
     running_user: NotRequired[_String | RefByID | _Object | None]
-    """the user as whom it runs; default: its creator. Only superusers may choose another user"""
+    """the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user"""
     cancel_on: NotRequired[Sequence[CancelOnInput | _Object] | None]
     """up to 20 objects with `subject`, `when`, `key` and `holds` (default `1m`): messages that cancel the items of the key"""
     again: NotRequired[Literal["replace", "keep", "add"] | _String | None]
@@ -2050,7 +2054,7 @@ class SentMany(TypedDict):
 class SetRole(TypedDict):
     """SetRole is the request of user.set_role, and its answer."""
     id: str
-    role: Literal["none", "viewer", "sender", "editor"]
+    role: Literal["none", "viewer", "sender", "editor", "auditor", "operator", "maintainer"]
     """the new role"""
     note: NotRequired[str]
     """`note` is a warning in the answer."""
@@ -2254,6 +2258,8 @@ class TokenInfo(TypedDict):
     created_date: str
     created_by: str
     expires: NotRequired[str]
+    only: NotRequired[list[str]]
+    """the operations of a narrowed token"""
 
 class Tokenless(TypedDict):
     """Tokenless is a client that has connected to a node without a token."""
@@ -2336,7 +2342,7 @@ class Trigger(TypedDict):
     changed_by_hand: NotRequired[list[str]]
     """the fields that differ from what the last apply has stored"""
     running_user: Ref
-    """the user as whom it runs; default: its creator. Only superusers may choose another user"""
+    """the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user"""
     words: NotRequired[str]
     """the schedule in English"""
     note: NotRequired[str]
@@ -2374,7 +2380,7 @@ class TriggerCreateRequest(TypedDict):
     active: NotRequired[bool | None]
     """`false` while it is paused"""
     running_user: NotRequired[_String | RefByID | _Object | None]
-    """the user as whom it runs; default: its creator. Only superusers may choose another user"""
+    """the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user"""
     overlap: NotRequired[Literal["skip", "allow", "queue"] | _String | None]
     """`skip`, `queue` or `allow`: while another run has not ended, an occurrence is skipped, waits, or runs"""
     catch_up: NotRequired[Literal["latest", "none", "all"] | _String | None]
@@ -2439,7 +2445,7 @@ class TriggerUpdateRequest(TypedDict):
     active: NotRequired[bool]
     """`false` while it is paused"""
     running_user: NotRequired[_String | RefByID | _Object | None]
-    """the user as whom it runs; default: its creator. Only superusers may choose another user"""
+    """the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user"""
     overlap: NotRequired[Literal["skip", "allow", "queue"] | _String | None]
     """`skip`, `queue` or `allow`: while another run has not ended, an occurrence is skipped, waits, or runs"""
     catch_up: NotRequired[Literal["latest", "none", "all"] | _String | None]

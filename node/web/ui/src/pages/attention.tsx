@@ -60,7 +60,7 @@ function PausedLine({ of: t }: { of: Trigger }) {
   return <div class="line">
     <a href={"/schedules/" + t.id} data-row>{t.name}</a><small>{pause && <When at={pause.time} away={false} seconds={false} />}</small>
     <small>paused{pause && ` by ${pause.actor}`}{t.paused_until && <> until <When at={t.paused_until} away={false} /></>}{t.pause_reason && `: “${t.pause_reason}”`}</small>
-    <Action needs="trigger.resume" act={() => askResume([t])}>Resume…</Action>
+    <Action needs="trigger.resume" runsAs={t.running_user} act={() => askResume([t])}>Resume…</Action>
   </div>
 }
 

@@ -119,7 +119,7 @@ function StepFields({ step, number, targets, error, change, children }: StepProp
       {input("signal", "Signals", "approved, declined", "The first one that comes ends the wait.")}
       {input("patience", "For at most", "no limit", "Such as 3d. Then the result is nil.")}
     </div>}
-    {does === "signal" && input("by", "Who may answer", "any sender or editor", <>Ids of users, such as <code>{"ada, {{ data.manager }}"}</code>.</>)}
+    {does === "signal" && input("by", "Who may answer", "any sender, editor or maintainer", <>Ids of users, such as <code>{"ada, {{ data.manager }}"}</code>.</>)}
     <More error={error} names={rare.map(name => nameIn(step, name))} open={unfolded}>
       {input("when", "Only if", "always", <>A condition such as <code>steps.reply.result == 'approved'</code>.</>, true)}
       {does === "run" && <>

@@ -7,7 +7,7 @@ import { useAnswer } from "../live"
 import { Owner } from "../owner"
 import { Action, Empty, ErrorNote, Hidden, say, useHeading } from "../parts"
 import { place, setQuery } from "../route"
-import { may } from "../session"
+import { may, seesContents } from "../session"
 import { CodeNote, keepNote } from "./code-note"
 import { Advice } from "./cold-start"
 import { FilesAndPackages } from "./files"
@@ -28,19 +28,24 @@ export function FunctionPage({ id }: { id: string }) {
   if (!f) return <Empty answer={answer} what="such function" />
   return <>
     {answer.error?.code === "not_found" && <ErrorNote error={answer.error} />}
-    {!may("function.update") ? <About f={f} /> : place.value.query.has("version") ? <Versions f={f} saved={keep} /> : <Edit f={f} saved={keep} />}
+    {place.value.query.has("version") && may("function.versions") ? <Versions f={f} saved={keep} /> : may("function.update") ? <Edit f={f} saved={keep} /> : <About f={f} />}
   </>
 }
 
-/** For users who may not see the code. */
+/** For users who may not change the code. */
 function About({ f }: { f: Func }) {
   const referrers = useReferrers()
   return <>
-    <div class="head"><h1>{f.name}</h1><span class="soft">version {f.version}</span></div>
+    <div class="head">
+      <h1>{f.name}</h1><span class="soft">version {f.version}</span><span class="grow" />
+      <Action needs="function.versions" act={() => setQuery({ version: String(f.version) })}>Versions</Action>
+    </div>
     <Owner of={f} />
     {f.description && <p>{f.description}</p>}
     <Advice f={f} />
-    <div class="sheet pad"><h2>Code</h2><Hidden /></div>
+    {seesContents()
+      ? <><Code text={f.code} readOnly label={`Code of ${f.name}`} /><FilesAndPackages of={f} /></>
+      : <div class="sheet pad"><h2>Code</h2><Hidden /></div>}
     <Stats filter={{ function: f.id }} /><LimitOf f={f} /><UsedBy f={f} referrers={referrers} />
   </>
 }

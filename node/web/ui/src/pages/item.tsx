@@ -9,6 +9,7 @@ import { useHeld, WhyHeld } from "./held"
 import { cancelReason, History, verbsOfSteps } from "./history"
 import { ItemForm, TimeField } from "./item-form"
 import { KeyLink, RulePaused } from "./origin"
+import { OthersWork } from "./others-work"
 import { DataAndResult, Failed } from "./outcome"
 import { cancelWords, RunAgain } from "./run"
 import { Took } from "./runs"
@@ -33,14 +34,15 @@ export function ItemPage({ id }: { id: string }) {
     <div class="head">
       <StatusMark status={statusOf(item)} /><h1>{item.name}</h1><span class="grow" />
       {pending && <>
-        {!item.held && <Action needs="item.update" shortcut="r" act={() => askRun(item)}>Run now…</Action>}
-        <Action needs="item.update" shortcut="m" act={() => setOpen("move")}>Move…</Action>
-        <Change entity="item" />
+        {!item.held && <Action needs="item.update" runsAs={item.running_user} shortcut="r" act={() => askRun(item)}>Run now…</Action>}
+        <Action needs="item.update" runsAs={item.running_user} shortcut="m" act={() => setOpen("move")}>Move…</Action>
+        <Change entity="item" runsAs={item.running_user} />
       </>}
       {(item.status === "Queued" || item.status === "Processing") && <Action needs="item.cancel" shortcut="c" act={() => askCancel(item)}>Cancel…</Action>}
       {item.run && item.finished_date && <Action needs="run.retry" shortcut="r" act={() => setOpen("again")}>Run again…</Action>}
       <Action needs="item.create" act={() => setQuery({ copy: "1" })}>Copy…</Action>
     </div>
+    {pending && <OthersWork user={item.running_user} />}
     {item.held ? <WhyHeld of={item} /> : item.rule && pending && <RulePaused by={item.rule} />}
     {item.description && <p>{item.description}</p>}
     {run && <Waiting run={run} />}

@@ -4,7 +4,7 @@ import { Bound, Choice, filtersOf, Pages, RefChoice, Search, SelectBox, Selected
 import { now, useAnswer, useLast } from "../live"
 import { Action, count, Empty, Hidden, hides, RefLink, StatusMark, statusOf, When } from "../parts"
 import { go, place } from "../route"
-import { may, seesContents } from "../session"
+import { actsFor, may, seesContents } from "../session"
 import { midnight } from "../time"
 import { Searched, searchLabel, usePage, whereOf } from "../where"
 import { HeldBriefly, useHeld } from "./held"
@@ -47,7 +47,7 @@ function ItemList() {
   return <>
     <div class="head">
       <h1>Scheduled items</h1>{chosen.length ? <Selected of={selection} /> : byData ? <Searched answer={answer} /> : <Count filters={filters} />}<span class="grow" />
-      {chosen.length > 0 && <><Action shortcut="c" act={() => setMany("cancel")}>Cancel…</Action><Action shortcut="m" act={() => setMany("move")}>Move…</Action><button type="button" onClick={selection.clear}>Clear</button></>}
+      {chosen.length > 0 && <><Action shortcut="c" act={() => setMany("cancel")}>Cancel…</Action>{chosen.every(item => actsFor(item.running_user)) && <Action needs="item.update_many" shortcut="m" act={() => setMany("move")}>Move…</Action>}<button type="button" onClick={selection.clear}>Clear</button></>}
       {open && !byData && !chosen.length && <><Action needs="item.cancel_many" shortcut="c" act={() => setMany("cancel")}>Cancel all that match…</Action><Action needs="item.update_many" shortcut="m" act={() => setMany("move")}>Move all that match…</Action></>}
       <Action needs="item.create" main shortcut="n" act={() => go("/items?new=1")}>New item</Action>
     </div>
@@ -65,9 +65,9 @@ function ItemList() {
     <div class="sheet">
       {rows.list.length
         ? <table {...rows.hold}>
-          <thead><tr><th>{may("item.update_many") && <SelectBox of={selection} />}</th><th>Status</th><th>Name</th><th class="less">Function</th><th>Due</th><th class="less says">Result or error</th></tr></thead>
+          <thead><tr><th>{may("item.cancel_many") && <SelectBox of={selection} />}</th><th>Status</th><th>Name</th><th class="less">Function</th><th>Due</th><th class="less says">Result or error</th></tr></thead>
           <tbody>{rows.list.map(item => <tr key={item.id} aria-selected={selection.has(item)}>
-            <td>{item.status === "Queued" && may("item.update_many") && <SelectBox of={selection} row={item} />}</td>
+            <td>{item.status === "Queued" && may("item.cancel_many") && <SelectBox of={selection} row={item} />}</td>
             <td><StatusMark status={statusOf(item)} /></td>
             <td><a href={"/items/" + item.id} data-row>{item.name}</a><Origin of={item} /></td>
             <td class="less"><RefLink to={item.function ?? item.automation} /></td>

@@ -8,6 +8,7 @@ import { may } from "../session"
 import { useHeld } from "./held"
 import { History } from "./history"
 import { Says } from "./items"
+import { OthersWork } from "./others-work"
 import { askDelete, askPause, askResume, keepMessages } from "./rule-actions"
 import { RuleForm } from "./rule-form"
 import { LastMessages, UnmatchedSubjects } from "./rule-messages"
@@ -27,11 +28,12 @@ export function RulePage({ id }: { id: string }) {
     {answer.error?.code === "not_found" && <ErrorNote error={answer.error} />}
     <div class="head">
       <h1>{r.name}</h1><span class="grow" />
-      {r.active ? <Action needs="rule.pause" shortcut="p" act={() => askPause(r)}>Pause…</Action> : <Action needs="rule.resume" main shortcut="p" act={() => askResume(r)}>Resume…</Action>}
-      <Change entity="rule" />
-      <Action needs="rule.delete" danger act={() => askDelete(r)}>Delete…</Action>
+      {r.active ? <Action needs="rule.pause" shortcut="p" act={() => askPause(r)}>Pause…</Action> : <Action needs="rule.resume" runsAs={r.running_user} main shortcut="p" act={() => askResume(r)}>Resume…</Action>}
+      <Change entity="rule" runsAs={r.running_user} />
+      <Action needs="rule.delete" runsAs={r.running_user} danger act={() => askDelete(r)}>Delete…</Action>
     </div>
     <Owner of={r} />
+    <OthersWork user={r.running_user} />
     <p><RuleWords rule={r} /></p>
     {r.description && <p class="soft">{r.description}</p>}
     {!r.active && <Paused rule={r} />}

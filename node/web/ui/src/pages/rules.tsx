@@ -57,6 +57,6 @@ function Row({ rule: r }: { rule: Rule }) {
     <td class="num" data-label="open">{r.open.toLocaleString("en")}</td>
     <td class="num" data-label="failed">{r.failed.toLocaleString("en")}</td>
     <td class="less"><When at={r.last_matched_date} /></td>
-    <td><Action needs="rule.pause" on={r.active} label={`${r.name} is active`} shortcut="p" act={() => r.active ? askPause(r) : askResume(r)} /></td>
+    <td><Action needs="rule.pause" runsAs={r.active ? undefined : r.running_user} on={r.active} label={`${r.name} is active`} shortcut="p" act={() => r.active ? askPause(r) : askResume(r)} /></td>
   </tr>
 }

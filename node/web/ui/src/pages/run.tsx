@@ -4,7 +4,7 @@ import { copy } from "../copy"
 import { isLive, now, refresh, useAnswer, useReloading } from "../live"
 import { Action, askFirst, count, Dialog, Empty, Field, type Fields, Form, Hidden, json, readData, reasonField, RefLink, say, StatusMark, statusOf, tryRead, useHeading, When } from "../parts"
 import { go } from "../route"
-import { actsForOthers, may, me } from "../session"
+import { actsForOthers, changesData, may, me } from "../session"
 import { age, dayAndTime, relative, span } from "../time"
 import { Approvals } from "./approvals"
 import { ColdStart } from "./cold-start"
@@ -145,7 +145,7 @@ export function RunAgain({ id, name, close }: { id: string; name: string; close:
   }
   return <Dialog title={`Run ${name} again`} close={close}>
     {answer.value ? <Form send={send} submit="Run" close={close}>{error => <>
-      <Field label="Data" name="data" error={error} hint={`This is the data of the earlier run. The newest code runs as ${rerunUser(answer.value!)}, and its effects are real.`}><textarea name="data" class="mono" rows={8} onInput={event => compare(event.currentTarget.value)}>{json(answer.value!.data ?? {})}</textarea></Field>
+      <Field label="Data" name="data" error={error} hint={`This is the data of the earlier run. The newest code runs as ${rerunUser(answer.value!)}, and its effects are real.`}><textarea name="data" readOnly={!changesData()} class="mono" rows={8} onInput={event => compare(event.currentTarget.value)}>{json(answer.value!.data ?? {})}</textarea></Field>
       {answer.value!.status === "Failed" && answer.value!.steps && <Field label="Its steps" name="keep_steps" error={error} hint={differs && (keep
         ? <b class="bad" role="alert">You have changed the data. The kept steps do not run again: their approvals, answers and results are those for the earlier data.</b>
         : "You have changed the data, so all steps run again, and people are asked again.")}>

@@ -4,11 +4,14 @@ import { DataField, readUntil, untilField } from "../fields"
 import { now } from "../live"
 import { Action, askFirst, askToDelete, count, type Fields, json, readData, reasonField, say } from "../parts"
 import { go } from "../route"
+import { actsFor, changesData } from "../session"
 import { backfills } from "./schedule-backfill"
 
 const one = (triggers: Trigger[]) => triggers.length === 1
 const named = (triggers: Trigger[]) => one(triggers) ? triggers[0]!.name : count(triggers.length, "schedule")
 const tell = (left: number) => say(`${count(left, "schedule")} to go…`)
+
+export const actsForAll = (triggers: Trigger[]) => triggers.every(t => actsFor(t.running_user))
 
 const clockAheadMax = 10_000 // ms, as in node/command
 
@@ -60,16 +63,18 @@ export function askPause(triggers: Trigger[]): void {
   const says = "No new run is made during the pause. Runs that have started go on."
     + (triggers.some(behind) ? " The times that wait for their turn are skipped." : "")
     + (triggers.some(backfills) ? " A run of the backfill that is already queued still starts." : "")
-  askFirst({ title: `Pause ${named(triggers)}?`, yes: "Pause", act: pause, fields: error => <>{reasonField(error)}{untilField(error)}</>, says })
+  askFirst({ title: `Pause ${named(triggers)}?`, yes: "Pause", act: pause, fields: error => <>{reasonField(error)}{actsForAll(triggers) && untilField(error)}</>, says })
 }
 
 /** Shows whether a schedule is active. A click pauses or resumes it. */
 export function Switch({ trigger: t, shortcut }: { trigger: Trigger; shortcut?: string }) {
-  return <Action needs="trigger.pause" on={t.active} label={`${t.name} is active`} shortcut={shortcut} act={() => t.active ? askPause([t]) : askResume([t])} />
+  return <Action needs="trigger.pause" runsAs={t.active ? undefined : t.running_user} on={t.active} label={`${t.name} is active`} shortcut={shortcut} act={() => t.active ? askPause([t]) : askResume([t])} />
 }
 
 /** Runs a schedule now with other data, once. */
 export function RunWith({ trigger: t }: { trigger: Trigger }) {
+  if (!changesData()) return null
+
   const run = async ({ data, overlap }: Fields) => {
     const edited = data !== json(t.data) // without data, the node copies it byte for byte
     const run = await ask<Run>("trigger.run", { id: t.id, ...(edited && { data: readData(data!) }), ...(overlap && { overlap }) })
@@ -79,9 +84,9 @@ export function RunWith({ trigger: t }: { trigger: Trigger }) {
     <DataField data={t.data} error={error} rows={8} />
     <p><label><input type="checkbox" name="overlap" value="allow" /> Also if another run has not ended</label></p>
   </>
-  return <Action needs="trigger.run" act={() => askFirst({ title: `Run ${t.name} now?`, yes: "Run now", act: run, fields })}>Run with other data…</Action>
+  return <Action needs="trigger.run" runsAs={t.running_user} act={() => askFirst({ title: `Run ${t.name} now?`, yes: "Run now", act: run, fields })}>Run with other data…</Action>
 }
 
 export function Delete({ trigger: t }: { trigger: Trigger }) {
-  return <Action needs="trigger.delete" danger act={() => askToDelete("trigger", t, "It will not run again. What has run stays in the list of runs, and the schedule can be brought back.")}>Delete…</Action>
+  return <Action needs="trigger.delete" runsAs={t.running_user} danger act={() => askToDelete("trigger", t, "It will not run again. What has run stays in the list of runs, and the schedule can be brought back.")}>Delete…</Action>
 }

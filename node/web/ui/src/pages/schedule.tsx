@@ -4,11 +4,12 @@ import { now, useAnswer } from "../live"
 import { Owner } from "../owner"
 import { Action, Change, Empty, Hidden, hides, json, RefLink, useHeading, When } from "../parts"
 import { place, setQuery } from "../route"
-import { may } from "../session"
+import { actsFor, may } from "../session"
 import { momentIn } from "../time"
 import { cityOf, zone } from "../zones"
 import { useHeld } from "./held"
 import { History, usePause } from "./history"
+import { OthersWork } from "./others-work"
 import { lengthInWords } from "./rule-words"
 import { RunTable } from "./runs"
 import { askPause, askResume, askRun, behind, Delete, resumable, RunWith, waits } from "./schedule-actions"
@@ -35,15 +36,16 @@ export function SchedulePage({ id }: { id: string }) {
     <div class="head">
       <h1>{t.name}</h1><span class="grow" />
       {t.active && <Action needs="trigger.pause" shortcut="p" act={() => askPause([t])}>Pause…</Action>}
-      {resumable(t) && <Action needs="trigger.resume" main shortcut={t.active ? undefined : "p"} act={() => askResume([t])}>Resume…</Action>}
-      <Action needs="trigger.run" shortcut="r" act={() => askRun([t])}>Run now…</Action>
+      {resumable(t) && <Action needs="trigger.resume" runsAs={t.running_user} main shortcut={t.active ? undefined : "p"} act={() => askResume([t])}>Resume…</Action>}
+      <Action needs="trigger.run" runsAs={t.running_user} shortcut="r" act={() => askRun([t])}>Run now…</Action>
       <RunWith trigger={t} />
-      {t.active && !backfills(t) && <Action needs="trigger.backfill" act={() => setBackfill(true)}>Backfill…</Action>}
-      <Change entity="trigger" />
+      {t.active && !backfills(t) && <Action needs="trigger.backfill" runsAs={t.running_user} act={() => setBackfill(true)}>Backfill…</Action>}
+      <Change entity="trigger" runsAs={t.running_user} />
       <Action needs="trigger.create" act={() => setQuery({ copy: "1" })}>Copy…</Action>
       <Delete trigger={t} />
     </div>
     <Owner of={t} />
+    <OthersWork user={t.running_user} />
     {!t.active && <Paused trigger={t} />}
     {waits(t) && <p class="sheet pad note">It does not run before <When at={t.decided_up_to} />, as the clock was ahead when it ran last. If the clock is right now, resume it.</p>}
     {behind(t) && <p class="sheet pad">It is behind: its times since <When at={t.next_run} /> wait for their turn.</p>}
@@ -78,7 +80,7 @@ function Bound({ at, of }: { at: string; of: string }) {
 function Settings({ trigger: t }: { trigger: Trigger }) {
   const rows: [string, unknown][] = [
     ["When", <Words trigger={t} />],
-    ["Time zone", <>{t.time_zone.replaceAll("_", " ")} {t.time_zone !== zone && may("trigger.update") && <button type="button" class="link text" onClick={() => askZone([t])}>Change to {cityOf(zone)}…</button>}</>],
+    ["Time zone", <>{t.time_zone.replaceAll("_", " ")} {t.time_zone !== zone && may("trigger.update") && actsFor(t.running_user) && <button type="button" class="link text" onClick={() => askZone([t])}>Change to {cityOf(zone)}…</button>}</>],
     ["Calendar", t.calendar?.id && <><RefLink to={t.calendar} />: a run on a closed day {t.on_closed === "next" ? "moves to the next open day" : "is left out"}</>],
     [t.automation?.id ? "Automation" : "Function", <RefLink to={t.function ?? t.automation} />],
     ["Runs as", <RefLink to={t.running_user} />],

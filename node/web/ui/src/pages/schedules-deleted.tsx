@@ -54,7 +54,7 @@ export function DeletedSchedules() {
             <td><a href={"/audit?id=" + event.subject} data-row>{names[event.subject] ?? event.subject}</a></td>
             <td><When at={event.time} /></td>
             <td>{event.actor}</td>
-            <td class="num"><Action label={`Bring back ${names[event.subject]}`} act={() => askBringBack(event, names[event.subject] ?? event.subject)}>Bring back…</Action></td>
+            <td class="num"><Action needs="trigger.create" label={`Bring back ${names[event.subject]}`} act={() => askBringBack(event, names[event.subject] ?? event.subject)}>Bring back…</Action></td>
           </tr>)}</tbody>
         </table>
         : <Empty answer={{ value: gone, error: answer.error }} what="deleted schedules">{next ? "None in the latest part of the log." : undefined}</Empty>}

@@ -10,7 +10,7 @@ import { may } from "../session"
 import { age, moment } from "../time"
 import { cityOf, zone } from "../zones"
 import { HeldBriefly, useHeld } from "./held"
-import { askPause, askResume, askRun, behind, resumable, Switch } from "./schedule-actions"
+import { actsForAll, askPause, askResume, askRun, behind, resumable, Switch } from "./schedule-actions"
 import { backfills } from "./schedule-backfill"
 import { ScheduleForm } from "./schedule-form"
 import { askZone } from "./schedule-zone"
@@ -73,10 +73,10 @@ function ScheduleList() {
       {chosen.length
         ? <>
           {active && <Action shortcut="p" act={() => askPause(chosen)}>Pause…</Action>}
-          {paused.length > 0 && <Action shortcut={active ? undefined : "p"} act={() => askResume(paused)}>Resume…</Action>}
-          <Action shortcut="r" act={() => askRun(chosen)}>Run now…</Action>
-          <Action act={() => askZone(chosen)}>Change time zone…</Action>
-          {chosen.length === 1 && <Action act={() => go(`/schedules/${chosen[0]!.id}?copy=1`)}>Copy…</Action>}
+          {paused.length > 0 && actsForAll(paused) && <Action shortcut={active ? undefined : "p"} act={() => askResume(paused)}>Resume…</Action>}
+          {actsForAll(chosen) && <Action shortcut="r" act={() => askRun(chosen)}>Run now…</Action>}
+          {actsForAll(chosen) && <Action needs="trigger.update" act={() => askZone(chosen)}>Change time zone…</Action>}
+          {chosen.length === 1 && <Action needs="trigger.create" act={() => go(`/schedules/${chosen[0]!.id}?copy=1`)}>Copy…</Action>}
           <button type="button" onClick={selection.clear}>Clear</button>
         </>
         : <Action needs="trigger.create" main shortcut="n" act={() => go("/schedules?new=1")}>New schedule</Action>}
@@ -85,7 +85,7 @@ function ScheduleList() {
       {shown.list.length
         ? <table class="schedules" {...shown.hold}>
           <thead><tr>
-            <th>{may("trigger.update") && <SelectBox of={selection} />}</th>
+            <th>{may("trigger.pause") && <SelectBox of={selection} />}</th>
             <Sort name="name" by={by}>Name</Sort><Sort name="runs" by={by} less>Function</Sort><th class="less">When</th><th class="less">Last 12 runs</th><Sort name="next" by={by}>Next run</Sort><th>Active</th><th class="less"><span class="unseen">Run now</span></th>
           </tr></thead>
           {chunks.map((chunk, n) => <Rows key={n} triggers={chunk} selection={selection} failing={failing} />)}
@@ -109,14 +109,14 @@ function Rows({ triggers, selection, failing }: { triggers: Trigger[]; selection
   const known = useRef<Record<string, Last[]>>({}) // while the rows change
   Object.assign(known.current, answer.value?.recent)
   return <tbody>{triggers.map(t => <tr key={t.id} aria-selected={selection.has(t)}>
-    <td>{may("trigger.update") && <SelectBox of={selection} row={t} />}</td>
+    <td>{may("trigger.pause") && <SelectBox of={selection} row={t} />}</td>
     <td><a href={"/schedules/" + t.id} data-row>{t.name}</a>{failing(t) && <small class="bad whole"> ✕ failing</small>}</td>
     <td class="less"><RefLink to={t.function ?? t.automation} /></td>
     <td class={elsewhere(t) || !t.active ? "" : "less"}><Words trigger={t} /></td>
     <td class="less"><Strip runs={known.current[t.id] ?? []} /></td>
     <td><Next trigger={t} last={known.current[t.id]?.[0]} />{backfills(t) && <div><small>backfill: {t.backfill!.ended.toLocaleString("en")} of {count(t.backfill!.count, "run")}</small></div>}<LastWaits last={known.current[t.id]?.[0]} /></td>
     <td><Switch trigger={t} shortcut={keys ? "p" : undefined} /></td>
-    <td class="less"><Action needs="trigger.run" label={`Run ${t.name} now`} shortcut={keys ? "r" : undefined} act={() => askRun([t])}>Run…</Action></td>
+    <td class="less"><Action needs="trigger.run" runsAs={t.running_user} label={`Run ${t.name} now`} shortcut={keys ? "r" : undefined} act={() => askRun([t])}>Run…</Action></td>
   </tr>)}</tbody>
 }
 

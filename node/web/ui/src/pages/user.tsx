@@ -9,6 +9,7 @@ import { UserIdentities } from "./identities"
 import { logOut } from "./login"
 import { NoAccess } from "./no-access"
 import { showLink, showSecret } from "./secret"
+import { readScope, ScopeFields } from "./token-scope"
 import { OpenNote, RoleField, setRole, useRoles } from "./users"
 
 export function UserPage({ id }: { id: string }) {
@@ -36,7 +37,7 @@ export function UserPage({ id }: { id: string }) {
           <thead><tr><th>Kind</th><th>Name</th><th>Made</th><th>Ends</th><th><span class="unseen">Delete</span></th></tr></thead>
           <tbody>{tokens.map(token => <tr key={token.id}>
             <td>{token.kind}</td>
-            <td title={token.name}>{nameOf(token)}</td>
+            <td title={token.name}>{nameOf(token)}{token.only && <div><small>only {token.only.join(", ")}</small></div>}</td>
             <td data-label="made"><When at={token.created_date} away={false} seconds={false} /> <small>by {token.created_by}</small></td>
             <td data-label="ends">{token.expires ? <When at={token.expires} seconds={false} /> : "never"}</td>
             <td class="num"><Action danger label={`Delete the ${titleOf(token)}`} act={() => askDelete(id, token)}>Delete…</Action></td>
@@ -68,15 +69,19 @@ function askRole(id: string, before: string): void {
 const lifetimes = { "": "never", "30d": "in 30 days", "90d": "in 90 days", "365d": "in a year" }
 
 function askToken(id: string): void {
-  const create = async ({ name, expires }: Fields) => {
-    const { token } = await ask<NewTokenInfo>("user.token_create", { id, name, ...(expires && { expires }) })
-    showSecret(`The new token of ${id}`, token, <>Keep it in a password manager, as the password for the name <b>{id}</b>.</>)
+  const create = async (fields: Fields) => {
+    const { name, expires } = fields
+    const { token, only, note } = await ask<NewTokenInfo>("user.token_create", { id, name, only: readScope(fields), ...(expires && { expires }) })
+    showSecret(`The new token of ${id}`, token, only
+      ? <>It may call only {only.join(", ")}. {note && <b class="bad">{note}.</b>}</>
+      : <>Keep it in a password manager, as the password for the name <b>{id}</b>.</>)
   }
   askFirst({
     title: `New token for ${id}`, yes: "Make the token", act: create,
     fields: error => <>
       <InputField label="What it is for" name="name" error={error} required autofocus autocomplete="off" defaultValue={id === me() ? "password manager" : ""} />
       <Field label="It ends" name="expires" error={error}><select name="expires"><Options of={lifetimes} /></select></Field>
+      <ScopeFields error={error} />
     </>,
   })
 }

@@ -14,18 +14,21 @@ const roles: Record<string, string> = {
   none: "logs in, and answers approvals that name them",
   viewer: "sees names, schedules, states and times, but no code, data, results or output",
   sender: "sees what a viewer sees, and sends messages and signals",
-  editor: "sees and changes all code, data and schedules",
+  auditor: "sees all code, data, results and events, verifies and exports them, and changes nothing",
+  operator: "sees what an auditor sees, and pauses, resumes, starts, cancels and reruns all work, with unchanged code and data",
+  editor: "sees all code, data and schedules, and changes them unless they run as another user",
+  maintainer: "does what editors and operators do, also for work that runs as others, but manages neither users nor the cluster",
   superuser: "does everything, and manages users and the cluster",
 }
 
-const editorWarning = "An editor can act as anybody through code, also as a superuser. Give that role only to people whom you trust with everything."
+const editorWarning = "An editor can act as anybody through code, also as a superuser, and so can a maintainer. Give these roles only to people whom you trust with everything."
 
 /** The role of each user. */
 export const useRoles = () => useAnswer<Roles>("user.roles", {}, ["user"]).value?.roles
 
 export function RoleField({ chosen, error }: { chosen?: string; error?: ApiError }) {
   const [role, setRole] = useState(chosen ?? "viewer")
-  return <Field label="Role" name="role" error={error} hint={<>This person {roles[role]}. {role === "editor" && <b>{editorWarning}</b>}</>}>
+  return <Field label="Role" name="role" error={error} hint={<>This person {roles[role]}. {(role === "editor" || role === "maintainer") && <b>{editorWarning}</b>}</>}>
     <select name="role" onInput={event => setRole(event.currentTarget.value)}><Options of={Object.fromEntries(Object.keys(roles).map(name => [name, name]))} chosen={role} /></select>
   </Field>
 }

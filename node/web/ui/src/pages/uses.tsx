@@ -4,7 +4,7 @@ import { ApiError, ask, askAll, type Automation, each, type Meta, type Page, typ
 import { Options } from "../fields"
 import { useAnswer } from "../live"
 import { Action, addressOf, count, Dialog, Empty, Field, type Fields, Form, InputField, say, When } from "../parts"
-import { may } from "../session"
+import { actsFor, may } from "../session"
 import { untilDone } from "./items-many"
 import { resume } from "./schedule-actions"
 
@@ -65,7 +65,7 @@ export function UsedBy({ f, referrers }: { f: Meta; referrers?: Referrers }) {
     {may("audit.events") && <div class="line"><a href={"/audit?id=" + f.id} data-row>Its history</a></div>}
     <p class="buttons">
       {(records.some(t => t.active) || items > 0) && <Action needs="trigger.pause" act={() => setOpen("pause")}>Pause all that use it…</Action>}
-      {records.some(t => !t.active) && <Action needs="trigger.resume" act={() => setOpen("resume")}>Resume what is paused…</Action>}
+      {records.some(t => !t.active && actsFor(t.running_user)) && <Action needs="trigger.resume" act={() => setOpen("resume")}>Resume what is paused…</Action>}
       {may("trigger.create") && <a class="text" href={"/schedules?new=1&function=" + f.id}>Schedule it</a>}
     </p>
     {open === "pause" && <PauseAll f={f} rules={own.some(rule => rule.active)} items={items} close={() => setOpen("")} />}
@@ -73,7 +73,8 @@ export function UsedBy({ f, referrers }: { f: Meta; referrers?: Referrers }) {
   </div>
 }
 
-const holds: Record<string, string> = { "": "Let them run when they are due", "1d": "Move each one a day later", "7d": "Move each one a week later", cancel: "Cancel them for good" }
+const moves = { "1d": "Move each one a day later", "7d": "Move each one a week later" }
+const holds = (): Record<string, string> => ({ "": "Let them run when they are due", ...(may("item.update_many") && moves), cancel: "Cancel them for good" })
 
 /** Pauses the schedules of a function, and moves or cancels its queued items if wanted. */
 function PauseAll({ f, rules, items, close }: { f: Meta; rules: boolean; items: number; close: () => void }) {
@@ -90,7 +91,7 @@ function PauseAll({ f, rules, items, close }: { f: Meta; rules: boolean; items: 
   return <Dialog title={`Pause all that use ${f.name}`} close={close}>
     <p>{active ? `${count(active, "active schedule")}. ` : active === 0 && "No schedule of it is active. "}What runs at this moment goes on.{rules && " Its rules go on, too: pause each on its own page."}</p>
     <Form send={send} submit="Pause all" close={close}>{error => <>
-      {items > 0 && <Field label={`Its ${count(items, "queued item")}`} name="items"><select name="items"><Options of={holds} /></select></Field>}
+      {items > 0 && <Field label={`Its ${count(items, "queued item")}`} name="items"><select name="items"><Options of={holds()} /></select></Field>}
       <InputField label="Reason" name="reason" error={error} hint="Others see it beside each schedule. You can leave it empty." autofocus autocomplete="off" />
     </>}</Form>
   </Dialog>
@@ -99,7 +100,7 @@ function PauseAll({ f, rules, items, close }: { f: Meta; rules: boolean; items: 
 /** Resumes paused schedules of a function. At first, those are chosen that were paused last, for one reason. */
 function ResumeAll({ f, close }: { f: Meta; close: () => void }) {
   const answer = useAnswer<Page<Trigger>>("trigger.list", { function: f.id, active: false }, [], askAll)
-  const paused = (answer.value?.records ?? []).toSorted((a, b) => b.modified_date.localeCompare(a.modified_date))
+  const paused = (answer.value?.records ?? []).filter(t => actsFor(t.running_user)).toSorted((a, b) => b.modified_date.localeCompare(a.modified_date))
   const why = (t?: Trigger) => t && `by ${t.modified_by}${t.pause_reason ? `: “${t.pause_reason}”` : ""}`
   const send = async (fields: Fields) => {
     const chosen = paused.filter(t => fields[t.id])

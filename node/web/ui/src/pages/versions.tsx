@@ -36,7 +36,7 @@ export function Versions({ f, saved }: { f: Func; saved: (f: Func) => void }) {
   return <>
     <div class="head">
       <h1>{f.name}</h1><span class="soft">versions</span><span class="grow" />
-      {shown && !same(shown, f) && <Action act={bringBack}>Bring back version {shown.version}</Action>}
+      {shown && !same(shown, f) && <Action needs="function.update" act={bringBack}>Bring back version {shown.version}</Action>}
       <Action main act={() => setQuery({ version: "", with: "" })}>Back to the code</Action>
     </div>
     {!shown ? <Empty answer={answer} what="versions" /> : <div class="two wide versions">

@@ -2,7 +2,7 @@
 import type { Run } from "../api"
 import { now } from "../live"
 import { Action, askFirst, count, say, When } from "../parts"
-import { may, me } from "../session"
+import { changesData, may, me } from "../session"
 import { moment } from "../time"
 import { Answers, answersOf, endWait, hasName, SignalButtons, Subject } from "./signal"
 import type { Wait } from "../records"
@@ -42,7 +42,7 @@ export function Waiting({ run }: { run: Run }) {
       {wait.signals ? <Subject run={run} /> : <Answers run={run} />}
     </>}
     {kept && <p>Signals that are kept for a later wait: {tally(kept)}.</p>}
-    {wait && timed && <div class="buttons">{mayAnswer(wait) && <SignalButtons run={run} wait={wait} />}<Action needs="run.skip" act={() => askSkip(run, wait)}>Skip the wait…</Action></div>}
+    {wait && timed && <div class="buttons">{mayAnswer(wait) && <SignalButtons run={run} wait={wait} />}{changesData() && <Action needs="run.skip" runsAs={run.running_user} act={() => askSkip(run, wait)}>Skip the wait…</Action>}</div>}
   </div>
 }
 

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-4W7KHVBL.js";import"./chunk-WBWXNRJ3.js";import"./chunk-KPQXUW6M.js";import"./chunk-HENBEDCZ.js";import"./chunk-ITZI5JLX.js";import"./chunk-MBNONTTL.js";import"./chunk-7PSCLD2T.js";export{r as Items,m as Says};

@@ -1,0 +1,1 @@
+import"./chunk-H6HF7ANX.js";

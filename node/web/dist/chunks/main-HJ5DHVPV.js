@@ -1,1 +1,0 @@
-import"./chunk-7PSCLD2T.js";

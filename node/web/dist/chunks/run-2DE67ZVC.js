@@ -1,1 +1,0 @@
-import{d as r,e as m,f as p,g as t}from"./chunk-YC6XKYKT.js";import"./chunk-GGHXJAMB.js";import"./chunk-EK46JIFD.js";import"./chunk-H7FVVT67.js";import"./chunk-KPQXUW6M.js";import"./chunk-HENBEDCZ.js";import"./chunk-MBNONTTL.js";import"./chunk-7PSCLD2T.js";export{p as RunAgain,r as RunPage,t as RunningFor,m as cancelWords};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-H7FVVT67.js";import"./chunk-KPQXUW6M.js";import"./chunk-HENBEDCZ.js";import"./chunk-MBNONTTL.js";import"./chunk-7PSCLD2T.js";export{m as RunTable,r as Runs,p as Took};

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-YMBIGDFF.js";import"./chunk-7UZK5W3K.js";import"./chunk-PHRIEH2P.js";import"./chunk-2C4WAPQT.js";import"./chunk-H7FVVT67.js";import"./chunk-KPQXUW6M.js";import"./chunk-HENBEDCZ.js";import"./chunk-SOU4VQCJ.js";import"./chunk-MBNONTTL.js";import"./chunk-7PSCLD2T.js";export{r as SchedulePage,m as retryWords};

@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-7UZK5W3K.js";import"./chunk-PHRIEH2P.js";import"./chunk-HENBEDCZ.js";import"./chunk-SOU4VQCJ.js";import"./chunk-MBNONTTL.js";import"./chunk-7PSCLD2T.js";export{r as Schedules,m as Words};
