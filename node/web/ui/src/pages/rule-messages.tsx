@@ -1,6 +1,6 @@
 // Why a message led to nothing: what a rule did with its last ones, and the subjects on which no rule has acted.
 import { useAnswer, useReloading } from "../live"
-import { Empty, RefLink, When } from "../parts"
+import { Empty, json, RefLink, When } from "../parts"
 import type { RuleMessages, Unmatched } from "../records"
 import { Does } from "./history"
 import { HistoryBegins } from "./retention"
@@ -15,12 +15,21 @@ export function LastMessages({ id }: { id: string }) {
         <thead><tr><th>When</th><th>Message</th><th>The rule</th></tr></thead>
         <tbody>{answer.value.messages.map(m => <tr key={m.place}>
           <td><When at={m.time} /></td>
-          <td class="mono">{m.subject}{m.data != null && <small class="why">{JSON.stringify(m.data).slice(0, 120)}</small>}</td>
+          <td class="mono">{m.subject}{m.data != null && <MessageData data={m.data} />}</td>
           <td>{m.more && <div>canceled {m.more} more</div>}{m.effects.map(e => <div class={e.did === "failed" ? "bad" : ""}><Does effect={e} /></div>)}</td>
         </tr>)}</tbody>
       </table>
       : <Empty answer={answer} what={cut ? "messages since then" : "messages yet"} />}
   </div>
+}
+
+const summaryMax = 120 // characters
+
+function MessageData({ data }: { data: unknown }) {
+  const text = JSON.stringify(data)
+  if (text.length <= summaryMax) return <small class="why">{text}</small>
+
+  return <details class="message"><summary><small>{text.slice(0, summaryMax)}…</small></summary><pre>{json(data)}</pre></details>
 }
 
 const unmatchedEvery = 5000 // ms; such a message stores nothing, so no change tells of it

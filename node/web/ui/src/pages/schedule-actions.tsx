@@ -5,6 +5,7 @@ import { now } from "../live"
 import { Action, askFirst, askToDelete, count, type Fields, json, readData, reasonField, say } from "../parts"
 import { go } from "../route"
 import { actsFor, changesData } from "../session"
+import { useShowMore } from "../show-more"
 import { backfills } from "./schedule-backfill"
 
 const one = (triggers: Trigger[]) => triggers.length === 1
@@ -33,10 +34,11 @@ const listedMax = 12
 
 /** What the schedules are, and what is said of one alone. */
 function Which({ triggers, alone }: { triggers: Trigger[]; alone: string }) {
+  const { shown, more } = useShowMore(triggers, listedMax)
   if (one(triggers)) return <>{alone}</>
   return <>
-    {triggers.slice(0, listedMax).map(t => <p key={t.id}>{t.name}{!t.active && <small> paused{t.pause_reason && `: “${t.pause_reason}”`}</small>}</p>)}
-    {triggers.length > listedMax && <p class="soft">and {triggers.length - listedMax} more</p>}
+    {shown.map(t => <p key={t.id}>{t.name}{!t.active && <small> paused{t.pause_reason && `: “${t.pause_reason}”`}</small>}</p>)}
+    {more}
   </>
 }
 

@@ -5,11 +5,13 @@ import { Options, ZoneField } from "../fields"
 import { now, useAnswer } from "../live"
 import { askFirst, count, Field, type Fields, say } from "../parts"
 import { shifted } from "../shift"
+import { useShowMore } from "../show-more"
 import { fromInput, moment, toInput } from "../time"
 import { aheadOfUTC, changeBetween, cityOf, zone } from "../zones"
 import { fromStart } from "./schedule-form"
 
 const listedMax = 12
+const previewsAtOnce = 50 // each row sends a request
 
 const nextOf = (t: Trigger) => +new Date(t.next_run ?? now.peek())
 
@@ -48,7 +50,7 @@ export async function askZone(chosen: Trigger[]): Promise<void> {
 function Changes({ triggers, error }: { triggers: Trigger[]; error?: ApiError }) {
   const [to, setTo] = useState(zone), [keep, setKeep] = useState("moments")
   const changes = triggers.map(t => ({ t, cron: inZone(t, to, keep) })), left = changes.filter(({ cron }) => !cron)
-  const listed = [...left, ...changes.filter(({ cron }) => cron)].slice(0, listedMax)
+  const { shown: listed, more } = useShowMore([...left, ...changes.filter(({ cron }) => cron)], listedMax, previewsAtOnce)
   return <>
     <ZoneField chosen={to} choose={setTo} error={error} />
     <Field label="Keep" name="keep" error={error}><select name="keep" onInput={event => setKeep(event.currentTarget.value)}>
@@ -64,7 +66,8 @@ function Changes({ triggers, error }: { triggers: Trigger[]; error?: ApiError })
         <td>{cron ? <Then trigger={t} cron={cron} of={to} starts={bounds(t, to, keep).starts_at} /> : <b>stays as it is</b>}</td>
       </tr>)}</tbody>
     </table>
-    {triggers.length > listedMax && <p class="soft">and {triggers.length - listedMax} more{left.length <= listedMax && keep === "moments" && ", which keep their times"}</p>}
+    {more && left.length <= listed.length && keep === "moments" && <p class="soft">The others keep their times.</p>}
+    {more}
   </>
 }
 

@@ -6,6 +6,7 @@ import { More } from "../fields"
 import { now } from "../live"
 import { Action, askFirst, type Fields, InputField, say, When } from "../parts"
 import { me, session } from "../session"
+import { useShowMore } from "../show-more"
 import { moment } from "../time"
 import type { RunStep, Wait } from "../records"
 
@@ -21,8 +22,8 @@ export const sent = signalOfPage<{ run: string; name: string }>()
 /** False for a wait that Python has named after its signals, of which this is one. */
 export const hasName = (run: Run, step: string, signal: string) => !!run.automation || !(step.startsWith("wait for ") && step.includes(signal))
 
-/** The latest waits for a signal that have ended with one, or whose time ran out. */
-export const answersOf = (run: Run) => run.steps?.filter(step => step.kind === "wait_for" && step.status === "Completed").slice(-answersShown) ?? []
+/** The waits for a signal that have ended with one, or whose time ran out. */
+export const answersOf = (run: Run) => run.steps?.filter(step => step.kind === "wait_for" && step.status === "Completed") ?? []
 
 /** What is approved: the data of the run, and the latest answers of others. */
 export function Subject({ run }: { run: Run }) {
@@ -30,7 +31,9 @@ export function Subject({ run }: { run: Run }) {
 }
 
 export function Answers({ run }: { run: Run }) {
-  return <>{answersOf(run).map(step => {
+  const { shown, more } = useShowMore(answersOf(run).toReversed(), answersShown)
+
+  return <>{more}{shown.toReversed().map(step => {
     const signal = signalOf(step), data = signal?.data
     const note = isObject(data) && typeof data.note === "string" && data.note
     const rest = note ? Object.fromEntries(Object.entries(data).filter(([name]) => name !== "note")) : data ?? {}

@@ -4,6 +4,7 @@ import { plain } from "../ansi"
 import type { Page, Run } from "../api"
 import { now, useAnswer } from "../live"
 import { count, Hidden, hides, json, StatusMark } from "../parts"
+import { useShowMore } from "../show-more"
 import { age, moment, span, utc } from "../time"
 import { useCalled } from "./called"
 import { RunTable } from "./runs"
@@ -115,11 +116,14 @@ function Says({ step }: { step: RunStep }) {
 }
 
 function Details({ step: { error, failures = [], result, logs } }: { step: RunStep }) {
+  const listed = useShowMore(failures, failuresShown)
+
   return <div class="step">
     {error && <pre><b class="bad">{error.type}: {error.message}</b>{error.traceback && "\n" + error.traceback}</pre>}
     {failures.length > 0 && <div>
       <h3>{count(failures.length, "call")} failed</h3>
-      <pre>{failures.slice(0, failuresShown).map(f => `index ${f.index}: ${f.type}: ${f.message}\n`)}{failures.length > failuresShown && "…"}</pre>
+      <pre>{listed.shown.map(f => `index ${f.index}: ${f.type}: ${f.message}\n`)}</pre>
+      {listed.more}
     </div>}
     {result != null && <div><h3>Result</h3><pre tabIndex={0}>{json(result)}</pre></div>}
     {logs && <div><h3>Beginning of its output</h3><pre tabIndex={0}>{logs.map(line => plain(line.text)).join("\n")}</pre></div>}
