@@ -5,7 +5,7 @@ import { useAnswer } from "./live"
 import { addressOf, Dialog } from "./parts"
 import { go } from "./route"
 import { may, seesContents } from "./session"
-import { whereOf } from "./where"
+import { readWhere } from "./where"
 
 const places: [name: string, address: string, needs?: string][] = [
   ["New schedule", "/schedules?new=1", "trigger.create"], ["New function", "/functions?new=1", "function.create"], ["New scheduled item", "/items?new=1", "item.create"],
@@ -36,7 +36,7 @@ export function Find({ close }: { close: () => void }) {
   const withKey = [...items.value?.records ?? [], ...runs.value?.records.filter(run => run.source.kind !== "item") ?? []]
   const results: [string, string, string][] = [
     ...(addressOf(words) ? [["Open", words, addressOf(words)] as [string, string, string]] : []),
-    ...(whereOf(words) ? ["Items", "Runs"] : []).map((of): [string, string, string] => ["Search", `${of} with ${words}`, `/${of.toLowerCase()}?name=${encodeURIComponent(words)}`]),
+    ...(readWhere(words) ? ["Items", "Runs"] : []).map((of): [string, string, string] => ["Search", `${of} with ${words}`, `/${of.toLowerCase()}?name=${encodeURIComponent(words)}`]),
     ...places.filter(([name, , needs]) => (!needs || may(needs)) && name.toLowerCase().includes(words.toLowerCase())).map(([name, to]): [string, string, string] => ["Page", name, to]),
     ...found.flatMap(([kind, answer]) => (answer.value?.records ?? []).map((r): [string, string, string] => [kind, r.name, addressOf(r.id)])),
     ...withKey.map((r): [string, string, string] => [r.status, `${r.key} · ${r.name}`, addressOf(r.id)]),

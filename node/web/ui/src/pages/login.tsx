@@ -7,6 +7,7 @@ import { Action, type Fields, Form, InputField } from "../parts"
 import type { Session } from "../records"
 import { go, place, replace } from "../route"
 import { loggedOut, session, setSession } from "../session"
+import { userIdOf } from "../user-id"
 
 /** The secret of the link that was opened. It lives in memory only. */
 const link = signal("")
@@ -69,7 +70,7 @@ function TokenLogin() {
   useEffect(() => {
     if (wanted() !== "/") localStorage.setItem(wantedKey, JSON.stringify({ to: wanted(), at: Date.now() }))
   }, [])
-  const send = (fields: Fields) => logIn({ user: fields.user!.trim(), token: fields.token!.trim() })
+  const send = (fields: Fields) => logIn({ user: userIdOf(fields.user!) || fields.user!, token: fields.token!.trim() })
   return <>
     {user && loggedOut.value && <p role="alert">Your session has ended. Log in again to go on. {oidc ? "What you have typed is kept if you log in with a token, or in another tab." : "What you have typed is kept."}</p>}
     {failed && <p class="error" role="alert">{failed}</p>}

@@ -3,16 +3,15 @@ import { ApiError, parseJSON, type Rule } from "../api"
 import { readTarget } from "../fields"
 import { alarmEnds, cancelsOf, canEndAlarm, fieldsFor, type Happening, happeningOf, listOf } from "../happenings"
 import { type Fields, json, readData } from "../parts"
-
-export const subjectsIn = (text = "") => text.trim().split(/,?\s+/).filter(Boolean)
+import { readSubjects } from "../subjects"
 
 /** What the form shows of a rule. cancel_on is JSON if it says more than subjects. */
 export function fieldsOfRule(rule: Rule): Fields {
   const { kind, name, condition } = happeningOf(rule), cancels = cancelsOf(rule)
   return {
     name: rule.name, description: rule.description, happens: kind, [kind === "completes" ? "completed" : "schedule"]: name,
-    subject: kind === "message" ? listOf(rule.subject).join(" ") : "", when: condition, function: (rule.function ?? rule.automation)?.id ?? "", after: rule.after ?? "",
-    cancel_on: cancels.some(entry => entry.when || entry.key || entry.holds) ? json(cancels) : cancels.flatMap(entry => entry.subject).join(" "),
+    subject: kind === "message" ? listOf(rule.subject).join(", ") : "", when: condition, function: (rule.function ?? rule.automation)?.id ?? "", after: rule.after ?? "",
+    cancel_on: cancels.some(entry => entry.when || entry.key || entry.holds) ? json(cancels) : cancels.flatMap(entry => entry.subject).join(", "),
     key: rule.key ?? "", again: rule.again, at_most_every: rule.at_most_every ?? "", data: rule.data ? json(rule.data) : "",
     one_at_a_time: rule.one_at_a_time ? "yes" : "",
   }
@@ -24,7 +23,7 @@ export function happeningIn(fields: Fields): Happening {
 }
 
 function readCancels(text = ""): unknown[] {
-  if (!/^\s*[[{]/.test(text)) return subjectsIn(text).map(subject => ({ subject }))
+  if (!/^\s*[[{]/.test(text)) return readSubjects(text, "cancel_on").map(subject => ({ subject }))
   try {
     return [parseJSON(text)].flat()
   } catch (error) {
@@ -38,7 +37,7 @@ export function readRule(fields: Fields, alarmKey: string) {
   const after = fields.after!.trim()
   if (late && !after) throw new ApiError("invalid", "Say how long, such as 26h.", "after")
   return {
-    name: fields.name, description: fields.description, ...fieldsFor(happening, subjectsIn(fields.subject)), key, after: after || null, ...readTarget(fields),
+    name: fields.name, description: fields.description, ...fieldsFor(happening, readSubjects(fields.subject ?? "", "subject")), key, after: after || null, ...readTarget(fields),
     data: fields.data!.trim() ? readData(fields.data!) : null, running_user: fields.running_user ? { id: fields.running_user } : null,
     cancel_on: [...readCancels(fields.cancel_on), ...canEndAlarm(happening.kind, key) ? [alarmEnds] : []],
     again: late ? "replace" : fields.again, at_most_every: !late && fields.at_most_every!.trim() || null,

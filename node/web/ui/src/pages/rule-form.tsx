@@ -7,7 +7,8 @@ import { happenings, newAlarmKey } from "../happenings"
 import { useAnswer } from "../live"
 import { count, Field, type Fields, fieldsOf, Form, say, useHeading } from "../parts"
 import { goBack, replace, setQuery } from "../route"
-import { fieldsOfRule, happeningIn, readRule, subjectsIn } from "./rule-fields"
+import { subjectsIn } from "../subjects"
+import { fieldsOfRule, happeningIn, readRule } from "./rule-fields"
 import { TryRule } from "./rule-try"
 import { agains } from "./rule-words"
 import { askCopy, sendsAlerts, SendTest, type Template, titleOf, useTemplates } from "./templates"
@@ -68,7 +69,7 @@ export function RuleForm({ rule: latest, starter = "" }: { rule?: Rule; starter?
         <Field label="Name" name="name" error={error}><input {...bind("name")} autofocus /></Field>
         <Field label="When" name="happens"><select {...bind("happens")}><Options of={happenings} chosen={typed.happens} /></select></Field>
         {happening.kind === "message"
-          ? <Field label="With the subject" name="subject" error={error} hint="* stands for one word, and > for the rest. Put spaces between several subjects."><input {...code("subject")} placeholder="crm.lead.created" /></Field>
+          ? <Field label="With the subject" name="subject" error={error} hint="* stands for one word, and > for the rest. Put commas between several subjects."><input {...code("subject")} placeholder="crm.lead.created" /></Field>
           : <WhichField key={happening.kind === "completes"} of={happening.kind === "completes" ? "function" : "trigger"} chosen={happening.name} choose={set} />}
         {late && <Field label="For how long" name="after" error={error} hint="Such as 26h for a daily schedule. The alarm comes once, and the next success sets it anew."><input {...bind("after")} placeholder="26h" /></Field>}
         <Field label="Only if" name="when" error={error} hint={<>You can leave it empty. A condition such as <code>{happening.kind === "fails" ? "event.failures_in_a_row >= 3" : happening.kind === "message" ? "event.amount > 100" : "event.name != 'test'"}</code>.</>}>

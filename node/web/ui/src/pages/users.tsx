@@ -8,6 +8,7 @@ import { Action, count, Dialog, Empty, Field, type Fields, Form, InputField } fr
 import type { Link, Roles, User } from "../records"
 import { place } from "../route"
 import { session } from "../session"
+import { userIdOf } from "../user-id"
 import { showLink } from "./secret"
 
 const roles: Record<string, string> = {
@@ -79,11 +80,16 @@ export function Users() {
 
 function Invite({ close }: { close: () => void }) {
   const created = useRef("") // if a later request fails, the form is sent again
-  const send = async ({ id = "", email, role = "" }: Fields) => {
-    if (!id || created.current !== id) {
+  const [name, setName] = useState("")
+  const id = userIdOf(name)
+
+  const send = async ({ email, role = "" }: Fields) => {
+    if (!id) throw new ApiError("invalid", "A login needs letters a to z or digits: add the name in Latin letters.", "id")
+
+    if (created.current !== id) {
       const taken = await ask<User>("user.get", { id }).catch(() => undefined) // a repeated create would succeed
       if (taken) throw new ApiError("already_exists", `${id} exists: choose another name, or make a link on that user’s page`, "id")
-      await ask("user.create", { id, ...(email && { email }) })
+      await ask("user.create", { id, ...(name !== id && { name }), ...(email && { email }) })
     }
     created.current = id
     await setRole(id, role)
@@ -93,7 +99,8 @@ function Invite({ close }: { close: () => void }) {
   }
   return <Dialog title="Invite a person" close={close}>
     <Form send={send} submit="Make the link" close={close}>{error => <>
-      <InputField label="Name" name="id" error={error} hint="The person logs in with it. Lower-case letters, digits, _ and -." required autofocus autocomplete="off" autocapitalize="none" spellcheck={false} />
+      <InputField label="Name" name="id" error={error} hint={id ? <>The person logs in as <b>{id}</b>.</> : "Such as Ann Lee, or ann."}
+        onInput={event => setName(event.currentTarget.value.trim())} required autofocus autocomplete="off" autocapitalize="none" spellcheck={false} />
       <InputField label="E-mail" name="email" error={error} hint="Belfry sends no mail: you pass the link on. You can leave it empty." type="email" autocomplete="off" />
       <RoleField error={error} />
     </>}</Form>
