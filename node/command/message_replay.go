@@ -36,5 +36,5 @@ func (c SendMessage) checkReplay(m *ruleMatch) error {
 	}
 
 	failure, failed := m.firstFailure()
-	return must(!failed, api.Invalid, "data", "the rule fails on the message (%s): fix the rule", failure.Error)
+	return must(!failed, api.Invalid, "data", "the rule fails on the message (%s): fix the rule or the data", failure.Error)
 }

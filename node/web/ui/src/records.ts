@@ -851,6 +851,17 @@ export interface RunStep {
   fingerprint?: number
 }
 
+export interface Sent {
+  id?: string
+  repeated?: boolean
+  created: Effect[]
+  canceled: Effect[]
+  other?: Effect[]
+  error?: Error
+  names?: Record<string, string>
+  hidden?: string[]
+}
+
 export interface Session {
   closed: boolean
   oidc: boolean

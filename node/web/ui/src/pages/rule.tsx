@@ -12,6 +12,7 @@ import { OthersWork } from "./others-work"
 import { askDelete, askPause, askResume, keepMessages } from "./rule-actions"
 import { RuleForm } from "./rule-form"
 import { LastMessages, UnmatchedSubjects } from "./rule-messages"
+import { SendMessage } from "./rule-send"
 import { TryRule } from "./rule-try"
 import { agains, lengthInWords, RuleWords } from "./rule-words"
 import { counted } from "./rules"
@@ -28,6 +29,7 @@ export function RulePage({ id }: { id: string }) {
     {answer.error?.code === "not_found" && <ErrorNote error={answer.error} />}
     <div class="head">
       <h1>{r.name}</h1><span class="grow" />
+      <SendMessage rule={r} />
       {r.active ? <Action needs="rule.pause" shortcut="p" act={() => askPause(r)}>Pause…</Action> : <Action needs="rule.resume" runsAs={r.running_user} main shortcut="p" act={() => askResume(r)}>Resume…</Action>}
       <Change entity="rule" runsAs={r.running_user} />
       <Action needs="rule.delete" runsAs={r.running_user} danger act={() => askDelete(r)}>Delete…</Action>
