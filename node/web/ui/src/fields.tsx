@@ -8,7 +8,7 @@ import { Field, type Fields, InputField, json } from "./parts"
 import { place } from "./route"
 import { actsForOthers, me } from "./session"
 import { fromInput, moment, relative } from "./time"
-import { cityOf, zone, zones } from "./zones"
+import { cityOf, shownZone, zone, zones } from "./zones"
 
 /** The options of a select. The chosen one is there from the start, even while the others load. */
 export function Options({ of, chosen = "" }: { of: Record<string, string>; chosen?: string }) {
@@ -123,7 +123,7 @@ export function PriorityField({ of, error }: { of?: { priority?: number }; error
 
 /** When a pause ends by itself. */
 export const untilField = (error?: ApiError) =>
-  <InputField label="Until" name="until" error={error} hint={`${cityOf(zone)} time. Leave it empty, and the pause lasts until somebody resumes it.`} type="datetime-local" />
+  <InputField label="Until" name="until" error={error} hint={`${cityOf(shownZone())} time. Leave it empty, and the pause lasts until somebody resumes it.`} type="datetime-local" />
 
 export const readUntil = ({ until }: Fields) => until ? { until: fromInput(until) } : {}
 

@@ -3,6 +3,7 @@ import { render, type ComponentType } from "preact"
 import { useEffect } from "preact/hooks"
 import { resolving } from "./api"
 import { Find } from "./find"
+import { SkipLink, useFocusOnNavigation } from "./focus"
 import { keys, overlay } from "./keys"
 import { connect, isLive, lostSince, now, onChange, refresh, useAnswer } from "./live"
 import { runStatusOptions } from "./list"
@@ -12,7 +13,7 @@ import type { ClusterStatus } from "./records"
 import { comeBack, place } from "./route"
 import { loadSession, loggedOut, may, session } from "./session"
 import { age, timeOfDay } from "./time"
-import { zone } from "./zones"
+import { shownZone, showsUTC, toggleUTC, zone } from "./zones"
 import { OnHold, useCluster } from "./pages/cluster-status"
 import { Login, LoginAgain, logOut, NextTime } from "./pages/login"
 import { NoAccess } from "./pages/no-access"
@@ -88,12 +89,20 @@ function Me() {
 
 function Nav({ current, cluster }: { current: string; cluster?: ClusterStatus }) {
   return <nav aria-label="Main">
+    <SkipLink />
     <a class="brand" href="/"><img src="/icon.svg" width="18" height="18" alt="" />Belfry</a>
     {Object.entries(pages).filter(([, page]) => may(page.reads) && !page.under).map(([path, page]) =>
       <a key={path} href={"/" + path} aria-current={path === current ? "page" : undefined}>{page.title}{page.count && <Total of={page.count} />}</a>)}
     <Me />
-    <footer>{may("cluster.status") && <><Nodes status={cluster} /><br /></>}Times in {zone.replaceAll("_", " ")}<br /><button class="link" type="button" onClick={() => { overlay.value = "keys" }}>Keys <kbd>?</kbd></button></footer>
+    <footer>{may("cluster.status") && <><Nodes status={cluster} /><br /></>}<ZoneChoice /><br /><button class="link" type="button" onClick={() => { overlay.value = "keys" }}>Keys <kbd>?</kbd></button></footer>
   </nav>
+}
+
+function ZoneChoice() {
+  return <>
+    Times in {shownZone().replaceAll("_", " ")}
+    {(zone !== "UTC" || showsUTC.value) && <><br /><button class="link text" type="button" onClick={toggleUTC}>Switch to {showsUTC.value ? "local time" : "UTC"}</button></>}
+  </>
 }
 
 function Total({ of }: { of: string }) {
@@ -127,14 +136,15 @@ function App() {
   useEffect(() => {
     document.querySelector("nav [aria-current]")?.scrollIntoView({ block: "nearest", inline: "center" }) // it may be out of sight on a narrow screen
   }, [first])
+  useFocusOnNavigation()
   return <>
     <Nav current={page?.under ?? first} cluster={cluster} />
-    <main>
+    <main id="content">
       <Lost />
       {cluster?.hold && <OnHold hold={cluster.hold} />}
       <NextTime />
       <Content page={page} id={id} />
-      <p class="clocks soft">Times in {zone.replaceAll("_", " ")}</p>
+      <p class="clocks soft"><ZoneChoice /></p>
     </main>
     <p class="said" role="status" aria-live="polite">{resolving.value ? "Resolving the packages, which may take minutes. Keep this tab open." : said}</p>
     {overlay.value === "keys" && <Dialog title="Keys" close={() => { overlay.value = "" }}>

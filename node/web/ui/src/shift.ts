@@ -13,7 +13,7 @@ function daysLater(date: string, month: string, weekday: string, days: number): 
   if (weekday !== "*") return undefined
   const chosen = numbersOf(month, 1, 12, months)!, dates = numbersOf(date, 1, 31)
   const nextTo = month === "*" ? month : listOf(chosen.map(m => (m + days + 11) % 12 + 1))
-  const lengths = chosen.map(m => new Date(2001, m, 0).getDate()) // February has 28 days, or more
+  const lengths = chosen.map(m => new Date(Date.UTC(2001, m, 0)).getUTCDate()) // February has 28 days, or more
   const last = date.toUpperCase() === "L" || !chosen.includes(2) && lengths.every(length => date === String(length))
   if (date === "1" && days === -1) return `L ${nextTo} *`
   if (last && days === 1) return `1 ${nextTo} *`

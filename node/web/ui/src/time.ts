@@ -1,48 +1,54 @@
-// Times are stored in UTC, and shown in the viewer's zone.
-import { clockIn, whenIn, zone } from "./zones"
+// Times are stored in UTC, and shown in the browser's zone or in UTC, as the user chooses.
+import { clockIn, shownZone, showsUTC, whenIn } from "./zones"
 
 /** A moment, as the API or the browser has it. */
 export type At = string | number | Date
 
 const minute = 60_000, hour = 60 * minute, day = 24 * hour
-const clock = new Intl.DateTimeFormat("en-GB", { hour: "2-digit", minute: "2-digit" })
-const clockSeconds = new Intl.DateTimeFormat("en-GB", { hour: "2-digit", minute: "2-digit", second: "2-digit" })
-const date = new Intl.DateTimeFormat("en-GB", { weekday: "short", day: "numeric", month: "short" })
-const dateUTC = new Intl.DateTimeFormat("en-GB", { weekday: "short", day: "numeric", month: "short", timeZone: "UTC" })
-const dateYearUTC = new Intl.DateTimeFormat("en-GB", { weekday: "short", day: "numeric", month: "short", year: "numeric", timeZone: "UTC" })
-const dateYear = new Intl.DateTimeFormat("en-GB", { day: "numeric", month: "short", year: "numeric" })
+
+const formatOf = (options: Intl.DateTimeFormatOptions) => new Intl.DateTimeFormat("en-GB", { ...options, timeZone: "UTC" })
+const weekday = formatOf({ weekday: "short" })
+const dayMonth = formatOf({ day: "numeric", month: "short" })
+const date = formatOf({ weekday: "short", day: "numeric", month: "short" })
+const dateYear = formatOf({ day: "numeric", month: "short", year: "numeric" })
+const weekdayDateYear = formatOf({ weekday: "short", day: "numeric", month: "short", year: "numeric" })
+const clock = formatOf({ hour: "2-digit", minute: "2-digit" })
+const clockSeconds = formatOf({ hour: "2-digit", minute: "2-digit", second: "2-digit" })
+
+/** How far the shown times are ahead of UTC, in ms. Lists ask each second for each row, so it avoids Intl. */
+export const shownOffset = (at: At) => showsUTC.value ? 0 : -new Date(at).getTimezoneOffset() * minute
+
+/** A date whose UTC fields are the shown time. The formats above take it. */
+const wallClock = (at: At) => new Date(+new Date(at) + shownOffset(at))
 
 /** "12:15", or "12:15:03" when the seconds matter. */
-export function timeOfDay(at: At, seconds = new Date(at).getSeconds() !== 0): string {
-  return (seconds ? clockSeconds : clock).format(new Date(at))
+export function timeOfDay(at: At, seconds = new Date(at).getUTCSeconds() !== 0): string {
+  return (seconds ? clockSeconds : clock).format(wallClock(at))
 }
-
-const weekday = new Intl.DateTimeFormat("en-GB", { weekday: "short" })
-const dayMonth = new Intl.DateTimeFormat("en-GB", { day: "numeric", month: "short" })
 
 /** "Fri 03:00", or "18 Dec 03:00" if that was more than some days ago: short, and still right tomorrow. */
 export function dayAndTime(at: At): string {
-  return `${(Math.abs(Date.now() - +new Date(at)) < 5 * day ? weekday : dayMonth).format(new Date(at))} ${timeOfDay(at, false)}`
+  return `${(Math.abs(Date.now() - +new Date(at)) < 5 * day ? weekday : dayMonth).format(wallClock(at))} ${timeOfDay(at, false)}`
 }
 
 /** How many midnights lie between two moments. */
-const daysBetween = (from: At, to: At) => Math.round((new Date(to).setHours(12, 0, 0, 0) - new Date(from).setHours(12, 0, 0, 0)) / day)
+const daysBetween = (from: At, to: At) => Math.floor(+wallClock(to) / day) - Math.floor(+wallClock(from) / day)
 
 /** Midnight at the start of today, or some days later, as the API takes it. */
 export function midnight(today: number, later = 0): string {
-  const date = new Date(today)
-  return new Date(date.getFullYear(), date.getMonth(), date.getDate() + later).toISOString()
+  return fromInput(dayAfter(toInput(today).slice(0, 10), later) + "T00:00")!
 }
 
 /** "12:15" today, "tomorrow 13:00", "Fri 18 Dec, 13:00". */
 export function moment(at: At, from: number, seconds?: boolean): string {
-  const then = new Date(at), today = new Date(from)
-  const days = daysBetween(today, then)
-  const time = timeOfDay(then, seconds)
+  const days = daysBetween(from, at)
+  const time = timeOfDay(at, seconds)
   if (days === 0) return time
   if (days === 1) return "tomorrow " + time
   if (days === -1) return "yesterday " + time
-  return (then.getFullYear() === today.getFullYear() ? date : dateYear).format(then) + ", " + time
+
+  const then = wallClock(at)
+  return (then.getUTCFullYear() === wallClock(from).getUTCFullYear() ? date : dateYear).format(then) + ", " + time
 }
 
 /** "4 m 12 s", "3.4 s", "80 ms": how long something took. */
@@ -98,12 +104,13 @@ export function utc(at: At): string {
 
 /** "Fri 18 Dec, 13:00" by the clocks of a zone, with the year if it is another one. */
 export function momentIn(name: string, at: At, from: number): string {
-  const clock = clockIn(name, +new Date(at)), date = clock.startsWith(clockIn(name, from).slice(0, 5)) ? dateUTC : dateYearUTC
-  return `${date.format(new Date(clock + "Z")).replace(",", "")}, ${clock.slice(11, clock.endsWith(":00") ? 16 : 19)}`
+  const clock = clockIn(name, +new Date(at))
+  const format = clock.startsWith(clockIn(name, from).slice(0, 5)) ? date : weekdayDateYear
+  return `${format.format(new Date(clock + "Z")).replace(",", "")}, ${clock.slice(11, clock.endsWith(":00") ? 16 : 19)}`
 }
 
 /** A moment as the value of an input of the type datetime-local, by the clocks of a zone. */
-export function toInput(at?: At, name = zone): string {
+export function toInput(at?: At, name = shownZone()): string {
   if (!at) return ""
   const clock = clockIn(name, +new Date(at))
   return clock.slice(0, clock.endsWith(":00") ? 16 : 19)
@@ -118,6 +125,6 @@ export function dayAfter(date: string, days = 1): string {
 }
 
 /** What somebody chose in such an input, as the API takes it; null if nothing. */
-export function fromInput(text?: string, name = zone): string | null {
+export function fromInput(text?: string, name = shownZone()): string | null {
   return text ? whenIn(name, text).toISOString() : null
 }

@@ -1,4 +1,5 @@
 // Time zones by the names of the zone database, such as Europe/Berlin.
+import { signal } from "@preact/signals"
 
 /** Names that browsers still use, although the cities are written otherwise now. */
 const renamed: Record<string, string> = {
@@ -11,8 +12,21 @@ const renamed: Record<string, string> = {
 }
 const today = (name: string) => renamed[name] ?? name
 
-/** The viewer's zone. */
+/** The browser's zone. Times are shown and typed in shownZone(). */
 export const zone = today(Intl.DateTimeFormat().resolvedOptions().timeZone)
+
+const utcKey = "times in UTC"
+
+/** The user's choice. Other tabs follow when they are reloaded, since a time that is typed there must keep its meaning. */
+export const showsUTC = signal(localStorage.getItem(utcKey) === "true")
+
+export function toggleUTC(): void {
+  showsUTC.value = !showsUTC.value
+  localStorage.setItem(utcKey, String(showsUTC.value))
+}
+
+/** The zone in which times are shown and typed: UTC if the user has chosen that. Components that call it follow the choice. */
+export const shownZone = (otherwise = zone) => showsUTC.value ? "UTC" : otherwise
 
 /** All zones, sorted. */
 export const zones = () => Intl.supportedValuesOf("timeZone").map(today).sort()
@@ -41,7 +55,8 @@ export function clockIn(name: string, at: number): string {
     formats.set(name, format)
   }
   const part = Object.fromEntries(format.formatToParts(at).map(({ type, value }) => [type, value]))
-  return `${part.year}-${part.month}-${part.day}T${part.hour}:${part.minute}:${part.second}`
+  const year = part.year!.padStart(4, "0") // a date field has the year 2 while a user types 2027
+  return `${year}-${part.month}-${part.day}T${part.hour}:${part.minute}:${part.second}`
 }
 
 /** How far the clocks of a zone are ahead of UTC, in ms. */

@@ -6,7 +6,7 @@ import { now } from "../live"
 import { Field, type Fields, Form, InputField, readData, say, useHeading } from "../parts"
 import { goBack, place, replace, setQuery } from "../route"
 import { fromInput, relative, stepOf, toInput, utc } from "../time"
-import { zone } from "../zones"
+import { shownZone } from "../zones"
 
 const rare = ["again", "description", "priority", "start_within", "retry", "running_user"]
 const hour = 3_600_000
@@ -62,7 +62,7 @@ export function ItemForm({ item: latest, like }: { item?: Item; like?: Item }) {
 
 /** When an item runs, by the clocks of a zone that the user chooses. */
 export function TimeField({ at, error, autofocus }: { at?: string; error?: import("../api").ApiError; autofocus?: boolean }) {
-  const [time, setTime] = useState(toInput(at ?? Math.ceil(now.peek() / hour + 0.5) * hour)), [of, setOf] = useState(zone)
+  const [time, setTime] = useState(toInput(at ?? Math.ceil(now.peek() / hour + 0.5) * hour)), [of, setOf] = useState(shownZone())
   const iso = fromInput(time, of), shown = toInput(iso ?? "", of)
   return <div class="pair">
     <Field label="When" name="run_date_time" error={error} hint={iso && <>

@@ -5,7 +5,7 @@ import { checkDue, useNames } from "../fields"
 import { now, useAnswer } from "../live"
 import { count, Dialog, ErrorNote, Field, type Fields, Form, InputField, say } from "../parts"
 import { fromInput, lengthOf, moment } from "../time"
-import { zone } from "../zones"
+import { shownZone } from "../zones"
 
 interface ManyProps { filters: Record<string, string>; chosen: Item[]; close: () => void; done: () => void }
 interface Done { matched: number; canceled?: number; updated?: number }
@@ -106,7 +106,7 @@ export function MoveMany(props: ManyProps) {
         <option value="later">Each one later</option><option value="earlier">Each one earlier</option><option value="to">All to the same time</option>
       </select></Field>
       {how === "to"
-        ? <Field key="to" label={`New time, in ${zone.replace("_", " ")}`} name="set" error={error}><input name="set" type="datetime-local" /></Field>
+        ? <Field key="to" label={`New time, in ${shownZone().replaceAll("_", " ")}`} name="set" error={error}><input name="set" type="datetime-local" /></Field>
         : <Field key="by" label="By" name="set" error={error} hint="Such as 30m, 2h or 1d, which is 24 hours, also when clocks change"><input name="set" placeholder="1h" autocomplete="off" /></Field>}
     </>}</Form>}
   </Dialog>

@@ -5,13 +5,13 @@ import { now, useAnswer } from "../live"
 import { Action, askFirst, count, Dialog, ErrorNote, Form, InputField, say, When, withLabels } from "../parts"
 import type { Backfill } from "../records"
 import { momentIn, toInput } from "../time"
-import { cityOf } from "../zones"
+import { cityOf, shownZone, showsUTC } from "../zones"
 
 type Times = Pick<Backfill, "count" | "first" | "last">
 
 /** "12 runs, for Sat 31 Jan, 09:00 to Thu 31 Dec, 09:00", by the clocks of the schedule. */
 function timesWords({ count: n, first, last }: Times, { time_zone: zone }: Trigger): string {
-  return `${count(n, "run")}, for ${[first!, ...n > 1 ? [last!] : []].map(at => momentIn(zone, at, now.peek())).join(" to ")}`
+  return `${count(n, "run")}, for ${[first!, ...n > 1 ? [last!] : []].map(at => momentIn(shownZone(zone), at, now.peek())).join(" to ")}${showsUTC.value ? " UTC" : ""}`
 }
 
 export const backfills = (t: Trigger) => !!t.backfill && !t.backfill.finished_date

@@ -5,9 +5,9 @@ import { changed, DataField, draftOf, FunctionField, More, NameField, Options, P
 import { now, useAnswer } from "../live"
 import { ErrorNote, Field, type Fields, Form, InputField, readData, say, sentenceOf, useHeading } from "../parts"
 import { goBack, place, replace, setQuery } from "../route"
-import { fromInput, momentIn, relative, stepOf, toInput } from "../time"
+import { fromInput, momentIn, relative, stepOf, toInput, utc } from "../time"
 import { cronOf } from "../times-in-words"
-import { changeBetween, cityOf, zone, zoneNamed } from "../zones"
+import { changeBetween, cityOf, shownZone, showsUTC, zone, zoneNamed } from "../zones"
 import { WhenField } from "./schedule-when"
 import type { Previewed } from "../records"
 
@@ -44,7 +44,7 @@ export function ScheduleForm({ trigger, like }: { trigger?: Trigger; like?: Trig
   const [from] = useState(trigger ?? like)
   const update = useUpdate("trigger", t)
   const [cron, setCron] = useState(from?.cron_schedule ?? "0 9 * * *")
-  const [of, setOf] = useState(from?.time_zone ?? zone)
+  const [of, setOf] = useState(from?.time_zone ?? shownZone())
   const [starts, setStarts] = useState(toInput(from?.starts_at, of)), [ends, setEnds] = useState(toInput(from?.ends_at, of))
   const [days, setDays] = useState<Days>({ calendar: from?.calendar?.id ?? "", on_closed: from?.on_closed ?? "skip" })
   const title = t ? `Change ${t.name}` : from ? `Copy ${from.name}` : "New schedule"
@@ -78,8 +78,8 @@ export function ScheduleForm({ trigger, like }: { trigger?: Trigger; like?: Trig
             <Field label="If runs were missed" name="catch_up" error={error} hint="With “run each of them”, the next run waits and is never skipped for the last one."><select name="catch_up"><Options of={{ latest: "run once for them", all: "run each of them", none: "leave them out" }} chosen={from?.catch_up} /></select></Field>
             <InputField label="Catch up runs missed in the last" name="catch_up_window" error={error} placeholder="24h" defaultValue={from?.catch_up_window ?? ""} />
             <InputField label="Delay each by up to" name="jitter" error={error} placeholder="no delay" defaultValue={from?.jitter ?? ""} />
-            <InputField label="Not before" name="starts_at" error={error} hint={`${cityOf(of)} time`} type="datetime-local" step={stepOf(starts)} value={starts} onInput={event => setStarts(event.currentTarget.value)} />
-            <InputField label="Not after" name="ends_at" error={error} hint={`${cityOf(of)} time`} type="datetime-local" step={stepOf(ends)} value={ends} onInput={event => setEnds(event.currentTarget.value)} />
+            <InputField label="Not before" name="starts_at" error={error} hint={boundHint(starts, of)} type="datetime-local" step={stepOf(starts)} value={starts} onInput={event => setStarts(event.currentTarget.value)} />
+            <InputField label="Not after" name="ends_at" error={error} hint={boundHint(ends, of)} type="datetime-local" step={stepOf(ends)} value={ends} onInput={event => setEnds(event.currentTarget.value)} />
             <PriorityField of={from} error={error} /><StartWithinField of={from} error={error} />
           </div>
           <RetryFields retry={from?.retry} error={error} />
@@ -88,6 +88,12 @@ export function ScheduleForm({ trigger, like }: { trigger?: Trigger; like?: Trig
       </>}</Form></div>
     </div>
   </>
+}
+
+/** The first and the last time are typed in the schedule's zone, like its expression. */
+function boundHint(typed: string, of: string): string {
+  const at = showsUTC.value && of !== "UTC" && fromInput(typed, of)
+  return `${cityOf(of)} time${at ? ": " + utc(at) : ""}`
 }
 
 /** The id of a calendar, or "", and what becomes of a run on a closed day. */
@@ -128,7 +134,7 @@ function Explained({ cron, of, days, starts, ends, choose }: { cron: string; of:
     {value?.words && <p>{sentenceOf(value.words)}</p>}
     {meant ? <p>“{asked.trim()}” is <code>{meant}</code>. <button type="button" onClick={() => choose(meant)}>Use it</button></p>
       : asked.trim() ? <NextTimes answer={{ ...answer, value: value && { ...value, times: times! } }} of={of} /> : <p class="soft">They appear while you type when it runs.</p>}
-    {after && <p>After clocks change: {momentIn(of, after, now.peek())} <small>{cityOf(of)} time</small></p>}
+    {after && <p>After clocks change: {momentIn(shownZone(of), after, now.peek())} <small>{cityOf(shownZone(of))} time</small></p>}
   </div>
 }
 
@@ -138,7 +144,7 @@ export function NextTimes({ answer, of }: { answer: { value?: Previewed; error?:
   const { value, error } = answer
   if (error || !value) return <ErrorNote error={error} />
   if (!value.times.length) return <p class="soft">It never runs.</p>
-  const columns = [...new Set([of, zone, ...(inUTC ? ["UTC"] : [])])]
+  const columns = [...new Set([of, shownZone(), ...(inUTC ? ["UTC"] : [])])]
   return <>
     <table class="next">
       <thead><tr>{columns.map(name => <th key={name}>{cityOf(name)}{name === zone && columns.length > 1 && " (you)"}</th>)}<th><span class="unseen">How far away</span></th></tr></thead>

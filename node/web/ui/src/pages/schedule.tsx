@@ -6,7 +6,7 @@ import { Action, Change, Empty, Hidden, hides, json, RefLink, useHeading, When }
 import { place, setQuery } from "../route"
 import { actsFor, may } from "../session"
 import { momentIn } from "../time"
-import { cityOf, zone } from "../zones"
+import { cityOf, shownZone, zone } from "../zones"
 import { useHeld } from "./held"
 import { History, usePause } from "./history"
 import { OthersWork } from "./others-work"
@@ -72,9 +72,9 @@ function Paused({ trigger: t }: { trigger: Trigger }) {
   return <p class="sheet pad note">Paused{pause && <> by {pause.actor} <When at={pause.time} /></>}{reason ? `: “${String(reason)}”` : ""}. Nothing runs until {t.paused_until ? <When at={t.paused_until} /> : "it is resumed"}.</p>
 }
 
-/** The first or the last time of a schedule, by the clocks that it follows. */
+/** The first or the last time of a schedule, by the clocks that it follows, or in UTC. */
 function Bound({ at, of }: { at: string; of: string }) {
-  return <>{momentIn(of, at, now.value)} <small>{cityOf(of)} time</small></>
+  return <>{momentIn(shownZone(of), at, now.value)} <small>{cityOf(shownZone(of))} time</small></>
 }
 
 function Settings({ trigger: t }: { trigger: Trigger }) {

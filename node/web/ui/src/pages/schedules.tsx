@@ -8,7 +8,7 @@ import type { FailuresView } from "../records"
 import { go, place, setQuery, useHere } from "../route"
 import { may } from "../session"
 import { age, moment } from "../time"
-import { cityOf, zone } from "../zones"
+import { cityOf, shownZone } from "../zones"
 import { HeldBriefly, useHeld } from "./held"
 import { actsForAll, askPause, askResume, askRun, behind, resumable, Switch } from "./schedule-actions"
 import { backfills } from "./schedule-backfill"
@@ -31,7 +31,7 @@ const orders = {
 }
 
 /** Whether it follows other clocks than the viewer's, in which its next run is shown. */
-const elsewhere = (t: Trigger) => t.time_zone !== zone
+const elsewhere = (t: Trigger) => t.time_zone !== shownZone()
 
 const target = (t: Trigger) => (t.function ?? t.automation)?.name ?? ""
 /** Finds what the list shows of a schedule, such as its next run in local time, and each weekday that "Mondays to Fridays" means. */
@@ -66,7 +66,7 @@ function ScheduleList() {
   return <>
     <div class="head">
       <h1>Schedules</h1>
-      <span class="soft" role="status">{chosen.length ? `${chosen.length.toLocaleString("en")} selected` : answer.value && count(shown.list.length, "schedule") + (shown.list.some(elsewhere) ? `, next runs in ${cityOf(zone)} time` : "")}</span><span class="grow" />
+      <span class="soft" role="status">{chosen.length ? `${chosen.length.toLocaleString("en")} selected` : answer.value && count(shown.list.length, "schedule") + (shown.list.some(elsewhere) ? `, next runs in ${cityOf(shownZone())} time` : "")}</span><span class="grow" />
       {query.has("function") && <button type="button" onClick={() => setQuery({ function: "" })}>Of one function <span aria-hidden="true">✕</span></button>}
       {!chosen.length && <a class="text" href="/calendars">Calendars</a>}
       <Search label="Name, time, paused, failing…" />

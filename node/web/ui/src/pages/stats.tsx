@@ -1,18 +1,14 @@
 // How often a schedule or a function succeeds, and how long its runs take: a sentence and a small chart.
 import { now, useAnswer } from "../live"
 import { count, Empty } from "../parts"
-import { dayAndTime, moment, span } from "../time"
+import { dayAndTime, midnight, moment, span } from "../time"
 import type { StatsStep, StatsView } from "../records"
 import { HistoryBegins } from "./retention"
 
 const days = 30, day = 86_400_000
 
 /** Midnight here, so that each day of the chart is one of the viewer's. */
-function firstDay(): string {
-  const first = new Date(now.value)
-  first.setDate(first.getDate() - days + 1)
-  return new Date(first.setHours(0, 0, 0, 0)).toISOString()
-}
+const firstDay = () => midnight(now.value, 1 - days)
 
 /** Of a schedule or a function: filter names it, as for run.list. */
 export function Stats({ filter }: { filter: { trigger?: string; function?: string } }) {

@@ -3,7 +3,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks"
 import { now } from "../live"
 import { count } from "../parts"
 import { may } from "../session"
-import { age, moment, timeOfDay } from "../time"
+import { age, moment, shownOffset, timeOfDay } from "../time"
 import type { TimelineRow, TimelineView } from "../records"
 
 /** Runs that are one mark. */
@@ -15,7 +15,7 @@ const hour = 3_600_000
 function axis(from: number, to: number): number[] {
   const most = innerWidth < 760 ? 4 : to - from > 48 * hour ? 8 : 14 // a day takes more room than an hour
   const step = [hour / 6, 2 * hour, 6 * hour].find(size => (to - from) / size <= most) ?? Math.ceil((to - from) / 24 / hour / most) * 24 * hour
-  const zoneOffset = new Date(from).getTimezoneOffset() * 60_000
+  const zoneOffset = -shownOffset(from)
   const first = Math.ceil((from - zoneOffset) / step) * step + zoneOffset
   return Array.from({ length: Math.floor((to - first) / step) + 1 }, (_, n) => first + n * step)
 }

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-Y7QFJVLA.js";import"./chunk-QIZGLSM3.js";import"./chunk-6IOQ2F3F.js";import"./chunk-NHVE4VT5.js";import"./chunk-EBSDCSM5.js";import"./chunk-Q4EN3JVW.js";import"./chunk-H6HF7ANX.js";export{r as Items,m as Says};

@@ -1,0 +1,1 @@
+import"./chunk-YC3MJHYJ.js";

@@ -1,1 +1,0 @@
-import{d as r,e as m,f as p,g as t}from"./chunk-EYQINLWM.js";import"./chunk-DHK5OYGK.js";import"./chunk-ISBEUR5Q.js";import"./chunk-UTHDEAW2.js";import"./chunk-6IOQ2F3F.js";import"./chunk-NHVE4VT5.js";import"./chunk-Q4EN3JVW.js";import"./chunk-H6HF7ANX.js";export{p as RunAgain,r as RunPage,t as RunningFor,m as cancelWords};

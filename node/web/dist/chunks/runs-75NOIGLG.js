@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-UTHDEAW2.js";import"./chunk-6IOQ2F3F.js";import"./chunk-NHVE4VT5.js";import"./chunk-Q4EN3JVW.js";import"./chunk-H6HF7ANX.js";export{m as RunTable,r as Runs,p as Took};

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-Z5P5BZV3.js";import"./chunk-B3VFXHXI.js";import"./chunk-3JWUTEWP.js";import"./chunk-NWLOF2MX.js";import"./chunk-3C6D5T6Q.js";import"./chunk-UTHDEAW2.js";import"./chunk-6IOQ2F3F.js";import"./chunk-NHVE4VT5.js";import"./chunk-3Y2S53N7.js";import"./chunk-Q4EN3JVW.js";import"./chunk-H6HF7ANX.js";export{r as SchedulePage,m as retryWords};

@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-B3VFXHXI.js";import"./chunk-NWLOF2MX.js";import"./chunk-NHVE4VT5.js";import"./chunk-3Y2S53N7.js";import"./chunk-Q4EN3JVW.js";import"./chunk-H6HF7ANX.js";export{r as Schedules,m as Words};
