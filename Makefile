@@ -28,6 +28,9 @@ run: build ## build, and run a node with its data in ./data
 CLUSTER_NATS := nats://127.0.0.1:4221,nats://127.0.0.1:4222,nats://127.0.0.1:4223
 CLUSTER_JOIN := 127.0.0.1:7421,127.0.0.1:7422,127.0.0.1:7423
 cluster: build ## build, and run three nodes with their data in ./data/n1 to n3; prints their status
+	@mkdir -p -m 700 data/n1 data/n2 data/n3
+	@ls data/n[123]/secrets.key >/dev/null 2>&1 || ./bin/belfry cluster key --secrets --data data/n1 2>/dev/null
+	@set -- data/n[123]/secrets.key; for n in 1 2 3; do test -e data/n$$n/secrets.key || cp -p $$1 data/n$$n/; done
 	@trap 'trap - INT TERM EXIT; kill 0; wait' INT TERM EXIT; \
 	for n in 1 2 3; do \
 		./bin/belfry node --name n$$n --data ./data/n$$n --bootstrap-expect 3 --join $(CLUSTER_JOIN) --log-level warn \

@@ -19,6 +19,7 @@ const (
 	EntityHook       Entity = "hook"
 	EntityLimit      Entity = "limit"
 	EntityCalendar   Entity = "calendar"
+	EntitySecret     Entity = "secret" // not among Kinds: it has none of the usual operations
 	EntityMessage    Entity = "message"
 	EntityRun        Entity = "run"
 	EntityNode       Entity = "node"
@@ -219,6 +220,9 @@ var eventTypes = []struct {
 	{"belfry.user.identity_unlinked", empty[IdentityUnlinked]},
 	{"belfry.trigger.backfill_skipped", empty[BackfillSkipped]},
 	{"belfry.user.token_narrowed", empty[TokenNarrowed]},
+	{"belfry.secret.created", empty[SecretCreated]},
+	{"belfry.secret.updated", empty[Updated]},
+	{"belfry.secret.deleted", empty[Deleted]},
 }
 
 func empty[P any, T interface {

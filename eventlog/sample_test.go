@@ -164,6 +164,10 @@ func samples() []eventlog.Event {
 		payloadOf{eventlog.EntityUser, &eventlog.TokenDeleted{Sessions: true}})
 	payloads = append(payloads, missingBackfillSamples()...)
 	payloads = append(payloads, payloadOf{eventlog.EntityUser, &eventlog.TokenNarrowed{Token: "2c26b46b68ff", Only: []string{"item.create"}}})
+	payloads = append(payloads,
+		payloadOf{eventlog.EntitySecret, &eventlog.SecretCreated{Name: "API_KEY", Spec: eventlog.EncryptedValue{KeyID: "2c26b46b68ffc68f", Ciphertext: "c2VhbGVk"}}},
+		payloadOf{eventlog.EntitySecret, &eventlog.Updated{Changes: jsontext.Value(`{"key_id":"2c26b46b68ffc68f","ciphertext":"YWdhaW4="}`)}},
+		payloadOf{eventlog.EntitySecret, &eventlog.Deleted{Name: "API_KEY"}})
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)
@@ -289,7 +293,7 @@ func sample(i int, p payloadOf) eventlog.Event {
 		eventlog.EntityRun: "run_01jxs7e8000000000000000008", eventlog.EntityRule: "rul_01jxs7e8000000000000000011",
 		eventlog.EntityMessage: "msg_01jxs7e8000000000000000012", eventlog.EntityCluster: "01JXS7E8000000000000000014",
 		eventlog.EntityHook: "hok_01jxs7e8000000000000000015", eventlog.EntityLimit: "lim_01jxs7e8000000000000000016",
-		eventlog.EntityCalendar: "cal_01jxs7e8000000000000000017",
+		eventlog.EntityCalendar: "cal_01jxs7e8000000000000000017", eventlog.EntitySecret: "sec_API_KEY",
 	}[e.Entity]
 	e.Partition = eventlog.PartitionOf(e.Entity, e.Subject)
 	return e

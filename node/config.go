@@ -41,6 +41,9 @@ type Config struct {
 	Login bool
 	// ClusterKey is a file with the cluster key, which the node only reads. Defaults to cluster.key in DataDir.
 	ClusterKey string
+	// SecretsKey is a file with the key of stored secrets, which the node only reads. It may appear or change while the node
+	// runs. Defaults to secrets.key in DataDir, which a single node makes on first use.
+	SecretsKey string
 	// ExecutorsKey is a file with the secret of executors, which the node only reads. All members need the same one.
 	// Defaults to a secret that the nodes make themselves.
 	ExecutorsKey string

@@ -24,6 +24,7 @@ import (
 	"github.com/belfryhq/belfry/node/health"
 	"github.com/belfryhq/belfry/node/internal/isolation"
 	"github.com/belfryhq/belfry/node/internal/losses"
+	"github.com/belfryhq/belfry/node/internal/secretkey"
 	"github.com/belfryhq/belfry/node/leader"
 	"github.com/belfryhq/belfry/node/login"
 	"github.com/belfryhq/belfry/node/membership"
@@ -41,34 +42,35 @@ type Node struct {
 	// localSecret is that of api.LocalAccess.
 	localSecret string
 
-	phase     *health.Phase
-	waits     waits
-	metrics   *metrics.Metrics
-	variables *exec.Variables
-	dir       *datadir.Dir
-	key       clusterkey.Key // zero in an open Belfry
-	logins    *login.Gate
-	losses    *losses.Ledger
-	isolation *isolation.State
-	nodeTLS   *tls.Config  // for connections between nodes; nil in an open Belfry
-	cert      *certificate // nil if no port for callers speaks TLS
-	disk      *disk.Space
-	web       *web.Server // nil if the node does not listen
-	members   *membership.Cluster
-	replica   *replica.Replica // nil in a single node, and with an external NATS
-	nats      connector        // broker or external
-	broker    *broker.Broker   // nil with an external NATS
-	external  *broker.External // nil with the embedded server
-	conn      *nats.Conn       // the node's own
-	storage   *health.Storage
-	events    *eventStream
-	scheduler *scheduler.Scheduler
-	candidate *candidate                    // nil in a single node
-	keeper    atomic.Pointer[leader.Keeper] // the candidate's
-	erased    atomic.Uint64                 // see reclaim.Config
-	health    *health.Monitor
-	executor  *exec.Executor // nil with Config.NoExec
-	service   *service.Service
+	phase      *health.Phase
+	waits      waits
+	metrics    *metrics.Metrics
+	variables  *exec.Variables
+	secretsKey *secretkey.Ring
+	dir        *datadir.Dir
+	key        clusterkey.Key // zero in an open Belfry
+	logins     *login.Gate
+	losses     *losses.Ledger
+	isolation  *isolation.State
+	nodeTLS    *tls.Config  // for connections between nodes; nil in an open Belfry
+	cert       *certificate // nil if no port for callers speaks TLS
+	disk       *disk.Space
+	web        *web.Server // nil if the node does not listen
+	members    *membership.Cluster
+	replica    *replica.Replica // nil in a single node, and with an external NATS
+	nats       connector        // broker or external
+	broker     *broker.Broker   // nil with an external NATS
+	external   *broker.External // nil with the embedded server
+	conn       *nats.Conn       // the node's own
+	storage    *health.Storage
+	events     *eventStream
+	scheduler  *scheduler.Scheduler
+	candidate  *candidate                    // nil in a single node
+	keeper     atomic.Pointer[leader.Keeper] // the candidate's
+	erased     atomic.Uint64                 // see reclaim.Config
+	health     *health.Monitor
+	executor   *exec.Executor // nil with Config.NoExec
+	service    *service.Service
 
 	foundersStream string // the id of the event stream that a deprecated Founder brings
 
@@ -91,6 +93,7 @@ func New(cfg Config) (*Node, error) {
 	n.waits = waits{single: cfg.Cluster == nil, phase: n.phase, log: cfg.Logger}
 	n.metrics = n.newMetrics()
 	n.variables = exec.NewVariables(cfg.FunctionEnv, cfg.FunctionSecrets, cfg.ReadVariables, cfg.Logger)
+	n.secretsKey = cfg.newSecretsRing()
 	return n, given.Validate()
 }
 

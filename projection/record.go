@@ -162,6 +162,8 @@ func newRecord(entity eventlog.Entity) Record {
 		return new(Limit)
 	case eventlog.EntityCalendar:
 		return new(Calendar)
+	case eventlog.EntitySecret:
+		return new(Secret)
 	case eventlog.EntityTrigger:
 		return new(Trigger)
 	default:

@@ -140,6 +140,10 @@
 //
 //	U1  An identity is linked to at most one user. A session or an unlink names only an identity of its user.
 //
+// Of secrets, judged by Commit:
+//
+//	E1  Each value has the form of a ciphertext, and names its key. The id follows from the name.
+//
 // Of history, judged by Commit:
 //
 //	H1  Each seal and each mark has the running hash of the commits before it.

@@ -103,6 +103,9 @@ type Facts struct {
 
 	Identity string `json:"identity"` // of a link, or of a session that began with one
 
+	KeyID      string `json:"key_id"` // of a secret
+	Ciphertext string `json:"ciphertext"`
+
 	LimitFacts
 	HistoryFacts
 

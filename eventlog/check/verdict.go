@@ -184,6 +184,8 @@ func (v *Verdict) event(e *Event) {
 		v.functions.automation(e)
 	case "user":
 		v.identities.event(e)
+	case "secret":
+		judgeSecret(e, v.Findings)
 	case "calendar":
 		v.schedules.calendarEvent(e)
 	case "rule", "hook", "message":

@@ -33,6 +33,7 @@ func newCensus() *census {
 }
 
 func (c *census) keyOf(key workerKey) censusKey {
+	key = key.withoutStored()
 	key.variables = nil // the workers after a reload succeed those before it
 	exact := maphash.Comparable(c.seed, key)
 

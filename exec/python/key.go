@@ -34,6 +34,13 @@ type workerKey struct {
 	fileSize         int64
 	env              string // names of variables, separated by NUL
 	variables        *variables
+	stored           storedSecrets
+}
+
+// withoutStored returns what stays the same when a secret gets a new value.
+func (k workerKey) withoutStored() workerKey {
+	k.stored = ""
+	return k
 }
 
 // keyOf returns the key of the workers that can serve a run. The error says what this executor is missing for the run.
@@ -43,21 +50,19 @@ func (r *Runtime) keyOf(spec *wire.RunSpec) (workerKey, *wire.Error) {
 		return workerKey{}, &wire.Error{Type: errorSandbox, Message: err.Error()}
 	}
 
-	vars := r.pool.variables.Load()
-	for _, name := range spec.Env {
-		_, plain := vars.env[name]
-		if _, secret := vars.secrets[name]; !plain && !secret {
-			return workerKey{}, &wire.Error{Type: errorEnv, Message: "the function needs the variable " + name +
-				", which this executor does not have: add it to its --env-file, or --secrets-file, then run belfry cluster reload"}
-		}
-	}
-
 	names := slices.Clone(spec.Env)
 	slices.Sort(names)
+
+	vars := r.pool.variables.Load()
+	stored, missing := vars.storedFor(names, spec.Secrets)
+	if missing != nil {
+		return workerKey{}, missing
+	}
+
 	key := workerKey{
 		sources: spec.Files, lock: spec.Lock, memory: spec.MemoryLimit, level: level, fileSize: spec.FileSizeLimit,
 		processes: cmp.Or(spec.ProcessLimit, processesStandard), files: cmp.Or(spec.FileLimit, filesStandard),
-		env: strings.Join(names, "\x00"), variables: vars,
+		env: strings.Join(names, "\x00"), variables: vars, stored: stored,
 	}
 
 	if !spec.Shared {

@@ -37,6 +37,7 @@ func (w *worker) requestFor(c *call, further []*wire.RunSpec) request {
 	}
 	w.spec = spec.With(wire.Own{})
 	r.Spec, r.Deadline = new(w.spec), c.steps.limit.deadline
+	r.Spec.Secrets = nil // its environment has those that count
 	if w.runs == 0 {
 		r.Spec.Files = spec.Files
 	}

@@ -26,6 +26,10 @@ const (
 	errorMemory       = "MemoryLimitExceeded"
 	errorProcesses    = "ProcessLimitExceeded"
 	errorTypeBytesMax = 200
+
+	errorSecretUnreadable = "SecretUnreadable"
+	errorSecretsTooLarge  = "SecretsTooLarge"
+	errorSecretInData     = "SecretInData"
 )
 
 const (

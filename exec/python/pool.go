@@ -47,12 +47,14 @@ func (p *pool) take(key workerKey, spec *wire.RunSpec) *worker {
 
 	var chosen *worker
 	for i, w := range slices.Backward(p.idle) {
-		if w.key != key {
+		if w.key.withoutStored() != key.withoutStored() {
 			continue
 		}
 
 		loaded, has := w.functions[spec.Function]
 		switch {
+		case w.key.stored != key.stored: // its code may have read the old value at import
+			p.retireIdle(i, wire.ColdReload)
 		case has && loaded == revisionOf(spec):
 			return p.remove(i)
 		case has && loaded.version <= spec.Version: // the old version may have left signal receivers or metrics

@@ -22,7 +22,7 @@ const masked = "***"
 
 // mask finds the secrets of a function in a text, even if they are encoded there. The zero mask has no
 // secrets. Output and errors are masked. Results and the data of items are not, because programs read
-// them.
+// them. For stored secrets, see guard.
 type mask struct {
 	secrets []secret
 	longest int // the most bytes that a secret can take when it is encoded
@@ -42,20 +42,25 @@ func newMask(variables map[string]string) (m mask) {
 			if len(text) < secretBytesMin || strings.EqualFold(text, "true") || strings.EqualFold(text, "false") {
 				continue
 			}
-			m.longest = max(m.longest, encodedTimesMax*len(text))
-			for _, text := range []string{text, inLatin1(text)} {
-				if len(text) < secretBytesMin {
-					continue
-				}
-				m.add(name, text)
-				m.add(name, strings.ReplaceAll(text, " ", "+")) // as in URLs
-				for _, part := range inBase64(text) {
-					m.add(name, part)
-				}
-			}
+			m.addForms(name, text)
 		}
 	}
 	return m
+}
+
+// addForms adds a text, and the forms of it that search cannot decode.
+func (m *mask) addForms(name, text string) {
+	m.longest = max(m.longest, encodedTimesMax*len(text))
+	for _, text := range []string{text, inLatin1(text)} {
+		if len(text) < secretBytesMin {
+			continue
+		}
+		m.add(name, text)
+		m.add(name, strings.ReplaceAll(text, " ", "+")) // as in URLs
+		for _, part := range inBase64(text) {
+			m.add(name, part)
+		}
+	}
 }
 
 func (m *mask) add(variable, text string) {

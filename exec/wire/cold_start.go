@@ -21,7 +21,7 @@ const (
 	ColdLeftovers   ColdReason = "leftovers"   // a run left processes, threads or open files, or changed its process for good
 	ColdSetup       ColdReason = "setup"       // a run set variables or log handlers on which an imported module may rely
 	ColdChanged     ColdReason = "changed"     // an imported file, or another function of a shared worker, has changed
-	ColdReload      ColdReason = "reload"      // the executor was reloaded
+	ColdReload      ColdReason = "reload"      // the executor was reloaded, or a stored secret has changed
 	ColdIdle        ColdReason = "idle"        // the last worker was idle for too long
 	ColdEvicted     ColdReason = "evicted"     // idle workers took too much memory
 	ColdConnections ColdReason = "connections" // too many idle workers had a connection open

@@ -24,11 +24,12 @@ const (
 	AttentionBackfillEnded AttentionKind = "backfill_ended" // a change has ended a backfill early
 	AttentionRefused       AttentionKind = "refused"        // a hook has answered deliveries with an error
 	AttentionDropped       AttentionKind = "dropped"        // a paused rule has dropped messages, or a hook has not split batches
+	AttentionUnreadable    AttentionKind = "unreadable"     // the node cannot decrypt secrets
 )
 
 // AttentionKinds lists the kinds in the order of a response: blocked runs come first, since they often cause the others.
 func AttentionKinds() []AttentionKind {
-	return []AttentionKind{AttentionOverdue, AttentionBehind, AttentionSkipping, AttentionExpired, AttentionBackfillEnded, AttentionRefused, AttentionDropped}
+	return []AttentionKind{AttentionOverdue, AttentionBehind, AttentionSkipping, AttentionExpired, AttentionBackfillEnded, AttentionUnreadable, AttentionRefused, AttentionDropped}
 }
 
 // Attention is work that is not being done, with its cause and its remedy.
@@ -48,7 +49,7 @@ type Attention struct {
 	// BlockedBy is the id of the item or the run for which the oldest work waits.
 	BlockedBy string `json:"blocked_by,omitzero"`
 
-	Count     int           `json:"count"`              // of runs, occurrences, deliveries or messages
+	Count     int           `json:"count"`              // of runs, occurrences, deliveries, messages or secrets
 	Estimated bool          `json:"estimated,omitzero"` // Count follows from a sample of a large backlog
 	Since     eventlog.Time `json:"since"`
 	Until     eventlog.Time `json:"until,omitzero"` // when a pause or a snooze ends

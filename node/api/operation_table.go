@@ -193,6 +193,13 @@ var operations = []Operation{
 	row[plannedDelete, Deleted]("calendar.delete", editor, byName|planned,
 		"Deletes a calendar that is not in use."),
 
+	row[SecretSet, Secret]("secret.set", editor, trait.Slow|trait.Confidential,
+		"Encrypts and stores the value of a secret, for the functions and hooks that name it."),
+	row[ReadInput, Secrets]("secret.list", editor, read,
+		"Lists the secrets, without their values."),
+	row[SecretDelete, Deleted]("secret.delete", editor, 0,
+		"Deletes a secret."),
+
 	row[AutomationInput, Automation]("automation.create", editor, planned,
 		"Creates an automation, a sequence of steps.").
 		requires("name", "steps"),

@@ -72,6 +72,9 @@ func (b *Rulebook) describe(state *projection.State, e *eventlog.Event) jsontext
 		if e.Entity == eventlog.EntityRule {
 			d.Link = "/rules/" + e.Subject
 		}
+		if e.Entity == eventlog.EntitySecret {
+			d.Link = "/secrets"
+		}
 		if e.Entity == eventlog.EntityHook {
 			d.Link = api.HookPath + e.Subject
 		}

@@ -11,6 +11,7 @@
 //	cluster.key   closes the Belfry: see node/clusterkey
 //	certificate.pem  Belfry's own certificate, for programs that verify the node
 //	executors.key the secret that admits executors
+//	secrets.key   encrypts stored secrets: see node/internal/secretkey
 //	python/       files of the Python runtime, unpacked at each start
 //	before-cluster/  the former single node, after belfry cluster init
 package datadir

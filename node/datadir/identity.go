@@ -15,6 +15,7 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/clusterkey"
+	"github.com/belfryhq/belfry/node/internal/secretkey"
 )
 
 // Identity is the content of belfry.json. It says which node a data directory belongs to.
@@ -58,8 +59,8 @@ const (
 )
 
 // ignoredFiles may be in a data directory that still counts as empty. An interrupted start leaves
-// some, and file systems have others at their root. Operators put the cluster key there before the first start.
-var ignoredFiles = []string{lockFile, IdentityFile + ".new", "lost+found", ".snapshot", clusterkey.File}
+// some, and file systems have others at their root. Operators put keys there before the first start.
+var ignoredFiles = []string{lockFile, IdentityFile + ".new", "lost+found", ".snapshot", clusterkey.File, secretkey.File}
 
 // identify reads belfry.json and compares it with owner, or writes it into an empty directory.
 func (d *Dir) identify(owner Identity) error {
@@ -152,6 +153,8 @@ func (d *Dir) adopt(owner Identity) error {
 		case slices.Contains(ignoredFiles, e.Name()):
 		case strings.HasPrefix(e.Name(), clusterkey.File): // an editor has left it, or has added an ending
 			return fmt.Errorf("the new data directory %s has %s: name the key %s, and remove other copies", d.Path, e.Name(), clusterkey.File)
+		case strings.HasPrefix(e.Name(), secretkey.File):
+			return fmt.Errorf("the new data directory %s has %s: name the key %s, and remove other copies", d.Path, e.Name(), secretkey.File)
 		case owner.Origin != "":
 			return fmt.Errorf("data directory %s has %s, and a restore replaces nothing: choose an empty directory with --data", d.Path, e.Name())
 		default:

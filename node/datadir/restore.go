@@ -12,6 +12,7 @@ import (
 	"github.com/belfryhq/belfry/exec/atomicfile"
 	"github.com/belfryhq/belfry/exec/credential"
 	"github.com/belfryhq/belfry/node/clusterkey"
+	"github.com/belfryhq/belfry/node/internal/secretkey"
 )
 
 // Former is the folder that keeps the single node after "belfry cluster init". It is a data directory, too.
@@ -65,6 +66,9 @@ func (d *Dir) PrepareFormer() error {
 	if d.hasKey() {
 		names = append(names, clusterkey.File)
 	}
+	if _, err := os.Stat(d.Join(secretkey.File)); err == nil {
+		names = append(names, secretkey.File)
+	}
 	for _, name := range names {
 		content, err := os.ReadFile(d.Join(name))
 		if err == nil {
@@ -88,7 +92,7 @@ func (d *Dir) RemoveFormer() error {
 	defer removeIfEmpty(d.Join(Former))
 
 	names, _ := fs.Glob(os.DirFS(d.Join(Former)), formerBackup+".partial-*") // the pattern is valid
-	names = append(names, formerBackup, IdentityFile, credential.File, clusterkey.File)
+	names = append(names, formerBackup, IdentityFile, credential.File, clusterkey.File, secretkey.File)
 
 	var err error
 	for _, name := range names {

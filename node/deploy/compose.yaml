@@ -23,7 +23,8 @@ services:
     command: >-
       node --name n1 --advertise n1 --replace-lost --data /data --bootstrap-expect 3 --join n1:7420,n2:7420,n3:7420
       --nats-addr 0.0.0.0:4222 --http-addr 0.0.0.0:8420 --raft-addr 0.0.0.0:7420 --cluster-addr 0.0.0.0:6222
-      --url https://localhost:8421 --cluster-key /keys/cluster.key --executors-key /keys/executors.key --no-exec --grace 30s
+      --url https://localhost:8421 --cluster-key /keys/cluster.key --executors-key /keys/executors.key
+      --secrets-key /keys/secrets.key --no-exec --grace 30s
     ports: ["127.0.0.1:8421:8420"]
     volumes: ["n1:/data", "node-keys:/keys:ro"]
 
@@ -32,7 +33,8 @@ services:
     command: >-
       node --name n2 --advertise n2 --replace-lost --data /data --bootstrap-expect 3 --join n1:7420,n2:7420,n3:7420
       --nats-addr 0.0.0.0:4222 --http-addr 0.0.0.0:8420 --raft-addr 0.0.0.0:7420 --cluster-addr 0.0.0.0:6222
-      --url https://localhost:8421 --cluster-key /keys/cluster.key --executors-key /keys/executors.key --no-exec --grace 30s
+      --url https://localhost:8421 --cluster-key /keys/cluster.key --executors-key /keys/executors.key
+      --secrets-key /keys/secrets.key --no-exec --grace 30s
     ports: ["127.0.0.1:8422:8420"]
     volumes: ["n2:/data", "node-keys:/keys:ro"]
 
@@ -41,7 +43,8 @@ services:
     command: >-
       node --name n3 --advertise n3 --replace-lost --data /data --bootstrap-expect 3 --join n1:7420,n2:7420,n3:7420
       --nats-addr 0.0.0.0:4222 --http-addr 0.0.0.0:8420 --raft-addr 0.0.0.0:7420 --cluster-addr 0.0.0.0:6222
-      --url https://localhost:8421 --cluster-key /keys/cluster.key --executors-key /keys/executors.key --no-exec --grace 30s
+      --url https://localhost:8421 --cluster-key /keys/cluster.key --executors-key /keys/executors.key
+      --secrets-key /keys/secrets.key --no-exec --grace 30s
     ports: ["127.0.0.1:8423:8420"]
     volumes: ["n3:/data", "node-keys:/keys:ro"]
 

@@ -62,7 +62,7 @@ func (s *survey) explainHeld(p *present, job *projection.Job, held *api.Held) *a
 		pool := p.state.FunctionOf(job).Pool
 		a.Message = fmt.Sprintf("the pool %q has no executor", pool)
 		if p.live.Serves(pool) {
-			a.Message += " that supports the function's steps, files or packages"
+			a.Message += " that supports the function's steps, files, packages or secrets"
 		}
 		a.Remedy = startExecutor + pool
 	case api.HeldPreparing:

@@ -133,6 +133,10 @@ func (rd *Reader) baseOf(ctx context.Context, b beginning, life eventlog.Life, e
 	return base, nil
 }
 
+func kindsWithHistory() []eventlog.Kind {
+	return append(eventlog.Kinds(), eventlog.Kind{Entity: eventlog.EntitySecret})
+}
+
 // entityOf returns the entity of a job or a record that is not deleted; "" for an unknown id.
 func entityOf(st *projection.State, id string) eventlog.Entity {
 	if job := st.Job(id); job != nil && job.Kind == projection.KindItem {
@@ -140,7 +144,7 @@ func entityOf(st *projection.State, id string) eventlog.Entity {
 	} else if job != nil {
 		return eventlog.EntityRun
 	}
-	for _, kind := range eventlog.Kinds() {
+	for _, kind := range kindsWithHistory() {
 		if st.Find(kind.Entity, id) != nil {
 			return kind.Entity
 		}
@@ -169,12 +173,12 @@ func lastOf(st *projection.State, id string) uint64 {
 	if job := st.Job(id); job != nil && job.Revision > 0 {
 		return job.Seq
 	}
-	for _, kind := range eventlog.Kinds() {
+	for _, kind := range kindsWithHistory() {
 		if found := st.Find(kind.Entity, id); found != nil {
 			return found.Header().Seq
 		}
 	}
-	for _, kind := range eventlog.Kinds() {
+	for _, kind := range kindsWithHistory() {
 		if last := st.Deletion(kind.Entity, id).Seq; last != 0 {
 			return last
 		}

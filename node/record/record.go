@@ -44,6 +44,8 @@ func Of(r projection.Record, last projection.Status, names *projection.State) Re
 		return limit(r, names)
 	case *projection.Calendar:
 		return &api.Calendar{Meta: r.Meta, CalendarSpec: r.Spec}
+	case *projection.Secret:
+		return new(r.Meta)
 	case *projection.Trigger:
 		return trigger(r, last, names)
 	default: // its fields are those of the API

@@ -9,6 +9,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/internal/secretkey"
 	"github.com/belfryhq/belfry/node/store"
 	"github.com/belfryhq/belfry/node/zone"
 	"github.com/belfryhq/belfry/projection"
@@ -91,6 +92,8 @@ type Config struct {
 	Zones command.Zones
 	// Site is the address of the web page, such as http://127.0.0.1:8420. Rules see links to it.
 	Site string
+	// SecretsKey decrypts stored secrets. Defaults to no key.
+	SecretsKey *secretkey.Ring
 	// Logger defaults to slog.Default.
 	Logger *slog.Logger
 }
@@ -132,6 +135,9 @@ func (c Config) WithDefaults() Config {
 	}
 	if c.Zones == nil {
 		c.Zones = new(zone.Database).Load
+	}
+	if c.SecretsKey == nil {
+		c.SecretsKey = new(secretkey.Ring)
 	}
 	if c.Logger == nil {
 		c.Logger = slog.Default()

@@ -2,6 +2,7 @@ package scheduler_test
 
 import (
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/go-json-experiment/json"
@@ -11,6 +12,8 @@ import (
 
 // executor is a fake executor. It receives runs, calls a Go function for each, and reports the outcomes.
 type executor struct {
+	knowsSecrets atomic.Bool
+
 	bus               *localBus
 	name, incarnation string
 	slots             int
@@ -100,7 +103,7 @@ func (e *executor) sendHeartbeats() {
 func (e *executor) heartbeat() []byte {
 	a := wire.Heartbeat{
 		Version: wire.Version, Name: e.name, Incarnation: e.incarnation, Pool: "default", Slots: max(1, e.slots),
-		Windows: map[string]int{"local": e.slots, "n1": e.slots, "n2": e.slots}, Reconnects: e.reconnects,
+		Windows: map[string]int{"local": e.slots, "n1": e.slots, "n2": e.slots}, Reconnects: e.reconnects, Secrets: e.knowsSecrets.Load(),
 	}
 	for _, h := range e.held {
 		a.Attempts = append(a.Attempts, h)

@@ -29,7 +29,7 @@ func (t *attempts) undoesClaims() bool {
 	return level >= eventlog.LevelRuns
 }
 
-// mayStopClaims says that command.MustNotStart may be true of further jobs after an event.
+// mayStopClaims says that mustNotStart may be true of further attempts after an event.
 func mayStopClaims(e *eventlog.Event) bool {
 	switch d := e.Data.(type) {
 	case *eventlog.TriggerPaused, *eventlog.BackfillEnded, *eventlog.Deleted, *eventlog.CancelRequested, *eventlog.UserUpdated, *eventlog.DrainStarted:
@@ -37,12 +37,12 @@ func mayStopClaims(e *eventlog.Event) bool {
 	case *eventlog.Snoozed:
 		return d.Holds != ""
 	}
-	return e.Entity == eventlog.EntityLimit || e.Entity == eventlog.EntityRule
+	return e.Entity == eventlog.EntityLimit || e.Entity == eventlog.EntityRule || e.Entity == eventlog.EntitySecret
 }
 
 func (t *attempts) mustNotStart(a *attempt) bool {
 	d := t.decider
-	return (d.held() || d.drained(a.executor.name) || command.MustNotStart(d.state, d.state.Job(a.job), d.now())) && t.undoesClaims()
+	return (d.held() || d.drained(a.executor.name) || t.hasOutdatedSecrets(a) || command.MustNotStart(d.state, d.state.Job(a.job), d.now())) && t.undoesClaims()
 }
 
 // recall asks executors to hand back the attempts that must no longer start. Only an executor knows which have started.

@@ -146,7 +146,7 @@ func (q *requests) checkDisk(c command.Command) error {
 		return nil // they need little, and less is stored afterwards
 	case command.LimitHistory, command.EraseHistory:
 		return nil // they make room
-	case command.DeleteToken, command.SetRole, command.UnlinkIdentity:
+	case command.DeleteToken, command.SetRole, command.DeleteSecret, command.UnlinkIdentity:
 		return nil // operators must be able to lock others out
 	case command.Login:
 		if c.OfSuperuser(q.decider.state) {

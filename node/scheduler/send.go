@@ -20,7 +20,7 @@ const (
 	// sendsMax is how often an attempt is sent to an executor that does not take it.
 	sendsMax = 10
 	// batchBytesMax bounds the attempts that share a message, so that it always fits wire.RunBytesMax. Each counts with its
-	// data, its user, the names of its variables, and specBytes for all other fields.
+	// data, its user, the variables, and specBytes for all other fields.
 	batchBytesMax = 256 << 10
 	specBytes     = 1 << 10
 )
@@ -45,6 +45,10 @@ func (t *attempts) send(e *executor, a *attempt, again bool) {
 func (t *attempts) sendable(e *executor, a *attempt, again bool) bool {
 	switch {
 	case !a.resolve(t.decider.state):
+		t.end(a, command.EndedHandedBack, command.Reported{Unstarted: true})
+		return false
+	case !again && t.hasOutdatedSecrets(a): // the new value may not be stored yet
+		a.recalled = true
 		t.end(a, command.EndedHandedBack, command.Reported{Unstarted: true})
 		return false
 	case again && a.sends >= sendsMax:
@@ -84,6 +88,9 @@ func (t *attempts) pack(e *executor, a *attempt, withCode bool) {
 		a.recalled = t.mustNotStart(a)
 		spec.Recalled = a.recalled
 	}
+	if e.knows.secrets && !spec.Recalled {
+		spec.Secrets = t.secretsFor(a.function)
+	}
 	if e.lacksCode(a.function) || withCode {
 		spec.Code, spec.Files, spec.Lock = a.function.Code, wire.FilesOf(a.function.Files), a.function.Lock
 	}
@@ -112,6 +119,9 @@ func bytesInBatch(s *wire.RunSpec) int {
 	for _, name := range s.Env {
 		bytes += len(name)
 	}
+	for _, secret := range s.Secrets {
+		bytes += len(secret.Name) + len(secret.Error) + len(`\u0000`)*len(secret.Value)
+	}
 	return bytes
 }
 
@@ -125,7 +135,7 @@ func (t *attempts) publish(e *executor) {
 	body, err := json.Marshal(&b.message)
 	if len(body) > wire.RunBytesMax && len(b.attempts) == 1 {
 		t.end(first, command.EndedFailed, command.Reported{FunctionVersion: first.function.Version, Error: eventlog.Error{Type: errorRunTooLarge, Message: fmt.Sprintf(
-			"the code with its files and lock, the data, the steps and the user together have %d bytes, and %d can be sent: make them smaller", len(body), wire.RunBytesMax)}})
+			"the code with its files and lock, the data, the steps, the secrets and the user together have %d bytes, and %d can be sent: make them smaller", len(body), wire.RunBytesMax)}})
 		return
 	}
 	if err == nil {

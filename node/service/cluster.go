@@ -33,12 +33,16 @@ type cluster struct {
 	addStatus func(context.Context, *api.ClusterStatus)
 	logins    *login.Gate // may be nil
 	peers     *peers
+	keys      *memberKeys
 
 	ownSettings func() settings.Member
 }
 
 func newCluster(cfg Config, reader *query.Reader, peers *peers) *cluster {
-	return &cluster{reader: reader, scheduler: cfg.Scheduler, log: cfg.Log, members: cfg.Members, addStatus: cfg.Status, logins: cfg.Logins, peers: peers, ownSettings: cfg.ownSettings}
+	return &cluster{
+		reader: reader, scheduler: cfg.Scheduler, log: cfg.Log, members: cfg.Members, addStatus: cfg.Status, logins: cfg.Logins, peers: peers, ownSettings: cfg.ownSettings,
+		keys: &memberKeys{scheduler: cfg.Scheduler, peers: peers, members: cfg.MemberStatus},
+	}
 }
 
 func (h *cluster) verbs() map[string]verb {
@@ -155,6 +159,9 @@ func (h *cluster) current(ctx context.Context) api.ClusterStatus {
 			"keep the nodes running, and write their state into the log again with belfry history cut --now; or restore a backup", info.FirstSeq-1))
 	}
 	h.compareSettings(ctx, &answer)
+	if busy == nil {
+		answer.Problems = append(answer.Problems, h.keys.problems(ctx, answer.Nodes)...)
+	}
 	if h.logins != nil && !h.logins.Closed() {
 		answer.WithoutToken = h.peers.tokenless(ctx, h.logins.Tokenless(), answer.Nodes)
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/fileset"
+	"github.com/belfryhq/belfry/node/internal/trait"
 )
 
 // digestBytes is the length of a digest. It only tells requests of one caller apart, so it need
@@ -16,7 +17,7 @@ const digestBytes = 8
 // fields. The body is without "wait".
 func digest(verb string, body []byte) string {
 	text := []byte("{}")
-	if len(body) > 0 {
+	if len(body) > 0 && !operationOf(verb).Has(trait.Confidential) {
 		text = fileset.Sorted(body) // invalid JSON is refused later
 	}
 	sum := sha256.Sum256(append([]byte(verb+" "), text...))

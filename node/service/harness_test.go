@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -19,6 +20,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog/check"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/secretkey"
 	"github.com/belfryhq/belfry/node/internal/settings"
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/projection"
@@ -188,6 +190,7 @@ func (c *testCluster) startOn(name string, log eventlog.Log) {
 	logger := slog.New(slog.DiscardHandler)
 	sched := scheduler.New(scheduler.Config{
 		Node: name, Process: name + "1", Version: "test", Log: log, Stream: "01STREAM", Bus: c.network, Logger: logger, Purge: c.log.Purge,
+		SecretsKey: &secretkey.Ring{Path: filepath.Join(c.t.TempDir(), secretkey.File), Own: true},
 		EventLevel: func() (int, []string) {
 			if c.hasOldMember.Load() {
 				return eventlog.LevelRuns - 1, []string{"b"}

@@ -56,6 +56,7 @@ func newVerbs(cfg Config, changer *changer, cluster *cluster, messages *messages
 	add(eventlog.EntityTrigger, (&triggers{records: of[eventlog.EntityTrigger], reader: reader, changer: changer}).verbs())
 	add(eventlog.EntityItem, (&items{records: of[eventlog.EntityItem], scheduler: sched, reader: reader, changer: changer}).verbs())
 	add(eventlog.EntityMessage, messages.verbs())
+	add(eventlog.EntitySecret, (&storedSecrets{scheduler: sched, reader: reader, changer: changer, keys: cluster.keys}).verbs())
 
 	runs := &runs{scheduler: sched, reader: reader, changer: changer, waits: waits, lost: newLostMessages(cfg, reader, cluster.peers)}
 	add(eventlog.EntityRun, runs.verbs())
@@ -103,6 +104,7 @@ func doorVerbs(cfg Config, changer *changer, hooks *hooks) map[string]verb {
 		verbLosses:      lossesVerb(cfg.Losses),
 		verbTokenless:   func(context.Context, *request) (any, error) { return cfg.Logins.Tokenless(), nil },
 		verbSettings:    func(context.Context, *request) (any, error) { return cfg.ownSettings(), nil },
+		verbSecretKeys:  func(context.Context, *request) (any, error) { return reportKeys(cfg.Scheduler.SecretsKey()), nil },
 		verbReread:      func(context.Context, *request) (any, error) { return reread(cfg.secretSource()), nil },
 	}
 }

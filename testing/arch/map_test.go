@@ -49,6 +49,7 @@ func packages() []entry {
 		{path: "node/template", imports: "node/api", sentence: "the ready functions that send messages to people"},
 		{path: "node/internal/coldstart", imports: "exec/wire", pure: true, sentence: "explains the reasons of cold starts"},
 		{path: "node/internal/losses", imports: "node/api node/retry projection eventlog", sentence: "counts refused deliveries and dropped messages"},
+		{path: "node/internal/secretkey", imports: "eventlog exec/atomicfile", sentence: "encrypts the values of secrets"},
 		{path: "node/internal/settings", imports: "node/api", sentence: "finds the members whose settings differ"},
 		{path: "node/internal/hookvendor", imports: "eventlog node/api", sentence: "the options, handshakes and responses of the vendors of webhooks"},
 		{path: "node/internal/fileset", pure: true, sentence: "converts the files of functions from and to JSON, with a cache"},
@@ -79,12 +80,12 @@ func packages() []entry {
 		},
 		{
 			// node/broker, node/membership and node/scheduler each check their files before a start.
-			path: "node/datadir", imports: "node/internal/oldsnapshot exec/atomicfile eventlog eventlog/blocks exec/credential exec/wire node/api node/broker node/clusterkey node/membership node/store projection",
+			path: "node/datadir", imports: "node/internal/secretkey node/internal/oldsnapshot exec/atomicfile eventlog eventlog/blocks exec/credential exec/wire node/api node/broker node/clusterkey node/membership node/store projection",
 			sentence: "the data directory: its lock, its layout, and checks for damage",
 		},
 		{
 			// node/api: it has the errors. node/record: an executor gets the record of the user with a run.
-			path: "node/scheduler", imports: "node/internal/generation node/internal/oldsnapshot node/internal/runcontext node/scheduler/fair node/access node/command node/retry node/store node/zone node/api node/record projection eventlog exec/wire exec/logging exec/lifecycle",
+			path: "node/scheduler", imports: "node/internal/secretkey node/internal/generation node/internal/oldsnapshot node/internal/runcontext node/scheduler/fair node/access node/command node/retry node/store node/zone node/api node/record projection eventlog exec/wire exec/logging exec/lifecycle",
 			sentence: "the loop that decides, stores and dispatches",
 		},
 		// A package of its own, since it needs no log, no executors and no clock. node/api: it has the use of a limit.
@@ -106,7 +107,7 @@ func packages() []entry {
 			sentence: "answers reads: records, lists, counts, overviews, output and the audit",
 		},
 		{
-			path: "node/service", imports: "node/internal/settings node/internal/identity node/internal/trait node/internal/fileset node/internal/hookvendor node/internal/losses node/internal/samework node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
+			path: "node/service", imports: "node/internal/secretkey node/internal/settings node/internal/identity node/internal/trait node/internal/fileset node/internal/hookvendor node/internal/losses node/internal/samework node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
 			sentence: "takes requests, forwards them to the leader, and carries out changes",
 		},
 		{

@@ -27,12 +27,13 @@ func TestWrongKeysAndRestoreFlagsAreRefused(t *testing.T) {
 	}
 
 	for want, args := range map[string][]string{
-		"does not exist":             {"--cluster-key", filepath.Join(dir, "cluster.key")},
-		"holds no cluster key":       {"--cluster-key", filepath.Join(nodes, "executors.key")},
-		"is no key of executors":     {"--executors-key", filepath.Join(nodes, "cluster.key")},
-		"functions could read":       {"--cluster-key", filepath.Join(nodes, "cluster.key"), "--read", nodes},
-		"needs the file of a backup": {"--restore-on", "n1"},
-		"is no name of a node":       {"--restore-on", "N 1", "--restore", "belfry.tar"},
+		"does not exist":              {"--cluster-key", filepath.Join(dir, "cluster.key")},
+		"holds no cluster key":        {"--cluster-key", filepath.Join(nodes, "executors.key")},
+		"is no key of executors":      {"--executors-key", filepath.Join(nodes, "cluster.key")},
+		"functions could read":        {"--cluster-key", filepath.Join(nodes, "cluster.key"), "--read", nodes},
+		"secrets.key, which contains": {"--secrets-key", filepath.Join(nodes, "secrets.key"), "--read", nodes},
+		"needs the file of a backup":  {"--restore-on", "n1"},
+		"is no name of a node":        {"--restore-on", "N 1", "--restore", "belfry.tar"},
 	} {
 		p.Args = args
 		if message := p.StartError(2); !strings.Contains(message, want) {

@@ -228,6 +228,10 @@ func (c *schemaCaller) administer() {
 	c.call("user.identity_list", `{}`)
 	c.call("user.identity_unlink", `{"id":"admin","identity":"k3j4h5g6f7d2s7a2"}`)
 
+	c.call("secret.set", `{"name":"API_KEY","value":"one"}`)
+	c.call("secret.list", `{}`)
+	c.call("secret.delete", `{"name":"API_KEY","force":true}`)
+
 	c.call("audit.verify", `{"wait":"1m"}`)
 	c.call("history.set", `{"keep":"90d","keep_bytes":"50GiB"}`)
 	c.call("cluster.backup", `{"stream":"events","to":"_INBOX.schema"}`)

@@ -57,7 +57,7 @@ func Held(h *api.Held) string {
 	case api.HeldOneAtATime:
 		return "it is queued behind " + cmp.Or(h.Behind, "an earlier item") + ", since its key runs one at a time"
 	case api.HeldOldExecutor:
-		return "the executors of its pool are too old for its steps, files or packages: upgrade one"
+		return "the executors of its pool are too old for its steps, files, packages or secrets: upgrade one"
 	case api.HeldRestored:
 		return "Belfry is on hold after a restore: see belfry cluster resume --help"
 	case api.HeldDrained:

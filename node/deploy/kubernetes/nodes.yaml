@@ -111,6 +111,7 @@ spec:
             - --raft-addr=0.0.0.0:7420
             - --cluster-addr=0.0.0.0:6222
             - --cluster-key=/keys/cluster.key
+            - --secrets-key=/keys/secrets.key
             - --executors-key=/keys/executors.key
             # Functions run in pods of their own, which never see the cluster key.
             - --no-exec

@@ -19,7 +19,7 @@ var words = map[wire.ColdReason]string{
 	wire.ColdLeftovers:   "an earlier run left processes, threads or open files behind, or changed its process: clean up before execute returns",
 	wire.ColdSetup:       "an earlier run set variables, log handlers or hooks on which an imported module may rely: move that setup to the top level",
 	wire.ColdChanged:     "an imported file, or another function of a shared worker, had changed: later runs reuse this worker",
-	wire.ColdReload:      "the executor was reloaded: later runs reuse this worker",
+	wire.ColdReload:      "the executor was reloaded, or a secret has changed: later runs reuse this worker",
 	wire.ColdIdle:        "the last worker was idle for too long: import less at the top level if the delay matters",
 	wire.ColdEvicted:     `idle workers took too much memory: give the executor more memory, or use fewer workers with isolation = "shared"`,
 	wire.ColdConnections: `too many idle workers held a connection: raise --idle-workers, or use fewer workers with isolation = "shared"`,

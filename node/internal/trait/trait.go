@@ -30,4 +30,6 @@ const (
 	ItemID
 	// Delivery marks the delivery of a webhook. It has a longer deadline, and the leader fetches a large body in parts.
 	Delivery
+	// Confidential keeps the body out of the digest of a request. Events have the digest, so their readers could test guesses.
+	Confidential
 )

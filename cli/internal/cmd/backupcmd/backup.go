@@ -100,6 +100,8 @@ func writeBackup(ctx context.Context, s *cmdkit.Session, source backup.Source, p
 	if err != nil {
 		return written, err
 	}
+
+	s.Term.Note("no backup has secrets.key: if you store secrets, keep a copy of that file in another place")
 	if s.JSON && path != "-" {
 		return written, s.Term.PrintAsJSON(written)
 	}

@@ -47,6 +47,9 @@ func runJoin(ctx context.Context, s *cmdkit.Session) error {
 		j.Notes = append(j.Notes, "the command is incomplete, because "+whyUnknown+
 			": add the members' other flags, such as --url, --tls-cert, --oidc-issuer, --read and --secrets-file")
 	}
+	if flagValue(member, "secrets-key") == "" && hasSecrets(ctx, s) {
+		j.Notes = append(j.Notes, "the new node needs the key of the stored secrets: "+copyKey("secrets.key", j.Name, status, member))
+	}
 
 	if s.JSON {
 		return s.Term.PrintAsJSON(j)
@@ -86,6 +89,17 @@ func askSettings(ctx context.Context, s *cmdkit.Session) (member api.ClusterSett
 		return member, "a program embeds the members", nil
 	}
 	return member, "", err
+}
+
+// hasSecrets is false if the caller cannot list them. belfry cluster status then names a node without their key.
+func hasSecrets(ctx context.Context, s *cmdkit.Session) bool {
+	raw, err := s.Conn.Ask(ctx, "secret", "list", struct{}{})
+	if err != nil {
+		return false
+	}
+
+	list, err := lenient.Decode[api.Secrets](raw)
+	return err == nil && len(list.Secrets) > 0
 }
 
 // joining says how to start another node.
@@ -145,7 +159,7 @@ func howToJoin(status api.ClusterStatus, member api.ClusterSettings) joining {
 	j.Command = shellLine(words...)
 
 	if status.Closed && flagValue(member, "cluster-key") == "" {
-		j.CopyKey = copyKey(j.Name, status, member)
+		j.CopyKey = copyKey("cluster.key", j.Name, status, member)
 	}
 	j.Notes = joinNotes(j, status, member)
 	return j
@@ -237,9 +251,9 @@ func listenHost(addr, machine string) string {
 	return machine
 }
 
-// copyKey returns the command that copies the cluster key to the new node.
-func copyKey(name string, status api.ClusterStatus, member api.ClusterSettings) string {
-	file := path.Join(cmp.Or(member.DataDir, "DATA"), "cluster.key")
+// copyKey returns the command that copies a key to the new node.
+func copyKey(keyFile, name string, status api.ClusterStatus, member api.ClusterSettings) string {
+	file := path.Join(cmp.Or(member.DataDir, "DATA"), keyFile)
 	from := shellLine("cp", file)
 	if !isOnLoopback(status) {
 		at := slices.IndexFunc(status.Nodes, func(n api.NodeStatus) bool { return n.Name == member.Node })

@@ -13,11 +13,13 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/node"
 	"github.com/belfryhq/belfry/node/clusterkey"
 )
 
 type keyOptions struct {
 	dataDir *string
+	secrets bool
 }
 
 // ClusterKey is belfry cluster key.
@@ -25,13 +27,20 @@ func ClusterKey() cmdkit.Command {
 	var opts keyOptions
 	return cmdkit.Command{
 		Name: "key", Usage: "make a new cluster key, which closes a Belfry: all its nodes need the same one",
-		Example: "belfry cluster key --data /var/lib/belfry\n(umask 077; belfry cluster key > cluster.key)",
-		Flags:   bind.Flags{bind.OptionalString(&opts.dataDir, "data", "write cluster.key into the data `DIR` of a node (default: print the key)")},
-		Run:     opts.run,
+		Example: "belfry cluster key --data /var/lib/belfry\n(umask 077; belfry cluster key > cluster.key)\nbelfry cluster key --secrets --data /var/lib/belfry",
+		Flags: bind.Flags{
+			bind.OptionalString(&opts.dataDir, "data", "write cluster.key into the data `DIR` of a node (default: print the key)"),
+			bind.Bool(&opts.secrets, "secrets", "make secrets.key instead, which encrypts stored secrets"),
+		},
+		Run: opts.run,
 	}
 }
 
 func (o *keyOptions) run(_ context.Context, s *cmdkit.Session) error {
+	if o.secrets && o.dataDir == nil {
+		return s.Term.Print(node.NewSecretsKey())
+	}
+
 	key := clusterkey.New()
 	if o.dataDir == nil {
 		return s.Term.Print(key.Text())
@@ -39,6 +48,9 @@ func (o *keyOptions) run(_ context.Context, s *cmdkit.Session) error {
 
 	if err := os.MkdirAll(*o.dataDir, 0o700); err != nil {
 		return cmderr.Usagef("%v: name a directory that this user may write to with --data", err)
+	}
+	if o.secrets {
+		return writeSecretsKey(s, *o.dataDir)
 	}
 
 	path := filepath.Join(*o.dataDir, clusterkey.File)
@@ -51,5 +63,18 @@ func (o *keyOptions) run(_ context.Context, s *cmdkit.Session) error {
 	}
 
 	s.Term.Note("made %s: copy it into the data directory of each other node, then start or restart all nodes", path)
+	return nil
+}
+
+func writeSecretsKey(s *cmdkit.Session, dir string) error {
+	path, created, err := node.EnsureSecretsKey(dir)
+	if err != nil {
+		return err
+	}
+	if !created {
+		return cmderr.Usagef("%s exists, and stored secrets may need it: copy it to the other nodes", path)
+	}
+
+	s.Term.Note("made %s: copy it into the data directory of each other node, and keep a copy, because no backup has it; no restart is needed", path)
 	return nil
 }

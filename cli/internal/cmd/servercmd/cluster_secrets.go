@@ -13,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/exec/atomicfile"
 	"github.com/belfryhq/belfry/exec/credential"
+	"github.com/belfryhq/belfry/node"
 	"github.com/belfryhq/belfry/node/clusterkey"
 )
 
@@ -26,13 +27,13 @@ func ClusterSecrets() cmdkit.Command {
 	var opts secretsOptions
 	return cmdkit.Command{
 		Name: "secrets", Usage: "make the keys of nodes and executors before the first start, such as for Secrets of Kubernetes",
-		Notes: "Keys that exist in --nodes are kept. Give them to each node with --cluster-key and --executors-key.\n" +
+		Notes: "Keys that exist in --nodes are kept. Give them to each node with --cluster-key, --executors-key and --secrets-key.\n" +
 			"If the nodes have --tls-cert, executors must not get certificate.pem.",
 		Example: `belfry cluster secrets --nodes keys/nodes --executors keys/executors
 kubectl create secret generic belfry-nodes --from-file keys/nodes
 kubectl create secret generic belfry-executors --from-file keys/executors`,
 		Flags: bind.Flags{
-			bind.String(&opts.nodesDir, "nodes", "`DIR` for the files of nodes: cluster.key and executors.key").Required(),
+			bind.String(&opts.nodesDir, "nodes", "`DIR` for the files of nodes: cluster.key, executors.key and secrets.key").Required(),
 			bind.String(&opts.executorsDir, "executors", "`DIR` for the files of executors: executors.key and certificate.pem").Required(),
 		},
 		Run: opts.run,
@@ -59,6 +60,11 @@ func (o *secretsOptions) run(_ context.Context, s *cmdkit.Session) error {
 
 	if path := o.foreignFile(credential.Fingerprint(cert.Leaf)); path != "" {
 		return cmderr.Usagef("%s belongs to other keys than those in %s: move it away, or name another directory with --executors", path, o.nodesDir)
+	}
+
+	_, _, err = node.EnsureSecretsKey(o.nodesDir)
+	if err != nil {
+		return err
 	}
 
 	for name, content := range map[string][]byte{credential.File: executorsKey, credential.CertificateFile: authority} {

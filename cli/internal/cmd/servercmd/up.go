@@ -85,6 +85,7 @@ func (o *serverOptions) flags() bind.Flags {
 		bind.Bool(&o.cfg.Login, "login", "close this Belfry, so that every caller needs a token: make cluster.key in the data directory if it has none"),
 		bind.String(&o.cfg.ClusterKey, "cluster-key", "read the cluster key from `FILE`, such as a mounted secret (default: cluster.key in the data directory)"),
 		bind.String(&o.cfg.ExecutorsKey, "executors-key", "read the key of executors from `FILE`; give all nodes the same one (default: the nodes make one)"),
+		bind.String(&o.cfg.SecretsKey, "secrets-key", "read the key of stored secrets from `FILE`; give all nodes the same one (default: secrets.key in the data directory)"),
 		bind.Bool(&o.cfg.Insecure, "insecure", "stay open and unencrypted on addresses that other machines can reach; everyone who connects may then do everything"),
 		bind.String(&o.cfg.TLSCert, "tls-cert", "PEM `FILE` with the certificate for addresses that others can reach; it is read again when it changes (default: Belfry's own)"),
 		bind.String(&o.cfg.TLSKey, "tls-key", "PEM `FILE` with the private key of --tls-cert"),
@@ -103,7 +104,7 @@ func (o *serverOptions) flags() bind.Flags {
 // natsCreds is a further file that functions must not reach.
 func (o *serverOptions) config(s *cmdkit.Session, log *slog.Logger, member *node.ClusterConfig, natsCreds string) (node.Config, error) {
 	cfg := o.cfg
-	runtime, err := o.runtime.config(log, cfg.DataDir, natsCreds, o.oidc.secretFile.path, cfg.TLSKey, cfg.ClusterKey, cfg.ExecutorsKey)
+	runtime, err := o.runtime.config(log, cfg.DataDir, natsCreds, o.oidc.secretFile.path, cfg.TLSKey, cfg.ClusterKey, cfg.ExecutorsKey, cfg.SecretsKey)
 	if err != nil {
 		return cfg, err
 	}

@@ -31,6 +31,7 @@ export const reads: ReadonlySet<string> = new Set([
   "calendar.get",
   "calendar.list",
   "calendar.count",
+  "secret.list",
   "automation.get",
   "automation.list",
   "automation.count",

@@ -1471,6 +1471,42 @@ class CalendarOperations:
             assume: as in a create
         """
 
+class SecretOperations:
+    def set(
+        self, *,
+        name: _String,
+        value: _String,
+        request_id: str | None = ...,
+    ) -> Secret:
+        """Encrypts and stores the value of a secret, for the functions and hooks that name it.
+
+        Args:
+            name: that of an environment variable in capitals, such as STRIPE_KEY
+            value: text without a zero byte; no operation returns it
+        """
+    def list(
+        self, *,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> Secrets:
+        """Lists the secrets, without their values.
+
+        Args:
+            strong: makes the read linearizable, also during a network split
+        """
+    def delete(
+        self, *,
+        name: _String,
+        force: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> Deleted:
+        """Deletes a secret.
+
+        Args:
+            name: of the secret
+            force: `force` deletes the secret although functions or hooks name it.
+        """
+
 class AutomationOperations:
     def create(
         self, id: _String | None = ..., *,
@@ -2550,6 +2586,7 @@ class Entities:
     hook: HookOperations
     limit: LimitOperations
     calendar: CalendarOperations
+    secret: SecretOperations
     automation: AutomationOperations
     user: UserOperations
     run: RunOperations
@@ -4231,6 +4268,42 @@ class AsyncCalendarOperations:
             assume: as in a create
         """
 
+class AsyncSecretOperations:
+    async def set(
+        self, *,
+        name: _String,
+        value: _String,
+        request_id: str | None = ...,
+    ) -> Secret:
+        """Encrypts and stores the value of a secret, for the functions and hooks that name it.
+
+        Args:
+            name: that of an environment variable in capitals, such as STRIPE_KEY
+            value: text without a zero byte; no operation returns it
+        """
+    async def list(
+        self, *,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> Secrets:
+        """Lists the secrets, without their values.
+
+        Args:
+            strong: makes the read linearizable, also during a network split
+        """
+    async def delete(
+        self, *,
+        name: _String,
+        force: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> Deleted:
+        """Deletes a secret.
+
+        Args:
+            name: of the secret
+            force: `force` deletes the secret although functions or hooks name it.
+        """
+
 class AsyncAutomationOperations:
     async def create(
         self, id: _String | None = ..., *,
@@ -5310,6 +5383,7 @@ class AsyncEntities:
     hook: AsyncHookOperations
     limit: AsyncLimitOperations
     calendar: AsyncCalendarOperations
+    secret: AsyncSecretOperations
     automation: AsyncAutomationOperations
     user: AsyncUserOperations
     run: AsyncRunOperations

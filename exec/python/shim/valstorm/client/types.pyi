@@ -70,7 +70,7 @@ class Attention(TypedDict):
     blocked_by: NotRequired[str]
     """`blocked_by` is the id of the item or the run for which the oldest work waits."""
     count: int
-    """of runs, occurrences, deliveries or messages"""
+    """of runs, occurrences, deliveries, messages or secrets"""
     estimated: NotRequired[bool]
     """`count` follows from a sample of a large backlog"""
     since: str
@@ -2024,6 +2024,26 @@ class RunStep(TypedDict):
 class Seal(TypedDict):
     """Seal is the running hash of all stored commits, as SEQ:HASH."""
     seal: str
+
+class Secret(TypedDict):
+    """Secret describes a stored secret. It never has the value."""
+    name: str
+    created_date: str
+    created_by: str
+    modified_date: str
+    modified_by: str
+    unreadable: NotRequired[bool]
+    """`unreadable` says that the node's secrets.key is missing, or is not the key of this value. Set the secret again."""
+    functions: NotRequired[list[Ref]]
+    """`functions` and `hooks` name the secret. A long list is shortened, and `more_users` counts the rest."""
+    hooks: NotRequired[list[Ref]]
+    """`functions` and `hooks` name the secret. A long list is shortened, and `more_users` counts the rest."""
+    more_users: NotRequired[int]
+    """`functions` and `hooks` name the secret. A long list is shortened, and `more_users` counts the rest."""
+
+class Secrets(TypedDict):
+    """Secrets is the response of secret.list, whose request is `secret.list`. The secrets are sorted by name."""
+    secrets: list[Secret]
 
 class Sent(TypedDict):
     """Sent is the answer to a message: what the rules have done."""

@@ -1,0 +1,19 @@
+package check
+
+import "encoding/base64"
+
+// secretControls are errors in the events of secrets.
+func secretControls() []control {
+	valid := base64.StdEncoding.EncodeToString(make([]byte, ciphertextOverhead+ciphertextBlock))
+	created := func(name, key, ciphertext string) func(*validLog) {
+		return func(g *validLog) {
+			g.add("A", "secret.created", "sec_KEY", 20, fields{"name": name, "key_id": key, "ciphertext": ciphertext})
+		}
+	}
+
+	return []control{
+		{"E1", "a value in plain text", created("KEY", "k", "password")},
+		{"E1", "a value without the id of its key", created("KEY", "", valid)},
+		{"E1", "a secret under the id of another one", created("OTHER", "k", valid)},
+	}
+}

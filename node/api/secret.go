@@ -1,0 +1,46 @@
+package api
+
+import "github.com/belfryhq/belfry/eventlog"
+
+// Limits of secrets.
+const (
+	// SecretBytesMax bounds a value. A private key with its chain of certificates fits.
+	SecretBytesMax = 32 << 10
+	// SecretsMax bounds the number of secrets, since each node keeps all in memory and secret.list has no pages.
+	SecretsMax = 1000
+	// SecretUsersMax bounds each list of the records that use a secret.
+	SecretUsersMax = 20
+)
+
+// SecretSet is the request of secret.set, which answers with Secret.
+type SecretSet struct {
+	Name  string `json:"name"`  // that of an environment variable in capitals, such as STRIPE_KEY
+	Value string `json:"value"` // text without a zero byte; no operation returns it
+}
+
+// SecretDelete is the request of secret.delete, which answers with Deleted.
+type SecretDelete struct {
+	Name string `json:"name"` // of the secret
+	// Force deletes the secret although functions or hooks name it.
+	Force bool `json:"force,omitzero"`
+}
+
+// Secret describes a stored secret. It never has the value.
+type Secret struct {
+	Name         string        `json:"name"`
+	CreatedDate  eventlog.Time `json:"created_date"`
+	CreatedBy    string        `json:"created_by"`
+	ModifiedDate eventlog.Time `json:"modified_date"`
+	ModifiedBy   string        `json:"modified_by"`
+	// Unreadable says that the node's secrets.key is missing, or is not the key of this value. Set the secret again.
+	Unreadable bool `json:"unreadable,omitzero"`
+	// Functions and Hooks name the secret. A long list is shortened, and MoreUsers counts the rest.
+	Functions []eventlog.Ref `json:"functions,omitzero"`
+	Hooks     []eventlog.Ref `json:"hooks,omitzero"`
+	MoreUsers int            `json:"more_users,omitzero"`
+}
+
+// Secrets is the response of secret.list, whose request is ReadInput. The secrets are sorted by name.
+type Secrets struct {
+	Secrets []Secret `json:"secrets"`
+}

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-7ZKXPFE2.js";import"./chunk-H2I3ERGH.js";import"./chunk-QFLHHKIB.js";import"./chunk-7OJZ26JN.js";import"./chunk-B2TFGIGA.js";import"./chunk-TSOLHJXQ.js";import"./chunk-YC3MJHYJ.js";export{r as Items,m as Says};

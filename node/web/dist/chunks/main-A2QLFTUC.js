@@ -1,0 +1,1 @@
+import"./chunk-IV7NIKKH.js";

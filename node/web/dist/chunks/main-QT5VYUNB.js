@@ -1,1 +1,0 @@
-import"./chunk-YC3MJHYJ.js";

@@ -1,1 +1,0 @@
-import{d as r,e as m,f as p,g as t}from"./chunk-ZPSHGA24.js";import"./chunk-6SJUBFS4.js";import"./chunk-6JLZ4WZ7.js";import"./chunk-P5QAKOOS.js";import"./chunk-QFLHHKIB.js";import"./chunk-7OJZ26JN.js";import"./chunk-TSOLHJXQ.js";import"./chunk-YC3MJHYJ.js";export{p as RunAgain,r as RunPage,t as RunningFor,m as cancelWords};

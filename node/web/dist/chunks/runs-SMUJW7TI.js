@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-P5QAKOOS.js";import"./chunk-QFLHHKIB.js";import"./chunk-7OJZ26JN.js";import"./chunk-TSOLHJXQ.js";import"./chunk-YC3MJHYJ.js";export{m as RunTable,r as Runs,p as Took};

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-BFGPZPRB.js";import"./chunk-UASHKJES.js";import"./chunk-NGEEUVZK.js";import"./chunk-Q3C4H7TQ.js";import"./chunk-VIKKPAFU.js";import"./chunk-P5QAKOOS.js";import"./chunk-QFLHHKIB.js";import"./chunk-7OJZ26JN.js";import"./chunk-CF5XDIQB.js";import"./chunk-TSOLHJXQ.js";import"./chunk-YC3MJHYJ.js";export{r as SchedulePage,m as retryWords};

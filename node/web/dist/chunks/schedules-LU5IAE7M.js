@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-UASHKJES.js";import"./chunk-Q3C4H7TQ.js";import"./chunk-7OJZ26JN.js";import"./chunk-CF5XDIQB.js";import"./chunk-TSOLHJXQ.js";import"./chunk-YC3MJHYJ.js";export{r as Schedules,m as Words};
