@@ -56,6 +56,7 @@ func verbs() map[string]struct {
 		"trigger.list":    {func(x ctx, c c) error { return errorOf(c.Triggers().List(x, api.TriggerList{Function: ref})) }, `{"function":"hello"}`, false},
 		"trigger.update":  {func(x ctx, c c) error { return errorOf(c.Triggers().Update(x, api.TriggerInput{ID: "sts_1"})) }, `{"id":"sts_1"}`, true},
 		"trigger.delete":  {func(x ctx, c c) error { return errorOf(c.Triggers().Delete(x, api.Delete{ID: "sts_1"})) }, `{"id":"sts_1"}`, true},
+		"trigger.ledger":  {func(x ctx, c c) error { return errorOf(c.TriggerLedger(x, api.TriggerLedger{ID: "sts_1"})) }, `{"id":"sts_1"}`, false},
 		"trigger.pause":   {func(x ctx, c c) error { return errorOf(c.PauseTrigger(x, api.Pause{ID: "sts_1", Reason: reason})) }, `{"id":"sts_1","reason":"no longer needed"}`, true},
 		"trigger.resume":  {func(x ctx, c c) error { return errorOf(c.ResumeTrigger(x, api.Pause{ID: "sts_1"})) }, `{"id":"sts_1"}`, true},
 		"trigger.run":     {func(x ctx, c c) error { return errorOf(c.RunTrigger(x, api.TriggerRun{ID: "sts_1"})) }, `{"id":"sts_1"}`, true},

@@ -143,6 +143,7 @@ func (s *Server) routes() map[string]http.HandlerFunc {
 		"GET /metrics":              s.admit("", promhttp.HandlerFor(s.cfg.Metrics, promhttp.HandlerOpts{}).ServeHTTP),
 		"POST /api/{entity}/{verb}": s.admit("", s.call), // the service asks for the role
 		"POST /api/backup":          s.admit("cluster.backup", s.backup),
+		"POST /api/ledger.csv":      s.admit("trigger.ledger", s.exportLedger),
 		"GET /api/events":           s.admit("audit.events", s.untilIsolated(s.events)),
 		"GET /api/changes":          s.admit("run.list", s.untilIsolated(s.changes)),
 		"GET /api/openapi.json":     showOpenAPI,

@@ -132,7 +132,8 @@ func packages() []entry {
 		{path: "node/disk", imports: "exec/lifecycle exec/logging node/retry", sentence: "the free space of the disk: when to warn, and when to refuse new work"},
 		{path: "node/output", imports: "eventlog exec/lifecycle exec/wire node/query node/retry", sentence: "the stream that keeps the output of functions"},
 		{path: "node/internal/httpwire", sentence: "the headers and frames between the Go client and the web server"},
-		{path: "node/client", imports: "node/internal/chunkseal node/internal/httpwire node/api exec/address exec/credential", sentence: "the Go client, for other services and for cli"},
+		{path: "node/internal/ledgercsv", imports: "eventlog node/api", sentence: "writes the ledger of a trigger as CSV"},
+		{path: "node/client", imports: "node/internal/ledgercsv node/internal/chunkseal node/internal/httpwire node/api exec/address exec/credential", sentence: "the Go client, for other services and for cli"},
 		// projection, eventlog: it counts the stored events. node/command: it has the names of errors.
 		{path: "node/metrics", imports: "node/internal/losses node/internal/coldstart node/api node/command node/scheduler projection eventlog", sentence: "metrics for Prometheus"},
 		{path: "node/feed", imports: "eventlog exec/lifecycle node/retry", sentence: "sends stored events to live subscribers"},

@@ -29,7 +29,11 @@ func startClosed(t *testing.T) closedNode {
 	t.Helper()
 	setting.Long(t)
 	t.Parallel()
-	p := cluster.New(t, "--login")
+	return startWithToken(t, cluster.New(t, "--login"))
+}
+
+func startWithToken(t *testing.T, p *cluster.Process) closedNode {
+	t.Helper()
 	p.Start()
 	token, stderr, status := p.Belfry("user", "token", "create", api.Admin, "--name", "test", "--data", p.Dir)
 	if status != 0 {

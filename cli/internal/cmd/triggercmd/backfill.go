@@ -36,6 +36,7 @@ func backfillTrigger(n crud.Entity[api.Trigger]) cmdkit.Command {
 		Flags: bind.Flags{
 			bind.Time(&in.From, "from", "the first `TIME` or date, or a duration ago such as 30d"),
 			bind.Time(&in.To, "to", "the last `TIME`, or a duration ago; a date counts to its end (default: now)"),
+			bind.Bool(&in.Missing, "missing", "only the times that trigger ledger shows as missing: without a success or an open run"),
 			bind.Bool(&in.DryRun, "dry-run", "only count the occurrences"),
 			bind.Bool(&in.IfMissed, "if-missed", "only if run failures still has this --from and --to as a remedy"),
 			bind.Bool(&in.Cancel, "cancel", "end the backfill that is under way"),
@@ -47,7 +48,7 @@ func backfillTrigger(n crud.Entity[api.Trigger]) cmdkit.Command {
 
 func (o *backfillOptions) run(ctx context.Context, s *cmdkit.Session) (err error) {
 	in := o.request
-	ranged := in.From != "" || in.To != ""
+	ranged := in.From != "" || in.To != "" || in.Missing
 	switch {
 	case in.Cancel && (ranged || in.DryRun || o.wait):
 		return cmderr.Usagef("--cancel takes no other flag: see belfry trigger backfill --help")
@@ -73,8 +74,14 @@ func (o *backfillOptions) run(ctx context.Context, s *cmdkit.Session) (err error
 	case !o.wait:
 		return cmdkit.AskAndPrint(ctx, s, "trigger", "backfill", in, func(b api.Backfilled) error { return printBackfilled(s, in, b) })
 	case ranged:
-		if _, err := s.Conn.Ask(ctx, "trigger", "backfill", in); err != nil {
+		raw, err := s.Conn.Ask(ctx, "trigger", "backfill", in)
+		if err != nil {
 			return err
+		}
+
+		started, err := lenient.Decode[api.Backfilled](raw)
+		if err != nil || started.Count == 0 { // waiting would report an earlier backfill
+			return cmdkit.PrintResponse(s, raw, func(b api.Backfilled) error { return printBackfilled(s, in, b) })
 		}
 	}
 	return awaitBackfill(ctx, s, in.ID)
@@ -84,6 +91,8 @@ func printBackfilled(s *cmdkit.Session, in api.TriggerBackfill, b api.Backfilled
 	switch {
 	case in.Cancel: // the response is the same if it had ended before
 		return s.Term.Print("the backfill starts no more runs\n")
+	case b.Count == 0 && in.Missing:
+		return s.Term.Print("nothing is missing in that time\n")
 	case b.Count == 0:
 		return s.Term.Print("no occurrences in that time\n")
 	case in.DryRun:
@@ -139,6 +148,9 @@ func backfillCounts(b *api.Backfill) string {
 	counts := fmt.Sprintf("%d of %d ended, %d failed", b.Ended, b.Count, b.Failed)
 	if b.Canceled > 0 {
 		counts += fmt.Sprintf(", %d canceled", b.Canceled)
+	}
+	if b.Skipped > 0 {
+		counts += fmt.Sprintf(", %d no longer missing", b.Skipped)
 	}
 	return counts
 }

@@ -17,12 +17,13 @@ import (
 // Command is belfry trigger.
 func Command() cmdkit.Command {
 	n := triggerEntity()
-	n.Kind.Examples = append(n.Kind.Examples, "belfry trigger backfill 'Weekly Report' --from 30d --wait", "belfry trigger backfill 'Weekly Report' --cancel")
+	n.Kind.Examples = append(n.Kind.Examples, "belfry trigger backfill 'Weekly Report' --from 30d --wait",
+		"belfry trigger backfill 'Weekly Report' --from 2026-11-01 --to 2026-11-30 --missing", "belfry trigger backfill 'Weekly Report' --cancel")
 
 	g := cmdkit.Group("trigger", n.Kind.About,
 		createTrigger(n), n.Get(), n.List(listFilter()), n.Count(listFilter()), n.Update(), n.Delete(),
 		pauseTrigger(n), resumeTrigger(n), backfillTrigger(n), runTrigger(n),
-		previewTrigger(n.Example("preview")),
+		previewTrigger(n.Example("preview")), ledgerOfTrigger(),
 	)
 	g.Aliases = []string{"schedule"}
 	return g

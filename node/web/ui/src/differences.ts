@@ -21,11 +21,11 @@ const context = 40 // equal characters before and after what differs
 const listedMax = 50 // dates, packages or files
 
 const isObject = (value: unknown): value is Values => typeof value === "object" && value !== null && !Array.isArray(value) && !("rawJSON" in value)
-const isTime = (value: unknown): value is string => typeof value === "string" && /^\d{4}-\d\d-\d\dT[\d:.]+Z$/.test(value) && !isNaN(Date.parse(value))
+export const isTime = (value: unknown): value is string => typeof value === "string" && /^\d{4}-\d\d-\d\dT[\d:.]+Z$/.test(value) && !isNaN(Date.parse(value))
 const exactly = (value: unknown) => JSON.stringify(value) ?? "none"
 const listed = (entries: string[]) => entries.slice(0, listedMax).join(", ") + (entries.length > listedMax ? ` and ${entries.length - listedMax} more` : "")
 
-function inWords(value: unknown): string {
+export function inWords(value: unknown): string {
   if (value === undefined || value === null || value === "") return "none"
   if (typeof value === "boolean") return value ? "yes" : "no"
   if (Array.isArray(value) && value.every(entry => typeof entry === "string")) return value.join(", ") || "none"

@@ -467,6 +467,92 @@ export interface LastRun {
   scheduled_for: string
 }
 
+export interface Ledger {
+  trigger: Ref
+  time_zone: string
+  from: string
+  to: string
+  unknown?: LedgerPeriod
+  totals?: LedgerTotals
+  rows: LedgerRow[]
+  manual: LedgerRun[]
+  changes: LedgerChange[]
+  names: Record<string, string>
+  seal: string
+  next: string
+  hidden?: string[]
+}
+
+export interface LedgerChange {
+  time: string
+  seq: number
+  by: string
+  entity: string
+  id: string
+  name: string
+  verb: string
+  fields?: LedgerField[]
+}
+
+export interface LedgerField {
+  field: string
+  old?: unknown
+  new?: unknown
+  omitted?: boolean
+}
+
+export interface LedgerPeriod {
+  from: string
+  to: string
+}
+
+export interface LedgerRow {
+  time: string
+  outcome: string
+  reason?: string
+  by?: string
+  note?: string
+  moved_to?: string
+  unplanned?: boolean
+  missing?: boolean
+  run?: string
+  function_version?: number
+  seq?: number
+  runs?: LedgerRun[]
+  more_runs?: number
+}
+
+export interface LedgerRun {
+  id: string
+  kind: string
+  status: string
+  function?: Ref
+  automation?: Ref
+  function_version?: number
+  by?: string
+  created_date: string
+  finished_date?: string
+  seq: number
+}
+
+export interface LedgerTotals {
+  rows: number
+  completed: number
+  rerun: number
+  backfilled: number
+  failed: number
+  canceled: number
+  open: number
+  skipped: number
+  paused: number
+  closed: number
+  unknown: number
+  succeeded: number
+  missing: number
+  duplicated: number
+  until?: string
+}
+
 export interface LeftOut {
   line: number
   lines: number

@@ -7,7 +7,7 @@ import { Action, addressOf, Empty, ErrorNote, json, When } from "../parts"
 import { go, place, setQuery, withQuery } from "../route"
 import { type Event, type Events, itself, Said } from "./history"
 import { HistoryBegins } from "./retention"
-import { Verify } from "./verify"
+import { askForSeal, Verify } from "./verify"
 
 const kinds = {
   "": "Any kind", function: "Functions", trigger: "Schedules", item: "Scheduled items", run: "Runs", rule: "Rules", hook: "Hooks", message: "Messages", user: "Users", automation: "Automations",
@@ -38,7 +38,8 @@ export function Audit() {
   const { id } = others
   const answer = useAnswer<Events>("audit.events", { ...filters, after: cursor, newest: true, names: true }, [], search)
   const users = useNames("user")
-  const [verifying, setVerifying] = useState(false)
+  const [verifying, setVerifying] = useState<{ turn: number; seal?: string }>()
+  const verify = (seal?: string) => setVerifying(last => ({ turn: (last?.turn ?? 0) + 1, seal }))
   const { events = [], next = "", names = {} } = useLast(answer) ?? {}
   const first = cursor ? undefined : answer.value?.events[0]
   const newer = useNewer(filters, first)
@@ -48,9 +49,10 @@ export function Audit() {
       {id && <span class="soft">everything that happened to it</span>}<span class="grow" />
       {id && addressOf(id) && <a class="text" href={addressOf(id)}>Open it</a>}
       {id && <Action act={() => setQuery({ id: "", cursor: "" })}>All records</Action>}
-      <Action act={() => setVerifying(true)}>Verify the log</Action>
+      <Action act={() => verify()}>Verify the log</Action>
+      <Action act={() => askForSeal(verify)}>Check a seal…</Action>
     </div>
-    {verifying && <Verify />}
+    {verifying && <Verify key={verifying.turn} seal={verifying.seal} />}
     <div class="head">
       {!id && <><RecordSearch /><Choice name="entity" label="Kind" options={kinds} /></>}
       <Choice name="actor" label="By" options={{ ...(id ? { "": "By anybody" } : { "": "By people", [anybody]: "By anybody" }), ...users, [itself]: "Belfry itself" }} />

@@ -28,7 +28,7 @@ export interface Events { events: Event[]; next: string; names: Record<string, s
 /** The actor of what Belfry does by itself. */
 export const itself = "belfry"
 
-const skips: Record<string, string> = {
+export const skips: Record<string, string> = {
   overlap: "another run had not ended", missed: "they were missed", expired: "they were missed for too long",
   backlog: "too many runs had not ended", paused: "the schedule was paused", deleted: "the schedule was deleted",
   restored: "it was overdue after a restore", changed: "the schedule was changed while they waited",

@@ -4,6 +4,7 @@ import { type ApiError, ask, type Failure, type Line, type Run } from "../api"
 import { copy } from "../copy"
 import { useAnswer } from "../live"
 import { count, ErrorNote, say, When } from "../parts"
+import { fileName, saveFile } from "../save-file"
 import type { Events } from "./history"
 import { Log } from "./log"
 import { HistoryBegins } from "./retention"
@@ -105,11 +106,7 @@ function CopyAndDownload({ copy, download }: { copy: () => Promise<void>; downlo
 /** Saves the output as a text file, as `belfry run logs` prints it. */
 function save(run: Run, { attempt, lines, live }: Printed): void {
   const text = [...lines, ...live].map(line => `${line.time}  ${line.stream.padEnd(6)}  ${plain(line.text)}\n`)
-  const link = document.createElement("a")
-  link.href = URL.createObjectURL(new Blob(text, { type: "text/plain" }))
-  link.download = `${run.name.replace(/[^\p{L}\p{N}]+/gu, "-").slice(0, 60)}-${run.id}${run.steps?.length ? "" : "-attempt-" + attempt}.txt`
-  link.click()
-  setTimeout(() => URL.revokeObjectURL(link.href), 60_000)
+  saveFile(`${fileName(run.name)}-${run.id}${run.steps?.length ? "" : "-attempt-" + attempt}.txt`, new Blob(text, { type: "text/plain" }))
 }
 
 /** Says so if an attempt has ended with a snooze. Only the events know that. */

@@ -16,25 +16,29 @@ function timesWords({ count: n, first, last }: Times, { time_zone: zone }: Trigg
 
 export const backfills = (t: Trigger) => !!t.backfill && !t.backfill.finished_date
 
-export function BackfillDialog({ trigger: t, close }: { trigger: Trigger; close: () => void }) {
+/** With missingIn, it begins with the missing times of those days. */
+export function BackfillDialog({ trigger: t, missingIn, close }: { trigger: Trigger; missingIn?: { from: string; to: string }; close: () => void }) {
   const today = toInput(now.peek(), t.time_zone).slice(0, 10)
-  const [from, setFrom] = useState(""), [to, setTo] = useState(today)
+  const [from, setFrom] = useState(missingIn?.from ?? ""), [to, setTo] = useState(missingIn?.to ?? today)
+  const [missing, setMissing] = useState(!!missingIn)
+  const input = { id: t.id, from, ...(to && { to }), ...(missing && { missing }) }
   const typed = from >= "1970" && to >= "1970" // while somebody types the year, it is 0002, 0020 and 0202
-  const counted = useAnswer<Times>("trigger.backfill", typed ? { id: t.id, from, ...(to && { to }), dry_run: true } : undefined), n = counted.value?.count
+  const counted = useAnswer<Times>("trigger.backfill", typed ? { ...input, dry_run: true } : undefined), n = counted.value?.count
   const status = useRef<HTMLParagraphElement>(null), refusal = counted.error && withLabels(counted.error, status.current?.closest("form"))
   const send = async () => {
-    await ask("trigger.backfill", { id: t.id, from, ...(to && { to }) })
-    say("The backfill has begun")
+    const started = await ask<Times>("trigger.backfill", input)
+    say(started.count ? "The backfill has begun" : "There is nothing to run")
     close()
   }
   return <Dialog title={`Backfill ${t.name}`} close={close}>
-    <p>It runs once for each of its times on these days, also for those that have run before. The runs go one after the other, and their effects are real.</p>
+    <p>It runs once for each of its times on these days{missing ? " that has neither a success nor an open run" : ", also for those that have run before"}. The runs go one after the other, and their effects are real.</p>
     <Form send={send} submit={n ? `Start ${count(n, "run")}` : "Start"} close={close}>{error => <>
       <div class="pair">
         <InputField label="First day" name="from" error={error} hint={`${cityOf(t.time_zone)} time`} type="date" required autofocus min="1970-01-01" value={from} onInput={event => setFrom(event.currentTarget.value)} />
         <InputField label="Last day" name="to" error={error} type="date" required value={to} onInput={event => setTo(event.currentTarget.value)} />
       </div>
-      <p role="status" ref={status}>{n ? <b>{timesWords(counted.value!, t)}.</b> : n === 0 ? "It has no past time on these days." : !counted.error && <span class="soft">{typed ? "Counting…" : "Choose the days to see how many runs they have."}</span>}</p>
+      <p class="first"><label><input type="checkbox" name="missing" checked={missing} onChange={event => setMissing(event.currentTarget.checked)} /> Only missing times</label>{missing && <small> A run by hand counts for no due time.</small>}</p>
+      <p role="status" ref={status}>{n ? <b>{timesWords(counted.value!, t)}.</b> : n === 0 ? `It has no ${missing ? "missing" : "past"} time on these days.` : !counted.error && <span class="soft">{typed ? "Counting…" : "Choose the days to see how many runs they have."}</span>}</p>
       {refusal?.message !== error?.message && <ErrorNote error={refusal} />}
     </>}</Form>
   </Dialog>
@@ -50,9 +54,9 @@ export function BackfillProgress({ trigger: t, trigger: { backfill: b } }: { tri
       {!b.finished_date && <Action needs="trigger.backfill" act={() => askCancel(t)}>Cancel the backfill…</Action>}
     </div>
     <p class="first last words">
-      {!b.finished_date && <><progress aria-hidden="true" value={b.ended} max={b.count} /> </>}
-      {b.ended.toLocaleString("en")} of {count(b.count, "run")} ended{b.failed > 0 && <>, <a class="bad text" href={`/runs?trigger=${t.id}&status=Failed`}>{b.failed.toLocaleString("en")} failed</a></>}{b.canceled > 0 && `, ${b.canceled.toLocaleString("en")} canceled`}.{" "}
-      {b.finished_date ? <>It {b.ended < b.count ? "stopped" : "finished"} <When at={b.finished_date} />{b.reason && `: ${b.reason}`}. </> : !t.active && "It waits while the schedule is paused. "}
+      {!b.finished_date && <><progress aria-hidden="true" value={b.ended + (b.skipped ?? 0)} max={b.count} /> </>}
+      {b.ended.toLocaleString("en")} of {count(b.count, "run")} ended{b.failed > 0 && <>, <a class="bad text" href={`/runs?trigger=${t.id}&status=Failed`}>{b.failed.toLocaleString("en")} failed</a></>}{b.canceled > 0 && `, ${b.canceled.toLocaleString("en")} canceled`}{b.skipped && `, ${b.skipped.toLocaleString("en")} no longer missing`}.{" "}
+      {b.finished_date ? <>It {b.ended + (b.skipped ?? 0) < b.count ? "stopped" : "finished"} <When at={b.finished_date} />{b.reason && `: ${b.reason}`}. </> : !t.active && "It waits while the schedule is paused. "}
       {b.run && <a class="text" href={"/runs/" + b.run}>Its newest run</a>}
     </p>
   </div>

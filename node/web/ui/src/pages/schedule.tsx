@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks"
 import type { Page, Retry, Run, Trigger } from "../api"
 import { now, useAnswer } from "../live"
+import { onDemand } from "../on-demand"
 import { Owner } from "../owner"
 import { Action, Change, Empty, Hidden, hides, json, RefLink, useHeading, When } from "../parts"
 import { place, setQuery } from "../route"
@@ -21,7 +22,13 @@ import { Stats } from "./stats"
 
 const runsShown = 20
 
+const LedgerPage = onDemand(async () => (await import("./ledger")).LedgerPage)
+
 export function SchedulePage({ id }: { id: string }) {
+  return place.value.query.has("ledger") ? <LedgerPage id={id} /> : <Schedule id={id} />
+}
+
+function Schedule({ id }: { id: string }) {
   const answer = useAnswer<Trigger>("trigger.get", { id }, [id, "run", "calendar"])
   const runs = useAnswer<Page<Run>>("run.list", { trigger: id, limit: runsShown }, [id, "run"])
   const next = useAnswer<{ times: string[]; words?: string }>("trigger.preview", { id, count: 5 }, [id, "calendar"])
@@ -29,12 +36,13 @@ export function SchedulePage({ id }: { id: string }) {
   useHeld(runs, runs.value?.records)
   const form = place.value.query.has("edit") || place.value.query.has("copy")
   useHeading(form ? undefined : t?.name)
-  if (!t) return <Empty answer={answer} what="such schedule" />
+  const ledger = `/schedules/${id}?ledger=1`
+  if (!t) return <><Empty answer={answer} what="such schedule" />{answer.error?.code === "not_found" && <p>A deleted schedule keeps <a href={ledger}>its ledger</a>.</p>}</>
   if (place.value.query.has("edit")) return <ScheduleForm trigger={t} />
   if (place.value.query.has("copy")) return <ScheduleForm like={t} />
   return <>
     <div class="head">
-      <h1>{t.name}</h1><span class="grow" />
+      <h1>{t.name}</h1><a class="text" href={ledger}>Ledger</a><span class="grow" />
       {t.active && <Action needs="trigger.pause" shortcut="p" act={() => askPause([t])}>Pause…</Action>}
       {resumable(t) && <Action needs="trigger.resume" runsAs={t.running_user} main shortcut={t.active ? undefined : "p"} act={() => askResume([t])}>Resume…</Action>}
       <Action needs="trigger.run" runsAs={t.running_user} shortcut="r" act={() => askRun([t])}>Run now…</Action>
@@ -57,7 +65,7 @@ export function SchedulePage({ id }: { id: string }) {
       <div class="sheet pad"><h2>{t.active ? "Next 5 runs" : "Next 5 runs, if it were active"}</h2><NextTimes answer={next} of={t.time_zone} /></div>
     </div>
     <Stats filter={{ trigger: id }} />
-    <div class="head later"><h2>Last runs</h2><a class="text" href={"/runs?trigger=" + id}>All runs</a></div>
+    <div class="head later"><h2>Last runs</h2><a class="text" href={"/runs?trigger=" + id}>All runs</a><a class="text" href={ledger}>All due times, in the ledger</a></div>
     <RunTable of="schedule" list={{ value: runs.value?.records, error: runs.error }} />
     <div class="two">
       <div class="sheet pad"><h2>Who changed it</h2><History id={id} verbs={["created", "updated", "paused", "resumed", "deleted", "backfill_started", "backfill_ended"]} /></div>

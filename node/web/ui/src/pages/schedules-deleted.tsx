@@ -49,9 +49,10 @@ export function DeletedSchedules() {
     <div class="sheet">
       {gone?.length
         ? <table>
-          <thead><tr><th>Name</th><th>Deleted</th><th>By</th><th><span class="unseen">Bring back</span></th></tr></thead>
+          <thead><tr><th>Name</th><th><span class="unseen">Ledger</span></th><th>Deleted</th><th>By</th><th><span class="unseen">Bring back</span></th></tr></thead>
           <tbody>{gone.map(event => <tr key={event.id}>
             <td><a href={"/audit?id=" + event.subject} data-row>{names[event.subject] ?? event.subject}</a></td>
+            <td><a class="text" href={`/schedules/${event.subject}?ledger=1`} aria-label={`Ledger of ${names[event.subject] ?? event.subject}`}>Ledger</a></td>
             <td><When at={event.time} /></td>
             <td>{event.actor}</td>
             <td class="num"><Action needs="trigger.create" label={`Bring back ${names[event.subject]}`} act={() => askBringBack(event, names[event.subject] ?? event.subject)}>Bring back…</Action></td>

@@ -1,18 +1,31 @@
 // Checks the whole event log, and says how far that is.
 import { useEffect, useState } from "preact/hooks"
-import { ask, failure, type ApiError } from "../api"
-import { count, ErrorNote } from "../parts"
+import { ApiError, ask, failure } from "../api"
+import { askFirst, count, ErrorNote, type Fields, InputField } from "../parts"
 import { span } from "../time"
 import type { AuditVerdict } from "../records"
 
-export function Verify() {
+/** Asks for a seal. A user may paste the whole last line of an export. */
+export function askForSeal(check: (seal: string) => void): void {
+  const act = ({ seal = "" }: Fields) => {
+    const found = /\b\d+:[0-9a-f]{64}\b/i.exec(seal)
+    if (!found) throw new ApiError("invalid", "This is not a seal: paste a number, a colon and 64 characters.", "seal")
+    check(found[0])
+  }
+  askFirst({
+    title: "Check a seal", yes: "Check", act, says: "This verifies the log, and that it is unchanged up to the seal.",
+    fields: error => <InputField label="Seal" name="seal" error={error} hint="An exported ledger has it in its last line." class="mono" required autofocus autocomplete="off" />,
+  })
+}
+
+export function Verify({ seal }: { seal?: string }) {
   const [verdict, setVerdict] = useState<AuditVerdict>()
   const [error, setError] = useState<ApiError>()
   useEffect(() => {
     const abort = new AbortController()
     const follow = async () => {
       for (let id: string | undefined; ;) {
-        const told: AuditVerdict = await ask("audit.verify", { id, wait: id && "1s" }, abort.signal)
+        const told: AuditVerdict = await ask("audit.verify", id ? { id, wait: "1s" } : { seal }, abort.signal)
         setVerdict(told)
         if (told.status !== "running") return
         id = told.id
@@ -27,11 +40,14 @@ export function Verify() {
   }
   const notes = verdict.notes?.map(note => <p key={note}>{note}.</p>)
   if (verdict.status === "clean") return <div role="status">
-    <p><span class="ok">✓ The log is sound.</span> {count(verdict.events, "event")} checked in {span(verdict.took_ms)}.</p>{notes}
+    <p><span class="ok">✓ The log is sound.</span> {count(verdict.events, "event")} checked in {span(verdict.took_ms)}.</p>
+    {verdict.seal && <p class="words">It is unchanged up to the seal <code>{verdict.seal}</code>.</p>}{notes}
   </div>
   return <div class="sheet pad failed" role="alert">
-    <p class="bad">✕ {count(verdict.violation_count, "event")} must not be as they are. Keep the data directory, and report this.</p>
-    <ul>{verdict.violations.map((v, n) => <li key={n}>{v.text} <small>{v.subject && <a class="text" href={"/audit?id=" + v.subject}>{v.subject}</a>} commit {v.seq}, {v.property}</small></li>)}</ul>
+    {verdict.violations.some(v => v.property === "H1")
+      ? <p class="bad">✕ The log differs from a seal. If the seal is from this Belfry, keep the data directory, and compare it with a backup.</p>
+      : <p class="bad">✕ {count(verdict.violation_count, "event")} must not be as they are. Keep the data directory, and report this.</p>}
+    <ul class="words">{verdict.violations.map((v, n) => <li key={n}>{v.text} <small>{v.subject && <a class="text" href={"/audit?id=" + v.subject}>{v.subject}</a>} commit {v.seq}, {v.property}</small></li>)}</ul>
     {notes}
   </div>
 }

@@ -1,0 +1,71 @@
+package ledgercsv
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
+
+// header begins with a byte order mark, without which Excel does not read UTF-8.
+const header = "\uFEFFrecord,time,local_time,what,reason,missing,by,by_name,id,name,version,seq,field,old,new,count,note\r\n"
+
+// line is a line of the file. All kinds of records share the columns, so that any CSV reader takes the file as one table.
+type line struct {
+	record        string
+	time          eventlog.Time
+	what, reason  string
+	missing       bool
+	by            string
+	id, name      string
+	version       int
+	seq           uint64
+	field         string
+	before, after string
+	count         string
+	note          string
+}
+
+// cells follows the order of header. names are those of users. A nil zone leaves local_time empty.
+func (l line) cells(zone *time.Location, names map[string]string) []string {
+	var utc, local, missing string
+	if l.time != 0 {
+		utc = l.time.String()
+	}
+	if l.time != 0 && zone != nil {
+		local = l.time.Std().In(zone).Format(time.DateTime)
+	}
+	if l.missing {
+		missing = "yes"
+	}
+
+	cells := []string{
+		l.record, utc, local, l.what, l.reason, missing, l.by, names[l.by], l.id, l.name,
+		unlessZero(uint64(l.version)), unlessZero(l.seq), l.field, l.before, l.after, l.count, l.note,
+	}
+	for n, cell := range cells {
+		cells[n] = asText(cell)
+	}
+	return cells
+}
+
+func unlessZero(n uint64) string {
+	if n == 0 {
+		return ""
+	}
+	return strconv.FormatUint(n, 10)
+}
+
+var (
+	controls = regexp.MustCompile(`[\p{Cc}\p{Zl}\p{Zp}]`)
+	// In much of Europe, Excel splits lines at semicolons, also within our quotes. So a formula may begin after one.
+	formula = regexp.MustCompile(`(^|;)([\p{Z}\p{Cf}"]*[-=+@－＝＋＠])`)
+)
+
+// asText keeps a spreadsheet from reading a cell as a formula, or as several lines.
+func asText(cell string) string {
+	cell = controls.ReplaceAllString(strings.TrimRight(cell, "\r\n"), " ")
+	return formula.ReplaceAllString(cell, "$1'$2")
+}

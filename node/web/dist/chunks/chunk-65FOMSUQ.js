@@ -1,0 +1,1 @@
+var u=t=>t.replace(/[^\p{L}\p{N}]+/gu,"-").slice(0,60);function R(t,c){let e=document.createElement("a");e.href=URL.createObjectURL(c),e.download=t,e.click(),setTimeout(()=>URL.revokeObjectURL(e.href),6e4)}export{u as a,R as b};

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-YWTCI5WX.js";import"./chunk-GEJZNSF2.js";import"./chunk-ZOIHVKDE.js";import"./chunk-UUP6DT6J.js";import"./chunk-J7MGJEOJ.js";import"./chunk-S4EDHN4N.js";import"./chunk-IV7NIKKH.js";export{r as Items,m as Says};

@@ -1,1 +1,0 @@
-import"./chunk-IV7NIKKH.js";

@@ -1,0 +1,1 @@
+import"./chunk-HUVV3AOH.js";

@@ -1,1 +1,0 @@
-import{d as r,e as m,f as p,g as t}from"./chunk-4FASO2F4.js";import"./chunk-ET7Z3ER7.js";import"./chunk-URBCXB4G.js";import"./chunk-W6VDR5S6.js";import"./chunk-ZOIHVKDE.js";import"./chunk-UUP6DT6J.js";import"./chunk-S4EDHN4N.js";import"./chunk-IV7NIKKH.js";export{p as RunAgain,r as RunPage,t as RunningFor,m as cancelWords};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-W6VDR5S6.js";import"./chunk-ZOIHVKDE.js";import"./chunk-UUP6DT6J.js";import"./chunk-S4EDHN4N.js";import"./chunk-IV7NIKKH.js";export{m as RunTable,r as Runs,p as Took};

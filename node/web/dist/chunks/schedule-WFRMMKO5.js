@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-KL5LCKMA.js";import"./chunk-3U4JF7PE.js";import"./chunk-E6U5EDJC.js";import"./chunk-J4OS2PFB.js";import"./chunk-XBPQOPHU.js";import"./chunk-W6VDR5S6.js";import"./chunk-ZOIHVKDE.js";import"./chunk-UUP6DT6J.js";import"./chunk-3ZVLTD5E.js";import"./chunk-S4EDHN4N.js";import"./chunk-IV7NIKKH.js";export{r as SchedulePage,m as retryWords};

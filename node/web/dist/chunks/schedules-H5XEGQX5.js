@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-3U4JF7PE.js";import"./chunk-J4OS2PFB.js";import"./chunk-UUP6DT6J.js";import"./chunk-3ZVLTD5E.js";import"./chunk-S4EDHN4N.js";import"./chunk-IV7NIKKH.js";export{r as Schedules,m as Words};
