@@ -223,6 +223,9 @@ var eventTypes = []struct {
 	{"belfry.secret.created", empty[SecretCreated]},
 	{"belfry.secret.updated", empty[Updated]},
 	{"belfry.secret.deleted", empty[Deleted]},
+	{"belfry.user.hand_over_started", empty[HandOverStarted]},
+	{"belfry.item.handed_over", empty[HandedOver]},
+	{"belfry.run.handed_over", empty[HandedOver]},
 }
 
 func empty[P any, T interface {

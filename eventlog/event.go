@@ -9,6 +9,10 @@ import (
 // cannot have this id.
 const System = "belfry"
 
+// MachinePrefix and the name of a node are the actor of a token or a link that was made with access to the node's data
+// directory. The id of a user has no colon.
+const MachinePrefix = "machine:"
+
 // Event is one thing that happened to one entity.
 //
 // Invariant: the events of an entity have Revision 1, 2, 3 … in the order of the log. Before is

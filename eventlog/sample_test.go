@@ -168,6 +168,7 @@ func samples() []eventlog.Event {
 		payloadOf{eventlog.EntitySecret, &eventlog.SecretCreated{Name: "API_KEY", Spec: eventlog.EncryptedValue{KeyID: "2c26b46b68ffc68f", Ciphertext: "c2VhbGVk"}}},
 		payloadOf{eventlog.EntitySecret, &eventlog.Updated{Changes: jsontext.Value(`{"key_id":"2c26b46b68ffc68f","ciphertext":"YWdhaW4="}`)}},
 		payloadOf{eventlog.EntitySecret, &eventlog.Deleted{Name: "API_KEY"}})
+	payloads = append(payloads, handOverSamples(head)...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

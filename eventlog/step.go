@@ -43,6 +43,8 @@ type RunStep struct {
 	Logs      []LogLine `json:"logs,omitzero"` // the beginning of its output
 	// Fingerprint is a checksum of what the step was given, for replays. Only runs with steps in threads have it.
 	Fingerprint int64 `json:"fingerprint,omitzero" cbor:"fingerprint,omitempty"`
+	// InPlaceOf has the approvers that the code named, if a stand-in has answered for them after a hand-over.
+	InPlaceOf []string `json:"in_place_of,omitzero" cbor:"in_place_of,omitempty"`
 }
 
 // Size is about how many bytes the step takes in the message that lets its run go on.
@@ -50,6 +52,9 @@ func (s *RunStep) Size() int {
 	size := textSize(s.Name) + len(s.Result)
 	if s.Error != nil {
 		size += textSize(s.Error.Type) + textSize(s.Error.Message)
+	}
+	for _, user := range s.InPlaceOf {
+		size += textSize(user)
 	}
 	for _, f := range s.Failures {
 		size += f.Size()
@@ -100,6 +105,8 @@ type Wait struct {
 	Signals []string `json:"signals,omitzero"`
 	// By has the ids of the users whose signals end the wait. Without it, each user's signals do.
 	By []string `json:"by,omitzero"`
+	// InPlaceOf has the approvers that the code named, if a hand-over has replaced them.
+	InPlaceOf []string `json:"in_place_of,omitzero" cbor:"in_place_of,omitempty"`
 }
 
 // Admits says whether the signals of a user may end the wait.

@@ -72,7 +72,7 @@ func (n *Node) serveAPI() error {
 	}
 	live := feed.New(feed.Config{Log: n.events.log, LastSeq: n.scheduler.LastSeq, Beginning: n.scheduler.Beginning, Logger: n.cfg.Logger})
 	n.onStop(live.Stop)
-	n.web.Open(web.API{Callers: callers, Prefix: n.cfg.Prefix, Feed: live, Stream: n.members.State().Stream.ID, Ask: n.service.Ask})
+	n.web.Open(web.API{Callers: callers, Prefix: n.cfg.Prefix, Feed: live, Stream: n.members.State().Stream.ID, Node: n.cfg.name(), Ask: n.service.Ask})
 	n.onStop(n.web.Close)
 	return nil
 }

@@ -12,13 +12,15 @@ func (job *Job) Expired() bool {
 	return job.Status == Canceled && l.CancelReason == eventlog.ReasonExpired && l.ModifiedBy == eventlog.System && !job.Repeated
 }
 
-// appendAttentionRow adds the index row of a job that has expired, or waits for the end of its own snooze.
+// appendAttentionRow adds the index row of a job that has expired, or waits for an approver or the end of its own snooze.
 func appendAttentionRow(rows []indexRow, job *Job, entry string) []indexRow {
 	l := job.Live
 
 	switch {
 	case job.Expired():
 		return append(rows, indexRow{timeKey(expiredPrefix(job.Target), l.Modified, job.ID), entry})
+	case job.Waiting() != nil && len(job.Waiting().By) > 0:
+		return append(rows, approvalRow(job))
 	case job.Status == Queued && l.Run != nil && l.Run.Snoozes > 0 && l.Run.RetryAt != 0:
 		// Each snooze moves the due time. The run has been late since its last progress.
 		since := max(job.LateFrom(), job.Progress().Last)

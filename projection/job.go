@@ -301,6 +301,8 @@ func (job *Job) apply(e *eventlog.Event, seq uint64) {
 		job.stepEnded(e, d)
 	case *eventlog.Signaled:
 		job.signaled(e, d)
+	case *eventlog.HandedOver:
+		job.handedOver(e, d)
 	case *eventlog.CancelRequested:
 		job.Live.Stopping = d.Reason
 	case *eventlog.Completed:

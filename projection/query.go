@@ -15,11 +15,11 @@ func (s *State) Named(entity eventlog.Entity, name string) Record {
 	return s.definitions[entity].named(name)
 }
 
-// Superusers counts the users that may do everything.
+// Superusers counts the users that may do everything. One whose hand-over has begun may do nothing.
 func (s *State) Superusers() int {
 	n := 0
 	for _, u := range s.definitions[eventlog.EntityUser].byID.inMemory() {
-		if u.(*User).Superuser() {
+		if u := u.(*User); u.Superuser() && u.Successor == "" {
 			n++
 		}
 	}

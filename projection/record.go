@@ -59,6 +59,8 @@ type User struct {
 	Made   TokenCount          `json:"made" cbor:"made"`
 	// Identities are the accounts of OpenID Connect that a superuser has linked to the user, oldest first.
 	Identities []string `json:"identities,omitempty" cbor:"identities,omitempty"`
+	// Successor is set from the start of a hand-over until the user's deletion.
+	Successor string `json:"successor,omitempty" cbor:"successor,omitempty"`
 }
 
 // FieldSuperuser is the user field that Belfry itself reads.
@@ -138,6 +140,9 @@ func (u *User) apply(e *eventlog.Event) {
 			}
 			return d.All || t.ID() == d.Token || t.From == d.Token
 		})
+	case *eventlog.HandOverStarted:
+		u.Successor = d.To
+		u.Tokens = nil
 	case *eventlog.IdentityLinked:
 		u.Identities = append(slices.Clone(u.Identities), d.Identity) // readers keep the user
 	case *eventlog.IdentityUnlinked:

@@ -79,8 +79,9 @@ const (
 	prefixKey   = "k" // index: key, 0, id
 	prefixList  = "l" // index: see listPrefix
 
-	prefixExpired = "x" // index: target, 0, the time at which a job expired, id
-	prefixSnoozed = "z" // index: the time of a snoozed job's last progress, id
+	prefixExpired  = "x" // index: target, 0, the time at which a job expired, id
+	prefixSnoozed  = "z" // index: the time of a snoozed job's last progress, id
+	prefixApproval = "a" // index: the beginning of a wait that names approvers, id
 )
 
 // timeKey appends a time and an id, so that keys sort as cursors do.

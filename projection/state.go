@@ -1,6 +1,8 @@
 package projection
 
 import (
+	"strings"
+
 	"github.com/belfryhq/belfry/eventlog"
 )
 
@@ -65,6 +67,9 @@ type Deletion struct {
 	Stated   uint64 `json:"stated" cbor:"5,keyasint"` // see State.Stated
 	// OneAtATime is that of a rule. Its runs that have begun, and their reruns, stay in their queues.
 	OneAtATime bool `json:"one_at_a_time" cbor:"6,keyasint,omitempty"`
+	// Successor and Identities are those of a user who was deleted with a hand-over. Spaces separate the identities.
+	Successor  string `json:"successor,omitempty" cbor:"7,keyasint,omitempty"`
+	Identities string `json:"identities,omitempty" cbor:"8,keyasint,omitempty"`
 }
 
 // At is where in the stream an event stands.
@@ -195,6 +200,11 @@ func (s *State) noteDeletion(e *eventlog.Event, seq uint64) {
 		d.Version = r.Version
 	case *Rule:
 		d.OneAtATime = r.OneAtATime
+	case *User:
+		if r.Successor != "" {
+			d.Successor = r.Successor
+			d.Identities = strings.Join(r.Identities, " ")
+		}
 	}
 	s.putDeletion(key, d)
 }

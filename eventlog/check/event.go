@@ -102,6 +102,7 @@ type Facts struct {
 	Missing *missingTimes `json:"missing"` // of a backfill
 
 	Identity string `json:"identity"` // of a link, or of a session that began with one
+	Approval bool   `json:"approval"` // of a hand-over, whose From and To are users
 
 	KeyID      string `json:"key_id"` // of a secret
 	Ciphertext string `json:"ciphertext"`

@@ -98,6 +98,8 @@ type jobs struct {
 	limits    *limits
 	items     map[string]*Item
 	runs      map[string]*Run // of triggers and calls
+
+	successors map[string]string // of the users whose hand-over has begun
 }
 
 // get returns an item or a run by its id, or an item by the id of its run; nil if there is none.
@@ -135,6 +137,8 @@ func (j *jobs) judgeAttempt(l *Job, e *Event) {
 		j.judgeAnswered(l, e)
 	case "signaled":
 		j.steps.signaled(l, j.get(l.scheduledBy), e)
+	case "handed_over":
+		j.handedOver(l, e)
 	case "cancel_requested":
 		l.stopping = j.judgeStatus(l, e, processing)
 	case "suspended":

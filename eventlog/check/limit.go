@@ -127,6 +127,9 @@ func (s *limits) event(e *Event, l *Job) {
 			}
 		}
 		s.recount()
+	case e.verb == "handed_over" && strings.HasPrefix(s.open[l].by, "user."): // the next leader counts it in the successor's group
+		s.open[l] = grouped{}
+		s.recount()
 	case l != nil && (e.Entity == "item" || e.Entity == "run"):
 		s.job(e, l)
 	}

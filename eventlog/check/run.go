@@ -46,7 +46,7 @@ func (j *jobs) run(e *Event) {
 		j.findings.fail("R1", e.place(), "%s at %d is of run %s, which was never created", e.Type, e.Seq, e.Subject)
 		return
 	}
-	if e.verb == "signaled" || e.verb == "cancel_requested" || e.verb == "retry_advanced" { // they name no attempt
+	if e.verb == "signaled" || e.verb == "cancel_requested" || e.verb == "retry_advanced" || e.verb == "handed_over" { // they name no attempt
 		j.judgeAttempt(&r.Job, e)
 		return
 	}
@@ -82,7 +82,7 @@ func (j *jobs) judgeRetry(l *Job, e *Event) {
 		j.findings.fail("L2", e.place(), "run %s at %d repeats run %s, which has not ended", l.ID, e.Seq, of)
 	case l.target != before.target:
 		j.findings.fail("L2", e.place(), "run %s at %d repeats run %s and runs %s, that ran %s", l.ID, e.Seq, of, l.target, before.target)
-	case l.runner != e.Actor && l.runner != before.runner:
+	case l.runner != e.Actor && l.runner != before.runner && l.runner != j.userOrSuccessor(before.runner):
 		j.findings.fail("L2", e.place(), "run %s at %d repeats run %s for %s and runs as %s, that ran as %s", l.ID, e.Seq, of, e.Actor, l.runner, before.runner)
 	default:
 		j.judgeContext("L2", l, before, e)

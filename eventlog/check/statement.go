@@ -141,6 +141,7 @@ func (s *statements) restated(e *Event, state []byte) {
 	}
 	if kind == "user" {
 		s.identities.restated(e, id, state)
+		s.jobs.userRestated(id, state)
 	}
 	same := func(field string, has, want any) {
 		if has != want {

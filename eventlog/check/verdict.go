@@ -65,7 +65,10 @@ func New() *Verdict {
 	functions := &functions{findings: findings, byID: map[string]*function{}}
 	hold := &hold{findings: findings}
 	drains := &drains{findings: findings, since: map[string]uint64{}}
-	jobs := &jobs{findings: findings, functions: functions, steps: &steps{findings: findings, hold: hold}, limits: newLimits(findings), items: map[string]*Item{}, runs: map[string]*Run{}}
+	jobs := &jobs{
+		findings: findings, functions: functions, steps: &steps{findings: findings, hold: hold}, limits: newLimits(findings),
+		items: map[string]*Item{}, runs: map[string]*Run{}, successors: map[string]string{},
+	}
 	schedules := &schedules{findings: findings, calendar: newCalendar(findings, settings, stream), jobs: jobs, triggers: map[string]*Trigger{}, closed: map[string]*closedDays{}}
 	keys := &keys{findings: findings, open: map[string][]*Job{}, ran: map[string]bool{}, ended: map[string]uint64{}}
 	rules := &rules{findings: findings, triggers: schedules.triggers, byID: map[string]*rule{}}
@@ -184,6 +187,7 @@ func (v *Verdict) event(e *Event) {
 		v.functions.automation(e)
 	case "user":
 		v.identities.event(e)
+		v.jobs.userEvent(e)
 	case "secret":
 		judgeSecret(e, v.Findings)
 	case "calendar":

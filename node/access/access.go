@@ -41,6 +41,9 @@ func Check(state *projection.State, r Request) (*projection.User, error) {
 	if caller == nil {
 		return nil, api.Errorf(api.UnknownUser, "", "there is no user %q: create it first, or ask as another", r.User)
 	}
+	if caller.Successor != "" && !r.ByCode && r.Entity != eventlog.EntityMessage { // their hooks deliver until they are handed over
+		return nil, api.Errorf(api.Forbidden, "", "%s is being deleted: ask as another user", caller.ID)
+	}
 	if !r.AsApprover && !r.ByCode && !May(caller, r.operation()) {
 		return nil, errRole(caller, r.operation())
 	}

@@ -25,11 +25,12 @@ const (
 	AttentionRefused       AttentionKind = "refused"        // a hook has answered deliveries with an error
 	AttentionDropped       AttentionKind = "dropped"        // a paused rule has dropped messages, or a hook has not split batches
 	AttentionUnreadable    AttentionKind = "unreadable"     // the node cannot decrypt secrets
+	AttentionStranded      AttentionKind = "stranded"       // no user can answer an approval, or a hand-over was interrupted
 )
 
 // AttentionKinds lists the kinds in the order of a response: blocked runs come first, since they often cause the others.
 func AttentionKinds() []AttentionKind {
-	return []AttentionKind{AttentionOverdue, AttentionBehind, AttentionSkipping, AttentionExpired, AttentionBackfillEnded, AttentionUnreadable, AttentionRefused, AttentionDropped}
+	return []AttentionKind{AttentionOverdue, AttentionStranded, AttentionBehind, AttentionSkipping, AttentionExpired, AttentionBackfillEnded, AttentionUnreadable, AttentionRefused, AttentionDropped}
 }
 
 // Attention is work that is not being done, with its cause and its remedy.
@@ -46,6 +47,7 @@ type Attention struct {
 	Hook       eventlog.Ref `json:"hook,omitzero"`
 	Limit      eventlog.Ref `json:"limit,omitzero"`
 	Group      *string      `json:"group,omitzero"` // of Limit
+	User       string       `json:"user,omitzero"`  // the id of the user whose work needs a hand-over
 	// BlockedBy is the id of the item or the run for which the oldest work waits.
 	BlockedBy string `json:"blocked_by,omitzero"`
 

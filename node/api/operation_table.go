@@ -230,9 +230,9 @@ var operations = []Operation{
 	row[UserInput, User]("user.update", superuser, 0,
 		"Changes the given fields of a user.").
 		requires("id"),
-	row[Delete, Deleted]("user.delete", superuser, 0,
-		"Deletes a user that is not in use.").
-		requires("id"),
+	row[UserDelete, UserDeleted]("user.delete", superuser, dryRun|trait.Slow,
+		"Deletes a user that is not in use, or first hands their work over to another user.").
+		requires("id").notNull("hand_over_to"),
 	row[TokenCreate, NewTokenInfo]("user.token_create", none, trait.GivesLogin,
 		"Creates a token; only this response shows it.").
 		notNull("only"),

@@ -136,12 +136,17 @@ type RunList struct {
 // bound the time of their creation. It takes no Limit, Cursor or Data. With DryRun they are only counted.
 type CancelRuns struct {
 	RunList
-	Reason string `json:"reason,omitzero"`
-	DryRun bool   `json:"dry_run,omitzero"`
+	IDs *[]string `json:"ids,omitzero"` // selects these runs; an empty list selects none
+	// RunsOnly spares the items that have not begun, so the request cancels only what run.list shows.
+	RunsOnly bool   `json:"runs_only,omitzero"`
+	Reason   string `json:"reason,omitzero"`
+	DryRun   bool   `json:"dry_run,omitzero"`
 }
 
 // HasFilter reports whether a field is set that selects runs.
-func (c CancelRuns) HasFilter() bool { return RetryMany{RunList: c.RunList}.HasFilter() }
+func (c CancelRuns) HasFilter() bool {
+	return c.IDs != nil || RetryMany{RunList: c.RunList}.HasFilter()
+}
 
 // RetryMany repeats the failed runs that a filter selects, each once and with its own data. With another Status
 // it repeats the completed or the canceled ones. It takes no Limit, Cursor or Data. With DryRun the runs are only

@@ -57,6 +57,7 @@ func userKind() Kind {
 			"belfry user count --name ann",
 			"belfry user update ann --permissions reports,mail",
 			"belfry user delete ann",
+			"belfry user delete ann --hand-over-to bob --dry-run",
 		},
 	}
 }

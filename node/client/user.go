@@ -6,6 +6,12 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
+// HandOverUser deletes a user and gives their work to in.HandOverTo, or previews that. Repeat it until the response says
+// Deleted, unless it is a dry run. It needs a superuser.
+func (c *Client) HandOverUser(ctx context.Context, in api.UserDelete) (api.UserDeleted, error) {
+	return call[api.UserDeleted](ctx, c, "user", "delete", in)
+}
+
 // CreateToken makes a token. Only this answer contains it. A token for another user needs a superuser.
 func (c *Client) CreateToken(ctx context.Context, in api.TokenCreate) (api.NewTokenInfo, error) {
 	return call[api.NewTokenInfo](ctx, c, "user", "token_create", in)

@@ -132,6 +132,7 @@ func (c Call) decide(state *projection.State) ([]eventlog.Event, error) {
 		return nil, api.Errorf(api.IllegalTransition, "keep_steps",
 			"there is nothing to do: the run has completed in the newest code, and would keep all its steps; to do them again, leave keep_steps out")
 	}
+	created.RunningUser = cmp.Or(state.UserOrSuccessor(created.RunningUser), created.RunningUser)
 	if created.RunningUser == "" || !access.OperatesFor(user, created.RunningUser) {
 		created.RunningUser = user.ID
 	} else if state.UserByRef(created.RunningUser, true) == nil {

@@ -129,7 +129,7 @@ func checkHookUnchanged(state *projection.State, checked *projection.Hook) error
 // hookOfSender prevents the deletion of a user as whom a hook sends.
 func hookOfSender(state *projection.State, user string) error {
 	if h := state.HookOf(user); h != nil {
-		return api.Errorf(api.InUse, "", "the hook %s sends as %s: renew or delete it, then delete the user", show(h.Name), user)
+		return api.Errorf(api.InUse, "", "the hook %s sends as %s: hand the user's work over to a successor, or renew or delete it first", show(h.Name), user)
 	}
 	return nil
 }

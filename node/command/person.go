@@ -5,6 +5,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
@@ -87,6 +88,9 @@ func (c BeginSession) createPerson(state *projection.State, session *eventlog.To
 	person := c.Session.Person
 	fields := person.fields()
 
+	if account := c.User[strings.LastIndex(c.User, "-")+1:]; state.IsOffboarded(account) {
+		return nil, api.Errorf(api.Forbidden, "", "the person's user was deleted with a hand-over: if they are back, create a user and run belfry user identity link USER %s", account)
+	}
 	if other := c.otherUserWith(state, fields["email"]); other != "" {
 		return nil, api.Errorf(api.AlreadyExists, "email", "the user %s has this e-mail address: if that is the same person, link the identity with belfry user identity link; else change that user's address", other)
 	}

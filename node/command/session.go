@@ -1,6 +1,8 @@
 package command
 
 import (
+	"cmp"
+
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
@@ -58,7 +60,7 @@ func (c BeginSession) decide(state *projection.State) ([]eventlog.Event, error) 
 
 // add makes the events of a new session. If the user has too many, they end the oldest.
 func (c BeginSession) add(u *projection.User, payloads ...eventlog.Payload) ([]eventlog.Event, error) {
-	if err := c.checkPace(u); err != nil {
+	if err := cmp.Or(checkNotLeaving("", u), c.checkPace(u)); err != nil {
 		return nil, err
 	}
 	if sessions := validTokens(u, eventlog.TokenSession, c.Now); len(sessions) >= api.TokensMax {

@@ -73,7 +73,9 @@ func (r runner) resolve(state *projection.State, user *eventlog.UserID, old even
 		return nil
 	}
 	u := state.UserByRef(string(*user), false)
-	switch {
+	switch successor := state.UserOrSuccessor(string(*user)); {
+	case u == nil && successor != "":
+		return api.Errorf(api.NotFound, "running_user", "the user %s was deleted: name their successor %s, or another user", *user, successor)
 	case u == nil:
 		return api.Errorf(api.NotFound, "running_user", "there is no user %s: see user.list", show(string(*user)))
 	case !access.ActsFor(r.caller, u.ID):
@@ -82,6 +84,7 @@ func (r runner) resolve(state *projection.State, user *eventlog.UserID, old even
 		*user = old
 	default:
 		*user = eventlog.UserID(u.ID)
+		return checkNotLeaving("running_user", u)
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -82,6 +83,8 @@ type CreateToken struct {
 	ID    string // of the user
 	Token eventlog.TokenCreated
 	Only  *[]string // the operations of a narrowed token
+	// Machine is the actor of the event if the request came with local access. The user of By then only stands for its rights.
+	Machine string
 }
 
 // NewCreateToken makes the command of user.token_create, for the token with this hash.
@@ -121,6 +124,9 @@ func (c CreateToken) decide(state *projection.State) ([]eventlog.Event, error) {
 	if u == nil {
 		return nil, notFound(eventlog.EntityUser, c.ID)
 	}
+	if err := checkNotLeaving("id", u); err != nil {
+		return nil, err
+	}
 	if len(validTokens(u, c.Token.Kind, c.Now)) >= api.TokensMax {
 		return nil, api.Errorf(api.TooLarge, "", "%s has %d %ss, the most that a user may have: delete some with user.token_delete", u.ID, api.TokensMax, c.Token.Kind)
 	}
@@ -132,7 +138,10 @@ func (c CreateToken) decide(state *projection.State) ([]eventlog.Event, error) {
 	if c.Only != nil {
 		payloads = append(payloads, &eventlog.TokenNarrowed{Token: c.Token.ID(), Only: *c.Only})
 	}
-	return c.ofUser(u.ID, u.Revision, payloads...), nil
+
+	author := c.By
+	author.User = cmp.Or(c.Machine, c.User)
+	return author.ofUser(u.ID, u.Revision, payloads...), nil
 }
 
 // validTokens returns a user's tokens of a kind, oldest first.

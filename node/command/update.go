@@ -93,7 +93,7 @@ func (c Update) revise(old draft, who runner, state *projection.State) (draft, e
 }
 
 // reset gives those fields their defaults that depend on the record. A user's name is its id. Other records run as
-// their creator, whom resolve checks like any other user.
+// their creator or the creator's successor, whom resolve checks like any other user.
 func (c Update) reset(next draft, state *projection.State) {
 	creator := ""
 	switch user := string(c.Fields.fields["running_user"]); {
@@ -109,6 +109,7 @@ func (c Update) reset(next draft, state *projection.State) {
 	default:
 		creator = state.Rule(c.ID).CreatedBy
 	}
+	creator = cmp.Or(state.UserOrSuccessor(creator), creator)
 	field, _ := json.Marshal(map[string]string{"running_user": creator}) // an id
 	_ = fill(next, c.Entity, field)                                      // it has taken the same field before
 }
@@ -170,7 +171,7 @@ func (c Update) definition(state *projection.State) ([]eventlog.Event, error) {
 			return nil, err
 		}
 	}
-	if u, ok := r.(*projection.User); ok && u.Superuser() && !next.(*userDraft).superuser() && state.Superusers() == 1 {
+	if u, ok := r.(*projection.User); ok && isLastSuperuser(state, u) && !next.(*userDraft).superuser() {
 		return nil, api.Errorf(api.Forbidden, projection.FieldSuperuser, "%s is the last superuser: make another one first", u.ID)
 	}
 	return []eventlog.Event{c.event(c.Entity, m.ID, m.Revision+1, changed)}, nil

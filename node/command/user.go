@@ -155,21 +155,25 @@ func checkUserField(name string, value jsontext.Value) error {
 	return nil
 }
 
+func isLastSuperuser(state *projection.State, u *projection.User) bool {
+	return u.Superuser() && u.Successor == "" && state.Superusers() == 1
+}
+
 // userInUse prevents the deletion of the last superuser, and of a user as whom open jobs, rules or active
 // triggers run, or hooks send.
 func userInUse(state *projection.State, u *projection.User) error {
-	if u.Superuser() && state.Superusers() == 1 {
+	if isLastSuperuser(state, u) {
 		return api.Errorf(api.Forbidden, "", "%s is the last superuser: make another one first", u.ID)
 	}
 	if n := state.OpenJobsOf(u.ID); n > 0 {
-		return api.Errorf(api.InUse, "", "%d open items or runs run as %s: cancel them or let them end, then delete the user", n, u.ID)
+		return api.Errorf(api.InUse, "", "%d open items or runs run as %s: hand the user's work over to a successor, or cancel them first", n, u.ID)
 	}
 	if t := activeTrigger(state, func(t *projection.Trigger) bool { return t.Runner() == u.ID }); t != nil {
-		return api.Errorf(api.InUse, "", "the active trigger %s (%s) runs as %s: pause or delete it, then delete the user", show(t.Name), t.ID, u.ID)
+		return api.Errorf(api.InUse, "", "the active trigger %s (%s) runs as %s: hand the user's work over to a successor, or pause or delete it first", show(t.Name), t.ID, u.ID)
 	}
 	for _, r := range state.Rules() {
 		if r.Runner() == u.ID {
-			return api.Errorf(api.InUse, "", "the rule %s runs as %s: give it another running_user or delete it, then delete the user", show(r.Name), u.ID)
+			return api.Errorf(api.InUse, "", "the rule %s runs as %s: hand the user's work over to a successor, or delete it first", show(r.Name), u.ID)
 		}
 	}
 	return hookOfSender(state, u.ID)

@@ -36,6 +36,7 @@ func (s *steps) suspend(state *projection.State, ended eventlog.Ended, in WaitRe
 	case eventlog.StepSleep, eventlog.StepWaitFor:
 		in.Signals = s.spelledAsKept(in.Signals)
 		err = in.fill(&suspended.Wait, s.by.Now)
+		suspended.Wait = s.withStandIn(state, suspended.Wait)
 	case eventlog.StepCall, eventlog.StepCallEach:
 		suspended.Calls, err = resolveCalls(state, s.job, in)
 	default:
@@ -113,6 +114,9 @@ func (s *steps) awaits(signal projection.Signal) bool {
 func (s *steps) take(signal projection.Signal) {
 	step := s.waited()
 	step.Signal = signal.Name
+	if named := s.have.Wait.InPlaceOf; !slices.Contains(named, signal.User) {
+		step.InPlaceOf = named
+	}
 	step.Result, _ = json.Marshal(signal) // it was read from JSON
 	s.end(step)
 	s.have.Wait = nil

@@ -40,7 +40,7 @@ type survey struct {
 
 // run asks all sources. A new kind of entry needs a source here, and its name in api.AttentionKinds.
 func (s *survey) run(ctx context.Context) error {
-	for _, source := range []func(context.Context) error{s.findHung, s.findOverdue, s.findExpired, s.findTriggers, s.findUnreadableSecrets} {
+	for _, source := range []func(context.Context) error{s.findHung, s.findOverdue, s.findExpired, s.findTriggers, s.findStranded, s.findUnreadableSecrets} {
 		if err := source(ctx); err != nil {
 			return err
 		}

@@ -125,6 +125,9 @@ func (rd *Reader) LatestRetry(ctx context.Context, by Caller, of string) (*api.R
 // the ids of the runs that are Processing. It leaves out the jobs that covers rejects.
 func (rd *Reader) OpenRuns(ctx context.Context, by Caller, in api.CancelRuns, covers func(*projection.Job) bool) (found Found, running []string, _ error) {
 	f, err := rd.selectRuns(ctx, by, in.RunList)
+	if err == nil && in.IDs != nil {
+		f.all, err = f.all.withIDs(*in.IDs, eventlog.PrefixRun)
+	}
 	if err != nil {
 		return found, nil, err
 	}
@@ -132,7 +135,12 @@ func (rd *Reader) OpenRuns(ctx context.Context, by Caller, in api.CancelRuns, co
 		runs := f.in(v).only(open()...)
 		items := runs
 		items.runs = false
-		for _, kind := range []selection{items, runs.withoutItems()} {
+		kinds := []selection{items, runs.withoutItems()}
+		if in.RunsOnly {
+			kinds = []selection{runs}
+		}
+
+		for _, kind := range kinds {
 			part := v.find(kind, v.oldestFirst(kind), in.DryRun, func(job *projection.Job) bool {
 				covered := covers(job)
 				if covered && job.Status == projection.Processing {
@@ -237,6 +245,9 @@ func references(st *projection.State, user string) func(*projection.Entry) bool 
 		for _, found := range st.Records(entity) {
 			known[found.Header().ID] = true
 		}
+	}
+	for _, id := range st.UsersWithSuccessors() {
+		known[id] = true
 	}
 	return func(e *projection.Entry) bool {
 		return known[e.Target] && (known[e.Runner] || !access.OperatesFor(caller, e.Runner))

@@ -23,7 +23,7 @@ func newEventFilter(in api.AuditEvents) (f eventFilter, err error) {
 	if f.from, f.to, err = timeRange("since", in.Since, "until", in.Until); err != nil {
 		return f, err
 	}
-	if err := cmp.Or(api.CheckID("id", in.ID), api.CheckID("actor", in.Actor)); err != nil {
+	if err := cmp.Or(api.CheckID("id", in.ID), api.CheckID("actor", strings.TrimPrefix(in.Actor, eventlog.MachinePrefix))); err != nil {
 		return f, err
 	}
 	if in.Entity != "" && !eventlog.Entity(in.Entity).Known() {

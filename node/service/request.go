@@ -27,6 +27,7 @@ type request struct {
 	asApprover bool   // its reads need no role: see approvals
 	dryRun     bool   // it stores nothing: see withDryRun
 	assume     []string
+	machine    string // the actor of a token, in place of user: see onMachine
 	// hook is set if the request sends the message of a delivery.
 	hook *projection.Hook
 	// fullKeys is shared by the parts of a batch.

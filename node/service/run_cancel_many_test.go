@@ -80,3 +80,17 @@ func TestTheJudgeAcceptsACancelOfRunsInSeveralCommits(t *testing.T) {
 		c.must("a", "run.cancel_many", "once", `{"function":"hello"}`)
 	})
 }
+
+func TestCancelManyByIDsAndWithoutItems(t *testing.T) {
+	tell(t, map[string]story{"each narrows the selection": `item.create {"name":"later","function":"hello","after":"1h"}
+		function.run {"id":"hello"} => {"id":"$a"}
+		function.run {"id":"hello"}
+		run.cancel_many {"runs_only":true} => invalid
+		run.cancel_many {"ids":null,"function":"hello"} => invalid ids
+		run.cancel_many {"ids":["later"]} => invalid ids
+		run.cancel_many {"ids":[]} => ={"matched":0}
+		run.cancel_many {"ids":["$a"]} => {"matched":1,"canceled":1}
+		run.cancel_many {"function":"hello","runs_only":true} => {"matched":1,"canceled":1}
+		item.get {"id":"later"} => {"status":"Queued"}`,
+	})
+}

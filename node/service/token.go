@@ -74,7 +74,9 @@ func (h *tokens) create(ctx context.Context, r *request, in api.TokenCreate) (an
 	if err != nil {
 		return nil, err
 	}
-	info := tokenInfo(projection.Token{TokenCreated: c.Token, Created: c.Now, CreatedBy: c.User, Only: c.Only})
+
+	c.Machine = r.machine
+	info := query.TokenInfo(projection.Token{TokenCreated: c.Token, Created: c.Now, CreatedBy: cmp.Or(c.Machine, c.User), Only: c.Only})
 	return api.NewTokenInfo{Token: token, TokenInfo: info, Note: h.beyondRole(c)}, h.storeAnew(ctx, r, c)
 }
 
@@ -96,7 +98,7 @@ func (h *tokens) link(ctx context.Context, r *request, in api.LinkCreate) (any, 
 	if h.site == "" {
 		return nil, api.Errorf(api.IllegalTransition, "", "this Belfry has no web page, so a link leads nowhere: use user.token_create")
 	}
-	c := command.CreateToken{By: h.anew(r), ID: cmp.Or(in.ID, r.user)}
+	c := command.CreateToken{By: h.anew(r), ID: cmp.Or(in.ID, r.user), Machine: r.machine}
 	secret := api.NewToken(c.ID, rand.Text())
 	c.Token = eventlog.TokenCreated{Hash: api.HashToken(secret), Kind: eventlog.TokenLink, Expires: eventlog.TimeOf(c.Now.Std().Add(api.LinkLifetime))}
 	// Browsers do not send a fragment, so no proxy logs the secret, and no preview of a chat uses it up.
@@ -135,14 +137,10 @@ func (h *tokens) list(ctx context.Context, r *request, in api.TokenList) (any, e
 	now := eventlog.TimeOf(time.Now())
 	for _, t := range slices.Backward(u.Tokens) {
 		if t.ValidAt(now) {
-			answer.Tokens = append(answer.Tokens, tokenInfo(t))
+			answer.Tokens = append(answer.Tokens, query.TokenInfo(t))
 		}
 	}
 	return answer, nil
-}
-
-func tokenInfo(t projection.Token) api.TokenInfo {
-	return api.TokenInfo{ID: t.ID(), Kind: t.Kind, Name: t.Name, CreatedDate: t.Created, CreatedBy: t.CreatedBy, Expires: t.Expires, Only: t.Only}
 }
 
 func (h *tokens) setRole(ctx context.Context, r *request, in api.SetRole) (any, error) {

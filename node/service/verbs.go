@@ -11,6 +11,7 @@ import (
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/internal/httpwire"
 	"github.com/belfryhq/belfry/node/internal/trait"
 	"github.com/belfryhq/belfry/node/query"
 )
@@ -43,6 +44,7 @@ func newVerbs(cfg Config, changer *changer, cluster *cluster, messages *messages
 		eventlog.EntityRule:       ruleVerbs(changer),
 		eventlog.EntityLimit:      limitVerbs(of[eventlog.EntityLimit]),
 		eventlog.EntityHook:       hooks.verbs(),
+		eventlog.EntityUser:       userVerbs(changer),
 	}
 	for _, kind := range eventlog.Kinds() {
 		if kind.Definition {
@@ -97,10 +99,14 @@ func (ch *changer) withTraits(operation api.Operation, do verb) verb {
 
 // doorVerbs are the requests that only a node sends, after its own checks. They have no subject for callers.
 func doorVerbs(cfg Config, changer *changer, hooks *hooks) map[string]verb {
+	tokens := &tokens{scheduler: cfg.Scheduler, reader: changer.reader, changer: changer, site: cfg.Site}
 	return map[string]verb{
+		httpwire.LocalPrefix + "token_create": onMachine(changer.reader, tokens.create),
+		httpwire.LocalPrefix + "link":         onMachine(changer.reader, tokens.link),
+
 		verbDeliver:     hooks.deliver,
 		verbBodyPart:    decoded(changer.reader, hooks.bodies.part),
-		"session.begin": decoded(changer.reader, (&tokens{scheduler: cfg.Scheduler, changer: changer}).beginSession),
+		"session.begin": decoded(changer.reader, tokens.beginSession),
 		verbLosses:      lossesVerb(cfg.Losses),
 		verbTokenless:   func(context.Context, *request) (any, error) { return cfg.Logins.Tokenless(), nil },
 		verbSettings:    func(context.Context, *request) (any, error) { return cfg.ownSettings(), nil },

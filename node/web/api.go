@@ -35,6 +35,8 @@ type API struct {
 	Feed   *feed.Feed
 	// Stream is the id of the event stream. It tells this Belfry from others.
 	Stream string
+	// Node is the name of this node.
+	Node string
 	// Ask carries out a request in this process, also one that only doors may send: see service.Service.Ask.
 	Ask func(ctx context.Context, verb, user, id string, body []byte) (answer []byte, cause string, err error)
 }
@@ -85,7 +87,7 @@ func (s *Server) call(w http.ResponseWriter, r *http.Request) {
 	if strings.Contains(r.Header.Get("Accept"), httpwire.ContentType) {
 		stopHeartbeat = out.startHeartbeat(s.cfg.Heartbeat)
 	}
-	response, err := opened.forward(r, body)
+	response, err := s.respond(r, opened, body)
 	stopHeartbeat()
 
 	out.finish(response, cmp.Or(interruption(r), err))

@@ -146,6 +146,8 @@ func reasonOf(err error) string {
 		return "restricted"
 	case errors.Is(err, login.ErrIssuer), errors.Is(err, login.ErrSetup):
 		return "setup"
+	case api.Is(err, api.Forbidden):
+		return "deleted"
 	case api.Is(err, api.AlreadyExists):
 		return "taken"
 	}

@@ -107,7 +107,7 @@ func packages() []entry {
 			sentence: "answers reads: records, lists, counts, overviews, output and the audit",
 		},
 		{
-			path: "node/service", imports: "node/internal/secretkey node/internal/settings node/internal/identity node/internal/trait node/internal/fileset node/internal/hookvendor node/internal/losses node/internal/samework node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
+			path: "node/service", imports: "node/internal/httpwire node/internal/secretkey node/internal/settings node/internal/identity node/internal/trait node/internal/fileset node/internal/hookvendor node/internal/losses node/internal/samework node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
 			sentence: "takes requests, forwards them to the leader, and carries out changes",
 		},
 		{
@@ -131,7 +131,7 @@ func packages() []entry {
 		{path: "node/grow", imports: "node", sentence: "deprecated: turns a single node into the first member of a cluster"},
 		{path: "node/disk", imports: "exec/lifecycle exec/logging node/retry", sentence: "the free space of the disk: when to warn, and when to refuse new work"},
 		{path: "node/output", imports: "eventlog exec/lifecycle exec/wire node/query node/retry", sentence: "the stream that keeps the output of functions"},
-		{path: "node/internal/httpwire", sentence: "the headers and frames between the Go client and the web server"},
+		{path: "node/internal/httpwire", sentence: "the headers and frames between the Go client and the web server, and the requests of local access"},
 		{path: "node/internal/ledgercsv", imports: "eventlog node/api", sentence: "writes the ledger of a trigger as CSV"},
 		{path: "node/client", imports: "node/internal/ledgercsv node/internal/chunkseal node/internal/httpwire node/api exec/address exec/credential", sentence: "the Go client, for other services and for cli"},
 		// projection, eventlog: it counts the stored events. node/command: it has the names of errors.

@@ -27,7 +27,7 @@ func TestADryRunAnswersAsTheRequestWouldAndStoresNothing(t *testing.T) {
 		`admin limit.update {"id": "mail", "functions": ["fun_new"], "assume": ["fun_new"]}`:                 "only a dry run",
 		`admin limit.delete {"id": "mail", "dry_run": "yes"}`:                                                "true or false",
 		`admin limit.update {"id": "mail", "applied": {"project": "a", "file": "../a.py"}}`:                  "applied.file",
-		`admin user.delete {"id": "vic", "dry_run": true}`:                                                   `no field "dry_run"`,
+		`admin user.set_role {"id": "vic", "role": "none", "dry_run": true}`:                                 `no field "dry_run"`,
 		`vic limit.delete {"id": "mail", "dry_run": true}`:                                                   "forbidden",
 		`vic trigger.get {"id": "nightly"}`:                                                                  `"applied":{"project":"shop","file":"report.py"}`,
 	} {

@@ -16,7 +16,7 @@ func waitsFor(w *api.Wait) string {
 	case w == nil:
 		return ""
 	case len(w.Signals) > 0:
-		return "signal " + strings.Join(w.Signals, " or ") + FromUsers(w.By)
+		return "signal " + strings.Join(w.Signals, " or ") + FromUsers(w.By) + inPlaceOf(w.InPlaceOf)
 	case w.Kind == eventlog.StepWaitFor:
 		return "signal " + render.Hidden + FromUsers(w.By)
 	case w.Kind == eventlog.StepCallEach:
@@ -66,4 +66,12 @@ func WaitFields(w *api.Wait, h *api.Held) map[string]string {
 		shown["held"] = Held(h)
 	}
 	return shown
+}
+
+// inPlaceOf names the approvers whom a hand-over has replaced.
+func inPlaceOf(users []string) string {
+	if len(users) == 0 {
+		return ""
+	}
+	return " in place of " + strings.Join(users, " or ")
 }

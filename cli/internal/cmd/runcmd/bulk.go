@@ -10,9 +10,11 @@ import (
 )
 
 type cancelManyOptions struct {
-	filter filterOptions
-	reason string
-	bulk   bulk.Options
+	filter   filterOptions
+	reason   string
+	ids      []string
+	runsOnly bool
+	bulk     bulk.Options
 }
 
 func cancelRuns() cmdkit.Command {
@@ -23,6 +25,8 @@ func cancelRuns() cmdkit.Command {
 belfry run cancel-many --function campaign --waiting --dry-run`,
 		Flags: append(opts.filter.flags(),
 			bind.Status(&opts.filter.request.Status, "status", "only those with this `STATUS`: Queued or Processing"),
+			bind.List(&opts.ids, "ids", "only the runs `ID,ID,…`"),
+			bind.Bool(&opts.runsOnly, "runs-only", "spare the items that have not begun"),
 			bind.Reason(&opts.reason),
 		),
 		Run: opts.run,
@@ -34,7 +38,11 @@ func (o *cancelManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
 		return err
 	}
 
-	in := api.CancelRuns{RunList: o.filter.request, Reason: o.reason}
+	in := api.CancelRuns{RunList: o.filter.request, RunsOnly: o.runsOnly, Reason: o.reason}
+	if o.ids != nil {
+		in.IDs = &o.ids
+	}
+
 	return o.bulk.Run(ctx, s, bulk.Change{
 		Entity: "run", Name: "cancel-many", Verb: "cancel", Done: "canceled",
 		HasFilter: in.HasFilter(), Filters: "--function or --key", All: "queued run and item, give --status Queued",

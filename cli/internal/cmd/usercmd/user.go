@@ -35,7 +35,8 @@ func Command() cmdkit.Command {
 			s.Term.Note("the field role is for your functions, and gives no rights: see belfry user set-role")
 		}
 	}
-	return n.Group(n.Create(nil), setRole(), listRoles(), tokenCommand(), linkCommand(), identityCommand())
+	return cmdkit.Group(n.Name, n.Kind.About, n.Create(nil), n.Get(), n.List(crud.ByName()), n.Count(crud.ByName()), n.Update(), deleteUser(n),
+		setRole(), listRoles(), tokenCommand(), linkCommand(), identityCommand())
 }
 
 func setRole() cmdkit.Command {

@@ -28,6 +28,7 @@ export interface Attention {
   hook?: Ref
   limit?: Ref
   group?: string
+  user?: string
   blocked_by?: string
   count: number
   estimated?: boolean
@@ -935,6 +936,7 @@ export interface RunStep {
   condition?: string
   logs?: LogLine[]
   fingerprint?: number
+  in_place_of?: string[]
 }
 
 export interface Sent {
@@ -1204,6 +1206,44 @@ export interface User extends Meta {
   hidden?: unknown
 }
 
+export interface UserDeleted {
+  id: string
+  deleted: boolean
+  work?: UserWork
+}
+
+export interface UserRecord {
+  entity: string
+  id: string
+  name: string
+  file?: string
+}
+
+export interface UserToken {
+  user: string
+  id: string
+  kind: string
+  name?: string
+  created_date: string
+  created_by: string
+  expires?: string
+}
+
+export interface UserWork {
+  triggers: number
+  rules: number
+  hooks: number
+  items: number
+  runs: number
+  approvals: number
+  shared_approvals: number
+  stranded_approvals: number
+  records: UserRecord[]
+  tokens: TokenInfo[]
+  tokens_for_others: UserToken[]
+  warnings: string[]
+}
+
 export interface Violation {
   property: string
   seq: number
@@ -1217,6 +1257,7 @@ export interface Wait {
   until?: string
   signals?: string[]
   by?: string[]
+  in_place_of?: string[]
   since: string
   calls?: number
   calls_left?: number

@@ -1735,13 +1735,17 @@ class UserOperations:
     def delete(
         self, id: _String, *,
         if_revision: int | None = ...,
+        hand_over_to: _String = ...,
+        dry_run: bool | None = ...,
         request_id: str | None = ...,
-    ) -> Deleted:
-        """Deletes a user that is not in use.
+    ) -> UserDeleted:
+        """Deletes a user that is not in use, or first hands their work over to another user.
 
         Args:
             id: the id of the record
             if_revision: refuses the request if the record has changed since this revision
+            hand_over_to: `hand_over_to` is the id of the user who gets the triggers, rules, hooks, open items and runs, and waiting approvals. With it, the user may already be deleted: the request then hands over what still names them.
+            dry_run: checks the request, returns the user's work, and stores nothing
         """
     def token_create(
         self, id: _String | None = ..., *,
@@ -2164,6 +2168,8 @@ class RunOperations:
         in_stats: bool = ...,
         retry_of: _String = ...,
         batch: _String = ...,
+        ids: Sequence[_String] = ...,
+        runs_only: bool = ...,
         reason: _String = ...,
         dry_run: bool = ...,
         request_id: str | None = ...,
@@ -2197,6 +2203,8 @@ class RunOperations:
             in_stats: selects the runs that run.stats counts
             retry_of: selects the runs that repeat the one with this id
             batch: `batch` selects the runs that one `run.retry_many` started: see RetriedMany.
+            ids: selects these runs; an empty list selects none
+            runs_only: `runs_only` spares the items that have not begun, so the request cancels only what run.list shows.
             reason: why, for people
             dry_run: stores nothing, and shows what the request would do
         """
@@ -4532,13 +4540,17 @@ class AsyncUserOperations:
     async def delete(
         self, id: _String, *,
         if_revision: int | None = ...,
+        hand_over_to: _String = ...,
+        dry_run: bool | None = ...,
         request_id: str | None = ...,
-    ) -> Deleted:
-        """Deletes a user that is not in use.
+    ) -> UserDeleted:
+        """Deletes a user that is not in use, or first hands their work over to another user.
 
         Args:
             id: the id of the record
             if_revision: refuses the request if the record has changed since this revision
+            hand_over_to: `hand_over_to` is the id of the user who gets the triggers, rules, hooks, open items and runs, and waiting approvals. With it, the user may already be deleted: the request then hands over what still names them.
+            dry_run: checks the request, returns the user's work, and stores nothing
         """
     async def token_create(
         self, id: _String | None = ..., *,
@@ -4961,6 +4973,8 @@ class AsyncRunOperations:
         in_stats: bool = ...,
         retry_of: _String = ...,
         batch: _String = ...,
+        ids: Sequence[_String] = ...,
+        runs_only: bool = ...,
         reason: _String = ...,
         dry_run: bool = ...,
         request_id: str | None = ...,
@@ -4994,6 +5008,8 @@ class AsyncRunOperations:
             in_stats: selects the runs that run.stats counts
             retry_of: selects the runs that repeat the one with this id
             batch: `batch` selects the runs that one `run.retry_many` started: see RetriedMany.
+            ids: selects these runs; an empty list selects none
+            runs_only: `runs_only` spares the items that have not begun, so the request cancels only what run.list shows.
             reason: why, for people
             dry_run: stores nothing, and shows what the request would do
         """

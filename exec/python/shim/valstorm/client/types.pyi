@@ -67,6 +67,8 @@ class Attention(TypedDict):
     limit: NotRequired[Ref]
     group: NotRequired[str]
     """of `limit`"""
+    user: NotRequired[str]
+    """the id of the user whose work needs a hand-over"""
     blocked_by: NotRequired[str]
     """`blocked_by` is the id of the item or the run for which the oldest work waits."""
     count: int
@@ -2020,6 +2022,8 @@ class RunStep(TypedDict):
     """the beginning of its output"""
     fingerprint: NotRequired[int]
     """`fingerprint` is a checksum of what the step was given, for replays. Only runs with steps in threads have it."""
+    in_place_of: NotRequired[list[str]]
+    """`in_place_of` has the approvers that the code named, if a stand-in has answered for them after a hand-over."""
 
 class Seal(TypedDict):
     """Seal is the running hash of all stored commits, as SEQ:HASH."""
@@ -2516,6 +2520,14 @@ class UpdatedMany(TypedDict):
     matched: int
     updated: int
 
+class UserDeleted(TypedDict):
+    """UserDeleted is the response of user.delete."""
+    id: str
+    deleted: bool
+    """`deleted` is false in a dry run, and if the time was over before the end of a hand-over. Repeat the request to continue it."""
+    work: NotRequired[UserWork]
+    """`work` is what the user had when this request began. Only a hand-over and a dry run return it."""
+
 class UserPage(TypedDict):
     """UserPage is the answer of every list. `next` is "" on the last page."""
     records: list[dict[str, Any]]
@@ -2527,6 +2539,51 @@ class UserPage(TypedDict):
     """`searched` is how many records a list with the filter "where" has looked at for this page."""
     history_since: NotRequired[str]
     """`history_since` is when history begins. It is set only if a cut may have shortened this answer."""
+
+class UserRecord(TypedDict):
+    """UserRecord is a hook, a rule or a trigger of a user."""
+    entity: str
+    id: str
+    name: str
+    file: NotRequired[str]
+    """of the project that owns it"""
+
+class UserToken(TypedDict):
+    """UserToken is a token with the user that it logs in as."""
+    user: str
+    id: str
+    kind: Literal["token", "session", "link"]
+    name: NotRequired[str]
+    created_date: str
+    created_by: str
+    expires: NotRequired[str]
+
+class UserWork(TypedDict):
+    """UserWork is what depends on a user. Each list has at most 200 entries."""
+    triggers: int
+    """that run as the user, active or paused"""
+    rules: int
+    """that run as the user"""
+    hooks: int
+    """that send as the user"""
+    items: int
+    """that run as the user, and have not begun"""
+    runs: int
+    """that run as the user, and are queued, running or waiting"""
+    approvals: int
+    """waits that go to the successor"""
+    shared_approvals: int
+    """waits that stay with their other approvers"""
+    stranded_approvals: int
+    """waits that are left without an approver, and then need attention"""
+    records: list[UserRecord]
+    """the hooks, rules and triggers"""
+    tokens: list[TokenInfo]
+    """the user's own tokens, which stop working"""
+    tokens_for_others: list[UserToken]
+    """tokens and links that the user made for other users; they stay valid"""
+    warnings: list[str]
+    """what a person must check, one line each"""
 
 class Violation(TypedDict):
     """Violation is a broken rule. `seq` is the commit that breaks it, or 0 if it is not a single one."""
@@ -2546,6 +2603,8 @@ class Wait(TypedDict):
     signals: NotRequired[list[str]]
     by: NotRequired[list[str]]
     """`by` has the ids of the users whose signals end the wait. Without it, each user's signals do."""
+    in_place_of: NotRequired[list[str]]
+    """`in_place_of` has the approvers that the code named, if a hand-over has replaced them."""
     since: str
     calls: NotRequired[int]
     """`calls` is how many runs the step has, and `calls_left` how many of them have not ended."""

@@ -104,6 +104,8 @@ function sentence(event: Event): string {
     case "token_deleted": return "a token, a session or a link was deleted"
     case "identity_linked": return `the single sign-on identity ${d.identity} was linked`
     case "identity_unlinked": return `the single sign-on identity ${d.identity} was unlinked`
+    case "hand_over_started": return `was locked out, and the hand-over to ${d.to} began`
+    case "handed_over": return d.approval ? `its approval was handed over from ${d.from} to ${d.to}` : `handed over from ${d.from}: it runs as ${d.to}`
     case "signaled": return `got the signal “${d.name}”`
     case "cancel_requested": return `gets no further attempt${reason}`
     case "fired": return d.backfill ? `a run of the backfill began, for ${moment(d.scheduled_for, now.peek())}` : d.manual ? "run by hand" : d.missed?.count > 1 ? `run once for ${d.missed.count} times that were missed` : "due, a run began"
@@ -132,7 +134,7 @@ function stepEnded({ name, kind, error, skipped, signal }: RunStep): string {
 }
 
 /** What happens to a run with steps, without its claims: each wait is followed by one, which would read as a retry. */
-export const verbsOfSteps = ["created", "updated", "step_ended", "suspended", "signaled", "cancel_requested", "retry_scheduled", "snoozed", "interrupted", "completed", "failed", "canceled"]
+export const verbsOfSteps = ["created", "updated", "step_ended", "suspended", "signaled", "handed_over", "cancel_requested", "retry_scheduled", "snoozed", "interrupted", "completed", "failed", "canceled"]
 
 const eventsMax = 50
 

@@ -60,6 +60,7 @@ const failures: Record<string, string> = {
   invalid: "The login took too long, or its answer was not valid. Try again.",
   taken: "Another user of this Belfry has your e-mail address. If that user is you, ask a superuser to link your identity to it, then log in again.",
   restricted: "Your account is not in a domain or group that may use this Belfry. Log in with another account, or ask a superuser: the node’s log has the reason.",
+  deleted: "Your user in this Belfry was deleted. Ask a superuser if you still need access.",
   setup: "Your organization’s login is not set up correctly for this Belfry. Ask a superuser: the node’s log has the reason.",
   provider: "Your organization’s login does not answer. Try again later, or use a token.",
 }

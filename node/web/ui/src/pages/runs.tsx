@@ -15,6 +15,7 @@ import { Origin } from "./origin"
 import { HistoryBegins } from "./retention"
 import { type OtherTime, otherTime, TimeChoice, timeFilter } from "./run-times"
 import { askRunAgain } from "./runs-again"
+import { askCancelRuns } from "./runs-cancel"
 import { WaitingFor } from "./waiting"
 
 export function Runs() {
@@ -27,12 +28,16 @@ export function Runs() {
   const byData = !!whereOf(filters.name) // changes of all that match do not take where
   useHeld(list.answer, byData ? [] : list.value)
   const status = filters.status ?? "Failed" // of the runs that can be run again here
-  const selection = useSelection(list.value ?? [], run => run.status === status && ended.includes(status), true), { chosen } = selection
+  const selection = useSelection(list.value ?? [], run => isOpen(run) || run.status === status, true), { chosen } = selection
+  const toCancel = chosen.filter(isOpen).map(run => run.id)
+  const toRerun = chosen.filter(run => !isOpen(run)).map(run => run.id)
   return <>
     <div class="head">
       <h1>Runs</h1>{chosen.length ? <Selected of={selection} /> : byData ? <Searched answer={list.answer} /> : <Count filters={filters} />}<span class="grow" />
+      {toCancel.length > 0 && <Action needs="run.cancel_many" danger act={() => askCancelRuns({ ids: toCancel }, selection.clear)}>Cancel…</Action>}
+      {!chosen.length && !byData && list.value?.some(isOpen) && <Action needs="run.cancel_many" danger act={() => askCancelRuns(filters)}>Cancel all open…</Action>}
       {chosen.length > 0
-        ? <><Action needs="run.retry_many" shortcut="r" act={() => askRunAgain({ status, ids: chosen.map(run => run.id) }, selection.clear)}>Run again…</Action><button type="button" onClick={selection.clear}>Clear</button></>
+        ? <>{toRerun.length > 0 && <Action needs="run.retry_many" shortcut="r" act={() => askRunAgain({ status, ids: toRerun }, selection.clear)}>Run again…</Action>}<button type="button" onClick={selection.clear}>Clear</button></>
         : ended.includes(status) && !byData && !!list.value?.length && <Action needs="run.retry_many" shortcut="r" act={() => askRunAgain(allOf(filters))}>Run all {status.toLowerCase()} again…</Action>}
     </div>
     <div class="head">
@@ -68,6 +73,7 @@ function Count({ filters }: { filters: object }) {
 }
 
 const ended = ["Completed", "Failed", "Canceled"]
+const isOpen = (run: Run) => !ended.includes(run.status)
 
 /** A filter of the address that has no field. A click takes it away. */
 function Only({ name, children }: { name: string; children: ComponentChildren }) {

@@ -4,6 +4,7 @@ import { ask } from "../api"
 import { copy } from "../copy"
 import { Action, say, When } from "../parts"
 import type { Attention } from "../records"
+import { DeleteUser } from "./user-delete"
 
 const shownMax = 5
 
@@ -13,6 +14,7 @@ function linkOf(of: Attention): string {
   if (of.hook) return "/hooks/" + of.hook.id
   if (of.limit) return "/limits/" + of.limit.id
   if (of.rule) return "/rules/" + of.rule.id
+  if (of.user && !of.blocked_by) return "/users/" + of.user
   return of.automation ? "/automations/" + of.automation.id : "/functions/" + of.function?.id
 }
 
@@ -30,7 +32,8 @@ export function Undone({ entries, more, reload }: { entries: Attention[]; more: 
 }
 
 function UndoneLine({ of, reload }: { of: Attention; reload: () => void }) {
-  const name = (of.trigger ?? of.function ?? of.automation ?? of.hook ?? of.rule)?.name
+  const name = (of.trigger ?? of.function ?? of.automation ?? of.hook ?? of.rule)?.name ?? of.user
+  const [leaver, setLeaver] = useState<string>() // the entry may change while the dialog is open
   const copyRemedy = async () => {
     await copy(of.remedy)
     say("Copied the command")
@@ -46,9 +49,11 @@ function UndoneLine({ of, reload }: { of: Attention; reload: () => void }) {
     <small class="bad why" title={of.detail}>{of.message}{of.detail && `: ${of.detail}`}</small>
     {of.remedy && <small class="mono">{of.remedy}</small>}
     <span class="buttons">
+      {of.user && <Action needs="user.delete" act={() => setLeaver(of.user)}>Hand over…</Action>}
       {of.remedy && <Action label={`Copy the command for ${name}`} act={copyRemedy}>Copy the command</Action>}
       {of.id && <Action needs="run.resolve" label={`Done with it: ${name}`} act={dismiss}>Done with it</Action>}
-      {of.blocked_by && <a class="text" href={(of.blocked_by.startsWith("run_") ? "/runs/" : "/items/") + of.blocked_by}>Show the blocking run</a>}
+      {of.blocked_by && <a class="text" href={(of.blocked_by.startsWith("run_") ? "/runs/" : "/items/") + of.blocked_by}>Show the {of.kind === "stranded" ? "oldest" : "blocking"} run</a>}
     </span>
+    {leaver && <DeleteUser id={leaver} leftover close={() => setLeaver(undefined)} done={reload} />}
   </div>
 }

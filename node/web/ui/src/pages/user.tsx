@@ -1,15 +1,18 @@
 // One user: the role, and the tokens, sessions and links with which they log in.
+import { useState } from "preact/hooks"
 import { ask } from "../api"
 import { Options } from "../fields"
 import { useAnswer } from "../live"
 import { Action, askFirst, Empty, Field, type Fields, InputField, say, useHeading, When } from "../parts"
 import type { Link, NewTokenInfo, TokenInfo, Tokens, User } from "../records"
+import { go } from "../route"
 import { may, me, session } from "../session"
 import { UserIdentities } from "./identities"
 import { logOut } from "./login"
 import { NoAccess } from "./no-access"
 import { showLink, showSecret } from "./secret"
 import { readScope, ScopeFields } from "./token-scope"
+import { DeleteUser } from "./user-delete"
 import { OpenNote, RoleField, setRole, useRoles } from "./users"
 
 export function UserPage({ id }: { id: string }) {
@@ -17,6 +20,7 @@ export function UserPage({ id }: { id: string }) {
   const answer = useAnswer<Tokens>("user.token_list", manages ? { id } : undefined, ["user"]), tokens = answer.value?.tokens
   const role = useRoles()?.[id] ?? (own ? myRole : undefined)
   const person = useAnswer<User>("user.get", { id }, [id]).value
+  const [deleting, setDeleting] = useState(false)
   useHeading(id)
   if (!manages) return <NoAccess />
   if (!tokens) return <Empty answer={answer} what="such user" />
@@ -27,6 +31,7 @@ export function UserPage({ id }: { id: string }) {
       <Action act={async () => showLink(id, await ask<Link>("user.link", { id }))}>New login link</Action>
       <Action main shortcut="n" act={() => askToken(id)}>New token…</Action>
       {own && logged_in && <Action act={logOut}>Log out</Action>}
+      {!own && <Action needs="user.delete" danger act={() => setDeleting(true)}>Delete the user…</Action>}
     </div>
     {person && <p class="words">{person.name !== id && person.name} {person.email}</p>}
     <OpenNote />
@@ -46,6 +51,7 @@ export function UserPage({ id }: { id: string }) {
         : <Empty answer={answer} what="tokens, sessions or links" />}
     </div>
     <UserIdentities id={id} />
+    {deleting && <DeleteUser id={id} close={() => setDeleting(false)} done={() => go("/users")} />}
   </>
 }
 

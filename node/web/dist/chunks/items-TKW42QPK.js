@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-OH6B7H2Z.js";import"./chunk-BJKJ4QBR.js";import"./chunk-6QUCOCHJ.js";import"./chunk-B7DKRLX4.js";import"./chunk-AUBA2Z5F.js";import"./chunk-D7ANPZIY.js";import"./chunk-HUVV3AOH.js";export{r as Items,m as Says};

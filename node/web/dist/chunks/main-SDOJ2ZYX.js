@@ -1,1 +1,0 @@
-import"./chunk-HUVV3AOH.js";

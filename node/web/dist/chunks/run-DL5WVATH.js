@@ -1,1 +1,0 @@
-import{d as r,e as m,f as p,g as t}from"./chunk-M5A5ZNSF.js";import"./chunk-5YN4MZ7E.js";import"./chunk-US372J3F.js";import"./chunk-65FOMSUQ.js";import"./chunk-J4GDLDTJ.js";import"./chunk-6QUCOCHJ.js";import"./chunk-B7DKRLX4.js";import"./chunk-D7ANPZIY.js";import"./chunk-HUVV3AOH.js";export{p as RunAgain,r as RunPage,t as RunningFor,m as cancelWords};

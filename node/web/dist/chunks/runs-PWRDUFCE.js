@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-J4GDLDTJ.js";import"./chunk-6QUCOCHJ.js";import"./chunk-B7DKRLX4.js";import"./chunk-D7ANPZIY.js";import"./chunk-HUVV3AOH.js";export{m as RunTable,r as Runs,p as Took};

@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-QFCB552O.js";import"./chunk-B7DKRLX4.js";import"./chunk-3ZC65NYU.js";import"./chunk-G56INPY7.js";import"./chunk-6WFGSSAX.js";import"./chunk-PHZWPGV4.js";import"./chunk-D7ANPZIY.js";import"./chunk-HUVV3AOH.js";export{r as Schedules,m as Words};

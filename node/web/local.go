@@ -1,0 +1,29 @@
+package web
+
+import (
+	"net/http"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/httpwire"
+)
+
+// respond returns the response of the API. With local access, the event names this node's machine as its actor.
+func (s *Server) respond(r *http.Request, opened *session, body []byte) (jsontext.Value, error) {
+	if !s.isLocalAccess(r) {
+		return opened.forward(r, body)
+	}
+
+	local := api.JSON(httpwire.LocalRequest{Node: opened.Node, Body: body})
+	response, _, err := opened.Ask(r.Context(), httpwire.LocalPrefix+r.PathValue("verb"), userOf(r), "", local)
+	if !api.Is(err, api.UpgradePending) {
+		return response, err
+	}
+
+	response, err = opened.forward(r, body) // an operator must be able to log in during an upgrade
+	if err == nil {
+		s.cfg.Logger.Warn("a token or link was made on this machine; the leader runs an earlier release, and has logged it as made by its user", "user", userOf(r))
+	}
+	return response, err
+}
