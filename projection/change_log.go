@@ -113,7 +113,7 @@ func shortFields(object jsontext.Value) (fields map[string]jsontext.Value) {
 			fields[name] = nil
 		case "missing":
 			fields[name] = jsontext.Value("true")
-		case "dates", "cron_schedule": // occurrences follow from them
+		case "dates", "cron_schedule", "steps": // times and used records follow from them
 		default:
 			if len(value) > changeValueBytesMax {
 				fields[name] = nil

@@ -40,6 +40,11 @@ func (s step) change() api.LedgerChange {
 
 		old, hasOld := before[name]
 		value, hasNew := s.Fields[name]
+		if len(old)+len(value) > changeBytesMax { // the response must fit one message
+			old = nil
+			value = nil
+		}
+
 		omitted := hasOld && old == nil || hasNew && value == nil
 		change.Fields = append(change.Fields, api.LedgerField{Field: name, Old: old, New: value, Omitted: omitted})
 	}

@@ -58,6 +58,12 @@ func (p *past) phasesFrom(at eventlog.Time) []phase {
 	return p.phases[sort.Search(len(p.phases), func(n int) bool { return p.phases[n].until >= at }):]
 }
 
+// isDue says that the phase of a time has an occurrence then.
+func (p *past) isDue(at eventlog.Time) bool {
+	next, _ := p.phasesFrom(at)[0].timetable.Next(at - 1)
+	return next == at
+}
+
 // begin adds a phase. It replaces those that began later: the end of a pause and a changed calendar reach back a
 // little, and so does any change after the clock went back.
 func (p *past) begin(next phase) {
@@ -154,7 +160,7 @@ func (b *pastBuilder) beginPhase(after eventlog.Time) {
 }
 
 func (b *pastBuilder) usedCalendar() *projection.Calendar {
-	used := b.replay.used[eventlog.EntityCalendar]
+	used := b.replay.known[field[eventlog.Ref](b.replay.trigger.fields, "calendar").ID]
 	if used == nil {
 		return nil
 	}

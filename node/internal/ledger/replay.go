@@ -80,14 +80,14 @@ func (r *record) apply(c projection.RecordChange) step {
 type replay struct {
 	ledger  *Ledger
 	trigger record
-	known   map[string]*record          // by id
-	used    map[eventlog.Entity]*record // by the trigger at this step
+	known   map[string]*record // by id
+	used    []*record          // by the trigger at this step
 }
 
 func (l *Ledger) newReplay() *replay {
 	return &replay{
 		ledger: l, trigger: record{entity: eventlog.EntityTrigger, id: l.id},
-		known: map[string]*record{}, used: map[eventlog.Entity]*record{},
+		known: map[string]*record{},
 	}
 }
 
@@ -113,7 +113,10 @@ func (r *replay) run(ctx context.Context, visit func(step)) error {
 		r.visitUsed(seq, visit)
 
 		s := r.trigger.apply(c)
-		r.followReferences(s, seq)
+		r.followReferences(seq)
+		if c.Verb == verbDeleted {
+			r.used = nil
+		}
 		visit(s)
 	}
 
@@ -123,37 +126,43 @@ func (r *replay) run(ctx context.Context, visit func(step)) error {
 
 // visitUsed visits the changes of the used records up to a commit.
 func (r *replay) visitUsed(seq uint64, visit func(step)) {
-	var pending []step
-	for _, entity := range slices.Sorted(maps.Keys(r.used)) {
-		of := r.used[entity]
-		r.read(of, seq, func(c projection.RecordChange) { pending = append(pending, step{RecordChange: c, of: of}) })
-	}
+	for len(r.used) > 0 {
+		of := slices.MinFunc(r.used, func(a, b *record) int { return cmp.Compare(a.unread, b.unread) })
+		commit := of.unread
+		if commit > seq {
+			return
+		}
 
-	slices.SortStableFunc(pending, func(a, b step) int { return cmp.Compare(a.Seq, b.Seq) })
-	for _, s := range pending {
-		visit(s.of.apply(s.RecordChange))
+		r.read(of, commit, func(c projection.RecordChange) { visit(of.apply(c)) })
+		if of.entity == eventlog.EntityAutomation { // its steps may have changed
+			r.followReferences(commit - 1)
+		}
 	}
 }
 
-// followReferences finds the records that the trigger uses after a step, as they were at a commit.
-func (r *replay) followReferences(s step, seq uint64) {
-	clear(r.used)
-	if s.Verb == verbDeleted {
+// followReferences finds the records that the trigger uses, also through steps. It skips their changes up to a commit.
+func (r *replay) followReferences(seq uint64) {
+	r.used = nil
+	for _, entity := range []eventlog.Entity{eventlog.EntityFunction, eventlog.EntityAutomation, eventlog.EntityCalendar} {
+		r.use(entity, field[eventlog.Ref](r.trigger.fields, string(entity)).ID, seq)
+	}
+}
+
+func (r *replay) use(entity eventlog.Entity, id string, seq uint64) {
+	if id == "" || slices.Contains(r.used, r.known[id]) {
 		return
 	}
+	if r.known[id] == nil {
+		r.known[id] = r.atBeginning(entity, id)
+	}
 
-	for _, entity := range []eventlog.Entity{eventlog.EntityFunction, eventlog.EntityAutomation, eventlog.EntityCalendar} {
-		id := field[eventlog.Ref](s.after, string(entity)).ID
-		if id == "" {
-			continue
-		}
-		if r.known[id] == nil {
-			r.known[id] = r.atBeginning(entity, id)
-		}
+	of := r.known[id]
+	r.read(of, seq, func(c projection.RecordChange) { of.apply(c) })
+	r.used = append(r.used, of)
 
-		of := r.known[id]
-		r.read(of, seq, func(c projection.RecordChange) { of.apply(c) })
-		r.used[entity] = of
+	for _, called := range field[[]eventlog.Step](of.fields, "steps") {
+		r.use(eventlog.EntityFunction, called.Function.ID, seq)
+		r.use(eventlog.EntityAutomation, called.Automation.ID, seq)
 	}
 }
 

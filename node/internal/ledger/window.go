@@ -94,6 +94,10 @@ func (w *window) addClosed(p *phase) {
 			return
 		}
 
+		if movedTo > p.until && !w.ledger.past.isDue(movedTo) { // a later change has dropped that run
+			movedTo = 0
+		}
+
 		w.byTime[at] = &slot{time: at, due: cmp.Or(movedTo, at), phase: p, planned: api.LedgerClosed}
 		after = at
 	}
@@ -220,8 +224,20 @@ func (l *Ledger) outcomeWithoutRun(s *slot) string {
 		return api.LedgerOpen
 	case pause != nil:
 		return api.LedgerPaused
-	case l.current != nil && l.current.NextRun != 0 && s.due >= l.current.NextRun, l.current != nil && l.current.RescheduleAfter != 0 && isLast:
+	case l.isUndecided(s.due):
 		return api.LedgerOpen
 	}
 	return api.LedgerUnknown
+}
+
+// isUndecided says that the schedule has yet to run or skip an occurrence.
+func (l *Ledger) isUndecided(due eventlog.Time) bool {
+	switch t := l.current; {
+	case t == nil:
+		return false
+	case t.RescheduleAfter != 0:
+		return due > t.RescheduleAfter
+	default:
+		return t.NextRun != 0 && due >= t.NextRun
+	}
 }
