@@ -113,6 +113,9 @@ func (w *World) judge() *check.Verdict {
 	v.AllEnded()
 	v.AllResolved()
 	v.Hashes(append(hashes, w.judgeCuts(v)...))
+	if w.plan.ledgers {
+		w.judgeLedgers(commits, v)
+	}
 	return v
 }
 

@@ -48,6 +48,7 @@ func judgeSeed(t *testing.T, seed uint64, all *tally) {
 		}
 		w.moveToChange()
 		w.planCuts()
+		w.plan.ledgers = true
 	})
 	all.add(w, v)
 	for _, failure := range w.failures {
@@ -76,11 +77,12 @@ func judgeSeed(t *testing.T, seed uint64, all *tally) {
 // tally is the sum of several worlds.
 type tally struct {
 	worlds, operations, events, runs int
-	ofRules, keyed                   int           // items that rules have made; items with a key
-	steps, calls                     int           // steps that have ended; runs that steps have called
-	keepers                          int           // worlds with the product's keepers
-	elections, transfers             int           // leaders that have decided, and orderly changes of the leader
-	cuts, purged                     int           // cuts that were cleared, and the messages that they have removed
+	ofRules, keyed                   int // items that rules have made; items with a key
+	steps, calls                     int // steps that have ended; runs that steps have called
+	keepers                          int // worlds with the product's keepers
+	elections, transfers             int // leaders that have decided, and orderly changes of the leader
+	cuts, purged                     int // cuts that were cleared, and the messages that they have removed
+	ledgerRows                       int
 	lived                            time.Duration // simulated time
 	faults                           map[string]int
 }
@@ -109,6 +111,7 @@ func (a *tally) add(w *World, v *check.Verdict) {
 		}
 	}
 	a.cuts, a.purged = a.cuts+w.cuts, a.purged+len(w.purged)
+	a.ledgerRows += w.ledgerRows
 	a.elections += v.Openings
 	a.transfers += w.raft.transfers
 	if w.plan.keepers {
@@ -117,8 +120,8 @@ func (a *tally) add(w *World, v *check.Verdict) {
 }
 
 func (a *tally) String() string {
-	s := fmt.Sprintf("%d worlds, %.0f simulated hours, %d operations, %d events, %d lines in journals, %d items of rules, %d with keys, %d steps, %d calls, %d worlds with keepers, %d elections, %d orderly transfers, %d cuts, %d purged messages; faults:\n",
-		a.worlds, a.lived.Hours(), a.operations, a.events, a.runs, a.ofRules, a.keyed, a.steps, a.calls, a.keepers, a.elections, a.transfers, a.cuts, a.purged)
+	s := fmt.Sprintf("%d worlds, %.0f simulated hours, %d operations, %d events, %d lines in journals, %d items of rules, %d with keys, %d steps, %d calls, %d worlds with keepers, %d elections, %d orderly transfers, %d cuts, %d purged messages, %d rows of ledgers; faults:\n",
+		a.worlds, a.lived.Hours(), a.operations, a.events, a.runs, a.ofRules, a.keyed, a.steps, a.calls, a.keepers, a.elections, a.transfers, a.cuts, a.purged, a.ledgerRows)
 	for _, kind := range slices.Sorted(maps.Keys(a.faults)) {
 		s += fmt.Sprintf("  %7d  %s\n", a.faults[kind], kind)
 	}

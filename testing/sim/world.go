@@ -38,6 +38,8 @@ type World struct {
 	purged  []eventlog.Message // the beginning that store has lost
 	cuts    int                // that the judge has found
 
+	ledgerRows int // that the judge has compared
+
 	functions []string
 	flow      string // the id of the automation
 	history   history.History
@@ -65,6 +67,7 @@ type plan struct {
 	long           bool          // every run takes some units of time
 	keepers        bool          // the product's keepers watch the leader and the clocks
 	cuts           bool          // a client limits and erases history
+	ledgers        bool          // the judge also compares the ledgers of triggers
 	cutGrace       time.Duration // 0: that of the product
 }
 
