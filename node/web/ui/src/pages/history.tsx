@@ -111,6 +111,7 @@ function sentence(event: Event): string {
     case "fired": return d.backfill ? `a run of the backfill began, for ${moment(d.scheduled_for, now.peek())}` : d.manual ? "run by hand" : d.missed?.count > 1 ? `run once for ${d.missed.count} times that were missed` : "due, a run began"
     case "skipped": return `${d.count > 1 ? d.count + " runs" : "a run"} skipped: ${skips[d.reason] ?? d.reason}`
     case "backfill_started": return `began a backfill of ${count(d.count, "run")}, for ${moment(d.from, now.peek())} to ${moment(d.to, now.peek())}`
+    case "backfill_skipped": return `the backfill left out ${moment(d.scheduled_for, now.peek())}: ${d.run ? "it has another run" : "its history is pruned"}`
     case "backfill_ended": return d.reason ? `the backfill ended early${reason}` : "the backfill is done"
     case "rescheduled": return `its calendar changed: it runs ${d.next_run ? "next " + moment(d.next_run, now.peek()) : "never again"}`
     case "paused": return `paused${group}${until}${reason}`

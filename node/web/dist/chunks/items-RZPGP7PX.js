@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-YP4BGXDY.js";import"./chunk-CDZHWM2P.js";import"./chunk-JG7NYOGX.js";import"./chunk-CGH6AX6O.js";import"./chunk-BAPAEWMD.js";import"./chunk-OJESNB66.js";import"./chunk-OIPIJQXC.js";export{r as Items,m as Says};

@@ -1,0 +1,1 @@
+import"./chunk-FRKYQ5XT.js";

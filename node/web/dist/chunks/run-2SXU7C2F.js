@@ -1,1 +1,0 @@
-import{d as r,e as m,f as p,g as t}from"./chunk-777372BA.js";import"./chunk-KCCLTISH.js";import"./chunk-WUMRH2SE.js";import"./chunk-65FOMSUQ.js";import"./chunk-AY2VO5JC.js";import"./chunk-JG7NYOGX.js";import"./chunk-CGH6AX6O.js";import"./chunk-OJESNB66.js";import"./chunk-OIPIJQXC.js";export{p as RunAgain,r as RunPage,t as RunningFor,m as cancelWords};

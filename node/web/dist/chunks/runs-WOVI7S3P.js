@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-AY2VO5JC.js";import"./chunk-JG7NYOGX.js";import"./chunk-CGH6AX6O.js";import"./chunk-OJESNB66.js";import"./chunk-OIPIJQXC.js";export{m as RunTable,r as Runs,p as Took};

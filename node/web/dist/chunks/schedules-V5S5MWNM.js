@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-QOHGMB2T.js";import"./chunk-CGH6AX6O.js";import"./chunk-PG4ZDQVF.js";import"./chunk-SMW4IGTZ.js";import"./chunk-KEH5SMH2.js";import"./chunk-F4RQ7NBD.js";import"./chunk-OJESNB66.js";import"./chunk-OIPIJQXC.js";export{r as Schedules,m as Words};
