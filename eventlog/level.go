@@ -62,6 +62,9 @@ func (e *Event) ofJobRoles() bool {
 
 // Level is the lowest Schema that has the event's type, and its fields that decisions need.
 func (e *Event) Level() int {
+	if d, ok := e.Data.(*RunCreated); ok && d.Draft != nil {
+		return levelDrafts
+	}
 	if d, ok := e.Data.(*Interrupted); ok && d.Unstarted {
 		return LevelRuns
 	}

@@ -44,6 +44,9 @@ type RunCreated struct {
 	FirstCaller string `json:"first_caller,omitzero"`
 	// CallerKey is the key of the topmost caller. Called runs and their reruns have it, since that caller may be pruned.
 	CallerKey *RuleKey `json:"caller_key,omitzero"`
+
+	// Draft is set if the run tests unsaved code. Such a run is a Try, too.
+	Draft *Draft `json:"draft,omitzero"`
 }
 
 // RuleKey is a key without its number, and the rule that gave it. A key from a request has no rule.

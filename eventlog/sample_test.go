@@ -169,6 +169,9 @@ func samples() []eventlog.Event {
 		payloadOf{eventlog.EntitySecret, &eventlog.Updated{Changes: jsontext.Value(`{"key_id":"2c26b46b68ffc68f","ciphertext":"YWdhaW4="}`)}},
 		payloadOf{eventlog.EntitySecret, &eventlog.Deleted{Name: "API_KEY"}})
 	payloads = append(payloads, handOverSamples(head)...)
+	payloads = append(payloads, payloadOf{eventlog.EntityRun, &eventlog.RunCreated{
+		Run: "run_11", Name: "hello", Try: true, Draft: &eventlog.Draft{Code: "c", Files: map[string]string{"a.py": "1"}, Lock: "greet==1"},
+	}})
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -63,6 +63,7 @@ type DueClass struct {
 	Rule   string // whose pause would block the job
 	Keyed  bool   // the queue of a key may block it
 	Steps  bool   // it continues after a step
+	Draft  bool   // it may need other packages than its function
 }
 
 // DueBy visits the queued jobs that were due at a time, the earliest first. It yields their due times and ids.
@@ -81,7 +82,7 @@ func (v *Snapshot) DueBy(at eventlog.Time) iter.Seq2[Cursor, DueClass] {
 					clear(parsed)
 				}
 				d := parseDue(key, value)
-				class = DueClass{Target: d.Target, Rule: d.rule, Keyed: d.mayQueue, Steps: d.NeedsSteps || d.StartsCalls}
+				class = DueClass{Target: d.Target, Rule: d.rule, Keyed: d.mayQueue, Steps: d.NeedsSteps || d.StartsCalls, Draft: d.Draft}
 				parsed[string(value)] = class
 			}
 

@@ -25,6 +25,7 @@ type Due struct {
 	StartsCalls bool
 	NeedsSteps  bool // its own, or kept ones
 	OfTrigger   bool
+	Draft       bool // see LiveJob.Draft
 	// Stale says that the job has had an event since. If it is still queued, the index has a new entry for it.
 	Stale bool
 
@@ -46,7 +47,7 @@ func dueOf(job *Job) *Due {
 		StartsCalls: job.HasCallsToStart(), NeedsSteps: job.HasSteps() || job.Progress().Steps > 0, OfTrigger: job.Kind == KindTrigger,
 		skippable: job.skippable(), rule: job.holdingRule(), expiry: expiryOf(job.ID, job.Expires()),
 		Request: job.Request, mayQueue: job.mayQueue(), arrival: job.Arrival,
-		hold: uint32(job.Live.ArrivedInHold),
+		hold: uint32(job.Live.ArrivedInHold), Draft: job.Live.Draft != nil,
 	}
 }
 
@@ -72,7 +73,7 @@ func (d *Due) rank() uint64       { return d.arrival }
 func (d *Due) key() string { return timeKey(prefixDue, d.At, numberKey(d.arrival)) + d.ID }
 
 func (d *Due) row() indexRow {
-	head, expires := []byte{bits(d.StartsCalls, d.skippable, d.NeedsSteps, d.OfTrigger, d.mayQueue)}, eventlog.Time(0)
+	head, expires := []byte{bits(d.StartsCalls, d.skippable, d.NeedsSteps, d.OfTrigger, d.mayQueue, d.Draft)}, eventlog.Time(0)
 	if d.expiry != nil {
 		expires = d.expiry.at
 	}
@@ -95,6 +96,7 @@ func parseDue(key, value []byte) *Due {
 	d.Priority, d.For, d.expiry = int32(number()), d.At-eventlog.Time(number()), expiryOf(d.ID, eventlog.Time(number()))
 	d.Request = uint32(number())
 	d.mayQueue = bit(flags, 4)
+	d.Draft = bit(flags, 5)
 	d.arrival = binary.BigEndian.Uint64(key[arrivalAt:])
 	d.hold = uint32(number())
 	d.Target, d.rule, _ = strings.Cut(unique.Make(string(rest)).Value(), "/") // a backlog shares these texts

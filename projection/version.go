@@ -63,7 +63,7 @@ func (s *State) VersionsAfter(function string, version, most int) (list []Versio
 // pin is the key of the version that a job goes on with, or may yet; "" if it takes the newest one.
 func (job *Job) pin() pin {
 	switch r := job.Live.Run; {
-	case job.Status.Final():
+	case job.Status.Final(), job.Live.Draft != nil:
 	case job.HasSteps():
 		return pin{job.Target, job.Pinned()}
 	case r != nil && r.Open:

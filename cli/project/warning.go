@@ -19,7 +19,7 @@ var hiddenCharacter = regexp.MustCompile(`[\x{a0}\x{ad}\x{2000}-\x{200b}\x{202f}
 
 // Warnings lists the places at which valid files likely say something else than their author sees.
 func (p *Project) Warnings() (warnings []string) {
-	found := slices.Clone(p.settings.doc.warnings)
+	found := slices.Concat(p.settings.doc.warnings, p.missingData())
 	for _, e := range p.entries {
 		if e.function == nil {
 			continue

@@ -58,7 +58,7 @@
 //	    History: the same after an acknowledged pause that the log does not have.
 //	C6  A run has the target, data, user, retry, name and time zone of the trigger's current revision.
 //	    A claim has the item's current time. The code is the newest before the claim, up to the
-//	    first step or wait.
+//	    first step or wait. Only the run of a draft has the version -1, and it has no other.
 //	C7  Nothing follows the deletion of an entity: no event, no claim of its runs, and no
 //	    completed run of a function that was deleted before the claim. No item waits after the
 //	    deletion of its rule. A run with steps or a wait goes on without its trigger or rule.

@@ -62,6 +62,7 @@ type Facts struct {
 	ScheduledBy       string    `json:"scheduled_by"`
 	ScheduledIn       string    `json:"scheduled_in"`
 	Try               bool      `json:"try"`
+	Draft             Given     `json:"draft"`
 	RetryOf           string    `json:"retry_of"`
 	FirstScheduledFor time.Time `json:"first_scheduled_for"`
 	Priority          *int      `json:"priority"`

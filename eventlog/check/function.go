@@ -1,5 +1,8 @@
 package check
 
+// draftVersion is the version in the events of a run that tests unsaved code.
+const draftVersion = -1
+
 // function is the newest version of a function, or the revision of an automation.
 type function struct {
 	version    int

@@ -35,6 +35,7 @@ type Job struct {
 	scheduledBy string    // the run whose code has scheduled it
 	keptItems   []string  // that the run before it had scheduled or kept
 	open        bool      // it has an open claim
+	draft       bool      // it runs code of its own
 	stopping    bool      // a rule has ruled out another attempt
 	unstarted   int       // claims that were undone
 	interrupted int       // attempts in a row that ended without a result
@@ -225,6 +226,9 @@ func (j *jobs) newClaim(l *Job, e *Event) Claim {
 	}
 	if f := j.functions.byID[c.target]; f != nil {
 		c.version, c.gone, c.automation = f.version, f.gone, f.automation
+	}
+	if l.draft {
+		c.version = draftVersion
 	}
 	return c
 }

@@ -28,7 +28,7 @@ func (j *jobs) run(e *Event) {
 		r := &Run{Job: Job{
 			Kind: "run", ID: e.Subject, Due: at, Status: queued,
 			partition: e.Partition, born: e.Seq, target: e.Data.target(), run: e.Subject, runner: runner(e),
-			first: e.Data.FirstScheduledFor, priority: e.Data.priorityOr(0),
+			first: e.Data.FirstScheduledFor, priority: e.Data.priorityOr(0), draft: bool(e.Data.Draft),
 		}, ScheduledFor: at, try: e.Data.Try}
 		j.judgeRetry(&r.Job, e)
 		if of := j.runs[e.Data.RetryOf]; of != nil {

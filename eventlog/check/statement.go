@@ -39,7 +39,8 @@ type restatement struct {
 	RunDateTime  time.Time `json:"run_date_time"`
 	FirstClaimed time.Time `json:"first_claimed"`
 	Live         struct {
-		Run struct {
+		Draft Given `json:"draft"`
+		Run   struct {
 			Attempt     int    `json:"attempt"`
 			Unstarted   int    `json:"unstarted_claims"`
 			Executor    string `json:"executor"`

@@ -206,7 +206,7 @@ func TestAHiddenModuleIsExplained(t *testing.T) {
 		t.Errorf("got error %q, want the hint --read %s", err.Message, dir)
 	}
 	j = job(t, execute("import no_such_module"))
-	if err := failed(t, r, j, "ModuleNotFoundError"); err.Message != "No module named 'no_such_module'" {
+	if err := failed(t, r, j, "ModuleNotFoundError"); strings.Contains(err.Message, "sandbox") || !strings.Contains(err.Message, "dependency block") {
 		t.Errorf("got error %q for a module that does not exist, want no hint", err.Message)
 	}
 	var price int

@@ -28,6 +28,9 @@ type Item struct {
 	CanceledBy   string `json:"canceled_by,omitzero"`
 	CancelReason string `json:"cancel_reason,omitzero"`
 
+	// Note names the required parameters that the data is missing. Only the response to a change has it.
+	Note string `json:"note,omitzero"`
+
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }
 
@@ -156,6 +159,7 @@ func itemKind() Kind {
 	fields := []Field{
 		{Name: "name", Means: "at most 200 characters; need not be unique", Help: "its `NAME`"},
 		descriptionField(),
+		{Name: "note", Means: "names the required parameters that `data` is missing; only in the response to a change"},
 		{Name: "status", Means: "see [statuses](#statuses). In an update, `Canceled` cancels the item"},
 		{Name: "run_date_time", Means: "when to run; at once if it has passed. Or give `after`", Flag: "at", Help: "when to run: a `TIME` such as 2099-12-24T18:00:00Z, in UTC unless it has an offset"},
 	}

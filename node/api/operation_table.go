@@ -50,6 +50,12 @@ var operations = []Operation{
 	row[Call, Run]("function.run", editor, byName|waits|trait.LateName,
 		"Runs a function now.").
 		without("once", "keep_steps"),
+	row[DraftRun, Run]("function.run_draft", editor, byName|waits|trait.ChecksCode,
+		"Runs unsaved code once with the settings of a function, whose saved version stays live.").
+		requires("code"),
+	row[ParametersInput, FunctionParameters]("function.parameters", editor, read,
+		"Returns the parameters of code, without running or storing it.").
+		optional("code"),
 	row[TemplatesInput, FunctionTemplates]("function.templates", editor, read,
 		"Returns the templates of functions that send messages to people."),
 	row[LockInput, Locked]("function.lock", editor, read|trait.RunsCode,

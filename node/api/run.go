@@ -31,6 +31,7 @@ type Run struct {
 	RunningUser     eventlog.Ref       `json:"running_user"`
 	RetryOf         string             `json:"retry_of,omitzero"` // the run that this one repeats
 	Try             bool               `json:"try,omitzero"`      // somebody tried the function while writing it
+	Draft           bool               `json:"draft,omitzero"`    // it tests unsaved code
 	Key             string             `json:"key,omitzero"`
 	Rule            eventlog.Ref       `json:"rule,omitzero"` // that made its item
 	CalledBy        *eventlog.CalledBy `json:"called_by,omitzero"`
@@ -210,6 +211,7 @@ func runKind() Kind {
 			{Name: "function", Means: "or `automation`"}, {Name: "automation", Means: "or `function`"}, {Name: "function_version", Means: "known when an attempt has ended"},
 			{Name: "data", Means: "its input; `run.list` has it only if asked"}, {Name: "running_user", Means: "the user as whom it runs"},
 			{Name: "retry_of", Means: "the run that this one repeats"}, {Name: "try", Means: "somebody tried the function while writing it"},
+			{Name: "draft", Means: "it tests unsaved code, which its event `belfry.run.created` contains; it has no `function_version`"},
 			{Name: "key", Means: "that of its item, or of the call"}, {Name: "rule", Means: "the rule that made its item"},
 			{Name: "priority", Means: "that of its item, its trigger, its caller or the run that it reruns; absent if 0"},
 			{Name: "called_by", Means: "`run`, `step` and `index` of the call that started it"},

@@ -140,7 +140,7 @@ func triggerKind() Kind {
 		Field{Name: "anchor", Means: "`@every` counts from this time"},
 		Field{Name: "next_run", Means: "absent while it is paused"},
 		Field{Name: "words", Means: "the schedule in English"},
-		Field{Name: "note", Means: "what may surprise: how an unusual expression is read, and which of its times do not exist or come twice in the next year"},
+		Field{Name: "note", Means: "what may surprise: how an unusual expression is read, and which of its times do not exist or come twice in the next year; after a change, also the required parameters that `data` is missing"},
 		Field{Name: "last_run", Means: "`id`, `status` and `scheduled_for` of the newest run, except those of backfills"},
 		Field{Name: "pause_reason"},
 		Field{Name: "paused_until", Means: "when Belfry resumes it"},

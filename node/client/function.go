@@ -38,6 +38,11 @@ func (c *Client) RunFunction(ctx context.Context, in api.Call) (api.Run, error) 
 	return call[api.Run](ctx, c, "function", "run", in)
 }
 
+// RunDraft runs unsaved code once with the settings of a function, and waits as RunFunction does.
+func (c *Client) RunDraft(ctx context.Context, in api.DraftRun) (api.Run, error) {
+	return call[api.Run](ctx, c, "function", "run_draft", in)
+}
+
 // RunAutomation runs an automation now, as RunFunction does with a function.
 func (c *Client) RunAutomation(ctx context.Context, in api.Call) (api.Run, error) {
 	return call[api.Run](ctx, c, "automation", "run", in)

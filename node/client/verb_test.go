@@ -45,6 +45,7 @@ func verbs() map[string]struct {
 
 		"function.resume":    {func(x ctx, c c) error { return errorOf(c.ResumeFunction(x, api.Pause{ID: "fun_1"})) }, `{"id":"fun_1"}`, true},
 		"function.lock":      {func(x ctx, c c) error { return errorOf(c.LockFunction(x, api.LockInput{Code: "x"})) }, `{"code":"x"}`, false},
+		"function.run_draft": {func(x ctx, c c) error { return errorOf(c.RunDraft(x, api.DraftRun{ID: "f", Code: "c"})) }, `{"id":"f","code":"c"}`, true},
 		"function.templates": {func(x ctx, c c) error { return errorOf(c.FunctionTemplates(x)) }, `{}`, false},
 		"function.run":       {func(x ctx, c c) error { return errorOf(c.RunFunction(x, api.Call{ID: "hello", Wait: "30s"})) }, `{"id":"hello","wait":"30s"}`, true},
 

@@ -66,6 +66,9 @@ func NewRetry(by By, in api.Call, of *projection.Job, run string) (Call, error) 
 	if in.Again != "" {
 		return c, api.Errorf(api.Invalid, "again", "run.retry does not take again: leave it out")
 	}
+	if of.Live.Draft != nil { // a rerun has the saved code, and would pass for another test of the draft
+		return c, api.Errorf(api.IllegalTransition, "", "the run has tested a draft, so it has no rerun: use function.run_draft, or function.run for the saved code")
+	}
 	if !of.Status.Final() {
 		return c, api.Errorf(api.IllegalTransition, "", "the run is %s: wait until it has ended, or cancel it, then retry it", of.Status)
 	}

@@ -2,11 +2,14 @@ package command
 
 import (
 	"errors"
+	"fmt"
 	"math"
 	"reflect"
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
@@ -29,7 +32,23 @@ func decode(body []byte, to any, options ...json.Options) error {
 	if kind := jsontext.Value(body).Kind(); kind != jsontext.KindBeginObject && kind != jsontext.KindInvalid {
 		return api.Errorf(api.Invalid, "", "a request is a JSON object, such as {}")
 	}
-	return jsonError(json.Unmarshal(body, to, append(options, json.RejectUnknownMembers(true))...))
+
+	err := json.Unmarshal(body, to, append(options, json.RejectUnknownMembers(true))...)
+	explainQuote(body, err)
+	return jsonError(err)
+}
+
+// explainQuote replaces the parser's message about a curly or single quote, which text editors and chats put into JSON.
+func explainQuote(body []byte, err error) {
+	syntax, ok := errors.AsType[*jsontext.SyntacticError](err)
+	if !ok {
+		return
+	}
+
+	c, _ := utf8.DecodeRune(body[min(int(syntax.ByteOffset), len(body)):])
+	if c != '"' && unicode.Is(unicode.Quotation_Mark, c) {
+		syntax.Err = fmt.Errorf(`write a straight " in place of %c`, c)
+	}
 }
 
 // jsonError says where a request's JSON is wrong, and what belongs there.

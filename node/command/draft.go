@@ -87,7 +87,10 @@ func fill(to draft, entity eventlog.Entity, request jsontext.Value) error {
 	if entity == eventlog.EntityUser {
 		return to.(*userDraft).fill(request)
 	}
-	return jsonError(eventlog.Merge(to, request, newDraft(entity), callerValues, json.RejectUnknownMembers(true)))
+
+	err := eventlog.Merge(to, request, newDraft(entity), callerValues, json.RejectUnknownMembers(true))
+	explainQuote(request, err)
+	return jsonError(err)
 }
 
 // draftFromLog is the record that events have created and changed.

@@ -35,6 +35,9 @@ type steps struct {
 
 // stepsOf begins with a job whose attempt has this version of the code.
 func (by By) stepsOf(job *projection.Job, version int) *steps {
+	if job.Live.Draft != nil {
+		version = eventlog.DraftVersion
+	}
 	return &steps{by: by, job: job, version: cmp.Or(job.Pinned(), version), have: job.Progress()}
 }
 

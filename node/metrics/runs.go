@@ -183,6 +183,10 @@ func (r *runs) run(state *projection.State, id, status string, ended eventlog.En
 	if job == nil || job.RunSince() == 0 { // an item that was canceled before its first attempt has no run
 		return
 	}
+	if job.Live.Draft != nil { // its failure must not set off the alerts of the saved function
+		return
+	}
+
 	r.ended.WithLabelValues(r.label(state.FunctionOf(job)), status).Inc()
 	if ended.Started != 0 || ended.LatenessMS != 0 {
 		r.lateness.Observe(ended.LatenessMS / 1000)

@@ -12,6 +12,12 @@ import (
 
 // explainPackages sets the message and the remedy for a job whose packages no executor has. cause is the installer's error.
 func explainPackages(p *present, job *projection.Job, cause string, a *api.Attention) {
+	if job.Live.Draft != nil { // a new lock of the function does not reach it
+		a.Message = "no executor has installed the packages of a draft; cancel its run, and test it again"
+		a.Remedy = "belfry run cancel " + job.RunID()
+		return
+	}
+
 	f := p.state.FunctionOf(job)
 	if !wire.IsUnfit(cause) {
 		a.Message = "no executor has installed the function's packages; check that executors can reach the package index, or start another executor"

@@ -94,7 +94,9 @@ func (rd *Reader) CountOpenRuns(ctx context.Context, by Caller, in api.ItemFilte
 
 // CountPinned counts the waiting runs of a function or an automation that keep another version of it.
 func (rd *Reader) CountPinned(ctx context.Context, by Caller, target string, version int) (int, error) {
-	return rd.count(ctx, by, selection{runs: true, target: target, waits: true}.that(func(e *projection.Entry) bool { return e.Pinned != version }))
+	return rd.count(ctx, by, selection{runs: true, target: target, waits: true}.that(func(e *projection.Entry) bool {
+		return e.Pinned != version && e.Pinned != eventlog.DraftVersion
+	}))
 }
 
 // CountBatch counts the runs that a run.retry_many has made while its id counts as a repetition.
@@ -194,7 +196,7 @@ func (rd *Reader) Repeatable(ctx context.Context, by Caller, in api.RetryMany, u
 				left.Repeated++
 			case !exists(e):
 				left.Deleted++
-			case !exact && !needed[e.ID]:
+			case !exact && !needed[e.ID], e.Try && v.Job(e.ID).Live.Draft != nil:
 				left.Settled++
 			case callers.own(&e.Job):
 				left.Called++

@@ -250,6 +250,12 @@ func Run(job *projection.Job, names *projection.State) *api.Run {
 		CalledBy: l.CalledBy, About: about(l), Waiting: Waiting(job), Signals: keptSignals(job), HasSteps: job.HasSteps(),
 		Sandbox: run.Ended.Sandbox, Stopped: run.Ended.Stopped, ColdStart: coldStart(run),
 	}
+	if l.Draft != nil {
+		r.Draft = true
+		r.FunctionVersion = 0
+		r.ColdStart = nil // each draft has one, and no setting of the function avoids it
+	}
+
 	r.ID, r.CreatedDate = job.RunID(), job.RunSince()
 	r.Function, r.Automation = Target(names, job.Target)
 	r.CanceledBy, r.CancelReason = canceled(job)

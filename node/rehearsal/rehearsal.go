@@ -114,7 +114,7 @@ func check(ctx context.Context, runtime exec.Runtime, f Function) (warnings []st
 	case f.Lock != "":
 		checked.Warnings = append(lock.Notes(f.Lock, checked.Missing), checked.Warnings...)
 	case len(checked.Missing) > 0:
-		warnings = append(warnings, fmt.Sprintf("%s: %s does not find %s: install what is missing; %s", f.Name, checked.Python, strings.Join(checked.Missing, ", "), lock.OwnModules))
+		warnings = append(warnings, fmt.Sprintf("%s: %s does not find %s: name its package in the dependency block of the code, or install it; %s", f.Name, checked.Python, strings.Join(checked.Missing, ", "), lock.OwnModules))
 	}
 	for _, warning := range checked.Warnings {
 		warnings = append(warnings, f.Name+", "+warning)

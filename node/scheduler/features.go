@@ -11,6 +11,10 @@ func needsOf(state *projection.State, due *projection.Due) features {
 	if f == nil {
 		return features{}
 	}
+	if due.Draft { // its code may use any
+		return features{steps: true, approvers: true, files: true, secrets: usesSecrets(state, f)}
+	}
+
 	files, lock := f.Files, f.Lock
 	if due.NeedsSteps && f.HadFiles {
 		if job := state.Job(due.ID); job != nil && job.HasSteps() { // it goes on with its own version

@@ -68,9 +68,21 @@ func (x *executors) readinessFor(f *projection.Function, version int) (r readine
 	return r
 }
 
+// readinessOfJob is readinessFor the code that a job runs next.
+func (x *executors) readinessOfJob(f *projection.Function, job *projection.Job) readiness {
+	f = withDraft(f, job)
+	if isDraft(f) {
+		return x.readinessFor(f, f.Version)
+	}
+	return x.readinessFor(f, cmp.Or(job.Pinned(), f.Version))
+}
+
 // unprepared returns the executors that lack the packages of a due job.
 func (x *executors) unprepared(due *projection.Due) []*executor {
 	f := x.decider.state.FunctionByRef(due.Target, true)
+	if f != nil && due.Draft {
+		return x.readinessOfJob(f, x.decider.state.Job(due.ID)).lacking
+	}
 	if f == nil || !f.HadFiles || f.Lock == "" && !due.NeedsSteps {
 		return nil
 	}
@@ -86,7 +98,7 @@ func (l Live) HeldByPackages(f *projection.Function, job *projection.Job) *api.H
 	if f == nil {
 		return nil
 	}
-	r := l.dispatcher.executors.readinessFor(f, cmp.Or(job.Pinned(), f.Version))
+	r := l.dispatcher.executors.readinessOfJob(f, job)
 	switch {
 	case r.served:
 		return nil

@@ -66,7 +66,9 @@ func (t *attempts) sendable(e *executor, a *attempt, again bool) bool {
 // before it packs an attempt of another commit.
 func (t *attempts) pack(e *executor, a *attempt, withCode bool) {
 	job := t.decider.state.Job(a.job)
-	if job.HasSteps() && job.Pinned() != a.function.Version {
+	if job.Live.Draft != nil {
+		a.function = withDraft(a.function, job)
+	} else if job.HasSteps() && job.Pinned() != a.function.Version {
 		pinned, old := *a.function, t.decider.state.Version(job.Target, job.Pinned()) // the settings are those of today
 		pinned.Version, pinned.Code, pinned.Files, pinned.Lock = old.Version, old.Code, old.Files, old.Lock
 		a.function = &pinned

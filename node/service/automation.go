@@ -3,11 +3,7 @@ package service
 import (
 	"context"
 	"fmt"
-	"strconv"
 	"strings"
-
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
@@ -49,16 +45,8 @@ func lackingData(steps []eventlog.Step, st *projection.State) string {
 		if f == nil {
 			continue
 		}
-		var data map[string]jsontext.Value
-		_ = json.Unmarshal(step.Template(), &data) // it is an object
-		var lacking []string
-		for _, p := range record.Parameters(f.Code) {
-			if p.Required && data[p.Name] == nil {
-				lacking = append(lacking, strconv.Quote(p.Name))
-			}
-		}
-		if lacking != nil {
-			lines = append(lines, fmt.Sprintf("step %d, %q: the function %s needs %s: add that to the step's data", n+1, step.Name, f.Name, strings.Join(lacking, ", ")))
+		if missing := record.MissingData(f.Name, record.Parameters(f.Code), step.Template()); missing != "" {
+			lines = append(lines, fmt.Sprintf("step %d, %q: %s: add that to the step's data", n+1, step.Name, missing))
 		}
 	}
 	return strings.Join(lines, "\n")

@@ -1,7 +1,6 @@
 package service
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -18,8 +17,9 @@ import (
 
 // changer decides the commands of requests, recognises repeated requests, and answers with the record.
 type changer struct {
-	scheduler *scheduler.Scheduler
-	reader    *query.Reader
+	scheduler  *scheduler.Scheduler
+	reader     *query.Reader
+	signatures signatures
 }
 
 // by returns the author, time and cause of the request's events.
@@ -56,12 +56,16 @@ func (ch *changer) decide(ctx context.Context, r *request, of scheduler.Request)
 
 // view is a record in the state, as of one read.
 type view struct {
-	entity eventlog.Entity
-	id     string
-	rec    record.Record // nil if the state lacks it
+	entity   eventlog.Entity
+	id       string
+	rec      record.Record        // nil if the state lacks it
+	function *projection.Function // to which rec gives data, or nil
 }
 
-func (v *view) see(st *projection.State) { v.rec = query.RecordIn(st, v.entity, v.id) }
+func (v *view) see(st *projection.State) {
+	v.rec = query.RecordIn(st, v.entity, v.id)
+	v.function = functionOf(st, v.rec)
+}
 
 // change decides a command for one record, and answers with the record.
 func (ch *changer) change(ctx context.Context, r *request, c command.Command) (any, error) {
@@ -76,7 +80,18 @@ func (ch *changer) change(ctx context.Context, r *request, c command.Command) (a
 	}
 	if len(past) > 0 {
 		rec, err := ch.repeated(ctx, lastAbout(past, v.entity))
-		return rec, cmp.Or(err, ch.scheduler.Read(ctx, func(*projection.State) {}))
+		if err != nil {
+			return nil, err
+		}
+
+		v.rec, _ = rec.(record.Record)
+		err = ch.scheduler.Read(ctx, func(st *projection.State) { v.function = functionOf(st, v.rec) })
+		if err != nil {
+			return nil, err
+		}
+
+		ch.signatures.noteMissingData(v.rec, v.function)
+		return rec, nil
 	}
 	return ch.outcome(ctx, c, v, answer.Results[0].Err)
 }
@@ -101,6 +116,7 @@ func (ch *changer) outcome(ctx context.Context, c command.Command, v view, err e
 		return api.Deleted{ID: v.id, Deleted: true}, nil
 	}
 	rec := ch.reader.InWords(v.rec)
+	ch.signatures.noteMissingData(rec, v.function)
 	if err == nil {
 		return rec, nil
 	}

@@ -111,14 +111,18 @@ func (c *codeChecker) ask(ctx context.Context, executors []string, verb string, 
 	return executor, reply, err
 }
 
+// blockAdvice names no package, since one that is named like a module may be a stranger's code.
+const blockAdvice = "name its package in a dependency block at the top of the code, with the four lines " +
+	"`# /// script`, `# dependencies = [\"PACKAGE\"]`, `# [tool.belfry]` and `# ///`"
+
 // noteOn says what may keep valid code from working, with a line for each matter.
 func noteOn(checked wire.Checked, f *eventlog.FunctionSpec) string {
 	var lines []string
 	if f.Lock != "" {
 		lines = lock.Notes(f.Lock, checked.Missing)
 	} else if len(checked.Missing) > 0 {
-		lines = append(lines, fmt.Sprintf("the Python of pool %s does not find %s: install what is missing for %s, or runs may fail; %s",
-			f.Pool, strings.Join(checked.Missing, ", "), checked.Python, lock.OwnModules))
+		lines = append(lines, fmt.Sprintf("the Python of pool %s does not find %s, so runs may fail: %s; or install it for %s; %s",
+			f.Pool, strings.Join(checked.Missing, ", "), blockAdvice, checked.Python, lock.OwnModules))
 	}
 	return strings.Join(append(lines, checked.Warnings...), "\n")
 }

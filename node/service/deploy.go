@@ -105,10 +105,23 @@ func (h *deploys) response(ctx context.Context, r *request, in api.Deploy, outco
 		if a, is := rec.(*api.Automation); is {
 			a.Note = automationNote(ctx, h.scheduler, h.reader, r, a)
 		}
-		result.Record = api.JSON(h.reader.InWords(rec))
+
+		rec = h.reader.InWords(rec)
+		h.noteMissingData(rec)
+		result.Record = api.JSON(rec)
 	}
 
 	return outcome
+}
+
+// noteMissingData checks a record against a function from outside its project.
+func (h *deploys) noteMissingData(rec record.Record) {
+	var f *projection.Function
+	_ = h.scheduler.Look(func(st *projection.State) { f = functionOf(st, rec) }) // it is stored, with or without a note
+
+	if f != nil && !inSameProject(f.Applied, useOf(rec).applied) {
+		h.changer.signatures.noteMissingData(rec, f)
+	}
 }
 
 // mentions searches the code of open runs, and of pruned functions, for the names that a deploy takes away. It holds the lock

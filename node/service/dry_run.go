@@ -44,6 +44,7 @@ func withDryRun(do verb) verb {
 func (ch *changer) try(ctx context.Context, r *request, c command.Command) (any, error) {
 	entity, id := c.Target()
 	var rec record.Record
+	var function *projection.Function
 	var refusal error
 	err := ch.dryRun(ctx, r, func(st *projection.State) {
 		st = st.Assuming(r.assume)
@@ -53,6 +54,7 @@ func (ch *changer) try(ctx context.Context, r *request, c command.Command) (any,
 		}
 		if after := st.After(entity, id, events); after != nil {
 			rec = record.Of(after, lastStatus(after), st)
+			function = functionOf(st, rec)
 		}
 	})
 	switch {
@@ -61,7 +63,10 @@ func (ch *changer) try(ctx context.Context, r *request, c command.Command) (any,
 	case rec == nil:
 		return api.Deleted{ID: id, Deleted: true}, nil
 	}
-	return ch.reader.InWords(rec), nil
+
+	rec = ch.reader.InWords(rec)
+	ch.signatures.noteMissingData(rec, function)
+	return rec, nil
 }
 
 func lastStatus(r projection.Record) projection.Status {

@@ -28,7 +28,7 @@ func (h *functions) verbs() map[string]verb {
 	return map[string]verb{
 		"create": h.create, "update": h.update, "versions": queries(h.reader, h.reader.Versions), "run": decoded(h.reader, h.records.run),
 		"templates": decoded(h.reader, h.templates), "lock": decoded(h.reader, h.lock), "get": queries(h.reader, h.reader.Function),
-		"resume": changes(h.changer, command.NewResumeFunction),
+		"resume": changes(h.changer, command.NewResumeFunction), "run_draft": decoded(h.reader, h.runDraft), "parameters": decoded(h.reader, h.parameters),
 	}
 }
 
@@ -87,6 +87,7 @@ func (h *functions) update(ctx context.Context, r *request) (any, error) {
 	})
 	if f, ok := answer.(*api.Function); ok && isNew {
 		f.Note = strings.TrimSpace(f.Note + "\n" + oldCodeNote(ctx, h.reader, r, f.ID, f.Version))
+		f.Note = strings.TrimSpace(f.Note + "\n" + h.brokenUsesNote(ctx, r, f))
 	}
 	return answer, err
 }

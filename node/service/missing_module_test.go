@@ -12,7 +12,7 @@ func TestMissingModulesAreNotedOnce(t *testing.T) {
 		c := newTestCluster(t, "a")
 		defer c.stop()
 		c.lacks = []string{"numpy", "pandas"}
-		const note = "the Python of pool default does not find numpy, pandas: install what is missing for /opt/python3, or runs may fail"
+		const note = "the Python of pool default does not find numpy, pandas, so runs may fail: name its package in a dependency block"
 		for _, step := range []struct {
 			verb, body string
 			noted      bool

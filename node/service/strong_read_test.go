@@ -19,7 +19,7 @@ import (
 // reads has the fields of a request for each read that can be strong. Without an entry, a read gets no fields.
 func reads() map[string]string {
 	fields := map[string]string{
-		"function.get": `"name":"hello"`, "function.list": ``, "function.count": ``, "function.versions": `"name":"hello"`, "function.templates": ``, "function.lock": `"code":"x"`,
+		"function.get": `"name":"hello"`, "function.list": ``, "function.count": ``, "function.versions": `"name":"hello"`, "function.templates": ``, "function.parameters": ``, "function.lock": `"code":"x"`,
 		"user.get": `"id":"admin"`, "user.list": ``, "user.count": ``, "user.token_list": ``, "user.roles": ``,
 		"automation.get": `"name":"welcome"`, "automation.list": ``, "automation.count": ``,
 		"rule.get": `"name":"follow up"`, "rule.list": ``, "rule.count": ``, "rule.messages": `"id":"rul_1234567890123456"`, "message.unmatched": ``,

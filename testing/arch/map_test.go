@@ -40,7 +40,7 @@ func packages() []entry {
 		{path: "node/command/expression", pure: true, sentence: "evaluates the conditions and templates of rules"},
 		{
 			// A package of its own, since service and scheduler both need it and may not import each other.
-			path: "node/record", imports: "node/internal/coldstart projection eventlog node/api", pure: true,
+			path: "node/record", imports: "node/internal/signature node/internal/coldstart projection eventlog node/api", pure: true,
 			sentence: "turns the state into the records that callers and functions get",
 		},
 		// A package of its own, since node/command is pure and loading reads files.
@@ -60,6 +60,7 @@ func packages() []entry {
 		{path: "node/internal/oldsnapshot", sentence: "reads the snapshot files of earlier releases"},
 		{path: "node/internal/identity", imports: "projection eventlog", pure: true, sentence: "which user an account of OpenID Connect logs in as"},
 		{path: "node/internal/ledger", imports: "node/api node/command node/command/cron projection eventlog", sentence: "what became of each time of a schedule"},
+		{path: "node/internal/signature", imports: "node/api", pure: true, sentence: "finds the parameters of a function in the text of its code"},
 		{path: "node/internal/samework", imports: "projection", pure: true, sentence: "which runs do the same work"},
 		{path: "node/internal/runcontext", imports: "node/record projection eventlog exec/wire", pure: true, sentence: "what a run knows about itself, and passes on"},
 		// A package of its own, since the node, its data directory and cli all need it.
@@ -178,7 +179,7 @@ func packages() []entry {
 
 		// node is for belfry up, exec/process for belfry exec, node/judge for the process that judges. eventlog: it reads and prints times and durations.
 		// node/command: only the defaults of records, which an export leaves out.
-		{path: "cli/project", imports: "eventlog exec/lock exec/script node/api node/client node/command", sentence: "makes a Belfry agree with a directory of files, and the files with a Belfry"},
+		{path: "cli/project", imports: "eventlog exec/lock exec/script node/api node/client node/command node/record", sentence: "makes a Belfry agree with a directory of files, and the files with a Belfry"},
 		{path: "cli/crontab", imports: "exec/script node/api node/command/cron", pure: true, sentence: "turns a crontab into the files of a project"},
 		{path: "cli/belfry", imports: "cli", sentence: "main"},
 

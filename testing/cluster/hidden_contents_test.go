@@ -139,6 +139,7 @@ func markedReads() []markedRead {
 		{"function.count", `{}`, `"count":2`, plain},
 		{"function.versions", `{"name":"marked"}`, forbidden, marked},
 		{"function.lock", `{"code":"x"}`, forbidden, plain},
+		{"function.parameters", `{"code":"x"}`, forbidden, plain},
 		{"function.templates", `{}`, forbidden, plain},
 		{"automation.get", `{"name":"flow"}`, `"name":"second"`, marked},
 		{"automation.list", `{}`, `"steps.wait.signal"`, marked},

@@ -172,6 +172,8 @@ func (c *schemaCaller) sendMessages() {
 func (c *schemaCaller) changeRecords() {
 	c.call("function.update", `{"id":"f","timeout":null,"sandbox":"","version":1}`)
 	c.call("function.lock", `{"code":%q}`, schemaTestCode)
+	c.call("function.parameters", `{"code":%q}`, schemaTestCode)
+	c.call("function.run_draft", `{"id":"f","code":%q,"wait":"1m"}`, schemaTestCode)
 	c.call("trigger.pause", `{"id":"t","reason":"holidays"}`)
 	c.call("rule.pause", `{"id":"r","keep_messages":true}`)
 	c.call("limit.pause", `{"id":"l","group":"x"}`)

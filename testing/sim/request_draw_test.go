@@ -60,7 +60,9 @@ func (d *drawer) id(entity string) string {
 }
 
 // makesRun reports whether a verb starts a run, and can wait for its end.
-func makesRun(verb string) bool { return strings.HasSuffix(verb, ".run") || verb == "run.retry" }
+func makesRun(verb string) bool {
+	return strings.HasSuffix(verb, ".run") || verb == "run.retry" || verb == "function.run_draft"
+}
 
 func (d *drawer) name(prefix string) string { return fmt.Sprint(prefix, d.random.number(12)) }
 
@@ -294,6 +296,8 @@ func (d *drawer) draw() (verb string, in body) {
 		in = body{"limit": 1 + d.random.number(30)}
 	case action == "update":
 		in = body{"id": d.id(entity), "name": d.name(entity)}
+	case verb == "function.run_draft":
+		in = body{"id": d.id(entity), "code": "pass"}
 	case makesRun(verb):
 		if in = (body{"id": d.id(entity)}); d.random.oneIn(3) {
 			in["wait"] = waits

@@ -58,7 +58,11 @@ func NoteFailure(term *terminal.Terminal, logs api.RunLogs) {
 		which = "the attempt"
 	}
 	term.Note("%s failed: %s: %s", which, logs.Error.Type, logs.Error.Message)
-	for line := range strings.Lines(logs.Error.Traceback) {
+	noteTraceback(term, logs.Error)
+}
+
+func noteTraceback(term *terminal.Terminal, failure *eventlog.Error) {
+	for line := range strings.Lines(failure.Traceback) {
 		_, _ = fmt.Fprintln(term.Errs, ansi.Plain(line)) // as Terminal.Note does
 	}
 }

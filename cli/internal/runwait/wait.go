@@ -59,6 +59,7 @@ type outcome struct {
 	Error   *eventlog.Error `json:"error"`
 	Waiting *api.Wait       `json:"waiting"`
 	Held    *api.Held       `json:"held"`
+	Draft   bool            `json:"draft"`
 
 	CanceledBy   string `json:"canceled_by"`
 	CancelReason string `json:"cancel_reason"`
@@ -148,6 +149,9 @@ func (o *Options) printOutcome(ctx context.Context, s *cmdkit.Session, run strin
 		}
 	}
 
+	if end.Draft && end.Error != nil { // its author is debugging
+		noteTraceback(s.Term, end.Error)
+	}
 	if end.Status != api.Completed || len(end.Result) == 0 {
 		return nil
 	}

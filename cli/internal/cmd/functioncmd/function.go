@@ -30,6 +30,7 @@ func Command(rehearse cmdkit.Command) cmdkit.Command {
 	return n.Group(create,
 		functionVersions(n.Argument, n.Example("versions")),
 		runFunction(n),
+		runDraft(n),
 		rehearse,
 		functionTemplates(n.Example("templates")),
 		n.PauseOrResume("resume", "end the snooze of a function without a limit, so that its other runs start", new(api.Pause)),

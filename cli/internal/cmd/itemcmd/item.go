@@ -1,6 +1,7 @@
 package itemcmd
 
 import (
+	"context"
 	"slices"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
@@ -59,6 +60,7 @@ func Entity() crud.Entity[api.Item] {
 			return render.OrHidden(describe.Why(i.Error, i.CanceledBy, i.CancelReason), "error", i.Hidden)
 		},
 	})
+	n.AfterChange = func(_ context.Context, s *cmdkit.Session, i api.Item) { cmdkit.NoteWarnings(s, i.Note) }
 
 	n.KeyOf = func(i api.Item) string { return i.Key }
 	n.WaitOf = func(i api.Item) *api.Wait { return i.Waiting }

@@ -22,6 +22,9 @@ type itemResults struct {
 	stored, existing, ran, canceled, refused, failed int
 	all                                              manyAnswer // for -o json
 	failure                                          error      // the first error of a whole part
+
+	warned  int    // stored items with a note
+	warning string // the first such note, with its place
 }
 
 // add prints the results of a part. Items of a failed part appear only in JSON; people read
@@ -57,6 +60,7 @@ func (s *itemResults) add(part []batchfile.Row, answer manyAnswer) error {
 			}
 		default:
 			s.stored++
+			s.countWarning(part[n], r.Note)
 		}
 	}
 	first := s.shown == 0
@@ -81,6 +85,17 @@ func (s *itemResults) add(part []batchfile.Row, answer manyAnswer) error {
 	return nil
 }
 
+func (s *itemResults) countWarning(row batchfile.Row, note string) {
+	if note == "" {
+		return
+	}
+
+	if s.warned == 0 {
+		s.warning = s.file.Place(row) + ": " + render.Printable(note)
+	}
+	s.warned++
+}
+
 // addFailed adds a part that has no answer.
 func (s *itemResults) addFailed(part []batchfile.Row, err error) error {
 	if s.failure == nil {
@@ -93,6 +108,9 @@ func (s *itemResults) addFailed(part []batchfile.Row, err error) error {
 // end prints what comes after the last part. It returns an error unless all items are stored.
 func (s *itemResults) end() error {
 	s.term.EndProgress()
+	if s.warned > 0 {
+		s.term.Note("%s (data is missing in %s)", s.warning, render.Count(s.warned, "item"))
+	}
 	if s.json {
 		if err := s.term.PrintAsJSON(s.all); err != nil {
 			return err

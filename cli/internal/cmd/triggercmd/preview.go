@@ -27,6 +27,7 @@ func explainSchedule(ctx context.Context, s *cmdkit.Session, t api.Trigger) {
 	}
 
 	noteSchedule(s.Term, preview)
+	cmdkit.NoteWarnings(s, strings.TrimSpace(strings.TrimPrefix(t.Note, preview.Note))) // the rest is about its data
 
 	times := make([]string, len(preview.Times))
 	for n, at := range preview.Times {

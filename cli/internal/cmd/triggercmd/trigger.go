@@ -94,6 +94,8 @@ func triggerEntity() crud.Entity[api.Trigger] {
 	n.AfterChange = func(ctx context.Context, s *cmdkit.Session, t api.Trigger) {
 		if n.Form.HasAny("cron_schedule", "time_zone", "calendar", "on_closed") {
 			explainSchedule(ctx, s, t)
+		} else if n.Form.HasAny("data", "function") {
+			cmdkit.NoteWarnings(s, t.Note)
 		}
 	}
 	n.InWords = func(t api.Trigger) map[string]string {

@@ -10,6 +10,10 @@ from valstorm._retry import Retry, Snooze
 # Texts in other errors that mean the same as a PermissionError.
 _DENIED = ("Permission denied", "Operation not permitted", "unable to open database file", "attempt to write a readonly database")
 _CHAIN_MAX = 10
+_DEPENDENCY_BLOCK = (
+    "name its package in a dependency block at the top of the code, with the four lines "
+    '`# /// script`, `# dependencies = ["PACKAGE"]`, `# [tool.belfry]` and `# ///`; a module of your own belongs in `include`'
+)
 
 
 class Hints:
@@ -35,7 +39,11 @@ class Hints:
                     "a function gets only the variables that its `env` names: belfry function update NAME --env %s, "
                     "and --env again for each that it has already" % cause.args[0]
                 )
-        return self._of_sandbox(causes) if self._restricted else ""
+
+        hint = self._of_sandbox(causes) if self._restricted else ""
+        if not hint and isinstance(error, ModuleNotFoundError):
+            return _DEPENDENCY_BLOCK
+        return hint
 
     def _of_sandbox(self, causes):
         if self._isolated and any(getattr(c, "errno", 0) == errno.ENETUNREACH or type(c).__name__ == "gaierror" for c in causes):

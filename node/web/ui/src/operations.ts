@@ -6,6 +6,7 @@ export const reads: ReadonlySet<string> = new Set([
   "function.list",
   "function.count",
   "function.versions",
+  "function.parameters",
   "function.templates",
   "function.lock",
   "trigger.get",

@@ -282,7 +282,7 @@ export interface Function extends Meta {
   applied?: Applied
   /** warnings, one to a line: modules that the Python of the pool lacks, clocks and random numbers outside of steps, and waiting runs that keep the old code; only in the answer to new code */
   note?: string
-  /** of `execute`, each with `name` and `required`; absent if it has none, or is decorated or imported */
+  /** of `execute`, and the keys that it reads from `**kwargs` (`from_kwargs`); each has `name`, `required` and, if the code tells, `type`, `default` and `choices` */
   parameters?: Parameter[]
   /** suggests the isolation `shared` if [cold starts](#cold-starts) dominate its time; only in `function.get` */
   advice?: string
@@ -458,6 +458,8 @@ export interface Item extends Meta {
   /** the id of a user */
   canceled_by?: string
   cancel_reason?: string
+  /** names the required parameters that `data` is missing; only in the response to a change */
+  note?: string
   /** the fields that [your role](#roles) may not see; absent if the record is whole */
   hidden?: string[]
 }
@@ -670,6 +672,10 @@ export interface NodeStatus {
 export interface Parameter {
   name: string
   required: boolean
+  type?: string
+  default?: string
+  choices?: string[]
+  from_kwargs?: boolean
 }
 
 export interface Previewed {
@@ -776,7 +782,7 @@ export interface Rule extends Meta {
   pause_reason?: string
   /** `true` during a pause that keeps messages as queued items; set by `rule.pause` */
   keep_messages?: boolean
-  /** during a pause: whether messages are kept or dropped, and warnings; one to a line */
+  /** during a pause: whether messages are kept or dropped, and warnings; after a change, also the required parameters that `data` is missing; one to a line */
   note?: string
   /** how many messages asked for an item */
   matched: number
@@ -851,6 +857,8 @@ export interface Run extends Meta {
   retry_of?: string
   /** somebody tried the function while writing it */
   try?: boolean
+  /** it tests unsaved code, which its event `belfry.run.created` contains; it has no `function_version` */
+  draft?: boolean
   /** that of its item, or of the call */
   key?: string
   /** the rule that made its item */
@@ -1156,7 +1164,7 @@ export interface Trigger extends Meta {
   running_user: Ref
   /** the schedule in English */
   words?: string
-  /** what may surprise: how an unusual expression is read, and which of its times do not exist or come twice in the next year */
+  /** what may surprise: how an unusual expression is read, and which of its times do not exist or come twice in the next year; after a change, also the required parameters that `data` is missing */
   note?: string
   /** `id`, `status` and `scheduled_for` of the newest run, except those of backfills */
   last_run?: LastRun

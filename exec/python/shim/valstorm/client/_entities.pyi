@@ -213,6 +213,39 @@ class FunctionOperations:
             key: `key` is your own name for the new run. In run.retry, it selects the old run in place of `id`.
             again: `again` says what happens while an open item or run has the same key. Defaults to refuse.
         """
+    def run_draft(
+        self, id: _String, *,
+        code: _String,
+        files: _Object | None = ...,
+        lock: _String | None = ...,
+        data: _Object | None = ...,
+        with_retries: bool | None = ...,
+        wait: _String | None = ...,
+        request_id: str | None = ...,
+    ) -> Run:
+        """Runs unsaved code once with the settings of a function, whose saved version stays live.
+
+        Args:
+            id: the id or the name of the function
+            code: the unsaved code
+            files: `files` replaces the function's files for this run. Defaults to the saved ones.
+            lock: `lock` names the packages for this run. Defaults to the lock that saving the code would give.
+            data: the arguments
+            with_retries: `with_retries` applies the function's retry. By default, the first failure ends the run.
+            wait: how long the response may wait for the end of the run, such as 30s
+        """
+    def parameters(
+        self, *,
+        code: _String | None = ...,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> FunctionParameters:
+        """Returns the parameters of code, without running or storing it.
+
+        Args:
+            code: the code, which need not compile
+            strong: makes the read linearizable, also during a network split
+        """
     def templates(
         self, *,
         strong: bool | None = ...,
@@ -3017,6 +3050,39 @@ class AsyncFunctionOperations:
             try_: `try` marks a test run: run.failures leaves out its failure.
             key: `key` is your own name for the new run. In run.retry, it selects the old run in place of `id`.
             again: `again` says what happens while an open item or run has the same key. Defaults to refuse.
+        """
+    async def run_draft(
+        self, id: _String, *,
+        code: _String,
+        files: _Object | None = ...,
+        lock: _String | None = ...,
+        data: _Object | None = ...,
+        with_retries: bool | None = ...,
+        wait: _String | None = ...,
+        request_id: str | None = ...,
+    ) -> Run:
+        """Runs unsaved code once with the settings of a function, whose saved version stays live.
+
+        Args:
+            id: the id or the name of the function
+            code: the unsaved code
+            files: `files` replaces the function's files for this run. Defaults to the saved ones.
+            lock: `lock` names the packages for this run. Defaults to the lock that saving the code would give.
+            data: the arguments
+            with_retries: `with_retries` applies the function's retry. By default, the first failure ends the run.
+            wait: how long the response may wait for the end of the run, such as 30s
+        """
+    async def parameters(
+        self, *,
+        code: _String | None = ...,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> FunctionParameters:
+        """Returns the parameters of code, without running or storing it.
+
+        Args:
+            code: the code, which need not compile
+            strong: makes the read linearizable, also during a network split
         """
     async def templates(
         self, *,

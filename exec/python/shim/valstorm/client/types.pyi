@@ -712,7 +712,7 @@ class Function(TypedDict):
     note: NotRequired[str]
     """warnings, one to a line: modules that the Python of the pool lacks, clocks and random numbers outside of steps, and waiting runs that keep the old code; only in the answer to new code"""
     parameters: NotRequired[list[Parameter]]
-    """of `execute`, each with `name` and `required`; absent if it has none, or is decorated or imported"""
+    """of `execute`, and the keys that it reads from `**kwargs` (`from_kwargs`); each has `name`, `required` and, if the code tells, `type`, `default` and `choices`"""
     advice: NotRequired[str]
     """suggests the isolation `shared` if cold starts dominate its time; only in `function.get`"""
     hidden: NotRequired[list[str]]
@@ -729,6 +729,10 @@ class FunctionPage(TypedDict):
     """`searched` is how many records a list with the filter "where" has looked at for this page."""
     history_since: NotRequired[str]
     """`history_since` is when history begins. It is set only if a cut may have shortened this answer."""
+
+class FunctionParameters(TypedDict):
+    """FunctionParameters is the response of function.parameters."""
+    parameters: list[Parameter]
 
 class FunctionTemplate(TypedDict):
     """FunctionTemplate is a ready function. All its fields except `test` are those of function.create."""
@@ -1005,6 +1009,8 @@ class Item(TypedDict):
     canceled_by: NotRequired[str]
     """the id of a user"""
     cancel_reason: NotRequired[str]
+    note: NotRequired[str]
+    """names the required parameters that `data` is missing; only in the response to a change"""
     hidden: NotRequired[list[str]]
     """the fields that your role may not see; absent if the record is whole"""
 
@@ -1128,6 +1134,8 @@ class ItemResult(TypedDict):
     canceled_by: NotRequired[str]
     """the id of a user"""
     cancel_reason: NotRequired[str]
+    note: NotRequired[str]
+    """names the required parameters that `data` is missing; only in the response to a change"""
     hidden: NotRequired[list[str]]
     """the fields that your role may not see; absent if the record is whole"""
 
@@ -1515,6 +1523,14 @@ class Parameter(TypedDict):
     """Parameter is a field of the data that a function takes. A required one has no default."""
     name: str
     required: bool
+    type: NotRequired[str]
+    """`type` is string, integer, number, boolean, array or object. It is absent unless an annotation or a default tells."""
+    default: NotRequired[str]
+    """as the code writes it, in Python"""
+    choices: NotRequired[list[str]]
+    """`choices` are the strings of a Literal annotation. It is a pointer so that parameters stay comparable."""
+    from_kwargs: NotRequired[bool]
+    """`from_kwargs` marks a key that execute reads from **kwargs."""
 
 class Previewed(TypedDict):
     """Previewed is the answer. It may have fewer times than the request asked for."""
@@ -1697,7 +1713,7 @@ class Rule(TypedDict):
     keep_messages: NotRequired[bool]
     """`true` during a pause that keeps messages as queued items; set by `rule.pause`"""
     note: NotRequired[str]
-    """during a pause: whether messages are kept or dropped, and warnings; one to a line"""
+    """during a pause: whether messages are kept or dropped, and warnings; after a change, also the required parameters that `data` is missing; one to a line"""
     matched: int
     """how many messages asked for an item"""
     created: int
@@ -1895,6 +1911,8 @@ class Run(_RunKeywords):
     """the user as whom it runs"""
     retry_of: NotRequired[str]
     """the run that this one repeats"""
+    draft: NotRequired[bool]
+    """it tests unsaved code, which its event `belfry.run.created` contains; it has no `function_version`"""
     key: NotRequired[str]
     """that of its item, or of the call"""
     rule: NotRequired[Ref]
@@ -2370,7 +2388,7 @@ class Trigger(TypedDict):
     words: NotRequired[str]
     """the schedule in English"""
     note: NotRequired[str]
-    """what may surprise: how an unusual expression is read, and which of its times do not exist or come twice in the next year"""
+    """what may surprise: how an unusual expression is read, and which of its times do not exist or come twice in the next year; after a change, also the required parameters that `data` is missing"""
     last_run: NotRequired[LastRun]
     """`id`, `status` and `scheduled_for` of the newest run, except those of backfills"""
     pause_reason: NotRequired[str]

@@ -1,0 +1,47 @@
+package project
+
+import (
+	"cmp"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	noderecord "github.com/belfryhq/belfry/node/record"
+)
+
+// missingData finds the triggers, rules and steps whose data is missing a required parameter of a function in the files.
+// The node cannot tell, since it sees new code before the new data.
+func (p *Project) missingData() (found []Fault) {
+	parameters := map[string][]api.Parameter{}
+	for _, e := range p.entries {
+		if e.function != nil {
+			parameters[e.name] = noderecord.Parameters(e.function.Code)
+		}
+	}
+
+	check := func(e *entry, field, owner string, function, data jsontext.Value) {
+		var ref api.Fields
+		_ = json.Unmarshal(function, &ref) // most references are plain names
+		name := cmp.Or(textOf(function), textOf(ref["name"]))
+
+		if missing := noderecord.MissingData(name, parameters[name], data); missing != "" {
+			found = append(found, e.fault(field, api.Invalid, "%s: add that to the data of %s, or its runs fail", missing, owner))
+		}
+	}
+
+	for _, e := range p.entries {
+		if e.entity == eventlog.EntityTrigger || e.entity == eventlog.EntityRule && e.fields["data"] != nil {
+			check(e, "data", e.String(), e.fields["function"], e.fields["data"])
+		}
+
+		var steps []api.Fields
+		_ = json.Unmarshal(e.fields["steps"], &steps) // only automations have them
+		for _, fields := range steps {
+			step := eventlog.Step{Each: textOf(fields["each"]), Data: fields["data"]}
+			check(e, "steps", describe("step", textOf(fields["name"]))+" of "+e.String(), fields["function"], step.Template())
+		}
+	}
+	return found
+}

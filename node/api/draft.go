@@ -1,0 +1,28 @@
+package api
+
+import "github.com/go-json-experiment/json/jsontext"
+
+// DraftRun is the request of function.run_draft.
+type DraftRun struct {
+	ID   string `json:"id,omitzero"`
+	Code string `json:"code"` // the unsaved code
+	// Files replaces the function's files for this run. Defaults to the saved ones.
+	Files *map[string]string `json:"files,omitzero"`
+	// Lock names the packages for this run. Defaults to the lock that saving the code would give.
+	Lock *string        `json:"lock,omitzero"`
+	Data jsontext.Value `json:"data,omitzero"` // the arguments
+	// WithRetries applies the function's retry. By default, the first failure ends the run.
+	WithRetries bool   `json:"with_retries,omitzero"`
+	Wait        string `json:"wait,omitzero"` // how long the response may wait for the end of the run, such as 30s
+}
+
+// ParametersInput is the request of function.parameters.
+type ParametersInput struct {
+	Code   string `json:"code"` // the code, which need not compile
+	Strong bool   `json:"strong,omitzero"`
+}
+
+// FunctionParameters is the response of function.parameters.
+type FunctionParameters struct {
+	Parameters []Parameter `json:"parameters"`
+}

@@ -1,0 +1,114 @@
+// Package signature finds the parameters of a function in the text of its code.
+//
+// It needs no Python and runs no code, so it also works for drafts and for functions that earlier releases have stored.
+// In doubt, a parameter is optional and has no type: a false warning costs more than a missing one.
+package signature
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/belfryhq/belfry/node/api"
+)
+
+const (
+	// parametersMax bounds the fields of a form, and choicesMax the options of one.
+	parametersMax = 500
+	choicesMax    = 300
+	// defaultBytesMax bounds the default that a field shows.
+	defaultBytesMax = 200
+)
+
+// Parameters returns the named parameters of execute, and then the keys that it reads from **kwargs.
+func Parameters(code string) []api.Parameter {
+	code = strings.TrimPrefix(code, "\ufeff")
+	s := scanner{code: code}
+
+	last := new(definition) // a later definition replaces an earlier one
+	var inBody, decorated bool
+	for l, found := s.next(); found; l, found = s.next() {
+		if l.indent > 0 {
+			if inBody {
+				last.readStatement(l)
+			}
+			continue
+		}
+
+		head := l.tokens
+		if head.text(0) == "async" {
+			head = head[1:]
+		}
+
+		inBody = head.text(0) == "def" && head.text(1) == "execute" && head.text(2) == "("
+		if inBody {
+			last = &definition{code: code, uncertain: decorated}
+			last.readHead(head[2:], decorated)
+		}
+		decorated = head.text(0) == "@"
+	}
+	return last.parameters
+}
+
+// definition is one def of execute, as far as it has been read.
+type definition struct {
+	code       string
+	parameters []api.Parameter
+	kwargs     string // the name after **
+	indent     int    // of the body
+	// uncertain says that later statements may not run, or may see keys that the data does not have.
+	uncertain bool
+	assigned  map[string]bool // the keys that the code itself has set
+}
+
+// readHead reads from the opening bracket on. It leaves out the named parameters under a decorator, which may supply them.
+func (d *definition) readHead(head tokens, decorated bool) {
+	list, closed := head.inside(0)
+	if !closed {
+		return
+	}
+
+	for n, part := range list.split(",") {
+		switch name := part.text(0); {
+		case name == "*" && part.text(1) == "*":
+			d.kwargs = part.text(2)
+		case n == 0, decorated, name == "", !isWord(name[0]): // current_user comes first
+		default:
+			declaration, value := part.cut("=")
+			_, annotation := declaration.cut(":")
+
+			p := d.withDefault(strings.Clone(name), value)
+			p.Required = len(value) == 0
+			if len(annotation) > 0 {
+				p.Type, p.Choices = typeOfAnnotation(annotation, 0)
+			}
+			d.add(p)
+		}
+	}
+
+	_, body := head.cut(":")
+	if len(body) > 0 {
+		d.readStatement(line{tokens: body})
+	}
+}
+
+func (d *definition) withDefault(name string, value tokens) api.Parameter {
+	source := value.source(d.code)
+	if len(source) > defaultBytesMax {
+		source = strings.ToValidUTF8(source[:defaultBytesMax], "") + "…"
+	}
+	return api.Parameter{Name: name, Default: strings.Clone(source), Type: typeOfValue(value)}
+}
+
+// add notes a parameter. The first use of a key says whether it is required.
+func (d *definition) add(p api.Parameter) {
+	n := slices.IndexFunc(d.parameters, func(known api.Parameter) bool { return known.Name == p.Name })
+	switch {
+	case n < 0 && len(d.parameters) < parametersMax:
+		d.parameters = append(d.parameters, p)
+	case n >= 0 && d.parameters[n].FromKwargs && !d.parameters[n].Required:
+		known := &d.parameters[n]
+		known.Type = cmp.Or(known.Type, p.Type)
+		known.Default = cmp.Or(known.Default, p.Default)
+	}
+}
