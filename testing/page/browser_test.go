@@ -176,6 +176,9 @@ func (u *user) clickOn(kind, words string) (at element) {
 // fill replaces the text of a field, or chooses an option of a list.
 func (u *user) fill(label, text string) {
 	u.t.Helper()
+	if label == "Data" {
+		u.until("the data is shown as JSON", "user.showJSON()")
+	}
 	if u.find("field", label).Tag == "SELECT" {
 		u.choose(label, text)
 		return

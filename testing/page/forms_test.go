@@ -72,7 +72,7 @@ func TestAnUnsavedChangeIsKeptUntilTheScheduleChanges(t *testing.T) {
 	u.click("Report")
 	u.sees(`"name": "Bob"`)
 	u.click("Change")
-	u.find("field", "Data")
+	u.find("field", "name (optional)")
 	if u.shows("text", "this is what you typed before") {
 		t.Error("the page restores the typed text, although the schedule has changed since")
 	}

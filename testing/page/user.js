@@ -77,6 +77,12 @@ window.user = (() => {
     return true
   }
 
+  /** Switches the forms of data to JSON, and returns whether the field "Data" is shown. */
+  const showJSON = () => {
+    for (const button of document.querySelectorAll(".data-editor button")) if (button.textContent === "JSON") button.click()
+    return !!find("field", "Data")
+  }
+
   /** Sets a field by its name. */
   const set = (name, value) => {
     const field = document.querySelector(`[name=${name}]`)
@@ -102,5 +108,5 @@ window.user = (() => {
     return at >= 0
   }
 
-  return { locate, aim, hasHit, choose, set, heard }
+  return { locate, aim, hasHit, choose, showJSON, set, heard }
 })()

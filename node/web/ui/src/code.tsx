@@ -65,6 +65,6 @@ function PlainCode({ text, label, before, readOnly, changed }: CodeProps) {
 /** Where the code is wrong, if an error of the API or of a run names a line of it. */
 export function problemOf(error?: { message: string; traceback?: string }): Problem | undefined {
   if (!error) return undefined
-  const [, line, column] = /\(line (\d+)(?:, column (\d+))?\)$/.exec(error.message) ?? [...error.traceback?.matchAll(/File "<function .+ v\d+>", line (\d+)/g) ?? []].at(-1) ?? []
+  const [, line, column] = /\(line (\d+)(?:, column (\d+))?\)$/.exec(error.message) ?? [...error.traceback?.matchAll(/File "<function .+ (?:v\d+|draft)>", line (\d+)/g) ?? []].at(-1) ?? []
   return line ? { line: Number(line), column: column ? Number(column) : undefined, message: error.message } : undefined
 }

@@ -4,7 +4,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks"
 import { ask, askAll, failure, Question, type ApiError, type Data, type Func, type Meta, type Page, type Ref, type Retry } from "./api"
 import { differences } from "./differences"
 import { now, saved, useAnswer } from "./live"
-import { Field, type Fields, InputField, json } from "./parts"
+import { Field, type Fields, InputField } from "./parts"
 import { place } from "./route"
 import { actsForOthers, me } from "./session"
 import { fromInput, moment, relative } from "./time"
@@ -77,12 +77,6 @@ export function ZoneField({ chosen, choose, error }: { chosen: string; choose: (
         {others.filter(name => regionOf(name) === region).map(name => <option key={name} value={name}>{cityOf(name)}</option>)}
       </optgroup>)}
     </select>
-  </Field>
-}
-
-export function DataField({ data, error, rows = 4 }: { data?: Data; error?: ApiError; rows?: number }) {
-  return <Field label="Data" name="data" error={error} hint="JSON. The function gets it as its arguments.">
-    <textarea name="data" class="mono" rows={rows} spellcheck={false} placeholder={'{"name": "value"}'} defaultValue={data && Object.keys(data).length ? json(data) : ""} />
   </Field>
 }
 

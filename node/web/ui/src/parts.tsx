@@ -2,8 +2,8 @@
 import { signal } from "@preact/signals"
 import type { ComponentChildren, JSX, TargetedEvent } from "preact"
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks"
-import { ApiError, ask, failure, type Meta, parseJSON, Question, type Ref, type Status } from "./api"
-import { isObject } from "./data"
+import { type ApiError, ask, failure, type Meta, parseJSON, Question, type Ref, type Status } from "./api"
+import { readMembers } from "./json-text"
 import { keepForm } from "./kept"
 import { lostSince, now, refresh } from "./live"
 import { type Owned, Owner } from "./owner"
@@ -302,15 +302,7 @@ export function InputField({ label, name, error, hint, ...input }: Omit<FieldPro
 
 /** Reads the JSON object that somebody typed as data. */
 export function readData(text: string, field = "data"): Record<string, unknown> {
-  if (!text.trim()) return {}
-  let data: unknown
-  try {
-    data = parseJSON(text)
-  } catch (error) {
-    throw new ApiError("invalid", `this is not JSON (${(error as Error).message}): write it as {"name": "value"}`, field)
-  }
-  if (!isObject(data)) throw new ApiError("invalid", `data is an object: write it as {"name": "value"}`, field)
-  return data
+  return readMembers(text, field).size ? parseJSON(text) as Record<string, unknown> : {}
 }
 
 /** Undefined while somebody is in the middle of the JSON. */

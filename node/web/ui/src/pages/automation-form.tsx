@@ -2,11 +2,11 @@
 import type { ComponentChildren, TargetedEvent } from "preact"
 import { useLayoutEffect, useRef, useState } from "preact/hooks"
 import { type ApiError, ask, type Automation, failure, Question } from "../api"
+import { DataEditor } from "../data-form"
 import { changed, draftOf, More, Options, TargetOptions, type Targets, useTargets, useUpdate } from "../fields"
 import { useKept } from "../kept"
 import { Field, Form, InputField, say, useHeading } from "../parts"
 import { goBack, replace, setQuery } from "../route"
-import { StepData } from "./automation-data"
 import { atStep, doings, draftOfStep, nameIn, newStep, readStep, type StepDraft } from "./automation-fields"
 import { keepNote } from "./code-note"
 
@@ -108,8 +108,8 @@ function StepFields({ step, number, targets, error, change, children }: StepProp
       <Field label="What runs" name={nameIn(step, "function")} error={error}>
         <select {...bind("function")}><TargetOptions targets={targets} chosen={fields.function ?? ""} stored={stored?.function ?? stored?.automation} /></select>
       </Field>
-      <StepData key={fields.function} name={nameIn(step, "data")} text={fields.data ?? ""} error={error} change={text => set("data", text)}
-        parameters={targets.functions?.find(f => f.id === fields.function)?.parameters} />
+      <DataEditor key={fields.function} name={nameIn(step, "data")} text={fields.data ?? ""} error={error} change={text => set("data", text)}
+        templates optional={!!fields.each} hint="Texts may have expressions, such as {{ data.email }}." parameters={targets.functions?.find(f => f.id === fields.function)?.parameters} />
     </>}
     {does === "for" && input("for", "How long", "3d", <>Such as 30m, 2h, 3d or <code>{"{{ data.days }}d"}</code>.</>)}
     {does === "until" && input("until", "Until", "{{ data.due }}", <span class="examples">

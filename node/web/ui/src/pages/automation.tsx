@@ -1,5 +1,5 @@
 import { ask, type Automation, type Page, type Run } from "../api"
-import { DataField } from "../fields"
+import { DataField } from "../data-form"
 import { useAnswer } from "../live"
 import { Owner } from "../owner"
 import { Action, askFirst, askToDelete, Change, Empty, ErrorNote, type Fields, Hidden, InputField, readData, RefLink, useHeading } from "../parts"

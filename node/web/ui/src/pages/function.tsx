@@ -124,8 +124,8 @@ function Edit({ f, saved }: { f: Func; saved: (f: Func) => void }) {
         <Settings f={f} saved={saved} />
       </div>
       <div>
-        <SendTest f={f} templates={templates} save={draft && save} />
-        <Try f={f} unsaved={!!draft} save={save} failed={next => { if (!draft) setProblem(next) }} /><Stats filter={{ function: f.id }} /><LimitOf f={f} /><UsedBy f={f} referrers={referrers} />
+        <SendTest f={f} templates={templates} draft={draft?.code} />
+        <Try f={f} draft={draft?.code} failed={(next, code) => { if (code === text.current) setProblem(next) }} /><Stats filter={{ function: f.id }} /><LimitOf f={f} /><UsedBy f={f} referrers={referrers} />
       </div>
     </div>
   </>

@@ -84,6 +84,7 @@ function sentence(event: Event): string {
   if (event.entity === "history") return historyEvent(verb, d as never) ?? verb
   switch (verb) {
     case "created":
+      if (event.entity === "run" && d.draft) return "a draft was tested"
       if (event.entity === "run") return d.called_by ? `called by the step “${d.called_by.step}” of another run` : d.retry_of ? "an earlier run was repeated" + (d.steps ? `, with ${count(d.steps.length, "finished step")}` : "") : "started by hand"
       if (event.entity === "rule") return `created, for ${[d.subject].flat().join(" and ")}`
       return (event.revision > 1 ? "brought back" : d.rule ? "created by a rule" : "created") + (d.run_date_time ? `, due ${moment(d.run_date_time, now.peek())}` : d.cron_schedule ? `: ${d.cron_schedule}` : "")

@@ -1,7 +1,8 @@
 // The form for a new item, or for one to change.
 import { useState } from "preact/hooks"
 import { ask, type Item } from "../api"
-import { changed, checkDue, DataField, draftOf, FunctionField, More, NameField, Options, PriorityField, readRetry, readTarget, RetryFields, StartWithinField, useUpdate, UserField, ZoneField } from "../fields"
+import { DataField } from "../data-form"
+import { changed, checkDue, draftOf, FunctionField, More, NameField, Options, PriorityField, readRetry, readTarget, RetryFields, StartWithinField, useUpdate, UserField, ZoneField } from "../fields"
 import { now } from "../live"
 import { Field, type Fields, Form, InputField, readData, say, useHeading } from "../parts"
 import { goBack, place, replace, setQuery } from "../route"
@@ -47,7 +48,7 @@ export function ItemForm({ item: latest, like }: { item?: Item; like?: Item }) {
       <NameField of={of} copy={like?.status === "Queued"} error={error} />
       <FunctionField of={of} error={error} />
       <TimeField at={item?.run_date_time ?? planned} error={error} />
-      <DataField data={of?.data} error={error} />
+      <DataField data={of?.data} target={of ? of.function?.id : place.value.query.get("function")} error={error} />
       {!item && <InputField label="Key" name="key" error={error} hint="Your own name for it, such as lead/42/follow-up. No other open item or run has it. You can leave it empty." class="mono" autocomplete="off" spellcheck={false} defaultValue={like?.finished_date && !like.rule ? like.key?.replace(/~\d+$/, "") : ""} />}
       <More error={error} names={rare}>
         {!item && <Field label="If an item with that key is open" name="again" error={error}><select name="again"><Options of={{ refuse: "refuse this one", keep: "keep that one", replace: "replace that one" }} /></select></Field>}

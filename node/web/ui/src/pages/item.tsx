@@ -2,6 +2,7 @@ import { useState } from "preact/hooks"
 import { ask, type Item, type Run } from "../api"
 import { checkDue, useUpdate } from "../fields"
 import { useAnswer } from "../live"
+import { MissingData } from "../parameters"
 import { Action, askFirst, Change, count, Dialog, Empty, type Fields, Form, Hidden, hides, reasonField, RefLink, say, StatusMark, statusOf, useHeading, When } from "../parts"
 import { place, setQuery } from "../route"
 import { fromInput } from "../time"
@@ -44,6 +45,7 @@ export function ItemPage({ id }: { id: string }) {
     </div>
     {pending && <OthersWork user={item.running_user} />}
     {item.held ? <WhyHeld of={item} /> : item.rule && pending && <RulePaused by={item.rule} />}
+    {item.status === "Queued" && !item.waiting && <MissingData of={item} />}
     {item.description && <p>{item.description}</p>}
     {run && <Waiting run={run} />}
     <Failed of={item} />

@@ -1,7 +1,8 @@
 // From a rule to the fields of its form, and back.
-import { ApiError, parseJSON, type Rule } from "../api"
+import { ApiError, type Rule } from "../api"
 import { readTarget } from "../fields"
 import { alarmEnds, cancelsOf, canEndAlarm, fieldsFor, type Happening, happeningOf, listOf } from "../happenings"
+import { readJSON } from "../json-text"
 import { type Fields, json, readData } from "../parts"
 import { readSubjects } from "../subjects"
 
@@ -24,11 +25,7 @@ export function happeningIn(fields: Fields): Happening {
 
 function readCancels(text = ""): unknown[] {
   if (!/^\s*[[{]/.test(text)) return readSubjects(text, "cancel_on").map(subject => ({ subject }))
-  try {
-    return [parseJSON(text)].flat()
-  } catch (error) {
-    throw new ApiError("invalid", `this is not JSON (${(error as Error).message}): write subjects, or [{"subject": "…", "when": "…"}]`, "cancel_on")
-  }
+  return [readJSON(text, "cancel_on")].flat()
 }
 
 /** What the form says, as the API takes it. null gives a field its default. alarmKey is for a "late" without a key. */

@@ -2,6 +2,7 @@
 import type { TargetedEvent } from "preact"
 import { useEffect, useRef, useState } from "preact/hooks"
 import { ask, askAll, type ApiError, type Func, type Meta, type Page, Question, type Rule } from "../api"
+import { DataEditor } from "../data-form"
 import { changed, draftOf, More, Options, StartWithinField, TargetOptions, useTargets, useUpdate, UserField } from "../fields"
 import { happenings, newAlarmKey } from "../happenings"
 import { useAnswer } from "../live"
@@ -88,7 +89,8 @@ export function RuleForm({ rule: latest, starter = "" }: { rule?: Rule; starter?
             <Field label="If an item with that key runs" name="one_at_a_time" error={error}><select {...bind("one_at_a_time")}><Options of={{ "": "the next one may start", yes: "the next one waits for it" }} chosen={typed.one_at_a_time} /></select></Field>
             <StartWithinField of={rule} error={error} />
           </div>
-          <Field label="Data" name="data" error={error} hint="JSON, whose texts may have {{ expressions }}. Without it, the function gets the fields of the message."><textarea {...code("data")} rows={4} placeholder={'{"rows": "{{ event.result.rows }}"}'} /></Field>
+          <DataEditor text={typed.data ?? ""} change={text => set("data", text)} parameters={chosen?.parameters} templates optional error={error}
+            hint="Texts may have expressions, such as {{ event.email }}. Without any data, the function gets the fields of the message." />
           <Field label="Description" name="description" error={error}><input {...bind("description")} /></Field>
           <UserField of={rule} error={error} />
         </More>

@@ -2,6 +2,7 @@ import type { Item, Page, Rule } from "../api"
 import { happeningOf, listOf } from "../happenings"
 import { useAnswer } from "../live"
 import { Owner } from "../owner"
+import { MissingData } from "../parameters"
 import { Action, Change, Empty, ErrorNote, Hidden, hides, json, RefLink, StatusMark, statusOf, useHeading, When } from "../parts"
 import { place } from "../route"
 import { may } from "../session"
@@ -36,6 +37,7 @@ export function RulePage({ id }: { id: string }) {
     </div>
     <Owner of={r} />
     <OthersWork user={r.running_user} />
+    {r.data && <MissingData of={r} />}
     <p><RuleWords rule={r} /></p>
     {r.description && <p class="soft">{r.description}</p>}
     {!r.active && <Paused rule={r} />}

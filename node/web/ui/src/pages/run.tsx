@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks"
 import { type ApiError, ask, failure, type Item, type Page, Question, type Run } from "../api"
+import { DataField } from "../data-form"
 import { copy } from "../copy"
 import { isLive, now, refresh, useAnswer, useReloading } from "../live"
 import { Action, askFirst, count, Dialog, Empty, Field, type Fields, Form, Hidden, json, readData, reasonField, RefLink, say, StatusMark, statusOf, tryRead, useHeading, When } from "../parts"
@@ -14,6 +15,7 @@ import { WhomToAsk } from "./no-access"
 import { KeyLink } from "./origin"
 import { DataAndResult, Failed } from "./outcome"
 import { Output } from "./output"
+import { DraftCode } from "./run-draft"
 import { Took } from "./runs"
 import { sent } from "./signal"
 import { Steps } from "./steps"
@@ -36,7 +38,7 @@ export function RunPage({ id }: { id: string }) {
     <div class="head">
       <StatusMark status={statusOf(run)} /><h1>{run.name}</h1>{run.about && <span class="soft words">{run.about}</span>}<span class="grow" />
       {open && <Action needs="run.cancel" shortcut="c" act={() => askCancel(run)}>Cancel…</Action>}
-      {!open && <Action needs="run.retry" shortcut="r" act={() => setAgain(true)}>Run again…</Action>}
+      {!open && !run.draft && <Action needs="run.retry" shortcut="r" act={() => setAgain(true)}>Run again…</Action>}
       <Action act={async () => { await copy(location.href); say("The link is copied") }}>Copy link</Action>
     </div>
     <WhyHeld of={run} />
@@ -72,6 +74,7 @@ function Details({ run, open }: { run: Run; open: boolean }) {
         <h2 class="later">What happened</h2><History id={run.source.kind === "item" ? run.source.id : run.id} verbs={run.steps && verbsOfSteps} />
       </div>
     </div>
+    {run.draft && <DraftCode run={run} />}
   </>
 }
 
@@ -93,7 +96,7 @@ function Story({ run }: { run: Run }) {
   const late = run.lateness_ms
   const messages = useAnswer<Item>("item.get", run.rule && run.source.kind === "item" ? { id: run.source.id } : undefined).value?.count ?? 1
   return <p class="soft">
-    <RefLink to={run.function ?? run.automation} />{run.function_version ? `, version ${run.function_version}` : ""}.{" "}
+    <RefLink to={run.function ?? run.automation} />{run.function_version ? `, version ${run.function_version}` : ""}{run.draft && ", an unsaved draft"}.{" "}
     {run.source.kind === "trigger" && <>{run.backfill ? "Started by a backfill of" : run.manual ? "Started by hand from" : "Due by"} <a class="text" href={"/schedules/" + run.source.id}>its schedule</a>, </>}
     {run.source.kind === "item" && <>From <a class="text" href={"/items/" + run.source.id}>a scheduled item</a>, due </>}
     {run.called_by && <>Called by {run.called_by.step ? `the step “${run.called_by.step}”` : "a step"} of <Caller id={run.called_by.run} />, </>}
@@ -145,7 +148,8 @@ export function RunAgain({ id, name, close }: { id: string; name: string; close:
   }
   return <Dialog title={`Run ${name} again`} close={close}>
     {answer.value ? <Form send={send} submit="Run" close={close}>{error => <>
-      <Field label="Data" name="data" error={error} hint={`This is the data of the earlier run. The newest code runs as ${rerunUser(answer.value!)}, and its effects are real.`}><textarea name="data" readOnly={!changesData()} class="mono" rows={8} onInput={event => compare(event.currentTarget.value)}>{json(answer.value!.data ?? {})}</textarea></Field>
+      <DataField data={answer.value!.data} target={answer.value!.function?.id} readOnly={!changesData()} changed={compare} error={error}
+        hint={`This is the data of the earlier run. The newest code runs as ${rerunUser(answer.value!)}, and its effects are real.`} />
       {answer.value!.status === "Failed" && answer.value!.steps && <Field label="Its steps" name="keep_steps" error={error} hint={differs && (keep
         ? <b class="bad" role="alert">You have changed the data. The kept steps do not run again: their approvals, answers and results are those for the earlier data.</b>
         : "You have changed the data, so all steps run again, and people are asked again.")}>

@@ -108,7 +108,7 @@ function Row({ run, of, selection, nested, time }: { run: Run; time?: OtherTime;
       <td><StatusMark status={statusOf(run)} /></td>
       {!of && <>
         <td>
-          <a href={"/runs/" + run.id} data-row>{run.name}{run.about && <span class="about"> {run.about}</span>}</a>{run.try && <small> tried</small>}<Origin of={run} />
+          <a href={"/runs/" + run.id} data-row>{run.name}{run.about && <span class="about"> {run.about}</span>}</a>{run.try && <small> {run.draft ? "draft" : "tried"}</small>}<Origin of={run} />
           {run.called && <button type="button" class="link fold" aria-expanded={open} onClick={() => setOpen(!open)}>
             {count(run.called.runs, "called run")}{run.called.failed > 0 && <span class="bad">, {run.called.failed.toLocaleString("en")} failed</span>}
           </button>}

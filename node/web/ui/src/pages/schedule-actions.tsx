@@ -1,6 +1,7 @@
 // What one can do with schedules, in the list and on the page of one.
 import { ask, each, type Run, type Trigger } from "../api"
-import { DataField, readUntil, untilField } from "../fields"
+import { DataField } from "../data-form"
+import { readUntil, untilField } from "../fields"
 import { now } from "../live"
 import { Action, askFirst, askToDelete, count, type Fields, json, readData, reasonField, say } from "../parts"
 import { go } from "../route"
@@ -83,7 +84,7 @@ export function RunWith({ trigger: t }: { trigger: Trigger }) {
     go("/runs/" + run.id)
   }
   const fields = (error?: import("../api").ApiError) => <>
-    <DataField data={t.data} error={error} rows={8} />
+    <DataField data={t.data} target={t.function?.id} error={error} />
     <p><label><input type="checkbox" name="overlap" value="allow" /> Also if another run has not ended</label></p>
   </>
   return <Action needs="trigger.run" runsAs={t.running_user} act={() => askFirst({ title: `Run ${t.name} now?`, yes: "Run now", act: run, fields })}>Run with other data…</Action>

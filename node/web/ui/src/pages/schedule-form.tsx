@@ -1,7 +1,8 @@
 // The form for a new schedule, or for one to change.
 import { useEffect, useState } from "preact/hooks"
 import { ask, type ApiError, type Ref, type Trigger } from "../api"
-import { changed, DataField, draftOf, FunctionField, More, NameField, Options, PriorityField, readRetry, readTarget, RetryFields, StartWithinField, useNames, useUpdate, UserField, ZoneField } from "../fields"
+import { DataField } from "../data-form"
+import { changed, draftOf, FunctionField, More, NameField, Options, PriorityField, readRetry, readTarget, RetryFields, StartWithinField, useNames, useUpdate, UserField, ZoneField } from "../fields"
 import { now, useAnswer } from "../live"
 import { ErrorNote, Field, type Fields, Form, InputField, readData, say, sentenceOf, useHeading } from "../parts"
 import { goBack, place, replace, setQuery } from "../route"
@@ -70,7 +71,7 @@ export function ScheduleForm({ trigger, like }: { trigger?: Trigger; like?: Trig
         <CalendarFields stored={from?.calendar} days={days} set={change => setDays(last => ({ ...last, ...change }))} error={error} />
         <Explained cron={cron} of={of} days={days} starts={fromInput(starts, of)} ends={fromInput(ends, of)} choose={setCron} />
         <FunctionField of={from} error={error} />
-        <DataField data={from?.data} error={error} />
+        <DataField data={from?.data} target={from ? from.function?.id : place.value.query.get("function")} error={error} />
         <More error={error} names={rare}>
           <InputField label="Description" name="description" error={error} defaultValue={from?.description ?? ""} />
           <div class="pair">

@@ -3,6 +3,7 @@ import type { Page, Retry, Run, Trigger } from "../api"
 import { now, useAnswer } from "../live"
 import { onDemand } from "../on-demand"
 import { Owner } from "../owner"
+import { MissingData } from "../parameters"
 import { Action, Change, Empty, Hidden, hides, json, RefLink, useHeading, When } from "../parts"
 import { place, setQuery } from "../route"
 import { actsFor, may } from "../session"
@@ -54,6 +55,7 @@ function Schedule({ id }: { id: string }) {
     </div>
     <Owner of={t} />
     <OthersWork user={t.running_user} />
+    <MissingData of={t} />
     {!t.active && <Paused trigger={t} />}
     {waits(t) && <p class="sheet pad note">It does not run before <When at={t.decided_up_to} />, as the clock was ahead when it ran last. If the clock is right now, resume it.</p>}
     {behind(t) && <p class="sheet pad">It is behind: its times since <When at={t.next_run} /> wait for their turn.</p>}

@@ -1,8 +1,9 @@
 // How people answer a run that waits for a signal.
 import { signal as signalOfPage } from "@preact/signals"
-import { ApiError, ask, failure, parseJSON, type Run } from "../api"
+import { ApiError, ask, failure, type Run } from "../api"
 import { DataView, isObject } from "../data"
 import { More } from "../fields"
+import { readJSON } from "../json-text"
 import { now } from "../live"
 import { Action, askFirst, type Fields, InputField, say, When } from "../parts"
 import { me, session } from "../session"
@@ -60,12 +61,7 @@ export function SignalButtons({ run, wait }: { run: Run; wait: Wait }) {
 }
 
 function readSignalData({ note = "", data = "" }: Fields): unknown {
-  let value: unknown
-  try {
-    value = data.trim() ? parseJSON(data) : undefined
-  } catch (error) {
-    throw new ApiError("invalid", `this is not JSON (${(error as Error).message}): write it as {"name": "value"}`, "data")
-  }
+  const value = data.trim() ? readJSON(data) : undefined
   if (!note.trim()) return value
   if (value !== undefined && !isObject(value)) throw new ApiError("invalid", `a note needs data with fields: write it as {"name": "value"}, or leave the note empty`, "data")
   return { ...value, note: note.trim() }

@@ -4,6 +4,7 @@ import { ask, type Func, type Run } from "../api"
 import { useAnswer } from "../live"
 import { Action, askFirst, type Fields, InputField, say, StatusMark, When } from "../parts"
 import type { FunctionTemplate as Template } from "../records"
+import { startTest } from "./test-run"
 
 export type { Template }
 
@@ -42,24 +43,23 @@ export function askCopy(template: Template, made: (f: Func) => void): void {
 interface SendTestProps {
   f: Func
   templates: Template[]
-  /** Saves the code first. It returns whether that went well. */
-  save?: () => Promise<boolean>
+  /** Unsaved code, which sends the test in place of the saved version. */
+  draft?: string
 }
 
 /** Sends a test message with a function that was made from a template. It shows nothing for other functions. */
-export function SendTest({ f, templates, save }: SendTestProps) {
+export function SendTest({ f, templates, draft }: SendTestProps) {
   const [sent, setSent] = useState("")
   const template = templateOf(f, templates)
   if (!template) return null
   const send = async () => {
-    if (save && !await save()) return
     if (sent) await ask("run.cancel", { id: sent, reason: "another test was sent" }).catch(() => {}) // it may wait for its next attempt, or have ended
     setSent("")
-    setSent((await ask<Run>("function.run", { id: f.id, data: template.test, try: true })).id)
+    setSent((await startTest(f, template.test, draft)).id)
   }
   return <div class="sheet pad before">
     <h2>Does {f.name} reach you?</h2>
-    <div class="buttons"><Action act={send}>{save ? "Save and send a test" : "Send a test"}</Action><small>This sends a real message.</small></div>
+    <div class="buttons"><Action act={send}>{draft !== undefined ? "Send a test with the draft" : "Send a test"}</Action><small>This sends a real message.</small></div>
     <div role="status">{sent && <Outcome key={sent} id={sent} env={f.env} />}</div>
   </div>
 }

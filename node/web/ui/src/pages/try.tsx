@@ -1,51 +1,87 @@
 // "Try it": runs a function with data, beside its code.
-import { useEffect, useState } from "preact/hooks"
-import { ask, type Func, type Page, type Run } from "../api"
+import { useEffect, useRef, useState } from "preact/hooks"
+import { ask, failure, type Func, type Page, type Run } from "../api"
 import { problemOf } from "../code"
+import { DataEditor } from "../data-form"
 import type { Problem } from "../editor"
 import { useKept } from "../kept"
 import { useAnswer } from "../live"
 import { Action, json, readData, StatusMark, statusOf, When } from "../parts"
+import type { Parameter } from "../records"
 import { HeldBriefly, useHeld } from "./held"
 import { Output } from "./output"
 import { Took } from "./runs"
+import { startTest } from "./test-run"
 import { WaitingFor } from "./waiting"
 
 interface TryProps {
   f: Func
-  unsaved: boolean
-  /** Saves the code. It returns whether that went well. */
-  save: () => Promise<boolean>
-  failed: (problem?: Problem) => void
+  /** The code of the editor, if it is not saved. */
+  draft?: string
+  /** Gets the place at which some code has failed. */
+  failed: (problem: Problem | undefined, code: string) => void
 }
 
-export function Try({ f, unsaved, save, failed }: TryProps) {
+const typingPause = 400 // ms
+
+/** The parameters of the code in the editor. The last ones stay while the next ones load. */
+function useDraftParameters(f: Func, draft?: string): Parameter[] | undefined {
+  const [parameters, setParameters] = useState<Parameter[]>()
+
+  useEffect(() => {
+    if (draft === undefined) return setParameters(undefined)
+
+    const abort = new AbortController()
+    const load = () => ask<Pick<Func, "parameters">>("function.parameters", { code: draft }, abort.signal)
+      .then(response => setParameters(response.parameters), () => {}) // the form works without them
+    const timer = setTimeout(load, typingPause)
+    return () => {
+      clearTimeout(timer)
+      abort.abort()
+    }
+  }, [draft])
+
+  return parameters ?? f.parameters
+}
+
+export function Try({ f, draft, failed }: TryProps) {
   const [typed, setTyped] = useKept<string>("data for " + f.id)
   const last = useAnswer<Page<Run>>("run.list", { function: f.id, in_stats: true, limit: 1, data: true }).value?.records[0]
-  const [tried, setTried] = useState("")
+  const [tried, setTried] = useState<{ id: string; code: string }>()
+  const form = useRef<HTMLFormElement>(null)
+  const parameters = useDraftParameters(f, draft)
   const data = typed ?? "{}" // never that of a real run unasked: a try would mail its customer again
   const offered = last && Object.keys(last.data ?? {}).length > 0 && json(last.data)
   const run = async () => {
-    setTried("")
+    setTried(undefined)
+    if (!form.current!.reportValidity()) return
+
     const input = readData(data)
-    if (unsaved && !await save()) return
-    setTyped(data)
-    setTried((await ask<Run>("function.run", { id: f.id, data: input, try: true })).id)
+    const code = draft ?? f.code
+    try {
+      const { id } = await startTest(f, input, draft)
+      setTried({ id, code })
+    } catch (error) {
+      failed(problemOf(failure(error)), code)
+      throw error
+    }
   }
   return <div class="sheet">
     <div class="pad">
       <h2>Try it</h2>
-      <div class="field"><label>Data<textarea class="mono" rows={4} spellcheck={false} value={data} onInput={event => setTyped(event.currentTarget.value)} /></label>
-        <small>The code gets it as <code>kwargs</code>. The effects are real: mails are sent, and payments are made.</small></div>
+      <form ref={form} onSubmit={event => event.preventDefault()}>
+        <DataEditor text={data} change={setTyped} parameters={parameters} hint="The effects are real: mails are sent, and payments are made." />
+      </form>
       <p class="buttons">
-        <Action shortcut="Ctrl Enter" act={run}>{unsaved ? "Save and run" : "Run"} <kbd>Ctrl ↵</kbd></Action>
+        <Action shortcut="Ctrl Enter" act={run}>{draft === undefined ? "Run" : "Run the draft"} <kbd>Ctrl ↵</kbd></Action>
         {offered && data !== offered && <button type="button" onClick={() => setTyped(offered)}>Use the data of the last run</button>}
       </p>
+      {draft !== undefined && <p class="soft">This does not save the draft. Schedules and items keep version {f.version}.</p>}
       {offered && <p class={data === offered ? "bad" : "soft"}>
         {data === offered ? "This is the data of a real run" : "The last run"}: <a class="text" href={"/runs/" + last.id}>{last.name}</a>, <When at={last.scheduled_for} away={false} seconds={false} />.
       </p>}
     </div>
-    {tried && <Tried key={tried} id={tried} failed={failed} />}
+    {tried && <Tried key={tried.id} id={tried.id} failed={problem => failed(problem, tried.code)} />}
   </div>
 }
 

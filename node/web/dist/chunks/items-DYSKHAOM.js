@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-NNVUQB6U.js";import"./chunk-SOWMWDTK.js";import"./chunk-4UURTL2U.js";import"./chunk-7EFT5LF5.js";import"./chunk-4CLAMI5Z.js";import"./chunk-HZJZHQUJ.js";import"./chunk-FRKYQ5XT.js";export{r as Items,m as Says};

@@ -1,0 +1,1 @@
+import"./chunk-6W7IRKPV.js";

@@ -1,1 +1,0 @@
-import"./chunk-FRKYQ5XT.js";

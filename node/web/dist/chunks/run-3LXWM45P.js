@@ -1,1 +1,0 @@
-import{d as r,e as m,f as p,g as t}from"./chunk-2HFAQAYO.js";import"./chunk-Q6K37N2Q.js";import"./chunk-TZNQNXXM.js";import"./chunk-65FOMSUQ.js";import"./chunk-5O3GS6YS.js";import"./chunk-4UURTL2U.js";import"./chunk-7EFT5LF5.js";import"./chunk-HZJZHQUJ.js";import"./chunk-FRKYQ5XT.js";export{p as RunAgain,r as RunPage,t as RunningFor,m as cancelWords};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-5O3GS6YS.js";import"./chunk-4UURTL2U.js";import"./chunk-7EFT5LF5.js";import"./chunk-HZJZHQUJ.js";import"./chunk-FRKYQ5XT.js";export{m as RunTable,r as Runs,p as Took};

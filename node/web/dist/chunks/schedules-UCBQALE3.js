@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-JTWIXVL3.js";import"./chunk-7EFT5LF5.js";import"./chunk-KVIVY2X2.js";import"./chunk-GQ7CRWN7.js";import"./chunk-DGC57ZEI.js";import"./chunk-7QLBXDQO.js";import"./chunk-HZJZHQUJ.js";import"./chunk-FRKYQ5XT.js";export{r as Schedules,m as Words};

@@ -1,0 +1,143 @@
+// The data of a function as a form, or as JSON. The JSON text is the only state: a field rewrites its own key and no other.
+import type { ComponentChildren } from "preact"
+import { useLayoutEffect, useRef, useState } from "preact/hooks"
+import { type ApiError, type Data, failure } from "./api"
+import { DataRow } from "./data-row"
+import { type Members, readMembers, straightened, writeMembers } from "./json-text"
+import { missingIn, useParameters } from "./parameters"
+import { ErrorNote, Field, json, tryRead } from "./parts"
+import type { Parameter } from "./records"
+
+const othersMax = 100 // fields for keys that the code does not name; more would slow down typing
+
+interface EditorProps {
+  /** Of the form's field with the JSON. */
+  name?: string
+  text: string
+  change: (text: string) => void
+  parameters?: Parameter[]
+  /** Texts may have {{ expressions }}. */
+  templates?: boolean
+  /** Without data, the function gets its arguments from elsewhere. */
+  optional?: boolean
+  hint: ComponentChildren
+  error?: ApiError
+}
+
+export function DataEditor({ name = "data", text, change, parameters: all = [], templates = false, optional, hint, error }: EditorProps) {
+  const [chosen, setChosen] = useState<"form" | "json">()
+  const [refusal, setRefusal] = useState<ApiError>()
+  const whole = useRef<HTMLTextAreaElement>(null)
+
+  const parameters = all.filter(parameter => parameter.name !== "belfry_test") // only the test of a ready function sets it
+  const members = tryRead(readMembers, text)
+  const inForm = !!members && (chosen ? chosen === "form" : parameters.length > 0)
+  const missing = members && (members.size > 0 || !optional) && missingIn([...members.keys()], parameters)
+  const straight = !members && straightened(text)
+
+  const write = (next: string) => { // as if it were typed, so that the form keeps its draft
+    whole.current!.value = next
+    whole.current!.dispatchEvent(new Event("input", { bubbles: true }))
+  }
+  const showForm = () => {
+    try {
+      readMembers(text)
+      setChosen("form")
+    } catch (caught) {
+      setRefusal(failure(caught))
+    }
+  }
+  const type = (next: string) => {
+    setRefusal(undefined)
+    change(next)
+  }
+
+  return <div class="field data-editor" role="group" aria-label="The function's data">
+    <div class="buttons">
+      <span>Data</span>
+      <button type="button" aria-pressed={inForm} onClick={showForm}>Form</button>
+      <button type="button" aria-pressed={!inForm} onClick={() => setChosen("json")}>JSON</button>
+    </div>
+    {inForm && <Rows members={members} parameters={parameters} templates={templates} write={write} />}
+    <div hidden={inForm}>
+      <textarea ref={whole} name={name} aria-label="Data" class="mono" spellcheck={false} placeholder={'{"name": "value"}'} rows={Math.min(12, text.split("\n").length + 2)}
+        value={text} onFocus={() => setChosen("json")} onInput={event => type(event.currentTarget.value)} />
+    </div>
+    {straight && <p>JSON needs straight quotes. <button type="button" onClick={() => write(straight)}>Replace the curly quotes</button></p>}
+    <small>{missing && <b class="bad">Runs fail without {missing}. </b>}{hint}</small>
+    <ErrorNote error={refusal ?? (error?.field.split(/[.[]/)[0] === name ? error : undefined)} />
+  </div>
+}
+
+function Rows({ members, parameters, templates, write }: { members: Members; parameters: Parameter[]; templates: boolean; write: (text: string) => void }) {
+  const [kept, setKept] = useState<string[]>([]) // an emptied field leaves the data, and stays in the form
+  const named = new Set(parameters.map(({ name }) => name))
+  const others = [...new Set([...kept, ...members.keys()])].filter(name => !named.has(name))
+  const shown = [...parameters, ...others.slice(0, othersMax).map(name => ({ name, required: false }))]
+
+  const set = (name: string, value?: string) => {
+    const next = new Map(members)
+    if (value === undefined) next.delete(name)
+    else next.set(name, value)
+
+    setKept(others)
+    write(writeMembers(next))
+  }
+
+  return <div class="data-rows">
+    {shown.map(parameter => <DataRow key={parameter.name} parameter={parameter} known={named.has(parameter.name)} json={members.get(parameter.name)}
+      templates={templates} change={value => set(parameter.name, value)} />)}
+    {others.length > othersMax && <p class="soft">The JSON has {others.length - othersMax} more.</p>}
+    {others.length < othersMax && <AddField add={name => setKept([...others, name])} />}
+  </div>
+}
+
+function AddField({ add }: { add: (name: string) => void }) {
+  const [name, setName] = useState("")
+  const finish = (event: Event) => {
+    event.preventDefault() // Enter would send the form
+    if (name.trim()) add(name.trim())
+    setName("")
+  }
+
+  return <div class="data-row">
+    <input aria-label="Another field" placeholder="another field" autocomplete="off" autocapitalize="off" value={name}
+      onInput={event => setName(event.currentTarget.value)} onKeyDown={event => { if (event.key === "Enter") finish(event) }} />
+    <button type="button" onClick={finish}>Include it</button>
+  </div>
+}
+
+interface FieldProps {
+  data?: Data
+  /** The id of what runs, until the form's field "function" changes. */
+  target?: string | null
+  hint?: ComponentChildren
+  changed?: (text: string) => void
+  readOnly?: boolean
+  error?: ApiError
+}
+
+/** The field "data" of a Form. */
+export function DataField({ data, target, hint = "The function gets it as its arguments.", changed, readOnly, error }: FieldProps) {
+  const [text, setText] = useState(data && Object.keys(data).length ? json(data) : "")
+  const [id, setID] = useState(target ?? "")
+  const parameters = useParameters(id)
+  const element = useRef<HTMLDivElement>(null)
+
+  useLayoutEffect(() => {
+    const select = element.current!.closest("form")!.querySelector<HTMLSelectElement>("[name=function]")
+    const follow = () => setID(select!.value)
+    select?.addEventListener("input", follow)
+    return () => select?.removeEventListener("input", follow)
+  }, [])
+
+  const change = (next: string) => {
+    setText(next)
+    changed?.(next)
+  }
+  return <div ref={element}>
+    {readOnly
+      ? <Field label="Data" name="data" hint={hint} error={error}><textarea name="data" class="mono" rows={8} readOnly value={text} /></Field>
+      : <DataEditor text={text} change={change} parameters={parameters} hint={hint} error={error} />}
+  </div>
+}

@@ -1,0 +1,97 @@
+package page_test
+
+import (
+	"testing"
+
+	"github.com/belfryhq/belfry/node/api"
+)
+
+const invoiceCode = `from typing import Literal
+
+def execute(current_user, customer: str, amount: int, plan: Literal["free", "pro"] = "free", urgent=False, **kwargs):
+    print(kwargs.get("target_email"), kwargs.get("cc"))
+`
+
+func TestDataIsAFormThatLosesNothing(t *testing.T) {
+	p, c := startNode(t)
+	must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("invoice"), Code: new(invoiceCode)}))(t)
+	u := visit(t, p, "/schedules?new=1")
+	u.fill("Name", "Billing")
+	u.choose("What runs", "invoice")
+	u.sees("target_email (optional)", "Runs fail without “customer”, “amount”")
+
+	const others = `"id":12345678901234567891,"agent":"007","cc":null,"blank":"","__proto__":{"rate":20.0}`
+	u.fill("Data", "{"+others+`,"gone":1}`)
+	u.click("Form")
+	u.fill("customer", "42")
+	u.choose("plan", "pro")
+	u.choose("urgent", "no")
+	u.fill("gone", "x")
+	u.fill("gone", "")
+	u.fill("Another field", "zip")
+	u.click("Include it")
+	u.fill("zip", "01067")
+	u.screenshot("form")
+	u.click("JSON")
+	u.click("Form")
+	u.click("Create")
+	u.sees("The function invoice needs “amount”")
+	u.screenshot("warning")
+
+	u.click("Change")
+	u.phone()
+	u.fill("amount", "1,5")
+	u.click("Save")
+	u.sees("this is not a number")
+	u.screenshot("phone")
+	u.fill("amount", "98765432109876543210")
+	u.click("Save")
+	u.hears("Saved")
+
+	want := "{" + others + `,"customer":"42","plan":"pro","urgent":false,"zip":"01067","amount":98765432109876543210}`
+	if got := must(c.Triggers().Get(patient(t), "Billing"))(t).Data; string(got) != want {
+		t.Errorf("got the data\n%s, want\n%s", got, want)
+	}
+
+	u.desktop()
+	u.click("Change")
+	for _, c := range []struct{ typed, message string }{
+		{`{'a': 1}`, `write a straight " in place of '`},
+		{"{\n\"a\": 1,\n}", "line 3: remove the comma before }"},
+		{`{"a": True}`, "write true in place of True"},
+		{`{"a": 007}`, `such as "007"`},
+		{`{"a": 1, "a": 2}`, `"a" is there twice`},
+		{`{"a": "C:\x"}`, `write \\ for each`},
+		{`{"a": [1`, "it ends too early, add a comma or ]"},
+		{`[1]`, "data is an object"},
+		{`{"a”: "b"}`, `in place of ”`},
+		{`{“pasted”: “Ann”}`, `in place of “`},
+	} {
+		u.fill("Data", c.typed)
+		u.click("Form")
+		u.sees(c.message)
+	}
+	u.click("Replace the curly quotes")
+	u.click("Form")
+	u.find("field", "pasted")
+}
+
+func TestADraftIsTriedWithoutGoingLive(t *testing.T) {
+	p, c := startNode(t)
+	createGreets(t, c)
+	u := visit(t, p, "/functions")
+	u.click("greets")
+	u.fill("Code of greets", "def execute(current_user, **kwargs):\n    print('mail to', kwargs.get('target_email'))\n")
+	u.fill("target_email", "ann@example.com")
+	u.click("Run the draft")
+	u.sees("Completed", "mail to ann@example.com", "Not saved yet")
+	u.screenshot("editor")
+
+	u.click("Open the run")
+	u.sees("an unsaved draft")
+	u.until("the page shows the draft", `document.querySelector(".code")?.shadowRoot?.textContent.includes("target_email")`)
+	u.screenshot("run")
+	if f := must(c.Functions().Get(patient(t), "greets"))(t); f.Version != 1 || f.Code != greetsCode {
+		t.Errorf("got version %d with the code %q, want the saved one", f.Version, f.Code)
+	}
+}
