@@ -114,7 +114,7 @@ func (n *Node) adviseFirstLogin() {
 	}
 	superuser := ""
 	now := eventlog.TimeOf(time.Now())
-	opens := func(t projection.Token) bool { return t.Kind != eventlog.TokenLink && t.ValidAt(now) }
+	opens := func(t projection.Token) bool { return t.Kind != eventlog.TokenLink && t.Only == nil && t.ValidAt(now) }
 	_ = n.logins.Look(func(st *projection.State) { // after a defect the node stops
 		for _, r := range st.Records(eventlog.EntityUser) { // the oldest comes last
 			if u := r.(*projection.User); u.Superuser() {

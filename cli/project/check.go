@@ -81,7 +81,7 @@ func (c *Change) refusal(err error) error {
 		return c.pair.fault("files", wrong.Code, "code, included files and lock have more than %d KiB together: %s", api.VersionBytesMax>>10, tooLargeAdvice)
 	}
 	if wrong.Code == api.Forbidden {
-		return c.pair.fault(wrong.Field, wrong.Code, "%s; a team deploys with the token of a superuser", wrong.Message)
+		return c.pair.fault(wrong.Field, wrong.Code, "%s; a team deploys with the token of a maintainer", wrong.Message)
 	}
 	fault := c.pair.fault(wrong.Field, wrong.Code, "%s", wrong.Error()[len(wrong.Code)+len(": "):])
 	if f := c.pair.function; f != nil && wrong.Line > 0 {

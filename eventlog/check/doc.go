@@ -139,6 +139,7 @@
 // Of users, judged by Commit:
 //
 //	U1  An identity is linked to at most one user. A session or an unlink names only an identity of its user.
+//	U2  A token is narrowed in the commit that creates it, and then gives no session.
 //	U3  A hand-over takes a job or an approval only from the user who has it. From its start, that user
 //	    gets no token, and their deletion leaves no open job. For L2, the successor counts as the same user.
 //
@@ -190,6 +191,7 @@
 //	messages   what rules can act on in the current commit
 //	effects    the events that have to follow the current message
 //	identities the user of each linked identity
+//	tokens     the operations of each narrowed token
 //	seal       the running hash
 //	statements the marks, and what is restated since
 //	past       what stands for the events that a log has lost

@@ -108,6 +108,10 @@ type Facts struct {
 	KeyID      string `json:"key_id"` // of a secret
 	Ciphertext string `json:"ciphertext"`
 
+	Hash  string   `json:"hash"`  // of a new token
+	Token string   `json:"token"` // the id of a narrowed token
+	Only  []string `json:"only"`  // its operations
+
 	LimitFacts
 	HistoryFacts
 

@@ -78,6 +78,7 @@ type statements struct {
 	past      *past
 
 	identities *identities
+	tokens     *tokens
 
 	marks  []uint64        // from the last cut on
 	parts  []byte          // of a restatement
@@ -142,6 +143,7 @@ func (s *statements) restated(e *Event, state []byte) {
 	}
 	if kind == "user" {
 		s.identities.restated(e, id, state)
+		s.tokens.restated(e, id, state)
 		s.jobs.userRestated(id, state)
 	}
 	same := func(field string, has, want any) {

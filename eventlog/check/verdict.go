@@ -41,6 +41,7 @@ type Verdict struct {
 	messages   *messages
 	hooks      hooks
 	identities *identities
+	tokens     *tokens
 	effects    *effects
 	faults     *faults
 	hold       *hold
@@ -78,6 +79,7 @@ func New() *Verdict {
 		stream: stream, chains: chains, writers: writers, hold: hold, drains: drains, functions: functions, jobs: jobs, keys: keys, schedules: schedules,
 		judged: map[string][]string{},
 	}
+	tokens := &tokens{findings: findings, narrowed: map[userToken][]string{}}
 	identities := &identities{findings: findings, chains: chains, users: map[string]string{}}
 	findings.excuses = past.excuses
 	messages := &messages{
@@ -88,12 +90,12 @@ func New() *Verdict {
 		Settings: settings, Findings: findings, Items: jobs.items, Triggers: schedules.triggers, Runs: jobs.runs,
 		stream: stream, writers: writers, requests: newRequests(findings), chains: chains,
 		functions: functions, jobs: jobs, schedules: schedules, faults: &faults{settings: settings},
-		keys: keys, rules: rules, messages: messages, hooks: hooks{}, identities: identities, effects: effects, hold: hold, drains: drains,
+		keys: keys, rules: rules, messages: messages, hooks: hooks{}, identities: identities, tokens: tokens, effects: effects, hold: hold, drains: drains,
 		expiries: &expiries{findings: findings, within: map[*Job]time.Duration{}},
 		seal:     &seal{findings: findings}, past: past,
 		statements: &statements{
 			findings: findings, chains: chains, jobs: jobs, functions: functions, triggers: schedules.triggers, past: past, others: map[key]uint64{},
-			reused: map[string]bool{}, identities: identities,
+			reused: map[string]bool{}, identities: identities, tokens: tokens,
 		},
 	}
 }
@@ -187,6 +189,7 @@ func (v *Verdict) event(e *Event) {
 		v.functions.automation(e)
 	case "user":
 		v.identities.event(e)
+		v.tokens.event(e)
 		v.jobs.userEvent(e)
 	case "secret":
 		judgeSecret(e, v.Findings)

@@ -270,8 +270,13 @@ func TestRoutesAndSubjectsFollowTheManual(t *testing.T) {
 		t.Fatal(err)
 	}
 	d := startClosed(t, "--no-exec")
-	levels := []string{"everybody", "none", "viewer", "sender", "editor", "superuser"}
-	tokens := []string{"", d.user("n", "none"), d.user("v", "viewer"), d.user("s", "sender"), d.user("e", "editor"), d.admin}
+	levels := []string{"everybody", "none", "viewer", "sender", "auditor", "operator", "editor", "maintainer", "superuser"}
+	tokens := []string{""}
+	for _, role := range levels[1 : len(levels)-1] {
+		tokens = append(tokens, d.user(role, role))
+	}
+	tokens = append(tokens, d.admin)
+
 	rows := regexp.MustCompile("(?m)^\\| `(GET|POST|DELETE|publish|subscribe) ([^`]+)` \\| `?(\\w+)`? \\|").FindAllStringSubmatch(string(manual), -1)
 	if len(rows) < 18 {
 		t.Fatalf("the manual has %d rows of routes and subjects, want 18 or more", len(rows))

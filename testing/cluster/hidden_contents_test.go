@@ -79,7 +79,7 @@ func (n *markedNode) until(verb, body, text string) {
 }
 
 func (n *markedNode) addDefinitions() {
-	for _, role := range []string{"none", "viewer", "sender", "editor"} {
+	for _, role := range []string{"none", "viewer", "sender", "auditor", "operator", "editor", "maintainer"} {
 		n.must("user.create", `{"id":"`+role+`","email":"xyzzy","permissions":["xyzzy"],"xyzzy":1,"hidden":"xyzzy"}`)
 		n.must("user.set_role", `{"id":"`+role+`","role":"`+role+`"}`)
 	}
@@ -171,7 +171,7 @@ func markedReads() []markedRead {
 		{"message.unmatched", `{}`, forbidden, marked},
 		{"user.get", `{"id":"editor"}`, `"hidden":["email"`, marked},
 		{"user.list", `{}`, `"id":"viewer"`, marked},
-		{"user.count", `{}`, `"count":5`, plain},
+		{"user.count", `{}`, `"count":8`, plain},
 		{"user.roles", `{}`, `"viewer":"viewer"`, plain},
 		{"user.token_list", `{}`, `"tokens":[]`, plain},
 		{"user.identity_list", `{}`, forbidden, plain},
@@ -223,12 +223,15 @@ func (n *markedNode) get(path string) io.Reader {
 }
 
 func (n *markedNode) checkRead(r markedRead) {
-	for _, role := range []string{"none", "viewer", "sender", "editor"} {
+	for _, role := range []string{"none", "viewer", "sender", "auditor", "operator", "editor", "maintainer"} {
 		got, err := n.ask(role, r.verb, r.body)
 		if err != nil {
 			got = err.Error()
 		}
-		if want := role == "editor" && r.marked; strings.Contains(got, secretMarker) != want {
+
+		onlyReads := role == "auditor" || role == "operator"
+		sees := role == "editor" || role == "maintainer" || onlyReads && api.OperationOf(r.verb).Has(api.TraitRead)
+		if want := sees && r.marked; strings.Contains(got, secretMarker) != want {
 			n.t.Errorf("%s %s as %s: the marker is there: %v, want %v, in %s", r.verb, r.body, role, !want, want, got)
 		}
 		if (role == "sender" || role == "viewer" && api.OperationOf(r.verb).Has(api.TraitRead)) && !strings.Contains(got, r.want) {
@@ -237,7 +240,7 @@ func (n *markedNode) checkRead(r markedRead) {
 	}
 }
 
-// Roles below editor see names, schedules, states and times, and no contents. An editor finds the contents in the same answers.
+// Viewers and senders see names, schedules, states and times, and no contents. Higher roles find the contents in the same answers.
 func TestOnlyEditorsSeeContents(t *testing.T) {
 	t.Parallel()
 	n := &markedNode{Process: cluster.New(t, "--slots", "3"), t: t, clients: map[string]*client.Client{}, ids: strings.NewReplacer()}

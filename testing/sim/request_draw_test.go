@@ -247,7 +247,7 @@ func (d *drawer) draw() (verb string, in body) {
 	case verb == "user.create":
 		in = body{"id": d.name("user"), "name": d.name("name"), "team": d.name("team")}
 	case verb == "user.set_role":
-		in = body{"id": d.id("user"), "role": pick(d.random, []string{"none", "viewer", "sender", "editor"})}
+		in = body{"id": d.id("user"), "role": pick(d.random, []string{"none", "viewer", "sender", "auditor", "operator", "editor", "maintainer"})}
 	case verb == "user.token_delete":
 		in = body{"id": d.id("user"), "token": d.id("user")} // the ids of tokens are remembered with those of users
 	case verb == "trigger.create":

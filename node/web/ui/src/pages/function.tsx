@@ -12,7 +12,7 @@ import { CodeNote, keepNote } from "./code-note"
 import { Advice } from "./cold-start"
 import { FilesAndPackages } from "./files"
 import { LimitOf } from "./limits"
-import { Settings } from "./settings"
+import { Settings, SettingsView } from "./settings"
 import { Stats } from "./stats"
 import { SendTest, useTemplates } from "./templates"
 import { Try } from "./try"
@@ -44,7 +44,7 @@ function About({ f }: { f: Func }) {
     {f.description && <p>{f.description}</p>}
     <Advice f={f} />
     {seesContents()
-      ? <><Code text={f.code} readOnly label={`Code of ${f.name}`} /><FilesAndPackages of={f} /></>
+      ? <><Code text={f.code} readOnly label={`Code of ${f.name}`} /><FilesAndPackages of={f} /><SettingsView f={f} /></>
       : <div class="sheet pad"><h2>Code</h2><Hidden /></div>}
     <Stats filter={{ function: f.id }} /><LimitOf f={f} /><UsedBy f={f} referrers={referrers} />
   </>

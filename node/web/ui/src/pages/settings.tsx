@@ -32,6 +32,17 @@ function changes(was: Fields, is: Fields): object {
   return Object.keys(retry).length ? { ...input, retry } : input
 }
 
+/** The settings, for users who may read but not change them. */
+export function SettingsView({ f }: { f: Func }) {
+  const rows = Object.entries(valuesOf(f)).filter(([, value]) => value)
+  return <div class="sheet pad later">
+    <details>
+      <summary>Settings</summary>
+      <dl>{rows.map(([name, value]) => <><dt>{name.replaceAll("_", " ")}</dt><dd>{value}</dd></>)}</dl>
+    </details>
+  </div>
+}
+
 export function Settings({ f, saved }: { f: Func; saved: (f: Func) => void }) {
   const [open, setOpen] = useState(() => sessionStorage.getItem(draftOf(f)) !== null)
   return <div class="sheet pad later">

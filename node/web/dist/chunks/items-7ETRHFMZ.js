@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-6UJHPQBT.js";import"./chunk-NHFZ3MY2.js";import"./chunk-6SOYPCQY.js";import"./chunk-IXGFO75X.js";import"./chunk-TLA54MCE.js";import"./chunk-QYLMTJ6M.js";import"./chunk-BPPE36SN.js";import"./chunk-TUJHCL2T.js";import"./chunk-6W7IRKPV.js";export{r as Items,m as Says};

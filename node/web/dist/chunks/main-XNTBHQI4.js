@@ -1,0 +1,1 @@
+import"./chunk-WHMC3MGD.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-KRQNIJZS.js";import"./chunk-HBLF3O45.js";import"./chunk-QYLMTJ6M.js";import"./chunk-BPPE36SN.js";import"./chunk-TUJHCL2T.js";import"./chunk-6W7IRKPV.js";export{r as Rules,m as counted};

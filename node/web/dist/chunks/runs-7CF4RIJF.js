@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-HU6JSB3L.js";import"./chunk-6SOYPCQY.js";import"./chunk-IXGFO75X.js";import"./chunk-BPPE36SN.js";import"./chunk-TUJHCL2T.js";import"./chunk-6W7IRKPV.js";export{m as RunTable,r as Runs,p as Took};

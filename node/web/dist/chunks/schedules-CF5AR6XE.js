@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-IUZR3KGW.js";import"./chunk-IXGFO75X.js";import"./chunk-VC3EAU3Y.js";import"./chunk-AA532MO5.js";import"./chunk-AWAHKXFA.js";import"./chunk-QYLMTJ6M.js";import"./chunk-6DLOVWQR.js";import"./chunk-BPPE36SN.js";import"./chunk-TUJHCL2T.js";import"./chunk-6W7IRKPV.js";export{r as Schedules,m as Words};
