@@ -16,6 +16,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/cmd/projectcmd"
 	"github.com/belfryhq/belfry/cli/internal/cmd/rulecmd"
 	"github.com/belfryhq/belfry/cli/internal/cmd/runcmd"
+	"github.com/belfryhq/belfry/cli/internal/cmd/secretcmd"
 	"github.com/belfryhq/belfry/cli/internal/cmd/servercmd"
 	"github.com/belfryhq/belfry/cli/internal/cmd/triggercmd"
 	"github.com/belfryhq/belfry/cli/internal/cmd/usercmd"
@@ -30,6 +31,7 @@ func commands() []cmdkit.Command {
 		itemcmd.Command(),
 		rulecmd.Command(),
 		hookcmd.Command(),
+		secretcmd.Command(),
 		limitcmd.Command(),
 		calendarcmd.Command(),
 		messagecmd.Command(),

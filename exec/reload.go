@@ -16,6 +16,7 @@ const reloadsMax = 64
 type reloads struct {
 	variables *Variables // see Config.Variables
 	conn      *connection
+	announce  func() // tells the nodes the new names
 	life      *lifecycle.Life
 	places    chan struct{} // holds a value for each reload in progress
 }
@@ -40,6 +41,7 @@ func (r *reloads) begin(msg *nats.Msg) {
 		if err := r.variables.Reload(); err != nil {
 			answer.Error = err.Error()
 		}
+		r.announce()
 		r.conn.answer(msg, &answer)
 	})
 }

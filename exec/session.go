@@ -69,7 +69,7 @@ func start(ctx context.Context, cfg Config, bus Bus, runtime Runtime) (*session,
 			checks:      &checks{runtime: runtime, conn: conn, life: life, max: cfg.CheckMax, places: make(chan struct{}, checksMax)},
 			resolutions: newResolutions(packages, conn, life),
 			trials:      newResolutions(packages, conn, life),
-			reloads:     &reloads{variables: cfg.Variables, conn: conn, life: life, places: make(chan struct{}, reloadsMax)},
+			reloads:     &reloads{variables: cfg.Variables, announce: work.announce, conn: conn, life: life, places: make(chan struct{}, reloadsMax)},
 			joined:      make(chan struct{}), nameTaken: make(chan struct{}),
 		},
 		slots: &slots{

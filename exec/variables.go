@@ -2,8 +2,13 @@ package exec
 
 import (
 	"log/slog"
+	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
+	"unicode/utf8"
+
+	"github.com/belfryhq/belfry/exec/wire"
 )
 
 // ReadVariables reads the variables for functions again. Logs and callers see its error, so that must not quote a value.
@@ -14,6 +19,7 @@ type Variables struct {
 	read    ReadVariables
 	log     *slog.Logger
 	current atomic.Pointer[variableValues] // Secret does not wait for a slow file
+	names   atomic.Pointer[[]string]       // of the values that the runtime has
 
 	mu     sync.Mutex // one reload at a time, so that older values never replace newer ones
 	apply  func(env, secrets map[string]string)
@@ -21,12 +27,29 @@ type Variables struct {
 	count  int  // of reloads
 }
 
+// announcedNameMax bounds a name in a heartbeat, in bytes. The env of a function has no longer ones.
+const announcedNameMax = 128
+
 type variableValues struct{ env, secrets map[string]string }
+
+// names returns the value of wire.Heartbeat.Variables.
+func (v *variableValues) names() []string {
+	names := slices.AppendSeq([]string{}, maps.Keys(v.env))
+	names = slices.AppendSeq(names, maps.Keys(v.secrets))
+	names = slices.DeleteFunc(names, func(name string) bool { return len(name) > announcedNameMax || !utf8.ValidString(name) })
+	if len(names) > wire.VariablesMax {
+		return nil
+	}
+
+	slices.Sort(names)
+	return names
+}
 
 // NewVariables begins with the given values. If read is nil, a reload keeps them.
 func NewVariables(env, secrets map[string]string, read ReadVariables, log *slog.Logger) *Variables {
 	v := &Variables{read: read, log: log}
 	v.current.Store(&variableValues{env, secrets})
+	v.names.Store(new(v.current.Load().names()))
 	return v
 }
 
@@ -70,6 +93,7 @@ func (v *Variables) Reload() error {
 	} else {
 		v.apply(values.env, values.secrets)
 	}
+	v.names.Store(new(values.names()))
 	v.log.Info("reloaded", "reload", v.count, "variables", len(values.env)+len(values.secrets))
 	return nil
 }

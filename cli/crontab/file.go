@@ -81,7 +81,7 @@ func (l line) code() (string, error) {
 		fmt.Fprintf(&b, "# description = %q\n", l.description)
 	}
 	if len(env) > 0 {
-		fmt.Fprintf(&b, "# env = [%s]  # from the executor's --secrets-file\n", strings.Join(env, ", "))
+		fmt.Fprintf(&b, "# env = [%s]  # store the values with belfry secret set\n", strings.Join(env, ", "))
 	}
 	b.WriteString(settings)
 	if l.Schedule != "" {

@@ -90,7 +90,7 @@ func (r *reader) hideValue(name, value string) text {
 		return plain(value)
 	}
 	hidden := text{{secret: true, variable: r.secretName(name)}}
-	r.warn("the value of %s looks like a password, so the files leave it out: set %s in the executor's --secrets-file", name, hidden[0].variable)
+	r.warn("the value of %s looks like a password, so the files leave it out: store it with belfry secret set %s", name, hidden[0].variable)
 	return hidden
 }
 
@@ -101,7 +101,7 @@ func (r *reader) nameSecrets(name string, texts ...text) {
 			if t[n].secret {
 				t[n].variable = r.secretName(name)
 				before := []rune(t[n-1].literal)
-				r.warn("the text after %q looks like a password, so the file leaves it out: set %s to it in the executor's --secrets-file",
+				r.warn("the text after %q looks like a password, so the file leaves it out: store it with belfry secret set %s",
 					string(before[max(0, len(before)-16):]), t[n].variable)
 			}
 		}

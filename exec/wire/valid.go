@@ -20,6 +20,8 @@ const (
 	OpenAttemptsMax = 4 * WindowMax
 	// NodesMax bounds the windows in a heartbeat. A cluster has far fewer nodes.
 	NodesMax = 256
+	// VariablesMax bounds the names of variables in a heartbeat, which each node decodes once a second.
+	VariablesMax = 1000
 	// AttemptsMax bounds the number of an attempt. No run can have as many.
 	AttemptsMax = 1 << 30
 )
@@ -69,6 +71,8 @@ func (a *Heartbeat) Check() error {
 		return fmt.Errorf("%d of %d slots are busy", a.Busy, a.Slots)
 	case len(a.Windows) > NodesMax:
 		return fmt.Errorf("it has windows for %d nodes, %d are allowed", len(a.Windows), NodesMax)
+	case len(a.Variables) > VariablesMax:
+		return fmt.Errorf("it names %d variables, %d are allowed", len(a.Variables), VariablesMax)
 	case len(a.Attempts) > OpenAttemptsMax:
 		return fmt.Errorf("it holds %d attempts, %d are allowed", len(a.Attempts), OpenAttemptsMax)
 	case len(a.Preparing) > PreparingMax || slices.ContainsFunc(a.Preparing, func(p Preparing) bool { return len(p.Error) > PreparingErrorMax }):

@@ -126,7 +126,7 @@ func hookKind() Kind {
 			{Name: "subject_from", Means: "where the rest of the subject is: `body.a.b` or `header.NAME`", Help: "the `PLACE` of the rest of the subject: body.a.b or header.NAME"},
 			{Name: "id_from", Means: "where the vendor's id is, by which a repetition is recognised; `body` compares the whole body", Help: "the `PLACE` of the vendor's id, so that a repetition does nothing"},
 			{Name: "signature", Means: "`github`, `stripe`, `slack`, `shopify` or `standard`; default: no check", Help: "check the signature of this `KIND`: github, stripe, slack, shopify or standard"},
-			{Name: "secret", Means: "the name of the signing secret in the `--secrets-file` of the nodes", Help: "the `NAME` of the signing secret in the --secrets-file of the nodes"},
+			{Name: "secret", Means: "the name of the signing secret: a stored secret, or one in the `--secrets-file` of the nodes", Help: "the `NAME` of the signing secret; belfry secret set stores its value"},
 			{Name: "sender", Means: "the user who got the URL, and as whom its messages are sent"},
 			{Name: "url", Means: "only in the first answer to a create or a renew"},
 			{Name: "note", Means: "warnings, one to a line; only in the answer to a change"},

@@ -203,6 +203,9 @@ var operations = []Operation{
 		"Encrypts and stores the value of a secret, for the functions and hooks that name it."),
 	row[ReadInput, Secrets]("secret.list", editor, read,
 		"Lists the secrets, without their values."),
+	row[SecretCheck, Variables]("secret.check", editor, read,
+		"Tells where the names that functions and hooks use get their values, and which have none.").
+		optional("id"),
 	row[SecretDelete, Deleted]("secret.delete", editor, 0,
 		"Deletes a secret."),
 

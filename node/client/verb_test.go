@@ -92,6 +92,11 @@ func verbs() map[string]struct {
 		"hook.renew":      {func(x ctx, c c) error { return errorOf(c.RenewHook(x, api.HookRenew{ID: "hok_1"})) }, `{"id":"hok_1"}`, true},
 		"hook.deliveries": {func(x ctx, c c) error { return errorOf(c.HookDeliveries(x, api.HookDeliveriesInput{ID: "hok_1"})) }, `{"id":"hok_1"}`, false},
 
+		"secret.set":    {func(x ctx, c c) error { return errorOf(c.SetSecret(x, api.SecretSet{Name: "A", Value: "b"})) }, `{"name":"A","value":"b"}`, true},
+		"secret.list":   {func(x ctx, c c) error { return errorOf(c.Secrets(x)) }, `{}`, false},
+		"secret.delete": {func(x ctx, c c) error { return errorOf(c.DeleteSecret(x, api.SecretDelete{Name: "A"})) }, `{"name":"A"}`, true},
+		"secret.check":  {func(x ctx, c c) error { return errorOf(c.CheckSecrets(x, api.SecretCheck{ID: "fun_1"})) }, `{"id":"fun_1"}`, false},
+
 		"limit.create": {func(x ctx, c c) error { return errorOf(c.Limits().Create(x, api.LimitInput{Name: &name})) }, `{"name":"hello"}`, true},
 		"limit.get":    {func(x ctx, c c) error { return errorOf(c.Limits().Get(x, "lim_1")) }, `{"id":"lim_1"}`, false},
 		"limit.count":  {func(x ctx, c c) error { return errorOf(c.Limits().Count(x, api.NamedList{})) }, `{}`, false},

@@ -10,6 +10,7 @@ import (
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/hookvendor"
+	"github.com/belfryhq/belfry/node/internal/keyshape"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -43,7 +44,8 @@ func (h *hookDraft) created() eventlog.Payload {
 	return &eventlog.HookCreated{Name: h.Name, Spec: eventlog.Hook{HookSpec: h.HookSpec, HookURL: h.url}}
 }
 
-func (h *hookDraft) check(By, draft) []error {
+func (h *hookDraft) check(_ By, old draft) []error {
+	isPasted := h.Secret != before[hookDraft](old).Secret && keyshape.IsValue(h.Secret)
 	signatures := []eventlog.Signature{"", eventlog.SignatureGitHub, eventlog.SignatureStripe, eventlog.SignatureStandard, eventlog.SignatureSlack, eventlog.SignatureShopify}
 	return []error{
 		must(h.Vendor == "" || slices.Contains(hookvendor.Names(), h.Vendor), api.Invalid, "vendor",
@@ -54,8 +56,8 @@ func (h *hookDraft) check(By, draft) []error {
 		must(h.Subject+"." != eventlog.OwnPrefix, api.Invalid, "subject", "subjects that begin with %s are Belfry's own: choose another first word", eventlog.OwnPrefix),
 		checkDeliveryParts("subject_from", h.SubjectFrom), checkDeliveryParts("id_from", h.IDFrom),
 		must(slices.Contains(signatures, h.Signature), api.Invalid, "signature", "%s is not a known signature: use github, stripe, slack, shopify or standard", show(string(h.Signature))),
-		must(secretName.MatchString(h.Secret) && len(h.Secret) <= api.EnvNameMax, api.Invalid, "secret",
-			"secret is not a name in capitals, such as STRIPE_SIGNING_SECRET: put the secret into the --secrets-file, and give its name"),
+		must(secretName.MatchString(h.Secret) && len(h.Secret) <= api.EnvNameMax && !isPasted, api.Invalid, "secret",
+			"secret is not a name in capitals, such as STRIPE_SIGNING_SECRET: store the value as a secret, and give its name"),
 	}
 }
 
@@ -82,7 +84,7 @@ func checkDeliveryPart(field, part string) error {
 // resolve checks pairs of fields. check cannot: an update ignores errors about the field that it leaves alone.
 func (h *hookDraft) resolve(runner, *projection.State, draft) error {
 	return cmp.Or(
-		must(h.Signature == "" || h.Secret != "", api.Invalid, "secret", "secret is missing: name the signing secret in the --secrets-file of the nodes"),
+		must(h.Signature == "" || h.Secret != "", api.Invalid, "secret", "secret is missing: give the name of the signing secret, such as STRIPE_SIGNING_SECRET"),
 		must(h.Signature != "" || h.Secret == "", api.Invalid, "signature", "signature is missing: give github, stripe, slack, shopify or standard, or leave secret empty"),
 		h.checkInElement("subject_from", h.SubjectFrom), h.checkInElement("id_from", h.IDFrom),
 	)

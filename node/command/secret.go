@@ -7,6 +7,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/keyshape"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -14,6 +15,7 @@ import (
 func CheckSecret(in api.SecretSet) error {
 	return cmp.Or(
 		checkSecretName(in.Name),
+		must(!keyshape.IsValue(in.Name), api.Invalid, "name", "name looks like a value, and the audit log would keep it: choose one such as STRIPE_KEY"),
 		must(in.Value != "", api.Invalid, "value", "value is empty: give one, or use secret.delete"),
 		must(len(in.Value) <= api.SecretBytesMax, api.TooLarge, "value", "value has %d bytes, more than %d: store only the key itself", len(in.Value), api.SecretBytesMax),
 		must(!strings.Contains(in.Value, "\x00"), api.Invalid, "value", "value has a zero byte, which an environment variable cannot have: encode it, such as in base64"),

@@ -24,6 +24,8 @@ type Status struct {
 	HasUV map[string]bool
 	// Platforms has wire.Heartbeat.Platform, by name.
 	Platforms map[string]string
+	// Variables has wire.Heartbeat.Variables, by name. Do not modify the lists.
+	Variables map[string][]string
 	// CanReload says, by name, whether an executor answers a request to reload.
 	CanReload map[string]bool
 	// Draining says, by name, whether an executor is stopping, or has just stopped.
@@ -53,7 +55,7 @@ func (s *Scheduler) Status(ctx context.Context) Status {
 func (d *dispatcher) status() Status {
 	st := Status{
 		Items: map[api.Status]int{}, Pools: map[string]PoolStatus{}, KnowsFiles: map[string]bool{}, HasUV: map[string]bool{},
-		CanReload: map[string]bool{}, Draining: map[string]bool{}, Platforms: map[string]string{},
+		CanReload: map[string]bool{}, Draining: map[string]bool{}, Platforms: map[string]string{}, Variables: map[string][]string{},
 	}
 	for name := range d.decider.ready.Pools() {
 		if name != fair.NoPool {
@@ -64,6 +66,7 @@ func (d *dispatcher) status() Status {
 		alive := time.Since(e.seen) < d.cfg.lostAfter()
 		st.KnowsFiles[e.id.name], st.HasUV[e.id.name] = e.knows.files, e.packages
 		st.Platforms[e.id.name] = e.platform
+		st.Variables[e.id.name] = e.variables
 		st.CanReload[e.id.name] = e.reloads
 		st.Draining[e.id.name] = e.draining
 		_, drained := drainOf(d.decider.state.Cluster().Drains, e.id.name)

@@ -130,6 +130,10 @@ func (h *functions) withCode(ctx context.Context, r *request, name string, old, 
 		if version != nil && !body.Has("applied") && changesSettings(old.Code, version.Code) {
 			f.Note = strings.TrimSpace(f.Note + "\nthe keys below [tool.belfry] have no effect here: only belfry apply reads them, from the file of a project")
 		}
+		if version != nil {
+			f.Note = strings.TrimSpace(f.Note + "\n" + pastedKeyNote(version.Code))
+		}
+		f.Note = strings.TrimSpace(f.Note + "\n" + envNote(ctx, h.scheduler, f))
 	}
 	return answer, err
 }

@@ -3,14 +3,12 @@ package service
 import (
 	"context"
 	"crypto/rand"
-	"fmt"
 	"log/slog"
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/hook"
 	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/projection"
@@ -94,18 +92,4 @@ func (h *hooks) change(ctx context.Context, r *request, c command.Command, rando
 func (h *hooks) look(id string) (found *projection.Hook) {
 	_ = h.scheduler.Look(func(st *projection.State) { found = st.Hook(id) }) // after a defect, the node stops
 	return found
-}
-
-// key returns the key that checks a hook's signatures. It is empty for a hook without signatures.
-func (h *hooks) key(spec eventlog.HookSpec) ([]byte, error) {
-	secret := h.secrets.Secret(spec.Secret)
-	key := hook.Key(spec.Signature, secret)
-	switch {
-	case spec.Signature == "" || len(key) > 0:
-	case secret != "":
-		return nil, fmt.Errorf("the secret %s is not whsec_ and base64, so the leader refuses deliveries: correct it in the --secrets-file of all nodes, and run belfry cluster reload", spec.Secret)
-	default:
-		return nil, fmt.Errorf("the leader has no valid secret %s, so it refuses deliveries: add it to the --secrets-file of all nodes, and run belfry cluster reload", spec.Secret)
-	}
-	return key, nil
 }

@@ -118,7 +118,7 @@ func (h *hooks) verify(to *projection.Hook, post api.HookPost) error {
 
 	key, err := h.key(to.Spec.HookSpec)
 	if err != nil {
-		h.logger.Warn("a hook refuses deliveries, as its secret is missing or invalid: add it to --secrets-file, and run belfry cluster reload", "hook", to.Name, "secret_name", to.Spec.Secret)
+		h.logger.Warn("a hook refuses deliveries, as its secret is missing or invalid: store it with belfry secret set, or correct it in --secrets-file", "hook", to.Name, "secret_name", to.Spec.Secret)
 		return api.Errorf(api.Unavailable, "", "%v", err)
 	}
 	return hook.Verify(to.Spec.Signature, key, post, time.Now())

@@ -185,6 +185,7 @@ var exampleRequests = []exampleRequest{
 	{"", "secret.set", "se", `{"name":"API_KEY","value":"one"}`},
 	{"", "secret.set", "se", `{"name":"API_KEY","value":"two"}`},
 	{"", "secret.list", "", `{}`},
+	{"", "secret.check", "", `{}`},
 	{"", "secret.delete", "", `{"name":"API_KEY"}`},
 	{"", "cluster.settings", "", `{}`},
 	{"", "cluster.reload", "", `{}`},

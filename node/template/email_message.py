@@ -27,21 +27,22 @@ def execute(current_user: User, text: str = "", belfry_test: bool = False, **dat
     mail["Date"], mail["Message-ID"] = formatdate(), f"<{valstorm.run.id}@belfry.invalid>"
     mail.set_content(text, cte="quoted-printable")
     everyone = list(dict.fromkeys(one.addr_spec for one in mail["To"].addresses))
-    waiting = everyone
+    waiting = list(range(len(everyone)))  # positions, as results are stored and MAIL_TO may be a secret
     refused: list[str] = []
     try:
         while waiting:  # a finished step is not repeated, so a retry leaves out those who have the mail
-            waiting, failed = valstorm.step("send", attempt, mail, waiting, belfry_test)
+            waiting, failed = valstorm.step("send", attempt, mail, everyone, waiting, belfry_test)
             refused += failed
     except valstorm.StepFailed as error:
         refused.append(error.message)
     if refused:
         raise valstorm.Fail("; ".join(refused))
-    return "sent to " + ", ".join(everyone)
+    return "sent to MAIL_TO"
 
 
-def attempt(mail: EmailMessage, to: list[str], test: bool) -> tuple[list[str], list[str]]:
-    """Returns the addresses to try again, and the errors of those that have failed for good."""
+def attempt(mail: EmailMessage, everyone: list[str], waiting: list[int], test: bool) -> tuple[list[int], list[str]]:
+    """Returns the positions to try again, and the errors of those that have failed for good."""
+    to = [one for position, one in enumerate(everyone) if position in waiting]
     try:
         answers = send(mail, to)
         later = [one for one in answers if answers[one][0] < 500]
@@ -49,5 +50,8 @@ def attempt(mail: EmailMessage, to: list[str], test: bool) -> tuple[list[str], l
             raise valstorm.Retry(f"the mail server asks to try later: {answers}")
     except valstorm.Retry as error:
         raise (valstorm.Fail(error) if test else error) from None  # a person waits for the test
-    failed = [one for one in answers if one not in later]
-    return later, [f"the mail server refused {one} {answers[one]}: check MAIL_TO" for one in failed]
+    failed = [
+        f"the mail server refused address {everyone.index(one) + 1} of MAIL_TO: {answers[one]}".replace(one, "***")
+        for one in answers if one not in later
+    ]
+    return [everyone.index(one) for one in later], failed

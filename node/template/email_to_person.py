@@ -33,7 +33,7 @@ def execute(current_user: User, text: str, to: str = "", subject: str = "", **da
             raise problem(f"the mail server answered {code} {said!r} for {address}")
     except valstorm.Retry as error:
         raise (valstorm.Fail(error) if test else error) from None  # a person waits for the test
-    return f"sent to {address}"
+    return f"sent to {address}" if to else "sent to MAIL_FROM"  # a result must not contain a secret
 
 
 def address_of(to: object) -> str:

@@ -98,13 +98,13 @@ func (c mailCase) check(t *testing.T, function string) {
 
 func TestMailToTheTeam(t *testing.T) {
 	t.Parallel()
-	const sent = `^"sent to ann@example.com, bob@example.com"$`
+	const sent = `^"sent to MAIL_TO"$`
 	for _, c := range []mailCase{
 		{what: "to in the data redirects nothing", data: `{"to": "eve@example.com", "subject": "Hi"}`, want: sent, mailed: "ann+bob"},
 		{what: "one is to be tried later", bob: "451 451 451", want: sent, mailed: "ann bob"},
 		{what: "both are to be tried later", ann: "451 451 451", bob: "451", want: sent, mailed: "bob ann"},
 		{what: "the server hangs up before the mail", bob: "421", want: sent, mailed: "ann+bob"},
-		{what: "one is unknown, and one is to be tried later", ann: "550", bob: "451 451", want: "refused ann@example.com .*550", mailed: "bob"},
+		{what: "one is unknown, and one is to be tried later", ann: "550", bob: "451 451", want: "refused address 1 of MAIL_TO: .*550", mailed: "bob"},
 		{what: "one is never taken", bob: strings.Repeat("451 ", 20), want: "try later: .*bob@example.com.*451", mailed: "ann"},
 		{what: "a test does not wait", data: `{"belfry_test": true}`, ann: "451", bob: "451", want: "try later"},
 		{what: "a login beyond ASCII", login: "jürgen:grün@", want: sent, mailed: "ann+bob"},
@@ -124,7 +124,7 @@ func TestMailToAPerson(t *testing.T) {
 			mail: `(?s)\nTo: ann@example.com\n.*\nSubject: Your order\nMessage-ID: <run_\w+@example.com>\n.*\n\nDear Ann\n$`,
 		},
 		{what: "the first line is the subject", data: `{"to": "ann@example.com", "text": "Hi\nthere"}`, want: sent, mailed: "ann", mail: "\nSubject: Hi\n"},
-		{what: "a test goes to the sender", data: `{"text": "Hi", "belfry_test": true}`, want: "sent to shop@example.com", mailed: "shop"},
+		{what: "a test goes to the sender", data: `{"text": "Hi", "belfry_test": true}`, want: "sent to MAIL_FROM", mailed: "shop"},
 		{what: "no address", data: `{"text": "Hi", "to": null}`, want: "to is not one address"},
 		{what: "two addresses", data: `{"text": "Hi", "to": "ann@example.com, bob@example.com"}`, want: "to is not one address"},
 		{what: "two addresses, one with a name", data: `{"text": "Hi", "to": "ann@example.com, Bob <bob@example.com>"}`, want: "to is not one address"},

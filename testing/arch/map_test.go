@@ -28,7 +28,7 @@ func packages() []entry {
 		{path: "node/access", imports: "node/internal/trait projection eventlog node/api", pure: true, sentence: "decides what callers may do"},
 		{
 			// node/api: it has the error codes. node/record: it has the names of statuses.
-			path: "node/command", imports: "node/internal/trait node/internal/generation node/internal/identity node/internal/fileset node/internal/hookvendor node/internal/samework node/internal/runcontext exec/wire projection eventlog node/access node/api node/record node/command/cron node/command/expression", pure: true,
+			path: "node/command", imports: "node/internal/keyshape node/internal/trait node/internal/generation node/internal/identity node/internal/fileset node/internal/hookvendor node/internal/samework node/internal/runcontext exec/wire projection eventlog node/access node/api node/record node/command/cron node/command/expression", pure: true,
 			sentence: "turns commands into events",
 		},
 		{
@@ -51,6 +51,7 @@ func packages() []entry {
 		{path: "node/internal/losses", imports: "node/api node/retry projection eventlog", sentence: "counts refused deliveries and dropped messages"},
 		{path: "node/internal/secretkey", imports: "eventlog exec/atomicfile", sentence: "encrypts the values of secrets"},
 		{path: "node/internal/settings", imports: "node/api", sentence: "finds the members whose settings differ"},
+		{path: "node/internal/keyshape", sentence: "recognizes API keys by their shape"},
 		{path: "node/internal/hookvendor", imports: "eventlog node/api", sentence: "the options, handshakes and responses of the vendors of webhooks"},
 		{path: "node/internal/fileset", pure: true, sentence: "converts the files of functions from and to JSON, with a cache"},
 		{path: "node/internal/chunkseal", sentence: "encrypts the chunks of a backup on an external NATS"},
@@ -108,7 +109,7 @@ func packages() []entry {
 			sentence: "answers reads: records, lists, counts, overviews, output and the audit",
 		},
 		{
-			path: "node/service", imports: "node/internal/httpwire node/internal/secretkey node/internal/settings node/internal/identity node/internal/trait node/internal/fileset node/internal/hookvendor node/internal/losses node/internal/samework node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
+			path: "node/service", imports: "node/internal/keyshape node/internal/httpwire node/internal/secretkey node/internal/settings node/internal/identity node/internal/trait node/internal/fileset node/internal/hookvendor node/internal/losses node/internal/samework node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
 			sentence: "takes requests, forwards them to the leader, and carries out changes",
 		},
 		{

@@ -232,6 +232,7 @@ func (c *schemaCaller) administer() {
 
 	c.call("secret.set", `{"name":"API_KEY","value":"one"}`)
 	c.call("secret.list", `{}`)
+	c.call("secret.check", `{"names":["MISSING"]}`)
 	c.call("secret.delete", `{"name":"API_KEY","force":true}`)
 
 	c.call("audit.verify", `{"wait":"1m"}`)

@@ -4,8 +4,6 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"os"
-	"path/filepath"
 	"reflect"
 	"strings"
 	"sync/atomic"
@@ -102,11 +100,7 @@ func TestHearOfFailuresFromTheStarters(t *testing.T) {
 		told.Store(string(body))
 	}))
 	t.Cleanup(slack.Close)
-	secrets := filepath.Join(t.TempDir(), "secrets.env")
-	if err := os.WriteFile(secrets, []byte("SLACK_WEBHOOK_URL="+slack.URL+"\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	p, c := startNode(t, "--secrets-file", secrets)
+	p, c := startNode(t)
 	createGreets(t, c)
 	const name = `Ann's "backup" \ db`
 	backup := must(c.Triggers().Create(patient(t), api.TriggerInput{Name: new(name), CronSchedule: new("0 0 1 1 *"), Function: &api.RefInput{IDOrName: "greets"}, Data: []byte(`{"name": "bad"}`)}))(t)
@@ -114,6 +108,8 @@ func TestHearOfFailuresFromTheStarters(t *testing.T) {
 	u := visit(t, p, "/rules")
 	u.click("Tell us when any schedule fails")
 	u.click("Slack…")
+	u.fill("SLACK_WEBHOOK_URL", slack.URL)
+	u.screenshot("dialog")
 	u.click("Create the function")
 	u.click("Send a test")
 	u.sees("The test is sent")
@@ -150,8 +146,11 @@ func TestHearOfFailuresFromTheStarters(t *testing.T) {
 	u.screenshot("template")
 	u.click("Create")
 	u.click("Send a test")
-	u.sees("The executor lacks a secret", "WEBHOOK_URL=…")
+	u.sees("A secret is missing")
 	u.screenshot("missing")
+	u.setSecret("Set WEBHOOK_URL", slack.URL)
+	u.click("Send a test")
+	u.sees("The test is sent")
 }
 
 // The form changes one field of a rule, and leaves the others as they were written, also those that no choice can say.

@@ -3,7 +3,6 @@ package terminal
 import (
 	"bufio"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -38,6 +37,6 @@ func (t *Terminal) AskSecret(ctx context.Context, name string) (string, error) {
 	case line := <-typed:
 		return strings.TrimSpace(strings.TrimPrefix(string(line), "\uFEFF")), nil
 	case <-ctx.Done():
-		return "", errors.New("interrupted: nothing was sent")
+		return "", errInterrupted
 	}
 }

@@ -18,7 +18,7 @@ def post(variable: str, body: dict[str, Any]) -> None:
     """Posts JSON to the address in a variable. Errors leave the address out, as it is a secret."""
     url = urlsplit(os.environ[variable])
     if url.scheme not in ("http", "https") or not url.hostname or "@" in url.netloc or " " in url.geturl():
-        raise valstorm.Fail(f"{variable} is not an address such as https://host/path: correct it in the secrets file")
+        raise valstorm.Fail(f"{variable} is not an address such as https://host/path: set that secret again")
     opener = request.OpenerDirector()  # urlopen would follow a redirect, and lose the message on the way
     for handler in request.ProxyHandler(), request.HTTPHandler(), request.HTTPSHandler(), request.UnknownHandler():
         opener.add_handler(handler)  # they read HTTPS_PROXY and verify the certificate

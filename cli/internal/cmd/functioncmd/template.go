@@ -88,8 +88,5 @@ func (o *formOptions) noteTemplate(s *cmdkit.Session, f api.Function) {
 		return
 	}
 
-	if len(f.Env) > 0 {
-		s.Term.Note("it needs %s in the --secrets-file of its executor, which reads the file when it starts, and at belfry cluster reload", strings.Join(f.Env, ", "))
-	}
 	s.Term.Note("send a test message with: belfry function run %q --test", f.Name)
 }

@@ -2,6 +2,7 @@
 
 import { signal } from "@preact/signals"
 import { bulkChanges, reads } from "./operations"
+import { warnOfPastedKey } from "./pasted-key"
 import type { Trigger as Answer } from "./records"
 import { loadSession, loggedOut } from "./session"
 
@@ -73,6 +74,9 @@ export function requestId(): string {
  */
 export async function ask<T>(name: string, input: object, signal?: AbortSignal, id = requestId()): Promise<T> {
   refuseEmptyFilters(name, input)
+
+  const warning = !reads.has(name) && warnOfPastedKey(name, input)
+  if (warning) throw new ApiError("pasted_key", warning)
 
   let waits = false
   try {

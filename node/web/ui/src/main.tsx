@@ -38,6 +38,7 @@ const RunPage = onDemand(async () => (await import("./pages/run")).RunPage)
 const Runs = onDemand(async () => (await import("./pages/runs")).Runs)
 const SchedulePage = onDemand(async () => (await import("./pages/schedule")).SchedulePage)
 const Schedules = onDemand(async () => (await import("./pages/schedules")).Schedules)
+const Secrets = onDemand(async () => (await import("./pages/secrets")).Secrets)
 const Timeline = onDemand(async () => (await import("./pages/timeline")).Timeline)
 const UserPage = onDemand(async () => (await import("./pages/user")).UserPage)
 const Users = onDemand(async () => (await import("./pages/users")).Users)
@@ -66,6 +67,7 @@ const pages: Record<string, Entry> = {
   functions: { title: "Functions", list: Functions, record: FunctionPage, reads: "function.list", writes: "function.create" },
   limits: { title: "Limits", list: Limits, record: LimitPage, under: "functions", reads: "limit.list", writes: "limit.create" },
   automations: { title: "Automations", list: Automations, record: AutomationPage, reads: "automation.list", writes: "automation.create" },
+  secrets: { title: "Secrets", list: Secrets, reads: "secret.list" },
   audit: { title: "Audit", list: Audit, reads: "audit.events" },
   users: { title: "Users", list: Users, record: UserPage, reads: "user.roles" },
   cluster: { title: "Cluster", list: Cluster, reads: "cluster.status" },

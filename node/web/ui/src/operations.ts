@@ -33,6 +33,7 @@ export const reads: ReadonlySet<string> = new Set([
   "calendar.list",
   "calendar.count",
   "secret.list",
+  "secret.check",
   "automation.get",
   "automation.list",
   "automation.count",

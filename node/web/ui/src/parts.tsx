@@ -153,7 +153,8 @@ interface Asked {
   yes: string
   no?: string
   danger?: boolean
-  act: (fields: Fields) => unknown
+  /** sure is true after the yes to a Question that it has thrown. */
+  act: (fields: Fields, sure: boolean) => unknown
   /** What else can be said, such as a reason. */
   fields?: (error?: ApiError) => ComponentChildren
 }
@@ -185,7 +186,7 @@ export function AskedFirst() {
   const close = () => { if (asked.peek() === of) asked.value = undefined }
   return <Dialog key={of.title} title={of.title} close={close}>
     {of.says && <div class="field">{of.says}</div>}
-    <Form send={async fields => { await of.act(fields); close() }} submit={of.yes} close={close} keep={of.no} danger={of.danger}>{of.fields ?? (() => null)}</Form>
+    <Form send={async (fields, _, sure) => { await of.act(fields, sure); close() }} submit={of.yes} close={close} keep={of.no} danger={of.danger}>{of.fields ?? (() => null)}</Form>
   </Dialog>
 }
 

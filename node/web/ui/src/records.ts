@@ -270,7 +270,7 @@ export interface Function extends Meta {
   file_size_limit: string
   /** from `1KiB` to `1MiB` */
   output_limit: string
-  /** names of the executor's environment variables that the code gets */
+  /** names of the environment variables that the code gets: stored secrets, or variables of the executor */
   env: string[]
   /** most runs at once on each executor with automatic slots, up to 1000; absent or 0 for the executor's base slots */
   slots?: number
@@ -280,7 +280,7 @@ export interface Function extends Meta {
   lock?: string
   /** `project` and `file` that [own it](../../cli/projects.md), and hashes of its fields; `null` sets it free */
   applied?: Applied
-  /** warnings, one to a line: modules that the Python of the pool lacks, clocks and random numbers outside of steps, and waiting runs that keep the old code; only in the answer to new code */
+  /** warnings, one to a line: names in `env` without a value, a key in the code, modules that the Python of the pool lacks, clocks and random numbers outside of steps, and waiting runs that keep the old code; only in the answer to new code */
   note?: string
   /** of `execute`, and the keys that it reads from `**kwargs` (`from_kwargs`); each has `name`, `required` and, if the code tells, `type`, `default` and `choices` */
   parameters?: Parameter[]
@@ -360,7 +360,7 @@ export interface Hook extends Meta {
   id_from?: string
   /** `github`, `stripe`, `slack`, `shopify` or `standard`; default: no check */
   signature?: string
-  /** the name of the signing secret in the `--secrets-file` of the nodes */
+  /** the name of the signing secret: a stored secret, or one in the `--secrets-file` of the nodes */
   secret?: string
   /** where a list is whose elements each become a message: `body` or `body.a.b` */
   each?: string
@@ -947,6 +947,22 @@ export interface RunStep {
   in_place_of?: string[]
 }
 
+export interface Secret {
+  name: string
+  created_date: string
+  created_by: string
+  modified_date: string
+  modified_by: string
+  unreadable?: boolean
+  functions?: Ref[]
+  hooks?: Ref[]
+  more_users?: number
+}
+
+export interface Secrets {
+  secrets: Secret[]
+}
+
 export interface Sent {
   id?: string
   repeated?: boolean
@@ -1250,6 +1266,19 @@ export interface UserWork {
   tokens: TokenInfo[]
   tokens_for_others: UserToken[]
   warnings: string[]
+}
+
+export interface Variable {
+  name: string
+  stored?: boolean
+  in_file?: boolean
+  problem?: string
+  affects?: Ref
+}
+
+export interface Variables {
+  variables: Variable[]
+  more?: number
 }
 
 export interface Violation {

@@ -54,7 +54,7 @@ class FunctionOperations:
             file_limit: most open files of a process
             file_size_limit: of each file that a run writes; `0B` for no limit
             output_limit: from `1KiB` to `1MiB`
-            env: names of the executor's environment variables that the code gets
+            env: names of the environment variables that the code gets: stored secrets, or variables of the executor
             slots: most runs at once on each executor with automatic slots, up to 1000; absent or 0 for the executor's base slots
             files: modules and data beside the code: an object from path to text, see files; absent if empty, and in lists
             lock: the packages that the code needs, as a requirements text with hashes; absent if empty, and in lists
@@ -155,7 +155,7 @@ class FunctionOperations:
             file_limit: most open files of a process
             file_size_limit: of each file that a run writes; `0B` for no limit
             output_limit: from `1KiB` to `1MiB`
-            env: names of the executor's environment variables that the code gets
+            env: names of the environment variables that the code gets: stored secrets, or variables of the executor
             slots: most runs at once on each executor with automatic slots, up to 1000; absent or 0 for the executor's base slots
             files: modules and data beside the code: an object from path to text, see files; absent if empty, and in lists
             lock: the packages that the code needs, as a requirements text with hashes; absent if empty, and in lists
@@ -1118,7 +1118,7 @@ class HookOperations:
             subject_from: where the rest of the subject is: `body.a.b` or `header.NAME`
             id_from: where the vendor's id is, by which a repetition is recognised; `body` compares the whole body
             signature: `github`, `stripe`, `slack`, `shopify` or `standard`; default: no check
-            secret: the name of the signing secret in the `--secrets-file` of the nodes
+            secret: the name of the signing secret: a stored secret, or one in the `--secrets-file` of the nodes
             each: where a list is whose elements each become a message: `body` or `body.a.b`
             vendor: sets the options below that the request leaves out, and the response to deliveries: github, meta, msgraph, sendgrid, shopify, slack, stripe, svix or twilio
         """
@@ -1192,7 +1192,7 @@ class HookOperations:
             subject_from: where the rest of the subject is: `body.a.b` or `header.NAME`
             id_from: where the vendor's id is, by which a repetition is recognised; `body` compares the whole body
             signature: `github`, `stripe`, `slack`, `shopify` or `standard`; default: no check
-            secret: the name of the signing secret in the `--secrets-file` of the nodes
+            secret: the name of the signing secret: a stored secret, or one in the `--secrets-file` of the nodes
             each: where a list is whose elements each become a message: `body` or `body.a.b`
             vendor: sets the options below that the request leaves out, and the response to deliveries: github, meta, msgraph, sendgrid, shopify, slack, stripe, svix or twilio
         """
@@ -1525,6 +1525,19 @@ class SecretOperations:
         """Lists the secrets, without their values.
 
         Args:
+            strong: makes the read linearizable, also during a network split
+        """
+    def check(
+        self, id: _String | None = ..., *,
+        names: Sequence[_String] | None = ...,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> Variables:
+        """Tells where the names that functions and hooks use get their values, and which have none.
+
+        Args:
+            id: the id of one function or hook
+            names: in place of id: the env of a new function in the default pool
             strong: makes the read linearizable, also during a network split
         """
     def delete(
@@ -2892,7 +2905,7 @@ class AsyncFunctionOperations:
             file_limit: most open files of a process
             file_size_limit: of each file that a run writes; `0B` for no limit
             output_limit: from `1KiB` to `1MiB`
-            env: names of the executor's environment variables that the code gets
+            env: names of the environment variables that the code gets: stored secrets, or variables of the executor
             slots: most runs at once on each executor with automatic slots, up to 1000; absent or 0 for the executor's base slots
             files: modules and data beside the code: an object from path to text, see files; absent if empty, and in lists
             lock: the packages that the code needs, as a requirements text with hashes; absent if empty, and in lists
@@ -2993,7 +3006,7 @@ class AsyncFunctionOperations:
             file_limit: most open files of a process
             file_size_limit: of each file that a run writes; `0B` for no limit
             output_limit: from `1KiB` to `1MiB`
-            env: names of the executor's environment variables that the code gets
+            env: names of the environment variables that the code gets: stored secrets, or variables of the executor
             slots: most runs at once on each executor with automatic slots, up to 1000; absent or 0 for the executor's base slots
             files: modules and data beside the code: an object from path to text, see files; absent if empty, and in lists
             lock: the packages that the code needs, as a requirements text with hashes; absent if empty, and in lists
@@ -3956,7 +3969,7 @@ class AsyncHookOperations:
             subject_from: where the rest of the subject is: `body.a.b` or `header.NAME`
             id_from: where the vendor's id is, by which a repetition is recognised; `body` compares the whole body
             signature: `github`, `stripe`, `slack`, `shopify` or `standard`; default: no check
-            secret: the name of the signing secret in the `--secrets-file` of the nodes
+            secret: the name of the signing secret: a stored secret, or one in the `--secrets-file` of the nodes
             each: where a list is whose elements each become a message: `body` or `body.a.b`
             vendor: sets the options below that the request leaves out, and the response to deliveries: github, meta, msgraph, sendgrid, shopify, slack, stripe, svix or twilio
         """
@@ -4030,7 +4043,7 @@ class AsyncHookOperations:
             subject_from: where the rest of the subject is: `body.a.b` or `header.NAME`
             id_from: where the vendor's id is, by which a repetition is recognised; `body` compares the whole body
             signature: `github`, `stripe`, `slack`, `shopify` or `standard`; default: no check
-            secret: the name of the signing secret in the `--secrets-file` of the nodes
+            secret: the name of the signing secret: a stored secret, or one in the `--secrets-file` of the nodes
             each: where a list is whose elements each become a message: `body` or `body.a.b`
             vendor: sets the options below that the request leaves out, and the response to deliveries: github, meta, msgraph, sendgrid, shopify, slack, stripe, svix or twilio
         """
@@ -4363,6 +4376,19 @@ class AsyncSecretOperations:
         """Lists the secrets, without their values.
 
         Args:
+            strong: makes the read linearizable, also during a network split
+        """
+    async def check(
+        self, id: _String | None = ..., *,
+        names: Sequence[_String] | None = ...,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> Variables:
+        """Tells where the names that functions and hooks use get their values, and which have none.
+
+        Args:
+            id: the id of one function or hook
+            names: in place of id: the env of a new function in the default pool
             strong: makes the read linearizable, also during a network split
         """
     async def delete(

@@ -698,7 +698,7 @@ class Function(TypedDict):
     output_limit: str
     """from `1KiB` to `1MiB`"""
     env: list[str]
-    """names of the executor's environment variables that the code gets"""
+    """names of the environment variables that the code gets: stored secrets, or variables of the executor"""
     slots: NotRequired[int]
     """most runs at once on each executor with automatic slots, up to 1000; absent or 0 for the executor's base slots"""
     files: NotRequired[dict[str, str]]
@@ -710,7 +710,7 @@ class Function(TypedDict):
     changed_by_hand: NotRequired[list[str]]
     """the fields that differ from what the last apply has stored"""
     note: NotRequired[str]
-    """warnings, one to a line: modules that the Python of the pool lacks, clocks and random numbers outside of steps, and waiting runs that keep the old code; only in the answer to new code"""
+    """warnings, one to a line: names in `env` without a value, a key in the code, modules that the Python of the pool lacks, clocks and random numbers outside of steps, and waiting runs that keep the old code; only in the answer to new code"""
     parameters: NotRequired[list[Parameter]]
     """of `execute`, and the keys that it reads from `**kwargs` (`from_kwargs`); each has `name`, `required` and, if the code tells, `type`, `default` and `choices`"""
     advice: NotRequired[str]
@@ -740,7 +740,7 @@ class FunctionTemplate(TypedDict):
     description: str
     code: str
     env: list[str]
-    """the executor needs all of them"""
+    """each one needs a value"""
     retry: RetryInput
     test: dict[str, Any]
     """the data of a run that sends a test message"""
@@ -865,7 +865,7 @@ class Hook(TypedDict):
     signature: NotRequired[Literal["github", "stripe", "standard", "slack", "shopify", ""]]
     """`github`, `stripe`, `slack`, `shopify` or `standard`; default: no check"""
     secret: NotRequired[str]
-    """the name of the signing secret in the `--secrets-file` of the nodes"""
+    """the name of the signing secret: a stored secret, or one in the `--secrets-file` of the nodes"""
     each: NotRequired[str]
     """where a list is whose elements each become a message: `body` or `body.a.b`"""
     vendor: NotRequired[str]
@@ -2602,6 +2602,24 @@ class UserWork(TypedDict):
     """tokens and links that the user made for other users; they stay valid"""
     warnings: list[str]
     """what a person must check, one line each"""
+
+class Variable(TypedDict):
+    """Variable says where a name that functions or hooks use gets its value."""
+    name: str
+    stored: NotRequired[bool]
+    """a stored secret has this name, and Belfry can decrypt it"""
+    in_file: NotRequired[bool]
+    """`in_file` says that a file of an executor has the name, or for a hook a file of the leader. That value wins."""
+    problem: NotRequired[str]
+    """`problem` says why runs or deliveries fail, and `affects` names the first function or hook of which that is true."""
+    affects: NotRequired[Ref]
+    """`problem` says why runs or deliveries fail, and `affects` names the first function or hook of which that is true."""
+
+class Variables(TypedDict):
+    """Variables is the response of secret.check. Those with a problem come first, and then they are sorted by name."""
+    variables: list[Variable]
+    more: NotRequired[int]
+    """how many a long list leaves out"""
 
 class Violation(TypedDict):
     """Violation is a broken rule. `seq` is the commit that breaks it, or 0 if it is not a single one."""

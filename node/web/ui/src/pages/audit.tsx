@@ -11,7 +11,7 @@ import { askForSeal, Verify } from "./verify"
 
 const kinds = {
   "": "Any kind", function: "Functions", trigger: "Schedules", item: "Scheduled items", run: "Runs", rule: "Rules", hook: "Hooks", message: "Messages", user: "Users", automation: "Automations",
-  limit: "Limits", calendar: "Calendars", history: "History", cluster: "Backups and restores", node: "Nodes", partitions: "Partitions",
+  limit: "Limits", calendar: "Calendars", secret: "Secrets", history: "History", cluster: "Backups and restores", node: "Nodes", partitions: "Partitions",
 }
 /** Stands for all actors. It is no id of a user. */
 const anybody = "*"

@@ -7,8 +7,12 @@ interface Note { version: number; text: string }
 
 const keyOf = (f: Saved) => "note of " + f.id
 
+/** A note without its lines about missing secrets. The pages show those live, with a button. */
+export const withoutSecrets = (note = "") => note.split("\n").filter(line => !line.includes("belfry secret set")).join("\n")
+
 export function keepNote(f: Saved): void {
-  if (f.note) sessionStorage.setItem(keyOf(f), JSON.stringify({ version: f.version, text: f.note } satisfies Note))
+  const text = withoutSecrets(f.note)
+  if (text) sessionStorage.setItem(keyOf(f), JSON.stringify({ version: f.version, text } satisfies Note))
 }
 
 /** The note of the version that is shown. */

@@ -17,6 +17,7 @@ import { Stats } from "./stats"
 import { SendTest, useTemplates } from "./templates"
 import { Try } from "./try"
 import { UsedBy, useReferrers, Uses } from "./uses"
+import { ProblemsOf } from "./variables"
 import { Versions } from "./versions"
 
 export function FunctionPage({ id }: { id: string }) {
@@ -110,6 +111,7 @@ function Edit({ f, saved }: { f: Func; saved: (f: Func) => void }) {
         {conflict && <p class="error" role="alert">Not saved: {f.modified_by} has saved version {f.version} since you began with version {draft.version}. {compared ? `Red is what ${f.modified_by} has saved, green is yours.` : "Look at the changes first."}</p>}
         <ErrorNote error={error} />
         <CodeNote f={f} />
+        {f.env?.length > 0 && <ProblemsOf id={f.id} />}
         <Advice f={f} />
         <Code text={draft?.code ?? f.code} before={compared ? f.code : undefined} label={`Code of ${f.name}`} problem={problem} changed={change} />
         {draft

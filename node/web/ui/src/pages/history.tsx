@@ -42,7 +42,7 @@ export function cancelReason({ canceled_by: by, cancel_reason: reason }: { cance
 
 /** What an event says, without its actor and record. An update says what was before. */
 export function Said({ event }: { event: Event }) {
-  const updated = event.type.endsWith(".updated")
+  const updated = event.type.endsWith(".updated") && event.entity !== "secret"
   const [changes, setChanges] = useState<string[]>([])
   useEffect(() => {
     if (!updated) return
@@ -81,6 +81,7 @@ function sentence(event: Event): string {
   const error = d.error ? `: ${d.error.type}: ${d.error.message}` : ""
   const reason = d.reason ? `: ${d.reason}` : "", until = d.until ? ` until ${moment(d.until, now.peek())}` : ""
   const group = d.group === undefined ? "" : d.group ? ` the group “${visible(d.group)}”` : " the group without a value"
+  if (event.entity === "secret") return verb === "updated" ? "got a new value" : verb
   if (event.entity === "history") return historyEvent(verb, d as never) ?? verb
   switch (verb) {
     case "created":

@@ -1,10 +1,11 @@
 import { signal } from "@preact/signals"
 import { useState } from "preact/hooks"
-import { ask } from "../api"
+import { ApiError, ask, failure } from "../api"
 import { changed, NameField, Options, useUpdate } from "../fields"
 import { Field, type Fields, Form, useHeading } from "../parts"
 import type { Hook } from "../records"
 import { goBack, replace, setQuery } from "../route"
+import { checkUnused, readValue, ValueField, whoCanRead } from "./secret-form"
 
 export const signatures: Record<string, string> = { "": "Not checked", github: "GitHub", stripe: "Stripe", slack: "Slack", shopify: "Shopify", standard: "Standard Webhooks" }
 
@@ -15,15 +16,35 @@ export const vendors: Record<string, string> = {
 /** The answer to the last change, with the URL and the warnings. The hook's page shows it until the user leaves. */
 export const lastAnswer = signal<Hook>()
 
+/** Belfry checks no signature of these vendors. */
+const unsigned = ["msgraph", "sendgrid", "twilio"]
+
+/** Stores the secret of a hook that was just saved. A failure becomes a note, as the user must still see the URL. */
+async function withSecret(hook: Hook, value: string): Promise<Hook> {
+  try {
+    await ask("secret.set", { name: hook.secret, value })
+    return hook
+  } catch (error) {
+    return { ...hook, note: `${hook.note ?? ""}\nthe hook is saved, but its secret is not: ${failure(error).message}`.trim() }
+  }
+}
+
 export function HookForm({ hook }: { hook?: Hook }) {
   const update = useUpdate("hook", hook), title = hook ? `Change ${hook.name}` : "New hook"
   const [vendor, setVendor] = useState(hook?.vendor ?? "")
   const vendorSetsOptions = vendor !== "" && vendor !== hook?.vendor
   useHeading(title)
-  const send = async (fields: Fields, before: Fields) => {
+  const vendorSecret = vendorSetsOptions ? vendor.toUpperCase() + "_SIGNING_SECRET" : ""
+  const send = async ({ value: typed, ...fields }: Fields, before: Fields, sure: boolean) => {
+    const value = readValue(typed)
+    const secret = fields.secret || vendorSecret
+    if (value && !secret) throw new ApiError("invalid", "The secret needs a name, such as SHOP_SIGNING_SECRET.", "secret")
+    if (value && !sure) await checkUnused(secret, "secret")
+
     const given = Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== "")) // an empty field would replace its default
-    lastAnswer.value = hook ? { ...await update(changed(before, fields)), url: lastAnswer.peek()?.url } : await ask<Hook>("hook.create", given)
-    replace("/hooks/" + lastAnswer.peek()!.id)
+    const saved = hook ? { ...await update(changed(before, fields)), url: lastAnswer.peek()?.url } : await ask<Hook>("hook.create", given)
+    lastAnswer.value = value ? await withSecret(saved, value) : saved
+    replace("/hooks/" + saved.id)
   }
   const input = (name: "subject" | "each" | "subject_from" | "id_from" | "secret", example: string) =>
     <input name={name} class="mono" autocomplete="off" spellcheck={false} placeholder={example} defaultValue={hook?.[name] ?? ""} />
@@ -44,11 +65,12 @@ export function HookForm({ hook }: { hook?: Hook }) {
             <Field label="Rest of the subject from" name="subject_from" error={error} hint="Optional: body.a.b or header.NAME.">{input("subject_from", "body.type")}</Field>
             <Field label="Id from" name="id_from" error={error} hint="Optional. An event whose id was seen before does nothing.">{input("id_from", "body.id")}</Field>
           </div>
-          <div class="pair">
-            <Field label="Signature" name="signature" error={error}><select name="signature"><Options of={signatures} chosen={hook?.signature} /></select></Field>
-            <Field label="Name of the secret" name="secret" error={error} hint="Its name in the --secrets-file of the nodes, not its value.">{input("secret", "SHOP_SIGNING_SECRET")}</Field>
-          </div>
+          <Field label="Signature" name="signature" error={error}><select name="signature"><Options of={signatures} chosen={hook?.signature} /></select></Field>
         </>}
+        {!(vendorSetsOptions && unsigned.includes(vendor)) && <div class="pair">
+          <Field label="Name of the secret" name="secret" error={error} hint="Its name, not its value.">{input("secret", vendorSecret || "SHOP_SIGNING_SECRET")}</Field>
+          <ValueField label="Value of the secret" error={error} hint={"Leave it empty to keep the value, or to set it later. " + whoCanRead} />
+        </div>}
       </>}</Form>
     </div>
   </>

@@ -6,20 +6,24 @@ import { Action, askFirst, askToDelete, Change, count, Empty, Hidden, RefLink, s
 import type { Hook, HookDeliveries, HookDelivery } from "../records"
 import { place } from "../route"
 import { may } from "../session"
+import { withoutSecrets } from "./code-note"
 import { Does } from "./history"
 import { HookForm, lastAnswer, signatures, vendors } from "./hook-form"
 import { subjectOf } from "./hooks"
+import { Problems, Sources, useVariables } from "./variables"
 
 export { Hooks } from "./hooks"
 
 export function HookPage({ id }: { id: string }) {
   const answer = useAnswer<Hook>("hook.get", { id }, [id])
   const h = answer.value, form = place.value.query.has("edit")
+  const variables = useVariables(h?.secret ? { id } : undefined).value?.variables
   useHeading(form ? undefined : h?.name)
   useEffect(() => () => { lastAnswer.value = undefined }, [])
   if (!h) return <Empty answer={answer} what="such hook" />
   if (form) return <HookForm hook={h} />
-  const { url, note } = lastAnswer.value ?? {}
+  const url = lastAnswer.value?.url
+  const note = withoutSecrets(lastAnswer.value?.note)
   return <>
     <div class="head">
       <h1>{h.name}</h1><span class="grow" />
@@ -28,6 +32,7 @@ export function HookPage({ id }: { id: string }) {
       <Action needs="hook.delete" danger act={() => askToDelete("hook", h, "Its URL ends at once. The items that its messages have made stay.")}>Delete…</Action>
     </div>
     {h.description && <p class="soft">{h.description}</p>}
+    <Problems variables={variables} />
     {url && <div class="sheet pad">
       <h2>Give this URL to the vendor</h2><pre>{url}</pre>
       <p class="buttons"><Action main act={async () => { await copy(url); say("The URL is copied") }}>Copy</Action> Keep it secret. Belfry shows it only now.</p>
@@ -39,6 +44,7 @@ export function HookPage({ id }: { id: string }) {
       <dt>Subject</dt><dd>{h.subject ? <span class="mono">{subjectOf(h)}</span> : <Hidden />}</dd>
       {h.id_from && <><dt>Id from</dt><dd class="mono">{h.id_from}</dd></>}
       {h.subject && <><dt>Signature</dt><dd>{signatures[h.signature ?? ""]}{h.secret && <>, with the secret <span class="mono">{h.secret}</span></>}</dd></>}
+      {variables && <><dt>Secret</dt><dd><Sources variables={variables} /></dd></>}
       <dt>Sends as</dt><dd><RefLink to={h.sender} /></dd>
       <dt>Changed</dt><dd><When at={h.modified_date} /></dd>
     </dl></div>

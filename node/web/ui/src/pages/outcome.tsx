@@ -1,10 +1,16 @@
 // The error, the data and the result of a run or an item.
 import type { Item, Run } from "../api"
 import { Hidden, hides, json } from "../parts"
+import { ProblemsOf } from "./variables"
 
 export function Failed({ of }: { of: Run | Item }) {
   if (hides(of, "error")) return <div class="sheet pad failed">The error is <Hidden />.</div>
-  return of.error ? <div class="sheet failed"><pre class="pad"><b class="bad">{of.error.type}: {of.error.message}</b>{of.error.traceback && "\n" + of.error.traceback}</pre></div> : null
+  if (!of.error) return null
+
+  return <>
+    <div class="sheet failed"><pre class="pad"><b class="bad">{of.error.type}: {of.error.message}</b>{of.error.traceback && "\n" + of.error.traceback}</pre></div>
+    {of.error.type === "VariableMissing" && of.function?.id && <ProblemsOf id={of.function.id} />}
+  </>
 }
 
 export function DataAndResult({ of }: { of: Run | Item }) {

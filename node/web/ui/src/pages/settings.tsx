@@ -1,8 +1,9 @@
 // The settings of a function: its name, and how its code runs.
-import { useState } from "preact/hooks"
+import { useRef, useState } from "preact/hooks"
 import type { ApiError, Func } from "../api"
 import { useUpdate } from "../fields"
 import { Action, askToDelete, count, Field, type Fields, Form, InputField, say } from "../parts"
+import { EnvField, offerToStore, readEnv } from "./settings-env"
 
 /** The settings as text, as the form has them. */
 function valuesOf(f: Func): Fields {
@@ -25,7 +26,7 @@ function changes(was: Fields, is: Fields): object {
   const input: Record<string, unknown> = {}, retry: Record<string, unknown> = {}
   for (const [name, text] of Object.entries(is)) {
     if (text === was[name]) continue
-    const value = name === "env" ? text.split(/[\s,]+/).filter(Boolean) : numbers.includes(name) ? Number(text) : text
+    const value = name === "env" ? readEnv(text) : numbers.includes(name) ? Number(text) : text
     if (ofRetry.includes(name)) retry[name] = value
     else input[name] = value
   }
@@ -47,7 +48,7 @@ export function Settings({ f, saved }: { f: Func; saved: (f: Func) => void }) {
   const [open, setOpen] = useState(() => sessionStorage.getItem(draftOf(f)) !== null)
   return <div class="sheet pad later">
     <details open={open} onToggle={event => setOpen(event.currentTarget.open)}>
-      <summary>Settings <small>{f.timeout} at most, {f.memory_limit}, {count(f.retry.max_attempts, "attempt")}, pool {f.pool}</small></summary>
+      <summary>Settings <small>{f.timeout} at most, {f.memory_limit}, {count(f.retry.max_attempts, "attempt")}, pool {f.pool}, {f.env?.length ? count(f.env.length, "secret") : "no secrets"}</small></summary>
       {open && <SettingsForm f={f} saved={saved} />}
       <p class="buttons"><Action danger act={() => askToDelete("function", f, "Its versions and runs stay in the audit. This works only if no active schedule and no open item uses it.")}>Delete {f.name}…</Action></p>
     </details>
@@ -59,7 +60,10 @@ function SettingsForm({ f, saved }: { f: Func; saved: (f: Func) => void }) {
   const [shown, setShown] = useState(f)
   const values = valuesOf(shown)
   const update = useUpdate("function", f)
+  const env = useRef<HTMLInputElement>(null)
   const send = async (fields: Fields) => {
+    await offerToStore(env.current!, shown)
+
     const input = changes(values, fields)
     if (!Object.keys(input).length) return say("Nothing has changed")
     const next = await update(input)
@@ -73,7 +77,7 @@ function SettingsForm({ f, saved }: { f: Func; saved: (f: Func) => void }) {
     <Field label={label} name={name} error={error}><select name={name}>
       {Object.entries(options).map(([value, says]) => <option key={value} value={value} selected={value === values[name]}>{says}</option>)}
     </select></Field>
-  return <Form send={send} of={shown} submit="Save the settings" draft={draftOf(shown)}>{error => <div class="fields">
+  return <Form send={send} of={shown} submit="Save the settings" draft={draftOf(shown)}>{error => <><EnvField f={shown} field={env} error={error} /><div class="fields">
     {text("name", "Name", error)}
     {text("description", "Description", error)}
     {text("timeout", "Time limit", error, "Such as 90s, 5m or 1h30m.")}
@@ -92,6 +96,5 @@ function SettingsForm({ f, saved }: { f: Func; saved: (f: Func) => void }) {
     {text("file_limit", "Open files", error)}
     {text("file_size_limit", "Size of a file", error, "0B: no limit.")}
     {text("output_limit", "Output that is kept", error)}
-    {text("env", "Variables of the executor", error, "Their names, with spaces between them.")}
-  </div>}</Form>
+  </div></>}</Form>
 }

@@ -5,6 +5,8 @@ import { useAnswer } from "../live"
 import { Action, askFirst, type Fields, InputField, say, StatusMark, When } from "../parts"
 import type { FunctionTemplate as Template } from "../records"
 import { startTest } from "./test-run"
+import { readValue, ValueField, whoCanRead } from "./secret-form"
+import { Sources, useVariables } from "./variables"
 
 export type { Template }
 
@@ -23,12 +25,33 @@ export const settingsOf = ({ description, env, retry }: Template) => ({ descript
 
 /** Which secrets a template needs. */
 export function Needs({ template }: { template: Template }) {
-  return <>It reads {template.env.map((name, n) => <>{n > 0 && ", "}<code>{name}</code></>)} from the secrets of the executor.</>
+  return <>It reads {template.env.map((name, n) => <>{n > 0 && ", "}<code>{name}</code></>)} from the secrets.</>
+}
+
+const examples: Record<string, string> = {
+  SLACK_WEBHOOK_URL: "The address of an incoming webhook of Slack.", WEBHOOK_URL: "The address that gets the messages.",
+  SMTP_URL: "Such as smtp://user:password@mail.example.com:587.", MAIL_FROM: "The sender’s address.", MAIL_TO: "One address, or several with commas between them.",
+}
+
+/** A field for each secret of a template that has no value yet. */
+function SecretFields({ template }: { template: Template }) {
+  const missing = useVariables({ names: template.env }).value?.variables.filter(v => !v.stored && !v.in_file)
+  if (!missing?.length) return null
+
+  return <>
+    {missing.map(({ name }) => <ValueField key={name} label={name} name={name} hint={examples[name]} />)}
+    <p><small>You can also set secrets later. {whoCanRead}</small></p>
+  </>
 }
 
 /** Copies a template as it is, without leaving the page. */
 export function askCopy(template: Template, made: (f: Func) => void): void {
-  const create = async ({ name }: Fields) => {
+  const create = async ({ name, ...secrets }: Fields) => {
+    for (const [secret, typed] of Object.entries(secrets)) {
+      const value = readValue(typed)
+      if (value) await ask("secret.set", { name: secret, value })
+    }
+
     const f = await ask<Func>("function.create", { name, code: template.code, ...settingsOf(template) })
     say(`${f.name} is saved`)
     made(f)
@@ -36,7 +59,10 @@ export function askCopy(template: Template, made: (f: Func) => void): void {
   askFirst({
     title: `New function: ${titleOf(template)}`, yes: "Create the function", act: create,
     says: <><p>{template.description}.</p><p><Needs template={template} /> You can change its code later.</p></>,
-    fields: error => <InputField label="Name of the function" name="name" error={error} autofocus autocomplete="off" defaultValue={template.name} />,
+    fields: error => <>
+      <InputField label="Name of the function" name="name" error={error} autofocus autocomplete="off" defaultValue={template.name} />
+      <SecretFields template={template} />
+    </>,
   })
 }
 
@@ -60,12 +86,13 @@ export function SendTest({ f, templates, draft }: SendTestProps) {
   return <div class="sheet pad before">
     <h2>Does {f.name} reach you?</h2>
     <div class="buttons"><Action act={send}>{draft !== undefined ? "Send a test with the draft" : "Send a test"}</Action><small>This sends a real message.</small></div>
-    <div role="status">{sent && <Outcome key={sent} id={sent} env={f.env} />}</div>
+    <div role="status">{sent && <Outcome key={sent} id={sent} f={f} />}</div>
   </div>
 }
 
-function Outcome({ id, env }: { id: string; env: string[] }) {
+function Outcome({ id, f }: { id: string; f: Func }) {
   const run = useAnswer<Run>("run.get", { id }, [id, "run"]).value
+  const variables = useVariables(run?.error ? { id: f.id } : undefined).value?.variables
   if (!run) return null
   return <>
     <p class="buttons">
@@ -73,10 +100,7 @@ function Outcome({ id, env }: { id: string; env: string[] }) {
       {run.status === "Completed" && <span>The test is sent.</span>}<a class="text" href={"/runs/" + id}>Open the run</a>
     </p>
     {run.error && <pre class="bad">{run.error.type}: {run.error.message}</pre>}
-    {run.error?.type === "VariableMissing" && <>
-      <p><b>The executor lacks a secret.</b> On its machine, put this into a file that only you can read, such as <code>secrets.env</code>:</p>
-      <pre>{env.map(name => name + "=…").join("\n")}</pre>
-      <p>Restart <code>belfry up</code>, <code>belfry node</code> or <code>belfry exec</code> with <code class="whole">--secrets-file secrets.env</code>. If it has that flag already, <code>belfry cluster reload</code> is enough. Then send the test again.</p>
-    </>}
+    {run.error?.type === "VariableMissing" && <p><b>A secret is missing.</b> Set it, then send the test again.</p>}
+    <Sources variables={variables} />
   </>
 }

@@ -1,0 +1,2 @@
+// Package secretcmd implements belfry secret.
+package secretcmd

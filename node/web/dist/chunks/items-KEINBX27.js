@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-2Y4J5KGM.js";import"./chunk-I6O34RL2.js";import"./chunk-ULJBSI4H.js";import"./chunk-TDTAE4SJ.js";import"./chunk-VHDG25GF.js";import"./chunk-UCMGNXIA.js";import"./chunk-ANNTD7AV.js";import"./chunk-5FQEZEBY.js";import"./chunk-WHMC3MGD.js";export{r as Items,m as Says};

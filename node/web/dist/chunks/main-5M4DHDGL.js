@@ -1,0 +1,1 @@
+import"./chunk-MH3WRS3N.js";

@@ -1,1 +1,0 @@
-import"./chunk-WHMC3MGD.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-6PNRS2I5.js";import"./chunk-23P3U7K6.js";import"./chunk-UCMGNXIA.js";import"./chunk-ANNTD7AV.js";import"./chunk-5FQEZEBY.js";import"./chunk-WHMC3MGD.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-2Z6CBAN2.js";import"./chunk-ULJBSI4H.js";import"./chunk-TDTAE4SJ.js";import"./chunk-ANNTD7AV.js";import"./chunk-5FQEZEBY.js";import"./chunk-WHMC3MGD.js";export{m as RunTable,r as Runs,p as Took};

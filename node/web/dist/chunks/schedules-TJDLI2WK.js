@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-5N6Y4HPX.js";import"./chunk-TDTAE4SJ.js";import"./chunk-2TZEGD7C.js";import"./chunk-B2HMD2YU.js";import"./chunk-OI6KBY2J.js";import"./chunk-UCMGNXIA.js";import"./chunk-CO7CVZJ4.js";import"./chunk-ANNTD7AV.js";import"./chunk-5FQEZEBY.js";import"./chunk-WHMC3MGD.js";export{r as Schedules,m as Words};
