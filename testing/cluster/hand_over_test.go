@@ -17,6 +17,6 @@ func TestApplyKeepsTheSuccessorOfTheUserWhoDeployed(t *testing.T) {
 
 	r.run(0, "--user bob apply .", "running_user")
 	r.run(0, "--user bob apply . --overwrite", "1 updated")
-	r.run(0, "--user bob apply . --check")
-	r.run(0, "--user bob --json trigger get nightly", `"running_user":{"id":"bob"`)
+	r.run(0, "--user bob apply .", "3 unchanged")
+	r.run(0, "--user bob -o json trigger get nightly", `"running_user":{"id":"bob"`)
 }
