@@ -68,7 +68,7 @@ const flag = (name: string) => place.value.query.has(name) && { [name]: true }
 
 /** "1,208 runs", counted on the server. */
 function Count({ filters }: { filters: object }) {
-  const answer = useAnswer<{ count: number }>("run.count", filters, ["run"])
+  const answer = useAnswer<{ count: number }>("run.count", filters, ["run", "item", "trigger"])
   return <span class="soft">{answer.value && count(answer.value.count, "run")}</span>
 }
 

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-A6JGBRQ3.js";import"./chunk-BIIBWTEB.js";import"./chunk-GIZM7HKO.js";import"./chunk-ZQCDAOL7.js";import"./chunk-34U6L67A.js";import"./chunk-3XYGIXFJ.js";import"./chunk-S4J3WML5.js";import"./chunk-I3KDHKEH.js";import"./chunk-MH3WRS3N.js";export{r as Items,m as Says};

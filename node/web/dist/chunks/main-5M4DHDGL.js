@@ -1,1 +1,0 @@
-import"./chunk-MH3WRS3N.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-C2KVTIJ4.js";import"./chunk-WZBSW7TJ.js";import"./chunk-S222BNDN.js";import"./chunk-3XYGIXFJ.js";import"./chunk-S4J3WML5.js";import"./chunk-I3KDHKEH.js";import"./chunk-MH3WRS3N.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-BICVZF5G.js";import"./chunk-GIZM7HKO.js";import"./chunk-ZQCDAOL7.js";import"./chunk-S4J3WML5.js";import"./chunk-I3KDHKEH.js";import"./chunk-MH3WRS3N.js";export{m as RunTable,r as Runs,p as Took};

@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-OKMPOV55.js";import"./chunk-ZQCDAOL7.js";import"./chunk-QOUWC2OZ.js";import"./chunk-WVUWRJYB.js";import"./chunk-WM4IVF5H.js";import"./chunk-3XYGIXFJ.js";import"./chunk-JUB7WSJ2.js";import"./chunk-S4J3WML5.js";import"./chunk-I3KDHKEH.js";import"./chunk-MH3WRS3N.js";export{r as Schedules,m as Words};
