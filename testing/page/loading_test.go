@@ -191,9 +191,20 @@ func TestPagesLoadDuringARollingUpgrade(t *testing.T) {
 		return 0
 	})
 
-	u.run(chromedp.Navigate(b.url + "/hooks?new=1"))
+	u.run(chromedp.Navigate(b.url + "/cluster"))
+	u.sees("Event log")
+	u.evaluate(`new MutationObserver(() => { window.hasFailed ||= /could not be loaded|was upgraded/.test(document.body.textContent) })
+		.observe(document.body, {childList: true, subtree: true})`, nil)
+	u.click("Hooks")
+	u.click("New hook")
 	u.fill("Name", "Shop")
 	u.fill("Subject", "shop")
+
+	var hasFailed bool
+	u.evaluate("hasFailed", &hasFailed)
+	if hasFailed {
+		t.Fatal("the page reported a failed download, although a node has its chunks")
+	}
 
 	// The upgrade ends while the form is open. The URL of the new hook is shown only once, so it must need no download.
 	b.fail("/chunks/", http.StatusNotFound)
