@@ -7,7 +7,7 @@ func secretControls() []control {
 	valid := base64.StdEncoding.EncodeToString(make([]byte, ciphertextOverhead+ciphertextBlock))
 	created := func(name, key, ciphertext string) func(*validLog) {
 		return func(g *validLog) {
-			g.add("A", "secret.created", "sec_KEY", 20, fields{"name": name, "key_id": key, "ciphertext": ciphertext})
+			g.add("A", "secret.created", "sec_KEY", 20, fields{"name": name, "key_id": key, "ciphertext": ciphertext}).envelope["partition"] = 0
 		}
 	}
 

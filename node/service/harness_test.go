@@ -210,6 +210,7 @@ func (c *testCluster) startOn(name string, log eventlog.Log) {
 		c.t.Fatal(err)
 	}
 	c.nodes[name] = s
+	c.writeSecretsKey(name, "belfry-secrets-key-"+strings.Repeat("01", 32))
 	if len(c.nodes) == 1 {
 		c.elect(name)
 	}

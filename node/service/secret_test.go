@@ -92,6 +92,9 @@ func TestASecretNeedsItsKeyOnAllMembers(t *testing.T) {
 		members := []api.NodeStatus{{Name: "a", Alive: true}, {Name: "b", Alive: true}, {Name: "c", Role: api.RoleLeaving}}
 		c.nodes["a"].cluster.keys.members = func() []api.NodeStatus { return members }
 		key := secretkey.NewText()
+		for _, node := range c.nodes {
+			os.Remove(node.cfg.Scheduler.SecretsKey().Path)
+		}
 
 		c.hasOldMember.Store(true)
 		c.wantSecretSet("a", "one", "needs a newer release")
@@ -117,8 +120,6 @@ func TestRetentionKeepsOnlyThePresentValueOfASecret(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newTestCluster(t, "a")
 		defer c.stop()
-		key := secretkey.NewText()
-		c.writeSecretsKey("a", key)
 		c.wantSecretSet("a", "one", "")
 		c.wantSecretSet("a", "two", "")
 		c.tellLine(`secret.set {"name":"GONE","value":"x"}`, nil)
@@ -133,7 +134,6 @@ func TestRetentionKeepsOnlyThePresentValueOfASecret(t *testing.T) {
 		}
 
 		c.start("b", memlog.Faults{})
-		c.writeSecretsKey("b", key)
 		if value, err := c.nodes["b"].cfg.Scheduler.Secret("KEY"); value != "two" {
 			t.Errorf("a node that begins after the cut has %q, %v", value, err)
 		}

@@ -24,7 +24,7 @@ function Cause({ held: { reason, limit, group, until, error, behind }, rule }: {
     case "restored": return <>Belfry is on hold after a restore</>
     case "drained": return <>the <a href="/cluster">executors</a> of its pool are drained for maintenance</>
     case "preparing": return <>the executors install the packages of its function{error && `. The last try has failed: ${error}`}</>
-    case "old_executor": return <>the <a href="/cluster">executors</a> of its pool are too old for its steps, files or packages</>
+    case "old_executor": return <>the <a href="/cluster">executors</a> of its pool are too old for its steps, files, packages or secrets</>
     case "no_executor": return error ?? <>no <a href="/cluster">executor</a> serves the pool of its function</>
     default: return <>the <a href="/cluster">executors</a> are busy with other runs, or its function uses all its slots</>
   }

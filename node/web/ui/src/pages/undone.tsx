@@ -10,6 +10,7 @@ const shownMax = 5
 
 /** The record to look at first. */
 function linkOf(of: Attention): string {
+  if (of.kind === "unreadable") return "/secrets"
   if (of.trigger) return "/schedules/" + of.trigger.id
   if (of.hook) return "/hooks/" + of.hook.id
   if (of.limit) return "/limits/" + of.limit.id
@@ -32,7 +33,7 @@ export function Undone({ entries, more, reload }: { entries: Attention[]; more: 
 }
 
 function UndoneLine({ of, reload }: { of: Attention; reload: () => void }) {
-  const name = (of.trigger ?? of.function ?? of.automation ?? of.hook ?? of.rule)?.name ?? of.user
+  const name = of.kind === "unreadable" ? "Secrets" : (of.trigger ?? of.function ?? of.automation ?? of.hook ?? of.rule)?.name ?? of.user
   const [leaver, setLeaver] = useState<string>() // the entry may change while the dialog is open
   const copyRemedy = async () => {
     await copy(of.remedy)

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-CRRDD273.js";import"./chunk-USTZCFN2.js";import"./chunk-2WVEO3GF.js";import"./chunk-3FNDKKD3.js";import"./chunk-UNTC7MCA.js";import"./chunk-2TFAPZRD.js";import"./chunk-ZP22RLT7.js";import"./chunk-LEC66M45.js";import"./chunk-4Y66NSNK.js";export{r as Items,m as Says};

@@ -1,1 +1,0 @@
-import"./chunk-4Y66NSNK.js";

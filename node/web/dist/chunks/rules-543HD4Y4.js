@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-2RCHA5UX.js";import"./chunk-HJZB3K27.js";import"./chunk-J6EGVATQ.js";import"./chunk-2TFAPZRD.js";import"./chunk-ZP22RLT7.js";import"./chunk-LEC66M45.js";import"./chunk-4Y66NSNK.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-5CTUMFFS.js";import"./chunk-2WVEO3GF.js";import"./chunk-3FNDKKD3.js";import"./chunk-ZP22RLT7.js";import"./chunk-LEC66M45.js";import"./chunk-4Y66NSNK.js";export{m as RunTable,r as Runs,p as Took};

@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-RNJ2TCWR.js";import"./chunk-3FNDKKD3.js";import"./chunk-O626M7P5.js";import"./chunk-OU4HOVT7.js";import"./chunk-VUKAQNTF.js";import"./chunk-2TFAPZRD.js";import"./chunk-2IMUWW4M.js";import"./chunk-ZP22RLT7.js";import"./chunk-LEC66M45.js";import"./chunk-4Y66NSNK.js";export{r as Schedules,m as Words};
