@@ -78,7 +78,7 @@ func TestRunsAreCanceledInBulk(t *testing.T) {
 	u.sees("Cancel 2 open runs?")
 	u.screenshot("question")
 	canceled[create("after the preview", past)] = false
-	u.sees("4 runs")
+	u.until("the page behind the dialog counts the new run", `document.querySelector("main .head").innerText.includes("4 runs")`)
 	u.click("Cancel 2 runs")
 	u.hears("2 runs canceled")
 

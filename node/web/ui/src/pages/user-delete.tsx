@@ -88,7 +88,7 @@ function Preview({ id, to, work, reload }: { id: string; to: string; work: UserW
         {titleOf(token)} <Action danger label={`Revoke the ${titleOf(token)} now`} act={() => revoke(token)}>Revoke now</Action>
       </li>)}</ul>
     </>}
-    {work.warnings.length > 0 && <><p><b>To check</b></p><ul>{work.warnings.map(warning => <li key={warning}>{warning}</li>)}</ul></>}
+    {work.warnings.length > 0 && <><p><b>To check</b></p>{work.warnings.map(warning => <p key={warning}>{warning}.</p>)}</>}
   </div>
 }
 

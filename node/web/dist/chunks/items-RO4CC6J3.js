@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-MWIP2HUF.js";import"./chunk-C7CGQJLL.js";import"./chunk-RGABCIZO.js";import"./chunk-WPYF72AP.js";import"./chunk-3MCALOUC.js";import"./chunk-R36Z7UNT.js";import"./chunk-3K5XFMDZ.js";import"./chunk-W5XVTQZ6.js";import"./chunk-PEXUHILV.js";export{r as Items,m as Says};

@@ -1,0 +1,1 @@
+import"./chunk-KVK75O2T.js";

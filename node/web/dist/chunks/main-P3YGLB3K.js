@@ -1,1 +1,0 @@
-import"./chunk-PEXUHILV.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-7BWOREUV.js";import"./chunk-JJV7MN47.js";import"./chunk-EDPHK4JN.js";import"./chunk-R36Z7UNT.js";import"./chunk-3K5XFMDZ.js";import"./chunk-W5XVTQZ6.js";import"./chunk-PEXUHILV.js";export{r as Rules,m as counted};

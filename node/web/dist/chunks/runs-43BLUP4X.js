@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-4K3EB363.js";import"./chunk-RGABCIZO.js";import"./chunk-WPYF72AP.js";import"./chunk-3K5XFMDZ.js";import"./chunk-W5XVTQZ6.js";import"./chunk-PEXUHILV.js";export{m as RunTable,r as Runs,p as Took};

@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-M35QAPQN.js";import"./chunk-WPYF72AP.js";import"./chunk-PTPEBUHT.js";import"./chunk-OKLUPI3U.js";import"./chunk-HUJTX7UC.js";import"./chunk-R36Z7UNT.js";import"./chunk-RDHX4GUV.js";import"./chunk-3K5XFMDZ.js";import"./chunk-W5XVTQZ6.js";import"./chunk-PEXUHILV.js";export{r as Schedules,m as Words};
