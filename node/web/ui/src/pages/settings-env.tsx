@@ -21,7 +21,7 @@ function addAndSave(field: HTMLInputElement, name: string): void {
   field.form!.requestSubmit()
 }
 
-export function EnvField({ f, field, error }: { f: Func; field: RefObject<HTMLInputElement>; error?: ApiError }) {
+export function EnvField({ f, field, error }: { f: Func; field: RefObject<HTMLInputElement | null>; error?: ApiError }) {
   const variables = useVariables({ id: f.id }).value?.variables
   const add = () => askNewSecret({ says: `This also saves the settings of ${f.name}.`, stored: name => addAndSave(field.current!, name) })
   return <div class="later">
