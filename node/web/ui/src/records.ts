@@ -1251,6 +1251,7 @@ export interface UserToken {
   created_date: string
   created_by: string
   expires?: string
+  only?: string[]
 }
 
 export interface UserWork {
