@@ -125,7 +125,7 @@ func rareRuns() []control {
 		{"C6", "a draft in the run of a trigger", func(g *validLog) { g.find("run.completed", 1).data["function_version"] = -1 }},
 		{"C6", "the saved code in the run of a draft", func(g *validLog) {
 			g.addRepeat().data["draft"] = fields{"code": "c"}
-			g.find("run.failed", 1).data["function_version"] = 2
+			g.find("run.failed", 0).data["function_version"] = 1
 		}},
 		{"C6", "another lock in the same version", func(g *validLog) { g.add("A", "function.updated", "fun_1", 9.1, fields{"lock": ""}) }},
 		{"C6", "a new life whose code versions begin anew", func(g *validLog) {
