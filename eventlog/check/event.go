@@ -3,6 +3,7 @@ package check
 import (
 	"cmp"
 	"encoding/json"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -230,13 +231,7 @@ func (d *Facts) resolvedUntil() uint64 {
 }
 
 func (d *Facts) version() int {
-	n := 0
-	for _, digit := range d.Version {
-		if digit < '0' || digit > '9' {
-			return 0
-		}
-		n = 10*n + int(digit-'0')
-	}
+	n, _ := strconv.Atoi(string(d.Version)) // it is 0 for the version of a release, which is a string
 	return n
 }
 

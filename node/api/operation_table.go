@@ -51,8 +51,7 @@ var operations = []Operation{
 		"Runs a function now.").
 		without("once", "keep_steps"),
 	row[DraftRun, Run]("function.run_draft", editor, byName|waits|trait.ChecksCode,
-		"Runs unsaved code once with the settings of a function, whose saved version stays live.").
-		requires("code"),
+		"Runs unsaved code once with the settings of a function, whose saved version stays live."),
 	row[ParametersInput, FunctionParameters]("function.parameters", editor, read,
 		"Returns the parameters of code, without running or storing it.").
 		optional("code"),

@@ -65,6 +65,8 @@ func TestAFailedDraftLeadsToNoOtherWork(t *testing.T) {
 
 		r.id = r.must("a", "function.run_draft", "", draftOfHello)
 		r.claim()
+		r.sleep() // so that the log verifier sees a draft's step
+		r.claim()
 		r.end(command.EndedFailed, command.Reported{})
 
 		r.wantPart("a", "run.get", `{"id":"`+r.id+`"}`, `"status":"Failed"`)
