@@ -61,7 +61,7 @@ type definition struct {
 	assigned  map[string]bool // the keys that the code itself has set
 }
 
-// readHead reads from the opening bracket on. It leaves out the named parameters under a decorator, which may supply them.
+// readHead reads from the opening bracket on. Under a decorator, parameters are optional, since it may supply them.
 func (d *definition) readHead(head tokens, decorated bool) {
 	list, closed := head.inside(0)
 	if !closed {
@@ -72,13 +72,13 @@ func (d *definition) readHead(head tokens, decorated bool) {
 		switch name := part.text(0); {
 		case name == "*" && part.text(1) == "*":
 			d.kwargs = part.text(2)
-		case n == 0, decorated, name == "", !isWord(name[0]): // current_user comes first
+		case n == 0, decorated && name == "current_user", name == "", !isWord(name[0]): // the user comes first, unless a decorator moves it
 		default:
 			declaration, value := part.cut("=")
 			_, annotation := declaration.cut(":")
 
 			p := d.withDefault(strings.Clone(name), value)
-			p.Required = len(value) == 0
+			p.Required = len(value) == 0 && !decorated
 			if len(annotation) > 0 {
 				p.Type, p.Choices = typeOfAnnotation(annotation, 0)
 			}
