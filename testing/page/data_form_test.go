@@ -30,7 +30,8 @@ func TestDataIsAFormThatLosesNothing(t *testing.T) {
 	u.fill("gone", "")
 	u.fill("Another field", "zip")
 	u.click("Include it")
-	u.fill("zip", "01067")
+	u.hasFocus("[data-name=zip] textarea", "")
+	u.write("01067")
 	u.screenshot("form")
 	u.click("JSON")
 	u.click("Form")
@@ -60,6 +61,7 @@ func TestDataIsAFormThatLosesNothing(t *testing.T) {
 		{"{\n\"a\": 1,\n}", "line 3: remove the comma before }"},
 		{`{"a": True}`, "write true in place of True"},
 		{`{"a": 007}`, `such as "007"`},
+		{`{"a": ann@example.com}`, `such as "ann@example.com"`},
 		{`{"a": 1, "a": 2}`, `"a" is there twice`},
 		{`{"a": "C:\x"}`, `write \\ for each`},
 		{`{"a": [1`, "it ends too early, add a comma or ]"},
@@ -74,6 +76,23 @@ func TestDataIsAFormThatLosesNothing(t *testing.T) {
 	u.click("Replace the curly quotes")
 	u.click("Form")
 	u.find("field", "pasted")
+}
+
+func TestTheFormExplainsListsAndPrices(t *testing.T) {
+	const code = "def logged(f):\n    return f\n\n@logged\ndef execute(current_user, emails: list[str], price, **kwargs):\n    print(emails[1], price * 2)\n"
+	p, c := startNode(t)
+	f := must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("offer"), Code: new(code)}))(t)
+
+	u := visit(t, p, "/functions/"+f.ID)
+	u.fill("emails", "ann, bo")
+	u.sees(`write a list, such as ["a", "b"]`)
+	u.fill("emails", `["ann", "bo"]`)
+
+	u.fill("price", "19.50")
+	u.sees("To calculate with it, choose “number”")
+	u.choose("Type of price", "number")
+	u.click("Run Ctrl")
+	u.sees("bo 39.0")
 }
 
 func TestADraftIsTriedWithoutGoingLive(t *testing.T) {

@@ -73,6 +73,7 @@ func TestRunsAreCanceledInBulk(t *testing.T) {
 	u.click("Cancel…")
 	u.click("Cancel 1 run")
 	u.hears("1 run canceled")
+	u.hasFocus("h1", "Runs") // not on the button that has taken the place of "Cancel…"
 
 	u.click("Cancel all open…")
 	u.sees("Cancel 2 open runs?")

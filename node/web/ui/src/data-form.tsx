@@ -71,6 +71,8 @@ export function DataEditor({ name = "data", text, change, parameters: all = [], 
 
 function Rows({ members, parameters, templates, write }: { members: Members; parameters: Parameter[]; templates: boolean; write: (text: string) => void }) {
   const [kept, setKept] = useState<string[]>([]) // an emptied field leaves the data, and stays in the form
+  const [added, setAdded] = useState<{ name: string }>()
+  const rows = useRef<HTMLDivElement>(null)
   const named = new Set(parameters.map(({ name }) => name))
   const others = [...new Set([...kept, ...members.keys()])].filter(name => !named.has(name))
   const shown = [...parameters, ...others.slice(0, othersMax).map(name => ({ name, required: false }))]
@@ -84,11 +86,20 @@ function Rows({ members, parameters, templates, write }: { members: Members; par
     write(writeMembers(next))
   }
 
-  return <div class="data-rows">
+  const add = (name: string) => {
+    setKept([...others, name])
+    setAdded({ name })
+  }
+
+  useLayoutEffect(() => {
+    if (added) rows.current!.querySelector<HTMLElement>(`[data-name="${CSS.escape(added.name)}"] :is(textarea, select)`)?.focus()
+  }, [added])
+
+  return <div class="data-rows" ref={rows}>
     {shown.map(parameter => <DataRow key={parameter.name} parameter={parameter} known={named.has(parameter.name)} json={members.get(parameter.name)}
       templates={templates} change={value => set(parameter.name, value)} />)}
     {others.length > othersMax && <p class="soft">The JSON has {others.length - othersMax} more.</p>}
-    {others.length < othersMax && <AddField add={name => setKept([...others, name])} />}
+    {others.length < othersMax && <AddField add={add} />}
   </div>
 }
 

@@ -1,7 +1,7 @@
 // The field for one key of a function's data.
 import type { TargetedEvent } from "preact"
 import { useState } from "preact/hooks"
-import { type Entry, entryOf, expectedBy, type Kind, kinds, meaningOf, readEntry } from "./data-value"
+import { type Entry, entryOf, expectedBy, faultOf, type Kind, kinds, meaningOf, readEntry } from "./data-value"
 import { visible } from "./parts"
 import type { Parameter } from "./records"
 
@@ -31,6 +31,7 @@ export function DataRow({ parameter, known, json, templates, change }: RowProps)
   const entry = edited && edited.json === json ? edited : entryOf(json, parameter, templates)
   const isFixed = entry.kind === "null" || entry.kind === "empty"
   const choices = choicesOf(entry, parameter, templates)
+  const fault = faultOf(entry, parameter)
   const name = visible(parameter.name)
 
   const set = (kind: Kind, typed: string) => {
@@ -41,19 +42,19 @@ export function DataRow({ parameter, known, json, templates, change }: RowProps)
   const onInput = (event: TargetedEvent<HTMLSelectElement | HTMLTextAreaElement>) =>
     set(isFixed ? entryOf(undefined, parameter, true).kind : entry.kind, event.currentTarget.value)
 
-  return <div class="field data-row">
+  return <div class="field data-row" data-name={parameter.name}>
     <label>{name}{known && !parameter.required && <span class="soft"> (optional)</span>}
       {choices
         ? <select value={entry.typed} onInput={onInput}>
           <option value="">{parameter.default ? "default: " + parameter.default : "not set"}</option>
           {choices.map(([value, label]) => <option key={value} value={value}>{label}</option>)}
         </select>
-        : <textarea class="grows" rows={1} spellcheck={false} autocapitalize="off" aria-required={parameter.required} ref={field => field?.setCustomValidity(entry.fault ?? "")}
+        : <textarea class="grows" rows={1} spellcheck={false} autocapitalize="off" aria-required={parameter.required} ref={field => field?.setCustomValidity(fault ?? "")}
           placeholder={isFixed ? kinds[entry.kind] : placeholderOf(parameter, templates)} value={isFixed ? "" : entry.typed} onInput={onInput} />}
     </label>
     <select aria-label={"Type of " + name} value={entry.kind} onInput={event => set(event.currentTarget.value as Kind, entry.typed)}>
       {Object.entries(kinds).map(([kind, label]) => <option key={kind} value={kind}>{label}</option>)}
     </select>
-    <small class={entry.fault && "bad"}>{entry.fault ?? meaningOf(entry, parameter, templates)}</small>
+    <small class={fault && "bad"}>{fault ?? meaningOf(entry, parameter, templates)}</small>
   </div>
 }

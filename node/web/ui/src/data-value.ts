@@ -67,14 +67,20 @@ export function readEntry(kind: Kind, typed: string, templates: boolean): Entry 
 }
 
 const typesInWords: Record<string, string> = {
-  string: "a text", integer: "a whole number", number: "a number", boolean: "yes or no", array: "a list, such as [1, 2]", object: 'an object, such as {"name": "value"}',
+  string: "a text", integer: "a whole number", number: "a number", boolean: "yes or no", array: 'a list, such as ["a", "b"] or [1, 2]', object: 'an object, such as {"name": "value"}',
 }
 
 /** What the code asks for; "" if it does not tell. */
 export const expectedBy = ({ type = "" }: Parameter) => typesInWords[type] ?? ""
 
+/** Why an entry is refused. For a list without brackets, an example helps more than the first mistake in its JSON. */
+export function faultOf({ kind, typed, fault }: Entry, parameter: Parameter): string | undefined {
+  const needsBrackets = kind === "json" && kindOfType[parameter.type ?? ""] === "json" && !/^\s*[[{]/.test(typed)
+  return fault && needsBrackets ? `write ${expectedBy(parameter)}` : fault
+}
+
 /** What the function will get, where the field may leave a doubt. */
-export function meaningOf({ kind, json }: Entry, parameter: Parameter, templates: boolean): string {
+export function meaningOf({ kind, typed, json }: Entry, parameter: Parameter, templates: boolean): string {
   if (json === undefined) return ""
   if (templates && isExpression(json)) return "The value of the expression."
 
@@ -83,6 +89,7 @@ export function meaningOf({ kind, json }: Entry, parameter: Parameter, templates
   if (!fits) return `The code expects ${expectedBy(parameter)}.`
   if (number.test(json)) return `The number ${json}.`
   if (kind !== "auto") return ""
+  if (number.test(typed.trim())) return "A text, which keeps all digits. To calculate with it, choose “number”."
   if (type === "string") return "A text."
   return type === "array" || type === "object" ? "JSON, not a text." : `The value ${json}.`
 }

@@ -12,7 +12,7 @@ const curlyQuotes = /[“”„‟«»＂]/g
 
 /** What to write at a place where JSON has something else. */
 function adviceAt(rest: string, expected: string): string {
-  const word = /^[\p{L}\d_.+-]{1,40}/u.exec(rest)?.[0]
+  const word = /^[\p{L}\d_.+@-]{1,40}/u.exec(rest)?.[0]
 
   if (!rest) return `it ends too early, add ${expected}`
   if (/^(?!")\p{Quotation_Mark}/u.test(rest)) return `write a straight " in place of ${rest[0]}`

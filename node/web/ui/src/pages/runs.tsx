@@ -34,8 +34,8 @@ export function Runs() {
   return <>
     <div class="head">
       <h1>Runs</h1>{chosen.length ? <Selected of={selection} /> : byData ? <Searched answer={list.answer} /> : <Count filters={filters} />}<span class="grow" />
-      {toCancel.length > 0 && <Action needs="run.cancel_many" danger act={() => askCancelRuns({ ids: toCancel }, selection.clear)}>Cancel…</Action>}
-      {!chosen.length && !byData && list.value?.some(isOpen) && <Action needs="run.cancel_many" danger act={() => askCancelRuns(filters)}>Cancel all open…</Action>}
+      {toCancel.length > 0 && <Action key="cancel" needs="run.cancel_many" danger act={() => askCancelRuns({ ids: toCancel }, selection.clear)}>Cancel…</Action>}
+      {!chosen.length && !byData && list.value?.some(isOpen) && <Action key="cancel all" needs="run.cancel_many" danger act={() => askCancelRuns(filters)}>Cancel all open…</Action>}
       {chosen.length > 0
         ? <>{toRerun.length > 0 && <Action needs="run.retry_many" shortcut="r" act={() => askRunAgain({ status, ids: toRerun }, selection.clear)}>Run again…</Action>}<button type="button" onClick={selection.clear}>Clear</button></>
         : ended.includes(status) && !byData && !!list.value?.length && <Action needs="run.retry_many" shortcut="r" act={() => askRunAgain(allOf(filters))}>Run all {status.toLowerCase()} again…</Action>}

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-BR5KT6PC.js";import"./chunk-KFF5SKTW.js";import"./chunk-HFSUUOZP.js";import"./chunk-6W742ZVY.js";import"./chunk-XYIWKDIN.js";import"./chunk-5U7ZBGW7.js";import"./chunk-Z76QHFT2.js";import"./chunk-AFLIQ4GT.js";import"./chunk-KVK75O2T.js";export{r as Items,m as Says};

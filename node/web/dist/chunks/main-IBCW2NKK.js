@@ -1,0 +1,1 @@
+import"./chunk-H5D5BFF6.js";

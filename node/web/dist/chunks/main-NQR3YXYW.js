@@ -1,1 +1,0 @@
-import"./chunk-KVK75O2T.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-3DCYB7U5.js";import"./chunk-U5NN3NRK.js";import"./chunk-ELTFOEJM.js";import"./chunk-5U7ZBGW7.js";import"./chunk-Z76QHFT2.js";import"./chunk-AFLIQ4GT.js";import"./chunk-KVK75O2T.js";export{r as Rules,m as counted};

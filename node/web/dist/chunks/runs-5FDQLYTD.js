@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-SRFM4OWY.js";import"./chunk-HFSUUOZP.js";import"./chunk-6W742ZVY.js";import"./chunk-Z76QHFT2.js";import"./chunk-AFLIQ4GT.js";import"./chunk-KVK75O2T.js";export{m as RunTable,r as Runs,p as Took};

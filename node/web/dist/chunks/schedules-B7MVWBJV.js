@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-WFBAFY3X.js";import"./chunk-6W742ZVY.js";import"./chunk-SX2PEJBY.js";import"./chunk-ABSTVK4R.js";import"./chunk-MTFYYKFT.js";import"./chunk-5U7ZBGW7.js";import"./chunk-CVNJQ4TK.js";import"./chunk-Z76QHFT2.js";import"./chunk-AFLIQ4GT.js";import"./chunk-KVK75O2T.js";export{r as Schedules,m as Words};
