@@ -18,6 +18,8 @@ func TestTheValueOfASecretComesFromStandardInput(t *testing.T) {
 		"PowerShell":          {"KEY", "\xff\xfea\x00\xfc\x00\r\x00\n\x00", `aü`},
 		"spaces and quotes":   {"KEY", " 's3cret' \n", ` 's3cret' `},
 		"PEM":                 {"KEY", "-----BEGIN X-----\r\ns3cret\r\n-----END X-----\r\n", `-----BEGIN X-----\ns3cret\n-----END X-----\n`},
+		"blank lines":         {"KEY", " \ns3cret\n \t\n", `s3cret`},
+		"CR, no last break":   {"KEY", "a\rs3cret", `a\ns3cret\n`},
 		"raw":                 {"KEY --raw", "s3cret\r\n", `s3cret\r\n`},
 		"an unset variable":   {"KEY", "\n", ""},
 		"a binary file":       {"KEY", "s3cret\x80", ""},

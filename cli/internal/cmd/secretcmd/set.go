@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"io"
+	"regexp"
 	"strings"
 	"unicode/utf8"
 
@@ -17,6 +18,8 @@ import (
 
 // inputBytesMax bounds standard input. UTF-16 and CRLF make it larger than the value.
 const inputBytesMax = 4 * api.SecretBytesMax
+
+var outerBlankLines = regexp.MustCompile(`^\s*\n|\n\s*$`)
 
 type setOptions struct{ raw bool }
 
@@ -96,13 +99,13 @@ func normalize(input []byte) string {
 	}
 
 	text := strings.TrimPrefix(string(input), "\uFEFF")
-	text = strings.ReplaceAll(text, "\r\n", "\n")
+	text = strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text)
+	text = outerBlankLines.ReplaceAllString(text, "")
 
-	line := strings.Trim(text, "\r\n")
-	if strings.Contains(line, "\n") {
-		return text // OpenSSH refuses a key without its last line break
+	if strings.Contains(text, "\n") {
+		return text + "\n" // OpenSSH refuses a key without its last line break
 	}
-	return line
+	return text
 }
 
 // noteUse says why a value that was just stored may have no effect.
