@@ -69,11 +69,26 @@ type guard struct{ mask mask }
 
 func newGuard(stored storedSecrets) (g guard) {
 	for name, value := range stored.all {
-		if whole := strings.TrimSpace(value); len(whole) >= guardedBytesMin {
-			g.mask.addForms(name, whole)
+		if isSetting(name, value) {
+			continue
+		}
+
+		for _, text := range append(credentialsIn(value), value) {
+			text = strings.TrimSpace(text)
+			if len(text) >= guardedBytesMin {
+				g.mask.addForms(name, text)
+			}
 		}
 	}
 	return g
+}
+
+// extend returns a mask for output that also finds all that the guard finds.
+func (g guard) extend(m mask) mask {
+	for _, s := range g.mask.secrets {
+		m.add(s.variable, s.text)
+	}
+	return m
 }
 
 // leakError says that a run wants to store a secret.

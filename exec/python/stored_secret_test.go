@@ -60,3 +60,29 @@ func TestAResultKeepsAllButItsStoredSecrets(t *testing.T) {
 		}
 	}
 }
+
+func TestAResultKeepsSettingsAndLosesCredentials(t *testing.T) {
+	r := open(t, python.Config{})
+
+	for _, c := range []struct{ name, value, code, want string }{
+		{"APP_ENV", "production", "v", `"production"`},
+		{"MAIL_FROM", "billing@example.com", "v", `"billing@example.com"`},
+		{"CRM_BASE_URL", "https://crm.example.com/v1", "v + '/7'", `"https://crm.example.com/v1/7"`},
+		{"DB_PASSWORD", "production", "v", `"***"`},
+		{"PASSWORD_OF_USER", "production", "v", `"***"`},
+		{"CRM_BASE_URL", "https://crm.example.com/Zq7Xv4Kp", "v", `"***"`},
+		{"DATABASE", "postgresql://app:Zq7%40Xv4Kp@db/shop", "['app', 'Zq7@Xv4Kp']", `["app","***"]`},
+		{"DATABASE", "postgresql://postgres:postgres@db/shop", "'postgres'", `"postgres"`},
+		{"CHAT_URL", "https://chat.example.com/T1/Zq7Xv4Kp9Wm2Zq7Xv4Kp9Wm2", "v.split('.com')", `["https://chat.example","***"]`},
+		{"ACCOUNT", `{"type": "service_account", "web": {"private_key": "Zq7\nXv4Kp"}}`, "json.loads(v)", `{"type":"service_account","web":{"private_key":"***"}}`},
+	} {
+		j := job(t, execute("import json, os\nv = os.environ[kwargs['name']]\nresult = eval(kwargs['code'])\nprint(result)\nreturn result"))
+		j.Env = []string{c.name}
+		j.Secrets = []wire.Secret{{Name: c.name, Value: c.value}}
+
+		o, lines := run(t, r, j.with(`{"name":"`+c.name+`","code":"`+c.code+`"}`))
+		if string(o.Result) != c.want || strings.Contains(outputText(lines), "Zq7") {
+			t.Errorf("%s=%s gives %s, want %s: %+v\n%s", c.name, c.value, o.Result, c.want, o.Error, outputText(lines))
+		}
+	}
+}

@@ -1,0 +1,62 @@
+package python
+
+import (
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/go-json-experiment/json"
+)
+
+var (
+	// settingName matches the usual names of plain settings. The guide of secrets has the same list.
+	settingName = regexp.MustCompile(`(?:^|_)(?:ENV|ENVIRONMENT|STAGE|MODE|REGION|COUNTRY|TIMEZONE|HOST|DOMAIN|BASE_URL|API_URL|` +
+		`NAME|USER|USERNAME|EMAIL|FROM|TO|BUCKET|DATABASE|CHANNEL)$`)
+	// settingValue matches short words, addresses, and URLs without a login or a query.
+	settingValue = regexp.MustCompile(`^(?:https?://[a-z0-9.-]+(?::\d+)?(?:/[a-z0-9.-]{0,15})*|#?[\pL\d]{1,15}(?:[ ./@_-][\pL\d]{1,15}){0,7})$`)
+	// credentialName matches the variables and the JSON fields that say that they are confidential.
+	credentialName = regexp.MustCompile(`(?i)secret|passw|passphrase|(?:key|token|pwd|pass)$`)
+	// longToken matches the key in the URL of a webhook.
+	longToken = regexp.MustCompile(`[\w-]{20,}`)
+	// ordinaryWord matches passwords such as "postgres", which occur in data by chance.
+	ordinaryWord = regexp.MustCompile(`^[a-z]{0,12}$`)
+)
+
+// isSetting says that both the name and the value are those of a plain setting, such as APP_ENV=production. People store
+// those as secrets, since the web UI has no other variables. The value alone cannot tell: a password may be a word, too.
+func isSetting(name, value string) bool {
+	return settingName.MatchString(name) && !credentialName.MatchString(name) && settingValue.MatchString(value)
+}
+
+// credentialsIn returns the parts that libraries take out of a value: the password or the path of a URL, or the keys in a JSON object.
+func credentialsIn(value string) (parts []string) {
+	if address, err := url.Parse(value); err == nil {
+		password, _ := address.User.Password()
+		parts = append(parts, password)
+
+		if path := address.RequestURI(); strings.HasPrefix(address.Scheme, "http") && longToken.MatchString(path) {
+			parts = append(parts, path) // requests quotes it when a connection fails
+		}
+	}
+
+	var object map[string]any
+	if json.Unmarshal([]byte(value), &object) == nil {
+		parts = append(parts, credentialFields(object)...)
+	}
+	return slices.DeleteFunc(parts, ordinaryWord.MatchString)
+}
+
+func credentialFields(object map[string]any) (values []string) {
+	for name, value := range object {
+		switch value := value.(type) {
+		case map[string]any:
+			values = append(values, credentialFields(value)...)
+		case string:
+			if credentialName.MatchString(name) {
+				values = append(values, value)
+			}
+		}
+	}
+	return values
+}
