@@ -52,7 +52,7 @@ func (n *Node) newCandidate(local *health.Local) *candidate {
 			condition.Problem = cmp.Or(condition.Problem, n.isolation.Problem(), c.admin.Problem())
 			return condition
 		},
-		HoldClaims: n.scheduler.HoldClaims, Isolated: n.isolation.Isolated, Logger: n.cfg.Logger,
+		HoldClaims: n.scheduler.HoldClaims, Isolated: n.isolation.Isolated, SecretKeys: n.scheduler.SecretKeys, Logger: n.cfg.Logger,
 	})
 	cfg := admin.Config{
 		Name: n.cfg.name(), Members: n.members, Keeper: c.keeper, Scheduler: n.scheduler,

@@ -79,7 +79,7 @@ type Held struct {
 	Group  *string      `json:"group,omitzero"` // if the limit has groups, unless a longer pause or snooze holds them all
 	// Until is when this reason ends, if that is known. Under a rate, another run may be the one that starts then.
 	Until eventlog.Time `json:"until,omitzero"`
-	// Error says why the packages cannot be installed.
+	// Error says why the packages cannot be installed, or which secret cannot be decrypted.
 	Error string `json:"error,omitzero"`
 	// Behind is the id of the item or the run for which one_at_a_time waits. If that has ended, its calls have not.
 	Behind string `json:"behind,omitzero"`
@@ -101,8 +101,9 @@ const (
 	HeldRestored         HeldReason = "restored"     // Belfry is on hold after a restore
 	HeldSlots            HeldReason = "slots"        // it waits for its turn at the executors, or its function uses all its slots
 	HeldNoExecutor       HeldReason = "no_executor"
-	HeldPreparing        HeldReason = "preparing" // the executors install the packages of its function
-	HeldDrained          HeldReason = "drained"   // the cluster is drained, or all executors of its pool are
+	HeldPreparing        HeldReason = "preparing"   // the executors install the packages of its function
+	HeldDrained          HeldReason = "drained"     // the cluster is drained, or all executors of its pool are
+	HeldSecretsKey       HeldReason = "secrets_key" // a secret of its function cannot be decrypted
 )
 
 func heldField() Field {

@@ -68,6 +68,29 @@ func TestAnExecutorOverTCPUsesOnlyItsOwnSubjects(t *testing.T) {
 	wantStreamUnchanged(t, stream)
 }
 
+// The message of a run has the values of its secrets.
+func TestOnlyItsExecutorReceivesARun(t *testing.T) {
+	s := newSecret(t)
+	b := start(t, func(c *Config) { c.ExecutorSecret = s })
+	node := must(b.NodeConn("node"))(t)
+	executor := must(connectWithKey(t, b, "far", must(s.Key("far"))(t)))(t)
+
+	for _, subject := range []string{"belfry.run.billing.near", "belfry.run.default.*", "belfry.*.*.near", "*.*.*.*", "belfry.node.>"} {
+		wantSubscribeRefused(t, executor, subject)
+	}
+
+	runs := must(executor.SubscribeSync("belfry.run.*.far"))(t)
+	flush(t, executor)
+	for _, subject := range []string{"belfry.run.billing.near", "belfry.run.default.near", "belfry.run.default.far"} {
+		if err := node.Publish(subject, nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if first := must(runs.NextMsg(wait.Timeout))(t); first.Subject != "belfry.run.default.far" {
+		t.Errorf("the executor has received %s", first.Subject)
+	}
+}
+
 func TestAnExecutorWithoutItsKeyIsRefused(t *testing.T) {
 	s := newSecret(t)
 	b := start(t, func(c *Config) { c.ExecutorSecret = s })

@@ -35,7 +35,7 @@ type Scheduler interface {
 	Done() <-chan struct{}
 }
 
-// Config configures a Keeper. All fields but Isolated are required.
+// Config configures a Keeper. All fields but Isolated and SecretKeys are required.
 type Config struct {
 	// Node is the name of this node, Process the id of its process.
 	Node, Process string
@@ -53,6 +53,8 @@ type Config struct {
 	Ready func() error
 	// Isolated reports whether this node is cut off from its cluster on the Bus. Defaults to never.
 	Isolated func() bool
+	// SecretKeys returns the ids of this node's keys, and of those that the stored secrets need. Defaults to none.
+	SecretKeys func() (own, needed []string)
 	// Condition is sent to the other nodes with each heartbeat.
 	Condition func() Condition
 	// HoldClaims is called with true when this node must not start runs that are due, because

@@ -82,7 +82,7 @@ func (c *testCluster) start(name string, ahead time.Duration) *member {
 	}
 	m.Keeper = leader.New(leader.Config{
 		Node: name, Process: process, Bus: m, Agreement: m, Scheduler: m.scheduler, Beat: beat, ClockOffsetMax: beat,
-		Ready: m.ready, Condition: m.condition, HoldClaims: m.claimsHeld.Store, Isolated: m.isolated.Load,
+		Ready: m.ready, Condition: m.condition, HoldClaims: m.claimsHeld.Store, Isolated: m.isolated.Load, SecretKeys: m.secretKeys,
 		Clock:  func() time.Time { return time.Now().Add(time.Duration(m.clockAhead.Load())) },
 		Logger: slog.New(slog.NewTextHandler(&c.logged, nil)),
 	})
@@ -121,6 +121,8 @@ type member struct {
 	isolated   atomic.Bool   // what Config.Isolated says
 	term       chan struct{} // holds a token while the node leads
 	terms      sync.WaitGroup
+
+	hasOtherKey atomic.Bool // than the secrets need
 }
 
 func (m *member) ready() error {

@@ -35,6 +35,8 @@ type heartbeat struct {
 	WrongClocks []string `json:"wrong_clocks,omitzero"`
 	// Hears has the nodes whose heartbeats reach the sender. Earlier releases do not send it.
 	Hears []string `json:"hears,omitzero"`
+	// SecretKeys has the ids of the keys in the sender's secrets.key.
+	SecretKeys []string `json:"secret_keys,omitzero"`
 	Condition
 }
 
@@ -56,6 +58,7 @@ func (s *sender) send() {
 		Node: s.cfg.Node, Process: s.cfg.Process, Leaving: s.leaving.Load(), Wall: s.cfg.Clock().UnixNano(), WrongClocks: wrong,
 		Hears: s.nodes.hears(),
 	}
+	h.SecretKeys, _ = s.cfg.secretKeys()
 	h.Ready, h.Condition = !h.Leaving && right && s.cfg.Ready() == nil, s.cfg.Condition()
 	body, err := json.Marshal(h)
 	if err == nil {

@@ -13,16 +13,19 @@ import (
 )
 
 // Lead is the leader's work, for membership.Cluster.Lead: the node decides until ctx ends. If it has a fault and another
-// node has none, it hands over. It also hands over to a node that reaches more of the others.
+// node has none, it hands over. It also hands over to a node that reaches more of the others, or has a missing key.
 func (k *Keeper) Lead(ctx context.Context) {
 	var deciding sync.WaitGroup
 	deciding.Go(func() { k.cfg.Scheduler.Lead(ctx) })
 	defer deciding.Wait()
+
+	var keys keyCheck
 	for retry.Sleep(ctx, k.cfg.Beat) {
 		k.links.runOnce(ctx, k)
 
 		fault := k.fault()
 		if fault == nil {
+			keys.runOnce(ctx, k)
 			continue
 		}
 		switch err := k.HandOver(ctx, k.Fit()); {

@@ -65,6 +65,9 @@ func (s *survey) explainHeld(p *present, job *projection.Job, held *api.Held) *a
 			a.Message += " that supports the function's steps, files, packages or secrets"
 		}
 		a.Remedy = startExecutor + pool
+	case api.HeldSecretsKey:
+		a.Message = "a secret of the function cannot be decrypted; set it again, or bring back secrets.key"
+		a.Remedy = "belfry secret list"
 	case api.HeldPreparing:
 		explainPackages(p, job, held.Error, a)
 	case api.HeldPaused, api.HeldSnoozed:

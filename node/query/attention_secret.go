@@ -19,7 +19,7 @@ func (s *survey) findUnreadableSecrets(context.Context) error {
 
 	entry := api.Attention{
 		Kind: api.AttentionUnreadable, Reason: "secrets_key", Count: len(secrets), Remedy: "belfry secret list",
-		Message: plural(len(secrets), "secret") + " cannot be decrypted for runs and hooks: set each again, or bring back secrets.key",
+		Message: plural(len(secrets), "secret") + " cannot be decrypted on this node: bring back secrets.key, or set each again",
 	}
 
 	var names []string

@@ -81,7 +81,14 @@ func (d *dispatcher) claimNext(pool string, r round, at eventlog.Time, now time.
 	}
 	d.stats.Examined.Add(1)
 	next = d.limitPrefetch(next)
-	e, avoided := d.executors.roomiest(pool, next, needsOf(d.decider.state, next.Due), d.executors.unprepared(next.Due), now)
+
+	needs := needsOf(d.decider.state, next.Due)
+	passedOver := d.executors.unprepared(next.Due)
+	if needs.secrets {
+		passedOver = append(passedOver, d.executors.withoutSecrets(next.Due)...)
+	}
+
+	e, avoided := d.executors.roomiest(pool, next, needs, passedOver, now)
 	if avoided { // other runs may go to the executors with free slots
 		if _, alone := d.executors.avoided[next.ID]; !alone { // else it says nothing about the others
 			r.passed[next.Target]++

@@ -1,6 +1,7 @@
 package scheduler_test
 
 import (
+	"os"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -62,6 +63,26 @@ func TestAnExecutorGetsOnlyThePresentSecretsOfItsRun(t *testing.T) {
 
 		h.do(command.DeleteSecret{By: h.by(api.Admin), Request: api.SecretDelete{Name: "KEY", Force: true}})
 		p.wantSecrets(h, 3)
+
+		p.release()
+		p.wantStarted(h, "attempt 1 count 0")
+	})
+}
+
+func TestARunWaitsUntilTheKeyOfItsSecretIsBack(t *testing.T) {
+	withPrefetcher(t, func(h *harness, p *prefetcher) {
+		p.knowsSecrets.Store(true)
+		h.setSecret("KEY", "value")
+		h.update(eventlog.EntityFunction, "fun_slack", `"env":["KEY"]`)
+
+		ring := h.SecretsKey()
+		os.Rename(ring.Path, ring.Path+".away")
+		ring.Read()
+		h.do(h.newItem("0000000000000001", "slack", 0))
+		p.wantSecrets(h, 0)
+
+		os.Rename(ring.Path+".away", ring.Path)
+		p.wantSecrets(h, 1, wire.Secret{Name: "KEY", Value: "value"})
 
 		p.release()
 		p.wantStarted(h, "attempt 1 count 0")

@@ -47,7 +47,8 @@ func (t *attempts) sendable(e *executor, a *attempt, again bool) bool {
 	case !a.resolve(t.decider.state):
 		t.end(a, command.EndedHandedBack, command.Reported{Unstarted: true})
 		return false
-	case !again && t.hasOutdatedSecrets(a): // the new value may not be stored yet
+	case !again && t.hasOutdatedSecrets(a), // the new value may not be stored yet
+		!again && t.executors.unreadableSecret(e, a.function) != "":
 		a.recalled = true
 		t.end(a, command.EndedHandedBack, command.Reported{Unstarted: true})
 		return false
@@ -87,7 +88,7 @@ func (t *attempts) pack(e *executor, a *attempt, withCode bool) {
 		spec.Group = t.decider.state.GroupOf(l, job.ID)
 	}
 	if withCode { // it is sent again, so a recall may have missed it
-		a.recalled = t.mustNotStart(a)
+		a.recalled = t.mustNotStart(a) || t.executors.unreadableSecret(e, a.function) != ""
 		spec.Recalled = a.recalled
 	}
 	if e.knows.secrets && !spec.Recalled {

@@ -36,7 +36,7 @@ func (s *envSources) find(name, pool string) api.Variable {
 	switch {
 	case v.Stored || len(without) == 0:
 	case err != nil:
-		v.Problem = fmt.Sprintf("Belfry cannot decrypt the secret %s, so runs fail", name)
+		v.Problem = fmt.Sprintf("Belfry cannot decrypt the secret %s, so runs wait", name)
 	case v.InFile:
 		v.Problem = fmt.Sprintf("%s has no value on executor %s, so runs fail there", name, without[0])
 	default:

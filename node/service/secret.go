@@ -125,6 +125,12 @@ func (h *storedSecrets) list(ctx context.Context, r *request, _ api.ReadInput) (
 			usersMax = 0
 		}
 	}
+
+	if slices.ContainsFunc(answer.Secrets, func(secret api.Secret) bool { return secret.Unreadable }) {
+		if err := h.scheduler.CheckLeader(); err != nil { // only its key counts for runs
+			return nil, err
+		}
+	}
 	return answer, nil
 }
 

@@ -116,6 +116,20 @@ func TestASecretNeedsItsKeyOnAllMembers(t *testing.T) {
 	})
 }
 
+func TestAStandbyWithoutTheKeyListsSecretsAsTheLeaderDoes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newTestCluster(t, "a", "b")
+		defer c.stop()
+		c.wantSecretSet("a", "one", "")
+		c.writeSecretsKey("b", secretkey.NewText())
+
+		list, err := c.ask("b", "secret.list", "", `{}`)
+		if !strings.Contains(string(list), "KEY") || strings.Contains(string(list), "unreadable") {
+			t.Errorf("got %s, %v, want a readable secret", list, err)
+		}
+	})
+}
+
 func TestRetentionKeepsOnlyThePresentValueOfASecret(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newTestCluster(t, "a")

@@ -195,8 +195,13 @@ func TestARestoreListsTheSecretsToSetAgain(t *testing.T) {
 	v.want(v.ask("cluster.status", nil), "cannot decrypt 1 of 1 secrets")
 
 	v.ask("cluster.resume", map[string]any{"overdue": "run"})
-	v.want(v.run(""), "SecretUnreadable")
+	v.ask("function.run", map[string]any{"id": "vault"})
+	v.want(v.ask("run.list", nil), `"reason":"secrets_key"`)
+
 	v.rotate(vaultSecond)
+	wait.Until(t, "the run that has waited completes, too", func() bool {
+		return strings.Count(v.ask("run.list", nil), `"status":"Completed"`) == 3
+	})
 	v.want(v.ask("run.failures", nil), `"attention":[]`)
 
 	withKey := t.TempDir()

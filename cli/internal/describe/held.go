@@ -58,6 +58,8 @@ func Held(h *api.Held) string {
 		return "it is queued behind " + cmp.Or(h.Behind, "an earlier item") + ", since its key runs one at a time"
 	case api.HeldOldExecutor:
 		return "the executors of its pool are too old for its steps, files, packages or secrets: upgrade one"
+	case api.HeldSecretsKey:
+		return cmp.Or(render.Printable(h.Error), "a secret cannot be decrypted") + ": set it again, or bring back secrets.key"
 	case api.HeldRestored:
 		return "Belfry is on hold after a restore: see belfry cluster resume --help"
 	case api.HeldDrained:

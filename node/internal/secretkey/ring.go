@@ -84,10 +84,7 @@ func (r *Ring) Ensure() (created bool, _ error) {
 func (r *Ring) Decrypt(name string, value eventlog.EncryptedValue) (_ string, err error) {
 	matches := func(k Key) bool { return k.ID == value.KeyID }
 
-	var keys []Key
-	if last := r.last.Load(); last != nil {
-		keys = *last
-	}
+	keys := r.lastKeys()
 	if !slices.ContainsFunc(keys, matches) {
 		keys, err = r.Read()
 	}
@@ -100,6 +97,21 @@ func (r *Ring) Decrypt(name string, value eventlog.EncryptedValue) (_ string, er
 		return "", ErrOtherKey
 	}
 	return keys[n].decrypt(name, value.Ciphertext)
+}
+
+// Misses says that the last read did not find the key with this id.
+func (r *Ring) Misses(id string) bool {
+	return !slices.ContainsFunc(r.lastKeys(), func(k Key) bool { return k.ID == id })
+}
+
+// LastIDs returns the ids of the keys that the last read has found.
+func (r *Ring) LastIDs() []string { return IDs(r.lastKeys()) }
+
+func (r *Ring) lastKeys() []Key {
+	if last := r.last.Load(); last != nil {
+		return *last
+	}
+	return nil
 }
 
 // IDs returns the ids of keys, in their order.

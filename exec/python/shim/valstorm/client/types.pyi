@@ -783,7 +783,7 @@ class Held(TypedDict):
     until: NotRequired[str]
     """`until` is when this reason ends, if that is known. Under a rate, another run may be the one that starts then."""
     error: NotRequired[str]
-    """`error` says why the packages cannot be installed."""
+    """`error` says why the packages cannot be installed, or which secret cannot be decrypted."""
     behind: NotRequired[str]
     """`behind` is the id of the item or the run for which one_at_a_time waits. If that has ended, its calls have not."""
 
@@ -2575,6 +2575,8 @@ class UserToken(TypedDict):
     created_date: str
     created_by: str
     expires: NotRequired[str]
+    only: NotRequired[list[str]]
+    """the operations of a narrowed token"""
 
 class UserWork(TypedDict):
     """UserWork is what depends on a user. Each list has at most 200 entries."""

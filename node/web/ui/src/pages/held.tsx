@@ -25,6 +25,7 @@ function Cause({ held: { reason, limit, group, until, error, behind }, rule }: {
     case "drained": return <>the <a href="/cluster">executors</a> of its pool are drained for maintenance</>
     case "preparing": return <>the executors install the packages of its function{error && `. The last try has failed: ${error}`}</>
     case "old_executor": return <>the <a href="/cluster">executors</a> of its pool are too old for its steps, files, packages or secrets</>
+    case "secrets_key": return <>{error ?? "a secret cannot be decrypted"}. It starts when that secret is set again, or secrets.key is back</>
     case "no_executor": return error ?? <>no <a href="/cluster">executor</a> serves the pool of its function</>
     default: return <>the <a href="/cluster">executors</a> are busy with other runs, or its function uses all its slots</>
   }
@@ -54,6 +55,7 @@ export function WhyHeld({ of }: { of: Item | Run }) {
 const briefly: Record<string, string> = {
   concurrency: "the limit is full", rate: "the starts are spread out", group_concurrency: "its group is full", group_rate: "the starts of its group are spread out",
   snoozed: "asked to wait", paused: "paused", one_at_a_time: "another item of its key has not ended", restored: "on hold after a restore", no_executor: "no executor serves it", old_executor: "its executors are too old", preparing: "its packages are being installed", slots: "no slot is free for its function",
+  secrets_key: "a secret cannot be decrypted",
 }
 
 /** "paused until 14:00". */

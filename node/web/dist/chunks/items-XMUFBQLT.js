@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-VWVMO2M7.js";import"./chunk-TT7HTOHZ.js";import"./chunk-FL3ODNTR.js";import"./chunk-IC6CP6ZB.js";import"./chunk-BPGEZQEZ.js";import"./chunk-PEZBAQX4.js";import"./chunk-5P2UK4VM.js";import"./chunk-YGPASMWS.js";import"./chunk-H5D5BFF6.js";export{r as Items,m as Says};

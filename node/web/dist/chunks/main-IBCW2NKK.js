@@ -1,1 +1,0 @@
-import"./chunk-H5D5BFF6.js";

@@ -1,0 +1,1 @@
+import"./chunk-WZC4JLZH.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-DNQV6GVR.js";import"./chunk-C4HZLG2M.js";import"./chunk-YUKVBJLH.js";import"./chunk-PEZBAQX4.js";import"./chunk-5P2UK4VM.js";import"./chunk-YGPASMWS.js";import"./chunk-H5D5BFF6.js";export{r as Rules,m as counted};

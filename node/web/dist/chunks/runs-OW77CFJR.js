@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-7LXAPFH7.js";import"./chunk-FL3ODNTR.js";import"./chunk-IC6CP6ZB.js";import"./chunk-5P2UK4VM.js";import"./chunk-YGPASMWS.js";import"./chunk-H5D5BFF6.js";export{m as RunTable,r as Runs,p as Took};

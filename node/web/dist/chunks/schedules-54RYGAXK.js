@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-FI7KEBCD.js";import"./chunk-IC6CP6ZB.js";import"./chunk-DZHMU5AY.js";import"./chunk-PFU7PJFJ.js";import"./chunk-QAX4ZDFN.js";import"./chunk-PEZBAQX4.js";import"./chunk-TS2XQWRY.js";import"./chunk-5P2UK4VM.js";import"./chunk-YGPASMWS.js";import"./chunk-H5D5BFF6.js";export{r as Schedules,m as Words};
