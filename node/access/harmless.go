@@ -34,8 +34,8 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.Trigger](): job + owned + `description cron_schedule time_zone active overlap catch_up catch_up_window jitter
 			starts_at ends_at retry anchor next_run words note last_run decided_up_to priority start_within calendar on_closed
 			paused_until backfill`,
-		reflect.TypeFor[api.Backfill]():   "count first last started ended failed canceled skipped next run finished_date",
-		reflect.TypeFor[api.Backfilled](): "count first last",
+		reflect.TypeFor[api.Backfill]():   "count first last note started ended failed canceled skipped next run finished_date",
+		reflect.TypeFor[api.Backfilled](): "count first last note",
 		reflect.TypeFor[api.Calendar]():   meta + owned + "description closed dates note",
 		reflect.TypeFor[api.LastRun]():    "id status scheduled_for",
 		reflect.TypeFor[api.Previewed]():  "times words note",

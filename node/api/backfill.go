@@ -23,6 +23,8 @@ type TriggerBackfill struct {
 	IfMissed bool `json:"if_missed,omitzero"`
 	// Missing runs only the rows of trigger.ledger that have neither a success nor an open run. If there is none, the count is 0.
 	Missing bool `json:"missing,omitzero"`
+	// IgnoreOtherRuns lets Missing start although other runs, such as those by hand, may have done the work. A dry run names them.
+	IgnoreOtherRuns bool `json:"ignore_other_runs,omitzero"`
 }
 
 // Backfilled is the answer: how many occurrences there are, and the first and the last of them.
@@ -30,6 +32,8 @@ type Backfilled struct {
 	Count int           `json:"count"`
 	First eventlog.Time `json:"first,omitzero"`
 	Last  eventlog.Time `json:"last,omitzero"`
+	// Note names other runs that may have done the work of missing times. Only the response to a dry run has it.
+	Note string `json:"note,omitzero"`
 }
 
 // Backfill is the progress of a trigger's last backfill.

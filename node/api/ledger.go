@@ -31,7 +31,7 @@ type Ledger struct {
 	// Totals count the rows of all pages. Only the first page has them.
 	Totals *LedgerTotals `json:"totals,omitzero"`
 	Rows   []LedgerRow   `json:"rows"`
-	// Manual are the runs that users started outside the schedule. They belong to no row.
+	// Manual are the runs that users started outside the schedule, each followed by its reruns. They belong to no row.
 	Manual []LedgerRun `json:"manual"`
 	// Changes are those of the trigger in the period, and of its function, automation and calendar while it used them.
 	Changes []LedgerChange `json:"changes"`

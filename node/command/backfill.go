@@ -16,12 +16,15 @@ type BackfillTrigger struct {
 	// Missing are the times for Request.Missing, from the trigger's ledger. LastBackfillRun is Backfill.Run as of that ledger.
 	Missing         *eventlog.MissingTimes
 	LastBackfillRun string
+	// OtherRuns is a sentence that names the runs which may have done the work of those times, or "".
+	OtherRuns string
 }
 
 // NewBackfillTrigger makes the command of a request.
 func NewBackfillTrigger(by By, in api.TriggerBackfill) (BackfillTrigger, error) {
 	return BackfillTrigger{By: by, Request: in}, cmp.Or(
 		must(!in.Missing || !in.Cancel && !in.IfMissed, api.Invalid, "missing", "missing chooses the times of a new backfill: leave cancel and if_missed out"),
+		must(in.Missing || !in.IgnoreOtherRuns, api.Invalid, "ignore_other_runs", "ignore_other_runs needs missing: without it, a backfill repeats all times"),
 		must(!in.Cancel || in.From == "" && in.To == "" && !in.DryRun, api.Invalid, "cancel", "cancel ends the whole backfill: leave from, to and dry_run out"),
 		must(in.Cancel || in.From != "", api.Invalid, "from", "from is missing: give the first day or time, such as 2026-01-01"))
 }

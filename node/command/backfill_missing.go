@@ -18,6 +18,9 @@ func (c BackfillTrigger) startMissing(s series) ([]eventlog.Event, error) {
 	if span.Count == 0 {
 		return nil, nil
 	}
+	if c.OtherRuns != "" && !c.Request.IgnoreOtherRuns {
+		return nil, api.Errorf(api.Conflict, "ignore_other_runs", "%s; choose only times that still need a run, and set ignore_other_runs", c.OtherRuns)
+	}
 
 	s.add(&eventlog.BackfillStarted{Span: span, Missing: c.Missing})
 	return s.events, nil

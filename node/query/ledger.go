@@ -38,7 +38,7 @@ func (rd *Reader) FindMissing(ctx context.Context, by Caller, c *command.Backfil
 			c.LastBackfillRun = t.Backfill.Run
 		}
 
-		c.Missing, err = l.Missing(ctx, in.From, in.To)
+		c.Missing, c.OtherRuns, err = l.Missing(ctx, in.From, in.To)
 		return err
 	})
 }

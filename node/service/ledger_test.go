@@ -30,6 +30,12 @@ func TestLedger(t *testing.T) {
 			wait 1s
 			trigger.backfill#once {"id":"t","from":"2000-01-01","missing":true} => {"count":2}
 			trigger.ledger {"id":"t"} => {"totals":{"open":1,"missing":1},"rows":[{"runs":[{"kind":"backfill","by":"admin","function":{"name":"hello"}}]},{}]}`,
+		"a run by hand needs a confirmation": pausedTwice + `
+			trigger.run {"id":"t"}
+			trigger.backfill {"id":"t","from":"2000-01-01","missing":true,"dry_run":true} => ={"count":2,"note":"other runs may…"}
+			trigger.backfill {"id":"t","from":"2000-01-01","missing":true} => conflict ignore_other_runs
+			trigger.backfill {"id":"t","from":"2000-01-01","ignore_other_runs":true} => invalid ignore_other_runs
+			trigger.backfill {"id":"t","from":"2000-01-01","missing":true,"ignore_other_runs":true} => {"count":2}`,
 		"bad input is refused": pausedTwice + `
 			trigger.ledger {} => invalid id
 			trigger.ledger {"id":"sts_0000000000000000"} => not_found id

@@ -95,7 +95,9 @@ func (h *triggers) backfill(ctx context.Context, r *request, in api.TriggerBackf
 			return nil, err
 		}
 		span, err := c.Occurrences(t)
-		return record.Backfilled(span), err
+		preview := record.Backfilled(span)
+		preview.Note = c.OtherRuns
+		return preview, err
 	}
 	answer, past, err := h.changer.do(ctx, r, see, c)
 	switch {

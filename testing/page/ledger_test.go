@@ -127,8 +127,9 @@ func TestAnAuditorProvesAMonth(t *testing.T) {
 	u := visit(t, n.Process, "/schedules")
 	u.logIn("audrey", token)
 	u.click("Payroll")
+	u.sees("Due this month", "Nothing was due.")
 	u.click("Ledger")
-	u.sees("Nothing was due.")
+	u.sees("Ledger of Payroll", "Nothing was due.")
 	u.fillTime("from", "2024-12-01")
 	u.fillTime("to", "2024-12-31")
 	u.click("Show")
@@ -172,7 +173,11 @@ func TestAnAuditorProvesAMonth(t *testing.T) {
 	u.logOut()
 	u.logIn("admin", n.token)
 	u.run(chromedp.Navigate("http://" + n.HTTP + "/schedules/" + trigger + november))
+	n.ask("trigger.run", `{"id": "Payroll"}`)
 	u.click("Backfill the missing…")
+	u.sees("other runs may have done this work already", "by hand at")
+	u.until("the form needs the confirmation", `!document.querySelector("dialog form").checkValidity()`)
+	u.click("These times still need their runs")
 	u.sees("2 runs, for Thu 14 Nov 2024, 09:00 to Fri 15 Nov 2024, 09:00")
 	u.screenshot("backfill")
 	u.click("Start 2 runs")
@@ -227,4 +232,18 @@ func TestALedgerOfManyPagesIsCountedAndExportedWhole(t *testing.T) {
 	if strings.Contains(file+u.text(), "marker") || len(exported(t, file, "hidden")) == 0 {
 		t.Error("the reason of the pause must be hidden from a viewer, and the export must say so")
 	}
+}
+
+func TestTheSchedulesPageHasTheLedgerOfThisMonth(t *testing.T) {
+	n := startWithPast(t, func(p *past) {
+		p.create(api.Admin, eventlog.EntityFunction, `{"name": "poll", "code": "`+payCode+`"}`)
+	})
+	n.ask("trigger.create", `{"name": "Poll", "cron_schedule": "@every 2s", "function": "poll"}`)
+
+	u := visit(t, n.Process, "/schedules")
+	u.logIn("audrey", n.addUser("audrey", "auditor"))
+	u.click("Poll")
+	u.click("Table of due times")
+	u.sees("Due this month", "scheduled, completed")
+	u.screenshot("this month")
 }

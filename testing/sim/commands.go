@@ -171,7 +171,7 @@ func (c *client) changeTrigger() {
 		x.verb, x.in = "trigger.pause", api.Pause{ID: id, Until: c.timeIn(rng.between(0, 20*c.w.plan.scale))}
 	case dice == 13:
 		x.verb = "trigger.backfill"
-		x.in = api.TriggerBackfill{ID: id, From: c.timeIn(-rng.between(0, 200*c.w.plan.scale)), Missing: true}
+		x.in = api.TriggerBackfill{ID: id, From: c.timeIn(-rng.between(0, 200*c.w.plan.scale)), Missing: true, IgnoreOtherRuns: true}
 	case dice > 13:
 		x.verb, x.in = "trigger.backfill", api.TriggerBackfill{ID: id, From: c.timeIn(-rng.between(0, 20*c.w.plan.scale))}
 	case dice < 7:

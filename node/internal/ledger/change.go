@@ -7,8 +7,14 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
+// fieldApplied has the project of a record, and the hashes by which apply compares it. Readers need only the project.
+const fieldApplied = "applied"
+
 // isChangeIn says that a ledger of a period lists the step.
 func (s step) isChangeIn(period api.LedgerPeriod) bool {
+	if s.Verb == verbUpdated && len(s.Fields) == 1 && s.Fields[fieldApplied] != nil && s.projectChange() == nil {
+		return false
+	}
 	return s.Verb != verbRestated && s.Verb != verbRescheduled && s.Time >= period.From && s.Time <= period.To
 }
 
@@ -37,6 +43,10 @@ func (s step) change() api.LedgerChange {
 		if name == "anchor" { // it follows from the other fields
 			continue
 		}
+		if name == fieldApplied {
+			change.Fields = append(change.Fields, s.projectChange()...)
+			continue
+		}
 
 		old, hasOld := before[name]
 		value, hasNew := s.Fields[name]
@@ -49,4 +59,17 @@ func (s step) change() api.LedgerChange {
 		change.Fields = append(change.Fields, api.LedgerField{Field: name, Old: old, New: value, Omitted: omitted})
 	}
 	return change
+}
+
+// projectChange returns a field if the step gives its record another project, or else nil.
+func (s step) projectChange() []api.LedgerField {
+	project := api.LedgerField{Field: "project", New: field[fields](s.after, fieldApplied)["project"]}
+	if s.Verb == verbUpdated {
+		project.Old = field[fields](s.before, fieldApplied)["project"]
+	}
+
+	if slices.Equal(project.Old, project.New) {
+		return nil
+	}
+	return []api.LedgerField{project}
 }

@@ -1,9 +1,7 @@
 package ledger
 
 import (
-	"cmp"
 	"context"
-	"slices"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -51,35 +49,6 @@ func (l *Ledger) unknown(p api.LedgerPeriod) *api.LedgerPeriod {
 		return nil
 	}
 	return &api.LedgerPeriod{From: p.From, To: min(p.To, l.begins.Time)}
-}
-
-// Missing returns the times of a period that have neither a success nor an open run.
-func (l *Ledger) Missing(ctx context.Context, from, to string) (*eventlog.MissingTimes, error) {
-	period, err := l.zones.PastPeriod(l.past.timeZone, from, to, l.now)
-	if err != nil {
-		return nil, err
-	}
-	if l.unknown(period) != nil {
-		return nil, api.Errorf(api.InvalidTime, "from", "history begins at %v, so earlier successes are unknown: choose a later from", l.begins.Time)
-	}
-
-	var times []eventlog.MissingTime
-	var reached eventlog.Time
-	rows := 0
-	for s := range l.slots(ctx, period) {
-		rows++
-		if s.isMissing(l.now) {
-			times = append(times, s.missingTime())
-		}
-		if len(times) > api.BackfillMissingMax || rows > api.LedgerTotalsMax {
-			return nil, api.Errorf(api.Invalid, "to", "a backfill takes at most %d missing times among %d: set to to %v, and continue from there afterwards",
-				api.BackfillMissingMax, api.LedgerTotalsMax, reached)
-		}
-		reached = s.time
-	}
-
-	slices.SortStableFunc(times, func(a, b eventlog.MissingTime) int { return cmp.Compare(a.ScheduledFor, b.ScheduledFor) })
-	return &eventlog.MissingTimes{Times: times}, checkDeadline(ctx)
 }
 
 // checkDeadline fails if a walk may have ended early.

@@ -89,12 +89,29 @@ func TestAMovedTimeKeepsItsRow(t *testing.T) {
 	}
 }
 
-func TestAClosedDayNamesNoMoveThatAChangeHasDropped(t *testing.T) {
-	w := newWorld(t, `"cron_schedule":"0 9 7 * *","calendar":"bank","on_closed":"next"`)
+func TestAMovedRunThatAChangeDropsIsMissing(t *testing.T) {
+	w := newWorld(t, `"cron_schedule":"0 9 7,8 * *","calendar":"bank","on_closed":"next"`)
 	w.until("03-08 12:00")
 	w.change(`"cron_schedule":"0 9 20 * *"`)
+	changed := w.seq
 	w.until("03-10 12:00")
-	w.wantRows("03-07 09:00 closed")
+
+	all := w.wantRows("03-07 09:00 closed", "03-08 09:00 skipped changed on 03-09")
+	if all.Rows[1].Seq != changed {
+		t.Errorf("%+v", all.Rows[1])
+	}
+
+	w.do(w.planMissing())
+	w.wantFired("03-09 09:00")
+	w.wantRows("03-07 09:00 closed", "03-08 09:00 backfilled changed on 03-09")
+}
+
+func TestAMovedRunThatGetsAnotherHourIsNotMissing(t *testing.T) {
+	w := newWorld(t, `"cron_schedule":"0 9 7 * *","calendar":"bank","on_closed":"next"`)
+	w.until("03-08 12:00")
+	w.change(`"cron_schedule":"0 10 7 * *"`)
+	w.until("03-10 12:00")
+	w.wantRows("03-07 09:00 closed", "03-07 10:00 completed on 03-09")
 }
 
 func TestClocksThatChangeLoseNoRow(t *testing.T) {
@@ -160,6 +177,19 @@ func TestChangesAreThoseOfTheRecordsInUse(t *testing.T) {
 	}
 	if !slices.Equal(got, want) {
 		t.Error(strings.Join(got, "\n"))
+	}
+}
+
+func TestChangesNameTheProjectWithoutItsHashes(t *testing.T) {
+	w := newWorld(t, daily)
+	for n := range uint64(2) {
+		applied := &eventlog.Updated{Changes: fmt.Appendf(nil, `{"applied":{"project":"shop","sent":{"code":"%d"}}}`, n)}
+		w.fold([]eventlog.Event{{Entity: eventlog.EntityFunction, Subject: functionID, Revision: 2 + n, Time: w.now, Actor: api.Admin, Data: applied}})
+	}
+
+	changes := w.ledger().Changes[1:]
+	if len(changes) != 1 || string(api.JSON(changes[0].Fields)) != `[{"field":"project","new":"shop"}]` {
+		t.Errorf("%s", api.JSON(changes))
 	}
 }
 

@@ -27,6 +27,7 @@ type cursor struct {
 	History uint64            `json:"h"` // the commit at which it began
 	Row     eventlog.Time     `json:"r"`
 	Manual  projection.Cursor `json:"m"`
+	Reruns  int               `json:"n"` // how many of the manual run and its reruns are on the earlier pages
 	Changes int               `json:"c"` // on the earlier pages
 }
 
@@ -139,10 +140,19 @@ func (l *Ledger) readManual(at *cursor, limit int) *list[api.LedgerRun] {
 			continue
 		}
 
-		runs.add(l.describe(l.store.Job(e.ID), api.LedgerRunManual))
-		if runs.full {
-			at.Manual = projection.Cursor{Time: started, ID: e.ID}
-			return runs
+		family := l.withReruns(e)
+		family[0].kind = api.LedgerRunManual
+		for n, r := range family {
+			if e.ID == at.Manual.ID && n < at.Reruns {
+				continue
+			}
+
+			runs.add(l.describe(l.store.Job(r.id), r.kind))
+			if runs.full {
+				at.Manual = projection.Cursor{Time: started, ID: e.ID}
+				at.Reruns = n
+				return runs
+			}
 		}
 	}
 

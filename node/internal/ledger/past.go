@@ -5,13 +5,17 @@ import (
 	"context"
 	"math"
 	"sort"
+	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
 )
 
-const forever = eventlog.Time(math.MaxInt64)
+const (
+	forever = eventlog.Time(math.MaxInt64)
+	oneDay  = eventlog.Time(24 * time.Hour / time.Millisecond)
+)
 
 // phase is a time during which a trigger had one timetable, and was either active or paused.
 type phase struct {
@@ -19,6 +23,8 @@ type phase struct {
 	timetable    command.Timetable // zero while the trigger is deleted
 	calendarSeq  uint64            // of the calendar's last change
 	pause        *pause            // nil while the trigger is active
+	seq          uint64            // of the change that began it
+	deleted      bool
 }
 
 type pause struct {
@@ -64,6 +70,29 @@ func (p *past) isDue(at eventlog.Time) bool {
 	return next == at
 }
 
+// droppedMove returns the skip of a closed time whose moved run a later phase has dropped. No event records that. It
+// returns nil if the time had no run of its own, or if another run takes its place, as after a change of the hour.
+func (p *past) droppedMove(of *phase, at, movedTo eventlog.Time) (skip *projection.SkippedSpan) {
+	if _, from := of.timetable.Next(movedTo - 1); from != at {
+		return nil
+	}
+
+	for _, later := range p.phasesFrom(of.until + 1) {
+		next, from := later.timetable.Next(later.after)
+		if next != 0 && next <= later.until && cmp.Or(from, next) < movedTo+oneDay {
+			return nil
+		}
+
+		if skip == nil && next != movedTo {
+			skip = &projection.SkippedSpan{Reason: eventlog.SkipChanged, Seq: later.seq}
+			if later.deleted {
+				skip.Reason = eventlog.SkipDeleted
+			}
+		}
+	}
+	return skip
+}
+
 // begin adds a phase. It replaces those that began later: the end of a pause and a changed calendar reach back a
 // little, and so does any change after the clock went back.
 func (p *past) begin(next phase) {
@@ -82,6 +111,7 @@ type pastBuilder struct {
 	replay   *replay
 	pause    *pause
 	calendar *projection.Calendar // the last one that was decoded; phases share it
+	seq      uint64               // of the last step
 	err      error
 }
 
@@ -99,6 +129,8 @@ func (l *Ledger) readPast(ctx context.Context) (*past, error) {
 }
 
 func (b *pastBuilder) add(s step) {
+	b.seq = s.Seq
+
 	switch {
 	case s.of.entity == eventlog.EntityTrigger:
 		b.addOwn(s)
@@ -130,7 +162,7 @@ func (b *pastBuilder) addOwn(s step) {
 		}
 		b.beginPhase(s.After)
 	case verbDeleted:
-		b.past.begin(phase{after: s.After})
+		b.past.begin(phase{after: s.After, seq: s.Seq, deleted: true})
 	case verbBackfillStarted:
 		b.past.backfills = append(b.past.backfills, backfill{by: s.By, seq: s.Seq, timetable: b.lastPhase().timetable})
 	}
@@ -152,7 +184,7 @@ func (b *pastBuilder) beginPhase(after eventlog.Time) {
 	timetable, err := command.NewTimetable(&spec, calendar, b.replay.ledger.zones)
 	b.err = cmp.Or(b.err, err)
 
-	next := phase{after: after, timetable: timetable, pause: b.pause}
+	next := phase{after: after, timetable: timetable, pause: b.pause, seq: b.seq}
 	if calendar != nil {
 		next.calendarSeq = calendar.Seq
 	}

@@ -94,13 +94,19 @@ func (w *window) addClosed(p *phase) {
 			return
 		}
 
-		if movedTo > p.until && !w.ledger.past.isDue(movedTo) { // a later change has dropped that run
-			movedTo = 0
-		}
-
-		w.byTime[at] = &slot{time: at, due: cmp.Or(movedTo, at), phase: p, planned: api.LedgerClosed}
+		w.byTime[at] = w.closedSlot(p, at, movedTo)
 		after = at
 	}
+}
+
+func (w *window) closedSlot(p *phase, at, movedTo eventlog.Time) *slot {
+	if movedTo <= p.until || w.ledger.past.isDue(movedTo) {
+		return &slot{time: at, due: cmp.Or(movedTo, at), phase: p, planned: api.LedgerClosed}
+	}
+	if skip := w.ledger.past.droppedMove(p, at, movedTo); skip != nil {
+		return &slot{time: at, due: movedTo, phase: p, planned: api.LedgerSkipped, skip: skip}
+	}
+	return &slot{time: at, due: at, phase: p, planned: api.LedgerClosed}
 }
 
 // addDue adds the occurrences of a phase. It returns the time of the phase's first slot after the window.

@@ -170,7 +170,7 @@ func (w *world) planMissing() (command.BackfillTrigger, error) {
 	c.LastBackfillRun = w.state.Trigger(triggerID).Backfill.Run
 
 	err := w.read(func(l *ledger.Ledger) (err error) {
-		c.Missing, err = l.Missing(w.t.Context(), "2026-01-01", "")
+		c.Missing, c.OtherRuns, err = l.Missing(w.t.Context(), "2026-01-01", "")
 		return err
 	})
 	return c, err

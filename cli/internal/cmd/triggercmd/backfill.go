@@ -37,6 +37,7 @@ func backfillTrigger(n crud.Entity[api.Trigger]) cmdkit.Command {
 			bind.Time(&in.From, "from", "the first `TIME` or date, or a duration ago such as 30d"),
 			bind.Time(&in.To, "to", "the last `TIME`, or a duration ago; a date counts to its end (default: now)"),
 			bind.Bool(&in.Missing, "missing", "only the times that trigger ledger shows as missing: without a success or an open run"),
+			bind.Bool(&in.IgnoreOtherRuns, "ignore-other-runs", "with --missing: start although other runs may have done the work; --dry-run names them"),
 			bind.Bool(&in.DryRun, "dry-run", "only count the occurrences"),
 			bind.Bool(&in.IfMissed, "if-missed", "only if run failures still has this --from and --to as a remedy"),
 			bind.Bool(&in.Cancel, "cancel", "end the backfill that is under way"),
@@ -48,7 +49,7 @@ func backfillTrigger(n crud.Entity[api.Trigger]) cmdkit.Command {
 
 func (o *backfillOptions) run(ctx context.Context, s *cmdkit.Session) (err error) {
 	in := o.request
-	ranged := in.From != "" || in.To != "" || in.Missing
+	ranged := in.From != "" || in.To != "" || in.Missing || in.IgnoreOtherRuns
 	switch {
 	case in.Cancel && (ranged || in.DryRun || o.wait):
 		return cmderr.Usagef("--cancel takes no other flag: see belfry trigger backfill --help")
@@ -72,11 +73,12 @@ func (o *backfillOptions) run(ctx context.Context, s *cmdkit.Session) (err error
 
 	switch {
 	case !o.wait:
-		return cmdkit.AskAndPrint(ctx, s, "trigger", "backfill", in, func(b api.Backfilled) error { return printBackfilled(s, in, b) })
+		err := cmdkit.AskAndPrint(ctx, s, "trigger", "backfill", in, func(b api.Backfilled) error { return printBackfilled(s, in, b) })
+		return withFlagName(err)
 	case ranged:
 		raw, err := s.Conn.Ask(ctx, "trigger", "backfill", in)
 		if err != nil {
-			return err
+			return withFlagName(err)
 		}
 
 		started, err := lenient.Decode[api.Backfilled](raw)
@@ -85,6 +87,14 @@ func (o *backfillOptions) run(ctx context.Context, s *cmdkit.Session) (err error
 		}
 	}
 	return awaitBackfill(ctx, s, in.ID)
+}
+
+// withFlagName adds the flag to a refusal that names its field in the API.
+func withFlagName(err error) error {
+	if api.Is(err, api.Conflict) && api.FieldOf(err) == "ignore_other_runs" {
+		return fmt.Errorf("%w with --ignore-other-runs", err)
+	}
+	return err
 }
 
 func printBackfilled(s *cmdkit.Session, in api.TriggerBackfill, b api.Backfilled) error {
@@ -96,6 +106,7 @@ func printBackfilled(s *cmdkit.Session, in api.TriggerBackfill, b api.Backfilled
 	case b.Count == 0:
 		return s.Term.Print("no occurrences in that time\n")
 	case in.DryRun:
+		defer cmdkit.NoteWarnings(s, b.Note)
 		return s.Term.Print("would run ", occurrences(b), "\n")
 	}
 	defer s.Term.Note("to see its progress: belfry trigger backfill %s --wait", render.ShellWord(s.Arg()))

@@ -101,6 +101,7 @@ func (l *ledgerText) end() (text string) {
 	if len(l.manual) > 0 {
 		text += "\n" + render.Table([]render.Column[api.LedgerRun]{
 			{Head: "RUN BY HAND", Cell: func(r api.LedgerRun) string { return l.local(r.Created) }},
+			{Head: "KIND", Cell: func(r api.LedgerRun) string { return r.Kind }},
 			{Head: "STATUS", Cell: func(r api.LedgerRun) string { return r.Status }},
 			{Head: "BY", Cell: func(r api.LedgerRun) string { return r.By }},
 			{Head: "RUN", Cell: func(r api.LedgerRun) string { return r.ID }},

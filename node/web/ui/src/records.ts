@@ -79,6 +79,7 @@ export interface Backfill {
   count: number
   first?: string
   last?: string
+  note?: string
   started: number
   ended: number
   failed: number

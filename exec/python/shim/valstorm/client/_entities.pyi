@@ -570,6 +570,7 @@ class TriggerOperations:
         cancel: bool | None = ...,
         if_missed: bool | None = ...,
         missing: bool | None = ...,
+        ignore_other_runs: bool | None = ...,
         request_id: str | None = ...,
     ) -> Backfilled:
         """Runs a trigger for its times in a past period, or cancels such a backfill.
@@ -582,6 +583,7 @@ class TriggerOperations:
             cancel: end the backfill that is under way, in place of `from` and `to`
             if_missed: `if_missed` refuses the request unless `from` and `to` are those of a current remedy in run.failures. So a duplicate runs nothing twice.
             missing: `missing` runs only the rows of trigger.ledger that have neither a success nor an open run. If there is none, the count is 0.
+            ignore_other_runs: `ignore_other_runs` lets `missing` start although other runs, such as those by hand, may have done the work. A dry run names them.
         """
 
 class ItemOperations:
@@ -3421,6 +3423,7 @@ class AsyncTriggerOperations:
         cancel: bool | None = ...,
         if_missed: bool | None = ...,
         missing: bool | None = ...,
+        ignore_other_runs: bool | None = ...,
         request_id: str | None = ...,
     ) -> Backfilled:
         """Runs a trigger for its times in a past period, or cancels such a backfill.
@@ -3433,6 +3436,7 @@ class AsyncTriggerOperations:
             cancel: end the backfill that is under way, in place of `from` and `to`
             if_missed: `if_missed` refuses the request unless `from` and `to` are those of a current remedy in run.failures. So a duplicate runs nothing twice.
             missing: `missing` runs only the rows of trigger.ledger that have neither a success nor an open run. If there is none, the count is 0.
+            ignore_other_runs: `ignore_other_runs` lets `missing` start although other runs, such as those by hand, may have done the work. A dry run names them.
         """
 
 class AsyncItemOperations:

@@ -214,6 +214,8 @@ class Backfill(TypedDict):
     count: int
     first: NotRequired[str]
     last: NotRequired[str]
+    note: NotRequired[str]
+    """`note` names other runs that may have done the work of missing times. Only the response to a dry run has it."""
     started: int
     """runs"""
     ended: int
@@ -238,6 +240,8 @@ class Backfilled(TypedDict):
     count: int
     first: NotRequired[str]
     last: NotRequired[str]
+    note: NotRequired[str]
+    """`note` names other runs that may have done the work of missing times. Only the response to a dry run has it."""
 
 class Backup(TypedDict):
     """Backup is the request of cluster.backup, and its answer. The node sends the stream to the subject `to`, in chunks. It sends the next one when the caller has published an empty message on the reply subject of the last. The last message has no reply subject, and is JSON with id, settings, closed and error. A node on an external NATS also accepts an empty `to`, since only responses pass between accounts. `to` of the answer is then the subject at which the caller requests each chunk. Each request is a random key of 32 bytes. Its response is a nonce of 12 bytes, and the chunk encrypted with AES-GCM. The last response has the header Belfry-Backup-End, and that JSON in plain."""
@@ -1168,7 +1172,7 @@ class Ledger(_LedgerKeywords):
     """`totals` count the rows of all pages. Only the first page has them."""
     rows: list[LedgerRow]
     manual: list[LedgerRun]
-    """`manual` are the runs that users started outside the schedule. They belong to no row."""
+    """`manual` are the runs that users started outside the schedule, each followed by its reruns. They belong to no row."""
     changes: list[LedgerChange]
     """`changes` are those of the trigger in the period, and of its function, automation and calendar while it used them."""
     names: dict[str, str]

@@ -64,7 +64,7 @@ export function ManualRuns({ ledger }: { ledger: Ledger }) {
     <div class="sheet"><table>
       <thead><tr><th>Started</th><th>Status</th><th>By</th><th class="num">Code version</th><th class="num">Sequence</th></tr></thead>
       <tbody>{ledger.manual.map(run => <tr key={run.id}>
-        <td><a class="text" href={"/runs/" + run.id} data-row><Local ledger={ledger} at={run.created_date} /></a></td>
+        <td><a class="text" href={"/runs/" + run.id} data-row><Local ledger={ledger} at={run.created_date} /></a>{run.kind === "rerun" && <small> rerun</small>}</td>
         <td><StatusMark status={run.status as Status} /></td>
         <td>{userWords(ledger, run.by)}</td>
         <td class="num" data-label="version">{run.function_version}</td>

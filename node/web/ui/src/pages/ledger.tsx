@@ -3,16 +3,16 @@ import { useEffect, useState } from "preact/hooks"
 import type { Trigger } from "../api"
 import { Pages } from "../list"
 import { now, onChange, useAnswer } from "../live"
-import { Action, count, Empty, ErrorNote, fieldsOf, useHeading } from "../parts"
-import type { Ledger, LedgerTotals } from "../records"
+import { Action, Empty, ErrorNote, fieldsOf, useHeading } from "../parts"
+import type { Ledger } from "../records"
 import { place, setQuery } from "../route"
 import { dayAfter, toInput } from "../time"
-import { cityOf, showsUTC } from "../zones"
 import { LedgerCalendar } from "./ledger-calendar"
 import { LedgerChanges } from "./ledger-changes"
 import { exportLedger } from "./ledger-export"
 import { LedgerRows, ManualRuns } from "./ledger-rows"
-import { countWords, dayIn, Local, monthStart } from "./ledger-words"
+import { Summary } from "./ledger-summary"
+import { monthStart } from "./ledger-words"
 import { BackfillDialog, BackfillProgress, backfills } from "./schedule-backfill"
 import { Verify } from "./verify"
 
@@ -67,25 +67,6 @@ function Period({ from, to, today }: { from: string; to: string; today: string }
     <label class="bound">to <input key={to} name="to" type="date" required min="1970-01-02" defaultValue={to} /></label>
     <button>Show</button>
   </form>
-}
-
-function Summary({ ledger }: { ledger: Ledger }) {
-  const { totals, unknown } = ledger
-  return <div class="sheet pad">
-    {unknown && <p class="first differs">Unknown from <Local ledger={ledger} at={unknown.from} /> to <Local ledger={ledger} at={unknown.to} />: that is before the retained history, and is not counted.</p>}
-    {totals?.rows ? <Totals totals={totals} /> : !unknown && <p class="first">Nothing was due.</p>}
-    {totals?.until && <p class="differs">These totals end at <Local ledger={ledger} at={totals.until} />. Choose fewer days, or export the period to count all of it.</p>}
-    <small>{dayIn(ledger, ledger.from)} to {dayIn(ledger, ledger.to)}, in {cityOf(ledger.time_zone)} time.{showsUTC.value && " Times of day are in UTC."}{!!ledger.hidden?.length && " Notes, changes and the seal are hidden for your role."}</small>
-  </div>
-}
-
-function Totals({ totals }: { totals: LedgerTotals }) {
-  const { rows, succeeded, missing, duplicated } = totals
-  return <p class="first">
-    <b>{succeeded.toLocaleString("en")} of {count(rows, "time")} succeeded, <span class={missing ? "bad" : ""}>{missing.toLocaleString("en")} missing</span>
-      {duplicated > 0 && <>, <span class="bad">{duplicated.toLocaleString("en")} completed more than once</span></>}.</b><br />
-    {rows.toLocaleString("en")} = {countWords(totals).join(" + ")}
-  </p>
 }
 
 function Seal({ seal }: { seal: string }) {

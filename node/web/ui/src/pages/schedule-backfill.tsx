@@ -7,7 +7,7 @@ import type { Backfill } from "../records"
 import { momentIn, toInput } from "../time"
 import { cityOf, shownZone, showsUTC } from "../zones"
 
-type Times = Pick<Backfill, "count" | "first" | "last">
+type Times = Pick<Backfill, "count" | "first" | "last" | "note">
 
 /** "12 runs, for Sat 31 Jan, 09:00 to Thu 31 Dec, 09:00", by the clocks of the schedule. */
 function timesWords({ count: n, first, last }: Times, { time_zone: zone }: Trigger): string {
@@ -25,8 +25,10 @@ export function BackfillDialog({ trigger: t, missingIn, close }: { trigger: Trig
   const typed = from >= "1970" && to >= "1970" // while somebody types the year, it is 0002, 0020 and 0202
   const counted = useAnswer<Times>("trigger.backfill", typed ? { ...input, dry_run: true } : undefined), n = counted.value?.count
   const status = useRef<HTMLParagraphElement>(null), refusal = counted.error && withLabels(counted.error, status.current?.closest("form"))
+  const otherRuns = counted.value?.note
   const send = async () => {
-    const started = await ask<Times>("trigger.backfill", input)
+    // The form requires the checkbox of OtherRuns. After a refusal, the preview names the runs that have begun since.
+    const started = await ask<Times>("trigger.backfill", { ...input, ...(otherRuns && { ignore_other_runs: true }) }).finally(() => counted.reload())
     say(started.count ? "The backfill has begun" : "There is nothing to run")
     close()
   }
@@ -37,11 +39,20 @@ export function BackfillDialog({ trigger: t, missingIn, close }: { trigger: Trig
         <InputField label="First day" name="from" error={error} hint={`${cityOf(t.time_zone)} time`} type="date" required autofocus min="1970-01-01" value={from} onInput={event => setFrom(event.currentTarget.value)} />
         <InputField label="Last day" name="to" error={error} type="date" required value={to} onInput={event => setTo(event.currentTarget.value)} />
       </div>
-      <p class="first"><label><input type="checkbox" name="missing" checked={missing} onChange={event => setMissing(event.currentTarget.checked)} /> Only missing times</label>{missing && <small> A run by hand counts for no due time.</small>}</p>
+      <p class="first"><label><input type="checkbox" name="missing" checked={missing} onChange={event => setMissing(event.currentTarget.checked)} /> Only missing times</label></p>
       <p role="status" ref={status}>{n ? <b>{timesWords(counted.value!, t)}.</b> : n === 0 ? `It has no ${missing ? "missing" : "past"} time on these days.` : !counted.error && <span class="soft">{typed ? "Counting…" : "Choose the days to see how many runs they have."}</span>}</p>
+      {otherRuns && <OtherRuns key={from + to + otherRuns} note={otherRuns} />}
       {refusal?.message !== error?.message && <ErrorNote error={refusal} />}
     </>}</Form>
   </Dialog>
+}
+
+function OtherRuns({ note }: { note: string }) {
+  const parts = note.split(/(run_\w+)/)
+  return <div class="sheet pad note" role="alert">
+    <p class="first words">Check first, since {parts.map((part, n) => n % 2 ? <a key={part} class="text" href={"/runs/" + part} target="_blank" rel="noreferrer">{part}</a> : part)}.</p>
+    <label><input type="checkbox" required /> These times still need their runs</label>
+  </div>
 }
 
 const shownFor = 7 * 86_400_000 // ms after its end; the history has it for longer

@@ -17,6 +17,7 @@ import { RunTable } from "./runs"
 import { askPause, askResume, askRun, behind, Delete, resumable, RunWith, waits } from "./schedule-actions"
 import { BackfillDialog, BackfillProgress, backfills } from "./schedule-backfill"
 import { NextTimes, ScheduleForm } from "./schedule-form"
+import { ScheduleLedger } from "./schedule-ledger"
 import { askZone } from "./schedule-zone"
 import { Words } from "./schedules"
 import { Stats } from "./stats"
@@ -67,12 +68,13 @@ function Schedule({ id }: { id: string }) {
       <div class="sheet pad"><h2>{t.active ? "Next 5 runs" : "Next 5 runs, if it were active"}</h2><NextTimes answer={next} of={t.time_zone} /></div>
     </div>
     <Stats filter={{ trigger: id }} />
-    <div class="head later"><h2>Last runs</h2><a class="text" href={"/runs?trigger=" + id}>All runs</a><a class="text" href={ledger}>All due times, in the ledger</a></div>
+    <div class="head later"><h2>Last runs</h2><a class="text" href={"/runs?trigger=" + id}>All runs</a></div>
     <RunTable of="schedule" list={{ value: runs.value?.records, error: runs.error }} />
     <div class="two">
       <div class="sheet pad"><h2>Who changed it</h2><History id={id} verbs={["created", "updated", "paused", "resumed", "deleted", "backfill_started", "backfill_ended"]} /></div>
       <div class="sheet pad"><h2>Runs that were skipped</h2><History id={id} verbs={["skipped"]} none="None." /></div>
     </div>
+    <ScheduleLedger id={id} />
   </>
 }
 

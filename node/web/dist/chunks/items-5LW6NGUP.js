@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-PV6FFYC5.js";import"./chunk-YCZ5YEBA.js";import"./chunk-CWIKVI2J.js";import"./chunk-7HZOL3DR.js";import"./chunk-R5FPO7AW.js";import"./chunk-C6HIL736.js";import"./chunk-5GNJAAFA.js";import"./chunk-SW5ITFOC.js";import"./chunk-WZC4JLZH.js";export{r as Items,m as Says};

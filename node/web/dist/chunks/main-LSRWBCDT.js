@@ -1,0 +1,1 @@
+import"./chunk-DQBB65MI.js";

@@ -1,1 +1,0 @@
-import"./chunk-WZC4JLZH.js";

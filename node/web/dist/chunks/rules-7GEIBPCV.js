@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-TGDYYBVZ.js";import"./chunk-QV2CW652.js";import"./chunk-FTPOVTG2.js";import"./chunk-C6HIL736.js";import"./chunk-5GNJAAFA.js";import"./chunk-SW5ITFOC.js";import"./chunk-WZC4JLZH.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-WJCDRIGZ.js";import"./chunk-CWIKVI2J.js";import"./chunk-7HZOL3DR.js";import"./chunk-5GNJAAFA.js";import"./chunk-SW5ITFOC.js";import"./chunk-WZC4JLZH.js";export{m as RunTable,r as Runs,p as Took};

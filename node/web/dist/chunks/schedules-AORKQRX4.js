@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-7XLSWYAP.js";import"./chunk-7HZOL3DR.js";import"./chunk-QPWAFQ53.js";import"./chunk-SFJEDPZ4.js";import"./chunk-NHHEVXBR.js";import"./chunk-C6HIL736.js";import"./chunk-W5C66Z5C.js";import"./chunk-5GNJAAFA.js";import"./chunk-SW5ITFOC.js";import"./chunk-WZC4JLZH.js";export{r as Schedules,m as Words};
