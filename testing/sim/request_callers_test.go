@@ -302,12 +302,40 @@ func (c *callers) createRecords() {
 	c.countEvents()
 }
 
+// handOverEvery is after how many batches a user leaves. By then, they have work of many kinds.
+const handOverEvery = 60
+
+// handOver gives the work of ann or bob to the other one, and then creates the deleted user again.
+func (c *callers) handOver() {
+	users := pick(c.random, [][2]string{{"ann", "bob"}, {"bob", "ann"}})
+	for _, a := range []*sentRequest{
+		{verb: "user.delete", text: api.JSON(body{"id": users[0], "hand_over_to": users[1]})},
+		{verb: "user.create", text: api.JSON(body{"id": users[0], "is_superuser": true})},
+	} {
+		a.user = api.Admin
+		a.node = pick(c.random, c.w.nodes).name
+
+		c.send([]*sentRequest{a})
+		if api.Is(a.refused, api.NotFound) || api.Is(a.refused, api.UnknownUser) { // a drawn request has deleted one of the users
+			break
+		}
+		if a.refused != nil {
+			c.errorf(a, "the hand-over has failed")
+		}
+	}
+	c.countEvents()
+}
+
 // statsEvery is after how many batches run.stats is compared with the runs.
 const statsEvery = 25
 
 // ask sends batches of requests and checks the answers, until there is an error.
 func (c *callers) ask(batches int) {
 	for n := range batches {
+		if n%handOverEvery == handOverEvery-1 {
+			c.handOver()
+		}
+
 		c.disturb()
 		users := []string{api.Admin, "ann", "bob"}
 		var batch []*sentRequest
