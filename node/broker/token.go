@@ -58,6 +58,12 @@ func (t *tokens) admit(srv *server.Server, c server.ClientAuthentication, from s
 	disconnect := func() { _ = srv.DisconnectClientByID(id) } // the connection may be closed already
 	token := cmp.Or(client.Password, client.Token)
 	rights, stop, err := t.rightsOf(client.Username, token, disconnect)
+	if err == nil && rights.Only != nil && client.Token == "" {
+		// Earlier releases send only a password, and listen in the user's inbox. Their requests would work, but time out.
+		stop()
+		err = api.Errorf(api.Unauthorized, "", "a narrowed token came only as a password: upgrade the client, or send it as the NATS token with the inbox prefix %s", rights.Inbox)
+	}
+
 	if err != nil {
 		if api.UserOfToken(client.Username) != "" {
 			client.Username = "" // the server would log it

@@ -72,7 +72,7 @@ func (c Config) loginOptions(how login) ([]nats.Option, error) {
 	if how != loginToken {
 		return options, nil
 	}
-	options = append(options, nats.UserInfo(c.User, c.Token), nats.CustomInboxPrefix(api.TokenInboxPrefix(c.Token)), nats.CustomReconnectDelay(reconnectDelay))
+	options = append(options, c.sendToken, nats.CustomInboxPrefix(api.TokenInboxPrefix(c.Token)), nats.CustomReconnectDelay(reconnectDelay))
 	switch {
 	case c.AllowUnencrypted:
 		return options, nil
@@ -80,6 +80,15 @@ func (c Config) loginOptions(how login) ([]nats.Option, error) {
 		return append(options, nats.Secure()), nil
 	}
 	return append(options, stayOnLoopback), nil
+}
+
+// sendToken sends the token as the password, and also as the NATS token. By that, a node knows that the client listens in the
+// token's own inbox, which a narrowed token needs.
+func (c Config) sendToken(o *nats.Options) error {
+	if o.Token == "" && o.TokenHandler == nil {
+		o.Token = c.Token
+	}
+	return nats.UserInfo(c.User, c.Token)(o)
 }
 
 // isRemote reports whether an address of NATS may be on another machine.

@@ -103,6 +103,10 @@ func TestRoutesAndSubjectsWithANarrowedToken(t *testing.T) {
 		}
 	}
 
+	if _, err := nats.Connect(d.URL, nats.UserInfo(api.Admin, d.narrowed("item.create"))); !errors.Is(err, nats.ErrAuthorization) {
+		t.Errorf("the login of an earlier release, which could read no response: got %v, want a refusal", err)
+	}
+
 	d.user("vera", "viewer")
 	token := d.do("user.token_create", `{"id":"vera","only":["audit.events"]}`)["token"]
 	if d.send("GET /api/events", "", bearer(token)...).status != http.StatusForbidden || !d.violates(token, subscribing("belfry.feed.>")) {

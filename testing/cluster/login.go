@@ -24,7 +24,7 @@ func (p *Process) ConnWith(token string, options ...nats.Option) *nats.Conn {
 	p.t.Helper()
 	user := api.UserOfToken(token)
 	nc, err := nats.Connect(p.URL, append([]nats.Option{
-		nats.UserInfo(user, token), nats.CustomInboxPrefix(api.InboxPrefix(user)),
+		nats.UserInfo(user, token), nats.Token(token), nats.CustomInboxPrefix(api.InboxPrefix(user)),
 		nats.MaxReconnects(-1), nats.ReconnectWait(50 * time.Millisecond), nats.Timeout(time.Minute),
 	}, options...)...)
 	if err != nil {
