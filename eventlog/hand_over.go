@@ -7,12 +7,20 @@ type HandOverStarted struct {
 	To string `json:"to"` // the id of the successor
 }
 
-// HandedOver lets an open item or run continue as another user. An attempt that is under way keeps its current_user.
+// HandedOver lets an open item or run continue as another user.
 type HandedOver struct {
 	From string `json:"from"`
 	To   string `json:"to"`
 	// Approval says that the present wait gets another approver instead. The run keeps its user.
 	Approval bool `json:"approval,omitzero"`
+	// CurrentUser is set for a run that has begun. Its code keeps this user, since a replay must take the same steps.
+	CurrentUser *FormerUser `json:"current_user,omitzero"`
+}
+
+// FormerUser is the record of a user at their hand-over, as far as code sees it.
+type FormerUser struct {
+	Meta
+	Fields UserFields `json:"fields"`
 }
 
 func (*HandOverStarted) verb() string { return "hand_over_started" }

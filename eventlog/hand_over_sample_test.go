@@ -18,3 +18,9 @@ func handOverSamples(head eventlog.RunAttempt) []payloadOf {
 	}
 	return all
 }
+
+func formerUserSamples() []payloadOf {
+	former := &eventlog.FormerUser{Meta: eventlog.Meta{ID: "ada", Name: "Ada"}, Fields: eventlog.UserFields{"team": []byte(`"sales"`)}}
+	handed := &eventlog.HandedOver{From: "ada", To: "bob", CurrentUser: former}
+	return []payloadOf{{eventlog.EntityItem, handed}, {eventlog.EntityRun, handed}}
+}

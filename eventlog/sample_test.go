@@ -172,6 +172,7 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, payloadOf{eventlog.EntityRun, &eventlog.RunCreated{
 		Run: "run_11", Name: "hello", Try: true, Draft: &eventlog.Draft{Code: "c", Files: map[string]string{"a.py": "1"}, Lock: "greet==1"},
 	}})
+	payloads = append(payloads, formerUserSamples()...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

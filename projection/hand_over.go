@@ -19,6 +19,17 @@ func (job *Job) handedOver(e *eventlog.Event, d *eventlog.HandedOver) {
 	job.Runner = d.To
 	job.Live.RunningUser = eventlog.UserID(d.To)
 	job.Live.SetRevision = uint32(e.Revision)
+	if d.CurrentUser != nil {
+		job.run().FormerUser = d.CurrentUser
+	}
+}
+
+// CurrentUser returns the user that the code of an open job gets, or nil. After a hand-over, that may be a deleted one.
+func (s *State) CurrentUser(job *Job) *User {
+	if r := job.Live.Run; r != nil && r.FormerUser != nil {
+		return &User{Meta: r.FormerUser.Meta, Fields: r.FormerUser.Fields}
+	}
+	return s.UserByRef(job.Live.Runner(), true)
 }
 
 // IsActiveUser says that a user exists, and that no hand-over of their work has begun.

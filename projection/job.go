@@ -177,6 +177,9 @@ type Execution struct {
 	UnstartedClaims int        `json:"unstarted_claims" cbor:"40,keyasint,omitempty"`
 	Undo            *ClaimUndo `json:"undo" cbor:"41,keyasint,omitempty"` // of the open claim
 
+	// FormerUser is the current_user of a run that had begun before its hand-over. Its value never changes.
+	FormerUser *eventlog.FormerUser `json:"former_user,omitzero" cbor:"43,keyasint,omitempty"`
+
 	// Of the last attempt that ended.
 	Ended  eventlog.Ended  `json:"ended" cbor:"12,keyasint,omitempty"`
 	Error  *eventlog.Error `json:"error" cbor:"13,keyasint,omitempty"`

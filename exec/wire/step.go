@@ -25,6 +25,8 @@ type Step struct {
 	Error    *Error         `json:"error,omitzero"`
 	Failures []CallFailure  `json:"failures,omitzero"` // of call_each
 	Logs     []LogLine      `json:"logs,omitzero"`
+	// InPlaceOf has the approvers that the code named, if a stand-in has answered. Executors of earlier releases ignore it.
+	InPlaceOf []string `json:"in_place_of,omitzero"`
 	// Inputs describe what the step is given, by names such as "argument 1", "variable total" or "global CACHE". Only a
 	// Rehearsal has them.
 	Inputs map[string]string `json:"inputs,omitzero"`

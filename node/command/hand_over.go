@@ -134,7 +134,13 @@ func (c HandOver) job(state *projection.State) []eventlog.Event {
 	if !applies {
 		return nil
 	}
-	return []eventlog.Event{c.jobEvent(job, &eventlog.HandedOver{From: c.From, To: c.To, Approval: c.Approval})}
+
+	handed := &eventlog.HandedOver{From: c.From, To: c.To, Approval: c.Approval}
+	hasBegun := job.FirstClaimed != 0
+	if u := state.CurrentUser(job); hasBegun && !c.Approval && u != nil {
+		handed.CurrentUser = &eventlog.FormerUser{Meta: u.Meta, Fields: u.Fields}
+	}
+	return []eventlog.Event{c.jobEvent(job, handed)}
 }
 
 // checkNotLeaving refuses new work or a new login for a user whose hand-over has begun.

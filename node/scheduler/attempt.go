@@ -61,7 +61,7 @@ func (a *attempt) resolve(state *projection.State) bool {
 	}
 	job := state.Job(a.job)
 	f := state.FunctionOf(job)
-	u := state.UserByRef(job.Live.Runner(), true)
+	u := state.CurrentUser(job)
 	if f == nil || u == nil || f.Seq >= a.claimSeq || u.Seq >= a.claimSeq {
 		return false
 	}
@@ -103,7 +103,7 @@ type attempts struct {
 func (t *attempts) begin(job *projection.Job) {
 	a := newAttempt(job)
 	a.function = t.decider.state.FunctionOf(job)
-	a.user = t.decider.state.UserByRef(job.Live.Runner(), true)
+	a.user = t.decider.state.CurrentUser(job)
 	a.takeAutomation(t.decider.state, job)
 	t.open[a.run] = a
 	c := t.decider.commits.last()

@@ -18,7 +18,7 @@ const handoverPause = 200 * time.Millisecond
 func (a *attempt) takeAutomation(state *projection.State, job *projection.Job) {
 	if a.automation = state.AutomationByRef(job.Target, true); a.automation != nil {
 		a.function = &projection.Function{FunctionSpec: eventlog.FunctionSpec{Timeout: api.TimeoutMax}}
-		a.user = state.UserByRef(job.Runner, true)
+		a.user = state.CurrentUser(job)
 	}
 }
 

@@ -77,6 +77,7 @@ func addSteps(spec *wire.RunSpec, steps []projection.Step) {
 	for n := range steps {
 		s := &steps[n]
 		step := wire.Step{Name: s.Name, Kind: string(s.Kind), Thread: s.Thread, Finished: s.Finished.Std(), Result: s.Result, Fingerprint: s.Fingerprint}
+		step.InPlaceOf = s.InPlaceOf
 		if s.Error != nil {
 			step.Error = &wire.Error{Type: s.Error.Type, Message: s.Error.Message}
 		}

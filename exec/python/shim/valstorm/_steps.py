@@ -85,6 +85,22 @@ class Signal:
         return "Signal(name=%r, data=%r, user=%r)" % (self.name, self.data, self.user)
 
 
+class _StandIn(str):
+    """The id of a user who has answered for a deleted approver. It also equals that approver's id: a waiting run keeps
+    its code, and that may expect an answer from its `by`, as in `people.remove(answer.user)`."""
+
+    approver: str
+
+    def __eq__(self, other: object) -> bool:
+        return other in (str(self), self.approver)
+
+    def __ne__(self, other: object) -> bool:
+        return not self == other
+
+    def __hash__(self) -> int:
+        return hash(str(self))
+
+
 def step(name: str, function: Callable[P, Any], /, *args: P.args, **kwargs: P.kwargs) -> Any:
     """Calls function(*args, **kwargs) once in the life of the run. Returns its result as JSON gives it back.
 
@@ -122,8 +138,10 @@ def wait_for(
     awaited: dict[str, Any] = {"signals": signals}
     if by is not None:
         awaited = {"approval": {"signals": signals, "by": _approvers(by)}}
-    signal = _result(_running().wait(name, {"kind": "wait_for", **awaited, **end}))
-    return signal and Signal(signal["name"], signal["data"], signal["user"], _time(signal["time"]))
+
+    stored = _running().wait(name, {"kind": "wait_for", **awaited, **end})
+    signal = _result(stored)
+    return signal and Signal(signal["name"], signal["data"], _sender(stored), _time(signal["time"]))
 
 
 def call(function: str, data: Mapping[str, Any] | None = None, *, name: str | None = None) -> Any:
@@ -176,6 +194,17 @@ def _result(stored: dict[str, Any]) -> Any:
     if error:
         raise StepFailed(name, error["type"], error["message"])
     return stored.get("result")
+
+
+def _sender(stored: dict[str, Any]) -> str:
+    """Returns the user whose signal has ended a stored wait."""
+    user: str = stored["result"]["user"]
+    if not stored.get("in_place_of"):
+        return user
+
+    stand_in = _StandIn(user)
+    stand_in.approver = stored["in_place_of"][0]
+    return stand_in
 
 
 def _step_name(name: str, function: object) -> str:
