@@ -216,3 +216,9 @@ func endFields() []Field {
 		{Name: "cold_start", Means: "`load_ms`, `reason` and `words`, if the last attempt needed a new worker: see [cold starts](#cold-starts)"},
 	}
 }
+
+// ItemStart makes an item due now. An item that is already due keeps its time, and so its place in the queue.
+type ItemStart struct {
+	ID  string `json:"id,omitzero"`  // the id or the name of the item
+	Key string `json:"key,omitzero"` // in place of ID
+}

@@ -112,6 +112,8 @@ var operations = []Operation{
 	row[UpdateMany, UpdatedMany]("item.update_many", editor, bulk,
 		"Moves all queued items that match the filters to another time.").
 		requires("set"),
+	row[ItemStart, Item]("item.start", editor, byName|byKey|operates,
+		"Makes a queued item due now, and changes nothing else."),
 	row[Cancel, Item]("item.cancel", editor, byName|byKey|operates,
 		"Cancels a queued item."),
 	row[CancelMany, CanceledMany]("item.cancel_many", editor, bulk|operates,

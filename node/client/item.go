@@ -15,6 +15,11 @@ func (c *Client) CreateItems(ctx context.Context, in api.ItemsInput) (api.ItemRe
 	return call[api.ItemResults](ctx, c, "item", "create_many", in)
 }
 
+// StartItem makes a queued item due now.
+func (c *Client) StartItem(ctx context.Context, in api.ItemStart) (api.Item, error) {
+	return call[api.Item](ctx, c, "item", "start", in)
+}
+
 // CancelItem cancels an item before its run starts. Use CancelRun afterwards.
 func (c *Client) CancelItem(ctx context.Context, in api.Cancel) (api.Item, error) {
 	return call[api.Item](ctx, c, "item", "cancel", in)

@@ -151,6 +151,7 @@ func verbs() map[string]struct {
 			return errorOf(c.Items().List(x, api.ItemList{ItemFilter: api.ItemFilter{Status: api.Queued, Function: ref}}))
 		}, `{"status":"Queued","function":"hello"}`, false},
 		"item.update": {func(x ctx, c c) error { return errorOf(c.Items().Update(x, api.ItemInput{ID: "sci_1"})) }, `{"id":"sci_1"}`, true},
+		"item.start":  {func(x ctx, c c) error { return errorOf(c.StartItem(x, api.ItemStart{ID: "sci_1"})) }, `{"id":"sci_1"}`, true},
 		"item.cancel": {func(x ctx, c c) error { return errorOf(c.CancelItem(x, api.Cancel{ID: "sci_1", Reason: reason})) }, `{"id":"sci_1","reason":"no longer needed"}`, true},
 		"item.update_many": {func(x ctx, c c) error {
 			return errorOf(c.MoveItems(x, api.UpdateMany{ItemFilter: api.ItemFilter{Function: ref}, Set: api.ItemMove{By: "1h"}}))

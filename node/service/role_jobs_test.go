@@ -41,6 +41,15 @@ func TestRolesAndTheWorkOfOthers(t *testing.T) {
 			bob:run.retry {"id":"$r","data":{"a":2}} => forbidden data
 			bob:run.retry {"id":"$r","data":{}} => forbidden data
 			bob:run.retry {"id":"$r","data":{"a": 1}} => {"data":{"a":1},"running_user":{"id":"admin"},"created_by":"bob"}`,
+		"an operator starts an item, and cannot move it": workOfAdmin("operator") + `
+			bob:item.update {"id":"once","after":"2h"} => forbidden
+			bob:item.start {"id":"once","data":{"a":2}} => invalid data
+			bob:item.start {"id":"once"} => {"id":"$i","revision":2,"running_user":{"id":"admin"},"modified_by":"bob"}
+			wait 1s
+			bob:item.count {"due_before":"2000-01-01T00:30:00Z"} => {"count":1}
+			bob:item.start {"id":"once"} => ={"revision":2}
+			bob:item.cancel {"id":"once"}
+			bob:item.start {"id":"$i"} => illegal_transition`,
 		"an operator cannot change the data of their own work either": `
 			bob:trigger.create {"name":"own","cron_schedule":"@yearly","function":"hello"}
 			user.set_role {"id":"bob","role":"operator"}
@@ -50,6 +59,7 @@ func TestRolesAndTheWorkOfOthers(t *testing.T) {
 			bob:trigger.pause {"id":"pay"}
 			bob:trigger.resume {"id":"pay"} => forbidden
 			bob:trigger.run {"id":"pay"} => forbidden
+			bob:item.start {"id":"once"} => forbidden
 			bob:rule.resume {"id":"lead"} => forbidden
 			bob:function.update {"id":"hello","description":"x"} => forbidden`,
 		"a maintainer changes it, and it keeps its user": workOfAdmin("maintainer") + `

@@ -63,6 +63,8 @@ var exampleRequests = []exampleRequest{
 	{"", "item.cancel", "c1", `{"id":"$i"}`},
 	{"", "item.cancel", "c1", `{"id":"$i"}`},
 	{"", "item.cancel", "", `{"id":"$i"}`},
+	{"z", "item.create", "", `{"name":"started",` + inAnHour + `}`},
+	{"", "item.start", "", `{"id":"$z"}`},
 	{"", "item.update", "", `{"id":"$i","priority":4}`},
 	{"", "item.get", "", `{"id":"$i"}`},
 	{"", "item.list", "", `{}`},

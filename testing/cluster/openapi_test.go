@@ -196,6 +196,8 @@ func (c *schemaCaller) changeMany() {
 	c.call("item.create_many", `{"items":[{"name":"many","key":"m","after":"1d","function":"f"},{"name":"wrong"}]}`)
 	c.call("item.update_many", `{"name":"many","set":{"by":"1h"}}`)
 	c.call("item.cancel", `{"key":"m"}`)
+	c.call("item.create", `{"name":"early","after":"1d","function":"f"}`)
+	c.call("item.start", `{"id":"early"}`)
 
 	large := fmt.Sprintf(`{"name":"many","after":"1d","function":"f","data":{"text":%q}}`, strings.Repeat("x", 800))
 	if c.call("item.create_many", `{"items":[%s%s]}`, strings.Repeat(large+",", api.ManyMax-1), large)["partial"] != true {

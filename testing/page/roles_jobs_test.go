@@ -39,7 +39,7 @@ func addWorkOfAdmin(n closedNode) []offer {
 		}},
 		{"/runs/" + failed, "marker", map[string]string{"Run again…": stop}},
 		{"/schedules", "Payroll", map[string]string{"Payroll is active": start, "Run Payroll now": start, "New schedule": create}},
-		{"/items/" + queued, "Later", map[string]string{"Cancel…": stop, "Move…": change, "Run now…": change}},
+		{"/items/" + queued, "Later", map[string]string{"Cancel…": stop, "Move…": change, "Run now…": start}},
 		{"/rules/" + rule, "Follow up", map[string]string{"Resume…": start, "Change": change, "Delete…": change}},
 		{"/runs/" + waits, "replied", map[string]string{"Cancel…": stop, "Skip the wait…": change, "Send “replied”…": create}},
 		{"/functions/" + function, "What uses it", map[string]string{"Versions": "auditor " + stop, "Save the code Ctrl S": create}},
@@ -90,6 +90,22 @@ func TestEachRoleSeesTheButtonsThatWork(t *testing.T) {
 			t.Errorf("%s was forbidden", x.url)
 		}
 	}
+}
+
+func TestAnOperatorHandlesTheWorkOfAnother(t *testing.T) {
+	n := startClosed(t)
+	offers := addWorkOfAdmin(n)
+	u := visit(t, n.Process, offers[3].path)
+	u.logIn("ada", n.addUser("ada", "operator"))
+
+	u.click("Run now…")
+	u.click("Run now")
+	u.sees("ValueError")
+
+	u.run(chromedp.Navigate("http://" + n.HTTP + "/runs"))
+	u.click("Cancel all open…")
+	u.click("Cancel 1 run")
+	u.hears("1 run canceled")
 }
 
 func TestAPersonNarrowsAToken(t *testing.T) {

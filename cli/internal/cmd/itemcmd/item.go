@@ -25,6 +25,7 @@ func Command() cmdkit.Command {
 		n.List(listFilter()),
 		n.Count(listFilter()),
 		n.Update(),
+		startItem(n),
 		n.Cancel("cancel one item before its run starts"),
 		cancelItems(),
 		moveItems(),
@@ -77,4 +78,15 @@ func Entity() crud.Entity[api.Item] {
 		return "to see its steps: belfry run get " + i.Run
 	}
 	return n
+}
+
+func startItem(n crud.Entity[api.Item]) cmdkit.Command {
+	var which crud.Selector
+	cmd := n.Command("start", "run one queued item now, in place of at its time")
+	cmd.Example = "belfry item start greet"
+
+	return which.OrKey(n.Change(cmd, func(ctx context.Context, s *cmdkit.Session) (any, error) {
+		id, err := which.ID(ctx, s, "item")
+		return api.ItemStart{ID: id, Key: which.Key}, err
+	}))
 }

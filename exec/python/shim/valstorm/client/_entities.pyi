@@ -806,6 +806,17 @@ class ItemOperations:
             set: the new time
             dry_run: stores nothing, and shows what the request would do
         """
+    def start(
+        self, id: _String = ..., *,
+        key: _String = ...,
+        request_id: str | None = ...,
+    ) -> Item:
+        """Makes a queued item due now, and changes nothing else.
+
+        Args:
+            id: the id or the name of the item
+            key: in place of `id`
+        """
     def cancel(
         self, id: _String = ..., *,
         key: _String = ...,
@@ -3658,6 +3669,17 @@ class AsyncItemOperations:
             due_before: selects the items that are due before this time
             set: the new time
             dry_run: stores nothing, and shows what the request would do
+        """
+    async def start(
+        self, id: _String = ..., *,
+        key: _String = ...,
+        request_id: str | None = ...,
+    ) -> Item:
+        """Makes a queued item due now, and changes nothing else.
+
+        Args:
+            id: the id or the name of the item
+            key: in place of `id`
         """
     async def cancel(
         self, id: _String = ..., *,

@@ -35,7 +35,7 @@ export function ItemPage({ id }: { id: string }) {
     <div class="head">
       <StatusMark status={statusOf(item)} /><h1>{item.name}</h1><span class="grow" />
       {pending && <>
-        {!item.held && <Action needs="item.update" runsAs={item.running_user} shortcut="r" act={() => askRun(item)}>Run now…</Action>}
+        {!item.held && <Action needs="item.start" runsAs={item.running_user} shortcut="r" act={() => askRun(item)}>Run now…</Action>}
         <Action needs="item.update" runsAs={item.running_user} shortcut="m" act={() => setOpen("move")}>Move…</Action>
         <Change entity="item" runsAs={item.running_user} />
       </>}
@@ -79,7 +79,7 @@ function Move({ item, close }: { item: Item; close: () => void }) {
 
 function askRun(item: Item): void {
   const run = async () => {
-    await ask("item.update", { id: item.id, run_date_time: new Date().toISOString() })
+    await ask("item.start", { id: item.id })
     say(item.rule ? "It is due now" : "It runs now") // a paused rule holds it
   }
   askFirst({ title: `Run ${item.name} now?`, yes: "Run now", act: run, says: <>It is due <When at={item.run_date_time} />, and does not run again then.</> })

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-H2XU6I6R.js";import"./chunk-MQZ7NVJO.js";import"./chunk-CFECFMAG.js";import"./chunk-6DMZPQYI.js";import"./chunk-PKO7JW7H.js";import"./chunk-BXSNN757.js";import"./chunk-L3T26VGA.js";import"./chunk-TFIOAESI.js";import"./chunk-DQBB65MI.js";export{r as Items,m as Says};

@@ -1,1 +1,0 @@
-import"./chunk-DQBB65MI.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-PYW2QI2S.js";import"./chunk-PCCGIMAN.js";import"./chunk-DD35QGZP.js";import"./chunk-BXSNN757.js";import"./chunk-L3T26VGA.js";import"./chunk-TFIOAESI.js";import"./chunk-DQBB65MI.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-DW7437LW.js";import"./chunk-CFECFMAG.js";import"./chunk-6DMZPQYI.js";import"./chunk-L3T26VGA.js";import"./chunk-TFIOAESI.js";import"./chunk-DQBB65MI.js";export{m as RunTable,r as Runs,p as Took};

@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-B3XHLIZY.js";import"./chunk-6DMZPQYI.js";import"./chunk-4UO45MGU.js";import"./chunk-TXWKEMMB.js";import"./chunk-TRAEYZ3N.js";import"./chunk-BXSNN757.js";import"./chunk-YJ6Q4SKM.js";import"./chunk-L3T26VGA.js";import"./chunk-TFIOAESI.js";import"./chunk-DQBB65MI.js";export{r as Schedules,m as Words};
