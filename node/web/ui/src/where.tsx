@@ -24,7 +24,7 @@ interface Input { name?: string; cursor?: string; limit: number; [filter: string
 /**
  * Asks for a page of items or runs. A name such as email=ann@example.com searches their data. One request searches only some
  * of them, so it asks until the page is full; sofar has what it has found meanwhile. That may take long, so changes at the
- * node do not begin it anew. A name may contain "=" too, so the first page begins with the records that are named so.
+ * node do not restart it. A name may contain "=" too, so the first page begins with the records that are named so.
  */
 export function usePage<R extends Meta>(name: string, input: Input, watched: string[]): Answer<Page<R>> & { sofar?: Page<R> } {
   const where = whereOf(input.name), key = JSON.stringify(input)
