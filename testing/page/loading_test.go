@@ -1,8 +1,7 @@
 package page_test
 
 import (
-	"io"
-	"log"
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -38,7 +37,7 @@ func startBalancer(t *testing.T, p *cluster.Process) (*balancer, *user) {
 	b.repair()
 
 	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: p.HTTP})
-	proxy.ErrorLog = log.New(io.Discard, "", 0) // the browser cancels requests
+	proxy.ErrorLog = slog.NewLogLogger(slog.DiscardHandler, slog.LevelError) // the browser cancels requests
 	proxy.ModifyResponse = b.count
 
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
