@@ -75,9 +75,9 @@ function Months({ ledger, months }: { ledger: Ledger; months: string[] }) {
 function Day({ day, counts, unknown }: { day: string; counts?: Counts; unknown: boolean }) {
   const words = [...unknown ? ["unknown"] : [], ...counts ? countWords(counts) : ["not counted"]]
   const label = `${dateWords(day)}: ${words.join(", ") || "nothing was due"}`
-  return <a href={withQuery({ ledger: "1", from: day, to: day, cursor: "" })} aria-label={label} title={label}>
-    {+day.slice(8)}
+  return <div>
+    <a href={withQuery({ ledger: "1", from: day, to: day, cursor: "" })} aria-label={label} title={label}>{+day.slice(8)}</a>
     {unknown && <OutcomeMark outcome="unknown" />}
     {counts ? occurring(counts).map(outcome => <OutcomeMark key={outcome} outcome={outcome} times={counts[outcome]} />) : <small>…</small>}
-  </a>
+  </div>
 }

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-ZT3HGY3N.js";import"./chunk-VTH7GQFG.js";import"./chunk-VYLCFYFB.js";import"./chunk-QHTADRPK.js";import"./chunk-5WQJ7J7F.js";import"./chunk-3PNY3JYX.js";import"./chunk-5ASUBQBR.js";import"./chunk-7BABNCEU.js";import"./chunk-5544GGZ3.js";export{r as Items,m as Says};

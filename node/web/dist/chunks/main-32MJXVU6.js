@@ -1,1 +1,0 @@
-import"./chunk-5544GGZ3.js";

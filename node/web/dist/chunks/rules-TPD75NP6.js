@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-BOH3NCA2.js";import"./chunk-LM6B3ZPQ.js";import"./chunk-3JLCARCA.js";import"./chunk-3PNY3JYX.js";import"./chunk-5ASUBQBR.js";import"./chunk-7BABNCEU.js";import"./chunk-5544GGZ3.js";export{r as Rules,m as counted};

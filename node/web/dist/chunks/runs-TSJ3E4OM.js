@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-XYO6A4AF.js";import"./chunk-VYLCFYFB.js";import"./chunk-QHTADRPK.js";import"./chunk-5ASUBQBR.js";import"./chunk-7BABNCEU.js";import"./chunk-5544GGZ3.js";export{m as RunTable,r as Runs,p as Took};

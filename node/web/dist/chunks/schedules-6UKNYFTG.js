@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-JMFLJ5PN.js";import"./chunk-QHTADRPK.js";import"./chunk-ZL2PVOWB.js";import"./chunk-ZXN5H3ES.js";import"./chunk-NGPIEC6L.js";import"./chunk-3PNY3JYX.js";import"./chunk-UTJFSTHP.js";import"./chunk-5ASUBQBR.js";import"./chunk-7BABNCEU.js";import"./chunk-5544GGZ3.js";export{r as Schedules,m as Words};
