@@ -17,7 +17,7 @@ func (p *Project) missingData() (found []Fault) {
 	parameters := map[string][]api.Parameter{}
 	for _, e := range p.entries {
 		if e.function != nil {
-			parameters[e.name] = noderecord.Parameters(e.function.Code)
+			parameters[e.name] = noderecord.DataFields(e.function.Code)
 		}
 	}
 

@@ -14,8 +14,11 @@ import (
 )
 
 // Parameters reads those of execute from the text of the code, so it knows them for the functions of all releases. It
-// returns nil if the text does not tell, as for an imported function.
-func Parameters(code string) (all []api.Parameter) { return signature.Parameters(code) }
+// returns nil if the text does not tell, as for a decorated or an imported function.
+func Parameters(code string) (all []api.Parameter) { return signature.Read(code).Named() }
+
+// DataFields reads what [api.Function.DataFields] lists from the text of the code.
+func DataFields(code string) []api.Parameter { return signature.Read(code).Fields }
 
 // MissingData names the required parameters that data is missing, as in `the function mail needs "to"`. It is "" if there are none.
 func MissingData(function string, parameters []api.Parameter, data jsontext.Value) string {

@@ -12,6 +12,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/coldstart"
+	"github.com/belfryhq/belfry/node/internal/signature"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -25,7 +26,8 @@ type Record interface{ Header() *api.Meta }
 func Of(r projection.Record, last projection.Status, names *projection.State) Record {
 	switch r := r.(type) {
 	case *projection.Function:
-		return &api.Function{Meta: r.Meta, FunctionSpec: r.FunctionSpec, Parameters: Parameters(r.Code)}
+		execute := signature.Read(r.Code)
+		return &api.Function{Meta: r.Meta, FunctionSpec: r.FunctionSpec, Parameters: execute.Named(), DataFields: execute.Fields}
 	case *projection.User:
 		return user(r)
 	case *projection.Automation:

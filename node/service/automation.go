@@ -45,7 +45,7 @@ func lackingData(steps []eventlog.Step, st *projection.State) string {
 		if f == nil {
 			continue
 		}
-		if missing := record.MissingData(f.Name, record.Parameters(f.Code), step.Template()); missing != "" {
+		if missing := record.MissingData(f.Name, record.DataFields(f.Code), step.Template()); missing != "" {
 			lines = append(lines, fmt.Sprintf("step %d, %q: %s: add that to the step's data", n+1, step.Name, missing))
 		}
 	}

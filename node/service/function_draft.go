@@ -76,5 +76,5 @@ func (h *functions) parameters(ctx context.Context, r *request, in api.Parameter
 	}
 
 	err := h.reader.CatchUp(ctx, r.caller()) // checks the caller
-	return api.FunctionParameters{Parameters: record.Parameters(in.Code)}, err
+	return api.FunctionParameters{Parameters: record.DataFields(in.Code)}, err
 }

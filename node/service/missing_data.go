@@ -49,7 +49,7 @@ func (s *signatures) of(f *projection.Function) []api.Parameter {
 	if s.known == nil || len(s.known) >= signaturesMax {
 		s.known = map[versionID][]api.Parameter{}
 	}
-	s.known[id] = record.Parameters(f.Code)
+	s.known[id] = record.DataFields(f.Code)
 	return s.known[id]
 }
 
@@ -104,7 +104,7 @@ func inSameProject(a, b *eventlog.Applied) bool {
 
 // brokenUsesNote names the triggers, rules, steps and queued items whose data is missing a required parameter of new code.
 func (h *functions) brokenUsesNote(ctx context.Context, r *request, f *api.Function) string {
-	if !slices.ContainsFunc(f.Parameters, func(p api.Parameter) bool { return p.Required }) {
+	if !slices.ContainsFunc(f.DataFields, func(p api.Parameter) bool { return p.Required }) {
 		return ""
 	}
 
@@ -113,7 +113,7 @@ func (h *functions) brokenUsesNote(ctx context.Context, r *request, f *api.Funct
 
 	var lines []string
 	for _, use := range uses {
-		missing := record.MissingData(f.Name, f.Parameters, use.data)
+		missing := record.MissingData(f.Name, f.DataFields, use.data)
 		isApplied := r.body.Has("applied") && inSameProject(f.Applied, use.applied)
 		if missing != "" && !isApplied {
 			lines = append(lines, fmt.Sprintf("%s: add that to the data of %s, or its runs fail", missing, use.name))
@@ -131,7 +131,7 @@ func (h *functions) brokenItemsNote(ctx context.Context, r *request, f *api.Func
 	var broken int
 	var example string
 	read, complete, _ := h.reader.QueuedData(ctx, r.caller(), f.ID, func(id string, data jsontext.Value) { // as in brokenUsesNote
-		if missing := record.MissingData(f.Name, f.Parameters, data); missing != "" {
+		if missing := record.MissingData(f.Name, f.DataFields, data); missing != "" {
 			broken++
 			example = fmt.Sprintf("%s: add that to the data of the item %s, or it fails", missing, id)
 		}

@@ -134,7 +134,7 @@ type markedRead struct {
 func markedReads() []markedRead {
 	const forbidden, marked, plain = "forbidden:", true, false
 	return []markedRead{
-		{"function.get", `{"name":"marked"}`, `"hidden":["code","files","parameters"]`, marked},
+		{"function.get", `{"name":"marked"}`, `"hidden":["code","files","parameters","data_fields"]`, marked},
 		{"function.list", `{}`, `"name":"marked"`, marked},
 		{"function.count", `{}`, `"count":2`, plain},
 		{"function.versions", `{"name":"marked"}`, forbidden, marked},

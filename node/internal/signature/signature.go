@@ -20,8 +20,30 @@ const (
 	defaultBytesMax = 200
 )
 
-// Parameters returns the named parameters of execute, and then the keys that it reads from **kwargs.
-func Parameters(code string) []api.Parameter {
+// Signature is what the text of the code tells about the data of execute.
+type Signature struct {
+	// Fields are the named parameters, and then the keys that execute reads from **kwargs.
+	Fields    []api.Parameter
+	decorated bool
+}
+
+// Named returns the named parameters, with only Name and Required. It returns nil if a decorator may change them.
+func (s Signature) Named() []api.Parameter {
+	if s.decorated {
+		return nil
+	}
+
+	var named []api.Parameter
+	for _, p := range s.Fields {
+		if !p.FromKwargs {
+			named = append(named, api.Parameter{Name: p.Name, Required: p.Required})
+		}
+	}
+	return named
+}
+
+// Read returns the signature of the last definition of execute. It is empty if the code has none.
+func Read(code string) Signature {
 	code = strings.TrimPrefix(code, "\ufeff")
 	s := scanner{code: code}
 
@@ -42,17 +64,18 @@ func Parameters(code string) []api.Parameter {
 
 		inBody = head.text(0) == "def" && head.text(1) == "execute" && head.text(2) == "("
 		if inBody {
-			last = &definition{code: code, uncertain: decorated}
-			last.readHead(head[2:], decorated)
+			last = &definition{code: code, decorated: decorated, uncertain: decorated}
+			last.readHead(head[2:])
 		}
 		decorated = head.text(0) == "@"
 	}
-	return last.parameters
+	return Signature{Fields: last.parameters, decorated: last.decorated}
 }
 
 // definition is one def of execute, as far as it has been read.
 type definition struct {
 	code       string
+	decorated  bool
 	parameters []api.Parameter
 	kwargs     string // the name after **
 	indent     int    // of the body
@@ -62,7 +85,7 @@ type definition struct {
 }
 
 // readHead reads from the opening bracket on. Under a decorator, parameters are optional, since it may supply them.
-func (d *definition) readHead(head tokens, decorated bool) {
+func (d *definition) readHead(head tokens) {
 	list, closed := head.inside(0)
 	if !closed {
 		return
@@ -72,13 +95,13 @@ func (d *definition) readHead(head tokens, decorated bool) {
 		switch name := part.text(0); {
 		case name == "*" && part.text(1) == "*":
 			d.kwargs = part.text(2)
-		case n == 0, decorated && name == "current_user", name == "", !isWord(name[0]): // the user comes first, unless a decorator moves it
+		case n == 0, d.decorated && name == "current_user", name == "", !isWord(name[0]): // the user comes first, unless a decorator moves it
 		default:
 			declaration, value := part.cut("=")
 			_, annotation := declaration.cut(":")
 
 			p := d.withDefault(strings.Clone(name), value)
-			p.Required = len(value) == 0 && !decorated
+			p.Required = len(value) == 0 && !d.decorated
 			if len(annotation) > 0 {
 				p.Type, p.Choices = typeOfAnnotation(annotation, 0)
 			}

@@ -40,7 +40,7 @@ var cases = []struct{ name, code, want string }{
 func TestParameters(t *testing.T) {
 	for _, c := range cases {
 		var got []string
-		for _, p := range signature.Parameters(c.code) {
+		for _, p := range signature.Read(c.code).Fields {
 			text := p.Name
 			if p.Required {
 				text += "!"
@@ -64,7 +64,7 @@ func TestIncompleteCodeIsRead(t *testing.T) {
 		code := c.code[:min(len(c.code), 200)]
 		for from := range len(code) {
 			for to := from; to <= len(code); to++ {
-				for _, p := range signature.Parameters(code[:from] + code[to:]) {
+				for _, p := range signature.Read(code[:from] + code[to:]).Fields {
 					if p.Name == "" {
 						t.Fatalf("%q has a parameter without a name", code[:from]+code[to:])
 					}
@@ -77,6 +77,6 @@ func TestIncompleteCodeIsRead(t *testing.T) {
 func BenchmarkLargestCode(b *testing.B) {
 	code := cases[len(cases)-1].code
 	for b.Loop() {
-		signature.Parameters(code)
+		signature.Read(code)
 	}
 }

@@ -6,7 +6,7 @@ import type { Parameter } from "./records"
 
 /** Undefined while they load, for an automation, and for a role that does not see code. */
 export function useParameters(id = ""): Parameter[] | undefined {
-  return useAnswer<Func>("function.get", id.startsWith("fun_") ? { id } : undefined, [id]).value?.parameters
+  return useAnswer<Func>("function.get", id.startsWith("fun_") ? { id } : undefined, [id]).value?.data_fields
 }
 
 /** The required parameters that are not among some keys, in words; "" if there are none. */

@@ -281,10 +281,12 @@ export interface Function extends Meta {
   lock?: string
   /** `project` and `file` that [own it](../../cli/projects.md), and hashes of its fields; `null` sets it free */
   applied?: Applied
-  /** warnings, one to a line: names in `env` without a value, a key in the code, modules that the Python of the pool lacks, clocks and random numbers outside of steps, and waiting runs that keep the old code; only in the answer to new code */
+  /** warnings, one to a line: names in `env` without a value, a key in the code, modules that the Python of the pool lacks, clocks and random numbers outside of steps, and waiting runs that keep the old code; only in the response to a change */
   note?: string
-  /** of `execute`, and the keys that it reads from `**kwargs` (`from_kwargs`); each has `name`, `required` and, if the code tells, `type`, `default` and `choices` */
+  /** of `execute`, each with `name` and `required`; absent if it has none, or is decorated or imported */
   parameters?: Parameter[]
+  /** the parameters of `execute`, also under a decorator, and the keys that it reads from `**kwargs` (`from_kwargs`); each has `name`, `required` and, if the code tells, `type`, `default` and `choices` */
+  data_fields?: Parameter[]
   /** suggests the isolation `shared` if [cold starts](#cold-starts) dominate its time; only in `function.get` */
   advice?: string
   /** the fields that [your role](#roles) may not see; absent if the record is whole */

@@ -714,9 +714,11 @@ class Function(TypedDict):
     changed_by_hand: NotRequired[list[str]]
     """the fields that differ from what the last apply has stored"""
     note: NotRequired[str]
-    """warnings, one to a line: names in `env` without a value, a key in the code, modules that the Python of the pool lacks, clocks and random numbers outside of steps, and waiting runs that keep the old code; only in the answer to new code"""
+    """warnings, one to a line: names in `env` without a value, a key in the code, modules that the Python of the pool lacks, clocks and random numbers outside of steps, and waiting runs that keep the old code; only in the response to a change"""
     parameters: NotRequired[list[Parameter]]
-    """of `execute`, and the keys that it reads from `**kwargs` (`from_kwargs`); each has `name`, `required` and, if the code tells, `type`, `default` and `choices`"""
+    """of `execute`, each with `name` and `required`; absent if it has none, or is decorated or imported"""
+    data_fields: NotRequired[list[Parameter]]
+    """the parameters of `execute`, also under a decorator, and the keys that it reads from `**kwargs` (`from_kwargs`); each has `name`, `required` and, if the code tells, `type`, `default` and `choices`"""
     advice: NotRequired[str]
     """suggests the isolation `shared` if cold starts dominate its time; only in `function.get`"""
     hidden: NotRequired[list[str]]

@@ -109,7 +109,7 @@ function StepFields({ step, number, targets, error, change, children }: StepProp
         <select {...bind("function")}><TargetOptions targets={targets} chosen={fields.function ?? ""} stored={stored?.function ?? stored?.automation} /></select>
       </Field>
       <DataEditor key={fields.function} name={nameIn(step, "data")} text={fields.data ?? ""} error={error} change={text => set("data", text)}
-        templates optional={!!fields.each} hint="Texts may have expressions, such as {{ data.email }}." parameters={targets.functions?.find(f => f.id === fields.function)?.parameters} />
+        templates optional={!!fields.each} hint="Texts may have expressions, such as {{ data.email }}." parameters={targets.functions?.find(f => f.id === fields.function)?.data_fields} />
     </>}
     {does === "for" && input("for", "How long", "3d", <>Such as 30m, 2h, 3d or <code>{"{{ data.days }}d"}</code>.</>)}
     {does === "until" && input("until", "Until", "{{ data.due }}", <span class="examples">

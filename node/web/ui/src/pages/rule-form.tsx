@@ -89,7 +89,7 @@ export function RuleForm({ rule: latest, starter = "" }: { rule?: Rule; starter?
             <Field label="If an item with that key runs" name="one_at_a_time" error={error}><select {...bind("one_at_a_time")}><Options of={{ "": "the next one may start", yes: "the next one waits for it" }} chosen={typed.one_at_a_time} /></select></Field>
             <StartWithinField of={rule} error={error} />
           </div>
-          <DataEditor text={typed.data ?? ""} change={text => set("data", text)} parameters={chosen?.parameters} templates optional error={error}
+          <DataEditor text={typed.data ?? ""} change={text => set("data", text)} parameters={chosen?.data_fields} templates optional error={error}
             hint="Texts may have expressions, such as {{ event.email }}. Without any data, the function gets the fields of the message." />
           <Field label="Description" name="description" error={error}><input {...bind("description")} /></Field>
           <UserField of={rule} error={error} />

@@ -41,7 +41,7 @@ function useDraftParameters(f: Func, draft?: string): Parameter[] | undefined {
     }
   }, [draft])
 
-  return parameters ?? f.parameters
+  return parameters ?? f.data_fields
 }
 
 export function Try({ f, draft, failed }: TryProps) {

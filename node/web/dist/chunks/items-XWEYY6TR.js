@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-JEM6WRMA.js";import"./chunk-ZUASEF56.js";import"./chunk-F2VSGNVR.js";import"./chunk-LZIP5EJK.js";import"./chunk-KYXCQOXK.js";import"./chunk-2LQHRTZC.js";import"./chunk-LIDHP6M5.js";import"./chunk-YAHTUMYM.js";import"./chunk-G7ACLYXM.js";export{r as Items,m as Says};

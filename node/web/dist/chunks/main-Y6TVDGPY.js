@@ -1,0 +1,1 @@
+import"./chunk-3B5V2775.js";

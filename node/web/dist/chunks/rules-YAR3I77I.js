@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-RICAVLET.js";import"./chunk-XE54GGUT.js";import"./chunk-3YSOLPM7.js";import"./chunk-2LQHRTZC.js";import"./chunk-LIDHP6M5.js";import"./chunk-YAHTUMYM.js";import"./chunk-G7ACLYXM.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-7TSPUTC3.js";import"./chunk-F2VSGNVR.js";import"./chunk-LZIP5EJK.js";import"./chunk-LIDHP6M5.js";import"./chunk-YAHTUMYM.js";import"./chunk-G7ACLYXM.js";export{m as RunTable,r as Runs,p as Took};

@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-5NMMWA3C.js";import"./chunk-LZIP5EJK.js";import"./chunk-YB6WGY4D.js";import"./chunk-ZKBZEMCO.js";import"./chunk-MIB2R7Q3.js";import"./chunk-2LQHRTZC.js";import"./chunk-RJNCIGVK.js";import"./chunk-LIDHP6M5.js";import"./chunk-YAHTUMYM.js";import"./chunk-G7ACLYXM.js";export{r as Schedules,m as Words};
