@@ -129,8 +129,9 @@ func (f *follower) stored(c *commit, took time.Duration) {
 	if f.cfg.Stored != nil {
 		f.cfg.Stored(d.state, c.events, time.Since(c.sealed))
 	}
+
+	f.advance(c.seq, c.id, c.events) // first, so that LastSeq includes the commit when its caller has the reply
 	close(c.done)
-	f.advance(c.seq, c.id, c.events)
 	f.attempts.stored(c)
 }
 
