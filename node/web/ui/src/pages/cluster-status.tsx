@@ -1,4 +1,4 @@
-// What each page knows and shows of the cluster.
+// The cluster's status, which all pages share.
 import { useEffect } from "preact/hooks"
 import { useAnswer, useReloading } from "../live"
 import { count } from "../parts"

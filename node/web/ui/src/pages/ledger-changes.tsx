@@ -1,4 +1,4 @@
-// Who changed a schedule, its function and its calendar in the period of a ledger.
+// The changes to a schedule, its function and its calendar in the period of a ledger.
 import { differences, fieldName, inWords, isTime } from "../differences"
 import { Hidden } from "../parts"
 import type { Ledger, LedgerChange, LedgerField } from "../records"
