@@ -207,6 +207,7 @@ func packages() []entry {
 		{path: "testing/sim", imports: everything, sentence: "clusters in simulated time"},
 		{path: "testing/cluster", imports: everything, sentence: "tests with real processes"},
 		{path: "testing/internal/libraries", imports: everything, sentence: "tests of functions with real Python libraries and databases"},
+		{path: "testing/internal/examples", sentence: "reads the examples of the manual"},
 		{path: "testing/page", imports: everything, sentence: "tests of the web page in a real browser"},
 		{path: "testing/chaos", imports: everything, sentence: "faults of processes, disks and networks"},
 		{path: "testing/bench", imports: everything, sentence: "benchmarks"},

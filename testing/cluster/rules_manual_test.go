@@ -1,136 +1,13 @@
 package cluster_test
 
 import (
-	"fmt"
-	"io"
-	"net"
 	"net/http"
-	"net/http/httptest"
-	"net/textproto"
-	"os"
-	"os/exec"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"testing"
 
-	"github.com/belfryhq/belfry/testing/cluster"
-	"github.com/belfryhq/belfry/testing/wait"
+	"github.com/belfryhq/belfry/testing/internal/examples"
 )
-
-// manualReader is a person who types the commands of a manual. The secrets of their Belfry name servers of the test.
-type manualReader struct {
-	t   *testing.T
-	p   *cluster.Process
-	dir string
-
-	status   atomic.Int64 // with which the HTTP server refuses; 0 if it takes messages
-	mu       sync.Mutex
-	received []string // the bodies of requests and e-mails
-}
-
-func newManualReader(t *testing.T) *manualReader {
-	t.Helper()
-	r := &manualReader{t: t, dir: t.TempDir()}
-	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
-		body, _ := io.ReadAll(request.Body)
-		r.receive(request.URL.Path + " " + string(body))
-		if status := r.status.Load(); status != 0 {
-			http.Error(w, "cannot POST "+request.URL.String(), int(status))
-		}
-	}))
-	t.Cleanup(web.Close)
-	r.save("secrets.env", fmt.Sprintf("SLACK_WEBHOOK_URL=%s/slack\nWEBHOOK_URL=%[1]s/hook?token=s3cret-token\nSMTP_URL=smtp://%s\nMAIL_FROM=belfry@example.com\nMAIL_TO=team@example.com;\n", web.URL, r.serveMail()))
-	r.p = cluster.New(t, "--secrets-file", filepath.Join(r.dir, "secrets.env"))
-	r.p.Start()
-	return r
-}
-
-func (r *manualReader) serveMail() (address string) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		r.t.Fatal(err)
-	}
-	r.t.Cleanup(func() { _ = l.Close() })
-	go func() {
-		for conn, err := l.Accept(); err == nil; conn, err = l.Accept() {
-			c := textproto.NewConn(conn)
-			_ = c.PrintfLine("220 ready")
-			for line, err := c.ReadLine(); err == nil; line, err = c.ReadLine() {
-				if strings.EqualFold(line, "data") {
-					_ = c.PrintfLine("354 go on")
-					mail, _ := c.ReadDotBytes()
-					r.receive(string(mail))
-				}
-				_ = c.PrintfLine("250 ok")
-			}
-			_ = c.Close()
-		}
-	}()
-	return l.Addr().String()
-}
-
-func (r *manualReader) receive(text string) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.received = append(r.received, text)
-}
-
-// hears waits for a message that matches a regular expression.
-func (r *manualReader) hears(pattern string) {
-	r.t.Helper()
-	wait.Until(r.t, "a message like "+pattern, func() bool {
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		return slices.ContainsFunc(r.received, regexp.MustCompile(pattern).MatchString)
-	})
-}
-
-func (r *manualReader) save(name, text string) {
-	r.t.Helper()
-	if err := os.WriteFile(filepath.Join(r.dir, name), []byte(text), 0o600); err != nil {
-		r.t.Fatal(err)
-	}
-}
-
-// types runs a command in a shell. Its output must match the regular expression want.
-func (r *manualReader) types(command, want string) {
-	r.t.Helper()
-	cmd := exec.CommandContext(wait.Context(r.t), "bash", "-c", strings.ReplaceAll(command, "127.0.0.1:8420", r.p.HTTP))
-	cmd.Dir, cmd.Env = r.dir, append(os.Environ(), "PATH="+filepath.Dir(cluster.Binary(r.t))+":"+os.Getenv("PATH"), "BELFRY_NATS="+r.p.URL)
-	var stderr strings.Builder
-	cmd.Stderr = &stderr
-	out, err := cmd.Output()
-	if err != nil || strings.HasPrefix(string(out), `{"error"`) || !regexp.MustCompile(want).Match(out) {
-		r.t.Fatalf("%s: %v\n%s%s\nwant output like %q", command, err, out, stderr.String(), want)
-	}
-}
-
-// follows saves the files of a manual and types its commands. It returns the manual's blocks of JSON.
-func (r *manualReader) follows(path string, commandsMin int) (blocks []string) {
-	r.t.Helper()
-	text, err := os.ReadFile(path)
-	if err != nil {
-		r.t.Fatal(err)
-	}
-	for _, m := range regexp.MustCompile("(?s)saved as `([^`]+)`:\n\n```python\n(.*?)```").FindAllStringSubmatch(string(text), -1) {
-		r.save(m[1], m[2])
-	}
-	steps := regexp.MustCompile("(?m)^\\$ (.*)\n((?:[^$`\n].*\n)*)").FindAllStringSubmatch(string(text), -1)
-	if len(steps) < commandsMin {
-		r.t.Fatalf("%s has %d commands, want at least %d", path, len(steps), commandsMin)
-	}
-	for _, step := range steps {
-		r.types(step[1], "^"+regexp.QuoteMeta(step[2]))
-	}
-	for _, m := range regexp.MustCompile("(?s)```json\n(.*?)```").FindAllStringSubmatch(string(text), -1) {
-		blocks = append(blocks, m[1])
-	}
-	return blocks
-}
 
 // addsBackup creates a trigger named backup that does not fire by itself. It fails if its data says so.
 func (r *manualReader) addsBackup() {
@@ -162,7 +39,8 @@ func (r *manualReader) hearsOfTheBackup() {
 func TestTheManualOfRules(t *testing.T) {
 	t.Parallel()
 	r := newManualReader(t)
-	rules := r.follows("../../node/rules.md", 9)
+	r.follows("rules.md")
+	rules := examples.InLanguage(examples.Page(t, "rules.md"), "json")
 	r.types("belfry item list --key 'lead/*'", `(?s)lead/43 +Queued.*lead/42 +Canceled.*lead/41/follow-up +Canceled`)
 	r.types("! belfry run logs --key lead/43 2>&1", "is Queued and has not begun")
 	r.types("belfry item update --key lead/43 --in 0s >/dev/null && belfry run logs --key lead/43 --follow", "send a mail to eve@example.com")
@@ -188,7 +66,7 @@ func TestTheManualOfMessagesToPeople(t *testing.T) {
 	t.Parallel()
 	r := newManualReader(t)
 	r.addsBackup()
-	r.follows("../../exec/messages.md", 15)
+	r.follows("notifications.md")
 	r.hears(`^/slack \{"text": "This is a test message from Belfry."`)
 	r.hears(`^/hook .*"text": "This is a test message from Belfry."`)
 	r.hears(`(?s)To: team@example.com\nSubject: This is a test message from Belfry.\n`)

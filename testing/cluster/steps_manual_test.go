@@ -1,7 +1,6 @@
 package cluster_test
 
 import (
-	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -9,15 +8,6 @@ import (
 
 	"github.com/belfryhq/belfry/testing/setting"
 )
-
-func readManual(t *testing.T, path string) string {
-	t.Helper()
-	text, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(text)
-}
 
 // The commands of exec/steps.md work as printed.
 func TestTheManualOfSteps(t *testing.T) {
@@ -33,7 +23,7 @@ func TestTheManualOfSteps(t *testing.T) {
 	began := time.Now()
 	r.types("belfry function create --name nap --file nap.py && belfry function run nap --key nap", "")
 
-	r.follows(path, 10)
+	r.follows("steps.md")
 	r.types("belfry run logs --key campaign/ann --follow >/dev/null && belfry run get --key campaign/ann", `(?s)status +Completed.*\| hello to ann@example.com\n +wait for replied +Completed .* replied from admin\n$`)
 	r.types("belfry run logs --key drip/bob --follow && belfry run get --key drip/bob", `(?s)status +Completed.*reminder +Skipped`)
 

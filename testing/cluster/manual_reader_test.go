@@ -1,0 +1,163 @@
+package cluster_test
+
+import (
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"net/textproto"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/internal/examples"
+	"github.com/belfryhq/belfry/testing/wait"
+)
+
+// manualReader is a person who types the commands of a manual. The secrets of their Belfry name servers of the test.
+type manualReader struct {
+	t   *testing.T
+	p   *cluster.Process
+	dir string
+
+	status   atomic.Int64 // with which the HTTP server refuses; 0 if it takes messages
+	mu       sync.Mutex
+	received []string // the bodies of requests and e-mails
+}
+
+func newManualReader(t *testing.T) *manualReader {
+	t.Helper()
+	r := &manualReader{t: t, dir: t.TempDir()}
+	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
+		body, _ := io.ReadAll(request.Body)
+		r.receive(request.URL.Path + " " + string(body))
+		if status := r.status.Load(); status != 0 {
+			http.Error(w, "cannot POST "+request.URL.String(), int(status))
+		}
+	}))
+	t.Cleanup(web.Close)
+	r.save("secrets.env", fmt.Sprintf("SLACK_WEBHOOK_URL=%s/slack\nWEBHOOK_URL=%[1]s/hook?token=s3cret-token\nSMTP_URL=smtp://%s\nMAIL_FROM=belfry@example.com\nMAIL_TO=team@example.com;\n", web.URL, r.serveMail()))
+	r.p = cluster.New(t, "--secrets-file", filepath.Join(r.dir, "secrets.env"))
+	r.p.Start()
+	return r
+}
+
+func (r *manualReader) serveMail() (address string) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	r.t.Cleanup(func() { _ = l.Close() })
+	go func() {
+		for conn, err := l.Accept(); err == nil; conn, err = l.Accept() {
+			c := textproto.NewConn(conn)
+			_ = c.PrintfLine("220 ready")
+			for line, err := c.ReadLine(); err == nil; line, err = c.ReadLine() {
+				if strings.EqualFold(line, "data") {
+					_ = c.PrintfLine("354 go on")
+					mail, _ := c.ReadDotBytes()
+					r.receive(string(mail))
+				}
+				_ = c.PrintfLine("250 ok")
+			}
+			_ = c.Close()
+		}
+	}()
+	return l.Addr().String()
+}
+
+func (r *manualReader) receive(text string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.received = append(r.received, text)
+}
+
+// hears waits for a message that matches a regular expression.
+func (r *manualReader) hears(pattern string) {
+	r.t.Helper()
+	wait.Until(r.t, "a message like "+pattern, func() bool {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		return slices.ContainsFunc(r.received, regexp.MustCompile(pattern).MatchString)
+	})
+}
+
+func (r *manualReader) save(name, text string) {
+	r.t.Helper()
+	path := filepath.Join(r.dir, name)
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		r.t.Fatal(err)
+	}
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		r.t.Fatal(err)
+	}
+}
+
+// types runs a command in a shell. Its output must match the regular expression want.
+func (r *manualReader) types(command, want string) {
+	r.t.Helper()
+	cmd := r.shell(command)
+	var stderr strings.Builder
+	cmd.Stderr = &stderr
+	out, err := cmd.Output()
+	if err != nil || strings.HasPrefix(string(out), `{"error"`) || !regexp.MustCompile(want).Match(out) {
+		r.t.Fatalf("%s: %v\n%s%s\nwant output like %q", command, err, out, stderr.String(), want)
+	}
+}
+
+// shell returns a command that reaches the reader's node.
+func (r *manualReader) shell(command string) *exec.Cmd {
+	cmd := exec.CommandContext(wait.Context(r.t), "bash", "-c", strings.ReplaceAll(command, "127.0.0.1:8420", r.p.HTTP))
+	cmd.Dir = r.dir
+	cmd.Env = append(os.Environ(), "PATH="+filepath.Dir(cluster.Binary(r.t))+":"+os.Getenv("PATH"), "BELFRY_NATS="+r.p.URL)
+	return cmd
+}
+
+// follows saves the files of a page of the manual and types its console blocks, from top to bottom.
+func (r *manualReader) follows(page string) {
+	r.t.Helper()
+	r.followsText(examples.Page(r.t, page))
+}
+
+func (r *manualReader) followsText(text string) {
+	r.t.Helper()
+	// The commands share a terminal, so cd and export apply to the later ones.
+	const inTerminal = `trap '{ export -p; echo "cd ${PWD@Q}"; } >%[1]q' EXIT; test ! -e %[1]q || source %[1]q` + "\n%s"
+	terminal := filepath.Join(r.t.TempDir(), "terminal")
+
+	for _, block := range examples.Blocks(text) {
+		if block.File != "" {
+			r.save(block.File, block.Text)
+		}
+		if block.Language != "console" {
+			continue
+		}
+
+		for _, command := range block.Commands() {
+			raw, err := r.shell(fmt.Sprintf(inTerminal, terminal, command.Line)).CombinedOutput()
+			out := strings.ReplaceAll(string(raw), r.p.HTTP, "127.0.0.1:8420")
+
+			failed := err != nil || strings.HasPrefix(out, `{"error"`)
+			if failed && !command.ShowsError() || !command.Shows(out) {
+				r.t.Fatalf("$ %s\n%s(%v)\nThe page shows:\n%s", command.Line, out, err, command.Output)
+			}
+		}
+	}
+}
+
+func readManual(t *testing.T, path string) string {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
