@@ -152,7 +152,7 @@ async function send<T>(name: string, input: object, id: string, signal?: AbortSi
     text = await response.text() // the connection may break within an answer
   } catch (error) {
     if (signal?.aborted) throw error
-    throw new ApiError("offline", "Belfry does not answer: is the node running?")
+    throw new ApiError("offline", "Belfry does not respond: is the node running?")
   }
   if (!reads.has(name)) known.wroteAt = performance.now()
   if (response.ok) return parseJSON(text) as T
@@ -162,7 +162,7 @@ async function send<T>(name: string, input: object, id: string, signal?: AbortSi
 
 /** The error that an answer stands for. */
 export function errorOf(status: number, text: string): ApiError {
-  const { code = "internal", message = `the node answered with status ${status}`, field = "" } = errorIn(text) ?? {}
+  const { code = "internal", message = `the node responded with status ${status}`, field = "" } = errorIn(text) ?? {}
   // People on the page cannot call the operation that some messages name.
   return new ApiError(code, message.replace(/: see [a-z]+\.list(, or give a name as "name")?$/, ""), field)
 }

@@ -4,7 +4,7 @@ import { readJSON } from "./json-text"
 import type { Parameter } from "./records"
 
 /** How a field reads what is typed, with the words for it. */
-export const kinds = { auto: "automatic", text: "text", number: "number", boolean: "yes or no", json: "JSON", empty: "empty text", null: "null" }
+export const kinds = { auto: "automatic", text: "string", number: "number", boolean: "yes or no", json: "JSON", empty: "empty string", null: "null" }
 export type Kind = keyof typeof kinds
 
 export interface Entry {
@@ -57,7 +57,7 @@ export function readEntry(kind: Kind, typed: string, templates: boolean): Entry 
   if (!typed) return { kind, typed }
   if (kind === "text") return asText
   if (templates && loneExpression.test(trimmed)) return { kind, typed, json: JSON.stringify(trimmed) } // a space would make it a text
-  if (kind === "number") return number.test(trimmed) ? asJSON : { ...asText, fault: "this is not a number: write it like 1200 or 0.5, or choose “text”" }
+  if (kind === "number") return number.test(trimmed) ? asJSON : { ...asText, fault: "this is not a number: write it like 1200 or 0.5, or choose “string”" }
 
   const fault = faultOfJSON(trimmed)
   if (kind === "json") return fault ? { ...asText, fault } : asJSON
@@ -67,7 +67,7 @@ export function readEntry(kind: Kind, typed: string, templates: boolean): Entry 
 }
 
 const typesInWords: Record<string, string> = {
-  string: "a text", integer: "a whole number", number: "a number", boolean: "yes or no", array: 'a list, such as ["a", "b"] or [1, 2]', object: 'an object, such as {"name": "value"}',
+  string: "a string", integer: "a whole number", number: "a number", boolean: "yes or no", array: 'a list, such as ["a", "b"] or [1, 2]', object: 'an object, such as {"name": "value"}',
 }
 
 /** What the code asks for; "" if it does not tell. */
@@ -89,7 +89,7 @@ export function meaningOf({ kind, typed, json }: Entry, parameter: Parameter, te
   if (!fits) return `The code expects ${expectedBy(parameter)}.`
   if (number.test(json)) return `The number ${json}.`
   if (kind !== "auto") return ""
-  if (number.test(typed.trim())) return "A text, which keeps all digits. To calculate with it, choose “number”."
-  if (type === "string") return "A text."
-  return type === "array" || type === "object" ? "JSON, not a text." : `The value ${json}.`
+  if (number.test(typed.trim())) return "A string, which keeps all digits. To calculate with it, choose “number”."
+  if (type === "string") return "A string."
+  return type === "array" || type === "object" ? "JSON, not a string." : `The value ${json}.`
 }

@@ -90,10 +90,10 @@ export function UserField({ of, error }: { of?: Runnable; error?: ApiError }) {
 
 export function RetryFields({ retry, error }: { retry?: Retry | null; error?: ApiError }) {
   return <div class="pair">
-    <InputField label="Attempts, if it fails" name="retry" error={error} type="number" min="1" placeholder="as the function says" defaultValue={retry ? String(retry.max_attempts) : ""} />
-    <InputField label="Wait before the second" name="backoff" placeholder="10s" defaultValue={retry?.backoff ?? ""} />
-    <InputField label="Multiply the wait by" name="multiplier" type="number" min="1" step="any" placeholder="2" defaultValue={retry ? String(retry.multiplier) : ""} />
-    <InputField label="Wait at most" name="max_backoff" placeholder="10m" defaultValue={retry?.max_backoff ?? ""} />
+    <InputField label="Maximum attempts" name="retry" error={error} type="number" min="1" placeholder="the function’s setting" defaultValue={retry ? String(retry.max_attempts) : ""} />
+    <InputField label="First retry delay" name="backoff" placeholder="10s" defaultValue={retry?.backoff ?? ""} />
+    <InputField label="Backoff multiplier" name="multiplier" type="number" min="1" step="any" placeholder="2" defaultValue={retry ? String(retry.multiplier) : ""} />
+    <InputField label="Longest retry delay" name="max_backoff" placeholder="10m" defaultValue={retry?.max_backoff ?? ""} />
   </div>
 }
 
@@ -108,7 +108,7 @@ export function readRetry(fields: Fields): object | null {
 }
 
 export function StartWithinField({ of, error }: { of?: { start_within?: string }; error?: ApiError }) {
-  return <InputField label="Cancel if not started within" name="start_within" error={error} hint="Such as 15m or 2h after it is due. For work that is useless when it is late." autocomplete="off" placeholder="it waits as long as it takes" defaultValue={of?.start_within ?? ""} />
+  return <InputField label="Cancel if not started within" name="start_within" error={error} hint="Such as 15m or 2h after it is due. For work that is useless when it is late." autocomplete="off" placeholder="no deadline" defaultValue={of?.start_within ?? ""} />
 }
 
 export function PriorityField({ of, error }: { of?: { priority?: number }; error?: ApiError }) {

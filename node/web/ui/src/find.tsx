@@ -1,7 +1,8 @@
-// Ctrl K: find a page or a record by its name, its id, the beginning of its key, or a field of its data.
+// Ctrl K: find a page or a record by its name, its id, the beginning of its key, or a field of its data, and search the manual.
 import { useState } from "preact/hooks"
 import type { Item, Meta, Page, Run } from "./api"
 import { useAnswer } from "./live"
+import { isInManual, useManualHits } from "./manual"
 import { addressOf, Dialog } from "./parts"
 import { go } from "./route"
 import { may, seesContents } from "./session"
@@ -11,8 +12,8 @@ const places: [name: string, address: string, needs?: string][] = [
   ["New schedule", "/schedules?new=1", "trigger.create"], ["New function", "/functions?new=1", "function.create"], ["New scheduled item", "/items?new=1", "item.create"],
   ["New rule", "/rules?new=1", "rule.create"], ["New automation", "/automations?new=1", "automation.create"],
   ["New limit", "/limits?new=1", "limit.create"], ["New calendar", "/calendars?new=1", "calendar.create"],
-  ["Timeline", "/"], ["Schedules", "/schedules"], ["Scheduled items", "/items"], ["Rules", "/rules"], ["Hooks", "/hooks", "hook.list"], ["Runs", "/runs"], ["Failed runs", "/runs?status=Failed"],
-  ["Waiting runs", "/runs?status=Waiting"], ["Functions", "/functions"], ["Automations", "/automations"], ["Audit", "/audit", "audit.events"], ["Cluster", "/cluster"], ["Users", "/users"],
+  ["Timeline", "/"], ["Schedules", "/schedules"], ["Scheduled items", "/items"], ["Rules", "/rules"], ["Webhooks", "/hooks", "hook.list"], ["Runs", "/runs"], ["Failed runs", "/runs?status=Failed"],
+  ["Waiting runs", "/runs?status=Waiting"], ["Functions", "/functions"], ["Automations", "/automations"], ["Audit log", "/audit", "audit.events"], ["Cluster", "/cluster"], ["Users", "/users"],
   ["Limits", "/limits"], ["Calendars", "/calendars"], ["Secrets", "/secrets", "secret.list"],
 ]
 const each = 6 // results of one kind
@@ -34,6 +35,7 @@ export function Find({ close }: { close: () => void }) {
   const keyed = words && seesContents() ? { key: words.replace(/\*$/, "") + "*", limit: each } : undefined
   const items = useAnswer<Page<Item>>("item.list", keyed), runs = useAnswer<Page<Run>>("run.list", keyed)
   const withKey = [...items.value?.records ?? [], ...runs.value?.records.filter(run => run.source.kind !== "item") ?? []]
+  const hits = useManualHits(words)
   const results: [string, string, string][] = [
     ...(addressOf(words) ? [["Open", words, addressOf(words)] as [string, string, string]] : []),
     ...(readWhere(words) ? ["Items", "Runs"] : []).map((of): [string, string, string] => ["Search", `${of} with ${words}`, `/${of.toLowerCase()}?name=${encodeURIComponent(words)}`]),
@@ -42,12 +44,20 @@ export function Find({ close }: { close: () => void }) {
     ...withKey.map((r): [string, string, string] => [r.status, `${r.key} · ${r.name}`, addressOf(r.id)]),
     ...(items.value?.next ? [["Page", `All items with the key ${keyed!.key}`, "/items?key=" + encodeURIComponent(keyed!.key)] as [string, string, string]] : []),
   ]
-  const looking = [...found.map(([, answer]) => answer), ...keyed ? [items, runs] : []].some(answer => !answer.value && !answer.error)
+  const isSearchingRecords = [...found.map(([, answer]) => answer), ...keyed ? [items, runs] : []].some(answer => !answer.value && !answer.error)
+
+  // The manual responds first. If its hits were shown at once, Enter would open one in place of a record that is still on its way.
+  const isSearching = !!words && isSearchingRecords
+  if (!isSearching) results.push(...(hits ?? []).map(({ title, section, url }): [string, string, string] => ["Manual", section ? `${title} › ${section}` : title, url]))
+
+  const looking = isSearching || !hits
   const chosen = Math.min(at, results.length - 1)
   const open = (to?: string) => {
     if (!to) return
+
     close()
-    go(to)
+    if (isInManual(to)) window.open(to, "_blank", "noopener")
+    else go(to)
   }
   const onKeyDown = (event: KeyboardEvent) => {
     if (event.key === "ArrowDown") setAt(Math.min(chosen + 1, results.length - 1))
@@ -56,13 +66,13 @@ export function Find({ close }: { close: () => void }) {
     else return
     event.preventDefault()
   }
-  return <Dialog title="Find" close={close}>
-    <input type="text" autofocus role="combobox" aria-expanded="true" aria-controls="found" aria-activedescendant={`found-${chosen}`} aria-label="A name, a key, an id or a page"
-      placeholder="A name, a key, an id or a page" value={text} onInput={event => { setText(event.currentTarget.value); setAt(0) }} onKeyDown={onKeyDown} />
+  return <Dialog title="Search" close={close}>
+    <input type="text" autofocus role="combobox" aria-expanded="true" aria-controls="found" aria-activedescendant={`found-${chosen}`} aria-label="A name, a key, an id, a page or a topic"
+      placeholder="A name, a key, an id, a page or a topic" value={text} onInput={event => { setText(event.currentTarget.value); setAt(0) }} onKeyDown={onKeyDown} />
     <ul id="found" role="listbox" aria-label="Results" class="found">
       {results.map(([kind, name, to], n) =>
         <li key={to + name} id={`found-${n}`} role="option" aria-selected={n === chosen} onClick={() => open(to)}><span>{name}</span><small>{kind}</small></li>)}
     </ul>
-    {words && !results.length && <p class="soft" role="status">{looking ? "Looking…" : "Nothing is named like this, and no key begins so."}</p>}
+    {words && !results.length && <p class="soft" role="status">{looking ? "Looking…" : "No name, key or topic matches."}</p>}
   </Dialog>
 }

@@ -22,7 +22,7 @@ function adviceAt(rest: string, expected: string): string {
   if (!word || !/name|value/.test(expected)) return `write ${expected} before ${rest.split("\n")[0]!.slice(0, 20)}`
   if (/^(True|False|TRUE|FALSE)$/.test(word)) return `write ${word.toLowerCase()} in place of ${word}`
   if (/^(None|NULL|NaN|undefined)$/.test(word)) return `write null in place of ${word}`
-  return `a text needs double quotes, such as "${word}"`
+  return `a string needs double quotes, such as "${word}"`
 }
 
 class Reader {
@@ -77,9 +77,9 @@ class Reader {
     if (!begun) this.expect(expected)
 
     const next = this.text[this.at]
-    if (next === "\\") this.fail("write \\\\ for each \\ in a text")
-    if (next === "\t") this.fail("write \\t for a tab in a text")
-    if (next !== '"') this.fail(`close the text with a straight "${next ? ", or write \\n for a line break" : ""}`)
+    if (next === "\\") this.fail("write \\\\ for each \\ in a string")
+    if (next === "\t") this.fail("write \\t for a tab in a string")
+    if (next !== '"') this.fail(`close the string with a straight "${next ? ", or write \\n for a line break" : ""}`)
 
     this.at++
     return JSON.parse(begun + '"') as string

@@ -8,19 +8,19 @@ export const overlay = signal<"" | "keys" | "find">("")
 
 export const keys: [string, string][] = [
   ["/", "search this page, or everything"],
-  ["Ctrl K", "find everything"],
+  ["Ctrl K", "search everything"],
   ["j  k", "next and previous row"],
   ["Enter", "open the row"],
-  ["u", "go back to the row"],
+  ["u", "go back to the list"],
   ["n", "new"],
   ["p", "pause or resume"],
-  ["r", "run, or run again"],
+  ["r", "run or rerun"],
   ["c", "cancel"],
   ["e  m", "change, move"],
   ["x", "select the row"],
   ["Ctrl S", "save"],
-  ["Ctrl Enter", "try the function or the rule"],
-  ["?", "show the keys"],
+  ["Ctrl Enter", "test the function or the rule"],
+  ["?", "show the keyboard shortcuts"],
 ]
 
 function move(step: number): void {

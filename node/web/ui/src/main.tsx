@@ -7,6 +7,7 @@ import { SkipLink, useFocusOnNavigation } from "./focus"
 import { keys, overlay } from "./keys"
 import { connect, isLive, lostSince, now, onChange, refresh, useAnswer } from "./live"
 import { runStatusOptions } from "./list"
+import { ManualLink } from "./manual"
 import { onDemand } from "./on-demand"
 import { Action, AskedFirst, Dialog, heading, said } from "./parts"
 import type { ClusterStatus } from "./records"
@@ -62,13 +63,13 @@ const pages: Record<string, Entry> = {
   calendars: { title: "Calendars", list: Calendars, record: CalendarPage, under: "schedules", reads: "calendar.list", writes: "calendar.create" },
   items: { title: "Scheduled items", list: Items, record: ItemPage, count: "item", reads: "item.list", writes: "item.create" },
   rules: { title: "Rules", list: Rules, record: RulePage, reads: "rule.list", writes: "rule.create" },
-  hooks: { title: "Hooks", list: Hooks, record: HookPage, reads: "hook.list", writes: "hook.create" },
+  hooks: { title: "Webhooks", list: Hooks, record: HookPage, reads: "hook.list", writes: "hook.create" },
   runs: { title: "Runs", list: Runs, record: RunPage, reads: "run.list" },
   functions: { title: "Functions", list: Functions, record: FunctionPage, reads: "function.list", writes: "function.create" },
   limits: { title: "Limits", list: Limits, record: LimitPage, under: "functions", reads: "limit.list", writes: "limit.create" },
   automations: { title: "Automations", list: Automations, record: AutomationPage, reads: "automation.list", writes: "automation.create" },
   secrets: { title: "Secrets", list: Secrets, reads: "secret.list" },
-  audit: { title: "Audit", list: Audit, reads: "audit.events" },
+  audit: { title: "Audit log", list: Audit, reads: "audit.events" },
   users: { title: "Users", list: Users, record: UserPage, reads: "user.roles" },
   cluster: { title: "Cluster", list: Cluster, reads: "cluster.status" },
 }
@@ -76,7 +77,7 @@ const pages: Record<string, Entry> = {
 const forms = ["new", "edit", "copy"] // in the query
 
 function Content({ page, id }: { page?: Entry; id: string }) {
-  if (!page || id && !page.record) return <><h1>Nothing is here</h1><p>The address may be wrong. <a class="text" href="/">Go to the timeline</a></p></>
+  if (!page || id && !page.record) return <><h1>Page not found</h1><p>The address may be wrong. <a class="text" href="/">Go to the timeline</a></p></>
   const anyRole = id && (page.record === RunPage || page.record === UserPage) // for approvals, and one's own tokens
   const needs = page.writes && forms.some(name => place.value.query.has(name)) ? page.writes : page.reads
   if (!anyRole && !may(needs)) return <NoAccess />
@@ -95,8 +96,9 @@ function Nav({ current, cluster }: { current: string; cluster?: ClusterStatus })
     <a class="brand" href="/"><img src="/icon.svg" width="18" height="18" alt="" />Belfry</a>
     {Object.entries(pages).filter(([, page]) => may(page.reads) && !page.under).map(([path, page]) =>
       <a key={path} href={"/" + path} aria-current={path === current ? "page" : undefined}>{page.title}{page.count && <Total of={page.count} />}</a>)}
+    <ManualLink />
     <Me />
-    <footer>{may("cluster.status") && <><Nodes status={cluster} /><br /></>}<ZoneChoice /><br /><button class="link" type="button" onClick={() => { overlay.value = "keys" }}>Keys <kbd>?</kbd></button></footer>
+    <footer>{may("cluster.status") && <><Nodes status={cluster} /><br /></>}<ZoneChoice /><br /><button class="link" type="button" onClick={() => { overlay.value = "keys" }}>Keyboard shortcuts <kbd>?</kbd></button></footer>
   </nav>
 }
 
@@ -115,17 +117,17 @@ function Total({ of }: { of: string }) {
 function Nodes({ status }: { status?: ClusterStatus }) {
   if (lostSince.value) return <span>no connection</span>
   if (!status) return <span>…</span>
-  if (status.insecure) return <a class="bad" href="/cluster"><span aria-hidden="true">✕</span> insecure: no login</a>
+  if (status.insecure) return <a class="bad" href="/cluster"><span aria-hidden="true">✕</span> insecure: authentication is off</a>
   const alive = status.nodes.filter(node => node.alive).length
   const well = alive === status.nodes.length && !status.problems?.length
-  return <a href="/cluster"><span class={well ? "ok" : "bad"} aria-hidden="true">{well ? "✓" : "✕"}</span> {status.nodes.length === 1 ? (well ? "the node is well" : "the node needs attention") : `${alive} of ${status.nodes.length} nodes`}</a>
+  return <a href="/cluster"><span class={well ? "ok" : "bad"} aria-hidden="true">{well ? "✓" : "✕"}</span> {status.nodes.length === 1 ? (well ? "the node is healthy" : "the node needs attention") : `${alive} of ${status.nodes.length} nodes`}</a>
 }
 
 /** Says that the connection is lost, once that lasts. */
 function Lost() {
   const since = lostSince.value
   if (!since || now.value - since < 1000) return null
-  return <p class="lost" role="alert">No connection to Belfry since {timeOfDay(since, true)} ({age(now.value - since)}). This page shows what was known then, and goes on by itself.</p>
+  return <p class="lost" role="alert">No connection to Belfry since {timeOfDay(since, true)} ({age(now.value - since)}). This page shows the last known state, and reconnects automatically.</p>
 }
 
 function App() {
@@ -149,7 +151,7 @@ function App() {
       <p class="clocks soft"><ZoneChoice /></p>
     </main>
     <p class="said" role="status" aria-live="polite">{resolving.value ? "Resolving the packages, which may take minutes. Keep this tab open." : said}</p>
-    {overlay.value === "keys" && <Dialog title="Keys" close={() => { overlay.value = "" }}>
+    {overlay.value === "keys" && <Dialog title="Keyboard shortcuts" close={() => { overlay.value = "" }}>
       <dl>{keys.map(([key, does]) => <><dt><kbd>{key}</kbd></dt><dd>{does}</dd></>)}</dl>
     </Dialog>}
     <AskedFirst />

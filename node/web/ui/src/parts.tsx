@@ -6,6 +6,7 @@ import { type ApiError, ask, failure, type Meta, parseJSON, Question, type Ref, 
 import { readMembers } from "./json-text"
 import { keepForm } from "./kept"
 import { lostSince, now, refresh } from "./live"
+import { Help, type ManualPage } from "./manual"
 import { type Owned, Owner } from "./owner"
 import { goBack, setQuery } from "./route"
 import { actsFor, may } from "./session"
@@ -67,6 +68,11 @@ export function addressOf(id: string): string {
   const folder = folders[id.split("_")[0]!]
   return folder ? `/${folder}/${id}` : ""
 }
+
+const entityWords: Record<string, string> = { trigger: "schedule", hook: "webhook", history: "retention" }
+
+/** What the web UI calls an entity of the API. */
+export const entityWord = (entity: string) => entityWords[entity] ?? entity
 
 export function RefLink({ to }: { to?: Ref }) {
   if (!to?.id) return <span class="soft">–</span>
@@ -146,6 +152,7 @@ export function Dialog({ title, close, children }: { title: string; close: () =>
 }
 
 interface Asked {
+  manual: ManualPage
   title: string
   /** What will happen. */
   says?: ComponentChildren
@@ -169,14 +176,18 @@ export function askFirst(question: Asked): void {
   asked.value = question
 }
 
+const manualOf = {
+  automation: "automations", calendar: "holidays", function: "functions", hook: "webhooks", limit: "rate-limits", rule: "rules", trigger: "schedules",
+} satisfies Record<string, ManualPage>
+
 /** Asks, deletes a record, and goes back to its list. */
-export function askToDelete(entity: string, { id, name }: Meta, says: ComponentChildren): void {
+export function askToDelete(entity: keyof typeof manualOf, { id, name }: Meta, says: ComponentChildren): void {
   const act = async () => {
     await ask(entity + ".delete", { id })
     say(`${name} is deleted`)
     goBack("/" + addressOf(id).split("/")[1])
   }
-  askFirst({ title: `Delete ${name}?`, yes: "Delete", no: "Keep it", danger: true, act, says })
+  askFirst({ manual: manualOf[entity], title: `Delete ${name}?`, yes: "Delete", no: "Keep it", danger: true, act, says })
 }
 
 /** The dialog of askFirst. */
@@ -186,7 +197,7 @@ export function AskedFirst() {
   const close = () => { if (asked.peek() === of) asked.value = undefined }
   return <Dialog key={of.title} title={of.title} close={close}>
     {of.says && <div class="field">{of.says}</div>}
-    <Form send={async (fields, _, sure) => { await of.act(fields, sure); close() }} submit={of.yes} close={close} keep={of.no} danger={of.danger}>{of.fields ?? (() => null)}</Form>
+    <Form manual={of.manual} send={async (fields, _, sure) => { await of.act(fields, sure); close() }} submit={of.yes} close={close} keep={of.no} danger={of.danger}>{of.fields ?? (() => null)}</Form>
   </Dialog>
 }
 
@@ -213,6 +224,8 @@ export function withLabels(error: ApiError, form?: HTMLFormElement | null): ApiE
 }
 
 interface FormProps {
+  /** The page of the manual that explains the form. */
+  manual: ManualPage
   /**
    * Sends the form; before is what stood in it at first, and sure is true after the yes to a question. An
    * error appears at the field that it names, else above the buttons.
@@ -233,7 +246,7 @@ interface FormProps {
   more?: ComponentChildren
 }
 
-export function Form({ send, submit, close, keep = "Cancel", danger, draft, of, children, more }: FormProps) {
+export function Form({ manual, send, submit, close, keep = "Cancel", danger, draft, of, children, more }: FormProps) {
   const [state, setState] = useState<{ busy?: boolean; error?: ApiError }>({})
   const form = useRef<HTMLFormElement>(null)
   const before = useRef<Fields>({})
@@ -274,10 +287,15 @@ export function Form({ send, submit, close, keep = "Cancel", danger, draft, of, 
   }
   return <form ref={form} onSubmit={onSubmit} onInput={onInput}>
     <Owner of={of} form />
-    {restored && <div class="field buttons"><span>Not saved yet: this is what you typed before.</span><button type="button" onClick={() => { drop(); location.reload() }}>Start anew</button></div>}
+    {restored && <div class="field buttons"><span>Not saved yet: this is what you typed before.</span><button type="button" onClick={() => { drop(); location.reload() }}>Start over</button></div>}
     {children(state.error)}
     {!placed && <ErrorNote error={state.error} />}
-    <p class="buttons"><button class={danger ? "main danger" : "main"} aria-busy={state.busy} data-key="Ctrl s">{question?.yes ?? submit}</button>{more}{close && keep && <button type="button" onClick={() => { drop(); close() }}>{keep}</button>}</p>
+    <p class="buttons">
+      <button class={danger ? "main danger" : "main"} aria-busy={state.busy} data-key="Ctrl s">{question?.yes ?? submit}</button>
+      {more}
+      {close && keep && <button type="button" onClick={() => { drop(); close() }}>{keep}</button>}
+      <Help page={manual} />
+    </p>
   </form>
 }
 

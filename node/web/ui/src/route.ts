@@ -2,6 +2,7 @@
 // history keeps what the page showed there, so that going back returns to the same row.
 import { signal } from "@preact/signals"
 import { useState } from "preact/hooks"
+import { isInManual } from "./manual"
 
 interface Place {
   path: string
@@ -136,6 +137,8 @@ document.addEventListener("click", event => {
   const href = link.getAttribute("href") ?? "#" // links in pictures have no other fields
   const to = new URL(href, location.href)
   if (to.origin !== location.origin || link.hasAttribute("target") || link.hasAttribute("download") || href.startsWith("#")) return
+  if (isInManual(to.pathname)) return // the node renders those pages
+
   event.preventDefault()
   go(to.pathname + to.search, link)
 })

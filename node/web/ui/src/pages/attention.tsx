@@ -20,9 +20,9 @@ const fails = (r: Rule) => !!r.last_error_date && r.last_error_date >= r.modifie
 
 /** Why a response may leave out blocked work, or "". */
 function gapOf(view?: FailuresView): string {
-  if (view && !view.attention) return "A node of an older release has answered. It cannot tell whether work is blocked."
+  if (view && !view.attention) return "A node of an older release responded. It cannot tell whether work is blocked."
   if (view?.attention_incomplete) return "The list of blocked work is incomplete, as the backlog is too large to read."
-  return view?.unanswered ? `Refused deliveries and dropped messages may be missing, as these nodes did not answer: ${view.unanswered.join(", ")}.` : ""
+  return view?.unanswered ? `Refused deliveries and dropped messages may be missing, as these nodes did not respond: ${view.unanswered.join(", ")}.` : ""
 }
 
 export function Attention() {
@@ -38,7 +38,7 @@ export function Attention() {
   return <div class="sheet pad"><h2>Needs attention</h2>
     {failures.rows.map(of => isOpen(of) ? <FailedLine key={of.id} of={of} again={() => setAgain(of)} /> : <OverLine key={of.id} of={of} by={resolved?.find(one => one.id === of.id)?.resolved_by} />)}
     {failures.more > 0 && <p><button type="button" class="link text" onClick={failures.showAll}>Show {failures.more} more</button></p>}
-    {!failures.more && more > 0 && <p class="soft">{count(more, "older failure")} will follow when some of these are done.</p>}
+    {!failures.more && more > 0 && <p class="soft">{count(more, "older failure")} will appear when you resolve some of these.</p>}
     <Undone entries={attention} more={more_attention} reload={answer.reload} />
     {gap && <p class="soft">{gap}</p>}
     {rules.slice(0, shownMax).map(r => <div class="line" key={r.id}>
@@ -48,8 +48,8 @@ export function Attention() {
     {rules.length > shownMax && <p><a class="text" href="/rules">All rules</a></p>}
     {paused.value?.records.map(t => <PausedLine key={t.id} of={t} />)}
     {paused.value?.next && <p><a class="text" href="/schedules?name=paused">All paused schedules</a></p>}
-    {!gap && !failures.listed.size && !attention.length && !rules.length && !paused.value?.records.length && <Empty answer={answer.value ? paused : answer} what="">Nothing. All is well.</Empty>}
-    {done.rows.length > 0 && <details class="later"><summary>{count(done.listed.size, "failure")} done</summary>
+    {!gap && !failures.listed.size && !attention.length && !rules.length && !paused.value?.records.length && <Empty answer={answer.value ? paused : answer} what="">Nothing needs attention.</Empty>}
+    {done.rows.length > 0 && <details class="later"><summary>{count(done.listed.size, "failure")} resolved</summary>
       {done.rows.map(of => <ResolvedLine key={of.id} of={of} over={!done.listed.has(of.id)} />)}</details>}
     {again && <RunAgain id={again.run} name={again.name} close={() => setAgain(undefined)} />}
   </div>
@@ -71,7 +71,7 @@ function FailedLine({ of, again }: { of: Failure; again: () => void }) {
   const target = of.function ?? of.automation, error = errorOf(of)
   const done = async () => {
     await ask("run.resolve", { id: of.run })
-    say(`Done with ${of.name}, until this error comes again`)
+    say(`${of.name} is resolved, until this error occurs again`)
   }
   const askAgain = () => askRunAgain({ failure: of.run }, undefined, <><b>{target?.name}</b> failed with <span class="bad mono">{error}</span></>)
   return <div class="line failure">
@@ -79,12 +79,12 @@ function FailedLine({ of, again }: { of: Failure; again: () => void }) {
     <small class="bad mono why" title={of.error.message}>{error}</small>
     <small>
       {of.count > 1 && <><a class="text" href={"/runs?failure=" + of.run}>{count(of.count, "run")}</a> since <When at={of.first} away={false} seconds={false} /></>}
-      {of.resolved_by && <> again after {of.resolved_by} was done with it</>}
+      {of.resolved_by && <> again after {of.resolved_by} resolved it</>}
       {target?.name && target.name !== of.name && <> {target.name}</>}
     </small>
     <span class="buttons">
-      <Action needs="run.retry" shortcut="r" label={`Run again… ${of.name}`} act={() => of.count > 1 ? askAgain() : again()}>Run again…</Action>
-      <Action needs="run.resolve" label={`Done with it: ${of.name}`} act={done}>Done with it</Action>
+      <Action needs="run.retry" shortcut="r" label={`Rerun… ${of.name}`} act={() => of.count > 1 ? askAgain() : again()}>Rerun…</Action>
+      <Action needs="run.resolve" label={`Resolve: ${of.name}`} act={done}>Resolve</Action>
     </span>
   </div>
 }
@@ -94,10 +94,10 @@ function OverLine({ of, by }: { of: Failure; by?: string }) {
   return <div class="line failure over">
     <a href={"/runs/" + of.run} data-row>{of.name}</a><small><When at={of.last} away={false} seconds={false} /></small>
     <small class="mono why">{errorOf(of)}</small>
-    <small>{by ? `${by} is done with it` : "solved"}</small>
+    <small>{by ? `resolved by ${by}` : "resolved"}</small>
     <span class="buttons">
-      {by && <Action needs="run.reopen" label={`Undo: done with ${of.name}`} act={() => ask("run.reopen", { id: of.run })}>Undo</Action>}
-      <Action needs="run.resolve" disabled act={() => {}}>Done with it</Action>
+      {by && <Action needs="run.reopen" label={`Undo: resolve ${of.name}`} act={() => ask("run.reopen", { id: of.run })}>Undo</Action>}
+      <Action needs="run.resolve" disabled act={() => {}}>Resolve</Action>
     </span>
   </div>
 }
@@ -107,6 +107,6 @@ function ResolvedLine({ of, over }: { of: ResolvedFailure; over: boolean }) {
   return <div class="line">
     <a href={of.run.startsWith("run_") ? "/runs/" + of.run : target}>{(of.function ?? of.automation)?.name}</a><small>{of.resolved_by}, <When at={of.resolved_date} away={false} seconds={false} /></small>
     <small class="mono why">{of.error || <Hidden />}</small>
-    <Action needs="run.reopen" disabled={over} act={() => ask("run.reopen", { id: of.run })}>Show again</Action>
+    <Action needs="run.reopen" disabled={over} act={() => ask("run.reopen", { id: of.run })}>Reopen</Action>
   </div>
 }

@@ -3,15 +3,15 @@ import { ask, known, type Meta, type Page } from "../api"
 import { useNames } from "../fields"
 import { Choice, filtersOf, PastChoice, pastFilter } from "../list"
 import { useAnswer, useLast } from "../live"
-import { Action, addressOf, Empty, ErrorNote, json, When } from "../parts"
+import { Action, addressOf, Empty, entityWord, ErrorNote, json, When } from "../parts"
 import { go, place, setQuery, withQuery } from "../route"
 import { type Event, type Events, itself, Said } from "./history"
 import { HistoryBegins } from "./retention"
 import { askForSeal, Verify } from "./verify"
 
 const kinds = {
-  "": "Any kind", function: "Functions", trigger: "Schedules", item: "Scheduled items", run: "Runs", rule: "Rules", hook: "Hooks", message: "Messages", user: "Users", automation: "Automations",
-  limit: "Limits", calendar: "Calendars", secret: "Secrets", history: "History", cluster: "Backups and restores", node: "Nodes", partitions: "Partitions",
+  "": "Any kind", function: "Functions", trigger: "Schedules", item: "Scheduled items", run: "Runs", rule: "Rules", hook: "Webhooks", message: "Messages", user: "Users", automation: "Automations",
+  limit: "Limits", calendar: "Calendars", secret: "Secrets", history: "Retention", cluster: "Backups and restores", node: "Nodes", partitions: "Partitions",
 }
 /** Stands for all actors. It is no id of a user. */
 const anybody = "*"
@@ -45,12 +45,12 @@ export function Audit() {
   const newer = useNewer(filters, first)
   return <>
     <div class="head">
-      <h1>{id ? names[id] ?? id : "Audit"}</h1>
+      <h1>{id ? names[id] ?? id : "Audit log"}</h1>
       {id && <span class="soft">everything that happened to it</span>}<span class="grow" />
       {id && addressOf(id) && <a class="text" href={addressOf(id)}>Open it</a>}
       {id && <Action act={() => setQuery({ id: "", cursor: "" })}>All records</Action>}
       <Action act={() => verify()}>Verify the log</Action>
-      <Action act={() => askForSeal(verify)}>Check a seal…</Action>
+      <Action act={() => askForSeal(verify)}>Verify a checksum…</Action>
     </div>
     {verifying && <Verify key={verifying.turn} seal={verifying.seal} />}
     <div class="head">
@@ -67,7 +67,7 @@ export function Audit() {
           <thead><tr><th>When</th>{!id && <th>Record</th>}<th>What happened</th><th>By</th><th><span class="unseen">Details</span></th></tr></thead>
           <tbody>{events.map(event => <Row key={event.id} event={event} name={id ? undefined : event.entity === "message" ? event.data.subject : names[event.subject] ?? (event.entity === "history" && !addressOf(event.subject) ? "" : event.subject)} />)}</tbody>
         </table>
-        : <Empty answer={answer} what="events">{next ? "Nothing fits in the latest part of the log." : "No event fits."}</Empty>}
+        : <Empty answer={answer} what="events">{next ? "No event matches in the latest part of the log." : "No event matches."}</Empty>}
     </div>
     <p class="buttons">
       {cursor && <Action act={() => go(withQuery({ cursor: "" }))}>Newest</Action>}
@@ -108,7 +108,7 @@ function Row({ event, name }: { event: Event; name?: string }) {
   return <>
     <tr>
       <td><When at={event.time} seconds away={false} /></td>
-      {name !== undefined && <td>{name && <a href={"/audit?id=" + event.subject}>{name}</a>} <small>{event.entity === "trigger" ? "schedule" : event.entity}</small></td>}
+      {name !== undefined && <td>{name && <a href={"/audit?id=" + event.subject}>{name}</a>} <small>{entityWord(event.entity)}</small></td>}
       <td><Said event={event} />{run && <>. <a class="text" href={"/runs/" + run}>Open the run</a></>}</td>
       <td class="whole">{event.actor === itself ? <span class="soft">Belfry</span> : event.actor}</td>
       <td class="num"><button type="button" class="link soft" data-row={event.id} aria-expanded={open} onClick={() => setOpen(!open)}>Details</button></td>
@@ -142,6 +142,6 @@ function RecordSearch() {
   return <form class="menu" onSubmit={event => { event.preventDefault(); open(addressOf(words) ? words : records[0]?.id) }}>
     <input type="search" placeholder="Name or id of a record" aria-label="Name or id of a record" value={text} onInput={event => setText(event.currentTarget.value)} />
     {records.length > 0 && <ul class="sheet">{records.map(r => <li key={r.id}><button type="button" class="link" onClick={() => open(r.id)}>{r.name} <small>{r.kind}</small></button></li>)}</ul>}
-    {words && !records.length && found.every(([, answer]) => answer.value) && !addressOf(words) && <ul class="sheet"><li class="soft">Nothing is named like this. A deleted record is found by its id.</li></ul>}
+    {words && !records.length && found.every(([, answer]) => answer.value) && !addressOf(words) && <ul class="sheet"><li class="soft">No name matches. To find a deleted record, type its id.</li></ul>}
   </form>
 }

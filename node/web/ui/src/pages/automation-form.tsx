@@ -66,8 +66,8 @@ export function AutomationForm({ automation: latest }: { automation?: Automation
     <div class="head"><h1>{title}</h1></div>
     {automation && <p class="soft">Runs that have started keep their steps.</p>}
     <div class="two wide">
-      <div class="sheet pad"><Form send={send} of={automation} submit={automation ? "Save" : "Create"} close={close}>{error => <>
-        {restored && <div class="field buttons"><span>Not saved yet: this is what you typed before.</span><button type="button" onClick={() => { keep(undefined); setRestored(false) }}>Start anew</button></div>}
+      <div class="sheet pad"><Form manual="automations" send={send} of={automation} submit={automation ? "Save" : "Create"} close={close}>{error => <>
+        {restored && <div class="field buttons"><span>Not saved yet: this is what you typed before.</span><button type="button" onClick={() => { keep(undefined); setRestored(false) }}>Start over</button></div>}
         <InputField label="Name" name="name" error={error} autofocus autocomplete="off" value={draft.name} onInput={event => keep({ ...draft, name: event.currentTarget.value })} />
         <InputField label="Description" name="description" error={error} autocomplete="off" value={draft.description} onInput={event => keep({ ...draft, description: event.currentTarget.value })} />
         {steps.map((step, n) => <StepFields key={step.id} step={step} number={n + 1} targets={targets} error={error} change={next => setSteps(steps.with(n, next))}>
@@ -109,7 +109,7 @@ function StepFields({ step, number, targets, error, change, children }: StepProp
         <select {...bind("function")}><TargetOptions targets={targets} chosen={fields.function ?? ""} stored={stored?.function ?? stored?.automation} /></select>
       </Field>
       <DataEditor key={fields.function} name={nameIn(step, "data")} text={fields.data ?? ""} error={error} change={text => set("data", text)}
-        templates optional={!!fields.each} hint="Texts may have expressions, such as {{ data.email }}." parameters={targets.functions?.find(f => f.id === fields.function)?.data_fields} />
+        templates optional={!!fields.each} hint="Strings may contain expressions, such as {{ data.email }}." parameters={targets.functions?.find(f => f.id === fields.function)?.data_fields} />
     </>}
     {does === "for" && input("for", "How long", "3d", <>Such as 30m, 2h, 3d or <code>{"{{ data.days }}d"}</code>.</>)}
     {does === "until" && input("until", "Until", "{{ data.due }}", <span class="examples">
@@ -123,16 +123,16 @@ function StepFields({ step, number, targets, error, change, children }: StepProp
     <More error={error} names={rare.map(name => nameIn(step, name))} open={unfolded}>
       {input("when", "Only if", "always", <>A condition such as <code>steps.reply.result == 'approved'</code>.</>, true)}
       {does === "run" && <>
-        {input("each", "For each of", "once", <>A list such as <code>data.customers</code>. Each run knows its element as <code>item</code>.</>, true)}
+        {input("each", "For each of", "once", <>A list such as <code>data.customers</code>. Each run gets its element as <code>item</code>.</>, true)}
         <div class="pair">
-          {input("retry", "Attempts, if it fails", "as the function says")}
-          {input("timeout", "Timeout", "as the function says")}
+          {input("retry", "Maximum attempts", "the function’s setting")}
+          {input("timeout", "Timeout", "the function’s setting")}
           {(fields.retry || fields.backoff || fields.multiplier || fields.max_backoff) && [
-            input("backoff", "Wait before the second", "10s"), input("multiplier", "Multiply the wait by", "2"), input("max_backoff", "Wait at most", "10m"),
+            input("backoff", "First retry delay", "10s"), input("multiplier", "Backoff multiplier", "2"), input("max_backoff", "Longest retry delay", "10m"),
           ]}
         </div>
       </>}
-      <label><input type="checkbox" checked={!!fields.continue_on_error} onChange={event => set("continue_on_error", event.currentTarget.checked ? "on" : "")} /> Go on if this step fails</label>
+      <label><input type="checkbox" checked={!!fields.continue_on_error} onChange={event => set("continue_on_error", event.currentTarget.checked ? "on" : "")} /> Continue if this step fails</label>
     </More>
   </fieldset>
 }
@@ -144,5 +144,5 @@ const variables = [
 ]
 
 function Variables() {
-  return <div class="sheet pad"><h2>What expressions know</h2><dl class="stacked">{variables.map(([name, means]) => <><dt><code>{name}</code></dt><dd>{means}</dd></>)}</dl></div>
+  return <div class="sheet pad"><h2>Variables in expressions</h2><dl class="stacked">{variables.map(([name, means]) => <><dt><code>{name}</code></dt><dd>{means}</dd></>)}</dl></div>
 }

@@ -28,7 +28,7 @@ export function AutomationPage({ id }: { id: string }) {
       <h1>{a.name}</h1><span class="grow" />
       <Action needs="automation.run" main shortcut="r" act={() => askRun(a)}>Run…</Action>
       <Change entity="automation" />
-      <Action needs="automation.delete" danger act={() => askToDelete("automation", a, "Its runs stay in the lists. This works only if nothing uses it and none of its runs is open.")}>Delete…</Action>
+      <Action needs="automation.delete" danger act={() => askToDelete("automation", a, "Its runs stay in the lists. This works only if nothing uses it and all its runs have ended.")}>Delete…</Action>
     </div>
     <Owner of={a} />
     <CodeNote f={{ ...a, version: a.revision }} />
@@ -45,7 +45,7 @@ export function AutomationPage({ id }: { id: string }) {
 }
 
 function StepWords({ step: { wait, ...step } }: { step: Step }) {
-  const notes = [step.retry && `If it fails, ${retryWords(step.retry)}.`, step.timeout && `Its timeout is ${step.timeout}.`, step.continue_on_error && "The run goes on if it fails."]
+  const notes = [step.retry && `If it fails, ${retryWords(step.retry)}.`, step.timeout && `Its timeout is ${step.timeout}.`, step.continue_on_error && "The run continues if this step fails."]
   return <>
     {step.when && <>if <code>{step.when}</code>, </>}
     {!wait ? <>run <RefLink to={step.function ?? step.automation} />{step.each && <> for each of <code>{step.each}</code></>}</>
@@ -62,6 +62,7 @@ function askRun(a: Automation): void {
     go("/runs/" + started.id)
   }
   askFirst({
+    manual: "automations",
     title: `Run ${a.name}?`, yes: "Run", act: run,
     fields: error => <>
       <DataField error={error} />

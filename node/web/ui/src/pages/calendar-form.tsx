@@ -26,7 +26,7 @@ export function CalendarForm({ calendar: latest }: { calendar?: Calendar }) {
   }
   return <>
     <div class="head"><h1>{title}</h1></div>
-    <div class="sheet pad narrow"><Form send={send} of={calendar} submit={calendar ? "Save" : "Create"} close={close} draft={calendar ? draftOf(calendar) : "new calendar"}>{error => <>
+    <div class="sheet pad narrow"><Form manual="holidays" send={send} of={calendar} submit={calendar ? "Save" : "Create"} close={close} draft={calendar ? draftOf(calendar) : "new calendar"}>{error => <>
       <NameField of={calendar} error={error} />
       <ClosedField first={calendar?.closed ?? ["sat", "sun"]} error={error} />
       <DatesField first={calendar?.dates ?? []} error={error} />

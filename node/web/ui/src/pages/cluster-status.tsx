@@ -19,7 +19,7 @@ export function useCluster() {
 /** Stands above each page from a restore until its resume. */
 export function OnHold({ hold }: { hold: Hold }) {
   return <div class="sheet pad failed hold" role="alert">
-    <h2>Belfry is on hold after a restore, and starts nothing</h2>
+    <h2>Recovery mode: Belfry starts no runs after a restore</h2>
     <p>Overdue: {count(hold.runs, "run")} and {count(hold.triggers, "schedule")}. They may have run since the backup.</p>
     <p>Check them, then run <code>belfry cluster resume --overdue run</code> or <code>--overdue skip</code>.</p>
   </div>

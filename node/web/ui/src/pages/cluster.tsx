@@ -15,15 +15,15 @@ function Alive({ alive }: { alive: boolean }) {
 function Insecure() {
   return <div class="sheet pad failed before" role="alert">
     <h2 class="bad">✕ Insecure: everybody who reaches this Belfry may do everything, and nothing is encrypted</h2>
-    It runs with <code>--insecure</code>. To close it, give each caller a token, run <code>belfry cluster key</code>, and restart all nodes with that key.
+    It runs with <code>--insecure</code>. To enable authentication, give each caller a token, run <code>belfry cluster key</code>, and restart all nodes with that key.
   </div>
 }
 
 function WithoutToken({ callers }: { callers: Tokenless[] }) {
   return <>
-    <div class="head later"><h2>Connected without a token lately</h2><span class="soft">They need one before you close this Belfry.</span></div>
+    <div class="head later"><h2>Recent connections without a token</h2><span class="soft">These clients need a token before you enable authentication.</span></div>
     <div class="sheet"><table>
-      <thead><tr><th>From</th><th>Name</th><th>Over</th><th>Node</th><th>Last seen</th></tr></thead>
+      <thead><tr><th>From</th><th>Name</th><th>Protocol</th><th>Node</th><th>Last seen</th></tr></thead>
       <tbody>{callers.map(c => <tr>
         <td class="mono whole">{c.host}</td><td><small>{c.name}</small></td><td class="whole">{c.door.toUpperCase()}</td><td class="mono whole">{c.node}</td>
         <td>{c.connected ? "connected now" : <When at={c.last} seconds={false} />}</td>
@@ -40,11 +40,11 @@ export function Cluster() {
   return <>
     <div class="head"><h1>Cluster</h1>{!several && <span class="soft">a single node</span>}</div>
     <ErrorNote error={answer.error} />
-    {status.partial && <p class="soft">Only the node {status.node} has answered. What it knows of the others may be old.</p>}
+    {status.partial && <p class="soft">Only the node {status.node} responded. Its information about the other nodes may be out of date.</p>}
     {status.insecure && <Insecure />}
     {status.problems?.length
-      ? <div class="sheet pad failed" role="alert"><h2>What is wrong</h2><ul>{status.problems.map(problem => <li key={problem} class="problem"><span class="bad" aria-hidden="true">✕ </span>{problem}</li>)}</ul></div>
-      : !status.insecure && <p><span class="ok">✓ All is well with the {several ? "nodes" : "node"}.</span> {several && `${count(status.nodes.length, "node")} share the work.`}</p>}
+      ? <div class="sheet pad failed" role="alert"><h2>Problems</h2><ul>{status.problems.map(problem => <li key={problem} class="problem"><span class="bad" aria-hidden="true">✕ </span>{problem}</li>)}</ul></div>
+      : !status.insecure && <p><span class="ok">✓ {several ? "All nodes are" : "The node is"} healthy.</span> {several && `${count(status.nodes.length, "node")} share the work.`}</p>}
     {status.notes?.map(note => <p key={note} class="soft">{note}</p>)}
     <h2 class="later">Nodes</h2>
     <div class="sheet"><table>
@@ -72,7 +72,7 @@ export function Cluster() {
           <td>{!status.drained && <DrainAction name={e.name} drained={e.drained} />}</td>
         </tr>)}</tbody>
       </table>
-      : <p class="pad">No executor is there, so nothing runs. Start one with <code>belfry exec</code>.</p>}</div>
+      : <p class="pad">No executor is connected, so nothing runs. Start one with <code>belfry exec</code>.</p>}</div>
     {!!status.more_executors && <p class="soft">And {count(status.more_executors, "more executor")}.</p>}
     {!!status.without_token?.length && <WithoutToken callers={status.without_token} />}
     {status.history && <Retention history={status.history} />}
@@ -80,12 +80,12 @@ export function Cluster() {
       <div class="sheet pad"><h2>Event log</h2><dl>
         <dt>Commits</dt><dd>{status.stream.messages.toLocaleString("en")}</dd>
         <dt>Size</dt><dd>{size(status.stream.bytes)}</dd>
-        <dt>Copies</dt><dd>{status.stream.replicas}</dd>
-        <dt>Led by</dt><dd class="mono">{status.stream.leader}</dd>
+        <dt>Replicas</dt><dd>{status.stream.replicas}</dd>
+        <dt>Leader</dt><dd class="mono">{status.stream.leader}</dd>
         <dt>Last backup</dt><dd>{status.last_backup ? `${age(now.value - Date.parse(status.last_backup))} ago` : "never"}</dd>
         <dt>Items</dt><dd>{Object.entries(status.items).filter(([, n]) => n).map(([name, n], at) => <>{at > 0 && ", "}<a href={"/items?status=" + name}>{n.toLocaleString("en")} {name}</a></>)}{!Object.values(status.items).some(Boolean) && "none"}</dd>
       </dl></div>
-      <div class="sheet pad"><h2>Limits</h2><dl>{Object.entries(status.limits).map(([name, limit]) => <>
+      <div class="sheet pad"><h2>Size limits</h2><dl>{Object.entries(status.limits).map(([name, limit]) => <>
         <dt>{limitNames[name] ?? name.replaceAll("_", " ")}</dt><dd>{name.endsWith("_bytes") ? size(limit) : limit.toLocaleString("en")}</dd>
       </>)}</dl></div>
     </div>
@@ -95,15 +95,15 @@ export function Cluster() {
 
 const limitNames: Record<string, string> = {
   request_bytes: "A request", data_bytes: "Data of a run", code_bytes: "Code of a function", result_bytes: "A result", output_bytes: "Output of a run",
-  create_many: "Items created at once", page_records: "Records on a page", page_bytes: "A page", trigger_open_runs: "Open runs of a schedule",
+  create_many: "Items created at once", page_records: "Records on a page", page_bytes: "A page", trigger_open_runs: "Unfinished runs of a schedule",
 }
 
 function askLead(name: string): void {
   const lead = async () => {
     await ask("cluster.transfer", { to: name })
-    say(`${name} leads`)
+    say(`${name} is the leader`)
   }
-  askFirst({ title: `Make ${name} the leader?`, yes: `Make ${name} the leader`, no: "Leave it", act: lead, says: "Do this before you stop the leader, so that the others need not wait for an election." })
+  askFirst({ manual: "high-availability", title: `Make ${name} the leader?`, yes: `Make ${name} the leader`, no: "Leave it", act: lead, says: "Do this before you stop the leader, so that the others need not wait for an election." })
 }
 
 function askRemove(name: string): void {
@@ -111,5 +111,5 @@ function askRemove(name: string): void {
     await ask("cluster.remove", { name })
     say(`${name} is leaving`)
   }
-  askFirst({ title: `Remove ${name}?`, yes: "Remove it for good", no: "Keep it", danger: true, act: remove, says: "The others take its partitions and its copy of the event log. It cannot come back, and no other node may have its name." })
+  askFirst({ manual: "high-availability", title: `Remove ${name}?`, yes: "Remove permanently", no: "Keep it", danger: true, act: remove, says: "The others take its partitions and its copy of the event log. It cannot come back, and no other node may have its name." })
 }

@@ -14,6 +14,7 @@ export function DrainAction({ name, drained }: { name?: string, drained?: boolea
     say(`No more runs start on ${subject}`)
   }
   const askDrain = () => askFirst({
+    manual: "maintenance",
     title: `Drain ${subject}?`, yes: "Drain it", no: "Leave it", act: drain,
     says: "Runs in progress finish, and no new ones start there until you end the drain, also after a restart.",
   })

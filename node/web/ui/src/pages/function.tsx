@@ -4,6 +4,7 @@ import { Code, problemOf } from "../code"
 import type { Problem } from "../editor"
 import { useKept } from "../kept"
 import { useAnswer } from "../live"
+import { Help } from "../manual"
 import { Owner } from "../owner"
 import { Action, Empty, ErrorNote, Hidden, say, useHeading } from "../parts"
 import { place, setQuery } from "../route"
@@ -101,6 +102,7 @@ function Edit({ f, saved }: { f: Func; saved: (f: Func) => void }) {
   return <>
     <div class="head">
       <h1>{f.name}</h1><span class="soft">version {f.version} · used by <Uses id={f.id} referrers={referrers} live /></span><span class="grow" />
+      <Help page="functions" />
       <Action act={() => setQuery({ version: String(f.version) })}>Versions</Action>
       <Action main shortcut="Ctrl s" act={() => save()}>Save the code <kbd>Ctrl S</kbd></Action>
     </div>

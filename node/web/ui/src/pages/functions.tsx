@@ -3,6 +3,7 @@ import { ask, failure, type ApiError, type Func } from "../api"
 import { Code, problemOf } from "../code"
 import { useKept } from "../kept"
 import { filtersOf, NewRows, Pages, Search, useList } from "../list"
+import { Help } from "../manual"
 import { Action, askFirst, Empty, ErrorNote, say, useHeading, When } from "../parts"
 import { go, goBack, place, replace } from "../route"
 import { may } from "../session"
@@ -47,7 +48,7 @@ const example = `from valstorm.models import User
 
 
 def execute(current_user: User, **kwargs):
-    # kwargs holds the data of the schedule or item
+    # kwargs contains the data of the schedule or item
     name = kwargs.get("name", "world")
     print(f"Hello {name}, {current_user.name} sends this")
     return {"status": "success"}
@@ -65,7 +66,7 @@ function NewFunction() {
   const begin = (next?: Template) => {
     const act = () => { keep({ name: name && name !== template?.name ? name : next?.name ?? "", code: next?.code ?? example, template: next }); setError(undefined) }
     if (code === (template?.code ?? example)) act()
-    else askFirst({ title: "Replace your code?", says: "What you have typed here is not saved.", yes: "Replace it", no: "Keep it", act })
+    else askFirst({ manual: "functions", title: "Replace your code?", says: "What you have typed here is not saved.", yes: "Replace it", no: "Keep it", act })
   }
   const create = async () => {
     try {
@@ -81,13 +82,14 @@ function NewFunction() {
   return <>
     <div class="head">
       <h1>New function</h1><span class="grow" />
-      {kept && <Action act={() => keep(undefined)}>Start anew</Action>}
+      <Help page="functions" />
+      {kept && <Action act={() => keep(undefined)}>Start over</Action>}
       <Action act={() => goBack("/functions")}>Cancel</Action>
       <Action main shortcut="Ctrl s" act={create}>Create <kbd>Ctrl S</kbd></Action>
     </div>
-    <div class="field buttons" role="group" aria-label="Start from">
-      <small>Start from</small>
-      {[undefined, ...templates].map(t => <button key={t?.name} type="button" aria-pressed={t?.name === template?.name} onClick={() => begin(t)}>{t ? titleOf(t) : "An example"}</button>)}
+    <div class="field buttons" role="group" aria-label="Templates">
+      <small>Templates</small>
+      {[undefined, ...templates].map(t => <button key={t?.name} type="button" aria-pressed={t?.name === template?.name} onClick={() => begin(t)}>{t ? titleOf(t) : "Hello world"}</button>)}
     </div>
     <div class="field"><label>Name<input ref={field} value={name} onInput={event => { keep({ name: event.currentTarget.value, code, template }); setError(undefined) }} /></label></div>
     {template && <p>{template.description}. <Needs template={template} /> Create it, and you can send a test.</p>}

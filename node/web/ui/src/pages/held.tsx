@@ -14,16 +14,16 @@ export function Group({ name }: { name?: string }) {
 function Cause({ held: { reason, limit, group, until, error, behind }, rule }: { held: Held; rule?: Ref }) {
   const its = <>the limit <RefLink to={limit} /></>, end = until && <> until <When at={until} seconds /></>
   switch (reason) {
-    case "concurrency": return <>{its} allows no more runs at once</>
-    case "rate": return <>{its} spreads the starts over time</>
-    case "group_concurrency": return <>{its} allows no more runs at once in <Group name={group} /></>
-    case "group_rate": return <>{its} spreads the starts in <Group name={group} /> over time</>
-    case "snoozed": return limit ? <>a run of {its} has asked to wait{end}</> : <>its function has asked to wait{end}</>
+    case "concurrency": return <>{its} has reached its maximum of concurrent runs</>
+    case "rate": return <>{its} has reached its maximum rate</>
+    case "group_concurrency": return <>{its} has reached its maximum of concurrent runs in <Group name={group} /></>
+    case "group_rate": return <>{its} has reached its maximum rate in <Group name={group} /></>
+    case "snoozed": return limit ? <>a run has snoozed {its}{end}</> : <>its function is snoozed{end}</>
     case "paused": return limit ? <>{its} is paused{group !== undefined && <> for <Group name={group} /></>}{end}</> : <>the rule <RefLink to={rule} /> is paused</>
     case "one_at_a_time": return <>its key runs one at a time, and {behind ? <a href={(behind.startsWith("run_") ? "/runs/" : "/items/") + behind}>an earlier run</a> : "an earlier run"} or one of its calls has not ended</>
-    case "restored": return <>Belfry is on hold after a restore</>
+    case "restored": return <>Belfry is in recovery mode after a restore</>
     case "drained": return <>the <a href="/cluster">executors</a> of its pool are drained for maintenance</>
-    case "preparing": return <>the executors install the packages of its function{error && `. The last try has failed: ${error}`}</>
+    case "preparing": return <>the executors are installing the packages of its function{error && `. The last attempt failed: ${error}`}</>
     case "old_executor": return <>the <a href="/cluster">executors</a> of its pool are too old for its steps, files, packages or secrets</>
     case "secrets_key": return <>{error ?? "a secret cannot be decrypted"}. It starts when that secret is set again, or secrets.key is back</>
     case "no_executor": return error ?? <>no <a href="/cluster">executor</a> serves the pool of its function</>
@@ -36,7 +36,7 @@ function askResume(f: Ref): void {
     await ask("function.resume", { id: f.id })
     say(`${f.name} is resumed`)
   }
-  askFirst({ title: `Resume ${f.name}?`, yes: "Resume", act: resume, says: "Its waiting runs start now. A run that has snoozed keeps its own time." })
+  askFirst({ manual: "retries", title: `Resume ${f.name}?`, yes: "Resume", act: resume, says: "Its waiting runs start now. A run that has snoozed keeps its own time." })
 }
 
 /** On the page of an item or a run. */
@@ -47,14 +47,14 @@ export function WhyHeld({ of }: { of: Item | Run }) {
   const hasBegun = "run_date_time" in of ? of.run : of.attempt > 0 // then the snooze may be its own
   const canResume = held.reason === "snoozed" && !held.limit && !hasBegun
   return <p class="sheet pad words">
-    It waits because <Cause held={held} rule={rule} />.
+    It is blocked because <Cause held={held} rule={rule} />.
     {canResume && f && <> <Action needs="function.resume" act={() => askResume(f)}>Resume the function…</Action></>}
   </p>
 }
 
 const briefly: Record<string, string> = {
-  concurrency: "the limit is full", rate: "the starts are spread out", group_concurrency: "its group is full", group_rate: "the starts of its group are spread out",
-  snoozed: "asked to wait", paused: "paused", one_at_a_time: "another item of its key has not ended", restored: "on hold after a restore", no_executor: "no executor serves it", old_executor: "its executors are too old", preparing: "its packages are being installed", slots: "no slot is free for its function",
+  concurrency: "concurrency limit reached", rate: "rate limit reached", group_concurrency: "concurrency limit of its group reached", group_rate: "rate limit of its group reached",
+  snoozed: "snoozed", paused: "paused", one_at_a_time: "another item of its key has not ended", restored: "recovery mode", no_executor: "no executor serves it", old_executor: "its executors are too old", preparing: "its packages are being installed", slots: "no slot is free for its function",
   secrets_key: "a secret cannot be decrypted",
 }
 

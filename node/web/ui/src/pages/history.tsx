@@ -68,7 +68,7 @@ export function Does({ effect: e }: { effect: Effect }) {
     created: <>made {item}{e.run_date_time && `, due ${moment(e.run_date_time, now.peek())}`}</>, kept: <>counted it in {item} that waits</>,
     replaced: <>replaced {item}</>, canceled: <>canceled {item}</>, stopping: <>allows {item} no further attempt</>,
     remembered: `found no item to cancel${e.until ? `, and makes none until ${moment(e.until, now.peek())}` : ""}`,
-    nothing: e.item ? <>found only {item} that has run</> : "found no item to cancel", withheld: "made no item, as its cancel came first",
+    nothing: e.item ? <>found only {item} that has run</> : "found no item to cancel", withheld: "made no item, because a canceling message came first",
     failed: `failed${e.times ? ` ${e.times} times` : ""}: ${e.error ?? "the reason is hidden for your role"}`,
   }[e.did]
   return <>{did ?? e.did}{e.key && e.key !== e.rule && <> <small class="mono">{e.key}</small></>}</>
@@ -86,17 +86,17 @@ function sentence(event: Event): string {
   switch (verb) {
     case "created":
       if (event.entity === "run" && d.draft) return "a draft was tested"
-      if (event.entity === "run") return d.called_by ? `called by the step “${d.called_by.step}” of another run` : d.retry_of ? "an earlier run was repeated" + (d.steps ? `, with ${count(d.steps.length, "finished step")}` : "") : "started by hand"
+      if (event.entity === "run") return d.called_by ? `called by the step “${d.called_by.step}” of another run` : d.retry_of ? "created as a rerun of an earlier run" + (d.steps ? `, with ${count(d.steps.length, "finished step")}` : "") : "started manually"
       if (event.entity === "rule") return `created, for ${[d.subject].flat().join(" and ")}`
-      return (event.revision > 1 ? "brought back" : d.rule ? "created by a rule" : "created") + (d.run_date_time ? `, due ${moment(d.run_date_time, now.peek())}` : d.cron_schedule ? `: ${d.cron_schedule}` : "")
+      return (event.revision > 1 ? "restored" : d.rule ? "created by a rule" : "created") + (d.run_date_time ? `, due ${moment(d.run_date_time, now.peek())}` : d.cron_schedule ? `: ${d.cron_schedule}` : "")
     case "updated":
       if (d.resumed && event.entity === "function") return "ended its snooze" + (d.resumed.reason ? `: “${d.resumed.reason}”` : "")
-      if (d.resolved && event.entity !== "user") return d.resolved.until_seq ? `is done with “${d.resolved.error}”` : `says that “${d.resolved.error}” needs attention again`
+      if (d.resolved && event.entity !== "user") return d.resolved.until_seq ? `resolved the failure “${d.resolved.error}”` : `reopened the failure “${d.resolved.error}”`
       return Object.keys(d).filter(name => !["version", "next_run", "anchor", "applied"].includes(name)).join(", ").replaceAll("_", " ").replace(/^./, "changed $&")
     case "claimed": return `an attempt started${d.executor ? " on " + d.executor : ""}`
     case "retry_scheduled": return `an attempt failed, the next begins ${moment(d.retry_at, now.peek(), true)}${error}`
     case "retry_advanced": return "the wait for the next attempt was skipped"
-    case "snoozed": return `an attempt asked to wait${until}${d.reason ? ` (“${d.reason}”)` : ""}, which is no failure${d.holds ? `; the other runs of${group || (d.holds.startsWith("lim_") ? " its limit" : " its function")} wait, too` : ""}`
+    case "snoozed": return `an attempt snoozed${until}${d.reason ? ` (“${d.reason}”)` : ""}, which does not count as a failure${d.holds ? `; the other runs of${group || (d.holds.startsWith("lim_") ? " its limit" : " its function")} wait, too` : ""}`
     case "interrupted": return d.reason === "handed_back" ? `handed back by ${d.executor}${d.unstarted ? " before its code began, so it counts as no attempt" : ", for another executor"}` : d.planned ? `the executor ${d.executor} was stopped before the attempt ended` : `an attempt was lost with its executor ${d.executor}`
     case "step_ended": return stepEnded(d as RunStep) + error
     case "suspended": return "began to wait " + waitWords(d.waiting)
@@ -110,7 +110,7 @@ function sentence(event: Event): string {
     case "handed_over": return d.approval ? `its approval was handed over from ${d.from} to ${d.to}` : `handed over from ${d.from}: it runs as ${d.to}`
     case "signaled": return `got the signal “${d.name}”`
     case "cancel_requested": return `gets no further attempt${reason}`
-    case "fired": return d.backfill ? `a run of the backfill began, for ${moment(d.scheduled_for, now.peek())}` : d.manual ? "run by hand" : d.missed?.count > 1 ? `run once for ${d.missed.count} times that were missed` : "due, a run began"
+    case "fired": return d.backfill ? `a run of the backfill began, for ${moment(d.scheduled_for, now.peek())}` : d.manual ? "run manually" : d.missed?.count > 1 ? `run once for ${d.missed.count} times that were missed` : "due, a run began"
     case "skipped": return `${d.count > 1 ? d.count + " runs" : "a run"} skipped: ${skips[d.reason] ?? d.reason}`
     case "backfill_started": return `began a backfill of ${count(d.count, "run")}, for ${moment(d.from, now.peek())} to ${moment(d.to, now.peek())}`
     case "backfill_skipped": return `the backfill left out ${moment(d.scheduled_for, now.peek())}: ${d.run ? "it has another run" : "its history is pruned"}`
@@ -122,7 +122,7 @@ function sentence(event: Event): string {
       return "completed" + (d.attempt - (d.unstarted_claims ?? 0) === 1 && d.started_date && d.finished_date ? ` in ${span(+new Date(d.finished_date) - +new Date(d.started_date))}` : "")
     case "failed": return `failed${error}`
     case "read": return `looked at ${count(d.triggers?.length ?? 0, "existing schedule")}`
-    case "resumed": return d.overdue ? `ended the hold, and chose to ${d.overdue} what was overdue` : "resumed" + group + reason
+    case "resumed": return d.overdue ? `ended recovery mode, and chose to ${d.overdue} what was overdue` : "resumed" + group + reason
     case "opened": return `started, version ${d.version}`
     case "marked": return "confirmed that it can store, for a strong read"
     case "moved": return d.from ? `${d.partitions.length} moved from ${d.from} to ${d.to}` : `given to ${d.to}, as the event log began`
@@ -148,7 +148,7 @@ export function History({ id, verbs, none }: { id: string; verbs?: string[]; non
   if (!answer.value?.events.length) return <>{cut}<Empty answer={answer} what={cut ? "events since then" : "events"}>{none}</Empty></>
   return <>
     {cut}
-    {answer.value.next && <p><a class="text" href={"/audit?id=" + id}>What was before</a></p>}
+    {answer.value.next && <p><a class="text" href={"/audit?id=" + id}>Earlier events</a></p>}
     <dl>{answer.value.events.toReversed().map(event => <>
       <dt class="mono" title={utc(event.time)}>{moment(event.time, now.peek(), true)}</dt>
       <dd><Said event={event} />{event.actor !== itself && !event.type.endsWith("claimed") && <small> by {event.actor}</small>}</dd>

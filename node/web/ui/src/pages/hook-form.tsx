@@ -25,12 +25,12 @@ async function withSecret(hook: Hook, value: string): Promise<Hook> {
     await ask("secret.set", { name: hook.secret, value })
     return hook
   } catch (error) {
-    return { ...hook, note: `${hook.note ?? ""}\nthe hook is saved, but its secret is not: ${failure(error).message}`.trim() }
+    return { ...hook, note: `${hook.note ?? ""}\nthe webhook is saved, but its secret is not: ${failure(error).message}`.trim() }
   }
 }
 
 export function HookForm({ hook }: { hook?: Hook }) {
-  const update = useUpdate("hook", hook), title = hook ? `Change ${hook.name}` : "New hook"
+  const update = useUpdate("hook", hook), title = hook ? `Change ${hook.name}` : "New webhook"
   const [vendor, setVendor] = useState(hook?.vendor ?? "")
   const vendorSetsOptions = vendor !== "" && vendor !== hook?.vendor
   useHeading(title)
@@ -51,7 +51,7 @@ export function HookForm({ hook }: { hook?: Hook }) {
   return <>
     <div class="head"><h1>{title}</h1></div>
     <div class="sheet pad">
-      <Form send={send} submit={hook ? "Save" : "Create"} close={() => hook ? setQuery({ edit: "" }) : goBack("/hooks")}>{error => <>
+      <Form manual="webhooks" send={send} submit={hook ? "Save" : "Create"} close={() => hook ? setQuery({ edit: "" }) : goBack("/hooks")}>{error => <>
         <NameField of={hook} error={error} />
         <div class="pair">
           <Field label="Vendor" name="vendor" error={error} hint="Sets the other options. You can change them afterwards.">
@@ -63,7 +63,7 @@ export function HookForm({ hook }: { hook?: Hook }) {
           <Field label="One message for each element of" name="each" error={error} hint="For batches: body, or a path such as body.events. In the next two fields, body is then the element.">{input("each", "")}</Field>
           <div class="pair">
             <Field label="Rest of the subject from" name="subject_from" error={error} hint="Optional: body.a.b or header.NAME.">{input("subject_from", "body.type")}</Field>
-            <Field label="Id from" name="id_from" error={error} hint="Optional. An event whose id was seen before does nothing.">{input("id_from", "body.id")}</Field>
+            <Field label="Id from" name="id_from" error={error} hint="Optional. Belfry ignores an event whose id it has seen before.">{input("id_from", "body.id")}</Field>
           </div>
           <Field label="Signature" name="signature" error={error}><select name="signature"><Options of={signatures} chosen={hook?.signature} /></select></Field>
         </>}

@@ -20,7 +20,7 @@ export function HookPage({ id }: { id: string }) {
   const variables = useVariables(h?.secret ? { id } : undefined).value?.variables
   useHeading(form ? undefined : h?.name)
   useEffect(() => () => { lastAnswer.value = undefined }, [])
-  if (!h) return <Empty answer={answer} what="such hook" />
+  if (!h) return <Empty answer={answer} what="such webhook" />
   if (form) return <HookForm hook={h} />
   const url = lastAnswer.value?.url
   const note = withoutSecrets(lastAnswer.value?.note)
@@ -29,7 +29,7 @@ export function HookPage({ id }: { id: string }) {
       <h1>{h.name}</h1><span class="grow" />
       <Change entity="hook" />
       <Action needs="hook.renew" act={() => askRenew(h)}>New URL…</Action>
-      <Action needs="hook.delete" danger act={() => askToDelete("hook", h, "Its URL ends at once. The items that its messages have made stay.")}>Delete…</Action>
+      <Action needs="hook.delete" danger act={() => askToDelete("hook", h, "Its URL stops working at once. The items that its messages have made stay.")}>Delete…</Action>
     </div>
     {h.description && <p class="soft">{h.description}</p>}
     <Problems variables={variables} />
@@ -54,8 +54,9 @@ export function HookPage({ id }: { id: string }) {
 
 function askRenew({ id, name }: Hook): void {
   askFirst({
+    manual: "webhooks",
     title: `Give ${name} a new URL?`, yes: "Make a new URL", act: async () => { lastAnswer.value = await ask<Hook>("hook.renew", { id }) },
-    says: "The old URL ends at once, so deliveries fail until the vendor has the new one. Its messages are then sent as you.",
+    says: "The old URL stops working at once, so deliveries fail until the vendor has the new one. Its messages are then sent as you.",
   })
 }
 
@@ -89,7 +90,7 @@ function Deliveries({ id }: { id: string }) {
 function Outcome({ of: d }: { of: HookDelivery }) {
   if (d.error) return <span class="bad">{d.error.message}</span>
   if (d.handshake) return <>A handshake, which no rule sees</>
-  if (d.repeated) return <>A repetition, which did nothing</>
+  if (d.repeated) return <>A duplicate, which was ignored</>
   if (!d.matched) return <>No rule has acted, so nothing is stored</>
   return <>{d.effects?.map(e => <div class={e.did === "failed" ? "bad" : ""}><a class="text" href={"/rules/" + e.rule}>{d.names?.[e.rule] ?? e.rule}</a> <Does effect={e} /></div>)}</>
 }

@@ -17,20 +17,20 @@ function HookList() {
   const hooks = [...answer.value?.records ?? []].sort((a, b) => a.name.localeCompare(b.name))
   return <>
     <div class="head">
-      <h1>Hooks</h1><span class="soft" role="status">{answer.value && count(hooks.length, "hook")}</span><span class="grow" />
-      <Action needs="hook.create" main shortcut="n" act={() => go("/hooks?new=1")}>New hook</Action>
+      <h1>Webhooks</h1><span class="soft" role="status">{answer.value && count(hooks.length, "webhook")}</span><span class="grow" />
+      <Action needs="hook.create" main shortcut="n" act={() => go("/hooks?new=1")}>New webhook</Action>
     </div>
     <div class="sheet">
       {hooks.length
         ? <table>
-          <thead><tr><th>Hook</th><th>Subject</th><th class="less">Signature</th><th class="less">Changed</th></tr></thead>
+          <thead><tr><th>Webhook</th><th>Subject</th><th class="less">Signature</th><th class="less">Changed</th></tr></thead>
           <tbody>{hooks.map(h => <tr key={h.id}>
             <td><a href={"/hooks/" + h.id} data-row><b>{h.name}</b></a></td>
             {h.subject ? <><td class="mono">{subjectOf(h)}</td><td class="less">{signatures[h.signature ?? ""]}</td></> : <td colSpan={2}><Hidden /></td>}
             <td class="less"><When at={h.modified_date} /></td>
           </tr>)}</tbody>
         </table>
-        : <Empty answer={answer} what="hooks">There is no hook yet. A hook is a URL for the webhooks of Stripe, GitHub or another vendor. Each one becomes a message, on which rules act.</Empty>}
+        : <Empty answer={answer} what="webhooks">There is no webhook yet. A webhook is a URL that receives events from Stripe, GitHub or another vendor. Each event becomes a message, on which rules act.</Empty>}
     </div>
   </>
 }

@@ -44,14 +44,14 @@ export function ItemForm({ item: latest, like }: { item?: Item; like?: Item }) {
   }
   return <>
     <div class="head"><h1>{title}</h1></div>
-    <div class="sheet pad narrow"><Form send={send} submit={item ? "Save" : "Create"} close={close} draft={item ? draftOf(item) : like ? "like " + like.id : "new item " + place.value.query.get("function")}>{error => <>
+    <div class="sheet pad narrow"><Form manual="scheduled-items" send={send} submit={item ? "Save" : "Create"} close={close} draft={item ? draftOf(item) : like ? "like " + like.id : "new item " + place.value.query.get("function")}>{error => <>
       <NameField of={of} copy={like?.status === "Queued"} error={error} />
       <FunctionField of={of} error={error} />
       <TimeField at={item?.run_date_time ?? planned} error={error} />
       <DataField data={of?.data} target={of ? of.function?.id : place.value.query.get("function")} error={error} />
-      {!item && <InputField label="Key" name="key" error={error} hint="Your own name for it, such as lead/42/follow-up. No other open item or run has it. You can leave it empty." class="mono" autocomplete="off" spellcheck={false} defaultValue={like?.finished_date && !like.rule ? like.key?.replace(/~\d+$/, "") : ""} />}
+      {!item && <InputField label="Key" name="key" error={error} hint="An optional idempotency key, such as lead/42/follow-up. Only one unfinished item or run can have it." class="mono" autocomplete="off" spellcheck={false} defaultValue={like?.finished_date && !like.rule ? like.key?.replace(/~\d+$/, "") : ""} />}
       <More error={error} names={rare}>
-        {!item && <Field label="If an item with that key is open" name="again" error={error}><select name="again"><Options of={{ refuse: "refuse this one", keep: "keep that one", replace: "replace that one" }} /></select></Field>}
+        {!item && <Field label="If an unfinished item has that key" name="again" error={error}><select name="again"><Options of={{ refuse: "refuse this one", keep: "keep that one", replace: "replace that one" }} /></select></Field>}
         <InputField label="Description" name="description" error={error} defaultValue={of?.description ?? ""} />
         <div class="pair"><PriorityField of={of} error={error} /><StartWithinField of={of} error={error} /></div>
         <RetryFields retry={of?.retry} error={error} />

@@ -40,7 +40,7 @@ export function ItemPage({ id }: { id: string }) {
         <Change entity="item" runsAs={item.running_user} />
       </>}
       {(item.status === "Queued" || item.status === "Processing") && <Action needs="item.cancel" shortcut="c" act={() => askCancel(item)}>Cancel…</Action>}
-      {item.run && item.finished_date && <Action needs="run.retry" shortcut="r" act={() => setOpen("again")}>Run again…</Action>}
+      {item.run && item.finished_date && <Action needs="run.retry" shortcut="r" act={() => setOpen("again")}>Rerun…</Action>}
       <Action needs="item.create" act={() => setQuery({ copy: "1" })}>Copy…</Action>
     </div>
     {pending && <OthersWork user={item.running_user} />}
@@ -73,7 +73,7 @@ function Move({ item, close }: { item: Item; close: () => void }) {
     close()
   }
   return <Dialog title={`Move ${item.name}`} close={close}>
-    <Form send={send} submit="Move" close={close}>{error => <TimeField at={at} error={error} autofocus />}</Form>
+    <Form manual="scheduled-items" send={send} submit="Move" close={close}>{error => <TimeField at={at} error={error} autofocus />}</Form>
   </Dialog>
 }
 
@@ -82,7 +82,7 @@ function askRun(item: Item): void {
     await ask("item.start", { id: item.id })
     say(item.rule ? "It is due now" : "It runs now") // a paused rule holds it
   }
-  askFirst({ title: `Run ${item.name} now?`, yes: "Run now", act: run, says: <>It is due <When at={item.run_date_time} />, and does not run again then.</> })
+  askFirst({ manual: "scheduled-items", title: `Run ${item.name} now?`, yes: "Run now", act: run, says: <>It is due <When at={item.run_date_time} />, and does not run again then.</> })
 }
 
 function askCancel(item: Item): void {
@@ -92,6 +92,7 @@ function askCancel(item: Item): void {
     say("It is canceled")
   }
   askFirst({
+    manual: "scheduled-items",
     title: `Cancel ${item.name}?`, yes: "Cancel the item", no: "Keep it", act: cancel, fields: reasonField,
     says: item.waiting ? cancelWords(item) : started ? "It runs at this moment, and is stopped." : "It will not run. You can create it again as a copy.",
   })
@@ -103,7 +104,7 @@ function Settings({ item }: { item: Item }) {
     [item.automation?.id ? "Automation" : "Function", <RefLink to={item.function ?? item.automation} />],
     ["Key", hides(item, "key") ? <Hidden /> : item.key && <KeyLink to="items" name={item.key} />],
     ["Made by the rule", item.rule && <RefLink to={item.rule} />],
-    ["Stands for", item.count && count(item.count, "message")],
+    ["Combines", item.count && count(item.count, "message")],
     ["Runs as", <RefLink to={item.running_user} />],
     ["Run", item.run && <><a class="text" href={"/runs/" + item.run}>{item.automation || item.waiting ? "Open the run" : "Output and attempts"}</a>{item.started_date && <> <small>{item.waiting ? "for" : "took"} <Took run={item} /></small></>}</>],
     ["Canceled", item.status === "Canceled" && <>by {item.canceled_by}{item.cancel_reason && `: “${cancelReason(item)}”`}</>],

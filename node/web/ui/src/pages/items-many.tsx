@@ -18,7 +18,7 @@ function Filters({ filters }: { filters: Record<string, string> }) {
     name && `name contains “${name}”`, key && `key “${key}”`, rule && `rule ${rules[rule] ?? rule}`, id && `function ${functions[id] ?? id}`, user && `runs as ${users[user] ?? user}`,
     from && `due from ${moment(from, now.peek())}`, to && `due before ${moment(to, now.peek())}`,
   ].filter(Boolean)
-  return words.length ? <b>{words.join(", ")}</b> : <>these are all there are. Set filters first to choose some</>
+  return words.length ? <b>{words.join(", ")}</b> : <>no filter is set, so this includes all of them</>
 }
 
 /**
@@ -36,7 +36,7 @@ function useMatched({ filters, chosen, close }: ManyProps) {
     const { matched: n } = await ask<Done>("item.cancel_many", { ...input, dry_run: true })
     if (n === matched) return
     setMatched(n)
-    throw new ApiError("changed", `Nothing is done yet: ${count(n, "item")} ${n === 1 ? "matches" : "match"} now, not ${matched!.toLocaleString("en")}. Go on if that is right.`)
+    throw new ApiError("changed", `Nothing is done yet: ${count(n, "item")} ${n === 1 ? "matches" : "match"} now, not ${matched!.toLocaleString("en")}. Continue if that is right.`)
   }
   const note = <>
     <ErrorNote error={matched === undefined ? answer.error : undefined} />
@@ -71,7 +71,7 @@ export function CancelMany(props: ManyProps) {
   }
   return <Dialog title={`Cancel ${which}`} close={close}>
     {note}
-    {!!matched && <Form send={send} submit={`Cancel ${count(matched, "item")}`} close={close} keep="Keep them">{error =>
+    {!!matched && <Form manual="scheduled-items" send={send} submit={`Cancel ${count(matched, "item")}`} close={close} keep="Keep them">{error =>
       <InputField label="Reason" name="reason" error={error} hint="Others see it. You can leave it empty." autofocus autocomplete="off" />}</Form>}
   </Dialog>
 }
@@ -101,7 +101,7 @@ export function MoveMany(props: ManyProps) {
   }
   return <Dialog title={`Move ${which}`} close={close}>
     {note}
-    {!!matched && <Form send={send} submit={`Move ${count(matched, "item")}`} close={close}>{error => <>
+    {!!matched && <Form manual="scheduled-items" send={send} submit={`Move ${count(matched, "item")}`} close={close}>{error => <>
       <Field label="How" name="how"><select autofocus value={how} onChange={event => setHow(event.currentTarget.value)}>
         <option value="later">Each one later</option><option value="earlier">Each one earlier</option><option value="to">All to the same time</option>
       </select></Field>

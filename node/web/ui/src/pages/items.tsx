@@ -75,7 +75,7 @@ function ItemList() {
             <td class="mono less says"><Says item={item} /></td>
           </tr>)}</tbody>
         </table>
-        : <Empty answer={{ value: page, error: answer.error }} what="items">{answer.sofar ? "Searching…" : Object.keys(filters).length ? "No item fits." : <>There is no item yet. {may("item.create") && <a class="text" href="/items?new=1">Create the first one</a>}</>}</Empty>}
+        : <Empty answer={{ value: page, error: answer.error }} what="items">{answer.sofar ? "Searching…" : Object.keys(filters).length ? "No item matches." : <>There is no item yet. {may("item.create") && <a class="text" href="/items?new=1">Create the first one</a>}</>}</Empty>}
     </div>
     {page && <Pages list={page} />}
     {many === "cancel" && <CancelMany filters={filters} chosen={chosen} close={() => setMany("")} done={selection.clear} />}

@@ -1,6 +1,6 @@
 // The changes to a schedule, its function and its calendar in the period of a ledger.
 import { differences, fieldName, inWords, isTime } from "../differences"
-import { Hidden } from "../parts"
+import { entityWord, Hidden } from "../parts"
 import type { Ledger, LedgerChange, LedgerField } from "../records"
 import { may } from "../session"
 import { Local, timeWords, userWords } from "./ledger-words"
@@ -8,7 +8,7 @@ import { Local, timeWords, userWords } from "./ledger-words"
 function fieldWords(ledger: Ledger, { verb }: LedgerChange, { field, old, new: next, omitted }: LedgerField): string[] {
   const name = fieldName(field)
   const local = (value: unknown) => isTime(value) ? timeWords(ledger, value) : value
-  if (omitted) return [`${name}: see the audit`]
+  if (omitted) return [`${name}: see the audit log`]
   if (verb !== "updated") return [`${name}: ${inWords(local(next))}`]
 
   const found = differences({ [field]: local(old) }, { [field]: local(next) })
@@ -25,7 +25,7 @@ export function LedgerChanges({ ledger, paged }: { ledger: Ledger; paged: boolea
           <tbody>{ledger.changes.map((change, n) => <tr key={n}>
             <td><Local ledger={ledger} at={change.time} /></td>
             <td class="whole">{userWords(ledger, change.by)}</td>
-            <td><a class="text" href={"/audit?id=" + change.id}>{change.name}</a> <small class="whole">{change.entity === "trigger" ? "schedule" : change.entity}</small></td>
+            <td><a class="text" href={"/audit?id=" + change.id}>{change.name}</a> <small class="whole">{entityWord(change.entity)}</small></td>
             <td>{change.verb.replaceAll("_", " ")}{change.fields?.flatMap(field => fieldWords(ledger, change, field)).map(words => <div key={words} class="soft">{words}</div>)}</td>
             <td class="num" data-label="sequence">{change.seq}</td>
           </tr>)}</tbody>

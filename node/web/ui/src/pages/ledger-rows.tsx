@@ -60,7 +60,7 @@ function Row({ ledger, row }: { ledger: Ledger; row: LedgerRow }) {
 export function ManualRuns({ ledger }: { ledger: Ledger }) {
   if (!ledger.manual.length) return null
   return <>
-    <div class="head later"><h2>Runs by hand</h2><span class="soft">They belong to no due time, and are not in the totals.</span></div>
+    <div class="head later"><h2>Manual runs</h2><span class="soft">They belong to no due time, and are not in the totals.</span></div>
     <div class="sheet"><table>
       <thead><tr><th>Started</th><th>Status</th><th>By</th><th class="num">Code version</th><th class="num">Sequence</th></tr></thead>
       <tbody>{ledger.manual.map(run => <tr key={run.id}>

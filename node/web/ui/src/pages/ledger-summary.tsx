@@ -10,7 +10,7 @@ export function Summary({ ledger }: { ledger: Ledger }) {
     {unknown && <p class="first differs">Unknown from <Local ledger={ledger} at={unknown.from} /> to <Local ledger={ledger} at={unknown.to} />: that is before the retained history, and is not counted.</p>}
     {totals?.rows ? <Totals totals={totals} /> : !unknown && <p class="first">Nothing was due.</p>}
     {totals?.until && <p class="differs">These totals end at <Local ledger={ledger} at={totals.until} />. Choose fewer days, or export the period to count all of it.</p>}
-    <small>{dayIn(ledger, ledger.from)} to {dayIn(ledger, ledger.to)}, in {cityOf(ledger.time_zone)} time.{showsUTC.value && " Times of day are in UTC."}{!!ledger.hidden?.length && " Notes, changes and the seal are hidden for your role."}</small>
+    <small>{dayIn(ledger, ledger.from)} to {dayIn(ledger, ledger.to)}, in {cityOf(ledger.time_zone)} time.{showsUTC.value && " Times of day are in UTC."}{!!ledger.hidden?.length && " Notes, changes and the log checksum are hidden for your role."}</small>
   </div>
 }
 

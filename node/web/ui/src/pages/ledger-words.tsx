@@ -10,7 +10,7 @@ export const outcomes = {
   backfilled: { icon: "↩", word: "Backfilled", colour: "ok" },
   failed: { icon: "✕", word: "Failed", colour: "bad" },
   canceled: { icon: "⊘", word: "Canceled", colour: "differs" },
-  open: { icon: "●", word: "Open", colour: "busy" },
+  open: { icon: "●", word: "Unfinished", colour: "busy" },
   skipped: { icon: "↷", word: "Skipped", colour: "differs" },
   paused: { icon: "‖", word: "Paused", colour: "differs" },
   closed: { icon: "–", word: "Closed", colour: "soft" },
@@ -24,7 +24,7 @@ export type Counts = Partial<Record<Outcome, number>>
 export const occurring = (counts: Counts) => (Object.keys(outcomes) as Outcome[]).filter(outcome => counts[outcome])
 
 /** "15 completed", "1 rerun". */
-export const countWords = (counts: Counts) => occurring(counts).map(outcome => `${counts[outcome]!.toLocaleString("en")} ${outcome}`)
+export const countWords = (counts: Counts) => occurring(counts).map(outcome => `${counts[outcome]!.toLocaleString("en")} ${outcomes[outcome].word.toLowerCase()}`)
 
 export function OutcomeMark({ outcome, times = 1 }: { outcome: string; times?: number }) {
   const { icon, word, colour } = outcomes[outcome as Outcome] ?? { ...outcomes.unknown, word: outcome }

@@ -3,6 +3,7 @@ import { useEffect, useState } from "preact/hooks"
 import type { Trigger } from "../api"
 import { Pages } from "../list"
 import { now, onChange, useAnswer } from "../live"
+import { Help } from "../manual"
 import { Action, Empty, ErrorNote, fieldsOf, useHeading } from "../parts"
 import type { Ledger } from "../records"
 import { place, setQuery } from "../route"
@@ -66,6 +67,7 @@ function Period({ from, to, today }: { from: string; to: string; today: string }
     <label class="bound">from <input key={from} name="from" type="date" required min="1970-01-02" defaultValue={from} /></label>
     <label class="bound">to <input key={to} name="to" type="date" required min="1970-01-02" defaultValue={to} /></label>
     <button>Show</button>
+    <Help page="ledger" />
   </form>
 }
 
@@ -73,8 +75,8 @@ function Seal({ seal }: { seal: string }) {
   const [checked, setChecked] = useState("") // the seal moves on with the log
   if (!seal) return null
   return <div class="sheet pad later">
-    <div class="head"><h2>Seal of the log</h2><code class="words">{seal}</code><span class="grow" /><Action needs="audit.verify" act={() => setChecked(seal)}>Verify the log</Action></div>
-    <small>An export ends with the seal. “Check a seal…” under Audit later proves that the log up to there is unchanged.</small>
+    <div class="head"><h2>Log checksum</h2><code class="words">{seal}</code><span class="grow" /><Action needs="audit.verify" act={() => setChecked(seal)}>Verify the log</Action></div>
+    <small>An export ends with this checksum. Later, “Verify a checksum…” in the audit log proves that the log is unchanged up to that point.</small>
     {checked && <Verify key={checked} seal={checked} />}
   </div>
 }

@@ -29,21 +29,21 @@ export function LimitForm({ limit: latest }: { limit?: Limit }) {
   const send = async (fields: Fields, before: Fields) => {
     if (limit) {
       await update(changed(read(before), read(fields)))
-      say("Saved. It counts at once, also for the runs that wait.")
+      say("Saved. The change applies at once, also to waiting runs.")
       return close()
     }
     const made = await ask<Limit>("limit.create", read(fields))
-    say(`${made.name} counts from now on`)
+    say(`${made.name} applies from now on`)
     replace("/limits/" + made.id)
   }
   return <>
     <div class="head"><h1>{title}</h1></div>
-    <div class="sheet pad narrow"><Form send={send} of={limit} submit={limit ? "Save" : "Create"} close={close} draft={limit ? draftOf(limit) : "new limit " + asked}>{error => <>
+    <div class="sheet pad narrow"><Form manual="rate-limits" send={send} of={limit} submit={limit ? "Save" : "Create"} close={close} draft={limit ? draftOf(limit) : "new limit " + asked}>{error => <>
       <NameField of={limit} error={error} />
       <FunctionsField limit={limit} first={limit?.functions.map(f => f.id!) ?? (asked ? [asked] : [])} error={error} />
       <Bounds limit={limit} of="" error={error} />
       <More summary="For each customer, shop or other group" error={error} open={!!limit?.group_by} names={["group_by", "group_concurrency", "group_rate", "group_burst"]}>
-        <InputField label="Group by" name="group_by" error={error} hint={<>A field of the data, such as <code>data.shop</code>, or <code>user.id</code>. Runs with the same value form a group, and groups take turns.</>} class="mono" autocomplete="off" spellcheck={false} defaultValue={limit?.group_by ?? ""} />
+        <InputField label="Group by" name="group_by" error={error} hint={<>A field of the data, such as <code>data.shop</code>, or <code>user.id</code>. Runs with the same value form a group, and Belfry schedules the groups fairly.</>} class="mono" autocomplete="off" spellcheck={false} defaultValue={limit?.group_by ?? ""} />
         <Bounds limit={limit} of="group_" error={error} />
       </More>
       <InputField label="Description" name="description" error={error} defaultValue={limit?.description ?? ""} />
@@ -74,6 +74,6 @@ function Bounds({ limit, of, error }: { limit?: Limit; of: "" | "group_"; error?
     <Field label={`Starts per period${each}`} name={of + "rate"} error={error} hint="They are spread evenly.">{number("rate", starts, "no limit")}</Field>
     <Field label={`Period${each}`} name={of + "rate_period"} hint="Such as 1s, 1m, 1h or 1d."><input name={of + "rate_period"} autocomplete="off" defaultValue={period || "1s"} /></Field>
     <Field label={`Runs at once${each}`} name={of + "concurrency"} error={error}>{number("concurrency", limit?.[`${of}concurrency`], "no limit")}</Field>
-    <Field label={`Extra starts${each}`} name={of + "burst"} error={error} hint="They may come at once after a quiet time.">{number("burst", limit?.[`${of}burst`], "none", 0)}</Field>
+    <Field label={`Burst${each}`} name={of + "burst"} error={error} hint="Extra runs that may start at once after a quiet period.">{number("burst", limit?.[`${of}burst`], "none", 0)}</Field>
   </div>
 }

@@ -33,7 +33,7 @@ export function LimitPage({ id }: { id: string }) {
     <p><LimitWords limit={l} /></p>
     {l.description && <p class="soft words">{l.description}</p>}
     {l.paused && <p class="sheet pad words">Paused <Pause of={l.paused} />. None of its runs starts meanwhile.</p>}
-    {snoozed && <p class="sheet pad">A run has asked to wait until <When at={snoozed} seconds />. None of its runs starts before then.</p>}
+    {snoozed && <p class="sheet pad">A run has snoozed this limit until <When at={snoozed} seconds />. None of its runs starts before then.</p>}
     <div class="sheet pad"><h2>Now</h2><Use limit={l} /></div>
     {l.group_by && <Groups limit={l} />}
     <div class="sheet pad later"><h2>Who changed it</h2><History id={id} /></div>
@@ -111,23 +111,25 @@ function askPause(l: Limit, group?: string, typed = false): void {
     {reasonField(error)}{untilField(error)}
   </>
   askFirst({
+    manual: "rate-limits",
     title: `Pause ${typed || group !== undefined ? "a group of " : ""}${l.name}?`, yes: "Pause", act: pause, fields,
-    says: <span class="words">The runs of {typed ? "that group" : group === undefined ? "its functions" : <Group name={group} />} wait, and start after the pause. Runs that have started go on.</span>,
+    says: <span class="words">The runs of {typed ? "that group" : group === undefined ? "its functions" : <Group name={group} />} wait, and start after the pause. Runs that have started continue.</span>,
   })
 }
 
 function askResume(l: Limit, group?: string): void {
   const resume = async () => {
     await ask("limit.resume", { id: l.id, group })
-    say(`${group === undefined ? l.name : "The group"} goes on`)
+    say(`${group === undefined ? l.name : "The group"} is resumed`)
   }
   askFirst({
+    manual: "rate-limits",
     title: `Resume ${group === undefined ? "" : "a group of "}${l.name}?`, yes: "Resume", act: resume,
-    says: <span class="words">The runs of {group === undefined ? "its functions" : <Group name={group} />} start again, within the bounds of the limit.</span>,
+    says: <span class="words">The runs of {group === undefined ? "its functions" : <Group name={group} />} start again, as fast as the limit allows.</span>,
   })
 }
 
 function askDelete(limit: Limit): void {
   const { use } = limit
-  askToDelete("limit", limit, `Its bounds and pauses end at once. ${use?.waiting ? `Its ${count(use.waiting, "waiting run")} will start as fast as the executors allow.` : "Its functions stay."}`)
+  askToDelete("limit", limit, `The limit and its pauses stop applying at once. ${use?.waiting ? `Its ${count(use.waiting, "waiting run")} will start as fast as the executors allow.` : "Its functions stay."}`)
 }

@@ -26,8 +26,8 @@ const bounds = (atOnce?: number, rate?: string, burst?: number) => [atOnce && `$
 export function LimitWords({ limit: l }: { limit: Limit }) {
   const all = bounds(l.concurrency, l.rate, l.burst), each = bounds(l.group_concurrency, l.group_rate, l.group_burst)
   return <span class="words">
-    {all ? `At most ${all}. ` : !each && "It has no bounds. "}
-    {l.group_by && <>{each ? "For each" : "Runs take turns by"} <code>{l.group_by}</code>{each && `, at most ${each}`}.</>}
+    {all ? `At most ${all}. ` : !each && "It sets no overall maximum. "}
+    {l.group_by && <>{each ? "For each" : "Runs are scheduled fairly by"} <code>{l.group_by}</code>{each && `, at most ${each}`}.</>}
   </span>
 }
 

@@ -3,6 +3,7 @@ import { signal } from "@preact/signals"
 import type { ComponentChildren } from "preact"
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks"
 import { ApiError, errorOf, failure } from "../api"
+import { ManualLink } from "../manual"
 import { Action, type Fields, Form, InputField } from "../parts"
 import type { Session } from "../records"
 import { go, place, replace } from "../route"
@@ -34,7 +35,7 @@ function wanted(): string {
 
 async function askSession(method: "POST" | "DELETE", input?: object): Promise<Response> {
   const response = await fetch(location.origin + "/api/session", { method, headers: { "Content-Type": "application/json" }, body: JSON.stringify(input) })
-    .catch(() => { throw new ApiError("offline", "Belfry does not answer: is the node running?") })
+    .catch(() => { throw new ApiError("offline", "Belfry does not respond: is the node running?") })
   if (!response.ok) throw errorOf(response.status, await response.text())
   return response
 }
@@ -57,12 +58,12 @@ export async function logOut(): Promise<void> {
 
 const failures: Record<string, string> = {
   denied: "Your organization’s login has refused you. Ask its administrator for access to Belfry.",
-  invalid: "The login took too long, or its answer was not valid. Try again.",
+  invalid: "The login took too long, or its response was not valid. Try again.",
   taken: "Another user of this Belfry has your e-mail address. If that user is you, ask a superuser to link your identity to it, then log in again.",
   restricted: "Your account is not in a domain or group that may use this Belfry. Log in with another account, or ask a superuser: the node’s log has the reason.",
   deleted: "Your user in this Belfry was deleted. Ask a superuser if you still need access.",
   setup: "Your organization’s login is not set up correctly for this Belfry. Ask a superuser: the node’s log has the reason.",
-  provider: "Your organization’s login does not answer. Try again later, or use a token.",
+  provider: "Your organization’s login does not respond. Try again later, or use a token.",
 }
 
 function TokenLogin() {
@@ -73,11 +74,11 @@ function TokenLogin() {
   }, [])
   const send = (fields: Fields) => logIn({ user: userIdOf(fields.user!) || fields.user!, token: fields.token!.trim() })
   return <>
-    {user && loggedOut.value && <p role="alert">Your session has ended. Log in again to go on. {oidc ? "What you have typed is kept if you log in with a token, or in another tab." : "What you have typed is kept."}</p>}
+    {user && loggedOut.value && <p role="alert">Your session has ended. Log in again to continue. {oidc ? "What you have typed is kept if you log in with a token, or in another tab." : "What you have typed is kept."}</p>}
     {failed && <p class="error" role="alert">{failed}</p>}
     {reason === "taken" && identity && <p>Your identity is <code>{identity}</code>.</p>}
     {oidc && <p><Action main act={() => location.assign("/oidc/login?next=" + encodeURIComponent(wanted()))}>Log in with your organization</Action></p>}
-    <Form send={send} submit="Log in">{error => <>
+    <Form manual="authentication" send={send} submit="Log in">{error => <>
       <InputField label="Name" name="user" error={error} autocomplete="username" autocapitalize="none" spellcheck={false} required autofocus={!oidc} defaultValue={user} />
       <InputField label="Token" name="token" error={error} type="password" autocomplete="current-password" required />
     </>}</Form>
@@ -92,13 +93,17 @@ function LinkLogin() {
     if (!["unauthorized", "invalid"].includes(failure(error).code)) throw error
     throw new ApiError("unauthorized", "This link was used already, is older than 24 hours, or is incomplete. Ask a superuser for a new one, or log in with your token.")
   })
-  return <Form send={send} submit={invited ? `Log in as ${invited}` : "Log in"} keep="Use a token" close={() => { link.value = "" }}>{() =>
+  return <Form manual="authentication" send={send} submit={invited ? `Log in as ${invited}` : "Log in"} keep="Use a token" close={() => { link.value = "" }}>{() =>
     <p>This link works once, and logs in this browser. Open it in the browser that you want to use.{current && <> You are logged in as <b>{current}</b> now.</>}</p>}
   </Form>
 }
 
 function Door({ children }: { children: ComponentChildren }) {
-  return <div class="door"><h1><img src="/icon.svg" width="22" height="22" alt="" /> Log in to Belfry</h1>{children}</div>
+  return <div class="door">
+    <h1><img src="/icon.svg" width="22" height="22" alt="" /> Log in to Belfry</h1>
+    {children}
+    <p><ManualLink /></p>
+  </div>
 }
 
 export function Login() {

@@ -1,6 +1,7 @@
 // The error, the data and the result of a run or an item.
 import type { Item, Run } from "../api"
 import { Hidden, hides, json } from "../parts"
+import { ErrorInFull } from "./run-error"
 import { ProblemsOf } from "./variables"
 
 export function Failed({ of }: { of: Run | Item }) {
@@ -8,7 +9,7 @@ export function Failed({ of }: { of: Run | Item }) {
   if (!of.error) return null
 
   return <>
-    <div class="sheet failed"><pre class="pad"><b class="bad">{of.error.type}: {of.error.message}</b>{of.error.traceback && "\n" + of.error.traceback}</pre></div>
+    <div class="sheet pad failed"><ErrorInFull error={of.error} /></div>
     {of.error.type === "VariableMissing" && of.function?.id && <ProblemsOf id={of.function.id} />}
   </>
 }

@@ -113,5 +113,5 @@ function save(run: Run, { attempt, lines, live }: Printed): void {
 function Snoozed({ run, attempt }: { run: Run; attempt: number }) {
   const id = run.source.kind === "item" ? run.source.id : run.id
   const snooze = useAnswer<Events>("audit.events", { id, verbs: ["snoozed"], newest: true, limit: 1000 }, [id]).value?.events.find(event => event.data.attempt - (event.data.unstarted_claims ?? 0) === attempt)
-  return snooze ? <p class="pad bare first last">This attempt asked to wait until <When at={snooze.data.until} away={false} seconds />. That is no failure.</p> : null
+  return snooze ? <p class="pad bare first last">This attempt snoozed until <When at={snooze.data.until} away={false} seconds />. A snooze does not count as a failure.</p> : null
 }

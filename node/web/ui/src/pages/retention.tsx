@@ -31,21 +31,21 @@ export function limitsInWords({ keep, keep_bytes: bytes }: { keep?: string; keep
 /** What an event of history says. The audit leaves out those of upkeep. */
 export function historyEvent(verb: string, d: { since: string; reason: string; seal: string; keep?: string; by?: string }): string | undefined {
   return {
-    limited: "set to keep " + limitsInWords(d), sealed: "sealed: " + d.seal, erasure_requested: "asked to erase all history so far",
-    cut: d.since && `cut by ${d.reason}${d.by ? `, as ${d.by} asked` : ""}: history begins ${moment(d.since, now.peek())}`,
+    limited: "set to keep " + limitsInWords(d), sealed: "stored the log checksum " + d.seal, erasure_requested: "asked to erase all history so far",
+    cut: d.since && `pruned by ${d.reason}${d.by ? `, as ${d.by} asked` : ""}: history begins ${moment(d.since, now.peek())}`,
   }[verb]
 }
 
 export function Retention({ history: h }: { history: HistoryStatus }) {
   const erasure = h.erasure
-  return <div class="sheet pad later"><h2>History</h2>
+  return <div class="sheet pad later"><h2>Retention</h2>
     <dl>
-      <dt>Begins</dt><dd><When at={h.since} />{!h.limited_by && ", never cut"}</dd>
+      <dt>History begins</dt><dd><When at={h.since} />{!h.limited_by && ", never pruned"}</dd>
       <dt>Size</dt><dd>{size(h.bytes)}; the data directory has {size(h.disk_bytes)}</dd>
       <dt>Keeps</dt><dd>{limitsInWords(h)}</dd>
       {h.disk_full && <><dt>Disk full</dt><dd><When at={h.disk_full} />, at today's rate</dd></>}
-      {erasure && <><dt>Last erasure</dt><dd>{erasure.cut_at ? <>cuts <When at={erasure.cut_at} /></> : erasure.pending.length ? "waits for " + erasure.pending.join(", ") : "done on all members" + (erasure.unchecked ? "; the files of your NATS servers are not checked" : "")}</dd></>}
+      {erasure && <><dt>Last erasure</dt><dd>{erasure.cut_at ? <>prunes <When at={erasure.cut_at} /></> : erasure.pending.length ? "waits for " + erasure.pending.join(", ") : "done on all members" + (erasure.unchecked ? "; the files of your NATS servers are not checked" : "")}</dd></>}
     </dl>
-    <p><small>To {h.keep || h.keep_bytes ? "change the limits, run a command such as" : "limit history, run"} <code>belfry history set --keep 90d</code>.</small></p>
+    <p><small>To {h.keep || h.keep_bytes ? "change the retention, run a command such as" : "set a retention period, run"} <code>belfry history set --keep 90d</code>.</small></p>
   </div>
 }

@@ -16,8 +16,9 @@ export async function askPause(rule: Rule): Promise<void> {
     <p class="soft">Kept messages become items that wait for the resume. Otherwise they are dropped.</p>
   </>
   askFirst({
+    manual: "rules",
     title: `Pause ${rule.name}?`, yes: "Pause", act: pause, fields,
-    says: `${n ? `Its ${count(n, "queued item")} will not start until somebody resumes it.` : "It has no queued items."} What runs at this moment goes on.`,
+    says: `${n ? `Its ${count(n, "queued item")} will not start until somebody resumes it.` : "It has no queued items."} Runs in progress continue.`,
   })
 }
 
@@ -30,14 +31,14 @@ export async function askResume(rule: Rule): Promise<void> {
   const n = await queued(rule, { due_before: new Date().toISOString() })
   const resume = async () => {
     await ask("rule.resume", { id: rule.id })
-    say(`${rule.name} goes on`)
+    say(`${rule.name} is resumed`)
   }
   const due = n ? `${count(n, "item")} became due meanwhile, and will start at once.` : "None of its items is due yet."
-  const says = rule.keep_messages ? due : `It makes items again. ${due}${n ? " An alarm for a schedule is set anew instead." : ""}`
-  askFirst({ title: `Resume ${rule.name}?`, yes: "Resume", act: resume, says })
+  const says = rule.keep_messages ? due : `It makes items again. ${due}${n ? " An alarm for a schedule is reset instead." : ""}`
+  askFirst({ manual: "rules", title: `Resume ${rule.name}?`, yes: "Resume", act: resume, says })
 }
 
 export async function askDelete(rule: Rule): Promise<void> {
   const n = await queued(rule)
-  askToDelete("rule", rule, `${n ? `This cancels its ${count(n, "queued item")}, unless ${n === 1 ? "it has" : "they have"} begun.` : "It has no queued items."} What has begun goes on, also if it waits. What has run stays in the lists.`)
+  askToDelete("rule", rule, `${n ? `This cancels its ${count(n, "queued item")}, unless ${n === 1 ? "it has" : "they have"} begun.` : "It has no queued items."} Runs that have started continue, including waiting ones. Past runs stay in the lists.`)
 }

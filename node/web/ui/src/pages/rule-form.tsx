@@ -64,15 +64,15 @@ export function RuleForm({ rule: latest, starter = "" }: { rule?: Rule; starter?
 
   return <>
     <div class="head"><h1>{title}</h1></div>
-    {!!latest?.open && <p class="soft">A change leaves <a href={`/items?rule=${latest.id}&status=Queued`}>its {count(latest.open, "open item")}</a> alone. Cancel those that no longer apply.</p>}
+    {!!latest?.open && <p class="soft">A change leaves <a href={`/items?rule=${latest.id}&status=Queued`}>its {count(latest.open, "unfinished item")}</a> alone. Cancel those that no longer apply.</p>}
     <div class="two wide">
-      <div class="sheet pad" ref={element}><Form send={send} of={rule} submit={rule ? "Save" : "Create"} close={close} draft={rule ? draftOf(rule) : "new rule " + starter}>{error => <>
+      <div class="sheet pad" ref={element}><Form manual="rules" send={send} of={rule} submit={rule ? "Save" : "Create"} close={close} draft={rule ? draftOf(rule) : "new rule " + starter}>{error => <>
         <Field label="Name" name="name" error={error}><input {...bind("name")} autofocus /></Field>
         <Field label="When" name="happens"><select {...bind("happens")}><Options of={happenings} chosen={typed.happens} /></select></Field>
         {happening.kind === "message"
           ? <Field label="With the subject" name="subject" error={error} hint="* stands for one word, and > for the rest. Put commas between several subjects."><input {...code("subject")} placeholder="crm.lead.created" /></Field>
           : <WhichField key={happening.kind === "completes"} of={happening.kind === "completes" ? "function" : "trigger"} chosen={happening.name} choose={set} />}
-        {late && <Field label="For how long" name="after" error={error} hint="Such as 26h for a daily schedule. The alarm comes once, and the next success sets it anew."><input {...bind("after")} placeholder="26h" /></Field>}
+        {late && <Field label="For how long" name="after" error={error} hint="Such as 26h for a daily schedule. The alarm comes once, and the next success resets it."><input {...bind("after")} placeholder="26h" /></Field>}
         <Field label="Only if" name="when" error={error} hint={<>You can leave it empty. A condition such as <code>{happening.kind === "fails" ? "event.failures_in_a_row >= 3" : happening.kind === "message" ? "event.amount > 100" : "event.name != 'test'"}</code>.</>}>
           <textarea {...lines("when")} />
         </Field>
@@ -82,7 +82,7 @@ export function RuleForm({ rule: latest, starter = "" }: { rule?: Rule; starter?
           <Field label="At most once every" name="at_most_every" error={error} hint="For each key. Later messages wait."><input {...bind("at_most_every")} placeholder="no limit" /></Field>
         </div>}
         <Field label="Unless this comes first" name="cancel_on" error={error} hint={<>Subjects such as <code>crm.lead.closed</code>, or <code>cancel_on</code> as JSON. Such a message cancels the items of its key.</>}><textarea {...lines("cancel_on")} /></Field>
-        <Field label="Key" name="key" error={error} hint={late ? "Leave it empty, and each schedule gets an alarm of its own." : <>What an item is about, such as <code class="whole">{"lead/{{ event.id }}"}</code>. Give each rule keys of its own.</>}><input {...code("key")} /></Field>
+        <Field label="Key" name="key" error={error} hint={late ? "Leave it empty, and each schedule gets an alarm of its own." : <>An idempotency key that says what an item is about, such as <code class="whole">{"lead/{{ event.id }}"}</code>. Give each rule keys of its own.</>}><input {...code("key")} /></Field>
         {!late && <Field label="If an item with that key waits" name="again" error={error}><select {...bind("again")} value={typed.again ?? "replace"}><Options of={agains} chosen={typed.again ?? "replace"} /></select></Field>}
         <More error={error} names={["one_at_a_time", "start_within", "data", "description", "running_user"]}>
           <div class="pair">
@@ -90,7 +90,7 @@ export function RuleForm({ rule: latest, starter = "" }: { rule?: Rule; starter?
             <StartWithinField of={rule} error={error} />
           </div>
           <DataEditor text={typed.data ?? ""} change={text => set("data", text)} parameters={chosen?.data_fields} templates optional error={error}
-            hint="Texts may have expressions, such as {{ event.email }}. Without any data, the function gets the fields of the message." />
+            hint="Strings may contain expressions, such as {{ event.email }}. Without any data, the function gets the fields of the message." />
           <Field label="Description" name="description" error={error}><input {...bind("description")} /></Field>
           <UserField of={rule} error={error} />
         </More>

@@ -42,8 +42,8 @@ export function TryRule({ rule, happening, subjects }: TryProps) {
     setTested(await ask<RuleTested>("rule.test", { ...rule(), ...on?.input ?? { event_subject: subject.trim(), event: readData(event) } }))
   }
   return <div class="sheet pad">
-    <h2>Try it</h2>
-    {Object.keys(past).length > 0 && <div class="field"><label>Try it on<select value={on ? chosen : ""} onInput={e => setChosen(e.currentTarget.value)}>
+    <h2>Test the rule</h2>
+    {Object.keys(past).length > 0 && <div class="field"><label>Test it on<select value={on ? chosen : ""} onInput={e => setChosen(e.currentTarget.value)}>
       <option value="">a message that I type</option>
       {Object.entries(past).map(([id, { says }]) => <option key={id} value={id}>{says}</option>)}
     </select></label></div>}
@@ -51,7 +51,7 @@ export function TryRule({ rule, happening, subjects }: TryProps) {
       <div class="field"><label>Subject of the message<input class="mono" spellcheck={false} value={subject} onInput={e => setTyped({ ...typed, subject: e.currentTarget.value })} /></label></div>
       <div class="field"><label>Data of the message<textarea class="mono" rows={Math.min(10, event.split("\n").length + 1)} spellcheck={false} value={event} onInput={e => setTyped({ ...typed, event: e.currentTarget.value })} /></label></div>
     </>}
-    <div class="buttons"><Action shortcut="Ctrl Enter" act={test}>Try the rule</Action><small>Nothing is stored, and nothing runs.</small></div>
+    <div class="buttons"><Action shortcut="Ctrl Enter" act={test}>Test</Action><small>Nothing is stored, and nothing runs.</small></div>
     <div role="status">{tested && <Tested answer={tested} />}</div>
   </div>
 }

@@ -40,4 +40,4 @@ export function RuleWords({ rule }: { rule: Rule }) {
 }
 
 /** What a message does while an item with its key waits. */
-export const agains: Record<string, string> = { replace: "replace it: the delay begins anew", keep: "keep it, and count the message in it", add: "make one more item" }
+export const agains: Record<string, string> = { replace: "replace it: the delay starts again", keep: "keep it, and count the message in it", add: "make one more item" }

@@ -44,7 +44,7 @@ export function RulePage({ id }: { id: string }) {
     {r.last_error_date && <div class="sheet pad failed"><h2>Last error, <When at={r.last_error_date} /></h2>{hides(r, "last_error") ? <Hidden /> : <pre class="bad">{r.last_error}</pre>}</div>}
     <div class="two">
       <div>
-        <div class="sheet pad"><h2>So far</h2><Counts rule={r} /></div>
+        <div class="sheet pad"><h2>Totals</h2><Counts rule={r} /></div>
         <div class="sheet pad later"><h2>Settings</h2><Settings rule={r} /></div>
       </div>
       {may("rule.test") && <TryRule rule={() => ({ id })} happening={happeningOf(r)} subjects={listOf(r.subject)} />}
@@ -52,7 +52,7 @@ export function RulePage({ id }: { id: string }) {
     <div class="head later"><h2>Its last messages</h2></div>
     <LastMessages id={id} />
     <UnmatchedSubjects rule={id} />
-    <div class="head later"><h2>What it made lately</h2><a class="text" href={"/items?rule=" + id}>All items</a><a class="text" href={"/runs?rule=" + id}>All runs</a></div>
+    <div class="head later"><h2>Its latest items</h2><a class="text" href={"/items?rule=" + id}>All items</a><a class="text" href={"/runs?rule=" + id}>All runs</a></div>
     <Made id={id} />
     <div class="sheet pad later"><h2>Who changed it</h2><History id={id} verbs={["created", "updated", "paused", "resumed", "deleted"]} /></div>
   </>
@@ -68,7 +68,7 @@ function Paused({ rule: r }: { rule: Rule }) {
 }
 
 function Counts({ rule: r }: { rule: Rule }) {
-  const rows: [string, number][] = [["Messages that matched", r.matched], ["Items made", r.created], ["Items still open", r.open], ["Items canceled by a message", r.canceled], ["Items withheld by a cancel", r.withheld],
+  const rows: [string, number][] = [["Messages that matched", r.matched], ["Items made", r.created], ["Unfinished items", r.open], ["Items canceled by a message", r.canceled], ["Items suppressed after a cancellation", r.withheld],
     ["Messages that it failed on", r.failed]]
   return <dl>{rows.map(([name, n]) => <><dt>{name}</dt><dd>{n.toLocaleString("en")}</dd></>)}<dt>Last match</dt><dd><When at={r.last_matched_date} /></dd></dl>
 }
@@ -81,7 +81,7 @@ function Settings({ rule: r }: { rule: Rule }) {
     ["If an item waits", (r.key || r.at_most_every || r.again === "keep") && agains[r.again]],
     ["If an item runs", r.one_at_a_time && "the next one of its key waits for it"],
     ["Must start within", r.start_within && lengthInWords(r.start_within)],
-    ["Canceled by", r.cancel_on.length > 0 && r.cancel_on.map(c => <pre>{[listOf(c.subject).join(" or "), c.when && `if ${c.when}`, c.key && `for the key ${c.key}`, c.holds && `holds ${c.holds}`].filter(Boolean).join(" ")}</pre>)],
+    ["Canceled by", r.cancel_on.length > 0 && r.cancel_on.map(c => <pre>{[listOf(c.subject).join(" or "), c.when && `if ${c.when}`, c.key && `for the key ${c.key}`, c.holds && `suppression window ${c.holds}`].filter(Boolean).join(" ")}</pre>)],
     ["Data", hides(r, "data") ? <Hidden /> : r.data ? <pre>{json(r.data)}</pre> : "the fields of the message"],
     ["Runs as", <RefLink to={r.running_user} />],
   ]

@@ -33,10 +33,10 @@ function RuleList() {
     <div class="sheet">
       {rules.length
         ? <table class="rules">
-          <thead><tr><th>Rule</th><th class="num">Matched</th><th class="num">Open</th><th class="num">Failed</th><th class="less">Last match</th><th>Active</th></tr></thead>
+          <thead><tr><th>Rule</th><th class="num">Matched</th><th class="num">Unfinished</th><th class="num">Failed</th><th class="less">Last match</th><th>Active</th></tr></thead>
           <tbody>{rules.map(rule => <Row key={rule.id} rule={rule} />)}</tbody>
         </table>
-        : <Empty answer={answer} what="rules">{all.length ? "No rule fits this search." : "There is no rule yet. A rule runs a function when something happens: a message comes, a schedule fails, a function completes."}</Empty>}
+        : <Empty answer={answer} what="rules">{all.length ? "No rule matches this search." : "There is no rule yet. A rule runs a function when something happens: a message comes, a schedule fails, a function completes."}</Empty>}
     </div>
     <UnmatchedSubjects />
     {may("rule.create") && <div class="sheet pad later">
@@ -54,7 +54,7 @@ function Row({ rule: r }: { rule: Rule }) {
       {r.last_error_date && <small class="bad why">✕ Last error, <When at={r.last_error_date} away={false} />: {r.last_error ?? <Hidden />}</small>}
     </td>
     <td class="num" data-label="matched">{r.matched.toLocaleString("en")}</td>
-    <td class="num" data-label="open">{r.open.toLocaleString("en")}</td>
+    <td class="num" data-label="unfinished">{r.open.toLocaleString("en")}</td>
     <td class="num" data-label="failed">{r.failed.toLocaleString("en")}</td>
     <td class="less"><When at={r.last_matched_date} /></td>
     <td><Action needs="rule.pause" runsAs={r.active ? undefined : r.running_user} on={r.active} label={`${r.name} is active`} shortcut="p" act={() => r.active ? askPause(r) : askResume(r)} /></td>

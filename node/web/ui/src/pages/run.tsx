@@ -38,7 +38,7 @@ export function RunPage({ id }: { id: string }) {
     <div class="head">
       <StatusMark status={statusOf(run)} /><h1>{run.name}</h1>{run.about && <span class="soft words">{run.about}</span>}<span class="grow" />
       {open && <Action needs="run.cancel" shortcut="c" act={() => askCancel(run)}>Cancel…</Action>}
-      {!open && !run.draft && <Action needs="run.retry" shortcut="r" act={() => setAgain(true)}>Run again…</Action>}
+      {!open && !run.draft && <Action needs="run.retry" shortcut="r" act={() => setAgain(true)}>Rerun…</Action>}
       <Action act={async () => { await copy(location.href); say("The link is copied") }}>Copy link</Action>
     </div>
     <WhyHeld of={run} />
@@ -78,14 +78,14 @@ function Details({ run, open }: { run: Run; open: boolean }) {
   </>
 }
 
-export const cancelWords = (run: { waiting?: object }) => run.waiting ? "It ends at once, and so do the runs that it has called. No more of its steps run." : "It is stopped, and not tried again."
+export const cancelWords = (run: { waiting?: object }) => run.waiting ? "It ends at once, and so do the runs that it has called. No more of its steps run." : "The run is stopped, and is not retried."
 
 function askCancel(run: Run): void {
   const cancel = async ({ reason }: Fields) => {
     await ask("run.cancel", { id: run.id, reason })
     say("It is canceled")
   }
-  askFirst({ title: `Cancel ${run.name}?`, yes: "Cancel the run", no: "Let it run", act: cancel, fields: reasonField, says: cancelWords(run) })
+  askFirst({ manual: "failures", title: `Cancel ${run.name}?`, yes: "Cancel the run", no: "Let it run", act: cancel, fields: reasonField, says: cancelWords(run) })
 }
 
 /** What tells a run from others in a narrow tab: how it ended, and when it was due. */
@@ -97,17 +97,17 @@ function Story({ run }: { run: Run }) {
   const messages = useAnswer<Item>("item.get", run.rule && run.source.kind === "item" ? { id: run.source.id } : undefined).value?.count ?? 1
   return <p class="soft">
     <RefLink to={run.function ?? run.automation} />{run.function_version ? `, version ${run.function_version}` : ""}{run.draft && ", an unsaved draft"}.{" "}
-    {run.source.kind === "trigger" && <>{run.backfill ? "Started by a backfill of" : run.manual ? "Started by hand from" : "Due by"} <a class="text" href={"/schedules/" + run.source.id}>its schedule</a>, </>}
+    {run.source.kind === "trigger" && <>{run.backfill ? "Started by a backfill of" : run.manual ? "Started manually from" : "Started by"} <a class="text" href={"/schedules/" + run.source.id}>its schedule</a>, </>}
     {run.source.kind === "item" && <>From <a class="text" href={"/items/" + run.source.id}>a scheduled item</a>, due </>}
     {run.called_by && <>Called by {run.called_by.step ? `the step “${run.called_by.step}”` : "a step"} of <Caller id={run.called_by.run} />, </>}
-    {run.source.kind === "call" && !run.called_by && <>{run.try ? "Tried" : "Started by hand"} </>}
+    {run.source.kind === "call" && !run.called_by && <>{run.try ? "Test run," : "Manual run,"} </>}
     <When at={run.scheduled_for} seconds />.{" "}
     {run.started_date && <>It {run.status === "Processing" ? "has run for" : run.waiting ? "has lasted" : "ran"} <Took run={run} />, started {late === undefined ? "" : `${span(Math.max(0, late))} after it was due, `}as <RefLink to={run.running_user} />{!run.steps && <>{run.executor && <> on <span class="mono">{run.executor}</span></>}, attempt {run.attempt}</>}. </>}
     {run.rule && <>The rule <RefLink to={run.rule} /> made it{messages > 1 && ` for ${count(messages, "message")}`}. </>}
     {run.key && <>Its key is <KeyLink to="runs" name={run.key} />. </>}
     {run.retry_at && run.status === "Queued" && !run.held && <>The next attempt begins <When at={run.retry_at} seconds />. </>}
     {run.cancel_reason && <>Canceled by {run.canceled_by}: {cancelReason(run)}. </>}
-    {run.retry_of && <>It repeats <a class="text" href={"/runs/" + run.retry_of}>an earlier run</a>.</>}
+    {run.retry_of && <>It is a rerun of <a class="text" href={"/runs/" + run.retry_of}>an earlier run</a>.</>}
   </p>
 }
 
@@ -118,14 +118,14 @@ function Caller({ id }: { id: string }) {
 /** Links to the runs that repeat this one. */
 function Repetitions({ run }: { run: Run }) {
   const runs = useAnswer<Page<Run>>("run.list", { retry_of: run.id, since: run.created_date, limit: 5 }).value?.records
-  return runs?.length ? <p class="sheet pad note">It was run again: {runs.map((next, n) => <>{n > 0 && ", "}<a href={"/runs/" + next.id}><StatusMark status={statusOf(next)} /></a> <When at={next.scheduled_for} /></>)}.</p> : null
+  return runs?.length ? <p class="sheet pad note">Reruns of this run: {runs.map((next, n) => <>{n > 0 && ", "}<a href={"/runs/" + next.id}><StatusMark status={statusOf(next)} /></a> <When at={next.scheduled_for} /></>)}.</p> : null
 }
 
 /** Asks before a run is repeated that somebody has repeated already. */
 async function askOnceMore(id: string, refused: ApiError): Promise<Question> {
   const latest = (await ask<Page<Run>>("run.list", { retry_of: id, limit: 1 })).records[0]
-  const says = latest ? `${latest.created_by} has run it again already, ${relative(latest.created_date, now.peek())}: that run is ${latest.status}.` : refused.message
-  return new Question(says, "Run it once more")
+  const says = latest ? `${latest.created_by} has already rerun it, ${relative(latest.created_date, now.peek())}: that run is ${latest.status}.` : refused.message
+  return new Question(says, "Rerun anyway")
 }
 
 /** As whom a rerun runs, in words. */
@@ -142,18 +142,18 @@ export function RunAgain({ id, name, close }: { id: string; name: string; close:
   const send = async (fields: Fields, before: Fields, sure: boolean) => {
     const data = fields.data === before.data ? undefined : readData(fields.data!) // without data, the node copies it byte for byte
     const next = await ask<Run>("run.retry", { id, data, once: !sure, ...(fields.keep_steps && { keep_steps: true }) }).catch(async error => { throw failure(error).field === "once" ? await askOnceMore(id, failure(error)) : error })
-    say("It runs again")
+    say("The rerun is queued")
     close()
     go("/runs/" + next.id)
   }
-  return <Dialog title={`Run ${name} again`} close={close}>
-    {answer.value ? <Form send={send} submit="Run" close={close}>{error => <>
+  return <Dialog title={`Rerun ${name}`} close={close}>
+    {answer.value ? <Form manual="failures" send={send} submit="Rerun" close={close}>{error => <>
       <DataField data={answer.value!.data} target={answer.value!.function?.id} readOnly={!changesData()} changed={compare} error={error}
         hint={`This is the data of the earlier run. The newest code runs as ${rerunUser(answer.value!)}, and its effects are real.`} />
       {answer.value!.status === "Failed" && answer.value!.steps && <Field label="Its steps" name="keep_steps" error={error} hint={differs && (keep
         ? <b class="bad" role="alert">You have changed the data. The kept steps do not run again: their approvals, answers and results are those for the earlier data.</b>
         : "You have changed the data, so all steps run again, and people are asked again.")}>
-        <select name="keep_steps" value={keep} onInput={event => setChosen(event.currentTarget.value)}><option value="on">Keep the finished steps, and go on where it failed</option><option value="">Do all steps again</option></select>
+        <select name="keep_steps" value={keep} onInput={event => setChosen(event.currentTarget.value)}><option value="on">Keep the finished steps, and continue where it failed</option><option value="">Run all steps again</option></select>
       </Field>}
     </>}</Form>
       : <Empty answer={answer} what="" />}

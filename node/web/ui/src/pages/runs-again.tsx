@@ -14,10 +14,10 @@ interface Which { status?: string; ids?: string[]; [filter: string]: unknown }
 function LeftOut({ of: { repeated, deleted, settled = 0, called = 0, steps_gone: gone = 0, repeated_batch: batch } }: { of: RetriedMany }) {
   const latest = useAnswer<Page<Run>>("run.list", batch ? { batch, limit: 1 } : undefined).value?.records[0]
   return <>
-    {repeated > 0 && <p class="soft">{count(repeated, "run")} {repeated === 1 ? "is" : "are"} left out: {latest?.created_by ?? "somebody"} has run {repeated === 1 ? "it" : "them"} again already.</p>}
-    {settled > 0 && <p class="soft">{count(settled, "run")} {settled === 1 ? "is" : "are"} left out: a later run has completed, somebody is done with the failure, or it was a try or the call of a step. Select runs to repeat them all the same.</p>}
-    {called > 0 && <p class="soft">{count(called, "called run")} {called === 1 ? "is" : "are"} left out: the caller may make the same call again. Run the caller again, or one call from its own page.</p>}
-    {gone > 0 && <p class="soft">{count(gone, "run")} {gone === 1 ? "is" : "are"} left out: the first steps are older than history, and cannot be kept.</p>}
+    {repeated > 0 && <p class="soft">{count(repeated, "run")} {repeated === 1 ? "is" : "are"} left out: {latest?.created_by ?? "somebody"} has already rerun {repeated === 1 ? "it" : "them"}.</p>}
+    {settled > 0 && <p class="soft">{count(settled, "run")} {settled === 1 ? "is" : "are"} left out: a later run has completed, the failure is resolved, or it was a test run or the call of a step. Select runs to rerun them anyway.</p>}
+    {called > 0 && <p class="soft">{count(called, "called run")} {called === 1 ? "is" : "are"} left out: the caller may make the same call again. Rerun the caller, or rerun one call from its own page.</p>}
+    {gone > 0 && <p class="soft">{count(gone, "run")} {gone === 1 ? "is" : "are"} left out: retention has pruned the first steps, so they cannot be kept.</p>}
     {deleted > 0 && <p class="soft">{count(deleted, "run")} {deleted === 1 ? "is" : "are"} left out: the function or the user was deleted.</p>}
   </>
 }
@@ -26,10 +26,10 @@ const show = (batch?: string) => () => go("/runs?batch=" + batch)
 
 /** Says that others were faster, and offers to show their runs. */
 function sayNone(found: RetriedMany, status: string): void {
-  if (!found.repeated && found.called) throw new ApiError("invalid", "A called run is left to its caller. Run the caller again, or one call from its own page.")
-  if (!found.repeated && found.settled) throw new ApiError("invalid", "No failed run needs attention. Select runs to run them again all the same.")
-  if (!found.repeated) throw new ApiError("invalid", `There is no ${status} run to run again${found.deleted ? ": the function or the user was deleted" : found.steps_gone ? ": the first steps are older than history, and cannot be kept" : ""}.`)
-  askFirst({ title: "Nothing is left to run again", says: <LeftOut of={found} />, yes: "Show the new runs", no: "Close", act: show(found.repeated_batch) })
+  if (!found.repeated && found.called) throw new ApiError("invalid", "Called runs are rerun through their caller. Rerun the caller, or rerun one call from its own page.")
+  if (!found.repeated && found.settled) throw new ApiError("invalid", "No failed run needs attention. Select runs to rerun them anyway.")
+  if (!found.repeated) throw new ApiError("invalid", `There is no ${status} run to rerun${found.deleted ? ": the function or the user was deleted" : found.steps_gone ? ": retention has pruned the first steps, so they cannot be kept" : ""}.`)
+  askFirst({ manual: "failures", title: "Nothing is left to rerun", says: <LeftOut of={found} />, yes: "Show the new runs", no: "Close", act: show(found.repeated_batch) })
 }
 
 /**
@@ -46,12 +46,13 @@ export async function askRunAgain(which: Which, done?: () => void, what?: Compon
     done?.()
     refresh()
     if (!answer.retried) return sayNone(answer, status)
-    askFirst({ title: `${count(answer.retried, "run")} started again`, says: <LeftOut of={answer} />, yes: "Show the new runs", no: "Close", act: show(answer.batch) })
+    askFirst({ manual: "failures", title: `${count(answer.retried, "rerun")} started`, says: <LeftOut of={answer} />, yes: "Show the new runs", no: "Close", act: show(answer.batch) })
   }
   askFirst({
-    title: `Run ${count(found.matched, status + " run")} again?`, yes: "Run again", act,
+    manual: "failures",
+    title: `Rerun ${count(found.matched, status + " run")}?`, yes: "Rerun", act,
     says: <>
-      <p>{what ?? (which.ids ? "These are selected." : filtered ? "These match the filters." : "These are all there are. Set filters first to choose some.")}</p>
+      <p>{what ?? (which.ids ? "These are selected." : filtered ? "These match the filters." : "No filter is set, so this includes all of them.")}</p>
       <p>Each gets its own data again, and the newest code runs as {actsForOthers() ? "the same user as before" : `you (${me()})`}.{status === "failed" && " Steps that have finished are kept."}</p>
       <LeftOut of={found} />
     </>,

@@ -19,9 +19,10 @@ export async function askCancelRuns(which: Which, done?: () => void): Promise<vo
     done?.()
   }
 
-  const source = which.ids ? "These are selected." : Object.keys(which).length ? "These match the filters." : "These are all open runs. Set filters first to choose some."
+  const source = which.ids ? "These are selected." : Object.keys(which).length ? "These match the filters." : "No filter is set, so this includes all unfinished runs."
   askFirst({
-    title: `Cancel ${count(matched, "open run")}?`, yes: `Cancel ${count(matched, "run")}`, no: "Keep them", danger: true, act, fields: reasonField,
+    manual: "failures",
+    title: `Cancel ${count(matched, "unfinished run")}?`, yes: `Cancel ${count(matched, "run")}`, no: "Keep them", danger: true, act, fields: reasonField,
     says: <>
       <p>{source}</p>
       <p>Running code is stopped, and the runs that they have called end too. Schedules continue, and items that have not begun stay queued.</p>
@@ -29,7 +30,7 @@ export async function askCancelRuns(which: Which, done?: () => void): Promise<vo
   })
 }
 
-const noneOpen = () => new ApiError("invalid", "There is no open run to cancel: all have ended.")
+const noneOpen = () => new ApiError("invalid", "There is no unfinished run to cancel: all have ended.")
 
 /** Bounds the filters by the node's clock, since that of the browser may be wrong. */
 async function upToNewest(filters: Which): Promise<Which> {

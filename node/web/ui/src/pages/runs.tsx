@@ -35,10 +35,10 @@ export function Runs() {
     <div class="head">
       <h1>Runs</h1>{chosen.length ? <Selected of={selection} /> : byData ? <Searched answer={list.answer} /> : <Count filters={filters} />}<span class="grow" />
       {toCancel.length > 0 && <Action key="cancel" needs="run.cancel_many" danger act={() => askCancelRuns({ ids: toCancel }, selection.clear)}>Cancel…</Action>}
-      {!chosen.length && !byData && list.value?.some(isOpen) && <Action key="cancel all" needs="run.cancel_many" danger act={() => askCancelRuns(filters)}>Cancel all open…</Action>}
+      {!chosen.length && !byData && list.value?.some(isOpen) && <Action key="cancel all" needs="run.cancel_many" danger act={() => askCancelRuns(filters)}>Cancel all unfinished…</Action>}
       {chosen.length > 0
-        ? <>{toRerun.length > 0 && <Action needs="run.retry_many" shortcut="r" act={() => askRunAgain({ status, ids: toRerun }, selection.clear)}>Run again…</Action>}<button type="button" onClick={selection.clear}>Clear</button></>
-        : ended.includes(status) && !byData && !!list.value?.length && <Action needs="run.retry_many" shortcut="r" act={() => askRunAgain(allOf(filters))}>Run all {status.toLowerCase()} again…</Action>}
+        ? <>{toRerun.length > 0 && <Action needs="run.retry_many" shortcut="r" act={() => askRunAgain({ status, ids: toRerun }, selection.clear)}>Rerun…</Action>}<button type="button" onClick={selection.clear}>Clear</button></>
+        : ended.includes(status) && !byData && !!list.value?.length && <Action needs="run.retry_many" shortcut="r" act={() => askRunAgain(allOf(filters))}>Rerun all {status.toLowerCase()}…</Action>}
     </div>
     <div class="head">
       <Search label={searchLabel()} />
@@ -48,11 +48,11 @@ export function Runs() {
       <RefChoice of="rule" />
       <RefChoice of="user" />
       <TimeChoice />
-      <Source of="trigger" /><Source of="item" /><Source of="run" name="called_by" /><Only name="untriggered">Scheduled items, runs by hand</Only><Only name="in_stats">Without canceled runs, repetitions and tries</Only><Only name="failure">Failed alike</Only><Only name="batch">Run again together</Only>
+      <Source of="trigger" /><Source of="item" /><Source of="run" name="called_by" /><Only name="untriggered">Scheduled items, manual runs</Only><Only name="in_stats">Without canceled runs, reruns and test runs</Only><Only name="failure">With the same error</Only><Only name="batch">Reruns of one batch</Only>
     </div>
     <HistoryBegins />
     <NewRows list={list} noun="run" />
-    <RunTable list={list} time={otherTime()} selection={may("run.retry_many") ? selection : undefined} none={list.answer.sofar ? "Searching…" : filters.name || filters.key ? "No run fits." : undefined} />
+    <RunTable list={list} time={otherTime()} selection={may("run.retry_many") ? selection : undefined} none={list.answer.sofar ? "Searching…" : filters.name || filters.key ? "No run matches." : undefined} />
     <Pages list={list} />
   </>
 }
@@ -115,7 +115,7 @@ function Row({ run, of, selection, nested, time }: { run: Run; time?: OtherTime;
         </td>
         <td class="less"><RefLink to={run.function ?? run.automation} /></td>
       </>}
-      <td>{of ? <a href={"/runs/" + run.id} data-row><When at={run.scheduled_for} /></a> : <When at={time ? time.of(run) : run.scheduled_for} />}{of && run.manual && <small> {run.backfill ? "backfill" : "by hand"}</small>}</td>
+      <td>{of ? <a href={"/runs/" + run.id} data-row><When at={run.scheduled_for} /></a> : <When at={time ? time.of(run) : run.scheduled_for} />}{of && run.manual && <small> {run.backfill ? "backfill" : "manual"}</small>}</td>
       <td class="num" data-label={run.status === "Processing" || run.waiting ? "for" : "took"}><Took run={run} /></td>
       <td class="mono less says"><Says run={run} /></td>
     </tr>

@@ -28,7 +28,7 @@ export const behind = (t: Trigger) => t.active && (t.overlap === "queue" || t.ca
 
 export async function resume(triggers: Trigger[]): Promise<void> {
   await each(triggers.filter(resumable), t => ask("trigger.resume", { id: t.id }), tell)
-  say(`${named(triggers)} ${one(triggers) ? "goes" : "go"} on`)
+  say(`${named(triggers)} ${one(triggers) ? "is" : "are"} resumed`)
 }
 
 const listedMax = 12
@@ -45,6 +45,7 @@ function Which({ triggers, alone }: { triggers: Trigger[]; alone: string }) {
 
 export function askResume(triggers: Trigger[]): void {
   askFirst({
+    manual: "schedules",
     title: `Resume ${named(triggers)}?`, yes: "Resume", act: () => resume(triggers),
     says: <Which triggers={triggers} alone={`It runs again when it is due: ${triggers[0]!.words ?? triggers[0]!.cron_schedule}.`} />,
   })
@@ -55,7 +56,7 @@ export function askRun(triggers: Trigger[]): void {
     await each(triggers, t => ask("trigger.run", { id: t.id }), tell)
     say(`${named(triggers)} ${one(triggers) ? "runs" : "run"} now`)
   }
-  askFirst({ title: `Run ${named(triggers)} now?`, yes: "Run now", act: run, says: <Which triggers={triggers} alone="It runs once, besides its schedule." /> })
+  askFirst({ manual: "schedules", title: `Run ${named(triggers)} now?`, yes: "Run now", act: run, says: <Which triggers={triggers} alone="It runs once now, in addition to its due times." /> })
 }
 
 export function askPause(triggers: Trigger[]): void {
@@ -63,10 +64,10 @@ export function askPause(triggers: Trigger[]): void {
     await each(triggers.filter(t => t.active), t => ask("trigger.pause", { id: t.id, reason: fields.reason, ...readUntil(fields) }), tell)
     say(`${named(triggers)} ${one(triggers) ? "is" : "are"} paused`)
   }
-  const says = "No new run is made during the pause. Runs that have started go on."
-    + (triggers.some(behind) ? " The times that wait for their turn are skipped." : "")
+  const says = "The schedule starts no runs during the pause. Runs in progress continue."
+    + (triggers.some(behind) ? " Due times that are waiting for an earlier run are skipped." : "")
     + (triggers.some(backfills) ? " A run of the backfill that is already queued still starts." : "")
-  askFirst({ title: `Pause ${named(triggers)}?`, yes: "Pause", act: pause, fields: error => <>{reasonField(error)}{actsForAll(triggers) && untilField(error)}</>, says })
+  askFirst({ manual: "schedules", title: `Pause ${named(triggers)}?`, yes: "Pause", act: pause, fields: error => <>{reasonField(error)}{actsForAll(triggers) && untilField(error)}</>, says })
 }
 
 /** Shows whether a schedule is active. A click pauses or resumes it. */
@@ -87,9 +88,9 @@ export function RunWith({ trigger: t }: { trigger: Trigger }) {
     <DataField data={t.data} target={t.function?.id} error={error} />
     <p><label><input type="checkbox" name="overlap" value="allow" /> Also if another run has not ended</label></p>
   </>
-  return <Action needs="trigger.run" runsAs={t.running_user} act={() => askFirst({ title: `Run ${t.name} now?`, yes: "Run now", act: run, fields })}>Run with other data…</Action>
+  return <Action needs="trigger.run" runsAs={t.running_user} act={() => askFirst({ manual: "schedules", title: `Run ${t.name} now?`, yes: "Run now", act: run, fields })}>Run with other data…</Action>
 }
 
 export function Delete({ trigger: t }: { trigger: Trigger }) {
-  return <Action needs="trigger.delete" runsAs={t.running_user} danger act={() => askToDelete("trigger", t, "It will not run again. What has run stays in the list of runs, and the schedule can be brought back.")}>Delete…</Action>
+  return <Action needs="trigger.delete" runsAs={t.running_user} danger act={() => askToDelete("trigger", t, "It will not run again. Its past runs stay in the list of runs, and you can restore the schedule.")}>Delete…</Action>
 }

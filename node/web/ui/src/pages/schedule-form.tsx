@@ -64,7 +64,7 @@ export function ScheduleForm({ trigger, like }: { trigger?: Trigger; like?: Trig
   return <>
     <div class="head"><h1>{title}</h1></div>
     <div class="two wide">
-      <div class="sheet pad"><Form send={send} of={t} submit={t ? "Save" : "Create"} close={close} draft={t ? draftOf(t) : from ? "like " + from.id : "new schedule " + place.value.query.get("function")}>{error => <>
+      <div class="sheet pad"><Form manual="schedules" send={send} of={t} submit={t ? "Save" : "Create"} close={close} draft={t ? draftOf(t) : from ? "like " + from.id : "new schedule " + place.value.query.get("function")}>{error => <>
         <NameField of={from} copy={!t} error={error} />
         <WhenField cron={cron} typed={field => { takeZone(field); setCron(field.value) }} error={error} />
         <ZoneField chosen={of} choose={setOf} error={error} />
@@ -76,7 +76,7 @@ export function ScheduleForm({ trigger, like }: { trigger?: Trigger; like?: Trig
           <InputField label="Description" name="description" error={error} defaultValue={from?.description ?? ""} />
           <div class="pair">
             <Field label="If the last run has not ended" name="overlap" error={error}><select name="overlap"><Options of={{ skip: "skip the next", queue: "the next waits for it", allow: "run both" }} chosen={from?.overlap} /></select></Field>
-            <Field label="If runs were missed" name="catch_up" error={error} hint="With “run each of them”, the next run waits and is never skipped for the last one."><select name="catch_up"><Options of={{ latest: "run once for them", all: "run each of them", none: "leave them out" }} chosen={from?.catch_up} /></select></Field>
+            <Field label="If runs were missed" name="catch_up" error={error} hint="With “run each of them”, the next run waits and is never skipped for the last one."><select name="catch_up"><Options of={{ latest: "run once for them", all: "run each of them", none: "skip them" }} chosen={from?.catch_up} /></select></Field>
             <InputField label="Catch up runs missed in the last" name="catch_up_window" error={error} placeholder="24h" defaultValue={from?.catch_up_window ?? ""} />
             <InputField label="Delay each by up to" name="jitter" error={error} placeholder="no delay" defaultValue={from?.jitter ?? ""} />
             <InputField label="Not before" name="starts_at" error={error} hint={boundHint(starts, of)} type="datetime-local" step={stepOf(starts)} value={starts} onInput={event => setStarts(event.currentTarget.value)} />
@@ -106,7 +106,7 @@ function CalendarFields({ stored, days, set, error }: { stored?: Ref; days: Days
       <select name="calendar" onInput={event => set({ calendar: event.currentTarget.value })}><Options of={{ "": "none", ...useNames("calendar", stored) }} chosen={days.calendar} /></select>
     </Field>
     {days.calendar && <Field label="On a closed day" name="on_closed" error={error}>
-      <select name="on_closed" onInput={event => set({ on_closed: event.currentTarget.value })}><Options of={{ skip: "leave the run out", next: "run on the next open day" }} chosen={days.on_closed} /></select>
+      <select name="on_closed" onInput={event => set({ on_closed: event.currentTarget.value })}><Options of={{ skip: "skip the run", next: "run on the next open day" }} chosen={days.on_closed} /></select>
     </Field>}
   </div>
 }

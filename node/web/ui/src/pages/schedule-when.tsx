@@ -34,7 +34,7 @@ export function WhenField({ cron, typed, error }: WhenProps) {
   return <fieldset class="field when"><legend>When</legend>
     <div class="buttons">
       <select aria-label="Days" value={chosen?.on ?? ""} onChange={event => setKind(event.currentTarget.value as Choices["on"])}>
-        {!chosen && <option value="">As the cron line says</option>}
+        {!chosen && <option value="">Custom cron expression</option>}
         <Options of={kinds} chosen={chosen?.on} />
       </select>
       {chosen && <Times chosen={chosen} set={set} />}

@@ -59,7 +59,7 @@ function Schedule({ id }: { id: string }) {
     <MissingData of={t} />
     {!t.active && <Paused trigger={t} />}
     {waits(t) && <p class="sheet pad note">It does not run before <When at={t.decided_up_to} />, as the clock was ahead when it ran last. If the clock is right now, resume it.</p>}
-    {behind(t) && <p class="sheet pad">It is behind: its times since <When at={t.next_run} /> wait for their turn.</p>}
+    {behind(t) && <p class="sheet pad">It is behind: its times since <When at={t.next_run} /> are waiting to run, one after the other.</p>}
     {t.description && <p>{t.description}</p>}
     <BackfillProgress trigger={t} />
     {backfill && <BackfillDialog trigger={t} close={() => setBackfill(false)} />}
@@ -93,12 +93,12 @@ function Settings({ trigger: t }: { trigger: Trigger }) {
   const rows: [string, unknown][] = [
     ["When", <Words trigger={t} />],
     ["Time zone", <>{t.time_zone.replaceAll("_", " ")} {t.time_zone !== zone && may("trigger.update") && actsFor(t.running_user) && <button type="button" class="link text" onClick={() => askZone([t])}>Change to {cityOf(zone)}…</button>}</>],
-    ["Calendar", t.calendar?.id && <><RefLink to={t.calendar} />: a run on a closed day {t.on_closed === "next" ? "moves to the next open day" : "is left out"}</>],
+    ["Calendar", t.calendar?.id && <><RefLink to={t.calendar} />: a run on a closed day {t.on_closed === "next" ? "moves to the next open day" : "is skipped"}</>],
     [t.automation?.id ? "Automation" : "Function", <RefLink to={t.function ?? t.automation} />],
     ["Runs as", <RefLink to={t.running_user} />],
     ["Data", hides(t, "data") ? <Hidden /> : Object.keys(t.data ?? {}).length ? <pre>{json(t.data)}</pre> : undefined],
-    ["If the last run has not ended", t.overlap === "allow" ? "both run" : t.catch_up === "all" ? "the next ones wait, and each runs in its turn" : t.overlap === "queue" ? "the next waits for it" : "the next is skipped"],
-    ["If runs were missed", t.catch_up === "none" ? "they are left out" : `${t.catch_up === "all" ? "a run for each that was" : "one run for all that were"} missed in the last ${t.catch_up_window}`],
+    ["If the last run has not ended", t.overlap === "allow" ? "both run" : t.catch_up === "all" ? "the next ones wait, and run in order" : t.overlap === "queue" ? "the next waits for it" : "the next is skipped"],
+    ["If runs were missed", t.catch_up === "none" ? "they are skipped" : `${t.catch_up === "all" ? "a run for each that was" : "one run for all that were"} missed in the last ${t.catch_up_window}`],
     ["Delay", t.jitter && `up to ${t.jitter}`],
     ["Must start within", t.start_within && lengthInWords(t.start_within)],
     ["Priority", t.priority],
@@ -111,6 +111,6 @@ function Settings({ trigger: t }: { trigger: Trigger }) {
 
 /** "up to 3 attempts, 10s apart, then longer": how a failed run is repeated. */
 export function retryWords(retry: Retry): string {
-  if (retry.max_attempts <= 1) return "it is not repeated"
+  if (retry.max_attempts <= 1) return "it is not retried"
   return `up to ${retry.max_attempts} attempts, the second after ${retry.backoff}` + (retry.multiplier > 1 ? `, each later one after ${retry.multiplier} times as long, ${retry.max_backoff} at most` : "")
 }

@@ -23,10 +23,10 @@ function askBringBack(deletion: Event, name: string): void {
       ...references.map(field => [field, was[field]?.id ? { id: was[field].id } : undefined]),
     ])
     await ask("trigger.create", input)
-    say(`${name} is back`)
+    say(`${name} is restored`)
     go("/schedules/" + deletion.subject)
   }
-  askFirst({ title: `Bring back ${name}?`, yes: "Bring it back", act: bringBack, says: <Was deletion={deletion} /> })
+  askFirst({ manual: "schedules", title: `Restore ${name}?`, yes: "Restore", act: bringBack, says: <Was deletion={deletion} /> })
 }
 
 function Was({ deletion }: { deletion: Event }) {
@@ -49,13 +49,13 @@ export function DeletedSchedules() {
     <div class="sheet">
       {gone?.length
         ? <table>
-          <thead><tr><th>Name</th><th><span class="unseen">Ledger</span></th><th>Deleted</th><th>By</th><th><span class="unseen">Bring back</span></th></tr></thead>
+          <thead><tr><th>Name</th><th><span class="unseen">Ledger</span></th><th>Deleted</th><th>By</th><th><span class="unseen">Restore</span></th></tr></thead>
           <tbody>{gone.map(event => <tr key={event.id}>
             <td><a href={"/audit?id=" + event.subject} data-row>{names[event.subject] ?? event.subject}</a></td>
             <td><a class="text" href={`/schedules/${event.subject}?ledger=1`} aria-label={`Ledger of ${names[event.subject] ?? event.subject}`}>Ledger</a></td>
             <td><When at={event.time} /></td>
             <td>{event.actor}</td>
-            <td class="num"><Action needs="trigger.create" label={`Bring back ${names[event.subject]}`} act={() => askBringBack(event, names[event.subject] ?? event.subject)}>Bring back…</Action></td>
+            <td class="num"><Action needs="trigger.create" label={`Restore ${names[event.subject]}`} act={() => askBringBack(event, names[event.subject] ?? event.subject)}>Restore…</Action></td>
           </tr>)}</tbody>
         </table>
         : <Empty answer={{ value: gone, error: answer.error }} what="deleted schedules">{next ? "None in the latest part of the log." : undefined}</Empty>}

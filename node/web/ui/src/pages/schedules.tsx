@@ -90,7 +90,7 @@ function ScheduleList() {
           </tr></thead>
           {chunks.map((chunk, n) => <Rows key={n} triggers={chunk} selection={selection} failing={failing} />)}
         </table>
-        : <Empty answer={answer} what="schedules">{filter ? "No schedule fits this search." : <>There is no schedule yet. {may("trigger.create") && <a class="text" href="/schedules?new=1">Create the first one</a>}</>}</Empty>}
+        : <Empty answer={answer} what="schedules">{filter ? "No schedule matches this search." : <>There is no schedule yet. {may("trigger.create") && <a class="text" href="/schedules?new=1">Create the first one</a>}</>}</Empty>}
     </div>
     {rows < shown.list.length && <p><button type="button" onClick={() => setRows(rows + rowsAtOnce)}>Show more</button> <span class="soft">{rows} of {count(shown.list.length, "schedule")}</span></p>}
     {may("audit.events") && <p><a class="text" href="/schedules?deleted=1">Deleted schedules</a></p>}

@@ -38,12 +38,13 @@ async function store(name: string, typed?: string): Promise<void> {
   if (!value) throw new ApiError("invalid", "The value is empty: paste it here.", "value")
 
   await ask("secret.set", { name, value })
-  say(`${name} is stored. It counts from now on.`)
+  say(`${name} is stored. It applies from now on.`)
 }
 
 /** Sets or replaces the value of a name. */
 export function askValue(name: string): void {
   askFirst({
+    manual: "secrets",
     title: `Set ${name}`, says: whoCanRead, yes: "Store the secret", act: ({ value }) => store(name, value),
     fields: error => <ValueField error={error} autofocus />,
   })
@@ -66,6 +67,7 @@ export function askNewSecret({ says, name, value, stored }: NewSecret = {}): voi
     stored?.(chosen)
   }
   askFirst({
+    manual: "secrets",
     title: "New secret", says: <>{says} {whoCanRead}</>, yes: "Store the secret", act,
     fields: error => <>
       <InputField label="Name" name="name" error={error} hint={<>Such as API_KEY. Code reads it as <code>os.environ["API_KEY"]</code>.</>}

@@ -15,7 +15,7 @@ function Secret({ text, children }: { text: string; children: ComponentChildren 
 }
 
 export function showSecret(title: string, text: string, says: ComponentChildren): void {
-  askFirst({ title, yes: "Done", no: "", act() {}, says: <Secret text={text}>{says}</Secret> })
+  askFirst({ manual: "authentication", title, yes: "Done", no: "", act() {}, says: <Secret text={text}>{says}</Secret> })
 }
 
 export function showLink(user: string, { url, expires }: Link): void {

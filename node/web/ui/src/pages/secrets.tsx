@@ -31,7 +31,7 @@ export function Secrets() {
           <thead><tr><th>Name</th><th>Used by</th><th>Changed</th><th><span class="unseen">Actions</span></th></tr></thead>
           <tbody>{secrets.map(secret => <Row key={secret.name} secret={secret} inFile={inFiles.has(secret.name)} />)}</tbody>
         </table>
-        : <Empty answer={answer} what="secrets">{sought ? "No secret has this in its name." : "A secret is an API key or a password for a function or a hook. There is none yet."}</Empty>}
+        : <Empty answer={answer} what="secrets">{sought ? "No secret has this in its name." : "A secret is an API key or a password for a function or a webhook. There is none yet."}</Empty>}
     </div>
   </>
 }
@@ -67,6 +67,7 @@ function askDelete(secret: Secret): void {
     say(`${secret.name} is deleted`)
   }
   askFirst({
+    manual: "secrets",
     title: `Delete ${secret.name}?`, yes: force ? "Delete it anyway" : "Delete", no: "Keep it", danger: true, act,
     says: <>{force && <>It is used by <UsedBy secret={secret} />. Without a value, runs and deliveries fail. </>}You cannot get its value back.</>,
   })

@@ -50,7 +50,7 @@ export function Settings({ f, saved }: { f: Func; saved: (f: Func) => void }) {
     <details open={open} onToggle={event => setOpen(event.currentTarget.open)}>
       <summary>Settings <small>{f.timeout} at most, {f.memory_limit}, {count(f.retry.max_attempts, "attempt")}, pool {f.pool}, {f.env?.length ? count(f.env.length, "secret") : "no secrets"}</small></summary>
       {open && <SettingsForm f={f} saved={saved} />}
-      <p class="buttons"><Action danger act={() => askToDelete("function", f, "Its versions and runs stay in the audit. This works only if no active schedule and no open item uses it.")}>Delete {f.name}…</Action></p>
+      <p class="buttons"><Action danger act={() => askToDelete("function", f, "Its versions and runs stay in the audit log. This works only if no active schedule and no unfinished item uses it.")}>Delete {f.name}…</Action></p>
     </details>
   </div>
 }
@@ -69,7 +69,7 @@ function SettingsForm({ f, saved }: { f: Func; saved: (f: Func) => void }) {
     const next = await update(input)
     saved(next)
     setShown(next)
-    say("The settings are saved. They count from the next run on.")
+    say("The settings are saved. They apply from the next run on.")
   }
   const text = (name: string, label: string, error?: ApiError, hint?: string) =>
     <InputField label={label} name={name} error={error} hint={hint} defaultValue={values[name]} />
@@ -77,16 +77,16 @@ function SettingsForm({ f, saved }: { f: Func; saved: (f: Func) => void }) {
     <Field label={label} name={name} error={error}><select name={name}>
       {Object.entries(options).map(([value, says]) => <option key={value} value={value} selected={value === values[name]}>{says}</option>)}
     </select></Field>
-  return <Form send={send} of={shown} submit="Save the settings" draft={draftOf(shown)}>{error => <><EnvField f={shown} field={env} error={error} /><div class="fields">
+  return <Form manual="retries" send={send} of={shown} submit="Save the settings" draft={draftOf(shown)}>{error => <><EnvField f={shown} field={env} error={error} /><div class="fields">
     {text("name", "Name", error)}
     {text("description", "Description", error)}
-    {text("timeout", "Time limit", error, "Such as 90s, 5m or 1h30m.")}
+    {text("timeout", "Timeout", error, "Such as 90s, 5m or 1h30m.")}
     {text("memory_limit", "Memory", error, "Resident memory of all processes of a run, such as 512MiB.")}
-    {text("max_attempts", "Attempts", error, "1: a failed run is not tried again.")}
-    {text("backoff", "Wait before the second attempt", error)}
-    {text("multiplier", "Each further wait is longer by", error)}
-    {text("max_backoff", "Longest wait", error)}
-    {choice("on_executor_loss", "If its executor is lost", error, { retry: "Run it again", fail: "Let the run fail" })}
+    {text("max_attempts", "Maximum attempts", error, "1: a failed run is not retried.")}
+    {text("backoff", "First retry delay", error)}
+    {text("multiplier", "Backoff multiplier", error)}
+    {text("max_backoff", "Longest retry delay", error)}
+    {choice("on_executor_loss", "If its executor is lost", error, { retry: "Retry the run", fail: "Let the run fail" })}
     {text("pool", "Pool of executors", error)}
     {choice("isolation", "Process", error, { warm: "warm: reused for one version and user", shared: "shared: reused across functions and users", fresh: "fresh: a new one for each run" })}
     {text("slots", "Slots", error, "Runs at once on each executor. 0: the executor's base slots.")}

@@ -74,10 +74,11 @@ function askSignal(run: Run, wait: Wait, name: string): void {
     say(`“${name}” is sent`)
   }
   askFirst({
+    manual: "approvals",
     title: `Send “${name}” to ${run.name}?`, yes: `Send “${name}”`, danger: no.test(name), act: send,
     says: <div class="waiting"><p>You answer the step “{wait.step}”.</p><Subject run={run} /></div>,
     fields: error => <>
-      <InputField label="Note" name="note" error={error} hint={session.value?.user ? `The answer is recorded under your name, ${me()}.` : "The answer is recorded under the page’s user, not your name. Add your name here if it matters."} autofocus autocomplete="off" />
+      <InputField label="Note" name="note" error={error} hint={session.value?.user ? `The answer is recorded under your name, ${me()}.` : "The answer is recorded under the web UI’s default user, not your name. Add your name here if it matters."} autofocus autocomplete="off" />
       <More error={error} names={["data"]}>
         <InputField label="Data" name="data" error={error} hint={<>JSON that the run gets with the signal. The note is its field <code>note</code>.</>} class="mono" autocomplete="off" spellcheck={false} placeholder={'{"amount": 20}'} />
       </More>

@@ -21,9 +21,9 @@ export function Stats({ filter }: { filter: { trigger?: string; function?: strin
       {stats?.steps.length
         ? <>
           <p><Rate of={stats} runs={runs(stats.since, stats.until)} />. {stats.slowest_run && took(stats)}</p>
-          <p><small>Canceled runs, repetitions and tries do not count.</small></p>
+          <p><small>Canceled runs, reruns and test runs do not count.</small></p>
         </>
-        : <Empty answer={answer} what="runs">No run of this time has ended.</Empty>}
+        : <Empty answer={answer} what="runs">No run ended in this period.</Empty>}
     </div>
     {stats && stats.steps.length > 0 && <Chart stats={stats} runs={runs} />}
   </div>

@@ -7,6 +7,7 @@ import { count, Hidden, hides, json, StatusMark } from "../parts"
 import { useShowMore } from "../show-more"
 import { age, moment, span, utc } from "../time"
 import { useCalled } from "./called"
+import { ErrorInFull } from "./run-error"
 import { RunTable } from "./runs"
 import { signalOf } from "./signal"
 import { WaitingFor } from "./waiting"
@@ -26,7 +27,7 @@ export function Steps({ run }: { run: Run }) {
   const linked = useAnswer<Page<Run>>("run.list", steps.some(step => step.kind === "call") ? { called_by: run.id, limit: callsLinked } : undefined, ["run"]).value?.records
   const allCalls = useAnswer<{ count: number }>("run.count", steps.some(calls) ? { called_by: run.id } : undefined, ["run"]).value?.count ?? 0
   if (hides(run, "steps")) return <p>Its steps are <Hidden />.</p>
-  const lost = run.finished_date && run.history_since && run.has_steps && <p class="bad later">It has done steps before history begins, which {run.status === "Canceled" ? "may be" : "are"} missing here.</p>
+  const lost = run.finished_date && run.history_since && run.has_steps && <p class="bad later">Retention has pruned its earliest steps, which {run.status === "Canceled" ? "may be" : "are"} missing here.</p>
   if (!steps.length) return lost || null
   const words = query.toLowerCase().split(/\s+/), axis = axisOf(run), failed = steps.filter(step => step.error).length
   const found = steps.map((step, n) => ({ step, number: n + 1 })).filter(({ step }) => words.every(word => `${step.name} ${step.status}`.toLowerCase().includes(word)))
@@ -53,7 +54,7 @@ export function Steps({ run }: { run: Run }) {
           </tr></thead>
           <tbody>{rows}</tbody>
         </table>
-        : <p class="soft pad">No step fits.</p>}
+        : <p class="soft pad">No step matches.</p>}
     </div>
     {!!shownCalls?.length && <>
       <div class="head later">
@@ -89,7 +90,7 @@ function Bar({ step, axis: { from, length } }: { step: RunStep; axis: Axis }) {
 function Row({ run, step, number, axis, called }: { run: Run; step: RunStep; number: number; axis: Axis; called?: Run }) {
   const [open, setOpen] = useState(false)
   const { started_date: began, finished_date: ended, tries = 1 } = step
-  const notes = [run.automation && kinds[step.kind], tries > 1 && `${tries} tries`, !step.attempt && "kept from the earlier run"].filter(Boolean).join(", ")
+  const notes = [run.automation && kinds[step.kind], tries > 1 && `${tries} attempts`, !step.attempt && "kept from the earlier run"].filter(Boolean).join(", ")
   const ran = calls(step) && step.attempt > 0 && step.status !== "Skipped"
   return <>
     <tr>
@@ -119,7 +120,7 @@ function Details({ step: { error, failures = [], result, logs } }: { step: RunSt
   const listed = useShowMore(failures, failuresShown)
 
   return <div class="step">
-    {error && <pre><b class="bad">{error.type}: {error.message}</b>{error.traceback && "\n" + error.traceback}</pre>}
+    {error && <ErrorInFull error={error} />}
     {failures.length > 0 && <div>
       <h3>{count(failures.length, "call")} failed</h3>
       <pre>{listed.shown.map(f => `index ${f.index}: ${f.type}: ${f.message}\n`)}</pre>

@@ -4,6 +4,7 @@ import { ask, type Func, type Run } from "../api"
 import { useAnswer } from "../live"
 import { Action, askFirst, type Fields, InputField, say, StatusMark, When } from "../parts"
 import type { FunctionTemplate as Template } from "../records"
+import { ErrorHelp } from "./run-error"
 import { startTest } from "./test-run"
 import { readValue, ValueField, whoCanRead } from "./secret-form"
 import { Sources, useVariables } from "./variables"
@@ -57,6 +58,7 @@ export function askCopy(template: Template, made: (f: Func) => void): void {
     made(f)
   }
   askFirst({
+    manual: "notifications",
     title: `New function: ${titleOf(template)}`, yes: "Create the function", act: create,
     says: <><p>{template.description}.</p><p><Needs template={template} /> You can change its code later.</p></>,
     fields: error => <>
@@ -99,7 +101,7 @@ function Outcome({ id, f }: { id: string; f: Func }) {
       {run.status === "Queued" && run.error ? <span><b class="bad">Not sent.</b> The next attempt begins <When at={run.retry_at} seconds away={false} />.</span> : <StatusMark status={run.status} />}
       {run.status === "Completed" && <span>The test is sent.</span>}<a class="text" href={"/runs/" + id}>Open the run</a>
     </p>
-    {run.error && <pre class="bad">{run.error.type}: {run.error.message}</pre>}
+    {run.error && <div><pre class="bad">{run.error.type}: {run.error.message}</pre><ErrorHelp error={run.error} /></div>}
     {run.error?.type === "VariableMissing" && <p><b>A secret is missing.</b> Set it, then send the test again.</p>}
     <Sources variables={variables} />
   </>

@@ -65,7 +65,7 @@ export function Chart({ timeline: t }: { timeline: TimelineView }) {
       const of = row.trigger ?? row.function ?? row.automation!
       const runs = row.trigger ? "/runs?trigger=" + of.id : "/runs?untriggered=true&function=" + of.id
       return <div class="row" key={of.id}>
-        <a href={row.trigger ? "/schedules/" + of.id : "/items?function=" + of.id} data-row>{of.name || "deleted"}{row.waiting && <small class="busy whole"> {row.waiting.toLocaleString("en")} waiting{!row.trigger && ","}</small>}{!row.trigger && <small> scheduled items, runs by hand</small>}</a>
+        <a href={row.trigger ? "/schedules/" + of.id : "/items?function=" + of.id} data-row>{of.name || "deleted"}{row.waiting && <small class="busy whole"> {row.waiting.toLocaleString("en")} waiting{!row.trigger && ","}</small>}{!row.trigger && <small> scheduled items, manual runs</small>}</a>
         <svg role="group" aria-label={described(row)}>
           {joined(row.past, pastSlot).map(p => <Tick key={p.from} x={Math.min(inSlot(p.from), present - markWidth)} kind={p.failed ? "bad" : p.canceled === p.count ? "mute" : "ok"}
             title={`${moment(p.from, now.peek())}: ${count(p.count, "run")}${p.failed ? `, ${p.failed} failed` : ""}`}

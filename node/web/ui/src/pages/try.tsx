@@ -6,10 +6,12 @@ import { DataEditor } from "../data-form"
 import type { Problem } from "../editor"
 import { useKept } from "../kept"
 import { useAnswer } from "../live"
+import { Help } from "../manual"
 import { Action, json, readData, StatusMark, statusOf, When } from "../parts"
 import type { Parameter } from "../records"
 import { HeldBriefly, useHeld } from "./held"
 import { Output } from "./output"
+import { ErrorInFull } from "./run-error"
 import { Took } from "./runs"
 import { startTest } from "./test-run"
 import { WaitingFor } from "./waiting"
@@ -68,13 +70,14 @@ export function Try({ f, draft, failed }: TryProps) {
   }
   return <div class="sheet">
     <div class="pad">
-      <h2>Try it</h2>
+      <h2>Test run</h2>
       <form ref={form} onSubmit={event => event.preventDefault()}>
         <DataEditor text={data} change={setTyped} parameters={parameters} hint="The effects are real: mails are sent, and payments are made." />
       </form>
       <p class="buttons">
         <Action shortcut="Ctrl Enter" act={run}>{draft === undefined ? "Run" : "Run the draft"} <kbd>Ctrl ↵</kbd></Action>
         {offered && data !== offered && <button type="button" onClick={() => setTyped(offered)}>Use the data of the last run</button>}
+        <Help page="functions" />
       </p>
       {draft !== undefined && <p class="soft">This does not save the draft. Schedules and items keep version {f.version}.</p>}
       {offered && <p class={data === offered ? "bad" : "soft"}>
@@ -94,11 +97,11 @@ function Tried({ id, failed }: { id: string; failed: (problem?: Problem) => void
   return <>
     <div class="pad bare buttons">
       <StatusMark status={statusOf(run)} />{run.started_date && <Took run={run} />}<a class="text" href={"/runs/" + id}>Open the run</a>
-      {open && <Action act={() => ask("run.cancel", { id, reason: "tried" })}>Cancel</Action>}
+      {open && <Action act={() => ask("run.cancel", { id, reason: "it was a test run" })}>Cancel</Action>}
     </div>
     {run.held && <div class="pad bare"><HeldBriefly held={run.held} /></div>}
     {run.waiting && <div class="pad bare"><WaitingFor wait={run.waiting} /></div>}
-    {run.error && <pre class="pad bare"><b class="bad">{run.error.type}: {run.error.message}</b>{run.error.traceback && "\n" + run.error.traceback}</pre>}
+    {run.error && <div class="pad bare"><ErrorInFull error={run.error} /></div>}
     {run.status === "Completed" && <div class="pad bare"><h2>Result</h2><pre>{json(run.result ?? null)}</pre></div>}
     <Output run={run} />
   </>

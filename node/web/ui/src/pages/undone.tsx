@@ -28,7 +28,7 @@ export function Undone({ entries, more, reload }: { entries: Attention[]; more: 
   return <>
     {shown.map((of, n) => <UndoneLine key={of.id ?? n} of={of} reload={reload} />)}
     {rest > 0 && <p><button type="button" class="link text" onClick={() => setAll(true)}>Show {rest} more</button></p>}
-    {!rest && more > 0 && <p class="soft">{more} more will follow when some of these are solved.</p>}
+    {!rest && more > 0 && <p class="soft">{more} more will appear when you resolve some of these.</p>}
   </>
 }
 
@@ -42,7 +42,7 @@ function UndoneLine({ of, reload }: { of: Attention; reload: () => void }) {
   const dismiss = async () => {
     await ask("run.resolve", { id: of.id })
     reload()
-    say(`Done with ${name}, until it happens again`)
+    say(`${name} is resolved, until it happens again`)
   }
 
   return <div class="line undone">
@@ -52,7 +52,7 @@ function UndoneLine({ of, reload }: { of: Attention; reload: () => void }) {
     <span class="buttons">
       {of.user && <Action needs="user.delete" act={() => setLeaver(of.user)}>Hand over…</Action>}
       {of.remedy && <Action label={`Copy the command for ${name}`} act={copyRemedy}>Copy the command</Action>}
-      {of.id && <Action needs="run.resolve" label={`Done with it: ${name}`} act={dismiss}>Done with it</Action>}
+      {of.id && <Action needs="run.resolve" label={`Resolve: ${name}`} act={dismiss}>Resolve</Action>}
       {of.blocked_by && <a class="text" href={(of.blocked_by.startsWith("run_") ? "/runs/" : "/items/") + of.blocked_by}>Show the {of.kind === "stranded" ? "oldest" : "blocking"} run</a>}
     </span>
     {leaver && <DeleteUser id={leaver} leftover close={() => setLeaver(undefined)} done={reload} />}

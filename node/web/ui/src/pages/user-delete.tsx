@@ -3,7 +3,7 @@ import { useState } from "preact/hooks"
 import { ApiError, ask } from "../api"
 import { Options } from "../fields"
 import { useAnswer } from "../live"
-import { Action, count, Dialog, ErrorNote, Field, Form, say } from "../parts"
+import { Action, count, Dialog, entityWord, ErrorNote, Field, Form, say } from "../parts"
 import type { Roles, UserDeleted, UserToken, UserWork } from "../records"
 
 const nobody = "-" // no user has this id
@@ -36,7 +36,7 @@ export function DeleteUser({ id, leftover, close, done }: Props) {
 
   const submit = leftover ? "Hand over" : to === nobody ? "Delete" : "Hand over and delete"
   return <Dialog title={leftover ? `Hand over the work of ${id}` : `Delete ${id}?`} close={close}>
-    <Form send={send} submit={submit} close={close} danger>{error => <>
+    <Form manual="roles" send={send} submit={submit} close={close} danger>{error => <>
       <Field label="Who takes over" name="hand_over_to" error={error} hint={!leftover && `${id} is logged out at once. You cannot undo this.`}>
         <select name="hand_over_to" autofocus onInput={event => setTo(event.currentTarget.value)}>
           <option value="">Choose a user…</option>
@@ -61,7 +61,7 @@ async function untilDeleted(request: object): Promise<void> {
 }
 
 function Preview({ id, to, work, reload }: { id: string; to: string; work: UserWork; reload: () => void }) {
-  const counts = { schedule: work.triggers, rule: work.rules, hook: work.hooks, item: work.items, "open run": work.runs, approval: work.approvals }
+  const counts = { schedule: work.triggers, rule: work.rules, webhook: work.hooks, item: work.items, "unfinished run": work.runs, approval: work.approvals }
   const moved = Object.entries(counts).filter(([, n]) => n > 0).map(([noun, n]) => count(n, noun)).join(", ")
   const unlisted = work.triggers + work.rules + work.hooks - work.records.length
 
@@ -75,9 +75,9 @@ function Preview({ id, to, work, reload }: { id: string; to: string; work: UserW
     <p>{moved ? <>{to === nobody ? "Left without a user" : `${to} gets`}: <b>{moved}</b>.</> : "There is nothing to hand over."}</p>
     {work.shared_approvals > 0 && <p>Left to the other approvers: {count(work.shared_approvals, "approval")}.</p>}
     {work.records.length > 0 && <details open={work.records.length <= 5}>
-      <summary>Schedules, rules and hooks</summary>
+      <summary>Schedules, rules and webhooks</summary>
       <ul>
-        {work.records.map(r => <li key={r.id}>{r.name} <small>{r.entity === "trigger" ? "schedule" : r.entity}{r.file && `, from ${r.file}`}</small></li>)}
+        {work.records.map(r => <li key={r.id}>{r.name} <small>{entityWord(r.entity)}{r.file && `, from ${r.file}`}</small></li>)}
         {unlisted > 0 && <li>and {unlisted.toLocaleString("en")} more</li>}
       </ul>
     </details>}

@@ -35,11 +35,11 @@ export function UserPage({ id }: { id: string }) {
     </div>
     {person && <p class="words">{person.name !== id && person.name} {person.email}</p>}
     <OpenNote />
-    <p class="soft">A token is the password for this page, the command line and programs. A session is a browser that is logged in. A link logs in one browser, once.</p>
+    <p class="soft">A token is the password for the web UI, the command line and programs. A session is a browser that is logged in. A link logs in one browser, once.</p>
     <div class="sheet">
       {tokens.length
         ? <table>
-          <thead><tr><th>Kind</th><th>Name</th><th>Made</th><th>Ends</th><th><span class="unseen">Delete</span></th></tr></thead>
+          <thead><tr><th>Kind</th><th>Name</th><th>Created</th><th>Expires</th><th><span class="unseen">Delete</span></th></tr></thead>
           <tbody>{tokens.map(token => <tr key={token.id}>
             <td>{token.kind}</td>
             <td title={token.name}>{nameOf(token)}{token.only && <div><small>only {token.only.join(", ")}</small></div>}</td>
@@ -69,7 +69,7 @@ function askRole(id: string, before: string): void {
     say(`${id} has the role ${role}${note ? `; ${note}` : ""}`)
   }
   const says = id === session.value!.user && "This is your own role. Only another superuser can give it back to you."
-  askFirst({ title: `Change the role of ${id}`, says, yes: "Change the role", act: change, fields: error => <RoleField chosen={before} error={error} /> })
+  askFirst({ manual: "roles", title: `Change the role of ${id}`, says, yes: "Change the role", act: change, fields: error => <RoleField chosen={before} error={error} /> })
 }
 
 const lifetimes = { "": "never", "30d": "in 30 days", "90d": "in 90 days", "365d": "in a year" }
@@ -83,10 +83,11 @@ function askToken(id: string): void {
       : <>Keep it in a password manager, as the password for the name <b>{id}</b>.</>)
   }
   askFirst({
-    title: `New token for ${id}`, yes: "Make the token", act: create,
+    manual: "authentication",
+    title: `New token for ${id}`, yes: "Create the token", act: create,
     fields: error => <>
       <InputField label="What it is for" name="name" error={error} required autofocus autocomplete="off" defaultValue={id === me() ? "password manager" : ""} />
-      <Field label="It ends" name="expires" error={error}><select name="expires"><Options of={lifetimes} /></select></Field>
+      <Field label="Expires" name="expires" error={error}><select name="expires"><Options of={lifetimes} /></select></Field>
       <ScopeFields error={error} />
     </>,
   })
@@ -97,5 +98,5 @@ function askDelete(id: string, token: TokenInfo): void {
     await ask("user.token_delete", { id, token: token.id })
     say(`The ${token.kind} is deleted`)
   }
-  askFirst({ title: `Delete the ${titleOf(token)} of ${id}?`, yes: "Delete", no: "Keep it", danger: true, act: remove, says: "It stops working at once. A browser or program that uses it is logged out." })
+  askFirst({ manual: "authentication", title: `Delete the ${titleOf(token)} of ${id}?`, yes: "Delete", no: "Keep it", danger: true, act: remove, says: "It stops working at once. A browser or program that uses it is logged out." })
 }

@@ -42,7 +42,7 @@ export async function setRole(id: string, role: string, before?: string): Promis
 }
 
 export function OpenNote() {
-  return session.value!.closed ? null : <p class="sheet pad warning">This Belfry is open: nobody needs to log in, and each caller can name any user. Start it with <code>--login</code> to close it.</p>
+  return session.value!.closed ? null : <p class="sheet pad warning">Authentication is off: Belfry needs no login, and each caller can act as any user. To enable authentication, start it with <code>--login</code>.</p>
 }
 
 export function Users() {
@@ -67,7 +67,7 @@ export function Users() {
             <td>{u.email}</td>
           </tr>)}</tbody>
         </table>
-        : <Empty answer={answer} what="users">No user fits this search.</Empty>}
+        : <Empty answer={answer} what="users">No user matches this search.</Empty>}
     </div>
     <div class="sheet pad later">
       <h2>Roles</h2>
@@ -84,7 +84,7 @@ function Invite({ close }: { close: () => void }) {
   const id = userIdOf(name)
 
   const send = async ({ email, role = "" }: Fields) => {
-    if (!id) throw new ApiError("invalid", "A login needs letters a to z or digits: add the name in Latin letters.", "id")
+    if (!id) throw new ApiError("invalid", "A login name needs the characters a to z or digits: add the name in Latin letters.", "id")
 
     if (created.current !== id) {
       const taken = await ask<User>("user.get", { id }).catch(() => undefined) // a repeated create would succeed
@@ -98,7 +98,7 @@ function Invite({ close }: { close: () => void }) {
     showLink(id, link)
   }
   return <Dialog title="Invite a person" close={close}>
-    <Form send={send} submit="Make the link" close={close}>{error => <>
+    <Form manual="authentication" send={send} submit="Create the link" close={close}>{error => <>
       <InputField label="Name" name="id" error={error} hint={id ? <>The person logs in as <b>{id}</b>.</> : "Such as Ann Lee, or ann."}
         onInput={event => setName(event.currentTarget.value.trim())} required autofocus autocomplete="off" autocapitalize="none" spellcheck={false} />
       <InputField label="E-mail" name="email" error={error} hint="Belfry sends no mail: you pass the link on. You can leave it empty." type="email" autocomplete="off" />

@@ -74,7 +74,7 @@ export function UsedBy({ f, referrers }: { f: Meta; referrers?: Referrers }) {
 }
 
 const moves = { "1d": "Move each one a day later", "7d": "Move each one a week later" }
-const holds = (): Record<string, string> => ({ "": "Let them run when they are due", ...(may("item.update_many") && moves), cancel: "Cancel them for good" })
+const holds = (): Record<string, string> => ({ "": "Let them run when they are due", ...(may("item.update_many") && moves), cancel: "Cancel them permanently" })
 
 /** Pauses the schedules of a function, and moves or cancels its queued items if wanted. */
 function PauseAll({ f, rules, items, close }: { f: Meta; rules: boolean; items: number; close: () => void }) {
@@ -89,8 +89,8 @@ function PauseAll({ f, rules, items, close }: { f: Meta; rules: boolean; items: 
     close()
   }
   return <Dialog title={`Pause all that use ${f.name}`} close={close}>
-    <p>{active ? `${count(active, "active schedule")}. ` : active === 0 && "No schedule of it is active. "}What runs at this moment goes on.{rules && " Its rules go on, too: pause each on its own page."}</p>
-    <Form send={send} submit="Pause all" close={close}>{error => <>
+    <p>{active ? `${count(active, "active schedule")}. ` : active === 0 && "No schedule of it is active. "}Runs in progress continue.{rules && " Its rules stay active: pause each on its own page."}</p>
+    <Form manual="schedules" send={send} submit="Pause all" close={close}>{error => <>
       {items > 0 && <Field label={`Its ${count(items, "queued item")}`} name="items"><select name="items"><Options of={holds()} /></select></Field>}
       <InputField label="Reason" name="reason" error={error} hint="Others see it beside each schedule. You can leave it empty." autofocus autocomplete="off" />
     </>}</Form>
@@ -110,7 +110,7 @@ function ResumeAll({ f, close }: { f: Meta; close: () => void }) {
   }
   return <Dialog title={`Resume schedules of ${f.name}`} close={close}>
     {paused.length
-      ? <Form send={send} submit="Resume" close={close}>{() => paused.map(t => <p key={t.id}>
+      ? <Form manual="schedules" send={send} submit="Resume" close={close}>{() => paused.map(t => <p key={t.id}>
         <label><input type="checkbox" name={t.id} defaultChecked={why(t) === why(paused[0])} /> {t.name} <small>paused <When at={t.modified_date} away={false} /> {why(t)}</small></label>
       </p>)}</Form>
       : <Empty answer={answer} what="paused schedules" />}

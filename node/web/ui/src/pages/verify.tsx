@@ -9,12 +9,13 @@ import type { AuditVerdict } from "../records"
 export function askForSeal(check: (seal: string) => void): void {
   const act = ({ seal = "" }: Fields) => {
     const found = /\b\d+:[0-9a-f]{64}\b/i.exec(seal)
-    if (!found) throw new ApiError("invalid", "This is not a seal: paste a number, a colon and 64 characters.", "seal")
+    if (!found) throw new ApiError("invalid", "This is not a log checksum: paste a number, a colon and 64 characters.", "seal")
     check(found[0])
   }
   askFirst({
-    title: "Check a seal", yes: "Check", act, says: "This verifies the log, and that it is unchanged up to the seal.",
-    fields: error => <InputField label="Seal" name="seal" error={error} hint="An exported ledger has it in its last line." class="mono" required autofocus autocomplete="off" />,
+    manual: "audit-log",
+    title: "Verify a log checksum", yes: "Verify", act, says: "Belfry verifies the log, and checks that it is unchanged up to this checksum.",
+    fields: error => <InputField label="Log checksum" name="seal" error={error} hint="An exported ledger has it in its last line." class="mono" required autofocus autocomplete="off" />,
   })
 }
 
@@ -40,13 +41,13 @@ export function Verify({ seal }: { seal?: string }) {
   }
   const notes = verdict.notes?.map(note => <p key={note}>{note}.</p>)
   if (verdict.status === "clean") return <div role="status">
-    <p><span class="ok">✓ The log is sound.</span> {count(verdict.events, "event")} checked in {span(verdict.took_ms)}.</p>
-    {verdict.seal && <p class="words">It is unchanged up to the seal <code>{verdict.seal}</code>.</p>}{notes}
+    <p><span class="ok">✓ The log is valid.</span> {count(verdict.events, "event")} checked in {span(verdict.took_ms)}.</p>
+    {verdict.seal && <p class="words">It is unchanged up to the checksum <code>{verdict.seal}</code>.</p>}{notes}
   </div>
   return <div class="sheet pad failed" role="alert">
     {verdict.violations.some(v => v.property === "H1")
-      ? <p class="bad">✕ The log differs from a seal. If the seal is from this Belfry, keep the data directory, and compare it with a backup.</p>
-      : <p class="bad">✕ {count(verdict.violation_count, "event")} must not be as they are. Keep the data directory, and report this.</p>}
+      ? <p class="bad">✕ The log does not match a checksum. If the checksum is from this Belfry, keep the data directory, and compare it with a backup.</p>
+      : <p class="bad">✕ The log verifier found {count(verdict.violation_count, "violation")}. Keep the data directory, and report this.</p>}
     <ul class="words">{verdict.violations.map((v, n) => <li key={n}>{v.text} <small>{v.subject && <a class="text" href={"/audit?id=" + v.subject}>{v.subject}</a>} commit {v.seq}, {v.property}</small></li>)}</ul>
     {notes}
   </div>

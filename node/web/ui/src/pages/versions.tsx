@@ -31,12 +31,12 @@ export function Versions({ f, saved }: { f: Func; saved: (f: Func) => void }) {
     const next = await ask<Func>("function.update", { id: f.id, code: shown!.code, files: shown!.files ?? {}, lock: shown!.lock ?? "", if_revision: f.revision })
     saved(next)
     setQuery({ version: "", with: "" })
-    say(`Version ${shown!.version} is back, as version ${next.version}`)
+    say(`Version ${shown!.version} is restored, as version ${next.version}`)
   }
   return <>
     <div class="head">
       <h1>{f.name}</h1><span class="soft">versions</span><span class="grow" />
-      {shown && !same(shown, f) && <Action needs="function.update" act={bringBack}>Bring back version {shown.version}</Action>}
+      {shown && !same(shown, f) && <Action needs="function.update" act={bringBack}>Restore version {shown.version}</Action>}
       <Action main act={() => setQuery({ version: "", with: "" })}>Back to the code</Action>
     </div>
     {!shown ? <Empty answer={answer} what="versions" /> : <div class="two wide versions">

@@ -36,7 +36,7 @@ export function Waiting({ run }: { run: Run }) {
       <h2>{named ? wait.step : "Waiting " + waitWords(wait)}</h2>
       <p class="soft">
         {named ? `Waiting for ${quoted(wait.signals!)} since` : "Since"} <When at={wait.since} />.{" "}
-        {wait.until ? <>It goes on {wait.signals && "without a signal "}<When at={wait.until} seconds />.</> : timed && "The wait has no time limit."}
+        {wait.until ? <>It continues {wait.signals && "without a signal "}<When at={wait.until} seconds />.</> : timed && "The wait has no timeout."}
       </p>
       {wait.by && <Approvers by={wait.by} />}
       {wait.signals ? <Subject run={run} /> : <Answers run={run} />}
@@ -67,7 +67,8 @@ function askSkip(run: Run, wait: Wait): void {
     say("The wait is skipped")
   }
   askFirst({
+    manual: "steps",
     title: `Skip the wait of ${run.name}?`, yes: "Skip the wait", no: "Let it wait", act: skip,
-    says: `It goes on now, as if the time were over${wait.signals ? " and no signal had come" : ""}.`,
+    says: `The run continues now, as if the wait had timed out${wait.signals ? " and no signal had come" : ""}.`,
   })
 }
