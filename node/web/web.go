@@ -23,9 +23,11 @@ import (
 
 	"github.com/belfryhq/belfry/exec/lifecycle"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/docsite"
 	"github.com/belfryhq/belfry/node/internal/isolation"
 	"github.com/belfryhq/belfry/node/internal/losses"
 	"github.com/belfryhq/belfry/node/login"
+	"github.com/belfryhq/belfry/node/manual"
 )
 
 // Config configures a Server.
@@ -136,6 +138,8 @@ func Start(cfg Config) (*Server, error) {
 
 // routes returns the handlers by pattern. Those without admit answer everybody. The manual has a row for each.
 func (s *Server) routes() map[string]http.HandlerFunc {
+	docs := docsite.New(manual.Files(), s.cfg.Logger)
+
 	return map[string]http.HandlerFunc{
 		"GET /healthz":              func(w http.ResponseWriter, _ *http.Request) { say(w, http.StatusOK, "ok") },
 		"GET /readyz":               s.ready,
@@ -152,6 +156,8 @@ func (s *Server) routes() map[string]http.HandlerFunc {
 		"DELETE /api/session":       s.serving(s.logOut),
 		"GET /oidc/login":           s.withProvider(s.beginOIDC),
 		"GET " + CallbackPath:       s.withProvider(s.finishOIDC),
+		"GET /docs":                 docs,
+		"GET " + docsite.Path:       docs,
 		"/api/":                     unknown,
 		"/":                         s.page,
 	}

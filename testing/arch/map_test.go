@@ -140,7 +140,11 @@ func packages() []entry {
 		{path: "node/metrics", imports: "node/internal/losses node/internal/coldstart node/api node/command node/scheduler projection eventlog", sentence: "metrics for Prometheus"},
 		{path: "node/feed", imports: "eventlog exec/lifecycle node/retry", sentence: "sends stored events to live subscribers"},
 		{path: "node/login", imports: "node/internal/grant node/internal/identity eventlog exec/address exec/lifecycle node/access node/api node/command node/scheduler projection", sentence: "whose token a caller has shown"},
-		{path: "node/web", imports: "node/internal/identity node/internal/isolation node/internal/httpwire node/internal/hookvendor node/internal/losses projection node/access node/command node/login eventlog exec/lifecycle node/api node/client node/feed", sentence: "HTTP: health, metrics, the API, live events and the page"},
+		// A package of its own, so that only one place knows the libraries for Markdown and for word stems.
+		{path: "node/internal/docs", sentence: "reads, searches and renders the pages of the manual"},
+		{path: "node/internal/docsite", imports: "node/api node/internal/docs", sentence: "serves the manual at /docs"},
+		{path: "node/manual", imports: "node/internal/docs", sentence: "the manual, for the web server and for cli"},
+		{path: "node/web", imports: "node/internal/docsite node/manual node/internal/identity node/internal/isolation node/internal/httpwire node/internal/hookvendor node/internal/losses projection node/access node/command node/login eventlog exec/lifecycle node/api node/client node/feed", sentence: "HTTP: health, metrics, the API, live events and the page"},
 		{
 			// eventlog/blocks: a node checks the stored stream before it starts.
 			path: "node", imports: "node/... exec/... projection eventlog eventlog/jetstream eventlog/blocks",

@@ -1,0 +1,48 @@
+package docs
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/kljensen/snowball/english"
+)
+
+// wordsOf splits a text into lower-case words. --keep-steps and keep_steps have the same two.
+func wordsOf(text string) []string {
+	return strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+}
+
+// isFiller recognizes the words of a question that do not name its topic. The usual lists also drop once, out and down.
+func isFiller(word string) bool {
+	switch word {
+	case "a", "an", "the", "of", "to", "in", "on", "for", "and", "or", "with", "is", "are", "be", "it", "its", "this", "that",
+		"i", "we", "you", "my", "our", "your", "how", "what", "do", "does", "can", "s":
+		return true
+	}
+	return false
+}
+
+// stem gives retry, retries and retried the same form.
+func stem(word string) string { return english.Stem(word, true) }
+
+// termsOf returns the stems of words without the fillers.
+func termsOf(words []string, stem func(string) string) (terms []string) {
+	for _, word := range words {
+		if !isFiller(word) {
+			terms = append(terms, stem(word))
+		}
+	}
+	return terms
+}
+
+// withPairs adds each two neighbouring terms as a further term, so that "rate limit" prefers texts that have the phrase.
+func withPairs(terms []string) []string {
+	all := slices.Clone(terms)
+	for n := 1; n < len(terms); n++ {
+		all = append(all, terms[n-1]+" "+terms[n])
+	}
+	return all
+}
+
+func isPair(term string) bool { return strings.Contains(term, " ") }

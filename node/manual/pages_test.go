@@ -1,0 +1,99 @@
+package manual_test
+
+import (
+	"html"
+	"io/fs"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/belfryhq/belfry/node/internal/docs"
+)
+
+func rendered(t *testing.T, page *docs.Page) string {
+	t.Helper()
+	var out strings.Builder
+	if err := page.WriteHTML(&out, func(target string) string { return target }); err != nil {
+		t.Fatal(err)
+	}
+	return out.String()
+}
+
+func TestEachGuideIsInTheContentsAndHasKeywords(t *testing.T) {
+	contents := string(load(t).Page(docs.Contents).Source)
+	for _, page := range pages(t, "*.md") {
+		if page.Name == docs.Contents {
+			continue
+		}
+
+		if !strings.Contains(contents, "]("+page.Name+".md)") {
+			t.Errorf("README.md does not list %s.md", page.Name)
+		}
+		if len(page.Keywords) == 0 {
+			t.Errorf("%s.md has no line <!-- keywords: … -->", page.Name)
+		}
+	}
+}
+
+func TestEdgeCasesComeLast(t *testing.T) {
+	for _, page := range pages(t, "*.md") {
+		parts := slices.DeleteFunc(page.Sections, func(s docs.Section) bool { return s.Level != 2 })
+		at := slices.IndexFunc(parts, func(s docs.Section) bool { return s.Heading == "Edge cases" })
+		if at >= 0 && at != len(parts)-1 {
+			t.Errorf("%s.md has %q after its edge cases", page.Name, parts[at+1].Heading)
+		}
+	}
+}
+
+// The renderer drops HTML, so a placeholder such as <name> outside of code would vanish.
+func TestPagesHaveNoHTMLButComments(t *testing.T) {
+	for _, page := range pages(t, "*.md", "reference/*.md") {
+		dropped := strings.Count(rendered(t, page), "<!-- raw HTML omitted -->")
+		if comments := strings.Count(string(page.Source), "<!--"); dropped > comments {
+			t.Errorf("%s.md has %d HTML tags: put them into backticks", page.Name, dropped-comments)
+		}
+	}
+}
+
+func TestPagesUseStandardTermsAndKeepNoDiary(t *testing.T) {
+	code := regexp.MustCompile("(?s)<code.*?</code>")
+	dialect := regexp.MustCompile(`(?i)\b(anew|mend(s|ed)?|(open|closed) Belfry|NATS of (your|its) own|ready functions?|the judge)\b`)
+	diary := regexp.MustCompile(`\b(e03f9a2|1c2c33a|d5bd543|dc8552f8|Test[A-Z][a-z]+[A-Z]\w+)\b`)
+
+	for _, page := range pages(t, "*.md", "reference/*.md") {
+		found := dialect.FindAllString(code.ReplaceAllString(rendered(t, page), ""), -1)
+		found = append(found, diary.FindAllString(string(page.Source), -1)...)
+		if len(found) > 0 {
+			t.Errorf("%s.md has %q: use the glossary's terms, and version numbers", page.Name, found)
+		}
+	}
+}
+
+// Guides print the labels of the web UI in bold, and nothing else.
+func TestBoldWordsAreLabelsOfTheWebUI(t *testing.T) {
+	var source strings.Builder
+	ui := os.DirFS("../web/ui/src")
+	err := fs.WalkDir(ui, ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+
+		text, err := fs.ReadFile(ui, name)
+		source.Write(text)
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	bold := regexp.MustCompile(`<strong>(.*?)</strong>`)
+	for _, page := range pages(t, "*.md") {
+		for _, found := range bold.FindAllStringSubmatch(rendered(t, page), -1) {
+			if label := html.UnescapeString(found[1]); !strings.Contains(source.String(), label) {
+				t.Errorf("%s.md names the label %q, which the web UI does not have", page.Name, label)
+			}
+		}
+	}
+}

@@ -1,0 +1,96 @@
+package manual_test
+
+import (
+	"io/fs"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/belfryhq/belfry/node/internal/docs"
+	"github.com/belfryhq/belfry/node/manual"
+)
+
+func load(t *testing.T) *docs.Manual {
+	t.Helper()
+	loaded, err := docs.Load(manual.Files())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return loaded
+}
+
+// pages returns the pages whose files match a pattern.
+func pages(t *testing.T, patterns ...string) (all []*docs.Page) {
+	t.Helper()
+	for _, pattern := range patterns {
+		files, err := fs.Glob(manual.Files(), pattern)
+		if err != nil || len(files) == 0 {
+			t.Fatalf("%s matches no page: %v", pattern, err)
+		}
+
+		for _, file := range files {
+			page, err := docs.ReadPage(manual.Files(), strings.TrimSuffix(file, ".md"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			all = append(all, page)
+		}
+	}
+	return all
+}
+
+func firstThree(t *testing.T, loaded *docs.Manual, query string) (names []string) {
+	t.Helper()
+	hits, err := loaded.Search(query)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, hit := range hits[:min(3, len(hits))] {
+		names = append(names, hit.Page.Name)
+	}
+	return names
+}
+
+func TestStandardTermsFindTheirPages(t *testing.T) {
+	loaded := load(t)
+	for term, name := range map[string]string{
+		"idempotent":        "idempotency",
+		"retention":         "retention",
+		"authentication":    "authentication",
+		"rate limit":        "rate-limits",
+		"throttle":          "rules",
+		"debounce":          "rules",
+		"daylight saving":   "schedules",
+		"high availability": "high-availability",
+		"quorum":            "high-availability",
+		"durable":           "steps",
+		"deterministic":     "steps",
+		"fan-out":           "steps",
+		"pagination":        "api",
+		"audit log":         "audit-log",
+		"API key":           "secrets",
+		"SSO":               "sso",
+		"GDPR":              "personal-data",
+		"web UI":            "web-ui",
+	} {
+		if found := firstThree(t, loaded, term); !slices.Contains(found, name) {
+			t.Errorf("%q finds %q first, want %s among them", term, found, name)
+		}
+
+		text, _ := loaded.Page(name).Markdown("")
+		if !strings.Contains(strings.ToLower(text), strings.ToLower(term)) {
+			t.Errorf("the text of %s does not use the term %q", name, term)
+		}
+	}
+}
+
+func TestTheTitleOfAGuideFindsItFirst(t *testing.T) {
+	loaded := load(t)
+	for _, page := range pages(t, "*.md") {
+		found := firstThree(t, loaded, page.Title)
+		if page.Name != docs.Contents && slices.Index(found, page.Name) != 0 {
+			t.Errorf("%q finds %q, want %s first", page.Title, found, page.Name)
+		}
+	}
+}
