@@ -28,6 +28,17 @@ const (
 	EntityHistory    Entity = "history"
 )
 
+// Noun is the entity's name in a message to a user: a trigger is a "schedule", and a hook a "webhook".
+func (e Entity) Noun() string {
+	if e == EntityTrigger {
+		return "schedule"
+	}
+	if e == EntityHook {
+		return "webhook"
+	}
+	return string(e)
+}
+
 // Kind describes how the log keeps a kind of record. node/api describes what callers may do with it.
 type Kind struct {
 	Entity Entity

@@ -62,7 +62,7 @@ func (l Life) Read(ctx context.Context, log Log) ([]Event, []uint64, error) {
 			return nil, nil, fmt.Errorf("read the history of %s at sequence %d: %w", w.subject, seq, err)
 		}
 		if found = slices.DeleteFunc(found, isRestatement); len(found) == 0 {
-			return nil, nil, damaged("commit %d should hold an event of %s and does not", seq, w.subject)
+			return nil, nil, damaged("commit %d should contain an event of %s and does not", seq, w.subject)
 		}
 		for n := len(found) - 1; n >= 0; n-- {
 			read.events, read.seqs = append(read.events, found[n]), append(read.seqs, seq)

@@ -39,7 +39,7 @@ func ParsePlace(text string) (Place, error) {
 		p.Index = int(n)
 	}
 	if err != nil {
-		return Place{}, fmt.Errorf("%q is not a place in the event log", text)
+		return Place{}, fmt.Errorf("%q is not a position in the event log", text)
 	}
 	return p, nil
 }

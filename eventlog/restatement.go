@@ -72,7 +72,7 @@ func (l Life) whole(ctx context.Context, log Log, last *HistoryRestated, seq uin
 			return nil, err
 		}
 		if len(parts) == 0 {
-			return nil, damaged("commit %d should hold a part of %s and does not", seq, l.Subject)
+			return nil, damaged("commit %d should contain a part of %s and does not", seq, l.Subject)
 		}
 		for _, part := range slices.Backward(parts) {
 			if part.Part == d.Part {

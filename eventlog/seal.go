@@ -39,7 +39,7 @@ func (s *Seal) UnmarshalText(text []byte) error {
 	seq, err := strconv.ParseUint(number, 10, 63)
 	hash, wrong := hex.DecodeString(digits)
 	if err != nil || wrong != nil || len(hash) != sha256.Size {
-		return fmt.Errorf("%.100q is not a seal: give a sequence, a colon and 64 hexadecimal digits", text)
+		return fmt.Errorf("%.100q is not a log checksum (seal): give a sequence, a colon and 64 hexadecimal digits", text)
 	}
 	*s = Seal{seq, [sha256.Size]byte(hash)}
 	return nil

@@ -24,7 +24,7 @@ const (
 	platform = runtime.GOOS + "/" + runtime.GOARCH
 )
 
-var errResolveTime = errors.New("the index has not given all answers within " + resolveMax.String())
+var errResolveTime = errors.New("the index has not sent all responses within " + resolveMax.String())
 
 // resolutions resolves dependencies, or tries locks. The work outlasts a request, and the same request again gets its result.
 type resolutions struct {

@@ -69,7 +69,7 @@ func (c Config) validateAddresses() error {
 		}
 	}
 	if u, err := url.Parse(c.URL); c.URL != "" && (err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.RawQuery+u.Fragment != "") {
-		return fmt.Errorf("--url %s: give the address of the web page, such as https://belfry.example.com", c.URL)
+		return fmt.Errorf("--url %s: give the address of the web UI, such as https://belfry.example.com", c.URL)
 	}
 	return c.validateAdvertise()
 }

@@ -32,7 +32,7 @@ type certificate struct {
 func (n *Node) openCertificate() error {
 	needed := n.secures(n.cfg.HTTPAddr) || n.securesNATS()
 	if n.cfg.TLSCert != "" && !needed {
-		return &LastingError{Err: errors.New("--tls-cert has no effect, because only a closed Belfry speaks TLS, on addresses that others can reach: give such an --http-addr or --nats-addr without --insecure, or leave --tls-cert out")}
+		return &LastingError{Err: errors.New("--tls-cert has no effect, because Belfry uses TLS only with authentication on, and only on addresses that others can reach: give such an --http-addr or --nats-addr without --insecure, or leave --tls-cert out")}
 	}
 	if err := n.clearCertificateFile(); err != nil {
 		return err

@@ -29,7 +29,7 @@ func (n *Node) fillStatus(ctx context.Context, st *api.ClusterStatus) {
 func (c Config) validateAccess() error {
 	switch {
 	case c.Login && c.Insecure:
-		return errors.New("--login closes this Belfry, and --insecure leaves it open: keep one")
+		return errors.New("--login turns authentication on, and --insecure leaves it off: keep one")
 	case (c.TLSCert == "") != (c.TLSKey == ""):
 		return errors.New("--tls-cert and --tls-key belong together: give both")
 	}
@@ -78,7 +78,7 @@ func (c Config) clusterKey(dir *datadir.Dir) (clusterkey.Key, error) {
 		return key, key.Create(path)
 	}
 	if !c.Login && !dir.Identity.Closed && !c.restoresClosed() {
-		err = fmt.Errorf("%w; or add --insecure to let everybody in", err)
+		err = fmt.Errorf("%w; or add --insecure to run without authentication", err)
 	}
 	return key, &LastingError{Err: err}
 }
@@ -90,9 +90,9 @@ func (c Config) needsKey(dir *datadir.Dir) (why string, mayMake bool) {
 	case c.Login:
 		return "--login is given", true
 	case c.restoresClosed():
-		return "the backup is of a closed Belfry", true
+		return "the backup is of a Belfry with authentication on", true
 	case dir.Identity.Closed:
-		return "this Belfry is closed", false
+		return "authentication is on", false
 	case c.reachable() != "" && !c.Insecure:
 		return c.reachable() + " is not a loopback address", dir.WasEmpty()
 	}

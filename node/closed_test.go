@@ -86,7 +86,7 @@ func TestHowABelfryBecomesClosed(t *testing.T) {
 		"a member on another machine":         {[]change{joins("10.0.0.2:7420")}, "belfry cluster key"},
 		"a member with --login":               {[]change{joins("127.0.0.1:1"), login}, "belfry cluster key"},
 		"a member that advertises a name":     {[]change{joins("127.0.0.1:1"), func(c *Config) { c.Advertise = "n1.example" }}, "--advertise n1.example is not a loopback"},
-		"a lost key, even with --insecure":    {[]change{withKey, ranBefore, keyLost, insecure}, "this Belfry is closed, and"},
+		"a lost key, even with --insecure":    {[]change{withKey, ranBefore, keyLost, insecure}, "authentication is on, and"},
 		"a lost key of one node, and --login": {[]change{withKey, ranBefore, keyLost, login}, "closed"},
 	} {
 		cfg := quietConfig(t)
@@ -151,7 +151,7 @@ func TestTheRestoreOfAClosedBelfryIsClosed(t *testing.T) {
 			t.Errorf("%s: got error %v, want a node with a new key", name, err)
 		}
 		member.Insecure, member.Cluster = true, &ClusterConfig{Name: "n1", Expect: 3, Join: []string{"127.0.0.1:1", "127.0.0.1:2"}}
-		if got := mode(t, member); !strings.Contains(got, "the backup is of a closed Belfry") {
+		if got := mode(t, member); !strings.Contains(got, "the backup is of a Belfry with authentication on") {
 			t.Errorf("%s: a cluster without a key is %q, want it refused", name, got)
 		}
 		_ = member.Restore.Close()

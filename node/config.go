@@ -261,7 +261,7 @@ func (c Config) Validate() error {
 	switch {
 	case c.Cluster == nil:
 	case c.Cluster.Adopt && (c.Restore != nil || c.external() == nil):
-		return errors.New("--adopt goes on with the streams on a NATS of your own: name that with --nats, and leave --restore out")
+		return errors.New("--adopt continues with the streams on an external NATS: name it with --nats, and leave --restore out")
 	case c.origin() != "" && c.Cluster.Expect == 0:
 		return errors.New("--restore and --adopt begin a new cluster: give --bootstrap-expect")
 	}
@@ -293,7 +293,7 @@ func (c *ClusterConfig) validate(raft string) error {
 	case c.Name == Name:
 		return fmt.Errorf("--name %s is that of a single node: choose another", Name)
 	case c.Expect == 1 && c.External == nil:
-		return errors.New("--bootstrap-expect 1: a cluster of one node needs a NATS of its own: name it with --nats, or run belfry up")
+		return errors.New("--bootstrap-expect 1: a cluster of one node needs an external NATS: name it with --nats, or run belfry up")
 	case c.Expect == 1 && (len(c.Join) > 1 || len(c.Join) == 1 && c.Join[0] != raft):
 		return errors.New("--bootstrap-expect 1 forms a cluster of this node alone: leave --join out")
 	case c.Expect != 0 && c.Expect != 1 && c.Expect != 3 && c.Expect != 5:

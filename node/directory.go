@@ -19,7 +19,7 @@ type LastingError = datadir.LastingError
 // openDirectory locks the data directory and checks its content.
 func (n *Node) openDirectory(ctx context.Context) (err error) {
 	if _, err := os.Stat(filepath.Join(n.cfg.DataDir, datadir.IdentityFile)); n.cfg.Hold && errors.Is(err, fs.ErrNotExist) {
-		return &LastingError{Err: fmt.Errorf("%s has no node, so there is nothing to hold: name a copy of a data directory with --data", n.cfg.DataDir)}
+		return &LastingError{Err: fmt.Errorf("%s has no node, so it cannot start in recovery mode: name a copy of a data directory with --data", n.cfg.DataDir)}
 	}
 	if _, err := n.cfg.readExecutorsKey(); err != nil {
 		return err

@@ -130,7 +130,7 @@ func (s *eventStream) createOwn(ctx context.Context, identity string) error {
 	return s.waits.retry(ctx, "read the event stream", func() error {
 		log, err := eventstream.Open(ctx, s.conn, s.cfg)
 		if err == nil && log.Identity() != identity {
-			return finalError{fmt.Errorf("stream %s: %w: begin anew, with another --prefix", s.place(), scheduler.ErrForeign)}
+			return finalError{fmt.Errorf("stream %s: %w: start again with another --prefix", s.place(), scheduler.ErrForeign)}
 		}
 		return err
 	})
@@ -148,7 +148,7 @@ func (s *eventStream) hold(ctx context.Context, event eventlog.ClusterRestored) 
 			return err
 		}
 		if info.LastSeq == 0 {
-			return finalError{fmt.Errorf("%s has no events, so there is nothing to hold: leave --hold and --adopt out", s.place())}
+			return finalError{fmt.Errorf("%s has no events, so it cannot start in recovery mode: leave --hold and --adopt out", s.place())}
 		}
 		id, body, err := scheduler.Restored(s.node.name(), time.Now(), event)
 		if err != nil {

@@ -47,7 +47,7 @@ func TestVendorsGetTheirResponses(t *testing.T) {
 		"Graph's handshake":         {suffix: "?validationToken=%3Chtml%3E+a", want: plain + "<html> a"},
 		"Meta's handshake":          {method: "GET", suffix: "?hub.mode=subscribe&hub.challenge=12&hub.verify_token=x", want: plain + "12"},
 		"a handshake at a bad URL":  {suffix: "A?validationToken=a", want: "404"},
-		"GET":                       {method: "GET", want: plain + "this hook takes deliveries by POST\n"},
+		"GET":                       {method: "GET", want: plain + "this webhook takes deliveries by POST\n"},
 		"HEAD":                      {method: "HEAD", want: plain},
 		"an event by GET":           {method: "GET", suffix: "?Body=hello", want: "405"},
 		"an event with a token":     {suffix: "?validationToken=a", body: `{"challenge":"url_verification"}`, want: matched + "}", items: 1},

@@ -66,7 +66,7 @@ func InitCluster(ctx context.Context, cfg Config) (_ *backup.File, err error) {
 func checkFormer(ctx context.Context, path string, saved backup.Manifest) error {
 	found, _ := blocks.Check(ctx, broker.StreamDir((&datadir.Dir{Path: path}).Store(), eventlog.Prefix(saved.Prefix).Stream()))
 	if found.LastSeq > saved.LastSeq {
-		return fmt.Errorf("the single node in %s has run since this init began: begin anew with --from %[1]s, and with empty directories for the other nodes", path)
+		return fmt.Errorf("the single node in %s has run since this init began: start again with --from %[1]s, and with empty directories for the other nodes", path)
 	}
 	return nil
 }

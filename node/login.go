@@ -27,7 +27,7 @@ type OIDCAllowed = login.OIDCAllowed
 // prepareLogins makes the gate that all doors ask. It admits no token until the scheduler has read the log.
 func (n *Node) prepareLogins() error {
 	if n.cfg.OIDC != nil && !n.closed() {
-		return errors.New("--oidc-issuer has no effect while this Belfry is open to everybody: close it with --login")
+		return errors.New("--oidc-issuer has no effect while authentication is off: enable it with --login")
 	}
 	n.logins = login.New(login.Config{Node: n.cfg.name(), Closed: n.closed(), Count: n.metrics.Refused, Logger: n.cfg.Logger})
 	n.onStop(n.logins.Stop)
@@ -41,7 +41,7 @@ func (c Config) validateOIDC() error {
 	if err := c.OIDC.Validate(); err != nil || c.URL != "" {
 		return err
 	}
-	return errors.New("OpenID Connect needs the address of the web page: give it with --url, and register URL" + web.CallbackPath + " at the provider")
+	return errors.New("OpenID Connect needs the address of the web UI: give it with --url, and register URL" + web.CallbackPath + " at the provider")
 }
 
 const (

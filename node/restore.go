@@ -73,7 +73,7 @@ func (n *Node) checkOrigin(ctx context.Context) error {
 		case err != nil:
 			return err
 		case n.cfg.Restore != nil:
-			return fmt.Errorf("stream %s at %s exists, and a restore replaces nothing: choose another --prefix, or use --adopt to go on with its events", name, n.external.ClientURL())
+			return fmt.Errorf("stream %s at %s exists, and a restore replaces nothing: choose another --prefix, or use --adopt to continue with its events", name, n.external.ClientURL())
 		default:
 			return n.checkAbandoned(conn)
 		}

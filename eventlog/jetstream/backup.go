@@ -82,7 +82,7 @@ func call(ctx context.Context, nc *nats.Conn, subject string, request any, respo
 		return err
 	}
 	if err := json.Unmarshal(reply.Data, response); err != nil {
-		return fmt.Errorf("the server's answer is not understood: %w", err)
+		return fmt.Errorf("the server's response is not understood: %w", err)
 	}
 	return response.refusal()
 }

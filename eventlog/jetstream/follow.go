@@ -156,7 +156,7 @@ func (f *follower) check(ctx context.Context) (eventlog.Info, error) {
 		return info, err
 	}
 	if f.next < info.FirstSeq {
-		return info, final{fmt.Errorf("%w: sequence %d was cut with the front of the history, which begins at %d now",
+		return info, final{fmt.Errorf("%w: sequence %d was pruned from the history, which begins at %d now",
 			eventlog.ErrNotFound, f.next, info.FirstSeq)}
 	}
 	return info, nil

@@ -105,7 +105,7 @@ func (l *Log) Get(ctx context.Context, seq uint64) (eventlog.Message, error) {
 		return eventlog.Message{}, err
 	}
 	if resp.Message == nil {
-		return eventlog.Message{}, fmt.Errorf("read %s: the server's answer holds no message", l.stream)
+		return eventlog.Message{}, fmt.Errorf("read %s: the server's response contains no message", l.stream)
 	}
 	h, err := nats.DecodeHeadersMsg(resp.Message.Header)
 	if err != nil {
@@ -205,7 +205,7 @@ func (l *Log) ask(ctx context.Context, subject string, req any, resp refusable) 
 		return fmt.Errorf("read %s: %w", l.stream, err)
 	}
 	if err := json.Unmarshal(reply.Data, resp); err != nil {
-		return fmt.Errorf("read %s: the server's answer is not understood: %w", l.stream, err)
+		return fmt.Errorf("read %s: the server's response is not understood: %w", l.stream, err)
 	}
 	err = resp.refusal()
 	switch {

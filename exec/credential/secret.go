@@ -115,7 +115,7 @@ func Make(path string) (Secret, error) {
 	s, err := read(path)
 	switch {
 	case errors.Is(err, errNoSecret):
-		return Secret{}, fmt.Errorf("%w: restore it from a copy, or remove it: then a new one is drawn, which executors of their own need", err)
+		return Secret{}, fmt.Errorf("%w: restore it from a copy, or remove it: then a new one is generated, which standalone executors need", err)
 	case !errors.Is(err, fs.ErrNotExist):
 		return s, err
 	}
@@ -148,7 +148,7 @@ func unwritable(path string, err error) error {
 }
 
 // errNoSecret says that a file exists but does not contain a secret.
-var errNoSecret = errors.New("hold no secret of executors")
+var errNoSecret = errors.New("contain no secret of executors")
 
 func noSecret(path string) error { return fmt.Errorf("credentials %s %w", path, errNoSecret) }
 

@@ -96,8 +96,8 @@ func TestAnInvalidSecretIsRejected(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, err := Read(path)
-		if err == nil || !strings.Contains(err.Error(), "hold no secret") || strings.Contains(err.Error(), "\n") || strings.Contains(err.Error(), good) {
-			t.Errorf("%s: got error %v, want one line that says \"hold no secret\"", name, err)
+		if err == nil || !strings.Contains(err.Error(), "contain no secret") || strings.Contains(err.Error(), "\n") || strings.Contains(err.Error(), good) {
+			t.Errorf("%s: got error %v, want one line that says \"contain no secret\"", name, err)
 		}
 		if _, err := Make(path); err == nil {
 			t.Errorf("%s: Make replaced the file, which locks out executors that have the old secret", name)
@@ -107,7 +107,7 @@ func TestAnInvalidSecretIsRejected(t *testing.T) {
 	if _, err := Read(missing); !errors.Is(err, fs.ErrNotExist) || !strings.Contains(err.Error(), "--credentials") {
 		t.Errorf("a missing file: got error %v, want a hint to use --credentials", err)
 	}
-	if _, err := Read(t.TempDir()); err == nil || !strings.Contains(err.Error(), "hold no secret") {
+	if _, err := Read(t.TempDir()); err == nil || !strings.Contains(err.Error(), "contain no secret") {
 		t.Errorf("a directory: got error %v", err)
 	}
 	if _, err := Make(filepath.Join(t.TempDir(), "none", File)); err == nil || !strings.Contains(err.Error(), "cannot be written") {

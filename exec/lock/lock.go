@@ -152,7 +152,7 @@ func (l Lock) Fits(dependencies []string) error {
 		r, ok := parseRequirement(text)
 		// A marker may rule the dependency out on all machines.
 		if ok && r.marker == "" && !l.replaces(r.name) && !slices.ContainsFunc(versions[r.name], func(v string) bool { return Allows(r.specifiers, v) }) {
-			return fmt.Errorf("the lock lacks %s, which the code needs: %s", shown(text), advice)
+			return fmt.Errorf("the lock is missing %s, which the code needs: %s", shown(text), advice)
 		}
 	}
 	if l.Python != "" && len(dependencies) > 0 && !Same(l.From, dependencies) {

@@ -126,7 +126,7 @@ func connect(ctx context.Context, cfg Config, login []nats.Option) (*nats.Conn, 
 		case errors.Is(err, nats.ErrAuthorization):
 			return nil, unauthorized(cfg)
 		case untrusted(err) && !cfg.External:
-			return nil, fmt.Errorf("the node at %s cannot be verified (%w): copy its %s beside %s; if it has --tls-cert, delete that copy, use a name in its certificate, and name a private authority in SSL_CERT_FILE", address.Shown(cfg.URL), err, credential.CertificateFile, cfg.Credentials)
+			return nil, fmt.Errorf("the node at %s cannot be verified (%w): copy its %s beside %s; if it has --tls-cert, delete that copy, use a name in its certificate, and name a private certificate authority in SSL_CERT_FILE", address.Shown(cfg.URL), err, credential.CertificateFile, cfg.Credentials)
 		case !unreachable(err):
 			return nil, fmt.Errorf("cannot connect to %s: %w: check --nats", address.Shown(cfg.URL), address.Failure(err))
 		case n == 1:

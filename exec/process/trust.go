@@ -59,7 +59,7 @@ func readFingerprint(path string) (string, error) {
 	if fingerprint := credential.FingerprintOfPEM(raw); fingerprint != "" {
 		return fingerprint, nil
 	}
-	return "", fmt.Errorf("%s holds no certificate: copy it from the node's data directory again", path)
+	return "", fmt.Errorf("%s contains no certificate: copy it from the node's data directory again", path)
 }
 
 // isLoopback tells whether all addresses of a list are on this machine.

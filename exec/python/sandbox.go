@@ -60,7 +60,7 @@ type sandboxes struct {
 func newSandboxes(cfg Config, why map[Level]string) (sandboxes, error) {
 	if want := cfg.Sandbox; want != "" {
 		if why[want] != "" {
-			return sandboxes{}, fmt.Errorf("the sandbox %s cannot be had (%s): ask for a lower level with --sandbox", want, why[want])
+			return sandboxes{}, fmt.Errorf("the sandbox %s is not available (%s): ask for a lower level with --sandbox", want, why[want])
 		}
 		return sandboxes{why, want}, nil
 	}

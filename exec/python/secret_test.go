@@ -92,12 +92,12 @@ func TestSecretsAreLeftInResultsAndItems(t *testing.T) {
 	for name, c := range map[string]struct{ body, result, data, output string }{
 		"a flag that is a word of JSON": {`return {"ok": True}`, `{"ok":true}`, "", ""},
 		"plain configuration":           {`print("north"); return "north"`, `"north"`, "", "stdout|north\n"},
-		"a secret that is returned":     {`return {"t": os.environ["TOKEN"]}`, `{"t":"hunter\"2"}`, "", "log|WARNING belfry: the result holds the value of TOKEN and is stored with it: leave out what is secret\n"},
+		"a secret that is returned":     {`return {"t": os.environ["TOKEN"]}`, `{"t":"hunter\"2"}`, "", "log|WARNING belfry: the result contains the value of TOKEN and is stored with it: leave out what is secret\n"},
 		"a secret that is scheduled": {`schedule("g", after=1, name="mail", data={"to": "bob@acme.com"})`, `null`, `{"to":"bob@acme.com"}`,
-			"log|WARNING belfry: the data of the item \"mail\" holds the value of DOMAIN and is stored with it: leave out what is secret\n"},
+			"log|WARNING belfry: the data of the item \"mail\" contains the value of DOMAIN and is stored with it: leave out what is secret\n"},
 		"a secret in a name": {`return schedule("g", after=1, name="to acme", data={}).name`, `"to acme"`, `{}`,
-			"log|WARNING belfry: the name of an item that the run schedules holds the value of DOMAIN and is stored with it: leave out what is secret\n" +
-				"log|WARNING belfry: the result holds the value of DOMAIN and is stored with it: leave out what is secret\n"},
+			"log|WARNING belfry: the name of an item that the run schedules contains the value of DOMAIN and is stored with it: leave out what is secret\n" +
+				"log|WARNING belfry: the result contains the value of DOMAIN and is stored with it: leave out what is secret\n"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			o.items = nil

@@ -112,7 +112,7 @@ func TestATracebackMayBeginInAFile(t *testing.T) {
 }
 
 func TestTheCheckKnowsFiles(t *testing.T) {
-	const clock = "time.time() gives another value each time the run goes on: use valstorm.now()"
+	const clock = "time.time() gives another value each time the run resumes: use valstorm.now()"
 	r := open(t, python.Config{})
 	for name, c := range map[string]struct {
 		code  string

@@ -56,7 +56,7 @@ func TestAnUnavailableLevelIsRejected(t *testing.T) {
 	}
 	// If the Config names an unavailable level, the start fails. If it names none, the highest available one is taken.
 	cfg := Config{Sandbox: LevelIsolated, Logger: slog.New(slog.DiscardHandler)}
-	if _, err := newSandboxes(cfg, why); err == nil || !strings.Contains(err.Error(), "cannot be had (no namespaces)") {
+	if _, err := newSandboxes(cfg, why); err == nil || !strings.Contains(err.Error(), "is not available (no namespaces)") {
 		t.Errorf("got error %v, want one because isolated is not available", err)
 	}
 	cfg.Sandbox, why[LevelRestricted] = "", "no Landlock"

@@ -97,7 +97,7 @@ func (b *Block) read() *Error {
 	b.Tools = readTools(all)
 	var text bool
 	if b.RequiresPython, text = all["requires-python"].(string); !text && all["requires-python"] != nil {
-		return &Error{b.LineOf("requires-python"), `requires-python is not a text: write it like ">=3.11"`}
+		return &Error{b.LineOf("requires-python"), `requires-python is not a string: write it like ">=3.11"`}
 	}
 	list, valid := all["dependencies"].([]any)
 	for _, entry := range list {
@@ -105,7 +105,7 @@ func (b *Block) read() *Error {
 		b.Dependencies, valid = append(b.Dependencies, name), valid && text
 	}
 	if !valid && all["dependencies"] != nil {
-		return &Error{b.LineOf("dependencies"), `dependencies is not a list of texts: write it like ["requests>=2.32"]`}
+		return &Error{b.LineOf("dependencies"), `dependencies is not a list of strings: write it like ["requests>=2.32"]`}
 	}
 	return nil
 }

@@ -16,7 +16,7 @@ var stringOrComment = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|'[^']*'|#.*`)
 // ExplainTOML turns an error of the TOML parser about a text into a line, counted from 1, and a message for users.
 // The parser reports only the first byte of a character, so it calls a no-break space "Â".
 func ExplainTOML(text string, err error) (line int, message string) {
-	message = strings.TrimPrefix(err.Error(), "toml: ") + "; texts and durations stand in straight quotes"
+	message = strings.TrimPrefix(err.Error(), "toml: ") + "; strings and durations need straight quotes"
 	at, found := errors.AsType[*toml.DecodeError](err)
 	if !found {
 		return 1, message

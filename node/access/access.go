@@ -101,7 +101,7 @@ func (r Request) errOtherUser(user string) error {
 func errRole(caller *projection.User, verb string) error {
 	switch least, known := LeastRole(verb); {
 	case !known:
-		return api.Errorf(api.Forbidden, "", "no role may do %s: see the table of roles in the manual", verb)
+		return api.Errorf(api.Forbidden, "", "no role may do %s: see belfry docs roles", verb)
 	case least == Superuser:
 		return api.Errorf(api.Forbidden, "", "only a superuser may do %s: ask one, or ask as one", verb)
 	default:

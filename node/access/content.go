@@ -18,7 +18,7 @@ type Names func(id string) (name string, replaced bool)
 func WithoutContents(answer any, names Names) (any, error) {
 	v := reflect.Indirect(reflect.ValueOf(answer))
 	if fieldsByType[v.Type()] == nil {
-		return nil, api.Errorf(api.Internal, "", "Belfry cannot hide the contents of a %s: ask as an editor, and report this defect", v.Type())
+		return nil, api.Errorf(api.Internal, "", "Belfry cannot hide the payloads of a %s: ask as an editor, and report this defect", v.Type())
 	}
 	return names.copy(v, "", new([]string)).Addr().Interface(), nil
 }

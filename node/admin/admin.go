@@ -198,7 +198,7 @@ func (a *Admin) requireOthers(state membership.State, without string) error {
 	}
 	switch {
 	case left < least:
-		return api.Errorf(api.IllegalTransition, "name", "without %s the cluster would have %d nodes, and needs %d to lose one and go on: let another one join first, see belfry cluster join", without, left, least)
+		return api.Errorf(api.IllegalTransition, "name", "without %s the cluster would have %d nodes, and needs %d to survive the loss of one: let another one join first, see belfry cluster join", without, left, least)
 	case alive < least:
 		return api.Errorf(api.IllegalTransition, "name", "without %s only %d nodes would be alive, and the streams need %d: start the other nodes first", without, alive, least)
 	}

@@ -67,7 +67,7 @@ func check(content io.ReaderAt, closer io.Closer, name string) (*File, error) {
 	case f.Manifest.Format > formatCut:
 		err = fmt.Errorf("%s has format %d, this version of belfry knows %d: use %s, which wrote it", name, f.Manifest.Format, formatCut, f.Manifest.Version)
 	case err != nil:
-		err = fmt.Errorf("%s is cut or changed (%w): use another copy of it, or an earlier backup", name, err)
+		err = fmt.Errorf("%s is truncated or modified (%w): use another copy of it, or an earlier backup", name, err)
 	case last > 0:
 		err = fmt.Errorf("%s has several backups, as after >>: extract the last one with \"tail -c +%d FILE > last.tar\"", name, last+1)
 	default:

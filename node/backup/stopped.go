@@ -82,7 +82,7 @@ func (s Stopped) checkEvents(ctx context.Context, dir string, stream membership.
 	case is.Restoring != "":
 		return s.Dir.Unfinished()
 	case is.External:
-		return errors.New("the streams of this node are on a NATS of your own: start the node, and leave --data out")
+		return errors.New("the streams of this node are on an external NATS: start the node, and leave --data out")
 	case is.Mode == datadir.Standalone:
 		if err := s.Dir.Check(ctx, s.Logger); err != nil {
 			return err

@@ -123,7 +123,7 @@ func (e *External) check(ctx context.Context, nc *nats.Conn) error {
 	single := nc.ConnectedClusterName() == ""
 	switch e.replicas = e.cfg.Replicas; {
 	case e.replicas > 1 && single:
-		return fmt.Errorf("the NATS server at %s is not part of a cluster, so it cannot hold %d replicas: leave --nats-replicas out, or name a cluster with --nats", e.ClientURL(), e.replicas)
+		return fmt.Errorf("the NATS server at %s is not part of a cluster, so it cannot keep %d replicas: leave --nats-replicas out, or name a cluster with --nats", e.ClientURL(), e.replicas)
 	case e.replicas == 0 && single:
 		e.replicas = 1
 	case e.replicas == 0:

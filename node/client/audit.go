@@ -45,7 +45,7 @@ func (c *Client) AuditSeal(ctx context.Context) (string, error) {
 // the error is not_found.
 func (c *Client) VerifySeal(ctx context.Context, seal string, progress func(api.AuditVerdict)) (api.AuditVerdict, error) {
 	if seal == "" { // the node would check none
-		return api.AuditVerdict{}, api.Errorf(api.Invalid, "seal", "the seal is empty: give one that audit.seal has returned")
+		return api.AuditVerdict{}, api.Errorf(api.Invalid, "seal", "the log checksum (seal) is empty: give one that audit.seal has returned")
 	}
 	return c.verify(ctx, api.AuditVerify{Seal: seal}, progress)
 }

@@ -77,7 +77,7 @@ func (t *httpTransport) send(ctx context.Context, q outgoing) (jsontext.Value, e
 	case len(q.body) > api.RequestBytesMax:
 		return nil, api.Errorf(api.TooLarge, "", "the request %s has %d bytes, Belfry takes %d: send less at once", q.name(), len(q.body), api.RequestBytesMax)
 	case strings.ContainsFunc(q.id, unicode.IsControl):
-		return nil, api.Errorf(api.Invalid, api.HeaderRequestID, "the request id has a control character: give one line of text")
+		return nil, api.Errorf(api.Invalid, api.HeaderRequestID, "the request id has a control character: give a string of one line")
 	}
 
 	ctx, cancel := context.WithTimeoutCause(ctx, q.timeout+q.wait, errSilent)

@@ -121,9 +121,9 @@ func (how login) refusal(at string, err error) *api.Error {
 	case !errors.Is(err, nats.ErrAuthorization) && !errors.Is(err, nats.ErrAuthExpired):
 		return nil
 	case how == loginToken:
-		return api.Errorf(api.Unauthorized, "", `the token is wrong, expired or deleted at %s: get a new one with "belfry user token create", and run "belfry login"; a NATS of your own takes no token`, at)
+		return api.Errorf(api.Unauthorized, "", `the token is wrong, expired or deleted at %s: get a new one with "belfry user token create", and run "belfry login"; an external NATS takes no token`, at)
 	case how == loginNone:
-		return api.Errorf(api.Unauthorized, "", `%s needs a login: run "belfry login", or give a token in BELFRY_TOKEN or Config.Token; a NATS of your own takes --nats-creds`, at)
+		return api.Errorf(api.Unauthorized, "", `%s needs a login: run "belfry login", or give a token in BELFRY_TOKEN or Config.Token; an external NATS takes --nats-creds`, at)
 	}
 	return api.Errorf(api.Forbidden, "", "NATS at %s refuses these credentials: check them", at)
 }

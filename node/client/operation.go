@@ -24,7 +24,7 @@ var operationName = regexp.MustCompile(`^[a-z0-9_]+\.[a-z0-9_]+$`)
 func Call[Response any](ctx context.Context, c Asker, operation string, request any) (Response, error) {
 	var none Response
 	if !operationName.MatchString(operation) {
-		return none, api.Errorf(api.Invalid, "", "%.100q is not the name of an operation: give an entity and a verb, such as item.list", operation)
+		return none, api.Errorf(api.Invalid, "", "%.100q is not the name of an operation: write it like item.list", operation)
 	}
 	if request == nil {
 		request = struct{}{}
@@ -41,7 +41,7 @@ func Call[Response any](ctx context.Context, c Asker, operation string, request 
 func decodeResponse[Response any](operation string, raw jsontext.Value) (Response, error) {
 	var response Response
 	if err := json.Unmarshal(raw, &response, lenient()); err != nil {
-		return response, fmt.Errorf("the answer to %s cannot be read: %w: use a client of the same version as Belfry", operation, err)
+		return response, fmt.Errorf("the response to %s cannot be read: %w: use a client of the same version as Belfry", operation, err)
 	}
 	return response, nil
 }

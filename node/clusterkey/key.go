@@ -80,7 +80,7 @@ func Read(path string) (k Key, err error) {
 	decoded, err := hex.DecodeString(digits)
 	copy(k.bytes[:], decoded)
 	if !marked || err != nil || len(decoded) != keyBytes || k.IsZero() {
-		return Key{}, fmt.Errorf("%s holds no cluster key: copy the file from another node again, or remove it and run \"belfry cluster key\"", path)
+		return Key{}, fmt.Errorf("%s contains no cluster key: copy the file from another node again, or remove it and run \"belfry cluster key\"", path)
 	}
 	return k, nil
 }

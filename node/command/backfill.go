@@ -24,7 +24,7 @@ type BackfillTrigger struct {
 func NewBackfillTrigger(by By, in api.TriggerBackfill) (BackfillTrigger, error) {
 	return BackfillTrigger{By: by, Request: in}, cmp.Or(
 		must(!in.Missing || !in.Cancel && !in.IfMissed, api.Invalid, "missing", "missing chooses the times of a new backfill: leave cancel and if_missed out"),
-		must(in.Missing || !in.IgnoreOtherRuns, api.Invalid, "ignore_other_runs", "ignore_other_runs needs missing: without it, a backfill repeats all times"),
+		must(in.Missing || !in.IgnoreOtherRuns, api.Invalid, "ignore_other_runs", "ignore_other_runs needs missing: without it, a backfill runs all due times again"),
 		must(!in.Cancel || in.From == "" && in.To == "" && !in.DryRun, api.Invalid, "cancel", "cancel ends the whole backfill: leave from, to and dry_run out"),
 		must(in.Cancel || in.From != "", api.Invalid, "from", "from is missing: give the first day or time, such as 2026-01-01"))
 }
@@ -60,7 +60,7 @@ func (c BackfillTrigger) decide(state *projection.State) ([]eventlog.Event, erro
 	case b.Open:
 		return nil, api.Errorf(api.Conflict, "", "%s of the last backfill has not ended: wait for it, or cancel it", b.Run)
 	case !bool(t.Active):
-		return nil, api.Errorf(api.IllegalTransition, "", "the trigger is paused, so a backfill would start no run: resume it first")
+		return nil, api.Errorf(api.IllegalTransition, "", "the schedule is paused, so a backfill would start no run: resume it first")
 	case c.Request.Missing:
 		return c.startMissing(s)
 	}
@@ -69,7 +69,7 @@ func (c BackfillTrigger) decide(state *projection.State) ([]eventlog.Event, erro
 		return nil, err
 	}
 	if span.Count == 0 {
-		return nil, api.Errorf(api.InvalidTime, "from", "the trigger has no past occurrence in this time: check from and to, and its starts_at, ends_at and calendar")
+		return nil, api.Errorf(api.InvalidTime, "from", "the schedule has no past due time in this period: check from and to, and its starts_at, ends_at and calendar")
 	}
 	if c.Request.IfMissed && !c.isMissed(t, span) {
 		return nil, api.Errorf(api.Conflict, "if_missed", "this time was backfilled, or the missed time has changed: see run.failures for the current remedy")
@@ -118,9 +118,9 @@ func (c BackfillTrigger) Occurrences(t *projection.Trigger) (span eventlog.Span,
 	if first, last, count := p.between(from-1, to); count > 0 {
 		span = eventlog.Span{From: first, To: last, Count: count}
 	} else if waiting > 0 {
-		return span, api.Errorf(api.InvalidTime, "from", "the occurrences of this time still wait, and the schedule itself will run or skip them: choose a time before %v", t.NextRun)
+		return span, api.Errorf(api.InvalidTime, "from", "the due times of this period still wait, and the schedule itself will run or skip them: choose a time before %v", t.NextRun)
 	}
-	return span, must(span.Count <= api.BackfillMax, api.Invalid, "from", "this time has %d occurrences, and a backfill takes at most %d: choose a shorter time", span.Count, api.BackfillMax)
+	return span, must(span.Count <= api.BackfillMax, api.Invalid, "from", "this period has %d due times, and a backfill takes at most %d: choose a shorter period", span.Count, api.BackfillMax)
 }
 
 // behindMoved returns the last occurrence that the calendar has moved past a moment, or else that moment. So the report of

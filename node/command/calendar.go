@@ -56,7 +56,7 @@ func (c *calendarDraft) checkClosed() error {
 		return api.Errorf(api.Invalid, "closed", "%s is not a weekday: use mon, tue, wed, thu, fri, sat or sun", show(left[0]))
 	}
 	c.Closed = closed
-	return must(len(closed) < week, api.Invalid, "closed", "all weekdays are closed: leave one open, or pause the triggers")
+	return must(len(closed) < week, api.Invalid, "closed", "all weekdays are closed: leave one open, or pause the schedules")
 }
 
 // checkDates checks the dates, and sorts them.
@@ -102,7 +102,7 @@ func keepsMoved(by By, t *projection.Trigger, next plan, field, advice string) e
 
 	was := planOf(t, by.Zones)
 	at, moves := next.next(from-1), next.days != nil && next.days.named != nil
-	return must(moves && (at == 0 || at >= t.NextRun || at > by.Now), api.Conflict, field, "the trigger %s runs at %v for %s, and would lose that run: %s, or pause it",
+	return must(moves && (at == 0 || at >= t.NextRun || at > by.Now), api.Conflict, field, "the schedule %s runs at %v for %s, and would lose that run: %s, or pause it",
 		show(t.Name), t.NextRun, from.Std().In(was.zone).Format(time.DateOnly), advice)
 }
 
@@ -154,6 +154,6 @@ func resolveCalendar(state *projection.State, t, was *eventlog.TriggerSpec) erro
 	}
 	schedule, wrong := cron.ParseStored(t.CronSchedule)
 	return cmp.Or(
-		must(t.CatchUp != eventlog.CatchUpAll, api.Invalid, "on_closed", `on_closed "next" merges occurrences, and catch_up "all" runs each one: change one of them`),
+		must(t.CatchUp != eventlog.CatchUpAll, api.Invalid, "on_closed", `on_closed "next" merges due times, and catch_up "all" runs each one: change one of them`),
 		must(wrong != nil || schedule.Interval() == 0, api.Invalid, "on_closed", `@every has no times of day to move: use on_closed "skip", or a schedule such as "0 9 * * 1"`))
 }

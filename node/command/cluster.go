@@ -50,7 +50,7 @@ func (c ResumeCluster) decide(state *projection.State) ([]eventlog.Event, error)
 		return nil, err
 	}
 	if !state.Cluster().Held() {
-		return nil, api.Errorf(api.IllegalTransition, "", "Belfry is not on hold, so there is nothing to resume: see cluster.status")
+		return nil, api.Errorf(api.IllegalTransition, "", "Belfry is not in recovery mode, so there is nothing to resume: see cluster.status")
 	}
 	resumed := &eventlog.ClusterResumed{Overdue: c.Overdue, HoldSince: state.Cluster().Hold.Since}
 	resumed.Runs, resumed.Triggers = state.CountOverdue(c.Now)

@@ -112,5 +112,5 @@ func notFound(entity eventlog.Entity, id string) error {
 	if id == "" {
 		return api.Errorf(api.Invalid, "id", "id is missing: see %s.list", entity)
 	}
-	return api.Errorf(api.NotFound, "", "there is no %s with the id %s: see %s.list", entity, show(id), entity)
+	return api.Errorf(api.NotFound, "", "there is no %s with the id %s: see %s.list", entity.Noun(), show(id), entity)
 }

@@ -40,7 +40,7 @@ func (c Delete) decide(state *projection.State) ([]eventlog.Event, error) {
 	if u, ok := r.(*projection.User); ok {
 		err = userInUse(state, u)
 	} else {
-		err = inUse(state, string(c.Entity)+" "+show(m.Name), m.ID)
+		err = inUse(state, c.Entity.Noun()+" "+show(m.Name), m.ID)
 	}
 	if err != nil {
 		return nil, err

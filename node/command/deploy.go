@@ -328,5 +328,5 @@ func encodedSize(events []eventlog.Event) (size int) {
 
 // describeRecord names a record in a message.
 func describeRecord(kind eventlog.Entity, r projection.Record) string {
-	return fmt.Sprintf("the %s %s", kind, show(r.Header().Name))
+	return fmt.Sprintf("the %s %s", kind.Noun(), show(r.Header().Name))
 }

@@ -80,7 +80,7 @@ func (d *deployment) impactOfLimit(old *projection.Limit) {
 		}
 
 		open := d.countOpen(f.ID)
-		runs := fmt.Sprintf("the runs of %s (%d open)", describeRecord(eventlog.EntityFunction, f), open)
+		runs := fmt.Sprintf("the runs of %s (%d unfinished)", describeRecord(eventlog.EntityFunction, f), open)
 		limit := describeRecord(eventlog.EntityLimit, old)
 
 		switch released := releasedPause(old, next, now); {
@@ -135,7 +135,7 @@ func (d *deployment) impactOnOccurrences(old *projection.Trigger) {
 	for n := range d.events {
 		skipped, is := d.events[n].Data.(*eventlog.TriggerSkipped)
 		if is && d.events[n].Subject == old.ID && slices.Contains(byChange, skipped.Reason) {
-			loses(countOf(skipped.Count, "waiting occurrence"))
+			loses(countOf(skipped.Count, "waiting due time"))
 		}
 	}
 
@@ -144,7 +144,7 @@ func (d *deployment) impactOnOccurrences(old *projection.Trigger) {
 	}
 
 	if replaced && old.Overlap != eventlog.OverlapAllow && d.before.CountOpenRuns(old.ID) > 0 {
-		d.impact(old.ID, "", "its open run may overlap with a run of the new trigger; a rename with was avoids that")
+		d.impact(old.ID, "", "its unfinished run may overlap with a run of the new schedule; a rename with was avoids that")
 	}
 }
 
@@ -167,9 +167,9 @@ func (d *deployment) impactOfRule(old *projection.Rule) {
 	case d.isPruned(old.ID) && old.After > 0 && old.Key != "" && old.Again == eventlog.AgainReplace:
 		d.impact(old.ID, "", "it no longer postpones its items; if they are alarms, cancel them with belfry rule delete %s", old.ID)
 	case bool(old.Active && !next.Active):
-		d.impact(old.ID, "", "the pause blocks its %s", countOf(open, "open item"))
+		d.impact(old.ID, "", "the pause blocks its %s", countOf(open, "unfinished item"))
 	case bool(!old.Active && next.Active):
-		d.impact(old.ID, "", "its %s may start", countOf(open, "open item"))
+		d.impact(old.ID, "", "its %s may start", countOf(open, "unfinished item"))
 	}
 }
 
@@ -241,9 +241,9 @@ func (d *deployment) impactOnCaller(m Mention, name string) {
 	}
 
 	if follows && !m.UsesClient {
-		d.impact(m.Target, "", "open runs of %s have %s in their code; their calls follow the rename", d.describeCaller(m), show(name))
+		d.impact(m.Target, "", "unfinished runs of %s have %s in their code; their calls follow the rename", d.describeCaller(m), show(name))
 	} else {
-		d.impact(m.Target, api.BreakWaiting, "open runs of %s have %s in their code, and may no longer find it: rename it after they have ended", d.describeCaller(m), show(name))
+		d.impact(m.Target, api.BreakWaiting, "unfinished runs of %s have %s in their code, and may no longer find it: rename it after they have ended", d.describeCaller(m), show(name))
 	}
 }
 

@@ -23,7 +23,7 @@ func (d *deployment) pruneRule(c *deployChange) error {
 		return d.decide(c.command)
 	}
 
-	reason := fmt.Sprintf("it has %s, and makes no new ones; see belfry item list --rule %s", countOf(open, "open item"), c.id)
+	reason := fmt.Sprintf("it has %s, and makes no new ones; see belfry item list --rule %s", countOf(open, "unfinished item"), c.id)
 	return d.retain(c, reason, api.Fields{"when": api.JSON("false")})
 }
 
@@ -45,7 +45,7 @@ func (d *deployment) pruneTrigger(c *deployChange) error {
 		fields["starts_at"] = api.JSON(nil)
 	}
 
-	return d.retain(c, "it has open runs, and its schedule has ended; see belfry run list --trigger "+c.id, fields)
+	return d.retain(c, "it has unfinished runs, and its schedule has ended; see belfry run list --trigger "+c.id, fields)
 }
 
 // replaces reports whether the deploy starts another trigger with the same function or automation.
@@ -155,16 +155,16 @@ func (d *deployment) findRetained() {
 // openWorkOf says which open work needs a function or an automation; "" if none does.
 func (d *deployment) openWorkOf(id string) string {
 	if open := d.countOpen(id); open > 0 {
-		return fmt.Sprintf("it has open items or runs (%d); see belfry item list --function %s", open, id)
+		return fmt.Sprintf("it has unfinished items or runs (%d); see belfry item list --function %s", open, id)
 	}
 
 	if callers := d.before.PendingCallers(id); len(callers) > 0 {
-		return fmt.Sprintf("open runs of %s will still call it", describeRecord(eventlog.EntityAutomation, d.before.AutomationByRef(callers[0], true)))
+		return fmt.Sprintf("unfinished runs of %s will still call it", describeRecord(eventlog.EntityAutomation, d.before.AutomationByRef(callers[0], true)))
 	}
 
 	for _, m := range d.deploy.Mentions {
 		if m.Target == id && m.Open {
-			return fmt.Sprintf("open runs of %s may still call it", d.describeCaller(m))
+			return fmt.Sprintf("unfinished runs of %s may still call it", d.describeCaller(m))
 		}
 	}
 	return ""

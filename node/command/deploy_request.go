@@ -82,7 +82,7 @@ func (c *deployChange) checkForm() error {
 		must(slices.Contains(api.Ownable(), c.Kind), api.Invalid, "kind", "%s is not a valid value: use one of %v", show(string(c.Kind)), api.Ownable()),
 		must(count(c.Create != nil, c.Update != nil, c.Prune != nil) == 1, api.Invalid, "", "a change has one of create, update and prune: give exactly one"),
 		must(c.Kind != eventlog.EntityFunction || c.Prune != nil, api.Invalid, "kind", "a deploy only prunes functions: store them first, with function.create or function.update"),
-		must(!c.Pause || c.Kind == eventlog.EntityTrigger && c.Update != nil, api.Invalid, "pause", "only the update of a trigger takes pause: leave it out"),
+		must(!c.Pause || c.Kind == eventlog.EntityTrigger && c.Update != nil, api.Invalid, "pause", "only the update of a schedule takes pause: leave it out"),
 	)
 }
 

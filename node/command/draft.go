@@ -134,7 +134,7 @@ func changedFields(p eventlog.Payload) []string {
 // freeName refuses a name that another record of the entity has.
 func freeName(state *projection.State, entity eventlog.Entity, name string) error {
 	if r := state.Named(entity, name); r != nil {
-		return api.Errorf(api.AlreadyExists, "name", "another %s is named %s (%s): choose another name, or update that one", entity, show(name), r.Header().ID)
+		return api.Errorf(api.AlreadyExists, "name", "another %s is named %s (%s): choose another name, or update that one", entity.Noun(), show(name), r.Header().ID)
 	}
 	return nil
 }

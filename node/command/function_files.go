@@ -85,7 +85,7 @@ func readTexts(d *jsontext.Decoder, to *map[string]string) error {
 	*to = make(map[string]string, len(texts))
 	for _, name := range slices.Sorted(maps.Keys(texts)) {
 		if texts[name] == nil {
-			return api.Errorf(api.Invalid, pathOf(d.StackPointer().AppendToken(name)), "%s is null: give a text, or leave it out", show(name))
+			return api.Errorf(api.Invalid, pathOf(d.StackPointer().AppendToken(name)), "%s is null: give a string, or leave it out", show(name))
 		}
 		(*to)[name] = *texts[name]
 	}

@@ -57,7 +57,7 @@ func checkSuccessor(state *projection.State, from, to string, hook *projection.H
 	case u.Successor != "":
 		return api.Errorf(api.Conflict, field, "%s is being deleted too: name another user", to)
 	case hook != nil && !access.May(u, "message.send"):
-		return api.Errorf(api.Invalid, field, "the hook %s would refuse all deliveries, because %s has the role %s: give %[2]s a role that sends messages, or name another user",
+		return api.Errorf(api.Invalid, field, "the webhook %s would refuse all deliveries, because %s has the role %s: give %[2]s a role that sends messages, or name another user",
 			show(hook.Name), to, access.RoleOf(u))
 	}
 	return nil

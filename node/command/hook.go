@@ -51,7 +51,7 @@ func (h *hookDraft) check(_ By, old draft) []error {
 		must(h.Vendor == "" || slices.Contains(hookvendor.Names(), h.Vendor), api.Invalid, "vendor",
 			"%s is not a known vendor: use one of %s, or leave vendor out and set the other options", show(h.Vendor), strings.Join(hookvendor.Names(), ", ")),
 		checkText("each", h.Each, 0, api.NameLengthMax),
-		must(listPlace.MatchString(h.Each), api.Invalid, "each", "%s is not the place of a list: write body if the body is the list, or a path such as body.events", show(h.Each)),
+		must(listPlace.MatchString(h.Each), api.Invalid, "each", "%s is not the path of a list: write body if the body is the list, or a path such as body.events", show(h.Each)),
 		checkSubject(h.Subject),
 		must(h.Subject+"." != eventlog.OwnPrefix, api.Invalid, "subject", "subjects that begin with %s are Belfry's own: choose another first word", eventlog.OwnPrefix),
 		checkDeliveryParts("subject_from", h.SubjectFrom), checkDeliveryParts("id_from", h.IDFrom),
@@ -77,7 +77,7 @@ func checkDeliveryPart(field, part string) error {
 	return cmp.Or(
 		must(deliveryPart.MatchString(part), api.Invalid, field, "%s is no part of a delivery: write it like body.data.type, body.items.0.id or header.X-GitHub-Event", show(part)),
 		must(!slices.ContainsFunc(api.HookBlindHeaders(), func(name string) bool { return strings.EqualFold("header."+name, part) }),
-			api.Invalid, field, "a hook cannot read %s, which holds logins: choose another part", show(part)),
+			api.Invalid, field, "a webhook cannot read %s, which contains credentials: choose another part", show(part)),
 	)
 }
 
@@ -125,13 +125,13 @@ func (c RenewHook) decide(state *projection.State) ([]eventlog.Event, error) {
 // be stored after the deletion of the hook, or after the end of its URL.
 func checkHookUnchanged(state *projection.State, checked *projection.Hook) error {
 	now := state.Hook(checked.ID)
-	return must(now != nil && now.Revision == checked.Revision, api.Unavailable, "", "the hook has just changed: send the delivery again; nothing was stored")
+	return must(now != nil && now.Revision == checked.Revision, api.Unavailable, "", "the webhook has just changed: send the delivery again; nothing was stored")
 }
 
 // hookOfSender prevents the deletion of a user as whom a hook sends.
 func hookOfSender(state *projection.State, user string) error {
 	if h := state.HookOf(user); h != nil {
-		return api.Errorf(api.InUse, "", "the hook %s sends as %s: hand the user's work over to a successor, or renew or delete it first", show(h.Name), user)
+		return api.Errorf(api.InUse, "", "the webhook %s sends as %s: hand the user's work over to a successor, or renew or delete it first", show(h.Name), user)
 	}
 	return nil
 }

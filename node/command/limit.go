@@ -87,7 +87,7 @@ func (l *limitDraft) keepsPauses(was *projection.Limit, now eventlog.Time) error
 // resolve also checks the fields that need each other. check cannot: an update ignores errors about the fields that it leaves alone.
 func (l *limitDraft) resolve(_ runner, state *projection.State, old draft) error {
 	if err := cmp.Or(
-		must(l.GroupBy != "" || l.GroupConcurrency == nil && l.GroupRate == "", api.Invalid, "group_by", "a bound for groups needs group_by: give a path such as data.shop, or remove that bound"),
+		must(l.GroupBy != "" || l.GroupConcurrency == nil && l.GroupRate == "", api.Invalid, "group_by", "a limit for groups needs group_by: give a path such as data.shop, or remove that limit"),
 		must(l.Burst == 0 || l.Rate != "", api.Invalid, "burst", "burst adds to rate, which is missing: give rate, or set burst to 0"),
 		must(l.GroupBurst == 0 || l.GroupRate != "", api.Invalid, "group_burst", "group_burst adds to group_rate, which is missing: give group_rate, or set group_burst to 0"),
 	); err != nil {
@@ -107,7 +107,7 @@ func (l *limitDraft) resolve(_ runner, state *projection.State, old draft) error
 			return err
 		}
 		if other := state.LimitOf(f.ID); other != nil && other.ID != l.stored && other.ID != l.ID {
-			return api.Errorf(api.Conflict, "functions", "the function %s is in the limit %s, and can be in only one: take it out there, or add your bounds to that limit", show(f.Name), show(other.Name))
+			return api.Errorf(api.Conflict, "functions", "the function %s is in the limit %s, and can be in only one: take it out there, or add your rate or concurrency to that limit", show(f.Name), show(other.Name))
 		}
 		if !slices.Contains(functions, f) {
 			functions = append(functions, f)

@@ -39,7 +39,7 @@ func NewResumeLimit(by By, in api.LimitPause) (ResumeLimit, error) {
 
 // refuseUntil refuses the field until of a request that does not take it.
 func refuseUntil(until string) error {
-	return must(until == "", api.Invalid, "until", "only the pause of a trigger or a limit takes until: leave it out")
+	return must(until == "", api.Invalid, "until", "only the pause of a schedule or a limit takes until: leave it out")
 }
 
 // Target implements Command.

@@ -53,7 +53,7 @@ func (c SendMessage) checkDelivery(m *ruleMatch) error {
 }
 
 func errFullKey(r *projection.Rule) error {
-	return api.Errorf(api.Unavailable, "", "the rule %s has %d open items with one key: send this again when some have ended", r.ID, api.RuleCancelsMax)
+	return api.Errorf(api.Unavailable, "", "the rule %s has %d unfinished items with one key: send this again when some have ended", r.ID, api.RuleCancelsMax)
 }
 
 func (m *ruleMatch) firstFailure() (failure eventlog.Effect, failed bool) {

@@ -89,10 +89,10 @@ func (c FireTrigger) decide(state *projection.State) ([]eventlog.Event, error) {
 // obstacle says why a trigger cannot run; "" if it can.
 func obstacle(t *projection.Trigger, state *projection.State, zones Zones) string {
 	if missing := missingReference(t.Target(), t.Runner(), state); missing != nil {
-		return missing.Message + ": update the trigger to refer to another, then resume it"
+		return missing.Message + ": update the schedule to refer to another, then resume it"
 	}
 	if _, err := zones.Find("", t.TimeZone); err != nil {
-		return "the zone database of this node has no " + t.TimeZone + ": renew its package tzdata, or give the trigger another time_zone, then resume it"
+		return "the zone database of this node has no " + t.TimeZone + ": update its package tzdata, or give the schedule another time_zone, then resume it"
 	}
 	return ""
 }
@@ -120,9 +120,9 @@ func (c RunTrigger) decide(state *projection.State) ([]eventlog.Event, error) {
 	}
 	switch open := state.OpenRuns(t.ID); {
 	case fired.Overlap != eventlog.OverlapAllow && len(open) > 0:
-		return nil, api.Errorf(api.Conflict, "", "%s of this trigger has not ended: wait for it, cancel it, or set overlap to \"allow\" to run beside it", open[0])
+		return nil, api.Errorf(api.Conflict, "", "%s of this schedule has not ended: wait for it, cancel it, or set overlap to \"allow\" to run beside it", open[0])
 	case len(open) >= api.TriggerOpenRunsMax:
-		return nil, api.Errorf(api.Conflict, "", "%d runs of the trigger have not ended: wait for them, or cancel some", api.TriggerOpenRunsMax)
+		return nil, api.Errorf(api.Conflict, "", "%d runs of the schedule have not ended: wait for them, or cancel some", api.TriggerOpenRunsMax)
 	}
 	s.add(fired)
 	return s.events, nil

@@ -35,7 +35,7 @@ func NewPreview(by By, in api.Preview) (*Preview, error) {
 	}
 	switch {
 	case in.ID == "" && in.CronSchedule == "":
-		return nil, api.Errorf(api.Invalid, "cron_schedule", "cron_schedule is missing: give an expression, or the id of a trigger")
+		return nil, api.Errorf(api.Invalid, "cron_schedule", "cron_schedule is missing: give an expression, or the id of a schedule")
 	case in.ID != "" && in.CronSchedule != "":
 		return nil, api.Errorf(api.Invalid, "cron_schedule", "id and cron_schedule are both given: keep one")
 	}

@@ -162,7 +162,7 @@ func (c Delete) rule(state *projection.State) ([]eventlog.Event, error) {
 		return nil, err
 	}
 	if open := state.CountItemsOf(r.ID); open > api.RuleCancelsMax {
-		return nil, api.Errorf(api.InUse, "", "%d items of the rule %s are open: pause it, cancel them with item.cancel_many and the filter rule, then delete it", open, show(r.Name))
+		return nil, api.Errorf(api.InUse, "", "%d items of the rule %s are unfinished: pause it, cancel them with item.cancel_many and the filter rule, then delete it", open, show(r.Name))
 	}
 	s.add(&eventlog.Deleted{Name: r.Name})
 	for _, job := range state.ItemsOf(r.ID) {

@@ -211,7 +211,7 @@ func (m *ruleMatch) makeItem(r *projection.Rule) error {
 		if m.full != nil {
 			m.full[key] = true
 		}
-		return fmt.Errorf(`%d items with the key %s are open: let them end, or set again to "keep"`, len(open), show(key))
+		return fmt.Errorf(`%d items with the key %s are unfinished: let them end, or set again to "keep"`, len(open), show(key))
 	}
 	item.Function, item.Automation = record.Target(m.state, r.Target())
 	item.RunningUser, item.Rule, item.Count, item.LedBy = eventlog.UserID(r.Runner()), eventlog.RuleID(r.ID), 1, union(m.ledBy, r.ID)

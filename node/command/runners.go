@@ -62,7 +62,7 @@ func usesOf(state *projection.State, target string) map[string]use {
 func (u use) describe(state *projection.State, user string) string {
 	switch {
 	case u.trigger != nil:
-		return fmt.Sprintf("the trigger %s (%s)", show(u.trigger.Name), u.trigger.ID)
+		return fmt.Sprintf("the schedule %s (%s)", show(u.trigger.Name), u.trigger.ID)
 	case u.rule != nil:
 		return fmt.Sprintf("the rule %s (%s)", show(u.rule.Name), u.rule.ID)
 	}

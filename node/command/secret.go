@@ -98,7 +98,7 @@ func (c DeleteSecret) decide(state *projection.State) ([]eventlog.Event, error) 
 	case len(users.Functions) > 0:
 		return nil, api.Errorf(api.InUse, "name", "the function %s has %s in its env: take it out there, or delete with force", show(users.Functions[0].Name), name)
 	case len(users.Hooks) > 0:
-		return nil, api.Errorf(api.InUse, "name", "the hook %s checks signatures with %s: change the hook, or delete with force", show(users.Hooks[0].Name), name)
+		return nil, api.Errorf(api.InUse, "name", "the webhook %s checks signatures with %s: change the webhook, or delete with force", show(users.Hooks[0].Name), name)
 	}
 	return []eventlog.Event{c.event(eventlog.EntitySecret, secret.ID, secret.Revision+1, &eventlog.Deleted{Name: name})}, nil
 }

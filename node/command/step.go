@@ -62,7 +62,7 @@ func (s *steps) full(more int) *eventlog.Error {
 		return nil
 	}
 	return &eventlog.Error{Type: ErrorTooManySteps, Message: fmt.Sprintf(
-		"a run may have %d steps with %d bytes of results: let it schedule a successor that goes on", api.RunStepsMax, api.StepBytesMax)}
+		"a run may have %d steps with %d bytes of results: let it schedule a successor that continues the work", api.RunStepsMax, api.StepBytesMax)}
 }
 
 // end stores a step. It fails the step if its result does not fit.

@@ -105,18 +105,18 @@ func inUse(state *projection.State, what, id string) error {
 	}
 	if open > 0 {
 		user := slices.Min(slices.Collect(maps.Keys(state.OpenJobs(id))))
-		return api.Errorf(api.InUse, "", "%d open items or runs refer to %s, such as %s: cancel them or let them end, then delete it",
+		return api.Errorf(api.InUse, "", "%d unfinished items or runs refer to %s, such as %s: cancel them or let them end, then delete it",
 			open, what, describeOpenJob(state, id, user))
 	}
 	if callers := state.PendingCallers(id); len(callers) > 0 { // the field tells apply that no update of a record helps
-		return api.Errorf(api.InUse, "id", "open runs of the automation %s will still call %s: keep it until they have ended, or cancel them",
+		return api.Errorf(api.InUse, "id", "unfinished runs of the automation %s will still call %s: keep it until they have ended, or cancel them",
 			show(state.AutomationByRef(callers[0], true).Name), what)
 	}
 	if t := activeTrigger(state, func(t *projection.Trigger) bool { return t.Target() == id }); t != nil {
-		return api.Errorf(api.InUse, "", "the active trigger %s (%s) refers to %s: pause or delete it, then delete this", show(t.Name), t.ID, what)
+		return api.Errorf(api.InUse, "", "the active schedule %s (%s) refers to %s: pause or delete it, then delete this", show(t.Name), t.ID, what)
 	}
 	if users := state.TriggersOn(id); len(users) > 0 {
-		return api.Errorf(api.InUse, "", "the trigger %s (%s) uses %s: update or delete it, then delete this", show(users[0].Name), users[0].ID, what)
+		return api.Errorf(api.InUse, "", "the schedule %s (%s) uses %s: update or delete it, then delete this", show(users[0].Name), users[0].ID, what)
 	}
 	if by, part := state.Referrer(id); by != nil {
 		return api.Errorf(api.InUse, "", "%s %s refers to %s: update that, then delete this", part, show(by.Header().Name), what)

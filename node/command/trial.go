@@ -65,7 +65,7 @@ func (t Trial) Answer(state *projection.State, site string) (api.RuleTested, err
 		case eventlog.DidKeep:
 			answer.Why = "it would count in " + effect.Item + ", which waits"
 		case eventlog.DidWithhold:
-			answer.Why = "a cancel for the key " + show(effect.Key) + " came first, and still holds"
+			answer.Why = "a cancel for the key " + show(effect.Key) + " came first, and its suppression window has not ended"
 		case eventlog.DidFail:
 			answer.Why, answer.Failed = effect.Error, true
 		case eventlog.DidReplace, eventlog.DidCancel, eventlog.DidStop, eventlog.DidRemember, eventlog.DidNothing:
@@ -103,10 +103,10 @@ func (t Trial) message(state *projection.State, book *Rulebook, rule *projection
 		return message{subject: sent.Subject, data: sent.Data}, nil
 	}
 	if !seenByRules(t.Past.Type()) {
-		return message{}, api.Errorf(api.Invalid, "place", "rules do not see %s: name a caller's message, or an event of an item, a run or a trigger", t.Past.Type())
+		return message{}, api.Errorf(api.Invalid, "place", "rules do not see %s: name a caller's message, or an event of an item, a run or a schedule", t.Past.Type())
 	}
 	if ofATry(state, t.Past) {
-		return message{}, api.Errorf(api.Invalid, "run", "rules do not see tries: name another run")
+		return message{}, api.Errorf(api.Invalid, "run", "rules do not see test runs: name another run")
 	}
 	return message{subject: subjectOf(t.Past), data: book.describe(state, t.Past), own: true, ledBy: t.LedBy}, nil
 }

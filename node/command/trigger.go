@@ -273,7 +273,7 @@ func resolvable(t *projection.Trigger, state *projection.State) error {
 	if missing == nil {
 		return nil
 	}
-	return api.Errorf(api.NotFound, "", "%s: update the trigger to refer to another, then resume it", missing.Message)
+	return api.Errorf(api.NotFound, "", "%s: update the schedule to refer to another, then resume it", missing.Message)
 }
 
 func (c Delete) trigger(state *projection.State) ([]eventlog.Event, error) {

@@ -166,10 +166,10 @@ func userInUse(state *projection.State, u *projection.User) error {
 		return api.Errorf(api.Forbidden, "", "%s is the last superuser: make another one first", u.ID)
 	}
 	if n := state.OpenJobsOf(u.ID); n > 0 {
-		return api.Errorf(api.InUse, "", "%d open items or runs run as %s: hand the user's work over to a successor, or cancel them first", n, u.ID)
+		return api.Errorf(api.InUse, "", "%d unfinished items or runs run as %s: hand the user's work over to a successor, or cancel them first", n, u.ID)
 	}
 	if t := activeTrigger(state, func(t *projection.Trigger) bool { return t.Runner() == u.ID }); t != nil {
-		return api.Errorf(api.InUse, "", "the active trigger %s (%s) runs as %s: hand the user's work over to a successor, or pause or delete it first", show(t.Name), t.ID, u.ID)
+		return api.Errorf(api.InUse, "", "the active schedule %s (%s) runs as %s: hand the user's work over to a successor, or pause or delete it first", show(t.Name), t.ID, u.ID)
 	}
 	for _, r := range state.Rules() {
 		if r.Runner() == u.ID {

@@ -92,7 +92,7 @@ func checkStoredDuration(field string, d eventlog.Duration) error {
 // checkStartWithin refuses a time so short that runs would expire on an idle Belfry. 0 is no bound.
 func checkStartWithin(d eventlog.Duration) error {
 	return must(d == 0 || d >= api.StartWithinMin && d <= api.StartWithinMax, api.Invalid, "start_within",
-		"%v is out of range: use %v to %s, or 0s for no bound", d, api.StartWithinMin, api.StartWithinMax.InDays())
+		"%v is out of range: use %v to %s, or 0s for no limit", d, api.StartWithinMin, api.StartWithinMax.InDays())
 }
 
 // checkOneOf refuses a value that is not one of two.
@@ -127,7 +127,7 @@ func checkText(field, s string, least, most int) error {
 		return api.Errorf(api.Invalid, field, "%s has %d characters: use %d to %d", field, n, least, most)
 	}
 	if strings.IndexFunc(s, unicode.IsControl) >= 0 {
-		return api.Errorf(api.Invalid, field, "%s holds a control character: take it out", field)
+		return api.Errorf(api.Invalid, field, "%s contains a control character: take it out", field)
 	}
 	return nil
 }

@@ -80,7 +80,7 @@ func TestAMissingZonePausesTheTrigger(t *testing.T) {
 	if d, ok := events[0].Data.(*eventlog.TriggerSkipped); !ok || d.Span != (eventlog.Span{From: hour, To: hour, Count: 1}) || d.Reason != eventlog.SkipPaused {
 		t.Errorf("got %+v, want the occurrence to be skipped", events[0].Data)
 	}
-	if d, ok := events[1].Data.(*eventlog.TriggerPaused); !ok || !strings.Contains(d.Reason, "has no Test/City: renew its package tzdata") {
+	if d, ok := events[1].Data.(*eventlog.TriggerPaused); !ok || !strings.Contains(d.Reason, "has no Test/City: update its package tzdata") {
 		t.Errorf("got %+v, want a pause with the reason", events[1].Data)
 	}
 	if words, _ := command.Describe(&s.Trigger(triggerID).TriggerSpec, nil, hour, nil); words != "at 09:00 City time every day" {

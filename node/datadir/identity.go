@@ -122,7 +122,7 @@ func (i Identity) mismatch(owner Identity) string {
 	case i.Prefix != owner.Prefix:
 		return fmt.Sprintf("belongs to a Belfry with --prefix %s, not %s: give that%s", i.PrefixOrDefault(), owner.PrefixOrDefault(), another)
 	case i.External && !owner.External:
-		return "is of a node whose streams are on a NATS of your own: name that with --nats" + another
+		return "is of a node whose streams are on an external NATS: name it with --nats" + another
 	case i.External != owner.External:
 		return "is of a node that runs NATS itself: leave --nats out" + another
 	case i.Removed:

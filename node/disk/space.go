@@ -91,7 +91,7 @@ func (s *Space) Err() error {
 	free, reserve := s.Free()
 	switch {
 	case s.Full():
-		return fmt.Errorf("disk full: the disk of %s has %d MiB left, which are kept for the results of runs: make room, or limit history with \"belfry history set\", and the node goes on by itself", s.dir, free>>20)
+		return fmt.Errorf("disk full: the disk of %s has %d MiB left, which are kept for the results of runs: make room, or shorten the retention with \"belfry history set\", and the node continues by itself", s.dir, free>>20)
 	case s.low.Load():
 		return fmt.Errorf("the disk of %s is almost full: %d MiB are left, and below %d MiB nothing new is stored: make room", s.dir, free>>20, reserve>>20)
 	}

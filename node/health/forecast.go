@@ -80,7 +80,7 @@ func (f *Forecast) within(most time.Duration) error {
 	if left < 2*day {
 		when = fmt.Sprintf("within %d hours", max(left/time.Hour+1, 2))
 	}
-	return errors.New("at today's rate the disk of " + f.dir + " is full " + when + `: limit history with "belfry history set", or make room`)
+	return errors.New("at today's rate the disk of " + f.dir + " is full " + when + `: shorten the retention with "belfry history set", or make room`)
 }
 
 // sample has the size of history at one moment: in files, and as keep_bytes counts it.

@@ -63,7 +63,7 @@ func TestStatusNamesTheCommandWhenTheDiskFills(t *testing.T) {
 			problem = err.Error()
 		}
 		says := func(text, when string) bool {
-			return when == "" && text == "" || when != "" && strings.Contains(text, when+`: limit history with "belfry history set"`)
+			return when == "" && text == "" || when != "" && strings.Contains(text, when+`: shorten the retention with "belfry history set"`)
 		}
 		if !says(strings.Join(st.Notes, ""), want.note) || !says(problem, want.problem) || (st.History.DiskFull == 0) != (left == 0) {
 			t.Errorf("with %v left: notes %q, problem %q, disk_full %v; want %+v", left, st.Notes, problem, st.History.DiskFull, want)

@@ -94,7 +94,7 @@ func mostFull(members map[string]membership.Member, nodes []leader.NodeStatus) s
 	if len(full) <= min(replica.Copies(len(members)), len(members))/2 {
 		return ""
 	}
-	return fmt.Sprintf("disk full: most copies of the event log have no room, those of %s: make room on their disks, and the cluster goes on by itself", strings.Join(full, ", "))
+	return fmt.Sprintf("disk full: most copies of the event log have no room, those of %s: make room on their disks, and the cluster continues by itself", strings.Join(full, ", "))
 }
 
 // Alive says whether a node is alive, as far as this node knows.

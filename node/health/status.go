@@ -165,7 +165,7 @@ func (m *Monitor) checkMajority() error {
 // adviceIsolated follows the advice to start the missing nodes. A node cannot tell dead members from a partition, and a
 // restore during a partition loses what the others have stored since. So it names no command for that.
 const adviceIsolated = "if they run, this node may be the isolated one: ask them for their status, and fix the network; " +
-	"only if their data directories are lost, see node/manual/partitions.md"
+	"only if their data directories are lost, see belfry docs high-availability"
 
 // ifTheyRun says what to do if the members that seem dead are running.
 func (m *Monitor) ifTheyRun() string {

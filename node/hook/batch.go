@@ -77,7 +77,7 @@ func listAt(place string, body jsontext.Value) (jsontext.Value, error) {
 	if text := findOne(place, nil, body).text; strings.HasPrefix(text, "[") {
 		return readJSON(text)
 	}
-	return nil, api.Errorf(api.Invalid, "each", "the delivery has no list in %s: send one, or change the hook's each", place)
+	return nil, api.Errorf(api.Invalid, "each", "the delivery has no list in %s: send one, or change the webhook's each", place)
 }
 
 // batch has what the elements of a delivery share.

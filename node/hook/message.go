@@ -33,7 +33,7 @@ func Message(spec eventlog.HookSpec, post api.HookPost) (m api.Message, err erro
 		m.ID = digest(m.Data)
 	}
 	if m.ID == "" && !hookvendor.OptionalID(spec) {
-		return m, api.Errorf(api.Invalid, "id_from", "the delivery has no text or number in %s: send one, or change the hook's id_from", spec.IDFrom)
+		return m, api.Errorf(api.Invalid, "id_from", "the delivery has no string or number in %s: send one, or change the webhook's id_from", spec.IDFrom)
 	}
 	return m, nil
 }
@@ -44,9 +44,9 @@ func subjectOf(spec eventlog.HookSpec, rest found) (string, error) {
 	case spec.SubjectFrom == "":
 		return spec.Subject, nil
 	case rest.text == "" || rest.isNumber:
-		return spec.Subject, api.Errorf(api.Invalid, "subject_from", "the delivery has no text in %s: send one, or change the hook's subject_from", spec.SubjectFrom)
+		return spec.Subject, api.Errorf(api.Invalid, "subject_from", "the delivery has no string in %s: send one, or change the webhook's subject_from", spec.SubjectFrom)
 	case len(rest.text) > utf8.UTFMax*api.SubjectLengthMax: // each element of a batch would get a copy
-		return spec.Subject, api.Errorf(api.Invalid, "subject", "the text in %s has more than %d characters: change the hook's subject_from", spec.SubjectFrom, api.SubjectLengthMax)
+		return spec.Subject, api.Errorf(api.Invalid, "subject", "the string in %s has more than %d characters: change the webhook's subject_from", spec.SubjectFrom, api.SubjectLengthMax)
 	}
 	return spec.Subject + "." + rest.text, nil
 }

@@ -121,7 +121,7 @@ func (p *pass) take(f *frame) {
 		p.judge.Finish()
 		p.judgeSeal()
 		if p.fold != nil && p.fold.Doubt() != 0 {
-			p.violation("H2", p.fold.Doubt(), "commit %d restates or forgets something, and differs from the events before it", p.fold.Doubt())
+			p.violation("H2", p.fold.Doubt(), "commit %d copies or prunes records for retention, and differs from the events before it", p.fold.Doubt())
 		}
 	}
 }
@@ -131,9 +131,9 @@ func (p *pass) judgeSeal() {
 	switch {
 	case p.Seal == "" || p.sealed:
 	case p.seal.Seq > p.checked:
-		p.violation("H1", p.checked, "the seal is of sequence %d, and the log ends at %d: it was shortened, or the seal is of another log", p.seal.Seq, p.checked)
+		p.violation("H1", p.checked, "the log checksum is of sequence %d, and the log ends at %d: it was shortened, or the checksum is of another log", p.seal.Seq, p.checked)
 	default:
-		p.violation("H1", p.seal.Seq, "the log up to sequence %d differs from the seal: it was changed, or the seal is of another log", p.seal.Seq)
+		p.violation("H1", p.seal.Seq, "the log up to sequence %d differs from the log checksum: it was changed, or the checksum is of another log", p.seal.Seq)
 	}
 }
 
@@ -150,7 +150,7 @@ func (p *pass) message(m eventlog.Message) {
 		}
 		if err != nil {
 			p.fold = nil
-			p.violation("P1", m.Seq, "commit %d cannot be folded: %v", m.Seq, err)
+			p.violation("P1", m.Seq, "commit %d cannot be replayed: %v", m.Seq, err)
 		}
 	}
 	p.folded = m.Seq
@@ -208,7 +208,7 @@ func (p *pass) answer() api.AuditVerdict {
 		a.Around = &api.Around{Before: shortLines(first.Before), At: shortLines(first.At), After: shortLines(first.After)}
 	}
 	if mark, since, older := p.judge.Beginning(); mark != 0 {
-		a.Notes = append(a.Notes, fmt.Sprintf("history was cut, so the check begins at sequence %d, at %s; the work of rules, if any, was not judged, and %d older records were judged only in part",
+		a.Notes = append(a.Notes, fmt.Sprintf("history was pruned, so the check begins at sequence %d, at %s; the work of rules, if any, was not verified, and %d older records were verified only in part",
 			mark, since.UTC().Format(time.RFC3339), older))
 	}
 	if occurrences, triggers := p.judge.LeftOut(); occurrences > 0 {
@@ -219,17 +219,17 @@ func (p *pass) answer() api.AuditVerdict {
 
 // leftOut says how many occurrences were not judged.
 func leftOut(occurrences, triggers int) string {
-	text := fmt.Sprintf("%d occurrences of ", occurrences)
+	text := fmt.Sprintf("%d due times of ", occurrences)
 	follow, were := "follow", "were"
 	if occurrences == 1 {
-		text, follow, were = "1 occurrence of ", "follows", "was"
+		text, follow, were = "1 due time of ", "follows", "was"
 	}
 	if triggers == 1 {
-		text += "1 trigger"
+		text += "1 schedule"
 	} else {
-		text += fmt.Sprintf("%d triggers", triggers)
+		text += fmt.Sprintf("%d schedules", triggers)
 	}
-	return fmt.Sprintf("%s %s another time zone database than this one, and %s not judged", text, follow, were)
+	return fmt.Sprintf("%s %s another time zone database than this one, and %s not verified", text, follow, were)
 }
 
 func shortLines(lines []string) []string {

@@ -269,8 +269,8 @@ func TestTheVerdictSaysWhatItLeavesOut(t *testing.T) {
 		want          []string
 	}{
 		"the same database": {berlin, berlin, nil},
-		"a newer one":       {stays, berlin, []string{"26 occurrences of 3 triggers follow another time zone database than this one, and were not judged"}},
-		"an older one":      {berlin, stays, []string{"17 occurrences of 3 triggers follow another time zone database than this one, and were not judged"}},
+		"a newer one":       {stays, berlin, []string{"26 due times of 3 schedules follow another time zone database than this one, and were not verified"}},
+		"an older one":      {berlin, stays, []string{"17 due times of 3 schedules follow another time zone database than this one, and were not verified"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

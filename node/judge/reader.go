@@ -29,7 +29,7 @@ type reader struct {
 var errRead = errors.New("the log is read")
 
 // errPurged says that the log has lost messages that were still to be read.
-var errPurged = errors.New("history was cut meanwhile")
+var errPurged = errors.New("history was pruned meanwhile")
 
 // read sends the log up to the target, and further up to the sample. Damage of the log is a finding, not an
 // error.

@@ -56,7 +56,7 @@ type CrashError struct {
 }
 
 func (e *CrashError) Error() string {
-	return fmt.Sprintf("the process that judges the event log has ended: %v", e.Err)
+	return fmt.Sprintf("the process of the log verifier has ended: %v", e.Err)
 }
 
 // triesMax bounds how often Verify begins, since purges remove what it has yet to read.
@@ -78,7 +78,7 @@ func (c Config) verify(ctx context.Context, log eventlog.Log, node Sampler, scop
 	}
 	p, err := c.start(ctx)
 	if err != nil {
-		return api.AuditVerdict{}, fmt.Errorf("the process that judges the event log did not start: %w", err)
+		return api.AuditVerdict{}, fmt.Errorf("the process of the log verifier did not start: %w", err)
 	}
 	reading, stop := context.WithCancel(ctx)
 	defer stop()

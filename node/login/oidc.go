@@ -37,7 +37,7 @@ type Attempt struct{ State, Nonce, Verifier string }
 
 var (
 	// ErrAnswer says that the provider's answer does not prove who has logged in.
-	ErrAnswer = errors.New("the provider's answer is not valid")
+	ErrAnswer = errors.New("the provider's response is not valid")
 	// ErrIssuer says that the provider names another issuer than OIDCConfig.
 	ErrIssuer = errors.New("the issuer is wrong")
 	// ErrSetup says that a setting at the provider keeps the login from working.

@@ -157,7 +157,7 @@ func TestMostDirectoriesLost(t *testing.T) {
 	s.start("n1", "n2", "n3")
 	s.waitMembers("n1", "n2", "n3")
 	s.kill("n2", "n3")
-	want := "too many nodes (n2, n3) run on empty or other data directories, so the cluster cannot go on: if they were restored as a new cluster, stop this outdated node; otherwise start them on their own directories; " + s.node("n1").Rescue()
+	want := "too many nodes (n2, n3) run on empty or other data directories, so the cluster cannot continue: if they were restored as a new cluster, stop this outdated node; otherwise start them on their own directories; " + s.node("n1").Rescue()
 	ctx, cancel := context.WithCancel(t.Context())
 	var starts sync.WaitGroup
 	defer starts.Wait()

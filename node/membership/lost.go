@@ -24,7 +24,7 @@ func (r *registration) noteLost(replies []reply) {
 		}
 	}
 	if len(lost) > 0 && len(voters)-len(lost) <= len(voters)/2 {
-		why = fmt.Sprintf("too many nodes (%s) run on empty or other data directories, so the cluster cannot go on: if they were restored as a new cluster, stop this outdated node; otherwise start them on their own directories; %s", strings.Join(lost, ", "), r.cfg.rescue())
+		why = fmt.Sprintf("too many nodes (%s) run on empty or other data directories, so the cluster cannot continue: if they were restored as a new cluster, stop this outdated node; otherwise start them on their own directories; %s", strings.Join(lost, ", "), r.cfg.rescue())
 	}
 	r.lost.Store(&why)
 }

@@ -179,7 +179,7 @@ func (r *registration) requestAdmission(ctx context.Context, leader string) (wai
 	case err != nil:
 		return fmt.Sprintf("asked %s for admission: %v", leader, withoutPort(err)), nil
 	case a.OK && a.Applied < r.raft.running.Load().snapshot: // Raft would never give this node the entries up to there
-		return "", fmt.Errorf(`%w: the other nodes go on from older copies, and lack what node %[2]s has agreed to: start a new node with another --name and an empty --data, and when that is ready run "belfry cluster remove %[2]s"; "belfry backup FILE --data %[3]s" gets at the events that only %[2]s has`,
+		return "", fmt.Errorf(`%w: the other nodes continue from older copies, and are missing what node %[2]s has agreed to: start a new node with another --name and an empty --data, and when that is ready run "belfry cluster remove %[2]s"; "belfry backup FILE --data %[3]s" gets at the events that only %[2]s has`,
 			ErrAhead, r.cfg.Name, r.cfg.Dir)
 	case a.OK:
 		r.accepted.Store(true)

@@ -46,7 +46,7 @@ func subjectOf(st *projection.State, id string) (target, about string) {
 		return of, "expired runs"
 	}
 	if t := st.Trigger(strings.TrimPrefix(id, idExpiredOccurrences)); t != nil {
-		return t.Target(), "expired occurrences"
+		return t.Target(), "expired due times"
 	}
 	if t := st.Trigger(strings.TrimPrefix(id, idEndedBackfill)); t != nil {
 		return t.Target(), "a backfill that ended early"

@@ -137,7 +137,7 @@ func (s *survey) checkSchedule(t *suspect) {
 		a.Kind = api.AttentionBehind
 		a.Count = command.CountDue(&t.Trigger, s.reader.scheduler.Zone, s.now)
 		a.Since = t.NextRun
-		a.Message = fmt.Sprintf("the trigger %q is %s behind: %s", t.Name, plural(a.Count, "occurrence"), a.Message)
+		a.Message = fmt.Sprintf("the schedule %q is %s behind: %s", t.Name, plural(a.Count, "due time"), a.Message)
 		s.found = append(s.found, a)
 		return
 	case skips.Runs >= skipsMin && skips.InARow <= 2*(skips.Count-skips.InARow)/skips.Runs: // else the open run is unusually slow
@@ -145,7 +145,7 @@ func (s *survey) checkSchedule(t *suspect) {
 		a.Message = "its runs take longer than its interval; choose a longer interval, or let them overlap"
 		a.Remedy = "belfry trigger update " + t.ID + " --overlap allow"
 		if t.Overlap == eventlog.OverlapAllow {
-			a.Message = "it has too many open runs; choose a longer interval, add executors, or cancel its queued runs with this command"
+			a.Message = "it has too many unfinished runs; choose a longer interval, add executors, or cancel its queued runs with this command"
 			a.Remedy = "belfry run cancel-many --trigger " + t.ID + " --status Queued --until " + s.now.String()
 		}
 	case a.BlockedBy != "" && (skips.InARow >= skipsMin || skips.InARow > 0 && skips.Since <= s.overdue):
@@ -157,7 +157,7 @@ func (s *survey) checkSchedule(t *suspect) {
 	a.Reason = string(skips.Reason)
 	a.Count = skips.Count
 	a.Since = skips.Since
-	a.Message = fmt.Sprintf("the trigger %q has skipped %s: %s", t.Name, plural(a.Count, "occurrence"), a.Message)
+	a.Message = fmt.Sprintf("the schedule %q has skipped %s: %s", t.Name, plural(a.Count, "due time"), a.Message)
 	s.found = append(s.found, a)
 }
 
@@ -172,7 +172,7 @@ func (s *survey) checkExpired(t *suspect) {
 	a.Reason = "catch_up_window"
 	a.Count = t.Expired.Count
 	a.Since = t.Expired.From
-	a.Message = fmt.Sprintf("%s of the trigger %q missed catch_up_window and never ran", plural(a.Count, "occurrence"), t.Name)
+	a.Message = fmt.Sprintf("%s of the schedule %q missed catch_up_window and never ran", plural(a.Count, "due time"), t.Name)
 	a.Remedy = s.backfillRemedy(t, a.ID, t.FirstToBackfill().String(), t.Expired.To.String())
 	s.found = append(s.found, a)
 }
@@ -187,7 +187,7 @@ func (s *survey) checkBackfill(t *suspect) {
 		a = t.stuck
 		a.Kind = api.AttentionBehind
 		a.Count = b.Count - b.Ended - b.Skipped
-		a.Message = fmt.Sprintf("the backfill of %q has %s left: %s", t.Name, plural(a.Count, "occurrence"), a.Message)
+		a.Message = fmt.Sprintf("the backfill of %q has %s left: %s", t.Name, plural(a.Count, "due time"), a.Message)
 	case a.Count <= 0:
 		return
 	case b.UnderWay() && !bool(t.Active) && t.ModifiedDate <= s.overdue:
@@ -196,7 +196,7 @@ func (s *survey) checkBackfill(t *suspect) {
 		a.Since = t.ModifiedDate
 		a.Until = t.PausedUntil
 		a.Detail = detail(t.PauseReason)
-		a.Message = fmt.Sprintf("the backfill of %q has %s left: the trigger is paused", t.Name, plural(a.Count, "occurrence"))
+		a.Message = fmt.Sprintf("the backfill of %q has %s left: the schedule is paused", t.Name, plural(a.Count, "due time"))
 		a.Remedy = "belfry trigger resume " + t.ID
 	case command.EndedByChange(b) && b.Finished >= s.shownFrom(t.said, id):
 		from, to := command.RestOfBackfill(&t.Trigger, s.reader.scheduler.Zone)
@@ -204,7 +204,7 @@ func (s *survey) checkBackfill(t *suspect) {
 		a.Kind = api.AttentionBackfillEnded
 		a.Reason = string(eventlog.SkipChanged)
 		a.Since = b.Finished
-		a.Message = fmt.Sprintf("the backfill of %q ended after %d of %d occurrences", t.Name, b.Started, b.Count)
+		a.Message = fmt.Sprintf("the backfill of %q ended after %d of %d due times", t.Name, b.Started, b.Count)
 		a.Detail = b.Reason
 		a.Remedy = s.backfillRemedy(t, id, from, to)
 	default:

@@ -68,7 +68,7 @@ func (rd *Reader) newEventSearch(in api.AuditEvents) (*eventSearch, error) {
 	}
 	place, wrong := eventlog.ParsePlace(in.After)
 	if wrong != nil {
-		return nil, api.Errorf(api.Invalid, "after", "%.40q is not a place in the log: pass the place of an event, or the next of a page", in.After)
+		return nil, api.Errorf(api.Invalid, "after", "%.40q is not a position in the log: pass the place of an event, or the next of a page", in.After)
 	}
 	s.goOn(place, in.After)
 	return s, nil

@@ -226,7 +226,7 @@ func parseBatch(text string) (uint64, error) {
 	}
 	batch, err := strconv.ParseUint(text, 36, 64)
 	if err != nil || batch == 0 { // 0 would select all runs
-		return 0, api.Errorf(api.Invalid, "batch", "%q is not a batch: give the one that run.retry_many answered", text)
+		return 0, api.Errorf(api.Invalid, "batch", "%q is not a batch: give the one that run.retry_many returned", text)
 	}
 	return batch, nil
 }
@@ -287,7 +287,7 @@ func (rd *Reader) refFilter(ctx context.Context, by Caller, entity eventlog.Enti
 	case gone:
 		return ref.IDOrName, nil
 	}
-	return "", api.Errorf(api.NotFound, field, "there is no %s %q: see %s.list", entity, ref.IDOrName, entity)
+	return "", api.Errorf(api.NotFound, field, "there is no %s %q: see %s.list", entity.Noun(), ref.IDOrName, entity)
 }
 
 func timeRange(fromField, from, toField, to string) (a, b eventlog.Time, err error) {

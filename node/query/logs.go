@@ -156,7 +156,7 @@ func (rd *Reader) NewLogReader(by Caller, in api.RunLogsInput) (*LogReader, erro
 	if in.After != "" {
 		var ok bool
 		if f.begun, f.from, ok = parsePlace(in.After); !ok {
-			return nil, api.Errorf(api.Invalid, "after", "this is not a place in an output: pass the next of the answer before, or begin without one")
+			return nil, api.Errorf(api.Invalid, "after", "this is not a position in an output: pass the next of the previous response, or begin without one")
 		}
 	}
 	if in.Attempt == nil {
@@ -169,7 +169,7 @@ func (rd *Reader) NewLogReader(by Caller, in api.RunLogsInput) (*LogReader, erro
 	case f.begun == 0:
 		f.begun = f.one
 	case f.begun != f.one:
-		return nil, api.Errorf(api.Invalid, "after", "this place is in attempt %d, not in %d: leave one of them out", f.begun, f.one)
+		return nil, api.Errorf(api.Invalid, "after", "this position is in attempt %d, not in %d: leave one of them out", f.begun, f.one)
 	}
 	return f, nil
 }

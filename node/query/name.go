@@ -48,11 +48,11 @@ func (rd *Reader) IDByName(ctx context.Context, by Caller, field string, entity 
 	case err != nil:
 		return "", err
 	case len(found) == 0:
-		return "", api.Errorf(api.NotFound, field, "there is no %s named %q%s: see %s.list", entity, name, rd.beginning().orEnded(entity), entity)
+		return "", api.Errorf(api.NotFound, field, "there is no %s named %q%s: see %s.list", entity.Noun(), name, rd.beginning().orEnded(entity), entity)
 	case len(found) == 1:
 		return found[0], nil
 	}
-	return "", api.Errorf(api.Ambiguous, field, "several %ss are named %q, such as %s and %s: give an id", entity, name, found[0], found[1])
+	return "", api.Errorf(api.Ambiguous, field, "several %ss are named %q, such as %s and %s: give an id", entity.Noun(), name, found[0], found[1])
 }
 
 // jobsNamed finds two items or runs with a name. Names are often reused, so open ones win over those that have ended.
@@ -106,7 +106,7 @@ func (rd *Reader) IDByKey(ctx context.Context, by Caller, entity eventlog.Entity
 	case entity == eventlog.EntityRun:
 		return job.RunID(), nil
 	case job.Kind != projection.KindItem:
-		return "", api.Errorf(api.NotFound, "key", "the key %q is that of %s, which has no item: use the verbs of runs", key, job.ID)
+		return "", api.Errorf(api.NotFound, "key", "the key %q is that of %s, which has no item: use the operations of runs", key, job.ID)
 	}
 	return job.ID, nil
 }
@@ -125,7 +125,7 @@ func (rd *Reader) filterID(ctx context.Context, by Caller, entity eventlog.Entit
 	if err := rd.Read(ctx, by, func(st *projection.State) { known = lastOf(st, get.ID) != 0 }); err != nil || known {
 		return get.ID, err
 	}
-	return "", api.Errorf(api.NotFound, string(entity), "there is no %s %q%s: see %s.list", entity, get.ID, rd.beginning().orEnded(entity), entity)
+	return "", api.Errorf(api.NotFound, string(entity), "there is no %s %q%s: see %s.list", entity.Noun(), get.ID, rd.beginning().orEnded(entity), entity)
 }
 
 // NameInPlaceOfKey implements access.Names. It gives the name of the function or the automation.

@@ -15,9 +15,9 @@ func (rd *Reader) Recent(ctx context.Context, by Caller, in api.Recent) (any, er
 	case err != nil:
 		return nil, err
 	case len(in.Triggers) == 0:
-		return nil, api.Errorf(api.Invalid, "triggers", "triggers is missing: give the ids of 1 to %d triggers", api.RecentTriggersMax)
+		return nil, api.Errorf(api.Invalid, "triggers", "triggers is missing: give the ids of 1 to %d schedules", api.RecentTriggersMax)
 	case len(in.Triggers) > api.RecentTriggersMax:
-		return nil, api.Errorf(api.Invalid, "triggers", "these are %d triggers: give at most %d in a request", len(in.Triggers), api.RecentTriggersMax)
+		return nil, api.Errorf(api.Invalid, "triggers", "these are %d schedules: give at most %d in a request", len(in.Triggers), api.RecentTriggersMax)
 	}
 	var unknown string
 	if err := rd.Read(ctx, by, func(st *projection.State) {
@@ -31,7 +31,7 @@ func (rd *Reader) Recent(ctx context.Context, by Caller, in api.Recent) (any, er
 		return nil, err
 	}
 	if unknown != "" {
-		return nil, api.Errorf(api.NotFound, "triggers", "there is no trigger with the id %q: see trigger.list", unknown)
+		return nil, api.Errorf(api.NotFound, "triggers", "there is no schedule with the id %q: see trigger.list", unknown)
 	}
 	answer := api.RecentRuns{Recent: map[string][]api.LastRun{}}
 	err = rd.query(ctx, by, func(v *snapshot) {

@@ -28,7 +28,7 @@ func (rd *Reader) Find(ctx context.Context, by Caller, entity eventlog.Entity, i
 		return nil, err
 	}
 	if rec == nil {
-		return nil, api.Errorf(api.NotFound, "", "there is no %s with the id %q%s: see %s.list, or give a name as \"name\"", entity, cmp.Or(in.ID, in.Name), rd.beginning().orEnded(entity), entity)
+		return nil, api.Errorf(api.NotFound, "", "there is no %s with the id %q%s: see %s.list, or give a name as \"name\"", entity.Noun(), cmp.Or(in.ID, in.Name), rd.beginning().orEnded(entity), entity)
 	}
 	return rd.InWords(rec), nil
 }

@@ -29,10 +29,10 @@ func (w *UserWork) addWarnings(in api.UserDelete, users userSet, code []projecti
 		w.warn("%s is named in the code or the steps of %s: name another person there", in.ID, someOf(names))
 	}
 	if w.Summary.Hooks > 0 {
-		w.warn("hooks keep their URLs, which %s has seen: renew each hook, and give its vendor the new URL", in.ID)
+		w.warn("webhooks keep their URLs, which %s has seen: renew each webhook, and give its vendor the new URL", in.ID)
 	}
 	if slices.ContainsFunc(w.Records, func(r api.UserRecord) bool { return r.File != "" }) {
-		w.warn("a project owns some of the records, and apply keeps their new user as a change by hand: set running_user to %q in their files", in.HandOverTo)
+		w.warn("a project owns some of the records, and apply keeps their new user as a manual change: set running_user to %q in their files", in.HandOverTo)
 	}
 
 	u := users[in.ID]

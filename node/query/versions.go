@@ -40,7 +40,7 @@ func (rd *Reader) Versions(ctx context.Context, by Caller, in api.VersionsInput)
 			}
 			raw, err := json.Marshal(v)
 			if err != nil {
-				return nil, api.Errorf(api.Internal, "", "the answer cannot be written: %v", err)
+				return nil, api.Errorf(api.Internal, "", "the response cannot be written: %v", err)
 			}
 			if size += len(raw); size > api.PageBytesMax && len(answer.Versions) > 0 {
 				answer.Next = strconv.Itoa(after)

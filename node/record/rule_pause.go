@@ -23,7 +23,7 @@ func pauseNote(r *projection.Rule) string {
 		lines = append(lines, fmt.Sprintf("start_within still cancels an item that is %v late: remove it for a longer pause", r.StartWithin))
 	}
 	if queuesByKey(r) {
-		lines = append(lines, fmt.Sprintf("the rule fails on a message once %d items with its key wait, and hooks then respond with 503: resume it before then", api.RuleCancelsMax))
+		lines = append(lines, fmt.Sprintf("the rule fails on a message once %d items with its key wait, and webhooks then respond with 503: resume it before then", api.RuleCancelsMax))
 	}
 	if r.Again == eventlog.AgainAdd && r.AtMostEvery > 0 {
 		lines = append(lines, "at_most_every does not space items that are overdue at the resume: use a limit with a rate for that")

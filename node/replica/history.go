@@ -53,7 +53,7 @@ func (r *Replica) compareHistory(ctx context.Context, members *membership.Cluste
 		case newest != "", checks <= readingChecks && anyReading(h.copies):
 		case members.Progress().Log == "" && members.Overwritten():
 			// Its server may have no events to compare, but what it knows of the other servers is newer, too.
-			fault = "the other nodes go on without what this node has agreed to"
+			fault = "the other nodes continue without what this node has agreed to"
 		case h.same+1 >= h.quorum, len(h.differ) == 0 && (h.same == h.asked || checks > eventChecks):
 			return true, nil
 		case len(h.differ) > 0:
@@ -84,7 +84,7 @@ func (r *Replica) askHistory(ctx context.Context, members *membership.Cluster, l
 }
 
 func wentOn(names []string) string {
-	return list(names) + " go on from older copies and lack events that this node has"
+	return list(names) + " continue from older copies and are missing events that this node has"
 }
 
 // haveGoneOn says whether the members with older copies have stored something new, or can do so at any moment.

@@ -101,7 +101,7 @@ func (r *Replica) Check() error {
 	if err != nil || !running.Exists || running.Whole {
 		return nil //nolint:nilerr // a server that is stopping cannot describe its copy
 	}
-	return fmt.Errorf("%w: this node's copy lacks events before sequence %d: start the node again, so that it gets a new copy from the others", eventlog.ErrDamaged, running.LastSeq)
+	return fmt.Errorf("%w: this node's copy is missing the events before sequence %d: start the node again, so that it gets a new copy from the others", eventlog.ErrDamaged, running.LastSeq)
 }
 
 // purged stands for the id of an event that a cut has removed.

@@ -125,7 +125,7 @@ func (s *Scheduler) CheckClock() error {
 		if c.retries > 1 {
 			runs = fmt.Sprintf("%d runs that failed while the clock was ahead wait", c.retries)
 		}
-		return fmt.Errorf("%s for another attempt until %s: to repeat one now, use \"belfry run cancel\" and \"belfry run retry\"; \"belfry run list --status Queued\" shows them", runs, c.retryAt.Std().Format(time.RFC3339))
+		return fmt.Errorf("%s for another attempt until %s: to rerun one now, use \"belfry run cancel\" and \"belfry run retry\"; \"belfry run list --status Queued\" shows them", runs, c.retryAt.Std().Format(time.RFC3339))
 	case c.stalled == 0:
 		return fmt.Errorf("the clock is %s behind the event log: set it if it is wrong; if it was ahead before and is right now, start this node again", c.by.Round(time.Second))
 	}

@@ -25,7 +25,7 @@ func (OpenCommits) Seq(seq uint64) uint64 { return seq }
 func PinnedVersion(job *projection.Job, events []eventlog.Event, seqs []uint64) (projection.Record, error) {
 	n := slices.IndexFunc(events, func(e eventlog.Event) bool { return versionSetBy(e) == job.Pinned() })
 	if n < 0 {
-		return nil, errors.New("the log lacks the version with which the run began")
+		return nil, errors.New("the log is missing the version with which the run began")
 	}
 	return projection.RecordFromLog(events[:n+1], seqs[:n+1]), nil
 }

@@ -101,7 +101,7 @@ func (k *historian) work() bool {
 	padding := k.cfg.PadBytes - h.Padded
 	cramped := markDue && padded && d.diskFull != "" && int64(padding) > max(k.cfg.Room(), 0) // it would use up the reserve
 	if _, reason := r.NextCut(); cramped && reason == "" && h.Cleared == h.First.Seq {
-		return k.report(fmt.Errorf("history cannot be cut: Belfry must first write %d MiB of padding, and the disk is too full: free some space", padding>>20+1))
+		return k.report(fmt.Errorf("history cannot be pruned: Belfry must first write %d MiB of padding, and the disk is too full: free some space", padding>>20+1))
 	}
 	switch markDue = markDue && !cramped; { // a cut at an earlier mark may make room
 	case r.SealDue() && !held:
@@ -192,7 +192,7 @@ func (k *historian) measure(portion []*eventlog.HistoryRestated, done bool) bool
 		return true
 	}
 	if room := k.cfg.Room(); w.bytes > room { // the next look finds no further rows, and compares again
-		return k.report(fmt.Errorf("history cannot be cut: Belfry must first write %d MiB of what is still open, and the disk has %d MiB: free some space",
+		return k.report(fmt.Errorf("history cannot be pruned: Belfry must first write %d MiB of records and unfinished work, and the disk has %d MiB: free some space",
 			w.bytes>>20+1, max(room, 0)>>20))
 	}
 	w.measures, w.fits, w.next = false, true, projection.Position{}
@@ -206,7 +206,7 @@ func (k *historian) checkDoubt(mark uint64) error {
 		seq, node = own, k.cfg.Node
 	}
 	if seq >= mark {
-		return fmt.Errorf("history is not cut, because message %d differs from the state of node %s: run belfry audit verify, and report what it says", seq, node)
+		return fmt.Errorf("history is not pruned, because message %d differs from the state of node %s: run belfry audit verify, and report what it says", seq, node)
 	}
 	return nil
 }

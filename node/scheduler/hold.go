@@ -23,7 +23,7 @@ func Restored(node string, now time.Time, d eventlog.ClusterRestored) (id string
 }
 
 // HoldAdvice says that Belfry is on hold, and how to end that.
-const HoldAdvice = `Belfry is on hold after a restore, and starts nothing: check what is overdue, then run "belfry cluster resume --overdue run" or "--overdue skip"`
+const HoldAdvice = `Belfry is in recovery mode after a restore, and starts nothing: check what is overdue, then run "belfry cluster resume --overdue run" or "--overdue skip"`
 
 // Held says whether Belfry is on hold after a restore, as far as this node knows.
 func (s *Scheduler) Held() bool {

@@ -58,13 +58,13 @@ func (l *loader) load(ctx context.Context, first, last uint64) error {
 		}
 	}
 	if err == nil && first > 1 && (!l.state.Complete() || first > l.state.History().Cleared) {
-		return fmt.Errorf("%w: it begins at sequence %d, and no cut has removed the events before that: restore its files or a backup", eventlog.ErrDamaged, first)
+		return fmt.Errorf("%w: it begins at sequence %d, and retention has not pruned the events before that: restore its files or a backup", eventlog.ErrDamaged, first)
 	}
 	return err
 }
 
 // errBehindCut says that a state cannot be continued.
-var errBehindCut = errors.New("history was cut after its last message")
+var errBehindCut = errors.New("history was pruned after its last message")
 
 // loadAnyhow tries the store, then an empty one, and then memory.
 func (l *loader) loadAnyhow(ctx context.Context, last uint64) error {

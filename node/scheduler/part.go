@@ -23,7 +23,7 @@ func (s *Scheduler) Do(ctx context.Context, r Request) (Answer, error) {
 		r.Commands = left[:s.requests.prepare(r, left)]
 		part, err := s.requests.doPart(ctx, r)
 		if err != nil && all.Stores() {
-			return Answer{}, api.Errorf(api.Timeout, "", "only the beginning of the request is known to be stored: repeat it with the same id, and it goes on")
+			return Answer{}, api.Errorf(api.Timeout, "", "only the beginning of the request is known to be stored: repeat it with the same id, and it continues")
 		}
 		if err != nil || part.Repeated != nil { // a repetition of the request may have gone on with it meanwhile
 			return part, err

@@ -147,7 +147,7 @@ func (s *Scheduler) Healthy() error {
 	default:
 	}
 	if s.stats.rebuilding.Load() {
-		return errors.New("the store has failed, so this node builds it anew from the event log")
+		return errors.New("the store has failed, so this node rebuilds it from the event log")
 	}
 	if err := s.decider.violation.Load(); err != nil {
 		return fmt.Errorf("the event log breaks a rule, so this node starts no more runs: %w", *err)

@@ -36,7 +36,7 @@ func TestCalendarsAndBackfillsAnswer(t *testing.T) {
 			{"calendar.create", `{"name":"x","dates":["0226-12-25"]}`, `"0226-12-25" is before 1970`},
 			{"calendar.update", `{"id":"bank","closed":["mon","tue","wed","thu","fri","sat","sun"]}`, "all weekdays are closed"},
 			{"calendar.update", `{"id":"bank","dates":["2000-12-25"]}`, `runs at 2000-01-04T17:00:00.000Z for 1999-12-31, and would lose that run`},
-			{"calendar.delete", `{"id":"bank"}`, `the trigger "report"`},
+			{"calendar.delete", `{"id":"bank"}`, `the schedule "report"`},
 
 			{"cluster.status", `{}`, `has no dates after 2000-01-03`},
 			{"trigger.get", `{"name":"report"}`, `"next_run":"2000-01-04T17:00:00`},
@@ -63,7 +63,7 @@ func TestCalendarsAndBackfillsAnswer(t *testing.T) {
 			{"run.timeline", `{"trigger":"x","since":"2000-01-01T00:00:00Z","until":"2000-01-05T12:00:00Z"}`, `"due":36,`},
 			{"trigger.backfill", `{"id":"x","from":"1999-12-24","to":"1999-12-27","dry_run":true}`, `"count":48,`},
 			{"trigger.backfill", `{"id":"x","from":"1980-01-01"}`, "at most 100000"},
-			{"trigger.backfill", `{"id":"x","from":"1999-12-25","to":"1999-12-26"}`, "no past occurrence"},
+			{"trigger.backfill", `{"id":"x","from":"1999-12-25","to":"1999-12-26"}`, "no past due time"},
 			{"trigger.backfill", `{"id":"x","from":"1999-12-25","to":"1999-12-01"}`, "to is before from"},
 			{"trigger.backfill", `{"id":"report","from":"1999-02-01","to":"1999-07-31","dry_run":true}`, `"count":6,"first":"1999-03-01T17:00:00.000Z","last":"1999-08-02T16`},
 			{"trigger.create", `{"name":"chile","function":"hello","cron_schedule":"0 * * * *","time_zone":"America/Santiago"}`, `"name":"chile"`},

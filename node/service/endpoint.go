@@ -112,7 +112,7 @@ func isLargeRead(operation api.Operation, body func() command.Body) bool {
 func (s *Service) refuse(subject, reply string, stopping bool) {
 	err := api.Errorf(api.Unavailable, "", "this node is stopping: ask again; nothing was stored")
 	if !stopping {
-		err = api.Errorf(api.Unavailable, "", "too many of your requests wait at this node: wait for answers before you send more; nothing was stored")
+		err = api.Errorf(api.Unavailable, "", "too many of your requests wait at this node: wait for responses before you send more; nothing was stored")
 		s.cfg.Logger.Warn("requests were refused: a client sends more than this node can answer", "subject", subject)
 	}
 	s.reply(subject, reply, nil, err)

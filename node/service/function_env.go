@@ -83,7 +83,7 @@ func withSecretRemedy(problem, name string) string {
 	if capitals := strings.ToUpper(name); capitals != name {
 		return problem + ": write it in capitals, in env and in the code, and store it with belfry secret set " + capitals
 	}
-	return problem + ": store it on the page Secrets, or with belfry secret set " + name
+	return problem + ": store it under Secrets in the web UI, or with belfry secret set " + name
 }
 
 // pastedKeyNote warns of the first API key in code.

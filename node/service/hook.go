@@ -76,7 +76,7 @@ func (h *hooks) change(ctx context.Context, r *request, c command.Command, rando
 	if stored != nil && stored.Spec.TokenHash == api.HashToken(random) {
 		changed.URL = h.scheduler.Rulebook().Site + api.HookPath + changed.ID + "_" + random
 	} else if random != "" {
-		notes = append(notes, "the request was carried out before, and only its first answer had the URL: if that is lost, use belfry hook renew")
+		notes = append(notes, "the request was carried out before, and only its first response had the URL: if that is lost, use belfry hook renew")
 	}
 	if _, missing := h.key(changed.HookSpec); missing != nil {
 		notes = append(notes, missing.Error())

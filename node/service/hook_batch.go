@@ -139,7 +139,7 @@ func batchNote(to *projection.Hook, post api.HookPost) string {
 	if place == "" {
 		return ""
 	}
-	return fmt.Sprintf("the hook takes this list as one message: for one message per element, run belfry hook update %s --each %s", to.ID, place)
+	return fmt.Sprintf("the webhook takes this list as one message: for one message per element, run belfry hook update %s --each %s", to.ID, place)
 }
 
 // missesElements says whether a batch that was accepted as one message needs attention. It does not if a rule takes whole lists.

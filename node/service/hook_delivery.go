@@ -185,7 +185,7 @@ func noteSent(d *api.HookDelivery, sent api.Sent) error {
 	case sent.Error.Code == api.AlreadyExists: // vendors change details, such as a count of attempts, when they repeat
 		sent.Repeated = true
 	case sent.Error.Code == api.Forbidden:
-		return api.Errorf(api.Forbidden, "", "the hook's sender may no longer send messages: give the role back, or use belfry hook renew")
+		return api.Errorf(api.Forbidden, "", "the webhook's sender may no longer send messages: give the role back, or use belfry hook renew")
 	default:
 		return sent.Error
 	}

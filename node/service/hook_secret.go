@@ -36,11 +36,11 @@ func (h *hooks) findSecret(spec eventlog.HookSpec) ([]byte, api.Variable) {
 	switch {
 	case len(key) > 0:
 	case v.Stored || v.InFile:
-		v.Problem = fmt.Sprintf("the secret %s is not whsec_ and base64, so the hook refuses deliveries", v.Name)
+		v.Problem = fmt.Sprintf("the secret %s is not whsec_ and base64, so the webhook refuses deliveries", v.Name)
 	case err != nil:
-		v.Problem = fmt.Sprintf("Belfry cannot decrypt the secret %s, so the hook refuses deliveries", v.Name)
+		v.Problem = fmt.Sprintf("Belfry cannot decrypt the secret %s, so the webhook refuses deliveries", v.Name)
 	default:
-		v.Problem = fmt.Sprintf("Belfry has no valid secret %s, so the hook refuses deliveries", v.Name)
+		v.Problem = fmt.Sprintf("Belfry has no valid secret %s, so the webhook refuses deliveries", v.Name)
 	}
 	return key, v
 }

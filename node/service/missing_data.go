@@ -122,7 +122,7 @@ func (h *functions) brokenUsesNote(ctx context.Context, r *request, f *api.Funct
 
 	slices.Sort(lines)
 	if more := len(lines) - usesNamedMax; more > 0 {
-		lines = append(lines[:usesNamedMax], fmt.Sprintf("further triggers, rules and steps that are missing data: %d", more))
+		lines = append(lines[:usesNamedMax], fmt.Sprintf("further schedules, rules and steps that are missing data: %d", more))
 	}
 	return strings.Join(append(lines, h.brokenItemsNote(ctx, r, f)), "\n")
 }
@@ -152,7 +152,7 @@ func (h *functions) brokenItemsNote(ctx context.Context, r *request, f *api.Func
 func usesOf(st *projection.State, function string) (uses []dataUse) {
 	st.Triggers(func(t *projection.Trigger) bool {
 		if t.Target() == function {
-			uses = append(uses, dataUse{name: fmt.Sprintf("the trigger %q", t.Name), data: t.Data, applied: t.Applied})
+			uses = append(uses, dataUse{name: fmt.Sprintf("the schedule %q", t.Name), data: t.Data, applied: t.Applied})
 		}
 		return true
 	})

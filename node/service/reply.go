@@ -26,7 +26,7 @@ func newReply(logger *slog.Logger, subject, reply string, answer any, err error)
 		}
 	}
 	if len(m.Data) > replyBytesMax {
-		err = api.Errorf(api.TooLarge, "", "the request was carried out, but its answer of %d bytes is too long for NATS: read it in parts", len(m.Data))
+		err = api.Errorf(api.TooLarge, "", "the request was carried out, but its response of %d bytes is too long for NATS: read it in parts", len(m.Data))
 	}
 	if refusal := api.AsError(err); refusal != nil {
 		m.Header.Set(api.HeaderError, refusal.Message)
@@ -37,7 +37,7 @@ func newReply(logger *slog.Logger, subject, reply string, answer any, err error)
 }
 
 func encodeError(err error) error {
-	return api.Errorf(api.Internal, "", "the answer cannot be written: %v", err)
+	return api.Errorf(api.Internal, "", "the response cannot be written: %v", err)
 }
 
 // encode writes an answer as JSON. It passes on what this node or the leader has written already.

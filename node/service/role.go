@@ -82,7 +82,7 @@ func withoutContents(rd *query.Reader, name string, answer any) (_ any, err erro
 func jsonWithoutContents(rd *query.Reader, whole jsontext.Value, of reflect.Type) (jsontext.Value, error) {
 	typed := reflect.New(of).Interface()
 	if json.Unmarshal(whole, typed) != nil { // the error may quote contents
-		return nil, api.Errorf(api.Internal, "", "Belfry cannot hide the contents of a %v: ask as an editor, and report this defect", of)
+		return nil, api.Errorf(api.Internal, "", "Belfry cannot hide the payloads of a %v: ask as an editor, and report this defect", of)
 	}
 	shown, err := access.WithoutContents(typed, rd.NameInPlaceOfKey)
 	if err != nil {

@@ -127,7 +127,7 @@ func TestARefusedChangeOfCodeNamesTheWorkAndTheRole(t *testing.T) {
 		{"item.create", `{"name":"mine","after":"1d","function":"hello"}`, `the item "mine"`},
 		{"item.create", `{"name":"mine","after":"1d","automation":"flow"}`, `the item "mine"`},
 		{"function.run", `{"id":"hello"}`, `the run "hello"`},
-		{"trigger.create", `{"name":"mine","cron_schedule":"@yearly","function":"hello"}`, `the trigger "mine"`},
+		{"trigger.create", `{"name":"mine","cron_schedule":"@yearly","function":"hello"}`, `the schedule "mine"`},
 		{"rule.create", `{"name":"mine","subject":"lead","function":"hello"}`, `the rule "mine"`},
 	} {
 		synctest.Test(t, func(t *testing.T) {

@@ -52,7 +52,7 @@ func (h *runs) cancel(ctx context.Context, r *request, in api.Cancel) (any, erro
 // retry repeats a run that has ended, as a run of its own.
 func (h *runs) retry(ctx context.Context, r *request, in api.Call) (any, error) {
 	if in.ID == "" {
-		return nil, api.Errorf(api.Invalid, "id", "id is missing: give the id of the run to repeat")
+		return nil, api.Errorf(api.Invalid, "id", "id is missing: give the id of the run to rerun")
 	}
 	past, err := h.changer.past(ctx, r) // first, as a cut may have removed the old run since
 	if err != nil {

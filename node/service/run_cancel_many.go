@@ -52,7 +52,7 @@ func checkCancelMany(in api.CancelRuns) error {
 	case !in.HasFilter():
 		return api.Errorf(api.Invalid, "", `cancel_many needs a filter, such as function or key: for all that are queued, give {"status": "Queued"}`)
 	case in.Status.Final():
-		return api.Errorf(api.Invalid, "status", "cancel_many cancels only open runs, not %s ones: use Queued or Processing, or leave status out", in.Status)
+		return api.Errorf(api.Invalid, "status", "cancel_many cancels only unfinished runs, not %s ones: use Queued or Processing, or leave status out", in.Status)
 	}
 	return checkWholeList("cancel_many cancels", in.RunList)
 }

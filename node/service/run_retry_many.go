@@ -57,7 +57,7 @@ func checkRetryMany(in api.RetryMany) error {
 	case !in.HasFilter():
 		return api.Errorf(api.Invalid, "", `retry_many needs a filter, such as function or since: for every failed run, give {"status": "Failed"}`)
 	case in.Status == api.Queued, in.Status == api.Processing:
-		return api.Errorf(api.Invalid, "status", "retry_many repeats only runs that have ended, not %s ones: use Failed, Canceled or Completed", in.Status)
+		return api.Errorf(api.Invalid, "status", "retry_many reruns only runs that have ended, not %s ones: use Failed, Canceled or Completed", in.Status)
 	}
 	return nil
 }

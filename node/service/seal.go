@@ -31,9 +31,9 @@ func (h *verifications) sealToCheck(ctx context.Context, in api.AuditVerify) (*e
 	case err != nil:
 		return nil, api.Errorf(api.Invalid, "seal", "%v", err)
 	case seal.Seq == 0:
-		return nil, api.Errorf(api.Invalid, "seal", "the seal is of an empty log: give one that audit.seal has returned")
+		return nil, api.Errorf(api.Invalid, "seal", "the log checksum (seal) is of an empty log: give one that audit.seal has returned")
 	case in.ID != "":
-		return nil, api.Errorf(api.Invalid, "seal", "a seal begins a new verification: leave the id out")
+		return nil, api.Errorf(api.Invalid, "seal", "a log checksum (seal) begins a new verification: leave the id out")
 	}
 	if seal.Seq > h.scheduler.LastSeq() { // a node that is behind must not call the log shortened
 		if err := h.reader.StrongRead(ctx); err != nil {
@@ -52,5 +52,5 @@ func (h *verifications) checkKept(ctx context.Context, seal *eventlog.Seal) erro
 	if err := h.scheduler.Read(ctx, func(s *projection.State) { first = s.History().First }); err != nil || seal.Seq >= first.Seq {
 		return err
 	}
-	return api.Errorf(api.NotFound, "seal", "the seal is of sequence %d, and history begins at %s, at sequence %d: give a later seal", seal.Seq, first.Time, first.Seq)
+	return api.Errorf(api.NotFound, "seal", "the log checksum (seal) is of sequence %d, and history begins at %s, at sequence %d: give a later one", seal.Seq, first.Time, first.Seq)
 }

@@ -86,7 +86,7 @@ func (h *secretChecks) selectRecords(ctx context.Context, r *request, in api.Sec
 		}
 	})
 	if err == nil && in.ID != "" && records == nil {
-		return nil, api.Errorf(api.NotFound, "id", "no function or hook has this id: see function.list")
+		return nil, api.Errorf(api.NotFound, "id", "no function or webhook has this id: see function.list")
 	}
 	return records, err
 }

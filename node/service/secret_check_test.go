@@ -65,7 +65,7 @@ func TestACheckTellsWhereEachNameGetsItsValue(t *testing.T) {
 		hook := c.must("a", "hook.create", "", `{"name":"h","vendor":"stripe","secret":"FILE"}`)
 
 		both := api.Variable{Name: "BOTH", Stored: true, InFile: true}
-		ofHook := api.Variable{Name: "FILE", Problem: "Belfry has no valid secret FILE, so the hook refuses deliveries", Affects: eventlog.Ref{ID: hook, Name: "h"}}
+		ofHook := api.Variable{Name: "FILE", Problem: "Belfry has no valid secret FILE, so the webhook refuses deliveries", Affects: eventlog.Ref{ID: hook, Name: "h"}}
 		for body, want := range map[string][]api.Variable{
 			`{}`:                        {ofHook, both},
 			`{"id":"` + function + `"}`: {both},

@@ -108,7 +108,7 @@ func (h *runs) afterCalls(ctx context.Context, of *projection.Job, look func(*pr
 // oldCodeNote says how many waiting runs keep an earlier version of a function or an automation; "" if none does.
 func oldCodeNote(ctx context.Context, rd *query.Reader, r *request, target string, version int) string {
 	old, _ := rd.CountPinned(ctx, r.caller(), target, version) // the update is stored, with or without a note
-	const how = " the old code: to take one along, cancel it, then retry it with keep_steps; its wait begins anew"
+	const how = " the old code: to take one along, cancel it, then retry it with keep_steps; its wait starts again"
 	switch old {
 	case 0:
 		return ""

@@ -96,7 +96,7 @@ func (h *tokens) beyondRole(c command.CreateToken) string {
 
 func (h *tokens) link(ctx context.Context, r *request, in api.LinkCreate) (any, error) {
 	if h.site == "" {
-		return nil, api.Errorf(api.IllegalTransition, "", "this Belfry has no web page, so a link leads nowhere: use user.token_create")
+		return nil, api.Errorf(api.IllegalTransition, "", "this Belfry has no web UI, so a link leads nowhere: use user.token_create")
 	}
 	c := command.CreateToken{By: h.anew(r), ID: cmp.Or(in.ID, r.user), Machine: r.machine}
 	secret := api.NewToken(c.ID, rand.Text())
@@ -153,7 +153,7 @@ func (h *tokens) setRole(ctx context.Context, r *request, in api.SetRole) (any, 
 		case access.RoleOf(u) == access.Superuser:
 			answer.Note = fmt.Sprintf("%s is a superuser and may still do everything: the role counts after belfry user update %[1]s --superuser=false", in.ID)
 		case hook != nil && !access.May(u, "message.send"):
-			answer.Note = fmt.Sprintf("hooks that send as %s, such as %q, now refuse deliveries: renew them, and give the vendors the new URLs", in.ID, hook.Name)
+			answer.Note = fmt.Sprintf("webhooks that send as %s, such as %q, now refuse deliveries: renew them, and give the vendors the new URLs", in.ID, hook.Name)
 		}
 	})
 	return answer, nil

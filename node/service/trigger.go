@@ -63,7 +63,7 @@ func (h *triggers) preview(ctx context.Context, r *request, in api.Preview) (any
 		if t := st.Trigger(in.ID); t != nil || in.ID == "" {
 			refusal = p.Of(st, t)
 		} else {
-			refusal = api.Errorf(api.NotFound, "id", "there is no trigger %q: see trigger.list", in.ID)
+			refusal = api.Errorf(api.NotFound, "id", "there is no schedule %q: see trigger.list", in.ID)
 		}
 	})
 	if err = cmp.Or(err, refusal); err != nil {

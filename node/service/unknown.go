@@ -109,11 +109,11 @@ func unknownVerb(words []string) error {
 	table := api.Verbs()
 	switch {
 	case len(words) != 3:
-		return api.Errorf(api.NotFound, "", "the subject has %d words after api: it needs a user, an entity and a verb, such as api.admin.item.list", len(words))
+		return api.Errorf(api.NotFound, "", "the subject has %d words after api: it needs a user, an entity and an operation, such as api.admin.item.list", len(words))
 	case table[words[1]] == nil:
 		return api.Errorf(api.NotFound, "", "there is no entity %q: use %s", words[1], strings.Join(slices.Sorted(maps.Keys(table)), ", "))
 	}
-	return api.Errorf(api.NotFound, "", "%s has no verb %q: use %s", words[1], words[2], strings.Join(table[words[1]], ", "))
+	return api.Errorf(api.NotFound, "", "%s has no operation %q: use %s", words[1], words[2], strings.Join(table[words[1]], ", "))
 }
 
 // unknownName is unknownVerb for entity.verb.

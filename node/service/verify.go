@@ -134,7 +134,7 @@ func (h *verifications) find(id string, seal *eventlog.Seal) (*verification, err
 		}
 	}
 	if n > 1 && h.all[n-2].ended.IsZero() && h.all[n-1].ended.IsZero() {
-		return nil, api.Errorf(api.Unavailable, "", "one verification runs, and one with another seal waits: ask again when %s has ended", h.all[n-2].id)
+		return nil, api.Errorf(api.Unavailable, "", "one verification runs, and one with another log checksum waits: ask again when %s has ended", h.all[n-2].id)
 	}
 	v := &verification{seal: seal, id: verificationPrefix + ulid.Make().String(), done: make(chan struct{}), target: last}
 	h.all = append(h.all[max(0, len(h.all)+1-verificationsMax):], v) // the last two may not have ended

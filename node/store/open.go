@@ -113,7 +113,7 @@ func (s *Store) checkSequence() error {
 		return err
 	}
 	if slices.ContainsFunc(slices.Concat(levels...), func(t pebble.SSTableInfo) bool { return t.LargestSeqNum >= probe.SeqNum() }) {
-		return errors.New("its manifest is cut")
+		return errors.New("its manifest is truncated")
 	}
 	return nil
 }

@@ -192,7 +192,7 @@ func (s *Server) notOpen() *api.Error {
 
 // unknown answers for paths below /api that do not exist.
 func unknown(w http.ResponseWriter, r *http.Request) {
-	refuse(w, api.Errorf(api.NotFound, "", "there is no %s %s: use POST /api/<entity>/<verb>, GET /api/events or GET /api/changes", r.Method, r.URL.Path))
+	refuse(w, api.Errorf(api.NotFound, "", "there is no %s %s: use POST /api/<entity>/<operation>, GET /api/events or GET /api/changes", r.Method, r.URL.Path))
 }
 
 // refuse answers with an error as the API does.

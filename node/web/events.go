@@ -148,7 +148,7 @@ func resumeAfter(r *http.Request) (after eventlog.Place, resumes bool, _ *api.Er
 	}
 	after, err := eventlog.ParsePlace(text)
 	if err != nil {
-		return after, false, api.Errorf(api.Invalid, field, "%.40q is not a place in the log: use the place of an event, or 0 for all", text)
+		return after, false, api.Errorf(api.Invalid, field, "%.40q is not a position in the log: use the place of an event, or 0 for all", text)
 	}
 	return after, true, nil
 }
@@ -170,7 +170,7 @@ func checkPlace(ctx context.Context, f *feed.Feed, place eventlog.Place) *api.Er
 	case err != nil:
 		return nil
 	case after+1 < first:
-		return api.Errorf(api.NotFound, "after", "the events after %d are gone: the history begins at %d, so read the records anew", after, first)
+		return api.Errorf(api.NotFound, "after", "the events after %d are gone: the history begins at %d, so read the records again", after, first)
 	case after > last:
 		return api.AfterEnd(after, last)
 	}

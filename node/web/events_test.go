@@ -167,8 +167,8 @@ func TestInvalidRequestsForEventsAreRefused(t *testing.T) {
 	p.store("sci_a")
 	for path, want := range map[string]string{
 		"/api/events?after=2":      "the log ends at 1",
-		"/api/events?after=x":      "not a place",
-		"/api/events?after=1.x":    "not a place",
+		"/api/events?after=x":      "not a position",
+		"/api/events?after=1.x":    "not a position",
 		"/api/events?places=1":     "use true or false",
 		"/api/events?entity=cats":  "no events of",
 		"/api/events?id=My+Report": "give the id of the record",

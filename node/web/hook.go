@@ -30,7 +30,7 @@ func (s *Server) withHooks(others http.Handler) http.Handler {
 	})
 }
 
-var errNotPost = errors.New("a hook takes events only by POST: choose that method at the vendor")
+var errNotPost = errors.New("a webhook takes events only by POST: choose that method at the vendor")
 
 // deliver responds to a request for the URL of a hook.
 func (s *Server) deliver(w http.ResponseWriter, r *http.Request, post api.HookPost) {

@@ -37,7 +37,7 @@ func (s *Server) admit(verb string, next http.HandlerFunc) http.HandlerFunc {
 		case named != "" && named != caller.User.ID:
 			err = api.Errorf(api.Forbidden, HeaderUser, "%s names another user than the token, which is that of %s: leave the header out", HeaderUser, caller.User.ID)
 		case verb != "" && !access.May(caller.User, verb):
-			err = api.Errorf(api.Forbidden, "", "%s needs the right to %s, which the role %s lacks: ask a superuser for another role", r.URL.Path, verb, access.RoleOf(caller.User))
+			err = api.Errorf(api.Forbidden, "", "%s needs the right to %s, which the role %s does not have: ask a superuser for another role", r.URL.Path, verb, access.RoleOf(caller.User))
 		default:
 			err = access.CheckToken(caller.Token, cmp.Or(verb, operationOf(r)))
 		}
@@ -115,7 +115,7 @@ func fromOtherSite(r *http.Request) bool {
 }
 
 func errOtherSite() *api.Error {
-	return api.Errorf(api.Forbidden, "", "this request comes from a page of another site: use Belfry's own page, or a program")
+	return api.Errorf(api.Forbidden, "", "this request comes from a page of another site: use Belfry's web UI, or a program")
 }
 
 // isLocalAccess says that a request shows the secret in the data directory, and asks for what that allows.

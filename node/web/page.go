@@ -65,7 +65,7 @@ func compress(plain []byte) []byte {
 func (s *Server) page(w http.ResponseWriter, r *http.Request) {
 	if r.Method != http.MethodGet && r.Method != http.MethodHead {
 		w.Header().Set("Allow", "GET, HEAD")
-		say(w, http.StatusMethodNotAllowed, "this path is a page: use GET")
+		say(w, http.StatusMethodNotAllowed, "this path belongs to the web UI: use GET")
 		return
 	}
 	name := strings.TrimPrefix(path.Clean(r.URL.Path), "/")

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -17,22 +16,21 @@ import (
 	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/internal/examples"
 	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wheels"
 )
 
 func TestTheManualsProjectRuns(t *testing.T) {
 	t.Parallel()
-	manual, err := os.ReadFile("../../cli/projects.md")
-	if err != nil {
-		t.Fatal(err)
+	files := map[string]string{}
+	for _, block := range examples.Blocks(examples.Page(t, "projects.md")) {
+		if block.File != "" {
+			files[block.File] = block.Text
+		}
 	}
-	first := func(language string) string {
-		return regexp.MustCompile("(?s)```" + language + "\n(.*?)```").FindStringSubmatch(string(manual))[1]
-	}
-	r := newRepo(t, start(cluster.New(t)), map[string]string{
-		"belfry.toml": first("toml"), "report.py": first("python"), "shop/texts.py": "def report(to):\n    return 'Dear ' + to\n",
-	})
+
+	r := newRepo(t, start(cluster.New(t)), files)
 	r.run(0, "apply . --dry-run", "6 to create", `timeout: "1m30s"`)
 	if stored := r.all(); stored != "" {
 		t.Fatalf("a dry run has stored %s", stored)
@@ -44,10 +42,10 @@ func TestTheManualsProjectRuns(t *testing.T) {
 		t.Error("an apply without changes has stored something")
 	}
 	r.edit("shop/texts.py", "Dear", "Hello")
-	r.run(0, "apply . --dry-run", "-    return 'Dear ' + to\n", "+    return 'Hello ' + to\n")
+	r.run(0, "apply . --dry-run", "-    return \"Dear \" + to\n", "+    return \"Hello \" + to\n")
 	r.run(0, "apply .", "1 updated")
 	r.run(0, "trigger run Weekly␣Report --wait", "Hello Ann")
-	r.edit("shop/texts.py", "' + to", "' +")
+	r.edit("shop/texts.py", `" + to`, `" +`)
 	r.refuses("apply .", "shop/texts.py:2: invalid_code")
 }
 
@@ -121,7 +119,7 @@ func TestApplyRenamesAndPrunes(t *testing.T) {
 	}
 	r.refuses("apply . --prune", `belfry.toml:5: not_found: the files have no function "report"`)
 	r.write("belfry.toml", `project = "shop"`)
-	r.run(0, "apply . --prune", "open items", "2 deleted, 2 retained")
+	r.run(0, "apply . --prune", "unfinished items", "2 deleted, 2 retained")
 	r.run(0, "item cancel later")
 	r.run(0, "apply . --prune", `the rule "foreign"`, "2 retained")
 	r.run(0, "rule delete foreign")
@@ -312,7 +310,7 @@ func TestPruneLosesNothingThatWasDoneByHand(t *testing.T) {
 	r.run(0, "apply .")
 	r.run(0, "message send a.b")
 	r.write("a.py", inBlock(""))
-	r.run(0, "apply . --prune", `retained rule "a"`, "1 open item")
+	r.run(0, "apply . --prune", `retained rule "a"`, "1 unfinished item")
 	r.run(0, "rule delete a")
 	r.write("b.py", "")
 	r.write("a.py", inBlock(`was = "b"`))

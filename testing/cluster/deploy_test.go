@@ -83,7 +83,7 @@ func TestARollbackKeepsWhatAFutureItemNeeds(t *testing.T) {
 	r.removeFile("sms.py")
 	r.manifest(fmt.Sprintf(limit, "'bill'"))
 	r.run(0, "apply . --prune --dry-run", "2 to retain")
-	r.run(0, "apply . --prune", "2 retained", "open items", `"remind" may still call it`)
+	r.run(0, "apply . --prune", "2 retained", "unfinished items", `"remind" may still call it`)
 
 	r.run(0, "function run bill --wait", "old code")
 	r.has("limit", "api", "functions", limited)
@@ -101,7 +101,7 @@ rule = [{name = 'alarm', subject = 'belfry.feed.run.*.failed', when = 'event.tri
 		trigger  = "trigger = [{%s, function = 'bill', calendar = 'days', ends_at = '2025-12-31T00:00:00Z'}]"
 		nightly  = "name = 'nightly', cron_schedule = '0 3 * * *'"
 		calendar = "calendar = [{name = 'days', dates = [%s]}]"
-		ends     = `the backfill of the trigger "nightly" ends`
+		ends     = `the backfill of the schedule "nightly" ends`
 	)
 	r := shop(t)
 	release := func(fields, dates string) {
@@ -123,7 +123,7 @@ rule = [{name = 'alarm', subject = 'belfry.feed.run.*.failed', when = 'event.tri
 
 	release("name = 'daily', was = 'nightly', cron_schedule = '0 4 * * *'", "")
 	for _, line := range []string{"apply . --dry-run", "apply ."} {
-		r.run(0, line, ends, `the rule "alarm" refers to the trigger "nightly"`)
+		r.run(0, line, ends, `the rule "alarm" refers to the schedule "nightly"`)
 	}
 }
 
@@ -137,7 +137,7 @@ func TestApplyBreaksAWaitingRunOnlyWhenToldTo(t *testing.T) {
 
 	r.write("order.py", inBlock(""))
 	r.removeFile("bill.py")
-	r.run(0, "apply . --prune --dry-run", `open runs of the function "order" may still call it`)
+	r.run(0, "apply . --prune --dry-run", `unfinished runs of the function "order" may still call it`)
 
 	r.write("charge.py", inBlock("was = 'bill'"))
 	r.refuses("apply . --dry-run", "--break-waiting")
@@ -311,7 +311,7 @@ func TestReplacingATriggerLosesNoWaitingOccurrence(t *testing.T) {
 	wait.Until(t, "an occurrence waits", func() bool { return time.Now().After(next) })
 
 	r.manifest(limit, fmt.Sprintf(trigger, "new"))
-	r.refuses("apply . --prune", "waiting occurrence", "--break-waiting")
+	r.refuses("apply . --prune", "waiting due time", "--break-waiting")
 	r.run(0, "apply . --prune --break-waiting", "may overlap")
 }
 

@@ -26,7 +26,7 @@ func TestAMaintainerDeploysAndAnAuditorVerifies(t *testing.T) {
 	}
 
 	out, err := d.belfry(d.URL, d.user("eve", "editor"), "apply", dir)
-	if err == nil || !strings.Contains(out, `the trigger "payroll"`) || !strings.Contains(out, "role maintainer") {
+	if err == nil || !strings.Contains(out, `the schedule "payroll"`) || !strings.Contains(out, "role maintainer") {
 		t.Errorf("as an editor: got %q, want a refusal that names the trigger and the role", out)
 	}
 

@@ -28,7 +28,7 @@ func TestWrongKeysAndRestoreFlagsAreRefused(t *testing.T) {
 
 	for want, args := range map[string][]string{
 		"does not exist":              {"--cluster-key", filepath.Join(dir, "cluster.key")},
-		"holds no cluster key":        {"--cluster-key", filepath.Join(nodes, "executors.key")},
+		"contains no cluster key":     {"--cluster-key", filepath.Join(nodes, "executors.key")},
 		"is no key of executors":      {"--executors-key", filepath.Join(nodes, "cluster.key")},
 		"functions could read":        {"--cluster-key", filepath.Join(nodes, "cluster.key"), "--read", nodes},
 		"secrets.key, which contains": {"--secrets-key", filepath.Join(nodes, "secrets.key"), "--read", nodes},

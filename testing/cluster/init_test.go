@@ -350,7 +350,7 @@ func TestInitRefusesDamagedData(t *testing.T) {
 		content[len(content)/2] ^= 1
 		return content
 	})
-	if message, want := first.StartError(1), "is cut or changed"; !strings.Contains(message, want) {
+	if message, want := first.StartError(1), "is truncated or modified"; !strings.Contains(message, want) {
 		t.Errorf("with a damaged backup, init fails with %s, want %q", message, want)
 	}
 }

@@ -227,7 +227,7 @@ func startRestricted(t *testing.T) *cluster.Process {
 	t.Helper()
 	p := cluster.New(t, "--sandbox", "restricted")
 	if err := p.Try(); err != nil {
-		if strings.Contains(err.Error(), "cannot be had") && !supportsRestricted() {
+		if strings.Contains(err.Error(), "is not available (") && !supportsRestricted() {
 			t.Skip(err)
 		}
 		t.Fatal(err)

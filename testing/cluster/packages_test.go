@@ -85,7 +85,7 @@ func TestALockFollowsTheDependenciesOfItsFunction(t *testing.T) {
 		{"a dry run resolves", api.FunctionInput{Code: code("greet>1"), Options: api.Options{DryRun: true}}, true, "greet==2"},
 		{"a new dependency upgrades nothing", api.FunctionInput{Code: code("greet", "other")}, true, "greet==1"},
 		{"an empty lock upgrades", api.FunctionInput{Lock: new("")}, true, "greet==2"},
-		{"an old lock is refused", api.FunctionInput{Lock: &first}, false, `invalid: the lock lacks "other"`},
+		{"an old lock is refused", api.FunctionInput{Lock: &first}, false, `invalid: the lock is missing "other"`},
 		{"an option is refused", api.FunctionInput{Lock: new("-e .")}, false, "invalid: line 1 of the lock"},
 		{"a URL is refused", api.FunctionInput{Code: code("greet @ " + elsewhere.URL)}, false, "git repositories (line 2)"},
 		{"another index is refused", api.FunctionInput{Code: new(withUV(fmt.Sprintf("index-url = %q", elsewhere.URL), "greet"))}, false, "tool.uv names the index"},

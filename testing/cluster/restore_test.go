@@ -108,7 +108,7 @@ func TestBackupAndRestoreSurviveKills(t *testing.T) {
 	}
 
 	cut, dir := tempFile(t, "cut.tar", string(readFile(t, file)[:2000])), filepath.Join(t.TempDir(), "data")
-	if _, message, status := live.Belfry("restore", cut, "--data", dir); status != 2 || !strings.Contains(message, "is cut or changed") {
+	if _, message, status := live.Belfry("restore", cut, "--data", dir); status != 2 || !strings.Contains(message, "is truncated or modified") {
 		t.Errorf("the restore of a cut file ends with %d: %s", status, message)
 	}
 	if _, err := os.Stat(dir); err == nil {
@@ -192,7 +192,7 @@ func TestACopiedDirectoryIsHeld(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
 	p := cluster.New(t, "--hold")
-	if message := p.StartError(2); !strings.Contains(message, "there is nothing to hold") {
+	if message := p.StartError(2); !strings.Contains(message, "so it cannot start in recovery mode") {
 		t.Errorf("without a node, --hold says %s", message)
 	}
 	p.Args = nil

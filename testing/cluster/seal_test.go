@@ -63,7 +63,7 @@ func TestASealFindsOneChangedByte(t *testing.T) {
 	}
 	changeByte(t, p, "pay 1000")
 	p.Start()
-	verify("with the old store", 1, "differs from the seal", "--seal", seal)
+	verify("with the old store", 1, "differs from the log checksum", "--seal", seal)
 	if err := p.Stop(); err != nil {
 		t.Fatal(err)
 	}
@@ -72,5 +72,5 @@ func TestASealFindsOneChangedByte(t *testing.T) {
 	}
 	p.Start()
 	verify("with a new store", 0, "clean")
-	verify("with a new store", 1, "differs from the seal", "--seal", seal)
+	verify("with a new store", 1, "differs from the log checksum", "--seal", seal)
 }

@@ -241,7 +241,7 @@ func (g *guide) canceling(p *cluster.Process) {
 	if call.Status.Final() || call.Source.Kind != "call" {
 		g.Errorf("function.run returns %+v after its wait, want a run that has not ended", call)
 	}
-	if _, errs, status := p.Belfry("trigger", "run", "hangs"); status != 1 || !strings.Contains(errs, scheduled+" of this trigger has not ended") {
+	if _, errs, status := p.Belfry("trigger", "run", "hangs"); status != 1 || !strings.Contains(errs, scheduled+" of this schedule has not ended") {
 		g.Errorf("trigger run beside a run that has not ended: got status %d and %s, want 1 and the id of that run", status, errs)
 	}
 	out, errs, status := p.Belfry("trigger", "run", "hangs", "--overlap", "allow", "-o", "json")

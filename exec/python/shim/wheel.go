@@ -24,7 +24,7 @@ Classifier: Typing :: Typed
 Requires-Python: >=3.9
 Description-Content-Type: text/markdown
 
-See [the manual](https://github.com/belfryhq/belfry/blob/main/exec/sdk.md).
+See [the manual](https://github.com/belfryhq/belfry/blob/main/node/manual/README.md).
 `
 	wheelFile = "Wheel-Version: 1.0\nGenerator: belfry\nRoot-Is-Purelib: true\nTag: py3-none-any\n"
 

@@ -24,7 +24,7 @@ func foreign(c rune) string {
 	case c == '\n' || c == '\r':
 		what, instead = "a line end", "write one schedule in one line"
 	case c == unicode.ReplacementChar:
-		what, instead = "which stands for damaged text", "type the schedule anew"
+		what, instead = "which stands for damaged text", "type the schedule again"
 	case unicode.IsSpace(c):
 		what, instead = "a special space", "write a plain one"
 		if c == '\u00a0' {

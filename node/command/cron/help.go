@@ -54,7 +54,7 @@ func help(expression string, err *Error) *Error {
 		case w.text == "?":
 			return f.wrong(w.at, "? is Quartz's sign for any day: write *, and weekdays by name, since Quartz counts them from 1 and Belfry from 0")
 		case hash && (rest == "" || strings.ContainsAny(rest[:1], "/(,")):
-			return f.wrong(w.at, "H is Jenkins' own: write a number, or */15 for H/15; the trigger's jitter spreads the starts")
+			return f.wrong(w.at, "H is Jenkins' own: write a number, or */15 for H/15; the schedule's jitter spreads the starts")
 		}
 	}
 	if other := secondsFirst(expression); other != "" {
@@ -98,7 +98,7 @@ func command(expression string, list []word) *Error {
 			if rest := expression[list[n].at:]; testFirst.MatchString(rest) {
 				return &Error{Position: list[n].at, Message: withoutTest(schedule, rest)}
 			}
-			return &Error{Position: list[n].at, Message: fmt.Sprintf("%s is not part of a schedule: write only %q; the trigger's function is what runs",
+			return &Error{Position: list[n].at, Message: fmt.Sprintf("%s is not part of a schedule: write only %q; the schedule's function is what runs",
 				shown(expression[list[n].at:]), schedule)}
 		}
 	}

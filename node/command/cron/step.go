@@ -44,7 +44,7 @@ func (f field) instead(place, step int) string {
 		{"a", "minute", time.Second, "s"}, {"an", "hour", time.Minute, "m"}, {"a", "day", time.Hour, "h"},
 		{"a", "month", 24 * time.Hour, "d"}, {"a", "year", 0, ""}, {"a", "week", 24 * time.Hour, "d"},
 	}[place]
-	text := fmt.Sprintf("a step of %d is longer than %s, so it would begin anew each %s: use 1 to %d", step, unit.article+" "+unit.long, unit.long, f.size())
+	text := fmt.Sprintf("a step of %d is longer than %s, so it would start again each %s: use 1 to %d", step, unit.article+" "+unit.long, unit.long, f.size())
 	if unit.length > 0 && step <= int(everyMax/unit.length) {
 		text += fmt.Sprintf(", or write @every %d%s", step, unit.sign)
 	}

@@ -123,7 +123,7 @@ func replace(args ...any) (any, error) {
 	case err != nil:
 		return nil, err
 	case len(t) != 3:
-		return nil, errors.New("replace takes a text, what to find, and what to put in its place")
+		return nil, errors.New("replace takes a string, what to find, and what to put in its place")
 	case strings.Count(t[0], t[1])*len(t[2]) > budget*bytesPerUnit:
 		return nil, errBudget
 	}
@@ -132,7 +132,7 @@ func replace(args ...any) (any, error) {
 
 func join(args ...any) (any, error) {
 	if len(args) != 1 && len(args) != 2 {
-		return nil, errors.New("join takes a list, and what to put between its texts")
+		return nil, errors.New("join takes a list, and what to put between its strings")
 	}
 	between, err := texts("join", args[1:])
 	if err != nil {
@@ -161,7 +161,7 @@ func texts(function string, values []any) ([]string, error) {
 		if all[n], ok = value.(string); value == nil {
 			return nil, &MissingError{Path: unnamed, Null: true}
 		} else if !ok {
-			return nil, fmt.Errorf("%s takes texts: convert other values with string()", function)
+			return nil, fmt.Errorf("%s takes strings: convert other values with string()", function)
 		}
 	}
 	return all, nil

@@ -34,10 +34,10 @@ func corrected(name string, correct correction) *builtin.Function {
 func fromJSON(_ *builtin.Function, args []any) (any, error) {
 	text, ok := args[0].(string)
 	if !ok {
-		return nil, errors.New("the value in fromJSON is not a text: use it without fromJSON")
+		return nil, errors.New("the value in fromJSON is not a string: use it without fromJSON")
 	}
 	if !jsontext.Value(text).IsValid(lenient()) {
-		return nil, errors.New("the text in fromJSON is not JSON")
+		return nil, errors.New("the string in fromJSON is not JSON")
 	}
 	return Value(jsontext.Value(text)), nil
 }

@@ -47,9 +47,9 @@ func (l Language) explain(err error) error {
 	case strings.Contains(at.Message, "strconv.ParseInt") && strings.HasSuffix(at.Message, "out of range"):
 		err = errors.New("a number has too many digits: put it in quotes, and the other side in string()")
 	case unknown && l.ofSteps():
-		err = fmt.Errorf("%w: begin with one of %s, and put texts in quotes", err, strings.Join(l.Variables, ", "))
+		err = fmt.Errorf("%w: begin with one of %s, and put strings in quotes", err, strings.Join(l.Variables, ", "))
 	case unknown:
-		err = fmt.Errorf("%w: fields begin with event., and texts stand in quotes", err)
+		err = fmt.Errorf("%w: fields begin with event., and strings need quotes", err)
 	}
 	if l.ofSteps() {
 		err = fmt.Errorf("%w (position %d)", err, at.From+1)

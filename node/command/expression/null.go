@@ -15,7 +15,7 @@ func need(args ...any) (any, error) {
 		return nil, &MissingError{Path: args[1].(string), Null: true}
 	}
 	if _, text := args[0].(string); text && args[2].(bool) { // the library would go through its bytes
-		return nil, errors.New(args[1].(string) + " is a text, not a list: make a list of it with split()")
+		return nil, errors.New(args[1].(string) + " is a string, not a list: make a list of it with split()")
 	}
 	return args[0], nil
 }

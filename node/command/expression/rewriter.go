@@ -50,7 +50,7 @@ func (r *rewriter) Visit(node *ast.Node) {
 	case *ast.CallNode:
 		n.Callee = unpaid(n.Callee)
 		if name := source(n.Callee); name != "replace" && name != "join" {
-			r.refused = fmt.Errorf("there is no function %s: write it like lower(event.name), and see the manual of rules for those that exist", name)
+			r.refused = fmt.Errorf("there is no function %s: write it like lower(event.name), and see belfry docs expressions for those that exist", name)
 		}
 		for at := range n.Arguments {
 			n.Arguments[at] = needed(n.Arguments[at])

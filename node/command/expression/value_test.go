@@ -33,7 +33,7 @@ func TestALargeNumberKeepsItsDigits(t *testing.T) {
 		`{{ median(event.ids) }}`:        lostDigits,
 		`{{ len(event.huge) }}`:          lostDigits,
 		`{{ event.huge + 1 }}`:           lostDigits,
-		`{{ fromJSON('{') }}`:            "failed: the text in fromJSON is not JSON",
+		`{{ fromJSON('{') }}`:            "failed: the string in fromJSON is not JSON",
 
 		`{{ event.id == float(event.id - 1) or event.id in [1541815603606036481.0] }}`: "false",
 		`{{ event.huge == fromJSON(event.body).huge }}`:                                "true",
@@ -87,7 +87,7 @@ func TestATextIsCutBetweenLetters(t *testing.T) {
 		`{{ indexOf(event.name, 'x') }} {{ event.name[:len(event.name) - 1] }}`:               "-1 Müller@büro.",
 		`{{ first(event.name[1:]) }} {{ last(event.name) }} {{ get(event.name, 1) }}`:         "ü é ü",
 		`{{ [1, 2, 3][1:] }} {{ first([7]) }}`:                                                "[2,3] 7",
-		`{{ map(event.name, #) }}`:                                                            "failed: event.name is a text, not a list…",
+		`{{ map(event.name, #) }}`:                                                            "failed: event.name is a string, not a list…",
 		`{{ first() }}`:                                                                       "refused: {{ first() }}: invalid number of arguments…",
 	})
 }
@@ -195,7 +195,7 @@ func TestAKeyHasAllDigitsOfAFraction(t *testing.T) {
 func TestAValueOfTheWrongTypeGetsAdvice(t *testing.T) {
 	wantOutcomes(t, keyOf, lead, map[string]string{
 		`{{ event.huge > 5 }}`:           lostDigits,
-		`{{ fromJSON(event.owner) }}`:    "failed: the value in fromJSON is not a text: use it without fromJSON",
+		`{{ fromJSON(event.owner) }}`:    "failed: the value in fromJSON is not a string: use it without fromJSON",
 		`{{ event.lines contains 'x' }}`: "failed: a value has the type list, not string: search a list with in…",
 		`{{ lower(event.owner) }}`:       "failed: a value has the type object, not string: convert the value with string()…",
 		`{{ 'lead/' + event.id }}`:       "failed: invalid operation: string + int: convert the value with string()…",

@@ -22,7 +22,7 @@ func Probe(method string, query url.Values, body []byte) (text string, isProbe b
 	case method == http.MethodGet && query.Has("hub.challenge"): // Meta
 		return query.Get("hub.challenge"), true
 	case method == http.MethodHead, method == http.MethodGet && len(query) == 0:
-		return "this hook takes deliveries by POST\n", true
+		return "this webhook takes deliveries by POST\n", true
 	}
 	return "", false
 }

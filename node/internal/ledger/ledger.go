@@ -25,7 +25,7 @@ type Ledger struct {
 // Open reads the past of a trigger, which may be deleted.
 func Open(ctx context.Context, store *projection.Snapshot, id string, zones command.Zones, now eventlog.Time) (*Ledger, error) {
 	if id == "" {
-		return nil, api.Errorf(api.Invalid, "id", "id is missing: give the id or the name of a trigger")
+		return nil, api.Errorf(api.Invalid, "id", "id is missing: give the id or the name of a schedule")
 	}
 
 	l := &Ledger{store: store, zones: zones, now: now, id: id, begins: store.History().First, current: store.Trigger(id)}
@@ -36,7 +36,7 @@ func Open(ctx context.Context, store *projection.Snapshot, id string, zones comm
 		return nil, err
 	}
 	if len(l.past.phases) == 0 {
-		return nil, api.Errorf(api.NotFound, "id", "there is no trigger %.100q in the retained history: see trigger.list", id)
+		return nil, api.Errorf(api.NotFound, "id", "there is no schedule %.100q in the retained history: see trigger.list", id)
 	}
 
 	l.zone, err = zones.Find("time_zone", l.past.timeZone)

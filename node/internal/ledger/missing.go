@@ -103,7 +103,7 @@ func (o *otherRunSearch) findManual() {
 
 		for _, r := range l.withReruns(e) {
 			if r.status != projection.Failed && r.status != projection.Canceled {
-				o.add(r, "by hand at", r.created)
+				o.add(r, "manually at", r.created)
 			}
 		}
 	}

@@ -32,7 +32,7 @@ func TestTheRerunOfALaterRunByHandIsListedAndNamed(t *testing.T) {
 
 	paid := w.rerun(failed)
 	w.end(paid, false)
-	if got := w.otherRuns("2026-03-02"); !strings.HasSuffix(got, ": "+paid+" (by hand at 2026-03-05 12:00:00 UTC)") {
+	if got := w.otherRuns("2026-03-02"); !strings.HasSuffix(got, ": "+paid+" (manually at 2026-03-05 12:00:00 UTC)") {
 		t.Errorf("got %q", got)
 	}
 	if got := w.ledger().Manual; len(got) != 3 || got[2].ID != paid || got[2].Kind != api.LedgerRunRerun {

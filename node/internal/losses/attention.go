@@ -70,11 +70,11 @@ func explainRefused(a *api.Attention, h *projection.Hook) {
 	var cause string
 	switch Reason(a.Reason) {
 	case Invalid:
-		cause = "with an invalid method, body, subject or id: correct the hook's options, then resend from the vendor"
+		cause = "with an invalid method, body, subject or id: correct the webhook's options, then resend from the vendor"
 	case Signature:
 		cause = "with a missing, wrong or old signature: check the secret and the clock, then resend from the vendor"
 	case Forbidden:
-		cause = "because its sender has lost the role: give the role back or renew the hook, then resend from the vendor"
+		cause = "because its sender has lost the role: give the role back or renew the webhook, then resend from the vendor"
 		a.Remedy = "belfry hook get " + h.ID
 	case WrongURL:
 		cause = "at a wrong or former URL: give the vendor the present URL, then resend from there"
@@ -82,11 +82,11 @@ func explainRefused(a *api.Attention, h *projection.Hook) {
 	case TooLarge:
 		cause = "as too large: set --each for batches, or pick fields with the rules' data, then resend from the vendor"
 	default:
-		cause = "for lack of a leader, the secret, disk space, time or room in a key: resend what the vendor has not retried"
+		cause = "because a leader, the secret, disk space, time or room in a key was missing: resend what the vendor has not retried"
 		a.Remedy = "belfry cluster status; " + a.Remedy
 	}
 
-	a.Message = fmt.Sprintf("the hook %q has refused %s %s", h.Name, counted(a.Count, "delivery", "deliveries"), cause)
+	a.Message = fmt.Sprintf("the webhook %q has refused %s %s", h.Name, counted(a.Count, "delivery", "deliveries"), cause)
 }
 
 func explainUnsplit(a *api.Attention, h *projection.Hook) {
@@ -98,14 +98,14 @@ func explainUnsplit(a *api.Attention, h *projection.Hook) {
 	if h.Spec.Each == "" {
 		advice = "set --each, then " + advice
 	}
-	a.Message = fmt.Sprintf("the hook %q did not split %s into messages, so rules may have missed events: %s", h.Name, counted(a.Count, "batch", "batches"), advice)
+	a.Message = fmt.Sprintf("the webhook %q did not split %s into messages, so rules may have missed events: %s", h.Name, counted(a.Count, "batch", "batches"), advice)
 }
 
 func explainIdentical(a *api.Attention, h *projection.Hook) {
 	a.Kind = api.AttentionDropped
 	a.Hook = eventlog.Ref{ID: h.ID, Name: h.Name}
 	a.Remedy = "belfry hook deliveries " + h.ID
-	a.Message = fmt.Sprintf("the hook %q skipped %s with no id and the body of an earlier one: unless the vendor has retried, set --id-from to its id or to '', then resend",
+	a.Message = fmt.Sprintf("the webhook %q skipped %s with no id and the body of an earlier one: unless the vendor has retried, set --id-from to its id or to '', then resend",
 		h.Name, counted(a.Count, "delivery", "deliveries"))
 }
 

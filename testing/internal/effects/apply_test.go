@@ -83,7 +83,7 @@ func TestAFunctionThatMovesBetweenLimitsStaysLimited(t *testing.T) {
 		n.item("bill", number+2)
 	}
 
-	n.apply(fmt.Sprintf(limits, "'x'", "'y', 'bill'"), "bill x y last", "", 0, `(21 open) move to the limit "b"`)
+	n.apply(fmt.Sprintf(limits, "'x'", "'y', 'bill'"), "bill x y last", "", 0, `(21 unfinished) move to the limit "b"`)
 	n.awaitEnd(second)
 	n.awaitEnd(n.item("last", 0))
 

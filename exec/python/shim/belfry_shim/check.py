@@ -29,7 +29,7 @@ def check(code, files=None):
         if node is None:
             continue
         if _yields(node):
-            return _flaw("execute holds yield, so that calling it would not run its body; return the values as a list", node.lineno, node.col_offset + 1)
+            return _flaw("execute contains yield, so that calling it would not run its body; return the values as a list", node.lineno, node.col_offset + 1)
         why = _signature(node.args)
         if why:
             return _flaw("%s; %s" % (why, WRITE), node.lineno, node.col_offset + 1)
@@ -42,7 +42,7 @@ def _parse(path, text):
     nul = code.find("\0")
     if nul >= 0:
         line = code.count("\n", 0, nul) + 1
-        return None, _flaw("the code holds a NUL byte; remove it", line, nul - code.rfind("\n", 0, nul))
+        return None, _flaw("the code contains a NUL byte; remove it", line, nul - code.rfind("\n", 0, nul))
     try:
         tree = parse(path, text).tree
     except SyntaxError as err:

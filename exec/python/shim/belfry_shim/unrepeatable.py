@@ -57,7 +57,7 @@ def unrepeatable(code: str, files: dict[str, str] | None = None) -> list[str]:
         if advice:
             short = ".".join(name.split(".")[-2:])
             found.add((module.path, call.lineno,
-                       "%s() gives another value each time the run goes on: %s" % (short, advice)))
+                       "%s() gives another value each time the run resumes: %s" % (short, advice)))
     return _lines(found)
 
 

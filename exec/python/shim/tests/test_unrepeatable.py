@@ -12,7 +12,7 @@ def execute(current_user, **data):
 class Unrepeatable(unittest.TestCase):
     def test_what_differs_outside_of_steps_is_named_with_its_line(self) -> None:
         for code, want in {
-            "x = dt.now()": "line 5: datetime.now() gives another value each time the run goes on: use valstorm.now()",
+            "x = dt.now()": "line 5: datetime.now() gives another value each time the run resumes: use valstorm.now()",
             "x = datetime.date.today()": "line 5: date.today()",
             "if time.time() > 1: pass": "line 5: time.time()",
             "x = secrets.token_hex()": "line 5: secrets.token_hex()",
