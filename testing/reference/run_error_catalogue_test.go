@@ -1,0 +1,195 @@
+package reference_test
+
+// runError is a type of error that Belfry itself gives to a run or a step.
+type runError struct {
+	name    string
+	meaning string
+	remedy  string
+	guide   string // a page of the manual
+}
+
+// runErrors is the catalogue from which reference/run-errors.md is written, in alphabetical order.
+func runErrors() []runError {
+	return []runError{
+		{
+			name:    "AutomationDeleted",
+			meaning: "The run's automation was deleted while the run was waiting to start.",
+			remedy:  "If the work is still needed, create the automation again and start a new run.",
+			guide:   "automations.md",
+		},
+		{
+			name:    "CallsFailed",
+			meaning: "At least one of the runs that a fan-out step started has failed, and the caller did not handle the failure. The message says how many calls failed, and shows the first error.",
+			remedy:  "Fix the cause, then rerun the caller with `belfry run retry RUN_ID --keep-steps`. To continue with the successful calls instead, catch `valstorm.CallsFailed` and read its `results` and `errors`.",
+			guide:   "steps.md",
+		},
+		{
+			name:    "CPULimitExceeded",
+			meaning: "The run used more processor time than the function's `cpu_limit` allows.",
+			remedy:  "Look for an endless loop, or raise `cpu_limit`.",
+			guide:   "retries.md",
+		},
+		{
+			name:    "ExecuteMissing",
+			meaning: "After Belfry loaded the code, the name `execute` was missing or was not a function.",
+			remedy:  "Define `execute(current_user, **kwargs)` at the top level, and do not assign another value to that name.",
+			guide:   "functions.md",
+		},
+		{
+			name:    "ExecutorLost",
+			meaning: "Belfry lost the executor four times during this run. With `--on-executor-loss fail`, one loss is enough, and so is a shutdown that ends the run because its `--grace` period is over. An attempt whose Python process cannot start also counts as a loss.",
+			remedy:  "Read the executor's log, and check whether the function brings its machine down, for example by using too much memory. Before you stop an executor, [drain it](../maintenance.md). The run may have done a part of its work, so check that before you rerun it.",
+			guide:   "executors.md",
+		},
+		{
+			name:    "FunctionDeleted",
+			meaning: "The run's function was deleted while the run was waiting to start.",
+			remedy:  "If the work is still needed, create the function again and start a new run.",
+			guide:   "functions.md",
+		},
+		{
+			name:    "Internal",
+			meaning: "A defect in Belfry interrupted the run of an automation. The node has logged the details.",
+			remedy:  "Keep the node's log, and report the defect.",
+			guide:   "troubleshooting.md",
+		},
+		{
+			name:    "InvalidStep",
+			meaning: "A wait or a call is invalid. For example, it names a function that does not exist, or an expression in an automation's step cannot be evaluated.",
+			remedy:  "Correct what the message names, then rerun the run.",
+			guide:   "steps.md",
+		},
+		{
+			name:    "MemoryLimitExceeded",
+			meaning: "The run needed more memory than the function's `memory_limit` allows, or than the machine had. Belfry also reports Python's `MemoryError` under this name.",
+			remedy:  "Process the data in smaller parts, or raise `memory_limit`.",
+			guide:   "retries.md",
+		},
+		{
+			name:    "PackagesUnavailable",
+			meaning: "The executors of the pool have tried for ten minutes to install the function's packages, and have failed. The message contains the last error of the installation.",
+			remedy:  "Check that the executors can reach the package index. If the lock does not suit their Python or platform, make a new one with `belfry lock` in a project, or with `belfry function update NAME --lock ''`. Then rerun the run.",
+			guide:   "packages.md",
+		},
+		{
+			name:    "ProcessLimitExceeded",
+			meaning: "The run had more processes and threads than the function's `process_limit` allows.",
+			remedy:  "Use a smaller pool of threads or processes, or raise `process_limit`.",
+			guide:   "retries.md",
+		},
+		{
+			name:    "ReplayDiffers",
+			meaning: "When a run resumes, Belfry replays its code with the stored results of its steps. This replay reached a different step than the first execution did. The code is not deterministic, or you changed steps that a rerun with `--keep-steps` has kept.",
+			remedy:  "Move clocks, random numbers and all reading of outside data into steps. `belfry rehearse` [finds such code](../testing.md) before you deploy it. If you changed the steps on purpose, rerun without `--keep-steps`.",
+			guide:   "steps.md",
+		},
+		{
+			name:    "ResultNotJSON",
+			meaning: "The function or a step returned a value that cannot be stored as JSON. The code has already done its work.",
+			remedy:  "Convert the value to dictionaries, lists, strings, numbers, booleans or `None`. A rerun does the work again.",
+			guide:   "functions.md",
+		},
+		{
+			name:    "ResultTooLarge",
+			meaning: "The result of the function or of a step exceeds a [size limit](size-limits.md), or is nested too deeply. The results of all steps of a run count together. The code has already done its work.",
+			remedy:  "Store large values elsewhere, and return a reference such as an id or a URL. A rerun does the work again.",
+			guide:   "functions.md",
+		},
+		{
+			name:    "RuleFailed",
+			meaning: "A rule could not act on a message, often because a field is missing from the message. No run exists for that message. You see this type in the event `belfry.feed.rule.*.failed`, and in notifications about it.",
+			remedy:  "Find the message with `belfry rule messages NAME`, and fix the rule or the sender. Then `belfry rule replay NAME` lets the rule process the failed messages again.",
+			guide:   "rules.md",
+		},
+		{
+			name:    "RunTooLarge",
+			meaning: "The code with its files and lock, the data, the steps, the secrets and the user do not fit into one message to the executor. Belfry also reports this error if the steps and errors that end an attempt are too large to store together.",
+			remedy:  "Pass less data, return smaller results from steps, or move files into a package.",
+			guide:   "reference/size-limits.md",
+		},
+		{
+			name:    "SandboxUnavailable",
+			meaning: "The function asks for a higher `sandbox` level than the executor can provide. The message says what the executor's machine is missing.",
+			remedy:  "Lower the function's `sandbox`, or move the function to a pool whose executors provide that level.",
+			guide:   "executors.md",
+		},
+		{
+			name:    "ScheduleRefused",
+			meaning: "Belfry refused the item that the code passed to `valstorm.schedule`, and the code did not catch the exception. For example, the function does not exist, or the time is invalid.",
+			remedy:  "Correct what the message names. To handle a refusal, catch `valstorm.ScheduleRefused`, whose `code` is one of the API's [error codes](error-codes.md).",
+			guide:   "scheduled-items.md",
+		},
+		{
+			name:    "SecretInData",
+			meaning: "A step, a call, a wait or a scheduled item contains the value of a stored secret. Belfry refuses to write that value to the audit log, and does not retry the run.",
+			remedy:  "Leave the value out, and read it from `os.environ` where the code needs it.",
+			guide:   "secrets.md",
+		},
+		{
+			name:    "SecretsTooLarge",
+			meaning: "The stored secrets that the function names in its `env` exceed 100 KiB together.",
+			remedy:  "Remove the names that the function does not need from its `env`.",
+			guide:   "secrets.md",
+		},
+		{
+			name:    "SecretUnreadable",
+			meaning: "Belfry cannot decrypt a secret that the function needs. Either the stored value is damaged, or the executor lost its own value for that name while the leader did not have the right `secrets.key`.",
+			remedy:  "Copy the right [`secrets.key`](../security.md) to the node in the message, or set the secret again. Then rerun the run.",
+			guide:   "secrets.md",
+		},
+		{
+			name:    "StepFailed",
+			meaning: "A step or a call has failed and has no attempts left, and the code did not catch the exception. `belfry run get RUN_ID` shows the step's own error.",
+			remedy:  "Fix the cause, then continue from the failed step with `belfry run retry RUN_ID --keep-steps`.",
+			guide:   "steps.md",
+		},
+		{
+			name:    "StepRefused",
+			meaning: "The leader did not store a step, because the run has reached its size limit or another attempt has taken over. The message says which.",
+			remedy:  "If the run is too large, split the work as for [TooManySteps](#toomanysteps). The step's code has already run, so a rerun executes it again.",
+			guide:   "steps.md",
+		},
+		{
+			name:    "Timeout",
+			meaning: "The attempt ran longer than the function's `timeout`, or its executor hung. Some libraries raise an exception of the same name; Belfry's own message begins with `no result within`.",
+			remedy:  "Read the traceback, if there is one, to see where the code was waiting. Raise the limit with `belfry function update NAME --timeout 10m`. If the message says that the executor did not stop the run, restart that executor.",
+			guide:   "retries.md",
+		},
+		{
+			name:    "TooManySteps",
+			meaning: "The run has reached 1,000 steps, or the results of its steps have filled the space that a run has for them.",
+			remedy:  "Let the run schedule a successor with `valstorm.schedule`, and pass on the position at which the work continues.",
+			guide:   "steps.md",
+		},
+		{
+			name:    "Unknown",
+			meaning: "The executor reported a failed attempt without an error. This is a defect.",
+			remedy:  "Keep the executor's log, and report the defect.",
+			guide:   "troubleshooting.md",
+		},
+		{
+			name:    "UserDeleted",
+			meaning: "The user that the run was to run as was deleted while the run was waiting to start.",
+			remedy:  "If the work is still needed, start a new run as another user. When you delete a user, name a successor who takes over the work.",
+			guide:   "roles.md",
+		},
+		{
+			name:    "VariableMissing",
+			meaning: "The function's `env` names a variable that has no value on the executor.",
+			remedy:  "Store the value with `belfry secret set NAME` or on the run's page in the web UI, or correct the name in `env`. Then rerun the run.",
+			guide:   "secrets.md",
+		},
+		{
+			name:    "WorkerCrashed",
+			meaning: "The Python process ended during the run. Common causes are `os._exit`, a crash in a C extension, and a machine or container that has run out of memory.",
+			remedy:  "Look at the exit status or the signal in the message, and at the run's output. If the process was killed, check the memory of the machine.",
+			guide:   "workers.md",
+		},
+		{
+			name:    "WorkerStartFailed",
+			meaning: "The executor could not start a Python process. Belfry treats this as a lost attempt and starts the run again, so a run that never gets a process fails as [ExecutorLost](#executorlost).",
+			remedy:  "Read the executor's log. Check its `--python`, its sandbox, its temporary directory and its free memory.",
+			guide:   "executors.md",
+		},
+	}
+}
