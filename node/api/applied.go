@@ -44,8 +44,8 @@ type Edits struct {
 
 func appliedFields() []Field {
 	return []Field{
-		{Name: "applied", Means: "`project` and `file` that [own it](../../cli/projects.md), and hashes of its fields; `null` sets it free"},
-		{Name: "changed_by_hand", Means: "the fields that differ from what the last apply has stored"},
+		{Name: "applied", Means: "the [project](../projects.md) and the file that own the record; `null` detaches it from the project"},
+		{Name: "changed_by_hand", Means: "the fields that were changed outside the project, so that they differ from what the last `belfry apply` stored"},
 	}
 }
 

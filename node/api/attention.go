@@ -18,12 +18,12 @@ type AttentionKind string
 // The kinds.
 const (
 	AttentionOverdue       AttentionKind = "overdue"        // due runs are blocked
-	AttentionBehind        AttentionKind = "behind"         // occurrences of a trigger wait
-	AttentionSkipping      AttentionKind = "skipping"       // a trigger keeps skipping occurrences
-	AttentionExpired       AttentionKind = "expired"        // runs or occurrences were dropped for being late
+	AttentionBehind        AttentionKind = "behind"         // due times of a schedule wait
+	AttentionSkipping      AttentionKind = "skipping"       // a schedule keeps skipping due times
+	AttentionExpired       AttentionKind = "expired"        // runs or due times were dropped for being late
 	AttentionBackfillEnded AttentionKind = "backfill_ended" // a change has ended a backfill early
-	AttentionRefused       AttentionKind = "refused"        // a hook has answered deliveries with an error
-	AttentionDropped       AttentionKind = "dropped"        // a paused rule has dropped messages, or a hook has not split batches
+	AttentionRefused       AttentionKind = "refused"        // a webhook has refused deliveries
+	AttentionDropped       AttentionKind = "dropped"        // a paused rule has dropped messages, or a webhook has not split batches
 	AttentionUnreadable    AttentionKind = "unreadable"     // the node cannot decrypt secrets
 	AttentionStranded      AttentionKind = "stranded"       // no user can answer an approval, or a hand-over was interrupted
 )
@@ -37,28 +37,28 @@ func AttentionKinds() []AttentionKind {
 type Attention struct {
 	// ID is set if the entry is about the past. run.resolve then dismisses it, and run.reopen takes that back.
 	ID     string        `json:"id,omitzero"`
-	Kind   AttentionKind `json:"kind"`
-	Reason string        `json:"reason"` // for AttentionOverdue, a HeldReason
+	Kind   AttentionKind `json:"kind"`   // in which way the work is not being done
+	Reason string        `json:"reason"` // the cause; for AttentionOverdue, a HeldReason
 
-	Function   eventlog.Ref `json:"function,omitzero"` // or Automation
-	Automation eventlog.Ref `json:"automation,omitzero"`
-	Trigger    eventlog.Ref `json:"trigger,omitzero"`
-	Rule       eventlog.Ref `json:"rule,omitzero"`
-	Hook       eventlog.Ref `json:"hook,omitzero"`
-	Limit      eventlog.Ref `json:"limit,omitzero"`
-	Group      *string      `json:"group,omitzero"` // of Limit
-	User       string       `json:"user,omitzero"`  // the id of the user whose work needs a hand-over
+	Function   eventlog.Ref `json:"function,omitzero"`   // the function concerned
+	Automation eventlog.Ref `json:"automation,omitzero"` // the automation concerned
+	Trigger    eventlog.Ref `json:"trigger,omitzero"`    // the schedule concerned
+	Rule       eventlog.Ref `json:"rule,omitzero"`       // the rule concerned
+	Hook       eventlog.Ref `json:"hook,omitzero"`       // the webhook concerned
+	Limit      eventlog.Ref `json:"limit,omitzero"`      // the limit concerned
+	Group      *string      `json:"group,omitzero"`      // the group of Limit
+	User       string       `json:"user,omitzero"`       // the id of the user whose work needs a hand-over
 	// BlockedBy is the id of the item or the run for which the oldest work waits.
 	BlockedBy string `json:"blocked_by,omitzero"`
 
-	Count     int           `json:"count"`              // of runs, occurrences, deliveries, messages or secrets
+	Count     int           `json:"count"`              // how many runs, due times, deliveries, messages or secrets are affected
 	Estimated bool          `json:"estimated,omitzero"` // Count follows from a sample of a large backlog
-	Since     eventlog.Time `json:"since"`
-	Until     eventlog.Time `json:"until,omitzero"` // when a pause or a snooze ends
+	Since     eventlog.Time `json:"since"`              // when the problem began
+	Until     eventlog.Time `json:"until,omitzero"`     // when a pause or a snooze ends
 
-	Message string `json:"message"`         // one line for people; it quotes no contents, since viewers see it
-	Detail  string `json:"detail,omitzero"` // the contents that Message leaves out
-	Remedy  string `json:"remedy"`          // a line for a POSIX shell
+	Message string `json:"message"`         // one line for people; it quotes no payload, since viewers see it
+	Detail  string `json:"detail,omitzero"` // the payload that Message leaves out
+	Remedy  string `json:"remedy"`          // a command for a POSIX shell that fixes or shows the cause
 
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 )
 
-// AuditEvents asks for single events, in the order of the log. The page begins after the place in After:
+// AuditEvents asks for single events, in the order of the log. The page begins after the position in After:
 // that of an event, the Next of the page before, or a sequence, which means all events of its commit.
 // With Newest the order is reversed, and the page has what is older than After.
 type AuditEvents struct {
@@ -15,36 +15,36 @@ type AuditEvents struct {
 	Actor  string `json:"actor,omitzero"`  // the id of the user who caused it
 	// ByUsers leaves out what Belfry did by itself, such as the runs of schedules.
 	ByUsers bool `json:"by_users,omitzero"`
-	// Verbs are the last words of the types to show, such as "paused"; none means all.
+	// Verbs selects events by the last word of their type, such as "paused". Defaults to all.
 	Verbs []string `json:"verbs,omitzero"`
-	// Upkeep includes the events that only keep a cut log complete, such as restated. Verbs may name them, too.
+	// Upkeep includes the events that only keep a pruned log complete, such as restated. Verbs may name them, too.
 	Upkeep bool   `json:"upkeep,omitzero"`
 	Newest bool   `json:"newest,omitzero"` // lists the newest events first
 	Names  bool   `json:"names,omitzero"`  // adds the names of the records to the response
 	Since  string `json:"since,omitzero"`  // selects the events from this time on
 	Until  string `json:"until,omitzero"`  // selects the events before this time
-	After  string `json:"after,omitzero"`  // the place of an event, or the field next of the previous page
+	After  string `json:"after,omitzero"`  // the position of an event, or the field next of the previous page
 	Limit  *int   `json:"limit,omitzero"`
 	Strong bool   `json:"strong,omitzero"`
 }
 
 // AuditPage is a page of events. Each of its events is the JSON of an Event. Next is "" when the log has no
-// more yet: the place of the last event then tells where to continue later.
+// more yet: the position of the last event then tells where to continue later.
 type AuditPage struct {
-	Events []jsontext.Value `json:"events"`
-	Next   string           `json:"next"`
-	// LastSeq is on the last page in the order of the log, once that has a mark. It is the last commit that was searched. A
-	// follower continues after it, so that a cut of events that it has skipped does not concern it.
+	Events []jsontext.Value `json:"events"` // the events of this page
+	Next   string           `json:"next"`   // the field after of the next request; "" when the log has no more events yet
+	// LastSeq is the last commit that was searched. The last page in the order of the log has it, once the log has a retention
+	// boundary. A follower continues after it, so that pruning of events that it has skipped does not concern it.
 	LastSeq uint64 `json:"last_seq,omitzero"`
 	// Names are those of the records that the events are about, and of the functions and automations
 	// that they name, by id. Deleted records have their last name.
 	Names map[string]string `json:"names,omitzero"`
-	// HistorySince is when history begins. It is set only if a cut may have shortened this answer.
+	// HistorySince is when history begins. It is set only if pruning may have shortened this response.
 	HistorySince eventlog.Time `json:"history_since,omitzero"`
 }
 
 // AuditAt asks for a record as it was at a time, or right after the commit with a sequence. The
-// answer is the record.
+// response is the record.
 type AuditAt struct {
 	Entity string `json:"entity,omitzero"` // the kind of the record, such as trigger
 	ID     string `json:"id,omitzero"`     // the id of the record

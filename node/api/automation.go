@@ -11,8 +11,8 @@ type Automation struct {
 	Meta
 	eventlog.AutomationSpec
 	Edits
-	// Note has a line for each step whose data lacks a required parameter, and one if waiting runs keep the old steps.
-	// Only the answer to a create or an update has it.
+	// Note has a line for each step whose data is missing a required parameter, and one if waiting runs keep the old steps.
+	// Only the response to a create or an update has it.
 	Note string `json:"note,omitzero"`
 
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
@@ -59,14 +59,14 @@ func automationKind() Kind {
 		Create: `{"name":"x","steps":[{"name":"x","function":"x"}]}`, CreateHelp: "store steps under a name",
 		Columns: []Column{{"ID", []string{"id"}}, {"NAME", []string{"name"}}, {"STEPS", []string{"steps"}}, {"MODIFIED", []string{"modified_date"}}},
 		Fields: []Field{
-			{Name: "name", Means: "unique", Help: "its `NAME`, which no other automation has"},
+			{Name: "name", Means: "a name that no other automation has", Help: "its `NAME`, which no other automation has"},
 			descriptionField(),
 			{
-				Name: "steps", Means: "1 to 100 objects with `name`; one of `function`, `automation` and `wait`; and `data`, `each`, `retry`, `timeout`, `when`, `continue_on_error`",
+				Name: "steps", Means: "the steps in their order, from 1 to 100",
 				Help:    "a `JSON` list of steps, such as {\"name\", \"function\", \"data\", \"when\"} or {\"name\", \"wait\": {\"for\": \"3d\"}}; @FILE reads a file",
 				Example: `[{"name": "greet", "function": "hello"}]`,
 			},
-			{Name: "note", Means: "warnings, one to a line: required parameters of a step's function that its data lacks, and waiting runs that keep the old steps; only in the answer to a create or an update"},
+			{Name: "note", Means: "warnings, one to a line: required parameters that the data of a step is missing, and waiting runs that keep the old steps; only in the response to a change"},
 		},
 		Examples: []string{
 			`belfry automation create --name welcome --steps '[{"name": "greet", "function": "hello", "data": {"to": "Ann"}}]'`,

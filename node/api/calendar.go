@@ -9,7 +9,7 @@ const (
 	CalendarWarningDays = 60
 )
 
-// Calendar names the days on which triggers do not run.
+// Calendar names the days on which schedules do not run.
 type Calendar struct {
 	Meta
 	eventlog.CalendarSpec
@@ -33,16 +33,16 @@ type CalendarInput struct {
 
 func calendarKind() Kind {
 	return Kind{
-		Entity: eventlog.EntityCalendar, About: "closed weekdays and dates, which triggers skip or move past",
+		Entity: eventlog.EntityCalendar, About: "closed weekdays and dates, which schedules skip or move past",
 		Record: Calendar{}, Input: CalendarInput{},
-		Create: `{"name":"x"}`, CreateHelp: "name the days on which triggers do not run",
+		Create: `{"name":"x"}`, CreateHelp: "name the days on which schedules do not run",
 		Columns: []Column{{"ID", []string{"id"}}, {"NAME", []string{"name"}}, {"CLOSED", []string{"closed"}}, {"DATES", []string{"dates"}}, {"NOTE", []string{"note"}}},
 		Fields: []Field{
-			{Name: "name", Means: "unique", Help: "its `NAME`, which no other calendar has"},
+			{Name: "name", Means: "a name that no other calendar has", Help: "its `NAME`, which no other calendar has"},
 			descriptionField(),
-			{Name: "closed", Means: "closed weekdays, `mon` to `sun`", Help: "closed `WEEKDAYS`, such as sat,sun", Example: `["sat", "sun"]`},
-			{Name: "dates", Means: "closed days, such as `2026-12-25`", Help: "closed `DATES`, such as 2026-12-25,2026-12-26", Example: `["2026-12-25"]`},
-			{Name: "note", Means: "a warning if the dates run out"},
+			{Name: "closed", Means: "the closed weekdays, `mon` to `sun`", Help: "closed `WEEKDAYS`, such as sat,sun", Example: `["sat", "sun"]`},
+			{Name: "dates", Means: "the closed dates, such as `2026-12-25`", Help: "closed `DATES`, such as 2026-12-25,2026-12-26", Example: `["2026-12-25"]`},
+			{Name: "note", Means: "a warning that the last date is near or has passed"},
 		},
 		Examples: []string{
 			"belfry calendar create --name bank --closed sat,sun --dates 2026-12-25,2027-01-01",

@@ -26,13 +26,13 @@ type DeployChange struct {
 	// Create and Update are the requests of those operations. Functions have neither: store them before the deploy.
 	Create Fields `json:"create,omitzero"`
 	Update Fields `json:"update,omitzero"`
-	// Prune deletes the record, unless open work or another record needs it.
+	// Prune deletes the record, unless unfinished work or another record needs it.
 	Prune *Delete `json:"prune,omitzero"`
-	// Pause follows the update of a trigger with a pause that has no end.
+	// Pause follows the update of a schedule with a pause that has no end.
 	Pause bool `json:"pause,omitzero"`
 }
 
-// Assumed is a function, an automation or a calendar with the name that it will have. A trigger or a rule is assumed to be gone.
+// Assumed is a function, an automation or a calendar with the name that it will have. A schedule or a rule is assumed to be gone.
 type Assumed struct {
 	Kind eventlog.Entity `json:"kind"`          // the kind of the record
 	ID   string          `json:"id"`            // the id of the record
@@ -41,8 +41,8 @@ type Assumed struct {
 
 // Deployed is the response of project.deploy.
 type Deployed struct {
-	Results []DeployResult `json:"results"` // one for each change
-	Impacts []Impact       `json:"impacts,omitzero"`
+	Results []DeployResult `json:"results"`          // one for each change
+	Impacts []Impact       `json:"impacts,omitzero"` // what the deploy does to live work
 }
 
 // DeployResult is the outcome of one change.
@@ -51,14 +51,14 @@ type DeployResult struct {
 	Record jsontext.Value `json:"record,omitzero"`
 	// Stays says why a record cannot be pruned yet.
 	Stays string `json:"stays,omitzero"`
-	Error *Error `json:"error,omitzero"` // only in a dry run
+	Error *Error `json:"error,omitzero"` // why the change would be refused; only in a dry run
 }
 
 // Impact is what a deploy does to live work.
 type Impact struct {
-	ID      string `json:"id"` // of the record whose change causes it
-	Message string `json:"message"`
-	Hazard  Hazard `json:"hazard,omitzero"`
+	ID      string `json:"id"`              // the id of the record whose change causes it
+	Message string `json:"message"`         // the effect, for people
+	Hazard  Hazard `json:"hazard,omitzero"` // set if the deploy needs this value in its field allow
 }
 
 // Hazard is a kind of impact that a deploy has only if its caller allows it.

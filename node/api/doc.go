@@ -1,4 +1,4 @@
-// Package api defines what callers and Belfry send each other: subjects, requests, answers and
+// Package api defines what callers and Belfry send each other: subjects, requests, responses and
 // errors. node/client, node/service and node/command share it.
 //
 // Everything is JSON with names in snake_case. Times are RFC 3339 in UTC, to the millisecond.

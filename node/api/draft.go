@@ -24,5 +24,5 @@ type ParametersInput struct {
 
 // FunctionParameters is the response of function.parameters.
 type FunctionParameters struct {
-	Parameters []Parameter `json:"parameters"`
+	Parameters []Parameter `json:"parameters"` // the parameters that the code takes
 }

@@ -12,7 +12,7 @@ const (
 // ClusterDrain is the request of cluster.drain.
 type ClusterDrain struct {
 	Name string `json:"name,omitzero"` // the name of a node or an executor; default: the whole cluster
-	Undo bool   `json:"undo,omitzero"` // end the drain with this name
+	Undo bool   `json:"undo,omitzero"` // ends the drain with this name
 }
 
 // Drains is the response of cluster.drain and cluster.drains.
@@ -25,7 +25,7 @@ type Drains struct {
 // Drain keeps new runs from a node, an executor or the whole cluster.
 type Drain struct {
 	Name  string        `json:"name,omitzero"` // the node or the executor; absent for the whole cluster
-	Since eventlog.Time `json:"since"`
+	Since eventlog.Time `json:"since"`         // when the drain began
 	// Running counts the attempts there whose results are not stored yet.
 	Running int `json:"running"`
 	// Runs has the ids of the five oldest of them.

@@ -12,8 +12,7 @@ import (
 // Code is a kind of error. Programs rely on codes; messages may change.
 type Code string
 
-// All codes. A new one also needs a line in codes, and its meaning in testing/reference, which writes
-// the table of README.md.
+// All codes. A new one also needs a line in codes, and its meaning in testing/internal/openapi/notes/error-codes.txt.
 const (
 	Invalid           Code = "invalid"
 	InvalidCron       Code = "invalid_cron"
@@ -29,7 +28,7 @@ const (
 	InUse             Code = "in_use"
 	IllegalTransition Code = "illegal_transition"
 	TooLarge          Code = "too_large"
-	// UpgradePending: the request needs a release that some nodes of the cluster lack; nothing was stored.
+	// UpgradePending: the request needs a release that some nodes of the cluster do not run yet; nothing was stored.
 	UpgradePending Code = "upgrade_pending"
 	// PackagesUnavailable: the dependencies of a function cannot be resolved or installed; nothing was stored.
 	PackagesUnavailable Code = "packages_unavailable"
@@ -91,8 +90,8 @@ func (c Code) Status() int {
 
 // Error says what is wrong, and what to do.
 type Error struct {
-	Code    Code   `json:"code"`
-	Message string `json:"message"`
+	Code    Code   `json:"code"`    // the kind of the error, on which programs can rely
+	Message string `json:"message"` // what is wrong and what to do, for people; its wording may change
 	// Field is the path of the wrong field, such as retry.backoff or items.3.name; "" if the
 	// error concerns no field.
 	Field string `json:"field,omitzero"`
@@ -129,9 +128,9 @@ func (e *Error) Outcome() Outcome {
 	}
 }
 
-// ErrorBody is the body of an answer with an error.
+// ErrorBody is the body of a response with an error.
 type ErrorBody struct {
-	Error *Error `json:"error"`
+	Error *Error `json:"error"` // the error
 }
 
 func (e *Error) Error() string {
@@ -166,22 +165,22 @@ func Errorf(code Code, field, format string, args ...any) *Error {
 	return &Error{Code: code, Field: Cut(field, fieldLengthMax), Message: Cut(fmt.Sprintf(format, short...), messageLengthMax)}
 }
 
-// AfterEnd is the error for a reader of events whose place is beyond the end of the log.
+// AfterEnd is the error for a reader of events whose position is beyond the end of the log.
 func AfterEnd(after, last uint64) *Error {
-	return Errorf(Invalid, "after", "the log ends at %d, before %d: it was restored from a backup, so read the records anew", last, after)
+	return Errorf(Invalid, "after", "the log ends at %d, before %d: it was restored from a backup, so read the records again", last, after)
 }
 
-// BeforeHistory returns the error for something that a cut has removed. The argument what begins the message: "the steps are".
+// BeforeHistory returns the error for something that pruning has removed. The argument what begins the message: "the steps are".
 func BeforeHistory(field, what string, since eventlog.Time, advice string) *Error {
 	return Errorf(NotFound, field, "%s gone, as history begins at %s: %s", what, since, advice)
 }
 
 // StepsRunAgain is the advice for a run whose steps cannot be kept.
-const StepsRunAgain = "a retry without keep_steps does all finished steps again, so first check that this does no harm"
+const StepsRunAgain = "a rerun without keep_steps runs all finished steps again, so first check that this does no harm"
 
-// BeforeFirst is the error for a reader who would miss the events between its place and the beginning of history.
+// BeforeFirst is the error for a reader who would miss the events between its position and the beginning of history.
 func BeforeFirst(after, first uint64, since eventlog.Time) *Error {
-	return BeforeHistory("after", fmt.Sprintf("events after %d are", after), since, fmt.Sprintf("read the records anew, or go on after %d", first-1))
+	return BeforeHistory("after", fmt.Sprintf("events after %d are", after), since, fmt.Sprintf("read the records again, or continue after %d", first-1))
 }
 
 // Short returns the error with a message of at most that many characters.

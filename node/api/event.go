@@ -8,17 +8,17 @@ import (
 
 // Event is an event as callers get it. The events of a page, of a follower and of GET /api/events are its JSON.
 type Event struct {
-	ID       string          `json:"id"`
-	Type     eventlog.Type   `json:"type"` // such as belfry.item.completed
-	Entity   eventlog.Entity `json:"entity"`
-	Subject  string          `json:"subject"` // the id of the record
-	Time     eventlog.Time   `json:"time"`
-	Revision uint64          `json:"revision"` // of the record after the event
-	Actor    string          `json:"actor"`    // the user who caused it
+	ID       string          `json:"id"`       // the id of the event
+	Type     eventlog.Type   `json:"type"`     // such as belfry.item.completed
+	Entity   eventlog.Entity `json:"entity"`   // the kind of the record, such as item
+	Subject  string          `json:"subject"`  // the id of the record
+	Time     eventlog.Time   `json:"time"`     // when it happened
+	Revision uint64          `json:"revision"` // the revision of the record after the event
+	Actor    string          `json:"actor"`    // the id of the user who caused it; belfry for Belfry itself
 	Cause    string          `json:"cause"`    // the id of the request
-	Data     jsontext.Value  `json:"data"`
+	Data     jsontext.Value  `json:"data"`     // the payload, whose fields depend on the type
 	// Seq is the sequence of the commit. All events of a commit have the same.
 	Seq uint64 `json:"seq"`
-	// Place is the exact place of the event in the log, such as 4711.00002. The field after of audit.events takes it.
+	// Place is the exact position of the event in the log, such as 4711.00002. The field after of audit.events takes it.
 	Place string `json:"place"`
 }

@@ -4,23 +4,23 @@ import "github.com/belfryhq/belfry/eventlog"
 
 // Failures asks what has failed and needs attention.
 type Failures struct {
-	Since  string `json:"since,omitzero"` // runs that failed since then; default: FailuresDefault ago
-	Limit  *int   `json:"limit,omitzero"` // at most so many; default: FailuresMax
+	Since  string `json:"since,omitzero"` // selects the runs that failed since this time; default: FailuresDefault ago
+	Limit  *int   `json:"limit,omitzero"` // the most failures to return; default: FailuresMax
 	Strong bool   `json:"strong,omitzero"`
 	// OverdueAfter is how late blocked work must be to need attention, such as "30s"; default: OverdueAfterDefault.
 	OverdueAfter string `json:"overdue_after,omitzero"`
 }
 
-// FailuresView is the answer, the latest failure first.
+// FailuresView lists failures, and other work that needs attention.
 type FailuresView struct {
-	Failures []Failure     `json:"failures"`
-	More     int           `json:"more"` // how many failures are left out
-	Since    eventlog.Time `json:"since"`
-	// Resolved are those that somebody is done with and that did not come again, the latest first.
+	Failures []Failure     `json:"failures"` // the unresolved failures, the latest first
+	More     int           `json:"more"`     // how many failures are left out
+	Since    eventlog.Time `json:"since"`    // the start of the period
+	// Resolved are the failures that a user has resolved and that did not come back, the latest first.
 	Resolved []ResolvedFailure `json:"resolved"`
-	// Rules are those that have failed on a message since then, and since their last change.
+	// Rules are the rules that have failed on a message in this period, and since their last change.
 	Rules []FailedRule `json:"rules,omitzero"`
-	// HistorySince is when history begins. It is set only if a cut may have shortened this answer.
+	// HistorySince is when history begins. It is set only if pruning may have shortened this response.
 	HistorySince eventlog.Time `json:"history_since,omitzero"`
 	// Attention is the work that is not being done. MoreAttention counts the entries beyond the limit.
 	Attention     []Attention `json:"attention"`
@@ -33,10 +33,10 @@ type FailuresView struct {
 
 // FailedRule is a rule that could not act on a message.
 type FailedRule struct {
-	Rule  eventlog.Ref  `json:"rule"`
-	Count int           `json:"count"` // since its creation
-	Last  eventlog.Time `json:"last"`
-	Error string        `json:"error"`
+	Rule  eventlog.Ref  `json:"rule"`  // the rule
+	Count int           `json:"count"` // how often it has failed since its creation
+	Last  eventlog.Time `json:"last"`  // when it last failed
+	Error string        `json:"error"` // why it last failed
 
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }
@@ -46,38 +46,38 @@ type FailedRule struct {
 type Failure struct {
 	// ID stands for the function and its error. It stays the same when more runs fail, and after run.resolve.
 	ID  string `json:"id"`
-	Run string `json:"run"` // the last one that failed
+	Run string `json:"run"` // the id of the last run that failed
 	// Name is that of all these runs, or of the function if they have several.
 	Name       string       `json:"name"`
-	Function   eventlog.Ref `json:"function,omitzero"` // or Automation
-	Automation eventlog.Ref `json:"automation,omitzero"`
+	Function   eventlog.Ref `json:"function,omitzero"`   // the function of the runs
+	Automation eventlog.Ref `json:"automation,omitzero"` // the automation of the runs, in place of Function
 	// Error is that of Run, without the traceback.
 	Error eventlog.Error `json:"error"`
-	Count int            `json:"count"`
+	Count int            `json:"count"` // how many runs have failed in this way
 	First eventlog.Time  `json:"first"` // when the first of these runs was created
 	Last  eventlog.Time  `json:"last"`  // when Run failed
-	// HasSteps says that these runs may have finished steps, which a repetition does again unless it has KeepSteps.
+	// HasSteps says that these runs may have finished steps, which a rerun runs again unless it has KeepSteps.
 	HasSteps bool `json:"has_steps,omitzero"`
-	// Triggers are those whose runs failed: at most FailureTriggersMax.
+	// Triggers are the schedules whose runs failed: at most FailureTriggersMax.
 	Triggers []eventlog.Ref `json:"triggers"`
-	// ResolvedBy and ResolvedDate are set if the failure has come again since somebody was done with it.
+	// ResolvedBy and ResolvedDate are set if the failure has come back after a user resolved it.
 	ResolvedBy   string        `json:"resolved_by,omitzero"`
 	ResolvedDate eventlog.Time `json:"resolved_date,omitzero"`
 
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }
 
-// ResolvedFailure is a failure that somebody is done with.
+// ResolvedFailure is a failure that a user has resolved.
 type ResolvedFailure struct {
-	ID           string        `json:"id"` // as of Failure
-	Run          string        `json:"run"`
-	Function     eventlog.Ref  `json:"function,omitzero"`
-	Automation   eventlog.Ref  `json:"automation,omitzero"`
-	Hook         eventlog.Ref  `json:"hook,omitzero"` // or Rule: in place of these two, for lost deliveries or messages
-	Rule         eventlog.Ref  `json:"rule,omitzero"`
-	Error        string        `json:"error"`                // in short
-	ResolvedBy   string        `json:"resolved_by,omitzero"` // "" after run.reopen
-	ResolvedDate eventlog.Time `json:"resolved_date,omitzero"`
+	ID           string        `json:"id"`                     // the id of the failure
+	Run          string        `json:"run"`                    // the id of the last run that failed, or of the entry that needed attention
+	Function     eventlog.Ref  `json:"function,omitzero"`      // the function of the runs
+	Automation   eventlog.Ref  `json:"automation,omitzero"`    // the automation of the runs
+	Hook         eventlog.Ref  `json:"hook,omitzero"`          // the webhook, for lost deliveries
+	Rule         eventlog.Ref  `json:"rule,omitzero"`          // the rule, for lost messages
+	Error        string        `json:"error"`                  // the error, shortened
+	ResolvedBy   string        `json:"resolved_by,omitzero"`   // the id of the user who resolved it; absent after run.reopen
+	ResolvedDate eventlog.Time `json:"resolved_date,omitzero"` // when it was resolved
 }
 
 // Resolve names a failure by one of its runs. run.resolve covers the runs that failed until that one, run.reopen all.

@@ -9,61 +9,61 @@ type HistorySet struct {
 	DryRun    bool               `json:"dry_run,omitzero"`    // stores nothing, and shows what the limits would prune
 }
 
-// HistoryLimits is the answer of history.set.
+// HistoryLimits is the response of history.set: the retention, and what it prunes next.
 type HistoryLimits struct {
 	eventlog.HistoryLimits
-	// Since and Bytes are of the history that Belfry has now.
+	// Since is when history begins now, and Bytes is its size before compression.
 	Since eventlog.Time `json:"since"`
 	Bytes int64         `json:"bytes"`
-	// NextCut is absent without limits, and while history has no mark after its beginning.
+	// NextCut is absent without limits, and until Belfry has set a further retention boundary.
 	NextCut *NextCut `json:"next_cut,omitzero"`
 	// Unchanged says that the limits of a DryRun are set already.
 	Unchanged bool `json:"unchanged,omitzero"`
-	// Held says that Belfry is on hold, so that the limits cut nothing before cluster.resume.
+	// Held says that Belfry is in recovery mode, so it prunes nothing before cluster.resume.
 	Held bool `json:"held,omitzero"`
 }
 
-// NextCut is what the limits of history remove next.
+// NextCut is what retention prunes next.
 type NextCut struct {
-	// Before is where history then begins. About Bytes go, before compression.
+	// Before is where history then begins. Bytes is about how much is pruned, before compression.
 	Before eventlog.Time `json:"before"`
 	Bytes  int64         `json:"bytes"`
-	// At is when the cut is due. KeepBytes may bring it earlier. It is absent if the cut only waits for history to exceed KeepBytes.
+	// At is when pruning is due. KeepBytes may bring it earlier. It is absent if pruning only waits for history to exceed KeepBytes.
 	At eventlog.Time `json:"at,omitzero"`
-	// Soon says that history is beyond a limit, so that the cut comes within ten minutes.
+	// Soon says that history is beyond a limit, so that Belfry prunes within ten minutes.
 	Soon bool `json:"soon,omitzero"`
-	// All says that all history so far goes, since the log has no earlier mark that would do.
+	// All says that all history so far is pruned, since no earlier retention boundary satisfies the limits.
 	All bool `json:"all,omitzero"`
 }
 
-// HistoryErasing is the answer of history.cut. The leader carries the erasure out by itself.
+// HistoryErasing is the response of history.cut. The leader carries the erasure out by itself.
 type HistoryErasing struct {
-	// Seq is the commit of the request: see Erasure.
+	// Seq is the commit of the request. Compare it with history.erasure of cluster.status.
 	Seq uint64 `json:"seq"`
 }
 
 // HistoryStatus says how much history Belfry has.
 type HistoryStatus struct {
-	// FirstSeq and Since say where history begins. FirstSeq is 1 before the first cut.
+	// FirstSeq and Since say where history begins. FirstSeq is 1 until history is first pruned.
 	FirstSeq uint64        `json:"first_seq"`
 	Since    eventlog.Time `json:"since"`
-	// Bytes count against KeepBytes. DiskBytes are those of the answering node's data directory.
+	// Bytes is the size that counts against KeepBytes. DiskBytes is the size of the responding node's data directory.
 	Bytes     int64 `json:"bytes"`
 	DiskBytes int64 `json:"disk_bytes"`
 	eventlog.HistoryLimits
-	// LimitedBy is the reason of the last cut: keep, keep_bytes or erasure. It is absent before the first one.
+	// LimitedBy is the reason of the last pruning: keep, keep_bytes or erasure. It is absent before the first one.
 	LimitedBy string `json:"limited_by,omitzero"`
-	// DiskFull is when the answering node's disk will be full at today's rate. It is absent if the limits prevent that,
+	// DiskFull is when the responding node's disk will be full at today's rate. It is absent if the limits prevent that,
 	// in the first six hours after a start, and with an external NATS.
 	DiskFull eventlog.Time `json:"disk_full,omitzero"`
-	// Erasure is the last one that was requested.
+	// Erasure is the last erasure that was requested.
 	Erasure *Erasure `json:"erasure,omitzero"`
 }
 
 // Erasure is how far an erasure has come.
 type Erasure struct {
-	Seq uint64 `json:"seq"` // of its request
-	// CutAt is when history will be cut. It is absent afterwards.
+	Seq uint64 `json:"seq"` // the commit of its request
+	// CutAt is when history will be pruned. It is absent afterwards.
 	CutAt eventlog.Time `json:"cut_at,omitzero"`
 	// Done and Pending name the members whose files no longer have the erased history, and the others.
 	Done    []string `json:"done"`

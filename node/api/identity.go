@@ -5,7 +5,7 @@ const IdentitiesMax = 20
 
 // IdentityLink is the request of user.identity_link.
 type IdentityLink struct {
-	ID string `json:"id"` // of the user
+	ID string `json:"id"` // the id of the user
 	// Identity is the code that a refused login shows, or the id of the user that the person's first login has created.
 	Identity string `json:"identity,omitzero"`
 	// Issuer is the provider's URL, exactly as in --oidc-issuer. With subject, it takes the place of identity.
@@ -16,13 +16,13 @@ type IdentityLink struct {
 
 // IdentityUnlink is the request of user.identity_unlink.
 type IdentityUnlink struct {
-	ID       string `json:"id"`       // of the user
-	Identity string `json:"identity"` // from user.identity_list
+	ID       string `json:"id"`       // the id of the user
+	Identity string `json:"identity"` // the identity, as user.identity_list shows it
 }
 
 // IdentityChange is the response of user.identity_link and user.identity_unlink.
 type IdentityChange struct {
-	ID       string `json:"id"`       // of the user
+	ID       string `json:"id"`       // the id of the user
 	Identity string `json:"identity"` // a hash of issuer and subject
 	// Note says what is left to do.
 	Note string `json:"note,omitzero"`
@@ -30,7 +30,7 @@ type IdentityChange struct {
 
 // IdentityList is the request of user.identity_list.
 type IdentityList struct {
-	ID     string `json:"id,omitzero"` // of a user; defaults to all users
+	ID     string `json:"id,omitzero"` // the id of a user; defaults to all users
 	Strong bool   `json:"strong,omitzero"`
 }
 
@@ -43,5 +43,5 @@ type Identity struct {
 
 // Identities is the response of user.identity_list.
 type Identities struct {
-	Identities []Identity `json:"identities"` // ordered by user
+	Identities []Identity `json:"identities"` // the identities, ordered by user
 }

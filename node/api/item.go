@@ -8,7 +8,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 )
 
-// Item asks for one run at one time.
+// Item is a scheduled item: it asks for one run at one time.
 type Item struct {
 	Meta
 	Status Status `json:"status"`
@@ -46,7 +46,7 @@ type ItemInput struct {
 	After       *string `json:"after,omitzero"`     // a duration from now, in place of RunDateTime
 	// Key names the item in an update, in place of ID. Again is for a create.
 	Key         *string        `json:"key,omitzero"`
-	Again       *string        `json:"again,omitzero"` // what a create does while an open item or run has its Key
+	Again       *string        `json:"again,omitzero"` // what a create does while an unfinished item or run has its Key: refuse it, keep the old one, or replace it
 	Status      *Status        `json:"status,omitzero"`
 	Function    *RefInput      `json:"function,omitzero"`
 	Automation  *RefInput      `json:"automation,omitzero"`
@@ -55,7 +55,7 @@ type ItemInput struct {
 	Priority    *int           `json:"priority,omitzero"`
 	Retry       *RetryInput    `json:"retry,omitzero"`
 	StartWithin *string        `json:"start_within,omitzero"`
-	// Wait is a duration. The answer to a create comes when the item has ended, or when the
+	// Wait is a duration. The response to a create comes when the item has ended, or when the
 	// wait is over.
 	Wait string `json:"wait,omitzero"`
 }
@@ -72,14 +72,14 @@ type ItemResult struct {
 	Error *Error
 }
 
-// ItemResults is the answer of create_many, in the order of the request.
+// ItemResults is the response of create_many, in the order of the request.
 type ItemResults struct {
-	Results []ItemResult `json:"results"`
-	// Partial says that the records are shortened, as whole ones would be too long for one answer.
+	Results []ItemResult `json:"results"` // the item or an error, for each item of the request
+	// Partial says that the records are shortened, as whole ones would be too long for one response.
 	// They omit data, result and error. If that is not enough, they have only id, revision, seq and
 	// status. item.get returns the whole record.
 	Partial bool `json:"partial,omitzero"`
-	// Existing are the places, from 0, of items that existed before with the same id or key.
+	// Existing are the indexes, from 0, of items that existed before with the same id or key.
 	Existing []int `json:"existing,omitzero"`
 }
 
@@ -93,7 +93,7 @@ type ItemFilter struct {
 	// RunningUser selects items that run as this user.
 	RunningUser *RefInput `json:"running_user,omitzero"`
 	Name        string    `json:"name,omitzero"`       // a part of the name, in upper or lower case
-	Key         string    `json:"key,omitzero"`        // a key, or its beginning and a *
+	Key         string    `json:"key,omitzero"`        // selects by key; with * at its end, by the beginning of the key
 	Rule        *RefInput `json:"rule,omitzero"`       // selects the items that this rule has made
 	DueAfter    string    `json:"due_after,omitzero"`  // selects the items that are due at or after this time
 	DueBefore   string    `json:"due_before,omitzero"` // selects the items that are due before this time
@@ -106,14 +106,14 @@ func (f ItemFilter) IsZero() bool { return reflect.ValueOf(f).IsZero() }
 type ItemList struct {
 	List
 	ItemFilter
-	// Order is OrderDue, or "" for the newest first.
+	// Order is OrderDue to sort by due time. Defaults to the newest first.
 	Order string `json:"order,omitzero"`
 	Where *Where `json:"where,omitzero"` // selects by values in the data, such as {"customer.id": 5}
-	// ExpiredSince selects those that Belfry has canceled since this time for missing their start_within, unless they were rerun.
+	// ExpiredSince selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun.
 	ExpiredSince string `json:"expired_since,omitzero"`
 }
 
-// OrderDue lists open items first, the soonest at the top, and then those that have ended, the latest
+// OrderDue lists unfinished items first, the soonest at the top, and then those that have ended, the latest
 // at the top.
 const OrderDue = "due"
 
@@ -125,12 +125,11 @@ type CancelMany struct {
 	DryRun bool   `json:"dry_run,omitzero"`
 }
 
-// CanceledMany is the answer: how many items or runs were selected, and how many of them the request
-// canceled. If some are left, repeat the request.
+// CanceledMany counts the items or runs that were selected and canceled. If some are left, send the request again.
 type CanceledMany struct {
-	Matched  int `json:"matched"`
-	Canceled int `json:"canceled"`
-	// Left is for item.cancel_many: how many open runs match the filter and continue, as they are Processing or have no item.
+	Matched  int `json:"matched"`  // how many the filters selected
+	Canceled int `json:"canceled"` // how many of them were canceled
+	// Left is for item.cancel_many: how many unfinished runs match the filter and continue, as they are Processing or have no item.
 	Left int `json:"left,omitzero"`
 }
 
@@ -145,44 +144,44 @@ type UpdateMany struct {
 // ItemMove is the new time of items. Set one of the fields.
 type ItemMove struct {
 	RunDateTime string `json:"run_date_time,omitzero"` // the new time of all selected items
-	TimeZone    string `json:"time_zone,omitzero"`     // of RunDateTime, as in ItemInput
+	TimeZone    string `json:"time_zone,omitzero"`     // the zone of a RunDateTime without an offset; default: UTC
 	By          string `json:"by,omitzero"`            // moves each item by a duration, such as 1h or -30m
 }
 
-// UpdatedMany is the answer of update_many. It counts as CanceledMany does.
+// UpdatedMany is the response of update_many. If some items are left, send the request again with the same request id.
 type UpdatedMany struct {
-	Matched int `json:"matched"`
-	Updated int `json:"updated"`
+	Matched int `json:"matched"` // how many items the filters selected
+	Updated int `json:"updated"` // how many of them were moved
 }
 
 func itemKind() Kind {
 	fields := []Field{
-		{Name: "name", Means: "at most 200 characters; need not be unique", Help: "its `NAME`"},
+		{Name: "name", Means: "a name of at most 200 characters; it need not be unique", Help: "its `NAME`"},
 		descriptionField(),
 		{Name: "note", Means: "names the required parameters that `data` is missing; only in the response to a change"},
-		{Name: "status", Means: "see [statuses](#statuses). In an update, `Canceled` cancels the item"},
-		{Name: "run_date_time", Means: "when to run; at once if it has passed. Or give `after`", Flag: "at", Help: "when to run: a `TIME` such as 2099-12-24T18:00:00Z, in UTC unless it has an offset"},
+		{Name: "status", Means: "the state of the item. In an update, `Canceled` cancels it"},
+		{Name: "run_date_time", Means: "the due time; an item whose time has passed is due at once. Give this or `after`", Flag: "at", Help: "when to run: a `TIME` such as 2099-12-24T18:00:00Z, in UTC unless it has an offset"},
 	}
 	fields = append(fields, jobFields()...)
 	fields = append(fields,
 		runningUserField(),
-		Field{Name: "priority", Means: "of the items that are due, those with the highest number run first", Help: "higher `NUMBER`s first among those that are due", Default: "0"},
+		Field{Name: "priority", Means: "among the items that are due, those with the highest number run first", Help: "higher `NUMBER`s first among those that are due", Default: "0"},
 		retryField(),
 		startWithinField("an item"),
 		Field{
-			Name: "key", Means: "your own name for it, at most 500 characters: no other open item or run has it. It never changes",
-			Help: "your own `KEY` for it, such as lead/42/follow-up: no other open item or run has it",
+			Name: "key", Means: "the [idempotency key](../idempotency.md), at most 500 characters: no other unfinished item or run has it. It never changes",
+			Help: "its idempotency `KEY`, such as lead/42/follow-up: no other unfinished item or run has it",
 		},
-		Field{Name: "scheduled_by", Means: "the run whose code created it"},
-		Field{Name: "rule", Means: "the rule that made it"},
-		Field{Name: "count", Means: "for how many messages of the rule it stands"},
-		Field{Name: "led_by", Means: "the ids of the rules that led to it: they do not match its events"},
-		Field{Name: "run", Means: "the id of its run, when it has begun"},
-		Field{Name: "waiting", Means: "as of its run"},
+		Field{Name: "scheduled_by", Means: "the id of the run whose code created it"},
+		Field{Name: "rule", Means: "the rule that created it"},
+		Field{Name: "count", Means: "how many messages of the rule it stands for"},
+		Field{Name: "led_by", Means: "the ids of the rules that led to it; these rules do not match its events"},
+		Field{Name: "run", Means: "the id of its run, once that has begun"},
+		Field{Name: "waiting", Means: "the step in which its run waits"},
 		heldField(),
 	)
 	return Kind{
-		Entity: eventlog.EntityItem, About: "one run of a function at one time",
+		Entity: eventlog.EntityItem, About: "scheduled items: one run of a function at one time",
 		Record: Item{}, Input: ItemInput{},
 		Create: `{"name":"x","run_date_time":"2099-01-01T00:00:00Z","function":"x"}`, CreateHelp: "schedule one run",
 		Columns: []Column{
@@ -202,7 +201,7 @@ func itemKind() Kind {
 			"belfry item list --status Queued --due-before 2099-12-24T00:00:00Z",
 			"belfry item count --status Queued --due-before +1d",
 			"belfry item update greet --at 2099-12-24T18:00:00Z",
-			`belfry item cancel greet --reason "sent by hand"`,
+			`belfry item cancel greet --reason "sent manually"`,
 			"belfry item cancel --key lead/42/greet",
 		},
 	}
@@ -211,13 +210,13 @@ func itemKind() Kind {
 // endFields describe how an item or a run has ended.
 func endFields() []Field {
 	return []Field{
-		{Name: "started_date"}, {Name: "finished_date"}, {Name: "result", Means: "any JSON: what the function returned"},
-		{Name: "error", Means: "`type`, `message` and `traceback` of a failure"}, {Name: "canceled_by", Means: "the id of a user"}, {Name: "cancel_reason"},
-		{Name: "cold_start", Means: "`load_ms`, `reason` and `words`, if the last attempt needed a new worker: see [cold starts](#cold-starts)"},
+		{Name: "started_date", Means: "when its run started"}, {Name: "finished_date", Means: "when it ended"}, {Name: "result", Means: "what the function returned"},
+		{Name: "error", Means: "why it failed"}, {Name: "canceled_by", Means: "the id of the user who canceled it"}, {Name: "cancel_reason", Means: "why it was canceled"},
+		{Name: "cold_start", Means: "set if the last attempt needed a new worker: see [cold starts](../workers.md)"},
 	}
 }
 
-// ItemStart makes an item due now. An item that is already due keeps its time, and so its place in the queue.
+// ItemStart makes an item due now. An item that is already due keeps its time, and so its position in the queue.
 type ItemStart struct {
 	ID  string `json:"id,omitzero"`  // the id or the name of the item
 	Key string `json:"key,omitzero"` // in place of ID

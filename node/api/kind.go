@@ -7,11 +7,11 @@ import (
 )
 
 // Kind describes a kind of record. What treats all kinds alike follows from it: the command line with
-// its completion, the tables of the reference, and the types of the web page. eventlog.Kind says how the log keeps them.
+// its completion, the tables of the reference, and the types of the web UI. eventlog.Kind says how the log keeps them.
 type Kind struct {
 	Entity eventlog.Entity
 	About  string   // what the records are, for the command line
-	Record any      // the struct of an answer
+	Record any      // the struct of a response
 	Input  any      // the struct of a create and an update; nil if callers cannot set fields
 	Verbs  []string // from Operations
 	Fields []Field  // besides those of every record: see CommonFields
@@ -19,7 +19,7 @@ type Kind struct {
 	Columns []Column
 	// Create is the smallest valid create, and CreateHelp says what it does.
 	Create, CreateHelp string
-	// Examples are command lines, one for each verb at least.
+	// Examples are command lines, one for each operation at least.
 	Examples []string
 }
 
@@ -67,26 +67,26 @@ func KindOf(entity eventlog.Entity) Kind {
 // CommonFields describes the fields of every record.
 func CommonFields() []Field {
 	return []Field{
-		{Name: "id", Means: "Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits"},
-		{Name: "name", Means: "at most 200 characters; need not be unique"},
-		{Name: "created_date"}, {Name: "modified_date"},
-		{Name: "created_by", Means: "the id of a user"}, {Name: "modified_by", Means: "the id of a user"},
+		{Name: "id", Means: "the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits"},
+		{Name: "name", Means: "a name of at most 200 characters"},
+		{Name: "created_date", Means: "when the record was created"}, {Name: "modified_date", Means: "when the record was last changed"},
+		{Name: "created_by", Means: "the id of the user who created it"}, {Name: "modified_by", Means: "the id of the user who last changed it"},
 		{Name: "revision", Means: "1 after the create, then one more with each event of the record"},
-		{Name: "seq", Means: "sequence of the commit with the record's last event"},
-		{Name: "hidden", Means: "the fields that [your role](#roles) may not see; absent if the record is whole"},
+		{Name: "seq", Means: "the sequence of the commit with the record's last event"},
+		{Name: "hidden", Means: "the fields that [your role](operations.md#hidden-fields) may not see; absent if the record is complete"},
 	}
 }
 
 func descriptionField() Field {
-	return Field{Name: "description", Means: "for people, at most 10,000 characters", Help: "`TEXT` for people"}
+	return Field{Name: "description", Means: "a description for people, at most 10,000 characters", Help: "`TEXT` for people"}
 }
 
 // jobFields describe what a trigger or an item runs.
 func jobFields() []Field {
 	return []Field{
-		{Name: "function", Means: "the function that it runs; or give `automation`", Help: "the function to run, by `NAME_OR_ID`"},
-		{Name: "automation", Means: "in place of `function`", Help: "the automation to run, by `NAME_OR_ID`"},
-		{Name: "data", Means: "an object: the arguments of the function, at most 256 KiB", Help: "its arguments, a `JSON` object; @FILE reads a file"},
+		{Name: "function", Means: "the function to run; give this or `automation`", Help: "the function to run, by `NAME_OR_ID`"},
+		{Name: "automation", Means: "the automation to run, in place of `function`", Help: "the automation to run, by `NAME_OR_ID`"},
+		{Name: "data", Means: "the arguments of the function, at most 256 KiB", Help: "its arguments, a `JSON` object; @FILE reads a file"},
 	}
 }
 
@@ -100,5 +100,5 @@ func runningUserField() Field {
 const retryHelp = "attempts when the code raises or times out: a `NUMBER`, or {\"max_attempts\": 3, \"backoff\": \"10s\"}"
 
 func retryField() Field {
-	return Field{Name: "retry", Means: "see [retry](#retry); default: the function's", Help: retryHelp + " (default: the function's)"}
+	return Field{Name: "retry", Means: "how failed attempts are [retried](../retries.md); default: as the function says", Help: retryHelp + " (default: the function's)"}
 }

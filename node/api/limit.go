@@ -78,7 +78,7 @@ const (
 	JitterMax = eventlog.Duration(24 * time.Hour)
 )
 
-// The timeline and the recent runs, which the web page shows.
+// The timeline and the recent runs, which the web UI shows.
 const (
 	// TimelineDefault is how far a timeline reaches by default, on both sides of now.
 	TimelineDefault = 6 * time.Hour
@@ -86,7 +86,7 @@ const (
 	TimelineMax = 31 * 24 * time.Hour
 	// TimelineStepsMax is how many steps a timeline has at most. Each is some pixels wide.
 	TimelineStepsMax = 150
-	// TimelineRowsDefault and TimelineRowsMax bound the rows. An answer has room for
+	// TimelineRowsDefault and TimelineRowsMax bound the rows. A response has room for
 	// TimelineRowsMax full rows.
 	TimelineRowsDefault = 30
 	TimelineRowsMax     = 50
@@ -98,11 +98,11 @@ const (
 	RecentMax         = 50
 	// StatsDefault is how many days run.stats covers by default, with today.
 	StatsDefault = 30
-	// StatsStepsMax is how many steps the answer has at most: one for each day of a month.
+	// StatsStepsMax is how many steps the response has at most: one for each day of a month.
 	StatsStepsMax = 31
 	// FailuresDefault is how long a failure needs attention, unless somebody asks for older ones.
 	FailuresDefault = 7 * 24 * time.Hour
-	// FailuresMax and FailureTriggersMax bound run.failures, so that its answer fits one message.
+	// FailuresMax and FailureTriggersMax bound run.failures, so that its response fits one message.
 	FailuresMax        = 100
 	FailureTriggersMax = 10
 	// FailureErrorMax bounds the error that the event of run.resolve repeats, in bytes.
@@ -163,7 +163,7 @@ const (
 	ReservedSignals = 10
 	// ApproversMax bounds the users that one wait names: its event and the run's record list them.
 	ApproversMax = 100
-	// WaitSignalsMax bounds the signals that one step waits for. The page shows a button for each.
+	// WaitSignalsMax bounds the signals that one step waits for. The web UI shows a button for each.
 	WaitSignalsMax = 20
 	// CallsMax and CallsBytesMax bound the calls of one step and their data, which is one event.
 	CallsMax      = 1000

@@ -12,26 +12,26 @@ import (
 type Message struct {
 	Subject string         `json:"subject"`       // words with dots between them, such as crm.lead.created
 	Data    jsontext.Value `json:"data,omitzero"` // an object, which rules read as event
-	// ID is the sender's own id of the message. A message with the subject and the id of a stored one is a repetition, at any
-	// age: it is answered like the first one, and does nothing. In JSON it may be a number.
+	// ID is the sender's own id of the message. A message with the subject and the id of a stored one is a duplicate, at any
+	// age: it gets the first response again, and does nothing. In JSON it may be a number.
 	ID string `json:"id,omitzero"`
 	// Rule is the id or the name of the only rule that sees the message. It needs the role editor. If that rule fails on the
 	// message or would drop it, the message is refused.
 	Rule string `json:"rule,omitzero"`
 }
 
-// Sent is the answer to a message: what the rules have done.
+// Sent says what the rules have done with a message.
 type Sent struct {
 	// ID names the message in the log. It is "" if no rule has matched: then nothing is stored.
 	ID       string            `json:"id,omitzero"`
 	Repeated bool              `json:"repeated,omitzero"` // true for a duplicate, which has changed nothing
-	Created  []eventlog.Effect `json:"created"`
-	Canceled []eventlog.Effect `json:"canceled"` // by cancel_on, or for a new item
-	// Other has what made and canceled no item: see eventlog.Did.
+	Created  []eventlog.Effect `json:"created"`           // the items that rules have created
+	Canceled []eventlog.Effect `json:"canceled"`          // the items that rules have canceled, through cancel_on or for a new item
+	// Other has the effects that neither created nor canceled an item.
 	Other []eventlog.Effect `json:"other,omitzero"`
 	// Error is set in the results of send_many, for a message that was refused.
 	Error *Error `json:"error,omitzero"`
-	// Names are those of the rules in the effects, by id. For send_many, they stand in SentMany.
+	// Names are the names of the rules in the effects, by id. In message.send_many, they stand beside the results.
 	Names map[string]string `json:"names,omitzero"`
 
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
@@ -43,12 +43,12 @@ type Messages struct {
 	Messages []jsontext.Value `json:"messages"`
 }
 
-// SentMany is the answer of send_many, in the order of the request.
+// SentMany is the response of send_many, in the order of the request.
 type SentMany struct {
-	Results []Sent `json:"results"`
-	// Partial says that the results have only the fields id, repeated and error, as whole ones would be too long for one answer.
+	Results []Sent `json:"results"` // the outcome of each message
+	// Partial says that the results have only the fields id, repeated and error, as whole ones would be too long for one response.
 	Partial bool `json:"partial,omitzero"`
-	// Names are those of the rules in the effects, by id.
+	// Names are the names of the rules in the effects, by id.
 	Names map[string]string `json:"names,omitzero"`
 }
 
@@ -63,17 +63,17 @@ type UnmatchedInput struct {
 	Strong bool `json:"strong,omitzero"`
 }
 
-// Unmatched is the answer: the subjects of messages on which no rule has acted, the latest first. Each node counts only
+// Unmatched lists the subjects of messages on which no rule has acted, the latest first. Each node counts only
 // while it leads, and forgets at a restart.
 type Unmatched struct {
-	Subjects []UnmatchedSubject `json:"subjects"`
+	Subjects []UnmatchedSubject `json:"subjects"` // the subjects, the latest first
 }
 
-// UnmatchedSubject stands for such messages with one subject.
+// UnmatchedSubject counts the unmatched messages with one subject.
 type UnmatchedSubject struct {
-	Subject string        `json:"subject"`
-	Count   int           `json:"count"`
-	Last    eventlog.Time `json:"last"`
-	// Rule is one that has the subject now. So its condition was false, or it was paused, or it is newer.
+	Subject string        `json:"subject"` // the subject of the messages
+	Count   int           `json:"count"`   // how many messages had it
+	Last    eventlog.Time `json:"last"`    // when the last one arrived
+	// Rule is a rule that has the subject now. So its condition was false, or it was paused, or it is newer.
 	Rule eventlog.Ref `json:"rule,omitzero"`
 }

@@ -75,7 +75,7 @@ func (o Operation) Verb() string {
 // Has reports whether the operation has all the given traits.
 func (o Operation) Has(traits Trait) bool { return o.Traits&traits == traits }
 
-// Verbs lists the verbs of each entity that this version answers.
+// Verbs lists the verbs of each entity that this version has.
 func Verbs() map[string][]string {
 	verbs := map[string][]string{}
 	for _, o := range operations {

@@ -56,7 +56,7 @@ var operations = []Operation{
 		"Returns the parameters of code, without running or storing it.").
 		optional("code"),
 	row[TemplatesInput, FunctionTemplates]("function.templates", editor, read,
-		"Returns the templates of functions that send messages to people."),
+		"Returns the templates of functions that send notifications."),
 	row[LockInput, Locked]("function.lock", editor, read|trait.RunsCode,
 		"Resolves the dependencies of code, and returns the lock without storing it.").
 		optional("code"),
@@ -65,34 +65,34 @@ var operations = []Operation{
 		without("until", "keep_messages"),
 
 	row[TriggerInput, Trigger]("trigger.create", editor, planned,
-		"Creates a trigger, which runs a function or an automation on a cron schedule.").
+		"Creates a schedule, which runs a function or an automation at the times of a cron expression.").
 		requires("name", "cron_schedule"),
 	row[Get, Trigger]("trigger.get", viewer, read|byName,
-		"Returns a trigger."),
+		"Returns a schedule."),
 	row[TriggerList, Page[Trigger]]("trigger.list", viewer, list,
-		"Returns a page of triggers, newest first."),
+		"Returns a page of schedules, newest first."),
 	row[TriggerList, Counted]("trigger.count", viewer, scan,
-		"Counts the triggers that trigger.list would return."),
+		"Counts the schedules that trigger.list would return."),
 	row[TriggerInput, Trigger]("trigger.update", editor, byName|planned,
-		"Changes the given fields of a trigger.").
+		"Changes the given fields of a schedule.").
 		notNull("name", "cron_schedule", "active"),
 	row[plannedDelete, Deleted]("trigger.delete", editor, byName|planned,
-		"Deletes a trigger, and cancels its queued runs."),
+		"Deletes a schedule, and cancels its queued runs."),
 	row[Pause, Trigger]("trigger.pause", editor, byName|operates,
-		"Pauses a trigger, until a given time or until it is resumed.").
+		"Pauses a schedule, until a given time or until it is resumed.").
 		without("keep_messages"),
 	row[Pause, Trigger]("trigger.resume", editor, byName|operates,
-		"Resumes a paused trigger.").
+		"Resumes a paused schedule.").
 		without("until", "keep_messages"),
 	row[TriggerRun, Run]("trigger.run", editor, byName|waits|operates,
-		"Starts a run of a trigger now, outside its schedule."),
+		"Starts a manual run of a schedule now."),
 	row[Preview, Previewed]("trigger.preview", viewer, read|byName,
-		"Returns the next times of a trigger or of a cron schedule.").
+		"Returns the next due times of a schedule or of a cron expression.").
 		optional("id"),
 	row[TriggerLedger, Ledger]("trigger.ledger", viewer, list|byName,
-		"Lists what became of each time that a trigger was due in a period, with totals and all changes."),
+		"Lists what became of each due time of a schedule in a period, with totals and all changes."),
 	row[TriggerBackfill, Backfilled]("trigger.backfill", editor, byName|dryRun|operates,
-		"Runs a trigger for its times in a past period, or cancels such a backfill.").
+		"Runs a schedule for its due times in a past period, or cancels such a backfill.").
 		notNull("to"),
 
 	row[ItemInput, Item]("item.create", editor, waits,
@@ -146,26 +146,26 @@ var operations = []Operation{
 		"Returns the latest messages of a rule, with their effects."),
 
 	row[HookInput, Hook]("hook.create", editor, 0,
-		"Creates a hook, a URL that turns webhooks into messages; only this response shows the URL.").
+		"Creates a webhook, a URL that turns a vendor's requests into messages; only this response shows the URL.").
 		requires("name"),
 	row[Get, Hook]("hook.get", viewer, read|byName,
-		"Returns a hook."),
+		"Returns a webhook."),
 	row[NamedList, Page[Hook]]("hook.list", viewer, list,
-		"Returns a page of hooks, newest first."),
+		"Returns a page of webhooks, newest first."),
 	row[NamedList, Counted]("hook.count", viewer, scan,
-		"Counts the hooks that hook.list would return."),
+		"Counts the webhooks that hook.list would return."),
 	row[HookInput, Hook]("hook.update", editor, byName,
-		"Changes the given fields of a hook.").
+		"Changes the given fields of a webhook.").
 		notNull("name"),
 	row[Delete, Deleted]("hook.delete", editor, byName,
-		"Deletes a hook, so that its URL stops working."),
+		"Deletes a webhook, so that its URL stops working."),
 	row[HookRenew, Hook]("hook.renew", editor, byName,
-		"Replaces the URL of a hook."),
+		"Replaces the URL of a webhook."),
 	row[HookDeliveriesInput, HookDeliveries]("hook.deliveries", editor, read|byName,
-		"Returns the latest deliveries to a hook, accepted or refused."),
+		"Returns the latest deliveries to a webhook, accepted or refused."),
 
 	row[LimitInput, Limit]("limit.create", editor, planned,
-		"Creates a limit on the concurrency or the rate of some functions.").
+		"Creates a concurrency limit or a rate limit for some functions.").
 		requires("name", "functions"),
 	row[Get, Limit]("limit.get", viewer, read|byName,
 		"Returns a limit with its current use."),
@@ -186,7 +186,7 @@ var operations = []Operation{
 		notNull("group").without("until"),
 
 	row[CalendarInput, Calendar]("calendar.create", editor, planned,
-		"Creates a calendar of closed days, for triggers.").
+		"Creates a calendar of closed days, for schedules.").
 		requires("name"),
 	row[Get, Calendar]("calendar.get", viewer, read|byName,
 		"Returns a calendar."),
@@ -201,11 +201,11 @@ var operations = []Operation{
 		"Deletes a calendar that is not in use."),
 
 	row[SecretSet, Secret]("secret.set", editor, trait.Slow|trait.Confidential,
-		"Encrypts and stores the value of a secret, for the functions and hooks that name it."),
+		"Encrypts and stores the value of a secret, for the functions and webhooks that name it."),
 	row[ReadInput, Secrets]("secret.list", editor, read,
 		"Lists the secrets, without their values."),
 	row[SecretCheck, Variables]("secret.check", editor, read,
-		"Tells where the names that functions and hooks use get their values, and which have none.").
+		"Tells where the names that functions and webhooks use get their values, and which have none.").
 		optional("id"),
 	row[SecretDelete, Deleted]("secret.delete", editor, 0,
 		"Deletes a secret."),
@@ -276,10 +276,10 @@ var operations = []Operation{
 	row[Timeline, TimelineView]("run.timeline", viewer, scan,
 		"Returns past runs and future starts, grouped for a chart."),
 	row[Recent, RecentRuns]("run.recent", viewer, scan,
-		"Returns the newest runs of some triggers.").
+		"Returns the newest runs of some schedules.").
 		requires("triggers"),
 	row[Stats, StatsView]("run.stats", viewer, scan,
-		"Returns the counts and durations of the runs of a trigger or a function."),
+		"Returns the counts and durations of the runs of a schedule or a function."),
 	row[Failures, FailuresView]("run.failures", viewer, scan,
 		"Returns failures, grouped by error, and other work that needs attention."),
 	row[Resolve, ResolvedFailure]("run.resolve", editor, byKey|operates,
@@ -291,9 +291,9 @@ var operations = []Operation{
 	row[Cancel, Run]("run.cancel", editor, byName|byKey|operates,
 		"Cancels a run, and stops its code."),
 	row[CancelRuns, CanceledMany]("run.cancel_many", editor, bulk|operates,
-		"Cancels all open runs that match the filters."),
+		"Cancels all unfinished runs that match the filters."),
 	row[Signal, Run]("run.signal", sender, byName|byKey|trait.ItemID,
-		"Sends a signal, such as an approval, to an open run; an approver needs no role to send it by id."),
+		"Sends a signal, such as an approval, to an unfinished run; an approver needs no role to send it by id."),
 	row[Skip, Run]("run.skip", editor, byName|byKey|trait.ItemID|operates,
 		"Ends the current wait of a run early."),
 	row[Call, Run]("run.retry", editor, byName|byKey|waits|operates,
@@ -320,7 +320,7 @@ var operations = []Operation{
 	row[AuditVerify, AuditVerdict]("audit.verify", editor, read|waits,
 		"Starts a verification of the event log, or returns its progress and verdict."),
 	row[AuditSeal, Seal]("audit.seal", editor, read,
-		"Returns the running hash of the event log, to prove later that it is unchanged."),
+		"Returns the log checksum, a running hash of all events, to prove later that it is unchanged."),
 
 	row[HistorySet, HistoryLimits]("history.set", superuser, dryRun,
 		"Sets the retention of history, by age or by size."),
@@ -328,7 +328,7 @@ var operations = []Operation{
 		"Prunes all history up to now, and erases it from the disks."),
 
 	row[ReadInput, ClusterStatus]("cluster.status", viewer, read|trait.Leaderless,
-		"Returns the nodes, executors, limits and problems of the cluster."),
+		"Returns the nodes, executors, size limits and problems of the cluster."),
 	row[ReadInput, ClusterSettings]("cluster.settings", superuser, read,
 		"Returns the flags of a member whose settings most members share, without secrets."),
 	row[ClusterRemove, Removal]("cluster.remove", superuser, 0,

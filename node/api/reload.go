@@ -1,18 +1,18 @@
 package api
 
-// Reloaded is the answer of cluster.reload. Executors reread their variables and retire their warm workers. Nodes reread
-// the secrets with which hooks check signatures.
+// Reloaded is the response of cluster.reload. Executors reread their variables and retire their warm workers. Nodes reread
+// the secrets with which webhooks check signatures.
 type Reloaded struct {
 	// Complete says that all executors and nodes have reloaded.
 	Complete  bool           `json:"complete"`
-	Executors []ReloadResult `json:"executors"`
-	Nodes     []ReloadResult `json:"nodes"`
+	Executors []ReloadResult `json:"executors"` // the outcome for each executor
+	Nodes     []ReloadResult `json:"nodes"`     // the outcome for each node
 }
 
 // ReloadResult says whether one executor or node has reloaded.
 type ReloadResult struct {
-	Name   string       `json:"name"`
-	Status ReloadStatus `json:"status"`
+	Name   string       `json:"name"`           // the name of the executor or the node
+	Status ReloadStatus `json:"status"`         // the outcome
 	Error  string       `json:"error,omitzero"` // the cause and its remedy, unless the status is ReloadDone
 }
 

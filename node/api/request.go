@@ -6,7 +6,7 @@ import "github.com/belfryhq/belfry/eventlog"
 type Get struct {
 	ID     string `json:"id,omitzero"`
 	Name   string `json:"name,omitzero"` // the whole name, in place of ID
-	Key    string `json:"key,omitzero"`  // of an item or a run: the open one, or else the newest
+	Key    string `json:"key,omitzero"`  // in place of ID: selects the unfinished item or run with this key, or else the newest
 	Strong bool   `json:"strong,omitzero"`
 }
 
@@ -26,7 +26,7 @@ type Delete struct {
 type plannedDelete struct {
 	Delete
 	DryRun bool     `json:"dry_run,omitzero"` // checks the request, and stores nothing
-	Assume []string `json:"assume,omitzero"`  // as in a create
+	Assume []string `json:"assume,omitzero"`  // ids of functions, automations and calendars that a dry run treats as existing
 }
 
 // ReadInput is the request of a read without parameters.
@@ -54,22 +54,22 @@ type NamedList struct {
 	Name string `json:"name,omitzero"` // a part of the name, in upper or lower case
 }
 
-// Counted is the answer of count, which takes the request of list. It ignores the limit. Without
+// Counted is the response of a count, which takes the request of its list. It ignores the limit. Without
 // the filter "where" it also ignores the cursor.
 type Counted struct {
-	Count int `json:"count"`
+	Count int `json:"count"` // how many records match
 	// Next is set if a count with the filter "where" has not reached the end. Send it as the cursor, and add up.
 	// The Go client does that itself.
 	Next     string `json:"next,omitzero"`
-	Searched int    `json:"searched,omitzero"` // as in Page
-	// HistorySince is when history begins. It is set only if a cut may have shortened this answer.
+	Searched int    `json:"searched,omitzero"` // how many records a count with the filter "where" has looked at
+	// HistorySince is when history begins. It is set only if pruning may have shortened this response.
 	HistorySince eventlog.Time `json:"history_since,omitzero"`
 }
 
 // RetryInput says how often, and after which delays, a failed attempt is retried.
 type RetryInput struct {
-	MaxAttempts *int     `json:"max_attempts,omitzero"` // default: 1, which means no retry
+	MaxAttempts *int     `json:"max_attempts,omitzero"` // the most attempts, from 1 to 100; default: 1, which means no retry
 	Backoff     *string  `json:"backoff,omitzero"`      // the wait before the second attempt; default: 10s
-	Multiplier  *float64 `json:"multiplier,omitzero"`   // the factor by which each further wait grows; default: 2
-	MaxBackoff  *string  `json:"max_backoff,omitzero"`  // the longest wait; default: 10m
+	Multiplier  *float64 `json:"multiplier,omitzero"`   // the factor by which each further wait grows, from 1 to 100; default: 2
+	MaxBackoff  *string  `json:"max_backoff,omitzero"`  // the longest wait, at most 30d; default: 10m
 }

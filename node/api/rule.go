@@ -55,7 +55,7 @@ type RuleInput struct {
 	Options
 }
 
-// RuleTest tries a rule without storing anything. It names a stored rule by ID, or has the fields of one. It brings a
+// RuleTest tests a rule without storing anything. It names a stored rule by ID, or has the fields of one. It brings a
 // message in Event, or names a past event by Place or Run.
 type RuleTest struct {
 	// With ID, Subject is that of the message, and no other field may be set.
@@ -63,19 +63,19 @@ type RuleTest struct {
 	Event jsontext.Value `json:"event,omitzero"` // the data of the message
 	// EventSubject is the subject of the message. Defaults to the rule's first subject.
 	EventSubject string `json:"event_subject,omitzero"`
-	Place        string `json:"place,omitzero"` // tests with the past event at this place of audit.events, in place of Event
+	Place        string `json:"place,omitzero"` // tests with the past event at this position of audit.events, in place of Event
 	Run          string `json:"run,omitzero"`   // tests with the last event of the run or the item with this id
 }
 
-// RuleTested is the answer: what the rule would do now, if it were active.
+// RuleTested says what the rule would do now, if it were active.
 type RuleTested struct {
 	// Item is the item that it would make, or in which it would count the message. Without an item, Why gives the reason.
 	Item *TestedItem `json:"item,omitzero"`
 	Why  string      `json:"why,omitzero"`
 	// Failed says that Why is an error, which the rule would count as a failure.
 	Failed  bool              `json:"failed,omitzero"`
-	Paused  bool              `json:"paused,omitzero"` // so it does none of this now
-	Effects []eventlog.Effect `json:"effects"`
+	Paused  bool              `json:"paused,omitzero"` // true if the rule is paused, so that it does none of this now
+	Effects []eventlog.Effect `json:"effects"`         // what the rule would do, as in message.send
 	// Subject and Event are what the rule's expressions saw.
 	Subject string         `json:"subject"`
 	Event   jsontext.Value `json:"event"`
@@ -83,7 +83,7 @@ type RuleTested struct {
 
 // TestedItem is an item that is not stored.
 type TestedItem struct {
-	Name string `json:"name"`
+	Name string `json:"name"` // the name that the item would have
 	eventlog.ItemSpec
 }
 
@@ -93,20 +93,20 @@ type RuleMessagesInput struct {
 	Strong bool   `json:"strong,omitzero"`
 }
 
-// RuleMessages is the answer: the last 20 messages and events on which the rule has acted, the newest first.
+// RuleMessages lists the last 20 messages and events on which the rule has acted, the newest first.
 type RuleMessages struct {
-	Messages []RuleMessage `json:"messages"`
-	// HistorySince is when history begins. It is set only if a cut may have shortened this answer.
+	Messages []RuleMessage `json:"messages"` // the messages and events, the newest first
+	// HistorySince is when history begins. It is set only if pruning may have shortened this response.
 	HistorySince eventlog.Time `json:"history_since,omitzero"`
 }
 
-// RuleMessage is one of them, with what this rule did.
+// RuleMessage is a message or an event, with what this rule did.
 type RuleMessage struct {
-	Time    eventlog.Time     `json:"time"`
-	Place   string            `json:"place"` // of its event in the log
-	Subject string            `json:"subject"`
-	Data    jsontext.Value    `json:"data,omitzero"` // absent for an event of Belfry, and beyond 2 KiB
-	Effects []eventlog.Effect `json:"effects"`
+	Time    eventlog.Time     `json:"time"`          // when the rule acted
+	Place   string            `json:"place"`         // the position of its event in the log
+	Subject string            `json:"subject"`       // the subject of the message
+	Data    jsontext.Value    `json:"data,omitzero"` // the payload; absent for an event of Belfry, and beyond 2 KiB
+	Effects []eventlog.Effect `json:"effects"`       // the last ten things that the rule did with it
 	More    int               `json:"more,omitzero"` // how many effects are left out
 }
 
@@ -142,45 +142,45 @@ func ruleKind() Kind {
 func ruleFields() []Field {
 	job := jobFields()
 	return []Field{
-		{Name: "name", Means: "unique; its items have it, too", Help: "its `NAME`, which no other rule has"},
+		{Name: "name", Means: "a name that no other rule has; its items get this name, too", Help: "its `NAME`, which no other rule has"},
 		descriptionField(),
 		{
-			Name: "subject", Means: "the subject of the messages, or a list of up to 20; `*` stands for a word and `>` for the rest",
+			Name: "subject", Means: "the subject of the messages, or a list of up to 20; `*` stands for one word and `>` for the rest",
 			Help: "the `SUBJECT` of messages, such as crm.lead.created or 'belfry.feed.run.*.failed'; repeat it for several",
 		},
-		{Name: "when", Means: "a condition over `event` and `subject`; without it, each message matches", Help: "only if this `CONDITION` is true, such as 'event.amount > 100'"},
-		{Name: "key", Means: "the key of its items, with `{{ expressions }}`", Help: "the `KEY` of its items, such as 'lead/{{ event.id }}'"},
+		{Name: "when", Means: "a [condition](../expressions.md) over `event` and `subject`; without it, each message matches", Help: "only if this `CONDITION` is true, such as 'event.amount > 100'"},
+		{Name: "key", Means: "the idempotency key of its items, with `{{ expressions }}`", Help: "the `KEY` of its items, such as 'lead/{{ event.id }}'"},
 		{Name: "after", Means: "how long after the message the item is due", Help: "run this `DURATION` after the message (default: at once)"},
 		job[0], job[1],
 		{
-			Name: "data", Means: "an object whose texts may have `{{ expressions }}`; without it, the function gets the message",
+			Name: "data", Means: "the arguments of the function, whose strings may have `{{ expressions }}`; without it, the function gets the message",
 			Help: "the function's arguments, a `JSON` object with {{ expressions }}; @FILE reads a file (default: the message)",
 		},
 		runningUserField(),
 		{
-			Name: "cancel_on", Means: "up to 20 objects with `subject`, `when`, `key` and `holds` (default `1m`): messages that cancel the items of the key",
+			Name: "cancel_on", Means: "up to 20 kinds of messages that cancel the items of a key",
 			Help:    "a `SUBJECT` whose messages cancel the items of the key, or JSON with \"subject\", \"when\", \"key\" and \"holds\"; repeat it for several; '' for none",
 			Example: `[{"subject": "crm.lead.closed"}]`,
 		},
 		{
-			Name: "again", Means: "`replace`, `keep` or `add`: what a message does while an item with its key waits",
+			Name: "again", Means: "what a message does while an item with its key waits: replace that item, keep it, or add another",
 			Help: "`WHAT` to do while an item with the key waits: replace, keep or add (default: replace)",
 		},
 		{Name: "at_most_every", Means: "the least time between the starts of two items with the same key", Help: "start items with the same key at least this `DURATION` apart"},
-		{Name: "one_at_a_time", Means: "each key is a FIFO queue: an item starts when the earlier ones and their calls have ended", Help: "start an item only when the earlier ones of its key have ended"},
+		{Name: "one_at_a_time", Means: "makes each key a FIFO queue: an item starts when the earlier ones and their calls have ended", Help: "start an item only when the earlier ones of its key have ended"},
 		startWithinField("an item"),
 		{Name: "active", Means: "`false` while it is paused", Help: "activate the rule; --active=false pauses it"},
-		{Name: "pause_reason"},
+		{Name: "pause_reason", Means: "why it is paused"},
 		{Name: "keep_messages", Means: "`true` during a pause that keeps messages as queued items; set by `rule.pause`"},
-		{Name: "note", Means: "during a pause: whether messages are kept or dropped, and warnings; after a change, also the required parameters that `data` is missing; one to a line"},
+		{Name: "note", Means: "warnings, one to a line: during a pause, whether messages are kept or dropped; after a change, also the required parameters that `data` is missing"},
 		{Name: "matched", Means: "how many messages asked for an item"},
-		{Name: "created", Means: "how many items it has made"},
+		{Name: "created", Means: "how many items it has created"},
 		{Name: "canceled", Means: "how many items `cancel_on` has canceled"},
-		{Name: "withheld", Means: "how many items it did not make, as their cancel came first"},
+		{Name: "withheld", Means: "how many items it suppressed, because their cancel arrived first"},
 		{Name: "failed", Means: "how many messages it could not act on"},
-		{Name: "open", Means: "how many of its items have not ended"},
-		{Name: "last_matched_date"},
-		{Name: "last_error", Means: "why it failed last"},
-		{Name: "last_error_date"},
+		{Name: "open", Means: "how many of its items are unfinished"},
+		{Name: "last_matched_date", Means: "when a message last matched"},
+		{Name: "last_error", Means: "why it last failed on a message"},
+		{Name: "last_error_date", Means: "when it last failed on a message"},
 	}
 }

@@ -8,10 +8,10 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 )
 
-// Source says what caused a run: an item, a trigger or a call.
+// Source says what caused a run: an item, a schedule or a call.
 type Source struct {
 	Kind string `json:"kind"` // item, trigger or call
-	ID   string `json:"id"`   // the id of the item or the trigger; for a call, of the function or the automation
+	ID   string `json:"id"`   // the id of the item or the schedule; for a call, of the function or the automation
 }
 
 // Run is one execution, with its attempts.
@@ -22,15 +22,15 @@ type Run struct {
 	Status          Status             `json:"status"`
 	Attempt         int                `json:"attempt"`
 	Priority        int                `json:"priority,omitzero"`
-	Manual          bool               `json:"manual,omitzero"`   // run of a trigger by hand
+	Manual          bool               `json:"manual,omitzero"`   // a manual run of a schedule
 	Backfill        bool               `json:"backfill,omitzero"` // run of a backfill; it is Manual, too
 	Function        eventlog.Ref       `json:"function,omitzero"` // or Automation
 	Automation      eventlog.Ref       `json:"automation,omitzero"`
 	FunctionVersion int                `json:"function_version,omitzero"` // known when an attempt has ended
 	Data            jsontext.Value     `json:"data,omitzero"`             // its input; run.list has it only on request
 	RunningUser     eventlog.Ref       `json:"running_user"`
-	RetryOf         string             `json:"retry_of,omitzero"` // the run that this one repeats
-	Try             bool               `json:"try,omitzero"`      // somebody tried the function while writing it
+	RetryOf         string             `json:"retry_of,omitzero"` // the run that this one reruns
+	Try             bool               `json:"try,omitzero"`      // a test run
 	Draft           bool               `json:"draft,omitzero"`    // it tests unsaved code
 	Key             string             `json:"key,omitzero"`
 	Rule            eventlog.Ref       `json:"rule,omitzero"` // that made its item
@@ -58,7 +58,7 @@ type Run struct {
 	Stopped         eventlog.Stop      `json:"stopped,omitzero"`        // of a run that was stopped or ran out of time
 
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
-	// HistorySince is when history begins. It is set if a cut has removed the first Steps, or may have removed Logs.
+	// HistorySince is when history begins. It is set if pruning has removed the first Steps, or may have removed Logs.
 	HistorySince eventlog.Time `json:"history_since,omitzero"`
 }
 
@@ -70,12 +70,12 @@ type ColdStart struct {
 
 // Called counts the runs that the steps of a run have started.
 type Called struct {
-	Runs   int `json:"runs"`
-	Failed int `json:"failed"`
+	Runs   int `json:"runs"`   // how many runs it has called
+	Failed int `json:"failed"` // how many of them have failed
 }
 
 // Call asks for a run of a function or an automation, by id or unique name. For run.retry, ID names
-// the run to repeat, and Data replaces its data.
+// the run to rerun, and Data replaces its data.
 type Call struct {
 	ID   string         `json:"id,omitzero"`
 	Data jsontext.Value `json:"data,omitzero"` // the arguments; in run.retry they replace those of the old run
@@ -84,9 +84,9 @@ type Call struct {
 	Try bool `json:"try,omitzero"`
 	// Once makes run.retry refuse a run that already has a rerun. The error names that rerun.
 	Once bool `json:"once,omitzero"`
-	// Key is your own name for the new run. In run.retry, it selects the old run in place of ID.
+	// Key is the idempotency key of the new run. In run.retry, it selects the old run in place of ID.
 	Key string `json:"key,omitzero"`
-	// Again says what happens while an open item or run has the same key. Defaults to refuse.
+	// Again says what happens while an unfinished item or run has the same key. Defaults to refuse.
 	Again string `json:"again,omitzero"`
 	// KeepSteps is for run.retry: the new run has the steps that the old one has finished, and the newest code.
 	KeepSteps bool `json:"keep_steps,omitzero"`
@@ -96,10 +96,10 @@ type Call struct {
 type RunList struct {
 	List
 	Name     string    `json:"name,omitzero"`     // a part of the name, in upper or lower case
-	Key      string    `json:"key,omitzero"`      // a key, or its beginning and a *
+	Key      string    `json:"key,omitzero"`      // selects by key; with * at its end, by the beginning of the key
 	Rule     *RefInput `json:"rule,omitzero"`     // selects the runs whose items this rule has made
 	Status   Status    `json:"status,omitzero"`   // selects the runs with this status
-	Trigger  string    `json:"trigger,omitzero"`  // selects the runs of this trigger, by id or name
+	Trigger  string    `json:"trigger,omitzero"`  // selects the runs of this schedule, by id or name
 	Item     string    `json:"item,omitzero"`     // selects the run of this item, by id or name
 	Function *RefInput `json:"function,omitzero"` // selects the runs of this function or automation
 	// RunningUser selects runs as this user.
@@ -111,13 +111,13 @@ type RunList struct {
 	EndedSince   string    `json:"ended_since,omitzero"`   // selects the runs that ended at or after this time
 	EndedUntil   string    `json:"ended_until,omitzero"`   // selects the runs that ended before this time
 	ExpiredSince string    `json:"expired_since,omitzero"` // selects the runs that missed their start_within since this time, and have no rerun
-	// Unresolved selects failed runs that still need attention: no rerun has completed, and no run of the same trigger
+	// Unresolved selects failed runs that still need attention: no rerun has completed, and no run of the same schedule
 	// that began after the failure.
 	Unresolved bool `json:"unresolved,omitzero"`
 	// Failure is the id of a failed run. It selects the unresolved runs that failed with the same function and the same
 	// error. Without Since and EndedSince, it selects those that failed within FailuresDefault.
 	Failure  string `json:"failure,omitzero"`
-	CalledBy string `json:"called_by,omitzero"` // selects the runs that steps of the one with this id have started
+	CalledBy string `json:"called_by,omitzero"` // selects the runs that steps of the run with this id have started
 	Waiting  bool   `json:"waiting,omitzero"`   // selects the runs that wait in a step
 	// Approver selects the runs that wait for a signal from the user with this id.
 	Approver string `json:"approver,omitzero"`
@@ -126,14 +126,14 @@ type RunList struct {
 	// Untriggered selects the runs of items and calls.
 	Untriggered bool   `json:"untriggered,omitzero"`
 	InStats     bool   `json:"in_stats,omitzero"` // selects the runs that run.stats counts
-	RetryOf     string `json:"retry_of,omitzero"` // selects the runs that repeat the one with this id
-	// Batch selects the runs that one RetryMany started: see RetriedMany.
+	RetryOf     string `json:"retry_of,omitzero"` // selects the reruns of the run with this id
+	// Batch selects the runs that one RetryMany started, by the value in its response.
 	Batch string `json:"batch,omitzero"`
 	Where *Where `json:"where,omitzero"` // selects by values in the data; only for list and count
-	Data  bool   `json:"data,omitzero"`  // show the input of each run, too
+	Data  bool   `json:"data,omitzero"`  // adds the data of each run to the response
 }
 
-// CancelRuns cancels the open runs that a filter selects, and the items that have not begun. For these, Since and Until
+// CancelRuns cancels the unfinished runs that a filter selects, and the items that have not begun. For these, Since and Until
 // bound the time of their creation. It takes no Limit, Cursor or Data. With DryRun they are only counted.
 type CancelRuns struct {
 	RunList
@@ -149,16 +149,16 @@ func (c CancelRuns) HasFilter() bool {
 	return c.IDs != nil || RetryMany{RunList: c.RunList}.HasFilter()
 }
 
-// RetryMany repeats the failed runs that a filter selects, each once and with its own data. With another Status
-// it repeats the completed or the canceled ones. It takes no Limit, Cursor or Data. With DryRun the runs are only
+// RetryMany reruns the failed runs that a filter selects, each once and with its own data. With another Status
+// it reruns the completed or the canceled ones. It takes no Limit, Cursor or Data. With DryRun the runs are only
 // counted.
 type RetryMany struct {
 	RunList
 	IDs       []string `json:"ids,omitzero"` // selects these runs; an empty list selects none
 	DryRun    bool     `json:"dry_run,omitzero"`
 	KeepSteps bool     `json:"keep_steps,omitzero"` // each new run keeps the steps that the old one has finished
-	// Seq is that of a DryRun. With it, the request repeats only runs that the DryRun counted: neither what failed later,
-	// nor what somebody has repeated meanwhile.
+	// Seq comes from the response to a dry run. With it, the request reruns only runs that the dry run counted, and leaves out
+	// those that another request has rerun meanwhile.
 	Seq uint64 `json:"seq,omitzero"`
 }
 
@@ -168,31 +168,29 @@ func (r RetryMany) HasFilter() bool {
 	return !reflect.ValueOf(r).IsZero()
 }
 
-// RetriedMany is the answer: how many runs were selected, and how many of them the request has repeated. If some
-// are left, repeat the request with the same id.
+// RetriedMany counts the runs that were selected, rerun and left out. If some are left, send the request again with the
+// same request id.
 type RetriedMany struct {
-	Matched int `json:"matched"`
-	Retried int `json:"retried"`
-	// Repeated and Deleted count runs that fit the filter and are left out: they were repeated before, or
-	// their function or user was deleted.
-	Repeated int `json:"repeated"`
-	Deleted  int `json:"deleted"`
-	// Settled counts failed runs that are left out because they need no attention: a later run has completed, somebody is
-	// done with them, or they were tries.
+	Matched  int `json:"matched"`  // how many runs the filters selected
+	Retried  int `json:"retried"`  // how many of them were rerun
+	Repeated int `json:"repeated"` // how many runs are left out because another run does their work
+	Deleted  int `json:"deleted"`  // how many runs are left out because their function or user was deleted
+	// Settled counts failed runs that are left out because they need no attention: a later run has completed, a user has
+	// resolved them, or they were test runs.
 	Settled int `json:"settled,omitzero"`
 	// Called counts further runs that are left out because a step has called them, and their caller may call them again.
 	Called int `json:"called,omitzero"`
-	// Done counts completed runs that are left out because KeepSteps leaves them nothing to do. A DryRun has them in Matched.
+	// Done counts completed runs that are left out because KeepSteps leaves them nothing to do. A dry run counts them in Matched.
 	Done int `json:"done,omitzero"`
-	// StepsGone counts runs that KeepSteps leaves out, as a cut has removed their first steps or the data of their calls.
+	// StepsGone counts runs that KeepSteps leaves out, as pruning has removed their first steps or the data of their calls.
 	StepsGone int `json:"steps_gone,omitzero"`
-	// HistorySince is when history begins. It is set only if a cut may have shortened this answer.
+	// HistorySince is when history begins. It is set only if pruning may have shortened this response.
 	HistorySince eventlog.Time `json:"history_since,omitzero"`
-	// RepeatedBatch is the Batch of the latest run that repeats one of the Repeated.
+	// RepeatedBatch is the Batch of the latest rerun of a run that Repeated counts.
 	RepeatedBatch string `json:"repeated_batch,omitzero"`
-	// Batch selects the new runs in RunList. It is "" with DryRun.
+	// Batch selects the new runs in run.list. It is absent in a dry run.
 	Batch string `json:"batch,omitzero"`
-	// Seq is set with DryRun: the last commit of the log that it looked at. See RetryMany.
+	// Seq is set in a dry run: the last commit that it looked at. Pass it to the real request.
 	Seq uint64 `json:"seq,omitzero"`
 }
 
@@ -204,28 +202,28 @@ func runKind() Kind {
 			{"SCHEDULED", []string{"scheduled_for"}}, {"LATE", []string{"lateness_ms"}}, {"FINISHED", []string{"finished_date"}}, {"ERROR", []string{"error"}},
 		},
 		Fields: append([]Field{
-			{Name: "source", Means: "`kind` and `id` of the item, trigger, function or automation that started it"},
-			{Name: "scheduled_for", Means: "when it was due"}, {Name: "status", Means: "see [statuses](#statuses)"},
-			{Name: "attempt", Means: "the last one, from 1; 0 before the first"}, {Name: "manual", Means: "true for a run of a trigger by hand"},
-			{Name: "backfill", Means: "true for a run of a backfill, which is `manual`, too"},
-			{Name: "function", Means: "or `automation`"}, {Name: "automation", Means: "or `function`"}, {Name: "function_version", Means: "known when an attempt has ended"},
-			{Name: "data", Means: "its input; `run.list` has it only if asked"}, {Name: "running_user", Means: "the user as whom it runs"},
-			{Name: "retry_of", Means: "the run that this one repeats"}, {Name: "try", Means: "somebody tried the function while writing it"},
-			{Name: "draft", Means: "it tests unsaved code, which its event `belfry.run.created` contains; it has no `function_version`"},
-			{Name: "key", Means: "that of its item, or of the call"}, {Name: "rule", Means: "the rule that made its item"},
-			{Name: "priority", Means: "that of its item, its trigger, its caller or the run that it reruns; absent if 0"},
-			{Name: "called_by", Means: "`run`, `step` and `index` of the call that started it"},
-			{Name: "about", Means: "of a called run: the first texts and numbers of its data, for people"},
-			{Name: "called", Means: "how many `runs` it has called, and how many of them `failed`; only in lists with `top_level`, and without those that a cut has removed"},
-			{Name: "waiting", Means: "`step`, `kind`, `since`, `until`, `signals`, `by`, `calls` and `calls_left` of the step in which it waits"},
+			{Name: "source", Means: "the item, schedule or call that started it"},
+			{Name: "scheduled_for", Means: "when it was due"}, {Name: "status", Means: "the state of the run"},
+			{Name: "attempt", Means: "the number of the last attempt, from 1; 0 before the first"}, {Name: "manual", Means: "`true` for a manual run of a schedule"},
+			{Name: "backfill", Means: "`true` for a run of a backfill, which is also `manual`"},
+			{Name: "function", Means: "the function that it runs; absent for an automation"}, {Name: "automation", Means: "the automation that it runs; absent for a function"}, {Name: "function_version", Means: "the version of the code, once an attempt has ended"},
+			{Name: "data", Means: "the arguments; `run.list` returns them only on request"}, {Name: "running_user", Means: "the user as whom it runs"},
+			{Name: "retry_of", Means: "the id of the run that this one reruns"}, {Name: "try", Means: "`true` for a test run"},
+			{Name: "draft", Means: "`true` if it tests unsaved code, which its event `belfry.run.created` contains; it then has no `function_version`"},
+			{Name: "key", Means: "the idempotency key of its item, or of the request that started it"}, {Name: "rule", Means: "the rule that created its item"},
+			{Name: "priority", Means: "the priority of its item, its schedule, its caller or the run that it reruns; absent if 0"},
+			{Name: "called_by", Means: "the step of another run that started it"},
+			{Name: "about", Means: "for a called run, the first strings and numbers of its data, as a label"},
+			{Name: "called", Means: "counts the runs that it has called, except pruned ones; only in lists with `top_level`"},
+			{Name: "waiting", Means: "the step in which it waits"},
 			heldField(),
-			{Name: "signals", Means: "the names of the signals that it has got and not taken"},
-			{Name: "steps", Means: "its steps, each with `name`, `kind`, `status`, `attempt`, dates, `result`, `error` and `logs`; not in lists"},
-			{Name: "has_steps", Means: "it has steps, so `attempt` counts its waits too"},
-			{Name: "executor", Means: "of the last attempt"}, {Name: "lateness_ms", Means: "how late the first attempt began"}, {Name: "retry_at", Means: "when the next attempt begins"},
-			{Name: "logs", Means: "objects with `time`, `stream` and `text`: the first 4 KiB of output"}, {Name: "logs_truncated", Means: "`run.logs` has more"},
-			{Name: "sandbox", Means: "level in which the last attempt ran"}, {Name: "stopped", Means: "`asked` or `killed`: how a canceled or timed-out run ended"},
-			{Name: "history_since", Means: "when history begins, if a cut has removed the first `steps` of a run that has ended, or may have removed its `logs`"},
+			{Name: "signals", Means: "the names of the signals that it has received and not yet taken"},
+			{Name: "steps", Means: "its steps in their order; absent in lists"},
+			{Name: "has_steps", Means: "`true` if it has steps, so that `attempt` also counts its waits"},
+			{Name: "executor", Means: "the executor of the last attempt"}, {Name: "lateness_ms", Means: "how late the first attempt began, in milliseconds"}, {Name: "retry_at", Means: "when the next attempt begins"},
+			{Name: "logs", Means: "the first 4 KiB of its output"}, {Name: "logs_truncated", Means: "`true` if `run.logs` has more output"},
+			{Name: "sandbox", Means: "the sandbox level in which the last attempt ran"}, {Name: "stopped", Means: "how a canceled or timed-out run ended: its code stopped when `asked`, or was `killed`"},
+			{Name: "history_since", Means: "when history begins; set if pruning has removed the first `steps` of an ended run, or may have removed its `logs`"},
 		}, endFields()...),
 		Examples: []string{
 			"belfry run list --trigger 'Weekly Report'",

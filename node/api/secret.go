@@ -12,26 +12,26 @@ const (
 	SecretUsersMax = 20
 )
 
-// SecretSet is the request of secret.set, which answers with Secret.
+// SecretSet is the request of secret.set, which responds with Secret.
 type SecretSet struct {
-	Name  string `json:"name"`  // that of an environment variable in capitals, such as STRIPE_KEY
-	Value string `json:"value"` // text without a zero byte; no operation returns it
+	Name  string `json:"name"`  // the name of an environment variable in capitals, such as STRIPE_KEY
+	Value string `json:"value"` // a string without a zero byte; no operation returns it
 }
 
-// SecretDelete is the request of secret.delete, which answers with Deleted.
+// SecretDelete is the request of secret.delete, which responds with Deleted.
 type SecretDelete struct {
-	Name string `json:"name"` // of the secret
-	// Force deletes the secret although functions or hooks name it.
+	Name string `json:"name"` // the name of the secret
+	// Force deletes the secret although functions or webhooks name it.
 	Force bool `json:"force,omitzero"`
 }
 
 // Secret describes a stored secret. It never has the value.
 type Secret struct {
-	Name         string        `json:"name"`
-	CreatedDate  eventlog.Time `json:"created_date"`
-	CreatedBy    string        `json:"created_by"`
-	ModifiedDate eventlog.Time `json:"modified_date"`
-	ModifiedBy   string        `json:"modified_by"`
+	Name         string        `json:"name"`          // the name of the secret
+	CreatedDate  eventlog.Time `json:"created_date"`  // when it was first set
+	CreatedBy    string        `json:"created_by"`    // the id of the user who first set it
+	ModifiedDate eventlog.Time `json:"modified_date"` // when it was last set
+	ModifiedBy   string        `json:"modified_by"`   // the id of the user who last set it
 	// Unreadable says that the node's secrets.key is missing, or is not the key of this value. Set the secret again.
 	Unreadable bool `json:"unreadable,omitzero"`
 	// Functions and Hooks name the secret. A long list is shortened, and MoreUsers counts the rest.
@@ -42,5 +42,5 @@ type Secret struct {
 
 // Secrets is the response of secret.list, whose request is ReadInput. The secrets are sorted by name.
 type Secrets struct {
-	Secrets []Secret `json:"secrets"`
+	Secrets []Secret `json:"secrets"` // all stored secrets
 }

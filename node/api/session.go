@@ -2,19 +2,19 @@ package api
 
 import "github.com/belfryhq/belfry/eventlog"
 
-// Session is the answer at /api/session: who is logged in, and what they may do.
+// Session is the response of /api/session: who is logged in, and what they may do.
 type Session struct {
-	Closed bool `json:"closed"` // every caller logs in
+	Closed bool `json:"closed"` // authentication is on
 	OIDC   bool `json:"oidc"`   // people can log in with OpenID Connect
 	// Identity is that of this browser's refused single sign-on, for a few minutes. A superuser can link it to a user.
 	Identity string `json:"identity,omitzero"`
-	// The other fields are absent unless somebody is logged in.
-	User string `json:"user,omitzero"`
-	// LoggedIn says that the user has shown a token or a session. On an open Belfry, User may be only a name.
+	// The other fields are absent unless a user is logged in.
+	User string `json:"user,omitzero"` // the id of the user
+	// LoggedIn says that the user has shown a token or a session. With authentication off, User may be only a name.
 	LoggedIn bool     `json:"logged_in,omitzero"`
-	Name     string   `json:"name,omitzero"`
+	Name     string   `json:"name,omitzero"` // the name of the user
 	Role     string   `json:"role,omitzero"` // a role, or "superuser"
-	May      []string `json:"may,omitzero"`  // verbs, such as item.create
+	May      []string `json:"may,omitzero"`  // operations, such as item.create
 	Ask      []string `json:"ask,omitzero"`  // the superusers, with their e-mail addresses
 }
 
@@ -36,7 +36,7 @@ type LocalAccess struct {
 	Fingerprint string `json:"fingerprint,omitzero"` // of the node's certificate for callers
 }
 
-// The doors of a node.
+// The listeners of a node.
 const (
 	DoorNATS = "nats"
 	DoorHTTP = "http"
@@ -44,10 +44,10 @@ const (
 
 // Tokenless is a client that has connected to a node without a token.
 type Tokenless struct {
-	Node      string        `json:"node"`
-	Door      string        `json:"door"` // nats or http
-	Host      string        `json:"host"`
-	Name      string        `json:"name,omitzero"` // of the NATS connection, or the User-Agent
-	Last      eventlog.Time `json:"last"`
+	Node      string        `json:"node"`               // the node to which it connected
+	Door      string        `json:"door"`               // the listener: nats or http
+	Host      string        `json:"host"`               // the address from which it connected
+	Name      string        `json:"name,omitzero"`      // the name of the NATS connection, or the User-Agent
+	Last      eventlog.Time `json:"last"`               // when it last connected
 	Connected bool          `json:"connected,omitzero"` // its last NATS connection is still open
 }

@@ -9,7 +9,7 @@ type ClusterSettings struct {
 
 // NodeFlag is a flag on the command line of a node. A repeated flag has one for each value.
 type NodeFlag struct {
-	Name string `json:"name"` // without dashes
+	Name string `json:"name"` // the name of the flag, without dashes
 	// Value is absent for a flag that takes none. In an address, PASSWORD or TOKEN stands for the secret.
 	Value string `json:"value,omitzero"`
 	Path  bool   `json:"path,omitzero"` // the value is an absolute path that must exist on the node's machine

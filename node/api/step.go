@@ -12,9 +12,9 @@ const (
 	Skipped Status = "Skipped"
 )
 
-// RunStep is a step of a run: one that has ended, or at last the one for which it waits.
+// RunStep is a step of a run: one that has ended, or the one in which the run waits.
 type RunStep struct {
-	Status Status `json:"status"` // a wait is "Canceled" if its run was canceled
+	Status Status `json:"status"` // the state of the step; a wait is "Canceled" if its run was canceled
 	// Attempt is the attempt of the run that did the step, or ended in it. It is 0 for a step that run.retry has kept.
 	Attempt int `json:"attempt"`
 	eventlog.RunStep
@@ -23,7 +23,7 @@ type RunStep struct {
 // Wait says what a Queued run waits for.
 type Wait struct {
 	eventlog.Wait
-	Since eventlog.Time `json:"since"`
+	Since eventlog.Time `json:"since"` // when the wait began
 	// Calls is how many runs the step has, and CallsLeft how many of them have not ended.
 	Calls     int `json:"calls,omitzero"`
 	CallsLeft int `json:"calls_left,omitzero"`

@@ -27,8 +27,8 @@ func (p SubjectPrefix) Valid() bool { return prefixPattern.MatchString(p.Service
 
 // Headers of requests and replies.
 const (
-	// HeaderRequestID makes a request repeatable. If the same id comes again within ten minutes,
-	// Belfry answers with the first result and changes nothing.
+	// HeaderRequestID makes it safe to retry a request. If the same id comes again within ten minutes,
+	// Belfry responds with the first result and changes nothing.
 	HeaderRequestID = "Belfry-Request-Id"
 	// HeaderError and HeaderErrorCode mark an error, as in NATS micro.
 	HeaderError     = "Nats-Service-Error"

@@ -33,7 +33,7 @@ func UserOfToken(token string) string {
 	return ""
 }
 
-// HashToken returns what the log holds of a token. Tokens are random, so a fast hash is enough.
+// HashToken returns what the log stores of a token. Tokens are random, so a fast hash is enough.
 func HashToken(token string) string {
 	sum := sha256.Sum256([]byte(token))
 	return hex.EncodeToString(sum[:])
@@ -48,17 +48,17 @@ func TokenInboxPrefix(token string) string {
 	return InboxPrefix(UserOfToken(token)) + "." + eventlog.TokenCreated{Hash: HashToken(token)}.ID()
 }
 
-// LocalInboxPrefix is that of the callers in the process of a closed node. Ids of users have no capitals.
+// LocalInboxPrefix is that of the callers in the process of a node with authentication on. Ids of users have no capitals.
 const LocalInboxPrefix = "_INBOX_LOCAL"
 
 // LinkCreate is the request of user.link.
 type LinkCreate struct {
-	ID string `json:"id,omitzero"` // of the user; defaults to the caller
+	ID string `json:"id,omitzero"` // the id of the user; defaults to the caller
 }
 
 // TokenList is the request of user.token_list.
 type TokenList struct {
-	ID     string `json:"id,omitzero"` // of the user; defaults to the caller
+	ID     string `json:"id,omitzero"` // the id of the user; defaults to the caller
 	Strong bool   `json:"strong,omitzero"`
 }
 
@@ -69,7 +69,7 @@ type RoleList struct {
 
 // TokenCreate is the request of user.token_create.
 type TokenCreate struct {
-	ID   string `json:"id,omitzero"`   // of the user; defaults to the caller
+	ID   string `json:"id,omitzero"`   // the id of the user; defaults to the caller
 	Name string `json:"name,omitzero"` // a label that tells the tokens of a user apart
 	// Expires is a duration such as 90d, or a time. Defaults to never.
 	Expires string `json:"expires,omitzero"`
@@ -79,51 +79,51 @@ type TokenCreate struct {
 
 // TokenInfo describes a token, a session or a link.
 type TokenInfo struct {
-	ID          string             `json:"id"`
-	Kind        eventlog.TokenKind `json:"kind"`
-	Name        string             `json:"name,omitzero"`
-	CreatedDate eventlog.Time      `json:"created_date"`
-	CreatedBy   string             `json:"created_by"`
-	Expires     eventlog.Time      `json:"expires,omitzero"`
-	Only        *[]string          `json:"only,omitzero"` // the operations of a narrowed token
+	ID          string             `json:"id"`               // the id of the token
+	Kind        eventlog.TokenKind `json:"kind"`             // whether it is a token, a session or a login link
+	Name        string             `json:"name,omitzero"`    // its label
+	CreatedDate eventlog.Time      `json:"created_date"`     // when it was created
+	CreatedBy   string             `json:"created_by"`       // the id of the user who created it
+	Expires     eventlog.Time      `json:"expires,omitzero"` // when it expires; absent for never
+	Only        *[]string          `json:"only,omitzero"`    // the operations of a narrowed token
 }
 
-// NewTokenInfo is the answer to user.token_create. No other answer has the token.
+// NewTokenInfo is the response to user.token_create. No other response has the token.
 type NewTokenInfo struct {
-	Token string `json:"token"`
+	Token string `json:"token"` // the token itself
 	TokenInfo
 	// Note warns of operations in Only that the user's role does not allow.
 	Note string `json:"note,omitzero"`
 }
 
-// Tokens is the answer to user.token_list. The newest comes first.
+// Tokens is the response to user.token_list. The newest comes first.
 type Tokens struct {
-	Tokens []TokenInfo `json:"tokens"`
+	Tokens []TokenInfo `json:"tokens"` // the tokens, the newest first
 }
 
-// TokenDelete is the request of user.token_delete, which answers with Deleted.
+// TokenDelete is the request of user.token_delete, which responds with Deleted.
 type TokenDelete struct {
-	ID    string `json:"id,omitzero"`    // of the user; defaults to the caller
-	Token string `json:"token,omitzero"` // its id, or the token itself
+	ID    string `json:"id,omitzero"`    // the id of the user; defaults to the caller
+	Token string `json:"token,omitzero"` // the id of the token, or the token itself
 	// All deletes all tokens, links and sessions of the user at once, in place of Token.
 	All bool `json:"all,omitzero"`
 }
 
-// Link is the answer to user.link.
+// Link is the response to user.link.
 type Link struct {
-	URL     string        `json:"url"`
-	Expires eventlog.Time `json:"expires"`
+	URL     string        `json:"url"`     // the login link, which works once
+	Expires eventlog.Time `json:"expires"` // when it expires
 }
 
-// SetRole is the request of user.set_role, and its answer.
+// SetRole is the request of user.set_role, and its response.
 type SetRole struct {
-	ID   string        `json:"id"`
+	ID   string        `json:"id"`   // the id of the user
 	Role eventlog.Role `json:"role"` // the new role
-	// Note is a warning in the answer.
+	// Note is a warning in the response.
 	Note string `json:"note,omitzero"`
 }
 
-// Roles is the answer to user.roles.
+// Roles is the response to user.roles.
 type Roles struct {
-	Roles map[string]string `json:"roles"` // by user: a role, or "superuser"
+	Roles map[string]string `json:"roles"` // by the id of the user: a role, or "superuser"
 }

@@ -6,13 +6,13 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 )
 
-// Trigger starts runs of a function or an automation by a schedule.
+// Trigger is a schedule: it starts runs of a function or an automation at the times of a cron expression.
 type Trigger struct {
 	Meta
 	eventlog.TriggerSpec
 	Edits
 	RunningUser eventlog.Ref `json:"running_user"`
-	// Words is the schedule in English, such as "at 12:00 UTC on Fridays".
+	// Words is the cron expression in English, such as "at 12:00 UTC on Fridays".
 	Words string `json:"words,omitzero"`
 	// Note says what may surprise about the schedule, as in Previewed.
 	Note        string        `json:"note,omitzero"`
@@ -20,53 +20,53 @@ type Trigger struct {
 	PauseReason string        `json:"pause_reason,omitzero"`
 	PausedUntil eventlog.Time `json:"paused_until,omitzero"`
 	Backfill    *Backfill     `json:"backfill,omitzero"`
-	// DecidedUpTo is the time up to which no occurrence is left to decide.
+	// DecidedUpTo is the time up to which no due time is left to decide.
 	DecidedUpTo eventlog.Time `json:"decided_up_to,omitzero"`
 
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }
 
-// LastRun is a trigger's newest run.
+// LastRun is a schedule's newest run.
 type LastRun struct {
-	ID           string        `json:"id"`
-	Status       Status        `json:"status"`
-	ScheduledFor eventlog.Time `json:"scheduled_for"`
+	ID           string        `json:"id"`            // the id of the run
+	Status       Status        `json:"status"`        // the state of the run
+	ScheduledFor eventlog.Time `json:"scheduled_for"` // its due time
 }
 
-// TriggerList filters triggers.
+// TriggerList filters schedules.
 type TriggerList struct {
 	List
-	Active   *bool     `json:"active,omitzero"`    // selects the active or the paused triggers
-	Function *RefInput `json:"function,omitzero"`  // selects the triggers of this function or automation
+	Active   *bool     `json:"active,omitzero"`    // selects the active or the paused schedules
+	Function *RefInput `json:"function,omitzero"`  // selects the schedules of this function or automation
 	Name     string    `json:"name,omitzero"`      // a part of the name, in upper or lower case
-	TimeZone string    `json:"time_zone,omitzero"` // such as Europe/Berlin, or UTC
+	TimeZone string    `json:"time_zone,omitzero"` // selects the schedules in this time zone, such as Europe/Berlin or UTC
 }
 
-// Pause names the trigger or the rule to pause or to resume.
+// Pause names the schedule or the rule to pause or to resume.
 type Pause struct {
 	ID         string  `json:"id,omitzero"`
 	IfRevision *uint64 `json:"if_revision,omitzero"`
 	Reason     string  `json:"reason,omitzero"`
-	// Until is only for the pause of a trigger: Belfry resumes it at this time. Without an offset it is local to the trigger.
+	// Until is when Belfry resumes a paused schedule. Without an offset it is local to the schedule.
 	Until string `json:"until,omitzero"`
-	// KeepMessages is only for the pause of a rule: it continues to make items, which wait for the resume. Defaults to false,
+	// KeepMessages lets a paused rule continue to create items, which wait for the resume. Defaults to false,
 	// which drops the messages. For a rule that is already paused, it defaults to the present value.
 	KeepMessages *bool `json:"keep_messages,omitzero"`
 }
 
-// TriggerRun asks for a run of a trigger by hand, outside of its schedule. Wait is a duration: the
-// answer comes when the run has ended, or when the wait is over.
+// TriggerRun asks for a manual run of a schedule. Wait is a duration: the
+// response comes when the run has ended, or when the wait is over.
 type TriggerRun struct {
 	ID string `json:"id,omitzero"`
-	// Data replaces the trigger's data for this run.
+	// Data replaces the schedule's data for this run.
 	Data jsontext.Value `json:"data,omitzero"`
 	Wait string         `json:"wait,omitzero"`
-	// Overlap replaces the trigger's overlap for this run. With "skip" the request is refused while
-	// another run of the trigger has not ended.
+	// Overlap replaces the schedule's overlap for this run. With "skip" the request is refused while
+	// another run of the schedule has not ended.
 	Overlap *string `json:"overlap,omitzero"`
 }
 
-// TriggerInput creates or updates a trigger. An empty StartsAt or EndsAt removes it.
+// TriggerInput creates or updates a schedule. An empty StartsAt or EndsAt removes it.
 type TriggerInput struct {
 	ID            string         `json:"id,omitzero"`
 	IfRevision    *uint64        `json:"if_revision,omitzero"`
@@ -93,62 +93,62 @@ type TriggerInput struct {
 	Options
 }
 
-// Preview asks for the occurrences of a trigger, or of an expression in a time zone.
+// Preview asks for the due times of a schedule, or of an expression in a time zone.
 type Preview struct {
 	ID           string    `json:"id,omitzero"`
-	CronSchedule string    `json:"cron_schedule,omitzero"` // a schedule, in place of ID
-	TimeZone     string    `json:"time_zone,omitzero"`     // default: UTC, or that of the trigger
-	Calendar     *RefInput `json:"calendar,omitzero"`      // default: none, or that of the trigger
-	OnClosed     string    `json:"on_closed,omitzero"`     // skips an occurrence on a closed day, or moves it to the next open day
+	CronSchedule string    `json:"cron_schedule,omitzero"` // a cron expression, in place of ID
+	TimeZone     string    `json:"time_zone,omitzero"`     // the time zone; default: UTC, or that of the schedule
+	Calendar     *RefInput `json:"calendar,omitzero"`      // the calendar; default: none, or that of the schedule
+	OnClosed     string    `json:"on_closed,omitzero"`     // skips a due time on a closed day, or moves it to the next open day
 	Count        *int      `json:"count,omitzero"`         // how many times to return, at most PreviewMax; default: PreviewDefault
-	From         string    `json:"from,omitzero"`          // only occurrences after this time, or from this date on; default: now
+	From         string    `json:"from,omitzero"`          // only due times after this time, or from this date on; default: now
 	Strong       bool      `json:"strong,omitzero"`
 }
 
-// Previewed is the answer. It may have fewer times than the request asked for.
+// Previewed lists due times. It may have fewer times than the request asked for.
 type Previewed struct {
-	Times []eventlog.Time `json:"times"`
-	// Words is the schedule in English, such as "at 12:00 UTC on Fridays".
+	Times []eventlog.Time `json:"times"` // the next due times
+	// Words is the cron expression in English, such as "at 12:00 UTC on Fridays".
 	Words string `json:"words,omitzero"`
 	// Note says how Belfry reads the expression, if it looks like a mistake. It also names the days of the next
-	// year on which clocks change and an occurrence does not exist or comes twice.
+	// year on which clocks change and a due time does not exist or comes twice.
 	Note string `json:"note,omitzero"`
 }
 
 func triggerKind() Kind {
 	fields := []Field{
-		{Name: "name", Means: "at most 200 characters; need not be unique", Help: "its `NAME`"},
+		{Name: "name", Means: "a name of at most 200 characters; it need not be unique", Help: "its `NAME`"},
 		descriptionField(),
-		{Name: "cron_schedule", Means: "five or six fields, a macro such as `@daily`, or `@every 90m`", Flag: "cron", Help: "when: an `EXPRESSION` such as '0 12 * * 5', '@daily' or '@every 90s'"},
-		{Name: "time_zone", Means: "whose clocks `cron_schedule` means, such as `Europe/Berlin`; without it `UTC`", Help: "the `ZONE` of the schedule, such as Europe/Berlin (default: UTC)"},
+		{Name: "cron_schedule", Means: "the [cron expression](../cron-syntax.md): five or six fields, a macro such as `@daily`, or `@every 90m`", Flag: "cron", Help: "when: an `EXPRESSION` such as '0 12 * * 5', '@daily' or '@every 90s'"},
+		{Name: "time_zone", Means: "the time zone of `cron_schedule`, such as `Europe/Berlin`; default: `UTC`", Help: "the `ZONE` of the cron expression, such as Europe/Berlin (default: UTC)"},
 	}
 	fields = append(fields, jobFields()...)
 	fields = append(fields,
 		Field{Name: "active", Means: "`false` while it is paused", Help: "activate the schedule; --active=false pauses it"},
 		runningUserField(),
-		Field{Name: "overlap", Means: "`skip`, `queue` or `allow`: while another run has not ended, an occurrence is skipped, waits, or runs", Help: "`WHAT` to do while an earlier run has not ended: skip, queue or allow (default: skip)"},
-		Field{Name: "catch_up", Means: "`latest`, `all` or `none`: what runs after an outage", Help: "`WHAT` to do after missed times: latest, all or none (default: latest)"},
-		Field{Name: "catch_up_window", Means: "how old an occurrence may be to be caught up; `1m` to `366d`", Help: "how long a missed time counts: a `DURATION` (default: 24h)"},
-		Field{Name: "jitter", Means: "delays each occurrence by a random time up to this; at most `1d`", Help: "spread the starts over a `DURATION`"},
-		Field{Name: "starts_at", Means: "no occurrence before this time; without an offset, it is local in `time_zone`", Help: "no run before `TIME`, by the clocks of its zone; '' removes it"},
-		Field{Name: "ends_at", Means: "no occurrence after this time; as `starts_at`", Help: "no run after `TIME`, as --starts-at; '' removes it"},
+		Field{Name: "overlap", Means: "whether a due time is skipped, waits or runs while another run is unfinished", Help: "`WHAT` to do while an earlier run has not ended: skip, queue or allow (default: skip)"},
+		Field{Name: "catch_up", Means: "which missed due times run after an outage", Help: "`WHAT` to do after missed due times: latest, all or none (default: latest)"},
+		Field{Name: "catch_up_window", Means: "how old a missed due time may be and still run, from `1m` to `366d`", Help: "how long a missed due time may still run: a `DURATION` (default: 24h)"},
+		Field{Name: "jitter", Means: "delays each run by a random time up to this; at most `1d`", Help: "spread the starts over a `DURATION`"},
+		Field{Name: "starts_at", Means: "no due time comes before this time; without an offset, it is local in `time_zone`", Help: "no run before `TIME`, local to its time zone; '' removes it"},
+		Field{Name: "ends_at", Means: "no due time comes after this time; without an offset, it is local in `time_zone`", Help: "no run after `TIME`, as --starts-at; '' removes it"},
 		retryField(),
-		Field{Name: "priority", Means: "of its runs, as of items", Help: "higher `NUMBER`s first among the runs that are due", Default: "0"},
+		Field{Name: "priority", Means: "the priority of its runs: among the runs that are due, those with the highest number run first", Help: "higher `NUMBER`s first among the runs that are due", Default: "0"},
 		startWithinField("a run"),
-		Field{Name: "calendar", Means: "a calendar, whose days are local in `time_zone`", Help: "leave out the closed days of this calendar, by `NAME_OR_ID`; '' removes it"},
-		Field{Name: "on_closed", Means: "`skip` or `next`: an occurrence on a closed day is left out, or moves to the next open day", Help: "`WHAT` to do on a closed day: skip or next (default: skip)"},
-		Field{Name: "anchor", Means: "`@every` counts from this time"},
-		Field{Name: "next_run", Means: "absent while it is paused"},
-		Field{Name: "words", Means: "the schedule in English"},
-		Field{Name: "note", Means: "what may surprise: how an unusual expression is read, and which of its times do not exist or come twice in the next year; after a change, also the required parameters that `data` is missing"},
-		Field{Name: "last_run", Means: "`id`, `status` and `scheduled_for` of the newest run, except those of backfills"},
-		Field{Name: "pause_reason"},
+		Field{Name: "calendar", Means: "a calendar of closed days, which are local in `time_zone`", Help: "leave out the closed days of this calendar, by `NAME_OR_ID`; '' removes it"},
+		Field{Name: "on_closed", Means: "whether a due time on a closed day is skipped, or moves to the next open day; default with a calendar: `skip`", Help: "`WHAT` to do on a closed day: skip or next (default: skip)"},
+		Field{Name: "anchor", Means: "the time from which `@every` counts"},
+		Field{Name: "next_run", Means: "the next due time; absent while it is paused"},
+		Field{Name: "words", Means: "the cron expression in English"},
+		Field{Name: "note", Means: "possible surprises: how Belfry reads an unusual expression, and which due times of the next year do not exist or come twice; after a change, also the required parameters that `data` is missing"},
+		Field{Name: "last_run", Means: "the newest run, apart from those of backfills"},
+		Field{Name: "pause_reason", Means: "why it is paused"},
 		Field{Name: "paused_until", Means: "when Belfry resumes it"},
 		Field{Name: "backfill", Means: "the progress of its last backfill"},
-		Field{Name: "decided_up_to", Means: "all occurrences up to this time ran, or were skipped"},
+		Field{Name: "decided_up_to", Means: "all due times up to this time have run or were skipped"},
 	)
 	return Kind{
-		Entity: eventlog.EntityTrigger, About: "cron schedules that run a function again and again",
+		Entity: eventlog.EntityTrigger, About: "cron schedules, which run a function at recurring times",
 		Record: Trigger{}, Input: TriggerInput{},
 		Create: `{"name":"x","cron_schedule":"@daily","function":"x"}`, CreateHelp: "run a function on a schedule",
 		Columns: []Column{

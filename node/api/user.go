@@ -32,7 +32,7 @@ type UserInput struct {
 
 func userKind() Kind {
 	return Kind{
-		Entity: eventlog.EntityUser, About: "the users that send requests, and that runs run as",
+		Entity: eventlog.EntityUser, About: "the users who send requests, and as whom functions run",
 		Record: User{}, Input: User{},
 		Create: `{"id":"x"}`, CreateHelp: "create a user; functions get it as current_user",
 		Columns: []Column{
@@ -40,14 +40,14 @@ func userKind() Kind {
 			{"SUPERUSER", []string{"is_superuser"}}, {"PERMISSIONS", []string{"permissions"}},
 		},
 		Fields: []Field{
-			{Name: "id", Means: "lower-case letters, digits, `_` and `-`"},
-			{Name: "name", Means: "unique; default: the id", Help: "the user's `NAME`"},
-			{Name: "email", Means: "code reads it as `current_user.email`", Help: "`ADDRESS`"},
-			{Name: "first_name", Means: "an attribute of `current_user`", Help: "`NAME`"},
-			{Name: "last_name", Means: "an attribute of `current_user`", Help: "`NAME`"},
-			{Name: "organization_id", Means: "an attribute of `current_user`", Help: "`ID`"},
-			{Name: "organization_name", Means: "an attribute of `current_user`", Help: "`NAME`"},
-			{Name: "permissions", Means: "strings; Belfry does not use them yet", Help: "`LIST` with commas between: reports,mail"},
+			{Name: "id", Means: "the id: lower-case letters, digits, `_` and `-`"},
+			{Name: "name", Means: "a name that no other user has; default: the id", Help: "the user's `NAME`"},
+			{Name: "email", Means: "the e-mail address; code reads it as `current_user.email`", Help: "`ADDRESS`"},
+			{Name: "first_name", Means: "code reads it as `current_user.first_name`", Help: "`NAME`"},
+			{Name: "last_name", Means: "code reads it as `current_user.last_name`", Help: "`NAME`"},
+			{Name: "organization_id", Means: "code reads it as `current_user.organization_id`", Help: "`ID`"},
+			{Name: "organization_name", Means: "code reads it as `current_user.organization_name`", Help: "`NAME`"},
+			{Name: "permissions", Means: "strings for your code to read; Belfry itself does not use them", Help: "`LIST` with commas between: reports,mail"},
 			{Name: "is_superuser", Means: "`true` if the user may do everything", Flag: "superuser", Help: "may do everything; --superuser=false takes that right away"},
 		},
 		Examples: []string{

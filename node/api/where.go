@@ -9,7 +9,7 @@ import (
 )
 
 // Where selects items or runs by their data. Each entry is a path, such as customer.id, with the value that the data must
-// have there. The value "5" finds the text "5" and the number 5; "true", "false" and "null" work likewise. A list in the
+// have there. The value "5" finds the string "5" and the number 5; "true", "false" and "null" work likewise. A list in the
 // data fits if one of its elements does.
 //
 // One request searches at most WhereRecordsMax records. So a page may be short or empty and still have a Next.
@@ -30,7 +30,7 @@ func (w *Where) UnmarshalJSONFrom(d *jsontext.Decoder) error {
 		text := string(fields[path])
 		switch fields[path].Kind() {
 		case jsontext.KindBeginObject, jsontext.KindBeginArray:
-			return Errorf(Invalid, "where", `%.50q has a list or an object as its value: give a text or a number for each path, such as {"customer.id": 5}`, path)
+			return Errorf(Invalid, "where", `%.50q has a list or an object as its value: give a string or a number for each path, such as {"customer.id": 5}`, path)
 		case jsontext.KindString:
 			_ = json.Unmarshal(fields[path], &text) // it was read before
 		default:
