@@ -6,31 +6,54 @@ import (
 	"testing"
 )
 
-// Belfry prints each line that the guide to troubleshooting explains. So a search for the printed words finds it.
-func TestLinesOfTheTroubleshootingGuide(t *testing.T) {
-	const top, guide = "../..", "../../node/troubleshooting.md"
+// Belfry prints each line that the manual explains. So a search for the printed words finds it.
+func TestLinesThatTheManualExplainsArePrinted(t *testing.T) {
+	code := productCode(t)
+	quotesMin := map[string]int{"troubleshooting.md": 10, "reference/messages.md": 100}
+
+	for page, want := range quotesMin {
+		quotes := quotedInFirstColumn(read(t, "../../node/manual/"+page))
+		if len(quotes) < want {
+			t.Errorf("%s explains %d lines, want at least %d", page, len(quotes), want)
+		}
+
+		for _, quote := range quotes {
+			for part := range strings.SplitSeq(quote, "…") { // … stands for names, paths and numbers
+				part = strings.Trim(part, " :;,()")
+				if !strings.Contains(code, part) {
+					t.Errorf("%s explains %q, and no code prints %q: correct the page", page, quote, part)
+				}
+			}
+		}
+	}
+}
+
+// productCode is all Go and Python code, without tests and lines of comments.
+func productCode(t *testing.T) string {
+	t.Helper()
+
 	var source strings.Builder
 	for _, extension := range []string{".go", ".py"} {
-		for _, path := range filesBelow(t, top, extension) {
+		for _, path := range filesBelow(t, "../..", extension) {
 			if !strings.HasSuffix(path, "_test.go") {
 				source.WriteString(read(t, path))
 			}
 		}
 	}
-	code := strings.ReplaceAll(source.String(), `\"`, `"`)
-	quotes := 0
-	for _, row := range regexp.MustCompile("(?m)^ *\\| (.*`.*?) \\|").FindAllStringSubmatch(read(t, guide), -1) {
-		cell, _, _ := strings.Cut(row[1], " | ")
-		for _, quoted := range regexp.MustCompile("`([^`]+)`").FindAllStringSubmatch(cell, -1) {
-			quotes++
-			for part := range strings.SplitSeq(quoted[1], "…") { // … stands for names, paths and numbers
-				if part = strings.Trim(part, " :;,()"); !strings.Contains(code, part) {
-					t.Errorf("the guide explains %q, and no code prints %q: correct the guide", quoted[1], part)
-				}
-			}
+
+	code := regexp.MustCompile(`(?m)^\s*(//|#).*`).ReplaceAllString(source.String(), "")
+	return strings.ReplaceAll(code, `\"`, `"`)
+}
+
+// quotedInFirstColumn returns what the first column of a page's tables has in backticks.
+func quotedInFirstColumn(page string) (quotes []string) {
+	firstCell := regexp.MustCompile(`(?m)^\| (.*?) \|`)
+	quoted := regexp.MustCompile("`([^`]+)`")
+
+	for _, cell := range firstCell.FindAllStringSubmatch(page, -1) {
+		for _, match := range quoted.FindAllStringSubmatch(cell[1], -1) {
+			quotes = append(quotes, match[1])
 		}
 	}
-	if quotes < 100 {
-		t.Errorf("the guide explains %d lines, want at least 100", quotes)
-	}
+	return quotes
 }
