@@ -36,7 +36,7 @@ type AuditPage struct {
 	// LastSeq is the last commit that was searched. The last page in the order of the log has it, once the log has a retention
 	// boundary. A follower continues after it, so that pruning of events that it has skipped does not concern it.
 	LastSeq uint64 `json:"last_seq,omitzero"`
-	// Names are those of the records that the events are about, and of the functions and automations
+	// Names are the names of the records that the events are about, and of the functions and automations
 	// that they name, by id. Deleted records have their last name.
 	Names map[string]string `json:"names,omitzero"`
 	// HistorySince is when history begins. It is set only if pruning may have shortened this response.

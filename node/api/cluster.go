@@ -9,10 +9,9 @@ type ClusterStatus struct {
 	// Partial says that the event stream did not respond, or that the node is starting. The
 	// response then shows only this node's own state, which may be old.
 	Partial bool `json:"partial,omitzero"`
-	// Problems say what is wrong and what to do, a sentence each, the worst first;
-	// none when all is well.
+	// Problems are sentences that say what is wrong and what to do, the worst first. They are absent when all is well.
 	Problems []string `json:"problems,omitzero"`
-	// Notes say what the cluster is doing, such as which nodes are joining. They need no action.
+	// Notes are sentences that say what the cluster is doing, such as which nodes are joining. They need no action.
 	Notes  []string     `json:"notes,omitzero"`
 	Leader string       `json:"leader"` // the name of the node that leads
 	Nodes  []NodeStatus `json:"nodes"`  // the members of the cluster
@@ -62,7 +61,7 @@ type Resumed struct {
 	Triggers int              `json:"triggers"` // how many schedules had overdue due times
 }
 
-// NodeStatus is one member. Partitions is 64 for the leader, and 0 for the others.
+// NodeStatus is one member of the cluster.
 type NodeStatus struct {
 	Name string `json:"name"` // the name of the node
 	// Role is leader, follower, joining (it was not ready yet and has no vote) or

@@ -9,7 +9,7 @@ import (
 // Event is an event as callers get it. The events of a page, of a follower and of GET /api/events are its JSON.
 type Event struct {
 	ID       string          `json:"id"`       // the id of the event
-	Type     eventlog.Type   `json:"type"`     // such as belfry.item.completed
+	Type     eventlog.Type   `json:"type"`     // what happened, such as belfry.item.completed
 	Entity   eventlog.Entity `json:"entity"`   // the kind of the record, such as item
 	Subject  string          `json:"subject"`  // the id of the record
 	Time     eventlog.Time   `json:"time"`     // when it happened

@@ -47,11 +47,11 @@ type Failure struct {
 	// ID stands for the function and its error. It stays the same when more runs fail, and after run.resolve.
 	ID  string `json:"id"`
 	Run string `json:"run"` // the id of the last run that failed
-	// Name is that of all these runs, or of the function if they have several.
+	// Name is the name of all these runs, or of the function if they have several.
 	Name       string       `json:"name"`
 	Function   eventlog.Ref `json:"function,omitzero"`   // the function of the runs
 	Automation eventlog.Ref `json:"automation,omitzero"` // the automation of the runs, in place of Function
-	// Error is that of Run, without the traceback.
+	// Error is the error of Run, without the traceback.
 	Error eventlog.Error `json:"error"`
 	Count int            `json:"count"` // how many runs have failed in this way
 	First eventlog.Time  `json:"first"` // when the first of these runs was created

@@ -36,12 +36,12 @@ type HookInput struct {
 
 // HookRenew is the request of hook.renew.
 type HookRenew struct {
-	ID string `json:"id"` // or the name
+	ID string `json:"id"` // the id or the name of the webhook
 }
 
 // HookDeliveriesInput is the request of hook.deliveries.
 type HookDeliveriesInput struct {
-	ID     string `json:"id"` // or the name
+	ID     string `json:"id"` // the id or the name of the webhook
 	Strong bool   `json:"strong,omitzero"`
 }
 

@@ -55,8 +55,7 @@ type ItemInput struct {
 	Priority    *int           `json:"priority,omitzero"`
 	Retry       *RetryInput    `json:"retry,omitzero"`
 	StartWithin *string        `json:"start_within,omitzero"`
-	// Wait is a duration. The response to a create comes when the item has ended, or when the
-	// wait is over.
+	// Wait is how long the response to a create may wait for the end of the item, such as 30s.
 	Wait string `json:"wait,omitzero"`
 }
 
@@ -106,7 +105,7 @@ func (f ItemFilter) IsZero() bool { return reflect.ValueOf(f).IsZero() }
 type ItemList struct {
 	List
 	ItemFilter
-	// Order is OrderDue to sort by due time. Defaults to the newest first.
+	// Order sorts by due time if it is OrderDue. Defaults to the newest first.
 	Order string `json:"order,omitzero"`
 	Where *Where `json:"where,omitzero"` // selects by values in the data, such as {"customer.id": 5}
 	// ExpiredSince selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun.
@@ -129,7 +128,7 @@ type CancelMany struct {
 type CanceledMany struct {
 	Matched  int `json:"matched"`  // how many the filters selected
 	Canceled int `json:"canceled"` // how many of them were canceled
-	// Left is for item.cancel_many: how many unfinished runs match the filter and continue, as they are Processing or have no item.
+	// Left is how many unfinished runs match the filter of item.cancel_many and continue, as they are Processing or have no item.
 	Left int `json:"left,omitzero"`
 }
 

@@ -28,7 +28,7 @@ type Ledger struct {
 	To       eventlog.Time `json:"to"`        // the end of the period; at the latest, the time of the first page
 	// Unknown is the part of the period before the retained history. It has no rows.
 	Unknown *LedgerPeriod `json:"unknown,omitzero"`
-	// Totals count the rows of all pages. Only the first page has them.
+	// Totals are the counts of the rows of all pages. Only the first page has them.
 	Totals *LedgerTotals `json:"totals,omitzero"`
 	Rows   []LedgerRow   `json:"rows"` // one row for each due time
 	// Manual are the runs that users started outside the schedule, each followed by its reruns. They belong to no row.

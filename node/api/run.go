@@ -88,7 +88,7 @@ type Call struct {
 	Key string `json:"key,omitzero"`
 	// Again says what happens while an unfinished item or run has the same key. Defaults to refuse.
 	Again string `json:"again,omitzero"`
-	// KeepSteps is for run.retry: the new run has the steps that the old one has finished, and the newest code.
+	// KeepSteps lets a rerun keep the steps that the old run has finished.
 	KeepSteps bool `json:"keep_steps,omitzero"`
 }
 

@@ -19,7 +19,7 @@ type TimelineView struct {
 	Since  eventlog.Time `json:"since"`   // the start of the period
 	Until  eventlog.Time `json:"until"`   // the end of the period
 	StepMS int64         `json:"step_ms"` // the length of an interval, in milliseconds
-	// Rows are first those with a run that is in progress or has failed, then those that start next.
+	// Rows are the rows: first those with a run that is in progress or has failed, then those that start next.
 	Rows []TimelineRow `json:"rows"`
 	More int           `json:"more"` // how many rows are left out
 

@@ -56,7 +56,7 @@ type AuditVerdict struct {
 	Violations     []Violation `json:"violations"`      // the first ViolationsMax violations
 	ViolationCount int         `json:"violation_count"` // how many violations there are in all
 	Around         *Around     `json:"around,omitzero"` // the events near the first violation
-	// Notes say what was not verified, and why.
+	// Notes are sentences that say what was not verified, and why.
 	Notes  []string `json:"notes,omitzero"`
 	TookMS int64    `json:"took_ms"` // how long it took, in milliseconds
 }

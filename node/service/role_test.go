@@ -36,14 +36,14 @@ func (c *testCluster) askAs(user, node, verb, body string) (string, error) {
 	return string(answer), err
 }
 
-// rolesOfTheManual returns the roles that may ask for each verb.
+// rolesOfTheManual returns the roles that may call each operation.
 func rolesOfTheManual(t *testing.T) map[string][]string {
-	manual, err := os.ReadFile("../api/README.md")
+	manual, err := os.ReadFile("../manual/reference/operations.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, table, _ := strings.Cut(string(manual), "<!-- reference: roles -->")
-	table, _, _ = strings.Cut(table, "<!-- end -->")
+	_, table, _ := strings.Cut(string(manual), "## Operations by role\n\n")
+	table, _, _ = strings.Cut(table, "\n\n")
 	allowed := map[string][]string{}
 	for row := range strings.Lines(table) {
 		roles, verbs, _ := strings.Cut(strings.TrimPrefix(row, "| "), " | ")

@@ -36,12 +36,8 @@ func describedSchemas(t *testing.T) map[string]describedSchema {
 	return document.Components.Schemas
 }
 
-func TestEachFieldOfARequestHasADescription(t *testing.T) {
+func TestEachFieldHasADescription(t *testing.T) {
 	for name, schema := range describedSchemas(t) {
-		if !strings.HasSuffix(name, "Request") && !strings.HasSuffix(name, "Input") {
-			continue
-		}
-
 		for field, property := range schema.Properties {
 			if property.Description == "" {
 				t.Errorf("%s.%s has no description: comment its Go field, and run make generate", name, field)

@@ -10,7 +10,7 @@ import (
 	"github.com/belfryhq/belfry/testing/internal/openapi"
 )
 
-func TestOpenAPIAndTheReferenceFollowTheTable(t *testing.T) {
+func TestOpenAPIFollowsTheTable(t *testing.T) {
 	document, err := openapi.Describe()
 	if err != nil {
 		t.Fatal(err)
@@ -21,7 +21,6 @@ func TestOpenAPIAndTheReferenceFollowTheTable(t *testing.T) {
 	}
 
 	checkGenerated(t, "../../node/web/openapi.json", string(text))
-	checkGenerated(t, "../../node/api/reference.md", document.Markdown())
 }
 
 func TestTheWebUIKnowsTheTraitsOfOperations(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"reflect"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,29 +18,29 @@ import (
 
 const pageTypes = "../../node/web/ui/src/records.ts"
 
-// The web page knows the same fields as the API. To update its types, run go test ./testing/reference -update.
-func TestTypesOfThePage(t *testing.T) {
+// The web UI knows the same fields as the API. To update its types, run go test ./testing/reference -update.
+func TestTypesOfTheWebUI(t *testing.T) {
 	checkGenerated(t, pageTypes, typeScript())
 }
 
-// typeScript returns the types of all records, and of the other answers that the page shows.
+// typeScript returns the types of all records, and of the other responses that the web UI shows.
 func typeScript() string {
 	w := typeWriter{interfaces: map[string]string{}, meanings: map[reflect.Type]api.Kind{}}
 	for _, kind := range api.Kinds() {
 		w.meanings[reflect.TypeOf(kind.Record)] = kind
 		w.name(reflect.TypeOf(kind.Record))
 	}
-	for _, answer := range []any{
+	for _, response := range []any{
 		api.Ledger{},
 		api.FunctionVersions{}, api.Previewed{}, api.RunLogs{}, api.TimelineView{}, api.StatsView{}, api.FailuresView{}, api.RetriedMany{}, api.UserDeleted{},
 		api.Secrets{}, api.Variables{},
 		api.CanceledMany{}, api.UpdatedMany{}, api.ClusterStatus{}, api.AuditVerdict{}, api.RuleTested{}, api.RuleMessages{}, api.Sent{}, api.Unmatched{}, api.HookDeliveries{}, api.FunctionTemplate{},
 		api.Session{}, api.Link{}, api.Roles{}, api.Tokens{}, api.NewTokenInfo{}, api.Reloaded{}, api.Identities{}, api.IdentityChange{},
 	} {
-		w.name(reflect.TypeOf(answer))
+		w.name(reflect.TypeOf(response))
 	}
 	var b strings.Builder
-	b.WriteString("// Written by go test ./testing/reference -update: the answers of the API. Change node/api instead.\n")
+	b.WriteString("// Written by go test ./testing/reference -update: the responses of the API. Change node/api instead.\n")
 	var statuses []string
 	for _, status := range []api.Status{api.Queued, api.Processing, api.Completed, api.Failed, api.Canceled} {
 		statuses = append(statuses, strconv.Quote(string(status)))
@@ -82,7 +83,7 @@ func (w typeWriter) name(t reflect.Type) string {
 		return "boolean"
 	case reflect.Struct:
 		if w.interfaces[t.Name()] == "" {
-			w.interfaces[t.Name()] = "-" // a type may hold itself
+			w.interfaces[t.Name()] = "-" // a type may contain itself
 			w.interfaces[t.Name()] = w.declare(t)
 		}
 		return t.Name()
@@ -100,7 +101,7 @@ func (w typeWriter) declare(t reflect.Type) string {
 		extends = " extends " + w.name(reflect.TypeFor[api.Meta]())
 	}
 	fmt.Fprintf(&b, "export interface %s%s {\n", t.Name(), extends)
-	for _, f := range fieldsOf(reflect.New(t).Elem().Interface(), isRecord) {
+	for _, f := range fieldsOf(t, isRecord) {
 		optional := ""
 		if strings.Contains(f.Tag.Get("json"), ",omitzero") {
 			optional = "?"
@@ -115,7 +116,7 @@ func (w typeWriter) declare(t reflect.Type) string {
 		if nameOf(f) == "data" {
 			kind = "Record<string, unknown>"
 		}
-		if means := (record{Kind: w.meanings[t]}).meaning(nameOf(f)); isRecord && means != "" {
+		if means := meaningOf(w.meanings[t], nameOf(f)); isRecord && means != "" {
 			fmt.Fprintf(&b, "  /** %s */\n", strings.ReplaceAll(means, "*/", ""))
 		}
 		fmt.Fprintf(&b, "  %s%s: %s\n", nameOf(f), optional, kind)
@@ -125,4 +126,35 @@ func (w typeWriter) declare(t reflect.Type) string {
 	}
 	b.WriteString("}\n")
 	return b.String()
+}
+
+// manualLink is relative to the reference, so it would lead nowhere from a comment.
+var manualLink = regexp.MustCompile(`\[([^]]+)\]\([^)]+\)`)
+
+// meaningOf returns what a field of a record means, or "".
+func meaningOf(kind api.Kind, name string) string {
+	for _, f := range slices.Concat(kind.Fields, api.CommonFields()) {
+		if f.Name == name {
+			return manualLink.ReplaceAllString(f.Means, "$1")
+		}
+	}
+	return ""
+}
+
+// fieldsOf lists the fields of a struct that JSON has. With own, it leaves out the fields of embedded structs that other records share.
+func fieldsOf(t reflect.Type, own bool) []reflect.StructField {
+	var list []reflect.StructField
+	for _, f := range reflect.VisibleFields(t) {
+		from := t.Field(f.Index[0])
+		shared := from.Anonymous && !strings.HasSuffix(from.Type.Name(), "Spec")
+		if nameOf(f) != "" && (!own || !shared) {
+			list = append(list, f)
+		}
+	}
+	return list
+}
+
+func nameOf(f reflect.StructField) string {
+	name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+	return name
 }

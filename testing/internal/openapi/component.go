@@ -28,6 +28,7 @@ const (
 // components collects the named schemas.
 type components struct {
 	source  *source
+	notes   notes
 	schemas map[string]*schema
 	types   map[string]reflect.Type // by the name of their schema
 	faults  []error
@@ -65,7 +66,7 @@ func (c *components) define(name string, t reflect.Type, build func() *schema) *
 		c.types[name] = t // before build, since a type may contain itself
 
 		s := build()
-		s.Description = cmp.Or(s.Description, c.source.typeComment(t, name))
+		s.Description = cmp.Or(s.Description, c.typeNote(t), c.source.typeComment(t, name))
 		c.schemas[name] = s
 	default:
 		c.faults = append(c.faults, fmt.Errorf("%v and %v are both named %s: rename one in componentName", c.types[name], t, name))
@@ -80,6 +81,8 @@ func componentName(t reflect.Type, d direction) string {
 		return strings.TrimSuffix(t.Name(), "Input") + "Input"
 	case t == reflect.TypeFor[eventlog.Error]():
 		return "RunError"
+	case t == reflect.TypeFor[eventlog.RunStep](), t == reflect.TypeFor[eventlog.Wait](), t == reflect.TypeFor[eventlog.ColdStart]():
+		return "Stored" + t.Name() // only events have these, and the API has types with the same names
 	case sourceName(t) == "api.Page":
 		return t.Field(0).Type.Elem().Name() + "Page"
 	}
@@ -110,12 +113,19 @@ func (c *components) object(t reflect.Type, d direction) *schema {
 			}
 		}
 
-		property.Description = cmp.Or(property.Description, meaning(t, f.name), meaning(f.owner, f.name), c.source.fieldComment(t, f))
+		property.Description = cmp.Or(property.Description, meaning(t, f.name), meaning(f.owner, f.name), c.fieldNote(f), c.source.fieldComment(t, f))
 		s.Properties.Set(f.name, property)
 	}
 
 	c.completeObject(t, s)
 	return s
+}
+
+// typeNote returns what notes/fields.txt says about a type of eventlog, whose comments are written for engineers.
+func (c *components) typeNote(t reflect.Type) string { return c.notes.text("fields", sourceName(t)) }
+
+func (c *components) fieldNote(f field) string {
+	return c.notes.meaning("fields", sourceName(f.owner), f.name)
 }
 
 // allowNull lets the optional fields of an object be null, apart from some.

@@ -15,23 +15,23 @@ type object = map[string]any
 
 // Document is the description of the API.
 type Document struct {
+	*components
 	paths     object
-	schemas   map[string]*schema
 	responses map[string]*schema // by operation
 }
 
 // traits are those that concern callers.
 var traits = []struct {
-	trait       api.Trait
-	name, means string
+	trait api.Trait
+	name  string
 }{
-	{api.TraitRead, "read", "It changes nothing, so it needs no request id."},
-	{api.TraitByName, "by_name", "`id` may be the name of the record."},
-	{api.TraitByKey, "by_key", "It takes `key` in place of `id`."},
-	{api.TraitWaits, "waits", "With `wait`, the response may take that long."},
-	{api.TraitDryRun, "dry_run", "With `dry_run`, it stores nothing."},
-	{api.TraitPaged, "paged", "The response is one page, and its `next` leads to the following one."},
-	{api.TraitBulk, "bulk", "It changes all records that its filters select, and refuses an empty filter."},
+	{api.TraitRead, "read"},
+	{api.TraitByName, "by_name"},
+	{api.TraitByKey, "by_key"},
+	{api.TraitWaits, "waits"},
+	{api.TraitDryRun, "dry_run"},
+	{api.TraitPaged, "paged"},
+	{api.TraitBulk, "bulk"},
 }
 
 func traitNames(op api.Operation) []string {
@@ -51,10 +51,15 @@ func Describe() (*Document, error) {
 		return nil, fmt.Errorf("read the source of the API: %w", err)
 	}
 
-	c := &components{source: source, schemas: map[string]*schema{}, types: map[string]reflect.Type{}}
+	prose, err := readNotes()
+	if err != nil {
+		return nil, fmt.Errorf("read the notes: %w", err)
+	}
+
+	c := &components{source: source, notes: prose, schemas: map[string]*schema{}, types: map[string]reflect.Type{}}
 	c.of(reflect.TypeFor[api.ErrorBody](), inResponse)
 
-	d := &Document{paths: otherRoutes(c), schemas: c.schemas, responses: map[string]*schema{}}
+	d := &Document{components: c, paths: otherRoutes(c), responses: map[string]*schema{}}
 	for _, op := range api.Operations() {
 		request := c.define(requestName(op.Name), op.Request, func() *schema { return c.request(op) })
 

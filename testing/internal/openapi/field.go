@@ -23,6 +23,10 @@ func fieldsOf(t reflect.Type) []field {
 
 	var fields []field
 	for _, f := range reflect.VisibleFields(t) {
+		if f.Tag.Get("json") == ",embed" {
+			fields = append(fields, fieldsOf(f.Type)...)
+		}
+
 		name := jsonName(f.Tag)
 		if name == "" || name == "-" {
 			continue
@@ -52,10 +56,24 @@ func kindOf(t reflect.Type) (kind api.Kind, found bool) {
 	return api.Kind{}, false
 }
 
+// kindOfSpec returns the kind whose record embeds its stored fields as the type t.
+func kindOfSpec(t reflect.Type) (kind api.Kind, found bool) {
+	for _, kind := range api.Kinds() {
+		part, embeds := reflect.TypeOf(kind.Record).FieldByName(t.Name())
+		if embeds && part.Type == t && strings.HasSuffix(t.Name(), "Spec") {
+			return kind, true
+		}
+	}
+	return api.Kind{}, false
+}
+
 // meaning returns what api.Kinds says about a field of t, or "".
 func meaning(t reflect.Type, name string) string {
 	kind, found := kindOf(t)
 	if !found {
+		kind, found = kindOfSpec(t)
+	}
+	if !found && t != reflect.TypeFor[api.Meta]() {
 		return ""
 	}
 

@@ -12,7 +12,7 @@ import (
 // fieldDepth is the depth of components.schemas.Item.properties.name. One line for each field keeps diffs readable.
 const fieldDepth = 5
 
-// manualLink matches a Markdown link into the manual, which a node does not serve.
+// manualLink matches a Markdown link, which is relative to the reference and would lead nowhere from this document.
 var manualLink = regexp.MustCompile(`\[([\w ]+)\]\([^)]+\)`)
 
 // JSON returns the OpenAPI document.

@@ -10,15 +10,17 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
+const readOnlyInUpdate = "read-only: only its current value is accepted"
+
 // usualMeanings describe the fields of requests that have no comment.
 var usualMeanings = map[string]string{
 	"if_revision": "the request is a `conflict` if the record has changed since this revision",
-	"strong":      "makes the read linearizable, also during a network split",
+	"strong":      "makes the read linearizable, even during a network partition",
 	"limit":       "the most entries in a page: 100 by default, at most 1,000",
 	"cursor":      "the `next` of the previous page",
 	"wait":        "how long the response may wait, such as `30s`",
 	"dry_run":     "stores nothing, and shows what the request would do",
-	"reason":      "why, for people",
+	"reason":      "the reason, for people",
 }
 
 // requestName turns item.create_many into ItemCreateManyRequest.
@@ -77,17 +79,22 @@ func applyTraits(op api.Operation, s *schema) {
 		return
 	}
 	if !op.Has(api.TraitByName) {
-		id.Description = cmp.Or(id.Description, "the id of the "+op.Entity())
+		id.Description = cmp.Or(id.Description, "the id of the "+recordTerm(op))
 		return
 	}
 	if !strings.Contains(id.Description, "the name") { // the comment of a shared type knows only ids
-		id.Description = "the id or the name of the " + op.Entity()
+		id.Description = "the id or the name of the " + recordTerm(op)
 	}
 
 	hasAlternative := op.Has(api.TraitByKey) || op.Has(api.TraitRead) && s.Properties.Value("name") != nil
 	if !hasAlternative && !slices.Contains(s.Required, "id") {
 		s.Required = append(s.Required, "id")
 	}
+}
+
+// recordTerm is what the manual calls the record of an operation.
+func recordTerm(op api.Operation) string {
+	return strings.NewReplacer("trigger", "schedule", "hook", "webhook").Replace(op.Entity())
 }
 
 // applyKind tells the create of a record from its update.
@@ -100,7 +107,7 @@ func (c *components) applyKind(op api.Operation, kind api.Kind, s *schema) {
 	// The node reads an update into the stored part of the record.
 	for part := range reflect.TypeOf(kind.Record).Fields() {
 		if part.Anonymous && strings.HasSuffix(part.Name, "Spec") {
-			c.addFields(s, part.Type, "read-only: only its current value is accepted")
+			c.addFields(s, part.Type, readOnlyInUpdate)
 		}
 	}
 }

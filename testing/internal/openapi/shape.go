@@ -24,6 +24,8 @@ func (c *components) typeShape(t reflect.Type, d direction) *schema {
 		return formatted("belfry-duration") // the format "duration" means ISO 8601
 	case reflect.TypeFor[eventlog.Size]():
 		return formatted("belfry-size")
+	case reflect.TypeFor[eventlog.Seal]():
+		return typed("string")
 	case reflect.TypeFor[uint64]():
 		return &schema{Type: "integer", Format: "int64", Minimum: "0"}
 	case reflect.TypeFor[int64]():
@@ -94,7 +96,7 @@ func (c *components) fieldShape(f field, d direction) *schema {
 		return c.of(f.Type, inRequest)
 	case "Message.id":
 		return anyOf(typed("string"), typed("number"))
-	case "Signal.data":
+	case "Signal.data", "Signaled.data":
 		return c.of(f.Type, d) // all other data is an object
 	case "RunStep.status":
 		return enumOf(api.Completed, api.Failed, api.Skipped, api.Waiting, api.Canceled)
@@ -166,14 +168,12 @@ func (c *components) completeObject(t reflect.Type, s *schema) {
 		c.addFields(s, reflect.TypeFor[api.User](), "")
 	case reflect.TypeFor[api.WaitInput]():
 		c.addFields(s, reflect.TypeFor[eventlog.StepWait](), "as in a response; `for` takes expressions, too")
-	case reflect.TypeFor[eventlog.Ref]():
-		s.Description = "Ref refers to another record." // its comment is about events
 	case reflect.TypeFor[api.Event]():
 		addEnvelope(s)
 	case reflect.TypeFor[api.StepInput]():
 		s.Required = []string{"name"}
 	case reflect.TypeFor[api.ErrorBody]():
-		s.Properties.Set("error", c.of(reflect.TypeFor[api.Error](), inResponse)) // never null
+		s.Properties.Set("error", described(c.of(reflect.TypeFor[api.Error](), inResponse), "the error")) // never null
 	}
 }
 
@@ -183,10 +183,10 @@ func addEnvelope(s *schema) {
 		{"specversion", "string", "the version of CloudEvents"},
 		{"datacontenttype", "string", "`application/json`"},
 		{"source", "string", "`/belfry/` and the name of the node"},
-		{"partition", "integer", "that of the record, or -1"},
-		{"prev", "integer", "the sequence of the commit with the record's previous event"},
+		{"partition", "integer", "a number from 0 to 63 that follows from the record's id, or -1; it has no effect"},
+		{"prev", "integer", "the sequence of the commit with the record's previous event; 0 for its first one"},
 		{"former", "integer", "in place of `prev`, if the record was created again or restated"},
-		{"causeindex", "integer", "tells the parts of one request apart"},
+		{"causeindex", "integer", "tells the parts of a bulk request apart"},
 		{"causedigest", "string", "a hash of the request"},
 	} {
 		s.Properties.Set(f.name, described(typed(f.typeName), f.means))

@@ -6,10 +6,12 @@ import (
 	"go/ast"
 	"go/constant"
 	"go/types"
+	"path/filepath"
 	"reflect"
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"golang.org/x/tools/go/packages"
 
@@ -22,22 +24,38 @@ type source struct {
 	comments map[string]string // by "api.Item" or "api.Item.Rule"
 	values   map[string][]any  // the constants of each string type, by "api.Status"
 	terms    map[string]string // what callers read in place of a Go name
+
+	constants map[string]constantValue // the exported ones, by "api.ManyMax"
 }
+
+type constantValue struct {
+	value          any // an int64, or a string, which a duration also is
+	typeName, file string
+}
+
+// wirePackage is read only for its limits.
+const wirePackage = "github.com/belfryhq/belfry/exec/wire"
 
 func readSource() (*source, error) {
 	config := &packages.Config{Mode: packages.NeedName | packages.NeedSyntax | packages.NeedTypes}
-	loaded, err := packages.Load(config, reflect.TypeFor[eventlog.Ref]().PkgPath(), reflect.TypeFor[api.Item]().PkgPath())
+	loaded, err := packages.Load(config, reflect.TypeFor[eventlog.Ref]().PkgPath(), reflect.TypeFor[api.Item]().PkgPath(), wirePackage)
 	if err != nil {
 		return nil, err
 	}
 	// The names of api come last, and replace those of eventlog.
 	slices.SortFunc(loaded, func(a, b *packages.Package) int { return cmp.Compare(a.ID, b.ID) })
 
-	s := &source{comments: map[string]string{}, values: map[string][]any{}, terms: map[string]string{}}
+	s := &source{comments: map[string]string{}, values: map[string][]any{}, terms: map[string]string{}, constants: map[string]constantValue{}}
 	for _, pkg := range loaded {
 		if len(pkg.Errors) > 0 {
 			return nil, pkg.Errors[0]
 		}
+
+		s.readConstants(pkg)
+		if pkg.PkgPath == wirePackage {
+			continue
+		}
+
 		for _, file := range pkg.Syntax {
 			s.readFile(pkg.Types, file)
 		}
@@ -98,16 +116,44 @@ func (s *source) readConstant(object types.Object) {
 		return
 	}
 
-	value := constant.Val(c.Val())
-	typeName := types.TypeString(c.Type(), (*types.Package).Name)
-	if nanoseconds, ok := value.(int64); ok && strings.HasSuffix(typeName, ".Duration") {
-		value = eventlog.Duration(nanoseconds)
-	}
+	value, typeName := valueOf(c)
 
 	s.terms[c.Name()] = fmt.Sprint(value)
 	if c.Val().Kind() == constant.String && !slices.Contains(s.values[typeName], value) {
 		s.values[typeName] = append(s.values[typeName], value)
 	}
+}
+
+func (s *source) readConstants(pkg *packages.Package) {
+	for _, name := range pkg.Types.Scope().Names() {
+		c, ok := pkg.Types.Scope().Lookup(name).(*types.Const)
+		if !ok || !c.Exported() {
+			continue
+		}
+
+		value, typeName := valueOf(c)
+		file := filepath.ToSlash(pkg.Fset.Position(c.Pos()).Filename)
+		s.constants[pkg.Name+"."+name] = constantValue{value, typeName, file}
+	}
+}
+
+func valueOf(c *types.Const) (value any, typeName string) {
+	value = constant.Val(c.Val())
+	typeName = types.TypeString(c.Type(), (*types.Package).Name)
+
+	if nanoseconds, ok := value.(int64); ok && strings.HasSuffix(typeName, ".Duration") {
+		return durationText(time.Duration(nanoseconds)), typeName
+	}
+	return value, typeName
+}
+
+// durationText writes 7d in place of 168h.
+func durationText(d time.Duration) string {
+	const day = 24 * time.Hour
+	if d > day && d%day == 0 {
+		return fmt.Sprintf("%dd", d/day)
+	}
+	return eventlog.Duration(d).String()
 }
 
 var (
@@ -125,9 +171,18 @@ func (s *source) typeComment(t reflect.Type, name string) string {
 	return name + " " + s.inAPITerms(t, predicate)
 }
 
-// fieldComment returns the comment of a field of t.
+// fieldComment returns the comment of a field of t. "More says that …" becomes "true if …", since a table has the name beside it.
 func (s *source) fieldComment(t reflect.Type, f field) string {
-	return s.inAPITerms(t, s.comments[sourceName(f.owner)+"."+f.Name])
+	comment := strings.TrimSuffix(s.inAPITerms(t, s.comments[sourceName(f.owner)+"."+f.Name]), ".")
+
+	predicate, isAboutField := strings.CutPrefix(comment, code(f.name)+" ")
+	if !isAboutField || strings.HasPrefix(predicate, "and ") {
+		return comment
+	}
+	if condition, isFlag := strings.CutPrefix(predicate, "says that "); isFlag {
+		return "true if " + condition
+	}
+	return strings.TrimPrefix(strings.TrimPrefix(predicate, "is "), "are ")
 }
 
 // inAPITerms rewrites a comment about t as one line. Fields get their JSON names, and constants their values.

@@ -1,4 +1,4 @@
-// Written by go test ./testing/reference -update: the answers of the API. Change node/api instead.
+// Written by go test ./testing/reference -update: the responses of the API. Change node/api instead.
 
 export type Status = "Queued" | "Processing" | "Completed" | "Failed" | "Canceled"
 
@@ -63,15 +63,15 @@ export interface AuditVerdict {
 }
 
 export interface Automation extends Meta {
-  /** for people, at most 10,000 characters */
+  /** a description for people, at most 10,000 characters */
   description: string
-  /** 1 to 100 objects with `name`; one of `function`, `automation` and `wait`; and `data`, `each`, `retry`, `timeout`, `when`, `continue_on_error` */
+  /** the steps in their order, from 1 to 100 */
   steps: Step[]
-  /** `project` and `file` that [own it](../../cli/projects.md), and hashes of its fields; `null` sets it free */
+  /** the project and the file that own the record; `null` detaches it from the project */
   applied?: Applied
-  /** warnings, one to a line: required parameters of a step's function that its data lacks, and waiting runs that keep the old steps; only in the answer to a create or an update */
+  /** warnings, one to a line: required parameters that the data of a step is missing, and waiting runs that keep the old steps; only in the response to a change */
   note?: string
-  /** the fields that [your role](#roles) may not see; absent if the record is whole */
+  /** the fields that your role may not see; absent if the record is complete */
   hidden?: string[]
 }
 
@@ -92,17 +92,17 @@ export interface Backfill {
 }
 
 export interface Calendar extends Meta {
-  /** for people, at most 10,000 characters */
+  /** a description for people, at most 10,000 characters */
   description: string
-  /** closed weekdays, `mon` to `sun` */
+  /** the closed weekdays, `mon` to `sun` */
   closed: string[]
-  /** closed days, such as `2026-12-25` */
+  /** the closed dates, such as `2026-12-25` */
   dates: string[]
-  /** `project` and `file` that [own it](../../cli/projects.md), and hashes of its fields; `null` sets it free */
+  /** the project and the file that own the record; `null` detaches it from the project */
   applied?: Applied
-  /** a warning if the dates run out */
+  /** a warning that the last date is near or has passed */
   note?: string
-  /** the fields that [your role](#roles) may not see; absent if the record is whole */
+  /** the fields that your role may not see; absent if the record is complete */
   hidden?: string[]
 }
 
@@ -241,55 +241,55 @@ export interface FailuresView {
 }
 
 export interface Function extends Meta {
-  /** for people, at most 10,000 characters */
+  /** a description for people, at most 10,000 characters */
   description: string
-  /** Python with `execute(current_user, **kwargs)`, at most 256 KiB */
+  /** Python code that defines `execute(current_user, **kwargs)`, at most 256 KiB */
   code: string
-  /** of code, files and lock, from 1 */
+  /** the version of the code, files and lock, from 1 */
   version: number
-  /** for each attempt; at most `7d` */
+  /** how long each attempt may take; at most `7d` */
   timeout: string
-  /** resident memory of all processes of a run; at least `16MiB` */
+  /** the most resident memory of all processes of a run; at least `16MiB` */
   memory_limit: string
-  /** see [retry](#retry) */
+  /** how failed attempts are retried */
   retry: Retry
-  /** `retry` or `fail`: what happens when the executor of a run is lost */
+  /** whether a run is retried or fails when its executor is lost */
   on_executor_loss: string
-  /** name of the executors that may run it */
+  /** the pool of executors that may run it */
   pool: string
-  /** `warm` reuses a process for one version and user, `shared` also across users and shared functions, `fresh` never */
+  /** `warm` reuses a process for one version and user, `shared` also across users and shared functions, and `fresh` never reuses one */
   isolation: string
-  /** `none`, `process`, `restricted` or `isolated`: the lowest level that it accepts; `""` for the executor's default */
+  /** the lowest sandbox level that it accepts; `""` for the executor's default */
   sandbox: string
-  /** processor time of a run; `0s` for no limit */
+  /** the most processor time of a run; `0s` for no limit */
   cpu_limit: string
-  /** most processes and threads of a run */
+  /** the most processes and threads of a run */
   process_limit: number
-  /** most open files of a process */
+  /** the most open files of each process */
   file_limit: number
-  /** of each file that a run writes; `0B` for no limit */
+  /** the largest file that a run may write; `0B` for no limit */
   file_size_limit: string
-  /** from `1KiB` to `1MiB` */
+  /** how much Belfry keeps of the beginning of a long output, from `1KiB` to `1MiB` */
   output_limit: string
-  /** names of the environment variables that the code gets: stored secrets, or variables of the executor */
+  /** the names of the environment variables that the code gets: stored secrets, or variables of the executor */
   env: string[]
-  /** most runs at once on each executor with automatic slots, up to 1000; absent or 0 for the executor's base slots */
+  /** the most runs at once on each executor with automatic slots, up to 1,000; absent or 0 for the executor's base slots */
   slots?: number
-  /** modules and data beside the code: an object from path to text, see [files](#files); absent if empty, and in lists */
+  /** modules and data beside the code, as an object from path to content; absent if empty, and in lists */
   files?: Record<string, string>
-  /** the packages that the code needs, as a requirements text with hashes; absent if empty, and in lists */
+  /** the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists */
   lock?: string
-  /** `project` and `file` that [own it](../../cli/projects.md), and hashes of its fields; `null` sets it free */
+  /** the project and the file that own the record; `null` detaches it from the project */
   applied?: Applied
-  /** warnings, one to a line: names in `env` without a value, a key in the code, modules that the Python of the pool lacks, clocks and random numbers outside of steps, and waiting runs that keep the old code; only in the response to a change */
+  /** warnings, one to a line: names in `env` without a value, an API key in the code, modules that the pool's Python is missing, clocks and random numbers outside of steps, and waiting runs that keep the old code; only in the response to a change */
   note?: string
-  /** of `execute`, each with `name` and `required`; absent if it has none, or is decorated or imported */
+  /** the parameters of `execute`, each with `name` and `required`; absent if it has none, or is decorated or imported */
   parameters?: Parameter[]
-  /** the parameters of `execute`, also under a decorator, and the keys that it reads from `**kwargs` (`from_kwargs`); each has `name`, `required` and, if the code tells, `type`, `default` and `choices` */
+  /** the parameters of `execute`, also under a decorator, and the keys that it reads from `**kwargs` */
   data_fields?: Parameter[]
-  /** suggests the isolation `shared` if [cold starts](#cold-starts) dominate its time; only in `function.get` */
+  /** suggests the isolation `shared` if cold starts dominate its time; only in `function.get` */
   advice?: string
-  /** the fields that [your role](#roles) may not see; absent if the record is whole */
+  /** the fields that your role may not see; absent if the record is complete */
   hidden?: string[]
 }
 
@@ -353,29 +353,29 @@ export interface Hold {
 }
 
 export interface Hook extends Meta {
-  /** for people, at most 10,000 characters */
+  /** a description for people, at most 10,000 characters */
   description: string
-  /** the subject of its messages, or its beginning; `vendor` gives a default */
+  /** the subject of its messages, or the beginning of that subject; required unless `vendor` gives a default */
   subject: string
-  /** where the rest of the subject is: `body.a.b` or `header.NAME` */
+  /** the path of the rest of the subject: `body.a.b` or `header.NAME` */
   subject_from?: string
-  /** where the vendor's id is, by which a repetition is recognised; `body` compares the whole body */
+  /** the path of the vendor's id, by which Belfry recognizes a duplicate; `body` compares the whole body */
   id_from?: string
-  /** `github`, `stripe`, `slack`, `shopify` or `standard`; default: no check */
+  /** the kind of signature to check; default: no check */
   signature?: string
   /** the name of the signing secret: a stored secret, or one in the `--secrets-file` of the nodes */
   secret?: string
-  /** where a list is whose elements each become a message: `body` or `body.a.b` */
+  /** the path of a list whose elements each become a message: `body` or `body.a.b` */
   each?: string
-  /** sets the options below that the request leaves out, and the response to deliveries: github, meta, msgraph, sendgrid, shopify, slack, stripe, svix or twilio */
+  /** sets the options that the request leaves out, and the response to deliveries: github, meta, msgraph, sendgrid, shopify, slack, stripe, svix or twilio */
   vendor?: string
   /** the user who got the URL, and as whom its messages are sent */
   sender: Ref
-  /** only in the first answer to a create or a renew */
+  /** the URL for the vendor; only in the first response to `hook.create` or `hook.renew` */
   url?: string
-  /** warnings, one to a line; only in the answer to a change */
+  /** warnings, one to a line; only in the response to a change */
   note?: string
-  /** the fields that [your role](#roles) may not see; absent if the record is whole */
+  /** the fields that your role may not see; absent if the record is complete */
   hidden?: string[]
 }
 
@@ -414,56 +414,59 @@ export interface IdentityChange {
 }
 
 export interface Item extends Meta {
-  /** see [statuses](#statuses). In an update, `Canceled` cancels the item */
+  /** the state of the item. In an update, `Canceled` cancels it */
   status: Status
-  /** for people, at most 10,000 characters */
+  /** a description for people, at most 10,000 characters */
   description: string
-  /** when to run; at once if it has passed. Or give `after` */
+  /** the due time; an item whose time has passed is due at once. Give this or `after` */
   run_date_time: string
-  /** the function that it runs; or give `automation` */
+  /** the function to run; give this or `automation` */
   function?: Ref
-  /** an object: the arguments of the function, at most 256 KiB */
+  /** the arguments of the function, at most 256 KiB */
   data: Record<string, unknown>
-  /** of the items that are due, those with the highest number run first */
+  /** among the items that are due, those with the highest number run first */
   priority: number
-  /** see [retry](#retry); default: the function's */
+  /** how failed attempts are retried; default: as the function says */
   retry: Retry | null
-  /** in place of `function` */
+  /** the automation to run, in place of `function` */
   automation?: Ref
-  /** a run that has not begun this long after its time is canceled as `expired` */
+  /** a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit */
   start_within?: string
-  /** your own name for it, at most 500 characters: no other open item or run has it. It never changes */
+  /** the idempotency key, at most 500 characters: no other unfinished item or run has it. It never changes */
   key?: string
-  /** the run whose code created it */
+  /** the id of the run whose code created it */
   scheduled_by?: string
-  /** for how many messages of the rule it stands */
+  /** how many messages of the rule it stands for */
   count?: number
-  /** the ids of the rules that led to it: they do not match its events */
+  /** the ids of the rules that led to it; these rules do not match its events */
   led_by?: string[]
   /** the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user */
   running_user: Ref
-  /** the rule that made it */
+  /** the rule that created it */
   rule?: Ref
-  /** the id of its run, when it has begun */
+  /** the id of its run, once that has begun */
   run?: string
-  /** as of its run */
+  /** the step in which its run waits */
   waiting?: Wait
-  /** why it is due and does not start: `reason`, `limit`, `group`, `until`, `behind` and `error`; see [limits](../limits.md#why-does-my-run-not-start) */
+  /** why it is blocked although it is due: see rate limits */
   held?: Held
+  /** when its run started */
   started_date?: string
+  /** when it ended */
   finished_date?: string
-  /** `load_ms`, `reason` and `words`, if the last attempt needed a new worker: see [cold starts](#cold-starts) */
+  /** set if the last attempt needed a new worker: see cold starts */
   cold_start?: ColdStart
-  /** any JSON: what the function returned */
+  /** what the function returned */
   result?: unknown
-  /** `type`, `message` and `traceback` of a failure */
+  /** why it failed */
   error?: Error
-  /** the id of a user */
+  /** the id of the user who canceled it */
   canceled_by?: string
+  /** why it was canceled */
   cancel_reason?: string
   /** names the required parameters that `data` is missing; only in the response to a change */
   note?: string
-  /** the fields that [your role](#roles) may not see; absent if the record is whole */
+  /** the fields that your role may not see; absent if the record is complete */
   hidden?: string[]
 }
 
@@ -566,7 +569,7 @@ export interface LeftOut {
 }
 
 export interface Limit extends Meta {
-  /** for people, at most 10,000 characters */
+  /** a description for people, at most 10,000 characters */
   description: string
   /** the functions whose runs count together; a function is in at most one limit */
   functions: Ref[]
@@ -574,9 +577,9 @@ export interface Limit extends Meta {
   concurrency?: number
   /** how many attempts may start in a period of `1s` or more, such as `100/1m`; they are evenly spaced */
   rate?: string
-  /** how many starts beyond `rate` may come at once after a quiet time */
+  /** how many starts beyond `rate` may come at once after a quiet period */
   burst?: number
-  /** a path into `data` or `user`, such as `data.shop`; runs without the value share one group */
+  /** the path of the value that puts runs into groups, such as `data.shop` or `user.id`; runs without the value share one group */
   group_by?: string
   /** `concurrency` for each group */
   group_concurrency?: number
@@ -584,15 +587,15 @@ export interface Limit extends Meta {
   group_rate?: string
   /** `burst` for each group */
   group_burst?: number
-  /** `project` and `file` that [own it](../../cli/projects.md), and hashes of its fields; `null` sets it free */
+  /** the project and the file that own the record; `null` detaches it from the project */
   applied?: Applied
-  /** `since`, `until` and `reason` while the whole limit is paused */
+  /** set while the whole limit is paused */
   paused?: LimitPaused
-  /** the same with `group`, for each group that is paused */
+  /** the groups that are paused */
   paused_groups?: LimitPaused[]
-  /** `running`, `waiting`, `groups`, `unsorted`, `snoozed_until`, `done_at` and the `longest` groups; in `get` and `list` */
+  /** what the runs of the limit do now; only in `limit.get` and `limit.list` */
   use?: LimitUse
-  /** the fields that [your role](#roles) may not see; absent if the record is whole */
+  /** the fields that your role may not see; absent if the record is complete */
   hidden?: string[]
 }
 
@@ -750,60 +753,63 @@ export interface Roles {
 }
 
 export interface Rule extends Meta {
-  /** for people, at most 10,000 characters */
+  /** a description for people, at most 10,000 characters */
   description: string
-  /** the subject of the messages, or a list of up to 20; `*` stands for a word and `>` for the rest */
+  /** the subject of the messages, or a list of up to 20; `*` stands for one word and `>` for the rest */
   subject: string | string[]
   /** a condition over `event` and `subject`; without it, each message matches */
   when?: string
-  /** the key of its items, with `{{ expressions }}` */
+  /** the idempotency key of its items, with `{{ expressions }}` */
   key?: string
   /** how long after the message the item is due */
   after?: string
-  /** the function that it runs; or give `automation` */
+  /** the function to run; give this or `automation` */
   function?: Ref
-  /** in place of `function` */
+  /** the automation to run, in place of `function` */
   automation?: Ref
-  /** an object whose texts may have `{{ expressions }}`; without it, the function gets the message */
+  /** the arguments of the function, whose strings may have `{{ expressions }}`; without it, the function gets the message */
   data?: Record<string, unknown>
-  /** up to 20 objects with `subject`, `when`, `key` and `holds` (default `1m`): messages that cancel the items of the key */
+  /** up to 20 kinds of messages that cancel the items of a key */
   cancel_on: CancelOn[]
-  /** `replace`, `keep` or `add`: what a message does while an item with its key waits */
+  /** what a message does while an item with its key waits: replace that item, keep it, or add another */
   again: string
   /** the least time between the starts of two items with the same key */
   at_most_every?: string
-  /** each key is a FIFO queue: an item starts when the earlier ones and their calls have ended */
+  /** makes each key a FIFO queue: an item starts when the earlier ones and their calls have ended */
   one_at_a_time?: boolean
-  /** a run that has not begun this long after its time is canceled as `expired` */
+  /** a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit */
   start_within?: string
   /** `false` while it is paused */
   active: boolean
-  /** `project` and `file` that [own it](../../cli/projects.md), and hashes of its fields; `null` sets it free */
+  /** the project and the file that own the record; `null` detaches it from the project */
   applied?: Applied
   /** the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user */
   running_user: Ref
+  /** why it is paused */
   pause_reason?: string
   /** `true` during a pause that keeps messages as queued items; set by `rule.pause` */
   keep_messages?: boolean
-  /** during a pause: whether messages are kept or dropped, and warnings; after a change, also the required parameters that `data` is missing; one to a line */
+  /** warnings, one to a line: during a pause, whether messages are kept or dropped; after a change, also the required parameters that `data` is missing */
   note?: string
   /** how many messages asked for an item */
   matched: number
-  /** how many items it has made */
+  /** how many items it has created */
   created: number
   /** how many items `cancel_on` has canceled */
   canceled: number
-  /** how many items it did not make, as their cancel came first */
+  /** how many items it suppressed, because their cancel arrived first */
   withheld: number
   /** how many messages it could not act on */
   failed: number
-  /** how many of its items have not ended */
+  /** how many of its items are unfinished */
   open: number
+  /** when a message last matched */
   last_matched_date?: string
-  /** why it failed last */
+  /** why it last failed on a message */
   last_error?: string
+  /** when it last failed on a message */
   last_error_date?: string
-  /** the fields that [your role](#roles) may not see; absent if the record is whole */
+  /** the fields that your role may not see; absent if the record is complete */
   hidden?: string[]
 }
 
@@ -832,84 +838,87 @@ export interface RuleTested {
 }
 
 export interface Run extends Meta {
-  /** `kind` and `id` of the item, trigger, function or automation that started it */
+  /** the item, schedule or call that started it */
   source: Source
   /** when it was due */
   scheduled_for: string
-  /** see [statuses](#statuses) */
+  /** the state of the run */
   status: Status
-  /** the last one, from 1; 0 before the first */
+  /** the number of the last attempt, from 1; 0 before the first */
   attempt: number
-  /** that of its item, its trigger, its caller or the run that it reruns; absent if 0 */
+  /** the priority of its item, its schedule, its caller or the run that it reruns; absent if 0 */
   priority?: number
-  /** true for a run of a trigger by hand */
+  /** `true` for a manual run of a schedule */
   manual?: boolean
-  /** true for a run of a backfill, which is `manual`, too */
+  /** `true` for a run of a backfill, which is also `manual` */
   backfill?: boolean
-  /** or `automation` */
+  /** the function that it runs; absent for an automation */
   function?: Ref
-  /** or `function` */
+  /** the automation that it runs; absent for a function */
   automation?: Ref
-  /** known when an attempt has ended */
+  /** the version of the code, once an attempt has ended */
   function_version?: number
-  /** its input; `run.list` has it only if asked */
+  /** the arguments; `run.list` returns them only on request */
   data?: Record<string, unknown>
   /** the user as whom it runs */
   running_user: Ref
-  /** the run that this one repeats */
+  /** the id of the run that this one reruns */
   retry_of?: string
-  /** somebody tried the function while writing it */
+  /** `true` for a test run */
   try?: boolean
-  /** it tests unsaved code, which its event `belfry.run.created` contains; it has no `function_version` */
+  /** `true` if it tests unsaved code, which its event `belfry.run.created` contains; it then has no `function_version` */
   draft?: boolean
-  /** that of its item, or of the call */
+  /** the idempotency key of its item, or of the request that started it */
   key?: string
-  /** the rule that made its item */
+  /** the rule that created its item */
   rule?: Ref
-  /** `run`, `step` and `index` of the call that started it */
+  /** the step of another run that started it */
   called_by?: CalledBy
-  /** of a called run: the first texts and numbers of its data, for people */
+  /** for a called run, the first strings and numbers of its data, as a label */
   about?: string
-  /** how many `runs` it has called, and how many of them `failed`; only in lists with `top_level`, and without those that a cut has removed */
+  /** counts the runs that it has called, except pruned ones; only in lists with `top_level` */
   called?: Called
-  /** `step`, `kind`, `since`, `until`, `signals`, `by`, `calls` and `calls_left` of the step in which it waits */
+  /** the step in which it waits */
   waiting?: Wait
-  /** why it is due and does not start: `reason`, `limit`, `group`, `until`, `behind` and `error`; see [limits](../limits.md#why-does-my-run-not-start) */
+  /** why it is blocked although it is due: see rate limits */
   held?: Held
-  /** the names of the signals that it has got and not taken */
+  /** the names of the signals that it has received and not yet taken */
   signals?: string[]
-  /** its steps, each with `name`, `kind`, `status`, `attempt`, dates, `result`, `error` and `logs`; not in lists */
+  /** its steps in their order; absent in lists */
   steps?: RunStep[]
-  /** it has steps, so `attempt` counts its waits too */
+  /** `true` if it has steps, so that `attempt` also counts its waits */
   has_steps?: boolean
-  /** of the last attempt */
+  /** the executor of the last attempt */
   executor?: string
+  /** when its run started */
   started_date?: string
+  /** when it ended */
   finished_date?: string
-  /** how late the first attempt began */
+  /** how late the first attempt began, in milliseconds */
   lateness_ms?: number
-  /** `load_ms`, `reason` and `words`, if the last attempt needed a new worker: see [cold starts](#cold-starts) */
+  /** set if the last attempt needed a new worker: see cold starts */
   cold_start?: ColdStart
   /** when the next attempt begins */
   retry_at?: string
-  /** any JSON: what the function returned */
+  /** what the function returned */
   result?: unknown
-  /** `type`, `message` and `traceback` of a failure */
+  /** why it failed */
   error?: Error
-  /** the id of a user */
+  /** the id of the user who canceled it */
   canceled_by?: string
+  /** why it was canceled */
   cancel_reason?: string
-  /** objects with `time`, `stream` and `text`: the first 4 KiB of output */
+  /** the first 4 KiB of its output */
   logs: LogLine[]
-  /** `run.logs` has more */
+  /** `true` if `run.logs` has more output */
   logs_truncated?: boolean
-  /** level in which the last attempt ran */
+  /** the sandbox level in which the last attempt ran */
   sandbox?: string
-  /** `asked` or `killed`: how a canceled or timed-out run ended */
+  /** how a canceled or timed-out run ended: its code stopped when `asked`, or was `killed` */
   stopped?: string
-  /** the fields that [your role](#roles) may not see; absent if the record is whole */
+  /** the fields that your role may not see; absent if the record is complete */
   hidden?: string[]
-  /** when history begins, if a cut has removed the first `steps` of a run that has ended, or may have removed its `logs` */
+  /** when history begins; set if pruning has removed the first `steps` of an ended run, or may have removed its `logs` */
   history_since?: string
 }
 
@@ -1137,64 +1146,65 @@ export interface Tokens {
 }
 
 export interface Trigger extends Meta {
-  /** for people, at most 10,000 characters */
+  /** a description for people, at most 10,000 characters */
   description: string
-  /** five or six fields, a macro such as `@daily`, or `@every 90m` */
+  /** the cron expression: five or six fields, a macro such as `@daily`, or `@every 90m` */
   cron_schedule: string
-  /** whose clocks `cron_schedule` means, such as `Europe/Berlin`; without it `UTC` */
+  /** the time zone of `cron_schedule`, such as `Europe/Berlin`; default: `UTC` */
   time_zone?: string
-  /** the function that it runs; or give `automation` */
+  /** the function to run; give this or `automation` */
   function?: Ref
-  /** in place of `function` */
+  /** the automation to run, in place of `function` */
   automation?: Ref
-  /** an object: the arguments of the function, at most 256 KiB */
+  /** the arguments of the function, at most 256 KiB */
   data: Record<string, unknown>
   /** `false` while it is paused */
   active: boolean
-  /** `skip`, `queue` or `allow`: while another run has not ended, an occurrence is skipped, waits, or runs */
+  /** whether a due time is skipped, waits or runs while another run is unfinished */
   overlap: string
-  /** `latest`, `all` or `none`: what runs after an outage */
+  /** which missed due times run after an outage */
   catch_up: string
-  /** how old an occurrence may be to be caught up; `1m` to `366d` */
+  /** how old a missed due time may be and still run, from `1m` to `366d` */
   catch_up_window: string
-  /** delays each occurrence by a random time up to this; at most `1d` */
+  /** delays each run by a random time up to this; at most `1d` */
   jitter?: string
-  /** no occurrence before this time; without an offset, it is local in `time_zone` */
+  /** no due time comes before this time; without an offset, it is local in `time_zone` */
   starts_at?: string
-  /** no occurrence after this time; as `starts_at` */
+  /** no due time comes after this time; without an offset, it is local in `time_zone` */
   ends_at?: string
-  /** see [retry](#retry); default: the function's */
+  /** how failed attempts are retried; default: as the function says */
   retry: Retry | null
-  /** of its runs, as of items */
+  /** the priority of its runs: among the runs that are due, those with the highest number run first */
   priority?: number
-  /** a run that has not begun this long after its time is canceled as `expired` */
+  /** a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit */
   start_within?: string
-  /** a calendar, whose days are local in `time_zone` */
+  /** a calendar of closed days, which are local in `time_zone` */
   calendar?: Ref
-  /** `skip` or `next`: an occurrence on a closed day is left out, or moves to the next open day */
+  /** whether a due time on a closed day is skipped, or moves to the next open day; default with a calendar: `skip` */
   on_closed?: string
-  /** `@every` counts from this time */
+  /** the time from which `@every` counts */
   anchor: string
-  /** absent while it is paused */
+  /** the next due time; absent while it is paused */
   next_run?: string
-  /** `project` and `file` that [own it](../../cli/projects.md), and hashes of its fields; `null` sets it free */
+  /** the project and the file that own the record; `null` detaches it from the project */
   applied?: Applied
   /** the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user */
   running_user: Ref
-  /** the schedule in English */
+  /** the cron expression in English */
   words?: string
-  /** what may surprise: how an unusual expression is read, and which of its times do not exist or come twice in the next year; after a change, also the required parameters that `data` is missing */
+  /** possible surprises: how Belfry reads an unusual expression, and which due times of the next year do not exist or come twice; after a change, also the required parameters that `data` is missing */
   note?: string
-  /** `id`, `status` and `scheduled_for` of the newest run, except those of backfills */
+  /** the newest run, apart from those of backfills */
   last_run?: LastRun
+  /** why it is paused */
   pause_reason?: string
   /** when Belfry resumes it */
   paused_until?: string
   /** the progress of its last backfill */
   backfill?: Backfill
-  /** all occurrences up to this time ran, or were skipped */
+  /** all due times up to this time have run or were skipped */
   decided_up_to?: string
-  /** the fields that [your role](#roles) may not see; absent if the record is whole */
+  /** the fields that your role may not see; absent if the record is complete */
   hidden?: string[]
 }
 
@@ -1215,17 +1225,17 @@ export interface UpdatedMany {
 }
 
 export interface User extends Meta {
-  /** code reads it as `current_user.email` */
+  /** the e-mail address; code reads it as `current_user.email` */
   email: string
-  /** an attribute of `current_user` */
+  /** code reads it as `current_user.first_name` */
   first_name: string
-  /** an attribute of `current_user` */
+  /** code reads it as `current_user.last_name` */
   last_name: string
-  /** an attribute of `current_user` */
+  /** code reads it as `current_user.organization_id` */
   organization_id: string
-  /** an attribute of `current_user` */
+  /** code reads it as `current_user.organization_name` */
   organization_name: string
-  /** strings; Belfry does not use them yet */
+  /** strings for your code to read; Belfry itself does not use them */
   permissions: string[]
   /** `true` if the user may do everything */
   is_superuser: boolean

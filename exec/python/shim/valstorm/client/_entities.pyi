@@ -38,29 +38,29 @@ class FunctionOperations:
         """Checks Python code, and stores it as a function.
 
         Args:
-            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
-            name: unique
-            description: for people, at most 10,000 characters
-            code: Python with `execute(current_user, **kwargs)`, at most 256 KiB
-            timeout: for each attempt; at most `7d`
-            memory_limit: resident memory of all processes of a run; at least `16MiB`
-            retry: see retry
-            on_executor_loss: `retry` or `fail`: what happens when the executor of a run is lost
-            pool: name of the executors that may run it
-            isolation: `warm` reuses a process for one version and user, `shared` also across users and shared functions, `fresh` never
-            sandbox: `none`, `process`, `restricted` or `isolated`: the lowest level that it accepts; `""` for the executor's default
-            cpu_limit: processor time of a run; `0s` for no limit
-            process_limit: most processes and threads of a run
-            file_limit: most open files of a process
-            file_size_limit: of each file that a run writes; `0B` for no limit
-            output_limit: from `1KiB` to `1MiB`
-            env: names of the environment variables that the code gets: stored secrets, or variables of the executor
-            slots: most runs at once on each executor with automatic slots, up to 1000; absent or 0 for the executor's base slots
-            files: modules and data beside the code: an object from path to text, see files; absent if empty, and in lists
-            lock: the packages that the code needs, as a requirements text with hashes; absent if empty, and in lists
-            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
-            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
-            applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
+            id: the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits
+            name: a name that no other function has
+            description: a description for people, at most 10,000 characters
+            code: Python code that defines `execute(current_user, **kwargs)`, at most 256 KiB
+            timeout: how long each attempt may take; at most `7d`
+            memory_limit: the most resident memory of all processes of a run; at least `16MiB`
+            retry: how failed attempts are retried
+            on_executor_loss: whether a run is retried or fails when its executor is lost
+            pool: the pool of executors that may run it
+            isolation: `warm` reuses a process for one version and user, `shared` also across users and shared functions, and `fresh` never reuses one
+            sandbox: the lowest sandbox level that it accepts; `""` for the executor's default
+            cpu_limit: the most processor time of a run; `0s` for no limit
+            process_limit: the most processes and threads of a run
+            file_limit: the most open files of each process
+            file_size_limit: the largest file that a run may write; `0B` for no limit
+            output_limit: how much Belfry keeps of the beginning of a long output, from `1KiB` to `1MiB`
+            env: the names of the environment variables that the code gets: stored secrets, or variables of the executor
+            slots: the most runs at once on each executor with automatic slots, up to 1,000; absent or 0 for the executor's base slots
+            files: modules and data beside the code, as an object from path to content; absent if empty, and in lists
+            lock: the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists
+            dry_run: checks the request and stores nothing. The response is the record as it would be
+            assume: lists ids of functions, automations and calendars that a dry run treats as existing
+            applied: the project and the file that own the record; `null` detaches it from the project
         """
     def get(
         self, id: _String = ..., *,
@@ -73,7 +73,7 @@ class FunctionOperations:
         Args:
             id: the id or the name of the function
             name: the whole name, in place of `id`
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     def list(
         self, *,
@@ -88,7 +88,7 @@ class FunctionOperations:
         Args:
             limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
         """
     def count(
@@ -104,7 +104,7 @@ class FunctionOperations:
         Args:
             limit: a count ignores it
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
         """
     def update(
@@ -140,28 +140,28 @@ class FunctionOperations:
         Args:
             id: the id or the name of the function
             if_revision: the request is a `conflict` if the record has changed since this revision
-            name: unique
-            description: for people, at most 10,000 characters
-            code: Python with `execute(current_user, **kwargs)`, at most 256 KiB
-            timeout: for each attempt; at most `7d`
-            memory_limit: resident memory of all processes of a run; at least `16MiB`
-            retry: see retry
-            on_executor_loss: `retry` or `fail`: what happens when the executor of a run is lost
-            pool: name of the executors that may run it
-            isolation: `warm` reuses a process for one version and user, `shared` also across users and shared functions, `fresh` never
-            sandbox: `none`, `process`, `restricted` or `isolated`: the lowest level that it accepts; `""` for the executor's default
-            cpu_limit: processor time of a run; `0s` for no limit
-            process_limit: most processes and threads of a run
-            file_limit: most open files of a process
-            file_size_limit: of each file that a run writes; `0B` for no limit
-            output_limit: from `1KiB` to `1MiB`
-            env: names of the environment variables that the code gets: stored secrets, or variables of the executor
-            slots: most runs at once on each executor with automatic slots, up to 1000; absent or 0 for the executor's base slots
-            files: modules and data beside the code: an object from path to text, see files; absent if empty, and in lists
-            lock: the packages that the code needs, as a requirements text with hashes; absent if empty, and in lists
-            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
-            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
-            applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
+            name: a name that no other function has
+            description: a description for people, at most 10,000 characters
+            code: Python code that defines `execute(current_user, **kwargs)`, at most 256 KiB
+            timeout: how long each attempt may take; at most `7d`
+            memory_limit: the most resident memory of all processes of a run; at least `16MiB`
+            retry: how failed attempts are retried
+            on_executor_loss: whether a run is retried or fails when its executor is lost
+            pool: the pool of executors that may run it
+            isolation: `warm` reuses a process for one version and user, `shared` also across users and shared functions, and `fresh` never reuses one
+            sandbox: the lowest sandbox level that it accepts; `""` for the executor's default
+            cpu_limit: the most processor time of a run; `0s` for no limit
+            process_limit: the most processes and threads of a run
+            file_limit: the most open files of each process
+            file_size_limit: the largest file that a run may write; `0B` for no limit
+            output_limit: how much Belfry keeps of the beginning of a long output, from `1KiB` to `1MiB`
+            env: the names of the environment variables that the code gets: stored secrets, or variables of the executor
+            slots: the most runs at once on each executor with automatic slots, up to 1,000; absent or 0 for the executor's base slots
+            files: modules and data beside the code, as an object from path to content; absent if empty, and in lists
+            lock: the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists
+            dry_run: checks the request and stores nothing. The response is the record as it would be
+            assume: lists ids of functions, automations and calendars that a dry run treats as existing
+            applied: the project and the file that own the record; `null` detaches it from the project
             version: read-only: only its current value is accepted
         """
     def delete(
@@ -177,7 +177,7 @@ class FunctionOperations:
             id: the id or the name of the function
             if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
-            assume: as in a create
+            assume: ids of functions, automations and calendars that a dry run treats as existing
         """
     def versions(
         self, id: _String = ..., *,
@@ -192,7 +192,7 @@ class FunctionOperations:
             id: the id or the name of the function
             name: the whole name, in place of `id`
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     def run(
         self, id: _String, *,
@@ -209,9 +209,9 @@ class FunctionOperations:
             id: the id or the name of the function
             data: the arguments; in run.retry they replace those of the old run
             wait: how long the response may wait for the end of the run, such as 30s
-            try_: `try` marks a test run: run.failures leaves out its failure.
-            key: `key` is your own name for the new run. In run.retry, it selects the old run in place of `id`.
-            again: `again` says what happens while an open item or run has the same key. Defaults to refuse.
+            try_: marks a test run: run.failures leaves out its failure
+            key: the idempotency key of the new run. In run.retry, it selects the old run in place of `id`
+            again: says what happens while an unfinished item or run has the same key. Defaults to refuse
         """
     def run_draft(
         self, id: _String, *,
@@ -228,10 +228,10 @@ class FunctionOperations:
         Args:
             id: the id or the name of the function
             code: the unsaved code
-            files: `files` replaces the function's files for this run. Defaults to the saved ones.
-            lock: `lock` names the packages for this run. Defaults to the lock that saving the code would give.
+            files: replaces the function's files for this run. Defaults to the saved ones
+            lock: names the packages for this run. Defaults to the lock that saving the code would give
             data: the arguments
-            with_retries: `with_retries` applies the function's retry. By default, the first failure ends the run.
+            with_retries: applies the function's retry. By default, the first failure ends the run
             wait: how long the response may wait for the end of the run, such as 30s
         """
     def parameters(
@@ -244,17 +244,17 @@ class FunctionOperations:
 
         Args:
             code: the code, which need not compile
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     def templates(
         self, *,
         strong: bool | None = ...,
         request_id: str | None = ...,
     ) -> FunctionTemplates:
-        """Returns the templates of functions that send messages to people.
+        """Returns the templates of functions that send notifications.
 
         Args:
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     def lock(
         self, *,
@@ -272,7 +272,7 @@ class FunctionOperations:
             name: the name of the function, for error messages
             pool: the pool whose executor resolves the dependencies; default: "default"
             prefer: a lock whose versions stay if they can
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     def resume(
         self, id: _String, *,
@@ -285,7 +285,7 @@ class FunctionOperations:
         Args:
             id: the id or the name of the function
             if_revision: the request is a `conflict` if the record has changed since this revision
-            reason: why, for people
+            reason: the reason, for people
         """
 
 class TriggerOperations:
@@ -316,33 +316,33 @@ class TriggerOperations:
         applied: AppliedInput | _Object | None = ...,
         request_id: str | None = ...,
     ) -> Trigger:
-        """Creates a trigger, which runs a function or an automation on a cron schedule.
+        """Creates a schedule, which runs a function or an automation at the times of a cron expression.
 
         Args:
-            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
-            name: at most 200 characters; need not be unique
-            description: for people, at most 10,000 characters
-            cron_schedule: five or six fields, a macro such as `@daily`, or `@every 90m`
-            time_zone: whose clocks `cron_schedule` means, such as `Europe/Berlin`; without it `UTC`
-            function: the function that it runs; or give `automation`
-            automation: in place of `function`
-            data: an object: the arguments of the function, at most 256 KiB
+            id: the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits
+            name: a name of at most 200 characters; it need not be unique
+            description: a description for people, at most 10,000 characters
+            cron_schedule: the cron expression: five or six fields, a macro such as `@daily`, or `@every 90m`
+            time_zone: the time zone of `cron_schedule`, such as `Europe/Berlin`; default: `UTC`
+            function: the function to run; give this or `automation`
+            automation: the automation to run, in place of `function`
+            data: the arguments of the function, at most 256 KiB
             active: `false` while it is paused
             running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
-            overlap: `skip`, `queue` or `allow`: while another run has not ended, an occurrence is skipped, waits, or runs
-            catch_up: `latest`, `all` or `none`: what runs after an outage
-            catch_up_window: how old an occurrence may be to be caught up; `1m` to `366d`
-            jitter: delays each occurrence by a random time up to this; at most `1d`
-            starts_at: no occurrence before this time; without an offset, it is local in `time_zone`
-            ends_at: no occurrence after this time; as `starts_at`
-            retry: see retry; default: the function's
-            priority: of its runs, as of items
-            start_within: a run that has not begun this long after its time is canceled as `expired`
-            calendar: a calendar, whose days are local in `time_zone`
-            on_closed: `skip` or `next`: an occurrence on a closed day is left out, or moves to the next open day
-            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
-            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
-            applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
+            overlap: whether a due time is skipped, waits or runs while another run is unfinished
+            catch_up: which missed due times run after an outage
+            catch_up_window: how old a missed due time may be and still run, from `1m` to `366d`
+            jitter: delays each run by a random time up to this; at most `1d`
+            starts_at: no due time comes before this time; without an offset, it is local in `time_zone`
+            ends_at: no due time comes after this time; without an offset, it is local in `time_zone`
+            retry: how failed attempts are retried; default: as the function says
+            priority: the priority of its runs: among the runs that are due, those with the highest number run first
+            start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
+            calendar: a calendar of closed days, which are local in `time_zone`
+            on_closed: whether a due time on a closed day is skipped, or moves to the next open day; default with a calendar: `skip`
+            dry_run: checks the request and stores nothing. The response is the record as it would be
+            assume: lists ids of functions, automations and calendars that a dry run treats as existing
+            applied: the project and the file that own the record; `null` detaches it from the project
         """
     def get(
         self, id: _String = ..., *,
@@ -350,12 +350,12 @@ class TriggerOperations:
         strong: bool | None = ...,
         request_id: str | None = ...,
     ) -> Trigger:
-        """Returns a trigger.
+        """Returns a schedule.
 
         Args:
-            id: the id or the name of the trigger
+            id: the id or the name of the schedule
             name: the whole name, in place of `id`
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     def list(
         self, *,
@@ -368,16 +368,16 @@ class TriggerOperations:
         time_zone: _String | None = ...,
         request_id: str | None = ...,
     ) -> TriggerPage:
-        """Returns a page of triggers, newest first.
+        """Returns a page of schedules, newest first.
 
         Args:
             limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
-            active: selects the active or the paused triggers
-            function: selects the triggers of this function or automation
+            strong: makes the read linearizable, even during a network partition
+            active: selects the active or the paused schedules
+            function: selects the schedules of this function or automation
             name: a part of the name, in upper or lower case
-            time_zone: such as Europe/Berlin, or UTC
+            time_zone: selects the schedules in this time zone, such as Europe/Berlin or UTC
         """
     def count(
         self, *,
@@ -390,16 +390,16 @@ class TriggerOperations:
         time_zone: _String | None = ...,
         request_id: str | None = ...,
     ) -> Counted:
-        """Counts the triggers that trigger.list would return.
+        """Counts the schedules that trigger.list would return.
 
         Args:
             limit: a count ignores it
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
-            active: selects the active or the paused triggers
-            function: selects the triggers of this function or automation
+            strong: makes the read linearizable, even during a network partition
+            active: selects the active or the paused schedules
+            function: selects the schedules of this function or automation
             name: a part of the name, in upper or lower case
-            time_zone: such as Europe/Berlin, or UTC
+            time_zone: selects the schedules in this time zone, such as Europe/Berlin or UTC
         """
     def update(
         self, id: _String, *,
@@ -431,34 +431,34 @@ class TriggerOperations:
         next_run: _Time | None = ...,
         request_id: str | None = ...,
     ) -> Trigger:
-        """Changes the given fields of a trigger.
+        """Changes the given fields of a schedule.
 
         Args:
-            id: the id or the name of the trigger
+            id: the id or the name of the schedule
             if_revision: the request is a `conflict` if the record has changed since this revision
-            name: at most 200 characters; need not be unique
-            description: for people, at most 10,000 characters
-            cron_schedule: five or six fields, a macro such as `@daily`, or `@every 90m`
-            time_zone: whose clocks `cron_schedule` means, such as `Europe/Berlin`; without it `UTC`
-            function: the function that it runs; or give `automation`
-            automation: in place of `function`
-            data: an object: the arguments of the function, at most 256 KiB
+            name: a name of at most 200 characters; it need not be unique
+            description: a description for people, at most 10,000 characters
+            cron_schedule: the cron expression: five or six fields, a macro such as `@daily`, or `@every 90m`
+            time_zone: the time zone of `cron_schedule`, such as `Europe/Berlin`; default: `UTC`
+            function: the function to run; give this or `automation`
+            automation: the automation to run, in place of `function`
+            data: the arguments of the function, at most 256 KiB
             active: `false` while it is paused
             running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
-            overlap: `skip`, `queue` or `allow`: while another run has not ended, an occurrence is skipped, waits, or runs
-            catch_up: `latest`, `all` or `none`: what runs after an outage
-            catch_up_window: how old an occurrence may be to be caught up; `1m` to `366d`
-            jitter: delays each occurrence by a random time up to this; at most `1d`
-            starts_at: no occurrence before this time; without an offset, it is local in `time_zone`
-            ends_at: no occurrence after this time; as `starts_at`
-            retry: see retry; default: the function's
-            priority: of its runs, as of items
-            start_within: a run that has not begun this long after its time is canceled as `expired`
-            calendar: a calendar, whose days are local in `time_zone`
-            on_closed: `skip` or `next`: an occurrence on a closed day is left out, or moves to the next open day
-            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
-            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
-            applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
+            overlap: whether a due time is skipped, waits or runs while another run is unfinished
+            catch_up: which missed due times run after an outage
+            catch_up_window: how old a missed due time may be and still run, from `1m` to `366d`
+            jitter: delays each run by a random time up to this; at most `1d`
+            starts_at: no due time comes before this time; without an offset, it is local in `time_zone`
+            ends_at: no due time comes after this time; without an offset, it is local in `time_zone`
+            retry: how failed attempts are retried; default: as the function says
+            priority: the priority of its runs: among the runs that are due, those with the highest number run first
+            start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
+            calendar: a calendar of closed days, which are local in `time_zone`
+            on_closed: whether a due time on a closed day is skipped, or moves to the next open day; default with a calendar: `skip`
+            dry_run: checks the request and stores nothing. The response is the record as it would be
+            assume: lists ids of functions, automations and calendars that a dry run treats as existing
+            applied: the project and the file that own the record; `null` detaches it from the project
             anchor: read-only: only its current value is accepted
             next_run: read-only: only its current value is accepted
         """
@@ -469,13 +469,13 @@ class TriggerOperations:
         assume: Sequence[_String] | None = ...,
         request_id: str | None = ...,
     ) -> Deleted:
-        """Deletes a trigger, and cancels its queued runs.
+        """Deletes a schedule, and cancels its queued runs.
 
         Args:
-            id: the id or the name of the trigger
+            id: the id or the name of the schedule
             if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
-            assume: as in a create
+            assume: ids of functions, automations and calendars that a dry run treats as existing
         """
     def pause(
         self, id: _String, *,
@@ -484,13 +484,13 @@ class TriggerOperations:
         until: _String | None = ...,
         request_id: str | None = ...,
     ) -> Trigger:
-        """Pauses a trigger, until a given time or until it is resumed.
+        """Pauses a schedule, until a given time or until it is resumed.
 
         Args:
-            id: the id or the name of the trigger
+            id: the id or the name of the schedule
             if_revision: the request is a `conflict` if the record has changed since this revision
-            reason: why, for people
-            until: `until` is only for the pause of a trigger: Belfry resumes it at this time. Without an offset it is local to the trigger.
+            reason: the reason, for people
+            until: when Belfry resumes a paused schedule. Without an offset it is local to the schedule
         """
     def resume(
         self, id: _String, *,
@@ -498,12 +498,12 @@ class TriggerOperations:
         reason: _String | None = ...,
         request_id: str | None = ...,
     ) -> Trigger:
-        """Resumes a paused trigger.
+        """Resumes a paused schedule.
 
         Args:
-            id: the id or the name of the trigger
+            id: the id or the name of the schedule
             if_revision: the request is a `conflict` if the record has changed since this revision
-            reason: why, for people
+            reason: the reason, for people
         """
     def run(
         self, id: _String, *,
@@ -512,13 +512,13 @@ class TriggerOperations:
         overlap: Literal["skip", "allow", "queue"] | _String | None = ...,
         request_id: str | None = ...,
     ) -> Run:
-        """Starts a run of a trigger now, outside its schedule.
+        """Starts a manual run of a schedule now.
 
         Args:
-            id: the id or the name of the trigger
-            data: `data` replaces the trigger's data for this run.
+            id: the id or the name of the schedule
+            data: replaces the schedule's data for this run
             wait: how long the response may wait, such as `30s`
-            overlap: `overlap` replaces the trigger's overlap for this run. With "skip" the request is refused while another run of the trigger has not ended.
+            overlap: replaces the schedule's overlap for this run. With "skip" the request is refused while another run of the schedule has not ended
         """
     def preview(
         self, id: _String = ..., *,
@@ -531,17 +531,17 @@ class TriggerOperations:
         strong: bool | None = ...,
         request_id: str | None = ...,
     ) -> Previewed:
-        """Returns the next times of a trigger or of a cron schedule.
+        """Returns the next due times of a schedule or of a cron expression.
 
         Args:
-            id: the id or the name of the trigger
-            cron_schedule: a schedule, in place of `id`
-            time_zone: default: UTC, or that of the trigger
-            calendar: default: none, or that of the trigger
-            on_closed: skips an occurrence on a closed day, or moves it to the next open day
+            id: the id or the name of the schedule
+            cron_schedule: a cron expression, in place of `id`
+            time_zone: the time zone; default: UTC, or that of the schedule
+            calendar: the calendar; default: none, or that of the schedule
+            on_closed: skips a due time on a closed day, or moves it to the next open day
             count: how many times to return, at most `1000`; default: `5`
-            from_: only occurrences after this time, or from this date on; default: now
-            strong: makes the read linearizable, also during a network split
+            from_: only due times after this time, or from this date on; default: now
+            strong: makes the read linearizable, even during a network partition
         """
     def ledger(
         self, id: _String, *,
@@ -552,15 +552,15 @@ class TriggerOperations:
         strong: bool | None = ...,
         request_id: str | None = ...,
     ) -> Ledger:
-        """Lists what became of each time that a trigger was due in a period, with totals and all changes.
+        """Lists what became of each due time of a schedule in a period, with totals and all changes.
 
         Args:
-            id: the id or the name of the trigger
+            id: the id or the name of the schedule
             from_: the first time or day, inclusive; default: the first day of the month of `to`
             to: the last time or day, inclusive; default: now
             limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     def backfill(
         self, id: _String, *,
@@ -573,17 +573,17 @@ class TriggerOperations:
         ignore_other_runs: bool | None = ...,
         request_id: str | None = ...,
     ) -> Backfilled:
-        """Runs a trigger for its times in a past period, or cancels such a backfill.
+        """Runs a schedule for its due times in a past period, or cancels such a backfill.
 
         Args:
-            id: the id or the name of the trigger
+            id: the id or the name of the schedule
             from_: the first time or day, inclusive
             to: the last time or day, inclusive; default: now
-            dry_run: only count
-            cancel: end the backfill that is under way, in place of `from` and `to`
-            if_missed: `if_missed` refuses the request unless `from` and `to` are those of a current remedy in run.failures. So a duplicate runs nothing twice.
-            missing: `missing` runs only the rows of trigger.ledger that have neither a success nor an open run. If there is none, the count is 0.
-            ignore_other_runs: `ignore_other_runs` lets `missing` start although other runs, such as those by hand, may have done the work. A dry run names them.
+            dry_run: counts the due times, and starts nothing
+            cancel: ends the backfill that is in progress, in place of `from` and `to`
+            if_missed: refuses the request unless `from` and `to` are those of a current remedy in run.failures. So a duplicate runs nothing twice
+            missing: runs only the rows of trigger.ledger that have neither a success nor an unfinished run. If there is none, the count is 0
+            ignore_other_runs: lets `missing` start although other runs, such as manual ones, may have done the work. A dry run names them
         """
 
 class ItemOperations:
@@ -610,23 +610,23 @@ class ItemOperations:
         """Schedules one run of a function or an automation.
 
         Args:
-            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
-            name: at most 200 characters; need not be unique
-            description: for people, at most 10,000 characters
-            run_date_time: when to run; at once if it has passed. Or give `after`
+            id: the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits
+            name: a name of at most 200 characters; it need not be unique
+            description: a description for people, at most 10,000 characters
+            run_date_time: the due time; an item whose time has passed is due at once. Give this or `after`
             time_zone: the zone of a `run_date_time` without an offset; default: UTC
             after: a duration from now, in place of `run_date_time`
-            key: your own name for it, at most 500 characters: no other open item or run has it. It never changes
-            again: what a create does while an open item or run has its `key`
-            status: see statuses. In an update, `Canceled` cancels the item
-            function: the function that it runs; or give `automation`
-            automation: in place of `function`
-            data: an object: the arguments of the function, at most 256 KiB
+            key: the idempotency key, at most 500 characters: no other unfinished item or run has it. It never changes
+            again: what a create does while an unfinished item or run has its `key`: refuse it, keep the old one, or replace it
+            status: the state of the item. In an update, `Canceled` cancels it
+            function: the function to run; give this or `automation`
+            automation: the automation to run, in place of `function`
+            data: the arguments of the function, at most 256 KiB
             running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
-            priority: of the items that are due, those with the highest number run first
-            retry: see retry; default: the function's
-            start_within: a run that has not begun this long after its time is canceled as `expired`
-            wait: `wait` is a duration. The answer to a create comes when the item has ended, or when the wait is over.
+            priority: among the items that are due, those with the highest number run first
+            retry: how failed attempts are retried; default: as the function says
+            start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
+            wait: how long the response to a create may wait for the end of the item, such as 30s
         """
     def create_many(
         self, *,
@@ -651,8 +651,8 @@ class ItemOperations:
         Args:
             id: the id or the name of the item
             name: the whole name, in place of `id`
-            key: of an item or a run: the open one, or else the newest
-            strong: makes the read linearizable, also during a network split
+            key: in place of `id`: selects the unfinished item or run with this key, or else the newest
+            strong: makes the read linearizable, even during a network partition
             wait: how long the response may wait, such as `30s`
         """
     def list(
@@ -679,19 +679,19 @@ class ItemOperations:
         Args:
             limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             ids: at most `1000` ids; an empty list selects no item
             status: selects the items with this status
             function: selects the items of this function or automation
-            running_user: `running_user` selects items that run as this user.
+            running_user: selects items that run as this user
             name: a part of the name, in upper or lower case
-            key: a key, or its beginning and a *
+            key: selects by key; with * at its end, by the beginning of the key
             rule: selects the items that this rule has made
             due_after: selects the items that are due at or after this time
             due_before: selects the items that are due before this time
-            order: `order` is `due`, or "" for the newest first.
+            order: sorts by due time if it is `due`. Defaults to the newest first
             where: selects by values in the data, such as {"customer.id": 5}
-            expired_since: `expired_since` selects those that Belfry has canceled since this time for missing their start_within, unless they were rerun.
+            expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
         """
     def count(
         self, *,
@@ -717,19 +717,19 @@ class ItemOperations:
         Args:
             limit: a count ignores it
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             ids: at most `1000` ids; an empty list selects no item
             status: selects the items with this status
             function: selects the items of this function or automation
-            running_user: `running_user` selects items that run as this user.
+            running_user: selects items that run as this user
             name: a part of the name, in upper or lower case
-            key: a key, or its beginning and a *
+            key: selects by key; with * at its end, by the beginning of the key
             rule: selects the items that this rule has made
             due_after: selects the items that are due at or after this time
             due_before: selects the items that are due before this time
-            order: `order` is `due`, or "" for the newest first.
+            order: sorts by due time if it is `due`. Defaults to the newest first
             where: selects by values in the data, such as {"customer.id": 5}
-            expired_since: `expired_since` selects those that Belfry has canceled since this time for missing their start_within, unless they were rerun.
+            expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
         """
     def update(
         self, id: _String = ..., *,
@@ -758,20 +758,20 @@ class ItemOperations:
         Args:
             id: the id or the name of the item
             if_revision: the request is a `conflict` if the record has changed since this revision
-            name: at most 200 characters; need not be unique
-            description: for people, at most 10,000 characters
-            run_date_time: when to run; at once if it has passed. Or give `after`
+            name: a name of at most 200 characters; it need not be unique
+            description: a description for people, at most 10,000 characters
+            run_date_time: the due time; an item whose time has passed is due at once. Give this or `after`
             time_zone: the zone of a `run_date_time` without an offset; default: UTC
             after: a duration from now, in place of `run_date_time`
-            key: your own name for it, at most 500 characters: no other open item or run has it. It never changes
-            status: see statuses. In an update, `Canceled` cancels the item
-            function: the function that it runs; or give `automation`
-            automation: in place of `function`
-            data: an object: the arguments of the function, at most 256 KiB
+            key: the idempotency key, at most 500 characters: no other unfinished item or run has it. It never changes
+            status: the state of the item. In an update, `Canceled` cancels it
+            function: the function to run; give this or `automation`
+            automation: the automation to run, in place of `function`
+            data: the arguments of the function, at most 256 KiB
             running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
-            priority: of the items that are due, those with the highest number run first
-            retry: see retry; default: the function's
-            start_within: a run that has not begun this long after its time is canceled as `expired`
+            priority: among the items that are due, those with the highest number run first
+            retry: how failed attempts are retried; default: as the function says
+            start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             scheduled_by: read-only: only its current value is accepted
             count: read-only: only its current value is accepted
             led_by: read-only: only its current value is accepted
@@ -797,9 +797,9 @@ class ItemOperations:
             ids: at most `1000` ids; an empty list selects no item
             status: selects the items with this status
             function: selects the items of this function or automation
-            running_user: `running_user` selects items that run as this user.
+            running_user: selects items that run as this user
             name: a part of the name, in upper or lower case
-            key: a key, or its beginning and a *
+            key: selects by key; with * at its end, by the beginning of the key
             rule: selects the items that this rule has made
             due_after: selects the items that are due at or after this time
             due_before: selects the items that are due before this time
@@ -828,7 +828,7 @@ class ItemOperations:
         Args:
             id: the id or the name of the item
             key: in place of `id`
-            reason: why, for people
+            reason: the reason, for people
         """
     def cancel_many(
         self, *,
@@ -851,13 +851,13 @@ class ItemOperations:
             ids: at most `1000` ids; an empty list selects no item
             status: selects the items with this status
             function: selects the items of this function or automation
-            running_user: `running_user` selects items that run as this user.
+            running_user: selects items that run as this user
             name: a part of the name, in upper or lower case
-            key: a key, or its beginning and a *
+            key: selects by key; with * at its end, by the beginning of the key
             rule: selects the items that this rule has made
             due_after: selects the items that are due at or after this time
             due_before: selects the items that are due before this time
-            reason: why, for people
+            reason: the reason, for people
             dry_run: stores nothing, and shows what the request would do
         """
 
@@ -888,26 +888,26 @@ class RuleOperations:
         """Creates a rule, which turns messages or events into items.
 
         Args:
-            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
-            name: unique; its items have it, too
-            description: for people, at most 10,000 characters
-            subject: the subject of the messages, or a list of up to 20; `*` stands for a word and `>` for the rest
+            id: the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits
+            name: a name that no other rule has; its items get this name, too
+            description: a description for people, at most 10,000 characters
+            subject: the subject of the messages, or a list of up to 20; `*` stands for one word and `>` for the rest
             when: a condition over `event` and `subject`; without it, each message matches
-            key: the key of its items, with `{{ expressions }}`
+            key: the idempotency key of its items, with `{{ expressions }}`
             after: how long after the message the item is due
-            function: the function that it runs; or give `automation`
-            automation: in place of `function`
-            data: an object whose texts may have `{{ expressions }}`; without it, the function gets the message
+            function: the function to run; give this or `automation`
+            automation: the automation to run, in place of `function`
+            data: the arguments of the function, whose strings may have `{{ expressions }}`; without it, the function gets the message
             running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
-            cancel_on: up to 20 objects with `subject`, `when`, `key` and `holds` (default `1m`): messages that cancel the items of the key
-            again: `replace`, `keep` or `add`: what a message does while an item with its key waits
+            cancel_on: up to 20 kinds of messages that cancel the items of a key
+            again: what a message does while an item with its key waits: replace that item, keep it, or add another
             at_most_every: the least time between the starts of two items with the same key
-            one_at_a_time: each key is a FIFO queue: an item starts when the earlier ones and their calls have ended
-            start_within: a run that has not begun this long after its time is canceled as `expired`
+            one_at_a_time: makes each key a FIFO queue: an item starts when the earlier ones and their calls have ended
+            start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             active: `false` while it is paused
-            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
-            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
-            applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
+            dry_run: checks the request and stores nothing. The response is the record as it would be
+            assume: lists ids of functions, automations and calendars that a dry run treats as existing
+            applied: the project and the file that own the record; `null` detaches it from the project
         """
     def get(
         self, id: _String = ..., *,
@@ -920,7 +920,7 @@ class RuleOperations:
         Args:
             id: the id or the name of the rule
             name: the whole name, in place of `id`
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     def list(
         self, *,
@@ -935,7 +935,7 @@ class RuleOperations:
         Args:
             limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
         """
     def count(
@@ -951,7 +951,7 @@ class RuleOperations:
         Args:
             limit: a count ignores it
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
         """
     def update(
@@ -983,25 +983,25 @@ class RuleOperations:
         Args:
             id: the id or the name of the rule
             if_revision: the request is a `conflict` if the record has changed since this revision
-            name: unique; its items have it, too
-            description: for people, at most 10,000 characters
-            subject: the subject of the messages, or a list of up to 20; `*` stands for a word and `>` for the rest
+            name: a name that no other rule has; its items get this name, too
+            description: a description for people, at most 10,000 characters
+            subject: the subject of the messages, or a list of up to 20; `*` stands for one word and `>` for the rest
             when: a condition over `event` and `subject`; without it, each message matches
-            key: the key of its items, with `{{ expressions }}`
+            key: the idempotency key of its items, with `{{ expressions }}`
             after: how long after the message the item is due
-            function: the function that it runs; or give `automation`
-            automation: in place of `function`
-            data: an object whose texts may have `{{ expressions }}`; without it, the function gets the message
+            function: the function to run; give this or `automation`
+            automation: the automation to run, in place of `function`
+            data: the arguments of the function, whose strings may have `{{ expressions }}`; without it, the function gets the message
             running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
-            cancel_on: up to 20 objects with `subject`, `when`, `key` and `holds` (default `1m`): messages that cancel the items of the key
-            again: `replace`, `keep` or `add`: what a message does while an item with its key waits
+            cancel_on: up to 20 kinds of messages that cancel the items of a key
+            again: what a message does while an item with its key waits: replace that item, keep it, or add another
             at_most_every: the least time between the starts of two items with the same key
-            one_at_a_time: each key is a FIFO queue: an item starts when the earlier ones and their calls have ended
-            start_within: a run that has not begun this long after its time is canceled as `expired`
+            one_at_a_time: makes each key a FIFO queue: an item starts when the earlier ones and their calls have ended
+            start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             active: `false` while it is paused
-            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
-            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
-            applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
+            dry_run: checks the request and stores nothing. The response is the record as it would be
+            assume: lists ids of functions, automations and calendars that a dry run treats as existing
+            applied: the project and the file that own the record; `null` detaches it from the project
         """
     def delete(
         self, id: _String, *,
@@ -1016,7 +1016,7 @@ class RuleOperations:
             id: the id or the name of the rule
             if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
-            assume: as in a create
+            assume: ids of functions, automations and calendars that a dry run treats as existing
         """
     def pause(
         self, id: _String, *,
@@ -1030,8 +1030,8 @@ class RuleOperations:
         Args:
             id: the id or the name of the rule
             if_revision: the request is a `conflict` if the record has changed since this revision
-            reason: why, for people
-            keep_messages: `keep_messages` is only for the pause of a rule: it continues to make items, which wait for the resume. Defaults to false, which drops the messages. For a rule that is already paused, it defaults to the present value.
+            reason: the reason, for people
+            keep_messages: lets a paused rule continue to create items, which wait for the resume. Defaults to false, which drops the messages. For a rule that is already paused, it defaults to the present value
         """
     def resume(
         self, id: _String, *,
@@ -1044,7 +1044,7 @@ class RuleOperations:
         Args:
             id: the id or the name of the rule
             if_revision: the request is a `conflict` if the record has changed since this revision
-            reason: why, for people
+            reason: the reason, for people
         """
     def test(
         self, id: _String = ..., *,
@@ -1074,25 +1074,25 @@ class RuleOperations:
 
         Args:
             id: the id or the name of the rule
-            name: unique; its items have it, too
-            description: for people, at most 10,000 characters
-            subject: the subject of the messages, or a list of up to 20; `*` stands for a word and `>` for the rest
+            name: a name that no other rule has; its items get this name, too
+            description: a description for people, at most 10,000 characters
+            subject: the subject of the messages, or a list of up to 20; `*` stands for one word and `>` for the rest
             when: a condition over `event` and `subject`; without it, each message matches
-            key: the key of its items, with `{{ expressions }}`
+            key: the idempotency key of its items, with `{{ expressions }}`
             after: how long after the message the item is due
-            function: the function that it runs; or give `automation`
-            automation: in place of `function`
-            data: an object whose texts may have `{{ expressions }}`; without it, the function gets the message
+            function: the function to run; give this or `automation`
+            automation: the automation to run, in place of `function`
+            data: the arguments of the function, whose strings may have `{{ expressions }}`; without it, the function gets the message
             running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
-            cancel_on: up to 20 objects with `subject`, `when`, `key` and `holds` (default `1m`): messages that cancel the items of the key
-            again: `replace`, `keep` or `add`: what a message does while an item with its key waits
+            cancel_on: up to 20 kinds of messages that cancel the items of a key
+            again: what a message does while an item with its key waits: replace that item, keep it, or add another
             at_most_every: the least time between the starts of two items with the same key
-            one_at_a_time: each key is a FIFO queue: an item starts when the earlier ones and their calls have ended
-            start_within: a run that has not begun this long after its time is canceled as `expired`
+            one_at_a_time: makes each key a FIFO queue: an item starts when the earlier ones and their calls have ended
+            start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             active: `false` while it is paused
             event: the data of the message
-            event_subject: `event_subject` is the subject of the message. Defaults to the rule's first subject.
-            place: tests with the past event at this place of audit.events, in place of `event`
+            event_subject: the subject of the message. Defaults to the rule's first subject
+            place: tests with the past event at this position of audit.events, in place of `event`
             run: tests with the last event of the run or the item with this id
         """
     def messages(
@@ -1104,7 +1104,7 @@ class RuleOperations:
 
         Args:
             id: the id or the name of the rule
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
 
 class HookOperations:
@@ -1121,19 +1121,19 @@ class HookOperations:
         vendor: _String | None = ...,
         request_id: str | None = ...,
     ) -> Hook:
-        """Creates a hook, a URL that turns webhooks into messages; only this response shows the URL.
+        """Creates a webhook, a URL that turns a vendor's requests into messages; only this response shows the URL.
 
         Args:
-            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
-            name: unique
-            description: for people, at most 10,000 characters
-            subject: the subject of its messages, or its beginning; `vendor` gives a default
-            subject_from: where the rest of the subject is: `body.a.b` or `header.NAME`
-            id_from: where the vendor's id is, by which a repetition is recognised; `body` compares the whole body
-            signature: `github`, `stripe`, `slack`, `shopify` or `standard`; default: no check
+            id: the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits
+            name: a name that no other webhook has
+            description: a description for people, at most 10,000 characters
+            subject: the subject of its messages, or the beginning of that subject; required unless `vendor` gives a default
+            subject_from: the path of the rest of the subject: `body.a.b` or `header.NAME`
+            id_from: the path of the vendor's id, by which Belfry recognizes a duplicate; `body` compares the whole body
+            signature: the kind of signature to check; default: no check
             secret: the name of the signing secret: a stored secret, or one in the `--secrets-file` of the nodes
-            each: where a list is whose elements each become a message: `body` or `body.a.b`
-            vendor: sets the options below that the request leaves out, and the response to deliveries: github, meta, msgraph, sendgrid, shopify, slack, stripe, svix or twilio
+            each: the path of a list whose elements each become a message: `body` or `body.a.b`
+            vendor: sets the options that the request leaves out, and the response to deliveries: github, meta, msgraph, sendgrid, shopify, slack, stripe, svix or twilio
         """
     def get(
         self, id: _String = ..., *,
@@ -1141,12 +1141,12 @@ class HookOperations:
         strong: bool | None = ...,
         request_id: str | None = ...,
     ) -> Hook:
-        """Returns a hook.
+        """Returns a webhook.
 
         Args:
-            id: the id or the name of the hook
+            id: the id or the name of the webhook
             name: the whole name, in place of `id`
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     def list(
         self, *,
@@ -1156,12 +1156,12 @@ class HookOperations:
         name: _String | None = ...,
         request_id: str | None = ...,
     ) -> HookPage:
-        """Returns a page of hooks, newest first.
+        """Returns a page of webhooks, newest first.
 
         Args:
             limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
         """
     def count(
@@ -1172,12 +1172,12 @@ class HookOperations:
         name: _String | None = ...,
         request_id: str | None = ...,
     ) -> Counted:
-        """Counts the hooks that hook.list would return.
+        """Counts the webhooks that hook.list would return.
 
         Args:
             limit: a count ignores it
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
         """
     def update(
@@ -1194,51 +1194,51 @@ class HookOperations:
         vendor: _String | None = ...,
         request_id: str | None = ...,
     ) -> Hook:
-        """Changes the given fields of a hook.
+        """Changes the given fields of a webhook.
 
         Args:
-            id: the id or the name of the hook
+            id: the id or the name of the webhook
             if_revision: the request is a `conflict` if the record has changed since this revision
-            name: unique
-            description: for people, at most 10,000 characters
-            subject: the subject of its messages, or its beginning; `vendor` gives a default
-            subject_from: where the rest of the subject is: `body.a.b` or `header.NAME`
-            id_from: where the vendor's id is, by which a repetition is recognised; `body` compares the whole body
-            signature: `github`, `stripe`, `slack`, `shopify` or `standard`; default: no check
+            name: a name that no other webhook has
+            description: a description for people, at most 10,000 characters
+            subject: the subject of its messages, or the beginning of that subject; required unless `vendor` gives a default
+            subject_from: the path of the rest of the subject: `body.a.b` or `header.NAME`
+            id_from: the path of the vendor's id, by which Belfry recognizes a duplicate; `body` compares the whole body
+            signature: the kind of signature to check; default: no check
             secret: the name of the signing secret: a stored secret, or one in the `--secrets-file` of the nodes
-            each: where a list is whose elements each become a message: `body` or `body.a.b`
-            vendor: sets the options below that the request leaves out, and the response to deliveries: github, meta, msgraph, sendgrid, shopify, slack, stripe, svix or twilio
+            each: the path of a list whose elements each become a message: `body` or `body.a.b`
+            vendor: sets the options that the request leaves out, and the response to deliveries: github, meta, msgraph, sendgrid, shopify, slack, stripe, svix or twilio
         """
     def delete(
         self, id: _String, *,
         if_revision: int | None = ...,
         request_id: str | None = ...,
     ) -> Deleted:
-        """Deletes a hook, so that its URL stops working.
+        """Deletes a webhook, so that its URL stops working.
 
         Args:
-            id: the id or the name of the hook
+            id: the id or the name of the webhook
             if_revision: refuses the request if the record has changed since this revision
         """
     def renew(
         self, id: _String, *,
         request_id: str | None = ...,
     ) -> Hook:
-        """Replaces the URL of a hook.
+        """Replaces the URL of a webhook.
 
         Args:
-            id: or the name
+            id: the id or the name of the webhook
         """
     def deliveries(
         self, id: _String, *,
         strong: bool | None = ...,
         request_id: str | None = ...,
     ) -> HookDeliveries:
-        """Returns the latest deliveries to a hook, accepted or refused.
+        """Returns the latest deliveries to a webhook, accepted or refused.
 
         Args:
-            id: or the name
-            strong: makes the read linearizable, also during a network split
+            id: the id or the name of the webhook
+            strong: makes the read linearizable, even during a network partition
         """
 
 class LimitOperations:
@@ -1259,23 +1259,23 @@ class LimitOperations:
         applied: AppliedInput | _Object | None = ...,
         request_id: str | None = ...,
     ) -> Limit:
-        """Creates a limit on the concurrency or the rate of some functions.
+        """Creates a concurrency limit or a rate limit for some functions.
 
         Args:
-            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
-            name: unique
-            description: for people, at most 10,000 characters
+            id: the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits
+            name: a name that no other limit has
+            description: a description for people, at most 10,000 characters
             functions: the functions whose runs count together; a function is in at most one limit
             concurrency: how many attempts may run at once
             rate: how many attempts may start in a period of `1s` or more, such as `100/1m`; they are evenly spaced
-            burst: how many starts beyond `rate` may come at once after a quiet time
-            group_by: a path into `data` or `user`, such as `data.shop`; runs without the value share one group
+            burst: how many starts beyond `rate` may come at once after a quiet period
+            group_by: the path of the value that puts runs into groups, such as `data.shop` or `user.id`; runs without the value share one group
             group_concurrency: `concurrency` for each group
             group_rate: `rate` for each group
             group_burst: `burst` for each group
-            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
-            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
-            applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
+            dry_run: checks the request and stores nothing. The response is the record as it would be
+            assume: lists ids of functions, automations and calendars that a dry run treats as existing
+            applied: the project and the file that own the record; `null` detaches it from the project
         """
     def get(
         self, id: _String = ..., *,
@@ -1288,7 +1288,7 @@ class LimitOperations:
         Args:
             id: the id or the name of the limit
             name: the whole name, in place of `id`
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     def list(
         self, *,
@@ -1303,7 +1303,7 @@ class LimitOperations:
         Args:
             limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
         """
     def count(
@@ -1319,7 +1319,7 @@ class LimitOperations:
         Args:
             limit: a count ignores it
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
         """
     def update(
@@ -1345,19 +1345,19 @@ class LimitOperations:
         Args:
             id: the id or the name of the limit
             if_revision: the request is a `conflict` if the record has changed since this revision
-            name: unique
-            description: for people, at most 10,000 characters
+            name: a name that no other limit has
+            description: a description for people, at most 10,000 characters
             functions: the functions whose runs count together; a function is in at most one limit
             concurrency: how many attempts may run at once
             rate: how many attempts may start in a period of `1s` or more, such as `100/1m`; they are evenly spaced
-            burst: how many starts beyond `rate` may come at once after a quiet time
-            group_by: a path into `data` or `user`, such as `data.shop`; runs without the value share one group
+            burst: how many starts beyond `rate` may come at once after a quiet period
+            group_by: the path of the value that puts runs into groups, such as `data.shop` or `user.id`; runs without the value share one group
             group_concurrency: `concurrency` for each group
             group_rate: `rate` for each group
             group_burst: `burst` for each group
-            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
-            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
-            applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
+            dry_run: checks the request and stores nothing. The response is the record as it would be
+            assume: lists ids of functions, automations and calendars that a dry run treats as existing
+            applied: the project and the file that own the record; `null` detaches it from the project
         """
     def delete(
         self, id: _String, *,
@@ -1372,7 +1372,7 @@ class LimitOperations:
             id: the id or the name of the limit
             if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
-            assume: as in a create
+            assume: ids of functions, automations and calendars that a dry run treats as existing
         """
     def pause(
         self, id: _String, *,
@@ -1389,7 +1389,7 @@ class LimitOperations:
             if_revision: the request is a `conflict` if the record has changed since this revision
             group: one group; default: the whole limit
             until: the time at which the pause ends; default: at limit.resume
-            reason: why, for people
+            reason: the reason, for people
         """
     def resume(
         self, id: _String, *,
@@ -1404,7 +1404,7 @@ class LimitOperations:
             id: the id or the name of the limit
             if_revision: the request is a `conflict` if the record has changed since this revision
             group: one group; default: the whole limit
-            reason: why, for people
+            reason: the reason, for people
         """
 
 class CalendarOperations:
@@ -1419,17 +1419,17 @@ class CalendarOperations:
         applied: AppliedInput | _Object | None = ...,
         request_id: str | None = ...,
     ) -> Calendar:
-        """Creates a calendar of closed days, for triggers.
+        """Creates a calendar of closed days, for schedules.
 
         Args:
-            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
-            name: unique
-            description: for people, at most 10,000 characters
-            closed: closed weekdays, `mon` to `sun`
-            dates: closed days, such as `2026-12-25`
-            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
-            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
-            applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
+            id: the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits
+            name: a name that no other calendar has
+            description: a description for people, at most 10,000 characters
+            closed: the closed weekdays, `mon` to `sun`
+            dates: the closed dates, such as `2026-12-25`
+            dry_run: checks the request and stores nothing. The response is the record as it would be
+            assume: lists ids of functions, automations and calendars that a dry run treats as existing
+            applied: the project and the file that own the record; `null` detaches it from the project
         """
     def get(
         self, id: _String = ..., *,
@@ -1442,7 +1442,7 @@ class CalendarOperations:
         Args:
             id: the id or the name of the calendar
             name: the whole name, in place of `id`
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     def list(
         self, *,
@@ -1457,7 +1457,7 @@ class CalendarOperations:
         Args:
             limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
         """
     def count(
@@ -1473,7 +1473,7 @@ class CalendarOperations:
         Args:
             limit: a count ignores it
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
         """
     def update(
@@ -1493,13 +1493,13 @@ class CalendarOperations:
         Args:
             id: the id or the name of the calendar
             if_revision: the request is a `conflict` if the record has changed since this revision
-            name: unique
-            description: for people, at most 10,000 characters
-            closed: closed weekdays, `mon` to `sun`
-            dates: closed days, such as `2026-12-25`
-            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
-            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
-            applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
+            name: a name that no other calendar has
+            description: a description for people, at most 10,000 characters
+            closed: the closed weekdays, `mon` to `sun`
+            dates: the closed dates, such as `2026-12-25`
+            dry_run: checks the request and stores nothing. The response is the record as it would be
+            assume: lists ids of functions, automations and calendars that a dry run treats as existing
+            applied: the project and the file that own the record; `null` detaches it from the project
         """
     def delete(
         self, id: _String, *,
@@ -1514,7 +1514,7 @@ class CalendarOperations:
             id: the id or the name of the calendar
             if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
-            assume: as in a create
+            assume: ids of functions, automations and calendars that a dry run treats as existing
         """
 
 class SecretOperations:
@@ -1524,11 +1524,11 @@ class SecretOperations:
         value: _String,
         request_id: str | None = ...,
     ) -> Secret:
-        """Encrypts and stores the value of a secret, for the functions and hooks that name it.
+        """Encrypts and stores the value of a secret, for the functions and webhooks that name it.
 
         Args:
-            name: that of an environment variable in capitals, such as STRIPE_KEY
-            value: text without a zero byte; no operation returns it
+            name: the name of an environment variable in capitals, such as STRIPE_KEY
+            value: a string without a zero byte; no operation returns it
         """
     def list(
         self, *,
@@ -1538,7 +1538,7 @@ class SecretOperations:
         """Lists the secrets, without their values.
 
         Args:
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     def check(
         self, id: _String | None = ..., *,
@@ -1546,12 +1546,12 @@ class SecretOperations:
         strong: bool | None = ...,
         request_id: str | None = ...,
     ) -> Variables:
-        """Tells where the names that functions and hooks use get their values, and which have none.
+        """Tells where the names that functions and webhooks use get their values, and which have none.
 
         Args:
-            id: the id of one function or hook
+            id: the id of one function or webhook
             names: in place of id: the env of a new function in the default pool
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     def delete(
         self, *,
@@ -1562,8 +1562,8 @@ class SecretOperations:
         """Deletes a secret.
 
         Args:
-            name: of the secret
-            force: `force` deletes the secret although functions or hooks name it.
+            name: the name of the secret
+            force: deletes the secret although functions or webhooks name it
         """
 
 class AutomationOperations:
@@ -1580,13 +1580,13 @@ class AutomationOperations:
         """Creates an automation, a sequence of steps.
 
         Args:
-            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
-            name: unique
-            description: for people, at most 10,000 characters
-            steps: 1 to 100 objects with `name`; one of `function`, `automation` and `wait`; and `data`, `each`, `retry`, `timeout`, `when`, `continue_on_error`
-            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
-            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
-            applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
+            id: the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits
+            name: a name that no other automation has
+            description: a description for people, at most 10,000 characters
+            steps: the steps in their order, from 1 to 100
+            dry_run: checks the request and stores nothing. The response is the record as it would be
+            assume: lists ids of functions, automations and calendars that a dry run treats as existing
+            applied: the project and the file that own the record; `null` detaches it from the project
         """
     def get(
         self, id: _String = ..., *,
@@ -1599,7 +1599,7 @@ class AutomationOperations:
         Args:
             id: the id or the name of the automation
             name: the whole name, in place of `id`
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     def list(
         self, *,
@@ -1614,7 +1614,7 @@ class AutomationOperations:
         Args:
             limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
         """
     def count(
@@ -1630,7 +1630,7 @@ class AutomationOperations:
         Args:
             limit: a count ignores it
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
         """
     def update(
@@ -1649,12 +1649,12 @@ class AutomationOperations:
         Args:
             id: the id or the name of the automation
             if_revision: the request is a `conflict` if the record has changed since this revision
-            name: unique
-            description: for people, at most 10,000 characters
-            steps: 1 to 100 objects with `name`; one of `function`, `automation` and `wait`; and `data`, `each`, `retry`, `timeout`, `when`, `continue_on_error`
-            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
-            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
-            applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
+            name: a name that no other automation has
+            description: a description for people, at most 10,000 characters
+            steps: the steps in their order, from 1 to 100
+            dry_run: checks the request and stores nothing. The response is the record as it would be
+            assume: lists ids of functions, automations and calendars that a dry run treats as existing
+            applied: the project and the file that own the record; `null` detaches it from the project
         """
     def delete(
         self, id: _String, *,
@@ -1669,7 +1669,7 @@ class AutomationOperations:
             id: the id or the name of the automation
             if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
-            assume: as in a create
+            assume: ids of functions, automations and calendars that a dry run treats as existing
         """
     def run(
         self, id: _String, *,
@@ -1686,9 +1686,9 @@ class AutomationOperations:
             id: the id or the name of the automation
             data: the arguments; in run.retry they replace those of the old run
             wait: how long the response may wait for the end of the run, such as 30s
-            try_: `try` marks a test run: run.failures leaves out its failure.
-            key: `key` is your own name for the new run. In run.retry, it selects the old run in place of `id`.
-            again: `again` says what happens while an open item or run has the same key. Defaults to refuse.
+            try_: marks a test run: run.failures leaves out its failure
+            key: the idempotency key of the new run. In run.retry, it selects the old run in place of `id`
+            again: says what happens while an unfinished item or run has the same key. Defaults to refuse
         """
 
 class UserOperations:
@@ -1710,12 +1710,12 @@ class UserOperations:
         Args:
             id: lower-case letters, digits, _ and -
             name: unique; default: the id
-            email: code reads it as `current_user.email`
-            first_name: an attribute of `current_user`
-            last_name: an attribute of `current_user`
-            organization_id: an attribute of `current_user`
-            organization_name: an attribute of `current_user`
-            permissions: strings; Belfry does not use them yet
+            email: the e-mail address; code reads it as `current_user.email`
+            first_name: code reads it as `current_user.first_name`
+            last_name: code reads it as `current_user.last_name`
+            organization_id: code reads it as `current_user.organization_id`
+            organization_name: code reads it as `current_user.organization_name`
+            permissions: strings for your code to read; Belfry itself does not use them
             is_superuser: `true` if the user may do everything
         """
     def get(
@@ -1729,7 +1729,7 @@ class UserOperations:
         Args:
             id: the id of the user
             name: the whole name, in place of `id`
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     def list(
         self, *,
@@ -1744,7 +1744,7 @@ class UserOperations:
         Args:
             limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
         """
     def count(
@@ -1760,7 +1760,7 @@ class UserOperations:
         Args:
             limit: a count ignores it
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
         """
     def update(
@@ -1783,12 +1783,12 @@ class UserOperations:
             id: lower-case letters, digits, _ and -
             if_revision: the request is a `conflict` if the record has changed since this revision
             name: unique; default: the id
-            email: code reads it as `current_user.email`
-            first_name: an attribute of `current_user`
-            last_name: an attribute of `current_user`
-            organization_id: an attribute of `current_user`
-            organization_name: an attribute of `current_user`
-            permissions: strings; Belfry does not use them yet
+            email: the e-mail address; code reads it as `current_user.email`
+            first_name: code reads it as `current_user.first_name`
+            last_name: code reads it as `current_user.last_name`
+            organization_id: code reads it as `current_user.organization_id`
+            organization_name: code reads it as `current_user.organization_name`
+            permissions: strings for your code to read; Belfry itself does not use them
             is_superuser: `true` if the user may do everything
         """
     def delete(
@@ -1803,7 +1803,7 @@ class UserOperations:
         Args:
             id: the id of the record
             if_revision: refuses the request if the record has changed since this revision
-            hand_over_to: `hand_over_to` is the id of the user who gets the triggers, rules, hooks, open items and runs, and waiting approvals. With it, the user may already be deleted: the request then hands over what still names them.
+            hand_over_to: the id of the user who gets the schedules, rules, webhooks, unfinished items and runs, and waiting approvals. With it, the user may already be deleted: the request then hands over what still names them
             dry_run: checks the request, returns the user's work, and stores nothing
         """
     def token_create(
@@ -1816,10 +1816,10 @@ class UserOperations:
         """Creates a token; only this response shows it.
 
         Args:
-            id: of the user; defaults to the caller
+            id: the id of the user; defaults to the caller
             name: a label that tells the tokens of a user apart
-            expires: `expires` is a duration such as 90d, or a time. Defaults to never.
-            only: `only` narrows the token to these operations, such as item.create. Defaults to all that the user's role allows.
+            expires: a duration such as 90d, or a time. Defaults to never
+            only: narrows the token to these operations, such as item.create. Defaults to all that the user's role allows
         """
     def token_list(
         self, id: _String | None = ..., *,
@@ -1829,8 +1829,8 @@ class UserOperations:
         """Lists the tokens of a user, without their secrets.
 
         Args:
-            id: of the user; defaults to the caller
-            strong: makes the read linearizable, also during a network split
+            id: the id of the user; defaults to the caller
+            strong: makes the read linearizable, even during a network partition
         """
     def token_delete(
         self, id: _String = ..., *,
@@ -1841,9 +1841,9 @@ class UserOperations:
         """Revokes one token of a user, or all of them.
 
         Args:
-            id: of the user; defaults to the caller
-            token: its id, or the token itself
-            all: `all` deletes all tokens, links and sessions of the user at once, in place of `token`.
+            id: the id of the user; defaults to the caller
+            token: the id of the token, or the token itself
+            all: deletes all tokens, links and sessions of the user at once, in place of `token`
         """
     def link(
         self, id: _String | None = ..., *,
@@ -1852,7 +1852,7 @@ class UserOperations:
         """Creates a link that logs a user in to the web UI once.
 
         Args:
-            id: of the user; defaults to the caller
+            id: the id of the user; defaults to the caller
         """
     def set_role(
         self, id: _String, *,
@@ -1873,7 +1873,7 @@ class UserOperations:
         """Returns the roles of users.
 
         Args:
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     def identity_link(
         self, id: _String, *,
@@ -1885,10 +1885,10 @@ class UserOperations:
         """Lets a single sign-on account log in as an existing user.
 
         Args:
-            id: of the user
-            identity: `identity` is the code that a refused login shows, or the id of the user that the person's first login has created.
-            issuer: `issuer` is the provider's URL, exactly as in --oidc-issuer. With subject, it takes the place of identity.
-            subject: `subject` is the claim "sub" of the person. Belfry stores only a hash of it.
+            id: the id of the user
+            identity: the code that a refused login shows, or the id of the user that the person's first login has created
+            issuer: the provider's URL, exactly as in --oidc-issuer. With subject, it takes the place of identity
+            subject: the claim "sub" of the person. Belfry stores only a hash of it
         """
     def identity_list(
         self, id: _String | None = ..., *,
@@ -1898,8 +1898,8 @@ class UserOperations:
         """Lists the single sign-on accounts, each with the user that it logs in as.
 
         Args:
-            id: of a user; defaults to all users
-            strong: makes the read linearizable, also during a network split
+            id: the id of a user; defaults to all users
+            strong: makes the read linearizable, even during a network partition
         """
     def identity_unlink(
         self, id: _String, *,
@@ -1909,8 +1909,8 @@ class UserOperations:
         """Undoes the link of a single sign-on account, and ends the sessions that began with it.
 
         Args:
-            id: of the user
-            identity: from user.identity_list
+            id: the id of the user
+            identity: the identity, as user.identity_list shows it
         """
     def me(
         self, *,
@@ -1920,7 +1920,7 @@ class UserOperations:
         """Returns the calling user, such as the owner of the token.
 
         Args:
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
 
 class RunOperations:
@@ -1937,8 +1937,8 @@ class RunOperations:
         Args:
             id: the id or the name of the run
             name: the whole name, in place of `id`
-            key: of an item or a run: the open one, or else the newest
-            strong: makes the read linearizable, also during a network split
+            key: in place of `id`: selects the unfinished item or run with this key, or else the newest
+            strong: makes the read linearizable, even during a network partition
             wait: how long the response may wait, such as `30s`
         """
     def list(
@@ -1980,15 +1980,15 @@ class RunOperations:
         Args:
             limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
-            key: a key, or its beginning and a *
+            key: selects by key; with * at its end, by the beginning of the key
             rule: selects the runs whose items this rule has made
             status: selects the runs with this status
-            trigger: selects the runs of this trigger, by id or name
+            trigger: selects the runs of this schedule, by id or name
             item: selects the run of this item, by id or name
             function: selects the runs of this function or automation
-            running_user: `running_user` selects runs as this user.
+            running_user: selects runs as this user
             since: selects the runs that were created at or after this time
             until: selects the runs that were created before this time
             due_after: selects the runs whose scheduled_for is at or after this time
@@ -1996,18 +1996,18 @@ class RunOperations:
             ended_since: selects the runs that ended at or after this time
             ended_until: selects the runs that ended before this time
             expired_since: selects the runs that missed their start_within since this time, and have no rerun
-            unresolved: `unresolved` selects failed runs that still need attention: no rerun has completed, and no run of the same trigger that began after the failure.
-            failure: `failure` is the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `168h`.
-            called_by: selects the runs that steps of the one with this id have started
+            unresolved: selects failed runs that still need attention: no rerun has completed, and no run of the same schedule that began after the failure
+            failure: the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `7d`
+            called_by: selects the runs that steps of the run with this id have started
             waiting: selects the runs that wait in a step
-            approver: `approver` selects the runs that wait for a signal from the user with this id.
-            top_level: `top_level` leaves out the runs that steps have started. Their callers count them in the field called.
-            untriggered: `untriggered` selects the runs of items and calls.
+            approver: selects the runs that wait for a signal from the user with this id
+            top_level: leaves out the runs that steps have started. Their callers count them in the field called
+            untriggered: selects the runs of items and calls
             in_stats: selects the runs that run.stats counts
-            retry_of: selects the runs that repeat the one with this id
-            batch: `batch` selects the runs that one `run.retry_many` started: see RetriedMany.
+            retry_of: selects the reruns of the run with this id
+            batch: selects the runs that one `run.retry_many` started, by the value in its response
             where: selects by values in the data; only for list and count
-            data: show the input of each run, too
+            data: adds the data of each run to the response
         """
     def count(
         self, *,
@@ -2048,15 +2048,15 @@ class RunOperations:
         Args:
             limit: a count ignores it
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
-            key: a key, or its beginning and a *
+            key: selects by key; with * at its end, by the beginning of the key
             rule: selects the runs whose items this rule has made
             status: selects the runs with this status
-            trigger: selects the runs of this trigger, by id or name
+            trigger: selects the runs of this schedule, by id or name
             item: selects the run of this item, by id or name
             function: selects the runs of this function or automation
-            running_user: `running_user` selects runs as this user.
+            running_user: selects runs as this user
             since: selects the runs that were created at or after this time
             until: selects the runs that were created before this time
             due_after: selects the runs whose scheduled_for is at or after this time
@@ -2064,18 +2064,18 @@ class RunOperations:
             ended_since: selects the runs that ended at or after this time
             ended_until: selects the runs that ended before this time
             expired_since: selects the runs that missed their start_within since this time, and have no rerun
-            unresolved: `unresolved` selects failed runs that still need attention: no rerun has completed, and no run of the same trigger that began after the failure.
-            failure: `failure` is the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `168h`.
-            called_by: selects the runs that steps of the one with this id have started
+            unresolved: selects failed runs that still need attention: no rerun has completed, and no run of the same schedule that began after the failure
+            failure: the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `7d`
+            called_by: selects the runs that steps of the run with this id have started
             waiting: selects the runs that wait in a step
-            approver: `approver` selects the runs that wait for a signal from the user with this id.
-            top_level: `top_level` leaves out the runs that steps have started. Their callers count them in the field called.
-            untriggered: `untriggered` selects the runs of items and calls.
+            approver: selects the runs that wait for a signal from the user with this id
+            top_level: leaves out the runs that steps have started. Their callers count them in the field called
+            untriggered: selects the runs of items and calls
             in_stats: selects the runs that run.stats counts
-            retry_of: selects the runs that repeat the one with this id
-            batch: `batch` selects the runs that one `run.retry_many` started: see RetriedMany.
+            retry_of: selects the reruns of the run with this id
+            batch: selects the runs that one `run.retry_many` started, by the value in its response
             where: selects by values in the data; only for list and count
-            data: show the input of each run, too
+            data: adds the data of each run to the response
         """
     def timeline(
         self, *,
@@ -2090,12 +2090,12 @@ class RunOperations:
         """Returns past runs and future starts, grouped for a chart.
 
         Args:
-            since: default: `6h` ago
-            until: default: in `6h`
-            rows: at most; default: `30`
-            trigger: only this one, by id or name
-            function: only this function or automation
-            strong: makes the read linearizable, also during a network split
+            since: the start of the period; default: `6h` ago
+            until: the end of the period; default: in `6h`
+            rows: the most rows to return, up to `50`; default: `30`
+            trigger: selects the row of this schedule, by id or name
+            function: selects the rows of this function or automation
+            strong: makes the read linearizable, even during a network partition
         """
     def recent(
         self, *,
@@ -2104,12 +2104,12 @@ class RunOperations:
         strong: bool | None = ...,
         request_id: str | None = ...,
     ) -> RecentRuns:
-        """Returns the newest runs of some triggers.
+        """Returns the newest runs of some schedules.
 
         Args:
-            triggers: ids, at most `100`
-            limit: for each trigger; default: `12`
-            strong: makes the read linearizable, also during a network split
+            triggers: the ids of the schedules, at most `100`
+            limit: the most runs for each schedule, up to `50`; default: `12`
+            strong: makes the read linearizable, even during a network partition
         """
     def stats(
         self, *,
@@ -2119,13 +2119,13 @@ class RunOperations:
         strong: bool | None = ...,
         request_id: str | None = ...,
     ) -> StatsView:
-        """Returns the counts and durations of the runs of a trigger or a function.
+        """Returns the counts and durations of the runs of a schedule or a function.
 
         Args:
-            trigger: only its runs, by id or name
-            function: only the runs of this function or automation
-            since: runs that ended since then; default: `30` days, which begin at midnight UTC
-            strong: makes the read linearizable, also during a network split
+            trigger: selects the runs of this schedule, by id or name
+            function: selects the runs of this function or automation
+            since: selects the runs that ended since this time; default: `30` days, which begin at midnight UTC
+            strong: makes the read linearizable, even during a network partition
         """
     def failures(
         self, *,
@@ -2138,10 +2138,10 @@ class RunOperations:
         """Returns failures, grouped by error, and other work that needs attention.
 
         Args:
-            since: runs that failed since then; default: `168h` ago
-            limit: at most so many; default: `100`
-            strong: makes the read linearizable, also during a network split
-            overdue_after: `overdue_after` is how late blocked work must be to need attention, such as "30s"; default: `5m`.
+            since: selects the runs that failed since this time; default: `7d` ago
+            limit: the most failures to return; default: `100`
+            strong: makes the read linearizable, even during a network partition
+            overdue_after: how late blocked work must be to need attention, such as "30s"; default: `5m`
         """
     def resolve(
         self, id: _String = ..., *,
@@ -2181,8 +2181,8 @@ class RunOperations:
             id: the id or the name of the run
             name: the whole name, in place of `id`
             key: in place of `id`
-            strong: makes the read linearizable, also during a network split
-            attempt: default: the last one, and those that follow
+            strong: makes the read linearizable, even during a network partition
+            attempt: the number of the attempt; default: the last one, and those that follow
             after: the field next of the previous response
             wait: how long the response may wait, such as `30s`
         """
@@ -2197,7 +2197,7 @@ class RunOperations:
         Args:
             id: the id or the name of the run
             key: in place of `id`
-            reason: why, for people
+            reason: the reason, for people
         """
     def cancel_many(
         self, *,
@@ -2233,18 +2233,18 @@ class RunOperations:
         dry_run: bool = ...,
         request_id: str | None = ...,
     ) -> CanceledMany:
-        """Cancels all open runs that match the filters.
+        """Cancels all unfinished runs that match the filters.
 
         Args:
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
-            key: a key, or its beginning and a *
+            key: selects by key; with * at its end, by the beginning of the key
             rule: selects the runs whose items this rule has made
             status: selects the runs with this status
-            trigger: selects the runs of this trigger, by id or name
+            trigger: selects the runs of this schedule, by id or name
             item: selects the run of this item, by id or name
             function: selects the runs of this function or automation
-            running_user: `running_user` selects runs as this user.
+            running_user: selects runs as this user
             since: selects the runs that were created at or after this time
             until: selects the runs that were created before this time
             due_after: selects the runs whose scheduled_for is at or after this time
@@ -2252,19 +2252,19 @@ class RunOperations:
             ended_since: selects the runs that ended at or after this time
             ended_until: selects the runs that ended before this time
             expired_since: selects the runs that missed their start_within since this time, and have no rerun
-            unresolved: `unresolved` selects failed runs that still need attention: no rerun has completed, and no run of the same trigger that began after the failure.
-            failure: `failure` is the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `168h`.
-            called_by: selects the runs that steps of the one with this id have started
+            unresolved: selects failed runs that still need attention: no rerun has completed, and no run of the same schedule that began after the failure
+            failure: the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `7d`
+            called_by: selects the runs that steps of the run with this id have started
             waiting: selects the runs that wait in a step
-            approver: `approver` selects the runs that wait for a signal from the user with this id.
-            top_level: `top_level` leaves out the runs that steps have started. Their callers count them in the field called.
-            untriggered: `untriggered` selects the runs of items and calls.
+            approver: selects the runs that wait for a signal from the user with this id
+            top_level: leaves out the runs that steps have started. Their callers count them in the field called
+            untriggered: selects the runs of items and calls
             in_stats: selects the runs that run.stats counts
-            retry_of: selects the runs that repeat the one with this id
-            batch: `batch` selects the runs that one `run.retry_many` started: see RetriedMany.
+            retry_of: selects the reruns of the run with this id
+            batch: selects the runs that one `run.retry_many` started, by the value in its response
             ids: selects these runs; an empty list selects none
-            runs_only: `runs_only` spares the items that have not begun, so the request cancels only what run.list shows.
-            reason: why, for people
+            runs_only: spares the items that have not begun, so the request cancels only what run.list shows
+            reason: the reason, for people
             dry_run: stores nothing, and shows what the request would do
         """
     def signal(
@@ -2275,14 +2275,14 @@ class RunOperations:
         step: _String | None = ...,
         request_id: str | None = ...,
     ) -> Run:
-        """Sends a signal, such as an approval, to an open run; an approver needs no role to send it by id.
+        """Sends a signal, such as an approval, to an unfinished run; an approver needs no role to send it by id.
 
         Args:
             id: the id or the name of the run, or the id of its item
             key: in place of `id`
             name: the name of the signal, such as approved
             data: what the waiting code receives
-            step: `step`, if given, must be the step in which the run waits for this signal. So a second click does not answer the next wait.
+            step: `step`, if given, must be the step in which the run waits for this signal. So a second click does not answer the next wait
         """
     def skip(
         self, id: _String = ..., *,
@@ -2296,8 +2296,8 @@ class RunOperations:
         Args:
             id: the id or the name of the run, or the id of its item
             key: in place of `id`
-            step: `step`, if given, must be the step in which the run waits. So two people do not skip two waits.
-            retry: `retry` ends only the wait for a retry, or the run's own snooze. So a duplicate cannot skip a later sleep or approval.
+            step: `step`, if given, must be the step in which the run waits. So two people do not skip two waits
+            retry: ends only the wait for a retry, or the run's own snooze. So a duplicate cannot skip a later sleep or approval
         """
     def retry(
         self, id: _String = ..., *,
@@ -2315,10 +2315,10 @@ class RunOperations:
             id: the id or the name of the run
             data: the arguments; in run.retry they replace those of the old run
             wait: how long the response may wait for the end of the run, such as 30s
-            try_: `try` marks a test run: run.failures leaves out its failure.
-            once: `once` makes run.retry refuse a run that already has a rerun. The error names that rerun.
-            key: `key` is your own name for the new run. In run.retry, it selects the old run in place of `id`.
-            keep_steps: `keep_steps` is for run.retry: the new run has the steps that the old one has finished, and the newest code.
+            try_: marks a test run: run.failures leaves out its failure
+            once: makes run.retry refuse a run that already has a rerun. The error names that rerun
+            key: the idempotency key of the new run. In run.retry, it selects the old run in place of `id`
+            keep_steps: lets a rerun keep the steps that the old run has finished
         """
     def retry_many(
         self, *,
@@ -2357,15 +2357,15 @@ class RunOperations:
         """Reruns the matching runs: unresolved failures, or all with a given status.
 
         Args:
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
-            key: a key, or its beginning and a *
+            key: selects by key; with * at its end, by the beginning of the key
             rule: selects the runs whose items this rule has made
             status: selects the runs with this status
-            trigger: selects the runs of this trigger, by id or name
+            trigger: selects the runs of this schedule, by id or name
             item: selects the run of this item, by id or name
             function: selects the runs of this function or automation
-            running_user: `running_user` selects runs as this user.
+            running_user: selects runs as this user
             since: selects the runs that were created at or after this time
             until: selects the runs that were created before this time
             due_after: selects the runs whose scheduled_for is at or after this time
@@ -2373,20 +2373,20 @@ class RunOperations:
             ended_since: selects the runs that ended at or after this time
             ended_until: selects the runs that ended before this time
             expired_since: selects the runs that missed their start_within since this time, and have no rerun
-            unresolved: `unresolved` selects failed runs that still need attention: no rerun has completed, and no run of the same trigger that began after the failure.
-            failure: `failure` is the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `168h`.
-            called_by: selects the runs that steps of the one with this id have started
+            unresolved: selects failed runs that still need attention: no rerun has completed, and no run of the same schedule that began after the failure
+            failure: the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `7d`
+            called_by: selects the runs that steps of the run with this id have started
             waiting: selects the runs that wait in a step
-            approver: `approver` selects the runs that wait for a signal from the user with this id.
-            top_level: `top_level` leaves out the runs that steps have started. Their callers count them in the field called.
-            untriggered: `untriggered` selects the runs of items and calls.
+            approver: selects the runs that wait for a signal from the user with this id
+            top_level: leaves out the runs that steps have started. Their callers count them in the field called
+            untriggered: selects the runs of items and calls
             in_stats: selects the runs that run.stats counts
-            retry_of: selects the runs that repeat the one with this id
-            batch: `batch` selects the runs that one `run.retry_many` started: see RetriedMany.
+            retry_of: selects the reruns of the run with this id
+            batch: selects the runs that one `run.retry_many` started, by the value in its response
             ids: selects these runs; an empty list selects none
             dry_run: stores nothing, and shows what the request would do
             keep_steps: each new run keeps the steps that the old one has finished
-            seq: `seq` is that of a `dry_run`. With it, the request repeats only runs that the `dry_run` counted: neither what failed later, nor what somebody has repeated meanwhile.
+            seq: comes from the response to a dry run. With it, the request reruns only runs that the dry run counted, and leaves out those that another request has rerun meanwhile
         """
 
 class MessageOperations:
@@ -2402,8 +2402,8 @@ class MessageOperations:
         Args:
             subject: words with dots between them, such as crm.lead.created
             data: an object, which rules read as event
-            id: `id` is the sender's own id of the message. A message with the subject and the id of a stored one is a repetition, at any age: it is answered like the first one, and does nothing. In JSON it may be a number.
-            rule: `rule` is the id or the name of the only rule that sees the message. It needs the role editor. If that rule fails on the message or would drop it, the message is refused.
+            id: the sender's own id of the message. A message with the subject and the id of a stored one is a duplicate, at any age: it gets the first response again, and does nothing. In JSON it may be a number
+            rule: the id or the name of the only rule that sees the message. It needs the role editor. If that rule fails on the message or would drop it, the message is refused
         """
     def send_many(
         self, *,
@@ -2423,7 +2423,7 @@ class MessageOperations:
         """Returns the subjects of recent messages that matched no rule.
 
         Args:
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
 
 class ProjectOperations:
@@ -2439,9 +2439,9 @@ class ProjectOperations:
 
         Args:
             changes: at most `1000`, one for each record
-            allow: `allow` names the hazards that the caller accepts.
-            dry_run: `dry_run` stores nothing. Its response has an error for each change that would be refused.
-            assume: `assume` tells a dry run about records that will be stored before the deploy.
+            allow: names the hazards that the caller accepts
+            dry_run: stores nothing. Its response has an error for each change that would be refused
+            assume: tells a dry run about records that will be stored before the deploy
         """
 
 class AuditOperations:
@@ -2467,16 +2467,16 @@ class AuditOperations:
             entity: selects the events of one entity, such as item
             id: selects the events of one record
             actor: the id of the user who caused it
-            by_users: `by_users` leaves out what Belfry did by itself, such as the runs of schedules.
-            verbs: `verbs` are the last words of the types to show, such as "paused"; none means all.
-            upkeep: `upkeep` includes the events that only keep a cut log complete, such as restated. `verbs` may name them, too.
+            by_users: leaves out what Belfry did by itself, such as the runs of schedules
+            verbs: selects events by the last word of their type, such as "paused". Defaults to all
+            upkeep: includes the events that only keep a pruned log complete, such as restated. `verbs` may name them, too
             newest: lists the newest events first
             names: adds the names of the records to the response
             since: selects the events from this time on
             until: selects the events before this time
-            after: the place of an event, or the field next of the previous page
+            after: the position of an event, or the field next of the previous page
             limit: the most entries in a page: 100 by default, at most 1,000
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     def at(
         self, id: _String, *,
@@ -2493,7 +2493,7 @@ class AuditOperations:
             id: the id of the record
             time: the time at which to show the record; give this or `seq`
             seq: the sequence of a commit, in place of `time`
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     def verify(
         self, id: _String | None = ..., *,
@@ -2505,20 +2505,20 @@ class AuditOperations:
         """Starts a verification of the event log, or returns its progress and verdict.
 
         Args:
-            id: the id of an earlier response, to get the progress of that verification
-            seal: from audit.seal: also checks that the log up to there is unchanged
+            id: the id of a verification from an earlier response, to get its progress
+            seal: a log checksum from audit.seal: also checks that the log up to there is unchanged
             wait: how long the response may wait, such as `30s`
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     def seal(
         self, *,
         strong: bool | None = ...,
         request_id: str | None = ...,
     ) -> Seal:
-        """Returns the running hash of the event log, to prove later that it is unchanged.
+        """Returns the log checksum, a running hash of all events, to prove later that it is unchanged.
 
         Args:
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
 
 class HistoryOperations:
@@ -2548,10 +2548,10 @@ class ClusterOperations:
         strong: bool | None = ...,
         request_id: str | None = ...,
     ) -> ClusterStatus:
-        """Returns the nodes, executors, limits and problems of the cluster.
+        """Returns the nodes, executors, size limits and problems of the cluster.
 
         Args:
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     def settings(
         self, *,
@@ -2561,7 +2561,7 @@ class ClusterOperations:
         """Returns the flags of a member whose settings most members share, without secrets.
 
         Args:
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     def remove(
         self, *,
@@ -2593,7 +2593,7 @@ class ClusterOperations:
 
         Args:
             name: the name of a node or an executor; default: the whole cluster
-            undo: end the drain with this name
+            undo: ends the drain with this name
         """
     def drains(
         self, *,
@@ -2603,7 +2603,7 @@ class ClusterOperations:
         """Returns the drains, and the runs for which they still wait.
 
         Args:
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     def resume(
         self, *,
@@ -2630,7 +2630,7 @@ class ClusterOperations:
 
         Args:
             stream: `events` or `output`
-            to: it begins with _INBOX. On an external NATS it may be empty: request each chunk at `to` of the response
+            to: the subject that gets the chunks; it begins with _INBOX. On an external NATS it may be empty: request each chunk at `to` of the response
         """
     def record_backup(
         self, *,
@@ -2641,8 +2641,8 @@ class ClusterOperations:
         """Records a complete backup, which cluster.status then shows.
 
         Args:
-            seq: of the backup's last message
-            bytes: of its file
+            seq: the sequence of the backup's last commit
+            bytes: the size of its file
         """
 
 class Entities:
@@ -2902,29 +2902,29 @@ class AsyncFunctionOperations:
         """Checks Python code, and stores it as a function.
 
         Args:
-            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
-            name: unique
-            description: for people, at most 10,000 characters
-            code: Python with `execute(current_user, **kwargs)`, at most 256 KiB
-            timeout: for each attempt; at most `7d`
-            memory_limit: resident memory of all processes of a run; at least `16MiB`
-            retry: see retry
-            on_executor_loss: `retry` or `fail`: what happens when the executor of a run is lost
-            pool: name of the executors that may run it
-            isolation: `warm` reuses a process for one version and user, `shared` also across users and shared functions, `fresh` never
-            sandbox: `none`, `process`, `restricted` or `isolated`: the lowest level that it accepts; `""` for the executor's default
-            cpu_limit: processor time of a run; `0s` for no limit
-            process_limit: most processes and threads of a run
-            file_limit: most open files of a process
-            file_size_limit: of each file that a run writes; `0B` for no limit
-            output_limit: from `1KiB` to `1MiB`
-            env: names of the environment variables that the code gets: stored secrets, or variables of the executor
-            slots: most runs at once on each executor with automatic slots, up to 1000; absent or 0 for the executor's base slots
-            files: modules and data beside the code: an object from path to text, see files; absent if empty, and in lists
-            lock: the packages that the code needs, as a requirements text with hashes; absent if empty, and in lists
-            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
-            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
-            applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
+            id: the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits
+            name: a name that no other function has
+            description: a description for people, at most 10,000 characters
+            code: Python code that defines `execute(current_user, **kwargs)`, at most 256 KiB
+            timeout: how long each attempt may take; at most `7d`
+            memory_limit: the most resident memory of all processes of a run; at least `16MiB`
+            retry: how failed attempts are retried
+            on_executor_loss: whether a run is retried or fails when its executor is lost
+            pool: the pool of executors that may run it
+            isolation: `warm` reuses a process for one version and user, `shared` also across users and shared functions, and `fresh` never reuses one
+            sandbox: the lowest sandbox level that it accepts; `""` for the executor's default
+            cpu_limit: the most processor time of a run; `0s` for no limit
+            process_limit: the most processes and threads of a run
+            file_limit: the most open files of each process
+            file_size_limit: the largest file that a run may write; `0B` for no limit
+            output_limit: how much Belfry keeps of the beginning of a long output, from `1KiB` to `1MiB`
+            env: the names of the environment variables that the code gets: stored secrets, or variables of the executor
+            slots: the most runs at once on each executor with automatic slots, up to 1,000; absent or 0 for the executor's base slots
+            files: modules and data beside the code, as an object from path to content; absent if empty, and in lists
+            lock: the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists
+            dry_run: checks the request and stores nothing. The response is the record as it would be
+            assume: lists ids of functions, automations and calendars that a dry run treats as existing
+            applied: the project and the file that own the record; `null` detaches it from the project
         """
     async def get(
         self, id: _String = ..., *,
@@ -2937,7 +2937,7 @@ class AsyncFunctionOperations:
         Args:
             id: the id or the name of the function
             name: the whole name, in place of `id`
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     async def list(
         self, *,
@@ -2952,7 +2952,7 @@ class AsyncFunctionOperations:
         Args:
             limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
         """
     async def count(
@@ -2968,7 +2968,7 @@ class AsyncFunctionOperations:
         Args:
             limit: a count ignores it
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
         """
     async def update(
@@ -3004,28 +3004,28 @@ class AsyncFunctionOperations:
         Args:
             id: the id or the name of the function
             if_revision: the request is a `conflict` if the record has changed since this revision
-            name: unique
-            description: for people, at most 10,000 characters
-            code: Python with `execute(current_user, **kwargs)`, at most 256 KiB
-            timeout: for each attempt; at most `7d`
-            memory_limit: resident memory of all processes of a run; at least `16MiB`
-            retry: see retry
-            on_executor_loss: `retry` or `fail`: what happens when the executor of a run is lost
-            pool: name of the executors that may run it
-            isolation: `warm` reuses a process for one version and user, `shared` also across users and shared functions, `fresh` never
-            sandbox: `none`, `process`, `restricted` or `isolated`: the lowest level that it accepts; `""` for the executor's default
-            cpu_limit: processor time of a run; `0s` for no limit
-            process_limit: most processes and threads of a run
-            file_limit: most open files of a process
-            file_size_limit: of each file that a run writes; `0B` for no limit
-            output_limit: from `1KiB` to `1MiB`
-            env: names of the environment variables that the code gets: stored secrets, or variables of the executor
-            slots: most runs at once on each executor with automatic slots, up to 1000; absent or 0 for the executor's base slots
-            files: modules and data beside the code: an object from path to text, see files; absent if empty, and in lists
-            lock: the packages that the code needs, as a requirements text with hashes; absent if empty, and in lists
-            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
-            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
-            applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
+            name: a name that no other function has
+            description: a description for people, at most 10,000 characters
+            code: Python code that defines `execute(current_user, **kwargs)`, at most 256 KiB
+            timeout: how long each attempt may take; at most `7d`
+            memory_limit: the most resident memory of all processes of a run; at least `16MiB`
+            retry: how failed attempts are retried
+            on_executor_loss: whether a run is retried or fails when its executor is lost
+            pool: the pool of executors that may run it
+            isolation: `warm` reuses a process for one version and user, `shared` also across users and shared functions, and `fresh` never reuses one
+            sandbox: the lowest sandbox level that it accepts; `""` for the executor's default
+            cpu_limit: the most processor time of a run; `0s` for no limit
+            process_limit: the most processes and threads of a run
+            file_limit: the most open files of each process
+            file_size_limit: the largest file that a run may write; `0B` for no limit
+            output_limit: how much Belfry keeps of the beginning of a long output, from `1KiB` to `1MiB`
+            env: the names of the environment variables that the code gets: stored secrets, or variables of the executor
+            slots: the most runs at once on each executor with automatic slots, up to 1,000; absent or 0 for the executor's base slots
+            files: modules and data beside the code, as an object from path to content; absent if empty, and in lists
+            lock: the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists
+            dry_run: checks the request and stores nothing. The response is the record as it would be
+            assume: lists ids of functions, automations and calendars that a dry run treats as existing
+            applied: the project and the file that own the record; `null` detaches it from the project
             version: read-only: only its current value is accepted
         """
     async def delete(
@@ -3041,7 +3041,7 @@ class AsyncFunctionOperations:
             id: the id or the name of the function
             if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
-            assume: as in a create
+            assume: ids of functions, automations and calendars that a dry run treats as existing
         """
     async def versions(
         self, id: _String = ..., *,
@@ -3056,7 +3056,7 @@ class AsyncFunctionOperations:
             id: the id or the name of the function
             name: the whole name, in place of `id`
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     async def run(
         self, id: _String, *,
@@ -3073,9 +3073,9 @@ class AsyncFunctionOperations:
             id: the id or the name of the function
             data: the arguments; in run.retry they replace those of the old run
             wait: how long the response may wait for the end of the run, such as 30s
-            try_: `try` marks a test run: run.failures leaves out its failure.
-            key: `key` is your own name for the new run. In run.retry, it selects the old run in place of `id`.
-            again: `again` says what happens while an open item or run has the same key. Defaults to refuse.
+            try_: marks a test run: run.failures leaves out its failure
+            key: the idempotency key of the new run. In run.retry, it selects the old run in place of `id`
+            again: says what happens while an unfinished item or run has the same key. Defaults to refuse
         """
     async def run_draft(
         self, id: _String, *,
@@ -3092,10 +3092,10 @@ class AsyncFunctionOperations:
         Args:
             id: the id or the name of the function
             code: the unsaved code
-            files: `files` replaces the function's files for this run. Defaults to the saved ones.
-            lock: `lock` names the packages for this run. Defaults to the lock that saving the code would give.
+            files: replaces the function's files for this run. Defaults to the saved ones
+            lock: names the packages for this run. Defaults to the lock that saving the code would give
             data: the arguments
-            with_retries: `with_retries` applies the function's retry. By default, the first failure ends the run.
+            with_retries: applies the function's retry. By default, the first failure ends the run
             wait: how long the response may wait for the end of the run, such as 30s
         """
     async def parameters(
@@ -3108,17 +3108,17 @@ class AsyncFunctionOperations:
 
         Args:
             code: the code, which need not compile
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     async def templates(
         self, *,
         strong: bool | None = ...,
         request_id: str | None = ...,
     ) -> FunctionTemplates:
-        """Returns the templates of functions that send messages to people.
+        """Returns the templates of functions that send notifications.
 
         Args:
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     async def lock(
         self, *,
@@ -3136,7 +3136,7 @@ class AsyncFunctionOperations:
             name: the name of the function, for error messages
             pool: the pool whose executor resolves the dependencies; default: "default"
             prefer: a lock whose versions stay if they can
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     async def resume(
         self, id: _String, *,
@@ -3149,7 +3149,7 @@ class AsyncFunctionOperations:
         Args:
             id: the id or the name of the function
             if_revision: the request is a `conflict` if the record has changed since this revision
-            reason: why, for people
+            reason: the reason, for people
         """
 
 class AsyncTriggerOperations:
@@ -3180,33 +3180,33 @@ class AsyncTriggerOperations:
         applied: AppliedInput | _Object | None = ...,
         request_id: str | None = ...,
     ) -> Trigger:
-        """Creates a trigger, which runs a function or an automation on a cron schedule.
+        """Creates a schedule, which runs a function or an automation at the times of a cron expression.
 
         Args:
-            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
-            name: at most 200 characters; need not be unique
-            description: for people, at most 10,000 characters
-            cron_schedule: five or six fields, a macro such as `@daily`, or `@every 90m`
-            time_zone: whose clocks `cron_schedule` means, such as `Europe/Berlin`; without it `UTC`
-            function: the function that it runs; or give `automation`
-            automation: in place of `function`
-            data: an object: the arguments of the function, at most 256 KiB
+            id: the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits
+            name: a name of at most 200 characters; it need not be unique
+            description: a description for people, at most 10,000 characters
+            cron_schedule: the cron expression: five or six fields, a macro such as `@daily`, or `@every 90m`
+            time_zone: the time zone of `cron_schedule`, such as `Europe/Berlin`; default: `UTC`
+            function: the function to run; give this or `automation`
+            automation: the automation to run, in place of `function`
+            data: the arguments of the function, at most 256 KiB
             active: `false` while it is paused
             running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
-            overlap: `skip`, `queue` or `allow`: while another run has not ended, an occurrence is skipped, waits, or runs
-            catch_up: `latest`, `all` or `none`: what runs after an outage
-            catch_up_window: how old an occurrence may be to be caught up; `1m` to `366d`
-            jitter: delays each occurrence by a random time up to this; at most `1d`
-            starts_at: no occurrence before this time; without an offset, it is local in `time_zone`
-            ends_at: no occurrence after this time; as `starts_at`
-            retry: see retry; default: the function's
-            priority: of its runs, as of items
-            start_within: a run that has not begun this long after its time is canceled as `expired`
-            calendar: a calendar, whose days are local in `time_zone`
-            on_closed: `skip` or `next`: an occurrence on a closed day is left out, or moves to the next open day
-            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
-            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
-            applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
+            overlap: whether a due time is skipped, waits or runs while another run is unfinished
+            catch_up: which missed due times run after an outage
+            catch_up_window: how old a missed due time may be and still run, from `1m` to `366d`
+            jitter: delays each run by a random time up to this; at most `1d`
+            starts_at: no due time comes before this time; without an offset, it is local in `time_zone`
+            ends_at: no due time comes after this time; without an offset, it is local in `time_zone`
+            retry: how failed attempts are retried; default: as the function says
+            priority: the priority of its runs: among the runs that are due, those with the highest number run first
+            start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
+            calendar: a calendar of closed days, which are local in `time_zone`
+            on_closed: whether a due time on a closed day is skipped, or moves to the next open day; default with a calendar: `skip`
+            dry_run: checks the request and stores nothing. The response is the record as it would be
+            assume: lists ids of functions, automations and calendars that a dry run treats as existing
+            applied: the project and the file that own the record; `null` detaches it from the project
         """
     async def get(
         self, id: _String = ..., *,
@@ -3214,12 +3214,12 @@ class AsyncTriggerOperations:
         strong: bool | None = ...,
         request_id: str | None = ...,
     ) -> Trigger:
-        """Returns a trigger.
+        """Returns a schedule.
 
         Args:
-            id: the id or the name of the trigger
+            id: the id or the name of the schedule
             name: the whole name, in place of `id`
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     async def list(
         self, *,
@@ -3232,16 +3232,16 @@ class AsyncTriggerOperations:
         time_zone: _String | None = ...,
         request_id: str | None = ...,
     ) -> TriggerPage:
-        """Returns a page of triggers, newest first.
+        """Returns a page of schedules, newest first.
 
         Args:
             limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
-            active: selects the active or the paused triggers
-            function: selects the triggers of this function or automation
+            strong: makes the read linearizable, even during a network partition
+            active: selects the active or the paused schedules
+            function: selects the schedules of this function or automation
             name: a part of the name, in upper or lower case
-            time_zone: such as Europe/Berlin, or UTC
+            time_zone: selects the schedules in this time zone, such as Europe/Berlin or UTC
         """
     async def count(
         self, *,
@@ -3254,16 +3254,16 @@ class AsyncTriggerOperations:
         time_zone: _String | None = ...,
         request_id: str | None = ...,
     ) -> Counted:
-        """Counts the triggers that trigger.list would return.
+        """Counts the schedules that trigger.list would return.
 
         Args:
             limit: a count ignores it
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
-            active: selects the active or the paused triggers
-            function: selects the triggers of this function or automation
+            strong: makes the read linearizable, even during a network partition
+            active: selects the active or the paused schedules
+            function: selects the schedules of this function or automation
             name: a part of the name, in upper or lower case
-            time_zone: such as Europe/Berlin, or UTC
+            time_zone: selects the schedules in this time zone, such as Europe/Berlin or UTC
         """
     async def update(
         self, id: _String, *,
@@ -3295,34 +3295,34 @@ class AsyncTriggerOperations:
         next_run: _Time | None = ...,
         request_id: str | None = ...,
     ) -> Trigger:
-        """Changes the given fields of a trigger.
+        """Changes the given fields of a schedule.
 
         Args:
-            id: the id or the name of the trigger
+            id: the id or the name of the schedule
             if_revision: the request is a `conflict` if the record has changed since this revision
-            name: at most 200 characters; need not be unique
-            description: for people, at most 10,000 characters
-            cron_schedule: five or six fields, a macro such as `@daily`, or `@every 90m`
-            time_zone: whose clocks `cron_schedule` means, such as `Europe/Berlin`; without it `UTC`
-            function: the function that it runs; or give `automation`
-            automation: in place of `function`
-            data: an object: the arguments of the function, at most 256 KiB
+            name: a name of at most 200 characters; it need not be unique
+            description: a description for people, at most 10,000 characters
+            cron_schedule: the cron expression: five or six fields, a macro such as `@daily`, or `@every 90m`
+            time_zone: the time zone of `cron_schedule`, such as `Europe/Berlin`; default: `UTC`
+            function: the function to run; give this or `automation`
+            automation: the automation to run, in place of `function`
+            data: the arguments of the function, at most 256 KiB
             active: `false` while it is paused
             running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
-            overlap: `skip`, `queue` or `allow`: while another run has not ended, an occurrence is skipped, waits, or runs
-            catch_up: `latest`, `all` or `none`: what runs after an outage
-            catch_up_window: how old an occurrence may be to be caught up; `1m` to `366d`
-            jitter: delays each occurrence by a random time up to this; at most `1d`
-            starts_at: no occurrence before this time; without an offset, it is local in `time_zone`
-            ends_at: no occurrence after this time; as `starts_at`
-            retry: see retry; default: the function's
-            priority: of its runs, as of items
-            start_within: a run that has not begun this long after its time is canceled as `expired`
-            calendar: a calendar, whose days are local in `time_zone`
-            on_closed: `skip` or `next`: an occurrence on a closed day is left out, or moves to the next open day
-            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
-            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
-            applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
+            overlap: whether a due time is skipped, waits or runs while another run is unfinished
+            catch_up: which missed due times run after an outage
+            catch_up_window: how old a missed due time may be and still run, from `1m` to `366d`
+            jitter: delays each run by a random time up to this; at most `1d`
+            starts_at: no due time comes before this time; without an offset, it is local in `time_zone`
+            ends_at: no due time comes after this time; without an offset, it is local in `time_zone`
+            retry: how failed attempts are retried; default: as the function says
+            priority: the priority of its runs: among the runs that are due, those with the highest number run first
+            start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
+            calendar: a calendar of closed days, which are local in `time_zone`
+            on_closed: whether a due time on a closed day is skipped, or moves to the next open day; default with a calendar: `skip`
+            dry_run: checks the request and stores nothing. The response is the record as it would be
+            assume: lists ids of functions, automations and calendars that a dry run treats as existing
+            applied: the project and the file that own the record; `null` detaches it from the project
             anchor: read-only: only its current value is accepted
             next_run: read-only: only its current value is accepted
         """
@@ -3333,13 +3333,13 @@ class AsyncTriggerOperations:
         assume: Sequence[_String] | None = ...,
         request_id: str | None = ...,
     ) -> Deleted:
-        """Deletes a trigger, and cancels its queued runs.
+        """Deletes a schedule, and cancels its queued runs.
 
         Args:
-            id: the id or the name of the trigger
+            id: the id or the name of the schedule
             if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
-            assume: as in a create
+            assume: ids of functions, automations and calendars that a dry run treats as existing
         """
     async def pause(
         self, id: _String, *,
@@ -3348,13 +3348,13 @@ class AsyncTriggerOperations:
         until: _String | None = ...,
         request_id: str | None = ...,
     ) -> Trigger:
-        """Pauses a trigger, until a given time or until it is resumed.
+        """Pauses a schedule, until a given time or until it is resumed.
 
         Args:
-            id: the id or the name of the trigger
+            id: the id or the name of the schedule
             if_revision: the request is a `conflict` if the record has changed since this revision
-            reason: why, for people
-            until: `until` is only for the pause of a trigger: Belfry resumes it at this time. Without an offset it is local to the trigger.
+            reason: the reason, for people
+            until: when Belfry resumes a paused schedule. Without an offset it is local to the schedule
         """
     async def resume(
         self, id: _String, *,
@@ -3362,12 +3362,12 @@ class AsyncTriggerOperations:
         reason: _String | None = ...,
         request_id: str | None = ...,
     ) -> Trigger:
-        """Resumes a paused trigger.
+        """Resumes a paused schedule.
 
         Args:
-            id: the id or the name of the trigger
+            id: the id or the name of the schedule
             if_revision: the request is a `conflict` if the record has changed since this revision
-            reason: why, for people
+            reason: the reason, for people
         """
     async def run(
         self, id: _String, *,
@@ -3376,13 +3376,13 @@ class AsyncTriggerOperations:
         overlap: Literal["skip", "allow", "queue"] | _String | None = ...,
         request_id: str | None = ...,
     ) -> Run:
-        """Starts a run of a trigger now, outside its schedule.
+        """Starts a manual run of a schedule now.
 
         Args:
-            id: the id or the name of the trigger
-            data: `data` replaces the trigger's data for this run.
+            id: the id or the name of the schedule
+            data: replaces the schedule's data for this run
             wait: how long the response may wait, such as `30s`
-            overlap: `overlap` replaces the trigger's overlap for this run. With "skip" the request is refused while another run of the trigger has not ended.
+            overlap: replaces the schedule's overlap for this run. With "skip" the request is refused while another run of the schedule has not ended
         """
     async def preview(
         self, id: _String = ..., *,
@@ -3395,17 +3395,17 @@ class AsyncTriggerOperations:
         strong: bool | None = ...,
         request_id: str | None = ...,
     ) -> Previewed:
-        """Returns the next times of a trigger or of a cron schedule.
+        """Returns the next due times of a schedule or of a cron expression.
 
         Args:
-            id: the id or the name of the trigger
-            cron_schedule: a schedule, in place of `id`
-            time_zone: default: UTC, or that of the trigger
-            calendar: default: none, or that of the trigger
-            on_closed: skips an occurrence on a closed day, or moves it to the next open day
+            id: the id or the name of the schedule
+            cron_schedule: a cron expression, in place of `id`
+            time_zone: the time zone; default: UTC, or that of the schedule
+            calendar: the calendar; default: none, or that of the schedule
+            on_closed: skips a due time on a closed day, or moves it to the next open day
             count: how many times to return, at most `1000`; default: `5`
-            from_: only occurrences after this time, or from this date on; default: now
-            strong: makes the read linearizable, also during a network split
+            from_: only due times after this time, or from this date on; default: now
+            strong: makes the read linearizable, even during a network partition
         """
     async def ledger(
         self, id: _String, *,
@@ -3416,15 +3416,15 @@ class AsyncTriggerOperations:
         strong: bool | None = ...,
         request_id: str | None = ...,
     ) -> Ledger:
-        """Lists what became of each time that a trigger was due in a period, with totals and all changes.
+        """Lists what became of each due time of a schedule in a period, with totals and all changes.
 
         Args:
-            id: the id or the name of the trigger
+            id: the id or the name of the schedule
             from_: the first time or day, inclusive; default: the first day of the month of `to`
             to: the last time or day, inclusive; default: now
             limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     async def backfill(
         self, id: _String, *,
@@ -3437,17 +3437,17 @@ class AsyncTriggerOperations:
         ignore_other_runs: bool | None = ...,
         request_id: str | None = ...,
     ) -> Backfilled:
-        """Runs a trigger for its times in a past period, or cancels such a backfill.
+        """Runs a schedule for its due times in a past period, or cancels such a backfill.
 
         Args:
-            id: the id or the name of the trigger
+            id: the id or the name of the schedule
             from_: the first time or day, inclusive
             to: the last time or day, inclusive; default: now
-            dry_run: only count
-            cancel: end the backfill that is under way, in place of `from` and `to`
-            if_missed: `if_missed` refuses the request unless `from` and `to` are those of a current remedy in run.failures. So a duplicate runs nothing twice.
-            missing: `missing` runs only the rows of trigger.ledger that have neither a success nor an open run. If there is none, the count is 0.
-            ignore_other_runs: `ignore_other_runs` lets `missing` start although other runs, such as those by hand, may have done the work. A dry run names them.
+            dry_run: counts the due times, and starts nothing
+            cancel: ends the backfill that is in progress, in place of `from` and `to`
+            if_missed: refuses the request unless `from` and `to` are those of a current remedy in run.failures. So a duplicate runs nothing twice
+            missing: runs only the rows of trigger.ledger that have neither a success nor an unfinished run. If there is none, the count is 0
+            ignore_other_runs: lets `missing` start although other runs, such as manual ones, may have done the work. A dry run names them
         """
 
 class AsyncItemOperations:
@@ -3474,23 +3474,23 @@ class AsyncItemOperations:
         """Schedules one run of a function or an automation.
 
         Args:
-            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
-            name: at most 200 characters; need not be unique
-            description: for people, at most 10,000 characters
-            run_date_time: when to run; at once if it has passed. Or give `after`
+            id: the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits
+            name: a name of at most 200 characters; it need not be unique
+            description: a description for people, at most 10,000 characters
+            run_date_time: the due time; an item whose time has passed is due at once. Give this or `after`
             time_zone: the zone of a `run_date_time` without an offset; default: UTC
             after: a duration from now, in place of `run_date_time`
-            key: your own name for it, at most 500 characters: no other open item or run has it. It never changes
-            again: what a create does while an open item or run has its `key`
-            status: see statuses. In an update, `Canceled` cancels the item
-            function: the function that it runs; or give `automation`
-            automation: in place of `function`
-            data: an object: the arguments of the function, at most 256 KiB
+            key: the idempotency key, at most 500 characters: no other unfinished item or run has it. It never changes
+            again: what a create does while an unfinished item or run has its `key`: refuse it, keep the old one, or replace it
+            status: the state of the item. In an update, `Canceled` cancels it
+            function: the function to run; give this or `automation`
+            automation: the automation to run, in place of `function`
+            data: the arguments of the function, at most 256 KiB
             running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
-            priority: of the items that are due, those with the highest number run first
-            retry: see retry; default: the function's
-            start_within: a run that has not begun this long after its time is canceled as `expired`
-            wait: `wait` is a duration. The answer to a create comes when the item has ended, or when the wait is over.
+            priority: among the items that are due, those with the highest number run first
+            retry: how failed attempts are retried; default: as the function says
+            start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
+            wait: how long the response to a create may wait for the end of the item, such as 30s
         """
     async def create_many(
         self, *,
@@ -3515,8 +3515,8 @@ class AsyncItemOperations:
         Args:
             id: the id or the name of the item
             name: the whole name, in place of `id`
-            key: of an item or a run: the open one, or else the newest
-            strong: makes the read linearizable, also during a network split
+            key: in place of `id`: selects the unfinished item or run with this key, or else the newest
+            strong: makes the read linearizable, even during a network partition
             wait: how long the response may wait, such as `30s`
         """
     async def list(
@@ -3543,19 +3543,19 @@ class AsyncItemOperations:
         Args:
             limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             ids: at most `1000` ids; an empty list selects no item
             status: selects the items with this status
             function: selects the items of this function or automation
-            running_user: `running_user` selects items that run as this user.
+            running_user: selects items that run as this user
             name: a part of the name, in upper or lower case
-            key: a key, or its beginning and a *
+            key: selects by key; with * at its end, by the beginning of the key
             rule: selects the items that this rule has made
             due_after: selects the items that are due at or after this time
             due_before: selects the items that are due before this time
-            order: `order` is `due`, or "" for the newest first.
+            order: sorts by due time if it is `due`. Defaults to the newest first
             where: selects by values in the data, such as {"customer.id": 5}
-            expired_since: `expired_since` selects those that Belfry has canceled since this time for missing their start_within, unless they were rerun.
+            expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
         """
     async def count(
         self, *,
@@ -3581,19 +3581,19 @@ class AsyncItemOperations:
         Args:
             limit: a count ignores it
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             ids: at most `1000` ids; an empty list selects no item
             status: selects the items with this status
             function: selects the items of this function or automation
-            running_user: `running_user` selects items that run as this user.
+            running_user: selects items that run as this user
             name: a part of the name, in upper or lower case
-            key: a key, or its beginning and a *
+            key: selects by key; with * at its end, by the beginning of the key
             rule: selects the items that this rule has made
             due_after: selects the items that are due at or after this time
             due_before: selects the items that are due before this time
-            order: `order` is `due`, or "" for the newest first.
+            order: sorts by due time if it is `due`. Defaults to the newest first
             where: selects by values in the data, such as {"customer.id": 5}
-            expired_since: `expired_since` selects those that Belfry has canceled since this time for missing their start_within, unless they were rerun.
+            expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
         """
     async def update(
         self, id: _String = ..., *,
@@ -3622,20 +3622,20 @@ class AsyncItemOperations:
         Args:
             id: the id or the name of the item
             if_revision: the request is a `conflict` if the record has changed since this revision
-            name: at most 200 characters; need not be unique
-            description: for people, at most 10,000 characters
-            run_date_time: when to run; at once if it has passed. Or give `after`
+            name: a name of at most 200 characters; it need not be unique
+            description: a description for people, at most 10,000 characters
+            run_date_time: the due time; an item whose time has passed is due at once. Give this or `after`
             time_zone: the zone of a `run_date_time` without an offset; default: UTC
             after: a duration from now, in place of `run_date_time`
-            key: your own name for it, at most 500 characters: no other open item or run has it. It never changes
-            status: see statuses. In an update, `Canceled` cancels the item
-            function: the function that it runs; or give `automation`
-            automation: in place of `function`
-            data: an object: the arguments of the function, at most 256 KiB
+            key: the idempotency key, at most 500 characters: no other unfinished item or run has it. It never changes
+            status: the state of the item. In an update, `Canceled` cancels it
+            function: the function to run; give this or `automation`
+            automation: the automation to run, in place of `function`
+            data: the arguments of the function, at most 256 KiB
             running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
-            priority: of the items that are due, those with the highest number run first
-            retry: see retry; default: the function's
-            start_within: a run that has not begun this long after its time is canceled as `expired`
+            priority: among the items that are due, those with the highest number run first
+            retry: how failed attempts are retried; default: as the function says
+            start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             scheduled_by: read-only: only its current value is accepted
             count: read-only: only its current value is accepted
             led_by: read-only: only its current value is accepted
@@ -3661,9 +3661,9 @@ class AsyncItemOperations:
             ids: at most `1000` ids; an empty list selects no item
             status: selects the items with this status
             function: selects the items of this function or automation
-            running_user: `running_user` selects items that run as this user.
+            running_user: selects items that run as this user
             name: a part of the name, in upper or lower case
-            key: a key, or its beginning and a *
+            key: selects by key; with * at its end, by the beginning of the key
             rule: selects the items that this rule has made
             due_after: selects the items that are due at or after this time
             due_before: selects the items that are due before this time
@@ -3692,7 +3692,7 @@ class AsyncItemOperations:
         Args:
             id: the id or the name of the item
             key: in place of `id`
-            reason: why, for people
+            reason: the reason, for people
         """
     async def cancel_many(
         self, *,
@@ -3715,13 +3715,13 @@ class AsyncItemOperations:
             ids: at most `1000` ids; an empty list selects no item
             status: selects the items with this status
             function: selects the items of this function or automation
-            running_user: `running_user` selects items that run as this user.
+            running_user: selects items that run as this user
             name: a part of the name, in upper or lower case
-            key: a key, or its beginning and a *
+            key: selects by key; with * at its end, by the beginning of the key
             rule: selects the items that this rule has made
             due_after: selects the items that are due at or after this time
             due_before: selects the items that are due before this time
-            reason: why, for people
+            reason: the reason, for people
             dry_run: stores nothing, and shows what the request would do
         """
 
@@ -3752,26 +3752,26 @@ class AsyncRuleOperations:
         """Creates a rule, which turns messages or events into items.
 
         Args:
-            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
-            name: unique; its items have it, too
-            description: for people, at most 10,000 characters
-            subject: the subject of the messages, or a list of up to 20; `*` stands for a word and `>` for the rest
+            id: the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits
+            name: a name that no other rule has; its items get this name, too
+            description: a description for people, at most 10,000 characters
+            subject: the subject of the messages, or a list of up to 20; `*` stands for one word and `>` for the rest
             when: a condition over `event` and `subject`; without it, each message matches
-            key: the key of its items, with `{{ expressions }}`
+            key: the idempotency key of its items, with `{{ expressions }}`
             after: how long after the message the item is due
-            function: the function that it runs; or give `automation`
-            automation: in place of `function`
-            data: an object whose texts may have `{{ expressions }}`; without it, the function gets the message
+            function: the function to run; give this or `automation`
+            automation: the automation to run, in place of `function`
+            data: the arguments of the function, whose strings may have `{{ expressions }}`; without it, the function gets the message
             running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
-            cancel_on: up to 20 objects with `subject`, `when`, `key` and `holds` (default `1m`): messages that cancel the items of the key
-            again: `replace`, `keep` or `add`: what a message does while an item with its key waits
+            cancel_on: up to 20 kinds of messages that cancel the items of a key
+            again: what a message does while an item with its key waits: replace that item, keep it, or add another
             at_most_every: the least time between the starts of two items with the same key
-            one_at_a_time: each key is a FIFO queue: an item starts when the earlier ones and their calls have ended
-            start_within: a run that has not begun this long after its time is canceled as `expired`
+            one_at_a_time: makes each key a FIFO queue: an item starts when the earlier ones and their calls have ended
+            start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             active: `false` while it is paused
-            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
-            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
-            applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
+            dry_run: checks the request and stores nothing. The response is the record as it would be
+            assume: lists ids of functions, automations and calendars that a dry run treats as existing
+            applied: the project and the file that own the record; `null` detaches it from the project
         """
     async def get(
         self, id: _String = ..., *,
@@ -3784,7 +3784,7 @@ class AsyncRuleOperations:
         Args:
             id: the id or the name of the rule
             name: the whole name, in place of `id`
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     async def list(
         self, *,
@@ -3799,7 +3799,7 @@ class AsyncRuleOperations:
         Args:
             limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
         """
     async def count(
@@ -3815,7 +3815,7 @@ class AsyncRuleOperations:
         Args:
             limit: a count ignores it
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
         """
     async def update(
@@ -3847,25 +3847,25 @@ class AsyncRuleOperations:
         Args:
             id: the id or the name of the rule
             if_revision: the request is a `conflict` if the record has changed since this revision
-            name: unique; its items have it, too
-            description: for people, at most 10,000 characters
-            subject: the subject of the messages, or a list of up to 20; `*` stands for a word and `>` for the rest
+            name: a name that no other rule has; its items get this name, too
+            description: a description for people, at most 10,000 characters
+            subject: the subject of the messages, or a list of up to 20; `*` stands for one word and `>` for the rest
             when: a condition over `event` and `subject`; without it, each message matches
-            key: the key of its items, with `{{ expressions }}`
+            key: the idempotency key of its items, with `{{ expressions }}`
             after: how long after the message the item is due
-            function: the function that it runs; or give `automation`
-            automation: in place of `function`
-            data: an object whose texts may have `{{ expressions }}`; without it, the function gets the message
+            function: the function to run; give this or `automation`
+            automation: the automation to run, in place of `function`
+            data: the arguments of the function, whose strings may have `{{ expressions }}`; without it, the function gets the message
             running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
-            cancel_on: up to 20 objects with `subject`, `when`, `key` and `holds` (default `1m`): messages that cancel the items of the key
-            again: `replace`, `keep` or `add`: what a message does while an item with its key waits
+            cancel_on: up to 20 kinds of messages that cancel the items of a key
+            again: what a message does while an item with its key waits: replace that item, keep it, or add another
             at_most_every: the least time between the starts of two items with the same key
-            one_at_a_time: each key is a FIFO queue: an item starts when the earlier ones and their calls have ended
-            start_within: a run that has not begun this long after its time is canceled as `expired`
+            one_at_a_time: makes each key a FIFO queue: an item starts when the earlier ones and their calls have ended
+            start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             active: `false` while it is paused
-            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
-            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
-            applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
+            dry_run: checks the request and stores nothing. The response is the record as it would be
+            assume: lists ids of functions, automations and calendars that a dry run treats as existing
+            applied: the project and the file that own the record; `null` detaches it from the project
         """
     async def delete(
         self, id: _String, *,
@@ -3880,7 +3880,7 @@ class AsyncRuleOperations:
             id: the id or the name of the rule
             if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
-            assume: as in a create
+            assume: ids of functions, automations and calendars that a dry run treats as existing
         """
     async def pause(
         self, id: _String, *,
@@ -3894,8 +3894,8 @@ class AsyncRuleOperations:
         Args:
             id: the id or the name of the rule
             if_revision: the request is a `conflict` if the record has changed since this revision
-            reason: why, for people
-            keep_messages: `keep_messages` is only for the pause of a rule: it continues to make items, which wait for the resume. Defaults to false, which drops the messages. For a rule that is already paused, it defaults to the present value.
+            reason: the reason, for people
+            keep_messages: lets a paused rule continue to create items, which wait for the resume. Defaults to false, which drops the messages. For a rule that is already paused, it defaults to the present value
         """
     async def resume(
         self, id: _String, *,
@@ -3908,7 +3908,7 @@ class AsyncRuleOperations:
         Args:
             id: the id or the name of the rule
             if_revision: the request is a `conflict` if the record has changed since this revision
-            reason: why, for people
+            reason: the reason, for people
         """
     async def test(
         self, id: _String = ..., *,
@@ -3938,25 +3938,25 @@ class AsyncRuleOperations:
 
         Args:
             id: the id or the name of the rule
-            name: unique; its items have it, too
-            description: for people, at most 10,000 characters
-            subject: the subject of the messages, or a list of up to 20; `*` stands for a word and `>` for the rest
+            name: a name that no other rule has; its items get this name, too
+            description: a description for people, at most 10,000 characters
+            subject: the subject of the messages, or a list of up to 20; `*` stands for one word and `>` for the rest
             when: a condition over `event` and `subject`; without it, each message matches
-            key: the key of its items, with `{{ expressions }}`
+            key: the idempotency key of its items, with `{{ expressions }}`
             after: how long after the message the item is due
-            function: the function that it runs; or give `automation`
-            automation: in place of `function`
-            data: an object whose texts may have `{{ expressions }}`; without it, the function gets the message
+            function: the function to run; give this or `automation`
+            automation: the automation to run, in place of `function`
+            data: the arguments of the function, whose strings may have `{{ expressions }}`; without it, the function gets the message
             running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
-            cancel_on: up to 20 objects with `subject`, `when`, `key` and `holds` (default `1m`): messages that cancel the items of the key
-            again: `replace`, `keep` or `add`: what a message does while an item with its key waits
+            cancel_on: up to 20 kinds of messages that cancel the items of a key
+            again: what a message does while an item with its key waits: replace that item, keep it, or add another
             at_most_every: the least time between the starts of two items with the same key
-            one_at_a_time: each key is a FIFO queue: an item starts when the earlier ones and their calls have ended
-            start_within: a run that has not begun this long after its time is canceled as `expired`
+            one_at_a_time: makes each key a FIFO queue: an item starts when the earlier ones and their calls have ended
+            start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             active: `false` while it is paused
             event: the data of the message
-            event_subject: `event_subject` is the subject of the message. Defaults to the rule's first subject.
-            place: tests with the past event at this place of audit.events, in place of `event`
+            event_subject: the subject of the message. Defaults to the rule's first subject
+            place: tests with the past event at this position of audit.events, in place of `event`
             run: tests with the last event of the run or the item with this id
         """
     async def messages(
@@ -3968,7 +3968,7 @@ class AsyncRuleOperations:
 
         Args:
             id: the id or the name of the rule
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
 
 class AsyncHookOperations:
@@ -3985,19 +3985,19 @@ class AsyncHookOperations:
         vendor: _String | None = ...,
         request_id: str | None = ...,
     ) -> Hook:
-        """Creates a hook, a URL that turns webhooks into messages; only this response shows the URL.
+        """Creates a webhook, a URL that turns a vendor's requests into messages; only this response shows the URL.
 
         Args:
-            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
-            name: unique
-            description: for people, at most 10,000 characters
-            subject: the subject of its messages, or its beginning; `vendor` gives a default
-            subject_from: where the rest of the subject is: `body.a.b` or `header.NAME`
-            id_from: where the vendor's id is, by which a repetition is recognised; `body` compares the whole body
-            signature: `github`, `stripe`, `slack`, `shopify` or `standard`; default: no check
+            id: the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits
+            name: a name that no other webhook has
+            description: a description for people, at most 10,000 characters
+            subject: the subject of its messages, or the beginning of that subject; required unless `vendor` gives a default
+            subject_from: the path of the rest of the subject: `body.a.b` or `header.NAME`
+            id_from: the path of the vendor's id, by which Belfry recognizes a duplicate; `body` compares the whole body
+            signature: the kind of signature to check; default: no check
             secret: the name of the signing secret: a stored secret, or one in the `--secrets-file` of the nodes
-            each: where a list is whose elements each become a message: `body` or `body.a.b`
-            vendor: sets the options below that the request leaves out, and the response to deliveries: github, meta, msgraph, sendgrid, shopify, slack, stripe, svix or twilio
+            each: the path of a list whose elements each become a message: `body` or `body.a.b`
+            vendor: sets the options that the request leaves out, and the response to deliveries: github, meta, msgraph, sendgrid, shopify, slack, stripe, svix or twilio
         """
     async def get(
         self, id: _String = ..., *,
@@ -4005,12 +4005,12 @@ class AsyncHookOperations:
         strong: bool | None = ...,
         request_id: str | None = ...,
     ) -> Hook:
-        """Returns a hook.
+        """Returns a webhook.
 
         Args:
-            id: the id or the name of the hook
+            id: the id or the name of the webhook
             name: the whole name, in place of `id`
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     async def list(
         self, *,
@@ -4020,12 +4020,12 @@ class AsyncHookOperations:
         name: _String | None = ...,
         request_id: str | None = ...,
     ) -> HookPage:
-        """Returns a page of hooks, newest first.
+        """Returns a page of webhooks, newest first.
 
         Args:
             limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
         """
     async def count(
@@ -4036,12 +4036,12 @@ class AsyncHookOperations:
         name: _String | None = ...,
         request_id: str | None = ...,
     ) -> Counted:
-        """Counts the hooks that hook.list would return.
+        """Counts the webhooks that hook.list would return.
 
         Args:
             limit: a count ignores it
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
         """
     async def update(
@@ -4058,51 +4058,51 @@ class AsyncHookOperations:
         vendor: _String | None = ...,
         request_id: str | None = ...,
     ) -> Hook:
-        """Changes the given fields of a hook.
+        """Changes the given fields of a webhook.
 
         Args:
-            id: the id or the name of the hook
+            id: the id or the name of the webhook
             if_revision: the request is a `conflict` if the record has changed since this revision
-            name: unique
-            description: for people, at most 10,000 characters
-            subject: the subject of its messages, or its beginning; `vendor` gives a default
-            subject_from: where the rest of the subject is: `body.a.b` or `header.NAME`
-            id_from: where the vendor's id is, by which a repetition is recognised; `body` compares the whole body
-            signature: `github`, `stripe`, `slack`, `shopify` or `standard`; default: no check
+            name: a name that no other webhook has
+            description: a description for people, at most 10,000 characters
+            subject: the subject of its messages, or the beginning of that subject; required unless `vendor` gives a default
+            subject_from: the path of the rest of the subject: `body.a.b` or `header.NAME`
+            id_from: the path of the vendor's id, by which Belfry recognizes a duplicate; `body` compares the whole body
+            signature: the kind of signature to check; default: no check
             secret: the name of the signing secret: a stored secret, or one in the `--secrets-file` of the nodes
-            each: where a list is whose elements each become a message: `body` or `body.a.b`
-            vendor: sets the options below that the request leaves out, and the response to deliveries: github, meta, msgraph, sendgrid, shopify, slack, stripe, svix or twilio
+            each: the path of a list whose elements each become a message: `body` or `body.a.b`
+            vendor: sets the options that the request leaves out, and the response to deliveries: github, meta, msgraph, sendgrid, shopify, slack, stripe, svix or twilio
         """
     async def delete(
         self, id: _String, *,
         if_revision: int | None = ...,
         request_id: str | None = ...,
     ) -> Deleted:
-        """Deletes a hook, so that its URL stops working.
+        """Deletes a webhook, so that its URL stops working.
 
         Args:
-            id: the id or the name of the hook
+            id: the id or the name of the webhook
             if_revision: refuses the request if the record has changed since this revision
         """
     async def renew(
         self, id: _String, *,
         request_id: str | None = ...,
     ) -> Hook:
-        """Replaces the URL of a hook.
+        """Replaces the URL of a webhook.
 
         Args:
-            id: or the name
+            id: the id or the name of the webhook
         """
     async def deliveries(
         self, id: _String, *,
         strong: bool | None = ...,
         request_id: str | None = ...,
     ) -> HookDeliveries:
-        """Returns the latest deliveries to a hook, accepted or refused.
+        """Returns the latest deliveries to a webhook, accepted or refused.
 
         Args:
-            id: or the name
-            strong: makes the read linearizable, also during a network split
+            id: the id or the name of the webhook
+            strong: makes the read linearizable, even during a network partition
         """
 
 class AsyncLimitOperations:
@@ -4123,23 +4123,23 @@ class AsyncLimitOperations:
         applied: AppliedInput | _Object | None = ...,
         request_id: str | None = ...,
     ) -> Limit:
-        """Creates a limit on the concurrency or the rate of some functions.
+        """Creates a concurrency limit or a rate limit for some functions.
 
         Args:
-            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
-            name: unique
-            description: for people, at most 10,000 characters
+            id: the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits
+            name: a name that no other limit has
+            description: a description for people, at most 10,000 characters
             functions: the functions whose runs count together; a function is in at most one limit
             concurrency: how many attempts may run at once
             rate: how many attempts may start in a period of `1s` or more, such as `100/1m`; they are evenly spaced
-            burst: how many starts beyond `rate` may come at once after a quiet time
-            group_by: a path into `data` or `user`, such as `data.shop`; runs without the value share one group
+            burst: how many starts beyond `rate` may come at once after a quiet period
+            group_by: the path of the value that puts runs into groups, such as `data.shop` or `user.id`; runs without the value share one group
             group_concurrency: `concurrency` for each group
             group_rate: `rate` for each group
             group_burst: `burst` for each group
-            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
-            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
-            applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
+            dry_run: checks the request and stores nothing. The response is the record as it would be
+            assume: lists ids of functions, automations and calendars that a dry run treats as existing
+            applied: the project and the file that own the record; `null` detaches it from the project
         """
     async def get(
         self, id: _String = ..., *,
@@ -4152,7 +4152,7 @@ class AsyncLimitOperations:
         Args:
             id: the id or the name of the limit
             name: the whole name, in place of `id`
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     async def list(
         self, *,
@@ -4167,7 +4167,7 @@ class AsyncLimitOperations:
         Args:
             limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
         """
     async def count(
@@ -4183,7 +4183,7 @@ class AsyncLimitOperations:
         Args:
             limit: a count ignores it
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
         """
     async def update(
@@ -4209,19 +4209,19 @@ class AsyncLimitOperations:
         Args:
             id: the id or the name of the limit
             if_revision: the request is a `conflict` if the record has changed since this revision
-            name: unique
-            description: for people, at most 10,000 characters
+            name: a name that no other limit has
+            description: a description for people, at most 10,000 characters
             functions: the functions whose runs count together; a function is in at most one limit
             concurrency: how many attempts may run at once
             rate: how many attempts may start in a period of `1s` or more, such as `100/1m`; they are evenly spaced
-            burst: how many starts beyond `rate` may come at once after a quiet time
-            group_by: a path into `data` or `user`, such as `data.shop`; runs without the value share one group
+            burst: how many starts beyond `rate` may come at once after a quiet period
+            group_by: the path of the value that puts runs into groups, such as `data.shop` or `user.id`; runs without the value share one group
             group_concurrency: `concurrency` for each group
             group_rate: `rate` for each group
             group_burst: `burst` for each group
-            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
-            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
-            applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
+            dry_run: checks the request and stores nothing. The response is the record as it would be
+            assume: lists ids of functions, automations and calendars that a dry run treats as existing
+            applied: the project and the file that own the record; `null` detaches it from the project
         """
     async def delete(
         self, id: _String, *,
@@ -4236,7 +4236,7 @@ class AsyncLimitOperations:
             id: the id or the name of the limit
             if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
-            assume: as in a create
+            assume: ids of functions, automations and calendars that a dry run treats as existing
         """
     async def pause(
         self, id: _String, *,
@@ -4253,7 +4253,7 @@ class AsyncLimitOperations:
             if_revision: the request is a `conflict` if the record has changed since this revision
             group: one group; default: the whole limit
             until: the time at which the pause ends; default: at limit.resume
-            reason: why, for people
+            reason: the reason, for people
         """
     async def resume(
         self, id: _String, *,
@@ -4268,7 +4268,7 @@ class AsyncLimitOperations:
             id: the id or the name of the limit
             if_revision: the request is a `conflict` if the record has changed since this revision
             group: one group; default: the whole limit
-            reason: why, for people
+            reason: the reason, for people
         """
 
 class AsyncCalendarOperations:
@@ -4283,17 +4283,17 @@ class AsyncCalendarOperations:
         applied: AppliedInput | _Object | None = ...,
         request_id: str | None = ...,
     ) -> Calendar:
-        """Creates a calendar of closed days, for triggers.
+        """Creates a calendar of closed days, for schedules.
 
         Args:
-            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
-            name: unique
-            description: for people, at most 10,000 characters
-            closed: closed weekdays, `mon` to `sun`
-            dates: closed days, such as `2026-12-25`
-            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
-            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
-            applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
+            id: the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits
+            name: a name that no other calendar has
+            description: a description for people, at most 10,000 characters
+            closed: the closed weekdays, `mon` to `sun`
+            dates: the closed dates, such as `2026-12-25`
+            dry_run: checks the request and stores nothing. The response is the record as it would be
+            assume: lists ids of functions, automations and calendars that a dry run treats as existing
+            applied: the project and the file that own the record; `null` detaches it from the project
         """
     async def get(
         self, id: _String = ..., *,
@@ -4306,7 +4306,7 @@ class AsyncCalendarOperations:
         Args:
             id: the id or the name of the calendar
             name: the whole name, in place of `id`
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     async def list(
         self, *,
@@ -4321,7 +4321,7 @@ class AsyncCalendarOperations:
         Args:
             limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
         """
     async def count(
@@ -4337,7 +4337,7 @@ class AsyncCalendarOperations:
         Args:
             limit: a count ignores it
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
         """
     async def update(
@@ -4357,13 +4357,13 @@ class AsyncCalendarOperations:
         Args:
             id: the id or the name of the calendar
             if_revision: the request is a `conflict` if the record has changed since this revision
-            name: unique
-            description: for people, at most 10,000 characters
-            closed: closed weekdays, `mon` to `sun`
-            dates: closed days, such as `2026-12-25`
-            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
-            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
-            applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
+            name: a name that no other calendar has
+            description: a description for people, at most 10,000 characters
+            closed: the closed weekdays, `mon` to `sun`
+            dates: the closed dates, such as `2026-12-25`
+            dry_run: checks the request and stores nothing. The response is the record as it would be
+            assume: lists ids of functions, automations and calendars that a dry run treats as existing
+            applied: the project and the file that own the record; `null` detaches it from the project
         """
     async def delete(
         self, id: _String, *,
@@ -4378,7 +4378,7 @@ class AsyncCalendarOperations:
             id: the id or the name of the calendar
             if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
-            assume: as in a create
+            assume: ids of functions, automations and calendars that a dry run treats as existing
         """
 
 class AsyncSecretOperations:
@@ -4388,11 +4388,11 @@ class AsyncSecretOperations:
         value: _String,
         request_id: str | None = ...,
     ) -> Secret:
-        """Encrypts and stores the value of a secret, for the functions and hooks that name it.
+        """Encrypts and stores the value of a secret, for the functions and webhooks that name it.
 
         Args:
-            name: that of an environment variable in capitals, such as STRIPE_KEY
-            value: text without a zero byte; no operation returns it
+            name: the name of an environment variable in capitals, such as STRIPE_KEY
+            value: a string without a zero byte; no operation returns it
         """
     async def list(
         self, *,
@@ -4402,7 +4402,7 @@ class AsyncSecretOperations:
         """Lists the secrets, without their values.
 
         Args:
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     async def check(
         self, id: _String | None = ..., *,
@@ -4410,12 +4410,12 @@ class AsyncSecretOperations:
         strong: bool | None = ...,
         request_id: str | None = ...,
     ) -> Variables:
-        """Tells where the names that functions and hooks use get their values, and which have none.
+        """Tells where the names that functions and webhooks use get their values, and which have none.
 
         Args:
-            id: the id of one function or hook
+            id: the id of one function or webhook
             names: in place of id: the env of a new function in the default pool
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     async def delete(
         self, *,
@@ -4426,8 +4426,8 @@ class AsyncSecretOperations:
         """Deletes a secret.
 
         Args:
-            name: of the secret
-            force: `force` deletes the secret although functions or hooks name it.
+            name: the name of the secret
+            force: deletes the secret although functions or webhooks name it
         """
 
 class AsyncAutomationOperations:
@@ -4444,13 +4444,13 @@ class AsyncAutomationOperations:
         """Creates an automation, a sequence of steps.
 
         Args:
-            id: Belfry generates it. A create may give its own: the kind's prefix, such as `sci_` for items, and 16 to 36 letters and digits
-            name: unique
-            description: for people, at most 10,000 characters
-            steps: 1 to 100 objects with `name`; one of `function`, `automation` and `wait`; and `data`, `each`, `retry`, `timeout`, `when`, `continue_on_error`
-            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
-            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
-            applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
+            id: the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits
+            name: a name that no other automation has
+            description: a description for people, at most 10,000 characters
+            steps: the steps in their order, from 1 to 100
+            dry_run: checks the request and stores nothing. The response is the record as it would be
+            assume: lists ids of functions, automations and calendars that a dry run treats as existing
+            applied: the project and the file that own the record; `null` detaches it from the project
         """
     async def get(
         self, id: _String = ..., *,
@@ -4463,7 +4463,7 @@ class AsyncAutomationOperations:
         Args:
             id: the id or the name of the automation
             name: the whole name, in place of `id`
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     async def list(
         self, *,
@@ -4478,7 +4478,7 @@ class AsyncAutomationOperations:
         Args:
             limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
         """
     async def count(
@@ -4494,7 +4494,7 @@ class AsyncAutomationOperations:
         Args:
             limit: a count ignores it
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
         """
     async def update(
@@ -4513,12 +4513,12 @@ class AsyncAutomationOperations:
         Args:
             id: the id or the name of the automation
             if_revision: the request is a `conflict` if the record has changed since this revision
-            name: unique
-            description: for people, at most 10,000 characters
-            steps: 1 to 100 objects with `name`; one of `function`, `automation` and `wait`; and `data`, `each`, `retry`, `timeout`, `when`, `continue_on_error`
-            dry_run: `dry_run` checks the request and stores nothing. The response is the record as it would be.
-            assume: `assume` lists ids of functions, automations and calendars that a dry run treats as existing.
-            applied: `project` and `file` that own it, and hashes of its fields; `null` sets it free
+            name: a name that no other automation has
+            description: a description for people, at most 10,000 characters
+            steps: the steps in their order, from 1 to 100
+            dry_run: checks the request and stores nothing. The response is the record as it would be
+            assume: lists ids of functions, automations and calendars that a dry run treats as existing
+            applied: the project and the file that own the record; `null` detaches it from the project
         """
     async def delete(
         self, id: _String, *,
@@ -4533,7 +4533,7 @@ class AsyncAutomationOperations:
             id: the id or the name of the automation
             if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
-            assume: as in a create
+            assume: ids of functions, automations and calendars that a dry run treats as existing
         """
     async def run(
         self, id: _String, *,
@@ -4550,9 +4550,9 @@ class AsyncAutomationOperations:
             id: the id or the name of the automation
             data: the arguments; in run.retry they replace those of the old run
             wait: how long the response may wait for the end of the run, such as 30s
-            try_: `try` marks a test run: run.failures leaves out its failure.
-            key: `key` is your own name for the new run. In run.retry, it selects the old run in place of `id`.
-            again: `again` says what happens while an open item or run has the same key. Defaults to refuse.
+            try_: marks a test run: run.failures leaves out its failure
+            key: the idempotency key of the new run. In run.retry, it selects the old run in place of `id`
+            again: says what happens while an unfinished item or run has the same key. Defaults to refuse
         """
 
 class AsyncUserOperations:
@@ -4574,12 +4574,12 @@ class AsyncUserOperations:
         Args:
             id: lower-case letters, digits, _ and -
             name: unique; default: the id
-            email: code reads it as `current_user.email`
-            first_name: an attribute of `current_user`
-            last_name: an attribute of `current_user`
-            organization_id: an attribute of `current_user`
-            organization_name: an attribute of `current_user`
-            permissions: strings; Belfry does not use them yet
+            email: the e-mail address; code reads it as `current_user.email`
+            first_name: code reads it as `current_user.first_name`
+            last_name: code reads it as `current_user.last_name`
+            organization_id: code reads it as `current_user.organization_id`
+            organization_name: code reads it as `current_user.organization_name`
+            permissions: strings for your code to read; Belfry itself does not use them
             is_superuser: `true` if the user may do everything
         """
     async def get(
@@ -4593,7 +4593,7 @@ class AsyncUserOperations:
         Args:
             id: the id of the user
             name: the whole name, in place of `id`
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     async def list(
         self, *,
@@ -4608,7 +4608,7 @@ class AsyncUserOperations:
         Args:
             limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
         """
     async def count(
@@ -4624,7 +4624,7 @@ class AsyncUserOperations:
         Args:
             limit: a count ignores it
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
         """
     async def update(
@@ -4647,12 +4647,12 @@ class AsyncUserOperations:
             id: lower-case letters, digits, _ and -
             if_revision: the request is a `conflict` if the record has changed since this revision
             name: unique; default: the id
-            email: code reads it as `current_user.email`
-            first_name: an attribute of `current_user`
-            last_name: an attribute of `current_user`
-            organization_id: an attribute of `current_user`
-            organization_name: an attribute of `current_user`
-            permissions: strings; Belfry does not use them yet
+            email: the e-mail address; code reads it as `current_user.email`
+            first_name: code reads it as `current_user.first_name`
+            last_name: code reads it as `current_user.last_name`
+            organization_id: code reads it as `current_user.organization_id`
+            organization_name: code reads it as `current_user.organization_name`
+            permissions: strings for your code to read; Belfry itself does not use them
             is_superuser: `true` if the user may do everything
         """
     async def delete(
@@ -4667,7 +4667,7 @@ class AsyncUserOperations:
         Args:
             id: the id of the record
             if_revision: refuses the request if the record has changed since this revision
-            hand_over_to: `hand_over_to` is the id of the user who gets the triggers, rules, hooks, open items and runs, and waiting approvals. With it, the user may already be deleted: the request then hands over what still names them.
+            hand_over_to: the id of the user who gets the schedules, rules, webhooks, unfinished items and runs, and waiting approvals. With it, the user may already be deleted: the request then hands over what still names them
             dry_run: checks the request, returns the user's work, and stores nothing
         """
     async def token_create(
@@ -4680,10 +4680,10 @@ class AsyncUserOperations:
         """Creates a token; only this response shows it.
 
         Args:
-            id: of the user; defaults to the caller
+            id: the id of the user; defaults to the caller
             name: a label that tells the tokens of a user apart
-            expires: `expires` is a duration such as 90d, or a time. Defaults to never.
-            only: `only` narrows the token to these operations, such as item.create. Defaults to all that the user's role allows.
+            expires: a duration such as 90d, or a time. Defaults to never
+            only: narrows the token to these operations, such as item.create. Defaults to all that the user's role allows
         """
     async def token_list(
         self, id: _String | None = ..., *,
@@ -4693,8 +4693,8 @@ class AsyncUserOperations:
         """Lists the tokens of a user, without their secrets.
 
         Args:
-            id: of the user; defaults to the caller
-            strong: makes the read linearizable, also during a network split
+            id: the id of the user; defaults to the caller
+            strong: makes the read linearizable, even during a network partition
         """
     async def token_delete(
         self, id: _String = ..., *,
@@ -4705,9 +4705,9 @@ class AsyncUserOperations:
         """Revokes one token of a user, or all of them.
 
         Args:
-            id: of the user; defaults to the caller
-            token: its id, or the token itself
-            all: `all` deletes all tokens, links and sessions of the user at once, in place of `token`.
+            id: the id of the user; defaults to the caller
+            token: the id of the token, or the token itself
+            all: deletes all tokens, links and sessions of the user at once, in place of `token`
         """
     async def link(
         self, id: _String | None = ..., *,
@@ -4716,7 +4716,7 @@ class AsyncUserOperations:
         """Creates a link that logs a user in to the web UI once.
 
         Args:
-            id: of the user; defaults to the caller
+            id: the id of the user; defaults to the caller
         """
     async def set_role(
         self, id: _String, *,
@@ -4737,7 +4737,7 @@ class AsyncUserOperations:
         """Returns the roles of users.
 
         Args:
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     async def identity_link(
         self, id: _String, *,
@@ -4749,10 +4749,10 @@ class AsyncUserOperations:
         """Lets a single sign-on account log in as an existing user.
 
         Args:
-            id: of the user
-            identity: `identity` is the code that a refused login shows, or the id of the user that the person's first login has created.
-            issuer: `issuer` is the provider's URL, exactly as in --oidc-issuer. With subject, it takes the place of identity.
-            subject: `subject` is the claim "sub" of the person. Belfry stores only a hash of it.
+            id: the id of the user
+            identity: the code that a refused login shows, or the id of the user that the person's first login has created
+            issuer: the provider's URL, exactly as in --oidc-issuer. With subject, it takes the place of identity
+            subject: the claim "sub" of the person. Belfry stores only a hash of it
         """
     async def identity_list(
         self, id: _String | None = ..., *,
@@ -4762,8 +4762,8 @@ class AsyncUserOperations:
         """Lists the single sign-on accounts, each with the user that it logs in as.
 
         Args:
-            id: of a user; defaults to all users
-            strong: makes the read linearizable, also during a network split
+            id: the id of a user; defaults to all users
+            strong: makes the read linearizable, even during a network partition
         """
     async def identity_unlink(
         self, id: _String, *,
@@ -4773,8 +4773,8 @@ class AsyncUserOperations:
         """Undoes the link of a single sign-on account, and ends the sessions that began with it.
 
         Args:
-            id: of the user
-            identity: from user.identity_list
+            id: the id of the user
+            identity: the identity, as user.identity_list shows it
         """
     async def me(
         self, *,
@@ -4784,7 +4784,7 @@ class AsyncUserOperations:
         """Returns the calling user, such as the owner of the token.
 
         Args:
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
 
 class AsyncRunOperations:
@@ -4801,8 +4801,8 @@ class AsyncRunOperations:
         Args:
             id: the id or the name of the run
             name: the whole name, in place of `id`
-            key: of an item or a run: the open one, or else the newest
-            strong: makes the read linearizable, also during a network split
+            key: in place of `id`: selects the unfinished item or run with this key, or else the newest
+            strong: makes the read linearizable, even during a network partition
             wait: how long the response may wait, such as `30s`
         """
     async def list(
@@ -4844,15 +4844,15 @@ class AsyncRunOperations:
         Args:
             limit: the most entries in a page: 100 by default, at most 1,000
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
-            key: a key, or its beginning and a *
+            key: selects by key; with * at its end, by the beginning of the key
             rule: selects the runs whose items this rule has made
             status: selects the runs with this status
-            trigger: selects the runs of this trigger, by id or name
+            trigger: selects the runs of this schedule, by id or name
             item: selects the run of this item, by id or name
             function: selects the runs of this function or automation
-            running_user: `running_user` selects runs as this user.
+            running_user: selects runs as this user
             since: selects the runs that were created at or after this time
             until: selects the runs that were created before this time
             due_after: selects the runs whose scheduled_for is at or after this time
@@ -4860,18 +4860,18 @@ class AsyncRunOperations:
             ended_since: selects the runs that ended at or after this time
             ended_until: selects the runs that ended before this time
             expired_since: selects the runs that missed their start_within since this time, and have no rerun
-            unresolved: `unresolved` selects failed runs that still need attention: no rerun has completed, and no run of the same trigger that began after the failure.
-            failure: `failure` is the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `168h`.
-            called_by: selects the runs that steps of the one with this id have started
+            unresolved: selects failed runs that still need attention: no rerun has completed, and no run of the same schedule that began after the failure
+            failure: the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `7d`
+            called_by: selects the runs that steps of the run with this id have started
             waiting: selects the runs that wait in a step
-            approver: `approver` selects the runs that wait for a signal from the user with this id.
-            top_level: `top_level` leaves out the runs that steps have started. Their callers count them in the field called.
-            untriggered: `untriggered` selects the runs of items and calls.
+            approver: selects the runs that wait for a signal from the user with this id
+            top_level: leaves out the runs that steps have started. Their callers count them in the field called
+            untriggered: selects the runs of items and calls
             in_stats: selects the runs that run.stats counts
-            retry_of: selects the runs that repeat the one with this id
-            batch: `batch` selects the runs that one `run.retry_many` started: see RetriedMany.
+            retry_of: selects the reruns of the run with this id
+            batch: selects the runs that one `run.retry_many` started, by the value in its response
             where: selects by values in the data; only for list and count
-            data: show the input of each run, too
+            data: adds the data of each run to the response
         """
     async def count(
         self, *,
@@ -4912,15 +4912,15 @@ class AsyncRunOperations:
         Args:
             limit: a count ignores it
             cursor: the `next` of the previous page
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
-            key: a key, or its beginning and a *
+            key: selects by key; with * at its end, by the beginning of the key
             rule: selects the runs whose items this rule has made
             status: selects the runs with this status
-            trigger: selects the runs of this trigger, by id or name
+            trigger: selects the runs of this schedule, by id or name
             item: selects the run of this item, by id or name
             function: selects the runs of this function or automation
-            running_user: `running_user` selects runs as this user.
+            running_user: selects runs as this user
             since: selects the runs that were created at or after this time
             until: selects the runs that were created before this time
             due_after: selects the runs whose scheduled_for is at or after this time
@@ -4928,18 +4928,18 @@ class AsyncRunOperations:
             ended_since: selects the runs that ended at or after this time
             ended_until: selects the runs that ended before this time
             expired_since: selects the runs that missed their start_within since this time, and have no rerun
-            unresolved: `unresolved` selects failed runs that still need attention: no rerun has completed, and no run of the same trigger that began after the failure.
-            failure: `failure` is the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `168h`.
-            called_by: selects the runs that steps of the one with this id have started
+            unresolved: selects failed runs that still need attention: no rerun has completed, and no run of the same schedule that began after the failure
+            failure: the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `7d`
+            called_by: selects the runs that steps of the run with this id have started
             waiting: selects the runs that wait in a step
-            approver: `approver` selects the runs that wait for a signal from the user with this id.
-            top_level: `top_level` leaves out the runs that steps have started. Their callers count them in the field called.
-            untriggered: `untriggered` selects the runs of items and calls.
+            approver: selects the runs that wait for a signal from the user with this id
+            top_level: leaves out the runs that steps have started. Their callers count them in the field called
+            untriggered: selects the runs of items and calls
             in_stats: selects the runs that run.stats counts
-            retry_of: selects the runs that repeat the one with this id
-            batch: `batch` selects the runs that one `run.retry_many` started: see RetriedMany.
+            retry_of: selects the reruns of the run with this id
+            batch: selects the runs that one `run.retry_many` started, by the value in its response
             where: selects by values in the data; only for list and count
-            data: show the input of each run, too
+            data: adds the data of each run to the response
         """
     async def timeline(
         self, *,
@@ -4954,12 +4954,12 @@ class AsyncRunOperations:
         """Returns past runs and future starts, grouped for a chart.
 
         Args:
-            since: default: `6h` ago
-            until: default: in `6h`
-            rows: at most; default: `30`
-            trigger: only this one, by id or name
-            function: only this function or automation
-            strong: makes the read linearizable, also during a network split
+            since: the start of the period; default: `6h` ago
+            until: the end of the period; default: in `6h`
+            rows: the most rows to return, up to `50`; default: `30`
+            trigger: selects the row of this schedule, by id or name
+            function: selects the rows of this function or automation
+            strong: makes the read linearizable, even during a network partition
         """
     async def recent(
         self, *,
@@ -4968,12 +4968,12 @@ class AsyncRunOperations:
         strong: bool | None = ...,
         request_id: str | None = ...,
     ) -> RecentRuns:
-        """Returns the newest runs of some triggers.
+        """Returns the newest runs of some schedules.
 
         Args:
-            triggers: ids, at most `100`
-            limit: for each trigger; default: `12`
-            strong: makes the read linearizable, also during a network split
+            triggers: the ids of the schedules, at most `100`
+            limit: the most runs for each schedule, up to `50`; default: `12`
+            strong: makes the read linearizable, even during a network partition
         """
     async def stats(
         self, *,
@@ -4983,13 +4983,13 @@ class AsyncRunOperations:
         strong: bool | None = ...,
         request_id: str | None = ...,
     ) -> StatsView:
-        """Returns the counts and durations of the runs of a trigger or a function.
+        """Returns the counts and durations of the runs of a schedule or a function.
 
         Args:
-            trigger: only its runs, by id or name
-            function: only the runs of this function or automation
-            since: runs that ended since then; default: `30` days, which begin at midnight UTC
-            strong: makes the read linearizable, also during a network split
+            trigger: selects the runs of this schedule, by id or name
+            function: selects the runs of this function or automation
+            since: selects the runs that ended since this time; default: `30` days, which begin at midnight UTC
+            strong: makes the read linearizable, even during a network partition
         """
     async def failures(
         self, *,
@@ -5002,10 +5002,10 @@ class AsyncRunOperations:
         """Returns failures, grouped by error, and other work that needs attention.
 
         Args:
-            since: runs that failed since then; default: `168h` ago
-            limit: at most so many; default: `100`
-            strong: makes the read linearizable, also during a network split
-            overdue_after: `overdue_after` is how late blocked work must be to need attention, such as "30s"; default: `5m`.
+            since: selects the runs that failed since this time; default: `7d` ago
+            limit: the most failures to return; default: `100`
+            strong: makes the read linearizable, even during a network partition
+            overdue_after: how late blocked work must be to need attention, such as "30s"; default: `5m`
         """
     async def resolve(
         self, id: _String = ..., *,
@@ -5045,8 +5045,8 @@ class AsyncRunOperations:
             id: the id or the name of the run
             name: the whole name, in place of `id`
             key: in place of `id`
-            strong: makes the read linearizable, also during a network split
-            attempt: default: the last one, and those that follow
+            strong: makes the read linearizable, even during a network partition
+            attempt: the number of the attempt; default: the last one, and those that follow
             after: the field next of the previous response
             wait: how long the response may wait, such as `30s`
         """
@@ -5061,7 +5061,7 @@ class AsyncRunOperations:
         Args:
             id: the id or the name of the run
             key: in place of `id`
-            reason: why, for people
+            reason: the reason, for people
         """
     async def cancel_many(
         self, *,
@@ -5097,18 +5097,18 @@ class AsyncRunOperations:
         dry_run: bool = ...,
         request_id: str | None = ...,
     ) -> CanceledMany:
-        """Cancels all open runs that match the filters.
+        """Cancels all unfinished runs that match the filters.
 
         Args:
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
-            key: a key, or its beginning and a *
+            key: selects by key; with * at its end, by the beginning of the key
             rule: selects the runs whose items this rule has made
             status: selects the runs with this status
-            trigger: selects the runs of this trigger, by id or name
+            trigger: selects the runs of this schedule, by id or name
             item: selects the run of this item, by id or name
             function: selects the runs of this function or automation
-            running_user: `running_user` selects runs as this user.
+            running_user: selects runs as this user
             since: selects the runs that were created at or after this time
             until: selects the runs that were created before this time
             due_after: selects the runs whose scheduled_for is at or after this time
@@ -5116,19 +5116,19 @@ class AsyncRunOperations:
             ended_since: selects the runs that ended at or after this time
             ended_until: selects the runs that ended before this time
             expired_since: selects the runs that missed their start_within since this time, and have no rerun
-            unresolved: `unresolved` selects failed runs that still need attention: no rerun has completed, and no run of the same trigger that began after the failure.
-            failure: `failure` is the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `168h`.
-            called_by: selects the runs that steps of the one with this id have started
+            unresolved: selects failed runs that still need attention: no rerun has completed, and no run of the same schedule that began after the failure
+            failure: the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `7d`
+            called_by: selects the runs that steps of the run with this id have started
             waiting: selects the runs that wait in a step
-            approver: `approver` selects the runs that wait for a signal from the user with this id.
-            top_level: `top_level` leaves out the runs that steps have started. Their callers count them in the field called.
-            untriggered: `untriggered` selects the runs of items and calls.
+            approver: selects the runs that wait for a signal from the user with this id
+            top_level: leaves out the runs that steps have started. Their callers count them in the field called
+            untriggered: selects the runs of items and calls
             in_stats: selects the runs that run.stats counts
-            retry_of: selects the runs that repeat the one with this id
-            batch: `batch` selects the runs that one `run.retry_many` started: see RetriedMany.
+            retry_of: selects the reruns of the run with this id
+            batch: selects the runs that one `run.retry_many` started, by the value in its response
             ids: selects these runs; an empty list selects none
-            runs_only: `runs_only` spares the items that have not begun, so the request cancels only what run.list shows.
-            reason: why, for people
+            runs_only: spares the items that have not begun, so the request cancels only what run.list shows
+            reason: the reason, for people
             dry_run: stores nothing, and shows what the request would do
         """
     async def signal(
@@ -5139,14 +5139,14 @@ class AsyncRunOperations:
         step: _String | None = ...,
         request_id: str | None = ...,
     ) -> Run:
-        """Sends a signal, such as an approval, to an open run; an approver needs no role to send it by id.
+        """Sends a signal, such as an approval, to an unfinished run; an approver needs no role to send it by id.
 
         Args:
             id: the id or the name of the run, or the id of its item
             key: in place of `id`
             name: the name of the signal, such as approved
             data: what the waiting code receives
-            step: `step`, if given, must be the step in which the run waits for this signal. So a second click does not answer the next wait.
+            step: `step`, if given, must be the step in which the run waits for this signal. So a second click does not answer the next wait
         """
     async def skip(
         self, id: _String = ..., *,
@@ -5160,8 +5160,8 @@ class AsyncRunOperations:
         Args:
             id: the id or the name of the run, or the id of its item
             key: in place of `id`
-            step: `step`, if given, must be the step in which the run waits. So two people do not skip two waits.
-            retry: `retry` ends only the wait for a retry, or the run's own snooze. So a duplicate cannot skip a later sleep or approval.
+            step: `step`, if given, must be the step in which the run waits. So two people do not skip two waits
+            retry: ends only the wait for a retry, or the run's own snooze. So a duplicate cannot skip a later sleep or approval
         """
     async def retry(
         self, id: _String = ..., *,
@@ -5179,10 +5179,10 @@ class AsyncRunOperations:
             id: the id or the name of the run
             data: the arguments; in run.retry they replace those of the old run
             wait: how long the response may wait for the end of the run, such as 30s
-            try_: `try` marks a test run: run.failures leaves out its failure.
-            once: `once` makes run.retry refuse a run that already has a rerun. The error names that rerun.
-            key: `key` is your own name for the new run. In run.retry, it selects the old run in place of `id`.
-            keep_steps: `keep_steps` is for run.retry: the new run has the steps that the old one has finished, and the newest code.
+            try_: marks a test run: run.failures leaves out its failure
+            once: makes run.retry refuse a run that already has a rerun. The error names that rerun
+            key: the idempotency key of the new run. In run.retry, it selects the old run in place of `id`
+            keep_steps: lets a rerun keep the steps that the old run has finished
         """
     async def retry_many(
         self, *,
@@ -5221,15 +5221,15 @@ class AsyncRunOperations:
         """Reruns the matching runs: unresolved failures, or all with a given status.
 
         Args:
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
             name: a part of the name, in upper or lower case
-            key: a key, or its beginning and a *
+            key: selects by key; with * at its end, by the beginning of the key
             rule: selects the runs whose items this rule has made
             status: selects the runs with this status
-            trigger: selects the runs of this trigger, by id or name
+            trigger: selects the runs of this schedule, by id or name
             item: selects the run of this item, by id or name
             function: selects the runs of this function or automation
-            running_user: `running_user` selects runs as this user.
+            running_user: selects runs as this user
             since: selects the runs that were created at or after this time
             until: selects the runs that were created before this time
             due_after: selects the runs whose scheduled_for is at or after this time
@@ -5237,20 +5237,20 @@ class AsyncRunOperations:
             ended_since: selects the runs that ended at or after this time
             ended_until: selects the runs that ended before this time
             expired_since: selects the runs that missed their start_within since this time, and have no rerun
-            unresolved: `unresolved` selects failed runs that still need attention: no rerun has completed, and no run of the same trigger that began after the failure.
-            failure: `failure` is the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `168h`.
-            called_by: selects the runs that steps of the one with this id have started
+            unresolved: selects failed runs that still need attention: no rerun has completed, and no run of the same schedule that began after the failure
+            failure: the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `7d`
+            called_by: selects the runs that steps of the run with this id have started
             waiting: selects the runs that wait in a step
-            approver: `approver` selects the runs that wait for a signal from the user with this id.
-            top_level: `top_level` leaves out the runs that steps have started. Their callers count them in the field called.
-            untriggered: `untriggered` selects the runs of items and calls.
+            approver: selects the runs that wait for a signal from the user with this id
+            top_level: leaves out the runs that steps have started. Their callers count them in the field called
+            untriggered: selects the runs of items and calls
             in_stats: selects the runs that run.stats counts
-            retry_of: selects the runs that repeat the one with this id
-            batch: `batch` selects the runs that one `run.retry_many` started: see RetriedMany.
+            retry_of: selects the reruns of the run with this id
+            batch: selects the runs that one `run.retry_many` started, by the value in its response
             ids: selects these runs; an empty list selects none
             dry_run: stores nothing, and shows what the request would do
             keep_steps: each new run keeps the steps that the old one has finished
-            seq: `seq` is that of a `dry_run`. With it, the request repeats only runs that the `dry_run` counted: neither what failed later, nor what somebody has repeated meanwhile.
+            seq: comes from the response to a dry run. With it, the request reruns only runs that the dry run counted, and leaves out those that another request has rerun meanwhile
         """
 
 class AsyncMessageOperations:
@@ -5266,8 +5266,8 @@ class AsyncMessageOperations:
         Args:
             subject: words with dots between them, such as crm.lead.created
             data: an object, which rules read as event
-            id: `id` is the sender's own id of the message. A message with the subject and the id of a stored one is a repetition, at any age: it is answered like the first one, and does nothing. In JSON it may be a number.
-            rule: `rule` is the id or the name of the only rule that sees the message. It needs the role editor. If that rule fails on the message or would drop it, the message is refused.
+            id: the sender's own id of the message. A message with the subject and the id of a stored one is a duplicate, at any age: it gets the first response again, and does nothing. In JSON it may be a number
+            rule: the id or the name of the only rule that sees the message. It needs the role editor. If that rule fails on the message or would drop it, the message is refused
         """
     async def send_many(
         self, *,
@@ -5287,7 +5287,7 @@ class AsyncMessageOperations:
         """Returns the subjects of recent messages that matched no rule.
 
         Args:
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
 
 class AsyncProjectOperations:
@@ -5303,9 +5303,9 @@ class AsyncProjectOperations:
 
         Args:
             changes: at most `1000`, one for each record
-            allow: `allow` names the hazards that the caller accepts.
-            dry_run: `dry_run` stores nothing. Its response has an error for each change that would be refused.
-            assume: `assume` tells a dry run about records that will be stored before the deploy.
+            allow: names the hazards that the caller accepts
+            dry_run: stores nothing. Its response has an error for each change that would be refused
+            assume: tells a dry run about records that will be stored before the deploy
         """
 
 class AsyncAuditOperations:
@@ -5331,16 +5331,16 @@ class AsyncAuditOperations:
             entity: selects the events of one entity, such as item
             id: selects the events of one record
             actor: the id of the user who caused it
-            by_users: `by_users` leaves out what Belfry did by itself, such as the runs of schedules.
-            verbs: `verbs` are the last words of the types to show, such as "paused"; none means all.
-            upkeep: `upkeep` includes the events that only keep a cut log complete, such as restated. `verbs` may name them, too.
+            by_users: leaves out what Belfry did by itself, such as the runs of schedules
+            verbs: selects events by the last word of their type, such as "paused". Defaults to all
+            upkeep: includes the events that only keep a pruned log complete, such as restated. `verbs` may name them, too
             newest: lists the newest events first
             names: adds the names of the records to the response
             since: selects the events from this time on
             until: selects the events before this time
-            after: the place of an event, or the field next of the previous page
+            after: the position of an event, or the field next of the previous page
             limit: the most entries in a page: 100 by default, at most 1,000
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     async def at(
         self, id: _String, *,
@@ -5357,7 +5357,7 @@ class AsyncAuditOperations:
             id: the id of the record
             time: the time at which to show the record; give this or `seq`
             seq: the sequence of a commit, in place of `time`
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     async def verify(
         self, id: _String | None = ..., *,
@@ -5369,20 +5369,20 @@ class AsyncAuditOperations:
         """Starts a verification of the event log, or returns its progress and verdict.
 
         Args:
-            id: the id of an earlier response, to get the progress of that verification
-            seal: from audit.seal: also checks that the log up to there is unchanged
+            id: the id of a verification from an earlier response, to get its progress
+            seal: a log checksum from audit.seal: also checks that the log up to there is unchanged
             wait: how long the response may wait, such as `30s`
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     async def seal(
         self, *,
         strong: bool | None = ...,
         request_id: str | None = ...,
     ) -> Seal:
-        """Returns the running hash of the event log, to prove later that it is unchanged.
+        """Returns the log checksum, a running hash of all events, to prove later that it is unchanged.
 
         Args:
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
 
 class AsyncHistoryOperations:
@@ -5412,10 +5412,10 @@ class AsyncClusterOperations:
         strong: bool | None = ...,
         request_id: str | None = ...,
     ) -> ClusterStatus:
-        """Returns the nodes, executors, limits and problems of the cluster.
+        """Returns the nodes, executors, size limits and problems of the cluster.
 
         Args:
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     async def settings(
         self, *,
@@ -5425,7 +5425,7 @@ class AsyncClusterOperations:
         """Returns the flags of a member whose settings most members share, without secrets.
 
         Args:
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     async def remove(
         self, *,
@@ -5457,7 +5457,7 @@ class AsyncClusterOperations:
 
         Args:
             name: the name of a node or an executor; default: the whole cluster
-            undo: end the drain with this name
+            undo: ends the drain with this name
         """
     async def drains(
         self, *,
@@ -5467,7 +5467,7 @@ class AsyncClusterOperations:
         """Returns the drains, and the runs for which they still wait.
 
         Args:
-            strong: makes the read linearizable, also during a network split
+            strong: makes the read linearizable, even during a network partition
         """
     async def resume(
         self, *,
@@ -5494,7 +5494,7 @@ class AsyncClusterOperations:
 
         Args:
             stream: `events` or `output`
-            to: it begins with _INBOX. On an external NATS it may be empty: request each chunk at `to` of the response
+            to: the subject that gets the chunks; it begins with _INBOX. On an external NATS it may be empty: request each chunk at `to` of the response
         """
     async def record_backup(
         self, *,
@@ -5505,8 +5505,8 @@ class AsyncClusterOperations:
         """Records a complete backup, which cluster.status then shows.
 
         Args:
-            seq: of the backup's last message
-            bytes: of its file
+            seq: the sequence of the backup's last commit
+            bytes: the size of its file
         """
 
 class AsyncEntities:
