@@ -191,7 +191,7 @@ func packages() []entry {
 		{path: "testing/arch", sentence: "tests of the architecture"},
 		{path: "testing/compat", imports: everything, sentence: "fails if something is gone that a release offered"},
 		{path: "testing/internal/effects", imports: everything, sentence: "tests what functions do where features meet"},
-		{path: "testing/internal/openapi", imports: "eventlog node/api", sentence: "describes the API in OpenAPI and in Markdown"},
+		{path: "testing/internal/openapi", imports: "eventlog node/api node/access node/command", sentence: "describes the API in OpenAPI and in Markdown"},
 		{path: "testing/internal/timecases", imports: everything, sentence: "the times and durations that Go and Python must read alike"},
 		{path: "testing/internal/oidcmock", sentence: "plays Entra, Okta and Authentik"},
 		{path: "testing/internal/pystubs", imports: "node/api", sentence: "writes the type stubs of the Python client"},
