@@ -16,15 +16,15 @@ import (
 	"github.com/belfryhq/belfry/testing/setting"
 )
 
-// The rule of node/history.md works as printed: each day it sends the newest seal, which is that of the log.
+// The rule of node/manual/audit-log.md works as printed: each day it sends the newest seal, which is that of the log.
 func TestTheManualsRuleSendsASealEachDay(t *testing.T) {
 	setting.Long(t)
-	manual, err := os.ReadFile("../history.md")
+	manual, err := os.ReadFile("../manual/audit-log.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	var fields []string // one for each flag
-	for _, flag := range regexp.MustCompile(`--(\S+) ('.*?'|\S+)`).FindAllStringSubmatch(regexp.MustCompile(`belfry rule create .*`).FindString(string(manual)), -1) {
+	for _, flag := range regexp.MustCompile(`--(\S+) ('.*?'|\S+)`).FindAllStringSubmatch(regexp.MustCompile(`belfry rule create (.*\\\n)*.*`).FindString(string(manual)), -1) {
 		value := strings.Trim(flag[2], "'")
 		if flag[1] != "data" {
 			value = `"` + value + `"`
@@ -44,7 +44,7 @@ func TestTheManualsRuleSendsASealEachDay(t *testing.T) {
 		var texts []string // for each seal that the log has stored
 		for _, c := range h.commits() {
 			if strings.Contains(string(c.Body), `"type":"belfry.history.sealed"`) {
-				texts = append(texts, `{"text":"Seal of Belfry: `+seal.String()+`"}`)
+				texts = append(texts, `{"text":"Log checksum of Belfry: `+seal.String()+`"}`)
 			}
 			seal = seal.Next(c.Seq, c.Body)
 		}

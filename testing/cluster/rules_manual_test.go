@@ -35,34 +35,28 @@ func (r *manualReader) hearsOfTheBackup() {
 	r.hears(`"backup late: backup has not succeeded for 1s\\nLast success: `) // a repetition says the same
 }
 
-// The commands and the rules of node/rules.md work as printed.
+// The commands of rules.md work as printed.
 func TestTheManualOfRules(t *testing.T) {
 	t.Parallel()
 	r := newManualReader(t)
 	r.follows("rules.md")
-	rules := examples.InLanguage(examples.Page(t, "rules.md"), "json")
-	r.types("belfry item list --key 'lead/*'", `(?s)lead/43 +Queued.*lead/42 +Canceled.*lead/41/follow-up +Canceled`)
+	r.types("belfry item list --key 'lead/*'", `(?s)lead/43 +Queued.*lead/42 +Canceled`)
 	r.types("! belfry run logs --key lead/43 2>&1", "is Queued and has not begun")
 	r.types("belfry item update --key lead/43 --in 0s >/dev/null && belfry run logs --key lead/43 --follow", "send a mail to eve@example.com")
 	const twin = `belfry rule create --name twin --subject other --function "follow up" 2>&1 --key `
 	r.types("! "+twin+"lead/event.id", "between two braces")
-	r.types(twin+"'lead/{{ event.id }}'", `the rule "follow up" has this key, too`)
+	r.types(twin+"'lead/{{ event.id }}'", `the rule "follow up" uses this key too`)
 
-	r.addsBackup()
-	r.types(`belfry rule delete "follow up" && belfry function create --template slack && belfry function create --template webhook --name B`, "")
-	if len(rules) != 4 {
-		t.Fatalf("the manual has %d rules in JSON, want 4", len(rules))
-	}
-	for _, rule := range rules {
-		r.save("rule.json", rule)
-		r.types("curl -sS http://127.0.0.1:8420/api/rule/create -H 'Content-Type: application/json' -d @rule.json", `"id":"rul_`)
-	}
-	r.hearsOfTheBackup()
-	r.hears(`^/hook .*"rule": "A then B".*"data": \{"rows": 7\}`)
+	// The page leaves the two functions of its chain to the reader.
+	r.save("extract.py", "def execute(current_user, **data):\n    return {'rows': 7}\n")
+	r.types("belfry function create --name extract --file extract.py && belfry function create --template webhook --name load", "")
+	r.types(examples.InLanguage(examples.Page(t, "rules.md"), "sh")[0], "")
+	r.types("belfry function run extract --wait", "")
+	r.hears(`^/hook .*"rule": "extract, then load".*"data": \{"rows": 7\}`)
 }
 
-// The commands of exec/messages.md work as printed.
-func TestTheManualOfMessagesToPeople(t *testing.T) {
+// The commands of notifications.md work as printed.
+func TestTheManualOfNotifications(t *testing.T) {
 	t.Parallel()
 	r := newManualReader(t)
 	r.addsBackup()

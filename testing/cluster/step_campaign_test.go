@@ -2,7 +2,6 @@ package cluster_test
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -11,15 +10,15 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/internal/examples"
 	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
-// campaignOfTheManual returns the first block of exec/steps.md in a language, with a timeout of seconds in place of days.
-func campaignOfTheManual(t *testing.T, language string) string {
+// campaignOfTheManual returns the first block of a page in a language, with a timeout of seconds in place of days.
+func campaignOfTheManual(t *testing.T, page, language string) string {
 	t.Helper()
-	_, rest, _ := strings.Cut(string(must[[]byte](t)(os.ReadFile("../../exec/steps.md"))), "```"+language+"\n")
-	block, _, _ := strings.Cut(rest, "```")
+	block := examples.InLanguage(examples.Page(t, page), language)[0]
 	if !strings.Contains(block, `"3d"`) {
 		t.Fatalf("the manual's campaign has no timeout of 3d:\n%s", block)
 	}
@@ -38,13 +37,13 @@ func TestACampaignForManyCustomers(t *testing.T) {
 	}
 	t.Run("as Python", func(t *testing.T) {
 		p, mails := start(cluster.New(t)), filepath.Join(t.TempDir(), "mails")
-		create(t, p.Client(api.Admin), "campaign", strings.Replace(campaignOfTheManual(t, "python"), `print(f"{text} to {email}")`, send(mails), 1))
+		create(t, p.Client(api.Admin), "campaign", strings.Replace(campaignOfTheManual(t, "steps.md", "python"), `print(f"{text} to {email}")`, send(mails), 1))
 		runCampaign(t, p, api.ItemInput{Function: &api.RefInput{IDOrName: "campaign"}}, customers, mails)
 	})
 	t.Run("as an automation", func(t *testing.T) {
 		p, mails := start(cluster.New(t)), filepath.Join(t.TempDir(), "mails")
 		create(t, p.Client(api.Admin), "mail", "def execute(current_user, email, text, **kwargs):\n    "+send(mails)+"\n")
-		mustRun(t, p, "automation", "create", "--name", "drip", "--steps", "@"+tempFile(t, "campaign.json", campaignOfTheManual(t, "json")))
+		mustRun(t, p, "automation", "create", "--name", "drip", "--steps", "@"+tempFile(t, "campaign.json", campaignOfTheManual(t, "automations.md", "json")))
 		runCampaign(t, p, api.ItemInput{Automation: &api.RefInput{IDOrName: "drip"}}, customers, mails)
 	})
 }

@@ -6,28 +6,29 @@ import (
 	"testing"
 	"time"
 
+	"github.com/belfryhq/belfry/testing/internal/examples"
 	"github.com/belfryhq/belfry/testing/setting"
 )
 
-// The commands of exec/steps.md work as printed.
+// The commands of steps.md, automations.md and approvals.md work as printed.
 func TestTheManualOfSteps(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
-	const path = "../../exec/steps.md"
-	r, manual := newManualReader(t), readManual(t, path)
-	for _, m := range regexp.MustCompile("(?s)Save \\w+ as `([^`]+)`:\n\n```\\w+\n(.*?)```").FindAllStringSubmatch(manual, -1) {
-		r.save(m[1], m[2])
-	}
+	r := newManualReader(t)
+	manual := examples.Page(t, "steps.md")
+
 	// One wait is real. It passes while the reader types.
 	r.save("nap.py", "import valstorm\ndef execute(current_user, **data):\n    print('before')\n    valstorm.sleep('5s')\n    print('after')\n")
 	began := time.Now()
 	r.types("belfry function create --name nap --file nap.py && belfry function run nap --key nap", "")
 
 	r.follows("steps.md")
+	r.follows("automations.md")
+	r.follows("approvals.md")
 	r.types("belfry run logs --key campaign/ann --follow >/dev/null && belfry run get --key campaign/ann", `(?s)status +Completed.*\| hello to ann@example.com\n +wait for replied +Completed .* replied from admin\n$`)
 	r.types("belfry run logs --key drip/bob --follow && belfry run get --key drip/bob", `(?s)status +Completed.*reminder +Skipped`)
 
-	// The commands of "See and steer", with the id of a run that waits for RUN.
+	// The commands of "Inspect and control a run", with the id of a run that waits for RUN.
 	id := `$(belfry run get --key campaign/eve | awk '$1 == "id" {print $2}')`
 	r.types(`! belfry function run campaign --key campaign/eve --data '{"email": "eve"}' --wait-timeout 1ms`, "")
 	r.types("until belfry run list --waiting | grep campaign/eve; do sleep 0.05; done", "Queued +signal replied +20")
@@ -46,7 +47,7 @@ func TestTheManualOfSteps(t *testing.T) {
 		`(?s)reminder to eve.*hello +Completed \(kept\).*wait for replied +Skipped`)
 	r.types("belfry run list --called-by drip", "Completed +1 +mail")
 
-	// The refund of "Approvals". Ada has answered, so the second approval is left to the others.
+	// The refund of approvals.md. Ada has answered, so the second approval is left to the others.
 	r.save("slack.py", "def execute(current_user, text, **rest):\n    print(text)\n")
 	r.types("belfry function create --name slack --file slack.py && belfry function create --name refund --file refund.py && belfry user create --id ada", "")
 	r.types(`belfry function run refund --key refund --data '{"order": "o7", "amount": 80}' && belfry run signal --key refund approved --user ada`, "")
