@@ -10,7 +10,7 @@ import (
 
 // A test of the program tries each row as each role.
 func TestEachSubjectOfACallerHasARowInTheManual(t *testing.T) {
-	manual, err := os.ReadFile("../security.md")
+	manual, err := os.ReadFile("../manual/reference/endpoints.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -18,7 +18,7 @@ func TestEachSubjectOfACallerHasARowInTheManual(t *testing.T) {
 	for action, subjects := range map[string][]string{"publish": most.Publish.Allow, "subscribe": most.Subscribe.Allow} {
 		for _, subject := range subjects {
 			if !strings.Contains(string(manual), "\n| `"+action+" "+subject+"` |") {
-				t.Errorf("node/security.md has no row for %s %s", action, subject)
+				t.Errorf("node/manual/reference/endpoints.md has no row for %s %s", action, subject)
 			}
 		}
 	}

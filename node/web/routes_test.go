@@ -10,7 +10,7 @@ import (
 
 // A test of the program tries each row as each role.
 func TestEachRouteHasARowInTheManual(t *testing.T) {
-	manual, err := os.ReadFile("../security.md")
+	manual, err := os.ReadFile("../manual/reference/endpoints.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -19,7 +19,7 @@ func TestEachRouteHasARowInTheManual(t *testing.T) {
 			pattern = "GET " + pattern
 		}
 		if !strings.Contains(string(manual), "\n| `"+pattern+"` |") {
-			t.Errorf("node/security.md has no row for %s", pattern)
+			t.Errorf("node/manual/reference/endpoints.md has no row for %s", pattern)
 		}
 	}
 }

@@ -23,7 +23,7 @@ const (
 func TestAlertRules(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
-	tests, guide := readFile(t, alertTests), readFile(t, "../../node/metrics/README.md")
+	tests, guide := readFile(t, alertTests), readFile(t, "../../node/manual/monitoring.md")
 	for _, rule := range regexp.MustCompile(`alert: (\w+)`).FindAllSubmatch(readFile(t, alertRules), -1) {
 		if !bytes.Contains(tests, fmt.Appendf(nil, "alertname=%q", rule[1])) {
 			t.Errorf("%s fires in no test", rule[1])

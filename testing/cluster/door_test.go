@@ -265,7 +265,7 @@ func TestACallerActsOnlyAsItself(t *testing.T) {
 // Each row of the manual is tried as each role. Tests of node/web and node/broker check that no row is missing.
 func TestRoutesAndSubjectsFollowTheManual(t *testing.T) {
 	t.Parallel()
-	manual, err := os.ReadFile("../../node/security.md")
+	manual, err := os.ReadFile("../../node/manual/reference/endpoints.md")
 	if err != nil {
 		t.Fatal(err)
 	}

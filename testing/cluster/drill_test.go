@@ -12,13 +12,14 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/internal/examples"
 	"github.com/belfryhq/belfry/testing/logged"
 	"github.com/belfryhq/belfry/testing/port"
 	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
-// drillReader types the commands of node/backup.md, with free ports in place of the printed ones.
+// drillReader types the commands of node/manual/backup.md, with free ports in place of the printed ones.
 type drillReader struct {
 	t         *testing.T
 	dir       string
@@ -29,15 +30,9 @@ type drillReader struct {
 // follows types the commands of a section. Each node stays running, as in a terminal of its own. It returns when all are ready.
 func (r *drillReader) follows(heading string) {
 	r.t.Helper()
-	_, section, _ := strings.Cut(string(readFile(r.t, "../../node/backup.md")), "\n## "+heading+"\n")
-	section, _, _ = strings.Cut(section, "\n## ")
-	commands := regexp.MustCompile(`(?m)^\$ (.*)$`).FindAllStringSubmatch(section, -1)
-	if len(commands) == 0 {
-		r.t.Fatalf("the manual has no commands under %q", heading)
-	}
 	var nodes []*logged.Log
-	for _, m := range commands {
-		line := regexp.MustCompile(`127\.0\.0\.1:\d+`).ReplaceAllStringFunc(m[1], r.address)
+	for _, printed := range commandsOfSection(r.t, "backup.md", heading) {
+		line := regexp.MustCompile(`127\.0\.0\.1:\d+`).ReplaceAllStringFunc(printed, r.address)
 		if !strings.HasPrefix(line, "belfry ") {
 			r.variables += line + "\n"
 			continue
@@ -58,6 +53,29 @@ func (r *drillReader) follows(heading string) {
 	for _, out := range nodes {
 		wait.Until(r.t, "a node of the manual is ready", func() bool { return strings.Contains(out.String(), "ready nats=") })
 	}
+}
+
+// commandsOfSection returns the commands of the console and sh blocks under a heading of the manual.
+// Each is on one line, and the comments of sh blocks are among them.
+func commandsOfSection(t *testing.T, page, heading string) (lines []string) {
+	t.Helper()
+	_, section, _ := strings.Cut(examples.Page(t, page), "\n## "+heading+"\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+	section = strings.ReplaceAll(section, "\\\n", "")
+
+	for _, block := range examples.Blocks(section) {
+		if block.Language == "sh" {
+			lines = append(lines, strings.Split(strings.TrimSpace(block.Text), "\n")...)
+		}
+		for _, command := range block.Commands() {
+			lines = append(lines, command.Line)
+		}
+	}
+
+	if len(lines) == 0 {
+		t.Fatalf("%s has no commands under %q", page, heading)
+	}
+	return lines
 }
 
 func (r *drillReader) address(printed string) string {
@@ -92,7 +110,7 @@ func TestTheDrillOfTheManual(t *testing.T) {
 	restored := cluster.New(t)
 	restored.URL, restored.HTTP = "nats://"+r.address("127.0.0.1:4232"), r.address("127.0.0.1:8432")
 	checkHeld(t, restored, "backup")
-	r.follows("Resume")
+	r.follows("Leave recovery mode")
 
 	mustRun(t, live, "run", "cancel", "--key", "waits")
 	load.stop()

@@ -257,23 +257,23 @@ func TestAClusterOfNATSHoldsThreeReplicas(t *testing.T) {
 	}
 }
 
-// guideConfig returns the nats.conf with accounts that node/external-nats.md shows.
+// guideConfig returns the nats.conf with accounts that node/manual/external-nats.md shows.
 func guideConfig(t *testing.T) string {
 	t.Helper()
-	text, err := os.ReadFile("../../node/external-nats.md")
+	text, err := os.ReadFile("../../node/manual/external-nats.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, rest, _ := strings.Cut(string(text), "# nats.conf\n")
 	conf, _, found := strings.Cut(rest, "```")
 	if !found {
-		t.Fatal("node/external-nats.md has no nats.conf")
+		t.Fatal("node/manual/external-nats.md has no nats.conf")
 	}
 	conf = strings.Replace(conf, "listen: 127.0.0.1:4333\n", "", 1)
 	return strings.Replace(conf, `"./nats"`, `"DIR"`, 1)
 }
 
-// The NATS accounts in node/external-nats.md let nodes, executors and clients do their work and no more. A client cannot
+// The NATS accounts of the manual let nodes, executors and clients do their work and no more. A client cannot
 // write events, not even as the reply to a request, and cannot act as another user.
 func TestAccountsOfTheGuide(t *testing.T) {
 	setting.Long(t)

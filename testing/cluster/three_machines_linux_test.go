@@ -96,7 +96,7 @@ func (m *machines) run(machine, line, input string) (out string) {
 		cmd, errs := m.command(machine, line), new(logged.Log)
 		cmd.Stdin, cmd.Stderr = strings.NewReader(input), errs
 		raw, err := cmd.Output()
-		if out = string(raw); err != nil && !regexp.MustCompile("unavailable|not in order|error: 503").MatchString(errs.String()) {
+		if out = string(raw); err != nil && !regexp.MustCompile("unavailable|the cluster has a problem|error: 503").MatchString(errs.String()) {
 			m.t.Fatalf("%s$ %s: %v: %s%s", machine, line, err, out, errs)
 		}
 		return err == nil
@@ -104,13 +104,32 @@ func (m *machines) run(machine, line, input string) (out string) {
 	return out
 }
 
-// follow runs the commands of the manual's section. It returns what those printed that end by themselves.
-func (m *machines) follow(section string) (printed string) {
+// machineCommand is a command of the manual, with the machine on which the reader types it.
+type machineCommand struct{ machine, line string }
+
+// onMachines gives each command to the machines that the last comment names, such as "# On n2 and n3".
+func onMachines(lines []string) (commands []machineCommand) {
+	var current []string
+	for _, line := range lines {
+		if names, isComment := strings.CutPrefix(line, "# On "); isComment {
+			current = strings.Split(names, " and ")
+			continue
+		}
+
+		for _, machine := range current {
+			commands = append(commands, machineCommand{machine, line})
+		}
+	}
+	return commands
+}
+
+// follow runs commands of the manual. It returns what those printed that end by themselves.
+func (m *machines) follow(commands []machineCommand) (printed string) {
 	m.t.Helper()
 	var servers []*logged.Log
 	token := ""
-	for _, step := range regexp.MustCompile(`(?m)^(\w+)\$ (.*)$`).FindAllStringSubmatch(section, -1) {
-		machine, line := step[1], step[2]
+	for _, step := range commands {
+		machine, line := step.machine, step.line
 		if strings.HasPrefix(line, "belfry node ") || strings.HasPrefix(line, "belfry exec ") {
 			servers = append(servers, m.serve(machine, line))
 			continue
@@ -131,14 +150,9 @@ func (m *machines) follow(section string) (printed string) {
 func TestThreeNodesOnThreeMachines(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
-	manual, err := os.ReadFile("../../node/cluster.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, section, _ := strings.Cut(string(manual), "\n## Three nodes on three machines\n")
-	section, _, _ = strings.Cut(section, "\n#")
+	commands := onMachines(commandsOfSection(t, "high-availability.md", "Three nodes on three machines"))
 	m := newMachines(t)
-	printed := m.follow(section)
+	printed := m.follow(commands)
 	for _, want := range []string{"tls://10.0.0.3:4222", "https://10.0.0.3:8420", ":8420/login#", "hello", "ready"} {
 		if !strings.Contains(printed, want) {
 			t.Errorf("the commands printed %s, want %q in it", printed, want)
@@ -156,7 +170,7 @@ func TestThreeNodesOnThreeMachines(t *testing.T) {
 		executor + "10.0.0.1:4222 --fingerprint " + strings.Repeat("0", 64):                               "has another fingerprint",
 		executor + "10.0.0.5:4222":                                                                        "cannot be verified",
 		"cp ../worker/executors.key .; timeout 60 belfry exec --data . --name other --nats 10.0.0.1:4222": "cannot be verified",
-		"belfry cluster status --nats 10.0.0.5:4222":                                                      "everybody who reaches this Belfry may do everything",
+		"belfry cluster status --nats 10.0.0.5:4222":                                                      "anyone who can connect has full access",
 		"belfry cluster join":                                                                             "/n1/data/cluster.key ./data-n4/",
 	} {
 		if out, _ := m.command("laptop", line).CombinedOutput(); !strings.Contains(string(out), want) {

@@ -259,7 +259,7 @@ func (m *machine) until(what string, holds func() (bool, string)) {
 // inGuide returns a command of the guide.
 func inGuide(t *testing.T, line string) string {
 	t.Helper()
-	if !strings.Contains(readFile(t, "../../../node/manual/kubernetes.md"), "\n$ "+line+"\n") {
+	if !strings.Contains(readFile(t, "../../../node/manual/kubernetes.md"), "\n"+line+"\n") {
 		t.Fatalf("the guide does not have the command %s", line)
 	}
 	return line

@@ -129,8 +129,9 @@ func TestAStatefulSetIsFoundedRestartedAndBackedUp(t *testing.T) {
 	k.run("echo API_KEY=0123456789 > secrets.env; kubectl create secret generic belfry-hooks --from-file secrets.env")
 	k.follow("kubectl create secret generic belfry-functions --from-file secrets.env")
 	k.objects = manifests(t, strings.ReplaceAll(manifestText(t), "# - --secrets-file", "- --secrets-file"))
+	k.run("echo 9876543210 | " + k.caller() + "secret set STORED") // the run below waits if the new keys cannot decrypt it
 	k.renewKeys()
-	k.run(k.caller() + "function update first --env API_KEY")
+	k.run(k.caller() + "function update first --env API_KEY --env STORED")
 	k.runFunction("first")
 
 	for _, p := range k.pods {
@@ -144,6 +145,7 @@ func (k *kubelet) renewKeys() {
 	k.t.Helper()
 	const login = "kubectl exec belfry-0 -- belfry login --data /data/node"
 	k.follow(
+		"mkdir -m 700 new-keys new-keys/nodes && cp keys/nodes/secrets.key new-keys/nodes/",
 		"belfry cluster secrets --nodes new-keys/nodes --executors new-keys/executors",
 		login,
 		"kubectl exec belfry-0 -- belfry cluster drain",
