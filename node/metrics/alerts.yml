@@ -25,7 +25,7 @@ groups:
         annotations:
           summary: The node {{ $labels.instance }} runs, but reaches no majority of the members.
           action: Check the network between it and the other nodes. They do its work meanwhile.
-      # The next three rules wait, so that a restart or a short maintenance of one node alerts no one.
+      # The next three rules wait, so that a restart or a short maintenance of one node raises no alert.
       - alert: BelfryNotReady
         expr: belfry_ready == 0 and on (job, namespace) (belfry_ready == 1)
         for: 10m
@@ -38,7 +38,7 @@ groups:
         for: 10m
         labels: {severity: page}
         annotations:
-          summary: The member {{ $labels.member }} does not answer.
+          summary: The member {{ $labels.member }} does not respond.
           action: Start it again. While most members run, the others do its work.
       - alert: BelfryNotScraped
         expr: >
@@ -75,7 +75,7 @@ groups:
         for: 15m
         labels: {severity: page}
         annotations:
-          summary: Belfry is on hold after a restore, and starts nothing.
+          summary: Belfry is in recovery mode after a restore, and starts no runs.
           action: Check what is overdue, then run "belfry cluster resume --overdue run" or "--overdue skip".
       - alert: BelfryDiskLow
         expr: belfry_disk_free_bytes < 4 * belfry_disk_reserve_bytes
@@ -89,7 +89,7 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: At today's rate the disk of {{ $labels.instance }} is full in {{ $value | humanizeDuration }}.
-          action: Limit history with "belfry history set", or make room.
+          action: Set a retention with "belfry history set", or free some space.
       - alert: BelfryBackupOld
         # 26 hours suit a daily backup.
         expr: time() - (max by (job, namespace) (belfry_last_backup_timestamp_seconds) > 0) > 26 * 3600
@@ -135,7 +135,7 @@ groups:
         expr: sum by (job, namespace, hook, reason) (increase(belfry_hook_refusals_total{hook!=""}[10m])) > 0
         labels: {severity: ticket}
         annotations:
-          summary: "The hook {{ $labels.hook }} refuses deliveries: {{ $labels.reason }}."
+          summary: "The webhook {{ $labels.hook }} refuses deliveries: {{ $labels.reason }}."
           action: Run "belfry run failures". Fix the cause, then resend them from the vendor.
       - alert: BelfryPauseDropsMessages
         expr: sum by (job, namespace, rule) (increase(belfry_messages_dropped_total{reason="paused"}[10m])) > 0
@@ -148,7 +148,7 @@ groups:
         for: 10m
         labels: {severity: ticket}
         annotations:
-          summary: "{{ $value }} runs, occurrences or messages need attention: {{ $labels.kind }}."
+          summary: "{{ $value }} runs, due times or messages need attention: {{ $labels.kind }}."
           action: Run "belfry run failures". It names each cause and its remedy.
       - alert: BelfryWorkNotExamined
         expr: min by (job, namespace) (belfry_attention_incomplete) == 1

@@ -5,7 +5,7 @@ metadata:
   name: belfry-exec
 spec:
   replicas: 2
-  # An executor has no port to probe. It exits if it cannot work, and this keeps a rollout from going on then.
+  # An executor has no port to probe. It exits if it cannot work, and this setting then stops the rollout.
   minReadySeconds: 10
   selector:
     matchLabels:
