@@ -321,8 +321,8 @@ func TestPruneLosesNothingThatWasDoneByHand(t *testing.T) {
 	r.run(0, "limit update mail --concurrency 5")
 	r.write("belfry.toml", `project = "shop"`)
 	r.write("report.py", inBlock(""))
-	r.refuses("apply . --prune", "its concurrency was changed by hand")
-	r.run(0, "apply . --prune --overwrite --release-paused", "2 deleted", "was paused by hand")
+	r.refuses("apply . --prune", "its concurrency was changed manually")
+	r.run(0, "apply . --prune --overwrite --release-paused", "2 deleted", "was paused manually")
 }
 
 func TestALockGoesWithItsFile(t *testing.T) {

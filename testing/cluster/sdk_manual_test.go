@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/internal/examples"
 )
 
 // mistakes has one wrong use of valstorm in each of its lines 4 to 9.
@@ -20,13 +21,17 @@ valstorm.wait_for("yes").data
 text: str = Client().item.get("sci_1")
 `
 
-// The examples of exec/sdk.md work as printed, with the wheel installed.
+// The Python examples of python-client.md and testing.md work as printed, with the wheel installed.
 func TestTheManualOfTheWheel(t *testing.T) {
 	t.Parallel()
-	r, manual := newManualReader(t), readManual(t, "../../exec/sdk.md")
-	for _, m := range regexp.MustCompile("(?s)Save \\w+ as `([^`]+)`:\n\n```\\w+\n(.*?)```").FindAllStringSubmatch(manual, -1) {
-		r.save(m[1], m[2])
+	r := newManualReader(t)
+	manual := examples.Page(t, "python-client.md") + examples.Page(t, "testing.md")
+	for _, block := range examples.Blocks(manual) {
+		if block.File != "" {
+			r.save(block.File, block.Text)
+		}
 	}
+
 	r.save("mistakes.py", mistakes)
 	r.save("typed_client.py", readManual(t, "testdata/typed_client.py"))
 	r.types(`python3 -m venv --without-pip env && python3 -m zipfile -e "$(belfry sdk wheels)" env/lib/python*/site-packages`, "")

@@ -8,37 +8,43 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/belfryhq/belfry/testing/internal/examples"
 	"github.com/belfryhq/belfry/testing/port"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
-// guide hands out the code blocks of a manual, in their order.
+// guide hands out the code blocks of a page of the manual, in their order.
 type guide struct {
 	user   *user
-	blocks [][]string // matches of codeBlock
+	blocks []examples.Block
 }
 
-// codeBlock matches the file name before a block, if there is one; its language; and its text.
-var codeBlock = regexp.MustCompile("(?s)(?:`([^`\n]+)`:\n\n)?```(\\w+)\n(.*?)```")
+// saveFiles saves the files up to the next block of commands.
+func (g *guide) saveFiles() {
+	for len(g.blocks) > 0 && g.blocks[0].Language != "sh" {
+		g.user.save(g.blocks[0].File, g.blocks[0].Text)
+		g.blocks = g.blocks[1:]
+	}
+}
 
 // next saves the files up to the next block of commands, and returns that block. It must contain the text.
 func (g *guide) next(text string) string {
 	t := g.user.t
 	t.Helper()
-	for len(g.blocks) > 0 && g.blocks[0][2] != "sh" {
-		g.user.save(g.blocks[0][1], g.blocks[0][3])
-		g.blocks = g.blocks[1:]
-	}
-	if len(g.blocks) == 0 || !strings.Contains(g.blocks[0][3], text) {
+	g.saveFiles()
+	if len(g.blocks) == 0 || !strings.Contains(g.blocks[0].Text, text) {
 		t.Fatalf("the guide's next commands do not contain %q", text)
 	}
 
-	commands := g.blocks[0][3]
+	commands := g.blocks[0].Text
 	g.blocks = g.blocks[1:]
 	return strings.TrimSpace(commands)
 }
 
-// The guide works as printed. The test changes only the addresses of the servers.
+// manage runs Django's commands with the variables of the guide.
+const manage = "set -a; . ./shop.env; . ./secrets.env\npython src/manage.py "
+
+// The guide works as printed, for the application in testdata. The test changes only the addresses of the servers.
 func TestTheDjangoGuide(t *testing.T) {
 	begin(t)
 	program(t, "curl", "install curl")
@@ -47,7 +53,7 @@ func TestTheDjangoGuide(t *testing.T) {
 	mocks := startVendors(t)
 	site := port.Free(t, 1)[0]
 
-	text := read(t, "../../../node/manual/django.md")
+	text := examples.Page(t, "migrate-from-celery.md")
 	for pattern, ours := range map[string]string{
 		`PGHOST=.*`:      "PGHOST=" + db.host,
 		`PGPORT=.*`:      "PGPORT=" + db.port,
@@ -61,7 +67,8 @@ func TestTheDjangoGuide(t *testing.T) {
 		text = strings.ReplaceAll(text, printed, ours)
 	}
 	u := newUser(t)
-	g := &guide{user: u, blocks: codeBlock.FindAllStringSubmatch(text, -1)}
+	must(t, os.CopyFS(u.dir, os.DirFS("testdata/django_app")))
+	g := &guide{user: u, blocks: examples.Blocks(text)}
 
 	// 1. Deploy.
 	u.types(g.next("pip install"))
@@ -69,7 +76,12 @@ func TestTheDjangoGuide(t *testing.T) {
 		g.next("belfry up"), strings.TrimPrefix(u.node.URL, "nats://"), u.node.HTTP, u.node.Raft)
 	serve(t, u.server(up), u.node.HTTP, syscall.SIGTERM)
 	wait.Until(t, "the node is ready", func() bool { return u.shell("curl -f $BELFRY_HTTP/readyz").Run() == nil })
-	serve(t, u.server(g.next("runserver")), site, os.Kill)
+
+	u.types(manage + "makemigrations shop")
+	u.types(manage + "migrate")
+	apply := g.next("belfry apply")
+	u.types(apply)
+	serve(t, u.server(manage+"runserver --noreload "+site), site, os.Kill)
 
 	// 2. A view enqueues a job.
 	u.save(".last_run.py", lastRun)
@@ -93,7 +105,7 @@ func TestTheDjangoGuide(t *testing.T) {
 	expectRun("Completed in attempt 1", "Thank you for order 2.")
 
 	// 4. A failure reaches Sentry.
-	u.types(g.next("No such order"))
+	u.types(`belfry item create --name "No such order" --function send_receipt --data '{"order_id": 0}' --in 0s --retry 1`)
 	expectRun("Failed in attempt 1")
 	mocks.expect(t, "Order.DoesNotExist: Order matching query does not exist.")
 
@@ -108,11 +120,12 @@ func TestTheDjangoGuide(t *testing.T) {
 	expectRun("Completed", "Thank you for order 3.")
 
 	// 6. A deploy replaces the template that the warm worker has cached.
-	u.types(g.next("belfry apply"))
+	u.save("src/shop/templates/receipt.txt", "Order {{ order.id }} is on its way.\n")
+	u.types(apply)
 	u.types(order)
 	expectRun("Completed in attempt 1", "Order 4 is on its way.")
 
-	u.types(g.next("belfry cluster reload"))
+	u.types("belfry cluster reload")
 	u.types(order)
 	expectRun("Completed in attempt 1", "Order 5 is on its way.")
 
@@ -122,10 +135,19 @@ func TestTheDjangoGuide(t *testing.T) {
 	}
 
 	// 7. The view's test passes.
-	report := u.types(g.next("manage.py test"))
+	g.saveFiles()
+	report := u.types(manage + "test shop.tests")
 	if !strings.Contains(report, "Ran 1 test") {
 		t.Errorf("Django has not run the view's test: %s", report)
 	}
+
+	// 8. The entry of beat becomes a schedule.
+	u.types(apply)
+	schedules := u.types("belfry trigger list")
+	if !strings.Contains(schedules, "0 9 * * 1-5") {
+		t.Errorf("the periodic task has no schedule: %s", schedules)
+	}
+
 	if len(g.blocks) > 0 {
 		t.Errorf("the test leaves out %d blocks of the guide", len(g.blocks))
 	}
