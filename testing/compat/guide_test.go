@@ -10,7 +10,7 @@ import (
 
 // TestNothingThatAReleaseOfferedIsGone keeps the known breaks equal to those that apidiff finds.
 func TestTheUpgradeGuideListsExactlyTheKnownBreaks(t *testing.T) {
-	const guide = "node/upgrade.md"
+	const guide = "node/manual/reference/go-upgrade.md"
 	listed := namesInGuide(t, moduleDir+"/"+guide)
 
 	var broken []string
@@ -31,17 +31,15 @@ func TestTheUpgradeGuideListsExactlyTheKnownBreaks(t *testing.T) {
 	}
 }
 
-// namesInGuide returns the names in the first column of the tables about Go programs.
+// namesInGuide returns the names in the first column of the guide's tables.
 func namesInGuide(t *testing.T, path string) (names []string) {
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, section, _ := strings.Cut(string(text), "\n## Go programs\n")
-	section, _, _ = strings.Cut(section, "\n## ")
 
 	rowWithReplacement := regexp.MustCompile("(?m)^[|] `([^|]+)` [|] [A-Z]")
-	for _, row := range rowWithReplacement.FindAllStringSubmatch(section, -1) {
+	for _, row := range rowWithReplacement.FindAllStringSubmatch(string(text), -1) {
 		names = append(names, strings.Split(row[1], "`, `")...)
 	}
 	return names
