@@ -90,7 +90,7 @@ func TestVersion(t *testing.T) {
 	commit = "1c2c33a.2026-12-21" // as the linker sets it
 	for _, args := range [][]string{{"--version"}, {"-v"}, {"item", "list", "--version"}} {
 		status, out, errs := run(t, args...)
-		if status != cmdkit.ExitDone || out != "belfry version 0.1.0-dev+1c2c33a.2026-12-21 ("+runtime.Version()+")\n" || errs != "" {
+		if status != cmdkit.ExitDone || out != "belfry version 0.5.0-dev+1c2c33a.2026-12-21 ("+runtime.Version()+")\n" || errs != "" {
 			t.Errorf("%v: got status %d, output %q, standard error %q, want the version and the commit", args, status, out, errs)
 		}
 	}
@@ -154,7 +154,7 @@ func TestASlowServer(t *testing.T) {
 func TestStatusOfADeadNode(t *testing.T) {
 	startBelfry(t)
 	status, out, errs := run(t, "cluster", "status", "--http", "127.0.0.1:1")
-	if status != cmdkit.ExitFailed || out != "" || !strings.HasPrefix(errs, "belfry: no node answers over HTTP at 127.0.0.1:1: ") {
+	if status != cmdkit.ExitFailed || out != "" || !strings.HasPrefix(errs, "belfry: no node responds over HTTP at 127.0.0.1:1: ") {
 		t.Errorf("got status %d, output %q, standard error %q, want that no node answers", status, out, errs)
 	}
 }

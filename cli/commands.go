@@ -7,6 +7,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/cmd/backupcmd"
 	"github.com/belfryhq/belfry/cli/internal/cmd/calendarcmd"
 	"github.com/belfryhq/belfry/cli/internal/cmd/clustercmd"
+	"github.com/belfryhq/belfry/cli/internal/cmd/docscmd"
 	"github.com/belfryhq/belfry/cli/internal/cmd/functioncmd"
 	"github.com/belfryhq/belfry/cli/internal/cmd/hookcmd"
 	"github.com/belfryhq/belfry/cli/internal/cmd/itemcmd"
@@ -25,7 +26,7 @@ import (
 
 // commands lists the commands in the order of the help.
 func commands() []cmdkit.Command {
-	return append(servercmd.Commands(),
+	all := append(servercmd.Commands(),
 		functioncmd.Command(servercmd.Rehearse()),
 		triggercmd.Command(),
 		itemcmd.Command(),
@@ -50,6 +51,8 @@ func commands() []cmdkit.Command {
 		clustercmd.History(),
 		apicmd.Command(),
 		projectcmd.SDK(),
+		docscmd.Command(),
 		cmdkit.Completion(),
 	)
+	return withGuides(all, "", "")
 }

@@ -27,16 +27,16 @@ func TestCommandsThatDeleteHistory(t *testing.T) {
 		requests, status     int
 		says                 []string
 	}{
-		{"no keeps the limits", set, "n\n", []string{soon + "}"}, 1, cmdkit.ExitFailed, []string{"within ten minutes, a cut removes ALL history from before now, about 60 GiB", "[y/N]", "nothing was changed"}},
+		{"no keeps the limits", set, "n\n", []string{soon + "}"}, 1, cmdkit.ExitFailed, []string{"within ten minutes, pruning deletes ALL history from before now, about 60 GiB", "[y/N]", "nothing was changed"}},
 		{"yes sets them", set, "y\n", []string{soon + "}"}, 2, 0, []string{"[y/N]", "Belfry keeps at most 50 GiB"}},
 		{"a script needs --yes", set, "", []string{soon + "}"}, 1, cmdkit.ExitUsage, []string{"ALL history", "add --yes"}},
 		{"a script may repeat the limits", set, "", []string{soon + `,"unchanged":true}`}, 2, 0, nil},
-		{"a hold delays the cut", set + " --dry-run", "", []string{soon + `,"held":true}`}, 1, 0, []string{"nothing goes now; after belfry cluster resume, a cut removes ALL"}},
-		{"a limit that is exceeded later warns", "history set --keep-bytes 2TB", "", []string{`{"keep_bytes":"2TB",` + limits + "}}"}, 2, 0, []string{"when history exceeds 1.8 TiB, a cut removes ALL history from before now"}},
-		{"no erases nothing", "history cut --now", "\n", []string{down}, 0, cmdkit.ExitFailed, []string{"everybody's history", "nothing was changed"}},
+		{"a hold delays the cut", set + " --dry-run", "", []string{soon + `,"held":true}`}, 1, 0, []string{"nothing is deleted now; after belfry cluster resume, pruning deletes ALL"}},
+		{"a limit that is exceeded later warns", "history set --keep-bytes 2TB", "", []string{`{"keep_bytes":"2TB",` + limits + "}}"}, 2, 0, []string{"when history exceeds 1.8 TiB, pruning deletes ALL history from before now"}},
+		{"no erases nothing", "history cut --now", "\n", []string{down}, 0, cmdkit.ExitFailed, []string{"the history of all users", "nothing was changed"}},
 		{"an erasure waits for each member", "history cut --now", "yes\n", []string{
 			asked, erasure(`"seq":4,"done":["n1","n2"]`), erasure(`"seq":9,"cut_at":"2026-11-24T12:10:00Z"`), down, erasure(`"seq":9,"done":["n2"],"pending":["n1"]`), erasure(`"seq":9,"done":["n1","n2"]`),
-		}, 6, 0, []string{"waits ten minutes", "history is cut in 10m", "n2 is done", "still in the files of n1", "n1 is done", "erased on all members"}},
+		}, 6, 0, []string{"starts in ten minutes", "history will be pruned in 10m", "n2 is done", "still in the files of n1", "n1 is done", "erased on all members"}},
 		{"an external NATS may keep the bytes", "history cut --now --yes", "", []string{asked, erasure(`"seq":9,"done":["n1"],"unchecked":true`)}, 2, 0, []string{"your NATS servers may still have it"}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -81,7 +81,7 @@ func TestAnInterruptedErasureGoesOn(t *testing.T) {
 	}
 	var out, errs bytes.Buffer
 	status := Main(ctx, words("belfry history cut --now --yes"), nil, &out, &errs)
-	if status != cmdkit.ExitFailed || out.Len() > 0 || !strings.Contains(errs.String(), "interrupted, but the erasure goes on") {
-		t.Errorf("got status %d, output %q, standard error %q, want that the erasure goes on", status, &out, &errs)
+	if status != cmdkit.ExitFailed || out.Len() > 0 || !strings.Contains(errs.String(), "interrupted, but the erasure continues") {
+		t.Errorf("got status %d, output %q, standard error %q, want that the erasure continues", status, &out, &errs)
 	}
 }

@@ -78,7 +78,7 @@ func TestASecondCrontabTakesNothingOfTheProject(t *testing.T) {
 	importInto(t, dir, "SITE=a\nDB_PASSWORD=a\n@daily backup.sh\n", "--time-zone", "UTC")
 	_, output := importInto(t, dir, "SITE=b\nDB_PASSWORD=b\n@daily backup.sh\n@daily sync\n", "--time-zone", "UTC")
 	got := textsIn(t, dir)
-	if !strings.Contains(got["backup-2.py"], `"SITE": "b"`) || got["sync-2.py"] == "" || strings.Count(output, "read DB_PASSWORD, too") != 1 {
+	if !strings.Contains(got["backup-2.py"], `"SITE": "b"`) || got["sync-2.py"] == "" || strings.Count(output, "also read DB_PASSWORD") != 1 {
 		t.Errorf("files %q, output:\n%s", got, output)
 	}
 }

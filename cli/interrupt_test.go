@@ -82,7 +82,7 @@ func TestAnInterruptedWait(t *testing.T) {
 	}
 	var out, errs bytes.Buffer
 	status := Main(ctx, words("belfry item create --name stuck --in 0s --function hello --wait"), nil, &out, &errs)
-	if status != cmdkit.ExitFailed || out.Len() > 0 || !strings.Contains(errs.String(), "interrupted: item sci_01KAQ3V9M2Z8Y4T6R1W5X7STCK goes on") {
+	if status != cmdkit.ExitFailed || out.Len() > 0 || !strings.Contains(errs.String(), "interrupted: item sci_01KAQ3V9M2Z8Y4T6R1W5X7STCK continues") {
 		t.Errorf("got status %d, output %q, standard error %q, want that the item goes on", status, &out, &errs)
 	}
 }

@@ -68,7 +68,7 @@ func TestCreateManyAfterAFailedRequest(t *testing.T) {
 		requests int
 		failed   int // items in failed requests, which are not printed
 	}{
-		{"the second request fails", func(request int) bool { return request == 2 }, cmdkit.ExitFailed, "stored 2500 items, 1000 failed (lines 1002 to 2001: internal: a defect): give the same command again", 4, 1000},
+		{"the second request fails", func(request int) bool { return request == 2 }, cmdkit.ExitFailed, "stored 2500 items, 1000 failed (lines 1002 to 2001: internal: a defect): run the same command again", 4, 1000},
 		{"no request fails", func(int) bool { return false }, cmdkit.ExitDone, "stored 1000 items, 2500 stored before", 4, 0},
 		{"all requests fail", func(int) bool { return true }, cmdkit.ExitFailed, "stored 0 items, 3500 failed", itemcmd.FailedPartsMax, 3500},
 	} {
@@ -102,7 +102,7 @@ func TestCreateManySendsItemsThatTimedOutAgain(t *testing.T) {
 		requests int
 	}{
 		{"each request settles 300 items", 300, cmdkit.ExitDone, "stored 0 items, 1000 already run: to store", 8},
-		{"no request settles an item", 0, cmdkit.ExitFailed, "stored 0 items, 1000 failed (line 2: timeout: too slow): give the same command again", 2},
+		{"no request settles an item", 0, cmdkit.ExitFailed, "stored 0 items, 1000 failed (line 2: timeout: too slow): run the same command again", 2},
 	} {
 		requests := 0
 		b.onRequest = func(_ string, request []byte) string {

@@ -261,7 +261,7 @@ func TestBadLoginsSayWhatToDo(t *testing.T) {
 		{"user link ada --data " + t.TempDir(), "", "no node runs in"},
 		{"user link ada --data " + local("{"), "", "is damaged"},
 		{"user link ada --data " + filepath.Join(local("{"), api.LocalAccessFile), "", "the account that runs the node"},
-		{"user token create ada --data " + local(`{"url":"http://`+port.Free(t, 1)[0]+`","secret":"`+token+`"}`), "", "does not answer"},
+		{"user token create ada --data " + local(`{"url":"http://`+port.Free(t, 1)[0]+`","secret":"`+token+`"}`), "", "does not respond"},
 	} {
 		status, out := typed(t, false, test.input, strings.Fields(test.line)...)
 		if _, err := os.Stat(path); status == cmdkit.ExitDone || !strings.Contains(out, test.says) || strings.Count(out, "\n") != 1 || strings.Contains(out, token[:20]) || err == nil {

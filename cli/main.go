@@ -11,7 +11,7 @@ import (
 )
 
 // Main runs a command line and returns the exit status: 0 done, 1 refused or failed, 2
-// wrong usage. args[0] is the program's name. An error is one line on errs.
+// wrong usage. args[0] is the program's name. An error is one line on errs, which a note may follow.
 func Main(ctx context.Context, args []string, in io.Reader, out, errs io.Writer) int {
 	t := &terminal.Terminal{In: in, Out: out, Errs: errs, Now: time.Now, IsTerminal: terminal.IsTerminal}
 	return cmdkit.Report(t, execute(ctx, t, args))

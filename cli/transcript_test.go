@@ -56,7 +56,7 @@ func playTranscript(t *testing.T, b *fakeBelfry, file string, rewrite bool) {
 	}
 }
 
-var update = flag.Bool("update", false, "update the transcripts")
+var update = flag.Bool("update", false, "update the transcripts and the reference of the manual")
 
 // transcribe runs a command, and returns its requests and output as they are in a transcript.
 func transcribe(t *testing.T, b *fakeBelfry, args []string) string {

@@ -105,19 +105,19 @@ func (r *reader) inspect(l line) {
 	command := l.command.String()
 	home, hasHome := l.variables["HOME"]
 	if !hasHome && (usesHome.MatchString(command) || relative.MatchString(command) && !changesDir.MatchString(command)) {
-		r.warn("~, $HOME and relative paths mean the empty directory of the run: write absolute paths, or add HOME to the variables in %s", l.File)
+		r.warn("~, $HOME and relative paths refer to the run's empty working directory: write absolute paths, or add HOME to the variables in %s", l.File)
 	}
 	if l.input.String() != "" {
 		r.warn(`crons differ: %% ends the command, and the rest is its input, but BusyBox (Alpine) keeps it: for a plain %%, write \%% in the crontab`)
 	}
 	if background.MatchString(command) {
-		r.warn("with the final &, the run completes at once and Belfry kills the command: take the & out of %s", l.File)
+		r.warn("with the final &, the run completes at once and Belfry kills the command: remove the & from %s", l.File)
 	}
 	if hidesError.MatchString(command) {
-		r.warn("the part after || hides a failure, so the run counts as completed: take it out of %s", l.File)
+		r.warn("the part after || hides a failure, so the run counts as completed: remove it from %s", l.File)
 	}
 	if otherUser.MatchString(command) {
-		r.warn("sudo and su do not work in the sandbox: take them out of %s", l.File)
+		r.warn("sudo and su do not work in the sandbox: remove them from %s", l.File)
 	}
 	list := words(command)
 	for n, word := range list {

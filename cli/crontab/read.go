@@ -154,7 +154,7 @@ func (r *reader) variable(name, value string) error {
 	case name == "CRON_TZ":
 		r.cronZone = value
 		if value != "" && value != r.Zone {
-			r.warn("crons differ: the triggers follow CRON_TZ, as in cronie, but Debian, Ubuntu and BusyBox ignore it: for their times, set time_zone to %s", r.Zone)
+			r.warn("crons differ: the schedules follow CRON_TZ, as in cronie, but Debian, Ubuntu and BusyBox ignore it: for their times, set time_zone to %s", r.Zone)
 		}
 		return r.CheckZone(cmp.Or(value, r.Zone))
 	case name == "RANDOM_DELAY":
@@ -164,13 +164,13 @@ func (r *reader) variable(name, value string) error {
 		}
 		r.jitter = strconv.Itoa(minutes) + "m"
 		if minutes > 0 {
-			r.warn("crons differ: the triggers follow RANDOM_DELAY, as in cronie, but Debian, Ubuntu and BusyBox ignore it: for their times, take out jitter")
+			r.warn("crons differ: the schedules follow RANDOM_DELAY, as in cronie, but Debian, Ubuntu and BusyBox ignore it: for their times, remove jitter")
 		}
 		return nil
 	case name == "MAILTO" && value != "":
-		r.warn("Belfry ignores MAILTO: it keeps the output with each run. For a mail after a failure, add a rule on belfry.feed.run.*.failed")
+		r.warn("Belfry ignores MAILTO: it keeps the output with each run. For an e-mail after a failure, add a rule on belfry.feed.run.*.failed")
 	case name == "TZ" && r.cronZone == "" && value != r.Zone:
-		r.warn("TZ counts for the commands, and the schedules stay in %s: to move them, too, set CRON_TZ", r.Zone)
+		r.warn("TZ applies only to the commands, and the schedules stay in %s: to change their time zone too, set CRON_TZ", r.Zone)
 	}
 	r.variables[name] = r.hideValue(name, value)
 	return nil

@@ -29,7 +29,7 @@ func (r *reader) schedule(written string) (schedule, rest string, err error) {
 	schedule, rest = cutField(written)
 	switch {
 	case strings.EqualFold(schedule, "@reboot"):
-		r.warn("Belfry has no @reboot, so this function gets no trigger: leave the line in cron, or make it a service")
+		r.warn("Belfry has no @reboot, so this function gets no schedule: leave the line in cron, or make it a service")
 		return "", rest, nil
 	case schedule == "@every": // of the crons that run in containers
 		schedule, rest = cutField(rest)
@@ -66,12 +66,12 @@ func (r *reader) item(field int, written string) string {
 		if values = cmp.Or(from, strconv.Itoa(low)); stepped {
 			values += "-" + cmp.Or(to, strconv.Itoa(low+size-1))
 		}
-		r.warn("cron picks a random value for %s, and the trigger takes the first: to spread its runs, give it a jitter", written)
+		r.warn("cron picks a random value for %s, and the schedule uses the first: to spread its runs, give it a jitter", written)
 	}
 	if step, _ := strconv.Atoi(steps); step > size {
 		// The star stays, because it decides whether both day fields must match.
 		steps = strconv.Itoa(size)
-		r.warn("the step of %s is longer than its field, so cron takes only the first value, and so does the trigger: for an interval, write @every", written)
+		r.warn("the step of %s is longer than its field, so cron takes only the first value, and so does Belfry: for an interval, write @every", written)
 	}
 	if field == 2 && values == "*" && stepped && steps != "1" {
 		r.warn("crons differ: the days %s count from the 1st, but BusyBox (Alpine) counts from 0: for its days, write %s-31/%[2]s", written, steps)

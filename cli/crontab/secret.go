@@ -112,7 +112,7 @@ func (r *reader) nameSecrets(name string, texts ...text) {
 func (r *reader) warnOfSharedSecrets(l line) {
 	for _, name := range slices.Sorted(maps.Keys(l.variables)) {
 		if p := l.variables[name][0]; !l.Exists && p.secret && r.secretsInUse[p.variable] {
-			r.warn("older files of the project read %s, too: if their password is another one, give it a new name in the new files", p.variable)
+			r.warn("older files of the project also read %s: if they need a different password, rename the variable in the new files", p.variable)
 			delete(r.secretsInUse, p.variable)
 		}
 	}

@@ -52,7 +52,7 @@ func (r *reader) withoutUser(rest string) (string, error) {
 		return "", errors.New("the line has no user before its command: add one, or write --system=false")
 	case r.users[first]:
 	case isProgram(first):
-		r.warn("%s is taken for a user, and left out of the command: if it is the program, delete the new files and import with --system=false", first)
+		r.warn("%s was read as a user name, and removed from the command: if it is the program, delete the new files and import with --system=false", first)
 	default:
 		r.warn("cron runs this as %s, and Belfry as a user of its sandbox: check that the commands of %[1]s work without that user's rights", first)
 	}
@@ -90,6 +90,6 @@ func (r *reader) checkUserColumn() error {
 	}
 
 	r.number = c.line
-	r.warn("%s is taken for a program: if it is a user, delete the new files and import with --system", c.name)
+	r.warn("%s was read as a program: if it is a user, delete the new files and import with --system", c.name)
 	return nil
 }

@@ -136,7 +136,7 @@ func (a *addition) function(r *record, at placement) {
 		same := a.records.byName[named{e.entity, e.name}]
 		n := slices.IndexFunc(same, func(r *record) bool { return a.waiting[r.ID] && (e.givenID == "" || e.givenID == r.ID) })
 		if n < 0 {
-			a.notef("%s declares %v, which Belfry lacks: it is taken out", file, e)
+			a.notef("%s declares %v, which does not exist in Belfry: export removes it from the file", file, e)
 			a.set(e, "", nil)
 			continue
 		}

@@ -81,7 +81,7 @@ func (x *pair) compare(project string, overwrite bool) *Change {
 		inFile, byHand := sent[field] != last.Sent[field], r.changedByHand(field)
 		if byHand && field == "code" && essentials(r.fields)[field] == sent[field] { // a person has edited only the block, which has no effect there
 			if byHand = false; !inFile {
-				c.warn("its block was edited by hand, which has no effect: the file's block replaces it")
+				c.warn("its block was edited manually, which has no effect: the file's block replaces it")
 			}
 		}
 		writes = writes || inFile
@@ -143,9 +143,9 @@ func (c *Change) conflict() (fault Fault, found bool) {
 	case c.Action == Adopt:
 		return c.pair.fault(differ[0], api.Conflict, "%v exists without a project, and differs in %s: make the file equal, or let it win with --overwrite", c.before, list), true
 	case slices.Contains(differ, "files"):
-		return c.pair.fault("files", api.Conflict, "the files of %v were changed both here and by hand: bring back the version of the last apply on its page, or let all files win with --overwrite", c.before), true
+		return c.pair.fault("files", api.Conflict, "the files of %v were changed both here and manually: restore the version of the last apply in the web UI, or let all files win with --overwrite", c.before), true
 	default:
-		return c.pair.fault(differ[0], api.Conflict, "%s of %v was changed both here and by hand: see the difference with --overwrite --dry-run, then let the file win with --overwrite, or take the change with belfry export --overwrite", list, c.before), true
+		return c.pair.fault(differ[0], api.Conflict, "%s of %v was changed both here and manually: see the difference with --overwrite --dry-run, then let the file win with --overwrite, or take the change with belfry export --overwrite", list, c.before), true
 	}
 }
 

@@ -75,7 +75,7 @@ func (c *Change) refusal(err error) error {
 		return faultf(c.File, 0, wrong.Code, "%v cannot be deleted: %s", c.before, wrong.Message)
 	}
 	if wrong.Field == "lock" && slices.Contains(c.Kept, "code") {
-		return c.pair.fault("lock", api.Conflict, "it does not fit the code, which was changed by hand: take that with belfry export --overwrite, or let the files win with --overwrite")
+		return c.pair.fault("lock", api.Conflict, "it does not fit the code, which was changed manually: keep that change with belfry export --overwrite, or let the files win with --overwrite")
 	}
 	if wrong.Code == api.TooLarge && wrong.Field == "files" {
 		return c.pair.fault("files", wrong.Code, "code, included files and lock have more than %d KiB together: %s", api.VersionBytesMax>>10, tooLargeAdvice)

@@ -34,7 +34,7 @@ func (x *pair) howToKeepPause(predecessor *record) string {
 func deletion(r *record) *Change {
 	c := &Change{Action: Delete, Kind: r.entity, Name: r.Name, ID: r.ID, File: r.Applied.File, before: r}
 	if r.stopped() {
-		c.warn("it was paused by hand; if it comes back after its deletion, it is active")
+		c.warn("it was paused manually; if you create it again after its deletion, it is active")
 	}
 	return c
 }
@@ -42,7 +42,7 @@ func deletion(r *record) *Change {
 // lostByDeletion refuses a deletion that would lose a change by hand, or a pause that a successor should keep.
 func lostByDeletion(r *record, m *pairing, releasePaused bool) Faults {
 	if edited := slices.DeleteFunc(slices.Clone(r.ChangedByHand), func(field string) bool { return field == "active" }); len(edited) > 0 {
-		return Faults{faultf(r.Applied.File, 0, api.Conflict, "%v is gone from the files, and its %s was changed by hand: look at it with belfry %s get %s, then add --overwrite",
+		return Faults{faultf(r.Applied.File, 0, api.Conflict, "%v is gone from the files, and its %s was changed manually: look at it with belfry %s get %s, then add --overwrite",
 			r, strings.Join(edited, ", "), r.entity, r.ID)}
 	}
 
@@ -51,7 +51,7 @@ func lostByDeletion(r *record, m *pairing, releasePaused bool) Faults {
 	}
 
 	if x := m.byName[named{r.entity, r.Name}]; x != nil && x.was == r.Name && x.renamePending() {
-		return Faults{x.fault("was", api.AlreadyExists, "both %q and %q exist: delete the one that should go, or take out was; --overwrite prunes %[2]q", x.name, x.was)}
+		return Faults{x.fault("was", api.AlreadyExists, "both %q and %q exist: delete the one that you no longer need, or remove the key was; --overwrite prunes %[2]q", x.name, x.was)}
 	}
 
 	if !r.stopped() || releasePaused {
@@ -62,7 +62,7 @@ func lostByDeletion(r *record, m *pairing, releasePaused bool) Faults {
 			return x.wanted[field] != nil && string(x.wanted[field]) == string(r.fields[field])
 		}
 		if (x.record == nil || x.record.pruned() && !x.record.stopped()) && x.entity == r.entity && !isPaused(x.wanted) && slices.ContainsFunc([]string{"function", "automation", "cron_schedule", "subject", "functions"}, alike) {
-			return Faults{x.fault("", api.Conflict, "%v would be active, and looks like %v, which is paused by hand and gone from the files: %s, or add --release-paused", x.entry, r, x.howToKeepPause(r))}
+			return Faults{x.fault("", api.Conflict, "%v would be active, and looks like %v, which was paused manually and is no longer in the files: %s, or add --release-paused", x.entry, r, x.howToKeepPause(r))}
 		}
 	}
 	return nil

@@ -91,7 +91,7 @@ func (p *Project) readEntry(entity eventlog.Entity, doc *document, path string, 
 			p.faults = append(p.faults, e.fault(key, api.Invalid, "there is no key %q for %ss: use %s", key, entity, strings.Join(slices.Concat(settable, own), ", ")))
 		default:
 			if e.fields[key] = doc.appendJSON(nil, join(path, key), value); !e.fields[key].IsValid() {
-				p.faults = append(p.faults, e.fault(key, api.Invalid, "%s holds nan or inf, which JSON lacks: write a number or a text", key))
+				p.faults = append(p.faults, e.fault(key, api.Invalid, "%s contains nan or inf, which JSON does not support: write a number or a string", key))
 			}
 		}
 	}
@@ -113,7 +113,7 @@ func (p *Project) readEntry(entity eventlog.Entity, doc *document, path string, 
 func (p *Project) text(e *entry, table map[string]any, key string) string {
 	text, _ := table[key].(string)
 	if text == "" && table[key] != nil {
-		p.faults = append(p.faults, e.fault(key, api.Invalid, `%s must be a text that is not empty: write %s = "…"`, key, key))
+		p.faults = append(p.faults, e.fault(key, api.Invalid, `%s must be a non-empty string: write %s = "…"`, key, key))
 	}
 	return text
 }
@@ -128,7 +128,7 @@ func (p *Project) texts(e *entry, table map[string]any, key, example string) (te
 	}
 
 	if table[key] != nil && (!isList || len(texts) < len(list)) {
-		p.faults = append(p.faults, e.fault(key, api.Invalid, "%s is not a list of texts: write %s = %s", key, key, example))
+		p.faults = append(p.faults, e.fault(key, api.Invalid, "%s is not a list of strings: write %s = %s", key, key, example))
 	}
 	return texts
 }

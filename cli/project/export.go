@@ -88,9 +88,9 @@ func Export(ctx context.Context, belfry Belfry, dir string, decode Decode, optio
 		if pair.record != nil && p.owns(pair.record) {
 			x.takeEdits(pair, options.Overwrite)
 		} else if pair.record != nil {
-			x.notef("%v is in %s, but Belfry's is not of this project, and is left out: see belfry apply --dry-run", pair.entry, pair.file())
+			x.notef("%v is in %s, but the record in Belfry does not belong to this project, so it is left out: see belfry apply --dry-run", pair.entry, pair.file())
 		} else {
-			x.notef("Belfry lacks %v of %s: apply creates it, unless you take it out", pair.entry, pair.file())
+			x.notef("%v of %s does not exist in Belfry: apply creates it, unless you remove it from the file", pair.entry, pair.file())
 		}
 	}
 	x.add(x.lacking(p, fresh, options))
@@ -98,7 +98,7 @@ func Export(ctx context.Context, belfry Belfry, dir string, decode Decode, optio
 		return Exported{}, err
 	}
 	if _, err := read(t); err != nil { // no Faults, since the lines are those of files that are not written
-		return Exported{}, errors.New("nothing was written, since the edited files would have a fault: " + err.Error())
+		return Exported{}, errors.New("nothing was written, since the edited files would have an error: " + err.Error())
 	}
 	files, err := t.save()
 	return Exported{p.Name, files, x.notes}, err
@@ -147,11 +147,11 @@ func (x *exporter) lacking(p *Project, fresh bool, options ExportOptions) (added
 		case r.Applied == nil:
 			free++
 		case p.owns(r) && len(r.ChangedByHand) > 0:
-			x.notef("%v was changed by hand, but the files lack it: it came from %s", r, r.Applied.File)
+			x.notef("%v was changed manually, but is missing from the files: it came from %s", r, r.Applied.File)
 		}
 	}
 	if foreign > 0 {
-		x.notef("records of other projects are in it (%d), so this Belfry refuses its apply: --project leaves them out", foreign)
+		x.notef("the export includes records of other projects (%d), so this Belfry will refuse to apply it: --project leaves them out", foreign)
 	}
 	if free > 0 {
 		x.notef("records without a project are left out (%d): --all adds them", free)
@@ -167,7 +167,7 @@ func (x *exporter) notePause(r *record, fresh bool) {
 	}
 	switch {
 	case r.Paused != nil || r.PausedGroups != nil:
-		x.notef("%v has pauses, which files cannot hold: on another Belfry, pause it after the apply", r)
+		x.notef("%v has pauses, which files cannot express: on another Belfry, pause it after the apply", r)
 	case !fresh && isPaused(r.fields):
 		x.notef(pausedByHandNote, r)
 		delete(r.fields, "active")
@@ -181,7 +181,7 @@ func (x *exporter) runsAsExporter(r *record) bool {
 	return r.CreatedBy == x.user && idOf(r.fields["running_user"]) == x.user
 }
 
-const pausedByHandNote = "%v is paused by hand: write active = false if it should be paused everywhere"
+const pausedByHandNote = "%v was paused manually: write active = false if it should be paused everywhere"
 
 // inFile returns the fields of a record as a file has them: without defaults, and with references by id.
 func inFile(r *record) api.Fields {
@@ -241,7 +241,7 @@ func (x *exporter) takeEdits(p *pair, overwrite bool) {
 		case field == "active" && isPaused(r.fields):
 			x.notef(pausedByHandNote, r)
 		case sent[field] != r.Applied.Sent[field] && !overwrite:
-			x.faults = append(x.faults, p.fault(field, api.Conflict, "%s of %v was changed both here and by hand: commit the file, then let the change by hand win with --overwrite", field, r))
+			x.faults = append(x.faults, p.fault(field, api.Conflict, "%s of %v was changed both here and manually: commit the file, then let the manual change win with --overwrite", field, r))
 		default:
 			edited = append(edited, field)
 		}
@@ -270,7 +270,7 @@ func (x *exporter) takeVersion(p *pair, edited []string) {
 		x.noteDefaultPackages(p.record)
 	}
 	if slices.Contains(edited, "files") { // other functions may include them, too
-		x.notef("the files of %v were changed by hand, and are left out: see belfry function get %s -o json", p.record, p.id)
+		x.notef("the files of %v were changed manually, and are left out: see belfry function get %s -o json", p.record, p.id)
 	}
 }
 

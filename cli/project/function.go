@@ -113,7 +113,7 @@ func (p *Project) readSource(file string) {
 	}
 	for _, key := range doc.keys("", doc.values) {
 		if !slices.Contains([]string{"dependencies", "requires-python", "tool"}, key) {
-			p.faults.add(file, faultf(file, doc.line(key), api.Invalid, "%q has no meaning here: move it below [%s], or write [[%s.trigger]] for a trigger", key, blockTable, blockTable))
+			p.faults.add(file, faultf(file, doc.line(key), api.Invalid, "%q has no meaning here: move it below [%s], or write [[%s.trigger]] for a schedule", key, blockTable, blockTable))
 		}
 	}
 	f := p.readFunction(doc, blockTable, table, file, code)

@@ -18,7 +18,7 @@ import (
 const includeExample = `["shop", "texts.py"]`
 
 // installAdvice is for an application that does not fit into the files of a function.
-const installAdvice = "install the application in place of including it: name its wheel in dependencies and start the executors with --package-index DIR, " +
+const installAdvice = "install the application instead of including it: name its wheel in dependencies and start the executors with --package-index DIR, " +
 	"or start them with --python VENV/bin/python"
 
 const tooLargeAdvice = "leave files out with exclude = " + excludeExample + " in " + manifest + "; or " + installAdvice

@@ -98,7 +98,7 @@ func deriveID(project string, e *entry, counter int) string {
 func (m *pairing) choose(x *pair, candidates []*record) {
 	free := slices.DeleteFunc(slices.Clone(candidates), func(r *record) bool { return m.byID[r.ID] != nil || x.givenID != "" && !m.project.owns(r) })
 	if len(free) > 1 {
-		m.faults = append(m.faults, x.fault("name", api.Ambiguous, `%d triggers have this name: delete the spare ones, or choose one with id = %q`, len(free), free[0].ID))
+		m.faults = append(m.faults, x.fault("name", api.Ambiguous, `%d schedules have this name: delete the spare ones, or choose one with id = %q`, len(free), free[0].ID))
 	}
 	if len(free) > 0 {
 		m.bind(x, free[0].ID)
@@ -112,7 +112,7 @@ func (m *pairing) bind(x *pair, id string) {
 		return
 	}
 	if x.record = r; r.Applied != nil && !m.project.owns(r) {
-		m.faults = append(m.faults, x.fault("name", api.Conflict, "%v belongs to %s of the project %s: choose another name, or set it free with belfry %s update %s --disown; if that project is this one, write was = %[3]q in %[6]s",
+		m.faults = append(m.faults, x.fault("name", api.Conflict, "%v belongs to %s of the project %s: choose another name, or release it with belfry %s update %s --disown; if that project is this one, write was = %[3]q in %[6]s",
 			r, r.Applied.File, r.Applied.Project, r.entity, r.ID, manifest))
 	}
 }

@@ -44,7 +44,7 @@ func Open(dir string, decode Decode) (*Project, error) {
 	if !t.has(manifest) {
 		inside, _ := filepath.Abs(filepath.Join(dir, manifest)) // else no project is found above
 		if above := dirOf(inside); above != filepath.Dir(inside) {
-			return nil, fmt.Errorf("%s is only a part of a project: name %s, which holds %s", dir, above, manifest)
+			return nil, fmt.Errorf("%s is only a part of a project: name %s, which contains %s", dir, above, manifest)
 		}
 		return nil, fmt.Errorf(`%s has no %s: create it with the line project = "NAME", or let belfry export write it`, dir, manifest)
 	}
@@ -170,7 +170,7 @@ func (p *Project) checkNames() {
 		claim(e, "name", e.name, "give each a name of its own")
 	}
 	for _, e := range p.entries {
-		claim(e, "was", e.was, "apply the new name first, take out was, and then use the old name again")
+		claim(e, "was", e.was, "apply the new name first, remove the key was, and then use the old name again")
 		claim(e, "id", e.givenID, "give each an id of its own")
 	}
 }

@@ -57,7 +57,7 @@ func TestAFaultIsNamedWithFileAndLine(t *testing.T) {
 		"belfry.toml:2: invalid: limit is not a list of tables":      {"belfry.toml": top + "[limit]"},
 		"belfry.toml:4: invalid: name is missing":                    {"belfry.toml": top + "[[rule]]\nname = 'a'\n[[rule]]"},
 		`belfry.toml:4: invalid: there is no key "cron"`:             {"belfry.toml": top + "trigger = [\n{name = 'a'},\n{name = 'b', cron = '* * * * *'}]"},
-		"belfry.toml:4: invalid: data holds nan":                     {"belfry.toml": top + "[[trigger]]\nname = 'a'\n[trigger.data]\nx = nan"},
+		"belfry.toml:4: invalid: data contains nan":                     {"belfry.toml": top + "[[trigger]]\nname = 'a'\n[trigger.data]\nx = nan"},
 		`belfry.toml:3: invalid: file "../a.py"`:                     {"belfry.toml": top + "[[function]]\nfile = '../a.py'"},
 		`a.py:3: invalid: there is no key "code"`:                    {"a.py": function("code = 'x'")},
 		"a.py:3: invalid: the block is not TOML":                     {"a.py": function("timeout = 90s")},
@@ -74,7 +74,7 @@ func TestAFaultIsNamedWithFileAndLine(t *testing.T) {
 		"shop/logo.png: invalid: it is not UTF-8":                    {"a.py": function("include = ['shop']"), "shop/logo.png": "\x89PNG"},
 		"shop/key: invalid: it cannot be read: path escapes":         {"a.py": function("include = ['shop']"), "shop/key": "->../../key"},
 		"shop: too_large": {"a.py": function("include = ['shop']"), "shop/big": strings.Repeat("x", 2<<20)},
-		"shop: invalid: shop/a is a link that leads in a circle": {"a.py": function("include = ['shop']"), "shop/a": "->.", "shop/b": "->."},
+		"shop: invalid: shop/a is a symbolic link that forms a loop": {"a.py": function("include = ['shop']"), "shop/a": "->.", "shop/b": "->."},
 	} {
 		_, err := project.Open(write(t, given), onlyUTF8)
 		if faults, _ := errors.AsType[project.Faults](err); len(faults) != 1 || !strings.HasPrefix(faults[0].Error(), want) {

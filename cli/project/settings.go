@@ -49,7 +49,7 @@ func (p *Project) readSourceRoot() {
 
 	info, err := p.tree.root.Stat(root)
 	if err != nil || !info.IsDir() || !fs.ValidPath(root) {
-		p.faults = append(p.faults, s.fault(sourceRootKey, api.Invalid, `%q is not a folder within the project: name the one that holds your packages, like source_root = "src"`, given))
+		p.faults = append(p.faults, s.fault(sourceRootKey, api.Invalid, `%q is not a folder within the project: name the one that contains your packages, like source_root = "src"`, given))
 		return
 	}
 	s.sourceRoot = root
@@ -75,7 +75,7 @@ func (p *Project) readDefaults() {
 		case !slices.Contains(settable, key):
 			p.faults = append(p.faults, s.fault(at, api.Invalid, "there is no key %q for [defaults]: use %s", key, strings.Join(slices.Concat(settable, own), ", ")))
 		case !encoded.IsValid():
-			p.faults = append(p.faults, s.fault(at, api.Invalid, "%s holds nan or inf, which JSON lacks: write a number or a text", key))
+			p.faults = append(p.faults, s.fault(at, api.Invalid, "%s contains nan or inf, which JSON does not support: write a number or a string", key))
 		default:
 			s.fields[key] = encoded
 		}

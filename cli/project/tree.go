@@ -28,7 +28,7 @@ type tree struct {
 func openTree(dir string, decode Decode) (*tree, error) {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
-		return nil, fmt.Errorf("%s cannot be opened: %w: name the directory that holds %s", dir, reason(err), manifest)
+		return nil, fmt.Errorf("%s cannot be opened: %w: name the directory that contains %s", dir, reason(err), manifest)
 	}
 	return &tree{root, decode, map[string]string{}}, nil
 }
@@ -114,7 +114,7 @@ func (t *tree) list(name string, enter func(dir string) bool) ([]string, error) 
 			return nil
 		}
 		if slices.ContainsFunc(above, func(other fs.FileInfo) bool { return os.SameFile(info, other) }) {
-			return fmt.Errorf("%s is a link that leads in a circle: remove it", name)
+			return fmt.Errorf("%s is a symbolic link that forms a loop: remove it", name)
 		}
 		entries, err := fs.ReadDir(t.root.FS(), name)
 		for _, e := range entries {

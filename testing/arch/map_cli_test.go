@@ -18,7 +18,7 @@ func cliPackages() []entry {
 		{path: "cli/internal/describe", imports: "cli/internal/lenient cli/internal/render eventlog node/api", sentence: "puts runs, waits, steps and events into words"},
 		{path: "cli/internal/icalendar", imports: "cli/internal/cmderr cli/internal/render cli/internal/textfile node/zone", sentence: "reads the closed days of an iCalendar file"},
 		{path: "cli/internal/batchfile", imports: "cli/internal/lenient cli/internal/textfile node/api", sentence: "reads a file of items or messages, and splits it into requests"},
-		{path: "cli/internal/runwait", imports: commandKit + " exec/ansi", sentence: "waits for a run and follows its output"},
+		{path: "cli/internal/runwait", imports: commandKit + " exec/ansi node/manual", sentence: "waits for a run and follows its output"},
 		{path: "cli/internal/crud", imports: commandKit + " cli/internal/runwait", sentence: "derives create, get, list, update and delete from a kind of record in node/api"},
 		{path: "cli/internal/bulk", imports: commandKit, sentence: "counts, confirms and repeats a change of all items or runs that match a filter"},
 

@@ -98,6 +98,9 @@ func (f Flag) Required() Flag {
 	return f
 }
 
+// IsRequired reports whether a command line must have the flag.
+func (f Flag) IsRequired() bool { return f.required }
+
 // NotEmpty refuses an empty text, which Belfry would take for an absent field.
 func (f Flag) NotEmpty() Flag {
 	f.notEmpty = true

@@ -70,24 +70,24 @@ func (a bulkResponse) changed() int { return a.Canceled + a.Updated + a.Retried 
 // noteLeftOut says which runs a request leaves out.
 func noteLeftOut(term *terminal.Terminal, a bulkResponse) {
 	if a.Left > 0 {
-		term.Note("%s left open: item cancel-many cancels only queued items, belfry run cancel-many cancels runs too", render.Count(a.Left, "run"))
+		term.Note("%s left unfinished: item cancel-many cancels only queued items, belfry run cancel-many cancels runs too", render.Count(a.Left, "run"))
 	}
 	if a.Done > 0 {
 		term.Note("%s left out: completed in the newest code, so --keep-steps leaves nothing to do", render.Count(a.Done, "run"))
 	}
 	if a.StepsGone > 0 {
-		term.Note("%s left out: a cut of history has removed what --keep-steps needs; without it, all their steps run again", render.Count(a.StepsGone, "run"))
+		term.Note("%s left out: the steps that --keep-steps needs were pruned from history; without that flag, all steps run again", render.Count(a.StepsGone, "run"))
 	}
 	if a.Repeated > 0 {
 		see := ""
 		if a.RepeatedBatch != "" {
 			see = ", see belfry run list --batch " + a.RepeatedBatch
 		}
-		term.Note("%s left out: repeated before%s", render.Count(a.Repeated, "run"), see)
-		term.Note("if a repetition was canceled, its failure stays: repeat it with belfry run retry, or close it with belfry run resolve")
+		term.Note("%s left out: already rerun%s", render.Count(a.Repeated, "run"), see)
+		term.Note("if a rerun was canceled, the failure still needs attention: rerun it with belfry run retry, or resolve it with belfry run resolve")
 	}
 	if a.Settled > 0 {
-		term.Note("%s left out, see --status: a later run has completed, somebody is done with the failure, or it was a try or the call of a step", render.Count(a.Settled, "run"))
+		term.Note("%s left out, see --status: a later run has completed, the failure was resolved, or it was a test run or was called by a step", render.Count(a.Settled, "run"))
 		term.Note("to rerun the failed calls of a step, rerun their caller with --keep-steps")
 	}
 	if a.Called > 0 {

@@ -19,6 +19,7 @@ type Command struct {
 	Argument    string // its one argument, such as NAME_OR_ID; in brackets if it may be absent, "" for none
 	Example     string
 	Notes       string // further paragraphs of its help
+	Guide       string // the page of the manual that its help points to, such as "schedules"; "" for none
 	Flags       bind.Flags
 	Run         func(context.Context, *Session) error // nil if a subcommand must follow
 	Subcommands []Command
@@ -46,7 +47,7 @@ func (cmd Command) build(p *program) *cli.Command {
 		UsageText:          cmd.Notes,
 		Flags:              cmd.Flags.Declare(),
 		HideHelpCommand:    true, // help may be the name of a function
-		CustomHelpTemplate: commandHelp,
+		CustomHelpTemplate: cmd.helpTemplate(),
 		OnUsageError:       wrongUsage,
 	}
 	p.completions[c] = cmd.Completions
@@ -64,11 +65,19 @@ func (cmd Command) build(p *program) *cli.Command {
 		return c
 	}
 
-	if len(cmd.Subcommands) > 0 {
-		c.CustomHelpTemplate = strings.Replace(commandHelp, " COMMAND", " [COMMAND]", 1)
-	}
 	c.Action = func(parsed *cli.Context) error { return cmd.execute(p, parsed) }
 	return c
+}
+
+func (cmd Command) helpTemplate() string {
+	template := commandHelp
+	if cmd.Run != nil && len(cmd.Subcommands) > 0 {
+		template = strings.Replace(template, " COMMAND", " [COMMAND]", 1)
+	}
+	if cmd.Guide != "" {
+		template += "\nManual: belfry docs " + cmd.Guide + ".md\n"
+	}
+	return template
 }
 
 func (cmd Command) execute(p *program, parsed *cli.Context) error {

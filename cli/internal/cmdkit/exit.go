@@ -25,6 +25,10 @@ func Report(t *terminal.Terminal, err error) int {
 		text = "interrupted: the request may have been carried out"
 	}
 	t.Note("%s", text)
+	if noted, ok := errors.AsType[*cmderr.NotedError](err); ok && noted.Note != "" {
+		t.Note("%s", noted.Note)
+	}
+
 	if _, wrong := errors.AsType[*cmderr.UsageError](err); wrong {
 		return ExitUsage
 	}

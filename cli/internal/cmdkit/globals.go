@@ -22,18 +22,18 @@ type globalOptions struct {
 
 func (o *globalOptions) flags() bind.Flags {
 	return bind.Flags{
-		bind.String(&o.conn.URL, "nats", "where to ask: the `URL` of Belfry's NATS, or an https:// URL").
+		bind.String(&o.conn.URL, "nats", "the node to connect to: the `URL` of its NATS, or an https:// URL").
 			Env("BELFRY_NATS").Given(&o.conn.URLGiven).Default(client.DefaultURL).DefaultText("BELFRY_SERVER, else that of belfry login, else " + client.DefaultURL),
 		bind.String(&o.conn.Creds, "nats-creds", "`FILE` with credentials, if that NATS needs them").Env("BELFRY_NATS_CREDS"),
 		bind.String(&o.conn.Prefix, "prefix", "first word of all subjects: the `NAME` of one Belfry, if several share a NATS").
 			Env("BELFRY_PREFIX").Given(&o.conn.PrefixGiven).Default(string(api.DefaultPrefix)),
-		bind.String(&o.conn.User, "user", "who asks: the `ID` of a user").
+		bind.String(&o.conn.User, "user", "the `ID` of the user who sends the request").
 			Env("BELFRY_USER").Given(&o.conn.UserGiven).Default(api.Admin).DefaultText("the user of the token, else admin"),
 		bind.String(&o.conn.Fingerprint, "fingerprint", "accept only Belfry's own certificate with this `FINGERPRINT`").Env("BELFRY_FINGERPRINT"),
 		bind.OptionalBool(&o.conn.AllowUnencrypted, "allow-unencrypted", "send the token of belfry login or BELFRY_TOKEN to another machine without TLS").
 			Env("BELFRY_ALLOW_UNENCRYPTED"),
-		bind.String(&o.output, "output", "`FORMAT` of answers: table, or json for programs").Alias("o").Default(outputTable),
-		bind.String(&o.conn.RequestID, "request-id", "`ID` of a change: if you repeat it with this id within ten minutes, it is done only once"),
+		bind.String(&o.output, "output", "`FORMAT` of the output: table, or json for programs").Alias("o").Default(outputTable),
+		bind.String(&o.conn.RequestID, "request-id", "an `ID` that makes a change idempotent: Belfry applies requests with the same id only once within ten minutes"),
 	}
 }
 

@@ -71,7 +71,7 @@ func sendHTTP(transport http.RoundTripper, req *http.Request, secret string) (js
 	if refusal, err := lenient.Decode[api.ErrorBody](raw); err == nil && refusal.Error != nil {
 		return nil, refusal.Error
 	}
-	return nil, fmt.Errorf("%s answers %s", req.URL.Host, answer.Status)
+	return nil, fmt.Errorf("%s responds with %s", req.URL.Host, answer.Status)
 }
 
 // LocalNode is the node that runs in a data directory. The secret in that directory stands in for a token.
@@ -124,7 +124,7 @@ func (n LocalNode) send(ctx context.Context, method, path, user string, body []b
 	}
 	raw, err := sendHTTP(direct, req, n.Secret)
 	if _, refused := errors.AsType[*api.Error](err); err != nil && !refused {
-		return nil, fmt.Errorf("the node of %s does not answer (%w): start it, and try again when it is ready", n.dir, err)
+		return nil, fmt.Errorf("the node of %s does not respond (%w): start it, and try again when it is ready", n.dir, err)
 	}
 	return raw, err
 }

@@ -32,9 +32,9 @@ func (c *Connection) StatusOverHTTP(ctx context.Context, addr string) (jsontext.
 	raw, err := getStatus(ctx, addr, c.withLogin(client.Config{}, kept))
 	switch _, refused := errors.AsType[*api.Error](err); {
 	case api.Is(err, api.Unauthorized) && kept.Token == "":
-		return nil, fmt.Errorf("%w; no login is kept for %s: give a token in %s", err, addr, TokenVariable)
+		return nil, fmt.Errorf("%w; no login is saved for %s: give a token in %s", err, addr, TokenVariable)
 	case err != nil && !refused:
-		return nil, fmt.Errorf("no node answers over HTTP at %s: see that it runs, and give its --http-addr (%w)", addr, err)
+		return nil, fmt.Errorf("no node responds over HTTP at %s: check that it is running, and give its --http-addr (%w)", addr, err)
 	}
 	return raw, err
 }

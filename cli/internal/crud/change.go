@@ -65,7 +65,7 @@ func (n Entity[R]) Create(check func(context.Context, *cmdkit.Session) error) cm
 // noteChanged says that the record of a repeated create has changed since the first one, so it may have other fields.
 func noteChanged(term *terminal.Terminal, entity string, raw jsontext.Value) {
 	if r, err := lenient.Decode[api.Meta](raw); err == nil && r.ModifiedDate > r.CreatedDate {
-		term.Note("%s was created before, and has changed since: if it lacks these fields, use belfry %s update", r.ID, entity)
+		term.Note("%s was created before, and has changed since: to set these fields, use belfry %s update", r.ID, entity)
 	}
 }
 
@@ -84,7 +84,7 @@ func (n Entity[R]) Update() cmdkit.Command {
 	}
 	flags = append(flags, bind.IfRevision(&opts.revision))
 
-	cmd := n.Command("update", "change fields of one "+n.Name, flags...)
+	cmd := n.Command("update", "change fields of one "+n.noun(), flags...)
 	cmd.Run = func(ctx context.Context, s *cmdkit.Session) error { return n.update(ctx, s, opts) }
 	return n.orKey(cmd, &opts.which)
 }
@@ -121,7 +121,7 @@ func (n Entity[R]) update(ctx context.Context, s *cmdkit.Session, opts updateOpt
 // Delete is the command that deletes a record.
 func (n Entity[R]) Delete() cmdkit.Command {
 	var in api.Delete
-	cmd := n.Command("delete", "delete one "+n.Name, bind.IfRevision(&in.IfRevision))
+	cmd := n.Command("delete", "delete one "+n.noun(), bind.IfRevision(&in.IfRevision))
 	cmd.Run = func(ctx context.Context, s *cmdkit.Session) (err error) {
 		in.ID, err = s.Conn.Target(ctx, n.Name, s.Arg())
 		if err != nil {

@@ -33,7 +33,7 @@ type Entity[R any] struct {
 	// AfterChange prints more about a record that a command has changed. Optional.
 	AfterChange func(context.Context, *cmdkit.Session, R)
 	// Hint says where to find the part of a record that get does not show; "" if get shows
-	// everything. Optional.
+	// everything. Each line is a note. Optional.
 	Hint func(R) string
 }
 
@@ -56,6 +56,18 @@ func Of[R any](entity eventlog.Entity, cells Cells[R]) Entity[R] {
 		n.Columns = append(n.Columns, render.Column[R]{Head: c.Head, Cell: cell})
 	}
 	return n
+}
+
+// noun is the word for the entity in help and in notes.
+func (n Entity[R]) noun() string {
+	switch n.Kind.Entity {
+	case eventlog.EntityTrigger:
+		return "schedule"
+	case eventlog.EntityHook:
+		return "webhook"
+	default:
+		return n.Name
+	}
 }
 
 // Group is the command of a definition: its create, the subcommands that all definitions have, and others.
@@ -83,7 +95,7 @@ func (n Entity[R]) Example(verb string) string {
 // Get is the command that shows one record.
 func (n Entity[R]) Get() cmdkit.Command {
 	var which Selector
-	cmd := n.Command("get", "show one "+n.Name)
+	cmd := n.Command("get", "show one "+n.noun())
 	cmd.Run = func(ctx context.Context, s *cmdkit.Session) error {
 		in := api.GetOf(n.Name, s.Arg())
 		if s.Arg() == "" {
@@ -105,8 +117,8 @@ func (n Entity[R]) printRecord(s *cmdkit.Session, raw jsontext.Value) error {
 		return err
 	}
 
-	if more := n.Hint(record); more != "" {
-		s.Term.Note("%s", more)
+	for hint := range strings.Lines(n.Hint(record)) {
+		s.Term.Note("%s", strings.TrimSuffix(hint, "\n"))
 	}
 	return unreadable
 }

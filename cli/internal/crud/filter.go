@@ -33,7 +33,7 @@ func (f Filter) flags() bind.Flags {
 		return f.Flags
 	}
 
-	where := bind.StringsFlag("where", "whose data has `FIELD=VALUE`, such as email=ann@example.com or customer.id=5; repeat it for more").KeepSpace()
+	where := bind.StringsFlag("where", "only those whose data has `FIELD=VALUE`, such as email=ann@example.com or customer.id=5; repeat it for more").KeepSpace()
 	return append(f.Flags, bind.Into(f.Where, where, parseWhere))
 }
 
@@ -64,25 +64,25 @@ func parseWhere(v bind.Value) (*api.Where, error) {
 
 // NameFilter binds --name.
 func NameFilter(name *string) bind.Flag {
-	return bind.String(name, "name", "whose name contains `TEXT`")
+	return bind.String(name, "name", "only those whose name contains `TEXT`")
 }
 
 // StatusFilter binds --status.
 func StatusFilter(status *api.Status) bind.Flag {
-	return bind.Status(status, "status", "`STATUS`: Queued, Processing, Completed, Failed or Canceled")
+	return bind.Status(status, "status", "only those with this `STATUS`: Queued, Processing, Completed, Failed or Canceled")
 }
 
 // FunctionFilter binds --function.
 func FunctionFilter(function **api.RefInput) bind.Flag {
-	return bind.Ref(function, "function", "of the function `NAME_OR_ID`")
+	return bind.Ref(function, "function", "only those of the function `NAME_OR_ID`")
 }
 
 // KeyFilter binds --key.
 func KeyFilter(key *string) bind.Flag {
-	return bind.String(key, "key", "with this `KEY`; 'lead/42/*' selects all keys that begin so").NotEmpty()
+	return bind.String(key, "key", "only those with this `KEY`; 'lead/42/*' selects all keys with that prefix").NotEmpty()
 }
 
 // ExpiredFilter binds --expired-since.
 func ExpiredFilter(since *string) bind.Flag {
-	return bind.Time(since, "expired-since", "that missed their start_within since `TIME`, or a duration ago such as 12h, and were not rerun")
+	return bind.Time(since, "expired-since", "only those that missed their start_within since `TIME`, or a duration ago such as 12h, and were not rerun")
 }

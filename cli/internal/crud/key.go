@@ -10,7 +10,7 @@ import (
 )
 
 // AgainHelp is the help of --again, which goes with the key of a new item or run.
-const AgainHelp = "`WHAT` to do while an item or a run with the key is open: refuse, keep or replace (default: refuse, unless it has the same content)"
+const AgainHelp = "`WHAT` to do if an unfinished item or run has the key: refuse, keep or replace (default: refuse, unless it has the same content)"
 
 // Selector names one record: by the argument of the command, or an item or a run by --key.
 type Selector struct {
@@ -50,5 +50,5 @@ func (n Entity[R]) orKey(cmd cmdkit.Command, which *Selector) cmdkit.Command {
 
 // KeyFlag binds the --key that replaces an argument.
 func KeyFlag(key *string, argument string) bind.Flag {
-	return bind.String(key, "key", "in place of "+argument+": the open one with this `KEY`, or else the newest")
+	return bind.String(key, "key", "instead of "+argument+": the unfinished one with this `KEY`, or else the newest")
 }

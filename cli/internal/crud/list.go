@@ -21,11 +21,11 @@ import (
 func (n Entity[R]) List(filter Filter) cmdkit.Command {
 	var all bool
 	return cmdkit.Command{
-		Name: "list", Usage: "list " + n.Name + "s, newest first", Example: n.Example("list"),
+		Name: "list", Usage: "list " + n.noun() + "s, newest first", Example: n.Example("list"),
 		Flags: slices.Concat(filter.flags(), filter.ListFlags, bind.Flags{
 			bind.OptionalInt(&filter.Page.Limit, "limit", "at most `N` records on a page, up to 1000").DefaultText("100"),
-			bind.String(&filter.Page.Cursor, "cursor", "continue after the page that named this `CURSOR`"),
-			bind.Bool(&all, "all", "all pages"),
+			bind.String(&filter.Page.Cursor, "cursor", "continue after the page that printed this `CURSOR`"),
+			bind.Bool(&all, "all", "fetch all pages"),
 		}),
 		Run: func(ctx context.Context, s *cmdkit.Session) error { return n.list(ctx, s, filter, all) },
 	}
@@ -94,7 +94,7 @@ func (n Entity[R]) PrintAll(s *cmdkit.Session, records []jsontext.Value) error {
 // Count is the command that counts what list shows.
 func (n Entity[R]) Count(filter Filter) cmdkit.Command {
 	return cmdkit.Command{
-		Name: "count", Usage: "count " + n.Name + "s", Example: n.Example("count"), Flags: filter.flags(),
+		Name: "count", Usage: "count " + n.noun() + "s", Example: n.Example("count"), Flags: filter.flags(),
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
 			raw, err := n.count(ctx, s, filter)
 			if err != nil {

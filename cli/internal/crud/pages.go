@@ -53,7 +53,7 @@ func (p *pagePrinter[R]) add(page api.Page[jsontext.Value]) error {
 
 	switch {
 	case p.shown == 0 && page.Next == "":
-		p.term.Note("no %ss", p.of.Name)
+		p.term.Note("no %ss", p.of.noun())
 	case page.Next != "" && !p.all:
 		p.term.Note("there are more: add --all, or --cursor %s", page.Next)
 	}

@@ -37,23 +37,23 @@ func Held(h *api.Held) string {
 	}
 	switch h.Reason {
 	case api.HeldConcurrency:
-		return limit + " has reached its concurrency"
+		return limit + " has reached its maximum concurrency"
 	case api.HeldGroupConcurrency:
-		return group + " has reached its concurrency"
+		return group + " has reached its maximum concurrency"
 	case api.HeldRate:
-		return limit + " has reached its rate"
+		return limit + " has reached its maximum rate"
 	case api.HeldGroupRate:
-		return group + " has reached its rate"
+		return group + " has reached its maximum rate"
 	case api.HeldSnoozed:
 		if h.Limit.ID == "" {
-			return "a snooze holds it" + render.Until(h.Until) // its own, or that of another run of its function
+			return "a snooze blocks it" + render.Until(h.Until) // its own, or that of another run of its function
 		}
-		return "a snooze holds " + group + render.Until(h.Until)
+		return "a snooze blocks " + group + render.Until(h.Until)
 	case api.HeldPaused:
 		if h.Limit.ID == "" {
 			return "its rule is paused"
 		}
-		return "a pause holds " + group + render.Until(h.Until)
+		return "a pause blocks " + group + render.Until(h.Until)
 	case api.HeldOneAtATime:
 		return "it is queued behind " + cmp.Or(h.Behind, "an earlier item") + ", since its key runs one at a time"
 	case api.HeldOldExecutor:
@@ -61,16 +61,16 @@ func Held(h *api.Held) string {
 	case api.HeldSecretsKey:
 		return cmp.Or(render.Printable(h.Error), "a secret cannot be decrypted") + ": set it again, or bring back secrets.key"
 	case api.HeldRestored:
-		return "Belfry is on hold after a restore: see belfry cluster resume --help"
+		return "Belfry is in recovery mode: see belfry cluster resume --help"
 	case api.HeldDrained:
 		return "the executors of its pool are drained: see belfry cluster status"
 	case api.HeldSlots:
 		return "the executors are busy, or its function uses all its slots: see belfry cluster status"
 	case api.HeldPreparing:
 		if h.Error != "" {
-			return "the executors cannot install its packages, and try again: " + render.Printable(h.Error)
+			return "the executors cannot install its packages, and keep trying: " + render.Printable(h.Error)
 		}
-		return "the executors install its packages"
+		return "the executors are installing its packages"
 	case api.HeldNoExecutor:
 		return cmp.Or(render.Printable(h.Error), "no executor can run it: see belfry cluster status")
 	}

@@ -26,7 +26,7 @@ func Steps(r api.Run) string {
 		case step.Status == api.Skipped || step.Status == api.Canceled:
 			result = ""
 		case step.Tries > 1:
-			result = fmt.Sprintf("after %d tries: %s", step.Tries, result)
+			result = fmt.Sprintf("after %d attempts: %s", step.Tries, result)
 		}
 		if step.Attempt == 0 {
 			step.Status += " (kept)"

@@ -89,7 +89,7 @@ func TestTheDaysOfAnICSFile(t *testing.T) {
 
 		{"only timed events", icsOf("DTSTART:20261224T090000Z"), "it has no all-day events (and 1 timed event): …"},
 		{"only old events", icsOf("DTSTART:20101224"), "it has no all-day events from 2021 to 2036: …"},
-		{"another kind of file", "PK\x03\x04", "it is no iCalendar file: …"},
+		{"another kind of file", "PK\x03\x04", "it is not an iCalendar file: …"},
 		{"a file that is cut off", strings.TrimSuffix(icsOf(day), "END:VCALENDAR\r\n"), "it ends before END:VCALENDAR: …"},
 		{"a damaged line", icsOf(`DTSTART;VALUE="DATE`), "it is damaged …"},
 		{"a day that does not exist", icsOf("SUMMARY:Büro DTSTART:20260230"), `the event "Büro": DTSTART "20260230" is not a date …`},

@@ -65,7 +65,7 @@ func parseICS(file []byte) (events []*icsEvent, _ error) {
 	}), ics.WithUnknownPropertyHandler(ics.AcceptUnknownPropertyHandler))
 	switch {
 	case begun == 0:
-		return nil, errors.New("it is no iCalendar file: export the calendar as .ics, and unpack it if it is a .zip")
+		return nil, errors.New("it is not an iCalendar file: export the calendar as .ics, and unpack it if it is a .zip")
 	case errors.Is(err, ics.ErrOutOfLines), err == nil && begun != ended:
 		return nil, errors.New("it ends before END:VCALENDAR: export or download it again")
 	case err != nil:

@@ -12,7 +12,7 @@ import (
 func Decode[R any](raw jsontext.Value) (R, error) {
 	var r R
 	if err := json.Unmarshal(raw, &r, Options()); err != nil {
-		return r, fmt.Errorf("the answer cannot be read: %w: use the same version of belfry as the server, or -o json", err)
+		return r, fmt.Errorf("the response cannot be read: %w: use the same version of belfry as the server, or -o json", err)
 	}
 	return r, nil
 }

@@ -65,7 +65,7 @@ type field struct {
 func fieldsOf(object jsontext.Value) ([]field, error) {
 	d := jsontext.NewDecoder(bytes.NewReader(object), lenient.Options())
 	if _, err := d.ReadToken(); err != nil || object.Kind() != '{' {
-		return nil, fmt.Errorf("the answer is not a record: use -o json to see it")
+		return nil, fmt.Errorf("the response is not a record: use -o json to see it")
 	}
 	var fields []field
 	for d.PeekKind() != '}' {

@@ -56,7 +56,7 @@ func Follow(ctx context.Context, s *cmdkit.Session, in api.RunLogsInput, print f
 		case seen <= told:
 		case logs.HasSteps: // each wait ends an attempt, so only failures are news
 			if logs.Error != nil && !logs.Ended {
-				s.Term.Note("an attempt failed, and the run goes on: %s: %s", logs.Error.Type, logs.Error.Message)
+				s.Term.Note("an attempt failed, and the run continues: %s: %s", logs.Error.Type, logs.Error.Message)
 				told = seen
 			}
 		case logs.Status == api.Queued:

@@ -13,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/ansi"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/manual"
 )
 
 // PrintLogs prints the output of an attempt so far.
@@ -39,9 +40,9 @@ func PrintLogs(ctx context.Context, s *cmdkit.Session, in api.RunLogsInput, prin
 		s.Term.Note("the run waits %s", describe.Wait(logs.Waiting))
 	}
 	if logs.Attempt > 1 && in.Attempt == nil && !logs.HasSteps {
-		others := "--attempt 1 shows that of the first"
+		others := "--attempt 1 shows the first attempt"
 		if logs.HistorySince != 0 {
-			others = "that of attempts before " + render.Time(logs.HistorySince) + " is gone, as history begins there"
+			others = "the output of attempts before " + render.Time(logs.HistorySince) + " was pruned from history"
 		}
 		s.Term.Note("this is the output of attempt %d: %s", logs.Attempt, others)
 	}
@@ -59,6 +60,17 @@ func NoteFailure(term *terminal.Terminal, logs api.RunLogs) {
 	}
 	term.Note("%s failed: %s: %s", which, logs.Error.Type, logs.Error.Message)
 	noteTraceback(term, logs.Error)
+	if see := SeeManual(logs.Error); see != "" {
+		term.Note("%s", see)
+	}
+}
+
+// SeeManual returns a note that points to the manual if the error has one of Belfry's own types, else "".
+func SeeManual(failure *eventlog.Error) string {
+	if failure == nil || !manual.ExplainsRunError(failure.Type) {
+		return ""
+	}
+	return "see: belfry docs " + failure.Type
 }
 
 func noteTraceback(term *terminal.Terminal, failure *eventlog.Error) {
@@ -71,9 +83,9 @@ func noteTraceback(term *terminal.Terminal, failure *eventlog.Error) {
 func noteMissing(term *terminal.Terminal, logs api.RunLogs) {
 	switch {
 	case logs.Missing != "" && logs.HistorySince != 0:
-		term.Note("the output lacks %s: the run is older than history, which begins at %s", logs.Missing, render.Time(logs.HistorySince))
+		term.Note("the output is missing %s: the run is older than history, which begins at %s", logs.Missing, render.Time(logs.HistorySince))
 	case logs.Missing != "":
-		term.Note("the output of attempt %d lacks %s: a node has failed meanwhile, history is being erased, or the output is too old (long output is kept for 7 days, or until newer output needs the room)", logs.Attempt, logs.Missing)
+		term.Note("the output of attempt %d is missing %s: a node has failed meanwhile, history is being erased, or the output is too old (long output is kept for 7 days, or until newer output needs the room)", logs.Attempt, logs.Missing)
 	case logs.Truncated && logs.LeftOut == nil: // a node of an earlier release does not say what is missing
 		term.Note("this is not the whole output: belfry run logs --follow shows all that is kept")
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
+	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/describe"
 	"github.com/belfryhq/belfry/cli/internal/lenient"
@@ -34,8 +35,8 @@ type Options struct {
 // Flags binds the options.
 func (o *Options) Flags() bind.Flags {
 	return bind.Flags{
-		bind.Bool(&o.Wait, "wait", "wait until it has ended, then show what it printed and its result"),
-		FollowFlag(&o.follow, "wait, and show what it prints while it runs"),
+		bind.Bool(&o.Wait, "wait", "wait until the run has ended, then show its output and its result"),
+		FollowFlag(&o.follow, "wait, and show the output while the run is in progress"),
 		bind.Duration(&o.timeout, "wait-timeout", "wait for this `DURATION` at most").Given(&o.timeoutGiven),
 	}
 }
@@ -120,9 +121,9 @@ func (o *Options) Await(ctx context.Context, s *cmdkit.Session, entity, id strin
 	}
 	switch {
 	case errors.Is(err, errWaitTimeout):
-		return fmt.Errorf("%s %s has not ended within %v: it waits or runs on, see belfry %s get %s", entity, id, timeout, entity, id)
+		return fmt.Errorf("%s %s has not ended within %v: it is still waiting or running, see belfry %s get %s", entity, id, timeout, entity, id)
 	case errors.Is(err, context.Canceled):
-		return fmt.Errorf("interrupted: %s %s goes on, see belfry %s get %s", entity, id, entity, id)
+		return fmt.Errorf("interrupted: %s %s continues, see belfry %s get %s", entity, id, entity, id)
 	case err != nil:
 		return fmt.Errorf("%w; only the wait has failed, see belfry %s get %s", err, entity, id)
 	}
@@ -137,7 +138,8 @@ func (o *Options) Await(ctx context.Context, s *cmdkit.Session, entity, id strin
 	case end.CanceledBy != "": // an error beside it is that of an earlier attempt
 		return fmt.Errorf("%s %s has ended %s %s: see belfry %s get %s", entity, id, end.Status, describe.Why(nil, end.CanceledBy, end.CancelReason), entity, id)
 	case end.Error != nil:
-		return fmt.Errorf("%s %s has ended %s: %s: %s: see belfry %s get %s", entity, id, end.Status, end.Error.Type, end.Error.Message, entity, id)
+		err = fmt.Errorf("%s %s has ended %s: %s: %s: see belfry %s get %s", entity, id, end.Status, end.Error.Type, end.Error.Message, entity, id)
+		return &cmderr.NotedError{Err: err, Note: SeeManual(end.Error)}
 	}
 	return fmt.Errorf("%s %s has ended %s: see belfry %s get %s", entity, id, end.Status, entity, id)
 }

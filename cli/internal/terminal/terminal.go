@@ -109,7 +109,7 @@ func (t *Terminal) EndProgress() {
 // NoteHistory says that a response lacks what was before a time. It says nothing for 0.
 func (t *Terminal) NoteHistory(since eventlog.Time) {
 	if since != 0 {
-		t.Note("history begins at %s: runs and items that ended before then are gone", render.Time(since))
+		t.Note("history begins at %s: runs and items that ended before then were pruned", render.Time(since))
 	}
 }
 

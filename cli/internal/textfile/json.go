@@ -75,9 +75,9 @@ func adviceAt(text []byte, at int) string {
 	case c == '\'', unicode.In(c, unicode.Pi, unicode.Pf, unicode.Ps) && c > unicode.MaxASCII:
 		return fmt.Sprintf(`write " in place of %c`, c)
 	case c == '\\':
-		return `write \\ for each \ in a text`
+		return `write \\ for each \ in a string`
 	case c == '\n' || c == '\r':
-		return `write \n for a line end in a text`
+		return `write \n for a line break in a string`
 	case size > 1 && unicode.IsSpace(c):
 		return fmt.Sprintf("write a plain space in place of %U", c)
 	case unicode.IsLetter(c):
@@ -91,7 +91,7 @@ func adviceAt(text []byte, at int) string {
 		case "none", "nan", "infinity", "undefined", "nil":
 			return "write null in place of " + word
 		default:
-			return fmt.Sprintf("text needs double quotes, such as %q", word)
+			return fmt.Sprintf("a string needs double quotes, such as %q", word)
 		}
 	}
 	return ""

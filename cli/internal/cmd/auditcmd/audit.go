@@ -23,16 +23,16 @@ import (
 
 // Command is belfry audit.
 func Command() cmdkit.Command {
-	return cmdkit.Group("audit", "the events: everything that has happened", auditEvents(), auditTail(), auditAt(), auditVerify(), auditSeal())
+	return cmdkit.Group("audit", "read and verify the audit log, which has an event for everything that has happened", auditEvents(), auditTail(), auditAt(), auditVerify(), auditSeal())
 }
 
 // filterFlags are the flags that events and tail share.
 func filterFlags(in *api.AuditEvents) bind.Flags {
 	return bind.Flags{
-		bind.String(&in.Entity, "entity", "of this `KIND` of record: function, item, rule, message, …"),
-		bind.String(&in.ID, "id", "of the record `ID`; with --entity also its name"),
-		bind.Time(&in.Since, "since", "since `TIME`, or a duration ago such as 2h"),
-		bind.String(&in.After, "after", "go on after this `PLACE`: that of an event (see -o json), or the one that the last page named"),
+		bind.String(&in.Entity, "entity", "only events of this `KIND` of record: function, item, rule, message, …"),
+		bind.String(&in.ID, "id", "only events of the record with this `ID`; with --entity, a name works too"),
+		bind.Time(&in.Since, "since", "only events since `TIME`, or a duration ago such as 2h"),
+		bind.String(&in.After, "after", "continue after this `POSITION`: the field place of an event (see -o json), or the position that the previous page printed"),
 	}
 }
 
@@ -58,17 +58,17 @@ type eventsOptions struct {
 func auditEvents() cmdkit.Command {
 	var opts eventsOptions
 	return cmdkit.Command{
-		Name: "events", Usage: "list events in the order in which they happened; -o json writes one to a line",
+		Name: "events", Usage: "list events in the order in which they happened; -o json prints one event per line",
 		Example: "belfry audit events --entity item --since 2h",
 		Flags: append(filterFlags(&opts.request),
-			bind.Time(&opts.request.Until, "until", "until `TIME`, or a duration ago such as 2h"),
-			bind.String(&opts.request.Actor, "actor", "caused by this `USER`, an id"),
-			bind.Bool(&opts.request.ByUsers, "by-users", "without what Belfry did by itself, such as the runs of schedules"),
-			bind.String(&opts.verbs, "verbs", "of these kinds, such as `created,paused`"),
-			bind.Bool(&opts.request.Upkeep, "upkeep", "with the events that only keep a cut log complete, such as restated"),
-			bind.Bool(&opts.request.Newest, "newest", "the newest first"),
+			bind.Time(&opts.request.Until, "until", "only events until `TIME`, or a duration ago such as 2h"),
+			bind.String(&opts.request.Actor, "actor", "only events caused by the `USER` with this id"),
+			bind.Bool(&opts.request.ByUsers, "by-users", "leave out what Belfry did by itself, such as starting the runs of schedules"),
+			bind.String(&opts.verbs, "verbs", "only events of these kinds, such as `created,paused`"),
+			bind.Bool(&opts.request.Upkeep, "upkeep", "include the events that Belfry writes when it prunes history, such as restated"),
+			bind.Bool(&opts.request.Newest, "newest", "list the newest events first"),
 			bind.OptionalInt(&opts.request.Limit, "limit", "at most `N` events on a page, up to 1000").DefaultText("100"),
-			bind.Bool(&opts.all, "all", "all pages"),
+			bind.Bool(&opts.all, "all", "fetch all pages"),
 		),
 		Run: opts.run,
 	}

@@ -20,7 +20,7 @@ import (
 
 func auditSeal() cmdkit.Command {
 	return cmdkit.Command{
-		Name: "seal", Usage: "print the running hash of the log, for a later audit verify --seal",
+		Name: "seal", Usage: "print the log checksum, which audit verify --seal can check later",
 		Example: "belfry audit seal",
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
 			c, err := s.Conn.Client(ctx)
@@ -51,7 +51,7 @@ func auditVerify() cmdkit.Command {
 		Example: "belfry audit verify",
 		Flags: bind.Flags{
 			bind.String(&opts.id, "id", "continue with the verification `ID`, or show its result"),
-			bind.Strings(&opts.seals, "seal", "also check that the log is unchanged up to `SEQ:HASH`, which audit seal has printed"),
+			bind.Strings(&opts.seals, "seal", "also check that the log is unchanged up to `SEQ:HASH`, a checksum from audit seal"),
 		},
 		Run: opts.run,
 	}
@@ -72,7 +72,7 @@ func (o *verifyOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	})
 	switch {
 	case errors.Is(err, context.Canceled) && id != "":
-		return fmt.Errorf("interrupted: the verification goes on, see belfry audit verify --id %s", id)
+		return fmt.Errorf("interrupted: the verification continues, see belfry audit verify --id %s", id)
 	case err != nil:
 		return err
 	}
@@ -90,7 +90,7 @@ func (o *verifyOptions) verify(ctx context.Context, c *client.Client, progress f
 	case len(o.seals) == 0:
 		return c.VerifyAudit(ctx, o.id, progress)
 	case len(o.seals) > 1:
-		return api.AuditVerdict{}, api.Errorf(api.Invalid, "seal", "a verification checks one seal: give a command for each")
+		return api.AuditVerdict{}, api.Errorf(api.Invalid, "seal", "a verification checks one log checksum: run the command once for each --seal")
 	case o.id != "":
 		return api.AuditVerdict{}, api.Errorf(api.Invalid, "seal", "--seal begins a new verification: leave out --id")
 	}
@@ -181,7 +181,7 @@ func verdictError(v api.AuditVerdict) error {
 		return fmt.Errorf("the log is correct, but this node's state differs from it: restart the node and verify again; report it with this output")
 	}
 	if slices.ContainsFunc(v.Violations, func(x api.Violation) bool { return x.Property == "H1" }) {
-		return fmt.Errorf("the log differs from a seal: copy the data directory, and compare its events with those of a backup")
+		return fmt.Errorf("the log does not match the checksum: copy the data directory, and compare its events with those of a backup")
 	}
 	first := uint64(0)
 	for _, x := range v.Violations {

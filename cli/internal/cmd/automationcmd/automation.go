@@ -30,7 +30,7 @@ func runAutomation(n crud.Entity[api.Automation]) cmdkit.Command {
 		wait runwait.Options
 	}
 
-	cmd := n.Command("run", "run it now")
+	cmd := n.Command("run", "run an automation now")
 	cmd.Flags = append(runcmd.CallFlags(&opts.call), opts.wait.Flags()...)
 	cmd.Run = func(ctx context.Context, s *cmdkit.Session) error {
 		opts.call.ID = s.Arg()

@@ -34,7 +34,7 @@ func Command() cmdkit.Command {
 		Name: "backup", Argument: "FILE", Usage: "write all events and the output of functions to one file; - is standard output",
 		Example: "belfry backup belfry.tar\nbelfry backup - | age -R recipients.txt > belfry.tar.age\nbelfry backup belfry.tar --data /var/lib/belfry\nbelfry backup --check belfry.tar",
 		Flags: bind.Flags{
-			bind.OptionalString(&opts.dataDir, "data", "data `DIR` of a stopped node (default: ask the running Belfry)"),
+			bind.OptionalString(&opts.dataDir, "data", "data `DIR` of a stopped node (default: back up the running Belfry)"),
 			bind.Bool(&opts.check, "check", "write nothing, and verify that FILE can be restored; - is standard input"),
 		},
 		Run: opts.run,
@@ -50,7 +50,7 @@ func (o *options) run(ctx context.Context, s *cmdkit.Session) error {
 	}
 
 	if s.Arg() == "-" && s.Term.IsTerminal(s.Term.Out) {
-		return cmderr.Usagef("a backup is no text: name a file, or send standard output to one")
+		return cmderr.Usagef("a backup is binary data: name a file, or redirect standard output")
 	}
 
 	if o.dataDir != nil {
@@ -101,7 +101,7 @@ func writeBackup(ctx context.Context, s *cmdkit.Session, source backup.Source, p
 		return written, err
 	}
 
-	s.Term.Note("no backup has secrets.key: if you store secrets, keep a copy of that file in another place")
+	s.Term.Note("backups do not contain secrets.key: if you store secrets, keep a copy of that file in another place")
 	if s.JSON && path != "-" {
 		return written, s.Term.PrintAsJSON(written)
 	}

@@ -27,7 +27,7 @@ func backupStopped(ctx context.Context, s *cmdkit.Session, dataDir string) error
 
 	dir, err := datadir.OpenExisting(path, "--data")
 	if errors.Is(err, datadir.ErrInUse) {
-		return fmt.Errorf("the node of %s runs: leave --data out to back up its Belfry, or stop the node", path)
+		return fmt.Errorf("the node of %s is running: leave out --data to back it up while it runs, or stop the node", path)
 	}
 	if err != nil {
 		return err

@@ -37,7 +37,7 @@ func bindForm(form *crud.Form) {
 	form.Parse("closed", bind.StringsFlag("closed", "closed `WEEKDAYS`, such as sat,sun; '' for none"), func(v bind.Value) (any, error) { return words(v.Texts), nil })
 	form.Bind("dates", append(bind.Flags{
 		bind.Strings(&opts.dates, "dates", "closed `DATES`, such as 2026-12-25,2026-12-26; an update replaces them all"),
-		opts.ics.fileFlag("take the dates from the all-day events of this iCalendar `FILE`, besides --dates; repeat it for more; - for standard input"),
+		opts.ics.fileFlag("take the dates from the all-day events of this iCalendar `FILE`, in addition to --dates; repeat it for more; - for standard input"),
 	}, opts.ics.filterFlags()...)...)
 }
 

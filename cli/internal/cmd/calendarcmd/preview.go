@@ -20,7 +20,7 @@ func previewCommand() cmdkit.Command {
 	return cmdkit.Command{
 		Name: "preview", Usage: "list the events of an iCalendar file, and the days that they would close",
 		Example: "belfry calendar preview --ics holidays.ics --year 2027\nbelfry calendar preview --ics holidays.ics --ics-except Observance",
-		Notes:   "It needs no Belfry and stores nothing. When the list is right, give the same --ics flags to create or update.",
+		Notes:   "This command needs no node and stores nothing. When the list is right, give the same --ics flags to create or update.",
 		Flags: slices.Concat(
 			bind.Flags{opts.ics.fileFlag("an iCalendar `FILE`; repeat it for more; - for standard input").Required()},
 			opts.ics.filterFlags(),

@@ -22,7 +22,7 @@ import (
 
 // Cluster is belfry cluster. key and initialize come from servercmd, since they work on a data directory.
 func Cluster(key, secrets, initialize cmdkit.Command) cmdkit.Command {
-	return cmdkit.Group("cluster", "nodes and executors, and their state",
+	return cmdkit.Group("cluster", "show and manage nodes and executors",
 		statusCommand(), key, secrets, initialize, joinCommand(), removeCommand(), transferCommand(), drainCommand(), resumeCommand(), reloadCommand())
 }
 
@@ -38,9 +38,9 @@ func statusCommand() cmdkit.Command {
 		Name: "status", Usage: "show nodes, executors, the event stream and limits",
 		Example: "belfry cluster status",
 		Flags: bind.Flags{
-			bind.String(&opts.httpAddr, "http", "HTTP `ADDRESS` of the node to ask, for example while it starts (default: NATS and, without --nats, then "+connection.DefaultHTTPAddr+")"),
+			bind.String(&opts.httpAddr, "http", "HTTP `ADDRESS` of the node to ask, for example while it starts (default: use NATS and, unless --nats is given, fall back to "+connection.DefaultHTTPAddr+")"),
 			bind.LocalNode(&opts.dataDir),
-			bind.Bool(&opts.check, "check", "exit with status 1 if the cluster has a problem, or the answer is partial"),
+			bind.Bool(&opts.check, "check", "exit with status 1 if the cluster has a problem, or the status is incomplete"),
 		},
 		Run: opts.run,
 	}
@@ -64,7 +64,7 @@ func (o *statusOptions) run(ctx context.Context, s *cmdkit.Session) error {
 		return err
 	}
 	if status.Partial || len(status.Problems) > 0 {
-		return errors.New("the cluster is not in order: see the problems and notes of its status")
+		return errors.New("the cluster has a problem: see the problems and notes in its status")
 	}
 	return nil
 }
@@ -74,14 +74,14 @@ func insecureLine(term *terminal.Terminal, status api.ClusterStatus) string {
 	if !status.Insecure {
 		return ""
 	}
-	return term.Shown("\x1b[31minsecure  everybody who reaches this Belfry may do everything, and nothing is encrypted: close it with \"belfry cluster key\"\x1b[0m") + "\n\n"
+	return term.Shown("\x1b[31minsecure  authentication is off, so anyone who can connect has full access, and nothing is encrypted: enable authentication with \"belfry cluster key\"\x1b[0m") + "\n\n"
 }
 
 // problems shows what is wrong and what goes on, before the tables.
 func problems(status api.ClusterStatus) string {
 	var rows [][]string
 	if status.Partial {
-		rows = append(rows, []string{"note", fmt.Sprintf("only node %s has answered: what it knows of the others may be out of date", status.Node)})
+		rows = append(rows, []string{"note", fmt.Sprintf("only node %s has responded: its view of the other nodes may be out of date", status.Node)})
 	}
 	for _, problem := range status.Problems {
 		rows = append(rows, []string{"problem", problem})
@@ -193,5 +193,5 @@ func (o *statusOptions) fetch(ctx context.Context, s *cmdkit.Session) (jsontext.
 	if raw, err := s.Conn.StatusOverHTTP(ctx, connection.DefaultHTTPAddr); err == nil {
 		return raw, nil
 	}
-	return nil, fmt.Errorf("%w; no node answers over HTTP at %s either: name one with --http", err, connection.DefaultHTTPAddr)
+	return nil, fmt.Errorf("%w; no node responds over HTTP at %s either: name one with --http", err, connection.DefaultHTTPAddr)
 }

@@ -30,7 +30,7 @@ func drainCommand() cmdkit.Command {
 	var opts drainOptions
 	return cmdkit.Command{
 		Name: "drain", Argument: "[NAME]",
-		Usage: "start no more runs on the node or executor NAME, or anywhere, and wait until all results are stored",
+		Usage: "stop starting runs on the node or executor NAME, or in the whole cluster, and wait until all results are stored",
 		Notes: `A drain lasts until --undo, also through restarts. Belfry continues to accept requests, and new runs wait.
 Ctrl-C and --timeout end only the wait. The exit status is 1 if a run is lost with its executor during the wait.`,
 		Example: "belfry cluster drain n2\nbelfry cluster drain n2 --undo\nbelfry cluster drain --timeout 10m",
@@ -117,7 +117,7 @@ func (o *drainOptions) await(ctx context.Context, s *cmdkit.Session, name string
 	for {
 		drain, found := findDrain(all, name)
 		if !found {
-			return all, errors.New("the drain was undone meanwhile, so runs start again: repeat the command before you stop anything")
+			return all, errors.New("the drain was undone meanwhile, so runs start again: run the command again before you stop anything")
 		}
 		if drain.Running == 0 {
 			return all, nil
@@ -127,10 +127,10 @@ func (o *drainOptions) await(ctx context.Context, s *cmdkit.Session, name string
 		var err error
 		all, err = nextDrains(ctx, s, &progress)
 		if ctx.Err() != nil {
-			return all, fmt.Errorf("stopped waiting for %s; the drain continues: repeat the command, or end it with %s", runsInWords(drain.Running, drain.Runs), undoCommand(name))
+			return all, fmt.Errorf("stopped waiting for %s; the drain continues: run the command again, or end it with %s", runsInWords(drain.Running, drain.Runs), undoCommand(name))
 		}
 		if err != nil {
-			return all, fmt.Errorf("%w; the drain continues: repeat the command, or end it with %s", err, undoCommand(name))
+			return all, fmt.Errorf("%w; the drain continues: run the command again, or end it with %s", err, undoCommand(name))
 		}
 	}
 }

@@ -28,9 +28,9 @@ func eraseCommand() cmdkit.Command {
 	var opts eraseOptions
 	return cmdkit.Command{
 		Name: "cut", Usage: "erase all history so far, of all users, from the files of all members",
-		Notes: `Ended runs go with their data, keys, results and output, and so do old events and old versions of code.
-Functions, triggers, rules, users, and all that waits or runs stay. Backups are not changed.
-The cut comes after ten minutes, since a repeated request is answered from history. Ctrl-C does not stop it.`,
+		Notes: `This deletes finished runs with their data, keys, results and output, as well as old events and old versions of code.
+Functions, schedules, rules, users, and unfinished items and runs stay. Backups are not changed.
+The erasure starts after ten minutes, because Belfry needs history to recognize duplicate requests. Ctrl-C does not stop it.`,
 		Example: "belfry history cut --now\nbelfry history cut --now --yes --no-wait",
 		Flags: bind.Flags{
 			bind.Bool(&opts.now, "now", "erase all history up to now (required)"),
@@ -48,9 +48,9 @@ func (o *eraseOptions) run(ctx context.Context, s *cmdkit.Session) error {
 
 	if !o.yes {
 		warnings := []string{
-			"this erases everybody's history: all ended runs with their data, results and output, and all events so far",
-			"afterwards the ids of ended items and of messages are free: an import or a delivery that is repeated runs again",
-			"functions, triggers, rules, users, and all that waits or runs stay; backups are not changed",
+			"this erases the history of all users: all finished runs with their data, results and output, and all events so far",
+			"afterwards Belfry no longer knows the ids of finished items and of messages: a duplicate import or delivery runs again",
+			"functions, schedules, rules, users, and unfinished items and runs stay; backups are not changed",
 		}
 		if err := confirmLoss(ctx, s.Term, warnings, "erase all history?"); err != nil {
 			return err
@@ -66,7 +66,7 @@ func (o *eraseOptions) run(ctx context.Context, s *cmdkit.Session) error {
 		return err
 	}
 
-	s.Term.Note("the erasure of everybody's history is stored; the cut waits ten minutes, since repeated requests are answered from history")
+	s.Term.Note("the request to erase all history is stored; the erasure starts in ten minutes, because Belfry needs history to recognize duplicate requests")
 	if o.noWait {
 		return cmdkit.PrintResponse(s, raw, func(api.HistoryErasing) error { return s.Term.Print("belfry history shows the progress\n") })
 	}
@@ -74,13 +74,13 @@ func (o *eraseOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	erasure, err := awaitErasure(ctx, s, asked.Seq)
 	switch {
 	case ctx.Err() != nil:
-		return errors.New("interrupted, but the erasure goes on: belfry history shows its progress")
+		return errors.New("interrupted, but the erasure continues: belfry history shows its progress")
 	case err != nil:
-		return fmt.Errorf("%w; the erasure goes on: belfry history shows its progress", err)
+		return fmt.Errorf("%w; the erasure continues: belfry history shows its progress", err)
 	case s.JSON:
 		return s.Term.PrintAsJSON(erasure)
 	case erasure.Unchecked:
-		return s.Term.Print("history is erased on all members; the files of your NATS servers may still have it, and backups do\n")
+		return s.Term.Print("history is erased on all members; the files of your NATS servers may still have it, and backups still have it\n")
 	}
 	return s.Term.Print("history is erased on all members; backups and copies of data directories still have it\n")
 }
@@ -100,7 +100,7 @@ func awaitErasure(ctx context.Context, s *cmdkit.Session, seq uint64) (*api.Eras
 		status, err := askStatus(ctx, s)
 		switch e := status.History.Erasure; {
 		case api.Is(err, api.Unavailable), api.Is(err, api.Timeout):
-			sayOnce("Belfry does not answer; still waiting")
+			sayOnce("Belfry does not respond; still waiting")
 		case err != nil:
 			return nil, err
 		case e != nil && e.Seq >= seq: // a later erasure includes this one
@@ -126,11 +126,11 @@ func awaitErasure(ctx context.Context, s *cmdkit.Session, seq uint64) (*api.Eras
 func erasureInWords(e *api.Erasure, now time.Time) string {
 	switch left := e.CutAt.Std().Sub(now).Round(time.Second); {
 	case e.CutAt != 0 && left > 0:
-		return "history is cut in " + render.Span(left)
+		return "history will be pruned in " + render.Span(left)
 	case e.CutAt != 0:
-		return "history is being cut"
+		return "history is being pruned"
 	case len(e.Pending) > 0:
-		return "history is cut; still in the files of " + strings.Join(e.Pending, ", ")
+		return "history is pruned; still in the files of " + strings.Join(e.Pending, ", ")
 	case e.Unchecked:
 		return "done on all members; Belfry cannot check the files of your NATS servers"
 	}

@@ -22,8 +22,8 @@ const keepAll = "all"
 
 // History is belfry history.
 func History() cmdkit.Command {
-	group := cmdkit.Group("history", "how much of the past Belfry keeps; limit it, or erase it", cmdkit.Command{
-		Name: "show", Usage: "show where history begins, its size and limits, and when the disk will be full",
+	group := cmdkit.Group("history", "show and set the retention of history, or erase history", cmdkit.Command{
+		Name: "show", Usage: "show where history begins, its size and retention, and when the disk will be full",
 		Example: "belfry history show", Run: showHistory,
 	}, setCommand(), eraseCommand())
 	group.Run = showHistory
@@ -38,19 +38,19 @@ type setOptions struct {
 func setCommand() cmdkit.Command {
 	var opts setOptions
 	return cmdkit.Command{
-		Name: "set", Usage: "limit history by age or by size; what is beyond a limit is deleted",
-		Notes: `Without limits, Belfry keeps everything. A limit that you leave out stays as it is.
-Ended runs and old events go. Functions, triggers, rules, users, and all that waits or runs stay.
-Belfry cuts only at marks, which it sets once it has a limit. So all older history goes in one piece.
-A Belfry on hold cuts nothing by its limits: the cut that it announces waits for belfry cluster resume.`,
+		Name: "set", Usage: "set the retention of history by age or by size; Belfry prunes the history beyond it",
+		Notes: `By default, Belfry keeps everything. A flag that you leave out keeps its current value.
+Pruning deletes finished runs and old events. Functions, schedules, rules, users, and unfinished items and runs stay.
+Belfry prunes only at retention boundaries, which it starts to record when you set a retention. All earlier history is pruned in one piece.
+In recovery mode, pruning waits for belfry cluster resume.`,
 		Example: "belfry history set --keep 90d --keep-bytes 50GiB --dry-run\nbelfry history set --keep 90d\nbelfry history set --keep all --keep-bytes all",
 		Flags: bind.Flags{
 			bind.Parsed(&opts.request.Keep, "keep", "delete what is older than this `DURATION`, at least 1h; all removes the limit",
 				limitParser(eventlog.ParseDuration)),
 			bind.Parsed(&opts.request.KeepBytes, "keep-bytes", "delete the oldest history beyond this `SIZE` before compression, at least 1MiB; all removes the limit",
 				limitParser(eventlog.ParseSize)),
-			bind.Bool(&opts.request.DryRun, "dry-run", "only show what would go, and when"),
-			bind.Bool(&opts.yes, "yes", "do not ask for confirmation if history goes at once").Alias("y"),
+			bind.Bool(&opts.request.DryRun, "dry-run", "only show what would be deleted, and when"),
+			bind.Bool(&opts.yes, "yes", "do not ask for confirmation if history is deleted immediately").Alias("y"),
 		},
 		Run: opts.run,
 	}
@@ -62,7 +62,7 @@ func showHistory(ctx context.Context, s *cmdkit.Session) error {
 	case err != nil:
 		return err
 	case status.History.FirstSeq == 0:
-		return fmt.Errorf("node %s does not tell its history: it is starting, or runs an earlier release; see belfry cluster status", status.Node)
+		return fmt.Errorf("node %s does not report its history: it is starting, or runs an earlier release; see belfry cluster status", status.Node)
 	case s.JSON:
 		return s.Term.PrintAsJSON(status.History)
 	}
@@ -82,9 +82,9 @@ func historyRows(h api.HistoryStatus, now time.Time) [][]string {
 	if h.FirstSeq == 0 {
 		return nil
 	}
-	begins := render.Time(h.Since) + ", never cut"
+	begins := render.Time(h.Since) + ", never pruned"
 	if h.LimitedBy != "" { // with its fraction, since audit at refuses an earlier time
-		begins = fmt.Sprintf("%s, at sequence %d, cut by %s", h.Since, h.FirstSeq, strings.ReplaceAll(h.LimitedBy, "_", "-"))
+		begins = fmt.Sprintf("%s, at sequence %d, pruned by %s", h.Since, h.FirstSeq, strings.ReplaceAll(h.LimitedBy, "_", "-"))
 	}
 	rows := [][]string{
 		{"history", "begins", begins},
@@ -93,7 +93,7 @@ func historyRows(h api.HistoryStatus, now time.Time) [][]string {
 		{"", "keeps", limitsInWords(h.HistoryLimits)},
 	}
 	if h.DiskFull != 0 {
-		rows = append(rows, []string{"", "disk full", fmt.Sprintf("in %s at today's rate, on %s: limit history with belfry history set",
+		rows = append(rows, []string{"", "disk full", fmt.Sprintf("in %s at today's rate, on %s: set a retention with belfry history set",
 			render.Span(max(0, h.DiskFull.Std().Sub(now))), h.DiskFull.Std().Format(time.DateOnly))})
 	}
 	if h.Erasure != nil {
@@ -170,7 +170,7 @@ func confirmLoss(ctx context.Context, term *terminal.Terminal, warnings []string
 		term.Note("%s", line)
 	}
 	if !term.IsTerminal(term.In) {
-		return cmderr.Usagef("this deletes history and cannot be undone: add --yes to go on; nothing was changed")
+		return cmderr.Usagef("this deletes history and cannot be undone: add --yes to continue; nothing was changed")
 	}
 	if !term.Confirm(ctx, question) {
 		return errors.New("nothing was changed")
@@ -187,10 +187,10 @@ func previewLines(l api.HistoryLimits, dry bool) []string {
 	lines := []string{fmt.Sprintf("%s%s; it has %s of history, since %s", keeps, limitsInWords(l.HistoryLimits), render.Bytes(l.Bytes), render.Time(l.Since))}
 	cut := l.NextCut
 	if cut == nil && l.HistoryLimits != (eventlog.HistoryLimits{}) {
-		return append(lines, "nothing goes now; the next cut is known when Belfry has set its next mark")
+		return append(lines, "nothing is deleted now; the time of the next pruning is known once Belfry has recorded its next retention boundary")
 	}
 	if cut == nil {
-		return append(lines, "nothing goes now")
+		return append(lines, "nothing is deleted now")
 	}
 	what := fmt.Sprintf("the history before %s, about %s", render.Time(cut.Before), render.Bytes(cut.Bytes))
 	if cut.All {
@@ -199,21 +199,21 @@ func previewLines(l api.HistoryLimits, dry bool) []string {
 	beyond := "when history exceeds " + render.Bytes(int64(l.KeepBytes))
 	switch {
 	case cut.Soon && l.Held:
-		lines = append(lines, "Belfry is on hold, so nothing goes now; after belfry cluster resume, a cut removes "+what)
+		lines = append(lines, "Belfry is in recovery mode, so nothing is deleted now; after belfry cluster resume, pruning deletes "+what)
 	case cut.Soon:
-		lines = append(lines, "within ten minutes, a cut removes "+what)
+		lines = append(lines, "within ten minutes, pruning deletes "+what)
 	case l.KeepBytes == 0:
-		lines = append(lines, fmt.Sprintf("nothing is freed until %s: then a cut removes %s", render.Time(cut.At), what))
+		lines = append(lines, fmt.Sprintf("nothing is freed until %s: then pruning deletes %s", render.Time(cut.At), what))
 	case l.Keep == 0:
-		lines = append(lines, fmt.Sprintf("nothing goes now; %s, a cut removes %s", beyond, what))
+		lines = append(lines, fmt.Sprintf("nothing is deleted now; %s, pruning deletes %s", beyond, what))
 	default:
-		lines = append(lines, fmt.Sprintf("nothing goes now; at %s, or earlier %s, a cut removes %s", render.Time(cut.At), beyond, what))
+		lines = append(lines, fmt.Sprintf("nothing is deleted now; at %s, or earlier %s, pruning deletes %s", render.Time(cut.At), beyond, what))
 	}
 	switch {
 	case cut.All && cut.Soon:
-		lines = append(lines, "all of it goes, because Belfry cuts only at marks, and sets the next one now; history before an earlier mark may go at once")
+		lines = append(lines, "all of it is deleted, because Belfry prunes only at retention boundaries, and records the next one now; history before an earlier boundary may be deleted immediately")
 	case cut.All:
-		lines = append(lines, "it goes in one piece, because Belfry cuts only at marks, and sets the next one now")
+		lines = append(lines, "it is deleted in one piece, because Belfry prunes only at retention boundaries, and records the next one now")
 	}
 	return lines
 }

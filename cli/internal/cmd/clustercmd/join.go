@@ -79,14 +79,14 @@ func askSettings(ctx context.Context, s *cmdkit.Session) (member api.ClusterSett
 	case api.Is(err, api.NotFound), api.Is(err, api.UpgradePending):
 		return member, "the members run an earlier release", nil
 	case api.Is(err, api.Unavailable), api.Is(err, api.Timeout):
-		return member, "the members did not tell their settings", nil
+		return member, "the members did not report their settings", nil
 	case err != nil:
 		return member, "", err
 	}
 
 	member, err = lenient.Decode[api.ClusterSettings](raw)
 	if err == nil && len(member.Flags) == 0 {
-		return member, "a program embeds the members", nil
+		return member, "the members are embedded in another program", nil
 	}
 	return member, "", err
 }

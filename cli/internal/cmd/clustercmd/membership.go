@@ -20,7 +20,7 @@ func removeCommand() cmdkit.Command {
 
 	return cmdkit.Command{
 		Name: "remove", Argument: "NAME",
-		Usage:   "remove a node for good, dead or alive; repeat it to see the progress",
+		Usage:   "remove a node permanently, whether it is running or not; run the command again to see the progress",
 		Example: "belfry cluster remove n4",
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
 			return cmdkit.AskAndPrint(ctx, s, "cluster", "remove", api.ClusterRemove{Name: s.Arg()}, func(response api.Removal) error {
@@ -36,7 +36,7 @@ func transferCommand() cmdkit.Command {
 	}
 
 	return cmdkit.Command{
-		Name: "transfer", Argument: "[NAME]", Usage: "make NAME the leader; without a name, any other node",
+		Name: "transfer", Argument: "[NAME]", Usage: "make the node NAME the leader; without a name, any other node",
 		Example: "belfry cluster transfer n2",
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
 			return cmdkit.AskAndPrint(ctx, s, "cluster", "transfer", api.ClusterTransfer{To: s.Arg()}, func(response api.Transferred) error {

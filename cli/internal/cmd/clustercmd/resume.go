@@ -16,7 +16,7 @@ import (
 func resumeCommand() cmdkit.Command {
 	var in api.ClusterResume
 	return cmdkit.Command{
-		Name: "resume", Usage: "end the hold after a restore, and run or skip what is overdue",
+		Name: "resume", Usage: "end recovery mode after a restore, and run or skip overdue work",
 		Example: "belfry cluster resume --overdue skip",
 		Flags: bind.Flags{
 			bind.String(&in.Overdue, "overdue", "the `CHOICE` for overdue work: run it, although it may have run before, or skip it (required)"),

@@ -25,7 +25,7 @@ func Command(rehearse cmdkit.Command) cmdkit.Command {
 
 	create := n.Create(opts.applyTemplate)
 	create.Flags = append(create.Flags,
-		bind.String(&opts.template, "template", "begin with the ready function `NAME`: slack, email, email-to or webhook. Other flags replace its fields"))
+		bind.String(&opts.template, "template", "start from the template `NAME`: slack, email, email-to or webhook. Other flags replace its fields"))
 
 	return n.Group(create,
 		functionVersions(n.Argument, n.Example("versions")),
@@ -33,7 +33,7 @@ func Command(rehearse cmdkit.Command) cmdkit.Command {
 		runDraft(n),
 		rehearse,
 		functionTemplates(n.Example("templates")),
-		n.PauseOrResume("resume", "end the snooze of a function without a limit, so that its other runs start", new(api.Pause)),
+		n.PauseOrResume("resume", "end the snooze of a function that has no rate or concurrency limit, so that its other runs start", new(api.Pause)),
 	)
 }
 
@@ -50,7 +50,7 @@ func bindForm(form *crud.Form) *formOptions {
 
 	form.Parse("code", bind.StringFlag("file", "the `FILE` with the code; - for standard input"), opts.readCode)
 	form.Parse("lock", bind.StringFlag("lock", "the `FILE` with the exact versions of its packages; '' for the newest ones (default: Belfry keeps or makes one)"), readLock)
-	form.Parse("env", bind.StringsFlag("env", "`NAME` of a variable of the executor that the code gets; repeat it for more; '' for none"),
+	form.Parse("env", bind.StringsFlag("env", "`NAME` of a secret or an executor's variable that the code gets in its environment; repeat it for more; '' for none"),
 		func(v bind.Value) (any, error) { return v.Names(), nil })
 	return opts
 }

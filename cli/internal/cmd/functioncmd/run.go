@@ -26,10 +26,10 @@ type runOptions struct {
 
 func runFunction(n crud.Entity[api.Function]) cmdkit.Command {
 	var opts runOptions
-	cmd := n.Command("run", "run it now")
+	cmd := n.Command("run", "run a function now")
 	cmd.Flags = slices.Concat(runcmd.CallFlags(&opts.call), bind.Flags{
-		bind.Bool(&opts.call.Try, "try", "it is only a try: its failure needs no attention"),
-		bind.Bool(&opts.test, "test", "send a test message with a function from a template, and wait for the end"),
+		bind.Bool(&opts.call.Try, "try", "make it a test run, whose failure does not need attention"),
+		bind.Bool(&opts.test, "test", "send a test notification with a function made from a template, and wait for the end"),
 	}, opts.wait.Flags())
 	cmd.Run = opts.run
 	return cmd
@@ -86,5 +86,7 @@ func stopFailedTest(ctx context.Context, s *cmdkit.Session, run string, timeout 
 	if c, err := s.Conn.Client(ctx); err == nil && first.Status != api.Failed {
 		_, _ = c.Ask(ctx, "run", "cancel", api.Cancel{ID: run, Reason: "the test has failed"}) // if it goes on, it only sends a test
 	}
-	return fmt.Errorf("the test has failed: %s: %s", first.Error.Type, first.Error.Message)
+
+	err = fmt.Errorf("the test has failed: %s: %s", first.Error.Type, first.Error.Message)
+	return &cmderr.NotedError{Err: err, Note: runwait.SeeManual(first.Error)}
 }

@@ -20,7 +20,7 @@ func functionTemplates(example string) cmdkit.Command {
 		{Head: "DESCRIPTION", Cell: func(t api.FunctionTemplate) string { return t.Description }},
 	}
 	return cmdkit.Command{
-		Name: "templates", Usage: "list the ready functions that send messages to people, or print the code of one", Argument: "[NAME]", Example: example,
+		Name: "templates", Usage: "list the notification templates, or print the code of one", Argument: "[NAME]", Example: example,
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
 			if s.Arg() == "" {
 				return cmdkit.AskAndPrint(ctx, s, "function", "templates", api.TemplatesInput{}, func(all api.FunctionTemplates) error {
@@ -88,5 +88,5 @@ func (o *formOptions) noteTemplate(s *cmdkit.Session, f api.Function) {
 		return
 	}
 
-	s.Term.Note("send a test message with: belfry function run %q --test", f.Name)
+	s.Term.Note("send a test notification with: belfry function run %q --test", f.Name)
 }

@@ -25,9 +25,12 @@ func Command() cmdkit.Command {
 		cmdkit.NoteWarnings(s, h.Note)
 	}
 
-	renew := n.Command("renew", "print a new URL, and end the old one at once")
+	renew := n.Command("renew", "print a new URL for a webhook, and revoke the old one immediately")
 	renew = n.Change(renew, func(_ context.Context, s *cmdkit.Session) (any, error) { return api.HookRenew{ID: s.Arg()}, nil })
-	return n.Group(createHook(n), renew, hookDeliveries(n))
+
+	group := n.Group(createHook(n), renew, hookDeliveries(n))
+	group.Aliases = []string{"webhook"}
+	return group
 }
 
 // createHook is hook create, which needs no --subject with --vendor.
@@ -49,7 +52,7 @@ func hookDeliveries(n crud.Entity[api.Hook]) cmdkit.Command {
 		{Head: "OUTCOME", Cell: deliveryOutcome},
 	}
 	return cmdkit.Command{
-		Name: "deliveries", Usage: "list the last deliveries of a hook, with what came of them", Argument: n.Argument, Example: n.Example("deliveries"),
+		Name: "deliveries", Usage: "list the latest deliveries of a webhook, and their outcomes", Argument: n.Argument, Example: n.Example("deliveries"),
 		Notes: "The leader keeps them in memory, so a restart or a failover empties the list.",
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
 			return cmdkit.AskAndPrint(ctx, s, "hook", "deliveries", api.HookDeliveriesInput{ID: s.Arg()}, func(last api.HookDeliveries) error {
@@ -80,7 +83,7 @@ func deliveryOutcome(d api.HookDelivery) string {
 func deliveryEffects(d api.HookDelivery) string {
 	switch {
 	case d.Repeated:
-		return "a repetition, which did nothing"
+		return "a duplicate, which was ignored"
 	case !d.Matched:
 		return "no rule has acted"
 	}

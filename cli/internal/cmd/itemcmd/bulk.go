@@ -23,7 +23,7 @@ func cancelItems() cmdkit.Command {
 belfry item cancel-many --name "christmas mail" --reason "wrong list"
 belfry item cancel-many --key 'lead/42/*'`,
 		Flags: append(filterFlags(&opts.request.ItemFilter),
-			bind.Status(&opts.request.Status, "status", "only `STATUS` Queued is possible; without other filters, it cancels every queued item"),
+			bind.Status(&opts.request.Status, "status", "the `STATUS` must be Queued; without other filters, this cancels every queued item"),
 			bind.Reason(&opts.request.Reason),
 		),
 		Run: opts.run,
@@ -58,11 +58,11 @@ func moveItems() cmdkit.Command {
 		Example: `belfry item update-many --function hello --by 1h --dry-run
 belfry item update-many --name "christmas mail" --at 2099-12-23T18:00:00Z`,
 		Flags: append(filterFlags(&opts.filter),
-			bind.Status(&opts.filter.Status, "status", "only `STATUS` Queued is possible; without other filters, it moves every queued item"),
+			bind.Status(&opts.filter.Status, "status", "the `STATUS` must be Queued; without other filters, this moves every queued item"),
 			bind.String(&opts.at, "at", "the new `TIME` of all of them").NoFilter(),
 			opts.due.zoneFlag("--at"),
 			opts.due.overdueFlag(),
-			bind.String(&opts.by, "by", "move each one by a `DURATION` such as 1h; -1h moves to earlier").NoFilter(),
+			bind.String(&opts.by, "by", "move each one by a `DURATION` such as 1h; -1h moves it earlier").NoFilter(),
 		),
 		Run: opts.run,
 	})

@@ -69,7 +69,7 @@ func createItem(n crud.Entity[api.Item]) cmdkit.Command {
 	var wait runwait.Options
 	flags := n.Form.CreateFlags(
 		// An empty key would let a repetition create a second item.
-		n.Form.Into("key", bind.StringFlag("key", "your own `KEY` for it, such as lead/42/follow-up: no other open item or run has it").NotEmpty(), crud.Text),
+		n.Form.Into("key", bind.StringFlag("key", "an idempotency `KEY`, such as lead/42/follow-up: only one unfinished item or run can have it").NotEmpty(), crud.Text),
 		n.Form.Into("again", bind.StringFlag("again", crud.AgainHelp), crud.Text),
 	)
 

@@ -36,24 +36,24 @@ type createManyOptions struct {
 func createItems() cmdkit.Command {
 	var opts createManyOptions
 	return cmdkit.Command{
-		Name: "create-many", Usage: "schedule the runs in a file", Argument: "[FILE]",
+		Name: "create-many", Usage: "create the scheduled items in a CSV or JSON file", Argument: "[FILE]",
 		Example: `belfry item create-many leads.csv
 belfry item create-many items.json
 echo '[{"name": "greet", "run_date_time": "2099-12-24T18:00:00Z", "function": "hello"}]' | belfry item create-many -`,
 		Notes: `FILE is CSV, a JSON array or JSON lines; - is standard input. The first line of CSV names the fields:
 name, run_date_time or after, and function, and if needed description, time_zone, key, again,
 automation, running_user, priority, retry, start_within and id.
-A column data.KEY holds the argument KEY, as text. A column data holds arguments as JSON.
+A column data.KEY contains the argument KEY, as a string. A column data contains arguments as JSON.
 
-Each item is stored or refused for itself. After a failure, or when you have corrected the file,
-give the same command again: it stores what is missing. An item is known by its content, so one
-that was stored is not stored again. If you change it in the file, it is a new item: cancel the
+Each item is stored or refused separately. After a failure, or when you have corrected the file,
+run the same command again: it stores what is missing. Belfry recognizes an item by its content, so
+it stores no item twice. If you change it in the file, it is a new item: cancel the
 old one.
 
 If an item was due more than a day ago, nothing is stored: its year may be wrong. To run such
 items at once, add --overdue.
 
-To store the same file a second time, add --request-id with a text of your choice. Each text
+To store the same file a second time, add --request-id with an id of your choice. Each id
 stores the file once.`,
 		Flags: bind.Flags{
 			opts.due.zoneFlag("times without an offset"),
@@ -81,7 +81,7 @@ func (o *createManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	sent := &itemResults{file: &file.File, term: s.Term, json: s.JSON}
 	err = storeAll(ctx, c, sent)
 	if file.readAsUTC && sent.stored > 0 {
-		s.Term.Note("times without an offset were read as UTC: if they are local, cancel these items before you repeat the command with --time-zone")
+		s.Term.Note("times without an offset were read as UTC: if they are local, cancel these items before you run the command again with --time-zone")
 	}
 	return err
 }
@@ -122,7 +122,7 @@ func storeAll(ctx context.Context, c *client.Client, sent *itemResults) error {
 			}
 			if ctx.Err() != nil {
 				sent.term.EndProgress()
-				return fmt.Errorf("interrupted: %s: repeat the command to go on", sent.summary())
+				return fmt.Errorf("interrupted: %s: run the command again to continue", sent.summary())
 			}
 			inARow++
 		}
@@ -151,7 +151,7 @@ func askMany(ctx context.Context, c *client.Client, part []batchfile.Row) (manyA
 		refused, _ := json.Marshal(api.ErrorBody{Error: apiErr}) // strings only
 		return manyAnswer{Results: []jsontext.Value{refused}}, nil
 	} else if ok && apiErr.Code == api.Timeout {
-		err = errors.New("no answer in time") // the API's text is about single requests
+		err = errors.New("no response in time") // the API's text is about single requests
 	}
 	if err != nil {
 		return manyAnswer{}, err

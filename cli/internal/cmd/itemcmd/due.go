@@ -17,7 +17,7 @@ import (
 // probably a typing error in the year or the month.
 const overdueMax = 24 * time.Hour
 
-var errZoneWithoutTime = cmderr.Usagef("--time-zone is that of --at: give both")
+var errZoneWithoutTime = cmderr.Usagef("--time-zone applies only to --at: add --at, or leave out --time-zone")
 
 // dueOptions say how to read the time at which an item is due.
 type dueOptions struct {

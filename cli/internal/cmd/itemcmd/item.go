@@ -36,12 +36,12 @@ func Command() cmdkit.Command {
 func filterFlags(in *api.ItemFilter) bind.Flags {
 	return bind.Flags{
 		crud.FunctionFilter(&in.Function),
-		bind.Ref(&in.RunningUser, "running-user", "that run as the user `NAME_OR_ID`"),
+		bind.Ref(&in.RunningUser, "running-user", "only items that run as the user `NAME_OR_ID`"),
 		crud.NameFilter(&in.Name),
 		crud.KeyFilter(&in.Key),
-		bind.Ref(&in.Rule, "rule", "that the rule `NAME_OR_ID` has made").NotEmpty(),
-		bind.Time(&in.DueAfter, "due-after", "due at `TIME` or later; 12h is 12 hours ago, +12h in 12 hours"),
-		bind.Time(&in.DueBefore, "due-before", "due before `TIME`; 12h is 12 hours ago, +12h in 12 hours"),
+		bind.Ref(&in.Rule, "rule", "only items that the rule `NAME_OR_ID` has created").NotEmpty(),
+		bind.Time(&in.DueAfter, "due-after", "only items due at `TIME` or later; 12h is 12 hours ago, +12h in 12 hours"),
+		bind.Time(&in.DueBefore, "due-before", "only items due before `TIME`; 12h is 12 hours ago, +12h in 12 hours"),
 	}
 }
 
@@ -50,7 +50,7 @@ func listFilter() crud.Filter {
 	return crud.Filter{
 		Request: &in, Page: &in.List, Where: &in.Where,
 		Flags:     slices.Concat(bind.Flags{crud.StatusFilter(&in.Status)}, filterFlags(&in.ItemFilter), bind.Flags{crud.ExpiredFilter(&in.ExpiredSince)}),
-		ListFlags: bind.Flags{bind.String(&in.Order, "order", "`due` for those that run next first, instead of the newest")},
+		ListFlags: bind.Flags{bind.String(&in.Order, "order", "`due` lists the items that run next first, instead of the newest")},
 	}
 }
 
@@ -82,7 +82,7 @@ func Entity() crud.Entity[api.Item] {
 
 func startItem(n crud.Entity[api.Item]) cmdkit.Command {
 	var which crud.Selector
-	cmd := n.Command("start", "run one queued item now, in place of at its time")
+	cmd := n.Command("start", "run one queued item now, instead of at its due time")
 	cmd.Example = "belfry item start greet"
 
 	return which.OrKey(n.Change(cmd, func(ctx context.Context, s *cmdkit.Session) (any, error) {

@@ -56,7 +56,7 @@ func (s *itemResults) add(part []batchfile.Row, answer manyAnswer) error {
 		case r.Error != nil:
 			s.refused++
 			if r.Error.Code == api.AlreadyExists && r.Error.Field != "key" && part[n].DerivedID {
-				r.Error.Message = "it was stored before, for another function or user of this name: to store it once more, add --request-id with a text of your choice"
+				r.Error.Message = "it was stored before, for another function or user of this name: to store it once more, add --request-id with an id of your choice"
 			}
 		default:
 			s.stored++
@@ -118,11 +118,11 @@ func (s *itemResults) end() error {
 	}
 	switch {
 	case s.failed > 0:
-		return fmt.Errorf("%s (%w): give the same command again to go on, nothing is stored twice", s.summary(), s.failure)
+		return fmt.Errorf("%s (%w): run the same command again to continue, nothing is stored twice", s.summary(), s.failure)
 	case s.refused > 0:
-		return fmt.Errorf("%s: correct those and give the same command again, nothing is stored twice", s.summary())
+		return fmt.Errorf("%s: correct those and run the same command again, nothing is stored twice", s.summary())
 	case s.ran+s.canceled > 0:
-		s.term.Note("%s: to store the file once more, add --request-id with a text of your choice", s.summary())
+		s.term.Note("%s: to store the file once more, add --request-id with an id of your choice", s.summary())
 	default:
 		s.term.Note("%s", s.summary())
 	}

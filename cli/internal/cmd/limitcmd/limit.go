@@ -35,7 +35,7 @@ func Command() cmdkit.Command {
 
 	var pause, resume api.LimitPause
 	return n.Group(n.Create(nil),
-		pauseOrResume(n, "pause", "start no runs of a limit, or of one group; those that run go on", &pause, crud.UntilFlag(&pause.Until, "in UTC unless it has an offset")),
+		pauseOrResume(n, "pause", "stop starting the runs of a limit, or of one group; runs in progress continue", &pause, crud.UntilFlag(&pause.Until, "in UTC unless it has an offset")),
 		pauseOrResume(n, "resume", "end the pause and the snooze of a limit, or of one group", &resume),
 	)
 }
@@ -48,14 +48,14 @@ func parseBound(v bind.Value) (any, error) {
 
 	n, err := strconv.Atoi(v.Text)
 	if err != nil {
-		return nil, cmderr.Usagef("--%s %q is not a whole number: give one such as 10, or '' to remove the bound", v.Name, v.Text)
+		return nil, cmderr.Usagef("--%s %q is not a whole number: give one such as 10, or '' to remove that limit", v.Name, v.Text)
 	}
 	return n, nil
 }
 
 func pauseOrResume(n crud.Entity[api.Limit], name, usage string, in *api.LimitPause, flags ...bind.Flag) cmdkit.Command {
 	flags = append(flags,
-		bind.OptionalString(&in.Group, "group", "only the group with this `VALUE`; '' is that of the runs without one"),
+		bind.OptionalString(&in.Group, "group", "only the group with this `VALUE`; '' is the group of the runs without a value"),
 		bind.Reason(&in.Reason),
 		bind.IfRevision(&in.IfRevision),
 	)
@@ -135,7 +135,7 @@ func useInWords(u *api.LimitUse, grouped bool) string {
 		lines[0] += ", in " + render.Count(u.Groups, "group")
 	}
 	if u.Unsorted > 0 {
-		lines = append(lines, fmt.Sprintf("the leader still sorts %d of them into groups", u.Unsorted))
+		lines = append(lines, fmt.Sprintf("the leader is still sorting %d of them into groups", u.Unsorted))
 	}
 	if u.SnoozedUntil != 0 {
 		lines = append(lines, "snoozed"+render.Until(u.SnoozedUntil))

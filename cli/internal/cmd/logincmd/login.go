@@ -30,10 +30,10 @@ type loginOptions struct {
 func Login() cmdkit.Command {
 	var opts loginOptions
 	return cmdkit.Command{
-		Name: "login", Argument: "[URL]", Usage: "check a token, and keep it with the address for later commands",
-		Notes:   "It asks for the token, or reads it from standard input. It replaces the login that was kept before.",
+		Name: "login", Argument: "[URL]", Usage: "check a token, and save it with the address for later commands",
+		Notes:   "The command asks for the token, or reads it from standard input. It replaces the saved login.",
 		Example: "belfry login https://belfry.example.com\nbelfry login --nats tls://belfry.example.com:4222\nbelfry login --data belfry-data",
-		Flags:   bind.Flags{bind.OptionalString(&opts.dataDir, "data", "data `DIR` of a node that runs on this machine: make a token for --user there, and keep it")},
+		Flags:   bind.Flags{bind.OptionalString(&opts.dataDir, "data", "data `DIR` of a node that runs on this machine: create a token for --user there, and save it")},
 		// The usual error for an argument would show it, and it may be a token.
 		SeveralArguments: true,
 		Run:              opts.run,
@@ -53,7 +53,7 @@ func (o *loginOptions) run(ctx context.Context, s *cmdkit.Session) error {
 		return err
 	}
 	if s.Conn.OwnCredentials() {
-		return cmderr.Usagef("a NATS of your own decides who connects, so it needs no login: leave out --nats-creds and the credentials in --nats, or use them without a login")
+		return cmderr.Usagef("an external NATS does its own authentication, so it needs no login: leave out --nats-creds and the credentials in --nats, or use them without a login")
 	}
 	if o.dataDir != nil {
 		err = loginOfLocalNode(ctx, *o.dataDir, s.Conn.Options.User, &cfg)
@@ -78,7 +78,7 @@ func (o *loginOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	kept := connection.KeptLogin{URL: cfg.URL, Prefix: cfg.Prefix, Token: cfg.Token, Fingerprint: cfg.Fingerprint, AllowUnencrypted: cfg.AllowUnencrypted}
 	kept.HTTP = httpAddresses(cfg, status)
 	if err := kept.Write(path); err != nil {
-		return fmt.Errorf("cannot keep the login: %w: name another file in BELFRY_LOGIN_FILE", err)
+		return fmt.Errorf("cannot save the login: %w: name another file in BELFRY_LOGIN_FILE", err)
 	}
 	s.Term.Note("logged in as %s at %s: the token is in %s", api.UserOfToken(cfg.Token), cfg.URL, path)
 	for _, variable := range overridingVariables(cfg.URL) {
@@ -142,7 +142,7 @@ func loginOfLocalNode(ctx context.Context, dir, user string, cfg *client.Config)
 	}
 	status, err := lenient.Decode[api.ClusterStatus](raw)
 	if err != nil || status.ExternalNATS {
-		return cmp.Or(err, cmderr.Usagef("a NATS of your own decides who connects, so it needs no login: use its credentials with --nats"))
+		return cmp.Or(err, cmderr.Usagef("an external NATS does its own authentication, so it needs no login: use its credentials with --nats"))
 	}
 	if raw, err = local.Ask(ctx, user, "token_create", api.TokenCreate{Name: "command line"}); err != nil {
 		return err

@@ -14,7 +14,7 @@ import (
 // Logout is belfry logout.
 func Logout() cmdkit.Command {
 	return cmdkit.Command{
-		Name: "logout", Usage: "forget the address and the token that login has kept", Example: "belfry logout",
+		Name: "logout", Usage: "delete the saved login: its address and its token", Example: "belfry logout",
 		Run: func(_ context.Context, s *cmdkit.Session) error {
 			path, err := connection.LoginPath()
 			if err != nil {
@@ -22,7 +22,7 @@ func Logout() cmdkit.Command {
 			}
 			switch info, err := os.Stat(path); {
 			case errors.Is(err, fs.ErrNotExist), err == nil && !info.Mode().IsRegular():
-				s.Term.Note("no login was kept")
+				s.Term.Note("there is no saved login")
 				return nil
 			case os.Remove(path) != nil:
 				return fmt.Errorf("cannot delete %s: check the permissions of its folder", path)

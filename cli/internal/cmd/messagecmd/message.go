@@ -15,7 +15,7 @@ import (
 
 // Command is belfry message.
 func Command() cmdkit.Command {
-	return cmdkit.Group("message", "say that something has happened, so that rules make or cancel items", sendMessage(), sendMessages(), unmatchedMessages())
+	return cmdkit.Group("message", "send messages, from which rules create or cancel scheduled items", sendMessage(), sendMessages(), unmatchedMessages())
 }
 
 func sendMessage() cmdkit.Command {
@@ -24,10 +24,10 @@ func sendMessage() cmdkit.Command {
 		Name: "send", Usage: "send one message, and show what the rules did", Argument: "SUBJECT",
 		Example: `belfry message send crm.lead.created --data '{"id": 42, "email": "bob@example.com"}'
 belfry message send shop.order.paid --data @order.json --id delivery-4711`,
-		Notes: "The status is 0 also if no rule matches, or if a rule fails: the message was taken.",
+		Notes: "The exit status is 0 even if no rule matches or a rule fails, because Belfry has accepted the message.",
 		Flags: bind.Flags{
-			bind.JSON(&in.Data, "data", "what has happened, a `JSON` object; @FILE reads a file", api.MessageBytesMax, `{"id": 42}`),
-			bind.String(&in.ID, "id", "your own `ID` of the message: with the same subject and id, a repetition does nothing, as long as history is kept or its item is open"),
+			bind.JSON(&in.Data, "data", "the payload of the message, a `JSON` object; @FILE reads a file", api.MessageBytesMax, `{"id": 42}`),
+			bind.String(&in.ID, "id", "your own `ID` for the message: Belfry ignores a duplicate with the same subject and id, as long as the first is in history or its item is unfinished"),
 		},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
 			in.Subject = s.Arg()
@@ -43,7 +43,7 @@ func printEffects(s *cmdkit.Session, sent api.Sent) error {
 		return nil
 	}
 	if sent.Repeated {
-		s.Term.Note("it was sent before, and did nothing now: this is what it did then")
+		s.Term.Note("this message is a duplicate and was ignored: the output shows what the first one did")
 	}
 
 	columns := []render.Column[eventlog.Effect]{
@@ -61,18 +61,18 @@ func printEffects(s *cmdkit.Session, sent api.Sent) error {
 func explainEffect(e eventlog.Effect) string {
 	switch e.Did {
 	case eventlog.DidKeep:
-		return "the message counts in this item"
+		return "the message was merged into this item"
 	case eventlog.DidStop:
-		return "its attempt goes on, and no other one follows"
+		return "its current attempt continues, and is not retried"
 	case eventlog.DidRemember:
 		if e.Until == 0 { // a node of an earlier release
-			return "no item has the key: the cancel holds for a minute"
+			return "no item has the key: new items with it are suppressed for a minute"
 		}
-		return "no item has the key: the cancel holds until " + render.Time(e.Until)
+		return "no item has the key: new items with it are suppressed until " + render.Time(e.Until)
 	case eventlog.DidNothing:
-		return "no item is open, and the cancel does not hold"
+		return "no unfinished item has the key, and there is no suppression window"
 	case eventlog.DidWithhold:
-		return "a cancel for the key came first, and still holds"
+		return "suppressed, because a cancellation for the key arrived first"
 	case eventlog.DidFail:
 		return cmp.Or(e.Error, render.Hidden)
 	default:
@@ -89,7 +89,7 @@ func unmatchedMessages() cmdkit.Command {
 	}
 	return cmdkit.Command{
 		Name: "unmatched", Usage: "list the subjects of the last day's messages on which no rule has acted", Example: "belfry message unmatched",
-		Notes: "RULE has the subject, but its condition was false or it was paused. The leader counts in memory, so a restart or a failover empties the list.",
+		Notes: "RULE names a rule that matches the subject, but was paused or had a false condition. The leader counts in memory, so a restart or a failover empties the list.",
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
 			return cmdkit.AskAndPrint(ctx, s, "message", "unmatched", api.UnmatchedInput{}, func(u api.Unmatched) error {
 				return s.Term.Print(render.Table(columns, u.Subjects, true))

@@ -33,11 +33,11 @@ func sendMessages() cmdkit.Command {
 		Example: `belfry message send-many leads.jsonl
 echo '{"subject": "crm.lead.created", "data": {"id": 42}, "id": "42"}' | belfry message send-many -`,
 		Notes: `FILE is JSON lines or a JSON array; - is standard input. Each message has subject, and if needed
-data and id. Each is taken or refused for itself.
+data and id. Each message is accepted or refused separately.
 
-Give each message an id. Then you can repeat the command after a failure: a message on which
-rules have acted does nothing again. Without ids, --request-id does that for ten minutes.`,
-		Flags: bind.Flags{bind.String(&opts.file, "file", "the `FILE`, in place of the argument").Given(&opts.fileGiven)},
+Give each message an id. Then you can run the command again after a failure: Belfry ignores
+a message on which rules have already acted. Without ids, --request-id does that for ten minutes.`,
+		Flags: bind.Flags{bind.String(&opts.file, "file", "the `FILE`, instead of the argument").Given(&opts.fileGiven)},
 		Run:   opts.run,
 	}
 }
@@ -115,7 +115,7 @@ func sendAll(ctx context.Context, s *cmdkit.Session, c *client.Client, file *bat
 				err = fmt.Errorf("%d messages have %d results", len(in.Messages), len(answer.Results))
 			}
 			if err != nil {
-				return all, fmt.Errorf("stopped at %s (%w): give the same command again if the messages have ids", messagePlace(file, left[0]), err)
+				return all, fmt.Errorf("stopped at %s (%w): run the same command again if the messages have ids", messagePlace(file, left[0]), err)
 			}
 			maps.Copy(all.Names, answer.Names)
 

@@ -29,21 +29,21 @@ const faultsShownMax = 50
 func Apply() cmdkit.Command {
 	var options project.Options
 	return cmdkit.Command{
-		Name: "apply", Usage: "make Belfry agree with the files of a project", Argument: "DIR",
-		Notes: `DIR holds belfry.toml, with project = "NAME" and tables such as [[trigger]]. A .py file with [tool.belfry] is a function.
+		Name: "apply", Usage: "deploy a project: create and update records to match its files", Argument: "DIR",
+		Notes: `DIR contains belfry.toml, with project = "NAME" and tables such as [[trigger]]. A .py file with [tool.belfry] is a function.
 In belfry.toml, [defaults] has settings for all functions, source_root names the folder of your packages, and exclude leaves files out.
-Apply checks everything first, and stores nothing if a file has a fault.
+Apply checks everything first, and stores nothing if a file has an error.
 It stores the functions, and then all other changes in one commit. If it is interrupted, run it again.
-To roll back, apply the old files with --prune. A record that open work needs stays until a later apply.
-Changes that people made by hand stay, unless the file has changed the same field: then apply refuses. A pause always stays.`,
+To roll back, apply the old files with --prune. A record that unfinished work needs stays until a later apply.
+Manual changes stay. If the file has changed the same field, apply refuses. A pause always stays.`,
 		Example: "belfry apply . --dry-run\nbelfry apply .\nbelfry apply . --prune",
 		Flags: bind.Flags{
 			bind.Bool(&options.DryRun, "dry-run", "only check, and show the differences and their effects on live work"),
-			bind.Bool(&options.Prune, "prune", "delete the project's records that are gone from the files"),
-			bind.Bool(&options.Overwrite, "overwrite", "let the files win over changes that were made by hand, except over a pause"),
+			bind.Bool(&options.Prune, "prune", "delete the project's records that are no longer in the files"),
+			bind.Bool(&options.Overwrite, "overwrite", "let the files overwrite manual changes, except pauses"),
 			bind.Bool(&options.ReleasePaused, "release-paused", "allow changes that take a function out of a paused limit, or replace a paused record by an active one"),
 			bind.Bool(&options.BreakWaiting, "break-waiting", "allow changes by which a waiting run may fail or be lost"),
-			bind.Bool(&options.AllowSplit, "allow-split", "in a deploy that is too large for one commit, also separate rules and triggers that affect each other"),
+			bind.Bool(&options.AllowSplit, "allow-split", "in a deploy that is too large for one commit, also separate rules and schedules that affect each other"),
 		},
 		Run: func(ctx context.Context, s *cmdkit.Session) error { return apply(ctx, s, options) },
 	}
@@ -97,7 +97,7 @@ func warnOfIgnored(term *terminal.Terminal, files []string) {
 	if len(files) > shownMax {
 		names += fmt.Sprintf(" and %d more", len(files)-shownMax)
 	}
-	term.Note("warning: apply uploads files that git ignores: %s; add them to exclude in belfry.toml if they hold secrets", render.Printable(names))
+	term.Note("warning: apply uploads files that git ignores: %s; add them to exclude in belfry.toml if they contain secrets", render.Printable(names))
 }
 
 // reportFaults prints a line for each fault in the files of the project that the command line names. It passes other errors on.

@@ -15,14 +15,14 @@ import (
 func Export() cmdkit.Command {
 	var options project.ExportOptions
 	return cmdkit.Command{
-		Name: "export", Usage: "write the records of Belfry as a project, or bring changes back into one", Argument: "DIR",
-		Notes: `If DIR has a belfry.toml, export writes the fields that were changed by hand into their files. It leaves out pauses.
-Otherwise it writes a new project with all functions, triggers, rules, limits, calendars and automations.`,
+		Name: "export", Usage: "write Belfry's records as a project, or write manual changes back into a project's files", Argument: "DIR",
+		Notes: `If DIR has a belfry.toml, export writes the fields that were changed manually into their files. It leaves out pauses.
+Otherwise it writes a new project with all functions, schedules, rules, limits, calendars and automations.`,
 		Example: "belfry export shop\nbelfry export . --all",
 		Flags: bind.Flags{
-			bind.String(&options.Project, "project", "the `NAME` of a new project; records of other projects are left out (default: that of DIR)"),
+			bind.String(&options.Project, "project", "the `NAME` of a new project; records of other projects are left out (default: the name of DIR)"),
 			bind.Bool(&options.All, "all", "also add the records that have no project yet"),
-			bind.Bool(&options.Overwrite, "overwrite", "let changes that were made by hand win over those in the files"),
+			bind.Bool(&options.Overwrite, "overwrite", "let manual changes overwrite changes in the files"),
 		},
 		Run: func(ctx context.Context, s *cmdkit.Session) error { return export(ctx, s, options) },
 	}

@@ -40,12 +40,12 @@ type importOptions struct {
 func Import() cmdkit.Command {
 	var opts importOptions
 	return cmdkit.Group("import", "turn the schedules of another system into the files of a project", cmdkit.Command{
-		Name: "crontab", Usage: "write a function with a paused trigger for each line of a crontab", Argument: "FILE",
+		Name: "crontab", Usage: "write a function with a paused schedule for each line of a crontab", Argument: "FILE",
 		Example: "crontab -l | belfry import crontab - --to jobs\nbelfry import crontab /etc/crontab --system --to jobs",
-		Notes:   "It needs no Belfry and overwrites no file. Read the files, then store them with belfry apply. FILE may be - for standard input.",
+		Notes:   "This command needs no node and overwrites no file. Read the files, then store them with belfry apply. FILE may be - for standard input.",
 		Flags: bind.Flags{
 			bind.String(&opts.dir, "to", "the `DIR` of the project; it is created if it is missing").Required(),
-			bind.Bool(&opts.system, "system", "a user stands before each command, as in /etc/crontab and /etc/cron.d; --system=false says that none does").Given(&opts.systemGiven),
+			bind.Bool(&opts.system, "system", "each line names a user before its command, as in /etc/crontab and /etc/cron.d; --system=false says that no line does").Given(&opts.systemGiven),
 			bind.String(&opts.zone, "time-zone", "the `ZONE` of the machine on which cron runs, such as Europe/Berlin (default: that of this machine)").
 				Given(&opts.zoneGiven),
 		},
@@ -202,6 +202,6 @@ func printImport(term *terminal.Terminal, dir string, imported crontab.Import) e
 	if paths.Len() > 0 {
 		term.Note("the commands likely need these paths, and their scripts may need more: belfry up%s", &paths)
 	}
-	term.Note("nothing is stored yet, and new triggers are paused: look for passwords in the files, then run belfry apply %s", render.ShellWord(dir))
+	term.Note("nothing is stored yet, and new schedules are paused: look for passwords in the files, then run belfry apply %s", render.ShellWord(dir))
 	return err
 }

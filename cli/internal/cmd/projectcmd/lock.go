@@ -29,7 +29,7 @@ func Lock() cmdkit.Command {
 An executor of the function's pool resolves the dependencies. Belfry stores nothing before belfry apply.
 If uv lock --script has written report.py.lock, report.lock gets its versions.`,
 		Example: "belfry lock .\nbelfry lock . --upgrade",
-		Flags:   bind.Flags{bind.Bool(&opts.upgrade, "upgrade", "take the newest versions, in place of those in the lock files")},
+		Flags:   bind.Flags{bind.Bool(&opts.upgrade, "upgrade", "use the newest versions, instead of those in the lock files")},
 		Run:     opts.run,
 	}
 }

@@ -32,10 +32,10 @@ type replayOptions struct {
 func replayRule(n crud.Entity[api.Rule]) cmdkit.Command {
 	var opts replayOptions
 	return cmdkit.Command{
-		Name: "replay", Usage: "send the messages on which a rule has failed to that rule again", Argument: n.Argument, Example: n.Example("replay"),
+		Name: "replay", Usage: "replay the messages on which a rule has failed, to that rule only", Argument: n.Argument, Example: n.Example("replay"),
 		Notes: "Other rules do not see them. The rule acts on each message once, also if you run the command again.",
 		Flags: bind.Flags{
-			bind.Time(&opts.since, "since", "the messages since `TIME`, or a duration ago such as 2h").Required(),
+			bind.Time(&opts.since, "since", "only the messages since `TIME`, or a duration ago such as 2h").Required(),
 			bind.Bool(&opts.dryRun, "dry-run", "only list them; -o json has their whole data"),
 		},
 		ChangesMany: true,

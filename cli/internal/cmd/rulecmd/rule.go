@@ -25,11 +25,11 @@ import (
 func Command() cmdkit.Command {
 	n := ruleEntity()
 	remove := n.Delete()
-	remove.Usage += ", and cancel its items that have not begun"
+	remove.Usage += ", and cancel its items that have not started"
 	return cmdkit.Group("rule", n.Kind.About,
 		n.Create(n.Form.NeedsTarget), getRule(n), n.List(crud.ByName()), n.Count(crud.ByName()), n.Update(), remove,
 		pauseRule(n),
-		n.PauseOrResume("resume", "continue the rule; its items that became due meanwhile start now", new(api.Pause)),
+		n.PauseOrResume("resume", "resume a rule; its items that became due during the pause start now", new(api.Pause)),
 		testRule(n), ruleMessages(n), replayRule(n),
 	)
 }
@@ -57,7 +57,7 @@ func noteSharedKey(ctx context.Context, s *cmdkit.Session, r api.Rule) {
 	page, _ := lenient.Decode[api.Page[api.Rule]](raw)
 	for _, other := range page.Records {
 		if other.ID != r.ID && other.Key == r.Key {
-			s.Term.Note("the rule %q has this key, too, so each replaces or keeps the other's items: begin each key with a word of its own", other.Name)
+			s.Term.Note("the rule %q uses this key too, so the two rules replace or keep each other's items: give each key its own prefix", other.Name)
 			return
 		}
 	}
@@ -108,9 +108,9 @@ func ruleInWords(r api.Rule) string {
 	switch {
 	case r.Key == "" && r.AtMostEvery == 0 && r.Again != eventlog.AgainKeep, r.Again == eventlog.AgainAdd:
 	case r.Again == eventlog.AgainKeep:
-		text += "; a further one counts in the item that waits"
+		text += "; a further message is merged into the waiting item"
 	case r.After > 0 || r.AtMostEvery > 0:
-		text += "; a further one replaces the item that waits"
+		text += "; a further message replaces the waiting item"
 	}
 	if r.Key != "" {
 		text += " (key " + r.Key + ")"
@@ -134,7 +134,7 @@ const madeShown = 5
 
 func getRule(n crud.Entity[api.Rule]) cmdkit.Command {
 	v := n.Get()
-	v.Usage = "show one rule, in words too, and the items that it made lately"
+	v.Usage = "show one rule, with a description in words and its latest items"
 	v.Run = func(ctx context.Context, s *cmdkit.Session) error {
 		return cmdkit.AskAndPrint(ctx, s, "rule", "get", api.GetOf("rule", s.Arg()), func(raw jsontext.Value) error {
 			r, err := lenient.Decode[api.Rule](raw)
@@ -152,7 +152,7 @@ func getRule(n crud.Entity[api.Rule]) cmdkit.Command {
 				defer s.Term.NoteHistory(made.HistorySince)
 				err := s.Term.Print("\n", render.Table(itemcmd.Entity().ColumnsFor(made.Records), made.Records, true))
 				if made.Next != "" {
-					s.Term.Note("it has made more: see belfry item list --rule %s", r.ID)
+					s.Term.Note("the rule has more items: see belfry item list --rule %s", r.ID)
 				}
 				return err
 			})
@@ -163,8 +163,8 @@ func getRule(n crud.Entity[api.Rule]) cmdkit.Command {
 
 func pauseRule(n crud.Entity[api.Rule]) cmdkit.Command {
 	var in api.Pause
-	cmd := n.PauseOrResume("pause", "stop the rule: its items wait until it is resumed, and it drops new messages unless you keep them", &in)
-	cmd.Flags = append(cmd.Flags, bind.OptionalBool(&in.KeepMessages, "keep-messages", "queue new messages as items until the resume; --keep-messages=false ends that"))
+	cmd := n.PauseOrResume("pause", "pause a rule: its items wait until you resume it, and it drops new messages unless you add --keep-messages", &in)
+	cmd.Flags = append(cmd.Flags, bind.OptionalBool(&in.KeepMessages, "keep-messages", "queue new messages as items until the rule is resumed; --keep-messages=false drops them again"))
 	return cmd
 }
 
@@ -177,7 +177,7 @@ func ruleMessages(n crud.Entity[api.Rule]) cmdkit.Command {
 		}},
 	}
 	return cmdkit.Command{
-		Name: "messages", Usage: "list the last messages of one rule, with what it did or withheld", Argument: n.Argument, Example: n.Example("messages"),
+		Name: "messages", Usage: "list the latest messages of one rule, and what the rule did with each", Argument: n.Argument, Example: n.Example("messages"),
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
 			return cmdkit.AskAndPrint(ctx, s, "rule", "messages", api.RuleMessagesInput{ID: s.Arg()}, func(last api.RuleMessages) error {
 				defer s.Term.NoteHistory(last.HistorySince)

@@ -21,13 +21,13 @@ import (
 func testRule(n crud.Entity[api.Rule]) cmdkit.Command {
 	var in api.RuleTest
 	return cmdkit.Command{
-		Name: "test", Usage: "say what one rule would make of a message or a past event; nothing is stored", Argument: n.Argument, Example: n.Example("test"),
-		Notes: "The status is 1 if the rule would fail, and 0 if it would make an item or has no reason to.",
+		Name: "test", Usage: "show what one rule would do with a message or a past event; nothing is stored", Argument: n.Argument, Example: n.Example("test"),
+		Notes: "The exit status is 1 if the rule would fail. Otherwise it is 0, whether or not the rule would create an item.",
 		Flags: bind.Flags{
 			bind.JSON(&in.Event, "event", "the data of a message, a `JSON` object; @FILE reads a file", api.MessageBytesMax, `{"id": 42}`),
 			bind.String(&in.EventSubject, "subject", "the `SUBJECT` of that message (default: the rule's first)"),
-			bind.String(&in.Run, "run", "in place of a message: the last event of the run or item `ID`"),
-			bind.String(&in.Place, "place", "in place of a message: the event at `PLACE`, as belfry audit events -o json shows it"),
+			bind.String(&in.Run, "run", "instead of a message, use the last event of the run or item `ID`"),
+			bind.String(&in.Place, "place", "instead of a message, use the event at `POSITION`: its field place in belfry audit events -o json"),
 		},
 		Run: func(ctx context.Context, s *cmdkit.Session) error { return try(ctx, s, in) },
 	}
@@ -78,7 +78,7 @@ func printTested(term *terminal.Terminal, t api.RuleTested) error {
 		}
 	}
 	if t.Paused {
-		term.Note("the rule is paused, so it makes no items now: belfry rule resume ends that")
+		term.Note("the rule is paused, so it creates no items now: resume it with belfry rule resume")
 	}
 	raw, err := json.Marshal(shown, lenient.Options())
 	if err == nil {

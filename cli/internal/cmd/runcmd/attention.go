@@ -27,7 +27,7 @@ func attentionText(view api.FailuresView) string {
 	}
 
 	if view.MoreAttention > 0 {
-		paragraphs = append(paragraphs, fmt.Sprintf("and %d more: solve these first\n", view.MoreAttention))
+		paragraphs = append(paragraphs, fmt.Sprintf("and %d more: fix these first\n", view.MoreAttention))
 	}
 	if len(view.Failures) > 0 { // a blank line before their table
 		paragraphs = append(paragraphs, "")
@@ -38,7 +38,7 @@ func attentionText(view api.FailuresView) string {
 // noteAttention says what the response cannot tell, or else that it is empty.
 func noteAttention(t *terminal.Terminal, view api.FailuresView) {
 	if len(view.Unanswered) > 0 {
-		t.Note("refused deliveries and dropped messages may be missing, as these nodes did not answer: %s", strings.Join(view.Unanswered, ", "))
+		t.Note("refused deliveries and dropped messages may be missing, as these nodes did not respond: %s", strings.Join(view.Unanswered, ", "))
 	}
 
 	switch {

@@ -20,13 +20,13 @@ type cancelManyOptions struct {
 func cancelRuns() cmdkit.Command {
 	var opts cancelManyOptions
 	return opts.bulk.Command("run", cmdkit.Command{
-		Name: "cancel-many", Usage: "cancel all open runs that match a filter, and the items that have not begun",
+		Name: "cancel-many", Usage: "cancel all unfinished runs that match a filter, and the matching items that have not started",
 		Example: `belfry run cancel-many --key 'cust/1/*' --reason unsubscribed
 belfry run cancel-many --function campaign --waiting --dry-run`,
 		Flags: append(opts.filter.flags(),
 			bind.Status(&opts.filter.request.Status, "status", "only those with this `STATUS`: Queued or Processing"),
 			bind.List(&opts.ids, "ids", "only the runs `ID,ID,…`"),
-			bind.Bool(&opts.runsOnly, "runs-only", "spare the items that have not begun"),
+			bind.Bool(&opts.runsOnly, "runs-only", "do not cancel items that have not started"),
 			bind.Reason(&opts.reason),
 		),
 		Run: opts.run,
@@ -64,14 +64,14 @@ type retryManyOptions struct {
 func retryRuns() cmdkit.Command {
 	var opts retryManyOptions
 	return opts.bulk.Command("run", cmdkit.Command{
-		Name: "retry-many", Usage: "repeat the failed runs that match a filter and need attention, each with its own input, as new runs",
+		Name: "retry-many", Usage: "rerun the failed runs that match a filter and need attention, each as a new run with the same input",
 		Example: `belfry run retry-many --ended-since 12h --dry-run
 belfry run retry-many --function mail --since 2d
 belfry run retry-many --ids run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE,run_01KAQ3V9M2Z8Y4T6R1W5X7C0DF`,
 		Flags: append(opts.filter.flags(),
 			bind.Status(&opts.filter.request.Status, "status", "all runs with this `STATUS`: Failed, Canceled or Completed; by default, failed ones that need attention"),
 			bind.List(&opts.ids, "ids", "only the runs `ID,ID,…`"),
-			bind.Bool(&opts.keepSteps, "keep-steps", "keep the finished steps of each run, and go on where it failed"),
+			bind.Bool(&opts.keepSteps, "keep-steps", "keep the finished steps of each run, and continue where it failed"),
 		),
 		Run: opts.run,
 	})
@@ -86,7 +86,7 @@ func (o *retryManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	return o.bulk.Run(ctx, s, bulk.Change{
 		Entity: "run", Name: "retry-many", Verb: "retry", Done: "retried",
 		HasFilter: in.HasFilter(), Filters: "--function or --since", All: "failed run, give --status Failed",
-		Missed: "the others were repeated or lost their function meanwhile, or the queue of their key is full: retry those later",
+		Missed: "the others were rerun or lost their function meanwhile, or the queue of their key is full: try those again later",
 		Request: func(dryRun bool, counted uint64) any {
 			in.DryRun = dryRun
 			in.Seq = counted

@@ -25,10 +25,10 @@ func runFailures() cmdkit.Command {
 	}
 
 	return cmdkit.Command{
-		Name: "failures", Usage: "show what needs attention: failed runs, and work that is not being done",
+		Name: "failures", Usage: "show what needs attention: failed runs and blocked work",
 		Example: "belfry run failures\nbelfry run failures --since 12h --overdue-after 30s",
 		Flags: bind.Flags{
-			bind.Parsed(&in.Since, "since", "runs that failed since `TIME`, or a duration ago such as 12h (default: 7d)", parseSince),
+			bind.Parsed(&in.Since, "since", "only runs that failed since `TIME`, or a duration ago such as 12h (default: 7d)", parseSince),
 			bind.String(&in.OverdueAfter, "overdue-after", "list blocked work that is late by this `DURATION` (default: 5m)"),
 			bind.OptionalInt(&in.Limit, "limit", "at most `N` failures, up to 100").DefaultText("100"),
 		},
@@ -70,7 +70,7 @@ func printFailures(s *cmdkit.Session, view api.FailuresView, since string) error
 
 	err := s.Term.Print(render.Table(columns, view.Failures, true))
 	if view.More > 0 {
-		s.Term.Note("there are %d more failures: solve these first, or add --since", view.More)
+		s.Term.Note("there are %d more failures: fix these first, or add --since", view.More)
 	}
 
 	noteRemedies(s.Term, view.Failures[0], since)
@@ -87,7 +87,7 @@ func noteRemedies(term *terminal.Terminal, first api.Failure, since string) {
 	if first.HasSteps {
 		keep = " --keep-steps"
 	}
-	term.Note("to repeat them: belfry run retry-many --failure %s%s%s", first.Run, since, keep)
+	term.Note("to rerun them: belfry run retry-many --failure %s%s%s", first.Run, since, keep)
 	term.Note("if nothing is left to do: belfry run resolve %s", first.Run)
 }
 
@@ -111,13 +111,13 @@ func resolveFailure(name, usage, argument string, said func(api.ResolvedFailure)
 }
 
 func resolveRun(argument string) cmdkit.Command {
-	return resolveFailure("resolve", "say that nothing is left to do for the runs that failed as this one did", argument, func(f api.ResolvedFailure) string {
-		return fmt.Sprintf("%s is done with %q of %s: it needs attention again if it comes again", f.ResolvedBy, f.Error, failed(f))
+	return resolveFailure("resolve", "resolve a failure: the runs that failed like this one no longer need attention", argument, func(f api.ResolvedFailure) string {
+		return fmt.Sprintf("%s has resolved %q of %s: it needs attention again if it recurs", f.ResolvedBy, f.Error, failed(f))
 	})
 }
 
 func reopenRun(argument string) cmdkit.Command {
-	return resolveFailure("reopen", "take back run resolve", argument, func(f api.ResolvedFailure) string {
+	return resolveFailure("reopen", "undo run resolve, so that the failure needs attention again", argument, func(f api.ResolvedFailure) string {
 		return fmt.Sprintf("%q of %s needs attention", f.Error, failed(f))
 	})
 }

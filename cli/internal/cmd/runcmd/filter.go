@@ -20,29 +20,29 @@ type filterOptions struct {
 func (o *filterOptions) flags() bind.Flags {
 	in := &o.request
 	return bind.Flags{
-		bind.OptionalString(&o.trigger, "trigger", "of the trigger `NAME_OR_ID`"),
-		bind.OptionalString(&o.item, "item", "of the item `NAME_OR_ID`"),
+		bind.OptionalString(&o.trigger, "trigger", "only runs of the schedule `NAME_OR_ID`"),
+		bind.OptionalString(&o.item, "item", "only runs of the item `NAME_OR_ID`"),
 		crud.FunctionFilter(&in.Function),
-		bind.Ref(&in.RunningUser, "running-user", "that ran as the user `NAME_OR_ID`"),
+		bind.Ref(&in.RunningUser, "running-user", "only runs that ran as the user `NAME_OR_ID`"),
 		crud.NameFilter(&in.Name),
 		crud.KeyFilter(&in.Key),
-		bind.Ref(&in.Rule, "rule", "whose item the rule `NAME_OR_ID` has made").NotEmpty(),
-		bind.Time(&in.DueAfter, "due-after", "scheduled for `TIME` or later, or a duration ago such as 12h"),
-		bind.Time(&in.DueBefore, "due-before", "scheduled before `TIME`, or a duration ago such as 12h"),
-		bind.Time(&in.Since, "since", "created since `TIME`, or a duration ago such as 12h"),
-		bind.Time(&in.Until, "until", "created before `TIME`, or a duration ago such as 12h"),
-		bind.Time(&in.EndedSince, "ended-since", "that ended since `TIME`, or a duration ago such as 12h"),
-		bind.Time(&in.EndedUntil, "ended-until", "that ended before `TIME`, or a duration ago such as 12h"),
+		bind.Ref(&in.Rule, "rule", "only runs of items that the rule `NAME_OR_ID` has created").NotEmpty(),
+		bind.Time(&in.DueAfter, "due-after", "only runs due at `TIME` or later, or a duration ago such as 12h"),
+		bind.Time(&in.DueBefore, "due-before", "only runs due before `TIME`, or a duration ago such as 12h"),
+		bind.Time(&in.Since, "since", "only runs created since `TIME`, or a duration ago such as 12h"),
+		bind.Time(&in.Until, "until", "only runs created before `TIME`, or a duration ago such as 12h"),
+		bind.Time(&in.EndedSince, "ended-since", "only runs that ended since `TIME`, or a duration ago such as 12h"),
+		bind.Time(&in.EndedUntil, "ended-until", "only runs that ended before `TIME`, or a duration ago such as 12h"),
 		crud.ExpiredFilter(&in.ExpiredSince),
-		bind.Bool(&in.Waiting, "waiting", "that wait in a step: for a time, a signal or calls"),
-		bind.String(&in.Approver, "approver", "whose present wait names the user `ID` in by").NotEmpty(),
-		bind.OptionalString(&o.calledBy, "called-by", "that steps of the run `NAME_OR_ID` have started").NotEmpty(),
-		bind.Bool(&in.Untriggered, "untriggered", "of items and calls, not of triggers"),
-		bind.Bool(&in.InStats, "in-stats", "that run stats counts: no canceled runs, repetitions and tries"),
-		bind.String(&in.RetryOf, "retry-of", "that repeat the run `ID`"),
-		bind.String(&in.Batch, "batch", "that one retry-many started: the `BATCH` that it printed"),
-		bind.Bool(&in.Unresolved, "unresolved", "that failed and still need attention"),
-		bind.String(&in.Failure, "failure", "that need attention and failed with the same function and error as the run `ID`"),
+		bind.Bool(&in.Waiting, "waiting", "only runs that wait in a step: for a time, a signal or calls"),
+		bind.String(&in.Approver, "approver", "only runs that wait for an approval from the user `ID`").NotEmpty(),
+		bind.OptionalString(&o.calledBy, "called-by", "only runs that steps of the run `NAME_OR_ID` have started").NotEmpty(),
+		bind.Bool(&in.Untriggered, "untriggered", "only runs of items and calls, not of schedules"),
+		bind.Bool(&in.InStats, "in-stats", "only runs that run stats counts: no canceled runs, reruns or test runs"),
+		bind.String(&in.RetryOf, "retry-of", "only reruns of the run `ID`"),
+		bind.String(&in.Batch, "batch", "only the reruns of one retry-many: the `BATCH` that it printed"),
+		bind.Bool(&in.Unresolved, "unresolved", "only runs that failed and still need attention"),
+		bind.String(&in.Failure, "failure", "only runs that need attention and failed with the same function and error as the run `ID`"),
 	}
 }
 
@@ -73,6 +73,6 @@ func listFilter() crud.Filter {
 	return crud.Filter{
 		Request: in, Page: &in.List, Where: &in.Where, Resolve: opts.resolve,
 		Flags:     append(bind.Flags{crud.StatusFilter(&in.Status)}, opts.flags()...),
-		ListFlags: bind.Flags{bind.Bool(&in.Data, "data", "with the input of each run, for -o json")},
+		ListFlags: bind.Flags{bind.Bool(&in.Data, "data", "include the input of each run, for -o json")},
 	}
 }

@@ -25,8 +25,8 @@ func runLogs(argument string) cmdkit.Command {
 		Name: "logs", Usage: "show what the code of one run printed and logged; -f shows it live", Argument: argument,
 		Example: "belfry run logs run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE\nbelfry run logs run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE --follow\nbelfry run logs --key lead/42/follow-up",
 		Flags: bind.Flags{
-			runwait.FollowFlag(&opts.follow, "go on until the run has ended; -o json writes one line of output to a line"),
-			bind.OptionalInt(&opts.attempt, "attempt", "of attempt `N`").DefaultText("the last"),
+			runwait.FollowFlag(&opts.follow, "follow the output until the run has ended; -o json prints one object per line"),
+			bind.OptionalInt(&opts.attempt, "attempt", "show the output of attempt `N`").DefaultText("the last"),
 		},
 		Run: opts.run,
 	})

@@ -25,12 +25,12 @@ type retryOptions struct {
 func retryRun(argument string) cmdkit.Command {
 	var opts retryOptions
 	return opts.which.OrKey(cmdkit.Command{
-		Name: "retry", Usage: "repeat a run that has ended, with the same input, as a new run", Argument: argument,
+		Name: "retry", Usage: "rerun a run that has ended: start a new run with the same input", Argument: argument,
 		Example: "belfry run retry run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE --wait\nbelfry run retry run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE --data '{\"to\": \"Ann\"}'\nbelfry run retry --key order/7 --keep-steps",
 		Flags: append(bind.Flags{
 			bind.Parsed(&opts.data, "data", "replace all of its input with this `JSON` object; @FILE reads a file", bind.Value.Data),
-			bind.Bool(&opts.keepSteps, "keep-steps", "keep the steps that it has finished, and go on from there in the newest code"),
-			bind.Bool(&opts.once, "once", "refuse it if another run repeats the run already; a terminal asks then"),
+			bind.Bool(&opts.keepSteps, "keep-steps", "keep the finished steps, and continue from there with the newest code"),
+			bind.Bool(&opts.once, "once", "refuse if the run already has a rerun; without this flag, a terminal asks first"),
 			bind.Yes(&opts.yes),
 		}, opts.wait.Flags()...),
 		Run: opts.run,

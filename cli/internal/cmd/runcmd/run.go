@@ -4,12 +4,14 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/crud"
 	"github.com/belfryhq/belfry/cli/internal/describe"
 	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/runwait"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
@@ -57,12 +59,20 @@ func runEntity() crud.Entity[api.Run] {
 		},
 	})
 
-	n.Hint = moreOutput
+	n.Hint = hints
 	n.InWords = runFields
 	n.KeyOf = func(r api.Run) string { return r.Key }
 	n.WaitOf = func(r api.Run) *api.Wait { return r.Waiting }
 	n.HeldOf = func(r api.Run) *api.Held { return r.Held }
 	return n
+}
+
+// hints says where to read more about the output and the error of a run.
+func hints(r api.Run) string {
+	if r.Status != api.Failed {
+		return moreOutput(r)
+	}
+	return strings.TrimSpace(moreOutput(r) + "\n" + runwait.SeeManual(r.Error))
 }
 
 // moreOutput says where to read all output if the record has only its beginning.

@@ -18,7 +18,7 @@ func signalRun(n crud.Entity[api.Run]) cmdkit.Command {
 	n.AfterChange = func(_ context.Context, s *cmdkit.Session, r api.Run) { noteKept(s, r, strings.TrimSpace(in.Name)) }
 
 	cmd := cmdkit.Command{
-		Name: "signal", Usage: "send a signal to a run, or to an item that has not begun", Argument: "[" + n.Argument + "] SIGNAL", SeveralArguments: true,
+		Name: "signal", Usage: "send a signal to a run, or to an item that has not started", Argument: "[" + n.Argument + "] SIGNAL", SeveralArguments: true,
 		Example: n.Example("signal"), Notes: "The run keeps the signal until its code asks for it with valstorm.wait_for.",
 		Flags: bind.Flags{
 			bind.JSON(&in.Data, "data", "`JSON` that the code gets with the signal; @FILE reads a file", api.SignalBytesMax, `{"note": "fine"}`),
@@ -66,7 +66,7 @@ func skipWait(n crud.Entity[api.Run]) cmdkit.Command {
 		step  string
 		retry bool
 	}
-	cmd := n.Command("skip", "end the sleep or the snooze of a run, or its wait for a signal or a retry, as if the time were over",
+	cmd := n.Command("skip", "end a run's sleep or snooze, or its wait for a signal or a retry, as if the time had passed",
 		bind.String(&opts.step, "step", "only if it waits in the step with this `NAME`"),
 		bind.Bool(&opts.retry, "retry", "only if it waits for its next attempt, after a failure or a snooze"),
 	)

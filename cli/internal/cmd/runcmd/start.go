@@ -23,7 +23,7 @@ func Start(ctx context.Context, s *cmdkit.Session, entity string, request any, w
 func CallFlags(call *api.Call) bind.Flags {
 	return bind.Flags{
 		bind.RunData(&call.Data),
-		bind.String(&call.Key, "key", "your own `KEY` for the run: no other open item or run has it").NotEmpty(),
+		bind.String(&call.Key, "key", "an idempotency `KEY` for the run: only one unfinished item or run can have it").NotEmpty(),
 		bind.String(&call.Again, "again", crud.AgainHelp),
 	}
 }

@@ -17,12 +17,12 @@ import (
 func runStats() cmdkit.Command {
 	var in api.Stats
 	return cmdkit.Command{
-		Name: "stats", Usage: "show how often runs succeed and how long they take; canceled runs, repetitions and tries do not count",
+		Name: "stats", Usage: "show how often runs succeed and how long they take; canceled runs, reruns and test runs do not count",
 		Example: "belfry run stats --trigger 'Weekly Report'\nbelfry run stats --function hello --since 12h",
 		Flags: bind.Flags{
-			bind.String(&in.Trigger, "trigger", "of the trigger `NAME_OR_ID`"),
+			bind.String(&in.Trigger, "trigger", "only runs of the schedule `NAME_OR_ID`"),
 			crud.FunctionFilter(&in.Function),
-			bind.Time(&in.Since, "since", "runs that ended since `TIME`, or a duration ago such as 12h (default: 30 days)"),
+			bind.Time(&in.Since, "since", "only runs that ended since `TIME`, or a duration ago such as 12h (default: 30 days)"),
 		},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
 			return cmdkit.AskAndPrint(ctx, s, "run", "stats", in, func(view api.StatsView) error { return printStats(s, view) })

@@ -16,13 +16,13 @@ import (
 func runTimeline() cmdkit.Command {
 	var in api.Timeline
 	return cmdkit.Command{
-		Name: "timeline", Usage: "show what ran, runs and will run, by trigger and function",
+		Name: "timeline", Usage: "show past, current and upcoming runs, by schedule and function",
 		Example: "belfry run timeline\nbelfry run timeline --since 1d --until +1d --function hello",
 		Flags: bind.Flags{
-			bind.String(&in.Trigger, "trigger", "of the trigger `NAME_OR_ID`"),
+			bind.String(&in.Trigger, "trigger", "only runs of the schedule `NAME_OR_ID`"),
 			crud.FunctionFilter(&in.Function),
-			bind.Time(&in.Since, "since", "runs created since `TIME`, or a duration ago such as 12h (default: 6h)"),
-			bind.Time(&in.Until, "until", "starts before `TIME`, or within a duration such as +12h (default: +6h)"),
+			bind.Time(&in.Since, "since", "show runs created since `TIME`, or a duration ago such as 12h (default: 6h)"),
+			bind.Time(&in.Until, "until", "show runs due before `TIME`, or within a duration such as +12h (default: +6h)"),
 			bind.OptionalInt(&in.Rows, "rows", "at most `N` rows, up to 50").DefaultText("30"),
 		},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
@@ -74,7 +74,7 @@ func sum[T any](list []T, of func(T) int) string {
 func recentRuns() cmdkit.Command {
 	var in api.Recent
 	return cmdkit.Command{
-		Name: "recent", Usage: "show how the last runs of a trigger ended", Argument: "NAME_OR_ID",
+		Name: "recent", Usage: "show how the last runs of a schedule ended", Argument: "NAME_OR_ID",
 		Example: "belfry run recent 'Weekly Report'",
 		Flags:   bind.Flags{bind.OptionalInt(&in.Limit, "limit", "at most `N` runs, up to 50").DefaultText("12")},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {

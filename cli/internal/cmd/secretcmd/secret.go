@@ -14,7 +14,7 @@ import (
 
 // Command is belfry secret.
 func Command() cmdkit.Command {
-	return cmdkit.Group("secret", "API keys and passwords for functions and hooks", setSecret(), listSecrets(), deleteSecret())
+	return cmdkit.Group("secret", "store API keys and passwords for functions and webhooks", setSecret(), listSecrets(), deleteSecret())
 }
 
 func listSecrets() cmdkit.Command {
@@ -36,7 +36,7 @@ func deleteSecret() cmdkit.Command {
 	var request api.SecretDelete
 	return cmdkit.Command{
 		Name: "delete", Usage: "delete a secret", Argument: "NAME", Example: "belfry secret delete STRIPE_KEY",
-		Flags: bind.Flags{bind.Bool(&request.Force, "force", "also if functions or hooks name it")},
+		Flags: bind.Flags{bind.Bool(&request.Force, "force", "delete it even if functions or webhooks use it")},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
 			request.Name = s.Arg()
 			return cmdkit.AskAndPrint(ctx, s, "secret", "delete", request, func(api.Deleted) error {

@@ -26,11 +26,11 @@ type keyOptions struct {
 func ClusterKey() cmdkit.Command {
 	var opts keyOptions
 	return cmdkit.Command{
-		Name: "key", Usage: "make a new cluster key, which closes a Belfry: all its nodes need the same one",
+		Name: "key", Usage: "create a cluster key, which enables authentication; all nodes need the same key",
 		Example: "belfry cluster key --data /var/lib/belfry\n(umask 077; belfry cluster key > cluster.key)\nbelfry cluster key --secrets --data /var/lib/belfry",
 		Flags: bind.Flags{
 			bind.OptionalString(&opts.dataDir, "data", "write cluster.key into the data `DIR` of a node (default: print the key)"),
-			bind.Bool(&opts.secrets, "secrets", "make secrets.key instead, which encrypts stored secrets"),
+			bind.Bool(&opts.secrets, "secrets", "create secrets.key instead, which encrypts stored secrets"),
 		},
 		Run: opts.run,
 	}

@@ -26,7 +26,7 @@ type secretsOptions struct {
 func ClusterSecrets() cmdkit.Command {
 	var opts secretsOptions
 	return cmdkit.Command{
-		Name: "secrets", Usage: "make the keys of nodes and executors before the first start, such as for Secrets of Kubernetes",
+		Name: "secrets", Usage: "create the keys of nodes and executors before the first start, for example for Kubernetes Secrets",
 		Notes: "Keys that exist in --nodes are kept. Give them to each node with --cluster-key, --executors-key and --secrets-key.\n" +
 			"If the nodes have --tls-cert, executors must not get certificate.pem.",
 		Example: `belfry cluster secrets --nodes keys/nodes --executors keys/executors

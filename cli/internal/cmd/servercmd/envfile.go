@@ -48,7 +48,7 @@ func (f flagFile) readSecret(what string) (string, error) {
 
 	secret := strings.TrimSpace(text)
 	if secret == "" || strings.ContainsAny(secret, "\r\n\x00") {
-		return "", cmderr.Usagef("--%s %s holds no single line: put %s into it, and nothing else", f.flag, f.path, what)
+		return "", cmderr.Usagef("--%s %s must contain exactly one line: put %s into it, and nothing else", f.flag, f.path, what)
 	}
 	return secret, nil
 }

@@ -32,11 +32,11 @@ type execOptions struct {
 func execCommand() cmdkit.Command {
 	var opts execOptions
 	return cmdkit.Command{
-		Name: "exec", Usage: "run an executor for a node that is already running, until interrupted",
+		Name: "exec", Usage: "run a standalone executor for a node that is already running, until interrupted",
 		Example: "belfry exec --data /var/lib/belfry --pool reports --python /opt/reports/bin/python",
 		Flags: slices.Concat(
 			bind.Flags{
-				bind.String(&opts.cfg.Executor.Name, "name", "`NAME` of the executor; no other may have it").DefaultText("the host's"),
+				bind.String(&opts.cfg.Executor.Name, "name", "`NAME` of the executor; it must be unique").DefaultText("the host name"),
 				bind.String(&opts.cfg.Executor.Pool, "pool", "`POOL` whose functions it runs").Default("default"),
 			},
 			opts.workers.flags(), opts.runtime.pythonFlags(), opts.runtime.variables.flags(),
@@ -45,7 +45,7 @@ func execCommand() cmdkit.Command {
 				bind.String(&opts.cfg.Credentials, "credentials", "`FILE` with the secret of the node's executors").
 					Env("BELFRY_EXEC_CREDENTIALS").DefaultText("executors.key in --data"),
 				bind.String(&opts.dataDir, "data", "the node's data `DIR`, where the credentials are").Default("./belfry-data"),
-				bind.Bool(&opts.cfg.External, "external", "--nats is a NATS of your own, so --credentials is not used; implied by --nats-creds, or a user in --nats"),
+				bind.Bool(&opts.cfg.External, "external", "--nats is an external NATS, so --credentials is not used; implied by --nats-creds, or a user in --nats"),
 			},
 			opts.log.flags(), opts.runtime.paths.flags(), opts.runtime.packages.flags(),
 		),

@@ -34,7 +34,7 @@ func judgeCommand() *exec.Cmd {
 
 func verifyMemoryFlag(field *int64) bind.Flag {
 	return bind.Parsed(field, "verify-memory", "belfry audit verify may use this `SIZE` of memory, such as 4GiB", readVerifyMemory).
-		DefaultText("a quarter of the machine's")
+		DefaultText("a quarter of the machine's memory")
 }
 
 // readVerifyMemory reads the flag. 0 means the default.

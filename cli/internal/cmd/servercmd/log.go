@@ -22,7 +22,7 @@ type logOptions struct {
 func (o *logOptions) flags() bind.Flags {
 	return bind.Flags{
 		bind.String(&o.level, "log-level", "`LEVEL` of what is logged to standard error: debug, info, warn or error").Default("info"),
-		bind.String(&o.format, "log-format", "`FORMAT` of the log: text, or json with one object a line").Default(logging.Formats()[0]),
+		bind.String(&o.format, "log-format", "`FORMAT` of the log: text, or json with one object per line").Default(logging.Formats()[0]),
 	}
 }
 

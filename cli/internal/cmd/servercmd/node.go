@@ -32,19 +32,19 @@ func nodeCommand() cmdkit.Command {
   --join 10.0.0.1:7420,10.0.0.2:7420,10.0.0.3:7420 \
   --nats-addr 10.0.0.1:4222 --http-addr 10.0.0.1:8420 --raft-addr 10.0.0.1:7420 --cluster-addr 10.0.0.1:6222
 
-A node by itself, on a NATS of your own:
+# A single node on an external NATS:
 belfry node --name n1 --data /var/lib/belfry --bootstrap-expect 1 --nats nats://nats-1:4222,nats://nats-2:4222 --nats-creds belfry.creds`,
 		Flags: slices.Concat(bind.Flags{opts.server.dataFlag()}, opts.server.flags(), opts.member.flags(false), bind.Flags{
 			// These flags hide the global ones. BELFRY_NATS says which node a client
 			// asks, and must not decide where a node keeps its log.
-			bind.String(&opts.external.URL, "nats", "`URL` of a NATS of your own, instead of a server in each node; BELFRY_NATS is ignored"),
+			bind.String(&opts.external.URL, "nats", "`URL` of an external NATS, instead of a server in each node; BELFRY_NATS is ignored"),
 			bind.String(&opts.external.Creds, "nats-creds", "`FILE` with credentials for that NATS; BELFRY_NATS_CREDS is ignored").Given(&opts.credsGiven),
 			bind.Int(&opts.external.Replicas, "nats-replicas", "`N` replicas of each stream on that NATS: 1, 3 or 5; 0 for 3 on a cluster and 1 on a single server").
 				DefaultText("0").Given(&opts.replicasGiven),
-			bind.OptionalString(&opts.backupPath, "restore", "begin the new cluster with the backup in `FILE`; give it to one node only, or add --restore-on"),
+			bind.OptionalString(&opts.backupPath, "restore", "start the new cluster from the backup in `FILE`; give it to one node only, or add --restore-on"),
 			bind.String(&opts.member.cfg.RestoreOn, "restore-on", "only the node with this `NAME` restores, and only when a new cluster forms; so all nodes can keep the same --restore"),
-			bind.Bool(&opts.member.cfg.ReplaceLost, "replace-lost", "on an empty directory, replace the member of this --name: join as NAME-gen2, and have the cluster remove the former one"),
-			bind.Bool(&opts.member.cfg.Adopt, "adopt", "begin the new cluster with the streams that lost nodes have left on --nats; give it to one node only"),
+			bind.Bool(&opts.member.cfg.ReplaceLost, "replace-lost", "on an empty directory, replace the member of this --name: join as NAME-gen2, and have the cluster remove the lost member"),
+			bind.Bool(&opts.member.cfg.Adopt, "adopt", "start the new cluster from the streams that lost nodes have left on --nats; give it to one node only"),
 		}).Record(&opts.server.given),
 		Run: opts.run,
 	}
@@ -115,7 +115,7 @@ func (o *nodeOptions) backup(ctx context.Context, s *cmdkit.Session, cfg node.Co
 // checkNATS refuses a mix of the flags for an external NATS and for the embedded one.
 func (o *nodeOptions) checkNATS() error {
 	const (
-		needsExternal = "%s needs a NATS of your own: name it with --nats after node, see belfry node --help"
+		needsExternal = "%s needs an external NATS: name it with --nats after node, see belfry node --help"
 		needsEmbedded = "%s and --nats are both given: keep one, because with --nats the node runs no NATS server"
 	)
 

@@ -16,7 +16,7 @@ type oidcOptions struct {
 
 func (o *oidcOptions) flags() bind.Flags {
 	return bind.Flags{
-		bind.String(&o.provider.Issuer, "oidc-issuer", "let people log in with OpenID Connect at this `URL`, such as https://accounts.google.com; needs --url"),
+		bind.String(&o.provider.Issuer, "oidc-issuer", "enable SSO with the OpenID Connect provider at this `URL`, such as https://accounts.google.com; needs --url"),
 		bind.String(&o.provider.Client, "oidc-client", "the client `ID` under which the provider knows Belfry"),
 		bindFile(&o.secretFile, "oidc-secret-file", "`FILE` with the client's secret"),
 		bind.String(&o.provider.Role, "oidc-role", "the `ROLE` of people at their first login: none, viewer, sender, auditor, operator, editor or maintainer (default: none)"),

@@ -38,14 +38,14 @@ type rehearseOptions struct {
 func Rehearse() cmdkit.Command {
 	var opts rehearseOptions
 	return cmdkit.Command{
-		Name: "rehearse", Usage: "play a function with steps in fake time, without a node; its steps really run", Argument: "FILE",
+		Name: "rehearse", Usage: "rehearse a function with steps on a simulated clock, without a node; its steps really run", Argument: "FILE",
 		Example: `belfry function rehearse campaign.py --data '{"email": "ann@example.com"}' --signal replied@1d
 belfry function rehearse approval.py --data @request.json --signal 'approved@2h={"note": "fine"}'
 belfry function rehearse pipeline.py --function extract=extract.py --result 'load={"rows": 3}'`,
-		Notes: `It plays the function twice. The first play runs each step, and jumps over waits. The second play stops the
-code after each step, and lets it go on in a new process. It runs only the code outside of steps.
-A function of a project has the settings of its files, except pool and sandbox. Flags go before them.
-The status is 1 if the plays differ, if the run fails, or if it would wait for ever.`,
+		Notes: `The command plays the function twice. The first play runs each step, and skips waits. The second play stops the
+code after each step, and continues it in a new process. That play runs only the code outside of steps.
+A function of a project has the settings of its files, except pool and sandbox. Flags override them.
+The exit status is 1 if the plays differ, if the run fails, or if it would wait forever.`,
 		Flags: slices.Concat(opts.scriptFlags(),
 			opts.runtime.variables.flags(), opts.runtime.pythonFlags(), opts.runtime.paths.flags(), opts.runtime.packages.flags()),
 		Run: opts.run,
@@ -60,11 +60,11 @@ func (o *rehearseOptions) scriptFlags() bind.Flags {
 		bind.RunData(&script.Data),
 		bind.Into(&script.Signals, bind.StringsFlag("signal", "send a signal that long after the start: `NAME@DURATION`, or NAME@DURATION=JSON; repeat it for more"), readSignals),
 		bind.Strings(&o.functions, "function", "a function that the code calls: `NAME=FILE`; repeat it for more"),
-		bind.Into(&o.results, bind.StringsFlag("result", "what each call of a function or an automation gives, in place of running it: `NAME=JSON`; repeat it for more"), readResults),
+		bind.Into(&o.results, bind.StringsFlag("result", "the result of each call of a function or an automation, instead of running it: `NAME=JSON`; repeat it for more"), readResults),
 		bind.String(&script.Key, "key", "the `KEY` of the run"),
-		bind.Parsed(&script.Start, "at", "the `TIME` at which the fake time starts (default: now)", readStart),
-		bind.Parsed(&script.Settings.Retry, "retry", "as of function create, for all functions: a `NUMBER` of attempts, or JSON", bind.Value.Retry),
-		bind.OptionalString(&script.Settings.Timeout, "timeout", "as of function create, for all functions: a `DURATION` of real time (default: 5m)"),
+		bind.Parsed(&script.Start, "at", "the `TIME` at which the simulated clock starts (default: now)", readStart),
+		bind.Parsed(&script.Settings.Retry, "retry", "the retry policy of all functions, as in function create: a `NUMBER` of attempts, or JSON", bind.Value.Retry),
+		bind.OptionalString(&script.Settings.Timeout, "timeout", "the timeout of all functions, as in function create: a `DURATION` of real time (default: 5m)"),
 		bind.Into(&script.WaitsMax, bind.IntFlag("max-waits", "give up on a run after `N` waits"), readWaitsMax).
 			DefaultText(fmt.Sprint(rehearsal.DefaultWaitsMax)),
 		bind.Into(&script.Settings.Env, bind.StringsFlag("env", "`NAME` of a variable that the code gets; repeat it for more"), readNames).

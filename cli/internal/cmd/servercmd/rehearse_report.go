@@ -46,7 +46,7 @@ func happened(e rehearsal.Entry) string {
 	case rehearsal.Scheduled:
 		return fmt.Sprintf("would schedule %q at %s%s", e.Name, until, data)
 	case rehearsal.Retries:
-		return "fails, next try at " + until + ": " + describe.Why(e.Error, "", "")
+		return "fails, next attempt at " + until + ": " + describe.Why(e.Error, "", "")
 	case rehearsal.Snoozes:
 		return "snoozes until " + until
 	case rehearsal.Waits:

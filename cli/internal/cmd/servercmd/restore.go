@@ -22,8 +22,8 @@ type restoreOptions struct {
 func restoreCommand() cmdkit.Command {
 	var opts restoreOptions
 	return cmdkit.Command{
-		Name: "restore", Argument: "FILE", Usage: "make the data directory of a single node from a backup; - is standard input",
-		Notes:   "The node then runs nothing until belfry cluster resume. For a cluster, see --restore of belfry node.",
+		Name: "restore", Argument: "FILE", Usage: "create the data directory of a single node from a backup; - is standard input",
+		Notes:   "The node starts in recovery mode, and runs nothing until belfry cluster resume. For a cluster, see --restore of belfry node.",
 		Example: "belfry restore belfry.tar --data /var/lib/belfry\nbelfry up --data /var/lib/belfry\nbelfry cluster resume --overdue run",
 		Flags:   append(bind.Flags{bind.String(&opts.dataDir, "data", "empty `DIR` for all data").Required()}, opts.log.flags()...),
 		Run:     opts.run,
@@ -54,7 +54,7 @@ func (o *restoreOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	s.Term.Note("%s has the backup of %s: start it with \"belfry up --data %s%s\"; nothing runs until \"belfry cluster resume\"",
 		cfg.DataDir, file.Manifest.Time, cfg.DataDir, cmdkit.PrefixFlag(cfg.Prefix))
 	if file.Manifest.Closed {
-		s.Term.Note("it is closed, with a cluster key of its own; tokens that were deleted after the backup are valid again: delete them again")
+		s.Term.Note("authentication is on, with a new cluster key; tokens that were deleted after the backup are valid again: delete them again")
 	}
 	return nil
 }

@@ -57,13 +57,13 @@ type workerOptions struct {
 }
 
 func (o *workerOptions) flags() bind.Flags {
-	idle := bind.IntFlag("idle-workers", "let at most `N` idle workers hold a connection, such as to a database; 0 for none").
+	idle := bind.IntFlag("idle-workers", "let at most `N` idle workers keep a connection open, such as to a database; 0 for none").
 		DefaultText("twice the base number of --slots")
 	return bind.Flags{slotsFlag(&o.slots), bind.Into(&o.idle, idle, readIdleWorkers)}
 }
 
 func slotsFlag(field *int) bind.Flag {
-	return bind.Int(field, "slots", "execute at most `N` runs at a time; 0 fits this machine, and adds slots beside long runs").DefaultText("0")
+	return bind.Int(field, "slots", "execute at most `N` runs at a time; 0 chooses a number for this machine, and adds slots while long runs occupy them").DefaultText("0")
 }
 
 func readIdleWorkers(v bind.Value) (*int, error) {

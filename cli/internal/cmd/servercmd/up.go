@@ -32,7 +32,7 @@ func upCommand() cmdkit.Command {
 		Flags: slices.Concat(
 			bind.Flags{opts.server.dataFlag()},
 			opts.server.flags(),
-			bind.Flags{bind.Bool(&opts.hold, "hold", "run nothing until belfry cluster resume: for an older copy of a data directory")},
+			bind.Flags{bind.Bool(&opts.hold, "hold", "start in recovery mode, which runs nothing until belfry cluster resume; use it for an older copy of a data directory")},
 		).Record(&opts.server.given),
 		Run: opts.run,
 	}
@@ -75,18 +75,18 @@ func (o *serverOptions) dataFlag() bind.Flag {
 func (o *serverOptions) flags() bind.Flags {
 	listeners := bind.Flags{
 		bind.String(&o.cfg.NATSAddr, "nats-addr", "`ADDRESS` for NATS, where clients connect").Default("127.0.0.1:4222").Given(&o.natsAddrGiven),
-		bind.String(&o.cfg.HTTPAddr, "http-addr", "`ADDRESS` for HTTP: health, metrics, status").Default(connection.DefaultHTTPAddr),
+		bind.String(&o.cfg.HTTPAddr, "http-addr", "`ADDRESS` for HTTP: the web UI, the API, health checks and metrics").Default(connection.DefaultHTTPAddr),
 		bind.String(&o.cfg.RaftAddr, "raft-addr", "`ADDRESS` for Raft, where other nodes connect").Default("127.0.0.1:7420"),
-		bind.String(&o.cfg.URL, "url", "the `ADDRESS` of the web page as people type it, without a path, for links in messages (default: that of --http-addr)"),
+		bind.String(&o.cfg.URL, "url", "the `ADDRESS` of the web UI as people type it, without a path, for links in notifications (default: that of --http-addr)"),
 		bind.String(&o.cfg.Advertise, "advertise", "`HOST` at which the other members reach this one node; a member needs it if it listens on 0.0.0.0"),
-		bind.Lists(&o.cfg.AllowedHosts, "allowed-host", "a further `HOST` name for HTTP and Belfry's own certificate, such as belfry.prod.svc; repeat it, or use commas"),
+		bind.Lists(&o.cfg.AllowedHosts, "allowed-host", "an additional `HOST` name for HTTP and Belfry's own certificate, such as belfry.prod.svc; repeat it, or use commas"),
 		bind.Lists(&o.cfg.TrustedProxies, "trusted-proxy",
 			"IP `ADDRESS` or network of a reverse proxy, such as 10.0.0.0/24: logs then name the caller in its X-Forwarded-For; it grants nothing; repeat it, or use commas"),
-		bind.Bool(&o.cfg.Login, "login", "close this Belfry, so that every caller needs a token: make cluster.key in the data directory if it has none"),
+		bind.Bool(&o.cfg.Login, "login", "enable authentication, so that every caller needs a token; this creates cluster.key in the data directory if it is missing"),
 		bind.String(&o.cfg.ClusterKey, "cluster-key", "read the cluster key from `FILE`, such as a mounted secret (default: cluster.key in the data directory)"),
 		bind.String(&o.cfg.ExecutorsKey, "executors-key", "read the key of executors from `FILE`; give all nodes the same one (default: the nodes make one)"),
 		bind.String(&o.cfg.SecretsKey, "secrets-key", "read the key of stored secrets from `FILE`; give all nodes the same one (default: secrets.key in the data directory)"),
-		bind.Bool(&o.cfg.Insecure, "insecure", "stay open and unencrypted on addresses that other machines can reach; everyone who connects may then do everything"),
+		bind.Bool(&o.cfg.Insecure, "insecure", "allow authentication and encryption to be off on addresses that other machines can reach; anyone who connects then has full access"),
 		bind.String(&o.cfg.TLSCert, "tls-cert", "PEM `FILE` with the certificate for addresses that others can reach; it is read again when it changes (default: Belfry's own)"),
 		bind.String(&o.cfg.TLSKey, "tls-key", "PEM `FILE` with the private key of --tls-cert"),
 	}

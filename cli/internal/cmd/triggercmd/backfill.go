@@ -20,7 +20,7 @@ import (
 // backfillPoll is how often --wait asks for the progress.
 const backfillPoll = 500 * time.Millisecond
 
-var errNoBackfill = errors.New("the trigger has no backfill: start one with --from")
+var errNoBackfill = errors.New("the schedule has no backfill: start one with --from")
 
 type backfillOptions struct {
 	request api.TriggerBackfill
@@ -31,17 +31,17 @@ func backfillTrigger(n crud.Entity[api.Trigger]) cmdkit.Command {
 	var opts backfillOptions
 	in := &opts.request
 	return cmdkit.Command{
-		Name: "backfill", ChangesMany: true, Usage: "run the occurrences of a past time, oldest first, one at a time", Argument: n.Argument, Example: n.Example("backfill"),
-		Notes: "Times without an offset are local to the trigger. Both ends are inclusive.",
+		Name: "backfill", ChangesMany: true, Usage: "run a schedule for the due times of a past period, oldest first, one at a time", Argument: n.Argument, Example: n.Example("backfill"),
+		Notes: "Times without an offset are in the schedule's time zone. Both ends are inclusive.",
 		Flags: bind.Flags{
 			bind.Time(&in.From, "from", "the first `TIME` or date, or a duration ago such as 30d"),
-			bind.Time(&in.To, "to", "the last `TIME`, or a duration ago; a date counts to its end (default: now)"),
-			bind.Bool(&in.Missing, "missing", "only the times that trigger ledger shows as missing: without a success or an open run"),
+			bind.Time(&in.To, "to", "the last `TIME`, or a duration ago; a date includes that whole day (default: now)"),
+			bind.Bool(&in.Missing, "missing", "only the due times that trigger ledger shows as missing: those without a successful or unfinished run"),
 			bind.Bool(&in.IgnoreOtherRuns, "ignore-other-runs", "with --missing: start although other runs may have done the work; --dry-run names them"),
-			bind.Bool(&in.DryRun, "dry-run", "only count the occurrences"),
-			bind.Bool(&in.IfMissed, "if-missed", "only if run failures still has this --from and --to as a remedy"),
-			bind.Bool(&in.Cancel, "cancel", "end the backfill that is under way"),
-			bind.Bool(&opts.wait, "wait", "show the progress until it has ended; alone, of the backfill that is under way"),
+			bind.Bool(&in.DryRun, "dry-run", "only count the due times"),
+			bind.Bool(&in.IfMissed, "if-missed", "start only if run failures still suggests this --from and --to"),
+			bind.Bool(&in.Cancel, "cancel", "cancel the backfill that is in progress"),
+			bind.Bool(&opts.wait, "wait", "show the progress until the backfill has ended; without other flags, wait for the backfill in progress"),
 		},
 		Run: opts.run,
 	}
@@ -102,9 +102,9 @@ func printBackfilled(s *cmdkit.Session, in api.TriggerBackfill, b api.Backfilled
 	case in.Cancel: // the response is the same if it had ended before
 		return s.Term.Print("the backfill starts no more runs\n")
 	case b.Count == 0 && in.Missing:
-		return s.Term.Print("nothing is missing in that time\n")
+		return s.Term.Print("nothing is missing in that period\n")
 	case b.Count == 0:
-		return s.Term.Print("no occurrences in that time\n")
+		return s.Term.Print("no due times in that period\n")
 	case in.DryRun:
 		defer cmdkit.NoteWarnings(s, b.Note)
 		return s.Term.Print("would run ", occurrences(b), "\n")
@@ -133,7 +133,7 @@ func awaitBackfill(ctx context.Context, s *cmdkit.Session, id string) error {
 	name := render.ShellWord(s.Arg())
 	switch {
 	case errors.Is(err, context.Canceled):
-		return fmt.Errorf("interrupted: the backfill goes on, belfry trigger backfill %s --cancel ends it", name)
+		return fmt.Errorf("interrupted: the backfill continues, belfry trigger backfill %s --cancel ends it", name)
 	case err != nil:
 		return err
 	case b == nil:

@@ -24,14 +24,14 @@ type ledgerOptions struct {
 func ledgerOfTrigger() cmdkit.Command {
 	var opts ledgerOptions
 	return cmdkit.Command{
-		Name: "ledger", Usage: "show what became of each time that was due, with totals and changes", Argument: "NAME_OR_ID",
+		Name: "ledger", Usage: "show the outcome of each due time of a schedule, with totals and changes", Argument: "NAME_OR_ID",
 		Example: "belfry trigger ledger Payroll\nbelfry trigger ledger Payroll --from 2026-11-01 --to 2026-11-30 --csv > november.csv",
-		Notes:   "Times without an offset are local to the trigger. Both ends are inclusive. A deleted trigger needs its id.",
+		Notes:   "Times without an offset are in the schedule's time zone. Both ends are inclusive. For a deleted schedule, give its id.",
 		Flags: bind.Flags{
 			bind.Time(&opts.request.From, "from", "the first `TIME` or date, or a duration ago such as 30d (default: the start of the month)"),
-			bind.Time(&opts.request.To, "to", "the last `TIME`, or a duration ago; a date counts to its end (default: now)"),
-			bind.Bool(&opts.all, "all", "all pages of 1000 rows; -o json writes one page to a line"),
-			bind.Bool(&opts.csv, "csv", "write the whole period as CSV, with the seal of the log"),
+			bind.Time(&opts.request.To, "to", "the last `TIME`, or a duration ago; a date includes that whole day (default: now)"),
+			bind.Bool(&opts.all, "all", "fetch all pages of 1000 rows; -o json prints one page per line"),
+			bind.Bool(&opts.csv, "csv", "write the whole period as CSV, with the log checksum"),
 		},
 		Run: opts.run,
 	}

@@ -34,8 +34,8 @@ type pauseOptions struct {
 
 func pauseTrigger(n crud.Entity[api.Trigger]) cmdkit.Command {
 	opts := pauseOptions{entity: n, verb: "pause", mark: pausedTogether, selects: func(t api.Trigger) bool { return bool(t.Active) }}
-	cmd := opts.command("stop the schedule until it is resumed; runs that have started go on", "every active schedule, until resume --all; items still run")
-	cmd.Flags = slices.Insert(cmd.Flags, 0, crud.UntilFlag(&opts.request.Until, "local to the trigger unless it has an offset"))
+	cmd := opts.command("pause a schedule until you resume it; runs in progress continue", "pause every active schedule, until resume --all; scheduled items still run")
+	cmd.Flags = slices.Insert(cmd.Flags, 0, crud.UntilFlag(&opts.request.Until, "in the schedule's time zone unless it has an offset"))
 	return cmd
 }
 
@@ -43,8 +43,8 @@ func resumeTrigger(n crud.Entity[api.Trigger]) cmdkit.Command {
 	opts := pauseOptions{entity: n, verb: "resume", selects: func(t api.Trigger) bool {
 		return bool(t.Active) || strings.HasPrefix(t.PauseReason, pausedTogether)
 	}}
-	return opts.command("continue the schedule from now",
-		"every schedule that pause --all has paused, or that waits because the clock was ahead; other paused ones stay paused")
+	return opts.command("resume a schedule from now on",
+		"resume every schedule that pause --all has paused, or that waits because the clock was ahead; other paused ones stay paused")
 }
 
 func (o *pauseOptions) command(usage, usageOfAll string) cmdkit.Command {
@@ -56,7 +56,7 @@ func (o *pauseOptions) command(usage, usageOfAll string) cmdkit.Command {
 	cmd.Run = func(ctx context.Context, s *cmdkit.Session) error {
 		switch {
 		case o.all == (s.Arg() != ""):
-			return cmderr.Usagef("%s takes the name or id of a trigger, or --all: see %s --help", o.verb, s.Command)
+			return cmderr.Usagef("%s takes the name or id of a schedule, or --all: see %s --help", o.verb, s.Command)
 		case o.all:
 			return o.changeAll(ctx, s)
 		}

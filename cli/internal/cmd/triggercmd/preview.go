@@ -22,7 +22,7 @@ const nextShown = 3
 func explainSchedule(ctx context.Context, s *cmdkit.Session, t api.Trigger) {
 	preview, err := client.Call[api.Previewed](ctx, s.Conn, "trigger.preview", api.Preview{ID: t.ID, Count: new(nextShown)})
 	if err != nil {
-		s.Term.Note("the trigger is stored, but its next times can't be shown: %v", err)
+		s.Term.Note("the schedule is stored, but its next times can't be shown: %v", err)
 		return
 	}
 
@@ -64,15 +64,15 @@ func previewTrigger(example string) cmdkit.Command {
 	var opts previewOptions
 	in := &opts.request
 	return cmdkit.Command{
-		Name: "preview", Usage: "show the schedule of a trigger, or an expression, in words, and its next times in UTC",
+		Name: "preview", Usage: "describe a schedule or a cron expression in words, and show its next due times in UTC",
 		Argument: "[NAME_OR_ID_OR_EXPRESSION]",
 		Example:  example,
 		Flags: bind.Flags{
-			bind.String(&in.CronSchedule, "cron", "an `EXPRESSION`, as for create").Given(&opts.cronGiven),
+			bind.String(&in.CronSchedule, "cron", "a cron `EXPRESSION`, as for create").Given(&opts.cronGiven),
 			bind.String(&in.TimeZone, "time-zone", "its `ZONE`, as for create"),
 			bind.Ref(&in.Calendar, "calendar", "a calendar, by `NAME_OR_ID`, as for create"),
 			bind.String(&in.OnClosed, "on-closed", "`WHAT` to do on a closed day: skip or next"),
-			bind.OptionalInt(&in.Count, "count", "`N` times, up to 1000").DefaultText(strconv.Itoa(api.PreviewDefault)),
+			bind.OptionalInt(&in.Count, "count", "show `N` due times, up to 1000").DefaultText(strconv.Itoa(api.PreviewDefault)),
 			bind.Time(&in.From, "from", "show times after `TIME`, from a date on, or after a duration from now such as +30d (default: now)"),
 		},
 		Run: opts.run,
@@ -83,7 +83,7 @@ func (o *previewOptions) run(ctx context.Context, s *cmdkit.Session) (err error)
 	in := o.request
 	switch {
 	case o.cronGiven == (s.Arg() != ""):
-		return cmderr.Usagef("preview takes the name or id of a trigger, or --cron: see belfry trigger preview --help")
+		return cmderr.Usagef("preview takes the name or id of a schedule, or --cron: see belfry trigger preview --help")
 	case isExpression(s.Arg()):
 		in.CronSchedule = s.Arg()
 	case s.Arg() != "":

@@ -41,7 +41,7 @@ func createTrigger(n crud.Entity[api.Trigger]) cmdkit.Command {
 
 		name, _ := n.Form.Fields["name"].(string)
 		if _, err := s.Conn.Ask(ctx, "trigger", "get", api.Get{Name: name}); api.Is(err, api.Ambiguous) {
-			s.Term.Note("another trigger has this name, and each keeps its schedule: delete one of them. With --id, a repeated create makes no second one")
+			s.Term.Note("another schedule has this name, and both will run: delete one of them. With --id, running create twice makes only one schedule")
 		}
 		return nil
 	}
@@ -54,10 +54,10 @@ func runTrigger(n crud.Entity[api.Trigger]) cmdkit.Command {
 		wait    runwait.Options
 	}
 
-	cmd := n.Command("run", "run it now, besides its schedule")
+	cmd := n.Command("run", "start a manual run of a schedule now")
 	cmd.Flags = append(bind.Flags{
 		bind.RunData(&opts.request.Data),
-		bind.OptionalString(&opts.request.Overlap, "overlap", "`WHAT` to do if another run of the trigger has not ended: skip fails, allow runs both (default: the trigger's)"),
+		bind.OptionalString(&opts.request.Overlap, "overlap", "`WHAT` to do if the schedule has an unfinished run: skip refuses, allow runs both (default: the schedule's setting)"),
 	}, opts.wait.Flags()...)
 	cmd.Run = func(ctx context.Context, s *cmdkit.Session) (err error) {
 		opts.request.ID, err = s.Conn.Target(ctx, n.Name, s.Arg())
@@ -72,9 +72,9 @@ func runTrigger(n crud.Entity[api.Trigger]) cmdkit.Command {
 func listFilter() crud.Filter {
 	var in api.TriggerList
 	return crud.Filter{Request: &in, Page: &in.List, Flags: bind.Flags{
-		bind.OptionalBool(&in.Active, "active", "only active triggers; --active=false for paused ones"),
+		bind.OptionalBool(&in.Active, "active", "only active schedules; --active=false for paused ones"),
 		crud.FunctionFilter(&in.Function),
-		bind.String(&in.TimeZone, "time-zone", "of the time `ZONE`, such as Europe/Berlin"),
+		bind.String(&in.TimeZone, "time-zone", "only schedules in this time `ZONE`, such as Europe/Berlin"),
 		crud.NameFilter(&in.Name),
 	}}
 }

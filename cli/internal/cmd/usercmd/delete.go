@@ -23,12 +23,12 @@ type deleteOptions struct {
 func deleteUser(n crud.Entity[api.User]) cmdkit.Command {
 	var opts deleteOptions
 	cmd := n.Command("delete", "delete one user, and hand their work over to another",
-		bind.String(&opts.request.HandOverTo, "hand-over-to", "the id of the `USER` who gets the triggers, rules, hooks, items, runs and approvals"),
+		bind.String(&opts.request.HandOverTo, "hand-over-to", "the id of the `USER` who gets the schedules, rules, webhooks, items, runs and approvals"),
 		bind.Bool(&opts.request.DryRun, "dry-run", "only show what depends on the user"),
 		bind.Yes(&opts.yes),
 		bind.IfRevision(&opts.request.IfRevision),
 	)
-	cmd.Notes = "If a hand-over is interrupted, repeat the command. It also works for a deleted user whom approvals still name."
+	cmd.Notes = "If a hand-over is interrupted, run the command again. It also works for a deleted user whom approvals still name."
 	cmd.ChangesMany = true
 	cmd.Run = opts.run
 	return cmd
@@ -91,7 +91,7 @@ func deleteToEnd(ctx context.Context, s *cmdkit.Session, in api.UserDelete) (api
 
 		latest, err = askToDelete(ctx, s, in)
 		if err != nil {
-			return response, fmt.Errorf("%s is locked out, and the hand-over continues when you repeat the command: %w", in.ID, err)
+			return response, fmt.Errorf("%s is locked out, and the hand-over continues when you run the command again: %w", in.ID, err)
 		}
 	}
 
@@ -118,8 +118,8 @@ func describeWork(in api.UserDelete, w *api.UserWork) string {
 		owner = "from " + in.ID + " to " + in.HandOverTo
 	}
 	counts := []string{
-		render.Count(w.Triggers, "trigger"), render.Count(w.Rules, "rule"), render.Count(w.Hooks, "hook"),
-		render.Count(w.Items, "item"), render.Count(w.Runs, "open run"), render.Count(w.Approvals, "approval"),
+		render.Count(w.Triggers, "schedule"), render.Count(w.Rules, "rule"), render.Count(w.Hooks, "webhook"),
+		render.Count(w.Items, "item"), render.Count(w.Runs, "unfinished run"), render.Count(w.Approvals, "approval"),
 	}
 
 	text := owner + ": " + strings.Join(counts, ", ") + "\n"

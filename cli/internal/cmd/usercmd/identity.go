@@ -12,7 +12,7 @@ import (
 )
 
 func identityCommand() cmdkit.Command {
-	return cmdkit.Group("identity", "the single sign-on accounts that log in as a user", linkIdentity(), listIdentities(), unlinkIdentity())
+	return cmdkit.Group("identity", "manage the single sign-on (SSO) accounts that log in as a user", linkIdentity(), listIdentities(), unlinkIdentity())
 }
 
 func linkIdentity() cmdkit.Command {
@@ -25,7 +25,7 @@ func linkIdentity() cmdkit.Command {
 			"belfry user identity link ann --issuer https://example.okta.com --subject 00u5t60iloOHN9pBi0h7",
 		Flags: bind.Flags{
 			bind.String(&in.Issuer, "issuer", "the provider's `URL`, exactly as in --oidc-issuer; needs --subject"),
-			bind.String(&in.Subject, "subject", "the person's `SUB` claim, in place of IDENTITY; needs --issuer"),
+			bind.String(&in.Subject, "subject", "the person's `SUB` claim, instead of IDENTITY; needs --issuer"),
 		},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
 			switch args := s.Args; {

@@ -16,7 +16,7 @@ import (
 )
 
 func tokenCommand() cmdkit.Command {
-	return cmdkit.Group("token", "the tokens with which a user logs in", createToken(), listTokens(), deleteToken())
+	return cmdkit.Group("token", "manage the tokens with which a user logs in", createToken(), listTokens(), deleteToken())
 }
 
 func createToken() cmdkit.Command {
@@ -27,13 +27,13 @@ func createToken() cmdkit.Command {
 		dataDir *string
 	}
 	return cmdkit.Command{
-		Name: "create", Usage: "make a token and print it, this one time", Argument: "[USER]", Notes: forAnotherUser,
+		Name: "create", Usage: "create a token, and print it once", Argument: "[USER]", Notes: forAnotherUser,
 		Example: "belfry user token create ann --name laptop --expires 90d\nbelfry user token create shop --only item.create,item.cancel\n" +
 			"belfry user token create admin --name backups --only cluster.backup\nbelfry user token create admin --data belfry-data",
 		Flags: bind.Flags{
-			bind.String(&opts.name, "name", "`TEXT` that tells what the token is for").Default("command line"),
+			bind.String(&opts.name, "name", "a `TEXT` that says what the token is for").Default("command line"),
 			bind.String(&opts.expires, "expires", "a `DURATION` such as 90d, or a time (default: never)"),
-			bind.Into(&opts.only, bind.StringsFlag("only", "narrow the token to a `LIST` of operations, with commas between (default: all that the role allows)"), parseOperations),
+			bind.Into(&opts.only, bind.StringsFlag("only", "narrow the token to a comma-separated `LIST` of operations (default: all that the role allows)"), parseOperations),
 			bind.LocalNode(&opts.dataDir),
 		},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
@@ -46,7 +46,7 @@ func createToken() cmdkit.Command {
 			return cmdkit.PrintResponse(s, raw, func(made api.NewTokenInfo) error {
 				defer cmdkit.NoteWarnings(s, made.Note)
 				if s.Term.IsTerminal(s.Term.Out) {
-					defer s.Term.Note(`Belfry shows this token only once: "belfry login" keeps it`)
+					defer s.Term.Note(`Belfry shows this token only once: "belfry login" saves it`)
 				}
 				return s.Term.Print(made.Token, "\n")
 			})
@@ -97,7 +97,7 @@ func deleteToken() cmdkit.Command {
 		Name: "delete", Usage: "revoke a token, a session or a link, and end its connections", Argument: "[USER] ID", SeveralArguments: true,
 		Notes:   "ID is the id that list shows. With - in its place, the command asks for the token itself. " + forAnotherUser,
 		Example: "belfry user token delete ann 3f9a1c07b2e4\nbelfry user token delete -\nbelfry user token delete ann --all",
-		Flags:   bind.Flags{bind.Bool(&in.All, "all", "revoke all tokens, sessions and links of USER at once, in place of ID")},
+		Flags:   bind.Flags{bind.Bool(&in.All, "all", "revoke all tokens, sessions and links of USER at once, instead of one ID")},
 		Run:     func(ctx context.Context, s *cmdkit.Session) error { return revoke(ctx, s, in) },
 	}
 }
@@ -131,7 +131,7 @@ func revoke(ctx context.Context, s *cmdkit.Session, in api.TokenDelete) (err err
 func linkCommand() cmdkit.Command {
 	var dataDir *string
 	return cmdkit.Command{
-		Name: "link", Usage: "make a link that logs a user in on the page, once", Argument: "[USER]", Notes: forAnotherUser,
+		Name: "link", Usage: "create a link that logs a user in to the web UI, once", Argument: "[USER]", Notes: forAnotherUser,
 		Example: "belfry user link ann\nbelfry user link admin --data belfry-data",
 		Flags:   bind.Flags{bind.LocalNode(&dataDir)},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {

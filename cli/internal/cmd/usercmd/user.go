@@ -20,9 +20,9 @@ import (
 // Command is belfry user.
 func Command() cmdkit.Command {
 	n := crud.Of[api.User](eventlog.EntityUser, nil)
-	n.Form.Parse("permissions", bind.StringFlag("permissions", "`LIST` with commas between: reports,mail"), func(v bind.Value) (any, error) { return v.List(), nil })
+	n.Form.Parse("permissions", bind.StringFlag("permissions", "a comma-separated `LIST`, such as reports,mail"), func(v bind.Value) (any, error) { return v.List(), nil })
 	n.Form.Bind("is_superuser",
-		n.Form.Into("is_superuser", bind.BoolFlag("superuser", "may do everything; --superuser=false takes that right away").Alias("is-superuser"), crud.Bool),
+		n.Form.Into("is_superuser", bind.BoolFlag("superuser", "make the user a superuser, who may do everything; --superuser=false takes that right away").Alias("is-superuser"), crud.Bool),
 		bind.StringsFlag("field", "any other field, `KEY=JSON`; repeat it for more: --field 'plan=\"pro\"' --field seats=5").
 			OnValue(func(v bind.Value) error { return addFields(n.Form.Fields, v.Texts) }),
 	)
@@ -41,8 +41,8 @@ func Command() cmdkit.Command {
 
 func setRole() cmdkit.Command {
 	return cmdkit.Command{
-		Name: "set-role", Usage: "say what a user may do", Argument: "USER ROLE", SeveralArguments: true, Example: "belfry user set-role ann viewer",
-		Notes: "The roles are \"none\" (answers approvals), viewer (sees no contents), sender (sends messages and signals), " +
+		Name: "set-role", Usage: "set the role of a user", Argument: "USER ROLE", SeveralArguments: true, Example: "belfry user set-role ann viewer",
+		Notes: "The roles are \"none\" (answers approvals), viewer (sees no payloads), sender (sends messages and signals), " +
 			"auditor (reads everything), operator (also pauses, resumes, starts, cancels and reruns), editor (changes code) " +
 			"or maintainer (also changes work that runs as others).",
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
