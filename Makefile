@@ -147,7 +147,8 @@ lint: ## check format, the linters of .golangci.yml with vet, and those of new P
 	GOOS=linux $(GO) vet -C testing/bench/burst .
 	GOOS=linux $(GO) vet -C testing/internal/kubernetes .
 
-generate: ## write all that follows from node/api: OpenAPI, the reference, and the types of clients
+generate: ## write all that follows from the code: OpenAPI, the manual's reference, and the types of clients
+	$(GO) test ./cli -run TestTheReferenceFollowsTheCommands -update
 	$(GO) test ./testing/reference -update
 	$(MAKE) --no-print-directory ui
 
