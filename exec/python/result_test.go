@@ -61,7 +61,7 @@ func TestResultsThatAreNotJSON(t *testing.T) {
 		"not a number":             {`return [float("nan")]`, "result[0]: nan is not JSON"},
 		"infinity":                 {`return {"x": float("-inf")}`, "result.x: -inf is not JSON"},
 		"a number key":             {`return {"a": {1: "x"}}`, "result.a: a key is an int, not a string"},
-		"a list that holds itself": {"a = []\na.append(a)\nreturn a", "nested deeper than 500 levels, or holds itself"},
+		"a list that holds itself": {"a = []\na.append(a)\nreturn a", "nested deeper than 500 levels, or contains itself"},
 		"600 nested lists":         {"a = []\nfor _ in range(600): a = [a]\nreturn a", "nested deeper than 500 levels"},
 		"a lone surrogate":         {`return {"a": "\ud800"}`, "lone surrogate"},
 		"a generator":              {"def rows(): yield 1\nreturn rows()", "a generator is not JSON, and its body did not run"},

@@ -88,7 +88,7 @@ func TestScheduleRejectsInvalidArguments(t *testing.T) {
 		`schedule("f", after=1, name=5)`:                   "TypeError: name must be a string",
 		`schedule("f", after=1, data={"a":{1:2}})`:         "TypeError: data.a: a key is an int",
 		`schedule("f", after=1, data={"a":"x"*300000})`:    "ValueError: the data is 300008 bytes",
-		`schedule("f", after=1, name="a\ud800")`:           "TypeError: the name holds text with a lone surrogate",
+		`schedule("f", after=1, name="a\ud800")`:           "TypeError: the name contains a string with a lone surrogate",
 		`schedule("f", after=10**400)`:                     "ValueError: after must be 0 seconds",
 		`[schedule("f", after=1), schedule("f", after=2)]`: "ValueError: this run has scheduled 'f' before",
 	} {

@@ -165,7 +165,7 @@ class Failures(unittest.TestCase):
         self.fails(execute, "after a replay", results={"mail": None})
 
     def test_a_run_that_cannot_end(self):
-        self.fails(lambda _: wait_for("go"), "for ever for the signal go", signals=["og"])
+        self.fails(lambda _: wait_for("go"), "forever for the signal go", signals=["og"])
         self.fails(lambda _: call("mail"), 'results={"mail"')
         self.fails(Mock(side_effect=valstorm.Snooze()), "snoozed 1000 times")
 
@@ -195,7 +195,7 @@ class Files(unittest.TestCase):
             play(str(self.save(code)))
 
     def test_a_file_without_execute_or_with_steps_outside_of_it(self):
-        with self.assertRaisesRegex(TypeError, "lacks execute"):
+        with self.assertRaisesRegex(TypeError, "has no execute"):
             play(self.save(""))
         with self.assertRaisesRegex(RuntimeError, "belong inside execute"):
             play(self.save("import valstorm\nvalstorm.sleep(1)"))

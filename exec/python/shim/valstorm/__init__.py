@@ -1,11 +1,11 @@
-"""Every function can import this package, without installing anything.
+"""The calls that a function's code can use. Every function can import this package without installing it.
 
     from valstorm.models import User
     from valstorm import run          # the current run: run.id, run.attempt, …
-    from valstorm import schedule     # schedules a run of a function
+    from valstorm import schedule     # creates a scheduled item
     from valstorm import Retry, Fail  # raise Retry to try again later, Fail to give up
     from valstorm import Snooze       # raise it to come back later, without a failure
-    from valstorm import step, sleep, wait_for, call, call_each, now  # work that lasts
+    from valstorm import step, sleep, wait_for, call, call_each, now  # durable steps
     from valstorm import aio          # the same calls for await
     from valstorm import before_run, after_run  # hooks around each attempt
 """

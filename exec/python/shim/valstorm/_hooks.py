@@ -22,13 +22,20 @@ registered: list[Registration] = []
 
 
 def before_run(hook: Hook) -> Hook:
-    """Calls `hook()` before each attempt. An exception fails the attempt, and execute is not called."""
+    """Registers `hook()` to be called before each attempt. It returns the hook, so it works as a decorator.
+
+    The hook may be an `async` function. If it raises, the attempt fails and `execute` is not called.
+    """
     _register("before", hook)
     return hook
 
 
 def after_run(hook: Hook) -> Hook:
-    """Calls `hook()` after each attempt, like a `finally` around execute. The last registered hook runs first."""
+    """Registers `hook()` to be called after each attempt, like a `finally` around `execute`.
+
+    It returns the hook, so it works as a decorator. The hook may be an `async` function. The last registered hook runs
+    first. If a hook raises after `execute` has returned, the attempt fails.
+    """
     _register("after", hook)
     return hook
 

@@ -83,7 +83,7 @@ def encode(value: object, of: Value = RESULT) -> bytes:
     except _Flaw as flaw:
         raise of.not_json("%s%s: %s; %s" % (of.name, "".join(reversed(flaw.path)), flaw.why, _ALLOWED)) from None
     except UnicodeEncodeError:
-        raise of.not_json("the %s holds text with a lone surrogate, which is not Unicode" % of.name) from None
+        raise of.not_json("the %s contains a string with a lone surrogate, which is not Unicode" % of.name) from None
     except RecursionError:
         raise of.not_json("the %s is nested too deeply" % of.name) from None
     except (TypeError, ValueError) as err:
@@ -125,7 +125,7 @@ def _check(value: object, depth: int) -> None:
     if kind in _SCALARS:
         return
     if depth > DEPTH_MAX:
-        raise _Flaw("nested deeper than %d levels, or holds itself" % DEPTH_MAX)
+        raise _Flaw("nested deeper than %d levels, or contains itself" % DEPTH_MAX)
     if isinstance(value, dict):
         for key, item in value.items():
             if not isinstance(key, str):

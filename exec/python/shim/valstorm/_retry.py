@@ -1,4 +1,4 @@
-"""Exceptions with which code decides whether and when a run is tried again."""
+"""Exceptions with which code decides whether and when a run is retried."""
 
 import re
 from math import ceil, isnan
@@ -13,14 +13,16 @@ _NUMBER = r"\d+(\.\d+)?"
 
 
 class Retry(Exception):
-    """Ends the attempt as failed, and says when the next one begins.
+    """Raise it to end the attempt as failed, and to choose when the next attempt starts.
 
         raise Retry(after=response.headers.get("Retry-After"))
 
-    after: a timedelta, seconds, a duration such as "90s" or "5 minutes", a time, a Unix time, or the value of a
-    header such as Retry-After or X-RateLimit-Reset. At most 30 days.
-    If it is None, the function's `retry` sets the delay. `retry` also sets
-    the number of attempts: if the last one raises Retry, the run has failed.
+    `after` is a timedelta, seconds, a duration such as "90s" or "5 minutes", a time, a Unix time in seconds or
+    milliseconds, or the value of a header such as `Retry-After` or `X-RateLimit-Reset`. Unix times begin at
+    1,000,000,000. A delay of more than 30 days counts as 30 days, and a time in the past means at once. Without
+    `after`, the backoff of the function's `retry` setting applies.
+
+    Only `retry` sets the number of attempts, which is one by default. A `Retry` in the last attempt fails the run.
     """
 
     def __init__(self, message="the code asks for another attempt", *, after=None):
@@ -30,13 +32,20 @@ class Retry(Exception):
 
 
 class Snooze(Retry):
-    """Ends the attempt without a failure: the run comes back later, and uses none of its retries.
+    """Raise it to end the attempt without a failure. The run continues later, and uses none of its retries.
 
         raise Snooze(after=response.headers.get("Retry-After"))
 
-    after: as in Retry. hold says which other runs wait as long. "group": those of the run's group, else of its
-    limit, else of its function. "limit": those of its limit, else of its function. None: no others.
-    After 1,000 snoozes in a row, the next one counts as a Retry.
+    `after` is as for `Retry`. Without it, or with a string that is not a delay, the backoff of `retry` applies. `hold`
+    says which other runs are blocked for the same time:
+
+    - `"group"`: the runs of the same group of the function's limit. Without groups, all runs of the limit. Without a
+      limit, all runs of the function.
+    - `"limit"`: all runs of the limit. Without a limit, all runs of the function.
+    - `None`: no other runs. Use it to poll, for example until an export is ready.
+
+    From the second snooze in a row, a snooze lasts at least a second. After 1,000 snoozes in a row, the next one counts
+    as a `Retry`.
     """
 
     def __init__(
@@ -56,7 +65,7 @@ class Snooze(Retry):
 
 
 class Fail(Exception):
-    """Ends the run as failed, whatever `retry` says: another attempt would not help."""
+    """Raise it to fail the run at once, without the retries that the function's `retry` setting allows."""
 
 
 def _milliseconds(after):

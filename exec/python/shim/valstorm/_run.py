@@ -8,7 +8,7 @@ def _attempt_number(spec: dict, field: str) -> "int | None":
 
 
 class Source:
-    """What has started a run: `kind` is "item", "trigger" or "call", `id` is its id."""
+    """What has started a run. `kind` is "item", "trigger" (a schedule) or "call", and `id` is its id."""
 
     __slots__ = ("kind", "id")
 
@@ -29,10 +29,10 @@ class Source:
 
 
 class Run:
-    """The current run. Outside of a run, all fields are None.
+    """The current run. Outside of a run, all fields are `None`.
 
-    All runs of a process use the same object, so code can write `from valstorm import run` at the top
-    of its module."""
+    All runs of a process use the same object, so you can write `from valstorm import run` at the top of a module.
+    """
 
     __slots__ = ("_spec",)
 
@@ -46,59 +46,61 @@ class Run:
 
     @property
     def attempt(self):
-        """The number of this attempt, from 1."""
+        """The number of this attempt, from 1. Snoozed attempts count too."""
         return _attempt_number(self._spec, "attempt")
 
     @property
     def max_attempts(self):
-        """The number of the last attempt that `retry` allows. If that attempt raises, the run has failed.
-        None if the node has an older version that does not send it."""
+        """The number of the last attempt that `retry` allows. If that attempt raises, the run fails. It grows by one
+        with each snooze and each attempt that was lost with its executor. `None` if the node is too old to send it."""
         return _attempt_number(self._spec, "max_attempts")
 
     @property
     def scheduled_for(self):
-        """When the run was due: an aware datetime in UTC."""
+        """The run's due time, as an aware datetime in UTC."""
         return _time(self._spec.get("scheduled_for"))
 
     @property
     def first_scheduled_for(self):
-        """When the work was due first: an aware datetime in UTC. A rerun and a called run inherit it.
-        Otherwise it is `scheduled_for`."""
+        """The original due time of the work, as an aware datetime in UTC. Reruns and called runs inherit it. For other
+        runs it equals `scheduled_for`."""
         return _time(self._spec.get("first_scheduled_for")) or self.scheduled_for
 
     @property
     def time_zone(self) -> "str | None":
-        """The time zone of the trigger whose work this is, such as "Europe/Berlin". It is "UTC" for other runs."""
+        """The time zone of the run's schedule, such as "Europe/Berlin". Reruns and called runs inherit it. It is "UTC"
+        for work without a schedule."""
         return self._spec.get("time_zone", "UTC") if self._spec else None
 
     @property
     def key(self) -> "str | None":
-        """The key of the item or the run, without a number such as ~2, or None."""
+        """The idempotency key of the item or the run, without a suffix such as `~2`, or `None`."""
         return self._spec.get("key")
 
     @property
     def link(self) -> "str | None":
-        """The URL of the run's page, as for a mail that asks for an approval. None if the node is too old to send it."""
+        """The URL of the run in the web UI, for example for an e-mail that asks for an approval. It contains no secret.
+        `None` if the node is too old to send it."""
         return self._spec.get("link")
 
     @property
     def rule(self) -> "str | None":
-        """The name of the rule that has made the item, or None."""
+        """The name of the rule that has created the run's item, or `None`."""
         return self._spec.get("rule")
 
     @property
     def after(self) -> "float | None":
-        """By how many seconds that rule delays its items. It is 0 for other runs."""
+        """The number of seconds by which that rule delays its items. It is 0 for other runs."""
         return self._spec.get("after_ms", 0) / 1000 if self._spec else None
 
     @property
     def count(self) -> "int | None":
-        """For how many messages of its rule the run stands. It is 1 for other runs."""
+        """The number of messages that the rule has merged into this run. It is 1 for other runs."""
         return self._spec.get("count", 1) if self._spec else None
 
     @property
     def deadline(self):
-        """When the run times out: an aware datetime in UTC, or None."""
+        """When the run times out, as an aware datetime in UTC, or `None`."""
         spec = self._spec
         if "deadline" in spec or not spec.get("timeout_ms"):
             return _time(spec.get("deadline"))
@@ -113,26 +115,29 @@ class Run:
 
     @property
     def function_id(self):
+        """The function's id."""
         return self._spec.get("function")
 
     @property
     def function_version(self):
+        """The version of the function's code that this run uses."""
         return self._spec.get("function_version")
 
     @property
     def source(self):
-        """What has started the run: `source.kind` and `source.id`."""
+        """What has started the run. `source.kind` is "item", "trigger" (a schedule) or "call", and `source.id` is its
+        id."""
         source = self._spec.get("source")
         return source and Source(source["kind"], source["id"])
 
     @property
     def trigger(self):
-        """The id of the trigger that has started the run, or None."""
+        """The id of the schedule that has started the run, or `None`."""
         return self._id_of("trigger")
 
     @property
     def item(self):
-        """The id of the scheduled item that has started the run, or None."""
+        """The id of the scheduled item that has started the run, or `None`."""
         return self._id_of("item")
 
     def _id_of(self, kind):

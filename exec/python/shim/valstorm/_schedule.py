@@ -10,8 +10,13 @@ NAME_MAX = 200  # characters; likewise
 
 
 class ScheduleRefused(Exception):
-    """The item was not stored. `code` is an error code of the API, such as "not_found". `field` is the
-    name of the wrong field, or ""."""
+    """Raised by `schedule` when Belfry has refused the item.
+
+    - `code`: an error code of the API, such as "not_found".
+    - `field`: the name of the wrong field, or "".
+
+    If your code catches it, later attempts get the same refusal. To let a retry ask again, leave it uncaught.
+    """
 
     def __init__(self, code, message, field=""):
         super().__init__(message)
@@ -20,7 +25,7 @@ class ScheduleRefused(Exception):
 
 
 class Scheduled:
-    """A stored item."""
+    """The scheduled item that `schedule` has stored, with its `id` and its `name`."""
 
     __slots__ = ("id", "name", "_at")
 
@@ -31,7 +36,7 @@ class Scheduled:
 
     @property
     def run_date_time(self):
-        """When it is due: an aware datetime in UTC."""
+        """The item's due time, as an aware datetime in UTC."""
         from datetime import datetime
 
         return datetime.fromisoformat(self._at[:-1] + "+00:00")
@@ -59,23 +64,26 @@ class Scheduler:
         self._refusals = {}  # how many, by step and name. So the leader can replay each refusal at its place
 
     def schedule(self, function, *, at=None, after=None, data=None, name=None, key=None, again=None):
-        """Schedules one run of a function, with the user of this run. Returns when the item is stored.
+        """Creates a scheduled item, which runs a function once as the user of this run. Returns when it is stored.
 
-            schedule("send the second mail", after="3d", data={"to": "ada"})
+            valstorm.schedule("send_mail", after="3d", name="second mail", data={"to": "ada"})
 
-        function: its name, its id, or {"id": …}.
-        at: a datetime, or a time such as "2099-12-24T12:00:00Z". Without an offset, it is in UTC.
-        after: a timedelta, seconds, or a duration such as "90s", "1h30m" or "3d".
-        Give either at or after. If the time has passed, the run is due at once.
-        data: a dict of JSON, the keyword arguments of the run.
-        name: the name of the item. Defaults to the key, or else the name of the function. Within a step, a name
-        stands for one item, and so it does outside of steps. If the code schedules it again, for example in its
-        next attempt, it gets the same answer, and the stored item stays as it is.
-        key: your own name for the item, such as "lead/42/follow-up". No other open item has it.
-        again: what happens while one has it: "refuse" (the default) unless it has the same content, "keep"
-        that one, or "replace" it.
+        - `function`: its name, its id, or `{"id": …}`.
+        - `at`: a datetime, or a time such as "2099-12-24T12:00:00Z". Without an offset, it is in UTC. If the time has
+          passed, the item is due at once.
+        - `after`: a timedelta, seconds, or a duration such as "90s", "1h30m" or "3d". Give either `at` or `after`.
+        - `data`: the keyword arguments of the function, as a dict that can be written as JSON.
+        - `name`: the name of the item. Defaults to the key, or else the name of the function.
+        - `key`: an idempotency key, such as "lead/42/follow-up". Only one unfinished item can have it.
+        - `again`: what to do if an unfinished item has the key: "refuse" (the default) unless it has the same content,
+          "keep" that item, or "replace" it.
 
-        Raises ScheduleRefused if the item cannot be stored.
+        A run creates one item for each name, and each step has its own names. A later attempt, or a rerun with
+        `keep_steps`, gets the first item back and changes nothing, even if that item has moved or ended. An attempt may
+        create 1,000 items. An item does not inherit the run's time zone, priority or `first_scheduled_for`.
+
+        Raises `ScheduleRefused` if Belfry refuses the item, and `ValueError` or `TypeError` if the data is too large or
+        cannot be written as JSON. While the cluster does not respond, the call waits, at most until the run's timeout.
         """
         if self._ask is None:
             raise RuntimeError("only the code of a run can schedule: in a test, run it with valstorm.testing.play()")

@@ -1,6 +1,6 @@
-"""Steps and waits: code that goes on where it was, after a crash or a month.
+"""Durable steps and waits: code that continues where it was, after a crash or a month.
 
-The run calls execute again each time it goes on. The calls of this module then return what they returned before, and
+The run calls execute again each time it resumes. The calls of this module then return what they returned before, and
 the first one without a result does its work.
 """
 
@@ -33,8 +33,13 @@ _steps: Steps | None = None  # the worker sets it
 
 
 class StepFailed(Exception):
-    """A step or a call has failed for good. `step` is its name. `type` and `message` are those of its last error,
-    such as "ConnectionError" or "Timeout"."""
+    """Raised when a step or a called run has failed, and has no attempts left.
+
+    - `step`: the name of the step.
+    - `type` and `message`: those of its last error, such as "ConnectionError" or "Timeout".
+
+    If your code does not catch it, the run fails without another attempt.
+    """
 
     def __init__(self, step: str, type: str, message: str) -> None:
         super().__init__(step, type, message)
@@ -47,8 +52,11 @@ class StepFailed(Exception):
 
 
 class CallsFailed(StepFailed):
-    """Some runs of call_each have failed, and all have ended. `results` and `errors` have an entry for each call: its
-    result and None, or None and a StepFailed."""
+    """Raised by `call_each` when all called runs have ended and some of them have failed.
+
+    - `results`: the result of each call, or `None` for a call that failed.
+    - `errors`: a `StepFailed` for each call that failed, or `None` for a call that succeeded.
+    """
 
     def __init__(
         self, results: list[Any], errors: list[StepFailed | None], step: str = "", message: str = ""
@@ -62,8 +70,15 @@ class CallsFailed(StepFailed):
 
 
 class Signal:
-    """A signal that a run has taken: its `name`, its `data`, the id of the `user` who sent it, and the `time` of that.
-    It is always true, also without data. It equals its name: `signal == "approved"`."""
+    """A signal that `wait_for` has returned.
+
+    - `name`: the name of the signal.
+    - `data`: the JSON that was sent with it, or `None`.
+    - `user`: the id of the user who sent it.
+    - `time`: when it was sent, as an aware datetime in UTC.
+
+    A signal is always true, even without data. It equals its name, so you can write `signal == "approved"`.
+    """
 
     __slots__ = ("name", "data", "user", "time")
 
@@ -102,20 +117,32 @@ class _StandIn(str):
 
 
 def step(name: str, function: Callable[P, Any], /, *args: P.args, **kwargs: P.kwargs) -> Any:
-    """Calls function(*args, **kwargs) once in the life of the run. Returns its result as JSON gives it back.
+    """Calls `function(*args, **kwargs)` as a durable step, and stores its result.
 
         order = valstorm.step("pay", charge, card, amount=100)
 
-    If it raises, times out or crashes, it is tried again as the function's `retry` says. After the last try this
-    raises StepFailed, never the function's own exception.
+    When the run resumes, a finished step returns its stored result and does not run again. A step that was in progress
+    during a crash may run twice, so make it idempotent.
+
+    The result is returned in its JSON form, also the first time: a tuple becomes a list, and a `UUID` a string.
+    `sys.exit(0)` ends the step with the result `None`. A name that the run has used before becomes `name#2`. `function`
+    may be an `async` function.
+
+    A step that raises, times out or crashes is retried according to the function's `retry` setting. `Retry`, `Fail` and
+    `Snooze` work inside a step too. After the last attempt, `step` raises `StepFailed`, never the function's own
+    exception.
     """
     name = _step_name(name, function)
     return _result(_running().work(name, function, *args, **kwargs))
 
 
 def sleep(time: str | float | timedelta | datetime) -> None:
-    """Waits without a process: for a duration such as "3d" or "4 hours", seconds or a timedelta, or until a datetime
-    or a time such as "2099-12-24 12:00". A time without an offset is in UTC."""
+    """Suspends the run for a duration, or until a time. The run occupies no process while it waits.
+
+    `time` is a duration such as "3d" or "4 hours", a number of seconds, a timedelta, a datetime, or a time such as
+    "2099-12-24 12:00". A time without an offset is in UTC, and a time in the past ends the wait at once. A wait may
+    last up to 100 years.
+    """
     _result(_running().wait("sleep", {"kind": "sleep", **_end(time)}))
 
 
@@ -125,9 +152,18 @@ def wait_for(
     name: str | None = None,
     by: Iterable[str] | None = None,
 ) -> Signal | None:
-    """Waits without a process for one of the signals, and returns it. Returns None after the timeout, which is written
-    as for sleep. A signal that came earlier is kept until a wait_for takes it. name is that of the step, and tells
-    people whose turn it is. by lists the ids of the users whose signals count; without it, those of all users do."""
+    """Suspends the run until one of the signals arrives. Returns that `Signal`, or `None` after the timeout.
+
+        answer = valstorm.wait_for("approved", "declined", timeout="2d", by=["ada"])
+
+    - `signals`: the names of the signals to wait for. A signal that arrived earlier is kept until a `wait_for` takes
+      it.
+    - `timeout`: a duration or a time, as for `sleep`. Without it, the run waits indefinitely.
+    - `name`: the name of the step, which the web UI shows to approvers. Defaults to "wait for" and the names of the
+      signals.
+    - `by`: the ids of 1 to 100 users. Only their signals end the wait. Without it, every user who may send signals can
+      end it.
+    """
     if not signals:
         raise TypeError('wait_for takes the names of signals, such as wait_for("approved", timeout="2d")')
     if len(signals) > 1 and isinstance(signals[-1], str) and is_short_duration(signals[-1]):
@@ -145,14 +181,24 @@ def wait_for(
 
 
 def call(function: str, data: Mapping[str, Any] | None = None, *, name: str | None = None) -> Any:
-    """Runs a stored function or automation, by name or id, and waits without a process. Returns its result, or raises
-    StepFailed. name is that of the step, and defaults to the function's."""
+    """Runs a stored function or automation, suspends the run until it has ended, and returns its result.
+
+    - `function`: its name or id.
+    - `data`: its keyword arguments.
+    - `name`: the name of the step. Defaults to `function`.
+
+    The called run has the user of this run, and inherits its `first_scheduled_for`, time zone and priority. If the
+    called run fails, `call` raises `StepFailed`.
+    """
     return _calls("call", function, [data], name)
 
 
 def call_each(function: str, list_of_data: Iterable[Mapping[str, Any]], *, name: str | None = None) -> list[Any]:
-    """Like call, but runs the function side by side for each of up to 1,000 data. Returns the results in order. If
-    some fail, it raises CallsFailed after all have ended."""
+    """Like `call`, but starts one run for each dict in `list_of_data`, in parallel and as one step (fan-out).
+
+    The list may have up to 1,000 entries. Returns the results in the same order. If some runs fail, it raises
+    `CallsFailed` after all have ended.
+    """
     each: list[Mapping[str, Any] | None] = list(list_of_data)
     if len(each) > CALLS_MAX:
         raise ValueError("these are %d calls, and one step may have %d: split the list" % (len(each), CALLS_MAX))
@@ -161,8 +207,11 @@ def call_each(function: str, list_of_data: Iterable[Mapping[str, Any]], *, name:
 
 
 def now() -> datetime:
-    """When the last step or wait ended, or before the first one when the run was due: an aware datetime in UTC. Unlike
-    datetime.now(), it is the same each time the run goes on."""
+    """Returns the time at which the last step or wait ended, as an aware datetime in UTC.
+
+    Before the first step, it returns the run's due time. Unlike `datetime.now()`, it returns the same value each time
+    the run resumes, so code outside of steps stays deterministic.
+    """
     time: datetime = _time(_running().now())
     return time
 

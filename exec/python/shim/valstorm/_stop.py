@@ -1,9 +1,12 @@
-"""Exceptions that end the code of a run that timed out or was canceled. They are not subclasses of
-Exception, so `except Exception` does not catch them. If the code goes on, it is killed a second later."""
+"""Exceptions that end the code of a run. The worker uses the docstrings of the subclasses as their messages."""
 
 
 class Stopped(BaseException):
-    """the run has to end"""
+    """The base class of `TimedOut` and `Canceled`, which Belfry raises in the code of a run that must end.
+
+    It is not a subclass of `Exception`, so `except Exception` does not catch it. Code that is still running one second
+    later is killed.
+    """
 
 
 class TimedOut(Stopped):

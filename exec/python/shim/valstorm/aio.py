@@ -1,8 +1,9 @@
-"""The calls of valstorm for await. The function of a step runs in the caller's own event loop.
+"""The calls of `valstorm` for `async` functions. A step's function runs in your own event loop.
 
     order = await valstorm.aio.step("pay", client.charge, card)
 
-Other tasks than that of execute may have steps, each with a name of its own. Only the task of execute waits.
+Any task may run steps, each with a unique name. Only the task of `execute` may call `sleep`, `wait_for`, `call` and
+`call_each`.
 """
 
 from __future__ import annotations
@@ -21,13 +22,13 @@ if TYPE_CHECKING:
 
 
 async def step(name: str, function: Callable[P, Any], /, *args: P.args, **kwargs: P.kwargs) -> Any:
-    """As valstorm.step. Other tasks go on while the function awaits."""
+    """Like `valstorm.step`. Other tasks continue while the function awaits."""
     name = _steps._step_name(name, function)
     return _steps._result(await _steps._running().work_in_task(name, function, *args, **kwargs))
 
 
 async def sleep(time: str | float | timedelta | datetime) -> None:
-    """As valstorm.sleep."""
+    """Like `valstorm.sleep`."""
     await _wait(_steps.sleep, time)
 
 
@@ -37,29 +38,29 @@ async def wait_for(
     name: str | None = None,
     by: Iterable[str] | None = None,
 ) -> _steps.Signal | None:
-    """As valstorm.wait_for."""
+    """Like `valstorm.wait_for`."""
     signal: _steps.Signal | None = await _wait(_steps.wait_for, *signals, timeout=timeout, name=name, by=by)
     return signal
 
 
 async def call(function: str, data: Mapping[str, Any] | None = None, *, name: str | None = None) -> Any:
-    """As valstorm.call."""
+    """Like `valstorm.call`."""
     return await _wait(_steps.call, function, data, name=name)
 
 
 async def call_each(function: str, list_of_data: Iterable[Mapping[str, Any]], *, name: str | None = None) -> list[Any]:
-    """As valstorm.call_each."""
+    """Like `valstorm.call_each`."""
     results: list[Any] = await _wait(_steps.call_each, function, list_of_data, name=name)
     return results
 
 
 async def now() -> datetime:
-    """As valstorm.now."""
+    """Like `valstorm.now`."""
     return _steps.now()
 
 
 async def schedule(function: str | dict[str, str], **item: Any) -> Scheduled:
-    """As valstorm.schedule."""
+    """Like `valstorm.schedule`."""
     scheduled: Scheduled = scheduler.schedule(function, **item)
     return scheduled
 

@@ -1,10 +1,12 @@
-"""Records as Python objects."""
+"""Belfry's records as Python objects."""
 
 
 class User:
-    """The user of a run. Each field of the user's record is an attribute.
+    """The user of a run, which `execute` gets as `current_user`. Each field of the user's record is an attribute.
 
-    The attributes below are None if the record lacks them.
+    `id`, `email`, `first_name`, `last_name`, `organization_id`, `organization_name`, `permissions` and `is_superuser`
+    always exist, and are `None` if the record has no such field. `name` defaults to the first and last name, else the
+    e-mail address, else the id.
     """
 
     id = None

@@ -1,4 +1,4 @@
-"""Clients of Belfry's API over HTTP. exec/sdk.md is the manual, and node/api/README.md has the verbs.
+"""Clients for Belfry's HTTP API. See `belfry docs python-client.md`.
 
     belfry = Client("https://belfry.example.com:8420", token=token)
     belfry.enqueue("send_mail", to="ann@example.com")
@@ -6,7 +6,7 @@
     for failed in belfry.each("run.list", status="Failed"):
         print(failed["id"])
 
-Both clients run the same coroutines of _session. Those of Client never suspend, as its network blocks.
+A response is a dict. For annotations, `valstorm.client.types` has a `TypedDict` for each, such as `Run` and `Item`.
 """
 
 from __future__ import annotations
@@ -34,6 +34,8 @@ _Self = TypeVar("_Self")  # typing.Self needs Python 3.11
 
 
 class _Client:
+    """Both clients run the same coroutines of _session. Those of Client never suspend, as its network blocks."""
+
     _network: Callable[[], Network]
 
     def __init__(
@@ -49,14 +51,19 @@ class _Client:
         retry_for: str | float | timedelta = 60,
         enqueue_timeout: str | float | timedelta = 5,
     ) -> None:
-        """Connects at the first request.
+        """The client connects at its first request.
 
-        address: the URL of a node's HTTP port, or several. Defaults to BELFRY_HTTP, else http://127.0.0.1:8420.
-        token, user, fingerprint, allow_unencrypted: default to BELFRY_TOKEN and so on, as on the command line.
-        ca_file: the certificates to trust, in place of those of the system.
-        timeout: the seconds that one try may take, besides the request's `wait`.
-        retry_for: for how many seconds a request is repeated, besides its `wait`. At most 540.
-        enqueue_timeout: the seconds after which enqueue and schedule give up, with all their tries.
+        - `address`: the URL of a node's HTTP port, or several as a list or separated by commas. Defaults to
+          `BELFRY_HTTP`, else `BELFRY_SERVER`, else `http://127.0.0.1:8420`. If only `BELFRY_NATS` is set, you must give
+          an address, because that variable may name another Belfry.
+        - `token`: defaults to `BELFRY_TOKEN`. The client does not read the file of `belfry login`.
+        - `user`: the caller while authentication is off. Defaults to `BELFRY_USER`.
+        - `fingerprint`: accept only Belfry's own certificate with this fingerprint. Defaults to `BELFRY_FINGERPRINT`.
+        - `ca_file`: the certificates to trust instead of the system's, such as a node's `certificate.pem`.
+        - `allow_unencrypted`: send the token to another machine without TLS. Defaults to `BELFRY_ALLOW_UNENCRYPTED`.
+        - `timeout`: the seconds that one try may take, in addition to the request's `wait`.
+        - `retry_for`: for how many seconds a request is retried, in addition to its `wait`. At most 540.
+        - `enqueue_timeout`: the seconds after which `enqueue` and `schedule` give up, including all retries.
         """
         timeout, retry_for = seconds("timeout", timeout), seconds("retry_for", retry_for)
         settings = Settings(
@@ -69,12 +76,22 @@ class _Client:
         return "%s(%r)" % (type(self).__name__, ",".join(node.url for node in self._session.settings.nodes))
 
     def close(self) -> None:
-        """Closes the idle connections. A later request opens a new one."""
+        """Closes the idle connections, as the end of a `with` block does. A later request opens a new one."""
         self._session.close()
 
 
 class Client(_Client, Entities):
-    """`client.item.create(name=…)` sends item.create, and returns the answer. Threads may share a client."""
+    """A client for Belfry's API. Threads and forked processes may share one client.
+
+    Each operation is a method, and its fields are keywords: `client.item.create(name=…)` sends `item.create` and
+    returns the response. The first positional argument is the `id`. Write `try_` and `from_` for the fields `try` and
+    `from`. `None` is sent as `null`, which resets a field in an update. A datetime without a time zone is in UTC,
+    unless the record has a `time_zone`.
+
+    Each request has an id, so Belfry applies it once. After a lost connection, `timeout` or `unavailable`, the client
+    retries at the next address. It retries `resolving` for up to six minutes. Every failure raises `BelfryError`. The
+    client follows no redirects, uses no proxy from the environment, and never shows the token in an error.
+    """
 
     _network = BlockingNetwork
 
@@ -87,7 +104,9 @@ class Client(_Client, Entities):
     def enqueue(self, function: str, /, **data: Any) -> Item:
         """Stores an item that is due now, and returns it. Every keyword is an argument of the function.
 
-        Gives up after 5 s by default. The BelfryError then says in `may_be_stored` whether the function may run."""
+        It gives up after `enqueue_timeout`. `may_be_stored` of the `BelfryError` then says whether the function may
+        still run.
+        """
         return self.schedule(function, data)
 
     def schedule(
@@ -95,12 +114,15 @@ class Client(_Client, Entities):
         at: datetime | str | None = None, key: str | None = None, again: str | None = None, user: str | None = None,
         priority: int | None = None, request_id: str | None = None,
     ) -> Item:
-        """As enqueue, with options.
+        """Like `enqueue`, with options. `data` contains the arguments of the function.
 
-        after: a delay, as seconds, a timedelta or a duration such as "3d". at: a time, in UTC unless it has a zone.
-        key: your own name for the item. again: "refuse", "keep" or "replace", if an open item has that key.
-        user: the id of the user as whom the function runs. priority: higher numbers run first.
-        request_id: that of an error with `may_be_stored`, so that this retry stores no second item.
+        - `after`: a delay, as seconds, a timedelta or a duration such as "3d".
+        - `at`: a time, in UTC unless it has a zone. Without `after` and `at`, the item is due now.
+        - `key`: an idempotency key for the item.
+        - `again`: "refuse", "keep" or "replace", if an unfinished item has that key.
+        - `user`: the id of the user as whom the function runs.
+        - `priority`: among the items that are due, higher numbers run first.
+        - `request_id`: the id from an error with `may_be_stored`, so that your retry stores no second item.
         """
         request = item_request(
             function, data, after=after, at=at, key=key, again=again, user=user, priority=priority,
@@ -109,8 +131,11 @@ class Client(_Client, Entities):
         return cast(Item, _finish(self._session.enqueue(request)))
 
     def ask(self, verb: str, /, **fields: Any) -> Record:
-        """Sends a request such as "item.create", and repeats it with the same id until Belfry does or refuses it.
-        `request_id` gives it an id of your own. Raises BelfryError."""
+        """Sends an operation such as "item.create", and returns the response.
+
+        Type checkers do not check its fields, so you can use it with a node that is newer than this package. The
+        keyword `request_id` gives the request an id of your own.
+        """
         return _finish(self._session.ask(verb, fields))
 
     @overload
@@ -123,13 +148,20 @@ class Client(_Client, Entities):
     def wait(self, run: ItemResult | Record | str, timeout: str | float | timedelta | None = None) -> Any: ...
 
     def wait(self, run: Any, timeout: str | float | timedelta | None = None) -> Any:
-        """Returns a run or an item when it has ended, also if it has failed. Takes its record or its id. After
-        `timeout` seconds it raises a BelfryError with the code "timeout"."""
+        """Waits until a run or an item has ended, and returns its record. `run` is a record or an id.
+
+        A failed run raises no error, so check its `status`. After `timeout`, in seconds or as a duration, `wait` raises
+        a `BelfryError` with the code "timeout".
+        """
         return _finish(self._session.wait(run, timeout))
 
 
 class AsyncClient(_Client, AsyncEntities):
-    """As Client, for await. Tasks may share a client, and none waits behind another one's `wait`."""
+    """Like `Client`, with the same arguments and methods, for `await`. Use `async for` with `each`.
+
+    Tasks may share one client. It sends up to 64 requests at a time. Requests with `wait` do not count, so they delay
+    no others.
+    """
 
     _network = AsyncNetwork
 
@@ -140,7 +172,7 @@ class AsyncClient(_Client, AsyncEntities):
         self.close()
 
     async def enqueue(self, function: str, /, **data: Any) -> Item:
-        """As Client.enqueue."""
+        """Like `Client.enqueue`."""
         return await self.schedule(function, data)
 
     async def schedule(
@@ -148,7 +180,7 @@ class AsyncClient(_Client, AsyncEntities):
         at: datetime | str | None = None, key: str | None = None, again: str | None = None, user: str | None = None,
         priority: int | None = None, request_id: str | None = None,
     ) -> Item:
-        """As Client.schedule."""
+        """Like `Client.schedule`."""
         request = item_request(
             function, data, after=after, at=at, key=key, again=again, user=user, priority=priority,
             request_id=request_id,
@@ -156,7 +188,7 @@ class AsyncClient(_Client, AsyncEntities):
         return cast(Item, await self._session.enqueue(request))
 
     async def ask(self, verb: str, /, **fields: Any) -> Record:
-        """As Client.ask."""
+        """Like `Client.ask`."""
         return await self._session.ask(verb, fields)
 
     @overload
@@ -169,5 +201,5 @@ class AsyncClient(_Client, AsyncEntities):
     async def wait(self, run: ItemResult | Record | str, timeout: str | float | timedelta | None = None) -> Any: ...
 
     async def wait(self, run: Any, timeout: str | float | timedelta | None = None) -> Any:
-        """As Client.wait."""
+        """Like `Client.wait`."""
         return await self._session.wait(run, timeout)

@@ -26,7 +26,10 @@ class Entities:
         return _entity_of(self, entity)
 
     def each(self, verb: str, /, **fields: Any) -> Iterator[Record]:
-        """Yields the records of all pages of a list such as "run.list", of "function.versions" or of "audit.events"."""
+        """Yields the records of all pages of a list, such as "run.list", "function.versions" or "audit.events".
+
+        It warns if a response is `incomplete`.
+        """
         request: Record | None = fields
         while request is not None:
             records, request = _finish(self._session.page(verb, request))
@@ -41,7 +44,7 @@ class AsyncEntities:
         return _entity_of(self, entity)
 
     async def each(self, verb: str, /, **fields: Any) -> AsyncIterator[Record]:
-        """As Client.each."""
+        """Like `Client.each`."""
         request: Record | None = fields
         while request is not None:
             records, request = await self._session.page(verb, request)

@@ -2,10 +2,15 @@
 
 
 class BelfryError(Exception):
-    """A request has failed. `code` is an error code of the API, such as "not_found", and `field` names the wrong field.
+    """Raised when a request has failed.
 
-    If `may_be_stored` is true, as after "timeout", the outcome is unknown: send the request again with
-    `request_id=error.request_id`."""
+    - `code`: an error code of the API, such as "not_found". "unavailable" means that nothing was stored.
+    - `message`: what is wrong, in words.
+    - `field`: the name of the wrong field, or "".
+    - `request_id`: the id of the request.
+    - `may_be_stored`: true if the outcome is unknown, as after "timeout". Send the request again with
+      `request_id=error.request_id`, within ten minutes of the first try.
+    """
 
     def __init__(self, code: str, message: str, field: str = "", request_id: str = "") -> None:
         super().__init__(code, message, field, request_id)

@@ -63,7 +63,7 @@ def _form(value: object) -> Any:
 
     form = json_form(value)
     if form is value:
-        raise TypeError("it holds a value of the type %s" % type(value).__name__)
+        raise TypeError("it contains a value of the type %s" % type(value).__name__)
     return form
 
 

@@ -144,7 +144,7 @@ class Session:
         try:
             status, body = await connection.post(path, headers, request.body, min(deadline + request.wait, limit))
         except OSError as error:
-            raise BelfryError("timeout", "%s has not answered (%s)" % (node.url, error)) from None
+            raise BelfryError("timeout", "%s has not responded (%s)" % (node.url, error)) from None
         except NotHTTP:
             raise BelfryError("invalid", "%s does not speak HTTP: give a node's --http-addr" % node.url) from None
         finally:
@@ -191,8 +191,8 @@ def _answer(node: Node, status: int, body: bytes) -> Record:
     except (ValueError, TypeError, KeyError):
         pass  # a proxy has answered, or another server
     if status >= 500 or status in (408, 429):
-        raise BelfryError("timeout", "%s answers with the status %d" % (node.url, status))
+        raise BelfryError("timeout", "%s responds with the status %d" % (node.url, status))
     if 300 <= status < 400:
         raise BelfryError("invalid", "%s redirects, which this client does not follow: give the final URL" % node.url)
     advice = "write https://" if b"HTTPS" in body[:500] else "give a node's --http-addr"
-    raise BelfryError("invalid", "%s answers with the status %d, and not as Belfry: %s" % (node.url, status, advice))
+    raise BelfryError("invalid", "%s responds with the status %d, and not as Belfry: %s" % (node.url, status, advice))

@@ -1,9 +1,9 @@
-"""Plays a function in a test, without a Belfry and without waiting. exec/sdk.md is the manual.
+"""Runs a function in a test, on a simulated clock and without a node. See `belfry docs testing.md`.
 
     played = play("campaign.py", {"email": "ann@example.com"}, signals=["replied"])
     assert list(played.steps) == ["hello", "wait for replied"]
 
-FakeClient stands in for a client in the tests of a service.
+`FakeClient` replaces a client in the tests of a web application.
 """
 
 from __future__ import annotations
@@ -38,18 +38,21 @@ def play(
     key: str | None = None,
     start: datetime | None = None,
 ) -> Played:
-    """Plays one run to its end, and replays it after each step, as after a crash. Its steps really run.
+    """Plays one run to its end, and replays it before and after each step, as after a crash. Steps really run, once.
 
-    function: a module, its execute, or the path of its file. A file is loaded anew for each replay.
-    data: the keyword arguments of execute.
-    user: its current_user, or that user's id.
-    signals: what the run is sent: names, or a Send for a signal with data, a user or a time.
-    results: by the name of a function, what each call of it gives: a value, an exception, or a function of the data.
-    max_attempts: as in the function's `retry`.
-    key: that of the run.
-    start: when the fake time starts. Defaults to now.
+    - `function`: the path of a file, a module, or an `execute` function, which may be `async`. A file and the modules
+      in its `include` are loaded again for each replay. A module keeps its globals and your mocks, so only a path
+      reveals code that relies on a global that a step has set.
+    - `data`: the keyword arguments of `execute`.
+    - `user`: its `current_user`, as an id or a `User`.
+    - `signals`: the signals that the run receives: names, or a `Send` for a signal with data, a user or a time.
+    - `results`: for the name of each called function, its result: a value, an exception, or a function that takes the
+      data as keywords. `lambda **data: play("mail.py", data).result` plays the called function.
+    - `max_attempts`: as in the function's `retry` setting, with the default backoff.
+    - `key`: the idempotency key of the run.
+    - `start`: the time at which the simulated clock starts. Defaults to now.
 
-    Raises PlayFailed if a replay goes another way, or if the run cannot end.
+    Raises `PlayFailed` if a replay differs, or if the run cannot end.
     """
     __tracebackhide__ = True  # pytest shows the line of the test
     if isinstance(signals, (str, Send)):

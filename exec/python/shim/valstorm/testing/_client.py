@@ -16,7 +16,7 @@ from valstorm.testing._played import PlayFailed
 
 @dataclass(frozen=True)
 class Enqueued:
-    """One call of enqueue or schedule. `data` is what the function would get."""
+    """One call of `enqueue` or `schedule` on a fake client. `data` is what the function would get."""
 
     function: str
     data: dict[str, Any]
@@ -30,7 +30,7 @@ class Enqueued:
 
 class _Fake:
     def __init__(self, *, error: BelfryError | None = None) -> None:
-        """error: what each enqueue raises, as in an outage."""
+        """With `error`, each `enqueue` and `schedule` raises that error, which simulates an outage."""
         self.enqueued: list[Enqueued] = []
         self.error = error
         self._session: Session = _Recorder(self)
@@ -40,11 +40,15 @@ class _Fake:
 
 
 class FakeClient(_Fake, Client):
-    """Stands in for a Client. enqueue and schedule append to `enqueued`, and no function runs."""
+    """Replaces a `Client` in a test. `enqueue` and `schedule` append an `Enqueued` to the list `enqueued`.
+
+    No function runs. The fake refuses the same data as a real client, but accepts any function, user and key. Other
+    requests raise `NotImplementedError`: replace one with `patch.object(belfry.item, "cancel")`.
+    """
 
 
 class FakeAsyncClient(_Fake, AsyncClient):
-    """As FakeClient, for an AsyncClient."""
+    """Like `FakeClient`, for an `AsyncClient`."""
 
 
 class _Recorder(Session):

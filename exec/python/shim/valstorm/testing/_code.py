@@ -49,5 +49,5 @@ class Code:
 def _execute(module: object) -> Callable[..., Any]:
     execute: Callable[..., Any] | None = getattr(module, "execute", None)
     if execute is None or not callable(execute):
-        raise TypeError("%.200r lacks execute: write def execute(current_user, **kwargs): in it" % (module,))
+        raise TypeError("%.200r has no execute: write def execute(current_user, **kwargs): in it" % (module,))
     return execute

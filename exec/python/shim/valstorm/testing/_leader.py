@@ -80,7 +80,7 @@ class Leader:
         if ending["snooze"]:
             self.snoozes += 1
             if self.snoozes > SNOOZES_MAX:
-                raise PlayFailed("the run has snoozed %d times in a row: let its cause end" % SNOOZES_MAX)
+                raise PlayFailed("the run has snoozed %d times in a row: let your mock succeed" % SNOOZES_MAX)
             self._advance(self.now + timedelta(seconds=delay or BACKOFF))
             return True
         again = 0
@@ -123,13 +123,13 @@ class Leader:
                 return {"name": signal.name, "data": signal.data, "user": user, "time": _text(time)}
         if until is None:
             names = " or ".join(awaited["signals"]) + (" from " + " or ".join(by) if by else "")
-            raise PlayFailed("the run would wait for ever for the signal %s: give it in signals=[…]" % names)
+            raise PlayFailed("the run would wait forever for the signal %s: give it in signals=[…]" % names)
         self._advance(until)
         return None
 
     def _call(self, step: Message, function: str, each: list[Message]) -> None:
         if each and function not in self.results:
-            raise PlayFailed('the run calls %s: say what that gives, with results={"%s": …}' % (function, function))
+            raise PlayFailed('the run calls %s: give its result with results={"%s": …}' % (function, function))
         results: list[Any] = []
         errors: dict[int, BaseException] = {}
         for index, data in enumerate(each):

@@ -8,13 +8,20 @@ from typing import Any
 
 
 class PlayFailed(AssertionError):
-    """The code goes another way when it is replayed, or the run cannot end with what the test has given."""
+    """Raised by `play` if the code is not deterministic, or if the run cannot end with what the test has given.
+
+    A replay must reach the same steps, with the same arguments, and return the same result. A run cannot end if it
+    would wait or snooze forever, has more than 1,000 steps, or calls a function that is missing from `results`.
+    """
 
 
 @dataclass(frozen=True)
 class Send:
-    """A signal that the run is sent, `after` that long from the start. Without `user`, it comes from the user of the
-    run, or from the first user of a wait's `by` that lacks that one."""
+    """A signal that `play` sends to the run. `after` is the time from the start of the run.
+
+    Without `user`, the signal comes from the run's user. If the `by` of the wait does not name that user, it comes from
+    the first user in `by`.
+    """
 
     name: str
     data: Any = None
@@ -34,7 +41,7 @@ class Step:
 
 @dataclass(frozen=True)
 class Item:
-    """What the code has given to valstorm.schedule. `at` is when it is due."""
+    """An item that the code has created with `valstorm.schedule`. `at` is its due time."""
 
     function: str
     name: str
@@ -45,7 +52,16 @@ class Item:
 
 @dataclass
 class Played:
-    """What a run has done. All times are fake."""
+    """What a run has done, as `play` returns it. All times are those of the simulated clock.
+
+    - `error`: the exception with which the run has failed, or `None`.
+    - `steps`: each `Step` by its name, in order, including waits and calls.
+    - `sleeps`: the duration of each sleep.
+    - `calls`: the function and the data of each called run.
+    - `scheduled`: each `Item` that the run has created.
+    - `signals_left`: the signals that no `wait_for` has taken.
+    - `elapsed`: the duration of the whole run.
+    """
 
     error: BaseException | None = None  # with which the run has failed
     steps: dict[str, Step] = field(default_factory=dict)  # by name, in their order; with waits and calls
@@ -58,7 +74,7 @@ class Played:
 
     @property
     def result(self) -> Any:
-        """What execute has returned, as JSON gives it back. If the run has failed, this raises its error."""
+        """What `execute` has returned, in its JSON form. If the run has failed, reading it raises the run's error."""
         __tracebackhide__ = True
         if self.error is not None:
             raise self.error
