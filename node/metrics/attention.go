@@ -77,7 +77,7 @@ func (a *attention) collect(to chan<- prometheus.Metric) {
 		return
 	}
 
-	desc := describe("attention", "Runs, occurrences and messages that need attention, as belfry run failures lists them.", "kind")
+	desc := describe("attention", "Runs, due times and messages that need attention, as belfry run failures lists them.", "kind")
 	for _, kind := range api.AttentionKinds() {
 		if n := counts.byKind[kind]; n > 0 || !counts.incomplete {
 			to <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, float64(n), string(kind))

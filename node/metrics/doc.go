@@ -6,5 +6,6 @@
 //	scheduler ── events of a stored commit ──▶ counters, histograms ──┐
 //	scheduler, node ────── present state ────▶ gauges ────────────────┴─▶ /metrics
 //
-// README.md lists the metrics for operators; alerts.yml has alert rules. A Metrics is safe for concurrent use.
+// ../manual/reference/metrics.md lists the metrics for operators;
+// alerts.yml has alert rules. A Metrics is safe for concurrent use.
 package metrics

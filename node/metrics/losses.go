@@ -25,13 +25,13 @@ func (m *Metrics) lossMetrics(st *projection.State) (all []prometheus.Metric) {
 		}
 	}
 
-	refused := describe("hook_refusals_total", "Deliveries that the node has answered with an error.", "hook", "reason")
+	refused := describe("hook_refusals_total", "Webhook deliveries that the node has refused.", "hook", "reason")
 	add(refused, new(eventlog.Meta), losses.WrongURL)
 	for _, hook := range st.Records(eventlog.EntityHook) {
 		add(refused, hook.Header(), losses.OfHooks()...)
 	}
 
-	dropped := describe("messages_dropped_total", "Messages that a rule has dropped, by a pause or a failure, while the node was the leader.", "rule", "reason")
+	dropped := describe("messages_dropped_total", "Messages that a rule has dropped because of a pause or a failure, while the node was the leader.", "rule", "reason")
 	for _, rule := range st.Rules() {
 		add(dropped, rule.Header(), losses.OfRules()...)
 	}

@@ -48,7 +48,7 @@ func New(cfg Config) *Metrics {
 	m.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	m.MustRegister(m.runs.all...)
 	m.refused = prometheus.NewCounterVec(prometheus.CounterOpts{
-		Namespace: namespace, Name: "access_refusals_total", Help: "Callers that the node has refused for their token (unauthorized) or their rights (forbidden).",
+		Namespace: namespace, Name: "access_refusals_total", Help: "Requests that the node has refused because of their token (unauthorized) or their permissions (forbidden).",
 	}, []string{"code"})
 	m.MustRegister(m.refused)
 	for _, code := range []api.Code{api.Unauthorized, api.Forbidden} {
@@ -95,15 +95,15 @@ func (a collectorFunc) Collect(to chan<- prometheus.Metric) { a(to) }
 // Observe adds the counters and the state of a scheduler, which must have started.
 func (m *Metrics) Observe(s *scheduler.Scheduler) {
 	t := s.Stats()
-	m.counter("events_total", "Events that the node has decided.", t.Events.Load)
-	m.counter("commits_total", "Commits that the node has stored. A commit holds one or more events.", t.Commits.Load)
+	m.counter("events_total", "Events that the node has created.", t.Events.Load)
+	m.counter("commits_total", "Commits that the node has stored. A commit contains one or more events.", t.Commits.Load)
 	m.counter("commit_bytes_total", "Size of the commits that the node has stored.", t.CommitBytes.Load)
 	m.counter("refusals_total", "Commands that the node has refused.", t.Refusals.Load)
-	m.counter("void_reports_total", "Reports of executors that came too late to count.", t.VoidReports.Load)
-	m.counter("slow_turns_total", "Turns of the scheduler that kept all requests waiting for more than a second.", t.SlowTurns.Load)
-	m.gauge("turn_max_seconds", "Longest turn of the scheduler since the start.", func() float64 { return time.Duration(t.TurnMaxNanos.Load()).Seconds() })
+	m.counter("void_reports_total", "Reports from executors that arrived too late, and were ignored.", t.VoidReports.Load)
+	m.counter("slow_turns_total", "Iterations of the scheduler that kept all requests waiting for more than a second.", t.SlowTurns.Load)
+	m.gauge("turn_max_seconds", "Longest iteration of the scheduler since the node started.", func() float64 { return time.Duration(t.TurnMaxNanos.Load()).Seconds() })
 	m.counter("snapshot_stalls_total", "Pauses of the scheduler while it copied changed rows for the store.", func() uint64 { return uint64(t.Stalls.Load()) })
-	m.gauge("snapshot_stall_max_seconds", "Longest of these pauses since the start.", func() float64 {
+	m.gauge("snapshot_stall_max_seconds", "Longest pause of the scheduler for copying changed rows, since the node started.", func() float64 {
 		return time.Duration(t.StallMaxNanos.Load()).Seconds()
 	})
 	m.gauge("clock_behind_seconds", "How far the node's clock is behind the event log; 0 if all is well.", func() float64 { return t.ClockBehind().Seconds() })
@@ -138,7 +138,7 @@ func describe(name, help string, labels ...string) *prometheus.Desc {
 
 // members shows the members of the cluster, as this node knows them.
 func (m *Metrics) members(to chan<- prometheus.Metric) {
-	alive := describe("member_alive", "1 if the member answers, else 0, as this node sees it.", "member")
+	alive := describe("member_alive", "1 if the member responds, else 0, as this node sees it.", "member")
 	leader := describe("member_leader", "1 if the member leads the cluster, else 0, as this node sees it.", "member")
 	offset := describe("member_clock_offset_seconds", "How far the member's clock is ahead of the others, if it is wrong; else 0, as this node sees it.", "member")
 	for _, n := range m.cfg.Members() {
@@ -177,10 +177,10 @@ func (m *Metrics) scheduler(s *scheduler.Scheduler, to chan<- prometheus.Metric)
 		oldest = max(0, time.Since(st.OldestDue.Std()).Seconds())
 	}
 	gauge(describe("ready_items", "Runs that are due and wait for a free slot."), float64(st.Ready))
-	gauge(describe("oldest_ready_seconds", "How long the run that is due for the longest time has waited."), oldest)
+	gauge(describe("oldest_ready_seconds", "How long the oldest due run has waited."), oldest)
 
-	executors := describe("executors", "Executors that are alive. 0 if runs of the pool have none.", "pool")
-	slots := describe("executor_slots", "Runs that these executors can run at a time.", "pool")
+	executors := describe("executors", "Live executors of the pool. 0 if the pool has runs but no executor.", "pool")
+	slots := describe("executor_slots", "Runs that the pool's executors can execute at a time.", "pool")
 	busy := describe("executor_slots_busy", "Slots with a run in them.", "pool")
 	for name, p := range st.Pools {
 		gauge(executors, float64(p.Executors), name)
@@ -188,9 +188,9 @@ func (m *Metrics) scheduler(s *scheduler.Scheduler, to chan<- prometheus.Metric)
 		gauge(busy, float64(p.Busy), name)
 	}
 
-	running := describe("limit_running", "Attempts of a limit's functions that are under way. Only the leader has it.", "limit")
+	running := describe("limit_running", "Attempts of a limit's functions that are in progress. Only the leader has it.", "limit")
 	waiting := describe("limit_waiting", "Runs of a limit's functions that are due and have not started. Only the leader has it.", "limit")
-	groups := describe("limit_groups", "Groups of a limit with such runs. Only the leader has it.", "limit")
+	groups := describe("limit_groups", "Groups of a limit with running or waiting runs. Only the leader has it.", "limit")
 	for name, use := range st.Limits {
 		gauge(running, float64(use.Running), name)
 		gauge(waiting, float64(use.Waiting), name)
@@ -201,8 +201,8 @@ func (m *Metrics) scheduler(s *scheduler.Scheduler, to chan<- prometheus.Metric)
 // stateMetrics shows waiting runs, the hold, the last backup, history, and the failures of rules. All nodes have the same.
 func stateMetrics(st *projection.State) []prometheus.Metric {
 	waiting := describe("waiting_runs", "Runs that wait in a step: for a time, a signal or their calls.")
-	failures := describe("rule_failures_total", "Messages and events on which a rule could not act, since its creation.", "rule")
-	held := describe("held", "1 from a restore until belfry cluster resume: nothing starts. Else 0.")
+	failures := describe("rule_failures_total", "Messages and events on which a rule has failed since it was created.", "rule")
+	held := describe("held", "1 in recovery mode, in which nothing starts until belfry cluster resume; else 0.")
 	backup := describe("last_backup_timestamp_seconds", "When the last backup was made, in Unix time; 0 if there was none.")
 	kept := describe("history_bytes", "Size of history, as keep_bytes counts it.")
 	since := describe("history_since_timestamp_seconds", "When history begins, in Unix time.")

@@ -58,8 +58,8 @@ func newRuns() *runs {
 	r := &runs{
 		ended:    counters("runs_total", "Runs that have ended, by function and final status.", "function", "status"),
 		claims:   prometheus.NewCounter(prometheus.CounterOpts{Namespace: namespace, Name: "claims_total", Help: "Attempts that were given to an executor."}),
-		attempts: counters("attempts_ended_total", "Attempts that have ended, by how. A run has more than one if it is retried.", "how"),
-		skipped:  counters("occurrences_skipped_total", "Occurrences of triggers that did not become a run, by reason.", "reason"),
+		attempts: counters("attempts_ended_total", "Attempts that have ended, by outcome. A run has more than one if it is retried.", "how"),
+		skipped:  counters("occurrences_skipped_total", "Due times of schedules that did not become a run, by reason.", "reason"),
 		appended: histogram("append_seconds", "Time until the event stream confirmed a commit.",
 			.0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10),
 		lateness: histogram("run_lateness_seconds", "Time from when a run was due to the start of its code. Counted when the run ends.",

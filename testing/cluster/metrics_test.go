@@ -69,7 +69,7 @@ func (s scraped) value(series string) float64 {
 	return -1
 }
 
-// A node's metrics count what ran, follow the conventions of Prometheus, and agree with the guide and the alert
+// A node's metrics count what ran, follow the conventions of Prometheus, and agree with the reference and the alert
 // rules.
 func TestMetricsCountWhatRan(t *testing.T) {
 	setting.Long(t)
@@ -190,11 +190,11 @@ func TestMetricsCountWhatRan(t *testing.T) {
 	}
 }
 
-// documented checks that the guide describes each metric, and that the guide and the alert rules name no other
+// documented checks that the reference describes each metric, and that the reference and the alert rules name no other
 // metrics.
 func (s scraped) documented(t *testing.T) {
 	t.Helper()
-	guide, err := os.ReadFile("../../node/metrics/README.md")
+	guide, err := os.ReadFile("../../node/manual/reference/metrics.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -203,22 +203,24 @@ func (s scraped) documented(t *testing.T) {
 		for _, l := range f.GetMetric()[0].GetLabel() {
 			labels += " `" + l.GetName() + "`"
 		}
-		if row := fmt.Sprintf("| `%s` |%s | %s |\n", f.GetName(), labels, f.GetHelp()); !strings.Contains(string(guide), row) {
-			t.Errorf("node/metrics/README.md lacks the row %s", row)
+
+		row := fmt.Sprintf("| `%s` | %s |%s | %s |\n", f.GetName(), strings.ToLower(f.GetType().String()), labels, f.GetHelp())
+		if !strings.Contains(string(guide), row) {
+			t.Errorf("the reference of metrics is missing the row %s", row)
 		}
 	}
 	rules, err := os.ReadFile("../../node/metrics/alerts.yml")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for file, text := range map[string][]byte{"README.md": guide, "alerts.yml": rules} {
+	for file, text := range map[string][]byte{"metrics.md": guide, "alerts.yml": rules} {
 		named := regexp.MustCompile(`belfry_\w+`).FindAllString(string(text), -1)
 		if len(named) == 0 {
-			t.Errorf("node/metrics/%s names no metric, want some", file)
+			t.Errorf("%s names no metric, want some", file)
 		}
 		for _, name := range named {
 			if !slices.ContainsFunc(s, func(f *dto.MetricFamily) bool { return f.GetName() == name }) {
-				t.Errorf("node/metrics/%s names the metric %s, which does not exist", file, name)
+				t.Errorf("%s names the metric %s, which does not exist", file, name)
 			}
 		}
 	}
