@@ -80,6 +80,7 @@ func (l *Log) Append(ctx context.Context, node string, after uint64, id string, 
 		ack.Duplicate:
 		return l.explainRejection(ctx, after)
 	case ack.Error != nil:
+		// This includes "duplicate message id is in process", which the stream's leader sends until it has stored the message.
 		return unknown(ack.Error)
 	case ack.Stream != l.stream || ack.Seq != after+1:
 		return unknown(fmt.Errorf("acknowledged by stream %q at sequence %d", ack.Stream, ack.Seq))

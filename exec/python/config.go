@@ -53,7 +53,8 @@ type Config struct {
 	// Defaults to "python3".
 	Python string
 	// Dir holds the shim and the workers' directories. New and Close remove those, and Close also Dir if it is empty
-	// then. Only one runtime may use it at a time. Defaults to a new temporary directory.
+	// then. Only one runtime may use it at a time. Defaults to a new temporary directory. A standalone executor keeps
+	// that default, because a second process of its name would delete a directory named after it.
 	Dir string
 	// Idle is how many warm workers can wait for their next run, whatever memory they take. Defaults to
 	// four times the number of processors, at least 16.

@@ -81,7 +81,8 @@ type Config struct {
 	// AuditEvery is after how many messages nodes compare their states. Defaults to 4,096.
 	AuditEvery uint64
 	// Housekeeping is how often the scheduler looks for lost executors, jumps of the clock and
-	// damage of the stream. Defaults to 1 s.
+	// damage of the stream. Defaults to 1 s. It also bounds the delay after the machine has slept, since timers count
+	// only the time in which it is awake.
 	Housekeeping time.Duration
 	// HeartbeatEvery is the interval of executors' heartbeats. An executor is lost after five
 	// missed ones. Defaults to wire.HeartbeatEvery.

@@ -65,6 +65,7 @@ func (s *Server) takeDelivery(w http.ResponseWriter, r *http.Request, post api.H
 		return "", "", api.Errorf(api.Unavailable, "", "the body did not arrive whole: send it again")
 	}
 
+	// This node responds itself, because a leader of an earlier release would take a probe for an empty delivery.
 	if text, isProbe := hookvendor.Probe(r.Method, r.URL.Query(), post.Body); isProbe {
 		return hookvendor.PlainText, text, nil
 	}
