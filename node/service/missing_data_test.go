@@ -36,7 +36,7 @@ func TestMissingDataIsNoted(t *testing.T) {
 		}
 
 		response, err := r.ask("b", "function.update", "", `{"id":"hello","code":"def execute(u, **kw): kw['text']"}`)
-		for part, want := range map[string]bool{`trigger \"t\"`: true, `rule \"r\"`: true, `step \"s\"`: true, "; 2 queued items": true, "passes": false} {
+		for part, want := range map[string]bool{`schedule \"t\"`: true, `rule \"r\"`: true, `step \"s\"`: true, "; 2 queued items": true, "passes": false} {
 			if strings.Contains(string(response), part) != want {
 				t.Errorf("new code: got %s and %v, want %s in it: %t", response, err, part, want)
 			}

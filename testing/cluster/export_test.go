@@ -35,7 +35,7 @@ func TestExportBringsAFixBackIntoTheFiles(t *testing.T) {
 	r.run(0, "trigger pause nightly")
 	r.edit("report.py", "0 3", "0 4") // it does not collide with the fix of the code
 	r.write("belfry.toml", strings.ReplaceAll(r.read("belfry.toml"), "\n", "\r\n"))
-	r.run(0, "export .", "2 files written", "paused by hand")
+	r.run(0, "export .", "2 files written", "paused manually")
 	r.run(0, "export .", "0 files written")
 	for name, want := range map[string]string{
 		"belfry.toml": "project = \"shop\"\r\n\r\n[[limit]]\r\nname = \"post\"\r\nfunctions = [\"report\"]\r\nconcurrency = 5 # of the provider\r\nwas = \"mail\"\r\n",
@@ -148,7 +148,7 @@ func TestExportOfAllLeavesOtherBelfrysAlone(t *testing.T) {
 	id := other.field("trigger", "spare", "id")
 	r.run(0, "trigger pause spare")
 	r.ask("trigger.create", `{"name": "spare", "cron_schedule": "@monthly", "function": "report", "active": false}`)
-	r.run(0, "export . --all", "paused by hand")
+	r.run(0, "export . --all", "paused manually")
 	if text := r.read("belfry.toml"); strings.Contains(text, "active") || strings.Contains(text, "running_user") {
 		t.Errorf("belfry.toml is\n%s", text)
 	}

@@ -16,7 +16,7 @@ func TestApplyKeepsTheSuccessorOfTheUserWhoDeployed(t *testing.T) {
 	r.run(0, "user create --id root --superuser")
 	r.run(0, "user create --id bob")
 
-	r.run(0, "--user root user delete admin --hand-over-to bob --dry-run", "from admin to bob: 1 trigger", "report.py", "nothing was changed")
+	r.run(0, "--user root user delete admin --hand-over-to bob --dry-run", "from admin to bob: 1 schedule", "report.py", "nothing was changed")
 	r.run(0, "--user root user delete admin --hand-over-to bob", "deleted admin")
 
 	r.run(0, "--user bob apply .", "running_user")

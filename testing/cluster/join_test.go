@@ -121,7 +121,7 @@ func TestStatusWithoutAMajority(t *testing.T) {
 	if err := first.Begin(); err != nil {
 		t.Fatal(err)
 	}
-	reports("a node that waits for others to form a cluster names them", "only node n1 has answered", m.Nodes[1].Raft, m.Nodes[2].Raft)
+	reports("a node that waits for others to form a cluster names them", "only node n1 has responded", m.Nodes[1].Raft, m.Nodes[2].Raft)
 	if status, _ := fetch(t, first, "/healthz"); status != http.StatusOK {
 		t.Errorf("while the node waits, /healthz answers %d, want 200", status)
 	}

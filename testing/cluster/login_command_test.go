@@ -79,7 +79,7 @@ func TestALostAdminTokenIsReplacedInOneCommand(t *testing.T) {
 	admin.fails("belfry user list --nats $NATS", "belfry login")
 	admin.fails("belfry cluster status --http $HTTP", "unauthorized")
 	p.Kill()
-	admin.fails("belfry user token create admin --data $DATA", "does not answer")
+	admin.fails("belfry user token create admin --data $DATA", "does not respond")
 }
 
 func TestCommandsFollowTheRoleAndEndWithTheToken(t *testing.T) {

@@ -71,7 +71,7 @@ func TestLongOutputIsShownWhole(t *testing.T) {
 	} {
 		out, errs, status := p.Belfry(append([]string{"run", "logs"}, test.args...)...)
 		lines := strings.Split(strings.TrimSuffix(out, "\n"), "\n")
-		if status != 0 || len(lines) != test.lines || !strings.HasSuffix(lines[5999], fmt.Sprintf("row %d 5999", test.attempt)) || strings.Contains(errs, "lacks") {
+		if status != 0 || len(lines) != test.lines || !strings.HasSuffix(lines[5999], fmt.Sprintf("row %d 5999", test.attempt)) || strings.Contains(errs, "is missing") {
 			t.Errorf("%s: run logs ends with %d and shows %d lines, want 0 and %d: %s", test.name, status, len(lines), test.lines, errs)
 		}
 		var logs api.RunLogs

@@ -255,7 +255,7 @@ func TestADrainFailsIfItsExecutorIsLostWithARun(t *testing.T) {
 	// The hint after the undo of another name ends the drain, and the waiting command asks to be repeated.
 	beginDrain()
 	mustRun(t, p, hintIn(t, mustRun(t, p, "cluster", "drain", "x", "--undo"))...)
-	if got := <-failure; !strings.HasPrefix(got, "1") || !strings.Contains(got, "repeat the command") {
+	if got := <-failure; !strings.HasPrefix(got, "1") || !strings.Contains(got, "run the command again") {
 		t.Errorf("the undone drain ends with %q, want status 1 and the advice to repeat it", got)
 	}
 

@@ -56,7 +56,7 @@ func TestASealFindsOneChangedByte(t *testing.T) {
 	}
 	verify("before the change", 0, seal, "--seal", seal)
 	verify("before the change", 1, "it was shortened", "--seal", "999"+seal)
-	verify("with two seals", 1, "checks one seal", "--seal", "999"+seal, "--seal", seal)
+	verify("with two seals", 1, "checks one log checksum", "--seal", "999"+seal, "--seal", seal)
 	verify("with an empty seal", 1, "seal", "--seal", "")
 	if err := p.Stop(); err != nil {
 		t.Fatal(err)

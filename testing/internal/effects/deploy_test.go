@@ -164,7 +164,7 @@ func (d *deployer) apply(target *release, meanwhile func(*os.Process), flags ...
 // deploy applies a release, which must be live after some attempts.
 func (d *deployer) deploy(target *release, attempts int) {
 	stored, err := d.apply(target, func(*os.Process) {})
-	if err != nil && d.paused && strings.Contains(err.Error(), "is paused by hand and gone from the files") {
+	if err != nil && d.paused && strings.Contains(err.Error(), "was paused manually and is no longer in the files") {
 		d.counts["replaced paused rules"]++ // apply needs consent, since the successor is active
 		stored, err = d.apply(target, func(*os.Process) {}, "--overwrite")
 	}
