@@ -180,7 +180,7 @@ steps: ## kill one node, and the leader of three, during KILL9_RUNS (1000) runs 
 	KILL9_RUNS=$(KILL9_RUNS) $(GO) test -count=1 -run TestStepsKill9 -parallel 1 -v -timeout 20m ./testing/cluster
 
 CAMPAIGN_CUSTOMERS ?= 5000
-campaign: ## the campaign of exec/steps.md for CAMPAIGN_CUSTOMERS (5000), as Python and as an automation
+campaign: ## the campaign of node/manual/steps.md for CAMPAIGN_CUSTOMERS (5000), as Python and as an automation
 	CAMPAIGN_CUSTOMERS=$(CAMPAIGN_CUSTOMERS) $(GO) test -count=1 -run TestACampaignForManyCustomers -v -timeout 20m ./testing/cluster
 
 triggers: ## kill a node that fires 50 triggers a second; pause them; fire 10,000 at once

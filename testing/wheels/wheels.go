@@ -24,9 +24,9 @@ func NeedUV(t testing.TB) {
 		return
 	}
 	if os.Getenv("CI") == "true" {
-		t.Fatal("uv is missing: see exec/packages.md")
+		t.Fatal("uv is missing: see node/manual/packages.md")
 	}
-	t.Skip("uv is missing: see exec/packages.md")
+	t.Skip("uv is missing: see node/manual/packages.md")
 }
 
 // Wheel is a package with a module of its name, which has VERSION.

@@ -15,7 +15,7 @@ import (
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
-// The rules that a finding names. node/guarantees.md explains them.
+// The rules that a finding names. testing/README.md explains them.
 const (
 	ruleStart     = "claimed is not started"
 	ruleOrder     = "a key is a queue"
