@@ -58,6 +58,7 @@ func TestSearch(t *testing.T) {
 		{"a page has one hit", map[string]string{"a": "# A\n\nA pool.\n\n## Pools\n\nA pool."}, "pool", []string{"a#pools"}},
 		{"other forms of a word match", map[string]string{"a": "# A\n\nIt was retried."}, "Retries?", []string{"a#"}},
 		{"a flag matches its field", map[string]string{"a": "# A\n\n```\nkeep_steps\n```"}, "--keep-steps", []string{"a#"}},
+		{"a job is a run", map[string]string{"a": "# A\n\nA run."}, "jobs", []string{"a#"}},
 		{"the last word may be unfinished", map[string]string{"a": "# A\n\nKubernetes."}, "kuber", []string{"a#"}},
 		{"the contents are no hit", map[string]string{"README": "# Contents\n\nHolidays."}, "holidays", nil},
 		{"fillers match nothing", map[string]string{"a": "# A\n\nHow do I howl?"}, "do I how", nil},

@@ -23,8 +23,14 @@ func isFiller(word string) bool {
 	return false
 }
 
-// stem gives retry, retries and retried the same form.
-func stem(word string) string { return english.Stem(word, true) }
+// stem gives retry, retries and retried the same form. Other schedulers call a run a job or a task.
+func stem(word string) string {
+	short := english.Stem(word, true)
+	if short == "job" || short == "task" {
+		return "run"
+	}
+	return short
+}
 
 // termsOf returns the stems of words without the fillers.
 func termsOf(words []string, stem func(string) string) (terms []string) {
