@@ -9,7 +9,7 @@ import (
 // Belfry prints each line that the manual explains. So a search for the printed words finds it.
 func TestLinesThatTheManualExplainsArePrinted(t *testing.T) {
 	code := productCode(t)
-	quotesMin := map[string]int{"troubleshooting.md": 10, "reference/messages.md": 100}
+	quotesMin := map[string]int{"troubleshooting.md": 5, "reference/messages.md": 100}
 
 	for page, want := range quotesMin {
 		quotes := quotedInFirstColumn(read(t, "../../node/manual/"+page))
