@@ -100,7 +100,7 @@ func TestBackupCheckAgreesWithRestore(t *testing.T) {
 	if out, err := piped.Output(); err != nil || !bytes.Contains(out, []byte(`"output_messages"`)) {
 		t.Errorf("the check of standard input prints %s: %v", out, err)
 	}
-	if _, errs, status := p.Belfry("backup", "--check", file, "--data", p.Dir); status != 2 || !strings.Contains(errs, "leave out --data") {
+	if _, errs, status := p.Belfry("backup", "--check", file, "--data", p.Dir); status != 2 || !strings.Contains(errs, "leave --data out") {
 		t.Errorf("with --data the check ends with %d: %s", status, errs)
 	}
 	if !bytes.Equal(readFile(t, file), whole) {

@@ -41,5 +41,5 @@ def execute(current_user, %s, **kwargs): pass
 	}
 
 	r.write("mail.py", fmt.Sprintf(file, "text = 1", "text, cc"))
-	r.run(0, "apply .", `"cc": add that to the data of the schedule "yearly"`, `the schedule "other"`)
+	r.run(0, "apply .", `"cc": add that to the data of the trigger "yearly"`, `the schedule "other"`)
 }

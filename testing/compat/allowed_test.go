@@ -24,7 +24,7 @@ func allowed() map[string][]exception {
 			{`Go (node/output\.\(\*Stream\)\.Read(Live)?|node/service\.(Config\.Output|Output|OutputPlace|Printed)): changed from .* to .*node/query\..*`, "node/service has aliases of the types of node/query"},
 		},
 		"dc8552f8": {
-			{`Go node/scheduler\.HoldAdvice: value changed from .*`, "it is a message for people, and programs that use the constant get the new words"},
+			{`Go node/(scheduler\.HoldAdvice|api\.StepsRunAgain): value changed from .*`, "it is a message for people, and programs that use the constant get the new words"},
 		},
 	}
 }
