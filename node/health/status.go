@@ -50,7 +50,7 @@ func (m *Monitor) Status(_ context.Context, st *api.ClusterStatus) {
 	st.Problems, st.Notes = m.problems(st.Nodes, st.Stream)
 	m.addHistory(st)
 	if m.cfg.Local.scheduler.Held() {
-		st.Problems = append(st.Problems, scheduler.HoldAdvice)
+		st.Problems = append(st.Problems, scheduler.RecoveryAdvice)
 	}
 }
 

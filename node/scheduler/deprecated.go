@@ -67,3 +67,8 @@ func Remembered(file, stream string) (highest uint64) {
 	}
 	return highest
 }
+
+// HoldAdvice says that Belfry is in recovery mode, in the words of earlier releases.
+//
+// Deprecated: use RecoveryAdvice, which is the text that nodes report.
+const HoldAdvice = `Belfry is on hold after a restore, and starts nothing: check what is overdue, then run "belfry cluster resume --overdue run" or "--overdue skip"`

@@ -22,8 +22,8 @@ func Restored(node string, now time.Time, d eventlog.ClusterRestored) (id string
 	return id, eventlog.AppendCommit(nil, []eventlog.Encoded{encoded}, []uint64{0}), nil
 }
 
-// HoldAdvice says that Belfry is on hold, and how to end that.
-const HoldAdvice = `Belfry is in recovery mode after a restore, and starts nothing: check what is overdue, then run "belfry cluster resume --overdue run" or "--overdue skip"`
+// RecoveryAdvice says that Belfry is in recovery mode, and how to end that.
+const RecoveryAdvice = `Belfry is in recovery mode after a restore, and starts nothing: check what is overdue, then run "belfry cluster resume --overdue run" or "--overdue skip"`
 
 // Held says whether Belfry is on hold after a restore, as far as this node knows.
 func (s *Scheduler) Held() bool {

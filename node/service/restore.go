@@ -72,9 +72,9 @@ func refuseHeld(ctx context.Context, of *scheduler.Scheduler, run string) (refus
 		switch job := st.JobOf(run); {
 		case !st.Cluster().Held():
 		case run == "":
-			refusal = api.Errorf(api.IllegalTransition, "wait", "%s; nothing was stored", scheduler.HoldAdvice)
+			refusal = api.Errorf(api.IllegalTransition, "wait", "%s; nothing was stored", scheduler.RecoveryAdvice)
 		case job != nil && !job.Status.Final():
-			refusal = api.Errorf(api.IllegalTransition, "wait", "%s stays queued: %s", job.ID, scheduler.HoldAdvice)
+			refusal = api.Errorf(api.IllegalTransition, "wait", "%s stays queued: %s", job.ID, scheduler.RecoveryAdvice)
 		}
 	})
 	return cmp.Or(err, refusal)

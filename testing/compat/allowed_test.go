@@ -23,8 +23,5 @@ func allowed() map[string][]exception {
 			{`Go node/scheduler\.StoredStep: changed from .*Lasting.* to .*Progress.*`, "Lasting is an alias of Progress"},
 			{`Go (node/output\.\(\*Stream\)\.Read(Live)?|node/service\.(Config\.Output|Output|OutputPlace|Printed)): changed from .* to .*node/query\..*`, "node/service has aliases of the types of node/query"},
 		},
-		"dc8552f8": {
-			{`Go node/(scheduler\.HoldAdvice|api\.StepsRunAgain): value changed from .*`, "it is a message for people, and programs that use the constant get the new words"},
-		},
 	}
 }
