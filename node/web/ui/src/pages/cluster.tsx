@@ -103,7 +103,7 @@ function askLead(name: string): void {
     await ask("cluster.transfer", { to: name })
     say(`${name} is the leader`)
   }
-  askFirst({ manual: "high-availability", title: `Make ${name} the leader?`, yes: `Make ${name} the leader`, no: "Leave it", act: lead, says: "Do this before you stop the leader, so that the others need not wait for an election." })
+  askFirst({ manual: "high-availability#add-remove-or-replace-a-node", title: `Make ${name} the leader?`, yes: `Make ${name} the leader`, no: "Leave it", act: lead, says: "Do this before you stop the leader, so that the others need not wait for an election." })
 }
 
 function askRemove(name: string): void {
@@ -111,5 +111,5 @@ function askRemove(name: string): void {
     await ask("cluster.remove", { name })
     say(`${name} is leaving`)
   }
-  askFirst({ manual: "high-availability", title: `Remove ${name}?`, yes: "Remove permanently", no: "Keep it", danger: true, act: remove, says: "The others take its partitions and its copy of the event log. It cannot come back, and no other node may have its name." })
+  askFirst({ manual: "high-availability#add-remove-or-replace-a-node", title: `Remove ${name}?`, yes: "Remove permanently", no: "Keep it", danger: true, act: remove, says: "The others take its partitions and its copy of the event log. It cannot come back, and no other node may have its name." })
 }

@@ -36,7 +36,7 @@ function askResume(f: Ref): void {
     await ask("function.resume", { id: f.id })
     say(`${f.name} is resumed`)
   }
-  askFirst({ manual: "retries", title: `Resume ${f.name}?`, yes: "Resume", act: resume, says: "Its waiting runs start now. A run that has snoozed keeps its own time." })
+  askFirst({ manual: "retries#snooze-other-runs-too", title: `Resume ${f.name}?`, yes: "Resume", act: resume, says: "Its waiting runs start now. A run that has snoozed keeps its own time." })
 }
 
 /** On the page of an item or a run. */

@@ -54,7 +54,7 @@ export function HookPage({ id }: { id: string }) {
 
 function askRenew({ id, name }: Hook): void {
   askFirst({
-    manual: "webhooks",
+    manual: "webhooks#replace-a-leaked-or-lost-url",
     title: `Give ${name} a new URL?`, yes: "Make a new URL", act: async () => { lastAnswer.value = await ask<Hook>("hook.renew", { id }) },
     says: "The old URL stops working at once, so deliveries fail until the vendor has the new one. Its messages are then sent as you.",
   })

@@ -36,7 +36,7 @@ function askLink(id: string): void {
     say(withNote(`${done.identity} logs in as ${id}`, done))
   }
   askFirst({
-    manual: "sso",
+    manual: "sso#link-an-identity-to-an-existing-user",
     title: `Link an identity to ${id}`, yes: "Link", act: link, says: `The account gets all rights of ${id}. Take the code only from that person.`,
     fields: error => <InputField label="Identity" name="identity" error={error} required autofocus autocomplete="off" autocapitalize="none" spellcheck={false}
       hint="The code that the person’s refused login shows, or the user that their first login has created." />,
@@ -48,5 +48,5 @@ function askUnlink(id: string, identity: string): void {
     const done = await ask<IdentityChange>("user.identity_unlink", { id, identity })
     say(withNote(`${identity} no longer logs in as ${id}`, done))
   }
-  askFirst({ manual: "sso", title: `Unlink ${identity} from ${id}?`, yes: "Unlink", no: "Keep it", danger: true, act: unlink, says: "The sessions that began with it end at once. The user’s tokens stay." })
+  askFirst({ manual: "sso#link-an-identity-to-an-existing-user", title: `Unlink ${identity} from ${id}?`, yes: "Unlink", no: "Keep it", danger: true, act: unlink, says: "The sessions that began with it end at once. The user’s tokens stay." })
 }

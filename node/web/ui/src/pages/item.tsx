@@ -73,7 +73,7 @@ function Move({ item, close }: { item: Item; close: () => void }) {
     close()
   }
   return <Dialog title={`Move ${item.name}`} close={close}>
-    <Form manual="scheduled-items" send={send} submit="Move" close={close}>{error => <TimeField at={at} error={error} autofocus />}</Form>
+    <Form manual="scheduled-items#move-start-or-cancel-an-item" send={send} submit="Move" close={close}>{error => <TimeField at={at} error={error} autofocus />}</Form>
   </Dialog>
 }
 
@@ -82,7 +82,7 @@ function askRun(item: Item): void {
     await ask("item.start", { id: item.id })
     say(item.rule ? "It is due now" : "It runs now") // a paused rule holds it
   }
-  askFirst({ manual: "scheduled-items", title: `Run ${item.name} now?`, yes: "Run now", act: run, says: <>It is due <When at={item.run_date_time} />, and does not run again then.</> })
+  askFirst({ manual: "scheduled-items#move-start-or-cancel-an-item", title: `Run ${item.name} now?`, yes: "Run now", act: run, says: <>It is due <When at={item.run_date_time} />, and does not run again then.</> })
 }
 
 function askCancel(item: Item): void {
@@ -92,7 +92,7 @@ function askCancel(item: Item): void {
     say("It is canceled")
   }
   askFirst({
-    manual: "scheduled-items",
+    manual: "scheduled-items#move-start-or-cancel-an-item",
     title: `Cancel ${item.name}?`, yes: "Cancel the item", no: "Keep it", act: cancel, fields: reasonField,
     says: item.waiting ? cancelWords(item) : started ? "It runs at this moment, and is stopped." : "It will not run. You can create it again as a copy.",
   })

@@ -71,7 +71,7 @@ export function CancelMany(props: ManyProps) {
   }
   return <Dialog title={`Cancel ${which}`} close={close}>
     {note}
-    {!!matched && <Form manual="scheduled-items" send={send} submit={`Cancel ${count(matched, "item")}`} close={close} keep="Keep them">{error =>
+    {!!matched && <Form manual="scheduled-items#move-or-cancel-many-items" send={send} submit={`Cancel ${count(matched, "item")}`} close={close} keep="Keep them">{error =>
       <InputField label="Reason" name="reason" error={error} hint="Others see it. You can leave it empty." autofocus autocomplete="off" />}</Form>}
   </Dialog>
 }
@@ -101,7 +101,7 @@ export function MoveMany(props: ManyProps) {
   }
   return <Dialog title={`Move ${which}`} close={close}>
     {note}
-    {!!matched && <Form manual="scheduled-items" send={send} submit={`Move ${count(matched, "item")}`} close={close}>{error => <>
+    {!!matched && <Form manual="scheduled-items#move-or-cancel-many-items" send={send} submit={`Move ${count(matched, "item")}`} close={close}>{error => <>
       <Field label="How" name="how"><select autofocus value={how} onChange={event => setHow(event.currentTarget.value)}>
         <option value="later">Each one later</option><option value="earlier">Each one earlier</option><option value="to">All to the same time</option>
       </select></Field>

@@ -111,7 +111,7 @@ function askPause(l: Limit, group?: string, typed = false): void {
     {reasonField(error)}{untilField(error)}
   </>
   askFirst({
-    manual: "rate-limits",
+    manual: "rate-limits#pause-a-limit",
     title: `Pause ${typed || group !== undefined ? "a group of " : ""}${l.name}?`, yes: "Pause", act: pause, fields,
     says: <span class="words">The runs of {typed ? "that group" : group === undefined ? "its functions" : <Group name={group} />} wait, and start after the pause. Runs that have started continue.</span>,
   })
@@ -123,7 +123,7 @@ function askResume(l: Limit, group?: string): void {
     say(`${group === undefined ? l.name : "The group"} is resumed`)
   }
   askFirst({
-    manual: "rate-limits",
+    manual: "rate-limits#pause-a-limit",
     title: `Resume ${group === undefined ? "" : "a group of "}${l.name}?`, yes: "Resume", act: resume,
     says: <span class="words">The runs of {group === undefined ? "its functions" : <Group name={group} />} start again, as fast as the limit allows.</span>,
   })

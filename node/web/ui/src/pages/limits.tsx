@@ -17,7 +17,7 @@ export const useEvery = 2000
 /** "10 starts every second, and 5 more after a quiet time". */
 function rateWords(rate: string, burst?: number): string {
   const [starts, period = ""] = rate.split("/")
-  return `${count(Number(starts), "start")} every ${lengthInWords(period).replace(/^1 /, "")}${burst ? `, and ${burst.toLocaleString("en")} more after a quiet time` : ""}`
+  return `${count(Number(starts), "start")} every ${lengthInWords(period).replace(/^1 /, "")}${burst ? `, and ${burst.toLocaleString("en")} more after a quiet period` : ""}`
 }
 
 const bounds = (atOnce?: number, rate?: string, burst?: number) => [atOnce && `${count(atOnce, "run")} at once`, rate && rateWords(rate, burst)].filter(Boolean).join(" and ")

@@ -78,7 +78,7 @@ function TokenLogin() {
     {failed && <p class="error" role="alert">{failed}</p>}
     {reason === "taken" && identity && <p>Your identity is <code>{identity}</code>.</p>}
     {oidc && <p><Action main act={() => location.assign("/oidc/login?next=" + encodeURIComponent(wanted()))}>Log in with your organization</Action></p>}
-    <Form manual="authentication" send={send} submit="Log in">{error => <>
+    <Form manual="authentication#log-in" send={send} submit="Log in">{error => <>
       <InputField label="Name" name="user" error={error} autocomplete="username" autocapitalize="none" spellcheck={false} required autofocus={!oidc} defaultValue={user} />
       <InputField label="Token" name="token" error={error} type="password" autocomplete="current-password" required />
     </>}</Form>
@@ -93,7 +93,7 @@ function LinkLogin() {
     if (!["unauthorized", "invalid"].includes(failure(error).code)) throw error
     throw new ApiError("unauthorized", "This link was used already, is older than 24 hours, or is incomplete. Ask a superuser for a new one, or log in with your token.")
   })
-  return <Form manual="authentication" send={send} submit={invited ? `Log in as ${invited}` : "Log in"} keep="Use a token" close={() => { link.value = "" }}>{() =>
+  return <Form manual="authentication#log-in" send={send} submit={invited ? `Log in as ${invited}` : "Log in"} keep="Use a token" close={() => { link.value = "" }}>{() =>
     <p>This link works once, and logs in this browser. Open it in the browser that you want to use.{current && <> You are logged in as <b>{current}</b> now.</>}</p>}
   </Form>
 }

@@ -13,7 +13,7 @@ export function ExecutorsHead({ children }: { children: ComponentChildren }) {
     setOutcome(await ask<Reloaded>("cluster.reload", {}))
   }
   const askReload = () => askFirst({
-    manual: "secrets",
+    manual: "workers#reload-workers",
     title: "Reload all executors?", yes: "Reload them", no: "Leave them", act: reload,
     says: "Executors and nodes reread their variables and secrets. The next runs start in new workers. No run is interrupted.",
   })

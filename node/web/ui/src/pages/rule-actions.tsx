@@ -16,7 +16,7 @@ export async function askPause(rule: Rule): Promise<void> {
     <p class="soft">Kept messages become items that wait for the resume. Otherwise they are dropped.</p>
   </>
   askFirst({
-    manual: "rules",
+    manual: "rules#pause-a-rule",
     title: `Pause ${rule.name}?`, yes: "Pause", act: pause, fields,
     says: `${n ? `Its ${count(n, "queued item")} will not start until somebody resumes it.` : "It has no queued items."} Runs in progress continue.`,
   })
@@ -35,7 +35,7 @@ export async function askResume(rule: Rule): Promise<void> {
   }
   const due = n ? `${count(n, "item")} became due meanwhile, and will start at once.` : "None of its items is due yet."
   const says = rule.keep_messages ? due : `It makes items again. ${due}${n ? " An alarm for a schedule is reset instead." : ""}`
-  askFirst({ manual: "rules", title: `Resume ${rule.name}?`, yes: "Resume", act: resume, says })
+  askFirst({ manual: "rules#pause-a-rule", title: `Resume ${rule.name}?`, yes: "Resume", act: resume, says })
 }
 
 export async function askDelete(rule: Rule): Promise<void> {

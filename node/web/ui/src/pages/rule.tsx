@@ -81,7 +81,7 @@ function Settings({ rule: r }: { rule: Rule }) {
     ["If an item waits", (r.key || r.at_most_every || r.again === "keep") && agains[r.again]],
     ["If an item runs", r.one_at_a_time && "the next one of its key waits for it"],
     ["Must start within", r.start_within && lengthInWords(r.start_within)],
-    ["Canceled by", r.cancel_on.length > 0 && r.cancel_on.map(c => <pre>{[listOf(c.subject).join(" or "), c.when && `if ${c.when}`, c.key && `for the key ${c.key}`, c.holds && `suppression window ${c.holds}`].filter(Boolean).join(" ")}</pre>)],
+    ["Canceled by", r.cancel_on.length > 0 && r.cancel_on.map(c => <pre>{[listOf(c.subject).join(" or "), c.when && `if ${c.when}`, c.key && `for the key ${c.key}`, c.holds && `(suppression window ${c.holds})`].filter(Boolean).join(" ")}</pre>)],
     ["Data", hides(r, "data") ? <Hidden /> : r.data ? <pre>{json(r.data)}</pre> : "the fields of the message"],
     ["Runs as", <RefLink to={r.running_user} />],
   ]

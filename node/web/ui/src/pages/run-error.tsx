@@ -4,10 +4,10 @@ import { ErrorTypeLink } from "../manual"
 
 /** A test compares these with the headings of node/manual/reference/run-errors.md. */
 const ownTypes = [
-  "AutomationDeleted", "CallsFailed", "CPULimitExceeded", "ExecutorLost", "FunctionDeleted", "InvalidStep", "MemoryLimitExceeded",
-  "PackagesUnavailable", "ProcessLimitExceeded", "ReplayDiffers", "ResultNotJSON", "ResultTooLarge", "RunTooLarge", "SandboxUnavailable",
-  "SecretInData", "SecretsTooLarge", "SecretUnreadable", "StepFailed", "Timeout", "TooManySteps", "UserDeleted", "VariableMissing",
-  "WorkerCrashed", "WorkerStartFailed",
+  "AutomationDeleted", "CallsFailed", "CPULimitExceeded", "ExecuteMissing", "ExecutorLost", "FunctionDeleted", "Internal", "InvalidStep",
+  "MemoryLimitExceeded", "PackagesUnavailable", "ProcessLimitExceeded", "ReplayDiffers", "ResultNotJSON", "ResultTooLarge", "RuleFailed",
+  "RunTooLarge", "SandboxUnavailable", "ScheduleRefused", "SecretInData", "SecretsTooLarge", "SecretUnreadable", "StepFailed",
+  "StepRefused", "Timeout", "TooManySteps", "Unknown", "UserDeleted", "VariableMissing", "WorkerCrashed", "WorkerStartFailed",
 ]
 
 /** Libraries such as requests have a class Timeout, too. Only then does the traceback contain the error's own line. */

@@ -147,7 +147,7 @@ export function RunAgain({ id, name, close }: { id: string; name: string; close:
     go("/runs/" + next.id)
   }
   return <Dialog title={`Rerun ${name}`} close={close}>
-    {answer.value ? <Form manual="failures" send={send} submit="Rerun" close={close}>{error => <>
+    {answer.value ? <Form manual="failures#rerun-a-run" send={send} submit="Rerun" close={close}>{error => <>
       <DataField data={answer.value!.data} target={answer.value!.function?.id} readOnly={!changesData()} changed={compare} error={error}
         hint={`This is the data of the earlier run. The newest code runs as ${rerunUser(answer.value!)}, and its effects are real.`} />
       {answer.value!.status === "Failed" && answer.value!.steps && <Field label="Its steps" name="keep_steps" error={error} hint={differs && (keep

@@ -29,7 +29,7 @@ function sayNone(found: RetriedMany, status: string): void {
   if (!found.repeated && found.called) throw new ApiError("invalid", "Called runs are rerun through their caller. Rerun the caller, or rerun one call from its own page.")
   if (!found.repeated && found.settled) throw new ApiError("invalid", "No failed run needs attention. Select runs to rerun them anyway.")
   if (!found.repeated) throw new ApiError("invalid", `There is no ${status} run to rerun${found.deleted ? ": the function or the user was deleted" : found.steps_gone ? ": retention has pruned the first steps, so they cannot be kept" : ""}.`)
-  askFirst({ manual: "failures", title: "Nothing is left to rerun", says: <LeftOut of={found} />, yes: "Show the new runs", no: "Close", act: show(found.repeated_batch) })
+  askFirst({ manual: "failures#rerun-many-runs", title: "Nothing is left to rerun", says: <LeftOut of={found} />, yes: "Show the new runs", no: "Close", act: show(found.repeated_batch) })
 }
 
 /**
@@ -46,10 +46,10 @@ export async function askRunAgain(which: Which, done?: () => void, what?: Compon
     done?.()
     refresh()
     if (!answer.retried) return sayNone(answer, status)
-    askFirst({ manual: "failures", title: `${count(answer.retried, "rerun")} started`, says: <LeftOut of={answer} />, yes: "Show the new runs", no: "Close", act: show(answer.batch) })
+    askFirst({ manual: "failures#rerun-many-runs", title: `${count(answer.retried, "rerun")} started`, says: <LeftOut of={answer} />, yes: "Show the new runs", no: "Close", act: show(answer.batch) })
   }
   askFirst({
-    manual: "failures",
+    manual: "failures#rerun-many-runs",
     title: `Rerun ${count(found.matched, status + " run")}?`, yes: "Rerun", act,
     says: <>
       <p>{what ?? (which.ids ? "These are selected." : filtered ? "These match the filters." : "No filter is set, so this includes all of them.")}</p>

@@ -45,7 +45,7 @@ function Which({ triggers, alone }: { triggers: Trigger[]; alone: string }) {
 
 export function askResume(triggers: Trigger[]): void {
   askFirst({
-    manual: "schedules",
+    manual: "schedules#pause-and-resume",
     title: `Resume ${named(triggers)}?`, yes: "Resume", act: () => resume(triggers),
     says: <Which triggers={triggers} alone={`It runs again when it is due: ${triggers[0]!.words ?? triggers[0]!.cron_schedule}.`} />,
   })
@@ -56,7 +56,7 @@ export function askRun(triggers: Trigger[]): void {
     await each(triggers, t => ask("trigger.run", { id: t.id }), tell)
     say(`${named(triggers)} ${one(triggers) ? "runs" : "run"} now`)
   }
-  askFirst({ manual: "schedules", title: `Run ${named(triggers)} now?`, yes: "Run now", act: run, says: <Which triggers={triggers} alone="It runs once now, in addition to its due times." /> })
+  askFirst({ manual: "schedules#run-it-now", title: `Run ${named(triggers)} now?`, yes: "Run now", act: run, says: <Which triggers={triggers} alone="It runs once now, in addition to its due times." /> })
 }
 
 export function askPause(triggers: Trigger[]): void {
@@ -67,7 +67,7 @@ export function askPause(triggers: Trigger[]): void {
   const says = "The schedule starts no runs during the pause. Runs in progress continue."
     + (triggers.some(behind) ? " Due times that are waiting for an earlier run are skipped." : "")
     + (triggers.some(backfills) ? " A run of the backfill that is already queued still starts." : "")
-  askFirst({ manual: "schedules", title: `Pause ${named(triggers)}?`, yes: "Pause", act: pause, fields: error => <>{reasonField(error)}{actsForAll(triggers) && untilField(error)}</>, says })
+  askFirst({ manual: "schedules#pause-and-resume", title: `Pause ${named(triggers)}?`, yes: "Pause", act: pause, fields: error => <>{reasonField(error)}{actsForAll(triggers) && untilField(error)}</>, says })
 }
 
 /** Shows whether a schedule is active. A click pauses or resumes it. */
@@ -88,7 +88,7 @@ export function RunWith({ trigger: t }: { trigger: Trigger }) {
     <DataField data={t.data} target={t.function?.id} error={error} />
     <p><label><input type="checkbox" name="overlap" value="allow" /> Also if another run has not ended</label></p>
   </>
-  return <Action needs="trigger.run" runsAs={t.running_user} act={() => askFirst({ manual: "schedules", title: `Run ${t.name} now?`, yes: "Run now", act: run, fields })}>Run with other data…</Action>
+  return <Action needs="trigger.run" runsAs={t.running_user} act={() => askFirst({ manual: "schedules#run-it-now", title: `Run ${t.name} now?`, yes: "Run now", act: run, fields })}>Run with other data…</Action>
 }
 
 export function Delete({ trigger: t }: { trigger: Trigger }) {

@@ -34,7 +34,7 @@ export function BackfillDialog({ trigger: t, missingIn, close }: { trigger: Trig
   }
   return <Dialog title={`Backfill ${t.name}`} close={close}>
     <p>It runs once for each of its times on these days{missing ? " that has neither a success nor an unfinished run" : ", also for those that have run before"}. The runs go one after the other, and their effects are real.</p>
-    <Form manual="missed-runs" send={send} submit={n ? `Start ${count(n, "run")}` : "Start"} close={close}>{error => <>
+    <Form manual="missed-runs#backfill-a-past-period" send={send} submit={n ? `Start ${count(n, "run")}` : "Start"} close={close}>{error => <>
       <div class="pair">
         <InputField label="First day" name="from" error={error} hint={`${cityOf(t.time_zone)} time`} type="date" required autofocus min="1970-01-01" value={from} onInput={event => setFrom(event.currentTarget.value)} />
         <InputField label="Last day" name="to" error={error} type="date" required value={to} onInput={event => setTo(event.currentTarget.value)} />
@@ -78,5 +78,5 @@ function askCancel({ id, name }: Trigger): void {
     await ask("trigger.backfill", { id, cancel: true })
     say("The backfill is canceled")
   }
-  askFirst({ manual: "missed-runs", title: `Cancel the backfill of ${name}?`, yes: "Cancel the backfill", no: "Let it continue", act: cancel, says: "It starts no further runs. A run in progress continues, and so does the schedule." })
+  askFirst({ manual: "missed-runs#backfill-a-past-period", title: `Cancel the backfill of ${name}?`, yes: "Cancel the backfill", no: "Let it continue", act: cancel, says: "It starts no further runs. A run in progress continues, and so does the schedule." })
 }

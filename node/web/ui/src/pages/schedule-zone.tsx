@@ -44,7 +44,7 @@ export async function askZone(chosen: Trigger[]): Promise<void> {
     await each(moved, t => ask("trigger.update", { id: t.id, time_zone: to, cron_schedule: inZone(t, to!, keep!), starts_at: bounds(t, to!, keep!).starts_at, ends_at: bounds(t, to!, keep!).ends_at, if_revision: t.revision }), tell)
     say(`${alone ? alone + " follows" : count(moved.length, "schedule") + (moved.length === 1 ? " follows" : " follow")} the clocks of ${cityOf(to!)}${left ? `, ${left} ${left === 1 ? "stays as it was" : "stay as they were"}` : ""}`)
   }
-  askFirst({ manual: "schedules", title: `Change the time zone of ${alone ?? count(triggers.length, "schedule")}`, yes: "Change the time zone", act: change, fields: error => <Changes triggers={triggers} error={error} /> })
+  askFirst({ manual: "schedules#choose-a-time-zone", title: `Change the time zone of ${alone ?? count(triggers.length, "schedule")}`, yes: "Change the time zone", act: change, fields: error => <Changes triggers={triggers} error={error} /> })
 }
 
 function Changes({ triggers, error }: { triggers: Trigger[]; error?: ApiError }) {

@@ -26,7 +26,7 @@ function askBringBack(deletion: Event, name: string): void {
     say(`${name} is restored`)
     go("/schedules/" + deletion.subject)
   }
-  askFirst({ manual: "schedules", title: `Restore ${name}?`, yes: "Restore", act: bringBack, says: <Was deletion={deletion} /> })
+  askFirst({ manual: "schedules#change-or-delete-a-schedule", title: `Restore ${name}?`, yes: "Restore", act: bringBack, says: <Was deletion={deletion} /> })
 }
 
 function Was({ deletion }: { deletion: Event }) {

@@ -74,7 +74,7 @@ function askSignal(run: Run, wait: Wait, name: string): void {
     say(`“${name}” is sent`)
   }
   askFirst({
-    manual: "approvals",
+    manual: "approvals#answer-a-request",
     title: `Send “${name}” to ${run.name}?`, yes: `Send “${name}”`, danger: no.test(name), act: send,
     says: <div class="waiting"><p>You answer the step “{wait.step}”.</p><Subject run={run} /></div>,
     fields: error => <>

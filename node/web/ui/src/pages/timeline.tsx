@@ -51,5 +51,5 @@ function Summary({ timeline: t, hours }: { timeline: TimelineView; hours: number
   const begin = t.busiest ? Math.floor(+new Date(t.busiest.from) / t.step_ms) * t.step_ms : 0
   const busiest = t.busiest && t.busiest.count > 1 ? `; the busiest time is ${moment(begin, now.peek())} to ${timeOfDay(begin + t.step_ms)}, with ${t.busiest.count.toLocaleString("en")}` : ""
   const cut = cutAt.value > t.since
-  return <p class="soft">{past} {cut ? "since history begins" : "in the last " + range}. {due} in the next{cut && " " + range}{items && t.due > t.due_items && <>, {items} among them</>}{busiest}.</p>
+  return <p class="soft">{past} {cut ? "since history begins" : "in the last " + range}. {due} in the next {range}{items && t.due > t.due_items && <>, {items} among them</>}{busiest}.</p>
 }

@@ -36,7 +36,7 @@ export function DeleteUser({ id, leftover, close, done }: Props) {
 
   const submit = leftover ? "Hand over" : to === nobody ? "Delete" : "Hand over and delete"
   return <Dialog title={leftover ? `Hand over the work of ${id}` : `Delete ${id}?`} close={close}>
-    <Form manual="roles" send={send} submit={submit} close={close} danger>{error => <>
+    <Form manual="roles#offboard-a-user" send={send} submit={submit} close={close} danger>{error => <>
       <Field label="Who takes over" name="hand_over_to" error={error} hint={!leftover && `${id} is logged out at once. You cannot undo this.`}>
         <select name="hand_over_to" autofocus onInput={event => setTo(event.currentTarget.value)}>
           <option value="">Choose a user…</option>

@@ -69,7 +69,7 @@ function askRole(id: string, before: string): void {
     say(`${id} has the role ${role}${note ? `; ${note}` : ""}`)
   }
   const says = id === session.value!.user && "This is your own role. Only another superuser can give it back to you."
-  askFirst({ manual: "roles", title: `Change the role of ${id}`, says, yes: "Change the role", act: change, fields: error => <RoleField chosen={before} error={error} /> })
+  askFirst({ manual: "roles#choose-a-role", title: `Change the role of ${id}`, says, yes: "Change the role", act: change, fields: error => <RoleField chosen={before} error={error} /> })
 }
 
 const lifetimes = { "": "never", "30d": "in 30 days", "90d": "in 90 days", "365d": "in a year" }
@@ -83,7 +83,7 @@ function askToken(id: string): void {
       : <>Keep it in a password manager, as the password for the name <b>{id}</b>.</>)
   }
   askFirst({
-    manual: "authentication",
+    manual: "authentication#create-and-revoke-tokens",
     title: `New token for ${id}`, yes: "Create the token", act: create,
     fields: error => <>
       <InputField label="What it is for" name="name" error={error} required autofocus autocomplete="off" defaultValue={id === me() ? "password manager" : ""} />
@@ -98,5 +98,5 @@ function askDelete(id: string, token: TokenInfo): void {
     await ask("user.token_delete", { id, token: token.id })
     say(`The ${token.kind} is deleted`)
   }
-  askFirst({ manual: "authentication", title: `Delete the ${titleOf(token)} of ${id}?`, yes: "Delete", no: "Keep it", danger: true, act: remove, says: "It stops working at once. A browser or program that uses it is logged out." })
+  askFirst({ manual: "authentication#create-and-revoke-tokens", title: `Delete the ${titleOf(token)} of ${id}?`, yes: "Delete", no: "Keep it", danger: true, act: remove, says: "It stops working at once. A browser or program that uses it is logged out." })
 }

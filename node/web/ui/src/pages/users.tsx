@@ -98,7 +98,7 @@ function Invite({ close }: { close: () => void }) {
     showLink(id, link)
   }
   return <Dialog title="Invite a person" close={close}>
-    <Form manual="authentication" send={send} submit="Create the link" close={close}>{error => <>
+    <Form manual="authentication#invite-a-person" send={send} submit="Create the link" close={close}>{error => <>
       <InputField label="Name" name="id" error={error} hint={id ? <>The person logs in as <b>{id}</b>.</> : "Such as Ann Lee, or ann."}
         onInput={event => setName(event.currentTarget.value.trim())} required autofocus autocomplete="off" autocapitalize="none" spellcheck={false} />
       <InputField label="E-mail" name="email" error={error} hint="Belfry sends no mail: you pass the link on. You can leave it empty." type="email" autocomplete="off" />

@@ -90,7 +90,7 @@ function PauseAll({ f, rules, items, close }: { f: Meta; rules: boolean; items: 
   }
   return <Dialog title={`Pause all that use ${f.name}`} close={close}>
     <p>{active ? `${count(active, "active schedule")}. ` : active === 0 && "No schedule of it is active. "}Runs in progress continue.{rules && " Its rules stay active: pause each on its own page."}</p>
-    <Form manual="schedules" send={send} submit="Pause all" close={close}>{error => <>
+    <Form manual="schedules#pause-and-resume" send={send} submit="Pause all" close={close}>{error => <>
       {items > 0 && <Field label={`Its ${count(items, "queued item")}`} name="items"><select name="items"><Options of={holds()} /></select></Field>}
       <InputField label="Reason" name="reason" error={error} hint="Others see it beside each schedule. You can leave it empty." autofocus autocomplete="off" />
     </>}</Form>
@@ -110,7 +110,7 @@ function ResumeAll({ f, close }: { f: Meta; close: () => void }) {
   }
   return <Dialog title={`Resume schedules of ${f.name}`} close={close}>
     {paused.length
-      ? <Form manual="schedules" send={send} submit="Resume" close={close}>{() => paused.map(t => <p key={t.id}>
+      ? <Form manual="schedules#pause-and-resume" send={send} submit="Resume" close={close}>{() => paused.map(t => <p key={t.id}>
         <label><input type="checkbox" name={t.id} defaultChecked={why(t) === why(paused[0])} /> {t.name} <small>paused <When at={t.modified_date} away={false} /> {why(t)}</small></label>
       </p>)}</Form>
       : <Empty answer={answer} what="paused schedules" />}

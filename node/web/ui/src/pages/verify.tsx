@@ -13,7 +13,7 @@ export function askForSeal(check: (seal: string) => void): void {
     check(found[0])
   }
   askFirst({
-    manual: "audit-log",
+    manual: "audit-log#detect-tampering",
     title: "Verify a log checksum", yes: "Verify", act, says: "Belfry verifies the log, and checks that it is unchanged up to this checksum.",
     fields: error => <InputField label="Log checksum" name="seal" error={error} hint="An exported ledger has it in its last line." class="mono" required autofocus autocomplete="off" />,
   })

@@ -67,7 +67,7 @@ function askSkip(run: Run, wait: Wait): void {
     say("The wait is skipped")
   }
   askFirst({
-    manual: "steps",
+    manual: "steps#inspect-and-control-a-run",
     title: `Skip the wait of ${run.name}?`, yes: "Skip the wait", no: "Let it wait", act: skip,
     says: `The run continues now, as if the wait had timed out${wait.signals ? " and no signal had come" : ""}.`,
   })

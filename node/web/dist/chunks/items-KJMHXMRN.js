@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-3FFTOMCX.js";import"./chunk-YBWQQTI6.js";import"./chunk-XFRMYZ6Q.js";import"./chunk-2VYJTFP6.js";import"./chunk-TC3EMJS4.js";import"./chunk-TZZDWE53.js";import"./chunk-CTIZ5FHO.js";import"./chunk-2HQ25XEI.js";import"./chunk-3B5V2775.js";export{r as Items,m as Says};

@@ -1,0 +1,1 @@
+import"./chunk-APM343L2.js";

@@ -1,1 +1,0 @@
-import"./chunk-3B5V2775.js";

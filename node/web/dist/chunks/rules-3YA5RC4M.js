@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-X7IEPVDG.js";import"./chunk-A4NAKSJL.js";import"./chunk-2VJVL64H.js";import"./chunk-TZZDWE53.js";import"./chunk-CTIZ5FHO.js";import"./chunk-2HQ25XEI.js";import"./chunk-3B5V2775.js";export{r as Rules,m as counted};

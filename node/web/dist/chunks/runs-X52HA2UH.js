@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-EMO2KZ36.js";import"./chunk-XFRMYZ6Q.js";import"./chunk-2VYJTFP6.js";import"./chunk-CTIZ5FHO.js";import"./chunk-2HQ25XEI.js";import"./chunk-3B5V2775.js";export{m as RunTable,r as Runs,p as Took};

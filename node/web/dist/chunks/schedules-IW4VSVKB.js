@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-HNDGKFK2.js";import"./chunk-2VYJTFP6.js";import"./chunk-ODE7OBKK.js";import"./chunk-ARL2LVMS.js";import"./chunk-RIDBJFVH.js";import"./chunk-TZZDWE53.js";import"./chunk-LIH352RQ.js";import"./chunk-CTIZ5FHO.js";import"./chunk-2HQ25XEI.js";import"./chunk-3B5V2775.js";export{r as Schedules,m as Words};
