@@ -21,14 +21,14 @@ func TestTheOverviewShowsWorkThatIsNotBeingDone(t *testing.T) {
 	u := visit(t, p, "/")
 	u.sees(`the limit "shop api" is paused`, "belfry limit resume", `"Sync" has skipped`, "missed start_within")
 	u.screenshots("entries")
-	if strings.Contains(u.text(), "All is well") {
-		t.Error("the overview says that all is well")
+	if strings.Contains(u.text(), "Nothing needs attention") {
+		t.Error("the overview says that nothing needs attention")
 	}
 
-	u.click("Done with it")
+	u.click("Resolve")
 	ask("trigger", "delete", `{"id":"Sync"}`)
 	ask("limit", "resume", `{"id":"shop api"}`)
-	u.sees("Nothing. All is well.")
+	u.sees("Nothing needs attention.")
 }
 
 func TestTheOverviewShowsDroppedMessages(t *testing.T) {
@@ -45,6 +45,6 @@ func TestTheOverviewShowsDroppedMessages(t *testing.T) {
 	u.sees("It keeps new messages as items")
 
 	u.click("Timeline")
-	u.click("Done with it")
-	u.sees("Nothing. All is well.")
+	u.click("Resolve")
+	u.sees("Nothing needs attention.")
 }

@@ -32,12 +32,12 @@ func TestAStepOffersTheParametersOfItsFunction(t *testing.T) {
 		{"false", "false", "The value false"},
 		{"null", "null", "The value null"},
 		{"20 ", "20", "The number 20"},
-		{`"20"`, `"20"`, "A text"},
-		{"1.10", `"1.10"`, "A text"},
-		{"12345678901234567890", `"12345678901234567890"`, "A text"},
+		{`"20"`, `"20"`, "A string"},
+		{"1.10", `"1.10"`, "A string"},
+		{"12345678901234567890", `"12345678901234567890"`, "A string"},
 		{"[1]", "[1]", "JSON"},
 		{"{{ data.a }} ", `"{{ data.a }}"`, "The value of the expression"},
-		{"{{ data.a }} {{ data.b }} ", `"{{ data.a }} {{ data.b }} "`, "A text"},
+		{"{{ data.a }} {{ data.b }} ", `"{{ data.a }} {{ data.b }} "`, "A string"},
 	} {
 		u.fill("to", c.typed)
 		u.until(fmt.Sprintf("%q stays in the field, and means %s", c.typed, c.stored), fmt.Sprintf(`(field => field.value === %q && field.closest(".field").innerText.includes(%q) &&

@@ -38,14 +38,14 @@ func TestFindAScheduleAndCopyItWithOtherTimes(t *testing.T) {
 		{"30 8,17 * * *", "Every day at 08:30 17:30 and at…"},
 		{"*/10 9-17 * * MON-FRI", "On days of the week every 10 minutes 09:00 17:50 Mon Tue Wed Thu Fri"},
 		{"15 */2 * * 6,7", "On days of the week every 2 hours 00:15 22:15 Sat Sun"},
-		{"0 9 13 * 5", "As the cron line says"}, // the 13th, and also Fridays
+		{"0 9 13 * 5", "Custom cron expression"}, // the 13th, and also Fridays
 		{"@hourly", "Every day every hour 00:00 23:00"},
-		{"0,45 9 * * *", "As the cron line says"},
+		{"0,45 9 * * *", "Custom cron expression"},
 		{"0 9 1,15 * *", "On days of the month at 09:00 and at… 1 15"},
 		{"0 9 * * MON#1", "On the first … of the month at 09:00 and at… Mon"},
 		{"0 9 * * 5L,monL", "On the last … of the month at 09:00 and at… Mon Fri"},
-		{"0 9 * * MON#1,MON#3", "As the cron line says"},
-		{"@every 90m", "As the cron line says"},
+		{"0 9 * * MON#1,MON#3", "Custom cron expression"},
+		{"@every 90m", "Custom cron expression"},
 	} {
 		u.fill("When", of[0])
 		u.until(of[0]+" is shown as "+of[1], fmt.Sprintf("%s === %q", shownChoices, of[1]))

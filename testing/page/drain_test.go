@@ -20,5 +20,5 @@ func TestASuperuserDrainsAnExecutorAndTheCluster(t *testing.T) {
 	u.sees("the cluster is drained, so no run starts")
 	u.screenshot("cluster")
 	u.click("End drain of the cluster")
-	u.sees("All is well")
+	u.sees("The node is healthy.")
 }

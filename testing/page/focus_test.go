@@ -32,7 +32,7 @@ func TestTheFocusFollowsTheNavigation(t *testing.T) {
 	// A filter keeps the focus.
 	u.press("/")
 	u.write("nothing")
-	u.sees("No item fits")
+	u.sees("No item matches")
 	u.hasFocus("[type=search]", "")
 
 	u.click("Rules")

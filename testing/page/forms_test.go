@@ -22,7 +22,7 @@ func TestAFormRestoresWhatWasTyped(t *testing.T) {
 	u.sees("this is what you typed before")
 	u.find("field", "Delay each by up to") // the settings under More are open
 	u.screenshot("restored")
-	u.click("Start anew")
+	u.click("Start over")
 	u.until("the form is empty again", `document.querySelector("[name=jitter]")?.value === "" && !document.querySelector("details").open`)
 }
 

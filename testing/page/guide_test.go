@@ -84,7 +84,7 @@ func TestTheUsersGuideNeedsNoTerminal(t *testing.T) {
 	guideItemsAndRotation(u, vendor)
 	guideLead(u)
 
-	u.click("Audit")
+	u.click("Audit log")
 	u.choose("Kind", "Secrets")
 	u.sees("REPORT_KEY", "got a new value")
 	u.screenshot("audit")
@@ -197,7 +197,7 @@ func guideItemsAndRotation(u *user, vendor *reportAPI) {
 	u.setSecret("Replace REPORT_KEY", secondKey)
 	u.click("Runs")
 	u.click("Report rotated")
-	u.click("Run again")
+	u.click("Rerun")
 	u.sees("Data")
 	u.press("Ctrl s")
 	u.sees("figures of /v2/rotated", "calling with ***")

@@ -24,7 +24,7 @@ func TestThePageSaysWhereHistoryBegins(t *testing.T) {
 	createGreets(t, c)
 	run := must(c.RunFunction(patient(t), api.Call{ID: "greets", Data: []byte(`{"name": "Ann"}`), Wait: "30s"}))(t)
 	u := visit(t, p, "/cluster")
-	u.sees("never cut", "everything", "belfry history set")
+	u.sees("never pruned", "everything", "belfry history set")
 
 	pruneWithinARun(t, p, c)
 
@@ -33,7 +33,7 @@ func TestThePageSaysWhereHistoryBegins(t *testing.T) {
 		erasure := must(c.ClusterStatus(patient(t)))(t).History.Erasure
 		return erasure != nil && erasure.CutAt == 0
 	})
-	for _, page := range []string{"Timeline", "Runs", "Audit"} {
+	for _, page := range []string{"Timeline", "Runs", "Audit log"} {
 		u.click(page)
 		u.sees("runs that ended before then, are deleted")
 	}
@@ -42,9 +42,9 @@ func TestThePageSaysWhereHistoryBegins(t *testing.T) {
 	u.sees("90 days, and at most 1.5 TiB", "Last erasure")
 	u.screenshot("cluster")
 
-	u.click("Audit")
+	u.click("Audit log")
 	u.click("See why")
-	u.sees("set to keep 90 days", "cut by erasure, as admin asked: history begins")
+	u.sees("set to keep 90 days", "pruned by erasure, as admin asked: history begins")
 	u.screenshot("audit")
 
 	var gone error

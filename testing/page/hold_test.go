@@ -19,7 +19,7 @@ func TestThePageSaysThatBelfryIsOnHold(t *testing.T) {
 	p.Args = append(p.Args, "--hold")
 	p.Start()
 	u := visit(t, p, "/runs")
-	u.sees("Belfry is on hold after a restore", "Overdue: 1 run and 0 schedules", "Queued")
+	u.sees("Recovery mode: Belfry starts no runs after a restore", "Overdue: 1 run and 0 schedules", "Queued")
 	u.screenshot("runs")
 	u.click("Cluster")
 	u.sees("Overdue: 1 run", "Last backup", "never")
@@ -27,5 +27,5 @@ func TestThePageSaysThatBelfryIsOnHold(t *testing.T) {
 	if out, errs, status := p.Belfry("cluster", "resume", "--overdue", "skip"); status != 0 || !strings.Contains(out, "are canceled: 1") {
 		t.Fatalf("cluster resume ends with %d: %s%s", status, out, errs)
 	}
-	u.until("the hold is gone", `!document.body.innerText.includes("on hold")`)
+	u.until("recovery mode has ended", `!document.body.innerText.includes("Recovery mode")`)
 }

@@ -16,7 +16,7 @@ func TestAHookShowsItsURLOnceAndItsDeliveries(t *testing.T) {
 	must(c.Rules().Create(patient(t), api.RuleInput{Name: new("Thank the buyer"), Subject: []string{"shop.order.paid"}, After: new("1d"), Function: &api.RefInput{IDOrName: "greets"}}))(t)
 
 	u := visit(t, p, "/hooks")
-	u.click("New hook")
+	u.click("New webhook")
 	u.fill("Name", "Shop")
 	u.fill("Subject", "shop")
 	u.fill("Rest of the subject from", "body.type")
@@ -32,8 +32,8 @@ func TestAHookShowsItsURLOnceAndItsDeliveries(t *testing.T) {
 	if out, _, _ := p.Belfry("hook", "deliveries", "Shop"); !strings.Contains(out, "Thank the buyer: created") {
 		t.Errorf("belfry hook deliveries prints %q", out)
 	}
-	u.click("Hooks")
-	u.sees("1 hook")
+	u.click("Webhooks")
+	u.sees("1 webhook")
 	u.screenshot("list")
 	u.click("Shop")
 	u.sees("Last deliveries")
@@ -46,7 +46,7 @@ func TestAHookShowsItsURLOnceAndItsDeliveries(t *testing.T) {
 func TestAVendorSetsTheOptionsOfAHook(t *testing.T) {
 	p, _ := startNode(t)
 	u := visit(t, p, "/hooks")
-	u.click("New hook")
+	u.click("New webhook")
 	u.fill("Name", "Mail")
 	u.choose("Vendor", "Twilio")
 	u.screenshot("vendor")

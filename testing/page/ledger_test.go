@@ -175,7 +175,7 @@ func TestAnAuditorProvesAMonth(t *testing.T) {
 	u.run(chromedp.Navigate("http://" + n.HTTP + "/schedules/" + trigger + november))
 	n.ask("trigger.run", `{"id": "Payroll"}`)
 	u.click("Backfill the missing…")
-	u.sees("other runs may have done this work already", "by hand at")
+	u.sees("other runs may have done this work already", "manually at")
 	u.until("the form needs the confirmation", `!document.querySelector("dialog form").checkValidity()`)
 	u.click("These times still need their runs")
 	u.sees("2 runs, for Thu 14 Nov 2024, 09:00 to Fri 15 Nov 2024, 09:00")
@@ -200,10 +200,10 @@ func TestAnAuditorProvesAMonth(t *testing.T) {
 	seal := exported(t, file, "seal", "note")[0]
 	seq, hash, _ := strings.Cut(seal, ":")
 	n.command(token, "audit", "verify", "--seal", seal)
-	u.click("Audit")
-	for _, check := range [][2]string{{seal, "It is unchanged up to the seal " + seal}, {fmt.Sprintf("%s:%0*d", seq, len(hash), 1), "The log differs from a seal"}} {
-		u.click("Check a seal…")
-		u.fill("Seal", check[0])
+	u.click("Audit log")
+	for _, check := range [][2]string{{seal, "It is unchanged up to the checksum " + seal}, {fmt.Sprintf("%s:%0*d", seq, len(hash), 1), "The log does not match a checksum"}} {
+		u.click("Verify a checksum…")
+		u.fill("Log checksum", check[0])
 		u.press("Enter")
 		u.sees(check[1])
 	}

@@ -158,17 +158,17 @@ func TestFailedDownloadsLeaveNoBlankPageAndKeepDrafts(t *testing.T) {
 
 	// After an upgrade, no node has the chunks of this tab. Pages that it has loaded still work.
 	b.fail("/chunks/", http.StatusNotFound)
-	u.click("Hooks")
+	u.click("Webhooks")
 	u.sees("Belfry was upgraded")
 	u.screenshot("upgraded")
 	u.click("Cluster")
 	u.sees("Event log")
 
-	u.click("Hooks")
+	u.click("Webhooks")
 	u.click("Reload")
 	u.until("the tab is reloaded", `performance.getEntriesByType("resource").every(file => !file.name.includes("/chunks/cluster-"))`)
 	b.repair()
-	u.sees("There is no hook yet")
+	u.sees("There is no webhook yet")
 
 	u.click("Schedules")
 	u.click("New schedule")
@@ -194,8 +194,8 @@ func TestPagesLoadDuringARollingUpgrade(t *testing.T) {
 	u.sees("Event log")
 	u.evaluate(`new MutationObserver(() => { window.hasFailed ||= /could not be loaded|was upgraded/.test(document.body.textContent) })
 		.observe(document.body, {childList: true, subtree: true})`, nil)
-	u.click("Hooks")
-	u.click("New hook")
+	u.click("Webhooks")
+	u.click("New webhook")
 	u.fill("Name", "Shop")
 	u.fill("Subject", "shop")
 

@@ -135,7 +135,7 @@ func TestAnInvitedPersonLogsInAndOut(t *testing.T) {
 	u.fill("Name", "ada")
 	u.fill("Role", "editor")
 	u.screenshots("invite")
-	u.click("Make the link")
+	u.click("Create the link")
 	link := u.secret()
 	u.screenshots("users")
 	u.logOut()
@@ -155,7 +155,7 @@ func TestAnInvitedPersonLogsInAndOut(t *testing.T) {
 	u.screenshots("next time")
 	u.click("Go to my tokens")
 	u.click("New token…")
-	u.click("Make the token")
+	u.click("Create the token")
 	token := u.secret()
 	u.screenshots("tokens")
 
@@ -185,7 +185,7 @@ func TestASuperuserManagesUsersThatExist(t *testing.T) {
 	u.logIn(api.Admin, n.token)
 	u.click("Invite…")
 	u.fill("Name", "bob")
-	u.click("Make the link")
+	u.click("Create the link")
 	u.sees("bob exists: choose another name")
 	u.click("Cancel")
 

@@ -51,7 +51,7 @@ func TestALongRunShowsWhatHasFailed(t *testing.T) {
 	u.screenshot("run")
 	u.phone()
 	u.screenshot("run on a phone")
-	u.click("What was before")
+	u.click("Earlier events")
 	u.sees("an attempt started")
 	if found := regexp.MustCompile(`attempt \d`).FindString(u.text()); found != "" {
 		t.Errorf("the page says %q of a run that has only waited", found)

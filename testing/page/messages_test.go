@@ -15,7 +15,7 @@ func TestWhyACustomerGotNoMail(t *testing.T) {
 	u := visit(t, p, "/rules")
 	u.sees("Messages that no rule matched", "leads.created", "No rule has this subject")
 	u.click("follow up")
-	u.sees("made no item, as its cancel came first lead/42/mail", "holds 1h")
+	u.sees("made no item, because a canceling message came first lead/42/mail", "(suppression window 1h)")
 	send(t, c, "lead.created", `{"name": "<b>Ann</b>"}`)
 	u.sees("failed: key: the message has no event.id", "<b>Ann</b>")
 	u.screenshot("messages")
@@ -23,13 +23,13 @@ func TestWhyACustomerGotNoMail(t *testing.T) {
 	u.click("Change")
 	u.fill("Unless this comes first", `[{"subject": "lead.lost", "holds": "0s"}]`)
 	u.click("Save")
-	u.sees("lead.lost holds 0s")
+	u.sees("lead.lost (suppression window 0s)")
 	if got := must(c.Rules().Get(patient(t), rule.ID))(t).CancelOn; got[0].Holds == nil {
 		t.Errorf("the form has stored %+v, want holds", got)
 	}
 
 	u.press("Ctrl k")
-	u.fill("A name, a key, an id or a page", "lead/41")
+	u.fill("A name, a key, an id, a page or a topic", "lead/41")
 	u.sees("lead/41/mail · follow up")
 	u.press("Enter")
 	u.sees("Queued", "lead/41/mail")

@@ -39,7 +39,7 @@ func TestASuperuserHandsOverTheWorkOfAPerson(t *testing.T) {
 	u.choose("Who takes over", "eve")
 	u.sees("would refuse all deliveries")
 	u.choose("Who takes over", "bob")
-	u.sees("bob gets: 1 schedule, 1 hook, 1 open run, 1 approval", "<b>Payroll</b>", "token “deploys” of bob")
+	u.sees("bob gets: 1 schedule, 1 webhook, 1 unfinished run, 1 approval", "<b>Payroll</b>", "token “deploys” of bob")
 	u.screenshot("preview")
 	u.click("Revoke the token “deploys” of bob now")
 	u.until("the token has left the preview", `!document.querySelector("dialog").innerText.includes("deploys")`)
@@ -75,8 +75,8 @@ func TestRunsAreCanceledInBulk(t *testing.T) {
 	u.hears("1 run canceled")
 	u.hasFocus("h1", "Runs") // not on the button that has taken the place of "Cancel…"
 
-	u.click("Cancel all open…")
-	u.sees("Cancel 2 open runs?")
+	u.click("Cancel all unfinished…")
+	u.sees("Cancel 2 unfinished runs?")
 	u.screenshot("question")
 	canceled[create("after the preview", past)] = false
 	u.until("the page behind the dialog counts the new run", `document.querySelector("main .head").innerText.includes("4 runs")`)

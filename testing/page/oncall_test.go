@@ -44,22 +44,22 @@ func TestThePersonOnCall(t *testing.T) {
 			u.run(emulation.SetEmulatedMedia().WithFeatures([]*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: "dark"}}))
 			u.screenshot("dark")
 
-			u.click("Done with it: " + mail)
-			u.sees("1 failure done")
+			u.click("Resolve: " + mail)
+			u.sees("1 failure resolved")
 			good := "def execute(current_user, **kwargs): pass"
 			must(c.Functions().Update(patient(t), api.FunctionInput{ID: must(c.Functions().Get(patient(t), bills))(t).ID, Code: &good}))(t)
-			u.click("Run again… " + bills)
-			u.sees("Run 3 failed runs again?")
-			u.click("Run again")
-			u.sees("3 runs started again")
+			u.click("Rerun… " + bills)
+			u.sees("Rerun 3 failed runs?")
+			u.click("Rerun")
+			u.sees("3 reruns started")
 			u.click("Close")
-			u.sees("Nothing. All is well.")
-			u.click("1 failure done")
+			u.sees("Nothing needs attention.")
+			u.click("1 failure resolved")
 			u.screenshot("done")
-			u.click("Show again")
-			u.find("control", "Done with it: "+mail)
+			u.click("Reopen")
+			u.find("control", "Resolve: "+mail)
 			u.click("2 runs")
-			u.sees("Failed alike")
+			u.sees("With the same error")
 			u.find("text", "2 runs")
 			u.screenshot("runs")
 			must(c.Functions().Delete(patient(t), api.Delete{ID: mail}))(t) // its failures need no attention any more
@@ -67,7 +67,7 @@ func TestThePersonOnCall(t *testing.T) {
 	}
 }
 
-// Each failure stays in its row while the page is open, also when a day ends. Otherwise a click on "Done with it" could hit
+// Each failure stays in its row while the page is open, also when a day ends. Otherwise a click on "Resolve" could hit
 // the next failure.
 func TestFailuresKeepTheirPlaces(t *testing.T) {
 	p, c := startNode(t)
@@ -83,7 +83,7 @@ func TestFailuresKeepTheirPlaces(t *testing.T) {
 	u.run(emulation.SetDeviceMetricsOverride(390, screen, 1, true))
 	u.sees("runs failed in the last") // it stands above the rows
 	for _, name := range []string{"export", "bills", "mail"} {
-		u.find("control", "Done with it: "+name)
+		u.find("control", "Resolve: "+name)
 	}
 	before := places()
 	u.evaluate(`{ const now = Date.now; Date.now = () => now() + 86400000 }`, nil)
@@ -96,15 +96,15 @@ func TestFailuresKeepTheirPlaces(t *testing.T) {
 	if now := places(); now != before {
 		t.Errorf("after mail has failed again, the rows are at %s, want %s", now, before)
 	}
-	at := u.click("Done with it: bills")
-	u.until("admin is done with it", `document.body.innerText.includes("admin is done with it")`) // this does not scroll
-	u.run(chromedp.MouseClickXY(at.X, at.Y))                                                      // once more, out of impatience
+	at := u.click("Resolve: bills")
+	u.until("resolved by admin", `document.body.innerText.includes("resolved by admin")`) // this does not scroll
+	u.run(chromedp.MouseClickXY(at.X, at.Y))                                              // once more, out of impatience
 	u.screenshot("done")
 	if now := places(); now != before {
 		t.Errorf("after somebody is done with bills, the rows are at %s, want %s", now, before)
 	}
-	u.click("Undo: done with bills")
-	u.find("control", "Done with it: bills")
+	u.click("Undo: resolve bills")
+	u.find("control", "Resolve: bills")
 	if left := must(c.Failures(patient(t), api.Failures{}))(t); len(left.Failures) != 3 {
 		t.Errorf("the failures are %v, want all three", left.Failures)
 	}
@@ -115,17 +115,17 @@ func TestTwoPeopleRunFailedRunsAgain(t *testing.T) {
 	p, c := startNode(t)
 	fails(t, c, "bills", "has no address", 2)
 	u := visit(t, p, "/")
-	u.click("Run again… bills")
-	u.sees("Run 2 failed runs again?", "bills failed with ValueError: customer 1 has no address")
+	u.click("Rerun… bills")
+	u.sees("Rerun 2 failed runs?", "bills failed with ValueError: customer 1 has no address")
 	u.screenshot("asked")
 	must(c.Users().Create(patient(t), api.UserInput{ID: "ann"}))(t)
 	must(p.Client("ann").RetryRuns(patient(t), api.RetryMany{RunList: api.RunList{Status: api.Failed}}))(t)
 	untilFailed(t, c, 4) // the repetitions, too
-	u.click("Run again")
-	u.sees("Nothing is left to run again", "ann has run them again already")
+	u.click("Rerun")
+	u.sees("Nothing is left to rerun", "ann has already rerun them")
 	u.screenshot("told")
 	u.click("Show the new runs")
-	u.sees("Run again together", "2 runs")
+	u.sees("Reruns of one batch", "2 runs")
 	if runs := must(c.CountRuns(patient(t), api.RunList{}))(t).Count; runs != 4 {
 		t.Errorf("there are %d runs, want 4", runs)
 	}

@@ -83,7 +83,7 @@ func TestAnotherSiteCannotUseTheSession(t *testing.T) {
 	otherPort, otherSite := serveSite(t, fmt.Sprintf(foreignPage, n.HTTP))
 	u := visit(t, n.Process, "/cluster")
 	u.logIn(api.Admin, n.token)
-	u.sees("All is well")
+	u.sees("The node is healthy.")
 	u.until("scripts cannot read the cookie", `document.cookie === ""`)
 	seen, before := u.watchTraffic(), n.ask("cluster.status", "{}").Stream.LastSeq
 	for host, site := range map[string]string{"127.0.0.1": otherPort, "localhost": otherSite} {
@@ -102,5 +102,5 @@ func TestAnotherSiteCannotUseTheSession(t *testing.T) {
 		t.Errorf("the log has grown from %d to %d", before, after)
 	}
 	u.run(chromedp.Navigate("http://" + n.HTTP + "/cluster"))
-	u.sees("All is well", "Log out")
+	u.sees("The node is healthy.", "Log out")
 }

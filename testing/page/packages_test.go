@@ -33,8 +33,8 @@ func TestThePageWaitsForPackages(t *testing.T) {
 	u.screenshots("versions")
 	index.Add(wheels.Wheel{Name: "tiny", Version: "1.5"}) // resolving anew would choose it
 	u.click("Version 1")
-	u.click("Bring back version 1")
-	u.hears("Version 1 is back")
+	u.click("Restore version 1")
+	u.hears("Version 1 is restored")
 	if back := must(c.Functions().Get(patient(t), first.ID))(t); back.Lock != first.Lock {
 		t.Fatalf("the lock is %q, want %q", back.Lock, first.Lock)
 	}
@@ -44,7 +44,7 @@ func TestThePageWaitsForPackages(t *testing.T) {
 	u.click("Run Ctrl")
 	u.sees("its packages are being installed")
 	u.click("Open the run")
-	u.sees("It waits because the executors install the packages of its function.")
+	u.sees("It is blocked because the executors are installing the packages of its function.")
 	u.screenshots("held")
 	release()
 	u.sees("tiny is 1.0")

@@ -38,7 +38,7 @@ func TestAFirstFunctionOverPlainHTTP(t *testing.T) {
 	u.hears("The link is copied")
 	u.evaluate(`window.fetch = (fetch => { window.answerAgain = () => { window.fetch = fetch }; return (url, init) => url.includes("/api/") ? new Promise(() => {}) : fetch(url, init) })(fetch)`, nil)
 	u.press("Ctrl k")
-	u.find("field", "A name, a key, an id or a page")
+	u.find("field", "A name, a key, an id, a page or a topic")
 	u.run(input.DispatchKeyEvent(input.KeyDown).WithKey("v").WithModifiers(input.ModifierCtrl).WithCommands([]string{"paste"}))
 	u.until("the link is pasted", `document.querySelector("dialog input").value === location.href`)
 	u.sees("Looking…")
@@ -51,7 +51,7 @@ func TestAFirstFunctionOverPlainHTTP(t *testing.T) {
 	u.sees("1 run and no failure")
 	u.until("the past takes less than a third of the timeline", `(axis => document.querySelector(".tl .now")?.offsetLeft < axis?.offsetLeft + axis?.offsetWidth / 3)(document.querySelector(".tl .axis"))`)
 	u.screenshot("timeline")
-	u.click("Audit")
+	u.click("Audit log")
 	u.sees("hello", "created")
 	if u.shows("text", "an attempt started") {
 		t.Error("the audit begins with what Belfry did by itself")
@@ -63,7 +63,7 @@ func TestAPasswordInTheAddress(t *testing.T) {
 	p, _ := startNode(t)
 	u := visit(t, p, "/")
 	u.run(chromedp.Navigate("http://ann:secret@" + p.HTTP))
-	u.sees("All is well")
+	u.sees("Nothing needs attention.")
 }
 
 // A user selects an item on the first page of the list and another one on the second, and cancels both.

@@ -76,7 +76,7 @@ func TestRecordsNameTheirFileAndWhatWasChangedByHand(t *testing.T) {
 		u.sees("A change here stays until the file changes that field too, and belfry export brings it into git.")
 		u.fill("Name", c[1]+" 2")
 		u.click("Save")
-		u.sees("Changed by hand: name.")
+		u.sees("Changed manually: name.")
 	}
 	applyFiles(t, p, dir, map[string]string{"report.py": strings.Replace(reportFile, "0 12", "0 13", 1)})
 	u.sees("applied report.py of shop: changed schedule: 0 12 * * 5 → 0 13 * * 5", "applied report.py of shop: created")
@@ -116,8 +116,8 @@ func TestVersionsKnowTheirFiles(t *testing.T) {
 	u.until("the file shows both texts", `/'one'.*'two'/s.test(`+openFile+`)`)
 	u.screenshots("versions")
 	u.click("Version 1")
-	u.click("Bring back version 1")
-	u.sees("Changed by hand: files.")
+	u.click("Restore version 1")
+	u.sees("Changed manually: files.")
 
 	if _, errs, status := p.Belfry("function", "update", "report", "--file", writeCode(t, strings.ReplaceAll(reportFile, "\n", "\r\n"))); status != 0 {
 		t.Fatal(errs)
@@ -127,7 +127,7 @@ func TestVersionsKnowTheirFiles(t *testing.T) {
 	u.press("Ctrl End", "#", "Ctrl s")
 	u.hears("Version 5 is saved")
 	u.click("Settings")
-	u.fill("Time limit", "1m")
+	u.fill("Timeout", "1m")
 	u.click("Save the settings")
 	u.hears("The settings are saved")
 	u.screenshots("function")

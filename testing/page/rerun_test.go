@@ -19,10 +19,10 @@ func TestRunAllFailedAgainLeavesOutCallsTriesAndResolvedFailures(t *testing.T) {
 	untilFailed(t, c, 4)
 
 	u := visit(t, p, "/runs?status=Failed")
-	u.click("Run all failed again…")
-	u.sees("Run 1 failed run again?", "2 runs are left out")
-	u.click("Run again")
-	u.sees("1 run started again")
+	u.click("Rerun all failed…")
+	u.sees("Rerun 1 failed run?", "2 runs are left out")
+	u.click("Rerun")
+	u.sees("1 rerun started")
 	untilFailed(t, c, 6) // the order, and one charge
 }
 
@@ -40,10 +40,10 @@ func TestRunAgainKeepsTheDataAndNamesTheUser(t *testing.T) {
 
 	u := visit(t, n.Process, "/runs/"+run)
 	u.logIn("eve", token)
-	u.click("Run again…")
+	u.click("Rerun…")
 	u.sees("runs as you (eve), not as admin")
-	u.click("Run")
-	u.sees("It repeats", "as eve", "got [20.0, {'2': 0, '1': 0}]")
+	u.click("Rerun")
+	u.sees("It is a rerun of", "as eve", "got [20.0, {'2': 0, '1': 0}]")
 }
 
 func TestFormsKeepNumbersAsTheyAreWritten(t *testing.T) {
@@ -74,7 +74,7 @@ func TestBulkChangesRefuseABlankFilter(t *testing.T) {
 	createFailures(t, c, 1)
 	u := visit(t, p, "/")
 
-	for button, list := range map[string]string{"Cancel all that match…": "items", "Move all that match…": "items", "Run all failed again…": "runs"} {
+	for button, list := range map[string]string{"Cancel all that match…": "items", "Move all that match…": "items", "Rerun all failed…": "runs"} {
 		u.run(chromedp.Navigate("http://" + p.HTTP + "/" + list + "?name=+"))
 		u.click(button)
 		u.sees("The filter “name” is blank")

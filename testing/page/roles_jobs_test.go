@@ -37,7 +37,7 @@ func addWorkOfAdmin(n closedNode) []offer {
 		{"/schedules/" + trigger, "marker", map[string]string{
 			"Resume…": start, "Run now…": start, "Run with other data…": change, "Change": change, "Delete…": change, "Copy…": create,
 		}},
-		{"/runs/" + failed, "marker", map[string]string{"Run again…": stop}},
+		{"/runs/" + failed, "marker", map[string]string{"Rerun…": stop}},
 		{"/schedules", "Payroll", map[string]string{"Payroll is active": start, "Run Payroll now": start, "New schedule": create}},
 		{"/items/" + queued, "Later", map[string]string{"Cancel…": stop, "Move…": change, "Run now…": start}},
 		{"/rules/" + rule, "Follow up", map[string]string{"Resume…": start, "Change": change, "Delete…": change}},
@@ -79,10 +79,10 @@ func TestEachRoleSeesTheButtonsThatWork(t *testing.T) {
 	u.find("control", "Pause…")
 
 	u.run(chromedp.Navigate("http://" + n.HTTP + offers[1].path))
-	u.click("Run again…")
+	u.click("Rerun…")
 	u.sees("the same user (admin)")
 	u.screenshot("rerun")
-	u.click("Run")
+	u.click("Rerun")
 	u.sees("an earlier run")
 
 	for _, x := range seen.answered("/api/") {
@@ -103,7 +103,7 @@ func TestAnOperatorHandlesTheWorkOfAnother(t *testing.T) {
 	u.sees("ValueError")
 
 	u.run(chromedp.Navigate("http://" + n.HTTP + "/runs"))
-	u.click("Cancel all open…")
+	u.click("Cancel all unfinished…")
 	u.click("Cancel 1 run")
 	u.hears("1 run canceled")
 }
@@ -117,12 +117,12 @@ func TestAPersonNarrowsAToken(t *testing.T) {
 	u.fill("What it is for", "web shop")
 	u.choose("It may", "only call the operations that I list")
 	u.fill("Operations", "item.creat")
-	u.click("Make the token")
+	u.click("Create the token")
 	u.sees("is not an operation")
 	u.screenshot("form")
 
 	u.choose("It may", "only schedule and cancel items")
-	u.click("Make the token")
+	u.click("Create the token")
 	u.sees("It may call only item.cancel, item.create")
 	token := u.secret()
 	u.sees("web shop", "only item.cancel, item.create")

@@ -58,7 +58,7 @@ func TestAPersonWithoutARoleApprovesFromAChatOnAPhone(t *testing.T) {
 const controls = `[...document.querySelectorAll("button, main input[type=checkbox], a[href*='new='], a[href^='/audit']")].map(c => c.ariaLabel ?? c.textContent.trim())`
 
 // harmless matches the controls that change nothing.
-var harmless = regexp.MustCompile(`^(Log out|Keys|Switch to UTC|Search|Copy link|Name|Function|Next run|Details of|\d+ (new|called) run)`)
+var harmless = regexp.MustCompile(`^(Log out|Keyboard shortcuts|Switch to UTC|Search|Copy link|Name|Function|Next run|Details of|\d+ (new|called) run)`)
 
 func TestAViewerSeesEveryPageWithoutErrorsOrForbiddenButtons(t *testing.T) {
 	n := startClosed(t)
@@ -114,5 +114,5 @@ func TestAViewerSeesEveryPageWithoutErrorsOrForbiddenButtons(t *testing.T) {
 		}
 	}
 	n.ask("user.set_role", `{"id": "vera", "role": "editor"}`)
-	u.find("control", "Audit") // without loading the page again
+	u.find("control", "Audit log") // without loading the page again
 }

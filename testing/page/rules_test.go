@@ -47,7 +47,7 @@ func TestFollowUpALeadWithARule(t *testing.T) {
 	u.click("Create")
 	u.sees("The rule “Other” has this key, too")
 	u.fill("Key", "lead/{{ event.id }}")
-	u.click("Try the rule")
+	u.click("Test")
 	u.sees("with the key lead/42")
 	u.screenshot("tried")
 	u.click("Create")
@@ -82,7 +82,7 @@ func TestFollowUpALeadWithARule(t *testing.T) {
 	u.sees("1 queued item matches: key “lead/*”")
 	u.click("Keep them")
 
-	u.click("Audit")
+	u.click("Audit log")
 	u.sees("a rule made an item", "a rule canceled an item", "a rule failed: key")
 	u.click("a rule")
 	u.click("Delete…")
@@ -136,12 +136,13 @@ func TestHearOfFailuresFromTheStarters(t *testing.T) {
 
 	u.click("Rules")
 	u.click("A schedule fails")
-	u.fill("Try it on", name)
-	u.click("Try the rule")
+	u.fill("Test it on", name)
+	u.click("Test")
 	u.sees("It would run slack")
 
 	u.click("Functions")
 	u.click("New function")
+	u.find("control", "Slack") // until the templates are loaded, the next click would hit "Webhooks"
 	u.click("Webhook")
 	u.screenshot("template")
 	u.click("Create")

@@ -38,7 +38,7 @@ func TestPauseSeveralSchedulesWithTheKeyboard(t *testing.T) {
 	u.sees("Resume 2 schedules?", "paused: “holidays”")
 	u.screenshot("resume several")
 	u.press("Enter")
-	u.hears("2 schedules go on")
+	u.hears("2 schedules are resumed")
 }
 
 // A refused form shows the error and keeps what was typed.
@@ -217,7 +217,7 @@ func TestResumeOnlyWhatWasPausedTogether(t *testing.T) {
 	u.sees("“new provider”", "“wrong customers”")
 	u.screenshot("resume")
 	u.click("Resume")
-	u.hears("2 schedules go on")
+	u.hears("2 schedules are resumed")
 	no := false
 	if paused := must(c.Triggers().List(patient(t), api.TriggerList{Active: &no}))(t).Records; len(paused) != 1 || paused[0].Name != "Broken" {
 		t.Errorf("the paused schedules are %v, want only Broken", paused)
@@ -247,11 +247,11 @@ func TestBringBackADeletedSchedule(t *testing.T) {
 	u.sees("There is no schedule yet")
 	u.click("Deleted schedules")
 	for _, name := range []string{"Report", "Backup"} {
-		u.click("Bring back " + name)
+		u.click("Restore " + name)
 		u.sees("greets")
 		u.screenshot(name)
 		u.press("Enter")
-		u.sees("Next 5 runs", "brought back")
+		u.sees("Next 5 runs", "restored")
 		if name == "Backup" {
 			u.sees("Paused by admin", "holidays")
 		}
@@ -262,8 +262,8 @@ func TestBringBackADeletedSchedule(t *testing.T) {
 		u.evaluate("history.back()", nil)
 		u.sees("Deleted schedules", "Orphan")
 	}
-	wait.Until(t, "the page lists no schedule that is back", func() bool { return !u.shows("control", "Bring back Backup") })
-	u.click("Bring back Orphan")
+	wait.Until(t, "the page lists no schedule that is back", func() bool { return !u.shows("control", "Restore Backup") })
+	u.click("Restore Orphan")
 	u.press("Enter")
 	u.sees("there is no function")
 	u.screenshot("orphan")

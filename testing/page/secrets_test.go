@@ -111,7 +111,7 @@ func TestAPastedKeyBecomesASecret(t *testing.T) {
 	u.screenshot("phone")
 	u.desktop()
 
-	u.click("Audit")
+	u.click("Audit log")
 	u.choose("Kind", "Secrets")
 	u.sees("PASSWORD")
 	u.screenshot("audit")

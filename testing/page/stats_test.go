@@ -18,7 +18,7 @@ func TestPagesTellHowOftenRunsSucceed(t *testing.T) {
 	createGreets(t, c)
 	trigger := must(c.Triggers().Create(patient(t), api.TriggerInput{Name: new("Rarely"), CronSchedule: new("0 0 1 1 *"), Function: &api.RefInput{IDOrName: "greets"}}))(t)
 	u := visit(t, p, "/schedules/"+trigger.ID)
-	u.sees("No run of this time has ended.")
+	u.sees("No run ended in this period.")
 	must(c.RunTrigger(patient(t), api.TriggerRun{ID: trigger.ID, Wait: longest}))(t)
 	u.sees("1 run succeeded. It took")
 	u.screenshot("schedule")

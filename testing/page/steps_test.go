@@ -52,7 +52,7 @@ func TestApproveARunThatWaits(t *testing.T) {
 	u.press("Enter")
 	u.sees("Waiting until", "got “approved”")
 	u.click("Skip the wait…")
-	u.sees("as if the time were over")
+	u.sees("as if the wait had timed out")
 	u.click("Skip the wait")
 	u.sees("4 steps, 1 failed", "paying, as admin said fine", "<b>may we pay?</b>", "got the signal “approved”", "the step “pay” failed")
 	u.click("Details of pay")
@@ -61,7 +61,7 @@ func TestApproveARunThatWaits(t *testing.T) {
 	if u.shows("field", "Attempt") {
 		t.Error("the page offers the output by attempts, want one output")
 	}
-	u.click("Run again…")
+	u.click("Rerun…")
 	u.sees("Keep the finished steps")
 	u.fill("Data", `{"amount": 7000}`)
 	u.until("other data selects all steps", `document.querySelector("[name=keep_steps]").value === ""`)
@@ -71,8 +71,8 @@ func TestApproveARunThatWaits(t *testing.T) {
 	u.choose("Its steps", "Keep the finished steps")
 	u.sees("are those for the earlier data")
 	u.screenshot("other data")
-	u.click("Run")
-	u.sees("It repeats an earlier run", "kept from the earlier run", "(for the earlier run): fine", "4 steps, 1 failed")
+	u.click("Rerun")
+	u.sees("It is a rerun of an earlier run", "kept from the earlier run", "(for the earlier run): fine", "4 steps, 1 failed")
 }
 
 // Somebody who writes no Python makes an automation, corrects it where the error stands, runs it and schedules it. A change

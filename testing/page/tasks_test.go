@@ -77,7 +77,7 @@ func TestWriteAFunctionAndScheduleIt(t *testing.T) {
 	u.find("field", "Name")
 	u.write("Report") // the field has the focus
 	u.click("Create")
-	u.sees("Try it")
+	u.sees("Test run")
 	u.fill("Data", `{"report_type": "summary"}`)
 	u.click("Run Ctrl")
 	u.sees("Completed", `"status": "success"`)
@@ -113,15 +113,15 @@ func TestFindOutWhyARunFailedAndRunItAgain(t *testing.T) {
 	u.click("Nightly greeting")
 	u.sees("ValueError: this name is taken", "hello bad")
 	u.screenshot("failed run")
-	u.click("Run again")
+	u.click("Rerun")
 	u.fill("Data", `{"name": "Ada", "order": 12345678901234567890}`)
 	u.press("Ctrl s")
 	u.sees("hello Ada", "Completed", `"greeted": "Ada"`, `"order": 12345678901234567890`)
 	u.click("an earlier run")
-	u.sees("this name is taken", "It was run again")
+	u.sees("this name is taken", "Reruns of this run")
 	u.screenshot("repeated run")
 	u.click("Timeline")
-	u.sees("1 of 2 runs failed", "Nothing. All is well.")
+	u.sees("1 of 2 runs failed", "Nothing needs attention.")
 }
 
 // A try gets the data of a real run only when the user takes it. If the try fails, it needs no attention.
@@ -140,7 +140,7 @@ func TestAFailedTryNeedsNoAttention(t *testing.T) {
 	u.click("Run Ctrl")
 	u.sees("this name is taken")
 	u.click("Timeline")
-	u.sees("1 of 2 runs failed", "Nothing. All is well.")
+	u.sees("1 of 2 runs failed", "Nothing needs attention.")
 }
 
 // A user cancels the 500 items of a name and a day at once. The other items stay queued.
@@ -272,7 +272,7 @@ func TestUseThePageWithTheKeyboard(t *testing.T) {
 	u := visit(t, p, "/")
 	u.sees("Yearly greeting")
 	u.press("/") // the timeline has no search field of its own
-	u.sees("Find")
+	u.find("field", "A name, a key")
 	u.write("Yearly gr")
 	u.sees("Yearly greeting")
 	u.press("Enter")
@@ -292,7 +292,7 @@ func TestUseThePageWithTheKeyboard(t *testing.T) {
 	u.press("Enter")
 	u.sees("1 run, 0 failed")
 	u.press("Ctrl k")
-	u.sees("Find")
+	u.find("field", "A name, a key")
 	u.write("Runs")
 	u.press("Enter")
 	u.sees(`{"greeted":"nobody"}`)

@@ -14,7 +14,7 @@ func TestAnInvitationTakesAPersonsName(t *testing.T) {
 
 	u.click("Invite…")
 	u.fill("Name", "李明")
-	u.click("Make the link")
+	u.click("Create the link")
 	u.sees("add the name in Latin letters")
 
 	for name, id := range map[string]string{"ann.lee": "ann-lee", " Łukasz  O’Weiß ": "lukasz-oweiss", "ci_bot--2": "ci_bot--2"} {
@@ -23,14 +23,14 @@ func TestAnInvitationTakesAPersonsName(t *testing.T) {
 	}
 
 	u.fill("Name", "Zoë Lee")
-	u.click("Make the link")
+	u.click("Create the link")
 	u.secret()
 	u.sees("zoe-lee Zoë Lee")
 
 	// Another spelling gives no link to the first person's account.
 	u.click("Invite…")
 	u.fill("Name", "zoe.lee")
-	u.click("Make the link")
+	u.click("Create the link")
 	u.sees("zoe-lee exists")
 	u.click("Cancel")
 

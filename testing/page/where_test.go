@@ -26,5 +26,5 @@ func TestSearchByAFieldOfTheData(t *testing.T) {
 	u = visit(t, p, "/runs?name=name%3DBob")
 	u.sees("1 found in 2 searched", "Mail to Bob")
 	u.fill("Name, or field=value", "name=Eve")
-	u.sees("0 found in 2 searched", "No run fits.")
+	u.sees("0 found in 2 searched", "No run matches.")
 }
