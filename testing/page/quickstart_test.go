@@ -75,7 +75,8 @@ func TestTheQuickstartOfTheWebUI(t *testing.T) {
 	u.find("control", "Resolve: Report for Bob")
 	u.click("Report for Bob")
 	u.find("control", "Copy link")
-	u.sees("Traceback")
+	u.sees("Traceback", "changed due: ")
+	u.until("the user is not credited with what the start has set", `!/status: |run: none|started date/.test(document.body.innerText)`)
 	u.picture("failure", 630)
 
 	u.click("Rerun…")

@@ -10,7 +10,7 @@ export type ManualPage =
   | "authentication#invite-a-person"
   | "authentication#log-in"
   | "automations"
-  | "failures"
+  | "failures#cancel-a-run"
   | "failures#rerun-a-run"
   | "failures#rerun-many-runs"
   | "functions"

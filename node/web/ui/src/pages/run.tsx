@@ -85,7 +85,7 @@ function askCancel(run: Run): void {
     await ask("run.cancel", { id: run.id, reason })
     say("It is canceled")
   }
-  askFirst({ manual: "failures", title: `Cancel ${run.name}?`, yes: "Cancel the run", no: "Let it run", act: cancel, fields: reasonField, says: cancelWords(run) })
+  askFirst({ manual: "failures#cancel-a-run", title: `Cancel ${run.name}?`, yes: "Cancel the run", no: "Let it run", act: cancel, fields: reasonField, says: cancelWords(run) })
 }
 
 /** What tells a run from others in a narrow tab: how it ended, and when it was due. */

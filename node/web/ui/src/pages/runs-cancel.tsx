@@ -21,7 +21,7 @@ export async function askCancelRuns(which: Which, done?: () => void): Promise<vo
 
   const source = which.ids ? "These are selected." : Object.keys(which).length ? "These match the filters." : "No filter is set, so this includes all unfinished runs."
   askFirst({
-    manual: "failures",
+    manual: "failures#cancel-a-run",
     title: `Cancel ${count(matched, "unfinished run")}?`, yes: `Cancel ${count(matched, "run")}`, no: "Keep them", danger: true, act, fields: reasonField,
     says: <>
       <p>{source}</p>

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-YCCJ23WF.js";import"./chunk-RAU6V53J.js";import"./chunk-H2PHEG4B.js";import"./chunk-QIKZEYZU.js";import"./chunk-WFE5YGKE.js";import"./chunk-EGTR6R6F.js";import"./chunk-5VDPDKO4.js";import"./chunk-TF5PX3GN.js";import"./chunk-APM343L2.js";export{r as Items,m as Says};

@@ -1,0 +1,1 @@
+import"./chunk-VVUXM4AF.js";

@@ -1,1 +1,0 @@
-import"./chunk-APM343L2.js";

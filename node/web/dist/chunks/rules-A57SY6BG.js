@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-UKA7IMJN.js";import"./chunk-KCWGMZ6F.js";import"./chunk-H4LDGXPT.js";import"./chunk-VBCMZJIE.js";import"./chunk-EGTR6R6F.js";import"./chunk-5VDPDKO4.js";import"./chunk-TF5PX3GN.js";import"./chunk-APM343L2.js";export{r as Rules,m as counted};

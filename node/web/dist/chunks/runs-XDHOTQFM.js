@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-QD6GONQV.js";import"./chunk-H2PHEG4B.js";import"./chunk-QIKZEYZU.js";import"./chunk-5VDPDKO4.js";import"./chunk-TF5PX3GN.js";import"./chunk-APM343L2.js";export{m as RunTable,r as Runs,p as Took};

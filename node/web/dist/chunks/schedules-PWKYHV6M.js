@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-DX5G7ZZT.js";import"./chunk-QIKZEYZU.js";import"./chunk-JVO2EQ7Q.js";import"./chunk-SJOMUPLS.js";import"./chunk-2CNN3TEM.js";import"./chunk-EGTR6R6F.js";import"./chunk-7WXB3XNK.js";import"./chunk-5VDPDKO4.js";import"./chunk-TF5PX3GN.js";import"./chunk-APM343L2.js";export{r as Schedules,m as Words};
