@@ -65,9 +65,14 @@ func TestOnlyAnErrorOfBelfryPointsToTheManual(t *testing.T) {
 	const id = "run_01KAQ3V9M2Z8Y4T6R1W5X7FA1L"
 	b := startBelfry(t)
 
-	for errorType, wantNote := range map[string]bool{"VariableMissing": true, "ValueError": false} {
+	for failure, wantAnchor := range map[string]string{
+		`{"type":"VariableMissing","message":"no"}`:                                       "variablemissing",
+		`{"type":"Timeout","message":"no","traceback":"time.sleep(9)"}`:                   "timeout",
+		`{"type":"Timeout","message":"no","traceback":"requests.exceptions.Timeout: no"}`: "",
+		`{"type":"ValueError","message":"no"}`:                                            "",
+	} {
 		b.onRequest = func(string, []byte) string {
-			return `{"id":"` + id + `","status":"Failed","error":{"type":"` + errorType + `","message":"no"}}`
+			return `{"id":"` + id + `","status":"Failed","error":` + failure + `}`
 		}
 
 		for line, wantStatus := range map[string]int{
@@ -76,9 +81,9 @@ func TestOnlyAnErrorOfBelfryPointsToTheManual(t *testing.T) {
 			"run retry " + id + " --wait": cmdkit.ExitFailed,
 		} {
 			status, out, errs := run(t, strings.Fields(line)...)
-			hasNote := strings.HasSuffix(errs, "belfry: see: belfry docs "+errorType+"\n")
-			if status != wantStatus || hasNote != wantNote || strings.Contains(out, "belfry docs") {
-				t.Errorf("%s with %s: got status %d, output %q and standard error %q; want a last note: %v", line, errorType, status, out, errs, wantNote)
+			_, anchor, _ := strings.Cut(errs, "belfry: for help, run belfry docs run-errors.md#")
+			if status != wantStatus || strings.TrimSpace(anchor) != wantAnchor || strings.Contains(out, "belfry docs") {
+				t.Errorf("%s with %s: got status %d, output %q and standard error %q; want a last note with the anchor %q", line, failure, status, out, errs, wantAnchor)
 			}
 		}
 	}

@@ -83,7 +83,7 @@ func (rd *Reader) seesContents(ctx context.Context, by Caller) (bool, error) {
 
 // errKeyHidden is the error for a search by key. Its result would tell which keys exist.
 func errKeyHidden() error {
-	return api.Errorf(api.Forbidden, "key", "keys are hidden from your role: use an id or a name, or ask a superuser for the role editor")
+	return api.Errorf(api.Forbidden, "key", "keys are hidden from your role: use an id or a name, or ask a superuser for the role auditor or editor")
 }
 
 // limitOf checks a number in a request, which may be absent.

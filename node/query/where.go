@@ -35,7 +35,7 @@ func (rd *Reader) newSearch(ctx context.Context, by Caller, where *api.Where) (*
 	}
 	sees, err := rd.seesContents(ctx, by)
 	if err == nil && !sees { // the result would tell the data
-		err = api.Errorf(api.Forbidden, "where", "data is hidden from your role: leave where out, or ask a superuser for the role editor")
+		err = api.Errorf(api.Forbidden, "where", "data is hidden from your role: leave where out, or ask a superuser for the role auditor or editor")
 	}
 	return &search{where: *where}, err
 }

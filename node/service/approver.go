@@ -115,5 +115,5 @@ func (h *approvals) errNotAwaited(user, run string) error {
 	if names != nil {
 		return api.Errorf(api.Forbidden, "", "the run now waits for %s from %s: send that; nothing was stored", strings.Join(names, " or "), user)
 	}
-	return api.Errorf(api.Forbidden, "", "the run does not wait for an answer of %s at this moment, so it was not counted: look at the run again, and repeat it if it waits for you then", user)
+	return api.Errorf(api.Forbidden, "", "%s is not an approver of the run's current wait, so the answer was not counted: check whom the run waits for, and answer again if it names you", user)
 }

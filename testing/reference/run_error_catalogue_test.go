@@ -80,7 +80,7 @@ func runErrors() []runError {
 		{
 			name:    "ReplayDiffers",
 			meaning: "When a run resumes, Belfry replays its code with the stored results of its steps. This replay reached a different step than the first execution did. The code is not deterministic, or you changed steps that a rerun with `--keep-steps` has kept.",
-			remedy:  "Move clocks, random numbers and all reading of outside data into steps. `belfry rehearse` [finds such code](../testing.md) before you deploy it. If you changed the steps on purpose, rerun without `--keep-steps`.",
+			remedy:  "Move clocks, random numbers and all reading of outside data into steps. `belfry function rehearse` [finds such code](../testing.md) before you deploy it. If you changed the steps on purpose, rerun without `--keep-steps`.",
 			guide:   "steps.md",
 		},
 		{

@@ -40,7 +40,7 @@ func PrintLogs(ctx context.Context, s *cmdkit.Session, in api.RunLogsInput, prin
 		s.Term.Note("the run waits %s", describe.Wait(logs.Waiting))
 	}
 	if logs.Attempt > 1 && in.Attempt == nil && !logs.HasSteps {
-		others := "--attempt 1 shows the first attempt"
+		others := "belfry run logs with --attempt 1 shows the first attempt"
 		if logs.HistorySince != 0 {
 			others = "the output of attempts before " + render.Time(logs.HistorySince) + " was pruned from history"
 		}
@@ -70,7 +70,13 @@ func SeeManual(failure *eventlog.Error) string {
 	if failure == nil || !manual.ExplainsRunError(failure.Type) {
 		return ""
 	}
-	return "see: belfry docs " + failure.Type
+
+	// Libraries such as requests have a class Timeout, too. Only then does the traceback contain the error's own line.
+	if failure.Type == "Timeout" && strings.Contains(failure.Traceback, strings.TrimSuffix("Timeout: "+failure.Message, ": ")) {
+		return ""
+	}
+
+	return "for help, run belfry docs run-errors.md#" + strings.ToLower(failure.Type)
 }
 
 func noteTraceback(term *terminal.Terminal, failure *eventlog.Error) {

@@ -1,4 +1,4 @@
-// Package ledgercsv writes the ledger of a trigger as CSV. node/manual/ledger.md describes the file.
+// Package ledgercsv writes the ledger of a trigger as CSV. node/manual/reference/api-trigger.md describes the file.
 package ledgercsv
 
 import (

@@ -27,7 +27,7 @@ func Lock() cmdkit.Command {
 		Name: "lock", Usage: "write the exact versions of the packages beside each function of a project", Argument: "DIR",
 		Notes: `The lock of report.py is report.lock, and that of [defaults] is belfry.lock. Keep them in git: then every Belfry installs the same versions.
 An executor of the function's pool resolves the dependencies. Belfry stores nothing before belfry apply.
-If uv lock --script has written report.py.lock, report.lock gets its versions.`,
+If uv has written report.py.lock for the script, report.lock gets its versions.`,
 		Example: "belfry lock .\nbelfry lock . --upgrade",
 		Flags:   bind.Flags{bind.Bool(&opts.upgrade, "upgrade", "use the newest versions, instead of those in the lock files")},
 		Run:     opts.run,

@@ -54,7 +54,7 @@ func (o *restoreOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	s.Term.Note("%s has the backup of %s: start it with \"belfry up --data %s%s\"; nothing runs until \"belfry cluster resume\"",
 		cfg.DataDir, file.Manifest.Time, cfg.DataDir, cmdkit.PrefixFlag(cfg.Prefix))
 	if file.Manifest.Closed {
-		s.Term.Note("authentication is on, with a new cluster key; tokens that were deleted after the backup are valid again: delete them again")
+		s.Term.Note("authentication is on, with a new cluster key unless the directory had one; tokens that were deleted after the backup are valid again: delete them again")
 	}
 	return nil
 }
