@@ -88,10 +88,18 @@ func TestBoldWordsAreLabelsOfTheWebUI(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	// The web UI puts these labels together.
+	composed := strings.NewReplacer(
+		"Send “approved”…", "Send “{name}”…",
+		"Send “declined”…", "Send “{name}”…",
+		"Slack…", "{titleOf(template)}…",
+		"Switch to UTC", `Switch to {showsUTC.value ? "local time" : "UTC"}`,
+	)
+
 	bold := regexp.MustCompile(`<strong>(.*?)</strong>`)
 	for _, page := range pages(t, "*.md") {
 		for _, found := range bold.FindAllStringSubmatch(rendered(t, page), -1) {
-			if label := html.UnescapeString(found[1]); !strings.Contains(source.String(), label) {
+			if label := html.UnescapeString(found[1]); !strings.Contains(source.String(), composed.Replace(label)) {
 				t.Errorf("%s.md names the label %q, which the web UI does not have", page.Name, label)
 			}
 		}
