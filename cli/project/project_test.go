@@ -57,7 +57,7 @@ func TestAFaultIsNamedWithFileAndLine(t *testing.T) {
 		"belfry.toml:2: invalid: limit is not a list of tables":      {"belfry.toml": top + "[limit]"},
 		"belfry.toml:4: invalid: name is missing":                    {"belfry.toml": top + "[[rule]]\nname = 'a'\n[[rule]]"},
 		`belfry.toml:4: invalid: there is no key "cron"`:             {"belfry.toml": top + "trigger = [\n{name = 'a'},\n{name = 'b', cron = '* * * * *'}]"},
-		"belfry.toml:4: invalid: data contains nan":                     {"belfry.toml": top + "[[trigger]]\nname = 'a'\n[trigger.data]\nx = nan"},
+		"belfry.toml:4: invalid: data contains nan":                  {"belfry.toml": top + "[[trigger]]\nname = 'a'\n[trigger.data]\nx = nan"},
 		`belfry.toml:3: invalid: file "../a.py"`:                     {"belfry.toml": top + "[[function]]\nfile = '../a.py'"},
 		`a.py:3: invalid: there is no key "code"`:                    {"a.py": function("code = 'x'")},
 		"a.py:3: invalid: the block is not TOML":                     {"a.py": function("timeout = 90s")},

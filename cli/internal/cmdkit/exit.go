@@ -3,6 +3,7 @@ package cmdkit
 import (
 	"context"
 	"errors"
+	"regexp"
 
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
@@ -15,12 +16,16 @@ const (
 	ExitUsage  = 2
 )
 
+// listHint is the advice of a node whose record is not found. It names an operation of the API.
+var listHint = regexp.MustCompile(`: see ([a-z]+)\.list\b`)
+
 // Report prints an error and returns the exit status.
 func Report(t *terminal.Terminal, err error) int {
 	if err == nil {
 		return ExitDone
 	}
-	text := err.Error()
+
+	text := listHint.ReplaceAllString(err.Error(), ": see belfry $1 list")
 	if errors.Is(err, context.Canceled) {
 		text = "interrupted: the request may have been carried out"
 	}

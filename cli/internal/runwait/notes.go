@@ -27,7 +27,7 @@ func (n *Notes) SeeBackfill(ctx context.Context, conn *connection.Connection, t 
 		n.askHeld(ctx, conn, b.Run)
 	case !bool(t.Active) && n.held != api.HeldPaused:
 		n.held = api.HeldPaused
-		n.Term.Note("the backfill waits, as its trigger is paused")
+		n.Term.Note("the backfill waits, because its schedule is paused")
 	}
 }
 
