@@ -129,9 +129,8 @@ func (r *manualReader) follows(page string) {
 
 func (r *manualReader) followsText(text string) {
 	r.t.Helper()
-	// The commands share a terminal, so cd and export apply to the later ones.
-	const inTerminal = `trap '{ export -p; echo "cd ${PWD@Q}"; } >%[1]q' EXIT; test ! -e %[1]q || source %[1]q` + "\n%s"
 	terminal := filepath.Join(r.t.TempDir(), "terminal")
+	typed := 0
 
 	for _, block := range examples.Blocks(text) {
 		if block.File != "" {
@@ -142,15 +141,39 @@ func (r *manualReader) followsText(text string) {
 		}
 
 		for _, command := range block.Commands() {
-			raw, err := r.shell(fmt.Sprintf(inTerminal, terminal, command.Line)).CombinedOutput()
-			out := strings.ReplaceAll(string(raw), r.p.HTTP, "127.0.0.1:8420")
-
-			failed := err != nil || strings.HasPrefix(out, `{"error"`)
-			if failed && !command.ShowsError() || !command.Shows(out) {
-				r.t.Fatalf("$ %s\n%s(%v)\nThe page shows:\n%s", command.Line, out, err, command.Output)
+			out, failed := r.enter(terminal, command.Line)
+			if failed != command.ShowsFailure() || !command.Shows(out) {
+				r.t.Fatalf("$ %s\n%s(failed: %v)\nThe page shows:\n%s", command.Line, out, failed, command.Output)
 			}
+			typed++
 		}
 	}
+
+	if want := len(prompt.FindAllString(text, -1)); typed != want || typed == 0 {
+		r.t.Fatalf("the reader has typed %d of %d commands: put each into a console block", typed, want)
+	}
+}
+
+var (
+	prompt = regexp.MustCompile(`(?m)^ *\$ `)
+	// waitNote is what a command prints while it waits, which depends on the speed of the machine.
+	waitNote = regexp.MustCompile(`(?m)^belfry: (the run does not start yet|the run waits).*\n`)
+)
+
+// enter runs a command. The file terminal carries the effects of cd and export to later commands.
+func (r *manualReader) enter(terminal, command string) (out string, failed bool) {
+	r.t.Helper()
+	script := fmt.Sprintf(`trap '{ export -p; printf "cd %%q" "$PWD"; } >%[1]q' EXIT; test ! -e %[1]q || source %[1]q`+"\n%[2]s", terminal, command)
+
+	// The test may run at the moment at which the schedule of an example is due.
+	wait.Until(r.t, "the schedule's own run has ended", func() bool {
+		raw, err := r.shell(script).CombinedOutput()
+		out = strings.ReplaceAll(string(raw), r.p.HTTP, "127.0.0.1:8420")
+		failed = err != nil || strings.HasPrefix(out, `{"error"`)
+
+		return !strings.Contains(out, "of this schedule has not ended")
+	})
+	return waitNote.ReplaceAllString(out, ""), failed
 }
 
 func readManual(t *testing.T, path string) string {

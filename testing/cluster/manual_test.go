@@ -11,7 +11,7 @@ import (
 func TestTheExamplesOfTheGuides(t *testing.T) {
 	t.Parallel()
 	for _, name := range examples.Guides(t) {
-		if len(examples.InLanguage(examples.Page(t, name), "console")) == 0 {
+		if !prompt.MatchString(examples.Page(t, name)) {
 			continue
 		}
 

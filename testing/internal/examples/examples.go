@@ -36,8 +36,8 @@ func Dir(t testing.TB) string {
 func Guides(t testing.TB) (names []string) {
 	t.Helper()
 	paths, err := filepath.Glob(filepath.Join(Dir(t), "*.md"))
-	if err != nil {
-		t.Fatal(err)
+	if err != nil || len(paths) == 0 {
+		t.Fatal("the manual has no pages", err)
 	}
 
 	for _, path := range paths {
@@ -124,7 +124,7 @@ func (c Command) Shows(printed string) bool {
 	return regexp.MustCompile("^" + pattern + "$").MatchString(strings.Join(strings.Fields(printed), " "))
 }
 
-// ShowsError reports whether the page shows the command failing.
-func (c Command) ShowsError() bool {
-	return strings.Contains("\n"+c.Output, "\nbelfry: ") || strings.HasPrefix(c.Output, `{"error"`)
-}
+var failure = regexp.MustCompile(`(?m)^belfry: .* has ended Failed: |^\{"error"`)
+
+// ShowsFailure reports whether the page shows a failed run or a refused HTTP request. All other commands must succeed.
+func (c Command) ShowsFailure() bool { return failure.MatchString(c.Output) }
