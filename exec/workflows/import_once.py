@@ -20,7 +20,7 @@ def insert(path: str, first: int, last: int, batch_id: str) -> int:
 
 
 def execute(current_user: User, path: str, **rest: Any) -> int:
-    import_id = valstorm.step("id", lambda: str(uuid4()))  # random, and yet the same each time the run goes on
+    import_id = valstorm.step("id", lambda: str(uuid4()))  # random, and yet the same each time the run resumes
     rows, imported = valstorm.step("count", count_rows, path), 0
     for first in range(1, rows + 1, BATCH):
         last = min(first + BATCH - 1, rows)
