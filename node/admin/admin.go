@@ -210,7 +210,8 @@ func (a *Admin) requireOthers(state membership.State, without string) error {
 func (a *Admin) apiError(err error) error {
 	switch {
 	case errors.Is(err, membership.ErrRefused):
-		return api.Errorf(api.IllegalTransition, "", "%s", strings.TrimPrefix(err.Error(), membership.ErrRefused.Error()+": "))
+		reason := errors.New(strings.TrimPrefix(err.Error(), membership.ErrRefused.Error()+": ")) // api.Errorf would shorten a string
+		return api.Errorf(api.IllegalTransition, "", "%v", reason)
 	case errors.Is(err, membership.ErrUnknownOutcome):
 		return api.Errorf(api.Timeout, "", "the outcome is unknown: repeat the request, or see belfry cluster status")
 	}

@@ -56,7 +56,7 @@ func (q *requests) errNoRead() error {
 		return errNoStore()
 	}
 	if q.decider.diskFull != "" {
-		return api.Errorf(api.Unavailable, "", "the log does not answer: %s", q.decider.diskFull)
+		return api.Errorf(api.Unavailable, "", "the log does not answer: %v", q.errDiskFull())
 	}
 	return api.Errorf(api.Unavailable, "", "the log does not answer: try again")
 }

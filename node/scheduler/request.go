@@ -156,8 +156,11 @@ func (q *requests) checkDisk(c command.Command) error {
 	if events, err := q.decider.runCommand(c); err != nil || len(events) == 0 {
 		return nil // it stores nothing, so decide may answer it as always
 	}
-	return api.Errorf(api.Unavailable, "", "%s; nothing was stored", q.decider.diskFull)
+	return api.Errorf(api.Unavailable, "", "%v; nothing was stored", q.errDiskFull())
 }
+
+// errDiskFull is an error because api.Errorf shortens strings, which would cut off the remedy.
+func (q *requests) errDiskFull() error { return errors.New(q.decider.diskFull) }
 
 // checkLeader returns errNotLeader if this node does not decide. The caller holds the lock.
 func (q *requests) checkLeader() error {

@@ -44,6 +44,20 @@ func TestOnlyALeaderWithAFullDiskRefusesChanges(t *testing.T) {
 	})
 }
 
+// The message names the data directory before the remedy.
+func TestTheRemedyForAFullDiskSurvivesALongPath(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newTestCluster(t, "a")
+		defer c.stop()
+		c.createFunction()
+		c.nodes["a"].cfg.Scheduler.SetDiskFull(strings.Repeat("/directory", 25) + ": " + diskFull)
+
+		if _, err := c.ask("a", "item.create", "", `{"name":"new",`+inAnHour+`}`); !isFull(err) {
+			t.Errorf("got the error %v, want %q at its end", err, diskFull)
+		}
+	})
+}
+
 // The disk gets full while the log stores a commit. New requests are refused at once. The outcome of the commit is
 // unknown, so its request gets the error timeout until the log can be written again.
 func TestAFullDiskRefusesNewRequestsAtOnce(t *testing.T) {
