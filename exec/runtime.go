@@ -22,6 +22,14 @@ type Runtime interface {
 	Run(ctx context.Context, spec *wire.RunSpec, do Callbacks) wire.Outcome
 }
 
+// sandboxGaps returns wire.Heartbeat.SandboxGaps, or "" for a Runtime that does not report them.
+func sandboxGaps(runtime Runtime) string {
+	if sandboxed, ok := runtime.(interface{ SandboxGaps() string }); ok {
+		return sandboxed.SandboxGaps()
+	}
+	return ""
+}
+
 // WithPackages is a Runtime whose functions may have packages. If those of a run are missing, Run returns an outcome with Preparing.
 type WithPackages interface{ Packages() Packages }
 

@@ -58,7 +58,7 @@ func start(ctx context.Context, cfg Config, bus Bus, runtime Runtime) (*session,
 		packages: packages, log: log, life: life, places: make(chan struct{}, buildsMax),
 		byLock: map[string]*preparation{}, versions: map[codeKey]*preparation{},
 	}
-	work := newWorkload(cfg, reporter, runtime.Version(), preparing)
+	work := newWorkload(cfg, reporter, runtime, preparing)
 	preparing.changed = work.announce
 	questions := &questions{conn: conn, incarnation: incarnation, repeatEvery: cfg.ReportEvery, open: map[uint64]chan wire.CallbackResult{}}
 	s := &session{

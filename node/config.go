@@ -80,7 +80,7 @@ type Config struct {
 	// Python is the interpreter of the node's own executor. Defaults to python3.
 	Python string
 	// Sandbox is the level of the sandbox in which functions run: none, process, restricted or isolated.
-	// Defaults to restricted, or the next level that the kernel allows.
+	// Defaults to restricted, or the next level that the kernel allows, but see python.Config.NewInstallation.
 	Sandbox string
 	// FunctionEnv and FunctionSecrets are variables that functions can ask for by name. The values of
 	// secrets are masked in the output of functions. Hooks check signatures with secrets, also with NoExec.
@@ -90,6 +90,9 @@ type Config struct {
 	// Read and Write are absolute paths of files and directories that functions may use besides their own.
 	// Functions can read those in Read, and also change those in Write. Default to none.
 	Read, Write []string
+	// Protected are files with secrets that the sandbox keeps from functions, besides DataDir and the key files of this
+	// Config. Defaults to none.
+	Protected []string
 	// Packages says where the node's own executor gets the packages of functions, and where it keeps them.
 	Packages packages.Config
 	// Slots is how many runs the node's own executor runs at a time. Defaults to automatic slots
@@ -182,6 +185,7 @@ func (c Config) identity() datadir.Identity {
 	if c.Cluster != nil {
 		id.Mode = datadir.Clustered
 	}
+	id.Sandboxed = c.Cluster == nil && c.Restore == nil // a backup or other members may bring older functions
 	if c.Prefix != string(api.DefaultPrefix) {
 		id.Prefix = c.Prefix
 	}

@@ -29,6 +29,8 @@ type Offer struct {
 	Slots     int            `json:"slots"`
 	Python    Python         `json:"python"`
 	Sandboxes []python.Offer `json:"sandboxes"` // all levels, also those that this machine lacks
+	// DefaultGaps says which protections are missing without --sandbox, and what to do, or is "".
+	DefaultGaps string `json:"default_gaps,omitzero"`
 }
 
 // Levels returns the sandboxes that this machine has.
@@ -73,7 +75,7 @@ func Check(ctx context.Context, cfg Config) (Offer, error) {
 	if err != nil {
 		return Offer{}, err
 	}
-	offer := Offer{Slots: cfg.Executor.Slots, Sandboxes: runtime.Offers()}
+	offer := Offer{Slots: cfg.Executor.Slots, Sandboxes: runtime.Offers(), DefaultGaps: runtime.SandboxGaps()}
 	offer.Python, err = interpreter(ctx, cfg.Python.Python)
 	offer.Python.Version = runtime.Version()
 	return offer, errors.Join(err, runtime.Close())

@@ -72,6 +72,12 @@ type Config struct {
 	// Sandbox is the level of functions that do not ask for a higher one. Defaults to restricted, or
 	// to the next lower level that the machine supports.
 	Sandbox Level
+	// NewInstallation says that no function has run under a release up to 0.5.0. Without root and before Linux 6.12, those
+	// fell back to the level process. That stays the default of Sandbox there, unless this is set. Defaults to false.
+	NewInstallation bool
+	// Protected are Belfry's own files and directories. Without root, Landlock keeps functions from them, unless Sandbox
+	// is none or process. Empty paths are ignored. Defaults to none.
+	Protected []string
 	// Read and Write are absolute paths outside of the workers' directories. In the levels
 	// restricted and isolated, functions may read the former, and read and change the latter.
 	Read  []string

@@ -36,12 +36,14 @@ func (l Level) limitsFiles() bool { return l.rank() >= LevelRestricted.rank() }
 type Offer struct {
 	Level Level  `json:"level"`
 	Why   string `json:"why,omitzero"` // why the machine does not support it, or ""
+	// Gaps says which protections of a supported level the kernel is missing, or is "".
+	Gaps string `json:"gaps,omitzero"`
 }
 
 // Offers returns all levels. New has tried each of them on this machine.
 func (r *Runtime) Offers() (all []Offer) {
 	for _, l := range Levels() {
-		all = append(all, Offer{l, r.sandboxes.why[l]})
+		all = append(all, Offer{Level: l, Why: r.sandboxes.why[l], Gaps: r.sandboxes.kernelGaps(l)})
 	}
 	return all
 }
@@ -53,24 +55,43 @@ func (r *Runtime) Level() Level { return r.sandboxes.level }
 type sandboxes struct {
 	why   map[Level]string // for each level, why this machine does not support it, or ""
 	level Level            // of functions that do not ask for a higher one
+
+	isDefault      bool // the operator has chosen no level
+	landlock       int  // the kernel's version of it, or 0
+	ownUsers       bool // workers have users of their own
+	protectProcess bool // the level process keeps functions from Config.Protected
 }
 
 // newSandboxes takes the level from the Config. Without one there, it takes the highest level up to restricted that this
-// machine supports.
-func newSandboxes(cfg Config, why map[Level]string) (sandboxes, error) {
-	if want := cfg.Sandbox; want != "" {
-		if why[want] != "" {
-			return sandboxes{}, fmt.Errorf("the sandbox %s is not available (%s): ask for a lower level with --sandbox", want, why[want])
+// machine supports, but see Config.NewInstallation. ownUsers says that workers have users of their own.
+func newSandboxes(cfg Config, found hello, ownUsers bool) (sandboxes, error) {
+	s := sandboxes{why: found.Levels, level: cfg.Sandbox, landlock: found.Landlock, ownUsers: ownUsers, protectProcess: found.ProtectProcess}
+	if cfg.Sandbox != "" {
+		if why := s.why[cfg.Sandbox]; why != "" {
+			return sandboxes{}, fmt.Errorf("the sandbox %s is not available (%s): ask for a lower level with --sandbox", cfg.Sandbox, why)
 		}
-		return sandboxes{why, want}, nil
+		return s, nil
 	}
+
+	s.isDefault = true
+	s.level = highestDefault(cfg, s.why)
+
+	if s.level == LevelRestricted && !s.limitsSignals() && !cfg.NewInstallation {
+		s.level = LevelProcess
+		cfg.Logger.Warn("functions run in a weaker sandbox, because they may rely on files that earlier releases left open", "reason", s.gaps())
+	}
+	return s, nil
+}
+
+// highestDefault returns the highest level up to restricted that this machine supports.
+func highestDefault(cfg Config, why map[Level]string) Level {
 	for _, l := range []Level{LevelRestricted, LevelProcess} {
 		if why[l] == "" {
-			return sandboxes{why, l}, nil
+			return l
 		}
 		cfg.Logger.Warn("functions run in a weaker sandbox, because this machine does not support a better one", "unsupported", string(l), "reason", why[l])
 	}
-	return sandboxes{why, LevelNone}, nil
+	return LevelNone
 }
 
 // levelFor returns the level for a function that asks for at least the level want.
@@ -169,12 +190,22 @@ type sandboxConfig struct {
 	// Read and Write are copied from the Config.
 	Read  []string `json:"read"`
 	Write []string `json:"write"`
+	// Protected is Config.Protected, as absolute paths. ProtectProcess says that it also applies at the level process.
+	Protected      []string `json:"protected"`
+	ProtectProcess bool     `json:"protect_process"`
 	// Work holds the workers' directories. The parent removes it when it ends.
 	Work string `json:"work"`
 }
 
 func newSandboxConfig(cfg Config, own resources) sandboxConfig {
-	c := sandboxConfig{Read: cfg.Read, Write: cfg.Write, Work: own.work}
+	c := sandboxConfig{Read: cfg.Read, Write: cfg.Write, Work: own.work, ProtectProcess: cfg.Sandbox == ""}
+	for _, path := range cfg.Protected {
+		absolute, err := filepath.Abs(path) // it fails if the working directory is gone, and then so is the file
+		if path != "" && err == nil {
+			c.Protected = append(c.Protected, absolute)
+		}
+	}
+
 	if own.users != nil {
 		c.OwnUser, c.OwnUsers, c.Group = &own.users.first, usersBlock, usersGroup
 	}

@@ -56,11 +56,11 @@ func TestAnUnavailableLevelIsRejected(t *testing.T) {
 	}
 	// If the Config names an unavailable level, the start fails. If it names none, the highest available one is taken.
 	cfg := Config{Sandbox: LevelIsolated, Logger: slog.New(slog.DiscardHandler)}
-	if _, err := newSandboxes(cfg, why); err == nil || !strings.Contains(err.Error(), "is not available (no namespaces)") {
+	if _, err := newSandboxes(cfg, hello{Levels: why}, false); err == nil || !strings.Contains(err.Error(), "is not available (no namespaces)") {
 		t.Errorf("got error %v, want one because isolated is not available", err)
 	}
 	cfg.Sandbox, why[LevelRestricted] = "", "no Landlock"
-	if s, err := newSandboxes(cfg, why); err != nil || s.level != LevelProcess {
+	if s, err := newSandboxes(cfg, hello{Levels: why}, false); err != nil || s.level != LevelProcess {
 		t.Errorf("got level %s and error %v without Landlock, want process", s.level, err)
 	}
 }

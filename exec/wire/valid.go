@@ -65,6 +65,8 @@ func (a *Heartbeat) Check() error {
 		return fmt.Errorf("its incarnation is not 1 to %d visible characters", IDMax)
 	case len(a.Python) > IDMax || strings.ContainsFunc(a.Python, unicode.IsControl):
 		return fmt.Errorf("its version of Python is longer than %d characters, or has control characters", IDMax)
+	case len(a.SandboxGaps) > sandboxGapsMax || strings.ContainsFunc(a.SandboxGaps, unicode.IsControl):
+		return fmt.Errorf("the text about its sandbox is longer than %d bytes, or has control characters", sandboxGapsMax)
 	case a.Slots < 1 || a.Slots > WindowMax:
 		return fmt.Errorf("it has %d slots, 1 to %d are allowed", a.Slots, WindowMax)
 	case a.Busy < 0 || a.Busy > a.Slots:

@@ -42,6 +42,9 @@ type Identity struct {
 	Origin string `json:"origin,omitzero"`
 	// Restoring is the id of the new event stream until that is complete. Only the command that began it may go on.
 	Restoring string `json:"restoring,omitzero"`
+	// Sandboxed says that the node began alone and without events, under a release after 0.5.0. So no function relies on the
+	// weaker sandbox of earlier releases: see python.Config.NewInstallation.
+	Sandboxed bool `json:"sandboxed,omitzero"`
 }
 
 // Modes of an Identity.

@@ -117,5 +117,6 @@ func (d *Dir) BecomeMember(member Identity) error {
 		return err
 	}
 	member.Format, member.Instance, member.Closed = Format, ulid.Make().String(), d.IsClosed()
+	member.Sandboxed = d.Identity.Sandboxed
 	return d.Update(func(i *Identity) { *i = member })
 }

@@ -89,6 +89,7 @@ func TestInvalidHeartbeatsAreIgnored(t *testing.T) {
 		"a run id of 600 KB": func(a *wire.Heartbeat) {
 			a.Attempts = []wire.AttemptStatus{{Run: strings.Repeat("x", 600_000), Attempt: 1}}
 		},
+		"sandbox gaps of 600 KB":     func(a *wire.Heartbeat) { a.SandboxGaps = strings.Repeat("x", 600_000) },
 		"a Python version of 600 KB": func(a *wire.Heartbeat) { a.Python = strings.Repeat("x", 600_000) },
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -26,6 +26,8 @@ type Status struct {
 	Platforms map[string]string
 	// Variables has wire.Heartbeat.Variables, by name. Do not modify the lists.
 	Variables map[string][]string
+	// SandboxGaps has wire.Heartbeat.SandboxGaps, by name.
+	SandboxGaps map[string]string
 	// CanReload says, by name, whether an executor answers a request to reload.
 	CanReload map[string]bool
 	// Draining says, by name, whether an executor is stopping, or has just stopped.
@@ -56,6 +58,7 @@ func (d *dispatcher) status() Status {
 	st := Status{
 		Items: map[api.Status]int{}, Pools: map[string]PoolStatus{}, KnowsFiles: map[string]bool{}, HasUV: map[string]bool{},
 		CanReload: map[string]bool{}, Draining: map[string]bool{}, Platforms: map[string]string{}, Variables: map[string][]string{},
+		SandboxGaps: map[string]string{},
 	}
 	for name := range d.decider.ready.Pools() {
 		if name != fair.NoPool {
@@ -67,6 +70,7 @@ func (d *dispatcher) status() Status {
 		st.KnowsFiles[e.id.name], st.HasUV[e.id.name] = e.knows.files, e.packages
 		st.Platforms[e.id.name] = e.platform
 		st.Variables[e.id.name] = e.variables
+		st.SandboxGaps[e.id.name] = e.sandboxGaps
 		st.CanReload[e.id.name] = e.reloads
 		st.Draining[e.id.name] = e.draining
 		_, drained := drainOf(d.decider.state.Cluster().Drains, e.id.name)

@@ -154,6 +154,7 @@ func (h *cluster) current(ctx context.Context) api.ClusterStatus {
 	h.addStatus(ctx, &answer)
 	answer.Problems = append(answer.Problems, problems...)
 	answer.Notes = append(answer.Notes, notes...)
+	answer.Notes = append(answer.Notes, sandboxNotes(st)...)
 	if known := answer.History.FirstSeq; known != 0 && info.FirstSeq > known && h.lacksCut(ctx, info.FirstSeq) {
 		answer.Problems = slices.Insert(answer.Problems, 0, fmt.Sprintf("another program has purged the event stream up to sequence %d, so no node can start on it: "+
 			"keep the nodes running, and write their state into the log again with belfry history cut --now; or restore a backup", info.FirstSeq-1))

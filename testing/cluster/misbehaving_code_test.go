@@ -225,6 +225,10 @@ func (m misbehavior) judge(i api.Item, r api.Run, attempt int) string {
 // machine does not support the level.
 func startRestricted(t *testing.T) *cluster.Process {
 	t.Helper()
+	if !limitsSignals() {
+		t.Skip("without root, this kernel would let the functions kill all processes of this user")
+	}
+
 	p := cluster.New(t, "--sandbox", "restricted")
 	if err := p.Try(); err != nil {
 		if strings.Contains(err.Error(), "is not available (") && !supportsRestricted() {

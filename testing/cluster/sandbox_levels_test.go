@@ -160,6 +160,9 @@ func TestWhatEachSandboxClosed(t *testing.T) {
 			continue
 		}
 		for n, level := range levels() {
+			if name == "signal the executor" && level == "restricted" && !limitsSignals() {
+				continue
+			}
 			// Without root, or as root of a container, more is closed from the start.
 			if got := found[name][n]; got != "" && got != states[n] && (got == "open" || hasAllRights(t)) {
 				t.Errorf("%s: at the level %s it is %s, want %s as in testing/README.md", name, level, got, states[n])

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
+	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -18,6 +19,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/render"
 	executor "github.com/belfryhq/belfry/exec/process"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/datadir"
 )
 
 type execOptions struct {
@@ -95,6 +97,12 @@ func (o *execOptions) config(conn connection.Options, log *slog.Logger) (cfg exe
 
 	cfg.Python, err = o.runtime.config(log, cfg.Credentials, cfg.Creds)
 	cfg.Python.IdleConnected = o.workers.idleConnected()
+
+	for _, dir := range []string{o.dataDir, filepath.Dir(cfg.Credentials)} {
+		if _, err := os.Stat(filepath.Join(dir, datadir.IdentityFile)); err == nil { // a node on the same machine
+			cfg.Python.Protected = append(cfg.Python.Protected, dir)
+		}
+	}
 	return cfg, err
 }
 
@@ -125,6 +133,7 @@ func offerText(offer executor.Offer) string {
 		{"sandboxes", strings.Join(offer.Levels(), " "), render.Printable(offer.Lacks())},
 		{"packages", strconv.Itoa(len(offer.Python.Packages))},
 	})
+	text += gapsText(offer)
 	if len(offer.Python.Packages) == 0 {
 		return text
 	}
@@ -132,4 +141,22 @@ func offerText(offer executor.Offer) string {
 		{Head: "PACKAGE", Cell: func(p executor.Package) string { return p.Name }},
 		{Head: "VERSION", Cell: func(p executor.Package) string { return p.Version }},
 	}, offer.Python.Packages, true)
+}
+
+// gapsText says which protections are missing on this machine: by default, and at each level.
+func gapsText(offer executor.Offer) string {
+	var rows [][]string
+	if offer.DefaultGaps != "" {
+		rows = append(rows, []string{"by default", render.Printable(offer.DefaultGaps)})
+	}
+	for _, sandbox := range offer.Sandboxes {
+		if sandbox.Gaps != "" {
+			rows = append(rows, []string{string(sandbox.Level), sandbox.Gaps})
+		}
+	}
+
+	if len(rows) == 0 {
+		return ""
+	}
+	return "\n" + render.Align(rows)
 }

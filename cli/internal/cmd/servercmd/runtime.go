@@ -4,6 +4,7 @@ package servercmd
 
 import (
 	"log/slog"
+	"os"
 	"time"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
@@ -24,7 +25,7 @@ func (o *runtimeOptions) pythonFlags() bind.Flags {
 	return bind.Flags{
 		pythonFlag(&o.program),
 		bind.String(&o.sandbox, "sandbox", "`LEVEL` of the sandbox for functions: none, process, restricted or isolated").
-			DefaultText("restricted, if the kernel supports it"),
+			DefaultText("restricted; it may be process before Linux 6.12"),
 	}
 }
 
@@ -40,8 +41,12 @@ func (o *runtimeOptions) config(log *slog.Logger, secretPaths ...string) (cfg py
 		return cfg, err
 	}
 
-	secretPaths = append(secretPaths, o.variables.env.path, o.variables.secrets.path, o.packages.passwordFile.path)
-	cfg.Read, cfg.Write, err = o.paths.resolve(secretPaths...)
+	secretPaths = append(secretPaths, o.variables.secrets.path, o.packages.passwordFile.path)
+
+	// The env file is left out, because applications often load the same file themselves.
+	cfg.Protected = append(existing(secretPaths), os.Getenv("BELFRY_SECRETS_COPY"))
+
+	cfg.Read, cfg.Write, err = o.paths.resolve(append(secretPaths, o.variables.env.path)...)
 	if err != nil {
 		return cfg, err
 	}

@@ -64,6 +64,16 @@ func resolvePaths(paths, secrets []string) (resolved []string, _ error) {
 	return resolved, nil
 }
 
+// existing leaves out missing paths, such as the default of an unused flag. Protecting one would limit the directories above it.
+func existing(paths []string) (found []string) {
+	for _, path := range paths {
+		if _, err := os.Stat(path); err == nil {
+			found = append(found, path)
+		}
+	}
+	return found
+}
+
 // overlaps reports whether a resolved path contains a secret path, or lies in it.
 func overlaps(path, secret string) bool {
 	at, err := realPath(secret)

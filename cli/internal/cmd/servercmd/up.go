@@ -128,6 +128,7 @@ func (o *serverOptions) config(s *cmdkit.Session, log *slog.Logger, member *node
 	cfg.Sandbox = string(runtime.Sandbox)
 	cfg.Read = runtime.Read
 	cfg.Write = runtime.Write
+	cfg.Protected = runtime.Protected
 	cfg.Packages = runtime.Packages
 	cfg.FunctionEnv = runtime.Env
 	cfg.FunctionSecrets = runtime.Secrets

@@ -4,6 +4,7 @@ import errno
 import os
 import sys
 
+from belfry_shim.paths import within
 from valstorm import run
 from valstorm._retry import Retry, Snooze
 
@@ -17,12 +18,14 @@ _DEPENDENCY_BLOCK = (
 
 
 class Hints:
-    def __init__(self, level="none", directory="/", writable=(), readable=(), packages=""):
+    def __init__(self, level="none", directory="/", writable=(), readable=(), packages="", protected=(), landlock=0):
         self._restricted = level in ("restricted", "isolated")
         self._isolated = level == "isolated"
         self._writable = (directory, *writable)
         self._readable = readable
         self._packages = packages
+        self._protected = protected
+        self._landlock = landlock  # its version
 
     def hint(self, error):
         """Returns what to do about an error, or ""."""
@@ -40,12 +43,33 @@ class Hints:
                     "and --env again for each that it has already" % cause.args[0]
                 )
 
-        hint = self._of_sandbox(causes) if self._restricted else ""
+        hint = self._of_sandbox(causes) if self._restricted else self._of_protected(causes)
         if not hint and isinstance(error, ModuleNotFoundError):
             return _DEPENDENCY_BLOCK
         return hint
 
+    def _of_protected(self, causes: list[BaseException]) -> str:
+        """Explains a denied path in or beside Belfry's own files, at the level process."""
+        names = [name for cause in causes if isinstance(cause, PermissionError) for name in (cause.filename, cause.filename2)]
+        denied = [os.path.realpath(os.fsdecode(name)) for name in names if isinstance(name, (str, bytes))] if self._protected else []
+
+        for path in denied:
+            if within(path, self._writable):
+                continue
+            if within(path, self._protected):
+                return "the sandbox protects Belfry's data directory and keys: keep the files of functions elsewhere"
+
+            directory = os.path.dirname(path)
+            if any(within(protected, (directory,)) for protected in self._protected):
+                return (
+                    "the sandbox may be the reason: Belfry has its own files below %s, so functions cannot add or remove files "
+                    "directly in it; create a subdirectory for them, and reload the executor" % directory
+                )
+        return ""
+
     def _of_sandbox(self, causes):
+        if self._landlock == 1 and any(getattr(cause, "errno", 0) == errno.EXDEV for cause in causes):
+            return "before Linux 5.19, the sandbox refuses to rename or link a file into another directory: use shutil.move"
         if self._isolated and any(getattr(c, "errno", 0) == errno.ENETUNREACH or type(c).__name__ == "gaierror" for c in causes):
             return "the function's sandbox, isolated, has no network"
         for cause in causes:
@@ -66,10 +90,10 @@ class Hints:
         directory = "DIR"
         if isinstance(path, (str, bytes)):
             path = os.path.abspath(os.fsdecode(path))
-            if _within(path, self._writable):
+            if within(path, self._writable):
                 return ""
             directory = path if os.path.isdir(path) else os.path.dirname(path)
-            if _within(path, self._readable):
+            if within(path, self._readable):
                 return (
                     "functions may read %s as far as its mode lets them, see ls -l; to change files there, start the executor with --write %s"
                     % (path, directory)
@@ -80,10 +104,6 @@ class Hints:
             "the sandbox may be the reason: use the current directory or tempfile.gettempdir(), or start the executor "
             "with --read %s, or --write %s to change files there" % (directory, directory)
         )
-
-
-def _within(path, directories):
-    return any(path == d or path.startswith(d.rstrip("/") + "/") for d in directories)
 
 
 def _hidden():

@@ -5,6 +5,7 @@ programs fail if a file in /etc exists but cannot be opened. See exec/DESIGN.md 
 """
 
 import os
+from collections.abc import Iterable, Iterator, Sequence
 
 RESOLVERS = ("/run/systemd/resolve", "/run/resolvconf")  # also have sockets
 READABLE = (
@@ -78,3 +79,31 @@ def outermost(paths):
         elif not at.startswith(below):
             kept.setdefault(at, path)
     return tuple(kept.values())
+
+
+def within(path: str, directories: Iterable[str]) -> bool:
+    """Whether a path is one of the directories, or lies below one. It follows no links."""
+    return any(path == d or path.startswith(d.rstrip("/") + "/") for d in directories)
+
+
+def contains(directory: str, path: str) -> bool:
+    """Whether a path is a directory or lies below it, after following links."""
+    return within(os.path.realpath(path), (os.path.realpath(directory),))
+
+
+def around(path: str, protected: Sequence[str]) -> Iterator[str]:
+    """Yields paths that cover all that is below a path now, except the protected paths. Pass paths without links.
+
+    Landlock can only allow a whole tree. So a directory above a protected path is replaced by its entries."""
+    if within(path, protected):
+        return
+    if not any(within(other, (path,)) for other in protected):
+        yield path
+        return
+
+    try:
+        entries = [entry.path for entry in os.scandir(path) if not entry.is_symlink()]  # a rule would open a link's target
+    except OSError:
+        return
+    for entry in entries:
+        yield from around(entry, protected)

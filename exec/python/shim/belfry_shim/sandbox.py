@@ -3,9 +3,11 @@
     none        a worker has all rights of the executor
     process     It has its own session and directory, and cannot gain privileges. The numbers of
                 its processes and open files are limited, and it writes no core dumps.
+                Where this level stands in for restricted, Landlock denies it Belfry's own files.
     restricted  It has its own user without capabilities (if the executor is root).
                 Landlock: it reads only what paths.py lists, writes only to its own directory and
-                to shared memory, and signals only its own processes.
+                to shared memory, and signals only its own processes. sandbox_gaps.go says what
+                older versions of Landlock leave out.
                 seccomp: it cannot use system calls that bypass these restrictions.
     isolated    It has its own namespaces: no network, and it sees only its own processes.
 
@@ -19,6 +21,7 @@ import signal
 import stat
 import struct
 import sys
+from collections.abc import Iterator
 
 from belfry_shim import limits, mounts, paths, user
 from belfry_shim.libc import ctypes, libc as _libc, reason
@@ -47,9 +50,12 @@ class Sandbox:
     `read` and `write` are paths that the operator opens to functions. If only root can read one of them,
     or Python, it is in `private`. Workers then keep root's right to read all files, and only Landlock limits
     what they read. Paths are opened anew for each worker, as files may have been replaced.
+
+    `protected` are Belfry's own files. Only Landlock keeps workers with the executor's user from them. If
+    `protect_process` is true, it also does so at the level process.
     """
 
-    def __init__(self, own_user, own_users, group, read, write):
+    def __init__(self, own_user, own_users, group, read, write, protected, protect_process):
         self.own_user = own_user
         self.own_users = own_users
         self.group = group
@@ -64,13 +70,29 @@ class Sandbox:
         self.abi = _landlock_abi()
         self.filter = _filter(os.uname().machine) if _libc is not None else None
 
+        self.protected = protected if own_user is None else []
+        self.above_protected = {path for path in self.readable for at in self.protected if paths.contains(path, at)}
+        self.needed = (*python, *read)  # readable even in a protected directory, where the shim usually is
+        # Version 1 refuses every move between directories, and code at the level process may rely on those.
+        self.protect_process = protect_process and own_user is None and self.abi >= 2
+
     def tried(self):
         """Tries each level. Returns for each why it cannot be entered, or "". A level that fails is tried
         a second time, because the machine may have been busy."""
         found = {"none": ""}
         for level in LEVELS[1:]:
             found[level] = self._tried(level) and self._tried(level)
+
+        if found["process"] and self.protect_process:  # a container may report Landlock, and refuse its use
+            self.protect_process = False
+            return self.tried()
         return found
+
+    def protected_at(self, level: str) -> list[str]:
+        """Returns the real paths that a level protects. Links may change, as those of Kubernetes' secrets do."""
+        if level == "none" or level == "process" and not self.protect_process:
+            return []
+        return [os.path.realpath(path) for path in self.protected]
 
     def _tried(self, level):
         r, w = os.pipe()
@@ -109,8 +131,11 @@ class Sandbox:
         _need_ctypes()
         if file_size > 0:
             resource.setrlimit(resource.RLIMIT_FSIZE, (file_size, file_size))
+        protected = self.protected_at(level)
         if rank > 1:
-            rules = self._prepare(dir)
+            rules = self._prepare(dir, protected)
+        elif protected:
+            rules = self._prepare_all_but(dir, protected)
         resource.setrlimit(resource.RLIMIT_NOFILE, (files, files))
         if rank > 1 and uid is not None:
             self._become(uid)
@@ -124,6 +149,8 @@ class Sandbox:
                 _capabilities(0)
             _restrict(rules)
             self._filter_calls()
+        elif protected:
+            _restrict(rules)
 
     def _mount(self, level, dir, uid, home):
         """Hides the sockets of services from isolated workers, and gives programs the name of a worker's own
@@ -140,18 +167,16 @@ class Sandbox:
         except OSError:
             pass  # in a container without CAP_SYS_ADMIN, the user has no name
 
-    def _prepare(self, dir):
+    def _prepare(self, dir, protected):
         """Returns the descriptor of a new Landlock ruleset."""
         if self.abi < 1:
             raise OSError("the kernel has no Landlock")
-        if self.abi < 6 and self.own_user is None:
-            raise OSError("the kernel's Landlock (version %d) does not bound signals: version 6 does, or run as root" % self.abi)
         handled = _ALL[min(self.abi, len(_ALL) - 1)]
         attr = struct.pack("=QQQ", handled, 0, _SCOPES)
         size = 24 if self.abi >= 6 else 8  # older kernels only accept the first field
         ruleset = _create_ruleset(attr, size, 0)
         read = _EXECUTE | _READ_FILE | _READ_DIR
-        for path in self.readable:
+        for path in self._readable_but(protected):
             _allow(ruleset, path, read & handled)
         _allow(ruleset, "/proc/self", read & handled)
         write = _READ_FILE | _WRITE_FILE | _TRUNCATE
@@ -160,6 +185,35 @@ class Sandbox:
         _allow(ruleset, paths.SHARED_MEMORY, (write | _MAKE_REG | _REMOVE_FILE) & handled)
         for path in (dir if dir != "/" else "/dev/null", *self.writable):
             _allow(ruleset, path, handled & ~(_MAKE_CHAR | _MAKE_BLOCK))
+        return ruleset
+
+    def _readable_but(self, protected: list[str]) -> Iterator[str]:
+        """Yields the readable paths without the protected ones, such as a data directory below /opt."""
+        for path in self.readable:
+            if path in self.above_protected:
+                yield from paths.around(os.path.realpath(path), protected)
+            else:
+                yield path
+
+        if self.above_protected:
+            yield from (path for path in self.needed if paths.within(os.path.dirname(os.path.realpath(path)), protected))
+
+    def _prepare_all_but(self, dir: str, protected: list[str]) -> int:
+        """Returns the descriptor of a Landlock ruleset that denies as little as possible besides the protected paths."""
+        handled = _ALL[min(self.abi, len(_ALL) - 1)] & ~(_EXECUTE | _READ_DIR | _IOCTL_DEV)
+        ruleset: int = _create_ruleset(struct.pack("=Q", handled), 8, 0)
+
+        for path in paths.around("/", protected):
+            try:
+                _allow(ruleset, path, handled)
+            except OSError:
+                pass  # such as a stale mount, which must not stop every run
+
+        # These may lie in a protected directory, or in one that cannot be listed.
+        for path in self._readable_but(protected):
+            _allow(ruleset, path, _READ_FILE)
+        for path in (dir, *self.writable):
+            _allow(ruleset, path, handled)
         return ruleset
 
     def _become(self, uid):

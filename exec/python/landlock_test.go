@@ -1,0 +1,221 @@
+package python_test
+
+import (
+	_ "embed" // for old_landlock.py
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/belfryhq/belfry/exec/python"
+	"github.com/belfryhq/belfry/testing/setting"
+)
+
+//go:embed testdata/old_landlock.py
+var oldLandlock []byte
+
+// installation returns a directory with the files of Belfry and of an application, and a Config for it on a kernel with
+// this version of Landlock.
+func installation(t *testing.T, version int) (root string, cfg python.Config) {
+	t.Helper()
+	newest, _, errno := unix.Syscall(unix.SYS_LANDLOCK_CREATE_RULESET, 0, 0, unix.LANDLOCK_CREATE_RULESET_VERSION)
+	if version > 0 && (errno != 0 || int(newest) < version) {
+		t.Skipf("this kernel has no Landlock %d", version)
+	}
+
+	root, err := os.MkdirTemp("", "") // short enough for workers to have their directories in it
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { os.RemoveAll(root) })
+
+	for _, name := range []string{"data/secrets.key", "keys/current/executors.key", "reports/old"} {
+		path := filepath.Join(root, name)
+		err = errors.Join(err, os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, nil, 0o600))
+	}
+	err = errors.Join(err, os.Symlink("current/executors.key", root+"/keys/executors.key"), os.Symlink("data", root+"/link"))
+
+	program := fmt.Sprintf("%s/python-%d", root, version)
+	syscall.ForkLock.RLock() // else the child of another test may have the file open when it is executed
+	err = errors.Join(err, os.WriteFile(program, oldLandlock, 0o755))
+	syscall.ForkLock.RUnlock()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	return root, python.Config{
+		Python: program, Dir: root + "/data/python", Protected: []string{root + "/data", root + "/keys/executors.key", ""},
+		Logger: slog.New(slog.DiscardHandler),
+	}
+}
+
+const probeCode = `import os, socket, subprocess, sys, tempfile
+
+def works(action):
+    try:
+        action()
+    except OSError:
+        return False
+    return True
+
+def execute(current_user, root, executor, **kwargs):
+    subprocess.run([sys.executable, "-c", "open('own', 'w')"], check=True)
+    open(sys.modules["valstorm"].__file__).close()
+
+    key = root + "/data/secrets.key"
+    probes = {
+        "keys": [
+            lambda: open(key), lambda: open(root + "/link/secrets.key"), lambda: open(root + "/keys/executors.key"),
+            lambda: open(root + "/data/new", "w"), lambda: os.link(key, root + "/reports/key"), lambda: os.remove(key),
+            lambda: os.rename(root + "/data", root + "/moved"),
+        ],
+        "read": [lambda: (open(root + "/reports/old"), os.listdir(root))],
+        "write": [lambda: open(root + "/reports/new", "w")],
+        "move": [lambda: os.rename("own", tempfile.mkdtemp() + "/own")],
+        "export": [lambda: os.rename(tempfile.mkstemp()[1], root + "/reports/exported")],
+        "truncate": [lambda: os.truncate(key, 0)],
+        "signal": [lambda: os.kill(executor, 0)],
+        "socket": [lambda: socket.socket(socket.AF_UNIX).connect("\0" + root)],
+    }
+    return " ".join(name for name, actions in probes.items() if any(map(works, actions)))
+`
+
+// probe returns the names of the probes that a function gets through.
+func probe(t *testing.T, r *python.Runtime, root string) (allowed string) {
+	t.Helper()
+	listener, err := net.Listen("unix", "@"+root)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+
+	completed(t, r, job(t, probeCode).with(fmt.Sprintf(`{"root":%q,"executor":%d}`, root, os.Getpid())), &allowed)
+	return allowed
+}
+
+func TestWithoutRootEachLandlockVersionGivesWhatItCan(t *testing.T) {
+	setting.Long(t)
+	if os.Geteuid() == 0 {
+		rerunWithoutRoot(t)
+		return
+	}
+
+	const (
+		all        = "keys read write move export truncate signal socket"
+		allButKeys = "read write move export signal socket"
+	)
+	for version, want := range []struct{ fresh, existing string }{
+		0: {all, all},
+		1: {"truncate signal socket", all},
+		2: {"move truncate signal socket", "read write move export truncate signal socket"},
+		3: {"move signal socket", allButKeys},
+		4: {"move signal socket", allButKeys},
+		5: {"move signal socket", allButKeys},
+		6: {"move", "move"},
+		7: {"move", "move"},
+	} {
+		for isNew, want := range map[bool]string{true: want.fresh, false: want.existing} {
+			t.Run(fmt.Sprintf("version %d, new %t", version, isNew), func(t *testing.T) {
+				t.Parallel()
+				root, cfg := installation(t, version)
+				cfg.NewInstallation = isNew
+				r := open(t, cfg)
+
+				if got := probe(t, r, root); got != want {
+					t.Errorf("a function is allowed %q, want %q", got, want)
+				}
+
+				can := func(name string) bool { return strings.Contains(want, name) }
+				for text, isDue := range map[string]bool{
+					"including its data and keys": can("keys"),
+					"all files":                   can("write"),
+					"add --sandbox restricted":    can("write") && version > 0,
+					"no Landlock":                 version == 0,
+					"cannot rename":               version == 1,
+					"truncate":                    can("truncate") && !can("keys"),
+					"signal":                      can("signal"),
+					"abstract":                    can("socket") && !can("write"),
+				} {
+					if strings.Contains(r.SandboxGaps(), text) != isDue {
+						t.Errorf("the gaps are %q, want %q in them: %t", r.SandboxGaps(), text, isDue)
+					}
+				}
+			})
+		}
+	}
+}
+
+func TestWithoutRootOnAnOlderLandlock(t *testing.T) {
+	setting.Long(t)
+	if os.Geteuid() == 0 {
+		rerunWithoutRoot(t)
+		return
+	}
+
+	t.Run("the chosen level process stays open", func(t *testing.T) {
+		root, cfg := installation(t, 4)
+		cfg.Sandbox = python.LevelProcess
+		r := open(t, cfg)
+
+		if got := probe(t, r, root); !strings.HasPrefix(got, "keys read write") || r.SandboxGaps() != "" {
+			t.Errorf("a function is allowed %q with the gaps %q, want everything and no gaps", got, r.SandboxGaps())
+		}
+	})
+
+	t.Run("the level restricted protects keys below a readable directory", func(t *testing.T) {
+		root, cfg := installation(t, 4)
+		cfg.Sandbox = python.LevelRestricted
+		cfg.Read = []string{root}
+		r := open(t, cfg)
+
+		if got := probe(t, r, root); got != "move signal socket" {
+			t.Errorf("a function is allowed %q, want no keys and no writes", got)
+		}
+		completed(t, r, job(t, execute(fmt.Sprintf("return open(%q).read()", root+"/reports/old"))), new(any))
+	})
+
+	t.Run("errors name the remedy", func(t *testing.T) {
+		root, cfg := installation(t, 4)
+		r := open(t, cfg)
+
+		for name, want := range map[string]string{"/data/new": "files of functions elsewhere", "/new": "create a subdirectory"} {
+			err := failed(t, r, job(t, execute(fmt.Sprintf("open(%q, 'w')", root+name))), "PermissionError")
+			if !strings.Contains(err.Message, want) {
+				t.Errorf("%s: got the error %q, want %q in it", name, err.Message, want)
+			}
+		}
+	})
+
+	t.Run("a function can demand restricted, and is told how to move files", func(t *testing.T) {
+		_, cfg := installation(t, 1)
+		j := job(t, execute("import os, shutil, tempfile\nos.mkdir('done')\nshutil.move(tempfile.mkstemp()[1], 'done/a')\nos.rename('done/a', 'b')"))
+		j.Sandbox = "restricted"
+
+		err := failed(t, open(t, cfg), j, "OSError")
+		if !strings.Contains(err.Message, "-> 'b'") || !strings.Contains(err.Message, "use shutil.move") {
+			t.Errorf("got the error %q, want that of os.rename with the remedy", err.Message)
+		}
+	})
+}
+
+func TestUnderRootAnOlderLandlockKeepsTheLevelRestricted(t *testing.T) {
+	setting.Long(t)
+	if os.Geteuid() != 0 {
+		t.Skip("workers have no users of their own")
+	}
+
+	root, cfg := installation(t, 4)
+	r := open(t, cfg)
+
+	gaps := r.SandboxGaps()
+	if got := probe(t, r, root); got != "move socket" || !strings.Contains(gaps, "abstract") || strings.Contains(gaps, "signal") {
+		t.Errorf("a function is allowed %q with the gaps %q, want only abstract sockets", got, gaps)
+	}
+}

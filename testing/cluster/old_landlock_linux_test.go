@@ -1,0 +1,80 @@
+package cluster_test
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/datadir"
+	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/setting"
+	"github.com/belfryhq/belfry/testing/wait"
+)
+
+// reachCode returns which files of the unit's machine a function can open.
+const reachCode = `def execute(current_user, **kwargs):
+    reached = []
+    for path, mode in ("/var/lib/belfry/new", "w"), ("/var/lib/belfry/belfry.json", "r"), ("/mnt/secrets", "r"), ("/srv/reports/new", "w"):
+        try:
+            open(path, mode).close()
+            reached.append(path)
+        except PermissionError:
+            pass
+    return " ".join(reached)
+`
+
+// Debian 12 has Landlock 2.
+func TestTheUnitsOnAnOlderLandlock(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+	if os.Getuid() != 0 || landlockVersion() < 2 {
+		err := errors.New("it needs root and Landlock 2")
+		cluster.LeftOut(t.Name(), err)
+		t.Skip(err)
+	}
+
+	python := filepath.Join(publicDir(t), "python-2")
+	cluster.WriteProgram(t, python, string(must[[]byte](t)(os.ReadFile("../../exec/python/testdata/old_landlock.py"))))
+	p := start(readUnit(t, "belfry.service").service(t, "--python", python))
+
+	check := func(name, pool, wantReached, wantNote string) {
+		t.Helper()
+		c := p.Client(api.Admin)
+		must[api.Function](t)(c.Functions().Create(wait.Context(t), api.FunctionInput{Name: &name, Code: new(reachCode), Pool: &pool}))
+
+		run, err := c.RunFunction(wait.Context(t), api.Call{ID: name, Wait: "1m"})
+		if err != nil || string(run.Result) != fmt.Sprintf("%q", wantReached) {
+			t.Errorf("%s: the function reaches %s (%v, %+v), want %q", name, run.Result, err, run.Error, wantReached)
+		}
+
+		shown, _, _ := p.Belfry("cluster", "status")
+		if !regexp.MustCompile("(?m)^note +"+wantNote).MatchString(shown) || regexp.MustCompile("(?m)^problem .*sandbox").MatchString(shown) {
+			t.Errorf("%s: want the note %q and no problem in the status:\n%s", name, wantNote, shown)
+		}
+	}
+
+	check("new", "default", "", "executor local: in the sandbox restricted, .*truncate.*signal")
+
+	executor := start(p.Executor("own", readUnit(t, "belfry-exec.service").flags("--pool", "own", "--python", python)...))
+	check("standalone", "own", "/srv/reports/new", "executor own: .*add --sandbox restricted")
+
+	const identityOf050 = `{"mode": "standalone", "node": "local", "format": 3, "served": true}`
+	if err := errors.Join(executor.Stop(), p.Stop(), os.WriteFile(filepath.Join(p.Dir, datadir.IdentityFile), []byte(identityOf050), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	p.Start()
+	check("upgraded", "default", "/srv/reports/new", "executor local: .*add --sandbox restricted")
+
+	shown := string(must[[]byte](t)(exec.Command(p.Program, "exec", "check", "--python", python).Output()))
+	for _, want := range []string{"add --sandbox restricted", "can signal Belfry and other runs"} {
+		if !strings.Contains(shown, want) {
+			t.Errorf("want %q in the output of exec check:\n%s", want, shown)
+		}
+	}
+}
