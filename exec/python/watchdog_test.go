@@ -14,6 +14,7 @@ import (
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/testing/setting"
+	"github.com/belfryhq/belfry/testing/wait"
 )
 
 func TestTheMemoryLimitIsResidentMemoryOfTheWholeRun(t *testing.T) {
@@ -114,24 +115,41 @@ func TestWithoutRootAForkLoopEndsWithItsRun(t *testing.T) {
 		return
 	}
 
-	// The loop bounds its own time and size, in case it survives.
-	j := job(t, execute(`import contextlib, os, resource, signal, time
-from belfry_shim.sandbox import _processes_of
-print(os.getpid())
-resource.setrlimit(resource.RLIMIT_NPROC, (_processes_of(os.getuid()) + 100,) * 2)
-signal.signal(signal.SIGTERM, signal.SIG_IGN)
-until = time.monotonic() + 20
-while time.monotonic() < until:
-    with contextlib.suppress(OSError): os.fork()`))
-	j.ProcessLimit = 8
-	_, lines := run(t, open(t, python.Config{}), j)
+	// A real loop outruns the parent's sweep only now and then. These processes always do, because the sweep spares what
+	// looks like a resource tracker. They end by themselves, and then leave a file.
+	for name, c := range map[string]struct{ body, kind string }{
+		"after a crash": {kind: "WorkerCrashed", body: `if os.fork(): os._exit(1)
+for _ in range(200):
+    time.sleep(0.1)
+    if os.fork(): os._exit(0)
+open(kwargs['survived'], 'w')
+os._exit(0)`},
+		"at the process limit": {kind: "ProcessLimitExceeded", body: `for _ in range(10):
+    code = 'import sys, time; time.sleep(20); open(sys.argv[1], "w")'
+    subprocess.Popen([sys.executable, '-S', '-c', code, kwargs['survived'], 'resource_tracker'])
+time.sleep(1000)`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			dir := t.TempDir()
+			survived := filepath.Join(dir, "survived")
+			j := job(t, execute(`import os, signal, subprocess, sys, time
+os.write(1, b'%d\n' % os.getpid())
+signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGINT, signal.SIGTERM])
+`+c.body)).with(`{"survived":"` + survived + `"}`)
+			j.ProcessLimit = 8
 
-	var group int
-	if len(lines) == 0 || unmarshal([]byte(lines[0].Text), &group) != nil {
-		t.Fatalf("got the output %q, want a process id", outputText(lines))
-	}
-	if err := syscall.Kill(-group, syscall.SIGKILL); !errors.Is(err, syscall.ESRCH) {
-		t.Errorf("processes outlived the run: %v", err)
+			outcome, lines := run(t, open(t, python.Config{Write: []string{dir}}), j)
+
+			var group int
+			if outcome.Error == nil || outcome.Error.Type != c.kind || len(lines) == 0 || unmarshal([]byte(lines[0].Text), &group) != nil {
+				t.Fatalf("got the error %+v and the output %q, want %s and a process id", outcome.Error, outputText(lines), c.kind)
+			}
+			wait.Until(t, "the processes of the run have ended", func() bool { return errors.Is(syscall.Kill(-group, 0), syscall.ESRCH) })
+			if _, err := os.Stat(survived); err == nil {
+				t.Error("processes outlived the run")
+			}
+		})
 	}
 }
 
