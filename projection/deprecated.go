@@ -207,7 +207,7 @@ func (s *State) placesInStore(order Order, before Cursor, steps int) (places []C
 	}
 
 	for entry := range NewSnapshot(s.backing.rows).Scan(Range{Order: order, To: before}) {
-		if s.jobs.byKey[entry.ID] == nil {
+		if s.jobs.cached(entry.ID) == nil {
 			places = append(places, order.Place(&entry.Job))
 		}
 		if len(places) > steps {

@@ -181,7 +181,7 @@ func (s *State) storedDue() iter.Seq2[*Due, bool] {
 	return func(yield func(d *Due, missing bool) bool) {
 		for key, value := range scan(s.backing.rows, s.due.loaded, after(prefixDue)) {
 			d := parseDue(key, value)
-			newer := s.jobs.byKey[d.ID]
+			newer := s.jobs.cached(d.ID)
 			if !yield(d, s.due.byID[d.ID] == nil && (newer == nil || newer.exists && newer.value.Status == Queued)) {
 				return
 			}

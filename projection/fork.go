@@ -32,7 +32,7 @@ func (s *State) Fork() *Fork {
 }
 
 // fork copies a resident table. The copy shares each row until it detaches it.
-func (t *table[V]) fork() *table[V] {
+func (t *cachedTable[V]) fork() table[V] {
 	fork := *t
 	fork.backing = new(backing)
 	fork.byKey = maps.Clone(t.byKey)
@@ -41,7 +41,7 @@ func (t *table[V]) fork() *table[V] {
 }
 
 // detach gives a fork its own copy of a row. It leaves out stored, which a checkpoint may be writing.
-func (t *table[V]) detach(key string) {
+func (t *cachedTable[V]) detach(key string) {
 	if r := t.byKey[key]; r != nil {
 		t.byKey[key] = &row[V]{key: r.key, value: r.value, exists: r.exists, stated: r.stated, changed: r.changed, epoch: r.epoch}
 	}

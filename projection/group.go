@@ -39,7 +39,7 @@ func (s *State) count(g Group, by int) {
 	s.totals.add(g, by)
 }
 
-func addToRow(counts *table[int], key string, by int) {
+func addToRow(counts table[int], key string, by int) {
 	if n := counts.get(key) + by; n != 0 {
 		counts.put(key, n)
 	} else {

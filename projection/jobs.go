@@ -106,7 +106,7 @@ func (s *State) keepJob(job *Job) {
 
 // noteMove remembers the due time that an item had before a commit: see Snapshot.MovedSince.
 func (s *State) noteMove(id string, from eventlog.Time, seq uint64) {
-	if key := numberKey(seq) + id; s.moves.byKey[key] == nil {
+	if key := numberKey(seq) + id; s.moves.cached(key) == nil {
 		s.moves.insert(key, from)
 	}
 }

@@ -49,7 +49,7 @@ func (s *State) readOpenJobs() {
 	for key, value := range scan(s.backing.rows, prefixOpen, after(prefixOpen)) {
 		id := string(key[len(prefixOpen):])
 		if s.open.add(string(value[1:]), id); Status(value[0]) == Processing {
-			s.jobs.admit(id, s.jobs.read(id))
+			s.jobs.readOne(id)
 		}
 	}
 	s.findOrphans()

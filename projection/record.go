@@ -225,7 +225,7 @@ func RecordFromLog(events []eventlog.Event, seqs []uint64) Record {
 // definitions are the records of one entity, whose names are unique. Their values never
 // change, because readers keep them: an event puts a new value in the place of the old.
 type definitions struct {
-	byID   *table[Record]
+	byID   table[Record]
 	byName map[string]string // name → id
 }
 

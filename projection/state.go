@@ -21,29 +21,29 @@ type State struct {
 
 	// Tables that memory has whole.
 	definitions map[eventlog.Entity]*definitions
-	triggers    *table[*Trigger]
-	deleted     *table[Deletion] // the records that are deleted now. A create with the same id brings one back
-	tallies     *table[*ruleTally]
-	counts      *table[int] // by Group
-	pins        *table[int] // open jobs, by the version that they need
+	triggers    table[*Trigger]
+	deleted     table[Deletion] // the records that are deleted now. A create with the same id brings one back
+	tallies     table[*ruleTally]
+	counts      table[int] // by Group
+	pins        table[int] // open jobs, by the version that they need
 
 	// Tables of which memory has the rows in use.
-	jobs         *table[*Job]
-	steps        *table[Step]
-	families     *table[family]
-	requests     *table[[]uint64]      // the commits with a request's events
-	messages     *table[uint64]        // the commits of messages with an id of their sender
-	messageItems *table[[]string]      // the items that these messages have made, or are counted in
-	earlyCancels *table[eventlog.Time] // until when they hold
-	moves        *table[eventlog.Time] // the due times that items had before a commit
-	gates        *table[gateRow]
-	versions     *table[Version] // those that were replaced
-	scheduled    *table[Scheduled]
-	keysBegan    *table[keyBegan] // by family
+	jobs         table[*Job]
+	steps        table[Step]
+	families     table[family]
+	requests     table[[]uint64]      // the commits with a request's events
+	messages     table[uint64]        // the commits of messages with an id of their sender
+	messageItems table[[]string]      // the items that these messages have made, or are counted in
+	earlyCancels table[eventlog.Time] // until when they hold
+	moves        table[eventlog.Time] // the due times that items had before a commit
+	gates        table[gateRow]
+	versions     table[Version] // those that were replaced
+	scheduled    table[Scheduled]
+	keysBegan    table[keyBegan] // by family
 
 	// Tables that only ledgers read.
-	recordChanges *table[RecordChange]
-	skippedSpans  *table[SkippedSpan]
+	recordChanges table[RecordChange]
+	skippedSpans  table[SkippedSpan]
 
 	// The state derives these indexes from the tables.
 	due           dueIndex

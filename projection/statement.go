@@ -57,10 +57,10 @@ func toJSON(value any) jsontext.Value {
 	return encoded
 }
 
-func (t *table[V]) name() string { return t.kind }
+func (t *cachedTable[V]) name() string { return t.kind }
 
 // statedAt returns the commit with the last statement of a row; 0 for an unknown key.
-func (t *table[V]) statedAt(key string) uint64 {
+func (t *cachedTable[V]) statedAt(key string) uint64 {
 	r := t.byKey[key]
 	switch {
 	case r != nil:
@@ -78,12 +78,12 @@ func (t *table[V]) statedAt(key string) uint64 {
 	return r.stated
 }
 
-func (t *table[V]) restate(key string) *eventlog.HistoryRestated {
+func (t *cachedTable[V]) restate(key string) *eventlog.HistoryRestated {
 	return &eventlog.HistoryRestated{Kind: t.kind, Key: key, Former: t.statedAt(key), Form: Form(), State: t.state(t.get(key))}
 }
 
 // state writes a value as it is after a save. Memory may have an empty list where the store has none.
-func (t *table[V]) state(value V) jsontext.Value {
+func (t *cachedTable[V]) state(value V) jsontext.Value {
 	encoded, err := encoding.Marshal(value)
 	check(err)
 	return toJSON(t.decodeValue(encoded))
@@ -91,7 +91,7 @@ func (t *table[V]) state(value V) jsontext.Value {
 
 // take folds a restatement. It compares a row that it has. It adopts one of another release instead, so that the state does
 // not depend on where a fold began.
-func (t *table[V]) take(d *eventlog.HistoryRestated) (agrees bool) {
+func (t *cachedTable[V]) take(d *eventlog.HistoryRestated) (agrees bool) {
 	value, err := t.fromJSON(d.State) // also for a row that it has: a later fold must be able to read it
 	if err != nil {
 		return false
@@ -109,7 +109,7 @@ func (t *table[V]) take(d *eventlog.HistoryRestated) (agrees bool) {
 	return agrees
 }
 
-func (t *table[V]) fromJSON(state jsontext.Value) (value V, err error) {
+func (t *cachedTable[V]) fromJSON(state jsontext.Value) (value V, err error) {
 	if t.blank != nil {
 		value = t.blank()
 	}
@@ -119,7 +119,7 @@ func (t *table[V]) fromJSON(state jsontext.Value) (value V, err error) {
 
 // portion visits at most some rows, from a key on. It returns the keys of those that were last stated before a sequence, and
 // the key with which to go on; "" after the last row. The result is the same on all nodes, whatever their stores lack.
-func (t *table[V]) portion(from string, before uint64, most int) (old []string, next string, visited int) {
+func (t *cachedTable[V]) portion(from string, before uint64, most int) (old []string, next string, visited int) {
 	type entry struct {
 		key    string
 		stated uint64
@@ -157,11 +157,11 @@ func (t *table[V]) portion(from string, before uint64, most int) (old []string, 
 	return old, next, len(found)
 }
 
-func (t *table[V]) lives(key string, now eventlog.Time) bool {
+func (t *cachedTable[V]) lives(key string, now eventlog.Time) bool {
 	return t.alive == nil || t.alive(key, t.peek(key), now)
 }
 
-func (t *table[V]) forget(key string) (wasOpen bool) {
+func (t *cachedTable[V]) forget(key string) (wasOpen bool) {
 	value := t.get(key)
 	if t.open != nil && t.open(value) {
 		return true

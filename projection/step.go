@@ -74,7 +74,7 @@ func (s *State) Steps(job *Job) []Step {
 	steps := make([]Step, job.Progress().Steps)
 	stored := false
 	for n := range steps {
-		r := s.steps.byKey[numberedKey(job.ID, n+1)]
+		r := s.steps.cached(numberedKey(job.ID, n+1))
 		if stored = stored || r == nil; r != nil {
 			steps[n] = r.value
 		}
@@ -82,7 +82,7 @@ func (s *State) Steps(job *Job) []Step {
 	if stored {
 		prefix := prefixStep + job.ID + "/"
 		for key, encoded := range scan(s.backing.rows, prefix, prefixStep+numberedKey(job.ID, len(steps)+1)) {
-			if n, _ := strconv.Atoi(string(key[len(prefix):])); s.steps.byKey[numberedKey(job.ID, n)] == nil { // else a cut may have deleted it
+			if n, _ := strconv.Atoi(string(key[len(prefix):])); s.steps.cached(numberedKey(job.ID, n)) == nil { // else a cut may have deleted it
 				steps[n-1] = s.steps.decode(encoded)
 			}
 		}

@@ -38,9 +38,10 @@ type Broker struct {
 	Streams *Streams
 	Peers   *Peers
 
-	cfg    Config
-	server *server.Server
-	local  *local
+	cfg     Config
+	server  natsServer
+	callers natsAccount
+	local   *local
 }
 
 // Start runs a server and returns when it accepts connections and JetStream has recovered the streams.
@@ -56,9 +57,15 @@ func Start(ctx context.Context, cfg Config) (*Broker, error) {
 	if err != nil {
 		return nil, err
 	}
+
+	callers, err := embedded.LookupAccount(accountCallers)
+	if err != nil {
+		return nil, fmt.Errorf("find the account of callers: %w", err)
+	}
+
 	local := &local{server: embedded, identities: identities, pingEvery: cfg.PingEvery, log: cfg.Logger}
 	peers := &Peers{server: embedded, local: local}
-	b := &Broker{Streams: &Streams{cfg: cfg, server: embedded, local: local, peers: peers}, Peers: peers, cfg: cfg, server: embedded, local: local}
+	b := &Broker{Streams: &Streams{cfg: cfg, server: embedded, local: local, peers: peers}, Peers: peers, cfg: cfg, server: embedded, callers: callers, local: local}
 	if err := b.run(ctx); err != nil {
 		b.Stop()
 		return nil, err
@@ -137,7 +144,7 @@ func options(cfg Config) (*server.Options, error) {
 		DisableJetStreamBanner: true,
 	}
 	if cfg.Cluster != nil {
-		return opts, cfg.Cluster.apply(opts)
+		return opts, applyCluster(cfg.Cluster, opts)
 	}
 	return opts, nil
 }

@@ -40,7 +40,7 @@ const (
 	routePingMax = 2
 )
 
-func (c *Cluster) apply(opts *server.Options) error {
+func applyCluster(c *Cluster, opts *server.Options) error {
 	host, port, err := splitAddr(c.Addr)
 	if err != nil {
 		return err

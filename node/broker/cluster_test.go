@@ -240,7 +240,7 @@ func TestServersWithoutThePasswordAreRefused(t *testing.T) {
 		t.Errorf("request at another cluster's server: got %v, want ErrNoResponders", err)
 	}
 	for _, b := range brokers {
-		wait.Until(t, b.cfg.Name+" knows only the other two servers of the cluster", func() bool { return b.server.NumRemotes() == 2 })
+		wait.Until(t, b.cfg.Name+" knows only the other two servers of the cluster", func() bool { return serverOf(b).NumRemotes() == 2 })
 	}
 }
 
@@ -335,7 +335,7 @@ func TestAStoppedServerIsNoticed(t *testing.T) {
 	brokers := threeBrokers(t, credential.Secret{})
 	brokers[2].Stop()
 	for _, b := range brokers[:2] {
-		wait.Until(t, "the routes to n3 end", func() bool { return b.server.NumRemotes() == 1 })
+		wait.Until(t, "the routes to n3 end", func() bool { return serverOf(b).NumRemotes() == 1 })
 		wait.Until(t, "another server than n3 leads", func() bool { return slices.Contains([]string{"n1", "n2"}, b.Peers.Leader()) })
 	}
 	waitCluster(t, brokers[:2]...)
@@ -382,6 +382,7 @@ func TestARestartedServerCatchesUp(t *testing.T) {
 
 // A server that joined while the others ran can lead a stream, and all servers know its name.
 func TestAJoinedServerLeadsAStream(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	brokers := threeBrokers(t, credential.Secret{})
 	joined := start(t, func(c *Config) {

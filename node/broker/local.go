@@ -8,7 +8,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 )
 
@@ -24,7 +23,7 @@ var errReopening = errors.New("the streams are being reopened")
 
 // local has the connections from this process to its server.
 type local struct {
-	server     *server.Server
+	server     natsServer
 	identities map[string]identity // by user
 	pingEvery  time.Duration
 	log        *slog.Logger

@@ -23,7 +23,7 @@ const (
 
 // Peers are the servers that store the streams together, with JetStream. A single server has none.
 type Peers struct {
-	server *server.Server
+	server natsServer
 	local  *local
 }
 

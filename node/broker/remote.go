@@ -24,7 +24,7 @@ type RemoteClient struct {
 
 // RemoteClients lists the connections of other processes to this server.
 func (b *Broker) RemoteClients() ([]RemoteClient, error) {
-	all, err := b.server.Connz(&server.ConnzOptions{Username: true, Subscriptions: true, Limit: server.DEFAULT_MAX_CONNECTIONS})
+	all, err := serverOf(b).Connz(&server.ConnzOptions{Username: true, Subscriptions: true, Limit: server.DEFAULT_MAX_CONNECTIONS})
 	if err != nil {
 		return nil, fmt.Errorf("list the connections of the nats server: %w", err)
 	}

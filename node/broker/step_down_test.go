@@ -25,7 +25,7 @@ func TestStepDownHandsLeadershipOver(t *testing.T) {
 	// In turn, the leader of the stream steps down, and the leader of the JetStream cluster. One server may lead both.
 	for range 3 {
 		for _, leads := range []func(*Broker) bool{
-			func(b *Broker) bool { return b.server.JetStreamIsStreamLeader(accountNode, stream) },
+			func(b *Broker) bool { return serverOf(b).JetStreamIsStreamLeader(accountNode, stream) },
 			func(b *Broker) bool { return b.server.JetStreamIsLeader() },
 		} {
 			wait.Until(t, "there is a leader", func() bool {
@@ -41,7 +41,7 @@ func TestStepDownHandsLeadershipOver(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if leader.server.JetStreamIsStreamLeader(accountNode, stream) || leader.server.JetStreamIsLeader() {
+			if serverOf(leader).JetStreamIsStreamLeader(accountNode, stream) || leader.server.JetStreamIsLeader() {
 				t.Errorf("%s still leads after StepDown", leader.cfg.Name)
 			}
 			if info, _, err := leader.Streams.find(stream); err != nil || info.Cluster.Leader == "" || info.Cluster.Leader == leader.cfg.Name {

@@ -32,7 +32,7 @@ var ErrNotStoring = errors.New("the nats server no longer stores streams")
 // Streams are the streams on a server.
 type Streams struct {
 	cfg    Config
-	server *server.Server
+	server natsServer
 	local  *local
 	peers  *Peers
 }

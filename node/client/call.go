@@ -38,13 +38,22 @@ const (
 )
 
 // call sends a request and decodes the answer.
+//
+//go:noinline
 func call[Rep any](ctx context.Context, c *Client, entity, verb string, req any) (Rep, error) {
+	var response Rep
+	err := c.callInto(ctx, entity, verb, req, &response)
+	return response, err
+}
+
+// callInto is the part of call that is the same for all types. Each package that uses a Client compiles the generic code
+// of Records again, so that code stays short, and call and Pages are not inlined.
+func (c *Client) callInto(ctx context.Context, entity, verb string, req, response any) error {
 	raw, err := c.Ask(ctx, entity, verb, req)
 	if err != nil {
-		var none Rep
-		return none, err
+		return err
 	}
-	return decodeResponse[Rep](entity+"."+verb, raw)
+	return decodeResponse(entity+"."+verb, raw, response)
 }
 
 // Ask sends req as JSON to a verb and returns the answer as Belfry sent it. It also works for entities

@@ -35,13 +35,15 @@ func Call[Response any](ctx context.Context, c Asker, operation string, request 
 	if err != nil {
 		return none, err
 	}
-	return decodeResponse[Response](operation, raw)
+
+	var response Response
+	err = decodeResponse(operation, raw, &response)
+	return response, err
 }
 
-func decodeResponse[Response any](operation string, raw jsontext.Value) (Response, error) {
-	var response Response
-	if err := json.Unmarshal(raw, &response, lenient()); err != nil {
-		return response, fmt.Errorf("the response to %s cannot be read: %w: use a client of the same version as Belfry", operation, err)
+func decodeResponse(operation string, raw jsontext.Value, response any) error {
+	if err := json.Unmarshal(raw, response, lenient()); err != nil {
+		return fmt.Errorf("the response to %s cannot be read: %w: use a client of the same version as Belfry", operation, err)
 	}
-	return response, nil
+	return nil
 }

@@ -20,11 +20,14 @@ var ErrIncomplete = errors.New("the list is incomplete")
 //
 // It begins at the cursor of the request, and asks for a page only when the loop needs it. A page may be empty although
 // more follow. An error ends the iteration. If request is a pointer, the loop may change the limit for the next page.
+//
+//go:noinline
 func Pages[P any](ctx context.Context, c Asker, operation string, request any) iter.Seq2[P, error] {
 	return func(yield func(P, error) bool) {
 		cursor := ""
 		for {
-			page, next, err := readPage[P](ctx, c, operation, request, cursor)
+			var page P
+			next, err := readPage(ctx, c, operation, request, cursor, &page)
 			if !yield(page, err) || next == "" {
 				return
 			}
@@ -34,33 +37,34 @@ func Pages[P any](ctx context.Context, c Asker, operation string, request any) i
 	}
 }
 
-// readPage returns a page, and the cursor of the next one. That is "" after the last page, and after an error.
-func readPage[P any](ctx context.Context, c Asker, operation string, request any, cursor string) (page P, next string, err error) {
+// readPage fills a page, and returns the cursor of the next one. That is "" after the last page, and after an error.
+func readPage(ctx context.Context, c Asker, operation string, request any, cursor string, page any) (next string, err error) {
 	field := cursorField(operation)
 	if cursor != "" {
 		request, err = withField(request, field, cursor)
 		if err != nil {
-			return page, "", err
+			return "", err
 		}
 	}
 
 	raw, err := Call[jsontext.Value](ctx, c, operation, request)
 	if err != nil {
-		return page, "", err
+		return "", err
 	}
 
-	page, err = decodeResponse[P](operation, raw)
+	err = decodeResponse(operation, raw, page)
 	if err != nil {
-		return page, "", err
+		return "", err
 	}
 
-	link, err := decodeResponse[struct {
+	var link struct {
 		Next string `json:"next"`
-	}](operation, raw)
-	if err != nil || field == positionField && link.Next == cursor {
-		return page, "", err
 	}
-	return page, link.Next, nil
+	err = decodeResponse(operation, raw, &link)
+	if err != nil || field == positionField && link.Next == cursor {
+		return "", err
+	}
+	return link.Next, nil
 }
 
 // positionField is the cursor into a log. At the end of the log, it may stay the same.

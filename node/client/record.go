@@ -61,8 +61,12 @@ func (r Records[In, Filter, R]) List(ctx context.Context, filter Filter) (api.Pa
 
 // Count counts the records that List would show on all its pages. With Where it may need several requests.
 func (r Records[In, Filter, R]) Count(ctx context.Context, filter Filter) (api.Counted, error) {
+	return r.client.count(ctx, r.entity, filter)
+}
+
+func (c *Client) count(ctx context.Context, entity string, filter any) (api.Counted, error) {
 	var total api.Counted
-	for part, err := range Pages[api.Counted](ctx, r.client, r.entity+".count", filter) {
+	for part, err := range Pages[api.Counted](ctx, c, entity+".count", filter) {
 		if err != nil {
 			return api.Counted{}, err
 		}

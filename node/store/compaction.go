@@ -17,14 +17,14 @@ const (
 // compactions decides when pebble compacts: one compaction at a time, and none after the store has failed. Pebble would
 // repeat one that meets a damaged file without a pause. It is a pebble.CompactionScheduler, and the grant of each compaction.
 type compactions struct {
-	store         *Store
+	store         *pebbleStore
 	wanted, ended chan struct{} // each has room for one
 	stop          chan struct{}
 	stopped       sync.Once
 	running       sync.WaitGroup
 }
 
-func newCompactions(s *Store) *compactions {
+func newCompactions(s *pebbleStore) *compactions {
 	return &compactions{store: s, wanted: make(chan struct{}, 1), ended: make(chan struct{}, 1), stop: make(chan struct{})}
 }
 

@@ -52,7 +52,15 @@ func (d Dir) Open(logger *slog.Logger, failed func()) (s *Store, err error) {
 		return nil, err
 	}
 
-	s = &Store{dir: d, logger: logger, onFailure: failed, failed: make(chan struct{}), full: make(chan struct{})}
+	opened, err := openPebble(d, logger, failed)
+	if err != nil {
+		return nil, err
+	}
+	return &Store{opened}, nil
+}
+
+func openPebble(d Dir, logger *slog.Logger, failed func()) (s *pebbleStore, err error) {
+	s = &pebbleStore{dir: d, logger: logger, onFailure: failed, failed: make(chan struct{}), full: make(chan struct{})}
 	memory := cmp.Or(d.Memory, defaultMemory)
 	options := &pebble.Options{
 		FS: vfs.OnDiskFull(ownFiles{d.FS}, s.waitForRoom), Logger: pebbleLog{s}, FormatMajorVersion: pebble.FormatTableFormatV6, DisableWAL: true, ReadOnly: d.ReadOnly,
@@ -103,7 +111,7 @@ func (d Dir) Open(logger *slog.Logger, failed func()) (s *Store, err error) {
 
 // checkSequence finds a manifest that has lost its last record. Pebble then counts its writes from 0 again: it hides rows
 // at first, and later they take the place of newer ones.
-func (s *Store) checkSequence() error {
+func (s *pebbleStore) checkSequence() error {
 	levels, err := s.db.SSTables()
 	if err != nil || s.dir.ReadOnly {
 		return err
@@ -125,7 +133,7 @@ func DiskFull(err error) bool {
 
 // waitForRoom holds pebble's writes while the disk is full, since pebble ends the process when some of them fail. Rows stay
 // in memory meanwhile, and reads go on.
-func (s *Store) waitForRoom() {
+func (s *pebbleStore) waitForRoom() {
 	if !s.opened.Load() {
 		return // Open fails instead
 	}
@@ -145,7 +153,7 @@ func (s *Store) waitForRoom() {
 }
 
 // pebbleLog takes what pebble logs. Errors arrive through the event listener, too.
-type pebbleLog struct{ store *Store }
+type pebbleLog struct{ store *pebbleStore }
 
 func (pebbleLog) Infof(string, ...any)  {}
 func (pebbleLog) Errorf(string, ...any) {}

@@ -8,11 +8,9 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
-// Rows reads the newest rows. Each read sees all checkpoints whose Save has returned.
-func (s *Store) Rows() projection.Reader { return reader{s, s.db, &s.finder} }
+func (s *pebbleStore) Rows() projection.Reader { return reader{s, s.db, &s.finder} }
 
-// View calls f with the rows of this moment. A failed read ends f, and is the error.
-func (s *Store) View(f func(*projection.Snapshot) error) (err error) {
+func (s *pebbleStore) View(f func(*projection.Snapshot) error) (err error) {
 	if err := s.use(); err != nil {
 		return &projection.StoreError{Err: err}
 	}
@@ -26,7 +24,7 @@ func (s *Store) View(f func(*projection.Snapshot) error) (err error) {
 }
 
 type reader struct {
-	store  *Store
+	store  *pebbleStore
 	from   pebble.Reader
 	finder *finder
 }
@@ -81,7 +79,7 @@ func (r reader) Range(from, to []byte, descending bool) (projection.Iterator, er
 
 type iterator struct {
 	*pebble.Iterator
-	store             *Store
+	store             *pebbleStore
 	descending, begun bool
 }
 

@@ -21,9 +21,7 @@ const (
 	removalMax, removalEvery = 10 * time.Second, 20 * time.Millisecond
 )
 
-// Rewrite returns when no file has a row, or the key of a row, that was deleted or replaced before the call. It writes the
-// whole store again, while Save and readers go on. After an error it may be called again.
-func (s *Store) Rewrite(ctx context.Context) error {
+func (s *pebbleStore) Rewrite(ctx context.Context) error {
 	if err := s.use(); err != nil {
 		return err
 	}
@@ -38,7 +36,7 @@ func (s *Store) Rewrite(ctx context.Context) error {
 }
 
 // checkRoom is an error unless the disk can take a copy of the store, or at least of the rows that are left.
-func (s *Store) checkRoom() error {
+func (s *pebbleStore) checkRoom() error {
 	usage, err := s.dir.FS.GetDiskUsage(s.dir.Path)
 	most := s.db.Metrics().DiskSpaceUsage() + roomBytes
 	if err != nil || usage.AvailBytes >= most {
@@ -59,7 +57,7 @@ func (s *Store) checkRoom() error {
 	return fmt.Errorf("writing the store again needs up to %d MiB of free space: make room", most>>20+1)
 }
 
-func (s *Store) rewriteTables(ctx context.Context) error {
+func (s *pebbleStore) rewriteTables(ctx context.Context) error {
 	// Pebble leaves or only moves a table that nothing overlaps. These two rows have each compaction span all tables.
 	frame := s.db.NewBatch()
 	if err := cmp.Or(frame.Set([]byte(lowest), nil, nil), frame.Set([]byte(highest), nil, nil), frame.Commit(pebble.NoSync)); err != nil {
@@ -99,7 +97,7 @@ func (s *Store) rewriteTables(ctx context.Context) error {
 }
 
 // rewriteManifest removes the manifests so far. They have the first and the last key of each table that there ever was.
-func (s *Store) rewriteManifest(ctx context.Context) error {
+func (s *pebbleStore) rewriteManifest(ctx context.Context) error {
 	old, err := pebble.Peek(s.dir.Path, ownFiles{s.dir.FS})
 	if err != nil {
 		return err
@@ -124,7 +122,7 @@ func (s *Store) rewriteManifest(ctx context.Context) error {
 	return err
 }
 
-func (s *Store) flush(ctx context.Context) error {
+func (s *pebbleStore) flush(ctx context.Context) error {
 	flushed, err := s.db.AsyncFlush()
 	if err != nil {
 		return err
@@ -140,7 +138,7 @@ func (s *Store) flush(ctx context.Context) error {
 }
 
 // files returns the sorted names of the store's files that have a text in their name.
-func (s *Store) files(text string) ([]string, error) {
+func (s *pebbleStore) files(text string) ([]string, error) {
 	names, err := ownFiles{s.dir.FS}.List(s.dir.Path)
 	slices.Sort(names)
 	return slices.DeleteFunc(names, func(name string) bool { return !strings.Contains(name, text) }), err

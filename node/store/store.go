@@ -1,13 +1,8 @@
 package store
 
 import (
+	"context"
 	"errors"
-	"log/slog"
-	"sync"
-	"sync/atomic"
-	"time"
-
-	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/belfryhq/belfry/projection"
 )
@@ -15,94 +10,31 @@ import (
 // ErrClosed is the error of each use of a store after Close.
 var ErrClosed = errors.New("the store is closed")
 
-// flushEvents is after how many events the rows go to the disk at the latest. A start folds as many in a fifth of a second.
-const flushEvents = 20_000
-
 // Store is an open store. It is safe for concurrent use, with one Save at a time.
 type Store struct {
-	dir       Dir
-	logger    *slog.Logger
-	db        *pebble.DB
-	opened    atomic.Bool
-	stalled   atomic.Bool // pebble takes no more rows until the disk has taken some
-	finder    finder
-	batch     batch
-	unflushed int           // events
-	full      chan struct{} // takes a value while the disk is full
-
-	onFailure func()
-	failure   atomic.Pointer[error]
-	failed    chan struct{} // closed with the first failure
-
-	mu     sync.Mutex
-	closed bool
-	users  sync.WaitGroup // pebble panics if it is used after its Close
+	engine engine
 }
 
-// Fail notes that the store cannot be trusted. The first error counts.
-func (s *Store) Fail(err error) {
-	if s.failure.CompareAndSwap(nil, &err) {
-		close(s.failed)
-		s.onFailure()
-	}
+// engine hides pebbleStore from the packages that import this one. Each of them would compile pebble's generic types again.
+type engine interface {
+	Rows() projection.Reader
+	View(f func(*projection.Snapshot) error) error
+	Save(c *projection.Checkpoint) (uint64, error)
+	Rewrite(ctx context.Context) error
+	Fail(err error)
+	Err() error
+	Close()
 }
 
-// Err is why the store has failed, or nil.
-func (s *Store) Err() error {
-	if err := s.failure.Load(); err != nil {
-		return *err
-	}
-	return nil
-}
+// Rows reads the newest rows. Each read sees all checkpoints whose Save has returned.
+func (s *Store) Rows() projection.Reader { return s.engine.Rows() }
 
-// use keeps the store open until users.Done.
-func (s *Store) use() error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.closed {
-		return ErrClosed
-	}
-	s.users.Add(1)
-	return nil
-}
+// View calls f with the rows of this moment. A failed read ends f, and is the error.
+func (s *Store) View(f func(*projection.Snapshot) error) (err error) { return s.engine.View(f) }
 
 // Save applies a checkpoint at once, and returns the hash of the state. The rows reach the disk later. If the disk is
 // full and so is the memory of the store, the store fails.
-func (s *Store) Save(c *projection.Checkpoint) (uint64, error) {
-	if err := s.Err(); err != nil {
-		return 0, err
-	}
-	if err := s.use(); err != nil {
-		return 0, err
-	}
-	saved := make(chan uint64, 1)
-	go func() { // pebble cannot give up a write that waits
-		defer s.users.Done()
-		saved <- s.save(c)
-	}()
-	select {
-	case hash := <-saved:
-		return hash, s.Err()
-	case <-s.failed:
-		return 0, s.Err()
-	}
-}
-
-func (s *Store) save(c *projection.Checkpoint) uint64 {
-	hash, err := c.Write(&s.batch)
-	if err == nil {
-		err = s.batch.apply(s.db)
-		s.finder.reset()
-	}
-	if s.unflushed += c.Load.Events; err == nil && s.unflushed >= flushEvents {
-		s.unflushed = 0
-		_, err = s.db.AsyncFlush()
-	}
-	if err != nil {
-		s.Fail(err)
-	}
-	return hash
-}
+func (s *Store) Save(c *projection.Checkpoint) (uint64, error) { return s.engine.Save(c) }
 
 // SaveAll saves a state that has only stored commits, and lets its rows leave memory. Only the state's writer may call it.
 func (s *Store) SaveAll(state *projection.State) (hash uint64, err error) {
@@ -113,38 +45,15 @@ func (s *Store) SaveAll(state *projection.State) (hash uint64, err error) {
 	return hash, err
 }
 
+// Rewrite returns when no file has a row, or the key of a row, that was deleted or replaced before the call. It writes the
+// whole store again, while Save and readers continue. After an error it may be called again.
+func (s *Store) Rewrite(ctx context.Context) error { return s.engine.Rewrite(ctx) }
+
+// Fail notes that the store cannot be trusted. The first error counts.
+func (s *Store) Fail(err error) { s.engine.Fail(err) }
+
+// Err is why the store has failed, or nil.
+func (s *Store) Err() error { return s.engine.Err() }
+
 // Close waits for all readers, and writes the last rows to the disk. It gives up if the disk is full or broken: the log has everything.
-func (s *Store) Close() {
-	s.mu.Lock()
-	again := s.closed
-	s.closed = true
-	s.mu.Unlock()
-	if again {
-		return
-	}
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		s.users.Wait()
-		s.finder.reset()
-		if flushed, err := s.db.AsyncFlush(); err == nil {
-			select {
-			case <-flushed:
-			case <-s.failed:
-			}
-		}
-		_ = s.db.Close() // the next Open finds out what the disk has
-	}()
-	for {
-		select {
-		case <-done:
-			return
-		case <-s.full:
-			return
-		case <-time.After(roomEvery):
-			if s.Err() != nil && s.stalled.Load() { // a Save waits for a disk that has failed
-				return
-			}
-		}
-	}
-}
+func (s *Store) Close() { s.engine.Close() }
