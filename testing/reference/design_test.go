@@ -8,16 +8,21 @@ import (
 	"testing"
 )
 
-// All links in DESIGN.md lead to existing files, and to functions or types that these files have.
+// All links in DESIGN.md and CONTRIBUTING.md lead to existing files, and to functions or types that these files have.
 func TestLinksOfTheDesign(t *testing.T) {
-	const top = "../.."
-	text, err := os.ReadFile(filepath.Join(top, "DESIGN.md"))
+	checkCodeLinks(t, "../../DESIGN.md")
+	checkCodeLinks(t, "../../.github/CONTRIBUTING.md")
+}
+
+func checkCodeLinks(t *testing.T, document string) {
+	top := filepath.Dir(document)
+	text, err := os.ReadFile(document)
 	if err != nil {
 		t.Fatal(err)
 	}
 	links := regexp.MustCompile("\\[(`?)([^]`]+)`?\\]\\(([^)]+)\\)").FindAllStringSubmatch(string(text), -1)
 	if len(links) < 20 {
-		t.Fatalf("DESIGN.md has %d links, want at least 20", len(links))
+		t.Fatalf("%s has %d links, want at least 20", document, len(links))
 	}
 	for _, link := range links {
 		file, _, _ := strings.Cut(link[3], "#")
@@ -39,7 +44,7 @@ func TestLinksOfTheDesign(t *testing.T) {
 			pattern = `(?m)^func \(\w+ \*?` + receiver + `\) ` + function + `\(`
 		}
 		if !regexp.MustCompile(pattern).Match(source) {
-			t.Errorf("DESIGN.md links %s in %s, which does not have it", name, link[3])
+			t.Errorf("%s links %s in %s, which does not have it", document, name, link[3])
 		}
 	}
 }

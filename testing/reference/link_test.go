@@ -43,7 +43,7 @@ func filesBelow(t *testing.T, top, extension string) (paths []string) {
 		switch name := entry.Name(); {
 		case err != nil:
 			return err
-		case entry.IsDir() && path != top && (strings.HasPrefix(name, ".") || name == "node_modules" || name == "bin" || name == "data"):
+		case entry.IsDir() && path != top && (strings.HasPrefix(name, ".") && name != ".github" || name == "node_modules" || name == "bin" || name == "data"):
 			return fs.SkipDir
 		case !entry.IsDir() && filepath.Ext(name) == extension:
 			paths = append(paths, path)
