@@ -1,10 +1,10 @@
 package cluster
 
 import (
+	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -17,11 +17,7 @@ type Change struct{ File, Old, New string }
 // Each change needs a file of its own.
 func BuildChanged(t testing.TB, changes ...Change) string {
 	t.Helper()
-	module, err := exec.Command("go", "env", "GOMOD").Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-	root := filepath.Dir(string(module))
+	root := moduleRoot(t)
 
 	dir := t.TempDir()
 	write := func(name, content string) string {
@@ -44,9 +40,7 @@ func BuildChanged(t testing.TB, changes ...Change) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	program := filepath.Join(dir, "belfry")
-	if out, err := exec.Command("go", "build", "-overlay", write("overlay.json", string(overlay)), "-o", program, filepath.Join(root, "cli", "belfry")).CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
-	return program
+
+	name := fmt.Sprintf("changed-%.6x/belfry", sha256.Sum256(fmt.Appendf(nil, "%q", changes)))
+	return buildOnce(t, name, "-overlay", write("overlay.json", string(overlay)), mainPackage)
 }

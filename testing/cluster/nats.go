@@ -7,7 +7,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -33,30 +32,10 @@ type Server struct {
 	log     *logged.Log
 }
 
-var natsBuild struct {
-	once sync.Once
-	path string
-	err  error
-}
-
 // natsBinary is the nats-server of go.mod, built once.
 func natsBinary(t testing.TB) string {
 	t.Helper()
-	natsBuild.once.Do(func() {
-		dir, err := os.MkdirTemp("", "belfry-nats")
-		if err != nil {
-			natsBuild.err = err
-			return
-		}
-		natsBuild.path = filepath.Join(dir, "nats-server")
-		if out, err := exec.Command("go", "build", "-o", natsBuild.path, "github.com/nats-io/nats-server/v2").CombinedOutput(); err != nil {
-			natsBuild.err = fmt.Errorf("%w: %s", err, out)
-		}
-	})
-	if natsBuild.err != nil {
-		t.Fatal(natsBuild.err)
-	}
-	return natsBuild.path
+	return buildOnce(t, "nats-server", "github.com/nats-io/nats-server/v2")
 }
 
 // JetStream is the configuration of a NATS that can keep the log. DIR stands for the

@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -48,42 +47,6 @@ type Process struct {
 	ready  <-chan string
 	// Startup is how long the last start took, from exec to the line "ready".
 	Startup time.Duration
-}
-
-var build struct {
-	once sync.Once
-	path string
-	err  error
-}
-
-// Binary is the belfry program, built once for all tests of a package. BELFRY_PROGRAM names an installed one instead.
-func Binary(t testing.TB) string {
-	t.Helper()
-	HideLogin()
-	if installed := os.Getenv("BELFRY_PROGRAM"); installed != "" {
-		return installed
-	}
-	build.once.Do(func() {
-		dir, err := os.MkdirTemp("", "belfry-build")
-		if err != nil {
-			build.err = err
-			return
-		}
-		build.path = filepath.Join(dir, "belfry")
-		args, cgo := []string{"build", "-o", build.path}, "CGO_ENABLED=0" // as in the packages
-		if raceEnabled {
-			args, cgo = append(args, "-race"), "CGO_ENABLED=1"
-		}
-		cmd := exec.Command("go", append(args, "github.com/belfryhq/belfry/cli/belfry")...)
-		cmd.Env = append(os.Environ(), cgo)
-		if out, err := cmd.CombinedOutput(); err != nil {
-			build.err = fmt.Errorf("%w: %s", err, out)
-		}
-	})
-	if build.err != nil {
-		t.Fatal(build.err)
-	}
-	return build.path
 }
 
 // WriteProgram writes a script that can be run at once. Without the lock, a process that another test starts in this

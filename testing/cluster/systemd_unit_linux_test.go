@@ -80,15 +80,12 @@ func (u unit) service(t *testing.T, flags ...string) *cluster.Process {
 	}
 	program := filepath.Join(dir, "service")
 	script := "#!/bin/sh\nset -e\n[ -n \"$APART\" ] || APART=1 exec unshare --mount --propagation private \"$0\" \"$@\"\n" + mounts +
-		fmt.Sprintf("exec setpriv --reuid=%d --regid=%d --clear-groups --no-new-privs %s \"$@\"\n", nobody, nobody, cluster.Binary(t))
+		fmt.Sprintf("exec setpriv --reuid=%d --regid=%d --clear-groups --no-new-privs %s \"$@\"\n", nobody, nobody, publicBinary(t))
 	cluster.WriteProgram(t, program, script)
 	for _, name := range []string{"lib/belfry", "srv/reports", "credentials/secrets"} {
 		if err := os.Chown(filepath.Join(dir, name), nobody, nobody); err != nil {
 			t.Fatal(err)
 		}
-	}
-	if err := os.Chmod(filepath.Dir(cluster.Binary(t)), 0o755); err != nil {
-		t.Fatal(err)
 	}
 	p := cluster.New(t, u.flags(flags...)...)
 	p.Program, p.Dir = program, filepath.Join(dir, "lib/belfry")
@@ -169,4 +166,18 @@ func TestTheUnitsOfMembersAndExecutors(t *testing.T) {
 			}
 		}
 	}
+}
+
+// publicBinary returns a copy of the program that each user can run. The checkout may be in a private directory.
+func publicBinary(t *testing.T) string {
+	t.Helper()
+	dir := must[string](t)(os.MkdirTemp("", "belfry-public"))
+	t.Cleanup(func() { os.RemoveAll(dir) })
+	if err := os.Chmod(dir, 0o755); err != nil {
+		t.Fatal(err)
+	}
+
+	program := filepath.Join(dir, "belfry")
+	cluster.WriteProgram(t, program, string(must[[]byte](t)(os.ReadFile(cluster.Binary(t)))))
+	return program
 }
