@@ -11,16 +11,31 @@ import (
 // down the machine.
 const Timeout = 2 * time.Minute
 
-const interval = 5 * time.Millisecond
+// A pause between two checks is pauseFactor times as long as the check, within these bounds. A check that starts a process
+// would otherwise take a whole processor from the work that it waits for.
+const (
+	pauseFactor = 4
+	pauseMin    = 5 * time.Millisecond
+	pauseMax    = 250 * time.Millisecond
+)
 
 // Until waits until holds returns true. It fails the test after Timeout, with the condition in words, such as
 // "the node is ready".
 func Until(t testing.TB, condition string, holds func() bool) {
 	t.Helper()
-	for end := time.Now().Add(Timeout); !holds(); time.Sleep(interval) {
+	end := time.Now().Add(Timeout)
+
+	for {
+		began := time.Now()
+		if holds() {
+			return
+		}
+
 		if time.Now().After(end) {
 			t.Fatalf("timed out after %s, waiting until this is true: %s", Timeout, condition)
 		}
+
+		time.Sleep(min(max(pauseFactor*time.Since(began), pauseMin), pauseMax))
 	}
 }
 
