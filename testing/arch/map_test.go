@@ -193,6 +193,7 @@ func packages() []entry {
 		{path: "testing/internal/effects", imports: everything, sentence: "tests what functions do where features meet"},
 		{path: "testing/internal/openapi", imports: "eventlog node/api node/access node/command", sentence: "describes the API in OpenAPI and in Markdown"},
 		{path: "testing/internal/timecases", imports: everything, sentence: "the times and durations that Go and Python must read alike"},
+		{path: "testing/internal/longtests", sentence: "selects the tests that make test leaves out"},
 		{path: "testing/internal/oidcmock", sentence: "plays Entra, Okta and Authentik"},
 		{path: "testing/internal/pystubs", imports: "node/api", sentence: "writes the type stubs of the Python client"},
 		{path: "testing/compare", imports: everything, sentence: "compares the answers of two programs for the same log"},

@@ -1,0 +1,129 @@
+# The parts of make check, which the Makefile includes. After make test, they run each test at most once without the race
+# detector, and at most once with it.
+
+# .ci/check makes these three lists side by side. The first two use real processes and real time. The third one gets the
+# processor time that they leave.
+CHECKS_BUSY := programs page effects libraries promises
+CHECKS_WAITING := chaos-short kubernetes race-packages race-programs
+CHECKS_COMPUTING := race-simulated long-packages sim-short lint modules
+
+.PHONY: $(CHECKS_BUSY) $(CHECKS_WAITING) $(CHECKS_COMPUTING) compat ui-built lint-go lint-new lint-workflows
+
+# The tests draw the same random cases each time. With RAPID_SEED=0 they draw new ones, as go test does.
+test race $(CHECKS_BUSY) $(CHECKS_WAITING) $(CHECKS_COMPUTING): export RAPID_SEED ?= 1
+race race-packages race-simulated race-programs: export CGO_ENABLED = 1
+
+# The race detector makes tests several times slower. A package has it for all its tests, unless one of these lists names it.
+# The tests of PROGRAMS drive the built program. That has it only for the kills and failovers of RACED.
+PROGRAMS := ./testing/internal/effects ./testing/cluster ./testing/sequence ./testing/page ./testing/chaos
+RACED := '^Test(Kill9|StepsKill9OfTheLeader|MessagesKill9OfTheLeader|TriggersKill9|RetryManySurvivesAKill|RunOfAKilledExecutorIsRepeated|ANodeRestartsWhileAnExecutorRuns|StoppedLeaderHandsOverFirst|DeadNodeIsReportedAndRemoved|MembersRestart)$$'
+# SIMULATED have it for their short tests.
+SIMULATED := ./node/scheduler ./node/service ./testing/sim
+# UNRACED have few goroutines, or test Python code.
+UNRACED := ./cli/... ./eventlog/blocks ./eventlog/check/... ./projection \
+	./exec/address ./exec/ansi ./exec/credential ./exec/lock ./exec/python/shim ./exec/script ./exec/wire ./exec/workflows \
+	./node/access ./node/api ./node/command/... ./node/hook ./node/judge ./node/manual ./node/membership/boltfile ./node/query \
+	./node/record ./node/retry ./node/scheduler/fair ./node/template ./node/internal/docs ./node/internal/signature \
+	./testing/arch ./testing/bench ./testing/compare ./testing/compat ./testing/property ./testing/reference \
+	./testing/internal/longtests ./testing/internal/openapi ./testing/internal/timecases
+
+RACE_TIMES ?= 1
+# make lint runs go vet. A program with the race detector sleeps for a second before it exits, and tests wait for each exit.
+LONG := GORACE="atexit_sleep_ms=50 suppressions='$(CURDIR)/.ci/races'" $(GO) test -vet=off -count=$(RACE_TIMES) -timeout 45m
+# Tests that use synctest run on one processor (-cpu 1): the race detector of Go 1.26 crashes when two
+# threads run timers of one bubble at the same moment. It finds races on one processor, too.
+RACE := $(LONG) -race -cpu 1 -p 3 -parallel 3
+all-but = $$($(GO) list ./... | grep -vxF "$$($(GO) list $(1))")
+# $(call long-tests,PACKAGES,FLAGS) runs the tests that make test leaves out.
+long-tests = tests=$$($(GO) run ./testing/internal/longtests $$($(GO) list $(1) | sed "s|^$$($(GO) list -m)|.|")) && $(LONG) $(2) $$tests
+
+programs: ## run the long tests of the real program
+	$(call long-tests,./testing/cluster,-parallel 8 -skip $(RACED))
+
+page: ## use the web UI in Chromium
+	$(call long-tests,./testing/page,-parallel 4)
+
+long-packages: ## run the long tests of the packages that need no race detector
+	$(call long-tests,$(UNRACED) ./node/scheduler ./node/service)
+
+race-packages: ## run the tests of concurrent packages with the race detector
+	$(RACE) $(call all-but,$(PROGRAMS) $(UNRACED) $(SIMULATED) ./testing/internal/libraries)
+
+race-simulated: ## run the short tests in simulated time with the race detector
+	$(RACE) -short $(SIMULATED)
+
+race-programs: ## kill nodes that have the race detector
+	$(LONG) -race -parallel 4 -run $(RACED) ./testing/cluster
+
+sim-short: ## simulate 50 clusters, and the calendar up to the first change of the clocks
+	export WHOLE_DAYS=100 SIM_SEEDS=50 GOMAXPROCS=1 GOGC=800; $(call long-tests,./testing/sim)
+
+STORMS := '^Test(Storm|DiskFilledByBelfry)$$'
+chaos-short: ## damage files, cut links, play an operator, and throw faults for a minute
+	$(call long-tests,./testing/chaos ./testing/sequence,-parallel 4 -skip $(STORMS))
+	CHAOS_SEED=1 CHAOS_MINUTES=1 $(LONG) -v -run $(STORMS) ./testing/chaos
+
+promises:
+
+kubernetes: ## validate the manifests, and run them and the compose file in namespaces; needs root
+	$(GO) -C testing/internal/kubernetes test -vet=off -count=1 -parallel 4 -timeout 20m .
+
+# The default takes about a minute.
+EFFECTS_SEEDS ?= 20
+EFFECTS_SEED ?= 1
+effects: ## combine features on real nodes, and check what the functions did: EFFECTS_SEEDS (20) seeds from EFFECTS_SEED (1) on
+	export EFFECTS_SEEDS=$(EFFECTS_SEEDS) EFFECTS_SEED=$(EFFECTS_SEED); $(call long-tests,./testing/internal/effects,-parallel 8)
+
+libraries: ## run functions with real Python libraries; needs micromamba, PostgreSQL and Redis
+	@if command -v micromamba >/dev/null; then $(MAKE) -s bin/libraries/environment.yml; \
+	else .ci/missing micromamba "install micromamba"; fi
+	$(LONG) -parallel 4 ./testing/internal/libraries
+
+bin/libraries/environment.yml: testing/internal/libraries/environment.yml
+	rm -rf $(@D)
+	micromamba create -qy -p "$(abspath $(@D))" --override-channels -c conda-forge -f $<
+	cp $< $@
+
+modules: ## check go.mod and go.sum
+	$(GO) mod verify
+	$(GO) mod tidy -diff
+	$(GO) -C testing/bench/burst mod tidy -diff
+	$(GO) -C testing/internal/kubernetes mod tidy -diff
+
+compat: ## check that nothing is gone that a release offered
+	$(GO) test -count=1 ./testing/compat
+
+ui-built: # the committed page is what its sources make
+	@if command -v npm >/dev/null; then $(MAKE) --no-print-directory ui && git diff --exit-code --stat -- node/web/dist; \
+	else .ci/missing npm "install Node and npm"; fi
+
+# The linters are pinned: a new version finds new things, in a change of its own. Choose versions that conda-forge has.
+GOLANGCI_LINT_VERSION := 2.12.2
+GOLANGCI_LINT := bin/golangci-lint-$(GOLANGCI_LINT_VERSION)/bin/golangci-lint
+ACTIONLINT_VERSION := 1.7.12
+ACTIONLINT := bin/actionlint-$(ACTIONLINT_VERSION)/bin/actionlint
+
+# The linter's cache names files by their paths. In a cache that checkouts share, it would look for nolint in the files of another.
+lint-go: export GOLANGCI_LINT_CACHE := $(CURDIR)/bin/lint-cache
+lint-go:
+	@files=$$(gofmt -l .); test -z "$$files" || { echo "not formatted, run gofmt -w on:"; echo "$$files"; exit 1; }
+	@if $(MAKE) --no-print-directory $(GOLANGCI_LINT); then $(GOLANGCI_LINT) run; \
+	else .ci/missing golangci-lint "fix what kept go install from building it" && $(GO) vet ./...; fi
+	GOOS=linux $(GO) vet -C testing/bench/burst .
+	GOOS=linux $(GO) vet -C testing/internal/kubernetes .
+
+lint-new:
+	@.ci/lint-new
+
+lint-workflows:
+	@if $(MAKE) -s $(ACTIONLINT); then $(ACTIONLINT) -shellcheck= -pyflakes= .github/workflows/*.yml; \
+	else .ci/missing actionlint "fix what kept go install from building it"; fi
+
+# Building the linter takes four minutes of processor time, so it is fetched if micromamba is there.
+$(GOLANGCI_LINT):
+	command -v micromamba >/dev/null && micromamba create -qy -p "$(abspath $(@D)/..)" --override-channels -c conda-forge golangci-lint=$(GOLANGCI_LINT_VERSION) || \
+		GOBIN="$(abspath $(@D))" $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v$(GOLANGCI_LINT_VERSION)
+
+$(ACTIONLINT):
+	command -v micromamba >/dev/null && micromamba create -qy -p "$(abspath $(@D)/..)" --override-channels -c conda-forge --no-deps actionlint=$(ACTIONLINT_VERSION) || \
+		GOBIN="$(abspath $(@D))" $(GO) install github.com/rhysd/actionlint/cmd/actionlint@v$(ACTIONLINT_VERSION)
