@@ -10,10 +10,12 @@ import (
 
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // belfry api lists, completes and sends every operation of the table. So a new operation needs no command of its own.
 func TestEveryVerbHasACommand(t *testing.T) {
+	setting.Long(t)
 	b := startBelfry(t)
 	b.onRequest = func(operation string, _ []byte) string { return `{"from":"` + operation + `"}` }
 

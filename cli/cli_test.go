@@ -39,6 +39,7 @@ func walk(commands []*cli.Command, path []string, visit func(*cli.Command, []str
 
 // The help of each command has an example that the command line accepts.
 func TestEveryCommandHasAValidExample(t *testing.T) {
+	setting.Long(t)
 	app := cmdkit.NewApp((&terminal.Terminal{}), version(), commands())
 	check := func(text string, path []string) {
 		for _, line := range []string{"--help", "-h"} {
@@ -98,6 +99,7 @@ func TestVersion(t *testing.T) {
 
 // If Belfry cannot be reached, the command fails with one line that says "unavailable".
 func TestNoServer(t *testing.T) {
+	setting.Long(t)
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

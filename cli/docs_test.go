@@ -6,10 +6,12 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // No node runs in these tests.
 func TestDocs(t *testing.T) {
+	setting.Long(t)
 	for _, c := range []struct {
 		line      string
 		status    int

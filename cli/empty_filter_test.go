@@ -10,9 +10,11 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 func TestEveryBulkCommandRefusesEveryEmptyFilter(t *testing.T) {
+	setting.Long(t)
 	b := startBelfry(t)
 	tried := 0
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 func readText(t *testing.T, file string) string {
@@ -23,6 +24,7 @@ func readText(t *testing.T, file string) string {
 }
 
 func TestEachHelpEndsWithAPageOfTheManual(t *testing.T) {
+	setting.Long(t)
 	pointer := regexp.MustCompile(`\n\nManual: belfry docs (\S+)\n$`)
 	unused := guides()
 	var pages []string

@@ -9,10 +9,12 @@ import (
 
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // A command that deletes history asks first. Each of its requests gets the next reply, and the last reply is repeated.
 func TestCommandsThatDeleteHistory(t *testing.T) {
+	setting.Long(t)
 	const (
 		limits = `"since":"2025-01-01T00:00:00Z","bytes":64424509440,"next_cut":{"before":"2026-11-24T12:00:00Z","bytes":64424509440,"all":true`
 		soon   = `{"keep_bytes":"50GiB",` + limits + `,"at":"2026-11-24T12:10:00Z","soon":true}`

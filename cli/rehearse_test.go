@@ -7,9 +7,12 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 func TestRehearseUsesTheSettingsOfAProject(t *testing.T) {
+	setting.Long(t)
 	const code = `import os, time, valstorm
 def execute(current_user, call=None, **rest):
     if call: return valstorm.call(call)

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // TestTranscripts runs the commands in testdata/*.txt over NATS and HTTP, and compares their requests and output with the file:
@@ -28,7 +30,10 @@ func TestTranscripts(t *testing.T) {
 	for _, file := range files {
 		name := strings.TrimSuffix(filepath.Base(file), ".txt")
 		t.Run(name+"/nats", func(t *testing.T) { playTranscript(t, startBelfry(t), file, *update) })
-		t.Run(name+"/http", func(t *testing.T) { playTranscript(t, startBelfryOverHTTP(t), file, false) })
+		t.Run(name+"/http", func(t *testing.T) {
+			setting.Long(t)
+			playTranscript(t, startBelfryOverHTTP(t), file, false)
+		})
 	}
 }
 

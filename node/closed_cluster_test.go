@@ -21,6 +21,7 @@ import (
 	"github.com/belfryhq/belfry/node/membership"
 	"github.com/belfryhq/belfry/testing/logged"
 	"github.com/belfryhq/belfry/testing/port"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -78,6 +79,7 @@ func waitLine(t *testing.T, log *logged.Log, parts ...string) {
 
 // An open cluster is closed, and later gets another key. It keeps its data, and shuts out all who had its former secrets.
 func TestAClusterIsClosedAndItsKeyRenewed(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	m := newThreeNodes(t)
 	m.restartWith(clusterkey.Key{})

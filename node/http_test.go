@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -60,6 +61,7 @@ func readEvents(t *testing.T, n *Node, path string) <-chan string {
 // A change over HTTP is reported to listeners on HTTP and NATS, also after the NATS server has reopened its
 // streams. When the node stops, the HTTP streams end.
 func TestHTTPServesTheAPIAndLiveEvents(t *testing.T) {
+	setting.Long(t)
 	n, err := New(Config{
 		DataDir: t.TempDir(), NATSAddr: "127.0.0.1:0", HTTPAddr: "127.0.0.1:0", RaftAddr: "127.0.0.1:0", NoExec: true, Logger: slog.New(slog.DiscardHandler),
 		Advertise: "belfry.example.com",

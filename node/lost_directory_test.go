@@ -9,11 +9,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
 // A node ends when its data directory disappears. Else it would write to files that no longer exist.
 func TestANodeWithoutItsDirectoryEnds(t *testing.T) {
+	setting.Long(t)
 	dir := filepath.Join(t.TempDir(), "data")
 	n, err := New(Config{DataDir: dir, DontListen: true, NoExec: true, Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {

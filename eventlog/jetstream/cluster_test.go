@@ -11,6 +11,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/testing/conformance"
 	"github.com/belfryhq/belfry/testing/natstest"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -77,6 +78,7 @@ func integrity(t *testing.T, l *Log, remembered uint64) (err error) {
 
 // A stream with three replicas passes the conformance suite, and keeps all messages when its leader changes.
 func TestCluster(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	servers, _ := startCluster(t)
 	t.Run("conformance", func(t *testing.T) {

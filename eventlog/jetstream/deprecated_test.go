@@ -7,9 +7,12 @@ import (
 	"io"
 	"testing"
 	"testing/iotest"
+
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 func TestASavedStreamIsCheckedRemovedAndRestored(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	ctx := t.Context()
 	l := create(t, startFast(t, t.TempDir()), quick())

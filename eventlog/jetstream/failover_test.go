@@ -49,6 +49,7 @@ func arrange(t *testing.T, servers []*server.Server, l *Log, same bool) (meta, s
 
 // When a leader dies, messages still reach the followers. They do not wait for missed heartbeats.
 func TestFollowAfterTheDeathOfALeader(t *testing.T) {
+	setting.Long(t)
 	for name, c := range map[string]struct {
 		same       bool // the same server leads the JetStream cluster and the stream
 		noElection bool // messages are stored and delivered before the next election

@@ -13,6 +13,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/testing/natstest"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -111,6 +112,7 @@ func consumers(t *testing.T, l *Log) []string {
 
 // When Follow has ended, its goroutines, its subscription and its consumer are gone.
 func TestFollowCleansUp(t *testing.T) {
+	setting.Long(t)
 	l := create(t, startServer(t, t.TempDir()), quick())
 	last := put(t, l, "n1", 0, 3)
 	before := 0

@@ -12,6 +12,7 @@ import (
 
 	"github.com/belfryhq/belfry/exec/packages"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wheels"
 )
 
@@ -27,6 +28,7 @@ func marker(t *testing.T) string {
 }
 
 func TestNoCodeOfAWheelRunsWhileItIsInstalled(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	code := marker(t)
 	index := wheels.New(t, greet, wheels.Wheel{Name: "eager", Version: "1", Files: map[string]string{
@@ -39,6 +41,7 @@ func TestNoCodeOfAWheelRunsWhileItIsInstalled(t *testing.T) {
 }
 
 func TestNoSourceIsBuilt(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	code, index, project := marker(t), wheels.New(t, greet), t.TempDir()
 	for name, text := range wheels.Source(code) {
@@ -72,6 +75,7 @@ func TestNoSourceIsBuilt(t *testing.T) {
 }
 
 func TestUVReadsNoSettingsOfTheMachine(t *testing.T) {
+	setting.Long(t)
 	index, other, above := wheels.New(t, greet), wheels.New(t, wheels.Wheel{Name: "greet", Version: "9"}), t.TempDir()
 	must(t, os.WriteFile(filepath.Join(above, "uv.toml"), fmt.Appendf(nil, "[[index]]\nurl = %q\n", other.URL), 0o644))
 	t.Setenv("UV_INDEX", other.URL)
@@ -86,6 +90,7 @@ func TestUVReadsNoSettingsOfTheMachine(t *testing.T) {
 }
 
 func TestThePasswordIsInNoLockErrorFileOrCommandLine(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	password := fmt.Sprintf("hunter2/@:%d", os.Getpid())
 	index := wheels.New(t, greet)

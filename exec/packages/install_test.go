@@ -13,6 +13,7 @@ import (
 
 	"github.com/belfryhq/belfry/exec/packages"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wheels"
 )
 
@@ -72,6 +73,7 @@ func wantParts(t *testing.T, text string, parts ...string) {
 }
 
 func TestALockKeepsItsVersionsAndHoldsOnAllSystems(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	index := wheels.New(t, greet, wheels.Wheel{Name: "old", Version: "1"}, wheels.Wheel{Name: "windows", Version: "1"},
 		wheels.Wheel{Name: "other", Version: "1", Metadata: []string{`Requires-Dist: old; python_version < "3.10"`, `Requires-Dist: windows; os_name == "nt"`}})
@@ -93,6 +95,7 @@ func TestALockKeepsItsVersionsAndHoldsOnAllSystems(t *testing.T) {
 }
 
 func TestFailuresAreOneLineAndLeaveNothing(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	index := wheels.New(t, greet)
 	in := installer(t, packages.Config{Index: index.URL})
@@ -115,6 +118,7 @@ func TestFailuresAreOneLineAndLeaveNothing(t *testing.T) {
 }
 
 func TestExecutorsThatShareACacheBuildOnceAndNeedNoIndexForKnownWheels(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	index := wheels.New(t, greet, wheels.Wheel{Name: "other", Version: "1"})
 	cfg := packages.Config{Index: index.URL, Cache: t.TempDir()}
@@ -140,6 +144,7 @@ func TestExecutorsThatShareACacheBuildOnceAndNeedNoIndexForKnownWheels(t *testin
 }
 
 func TestEnvironmentsGoAfterThirtyDaysWithoutUse(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	index := wheels.New(t, greet, wheels.Wheel{Name: "open", Version: "1"}, wheels.Wheel{Name: "used", Version: "1"})
 	in := installer(t, packages.Config{Index: index.Dir})
@@ -169,6 +174,7 @@ func TestEnvironmentsGoAfterThirtyDaysWithoutUse(t *testing.T) {
 }
 
 func TestASweepLeavesOtherFilesInTheCacheAlone(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	cache, old := wheels.Cache(t), time.Now().Add(-packages.UnusedMax-time.Hour)
 	theirs := []string{cache + "/tmp/notes", cache + "/environments/prod", cache + "/uv/bin"}

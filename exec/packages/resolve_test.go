@@ -11,6 +11,7 @@ import (
 	"github.com/belfryhq/belfry/exec/lock"
 	"github.com/belfryhq/belfry/exec/packages"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wheels"
 )
 
@@ -50,6 +51,7 @@ func TestALockHasWhatUVWouldInstallHere(t *testing.T) {
 
 // An old version seldom has wheels for later Pythons.
 func TestLaterPythonsGetTheirOwnNewestVersion(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	index := wheels.New(t, greet, wheels.Wheel{Name: "greet", Version: "2.0", Metadata: []string{"Requires-Python: >=3.99"}})
 	in := installer(t, packages.Config{Index: index.Dir})
@@ -86,6 +88,7 @@ func TestALockHasStrongHashesForOtherPythons(t *testing.T) {
 }
 
 func TestOptionsChooseTheVersions(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	index := wheels.New(t, greet, wheels.Wheel{Name: "greet", Version: "2.0"}, wheels.Wheel{Name: "greet", Version: "3.0rc1"},
 		wheels.Wheel{Name: "app", Version: "1", Metadata: []string{"Requires-Dist: greet>=1"}})
@@ -112,6 +115,7 @@ func TestOptionsChooseTheVersions(t *testing.T) {
 }
 
 func TestATrialFindsWhatALockLeavesOut(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	index := wheels.New(t, greet, wheels.Wheel{Name: "app", Version: "1", Metadata: []string{"Provides-Extra: fast", `Requires-Dist: gone; extra == "fast"`}})
 	in := installer(t, packages.Config{Index: index.Dir})
@@ -129,6 +133,7 @@ func TestATrialFindsWhatALockLeavesOut(t *testing.T) {
 }
 
 func TestALockForOtherMachinesIsUnfit(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	index := wheels.New(t, greet, wheels.Wheel{Name: "greet", Version: "2", Tag: "py3-none-win_amd64"},
 		wheels.Wheel{Name: "greet", Version: "3", Tag: "cp38-cp38-any"})
@@ -180,6 +185,7 @@ func TestOlderReleasesOfUVResolve(t *testing.T) {
 }
 
 func TestALockWarnsOfPythonsThatItLeavesOut(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	index := wheels.New(t, wheels.Wheel{Name: "greet", Version: "1", Metadata: []string{"Requires-Python: >=3.9"}})
 	in := installer(t, packages.Config{Index: index.Dir})

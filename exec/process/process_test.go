@@ -21,6 +21,7 @@ import (
 	"github.com/belfryhq/belfry/exec/credential"
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 func TestAnExecutorIsNamedAfterItsHost(t *testing.T) {
@@ -64,6 +65,7 @@ func TestBackoff(t *testing.T) {
 }
 
 func TestStartWaitsForANode(t *testing.T) {
+	setting.Long(t)
 	t.Run("nothing listens at the address", func(t *testing.T) { wantRetries(t, "127.0.0.1:1") })
 	t.Run("a proxy closes each connection", func(t *testing.T) {
 		proxy, err := net.Listen("tcp", "127.0.0.1:0")
@@ -110,6 +112,7 @@ func wantRetries(t *testing.T, addr string) {
 }
 
 func TestCheckListsInstalledPackages(t *testing.T) {
+	setting.Long(t)
 	venv := filepath.Join(t.TempDir(), "venv")
 	if out, err := exec.Command("python3", "-m", "venv", "--without-pip", venv).CombinedOutput(); err != nil {
 		t.Skipf("this Python cannot make a virtual environment: %v %s", err, out)

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	js "github.com/nats-io/nats.go/jetstream"
+
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // Reopen keeps the messages of a stream, even while connections send requests. The race detector finds requests
@@ -29,6 +31,7 @@ func TestReopenKeepsMessages(t *testing.T) {
 
 // A request waits while Reopen opens the streams. The answer "stream not found" would count as a lost stream.
 func TestReopenHidesNoStream(t *testing.T) {
+	setting.Long(t)
 	b := start(t, nil)
 	node := must(b.NodeConn("n1"))(t)
 	stream := createStream(t, node)

@@ -20,6 +20,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/node/internal/httpwire"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -93,6 +94,7 @@ func createItem(ctx context.Context, c *client.Client) error {
 }
 
 func TestTheOutcomeOfAWriteOverHTTP(t *testing.T) {
+	setting.Long(t)
 	type script = []http.HandlerFunc
 	const all = 1 + client.UnavailableRetriesMax
 	done := respond(200, `{}`)

@@ -12,10 +12,12 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/testing/port"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // The member that is down comes last, since nats.go reports only the last server that it has tried.
 func TestAMemberThatIsDownDoesNotHideARefusal(t *testing.T) {
+	setting.Long(t)
 	n := startClosed(t, server.Options{})
 	n.revoked.Store(true)
 

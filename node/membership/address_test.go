@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -47,6 +48,7 @@ func (s *setup) waitAddresses() {
 
 // Members that restart at other addresses, even at old ones of each other, are still the same cluster.
 func TestMembersThatMovedFindEachOther(t *testing.T) {
+	setting.Long(t)
 	for name, move := range map[string]func(s *setup){
 		"all members have new addresses": func(s *setup) {
 			s.kill("n1", "n2", "n3")

@@ -12,6 +12,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -54,6 +55,7 @@ func (n *faultyNetwork) Write(line []byte) (int, error) {
 // A leader that Raft has locked after failed transfers of leadership starts Raft again. Then the cluster takes
 // commands, and has forgotten nothing.
 func TestABlockedLeaderStartsRaftAgain(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	network := &faultyNetwork{release: make(chan struct{})}
 	var nodes []*Cluster

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -40,6 +41,7 @@ func (s *setup) waitSameState() {
 
 // While a member runs, no other process can take its place with a copy of its directory.
 func TestACopyDoesNotReplaceARunningMember(t *testing.T) {
+	setting.Long(t)
 	for name, given := range map[string]func(*setup){
 		"the member leads":     func(s *setup) { s.setLeader("n2") },
 		"another member leads": func(s *setup) { s.setLeader("n1") },
@@ -74,6 +76,7 @@ func TestACopyDoesNotReplaceARunningMember(t *testing.T) {
 
 // If a copy was started while the original could not be reached, the original ends when it reaches the leader.
 func TestAReplacedMemberEnds(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	s := newSetup(t, 3).withLongHeartbeat()
 	s.start("n1", "n2", "n3")
@@ -113,6 +116,7 @@ func TestAnOlderCopyBecomesCurrent(t *testing.T) {
 
 // If all members are restored from copies of different moments, they find a leader and agree.
 func TestMembersAgreeAfterARestoreOfDifferentMoments(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	s := newSetup(t, 3)
 	s.start("n1", "n2", "n3")
@@ -139,6 +143,7 @@ func TestMembersAgreeAfterARestoreOfDifferentMoments(t *testing.T) {
 
 // A member whose snapshot is ahead of all that the others know cannot follow them. It says so, and what to do.
 func TestAMemberIsAheadOfOlderCopies(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	s := newSetup(t, 3)
 	s.start("n1", "n2", "n3")

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -48,6 +49,7 @@ func wantTooOld(t *testing.T, err error) {
 // Members upgrade and go back one by one. The level rises when all of them run the newer release. From then on the older
 // one is refused.
 func TestTheLevelOfEventsRisesWhenAllMembersReadIt(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	s := newSetup(t, 3)
 	s.reading(oldLevel, "n1", "n2", "n3")

@@ -14,11 +14,13 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/belfryhq/belfry/testing/logged"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
 // Two of three expected founders form no cluster.
 func TestFewerNodesThanExpectedFormNoCluster(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	s := newSetup(t, 3)
 	ctx, cancel := context.WithTimeoutCause(t.Context(), 4*formPause, errors.New("waited enough"))
@@ -44,6 +46,7 @@ func TestFewerNodesThanExpectedFormNoCluster(t *testing.T) {
 
 // A founder logs which nodes it waits for, once for each change.
 func TestAFounderLogsWhatItWaitsFor(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	s := newSetup(t, 3)
 	cfg := s.config("n2")
@@ -80,6 +83,7 @@ func TestAFounderLogsWhatItWaitsFor(t *testing.T) {
 // Three nodes form a cluster although the founder crashed before. Each case is a state that a crash can leave on
 // disk.
 func TestACrashDoesNotPreventForming(t *testing.T) {
+	setting.Long(t)
 	storeFounding := func(t *testing.T, s *setup, onlyTerm bool) {
 		cfg := s.cfgs["n1"]
 		noError(t, os.MkdirAll(filepath.Join(cfg.Dir, raftDir), 0o700))

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/testing/logged"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -245,6 +246,7 @@ func voters(c *Cluster) (names []string) {
 
 // Three nodes form one cluster in whatever order they start, and are the same cluster after a restart.
 func TestThreeNodesFormOneClusterInEveryOrder(t *testing.T) {
+	setting.Long(t)
 	for _, order := range [][]string{
 		{"n1", "n2", "n3"}, {"n1", "n3", "n2"}, {"n2", "n1", "n3"}, {"n2", "n3", "n1"}, {"n3", "n1", "n2"}, {"n3", "n2", "n1"},
 	} {
@@ -330,6 +332,7 @@ func TestALeaderCannotTransferToADeadMember(t *testing.T) {
 }
 
 func TestCommandsWorkOnAnyMember(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	s := newSetup(t, 3).withLongHeartbeat()
 	s.start("n1", "n2", "n3")

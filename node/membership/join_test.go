@@ -43,6 +43,7 @@ func TestNodesThatJoinGetAVote(t *testing.T) {
 // A joining node gets its vote only when it is ready. If it fails before, the cluster still tolerates the loss of
 // as many members as without it.
 func TestANodeThatIsNotReadyHasNoVote(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	s := newSetup(t, 3).withLongHeartbeat()
 	s.start("n1", "n2", "n3")
@@ -93,6 +94,7 @@ func TestTheNextLeaderGivesTheVote(t *testing.T) {
 
 // A member starts while the others accept connections but do not answer.
 func TestAMemberStartsWhileTheOthersHang(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	s := newSetup(t, 3)
 	s.start("n1", "n2", "n3")
@@ -315,6 +317,7 @@ func TestACopiedDirectoryIsRefused(t *testing.T) {
 
 // A new node that the leader does not reach at its address says so, and not that there is no leader.
 func TestANodeSaysThatTheLeaderDoesNotReachIt(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	s := newSetup(t, 3).withLongHeartbeat()
 	s.start("n1", "n2", "n3")

@@ -9,11 +9,13 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
 // The first node of a cluster learns that it was removed, although the others could not reach it.
 func TestTheFirstNodeLearnsOfItsRemoval(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	s := newSetup(t, 1).withLongHeartbeat()
 	s.start("n1")
@@ -108,6 +110,7 @@ func TestARemovedNodeNeverReturns(t *testing.T) {
 
 // If the leader dies during a removal, the next leader finishes it.
 func TestTheNextLeaderFinishesARemoval(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	s := newSetup(t, 3).withLongHeartbeat()
 	s.addNode("n4")

@@ -10,11 +10,13 @@ import (
 	"testing"
 
 	ports "github.com/belfryhq/belfry/testing/port"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
 // Connections that send garbage, or nothing, cause no election.
 func TestGarbageAndSilentConnectionsDoNotDisturbRaft(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	s := newSetup(t, 3).withLongHeartbeat()
 	s.start("n1", "n2", "n3")

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -65,6 +66,7 @@ func TestANewReleaseDoesNotStartBesideAnOldOne(t *testing.T) {
 // An old release that starts beside new nodes learns that it cannot work with them. It does not take this for its
 // removal from the cluster, and the new release can start the node.
 func TestAnOldReleaseLearnsThatItCannotWorkWithNewOnes(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	s := startOldRelease(t)
 	s.kill("n1", "n2")

@@ -18,6 +18,7 @@ import (
 	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // prefetcher is an executor that starts nothing while it is busy. It keeps those attempts until they are recalled or released.
@@ -112,6 +113,7 @@ func (p *prefetcher) firstRun(h *harness) (run *api.Run) {
 }
 
 func TestWhatStopsAQueuedRunStopsAPrefetchedOne(t *testing.T) {
+	setting.Long(t)
 	ofTrigger := func(h *harness) { h.do(h.newTrigger("t", "@every 1s", "slack")) }
 	ofRule := func(h *harness) {
 		h.do(h.newRule("r", `"subject":"a","key":"k","cancel_on":[{"subject":"b"}]`))

@@ -13,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // serveBusyServer runs the function slack, which has two tries. Its runs take a second. In the first minute, they ask to
@@ -48,6 +49,7 @@ func (h *harness) serveBusyServer(hold wire.Snooze, withStep bool) (completed fu
 }
 
 func TestASnoozedRunIsARunThatWaitsForItsRetry(t *testing.T) {
+	setting.Long(t)
 	const during, afterwards = 1500 * time.Millisecond, 5 * time.Second // the first attempt
 	sends := func(subject string) func(*harness) { return func(h *harness) { h.send(subject) } }
 	restores := func(overdue eventlog.Overdue) func(*harness) {

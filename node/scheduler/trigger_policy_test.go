@@ -14,6 +14,7 @@ import (
 	"github.com/belfryhq/belfry/node/store"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 const calendarID = eventlog.PrefixCalendar + "0000000000000001"
@@ -57,6 +58,7 @@ func (h *harness) story(begun time.Time) string {
 
 // The trigger is due every 10 s from midnight on Saturday, 1 January 2000. After an outage, runs start with the executor's next heartbeat.
 func TestTriggerPolicies(t *testing.T) {
+	setting.Long(t)
 	const s = time.Second
 	type steps = map[time.Duration]func(*harness)
 	update := func(fields string) func(*harness) {
@@ -147,6 +149,7 @@ func TestTriggerPolicies(t *testing.T) {
 }
 
 func TestACalendarReschedulesManyTriggers(t *testing.T) {
+	setting.Long(t)
 	withRareCheckpoints(t, func(t *testing.T, h *harness) {
 		h.createFunction("hello", "code")
 		h.made(command.NewCreate(h.by("admin"), eventlog.EntityCalendar, []byte(`{"name":"bank"}`), calendarID))

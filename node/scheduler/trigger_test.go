@@ -13,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/node/store"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // newTrigger returns a command that creates a trigger.
@@ -95,6 +96,7 @@ func TestTriggerFiresAtEachOccurrence(t *testing.T) {
 // After eight hours in which the node was down or the machine slept, a trigger starts one run, which says how many
 // occurrences were missed.
 func TestMissedOccurrences(t *testing.T) {
+	setting.Long(t)
 	for name, sleep := range map[string]func(*harness){
 		"the node was down": func(h *harness) {
 			h.Stop()
@@ -158,6 +160,7 @@ func TestMissedOccurrences(t *testing.T) {
 
 // No occurrence fires twice if the clock jumps back by an hour.
 func TestClockJumpsBack(t *testing.T) {
+	setting.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t, memlog.Faults{})
 		h.boot()

@@ -18,6 +18,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // reply sends a request to a node and returns the NATS message of its answer. It fails the test if NATS would refuse
@@ -42,6 +43,7 @@ func (c *testCluster) reply(node, verb, id, body string) *nats.Msg {
 // The records that item.create_many creates can be too long for one NATS message. The answer still has a result for
 // each item, and so has the answer to the repetition at another node.
 func TestCreateManyAnswersAlthoughItsRecordsAreTooLong(t *testing.T) {
+	setting.Long(t)
 	for name, item := range map[string]string{
 		"data":   fmt.Sprintf(`{"name":"n","data":{"d":%q},%s}`, strings.Repeat("x", 700), inAnHour),
 		"names":  fmt.Sprintf(`{"name":%q,%s}`, strings.Repeat("😀", api.NameLengthMax), inAnHour),
@@ -144,6 +146,7 @@ func TestVersionsOfLongCodeComeInPages(t *testing.T) {
 
 // Errors quote what the caller has sent. They cut it short, so that the answer is never too long.
 func TestErrorsCutLongInputShort(t *testing.T) {
+	setting.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newTestCluster(t, "a", "b")
 		defer c.stop()

@@ -13,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/query"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 func (c *testCluster) attention(node, request string) []api.Attention {
@@ -265,6 +266,7 @@ func TestAFunctionIsInUseWhileARunOfAnAutomationWillCallIt(t *testing.T) {
 }
 
 func TestBlockedWorkInASampledBacklogIsNeverAllWell(t *testing.T) {
+	setting.Long(t)
 	withAStandby(t, func(c *testCluster) {
 		c.must("a", "limit.create", "", `{"name":"shops","functions":["hello"],"group_by":"data.shop"}`)
 		c.must("a", "limit.pause", "", `{"id":"shops","group":"acme"}`)

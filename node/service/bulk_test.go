@@ -12,6 +12,7 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // createItems creates n items with a name. Their ids count down. Each thousand has a later time than the one before.
@@ -48,6 +49,7 @@ func (c *testCluster) cancelMany(node, id, body, want string) {
 // A standby gets a request that cancels the matching items. The answer is lost, and the repetition answers how many items
 // the request has canceled. It does not cancel items that were created since.
 func TestCancelManyCancelsWhatMatches(t *testing.T) {
+	setting.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newTestCluster(t, "a", "b", "c")
 		defer c.stop()
@@ -93,6 +95,7 @@ func newSlowCluster(t *testing.T) *testCluster {
 // The time is over before all items are moved. Others change one meanwhile, and create one. The repeated request goes on: it
 // moves each item that matched from the beginning, once, and none that is new.
 func TestARepeatedUpdateManyGoesOn(t *testing.T) {
+	setting.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newSlowCluster(t)
 		defer c.stop()
@@ -114,6 +117,7 @@ func TestARepeatedUpdateManyGoesOn(t *testing.T) {
 
 // Somebody cancels a matching item first. cancel_many does not count it as canceled.
 func TestCancelManyCountsOnlyItsOwnItems(t *testing.T) {
+	setting.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newSlowCluster(t)
 		defer c.stop()

@@ -9,6 +9,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // withBank runs a test on Saturday, 1 January 2000, with the calendar "bank" and the trigger "report". The report is due on the
@@ -128,6 +129,7 @@ func TestAMonthlyReportIsBackfilledOnBankDays(t *testing.T) {
 }
 
 func TestClosingADayDoesNotRepeatItsRun(t *testing.T) {
+	setting.Long(t)
 	withBank(t, func(t *testing.T, c *testCluster) {
 		c.must("a", "calendar.create", "", `{"name":"shop"}`)
 		c.must("a", "trigger.create", "", `{"name":"twice","function":"hello","cron_schedule":"10,20 0 1 * *","overlap":"allow","calendar":"shop","on_closed":"next"}`)

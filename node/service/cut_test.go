@@ -14,6 +14,7 @@ import (
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 func (c *testCluster) history() (h projection.History) {
@@ -62,6 +63,7 @@ func (r *byHand) tellAll(lines string) {
 const nextYear = `"run_date_time":"2001-01-01T00:00:00Z","function":"hello"`
 
 func TestACutChangesNoAnswerAboutWhatIsKept(t *testing.T) {
+	setting.Long(t)
 	withRunByHand(t, func(r *byHand) {
 		r.id = r.must("a", "function.run", "", `{"id":"hello","data":{"a":"`+strings.Repeat("x", 250_000)+`"}}`)
 		r.claim()

@@ -12,6 +12,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 func (c *testCluster) setHistory(body string) (answer api.HistoryLimits) {
@@ -82,6 +83,7 @@ func TestLimitsOfHistoryAreRead(t *testing.T) {
 
 // The preview names the cut that the leader then makes, and its time.
 func TestThePreviewOfHistoryComesTrue(t *testing.T) {
+	setting.Long(t)
 	for _, test := range []struct {
 		name, before, limits string
 		in                   time.Duration

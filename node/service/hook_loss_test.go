@@ -10,6 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // hasDropped checks the reasons and counts of dropped messages that need attention, such as "failed 2".
@@ -168,6 +169,7 @@ func TestARetriedBatchWithoutIDsRunsOnceIfItIsForwardedTwice(t *testing.T) {
 }
 
 func TestALargeEventIsAcceptedIfItsRulesPickFields(t *testing.T) {
+	setting.Long(t)
 	for _, size := range []int{api.MessageBytesMax + 1, bodyPartBytes, api.HookBatchBytesMax} {
 		synctest.Test(t, func(t *testing.T) {
 			c, url := newHookCluster(t)

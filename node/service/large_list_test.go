@@ -15,6 +15,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // modelItem is what a test knows of an item. Its name is its number.
@@ -90,6 +91,7 @@ func idsByDue(all []*modelItem, fits func(*modelItem) bool) (ids []string) {
 
 // A list sorts few items, and scans an index for many. Both ways have the same order, and agree with the count.
 func TestLargeListsAgreeWithAModel(t *testing.T) {
+	setting.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newTestCluster(t, "a")
 		defer c.stop()

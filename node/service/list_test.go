@@ -14,6 +14,7 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // listPage returns a page of items. body has the fields of the request, without braces.
@@ -52,6 +53,7 @@ func (c *testCluster) createAt(prefix string, n int) []string {
 
 // Items are counted and listed by a part of their name, however many have ended.
 func TestEndedItemsAreFoundByNameAtAnySize(t *testing.T) {
+	setting.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newTestCluster(t, "a")
 		defer c.stop()
@@ -71,6 +73,7 @@ func TestEndedItemsAreFoundByNameAtAnySize(t *testing.T) {
 // A list has each item once that matches all the time, in any order. Between its pages, and at different nodes, items
 // move, end and come.
 func TestAListHasEachItemOnceWhileItemsChange(t *testing.T) {
+	setting.Long(t)
 	for _, order := range []string{"", api.OrderDue} {
 		for _, status := range []string{"", string(api.Queued), string(api.Canceled)} {
 			t.Run(order+" "+status, func(t *testing.T) {
@@ -150,6 +153,7 @@ func TestAListGoesOnFromACursorOfAnEarlyRelease(t *testing.T) {
 // A page of ended items needs about one read of the log for each item, in any order: items that were created together are
 // read together, and no item waits for what others write.
 func TestAPageOfEndedItemsNeedsFewReads(t *testing.T) {
+	setting.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		var reads atomic.Int64
 		c := newTestCluster(t)

@@ -15,6 +15,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // forwardedChanges has requests that change something, and a part of their answers. They concern the items and runs of
@@ -59,6 +60,7 @@ func (c *testCluster) contents() string {
 // A standby forwards a change, and the leader dies. The standby answers as soon as another node leads, and the change is
 // carried out once, with and without a request id.
 func TestAChangeSurvivesTheDeathOfTheLeader(t *testing.T) {
+	setting.Long(t)
 	for _, change := range forwardedChanges {
 		want := "" // what the cluster has after the change
 		for _, death := range []struct {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // workOfAdmin gives bob a role, and makes a trigger, a rule and an item that run as admin.
@@ -123,6 +124,7 @@ func TestAnOperatorAdvancesARetry(t *testing.T) {
 }
 
 func TestARefusedChangeOfCodeNamesTheWorkAndTheRole(t *testing.T) {
+	setting.Long(t)
 	for _, work := range []struct{ verb, body, named string }{
 		{"item.create", `{"name":"mine","after":"1d","function":"hello"}`, `the item "mine"`},
 		{"item.create", `{"name":"mine","after":"1d","automation":"flow"}`, `the item "mine"`},

@@ -14,6 +14,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // rolesInOrder are the roles, and the ids of the users whom addRoles creates.
@@ -162,6 +163,7 @@ func TestTheLeaderHidesTheContentsOfAForwardedRequest(t *testing.T) {
 }
 
 func TestAWaitEndsWithTheRoleThatTheCallerHasThen(t *testing.T) {
+	setting.Long(t)
 	const item = eventlog.PrefixItem + "1234567890123456"
 	for role, want := range map[string]string{"editor": `"result":"secret"`, "viewer": `"hidden":["result"]`, "none": "forbidden"} {
 		t.Run(role, func(t *testing.T) {

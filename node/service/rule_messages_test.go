@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // messagesWith returns a request with a message for each number from 1 to count.
@@ -47,6 +48,7 @@ func TestARuleThatFailsIsNamed(t *testing.T) {
 }
 
 func TestUnmatchedSubjectsAreCounted(t *testing.T) {
+	setting.Long(t)
 	tell(t, map[string]story{
 		"for a day": followUp + `,"when":"event.id == 42"}
 			message.send {"subject":"crm.leads.created"}

@@ -3,6 +3,8 @@ package service
 import (
 	"testing"
 	"time"
+
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // rerun reruns a run without its steps, a moment later.
@@ -37,6 +39,7 @@ func TestABulkRerunRerunsOneOfTwoSiblings(t *testing.T) {
 }
 
 func TestABulkRerunChecksMoreSiblingsThanItsSelectionDoes(t *testing.T) {
+	setting.Long(t)
 	withRunByHand(t, func(r *byHand) {
 		for range 260 {
 			original := r.startBy("function.run", `{"id":"hello"}`)

@@ -5,11 +5,14 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // Nodes and the judge of the log read every accepted schedule in the same way. Otherwise audit.verify would report a
 // good log as broken.
 func TestTheJudgeAgreesWithEveryAcceptedSchedule(t *testing.T) {
+	setting.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newTestCluster(t, "a")
 		defer c.stop()

@@ -11,6 +11,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/secretkey"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 func TestStoredSecrets(t *testing.T) {
@@ -160,6 +161,7 @@ func TestRetentionKeepsOnlyThePresentValueOfASecret(t *testing.T) {
 }
 
 func TestTheNumberOfSecretsIsBounded(t *testing.T) {
+	setting.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newTestCluster(t, "a")
 		defer c.stop()

@@ -11,6 +11,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // waitFor lets the run begin an attempt that ends in a wait for signals.
@@ -87,6 +88,7 @@ func TestKeptSignalsGoToTheSuccessor(t *testing.T) {
 }
 
 func TestARunEndsWithMoreSignalsThanFitItsCommit(t *testing.T) {
+	setting.Long(t)
 	withRunByHand(t, func(r *byHand) {
 		r.withKey("k")
 		next := r.schedule("k")

@@ -14,6 +14,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // reads has the fields of a request for each read that can be strong. Without an entry, a read gets no fields.
@@ -92,6 +93,7 @@ func TestAStandbyReadsWhatWasAcknowledged(t *testing.T) {
 // read to the leader, which appends one marker to the log, so that the answer is current (property P3 in
 // testing/README.md). A normal read appends nothing.
 func TestEveryReadCanBeStrong(t *testing.T) {
+	setting.Long(t)
 	for verb, fields := range reads() {
 		t.Run(verb, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

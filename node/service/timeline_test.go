@@ -11,6 +11,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // pastRun adds a run that a trigger started some minutes ago, and returns its id. end is the event that ended the
@@ -33,6 +34,7 @@ func (c *testCluster) pastRunWithID(run, trigger, function string, minutes int, 
 }
 
 func TestTheTimelineGroupsPastRunsAndFutureStarts(t *testing.T) {
+	setting.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newTestCluster(t, "a")
 		defer c.stop()

@@ -13,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // adasWork gives the editor ada one of each kind of work.
@@ -138,6 +139,7 @@ func TestARunningRunAndItsChildrenContinueAsTheSuccessor(t *testing.T) {
 }
 
 func TestALargeHandOverContinuesAtAnotherLeader(t *testing.T) {
+	setting.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newTestCluster(t)
 		defer c.stop()

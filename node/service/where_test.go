@@ -10,6 +10,7 @@ import (
 	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 func TestWhereSelectsByTheData(t *testing.T) {
@@ -76,6 +77,7 @@ func TestWhereIsRefused(t *testing.T) {
 
 // One request searches only some records, and says where to go on. Together the requests find each match once.
 func TestWhereSearchesInParts(t *testing.T) {
+	setting.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newTestCluster(t, "a")
 		defer c.stop()

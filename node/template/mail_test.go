@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/exec/python"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // mailServer speaks SMTP. Its login is jürgen with the password grün.
@@ -97,6 +98,7 @@ func (c mailCase) check(t *testing.T, function string) {
 }
 
 func TestMailToTheTeam(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	const sent = `^"sent to MAIL_TO"$`
 	for _, c := range []mailCase{
@@ -116,6 +118,7 @@ func TestMailToTheTeam(t *testing.T) {
 }
 
 func TestMailToAPerson(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	const sent = `^"sent to ann@example.com"$`
 	for _, c := range []mailCase{

@@ -19,6 +19,7 @@ import (
 	"github.com/belfryhq/belfry/exec"
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -51,6 +52,7 @@ func (f ready) earlier() ready {
 
 // Slack takes one message a second. The test keeps the time, and starts each attempt when the code asked for it.
 func TestABurstPassesARateLimitWithoutSnooze(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	var now, free atomic.Int64 // in milliseconds
 	f := install(t, "slack", python.Config{Env: map[string]string{"SLACK_WEBHOOK_URL": serve(t, func(w http.ResponseWriter, _ *http.Request) {
@@ -143,6 +145,7 @@ func serveProxy(t *testing.T, server string, tunnels *atomic.Int64) (url string)
 }
 
 func TestAProxyAndAFirewall(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.UserAgent() != "Belfry" || r.URL.String() != "/hook?token=1" {

@@ -35,6 +35,7 @@ func (e *evidence) judge() *check.Verdict {
 // TestControls proves that the judge accepts the evidence of a real node, and finds each error that is planted in it.
 func TestControls(t *testing.T) {
 	setting.Long(t)
+	t.Parallel()
 	whole := runWithoutFaults(t)
 	if report := whole.judge().Report("go test -run TestControls ./testing/chaos"); report != "" {
 		t.Fatal(report)

@@ -25,6 +25,7 @@ import (
 // repeated its run. It also proves that the judge finds the error in a log that accepts this result.
 func TestFrozenExecutorControl(t *testing.T) {
 	setting.Long(t)
+	t.Parallel()
 	p := cluster.New(t, "--no-exec")
 	p.Start()
 	frozen, other := p.Executor("one"), p.Executor("two")

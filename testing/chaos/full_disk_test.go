@@ -22,6 +22,7 @@ import (
 // reason. Once there is space, it accepts requests again without a restart, and has lost nothing.
 func TestDiskFilledByBelfry(t *testing.T) {
 	setting.Long(t)
+	t.Parallel()
 	if !isLongRun() {
 		t.Skip("this test takes half a minute, so only make chaos runs it")
 	}

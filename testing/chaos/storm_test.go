@@ -60,6 +60,7 @@ type storm struct {
 // order, but not their exact times, since real processes differ in speed.
 func TestStorm(t *testing.T) {
 	setting.Long(t)
+	t.Parallel()
 	seed, minutes := setting.Seed(t, "CHAOS_SEED"), setting.Number(t, "CHAOS_MINUTES", 0)
 	began, length, total := time.Now(), roundLength, tally{thrown: map[string]int{}}
 	if minutes == 0 {

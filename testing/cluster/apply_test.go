@@ -22,6 +22,7 @@ import (
 )
 
 func TestTheManualsProjectRuns(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	files := map[string]string{}
 	for _, block := range examples.Blocks(examples.Page(t, "projects.md")) {
@@ -50,6 +51,7 @@ func TestTheManualsProjectRuns(t *testing.T) {
 }
 
 func TestApplyTellsChangesOfTheFileFromThoseByHand(t *testing.T) {
+	setting.Long(t)
 	r := nightly(t)
 	r.edit("report.py", "# timeout = \"90s\"\n", "")
 	r.run(0, "apply .", "timeout")
@@ -78,6 +80,7 @@ func TestApplyTellsChangesOfTheFileFromThoseByHand(t *testing.T) {
 }
 
 func TestAPauseOutlastsEachApply(t *testing.T) {
+	setting.Long(t)
 	r := nightly(t)
 	r.run(0, "trigger pause nightly")
 	for n, flags := range []string{"", " --overwrite", " --overwrite"} {
@@ -209,6 +212,7 @@ func (r *repo) applyWith(beforeWrite func() error) error {
 }
 
 func TestTwoAppliesAtOnceMakeNothingTwice(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	const jobs = 5
 	r := newRepo(t, start(cluster.New(t)), manyJobs(jobs))

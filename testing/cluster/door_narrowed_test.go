@@ -14,6 +14,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/clusterkey"
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // belfry runs the command line with a token, at the NATS or the HTTP address of the node.
@@ -41,6 +42,7 @@ func (d doors) narrowed(only string) string {
 }
 
 func TestEveryVerbWithANarrowedToken(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	d := startClosed(t, "--no-exec")
 	token := d.narrowed("item.create")
@@ -72,6 +74,7 @@ func TestEveryVerbWithANarrowedToken(t *testing.T) {
 }
 
 func TestRoutesAndSubjectsWithANarrowedToken(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	d := startClosed(t, "--no-exec")
 	routes := map[string]string{
@@ -116,6 +119,7 @@ func TestRoutesAndSubjectsWithANarrowedToken(t *testing.T) {
 
 // Each member takes the tokens, so some requests are forwarded.
 func TestCommandsWorkWithTheirNarrowedTokensAtEachMember(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	m := cluster.NewMembers(t, 3, "--no-exec")
 	key := clusterkey.New()

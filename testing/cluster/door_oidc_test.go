@@ -20,6 +20,7 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // provider is a mock of OpenID Connect. It answers any code with the ID token that the test has set.
@@ -79,6 +80,7 @@ func (p *provider) logIn(d doors, next string, key *rsa.PrivateKey, changed map[
 }
 
 func TestOpenIDConnect(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	p, secret := startProvider(t), filepath.Join(t.TempDir(), "secret")
 	if err := os.WriteFile(secret, []byte("\uFEFFclient-secret\r\n"), 0o600); err != nil {

@@ -8,10 +8,12 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
 func TestAMaintainerDeploysAndAnAuditorVerifies(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	d := startClosed(t)
 	d.do("function.create", `{"name":"pay","code":"def execute(current_user, **kwargs):\n    return 'old'\n"}`)
@@ -43,6 +45,7 @@ func TestAMaintainerDeploysAndAnAuditorVerifies(t *testing.T) {
 
 // Both roles read the feed, but the connection of an editor has further subjects.
 func TestAnEditorWhoBecomesAnAuditorMustConnectAgain(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	d := startClosed(t, "--no-exec")
 	nc := d.ConnWith(d.user("eve", "editor"), nats.NoReconnect())

@@ -17,6 +17,7 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // sessionCookie returns the cookie that an answer sets for the whole page, or nil.
@@ -113,6 +114,7 @@ func TestAnOpenBelfryChecksOnlyItsOwnTokens(t *testing.T) {
 }
 
 func TestNoTokenIsWrittenAnywhere(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	d := startClosed(t, "--no-exec", "--log-level", "debug")
 	token := d.user("ada", "editor")

@@ -17,6 +17,7 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -172,6 +173,7 @@ def execute(current_user, http, nats, **kwargs):
 `
 
 func TestRequestsWithoutAValidTokenAreRefused(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	d := startClosed(t)
 	ada, bob := d.user("ada", "editor"), d.user("bob", "editor")
@@ -264,6 +266,7 @@ func TestACallerActsOnlyAsItself(t *testing.T) {
 
 // Each row of the manual is tried as each role. Tests of node/web and node/broker check that no row is missing.
 func TestRoutesAndSubjectsFollowTheManual(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	manual, err := os.ReadFile("../../node/manual/reference/endpoints.md")
 	if err != nil {
@@ -309,6 +312,7 @@ func TestRoutesAndSubjectsFollowTheManual(t *testing.T) {
 }
 
 func TestAClientThatReconnectsGetsInAfterARestart(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	d := startClosed(t) // the start of its executor leaves time for many attempts
 	nc := d.ConnWith(d.user("ada", "viewer"), nats.ReconnectWait(time.Millisecond), nats.ReconnectJitter(0, 0), ignoreErrors())
@@ -327,6 +331,7 @@ func TestAClientThatReconnectsGetsInAfterARestart(t *testing.T) {
 }
 
 func TestOnANATSOfOnesOwnTokensCountForHTTP(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	m := cluster.NewMembersOn(t, cluster.NewNATS(t, 1, cluster.JetStream).URL(), 1, "--no-exec")
 	p := m.Nodes[0]

@@ -8,6 +8,7 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 	"github.com/belfryhq/belfry/testing/wheels"
 )
@@ -24,6 +25,7 @@ def execute(current_user, waits=False, **kwargs):
 }
 
 func TestADraftRunsBesideTheSavedVersion(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	p := start(cluster.New(t))
 	r := newRepo(t, p, map[string]string{
@@ -70,6 +72,7 @@ func TestADraftRunsBesideTheSavedVersion(t *testing.T) {
 }
 
 func TestADraftHasItsOwnPackages(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	const code = "import greet, helper\ndef execute(current_user, **kwargs):\n    return helper.WORD\n"
 

@@ -27,6 +27,7 @@ func (r *repo) ask(verb, request string) {
 }
 
 func TestExportBringsAFixBackIntoTheFiles(t *testing.T) {
+	setting.Long(t)
 	r := nightly(t)
 	staging := &repo{t, start(cluster.New(t)), r.dir}
 	staging.run(0, "apply .")

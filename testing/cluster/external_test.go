@@ -84,6 +84,7 @@ func TestTwoBelfrysShareANATS(t *testing.T) {
 // under load.
 func TestThreeNodesOnAnExternalNATS(t *testing.T) {
 	setting.Long(t)
+	t.Parallel()
 	external := cluster.NewNATS(t, 3, cluster.JetStream)
 	m := cluster.NewMembersOn(t, external.URL(), 3)
 	begun := time.Now()

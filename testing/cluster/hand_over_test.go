@@ -26,6 +26,7 @@ func TestApplyKeepsTheSuccessorOfTheUserWhoDeployed(t *testing.T) {
 }
 
 func TestCodeThatNamesAPersonFinishesAfterTheirHandOver(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	p := start(cluster.New(t))
 	r := newRepo(t, p, nil)

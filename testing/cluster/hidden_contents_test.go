@@ -13,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -242,6 +243,7 @@ func (n *markedNode) checkRead(r markedRead) {
 
 // Viewers and senders see names, schedules, states and times, and no contents. Higher roles find the contents in the same answers.
 func TestOnlyEditorsSeeContents(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	n := &markedNode{Process: cluster.New(t, "--slots", "3"), t: t, clients: map[string]*client.Client{}, ids: strings.NewReplacer()}
 	n.Start()

@@ -14,6 +14,7 @@ import (
 )
 
 func TestWrongKeysAndRestoreFlagsAreRefused(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	dir := t.TempDir()
 	nodes := filepath.Join(dir, "nodes")
@@ -43,6 +44,7 @@ func TestWrongKeysAndRestoreFlagsAreRefused(t *testing.T) {
 }
 
 func TestClusterSecretsSparesTheOperatorsFiles(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	p := cluster.New(t)
 	nodes, executors := t.TempDir(), t.TempDir()

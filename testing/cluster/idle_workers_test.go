@@ -11,10 +11,12 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
 func TestIdleWorkersHoldAsManyConnectionsAsTheFlagsAllow(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	p := start(cluster.New(t, "--slots", "1"))
 	start(p.Executor("x1", "--pool", "none", "--slots", "1", "--idle-workers", "0"))

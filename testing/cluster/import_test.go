@@ -7,10 +7,12 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // An imported crontab is applied as it is. Its commands get what cron gives them, and its triggers wait.
 func TestAnImportedCrontabRuns(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	dir := t.TempDir()
 	for name, text := range map[string]string{

@@ -48,6 +48,7 @@ func itemID(n int) string { return fmt.Sprintf("%s%020d", eventlog.PrefixItem, n
 // A node that is killed while it creates, claims and runs items loses no acknowledged item. Each attempt is claimed
 // once, each item ends once, and the functions' journal agrees with the log.
 func TestKill9(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	items := setting.Number(t, "KILL9_ITEMS", 600)
 	over := time.Duration(setting.Number(t, "KILL9_SECONDS", 8)) * time.Second

@@ -101,6 +101,7 @@ func (a *billingAPI) waitForBills(t *testing.T, customers int) {
 
 // A limit and Snooze bill all customers through an API that allows ten calls a second, while a trigger fires each second.
 func TestBillingThroughAnAPIWithARate(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	customers, p, mock := setting.Number(t, "LIMIT_CUSTOMERS", 20), cluster.New(t), newBillingAPI(t, 10)
 	p.Start()

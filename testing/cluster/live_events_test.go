@@ -64,6 +64,7 @@ func (l *listener) follow(t *testing.T) {
 // Each node serves all events over HTTP. A client misses none, even if the node is killed and starts again.
 func TestEveryNodeServesLiveEvents(t *testing.T) {
 	setting.Long(t)
+	t.Parallel()
 	m := cluster.NewMembers(t, 3, "--no-exec")
 	m.Start()
 	var listeners []*listener

@@ -30,6 +30,7 @@ func repoWithIndex(t *testing.T, index string) *repo {
 }
 
 func TestALockIsStoredOnlyIfItsPoolInstallsIt(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	index := greetIndex(t)
 	p := nodeWithoutExecutor(t)
@@ -64,6 +65,7 @@ func TestALockIsStoredOnlyIfItsPoolInstallsIt(t *testing.T) {
 }
 
 func TestASlowInstallationReportsProgressAndStoresNothingMeanwhile(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	index := greetIndex(t)
 	cache := wheels.Cache(t)
@@ -91,6 +93,7 @@ func TestASlowInstallationReportsProgressAndStoresNothingMeanwhile(t *testing.T)
 }
 
 func TestNothingInABlockIsDroppedSilently(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	r := repoWithIndex(t, greetIndex(t).Dir)
 	r.run(0, "lock .")
@@ -124,6 +127,7 @@ func TestNothingInABlockIsDroppedSilently(t *testing.T) {
 
 // uv add --script writes the index into the block.
 func TestABlockMayNameTheIndexOfTheExecutors(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	index := greetIndex(t)
 	r := repoWithIndex(t, index.URL)
@@ -158,6 +162,7 @@ func TestApplyPrintsTheWarningsOfAProject(t *testing.T) {
 }
 
 func TestTheLockOfUVDecidesTheVersions(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	index := wheels.New(t, wheels.Wheel{Name: "greet", Version: "1"})
 	r := repoWithIndex(t, index.Dir)

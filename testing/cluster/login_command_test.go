@@ -13,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -59,6 +60,7 @@ func (p *person) fails(line, says string) {
 }
 
 func TestALostAdminTokenIsReplacedInOneCommand(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	p := start(cluster.New(t, "--login", "--no-exec"))
 	admin := newPerson(t, p)
@@ -83,6 +85,7 @@ func TestALostAdminTokenIsReplacedInOneCommand(t *testing.T) {
 }
 
 func TestCommandsFollowTheRoleAndEndWithTheToken(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	p := start(cluster.New(t, "--login"))
 	admin, ada := newPerson(t, p), newPerson(t, p)
@@ -127,6 +130,7 @@ func TestCommandsFollowTheRoleAndEndWithTheToken(t *testing.T) {
 
 // The node takes LOCALHOST for the name of a machine in a network, so it speaks TLS and still listens on loopback.
 func TestLoginWithTheFingerprintOfBelfrysOwnCertificate(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	p := cluster.New(t, "--no-exec", "--login")
 	named := func(addr string) string { return "LOCALHOST" + addr[strings.LastIndexByte(addr, ':'):] }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // errSeen ends a follower that has seen what it waits for.
@@ -33,6 +34,7 @@ def execute(current_user, **kwargs):
 // The output of a run needs several answers of run.logs. belfry run logs shows all of it, as do the Go client and
 // -o json, for an attempt that has ended and for one that goes on. An answer with a part of it says so.
 func TestLongOutputIsShownWhole(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	p := cluster.New(t)
 	p.Start()

@@ -45,6 +45,7 @@ func wholeStatus(t *testing.T, c *client.Client) (st api.ClusterStatus) {
 
 // Nodes with the same flags form one cluster. Each of them answers requests, also after one was stopped.
 func TestNodesFormACluster(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	for _, nodes := range []int{3, 5} {
 		t.Run(fmt.Sprint(nodes), func(t *testing.T) { testCluster(t, nodes) })

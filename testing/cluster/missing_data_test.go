@@ -7,9 +7,11 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 func TestCommandsWarnOfMissingData(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	const file = `# /// script
 # [[tool.belfry.trigger]]

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -85,6 +86,7 @@ func echo(t *testing.T) (port string) {
 // A split stops the connections between its sides, and no others. A silent connection stays open and delivers after
 // the split what was sent during it. A closed connection ends at once.
 func TestNetworkSplits(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	const soon, never = 20 * time.Second, 300 * time.Millisecond
 	n := cluster.NewNetwork(t)

@@ -14,6 +14,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 	"github.com/belfryhq/belfry/testing/wheels"
 )
@@ -59,6 +60,7 @@ func awaitRun(t testing.TB, c *client.Client, id, what string, holds func(api.Ru
 }
 
 func TestALockFollowsTheDependenciesOfItsFunction(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	index, elsewhere := greetIndex(t), wheels.New(t)
 	const password = "hunter2-of-the-index"
@@ -121,6 +123,7 @@ func TestALockFollowsTheDependenciesOfItsFunction(t *testing.T) {
 }
 
 func TestSlowAndFailingIndexesHoldOnlyTheRunsThatNeedThem(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	index, p := greetIndex(t), nodeWithoutExecutor(t)
 	caches := map[string]string{"a": wheels.Cache(t), "b": wheels.Cache(t)}
@@ -163,6 +166,7 @@ func TestSlowAndFailingIndexesHoldOnlyTheRunsThatNeedThem(t *testing.T) {
 }
 
 func TestAProjectKeepsItsLocksInFiles(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	index, dir := greetIndex(t), t.TempDir()
 	flags := []string{"--package-index", index.Dir, "--package-cache", wheels.Cache(t)}
@@ -198,6 +202,7 @@ func TestAProjectKeepsItsLocksInFiles(t *testing.T) {
 }
 
 func TestWithoutUVOnlyPackagesAreRefused(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	dir, p := t.TempDir(), cluster.New(t, "--package-index", t.TempDir(), "--package-cache", wheels.Cache(t))
 	// A virtual environment has no uv beside its Python.

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wheels"
 )
 
@@ -30,6 +31,7 @@ func application(t *testing.T) *repo {
 }
 
 func TestDefaultsReachEachFunctionWithoutItsOwnKey(t *testing.T) {
+	setting.Long(t)
 	r := application(t)
 	r.run(0, "function run a --wait", "the shop")
 	r.run(0, "function rehearse "+filepath.Join(r.dir, "outside.py")+" --env-file "+tempFile(t, "env", "DATABASE_URL=x"), "the shop")
@@ -52,6 +54,7 @@ func TestDefaultsReachEachFunctionWithoutItsOwnKey(t *testing.T) {
 }
 
 func TestExportWritesOnlyWhatDiffersFromTheDefaults(t *testing.T) {
+	setting.Long(t)
 	r := application(t)
 	before := r.read("src/shop/jobs/a.py")
 	c := r.p.Client("admin")
@@ -74,6 +77,7 @@ func TestExportWritesOnlyWhatDiffersFromTheDefaults(t *testing.T) {
 }
 
 func TestANewExportKeepsFunctionsWithinTheirPackage(t *testing.T) {
+	setting.Long(t)
 	r := application(t)
 	fresh := newRepo(t, r.p, nil)
 
@@ -85,6 +89,7 @@ func TestANewExportKeepsFunctionsWithinTheirPackage(t *testing.T) {
 }
 
 func TestDefaultDependenciesHaveOneLock(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	flags := []string{"--package-index", greetIndex(t).URL, "--package-cache", wheels.Cache(t)}
 	r := newRepo(t, start(cluster.New(t, flags...)), map[string]string{
@@ -117,6 +122,7 @@ func TestDefaultDependenciesHaveOneLock(t *testing.T) {
 }
 
 func TestApplyWarnsAboutFilesThatGitIgnores(t *testing.T) {
+	setting.Long(t)
 	if _, err := exec.LookPath("git"); err != nil {
 		cluster.Missing(t, err)
 	}

@@ -43,6 +43,7 @@ func prints(t *testing.T, cmd *exec.Cmd, want string) {
 
 // The items have no ids of their own, so only the request id keeps a repeated create from storing a second one.
 func TestPythonClientsKill9(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	const kills = 3
 	between := setting.Number(t, "KILL9_ITEMS", 50) // of each client, before each kill and after the last
@@ -87,6 +88,7 @@ func TestPythonClientsKill9(t *testing.T) {
 }
 
 func TestAReadOfAsyncClientDoesNotWaitBehindTenWaits(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	p := cluster.New(t)
 	p.Start()
@@ -94,6 +96,7 @@ func TestAReadOfAsyncClientDoesNotWaitBehindTenWaits(t *testing.T) {
 }
 
 func TestPythonClientsCheckTheCertificate(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	p := cluster.New(t, "--no-exec", "--login")
 	p.HTTP = "LOCALHOST" + p.HTTP[strings.LastIndexByte(p.HTTP, ':'):] // in capitals, the node takes it for an address that others can reach
@@ -106,6 +109,7 @@ func TestPythonClientsCheckTheCertificate(t *testing.T) {
 }
 
 func TestOneClientEnqueuesFromThreadsAndForkedProcesses(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	p := start(cluster.New(t))
 	prints(t, withWheel(t, p, "testdata/enqueue.py"), "['admin', {'name': 1}]\n['ada', {}]\n[True, True, True] 62\n1\n")

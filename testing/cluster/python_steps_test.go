@@ -88,6 +88,7 @@ def execute(current_user, gate, **data):
 
 // A stopped executor ends the step in progress, and hands the run back. That is no loss, and the run keeps its output.
 func TestAStoppedExecutorHandsARunBackBetweenSteps(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	p := start(cluster.New(t, "--no-exec", "--url", "https://belfry.example.com/"))
 	one, gate := start(p.Executor("one", "--grace", "10m")), filepath.Join(t.TempDir(), "gate")
@@ -116,6 +117,7 @@ func TestAStoppedExecutorHandsARunBackBetweenSteps(t *testing.T) {
 
 // The example of a billing fails after its summary. Its retry bills the rest, and each customer once.
 func TestTheRetryOfTheBillingBillsTheRest(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	p, journal := start(cluster.New(t)), filepath.Join(t.TempDir(), "bills")
 	bill := fmt.Sprintf("def execute(current_user, customer, **data):\n    assert customer <= 1\n    with open(%q, 'a') as f: f.write(f'{customer}\\n')\n    return 10\n", journal)

@@ -18,6 +18,7 @@ import (
 // A node that cannot start prints one line with the reason. It ends with status 2 if another start cannot help, so that
 // systemd does not try again, and with 1 if it may.
 func TestStartsThatAreRefused(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -77,6 +77,7 @@ func hangUp(t *testing.T, p *cluster.Process) {
 }
 
 func TestAReloadRenewsVariablesAndInterruptsNoRun(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	secrets := tempFile(t, "secrets", "TOKEN=first-value")
 	p := start(cluster.New(t, "--secrets-file", secrets, "--sandbox", "none"))
@@ -126,6 +127,7 @@ func TestAReloadRenewsVariablesAndInterruptsNoRun(t *testing.T) {
 }
 
 func TestAHangupDuringTheStartIsAReload(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	secrets := tempFile(t, "secrets", "TOKEN=first-value")
 	python := filepath.Join(t.TempDir(), "python")

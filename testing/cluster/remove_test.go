@@ -100,6 +100,7 @@ func raftLeader(t *testing.T, m *cluster.Members) (p *cluster.Process) {
 // does not start again.
 func TestGrowAndShrink(t *testing.T) {
 	setting.Long(t)
+	t.Parallel()
 	m := cluster.NewMembers(t, 3)
 	begun := time.Now()
 	m.Start()
@@ -151,6 +152,7 @@ func TestGrowAndShrink(t *testing.T) {
 // If the leader is killed just after it has begun to remove a node, the next leader completes the removal.
 func TestNextLeaderCompletesARemoval(t *testing.T) {
 	setting.Long(t)
+	t.Parallel()
 	for range 3 {
 		if killDuringRemoval(t) {
 			return

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/testing/internal/examples"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // addsBackup creates a trigger named backup that does not fire by itself. It fails if its data says so.
@@ -37,6 +38,7 @@ func (r *manualReader) hearsOfTheBackup() {
 
 // The commands of rules.md work as printed.
 func TestTheManualOfRules(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	r := newManualReader(t)
 	r.follows("rules.md")
@@ -61,6 +63,7 @@ func TestTheManualOfRules(t *testing.T) {
 
 // The commands of notifications.md work as printed.
 func TestTheManualOfNotifications(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	r := newManualReader(t)
 	r.addsBackup()
@@ -79,6 +82,7 @@ func TestTheManualOfNotifications(t *testing.T) {
 
 // What people type stays text, and errors say what is wrong without the address.
 func TestReadyFunctionsWithOddInputAndRefusals(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	r := newManualReader(t)
 	r.types("for name in slack email webhook; do belfry function create --template $name; done", "")

@@ -7,6 +7,7 @@ import (
 
 	"github.com/belfryhq/belfry/testing/cluster"
 	"github.com/belfryhq/belfry/testing/internal/examples"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // mistakes has one wrong use of valstorm in each of its lines 4 to 9.
@@ -23,6 +24,7 @@ text: str = Client().item.get("sci_1")
 
 // The Python examples of python-client.md and testing.md work as printed, with the wheel installed.
 func TestTheManualOfTheWheel(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	r := newManualReader(t)
 	manual := examples.Page(t, "python-client.md") + examples.Page(t, "testing.md")

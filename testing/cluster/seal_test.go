@@ -13,6 +13,7 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // changeByte changes the last byte of a text in the first block of a stopped node, and mends the checksum of its record.
@@ -41,6 +42,7 @@ func changeByte(t *testing.T, p *cluster.Process, text string) {
 
 // Only a seal that was kept elsewhere shows a careful change: this log is too young to have one of its own.
 func TestASealFindsOneChangedByte(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	p := cluster.New(t)
 	p.Start()

@@ -138,6 +138,7 @@ func startVault(t *testing.T, args ...string) vault {
 }
 
 func TestNoStoredSecretIsWrittenAnywhere(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	v := startVault(t, "--log-level", "debug")
 	v.want(v.ask("rule.create", map[string]any{"name": "watch", "subject": "belfry.feed.secret.>", "function": "vault", "after": "1h"}), `"active":true`)
@@ -179,6 +180,7 @@ func TestNoStoredSecretIsWrittenAnywhere(t *testing.T) {
 }
 
 func TestARestoreListsTheSecretsToSetAgain(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	old := startVault(t)
 	file := filepath.Join(t.TempDir(), "belfry.tar")

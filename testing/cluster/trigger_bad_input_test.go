@@ -10,6 +10,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // leapDay is a schedule that does not fire during the test.
@@ -208,6 +209,7 @@ func badSchedules() map[string]string {
 // A node answers bad input to triggers, automations, calls and audit.at with the right error code and a readable
 // message. It stores nothing, and goes on working.
 func TestTriggerBadInput(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	p := cluster.New(t)
 	p.Start()

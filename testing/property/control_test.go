@@ -15,6 +15,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // control is a negative control: a fault in the rules, and the errors by which the checks may find it.
@@ -25,6 +26,7 @@ type control struct {
 
 // The checks find each planted fault.
 func TestAPlantedFaultIsFound(t *testing.T) {
+	setting.Long(t)
 	noFiles(t)
 	setFlag(t, "rapid.shrinktime", "0s") // no need to reduce the failing sequence
 	setFlag(t, "rapid.checks", "2000")

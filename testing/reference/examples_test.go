@@ -10,10 +10,12 @@ import (
 	"github.com/pelletier/go-toml/v2"
 
 	"github.com/belfryhq/belfry/testing/internal/examples"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // Some blocks cannot run in a test, because they are fragments or need a vendor. Their syntax is still checked.
 func TestTheCodeInTheGuidesIsWellFormed(t *testing.T) {
+	setting.Long(t)
 	for _, name := range examples.Guides(t) {
 		for _, block := range examples.Blocks(examples.Page(t, name)) {
 			if err := checkSyntax(block); err != nil {

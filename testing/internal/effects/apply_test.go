@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // apply deploys a project whose functions write their names. The command must end with a status and print some words.
@@ -28,6 +29,8 @@ func (n *node) apply(toml, functions, flags string, status int, words string) {
 }
 
 func TestApplyReleasesAPausedLimitOnlyWhenToldTo(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
 	const (
 		limit   = "[[limit]]\nname = '%s'\nfunctions = [%s]\ngroup_by = '%s'\n"
 		both    = "'bill', 'mail'"
@@ -56,6 +59,8 @@ func TestApplyReleasesAPausedLimitOnlyWhenToldTo(t *testing.T) {
 }
 
 func TestPruneKeepsAFunctionThatAWaitingRunWillCall(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
 	const drip = "[[automation]]\nname = 'drip'\nsteps = [{name = 'w', wait = {signal = ['go']}}, {name = 'mail', function = '%s'}]\n"
 
 	n := startNode(t)
@@ -73,6 +78,8 @@ func TestPruneKeepsAFunctionThatAWaitingRunWillCall(t *testing.T) {
 }
 
 func TestAFunctionThatMovesBetweenLimitsStaysLimited(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
 	const limits = "limit = [{name = 'a', functions = [%s], rate = '1/1d'}, {name = 'b', functions = [%s], rate = '1/1d'}]"
 
 	n := startNode(t)

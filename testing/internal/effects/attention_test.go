@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -57,6 +58,8 @@ func (n *node) followRemedy(function, words, line string) {
 }
 
 func TestTheRemedyOfOverdueRunsStartsThem(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
 	n := startNode(t)
 
 	const shop = `-it's $a "shop"`
@@ -111,6 +114,8 @@ func TestTheRemedyOfOverdueRunsStartsThem(t *testing.T) {
 }
 
 func TestTheRemedyOfATriggerRunsItsOccurrences(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
 	n := startNode(t)
 
 	n.function("hangs", "if not flag('hangs'): valstorm.wait_for('never')\nnote('tick')")
@@ -143,6 +148,8 @@ func TestTheRemedyOfATriggerRunsItsOccurrences(t *testing.T) {
 }
 
 func TestTheRemedyOfASnoozeKeepsTheRunAndCanBePastedTwice(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
 	n := startNode(t)
 	const snooze = "if not flag('ok'): raise valstorm.Snooze(after='1h', hold=None)\n"
 

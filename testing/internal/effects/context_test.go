@@ -7,10 +7,13 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
 func TestCallsAndRerunsInheritTheContextOfABackfill(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
 	n := startNode(t)
 	n.function("report", `note(f"{valstorm.run.first_scheduled_for.date()} {valstorm.run.time_zone}")`)
 	n.function("outer", `valstorm.call("report")`)
@@ -37,6 +40,8 @@ func TestCallsAndRerunsInheritTheContextOfABackfill(t *testing.T) {
 }
 
 func TestCodeOfAViewerSchedulesItems(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
 	n := startNode(t)
 	n.do("user.create", fields{"id": "ann"})
 	n.do("user.set_role", fields{"id": "ann", "role": "viewer"})

@@ -6,10 +6,13 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
 func TestTheWinnerOfThreadsStaysTheWinnerAfterAWait(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
 	n := startNode(t)
 	n.function("buy", `
 import threading
@@ -34,6 +37,8 @@ return [ordered, winner]`)
 }
 
 func TestScheduleAnswersAlikeAfterASnooze(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
 	n := startNode(t)
 	n.function("mail", "pass")
 	n.item("mail", nil, fields{"key": "welcome", "after": "1d"})
@@ -58,6 +63,7 @@ if valstorm.run.attempt == 1:
 }
 
 func TestARunThatIsTakenAlongBillsEachCustomerOnce(t *testing.T) {
+	t.Parallel()
 	n := startNode(t)
 	n.function("bill", `
 valstorm.step("bill", note, n)
@@ -87,6 +93,8 @@ if n % 2 and not flag(f"again {n // 4}"):
 
 // After the wait, the code comes to its steps in another order, as it may behind a lock. No replay can give the list its first order.
 func TestARunNeverCompletesWithTwoOrdersOfItsThreads(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
 	n := startNode(t)
 	n.function("shop", "return n")
 	n.function("buy", `

@@ -77,6 +77,8 @@ func (n *node) wantMetrics(lines ...string) {
 }
 
 func TestRefusedDeliveriesNeedAttention(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
 	secrets := filepath.Join(t.TempDir(), "secrets.env")
 	if err := os.WriteFile(secrets, []byte("SIGNING=only-for-this-test\n"), 0o600); err != nil {
 		t.Fatal(err)
@@ -151,6 +153,8 @@ func TestRefusalsOfAllMembersNeedAttention(t *testing.T) {
 }
 
 func TestKeptMessagesRunInOrderAfterARestartAndARestore(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
 	n := startNode(t)
 	n.function("ship", "note(n)")
 	n.do("rule.create", fields{"name": "ship", "subject": "shop", "function": "ship", "one_at_a_time": true, "data": fields{"n": "{{ event.n }}"}})

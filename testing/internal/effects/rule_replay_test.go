@@ -6,10 +6,13 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
 func TestAReplayRunsFailedDeliveriesOnceAndNoOtherRule(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
 	n := startNode(t)
 	n.function("ship", "note(n)")
 	n.do("rule.create", fields{"name": "ship", "subject": "shop", "function": "ship", "one_at_a_time": true, "data": fields{"n": "{{ event.n }}"}})

@@ -6,11 +6,13 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 	"github.com/belfryhq/belfry/testing/wheels"
 )
 
 func TestInstallingPackagesIsNoAttempt(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	index := wheels.New(t, wheels.Wheel{Name: "tiny", Version: "1"})
 	cache := wheels.Cache(t)
