@@ -38,10 +38,9 @@ type Broker struct {
 	Streams *Streams
 	Peers   *Peers
 
-	cfg     Config
-	server  natsServer
-	callers natsAccount
-	local   *local
+	cfg    Config
+	server serverHandle
+	local  *local
 }
 
 // Start runs a server and returns when it accepts connections and JetStream has recovered the streams.
@@ -58,14 +57,10 @@ func Start(ctx context.Context, cfg Config) (*Broker, error) {
 		return nil, err
 	}
 
-	callers, err := embedded.LookupAccount(accountCallers)
-	if err != nil {
-		return nil, fmt.Errorf("find the account of callers: %w", err)
-	}
-
-	local := &local{server: embedded, identities: identities, pingEvery: cfg.PingEvery, log: cfg.Logger}
-	peers := &Peers{server: embedded, local: local}
-	b := &Broker{Streams: &Streams{cfg: cfg, server: embedded, local: local, peers: peers}, Peers: peers, cfg: cfg, server: embedded, callers: callers, local: local}
+	handle := serverHandle{embedded}
+	local := &local{server: handle, identities: identities, pingEvery: cfg.PingEvery, log: cfg.Logger}
+	peers := &Peers{server: handle, local: local}
+	b := &Broker{Streams: &Streams{cfg: cfg, server: handle, local: local, peers: peers}, Peers: peers, cfg: cfg, server: handle, local: local}
 	if err := b.run(ctx); err != nil {
 		b.Stop()
 		return nil, err
@@ -98,8 +93,8 @@ func (b *Broker) run(ctx context.Context) error {
 	}
 	log := newServerLog(ctx, b.cfg.Logger, b.cfg.StoreDir)
 	log.forbidden = func() { b.cfg.Logins.Count(api.Forbidden) }
-	b.server.SetLoggerV2(log, log.debug, false, false)
-	b.server.Start()
+	serverOf(b.server).SetLoggerV2(log, log.debug, false, false)
+	serverOf(b.server).Start()
 	if fatal := log.Fatal(); fatal != nil {
 		if network := new(net.OpError); errors.As(fatal, &network) {
 			if c := b.cfg.Cluster; c != nil && network.Addr != nil && network.Addr.String() == c.Addr {
@@ -109,7 +104,7 @@ func (b *Broker) run(ctx context.Context) error {
 		}
 		return fmt.Errorf("nats server: %w", fatal)
 	}
-	if !b.server.ReadyForConnections(readyTimeout) {
+	if !serverOf(b.server).ReadyForConnections(readyTimeout) {
 		return fmt.Errorf("nats server is not ready after %s: see its log", readyTimeout)
 	}
 	return context.Cause(ctx)
@@ -161,7 +156,7 @@ func OpenFilesMax() int {
 // ClientURL returns the URL at which callers connect, with the real port if Config.Addr has port 0. It is
 // empty if the Broker does not listen.
 func (b *Broker) ClientURL() string {
-	addr, ok := b.server.Addr().(*net.TCPAddr)
+	addr, ok := serverOf(b.server).Addr().(*net.TCPAddr)
 	if !ok {
 		return ""
 	}
@@ -172,8 +167,8 @@ func (b *Broker) ClientURL() string {
 // may be called again.
 func (b *Broker) Stop() {
 	b.local.open.closeAll()
-	b.server.Shutdown() // a second call does nothing
-	b.server.WaitForShutdown()
+	serverOf(b.server).Shutdown() // a second call does nothing
+	serverOf(b.server).WaitForShutdown()
 }
 
 // NodeConn connects as the node. That may do everything with streams and executors, but cannot answer

@@ -24,7 +24,10 @@ func (b *Broker) ServeLocally() error {
 	if b.cfg.Cluster == nil {
 		return nil
 	}
-	err := b.callers.AddMapping(b.cfg.Prefix+subjectCalls, b.cfg.Prefix+subjectLocal+b.cfg.Name)
+	callers, err := serverOf(b.server).LookupAccount(accountCallers)
+	if err == nil {
+		err = callers.AddMapping(b.cfg.Prefix+subjectCalls, b.cfg.Prefix+subjectLocal+b.cfg.Name)
+	}
 	if err != nil {
 		return fmt.Errorf("send requests of this nats server's callers to this node: %w", err)
 	}
@@ -38,14 +41,14 @@ func (b *Broker) StopServing() {
 	if b.cfg.Cluster == nil {
 		return
 	}
-
-	removed := b.callers.RemoveMapping(b.cfg.Prefix + subjectCalls)
-	if removed {
+	if callers, err := serverOf(b.server).LookupAccount(accountCallers); err == nil && callers.RemoveMapping(b.cfg.Prefix+subjectCalls) {
 		time.Sleep(mappingPause)
 	}
 }
 
 // HasListener tells whether any caller of the cluster subscribes to a subject, such as that of a reply.
+// It returns true if that is unknown.
 func (b *Broker) HasListener(subject string) bool {
-	return b.callers.SubscriptionInterest(subject)
+	callers, err := serverOf(b.server).LookupAccount(accountCallers)
+	return err != nil || callers.SubscriptionInterest(subject)
 }

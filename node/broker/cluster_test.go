@@ -41,7 +41,7 @@ func threeBrokers(t *testing.T, secret credential.Secret) []*Broker {
 	// The first leader may begin with one other member, and add the third a moment later. Until then the loss of a server
 	// ends the majority. Nodes are ready only later, since their event stream needs three members.
 	for _, b := range brokers {
-		wait.Until(t, b.cfg.Name+" counts three members", func() bool { return must(b.server.Jsz(nil))(t).Meta.Size == len(names) })
+		wait.Until(t, b.cfg.Name+" counts three members", func() bool { return must(serverOf(b.server).Jsz(nil))(t).Meta.Size == len(names) })
 	}
 	return brokers
 }
@@ -240,7 +240,7 @@ func TestServersWithoutThePasswordAreRefused(t *testing.T) {
 		t.Errorf("request at another cluster's server: got %v, want ErrNoResponders", err)
 	}
 	for _, b := range brokers {
-		wait.Until(t, b.cfg.Name+" knows only the other two servers of the cluster", func() bool { return serverOf(b).NumRemotes() == 2 })
+		wait.Until(t, b.cfg.Name+" knows only the other two servers of the cluster", func() bool { return serverOf(b.server).NumRemotes() == 2 })
 	}
 }
 
@@ -335,7 +335,7 @@ func TestAStoppedServerIsNoticed(t *testing.T) {
 	brokers := threeBrokers(t, credential.Secret{})
 	brokers[2].Stop()
 	for _, b := range brokers[:2] {
-		wait.Until(t, "the routes to n3 end", func() bool { return serverOf(b).NumRemotes() == 1 })
+		wait.Until(t, "the routes to n3 end", func() bool { return serverOf(b.server).NumRemotes() == 1 })
 		wait.Until(t, "another server than n3 leads", func() bool { return slices.Contains([]string{"n1", "n2"}, b.Peers.Leader()) })
 	}
 	waitCluster(t, brokers[:2]...)
@@ -374,7 +374,7 @@ func TestARestartedServerCatchesUp(t *testing.T) {
 	if err := back.Streams.WaitCurrent(ctx, stream, "NO_SUCH_STREAM"); err != nil {
 		t.Fatal(err)
 	}
-	info := must(back.server.Jsz(&server.JSzOptions{Account: accountNode, Streams: true}))(t)
+	info := must(serverOf(back.server).Jsz(&server.JSzOptions{Account: accountNode, Streams: true}))(t)
 	if has := info.AccountDetails[0].Streams[0].State.LastSeq; has < last {
 		t.Errorf("the restarted server holds the stream up to sequence %d, want %d", has, last)
 	}
@@ -397,7 +397,7 @@ func TestAJoinedServerLeadsAStream(t *testing.T) {
 	if err := joined.Streams.Keep(ctx); err != nil {
 		t.Fatal(err)
 	}
-	follower := slices.IndexFunc(brokers, func(b *Broker) bool { return !b.server.JetStreamIsLeader() })
+	follower := slices.IndexFunc(brokers, func(b *Broker) bool { return !serverOf(b.server).JetStreamIsLeader() })
 	wait.Until(t, "one of the first servers is removed, so n4 gets a copy", func() bool {
 		return joined.Peers.RemovePeer(ctx, brokers[follower].cfg.Name) == nil
 	})

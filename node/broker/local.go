@@ -23,7 +23,7 @@ var errReopening = errors.New("the streams are being reopened")
 
 // local has the connections from this process to its server.
 type local struct {
-	server     natsServer
+	server     serverHandle
 	identities map[string]identity // by user
 	pingEvery  time.Duration
 	log        *slog.Logger
@@ -46,5 +46,5 @@ func (l *local) InProcessConn() (net.Conn, error) {
 	if l.reopening.Load() {
 		return nil, errReopening
 	}
-	return l.server.InProcessConn()
+	return serverOf(l.server).InProcessConn()
 }

@@ -23,7 +23,7 @@ const (
 
 // Peers are the servers that store the streams together, with JetStream. A single server has none.
 type Peers struct {
-	server natsServer
+	server serverHandle
 	local  *local
 }
 
@@ -39,7 +39,7 @@ func peerID(name string) string {
 
 // Connected returns the names of the servers to which this one has connections.
 func (p *Peers) Connected() (names []string) {
-	routes, err := p.server.Routez(nil)
+	routes, err := serverOf(p.server).Routez(nil)
 	if err != nil {
 		return nil
 	}
@@ -52,7 +52,7 @@ func (p *Peers) Connected() (names []string) {
 // Leader returns the name of the server that leads JetStream, as far as this one knows. It returns ""
 // if no leader is known, and on a single server.
 func (p *Peers) Leader() string {
-	info, err := p.server.Jsz(nil)
+	info, err := serverOf(p.server).Jsz(nil)
 	if err != nil || info.Meta == nil {
 		return ""
 	}
@@ -110,7 +110,7 @@ func (p *Peers) RemovePeer(ctx context.Context, name string) error {
 
 // HasPeer tells whether the named server belongs to the servers of JetStream.
 func (p *Peers) HasPeer(name string) bool {
-	info, err := p.server.Jsz(nil)
+	info, err := serverOf(p.server).Jsz(nil)
 	if err != nil || info.Meta == nil {
 		return false
 	}

@@ -9,7 +9,7 @@ func TestPeerID(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer b.Stop()
-	if id := peerID("n1"); id != serverOf(b).Node() {
-		t.Errorf("got %s, want %s", id, serverOf(b).Node())
+	if id := peerID("n1"); id != serverOf(b.server).Node() {
+		t.Errorf("got %s, want %s", id, serverOf(b.server).Node())
 	}
 }

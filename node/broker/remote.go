@@ -24,7 +24,7 @@ type RemoteClient struct {
 
 // RemoteClients lists the connections of other processes to this server.
 func (b *Broker) RemoteClients() ([]RemoteClient, error) {
-	all, err := serverOf(b).Connz(&server.ConnzOptions{Username: true, Subscriptions: true, Limit: server.DEFAULT_MAX_CONNECTIONS})
+	all, err := serverOf(b.server).Connz(&server.ConnzOptions{Username: true, Subscriptions: true, Limit: server.DEFAULT_MAX_CONNECTIONS})
 	if err != nil {
 		return nil, fmt.Errorf("list the connections of the nats server: %w", err)
 	}
@@ -46,7 +46,7 @@ func (b *Broker) RemoteClients() ([]RemoteClient, error) {
 
 // Disconnect closes the connection of a RemoteClient without an error message, so the client reconnects.
 func (b *Broker) Disconnect(id uint64) {
-	_ = b.server.DisconnectClientByID(id) // the connection may be closed already
+	_ = serverOf(b.server).DisconnectClientByID(id) // the connection may be closed already
 }
 
 // Ping asks all servers for their names, and calls answered for each, also for this one. It returns when answered returns

@@ -26,16 +26,16 @@ type Replica struct {
 // Replica returns the state of this server's replica of a stream. Messages of that stream must never be
 // deleted. It asks no other server.
 func (s *Streams) Replica(name string) (Replica, error) {
-	r := Replica{Whole: true, Current: s.server.JetStreamIsCurrent()}
-	stream, exists, err := s.find(name)
+	r := Replica{Whole: true, Current: serverOf(s.server).JetStreamIsCurrent()}
+	stream, exists, err := findStream(s, name)
 	if err != nil || !exists {
 		return r, err
 	}
 	state := stream.State
 	r.Exists, r.LastSeq, r.Group = true, state.LastSeq, stream.RaftGroup
 	r.Whole = state.Msgs == 0 || state.NumDeleted == 0 && state.Msgs == state.LastSeq+1-state.FirstSeq
-	r.Current = r.Current && r.Whole && s.server.JetStreamIsStreamCurrent(accountNode, name)
-	if status := s.server.Raftz(&server.RaftzOptions{AccountFilter: accountNode, GroupFilter: r.Group}); status != nil && r.Group != "" {
+	r.Current = r.Current && r.Whole && serverOf(s.server).JetStreamIsStreamCurrent(accountNode, name)
+	if status := serverOf(s.server).Raftz(&server.RaftzOptions{AccountFilter: accountNode, GroupFilter: r.Group}); status != nil && r.Group != "" {
 		for _, groups := range *status {
 			r.Entry, r.Held = groups[r.Group].Committed, groups[r.Group].PIndex
 		}
@@ -43,9 +43,9 @@ func (s *Streams) Replica(name string) (Replica, error) {
 	return r, nil
 }
 
-// find returns what this server knows about a stream.
-func (s *Streams) find(name string) (found server.StreamDetail, exists bool, err error) {
-	info, err := s.server.Jsz(&server.JSzOptions{Account: accountNode, Streams: true, RaftGroups: true})
+// findStream returns what this server knows about a stream.
+func findStream(s *Streams, name string) (found server.StreamDetail, exists bool, err error) {
+	info, err := serverOf(s.server).Jsz(&server.JSzOptions{Account: accountNode, Streams: true, RaftGroups: true})
 	if err != nil {
 		return found, false, fmt.Errorf("read the state of this server's copy of %s: %w", name, err)
 	}

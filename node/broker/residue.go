@@ -14,7 +14,7 @@ var ErrResidue = errors.New("a block still has purged messages")
 
 // CheckPurged is an error while this server's files of a stream have a message up to a sequence, or may yet get one.
 func (s *Streams) CheckPurged(ctx context.Context, stream string, last uint64) error {
-	found, exists, err := s.find(stream)
+	found, exists, err := findStream(s, stream)
 	if err != nil {
 		return err
 	}
@@ -39,7 +39,7 @@ func (s *Streams) PurgeRaftLog(ctx context.Context, stream string, r Replica) er
 	if checkPurged(ctx, dir, r.Held) == nil {
 		return nil
 	}
-	refused := s.server.JetStreamSnapshotStream(accountNode, stream) // also if nothing is new: the files decide
+	refused := serverOf(s.server).JetStreamSnapshotStream(accountNode, stream) // also if nothing is new: the files decide
 	if err := checkPurged(ctx, dir, r.Held); err != nil {
 		return errors.Join(err, refused)
 	}

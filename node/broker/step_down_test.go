@@ -25,8 +25,8 @@ func TestStepDownHandsLeadershipOver(t *testing.T) {
 	// In turn, the leader of the stream steps down, and the leader of the JetStream cluster. One server may lead both.
 	for range 3 {
 		for _, leads := range []func(*Broker) bool{
-			func(b *Broker) bool { return serverOf(b).JetStreamIsStreamLeader(accountNode, stream) },
-			func(b *Broker) bool { return b.server.JetStreamIsLeader() },
+			func(b *Broker) bool { return serverOf(b.server).JetStreamIsStreamLeader(accountNode, stream) },
+			func(b *Broker) bool { return serverOf(b.server).JetStreamIsLeader() },
 		} {
 			wait.Until(t, "there is a leader", func() bool {
 				n := slices.IndexFunc(brokers, leads)
@@ -41,10 +41,10 @@ func TestStepDownHandsLeadershipOver(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if serverOf(leader).JetStreamIsStreamLeader(accountNode, stream) || leader.server.JetStreamIsLeader() {
+			if serverOf(leader.server).JetStreamIsStreamLeader(accountNode, stream) || serverOf(leader.server).JetStreamIsLeader() {
 				t.Errorf("%s still leads after StepDown", leader.cfg.Name)
 			}
-			if info, _, err := leader.Streams.find(stream); err != nil || info.Cluster.Leader == "" || info.Cluster.Leader == leader.cfg.Name {
+			if info, _, err := findStream(leader.Streams, stream); err != nil || info.Cluster.Leader == "" || info.Cluster.Leader == leader.cfg.Name {
 				t.Errorf("got stream leader %q and error %v, want another leader than %s", info.Cluster.Leader, err, leader.cfg.Name)
 			}
 			if to := leader.Peers.Leader(); to == "" || to == leader.cfg.Name {
@@ -89,7 +89,7 @@ func TestStepDownEndsWithItsContext(t *testing.T) {
 	brokers := threeBrokers(t, credential.Secret{})
 	last := -1
 	wait.Until(t, "there is a leader", func() bool {
-		last = slices.IndexFunc(brokers, func(b *Broker) bool { return b.server.JetStreamIsLeader() })
+		last = slices.IndexFunc(brokers, func(b *Broker) bool { return serverOf(b.server).JetStreamIsLeader() })
 		return last >= 0
 	})
 	for n, b := range brokers {

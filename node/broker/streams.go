@@ -32,14 +32,16 @@ var ErrNotStoring = errors.New("the nats server no longer stores streams")
 // Streams are the streams on a server.
 type Streams struct {
 	cfg    Config
-	server natsServer
+	server serverHandle
 	local  *local
 	peers  *Peers
 }
 
 // Stores tells whether the server stores streams. A member of a cluster stops storing them when its disk
 // is full or read-only, until its next start. It also stops when the cluster has removed it.
-func (s *Streams) Stores() bool { return s.server.JetStreamEnabled() || s.local.reopening.Load() }
+func (s *Streams) Stores() bool {
+	return serverOf(s.server).JetStreamEnabled() || s.local.reopening.Load()
+}
 
 func (s *Streams) storeError() error {
 	if s.Stores() {
@@ -64,7 +66,7 @@ func (s *Streams) Keep(ctx context.Context) error {
 // caught up with it. The error is ErrNotStoring if this server does not store streams.
 func (s *Streams) WaitCluster(ctx context.Context) error {
 	err := retry.Until(ctx, pollEvery, func() (bool, error) {
-		if s.peers.Leader() != "" && s.server.JetStreamIsCurrent() {
+		if s.peers.Leader() != "" && serverOf(s.server).JetStreamIsCurrent() {
 			return true, nil
 		}
 		return false, s.storeError()
@@ -83,12 +85,12 @@ func (s *Streams) WaitCurrent(ctx context.Context, streams ...string) error {
 	}
 	for _, stream := range streams {
 		err := retry.Until(ctx, pollEvery, func() (bool, error) {
-			replica, exists, err := s.find(stream)
+			replica, exists, err := findStream(s, stream)
 			if err = errors.Join(s.storeError(), err); err != nil {
 				return false, err
 			}
 			// Without a leader, a replica does not know yet what it lacks.
-			return !exists || replica.Cluster.Leader != "" && s.server.JetStreamIsStreamCurrent(accountNode, stream), nil
+			return !exists || replica.Cluster.Leader != "" && serverOf(s.server).JetStreamIsStreamCurrent(accountNode, stream), nil
 		})
 		if err != nil {
 			return fmt.Errorf("this nats server did not catch up with stream %s: %w", stream, err)
@@ -108,16 +110,16 @@ func (s *Streams) StepDown(ctx context.Context, streams ...string) error {
 	err := retry.Until(ctx, pollEvery, func() (done bool, err error) {
 		done = true
 		for _, name := range streams {
-			stream, exists, err := s.find(name)
+			stream, exists, err := findStream(s, name)
 			if err == nil && exists && stream.Cluster.Leader == s.cfg.Name {
-				err = s.server.JetStreamStepdownStream(accountNode, name)
+				err = serverOf(s.server).JetStreamStepdownStream(accountNode, name)
 			}
 			if err != nil {
 				return false, err
 			}
 			done = done && (!exists || stream.Cluster.Leader != "" && stream.Cluster.Leader != s.cfg.Name)
 		}
-		if s.server.JetStreamIsLeader() {
+		if serverOf(s.server).JetStreamIsLeader() {
 			_ = s.peers.ask(ctx, server.JSApiLeaderStepDown, nil) // the next attempt checks the result
 			return false, nil
 		}
@@ -140,7 +142,7 @@ func (s *Streams) Reopen(check func() error) error {
 	s.local.reopening.Store(true)
 	defer s.local.reopening.Store(false)
 	s.local.open.reconnectAll()
-	if err := s.server.ShutdownJetStream(); err != nil {
+	if err := serverOf(s.server).ShutdownJetStream(); err != nil {
 		return fmt.Errorf("close the streams in %s: %w", s.cfg.StoreDir, err)
 	}
 	if err := check(); err != nil {
@@ -154,7 +156,7 @@ func (s *Streams) enable() error {
 	if err := prepare(s.cfg.StoreDir); err != nil {
 		return err
 	}
-	err := s.server.EnableJetStream(&server.JetStreamConfig{
+	err := serverOf(s.server).EnableJetStream(&server.JetStreamConfig{
 		StoreDir: s.cfg.StoreDir, SyncAlways: true, SyncInterval: s.cfg.PingEvery, Strict: true, CompressOK: true,
 		MaxMemory: memoryBytesMax, MaxStore: storeBytesMax,
 	})

@@ -38,8 +38,6 @@ const (
 )
 
 // call sends a request and decodes the answer.
-//
-//go:noinline
 func call[Rep any](ctx context.Context, c *Client, entity, verb string, req any) (Rep, error) {
 	var response Rep
 	err := c.callInto(ctx, entity, verb, req, &response)
@@ -47,7 +45,7 @@ func call[Rep any](ctx context.Context, c *Client, entity, verb string, req any)
 }
 
 // callInto is the part of call that is the same for all types. Each package that uses a Client compiles the generic code
-// of Records again, so that code stays short, and call and Pages are not inlined.
+// of Records again, so that code stays short.
 func (c *Client) callInto(ctx context.Context, entity, verb string, req, response any) error {
 	raw, err := c.Ask(ctx, entity, verb, req)
 	if err != nil {

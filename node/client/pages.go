@@ -20,8 +20,6 @@ var ErrIncomplete = errors.New("the list is incomplete")
 //
 // It begins at the cursor of the request, and asks for a page only when the loop needs it. A page may be empty although
 // more follow. An error ends the iteration. If request is a pointer, the loop may change the limit for the next page.
-//
-//go:noinline
 func Pages[P any](ctx context.Context, c Asker, operation string, request any) iter.Seq2[P, error] {
 	return func(yield func(P, error) bool) {
 		cursor := ""
