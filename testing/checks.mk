@@ -13,6 +13,9 @@ CHECKS_COMPUTING := race-simulated long-packages sim-short lint modules
 test race $(CHECKS_BUSY) $(CHECKS_WAITING) $(CHECKS_COMPUTING): export RAPID_SEED ?= 1
 race race-packages race-simulated race-programs: export CGO_ENABLED = 1
 
+# LONG_ONLY contain long tests and no product code. make test does not compile them, so make check runs all their tests.
+LONG_ONLY := ./testing/page ./testing/chaos ./testing/sequence ./testing/bench ./testing/compare ./testing/internal/libraries
+
 # The race detector makes tests several times slower. A package has it for all its tests, unless one of these lists names it.
 # The tests of PROGRAMS drive the built program. That has it only for the kills and failovers of RACED.
 PROGRAMS := ./testing/internal/effects ./testing/cluster ./testing/sequence ./testing/page ./testing/chaos
@@ -24,7 +27,7 @@ UNRACED := ./cli/... ./eventlog/blocks ./eventlog/check/... ./projection \
 	./exec/address ./exec/ansi ./exec/credential ./exec/lock ./exec/python/shim ./exec/script ./exec/wire ./exec/workflows \
 	./node/access ./node/api ./node/command/... ./node/hook ./node/judge ./node/manual ./node/membership/boltfile ./node/query \
 	./node/record ./node/retry ./node/scheduler/fair ./node/template ./node/internal/docs ./node/internal/signature \
-	./testing/arch ./testing/bench ./testing/compare ./testing/compat ./testing/property ./testing/reference \
+	./testing/arch ./testing/compat ./testing/property ./testing/reference \
 	./testing/internal/longtests ./testing/internal/openapi ./testing/internal/timecases
 
 RACE_TIMES ?= 1
@@ -41,13 +44,14 @@ programs: ## run the long tests of the real program
 	$(call long-tests,./testing/cluster,-parallel 8 -skip $(RACED))
 
 page: ## use the web UI in Chromium
-	$(call long-tests,./testing/page,-parallel 4)
+	$(LONG) -parallel 4 ./testing/page
 
 long-packages: ## run the long tests of the packages that need no race detector
 	$(call long-tests,$(UNRACED) ./node/scheduler ./node/service)
+	$(LONG) ./testing/bench ./testing/compare
 
 race-packages: ## run the tests of concurrent packages with the race detector
-	$(RACE) $(call all-but,$(PROGRAMS) $(UNRACED) $(SIMULATED) ./testing/internal/libraries)
+	$(RACE) $(call all-but,$(PROGRAMS) $(UNRACED) $(SIMULATED) $(LONG_ONLY))
 
 race-simulated: ## run the short tests in simulated time with the race detector
 	$(RACE) -short $(SIMULATED)
@@ -60,7 +64,7 @@ sim-short: ## simulate 50 clusters, and the calendar up to the first change of t
 
 STORMS := '^Test(Storm|DiskFilledByBelfry)$$'
 chaos-short: ## damage files, cut links, play an operator, and throw faults for a minute
-	$(call long-tests,./testing/chaos ./testing/sequence,-parallel 4 -skip $(STORMS))
+	$(LONG) -parallel 4 -skip $(STORMS) ./testing/chaos ./testing/sequence
 	CHAOS_SEED=1 CHAOS_MINUTES=1 $(LONG) -v -run $(STORMS) ./testing/chaos
 
 promises:

@@ -16,6 +16,7 @@ import (
 )
 
 func TestALockHasWhatUVWouldInstallHere(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	_, python := localPython(t)
 
@@ -65,6 +66,7 @@ func TestLaterPythonsGetTheirOwnNewestVersion(t *testing.T) {
 }
 
 func TestALockHasStrongHashesForOtherPythons(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	for _, kind := range []string{"directory", "MD5", "no hashes"} {
 		t.Run(kind, func(t *testing.T) {
@@ -166,6 +168,7 @@ func olderUV(t *testing.T, script string) string {
 
 // It is not parallel, as the fork of another test could keep a new script open for writing.
 func TestOlderReleasesOfUVResolve(t *testing.T) {
+	setting.Long(t)
 	index := wheels.New(t, greet, wheels.Wheel{Name: "greet", Version: "1.0", Tag: "cp399-none-any"})
 	withoutPylock := olderUV(t, `echo "error: unexpected argument '--format' found" >&2; exit 2`)
 	withoutHashes := olderUV(t, `uv "$@" && sed -i.old 's/hashes = {[^}]*}/hashes = {}/g' pylock.toml`)

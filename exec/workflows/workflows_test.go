@@ -17,6 +17,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/node/rehearsal"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 type example struct {
@@ -101,8 +102,11 @@ func TestWorkflows(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = runtime.Close() })
-	for _, e := range examples() {
+	for n, e := range examples() {
 		t.Run(e.file+": "+e.name, func(t *testing.T) {
+			if n > 0 {
+				setting.Long(t)
+			}
 			t.Parallel()
 			report, err := rehearsal.Play(t.Context(), rehearsal.Runtimes{First: runtime, Second: runtime}, e.script(t))
 			if err != nil || report.Verdict != rehearsal.Passed && report.Verdict != rehearsal.Failed || report.Warnings != nil || report.Stops == 0 {

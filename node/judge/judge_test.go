@@ -22,6 +22,7 @@ import (
 	"github.com/belfryhq/belfry/node/judge"
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // judgeArgument makes this program the process that judges.
@@ -195,6 +196,7 @@ func TestAProcessOfItsOwnGivesTheSameVerdict(t *testing.T) {
 // A log that needs more memory than allowed has no verdict, and the error says how far the judge came. So does one whose
 // judge was killed by the kernel, which does that when the machine has no memory left.
 func TestTheLimitOfMemoryEndsAVerification(t *testing.T) {
+	setting.Long(t)
 	log := memlog.New(memlog.Faults{})
 	s := startScheduler(t, log, 300, strings.Repeat("x", 60_000))
 	c := judge.Config{Command: process(t), Memory: 12 << 20}

@@ -158,6 +158,7 @@ func TestLoginWithTheFingerprintOfBelfrysOwnCertificate(t *testing.T) {
 }
 
 func TestAClosedNodeThatStartsTellsItsOperatorWhyItWaits(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	p := cluster.NewMembers(t, 3, "--no-exec").Nodes[0]
 	admin := newPerson(t, p)
