@@ -14,6 +14,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/internal/releases"
 	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
@@ -84,7 +85,7 @@ func TestCuts(t *testing.T) {
 		parts["kills in a cluster"] = func(c *cuts) { c.begin(3, program); c.kills(); c.absentMember(); c.backups(); c.lostFile() }
 		parts["a single node becomes a cluster"] = func(c *cuts) { c.begin(1, program); c.cut(); c.initCluster() }
 		parts["an external NATS"] = (*cuts).external
-		for _, from := range []string{firstRelease, releaseOfCluster, releaseOfSteps, releaseOfBackups} {
+		for _, from := range releases.All() {
 			parts["a single node of "+from] = func(c *cuts) { c.ofRelease(from, 1) }
 			parts["a cluster of "+from] = func(c *cuts) { c.ofRelease(from, 3) }
 		}

@@ -1,7 +1,6 @@
 package cluster_test
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,11 +16,12 @@ import (
 	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/node/datadir"
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/internal/releases"
 	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
-// The releases.
+// The releases that tests treat differently from later ones.
 const (
 	firstRelease     = "e03f9a2"
 	releaseOfCluster = "1c2c33a"  // the first with executors of their own
@@ -35,6 +35,23 @@ func hasSteps(commit string) bool { return commit != firstRelease && commit != r
 // hasFormat3 says whether a commit has the data format 3, and with it backups and rolling upgrades.
 func hasFormat3(commit string) bool { return hasSteps(commit) && commit != releaseOfSteps }
 
+// requestedReleases returns the commits in UPGRADE_FROM, where "all" stands for all releases. make upgrade sets it.
+func requestedReleases() []string {
+	requested := os.Getenv("UPGRADE_FROM")
+	if requested == "all" {
+		return releases.All()
+	}
+	return strings.Fields(requested)
+}
+
+// releasesToRun returns the commits whose programs run beside the present one. Defaults to the last release.
+func releasesToRun() []string {
+	if requested := requestedReleases(); len(requested) > 0 {
+		return requested
+	}
+	return []string{releases.Last()}
+}
+
 // upgradeCallers create items at the same time.
 const upgradeCallers = 4
 
@@ -43,7 +60,7 @@ const upgradeCallers = 4
 func TestUpgrades(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
-	for from := range strings.FieldsSeq(cmp.Or(os.Getenv("UPGRADE_FROM"), releaseOfCluster+" "+releaseOfSteps+" "+releaseOfBackups)) {
+	for _, from := range releasesToRun() {
 		t.Run("from "+from, func(t *testing.T) {
 			t.Parallel()
 			u := newUpgrade(t, from)

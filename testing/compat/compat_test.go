@@ -7,23 +7,28 @@ import (
 	"regexp"
 	"slices"
 	"testing"
+
+	"github.com/belfryhq/belfry/testing/internal/releases"
 )
 
 var record = flag.String("record", "", "write what the present code offers to testdata, as the release with this `name`")
 
 const moduleDir = "../.."
 
-// releases lists the releases whose users keep their programs.
-func releases(t *testing.T) []string {
+func TestTheRecordsAreThoseOfTheReleases(t *testing.T) {
 	listings, err := filepath.Glob(filepath.Join("testdata", "*", linesFile))
-	if err != nil || len(listings) == 0 {
-		t.Fatal("testdata has no listings of releases", err)
+	if err != nil {
+		t.Fatal(err)
 	}
-	names := make([]string, len(listings))
-	for n, listing := range listings {
-		names[n] = filepath.Base(filepath.Dir(listing))
+
+	var recorded []string
+	for _, listing := range listings {
+		recorded = append(recorded, filepath.Base(filepath.Dir(listing)))
 	}
-	return names
+
+	if listed := slices.Sorted(slices.Values(releases.All())); !slices.Equal(recorded, listed) {
+		t.Errorf("testdata has the records %v, but testing/internal/releases lists %v", recorded, listed)
+	}
 }
 
 func TestNothingThatAReleaseOfferedIsGone(t *testing.T) {
@@ -34,7 +39,7 @@ func TestNothingThatAReleaseOfferedIsGone(t *testing.T) {
 	}
 
 	lastBreaking := read(t, filepath.Join("testdata", lastBreakingRelease))
-	for _, release := range releases(t) {
+	for _, release := range releases.All() {
 		t.Run(release, func(t *testing.T) {
 			old := read(t, filepath.Join("testdata", release))
 			checkNoNewEntry(t, release, lastBreaking.packages.breaks(old.packages))

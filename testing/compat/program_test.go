@@ -6,11 +6,12 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/internal/releases"
 )
 
 // Each release has a Go program that uses its packages. It compiles with the present ones, and gets the same from a node.
 func TestProgramsOfReleasesRun(t *testing.T) {
-	for _, release := range releases(t) {
+	for _, release := range releases.All() {
 		t.Run(release, func(t *testing.T) {
 			program := filepath.Join(t.TempDir(), "program")
 			if out, err := exec.Command("go", "build", "-o", program, "./"+filepath.Join("testdata", release, "program")).CombinedOutput(); err != nil {
