@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Python on a kernel with an older Landlock. The name of the copy gives the version, as in python-4. With 0 there is none.
+"""Python on a kernel with an older Landlock. Its file name gives the version, as in python-4. With 0 there is none.
 
 The real kernel enforces the rules. It treats a ruleset without newer rights as the older kernel does."""
 
