@@ -15,6 +15,11 @@ func memoryLimitText(limit int64) string {
 	return fmt.Sprintf("the run needs more memory than its %d bytes (%d MiB): raise the function's memory_limit", limit, limit>>20)
 }
 
+func memoryShortText(ofRun, total int64) string {
+	return fmt.Sprintf("the executor was about to run out of its %d MiB of memory, and stopped its largest run, which used %d MiB: "+
+		"give the executor more memory, or lower the function's slots", total>>20, ofRun>>20)
+}
+
 func processLimitText(limit int) string {
 	return fmt.Sprintf("a run may have %d processes and threads: raise the function's process_limit", limit)
 }

@@ -120,6 +120,16 @@ func (p *pool) reload(next *variables) {
 	}
 }
 
+// evict retires all idle workers, to free their memory.
+func (p *pool) evict() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	for len(p.idle) > 0 {
+		p.retireIdle(0, wire.ColdEvicted)
+	}
+}
+
 // close retires all idle workers, and waits until all retired ones have exited.
 func (p *pool) close() {
 	p.mu.Lock()

@@ -2,15 +2,16 @@ package python
 
 import (
 	"bytes"
+	"fmt"
 	"os"
 	"strconv"
 )
 
 // tree is a worker with all its descendants, as /proc shows them. None gets lost, because a worker adopts its orphans.
 type tree struct {
-	members  []member
-	threads  int
-	resident int64 // counts memory that forks share once for each of them
+	members []member
+	threads int
+	largest int64 // the resident memory of the largest member
 }
 
 type member struct {
@@ -43,9 +44,9 @@ func treeOf(worker, threadsMax int) (t tree) {
 		// Until it starts its program, a child of subprocess has the very memory of its parent (vfork).
 		size := [2]int64{sumOf(status, "VmPeak"), sumOf(status, "RssFile")}
 		if size != next[0].parent {
-			resident := sumOf(status, "RssAnon", "RssShmem", "VmSwap") << 10
+			resident := residentIn(status)
 			t.members = append(t.members, member{dir, resident})
-			t.resident += resident
+			t.largest = max(t.largest, resident)
 		}
 
 		for _, child := range childrenOf(next[0].pid, threads) {
@@ -55,8 +56,18 @@ func treeOf(worker, threadsMax int) (t tree) {
 	return t
 }
 
-// proportional returns the resident memory of the tree, with each shared page counted once. Like resident, it leaves out
-// cached files, which the kernel can drop. If the kernel does not tell, it returns the memory of the largest process.
+// residentIn reads the bytes of a process from its status. Cached files do not count, since the kernel can drop them.
+func residentIn(status []byte) int64 { return sumOf(status, "RssAnon", "RssShmem", "VmSwap") << 10 }
+
+// inheritedBy returns the resident memory of the process that has forked a worker, or 0 if that is unknown.
+func inheritedBy(worker int) int64 {
+	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", worker))
+	ofParent, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", sumOf(status, "PPid")))
+	return residentIn(ofParent)
+}
+
+// proportional returns the resident memory of the tree, with each shared page counted once.
+// If the kernel does not tell, it returns the memory of the largest process.
 func (t tree) proportional() int64 {
 	var sum, largest int64
 	for _, m := range t.members {

@@ -18,8 +18,9 @@ const (
 	lookIdle = 5 * time.Second
 )
 
-// watchdog kills a worker whose processes together exceed memory_limit or process_limit. Control groups would need rights that
-// most executors do not have, and the kernel's limits count other things: reserved memory, and all processes of a user.
+// watchdog kills a worker if one of its processes exceeds memory_limit, or their number exceeds process_limit. Control groups
+// would need rights that most executors do not have, and the kernel's limits count other things: reserved memory, and all
+// processes of a user.
 type watchdog struct {
 	proc      *process
 	memory    int64 // 0: no limit
@@ -54,9 +55,6 @@ func (d *watchdog) watch() {
 	for d.wait(pause) {
 		began := time.Now()
 		used, threads := d.measure()
-		if d.tooMuch(used) { // shared pages count twice if processes start or end during a measurement
-			used, threads = d.measure()
-		}
 
 		switch {
 		case d.processes > 0 && threads > d.processes:
@@ -71,12 +69,13 @@ func (d *watchdog) watch() {
 	}
 }
 
+// measure returns the memory of the largest process. What a worker inherits from its parent does not count against the limit.
 func (d *watchdog) measure() (bytes int64, threads int) {
 	tree := treeOf(d.proc.id(), d.processes)
-	if d.tooMuch(tree.resident) { // only then, since it walks all their pages
-		return tree.proportional(), tree.threads
+	if d.tooMuch(tree.largest) {
+		return tree.largest - inheritedBy(d.proc.id()), tree.threads
 	}
-	return tree.resident, tree.threads
+	return tree.largest, tree.threads
 }
 
 func (d *watchdog) tooMuch(bytes int64) bool { return d.memory > 0 && bytes > d.memory }

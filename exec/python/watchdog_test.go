@@ -17,7 +17,7 @@ import (
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
-func TestTheMemoryLimitIsResidentMemoryOfTheWholeRun(t *testing.T) {
+func TestTheMemoryLimitIsTheResidentMemoryOfEachProcess(t *testing.T) {
 	setting.Long(t)
 	r := open(t, python.Config{})
 	const imports = "import mmap, os, subprocess, threading, time\n"
@@ -32,7 +32,9 @@ func TestTheMemoryLimitIsResidentMemoryOfTheWholeRun(t *testing.T) {
 		"stacks of threads":           {"all = [threading.Timer(0.3, int) for _ in range(32)]\n[t.start() for t in all]\n[t.join() for t in all]", true},
 		"memory that forks share":     {fill + forks + "time.sleep(0.3)", true},
 		"programs that are starting":  {fill + "for _ in range(300): subprocess.run(['true'])", true},
-		"memory of several processes": {forks + fill + "time.sleep(999)", false},
+		"memory of several processes": {forks + fill + "time.sleep(1)", true},
+		"nearly all of the limit":     {"kept = b'x' * (60 << 20)\ntime.sleep(0.3)", true},
+		"one large child":             {"if os.fork() == 0: kept = b'x' * (80 << 20)\ntime.sleep(999)", false},
 		"shared memory":               {"m = mmap.mmap(-1, 100 << 20)\nfor _ in range(100): m.write(b'x' * (1 << 20))\ntime.sleep(999)", false},
 		"an absurd request":           {"bytearray(1 << 45)", false},
 	} {

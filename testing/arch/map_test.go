@@ -154,7 +154,7 @@ func packages() []entry {
 		{path: "exec/wire", sentence: "the messages of executors"},
 		{path: "exec", imports: "exec/internal/resources exec/lifecycle exec/wire", sentence: "an executor: receives runs, executes them and reports the results"},
 		// exec/wire: it has the types of results, errors and output.
-		{path: "exec/python", imports: "exec exec/wire exec/python/shim exec/ansi exec/machine exec/packages", sentence: "runs functions in Python"},
+		{path: "exec/python", imports: "exec exec/wire exec/python/shim exec/ansi exec/internal/resources exec/machine exec/packages", sentence: "runs functions in Python"},
 		// A package of its own, since the command line writes the wheel on Windows, too.
 		{path: "exec/python/shim", sentence: "the Python files of workers, and the wheel valstorm"},
 		{path: "exec/packages", imports: "exec/lock exec/wire", sentence: "resolves and installs the packages of functions, with uv"},

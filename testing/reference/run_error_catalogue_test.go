@@ -61,8 +61,8 @@ func runErrors() []runError {
 		},
 		{
 			name:    "MemoryLimitExceeded",
-			meaning: "The run needed more memory than the function's `memory_limit` allows, or than the machine had. Belfry also reports Python's `MemoryError` under this name.",
-			remedy:  "Process the data in smaller parts, or raise `memory_limit`.",
+			meaning: "A process of the run needed more memory than the function's `memory_limit` allows. Or the executor was about to run out of memory, and this was its largest run. Belfry also reports Python's `MemoryError` under this name.",
+			remedy:  "Process the data in smaller parts, or raise `memory_limit`. If the message names the executor, give it more memory, or lower the function's `slots`.",
 			guide:   "retries.md",
 		},
 		{

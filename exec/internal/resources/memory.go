@@ -3,16 +3,25 @@ package resources
 import (
 	"cmp"
 	"io/fs"
+	"math"
+	"strconv"
+	"strings"
 )
 
 // assumedMemory stands for the memory of a machine that does not tell.
 const assumedMemory = 4 << 30
+
+// unlimited is below the number that cgroup v1 shows in place of "max", and above all real limits.
+const unlimited = 1 << 62
 
 // Memory is that of the machine or of the tightest cgroup, in bytes.
 type Memory struct {
 	Total int64
 	// Available includes the page cache, which the kernel reclaims on demand.
 	Available int64
+	// Headroom is what processes can take before the kernel kills one. It adds swap and the kernel's own caches to Available,
+	// and errs on the high side.
+	Headroom int64
 	// Measured is false on other systems than Linux. Available then ignores what is in use.
 	Measured bool
 }
@@ -31,7 +40,12 @@ func ReadMemory(root fs.FS) Memory {
 		m.Measured = true
 	}
 
+	swap := number(valueOf(info, "SwapFree:")) << 10
+	m.Headroom = m.Available + swap + zfsCache(root)
+
 	for _, group := range cgroups(root, "memory") {
+		swap = group.usableSwap(root, swap) // the groups above it cannot swap more of our memory either
+
 		files := memoryFiles{"memory.max", "memory.current", ""}
 		if group.v1 {
 			files = memoryFiles{"memory.limit_in_bytes", "memory.usage_in_bytes", "total_"}
@@ -48,6 +62,50 @@ func ReadMemory(root fs.FS) Memory {
 
 		m.Total = min(m.Total, limit)
 		m.Available = min(m.Available, limit-used)
+		m.Headroom = min(m.Headroom, max(0, limit-used+swap+group.kernelCache(root, stat)))
 	}
 	return m
+}
+
+// usableSwap returns the part of the free swap that the group may still use.
+func (g cgroup) usableSwap(root fs.FS, free int64) int64 {
+	if free == 0 {
+		return 0
+	}
+	if !g.v1 {
+		return min(free, g.left(root, "memory.swap.max", "memory.swap.current"))
+	}
+
+	withSwap := g.left(root, "memory.memsw.limit_in_bytes", "memory.memsw.usage_in_bytes")
+	if withSwap > unlimited {
+		return free
+	}
+	return min(free, max(0, withSwap-g.left(root, "memory.limit_in_bytes", "memory.usage_in_bytes")))
+}
+
+// left returns the difference of a limit and its usage.
+func (g cgroup) left(root fs.FS, limitFile, usageFile string) int64 {
+	limit, err := strconv.ParseInt(strings.TrimSpace(read(root, g.dir, limitFile)), 10, 64)
+	if err != nil { // "max", or no such file
+		return math.MaxInt64
+	}
+	return max(0, limit-number(read(root, g.dir, usageFile)))
+}
+
+// kernelCache returns the memory of cached directories and inodes. Version 1 tells only the sum of all kernel memory.
+func (g cgroup) kernelCache(root fs.FS, stat string) int64 {
+	if g.v1 {
+		return number(read(root, g.dir, "memory.kmem.usage_in_bytes"))
+	}
+	return number(valueOf(stat, "slab_reclaimable"))
+}
+
+// zfsCache returns the size of the file cache of ZFS, which MemAvailable leaves out.
+func zfsCache(root fs.FS) int64 {
+	for line := range strings.Lines(read(root, "proc/spl/kstat/zfs/arcstats")) {
+		if words := strings.Fields(line); len(words) == 3 && words[0] == "size" {
+			return number(words[2])
+		}
+	}
+	return 0
 }

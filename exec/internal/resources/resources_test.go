@@ -1,6 +1,7 @@
 package resources_test
 
 import (
+	"maps"
 	"testing"
 	"testing/fstest"
 
@@ -41,9 +42,37 @@ func TestTheTightestLimitCountsAndPageCacheIsAvailable(t *testing.T) {
 	} {
 		c.given["proc/meminfo"] = "MemTotal: 100 kB\nMemFree: 1 kB\nMemAvailable: 60 kB"
 
-		want := resources.Memory{Total: c.total, Available: c.available, Measured: true}
+		want := resources.Memory{Total: c.total, Available: c.available, Headroom: c.available, Measured: true}
 		if got := resources.ReadMemory(c.given.root()); got != want {
 			t.Errorf("%s: got %+v, want %+v", name, got, want)
+		}
+	}
+}
+
+func TestHeadroomIncludesSwapAndTheCachesOfTheKernel(t *testing.T) {
+	const v1, v2 = "sys/fs/cgroup/memory/memory.", "sys/fs/cgroup/memory."
+
+	for name, c := range map[string]struct {
+		cgroup string
+		given  files
+		want   int64
+	}{
+		"a machine":         {"", files{}, 62 << 10},
+		"ZFS":               {"", files{"proc/spl/kstat/zfs/arcstats": "c_max 4 9000\nsize 4 1024"}, 63 << 10},
+		"v2 with all swap":  {"0::/", files{v2 + "swap.max": "max"}, 100 + 2048},
+		"v2 with some swap": {"0::/", files{v2 + "swap.max": "50", v2 + "swap.current": "20"}, 130},
+		"v2 with inodes":    {"0::/", files{v2 + "swap.max": "0", v2 + "stat": "slab_reclaimable 7"}, 107},
+		"v1 with all swap":  {"4:memory:/", files{}, 100 + 2048},
+		"v1 with some swap": {"4:memory:/", files{v1 + "memsw.limit_in_bytes": "1050", v1 + "memsw.usage_in_bytes": "920"}, 130},
+		"v1 with inodes":    {"4:memory:/", files{v1 + "kmem.usage_in_bytes": "7"}, 107 + 2048},
+	} {
+		maps.Copy(c.given, files{
+			"proc/meminfo": "MemTotal: 100 kB\nMemAvailable: 60 kB\nSwapFree: 2 kB", "proc/self/cgroup": c.cgroup,
+			v1 + "limit_in_bytes": "1000", v1 + "usage_in_bytes": "900", v2 + "max": "1000", v2 + "current": "900",
+		})
+
+		if got := resources.ReadMemory(c.given.root()).Headroom; got != c.want {
+			t.Errorf("%s: got %d, want %d", name, got, c.want)
 		}
 	}
 }

@@ -1,0 +1,8 @@
+package python
+
+import measure "github.com/belfryhq/belfry/exec/internal/resources"
+
+// FakeFreeMemory puts the runtime on a machine of 1 GiB. Call it before the first run.
+func (r *Runtime) FakeFreeMemory(free func() int64) {
+	r.memory.read = func() measure.Memory { return measure.Memory{Total: 1 << 30, Headroom: free()} }
+}
