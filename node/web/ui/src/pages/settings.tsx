@@ -81,7 +81,7 @@ function SettingsForm({ f, saved }: { f: Func; saved: (f: Func) => void }) {
     {text("name", "Name", error)}
     {text("description", "Description", error)}
     {text("timeout", "Timeout", error, "Such as 90s, 5m or 1h30m.")}
-    {text("memory_limit", "Memory", error, "Resident memory of all processes of a run, such as 512MiB.")}
+    {text("memory_limit", "Memory", error, "Resident memory of each process of a run, such as 512MiB.")}
     {text("max_attempts", "Maximum attempts", error, "1: a failed run is not retried.")}
     {text("backoff", "First retry delay", error)}
     {text("multiplier", "Backoff multiplier", error)}
