@@ -1,11 +1,14 @@
 package servercmd
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
+	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
@@ -22,6 +25,13 @@ func (p *sandboxPaths) flags() bind.Flags {
 	return bind.Flags{
 		bind.Strings(&p.read, "read", "a `DIR` or file that functions may read in their sandbox; repeat it for more"),
 		bind.Strings(&p.write, "write", "a `DIR` or file that functions may read and change in their sandbox; repeat it for more"),
+	}
+}
+
+// warnOfEmpty warns of an empty path, which often comes from an unset variable.
+func (p *sandboxPaths) warnOfEmpty(log *slog.Logger) {
+	if slices.Contains(p.read, "") || slices.Contains(p.write, "") {
+		log.Warn("an empty --read or --write opens the working directory to functions: name a directory, or leave the flag out")
 	}
 }
 
@@ -42,9 +52,7 @@ func (p *sandboxPaths) resolve(secrets ...string) (read, write []string, err err
 
 func resolvePaths(paths, secrets []string) (resolved []string, _ error) {
 	for _, given := range paths {
-		if given == "" { // it would mean the working directory
-			return nil, errors.New("is empty: name a directory, or leave the flag out")
-		}
+		given = cmp.Or(given, ".")
 
 		path, err := realPath(given)
 		if closed, ok := errors.AsType[*fs.PathError](err); ok && errors.Is(err, fs.ErrPermission) {
