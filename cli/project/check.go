@@ -47,10 +47,6 @@ func (c *Change) accept(tried jsontext.Value, m *pairing) (err error) {
 		return fault
 	}
 
-	if err := c.checkUVLock(); err != nil {
-		return err
-	}
-
 	c.settle(m)
 	return nil
 }

@@ -30,6 +30,7 @@ type Function struct {
 
 	bases  map[string]string // the folder in which each of Files was found
 	uvPins []lock.Pin        // see uvLockEnding
+	uvErr  error             // why uv's lock has no usable pins
 }
 
 // Functions lists the functions of the project.
@@ -69,10 +70,7 @@ func ReadFunction(file string, decode Decode) (_ Function, found bool, _ error) 
 		p.readSource(file)
 	}
 	if n := slices.IndexFunc(p.Functions(), isIt); n >= 0 {
-		unlocked := slices.DeleteFunc(p.unlocked, func(f Fault) bool {
-			return f.File != file+uvLockEnding && strings.HasSuffix(f.File, ".py"+uvLockEnding)
-		})
-		return p.Functions()[n], true, slices.Concat(ofSettings, p.faults, unlocked).orNil()
+		return p.Functions()[n], true, slices.Concat(ofSettings, p.faults, p.unlocked).orNil()
 	}
 	return Function{}, false, p.faults.orNil()
 }

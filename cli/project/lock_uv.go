@@ -9,11 +9,10 @@ import (
 	"github.com/pelletier/go-toml/v2"
 
 	"github.com/belfryhq/belfry/exec/lock"
-	"github.com/belfryhq/belfry/node/api"
 )
 
 // uvLockEnding makes the name of the file that uv lock --script writes: job.py.lock for job.py. That file cannot serve as a
-// function's lock, as it may have no hashes. So belfry lock takes its versions, and apply checks that both files agree.
+// function's lock, as it may have no hashes. So belfry lock takes its versions, and apply warns if the files differ.
 const uvLockEnding = ".lock"
 
 // uvLock is the part of uv's lock that Belfry reads.
@@ -47,36 +46,29 @@ func parseUVLock(text string) (pins []lock.Pin, _ error) {
 	return pins, nil
 }
 
-// readUVLock reads uv's lock of a function, if it has one, and compares it with the function's lock.
+// readUVLock reads uv's lock of a function, if it has one.
 func (p *Project) readUVLock(f *Function) {
 	file := f.File + uvLockEnding
 	if file == f.LockFile || !f.hasPackages() || !p.tree.has(file) {
 		return
 	}
 
-	var err error
-	f.uvPins, err = parseUVLock(p.readLockFile(file))
-	if err != nil {
-		p.faults = append(p.faults, faultf(file, 0, api.Invalid, "%v", err))
-		return
-	}
-
-	if difference := f.DifferenceToUV(f.Lock); difference != "" {
-		p.unlocked = append(p.unlocked, faultf(file, 0, api.Invalid, "%s %s: run belfry lock, which takes the versions of %s", f.LockFile, difference, file))
-	}
+	f.uvPins, f.uvErr = parseUVLock(p.readLockFile(file))
 }
 
-// checkUVLock refuses the lock that Belfry has chosen in a dry run, if the function has only uv's lock and that differs.
-func (c *Change) checkUVLock() error {
-	f := c.pair.function
-	if f == nil || f.Lock != "" {
-		return nil
-	}
+// warningOnUVLock says why the function may get other versions than those in uv's lock. It is "" if it gets the same.
+func (f *Function) warningOnUVLock() string {
+	difference := f.DifferenceToUV(f.Lock)
 
-	if difference := f.DifferenceToUV(textOf(c.after.fields["lock"])); difference != "" {
-		return faultf(f.File+uvLockEnding, 0, api.Invalid, "Belfry's lock %s: run belfry lock, which takes the versions of this file", difference)
+	switch {
+	case f.uvErr != nil:
+		return "Belfry ignores this file, as " + f.uvErr.Error()
+	case f.Lock == "" && len(f.uvPins) > 0:
+		return fmt.Sprintf("its versions are pinned only once %s exists: run belfry lock", f.LockFile)
+	case difference != "":
+		return fmt.Sprintf("%s %s: run belfry lock, which takes the versions of this file", f.LockFile, difference)
 	}
-	return nil
+	return ""
 }
 
 // VersionsOfUV returns the versions in uv's lock of the function, as api.LockInput.Prefer takes them. It is "" without that file.

@@ -28,8 +28,8 @@ func (p *Project) Warnings() (warnings []string) {
 			found = append(found, e.doc.warnings...)
 		}
 
-		if f := e.function; f.Lock == "" && len(f.uvPins) > 0 {
-			found = append(found, faultf(f.File+uvLockEnding, 1, api.Invalid, "its versions are pinned only once %s exists: run belfry lock", f.LockFile))
+		if warning := e.function.warningOnUVLock(); warning != "" {
+			found = append(found, faultf(e.function.File+uvLockEnding, 1, api.Invalid, "%s", warning))
 		}
 
 		block, _ := script.Parse(e.function.Code) // a wrong block is reported as a fault

@@ -80,12 +80,15 @@ func (c Config) index() (index, error) {
 	return index{args: []string{"--default-index", "belfry=" + u.String()}, env: env, origin: originOf(u), path: u.EscapedPath(), user: user}, nil
 }
 
-// checkNamed refuses the indexes of a block, unless each is this one. Another one may have other packages of the same names.
-func (x index) checkNamed(addresses []string) error {
+// warningsOn names the indexes of a block that are not this one. They may have other packages of the same names.
+func (x index) warningsOn(addresses []string) (warnings []string) {
+	own := cmp.Or(x.directory, x.origin+strings.TrimRight(x.path, "/"), "https://pypi.org/simple")
+
 	for _, address := range addresses {
-		if address != x.origin+strings.TrimRight(x.path, "/") {
-			return fmt.Errorf("tool.uv names the index %s, and the executor installs only from its --package-index: give that flag this URL, or remove the index from the block", address)
+		if address != own {
+			warnings = append(warnings, fmt.Sprintf("tool.uv names the index %s, but the packages come from the executor's --package-index, "+
+				"where the same names may belong to other authors: give that flag this URL, or remove the index from the block", address))
 		}
 	}
-	return nil
+	return warnings
 }

@@ -29,10 +29,6 @@ var warningForm = regexp.MustCompile("(?m)^warning: (.*(?:does not have an extra
 // Resolve returns a lock with the versions that uv pip install would choose on this machine. The lock also serves other systems
 // and Pythons, as far as the index has their dependencies.
 func (in *Installer) Resolve(ctx context.Context, r wire.Resolve) (string, error) {
-	if err := in.index.checkNamed(lock.Values(r.Options, "index")); err != nil {
-		return "", err
-	}
-
 	dir, err := in.scratch("resolve")
 	if err != nil {
 		return "", err
@@ -61,6 +57,7 @@ func (in *Installer) Resolve(ctx context.Context, r wire.Resolve) (string, error
 
 	made.From = r.Dependencies
 	made.Options = r.Options
+	made.Warnings = append(made.Warnings, in.index.warningsOn(lock.Values(r.Options, "index"))...)
 	made.Require(r.RequiresPython)
 	if r.RequiresPython != "" && lock.AllowsPython(r.RequiresPython, r.Python) && lowest != r.Python && made.Platform == "" {
 		made.Warnings = append(made.Warnings, fmt.Sprintf("requires-python allows %s, but the dependencies do not resolve for it: the lock needs %s or later", r.Python, lowest))

@@ -22,7 +22,7 @@ func (t *Tools) addSource(uv map[string]any, key string) {
 			t.Sources = append(t.Sources, "tool.uv."+key)
 			return
 		}
-		t.Options = append(t.Options, "index="+part[1]+strings.ToLower(part[2])+part[3])
+		t.addOption("index", part[1]+strings.ToLower(part[2])+part[3])
 	}
 }
 

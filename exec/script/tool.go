@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/belfryhq/belfry/exec/lock"
 )
 
 // The keys of tool.uv that choose versions, and those that say where packages come from. All others are ignored.
@@ -69,7 +71,7 @@ func readTools(block map[string]any) (t Tools) {
 		case len(values) == 0, uv[key] == false && isOneOf(versionKeys+" "+sourceKeys, key):
 		case isOneOf(versionKeys, key):
 			for _, value := range values {
-				t.Options = append(t.Options, key+"="+value)
+				t.addOption(key, value)
 			}
 		case isOneOf(sourceKeys, key):
 			t.addSource(uv, key)
@@ -80,6 +82,16 @@ func readTools(block map[string]any) (t Tools) {
 
 	slices.Sort(t.Options)
 	return t
+}
+
+// addOption ignores a value that an executor would refuse, such as an override with a URL.
+func (t *Tools) addOption(key, value string) {
+	option := key + "=" + value
+	if lock.CheckOptions([]string{option}) != nil {
+		t.Ignored = append(t.Ignored, "tool.uv."+key)
+		return
+	}
+	t.Options = append(t.Options, option)
 }
 
 func isOneOf(words, word string) bool { return slices.Contains(strings.Fields(words), word) }

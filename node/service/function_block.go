@@ -35,26 +35,22 @@ func refusalOfBlock(err error) error {
 	return err
 }
 
-// checkTools refuses a block whose tool.uv a resolution cannot follow.
-func checkTools(block script.Block) error {
-	if err := lock.CheckOptions(block.Tools.Options); err != nil {
-		return refusalOfBlock(&script.Error{Line: block.LineOf("tool.uv"), Message: err.Error()})
+// notesOnTools says where a lock departs from the block's tool.uv. That is no error, because 0.4.0 ignored the table.
+func notesOnTools(block script.Block, l lock.Lock) (notes []string) {
+	if note := block.Tools.NoteOnUnused(l.Options); note != "" {
+		notes = append(notes, note)
 	}
-	return refusalOfBlock(block.CheckSources())
-}
+	if l.Python == "" { // another tool has made the lock, and may have followed the table
+		return notes
+	}
 
-// checkToolsOfLock refuses a lock that Belfry has made without regard to the block's tool.uv.
-func checkToolsOfLock(block script.Block, l lock.Lock) error {
-	if l.Python == "" { // the other tool may have followed it
-		return nil
-	}
-	if err := checkTools(block); err != nil {
-		return err
+	if err := block.CheckSources(); err != nil {
+		notes = append(notes, err.Error())
 	}
 	if len(block.Dependencies) > 0 && !slices.Equal(l.Options, block.Tools.Options) {
-		return api.Errorf(api.Invalid, "lock", "the lock was made for another [tool.uv] than that of the code: run belfry lock, or leave the lock out")
+		notes = append(notes, "the lock was made for another [tool.uv] than that of the code: "+relockAdvice)
 	}
-	return nil
+	return notes
 }
 
 // notesOnBlock names all that the block says about packages and Python, and that will not be true for the function's runs.
@@ -69,10 +65,7 @@ func (c *codeChecker) notesOnBlock(ctx context.Context, f *eventlog.FunctionSpec
 		return notes
 	}
 
-	if note := block.Tools.NoteOnUnused(l.Options); note != "" {
-		notes = append(notes, note)
-	}
-	return notes
+	return append(notes, notesOnTools(block, l)...)
 }
 
 // notesOnPython names the Pythons of a pool that run a function against its requires-python, or that its lock leaves out.

@@ -40,15 +40,6 @@ func (c *codeChecker) lockHistoryOf(ctx context.Context, name string) (lockHisto
 	return h, nil
 }
 
-// hasTools says that a version has this lock and this tool.uv. Earlier releases ignored tool.uv, and their versions can still be
-// edited and brought back.
-func (h lockHistory) hasTools(text string, block script.Block) bool {
-	return slices.ContainsFunc(h.versions, func(v projection.Version) bool {
-		was, _ := script.Parse(v.Code) // it was checked when it was stored
-		return v.Lock == text && was.Tools.Same(block.Tools)
-	})
-}
-
 // hasLock says that the function stays in its pool, and that a version has this lock for the same dependencies.
 func (h lockHistory) hasLock(f *eventlog.FunctionSpec, block script.Block) bool {
 	return h.pool == f.Pool && slices.ContainsFunc(h.versions, func(v projection.Version) bool {

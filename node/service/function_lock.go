@@ -119,7 +119,7 @@ func (c *codeChecker) earlierLock(ctx context.Context, name string, block script
 
 // checkLock refuses a lock that cannot serve the code, or that no executor of its pool can install.
 func (c *codeChecker) checkLock(ctx context.Context, name string, f *eventlog.FunctionSpec, block script.Block) (notes []string, _ error) {
-	l, err := c.fittingLock(ctx, name, f, block)
+	l, err := fittingLock(f, block)
 	if err != nil {
 		return nil, err
 	}
@@ -145,16 +145,10 @@ func (c *codeChecker) checkLock(ctx context.Context, name string, f *eventlog.Fu
 }
 
 // fittingLock reads the lock of a version, and compares it with the block.
-func (c *codeChecker) fittingLock(ctx context.Context, name string, f *eventlog.FunctionSpec, block script.Block) (lock.Lock, error) {
+func fittingLock(f *eventlog.FunctionSpec, block script.Block) (lock.Lock, error) {
 	l, err := lock.Parse(f.Lock)
 	if err != nil {
 		return l, api.Errorf(api.Invalid, "lock", "%v", err)
-	}
-
-	if refusal := checkToolsOfLock(block, l); refusal != nil {
-		if history, err := c.lockHistoryOf(ctx, name); !history.hasTools(f.Lock, block) {
-			return l, cmp.Or(err, refusal)
-		}
 	}
 
 	l.Options = block.Tools.Options // the lock of another tool does not name its overrides

@@ -24,9 +24,6 @@ type failedResolution struct {
 // resolve has an executor make a lock. It asks the same one each time, since that one goes on after the answer api.Resolving.
 // If that one fails, the repeated request goes to the next, which may have another Python, platform or index.
 func (c *codeChecker) resolve(ctx context.Context, name, pool string, block script.Block, prefer string) (string, error) {
-	if err := checkTools(block); err != nil {
-		return "", err
-	}
 	executors, lowest, err := c.resolvers(ctx, pool, block)
 	if err != nil {
 		return "", err
@@ -72,9 +69,6 @@ func (c *codeChecker) resolvers(ctx context.Context, pool string, block script.B
 
 	chosen := triersOf(all)
 	if len(chosen) == 0 {
-		if len(block.Tools.Options) > 0 {
-			return nil, "", api.Errorf(api.PackagesUnavailable, "code", "the executors of pool %q are too old for [tool.uv]: upgrade one, or remove that table", pool)
-		}
 		chosen = all[:min(len(all), triersMax)]
 	}
 

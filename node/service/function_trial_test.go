@@ -99,7 +99,7 @@ func TestOldExecutorsResolveAndGetNoTrial(t *testing.T) {
 
 		p.want(`"note":"the lock was not tried`, "create", codeWithGreet("1", ""))
 		p.want(`"note":"the lock was not tried`, "update", lockedGreet("2"))
-		p.want("too old for [tool.uv]", "update", codeWithGreet("1", "tool.uv.resolution = 'lowest'"))
+		p.want("to choose packages: tool.uv.resolution", "update", codeWithGreet("1", "tool.uv.resolution = 'lowest'"))
 	})
 }
 

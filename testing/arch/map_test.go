@@ -69,7 +69,7 @@ func packages() []entry {
 		// A package of its own, so that only one place knows how vendors sign and encode.
 		{path: "node/hook", imports: "node/internal/hookvendor eventlog node/api", sentence: "checks the webhooks of vendors, and turns them into messages"},
 		// A package of its own, since nodes, executors and cli all read the block.
-		{path: "exec/script", pure: true, sentence: "reads the block of TOML in the comments of a Python file"},
+		{path: "exec/script", pure: true, imports: "exec/lock", sentence: "reads the block of TOML in the comments of a Python file"},
 		{path: "node/retry", sentence: "repeats an action until it succeeds"},
 		{path: "node/membership", imports: "node/internal/generation node/membership/boltfile node/retry exec/lifecycle exec/logging", sentence: "the members of the cluster: Raft, joining and leaving"},
 		// A package of its own, since it knows files and not Raft.

@@ -98,14 +98,17 @@ func TestNothingInABlockIsDroppedSilently(t *testing.T) {
 	r := repoWithIndex(t, greetIndex(t).Dir)
 	r.run(0, "lock .")
 
-	for _, line := range []string{`sources.greet = {path = "../greet"}`, `index = [{name = "ours", url = "file:///srv/ours"}]`} {
+	for n, line := range []string{`sources.greet = {path = "../greet"}`, `index = [{name = "ours", url = "file:///srv/ours"}]`} {
 		r.write("job.py", withUV(line, "greet"))
-		r.refuses("apply .", "job.py:4: invalid_code", "--package-index")
-		r.run(1, "function create --name job --file "+r.dir+"/job.py", "is not supported")
+		r.run(0, "apply . --dry-run", "is not supported", "--package-index")
+		r.run(0, fmt.Sprintf("function create --name other%d --file %s/job.py", n, r.dir), "is not supported")
 	}
 
+	r.write("job.py", withUV(`override-dependencies = ["greet @ ./greet"]`, "greet"))
+	r.run(0, "function create --name overridden --file "+r.dir+"/job.py", "to choose packages: tool.uv.override-dependencies")
+
 	r.write("job.py", withUV(`constraint-dependencies = ["greet<2"]`+"\n# no-binary = true", "greet"))
-	r.refuses("apply .", "another [tool.uv]")
+	r.run(0, "apply .", "another [tool.uv]")
 	r.run(0, "lock .")
 	r.run(0, "apply .", "has not used these keys of the block to choose packages: tool.uv.no-binary")
 	r.run(0, "function run job --wait", `"1"`)
@@ -133,7 +136,7 @@ func TestABlockMayNameTheIndexOfTheExecutors(t *testing.T) {
 	r := repoWithIndex(t, index.URL)
 	named := `index = [{name = "ours", url = "` + index.URL + `/", default = true}]`
 
-	for line, refusal := range map[string]string{
+	for line, warning := range map[string]string{
 		named: "",
 		named + "\n# sources.greet = {index = 'ours'}":                                                           "",
 		"no-index = false\n# index-url = '" + index.URL + "'":                                                    "",
@@ -142,10 +145,9 @@ func TestABlockMayNameTheIndexOfTheExecutors(t *testing.T) {
 		named + "\n# extra-index-url = ['" + strings.Replace(index.URL, "//", "//ada:secret@", 1) + "/private']": "names the index " + index.URL + "/private,",
 	} {
 		r.write("job.py", withUV(line, "greet"))
-		if refusal == "" {
-			r.run(0, "apply . --dry-run")
-		} else {
-			r.refuses("apply .", refusal, "--package-index")
+		out := r.run(0, "apply . --dry-run", warning)
+		if strings.Contains(out, "--package-index") != (warning != "") {
+			t.Errorf("%s: got %s, want the warning %q", line, out, warning)
 		}
 	}
 }
@@ -179,7 +181,7 @@ func TestTheLockOfUVDecidesTheVersions(t *testing.T) {
 	r.run(0, "apply . --dry-run", "warning: job.py.lock", "run belfry lock")
 	index.Add(wheels.Wheel{Name: "greet", Version: "2"})
 
-	r.refuses("apply .", "job.py.lock", "has greet 2 in place of 1", "run belfry lock")
+	r.run(0, "apply .", "warning: job.py.lock", "run belfry lock")
 	r.run(0, "function rehearse "+r.dir+"/job.py --package-index "+index.Dir+" --package-cache "+wheels.Cache(t), `returns "1"`)
 	r.run(1, "function create --name other --file "+r.dir+"/job.py --lock "+r.dir+"/job.py.lock", "uv export")
 	r.run(0, "function create --name other --file "+r.dir+"/job.py", "job.py.lock was not used")
@@ -188,8 +190,11 @@ func TestTheLockOfUVDecidesTheVersions(t *testing.T) {
 	r.run(0, "function run job --wait", `"1"`)
 
 	lockWithUV(wheels.New(t, wheels.Wheel{Name: "greet", Version: "2", Files: map[string]string{"private.py": ""}}).URL)
-	r.refuses("apply .", "has greet 1 in place of 2")
-	r.run(1, "lock .", "has other wheels of greet 2")
+	r.run(0, "apply .", "has greet 1 in place of 2")
+	r.run(0, "lock .", "has other wheels of greet 2")
+
+	r.write("job.py.lock", "version = 99")
+	r.run(0, "apply .", "Belfry ignores this file")
 }
 
 func TestApplyResolvesEqualDependenciesOnce(t *testing.T) {

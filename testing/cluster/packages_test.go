@@ -90,7 +90,7 @@ func TestALockFollowsTheDependenciesOfItsFunction(t *testing.T) {
 		{"an old lock is refused", api.FunctionInput{Lock: &first}, false, `invalid: the lock is missing "other"`},
 		{"an option is refused", api.FunctionInput{Lock: new("-e .")}, false, "invalid: line 1 of the lock"},
 		{"a URL is refused", api.FunctionInput{Code: code("greet @ " + elsewhere.URL)}, false, "git repositories (line 2)"},
-		{"another index is refused", api.FunctionInput{Code: new(withUV(fmt.Sprintf("index-url = %q", elsewhere.URL), "greet"))}, false, "tool.uv names the index"},
+		{"another index is noted", api.FunctionInput{Code: new(withUV(fmt.Sprintf("index-url = %q", elsewhere.URL), "greet"))}, true, "tool.uv names the index"},
 		{"an unknown package is refused", api.FunctionInput{Code: code("gret")}, true, "packages_unavailable: code: executor local cannot resolve"},
 		{"a later Python is refused", api.FunctionInput{Code: new(strings.Replace(*code("greet"), "# dep", "# requires-python = '>=3.98'\n# dep", 1))}, false, "requires Python >=3.98"},
 		{"a given lock is used", api.FunctionInput{Code: code("greet<2"), Lock: &first}, false, first},

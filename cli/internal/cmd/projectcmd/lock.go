@@ -138,7 +138,7 @@ func (o *lockOptions) resolveLock(ctx context.Context, s *cmdkit.Session, f proj
 	}
 
 	if difference := f.DifferenceToUV(resolved[key]); difference != "" {
-		return "", fmt.Errorf("the executor's resolution %s: run uv lock --script with its Python and its index, or remove %s.lock", difference, f.File)
+		s.Term.Note("warning: the executor's resolution %s: run uv lock --script with its Python and its index, or remove %s.lock", difference, f.File)
 	}
 	return resolved[key], nil
 }

@@ -72,7 +72,7 @@ func install(ctx context.Context, term *terminal.Terminal, runtime *python.Runti
 	term.Note("installing the packages of %s", f.Name)
 	if f.Lock == "" {
 		if err := block.CheckSources(); err != nil {
-			return err
+			term.Note("%s: %v", f.Name, err)
 		}
 		lowest := lock.LowestPython(block.RequiresPython, []string{runtime.Version()})
 		f.Lock, err = runtime.Packages().Resolve(ctx, wire.Resolve{Dependencies: block.Dependencies, Options: block.Tools.Options, Python: lowest, Prefer: f.Prefer})
@@ -86,6 +86,9 @@ func install(ctx context.Context, term *terminal.Terminal, runtime *python.Runti
 		return err
 	}
 	noteOtherVersions(term, f, l)
+	for _, warning := range l.Warnings {
+		term.Note("%s: %s", f.Name, warning)
+	}
 	if note := block.Tools.NoteOnUnused(l.Options); note != "" {
 		term.Note("%s: %s", f.Name, note)
 	}
