@@ -12,3 +12,11 @@ var Files embed.FS
 //
 //go:embed LICENSE
 var license []byte
+
+// wheel_build/backend.py puts the same two files into the wheel that pip builds from git.
+var (
+	//go:embed wheel_build/METADATA
+	metadata string // %s stands for the version
+	//go:embed wheel_build/WHEEL
+	wheelFile []byte
+)

@@ -13,24 +13,8 @@ import (
 	"strings"
 )
 
-const (
-	metadata = `Metadata-Version: 2.1
-Name: valstorm
-Version: %s
-Summary: Types, tests and a client for the Python functions of Belfry
-Home-page: https://github.com/belfryhq/belfry
-License: Apache-2.0
-Classifier: Typing :: Typed
-Requires-Python: >=3.9
-Description-Content-Type: text/markdown
-
-See [the manual](https://github.com/belfryhq/belfry/blob/main/node/manual/README.md).
-`
-	wheelFile = "Wheel-Version: 1.0\nGenerator: belfry\nRoot-Is-Purelib: true\nTag: py3-none-any\n"
-
-	// firstDay is 1 January 1980, the earliest date of a zip file.
-	firstDay = 1<<5 | 1
-)
+// firstDay is 1 January 1980, the earliest date of a zip file.
+const firstDay = 1<<5 | 1
 
 // Wheel returns the file name and the content of the wheel valstorm, for a version of Belfry such as
 // 0.1.0-dev+1c2c33a.2026-12-21. The content depends on that version and on Files alone.
@@ -55,7 +39,7 @@ func Wheel(belfryVersion string) (name string, content []byte, err error) {
 		return errors.Join(err, add(path, text))
 	})
 	info := "valstorm-" + version + ".dist-info/"
-	err = errors.Join(err, add(info+"LICENSE", license), add(info+"METADATA", fmt.Appendf(nil, metadata, version)), add(info+"WHEEL", []byte(wheelFile)))
+	err = errors.Join(err, add(info+"LICENSE", license), add(info+"METADATA", fmt.Appendf(nil, metadata, version)), add(info+"WHEEL", wheelFile))
 	err = errors.Join(err, store(archive, info+"RECORD", append(record, info+"RECORD,,\n"...)), archive.Close())
 	return "valstorm-" + version + "-py3-none-any.whl", file.Bytes(), err
 }
