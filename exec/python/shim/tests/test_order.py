@@ -8,13 +8,17 @@ import time
 import unittest
 from concurrent import futures
 from concurrent.futures import FIRST_COMPLETED, ThreadPoolExecutor
+from contextlib import contextmanager
+from functools import wraps
 from random import Random
 from unittest.mock import patch
 
 from valstorm import aio, sleep, step
+from valstorm._replay import order
 from valstorm.testing import PlayFailed, play
 
 ROUNDS = int(os.environ.get("ORDER_ROUNDS", "1"))
+TRIES = 4
 NAMES = "abcdefgh"
 
 random = Random(0)
@@ -46,19 +50,62 @@ def results(done):
     return [future.result() for future in done]
 
 
+def compute(seconds):
+    until = time.thread_time() + seconds
+    while time.thread_time() < until:
+        pass
+
+
 class Replays(unittest.TestCase):
+    """These tests run with the real time limits, beyond which a replay promises no order. A busy machine can reach
+    them, so a failed test runs again if it has reached one. A fault reaches none, or does so in each try."""
+
     def setUp(self):
-        # A busy machine must not reach these limits. A deadlock that is not detected fails the test after a minute.
-        self.patch("valstorm._replay.order.REACTION_CPU", 60)
-        self.patch("valstorm._replay.order.Patience.is_over", self.is_stalled)
-        self.stalled = False
+        is_over = order.Patience.is_over
+        reactions = order.Order._reactions
+        yield_locks = order.Order.yield_locks
 
-    def tearDown(self):
-        self.assertFalse(self.stalled, "a replay has waited for a step that could not come")
+        def watched_is_over(*args):
+            over = is_over(*args)
+            if over:
+                self.reached.add("PATIENCE")
+            return over
 
-    def is_stalled(self, since):
-        self.stalled = self.stalled or time.monotonic() - since > 60
-        return self.stalled
+        def watched_reactions(*args):
+            with self.watch_processor():
+                yield from reactions(*args)
+
+        def watched_yield_locks(*args):
+            with self.watch_processor():
+                yield_locks(*args)
+
+        self.patch("valstorm._replay.order.Patience.is_over", watched_is_over)
+        self.patch("valstorm._replay.order.Order._reactions", watched_reactions)
+        self.patch("valstorm._replay.order.Order.yield_locks", watched_yield_locks)
+
+    def run(self, result=None):
+        test = getattr(self, self._testMethodName)
+        with patch.object(self, self._testMethodName, wraps(test)(lambda: self.within_limits(test))):
+            return super().run(result)
+
+    def within_limits(self, test):
+        for tries_left in reversed(range(TRIES)):
+            self.reached = set()
+            try:
+                test()
+                self.assertNotIn("PATIENCE", self.reached, "a replay has waited for a step that could not come")
+                return
+            except (AssertionError, PlayFailed):
+                if not self.reached or not tries_left:
+                    raise
+                print("%s has reached %s, and runs again" % (self.id(), self.reached))
+
+    @contextmanager
+    def watch_processor(self):
+        began = time.process_time()
+        yield
+        if time.process_time() - began >= order.REACTION_CPU:
+            self.reached.add("REACTION_CPU")
 
     def patch(self, name, value):
         patcher = patch(name, value)
@@ -86,6 +133,15 @@ class Replays(unittest.TestCase):
         return decided[0]
 
 
+class Patience(unittest.TestCase):
+    def test_it_lasts_five_seconds_once(self):
+        patience = order.Patience()
+        with patch("time.monotonic", return_value=100):
+            over = [patience.is_over(100 - waited) for waited in (4.9, 5.1, 0.005, 0.02)]
+
+        self.assertEqual(over, [False, True, False, True])
+
+
 class Threads(Replays):
     def test_as_completed(self):
         self.same(lambda pool: results(futures.as_completed(submit(pool))))
@@ -109,6 +165,31 @@ class Threads(Replays):
             return ended
 
         self.same(decide)
+
+    def test_a_list_after_a_short_computation(self):
+        def decide(pool):
+            def job(name):
+                ask(name)
+                compute(random.choice((0, 0.008)))  # longer than Python lets one thread run
+                ended.append(name)
+
+            ended = []
+            results(submit(pool, job))
+            return ended
+
+        self.same(decide)
+
+    def test_an_endless_computation_does_not_block_the_next_step(self):
+        def decide(pool):
+            ended = []
+            pool.submit(lambda: ended.append(ask("a")))
+
+            until = time.process_time() + 2
+            while not ended and time.process_time() < until:
+                pass
+            return list(ended)
+
+        self.assertEqual(self.same(decide), ["a"])
 
     def test_callbacks(self):
         def decide(pool):
