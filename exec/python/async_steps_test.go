@@ -7,6 +7,7 @@ import (
 
 	"github.com/belfryhq/belfry/exec"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // asyncHead has a variable of the context, and a step that says whether it sees that, and runs in the first loop it was in.
@@ -22,6 +23,7 @@ async def where():
 func asyncExecute(body string) string { return asyncHead + "async " + execute(body) }
 
 func TestAsyncStepsShareALoopAndSeeTheContext(t *testing.T) {
+	t.Parallel()
 	const body, want = "who.set('ann')\nreturn [step('a', where), step('b', where)]", `completed [["ann",true],["ann",true]]`
 	tellSteps(t, map[string]stepStory{
 		"in a plain execute":  {asyncHead + execute(body), want},
@@ -41,6 +43,7 @@ func TestAsyncStepsShareALoopAndSeeTheContext(t *testing.T) {
 }
 
 func TestAsyncStepsKeepTheProcess(t *testing.T) {
+	t.Parallel()
 	l := newLasting(t, openForSteps(t), asyncHead+execute("first = step('pid', os.getpid)\nstep('a', where)\nsleep(1)\nreturn first == os.getpid()"))
 	if got := l.finish(); got != "waiting sleep | completed true" {
 		t.Error(got)
@@ -48,6 +51,7 @@ func TestAsyncStepsKeepTheProcess(t *testing.T) {
 }
 
 func TestAnAsyncStepHearsOfACancel(t *testing.T) {
+	t.Parallel()
 	r := openForSteps(t)
 	const inACallback = "asyncio.get_running_loop().call_soon(lambda: (print('began'), signal.pause()))" // the loop drops its exceptions
 	for _, begins := range []string{"print('began')", inACallback} {
@@ -65,6 +69,8 @@ func TestAnAsyncStepHearsOfACancel(t *testing.T) {
 }
 
 func TestAwaitedSteps(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
 	const slow = "async def slow():\n    await asyncio.sleep(0.05)\n    print('slow')\n"
 	tellSteps(t, map[string]stepStory{
 		"all calls can be awaited": {

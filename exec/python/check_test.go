@@ -18,6 +18,7 @@ import (
 )
 
 func TestCheck(t *testing.T) {
+	t.Parallel()
 	r := open(t, python.Config{})
 	const good = "def execute(current_user, **kwargs):\n    pass\n"
 	for name, c := range map[string]struct {
@@ -96,6 +97,7 @@ func TestCheck(t *testing.T) {
 
 // A check names the modules that Python lacks, unless the code can do without them or finds them elsewhere.
 func TestMissingModulesAreNamed(t *testing.T) {
+	t.Parallel()
 	r := open(t, python.Config{})
 	for _, c := range []struct {
 		code string
@@ -119,6 +121,7 @@ func TestMissingModulesAreNamed(t *testing.T) {
 // If the process of a check is killed, the answer does not blame the code.
 func TestAKilledCheckDoesNotBlameTheCode(t *testing.T) {
 	setting.Long(t)
+	t.Parallel()
 	r := open(t, python.Config{})
 	long := "def execute(current_user, **kwargs):\n" + strings.Repeat("    x = [1, 2, 3]\n", 12_000)
 	if _, err := r.Check(t.Context(), wire.Check{Name: "f", Code: "def execute(current_user, **kwargs): pass"}); err != nil {

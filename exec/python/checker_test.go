@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -54,6 +55,7 @@ func checkingProcess(t *testing.T, r *Runtime) *process {
 }
 
 func TestOneWorkerChecksEachFunctionWithItsOwnFiles(t *testing.T) {
+	t.Parallel()
 	r := openChecker(t, Config{})
 	first := checkingProcess(t, r)
 
@@ -71,6 +73,8 @@ func TestOneWorkerChecksEachFunctionWithItsOwnFiles(t *testing.T) {
 }
 
 func TestACheckSeesThePackagesOfThatMoment(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
 	venv := filepath.Join(t.TempDir(), "venv")
 	if out, err := osexec.Command("python3", "-m", "venv", "--without-pip", venv).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
@@ -100,6 +104,7 @@ func TestACheckSeesThePackagesOfThatMoment(t *testing.T) {
 }
 
 func TestTheWorkerOfChecksIsReplaced(t *testing.T) {
+	t.Parallel()
 	r := openChecker(t, Config{})
 	for name, event := range map[string]func(*process){
 		"after it was killed": func(p *process) { p.kill(); <-p.ended },
@@ -121,6 +126,7 @@ func TestTheWorkerOfChecksIsReplaced(t *testing.T) {
 }
 
 func TestFilesThatWereParsedEarlierCountForTheLimit(t *testing.T) {
+	setting.Long(t)
 	if _, _, known := statOf(os.Getpid()); !known {
 		t.Skip("this system does not tell the processor time of a process")
 	}

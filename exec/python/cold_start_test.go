@@ -7,9 +7,11 @@ import (
 
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 func TestAColdStartHasItsTimeAndItsReason(t *testing.T) {
+	t.Parallel()
 	r := open(t, python.Config{RunsMax: 2})
 	j := job(t, "import time\ntime.sleep(0.05)\n"+execute("pass"))
 
@@ -27,6 +29,8 @@ func TestAColdStartHasItsTimeAndItsReason(t *testing.T) {
 }
 
 func TestIdleWorkersWithAConnectionHaveACap(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
 	database, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

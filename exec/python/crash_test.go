@@ -40,6 +40,7 @@ func runAlongside(t *testing.T, r *python.Runtime) (stop func() int) {
 
 // Code may write its answer to the worker's channel itself. The answer is limited all the same.
 func TestAForgedResultIsLimited(t *testing.T) {
+	t.Parallel()
 	r := open(t, python.Config{ExitMax: time.Millisecond})
 	j := job(t, execute("import os\nf = b'{\"done\":{\"result\":\"' + b'x' * 300_000 + b'\"}}\\n'\n"+
 		"while f: f = f[os.write(4, f):]\nimport time; time.sleep(1000)"))
@@ -50,7 +51,8 @@ func TestAForgedResultIsLimited(t *testing.T) {
 // A worker that answers twice gets no other run, because the second answer would be taken for that run's.
 func TestAWorkerThatAnswersTwiceIsRetired(t *testing.T) {
 	setting.Long(t)
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	j := job(t, execute("import os\nif not kwargs: os.write(4, 2 * b'{\"warm\":true,\"done\":{\"result\":1}}\\n')\nreturn 2"))
 	var n int
 	completed(t, r, j, &n)
@@ -67,6 +69,7 @@ func forgeMessage(message string) string {
 
 func TestCrashesEndTheirRunOnly(t *testing.T) {
 	setting.Long(t)
+	t.Parallel()
 	r := open(t, python.Config{RunsMax: 1 << 30})
 	stop := runAlongside(t, r)
 	for name, c := range map[string]struct{ body, want string }{
@@ -111,7 +114,8 @@ func TestCrashesEndTheirRunOnly(t *testing.T) {
 
 func TestAForkedChildNeverAnswers(t *testing.T) {
 	setting.Long(t)
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	j := job(t, execute("import os\nif os.fork() == 0: return 'child'\nos.wait()\nreturn 'parent'"))
 	for range 3 {
 		var got string
@@ -127,7 +131,8 @@ func TestAForkedChildNeverAnswers(t *testing.T) {
 
 func TestAChildProcessEndsWithItsRun(t *testing.T) {
 	setting.Long(t)
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	j := job(t, execute(`import os, subprocess; return [os.getpid(), subprocess.Popen(["sleep", "1000"]).pid]`))
 	var first, second [2]int
 	completed(t, r, j, &first)
@@ -142,7 +147,8 @@ func TestAChildProcessEndsWithItsRun(t *testing.T) {
 
 func TestATimeoutKillsAllDescendants(t *testing.T) {
 	setting.Long(t)
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	j := job(t, execute(`
 import subprocess, time
 if kwargs:
@@ -170,7 +176,8 @@ if kwargs:
 
 func TestTheTimeoutIncludesLoadingTheModule(t *testing.T) {
 	setting.Long(t)
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	j := job(t, "while True: pass\n"+execute("return 1"))
 	j.TimeoutMS = 500
 	outcome, _ := run(t, r, j)
@@ -181,7 +188,8 @@ func TestTheTimeoutIncludesLoadingTheModule(t *testing.T) {
 
 func TestTimeOutsAreNotPutOff(t *testing.T) {
 	setting.Long(t)
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	for name, body := range map[string]string{
 		"catches all exceptions":               "while True:\n    try:\n        while True: pass\n    except BaseException: pass",
 		"ignores signals":                      "import signal, time\nfor s in (signal.SIGTERM, signal.SIGINT): signal.signal(s, signal.SIG_IGN)\ntime.sleep(1000)",
@@ -203,7 +211,8 @@ func TestTimeOutsAreNotPutOff(t *testing.T) {
 
 func TestMemoryLimit(t *testing.T) {
 	setting.Long(t)
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	j := job(t, execute("import time\nx = bytearray(kwargs['n'])\ntime.sleep(kwargs.get('keep', 0))\nreturn len(x)"))
 	j.MemoryLimit = 64 << 20
 	var n int
@@ -225,7 +234,8 @@ func TestMemoryLimit(t *testing.T) {
 // Runs go on when a service manager sends a signal to all processes of a service. The executor decides when they end.
 func TestASignalToAllProcessesEndsNoRun(t *testing.T) {
 	setting.Long(t)
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	jobFor := warmJobs(t)
 	for _, signal := range []string{"SIGTERM", "SIGINT", "SIGHUP"} {
 		tell := "import os, signal, subprocess, sys\nos.kill(os.getpid(), signal." + signal + ")\n"

@@ -24,6 +24,7 @@ async def ping():
 `
 
 func TestAGlobalAsyncClientWorksInEachRun(t *testing.T) {
+	t.Parallel()
 	r := open(t, python.Config{Sandbox: python.LevelProcess})
 	for name, code := range map[string]string{
 		"in an async execute":         "async " + execute("return await lib.ping()"),
@@ -46,7 +47,8 @@ func TestAGlobalAsyncClientWorksInEachRun(t *testing.T) {
 }
 
 func TestTheTasksAndTimersOfARunEndWithIt(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	j := job(t, "import asyncio\nleft = []\nasync "+execute(`if not left:
     left.append(asyncio.create_task(asyncio.sleep(999)))
     left.append(asyncio.get_running_loop().call_later(999, asyncio.get_running_loop().stop))
@@ -57,7 +59,8 @@ return [work.cancelled() for work in left]`))
 }
 
 func TestAsyncioRunEndsAsInAScript(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	const head = `import asyncio, concurrent.futures, time
 done, kept = [], []
 async def rows():
@@ -83,7 +86,8 @@ async def main():
 }
 
 func TestATaskOfTheTopLevelStays(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	j := job(t, "import asyncio\nloop = asyncio.new_event_loop()\nasyncio.set_event_loop(loop)\ntask = loop.create_task(asyncio.sleep(999))\n"+
 		execute("return loop.run_until_complete(asyncio.sleep(0, task.done()))"))
 

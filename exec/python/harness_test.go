@@ -34,6 +34,39 @@ func open(t *testing.T, cfg python.Config) *python.Runtime {
 	return r
 }
 
+// spare has the runtimes that no test has borrowed at the moment.
+var spare = make(chan *python.Runtime, 16)
+
+// borrow returns a runtime with the default Config and without workers, which later tests use again. Starting Python takes
+// longer than most tests. A test that closes the runtime, checks code or harms the parent process calls open instead.
+func borrow(t *testing.T) (r *python.Runtime) {
+	t.Helper()
+	select {
+	case r = <-spare:
+	default:
+		var err error
+		r, err = python.New(python.Config{})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	t.Cleanup(func() { giveBack(t, r) })
+	return r
+}
+
+func giveBack(t *testing.T, r *python.Runtime) {
+	if !t.Failed() { // else a run may still be in progress
+		r.ForgetWorkers()
+		select {
+		case spare <- r:
+			return
+		default:
+		}
+	}
+	r.Close()
+}
+
 // testRun is an attempt, with the function that answers when its code schedules an item.
 type testRun struct {
 	wire.RunSpec
@@ -165,6 +198,10 @@ func TestMain(m *testing.M) {
 		return
 	}
 	code := m.Run()
+	for len(spare) > 0 {
+		(<-spare).Close()
+	}
+
 	if left := leaked(); code == 0 && left != "" {
 		fmt.Fprintln(os.Stderr, "goroutines are left after all runtimes were closed:\n"+left)
 		code = 1

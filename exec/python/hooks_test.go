@@ -6,6 +6,7 @@ import (
 )
 
 func TestHooksSurroundEachAttempt(t *testing.T) {
+	t.Parallel()
 	const hooks = `import sys
 valstorm.before_run(lambda: print('before', valstorm.run.attempt))
 @valstorm.after_run
@@ -25,6 +26,7 @@ def end(): print('rollback' if sys.exc_info()[0] else 'commit')
 }
 
 func TestAFailedHookDoesNotHideTheErrorOfTheRun(t *testing.T) {
+	t.Parallel()
 	story := newLasting(t, openForSteps(t), "valstorm.after_run(lambda: 1 / 0)\n"+execute("raise KeyError")).finish()
 	if !strings.HasSuffix(story, "ZeroDivisionError: division by zero | failed KeyError") {
 		t.Error(story)

@@ -3,12 +3,11 @@ package python_test
 import (
 	"strings"
 	"testing"
-
-	"github.com/belfryhq/belfry/exec/python"
 )
 
 func TestScheduleTakesAKey(t *testing.T) {
-	r, l := open(t, python.Config{}), &fakeLeader{}
+	t.Parallel()
+	r, l := borrow(t), &fakeLeader{}
 	j := job(t, execute(`from valstorm import schedule
 schedule("f", after=1, key="a", again="keep")
 schedule("f", after=1, key="x" * 300 + "1")
@@ -35,8 +34,9 @@ return errors`))
 }
 
 func TestARunKnowsItsKeyAndItsRule(t *testing.T) {
+	t.Parallel()
 	j := job(t, execute("from valstorm import run\nreturn repr([run.key, run.rule, run.count, run.after])"))
-	r := open(t, python.Config{})
+	r := borrow(t)
 	for _, want := range []string{"[None, None, 1, 0.0]", "['k', 'failures', 3, 1.5]"} {
 		var got string
 		if completed(t, r, j, &got); got != want {

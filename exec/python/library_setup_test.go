@@ -6,10 +6,12 @@ import (
 
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // A module that execute imports sets itself up only once. Later runs must still find what it has set up.
 func TestTheSecondRunSeesWhatTheFirstSaw(t *testing.T) {
+	t.Parallel()
 	r := open(t, python.Config{Sandbox: python.LevelProcess})
 	const imports = "import contextvars, functools, logging, os, sys, tempfile, time, warnings\n"
 	const zone = "os.environ['TZ'] = 'XXX-5'; time.tzset()"
@@ -49,12 +51,15 @@ func TestTheSecondRunSeesWhatTheFirstSaw(t *testing.T) {
 }
 
 func TestACPlusPlusLibraryWithoutStreamsDoesNotCrash(t *testing.T) {
+	t.Parallel()
 	j := job(t, execute("import contextlib, ctypes\nwith contextlib.suppress(OSError): ctypes.CDLL('libstdc++.so.6')"))
-	wantRun(t, open(t, python.Config{}), j, "null", wire.ColdFirst)
+	wantRun(t, borrow(t), j, "null", wire.ColdFirst)
 }
 
 func TestChildrenOfMultiprocessingKnowTheirRun(t *testing.T) {
-	r := open(t, python.Config{})
+	setting.Long(t)
+	t.Parallel()
+	r := borrow(t)
 	for method := range strings.FieldsSeq("fork spawn forkserver") {
 		j := job(t, "import multiprocessing, valstorm\ndef which(): return valstorm.run.id\n"+
 			execute("with multiprocessing.get_context('"+method+"').Pool(1) as pool: return pool.apply(which)"))

@@ -3,14 +3,14 @@ package python_test
 import (
 	"testing"
 
-	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // logging.basicConfig works as in a script. The next run has Belfry's logging again.
 func TestBasicConfigWorksAsInAScript(t *testing.T) {
 	setting.Long(t)
-	r, jobFor := open(t, python.Config{}), warmJobs(t)
+	t.Parallel()
+	r, jobFor := borrow(t), warmJobs(t)
 	for range 2 {
 		for _, c := range []struct{ body, result, output string }{
 			{"import logging\nlogging.basicConfig(filename='a.log', format='%(message)s!', level='DEBUG')\nlogging.debug('a')\nreturn open('a.log').read()", `"a!\n"`, ""},

@@ -43,6 +43,7 @@ func archive(t *testing.T, path, text string) {
 // Runs use new shared code as soon as it is deployed, in whatever way.
 func TestChangedModulesAreImportedAgain(t *testing.T) {
 	setting.Long(t)
+	t.Parallel()
 	const top, within = "import pricing\ndef execute(current_user, **kwargs):\n    return pricing.vat\n", "def execute(current_user, **kwargs):\n    import pricing; return pricing.vat\n"
 	r := open(t, python.Config{Sandbox: python.LevelProcess})
 	for name, c := range map[string]struct {
@@ -93,6 +94,7 @@ func TestChangedModulesAreImportedAgain(t *testing.T) {
 // A worker serves many runs while its modules stay the same. When one changes, another worker takes over.
 func TestAWorkerIsReplacedWhenItsModulesChange(t *testing.T) {
 	setting.Long(t)
+	t.Parallel()
 	dir := t.TempDir()
 	deploy(t, dir+"/pricing.py", "vat = 10")
 	r := open(t, python.Config{Sandbox: python.LevelProcess})

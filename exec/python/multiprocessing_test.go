@@ -20,7 +20,8 @@ import (
 // Pools, queues, locks and shared memory work in the default sandbox, also in the second run of a worker.
 func TestMultiprocessing(t *testing.T) {
 	setting.Long(t)
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	for name, body := range map[string]string{
 		"a thread pool":              "from multiprocessing.pool import ThreadPool\nwith ThreadPool(2) as p: return p.map(double, [1, 2])",
 		"a process pool":             "import multiprocessing as m\nwith m.Pool(2) as p: return p.map(double, [1, 2])",
@@ -48,7 +49,7 @@ func TestMultiprocessing(t *testing.T) {
 // The shared memory and semaphores of a run are removed at its end, however it ends.
 func TestNoSharedMemoryOutlivesItsRun(t *testing.T) {
 	setting.Long(t)
-	probe := open(t, python.Config{})
+	probe := borrow(t)
 	for _, level := range []python.Level{python.LevelProcess, python.LevelRestricted, python.LevelIsolated} {
 		if !offers(probe, level) {
 			t.Logf("this machine has no level %s", level)
@@ -90,6 +91,7 @@ print('made')
 
 // Python's tracker process removes the shared memory of a killed run. It may not even have started when the run ends.
 func TestSharedMemoryIsRemovedByATrackerThatStartsLate(t *testing.T) {
+	setting.Long(t)
 	r := open(t, python.Config{Sandbox: python.LevelProcess})
 	mark := fmt.Sprintf("belfry-test-%d-%d", os.Getpid(), time.Now().UnixNano())
 	j := job(t, execute(`import _posixshmem, os, signal, sys, time
@@ -148,7 +150,8 @@ func TestNoSystemVObjectOutlivesItsRun(t *testing.T) {
 
 // Libraries can look up the name of the worker's user.
 func TestTheUserHasAName(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	var got []string
 	completed(t, r, job(t, execute("import getpass, os, pathlib, pwd, subprocess, sys\nopen('mine', 'w').close()\n"+
 		"return [getpass.getuser(), pwd.getpwuid(os.getuid()).pw_name, pathlib.Path('mine').owner(), "+

@@ -13,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/exec/packages"
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wheels"
 )
 
@@ -43,6 +44,8 @@ def execute(current_user, **kwargs):
 `
 
 func TestFunctionsHaveTheirOwnPackagesInEachSandbox(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
 	index := wheels.New(t, wheels.Wheel{Name: "greet", Version: "1"}, wheels.Wheel{Name: "valstorm", Version: "9"}, wheels.Wheel{Name: "greet", Version: "2", Files: map[string]string{
 		"greet.pth":                          "import sys; sys.pth = 'ran'",
 		"greet-2.dist-info/entry_points.txt": "[console_scripts]\ngreet = greet.cli:main\n",
@@ -67,6 +70,7 @@ func TestFunctionsHaveTheirOwnPackagesInEachSandbox(t *testing.T) {
 }
 
 func TestAFunctionWithALockHasOnlyThosePackages(t *testing.T) {
+	t.Parallel()
 	index, venv := wheels.New(t, wheels.Wheel{Name: "greet", Version: "1"}), wheels.Cache(t)
 	if out, err := osexec.Command("python3", "-m", "venv", "--without-pip", venv).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
@@ -93,6 +97,8 @@ func TestAFunctionWithALockHasOnlyThosePackages(t *testing.T) {
 }
 
 func TestPackagesRunInsideTheSandboxAndStayWarm(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
 	outside := filepath.Join(t.TempDir(), "written")
 	index := wheels.New(t, wheels.Wheel{Name: "greet", Version: "1", Files: map[string]string{"greet.pth": fmt.Sprintf("import os; os.system('touch %s')", outside)}})
 	r := open(t, python.Config{Packages: packages.Config{Index: index.Dir, Cache: wheels.Cache(t)}})

@@ -13,7 +13,8 @@ import (
 )
 
 func TestWarmWorkersAreReused(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	j := job(t, "import os\ncount = 0\ndef execute(current_user, **kwargs):\n    global count\n    count += 1\n"+
 		"    return [os.getpid(), count, current_user.name]\n")
 	var a, b []any
@@ -31,6 +32,7 @@ func TestWarmWorkersAreReused(t *testing.T) {
 // A worker whose code was told to end is retired, because the code may have stopped anywhere.
 func TestStoppedWorkersAreRetired(t *testing.T) {
 	setting.Long(t)
+	t.Parallel()
 	r := open(t, python.Config{StopMax: wait.Timeout})
 	j := job(t, "import os, time\n"+execute("if kwargs: time.sleep(1000)\nreturn os.getpid()"))
 	first := pidOf(t, r, j)
@@ -46,7 +48,8 @@ func TestStoppedWorkersAreRetired(t *testing.T) {
 
 // Runs share a worker only if user, function, version, code and memory limit are the same.
 func TestDifferentRunsDoNotShareAWorker(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	j := job(t, getpid)
 	seen := map[int]string{pidOf(t, r, j): "the first"}
 	for name, change := range map[string]func(){
@@ -67,6 +70,7 @@ func TestDifferentRunsDoNotShareAWorker(t *testing.T) {
 
 func TestTheLeastRecentlyUsedWorkerEnds(t *testing.T) {
 	setting.Long(t)
+	t.Parallel()
 	r := open(t, python.Config{Idle: 2, IdleBytes: 1})
 	j := job(t, "kept = b'x' * (16 << 20)\n"+getpid) // more than any Python shares with its parent
 	run := func(user string) int { j.UserID = user; return pidOf(t, r, j) }
@@ -87,6 +91,7 @@ func TestTheLeastRecentlyUsedWorkerEnds(t *testing.T) {
 // Workers that take little memory are kept, however many functions run in turn. Else most runs would start a worker.
 func TestSmallWorkersAreKept(t *testing.T) {
 	setting.Long(t)
+	t.Parallel()
 	r := open(t, python.Config{Idle: 1, IdleBytes: 1 << 30})
 	j := job(t, getpid)
 	run := func(user string) int { j.UserID = user; return pidOf(t, r, j) }
@@ -98,6 +103,7 @@ func TestSmallWorkersAreKept(t *testing.T) {
 
 func TestIdleWorkersEndAfterTheirTime(t *testing.T) {
 	setting.Long(t)
+	t.Parallel()
 	r := open(t, python.Config{IdleFor: 50 * time.Millisecond})
 	j := job(t, getpid)
 	for range 2 {
@@ -109,7 +115,8 @@ func TestIdleWorkersEndAfterTheirTime(t *testing.T) {
 
 func TestAWorkerKilledWhileIdleIsReplaced(t *testing.T) {
 	setting.Long(t)
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	j := job(t, getpid)
 	pid := pidOf(t, r, j)
 	gone := watchExit(t, pid)
@@ -123,6 +130,7 @@ func TestAWorkerKilledWhileIdleIsReplaced(t *testing.T) {
 }
 
 func TestCloseKillsEverything(t *testing.T) {
+	t.Parallel()
 	r, err := python.New(python.Config{})
 	if err != nil {
 		t.Fatal(err)

@@ -12,6 +12,7 @@ import (
 
 // A progress bar is one line with its last state, however many steps it had. While it goes on, each step can be read.
 func TestAProgressBarIsOneLine(t *testing.T) {
+	t.Parallel()
 	r := open(t, python.Config{Secrets: map[string]string{"PASSWORD": "hunter2-hunter2"}})
 	for name, c := range map[string]struct{ body, want string }{
 		"print":        {`for n in range(20_001): print(f"\r{n:5} of 20000", end="")`, "stdout|20000 of 20000\n"},
@@ -54,7 +55,8 @@ func TestAProgressBarIsOneLine(t *testing.T) {
 
 // Two runs share a worker. The callback of the first run never returns lines that the second one prints.
 func TestUnfinishedLinesBelongToTheirRun(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	j := job(t, "from valstorm import schedule\n"+execute("print('begun', end='', flush=True)\nschedule('f', after=0)"))
 	var readers []func() []wire.LogLine
 	for n := range 2 {

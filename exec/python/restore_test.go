@@ -7,8 +7,8 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // useLoop runs the current event loop. Python 3.14 creates none by itself.
@@ -17,7 +17,8 @@ const useLoop = "import asyncio\ntry: asyncio.get_event_loop()\nexcept RuntimeEr
 
 // A run does not see what an earlier run of its function has changed in the process. Some changes cost the worker.
 func TestARunSeesNoChangesOfEarlierRuns(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	for name, c := range map[string]struct {
 		read, change string // bodies: read the state, change the state
 		retired      bool   // the change costs the worker
@@ -80,7 +81,8 @@ func TestARunSeesNoChangesOfEarlierRuns(t *testing.T) {
 
 // Each run finds the settings that the module has made, even if an earlier run has changed them.
 func TestEachRunFindsTheSettingsOfItsModule(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	j := job(t, `
 import decimal, logging, os, random, signal, socket, sys
 os.environ["MODE"] = "a"
@@ -107,7 +109,8 @@ def execute(current_user, **kwargs):
 
 // A module may make one event loop for all runs. If a run closes it, the next run has another worker.
 func TestRunsShareTheEventLoopOfTheirModule(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	j := job(t, "import asyncio\nloop = asyncio.new_event_loop()\nasyncio.set_event_loop(loop)\ndef execute(current_user, **kwargs):\n"+
 		"    asyncio.get_event_loop().run_until_complete(asyncio.sleep(0))\n    same = asyncio.get_event_loop() is loop\n"+
 		"    if kwargs: loop.close()\n    else: asyncio.run(asyncio.sleep(0))\n    return same\n")
@@ -120,7 +123,8 @@ func TestRunsShareTheEventLoopOfTheirModule(t *testing.T) {
 }
 
 func TestASeedDoesNotAffectLaterRuns(t *testing.T) {
-	r, jobFor := open(t, python.Config{}), warmJobs(t)
+	t.Parallel()
+	r, jobFor := borrow(t), warmJobs(t)
 	run(t, r, jobFor("import random; random.seed(7)"))
 	a, _ := run(t, r, jobFor("import random; return random.random()"))
 	run(t, r, jobFor("import random; random.seed(7)"))
@@ -133,7 +137,9 @@ func TestASeedDoesNotAffectLaterRuns(t *testing.T) {
 // A thread ends with its run, so it cannot write to the output of the next run. The output warns of threads that are no
 // daemons.
 func TestNoThreadOutlivesItsRun(t *testing.T) {
-	r, jobFor := open(t, python.Config{}), warmJobs(t)
+	setting.Long(t)
+	t.Parallel()
+	r, jobFor := borrow(t), warmJobs(t)
 	for _, daemon := range []string{"True", "False"} {
 		outcome, lines := run(t, r, jobFor(`import os, threading, time
 def work():
@@ -162,7 +168,8 @@ return os.getpid()`))
 
 // A run may keep a connection open in a global variable, for later runs of its worker.
 func TestAConnectionMayStayOpen(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	j := job(t, "import os, socket\nkept = None\ndef execute(current_user, **kwargs):\n    global kept\n    kept = kept or socket.socketpair()\n    return [os.getpid(), kept[0].fileno()]\n")
 	first, _ := run(t, r, j)
 	second, _ := run(t, r, j)

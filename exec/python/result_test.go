@@ -8,14 +8,14 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
 )
 
 func unmarshal(data []byte, v any) error { return json.Unmarshal(data, v) }
 
 func TestResultsOfAllTypes(t *testing.T) {
-	r, jobFor := open(t, python.Config{}), warmJobs(t)
+	t.Parallel()
+	r, jobFor := borrow(t), warmJobs(t)
 	for expression, want := range map[string]string{
 		`None`:                           `null`,
 		`True`:                           `true`,
@@ -41,7 +41,8 @@ func TestResultsOfAllTypes(t *testing.T) {
 }
 
 func TestAResultGetsItsJSONForm(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	j := job(t, execute("import datetime, decimal\nreturn [decimal.Decimal('1.50'), datetime.datetime(2030, 1, 2)]"))
 
 	outcome, _ := run(t, r, j)
@@ -52,7 +53,8 @@ func TestAResultGetsItsJSONForm(t *testing.T) {
 }
 
 func TestResultsThatAreNotJSON(t *testing.T) {
-	r, jobFor := open(t, python.Config{}), warmJobs(t)
+	t.Parallel()
+	r, jobFor := borrow(t), warmJobs(t)
 	for name, c := range map[string]struct{ body, want string }{
 		"an object":                {`return {"a": [0, object()]}`, "result.a[1]: an object is not JSON"},
 		"a complex number":         {`return {"when at": 1j}`, `result["when at"]: a complex is not JSON`},
@@ -81,7 +83,8 @@ func TestResultsThatAreNotJSON(t *testing.T) {
 
 // If only the result of a run cannot be stored, its failure is final. Its work is done, and a retry would do it twice.
 func TestOnlyAResultThatCannotBeStoredIsFinal(t *testing.T) {
-	r, jobFor := open(t, python.Config{}), warmJobs(t)
+	t.Parallel()
+	r, jobFor := borrow(t), warmJobs(t)
 	for body, final := range map[string]bool{
 		`return {1.5}`:         true,
 		`return float("nan")`:  true,
@@ -101,13 +104,15 @@ func TestOnlyAResultThatCannotBeStoredIsFinal(t *testing.T) {
 }
 
 func TestAResultWithARepeatedKeyIsRejected(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	j := job(t, execute("class D(dict):\n    def items(self): return [('a', 1), ('a', 2)]\nreturn D(a=1)"))
 	failed(t, r, j, "ResultNotJSON")
 }
 
 func TestLargeResultsAreRejected(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	for _, expression := range []string{`"x" * (256 * 1024 - 1)`, `"é" * (128 * 1024)`, `"x" * (20 * 1024 * 1024)`} {
 		err := failed(t, r, job(t, execute("return "+expression)), "ResultTooLarge")
 		if !strings.Contains(err.Message, "262144 are allowed") {
@@ -118,7 +123,8 @@ func TestLargeResultsAreRejected(t *testing.T) {
 
 // A failed run reports the type, the message and the traceback of the error, without lines of Belfry.
 func TestErrors(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	for name, c := range map[string]struct {
 		code, kind, message string
 		traceback           []string
@@ -167,7 +173,8 @@ func TestErrors(t *testing.T) {
 }
 
 func TestLongErrorsAreCut(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	err := failed(t, r, job(t, execute(`raise ValueError("é" * 1000000)`)), "ValueError")
 	if len(err.Message) > wire.MessageBytesMax || len(err.Traceback) > wire.TracebackBytesMax {
 		t.Errorf("got %d bytes of message and %d of traceback, want at most %d and %d", len(err.Message), len(err.Traceback), wire.MessageBytesMax, wire.TracebackBytesMax)
@@ -178,7 +185,8 @@ func TestLongErrorsAreCut(t *testing.T) {
 }
 
 func TestDataCannotReplaceTheCurrentUser(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	j := job(t, execute("return 1"))
 	j.Data = jsontext.Value(`{"current_user":"mallory"}`)
 	failed(t, r, j, "TypeError")

@@ -12,10 +12,12 @@ import (
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/testing/logged"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
 func TestNoRunInheritsTheTransactionOfAFailedOne(t *testing.T) {
+	t.Parallel()
 	r := openForSteps(t)
 	for _, ending := range []string{
 		"raise ValueError", "raise valstorm.Retry()", "raise valstorm.Snooze()", "raise valstorm.Fail()", "step('a', int, 'x')", "exit(3)", "return object()",
@@ -33,6 +35,7 @@ func TestNoRunInheritsTheTransactionOfAFailedOne(t *testing.T) {
 }
 
 func TestNoRunInheritsTheTransactionOfOneThatWaits(t *testing.T) {
+	t.Parallel()
 	r := openForSteps(t)
 	for name, begin := range map[string]string{
 		"SQLite":   "db = sqlite3.connect(':memory:')\ndb.execute('begin')\n",
@@ -53,6 +56,7 @@ atexit.register(print, 'exit', end='')
 `
 
 func TestAWorkerExitsAsAScriptDoes(t *testing.T) {
+	t.Parallel()
 	tellSteps(t, map[string]stepStory{
 		"the hook sees the exception in its context": {exitHandlers + execute("who.set('ann')\n1 / 0"), "hook ZeroDivisionError execute ann | exit | failed ZeroDivisionError"},
 		"also that of the top level":                 {exitHandlers + "1 / 0\n" + execute("pass"), "hook ZeroDivisionError <module> - | exit | failed ZeroDivisionError"},
@@ -68,6 +72,7 @@ func TestAWorkerExitsAsAScriptDoes(t *testing.T) {
 }
 
 func TestACanceledRunHasItsExitHandlers(t *testing.T) {
+	t.Parallel()
 	r := open(t, python.Config{StopMax: wait.Timeout, ExitMax: 2 * wait.Timeout})
 	j := job(t, exitHandlers+execute("import multiprocessing\nmultiprocessing.get_context('fork').Process(target=time.sleep, args=(999,)).start()\n"+
 		"threading.Thread(target=time.sleep, args=(999,)).start()\nprint('began')\ntime.sleep(999)"))
@@ -86,6 +91,7 @@ func TestACanceledRunHasItsExitHandlers(t *testing.T) {
 }
 
 func TestAnExitHandlerThatHangsIsKilledBeforeTheReport(t *testing.T) {
+	t.Parallel()
 	r := open(t, python.Config{ExitMax: 50 * time.Millisecond})
 	j := job(t, "import atexit, time\natexit.register(time.sleep, 999)\n"+getpid)
 	j.Fresh = true
@@ -102,6 +108,8 @@ func TestAnExitHandlerThatHangsIsKilledBeforeTheReport(t *testing.T) {
 }
 
 func TestAnIdleWorkerHasItsExitHandlers(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
 	for name, c := range map[string]struct {
 		cfg python.Config
 		end func(*python.Runtime)
@@ -133,6 +141,7 @@ func TestAnIdleWorkerHasItsExitHandlers(t *testing.T) {
 }
 
 func TestAReloadInterruptsNoRun(t *testing.T) {
+	t.Parallel()
 	r := open(t, python.Config{Env: map[string]string{"MODE": "old"}})
 	j := job(t, execute("import os, valstorm\nif kwargs: valstorm.schedule('f', after=1)\nprint(os.environ['MODE'])\nreturn os.environ['MODE']"))
 	j.Env = []string{"MODE"}

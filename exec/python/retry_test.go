@@ -5,13 +5,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
 )
 
 // Code raises Retry to say when it is tried again, and Fail if it should not be.
 func TestRetryAndFail(t *testing.T) {
-	r, jobFor := open(t, python.Config{}), warmJobs(t)
+	t.Parallel()
+	r, jobFor := borrow(t), warmJobs(t)
 	for name, c := range map[string]struct {
 		body, kind, message string
 		after               time.Duration
@@ -51,7 +51,8 @@ func TestRetryAndFail(t *testing.T) {
 
 // Code can read its max_attempts. A Retry in the last attempt says why none follows.
 func TestCodeKnowsItsLastAttempt(t *testing.T) {
-	r, jobFor := open(t, python.Config{}), warmJobs(t)
+	t.Parallel()
+	r, jobFor := borrow(t), warmJobs(t)
 	for attempts, want := range map[int]any{0: nil, 1: 1.0, 4: 4.0} {
 		j := jobFor("import valstorm; return valstorm.run.max_attempts")
 		j.MaxAttempts = attempts

@@ -13,7 +13,8 @@ import (
 )
 
 func TestGuideExample(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	j := job(t, `
 from valstorm.models import User
 
@@ -40,7 +41,8 @@ def execute(current_user: User, **kwargs):
 }
 
 func TestAsync(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	var got []int
 	completed(t, r, job(t, `
 import asyncio
@@ -58,7 +60,8 @@ async def execute(current_user, **kwargs):
 
 // A run that ends with sys.exit() or sys.exit(0) completes, as a script does.
 func TestAnExitWithStatusZeroCompletes(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	for name, code := range map[string]string{
 		"sys.exit without a status":      execute("import sys; sys.exit()"),
 		"sys.exit with status 0":         execute("import sys; sys.exit(0)"),
@@ -80,7 +83,8 @@ func TestAnExitWithStatusZeroCompletes(t *testing.T) {
 }
 
 func TestExecuteMayBeAnyCallable(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	for name, code := range map[string]string{
 		"a lambda":                           "execute = lambda current_user, **kwargs: current_user.id",
 		"an object":                          "class Job:\n    def __call__(self, current_user, **kwargs): return current_user.id\nexecute = Job()\n",
@@ -96,7 +100,8 @@ func TestExecuteMayBeAnyCallable(t *testing.T) {
 }
 
 func TestArgparseSeesNoArguments(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	j := job(t, execute("import argparse, sys\nparser = argparse.ArgumentParser()\nparser.add_argument('--days', type=int, default=7)\n"+
 		"days = parser.parse_args().days\nsys.argv.append('--days=8')\nreturn [days, len(sys.argv), sys.argv[0]]"))
 	for range 2 {
@@ -109,6 +114,7 @@ func TestArgparseSeesNoArguments(t *testing.T) {
 
 // Code sees its run, its user, its data and the variables that it names.
 func TestWhatCodeSees(t *testing.T) {
+	t.Parallel()
 	r := open(t, python.Config{Env: map[string]string{"SHOWN": "yes"}})
 	j := job(t, `
 import os, sys, datetime
@@ -139,7 +145,8 @@ def execute(current_user, **kwargs):
 }
 
 func TestOutput(t *testing.T) {
-	r, jobFor := open(t, python.Config{}), warmJobs(t)
+	t.Parallel()
+	r, jobFor := borrow(t), warmJobs(t)
 	for name, c := range map[string]struct{ body, want string }{
 		"print":                           {`print("a", 1); print(); print("b\nc")`, "stdout|a 1\nstdout|\nstdout|b\nstdout|c\n"},
 		"stderr":                          {`import sys; print("a", file=sys.stderr)`, "stderr|a\n"},
@@ -173,7 +180,8 @@ func TestOutput(t *testing.T) {
 
 // A run may replace sys.stdout. The next run in the same process has its own again.
 func TestStdoutIsRestoredAfterARun(t *testing.T) {
-	r, jobFor := open(t, python.Config{}), warmJobs(t)
+	t.Parallel()
+	r, jobFor := borrow(t), warmJobs(t)
 	for _, c := range []struct{ body, want string }{
 		{`import sys, io; sys.stdout = io.StringIO(); print("lost")`, ""},
 		{`print("back")`, "stdout|back\n"},
@@ -185,7 +193,8 @@ func TestStdoutIsRestoredAfterARun(t *testing.T) {
 }
 
 func TestOutputBeforeACrashIsKept(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	_, lines := run(t, r, job(t, execute(`import os; print("one"); os.write(1, b"two\n"); print("three", end="", flush=True); os._exit(1)`)))
 	for _, want := range []string{"one", "two", "three"} {
 		if !strings.Contains(outputText(lines), want) {
@@ -196,7 +205,8 @@ func TestOutputBeforeACrashIsKept(t *testing.T) {
 
 // The runtime passes on all output, since the end of a long one is kept, too.
 func TestAllOutputIsPassedOn(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	for name, body := range map[string]string{
 		"many lines":             `for _ in range(5 * 1024): print("x" * 1023)`,
 		"one line":               `print("x" * (5 * 1024 * 1023))`,
@@ -217,7 +227,8 @@ func TestAllOutputIsPassedOn(t *testing.T) {
 
 // A run starts when execute is called, after its module was loaded.
 func TestTheStartIsTheCallOfExecute(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	var at struct{ Loaded, Inside int64 }
 	j := job(t, `
 import time
@@ -239,7 +250,8 @@ def execute(current_user, **kwargs):
 }
 
 func TestCancel(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	outcome := r.Run(ctx, &job(t, execute("print('here')\nwhile True: pass")).RunSpec, logTo(func(wire.LogLine) { cancel() }))
 	if outcome.Kind != wire.Canceled || outcome.Started.IsZero() {

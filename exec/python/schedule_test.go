@@ -34,7 +34,8 @@ func (l *fakeLeader) schedule(_ context.Context, item wire.Item) (wire.CallbackR
 }
 
 func TestScheduleSendsTheItemToTheLeader(t *testing.T) {
-	r, l := open(t, python.Config{}), &fakeLeader{}
+	t.Parallel()
+	r, l := borrow(t), &fakeLeader{}
 	jobFor := warmJobs(t)
 	for _, c := range []struct{ call, want string }{
 		{`schedule("f", after="3d")`, `{"name":"f","function":"f","after":"3d"}`},
@@ -73,7 +74,8 @@ func TestScheduleSendsTheItemToTheLeader(t *testing.T) {
 }
 
 func TestScheduleRejectsInvalidArguments(t *testing.T) {
-	r, l := open(t, python.Config{}), &fakeLeader{}
+	t.Parallel()
+	r, l := borrow(t), &fakeLeader{}
 	jobFor := warmJobs(t)
 	for call, want := range map[string]string{
 		`schedule("f")`:                                    "TypeError: give one of at and after",
@@ -105,7 +107,8 @@ func TestScheduleRejectsInvalidArguments(t *testing.T) {
 }
 
 func TestARefusedItemRaisesAnError(t *testing.T) {
-	r, l := open(t, python.Config{}), &fakeLeader{answer: func(wire.Item) wire.CallbackResult {
+	t.Parallel()
+	r, l := borrow(t), &fakeLeader{answer: func(wire.Item) wire.CallbackResult {
 		return wire.CallbackResult{Error: &wire.CallbackError{Code: "not_found", Message: "there is no function", Field: "function"}}
 	}}
 	j := job(t, execute("import valstorm\ntry:\n    valstorm.schedule('g', after=1)\nexcept valstorm.ScheduleRefused as e:\n    return [e.code, e.field, str(e)]"))
@@ -118,7 +121,8 @@ func TestARefusedItemRaisesAnError(t *testing.T) {
 
 // Several threads of a run may schedule items at once. The worker can be used again afterwards.
 func TestThreadsMayScheduleItems(t *testing.T) {
-	r, l := open(t, python.Config{}), &fakeLeader{}
+	t.Parallel()
+	r, l := borrow(t), &fakeLeader{}
 	jobFor := warmJobs(t)
 	for range 3 {
 		l.items = nil
@@ -135,7 +139,8 @@ func TestThreadsMayScheduleItems(t *testing.T) {
 // next run.
 func TestAThreadThatStillSchedulesCostsTheWorker(t *testing.T) {
 	setting.Long(t)
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	jobFor := warmJobs(t)
 	before := pidOf(t, r, jobFor("import os; return os.getpid()"))
 	j := jobFor("import ctypes, signal, threading\nfrom valstorm import schedule\nsignal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGALRM])\n" +
@@ -174,7 +179,8 @@ func runWithLateAnswer(t *testing.T, r *python.Runtime, j *testRun, worker int) 
 
 // A forked process cannot schedule items, because it does not belong to the run.
 func TestAForkedProcessCannotSchedule(t *testing.T) {
-	r, l := open(t, python.Config{}), &fakeLeader{}
+	t.Parallel()
+	r, l := borrow(t), &fakeLeader{}
 	j := warmJobs(t)("import os, valstorm\npid = os.fork()\nif pid == 0:\n    try:\n        valstorm.schedule('f', after=1)\n    except RuntimeError:\n        os._exit(7)\n    os._exit(1)\nreturn os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1])")
 	j.Schedule = l.schedule
 	var got any
@@ -185,6 +191,8 @@ func TestAForkedProcessCannotSchedule(t *testing.T) {
 
 // A run ends at its timeout even if it waits for a leader that does not answer.
 func TestATimeoutEndsARunThatWaitsForTheLeader(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
 	r, jobFor := open(t, python.Config{StopMax: wait.Timeout}), warmJobs(t)
 	completed(t, r, jobFor("pass"), new(any)) // starts the worker, so that the timeout counts for the code alone
 	silent := func(ctx context.Context, _ wire.Item) (wire.CallbackResult, error) {
@@ -202,7 +210,8 @@ func TestATimeoutEndsARunThatWaitsForTheLeader(t *testing.T) {
 // If code writes a malformed question to its worker's channel, the run fails, and the runtime goes on.
 func TestAMalformedQuestionFailsTheRun(t *testing.T) {
 	setting.Long(t)
-	r, l := open(t, python.Config{}), &fakeLeader{}
+	t.Parallel()
+	r, l := borrow(t), &fakeLeader{}
 	j := job(t, execute("import os; os.write(4, b'{\"schedule\":[1}\\n')"))
 	j.Schedule = l.schedule
 	if err := failed(t, r, j, "WorkerCrashed"); !strings.Contains(err.Message, "not one of a worker") {
@@ -217,7 +226,8 @@ func TestAMalformedQuestionFailsTheRun(t *testing.T) {
 // that answer.
 func TestAnInterruptedScheduleCostsTheWorker(t *testing.T) {
 	setting.Long(t)
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	jobFor := warmJobs(t)
 	before := pidOf(t, r, jobFor("import os; return os.getpid()"))
 	j := jobFor("import ctypes, signal\nfrom valstorm import schedule\ndef late(*_):\n    raise ValueError\nsignal.signal(signal.SIGALRM, late)\n" +

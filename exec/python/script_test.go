@@ -18,8 +18,9 @@ import (
 // of that.
 func TestAScriptWithAnEmptyExecuteGetsAWarning(t *testing.T) {
 	setting.Long(t)
+	t.Parallel()
 	const empty = "def execute(current_user, **kwargs): pass\n"
-	r := open(t, python.Config{})
+	r := borrow(t)
 	for name, c := range map[string]struct {
 		code  string
 		warns bool
@@ -44,6 +45,7 @@ func TestAScriptWithAnEmptyExecuteGetsAWarning(t *testing.T) {
 // A function can run scripts of the machine in the two ways that the guide shows.
 func TestFunctionsRunScriptsOfTheMachine(t *testing.T) {
 	setting.Long(t)
+	t.Parallel()
 	dir, err := os.MkdirTemp("", "belfry-scripts-")
 	if err != nil {
 		t.Fatal(err)
@@ -78,6 +80,7 @@ func TestFunctionsRunScriptsOfTheMachine(t *testing.T) {
 // Python's error for a failed program has only its command and exit status. So lists would show the same for all
 // failures of a script.
 func TestTheErrorOfAFailedProgramBeginsWithWhatItSaid(t *testing.T) {
+	t.Parallel()
 	r := open(t, python.Config{Secrets: map[string]string{"TOKEN": "hunter2-xyzzy"}})
 	jobFor := warmJobs(t)
 	for name, c := range map[string]struct{ body, want string }{
@@ -100,7 +103,9 @@ func TestTheErrorOfAFailedProgramBeginsWithWhatItSaid(t *testing.T) {
 
 // The exit status of a script says as little as that of a program.
 func TestTheErrorOfAFailedScriptBeginsWithWhatItSaid(t *testing.T) {
-	r, jobFor := open(t, python.Config{}), warmJobs(t)
+	setting.Long(t)
+	t.Parallel()
+	r, jobFor := borrow(t), warmJobs(t)
 	for name, c := range map[string]struct{ body, want string }{
 		"a script that prints the reason":      {"print('no mail server', file=sys.stderr); print('ends'); sys.exit(1)", "no mail server (exit status 1)"},
 		"a script that logs the reason":        {"logging.error('no mail server'); sys.exit(2)", "ERROR root: no mail server (exit status 2)"},

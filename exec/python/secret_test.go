@@ -14,6 +14,7 @@ import (
 
 // Secrets are masked in output and errors, in whatever way the code encodes them.
 func TestSecretsAreConcealed(t *testing.T) {
+	t.Parallel()
 	const key = `p%C3 "ü`
 	r := open(t, python.Config{Secrets: map[string]string{
 		"TOKEN": "hunter2-xyzzy", "ODD": key + `\o'&<b>`, "LINES": "line one\nline two", "FOLDED": `begin key\nmiddle+/key\nend key`,
@@ -70,6 +71,7 @@ func TestSecretsAreConcealed(t *testing.T) {
 // Belfry cuts the middle of a long message. If the cut divides a secret, both parts are masked.
 func TestASecretAtACutIsMasked(t *testing.T) {
 	setting.Long(t)
+	t.Parallel()
 	r := open(t, python.Config{Secrets: map[string]string{"TOKEN": "hunter2-xyzzy"}})
 	jobFor := warmJobs(t)
 	for before := range 14 {
@@ -84,6 +86,7 @@ func TestASecretAtACutIsMasked(t *testing.T) {
 // Belfry never changes results and scheduled items. If they hold a secret, the output warns of it.
 func TestSecretsAreLeftInResultsAndItems(t *testing.T) {
 	setting.Long(t)
+	t.Parallel()
 	r, o := open(t, python.Config{
 		Env:     map[string]string{"FEATURE": "true", "REGION": "north"},
 		Secrets: map[string]string{"DOMAIN": "acme", "TOKEN": `hunter"2`, "DEBUG": "true"},
@@ -116,7 +119,8 @@ func TestSecretsAreLeftInResultsAndItems(t *testing.T) {
 }
 
 func TestAMissingVariableIsNamed(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	j := job(t, execute("return 1"))
 	j.Env = []string{"NOT_GIVEN"}
 	if err := failed(t, r, j, "VariableMissing"); !strings.Contains(err.Message, "NOT_GIVEN") {
@@ -126,6 +130,7 @@ func TestAMissingVariableIsNamed(t *testing.T) {
 
 // If code reads a variable that its function does not name, the error says how to get it.
 func TestAnUnnamedVariableIsExplained(t *testing.T) {
+	t.Parallel()
 	r, jobFor := open(t, python.Config{Env: map[string]string{"MODE": "fast"}}), warmJobs(t)
 	if err := failed(t, r, jobFor("import os; os.environ['MODE']"), "KeyError"); !strings.Contains(err.Message, "--env MODE") {
 		t.Errorf("got error %q, want the hint --env MODE", err.Message)

@@ -14,8 +14,8 @@ import (
 	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/exec"
-	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -86,7 +86,7 @@ def execute(current_user, body=""):
 // A busy machine may break a series up. So it tries until the runtime has reserved runs and reached the one at the place together.
 func inSeries(t *testing.T, together int, change func(*queue), bodies ...string) (q *queue) {
 	t.Helper()
-	r := open(t, python.Config{})
+	r := borrow(t)
 	wait.Until(t, "the runs share a series", func() bool {
 		for range 20 {
 			completed(t, r, job(t, seriesCode), new(any))
@@ -195,6 +195,7 @@ func TestRunsBehindASlowOneAreTakenBackAndBeginOnce(t *testing.T) {
 }
 
 func TestOneRunOfASeriesEndsBadly(t *testing.T) {
+	setting.Long(t)
 	for name, test := range map[string]struct {
 		body string
 		want wire.OutcomeKind
@@ -231,6 +232,7 @@ func TestACancelHitsNoLaterRunOfASeries(t *testing.T) {
 
 // After an unknown message, the runtime cannot know how far the worker came.
 func TestRunsThatMayHaveBegunInAKilledWorkerAreLost(t *testing.T) {
+	setting.Long(t)
 	q := inSeries(t, 2, func(q *queue) { q.onNext = func(wire.Outcome) { time.Sleep(2 * time.Millisecond) } }, "", `os.write(4, b"no message\n")`, "")
 	q.wantKinds(t, wire.Completed, wire.Failed, wire.Lost)
 	if e := q.runs[2].outcome.Error; e == nil || !strings.Contains(e.Message, "another run") {

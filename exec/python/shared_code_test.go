@@ -9,6 +9,7 @@ import (
 
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // shop is a package with a relative import, a folder without __init__.py, and data.
@@ -29,7 +30,7 @@ func withFiles(t *testing.T, code string, files map[string]string) *testRun {
 }
 
 func inEachLevel(t *testing.T, test func(*testing.T, *python.Runtime)) {
-	probe := open(t, python.Config{})
+	probe := borrow(t)
 	for _, level := range []python.Level{python.LevelNone, python.LevelProcess, python.LevelRestricted, python.LevelIsolated} {
 		if offers(probe, level) {
 			t.Run(string(level), func(t *testing.T) { test(t, open(t, python.Config{Sandbox: level})) })
@@ -38,6 +39,7 @@ func inEachLevel(t *testing.T, test func(*testing.T, *python.Runtime)) {
 }
 
 func TestFilesInEachSandbox(t *testing.T) {
+	setting.Long(t)
 	inEachLevel(t, func(t *testing.T, r *python.Runtime) {
 		t.Run("the code imports them and stays warm", func(t *testing.T) {
 			j := withFiles(t, "import pathlib, shop, worker\nruns = []\n"+execute(`from shop.more import prices
@@ -88,7 +90,8 @@ return [shop.greet(1), prices.TEA, worker.OWN, (pathlib.Path(__file__).parent / 
 
 // A restored stream may have other files with the same version.
 func TestAWorkerServesOnlyItsOwnFiles(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	for _, want := range []int{1, 2, 1} {
 		var got int
 		if completed(t, r, withFiles(t, "from price import TEA\n"+execute("return TEA"), map[string]string{"price.py": fmt.Sprint("TEA = ", want)}), &got); got != want {
@@ -98,20 +101,23 @@ func TestAWorkerServesOnlyItsOwnFiles(t *testing.T) {
 }
 
 func TestATracebackShowsFilesAsTheProjectNamesThem(t *testing.T) {
-	trace := failed(t, open(t, python.Config{}), withFiles(t, "import shop\n"+execute("shop.greet(0)"), shop()), "ZeroDivisionError").Traceback
+	t.Parallel()
+	trace := failed(t, borrow(t), withFiles(t, "import shop\n"+execute("shop.greet(0)"), shop()), "ZeroDivisionError").Traceback
 	if want := "  File \"shop/texts.py\", line 3, in greet\n    return (files('shop') / 'greeting.txt').read_text() + str(1 // n)\n"; !strings.Contains(trace, want) {
 		t.Errorf("got\n%s\nwant it to have\n%s", trace, want)
 	}
 }
 
 func TestATracebackMayBeginInAFile(t *testing.T) {
+	t.Parallel()
 	j := withFiles(t, "from main import execute\n", map[string]string{"main.py": execute("1 // 0")})
-	if trace := failed(t, open(t, python.Config{}), j, "ZeroDivisionError").Traceback; !strings.Contains(trace, "last):\n  File \"main.py\", line 2") {
+	if trace := failed(t, borrow(t), j, "ZeroDivisionError").Traceback; !strings.Contains(trace, "last):\n  File \"main.py\", line 2") {
 		t.Errorf("got\n%s", trace)
 	}
 }
 
 func TestTheCheckKnowsFiles(t *testing.T) {
+	t.Parallel()
 	const clock = "time.time() gives another value each time the run resumes: use valstorm.now()"
 	r := open(t, python.Config{})
 	for name, c := range map[string]struct {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // sharedJob returns an attempt of a shared function. All of them have the module app.
@@ -23,6 +24,8 @@ func sharedJob(t *testing.T, name, user, code string) *testRun {
 }
 
 func TestSharedFunctionsHaveTheirOwnModulesAndCommonImports(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
 	code := "import app, pickle, valstorm\nown = []\nvalstorm.before_run(lambda: own.append(1))\nclass Order: pass\n" +
 		execute("pickle.dumps(Order())\nprint(valstorm.run.function)\nreturn [current_user.id, len(own), len(app.runs)]")
 
@@ -39,6 +42,7 @@ func TestSharedFunctionsHaveTheirOwnModulesAndCommonImports(t *testing.T) {
 }
 
 func TestWhatKeepsSharedFunctionsApart(t *testing.T) {
+	t.Parallel()
 	r := open(t, python.Config{Env: map[string]string{"A": "1", "B": "2"}})
 	first := sharedJob(t, "first", "ann", getpid)
 	first.Env = []string{"A", "B"}
@@ -65,7 +69,8 @@ func TestWhatKeepsSharedFunctionsApart(t *testing.T) {
 }
 
 func TestASharedWorkerHasOneVersionOfAFunction(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	version := func(n int) *testRun {
 		j := sharedJob(t, "a", "ann", fmt.Sprintf("import app\napp.names.add(%d)\n", n)+execute("return list(app.names)"))
 		j.Version = n
@@ -79,7 +84,8 @@ func TestASharedWorkerHasOneVersionOfAFunction(t *testing.T) {
 }
 
 func TestAFunctionThatCannotLoadBesideAnotherGetsANewWorker(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	code := "import app\nassert not app.names, 'duplicate metric'\napp.names.add('sent')\n" + execute("return 1")
 
 	wantRun(t, r, sharedJob(t, "a", "ann", code), "1", wire.ColdFirst)
@@ -90,7 +96,8 @@ func TestAFunctionThatCannotLoadBesideAnotherGetsANewWorker(t *testing.T) {
 }
 
 func TestAHalfFullSharedWorkerTakesNoFurtherFunction(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	worker := func(name string) int {
 		j := sharedJob(t, name, "ann", "model = b'x' * (80 << 20)\n"+getpid)
 		j.MemoryLimit = 128 << 20
@@ -103,7 +110,8 @@ func TestAHalfFullSharedWorkerTakesNoFurtherFunction(t *testing.T) {
 }
 
 func TestTheSeedOfASharedFunctionIsItsOwn(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	draw := func(name, top string) (n float64) {
 		completed(t, r, sharedJob(t, name, "ann", "import random\n"+top+execute("return random.random()")), &n)
 		return n
@@ -117,7 +125,8 @@ func TestTheSeedOfASharedFunctionIsItsOwn(t *testing.T) {
 }
 
 func TestEachRunOfASharedWorkerHasItsOwnTimeout(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	quick := sharedJob(t, "quick", "ann", execute("return 1"))
 	slow := sharedJob(t, "slow", "bob", execute("import time; time.sleep(999)"))
 	slow.TimeoutMS = 100

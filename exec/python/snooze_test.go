@@ -4,12 +4,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
 )
 
 func TestSnooze(t *testing.T) {
-	r, jobFor := open(t, python.Config{}), warmJobs(t)
+	t.Parallel()
+	r, jobFor := borrow(t), warmJobs(t)
 	for _, c := range []struct {
 		arguments, error string
 		afterMS          int64
@@ -34,6 +34,7 @@ func TestSnooze(t *testing.T) {
 }
 
 func TestSnoozeInSteps(t *testing.T) {
+	t.Parallel()
 	r := openForSteps(t)
 	const code = `import asyncio
 def busy(): raise valstorm.Snooze(after=5)

@@ -15,6 +15,7 @@ import (
 	"github.com/belfryhq/belfry/exec"
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // lasting is a run with steps. It stores them as the leader does.
@@ -127,6 +128,7 @@ func tellSteps(t *testing.T, stories map[string]stepStory) {
 }
 
 func TestARunGoesOnWhereItWas(t *testing.T) {
+	t.Parallel()
 	const catch = "\nexcept valstorm.StepFailed as e:\n    return [e.step, e.type, e.message]"
 	tellSteps(t, map[string]stepStory{
 		"a finished step never runs again": {"done = []\nstep('a', done.append, 1)\nprint(done)\nsleep(1)\nreturn done", "[1] | waiting sleep | completed []"},
@@ -157,6 +159,7 @@ func TestARunGoesOnWhereItWas(t *testing.T) {
 }
 
 func TestThreadsHaveSteps(t *testing.T) {
+	t.Parallel()
 	const pool = "from concurrent.futures import ThreadPoolExecutor\nimport threading\nboth = threading.Barrier(2)\nwith ThreadPoolExecutor(2) as pool:\n    "
 	tellSteps(t, map[string]stepStory{
 		"they are found by name": {
@@ -174,6 +177,7 @@ func TestThreadsHaveSteps(t *testing.T) {
 }
 
 func TestAStepInAThreadOfAStepFailsTheOuterOne(t *testing.T) {
+	t.Parallel()
 	const head = "from concurrent.futures import ThreadPoolExecutor\nimport threading\ninner = lambda n: step(f'inner {n}', lambda: 1 / n)\n"
 	const failed = "failed ZeroDivisionError in outer | failed StepFailed"
 	tellSteps(t, map[string]stepStory{
@@ -190,6 +194,7 @@ func TestAStepInAThreadOfAStepFailsTheOuterOne(t *testing.T) {
 }
 
 func TestAnItemNamesItsStep(t *testing.T) {
+	t.Parallel()
 	const mail = "mail = lambda: valstorm.schedule('mail', after='1d').id\n"
 	tellSteps(t, map[string]stepStory{
 		"each step has its own names": {mail + "step('a', mail)\nstep('a', mail)", "item a/mail false | item a#2/mail false | completed null"},
@@ -202,6 +207,8 @@ func TestAnItemNamesItsStep(t *testing.T) {
 }
 
 func TestEachPythonHasTheSameOrderOfASet(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
 	const code = "return step('a', list, set('abcdefghijklmnopqrstuvwxyz'))"
 	first, second := newLasting(t, openForSteps(t), code).finish(), newLasting(t, openForSteps(t), code).finish()
 	if first != second || !strings.HasPrefix(first, "completed") {
@@ -210,6 +217,7 @@ func TestEachPythonHasTheSameOrderOfASet(t *testing.T) {
 }
 
 func TestAnExecutorThatStopsBeginsNoStep(t *testing.T) {
+	t.Parallel()
 	r := openForSteps(t)
 	for name, c := range map[string]stepStory{
 		"it ends the step in progress": {"step('a', print, 'a')\nstep('b', print, 'b')", "a | handed_back | b | completed null"},
@@ -238,6 +246,7 @@ func TestAnExecutorThatStopsBeginsNoStep(t *testing.T) {
 }
 
 func TestAWaitRunsNoFinally(t *testing.T) {
+	t.Parallel()
 	const once, lock = "waiting sleep | released | completed null", "def lock():\n    try:\n        yield\n    finally:\n        print('released')\n"
 	tellSteps(t, map[string]stepStory{
 		"finally":                    {"try:\n    sleep(1)\nfinally:\n    print('released')", once},
@@ -256,6 +265,7 @@ func TestAWaitRunsNoFinally(t *testing.T) {
 }
 
 func TestAWaitOutsideOfATryKeepsTheProcess(t *testing.T) {
+	t.Parallel()
 	l := newLasting(t, openForSteps(t), "first = step('pid', os.getpid)\nfor _ in range(2):\n    sleep(1)\nreturn first == os.getpid()")
 	if got := l.finish(); got != "waiting sleep | waiting sleep#2 | completed true" {
 		t.Error(got)
@@ -263,6 +273,7 @@ func TestAWaitOutsideOfATryKeepsTheProcess(t *testing.T) {
 }
 
 func TestReplayDiffersNamesBothSteps(t *testing.T) {
+	t.Parallel()
 	r := openForSteps(t)
 	for code, want := range map[string]string{
 		"step('b', print, 'ran')": `had step "a" here, and now the code comes to step "b"`,
@@ -280,6 +291,7 @@ func TestReplayDiffersNamesBothSteps(t *testing.T) {
 }
 
 func TestAWaitSaysWhatItIsFor(t *testing.T) {
+	t.Parallel()
 	r, jobFor := openForSteps(t), warmJobs(t)
 	for call, want := range map[string]string{
 		`sleep("1d2h")`: "sleep sleep 93600000ms []", `sleep(0.0001)`: "sleep sleep 1ms []", `sleep(-1)`: "sleep sleep 0ms []",
@@ -316,6 +328,7 @@ func TestAWaitSaysWhatItIsFor(t *testing.T) {
 }
 
 func TestSignalsAndCallsReachTheCode(t *testing.T) {
+	t.Parallel()
 	l := newLasting(t, openForSteps(t), "s = valstorm.wait_for('yes')\nprint(bool(s), s.name, s.data, s.user, s.time.year)\n"+
 		"try:\n    valstorm.call_each('f', [{'n': 0}, {'n': 1}])\nexcept valstorm.CallsFailed as e:\n    return [e.results, [x and x.type for x in e.errors]]")
 	l.store(wire.Step{Name: "wait for yes", Kind: "wait_for", Result: jsontext.Value(`{"name":"yes","data":null,"user":"ann","time":"2026-03-01T12:00:00.000Z"}`)})
@@ -329,6 +342,7 @@ func TestSignalsAndCallsReachTheCode(t *testing.T) {
 }
 
 func TestASignalEqualsItsName(t *testing.T) {
+	t.Parallel()
 	l := newLasting(t, openForSteps(t), "s, again = valstorm.wait_for('yes'), valstorm.wait_for('yes')\n"+
 		"return [all([s == 'yes', 'yes' == s, s != 'no', s in ['yes'], s in ('yes',), s in {'yes'}, 'yes' in {s}, s == s]), any([s != 'yes', s == 'no', s in {'no'}, s == None, s == again])]")
 	for _, name := range []string{"wait for yes", "wait for yes#2"} {
@@ -338,12 +352,14 @@ func TestASignalEqualsItsName(t *testing.T) {
 }
 
 func TestResultsOfCallsAreNotHandedToAnotherList(t *testing.T) {
+	t.Parallel()
 	l := newLasting(t, openForSteps(t), "valstorm.call_each('f', [{'n': 0}, {'n': 1}])")
 	l.store(wire.Step{Name: "f", Kind: "call_each", Result: jsontext.Value(`[7,8,9]`)})
 	l.want("failed ReplayDiffers")
 }
 
 func TestRetryAndFailWorkWithinAStep(t *testing.T) {
+	t.Parallel()
 	l := newLasting(t, openForSteps(t), "def a():\n    raise valstorm.Retry(after='1m') if valstorm.run.attempt == 1 else valstorm.Fail('no')\nstep('a', a)")
 	if o := l.want("failed Retry in a"); o.Final || o.RetryAfterMS != 60_000 {
 		t.Errorf("got %+v, want another try after a minute", o)
@@ -356,6 +372,7 @@ func TestRetryAndFailWorkWithinAStep(t *testing.T) {
 }
 
 func TestAStepHasItsOutputWithoutSecrets(t *testing.T) {
+	t.Parallel()
 	l := newLasting(t, openForSteps(t), "token = os.environ['TOKEN']\nprint('outside')\nstep('a', lambda: print(token) or token)\nstep('b', lambda: print(token) or int(token))")
 	l.Env = []string{"TOKEN"}
 	o := l.want(`outside | *** | WARNING belfry: the result of the step "a" contains the value of TOKEN and is stored with it: leave out what is secret | *** | failed ValueError in b`)
@@ -365,6 +382,8 @@ func TestAStepHasItsOutputWithoutSecrets(t *testing.T) {
 }
 
 func TestTheTimeoutCountsForEachStep(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
 	r := openForSteps(t)
 	t.Run("not while it is stored, and anew after it", func(t *testing.T) {
 		l := newLasting(t, r, "sleep(1)\nbefore = valstorm.run.deadline\nstep('a', int)\nprint((valstorm.run.deadline - before).total_seconds() >= 1)\nstep('b', time.sleep, 60)")
@@ -383,6 +402,7 @@ func TestTheTimeoutCountsForEachStep(t *testing.T) {
 }
 
 func TestACancelEndsARunWhileItsStepIsStored(t *testing.T) {
+	t.Parallel()
 	l := newLasting(t, openForSteps(t), "step('a', int)\nstep('b', print, 'ran')")
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()

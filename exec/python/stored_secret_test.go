@@ -9,6 +9,7 @@ import (
 )
 
 func TestWarmWorkersGetTheNewValueOfAStoredSecret(t *testing.T) {
+	t.Parallel()
 	r := open(t, python.Config{})
 
 	for _, shared := range []bool{false, true} {
@@ -29,6 +30,7 @@ func TestWarmWorkersGetTheNewValueOfAStoredSecret(t *testing.T) {
 }
 
 func TestTheExecutorsVariablesWinOverStoredSecrets(t *testing.T) {
+	t.Parallel()
 	r := open(t, python.Config{Env: map[string]string{"A": "a"}, Secrets: map[string]string{"B": "b"}})
 	j := job(t, execute("import os\nreturn os.environ['A'] + os.environ['B']"))
 	j.Env = []string{"A", "B"}
@@ -43,7 +45,8 @@ func TestTheExecutorsVariablesWinOverStoredSecrets(t *testing.T) {
 }
 
 func TestAResultKeepsAllButItsStoredSecrets(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	j := job(t, execute("import os, urllib.parse\nreturn eval(kwargs['code'], dict(os.environ, quote=urllib.parse.quote))"))
 	j.Env = []string{"KEY", "PIN", "MODE"}
 	j.Secrets = []wire.Secret{{Name: "KEY", Value: "a \"long\"\nkey é"}, {Name: "PIN", Value: "12345678"}, {Name: "MODE", Value: "prod"}}
@@ -62,7 +65,8 @@ func TestAResultKeepsAllButItsStoredSecrets(t *testing.T) {
 }
 
 func TestAResultKeepsSettingsAndLosesCredentials(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 
 	for _, c := range []struct{ name, value, code, want string }{
 		{"APP_ENV", "production", "v", `"production"`},

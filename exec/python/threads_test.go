@@ -29,6 +29,7 @@ def send(*call, **options):
 `
 
 func TestABackgroundThreadBelongsToNoLaterRun(t *testing.T) {
+	t.Parallel()
 	log, logger := logged.New()
 	r := open(t, python.Config{Sandbox: python.LevelProcess, Logger: logger, Secrets: map[string]string{"TOKEN": "hunter2"}})
 	j := job(t, library(t, sender)+"import lib, valstorm\n"+execute(`lib.send(print, 'hunter2', end='')
@@ -49,6 +50,7 @@ if kwargs: lib.send(valstorm.schedule, 'f', after=1)`))
 }
 
 func TestWhichThreadsKeepTheWorkerWarm(t *testing.T) {
+	t.Parallel()
 	r := open(t, python.Config{Sandbox: python.LevelProcess})
 	const pool = "from concurrent.futures import ThreadPoolExecutor\npool = ThreadPoolExecutor(1)\n"
 	const listener = "import logging.handlers as h, logging, queue\nrecords = queue.Queue()\nlogging.root.handlers = [h.QueueHandler(records)]\n" +
@@ -78,6 +80,7 @@ func TestWhichThreadsKeepTheWorkerWarm(t *testing.T) {
 }
 
 func TestAWaitKeepsAWorkerWithABackgroundThread(t *testing.T) {
+	t.Parallel()
 	r := open(t, python.Config{Sandbox: python.LevelProcess})
 	l := newLasting(t, r, library(t, sender)+"import lib\n"+execute("lib.send(int)\nfirst = step('pid', os.getpid)\nsleep(1)\nreturn first == os.getpid()"))
 	if got := l.finish(); got != "waiting sleep | completed true" {
@@ -87,6 +90,7 @@ func TestAWaitKeepsAWorkerWithABackgroundThread(t *testing.T) {
 
 // gevent's monkey patch replaces get_ident, and gives the main thread its new number.
 func TestTheMainThreadWaitsUnderAnotherNumber(t *testing.T) {
+	t.Parallel()
 	tellSteps(t, map[string]stepStory{"patched": {
 		"import threading\nthreading._active[1] = threading.current_thread()\nthreading.get_ident = lambda: 1\n" + execute("sleep(1)"),
 		"waiting sleep | completed null",

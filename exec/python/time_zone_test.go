@@ -3,13 +3,12 @@ package python_test
 import (
 	"testing"
 	"time"
-
-	"github.com/belfryhq/belfry/exec/python"
 )
 
 // Code that runs again learns when the first run was due. For other runs, this is when they are due themselves.
 func TestCodeKnowsWhenTheFirstRunWasDue(t *testing.T) {
-	r, jobFor := open(t, python.Config{}), warmJobs(t)
+	t.Parallel()
+	r, jobFor := borrow(t), warmJobs(t)
 	for first, want := range map[time.Time]string{
 		{}: "2026-03-01 12:00",
 		time.Date(2026, 2, 27, 0, 5, 0, 0, time.UTC): "2026-02-27 00:05",
@@ -27,7 +26,8 @@ return valstorm.run.first_scheduled_for.strftime("%Y-%m-%d %H:%M")`)
 // Code can read the time zone of its trigger, and use it with zoneinfo. Its own clocks stay in UTC. Other runs, and the
 // nodes of earlier releases, send no zone.
 func TestCodeKnowsTheTimeZoneOfItsTrigger(t *testing.T) {
-	r, jobFor := open(t, python.Config{}), warmJobs(t)
+	t.Parallel()
+	r, jobFor := borrow(t), warmJobs(t)
 	for zone, want := range map[string][3]string{
 		"":                 {"UTC", "2026-03-01 12:00", "UTC"},
 		"Asia/Kolkata":     {"Asia/Kolkata", "2026-03-01 17:30", "UTC"},

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
 )
 
@@ -55,7 +54,8 @@ print('Bob')
 // Each line is in the output of the run that wrote it, even if the code did not flush it. This holds for the first run
 // of a worker and for later ones.
 func TestUnflushedOutputIsInItsOwnRun(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	for name, code := range unflushed {
 		t.Run(name, func(t *testing.T) {
 			if strings.Contains(code, "libstdc++") {
@@ -80,7 +80,8 @@ func TestUnflushedOutputIsInItsOwnRun(t *testing.T) {
 
 // faulthandler prints the stack after a time, in a thread of its own that Python does not count.
 func TestATracebackThatComesLaterIsNotPrinted(t *testing.T) {
-	r, jobFor := open(t, python.Config{}), warmJobs(t)
+	t.Parallel()
+	r, jobFor := borrow(t), warmJobs(t)
 	run(t, r, jobFor("import faulthandler; faulthandler.dump_traceback_later(0.2)"))
 	if _, lines := run(t, r, jobFor("import time; time.sleep(0.5)")); len(lines) > 0 {
 		t.Errorf("the next run's output is %q, want none", outputText(lines))
@@ -89,7 +90,8 @@ func TestATracebackThatComesLaterIsNotPrinted(t *testing.T) {
 
 // A run that writes nothing of this kind, or that writes to sys.__stdout__ or the stdout of C, keeps its worker.
 func TestFlushedOutputKeepsTheWorker(t *testing.T) {
-	r, jobFor := open(t, python.Config{}), warmJobs(t)
+	t.Parallel()
+	r, jobFor := borrow(t), warmJobs(t)
 	pid := jobFor("import os; return os.getpid()")
 	before := pidOf(t, r, pid)
 	for _, body := range []string{

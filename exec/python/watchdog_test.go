@@ -19,7 +19,8 @@ import (
 
 func TestTheMemoryLimitIsTheResidentMemoryOfEachProcess(t *testing.T) {
 	setting.Long(t)
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	const imports = "import mmap, os, subprocess, threading, time\n"
 	const forks = "for _ in range(3):\n    if os.fork() == 0: break\n"
 	const fill = "kept = b'x' * (40 << 20)\n"
@@ -51,11 +52,13 @@ func TestTheMemoryLimitIsTheResidentMemoryOfEachProcess(t *testing.T) {
 }
 
 func TestTheKernelKillsWorkersFirstWhenMemoryIsShort(t *testing.T) {
-	wantRun(t, open(t, python.Config{}), job(t, execute("return int(open('/proc/self/oom_score_adj').read())")), "1000", wire.ColdFirst)
+	t.Parallel()
+	wantRun(t, borrow(t), job(t, execute("return int(open('/proc/self/oom_score_adj').read())")), "1000", wire.ColdFirst)
 }
 
 func TestAnErrorNamesTheLimitThatCausedIt(t *testing.T) {
-	r := open(t, python.Config{})
+	t.Parallel()
+	r := borrow(t)
 	for name, c := range map[string]struct{ body, limit string }{
 		"wrapped by a library": {"try: [open('/dev/null') for _ in range(999)]\nexcept OSError as e: raise ValueError('no data') from e", "file_limit"},
 		"of a program":         {"import subprocess\nsubprocess.run(['head', '-c', '2000000', '/dev/zero'], stdout=open('x', 'w'), check=True)", "file_size_limit"},

@@ -6,3 +6,10 @@ import measure "github.com/belfryhq/belfry/exec/internal/resources"
 func (r *Runtime) FakeFreeMemory(free func() int64) {
 	r.memory.read = func() measure.Memory { return measure.Memory{Total: 1 << 30, Headroom: free()} }
 }
+
+// ForgetWorkers ends all workers of an idle runtime with the default Config, so that it is like a new one.
+func (r *Runtime) ForgetWorkers() {
+	r.pool.evict()
+	r.pool.exiting.Wait()
+	r.pool.census = newCensus()
+}
