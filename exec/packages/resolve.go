@@ -26,6 +26,11 @@ environments = ["sys_platform != 'win32' and os_name != 'nt'"]
 // warningForm matches the warnings of uv that concern the author of a function.
 var warningForm = regexp.MustCompile("(?m)^warning: (.*(?:does not have an extra named `.*`|is yanked))")
 
+// undatedForm matches what uv prints if exclude-newer rules out a file for want of its upload time.
+var undatedForm = regexp.MustCompile(`is missing an upload date|has no publish time`)
+
+var errUndated = errors.New("the index has no upload times")
+
 // Resolve returns a lock with the versions that uv pip install would choose on this machine. The lock also serves other systems
 // and Pythons, as far as the index has their dependencies.
 func (in *Installer) Resolve(ctx context.Context, r wire.Resolve) (string, error) {
@@ -43,6 +48,11 @@ func (in *Installer) Resolve(ctx context.Context, r wire.Resolve) (string, error
 
 	old := preferred(r)
 	local, err := s.compile(ctx, old, nil, requirementsFile, "--refresh")
+	undated := errors.Is(err, errUndated)
+	if undated {
+		s.args = slices.DeleteFunc(s.args, func(arg string) bool { return strings.HasPrefix(arg, "--exclude-newer=") })
+		local, err = s.compile(ctx, old, nil, requirementsFile, "--refresh")
+	}
 	if err != nil {
 		return "", err
 	}
@@ -64,6 +74,9 @@ func (in *Installer) Resolve(ctx context.Context, r wire.Resolve) (string, error
 	}
 	if in.index.directory != "" && len(lock.Values(r.Options, "exclude-newer")) > 0 {
 		made.Warnings = append(made.Warnings, "tool.uv.exclude-newer has no effect, as a directory of wheels has no upload times")
+	}
+	if undated {
+		made.Warnings = append(made.Warnings, "tool.uv.exclude-newer has no effect, as "+errUndated.Error())
 	}
 	return made.String(), nil
 }

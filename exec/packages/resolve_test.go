@@ -116,6 +116,16 @@ func TestOptionsChooseTheVersions(t *testing.T) {
 	wantParts(t, resolve(t, in, "", "app[fast]"), "# Warning: ", "extra named `fast`")
 }
 
+func TestExcludeNewerOnlyWarnsOnAnIndexWithoutUploadTimes(t *testing.T) {
+	t.Parallel()
+	in := installer(t, packages.Config{Index: wheels.New(t, greet).URL})
+
+	text, err := in.Resolve(t.Context(), wire.Resolve{Dependencies: []string{"greet"}, Options: []string{"exclude-newer=2020-01-01"}, Python: "3.9"})
+
+	must(t, err)
+	wantParts(t, text, "greet==1.0", "# Warning: tool.uv.exclude-newer has no effect")
+}
+
 func TestATrialFindsWhatALockLeavesOut(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()

@@ -95,6 +95,8 @@ func (in *Installer) report(ctx context.Context, dir string, env []string, progr
 	case strings.HasPrefix(printed.String(), "error: unexpected argument"):
 		reason, _, _ := strings.Cut(printed.String(), "\n")
 		return "", fmt.Errorf("%w (%s)", errOldUV, in.oneLine(reason))
+	case undatedForm.Match(printed.Bytes()):
+		return "", fmt.Errorf("%w: %s", errUndated, in.oneLine(printed.String()))
 	}
 	return "", errors.New(in.oneLine(printed.String()))
 }
