@@ -7,7 +7,7 @@ func (r *Runtime) FakeFreeMemory(free func() int64) {
 	r.memory.read = func() measure.Memory { return measure.Memory{Total: 1 << 30, Headroom: free()} }
 }
 
-// ForgetWorkers ends all workers of an idle runtime with the default Config, so that it is like a new one.
+// ForgetWorkers ends all workers of an idle runtime, so that it is like a new one.
 func (r *Runtime) ForgetWorkers() {
 	r.pool.evict()
 	r.pool.exiting.Wait()

@@ -37,7 +37,7 @@ func open(t *testing.T, cfg python.Config) *python.Runtime {
 // spare has the runtimes that no test has borrowed at the moment.
 var spare = make(chan *python.Runtime, 16)
 
-// borrow returns a runtime with the default Config and without workers, which later tests use again. Starting Python takes
+// borrow returns a runtime with the secret TOKEN and without workers, which later tests use again. Starting Python takes
 // longer than most tests. A test that closes the runtime, checks code or harms the parent process calls open instead.
 func borrow(t *testing.T) (r *python.Runtime) {
 	t.Helper()
@@ -45,7 +45,7 @@ func borrow(t *testing.T) (r *python.Runtime) {
 	case r = <-spare:
 	default:
 		var err error
-		r, err = python.New(python.Config{})
+		r, err = python.New(python.Config{Secrets: map[string]string{"TOKEN": "hunter2-xyzzy"}})
 		if err != nil {
 			t.Fatal(err)
 		}

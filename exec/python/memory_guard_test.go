@@ -34,7 +34,7 @@ func runToPause(t *testing.T, r *python.Runtime, body string) (resume func() wir
 	stops := make(chan wire.Outcome, 2)
 	resumed := make(chan struct{}, 1)
 
-	j := job(t, "import os, time, valstorm\ndef pause(): valstorm.schedule('f', after=1)\n"+execute(body))
+	j := job(t, "import os, time, valstorm\ndef pause(): valstorm.schedule('f', after=1, name=os.urandom(8).hex())\n"+execute(body))
 	j.Function += body
 	j.Schedule = func(ctx context.Context, _ wire.Item) (wire.CallbackResult, error) {
 		stops <- wire.Outcome{}

@@ -29,7 +29,7 @@ type lasting struct {
 
 // openForSteps returns a runtime. Versions of Python differ in how they note a try, so run "make pythons", too.
 func openForSteps(t *testing.T) *python.Runtime {
-	return open(t, python.Config{Secrets: map[string]string{"TOKEN": "hunter2-xyzzy"}})
+	return borrow(t)
 }
 
 // newLasting makes a run of some code, or of the body of execute.
