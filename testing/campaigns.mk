@@ -13,7 +13,7 @@ pythons: ## run the tests of the Python runtime with each installed version of P
 	@for name in $(PYTHONS); do \
 		python=$$($$name -c 'import sys; print(sys.executable)' 2>/dev/null) || { echo "$$name is not there: left out"; continue; }; \
 		dir=$$(mktemp -d) && ln -s "$$python" "$$dir/python3" && $$python --version && \
-		PATH="$$dir:$$PATH" $(GO) test -count=1 ./exec/python && \
+		PATH="$$dir:$$PATH" $(GO) test -count=1 ./exec/python/... && \
 		PATH="$$dir:$$PATH" $(GO) test -count=1 -run 'TestMisbehavingCode|TestWhatEachSandboxClosed' ./testing/cluster; failed=$$?; rm -r "$$dir"; [ $$failed -eq 0 ] || exit 1; \
 	done
 

@@ -51,6 +51,7 @@ func TestAsyncStepsKeepTheProcess(t *testing.T) {
 }
 
 func TestAnAsyncStepHearsOfACancel(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	r := openForSteps(t)
 	const inACallback = "asyncio.get_running_loop().call_soon(lambda: (print('began'), signal.pause()))" // the loop drops its exceptions

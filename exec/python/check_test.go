@@ -97,6 +97,7 @@ func TestCheck(t *testing.T) {
 
 // A check names the modules that Python lacks, unless the code can do without them or finds them elsewhere.
 func TestMissingModulesAreNamed(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	r := open(t, python.Config{})
 	for _, c := range []struct {

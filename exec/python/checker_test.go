@@ -55,6 +55,7 @@ func checkingProcess(t *testing.T, r *Runtime) *process {
 }
 
 func TestOneWorkerChecksEachFunctionWithItsOwnFiles(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	r := openChecker(t, Config{})
 	first := checkingProcess(t, r)
@@ -104,6 +105,7 @@ func TestACheckSeesThePackagesOfThatMoment(t *testing.T) {
 }
 
 func TestTheWorkerOfChecksIsReplaced(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	r := openChecker(t, Config{})
 	for name, event := range map[string]func(*process){

@@ -40,6 +40,7 @@ func runAlongside(t *testing.T, r *python.Runtime) (stop func() int) {
 
 // Code may write its answer to the worker's channel itself. The answer is limited all the same.
 func TestAForgedResultIsLimited(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	r := open(t, python.Config{ExitMax: time.Millisecond})
 	j := job(t, execute("import os\nf = b'{\"done\":{\"result\":\"' + b'x' * 300_000 + b'\"}}\\n'\n"+

@@ -5,6 +5,7 @@ import (
 
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // asyncClient connects at its first use, and then depends on its loop and on a task in it.
@@ -86,6 +87,7 @@ async def main():
 }
 
 func TestATaskOfTheTopLevelStays(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	r := borrow(t)
 	j := job(t, "import asyncio\nloop = asyncio.new_event_loop()\nasyncio.set_event_loop(loop)\ntask = loop.create_task(asyncio.sleep(999))\n"+

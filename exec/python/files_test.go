@@ -53,6 +53,7 @@ func TestSettingsOfTheMachineAreReadable(t *testing.T) {
 
 // Each run begins in an empty directory, and finds no temporary files of earlier runs.
 func TestEachRunBeginsInAnEmptyDirectory(t *testing.T) {
+	setting.Long(t)
 	for _, level := range []python.Level{python.LevelNone, python.LevelProcess, ""} {
 		r := open(t, python.Config{Sandbox: level})
 		j := job(t, execute("import os, tempfile\nfound = os.listdir() + os.listdir(tempfile.gettempdir())\n"+
@@ -124,6 +125,7 @@ func TestReadAndWriteOpenDirectories(t *testing.T) {
 // The kernel can let a process read root's files everywhere, not in one directory. So a directory that only root may
 // read opens the private files in all others, and the log says so. One that belongs to the group of functions does not.
 func TestPrivateFilesStayPrivateBesideADirectoryOfTheGroup(t *testing.T) {
+	setting.Long(t)
 	const system = "/usr/bin/python3" // the one in PATH may itself be root's
 	if _, err := os.Stat(system); err != nil || os.Geteuid() != 0 {
 		t.Skip("functions run as the user of this test, or there is no Python that all users may read")

@@ -7,10 +7,12 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/exec/python"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // An installed valstorm may be of another release, and would not know the worker.
 func TestBelfrysOwnValstormWinsOverAnInstalledOne(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	const install = `
 import pathlib, sysconfig

@@ -11,6 +11,7 @@ import (
 
 // A module that execute imports sets itself up only once. Later runs must still find what it has set up.
 func TestTheSecondRunSeesWhatTheFirstSaw(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	r := open(t, python.Config{Sandbox: python.LevelProcess})
 	const imports = "import contextvars, functools, logging, os, sys, tempfile, time, warnings\n"
@@ -51,6 +52,7 @@ func TestTheSecondRunSeesWhatTheFirstSaw(t *testing.T) {
 }
 
 func TestACPlusPlusLibraryWithoutStreamsDoesNotCrash(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	j := job(t, execute("import contextlib, ctypes\nwith contextlib.suppress(OSError): ctypes.CDLL('libstdc++.so.6')"))
 	wantRun(t, borrow(t), j, "null", wire.ColdFirst)

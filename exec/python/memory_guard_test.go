@@ -108,6 +108,7 @@ func TestARunSurvivesLittleFreeMemory(t *testing.T) {
 }
 
 func TestIdleWorkersEndWhenMemoryIsShort(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	r, leave := withFakeMemory(t)
 	idle := job(t, execute("return 1"))

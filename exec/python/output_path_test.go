@@ -6,11 +6,13 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/exec/python"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // Scripts write messages to /dev/stderr. Code may open its output by that path at each level, also if it is a user of
 // its own, and the worker can serve the next run.
 func TestCodeCanOpenItsOutputByPath(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	r, jobFor := open(t, python.Config{Sandbox: python.LevelNone}), warmJobs(t)
 	for _, level := range python.Levels() {

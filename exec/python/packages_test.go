@@ -70,6 +70,7 @@ func TestFunctionsHaveTheirOwnPackagesInEachSandbox(t *testing.T) {
 }
 
 func TestAFunctionWithALockHasOnlyThosePackages(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	index, venv := wheels.New(t, wheels.Wheel{Name: "greet", Version: "1"}), wheels.Cache(t)
 	if out, err := osexec.Command("python3", "-m", "venv", "--without-pip", venv).CombinedOutput(); err != nil {

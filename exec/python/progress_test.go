@@ -8,6 +8,7 @@ import (
 	"github.com/belfryhq/belfry/exec"
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // A progress bar is one line with its last state, however many steps it had. While it goes on, each step can be read.
@@ -55,6 +56,7 @@ func TestAProgressBarIsOneLine(t *testing.T) {
 
 // Two runs share a worker. The callback of the first run never returns lines that the second one prints.
 func TestUnfinishedLinesBelongToTheirRun(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	r := borrow(t)
 	j := job(t, "from valstorm import schedule\n"+execute("print('begun', end='', flush=True)\nschedule('f', after=0)"))

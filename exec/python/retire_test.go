@@ -35,6 +35,7 @@ func TestNoRunInheritsTheTransactionOfAFailedOne(t *testing.T) {
 }
 
 func TestNoRunInheritsTheTransactionOfOneThatWaits(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	r := openForSteps(t)
 	for name, begin := range map[string]string{
@@ -72,6 +73,7 @@ func TestAWorkerExitsAsAScriptDoes(t *testing.T) {
 }
 
 func TestACanceledRunHasItsExitHandlers(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	r := open(t, python.Config{StopMax: wait.Timeout, ExitMax: 2 * wait.Timeout})
 	j := job(t, exitHandlers+execute("import multiprocessing\nmultiprocessing.get_context('fork').Process(target=time.sleep, args=(999,)).start()\n"+
@@ -91,6 +93,7 @@ func TestACanceledRunHasItsExitHandlers(t *testing.T) {
 }
 
 func TestAnExitHandlerThatHangsIsKilledBeforeTheReport(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	r := open(t, python.Config{ExitMax: 50 * time.Millisecond})
 	j := job(t, "import atexit, time\natexit.register(time.sleep, 999)\n"+getpid)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 func TestGuideExample(t *testing.T) {
@@ -100,6 +101,7 @@ func TestExecuteMayBeAnyCallable(t *testing.T) {
 }
 
 func TestArgparseSeesNoArguments(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	r := borrow(t)
 	j := job(t, execute("import argparse, sys\nparser = argparse.ArgumentParser()\nparser.add_argument('--days', type=int, default=7)\n"+

@@ -80,6 +80,7 @@ func TestFunctionsRunScriptsOfTheMachine(t *testing.T) {
 // Python's error for a failed program has only its command and exit status. So lists would show the same for all
 // failures of a script.
 func TestTheErrorOfAFailedProgramBeginsWithWhatItSaid(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	r := open(t, python.Config{Secrets: map[string]string{"TOKEN": "hunter2-xyzzy"}})
 	jobFor := warmJobs(t)

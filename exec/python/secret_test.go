@@ -130,6 +130,7 @@ func TestAMissingVariableIsNamed(t *testing.T) {
 
 // If code reads a variable that its function does not name, the error says how to get it.
 func TestAnUnnamedVariableIsExplained(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	r, jobFor := open(t, python.Config{Env: map[string]string{"MODE": "fast"}}), warmJobs(t)
 	if err := failed(t, r, jobFor("import os; os.environ['MODE']"), "KeyError"); !strings.Contains(err.Message, "--env MODE") {

@@ -117,6 +117,7 @@ func TestATracebackMayBeginInAFile(t *testing.T) {
 }
 
 func TestTheCheckKnowsFiles(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	const clock = "time.time() gives another value each time the run resumes: use valstorm.now()"
 	r := open(t, python.Config{})

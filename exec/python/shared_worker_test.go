@@ -42,6 +42,7 @@ func TestSharedFunctionsHaveTheirOwnModulesAndCommonImports(t *testing.T) {
 }
 
 func TestWhatKeepsSharedFunctionsApart(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	r := open(t, python.Config{Env: map[string]string{"A": "1", "B": "2"}})
 	first := sharedJob(t, "first", "ann", getpid)

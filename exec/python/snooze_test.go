@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 func TestSnooze(t *testing.T) {
@@ -34,6 +35,7 @@ func TestSnooze(t *testing.T) {
 }
 
 func TestSnoozeInSteps(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	r := openForSteps(t)
 	const code = `import asyncio

@@ -177,6 +177,7 @@ func TestThreadsHaveSteps(t *testing.T) {
 }
 
 func TestAStepInAThreadOfAStepFailsTheOuterOne(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	const head = "from concurrent.futures import ThreadPoolExecutor\nimport threading\ninner = lambda n: step(f'inner {n}', lambda: 1 / n)\n"
 	const failed = "failed ZeroDivisionError in outer | failed StepFailed"
@@ -246,6 +247,7 @@ func TestAnExecutorThatStopsBeginsNoStep(t *testing.T) {
 }
 
 func TestAWaitRunsNoFinally(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	const once, lock = "waiting sleep | released | completed null", "def lock():\n    try:\n        yield\n    finally:\n        print('released')\n"
 	tellSteps(t, map[string]stepStory{
@@ -291,6 +293,7 @@ func TestReplayDiffersNamesBothSteps(t *testing.T) {
 }
 
 func TestAWaitSaysWhatItIsFor(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	r, jobFor := openForSteps(t), warmJobs(t)
 	for call, want := range map[string]string{

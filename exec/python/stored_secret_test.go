@@ -6,6 +6,7 @@ import (
 
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 func TestWarmWorkersGetTheNewValueOfAStoredSecret(t *testing.T) {
@@ -30,6 +31,7 @@ func TestWarmWorkersGetTheNewValueOfAStoredSecret(t *testing.T) {
 }
 
 func TestTheExecutorsVariablesWinOverStoredSecrets(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	r := open(t, python.Config{Env: map[string]string{"A": "a"}, Secrets: map[string]string{"B": "b"}})
 	j := job(t, execute("import os\nreturn os.environ['A'] + os.environ['B']"))

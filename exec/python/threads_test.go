@@ -7,6 +7,7 @@ import (
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/testing/logged"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -29,6 +30,7 @@ def send(*call, **options):
 `
 
 func TestABackgroundThreadBelongsToNoLaterRun(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	log, logger := logged.New()
 	r := open(t, python.Config{Sandbox: python.LevelProcess, Logger: logger, Secrets: map[string]string{"TOKEN": "hunter2"}})
@@ -50,6 +52,7 @@ if kwargs: lib.send(valstorm.schedule, 'f', after=1)`))
 }
 
 func TestWhichThreadsKeepTheWorkerWarm(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	r := open(t, python.Config{Sandbox: python.LevelProcess})
 	const pool = "from concurrent.futures import ThreadPoolExecutor\npool = ThreadPoolExecutor(1)\n"
@@ -80,6 +83,7 @@ func TestWhichThreadsKeepTheWorkerWarm(t *testing.T) {
 }
 
 func TestAWaitKeepsAWorkerWithABackgroundThread(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	r := open(t, python.Config{Sandbox: python.LevelProcess})
 	l := newLasting(t, r, library(t, sender)+"import lib\n"+execute("lib.send(int)\nfirst = step('pid', os.getpid)\nsleep(1)\nreturn first == os.getpid()"))
@@ -90,6 +94,7 @@ func TestAWaitKeepsAWorkerWithABackgroundThread(t *testing.T) {
 
 // gevent's monkey patch replaces get_ident, and gives the main thread its new number.
 func TestTheMainThreadWaitsUnderAnotherNumber(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	tellSteps(t, map[string]stepStory{"patched": {
 		"import threading\nthreading._active[1] = threading.current_thread()\nthreading.get_ident = lambda: 1\n" + execute("sleep(1)"),

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // unflushed has code that writes the text of a customer to the output and leaves it in a buffer. A later run can flush
@@ -54,6 +55,7 @@ print('Bob')
 // Each line is in the output of the run that wrote it, even if the code did not flush it. This holds for the first run
 // of a worker and for later ones.
 func TestUnflushedOutputIsInItsOwnRun(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	r := borrow(t)
 	for name, code := range unflushed {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // inOwnMounts calls f in a mount namespace of its own. It skips the test if this process may not make one.
@@ -40,6 +41,7 @@ return subprocess.run([sys.executable, "-c", code], check=True, capture_output=T
 
 // Programs such as ssh look up the user of a run, and end if it does not exist. The machine's own files do not change.
 func TestProgramsKnowTheUserOfARun(t *testing.T) {
+	setting.Long(t)
 	if os.Geteuid() != 0 {
 		t.Skip("workers have no users of their own")
 	}
@@ -79,6 +81,7 @@ func TestProgramsKnowTheUserOfARun(t *testing.T) {
 // When somebody adds a user to the machine, warm workers lose the file that names theirs. So the next run gets another
 // worker.
 func TestTheUserOfARunOutlivesChangesOfTheMachinesUsers(t *testing.T) {
+	setting.Long(t)
 	if os.Geteuid() != 0 {
 		t.Skip("workers have no users of their own")
 	}

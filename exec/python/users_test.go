@@ -8,11 +8,13 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/belfryhq/belfry/exec/python"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // Executors of one machine may have network namespaces of their own, and see each other's processes. The end of a run
 // kills all processes of its user, so no two executors may give workers the same users.
 func TestExecutorsInOtherNetworksKeepTheirWorkers(t *testing.T) {
+	setting.Long(t)
 	if os.Geteuid() != 0 {
 		t.Skip("workers have no users of their own")
 	}

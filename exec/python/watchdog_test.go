@@ -57,6 +57,7 @@ func TestTheKernelKillsWorkersFirstWhenMemoryIsShort(t *testing.T) {
 }
 
 func TestAnErrorNamesTheLimitThatCausedIt(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	r := borrow(t)
 	for name, c := range map[string]struct{ body, limit string }{
