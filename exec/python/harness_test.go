@@ -7,6 +7,7 @@ import (
 	"os"
 	"runtime"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -34,37 +35,50 @@ func open(t *testing.T, cfg python.Config) *python.Runtime {
 	return r
 }
 
-// spare has the runtimes that no test has borrowed at the moment.
-var spare = make(chan *python.Runtime, 16)
+// runtimes are those that no test has borrowed at the moment.
+type runtimes struct {
+	mu   sync.Mutex
+	idle []*python.Runtime
+}
+
+var spare runtimes
+
+func (s *runtimes) take() (*python.Runtime, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	if len(s.idle) == 0 {
+		return python.New(python.Config{Secrets: map[string]string{"TOKEN": "hunter2-xyzzy"}})
+	}
+	r := s.idle[0]
+	s.idle = s.idle[1:]
+	return r, nil
+}
+
+func (s *runtimes) put(r *python.Runtime) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.idle = append(s.idle, r)
+}
 
 // borrow returns a runtime with the secret TOKEN and without workers, which later tests use again. Starting Python takes
 // longer than most tests. A test that closes the runtime, checks code or harms the parent process calls open instead.
-func borrow(t *testing.T) (r *python.Runtime) {
+func borrow(t *testing.T) *python.Runtime {
 	t.Helper()
-	select {
-	case r = <-spare:
-	default:
-		var err error
-		r, err = python.New(python.Config{Secrets: map[string]string{"TOKEN": "hunter2-xyzzy"}})
-		if err != nil {
-			t.Fatal(err)
-		}
+	r, err := spare.take()
+	if err != nil {
+		t.Fatal(err)
 	}
 
-	t.Cleanup(func() { giveBack(t, r) })
-	return r
-}
-
-func giveBack(t *testing.T, r *python.Runtime) {
-	if !t.Failed() { // else a run may still be in progress
-		r.ForgetWorkers()
-		select {
-		case spare <- r:
+	t.Cleanup(func() {
+		if t.Failed() { // a run may still be in progress
+			r.Close()
 			return
-		default:
 		}
-	}
-	r.Close()
+		r.ForgetWorkers()
+		spare.put(r)
+	})
+	return r
 }
 
 // testRun is an attempt, with the function that answers when its code schedules an item.
@@ -198,8 +212,8 @@ func TestMain(m *testing.M) {
 		return
 	}
 	code := m.Run()
-	for len(spare) > 0 {
-		(<-spare).Close()
+	for _, r := range spare.idle {
+		r.Close()
 	}
 
 	if left := leaked(); code == 0 && left != "" {

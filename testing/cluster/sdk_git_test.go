@@ -36,7 +36,7 @@ func TestAGitURLInstallsTheWheelOfTheProgram(t *testing.T) {
 
 	checkout, _ := filepath.Abs("../..")
 	requirement := regexp.MustCompile(`"valstorm @ git\+.*"`).FindString(examples.Page(t, "python-client.md"))
-	requirement = strings.Replace(requirement, "https://github.com/belfryhq/belfry", "file://$PWD/repo", 1)
+	requirement = strings.Replace(requirement, "https://github.com/belfryhq/belfry", "file://localhost$PWD/repo", 1)
 
 	for release, install := range map[string]string{
 		"1.2.0-dev":  "pip install --no-compile",
