@@ -122,7 +122,7 @@ func TestMissingModulesAreNamed(t *testing.T) {
 // If the process of a check is killed, the answer does not blame the code.
 func TestAKilledCheckDoesNotBlameTheCode(t *testing.T) {
 	setting.Long(t)
-	t.Parallel()
+	spare.close()
 	r := open(t, python.Config{})
 	long := "def execute(current_user, **kwargs):\n" + strings.Repeat("    x = [1, 2, 3]\n", 12_000)
 	if _, err := r.Check(t.Context(), wire.Check{Name: "f", Code: "def execute(current_user, **kwargs): pass"}); err != nil {
@@ -175,7 +175,7 @@ func killWorkersEvery(interval time.Duration) (stop func()) {
 	}
 }
 
-// children returns the child processes of this test.
+// children returns the child processes of all tests. A test that harms them is not parallel, and calls spare.close first.
 func children() []int { return childrenOf(syscall.Getpid()) }
 
 func childrenOf(parent int) (pids []int) {

@@ -61,6 +61,16 @@ func (s *runtimes) put(r *python.Runtime) {
 	s.idle = append(s.idle, r)
 }
 
+func (s *runtimes) close() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	for _, r := range s.idle {
+		r.Close()
+	}
+	s.idle = nil
+}
+
 // borrow returns a runtime with the secret TOKEN and without workers, which later tests use again. Starting Python takes
 // longer than most tests. A test that closes the runtime, checks code or harms the parent process calls open instead.
 func borrow(t *testing.T) *python.Runtime {
@@ -212,9 +222,7 @@ func TestMain(m *testing.M) {
 		return
 	}
 	code := m.Run()
-	for _, r := range spare.idle {
-		r.Close()
-	}
+	spare.close()
 
 	if left := leaked(); code == 0 && left != "" {
 		fmt.Fprintln(os.Stderr, "goroutines are left after all runtimes were closed:\n"+left)

@@ -180,6 +180,7 @@ func pause(t *testing.T, d time.Duration, pids ...int) {
 // On a busy machine, the parent of workers may take long to fork one, and to notice that one has ended.
 func TestASlowParentProcessChangesNoOutcome(t *testing.T) {
 	setting.Long(t)
+	spare.close()
 	r := open(t, python.Config{})
 	if len(children()) == 0 {
 		t.Skip("this system does not list the children of a process")
@@ -314,6 +315,7 @@ func TestIsolated(t *testing.T) {
 // If the parent process of the workers is killed, its workers end and another parent process starts.
 func TestAKilledParentProcessIsReplaced(t *testing.T) {
 	setting.Long(t)
+	spare.close()
 	r := open(t, python.Config{})
 	j := job(t, getpid)
 	first := pidOf(t, r, j)
@@ -332,6 +334,7 @@ func TestAKilledParentProcessIsReplaced(t *testing.T) {
 // If the parent process of the workers is killed, the next one ends the processes that runs have started.
 func TestANewParentProcessEndsOldChildren(t *testing.T) {
 	setting.Long(t)
+	spare.close()
 	r := open(t, python.Config{})
 	var gone func() bool
 	r.Run(t.Context(), &job(t, execute("import multiprocessing, time\np = multiprocessing.Process(target=time.sleep, args=(1000,))\np.start()\nprint(p.pid)\np.join()")).RunSpec, logTo(func(l wire.LogLine) {
