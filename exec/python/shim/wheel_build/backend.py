@@ -13,9 +13,7 @@ HERE = Path(__file__).resolve().parent
 SHIM = HERE.parent
 REPOSITORY = SHIM.parents[2]
 
-
-class UnsupportedOperation(Exception):
-    """Tells an installer to build the wheel directly."""
+UnsupportedOperation = NotImplementedError  # tells an installer to build the wheel directly
 
 
 def build_sdist(sdist_directory: str, config_settings: object = None) -> str:
