@@ -249,7 +249,7 @@ export interface Function extends Meta {
   version: number
   /** how long each attempt may take; at most `7d` */
   timeout: string
-  /** the most resident memory of all processes of a run; at least `16MiB` */
+  /** the most resident memory of each process of a run; at least `16MiB` */
   memory_limit: string
   /** how failed attempts are retried */
   retry: Retry

@@ -43,7 +43,7 @@ class FunctionOperations:
             description: a description for people, at most 10,000 characters
             code: Python code that defines `execute(current_user, **kwargs)`, at most 256 KiB
             timeout: how long each attempt may take; at most `7d`
-            memory_limit: the most resident memory of all processes of a run; at least `16MiB`
+            memory_limit: the most resident memory of each process of a run; at least `16MiB`
             retry: how failed attempts are retried
             on_executor_loss: whether a run is retried or fails when its executor is lost
             pool: the pool of executors that may run it
@@ -144,7 +144,7 @@ class FunctionOperations:
             description: a description for people, at most 10,000 characters
             code: Python code that defines `execute(current_user, **kwargs)`, at most 256 KiB
             timeout: how long each attempt may take; at most `7d`
-            memory_limit: the most resident memory of all processes of a run; at least `16MiB`
+            memory_limit: the most resident memory of each process of a run; at least `16MiB`
             retry: how failed attempts are retried
             on_executor_loss: whether a run is retried or fails when its executor is lost
             pool: the pool of executors that may run it
@@ -2907,7 +2907,7 @@ class AsyncFunctionOperations:
             description: a description for people, at most 10,000 characters
             code: Python code that defines `execute(current_user, **kwargs)`, at most 256 KiB
             timeout: how long each attempt may take; at most `7d`
-            memory_limit: the most resident memory of all processes of a run; at least `16MiB`
+            memory_limit: the most resident memory of each process of a run; at least `16MiB`
             retry: how failed attempts are retried
             on_executor_loss: whether a run is retried or fails when its executor is lost
             pool: the pool of executors that may run it
@@ -3008,7 +3008,7 @@ class AsyncFunctionOperations:
             description: a description for people, at most 10,000 characters
             code: Python code that defines `execute(current_user, **kwargs)`, at most 256 KiB
             timeout: how long each attempt may take; at most `7d`
-            memory_limit: the most resident memory of all processes of a run; at least `16MiB`
+            memory_limit: the most resident memory of each process of a run; at least `16MiB`
             retry: how failed attempts are retried
             on_executor_loss: whether a run is retried or fails when its executor is lost
             pool: the pool of executors that may run it

@@ -758,7 +758,7 @@ class Function(TypedDict):
     timeout: str
     """how long each attempt may take; at most `7d`"""
     memory_limit: str
-    """the most resident memory of all processes of a run; at least `16MiB`"""
+    """the most resident memory of each process of a run; at least `16MiB`"""
     retry: Retry
     """how failed attempts are retried"""
     on_executor_loss: Literal["retry", "fail"]

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-EWKKXPAV.js";import"./chunk-X6ECPKYE.js";import"./chunk-J5I3BSLS.js";import"./chunk-7LAMIBBW.js";import"./chunk-DNJRE5FK.js";import"./chunk-BTZO2HHC.js";import"./chunk-UTNBIUFV.js";import"./chunk-RXQSXSEH.js";import"./chunk-VVUXM4AF.js";export{r as Items,m as Says};

@@ -1,1 +1,0 @@
-import"./chunk-VVUXM4AF.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-CE6U67GC.js";import"./chunk-DVWS7OON.js";import"./chunk-ILYM6E7C.js";import"./chunk-MFKHNUS6.js";import"./chunk-BTZO2HHC.js";import"./chunk-UTNBIUFV.js";import"./chunk-RXQSXSEH.js";import"./chunk-VVUXM4AF.js";export{r as Rules,m as counted};

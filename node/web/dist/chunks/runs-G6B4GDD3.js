@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-37BGLFMT.js";import"./chunk-J5I3BSLS.js";import"./chunk-7LAMIBBW.js";import"./chunk-UTNBIUFV.js";import"./chunk-RXQSXSEH.js";import"./chunk-VVUXM4AF.js";export{m as RunTable,r as Runs,p as Took};

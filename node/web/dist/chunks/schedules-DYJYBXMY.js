@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-LVCBV3OZ.js";import"./chunk-7LAMIBBW.js";import"./chunk-RHPSV3QT.js";import"./chunk-ZKMEZIEU.js";import"./chunk-GIGJQXDA.js";import"./chunk-BTZO2HHC.js";import"./chunk-MSIX2LLX.js";import"./chunk-UTNBIUFV.js";import"./chunk-RXQSXSEH.js";import"./chunk-VVUXM4AF.js";export{r as Schedules,m as Words};
